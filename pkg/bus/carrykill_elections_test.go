@@ -16,6 +16,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // carrierEnv makes this test a process that carries its history over. It has the data folder and the two members' addresses.
@@ -44,7 +45,7 @@ func TestKilledWhileCarryingOver(t *testing.T) {
 			t.Parallel()
 			data := []string{t.TempDir(), t.TempDir()}
 			want := keptAlone(t, data[0], "", 6)
-			addr := []string{freePort(t), freePort(t)}
+			addr := []string{testkit.FreeAddr(t), testkit.FreeAddr(t)}
 			var log lockedBuffer
 			b1, err := bus.Open(within(t), pairOptions("n1", data[1], addr[1], addr[0], &log))
 			must(t, err)

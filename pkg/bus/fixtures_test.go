@@ -3,7 +3,6 @@ package bus_test
 import (
 	"context"
 	"fmt"
-	"net"
 	"testing"
 	"time"
 
@@ -112,15 +111,6 @@ func propose(t testing.TB, b *bus.Bus, o events.Outage, last uint64) uint64 {
 			t.Fatalf("propose: %v", err)
 		}
 	}
-}
-
-// freePort returns an address on which nobody listens now.
-func freePort(t testing.TB) string {
-	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	defer ln.Close()
-	return ln.Addr().String()
 }
 
 func hostN(i int) string { return fmt.Sprintf("host-%d.example.com", i) }

@@ -14,6 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // What an interrupted attempt to carry a history over left in the cluster is deleted. A stream from elsewhere is not touched,
@@ -38,7 +39,7 @@ func TestLeftovers(t *testing.T) {
 			id := fmt.Sprintf("n0 %d %d", s.CachedInfo().Created.UnixNano(), s.CachedInfo().State.LastSeq)
 			single.Stop(0)
 
-			addr := []string{freePort(t), freePort(t)}
+			addr := []string{testkit.FreeAddr(t), testkit.FreeAddr(t)}
 			var log lockedBuffer
 			var members []*bus.Bus
 			for i := range 2 {

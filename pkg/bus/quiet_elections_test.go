@@ -15,12 +15,13 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A cluster starts for the first time, loses a member in good order, gets it back and stops. It logs nothing that sounds like
 // trouble, except that a member is away.
 func TestOrdinaryLifeIsQuiet(t *testing.T) {
-	addrs := []string{freePort(t), freePort(t), freePort(t)}
+	addrs := []string{testkit.FreeAddr(t), testkit.FreeAddr(t), testkit.FreeAddr(t)}
 	var log lockedBuffer
 	opts := make([]bus.Options, len(addrs))
 	for i, addr := range addrs {

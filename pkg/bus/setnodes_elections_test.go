@@ -13,6 +13,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // Two members become three and two again while they run; their lists are changed one after the other. No member is removed
@@ -20,7 +21,7 @@ import (
 func TestSetNodes(t *testing.T) {
 	t.Parallel()
 	var log lockedBuffer
-	addr := []string{freePort(t), freePort(t), freePort(t)}
+	addr := []string{testkit.FreeAddr(t), testkit.FreeAddr(t), testkit.FreeAddr(t)}
 	open := func(i int, nodes ...string) *bus.Bus {
 		b, err := bus.Open(within(t), bus.Options{
 			Node: fmt.Sprintf("n%d", i), Data: t.TempDir(), Nodes: nodes, Listen: addr[i], ClientListen: "127.0.0.1:0",

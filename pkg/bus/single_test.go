@@ -21,6 +21,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A lone node keeps its history over a restart, and a stopped bus leaves no goroutine behind.
@@ -264,7 +265,7 @@ func TestInsecureIsLoud(t *testing.T) {
 
 // A client may start before its bus. It waits, and logs for whom.
 func TestClientStartsBeforeTheBus(t *testing.T) {
-	addr := freePort(t)
+	addr := testkit.FreeAddr(t)
 	client, err := bus.Open(within(t), bus.Options{URL: "nats://" + addr, Node: "client", Log: zerolog.Nop()})
 	must(t, err)
 	defer func() { must(t, client.Close(within(t))) }()
@@ -293,7 +294,7 @@ func TestClientStartsBeforeTheBus(t *testing.T) {
 
 // A first start waits for all members, and logs for whom.
 func TestFirstStartSaysForWhom(t *testing.T) {
-	me := freePort(t)
+	me := testkit.FreeAddr(t)
 	other := strings.Replace(me, "127.0.0.1", "127.0.0.2", 1) // On 127.0.0.1, another test might get the port meanwhile, and answer.
 	b, err := bus.Open(within(t), bus.Options{
 		Node: "mon1", Nodes: []string{me, other}, Listen: me, ClientListen: "127.0.0.1:0", Data: t.TempDir(), Log: zerolog.Nop(),

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // page asks a process for a page, and returns the code and the text; 0 if nobody answers.
@@ -28,7 +30,7 @@ func page(url string) (int, string) {
 func answering(t *testing.T, part Part, settings ...string) (at string, stop func(), log *lines) {
 	t.Helper()
 	log = &lines{}
-	addr := freeAddr(t)
+	addr := testkit.FreeAddr(t)
 	e, err := Load(append([]string{
 		"DMONITOR_HTTP_LISTEN=" + addr, "DMONITOR_DATA=" + t.TempDir(), "DMONITOR_CONFIG=" + t.TempDir(),
 	}, settings...), "vm")
@@ -79,7 +81,7 @@ func TestReady(t *testing.T) {
 			return errors.New("it sleeps")
 		}
 		return nil
-	}}, "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_LISTEN="+freeAddr(t))
+	}}, "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_LISTEN="+testkit.FreeAddr(t))
 	readyIs(t, at, http.StatusServiceUnavailable, "not ready: scribe does not answer: it sleeps\n")
 	sleeps.Store(false)
 	readyIs(t, at, http.StatusOK, "ok\n")
@@ -93,7 +95,7 @@ func TestReady(t *testing.T) {
 // TestReadyNeedsOthers: without a majority a member isn't ready, and says who is missing, at the start and later.
 func TestReadyNeedsOthers(t *testing.T) {
 	t.Parallel()
-	one, two := freeAddr(t), freeAddr(t)
+	one, two := testkit.FreeAddr(t), testkit.FreeAddr(t)
 	member := func(name, listen string) (string, func()) {
 		at, stop, _ := answering(t, Part{Name: "scribe", Run: idle}, "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_NODE="+name, "DMONITOR_LISTEN="+listen, "DMONITOR_NODES="+one+","+two)
 		return at, stop
@@ -110,11 +112,11 @@ func TestReadyNeedsOthers(t *testing.T) {
 // business.
 func TestReadyOfClient(t *testing.T) {
 	t.Parallel()
-	clients := freeAddr(t)
+	clients := testkit.FreeAddr(t)
 	at, _, _ := answering(t, Part{Name: "scribe", Run: idle}, "DMONITOR_BUS_URL=nats://"+clients)
 	readyIs(t, at, http.StatusServiceUnavailable, "it is not connected to the bus (DMONITOR_BUS_URL)")
-	listen := freeAddr(t)
-	_, stop, _ := answering(t, Part{Name: "scribe", Run: idle}, "DMONITOR_CLIENT_LISTEN="+clients, "DMONITOR_LISTEN="+listen, "DMONITOR_NODES="+listen+","+freeAddr(t))
+	listen := testkit.FreeAddr(t)
+	_, stop, _ := answering(t, Part{Name: "scribe", Run: idle}, "DMONITOR_CLIENT_LISTEN="+clients, "DMONITOR_LISTEN="+listen, "DMONITOR_NODES="+listen+","+testkit.FreeAddr(t))
 	readyIs(t, at, http.StatusOK, "ok\n")
 	stop()
 	readyIs(t, at, http.StatusServiceUnavailable, "it is not connected")

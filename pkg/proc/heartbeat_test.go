@@ -105,7 +105,7 @@ func TestHeartbeatOfProcess(t *testing.T) {
 			return errors.New("it sleeps")
 		}
 		return nil
-	}}, "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_LISTEN="+freeAddr(t), "DMONITOR_HEARTBEAT_URL="+c.url())
+	}}, "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_LISTEN="+testkit.FreeAddr(t), "DMONITOR_HEARTBEAT_URL="+c.url())
 	readyIs(t, at, http.StatusServiceUnavailable, "it sleeps")
 	testkit.Eventually(t, "that there is none", func() bool { return len(log.with("not sending heartbeats to")) == 1 })
 	if n := c.beats.Load(); n > 0 {

@@ -44,7 +44,7 @@ func manager(t *testing.T, watchdog time.Duration) *lines {
 func supervised(t *testing.T, nodes []string, part Part) (stop func(), log *lines) {
 	t.Helper()
 	log = &lines{}
-	listen := freeAddr(t)
+	listen := testkit.FreeAddr(t)
 	if nodes != nil {
 		listen = nodes[0]
 	}
@@ -96,7 +96,7 @@ func TestNotify(t *testing.T) {
 // TestNotifyWithoutOthers: the first node of a cluster is up, and says for whom it waits.
 func TestNotifyWithoutOthers(t *testing.T) {
 	received := manager(t, 400*time.Millisecond)
-	nodes := []string{freeAddr(t), freeAddr(t)}
+	nodes := []string{testkit.FreeAddr(t), testkit.FreeAddr(t)}
 	supervised(t, nodes, Part{Name: "scribe", AwaitsLog: true, Run: idle})
 	testkit.Eventually(t, "ready", func() bool { return len(received.with("READY=1")) == 1 })
 	testkit.Eventually(t, "for whom it waits", func() bool {
@@ -148,7 +148,7 @@ func TestNotifyServer(t *testing.T) {
 	received := manager(t, 400*time.Millisecond)
 	var bus atomic.Pointer[Process]
 	e, err := Load([]string{
-		"DMONITOR_NODE=one", "DMONITOR_LISTEN=" + freeAddr(t), "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_HTTP_LISTEN=off",
+		"DMONITOR_NODE=one", "DMONITOR_LISTEN=" + testkit.FreeAddr(t), "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_HTTP_LISTEN=off",
 		"DMONITOR_DATA=" + t.TempDir(), "DMONITOR_CONFIG=" + t.TempDir(),
 	}, "vm")
 	if err != nil {

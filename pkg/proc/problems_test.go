@@ -10,12 +10,13 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // TestProblems: what a part reports appears on the bus, in the metrics and, if it is urgent, in /readyz, until it is resolved.
 func TestProblems(t *testing.T) {
 	t.Parallel()
-	addr := freeAddr(t)
+	addr := testkit.FreeAddr(t)
 	e, err := Load([]string{"DMONITOR_HTTP_LISTEN=" + addr, "DMONITOR_DATA=" + t.TempDir(), "DMONITOR_CONFIG=" + t.TempDir(), "DMONITOR_NODE=tokyo"}, "vm")
 	if err != nil {
 		t.Fatal(err)

@@ -2,7 +2,6 @@ package proc
 
 import (
 	"context"
-	"net"
 	"strings"
 	"testing"
 	"time"
@@ -26,16 +25,6 @@ func (l *lines) with(text string) (out []string) {
 		}
 	}
 	return out
-}
-
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ln.Close()
-	return ln.Addr().String()
 }
 
 // runNode runs a process with one part that awaits the log. Started is closed when the part begins.
@@ -89,7 +78,7 @@ func await(t *testing.T, what string, ch <-chan struct{}) {
 func TestStoppedWhileStarting(t *testing.T) {
 	t.Parallel()
 	e, err := Load([]string{
-		"DMONITOR_NODE=a", "DMONITOR_LISTEN=" + freeAddr(t), "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_HTTP_LISTEN=off",
+		"DMONITOR_NODE=a", "DMONITOR_LISTEN=" + testkit.FreeAddr(t), "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_HTTP_LISTEN=off",
 		"DMONITOR_DATA=" + t.TempDir(), "DMONITOR_CONFIG=" + t.TempDir(),
 	}, "vm")
 	if err != nil {
@@ -112,7 +101,7 @@ func TestStoppedWhileStarting(t *testing.T) {
 // the part gets the log, and reports that.
 func TestAwaitsLog(t *testing.T) {
 	t.Parallel()
-	nodes := []string{freeAddr(t), freeAddr(t)}
+	nodes := []string{testkit.FreeAddr(t), testkit.FreeAddr(t)}
 	started, log := runNode(t, "one", nodes[0], nodes)
 	await(t, "the part to start alone", started)
 	warnings := log.with("starting without the log of outages")
@@ -137,7 +126,7 @@ func TestAwaitsLog(t *testing.T) {
 // TestAwaitsLogThatIsThere: a node that is alone has its log at once, and logs nothing about waiting.
 func TestAwaitsLogThatIsThere(t *testing.T) {
 	t.Parallel()
-	started, log := runNode(t, "alone", freeAddr(t), nil)
+	started, log := runNode(t, "alone", testkit.FreeAddr(t), nil)
 	await(t, "the part to start", started)
 	if logged := append(log.with("starting without"), log.with("can be written after")...); len(logged) > 0 {
 		t.Errorf("logged %q", logged)

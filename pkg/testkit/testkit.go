@@ -1,5 +1,5 @@
-// Package testkit is for the tests of all packages: it waits for a condition, collects a log that is read while it is written, and
-// sizes tests about large numbers.
+// Package testkit is for the tests of all packages: it waits for a condition, collects a log that is read while it is written,
+// reserves addresses, and sizes tests about large numbers.
 package testkit
 
 import (
@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/port"
 )
 
 // Patience is how long a test waits for what must come. It is many times what was measured, because machines are busy.
@@ -29,6 +31,17 @@ func Eventually(t testing.TB, what string, holds func() bool) {
 func pause(waited time.Duration) {
 	most := min(max(5*time.Millisecond, waited/20), time.Second)
 	<-time.After(most/2 + rand.N(most/2))
+}
+
+// FreeAddr returns a loopback address on which nobody listens. No other test gets it until this one ends.
+func FreeAddr(t testing.TB) string {
+	t.Helper()
+	addr, release, err := port.Reserve()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(release)
+	return addr
 }
 
 // Volume returns the size of a test about large numbers: few, or all with DMONITOR_TEST_VOLUME=all, as "make test-volume" sets it.

@@ -16,7 +16,8 @@ type layer struct {
 // service: a service may import itself, but no other one.
 var house = []layer{
 	{"pkg/events", nil},
-	{"pkg/testkit", nil},
+	{"pkg/port", nil},
+	{"pkg/testkit", []string{"pkg/port"}},
 	{"pkg/ticker", nil},
 	{"pkg/key", []string{"pkg/events"}},
 	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker"}},

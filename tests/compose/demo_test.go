@@ -15,6 +15,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // project separates the test's containers from a demo that somebody runs at the same time.
@@ -83,15 +85,7 @@ func startDemo(t *testing.T) *demo {
 
 func freePort(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	_, port, err := net.SplitHostPort(l.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, port, _ := strings.Cut(testkit.FreeAddr(t), ":")
 	return port
 }
 

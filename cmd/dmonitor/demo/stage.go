@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"github.com/dmonitor/dmonitor/demo/host"
 	"github.com/dmonitor/dmonitor/demo/inbox"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/port"
 )
 
 // The configuration. The interval is short, so that the story is short, too.
@@ -125,7 +125,7 @@ func (s *stage) startHost() (err error) {
 
 func (s *stage) startNodes(ctx context.Context, binary string) error {
 	const each = 3
-	ports, err := freePorts(each * len(nodeNames))
+	ports, err := s.reservePorts(each * len(nodeNames))
 	if err != nil {
 		return err
 	}
@@ -192,16 +192,16 @@ func (s *stage) node(name string) *node {
 	return nil
 }
 
-// freePorts returns free loopback addresses. It holds each port until it has found all of them, so that they differ.
-func freePorts(n int) ([]string, error) {
-	var out []string
+// reservePorts returns loopback addresses that stay reserved until tearDown: before their node listens, and while it is dead.
+func (s *stage) reservePorts(n int) ([]string, error) {
+	var addrs []string
 	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		addr, release, err := port.Reserve()
 		if err != nil {
-			return nil, fmt.Errorf("find a free port: %w", err)
+			return nil, err
 		}
-		defer l.Close()
-		out = append(out, l.Addr().String())
+		s.onStop(release)
+		addrs = append(addrs, addr)
 	}
-	return out, nil
+	return addrs, nil
 }

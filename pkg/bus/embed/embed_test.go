@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"net"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 const patience = 2 * time.Minute
@@ -22,19 +23,9 @@ func within(t *testing.T) context.Context {
 	return ctx
 }
 
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ln.Close()
-	return ln.Addr().String()
-}
-
 // Two members with one name start at the same moment. Neither was there first, so they don't both continue.
 func TestSameNameAtTheSameMoment(t *testing.T) {
-	a, b := freeAddr(t), freeAddr(t)
+	a, b := testkit.FreeAddr(t), testkit.FreeAddr(t)
 	var wg sync.WaitGroup
 	ended := make(chan error, 2)
 	for _, listen := range []string{a, b} {

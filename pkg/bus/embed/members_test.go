@@ -9,11 +9,13 @@ import (
 	"testing"
 
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A new member in the list is dialled like any other.
 func TestSetNodesDials(t *testing.T) {
-	own, other := freeAddr(t), freeAddr(t)
+	own, other := testkit.FreeAddr(t), testkit.FreeAddr(t)
 	s, err := Start(within(t), Options{
 		Name: "n0", Nodes: []string{own, other}, Listen: own, ClientListen: "127.0.0.1:0",
 		Data: t.TempDir(), MaxPayload: 1 << 20, Log: zerolog.Nop(),

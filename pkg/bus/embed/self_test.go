@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 func addrs(list string) (out []netip.Addr) {
@@ -73,7 +75,7 @@ func TestStrangerIsWarned(t *testing.T) {
 
 // A name that can't be resolved is reported differently from a host that is off.
 func TestAwayNamesTheReason(t *testing.T) {
-	off := freeAddr(t)
+	off := testkit.FreeAddr(t)
 	s := &Server{nodes: []string{"mon..invalid:2929", off}}
 	got := strings.Join(s.Away(context.Background()), ", ")
 	if want := "mon..invalid:2929 (no such host in DNS), " + off; got != want {

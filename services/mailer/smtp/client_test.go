@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
@@ -286,12 +287,7 @@ func TestStopWhileStalled(t *testing.T) {
 
 func TestNobodyListens(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr := l.Addr().String()
-	l.Close()
+	addr := testkit.FreeAddr(t)
 	if _, f := clientTo(t, "smtp://localhost", addr).Send(t.Context(), hello); f == nil || f.Step != Connect || f.Fault() != Temporary {
 		t.Errorf("got %v", f)
 	}

@@ -3,7 +3,6 @@ package pipeline
 import (
 	"context"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -46,12 +46,7 @@ func blackbox(b *testing.B, path string, all []kind) contender {
 		}
 	}
 	rig.Write(b, config, text)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	address := l.Addr().String()
-	l.Close()
+	address := testkit.FreeAddr(b)
 	pid, _ := run(b, path, "--config.file="+config, "--web.listen-address="+address, "--log.level=error")
 	scraper := &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: 100}}
 	var good atomic.Int64
