@@ -17,6 +17,7 @@ import (
 
 // In these tests the cluster loses members or leaders, and elects others: 4 to 9 s each time.
 func TestClusterElections(t *testing.T) {
+	t.Parallel()
 	runOnCluster(t, []clusterTest{
 		{"streams are scaled to the number of nodes", rescale},
 		{"a host whose disk was lost has all again", replacedHost},
@@ -54,6 +55,8 @@ func rescale(t *testing.T, c *bustest.Cluster) {
 		info := s.CachedInfo()
 		return info.Config.Replicas == 3 && len(info.Cluster.Replicas) == 2 && info.Config.MaxAge == 90*24*time.Hour
 	})
+	// The next test empties a disk, which must not have the only copy.
+	awaitCopies(t, c, events.StreamDeliveries)
 }
 
 // Members exchange the addresses of other members. Nevertheless nothing passes by the test's links, even if a member joins that

@@ -20,18 +20,7 @@ func replacedHost(t *testing.T, c *bustest.Cluster) {
 	propose(t, c.Bus(0), closed(opened(host, "n0")), last)
 	c.Start(2)
 	for _, name := range []string{events.StreamOutages, events.StreamNotices, events.StreamDeliveries, "KV_" + events.BucketConfig} {
-		eventually(t, "the copy of "+name+" is complete", func() bool {
-			s, err := c.Bus(0).JetStream().Stream(within(t), name)
-			if err != nil || s.CachedInfo().Cluster == nil || len(s.CachedInfo().Cluster.Replicas) != 2 {
-				return false
-			}
-			for _, r := range s.CachedInfo().Cluster.Replicas {
-				if !r.Current || r.Lag > 0 {
-					return false
-				}
-			}
-			return true
-		})
+		awaitCopies(t, c, name)
 	}
 	// The others stop, so the replaced one can only read its own copy.
 	want := history(t, c.Bus(0))
@@ -42,6 +31,23 @@ func replacedHost(t *testing.T, c *bustest.Cluster) {
 			return false
 		}
 		return slices.EqualFunc(history(t, c.Bus(2)), want, sameEvent)
+	})
+}
+
+// awaitCopies waits until all three members have a complete copy of a stream.
+func awaitCopies(t *testing.T, c *bustest.Cluster, name string) {
+	t.Helper()
+	eventually(t, "the copy of "+name+" is complete", func() bool {
+		s, err := c.Bus(0).JetStream().Stream(within(t), name)
+		if err != nil || s.CachedInfo().Cluster == nil || len(s.CachedInfo().Cluster.Replicas) != 2 {
+			return false
+		}
+		for _, r := range s.CachedInfo().Cluster.Replicas {
+			if !r.Current || r.Lag > 0 {
+				return false
+			}
+		}
+		return true
 	})
 }
 
