@@ -17,9 +17,14 @@ type outageLog struct {
 }
 
 // majority returns the nodes that can agree with each other, or nil if there is no majority.
-func (l *outageLog) majority() []*node {
+func (l *outageLog) majority() []*node { return l.appendMajority(nil) }
+
+// hasMajority reports whether there is one. Every node asks all the time, so it allocates nothing.
+func (l *outageLog) hasMajority() bool { return l.appendMajority(make([]*node, 0, 8)) != nil }
+
+func (l *outageLog) appendMajority(empty []*node) []*node {
 	for _, n := range l.w.nodes {
-		var with []*node
+		with := empty
 		for _, m := range l.w.nodes {
 			if n.stores() && m.stores() && l.w.net.reaches(n, m) {
 				with = append(with, m)
@@ -57,7 +62,7 @@ func (l *outageLog) elect() {
 
 // serves reports whether a node can reach the leader, to write and read.
 func (l *outageLog) serves(n *node) bool {
-	return l.leader != nil && l.leader.stores() && n.works() && l.w.net.reaches(n, l.leader) && l.majority() != nil
+	return l.leader != nil && l.leader.stores() && n.works() && l.w.net.reaches(n, l.leader) && l.hasMajority()
 }
 
 // The outcomes of a proposal.

@@ -24,7 +24,8 @@ type node struct {
 	slowUntil  time.Time
 	diskFails  bool
 
-	present plan.Present // of the scheduler
+	present plan.Present      // of the scheduler
+	peers   []events.Presence // the nodes that are up, sorted by name
 	plan    *plan.Plan
 	cursor  *plan.Cursor
 	own     *plan.Own
@@ -77,13 +78,16 @@ func (n *node) receive(do func()) {
 }
 
 // later runs something later, unless the node restarts before that.
-func (n *node) later(d time.Duration, do func()) {
+func (n *node) later(d time.Duration, do func()) { n.w.after(d, n.untilRestart(do)) }
+
+// untilRestart returns a function that makes the node do something, unless it has restarted meanwhile.
+func (n *node) untilRestart(do func()) func() {
 	life := n.life
-	n.w.after(d, func() {
+	return func() {
 		if n.life == life {
 			n.receive(do)
 		}
-	})
+	}
 }
 
 func (n *node) boot() {
@@ -116,7 +120,9 @@ func (n *node) boot() {
 
 // every repeats something until the node stops.
 func (n *node) every(d time.Duration, do func()) {
-	n.later(d, func() { do(); n.every(d, do) })
+	var tick func()
+	tick = n.untilRestart(func() { do(); n.w.after(d, tick) })
+	n.w.after(d, tick)
 }
 
 func (n *node) crash() {
@@ -153,17 +159,17 @@ func (n *node) thaw() {
 
 // publishPresence publishes that this node is up.
 func (n *node) publishPresence() {
-	p := events.Presence{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}
+	p := &events.Presence{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}
 	n.w.net.publish(n, func(to *node) { to.receivePresence(p) })
 }
 
-func (n *node) receivePresence(p events.Presence) {
-	if n.present.Record(p, n.w.now) {
+func (n *node) receivePresence(p *events.Presence) {
+	if n.present.Record(*p, n.w.now) {
 		n.replan()
 	}
 	n.door.Votes(n.w.now, n.w.now)
 	n.lastPresence[p.Node] = n.w.now
-	n.apply(round.NodePresent{Presence: &p})
+	n.apply(round.NodePresent{Presence: p})
 }
 
 // findMissing finds the nodes that are down. After a pause of this node itself, missing messages prove nothing.
@@ -188,9 +194,7 @@ func (n *node) findMissing() {
 
 // shareWork lets the arbiter stand by while enough others judge the results.
 func (n *node) shareWork() {
-	up := n.present.Up()
-	slices.SortFunc(up, func(a, b events.Presence) int { return strings.Compare(a.Node, b.Node) })
-	if !n.standby.Update(n.name, up, func() bool { return round.IsQuiet(n.state) }, n.w.now) {
+	if !n.standby.Update(n.name, n.peers, func() bool { return round.IsQuiet(n.state) }, n.w.now) {
 		return
 	}
 	n.apply(round.Unwatched{})
@@ -221,6 +225,8 @@ func (n *node) replan() {
 		}
 	}
 	n.plan = plan.New(defs, n.present.Up())
+	n.peers = n.present.Up()
+	slices.SortFunc(n.peers, func(a, b events.Presence) int { return strings.Compare(a.Node, b.Node) })
 	n.own.Use(n.plan, n.w.now, n.clock())
 }
 
@@ -238,7 +244,7 @@ func (n *node) schedule() {
 			})
 		}
 	} else {
-		n.cursor = plan.NewCursor(n.clock())
+		*n.cursor = *plan.NewCursor(n.clock())
 	}
 	for _, j := range n.own.Missing(n.w.now, n.clock()) {
 		n.job(j)

@@ -17,7 +17,9 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	debug.SetGCPercent(400) // Stories make much garbage and keep little; collecting it took a quarter of the time.
+	// Stories make much garbage and keep little. With a heap of constant size, it is seldom collected, and no memory goes back and forth.
+	debug.SetGCPercent(-1)
+	debug.SetMemoryLimit(128 << 20)
 	os.Exit(m.Run())
 }
 

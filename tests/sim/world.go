@@ -2,7 +2,6 @@ package sim
 
 import (
 	"bytes"
-	"container/heap"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -26,11 +25,11 @@ var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // World is one story.
 type World struct {
-	rng   *rand.Rand
-	now   time.Time
-	queue agenda
-	count uint64 // of things put on the agenda: orders those of one moment
-	calm  bool   // the faults are over
+	rng     *rand.Rand
+	now     time.Time
+	elapsed time.Duration // from the start until now
+	queue   agenda
+	calm    bool // the faults are over
 
 	disturbed time.Time // when something else than a mail server last failed
 
@@ -131,9 +130,12 @@ func (w *World) Run() []string {
 	}
 	w.faults()
 	w.at(start.Add(faulty), w.endFaults)
-	for len(w.queue) > 0 && w.queue[0].at <= faulty+calmness && len(w.failures) == 0 {
-		next := heap.Pop(&w.queue).(*entry)
-		w.now = start.Add(next.at)
+	for len(w.failures) == 0 {
+		next, ok := w.queue.next(faulty + calmness)
+		if !ok {
+			break
+		}
+		w.now, w.elapsed = start.Add(next.at), next.at
 		next.do()
 	}
 	if len(w.failures) == 0 {
@@ -164,32 +166,6 @@ func (w *World) upTo(d time.Duration) time.Duration { return time.Duration(w.rng
 
 func (w *World) between(a, b time.Duration) time.Duration { return a + w.upTo(b-a) }
 
-func (w *World) at(t time.Time, do func()) {
-	w.count++
-	heap.Push(&w.queue, &entry{t.Sub(start), w.count, do})
-}
+func (w *World) at(t time.Time, do func()) { w.queue.add(entry{t.Sub(start), do}) }
 
-func (w *World) after(d time.Duration, do func()) { w.at(w.now.Add(d), do) }
-
-// entry is something that happens at a certain time.
-type entry struct {
-	at    time.Duration // since the start
-	order uint64
-	do    func()
-}
-
-type agenda []*entry
-
-func (a agenda) Len() int { return len(a) }
-func (a agenda) Less(i, j int) bool {
-	return a[i].at < a[j].at || a[i].at == a[j].at && a[i].order < a[j].order
-}
-func (a agenda) Swap(i, j int) { a[i], a[j] = a[j], a[i] }
-func (a *agenda) Push(x any)   { *a = append(*a, x.(*entry)) }
-func (a *agenda) Pop() any {
-	last := len(*a) - 1
-	e := (*a)[last]
-	(*a)[last] = nil
-	*a = (*a)[:last]
-	return e
-}
+func (w *World) after(d time.Duration, do func()) { w.queue.add(entry{w.elapsed + d, do}) }

@@ -19,7 +19,7 @@ type Order struct {
 // sorted by subject. Call Read for each.
 func (b *Book) Unread(now time.Time, who func(events.Uncommitted) []string) []events.Uncommitted {
 	var out []events.Uncommitted
-	for _, about := range slices.Sorted(maps.Keys(b.uncommitted)) {
+	for _, about := range b.subjects() {
 		if m := b.uncommitted[about]; b.open(m, now) && b.unread(m, now, who(m.u)) {
 			out = append(out, m.u)
 		}
@@ -54,7 +54,7 @@ func (b *Book) unread(m *uncommitted, now time.Time, recipients []string) bool {
 // order that isn't a claim. Events that Unread lists wait.
 func (b *Book) Next(now time.Time, who func(events.Uncommitted) []string) []Order {
 	var out []Order
-	for _, about := range slices.Sorted(maps.Keys(b.uncommitted)) {
+	for _, about := range b.subjects() {
 		m := b.uncommitted[about]
 		if !b.open(m, now) {
 			continue
@@ -188,4 +188,12 @@ func later(a, b time.Time) time.Time {
 		return a
 	}
 	return b
+}
+
+// subjects returns the subjects of the uncommitted events, sorted. Usually there are none, and then it allocates nothing.
+func (b *Book) subjects() []string {
+	if len(b.uncommitted) == 0 {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(b.uncommitted))
 }
