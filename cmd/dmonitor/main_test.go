@@ -14,10 +14,12 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/dmonitor/dmonitor/plugins"
+	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 
 func TestMain(m *testing.M) {
-	commands := map[string]func(){"dmonitor": main}
+	// Under a name that is missing here, the binary would run all tests once more.
+	commands := map[string]func(){"dmonitor": main, frames.Program: main}
 	for _, name := range plugins.Names() {
 		commands[name] = main // like a plugin, through a link
 	}
