@@ -26,7 +26,7 @@ var standIns = map[string]struct {
 	make func(ctx context.Context, image, from string) error
 }{
 	"debian:bookworm-slim": {"debootstrap bookworm", makeDebian},
-	"golang:1.26-bookworm": {"debian:bookworm-slim and " + runtime.Version() + " without its own tests and commands' source", makeGo},
+	goImage:                {"debian:bookworm-slim and " + runtime.Version() + " without its own tests and commands' source", makeGo},
 }
 
 // needImages makes sure that every base image of the Dockerfile exists: pulled or replaced.
@@ -68,10 +68,16 @@ func baseImages(dockerfile string) []string {
 	return images
 }
 
+// labelOf returns the value of an image's label, or an error if there is no such image.
+func labelOf(t *testing.T, image, name string) (string, error) {
+	t.Helper()
+	value, err := command(t.Context(), nil, "docker", "image", "inspect", "-f", `{{index .Config.Labels "`+name+`"}}`, image)
+	return strings.TrimSpace(value), err
+}
+
 func needImage(t *testing.T, image string) {
 	t.Helper()
-	label, err := command(t.Context(), nil, "docker", "image", "inspect", "-f", `{{index .Config.Labels "`+standInLabel+`"}}`, image)
-	label = strings.TrimSpace(label)
+	label, err := labelOf(t, image, standInLabel)
 	standIn, can := standIns[image]
 	switch {
 	case err == nil && (label == "" || label == "<no value>"):

@@ -80,15 +80,30 @@ func newRoot(t *testing.T) *root {
 			t.Errorf("something of the Debian is left: %v", err)
 		}
 	})
-	if out, err := exec.Command("cp", "-a", "--reflink=auto", base, r.dir).CombinedOutput(); err != nil {
-		t.Fatalf("copy the Debian: %v\n%s", err, out)
-	}
+	r.copyDebian()
 	for _, pkg := range []string{olderPkg, newerPkg} {
 		if out, err := exec.Command("cp", pkg, filepath.Join(r.dir, "root")).CombinedOutput(); err != nil {
 			t.Fatalf("copy the package: %v\n%s", err, out)
 		}
 	}
 	return r
+}
+
+// copyDebian fills the root. An overlay copies only the files that a test changes; where none can be mounted, all are copied.
+func (r *root) copyDebian() {
+	r.t.Helper()
+	const overlay = `mkdir -m 755 "$2" "$2.changes" "$2.work" && mount -t overlay -o "lowerdir=$1,upperdir=$2.changes,workdir=$2.work" overlay "$2"`
+	if exec.Command("sh", "-c", overlay, "-", base, r.dir).Run() == nil {
+		r.t.Cleanup(func() {
+			if out, err := exec.Command("umount", "--lazy", r.dir).CombinedOutput(); err != nil {
+				r.t.Errorf("unmount the Debian: %v\n%s", err, out)
+			}
+		})
+		return
+	}
+	if out, err := exec.Command("cp", "-aT", "--reflink=auto", base, r.dir).CombinedOutput(); err != nil {
+		r.t.Fatalf("copy the Debian: %v\n%s", err, out)
+	}
 }
 
 // try runs a script in the Debian, whether it is booted or not, and returns its output and exit code.
