@@ -130,7 +130,7 @@ test-netns: ## three nodes on a network that loses, delays and cuts; needs root 
 .PHONY: test-upgrade
 test-upgrade: ## old and new nodes together, upgraded one at a time; needs git (3 minutes)
 	@.ci/need git=git
-	$(GO) test -tags upgrade -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/upgrade
+	$(GO) test -tags upgrade -count=1 -v -parallel 5 -timeout 14m $(TESTFLAGS) ./tests/upgrade
 
 # What to build packages for.
 ARCHS ?= amd64 arm64
@@ -170,7 +170,7 @@ SEED  ?= 0
 
 .PHONY: sim
 sim: ## thousands of simulated faults; SEED=7 prints one
-	$(GO) test -count=1 -timeout 60m ./tests/sim -seeds $(SEEDS) -first $(FIRST) -seed $(SEED)
+	$(GO) test -count=1 -timeout 60m $(TESTFLAGS) ./tests/sim -seeds $(SEEDS) -first $(FIRST) -seed $(SEED)
 
 .PHONY: chaos
 chaos: ROUNDS = 30
@@ -180,10 +180,10 @@ chaos: ## ROUNDS (30) outages in which real nodes are killed, frozen or stopped;
 .PHONY: bench
 bench: ## measure: running a plugin, dmonitor beside similar programs, from a FAIL to the mail (45 minutes)
 	@.ci/need cc=gcc dig=bind9-dnsutils
-	$(GO) test -v -run '^$$' -bench . $(if $(filter 1,$(ROUNDS)),-short) -benchtime $(ROUNDS)x -timeout 30m ./tests/bench/runner
-	$(GO) test -v -run '^$$' -bench . $(if $(filter 1,$(TENS)),-short) -benchtime $(TENS)x -timeout 60m ./tests/bench/pipeline
-	$(GO) test -v -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 60m ./tests/bench/telling
-	$(GO) test -v -run '^$$' -bench . -benchtime 1x -timeout 60m ./tests/bench/size $(if $(filter 1,$(TENS)),-sizes 500 -window 2s,-sizes 2000$(COMMA)20000$(COMMA)100000)
+	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(ROUNDS)),-short) -benchtime $(ROUNDS)x -timeout 30m ./tests/bench/runner
+	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(TENS)),-short) -benchtime $(TENS)x -timeout 60m ./tests/bench/pipeline
+	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 60m ./tests/bench/telling
+	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x -timeout 60m ./tests/bench/size $(if $(filter 1,$(TENS)),-sizes 500 -window 2s,-sizes 2000$(COMMA)20000$(COMMA)100000)
 
 .PHONY: lint
 lint: $(GOLANGCI_LINT) ## the linters of .golangci.yml, formatting included
@@ -215,7 +215,7 @@ reproducible: ## whether two builds in different folders and circumstances give 
 
 .PHONY: alone
 alone: ## build and vet both modules without the workspace, as their users do
-	@GOWORK=off .ci/each "$(MODULES)" sh -c '$(GO) build ./... && $(GO) vet -tags $(TAGS) ./...'
+	@GOWORK=off .ci/each "$(MODULES)" sh -c '$(GO) build -ldflags="-s -w" ./... && $(GO) vet -tags $(TAGS) ./...'
 
 .PHONY: tidy-check
 tidy-check: ## whether every go.mod and go.sum is as "go mod tidy" writes it

@@ -61,6 +61,7 @@ func TestRun(t *testing.T) {
 			run := filepath.Join(dir, ".ci/run")
 			program(t, dir, ".ci/need", "exit 0")
 			program(t, dir, ".ci/retry", `exec "$@"`)
+			program(t, dir, ".ci/in-memory", `exec "$@"`)
 			executable(t, run, string(source))
 			program(t, dir, "bin/make", c.make)
 			program(t, dir, "bin/docker", c.docker)
