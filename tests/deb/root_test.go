@@ -167,7 +167,7 @@ func (r *root) boot() {
 		r.t.Fatal(err)
 	}
 	defer log.Close()
-	cmd := exec.Command("systemd-nspawn", "--register=no", "--keep-unit", "--private-network", "--boot",
+	cmd := r.inOwnCgroup("systemd-nspawn", "--register=no", "--keep-unit", "--private-network", "--boot",
 		"--machine="+r.name, "--directory="+r.dir)
 	cmd.Env = append(os.Environ(), "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1") // whatever this machine has
 	cmd.Stdout, cmd.Stderr = log, log
