@@ -65,6 +65,7 @@ func TestLateRecovery(t *testing.T) {
 	b, data, registry := l.cluster.Bus(0), t.TempDir(), prometheus.NewRegistry()
 	check := l.configure("www.example.com", 1)
 	a := startWith(t, Options{Bus: b, Node: "n0", Data: data, Metrics: registry})
+	failing := time.Now()
 	l.all(check, events.Fail)
 	testkit.Eventually(t, "opened", lastIs(b, check, events.Opened))
 	testkit.Eventually(t, "it is counted", func() bool { return gauge(t, registry, "dmonitor_outages_open") == 1 })
@@ -89,7 +90,8 @@ func TestLateRecovery(t *testing.T) {
 	l.all(check, events.OK)
 	testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
 	closed := history(t, b, check)[1]
-	if g := closed.Gap; g == nil || g.From.After(stopped.Add(time.Second)) || g.From.Before(stopped.Add(-time.Second)) || !strings.Contains(closed.Reason, "no node ran the check") {
+	// The gap begins with the last known result, not an hour ago.
+	if g := closed.Gap; g == nil || g.From.After(stopped.Add(time.Second)) || g.From.Before(failing) || !strings.Contains(closed.Reason, "no node ran the check") {
 		t.Errorf("closed with %+v: %s", g, closed.Reason)
 	}
 	testkit.Eventually(t, "the mark is written anew", func() bool {

@@ -151,13 +151,29 @@ func TestKilledWorkerCostsNoResult(t *testing.T) {
 	t.Parallel()
 	r, dir, port := newResident(t)
 	pid := workerOf(t, dir)
-	done := make(chan Answer)
-	go func() { done <- r.Run(t.Context(), order("ssh", 2*time.Second, "127.0.0.1", "-p", port)) }()
-	time.Sleep(50 * time.Millisecond) // the check has probably begun; if not, the result is the same
+	host, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer host.Close()
+	host.SetDeadline(time.Now().Add(testkit.Patience))
+	_, hostPort, _ := net.SplitHostPort(host.Addr().String())
+	done := make(chan Answer, 1)
+	go func() { done <- r.Run(t.Context(), order("ssh", time.Minute, "127.0.0.1", "-p", hostPort)) }()
+	first, err := host.Accept()
+	if err != nil {
+		t.Fatalf("the check did not begin: %v", err)
+	}
+	defer first.Close()
 	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	if a := <-done; a.Status.Vote() != events.Down { // the program had the same result: the host is silent
+	second, err := host.Accept()
+	if err != nil {
+		t.Fatalf("the check was not repeated: %v", err)
+	}
+	second.Close()
+	if a := <-done; a.Status.Vote() != events.Down { // the host has hung up
 		t.Errorf("%s %s", a.Status, a.Output)
 	}
 	untilStarts(t, r, port, 2)
