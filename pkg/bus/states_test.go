@@ -4,6 +4,7 @@ import (
 	"errors"
 	"reflect"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -30,8 +31,11 @@ func TestAskStates(t *testing.T) {
 	for i := range 20_000 {
 		want.Listed = append(want.Listed, events.ListedChecks{Host: hostN(i), Tests: []string{strings.Repeat("x", 200)}, State: events.StateOK})
 	}
+	var answering atomic.Int32
 	for _, node := range []string{"fra", "nyc"} {
 		answer(func(r events.StatesRequest, send sender) error {
+			answering.Add(1)
+			defer answering.Add(-1)
 			must(t, send(&events.States{Node: node, Present: want.Present, Others: map[events.CheckState]int{events.StateOK: 1}}, true))
 			time.Sleep(1200 * time.Millisecond) // longer than a command waits for the first part
 			if !r.List {
@@ -42,6 +46,9 @@ func TestAskStates(t *testing.T) {
 	}
 	var got *events.States
 	eventually(t, "an answer", func() (ok bool) { // On a busy machine, even its first part may take more than a second.
+		if answering.Load() > 0 { // A question would wait behind the last one, and so would each further one.
+			return false
+		}
 		var err error
 		if got, err = operator.AskStates(within(t), events.StatesRequest{List: true}); !errors.Is(err, bus.ErrNoStates) {
 			must(t, err)
