@@ -182,6 +182,27 @@ func TestKilledWorkerCostsNoResult(t *testing.T) {
 	}
 }
 
+// A repeated check of a silent host counts as down. A busy machine may rightly have no result; then the test tries again.
+func TestRepeatedCheckOfASilentHost(t *testing.T) {
+	t.Parallel()
+	var a Answer
+	testkit.Eventually(t, "a result", func() bool {
+		r, dir, port := newResident(t)
+		pid := workerOf(t, dir)
+		done := make(chan Answer, 1)
+		go func() { done <- r.Run(t.Context(), order("ssh", 2*time.Second, "127.0.0.1", "-p", port)) }()
+		time.Sleep(50 * time.Millisecond) // the check has probably begun; if not, the result is the same
+		if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
+			t.Fatal(err)
+		}
+		a = <-done
+		return a.Output != errStarved.Error()
+	})
+	if a.Status.Vote() != events.Down {
+		t.Errorf("%s %s", a.Status, a.Output)
+	}
+}
+
 // A host that doesn't answer is down. If the worker is frozen meanwhile, the result is unknown.
 func TestFrozenWorkerIsNoVote(t *testing.T) {
 	t.Parallel()
