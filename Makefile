@@ -150,7 +150,7 @@ man: $(MD2MAN) ## the manual pages, in dist/man
 .PHONY: test-deb
 test-deb: $(NFPM) $(MD2MAN) ## the package on a real Debian, and under its systemd; needs root (5 minutes)
 	@.ci/need debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-container file=file
-	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags deb -count=1 -v -timeout 35m $(TESTFLAGS) ./tests/deb
+	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags deb -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/deb
 
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (10s); TARGETS="FuzzJudge FuzzWrite" tries those
