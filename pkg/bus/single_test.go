@@ -294,8 +294,7 @@ func TestClientStartsBeforeTheBus(t *testing.T) {
 
 // A first start waits for all members, and logs for whom.
 func TestFirstStartSaysForWhom(t *testing.T) {
-	me := testkit.FreeAddr(t)
-	other := strings.Replace(me, "127.0.0.1", "127.0.0.2", 1) // On 127.0.0.1, another test might get the port meanwhile, and answer.
+	me, other := testkit.FreeAddr(t), testkit.FreeAddr(t)
 	b, err := bus.Open(within(t), bus.Options{
 		Node: "mon1", Nodes: []string{me, other}, Listen: me, ClientListen: "127.0.0.1:0", Data: t.TempDir(), Log: zerolog.Nop(),
 	})
