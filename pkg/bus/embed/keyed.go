@@ -140,11 +140,7 @@ func (s *Server) reload(conf *server.Options) error {
 		conf.Cluster.TLSConfig = s.routes.config
 	}
 	conf.TLSConfig = s.clientTLS
-	if err := s.ns.ReloadOptions(conf); err != nil {
-		return err
-	}
-	s.ns.SetLoggerV2(s.serverLog, false, false, false) // a reload may have replaced it with the server's own
-	return nil
+	return s.ns.ReloadOptions(conf)
 }
 
 // SetRefuses replaces the rule that refuses credentials although they were valid when they were made. It disconnects clients

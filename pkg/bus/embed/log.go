@@ -62,9 +62,9 @@ var (
 	uninvited = regexp.MustCompile(`^(\S+) - rid:\d+ - authentication error$`)
 )
 
-// tell replaces the server's line about a failed handshake with one of ours, and reports whether the line was about that. A
+// explainHandshake replaces the server's line about a failed handshake with one of ours, and reports whether the line was about that. A
 // host that only checks whether the port is open is not worth a line.
-func (l *serverLog) tell(line string) bool {
+func (l *serverLog) explainHandshake(line string) bool {
 	if m := uninvited.FindStringSubmatch(line); m != nil {
 		if l.attempts.insists(hostOf(m[1]), time.Now()) {
 			l.stranger(m[1], errNoKeyHere.Error())
@@ -110,7 +110,7 @@ func (l *serverLog) Errorf(format string, v ...any) {
 	if line := fmt.Sprintf(format, v...); strings.Contains(line, "duplicate name") {
 		l.taken(line)
 		return
-	} else if l.tell(line) {
+	} else if l.explainHandshake(line) {
 		return
 	} else if strings.HasSuffix(line, "our server was removed from the cluster") {
 		l.log.Error().Msg("this node was taken out of the bus: the other members don't list it any more")
@@ -167,14 +167,14 @@ func (l *serverLog) write(level zerolog.Level, format string, v []any) {
 	if l.writeError != nil && writeError.MatchString(line) {
 		l.writeError(line)
 	}
-	if expected.MatchString(prefix.ReplaceAllString(line, "")) || l.said(digits.ReplaceAllString(line, "#")) {
+	if expected.MatchString(prefix.ReplaceAllString(line, "")) || l.isRepeat(digits.ReplaceAllString(line, "#")) {
 		level = zerolog.DebugLevel
 	}
 	l.log.WithLevel(level).Msg("bus: " + line)
 }
 
-// said reports whether the same line was written a short while ago. If not, it records the line.
-func (l *serverLog) said(what string) bool {
+// isRepeat reports whether the same line was written a short while ago. If not, it records the line.
+func (l *serverLog) isRepeat(what string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()

@@ -50,6 +50,7 @@ type Server struct {
 	systemUser string
 	systemKey  nkeys.KeyPair
 	gate       *gate
+	crossing   *crossing
 	routes     *routeKeys  // nil: alone, or without a cluster key
 	clientTLS  *tls.Config // nil: without a cluster key
 	old        atomic.Pointer[Old]
@@ -82,7 +83,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{o: o, nodes: o.Nodes, lock: lock, log: o.Log, failed: make(chan error, 1)}
+	s := &Server{o: o, nodes: o.Nodes, lock: lock, log: o.Log, crossing: newCrossing(), failed: make(chan error, 1)}
 	if err := s.start(ctx, conf, client, cluster); err != nil {
 		s.closeOld()
 		return nil, errors.Join(err, lock.Unlock())
@@ -121,6 +122,7 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 	if err := s.users(conf); err != nil {
 		return err
 	}
+	conf.CustomRouterAuthentication = s.crossing
 	s.conf = conf.Clone() // the server changes what it is given
 	if err := s.writable(dir); err != nil {
 		conf.JetStream = false // Reopen adds it.
@@ -132,7 +134,7 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 	}
 	s.ns, s.serverLog = ns, newServerLog(s.log, s.fail, s.nameTaken)
 	s.serverLog.removed, s.serverLog.writeError = func() { s.removed.Store(true) }, s.noteWriteError
-	s.gate.ns = ns
+	s.gate.ns, s.crossing.id = ns, ns.ID()
 	ns.SetLoggerV2(s.serverLog, false, false, false)
 	withAllProcessors(ns.Start)
 	if err := s.listening(ctx); err != nil {
@@ -179,6 +181,7 @@ func (o Options) config(client, cluster listener) (*server.Options, error) {
 		ServerName: o.Name,
 		Host:       client.host, Port: client.port,
 		NoSigs: true, DisableJetStreamBanner: true,
+		NoLog:      true, // no logger of its own: a reload must not replace ours, which finds write errors
 		MaxPayload: int32(o.MaxPayload),
 		JetStream:  true, SyncAlways: true,
 		JetStreamMaxStore: maxStore, JetStreamMaxMemory: maxMemory,
@@ -205,9 +208,11 @@ func (o Options) config(client, cluster listener) (*server.Options, error) {
 // folder is free again.
 func (s *Server) Stop(ctx context.Context) error {
 	s.closeOld()
+	s.crossing.stop()
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		s.awaitRecovery()
 		s.ns.Shutdown()
 		s.ns.WaitForShutdown()
 	}()

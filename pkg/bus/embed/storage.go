@@ -15,8 +15,11 @@ import (
 )
 
 // After a store's first write error, the server refuses all further writes to that store, whatever the disk does, and answers
-// no publisher. Only its health check and its log name the error. If the logs have copies elsewhere, it may also stop storing
-// altogether ("out of resources, will be DISABLED"). Both end when the stores are opened again.
+// no publisher. If the logs have copies elsewhere, it may also stop storing altogether ("out of resources, will be DISABLED").
+// Both end when the stores are opened again.
+//
+// The server logs each such error before it remembers it, so its log is enough. Its health check names the same errors, but has a
+// data race with the restore of a stream.
 
 // writeError matches what the server logs when a store has failed for good.
 var writeError = regexp.MustCompile(`[Cc]ritical write error: |out of .*resources, will be DISABLED|` +
@@ -41,11 +44,6 @@ func (s *Server) WriteError() error {
 	}
 	if !s.ns.JetStreamEnabled() {
 		return errors.New("the embedded bus has stopped storing")
-	}
-	for _, e := range s.ns.Healthz(&server.HealthzOptions{Details: true}).Errors {
-		if _, cause, ok := strings.Cut(e.Error, "write error: "); ok {
-			return errors.New(cause)
-		}
 	}
 	return nil
 }
@@ -101,7 +99,10 @@ func (s *Server) closeStores(ctx context.Context) error {
 	ctx, stop := context.WithTimeout(ctx, closeWait)
 	defer stop()
 	closed := make(chan error, 1)
-	go func() { closed <- s.ns.ShutdownJetStream() }()
+	go func() {
+		s.awaitRecovery()
+		closed <- s.ns.ShutdownJetStream()
+	}()
 	select {
 	case err := <-closed:
 		if err != nil {

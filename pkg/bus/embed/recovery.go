@@ -1,0 +1,27 @@
+package embed
+
+import (
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+)
+
+// recoveryWait limits how long a stop waits for the end of the start. That takes under a second, unless the disk is slow.
+const recoveryWait = 10 * time.Second
+
+// awaitRecovery is called before the stores are closed. As soon as a member that starts has reached another one, it sets up its
+// streams and consumers, and then saves the list of them. If it is stopped in between, it skips the rest and saves the list anyway. From
+// then on it has no part in those, and nothing shows that until another member fails.
+//
+// The server does the same for streams that were created while the member was away. It doesn't report that step, so nothing waits for it.
+func (s *Server) awaitRecovery() {
+	for end := time.Now().Add(recoveryWait); len(s.Here()) > 0 && s.recovering() && time.Now().Before(end); {
+		<-time.After(startTry)
+	}
+}
+
+// recovering reports whether the server has not yet set up what it had before its start. Only this text says so.
+func (s *Server) recovering() bool {
+	return strings.Contains(s.ns.Healthz(&server.HealthzOptions{JSMetaOnly: true}).Error, "still recovering")
+}
