@@ -97,7 +97,7 @@ func waiting(t *testing.T, b *bus.Bus, wantOutages, wantNotices int) (outages, n
 	})
 	for stream, name := range map[string]string{events.StreamOutages: events.ConsumerFanOut, events.StreamNotices: events.ConsumerSend} {
 		eventually(t, "nothing more waits in "+stream, func() bool {
-			c, err := b.JetStream().Consumer(within(t), stream, name)
+			c, err := b.JetStream().Consumer(oneTry(t), stream, name)
 			return err == nil && c.CachedInfo().NumPending == 0 && c.CachedInfo().NumAckPending == 0
 		})
 	}

@@ -36,23 +36,16 @@ func TestClusterElections(t *testing.T) {
 
 // A stream with too few copies and with other settings gets the right ones in the background.
 func rescale(t *testing.T, c *bustest.Cluster) {
-	ctx := within(t)
 	js := c.Bus(0).JetStream()
-	s, err := js.Stream(ctx, events.StreamDeliveries)
-	must(t, err)
-	other := s.CachedInfo().Config
+	other := streamOf(t, c.Bus(0), events.StreamDeliveries).CachedInfo().Config
 	if other.Replicas != 3 {
 		t.Fatalf("%d copies, want 3", other.Replicas)
 	}
 	other.Replicas, other.MaxAge = 1, time.Hour
-	eventually(t, "taking copies away", func() bool { _, err := js.UpdateStream(ctx, other); return err == nil })
-	must(t, c.Bus(1).Ready(ctx))
+	eventually(t, "taking copies away", func() bool { _, err := js.UpdateStream(oneTry(t), other); return err == nil })
+	must(t, c.Bus(1).Ready(within(t)))
 	eventually(t, "three copies, and an age of 90 days", func() bool {
-		s, err := js.Stream(ctx, events.StreamDeliveries)
-		if err != nil {
-			return false
-		}
-		info := s.CachedInfo()
+		info := streamOf(t, c.Bus(0), events.StreamDeliveries).CachedInfo()
 		return info.Config.Replicas == 3 && len(info.Cluster.Replicas) == 2 && info.Config.MaxAge == 90*24*time.Hour
 	})
 	// The next test empties a disk, which must not have the only copy.

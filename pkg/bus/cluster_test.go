@@ -100,10 +100,10 @@ func oneWins(t *testing.T, c *bustest.Cluster) {
 		t.Errorf("the winner, asking again: %d, %v; want %d as before", seq, err, last)
 	}
 	for i := range 3 {
-		got, err := c.Bus(i).LastOutage(within(t), host)
-		if err != nil || got.Seq != last {
-			t.Errorf("member %d: last event %d, %v; want %d", i, got.Seq, err, last)
-		}
+		eventually(t, fmt.Sprintf("member %d has the closing as the last event", i), func() bool {
+			got, err := c.Bus(i).LastOutage(within(t), host)
+			return err == nil && got.Seq == last
+		})
 	}
 }
 

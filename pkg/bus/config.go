@@ -123,7 +123,7 @@ func (f *follower) read(ctx context.Context, want uint64) (done bool) {
 	switch {
 	case err == nil || errors.Is(err, errBehind):
 		f.trouble = episode{}
-		f.hand(cat)
+		f.deliver(cat)
 		f.b.remember()
 	case ctx.Err() == nil:
 		f.recall()
@@ -134,8 +134,8 @@ func (f *follower) read(ctx context.Context, want uint64) (done bool) {
 	return err == nil
 }
 
-// hand calls handle with a shared catalog, unless it is the same as before.
-func (f *follower) hand(cat *events.Catalog) {
+// deliver calls handle with a shared catalog, unless it is the same as before.
+func (f *follower) deliver(cat *events.Catalog) {
 	if f.last == cat {
 		return
 	}
@@ -160,7 +160,7 @@ func (f *follower) recall() {
 		}
 		f.b.log.WithLevel(level).Int("nodes", len(all)).Msg("can't read the configuration yet; using the copy from before the restart")
 		cat, _ := f.b.share(events.Merge(all), configVersion{}, 0)
-		f.hand(cat)
+		f.deliver(cat)
 	}
 }
 

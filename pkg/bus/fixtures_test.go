@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go/jetstream"
+
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -23,6 +25,26 @@ func within(t testing.TB) context.Context {
 	ctx, stop := context.WithTimeout(t.Context(), bustest.Patience)
 	t.Cleanup(stop)
 	return ctx
+}
+
+// oneTry returns a context for a request that the caller repeats. The server never answers some requests while leaders change. With
+// within, the first of those would use up all the time.
+func oneTry(t testing.TB) context.Context {
+	t.Helper()
+	ctx, stop := context.WithTimeout(t.Context(), 5*time.Second)
+	t.Cleanup(stop)
+	return ctx
+}
+
+// streamOf returns a stream of a cluster, which may be electing a leader.
+func streamOf(t testing.TB, b *bus.Bus, name string) (s jetstream.Stream) {
+	t.Helper()
+	eventually(t, "an answer about the stream "+name, func() bool {
+		var err error
+		s, err = b.JetStream().Stream(oneTry(t), name)
+		return err == nil
+	})
+	return s
 }
 
 // receive waits for the next value of a channel.

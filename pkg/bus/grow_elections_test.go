@@ -38,7 +38,7 @@ func replacedHost(t *testing.T, c *bustest.Cluster) {
 func awaitCopies(t *testing.T, c *bustest.Cluster, name string) {
 	t.Helper()
 	eventually(t, "the copy of "+name+" is complete", func() bool {
-		s, err := c.Bus(0).JetStream().Stream(within(t), name)
+		s, err := c.Bus(0).JetStream().Stream(oneTry(t), name)
 		if err != nil || s.CachedInfo().Cluster == nil || len(s.CachedInfo().Cluster.Replicas) != 2 {
 			return false
 		}
@@ -47,7 +47,8 @@ func awaitCopies(t *testing.T, c *bustest.Cluster, name string) {
 				return false
 			}
 		}
-		return true
+		// New copies count as current before they have a vote. If the old one were lost then, they could never elect a leader.
+		return s.CachedInfo().Cluster.Desired == nil
 	})
 }
 

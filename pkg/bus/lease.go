@@ -71,7 +71,7 @@ func (b *Bus) HoldLease(ctx context.Context, name, holder string, ttl time.Durat
 	l.life = l.least
 	defer l.ignoreRenewals()
 	for {
-		since, err := l.take(ctx)
+		since, err := l.acquire(ctx)
 		switch {
 		case err == nil:
 			l.trouble = episode{}
@@ -191,7 +191,7 @@ type tenancy struct {
 	ours bool   // held, and written by this competitor
 }
 
-func (l *lease) look(ctx context.Context) (tenancy, error) {
+func (l *lease) readHolder(ctx context.Context) (tenancy, error) {
 	m, err := l.b.lastFromLeader(ctx, kvStream+events.BucketLeases, kvKey(events.BucketLeases, l.name))
 	if errors.Is(err, ErrNotFound) {
 		return tenancy{}, nil
@@ -206,10 +206,10 @@ func (l *lease) isOrphaned(m stored) bool {
 	return l.process != "" && process != "" && process != l.process
 }
 
-// take takes the lease if it is free, and returns the time just before the write. If somebody else holds it, it returns
+// acquire takes the lease if it is free, and returns the time just before the write. If somebody else holds it, it returns
 // ErrConflict.
-func (l *lease) take(ctx context.Context) (since time.Time, err error) {
-	t, err := l.look(ctx)
+func (l *lease) acquire(ctx context.Context) (since time.Time, err error) {
+	t, err := l.readHolder(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -336,7 +336,7 @@ func (l *lease) renew(ctx context.Context) renewal {
 		return again
 	}
 	// Somebody wrote: a successor, or this process in a call whose reply was lost.
-	t, err := l.look(ctx)
+	t, err := l.readHolder(ctx)
 	switch {
 	case err != nil:
 		return again
@@ -354,7 +354,7 @@ func (l *lease) letGo() {
 	ctx, stop := context.WithTimeout(context.Background(), letGoWait)
 	defer stop()
 	for {
-		t, err := l.look(ctx)
+		t, err := l.readHolder(ctx)
 		if err != nil || !t.ours {
 			return
 		}

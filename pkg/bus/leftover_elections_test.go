@@ -92,9 +92,7 @@ func TestLeftovers(t *testing.T) {
 func consumersOf(t *testing.T, b *bus.Bus) func(func(string) bool) {
 	t.Helper()
 	return func(yield func(string) bool) {
-		s, err := b.JetStream().Stream(within(t), events.StreamOutages)
-		must(t, err)
-		for name := range s.ConsumerNames(within(t)).Name() {
+		for name := range streamOf(t, b, events.StreamOutages).ConsumerNames(within(t)).Name() {
 			if !yield(name) {
 				return
 			}

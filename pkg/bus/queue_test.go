@@ -18,8 +18,12 @@ import (
 
 func pending(t testing.TB, b *bus.Bus) uint64 {
 	t.Helper()
-	n, err := b.PendingNotices(within(t))
-	must(t, err)
+	var n uint64
+	eventually(t, "the number of notices", func() bool {
+		var err error
+		n, err = b.PendingNotices(within(t))
+		return err == nil
+	})
 	return n
 }
 
@@ -64,10 +68,14 @@ func noticesOnce(t *testing.T, c *bustest.Cluster) {
 		t.Errorf("when all are sent, %d notices wait since %v: %v", waiting, oldest, err)
 	}
 	var ids []string
-	must(t, c.Bus(1).Deliveries(within(t), time.Time{}, func(d events.Delivery) error {
-		ids = append(ids, d.Notice)
-		return nil
-	}))
+	eventually(t, "a delivery", func() bool { // Any member answers, and its copy may lag behind.
+		ids = nil
+		err := c.Bus(1).Deliveries(within(t), time.Time{}, func(d events.Delivery) error {
+			ids = append(ids, d.Notice)
+			return nil
+		})
+		return err == nil && len(ids) > 0
+	})
 	if len(ids) != 1 || ids[0] != n.ID {
 		t.Errorf("deliveries %v, want one of %s", ids, n.ID)
 	}
@@ -157,7 +165,7 @@ func turns(t *testing.T, c *bustest.Cluster) {
 	asking := func(n int) {
 		t.Helper()
 		eventually(t, fmt.Sprintf("%d ask for a notice", n), func() bool {
-			info, err := cons.Info(within(t))
+			info, err := cons.Info(oneTry(t))
 			return err == nil && info.NumWaiting == n
 		})
 	}
@@ -186,9 +194,8 @@ func turns(t *testing.T, c *bustest.Cluster) {
 	if got := receive(t, "a notice, when nobody else asks", handled); got != last {
 		t.Errorf("handled %s, want %s", got, last)
 	}
-	queue, err := c.Bus(0).JetStream().Stream(within(t), events.StreamNotices)
-	must(t, err)
-	must(t, queue.Purge(within(t)))
+	queue := streamOf(t, c.Bus(0), events.StreamNotices)
+	eventually(t, "the queue to be purged", func() bool { return queue.Purge(oneTry(t)) == nil })
 	eventually(t, "an empty queue", func() bool { return pending(t, c.Bus(0)) == 0 })
 }
 

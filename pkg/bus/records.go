@@ -115,19 +115,24 @@ type Found struct {
 	Waits     int    // the round of its record; 0: it has none
 	Queued    uint64 // its place in the send queue; 0: it is not there
 	Delivered *events.Delivery
+	// Notice is the notice itself, if it waits or is queued. It is nil, too, if a newer version queued what this one can't read.
+	Notice *events.Notice
 }
 
 // FindNotice searches the records, the queue and the deliveries for a notice.
 func (b *Bus) FindNotice(ctx context.Context, notice string) (f Found, err error) {
 	switch w, err := b.WaitingNotice(ctx, notice); {
 	case err == nil:
-		f.Waits = w.Notice.Waited.Round
+		f.Waits, f.Notice = w.Notice.Waited.Round, &w.Notice
 	case !errors.Is(err, ErrNotFound):
 		return f, err
 	}
 	switch m, err := b.lastFromLeader(ctx, events.StreamNotices, events.NoticeSubject(notice)); {
 	case err == nil:
 		f.Queued = m.seq
+		if n, err := events.Decode[events.Notice](m.subject, m.data); err == nil {
+			f.Notice = &n
+		}
 	case !errors.Is(err, ErrNotFound):
 		return f, err
 	}

@@ -27,10 +27,11 @@ func waitingOnce(t *testing.T, c *bustest.Cluster) {
 	must(t, c.Bus(0).PutWaiting(within(t), waitingNotice(n, 1)))
 	must(t, c.Bus(1).PutWaiting(within(t), waitingNotice(n, 1))) // after a lost reply
 	eventually(t, "it is counted", func() bool { return pending(t, c.Bus(2)) == before+1 })
-	if all, err := c.Bus(1).WaitingNotices(within(t), 100); err != nil || len(all) != int(before)+1 {
-		t.Errorf("%d notices are listed, %v", len(all), err)
-	}
-	if f, err := c.Bus(2).FindNotice(within(t), n.ID); err != nil || f.Waits != 1 || f.Queued != 0 || f.Delivered != nil {
+	eventually(t, "it is listed once", func() bool { // Any member answers, and its copy may lag behind.
+		all, err := c.Bus(1).WaitingNotices(within(t), 100)
+		return err == nil && len(all) == int(before)+1
+	})
+	if f, err := c.Bus(2).FindNotice(within(t), n.ID); err != nil || f.Waits != 1 || f.Queued != 0 || f.Delivered != nil || f.Notice == nil || f.Notice.ID != n.ID {
 		t.Errorf("it is found as %+v, %v", f, err)
 	}
 	old, err := c.Bus(0).WaitingNotice(within(t), n.ID)
@@ -61,7 +62,7 @@ func waitingOnce(t *testing.T, c *bustest.Cluster) {
 		stop()
 	})
 	must(t, c.Bus(2).QueueWaiting(within(t), n.ID))
-	if f, err := c.Bus(2).FindNotice(within(t), n.ID); err != nil || f.Waits != 0 || f.Queued == 0 {
+	if f, err := c.Bus(2).FindNotice(within(t), n.ID); err != nil || f.Waits != 0 || f.Queued == 0 || f.Notice == nil || f.Notice.ID != n.ID {
 		t.Errorf("when it is due again it is found as %+v, %v", f, err)
 	}
 	ctx, stop = context.WithCancel(t.Context())

@@ -151,7 +151,7 @@ func TestRecall(t *testing.T) {
 	recall("something", begin(2*RememberAfter), 1)
 	recall("too early", begin(RememberAfter/2), 0)
 	known := begin(2 * RememberAfter)
-	known.hand(&events.Catalog{})
+	known.deliver(&events.Catalog{})
 	recall("something was read", known, 0)
 }
 

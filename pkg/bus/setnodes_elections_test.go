@@ -46,7 +46,7 @@ func TestSetNodes(t *testing.T) {
 	must(t, b2.Ready(within(t)))
 	copies := func(n int) func() bool {
 		return func() bool {
-			s, err := b0.JetStream().Stream(within(t), events.StreamOutages)
+			s, err := b0.JetStream().Stream(oneTry(t), events.StreamOutages)
 			return err == nil && s.CachedInfo().Config.Replicas == n && len(s.CachedInfo().Cluster.Replicas) == n-1
 		}
 	}

@@ -113,7 +113,7 @@ const pullMost = 100
 // goes to one of all processes that call it. handle ends the task with Done, Postpone or Retry; otherwise the notice comes again
 // after a growing delay. ConsumeNotices blocks until ctx ends and the last handle has returned; handle's context ends with it.
 func (b *Bus) ConsumeNotices(ctx context.Context, parallel int, handle func(context.Context, *Task)) error {
-	h := hands{free: make(chan struct{}, max(parallel, 1))}
+	h := slots{free: make(chan struct{}, max(parallel, 1))}
 	err := b.keepPulling(ctx, consumerOf(events.StreamNotices, events.ConsumerSend), func(ctx context.Context, cons jetstream.Consumer) error {
 		return b.pullNotices(ctx, cons, &h, handle)
 	})
@@ -121,15 +121,15 @@ func (b *Bus) ConsumeNotices(ctx context.Context, parallel int, handle func(cont
 	return err
 }
 
-// hands are the places for notices that one caller of ConsumeNotices can handle at the same time.
-type hands struct {
-	free chan struct{} // full when no hand is free
+// slots are the places for notices that one caller of ConsumeNotices can handle at the same time.
+type slots struct {
+	free chan struct{} // full when no slot is free
 	busy sync.WaitGroup
 	turn turn
 }
 
-// take waits for a free hand and takes it, and as many more as are free, up to most.
-func (h *hands) take(ctx context.Context, most int) int {
+// reserve waits for a free slot and reserves it, and as many more as are free, up to most.
+func (h *slots) reserve(ctx context.Context, most int) int {
 	select {
 	case h.free <- struct{}{}:
 	case <-ctx.Done():
@@ -145,10 +145,10 @@ func (h *hands) take(ctx context.Context, most int) int {
 	return most
 }
 
-// pullNotices requests a notice for each free hand, and handles them as they arrive. It is no error if fewer arrive within
+// pullNotices requests a notice for each free slot, and handles them as they arrive. It is no error if fewer arrive within
 // pullWait.
-func (b *Bus) pullNotices(ctx context.Context, cons jetstream.Consumer, h *hands, handle func(context.Context, *Task)) error {
-	n := h.take(ctx, min(cap(h.free), pullMost))
+func (b *Bus) pullNotices(ctx context.Context, cons jetstream.Consumer, h *slots, handle func(context.Context, *Task)) error {
+	n := h.reserve(ctx, min(cap(h.free), pullMost))
 	defer func() {
 		for range n {
 			<-h.free
@@ -171,7 +171,7 @@ func (b *Bus) pullNotices(ctx context.Context, cons jetstream.Consumer, h *hands
 		if err != nil {
 			return err
 		}
-		n-- // This hand is busy from now on.
+		n-- // This slot is busy from now on.
 		h.busy.Go(func() {
 			defer func() { <-h.free }()
 			own := newOwnership(asked)

@@ -111,6 +111,9 @@ func start(t testing.TB, folders []string, sources []key.Source) *Cluster {
 	if t.Failed() {
 		t.FailNow()
 	}
+	if n > 1 {
+		c.settleLeaders()
+	}
 	return c
 }
 
