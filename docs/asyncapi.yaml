@@ -603,7 +603,7 @@ components:
         about: {type: string, description: The subject on which the event is published when it is committed.}
         event: {$ref: '#/components/schemas/Id', description: Of the event that people are notified of.}
         claim: {type: boolean, description: 'The mailer is notifying people now. False: it has notified them.'}
-        queued: {type: boolean, description: 'The mailer has only queued the notifications. Nobody else should notify people now.'}
+        queued: {type: boolean, description: 'The notifications go through the queue. Nobody else should notify people now.'}
         recipients: {type: array, maxItems: 10000, items: {type: string}}
         decided: {type: string, format: date-time, description: When the event was decided.}
         time: {type: string, format: date-time, description: 'When people were notified, or when the mailer announced it.'}

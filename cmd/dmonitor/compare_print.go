@@ -29,7 +29,7 @@ func (c compareCmd) print(a *app, r history.Report, since time.Time) error {
 		fmt.Fprintf(w, "\nOnly %s reported:\n", tool)
 		var rows [][]string
 		for _, m := range r.There {
-			rows = append(rows, []string{moment(m.Alarm.From), ourName(m), m.Alarm.Name + ": " + said(m.Alarm), votesOf(m)})
+			rows = append(rows, []string{moment(m.Alarm.From), ourName(m), m.Alarm.Name + ": " + alarmText(m.Alarm), votesOf(m)})
 		}
 		table(w, []string{"WHEN", "CHECK", strings.ToUpper(tool), "DMONITOR"}, rows)
 	}
@@ -52,7 +52,7 @@ func (c compareCmd) print(a *app, r history.Report, since time.Time) error {
 	if len(r.Unknown) > 0 {
 		fmt.Fprintln(w, "\nNot compared, because dmonitor has no such check, or didn't run it then:")
 		for _, u := range r.Unknown {
-			fmt.Fprintf(w, "%s  %s  %s\n", moment(u.From), u.Name, said(u))
+			fmt.Fprintf(w, "%s  %s  %s\n", moment(u.From), u.Name, alarmText(u))
 		}
 	}
 	if r.Others > 0 {
@@ -78,7 +78,7 @@ func notifiedOf(r history.Report) string {
 	return fmt.Sprintf(", and would have notified people of %d (withheld: %s)", r.Notified, strings.Join(why, ", "))
 }
 
-func said(a history.Alarm) string {
+func alarmText(a history.Alarm) string {
 	switch {
 	case a.Warning:
 		return strings.TrimSpace("only a warning: " + a.Text)

@@ -98,7 +98,8 @@ func (s *status) findBlind(time.Time) (found []finding) {
 			found = append(found, finding{What: "BLIND", Text: fmt.Sprintf("and %d more", len(s.Blind)-i+s.moreBlind)})
 			break
 		}
-		f := finding{What: "BLIND", Text: fmt.Sprintf("%s  too few nodes can run this check: %d of %d sites%s", b.Check, b.Able, b.Agree, because(b.Why))}
+		needed := events.Count(b.Agree, events.Voter(events.NodesHaveSites(s.Nodes)))
+		f := finding{What: "BLIND", Text: fmt.Sprintf("%s  too few nodes can run this check: %d of %s%s", b.Check, b.Able, needed, because(b.Why))}
 		if len(b.Why) == 0 && b.Agree > 1 {
 			f.Remedy = "add a node, or set DMONITOR_AGREE=1 to trust a single node"
 		}

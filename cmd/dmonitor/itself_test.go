@@ -86,7 +86,7 @@ func TestItself(t *testing.T) {
 				s.members.Nodes[1].Version = "v2"
 				s.Blind = []blindCheck{{Check: up, Able: 1, Agree: 2}, {Check: down, Able: 1, Agree: 2}}
 			}, false,
-			"  BLIND  up.example.com/ssh  too few nodes can run this check: 1 of 2 sites\n  BLIND  down.example.com/ssh  too few nodes can run this check: 1 of 2 sites\n" +
+			"  BLIND  up.example.com/ssh  too few nodes can run this check: 1 of 2 nodes\n  BLIND  down.example.com/ssh  too few nodes can run this check: 1 of 2 nodes\n" +
 				"  hint:  add a node, or set DMONITOR_AGREE=1 to trust a single node\n" +
 				"  VERSIONS  the nodes run different versions, which works: v1 on a; v2 on b\n  hint:  finish the upgrade, one node at a time\n\n",
 		},

@@ -98,9 +98,9 @@ func eventLine(o events.Outage) string {
 	}
 }
 
-// howSure returns the number of sites that reported DOWN, and of those that were able to judge.
+// howSure returns the number of nodes or sites that reported DOWN, and of those that were able to judge.
 func howSure(o events.Outage) string {
-	return fmt.Sprintf("%d of %s", len(o.Witnesses(events.Down)), events.Count(o.Able, "site"))
+	return fmt.Sprintf("%d of %s", len(o.Witnesses(events.Down)), events.Count(o.Able, events.Voter(events.HaveSites(o.Votes))))
 }
 
 // seen lists the first lines of the plugins' outputs from the nodes with this vote, each text once: "fra, nyc: connection refused".

@@ -101,7 +101,7 @@ func (s selection) replay(ctx context.Context, b *bus.Bus) (*replayView, error) 
 	take := func(r events.Round) error {
 		if s.wants(r.Check, r.Ended) {
 			id := events.EventID(r.Outage, eventOf(r.Verdict))
-			v.take(r, log[id])
+			v.replay(r, log[id])
 			delete(log, id)
 		}
 		return nil

@@ -70,7 +70,7 @@ func (s *story) report(what string) {
 func (s *story) replay(agree int) *replayView {
 	v := newReplayView(selection{from: s.now.Add(-24 * time.Hour), to: s.now, agree: agree})
 	for _, r := range s.rounds {
-		v.take(r, s.log[events.EventID(r.Outage, eventOf(r.Verdict))])
+		v.replay(r, s.log[events.EventID(r.Outage, eventOf(r.Verdict))])
 	}
 	return v
 }

@@ -48,8 +48,8 @@ func newReplayView(s selection) *replayView {
 	}
 }
 
-// take replays one round and adds its outcome. event is its message in the log; nil: there is none.
-func (v *replayView) take(r events.Round, event []byte) {
+// replay replays one round and adds its outcome. event is its message in the log; nil: there is none.
+func (v *replayView) replay(r events.Round, event []byte) {
 	v.count(r.Verdict)
 	row := replayRow{Check: r.Check, Round: r.ID, Time: r.Ended, Was: r.Verdict, Reason: r.Reason}
 	got, err := round.Replay(r, v.Agree)

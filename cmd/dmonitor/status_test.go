@@ -78,7 +78,7 @@ func TestStatusOfLoneNode(t *testing.T) {
 		t.Errorf("summary %q, want %q", s.Summary, want)
 	}
 	out := screen(s)
-	for _, want := range []string{"DOWN   down.example.com/ssh  for 1 min", "BLIND  up.example.com/ssh  too few nodes can run this check: 1 of 2 sites", "DMONITOR_AGREE=1"} {
+	for _, want := range []string{"DOWN   down.example.com/ssh  for 1 min", "BLIND  up.example.com/ssh  too few nodes can run this check: 1 of 2 nodes", "DMONITOR_AGREE=1"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)
 		}
@@ -108,7 +108,7 @@ func TestStatusShowsCausesFirst(t *testing.T) {
 	for line := range strings.Lines(screen(s)) {
 		if check, ok := strings.CutPrefix(line, "  DOWN   "); ok {
 			check, _, _ = strings.Cut(check, " ")
-			_, behind, _ := strings.Cut(line, "sites)")
+			_, behind, _ := strings.Cut(line, "nodes)")
 			got = append(got, check+behind)
 		} else if strings.Contains(line, "refused") {
 			got = append(got, line)
@@ -188,7 +188,7 @@ func TestStatusRepeatsNothing(t *testing.T) {
 	}}}
 	out := screen(s)
 	for _, want := range []string{
-		"  TROUBLE  " + why + "\n", ": 1 of 2 sites: fra, nyc are down; osaka reports UNKNOWN (no key); paris, rome have no check_x they can run\n",
+		"  TROUBLE  " + why + "\n", ": 1 of 2 nodes: fra, nyc are down; osaka reports UNKNOWN (no key); paris, rome have no check_x they can run\n",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)

@@ -90,7 +90,7 @@ type Told struct {
 	About      string    `json:"about"`            // Uncommitted.About
 	Event      string    `json:"event"`            // id of the event
 	Claim      bool      `json:"claim"`            // true: the mailer is about to notify them; false: it has
-	Queued     bool      `json:"queued,omitempty"` // it has only queued the notifications, so nobody else should notify them now
+	Queued     bool      `json:"queued,omitempty"` // the notifications go through the queue, so nobody else should notify them now
 	Recipients []string  `json:"recipients"`       // sorted
 	Decided    time.Time `json:"decided"`          // when the arbiter decided
 	Time       time.Time `json:"time"`             // when people were notified, or when the mailer claimed it

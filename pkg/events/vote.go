@@ -78,6 +78,24 @@ func Sites(votes []NodeVote, v Vote) []string {
 	return sortedKeys(bySite, func(got Vote) bool { return got == v })
 }
 
+// HaveSites reports whether any of the nodes has a site with another name than its own.
+func HaveSites(votes []NodeVote) bool {
+	return slices.ContainsFunc(votes, func(v NodeVote) bool { return v.Site != v.Node })
+}
+
+// NodesHaveSites is HaveSites for the nodes that are up.
+func NodesHaveSites(nodes []Presence) bool {
+	return slices.ContainsFunc(nodes, func(p Presence) bool { return p.Site != p.Node })
+}
+
+// Voter returns the word for what has one vote: "site" if nodes have sites, otherwise "node".
+func Voter(haveSites bool) string {
+	if haveSites {
+		return "site"
+	}
+	return "node"
+}
+
 // mergeVotes merges the votes of two nodes of one site: up wins over down, and down over none.
 func mergeVotes(a, b Vote) Vote {
 	switch {

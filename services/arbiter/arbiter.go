@@ -87,7 +87,8 @@ type Arbiter struct {
 	troubles    *trouble.State
 	troubleWake time.Time // when troubles needs a tick; zero: never
 	now         time.Time // never runs backwards
-	began       time.Time
+	created     time.Time // with the process
+	began       time.Time // of Run, which may have waited for the log
 	door        round.Door
 	dismissals  *rate.Limiter // of rounds to be stored
 	there       attendance
@@ -124,7 +125,7 @@ func New(o Options) (*Arbiter, error) {
 	}
 	a := &Arbiter{
 		bus: o.Bus, node: o.Node, data: o.Data, log: o.Log, key: o.Key, problems: o.Problems, pulse: o.Pulse,
-		inputs: make(chan input, queue),
+		created: time.Now(), inputs: make(chan input, queue),
 		reread: make(chan struct{}, 1), calls: make(chan func()), writing: make(chan struct{}, writers),
 		rounds: make(chan *round.Ended, roundsWaiting),
 		saves:  make(chan []events.Uncommitted, 1), noting: make(chan map[string]string, 1),

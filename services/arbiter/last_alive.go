@@ -56,9 +56,10 @@ func markAlive(data string, now time.Time) error {
 	return nil
 }
 
-// wakeUp determines for how long no arbiter ran here.
+// wakeUp determines for how long dmonitor did not run here. The gap ends with the start of the process: the prober already runs checks
+// while the arbiter waits for the log, and those results must not hide the gap.
 func (a *Arbiter) wakeUp(ctx context.Context) round.Slept {
-	gap, err := slept(a.data, a.began)
+	gap, err := slept(a.data, a.created)
 	if err != nil {
 		a.log.Warn().Err(err).Msg("recoveries while dmonitor was down won't be reported as late")
 	}

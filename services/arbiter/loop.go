@@ -20,7 +20,7 @@ func (a *Arbiter) loop(ctx context.Context) {
 	for ctx.Err() == nil {
 		select {
 		case in := <-a.inputs:
-			a.take(ctx, in)
+			a.handleInput(ctx, in)
 			continue
 		default:
 		}
@@ -32,7 +32,7 @@ func (a *Arbiter) loop(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case in := <-a.inputs:
-			a.take(ctx, in)
+			a.handleInput(ctx, in)
 		case <-wake.C:
 			a.tick(ctx)
 		case <-second.C:
@@ -59,8 +59,8 @@ func (a *Arbiter) tick(ctx context.Context) {
 	}
 }
 
-// take handles one queued input.
-func (a *Arbiter) take(ctx context.Context, i input) {
+// handleInput handles one queued input.
+func (a *Arbiter) handleInput(ctx context.Context, i input) {
 	if i.at.After(a.now) {
 		a.now = i.at
 	}
@@ -203,7 +203,7 @@ func (a *Arbiter) everySecond(ctx context.Context) {
 		if count {
 			a.countHour()
 		}
-		a.lookForFindings(ctx, now)
+		a.updateFindings(ctx, now)
 		a.reportNotBlind(ctx)
 	}
 	a.reportSites()
@@ -212,6 +212,6 @@ func (a *Arbiter) everySecond(ctx context.Context) {
 	a.count(count || round.Size(a.state) <= checksPerSecond/10)
 	a.messages.overload(now, a.slow.Load(), a.late)
 	if a.known && !a.messages.loneLogged && now.Sub(a.began) > events.PresenceTimeout {
-		a.messages.lone(round.Overview(a.state), a.there.sites())
+		a.messages.lone(round.Overview(a.state), a.there.sites(), events.Voter(a.there.sites() < len(a.there.nodes)))
 	}
 }

@@ -119,7 +119,7 @@ func (m *messages) started(views []round.View, troubles []events.Trouble) {
 }
 
 // lone logs once, when checks are configured, if there are too few sites to declare any outage.
-func (m *messages) lone(checks []round.View, sites int) {
+func (m *messages) lone(checks []round.View, sites int, voter string) {
 	need := 0
 	for _, v := range checks {
 		if v.Configured {
@@ -130,7 +130,7 @@ func (m *messages) lone(checks []round.View, sites int) {
 	if sites >= need {
 		return
 	}
-	m.log.Warn().Msg(fmt.Sprintf("blind: %d of %d needed sites; add a node, or set DMONITOR_AGREE=1 to trust a single node", sites, need))
+	m.log.Warn().Msgf("blind: %d of %d needed %ss; add a node, or set DMONITOR_AGREE=1 to trust a single node", sites, need, voter)
 }
 
 // uncommitted logs that the mailers get an event that can't be committed.

@@ -207,7 +207,7 @@ func BenchmarkResult(b *testing.B) {
 			results = append(results, &events.Result{Node: n, Site: n, Check: c, Status: events.OK, Elapsed: events.Millis((20 + 30*j + i%7) * int(time.Millisecond))})
 		}
 	}
-	a.take(ctx, input{in: round.CatalogChanged{Checks: events.Catalog{Checks: checks}.Sorted()}, at: now})
+	a.handleInput(ctx, input{in: round.CatalogChanged{Checks: events.Catalog{Checks: checks}.Sorted()}, at: now})
 	a.logRead = true
 	ids := strings.Split("abcdefghijklmnopqrstuvwxyz", "")
 	for _, counted := range []bool{false, true} {
@@ -219,7 +219,7 @@ func BenchmarkResult(b *testing.B) {
 				r := results[n%len(results)]
 				r.ID = ids[n/len(results)%len(ids)] // more than are known again
 				now = now.Add(time.Microsecond)
-				a.take(ctx, input{in: round.Arrived{Result: r}, at: now})
+				a.handleInput(ctx, input{in: round.Arrived{Result: r}, at: now})
 			}
 		})
 	}

@@ -194,7 +194,7 @@ func TestRemembersInTime(t *testing.T) {
 	a.uncommitted.add(uncommittedMajority(decided))
 	ctx := t.Context()
 	steps := []func(){
-		func() { a.take(ctx, input{in: nil, at: time.Now()}) },
+		func() { a.handleInput(ctx, input{in: nil, at: time.Now()}) },
 		func() {
 			a.known = true
 			a.proposeUncommitted(ctx)

@@ -37,7 +37,7 @@ func TestLoneNode(t *testing.T) {
 	a := startArbiter(t, l.cluster.Bus(0), l.cluster.Name(0))
 	l.all(check, events.Fail)
 	testkit.Eventually(t, "the remedy is logged", func() bool {
-		return a.logged("blind: 1 of 2 needed sites; add a node, or set DMONITOR_AGREE=1 to trust a single node")
+		return a.logged("blind: 1 of 2 needed nodes; add a node, or set DMONITOR_AGREE=1 to trust a single node")
 	})
 	testkit.Eventually(t, "the check is blind", func() bool { return a.view(check).Blind })
 	testkit.Eventually(t, "the suspicion is dismissed", func() bool { return a.logged("dismissed: only p0 reports DOWN") })
@@ -60,6 +60,12 @@ func TestTrustOnePairOfEyes(t *testing.T) {
 // TestLateRecovery: a node was off for an hour, and a check that was down before is up now. The event says since when it may
 // have been up, and the metrics show the arbiter's state.
 func TestLateRecovery(t *testing.T) {
+	t.Parallel()
+	t.Run("the arbiter starts first", func(t *testing.T) { lateRecovery(t, false) })
+	t.Run("checks run while the arbiter waits for the log", func(t *testing.T) { lateRecovery(t, true) })
+}
+
+func lateRecovery(t *testing.T, checksFirst bool) {
 	t.Parallel()
 	l := newLab(t, bustest.New(t, 1), 1)
 	b, data, registry := l.cluster.Bus(0), t.TempDir(), prometheus.NewRegistry()
@@ -85,7 +91,16 @@ func TestLateRecovery(t *testing.T) {
 	if err := markAlive(data, time.Now().Add(-time.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	a = startWith(t, Options{Bus: b, Node: "n0", Data: data})
+	a = startWith(t, Options{Bus: b, Node: "n0", Data: data}, func(*Arbiter) {
+		if !checksFirst {
+			return
+		}
+		l.all(check, events.OK)
+		testkit.Eventually(t, "an OK is stored", func() bool {
+			last, err := b.LastResults(t.Context())
+			return err == nil && len(last) == 1 && last[0].Status == events.OK
+		})
+	})
 	testkit.Eventually(t, "the gap is logged", func() bool { return a.logged("dmonitor did not run here for 1h0m") })
 	l.all(check, events.OK)
 	testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
@@ -197,9 +212,9 @@ func TestOldResultsAreNoVotes(t *testing.T) {
 				Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)},
 				Interval: events.Millis(time.Minute), Agree: 1,
 			}
-			a.take(ctx, input{in: round.CatalogChanged{Checks: []events.Definition{def}}, at: at})
+			a.handleInput(ctx, input{in: round.CatalogChanged{Checks: []events.Definition{def}}, at: at})
 			r := &events.Result{ID: "1", Node: "nyc", Site: "nyc", Check: check, Status: events.Fail}
-			a.take(ctx, input{in: round.Arrived{Result: r}, at: at})
+			a.handleInput(ctx, input{in: round.Arrived{Result: r}, at: at})
 			v, _ := round.ViewOf(a.state, check)
 			if v.Pending != nil || v.Round != "" || len(v.Words) != 1 {
 				t.Errorf("an old result led to %+v", v)

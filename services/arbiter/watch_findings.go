@@ -33,8 +33,8 @@ type findingWatch struct {
 	odd  uint64 // round.Oddities then
 }
 
-// lookForFindings does what is due, without waiting for the bus.
-func (a *Arbiter) lookForFindings(ctx context.Context, now time.Time) {
+// updateFindings does what is due, without waiting for the bus.
+func (a *Arbiter) updateFindings(ctx context.Context, now time.Time) {
 	w := &a.findings
 	if !a.known || !a.logRead || w.busy || now.Before(w.next) {
 		return

@@ -25,7 +25,12 @@ func warningIsStoredOnce(t *testing.T, c *bustest.Cluster) {
 		return open(arbiters[0])+open(arbiters[1])+open(arbiters[2]) == 3
 	})
 	read := func() bus.StoredFinding {
-		all, err := c.Bus(0).Findings(t.Context())
+		var all []bus.StoredFinding
+		var err error
+		testkit.Eventually(t, "the copy that answers has the warning", func() bool {
+			all, err = c.Bus(0).Findings(t.Context())
+			return err != nil || len(all) > 0
+		})
 		if err != nil || len(all) != 1 {
 			t.Fatalf("%v; findings %+v", err, all)
 		}

@@ -167,7 +167,7 @@ func TestPages(t *testing.T) {
 	s.result(ssh, "fra", events.Fail, nasty)
 	s.until("/", `data-state="doubt"`)
 	o := s.open(ssh, nasty)
-	s.until("/", `data-outage="`+o.Outage+`"`, "1 DOWN, 0 OK", "2 of 2 sites report DOWN")
+	s.until("/", `data-outage="`+o.Outage+`"`, "1 DOWN, 0 OK", "2 of 2 nodes report DOWN")
 
 	for _, who := range []string{"a@example.com", "b@example.com"} {
 		n := events.Notice{ID: events.NoticeID(o.Outage, o.Event, who), Recipient: who, Created: time.Now(), Outage: o}

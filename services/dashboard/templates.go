@@ -89,6 +89,7 @@ var functions = template.FuncMap{
 	"partly":   board.Partly,
 	"lacking":  lacking,
 	"counted":  counted,
+	"voter":    func(votes []events.NodeVote) string { return events.Voter(events.HaveSites(votes)) },
 	"calm": func(all []board.Problem) []board.Problem {
 		return slices.DeleteFunc(slices.Clone(all), func(p board.Problem) bool { return p.Urgent })
 	},

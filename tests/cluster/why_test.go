@@ -88,7 +88,7 @@ func TestWhy(t *testing.T) {
 	}
 
 	f.down(1)
-	out := f.why(`not notified: only node-2 reported DOWN \(1 site, 2 needed\); node-1 and node-3 reported OK .*`)
+	out := f.why(`not notified: only node-2 reported DOWN \(1 node, 2 needed\); node-1 and node-3 reported OK .*`)
 	if !regexp.MustCompile(`(?m)^node-2 +FAIL no route to host +.*\d+ ms$`).MatchString(out) {
 		t.Errorf("no vote of node-2:\n%s", out)
 	}

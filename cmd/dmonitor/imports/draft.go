@@ -136,8 +136,8 @@ func (d *draft) todo(where, name, format string, args ...any) {
 	d.result.Todo = append(d.result.Todo, note(where, name, format, args...))
 }
 
-// look adds something that is converted, but different from before.
-func (d *draft) look(where, name, format string, args ...any) {
+// addDifference adds something that is converted, but different from before.
+func (d *draft) addDifference(where, name, format string, args ...any) {
 	d.result.Look = append(d.result.Look, note(where, name, format, args...))
 }
 

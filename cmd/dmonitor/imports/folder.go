@@ -43,7 +43,7 @@ func (d *draft) write() {
 			case here && d.Node != "":
 				c.alone = true
 			case here && !c.alone:
-				d.look(c.where, c.name, "each node checks itself under the address %s; write the machine's own address, or repeat the import with --node NODE",
+				d.addDifference(c.where, c.name, "each node checks itself under the address %s; write the machine's own address, or repeat the import with --node NODE",
 					cmp.Or(h.address, h.name))
 			}
 		}
@@ -98,7 +98,7 @@ func (d *draft) writeCheck(c *check) {
 	mode := fs.FileMode(modePlain)
 	if c.secret {
 		mode = modeSecret
-		d.look(c.where, c.name, "its arguments contain a secret, so its file has the mode 0640")
+		d.addDifference(c.where, c.name, "its arguments contain a secret, so its file has the mode 0640")
 	}
 	d.result.Checks++
 	if c.groups > 0 {

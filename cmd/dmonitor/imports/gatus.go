@@ -116,7 +116,7 @@ func (g *gatus) endpoint(e *tree) {
 		return
 	}
 	for _, text := range wants.unknown {
-		g.look(c.where, c.name, "the condition %s is not converted", text)
+		g.addDifference(c.where, c.name, "the condition %s is not converted", text)
 	}
 	for _, a := range e.get("alerts").items {
 		if kind := a.get("type").text; !a.get("enabled").isFalse() {

@@ -202,7 +202,7 @@ func (n *icinga) convert(c *check, m *macros) {
 		c.beAlive()
 	}
 	if len(m.undecided) > 0 {
-		n.look(c.where, c.name, "a function decides whether its command has %s; left out", strings.Join(m.undecided, ", "))
+		n.addDifference(c.where, c.name, "a function decides whether its command has %s; left out", strings.Join(m.undecided, ", "))
 	}
 	if m.service.get("enable_notifications").text != "false" {
 		for _, to := range n.people[m.service.name] {
@@ -210,7 +210,7 @@ func (n *icinga) convert(c *check, m *macros) {
 		}
 	}
 	if p := n.hoursIn(m.service.get("check_period").text); p != nil && p.name != "24x7" {
-		n.look(c.where, c.name, "Icinga checked only in the period %s; dmonitor always checks", p.name)
+		n.addDifference(c.where, c.name, "Icinga checked only in the period %s; dmonitor always checks", p.name)
 	}
 	n.add(c)
 }

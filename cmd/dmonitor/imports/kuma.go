@@ -301,7 +301,7 @@ func (k *kuma) web(c *check, m monitor) (problem string) {
 		return err.Error()
 	}
 	if m["proxy_id"] != "" && m["proxy_id"] != "null" {
-		k.look(c.where, c.name, "Uptime Kuma used a proxy; dmonitor asks the server itself")
+		k.addDifference(c.where, c.name, "Uptime Kuma used a proxy; dmonitor asks the server itself")
 	}
 	if c.plugin == "https" && m["expiry_notification"] == "1" && !r.insecure {
 		c.args = append(c.args, "-C", "14")
@@ -314,7 +314,7 @@ func (k *kuma) web(c *check, m monitor) (problem string) {
 	case m["type"] == "json-query":
 		option, ok := bodyOption([]string{"", "[BODY]." + strings.TrimPrefix(m["json_path"], "$."), "==", m["expected_value"]})
 		if !ok || m["json_path_operator"] != "" && m["json_path_operator"] != "==" {
-			k.look(c.where, c.name, "what it wants in the JSON is not converted; see -r in docs/plugins.md")
+			k.addDifference(c.where, c.name, "what it wants in the JSON is not converted; see -r in docs/plugins.md")
 			return ""
 		}
 		c.args = append(c.args, option...)

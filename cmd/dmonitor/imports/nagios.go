@@ -209,7 +209,7 @@ func (n *nagios) notify(c *check, x object, kind string) {
 		return
 	}
 	if p := n.hoursIn(f["check_period"]); p != nil {
-		n.look(c.where, c.name, "Nagios checked only in the timeperiod %s; dmonitor always checks", p.name)
+		n.addDifference(c.where, c.name, "Nagios checked only in the timeperiod %s; dmonitor always checks", p.name)
 	}
 	names := list(f["contacts"])
 	for _, g := range list(f["contact_groups"]) {

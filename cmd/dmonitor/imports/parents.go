@@ -16,12 +16,12 @@ func (d *draft) connect() {
 			p := d.byName[strings.ToLower(name)]
 			switch {
 			case p == nil || len(p.checks) == 0:
-				d.look(h.where, h.name, "its parent %s has no check, so it is left out", name)
+				d.addDifference(h.where, h.name, "its parent %s has no check, so it is left out", name)
 			case slices.Contains(parents[h], p):
 			case behind(parents, p, h):
-				d.look(h.where, h.name, "its parent %s is left out, because that one is behind %s", name, h.name)
+				d.addDifference(h.where, h.name, "its parent %s is left out, because that one is behind %s", name, h.name)
 			case len(parents[h]) == events.MaxParents:
-				d.look(h.where, h.name, "its parent %s is left out: a host can have %d", name, events.MaxParents)
+				d.addDifference(h.where, h.name, "its parent %s is left out: a host can have %d", name, events.MaxParents)
 			default:
 				parents[h] = append(parents[h], p)
 			}

@@ -148,7 +148,7 @@ func (d *draft) hoursOf() map[string]string {
 			case hours[address] != "":
 				d.used[strings.Join(p.when, "\n")] = true
 			default:
-				d.look(c.where, c.name, "%s notified %s only in the %s %s; dmonitor notifies at any time: see \"when\" in alert.d", d.tool, address, strings.ToLower(p.kind), p.name)
+				d.addDifference(c.where, c.name, "%s notified %s only in the %s %s; dmonitor notifies at any time: see \"when\" in alert.d", d.tool, address, strings.ToLower(p.kind), p.name)
 			}
 		}
 	}

@@ -173,7 +173,7 @@ func (d *draft) useIncluded(c *check, name string, args []string) bool {
 		if h := host; h == "" || !strings.ContainsFunc(h, isLetter) || !strings.Contains(h, ".") {
 			args = append(args, "--insecure") // No certificate is valid for such a name, and the other plugin doesn't verify it.
 		} else {
-			d.look(c.where, c.name, "dmonitor also verifies the certificate; if that isn't wanted, add --insecure to args")
+			d.addDifference(c.where, c.name, "dmonitor also verifies the certificate; if that isn't wanted, add --insecure to args")
 		}
 	}
 	c.plugin, c.args, c.login = name, args, login

@@ -89,7 +89,7 @@ func (p *prometheus) jobs(file string, list *tree) {
 		}
 		for _, r := range job.get("relabel_configs").items {
 			if r.get("target_label").text == "__param_target" && (r.get("replacement").text != "" && r.get("replacement").text != "$1" || r.get("regex").text != "") {
-				p.look(p.at(r.line), "job "+name, "its targets are rewritten (relabel_configs), which is not done here")
+				p.addDifference(p.at(r.line), "job "+name, "its targets are rewritten (relabel_configs), which is not done here")
 			}
 		}
 		p.targets(job, job.get("static_configs"), file)
@@ -197,7 +197,7 @@ func (p *prometheus) run(c *check, target, name string) (problem string) {
 			}
 		}
 		if len(m.get("tcp", "query_response").items) > 0 {
-			p.look(c.where, c.name, "the dialogue of the module %s is not converted; see -s and -e in docs/plugins.md", name)
+			p.addDifference(c.where, c.name, "the dialogue of the module %s is not converted; see -s and -e in docs/plugins.md", name)
 		}
 	case "dns":
 		c.host, c.plugin, c.address, c.tests = p.host(host, c.where), "dns", true, []string{"dns", testName("dns-" + m.get("dns", "query_name").text)}
@@ -236,7 +236,7 @@ func (p *prometheus) web(c *check, target string, m *tree) (problem string) {
 	for key, option := range map[string][]string{"fail_if_body_not_matches_regexp": {"-r"}, "fail_if_body_matches_regexp": {"--invert-regex", "-r"}} {
 		for i, pattern := range m.get(key).texts() {
 			if i > 0 || len(m.get("fail_if_body_not_matches_regexp").items) > 0 && key == "fail_if_body_matches_regexp" {
-				p.look(c.where, c.name, "a check has one pattern for the page, so %s is not converted", quoteYAML(pattern))
+				p.addDifference(c.where, c.name, "a check has one pattern for the page, so %s is not converted", quoteYAML(pattern))
 				continue
 			}
 			c.args = append(append(c.args, option...), pattern)

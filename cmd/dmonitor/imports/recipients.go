@@ -47,7 +47,7 @@ func (d *draft) direct() {
 		case slices.Equal(expected, c.people):
 			c.people = nil
 		case len(c.people) == 0:
-			d.look(c.where, c.name, "%s notified nobody of it; dmonitor notifies %s", d.tool, strings.Join(expected, ", "))
+			d.addDifference(c.where, c.name, "%s notified nobody of it; dmonitor notifies %s", d.tool, strings.Join(expected, ", "))
 		}
 	}
 }

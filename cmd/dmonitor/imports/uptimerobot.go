@@ -169,7 +169,7 @@ func (r *robot) monitor(line int) {
 		return
 	}
 	if !known {
-		r.look(c.where, c.name, "its interval %q can't be read; dmonitor's default applies", events.Excerpt(r.get("interval")))
+		r.addDifference(c.where, c.name, "its interval %q can't be read; dmonitor's default applies", events.Excerpt(r.get("interval")))
 	}
 	if contacts := r.get("contacts"); strings.Contains(contacts, "@") {
 		c.people = slices.Sorted(slices.Values(r.addresses(contacts, c.where, c.name)))

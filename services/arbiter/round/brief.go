@@ -60,8 +60,8 @@ func (s *State) change(c *check) {
 // Oddities returns a higher number after each input that may have made a check unusual.
 func Oddities(s *State) uint64 { return s.odd }
 
-// look notes the next result of a node.
-func (s *State) look(w *lastResult, r *events.Result) {
+// noteResult notes the next result of a node.
+func (s *State) noteResult(w *lastResult, r *events.Result) {
 	if r.Status != events.OK || w.status != events.OK && w.status != "" {
 		s.odd++
 	}

@@ -71,5 +71,5 @@ func Example() {
 	}
 	// Output:
 	// ask: fra reports FAIL; nyc runs the check now
-	// propose opened: fra and nyc report DOWN at the same moment; 2 sites needed
+	// propose opened: fra and nyc report DOWN at the same moment; 2 nodes needed
 }

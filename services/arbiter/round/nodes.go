@@ -53,7 +53,7 @@ func (s *State) updateBlind(c *check, now time.Time) {
 		s.change(c)
 		s.emit(Decision{
 			Kind: NotBlind, Check: c.Check, Votes: c.latestVotes(), Able: len(able), Agree: c.def.Agree,
-			Reason: fmt.Sprintf("%s can run this check again; %s", list(able), needed(c.def.Agree)),
+			Reason: fmt.Sprintf("%s can run this check again; %s", list(able), needed(c.def.Agree, s.voter())),
 		})
 	case enough:
 		c.shortSince = time.Time{}

@@ -3,6 +3,7 @@ package round
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -25,7 +26,22 @@ type reasons interface {
 }
 
 // plainReasons is the present wording.
-type plainReasons struct{}
+type plainReasons struct {
+	// alwaysSites is for rounds of those releases that said "site" even if no node had one. See firstReasons for how long.
+	alwaysSites bool
+}
+
+// voter returns the word for what has one vote in a round.
+func (p plainReasons) voter(r *round) string {
+	return events.Voter(p.alwaysSites || events.HaveSites(r.votes) || slices.ContainsFunc(r.asked, (*node).hasSite))
+}
+
+// voter returns the word for what has one vote among the nodes that are up.
+func (s *State) voter() string {
+	return events.Voter(slices.ContainsFunc(slices.Collect(maps.Values(s.nodes)), (*node).hasSite))
+}
+
+func (n *node) hasSite() bool { return n.site != n.name }
 
 const clockLayout = "2006-01-02 15:04:05 UTC"
 
@@ -45,11 +61,8 @@ func report(names []string, state string) string {
 	return list(names) + " report " + state
 }
 
-func needed(agree int) string {
-	if agree == 1 {
-		return "1 site needed"
-	}
-	return fmt.Sprintf("%d sites needed", agree)
+func needed(agree int, voter string) string {
+	return fmt.Sprintf("%d %s needed", agree, events.Plural(agree, voter))
 }
 
 // nodes returns the nodes that have answered and whose vote is v.
@@ -84,21 +97,21 @@ func firstLine(s string) string {
 	return events.CleanText(s, 120)
 }
 
-func (plainReasons) opened(r *round) string {
+func (p plainReasons) opened(r *round) string {
 	sites, together := events.Sites(r.votes, events.Down), ""
 	if len(sites) > 1 {
 		together = " at the same moment"
 	}
-	return report(sites, "DOWN") + together + "; " + needed(r.def.Agree)
+	return report(sites, "DOWN") + together + "; " + needed(r.def.Agree, p.voter(r))
 }
 
-func (plainReasons) closed(s *State, c *check, now time.Time) string {
+func (p plainReasons) closed(s *State, c *check, now time.Time) string {
 	up := report(events.Sites(c.round.votes, events.Up), "UP")
 	if doubts := c.possiblyDown(c.round, now); len(doubts) > 0 {
-		return fmt.Sprintf("%s; only %s could still report DOWN, and an outage needs %d sites", up,
-			list(s.mark(doubts, " (not running)")), c.round.def.Agree)
+		return fmt.Sprintf("%s; only %s could still report DOWN, and an outage needs %d %ss", up,
+			list(s.mark(doubts, " (not running)")), c.round.def.Agree, p.voter(c.round))
 	}
-	return up + "; no other site could still report DOWN"
+	return up + "; no other " + p.voter(c.round) + " could still report DOWN"
 }
 
 func (plainReasons) delayed(g *events.Gap) string {
@@ -120,7 +133,7 @@ func (p plainReasons) dismissed(s *State, c *check, r *round, now time.Time) str
 	case len(down) > len(sites):
 		why += fmt.Sprintf(", which is %d of %d needed sites", len(sites), r.def.Agree)
 	case len(down) > 1:
-		why += ", " + needed(r.def.Agree)
+		why += ", " + needed(r.def.Agree, p.voter(r))
 	}
 	return strings.Join(append([]string{why}, p.others(r, events.Up, "UP")...), "; ")
 }
@@ -128,12 +141,12 @@ func (p plainReasons) dismissed(s *State, c *check, r *round, now time.Time) str
 func (p plainReasons) notClosed(s *State, c *check, r *round, now time.Time) string {
 	why := "no node reports UP any more"
 	if up := r.nodes(events.Up); len(up) > 0 {
-		enough := fmt.Sprintf("%d sites are", r.def.Agree)
+		enough := fmt.Sprintf("%d %ss are", r.def.Agree, p.voter(r))
 		if r.def.Agree == 1 {
-			enough = "1 site is"
+			enough = "1 " + p.voter(r) + " is"
 		}
 		why = fmt.Sprintf("only %s; %s could still report DOWN, and %s enough for an outage", report(up, "UP"),
-			cmp.Or(list(s.mark(c.possiblyDown(r, now), " (not running)")), "no site"), enough)
+			cmp.Or(list(s.mark(c.possiblyDown(r, now), " (not running)")), "no "+p.voter(r)), enough)
 	}
 	return strings.Join(append([]string{why}, p.others(r, events.Down, "DOWN")...), "; ")
 }
@@ -195,9 +208,9 @@ func (s *State) whyBlind(c *check, able []string) string {
 	case len(able) > 0:
 		can = "only " + list(able) + " can run this check"
 	case c.def.Sites > 0:
-		can = fmt.Sprintf("none of the %s that should run this check can", events.Count(c.def.Sites, "site"))
+		can = fmt.Sprintf("none of the %s that should run this check can", events.Count(c.def.Sites, s.voter()))
 	}
-	parts := []string{can, needed(c.def.Agree)}
+	parts := []string{can, needed(c.def.Agree, s.voter())}
 	for _, o := range s.obstacles(c) {
 		parts = append(parts, o.Node+" "+o.Reason)
 	}

@@ -31,8 +31,10 @@ func Replay(r events.Round, agree int) (Outcome, error) {
 	if err != nil || agree > 0 || o.Round == nil || o.Round.Reason == r.Reason {
 		return o, err
 	}
-	if first, err := replay(r, agree, firstReasons{}); err == nil && first.Round != nil && first.Round.Reason == r.Reason {
-		return first, nil
+	for _, wording := range []reasons{plainReasons{alwaysSites: true}, firstReasons{}} {
+		if earlier, err := replay(r, agree, wording); err == nil && earlier.Round != nil && earlier.Round.Reason == r.Reason {
+			return earlier, nil
+		}
 	}
 	return o, nil
 }

@@ -129,7 +129,7 @@ func (s *State) arrived(r *events.Result, now time.Time) {
 	if w.vote != events.Up || c.outage != nil {
 		s.change(c)
 	}
-	s.look(w, r)
+	s.noteResult(w, r)
 	w.update(r, now, c.outage != nil)
 	if abstained != (r.Status == events.Unknown) {
 		s.updateBlind(c, now)
@@ -162,7 +162,7 @@ func (s *State) history(r *events.Result, at, now time.Time) {
 	}
 	if w := s.result(c, r.Node, r.Site, now); w.arrived.Before(at) && !w.live {
 		s.change(c)
-		s.look(w, r)
+		s.noteResult(w, r)
 		w.updateFromHistory(r, at, c.outage)
 		if r.Status.Vote() == events.Down && at.After(c.lastDown) {
 			c.lastDown = at

@@ -21,6 +21,7 @@ type Detail struct {
 	Quiet      *Quiet             `json:"quiet,omitempty"`
 	Nodes      []NodeResult       `json:"nodes"` // sorted
 	Conflicts  []events.Conflict  `json:"conflicts"`
+	Voter      string             `json:"-"` // see events.Voter
 }
 
 // Sign returns the name of the sign in front of the check's name.
@@ -37,6 +38,11 @@ type NodeResult struct {
 func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	d := Detail{Quiet: b.quiet(c, now), HostFile: b.catalog.Hosts[c.Host], Nodes: []NodeResult{}, Conflicts: []events.Conflict{}}
 	d.Recipients = append([]string{}, b.catalog.RecipientsOf(c)...)
+	haveSites := false
+	for _, p := range b.nodes { // also those that are away: the word must not change with them
+		haveSites = haveSites || p.Site != p.Node
+	}
+	d.Voter = events.Voter(haveSites)
 	def, ok := b.catalog.Checks[c]
 	if ok {
 		d.Definition = &def

@@ -27,7 +27,7 @@ const (
 // Names lists the gates in their order.
 var Names = []Name{Configured, Checked, Seen, Able, Agreed, Committed, Wanted, Sent}
 
-var labels = map[Name]string{Checked: "checked", Seen: "reported DOWN", Able: "enough sites", Wanted: "notification due"}
+var labels = map[Name]string{Checked: "checked", Seen: "reported DOWN", Able: "enough nodes", Wanted: "notification due"}
 
 // Label returns the name of the gate for people.
 func (n Name) Label() string { return cmp.Or(labels[n], string(n)) }

@@ -37,13 +37,6 @@ func verb(names []string, one, many string) string {
 	return many
 }
 
-func sites(n int) string {
-	if n == 1 {
-		return "1 site"
-	}
-	return fmt.Sprintf("%d sites", n)
-}
-
 // MissingResult returns the text for a node that had not answered when its round ended. A round ends as soon as enough sites agree, so
 // in a decided one the node wasn't late.
 func MissingResult(decided bool) string {

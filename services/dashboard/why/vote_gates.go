@@ -76,18 +76,18 @@ func (m *incident) judged() Gate {
 	able, agree, who := m.ability()
 	switch {
 	case agree == 0:
-		return Gate{State: Unclear, Why: "the number of sites that could judge it is not stored"}
+		return Gate{State: Unclear, Why: "the number of " + m.voter() + "s that could judge it is not stored"}
 	case able >= agree:
-		return Gate{State: Passed, Why: fmt.Sprintf("%s can judge it, %d needed", sites(able), agree)}
+		return Gate{State: Passed, Why: fmt.Sprintf("%s can judge it, %d needed", events.Count(able, m.voter()), agree)}
 	}
-	why := "no site can run this check"
+	why := "no " + m.voter() + " can run this check"
 	switch {
 	case able == len(who) && able > 0:
 		why = fmt.Sprintf("only %s can run this check", list(who))
 	case able > 0:
-		why = "only " + sites(able) + " can run this check"
+		why = "only " + events.Count(able, m.voter()) + " can run this check"
 	}
-	why += ", and " + needed(agree)
+	why += ", and " + m.needed(agree)
 	if m.now() {
 		if _, cannot := m.ableNodes(); len(cannot) > 0 {
 			why += "; " + few(cannot)
@@ -99,14 +99,19 @@ func (m *incident) judged() Gate {
 	return Gate{State: Stopped, lead: "blind", Why: why, Votes: m.votes}
 }
 
+// voter returns "site" or "node". The nodes that are up count too, because there may be no votes.
+func (m *incident) voter() string {
+	return events.Voter(events.HaveSites(m.votes) || events.NodesHaveSites(m.Nodes))
+}
+
 // couldNotCheck names the nodes without a vote, and the reason of the first one.
 func (m *incident) couldNotCheck(nodes []string) string {
 	return few(nodes) + " could not check it" + aside(m.cast(events.None)[0].Output)
 }
 
 // needed returns how many sites have to agree, for the end of a sentence.
-func needed(agree int) string {
-	return fmt.Sprintf("%s %s to agree", sites(agree), verb(make([]string, agree), "has", "have"))
+func (m *incident) needed(agree int) string {
+	return fmt.Sprintf("%s %s to agree", events.Count(agree, m.voter()), verb(make([]string, agree), "has", "have"))
 }
 
 func (m *incident) agreed() Gate {
@@ -132,7 +137,7 @@ func (m *incident) whySure() string {
 	case 0: // the log no longer has the beginning of the outage
 		return "declared DOWN at " + m.clock(m.began)
 	case 1:
-		return witnesses[0] + " reported DOWN, and one site is enough"
+		return witnesses[0] + " reported DOWN, and one " + m.voter() + " is enough"
 	default:
 		return few(witnesses) + " reported DOWN at the same time"
 	}
@@ -144,7 +149,7 @@ func (m *incident) whyAlone(witnesses []string, agree int) string {
 	if len(down) == 0 {
 		return fmt.Sprintf("no node reports DOWN any more (%d needed)", agree)
 	}
-	why := fmt.Sprintf("only %s reported DOWN (%s, %d needed)", few(m.of(events.Down)), sites(len(witnesses)), agree)
+	why := fmt.Sprintf("only %s reported DOWN (%s, %d needed)", few(m.of(events.Down)), events.Count(len(witnesses), m.voter()), agree)
 	why += m.whoReportedOK(slices.MinFunc(down, earlier).Time)
 	if none := m.of(events.None); len(none) > 0 {
 		why += "; " + m.couldNotCheck(none)

@@ -107,7 +107,7 @@ var stopped = []scenario{
 			e.Nodes = e.Nodes[:2]
 			e.Results = []events.NodeVote{vote("fra", events.OK, 0), vote("nyc", events.Unknown, 1)}
 		},
-		why.Able, "blind: only fra can run this check, and 2 sites have to agree; nyc could not check it (UNKNOWN no network here)",
+		why.Able, "blind: only fra can run this check, and 2 nodes have to agree; nyc could not check it (UNKNOWN no network here)",
 	},
 	{
 		"blind, and the only one sees it down", calm(), func(e *why.Evidence) {
@@ -115,21 +115,21 @@ var stopped = []scenario{
 			r.Able = 1
 			e.Rounds = []events.Round{r}
 		},
-		why.Able, "blind: only fra can run this check, and 2 sites have to agree",
+		why.Able, "blind: only fra can run this check, and 2 nodes have to agree",
 	},
 	{
 		"only one", alone(), nil,
-		why.Agreed, "not notified: only fra reported DOWN (1 site, 2 needed); nyc and sgp reported OK 0.2 s later",
+		why.Agreed, "not notified: only fra reported DOWN (1 node, 2 needed); nyc and sgp reported OK 0.2 s later",
 	},
 	{
 		"only one, and the others are quick", alone(), func(e *why.Evidence) { e.Rounds[0].Votes[1].Time, e.Rounds[0].Votes[2].Time = at(7.001), at(7.004) },
-		why.Agreed, "not notified: only fra reported DOWN (1 site, 2 needed); nyc and sgp reported OK at once",
+		why.Agreed, "not notified: only fra reported DOWN (1 node, 2 needed); nyc and sgp reported OK at once",
 	},
 	{
 		"two glitches", alone(), func(e *why.Evidence) {
 			e.Rounds = append(e.Rounds, round(events.Dismissed, vote("nyc", events.Fail, 69), vote("fra", events.OK, 69.1)))
 		},
-		why.Agreed, "not notified: only fra reported DOWN (1 site, 2 needed); nyc and sgp reported OK 0.2 s later; nyc reported DOWN too, but 1 min 2 s later",
+		why.Agreed, "not notified: only fra reported DOWN (1 node, 2 needed); nyc and sgp reported OK 0.2 s later; nyc reported DOWN too, but 1 min 2 s later",
 	},
 	{
 		"two nodes of one site", alone(), func(e *why.Evidence) {
@@ -148,13 +148,13 @@ var stopped = []scenario{
 			e.Now, e.At = at(200), at(200)
 			e.Results = []events.NodeVote{vote("nyc", events.OK, 170), vote("fra", events.Fail, 180)}
 		},
-		why.Agreed, "not notified: only fra reported DOWN (1 site, 2 needed); nyc had reported OK 10 s before; it was the only one at 03:00:07 as well, and after that the other nodes are asked less often",
+		why.Agreed, "not notified: only fra reported DOWN (1 node, 2 needed); nyc had reported OK 10 s before; it was the only one at 03:00:07 as well, and after that the other nodes are asked less often",
 	},
 	{
 		"failed alone just now, and not for the first time", calm(), func(e *why.Evidence) {
 			e.Results = append(e.Results, vote("fra", events.Fail, 5), vote("nyc", events.OK, 10), vote("fra", events.Fail, 11))
 		},
-		why.Agreed, "not notified: only fra reported DOWN (1 site, 2 needed); nyc and sgp had reported OK 11 s before",
+		why.Agreed, "not notified: only fra reported DOWN (1 node, 2 needed); nyc and sgp had reported OK 11 s before",
 	},
 	{
 		"failed once, and then no more", calm(), func(e *why.Evidence) {
@@ -162,7 +162,7 @@ var stopped = []scenario{
 			e.At = e.Now
 			e.Results = append(e.Results, vote("fra", events.Fail, 5), vote("nyc", events.OK, 5.3), vote("fra", events.OK, 11))
 		},
-		why.Agreed, "not notified: only fra reported DOWN (1 site, 2 needed); nyc reported OK 0.3 s later; sgp had reported OK 5 s before",
+		why.Agreed, "not notified: only fra reported DOWN (1 node, 2 needed); nyc reported OK 0.3 s later; sgp had reported OK 5 s before",
 	},
 	{
 		"no majority", agreed(), func(e *why.Evidence) { e.Unread = []why.Source{why.Notices} },
@@ -251,7 +251,7 @@ var passed = []scenario{
 			e.Rounds = nil
 			e.Outages[0].Agree, e.Outages[0].Votes = 1, e.Outages[0].Votes[:1]
 		},
-		"", "notified ops@example.com at 03:00:08: fra reported DOWN, and one site is enough",
+		"", "notified ops@example.com at 03:00:08: fra reported DOWN, and one node is enough",
 	},
 	{
 		"many, and one is refused", notified(), func(e *why.Evidence) {

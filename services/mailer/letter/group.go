@@ -241,7 +241,7 @@ func (x *outageLine) row() []string {
 	case !x.ended.IsZero():
 		return append(r, "was down for "+events.Span(x.ended.Sub(x.opened.Opened)), "since "+stamp(x.opened.Time)+up+stamp(x.ended)+outputOf(x.opened))
 	}
-	v := view{ShowSite: sitesDiffer(x.opened.Votes)}
+	v := view{ShowSite: events.HaveSites(x.opened.Votes)}
 	return append(r, v.reporters(*x.opened, events.Down), "since "+stamp(x.opened.Time)+outputOf(x.opened))
 }
 

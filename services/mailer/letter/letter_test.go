@@ -35,7 +35,7 @@ func opened(votes ...events.NodeVote) events.Outage {
 	return events.Outage{
 		ID: events.EventID(id, events.Opened), Outage: id, Event: events.Opened, Check: c,
 		Time: decided, Opened: decided, Agree: 2, Able: 3, Votes: votes, Round: "round-1",
-		Reason: "osaka-1 and tokyo-1 report DOWN at the same moment; 2 sites needed", By: "osaka-1",
+		Reason: "osaka-1 and tokyo-1 report DOWN at the same moment; 2 nodes needed", By: "osaka-1",
 	}
 }
 

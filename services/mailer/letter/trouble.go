@@ -76,7 +76,7 @@ func describeBlind(t events.Trouble, ended bool) sheet {
 		Facts: []fact{
 			{"Means", "dmonitor can't declare an outage of a blind check, and can't see that an open one has ended"},
 			{"Do", "start the nodes that are down, or repair what keeps them from running the check, such as a missing plugin; " +
-				"if fewer sites are enough, set agree in the check's file or DMONITOR_AGREE"},
+				"if fewer nodes are enough, set agree in the check's file or DMONITOR_AGREE"},
 		},
 		Heading: "Blind checks:",
 	}
@@ -87,7 +87,7 @@ func describeBlind(t events.Trouble, ended bool) sheet {
 	for _, c := range t.Checks[:min(len(t.Checks), events.MaxBlindListed)] {
 		s.Rows = append(s.Rows, []string{
 			cleanName(c.Check.String()),
-			fmt.Sprintf("%d of %d %s can run it: %s", c.Able, c.Agree, events.Plural(c.Agree, "site"), events.Cut(line(c.Reason), maxReason)),
+			fmt.Sprintf("%d can run it, %d needed: %s", c.Able, c.Agree, events.Cut(line(c.Reason), maxReason)),
 		})
 	}
 	if more := t.Total - len(s.Rows); more > 0 {
@@ -120,7 +120,7 @@ func describeNode(t events.Trouble, ended bool) sheet {
 	}
 	if t.Prober {
 		s.Facts = []fact{
-			{"Means", "the other nodes keep running the checks; where the prober's site is needed to agree, an outage may go unnoticed"},
+			{"Means", "the other nodes keep running the checks; an outage that only this prober could confirm may go unnoticed"},
 			{"Do", events.TroubleKey{Kind: events.TroubleNode, Node: node}.Remedy(events.RoleProber)},
 		}
 		return s
@@ -145,7 +145,7 @@ func describeMajority(t events.Trouble, ended bool) sheet {
 		Sentences: []string{fmt.Sprintf("Node %s has had no majority since %s, so it can't commit anything: too few nodes reach each other, "+
 			"or their disks fail.", nodeName(t.By), stamp(t.Began))},
 		Facts: []fact{
-			{"Means", fmt.Sprintf("the nodes keep running the checks; when two sites agree on an outage, people are notified after %s, perhaps twice; "+
+			{"Means", fmt.Sprintf("the nodes keep running the checks; when they agree on an outage, people are notified after %s, perhaps twice; "+
 				"changes of the configuration wait", events.Span(events.UncommittedAfter))},
 			{"Do", "start the nodes that are down, repair the network between the nodes (port 2929), or free space on their disks; " +
 				"if you have only two nodes, add a third member that only carries the bus (dmonitor bus): it keeps the majority when one fails"},

@@ -62,7 +62,7 @@ type row struct {
 
 func newView(n events.Notice, o Options) view {
 	ev := n.Outage
-	v := view{Test: cleanName(ev.Test), Host: cleanName(ev.Host), ShowSite: sitesDiffer(ev.Votes)}
+	v := view{Test: cleanName(ev.Test), Host: cleanName(ev.Host), ShowSite: events.HaveSites(ev.Votes)}
 	switch {
 	case n.Remark == nil && ev.Event == events.Opened && !o.Closed.IsZero() && !o.Removed:
 		v.describeEnded(n, o)
@@ -173,20 +173,12 @@ func (v *view) describeRecovery(ev events.Outage, o Options) {
 func (v *view) share(ev events.Outage, vote events.Vote) string {
 	n := len(ev.Witnesses(vote))
 	able := max(ev.Able, n)
-	return fmt.Sprintf("%d of %d %s", n, able, events.Plural(able, v.unit()))
+	return fmt.Sprintf("%d of %d %s", n, able, events.Plural(able, events.Voter(v.ShowSite)))
 }
 
 // reporters is share with names: "2 of 3 nodes (fra, nyc)".
 func (v *view) reporters(ev events.Outage, vote events.Vote) string {
 	return v.share(ev, vote) + names(ev.Witnesses(vote))
-}
-
-// unit is what votes are counted by: sites, called nodes where every node is a site of its own.
-func (v *view) unit() string {
-	if v.ShowSite {
-		return "site"
-	}
-	return "node"
 }
 
 // evidence lists the votes and the reason of the arbiter that decided.
@@ -197,7 +189,7 @@ func (v *view) evidence(ev events.Outage) (out []fact) {
 		if pending := ev.Able - len(down) - len(up); pending > 0 {
 			votes += fmt.Sprintf(", %d pending", pending)
 		}
-		out = append(out, fact{"Votes", fmt.Sprintf("%s; %d %s needed for an outage", votes, ev.Agree, events.Plural(ev.Agree, v.unit()))})
+		out = append(out, fact{"Votes", fmt.Sprintf("%s; %d %s needed for an outage", votes, ev.Agree, events.Plural(ev.Agree, events.Voter(v.ShowSite)))})
 	}
 	if r := events.Cut(line(ev.Reason), maxReason); r != "" {
 		out = append(out, fact{"Decided", r})
@@ -259,10 +251,6 @@ func nodeName(s string) string { return events.Cut(cleanName(s), events.MaxNodeL
 
 // cleanName cleans a name and takes the spaces out of it. A valid name passes unchanged.
 func cleanName(s string) string { return strings.ReplaceAll(line(s), " ", "_") }
-
-func sitesDiffer(votes []events.NodeVote) bool {
-	return slices.ContainsFunc(votes, func(v events.NodeVote) bool { return v.Site != v.Node })
-}
 
 // late says how late the letter is and why, if it is.
 func late(n events.Notice, o Options) []string {

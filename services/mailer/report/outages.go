@@ -24,6 +24,8 @@ type Outage struct {
 	Sites    int           `json:"sites,omitempty"`       // sites that reported DOWN
 	Evidence string        `json:"evidence,omitempty"`    // what each node reported at the beginning; empty if the log has forgotten it
 	End      string        `json:"end,omitempty"`         // what each node reported at the end
+
+	HaveSites bool `json:"-"` // otherwise the text calls the sites nodes
 }
 
 // outage is an outage that the ledger has read about.
@@ -59,6 +61,7 @@ func (l *Ledger) AddOpening(o events.Outage) {
 
 func (o *outage) prove(opened *events.Outage) {
 	o.proven, o.Agree, o.Sites, o.Evidence = true, opened.Agree, len(opened.Witnesses(events.Down)), evidence(opened.Votes)
+	o.HaveSites = events.HaveSites(opened.Votes)
 }
 
 // Unproven returns when the first of those outages began whose opening wasn't read. Zero: there are none.

@@ -223,7 +223,7 @@ func (o *Outage) Length() string {
 // Proof returns what the nodes reported, in lines.
 func (o *Outage) Proof() (lines []string) {
 	if o.Evidence != "" {
-		lines = append(lines, fmt.Sprintf("%s (%s agreed, %d needed)", o.Evidence, events.Count(o.Sites, "site"), o.Agree))
+		lines = append(lines, fmt.Sprintf("%s (%s agreed, %d needed)", o.Evidence, events.Count(o.Sites, events.Voter(o.HaveSites)), o.Agree))
 	}
 	switch {
 	case o.Removed:
