@@ -43,7 +43,7 @@ func TestDeliveredOnceMore(t *testing.T) {
 func TestRecordOfSentNotice(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	stop := map[string]func(){}
 	for _, name := range []string{"mailer-1", "mailer-2"} {
 		stop[name] = startIn(t, quick(), b, name, transportTo(t, "smtp://localhost", in.Addr), io.Discard)

@@ -35,7 +35,7 @@ func TestAnswerAddress(t *testing.T) {
 	in.Serve(t)
 	h, said := newHook(t), false
 	b := bustest.New(t, 1).Bus(0)
-	tell(t, b, "ops@example.com", "webhook/tickets", "pager/ann")
+	addRecipients(t, b, "ops@example.com", "webhook/tickets", "pager/ann")
 	log := &testkit.Log{}
 	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log, h.to(t, map[string]string{
 		"pager": "#!/bin/sh\ngrep -o 'https://monitor.example.com/ack/[0-9a-z.]*' | head -n 1\n",

@@ -105,7 +105,7 @@ func acknowledgedBy(t *testing.T, b *bus.Bus, o events.Outage) string {
 func TestButtonAcknowledges(t *testing.T) {
 	t.Parallel()
 	b, s, ring := bustest.New(t, 1).Bus(0), newNtfyServer(t), bustest.NewRing(t)
-	tell(t, b, "ntfy/oncall", "ntfy/others")
+	addRecipients(t, b, "ntfy/oncall", "ntfy/others")
 	found := &list{all: map[string]events.Problem{}}
 	stop := map[string]func(){}
 	for _, name := range []string{"mailer-1", "mailer-2"} {
@@ -152,7 +152,7 @@ func TestUnreadableAnswers(t *testing.T) {
 	t.Parallel()
 	b, s := bustest.New(t, 1).Bus(0), newNtfyServer(t)
 	s.broken = true
-	tell(t, b, "ntfy/oncall")
+	addRecipients(t, b, "ntfy/oncall")
 	found, keyless := &list{all: map[string]events.Problem{}}, &list{all: map[string]events.Problem{}}
 	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, s.read(bustest.NewRing(t), found))
 	start(t, b, "mailer-2", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, s.read(nil, keyless))

@@ -135,7 +135,7 @@ func TestDigestOfAMorning(t *testing.T) {
 func TestOutageAfterWarning(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	f := warnFinding(ssh.Host, time.Date(2026, 2, 4, 9, 0, 0, 0, time.UTC))
 	f.Check = ssh
 	if _, err := b.PutFinding(t.Context(), f, 0); err != nil {

@@ -67,8 +67,8 @@ func startIn(t *testing.T, in timing, b *bus.Bus, name string, post *smtp.Client
 	return stop
 }
 
-// tell adds recipients to the configuration.
-func tell(t *testing.T, b *bus.Bus, addresses ...string) {
+// addRecipients adds recipients to the configuration.
+func addRecipients(t *testing.T, b *bus.Bus, addresses ...string) {
 	t.Helper()
 	c := events.Contribution{Node: "osaka-1", Time: time.Now()}
 	for _, a := range addresses {
@@ -121,7 +121,7 @@ func deliveries(t *testing.T, b *bus.Bus) []events.Delivery {
 func TestEventBecomesMail(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	opened := time.Now()
 	seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
@@ -157,7 +157,7 @@ func TestEventBecomesMail(t *testing.T) {
 func TestStoppedBeforeSending(t *testing.T) {
 	t.Parallel()
 	c, in := bustest.New(t, 1), (&smtptest.Inbox{}).Serve(t)
-	tell(t, c.Bus(0), "ops@example.com")
+	addRecipients(t, c.Bus(0), "ops@example.com")
 	log := &testkit.Log{}
 	stop := start(t, c.Bus(0), "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), log)
 	now := time.Now()
@@ -187,7 +187,7 @@ func TestStoppedBeforeSending(t *testing.T) {
 func TestStoppedWhileGathering(t *testing.T) {
 	t.Parallel()
 	b, in, log := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), &testkit.Log{}
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	stop := start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
 	now := time.Now()
 	for _, test := range []string{"ssh", "http"} {
@@ -209,7 +209,7 @@ func TestStoppedWhileGathering(t *testing.T) {
 func TestEventComesAgain(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	now := time.Now()
 	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
@@ -248,7 +248,7 @@ func TestRetriedAndRefused(t *testing.T) {
 		}
 		return nil
 	}}).Serve(t)
-	tell(t, b, "gone@example.com", "later@example.com", "ops@example.com")
+	addRecipients(t, b, "gone@example.com", "later@example.com", "ops@example.com")
 	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	now := time.Now()
 	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
@@ -277,7 +277,7 @@ func TestPasswordStaysSecret(t *testing.T) {
 	t.Parallel()
 	b := bustest.New(t, 1).Bus(0)
 	in := (&smtptest.Inbox{User: "ops", Password: "s3cret"}).Serve(t)
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	log := &testkit.Log{}
 	stop := start(t, b, "mailer-1", transportTo(t, "smtp://ops:wr0ng@localhost", in.Addr), log)
 	now := time.Now()

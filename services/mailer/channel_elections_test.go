@@ -18,7 +18,7 @@ import (
 func TestChannelsWithoutMajority(t *testing.T) {
 	t.Parallel()
 	c, in, h := bustest.New(t, 3), (&smtptest.Inbox{}).Serve(t), newHook(t)
-	tell(t, c.Bus(0), "ops@example.com", "webhook/tickets")
+	addRecipients(t, c.Bus(0), "ops@example.com", "webhook/tickets")
 	ready := &testkit.Log{}
 	for i, name := range []string{"n0", "n1"} {
 		b := c.Bus(0)

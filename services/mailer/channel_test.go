@@ -93,7 +93,7 @@ func (h *hook) to(t *testing.T, programs map[string]string) func(*Options) {
 func TestEventReachesChannels(t *testing.T) {
 	t.Parallel()
 	b, in, h := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), newHook(t)
-	tell(t, b, "ops@example.com", "webhook/tickets", "pager/ann")
+	addRecipients(t, b, "ops@example.com", "webhook/tickets", "pager/ann")
 	sent := filepath.Join(t.TempDir(), "sent")
 	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard, h.to(t, map[string]string{
 		"pager": "#!/bin/sh\necho \"$DMONITOR_RECIPIENT $DMONITOR_STATE $DMONITOR_TEST $DMONITOR_HOST\" >>" + sent + "\necho page-7\n",
@@ -137,7 +137,7 @@ func TestBrokenChannelDelaysNobody(t *testing.T) {
 		}
 		return !works
 	}
-	tell(t, b, "ops@example.com", "webhook/good", "webhook/bad")
+	addRecipients(t, b, "ops@example.com", "webhook/good", "webhook/bad")
 	found := &list{all: map[string]events.Problem{}}
 	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) {
 		o.Problems = found
@@ -233,7 +233,7 @@ func (l *list) get(key string) (events.Problem, bool) {
 func TestOnlyOneNodeCanSend(t *testing.T) {
 	t.Parallel()
 	b, h := bustest.New(t, 1).Bus(0), newHook(t)
-	tell(t, b, "pager/ann")
+	addRecipients(t, b, "pager/ann")
 	found := &list{all: map[string]events.Problem{}}
 	sent := filepath.Join(t.TempDir(), "sent")
 	start(t, b, "without", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) { o.Problems = found })

@@ -9,7 +9,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
-	"github.com/dmonitor/dmonitor/services/mailer/letter"
 )
 
 // dispatcher holds the notices from the queue until their mail begins. Package batch decides when, and what goes in one mail.
@@ -57,10 +56,8 @@ func (m *Mailer) sendQueued(ctx context.Context) error {
 	until := ctx
 	by := &dispatchers{m: m, all: map[string]*dispatcher{}}
 	err := m.bus.ConsumeNotices(ctx, mostHeld, func(ctx context.Context, t *bus.Task) {
-		// A bus that was killed with this process repeats what it delivered just before, and accepts the id of a notice that
-		// was already sent. A mailer that was frozen may store the record of a notice that another one has sent meanwhile.
-		old := letter.Decided(t.Notice).Before(m.began)
-		if (t.Attempt > 1 || t.Waited != nil || old) && m.superseded(ctx, t) {
+		m.minority.taken(&t.Notice)
+		if mayBeSuperseded(t, later(m.began, m.minority.lastReconnect()), m.timing.stale) && m.superseded(ctx, t) {
 			return
 		}
 		if m.channels.offer(t) {
@@ -84,28 +81,6 @@ func heldFrom(t *bus.Task) heldNotice {
 		p.attempt, p.queued = w.Attempts+p.attempt, w.Since
 	}
 	return p
-}
-
-// superseded reports whether a notice is done with, waits as a record, or is in the queue a second time. That happens if a
-// mailer dies before it can take the notice out of the queue. In doubt it returns false.
-func (m *Mailer) superseded(ctx context.Context, t *bus.Task) bool {
-	ctx, cancel := context.WithTimeout(ctx, m.timing.call)
-	defer cancel()
-	round := 0
-	if t.Waited != nil {
-		round = t.Waited.Round
-	}
-	if _, taken := m.accepted.get(t.ID); taken {
-		return false // It was sent from here, and that is not on record yet.
-	}
-	f, err := m.bus.FindNotice(ctx, t.ID)
-	if err != nil || f.Waits <= round && f.Queued <= t.Place() && f.Delivered == nil {
-		return false
-	}
-	if err := t.Done(ctx); err != nil {
-		m.log.Debug().Err(err).Msg("can't take a finished notification out of the queue; it comes again")
-	}
-	return true
 }
 
 // hold passes a notice to run, and returns when it is settled.

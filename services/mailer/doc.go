@@ -6,6 +6,7 @@
 //	fanout.go         turns each committed event into a notice per recipient, in the work queue NOTICES; see early.go, too
 //	people.go         who is notified of what, by their hours and delays and the rotas, as package oncall says; steps.go: later than others
 //	dispatcher.go     takes notices from the queue, and starts a mail when package batch says so
+//	superseded.go     drops a notice that the queue delivers although it was sent already
 //	host.go           makes notices about a host wait for each other, as package batch says
 //	thread.go         joins the notices about one outage
 //	send.go           makes one attempt for each mail; deliver.go sends it, shorter if the server rejects the text
@@ -63,6 +64,8 @@
 //     crashes in that instant, or the connection breaks before the 250 arrives, the mail is sent again with the same
 //     Message-ID. There is one exception. If the mail was about many outages and the mailer died in that instant, its notices
 //     may be combined differently, in a mail with another Message-ID.
+//   - After a member's restart the queue may accept a notice again. So a notice that may have been sent waits up to 12 s for the
+//     logs to answer (superseded.go). If they don't, or the first mailer crashed before it recorded the mail, it is sent again.
 //   - Without a majority people may be notified twice: by mailers on both sides of a network split, by one that dies between
 //     the 250 and its journal, or by two that don't know of each other's nodes. The mail says so. If such an outage ends before
 //     there is a majority again, people are notified of its end only if the arbiters commit it.
@@ -75,13 +78,15 @@
 //   - Without a majority nobody is notified instead of another.
 //   - If the majority is lost while notices wait for others about their host, they are sent when it is back. The first one about the
 //     host was sent before.
+//   - Two more kinds of notices wait for the majority: those that a mailer has taken and couldn't send, and those that are still in
+//     the queue when another recipient was already notified of their event.
 //   - A channel's message may be sent twice for the same reasons as a mail.
 //   - The recipients are those that the leader of the configuration knows when the event is fanned out; while it can't be asked
 //     the event waits. Somebody who was removed an instant before may still be notified, because early.go doesn't ask the
 //     leader. Without a majority they are those last known. A recipient who is removed while a check is down isn't notified
 //     that it is up. One who is added then gets a closing mail without an opening one, which explains itself.
 //   - While an opening mail is under way, or another mailer holds it, the closing one may overtake it. Then the opening isn't
-//     sent any more: the closing mail says since when the check was down.
+//     sent any more: the closing mail says since when the check was down. If the closing mail is a retry, it says WAS DOWN.
 //   - If nobody fans out an event for GiveUp, people are notified only if its outage is still open: a mailer that is added to
 //     an old cluster doesn't mail its history.
 package mailer

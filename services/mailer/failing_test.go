@@ -110,7 +110,7 @@ func TestServerFails(t *testing.T) {
 			b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
 			registry, log := prometheus.NewRegistry(), &testkit.Log{}
 			tr := transportTo(t, "smtp://localhost", in.Addr, func(o *smtp.Options) { c.fault(t, in, o) })
-			tell(t, b, "ops@example.com")
+			addRecipients(t, b, "ops@example.com")
 			start(t, b, "mailer-1", tr, log, func(o *Options) { o.Metrics = registry })
 			now := time.Now()
 			commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
@@ -155,7 +155,7 @@ func TestDownForADay(t *testing.T) {
 		return nil
 	}}).Serve(t)
 	b, registry, log := bustest.New(t, 1).Bus(0), prometheus.NewRegistry(), &testkit.Log{}
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	day := quick()
 	day.giveUp = 6 * time.Second
 	m := newMailer(b, Options{Node: "mailer-1", From: "dmonitor@example.com", Log: testLog(log), Metrics: registry},

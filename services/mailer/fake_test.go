@@ -45,6 +45,7 @@ type fakeBus struct {
 	waiting     map[string]events.Waiting // records, by notice
 	found       map[string]bus.Found      // by notice
 	find        func(string) bus.Found    // instead of found
+	queueing    func()                    // called while a record is being queued
 	failWaiting error
 	silent      bool // no question is answered that needs a leader
 	unanswered  int
@@ -147,7 +148,13 @@ func (b *fakeBus) CountWaiting(context.Context) (uint64, error) {
 	return uint64(len(b.waiting)), nil
 }
 
-func (b *fakeBus) QueueWaiting(context.Context, string) error  { return b.failWaiting }
+func (b *fakeBus) QueueWaiting(context.Context, string) error {
+	if b.queueing != nil {
+		b.queueing()
+	}
+	return b.failWaiting
+}
+
 func (b *fakeBus) DeleteRecord(context.Context, uint64) error  { return nil }
 func (b *fakeBus) HearWaiting(bus.WaitingNews) (func(), error) { return func() {}, nil }
 

@@ -199,6 +199,7 @@ func (m *Mailer) queueNotices(ctx context.Context, t announcement, recipients []
 		log.Warn().Err(err).Msg("can't queue all notifications; trying again")
 		return err
 	}
+	m.minority.inQueue(t, recipients)
 	if len(recipients) > 0 {
 		log.Info().Int("recipients", len(recipients)).Msgf("%s; notifications queued", t.event())
 	}
@@ -229,16 +230,21 @@ func (m *Mailer) putNotices(ctx context.Context, t announcement, recipients []st
 // currentCatalog reads the configuration from its leader. During an election each try takes two seconds at most, so the next
 // one comes soon after there is a leader.
 func (m *Mailer) currentCatalog(ctx context.Context) (events.Catalog, error) {
-	ctx, cancel := context.WithTimeout(ctx, m.timing.call)
+	return readFromLeader(ctx, m.timing.call, m.bus.Catalog)
+}
+
+// readFromLeader repeats a read until it succeeds or the time is over. What a newer version has written is not read again.
+func readFromLeader[T any](ctx context.Context, within time.Duration, read func(context.Context) (T, error)) (T, error) {
+	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	for {
-		c, err := m.bus.Catalog(ctx)
+		v, err := read(ctx)
 		if err == nil || errors.Is(err, events.ErrVersion) {
-			return c, err
+			return v, err
 		}
 		select {
 		case <-ctx.Done():
-			return c, err
+			return v, err
 		case <-time.After(askAgain):
 		}
 	}

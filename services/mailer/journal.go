@@ -53,7 +53,7 @@ func openJournal(folder string) (*journal, []events.Told, error) {
 
 // add appends entries. With sync they are on disk when it returns nil.
 func (j *journal) add(sync bool, all ...events.Told) error {
-	if j.path == "" || len(all) == 0 {
+	if j.path == "" {
 		return nil
 	}
 	b := []byte("\n") // This ends a line that was half written.

@@ -132,6 +132,7 @@ type timing struct {
 	end            time.Duration // how long to wait for the notice of an outage's end: there may be none
 	attempt        time.Duration // for one attempt: less than the hour after which the bus gives a notice to another mailer
 	call           time.Duration // for one call on the bus, which may have to wait for an election
+	election       time.Duration // how long a notice waits for the logs that know whether it was sent already
 	courtesy       time.Duration // for a call whose answer only improves a mail
 	grace          time.Duration // for a mail that is under way when the mailer is stopped
 	tick           time.Duration // how often to check whether people have to be notified without a majority
@@ -139,7 +140,7 @@ type timing struct {
 	ask            time.Duration // how long to wait for their answers
 	renew          time.Duration // how often claims are renewed: a few times within told.ClaimFor
 	stuck          time.Duration // if notices can't be queued for so long, people are notified without the queue
-	unread         time.Duration // how often to check whether somebody has queued the notices of committed events
+	unread         time.Duration // how often to check whether a mailer has taken the notices of committed events
 	due            time.Duration // how often to check for reminders that are due, after a change
 	reread         time.Duration // how often the logs are read for missed events
 	answers        time.Duration // how often to check whose answers to read, and how soon to read again after a failure
@@ -157,7 +158,7 @@ var defaultTiming = timing{
 	first: backlog.DefaultRules.First, longest: backlog.DefaultRules.Longest, giveUp: GiveUp,
 	server: backlog.DefaultRules.Server, takeOver: backlog.DefaultRules.TakeOver, answer: backlog.DefaultRules.Answer,
 	again: backlog.DefaultRules.Again, end: time.Minute,
-	attempt: 50 * time.Minute, call: 30 * time.Second, courtesy: 2 * time.Second, grace: 10 * time.Second,
+	attempt: 50 * time.Minute, call: 30 * time.Second, election: 12 * time.Second, courtesy: 2 * time.Second, grace: 10 * time.Second,
 	tick: 500 * time.Millisecond, stale: 20 * time.Second, ask: time.Second,
 	renew: 10 * time.Second, stuck: events.UncommittedAfter, unread: 5 * time.Second,
 	due: time.Second, reread: 30 * time.Second, answers: 5 * time.Second, lease: time.Minute, unanswered: 2 * time.Minute,

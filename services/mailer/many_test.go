@@ -48,7 +48,7 @@ func storeWaiting(t *testing.T, b *bus.Bus, n int, to string) {
 func TestManyWait(t *testing.T) {
 	n := testkit.Volume(10_000, 1000) // 100,000 were read within a minute beside a load of 30, and took 15 MB
 	b, in, log := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), &testkit.Log{}
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	storeWaiting(t, b, n, "dead@example.com")
 	if got := pending(t, b); got != uint64(n) {
 		t.Errorf("%d notices are counted, want %d", got, n)

@@ -180,7 +180,7 @@ func (p *minority) next(ctx context.Context, now time.Time) (tell []told.Order) 
 func (p *minority) claim(claims []*events.Told) {
 	for _, t := range claims {
 		if err := p.m.bus.Publish(t); err != nil {
-			p.m.log.Warn().Err(err).Msg("can't tell the other mailers that this one notifies people without a majority; they may do it too")
+			p.m.log.Warn().Err(err).Msg("can't announce that this mailer notifies people without a majority; another one may do it too")
 		}
 	}
 }
@@ -210,6 +210,9 @@ func (p *minority) recordTold(t events.Told) {
 func (p *minority) note(sync bool, all ...events.Told) {
 	now := time.Now()
 	all = slices.DeleteFunc(all, func(t events.Told) bool { return !p.book.Told(t, now) })
+	if len(all) == 0 {
+		return // Mailers repeat what they know in every answer.
+	}
 	err := p.journal.add(sync, all...)
 	if err == nil && p.journal.full() {
 		err = p.journal.rewrite(p.book.Records())
@@ -320,6 +323,13 @@ func (p *minority) askAll() {
 	p.again = time.Now()
 	p.mu.Unlock()
 	p.ask()
+}
+
+// lastReconnect returns when this mailer last connected to the bus, or saw a member come back.
+func (p *minority) lastReconnect() time.Time {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.again
 }
 
 // ask is askAll without the wait.

@@ -25,7 +25,7 @@ import (
 func TestWithoutMajority(t *testing.T) {
 	t.Parallel()
 	c, in := bustest.New(t, 3), (&smtptest.Inbox{}).Serve(t)
-	tell(t, c.Bus(0), "ops@example.com", "web@example.com")
+	addRecipients(t, c.Bus(0), "ops@example.com", "web@example.com")
 	client, data := c.Client(t), t.TempDir()
 	ready := &testkit.Log{}
 	start(t, c.Bus(0), "n0", transportTo(t, "smtp://localhost", in.Addr), ready)
@@ -94,5 +94,43 @@ func TestWithoutMajority(t *testing.T) {
 	all := in.Wait(t, 4)
 	if got := smtptest.Parse(t, all[2].Data).Get(t, "Subject"); len(all) != 4 || !strings.HasPrefix(got, "UP ssh") {
 		t.Errorf("%d mails, the third is %q", len(all), got)
+	}
+}
+
+// TestQueueStopsDelivering: the notice is in the queue, and the majority is lost before a mailer gets it. The recipient is notified
+// without the queue, and not again when the queue delivers.
+func TestQueueStopsDelivering(t *testing.T) {
+	t.Parallel()
+	c, in := bustest.New(t, 3), (&smtptest.Inbox{}).Serve(t)
+	b, log, times := c.Bus(0), &testkit.Log{}, quick()
+	addRecipients(t, b, "ops@example.com")
+	times.stuck, times.unread = time.Second, 200*time.Millisecond
+	pause := func(until time.Time) {
+		testkit.Eventually(t, "the queue's consumer has its pause", func() bool {
+			ctx, stop := context.WithTimeout(t.Context(), 5*time.Second)
+			defer stop()
+			_, err := b.JetStream().PauseConsumer(ctx, events.StreamNotices, events.ConsumerSend, until)
+			return err == nil
+		})
+	}
+	pause(time.Now().Add(time.Hour))
+	startIn(t, times, b, "n0", transportTo(t, "smtp://localhost", in.Addr), log)
+	testkit.Eventually(t, "the mailer knows the recipient", func() bool { return log.Count("recipients configured") == 1 })
+	commitSoon(t, b, outageOf(ssh, "r1", events.Opened, time.Now(), time.Now()), 0)
+	testkit.Eventually(t, "the notice is queued", func() bool { return log.Count("notifications queued") > 0 })
+	c.Stop(1)
+	c.Stop(2)
+	if got := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.Contains(got, "without a majority") {
+		t.Errorf("subject %q", got)
+	}
+	c.Start(1)
+	c.Start(2)
+	pause(time.Now())
+	testkit.Eventually(t, "the queue is empty", func() bool {
+		n, err := b.PendingNotices(t.Context())
+		return err == nil && n == 0
+	})
+	if n := len(in.All()); n != 1 {
+		t.Errorf("%d mails, want 1", n)
 	}
 }

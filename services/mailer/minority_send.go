@@ -214,27 +214,27 @@ func (p *minority) publishNotified(orders []told.Order, recipient string) {
 	for _, o := range orders {
 		all = append(all, *p.toldOf(o, []string{recipient}, time.Now()))
 	}
-	p.tell(recipient, all)
+	p.recordNotified(recipient, all)
 }
 
 // notRecorded records that a recipient was notified through the queue, because the logs can't be written now. If all nodes restart, the
 // queue may get the same notification once more, and nothing else would say that it was sent.
 func (p *minority) notRecorded(t announcement, recipient string) {
 	if t.bulletin == nil && t.remark == nil {
-		p.tell(recipient, []events.Told{{
+		p.recordNotified(recipient, []events.Told{{
 			By: p.m.node, About: t.about(), Event: t.id(), Recipients: []string{recipient}, Decided: t.decided(), Time: time.Now().UTC(),
 		}})
 	}
 }
 
-// tell records notifications first on disk, and then with the other mailers.
-func (p *minority) tell(recipient string, all []events.Told) {
+// recordNotified records notifications first on disk, and then with the other mailers.
+func (p *minority) recordNotified(recipient string, all []events.Told) {
 	p.mu.Lock()
 	p.note(true, slices.Clone(all)...)
 	p.mu.Unlock()
 	for _, t := range all {
 		if err := p.m.bus.Publish(&t); err != nil {
-			p.m.log.Warn().Err(err).Msgf("can't tell the other mailers that %s was notified; they may do it again", recipient)
+			p.m.log.Warn().Err(err).Msgf("can't announce that %s was notified; another mailer may do it again", recipient)
 			return
 		}
 	}

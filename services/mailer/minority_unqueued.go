@@ -68,9 +68,7 @@ func (p *minority) settled(t announcement, a audience) {
 	}
 	p.book.Committed(t.about(), time.Now())
 	if t.outage != nil && catalog != nil {
-		p.unread.queuedAll(events.Told{
-			By: p.m.node, About: t.about(), Event: t.id(), Recipients: a.of(all), Decided: t.decided(), Time: time.Now().UTC(),
-		}, all)
+		p.unread.fannedOut(p.toldOfQueued(t, a.of(all), time.Now()), all)
 	}
 }
 

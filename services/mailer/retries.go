@@ -209,11 +209,15 @@ func (w *retries) queueDue(ctx context.Context, known bool) time.Duration {
 	}
 	w.mu.Lock()
 	due := w.book.Due(time.Now(), portion-int(untaken))
+	rounds := make([]int, len(due))
+	for i, id := range due {
+		rounds[i] = w.book.Round(id)
+	}
 	w.mu.Unlock()
 	var group errgroup.Group
 	group.SetLimit(settleAtOnce)
-	for _, id := range due {
-		group.Go(func() error { return w.queue(ctx, id) })
+	for i, id := range due {
+		group.Go(func() error { return w.queue(ctx, id, rounds[i]) })
 	}
 	if err := group.Wait(); err != nil {
 		if ctx.Err() == nil {
@@ -235,15 +239,16 @@ func (w *retries) rest(ctx context.Context, left time.Duration) {
 	}
 }
 
-// queue queues one notice that is due.
-func (w *retries) queue(ctx context.Context, id string) error {
+// queue queues one notice that is due in this round. The attempt may fail before the bus has replied. Then the book already has the
+// next round, which must stay.
+func (w *retries) queue(ctx context.Context, id string, round int) error {
 	ctx, cancel := context.WithTimeout(ctx, w.m.timing.call)
 	defer cancel()
 	err := w.m.bus.QueueWaiting(ctx, id)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if err == nil || errors.Is(err, bus.ErrNotFound) {
-		w.book.Remove(id, 0, time.Now())
+		w.book.Remove(id, round, time.Now())
 		return nil
 	}
 	w.book.Again(id)

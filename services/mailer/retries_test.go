@@ -99,7 +99,7 @@ func TestDeadAddress(t *testing.T) {
 func TestServerWasAway(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	var back atomic.Bool
 	post := transportTo(t, "smtp://localhost", in.Addr, func(o *smtp.Options) {
 		o.Dial = func(ctx context.Context, network, _ string) (net.Conn, error) {
@@ -159,7 +159,7 @@ func TestServerWasAway(t *testing.T) {
 func TestOneMessageForWhatIsOver(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	tell(t, b, "ops@example.com")
+	addRecipients(t, b, "ops@example.com")
 	var back atomic.Bool
 	post := transportTo(t, "smtp://localhost", in.Addr, func(o *smtp.Options) {
 		o.Dial = func(ctx context.Context, network, _ string) (net.Conn, error) {
@@ -169,7 +169,9 @@ func TestOneMessageForWhatIsOver(t *testing.T) {
 			return new(net.Dialer).DialContext(ctx, network, in.Addr)
 		}
 	})
-	startIn(t, quick(), b, "mailer-1", post, io.Discard)
+	patient := quick()
+	patient.courtesy = patient.call // On a busy machine the mailer would write the mail without the log's answer.
+	startIn(t, patient, b, "mailer-1", post, io.Discard)
 	opened := time.Date(2026, 3, 1, 2, 10, 0, 0, time.UTC)
 	if time.Since(opened) > GiveUp {
 		opened = time.Now().UTC().Truncate(time.Hour).Add(-3 * time.Hour)
@@ -188,6 +190,70 @@ func TestOneMessageForWhatIsOver(t *testing.T) {
 	want := opened.Format("15:04") + "–" + closed.Format("15:04") + " (late: mail server unavailable)"
 	if opened.Day() == closed.Day() && (p.Get(t, "Subject") != "WAS DOWN ssh on www.example.com "+want || !strings.Contains(p.Text, "was DOWN for 55 min")) {
 		t.Errorf("subject %q, text:\n%s", p.Get(t, "Subject"), p.Text)
+	}
+}
+
+// TestOpeningIsElsewhere: the retry of a recovery says "WAS DOWN" while the opening is unsent, wherever that is at the moment.
+func TestOpeningIsElsewhere(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	opening := noticeFor(outageOf(ssh, "r1", events.Opened, now.Add(-time.Hour), now.Add(-time.Hour)), "ops@example.com")
+	closing := noticeFor(outageOf(ssh, "r1", events.Closed, now.Add(-time.Hour), now), "ops@example.com")
+	for name, c := range map[string]struct {
+		attempt int
+		found   []bus.Found // one for each search
+		subject string
+	}{
+		"in the queue":             {2, []bus.Found{{Queued: 3, Notice: &opening}}, "WAS DOWN ssh"},
+		"in an unknown record":     {2, []bus.Found{{Waits: 1, Notice: &opening}}, "WAS DOWN ssh"},
+		"on its way to a record":   {2, []bus.Found{{}, {Waits: 2, Notice: &opening}}, "WAS DOWN ssh"},
+		"sent":                     {2, []bus.Found{{Queued: 3, Notice: &opening, Delivered: &events.Delivery{Outcome: events.Sent}}}, "UP ssh"},
+		"never queued":             {2, []bus.Found{{}, {}}, "UP ssh"},
+		"no attempt failed before": {1, nil, "UP ssh"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in := (&smtptest.Inbox{}).Serve(t)
+			b, task := newBench(t, in.Addr), &fakeTask{}
+			b.bus.find = func(id string) (f bus.Found) {
+				if id != opening.ID || len(c.found) == 0 {
+					t.Errorf("a needless search for %s", id)
+					return f
+				}
+				f, c.found = c.found[0], c.found[1:]
+				return f
+			}
+			b.send(t.Context(), closing, c.attempt, now, task)
+			task.want(t, "done")
+			if got := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.HasPrefix(got, c.subject) {
+				t.Errorf("subject %q, want %s …", got, c.subject)
+			}
+			if got := b.bus.deliveries; len(got) != 1 || got[0].Notice != closing.ID {
+				t.Errorf("recorded %+v, want only the recovery: the opening's holder records the opening", got)
+			}
+		})
+	}
+}
+
+// TestAttemptOvertakesQueueing: a notice whose attempt has failed before the bus confirmed that it was queued still waits afterwards.
+func TestAttemptOvertakesQueueing(t *testing.T) {
+	t.Parallel()
+	for _, overtakes := range []bool{false, true} {
+		b, now := newBench(t, "127.0.0.1:1"), time.Now()
+		n := noticeFor(outageOf(ssh, "r1", events.Opened, now, now), "ops@example.com")
+		store := func(round int) {
+			w := events.Waiting{Notice: n, For: events.ForServer, Due: now, Tried: now, By: b.node}
+			w.Notice.Waited = &events.Waited{Round: round, Attempts: round, Since: now}
+			b.retries.with(func(book *backlog.Book, now time.Time) { book.Put(w, now) })
+		}
+		store(1)
+		want := 0
+		if overtakes {
+			b.bus.queueing, want = func() { store(2) }, 2
+		}
+		b.retries.queueDue(t.Context(), true)
+		if got := b.retries.book.Round(n.ID); got != want {
+			t.Errorf("overtakes: %v: the notice waits in round %d, want %d", overtakes, got, want)
+		}
 	}
 }
 

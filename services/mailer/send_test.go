@@ -118,14 +118,7 @@ func TestRecordOfSuccessFails(t *testing.T) {
 
 			restarted := newBench(t, "127.0.0.1:1", data)
 			go func() { _ = restarted.minority.run(t.Context()) }()
-			testkit.Eventually(t, "it tells the others", func() bool {
-				restarted.bus.mu.Lock()
-				defer restarted.bus.mu.Unlock()
-				return slices.ContainsFunc(restarted.bus.published, func(m events.Message) bool {
-					told, ok := m.(*events.Told)
-					return ok && told.Event == n.Outage.ID && slices.Equal(told.Recipients, []string{n.Recipient})
-				})
-			})
+			restarted.awaitAnnounced(t, n)
 			again := &fakeTask{}
 			if !restarted.settleNotified(t.Context(), heldNotice{Notice: n, attempt: 1, task: again}) {
 				t.Error("it would send the mail again")
@@ -133,6 +126,43 @@ func TestRecordOfSuccessFails(t *testing.T) {
 			again.want(t, "done")
 		})
 	}
+}
+
+// stalledLog is a bus on which recording a delivery waits for resume.
+type stalledLog struct {
+	*fakeBus
+	resume chan struct{}
+}
+
+func (b stalledLog) PutDelivery(ctx context.Context, d events.Delivery) error {
+	<-b.resume
+	return b.fakeBus.PutDelivery(ctx, d)
+}
+
+// TestRecordOfSuccessIsSlow: the majority is lost just after a mail was sent. The other mailers learn of the mail while this one is still
+// trying to record it, because one of them may get the same notice as soon as the majority is back.
+func TestRecordOfSuccessIsSlow(t *testing.T) {
+	t.Parallel()
+	b, n := newBench(t, (&smtptest.Inbox{}).Serve(t).Addr), freshNotice("ops@example.com")
+	stalled := stalledLog{b.bus, make(chan struct{})}
+	b.Mailer.bus, b.timing.courtesy = stalled, 50*time.Millisecond
+	sent := make(chan struct{})
+	go func() { defer close(sent); b.send(t.Context(), n, 1, time.Now(), &fakeTask{}) }()
+	defer func() { close(stalled.resume); <-sent }()
+	b.awaitAnnounced(t, n)
+}
+
+// awaitAnnounced waits until the mailer has published that a notice was sent.
+func (b *bench) awaitAnnounced(t *testing.T, n events.Notice) {
+	t.Helper()
+	testkit.Eventually(t, "it tells the others", func() bool {
+		b.bus.mu.Lock()
+		defer b.bus.mu.Unlock()
+		return slices.ContainsFunc(b.bus.published, func(m events.Message) bool {
+			told, ok := m.(*events.Told)
+			return ok && told.Event == n.Outage.ID && slices.Equal(told.Recipients, []string{n.Recipient})
+		})
+	})
 }
 
 // TestAcknowledgementLost: if a notice comes back although its mail was sent, it is acknowledged and not sent again.

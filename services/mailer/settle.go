@@ -3,6 +3,7 @@ package mailer
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -60,10 +61,18 @@ func decide(f *failure, attempt int, age time.Duration, t timing) decision {
 func (m *Mailer) settleSent(ctx context.Context, p heldNotice, answer string) {
 	about := announcementOf(&p.Notice)
 	log := about.log(m.log.With().Int("attempt", p.attempt).Logger())
+	// The logs may not answer for long. Meanwhile another mailer may get the same notice, so it must learn of the mail in another way.
+	notRecorded := sync.OnceFunc(func() { m.minority.notRecorded(about, p.Recipient) })
+	slow := time.AfterFunc(m.timing.courtesy, notRecorded)
+	defer func() {
+		if !slow.Stop() {
+			notRecorded() // waits for the timer's call
+		}
+	}()
 	if err := m.done(ctx, p.task); err != nil {
 		// It stays in accepted, so this mailer doesn't send it again.
 		log.Error().Err(err).Msgf("the notification to %s was sent, but is still in the queue; another mailer may send it again", p.Recipient)
-		m.minority.notRecorded(about, p.Recipient)
+		notRecorded()
 		return
 	}
 	m.failures.forget(p.ID)
@@ -71,7 +80,7 @@ func (m *Mailer) settleSent(ctx context.Context, p heldNotice, answer string) {
 	log.Info().Msgf("%s: notified %s", about.event(), p.Recipient)
 	if err := m.record(ctx, p.Notice, events.Sent, p.attempt, answer); err != nil {
 		log.Warn().Err(err).Msgf("the notification to %s was sent, but can't be recorded", p.Recipient)
-		m.minority.notRecorded(about, p.Recipient)
+		notRecorded()
 		return
 	}
 	m.recorded.put(p.ID, "") // The bus may have delivered it once more before there was a record.

@@ -120,7 +120,7 @@ func TestQueuedEarlyButNotFannedOut(t *testing.T) {
 }
 
 // No mailer can read an event that was committed in the last moment before the majority was lost. The mailers that received the
-// commit notify people, except those whose notices are in the queue.
+// commit notify people, except those whose notices a mailer has taken out of the queue.
 func TestCommittedButNotRead(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, "127.0.0.1:1")
@@ -158,6 +158,8 @@ func TestCommittedButNotRead(t *testing.T) {
 	for _, o := range []events.Outage{unread, queued} {
 		b.minority.with(func(_ *toldBook, now time.Time) { b.minority.unread.committed(o, now) })
 	}
+	taken := noticeFor(queued, "ops@example.com")
+	b.minority.taken(&taken)
 	if err := b.fanOut(t.Context(), bus.Committed{Outage: queued, Seq: 2}); err != nil {
 		t.Fatal(err)
 	}
@@ -183,7 +185,7 @@ func TestCommittedButNotRead(t *testing.T) {
 	if got := said(); !slices.Equal(got, []string{unread.ID}) {
 		t.Errorf("said to be uncommitted: %v, want %s", got, unread.ID)
 	}
-	// Another mailer, which knows only that it was committed, learns whose notices are in the queue.
+	// Another mailer, which knows only that it was committed, learns whose notices this one has taken.
 	b.minority.answerQueued(t.Context(), events.ToldAsk{By: "n9", About: announcement{outage: &queued}.about()})
 	testkit.Eventually(t, "an answer", func() bool {
 		b.bus.mu.Lock()
@@ -191,4 +193,43 @@ func TestCommittedButNotRead(t *testing.T) {
 		last, ok := b.bus.published[len(b.bus.published)-1].(*events.Told)
 		return ok && last.Event == queued.ID && slices.Contains(last.Recipients, "ops@example.com")
 	})
+}
+
+// The notices of an event are queued, and the majority is lost before a mailer has taken all of them. People whose notices nobody has
+// are notified without the queue.
+func TestQueuedButNotTaken(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, "127.0.0.1:1")
+	b.timing.stuck = 0
+	catalog := catalogOf(events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "web@example.com"})
+	b.bus.catalog = catalog
+	b.minority.catalog.Store(&catalog)
+	o := outageOf(ssh, "r1", events.Opened, time.Now(), time.Now())
+	b.minority.with(func(_ *toldBook, now time.Time) { b.minority.unread.committed(o, now) })
+	if err := b.fanOut(t.Context(), bus.Committed{Outage: o, Seq: 1}); err != nil {
+		t.Fatal(err)
+	}
+	taken := noticeFor(o, "web@example.com")
+	b.minority.taken(&taken)
+	b.bus.failRead = errDown
+	for range 2 { // The others are asked first.
+		b.minority.notifyOfUnread(t.Context())
+	}
+	if !slices.ContainsFunc(b.bus.published, func(m events.Message) bool {
+		u, ok := m.(*events.Uncommitted)
+		return ok && u.Outage.ID == o.ID
+	}) {
+		t.Fatalf("the event is not said to be uncommitted: %+v", b.bus.published)
+	}
+	b.minority.answerQueued(t.Context(), events.ToldAsk{By: "n9", About: announcement{outage: &o}.about()})
+	var answer *events.Told
+	testkit.Eventually(t, "an answer", func() (ok bool) {
+		b.bus.mu.Lock()
+		defer b.bus.mu.Unlock()
+		answer, ok = b.bus.published[len(b.bus.published)-1].(*events.Told)
+		return ok
+	})
+	if !slices.Equal(answer.Recipients, []string{"web@example.com"}) {
+		t.Errorf("no other mailer needs to notify %v, want only web@example.com", answer.Recipients)
+	}
 }

@@ -18,6 +18,8 @@ import (
 type thread struct {
 	notices []heldNotice
 	end     lastEvent // how the outage or trouble ended, if no notice in the thread says so
+	// opening is the notice of the outage's beginning, if it is unsent and elsewhere. The mail shows it, and its holder settles it.
+	opening *events.Notice
 }
 
 // threads groups the notices for one recipient by outage or trouble, and adds those that wait as records about the same. If the
@@ -40,6 +42,9 @@ func (m *Mailer) threads(ctx context.Context, all []heldNotice) (out []thread) {
 			var more []heldNotice
 			more, answers = m.waitingAbout(ctx, out[i].notices)
 			out[i].notices = append(out[i].notices, more...)
+		}
+		if answers {
+			out[i].opening, answers = m.unsentOpening(ctx, out[i])
 		}
 	}
 	over := m.readEnds(ctx, out)
@@ -75,6 +80,27 @@ func (m *Mailer) waitingAbout(ctx context.Context, all []heldNotice) (more []hel
 		more = append(more, p)
 	}
 	return more, true
+}
+
+// unsentOpening returns the notice of an outage's beginning, if a thread retries the notice of the end without it, and it is still
+// unsent. That happens when both are in the queue at the same moment. It reports whether the log answers.
+func (m *Mailer) unsentOpening(ctx context.Context, t thread) (opening *events.Notice, answers bool) {
+	end := t.has(backlog.Ends)
+	if end == nil || end.Trouble != nil || end.attempt <= 1 || t.has(backlog.Begins) != nil {
+		return nil, true
+	}
+	ctx, cancel := context.WithTimeout(ctx, m.timing.courtesy)
+	defer cancel()
+	for range 2 { // A search misses a notice that leaves the queue meanwhile.
+		f, err := m.bus.FindNotice(ctx, events.NoticeID(end.Outage.Outage, events.Opened, end.Recipient))
+		switch {
+		case err != nil || f.Delivered != nil:
+			return nil, !errors.Is(err, context.DeadlineExceeded)
+		case f.Notice != nil:
+			return f.Notice, true
+		}
+	}
+	return nil, true
 }
 
 // waitingNotice reads a notice that waits as a record, to send it with another one.
@@ -146,6 +172,8 @@ func (t thread) shown() []heldNotice {
 	switch {
 	case begins != nil && ends != nil && begins.Trouble == nil:
 		return []heldNotice{*begins, *ends}
+	case t.opening != nil:
+		return []heldNotice{{Notice: *t.opening, attempt: ends.attempt}, *ends}
 	case ends != nil:
 		return []heldNotice{*ends}
 	case begins != nil:

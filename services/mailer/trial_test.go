@@ -25,7 +25,7 @@ func TestTrialFromEachMailer(t *testing.T) {
 		return nil
 	}}).Serve(t)
 	all := []string{"gone@example.com", "ops@example.com", "webhook/tickets"}
-	tell(t, b, all...)
+	addRecipients(t, b, all...)
 	for _, node := range []string{"fra", "nyc"} {
 		log := &testkit.Log{}
 		start(t, b, node, transportTo(t, "smtp://localhost", in.Addr), log, h.to(t, nil))

@@ -14,9 +14,9 @@ import (
 )
 
 // An outage may be committed in the last moment before the majority is lost. Then no mailer can read it from the log, and
-// nobody queues its notices until there is a majority again. But all mailers have received the event when it was committed. So
-// each mailer remembers for a while what was committed, and which events it has queued itself. Without a majority they ask each
-// other, and treat what nobody has queued as uncommitted.
+// nobody queues its notices until there is a majority again. Or the notices are queued, and no mailer can take them out. But all
+// mailers have received the event when it was committed. So each mailer remembers for a while what was committed, and whose
+// notices it has taken. Without a majority they ask each other, and treat what nobody has taken as uncommitted.
 
 const (
 	unreadFor  = 10 * time.Minute // how long an event is remembered
@@ -25,10 +25,10 @@ const (
 
 // unread holds the events that were committed lately, as far as this mailer knows. It is guarded by minority.mu.
 type unread struct {
-	listensSince time.Time              // since when this mailer receives who is notified; zero: not yet
-	heard        map[string]*heard      // by the event's id; not those that this mailer has queued
-	queued       map[string]events.Told // the notices that this mailer has queued, by the event's id
-	sent         map[string]delivered   // who was notified through the queue, by the event's id
+	listensSince time.Time                 // since when this mailer receives who is notified; zero: not yet
+	received     map[string]*receivedEvent // by the event's id; not those that this mailer has handled
+	queued       map[string]events.Told    // whose notices this mailer has taken, or who needs none, by the event's id
+	sent         map[string]delivered      // who was notified through the queue, by the event's id
 }
 
 // delivered lists those who were notified of an event through the queue, and when that last mattered.
@@ -37,22 +37,23 @@ type delivered struct {
 	at time.Time
 }
 
-// heard is an event that was committed.
-type heard struct {
+// receivedEvent is an event that was committed.
+type receivedEvent struct {
 	announcement
-	at    time.Time
-	asked bool // the other mailers were asked, at least one tick ago
+	at      time.Time
+	asked   bool     // the other mailers were asked, at least one tick ago
+	inQueue []string // the recipients whose notices this mailer has queued
 }
 
 func newUnread() unread {
-	return unread{heard: map[string]*heard{}, queued: map[string]events.Told{}, sent: map[string]delivered{}}
+	return unread{received: map[string]*receivedEvent{}, queued: map[string]events.Told{}, sent: map[string]delivered{}}
 }
 
 func (u *unread) committed(o events.Outage, at time.Time) {
 	_, ours := u.queued[o.ID]
 	_, sent := u.sent[o.ID]
-	if _, known := u.heard[o.ID]; !ours && !sent && !known && len(u.heard) < unreadMost {
-		u.heard[o.ID] = &heard{announcement: announcement{outage: &o}, at: at}
+	if _, known := u.received[o.ID]; !ours && !sent && !known && len(u.received) < unreadMost {
+		u.received[o.ID] = &receivedEvent{announcement: announcement{outage: &o}, at: at}
 	}
 }
 
@@ -66,17 +67,55 @@ func (p *minority) stored(o bus.Committed) {
 	})
 }
 
-// queuedAll records that this mailer has queued the notices to some of an event's recipients, or found that none of them is to be
-// notified.
-func (u *unread) queuedAll(t events.Told, all []string) {
-	before, known := u.queued[t.Event]
-	t.Recipients = slices.Concat(before.Recipients, t.Recipients)
-	if !slices.ContainsFunc(all, func(r string) bool { return !slices.Contains(t.Recipients, r) }) {
-		delete(u.heard, t.Event)
+// inQueue records that this mailer has queued notices. That doesn't prove that a mailer can take them out.
+func (p *minority) inQueue(t announcement, recipients []string) {
+	if t.outage == nil || t.remark != nil {
+		return
 	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if h := p.unread.received[t.id()]; h != nil {
+		h.inQueue = union(h.inQueue, recipients)
+	}
+}
+
+// taken records that this mailer has taken a notice out of the queue.
+func (p *minority) taken(n *events.Notice) {
+	t := announcementOf(n)
+	if t.outage == nil || t.remark != nil {
+		return
+	}
+	p.with(func(_ *told.Book, now time.Time) { p.unread.add(p.toldOfQueued(t, []string{n.Recipient}, now)) })
+}
+
+func (p *minority) toldOfQueued(t announcement, recipients []string, now time.Time) events.Told {
+	return events.Told{By: p.m.node, About: t.about(), Event: t.id(), Recipients: recipients, Decided: t.decided(), Time: now.UTC()}
+}
+
+// fannedOut records that this mailer has handled an event for some of all its recipients. Those whose notices it has queued count
+// only when a mailer has taken them.
+func (u *unread) fannedOut(t events.Told, all []string) {
+	if h := u.received[t.Event]; h != nil {
+		t.Recipients = slices.DeleteFunc(t.Recipients, func(r string) bool { return slices.Contains(h.inQueue, r) })
+	}
+	handled := u.add(t)
+	if !slices.ContainsFunc(all, func(r string) bool { return !slices.Contains(handled, r) }) {
+		delete(u.received, t.Event)
+	}
+}
+
+// add records recipients whom no other mailer needs to notify of an event, and returns all of them.
+func (u *unread) add(t events.Told) []string {
+	before, known := u.queued[t.Event]
+	t.Recipients = union(before.Recipients, t.Recipients)
 	if known || len(u.queued) < unreadMost {
 		u.queued[t.Event] = t
 	}
+	return t.Recipients
+}
+
+func union(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 // delivered records that somebody was notified through the queue. So the event's notices were queued, even if the mailer that
@@ -87,7 +126,7 @@ func (u *unread) delivered(d events.Delivery, now time.Time) {
 	}
 	for _, e := range slices.Compact([]events.Event{events.Opened, d.Event}) {
 		id := events.EventID(d.Outage, e)
-		delete(u.heard, id)
+		delete(u.received, id)
 		if s, known := u.sent[id]; known || len(u.sent) < unreadMost {
 			u.sent[id] = delivered{append(s.to, d.Recipient), now}
 		}
@@ -106,7 +145,7 @@ func (u *unread) remark(r events.Remark, now time.Time) {
 		return
 	}
 	id := events.EventID(r.Outage, e)
-	delete(u.heard, id)
+	delete(u.received, id)
 	if _, known := u.queued[id]; !known && len(u.queued) < unreadMost {
 		u.queued[id] = events.Told{Event: id, Time: now}
 	}
@@ -134,9 +173,9 @@ func (u *unread) notNotified(o events.Outage, recipients []string, now time.Time
 }
 
 func (u *unread) forget(now time.Time) {
-	for id, h := range u.heard {
+	for id, h := range u.received {
 		if now.Sub(h.at) > unreadFor {
-			delete(u.heard, id)
+			delete(u.received, id)
 		}
 	}
 	maps.DeleteFunc(u.sent, func(_ string, s delivered) bool { return now.Sub(s.at) > unreadFor })
@@ -147,9 +186,9 @@ func (u *unread) forget(now time.Time) {
 	}
 }
 
-// due lists the events whose notices should be in the queue by now.
-func (u *unread) due(now time.Time, patience time.Duration) (due []*heard) {
-	for _, h := range u.heard {
+// due lists the events whose notices a mailer should have taken by now.
+func (u *unread) due(now time.Time, patience time.Duration) (due []*receivedEvent) {
+	for _, h := range u.received {
 		if now.Sub(h.at) >= patience {
 			due = append(due, h)
 		}
@@ -202,8 +241,8 @@ func apart(t events.Told) (all []events.Told) {
 	return all
 }
 
-// answerQueued answers another mailer's question without a majority: for which recipients this one has queued notices. Nobody
-// else should notify them.
+// answerQueued answers another mailer's question without a majority: whose notices this one has taken, and who needs none.
+// Nobody else should notify them.
 func (p *minority) answerQueued(ctx context.Context, a events.ToldAsk) {
 	var all []events.Told
 	p.mu.Lock()

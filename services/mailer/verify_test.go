@@ -32,7 +32,7 @@ func TestRefusedToken(t *testing.T) {
 	}))
 	t.Cleanup(srv.Close)
 	b := bustest.New(t, 1).Bus(0)
-	tell(t, b, "telegram/ops")
+	addRecipients(t, b, "telegram/ops")
 	soon := quick()
 	soon.verify = 20 * time.Millisecond
 	problems := &list{all: map[string]events.Problem{}}

@@ -145,7 +145,7 @@ func due(u events.Uncommitted, first time.Time) time.Time {
 	return at
 }
 
-// Told records a claim or a notification of any mailer, this one included, or that one has queued the notifications. It reports
+// Told records a claim or a notification of any mailer, this one included, or that one has taken them from the queue. It reports
 // whether it is a new notification, for the journal.
 func (b *Book) Told(t events.Told, now time.Time) (news bool) {
 	if t.Claim {
@@ -166,7 +166,7 @@ func (b *Book) Told(t events.Told, now time.Time) (news bool) {
 	if t.By == b.node && t.Time.After(b.told) {
 		b.told = t.Time
 	}
-	return b.keep(t) && !t.Queued
+	return b.merge(t) && !t.Queued
 }
 
 // toChannels reports whether a record is about recipients that are no mail addresses. They are kept apart, because mailers of the first
@@ -175,8 +175,8 @@ func toChannels(t events.Told) bool {
 	return slices.ContainsFunc(t.Recipients, func(r string) bool { channel, _ := events.ChannelOf(r); return channel != "" })
 }
 
-// keep adds a record, or adds its recipients to the existing one.
-func (b *Book) keep(t events.Told) (news bool) {
+// merge adds a record, or adds its recipients to the existing one.
+func (b *Book) merge(t events.Told) (news bool) {
 	all := b.records[t.About]
 	for i, r := range all {
 		if r.Event != t.Event || toChannels(r) != toChannels(t) || r.Queued != t.Queued {

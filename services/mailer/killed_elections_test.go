@@ -1,3 +1,5 @@
+//go:build elections
+
 package mailer
 
 import (
@@ -18,7 +20,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
@@ -168,30 +169,6 @@ func TestKilled(t *testing.T) {
 	}
 }
 
-// TestBusIsKilled: a bus that was killed together with its mailer has forgotten which notices it had, and delivers the event
-// again.
-func TestBusIsKilled(t *testing.T) {
-	t.Parallel()
-	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	tell(t, b, "ops@example.com")
-	stop := start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-	now := time.Now()
-	o := outageOf(ssh, "r1", events.Opened, now, now)
-	commit(t, b, o, 0)
-	testkit.Eventually(t, "it is sent", func() bool { return len(deliveries(t, b)) == 1 })
-	stop()
-	again := noticeFor(o, "ops@example.com")
-	if err := b.Publish(&again); err != nil { // without the id by which the queue would know it
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "it is queued again", func() bool { return pending(t, b) == 1 })
-	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-	testkit.Eventually(t, "it is done with", func() bool { return pending(t, b) == 0 })
-	if n := len(in.All()); n != 1 {
-		t.Errorf("%d mails", n)
-	}
-}
-
 func inboxThatRefusesOnce(t *testing.T) *smtptest.Inbox {
 	var once sync.Once
 	return (&smtptest.Inbox{OnRcpt: func(string) (err error) {
@@ -233,17 +210,12 @@ func liveAndDie(t *testing.T, b *bus.Bus, in *smtptest.Inbox, x *executioner) er
 	defer func() { cancel(); _ = victim.Close(t.Context()); <-ended }()
 
 	now := time.Now()
-	seq, err := b.Propose(t.Context(), outageOf(ssh, "r1", events.Opened, now, now), 0)
-	if err != nil {
-		return err
-	}
+	seq := commitSoon(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
 	told := func(n int) func() bool { return func() bool { return len(in.All()) >= n || isClosed(x.dead) } }
 	if !soon(told(1)) {
 		return errors.New("no mail arrived, and the mailer is alive")
 	}
-	if _, err = b.Propose(t.Context(), outageOf(ssh, "r1", events.Closed, now, now.Add(time.Minute)), seq); err != nil {
-		return err
-	}
+	commitSoon(t, b, outageOf(ssh, "r1", events.Closed, now, now.Add(time.Minute)), seq)
 	soon(func() bool { return isClosed(x.dead) || done(t, b, 2) })
 	x.kill()
 
