@@ -62,7 +62,7 @@ func tryHost[T any](ctx context.Context, c *call, host string, t trial[T]) (won 
 				answers = nil
 				continue
 			}
-			if wait := s.take(ctx, f); running == 0 {
+			if wait := s.addAddresses(ctx, f); running == 0 {
 				next.Reset(wait)
 			}
 		case <-ready:

@@ -115,16 +115,16 @@ func (e *echo) receive(conn *icmp.PacketConn, raw bool, deadline time.Time) bool
 	case errors.Is(err, net.ErrClosed):
 		return false
 	case err == nil:
-		e.take(e.buf[:n], from.String(), raw, time.Now())
+		e.handlePacket(e.buf[:n], from.String(), raw, time.Now())
 	case !errors.Is(err, os.ErrDeadlineExceeded):
 		e.routerError = reason(err)
 	}
 	return true
 }
 
-// take handles a packet that arrived at the moment at. For a socket that isn't raw the kernel has chosen the id, and passes
+// handlePacket handles a packet that arrived at the moment at. For a socket that isn't raw the kernel has chosen the id, and passes
 // on only its packets; a raw socket receives all packets.
-func (e *echo) take(packet []byte, from string, raw bool, at time.Time) {
+func (e *echo) handlePacket(packet []byte, from string, raw bool, at time.Time) {
 	proto := protoICMP
 	if e.to.Is6() {
 		proto = protoICMPv6

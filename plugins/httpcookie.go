@@ -27,8 +27,8 @@ type cookie struct {
 	secure       bool
 }
 
-// take stores the cookies of a response (RFC 6265, sections 5.2 and 5.3).
-func (c *cookies) take(from *url.URL, h http.Header) {
+// store stores the cookies of a response (RFC 6265, sections 5.2 and 5.3).
+func (c *cookies) store(from *url.URL, h http.Header) {
 	now, err := http.ParseTime(h.Get("Date"))
 	if err != nil {
 		now = time.Now()

@@ -42,7 +42,7 @@ func TestCookies(t *testing.T) {
 		if !strings.HasPrefix(c.set, "old=") {
 			jar = nil
 		}
-		jar.take(from, http.Header{"Set-Cookie": {c.set}})
+		jar.store(from, http.Header{"Set-Cookie": {c.set}})
 		if got := jar.header(to, ""); got != c.want {
 			t.Errorf("%s: %q, want %q", c.rule, got, c.want)
 		}
@@ -50,7 +50,7 @@ func TestCookies(t *testing.T) {
 	var jar cookies
 	u, _ := url.Parse("http://a.test/")
 	for i := range 2 * maxCookies {
-		jar.take(u, http.Header{"Set-Cookie": {fmt.Sprintf("c%d=1", i)}})
+		jar.store(u, http.Header{"Set-Cookie": {fmt.Sprintf("c%d=1", i)}})
 	}
 	if len(jar) != maxCookies {
 		t.Errorf("%d cookies stored, want %d", len(jar), maxCookies)

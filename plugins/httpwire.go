@@ -42,7 +42,7 @@ func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	x.cookies.take(req.URL, resp.Header)
+	x.cookies.store(req.URL, resp.Header)
 	if to := resp.Header.Get("Location"); to != "" {
 		resp.Header.Set("Location", tidyURL(to))
 	}

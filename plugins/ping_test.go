@@ -52,7 +52,7 @@ func TestOnlyOwnRepliesCount(t *testing.T) {
 		{"one whose id the kernel chose", reply(ipv4.ICMPTypeEchoReply, e.id^1, 2, e.token), false, 2},
 	}
 	for _, c := range cases {
-		e.take(c.packet, "192.0.2.1", c.raw, time.Unix(103, 0))
+		e.handlePacket(c.packet, "192.0.2.1", c.raw, time.Unix(103, 0))
 		if len(e.rtts) != c.counts {
 			t.Errorf("%s: %d replies, want %d", c.rule, len(e.rtts), c.counts)
 		}
@@ -93,7 +93,7 @@ func TestRouterSays(t *testing.T) {
 	}
 	for _, c := range cases {
 		c.e.routerError = ""
-		c.e.take(packet(t, c.m), "router", true, time.Unix(103, 0))
+		c.e.handlePacket(packet(t, c.m), "router", true, time.Unix(103, 0))
 		if !strings.Contains(c.e.routerError, c.want) || (c.want == "") != (c.e.routerError == "") {
 			t.Errorf("%s: %q, want %q", c.rule, c.e.routerError, c.want)
 		}
@@ -108,8 +108,8 @@ func FuzzTake(f *testing.F) {
 	f.Add(packet(f, icmp.Message{Type: ipv6.ICMPTypeDestinationUnreachable, Body: &icmp.DstUnreach{Data: quoted(v6, "2001:db8::1", 7)}}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		for _, e := range []*echo{v4, v6} {
-			e.take(b, "x", true, time.Now())
-			e.take(b, "x", false, time.Now())
+			e.handlePacket(b, "x", true, time.Now())
+			e.handlePacket(b, "x", false, time.Now())
 			if len(e.rtts) > 0 {
 				t.Errorf("%x counted as a reply", b)
 			}

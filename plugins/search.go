@@ -175,9 +175,9 @@ func fullNames(host, config, hostname string) []string {
 	return append(names, host+".")
 }
 
-// take adds the addresses of one answer to the queue if this node has a route to them. It returns how long to wait for the other
+// addAddresses adds the addresses of one answer to the queue if this node has a route to them. It returns how long to wait for the other
 // family before the first attempt.
-func (s *search) take(ctx context.Context, f found) time.Duration {
+func (s *search) addAddresses(ctx context.Context, f found) time.Duration {
 	var dns *net.DNSError
 	if f.err != nil && !(errors.As(f.err, &dns) && dns.IsNotFound) {
 		s.wrong = append(s.wrong, f.err)

@@ -117,7 +117,7 @@ func (d *door) accept(l net.Listener) {
 		if err != nil {
 			return // shut
 		}
-		if !d.keep(l, conn) {
+		if !d.register(l, conn) {
 			resetConn(conn)
 			continue
 		}
@@ -128,8 +128,8 @@ func (d *door) accept(l net.Listener) {
 	}
 }
 
-// keep registers a connection, and returns false if the door was shut meanwhile.
-func (d *door) keep(l net.Listener, conn net.Conn) bool {
+// register registers a connection, and returns false if the door was shut meanwhile.
+func (d *door) register(l net.Listener, conn net.Conn) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.listener != l {

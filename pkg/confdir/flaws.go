@@ -68,7 +68,7 @@ func (f *flaws) check(d events.Definition, nodes []string, sites int) {
 		f.report(file, fmt.Sprintf("nodes: no node is known by the name %s", n), remedy)
 	}
 	if sites > 0 && d.Agree > sites {
-		f.report(file, fmt.Sprintf("agree: %d sites have to report DOWN, and this cluster has %s: no outage is ever reported", d.Agree, events.Count(sites, "site")),
+		f.report(file, fmt.Sprintf("agree: %d nodes have to report DOWN, and this cluster has %s: no outage is ever reported", d.Agree, events.Count(sites, "node")),
 			"add nodes, or lower agree (DMONITOR_AGREE)")
 	}
 	if len(d.Args) == 0 && f.catalog.Hosts[d.Host].Address == "" && !usable(d.Host) {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // What is valid and can never work is pointed out, and nothing else is.
@@ -28,7 +30,7 @@ func TestFlaws(t *testing.T) {
 		{
 			"more sites than there are, in many files",
 			map[string]string{"hosts.d/a/ssh": "agree: 4", "hosts.d/b/ssh": "agree: 4", "hosts.d/c/ssh": "agree: 4"},
-			"hosts.d/a/ssh: agree: 4 sites have to report DOWN, and this cluster has 3 sites: no outage is ever reported (and 2 other files); " +
+			"hosts.d/a/ssh: agree: 4 nodes have to report DOWN, and this cluster has 3 nodes: no outage is ever reported (and 2 other files); " +
 				"add nodes, or lower agree (DMONITOR_AGREE)",
 		},
 		{
@@ -120,7 +122,7 @@ alert.d/bob@example.com: turn_reminder: bob@example.com is in no rota; add this 
 		{
 			"one mistake in a group of many hosts",
 			map[string]string{"groups.d/web/hosts": "a\nb\nc", "groups.d/web/ping": "agree: 4"},
-			"groups.d/web/ping: agree: 4 sites have to report DOWN, and this cluster has 3 sites: no outage is ever reported; add nodes, or lower agree (DMONITOR_AGREE)",
+			"groups.d/web/ping: agree: 4 nodes have to report DOWN, and this cluster has 3 nodes: no outage is ever reported; add nodes, or lower agree (DMONITOR_AGREE)",
 		},
 		{
 			"groups that change nothing, and one that there isn't",
@@ -178,5 +180,17 @@ func TestNameWithUmlaut(t *testing.T) {
 		if !strings.Contains(problems.Err().Error(), want) {
 			t.Errorf("no %q in\n%v", want, problems.Err())
 		}
+	}
+}
+
+// A node may be known by several names, so their number says nothing about sites.
+func TestFlawsCountNodes(t *testing.T) {
+	t.Parallel()
+	d := events.Definition{Agree: 3}
+	d.Check = events.Check{Host: "a", Test: "ssh"}
+	c := events.Catalog{Checks: map[events.Check]events.Definition{d.Check: d}}
+	got := Flaws(c, []string{"fra", "fra-example-com", "nyc", "nyc-example-com"}, 2)
+	if want := "3 nodes have to report DOWN, and this cluster has 2 nodes"; len(got) != 1 || !strings.Contains(got[0].String(), want) {
+		t.Errorf("got %v, want %q", got, want)
 	}
 }

@@ -120,13 +120,13 @@ func (c *pageCert) follow(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-			c.look(time.Now())
+			c.reload(time.Now())
 		}
 	}
 }
 
-// look reads the files. A certificate that can't be used never replaces one that can.
-func (c *pageCert) look(now time.Time) {
+// reload reads the files. A certificate that can't be used never replaces one that can.
+func (c *pageCert) reload(now time.Time) {
 	old := c.used.Load()
 	next, err := c.env.loadCertificate()
 	if err == nil {

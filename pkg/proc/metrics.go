@@ -103,7 +103,7 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 	var cert *pageCert // nil: no TLS
 	if p.Env.HasCertificate() {
 		cert = &pageCert{env: &p.Env, problems: p.Problems, log: p.Log}
-		cert.look(time.Now())
+		cert.reload(time.Now())
 		var following sync.WaitGroup
 		following.Go(func() { cert.follow(ctx) })
 		defer following.Wait()

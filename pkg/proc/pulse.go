@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Pulse tells one part of a process when another one last worked. The zero value has never worked.
+// Pulse records when one part of a process last worked, for another part to read. The zero value has never worked.
 type Pulse struct{ last atomic.Pointer[time.Time] }
 
 // Beat notes that the part works now.

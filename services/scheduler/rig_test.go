@@ -244,7 +244,7 @@ func (r *rig) settled() bool {
 	n := 0
 	for info := range list.Info() {
 		n++
-		if info.Cluster == nil || info.Cluster.Leader == "" || len(info.Cluster.Replicas) != r.cluster.Len()-1 {
+		if info.Cluster == nil || info.Cluster.Leader == "" || info.Cluster.Desired != nil || len(info.Cluster.Replicas) != r.cluster.Len()-1 {
 			return false
 		}
 		for _, peer := range info.Cluster.Replicas {

@@ -251,18 +251,43 @@ func TestFrozenProgramIsNoVote(t *testing.T) {
 // The worker continues before anybody has noticed its pause, and all its timeouts have passed.
 func TestPauseOfTheWorkerIsNoVote(t *testing.T) {
 	t.Parallel()
-	r, dir, port := newResident(t)
-	pid := workerOf(t, dir)
-	done := make(chan Answer)
-	go func() { done <- r.Run(t.Context(), order("ssh", time.Second, "127.0.0.1", "-p", port)) }()
-	time.Sleep(50 * time.Millisecond)
-	_ = syscall.Kill(pid, syscall.SIGSTOP)
-	time.Sleep(1500 * time.Millisecond)
-	thawed := time.Now()
-	_ = syscall.Kill(pid, syscall.SIGCONT)
-	if a := <-done; a.Status.Vote() == events.Down && a.Started.Before(thawed) {
-		t.Errorf("it was not repeated: %s %s after %v", a.Status, a.Output, a.Elapsed)
-	}
+	r, dir, _ := newResident(t)
+	testkit.Eventually(t, "a pause while a plugin waits for its server", func() bool {
+		pid := findWorker(dir)
+		if pid == 0 {
+			return false
+		}
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer l.Close()
+		port := strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
+		done := make(chan Answer, 1)
+		go func() {
+			done <- r.Run(t.Context(), order("ssh", time.Second, "127.0.0.1", "-p", port))
+			_ = l.Close()
+		}()
+		// If the worker pauses before the plugin has begun, the plugin has all of its time afterwards, and its FAIL is true.
+		conn, err := l.Accept()
+		if err != nil {
+			return false
+		}
+		defer conn.Close()
+		_ = syscall.Kill(pid, syscall.SIGSTOP)
+		frozen := time.Now()
+		time.Sleep(1500 * time.Millisecond)
+		thawed := time.Now()
+		_ = syscall.Kill(pid, syscall.SIGCONT)
+		a := <-done
+		if a.Started.Add(a.Elapsed).Before(thawed) || frozen.Sub(a.Started) > time.Second/2 {
+			return false // On a busy machine the pause came too late.
+		}
+		if a.Status.Vote() == events.Down && a.Started.Before(thawed) {
+			t.Errorf("it was not repeated: %s %s after %v", a.Status, a.Output, a.Elapsed)
+		}
+		return true
+	})
 }
 
 func TestNoWorkerIsLeft(t *testing.T) {

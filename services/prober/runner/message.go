@@ -110,8 +110,8 @@ type fields struct {
 	bad  bool
 }
 
-// take returns the next n bytes.
-func (f *fields) take(n uint64) []byte {
+// next returns the next n bytes.
+func (f *fields) next(n uint64) []byte {
 	if f.bad || n > uint64(len(f.rest)) {
 		f.bad = true
 		return nil
@@ -150,15 +150,15 @@ func (f *fields) number() int64 {
 	return n
 }
 
-func (f *fields) text() string { return string(f.take(f.size())) }
+func (f *fields) text() string { return string(f.next(f.size())) }
 
 func (f *fields) flag() bool {
-	b := f.take(1)
+	b := f.next(1)
 	return len(b) == 1 && b[0] != 0
 }
 
 func (f *fields) float() float64 {
-	b := f.take(8)
+	b := f.next(8)
 	if b == nil {
 		return 0
 	}

@@ -39,12 +39,12 @@ func (c *Cursor) At() time.Time { return c.at }
 
 // Take returns the plan's jobs that have become due since the last call. Plans may change from call to call.
 func (c *Cursor) Take(p *Plan, now time.Time) ([]events.Job, Jump) {
-	runs, jump := c.take(p, now)
+	runs, jump := c.dueRuns(p, now)
 	return p.jobs(runs), jump
 }
 
-// take returns the runs of Take.
-func (c *Cursor) take(p *Plan, now time.Time) ([]dueRun, Jump) {
+// dueRuns returns the runs of Take.
+func (c *Cursor) dueRuns(p *Plan, now time.Time) ([]dueRun, Jump) {
 	from, to, jump := c.advance(now.Round(0))
 	if !from.Before(to) {
 		return nil, jump

@@ -76,7 +76,7 @@ func NewOwn(node string, wall time.Time) *Own {
 
 // Use switches to another plan. What was due before is due by the old one.
 func (o *Own) Use(p *Plan, now, wall time.Time) {
-	o.take(now, wall)
+	o.queueDue(now, wall)
 	o.waiting = slices.DeleteFunc(o.waiting, func(w overdue) bool { l := o.find(w.Check); return l == nil || l.covers(&w) })
 	o.plan = p.Of(o.node)
 	runs := make([]run, 0, o.plan.Len())
@@ -124,7 +124,7 @@ func (o *Own) Record(j events.Job, now, wall time.Time) {
 // Missing returns the jobs that no other scheduler has published Grace after they were due, and records them as published.
 // The caller calls it again after Pause, and at least each second.
 func (o *Own) Missing(now, wall time.Time) (jobs []events.Job) {
-	o.take(now, wall)
+	o.queueDue(now, wall)
 	n := 0
 	for ; n < len(o.waiting) && now.Sub(o.waiting[n].at) >= Grace; n++ {
 		if j, missing := o.missing(&o.waiting[n]); missing {
@@ -135,9 +135,9 @@ func (o *Own) Missing(now, wall time.Time) (jobs []events.Job) {
 	return jobs
 }
 
-// take queues what has become due.
-func (o *Own) take(now, wall time.Time) {
-	runs, _ := o.cursor.take(o.plan, wall)
+// queueDue queues what has become due.
+func (o *Own) queueDue(now, wall time.Time) {
+	runs, _ := o.cursor.dueRuns(o.plan, wall)
 	for _, r := range runs {
 		due := moment(r.due)
 		o.waiting = append(o.waiting, overdue{o.plan.checks[r.check].Check, due, now.Add(due.Sub(wall))})

@@ -154,13 +154,13 @@ func (p *process) write(frame []byte) error {
 func (p *process) cancel(r *run) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.take(r.number) != nil {
+	if p.removeRun(r.number) != nil {
 		_ = p.write(frames.End(frames.Begin(nil, r.number, frames.Cancel))) // if it can't read this, it will be replaced
 	}
 }
 
-// take removes a run. The last one of a retired worker ends it. The caller holds the lock.
-func (p *process) take(number uint32) *run {
+// removeRun removes a run. The last one of a retired worker ends it. The caller holds the lock.
+func (p *process) removeRun(number uint32) *run {
 	r := p.runs[number]
 	delete(p.runs, number)
 	if p.retired && len(p.runs) == 0 {
@@ -249,7 +249,7 @@ func (p *process) handle(f frames.Frame) error {
 		return nil
 	}
 	p.mu.Lock()
-	r := p.take(f.Run)
+	r := p.removeRun(f.Run)
 	p.mu.Unlock()
 	if r != nil {
 		r.done <- a
