@@ -162,19 +162,12 @@ const clients = "127.0.0.1:4222"
 // subscribe connects to the node's port for clients, from the node's own machine.
 func (n *node) subscribe() {
 	n.t.Helper()
-	rig.Until(n.t, n.name+" takes clients", func() (ok bool) {
-		n.inside(func() {
-			if conn, err := net.Dial("tcp", clients); err == nil {
-				conn.Close()
-				ok = true
-			}
-		})
-		return ok
-	})
-	n.inside(func() {
-		n.outages = rig.Subscribe(n.t, clients, "dmonitor.outages.>")
-		n.results = rig.Subscribe(n.t, clients, "dmonitor.results.>")
-	})
+	dial := func() (conn net.Conn, err error) {
+		n.inside(func() { conn, err = net.Dial("tcp", clients) })
+		return conn, err
+	}
+	n.outages = rig.SubscribeVia(n.t, dial, n.name, "dmonitor.outages.>")
+	n.results = rig.SubscribeVia(n.t, dial, n.name, "dmonitor.results.>")
 }
 
 // dmonitor runs a command of dmonitor on the node's machine.

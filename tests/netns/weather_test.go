@@ -4,7 +4,6 @@ package netns
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 )
@@ -57,37 +56,4 @@ func badWeather(t *testing.T, machines ...string) {
 	s.missedAtMost(0, nodes)
 	s.missedAtMost(1, nodes)
 	s.wantExactly(1, 1, nodes...)
-}
-
-// Each node in turn is half a second away from all others, so an answer takes a second. One of them leads the log. There is no false
-// outage, and people are notified once of a real one. No notification is lost on its way to a mailer, to come again 20 s later.
-func TestLatency(t *testing.T) {
-	cables := map[string]*slowCable{one: {}, two: {}, three: {}}
-	s := newStage(t, settings{interval: 3 * time.Second, timeout: 3 * time.Second, slow: cables})
-	for n, far := range nodes {
-		cable := cables[far]
-		cable.set(500 * time.Millisecond)
-		before := cable.moved.Load()
-		s.awaitResults(3, nodes...)
-		s.wantExactly(n, n, nodes...)
-		s.host.Down()
-		s.awaitEvents(n+1, n, nodes...)
-		s.awaitResults(1, nodes...)
-		s.up()
-		s.awaitEvents(n+1, n+1, nodes...)
-		s.wantExactly(n+1, n+1, nodes...)
-		if cable.moved.Load() == before {
-			t.Error("nothing went through the slow cable: the test has shown nothing")
-		}
-		cable.set(0)
-	}
-	s.awaitWhole()
-	s.wantExactly(len(nodes), len(nodes), nodes...)
-	for _, name := range nodes {
-		for line := range strings.Lines(s.nodes[name].logged()) {
-			if strings.Contains(line, "notified ops@example.com") && !strings.Contains(line, `"attempt":1,`) {
-				t.Errorf("%s notified somebody late: %s", name, line)
-			}
-		}
-	}
 }

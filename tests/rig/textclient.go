@@ -3,6 +3,7 @@ package rig
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,6 +25,8 @@ type TextClient struct {
 	mu    sync.Mutex
 	seen  []TextEvent
 	ended atomic.Bool
+	gaps  atomic.Int64
+	fault atomic.Pointer[string] // the node's last -ERR
 }
 
 // TextEvent is one message: when it arrived, its subject, and its headers and body as received.
@@ -37,25 +40,51 @@ type TextEvent struct {
 // Subscribe connects to a node and subscribes.
 func Subscribe(t testing.TB, addr, subject string) *TextClient {
 	t.Helper()
+	return SubscribeVia(t, func() (net.Conn, error) { return net.Dial("tcp", addr) }, addr, subject)
+}
+
+// SubscribeVia is Subscribe for a node that dial reaches. A node hangs up on a client that doesn't answer for two seconds, and on a
+// busy machine a test can stand still for that long. Then the client subscribes again, as NATS libraries do.
+func SubscribeVia(t testing.TB, dial func() (net.Conn, error), node, subject string) *TextClient {
+	t.Helper()
+	ctx, hangUp := context.WithCancel(context.Background())
+	t.Cleanup(hangUp)
 	var conn net.Conn
 	var in *bufio.Reader
-	var connect string
-	Until(t, addr+" greets", func() bool { // A node that has just opened its port may still hang up.
-		c, err := net.Dial("tcp", addr)
+	subscribe := func() bool {
+		raw, err := dial()
 		if err != nil {
 			return false
 		}
-		if conn, in, connect, err = open(c, nil); err == nil {
-			return true
+		context.AfterFunc(ctx, func() { raw.Close() })
+		var connect string
+		if conn, in, connect, err = open(raw, nil); err != nil {
+			raw.Close()
+			return false
 		}
-		c.Close()
-		return false
-	})
-	t.Cleanup(func() { conn.Close() })
-	fmt.Fprintf(conn, "%sSUB %s 1\r\nPING\r\n", connect, subject)
+		fmt.Fprintf(conn, "%sSUB %s 1\r\nPING\r\n", connect, subject)
+		return true
+	}
+	Until(t, node+" greets", subscribe) // A node that has just opened its port may still hang up.
+
 	c := &TextClient{}
-	ready := make(chan struct{})
-	go c.read(t, conn, in, ready)
+	ready, done := make(chan struct{}), make(chan struct{})
+	opened := sync.OnceFunc(func() { close(ready) })
+	go func() {
+		defer close(done)
+		defer opened()
+		defer c.ended.Store(true)
+		for c.read(t, conn, in, opened) && subscribe() {
+			c.gaps.Add(1)
+		}
+	}()
+	t.Cleanup(func() {
+		hangUp()
+		<-done
+		if fault := c.fault.Load(); fault != nil && t.Failed() {
+			t.Logf("the subscriber of %s at %s got %s", subject, node, *fault)
+		}
+	})
 	<-ready
 	return c
 }
@@ -76,20 +105,21 @@ func open(c net.Conn, as *key.Creds) (conn net.Conn, in *bufio.Reader, connect s
 	return conn, bufio.NewReader(conn), connect, nil
 }
 
-func (c *TextClient) read(t testing.TB, conn net.Conn, in *bufio.Reader, ready chan struct{}) {
-	opened := sync.OnceFunc(func() { close(ready) })
-	defer opened()
-	defer c.ended.Store(true)
+// read reads until the connection ends, and reports whether the node ended it because this client didn't answer.
+func (c *TextClient) read(t testing.TB, conn net.Conn, in *bufio.Reader, opened func()) (stale bool) {
 	for {
 		line, err := in.ReadString('\n')
 		if err != nil {
-			return // the node or the test has ended
+			return stale // the node or the test has ended
 		}
 		switch words := strings.Fields(line); words[0] {
 		case "PING":
 			fmt.Fprint(conn, "PONG\r\n")
 		case "PONG":
 			opened()
+		case "-ERR":
+			stale = strings.Contains(line, "Stale Connection")
+			c.fault.Store(new(strings.TrimSpace(line) + " at " + time.Now().UTC().Format(time.TimeOnly)))
 		case "MSG", "HMSG":
 			c.message(t, in, words)
 		}
@@ -123,8 +153,11 @@ func number(t testing.TB, word string) int {
 	return n
 }
 
-// Ended reports whether the connection has ended. A node may hang up on its clients when it is very busy.
+// Ended reports whether the connection has ended for good.
 func (c *TextClient) Ended() bool { return c.ended.Load() }
+
+// Gaps returns how often the client had to subscribe again. It may have missed messages each time.
+func (c *TextClient) Gaps() int { return int(c.gaps.Load()) }
 
 // Events returns the messages that have arrived so far.
 func (c *TextClient) Events() []TextEvent {

@@ -31,6 +31,7 @@ type stage struct {
 	isNew []bool
 	hosts map[string]*host.Host
 	post  *rig.Post
+	first []int // how long each node's log was when all had started for the first time
 }
 
 // newStage starts nodes of today's version. All of them have to agree on hosts whose names begin with "all", two on others.
@@ -70,6 +71,9 @@ func newStageOf(t *testing.T, binary string, nodes int, env string, hosts ...str
 		n.Start()
 	}
 	s.ready(0)
+	for _, n := range s.nodes {
+		s.first = append(s.first, len(n.Log()))
+	}
 	return s
 }
 
@@ -259,14 +263,19 @@ func (s *stage) mentions(name, to string) (n int) {
 }
 
 // logLine is a line of a node's log.
-type logLine struct{ Level, Error, Message string }
+type logLine struct {
+	Level, Error, Message string
+	firstStart            bool // all nodes still had the same version
+}
 
 // logs returns what all nodes have logged above the level info.
 func (s *stage) logs() (all []logLine) {
 	s.t.Helper()
-	for _, n := range s.nodes {
+	for i, n := range s.nodes {
+		read := 0
 		for line := range strings.Lines(n.Log()) {
-			l := logLine{Level: "error", Message: line} // If it is not JSON, the program crashed.
+			read += len(line)
+			l := logLine{Level: "error", Message: line, firstStart: read <= s.first[i]} // If it is not JSON, the program crashed.
 			_ = json.Unmarshal([]byte(line), &l)
 			if l.Level != "info" && l.Level != "debug" {
 				all = append(all, l)

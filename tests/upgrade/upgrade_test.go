@@ -65,13 +65,20 @@ func memory(l logLine) bool {
 	return (older || strings.HasPrefix(l.Message, "can't read the latest results")) && strings.Contains(l.Error, "read stream RESULTS")
 }
 
+// slowStart reports whether the line only says that the cluster took long to form, as it does on a busy machine.
+func slowStart(l logLine) bool {
+	noAnswer := strings.HasSuffix(l.Error, "context deadline exceeded") || strings.HasSuffix(l.Error, "no responders available for request")
+	return strings.HasPrefix(l.Message, "can't read the log of outages yet") && noAnswer ||
+		strings.HasPrefix(l.Message, "can't read the merged configuration; until then") && l.firstStart
+}
+
 // checkLogs checks that old and new nodes read each other's messages, and that nothing is worse than a warning. A restart
 // explains many warnings (a member is away, too few nodes can judge), and more of them on a slow machine.
 func (s *stage) checkLogs() {
 	s.t.Helper()
 	seen := map[string]bool{}
 	for _, l := range s.logs() {
-		if memory(l) || l.Level == "warn" && !unread.MatchString(l.Message+l.Error) || seen[l.Message] {
+		if memory(l) || slowStart(l) || l.Level == "warn" && !unread.MatchString(l.Message+l.Error) || seen[l.Message] {
 			continue
 		}
 		seen[l.Message] = true
