@@ -7,10 +7,10 @@ run:
   build-tags: [bench, browser, cluster, compose, deb, elections, install, metrics, mta, netns, plugins, upgrade]
 
 formatters:
-  enable: [gofumpt, goimports]
+  enable: [gofumpt, gci] # gci orders imports as goimports does, but doesn't start Go for every file
   settings:
-    goimports:
-      local-prefixes: [github.com/dmonitor/dmonitor]
+    gci:
+      sections: [standard, default, prefix(github.com/dmonitor/dmonitor)]
 
 linters:
   default: none

@@ -13,12 +13,12 @@ ENV CGO_ENABLED=0 GOWORK=off
 # The dependencies first: this layer stays valid until go.mod or go.sum changes.
 COPY go.mod go.sum ./
 RUN go mod download
-COPY . .
 ARG VERSION=devel
+COPY . .
 # An image from scratch has no user and no certificate authorities: they come from /rootfs. The build cache is dropped, since no
 # later step uses it.
 RUN set -e; \
-    go build -trimpath -ldflags "-s -w -X github.com/dmonitor/dmonitor/pkg/proc.version=$VERSION" \
+    go build -trimpath -gcflags=all=-dwarf=false -ldflags "-s -w -X github.com/dmonitor/dmonitor/pkg/proc.version=$VERSION" \
       -o /out/bin/ ./cmd/... ./services/... ./plugins/... ./demo/...; \
     go clean -cache; \
     mkdir -p /rootfs/etc/ssl/certs; \

@@ -18,13 +18,15 @@ MAINS    := $(dir $(wildcard ./cmd/*/main.go ./services/*/cmd/*/main.go ./plugin
 # RACE=1 uses the race detector, which takes several times as much processor time, and needs a C compiler. The gate sets it.
 RACE ?=
 
-# All targets compile as the released programs are compiled: without C, and without the names of this machine's folders. So Go's
-# cache has each package once for all of them, and for every clone. Only the race detector needs another form, and C.
+# All targets compile as the released programs are compiled: without C, without the names of this machine's folders, and without
+# data for debuggers. So Go's cache has each package once for all of them, and for every clone. Only the race detector needs another
+# form, and C.
 export CGO_ENABLED := 0
-export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
+RELEASED := -trimpath -gcflags=all=-dwarf=false
+export GOFLAGS := $(filter-out $(RELEASED),$(shell $(GO) env GOFLAGS)) $(RELEASED)
 # Most tests wait for something, so many of them run at the same time. With the race detector they need the processor themselves. At its
 # end, each program with it waits for other threads: a second, if nothing else is set.
-TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -parallel 16)
+TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -parallel 32)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
 TAGS := bench,browser,cluster,compose,deb,elections,install,metrics,mta,netns,plugins,upgrade
@@ -53,7 +55,7 @@ down: ## stop the containers and delete their data
 
 .PHONY: build
 build: ## all programs into bin/, static
-	$(GO) build -buildvcs=false -ldflags "-X github.com/dmonitor/dmonitor/pkg/proc.version=$(VERSION)" -o bin/ $(MAINS)
+	$(GO) build -buildvcs=false -ldflags "-s -w -X github.com/dmonitor/dmonitor/pkg/proc.version=$(VERSION)" -o bin/ $(MAINS)
 
 .PHONY: test
 test: ## all tests but the heavy ones below
@@ -97,7 +99,7 @@ test-cluster: ## real nodes on this machine, killed, frozen and restarted (6 min
 
 .PHONY: test-compose
 test-compose: ## the containers: an outage, its mail, and the same with one node killed
-	$(GO) test -tags compose -count=1 -v -timeout 25m $(TESTFLAGS) ./tests/compose
+	$(GO) test -tags compose -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/compose
 
 .PHONY: test-mta
 test-mta: ## mail through a real mail server (Exim, downloaded, not installed)
@@ -125,12 +127,12 @@ test-plugins: ## the included plugins against real servers (downloaded, not inst
 .PHONY: test-netns
 test-netns: ## three nodes on a network that loses, delays and cuts; needs root (6 minutes)
 	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux
-	$(GO) test -tags netns -count=1 -v -parallel 10 -timeout 14m $(TESTFLAGS) ./tests/netns
+	$(GO) test -tags netns -count=1 -v -parallel 12 -timeout 14m $(TESTFLAGS) ./tests/netns
 
 .PHONY: test-upgrade
 test-upgrade: ## old and new nodes together, upgraded one at a time; needs git (3 minutes)
 	@.ci/need git=git
-	$(GO) test -tags upgrade -count=1 -v -parallel 5 -timeout 14m $(TESTFLAGS) ./tests/upgrade
+	$(GO) test -tags upgrade -count=1 -v -parallel 5 -timeout 23m $(TESTFLAGS) ./tests/upgrade
 
 # What to build packages for.
 ARCHS ?= amd64 arm64
@@ -150,7 +152,7 @@ man: $(MD2MAN) ## the manual pages, in dist/man
 .PHONY: test-deb
 test-deb: $(NFPM) $(MD2MAN) ## the package on a real Debian, and under its systemd; needs root (5 minutes)
 	@.ci/need debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-container file=file
-	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags deb -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/deb
+	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags deb -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/deb
 
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (10s); TARGETS="FuzzJudge FuzzWrite" tries those

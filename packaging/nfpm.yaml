@@ -47,4 +47,5 @@ scripts:
   preremove: scripts/prerm
   postremove: scripts/postrm
 deb:
-  compression: xz
+  # nfpm's xz makes the package only a tenth smaller, and takes five times as long.
+  compression: gzip

@@ -12,8 +12,8 @@ import (
 	"syscall"
 )
 
-// Build compiles a program of this project as it is released: without C, and without the names of this machine's folders. Go's
-// cache then has each package once, whichever test or folder needs it. The path of pkg begins at folder.
+// Build compiles a program of this project as it is released: without C, the names of this machine's folders and data for
+// debuggers. Go's cache then has each package once, whichever test or folder needs it. The path of pkg begins at folder.
 //
 // Go's cache has no linked programs. So they stay in .cache/programs, and only a program that has changed is linked again.
 //
@@ -36,7 +36,7 @@ func Build(program, folder, pkg string, flags ...string) error {
 		return fmt.Errorf("build %s: wait for another test: %w", pkg, err)
 	}
 	kept := filepath.Join(store, fmt.Sprintf("%s-%.4x", filepath.Base(program), sha256.Sum256(fmt.Append(nil, pkg, flags))))
-	cmd := exec.Command("go", append(append([]string{"build", "-trimpath", "-ldflags=-s -w", "-o", kept}, flags...), pkg)...)
+	cmd := exec.Command("go", append(append([]string{"build", "-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-s -w", "-o", kept}, flags...), pkg)...)
 	cmd.Dir, cmd.Env = folder, append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build %s: %w\n%s", pkg, err, out)

@@ -20,9 +20,15 @@ const (
 	compiledLabel = "org.dmonitor.compiled"
 )
 
-// compiled returns arguments for "docker-compose build" that give the compiler in the container what "make reproducible" has
-// compiled. The container runs the same commands as without it, and uses only results that fit. It is as slow as for everybody else
-// if there are none.
+// compiling is the Dockerfile of compiledImage. It compiles with the flags of the project's Dockerfile, and keeps only Go's build cache.
+const compiling = `FROM ` + goImage + `
+COPY . /first
+RUN cd /first && CGO_ENABLED=0 GOWORK=off go build -trimpath -gcflags=all=-dwarf=false -ldflags="-s -w" ./... && \
+    cd / && rm -r /first && go clean -modcache
+`
+
+// compiled returns arguments for "docker-compose build" that give the compiler in the container what an earlier run has compiled.
+// The container runs the same commands as without it, and uses only results that fit.
 //
 // The image stays until Go or a dependency changes. So Docker can reuse the layer with the downloaded modules, too.
 func compiled(t *testing.T) []string {
@@ -32,20 +38,15 @@ func compiled(t *testing.T) []string {
 	if got, err := labelOf(t, compiledImage, compiledLabel); err == nil && got == want {
 		return args
 	}
-	cache := filepath.Join(root, ".cache", "compiled")
-	if _, err := os.Stat(cache); err != nil {
-		t.Logf("the container compiles everything, because nothing is compiled yet: make reproducible (%v)", err)
-		return nil
-	}
-	dockerfile := fmt.Sprintf("FROM %s\nCOPY . /root/.cache/go-build\nENV GOCACHE=/root/.cache/go-build\nLABEL %s=%s\n", goImage, compiledLabel, want)
-	if _, err := command(t.Context(), strings.NewReader(dockerfile), "docker", "build", "-q", "-t", compiledImage, "-f", "-", cache); err != nil {
+	dockerfile := strings.NewReader(fmt.Sprintf("%sLABEL %s=%s\n", compiling, compiledLabel, want))
+	if _, err := command(t.Context(), dockerfile, "docker", "build", "-q", "-t", compiledImage, "-f", "-", root); err != nil {
 		t.Fatalf("make an image with the build cache: %v", err)
 	}
 	t.Logf("made an image with the build cache; it stays here until: docker rmi %s", compiledImage)
 	return args
 }
 
-// dependencies returns a checksum of the image with Go, and of the modules that the programs need.
+// dependencies returns a checksum of the image with Go, of the modules that the programs need, and of how they are compiled.
 func dependencies(t *testing.T) string {
 	t.Helper()
 	id, err := command(t.Context(), nil, "docker", "image", "inspect", "-f", "{{.Id}}", goImage)
@@ -56,7 +57,7 @@ func dependencies(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return fmt.Sprintf("%.8x", sha256.Sum256(append(sums, id...)))
+	return fmt.Sprintf("%.8x", sha256.Sum256(append(sums, id+compiling...)))
 }
 
 // removeOldBuilds removes what was built on the image more than a day ago, so that builds don't fill the disk.

@@ -39,8 +39,10 @@ func TestRun(t *testing.T) {
 			[]string{"\ntest: --- FAIL: TestA (0.1s)\ntest:     a_test.go:7: want 1\ntest: FAIL\tx\t1s\n1 of N stages failed"},
 		},
 		"it says why of a test that talks, too": {
-			`[ $1 != test-mta ] || { printf -- '    a_test.go:7: well\n    a_test.go:8: want 1\n--- FAIL: TestA (0.1s)\n    b_test.go:7: well\n--- PASS: TestB (0.1s)\n'; exit 2; }`, "exit 0", 1,
-			[]string{"\nmta:     a_test.go:8: want 1\nmta: --- FAIL: TestA (0.1s)\n1 of N stages failed"},
+			`[ $1 != test-mta ] || { printf -- '=== RUN   TestA\n    a_test.go:7: well\n    a_test.go:8: want 1\n=== CONT  TestB\n    b_test.go:7: well\n` +
+				`=== NAME  TestA\n    a_test.go:9: log of node-1:\n        {"level":"info"}\n    node.go:9: a was at the end: 0; its log:\n` +
+				`--- FAIL: TestA (0.1s)\n=== NAME  TestB\n    b_test.go:8: well\n--- PASS: TestB (0.1s)\n'; exit 2; }`, "exit 0", 1,
+			[]string{"\nmta:     a_test.go:7: well\nmta:     a_test.go:8: want 1\nmta: --- FAIL: TestA (0.1s)\n1 of N stages failed"},
 		},
 		"it has the input that a fuzz target failed with": {
 			`[ $1 != fuzz ] || { printf 'failing input a/1:\ngo test fuzz v1\nstring("x")\n--- FuzzB\nran\n'; exit 2; }`, "exit 0", 1,

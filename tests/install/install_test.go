@@ -27,7 +27,7 @@ func TestGoInstall(t *testing.T) {
 
 	bin := t.TempDir()
 	env := append(os.Environ(),
-		"GOBIN="+bin, "GOWORK=off", "GOFLAGS=-trimpath", "CGO_ENABLED=0", "GOPRIVATE="+module,
+		"GOBIN="+bin, "GOWORK=off", "GOFLAGS=-trimpath -gcflags=all=-dwarf=false", "CGO_ENABLED=0", "GOPRIVATE="+module,
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://"+clone+".insteadOf", "GIT_CONFIG_VALUE_0=https://"+module)
 	run(t, t.TempDir(), env, "go", "install", module+"/cmd/dmonitor@"+commit)
 
