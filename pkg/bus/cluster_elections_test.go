@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -31,6 +32,7 @@ func TestClusterElections(t *testing.T) {
 		{"a minority writes nothing, and receives the events afterwards", minority},
 		{"a member that is cut off knows that there is no majority", majorityCut},
 		{"restarts that empty the memory don't stop the bus", memoryLost},
+		{"the shortest restart counts as a reconnection", quickRestart},
 	})
 }
 
@@ -95,7 +97,8 @@ func leaderOf(t *testing.T, c *bustest.Cluster, stream string) int {
 	return leader
 }
 
-// Different members lead the log, the queue and its consumer. After a member has come back, the one that leads the log leads all.
+// Different members lead the log, the queue and its consumer. After a while the one that leads the log leads all: when a member has
+// come back, and also when none has left.
 func oneLeads(t *testing.T, c *bustest.Cluster) {
 	log := leaderOf(t, c, events.StreamOutages)
 	js := c.Bus(log).JetStream()
@@ -112,20 +115,27 @@ func oneLeads(t *testing.T, c *bustest.Cluster) {
 		}
 		return s.CachedInfo().Cluster.Leader, send.CachedInfo().Cluster.Leader
 	}
-	other, third := c.Name((log+1)%3), (log+2)%3
-	eventually(t, "another member to lead the queue and its consumer", func() bool {
-		for _, what := range []string{"STREAM.LEADER.STEPDOWN.NOTICES", "CONSUMER.LEADER.STEPDOWN.NOTICES.send"} {
-			_, _ = js.Conn().Request(events.JetStreamAPI+what, []byte(`{"placement":{"preferred":"`+other+`"}}`), time.Second)
-		}
-		queue, consumer := leaders()
-		return queue == other && consumer == other
-	})
-	c.Stop(third)
-	c.Start(third)
-	eventually(t, "one member to lead all", func() bool {
+	split := func() {
+		eventually(t, "another member to lead the queue and its consumer", func() bool {
+			other := c.Name((leaderOf(t, c, events.StreamOutages) + 1) % 3)
+			for _, what := range []string{"STREAM.LEADER.STEPDOWN.NOTICES", "CONSUMER.LEADER.STEPDOWN.NOTICES.send"} {
+				_, _ = js.Conn().Request(events.JetStreamAPI+what, []byte(`{"placement":{"preferred":"`+other+`"}}`), time.Second)
+			}
+			queue, consumer := leaders()
+			return queue == other && consumer == other
+		})
+	}
+	united := func() bool {
 		queue, consumer := leaders()
 		return queue == consumer && queue == c.Name(leaderOf(t, c, events.StreamOutages))
-	})
+	}
+	split()
+	third := (log + 2) % 3
+	c.Stop(third)
+	c.Start(third)
+	eventually(t, "one member to lead all after a restart", united)
+	split()
+	eventually(t, "one member to lead all without a restart", united)
 }
 
 // Events are written all the time while the member that leads the log stops and starts. All acknowledged events are there, in
@@ -239,4 +249,16 @@ func memoryLost(t *testing.T, c *bustest.Cluster) {
 		return err == nil && slices.ContainsFunc(all, func(a bus.Arrived) bool { return a.ID == "after" })
 	})
 	c.Start(0)
+}
+
+// A process may have missed messages while another member restarted. It learns of that, even if the restart took only a moment.
+func quickRestart(t *testing.T, c *bustest.Cluster) {
+	var calls atomic.Int64
+	defer bus.OnMissedMessages(c.Bus(1), func() { calls.Add(1) })()
+	for range 3 { // A look at the members may happen to fall into one restart.
+		before := calls.Load()
+		c.Stop(2)
+		c.Start(2)
+		eventually(t, "the restart to be noticed", func() bool { return calls.Load() > before })
+	}
 }

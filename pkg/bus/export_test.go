@@ -16,6 +16,15 @@ func Remembered(folder string) ([]events.Contribution, error) {
 	return m.get()
 }
 
+// OnMissedMessages is OnReconnect without the second call, which comes when the logs are complete.
+func OnMissedMessages(b *Bus, f func()) (forget func()) {
+	return b.onReconnect(func(what missed) {
+		if what == missedMessages {
+			f()
+		}
+	})
+}
+
 // SlowWrites makes each write of a lone member take this long, as if it were in a cluster on slow lines.
 func SlowWrites(b *Bus, wait time.Duration) { b.membership = slowMember{b.membership, wait} }
 

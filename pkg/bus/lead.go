@@ -3,6 +3,7 @@ package bus
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -13,14 +14,17 @@ import (
 // that is one of them, the next mail waits for an election. So one member becomes all three. Among three members, the death of another one
 // then delays no mail. With more members, the copies of the queue may be on others than those of the log.
 
+// leadEvery is how often a member checks who leads. Leaders also change while no member leaves, for example on a busy machine.
+const leadEvery = 30 * time.Second
+
 // The server's API calls that elect another leader.
 const (
 	apiStreamStepDown   = events.JetStreamAPI + "STREAM.LEADER.STEPDOWN."
 	apiConsumerStepDown = events.JetStreamAPI + "CONSUMER.LEADER.STEPDOWN."
 )
 
-// takeLead makes this member lead the queue and its consumer, if it leads the log of outages. It returns an error if it has to be called
-// again later.
+// takeLead makes this member lead the queue and its consumer, if it leads the log of outages. It returns an error if it should be called
+// again soon.
 func (m *member) takeLead() error {
 	log, err := m.findStream(m.closing, events.StreamOutages)
 	if err != nil {

@@ -3,6 +3,7 @@ package bus
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -27,7 +28,7 @@ func (b *Bus) Members() []string { return b.membership.here() }
 func (m *member) watchMembers() {
 	tick := ticker.New(lookEvery)
 	defer tick.Stop()
-	var here []string
+	var links map[string]uint64
 	settled, lead := time.NewTimer(0), time.NewTimer(0)
 	<-settled.C
 	<-lead.C
@@ -40,27 +41,42 @@ func (m *member) watchMembers() {
 			lead.Reset(0)
 		case <-lead.C:
 			m.background(func() {
+				again := leadEvery
 				if err := m.takeLead(); err != nil {
 					m.log.Debug().Err(err).Msg("no member leads all that a mail needs yet; trying again")
-					lead.Reset(settleAfter)
+					again = settleAfter
 				}
+				lead.Reset(again)
 			})
 		case <-tick.C:
-			now := m.here()
-			for _, name := range now {
-				if !slices.Contains(here, name) {
-					m.reconnected("a member is back: " + name)
-					settled.Reset(settleAfter)
-				}
+			now := m.srv.Links()
+			back, lost := compareLinks(links, now)
+			for _, name := range back {
+				m.reconnected("a member is back: " + name)
+				settled.Reset(settleAfter)
 			}
-			for _, name := range here {
-				if !slices.Contains(now, name) {
-					m.log.Warn().Msgf("lost the connection to the member %s", name)
-				}
+			for _, name := range lost {
+				m.log.Warn().Msgf("lost the connection to the member %s", name)
 			}
-			here = now
+			links = now
 		}
 	}
+}
+
+// compareLinks returns the members that have connected since the last look, and those that are gone. A restart can be over between
+// two looks, so a member with a new connection is back, too.
+func compareLinks(before, now map[string]uint64) (back, lost []string) {
+	for _, name := range slices.Sorted(maps.Keys(now)) {
+		if link, ok := before[name]; !ok || link != now[name] {
+			back = append(back, name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(before)) {
+		if _, ok := now[name]; !ok {
+			lost = append(lost, name)
+		}
+	}
+	return back, lost
 }
 
 // A Member is what a member of the bus reports about itself.

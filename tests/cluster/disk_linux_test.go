@@ -122,6 +122,7 @@ func makeLead(t *testing.T, n *rig.Node, name string) {
 	}
 	var logs struct{ Streams []string }
 	rig.Until(t, "the logs are listed", func() bool { return ask("STREAM.NAMES", nil, &logs) && len(logs.Streams) > 0 })
+	lead("STREAM", "OUTAGES") // First, because its leader takes the queue back.
 	for _, log := range logs.Streams {
 		lead("STREAM", log)
 		var readers struct{ Consumers []string }

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"runtime"
 	"slices"
@@ -273,17 +274,22 @@ func (s *Server) Clustered() bool { return s.o.clustered() }
 func (s *Server) Current() bool { return s.ns.JetStreamEnabled() && s.ns.JetStreamIsCurrent() }
 
 // Here returns the names of the members that are connected to this one, sorted.
-func (s *Server) Here() []string {
+func (s *Server) Here() []string { return slices.Sorted(maps.Keys(s.Links())) }
+
+// Links returns the members that are connected to this one, each with the number of its oldest connection. The server never uses a
+// number twice, so another one means that the member was away, however briefly.
+func (s *Server) Links() map[string]uint64 {
 	z, err := s.ns.Routez(nil)
 	if err != nil {
 		return nil
 	}
-	var names []string
+	links := map[string]uint64{}
 	for _, r := range z.Routes {
-		names = append(names, r.RemoteName)
+		if oldest, ok := links[r.RemoteName]; !ok || r.Rid < oldest {
+			links[r.RemoteName] = r.Rid
+		}
 	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return links
 }
 
 // Away returns the addresses of members that don't answer, in the order of Options.Nodes. It adds the reason if a name can't be
