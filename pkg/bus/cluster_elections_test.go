@@ -98,7 +98,7 @@ func leaderOf(t *testing.T, c *bustest.Cluster, stream string) int {
 }
 
 // Different members lead the log, the queue and its consumer. After a while the one that leads the log leads all: when a member has
-// come back, and also when none has left.
+// come back, and also when none has left. It waits until the queue is empty.
 func oneLeads(t *testing.T, c *bustest.Cluster) {
 	log := leaderOf(t, c, events.StreamOutages)
 	js := c.Bus(log).JetStream()
@@ -134,7 +134,17 @@ func oneLeads(t *testing.T, c *bustest.Cluster) {
 	c.Stop(third)
 	c.Start(third)
 	eventually(t, "one member to lead all after a restart", united)
+
+	n := notice(opened(check("lead.example.com"), "n0"), "ops@example.com")
+	eventually(t, "a notice in the queue", func() bool { return c.Bus(log).PutNotice(oneTry(t), n) == nil })
 	split()
+	eventually(t, "the leader of the log to wait for the notice", func() bool {
+		return errors.Is(bus.TakeLead(c.Bus(leaderOf(t, c, events.StreamOutages))), bus.ErrQueueBusy)
+	})
+	eventually(t, "an empty queue", func() bool {
+		queue, err := js.Stream(oneTry(t), events.StreamNotices)
+		return err == nil && queue.Purge(oneTry(t)) == nil
+	})
 	eventually(t, "one member to lead all without a restart", united)
 }
 

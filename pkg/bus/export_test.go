@@ -25,6 +25,15 @@ func OnMissedMessages(b *Bus, f func()) (forget func()) {
 	})
 }
 
+// ErrQueueBusy is the error of TakeLead while notices are in the queue.
+var ErrQueueBusy = errQueueBusy
+
+// TakeLead makes a member check now who leads.
+func TakeLead(b *Bus) error {
+	m, _ := b.membership.(*member)
+	return m.takeLead()
+}
+
 // SlowWrites makes each write of a lone member take this long, as if it were in a cluster on slow lines.
 func SlowWrites(b *Bus, wait time.Duration) { b.membership = slowMember{b.membership, wait} }
 

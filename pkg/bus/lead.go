@@ -1,7 +1,7 @@
 package bus
 
 import (
-	"fmt"
+	"errors"
 	"slices"
 	"time"
 
@@ -23,6 +23,8 @@ const (
 	apiConsumerStepDown = events.JetStreamAPI + "CONSUMER.LEADER.STEPDOWN."
 )
 
+var errQueueBusy = errors.New("notices are in the queue")
+
 // takeLead makes this member lead the queue and its consumer, if it leads the log of outages. It returns an error if it should be called
 // again soon.
 func (m *member) takeLead() error {
@@ -33,32 +35,35 @@ func (m *member) takeLead() error {
 	if c := log.CachedInfo().Cluster; c == nil || c.Leader != m.o.Node {
 		return leads(c) // The leader does it.
 	}
-	queue, err := m.findStream(m.closing, events.StreamNotices)
-	if err == nil {
-		err = m.takeOver(apiStreamStepDown+events.StreamNotices, queue.CachedInfo().Cluster, 0)
-	}
-	if err != nil {
-		return err
+	if err := m.diskFault(); err != nil {
+		return err // It couldn't accept the lead, and the next mail would wait for an election.
 	}
 	send, err := m.findConsumer(m.closing, events.StreamNotices, events.ConsumerSend)
 	if err != nil {
 		return err
 	}
+	// A request or a delivery that is on its way may get lost when a leader changes, and is repeated only after a time-out.
 	info := send.CachedInfo()
-	return m.takeOver(apiConsumerStepDown+events.StreamNotices+"."+events.ConsumerSend, info.Cluster, info.NumAckPending)
+	if info.NumAckPending > 0 || info.NumPending > 0 {
+		return errQueueBusy
+	}
+	if err := m.takeOver(apiConsumerStepDown+events.StreamNotices+"."+events.ConsumerSend, info.Cluster); err != nil {
+		return err
+	}
+	queue, err := m.findStream(m.closing, events.StreamNotices)
+	if err != nil {
+		return err
+	}
+	return m.takeOver(apiStreamStepDown+events.StreamNotices, queue.CachedInfo().Cluster)
 }
 
-// takeOver makes this member the leader of a stream or consumer, if another one is and this one has a copy. All copies must be complete, and
-// no notice may be on its way.
-func (m *member) takeOver(api string, c *jetstream.ClusterInfo, sending int) error {
+// takeOver makes this member the leader of a stream or consumer, if another one is and this one has a copy. All copies must be complete.
+func (m *member) takeOver(api string, c *jetstream.ClusterInfo) error {
 	if c == nil || !slices.ContainsFunc(c.Replicas, func(r *jetstream.PeerInfo) bool { return r.Name == m.o.Node }) {
 		return nil
 	}
 	if err := current(c); err != nil {
 		return err
-	}
-	if sending > 0 {
-		return fmt.Errorf("%d notices are being sent", sending)
 	}
 	return callAPI(m.closing, m.nc, api, preferred(m.o.Node), nil)
 }

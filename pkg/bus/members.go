@@ -24,7 +24,7 @@ func (b *Bus) Members() []string { return b.membership.here() }
 
 // watchMembers treats the return of another member as a reconnection. The connection of this process to its own server never
 // breaks, so it wouldn't notice otherwise that it missed messages. watchMembers reports it twice: at once, and when the copies of
-// the logs are complete.
+// the logs are complete. From then on it also checks who leads (lead.go).
 func (m *member) watchMembers() {
 	tick := ticker.New(lookEvery)
 	defer tick.Stop()

@@ -13,6 +13,7 @@ import (
 
 // settleLeaders makes the leader of the log of outages lead the queue and its consumer, too. The members would do that themselves
 // ten seconds after their start. On a busy machine that is in the middle of a test, and requests get lost while a leader changes.
+// After an election within a test, they still do.
 func (c *Cluster) settleLeaders() {
 	c.t.Helper()
 	js := c.Bus(0).JetStream()

@@ -276,8 +276,8 @@ func (s *Server) Current() bool { return s.ns.JetStreamEnabled() && s.ns.JetStre
 // Here returns the names of the members that are connected to this one, sorted.
 func (s *Server) Here() []string { return slices.Sorted(maps.Keys(s.Links())) }
 
-// Links returns the members that are connected to this one, each with the number of its oldest connection. The server never uses a
-// number twice, so another one means that the member was away, however briefly.
+// Links returns the members that are connected to this one, each with the number of its newest connection. The server never uses a
+// number twice, so another one means that a connection was missing, however briefly. Two members have four.
 func (s *Server) Links() map[string]uint64 {
 	z, err := s.ns.Routez(nil)
 	if err != nil {
@@ -285,9 +285,7 @@ func (s *Server) Links() map[string]uint64 {
 	}
 	links := map[string]uint64{}
 	for _, r := range z.Routes {
-		if oldest, ok := links[r.RemoteName]; !ok || r.Rid < oldest {
-			links[r.RemoteName] = r.Rid
-		}
+		links[r.RemoteName] = max(links[r.RemoteName], r.Rid)
 	}
 	return links
 }
