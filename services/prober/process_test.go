@@ -36,6 +36,8 @@ type process struct {
 }
 
 // startProcess runs the program on a bus, as "tokyo".
+//
+// The test must not run in parallel: a prober in this process kills any process that is started at the same moment as a plugin.
 func startProcess(t *testing.T, b *bus.Bus, url string) *process {
 	t.Helper()
 	p := &process{
@@ -116,7 +118,6 @@ func (p *process) page(path string) (status int, body string) {
 
 // A real process serves metrics that Prometheus understands, and stops in good order.
 func TestProcessServesMetrics(t *testing.T) {
-	t.Parallel()
 	b := bustest.New(t, 1).Bus(0)
 	p := startProcess(t, b, b.ClientURL())
 	p.plugin("web", "echo FAIL")
@@ -169,7 +170,6 @@ func TestProcessServesMetrics(t *testing.T) {
 // The results from before a node was frozen don't count when it continues. (It is frozen for less time than the bus keeps its
 // connection.)
 func TestFrozenNodeCannotTell(t *testing.T) {
-	t.Parallel()
 	const timeout = time.Second
 	b := bustest.New(t, 1).Bus(0)
 	p := startProcess(t, b, b.ClientURL())

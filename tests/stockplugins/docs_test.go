@@ -51,8 +51,7 @@ func blocks(t *testing.T, name, kind string) map[string]string {
 }
 
 // The example plugin on the page does what the page says, and abstains where it should.
-func TestPluginOfTheDocs(t *testing.T) {
-	t.Parallel()
+func TestPluginOfTheDocs(t *testing.T) { // not in parallel: see TestMain
 	var queue atomic.Int64
 	queue.Store(12)
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -137,15 +136,13 @@ func greeter(t *testing.T, line string) (port string) {
 }
 
 // The page lists every option of every included plugin, and no other.
-func TestOptionsOfTheDocs(t *testing.T) {
-	t.Parallel()
+func TestOptionsOfTheDocs(t *testing.T) { // not in parallel: see TestMain
 	option := regexp.MustCompile(`--[a-z][a-z-]+`)
 	there := map[string]bool{"--help": true}
-	dir := shipped(t)
 	for _, name := range []string{"cert", "dns", "ftp", "http", "https", "imap", "imaps", "ldap", "ldaps", "mysql", "ntp", "ping", "pop3", "pop3s", "postgres", "redis", "rsync", "smtp", "smtps", "ssh", "tcp"} {
-		out, _ := exec.CommandContext(t.Context(), filepath.Join(dir, "check_"+name), "--help").Output() // exit code 3: help is no result
+		out, err := exec.CommandContext(t.Context(), filepath.Join(shipped, "check_"+name), "--help").Output() // exit code 3: help is no result
 		if !strings.Contains(string(out), "--timeout") {
-			t.Fatalf("check_%s --help: %s", name, out)
+			t.Fatalf("check_%s --help: %v\n%s", name, err, out)
 		}
 		for _, o := range option.FindAllString(string(out), -1) {
 			there[o] = true

@@ -23,12 +23,39 @@ import (
 // stock is where Debian installs them.
 const stock = "/usr/lib/nagios/plugins"
 
+// shipped is a folder with the included plugins.
+var shipped string
+
+// A runner kills any other process that is started at the same moment as a plugin. So the plugins are built before all tests, and tests
+// that start processes themselves don't run in parallel.
 func TestMain(m *testing.M) {
-	if out, err := exec.Command("../../.ci/need", stock+"/check_tcp=monitoring-plugins-basic").CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "%s(%v)\n", out, err)
-		os.Exit(1)
+	err := prepare()
+	code := 1
+	if err == nil {
+		code = m.Run()
+	} else {
+		fmt.Fprintln(os.Stderr, err)
 	}
-	os.Exit(m.Run())
+	_ = os.RemoveAll(shipped)
+	os.Exit(code)
+}
+
+// prepare installs the stock plugins, and builds the included ones.
+func prepare() (err error) {
+	if out, err := exec.Command("../../.ci/need", stock+"/check_tcp=monitoring-plugins-basic").CombinedOutput(); err != nil {
+		return fmt.Errorf("%s(%w)", out, err)
+	}
+	if shipped, err = os.MkdirTemp("", "plugins"); err != nil {
+		return err
+	}
+	bin := filepath.Join(shipped, "dmonitor-plugins")
+	if err := testkit.Build(bin, "../../plugins", "./cmd/dmonitor-plugins"); err != nil {
+		return err
+	}
+	if out, err := exec.Command(bin, "link", shipped).CombinedOutput(); err != nil {
+		return fmt.Errorf("link the plugins: %w\n%s", err, out)
+	}
+	return nil
 }
 
 // site is a web server that answers /404 with 404 and so on, and / with a page.
@@ -75,20 +102,6 @@ func closed(t *testing.T) (port string) {
 	return fmt.Sprint(sa.(*syscall.SockaddrInet4).Port)
 }
 
-// shipped returns a folder with the included plugins.
-func shipped(t *testing.T) string {
-	t.Helper()
-	dir := t.TempDir()
-	bin := filepath.Join(dir, "dmonitor-plugins")
-	if err := testkit.Build(bin, "../../plugins", "./cmd/dmonitor-plugins"); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := exec.CommandContext(t.Context(), bin, "link", dir).CombinedOutput(); err != nil {
-		t.Fatalf("link the plugins: %v\n%s", err, out)
-	}
-	return dir
-}
-
 // definition reads a test's file as dmonitor does.
 func definition(t *testing.T, file string) events.Run {
 	t.Helper()
@@ -114,7 +127,7 @@ func runner(t *testing.T, dirs ...string) *plugin.Runner {
 func TestStockAndShipped(t *testing.T) {
 	t.Parallel()
 	web, silent, refusing := site(t), mute(t), closed(t)
-	runners := map[string]*plugin.Runner{"stock": runner(t, stock), "shipped": runner(t, shipped(t))}
+	runners := map[string]*plugin.Runner{"stock": runner(t, stock), "shipped": runner(t, shipped)}
 	cases := []struct {
 		rule   string
 		file   string
@@ -159,7 +172,12 @@ func TestTimeout(t *testing.T) {
 	if a := runner(t, stock).Run(t.Context(), definition(t, file)); a.Status != events.Timeout {
 		t.Errorf("stock: %s, %q, want timeout", a.Status, a.Output)
 	}
-	a := runner(t, shipped(t)).Run(t.Context(), definition(t, file))
+	r := runner(t, shipped)
+	var a plugin.Answer
+	testkit.Eventually(t, "the plugin ends first", func() bool { // It is 0.2 s ahead, which a busy machine can use up.
+		a = r.Run(t.Context(), definition(t, file))
+		return a.Status != events.Timeout
+	})
 	if a.Status != events.Fail || !strings.Contains(a.Output, "no sign of an answer to the request within 1.8 s") {
 		t.Errorf("shipped: %s, %q, want fail and why", a.Status, a.Output)
 	}
@@ -168,9 +186,8 @@ func TestTimeout(t *testing.T) {
 // If both folders have a plugin, the first folder decides; if the included one is missing, the stock one is used.
 func TestFolders(t *testing.T) {
 	t.Parallel()
-	ours := shipped(t)
-	r := runner(t, ours, stock)
-	for name, dir := range map[string]string{"tcp": ours, "http": ours, "dummy": stock, "load": stock} {
+	r := runner(t, shipped, stock)
+	for name, dir := range map[string]string{"tcp": shipped, "http": shipped, "dummy": stock, "load": stock} {
 		if path, err := r.Find(name); err != nil || filepath.Dir(path) != dir {
 			t.Errorf("check_%s: %s, %v; want the one in %s", name, path, err, dir)
 		}
@@ -185,8 +202,7 @@ func TestFolders(t *testing.T) {
 }
 
 // Without dmonitor, the package behaves as these tests assume.
-func TestByHand(t *testing.T) {
-	t.Parallel()
+func TestByHand(t *testing.T) { // not in parallel: see TestMain
 	for port, want := range map[string]int{mute(t): 0, closed(t): 2} {
 		cmd := exec.CommandContext(t.Context(), stock+"/check_tcp", "-H", "127.0.0.1", "-p", port)
 		out, err := cmd.CombinedOutput()

@@ -291,7 +291,8 @@ func TestPauseOfTheWorkerIsNoVote(t *testing.T) {
 }
 
 func TestNoWorkerIsLeft(t *testing.T) {
-	t.Parallel()
+	// Not in parallel: a runner kills any other process that is started at the same moment as a plugin. So the included plugins are
+	// also built before the parallel tests begin.
 	dir := t.TempDir()
 	install(t, dir)
 	if err := os.Symlink("dmonitor-plugins", filepath.Join(dir, Prefix+"ssh")); err != nil {
