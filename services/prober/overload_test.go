@@ -22,7 +22,8 @@ import (
 func TestOverload(t *testing.T) {
 	const (
 		flood    = maxWaiting + 1000
-		interval = 5 * time.Second
+		portion  = 200
+		interval = 20 * time.Second // The queue must fill up before jobs expire, also on a busy machine.
 	)
 	s := setStage(t, 2)
 	s.plugin("slow", "sleep 0.2; echo OK")
@@ -36,6 +37,12 @@ func TestOverload(t *testing.T) {
 
 	for i := range flood {
 		s.jobOn(fmt.Sprintf("j%d", i), fmt.Sprintf("h%d", i), "slow", interval)
+		// The server hangs up if one write takes 2 s. On a busy machine that happens when it has the whole flood to pass on.
+		if i%portion == 0 {
+			testkit.Eventually(t, "the prober takes the jobs", func() bool {
+				return int(value(t, s.metrics, "dmonitor_jobs_waiting", ""))+got.len() >= i-portion
+			})
+		}
 	}
 	for i := range 5 {
 		asked := time.Now()
@@ -64,8 +71,9 @@ func TestOverload(t *testing.T) {
 	if ran == 0 || ran*10 > flood || waited == 0 || noRoom == 0 {
 		t.Error("that is no overload, or too little was run")
 	}
-	p := s.awaitPresence("nothing runs any more", func(p events.Presence) bool { return p.Running == 0 })
-	if late := uint64(waited + noRoom); p.Late != late || value(t, s.metrics, "dmonitor_jobs_late_total", "") != float64(late) {
+	late := uint64(waited + noRoom)
+	p := s.awaitPresence("nothing runs any more", func(p events.Presence) bool { return p.Running == 0 && p.Late >= late })
+	if p.Late != late || value(t, s.metrics, "dmonitor_jobs_late_total", "") != float64(late) {
 		t.Errorf("%d were dropped; presence says %d, the metric %v", late, p.Late, value(t, s.metrics, "dmonitor_jobs_late_total", ""))
 	}
 	for name, want := range map[string]int{"ok": ran + 5, "unknown": waited + noRoom, "fail": 0} {
