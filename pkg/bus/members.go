@@ -22,8 +22,8 @@ const (
 // and for a process that embeds none. It takes about 2.5 s to notice a broken link.
 func (b *Bus) Members() []string { return b.membership.here() }
 
-// watchMembers treats the return of another member as a reconnection. The connection of this process to its own server never
-// breaks, so it wouldn't notice otherwise that it missed messages. watchMembers reports it twice: at once, and when the copies of
+// watchMembers treats the return of another member as a reconnection. This process stays connected to its own server
+// meanwhile, so it wouldn't notice otherwise that it missed messages. watchMembers reports it twice: at once, and when the copies of
 // the logs are complete. From then on it also checks who leads (lead.go).
 func (m *member) watchMembers() {
 	tick := ticker.New(lookEvery)

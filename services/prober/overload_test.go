@@ -72,7 +72,7 @@ func TestOverload(t *testing.T) {
 		t.Error("that is no overload, or too little was run")
 	}
 	late := uint64(waited + noRoom)
-	p := s.awaitPresence("nothing runs any more", func(p events.Presence) bool { return p.Running == 0 && p.Late >= late })
+	p := s.awaitPresence("nothing runs, and counts all dropped jobs", func(p events.Presence) bool { return p.Running == 0 && p.Late >= late })
 	if p.Late != late || value(t, s.metrics, "dmonitor_jobs_late_total", "") != float64(late) {
 		t.Errorf("%d were dropped; presence says %d, the metric %v", late, p.Late, value(t, s.metrics, "dmonitor_jobs_late_total", ""))
 	}
