@@ -80,14 +80,16 @@ func TestMySQLFull(t *testing.T) {
 	t.Parallel()
 	d, port := newMariaDB(t, "", "--max-connections=10", "--connect-timeout=600")
 	d.takes("check_mysql", "127.0.0.1", "-p", port)
-	for range 12 {
-		conn, err := net.Dial("tcp", "127.0.0.1:"+port)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Close()
-	}
+	// The server counts a closed connection for a little longer, such as that of the last check. If it refuses ours in that
+	// time, a place is free afterwards. So every try fills the server again.
 	d.until("it is full", func() bool {
+		for range 12 {
+			conn, err := net.Dial("tcp", "127.0.0.1:"+port)
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { conn.Close() })
+		}
 		exit, out := check(t, "check_mysql", "127.0.0.1", "-p", port)
 		return exit == 2 && strings.Contains(out, `mysql says "Too many connections" (1040)`)
 	})
