@@ -46,16 +46,22 @@ func (d *daemon) signal(name string) {
 // takes waits until the plugin reports that the server is up.
 func (d *daemon) takes(name string, args ...string) {
 	d.t.Helper()
+	d.reports(name, row{rule: "the server is up", args: args})
+}
+
+// reports waits until a call of the plugin has the expected result.
+func (d *daemon) reports(name string, r row) {
+	d.t.Helper()
 	last := ""
 	defer func() {
 		if d.t.Failed() {
-			d.t.Logf("%s %v: %s", name, args, last)
+			d.t.Logf("%s %v: %s", name, r.args, last)
 		}
 	}()
-	d.until(name+" finds it", func() bool {
-		exit, out := check(d.t, name, args...)
+	d.until(name+": "+r.rule, func() bool {
+		exit, out := check(d.t, name, r.args...)
 		last = out
-		return exit == 0
+		return exit == r.exit && strings.Contains(out, r.want)
 	})
 }
 

@@ -105,6 +105,7 @@ zone "signed.test" { type primary; file "%[1]s/signed.test"; dnssec-policy defau
 `, d.dir, port))
 	d.start("named", "-g", "-c", d.path("named.conf"))
 	d.listens(port)
+	d.takes("check_dns", "::1", "-p", port, "-l", "web.example.test") // BIND answers SERVFAIL until it has loaded the zone.
 	checks(t, "check_dns", authorityRows(port))
 	d.until("the zone is signed", func() bool {
 		code, _ := check(t, "check_dns", "127.0.0.1", "-p", port, "-l", "signed.test", "-T", "NS", "--dnssec")

@@ -68,19 +68,22 @@ func TestPostgres(t *testing.T) {
 		{"nor by a second statement", ask("-q", "SELECT 1; COMMIT"), 3, "multiple commands"},
 		{"what isn't allowed", ask("-q", "SELECT * FROM hidden"), 3, "permission denied for table hidden"},
 		{"a slip", ask("-q", "SELEC 1"), 3, "syntax error"},
-		{"a slow query", ask("-q", "SELECT pg_sleep(30)", "-t", "1500ms"), 2, "no answer to the query within 1.5 s"},
-		{"few connections", ask("--connections-critical", "50"), 0, "connections 1% used"},
 		{"no standby", ask("--role", "standby"), 2, "is a primary, not a standby"},
 		{"no lag at a primary", ask("--lag-critical", "1"), 0, "is a primary"},
 		{"to be refused by address is no outage", []string{"127.0.0.1", "-p", port, "-d", "closed"}, 0, "refuses clients without a login: FATAL \"pg_hba.conf rejects connection"},
 		{"but with a login it is", ask("-d", "closed"), 3, "refuses the login of this node: FATAL \"pg_hba.conf rejects connection"},
 		{"TLS to a server without", []string{"127.0.0.1", "-p", port, "--tls"}, 2, "has no TLS"},
 	})
+	// The server counts the connection of an earlier check until its process has ended.
+	d.reports("check_postgres", row{"few connections", ask("--connections-critical", "50"), 0, "connections 1% used"})
 	for _, complaint := range []string{"unexpected EOF", "connection to client lost", "could not"} {
 		if strings.Contains(d.output.String(), complaint) {
 			t.Errorf("the server's log has %q", complaint)
 		}
 	}
+	// The server has only a tenth of the time to cancel the query and report that. If it is later, the plugin hangs up, and the
+	// server logs a complaint.
+	d.reports("check_postgres", row{"a slow query", ask("-q", "SELECT pg_sleep(30)", "-t", "1500ms"), 2, "no answer to the query within 1.5 s"})
 	checks(t, "check_mysql", []row{{"it is not MySQL", []string{"127.0.0.1", "-p", port, "-t", "2"}, 2, "no data for"}})
 	checks(t, "check_redis", []row{{"it is not Redis", []string{"127.0.0.1", "-p", port, "-t", "2"}, 2, ""}})
 	d.frozen("check_postgres", "127.0.0.1", "-p", port)
@@ -93,12 +96,14 @@ func TestPostgresFull(t *testing.T) {
 	t.Parallel()
 	d, port := newPostgres(t, "", "max_connections=4", "superuser_reserved_connections=0", "max_wal_senders=0", "authentication_timeout=600")
 	d.takes("check_postgres", "127.0.0.1", "-p", port)
-	for full := false; !full; {
+	// A refusal doesn't prove that the server stays full: it may still count the connection of the last check.
+	held := 0
+	d.until("the test holds all four connections", func() bool {
 		conn, err := net.Dial("tcp", "127.0.0.1:"+port)
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer conn.Close()
+		t.Cleanup(func() { conn.Close() })
 		hello := []byte("\x00\x00\x00\x00\x00\x03\x00\x00user\x00dmonitor\x00\x00")
 		binary.BigEndian.PutUint32(hello, uint32(len(hello)))
 		answer := make([]byte, 1)
@@ -108,8 +113,11 @@ func TestPostgresFull(t *testing.T) {
 		if _, err := io.ReadFull(conn, answer); err != nil {
 			t.Fatal(err)
 		}
-		full = answer[0] == 'E'
-	}
+		if answer[0] == 'R' { // The server asks for a password.
+			held++
+		}
+		return held == 4
+	})
 	checks(t, "check_postgres", []row{{"it is full", []string{"127.0.0.1", "-p", port}, 2, `postgres says FATAL "sorry, too many clients already" (53300)`}})
 }
 

@@ -52,14 +52,15 @@ func TestRedisPassword(t *testing.T) {
 		{"a login with a name", []string{"127.0.0.1", "-p", port, "--login-file", named}, 0, "is a master"},
 		{"a wrong login", []string{"127.0.0.1", "-p", port, "--login-file", wrong}, 3, "redis is up, but refuses the login of this node: \"WRONGPASS"},
 	})
-	for range 2 {
-		conn, err := net.Dial("tcp", "127.0.0.1:"+port)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Close()
-	}
+	// The server may still count the connection of the last check, and refuse one of ours. So every try fills it again.
 	rig.Until(t, "it is full", func() bool {
+		for range 2 {
+			conn, err := net.Dial("tcp", "127.0.0.1:"+port)
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { conn.Close() })
+		}
 		exit, out := check(t, "check_redis", "127.0.0.1", "-p", port)
 		return exit == 2 && strings.Contains(out, `redis says "ERR max number of clients reached"`)
 	})
