@@ -113,15 +113,16 @@ func TestWrongPassword(t *testing.T) {
 	const wrong = "wr0ng/pässword"
 	mta := newExim(t, "PLAIN : LOGIN")
 	w := newWatch(t, mta.url("monitor@", ""), mta.ca(), "", "ops@example.com")
+	rig.Write(t, w.pass, wrong+"\n") // The node logs in when it starts, and would use that connection for the mail.
 	w.Start()
-	rig.Write(t, w.pass, wrong+"\n")
 	w.setOutput("FAIL no answer")
 	w.logged("AUTH: 535")
 	if l := w.line("AUTH: 535"); !strings.Contains(l, `"level":"error"`) || !strings.Contains(l, "this won't pass by itself: see DMONITOR_SMTP_URL") {
 		t.Errorf("the log doesn't say what to do: %s", l)
 	}
-	if s := w.status(); s.Pending == nil || *s.Pending != 1 || len(s.Failed) != 0 {
-		t.Errorf("status: %+v, want one notice that waits", s)
+	// While the mailer stores the notice for the next attempt, status can count it twice.
+	if s := w.pending(1); len(s.Failed) != 0 {
+		t.Errorf("notices failed: %+v", s.Failed)
 	}
 	rig.Write(t, w.pass, password+"\n")
 	mta.wait("ops", 1)

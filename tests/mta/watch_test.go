@@ -4,6 +4,7 @@ package mta
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -66,6 +67,7 @@ func (w *watch) setOutput(text string) {
 type status struct {
 	Pending *int                                        `json:"notices_pending"`
 	Failed  []struct{ Event, Recipient, Answer string } `json:"notices_failed"`
+	Trouble string                                      // set if the queue could not be read in time; the other fields are incomplete then
 }
 
 // status runs `dmonitor status --json`. The result is empty while there is no answer.
@@ -81,10 +83,16 @@ func (w *watch) status() (s status) {
 // settled waits until the queue has no notice, so that nothing can be sent a second time.
 func (w *watch) settled() status {
 	w.t.Helper()
+	return w.pending(0)
+}
+
+// pending waits until so many notices are queued.
+func (w *watch) pending(n int) status {
+	w.t.Helper()
 	var s status
-	rig.Until(w.t, "every notice is dealt with", func() bool {
+	rig.Until(w.t, fmt.Sprintf("%d notices are queued", n), func() bool {
 		s = w.status()
-		return s.Pending != nil && *s.Pending == 0
+		return s.Trouble == "" && s.Pending != nil && *s.Pending == n
 	})
 	return s
 }
