@@ -33,7 +33,7 @@ func (r *rig) jobs() {
 	ids := map[string]bool{}
 	thirds := map[time.Duration]string{} // of the interval, and which node runs the check then
 	for _, j := range got {
-		third := j.Due.Sub(first).Round(interval/3) % interval
+		third := j.Due.Sub(got[0].Due).Round(interval/3) % interval // not from first, which changes if jobs overtake each other
 		if who, taken := thirds[(third+interval)%interval]; taken && who != j.node {
 			r.Fatalf("%s and %s run the check at the same time", who, j.node)
 		}
@@ -48,8 +48,9 @@ func (r *rig) jobs() {
 		first, last = minTime(first, j.Due), maxTime(last, j.Due)
 	}
 	want := float64(last.Sub(first))/float64(interval)*3 + 1
-	if ratio := float64(len(ids)) / want; ratio < 0.8 || ratio > 1.05 {
-		r.Errorf("%d jobs in %v, want %.0f", len(ids), last.Sub(first), want)
+	stalled := r.stalled(first, last)
+	if n := float64(len(ids)); n < 0.8*(want-float64(stalled)/float64(interval)*3) || n > 1.05*want {
+		r.Errorf("%d jobs in %v, want %.0f (the process stood still for %v)", len(ids), last.Sub(first), want, stalled)
 	}
 }
 
@@ -102,8 +103,8 @@ func (r *rig) badEdit() {
 
 // another: a check that one node defines runs on all nodes, or on those that it names.
 func (r *rig) another() {
+	r.write(1, "hosts.d/lan/ssh", "interval: 200ms\nagree: 1\nnodes: n2\n") // first, so that jobs of db show that both are known
 	r.write(1, "hosts.d/db/ssh", "interval: 200ms\nagree: 1\n")
-	r.write(1, "hosts.d/lan/ssh", "interval: 200ms\nagree: 1\nnodes: n2\n")
 	r.until("jobs for every node", r.everyNode("db", 3))
 	got := r.until("some rounds", r.everyNode("db", 10))
 	n := counts(got)

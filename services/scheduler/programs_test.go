@@ -19,7 +19,7 @@ func TestHostPrograms(t *testing.T) {
 		"good":   "#!/bin/sh\necho www.example.com\necho \"$DMONITOR_GROUP.example.com\"\necho ignored >&2\n",
 		"failed": "#!/bin/sh\necho half\necho 'no route to the inventory' >&2\nexit 3\n",
 		"slow":   "#!/bin/sh\necho half\nexec sleep 1000\n",
-		"early":  "#!/bin/sh\necho half\n(sleep 2; echo other) &\n",
+		"early":  "#!/bin/sh\necho half\n(sleep 1000; echo other) &\n",
 		"large":  "#!/bin/sh\nyes www.example.com | head -c 20000000\n",
 		"mode":   "#!/bin/sh\n",
 		"plain":  "www.example.com\n",
