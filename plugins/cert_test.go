@@ -116,8 +116,7 @@ func TestCert(t *testing.T) {
 			if !strings.Contains(c.args, "--ca-file") {
 				args = append(args, "--ca-file", ca.file)
 			}
-			exit, out := try(t, nil, "check_cert", append(args, strings.Fields(c.args)...)...)
-			expect(t, exit, out, c.exit, c.want)
+			expectRun(t, nil, "check_cert", append(args, strings.Fields(c.args)...), c.exit, c.want)
 		})
 	}
 }

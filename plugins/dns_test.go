@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"io"
 	"net"
 	"net/netip"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -33,6 +35,9 @@ func serveDNS(t *testing.T, answer zone) string {
 		}
 	})
 	pc, err := net.ListenPacket("udp", "127.0.0.1:"+port)
+	if errors.Is(err, syscall.EADDRINUSE) { // The port was free for TCP only.
+		return serveDNS(t, answer)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -264,13 +269,12 @@ func TestDNS(t *testing.T) {
 			if !strings.Contains(c.args, "-H ") {
 				args = append(args, "127.0.0.1")
 			}
-			exit, out := try(t, nil, "check_dns", args...)
-			expect(t, exit, out, c.exit, c.want)
+			expectRun(t, nil, "check_dns", args, c.exit, c.want)
 		})
 	}
 	t.Run("a closed port", func(t *testing.T) {
 		t.Parallel()
-		exit, out := try(t, nil, "check_dns", "127.0.0.1", "-p", closedPort(t))
+		exit, out := try(t, nil, "check_dns", "127.0.0.1", "-p", closedUDPPort(t))
 		expect(t, exit, out, exitFail, "ask 127.0.0.1 about . NS: connection refused")
 	})
 	t.Run("one of two addresses answers", func(t *testing.T) {

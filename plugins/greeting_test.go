@@ -94,8 +94,7 @@ func tryTalks(t *testing.T, name string, cases []talkCase) {
 				budget = "1"
 			}
 			args := append([]string{"127.0.0.1", "-p", serve(t, c.talk), "-t", budget}, strings.Fields(c.args)...)
-			exit, out := try(t, nil, name, args...)
-			expect(t, exit, out, c.exit, c.want)
+			expectRun(t, nil, name, args, c.exit, c.want)
 		})
 	}
 }

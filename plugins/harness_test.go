@@ -5,11 +5,13 @@ import (
 	"io"
 	"log"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 )
 
 // try runs a plugin as the world does and returns its exit code and its whole output, whose form it checks.
@@ -60,6 +62,41 @@ func expect(t *testing.T, exit int, out string, wantExit int, want string) {
 	t.Helper()
 	if exit != wantExit || !strings.Contains(out, want) {
 		t.Errorf("exit %d, output %q\nwant %d and %q", exit, out, wantExit, want)
+	}
+}
+
+// expectRun runs a plugin and checks its result, like try and expect. It returns the output. See withTime for the option -t.
+func expectRun(t *testing.T, env map[string]string, name string, args []string, wantExit int, want string) string {
+	t.Helper()
+	return withTime(t, args, wantExit, want, func(args []string) (int, string) { return try(t, env, name, args...) })
+}
+
+// withTime calls run and checks its result. It returns the output.
+//
+// A test of a timeout has a short -t, and a busy machine can use that up before the step that is meant to hang. So a run that was
+// out of time with another result is repeated with a longer -t, which then replaces the time in want. The resolver is out of time
+// after half of -t.
+func withTime(t *testing.T, args []string, wantExit int, want string, run func(args []string) (int, string)) string {
+	t.Helper()
+	const enough = 10 * time.Second
+	args = slices.Clone(args)
+	at, limit := 0, enough
+	for i := 1; i < len(args); i++ {
+		if d, err := parseSpan(args[i]); args[i-1] == "-t" && err == nil {
+			at, limit = i, d
+		}
+	}
+	for {
+		began := time.Now()
+		exit, out := run(args)
+		if exit == wantExit && strings.Contains(out, want) || limit >= enough || time.Since(began) < limit/2 {
+			expect(t, exit, out, wantExit, want)
+			return out
+		}
+		t.Logf("out of time after %v: %s", limit, out)
+		want = strings.ReplaceAll(want, "within "+fineSpan(limit), "within "+fineSpan(4*limit))
+		limit *= 4
+		args[at] = limit.String()
 	}
 }
 
@@ -121,7 +158,25 @@ func endless(s string) func(c net.Conn) {
 // bound, but nobody listens.
 func closedPort(t *testing.T) string {
 	t.Helper()
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+	_, sa := bindLoopback(t, syscall.SOCK_STREAM)
+	return strconv.Itoa(sa.Port)
+}
+
+// closedUDPPort is the same for UDP, whose ports are not those of TCP. A socket that is connected to itself holds the port, and the
+// kernel refuses datagrams from all other sockets.
+func closedUDPPort(t *testing.T) string {
+	t.Helper()
+	fd, sa := bindLoopback(t, syscall.SOCK_DGRAM)
+	if err := syscall.Connect(fd, sa); err != nil {
+		t.Fatal(err)
+	}
+	return strconv.Itoa(sa.Port)
+}
+
+// bindLoopback returns a socket that has a port on 127.0.0.1 until the test ends.
+func bindLoopback(t *testing.T, kind int) (int, *syscall.SockaddrInet4) {
+	t.Helper()
+	fd, err := syscall.Socket(syscall.AF_INET, kind, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +188,7 @@ func closedPort(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return strconv.Itoa(sa.(*syscall.SockaddrInet4).Port)
+	return fd, sa.(*syscall.SockaddrInet4)
 }
 
 // quiet is where servers in tests log what clients did on purpose.

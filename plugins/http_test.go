@@ -86,8 +86,7 @@ func TestHTTPStatus(t *testing.T) {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
 			args := append([]string{"-p", port}, strings.Fields(c.args)...)
-			exit, out := try(t, map[string]string{"DMONITOR_HOST": "127.0.0.1"}, "check_http", args...)
-			expect(t, exit, out, c.exit, c.want)
+			expectRun(t, map[string]string{"DMONITOR_HOST": "127.0.0.1"}, "check_http", args, c.exit, c.want)
 		})
 	}
 }
@@ -122,8 +121,7 @@ func TestHTTPBroken(t *testing.T) {
 			if strings.Contains(c.want, "page") {
 				args = append(args, "-s", "hello")
 			}
-			exit, out := try(t, nil, "check_http", args...)
-			expect(t, exit, out, c.exit, c.want)
+			expectRun(t, nil, "check_http", args, c.exit, c.want)
 		})
 	}
 	t.Run("a closed port", func(t *testing.T) {

@@ -139,8 +139,7 @@ func TestHTTPS(t *testing.T) {
 			if strings.Contains(c.rule, "-S") {
 				name, args = "check_http", append(args, "-S")
 			}
-			exit, out := try(t, map[string]string{"DMONITOR_HOST": "127.0.0.1"}, name, args...)
-			expect(t, exit, out, c.exit, c.want)
+			expectRun(t, map[string]string{"DMONITOR_HOST": "127.0.0.1"}, name, args, c.exit, c.want)
 		})
 	}
 }

@@ -97,10 +97,10 @@ func TestNTP(t *testing.T) {
 	}{
 		{"the same time", fine, "-w 60", exitOK, ", stratum 2, answered in "},
 		{"its numbers", fine, "-w 60 -W 5 -C 8", exitOK, ";-60:60; stratum=2;5;8;0;16 delay="},
-		{"ahead", clock{stratum: 2, offset: 500 * time.Second}, "", exitWarning, "127.0.0.1 is 500.0 s ahead of this node (give or take "},
-		{"behind", clock{stratum: 2, offset: -500 * time.Second}, "", exitWarning, "127.0.0.1 is 500.0 s behind this node (give or take "},
+		{"ahead", clock{stratum: 2, offset: 500 * time.Second}, "", exitWarning, " s ahead of this node (give or take "},
+		{"behind", clock{stratum: 2, offset: -500 * time.Second}, "", exitWarning, " s behind this node (give or take "},
 		{"which only warns, as either may be wrong", clock{stratum: 2, offset: 24 * time.Hour}, "", exitWarning, "more than 1.0 s"},
-		{"less than asked for", clock{stratum: 2, offset: 200 * time.Second}, "-w 300", exitOK, "200.0 s ahead of"},
+		{"less than asked for", clock{stratum: 2, offset: 200 * time.Second}, "-w 300", exitOK, " s ahead of"},
 		{"a high stratum", clock{stratum: 9}, "-w 60 -W 8", exitWarning, "stratum 9, answered in"},
 		{"too high", clock{stratum: 9}, "-w 60 -W 4 -C 8", exitFail, "stratum above 8"},
 		{"one that has no time", clock{stratum: 16}, "", exitFail, "127.0.0.1 is not synchronised itself (stratum 16, leap indicator 0)"},
@@ -134,8 +134,10 @@ func TestNTP(t *testing.T) {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
 			args := append([]string{"127.0.0.1", "-p", serveNTP(t, "127.0.0.1", c.srv)}, strings.Fields(c.args)...)
-			exit, out := try(t, nil, "check_ntp", args...)
-			expect(t, exit, out, c.exit, c.want)
+			out := expectRun(t, nil, "check_ntp", args, c.exit, c.want)
+			if c.srv.offset != 0 {
+				expectOffset(t, out, c.srv.offset)
+			}
 		})
 	}
 	t.Run("over IPv6", func(t *testing.T) {
@@ -145,9 +147,28 @@ func TestNTP(t *testing.T) {
 	})
 	t.Run("a closed port", func(t *testing.T) {
 		t.Parallel()
-		exit, out := try(t, nil, "check_ntp", "127.0.0.1", "-p", closedPort(t))
+		exit, out := try(t, nil, "check_ntp", "127.0.0.1", "-p", closedUDPPort(t))
 		expect(t, exit, out, exitFail, "ask 127.0.0.1 for the time: connection refused")
 	})
+}
+
+// expectOffset checks the difference of the clocks in the perfdata and in the text. It may be off by half of the round trip, which
+// is long on a busy machine.
+func expectOffset(t *testing.T, out string, want time.Duration) {
+	t.Helper()
+	perf := func(name string) time.Duration {
+		_, rest, _ := strings.Cut(out, " "+name+"=")
+		value, _, _ := strings.Cut(rest, ";")
+		d, err := time.ParseDuration(value)
+		if err != nil {
+			t.Fatalf("%s in %q: %v", name, out, err)
+		}
+		return d
+	}
+	offset := perf("offset")
+	if (offset-want).Abs() > perf("delay")/2+time.Millisecond || !strings.Contains(out, "127.0.0.1 is "+fineSpan(offset.Abs())) {
+		t.Errorf("%q: want an offset of %v", out, want)
+	}
 }
 
 // What a difference means depends on whether the node's own clock is synchronised.

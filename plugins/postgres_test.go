@@ -55,8 +55,7 @@ func strangers(t *testing.T, name, protocol string, serverFirst bool) {
 			if strings.Contains(c.want, "no data") || strings.Contains(c.rule, "mail") || strings.Contains(c.rule, "paint") {
 				budget = "2"
 			}
-			exit, out := try(t, nil, name, "127.0.0.1", "-p", serve(t, c.talk), "-t", budget)
-			expect(t, exit, out, exitFail, c.want)
+			expectRun(t, nil, name, []string{"127.0.0.1", "-p", serve(t, c.talk), "-t", budget}, exitFail, c.want)
 		})
 	}
 	t.Run("a closed port is a fail", func(t *testing.T) {
@@ -224,8 +223,7 @@ func TestPostgres(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
-			exit, out := try(t, nil, "check_postgres", append([]string{"127.0.0.1", "-p", serve(t, c.talk)}, c.args...)...)
-			expect(t, exit, out, c.exit, c.want)
+			out := expectRun(t, nil, "check_postgres", append([]string{"127.0.0.1", "-p", serve(t, c.talk)}, c.args...), c.exit, c.want)
 			if strings.Contains(out, "secret") {
 				t.Errorf("the password is shown: %s", out)
 			}

@@ -79,8 +79,7 @@ func TestRedis(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
-			exit, out := try(t, nil, "check_redis", append([]string{"127.0.0.1", "-p", serve(t, c.talk)}, c.args...)...)
-			expect(t, exit, out, c.exit, c.want)
+			out := expectRun(t, nil, "check_redis", append([]string{"127.0.0.1", "-p", serve(t, c.talk)}, c.args...), c.exit, c.want)
 			if strings.Contains(out, "secret") {
 				t.Errorf("the password is shown: %s", out)
 			}

@@ -101,9 +101,11 @@ func TestResolving(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
-			o := run(t.Context(), "check_tcp", strings.Fields(c.args), func(string) string { return "" }, names)
-			checkForm(t, o.exit, o.String())
-			expect(t, o.exit, o.String(), c.exit, c.want)
+			withTime(t, strings.Fields(c.args), c.exit, c.want, func(args []string) (int, string) {
+				o := run(t.Context(), "check_tcp", args, func(string) string { return "" }, names)
+				checkForm(t, o.exit, o.String())
+				return o.exit, o.String()
+			})
 		})
 	}
 }

@@ -34,8 +34,11 @@ func TestOneFamilyIsEnough(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			o := run(t.Context(), name, []string{"v4only.example", "-p", port, "-t", "3"}, func(string) string { return "" }, names)
-			expect(t, o.exit, o.String(), exitFail, "127.0.0.1: connection refused")
+			args := []string{"v4only.example", "-p", port, "-t", "3"}
+			withTime(t, args, exitFail, "127.0.0.1: connection refused", func(args []string) (int, string) {
+				o := run(t.Context(), name, args, func(string) string { return "" }, names)
+				return o.exit, o.String()
+			})
 		})
 	}
 }

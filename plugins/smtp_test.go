@@ -83,9 +83,15 @@ func TestSMTPManners(t *testing.T) {
 		hello: "220 hi\r\n", tls: ca.certificate(t, time.Hour, "127.0.0.1"), received: received,
 		answers: []string{"EHLO", "250-hi\r\n250 STARTTLS\r\n", "STARTTLS", "220 go\r\nTLS", "MAIL", "250\r\n", "RCPT", "250\r\n", "QUIT", "221\r\nBYE"},
 	}
-	exit, out := try(t, nil, "check_smtp", "127.0.0.1", "-p", serve(t, k.talk), "--ca-file", ca.file, "-F", "node.example", "-f", "me@example.org", "-r", "info@example.com")
+	port := serve(t, func(c net.Conn) {
+		defer close(received) // The plugin may end before the server has read QUIT.
+		k.talk(c)
+	})
+	exit, out := try(t, nil, "check_smtp", "127.0.0.1", "-p", port, "--ca-file", ca.file, "-F", "node.example", "-f", "me@example.org", "-r", "info@example.com")
 	expect(t, exit, out, exitOK, "would take mail to info@example.com")
-	close(received)
+	if t.Failed() {
+		return // It may not have connected.
+	}
 	got := slices.Collect(func(yield func(string) bool) {
 		for s := range received {
 			if !yield(s) {

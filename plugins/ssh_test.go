@@ -37,8 +37,7 @@ func TestSSH(t *testing.T) {
 			if strings.Contains(c.want, "no data") {
 				budget = "2"
 			}
-			exit, out := try(t, nil, "check_ssh", "127.0.0.1", "-p", serve(t, c.talk), "-t", budget)
-			expect(t, exit, out, c.exit, c.want)
+			expectRun(t, nil, "check_ssh", []string{"127.0.0.1", "-p", serve(t, c.talk), "-t", budget}, c.exit, c.want)
 		})
 	}
 	t.Run("a closed port is a fail", func(t *testing.T) {

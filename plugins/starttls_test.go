@@ -90,8 +90,7 @@ func TestStartTLS(t *testing.T) {
 			if strings.Contains(c.want, "closed") {
 				args[2] = serve(t, c.talk)
 			}
-			exit, out := try(t, nil, "check_cert", args...)
-			expect(t, exit, out, c.exit, c.want)
+			expectRun(t, nil, "check_cert", args, c.exit, c.want)
 		})
 	}
 }

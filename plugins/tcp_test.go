@@ -38,8 +38,7 @@ func TestTCP(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
-			exit, out := try(t, nil, "check_tcp", append([]string{"127.0.0.1"}, c.args...)...)
-			expect(t, exit, out, c.exit, c.want)
+			expectRun(t, nil, "check_tcp", append([]string{"127.0.0.1"}, c.args...), c.exit, c.want)
 		})
 	}
 }
