@@ -118,7 +118,7 @@ func TestPartsRegisterWhatTheyCount(t *testing.T) {
 // Nobody goes unwatched because an address is taken: that is said once, with the remedy, and tried again.
 func TestTakenAddressIsTriedAgain(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", testkit.FreeAddr(t))
 	if err != nil {
 		t.Fatal(err)
 	}

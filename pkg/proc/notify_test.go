@@ -136,8 +136,11 @@ func TestNotifyStuck(t *testing.T) {
 	if now := len(received.with("WATCHDOG=1")); now != fed {
 		t.Errorf("said %d times that it lives while it was stuck", now-fed)
 	}
-	if n := len(log.with("a part of this process is stuck")); n != 1 {
-		t.Errorf("logged %d times that a part is stuck", n)
+	// The bus has 100 ms to answer, so on a busy machine it counts as stuck now and then. If it does so just before the part is
+	// stuck, its line is the only one for both.
+	all, ofBus := len(log.with("a part of this process is stuck")), len(log.with("the bus in this process does not answer"))
+	if all == 0 || all-ofBus > 1 {
+		t.Errorf("logged %d times that a part is stuck, %d times because of the bus", all, ofBus)
 	}
 	moves.Store(1)
 	testkit.Eventually(t, "that it lives again", func() bool { return len(received.with("WATCHDOG=1")) > fed })

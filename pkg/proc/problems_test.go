@@ -17,7 +17,10 @@ import (
 func TestProblems(t *testing.T) {
 	t.Parallel()
 	addr := testkit.FreeAddr(t)
-	e, err := Load([]string{"DMONITOR_HTTP_LISTEN=" + addr, "DMONITOR_DATA=" + t.TempDir(), "DMONITOR_CONFIG=" + t.TempDir(), "DMONITOR_NODE=tokyo"}, "vm")
+	e, err := Load([]string{
+		"DMONITOR_HTTP_LISTEN=" + addr, "DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_DATA=" + t.TempDir(), "DMONITOR_CONFIG=" + t.TempDir(),
+		"DMONITOR_NODE=tokyo",
+	}, "vm")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +49,11 @@ func TestProblems(t *testing.T) {
 		!strings.Contains(text, `dmonitor_problems{kind="config",urgent="false"} 1`) {
 		t.Errorf("the metrics don't count both problems:\n%s", text)
 	}
-	all, err := p.Bus.AskHealth(ctx)
+	var all []events.Health
+	testkit.Eventually(t, "an answer on the bus", func() bool { // AskHealth waits for half a second only.
+		all, err = p.Bus.AskHealth(ctx)
+		return err != nil || len(all) > 0
+	})
 	if err != nil || len(all) != 1 || all[0].Node != "tokyo" || len(all[0].Problems) != 2 || all[0].Problems[0].Kind != "mail" {
 		t.Fatalf("the bus says %+v, %v; want tokyo with the urgent problem first", all, err)
 	}

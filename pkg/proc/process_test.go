@@ -44,7 +44,10 @@ func runNode(t *testing.T, name, listen string, nodes []string) (started chan st
 		cancel()
 		t.Fatal(err)
 	}
-	p.patience = 3 * time.Second
+	p.patience = waiting / 2
+	if len(nodes) > 1 { // Only such a node is meant to run out of patience.
+		p.patience = 3 * time.Second
+	}
 	started = make(chan struct{})
 	ended := make(chan error, 1)
 	go func() {
