@@ -73,19 +73,21 @@ func TestOutbox(t *testing.T) {
 // TestOutboxCloses: what waits is sent when the prober stops, and nothing waits after that.
 func TestOutboxCloses(t *testing.T) {
 	t.Parallel()
-	var sent []string
-	b := outbox{send: func(r events.Result) { sent = append(sent, r.ID) }}
-	now := time.Now()
-	b.put(events.Result{ID: "1"}, true, now)
-	b.put(events.Result{ID: "2"}, true, now)
-	if want := []string{"1"}; !slices.Equal(sent, want) {
-		t.Errorf("sent %v before the end, want %v", sent, want)
-	}
-	b.close()
-	b.put(events.Result{ID: "3"}, true, now)
-	if want := []string{"1", "2", "3"}; !slices.Equal(sent, want) {
-		t.Errorf("sent %v, want %v", sent, want)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		var sent []string
+		b := outbox{send: func(r events.Result) { sent = append(sent, r.ID) }}
+		now := time.Now()
+		b.put(events.Result{ID: "1"}, true, now)
+		b.put(events.Result{ID: "2"}, true, now)
+		if want := []string{"1"}; !slices.Equal(sent, want) {
+			t.Errorf("sent %v before the end, want %v", sent, want)
+		}
+		b.close()
+		b.put(events.Result{ID: "3"}, true, now)
+		if want := []string{"1", "2", "3"}; !slices.Equal(sent, want) {
+			t.Errorf("sent %v, want %v", sent, want)
+		}
+	})
 }
 
 // TestOutboxIsSmall: results don't wait until there are hundreds, because sending so many at once would delay checks.

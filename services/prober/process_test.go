@@ -125,7 +125,12 @@ func TestProcessServesMetrics(t *testing.T) {
 		p.job(fmt.Sprintf("j%d", i), "web", time.Minute)
 		p.result(fmt.Sprintf("j%d", i))
 	}
-	status, text := p.page("/metrics")
+	var status int
+	var text string
+	testkit.Eventually(t, "the last result is counted", func() bool { // The prober counts a result after it has published it.
+		status, text = p.page("/metrics")
+		return !strings.Contains(text, `dmonitor_results_total{status="fail"} 2`)
+	})
 	parser := expfmt.NewTextParser(model.LegacyValidation)
 	families, err := parser.TextToMetricFamilies(strings.NewReader(text))
 	if err != nil || status != http.StatusOK {
@@ -175,12 +180,12 @@ func TestFrozenNodeCannotTell(t *testing.T) {
 	p := startProcess(t, b, b.ClientURL())
 	begun, end := filepath.Join(t.TempDir(), "begun"), filepath.Join(t.TempDir(), "end")
 	p.plugin("web", "touch "+begun+"; while ! [ -e "+end+" ]; do sleep 0.02; done; echo FAIL no route")
-	request := func(id string) {
+	request := func(id string, timeout time.Duration) {
 		r := run("web")
 		r.Timeout = events.Millis(timeout)
 		p.publish(&events.Job{ID: id, Node: "tokyo", Run: r, Interval: events.Millis(time.Minute), Due: noon})
 	}
-	request("frozen")
+	request("frozen", timeout)
 	testkit.Eventually(t, "the plugin runs", func() bool { _, err := os.Stat(begun); return err == nil })
 	p.signal(syscall.SIGSTOP)
 	frozen := time.Now()
@@ -192,7 +197,7 @@ func TestFrozenNodeCannotTell(t *testing.T) {
 	if r := p.result("frozen"); r.Status != events.Unknown || !strings.Contains(r.Output, "stood still") || !strings.Contains(r.Detail, "no route") {
 		t.Errorf("result %s %q %q", r.Status, r.Output, r.Detail)
 	}
-	request("awake")
+	request("awake", patient)
 	if r := p.result("awake"); r.Status != events.Fail {
 		t.Errorf("result %s %q", r.Status, r.Output)
 	}

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,10 +28,14 @@ func limited(t *testing.T, portable bool, l child.Limits) (*Runner, string) {
 func TestMemoryEater(t *testing.T) {
 	for name, portable := range map[string]bool{"fast": false, "portable": true} {
 		t.Run(name, func(t *testing.T) {
-			r, dir := limited(t, portable, child.Limits{Memory: 256 << 20})
+			// A plugin's memory counts only if it is more than this process ever had, which depends on the tests before; see setEnd.
+			var own syscall.Rusage
+			must(t, syscall.Getrusage(syscall.RUSAGE_SELF, &own))
+			limit := max(256, uint64(own.Maxrss)>>10+64) << 20
+			r, dir := limited(t, portable, child.Limits{Memory: limit})
 			put(t, dir, "eater", "#!/usr/bin/perl\n$| = 1;\nprint \"FAIL no answer\\n\";\nmy @all;\npush @all, \"x\" x (8 << 20) while 1;\n", 0o755)
 			a := r.Run(t.Context(), order("eater", patient))
-			if a.Status != events.Unknown || !strings.Contains(a.Output, "limit of 256 MiB of memory") {
+			if a.Status != events.Unknown || !strings.Contains(a.Output, fmt.Sprintf("limit of %d MiB of memory", limit>>20)) {
 				t.Errorf("%s %q after %v", a.Status, a.Output, a.Elapsed)
 			}
 		})

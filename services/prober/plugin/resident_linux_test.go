@@ -211,6 +211,10 @@ func TestFrozenWorkerIsNoVote(t *testing.T) {
 	if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
+	testkit.Eventually(t, "the worker is frozen", func() bool { // Its other threads continue until one has received the signal.
+		state, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
+		return bytes.Contains(state, []byte(") T "))
+	})
 	a := r.Run(t.Context(), order("tcp", time.Second, "127.0.0.1", "-p", port))
 	if a.Status != events.OK && a.Status != events.Unknown {
 		t.Errorf("%s %s", a.Status, a.Output)

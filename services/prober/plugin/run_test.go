@@ -174,8 +174,8 @@ func TestArgumentsAndEnvironment(t *testing.T) {
 		if a.Output != "1 www.example.com" || a.Detail != want {
 			t.Errorf("without arguments: %q, environment:\n%s\nwant:\n%s", a.Output, a.Detail, want)
 		}
-		a = w.r.Run(t.Context(), order("x", 1500*time.Millisecond, "-H", "two words"))
-		if a.Output != "2 -H two words" || !strings.Contains(a.Detail, "DMONITOR_TIMEOUT=1.5\n") {
+		a = w.r.Run(t.Context(), order("x", 90500*time.Millisecond, "-H", "two words"))
+		if a.Output != "2 -H two words" || !strings.Contains(a.Detail, "DMONITOR_TIMEOUT=90.5\n") {
 			t.Errorf("with arguments: %q, environment:\n%s", a.Output, a.Detail)
 		}
 	}
@@ -253,7 +253,13 @@ func TestGrandchildThatKeepsTheOutputOpen(t *testing.T) {
 func TestGrandchildWritesLast(t *testing.T) {
 	bothWays(t, func(t *testing.T, r *Runner, dir string) {
 		put(t, dir, "x", "#!/bin/sh\n(sleep 0.1; echo late but here) &\nexit 1\n", 0o755)
-		if a := r.Run(t.Context(), order("x", long)); a.Status != events.Warning || a.Output != "late but here" {
+		var a Answer
+		testkit.Eventually(t, "a grandchild that writes in time", func() bool { // On a busy machine it may miss outputGrace.
+			began := time.Now()
+			a = r.Run(t.Context(), order("x", long))
+			return a.Status != events.Unknown || time.Since(began) < outputGrace
+		})
+		if a.Status != events.Warning || a.Output != "late but here" {
 			t.Errorf("%s %q", a.Status, a.Output)
 		}
 	})
@@ -273,7 +279,7 @@ echo $$ >> %[1]s
 wait
 sleep 3600
 `, pids), 0o755)
-		if a := r.Run(t.Context(), order("x", 2*time.Second)); a.Status != events.Timeout {
+		if a := runUntilTimeout(t, r, pids); a.Status != events.Timeout {
 			t.Errorf("%s %q", a.Status, a.Output)
 		}
 		allGone(t, pids, 1)
@@ -321,6 +327,18 @@ func TestManyAtOnce(t *testing.T) {
 		}
 		wg.Wait()
 	})
+}
+
+// runUntilTimeout runs check_x, which writes to a file and then hangs. If a busy machine uses up the timeout before the plugin has
+// written, the plugin runs again with twice the time.
+func runUntilTimeout(t *testing.T, r *Runner, file string) Answer {
+	t.Helper()
+	for timeout := 2 * time.Second; ; timeout *= 2 {
+		a := r.Run(t.Context(), order("x", timeout))
+		if written, _ := os.ReadFile(file); len(written) > 0 || a.Elapsed < timeout || timeout > patient {
+			return a
+		}
+	}
 }
 
 // allGone waits until no process listed in the file is alive. The file must list at least this many.

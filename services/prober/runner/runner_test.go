@@ -264,7 +264,10 @@ func TestRestart(t *testing.T) {
 	quick.gone, quick.reconnect = 100*time.Millisecond, 10*time.Millisecond
 	c := newClient(o, quick)
 	defer c.Close()
-	s.eventually("the plugins", func() bool { return len(c.Plugins()) == 2 })
+	s.eventually("the connection and the plugins", func() bool {
+		session, _, _ := c.current()
+		return session != nil && len(c.Plugins()) == 2
+	})
 	answers := make(chan plugin.Answer, 1)
 	go func() { answers <- c.Run(t.Context(), run("hang")) }()
 	s.eventually("the plugin", begun)
@@ -273,6 +276,10 @@ func TestRestart(t *testing.T) {
 		t.Errorf("%+v, want unknown", a)
 	}
 	s.eventually("the problem", func() bool { return s.problems.latest().Urgent && len(c.Plugins()) == 0 })
+	s.eventually("an attempt to connect", func() bool {
+		_, _, why := c.current()
+		return errors.Is(why, os.ErrNotExist)
+	})
 	if a := c.Run(t.Context(), run("good")); a.Status != events.Unknown || !strings.Contains(a.Output, "no such file") {
 		t.Errorf("without the other process: %+v, want unknown", a)
 	}
