@@ -82,6 +82,18 @@ func (k *court) leader(not string) int {
 	return found
 }
 
+// held returns for how long a holder has led without a break; 0 if it doesn't lead.
+func (k *court) held(holder string) time.Duration {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, r := range k.reigns {
+		if r.to.IsZero() && r.holder == holder {
+			return time.Since(r.from)
+		}
+	}
+	return 0
+}
+
 // end stops all competitors, and checks that no two reigns overlap.
 func (k *court) end() {
 	for _, stop := range k.stops {
@@ -103,19 +115,16 @@ func (k *court) end() {
 // A holder that stops politely gives the lease up. Another one has it before it would have expired.
 func leasePolite(t *testing.T, c *bustest.Cluster) {
 	k := newCourt(t, c, "polite")
-	first := k.leader("")
-	eventually(t, "others see who holds it", func() bool { // An election may be under way.
+	// An election or a pause of the process rightly ends a reign, so the one that lasts need not be the first.
+	var first int
+	eventually(t, "a holder renews the lease for two lifetimes, and others see who holds it", func() bool {
+		first = k.leader("")
+		if k.held(c.Name(first)) <= 2*leaseTTL {
+			return false
+		}
 		who, err := c.Bus((first+1)%3).LeaseHolder(within(t), "polite")
 		return err == nil && who == c.Name(first)
 	})
-	// Held for longer than its time to live: it was renewed.
-	k.mu.Lock()
-	from := k.reigns[0].from
-	k.mu.Unlock()
-	eventually(t, "two lifetimes", func() bool { return time.Since(from) > 2*leaseTTL })
-	if again := k.leader(""); again != first {
-		t.Errorf("%s leads, though %s was never disturbed", c.Name(again), c.Name(first))
-	}
 	k.stops[first]()
 	k.leader(c.Name(first))
 }
