@@ -2,12 +2,13 @@ package bus_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -110,6 +111,22 @@ func TestLargeContribution(t *testing.T) {
 	}
 }
 
+// putAndDie begins to store a contribution. The writer dies after a number of pieces.
+func putAndDie(t *testing.T, b *bus.Bus, c events.Contribution, pieces int) {
+	t.Helper()
+	ctx, die := context.WithCancel(within(t))
+	defer die()
+	var written atomic.Int64
+	defer bus.AfterWrites(b, func() {
+		if written.Add(1) >= int64(pieces) {
+			die()
+		}
+	})()
+	if err := b.PutContribution(ctx, c); !errors.Is(err, context.Canceled) {
+		t.Fatalf("the writer died after %d pieces: %v, want context.Canceled", pieces, err)
+	}
+}
+
 // While the pieces of an edit are stored, and if its writer dies then, everybody has the configuration before it. So has a process that
 // starts then.
 func TestHalfAnEditIsNotInForce(t *testing.T) {
@@ -125,20 +142,7 @@ func TestHalfAnEditIsNotInForce(t *testing.T) {
 	}
 	// The writer dies after any number of pieces.
 	for _, after := range []int{1, 7, 20} {
-		ctx, die := context.WithCancel(within(t))
-		written := 0
-		sub, err := b.Conn().Subscribe(events.AllConfig, func(*nats.Msg) {
-			if written++; written == after {
-				die()
-			}
-		})
-		must(t, err)
-		err = b.PutContribution(ctx, next)
-		must(t, sub.Unsubscribe())
-		die()
-		if err == nil {
-			t.Fatalf("it was stored although the writer died after %d pieces", after)
-		}
+		putAndDie(t, b, next, after)
 		for what, reader := range map[string]*bus.Bus{"a member": b, "a client": cluster.Client(t)} {
 			cat, err := reader.WholeCatalog(within(t))
 			must(t, err)
@@ -216,14 +220,7 @@ func TestHalfAnEditWithMorePieces(t *testing.T) {
 	cluster := bustest.New(t, 1)
 	b := cluster.Bus(0)
 	must(t, b.PutContribution(within(t), large("n1", 600)))
-	ctx, die := context.WithCancel(within(t))
-	sub, err := b.Conn().Subscribe(events.AllConfig, func(*nats.Msg) { die() })
-	must(t, err)
-	err = b.PutContribution(ctx, large("n1", 2100))
-	must(t, sub.Unsubscribe())
-	if err == nil {
-		t.Fatal("it was stored although the writer died")
-	}
+	putAndDie(t, b, large("n1", 2100), 1)
 	cat, err := cluster.Client(t).WholeCatalog(within(t))
 	must(t, err)
 	if len(cat.Checks) != 600 {

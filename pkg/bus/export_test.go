@@ -51,3 +51,20 @@ func (m slowMember) write(ctx context.Context, msg *nats.Msg, opts ...jetstream.
 	}
 	return ack, err
 }
+
+// AfterWrites makes a member call f after each write, before the writer continues. restore ends that.
+func AfterWrites(b *Bus, f func()) (restore func()) {
+	before := b.membership
+	b.membership = watchedMember{before, f}
+	return func() { b.membership = before }
+}
+
+type watchedMember struct {
+	membership
+	written func()
+}
+
+func (m watchedMember) write(ctx context.Context, msg *nats.Msg, opts ...jetstream.PublishOpt) (*jetstream.PubAck, error) {
+	defer m.written()
+	return m.membership.write(ctx, msg, opts...)
+}
