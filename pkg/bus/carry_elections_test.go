@@ -59,6 +59,16 @@ func history(t *testing.T, b *bus.Bus) (all []bus.Committed) {
 	return all
 }
 
+// historyUpTo is history from a copy that has the event with this sequence. Any copy may answer, and it may be behind.
+func historyUpTo(t *testing.T, b *bus.Bus, seq uint64) (all []bus.Committed) {
+	t.Helper()
+	eventually(t, fmt.Sprintf("a copy of the log with event %d", seq), func() bool {
+		all = history(t, b)
+		return len(all) > 0 && all[len(all)-1].Seq >= seq
+	})
+	return all
+}
+
 // sameHistory fails unless the log has these events, with the same sequences and times.
 func sameHistory(t *testing.T, where string, got, want []bus.Committed) {
 	t.Helper()
@@ -172,7 +182,7 @@ func TestOneToThreeAndBack(t *testing.T) {
 	if want := hostsFrom("", 1, 6); !slices.Equal(notices, want) {
 		t.Errorf("notices handed out: %q, want %q", notices, want)
 	}
-	want = history(t, c.Bus(0))
+	want = historyUpTo(t, c.Bus(0), next)
 	o := opened(check("last.example.com"), "n0")
 	must(t, c.Bus(0).PutNotice(within(t), notice(o, "ops@example.com")))
 	must(t, c.Bus(0).CatchUp(within(t)))

@@ -193,10 +193,7 @@ func minority(t *testing.T, c *bustest.Cluster) {
 	cut, rest := c.Bus(lone), c.Bus((lone+1)%3)
 	before := opened(check("before.example.com"), "n0")
 	first := propose(t, rest, before, 0)
-	eventually(t, "the event on the member that will be cut off", func() bool {
-		all, err := cut.LastOutages(within(t))
-		return err == nil && all[before.Check].Seq == first
-	})
+	must(t, cut.CatchUp(within(t))) // It may not lead any more. A read would prove nothing, because any copy may answer.
 	again := make(chan struct{}, 100)
 	c.Cut(lone)
 	defer c.Heal(lone)

@@ -17,13 +17,14 @@ func replacedHost(t *testing.T, c *bustest.Cluster) {
 	last := propose(t, c.Bus(0), opened(host, "n0"), 0)
 	c.Stop(2)
 	c.Wipe(2)
-	propose(t, c.Bus(0), closed(opened(host, "n0")), last)
+	last = propose(t, c.Bus(0), closed(opened(host, "n0")), last)
 	c.Start(2)
 	for _, name := range []string{events.StreamOutages, events.StreamNotices, events.StreamDeliveries, "KV_" + events.BucketConfig} {
 		awaitCopies(t, c, name)
 	}
-	// The others stop, so the replaced one can only read its own copy.
-	want := history(t, c.Bus(0))
+	must(t, c.Bus(2).CatchUp(within(t))) // The server calls a copy current before its messages have arrived.
+	want := historyUpTo(t, c.Bus(0), last)
+	// The replaced one is cut off, so it can only read its own copy.
 	c.Cut(2)
 	defer c.Heal(2)
 	eventually(t, "it reads its own copy", func() bool {
