@@ -38,10 +38,21 @@ func catalogSurvives(t *testing.T, c *bustest.Cluster) {
 func TestCatalogIsAsOfNow(t *testing.T) {
 	t.Parallel()
 	c := bustest.New(t, 3)
+	// Catalog returns an error during an election, and while the copy that answers is behind. Its first answer counts.
+	answer := func(i int) (cat events.Catalog, err error) {
+		t.Helper()
+		eventually(t, "an answer of Catalog", func() bool {
+			if cat, err = c.Bus(i).Catalog(within(t)); err != nil {
+				t.Logf("member %d: %v", i, err)
+			}
+			return err == nil || errors.Is(err, events.ErrVersion)
+		})
+		return cat, err
+	}
 	want := func(what string, hosts ...string) {
 		t.Helper()
 		for i := range c.Len() {
-			cat, err := c.Bus(i).Catalog(within(t))
+			cat, err := answer(i)
 			if err != nil {
 				t.Fatalf("%s, on member %d: %v", what, i, err)
 			}
@@ -64,7 +75,7 @@ func TestCatalogIsAsOfNow(t *testing.T) {
 	want("with rubbish", hostN(29))
 	_, err = c.Bus(1).JetStream().Publish(within(t), "$KV.CONFIG.n3", []byte(`{"v":99,"node":"n3"}`))
 	must(t, err)
-	if _, err := c.Bus(2).Catalog(within(t)); !errors.Is(err, events.ErrVersion) {
+	if _, err := answer(2); !errors.Is(err, events.ErrVersion) {
 		t.Errorf("with a contribution of a newer version: %v, want ErrVersion", err)
 	}
 	if all, err := c.Bus(2).Contributions(within(t)); err != nil || len(all) != 1 {

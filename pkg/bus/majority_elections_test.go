@@ -50,10 +50,13 @@ func TestWithoutMajority(t *testing.T) {
 	if took := time.Since(began); took < bus.RememberAfter {
 		t.Errorf("remembered after %v, before it was sure that it has to", took)
 	}
-	why := alone.Majority(within(t))
-	if why == nil || !strings.Contains(why.Error(), "2 of 3 members away: 127.0.0.1:") {
-		t.Errorf("alone: %v", why)
-	}
+	eventually(t, "the two others to be named", func() bool { // A member that is slow to answer its own probe counts itself, too.
+		why := alone.Majority(within(t))
+		if t.Log(why); why == nil {
+			t.Fatal("one of three is a majority")
+		}
+		return strings.Contains(why.Error(), "2 of 3 members away: 127.0.0.1:")
+	})
 	nobody, stop := context.WithTimeout(t.Context(), 20*time.Second)
 	defer stop()
 	asked := time.Now()

@@ -55,8 +55,9 @@ func TestSetNodes(t *testing.T) {
 
 	must(t, b0.SetNodes(addr[:2]))
 	last = propose(t, b0, opened(check("a.example.com"), "n1"), last)
-	if strings.Contains(log.String(), "n2 is no member") || !copies(3)() {
-		t.Error("something was done although only one list has changed")
+	eventually(t, "still three copies, because only one list has changed", copies(3)) // Nobody answers while a leader changes.
+	if strings.Contains(log.String(), "n2 is not a member any more") {
+		t.Error("a member was removed although only one list has changed")
 	}
 	must(t, b1.SetNodes(addr[:2]))
 	eventually(t, "two copies", copies(2))

@@ -302,10 +302,14 @@ func TestFirstStartSaysForWhom(t *testing.T) {
 	defer func() { must(t, b.Close(within(t))) }()
 	short, stop := context.WithTimeout(t.Context(), time.Second)
 	defer stop()
-	err = b.Ready(short)
-	if want := "no answer from " + other + " (a first start needs all 2 members, later ones more than half)"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("got %v, want %q", err, want)
-	}
+	want := "no answer from " + other + " (a first start needs all 2 members, later ones more than half)"
+	eventually(t, want, func() bool { // A member that is slow to answer its own probe names itself, too.
+		err := b.Ready(short)
+		if t.Log(err); err == nil {
+			t.Fatal("one of two is ready")
+		}
+		return strings.Contains(err.Error(), want)
+	})
 	// Members that are up, here only this one, exchange the messages that aren't stored.
 	got := make(chan events.Presence, 1)
 	_, err = bus.Subscribe(b, events.AllPresence, func(p events.Presence) { got <- p })

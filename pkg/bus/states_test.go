@@ -55,6 +55,8 @@ func TestAskStates(t *testing.T) {
 		}
 		return err == nil
 	})
+	// The other node would fail to send if the bus were closed first.
+	eventually(t, "both nodes to end their answers", func() bool { return answering.Load() == 0 })
 	want.Node = got.Node // either
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("%d hosts from %s, want %d", len(got.Listed), got.Node, len(want.Listed))

@@ -1,6 +1,7 @@
 package embed
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -11,6 +12,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // smallDisk mounts a file system of some megabytes, and returns a function that fills it and one that frees it again.
@@ -112,29 +115,26 @@ func TestReopenAfterAFullDisk(t *testing.T) {
 	if _, err := js.CreateStream(within(t), jetstream.StreamConfig{Name: "LOG", Subjects: []string{"log.>"}}); err != nil {
 		t.Fatal(err)
 	}
-	put := func() error {
-		_, err := js.Publish(t.Context(), "log.a", make([]byte, 5000))
+	put := func(ctx context.Context) error { // Without a deadline it waits for a second: a store that has failed may not answer.
+		_, err := js.Publish(ctx, "log.a", make([]byte, 5000))
 		return err
 	}
-	if err := put(); err != nil || s.WriteError() != nil {
+	if err := put(within(t)); err != nil || s.WriteError() != nil {
 		t.Fatalf("with room: %v, %v", err, s.WriteError())
 	}
 	fill()
-	for put() == nil {
-	}
-	if err := s.WriteError(); err == nil {
-		t.Error("the disk is full, and no write error is known")
-	} else {
-		t.Log(err)
-	}
+	testkit.Eventually(t, "the disk is full, and a write error is known", func() bool {
+		return put(t.Context()) != nil && s.WriteError() != nil
+	})
+	t.Log(s.WriteError())
 	free()
-	if put() == nil {
+	if put(t.Context()) == nil {
 		t.Log("the server forgets write errors by itself now: Reopen may go")
 	}
 	if err := s.Reopen(within(t)); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(s.WriteError(), put()); err != nil {
+	if err := errors.Join(s.WriteError(), put(within(t))); err != nil {
 		t.Errorf("after reopening: %v", err)
 	}
 	str, err := js.Stream(within(t), "LOG")
