@@ -94,6 +94,18 @@ func agreed(t *testing.T, all []*runningArbiter, c events.Check, want round.Cond
 	}
 }
 
+// catchUp waits until all copies of the logs are complete. An arbiter that starts reads any of them.
+func catchUp(t *testing.T, cl *bustest.Cluster) {
+	t.Helper()
+	ctx, stop := context.WithTimeout(t.Context(), bustest.Patience)
+	defer stop()
+	for i := range cl.Len() {
+		if err := cl.Bus(i).CatchUp(ctx); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 func openedAndClosedOnce(t *testing.T, cl *bustest.Cluster) {
 	l := newLab(t, cl, 3)
 	received := make(chan bus.Committed, 100)
@@ -167,6 +179,7 @@ func restartWhileDown(t *testing.T, cl *bustest.Cluster) {
 	for _, a := range all {
 		a.stop()
 	}
+	catchUp(t, cl)
 	a := startArbiter(t, cl.Bus(0), cl.Name(0))
 	// It reads the log before it does anything else, not only later.
 	for first := a.view(check).Condition; ; first = a.view(check).Condition {
@@ -213,8 +226,7 @@ func lateWithAnOldView(t *testing.T, cl *bustest.Cluster) {
 	testkit.Eventually(t, "opened by another", lastIs(cl.Bus(0), check, events.Opened))
 	l.all(check, events.OK)
 	testkit.Eventually(t, "closed by another", lastIs(cl.Bus(0), check, events.Closed))
-	wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)
-	last := history(t, cl.Bus(0), check)
+	last := wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)
 	if last[0].By != cl.Name(0) {
 		t.Fatalf("the log says %+v", last)
 	}
@@ -290,6 +302,7 @@ func silentNode(t *testing.T, cl *bustest.Cluster) {
 	for _, a := range all {
 		a.stop()
 	}
+	catchUp(t, cl)
 	l.probers = []*standIn{startStandIn(t, cl.Bus(0), "p0"), startStandIn(t, cl.Bus(1), "p1")}
 	l.all(check, events.Fail)
 	a := startArbiter(t, cl.Bus(0), cl.Name(0)) // It knows only from the log that there was a trouble.

@@ -88,7 +88,10 @@ func TestStatisticsOfOneNode(t *testing.T) {
 	now := func(hour time.Time) events.Summary { return hoursOf(t, b, check, events.Hour)[hour] }
 
 	a := startWith(t, Options{Bus: b, Node: "n0", Data: data}, clock.by)
-	testkit.Eventually(t, "the hour has begun", func() bool { return seconds(now(ten).Up) >= 2 && len(now(ten).Nodes) == 1 })
+	testkit.Eventually(t, "the hour has begun", func() bool { // A pause of the process adds seconds, but no results.
+		s := now(ten)
+		return seconds(s.Up) >= 2 && len(s.Nodes) == 1 && s.Nodes[0].Up >= 10
+	})
 	testkit.Eventually(t, "a power cut doesn't cost all of it", func() bool { return savedHours(t, data) == 1 })
 	a.stop()
 	if len(hoursOf(t, b, check, events.Hour)) > 0 {
@@ -141,9 +144,11 @@ func TestStatisticsWithoutMajority(t *testing.T) {
 	for i := range 3 {
 		arbiters = append(arbiters, startWith(t, Options{Bus: l.cluster.Bus(i), Node: l.cluster.Name(i), Data: t.TempDir()}, clock.by))
 	}
+	stays := arbiters[2] // On the bus any arbiter may answer, and another one may have counted for longer.
 	testkit.Eventually(t, "all three nodes have a part in the hour", func() bool {
-		s := hoursOf(t, l.cluster.Bus(2), check, events.Hour)[hour]
-		return seconds(s.Up) >= 2 && len(s.Nodes) == 3
+		var s events.Summary
+		err := stays.do(t.Context(), func() { s, _ = stays.statistics.book.Summary(check, "") })
+		return err == nil && seconds(s.Up) >= 2 && len(s.Nodes) == 3
 	})
 	for i := range 2 {
 		arbiters[i].stop()
@@ -151,7 +156,7 @@ func TestStatisticsWithoutMajority(t *testing.T) {
 		l.cluster.Stop(i)
 	}
 	clock.set(hour.Add(time.Hour))
-	testkit.Eventually(t, "the log can't take it", func() bool { return arbiters[2].logged("can't write the hourly statistics to the log") })
+	testkit.Eventually(t, "the log can't take it", func() bool { return stays.logged("can't write the hourly statistics to the log") })
 	l.cluster.Start(0)
 	testkit.Eventually(t, "the hour is written", func() bool { return stored(l.cluster.Bus(0), events.Hour, hour) })
 	s := hoursOf(t, l.cluster.Bus(0), check, events.Hour)[hour]

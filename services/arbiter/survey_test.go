@@ -2,10 +2,14 @@ package arbiter
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -45,18 +49,22 @@ func TestArbiterWithAllResultsAnswersFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	startArbiter(t, b, "n1")
+	var published uint64
 	testkit.Eventually(t, "the first arbiter has a result", func() bool {
+		published++
 		if err := b.Publish(&events.Result{ID: "r", Node: "p0", Site: "p0", Check: c, Status: events.OK, Output: "OK", Started: now}); err != nil {
 			t.Fatal(err)
 		}
 		s, err := b.AskStates(t.Context(), all)
 		return err == nil && len(s.Listed) == 1 && s.Listed[0].State == events.StateOK
 	})
-	results, err := b.JetStream().Stream(t.Context(), events.StreamResults)
-	if err == nil {
-		err = results.Purge(t.Context())
-	}
-	if err != nil {
+	var results jetstream.Stream
+	testkit.Eventually(t, "the log has all results, so that none arrives after the purge", func() bool {
+		var err error
+		results, err = b.JetStream().Stream(t.Context(), events.StreamResults)
+		return err == nil && results.CachedInfo().State.LastSeq == published
+	})
+	if err := results.Purge(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	second := startArbiter(t, b, "n0")
@@ -66,7 +74,13 @@ func TestArbiterWithAllResultsAnswersFirst(t *testing.T) {
 		return err == nil && len(s.Listed) == 1 && s.Listed[0].State == events.StatePending && len(s.Present) == 2
 	})
 	for range 20 {
-		if s, err := b.AskStates(t.Context(), all); err != nil || s.Node != "n1" {
+		var s *events.States
+		var err error
+		testkit.Eventually(t, "an answer", func() bool { // On a busy machine, even its first part may take more than a second.
+			s, err = b.AskStates(t.Context(), all)
+			return !errors.Is(err, bus.ErrNoStates)
+		})
+		if err != nil || s.Node != "n1" {
 			t.Fatalf("%+v answers first, %v", s, err)
 		}
 	}
