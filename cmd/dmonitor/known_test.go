@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -128,7 +129,10 @@ func TestNodeKnowsWhatTheLogsSay(t *testing.T) {
 			s.Suspected[i].Since = time.Time{} // Only the node knows it exactly.
 		}
 		s.Partial, s.quiet.Maintenance = nil, plannedNow(k.catalog, now)
-		return screen(s)
+		var out bytes.Buffer
+		s.checkItself(now)
+		s.print(&out, now) // Both texts say for how many seconds a check has been down.
+		return out.String()
 	}
 	if diff := cmp.Diff(text(&fromLogs), text(&fromNode)); diff != "" {
 		t.Errorf("-logs +node:\n%s", diff)
