@@ -87,6 +87,7 @@ func TestKilledNodeLosesNothing(t *testing.T) {
 	s.WaitResults(t, results, 3)
 	s.Host.Down()
 	rig.Until(t, "a mail", func() bool { return len(s.Inbox.Mails()) >= 1 })
+	awaitRecorded(t, s.Nodes[0], "ops@example.com")
 	s.Nodes[2].Kill()
 	s.Up(t)
 	rig.Until(t, "a closed event", func() bool { return len(outages.Events()) >= 2 })

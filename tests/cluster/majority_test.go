@@ -114,6 +114,7 @@ func TestTwoOfFourTellARecovery(t *testing.T) {
 	s.down(0)
 	s.awaitNotified("opened", 0)
 	s.wantUncommitted(t, "opened", false)
+	awaitRecorded(t, s.nodes[0].Node, recipients...)
 	gone := s.copies(events.StreamOutages)[1:]
 	s.takeAway(kill, gone...)
 	s.up(0)

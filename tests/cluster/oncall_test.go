@@ -53,6 +53,7 @@ func TestEscalation(t *testing.T) {
 		dead = slices.IndexFunc(s.Nodes, func(n *rig.Node) bool { return strings.Contains(n.Log(), "notified ann@example.com") })
 		return dead >= 0
 	})
+	awaitRecorded(t, s.Nodes[0], "ann@example.com", "ops@example.com")
 	s.Nodes[dead].Kill()
 	wait("the boss", "DOWN ann", "DOWN boss", "DOWN ops")
 	if took := time.Since(down); took < after {
