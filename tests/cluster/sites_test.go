@@ -86,7 +86,6 @@ func TestChosenSitesDie(t *testing.T) {
 		chosen = slices.Sorted(maps.Keys(seen))
 		return len(chosen) == 2
 	})
-	s.Host.Down()
 	var left *rig.Node
 	for i, n := range s.Nodes {
 		if slices.Contains(chosen, fmt.Sprintf("node-%d", i+1)) {
@@ -95,6 +94,7 @@ func TestChosenSitesDie(t *testing.T) {
 			left = n
 		}
 	}
+	s.Host.Down() // Not earlier: two dead nodes that have reported DOWN would keep the outage open.
 	rig.Until(t, "a mail", func() bool { return len(s.Inbox.Mails()) >= 1 })
 	outages := rig.Subscribe(t, left.Addr+":4222", "dmonitor.outages.>")
 	s.Up(t)

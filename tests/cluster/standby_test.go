@@ -28,10 +28,10 @@ func TestStandbyTakesOver(t *testing.T) {
 		}
 		return len(waiting) == 2
 	})
-	s.Host.Down()
 	for _, n := range judging[:2] {
 		n.Kill()
 	}
+	s.Host.Down() // Not earlier: two dead nodes that have reported DOWN would keep the outage open.
 	rig.Until(t, "a mail", func() bool { return len(s.Inbox.Mails()) >= 1 })
 	for _, n := range waiting {
 		rig.Until(t, "it judges again", func() bool { return strings.Contains(n.Log(), back) })
