@@ -49,6 +49,7 @@ type actor struct {
 	i       int
 	life    life
 	since   time.Time
+	logged  int              // how long its log was at its last start
 	back    time.Time        // when it is to return; zero: not by itself
 	ended   chan struct{}    // closed when a polite stop has ended
 	away    int              // further rounds for which it stays away
@@ -120,6 +121,7 @@ func (s *stage) followLeaders() {
 		urls = append(urls, "nats://"+a.Addr+":4222")
 	}
 	nc, err := nats.Connect(strings.Join(urls, ","), append(rig.Login(s.t), nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond),
+		nats.Timeout(nats.DefaultTimeout), // It must not wait for a frozen node.
 		nats.IgnoreDiscoveredServers(), nats.PingInterval(time.Second), nats.MaxPingsOutstanding(2))...)
 	if err != nil {
 		s.t.Fatal(err)
@@ -161,6 +163,7 @@ func (s *stage) leads(a *actor) (streams []string) {
 }
 
 func (s *stage) start(a *actor) {
+	a.logged = len(a.Log())
 	a.Start()
 	a.life, a.since, a.back, a.away = healthy, time.Now(), time.Time{}, 0
 	a.clients = append(a.clients, nil)
@@ -295,10 +298,18 @@ func (s *stage) hit(a *actor, b blow) {
 		a.life = frozen
 	case stop:
 		a.life, a.ended = leaving, make(chan struct{})
-		go func() { defer close(a.ended); a.Stop() }()
+		go func() { defer close(a.ended); a.awaitFirstLine(); a.Stop() }()
 		return
 	}
 	s.spans = append(s.spans, span{node: a.i, from: now})
+}
+
+// awaitFirstLine waits until the node has logged something since its last start. A process that has only just been started doesn't
+// handle signals yet, so SIGTERM would kill it.
+func (a *actor) awaitFirstLine() {
+	for began := time.Now(); len(a.Log()) == a.logged && time.Since(began) < patience; {
+		time.Sleep(time.Millisecond)
+	}
 }
 
 // healthyNodes lists the nodes that can be hit.

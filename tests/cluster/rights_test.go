@@ -331,7 +331,7 @@ func (s *rightsStage) refusesCredentials(t *testing.T) {
 			"one tampered with":        nats.UserJWT(func() (string, error) { return goodToken[:len(goodToken)-4] + "AAAA", nil }, good.Sign),
 			"an nkey":                  nats.Nkey(strangerKey, stranger.Sign),
 		} {
-			nc, err := nats.Connect(url, trust, login)
+			nc, err := nats.Connect(url, trust, login, nats.Timeout(rig.Patience))
 			if err == nil {
 				nc.Close()
 				t.Errorf("member %d let %s in", i, name)

@@ -88,11 +88,11 @@ var everything = sync.OnceValues(func() (*key.Creds, error) {
 	return key.ParseCreds("rig", data)
 })
 
-// Login returns the options with which a test's NATS client may do everything.
+// Login returns the options with which a test's NATS client may do everything. See As for their timeout.
 func Login(t testing.TB) []nats.Option {
 	t.Helper()
 	if Key() == "" {
-		return nil
+		return []nats.Option{nats.Timeout(Patience)}
 	}
 	c, err := everything()
 	if err != nil {
@@ -101,9 +101,10 @@ func Login(t testing.TB) []nats.Option {
 	return As(c)
 }
 
-// As returns the options with which a NATS client uses these credentials.
+// As returns the options with which a NATS client uses these credentials. It waits for the connection as long as for everything
+// else: the library's two seconds are too short for a busy machine.
 func As(c *key.Creds) []nats.Option {
-	return []nats.Option{nats.UserJWT(c.JWT, c.Sign), nats.Secure(c.TLS())}
+	return []nats.Option{nats.UserJWT(c.JWT, c.Sign), nats.Secure(c.TLS()), nats.Timeout(Patience)}
 }
 
 // greet answers a node's greeting, which has been read already. If the node requires it, greet uses TLS and a credential; nil
