@@ -3,6 +3,7 @@
 package cluster
 
 import (
+	"errors"
 	"strings"
 	"sync"
 	"testing"
@@ -16,7 +17,9 @@ import (
 
 // resultCounter counts the results that a client with a credential receives.
 type resultCounter struct {
-	nc *nats.Conn
+	node  *rig.Node
+	creds *key.Creds
+	nc    *nats.Conn
 
 	mu     sync.Mutex
 	byNode map[string]int // results by node
@@ -24,9 +27,15 @@ type resultCounter struct {
 
 func count(t *testing.T, n *rig.Node, c *key.Creds) *resultCounter {
 	t.Helper()
-	k := &resultCounter{byNode: map[string]int{}}
+	k := &resultCounter{node: n, creds: c, byNode: map[string]int{}}
+	k.connect(t)
+	return k
+}
+
+func (k *resultCounter) connect(t *testing.T) {
+	t.Helper()
 	var err error
-	if k.nc, err = nats.Connect("nats://"+n.Addr+":4222", append(rig.As(c), nats.NoReconnect())...); err != nil {
+	if k.nc, err = nats.Connect("nats://"+k.node.Addr+":4222", append(rig.As(k.creds), nats.NoReconnect())...); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(k.nc.Close)
@@ -38,16 +47,19 @@ func count(t *testing.T, n *rig.Node, c *key.Creds) *resultCounter {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return k
 }
 
-// awaitResults waits until each node has sent two more results.
+// awaitResults waits until each node has sent two more results. A node hangs up on a client that doesn't answer for two seconds, and on a
+// busy machine a test can stand still for that long. Only then does the client connect again: a new key must not disconnect it.
 func (k *resultCounter) awaitResults(t *testing.T, nodes int) {
 	t.Helper()
 	k.mu.Lock()
 	clear(k.byNode)
 	k.mu.Unlock()
 	rig.Until(t, "results of all nodes arrive", func() bool {
+		if k.nc.IsClosed() && errors.Is(k.nc.LastError(), nats.ErrStaleConnection) {
+			k.connect(t)
+		}
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		all := 0

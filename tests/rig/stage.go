@@ -78,7 +78,7 @@ func (s *Stage) WaitResults(t testing.TB, client *TextClient, nodes int) {
 		for _, e := range client.Events()[start:] {
 			seen[strings.Split(e.Subject, ".")[2]] = true
 		}
-		return len(seen) == nodes
+		return len(seen) >= nodes // The last result of a node that has just ended may arrive late.
 	})
 }
 

@@ -51,9 +51,10 @@ func SubscribeVia(t testing.TB, dial func() (net.Conn, error), node, subject str
 	t.Cleanup(hangUp)
 	var conn net.Conn
 	var in *bufio.Reader
+	listens := false // at the last attempt
 	subscribe := func() bool {
 		raw, err := dial()
-		if err != nil {
+		if listens = err == nil; !listens {
 			return false
 		}
 		context.AfterFunc(ctx, func() { raw.Close() })
@@ -66,6 +67,15 @@ func SubscribeVia(t testing.TB, dial func() (net.Conn, error), node, subject str
 		return true
 	}
 	Until(t, node+" greets", subscribe) // A node that has just opened its port may still hang up.
+	again := func() bool {
+		for !subscribe() { // The node also hangs up if the handshake is slow.
+			if !listens || ctx.Err() != nil {
+				return false
+			}
+			time.Sleep(50 * time.Millisecond)
+		}
+		return true
+	}
 
 	c := &TextClient{}
 	ready, done := make(chan struct{}), make(chan struct{})
@@ -74,7 +84,7 @@ func SubscribeVia(t testing.TB, dial func() (net.Conn, error), node, subject str
 		defer close(done)
 		defer opened()
 		defer c.ended.Store(true)
-		for c.read(t, conn, in, opened) && subscribe() {
+		for c.read(t, conn, in, opened) && again() {
 			c.gaps.Add(1)
 		}
 	}()
@@ -118,7 +128,7 @@ func (c *TextClient) read(t testing.TB, conn net.Conn, in *bufio.Reader, opened 
 		case "PONG":
 			opened()
 		case "-ERR":
-			stale = strings.Contains(line, "Stale Connection")
+			stale = strings.Contains(line, "Stale Connection") || strings.Contains(line, "Authentication Timeout")
 			c.fault.Store(new(strings.TrimSpace(line) + " at " + time.Now().UTC().Format(time.TimeOnly)))
 		case "MSG", "HMSG":
 			c.message(t, in, words)
