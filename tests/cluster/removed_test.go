@@ -30,13 +30,13 @@ func TestRemovedWhileDown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	removed := time.Now()
 	if err := os.RemoveAll(host); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Remove(ops); err != nil {
 		t.Fatal(err)
 	}
-	removed := time.Now()
 	time.Sleep(round.RemovedAfter / 2)
 	if n := len(outages.Events()); n != 1 {
 		t.Errorf("%d events half a minute after the removal, want only that it was opened", n)

@@ -89,15 +89,17 @@ func TestWhy(t *testing.T) {
 
 	f.down(1)
 	out := f.why(`not notified: only node-2 reported DOWN \(1 node, 2 needed\); node-1 and node-3 reported OK .*`)
-	if !regexp.MustCompile(`(?m)^node-2 +FAIL no route to host +.*\d+ ms$`).MatchString(out) {
+	if !regexp.MustCompile(`(?m)^node-2 +FAIL no route to host +.*(\d+ ms|\d+\.\d s)$`).MatchString(out) {
 		t.Errorf("no vote of node-2:\n%s", out)
 	}
 
+	// After midnight, the time has a date.
+	const sent = `notified ops@example.com at (\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d: node-\d.* and node-\d reported DOWN at the same time`
 	f.down(0, 1, 2)
-	f.why(`notified ops@example.com at \d\d:\d\d:\d\d: node-\d.* and node-\d reported DOWN at the same time`)
+	f.why(sent)
 	f.up()
 	rig.Until(t, "it is up", func() bool { return len(box.Mails()) == 2 })
-	f.why(`notified ops@example.com at \d\d:\d\d:\d\d: node-\d.* and node-\d reported DOWN at the same time`)
+	f.why(sent)
 
 	f.silence("ann", "www.*", "new firewall")
 	f.down(0, 1, 2)
