@@ -99,11 +99,12 @@ func (l *lan) lost() int {
 	return n
 }
 
-// heal ends all faults. It fails the test if they have dropped nothing, because then the test has shown nothing.
-func (l *lan) heal() {
+// heal ends all faults except these, which go on without a break. It fails the test if the faults have dropped nothing, because then
+// the test has shown nothing.
+func (l *lan) heal(except ...string) {
 	l.t.Helper()
 	n := l.lost()
-	l.faults()
+	l.faults(except...)
 	l.t.Logf("the switch has swallowed %d frames", n)
 	if n == 0 {
 		l.t.Error("the faults have swallowed no frame at all: the test has shown nothing")

@@ -31,8 +31,7 @@ func TestAnotherNodeSendsTheMail(t *testing.T) {
 			return holder != ""
 		})
 		t.Logf("%s has the notice", holder)
-		s.heal()
-		s.faults(cut(holder, mail)...)
+		s.heal(cut(holder, mail)...)
 		s.awaitEvents(1, i, nodes...)
 		s.awaitResults(3, nodes...)
 		s.wantExactly(1, i, nodes...)
