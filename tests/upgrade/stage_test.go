@@ -155,7 +155,8 @@ func (s *stage) mails(name string, event events.Event, to string) (n int) {
 // connect connects to a node as another program would.
 func (s *stage) connect(i int) (*nats.Conn, jetstream.JetStream) {
 	s.t.Helper()
-	nc, err := nats.Connect("nats://"+s.nodes[i].Addr+":4222", nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond), nats.IgnoreDiscoveredServers())
+	nc, err := nats.Connect("nats://"+s.nodes[i].Addr+":4222", nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond),
+		nats.IgnoreDiscoveredServers(), nats.Timeout(rig.Patience))
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -185,13 +186,15 @@ func (s *stage) finished(i int) {
 	})
 }
 
-// history returns the log of outages, as a node prints it.
+// history returns the log of outages, as a node prints it. The log can't always be read while the members elect a leader.
 func (s *stage) history(i int) (all []events.Outage) {
 	s.t.Helper()
-	out, code := s.nodes[i].Run("outages", "--json", "--since", "100h")
-	if code != 0 {
-		s.t.Fatalf("outages: exit code %d", code)
-	}
+	var out string
+	rig.Until(s.t, "the log of outages can be read", func() bool {
+		var code int
+		out, code = s.nodes[i].Run("outages", "--json", "--since", "100h")
+		return code == 0
+	})
 	for line := range strings.Lines(out) {
 		var o events.Outage
 		if err := json.Unmarshal([]byte(line), &o); err != nil {

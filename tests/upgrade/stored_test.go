@@ -50,7 +50,7 @@ func testStoredDataOpens(t *testing.T, binary string) {
 	}
 	before := map[string][]any{}
 	for _, q := range questions {
-		before[strings.Join(q, " ")] = s.answer(q)
+		before[strings.Join(q, " ")] = s.wholeAnswer(q)
 	}
 	for _, n := range s.nodes {
 		n.Stop()
@@ -65,13 +65,7 @@ func testStoredDataOpens(t *testing.T, binary string) {
 	s.ready(0)
 	for _, q := range questions {
 		name := strings.Join(q, " ")
-		var missing string
-		rig.Until(t, "an answer to "+name, func() bool {
-			after := s.answer(q)
-			missing = lacks(name, before[name], after)
-			return after != nil
-		})
-		if missing != "" {
+		if missing := lacks(name, before[name], s.wholeAnswer(q)); missing != "" {
 			t.Errorf("after the upgrade %s", missing)
 		}
 	}
@@ -89,6 +83,20 @@ func (s *stage) mustRun(args ...string) {
 	if out, code := s.nodes[0].Run(args...); code != 0 {
 		s.t.Fatalf("dmonitor %v: exit code %d\n%s", args, code, out)
 	}
+}
+
+// wholeAnswer waits for an answer for which the command could read all logs. Nodes run their checks before each log has a leader, and
+// meanwhile dmonitor why answers with what it has.
+func (s *stage) wholeAnswer(args []string) (all []any) {
+	s.t.Helper()
+	rig.Until(s.t, "a whole answer to "+strings.Join(args, " "), func() bool {
+		if all = s.answer(args); all == nil {
+			return false
+		}
+		first, _ := all[0].(map[string]any)
+		return first["unread"] == nil
+	})
+	return all
 }
 
 // answer returns the JSON values that a command prints; nil if it prints none.
