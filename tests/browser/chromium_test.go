@@ -130,9 +130,10 @@ func (b *tab) text(selector string) string {
 }
 
 // until waits until the page shows something by itself, without a reload by the test. While the page reloads itself, no
-// script can run.
+// script can run. A page counts only when it is loaded: before that, it may lack its end and its styles.
 func (b *tab) until(what, script string) time.Time {
 	b.t.Helper()
+	script = `document.readyState === "complete" && (` + script + `)`
 	ctx, cancel := context.WithTimeout(b.ctx, rig.Patience)
 	defer cancel()
 	for {
