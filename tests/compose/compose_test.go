@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // check is the only check in demo/etc whose host goes down and up again.
@@ -27,14 +29,15 @@ func TestDemo(t *testing.T) {
 	mails := d.await(t, "mails about one outage and its end", patience, outagesMailed(1))
 	checkMails(t, mails, "tokyo", "fra", "nyc", remote)
 	checkContainers(t, d.containers(t))
-	checkUnknownClient(t, d)
 	checkPage(t, d)
 
 	victim, left := "tokyo", []string{"fra", "nyc", remote}
 	if d.connectedTo(t, remote, "fra") {
 		victim, left = "fra", []string{"nyc", remote, "tokyo"}
 	}
+	// The host goes down again 40 seconds after it came up, and the victim must be dead by then. So slow steps come afterwards.
 	d.run(t, "kill", victim)
+	checkUnknownClient(t, d)
 	mails = d.await(t, "one more, with "+victim+" dead", patience, outagesMailed(2))
 	if got := checkMails(t, mails[2:], left...); !slices.Equal(got, left) {
 		t.Errorf("%v saw it, want all who are left: %v", got, left)
@@ -63,10 +66,14 @@ func TestDemo(t *testing.T) {
 func checkPage(t *testing.T, d *demo) {
 	t.Helper()
 	for path, want := range map[string]string{"/api/overview": `"host":"demo-host"`, "/": "4 of 4 nodes up", "/status": `data-check="demo-host/http"`} {
-		code, body, err := d.fetch(t.Context(), path)
-		if err != nil || code != http.StatusOK || !strings.Contains(body, want) {
-			t.Errorf("%s: %d, %v, and no %s in:\n%s", path, code, err, want, body)
-		}
+		// A node that stalls for a few seconds is absent for that time.
+		testkit.Eventually(t, want+" in "+path, func() bool {
+			code, body, err := d.fetch(t.Context(), path)
+			if err != nil || code != http.StatusOK {
+				t.Fatalf("%s: %d, %v:\n%s", path, code, err, body)
+			}
+			return strings.Contains(body, want)
+		})
 	}
 }
 
@@ -79,7 +86,7 @@ func checkUnknownClient(t *testing.T, d *demo) {
 		"4222": `CONNECT {"verbose":true}\r\nSUB > 1\r\nPING\r\n`,
 	} {
 		for _, words := range []string{"", greeting} {
-			got := d.sendFromNewContainer(t, "tokyo", port, words)
+			got := d.sendFromNewContainer(t, "nyc", port, words)
 			t.Logf("an unknown client sends %q to %s, and gets %q", words, port, got)
 			for line := range strings.Lines(got) {
 				if port == "4222" && (strings.HasPrefix(line, "INFO ") || strings.HasPrefix(line, "-ERR ")) {
