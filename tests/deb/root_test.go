@@ -144,6 +144,22 @@ func (r *root) wantOutput(script, want string) {
 	}
 }
 
+// awaitOutput waits until a script prints exactly this.
+func (r *root) awaitOutput(script, want string) {
+	r.t.Helper()
+	var out string
+	defer func() {
+		if out != want {
+			r.t.Logf("its last output: %q", out)
+		}
+	}()
+	r.eventually(fmt.Sprintf("%q from %s", want, script), func() bool {
+		out, _ = r.try(script)
+		out = strings.TrimSpace(out)
+		return out == want
+	})
+}
+
 // write writes a file in the Debian.
 func (r *root) write(path, text string, mode os.FileMode) {
 	r.t.Helper()

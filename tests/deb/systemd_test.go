@@ -121,13 +121,15 @@ func TestService(t *testing.T) {
 	r.wantAll(r.run("dmonitor plugin look 127.0.0.1 >/dev/null; cat /var/lib/dmonitor-runner/seen"), "user dmonitor-runner")
 
 	// If the process that runs plugins is killed, a new one starts. It ends with the service.
-	const runner = "pgrep -u dmonitor-runner -x dmonitor"
+	// The oldest one is the service's: that of the command above may not have ended yet.
+	const runner = "pgrep --oldest -u dmonitor-runner -x dmonitor"
 	before := r.run(runner)
 	r.run("kill -KILL " + before)
+	r.eventually("another process to run plugins", func() bool {
+		now, code := r.try(runner)
+		return code == 0 && now != before
+	})
 	r.wantAll(r.reported("/var/lib/dmonitor-runner"), "user dmonitor-runner")
-	if now := r.run(runner); now == before {
-		t.Error("the same process runs plugins")
-	}
 
 	r.eventually("both checks to be OK", func() bool {
 		out, _ := r.try("dmonitor status")
@@ -155,7 +157,9 @@ func TestService(t *testing.T) {
 		return code != 0
 	})
 	r.run("systemctl start dmonitor; dpkg -r dmonitor 2>&1")
-	r.wantOutput("pgrep -x dmonitor; systemctl --failed --no-legend", "")
+	r.wantOutput("pgrep -u dmonitor -x dmonitor", "")
+	r.awaitOutput("pgrep -x dmonitor", "") // Nobody waits for the process that runs plugins: it ends when its socket is closed.
+	r.wantOutput("systemctl --failed --no-legend", "")
 }
 
 // TestPageMayAdd: a new installation lets the service add checks, and write nothing else in the configuration folder.
@@ -250,7 +254,7 @@ func TestWatchdog(t *testing.T) {
 	if now := r.run("systemctl show --value -p MainPID dmonitor"); now == pid {
 		t.Error("the same process runs")
 	}
-	r.wantOutput("journalctl -u dmonitor -o cat | grep -c 'Watchdog timeout'", "1")
+	r.awaitOutput("journalctl -u dmonitor -o cat | grep -c 'Watchdog timeout'", "1") // The journal may lag behind systemd.
 
 	r.run("kill -KILL $(systemctl show --value -p MainPID dmonitor)")
 	r.is("dmonitor", "NRestarts", "2")
@@ -261,7 +265,7 @@ func TestWatchdog(t *testing.T) {
 		t.Errorf("it starts with a misspelt setting: %s", out)
 	}
 	r.is("dmonitor", "ExecMainStatus", "2")
-	r.wantOutput("journalctl -u dmonitor -o cat | grep -q 'DMONITOR_AGRE: no such setting; did you mean DMONITOR_AGREE' && echo told", "told")
+	r.awaitOutput("journalctl -u dmonitor -o cat | grep -q 'DMONITOR_AGRE: no such setting; did you mean DMONITOR_AGREE' && echo told", "told")
 	r.run("sed -i /AGRE=/d /etc/default/dmonitor")
 	r.is("dmonitor", "ActiveState", "active") // by itself
 
