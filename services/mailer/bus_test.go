@@ -37,7 +37,14 @@ func start(t *testing.T, b *bus.Bus, name string, post *smtp.Client, log io.Writ
 }
 
 // startIn is start with durations of its own.
-func startIn(t *testing.T, in timing, b *bus.Bus, name string, post *smtp.Client, log io.Writer, change ...func(*Options)) (stop func()) {
+func startIn(t *testing.T, in timing, b queue, name string, post *smtp.Client, log io.Writer, change ...func(*Options)) (stop func()) {
+	t.Helper()
+	_, stop = startMailer(t, in, b, name, post, log, change...)
+	return stop
+}
+
+// startMailer is startIn, and returns the mailer, too.
+func startMailer(t *testing.T, in timing, b queue, name string, post *smtp.Client, log io.Writer, change ...func(*Options)) (m *Mailer, stop func()) {
 	t.Helper()
 	own := &testkit.Log{}
 	o := Options{Node: name, From: "dmonitor@example.com", Log: zerolog.New(io.MultiWriter(log, own)).Level(zerolog.DebugLevel).With().Timestamp().Logger()}
@@ -49,7 +56,7 @@ func startIn(t *testing.T, in timing, b *bus.Bus, name string, post *smtp.Client
 	for _, f := range change {
 		f(&o)
 	}
-	m := newMailer(b, o, post, in)
+	m = newMailer(b, o, post, in)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- m.Run(ctx) }()
@@ -64,7 +71,7 @@ func startIn(t *testing.T, in timing, b *bus.Bus, name string, post *smtp.Client
 		}
 	}
 	t.Cleanup(stop)
-	return stop
+	return m, stop
 }
 
 // addRecipients adds recipients to the configuration.

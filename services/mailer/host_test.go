@@ -1,11 +1,14 @@
 package mailer
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -45,21 +48,62 @@ func commitWeb(t *testing.T, b *bus.Bus, tests []string, e events.Event, opened 
 	}
 }
 
+// pausedRetries is a bus on which mailers queue no waiting notice while paused is set.
+type pausedRetries struct {
+	patientBus
+	paused atomic.Bool
+}
+
+// UntakenNotices is what a mailer calls before it decides which notices are due. After an error it tries again soon.
+func (b *pausedRetries) UntakenNotices(ctx context.Context) (uint64, error) {
+	if b.paused.Load() {
+		return 0, errDown
+	}
+	return b.Bus.UntakenNotices(ctx)
+}
+
+// ConsumeNotices doesn't count deliveries as attempts. If the machine stands still while a request for notices expires, a notice may reach
+// no mailer, and come again. Attempts that fail still count, because they are in the notice's record.
+func (b *pausedRetries) ConsumeNotices(ctx context.Context, parallel int, handle func(context.Context, *bus.Task)) error {
+	return b.Bus.ConsumeNotices(ctx, parallel, func(ctx context.Context, t *bus.Task) {
+		t.Attempt = 1
+		handle(ctx, t)
+	})
+}
+
 // TestHostFails: five of seven checks of a host fail, and recover. With several mailers people get three mails in one thread: the first
 // outage at once, the result of all checks, and the recovery. Each notification is recorded by itself.
 func TestHostFails(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
 	configureWeb(t, b)
-	several(t, b, in, "mailer-1", "mailer-2", "mailer-3")
+	shared, log := &pausedRetries{patientBus: patientBus{b}}, &testkit.Log{}
+	var all []*Mailer
+	for _, name := range []string{"mailer-1", "mailer-2", "mailer-3"} {
+		m, _ := startMailer(t, quick(), shared, name, transportTo(t, "smtp://localhost", in.Addr), log)
+		all = append(all, m)
+	}
+	testkit.Eventually(t, "the mailers know the recipients", func() bool { return log.Count("1 recipients configured") == len(all) })
+	recorded := func(n int) {
+		t.Helper()
+		testkit.Eventually(t, fmt.Sprint(n, " deliveries are on record"), func() bool { return len(deliveries(t, b)) == n })
+	}
 	began, last := time.Now(), map[string]uint64{}
 	commitWeb(t, b, web[1:2], events.Opened, began, last)
 	first := smtptest.Parse(t, in.Wait(t, 1)[0].Data)
+	recorded(1)
 	commitWeb(t, b, []string{"imap", "pop3", "smtp", "ssh"}, events.Opened, began.Add(time.Millisecond), last)
 	second := smtptest.Parse(t, in.Wait(t, 2)[1].Data)
+	recorded(5)
+	// Recoveries wait for only 2 s after the last one. On a busy machine the first would be due before the others are stored.
+	shared.paused.Store(true)
 	commitWeb(t, b, []string{"imap", "pop3"}, events.Closed, began.Add(time.Millisecond), last)
 	commitWeb(t, b, web[1:2], events.Closed, began, last)
 	commitWeb(t, b, []string{"smtp", "ssh"}, events.Closed, began.Add(time.Millisecond), last)
+	testkit.Eventually(t, "all mailers know that five recoveries wait, or a mail has come", func() bool {
+		return len(in.All()) > 2 || waitingRecords(t, b) == 5 && !slices.ContainsFunc(all, func(m *Mailer) bool { return m.retries.len() < 5 })
+	})
+	shared.paused.Store(false)
 	third := smtptest.Parse(t, in.Wait(t, 3)[2].Data)
 	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 && len(deliveries(t, b)) == 10 })
 	wantSubjects(t, in, "DOWN http on web1 (2 of 3 nodes)", "DOWN 5 of 7 checks on web1", "UP 5 checks on web1")
@@ -93,7 +137,7 @@ func TestHostRecoversInPart(t *testing.T) {
 	configureWeb(t, b)
 	in1 := quick()
 	in1.host.Follow, in1.host.Recover = time.Second, 10*time.Second
-	stop := startIn(t, in1, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
+	stop := startIn(t, in1, patientBus{b}, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
 	testkit.Eventually(t, "the mailer knows who is notified", func() bool { return log.Count("1 recipients configured") > 0 })
 	began, last := time.Now(), map[string]uint64{}
 	tests := []string{"db", "http", "ssh"}
@@ -106,7 +150,7 @@ func TestHostRecoversInPart(t *testing.T) {
 		return err == nil && n == 2
 	})
 	stop()
-	startIn(t, in1, b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+	startIn(t, in1, patientBus{b}, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	got := smtptest.Parse(t, in.Wait(t, mails+1)[mails].Data)
 	if subject := got.Get(t, "Subject"); subject != "UP 2 checks on web1, 1 still DOWN" || !strings.Contains(got.Text, "web1: 1 of 7 checks is still DOWN (db).") {
 		t.Errorf("%s\n%s", subject, got.Text)
@@ -125,7 +169,7 @@ func TestDownAgainWhileOthersRecover(t *testing.T) {
 	configureWeb(t, b)
 	soon := quick()
 	soon.host.Follow, soon.host.Recover = time.Second, 10*time.Second
-	startIn(t, soon, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
+	startIn(t, soon, patientBus{b}, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
 	testkit.Eventually(t, "the mailer knows who is notified", func() bool { return log.Count("1 recipients configured") > 0 })
 	began, last := time.Now(), map[string]uint64{}
 	commitWeb(t, b, []string{"db", "http"}, events.Opened, began, last)
@@ -165,6 +209,10 @@ func TestHostInOneThread(t *testing.T) {
 // TestHostIsNotKnown: the notification about an outage waits only if the recipient surely learns of the host without it.
 func TestHostIsNotKnown(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testHostIsNotKnown) // The age of the first outage must not depend on how fast the machine is.
+}
+
+func testHostIsNotKnown(t *testing.T) {
 	now := time.Now()
 	first := outageOf(webCheck("http"), "r1", events.Opened, now, now)
 	for name, c := range map[string]struct {

@@ -171,7 +171,7 @@ func TestOneMessageForWhatIsOver(t *testing.T) {
 	})
 	patient := quick()
 	patient.courtesy = patient.call // On a busy machine the mailer would write the mail without the log's answer.
-	startIn(t, patient, b, "mailer-1", post, io.Discard)
+	startIn(t, patient, patientBus{b}, "mailer-1", post, io.Discard)
 	opened := time.Date(2026, 3, 1, 2, 10, 0, 0, time.UTC)
 	if time.Since(opened) > GiveUp {
 		opened = time.Now().UTC().Truncate(time.Hour).Add(-3 * time.Hour)
