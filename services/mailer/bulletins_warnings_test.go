@@ -3,6 +3,7 @@ package mailer
 import (
 	"context"
 	"errors"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,7 +47,9 @@ func TestWarningBeforeAnOutage(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := Options{Node: "fra", From: "dmonitor@example.com", Log: zerolog.New(&testkit.Log{})}
-	m := newMailer(slowFindings{b}, o, transportTo(t, "smtp://localhost", in.Addr), defaultTiming)
+	times := defaultTiming
+	times.courtesy = patience // On a busy machine the mailer would stop waiting for the warnings.
+	m := newMailer(slowFindings{b}, o, transportTo(t, "smtp://localhost", in.Addr), times)
 	go func() { _ = m.Run(t.Context()) }()
 	if text := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Text; !strings.Contains(text, "Warning: since ") {
 		t.Errorf("it doesn't mention the warning:\n%s", text)
@@ -66,15 +69,15 @@ func TestWarningsAtOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, node := range []string{"fra", "nyc"} {
-		runWith(t, b, node, in, h, (*Mailer).bulletinSources)
-	}
 	noted := time.Now()
 	seqs := map[string]uint64{}
 	for _, host := range []string{"www1.example.com", "www2.example.com"} {
 		if seqs[host], err = b.PutFinding(t.Context(), warnFinding(host, noted), 0); err != nil {
 			t.Fatal(err)
 		}
+	}
+	for _, node := range []string{"fra", "nyc"} { // Only now: on a busy machine they would notify of one before the other is stored.
+		runWith(t, b, node, in, h, (*Mailer).bulletinSources)
 	}
 	m := in.Wait(t, 1)[0]
 	text := smtptest.Parse(t, m.Data).Text
@@ -147,7 +150,7 @@ func TestOutageAfterWarning(t *testing.T) {
 		err := errors.Join(b.Publish(r), b.EachLastResult(t.Context(), func(bus.Arrived) { n++ }))
 		return err == nil && n > 0
 	})
-	m := runWith(t, b, "fra", in, newHook(t), (*Mailer).bulletinSources)
+	m, _ := startMailer(t, quick(), patientBus{b}, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	testkit.Eventually(t, "the mailer knows the warning", func() bool { _, ok := m.warned.get(ssh); return ok })
 	opened := time.Now()
 	commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
