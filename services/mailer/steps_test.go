@@ -41,8 +41,8 @@ func team(t *testing.T, b *bus.Bus, change func(*events.Contribution), recipient
 	}
 }
 
-// mailers starts some mailers, and waits until they know so many recipients.
-func mailers(t *testing.T, b *bus.Bus, in *smtptest.Inbox, recipients int, names ...string) {
+// mailers starts some mailers, and waits until they know so many recipients. It returns their log.
+func mailers(t *testing.T, b *bus.Bus, in *smtptest.Inbox, recipients int, names ...string) *testkit.Log {
 	t.Helper()
 	log := &testkit.Log{}
 	for _, n := range names {
@@ -50,6 +50,7 @@ func mailers(t *testing.T, b *bus.Bus, in *smtptest.Inbox, recipients int, names
 	}
 	known := fmt.Sprintf("%d recipients configured", recipients)
 	testkit.Eventually(t, "the mailers know who is notified", func() bool { return log.Count(known) == len(names) })
+	return log
 }
 
 // got lists to whom mails went, with the first word of the subject, sorted.
@@ -70,11 +71,13 @@ func got(t *testing.T, in *smtptest.Inbox) (all []string) {
 func TestLaterStep(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	team(t, b, nil, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
+	team(t, b, nil, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(time.Hour)})
 	mailers(t, b, in, 2, "mailer-1", "mailer-2", "mailer-3")
 	opened := time.Now()
 	seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
 	first := smtptest.Parse(t, in.Wait(t, 1)[0].Data)
+	// The boss gets the short delay only now: on a busy machine that mail would overtake the first one.
+	team(t, b, nil, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
 	second := smtptest.Parse(t, in.Wait(t, 2)[1].Data)
 	if took := time.Since(opened); took < 2*time.Second {
 		t.Errorf("the boss was notified after %v", took)
@@ -87,6 +90,7 @@ func TestLaterStep(t *testing.T) {
 			t.Errorf("no %q in:\n%s", want, text)
 		}
 	}
+	testkit.Eventually(t, "both are on record", func() bool { return len(deliveries(t, b)) == 2 })
 	// The rota is edited: ann is notified of the end all the same, and bob isn't.
 	team(t, b, func(c *events.Contribution) {
 		c.Rotas[0].Edited = time.Now()
@@ -104,8 +108,11 @@ func TestLaterStep(t *testing.T) {
 func TestAcknowledgedInTime(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	team(t, b, nil, events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "boss@example.com", After: events.Millis(4 * time.Second)})
-	mailers(t, b, in, 2, "mailer-1", "mailer-2")
+	bossAfter := func(delay time.Duration) {
+		team(t, b, nil, events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "boss@example.com", After: events.Millis(delay)})
+	}
+	bossAfter(time.Hour)
+	log := mailers(t, b, in, 2, "mailer-1", "mailer-2")
 	opened := time.Now()
 	seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
 	in.Wait(t, 1)
@@ -113,10 +120,11 @@ func TestAcknowledgedInTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	testkit.Eventually(t, "it is acknowledged", hasRemark(t, b, events.Acknowledged, ssh))
-	if took := time.Since(opened); took > 4*time.Second {
-		t.Fatalf("this machine is too busy: it took %v", took)
-	}
-	time.Sleep(time.Until(opened.Add(5 * time.Second))) // That nothing happens can't be waited for.
+	// Only now is the boss due, however long the acknowledgement took.
+	before := log.Count("recipients configured")
+	bossAfter(time.Since(opened).Truncate(time.Millisecond))
+	testkit.Eventually(t, "the mailers know the shorter delay", func() bool { return log.Count("recipients configured") >= before+2 })
+	time.Sleep(time.Second) // That nothing happens can't be waited for.
 	commit(t, b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
 	in.Wait(t, 2)
 	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
