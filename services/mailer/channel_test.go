@@ -102,6 +102,7 @@ func TestEventReachesChannels(t *testing.T) {
 	seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
 	h.wait(t, 1)
 	in.Wait(t, 1)
+	testkit.Eventually(t, "the program has ended, too", func() bool { return len(deliveries(t, b)) == 3 })
 	commit(t, b, outageOf(ssh, "r1", events.Closed, opened, opened.Add(250*time.Second)), seq)
 	if got, want := h.wait(t, 2), []string{"DOWN", "UP #1"}; !slices.Equal(got, want) {
 		t.Errorf("the webhook got %q, want %q", got, want)

@@ -78,14 +78,15 @@ func TestServerFails(t *testing.T) {
 			o.Limits.Step = 200 * time.Millisecond
 			onDial(o, &tries[3], func() (net.Conn, error) { return net.Dial("tcp", silent) })
 		}, 1, "greeting: read tcp"},
-		{"stalls after the content", func(t *testing.T, in *smtptest.Inbox, o *smtp.Options) {
+		{"stalls after the content", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
+			stalled := (&smtptest.Inbox{OnData: func(int) error { <-t.Context().Done(); return nil }}).Serve(t)
 			o.Limits.End = 200 * time.Millisecond
-			in.OnData = func(nth int) error {
-				if nth == 1 {
-					<-t.Context().Done()
-				}
-				return nil
+			usual := o.Dial
+			o.Dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
+				conn, err := usual(ctx, network, addr)
+				return withoutDeadline{conn}, err // A working server may take longer too, and would get the mail twice.
 			}
+			onDial(o, &tries[4], func() (net.Conn, error) { return net.Dial("tcp", stalled.Addr) })
 		}, 1, "end of DATA: "},
 		{"shows a stranger's certificate", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
 			bad := (&smtptest.Inbox{Cert: stranger}).Serve(t)
@@ -131,6 +132,11 @@ func TestServerFails(t *testing.T) {
 		})
 	}
 }
+
+// withoutDeadline is a connection that never times out.
+type withoutDeadline struct{ net.Conn }
+
+func (withoutDeadline) SetDeadline(time.Time) error { return nil }
 
 // onDial changes how a client makes its first connection.
 func onDial(o *smtp.Options, tries *atomic.Int32, first func() (net.Conn, error)) {
