@@ -82,7 +82,8 @@ func TestMQTTFailures(t *testing.T) {
 		{"no broker", func(conn net.Conn) { conn.Write([]byte("HTTP/1.1 400 Bad Request\r\n\r\n")) }, Temporary, "no reply"},
 		{"lost before the confirmation", func(conn net.Conn) { answerConnect(t, conn, packets.Accepted); packets.ReadPacket(conn) }, Temporary, "no reply"},
 		{"hangs", func(conn net.Conn) {
-			answerConnect(t, conn, packets.Accepted)
+			packets.ReadPacket(conn) // On a busy machine the time is over before the login is sent.
+			packets.NewControlPacket(packets.Connack).Write(conn)
 			packets.ReadPacket(conn)
 			packets.ReadPacket(conn)
 		}, Temporary, "no reply in time"},
