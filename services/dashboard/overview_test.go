@@ -6,7 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
@@ -67,6 +69,15 @@ func TestStoredResults(t *testing.T) {
 		for _, n := range []string{"fra", "nyc"} {
 			s.result(ssh, n, status, string(status))
 		}
+		testkit.Eventually(t, "both results are stored", func() bool { // Their turn depends on when that was.
+			stored := 0
+			err := s.bus.EachLastResult(t.Context(), func(r bus.Arrived) {
+				if r.Status == status {
+					stored++
+				}
+			})
+			return err == nil && stored == 2
+		})
 		time.Sleep(2 * time.Second) // the next results belong to another turn
 	}
 	s.until("/", " suspected, ", " OK</title>") // the strip's text for screen readers

@@ -210,7 +210,7 @@ func TestEveryLink(t *testing.T) {
 
 	t.Run("problems", func(t *testing.T) {
 		for _, page := range []string{"/", "/nodes", "/check/" + www.String(), "/why/" + www.String(), "/nowhere"} {
-			body := s.get(page).body
+			body := s.until(page, "535 5.7.8") // If the node answers late, its problems are missing until it is asked again.
 			if _, main, _ := strings.Cut(body, "<main"); !strings.Contains(strings.SplitN(main, "<h1", 2)[0], "535 5.7.8") {
 				t.Errorf("%s: the urgent problem is not at the top:\n%s", page, body)
 			}

@@ -19,9 +19,15 @@ func TestTrialOnThePage(t *testing.T) {
 	ring := bustest.NewRing(t)
 	s := newStage(t, Options{Key: func() *key.Ring { return ring }})
 	s.configure(www)
-	members, err := s.bus.AskMembers(t.Context())
-	must(t, err)
-	node := members[0].Name
+	var node string
+	testkit.Eventually(t, "the member answers in time", func() bool {
+		members, err := s.bus.AskMembers(t.Context())
+		must(t, err)
+		for _, m := range members {
+			node = m.Name
+		}
+		return node != ""
+	})
 	go func() {
 		for t.Context().Err() == nil {
 			s.present(node, nil)
