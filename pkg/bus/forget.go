@@ -18,6 +18,9 @@ import (
 // sends two in this time.
 const listenThere = 2 * events.PresenceInterval
 
+// listenSteps is how many ticks listenThere has.
+const listenSteps = 8
+
 // ErrThere is returned to operators by Forget if the node is up.
 var ErrThere = errors.New("it is there, so it can't be forgotten")
 
@@ -208,17 +211,25 @@ func (b *Bus) gone(ctx context.Context, node string) error {
 		return fmt.Errorf("listen whether the node %s is there: %w", node, err)
 	}
 	defer sub.Stop()
-	over := time.NewTimer(listenThere)
-	defer over.Stop()
+	step := time.NewTicker(listenThere / listenSteps)
+	defer step.Stop()
 	if slices.ContainsFunc(b.reports(ctx, maxMembers), named(node)) {
 		return ErrThere
 	}
-	select {
-	case <-heard:
-		return ErrThere
-	case <-over.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
+	return awaitSilence(ctx, heard, step.C)
+}
+
+// awaitSilence returns ErrThere if the node is heard within listenSteps ticks. It counts ticks, not time, because a member that
+// stands still hears nobody. Such a pause is one tick, however long it is.
+func awaitSilence(ctx context.Context, heard <-chan struct{}, ticks <-chan time.Time) error {
+	for range listenSteps {
+		select {
+		case <-heard:
+			return ErrThere
+		case <-ticks:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
 	}
+	return nil
 }

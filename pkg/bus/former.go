@@ -136,7 +136,7 @@ func (b *Bus) Former() map[string]time.Time {
 func (b *Bus) DropFormer(ctx context.Context, dropped func()) {
 	former := b.names.former()
 	for _, name := range slices.Sorted(maps.Keys(former)) {
-		sub, err := b.nc.Subscribe(events.PresenceSubject(name), func(*nats.Msg) { b.dropFormerName(name) })
+		sub, err := b.nc.Subscribe(events.PresenceSubject(name), func(*nats.Msg) { b.giveUpName(name) })
 		if err == nil {
 			defer func() { _ = sub.Unsubscribe() }() // fails only if the connection is closed
 		}
@@ -160,7 +160,7 @@ func (b *Bus) DropFormer(ctx context.Context, dropped func()) {
 func (b *Bus) dropFormer(ctx context.Context, name string, f formerName) error {
 	switch err := b.gone(ctx, name); {
 	case errors.Is(err, ErrThere):
-		b.dropFormerName(name)
+		b.giveUpName(name)
 		return nil
 	case err != nil:
 		return err
@@ -176,8 +176,8 @@ func (b *Bus) dropFormer(ctx context.Context, name string, f formerName) error {
 	return b.names.change(name, &f)
 }
 
-// dropFormerName removes a former name from the list, because another node has it now.
-func (b *Bus) dropFormerName(name string) {
+// giveUpName removes a former name from the list, because another node has it now.
+func (b *Bus) giveUpName(name string) {
 	if err := b.names.change(name, nil); err != nil {
 		b.log.Warn().Err(err).Msgf("another node has the former name %s now; can't store that", name)
 	}
