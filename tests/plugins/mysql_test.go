@@ -63,12 +63,15 @@ func TestMySQL(t *testing.T) {
 		{"nothing is changed", ask("-q", "SELECT 1; COMMIT"), 3, "SQL syntax"},
 		{"nor by one that may", ask("-q", "DELETE FROM shop.orders"), 3, "READ ONLY transaction"},
 		{"what isn't allowed", ask("-q", "SELECT * FROM mysql.user"), 3, "denied"},
-		{"a slow query", ask("-q", "SELECT count(*) FROM seq_1_to_1000000 a JOIN seq_1_to_1000000 b ON a.seq < b.seq", "-d", "shop", "-t", "1500ms"), 2, "no answer to the query within 1.5 s"},
 		{"a long result", ask("-q", "SELECT repeat('x', 100) FROM seq_1_to_100000", "-d", "shop"), 0, "xxx…"},
-		{"few connections", ask("--connections-critical", "50"), 0, "connections 1% used"},
 		{"no replica", ask("--lag-critical", "1"), 2, "is no replica"},
 		{"TLS to a server without", []string{"127.0.0.1", "-p", port, "--tls"}, 2, "has no TLS"},
 	})
+	// The server counts the connection of an earlier check for a little longer.
+	d.reports("check_mysql", row{"few connections", ask("--connections-critical", "50"), 0, "connections 1% used"})
+	// On a busy machine the time can be over before the query is sent.
+	slow := "SELECT count(*) FROM seq_1_to_1000000 a JOIN seq_1_to_1000000 b ON a.seq < b.seq"
+	d.reports("check_mysql", row{"a slow query", ask("-q", slow, "-d", "shop", "-t", "1500ms"), 2, "no answer to the query within 1.5 s"})
 	checks(t, "check_postgres", []row{{"it is not PostgreSQL", []string{"127.0.0.1", "-p", port, "-t", "2"}, 2, "is not PostgreSQL: it said"}})
 	d.frozen("check_mysql", "127.0.0.1", "-p", port)
 	d.takes("check_mysql", "127.0.0.1", "-p", port)
