@@ -94,7 +94,7 @@ func (m *member) whole(ctx context.Context, past *jetstream.StreamInfo, consumer
 	if err := current(s.CachedInfo().Cluster); err != nil {
 		return err
 	}
-	if err := same(past.Config.Name, s.CachedInfo(), m.requestReports(ctx, askCopies, len(m.srv.Nodes()))); err != nil {
+	if err := same(past.Config.Name, s.CachedInfo(), m.allReports(ctx, askCopies)); err != nil {
 		return err
 	}
 	for _, was := range consumers {

@@ -68,3 +68,8 @@ func (m watchedMember) write(ctx context.Context, msg *nats.Msg, opts ...jetstre
 	defer m.written()
 	return m.membership.write(ctx, msg, opts...)
 }
+
+// Reporting returns the names of the members whose reports a member uses for its decisions.
+func Reporting(ctx context.Context, b *Bus) string {
+	return names(b.membership.(*member).allReports(ctx, ""))
+}

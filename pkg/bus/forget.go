@@ -213,7 +213,7 @@ func (b *Bus) gone(ctx context.Context, node string) error {
 	defer sub.Stop()
 	step := time.NewTicker(listenThere / listenSteps)
 	defer step.Stop()
-	if slices.ContainsFunc(b.reports(ctx, maxMembers), named(node)) {
+	if slices.ContainsFunc(b.reports(ctx), named(node)) {
 		return ErrThere
 	}
 	return awaitSilence(ctx, heard, step.C)

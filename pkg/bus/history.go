@@ -129,8 +129,7 @@ func (m *member) settle(ctx context.Context) error {
 	if !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return err
 	}
-	n := len(m.srv.Nodes())
-	h, err := whoseTurn(m.o.Node, n, m.reports(ctx, n))
+	h, err := whoseTurn(m.o.Node, len(m.srv.Nodes()), m.allReports(ctx, ""))
 	if err != nil {
 		return err
 	}

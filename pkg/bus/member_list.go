@@ -79,7 +79,7 @@ func (m *member) maintainMembers() {
 		if k.calm(m.connections(), time.Now()) {
 			continue
 		}
-		reports, now := m.reports(m.closing, len(m.srv.Nodes())), time.Now()
+		reports, now := m.allReports(m.closing, ""), time.Now()
 		k.agreed = ""
 		if by := unlisted(m.o.Node, reports); len(by) > 0 {
 			m.leave(by, &k, now)

@@ -86,10 +86,16 @@ func (m *member) ownReport() memberReport {
 	return r
 }
 
-// reports asks all members, this one included, for their reports. It returns when enough have answered or the time is up: one
-// report for each name, sorted by name.
-func (b *Bus) reports(ctx context.Context, enough int) []memberReport {
-	return b.requestReports(ctx, "", enough)
+// reports asks all members, this one included, for their reports. It returns when the time is up: one report for each name, sorted
+// by name.
+func (b *Bus) reports(ctx context.Context) []memberReport {
+	return b.requestReports(ctx, "", maxMembers)
+}
+
+// allReports is like reports, but returns as soon as all have answered. A node that is connected answers even if it isn't in the
+// list. So it counts, too: otherwise its answer could take the place of a slower member's.
+func (m *member) allReports(ctx context.Context, question string) []memberReport {
+	return m.requestReports(ctx, question, max(len(m.srv.Nodes()), len(m.here())+1))
 }
 
 func (b *Bus) requestReports(ctx context.Context, question string, enough int) []memberReport {

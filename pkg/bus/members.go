@@ -104,7 +104,7 @@ func (b *Bus) AskMembers(ctx context.Context) ([]Member, error) {
 		return nil, fmt.Errorf("ask the members: %w", ErrNotConnected)
 	}
 	var out []Member
-	for _, r := range b.reports(ctx, maxMembers) {
+	for _, r := range b.reports(ctx) {
 		out = append(out, Member{
 			Name: r.Name, Site: r.Site, Version: r.Version, Listed: r.Listed, Known: r.Known, Dropped: r.Dropped, Former: r.Former,
 			Disk: r.Disk, Behind: r.Behind,

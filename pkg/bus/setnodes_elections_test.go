@@ -56,6 +56,8 @@ func TestSetNodes(t *testing.T) {
 	must(t, b0.SetNodes(addr[:2]))
 	last = propose(t, b0, opened(check("a.example.com"), "n1"), last)
 	eventually(t, "still three copies, because only one list has changed", copies(3)) // Nobody answers while a leader changes.
+	// Otherwise n2 would never be removed if it answered sooner than n1.
+	eventually(t, "n0 reads all three answers, although it lists two", func() bool { return bus.Reporting(t.Context(), b0) == "n0, n1, n2" })
 	if strings.Contains(log.String(), "n2 is not a member any more") {
 		t.Error("a member was removed although only one list has changed")
 	}
