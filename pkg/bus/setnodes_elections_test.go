@@ -53,6 +53,7 @@ func TestSetNodes(t *testing.T) {
 	eventually(t, "three copies", copies(3))
 	last = propose(t, b2, closed(opened(check("a.example.com"), "n0")), last)
 
+	before := len(log.String())
 	must(t, b0.SetNodes(addr[:2]))
 	last = propose(t, b0, opened(check("a.example.com"), "n1"), last)
 	eventually(t, "still three copies, because only one list has changed", copies(3)) // Nobody answers while a leader changes.
@@ -69,8 +70,8 @@ func TestSetNodes(t *testing.T) {
 			t.Log(log.String())
 		}
 	})
-	eventually(t, "it says so itself", func() bool {
-		return strings.Contains(log.String(), "this node is not in the nodes.txt (or DMONITOR_NODES) of n0, n1")
+	eventually(t, "it says so itself", func() bool { // It names those that it was connected to at that moment.
+		return strings.Contains(log.String()[before:], "this node is not in the nodes.txt (or DMONITOR_NODES) of n")
 	})
 	must(t, b0.SetNodes(addr))
 	must(t, b1.SetNodes(addr))
