@@ -199,13 +199,27 @@ func TestCommittedButNotRead(t *testing.T) {
 // are notified without the queue.
 func TestQueuedButNotTaken(t *testing.T) {
 	t.Parallel()
+	for name, commitArrives := range map[string]bool{"the commit arrives first": true, "only the log hands it out": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			queuedButNotTaken(t, commitArrives)
+		})
+	}
+}
+
+func queuedButNotTaken(t *testing.T, commitArrives bool) {
 	b := newBench(t, "127.0.0.1:1")
 	b.timing.stuck = 0
 	catalog := catalogOf(events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "web@example.com"})
 	b.bus.catalog = catalog
 	b.minority.catalog.Store(&catalog)
 	o := outageOf(ssh, "r1", events.Opened, time.Now(), time.Now())
-	b.minority.with(func(_ *toldBook, now time.Time) { b.minority.unread.committed(o, now) })
+	b.minority.with(func(_ *toldBook, now time.Time) {
+		b.minority.unread.listensSince = o.Time.Add(-time.Minute)
+		if commitArrives {
+			b.minority.unread.committed(o, now)
+		}
+	})
 	if err := b.fanOut(t.Context(), bus.Committed{Outage: o, Seq: 1}); err != nil {
 		t.Fatal(err)
 	}

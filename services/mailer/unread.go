@@ -50,9 +50,15 @@ func newUnread() unread {
 }
 
 func (u *unread) committed(o events.Outage, at time.Time) {
-	_, ours := u.queued[o.ID]
+	if _, ours := u.queued[o.ID]; !ours {
+		u.remember(o, at)
+	}
+}
+
+// remember adds an event to those that were received, unless somebody was notified of it through the queue.
+func (u *unread) remember(o events.Outage, at time.Time) {
 	_, sent := u.sent[o.ID]
-	if _, known := u.received[o.ID]; !ours && !sent && !known && len(u.received) < unreadMost {
+	if _, known := u.received[o.ID]; !sent && !known && len(u.received) < unreadMost {
 		u.received[o.ID] = &receivedEvent{announcement: announcement{outage: &o}, at: at}
 	}
 }
@@ -67,14 +73,19 @@ func (p *minority) stored(o bus.Committed) {
 	})
 }
 
-// inQueue records that this mailer has queued notices. That doesn't prove that a mailer can take them out.
+// inQueue records that this mailer has queued notices. That doesn't prove that a mailer can take them out. The event may be new to
+// this mailer, because the log can hand it out before its commit arrives here, or instead. Like stored, inQueue ignores older events.
 func (p *minority) inQueue(t announcement, recipients []string) {
 	if t.outage == nil || t.remark != nil {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if h := p.unread.received[t.id()]; h != nil {
+	u := &p.unread
+	if since := u.listensSince; !since.IsZero() && t.decided().After(since) && len(recipients) > 0 {
+		u.remember(*t.outage, time.Now())
+	}
+	if h := u.received[t.id()]; h != nil {
 		h.inQueue = union(h.inQueue, recipients)
 	}
 }
