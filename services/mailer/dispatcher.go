@@ -63,7 +63,9 @@ func (m *Mailer) sendQueued(ctx context.Context) error {
 		if m.channels.offer(t) {
 			return
 		}
-		if p := heldFrom(t); !m.settleNotified(ctx, p) && !m.holdForHost(ctx, p) {
+		p := heldFrom(t)
+		m.minority.awaitClaim(ctx, p)
+		if !m.settleNotified(ctx, p) && !m.holdForHost(ctx, p) {
 			by.of(until, t.Recipient).hold(ctx, p)
 		}
 	})

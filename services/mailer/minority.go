@@ -290,27 +290,6 @@ func (p *minority) leaveOutNotified(ctx context.Context, t announcement, recipie
 	return left, nil
 }
 
-// settleNotified settles a notice from the queue if its recipient was notified meanwhile without the queue, and reports whether it did.
-// While too few members can write, the queue may seem to refuse a notice, and still have it when they can write again.
-func (m *Mailer) settleNotified(ctx context.Context, n heldNotice) bool {
-	t := announcementOf(&n.Notice)
-	if t.bulletin != nil || t.remark != nil || n.Waited != nil {
-		return false
-	}
-	p := m.minority
-	p.mu.Lock()
-	by, ok := p.book.Covered(toldEvent(t), n.Recipient, told.Log{})
-	p.mu.Unlock()
-	if ok {
-		answer, sent := m.accepted.get(n.ID)
-		if !sent {
-			answer = answerFor(by)
-		}
-		m.settleSent(ctx, n, answer)
-	}
-	return ok
-}
-
 // answerFor returns what the record of a delivery says if a mailer notified people without a majority.
 func answerFor(t events.Told) string {
 	return fmt.Sprintf(toldWithoutMajority+" by %s at %s", t.By, t.Time.UTC().Format(time.RFC3339))

@@ -52,7 +52,9 @@ func (p *minority) notifyAll(ctx context.Context, orders []told.Order, mailed fu
 				continue
 			}
 			group.Go(func() error {
-				never := p.notifyOne(ctx, x.to, x.orders)
+				free, release := p.reserve(x.orders, x.to)
+				defer release()
+				never := p.notifyOne(ctx, x.to, free)
 				mu.Lock()
 				defer mu.Unlock()
 				for _, o := range never {

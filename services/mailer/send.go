@@ -90,7 +90,7 @@ func (m *Mailer) sendThreads(ctx context.Context, threads []thread, rejected *in
 // leaveOutSettled settles the notices that this mailer need not send now, and returns the rest. The caller ends their sending.
 func (m *Mailer) leaveOutSettled(ctx context.Context, all []heldNotice) (rest []heldNotice) {
 	for _, p := range all {
-		if !m.sending.begin(p.ID) { // The bus has delivered it once more meanwhile, because this process stood still.
+		if !m.sending.begin(p.ID) { // This process stood still and got it twice, or is sending it without the queue.
 			m.put(p.Notice, p.task, m.timing.first)
 			continue
 		}
@@ -107,6 +107,7 @@ func (m *Mailer) leaveOutSettled(ctx context.Context, all []heldNotice) (rest []
 			}
 		case !p.task.Held():
 			m.leaveToOthers(p.Notice, nil)
+		case m.settleNotified(ctx, p): // That may have happened while it waited here.
 		default:
 			rest = append(rest, p)
 			continue
