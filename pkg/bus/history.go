@@ -129,7 +129,8 @@ func (m *member) settle(ctx context.Context) error {
 	if !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return err
 	}
-	h, err := whoseTurn(m.o.Node, len(m.srv.Nodes()), m.allReports(ctx, ""))
+	n := len(m.srv.Nodes())
+	h, err := whoseTurn(m.o.Node, n, m.requestReports(ctx, "", n))
 	if err != nil {
 		return err
 	}
