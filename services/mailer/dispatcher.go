@@ -56,15 +56,15 @@ func (m *Mailer) sendQueued(ctx context.Context) error {
 	until := ctx
 	by := &dispatchers{m: m, all: map[string]*dispatcher{}}
 	err := m.bus.ConsumeNotices(ctx, mostHeld, func(ctx context.Context, t *bus.Task) {
+		if m.channels.offer(t) {
+			return
+		}
 		m.minority.taken(&t.Notice)
 		if mayBeSuperseded(t, later(m.began, m.minority.lastReconnect()), m.timing.stale) && m.superseded(ctx, t) {
 			return
 		}
-		if m.channels.offer(t) {
-			return
-		}
 		p := heldFrom(t)
-		m.minority.awaitClaim(ctx, p)
+		p.delayed = m.minority.awaitClaim(ctx, p)
 		if !m.settleNotified(ctx, p) && !m.holdForHost(ctx, p) {
 			by.of(until, t.Recipient).hold(ctx, p)
 		}

@@ -1,6 +1,9 @@
 package mailer
 
-import "sync"
+import (
+	"context"
+	"sync"
+)
 
 // maxMemo bounds a memo. Forgetting costs an explanation, or at worst a second mail, but never a notice.
 const maxMemo = 10_000
@@ -33,28 +36,54 @@ func (m *memo) forget(id string) {
 	delete(m.texts, id)
 }
 
-// inHand has the ids of the notices that this mailer is sending. Its zero value is empty. It is safe for concurrent use.
+// inHand has the ids of the notices that this mailer is sending, from the queue or without it. Its zero value is empty. It is safe for
+// concurrent use.
 type inHand struct {
 	mu  sync.Mutex
-	ids map[string]bool
+	ids map[string]chan struct{} // nil: from the queue; otherwise it is closed at the end
 }
 
-// begin returns false if the notice is being sent already. Otherwise the caller calls end.
-func (h *inHand) begin(id string) bool {
+// begin is for a notice from the queue. It returns false if that is being sent from the queue already, or if ctx ends. Otherwise the
+// caller calls end. It waits for an attempt without the queue: that may fail, and the queue may not hand the notice out again.
+func (h *inHand) begin(ctx context.Context, id string) bool {
+	for {
+		ended, ok := h.take(id, nil)
+		if ok || ended == nil {
+			return ok
+		}
+		select {
+		case <-ended:
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// beginWithoutQueue returns false if the notice is being sent already. Otherwise the caller calls end.
+func (h *inHand) beginWithoutQueue(id string) bool {
+	_, ok := h.take(id, make(chan struct{}))
+	return ok
+}
+
+// take adds an id, or returns the entry that it has already.
+func (h *inHand) take(id string, entry chan struct{}) (other chan struct{}, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.ids[id] {
-		return false
+	if other, taken := h.ids[id]; taken {
+		return other, false
 	}
 	if h.ids == nil {
-		h.ids = map[string]bool{}
+		h.ids = map[string]chan struct{}{}
 	}
-	h.ids[id] = true
-	return true
+	h.ids[id] = entry
+	return nil, true
 }
 
 func (h *inHand) end(id string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if ended := h.ids[id]; ended != nil {
+		close(ended)
+	}
 	delete(h.ids, id)
 }

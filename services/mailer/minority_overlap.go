@@ -20,36 +20,36 @@ func hasTwoWays(n heldNotice) bool {
 
 // notifiedBy returns the notification without the queue that makes a notice needless.
 func (p *minority) notifiedBy(n heldNotice) (events.Told, bool) {
+	if !hasTwoWays(n) {
+		return events.Told{}, false
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.book.Covered(toldEvent(announcementOf(&n.Notice)), n.Recipient, told.Log{})
 }
 
 // awaitClaim waits while a mailer is notifying people of a notice's event without the queue, and has not reached its recipient yet.
-// It waits for told.Telling at most. The notice doesn't go back into the queue, because that may not hand it out again.
-func (p *minority) awaitClaim(ctx context.Context, n heldNotice) {
+// It waits for told.Telling at most, and reports whether it has waited. The notice doesn't go back into the queue, because that may not
+// hand it out again.
+func (p *minority) awaitClaim(ctx context.Context, n heldNotice) (waited bool) {
 	if !hasTwoWays(n) {
-		return
+		return false
 	}
 	about := announcementOf(&n.Notice).about()
-	for end := time.Now().Add(told.Telling); ctx.Err() == nil && time.Now().Before(end); pause(ctx, p.m.timing.tick) {
+	for end := time.Now().Add(told.Telling); ctx.Err() == nil && time.Now().Before(end); waited = true {
 		claimed := false
 		p.with(func(b *told.Book, now time.Time) { claimed = b.Claimed(about, now) })
-		if !claimed {
-			return
+		if _, notified := p.notifiedBy(n); notified || !claimed {
+			break
 		}
-		if _, notified := p.notifiedBy(n); notified {
-			return
-		}
+		pause(ctx, p.m.timing.tick)
 	}
+	return waited
 }
 
 // settleNotified settles a notice from the queue if its recipient was notified meanwhile without the queue, and reports whether it did.
 // While too few members can write, the queue may seem to refuse a notice, and still have it when they can write again.
 func (m *Mailer) settleNotified(ctx context.Context, n heldNotice) bool {
-	if !hasTwoWays(n) {
-		return false
-	}
 	by, ok := m.minority.notifiedBy(n)
 	if ok {
 		answer, sent := m.accepted.get(n.ID)
@@ -67,7 +67,7 @@ func (p *minority) reserve(orders []told.Order, to string) (free []told.Order, r
 	var reserved []string
 	free = slices.DeleteFunc(slices.Clone(orders), func(o told.Order) bool {
 		id := announcementOfUncommitted(o.Uncommitted).notice(to, time.Time{}).ID
-		if !p.m.sending.begin(id) {
+		if !p.m.sending.beginWithoutQueue(id) {
 			return true
 		}
 		reserved = append(reserved, id)

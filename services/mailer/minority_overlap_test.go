@@ -6,29 +6,37 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
-// A notice comes out of the queue of a mailer that notifies the same person without the queue. In each order there is one mail.
+// A notice comes out of the queue of a mailer that notifies the same person without the queue. In each order there is one mail, also
+// if the first attempt fails: the queue may not hand the notice out again.
 func TestTwoWaysSendOneMail(t *testing.T) {
 	t.Parallel()
 	const ops = "ops@example.com"
-	for name, c := range map[string]struct{ queueFirst, overlap bool }{
-		"from the queue, then without it":          {queueFirst: true},
-		"without the queue, then from it":          {},
-		"without the queue, while sending from it": {queueFirst: true, overlap: true},
-		"from the queue, while sending without it": {overlap: true},
+	for name, c := range map[string]struct {
+		queueFirst, overlap bool
+		reply               error // to the first attempt
+	}{
+		"from the queue, then without it":               {queueFirst: true},
+		"without the queue, then from it":               {},
+		"without the queue, while sending from it":      {queueFirst: true, overlap: true},
+		"from the queue, while sending without it":      {overlap: true},
+		"from the queue, while the other attempt fails": {overlap: true, reply: smtptest.Says(451, "4.3.0 try again")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			reached, proceed := make(chan struct{}), make(chan struct{})
 			in := (&smtptest.Inbox{OnData: func(nth int) error {
-				if nth == 1 {
-					close(reached)
-					<-proceed
+				if nth > 1 {
+					return nil
 				}
-				return nil
+				close(reached)
+				<-proceed
+				return c.reply
 			}}).Serve(t)
 			b := newBench(t, in.Addr)
 			first := telling(t, b, 1, 0, ops)
@@ -43,7 +51,8 @@ func TestTwoWaysSendOneMail(t *testing.T) {
 			sending.Go(first)
 			<-reached
 			if c.overlap {
-				second()
+				sending.Go(second)
+				time.Sleep(100 * time.Millisecond) // That nothing happens can't be waited for.
 			}
 			close(proceed)
 			sending.Wait()
@@ -55,6 +64,18 @@ func TestTwoWaysSendOneMail(t *testing.T) {
 				t.Errorf("%d mails, want 1", n)
 			}
 		})
+	}
+}
+
+// The notice of an outage has waited for another mailer, and meanwhile the outage has ended. Its mail must not say that it lasts.
+func TestDelayedNoticeAsksForTheEnd(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, "127.0.0.1:1")
+	now := time.Now()
+	b.bus.failLast, b.bus.last = nil, bus.Committed{Outage: outageOf(ssh, "r1", events.Closed, now, now.Add(time.Second)), Seq: 2}
+	n := heldNotice{Notice: noticeFor(outageOf(ssh, "r1", events.Opened, now, now), "ops@example.com"), attempt: 1, delayed: true}
+	if ends := b.readEnds(t.Context(), []thread{{notices: []heldNotice{n}}}); len(ends) != 1 {
+		t.Errorf("the end is not known: %v", ends)
 	}
 }
 
@@ -86,7 +107,9 @@ func TestAwaitClaim(t *testing.T) {
 				if c.notified != "" {
 					time.AfterFunc(3*time.Second, func() { b.minority.recordTold(toldBefore(0, c.notified)) })
 				}
-				b.minority.awaitClaim(t.Context(), heldNotice{Notice: noticeFor(o, ops)})
+				if got := b.minority.awaitClaim(t.Context(), heldNotice{Notice: noticeFor(o, ops)}); got != c.claimed {
+					t.Errorf("it reports that it has waited: %v", got)
+				}
 				if waited := time.Since(began); waited < c.want || waited > c.want+b.timing.tick {
 					t.Errorf("it waited for %v, want %v", waited, c.want)
 				}

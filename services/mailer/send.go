@@ -28,6 +28,7 @@ type heldNotice struct {
 	taken   time.Time // out of the queue
 	task    task
 	forHost bool // it waited as a record for others about the same host, one of which is being sent
+	delayed bool // it waited for a mailer that notifies people without the queue, so the notice of the end may have overtaken it
 }
 
 // Bounds of a group's sending.
@@ -50,9 +51,24 @@ func (m *Mailer) sendAll(ctx context.Context, all []heldNotice) {
 	}()
 	ctx, cancel := outlive(ctx, m.timing.grace)
 	defer cancel()
-	if threads := m.threads(ctx, all); len(threads) > 0 {
-		m.sendThreads(ctx, threads, new(int))
+	var notified, rest []heldNotice
+	for _, p := range all {
+		if _, ok := m.minority.notifiedBy(p); ok { // That may have happened while it waited here.
+			notified = append(notified, p)
+		} else {
+			rest = append(rest, p)
+		}
 	}
+	if len(rest) > 0 {
+		if threads := m.threads(ctx, rest); len(threads) > 0 {
+			m.sendThreads(ctx, threads, new(int))
+		}
+	}
+	m.each(notified, func(p heldNotice) { // Only now: without a majority it takes long.
+		if !m.settleNotified(ctx, p) {
+			m.put(p.Notice, p.task, 0)
+		}
+	})
 }
 
 // sendThreads makes one attempt to send one mail. If the server rejects its content, it sends each half by itself. rejected
@@ -90,7 +106,7 @@ func (m *Mailer) sendThreads(ctx context.Context, threads []thread, rejected *in
 // leaveOutSettled settles the notices that this mailer need not send now, and returns the rest. The caller ends their sending.
 func (m *Mailer) leaveOutSettled(ctx context.Context, all []heldNotice) (rest []heldNotice) {
 	for _, p := range all {
-		if !m.sending.begin(p.ID) { // This process stood still and got it twice, or is sending it without the queue.
+		if !m.sending.begin(ctx, p.ID) { // The bus has delivered it once more meanwhile, because this process stood still.
 			m.put(p.Notice, p.task, m.timing.first)
 			continue
 		}
@@ -107,7 +123,6 @@ func (m *Mailer) leaveOutSettled(ctx context.Context, all []heldNotice) (rest []
 			}
 		case !p.task.Held():
 			m.leaveToOthers(p.Notice, nil)
-		case m.settleNotified(ctx, p): // That may have happened while it waited here.
 		default:
 			rest = append(rest, p)
 			continue

@@ -199,15 +199,19 @@ func TestCommittedButNotRead(t *testing.T) {
 // are notified without the queue.
 func TestQueuedButNotTaken(t *testing.T) {
 	t.Parallel()
-	for name, commitArrives := range map[string]bool{"the commit arrives first": true, "only the log hands it out": false} {
+	for name, c := range map[string]struct{ commitArrives, old bool }{
+		"the commit arrives first":    {commitArrives: true},
+		"only the log hands it out":   {},
+		"it is older than the mailer": {old: true}, // Other mailers have received it, and ask this one.
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			queuedButNotTaken(t, commitArrives)
+			queuedButNotTaken(t, c.commitArrives, c.old)
 		})
 	}
 }
 
-func queuedButNotTaken(t *testing.T, commitArrives bool) {
+func queuedButNotTaken(t *testing.T, commitArrives, old bool) {
 	b := newBench(t, "127.0.0.1:1")
 	b.timing.stuck = 0
 	catalog := catalogOf(events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "web@example.com"})
@@ -216,6 +220,9 @@ func queuedButNotTaken(t *testing.T, commitArrives bool) {
 	o := outageOf(ssh, "r1", events.Opened, time.Now(), time.Now())
 	b.minority.with(func(_ *toldBook, now time.Time) {
 		b.minority.unread.listensSince = o.Time.Add(-time.Minute)
+		if old {
+			b.minority.unread.listensSince = o.Time.Add(time.Minute)
+		}
 		if commitArrives {
 			b.minority.unread.committed(o, now)
 		}
@@ -229,18 +236,21 @@ func queuedButNotTaken(t *testing.T, commitArrives bool) {
 	for range 2 { // The others are asked first.
 		b.minority.notifyOfUnread(t.Context())
 	}
-	if !slices.ContainsFunc(b.bus.published, func(m events.Message) bool {
+	said := slices.ContainsFunc(b.bus.published, func(m events.Message) bool {
 		u, ok := m.(*events.Uncommitted)
 		return ok && u.Outage.ID == o.ID
-	}) {
-		t.Fatalf("the event is not said to be uncommitted: %+v", b.bus.published)
+	})
+	if said == old {
+		t.Fatalf("the event is said to be uncommitted: %v: %+v", said, b.bus.published)
 	}
 	b.minority.answerQueued(t.Context(), events.ToldAsk{By: "n9", About: announcement{outage: &o}.about()})
 	var answer *events.Told
 	testkit.Eventually(t, "an answer", func() (ok bool) {
 		b.bus.mu.Lock()
 		defer b.bus.mu.Unlock()
-		answer, ok = b.bus.published[len(b.bus.published)-1].(*events.Told)
+		if n := len(b.bus.published); n > 0 {
+			answer, ok = b.bus.published[n-1].(*events.Told)
+		}
 		return ok
 	})
 	if !slices.Equal(answer.Recipients, []string{"web@example.com"}) {

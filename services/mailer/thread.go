@@ -196,7 +196,7 @@ func (m *Mailer) readEnds(ctx context.Context, threads []thread) map[string]last
 		if announcementOf(&p.Notice).ends() || t.has(backlog.Ends) != nil {
 			continue
 		}
-		if p.attempt > 1 || p.Waited != nil || letter.IsLate(p.Notice, now) || !p.Due.IsZero() || len(threads) > 1 || p.Remark != nil {
+		if p.attempt > 1 || p.delayed || p.Waited != nil || letter.IsLate(p.Notice, now) || !p.Due.IsZero() || len(threads) > 1 || p.Remark != nil {
 			ask = append(ask, &p.Notice)
 		}
 	}

@@ -28,11 +28,12 @@ type unread struct {
 	listensSince time.Time                 // since when this mailer receives who is notified; zero: not yet
 	received     map[string]*receivedEvent // by the event's id; not those that this mailer has handled
 	queued       map[string]events.Told    // whose notices this mailer has taken, or who needs none, by the event's id
-	sent         map[string]delivered      // who was notified through the queue, by the event's id
+	inQueue      map[string]listed         // whose notices this mailer has queued, by the event's id
+	sent         map[string]listed         // who was notified through the queue, by the event's id
 }
 
-// delivered lists those who were notified of an event through the queue, and when that last mattered.
-type delivered struct {
+// listed has some recipients of an event, and when they last mattered.
+type listed struct {
 	to []string
 	at time.Time
 }
@@ -40,13 +41,14 @@ type delivered struct {
 // receivedEvent is an event that was committed.
 type receivedEvent struct {
 	announcement
-	at      time.Time
-	asked   bool     // the other mailers were asked, at least one tick ago
-	inQueue []string // the recipients whose notices this mailer has queued
+	at    time.Time
+	asked bool // the other mailers were asked, at least one tick ago
 }
 
 func newUnread() unread {
-	return unread{received: map[string]*receivedEvent{}, queued: map[string]events.Told{}, sent: map[string]delivered{}}
+	return unread{
+		received: map[string]*receivedEvent{}, queued: map[string]events.Told{}, inQueue: map[string]listed{}, sent: map[string]listed{},
+	}
 }
 
 func (u *unread) committed(o events.Outage, at time.Time) {
@@ -73,20 +75,20 @@ func (p *minority) stored(o bus.Committed) {
 	})
 }
 
-// inQueue records that this mailer has queued notices. That doesn't prove that a mailer can take them out. The event may be new to
-// this mailer, because the log can hand it out before its commit arrives here, or instead. Like stored, inQueue ignores older events.
+// inQueue records that this mailer has queued notices. That doesn't prove that a mailer can take them out.
 func (p *minority) inQueue(t announcement, recipients []string) {
-	if t.outage == nil || t.remark != nil {
+	if t.outage == nil || t.remark != nil || len(recipients) == 0 {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	u := &p.unread
-	if since := u.listensSince; !since.IsZero() && t.decided().After(since) && len(recipients) > 0 {
-		u.remember(*t.outage, time.Now())
+	u, now := &p.unread, time.Now()
+	if l, known := u.inQueue[t.id()]; known || len(u.inQueue) < unreadMost {
+		u.inQueue[t.id()] = listed{union(l.to, recipients), now}
 	}
-	if h := u.received[t.id()]; h != nil {
-		h.inQueue = union(h.inQueue, recipients)
+	// The log can hand out an event before its commit arrives here, or instead. Older events don't count, as in stored.
+	if since := u.listensSince; !since.IsZero() && t.decided().After(since) && t.due.IsZero() {
+		u.remember(*t.outage, now)
 	}
 }
 
@@ -106,9 +108,7 @@ func (p *minority) toldOfQueued(t announcement, recipients []string, now time.Ti
 // fannedOut records that this mailer has handled an event for some of all its recipients. Those whose notices it has queued count
 // only when a mailer has taken them.
 func (u *unread) fannedOut(t events.Told, all []string) {
-	if h := u.received[t.Event]; h != nil {
-		t.Recipients = slices.DeleteFunc(t.Recipients, func(r string) bool { return slices.Contains(h.inQueue, r) })
-	}
+	t.Recipients = slices.DeleteFunc(t.Recipients, func(r string) bool { return slices.Contains(u.inQueue[t.Event].to, r) })
 	handled := u.add(t)
 	if !slices.ContainsFunc(all, func(r string) bool { return !slices.Contains(handled, r) }) {
 		delete(u.received, t.Event)
@@ -139,7 +139,7 @@ func (u *unread) delivered(d events.Delivery, now time.Time) {
 		id := events.EventID(d.Outage, e)
 		delete(u.received, id)
 		if s, known := u.sent[id]; known || len(u.sent) < unreadMost {
-			u.sent[id] = delivered{append(s.to, d.Recipient), now}
+			u.sent[id] = listed{append(s.to, d.Recipient), now}
 		}
 	}
 }
@@ -189,7 +189,9 @@ func (u *unread) forget(now time.Time) {
 			delete(u.received, id)
 		}
 	}
-	maps.DeleteFunc(u.sent, func(_ string, s delivered) bool { return now.Sub(s.at) > unreadFor })
+	for _, all := range []map[string]listed{u.inQueue, u.sent} {
+		maps.DeleteFunc(all, func(_ string, l listed) bool { return now.Sub(l.at) > unreadFor })
+	}
 	for id, t := range u.queued {
 		if now.Sub(t.Time) > unreadFor {
 			delete(u.queued, id)
