@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -71,6 +72,8 @@ type Part struct {
 	// AwaitsLog delays the part until the log of outages can be written, or for LogPatience. It spares the part retries in an
 	// ordinary start. The part must still work when the log is lost and returns.
 	AwaitsLog bool
+	// Meanwhile runs while AwaitsLog delays the part, until its ctx ends. It has returned before Run is called. It may be nil.
+	Meanwhile func(ctx context.Context)
 	// Run blocks until ctx ends, or returns what failed.
 	Run func(ctx context.Context) error
 	// Alive returns nil if the part's loop responds, which takes less than a second. If the loop is stuck, Alive returns ctx's
@@ -262,12 +265,8 @@ func (p *Process) awaitLog(ctx context.Context, ready <-chan struct{}, begin cha
 }
 
 func (p *Process) runPart(ctx context.Context, part Part, begin <-chan struct{}) error {
-	if part.AwaitsLog {
-		select {
-		case <-begin:
-		case <-ctx.Done():
-			return nil
-		}
+	if part.AwaitsLog && !awaitBegin(ctx, begin, part.Meanwhile) {
+		return nil
 	}
 	if err := part.Run(ctx); err != nil {
 		return stopped(ctx, fmt.Errorf("%s: %w", part.Name, err))
@@ -276,6 +275,23 @@ func (p *Process) runPart(ctx context.Context, part Part, begin <-chan struct{})
 		return fmt.Errorf("%s stopped by itself", part.Name)
 	}
 	return nil
+}
+
+// awaitBegin runs meanwhile until begin is closed. It returns false if ctx ends first.
+func awaitBegin(ctx context.Context, begin <-chan struct{}, meanwhile func(context.Context)) bool {
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	if meanwhile != nil {
+		running.Go(func() { meanwhile(ctx) })
+	}
+	select {
+	case <-begin:
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // stopped returns nil if err only says that ctx has ended, else err.

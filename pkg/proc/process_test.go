@@ -135,3 +135,28 @@ func TestAwaitsLogThatIsThere(t *testing.T) {
 		t.Errorf("logged %q", logged)
 	}
 }
+
+// What runs while a part awaits the log has ended before the part begins.
+func TestMeanwhile(t *testing.T) {
+	t.Parallel()
+	begin, ended := make(chan struct{}), false
+	meanwhile := func(ctx context.Context) {
+		close(begin)
+		<-ctx.Done()
+		ended = true
+	}
+	ran := false
+	part := Part{Name: "part", AwaitsLog: true, Meanwhile: meanwhile, Run: func(context.Context) error {
+		ran = true
+		if !ended {
+			t.Error("the part began while Meanwhile was running")
+		}
+		return nil
+	}}
+	ctx, stop := context.WithTimeout(t.Context(), waiting)
+	defer stop()
+	_ = new(Process).runPart(ctx, part, begin) // It is an error that the part ends by itself.
+	if !ran {
+		t.Error("the part never began")
+	}
+}

@@ -1,6 +1,10 @@
 package mailer
 
 import (
+	"context"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/services/mailer/program"
@@ -21,5 +25,19 @@ func Part(p *proc.Process) (proc.Part, error) {
 	if err != nil {
 		return proc.Part{}, err
 	}
-	return proc.Part{Name: "mailer", AwaitsLog: true, Run: m.Run, Alive: m.Alive}, nil
+	meanwhile := func(ctx context.Context) { m.answerBeforeStart(ctx, p.Bus) }
+	return proc.Part{Name: "mailer", AwaitsLog: true, Meanwhile: meanwhile, Run: m.Run, Alive: m.Alive}, nil
+}
+
+// answerBeforeStart answers from the journal who was notified without a majority, until ctx ends. After a restart of all nodes, another
+// mailer may start seconds before this one, and would notify these people again.
+func (m *Mailer) answerBeforeStart(ctx context.Context, b *bus.Bus) {
+	sub, err := bus.Subscribe(b, events.AllToldAsk, m.minority.answer)
+	if err != nil {
+		m.log.Debug().Err(err).Msg("can't answer other mailers before this one has started")
+		return
+	}
+	defer sub.Stop()
+	m.minority.answer(events.ToldAsk{}) // They may have asked already.
+	<-ctx.Done()
 }

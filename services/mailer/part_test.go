@@ -1,0 +1,43 @@
+package mailer
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+)
+
+// A mailer that has not started yet says what is in its journal: once by itself, and whenever another mailer asks.
+func TestAnswerBeforeStart(t *testing.T) {
+	t.Parallel()
+	b, data, before := bustest.New(t, 1).Bus(0), t.TempDir(), toldBefore(0, "ops@example.com")
+	j, _, err := openJournal(data)
+	if err == nil {
+		err = j.add(true, before)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	var answers atomic.Int32
+	if _, err := bus.Subscribe(b, events.AllTold, func(got events.Told) {
+		if got.Event == before.Event && slices.Equal(got.Recipients, before.Recipients) {
+			answers.Add(1)
+		}
+	}); err != nil {
+		t.Fatal(err)
+	}
+	m := newMailer(b, Options{Node: "fra", Data: data}, transportTo(t, "smtp://localhost", "127.0.0.1:1"), quick())
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() { m.answerBeforeStart(t.Context(), b) })
+	testkit.Eventually(t, "an answer without a question", func() bool { return answers.Load() == 1 })
+	if err := b.Publish(&events.ToldAsk{By: "nyc", About: before.About}); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "an answer to the question", func() bool { return answers.Load() == 2 })
+}
