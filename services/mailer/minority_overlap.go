@@ -10,7 +10,7 @@ import (
 )
 
 // On bad lines the majority comes and goes. Then a notice may come out of the queue while people are being notified of the same event
-// without it. This file makes sure that only one of the two ways sends the mail.
+// without it. Within one mailer, only one of the two ways sends the mail. For another mailer, the notice waits a while.
 
 // hasTwoWays reports whether people may also be notified of a notice's event without the queue.
 func hasTwoWays(n heldNotice) bool {
