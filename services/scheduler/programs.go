@@ -143,19 +143,25 @@ func (p *HostPrograms) run(ctx context.Context, file string) programResult {
 	runtime.LockOSThread() // See child.Attributes.
 	defer runtime.UnlockOSThread()
 	output, complaint := firstBytes{most: confdir.MaxHostList + 1}, firstBytes{most: maxProgramError}
+	outputs, err := child.NewOutputs(&output, &complaint)
+	if err != nil {
+		return programResult{err: child.StartError(program, err)}
+	}
 	var cmd *exec.Cmd
 	started, err := child.Start(ctx, func() error {
 		cmd = exec.CommandContext(ctx, program)
-		cmd.Env, cmd.Dir, cmd.SysProcAttr, cmd.WaitDelay = programEnvironment(file), "/", child.Attributes(), programGrace
-		cmd.Stdout, cmd.Stderr = &output, &complaint
+		cmd.Env, cmd.Dir, cmd.SysProcAttr = programEnvironment(file), "/", child.Attributes()
+		cmd.Stdout, cmd.Stderr = outputs.Stdout, outputs.Stderr
 		cmd.Cancel = func() error { return child.KillGroup(cmd.Process.Pid) }
 		return cmd.Start()
 	})
 	if err != nil {
+		outputs.Finish(0)
 		return programResult{err: child.StartError(program, err)}
 	}
 	p.limiter.Apply(cmd.Process.Pid)
-	ended := cmd.Wait()
+	_ = cmd.Wait() // The state has the result.
+	complete := outputs.Finish(programGrace)
 	_ = child.KillGroup(cmd.Process.Pid)
 	started.End(cmd.Process.Pid)
 	said := ""
@@ -167,7 +173,7 @@ func (p *HostPrograms) run(ctx context.Context, file string) programResult {
 		return programResult{err: fmt.Errorf("the program did not end within %v%s", p.timeout, said)}
 	case !state.Success():
 		return programResult{err: fmt.Errorf("the program failed (%v)%s", state, said)}
-	case errors.Is(ended, exec.ErrWaitDelay): // What is missing may be half a list, and half of a host's name.
+	case !complete: // What is missing may be half a list, and half of a host's name.
 		return programResult{err: errors.New("the program ended before a process that it had started, which might have printed more; let it wait for that one")}
 	}
 	return programResult{output: output.text}

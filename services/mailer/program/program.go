@@ -106,11 +106,16 @@ type result struct {
 func (p *Programs) run(ctx context.Context, path string, env []string, input []byte) (r result) {
 	runtime.LockOSThread() // See child.Attributes.
 	defer runtime.UnlockOSThread()
+	outputs, err := child.NewOutputs(&r.out, &r.err)
+	if err != nil {
+		r.startErr = child.StartError(path, err)
+		return r
+	}
 	var cmd *exec.Cmd
 	started, err := child.Start(ctx, func() error {
 		cmd = exec.CommandContext(ctx, path)
 		cmd.Env, cmd.Dir, cmd.SysProcAttr, cmd.WaitDelay = env, "/", child.Attributes(), outputGrace
-		cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(input), &r.out, &r.err
+		cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(input), outputs.Stdout, outputs.Stderr
 		cmd.Cancel = func() error {
 			r.killed = ctx.Err()
 			return child.KillGroup(cmd.Process.Pid)
@@ -118,11 +123,13 @@ func (p *Programs) run(ctx context.Context, path string, env []string, input []b
 		return cmd.Start()
 	})
 	if err != nil {
+		outputs.Finish(0)
 		r.startErr = child.StartError(path, err)
 		return r
 	}
 	p.limiter.Apply(cmd.Process.Pid)
 	_ = cmd.Wait() // The state has the result. A program need not read its input, and may leave others that hold its output.
+	outputs.Finish(outputGrace)
 	_ = child.KillGroup(cmd.Process.Pid)
 	started.End(cmd.Process.Pid)
 	r.state = cmd.ProcessState

@@ -17,14 +17,17 @@ func (r *Runner) runPortable(ctx context.Context, c command, buf *buffers) outco
 	limit, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	stdout, stderr := headBuffer{buf: buf.out[:0]}, headBuffer{buf: buf.err[:0]}
+	outputs, err := child.NewOutputs(&stdout, &stderr)
+	if err != nil {
+		return notRun(child.StartError(c.path, err))
+	}
 	var killed, crowded atomic.Bool
 	var cmd *exec.Cmd
 	started, err := child.Start(limit, func() error {
 		cmd = exec.CommandContext(limit, c.path)
 		cmd.Args, cmd.Env, cmd.Dir = c.argv, c.env, "/"
-		cmd.Stdin, cmd.Stdout, cmd.Stderr = r.stdin, &stdout, &stderr
+		cmd.Stdin, cmd.Stdout, cmd.Stderr = r.stdin, outputs.Stdout, outputs.Stderr
 		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-		cmd.WaitDelay = outputGrace
 		cmd.Cancel = func() error {
 			killed.Store(true)
 			crowded.Store(r.limiter.Crowded())
@@ -33,10 +36,12 @@ func (r *Runner) runPortable(ctx context.Context, c command, buf *buffers) outco
 		return cmd.Start()
 	})
 	if err != nil {
+		outputs.Finish(0)
 		return notRun(child.StartError(c.path, err))
 	}
 	r.limiter.Apply(cmd.Process.Pid)
 	_ = cmd.Wait() // ProcessState has the result; a broken pipe or a late grandchild doesn't matter
+	outputs.Finish(outputGrace)
 	ended := time.Now()
 	if isCrowded(stdout.buf, stderr.buf) && r.limiter.Crowded() {
 		crowded.Store(true)
