@@ -1,6 +1,8 @@
 package scheduler
 
 import (
+	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A group's list may come from a program. Each way to fail has a reason of its own.
@@ -18,7 +21,6 @@ func TestHostPrograms(t *testing.T) {
 	for name, script := range map[string]string{
 		"good":   "#!/bin/sh\necho www.example.com\necho \"$DMONITOR_GROUP.example.com\"\necho ignored >&2\n",
 		"failed": "#!/bin/sh\necho half\necho 'no route to the inventory' >&2\nexit 3\n",
-		"slow":   "#!/bin/sh\necho half\nexec sleep 1000\n",
 		"early":  "#!/bin/sh\necho half\n(sleep 1000; echo other) &\n",
 		"large":  "#!/bin/sh\nyes www.example.com | head -c 20000000\n",
 		"mode":   "#!/bin/sh\n",
@@ -36,7 +38,7 @@ func TestHostPrograms(t *testing.T) {
 		}
 	}
 	p := NewHostPrograms(dir, child.Limits{})
-	p.timeout = 10 * time.Second
+	p.timeout = testkit.Patience
 	if _, ok, _ := p.HostList("groups.d/good/hosts"); ok || len(p.missed) != 1 {
 		t.Error("a program has a result before it runs")
 	}
@@ -45,7 +47,7 @@ func TestHostPrograms(t *testing.T) {
 		t.Error("no change is reported")
 	}
 	for name, want := range map[string]string{
-		"failed": "the program failed (exit status 3): no route to the inventory", "slow": "the program did not end within 10s", "mode": "it is not executable for this user (mode 644); ",
+		"failed": "the program failed (exit status 3): no route to the inventory", "mode": "it is not executable for this user (mode 644); ",
 		"early": "which might have printed more",
 	} {
 		if _, ok, err := p.HostList("groups.d/" + name + "/hosts"); !ok || err == nil || !strings.Contains(err.Error(), want) {
@@ -62,11 +64,35 @@ func TestHostPrograms(t *testing.T) {
 		t.Error("a list was run")
 	}
 	<-p.changed
-	if err := os.RemoveAll(filepath.Join(dir, "groups.d", "slow")); err != nil {
+	if err := os.RemoveAll(filepath.Join(dir, "groups.d", "failed")); err != nil {
 		t.Fatal(err)
 	}
 	p.RunAll(t.Context())
-	if _, ok, _ := p.HostList("groups.d/slow/hosts"); ok || len(p.changed) > 0 {
+	if _, ok, _ := p.HostList("groups.d/failed/hosts"); ok || len(p.changed) > 0 {
 		t.Error("the result of a removed program stays, or the same output counts as a change")
+	}
+}
+
+// A program that doesn't end is killed, and what it has printed doesn't count.
+func TestHostProgramHangs(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := os.MkdirAll(filepath.Join(dir, "groups.d", "slow"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "groups.d", "slow", "hosts"), []byte("#!/bin/sh\necho half\nexec sleep 3600\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	p := NewHostPrograms(dir, child.Limits{})
+	var output []byte
+	var err error
+	for p.timeout = time.Second; ; p.timeout *= 2 { // On a busy machine the time may be over before the program has begun.
+		p.RunAll(t.Context())
+		if output, _, err = p.HostList("groups.d/slow/hosts"); !errors.Is(err, context.DeadlineExceeded) {
+			break
+		}
+	}
+	if want := "the program did not end within " + p.timeout.String(); err == nil || err.Error() != want || len(output) > 0 {
+		t.Errorf("output %q, %v, want %s", output, err, want)
 	}
 }

@@ -31,7 +31,7 @@ func put(t *testing.T, script string, mode os.FileMode) (*Programs, string) {
 	if err := os.WriteFile(path, []byte(script), mode); err != nil {
 		t.Fatal(err)
 	}
-	return New(Options{Dirs: []string{filepath.Join(dir, "none"), dir}, Limits: child.DefaultLimits(0, 0), Timeout: 20 * time.Second}), path
+	return New(Options{Dirs: []string{filepath.Join(dir, "none"), dir}, Limits: child.DefaultLimits(0, 0), Timeout: testkit.Patience}), path
 }
 
 // TestExitCodes: the exit code says whether the notification was delivered, and whether to try again.

@@ -10,6 +10,7 @@ import (
 	"net/textproto"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -86,36 +87,38 @@ func FuzzDialogue(f *testing.F) {
 	f.Add([]byte("250 taken\r\n250 taken\r\n250 taken\r\n250 taken\r\n250 taken\r\n250 taken\r\n"))
 	f.Add([]byte("220 \x1b[2J\r\n554 \xff\xfe\r\n"))
 	f.Fuzz(func(t *testing.T, says []byte) {
-		tr, err := New(Options{URL: "smtp://mail.example.com?tls=off", Hostname: "mailer-1.example.com"})
-		if err != nil {
-			t.Fatal(err)
-		}
-		tr.limits = Limits{Connect: 5 * time.Second, Step: 5 * time.Second, End: 5 * time.Second, Idle: time.Millisecond}
-		tr.dial = func(context.Context, string, string) (net.Conn, error) {
-			ours, theirs := net.Pipe()
-			go func() { // It reads everything, sends its text whatever it reads, and hangs up.
-				defer theirs.Close()
-				go func() { _, _ = bufio.NewReader(theirs).WriteTo(discard{}) }()
-				_, _ = theirs.Write(says)
-			}()
-			return ours, nil
-		}
-		began := time.Now()
-		answer, failed := tr.Send(t.Context(), hello)
-		tr.Close()
-		if d := time.Since(began); d > 4*time.Second {
-			t.Errorf("it took %v", d)
-		}
-		if failed == nil && (!strings.HasPrefix(answer, "2") || !bytes.Contains(says, []byte(answer[:3]))) {
-			t.Errorf("sent, by the answer %q to %q", answer, says)
-		}
-		text := answer
-		if failed != nil {
-			text = failed.Text
-		}
-		if len(text) > MaxAnswer || !utf8.ValidString(text) || strings.ContainsAny(text, "\r\n") {
-			t.Errorf("%q became %q", says, text)
-		}
+		synctest.Test(t, func(t *testing.T) { // Its clock moves only while everything waits.
+			tr, err := New(Options{URL: "smtp://mail.example.com?tls=off", Hostname: "mailer-1.example.com"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			tr.limits = Limits{Connect: 5 * time.Second, Step: 5 * time.Second, End: 5 * time.Second, Idle: time.Millisecond}
+			tr.dial = func(context.Context, string, string) (net.Conn, error) {
+				ours, theirs := net.Pipe()
+				go func() { // It reads everything, sends its text whatever it reads, and hangs up.
+					defer theirs.Close()
+					go func() { _, _ = bufio.NewReader(theirs).WriteTo(discard{}) }()
+					_, _ = theirs.Write(says)
+				}()
+				return ours, nil
+			}
+			began := time.Now()
+			answer, failed := tr.Send(t.Context(), hello)
+			tr.Close()
+			if d := time.Since(began); d > 4*time.Second {
+				t.Errorf("it took %v", d)
+			}
+			if failed == nil && (!strings.HasPrefix(answer, "2") || !bytes.Contains(says, []byte(answer[:3]))) {
+				t.Errorf("sent, by the answer %q to %q", answer, says)
+			}
+			text := answer
+			if failed != nil {
+				text = failed.Text
+			}
+			if len(text) > MaxAnswer || !utf8.ValidString(text) || strings.ContainsAny(text, "\r\n") {
+				t.Errorf("%q became %q", says, text)
+			}
+		})
 	})
 }
 
