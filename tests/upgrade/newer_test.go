@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -69,10 +70,17 @@ func TestWhatOnlyNewerNodesRead(t *testing.T) {
 	s.down("seen.example", 3)
 	s.up("seen.example", 3)
 	s.finished(1)
+	for _, n := range s.nodes {
+		n.Stop()
+	}
 	left["seen.example"] += 2
 	for name, n := range left {
 		for i, to := range recipients {
-			if want := n - w.onlyFirst[name]*i; s.mentions(name, to) != want {
+			want := n - w.onlyFirst[name]*i
+			if name == "two.example" && s.notifiedOfRemoval(to) { // It isn't configured, so its outage ends after a minute.
+				want++
+			}
+			if s.mentions(name, to) != want {
 				t.Errorf("%s got %d notifications about %s, want %d", to, s.mentions(name, to), name, want)
 			}
 		}
@@ -84,14 +92,16 @@ func TestWhatOnlyNewerNodesRead(t *testing.T) {
 			t.Errorf("node %d sent what it can't read: %s: %s", l.By+1, l.Subject, checks)
 		}
 	}
-	for _, n := range s.nodes {
-		n.Stop()
-	}
 	for _, l := range s.logs() {
 		if l.Level != "warn" || strings.Contains(l.Message, "dropped") {
 			t.Errorf("%s: %s (%s)", l.Level, l.Message, l.Error)
 		}
 	}
+}
+
+// notifiedOfRemoval reports whether a node has logged that it notified somebody of a removed check.
+func (s *stage) notifiedOfRemoval(to string) bool {
+	return slices.ContainsFunc(s.nodes, func(n *rig.Node) bool { return strings.Contains(n.Log(), `"removed: notified `+to+`"`) })
 }
 
 func check(name string) events.Check { return events.Check{Host: name, Test: "tcp"} }
