@@ -149,10 +149,18 @@ tarball: $(MD2MAN) ## the same as tarballs for any Linux
 man: $(MD2MAN) ## the manual pages, in dist/man
 	@MD2MAN=$(MD2MAN) packaging/build man
 
+FOR_DEB := debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-container file=file
+
 .PHONY: test-deb
 test-deb: $(NFPM) $(MD2MAN) ## the package on a real Debian, and under its systemd; needs root (5 minutes)
-	@.ci/need debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-container file=file
+	@.ci/need $(FOR_DEB)
 	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags deb -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/deb
+
+.PHONY: images
+images: ## the Debian and the Docker images that test-deb and test-compose keep on this machine; needs root
+	@.ci/need $(FOR_DEB)
+	$(GO) test -tags deb -count=1 -timeout 28m $(TESTFLAGS) ./tests/deb -only-debian & debian=$$!; \
+	$(GO) test -tags compose -count=1 -v -timeout 28m $(TESTFLAGS) -run '^TestImages$$' ./tests/compose; code=$$?; wait $$debian && exit $$code
 
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (10s); TARGETS="FuzzJudge FuzzWrite" tries those

@@ -27,6 +27,15 @@ RUN cd /first && CGO_ENABLED=0 GOWORK=off go build -trimpath -gcflags=all=-dwarf
     cd / && rm -r /first && go clean -modcache
 `
 
+// TestImages makes the images that stay on this machine, if they are missing. A later run finds them fit for use.
+func TestImages(t *testing.T) {
+	needImages(t)
+	compiled(t)
+	if got, err := labelOf(t, compiledImage, compiledLabel); err != nil || got != dependencies(t) {
+		t.Errorf("%s has the label %q (%v), so every run would make it again", compiledImage, got, err)
+	}
+}
+
 // compiled returns arguments for "docker-compose build" that give the compiler in the container what an earlier run has compiled.
 // The container runs the same commands as without it, and uses only results that fit.
 //

@@ -4,6 +4,7 @@ package deb
 
 import (
 	"bytes"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -21,6 +22,8 @@ const (
 
 // cache stays between runs. It has the Debian that is copied for every test.
 const cache = "../../.cache/deb"
+
+var onlyDebian = flag.Bool("only-debian", false, "install the Debian if it is missing, and run no test")
 
 // These are built by TestMain.
 var (
@@ -54,6 +57,12 @@ func run(m *testing.M) int {
 		return refuse(err.Error())
 	}
 	defer os.RemoveAll(here)
+	if flag.Parse(); *onlyDebian {
+		if _, err := debian(); err != nil {
+			return refuse(err.Error())
+		}
+		return 0
+	}
 	if err := prepare(); err != nil {
 		return refuse(err.Error())
 	}
