@@ -30,6 +30,10 @@ const (
 // errTooMany is the server's refusal to look up the last messages of more than 1,024 subjects at once.
 var errTooMany = errors.New("too many subjects for one direct read")
 
+// errGap means that a message of a read was lost on the way, and a later one has arrived. That happens if a connection breaks and is
+// made again.
+var errGap = errors.New("a message was lost on the way")
+
 // stored is a message in a stream.
 type stored struct {
 	subject string
@@ -67,8 +71,8 @@ func (b *Bus) readSince(ctx context.Context, stream, pattern string, since time.
 	return b.readDirect(ctx, stream, req, handle)
 }
 
-// readDirect reads page after page. If the member that answers dies, the page breaks off, and readDirect continues from there.
-// So handle gets no message twice.
+// readDirect reads page after page. If the member that answers dies, or a message is lost, the page breaks off, and readDirect
+// continues from there. So handle gets every message once.
 func (b *Bus) readDirect(ctx context.Context, stream string, req directReq, handle func(stored) error) error {
 	req.Batch, req.MaxBytes = pageMsgs, pageBytes
 	failures := 0
@@ -122,6 +126,9 @@ func (b *Bus) readPage(ctx context.Context, stream string, req *directReq, handl
 		if err != nil {
 			return last, false, err
 		}
+		if !follows(msg, last) {
+			return last, false, errGap
+		}
 		if status := msg.Header.Get("Status"); status != "" {
 			more, err := b.endOfPage(msg, status, req)
 			return last, more, err
@@ -135,6 +142,12 @@ func (b *Bus) readPage(ctx context.Context, stream string, req *directReq, handl
 		}
 		last = m.seq
 	}
+}
+
+// follows reports whether a message of a page, or its end, comes directly after the one with a sequence; 0 is the page's beginning.
+func follows(msg *nats.Msg, seq uint64) bool {
+	before := msg.Header.Values(jetstream.LastSequenceHeader) // The server adds its header after those of the message. A refusal has none.
+	return len(before) == 0 || before[len(before)-1] == strconv.FormatUint(seq, 10)
 }
 
 func next(ctx context.Context, sub *nats.Subscription) (*nats.Msg, error) {

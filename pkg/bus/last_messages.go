@@ -44,7 +44,8 @@ func (b *Bus) readLastOfMany(ctx context.Context, stream, pattern string, handle
 }
 
 // readLastByConsumer passes the last message of each subject that matches a pattern to handle, in the order of their sequences,
-// for any number of subjects. Unlike readLast it needs a majority, and it returns an error if the member that serves it dies.
+// for any number of subjects. Unlike readLast it needs a majority, and it returns an error if the member that serves it dies,
+// or a message is lost.
 func (b *Bus) readLastByConsumer(ctx context.Context, stream, pattern string, handle func(stored) error) error {
 	create, stop := context.WithTimeout(ctx, askWait)
 	defer stop()
@@ -56,8 +57,8 @@ func (b *Bus) readLastByConsumer(ctx context.Context, stream, pattern string, ha
 		return fmt.Errorf("read stream %s: %w", stream, err)
 	}
 	info := cons.CachedInfo()
-	for left := info.NumPending; left > 0; {
-		if left, err = fetchPage(ctx, cons, left, handle); err != nil {
+	for at := (progress{left: info.NumPending}); at.left > 0; {
+		if err := at.fetchPage(ctx, cons, handle); err != nil {
 			return fmt.Errorf("read stream %s: %w", stream, err)
 		}
 	}
@@ -65,26 +66,32 @@ func (b *Bus) readLastByConsumer(ctx context.Context, stream, pattern string, ha
 	return nil
 }
 
-// fetchPage passes the next messages of a consumer to handle, and returns how many are left after them.
-func fetchPage(ctx context.Context, cons jetstream.Consumer, left uint64, handle func(stored) error) (uint64, error) {
-	batch, err := cons.Fetch(int(min(left, pageMsgs)), jetstream.FetchMaxWait(pageWait))
+// progress is how many messages of a consumer were read, and how many are left.
+type progress struct{ read, left uint64 }
+
+// fetchPage passes the next messages of a consumer to handle. The consumer never repeats one that was lost.
+func (p *progress) fetchPage(ctx context.Context, cons jetstream.Consumer, handle func(stored) error) error {
+	batch, err := cons.Fetch(int(min(p.left, pageMsgs)), jetstream.FetchMaxWait(pageWait))
 	if err != nil {
-		return left, err
+		return err
 	}
-	got := false
+	before := p.read
 	for msg := range batch.Messages() {
 		meta, err := msg.Metadata()
 		if err != nil {
-			return left, err
+			return err
 		}
-		got, left = true, meta.NumPending
+		if meta.Sequence.Consumer != p.read+1 {
+			return errGap
+		}
+		p.read, p.left = p.read+1, meta.NumPending
 		m := stored{subject: msg.Subject(), header: msg.Headers(), data: msg.Data(), seq: meta.Sequence.Stream, time: meta.Timestamp}
 		if err := handle(m); err != nil {
-			return left, &handleError{err}
+			return &handleError{err}
 		}
 	}
-	if !got {
+	if p.read == before {
 		err = fmt.Errorf("no answer within %v", pageWait)
 	}
-	return left, errors.Join(err, batch.Error(), ctx.Err())
+	return errors.Join(err, batch.Error(), ctx.Err())
 }

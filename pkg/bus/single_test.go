@@ -359,6 +359,7 @@ func TestLongHistory(t *testing.T) {
 		t.Errorf("since %v: first %d, %v; want 900 and the handler's error", middle, first, err)
 	}
 	must(t, b.Outages(ctx, time.Now().Add(time.Hour), func(c bus.Committed) error { return broken }))
+	readsDespiteLosses(t, b, n, n+1, 500)
 }
 
 type lockedList[T any] struct {
