@@ -176,8 +176,10 @@ func TestCommittedButNotRead(t *testing.T) {
 	if got := said(); len(got) > 0 {
 		t.Errorf("with a majority, said to be uncommitted: %v", got)
 	}
-	b.bus.failRead = errDown
-	b.minority.notifyOfUnread(t.Context()) // The others are asked first.
+	for _, majority := range []error{errDown, nil, errDown} { // The others are asked first, each time that the majority is lost.
+		b.bus.failRead = majority
+		b.minority.notifyOfUnread(t.Context())
+	}
 	if got := said(); len(got) > 0 {
 		t.Errorf("before anybody could answer, said to be uncommitted: %v", got)
 	}

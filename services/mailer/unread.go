@@ -42,7 +42,7 @@ type listed struct {
 type receivedEvent struct {
 	announcement
 	at    time.Time
-	asked bool // the other mailers were asked, at least one tick ago
+	asked bool // the other mailers were asked at least one tick ago, and there was no majority since
 }
 
 func newUnread() unread {
@@ -229,6 +229,9 @@ func (p *minority) notifyOfUnread(ctx context.Context) {
 	due := p.unread.due(time.Now(), p.m.timing.stuck-2*p.m.timing.unread) // The other mailers are asked first.
 	p.mu.Unlock()
 	if len(due) == 0 || p.m.bus.Majority(ctx) == nil { // With a majority some mailer will read it.
+		for _, h := range due {
+			h.asked = false // Mailers that have a majority don't answer.
+		}
 		return
 	}
 	for _, h := range due {
