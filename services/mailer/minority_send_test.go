@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -179,19 +180,21 @@ func TestPoison(t *testing.T) {
 func TestSlowerAndSlower(t *testing.T) {
 	t.Parallel()
 	in := (&smtptest.Inbox{OnRcpt: func(string) error { return smtptest.Says(450, "greylisted") }}).Serve(t)
-	b := newBench(t, in.Addr)
-	telling(t, b, 1, 0, "ops@example.com")()
-	now := time.Now()
-	for i, after := range []int{4, 6, 9, 11} {
-		orders := b.minority.next(t.Context(), now.Add(time.Duration(after)*time.Second))
-		if want := i % 2; len(orders) != want {
-			t.Fatalf("after %d s: %d orders, want %d", after, len(orders), want)
+	synctest.Test(t, func(t *testing.T) { // Its clock stands still while the mail server answers.
+		b := newBench(t, in.Addr)
+		telling(t, b, 1, 0, "ops@example.com")()
+		now := time.Now()
+		for i, after := range []int{4, 6, 9, 11} {
+			orders := b.minority.next(t.Context(), now.Add(time.Duration(after)*time.Second))
+			if want := i % 2; len(orders) != want {
+				t.Fatalf("after %d s: %d orders, want %d", after, len(orders), want)
+			}
+			b.minority.notifyAll(t.Context(), orders, func() {})
 		}
-		b.minority.notifyAll(t.Context(), orders, func() {})
-	}
-	if n := b.minority.book.Tries(undecided(hostDown(0, now)).About()); n != 3 {
-		t.Errorf("tried %d times", n)
-	}
+		if n := b.minority.book.Tries(undecided(hostDown(0, now)).About()); n != 3 {
+			t.Errorf("tried %d times", n)
+		}
+	})
 }
 
 // TestSentBefore: people whose notification went through the queue aren't notified again when another mailer finds the queue out of
