@@ -59,7 +59,8 @@ func (h *inHand) begin(ctx context.Context, id string) bool {
 	}
 }
 
-// beginWithoutQueue returns false if the notice is being sent already. Otherwise the caller calls end.
+// beginWithoutQueue is also for a record that goes with another notice. It returns false if the notice is being sent already. Otherwise
+// the caller calls end.
 func (h *inHand) beginWithoutQueue(id string) bool {
 	_, ok := h.take(id, make(chan struct{}))
 	return ok

@@ -356,3 +356,41 @@ func (p *reported) get(key string) (events.Problem, bool) {
 	}
 	return x.(events.Problem), true
 }
+
+// A notice that waits as a record goes out with another one of its thread. It may be queued at the same moment, because it is due. In each
+// order it is sent once.
+func TestRecordIsQueuedWhileItIsSent(t *testing.T) {
+	t.Parallel()
+	for name, recordFirst := range map[string]bool{"as a record first": true, "from the queue first": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			reached, proceed := make(chan struct{}), make(chan struct{})
+			in := (&smtptest.Inbox{OnData: func(nth int) error {
+				if nth == 1 {
+					close(reached)
+					<-proceed
+				}
+				return nil
+			}}).Serve(t)
+			b, now := newBench(t, in.Addr), time.Now()
+			opening := noticeFor(outageOf(ssh, "r1", events.Opened, now, now), "ops@example.com")
+			end := noticeFor(outageOf(ssh, "r1", events.Closed, now, now), "ops@example.com")
+			b.postpone(t.Context(), heldNotice{Notice: end, attempt: 1, queued: now, task: record{m: b.Mailer}}, wait{what: events.ForTime, delay: time.Hour})
+			first := func() { b.send(t.Context(), opening, 1, now, &fakeTask{}) }
+			second := func() { b.send(t.Context(), end, 2, now, &fakeTask{}) }
+			if !recordFirst {
+				first, second = second, first
+			}
+			var sending sync.WaitGroup
+			sending.Go(first)
+			<-reached
+			sending.Go(second)
+			time.Sleep(100 * time.Millisecond) // That nothing happens can't be waited for.
+			close(proceed)
+			sending.Wait()
+			if n := b.log.Count("closed: notified"); n != 1 {
+				t.Errorf("the end was sent %d times, in %d mails", n, len(in.All()))
+			}
+		})
+	}
+}

@@ -44,11 +44,7 @@ func (m *Mailer) sendAll(ctx context.Context, all []heldNotice) {
 	if len(all) == 0 {
 		return
 	}
-	defer func() {
-		for _, p := range all {
-			m.sending.end(p.ID)
-		}
-	}()
+	defer m.endSending(all)
 	ctx, cancel := outlive(ctx, m.timing.grace)
 	defer cancel()
 	var notified, rest []heldNotice
@@ -60,7 +56,9 @@ func (m *Mailer) sendAll(ctx context.Context, all []heldNotice) {
 		}
 	}
 	if len(rest) > 0 {
-		if threads := m.threads(ctx, rest); len(threads) > 0 {
+		threads, records := m.threads(ctx, rest)
+		defer m.endSending(records)
+		if len(threads) > 0 {
 			m.sendThreads(ctx, threads, new(int))
 		}
 	}
@@ -69,6 +67,13 @@ func (m *Mailer) sendAll(ctx context.Context, all []heldNotice) {
 			m.put(p.Notice, p.task, 0)
 		}
 	})
+}
+
+// endSending lets others send these notices.
+func (m *Mailer) endSending(all []heldNotice) {
+	for _, p := range all {
+		m.sending.end(p.ID)
+	}
 }
 
 // sendThreads makes one attempt to send one mail. If the server rejects its content, it sends each half by itself. rejected

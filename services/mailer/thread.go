@@ -23,8 +23,9 @@ type thread struct {
 }
 
 // threads groups the notices for one recipient by outage or trouble, and adds those that wait as records about the same. If the
-// notice of the end covers a thread, it settles that thread and leaves it out.
-func (m *Mailer) threads(ctx context.Context, all []heldNotice) (out []thread) {
+// notice of the end covers a thread, it settles that thread and leaves it out. It also returns all records that it has added: the
+// caller ends their sending.
+func (m *Mailer) threads(ctx context.Context, all []heldNotice) (out []thread, records []heldNotice) {
 	by := map[string]int{}
 	for _, p := range slices.Concat(all, m.waitingForHost(ctx, all)) {
 		id, _ := backlog.Thread(&p.Notice)
@@ -47,6 +48,7 @@ func (m *Mailer) threads(ctx context.Context, all []heldNotice) (out []thread) {
 			out[i].opening, answers = m.unsentOpening(ctx, out[i])
 		}
 	}
+	records = slices.DeleteFunc(noticesOf(out), func(p heldNotice) bool { return !p.isRecord() })
 	over := m.readEnds(ctx, out)
 	left := out[:0]
 	for _, t := range out {
@@ -61,7 +63,7 @@ func (m *Mailer) threads(ctx context.Context, all []heldNotice) (out []thread) {
 		t.end = end
 		left = append(left, t)
 	}
-	return left
+	return left, records
 }
 
 // waitingAbout reads the waiting notices of the same thread. It reports whether the log answers.
@@ -103,10 +105,15 @@ func (m *Mailer) unsentOpening(ctx context.Context, t thread) (opening *events.N
 	return nil, true
 }
 
-// waitingNotice reads a notice that waits as a record, to send it with another one.
+// waitingNotice reads a notice that waits as a record, to send it with another one, and begins its sending. If it is being sent
+// already, the error is bus.ErrNotFound, as for one that was sent.
 func (m *Mailer) waitingNotice(ctx context.Context, id string) (heldNotice, error) {
+	if !m.sending.beginWithoutQueue(id) {
+		return heldNotice{}, bus.ErrNotFound
+	}
 	w, err := m.readUnsent(ctx, id)
 	if err != nil {
+		m.sending.end(id)
 		return heldNotice{}, err
 	}
 	return heldNotice{
