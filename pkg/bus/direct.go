@@ -168,8 +168,9 @@ func (b *Bus) endOfPage(msg *nats.Msg, status string, req *directReq) (more bool
 		}
 		pending, err := strconv.ParseUint(msg.Header.Get("Nats-Num-Pending"), 10, 64)
 		return pending > 0, err
-	case "404": // nothing there
-		return false, nil
+	case "404": // Nothing is there. A copy that is behind the one of the first page says that too, so it is asked for what it has.
+		more, req.UpTo = req.UpTo != 0, 0
+		return more, nil
 	case "413":
 		return false, errTooMany
 	case "503":

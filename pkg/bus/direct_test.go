@@ -15,9 +15,11 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 )
 
-// lossyLine is between a client and its member. It loses one message, as a connection does that breaks and is made again.
+// lossyLine is between a client and its member. It loses one message, as a connection does that breaks and is made again, or
+// changes one.
 type lossyLine struct {
-	lose atomic.Pointer[string] // the next message with this text is lost; nil: none
+	lose   atomic.Pointer[string]    // the next message with this text is lost; nil: none
+	change atomic.Pointer[[2]string] // the first text is replaced once by the second, which is as long; nil: none
 }
 
 // connectLossy returns a client of a member, and the line between them.
@@ -52,6 +54,10 @@ func (l *lossyLine) serve(near net.Conn, addr string) {
 		if text := l.lose.Load(); text != nil && bytes.Contains(frame, []byte(*text)) {
 			l.lose.Store(nil)
 			continue
+		}
+		if c := l.change.Load(); c != nil && bytes.Contains(frame, []byte(c[0])) {
+			l.change.Store(nil)
+			frame = bytes.Replace(frame, []byte(c[0]), []byte(c[1]), 1)
 		}
 		_, _ = near.Write(frame)
 	}
@@ -105,4 +111,19 @@ func TestReadLosesAMessage(t *testing.T) {
 		propose(t, b, opened(check(hostN(i)), "n0"), 0)
 	}
 	readsDespiteLosses(t, b, n, n, 0, 2, n-1)
+}
+
+// The first page of a read comes from a copy that has one event more than the copy that answers next.
+func TestReadContinuesAtACopyThatIsBehind(t *testing.T) {
+	t.Parallel()
+	const n = 300
+	b := bustest.New(t, 1).Bus(0)
+	for i := range n {
+		propose(t, b, opened(check(hostN(i)), "n0"), 0)
+	}
+	client, line := connectLossy(t, b)
+	line.change.Store(&[2]string{"Nats-UpTo-Sequence: 300", "Nats-UpTo-Sequence: 301"})
+	if last, err := client.LastOutages(within(t)); err != nil || len(last) != n {
+		t.Errorf("the last events of %d checks (%v), want %d", len(last), err, n)
+	}
 }
