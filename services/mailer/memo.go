@@ -36,15 +36,17 @@ func (m *memo) forget(id string) {
 	delete(m.texts, id)
 }
 
-// inHand has the ids of the notices that this mailer is sending, from the queue or without it. Its zero value is empty. It is safe for
-// concurrent use.
+// inHand has the ids of the notices that this mailer is sending, from the queue, without it, or as a record. Its zero value is empty.
+// It is safe for concurrent use.
 type inHand struct {
-	mu  sync.Mutex
-	ids map[string]chan struct{} // nil: from the queue; otherwise it is closed at the end
+	mu      sync.Mutex
+	ids     map[string]chan struct{} // nil: from the queue; otherwise it is closed at the end
+	records map[string]int           // how many mails take a record along
 }
 
-// begin is for a notice from the queue. It returns false if that is being sent from the queue already, or if ctx ends. Otherwise the
-// caller calls end. It waits for an attempt without the queue: that may fail, and the queue may not hand the notice out again.
+// begin is for a notice from the queue. It returns false if that is being sent from the queue or as a record, or if ctx ends.
+// Otherwise the caller calls end. It waits for an attempt without the queue: that may fail, and the queue may not hand the notice out
+// again.
 func (h *inHand) begin(ctx context.Context, id string) bool {
 	for {
 		ended, ok := h.take(id, nil)
@@ -59,8 +61,7 @@ func (h *inHand) begin(ctx context.Context, id string) bool {
 	}
 }
 
-// beginWithoutQueue is also for a record that goes with another notice. It returns false if the notice is being sent already. Otherwise
-// the caller calls end.
+// beginWithoutQueue returns false if the notice is being sent already. Otherwise the caller calls end.
 func (h *inHand) beginWithoutQueue(id string) bool {
 	_, ok := h.take(id, make(chan struct{}))
 	return ok
@@ -70,7 +71,7 @@ func (h *inHand) beginWithoutQueue(id string) bool {
 func (h *inHand) take(id string, entry chan struct{}) (other chan struct{}, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if other, taken := h.ids[id]; taken {
+	if other, taken := h.ids[id]; taken || h.records[id] > 0 {
 		return other, false
 	}
 	if h.ids == nil {
@@ -87,4 +88,27 @@ func (h *inHand) end(id string) {
 		close(ended)
 	}
 	delete(h.ids, id)
+}
+
+// beginRecord returns false if the notice is being sent in another way. Otherwise the caller calls endRecord. Several mails may take the
+// same record along: if a slow one fails, the end of an outage must not come after the beginning of the next one.
+func (h *inHand) beginRecord(id string) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if _, taken := h.ids[id]; taken {
+		return false
+	}
+	if h.records == nil {
+		h.records = map[string]int{}
+	}
+	h.records[id]++
+	return true
+}
+
+func (h *inHand) endRecord(id string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.records[id]--; h.records[id] <= 0 {
+		delete(h.records, id)
+	}
 }

@@ -384,10 +384,12 @@ func TestRecordIsQueuedWhileItIsSent(t *testing.T) {
 			var sending sync.WaitGroup
 			sending.Go(first)
 			<-reached
-			sending.Go(second)
-			time.Sleep(100 * time.Millisecond) // That nothing happens can't be waited for.
+			second() // It doesn't wait for the mail that hangs.
 			close(proceed)
 			sending.Wait()
+			if len(b.sending.ids)+len(b.sending.records) > 0 {
+				t.Errorf("still being sent: %v, %v", b.sending.ids, b.sending.records)
+			}
 			if n := b.log.Count("closed: notified"); n != 1 {
 				t.Errorf("the end was sent %d times, in %d mails", n, len(in.All()))
 			}

@@ -44,7 +44,11 @@ func (m *Mailer) sendAll(ctx context.Context, all []heldNotice) {
 	if len(all) == 0 {
 		return
 	}
-	defer m.endSending(all)
+	defer func() {
+		for _, p := range all {
+			m.sending.end(p.ID)
+		}
+	}()
 	ctx, cancel := outlive(ctx, m.timing.grace)
 	defer cancel()
 	var notified, rest []heldNotice
@@ -57,7 +61,11 @@ func (m *Mailer) sendAll(ctx context.Context, all []heldNotice) {
 	}
 	if len(rest) > 0 {
 		threads, records := m.threads(ctx, rest)
-		defer m.endSending(records)
+		defer func() {
+			for _, p := range records {
+				m.sending.endRecord(p.ID)
+			}
+		}()
 		if len(threads) > 0 {
 			m.sendThreads(ctx, threads, new(int))
 		}
@@ -67,13 +75,6 @@ func (m *Mailer) sendAll(ctx context.Context, all []heldNotice) {
 			m.put(p.Notice, p.task, 0)
 		}
 	})
-}
-
-// endSending lets others send these notices.
-func (m *Mailer) endSending(all []heldNotice) {
-	for _, p := range all {
-		m.sending.end(p.ID)
-	}
 }
 
 // sendThreads makes one attempt to send one mail. If the server rejects its content, it sends each half by itself. rejected
@@ -111,7 +112,7 @@ func (m *Mailer) sendThreads(ctx context.Context, threads []thread, rejected *in
 // leaveOutSettled settles the notices that this mailer need not send now, and returns the rest. The caller ends their sending.
 func (m *Mailer) leaveOutSettled(ctx context.Context, all []heldNotice) (rest []heldNotice) {
 	for _, p := range all {
-		if !m.sending.begin(ctx, p.ID) { // The bus has delivered it once more meanwhile, because this process stood still.
+		if !m.sending.begin(ctx, p.ID) { // It goes with another mail as a record, or came again while this process stood still.
 			m.put(p.Notice, p.task, m.timing.first)
 			continue
 		}

@@ -106,14 +106,14 @@ func (m *Mailer) unsentOpening(ctx context.Context, t thread) (opening *events.N
 }
 
 // waitingNotice reads a notice that waits as a record, to send it with another one, and begins its sending. If it is being sent
-// already, the error is bus.ErrNotFound, as for one that was sent.
+// in another way, the error is bus.ErrNotFound, as for one that was sent.
 func (m *Mailer) waitingNotice(ctx context.Context, id string) (heldNotice, error) {
-	if !m.sending.beginWithoutQueue(id) {
+	if !m.sending.beginRecord(id) {
 		return heldNotice{}, bus.ErrNotFound
 	}
 	w, err := m.readUnsent(ctx, id)
 	if err != nil {
-		m.sending.end(id)
+		m.sending.endRecord(id)
 		return heldNotice{}, err
 	}
 	return heldNotice{
