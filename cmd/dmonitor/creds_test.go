@@ -52,7 +52,7 @@ func TestForeignReader(t *testing.T) {
 		t.Fatal(err)
 	}
 	refused := make(chan error, 8)
-	nc, err := nats.Connect(b.ClientURL(), nats.UserCredentials(file), nats.RootCAs(file),
+	nc, err := nats.Connect(b.ClientURL(), nats.UserCredentials(file), nats.RootCAs(file), nats.Timeout(patience),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { refused <- err }))
 	if err != nil {
 		t.Fatal(err)
@@ -112,7 +112,7 @@ func TestOperatorRights(t *testing.T) {
 		t.Fatal(err)
 	}
 	refused := make(chan error, 8)
-	nc, err := nats.Connect(b.ClientURL(), nats.UserCredentials(file), nats.RootCAs(file),
+	nc, err := nats.Connect(b.ClientURL(), nats.UserCredentials(file), nats.RootCAs(file), nats.Timeout(patience),
 		nats.CustomInboxPrefix(events.InboxPrefix(events.CredentialOperator, "ann")),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { refused <- err }))
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 
 // The system account may remove members, so nobody from outside may use it.
 func systemAccount(t *testing.T, c *bustest.Cluster) {
-	var trust []nats.Option
+	trust := []nats.Option{nats.Timeout(bustest.Patience)}
 	if c.Options(0).Key != nil {
 		trust = append(trust, nats.Secure(c.Options(0).Key().DialTLS()))
 	}

@@ -163,7 +163,7 @@ func mint(t *testing.T, r *key.Ring, kind events.CredentialKind, name string) *k
 func credsOptions(c *key.Creds) []nats.Option {
 	return []nats.Option{
 		nats.UserJWT(c.JWT, c.Sign), nats.Secure(c.TLS()), nats.MaxReconnects(-1), nats.ReconnectWait(50 * time.Millisecond),
-		nats.IgnoreAuthErrorAbort(), nats.CustomInboxPrefix(events.InboxPrefix(c.Kind, c.Name)),
+		nats.IgnoreAuthErrorAbort(), nats.CustomInboxPrefix(events.InboxPrefix(c.Kind, c.Name)), nats.Timeout(bustest.Patience),
 	}
 }
 
