@@ -23,11 +23,12 @@ import (
 // Time limits. A silent link is given up after two pings of a second each. That finds a cut in about 2.5 s (measured); the
 // server's defaults take over 20 s.
 const (
-	pingInterval  = time.Second
-	maxPings      = 2
-	writeDeadline = 2 * time.Second
-	startWait     = 10 * time.Second
-	startTry      = 50 * time.Millisecond
+	pingInterval = time.Second
+	maxPings     = 2
+	routeWrite   = 2 * time.Second
+	clientWrite  = 10 * time.Second // Longer: a process that stands still for a moment must not lose the connection to its own server.
+	startWait    = 10 * time.Second
+	startTry     = 50 * time.Millisecond
 )
 
 // routePool is how many connections two members have, besides one for the server's own messages. It must be the same in all versions: a
@@ -186,7 +187,7 @@ func (o Options) config(client, cluster listener) (*server.Options, error) {
 		MaxPayload: int32(o.MaxPayload),
 		JetStream:  true, SyncAlways: true,
 		JetStreamMaxStore: maxStore, JetStreamMaxMemory: maxMemory,
-		PingInterval: pingInterval, MaxPingsOut: maxPings, WriteDeadline: writeDeadline,
+		PingInterval: pingInterval, MaxPingsOut: maxPings, WriteDeadline: clientWrite,
 	}
 	if !o.clustered() {
 		return conf, nil
@@ -200,7 +201,7 @@ func (o Options) config(client, cluster listener) (*server.Options, error) {
 	conf.Cluster = server.ClusterOpts{
 		Name: Cluster, Host: cluster.host, Port: cluster.port,
 		Advertise: o.Advertise, NoAdvertise: true, // clients stay with the member they know
-		PingInterval: pingInterval, MaxPingsOut: maxPings, PoolSize: routePool,
+		PingInterval: pingInterval, MaxPingsOut: maxPings, WriteDeadline: routeWrite, PoolSize: routePool,
 	}
 	return conf, nil
 }
