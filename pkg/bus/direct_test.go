@@ -76,6 +76,16 @@ func readFrame(r *bufio.Reader) ([]byte, error) {
 	return append(line, message...), err
 }
 
+// memberWithOutages returns a lone member whose log has an outage for each of n hosts.
+func memberWithOutages(t *testing.T, n int) *bus.Bus {
+	t.Helper()
+	b := bustest.New(t, 1).Bus(0)
+	for i := range n {
+		propose(t, b, opened(check(hostN(i)), "n0"), 0)
+	}
+	return b
+}
+
 // readsDespiteLosses checks that a client gets all events of a log, although the one about a host is lost on the way.
 func readsDespiteLosses(t *testing.T, member *bus.Bus, checks, events int, hosts ...int) {
 	t.Helper()
@@ -106,22 +116,14 @@ func readsDespiteLosses(t *testing.T, member *bus.Bus, checks, events int, hosts
 func TestReadLosesAMessage(t *testing.T) {
 	t.Parallel()
 	const n = 5
-	b := bustest.New(t, 1).Bus(0)
-	for i := range n {
-		propose(t, b, opened(check(hostN(i)), "n0"), 0)
-	}
-	readsDespiteLosses(t, b, n, n, 0, 2, n-1)
+	readsDespiteLosses(t, memberWithOutages(t, n), n, n, 0, 2, n-1)
 }
 
 // The first page of a read comes from a copy that has one event more than the copy that answers next.
 func TestReadContinuesAtACopyThatIsBehind(t *testing.T) {
 	t.Parallel()
 	const n = 300
-	b := bustest.New(t, 1).Bus(0)
-	for i := range n {
-		propose(t, b, opened(check(hostN(i)), "n0"), 0)
-	}
-	client, line := connectLossy(t, b)
+	client, line := connectLossy(t, memberWithOutages(t, n))
 	line.change.Store(&[2]string{"Nats-UpTo-Sequence: 300", "Nats-UpTo-Sequence: 301"})
 	if last, err := client.LastOutages(within(t)); err != nil || len(last) != n {
 		t.Errorf("the last events of %d checks (%v), want %d", len(last), err, n)
