@@ -3,6 +3,7 @@ package bus_test
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"io"
 	"net"
 	"strconv"
@@ -35,7 +36,7 @@ func connectLossy(t *testing.T, member *bus.Bus) (*bus.Bus, *lossyLine) {
 		}
 	}()
 	client := openReady(t, bus.Options{Node: "client", URL: "nats://" + ln.Addr().String()})
-	t.Cleanup(func() { _ = client.Close(t.Context()) })
+	t.Cleanup(func() { _ = client.Close(context.WithoutCancel(t.Context())) })
 	return client, line
 }
 
@@ -127,5 +128,8 @@ func TestReadContinuesAtACopyThatIsBehind(t *testing.T) {
 	line.change.Store(&[2]string{"Nats-UpTo-Sequence: 300", "Nats-UpTo-Sequence: 301"})
 	if last, err := client.LastOutages(within(t)); err != nil || len(last) != n {
 		t.Errorf("the last events of %d checks (%v), want %d", len(last), err, n)
+	}
+	if line.change.Load() != nil {
+		t.Error("no page was changed, so nothing was tested")
 	}
 }
