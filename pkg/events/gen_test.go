@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -15,10 +17,13 @@ import (
 // gen makes random messages: with valid names and enums, but arbitrary text and times.
 type gen struct{ *rand.Rand }
 
-// eachSeed runs a test with some fixed seeds and a random one. A failure shows the seed.
+// eachSeed runs a test with some fixed seeds, and with the seed of all property tests if make has set it. A failure shows the seed.
 func eachSeed(t *testing.T, n int, property func(t *testing.T, g gen)) {
 	t.Helper()
-	seeds := []uint64{rand.Uint64()}
+	var seeds []uint64
+	if seed, err := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64); err == nil && seed >= uint64(n) {
+		seeds = append(seeds, seed)
+	}
 	for i := range uint64(n) {
 		seeds = append(seeds, i)
 	}

@@ -23,7 +23,26 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// No story breaks a rule. A seed that has found a bug stays here for ever.
+// failedOnce has every seed whose story has ever broken a rule. Add each new one, with the fault that it found.
+var failedOnce = []uint64{
+	31,   // An arbiter that had been frozen took results from half a minute for votes of one moment.
+	566,  // People were notified of an outage without a majority, and never of its end.
+	1546, // An arbiter took an OK from before a pause for newer than the votes in the log, and closed the outage.
+}
+
+// The stories that once broke a rule break none.
+func TestStoriesThatFailedOnce(t *testing.T) {
+	if *seed != 0 {
+		return // TestStories plays that story alone.
+	}
+	for _, s := range failedOnce {
+		for _, f := range New(s).Run() {
+			t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
+		}
+	}
+}
+
+// No story breaks a rule.
 func TestStories(t *testing.T) {
 	if *seed != 0 {
 		w := New(*seed)
