@@ -15,7 +15,7 @@ MODULES  := . ./tests
 PACKAGES := ./... ./tests/...
 MAINS    := $(dir $(wildcard ./cmd/*/main.go ./services/*/cmd/*/main.go ./plugins/cmd/*/main.go ./demo/cmd/*/main.go))
 
-# RACE=1 uses the race detector, which takes several times as much processor time, and needs a C compiler. The gate sets it.
+# RACE=1 uses the race detector, which takes several times as much processor time, and needs a C compiler.
 RACE ?=
 
 # All targets compile as the released programs are compiled: without C, without the names of this machine's folders, and without
@@ -33,6 +33,11 @@ TAGS := bench,browser,cluster,compose,deb,elections,install,metrics,mta,netns,pl
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
+# Property tests have a fixed seed, so that the same code gets the same verdict. SEED=7 gives them another one. Go's cache of passed
+# tests doesn't know the seed, so it isn't used then.
+SEED ?= 0
+export RAPID_SEED := $(if $(filter 0,$(SEED)),1,$(SEED))
+TEST += $(if $(filter 0,$(SEED)),,-count=1)
 # How long each fuzz target runs: a time, or a number of inputs such as 20000x.
 FUZZTIME ?= 10s
 COMPOSE  ?= $(shell docker compose version >/dev/null 2>&1 && echo docker compose || echo docker-compose)
@@ -72,12 +77,13 @@ GATE  = %/tests/gate %/tests/supply
 test-gate: ## the tests of the gate's own scripts and tools
 	$(TEST) -count=1 $(TESTFLAGS) ./tests/gate ./tests/supply
 
-# The packages with tests that wait for elections and time-outs of real members.
-ELECTIONS = $(sort $(dir $(shell grep -rl --include='*_test.go' '^//go:build elections' cmd pkg services plugins)))
+# The files with tests that wait for elections and time-outs of real members.
+ELECTIONS = $(shell grep -rl --include='*_test.go' '^//go:build elections' cmd demo pkg services plugins)
 
 .PHONY: test-elections
 test-elections: ## the tests that wait for elections and time-outs, which "make test" leaves out
-	$(TEST) -tags elections -count=1 -timeout 25m $(TESTFLAGS) $(addprefix ./,$(ELECTIONS))
+	$(TEST) -tags elections -count=1 -timeout 24m $(addprefix ./,$(sort $(dir $(ELECTIONS)))) \
+	  -run "^($$(awk -F '[ (]' '/^func (Test|Fuzz)/ { print $$2 }' $(ELECTIONS) | paste -sd '|'))\$$" $(TESTFLAGS)
 
 # The tests about large numbers, which "make test" runs with few: their files and names.
 VOLUMES = $(shell grep -rl --include='*_test.go' testkit.Volume cmd pkg services plugins)
@@ -95,7 +101,7 @@ test-install: ## "go install" of the latest commit from a git URL, and the demo 
 .PHONY: test-cluster
 test-cluster: ROUNDS = 6
 test-cluster: ## real nodes on this machine, killed, frozen and restarted (6 minutes)
-	$(GO) test -tags cluster -count=1 -v -parallel 6 -timeout 24m $(TESTFLAGS) ./tests/cluster -rounds $(ROUNDS)
+	$(GO) test -tags cluster -count=1 -v -parallel 6 -timeout 24m $(TESTFLAGS) ./tests/cluster -rounds $(ROUNDS) -seed $(SEED)
 
 .PHONY: test-compose
 test-compose: ## the containers: an outage, its mail, and the same with one node killed
@@ -176,7 +182,6 @@ COMMA   := ,
 # "make sim" simulates SEEDS stories, beginning with number FIRST. With SEED it simulates only that one, and prints it.
 SEEDS ?= 3000
 FIRST ?= 1
-SEED  ?= 0
 
 .PHONY: sim
 sim: ## thousands of simulated faults; SEED=7 prints one

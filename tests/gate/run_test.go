@@ -3,76 +3,66 @@ package gate
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 )
 
-// TestRun: the gate runs every stage even if another one failed, and fails if any stage failed. At the end it repeats why,
-// and lists what could not be checked. The stages are stubs here.
+// TestRun: both scripts run every stage even if another one failed, and fail if any stage failed. At the end they repeat why,
+// and list what could not be checked. The stages are stubs here.
 func TestRun(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		make, docker string
+		script, make string
 		code         int
 		want         []string
 	}{
 		"all fine": {
-			"echo ran $1", "exit 0", 0,
-			[]string{"ran test\n", "ran test-compose\n", "ran bench\n", "all N stages are fine"},
+			".ci/run", "echo ran $1", 0,
+			[]string{"ran test\n", "ran test-cluster\n", "ran demo --once\n", "all N stages are fine"},
 		},
 		"the tests fail": {
-			"echo ran $1; [ $1 != test ]", "exit 0", 1,
-			[]string{"ran lint\n", "ran bench\n", "FAIL (exit code 1)   test ", "fine                 lint ", "1 of N stages failed"},
+			".ci/run", "echo ran $1; [ $1 != test ] || echo $* | grep -q RACE=1", 1,
+			[]string{"ran lint\n", "ran test-upgrade\n", "FAIL (exit code 1)   test ", "fine                 lint ", "1 of N stages failed"},
 		},
 		"the last one fails": {
-			"echo ran $1; [ $1 != bench ]", "exit 0", 1,
+			".ci/long", "echo ran $1; [ $1 != bench ]", 1,
 			[]string{"FAIL (exit code 1)   bench ", "1 of N stages failed"},
 		},
+		"real nodes fail": {
+			".ci/run", "[ $1 != test-cluster ] || echo $* | grep -q exec=", 1,
+			[]string{"FAIL (exit code 1)   cluster ", "fine                 demo ", "1 of N stages failed"},
+		},
 		"a stage runs out of time": {
-			"echo ran $1; [ $1 != lint ] || exit 124", "exit 0", 1,
+			".ci/run", "echo ran $1; [ $1 != lint ] || exit 124", 1,
 			[]string{"FAIL (out of time)   lint ", "1 of N stages failed"},
 		},
 		"the end says why": {
-			`[ $1 != test ] || { printf -- '--- FAIL: TestA (0.1s)\n    a_test.go:7: want 1\n        {"level":"info"}\nok  b\nFAIL\tx\t1s\n'; exit 2; }`, "exit 0", 1,
+			".ci/run", `[ $1 != test ] || echo $* | grep -q RACE=1 || { printf -- '--- FAIL: TestA (0.1s)\n    a_test.go:7: want 1\n        {"level":"info"}\nok  b\nFAIL\tx\t1s\n'; exit 2; }`, 1,
 			[]string{"\ntest: --- FAIL: TestA (0.1s)\ntest:     a_test.go:7: want 1\ntest: FAIL\tx\t1s\n1 of N stages failed"},
 		},
 		"it says why of a test that talks, too": {
-			`[ $1 != test-mta ] || { printf -- '=== RUN   TestA\n    a_test.go:7: well\n    a_test.go:8: want 1\n=== CONT  TestB\n    b_test.go:7: well\n` +
+			".ci/long", `[ "$*" != test-mta ] || { printf -- '=== RUN   TestA\n    a_test.go:7: well\n    a_test.go:8: want 1\n=== CONT  TestB\n    b_test.go:7: well\n` +
 				`=== NAME  TestA\n    a_test.go:9: log of node-1:\n        {"level":"info"}\n    node.go:9: a was at the end: 0; its log:\n` +
-				`--- FAIL: TestA (0.1s)\n=== NAME  TestB\n    b_test.go:8: well\n--- PASS: TestB (0.1s)\n'; exit 2; }`, "exit 0", 1,
+				`--- FAIL: TestA (0.1s)\n=== NAME  TestB\n    b_test.go:8: well\n--- PASS: TestB (0.1s)\n'; exit 2; }`, 1,
 			[]string{"\nmta:     a_test.go:7: well\nmta:     a_test.go:8: want 1\nmta: --- FAIL: TestA (0.1s)\n1 of N stages failed"},
 		},
 		"it has the input that a fuzz target failed with": {
-			`[ $1 != fuzz ] || { printf 'failing input a/1:\ngo test fuzz v1\nstring("x")\n--- FuzzB\nran\n'; exit 2; }`, "exit 0", 1,
+			".ci/long", `[ $1 != fuzz ] || { printf 'failing input a/1:\ngo test fuzz v1\nstring("x")\n--- FuzzB\nran\n'; exit 2; }`, 1,
 			[]string{"\nfuzz: failing input a/1:\nfuzz: go test fuzz v1\nfuzz: string(\"x\")\n1 of N stages failed"},
 		},
 		"something can't be checked": {
-			`[ $1 != vuln ] || echo "NOT CHECKED: known vulnerabilities"`, "exit 0", 0,
+			".ci/long", `[ $1 != vuln ] || echo "NOT CHECKED: known vulnerabilities"`, 0,
 			[]string{"=== summary", "NOT CHECKED: known vulnerabilities\nall N stages are fine"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			source, err := os.ReadFile("../../.ci/run")
-			if err != nil {
-				t.Fatal(err)
-			}
-			run := filepath.Join(dir, ".ci/run")
-			program(t, dir, ".ci/need", "exit 0")
-			program(t, dir, ".ci/retry", `exec "$@"`)
-			program(t, dir, ".ci/in-memory", `exec "$@"`)
-			executable(t, run, string(source))
-			program(t, dir, "bin/make", c.make)
-			program(t, dir, "bin/docker", c.docker)
-			program(t, dir, "bin/go", "echo go version stub")
-			code, out := execute(t, dir, []string{"PATH=" + dir + "/bin:" + os.Getenv("PATH"), "GATE_CACHE=" + dir + "/kept"}, run)
+			code, out := newClone(t, c.make).sh(c.script)
 			if code != c.code {
 				t.Errorf("exit code %d, want %d; it printed:\n%s", code, c.code, out)
 			}
-			n := strconv.Itoa(len(regexp.MustCompile(`(?m)^\s*stage [a-z]`).FindAllString(string(source), -1)))
+			n := strconv.Itoa(len(begun(out)))
 			for _, want := range c.want {
 				want = strings.ReplaceAll(want, " N ", " "+n+" ")
 				if !strings.Contains(out, want) {
@@ -88,16 +78,8 @@ func TestRunSharesCache(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	kept := filepath.Join(dir, "kept")
-	source, err := os.ReadFile("../../.ci/run")
-	if err != nil {
-		t.Fatal(err)
-	}
-	beginning, _, found := strings.Cut(string(source), "\n# stage NAME")
-	if !found {
-		t.Fatal("the function stage has another comment now")
-	}
 	run := filepath.Join(dir, "clone", ".ci", "run")
-	executable(t, run, beginning)
+	executable(t, run, "#!/bin/bash\ncd "+dir+"/clone\n"+read(t, filepath.Join(tree, ".ci/stages.sh"))+"begin ci 1\n")
 	for _, c := range []struct {
 		name, before string
 		shared       bool
