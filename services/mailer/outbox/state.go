@@ -1,0 +1,179 @@
+package outbox
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
+)
+
+// Options set up a State.
+type Options struct {
+	Node     string
+	Server   string // the name of this node's mail server
+	Flapping int    // see quiet.New
+	Timing   Timing
+	Journal  []events.Told // what the journal had at the start
+	// Traits returns what is special about a recipient's channel. It must always return the same; nil: nothing is special.
+	Traits func(recipient string) Traits
+}
+
+// Traits is what is special about a channel.
+type Traits struct {
+	Apart     bool // each outage has a message of its own there, so nothing waits for other checks of the host
+	Incidents bool // it is an incident manager, which is notified of acknowledgements
+}
+
+// State is all that one mailer knows about notifications. It is not safe for concurrent use.
+type State struct {
+	Options
+	now, started time.Time
+	stopped      time.Time // when Stop came; zero: it hasn't
+	count        uint64    // for ids and orders
+	effects      []Effect
+	calls        map[uint64]func(Result) // what follows from the result of each effect that is under way
+	alarms       alarms
+	reported     map[string]*alarm // the problems of this mailer, by key
+
+	catalog *events.Catalog // nil: it isn't known yet
+	book    *quiet.Book
+	table
+	reader
+	waitingRoom
+	sender
+	turns
+	lookout
+}
+
+// mostWork is how many alarms and topics one step handles at most. The next step goes on with the rest.
+const mostWork = 500
+
+// New returns the state of a mailer that starts now. The caller has subscribed to all messages.
+func New(o Options, now time.Time) *State {
+	if o.Traits == nil {
+		o.Traits = func(string) Traits { return Traits{} }
+	}
+	s := &State{
+		Options: o, now: now, started: now, calls: map[uint64]func(Result){}, reported: map[string]*alarm{}, book: quiet.New(o.Node, o.Flapping),
+		table: newTable(), waitingRoom: newWaitingRoom(), sender: newSender(), turns: newTurns(o.Node), lookout: newLookout(),
+	}
+	s.recall(o.Journal)
+	s.Journal = nil
+	Gap{}.apply(s)
+	s.answer(events.ToldAsk{}) // The others may have asked before this mailer could hear them.
+	return s
+}
+
+// Step takes an input.
+func (s *State) Step(in Input, now time.Time) {
+	paused := now.Sub(s.now) > pause
+	s.now = now
+	if paused {
+		s.resume()
+	}
+	in.apply(s)
+	for range mostWork {
+		if len(s.dirty) > 0 {
+			s.refresh(s.nextDirty())
+			continue
+		}
+		if len(s.alarms) == 0 || s.alarms[0].at.After(now) {
+			break
+		}
+		a := s.alarms[0]
+		ring := a.ring
+		s.unset(a)
+		ring()
+	}
+}
+
+// Ready returns the effects since its last call.
+func (s *State) Ready() []Effect {
+	all := s.effects
+	s.effects = nil
+	return all
+}
+
+// Next returns when the next Tick is needed; the zero time: only each second.
+func (s *State) Next() time.Time {
+	switch {
+	case len(s.dirty) > 0:
+		return s.now
+	case len(s.alarms) > 0:
+		return s.alarms[0].at
+	default:
+		return time.Time{}
+	}
+}
+
+// Idle reports whether this mailer has no notice in its hands, and has written its journal.
+func (s *State) Idle() bool { return s.hands == 0 && !s.writing }
+
+// Covered returns until when a silence or a maintenance window covers a check.
+func (s *State) Covered(c events.Check, now time.Time) (until time.Time, covered bool) {
+	cover, covered := s.book.Planned(c, now)
+	return cover.Until, covered
+}
+
+func (Tick) apply(*State) {}
+
+func (r Result) apply(s *State) {
+	if then := s.calls[r.ID]; then != nil {
+		delete(s.calls, r.ID)
+		then(r)
+	}
+}
+
+// do asks for an effect that has no result.
+func (s *State) do(a Action) { s.effects = append(s.effects, Effect{Do: a}) }
+
+// call asks for an effect, and returns its id.
+func (s *State) call(a Action, then func(Result)) uint64 {
+	s.count++
+	s.calls[s.count] = then
+	s.effects = append(s.effects, Effect{ID: s.count, Do: a})
+	return s.count
+}
+
+// note returns a line for the log about a story; nil: about none.
+func note(level Level, x *story, format string, args ...any) Note {
+	n := Note{Level: level, Text: fmt.Sprintf(format, args...)}
+	switch {
+	case x == nil:
+	case x.topic.isCheck():
+		n.Check, n.Outage = x.topic.check, x.id
+	case x.topic.isTrouble():
+		n.Trouble = x.topic.trouble.String()
+	default:
+		n.Bulletin = x.id
+	}
+	return n
+}
+
+// because adds an error.
+func (n Note) because(err string) Note { n.Error = err; return n }
+
+// The keys of the problems that a State reports.
+const (
+	StoreProblem = "store waiting notifications"
+	QueueProblem = "queue notifications"
+)
+
+// report reports a problem that appears again with each attempt. If another mailer succeeds, there is no next attempt here. So the
+// problem is resolved unless it appears again within a while.
+func (s *State) report(key string, within time.Duration, p events.Problem) {
+	if s.reported[key] == nil {
+		s.reported[key] = new(alarm)
+		s.do(Report{key, &p})
+	}
+	s.set(s.reported[key], s.now.Add(within), func() { s.resolve(key) })
+}
+
+func (s *State) resolve(key string) {
+	if a := s.reported[key]; a != nil {
+		s.unset(a)
+		delete(s.reported, key)
+		s.do(Report{Key: key})
+	}
+}

@@ -1,0 +1,80 @@
+package outbox
+
+import (
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/batch"
+)
+
+// Timing holds the durations that tests with a real bus shorten.
+type Timing struct {
+	First, Longest time.Duration // delay before the second attempt, doubling up to Longest
+	Server         time.Duration // the longest delay while a server is away: the attempts find out when it works again
+	Again          time.Duration // how soon a recipient is tried again because mails for others are accepted
+	GiveUp         time.Duration // how long a notice is tried, counted from when it was first queued
+	Unreached      time.Duration // if somebody can't be reached for so long, others are notified instead
+
+	TakeOver time.Duration // how long the others wait for the mailer whose turn it is to claim a record
+	Claim    time.Duration // how long others respect a claim. Its owner renews it after a quarter of that, and trusts it for three.
+	Overtake time.Duration // how long a notice waits for an earlier one about the same check; an end waits ten times as long
+
+	Election time.Duration // how long a notice waits for the logs that know whether it was sent already
+	Courtesy time.Duration // how long anything waits for what only improves it
+	Stuck    time.Duration // if the bus gives no permit for so long, people are notified without it
+	Stale    time.Duration // people may have been notified of an older event without the queue
+	Ask      time.Duration // how long to wait for the other mailers' answers about that
+	Reread   time.Duration // how often the logs are read for what was missed
+	Look     time.Duration // how long a late notification waits for a new result of its check
+	Present  time.Duration // how long after its start a mailer knows which nodes are up
+
+	Host batch.Waits // for notices about other checks of the same host
+}
+
+// DefaultTiming is the timing of every mailer outside tests.
+var DefaultTiming = Timing{
+	First: 5 * time.Second, Longest: 15 * time.Minute, Server: time.Minute, Again: 30 * time.Second, GiveUp: 24 * time.Hour,
+	Unreached: 5 * time.Minute,
+	TakeOver:  15 * time.Second, Claim: 20 * time.Second, Overtake: 30 * time.Second,
+	Election: 12 * time.Second, Courtesy: 2 * time.Second, Stuck: events.UncommittedAfter, Stale: 20 * time.Second, Ask: time.Second,
+	Reread: 30 * time.Second, Look: 5 * time.Second, Present: 2 * events.PresenceInterval,
+	Host: batch.DefaultWaits,
+}
+
+// Durations that are the same in tests.
+const (
+	pause = 2 * time.Second  // between two steps: the process has stood still
+	fresh = 10 * time.Minute // after that, no mailer but the one that is handed an event computes its notices
+	keep  = 24 * time.Hour   // how long rows stay after their outage has ended
+	skew  = 10 * time.Second // by how much the clocks of two mailers may differ
+)
+
+// Delay returns how long a notice waits after this many attempts.
+func (t Timing) Delay(attempts int) time.Duration {
+	d := t.First
+	for i := 1; i < attempts && d < t.Longest; i++ {
+		d *= 2
+	}
+	return min(d, t.Longest)
+}
+
+// stepIn is how long a mailer leaves an event to the one that committed it, and to the one that is handed it.
+func (t Timing) stepIn() time.Duration { return t.Stuck * 2 / 3 }
+
+// retry is the pause before a call on the bus is made again.
+func (t Timing) retry() time.Duration { return t.First / 5 }
+
+// sooner returns the earlier of two moments. The zero time means never.
+func sooner(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
