@@ -802,6 +802,7 @@ components:
         remark: {$ref: '#/components/schemas/Id', description: 'Id of the remark that the notification was about, if any.'}
         trouble: {$ref: '#/components/schemas/Id', description: Id of the trouble's event. Then the next four fields are empty.}
         bulletin: {$ref: '#/components/schemas/Id', description: Key of the bulletin that the notification was. Then they are empty, too.}
+        corrects: {$ref: '#/components/schemas/Id', description: 'Id of an outdated notification that arrived late, and that this one corrected.'}
         outage: {$ref: '#/components/schemas/Id'}
         event: {$ref: '#/components/schemas/Event'}
         host: {$ref: '#/components/schemas/Host'}
@@ -899,6 +900,7 @@ components:
         after_ms: {$ref: '#/components/schemas/Millis', description: 'It is notified only of outages that last so long and that nobody has acknowledged.'}
         warnings: {type: string, description: 'How it is notified of warnings: now, daily or off. Missing: daily for operators.'}
         reports: {type: string, description: 'monthly: it gets a report about each month.'}
+        next_ms: {$ref: '#/components/schemas/Millis', description: 'Of a rota: its next person is notified this often, until somebody acknowledges.'}
         turn_reminder_ms: {$ref: '#/components/schemas/Millis', description: 'How long before a turn on call it is reminded of it.'}
         zone: {type: string, description: 'The time zone for what is sent at a time of day. Missing: UTC.'}
         edited: {type: string, format: date-time}

@@ -10,7 +10,10 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var recipientKeys = []string{"hosts", "tests", "operator", "else", "when", "after", "warnings", "reports", "turn_reminder"}
+var recipientKeys = []string{"hosts", "tests", "operator", "else", "when", "after", "next", "warnings", "reports", "turn_reminder"}
+
+// minNext is the shortest time between two people of a rota.
+const minNext = time.Second
 
 // choosing are the keys that say about what the recipient is notified. Without any of them, it is notified about everything.
 var choosing = []string{"hosts", "tests", "operator"}
@@ -45,6 +48,12 @@ func (l *lines) recipient(fields []field, address string, edited time.Time) even
 			r.When = l.hours(f)
 		case "after":
 			r.After = l.duration(f, "15m", 0, events.MaxAfter, 0)
+		case "next":
+			if events.RotaOf(address) == "" {
+				l.report(f.line, "next: only a rota has a next person", "move the line to "+AlertDir+"/"+events.RotaChannel+"/NAME, or write after to notify this recipient later")
+				continue
+			}
+			r.Next = l.duration(f, "10m", minNext, events.MaxAfter, 0)
 		case "warnings":
 			r.Warnings = oneWord(l, f, events.WarningModes)
 		case "reports":

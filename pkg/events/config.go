@@ -129,6 +129,7 @@ type Recipient struct {
 	Else         []string    `json:"else,omitempty"`             // who is notified if this recipient can't be reached; empty: the operators
 	When         []Window    `json:"when,omitempty"`             // the hours in which it is notified; empty: always
 	After        Millis      `json:"after_ms,omitempty"`         // it is notified only of outages that last so long and that nobody has acknowledged
+	Next         Millis      `json:"next_ms,omitempty"`          // of a rota: its next person is notified this often, until somebody acknowledges; 0: never
 	Warnings     WarningMode `json:"warnings,omitempty"`         // how it is notified of warnings; empty: see WarningMode
 	Reports      ReportMode  `json:"reports,omitempty"`          // which reports it gets; empty: none
 	TurnReminder Millis      `json:"turn_reminder_ms,omitempty"` // how long before a turn on call it is reminded of it; 0: not at all
@@ -194,6 +195,9 @@ func (r *Recipient) validateTimes() error {
 	if r.After < 0 || r.After.Duration() > MaxAfter {
 		return fmt.Errorf("after %v: want 0 to %v", r.After, MaxAfter)
 	}
+	if r.Next < 0 || r.Next.Duration() > MaxAfter {
+		return fmt.Errorf("next %v: want 0 to %v", r.Next, MaxAfter)
+	}
 	if r.TurnReminder < 0 || r.TurnReminder.Duration() > MaxAfter {
 		return fmt.Errorf("turn_reminder %v: want 0 to %v", r.TurnReminder, MaxAfter)
 	}
@@ -217,7 +221,7 @@ func (r *Recipient) tidy() {
 	}
 	r.InGroups, r.Groups = omitEmpty(r.InGroups), nil
 	r.Hosts, r.Tests, r.Else, r.Edited = omitEmpty(r.Hosts), omitEmpty(r.Tests), omitEmpty(r.Else), stamp(r.Edited)
-	r.When, r.After, r.TurnReminder = omitEmpty(slices.Clone(r.When)), r.After.round(), r.TurnReminder.round()
+	r.When, r.After, r.Next, r.TurnReminder = omitEmpty(slices.Clone(r.When)), r.After.round(), r.Next.round(), r.TurnReminder.round()
 	for i := range r.When {
 		r.When[i].tidy()
 	}

@@ -158,6 +158,7 @@ type Delivery struct {
 	Remark   string  `json:"remark,omitempty"`   // id of the remark that the notice was about
 	Trouble  string  `json:"trouble,omitempty"`  // id of the trouble event that the notice was about; then the fields from Outage to Check are empty
 	Bulletin string  `json:"bulletin,omitempty"` // key of the bulletin that the notice was; then they are empty, too
+	Corrects string  `json:"corrects,omitempty"` // id of the stale notice that this one corrected
 	Outage   string  `json:"outage"`
 	Event    Event   `json:"event"`
 	Check
@@ -181,6 +182,11 @@ func (d *Delivery) Validate() error {
 	}
 	if strings.ContainsAny(d.Notice, ".*>") {
 		return fmt.Errorf("notice %q: not one subject token", Excerpt(d.Notice))
+	}
+	if d.Corrects != "" {
+		if err := validateID("corrects", d.Corrects); err != nil {
+			return err
+		}
 	}
 	if err := d.validateEvent(); err != nil {
 		return err

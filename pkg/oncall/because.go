@@ -2,46 +2,53 @@ package oncall
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Because explains to people why they are notified at a moment of something that began earlier: they are on call, or are notified later than
-// others. It is empty for those who are always notified at once. outage is false for a trouble of dmonitor itself.
+// Because explains to people why they are notified at a moment of something whose escalation counts from began: they are on call or next in
+// a rota, or are notified later than others. It is empty for those who are always notified at once. outage is false for a problem of
+// dmonitor itself.
 func Because(c events.Catalog, recipients []events.Recipient, person string, outage bool, began, at time.Time) string {
-	var found *events.Recipient
-	onCall := ""
-	for i := range recipients {
-		r := &recipients[i]
-		people, shift := People(c, r.Address, at)
-		switch {
-		case !has(people, person) || at.Before(began.Add(r.After.Duration())):
-		case !Timed(*r):
-			return ""
-		case onCall == "":
-			found = r
-			if rota := events.RotaOf(r.Address); rota != "" {
-				onCall = describe(rota, shift, Until(c, r.Address, at), at)
-			}
+	people, _ := DueNow(c, recipients, began, at)
+	i := slices.IndexFunc(people, func(p Person) bool { return events.SameRecipient(p.Address, person) })
+	if i < 0 || !Timed(people[i].Recipient) {
+		return ""
+	}
+	p := &people[i]
+	var parts []string
+	if events.RotaOf(p.Recipient.Address) != "" {
+		parts = append(parts, inRota(c, p, began, at))
+	}
+	switch {
+	case p.Delay > 0 && outage:
+		parts = append(parts, fmt.Sprintf("It is still DOWN, and nobody has acknowledged it within %s.", events.Span(p.Delay)))
+	case p.Delay > 0:
+		parts = append(parts, fmt.Sprintf("It has lasted for at least %s.", events.Span(p.Delay)))
+	case len(parts) == 0 && firstDue(&p.Recipient, began).After(began):
+		parts = append(parts, "It began outside the hours in which you are notified.")
+	}
+	return strings.Join(parts, " ")
+}
+
+// inRota explains why a rota stands for a person.
+func inRota(c events.Catalog, p *Person, began, at time.Time) string {
+	r := &p.Recipient
+	name := events.RotaOf(r.Address)
+	if p.Delay > r.After.Duration() {
+		return fmt.Sprintf("You are next in the rota (%s).", name)
+	}
+	_, shift := People(c, r.Address, at)
+	text := describe(name, shift, Until(c, r.Address, at), at)
+	if first := firstDue(r, began); first.Before(at) && shift != nil && len(shift.People) > 0 {
+		if before, _ := People(c, r.Address, first); !has(before, p.Address) {
+			text += " It began before your turn."
 		}
 	}
-	if found == nil {
-		return onCall
-	}
-	delay := ""
-	switch {
-	case found.After > 0 && outage:
-		delay = fmt.Sprintf("It is still DOWN after %s, and nobody has acknowledged it.", events.Span(found.After.Duration()))
-	case found.After > 0:
-		delay = fmt.Sprintf("It has lasted for %s.", events.Span(found.After.Duration()))
-	case at.Sub(began) >= time.Minute && onCall == "":
-		delay = "It began outside the hours in which you are notified."
-	}
-	if onCall != "" && delay != "" {
-		return onCall + " " + delay
-	}
-	return onCall + delay
+	return text
 }
 
 // describe says who is on call, to somebody who is notified because of that.

@@ -61,7 +61,11 @@ func StepsFor(c events.Catalog, recipients []events.Recipient, began time.Time) 
 
 // Due returns when a recipient is notified of something that began at a moment. Without an hour left in its windows, ok is false.
 func Due(r events.Recipient, began time.Time) (due time.Time, ok bool) {
-	due = began.Add(r.After.Duration())
+	return nextHour(&r, began.Add(r.After.Duration()))
+}
+
+// nextHour returns the first moment from due on that lies in the hours of a recipient.
+func nextHour(r *events.Recipient, due time.Time) (time.Time, bool) {
 	if len(r.When) == 0 {
 		return due, true
 	}

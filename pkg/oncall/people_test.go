@@ -61,16 +61,13 @@ func TestBecause(t *testing.T) {
 		want   string
 	}{
 		{"ann@x.example", night, "You are on call (ops) until Mon 09:00 CET."},
-		{"boss@x.example", night.Add(15 * time.Minute), "It is still DOWN after 15 min, and nobody has acknowledged it."},
+		{"boss@x.example", night.Add(15 * time.Minute), "It is still DOWN, and nobody has acknowledged it within 15 min."},
 		{"desk@x.example", at(t, "2026-11-03 08:00"), "It began outside the hours in which you are notified."},
-		{"desk@x.example", night, "It began outside the hours in which you are notified."},
+		{"desk@x.example", at(t, "2026-11-04 09:00"), "It began outside the hours in which you are notified."},
+		{"ntfy/bob", at(t, "2026-11-09 09:00"), "You are on call (ops) until Mon 16 Nov 09:00 CET. It began before your turn."},
 		{"eve@x.example", night, ""},
 	} {
-		began := night
-		if x.person == "desk@x.example" && x.at.Equal(night) {
-			began = night.Add(-time.Hour)
-		}
-		if got := Because(c, all, x.person, true, began, x.at); got != x.want {
+		if got := Because(c, all, x.person, true, night, x.at); got != x.want {
 			t.Errorf("%s: %q, want %q", x.person, got, x.want)
 		}
 	}

@@ -1,0 +1,131 @@
+package oncall
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Person is somebody who is due to be notified.
+type Person struct {
+	Address   string           // a mail address or CHANNEL/NAME, never a rota
+	Recipient events.Recipient // the entry through which the person is due
+	Delay     time.Duration    // the entry's After, plus its Next for each step along the rota
+}
+
+// DueNow returns everybody who is due at now for something open and unacknowledged whose escalation counts from start, each once and sorted.
+// Of several entries that name a person, one that isn't timed counts, or else the one with the smallest delay. Those without a delay are due
+// even if now is before start: clocks differ.
+//
+// next is the earliest later moment at which somebody else may become due; zero: never.
+func DueNow(c events.Catalog, recipients []events.Recipient, start, now time.Time) (people []Person, next time.Time) {
+	people = make([]Person, 0, len(recipients))
+	over := slices.ContainsFunc(recipients, Timed) && Over(recipients, now)
+	for i := range recipients {
+		r := &recipients[i]
+		if !Timed(*r) {
+			people = append(people, Person{Address: r.Address, Recipient: *r})
+			continue
+		}
+		from := now
+		if r.After > 0 && now.Before(start.Add(r.After.Duration())) {
+			from = start.Add(r.After.Duration())
+		}
+		at, ok := from, true
+		if !over {
+			at, ok = nextHour(r, from)
+		}
+		switch {
+		case !ok:
+			if at = overAt(recipients); at.After(now) {
+				next = earlier(next, at)
+			}
+		case at.After(now):
+			next = earlier(next, at)
+		default:
+			people, at = appendDue(people, c, r, start, now)
+			next = earlier(next, at)
+		}
+	}
+	if len(people) > 1 {
+		slices.SortStableFunc(people, comparePeople)
+		people = slices.CompactFunc(people, func(a, b Person) bool { return events.SameRecipient(a.Address, b.Address) })
+	}
+	return people, next
+}
+
+// appendDue appends the people for whom a recipient stands that is due now, and returns when they may change.
+func appendDue(people []Person, c events.Catalog, r *events.Recipient, start, now time.Time) (_ []Person, next time.Time) {
+	to, shift := People(c, r.Address, now)
+	for _, p := range to {
+		people = append(people, Person{Address: p, Recipient: *r, Delay: r.After.Duration()})
+	}
+	if shift == nil {
+		return people, time.Time{}
+	}
+	if r.Next <= 0 {
+		return people, shift.Until
+	}
+	first, wait := firstDue(r, start), time.Duration(0)
+	for _, p := range Following(c, r.Address, first) {
+		wait += r.Next.Duration()
+		if at := first.Add(wait); at.After(now) {
+			return people, earlier(shift.Until, at)
+		}
+		people = append(people, Person{Address: p, Recipient: *r, Delay: r.After.Duration() + wait})
+	}
+	return people, shift.Until
+}
+
+// comparePeople sorts by address, and puts first the entry that counts.
+func comparePeople(a, b Person) int {
+	if n := strings.Compare(strings.ToLower(a.Address), strings.ToLower(b.Address)); n != 0 {
+		return n
+	}
+	switch timedA, timedB := Timed(a.Recipient), Timed(b.Recipient); {
+	case timedA == timedB:
+		return cmp.Compare(a.Delay, b.Delay)
+	case timedA:
+		return 1
+	default:
+		return -1
+	}
+}
+
+// firstDue returns when a recipient first became due. If its hours were over for good, they don't count.
+func firstDue(r *events.Recipient, start time.Time) time.Time {
+	if due, ok := Due(*r, start); ok {
+		return due
+	}
+	return start.Add(r.After.Duration())
+}
+
+// overAt returns from when on Over is true; zero: never.
+func overAt(recipients []events.Recipient) (last time.Time) {
+	for i := range recipients {
+		r := &recipients[i]
+		if len(r.When) == 0 {
+			return time.Time{}
+		}
+		for j := range r.When {
+			if len(r.When[j].Days) > 0 {
+				return time.Time{}
+			}
+			if end := r.When[j].Until.Add(-r.After.Duration()); end.After(last) {
+				last = end
+			}
+		}
+	}
+	return last
+}
+
+// earlier returns the earlier of two moments, where zero means never.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
