@@ -34,6 +34,10 @@ type Bulletin struct {
 	Title string       `json:"title"` // one line
 	Text  string       `json:"text"`
 	Time  time.Time    `json:"time"` // the moment to which it belongs; for each mailer the same
+
+	// For incident managers, which open an incident for a warning and must be told when it is over.
+	Incident string `json:"incident,omitempty"` // the key of the incident; empty: Key
+	Ends     bool   `json:"ends,omitempty"`     // the bulletin ends the incident instead of opening it
 }
 
 // BulletinNoticeID is like NoticeID, for a notice about a bulletin.
@@ -48,6 +52,7 @@ func (b *Bulletin) validate() error {
 	}
 	return cmp.Or(
 		validateID("bulletin", b.Key),
+		validateID("incident", cmp.Or(b.Incident, b.Key)),
 		validateWord("kind of bulletin", string(b.Kind), MaxTestLen, true),
 		validateText("title", b.Title, MaxBulletinTitle),
 		validateText("text", b.Text, MaxBulletinText),

@@ -28,6 +28,7 @@ type service struct {
 	check       func(Settings) error // what the fields above can't express; may be nil
 
 	apart   bool // each outage has an incident of its own, or a sound that ends with it
+	manages bool // it is an incident manager: see ManagesIncidents
 	threads bool // one can reply to its messages
 
 	success []string // what a reply has if the service accepted the message: see answer.has; empty: any 2xx will do
@@ -64,6 +65,9 @@ func Names() []string { return slices.Sorted(maps.Keys(services())) }
 
 // KeepsApart reports whether each outage should have a message of its own in a channel, so that notifications don't wait for others.
 func KeepsApart(channel string) bool { return services()[channel].apart }
+
+// ManagesIncidents reports whether a channel is an included incident manager. Only these get acknowledgements and the ends of warnings.
+func ManagesIncidents(channel string) bool { return services()[channel].manages }
 
 // Validate returns an error with the remedy if a setting is missing or can't be right. The error contains no values.
 func Validate(channel string, s Settings) error {

@@ -39,6 +39,7 @@ func (c *call) eachSubject(ctx context.Context, about func(s events.Subject) req
 
 var pagerduty = service{
 	apart:   true,
+	manages: true,
 	url:     "https://events.pagerduty.com",
 	example: "https://events.eu.pagerduty.com, for accounts in Europe",
 	keys: []key{
@@ -93,6 +94,7 @@ func (c *call) pagerdutyPayload(s events.Subject) object {
 
 var goalert = service{
 	apart:   true,
+	manages: true,
 	example: "https://goalert.example.com/api/v2/generic/incoming?token=...",
 	success: []string{"AlertID", "="}, // Older ones reply nothing.
 	send: func(ctx context.Context, c *call) (string, *Failure) {
