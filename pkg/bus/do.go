@@ -90,7 +90,13 @@ func (b *Bus) runNow(ctx context.Context, c events.Check, nodes []string, answer
 	if !ok {
 		return fmt.Errorf("try %s: %w", c, ErrNotFound)
 	}
-	id := "try-" + rand.Text()
+	return RunNow(ctx, b, def.Run, nodes, answer)
+}
+
+// RunNow makes nodes run a check, and calls answer with each result. It returns when all nodes have answered, or two seconds after the
+// check's timeout. It reads no log, so it needs no majority.
+func RunNow(ctx context.Context, b *Bus, run events.Run, nodes []string, answer func(events.Result)) error {
+	c, id := run.Check, "try-"+rand.Text()
 	answers := make(chan events.Result, events.MaxVotes)
 	var subs []*Subscription
 	defer func() {
@@ -112,10 +118,10 @@ func (b *Bus) runNow(ctx context.Context, c events.Check, nodes []string, answer
 		}
 		subs = append(subs, s)
 	}
-	if err := b.Publish(&events.Confirmation{ID: id, Nodes: nodes, Run: def.Run}); err != nil {
+	if err := b.Publish(&events.Confirmation{ID: id, Nodes: nodes, Run: run}); err != nil {
 		return fmt.Errorf("try %s: %w", c, err)
 	}
-	over := time.NewTimer(def.Timeout.Duration() + tryGrace)
+	over := time.NewTimer(run.Timeout.Duration() + tryGrace)
 	defer over.Stop()
 	for range nodes {
 		select {

@@ -27,6 +27,16 @@ func (b *Bus) PutWaiting(ctx context.Context, w events.Waiting) error {
 	return nil
 }
 
+// ReplaceWaiting stores the record of a notice if its last record has this sequence (0: there is none), and returns the new sequence.
+// ErrConflict means that another mailer was first. It uses no message id, because a duplicate would count as success.
+func ReplaceWaiting(ctx context.Context, b *Bus, w events.Waiting, last uint64) (uint64, error) {
+	seq, err := b.replaceRecord(ctx, &w, last)
+	if err != nil {
+		return 0, fmt.Errorf("replace the record of notice %s to %s: %w", w.Notice.ID, w.Notice.Recipient, err)
+	}
+	return seq, nil
+}
+
 // Waiting calls handle for each notice that waits as a record, in the order in which they were stored. If handle returns an
 // error, Waiting stops and returns it. If the stream does not exist yet, there are none.
 func (b *Bus) Waiting(ctx context.Context, handle func(events.Waiting) error) error {
@@ -115,6 +125,7 @@ type Found struct {
 	Waits     int    // the round of its record; 0: it has none
 	Queued    uint64 // its place in the send queue; 0: it is not there
 	Delivered *events.Delivery
+	Record    *WaitingRecord // nil: it has none
 	// Notice is the notice itself, if it waits or is queued. It is nil, too, if a newer version queued what this one can't read.
 	Notice *events.Notice
 }
@@ -123,7 +134,7 @@ type Found struct {
 func (b *Bus) FindNotice(ctx context.Context, notice string) (f Found, err error) {
 	switch w, err := b.WaitingNotice(ctx, notice); {
 	case err == nil:
-		f.Waits, f.Notice = w.Notice.Waited.Round, &w.Notice
+		f.Waits, f.Notice, f.Record = w.Notice.Waited.Round, &w.Notice, &w
 	case !errors.Is(err, ErrNotFound):
 		return f, err
 	}

@@ -26,14 +26,17 @@ const channelVersion = 3
 // bulletinVersion is the version of messages about bulletins. Nodes that don't know them would drop a notice that has no event.
 const bulletinVersion = 4
 
+// correctionVersion is the version of messages about corrections. Nodes that don't know them expect another id in the notice.
+const correctionVersion = 5
+
 // versionFor returns the version that a message must have.
 func versionFor(m Message) int {
-	to, remark, queued, bulletin := "", false, false, false
+	to, remark, queued, bulletin, corrects := "", false, false, false, false
 	switch m := m.(type) {
 	case *Notice:
-		to, remark, bulletin = m.Recipient, m.Remark != nil, m.Bulletin != nil
+		to, remark, bulletin, corrects = m.Recipient, m.Remark != nil, m.Bulletin != nil, m.Corrects != ""
 	case *Waiting:
-		to, bulletin = m.Notice.Recipient, m.Notice.Bulletin != nil
+		to, bulletin, corrects = m.Notice.Recipient, m.Notice.Bulletin != nil, m.Notice.Corrects != ""
 	case *Delivery:
 		to, bulletin = m.Recipient, m.Bulletin != ""
 	case *Told:
@@ -43,6 +46,8 @@ func versionFor(m Message) int {
 		}
 	}
 	switch {
+	case corrects:
+		return correctionVersion
 	case bulletin:
 		return bulletinVersion
 	case isChannel(to), queued:

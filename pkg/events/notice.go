@@ -25,6 +25,7 @@ type Notice struct {
 	Instead   string    `json:"instead,omitempty"`   // who can't be reached, so that this recipient is notified
 	Due       time.Time `json:"due,omitzero"`        // when it was time to notify this recipient, if that was later than the event
 	Because   string    `json:"because,omitempty"`   // why this recipient is notified, for example because of being on call
+	Corrects  string    `json:"corrects,omitempty"`  // id of a stale notice that may have arrived after this event's; then ID is CorrectionNoticeID
 	Waited    *Waited   `json:"waited,omitempty"`    // set if the notification couldn't be sent at once
 }
 
@@ -60,6 +61,12 @@ func TroubleNoticeID(eventID, recipient string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
+// CorrectionNoticeID returns the id of a notice that repeats another one, because a stale one may have arrived after that.
+func CorrectionNoticeID(repeated, stale string) string {
+	sum := sha256.Sum256([]byte("correction\n" + repeated + "\n" + stale))
+	return hex.EncodeToString(sum[:16])
+}
+
 // fold returns an address in lower case, so that addresses that differ only in case don't get the same mail twice.
 func fold(address string) string { return strings.ToLower(address) }
 
@@ -74,6 +81,12 @@ func (n *Notice) Validate() error {
 	want, err := n.validateEvent()
 	if err != nil {
 		return err
+	}
+	if n.Corrects != "" {
+		if err := validateID("corrects", n.Corrects); err != nil {
+			return err
+		}
+		want = CorrectionNoticeID(want, n.Corrects)
 	}
 	if n.ID != want {
 		return fmt.Errorf("id %q: want %q", Excerpt(n.ID), want)

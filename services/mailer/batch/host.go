@@ -71,6 +71,18 @@ func (w Waits) Until(o events.Outage, others []Sibling, now time.Time) time.Time
 	return until
 }
 
+// Late returns until when an escalation or a reminder waits for those about other checks of the host; the zero time: it is sent at once.
+// They become due at about the same time, on any mailer. So it waits for Settle, or until Follow after the last message about the host.
+func (w Waits) Late(others []Sibling, last, now time.Time) time.Time {
+	if !slices.ContainsFunc(others, func(s Sibling) bool { return s.Closed.IsZero() }) {
+		return time.Time{}
+	}
+	if until := earlier(last, now).Add(w.Follow); until.After(now.Add(w.Settle)) {
+		return until
+	}
+	return now.Add(w.Settle)
+}
+
 // Before returns the outages that began less than Follow before another one, in that order.
 func (w Waits) Before(o events.Outage, others []Sibling) (before []Sibling) {
 	for _, s := range others {

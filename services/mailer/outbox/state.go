@@ -74,8 +74,8 @@ func (s *State) Step(in Input, now time.Time) {
 	}
 	in.apply(s)
 	for range mostWork {
-		if len(s.dirty) > 0 {
-			s.refresh(s.nextDirty())
+		if t := s.nextTopic(); t != nil {
+			s.refresh(t)
 			continue
 		}
 		if len(s.alarms) == 0 || s.alarms[0].at.After(now) {
@@ -98,7 +98,7 @@ func (s *State) Ready() []Effect {
 // Next returns when the next Tick is needed; the zero time: only each second.
 func (s *State) Next() time.Time {
 	switch {
-	case len(s.dirty) > 0:
+	case len(s.dirty) > 0 || len(s.starved) > 0 && s.busy < mostCalls:
 		return s.now
 	case len(s.alarms) > 0:
 		return s.alarms[0].at

@@ -14,12 +14,13 @@ type Book struct {
 	by             string // the author of the remarks
 	flaps          int    // so many outages within FlapsWithin count as flapping; 0: none do
 	catalog        events.Catalog
-	version        int                       // counts the configurations
+	configured     map[string][]events.Check // by host: a cache of ChecksOf
 	parents        map[string][]events.Check // by host: a cache of parentsOf
 	sameRecipients map[events.Check]bool     // a cache of mayCover: whether each recipient is one of a parent's, too
 	silences       map[string]events.Silence
 	added          map[events.Check]time.Time          // when a check was added to the configuration
 	checks         map[events.Check]map[string]*outage // by id
+	hosts          map[string][]events.Check           // the checks with outages, by host
 }
 
 // outage is one outage of a check.
@@ -30,21 +31,21 @@ type outage struct {
 	steps          map[events.RemarkKind]int
 	withheld       events.Remark // the last remark on why people are not notified that it is down
 	notified       time.Time     // when people were notified that it is down, or this mailer decided to do so
-	reminded       time.Time     // the last reminder
-	flapped        time.Time     // when they were notified that it is flapping
+	reminder       events.Remark // the last reminder
+	flap           events.Remark // the last notification that it is flapping
+	acknowledge    events.Remark // the last acknowledgement
+	steady         events.Remark // that the flapping has ended of which people were notified with this outage
+	reminded       time.Time     // when they were last reminded
+	flapped        time.Time     // when they were last notified that it is flapping
 	endWithheld    bool          // people are not notified that it is up
-	steady         bool          // the flapping of which they were notified with this outage has ended
-
-	remarked []time.Time         // when people were notified of a remark about it
-	told     map[string]notified // who was notified of it, by recipient in lower case; not those notified of a remark just now
-	plan     *plan               // a cache of planOf
+	flapping       bool          // a remark about it mentions flapping
 }
 
 // New makes an empty book for the mailer on a node. flaps outages within FlapsWithin count as flapping; 0: none do.
 func New(node string, flaps int) *Book {
 	return &Book{
 		by: node, flaps: flaps, parents: map[string][]events.Check{}, sameRecipients: map[events.Check]bool{}, silences: map[string]events.Silence{},
-		added: map[events.Check]time.Time{}, checks: map[events.Check]map[string]*outage{},
+		added: map[events.Check]time.Time{}, checks: map[events.Check]map[string]*outage{}, hosts: map[string][]events.Check{},
 	}
 }
 
@@ -57,17 +58,20 @@ func (b *Book) Catalog(c events.Catalog, now time.Time) {
 	}
 	maps.DeleteFunc(b.added, func(check events.Check, _ time.Time) bool { _, ok := c.Checks[check]; return !ok })
 	b.catalog = c
-	b.version++
+	b.configured = nil
 	clear(b.parents)
 	clear(b.sameRecipients)
 }
 
 // Silence adds or replaces a silence. A silence can only get shorter, when it is removed: one that lasts longer is from an
-// older copy.
-func (b *Book) Silence(s events.Silence) {
-	if old, known := b.silences[s.ID]; !known || s.Until.Before(old.Until) {
-		b.silences[s.ID] = s
+// older copy. It reports whether that is news.
+func (b *Book) Silence(s events.Silence, now time.Time) bool {
+	old, known := b.silences[s.ID]
+	if known && !s.Until.Before(old.Until) || !known && now.Sub(s.Until) > KeepFor {
+		return false
 	}
+	b.silences[s.ID] = s
+	return true
 }
 
 // Outage adds a committed event.
@@ -84,7 +88,7 @@ func (b *Book) event(o events.Outage) *outage {
 
 func (b *Book) outage(c events.Check, id string) *outage {
 	if b.checks[c] == nil {
-		b.checks[c] = map[string]*outage{}
+		b.checks[c], b.hosts[c.Host] = map[string]*outage{}, append(b.hosts[c.Host], c)
 	}
 	x := b.checks[c][id]
 	if x == nil {
@@ -94,45 +98,38 @@ func (b *Book) outage(c events.Check, id string) *outage {
 	return x
 }
 
-// Remark adds a remark about an outage.
-func (b *Book) Remark(r events.Remark) {
+// Remark adds a remark about an outage, and reports whether it is new.
+func (b *Book) Remark(r events.Remark) bool {
 	x := b.outage(r.Check, r.Outage)
-	newest := r.Step > x.steps[r.Kind]
+	if r.Step <= x.steps[r.Kind] && (r.Kind != events.Suppressed || r.Event == events.Closed && x.endWithheld || r.Event != events.Closed && x.withheld.ID != "") {
+		return false
+	}
 	x.steps[r.Kind] = max(x.steps[r.Kind], r.Step)
+	x.flapping = x.flapping || r.Kind == events.Flapping || r.Cause == events.ByFlapping
 	switch r.Kind {
 	case events.Suppressed:
 		if r.Event == events.Closed {
 			x.endWithheld = true
-		} else if newest {
+		} else {
 			x.withheld = r
 		}
 	case events.Reminded:
-		x.reminded = later(x.reminded, r.Time)
-		x.notifiedOf(r)
+		x.reminded, x.reminder = later(x.reminded, r.Time), r
 	case events.Flapping:
-		x.flapped = later(x.flapped, r.Time)
-		x.notifiedOf(r)
+		x.flapped, x.flap = later(x.flapped, r.Time), r
 	case events.Steady:
-		x.steady = true
+		x.steady = r
+	case events.Acknowledged:
+		x.acknowledge = r
 	}
+	return true
 }
 
-// notifiedOf records when people were notified of a remark. Without a step, it is only the time at which nobody was due.
-func (x *outage) notifiedOf(r events.Remark) {
-	if r.Step > 0 && !slices.ContainsFunc(x.remarked, r.Time.Equal) {
-		x.remarked, x.plan = append(x.remarked, r.Time), nil
-	}
-}
-
-// Delivered records that somebody was sent a notification. Another mailer may have queued it before something covered the
+// Notified records that somebody has the usual notice that an outage began. Another mailer may have queued it before something covered the
 // check.
-func (b *Book) Delivered(d events.Delivery) {
-	if d.Outcome == events.Sent && d.Event == events.Opened {
-		b.Told(d.Check, d.Outage, []string{d.Recipient}, d.Time)
-	}
-	x := b.checks[d.Check][d.Outage]
-	if x != nil && x.notified.IsZero() && d.Outcome == events.Sent && d.Event == events.Opened && d.Remark == "" {
-		x.notified = d.Time
+func (b *Book) Notified(c events.Check, outage string, at time.Time) {
+	if x := b.outage(c, outage); x.notified.IsZero() {
+		x.notified = at
 	}
 }
 
@@ -193,40 +190,47 @@ func (x *outage) informed() time.Time {
 	return at
 }
 
-// Since returns from when on to read the remarks at the start: they may be as old as the oldest open outage.
-func (b *Book) Since(now time.Time) time.Time {
-	since := now.Add(-KeepFor)
-	for c := range b.checks {
-		if x := b.last(c); x != nil && x.closed.IsZero() && x.opened.Before(since) {
-			since = x.opened
-		}
-	}
-	return since
-}
-
-// Forget drops what is no longer needed. Call it now and then.
-func (b *Book) Forget(now time.Time) {
+// Forget drops what is no longer needed about a check. Call it now and then.
+func (b *Book) Forget(c events.Check, now time.Time) {
 	old := now.Add(-KeepFor)
-	for c, all := range b.checks {
-		last, flapping := b.last(c), b.flapping(c)
-		maps.DeleteFunc(all, func(_ string, x *outage) bool {
-			at := later(later(x.opened, x.closed), later(x.withheld.Time, later(x.reminded, x.flapped)))
-			return at.Before(old) && x != flapping && (x != last || !x.closed.IsZero())
-		})
-		if len(all) == 0 {
-			delete(b.checks, c)
+	all, last, needed := b.checks[c], b.last(c), map[string]bool{}
+	for _, e := range b.episodes(c) {
+		if x := all[e.Last]; e.Steady == nil && (x == nil || x.closed.IsZero() || x.closed.After(old)) || e.Steady != nil && e.Steady.Time.After(old) {
+			for _, id := range e.Flapped {
+				needed[id] = true
+			}
 		}
 	}
-	maps.DeleteFunc(b.silences, func(_ string, s events.Silence) bool { return s.Until.Before(old) })
+	maps.DeleteFunc(all, func(id string, x *outage) bool {
+		at := later(later(later(x.opened, x.closed), x.notified), later(x.withheld.Time, later(x.reminded, x.flapped)))
+		return later(at, x.acknowledge.Time).Before(old) && !needed[id] && (x != last || !x.closed.IsZero())
+	})
+	if all != nil && len(all) == 0 {
+		delete(b.checks, c)
+		if b.hosts[c.Host] = slices.DeleteFunc(b.hosts[c.Host], func(o events.Check) bool { return o == c }); len(b.hosts[c.Host]) == 0 {
+			delete(b.hosts, c.Host)
+		}
+	}
 }
 
-// sorted lists all checks with outages in a fixed order, so that equal books give equal results.
-func (b *Book) sorted() []events.Check {
-	return slices.SortedFunc(maps.Keys(b.checks), events.Check.Compare)
+// Knows reports whether the book has anything about a check.
+func (b *Book) Knows(c events.Check) bool { return b.checks[c] != nil }
+
+// ForgetSilences drops the silences that ended long ago. Call it now and then.
+func (b *Book) ForgetSilences(now time.Time) {
+	maps.DeleteFunc(b.silences, func(_ string, s events.Silence) bool { return now.Sub(s.Until) > KeepFor })
 }
 
 func later(a, b time.Time) time.Time {
 	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// sooner returns the earlier of two moments. The zero time means never.
+func sooner(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
 	}
 	return a

@@ -14,23 +14,7 @@ type Decision struct {
 	Notify  bool           // notify people of the remark if there is one, else of the event
 	Remark  *events.Remark // store it after queueing the notices: a crash in between then repeats them, and loses none
 	Parents []events.Check // check these first, and ask again
-	Wait    time.Time      // ask again then
-	Again   bool           // it was decided before; store the remark again in case it was lost
-
-	First bool // people get a reminder as their first notification; somebody may have got one from a mailer that didn't know why to wait
-
-	Outage string   // notify only these people of this open outage: they are due later than others
-	To     []string // then there is no remark
-}
-
-// AfterSome returns the decision about an event of which some people were already notified, without a majority: then the others
-// are too, and no remark is stored. A notification that the check is flapping would reach only the others, so it waits for the
-// next outage.
-func (d Decision) AfterSome() Decision {
-	if d.Remark == nil {
-		return d
-	}
-	return Decision{Check: d.Check, Notify: true}
+	First   bool           // people get a reminder as their first notification
 }
 
 // Judge decides about a committed event. looked means that the parents have been checked since, or that there was no time for
@@ -41,10 +25,7 @@ func (b *Book) Judge(o events.Outage, looked bool, now time.Time) Decision {
 	case events.Closed:
 		return b.judgeClosed(o, x, now)
 	case events.Removed:
-		return Decision{Check: o.Check, Notify: true} // for the people who were notified; see Episode
-	}
-	if x.withheld.ID != "" && x.informed().IsZero() { // The event was delivered again: the remark may not have been stored.
-		return Decision{Check: o.Check, Remark: new(x.withheld), Again: true}
+		return Decision{Check: o.Check, Notify: true} // for the people who were notified
 	}
 	if x.withheld.ID != "" || !later(x.reminded, x.flapped).IsZero() {
 		return Decision{Check: o.Check} // It was delivered again, or so late that a reminder came first.
@@ -62,49 +43,26 @@ func (b *Book) Judge(o events.Outage, looked bool, now time.Time) Decision {
 		why := fmt.Sprintf("%d outages within %s; %s", n, inMinutes(o.Opened.Sub(since)), nextWhenSteady)
 		return b.notify(o.Check, x, events.Flapping, why, now)
 	}
-	x.notified = now
 	return Decision{Check: o.Check, Notify: true}
 }
 
-// NotQueued undoes the decision to notify people of an opening, because its notices could not be queued.
-func (b *Book) NotQueued(o events.Outage) { b.outage(o.Check, o.Outage).notified = time.Time{} }
-
-// Slow reports whether the event may take long to handle, so that others must not wait behind it: its parents may have to be
-// checked, a remark has to be stored, or, for a removal, the log says who is notified.
-func (b *Book) Slow(o events.Outage, now time.Time) bool {
-	return o.Event == events.Removed || len(b.mayCover(o.Check)) > 0 || b.Quiet(o, now)
+// Plain reports whether people were notified of an outage in the usual way, or would have been.
+func (b *Book) Plain(c events.Check, outage string) bool {
+	x := b.checks[c][outage]
+	return x == nil || !x.flapping && !x.informed().IsZero()
 }
 
-// Plain reports whether people are notified of an event at once, and nothing else has to be done about it. Unlike Judge it
-// changes nothing.
-func (b *Book) Plain(o events.Outage, now time.Time) bool {
-	if b.Slow(o, now) {
-		return false
-	}
-	x := b.checks[o.Check][o.Outage]
-	if x == nil {
-		return false
-	}
-	if o.Event == events.Closed {
-		return !x.endWithheld && !x.removed
-	}
-	n, _ := b.outagesOf(o.Check, x)
-	return o.Event == events.Opened && x.withheld.ID == "" && later(x.reminded, x.flapped).IsZero() && (b.flaps == 0 || n < b.flaps)
-}
-
-// Quiet reports whether nobody is to be notified of an event that can't be committed. It ignores parents: whether they are
-// still down isn't known while nothing can be committed.
+// Quiet reports whether nobody is to be notified of an opening that can't be committed, or whose notices can't be queued. It doesn't look at
+// parents: whether they are still down isn't known while nothing can be committed.
 func (b *Book) Quiet(o events.Outage, now time.Time) bool {
-	x := b.checks[o.Check][o.Outage]
-	if o.Event == events.Opened || x == nil {
-		_, covered := b.coverAlone(o.Check, &outage{opened: o.Opened}, now)
-		return covered && o.Event == events.Opened
+	if x := b.checks[o.Check][o.Outage]; x != nil && (x.withheld.ID != "" || !x.flapped.IsZero()) {
+		return true
 	}
-	f := b.flapping(o.Check)
-	return x.informed().IsZero() || f != nil && !x.opened.Before(f.opened)
+	_, covered := b.coverAlone(o.Check, &outage{opened: o.Opened}, now)
+	return covered
 }
 
-// judgeClosed decides about the end of an outage: people are notified of it if they know of the outage.
+// judgeClosed decides about the end of an outage: it is suppressed if nobody knows of the outage.
 func (b *Book) judgeClosed(o events.Outage, x *outage, now time.Time) Decision {
 	f := b.flapping(o.Check)
 	switch {
@@ -113,31 +71,14 @@ func (b *Book) judgeClosed(o events.Outage, x *outage, now time.Time) Decision {
 	case f != nil && !x.opened.Before(f.opened):
 		why := "flapping; " + nextWhenSteady
 		return b.withhold(o.Check, x, events.Closed, Cover{Cause: events.ByFlapping, Why: why}, now)
-	case x.withheld.ID != "" && x.informed().IsZero() && len(x.told) == 0:
+	case x.withheld.ID != "" && x.informed().IsZero():
 		// If the cover ended earlier, a mailer may have notified people and died before it stored the remark.
 		if _, covered := b.cover(o.Check, x, o.Time, true); covered || !b.concerns(o.Check, x) {
 			why := "nobody was notified that it was DOWN"
 			return b.withhold(o.Check, x, events.Closed, Cover{Cause: x.withheld.Cause, Why: why}, now)
 		}
-	case x.notified.IsZero() && len(b.mayCover(o.Check)) > 0 && now.Before(x.opened.Add(ParentTimeout)):
-		// Another mailer may still be checking the parents, to decide about the opening.
-		return Decision{Check: o.Check, Wait: x.opened.Add(ParentTimeout)}
 	}
 	return Decision{Check: o.Check, Notify: true}
-}
-
-// Episode lists the outages that count as one for the people who were notified of a check: an outage and, if the check is
-// flapping, the one with which people were notified of that. People who were notified of any of them want to know that the
-// check was removed.
-func (b *Book) Episode(o events.Outage) []string {
-	all := []string{o.Outage}
-	for id, x := range b.checks[o.Check] {
-		if id != o.Outage && !x.flapped.IsZero() && !x.steady && !x.opened.After(o.Opened) {
-			all = append(all, id)
-		}
-	}
-	slices.Sort(all)
-	return all
 }
 
 // concerns reports whether people may still be notified of an open outage.
@@ -168,7 +109,7 @@ func (b *Book) flapping(c events.Check) (f *outage) {
 			f = x
 		}
 	}
-	if f == nil || f.steady {
+	if f == nil || f.steady.ID != "" {
 		return nil
 	}
 	for _, x := range b.checks[c] {

@@ -5,33 +5,19 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
-// Due lists the reminders, steps for people who are notified later, and other decisions that are due because time has passed. next is when to ask again if the book
-// doesn't change before; zero: no need to. A decision stays due until its remark is added, or Told is called.
-func (b *Book) Due(now time.Time) (due []Decision, next time.Time) {
-	for _, c := range b.sorted() {
-		x := b.last(c)
-		if x == nil {
-			continue
-		}
-		decide := b.dueUp
-		if x.closed.IsZero() {
-			decide = b.dueDown
-		}
-		d, at := decide(c, x, now)
-		if d.Remark == nil && x.closed.IsZero() {
-			var step time.Time
-			d, step = b.dueSteps(c, x, now)
-			at = sooner(at, step)
-		}
-		if d.Remark != nil || len(d.To) > 0 {
-			due = append(due, d)
-		}
-		next = sooner(next, at)
+// Due returns the decision about a check that is due because time has passed; the zero value: none is. next is when to ask again if the
+// book doesn't change before; zero: no need to. A decision stays due until its remark is added.
+func (b *Book) Due(c events.Check, now time.Time) (d Decision, next time.Time) {
+	switch x := b.last(c); {
+	case x == nil:
+		return d, next
+	case x.closed.IsZero():
+		return b.dueDown(c, x, now)
+	default:
+		return b.dueUp(c, x, now)
 	}
-	return due, next
 }
 
 // dueUp decides when people are notified that a check is no longer flapping.
@@ -86,9 +72,9 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 		}
 		return d, cov.Until
 	case f != nil:
-		return b.notify(c, x, events.Reminded, fmt.Sprintf("it was flapping before, and has now been DOWN for %s", inMinutes(now.Sub(x.opened))), now), next
-	case informed.IsZero() && b.nobodyYet(c, x, now).After(now):
-		return d, b.nobodyYet(c, x, now)
+		d = b.notify(c, x, events.Reminded, fmt.Sprintf("it was flapping before, and has now been DOWN for %s", inMinutes(now.Sub(x.opened))), now)
+		d.First = informed.IsZero()
+		return d, next
 	case informed.IsZero():
 		d := b.notify(c, x, events.Reminded, "nobody was notified before: "+x.withheld.Reason, now)
 		d.First = true
@@ -96,14 +82,6 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 	default:
 		return b.notify(c, x, events.Reminded, "it is still down, and nobody has acknowledged it", now), next
 	}
-}
-
-// nobodyYet returns when the first recipient is due, if none is now; else now.
-func (b *Book) nobodyYet(c events.Check, x *outage, now time.Time) time.Time {
-	if at, ok := oncall.Next(b.catalog.RecipientSettings(c), x.opened, now); ok {
-		return at
-	}
-	return now
 }
 
 // longAgo reports whether the last notification of a check is so old that a reminder is due.

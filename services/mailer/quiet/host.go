@@ -1,7 +1,6 @@
 package quiet
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -18,10 +17,7 @@ type HostOutage struct {
 // OfHost returns the latest outages of a host's checks of which people were notified, or are being notified; sorted by check. Outages
 // that ended because their check was removed are left out.
 func (b *Book) OfHost(host string) (all []HostOutage) {
-	for c := range b.checks {
-		if c.Host != host {
-			continue
-		}
+	for _, c := range b.hosts[host] {
 		if x := b.last(c); x != nil && !x.removed && !x.informed().IsZero() {
 			all = append(all, HostOutage{c, x.id, x.opened, x.closed})
 		}
@@ -30,5 +26,16 @@ func (b *Book) OfHost(host string) (all []HostOutage) {
 	return all
 }
 
-// OutagesOf returns the ids of all known outages of a check.
-func (b *Book) OutagesOf(c events.Check) []string { return slices.Sorted(maps.Keys(b.checks[c])) }
+// ChecksOf returns the configured checks of a host, sorted. The caller must not change the list.
+func (b *Book) ChecksOf(host string) []events.Check {
+	if b.configured == nil {
+		b.configured = map[string][]events.Check{}
+		for c := range b.catalog.Checks {
+			b.configured[c.Host] = append(b.configured[c.Host], c)
+		}
+		for _, all := range b.configured {
+			slices.SortFunc(all, events.Check.Compare)
+		}
+	}
+	return b.configured[host]
+}

@@ -23,15 +23,14 @@ func (b *Book) parentsOf(host string) []events.Check {
 	return all
 }
 
-// Behind reports whether all parents of a host are down.
-func (b *Book) Behind(host string) bool {
-	parents := b.parentsOf(host)
-	_, down := b.backSince(parents)
-	return len(parents) > 0 && down
-}
+// Parents returns the checks whose outages may cover a check's.
+func (b *Book) Parents(c events.Check) []events.Check { return b.mayCover(c) }
 
-// Definition returns the definition of a check.
-func (b *Book) Definition(c events.Check) events.Definition { return b.catalog.Checks[c] }
+// Definition returns the definition of a check, and whether it is configured.
+func (b *Book) Definition(c events.Check) (def events.Definition, ok bool) {
+	def, ok = b.catalog.Checks[c]
+	return def, ok
+}
 
 func (b *Book) findParents(host string) (all []events.Check) {
 	for _, p := range b.catalog.Hosts[host].Parents {
@@ -39,7 +38,7 @@ func (b *Book) findParents(host string) (all []events.Check) {
 		if b.leadsTo(name, host) {
 			return nil // In a circle each would silence the other, and another route may be up.
 		}
-		found := b.checksOf(name)
+		found := slices.Clone(b.ChecksOf(name))
 		if isCheck {
 			found = slices.DeleteFunc(found, func(c events.Check) bool { return c.Test != test })
 		} else if i := slices.IndexFunc(found, func(c events.Check) bool { return c.Test == pingTest }); i >= 0 {
@@ -50,16 +49,6 @@ func (b *Book) findParents(host string) (all []events.Check) {
 		}
 		all = append(all, found...)
 	}
-	return all
-}
-
-func (b *Book) checksOf(host string) (all []events.Check) {
-	for c := range b.catalog.Checks {
-		if c.Host == host {
-			all = append(all, c)
-		}
-	}
-	slices.SortFunc(all, func(x, y events.Check) int { return strings.Compare(x.Test, y.Test) })
 	return all
 }
 

@@ -38,8 +38,8 @@ const (
 
 	KeepFor        = 30 * 24 * time.Hour // how long it is remembered who was notified
 	maxAhead       = 10 * time.Minute    // records from further in the future are ignored
-	maxRecords     = 5000
-	maxUncommitted = 5000
+	maxRecords     = 500_000
+	maxUncommitted = 250_000
 	maxNodes       = 1000
 )
 
@@ -200,42 +200,58 @@ func (b *Book) merge(t events.Told) (news bool) {
 	return true
 }
 
+// forgetOldest drops a tenth of the records, so that it is seldom needed.
 func (b *Book) forgetOldest() {
-	var oldest string
-	at := -1
-	for _, about := range slices.Sorted(maps.Keys(b.records)) {
-		for i, r := range b.records[about] {
-			if at < 0 || r.Time.Before(b.records[oldest][at].Time) {
-				oldest, at = about, i
-			}
+	var times []time.Time
+	for _, all := range b.records {
+		for _, r := range all {
+			times = append(times, r.Time)
 		}
 	}
-	b.records[oldest] = slices.Delete(b.records[oldest], at, at+1)
-	if len(b.records[oldest]) == 0 {
-		delete(b.records, oldest)
-	}
-	b.count--
+	slices.SortFunc(times, time.Time.Compare)
+	b.forgetUntil(times[len(times)/10])
 }
 
 // Forget drops what is no longer needed. Call it now and then.
 func (b *Book) Forget(now time.Time) {
+	b.forgetUntil(now.Add(-KeepFor - 1))
+	maps.DeleteFunc(b.settled, func(_ string, s settled) bool { return now.Sub(s.at) > keepDone })
+	b.ForgetEvents(now)
+}
+
+func (b *Book) forgetUntil(last time.Time) {
 	for about, all := range b.records {
-		kept := slices.DeleteFunc(all, func(r events.Told) bool { return now.Sub(r.Time) > KeepFor })
+		kept := slices.DeleteFunc(all, func(r events.Told) bool { return !r.Time.After(last) })
 		b.count -= len(all) - len(kept)
 		if b.records[about] = kept; len(kept) == 0 {
 			delete(b.records, about)
 		}
 	}
-	for about, s := range b.settled {
-		if now.Sub(s.at) > keepDone {
-			delete(b.settled, about)
-		}
-	}
+}
+
+// ForgetEvents drops the uncommitted events that nobody announces any more.
+func (b *Book) ForgetEvents(now time.Time) {
 	for about, m := range b.uncommitted {
 		if now.Sub(m.heard) > ClaimFor && !m.busy {
 			delete(b.uncommitted, about)
 		}
 	}
+}
+
+// Len returns the number of records.
+func (b *Book) Len() int { return b.count }
+
+// To lists the notifications on a subject to a recipient; without one, to anybody.
+func (b *Book) To(about, recipient string) []events.Told {
+	return slices.DeleteFunc(slices.Clone(b.records[about]), func(r events.Told) bool { return r.Queued || recipient != "" && !names(r, recipient) })
+}
+
+// Recipients lists who was notified of anything on an event's subject.
+func (b *Book) Recipients(e Event) (all []string) {
+	for _, r := range b.To(e.About, "") {
+		all = append(all, r.Recipients...)
+	}
+	return all
 }
 
 // Records lists all notifications, the newest first, without those that were only queued.

@@ -1,0 +1,126 @@
+package outbox
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+	"github.com/dmonitor/dmonitor/services/mailer/batch"
+	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
+)
+
+// If several checks of a host fail, people get one notification at once, a second one with the result of all checks, and one when they have
+// recovered. Escalations and reminders are merged likewise. So a notice may wait for those about the other checks of its host. It does so
+// as a record: it survives its mailer, and one mailer claims them all.
+
+const (
+	mostWaiting = 1000 // records; with more, nothing waits for its host: people need the news
+	// beingSent is how long a notification of the host may be on its way. After that, its mailer or the mail server probably hangs.
+	beingSent = 5 * time.Second
+)
+
+// holdForHost makes a notice from the queue wait for others about the same host, and reports whether it did.
+func (s *State) holdForHost(p *parcel) bool {
+	r := p.rows[0]
+	h := r.hand
+	n := &h.notice
+	if len(p.rows) > 1 || p.byTurn || h.claims() || h.noWait || !r.story.topic.isCheck() || n.Waited != nil || n.Instead != "" ||
+		n.Corrects != "" || s.Traits(r.to).Apart || s.waiting > mostWaiting || !p.asked.IsZero() && !p.answered {
+		return false
+	}
+	var others []batch.Sibling
+	for _, x := range s.outagesOfHost(n.Outage.Host, r.to) {
+		if x.Check != n.Outage.Check {
+			others = append(others, batch.Sibling(x))
+		}
+	}
+	var until time.Time
+	switch {
+	case r.role().opens() && (!n.Due.IsZero() || r.role() == repeats):
+		until = s.Timing.Host.Late(others, s.lastAbout(others, r.key), s.now)
+	case r.role() == ends || r.role() == begins && s.knowsHostIsDown(r, others):
+		until = s.Timing.Host.Until(n.Outage, others, s.now)
+	}
+	if until.IsZero() {
+		return false
+	}
+	h.attempt--
+	s.postpone(r, events.Waiting{For: events.ForTime, Due: until, Host: n.Outage.Host}, "")
+	return true
+}
+
+// outagesOfHost returns the latest outages of a host's checks of which a recipient is notified.
+func (s *State) outagesOfHost(host, recipient string) []quiet.HostOutage {
+	if s.catalog == nil {
+		return nil
+	}
+	return slices.DeleteFunc(s.book.OfHost(host), func(x quiet.HostOutage) bool { return !IsNotified(*s.catalog, x.Check, recipient) })
+}
+
+// IsNotified reports whether a recipient may be notified of a check. It is asked for each recipient and check of a host, so it doesn't make
+// the whole list of RecipientsOf.
+func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
+	is := func(r string) bool { return strings.EqualFold(r, recipient) || oncall.MayBeOnCall(c, r, recipient) }
+	if own := c.Checks[check].Recipients; len(own) > 0 {
+		return slices.ContainsFunc(own, is)
+	}
+	for i := range c.Recipients {
+		if r := &c.Recipients[i]; is(r.Address) && r.Wants(check) {
+			return true
+		}
+	}
+	return false
+}
+
+// knowsHostIsDown reports whether the notice of an earlier outage of the host was sent to the recipient, or is on its way. In doubt it
+// isn't: the first notification must not wait.
+func (s *State) knowsHostIsDown(r *row, others []batch.Sibling) bool {
+	return slices.ContainsFunc(s.Timing.Host.Before(r.hand.notice.Outage, others), func(x batch.Sibling) bool {
+		first := s.rows[events.NoticeID(x.Outage, events.Opened, r.to)]
+		if first != nil && first.state != owed && first.state != queued {
+			return first.arrived()
+		}
+		return s.now.Sub(x.Opened) < beingSent
+	})
+}
+
+// lastAbout returns when a recipient last got a message that one of these outages lasts.
+func (s *State) lastAbout(others []batch.Sibling, key string) (at time.Time) {
+	for _, x := range others {
+		if t := s.topics[topicKey{check: x.Check}]; t != nil {
+			for _, r := range t.rows {
+				if r.key == key && r.arrived() && r.role().opens() {
+					at = later(at, r.at)
+				}
+			}
+		}
+	}
+	return at
+}
+
+// hostOf returns how the host of these notices is, for their letter; nil if they are about several hosts, or it has only one check.
+func (s *State) hostOf(items []letter.Item) *letter.Host {
+	first := &items[0]
+	if s.catalog == nil || slices.ContainsFunc(items, func(i letter.Item) bool { return i.Outage.Host == "" || i.Outage.Host != first.Outage.Host }) {
+		return nil
+	}
+	h := &letter.Host{Name: first.Outage.Host}
+	for _, c := range s.book.ChecksOf(h.Name) {
+		if IsNotified(*s.catalog, c, first.Recipient) {
+			h.Checks++
+		}
+	}
+	if h.Checks < 2 {
+		return nil
+	}
+	for _, x := range s.outagesOfHost(h.Name, first.Recipient) {
+		if x.Closed.IsZero() {
+			h.Down = append(h.Down, letter.HostOutage{Test: x.Check.Test, Outage: x.Outage, Opened: x.Opened})
+		}
+	}
+	h.Running = first.Waited == nil && s.now.Sub(first.Outage.Time) < s.Timing.Host.Follow
+	return h
+}

@@ -1,0 +1,206 @@
+package outbox
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
+)
+
+// Who was notified while the logs couldn't be written is on the disk of each mailer, and the mailers ask each other about it.
+
+const (
+	askedFor  = 5 * time.Second // how long the answers to one question are valid for all events: they contain everything
+	repeatAll = time.Minute     // how often a mailer repeats everything if that is much
+	few       = 1000            // entries that it repeats for every question
+	spareRoom = 20_000          // lines that the journal may have beyond its entries
+	tidyEvery = time.Minute
+)
+
+type journal struct {
+	unwritten []events.Told
+	unsaid    []events.Told // this mailer's own among them: they are published when they are on disk
+	writing   bool
+	lines     int
+	lacks     bool // an entry could not be written, so all have to be
+	tidy      alarm
+
+	askedAt     time.Time // when this mailer last asked the others because of an old event
+	answered    time.Time // when they have had time to answer
+	answeredAll time.Time // when it last repeated everything
+}
+
+// recall takes what the journal had at the start.
+func (s *State) recall(all []events.Told) {
+	for _, t := range all {
+		s.learnTold(t)
+	}
+	s.lacks = len(all) > 0
+	s.tidyJournal()
+}
+
+func (s *State) tidyJournal() {
+	s.told.Forget(s.now)
+	s.book.ForgetSilences(s.now)
+	if s.lacks {
+		s.write()
+	}
+	s.set(&s.tidy, s.now.Add(tidyEvery), s.tidyJournal)
+}
+
+func (in Told) apply(s *State) {
+	if in.By == s.Node && !in.Claim || !s.learnTold(in.Told) {
+		return // Mailers repeat what they know in every answer.
+	}
+	if s.now.Before(s.answered) {
+		s.answered = later(s.answered, s.now.Add(s.Timing.Ask/4)) // More may follow.
+	}
+	s.unwritten = append(s.unwritten, in.Told)
+	s.write()
+}
+
+// learnTold puts a notification without the queue into the table, and reports whether it is new.
+func (s *State) learnTold(t events.Told) bool {
+	if !s.told.Told(t, s.now) {
+		return false
+	}
+	var k topicKey
+	id, _ := cutLast(t.Event)
+	step, closing := 1, false
+	if e, c, err := events.ParseOutageSubject(t.About); err == nil {
+		if k.check, closing = c, e.Ends(); closing {
+			step = 2
+		}
+	} else {
+		e, _, _ := events.ParseTroubleSubject(t.About)
+		k.trouble, id, step = parseTroubleEvent(t.Event)
+		closing = e == events.Ended
+	}
+	if known := s.topics[k]; s.now.Sub(t.Time) > keep && (known == nil || known.story(id) == nil) {
+		return true
+	}
+	x := s.storyOf(k, id, t.Decided)
+	for _, to := range t.Recipients {
+		if r := s.rowOf(row{id: x.noticeID(step, to), to: to, story: x, step: step}); !r.final() {
+			r.closing, r.doubt = closing, &doubt{at: t.Time, open: !closing}
+			s.finishByTurn(r, t)
+		}
+	}
+	return true
+}
+
+// adopt makes the row of an event's notice final if its recipient was notified without the queue, also as another arbiter had decided the
+// event. It reports whether that is so.
+func (s *State) adopt(e Event, n row) bool {
+	t, ok := s.told.Covered(e.told(), n.to, n.story.topic.log)
+	if ok {
+		s.finishByTurn(s.rowOf(n), t)
+	}
+	return ok
+}
+
+func (s *State) finishByTurn(r *row, t events.Told) {
+	s.finish(r, &events.Delivery{Outcome: events.Sent, Time: t.Time, Answer: answerFor(t.By, t.Time)})
+}
+
+// answerFor returns what the record of a delivery says if a mailer notified people without a majority.
+func answerFor(by string, at time.Time) string {
+	return fmt.Sprintf(withoutMajority+" by %s at %s", by, at.UTC().Format(time.RFC3339))
+}
+
+// announce records this mailer's notifications first on disk, and then with the other mailers.
+func (s *State) announce(all []events.Told) {
+	for _, t := range all {
+		s.told.Told(t, s.now)
+	}
+	s.unwritten, s.unsaid = append(s.unwritten, all...), append(s.unsaid, all...)
+	s.write()
+}
+
+func (s *State) write() {
+	if s.writing || len(s.unwritten) == 0 && !s.lacks {
+		return
+	}
+	j, own, lacked := Journal{Told: s.unwritten, Sync: len(s.unsaid) > 0}, s.unsaid, s.lacks
+	if s.lines += len(j.Told); s.lacks || s.lines > s.told.Len()+spareRoom {
+		j = Journal{Told: s.told.Records(), Sync: true, Replace: true}
+		s.lines = len(j.Told)
+	}
+	s.unwritten, s.unsaid, s.writing = nil, nil, true
+	say := func() {
+		for _, t := range own {
+			s.do(Publish{&t})
+		}
+		own = nil
+	}
+	if len(own) > 0 {
+		s.after(s.Timing.Courtesy/2, say) // The disk may hang.
+	}
+	s.call(j, func(got Result) {
+		say()
+		if s.writing, s.lacks = false, got.Outcome != Done; s.lacks && !lacked {
+			s.do(note(Error, nil, "can't write the journal of notifications without a majority; if this process ends now, people may be notified twice").because(got.Error))
+		}
+		if len(s.unwritten) > 0 {
+			s.write()
+		}
+	})
+	s.after(s.Timing.Courtesy, s.sayUnwritten)
+}
+
+// sayUnwritten publishes what waits behind a write that hangs.
+func (s *State) sayUnwritten() {
+	if !s.writing {
+		return
+	}
+	for _, t := range s.unsaid {
+		s.do(Publish{&t})
+	}
+	s.unsaid = nil
+	s.after(s.Timing.Courtesy/2, s.sayUnwritten)
+}
+
+func (s *State) ask(about string) { s.do(Publish{&events.ToldAsk{By: s.Node, About: about}}) }
+
+// askAround asks all mailers whom they have notified, if an event is so old that the network may have been split since. It returns when the
+// answers can have arrived, also to a question of a moment ago.
+func (s *State) askAround(e Event) time.Time {
+	if s.now.Sub(e.decided()) > s.Timing.Stale && s.now.Sub(s.askedAt) > askedFor {
+		s.askedAt, s.answered = s.now, s.now.Add(s.Timing.Ask)
+		s.ask(e.told().About)
+	}
+	return s.answered
+}
+
+func (a Asked) apply(s *State) {
+	if a.By != s.Node {
+		s.answer(a.ToldAsk)
+	}
+}
+
+func (s *State) answer(a events.ToldAsk) {
+	all := a.About == everything || s.told.Len() <= few || s.now.Sub(s.answeredAll) >= repeatAll
+	if all {
+		s.answeredAll = s.now
+	}
+	for _, t := range Answers(s.told, s.Node, a, all, s.now) {
+		s.do(Publish{&t})
+	}
+}
+
+// Answers returns a mailer's answers to a question: all that it knows about the event in question, and with all, the rest of the last day,
+// so that the mailer that asks need not ask about each event.
+func Answers(b *told.Book, node string, a events.ToldAsk, all bool, now time.Time) (answers []events.Told) {
+	records := b.To(a.About, "")
+	if all {
+		records = b.Records()
+	}
+	for _, r := range records {
+		if r.About == a.About || now.Sub(r.Time) <= keep {
+			r.By = node // On the bus a mailer may publish only in its own name.
+			answers = append(answers, r)
+		}
+	}
+	return answers
+}

@@ -1,0 +1,259 @@
+package outbox
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// What other mailers and the logs say goes into the table. Nothing is decided here.
+
+func (c Configured) apply(s *State) {
+	s.catalog = &c.Catalog
+	s.book.Catalog(c.Catalog, s.now)
+	clear(s.noRoute)
+	s.touchAll(slices.Collect(maps.Values(s.topics)))
+}
+
+func (in Silenced) apply(s *State) {
+	if !s.book.Silence(in.Silence, s.now) {
+		return
+	}
+	var down []*topic
+	for _, t := range s.topics {
+		if x := t.last(); t.isCheck() && x != nil && !x.over() {
+			down = append(down, t)
+		}
+	}
+	s.touchAll(down)
+}
+
+func (in Remarked) apply(s *State) {
+	if s.book.Remark(in.Remark) {
+		s.touch(s.topicOf(topicKey{check: in.Check}))
+	}
+}
+
+func (c Committed) apply(s *State) {
+	if !c.known() || c.Read && c.ends() && s.now.Sub(c.decided()) > keep && s.topics[c.key()] == nil {
+		return
+	}
+	x, isNew := s.learnEvent(c.Event)
+	if !c.Read {
+		s.told.Committed(c.told().About, s.now)
+	}
+	// If the log's leader failed during the commit, nobody has heard the event. Of one from before the start, people may have been notified.
+	if !c.Read || isNew && c.Stored.After(s.started) && s.now.Sub(c.Stored) < fresh {
+		n := s.newsOf(x, c.Event)
+		if c.Outage != nil && c.Outage.By == s.Node && !c.Read {
+			x.topic.takeOn(n, s.now)
+		}
+	}
+}
+
+// learnEvent adds a committed event, and reports whether it is new.
+func (s *State) learnEvent(e Event) (x *story, isNew bool) {
+	id, began := e.story()
+	x = s.storyOf(e.key(), id, began)
+	t := x.topic
+	if x.seq == 0 {
+		x.seq, x.began = e.Seq, began
+		t.sort()
+	}
+	if e.step() == 1 {
+		x.opening = &e
+	}
+	if e.step() >= x.steps && (!x.removed || x.latest == nil) {
+		x.latest = &e
+	}
+	s.touch(t)
+	if e.step() <= x.steps {
+		return x, false
+	}
+	if x.steps == 0 {
+		x.seen = s.now
+	}
+	if x.steps = e.step(); e.ends() {
+		x.ended, x.removed = e.decided(), e.Outage != nil && e.Outage.Event == events.Removed
+	}
+	if e.Outage != nil {
+		s.book.Outage(*e.Outage)
+		s.wakeChildren(t.check)
+	}
+	return x, true
+}
+
+// rowOfNotice returns the row of a notice that is or was on the bus.
+func (s *State) rowOfNotice(n *events.Notice) *row {
+	e, ok := eventOf(n)
+	if !ok {
+		return s.rowOf(row{id: n.ID, to: n.Recipient, story: s.storyOf(topicKey{bulletin: n.ID}, n.Bulletin.Key, s.now)})
+	}
+	x, _ := s.learnEvent(e)
+	r := row{id: n.ID, to: n.Recipient, story: x, step: e.step(), corrects: n.Corrects}
+	if n.Remark != nil {
+		r.remark = n.Remark.ID
+	}
+	return s.rowOf(r)
+}
+
+// roundOf returns how often a notice was stored as a record.
+func roundOf(n *events.Notice) int {
+	if n == nil || n.Waited == nil {
+		return 0
+	}
+	return n.Waited.Round
+}
+
+func (q Queued) apply(s *State) { s.inQueue(s.rowOfNotice(&q.Notice), roundOf(&q.Notice)) }
+
+// inQueue records that a notice of this round is in the queue, unless the row knows better.
+func (s *State) inQueue(r *row, round int) {
+	if r.state == absent || r.state == waiting && round >= r.round {
+		r.round, r.sure = round, false
+		s.move(r, queued)
+	}
+}
+
+func (w Waits) apply(s *State) {
+	switch r := s.rowOfNotice(&w.Notice); {
+	case r.final() && r.hand == nil:
+		s.find(r.story.topic, []string{r.id}, time.Time{}, func(map[string]Found) {}) // It deletes the record, if that is left over.
+	case r.final():
+	case roundOf(&w.Notice) > r.round || r.state == gone:
+		s.wait(r, &w.Waiting)
+		r.sure = w.Read
+	}
+}
+
+func (in Delivered) apply(s *State) {
+	d := &in.Delivery
+	k, id, step := topicKey{check: d.Check}, d.Outage, 1
+	switch {
+	case d.Bulletin != "":
+		k, id, step = topicKey{bulletin: d.Notice}, d.Bulletin, 0
+	case d.Trouble != "":
+		k.trouble, id, step = parseTroubleEvent(d.Trouble)
+	case d.Event.Ends():
+		step = 2
+	}
+	if t := s.topics[k]; in.Read && s.now.Sub(d.Time) > keep && (t == nil || t.story(id) == nil) {
+		return
+	}
+	r := s.rowOf(row{id: d.Notice, to: d.Recipient, story: s.storyOf(k, id, d.Time), step: step, remark: d.Remark, corrects: d.Corrects})
+	s.finish(r, d)
+	r.recorded = true
+}
+
+// The beginnings of the answers in deliveries that no server has given.
+const (
+	withoutMajority   = "notified without a majority"
+	notSentSeparately = "not sent separately"
+)
+
+// finish makes a row final.
+func (s *State) finish(r *row, d *events.Delivery) {
+	to := sent
+	if d.Outcome != events.Sent {
+		to = failed
+	}
+	if r.state == sent || r.state == to {
+		return
+	}
+	r.at, r.by, r.answer, r.needless = d.Time, d.By, d.Answer, strings.HasPrefix(d.Answer, notSentSeparately)
+	if !isChannel(r.to) && !r.needless && !strings.HasPrefix(d.Answer, withoutMajority) {
+		r.answer = "" // Only a channel's reference is needed later.
+	}
+	if r.corrects != "" && r.doubt == nil { // What it says may be undone by an event whose notice has been sent before.
+		r.doubt = &doubt{at: d.Time, open: r.role().opens()}
+	}
+	s.move(r, to)
+	s.learnReach(r)
+}
+
+// deliveryOf returns the record of a row that becomes final now, or has.
+func (s *State) deliveryOf(r *row, how events.Outcome, attempts int, answer string) events.Delivery {
+	x := r.story
+	d := events.Delivery{
+		Notice: r.id, Recipient: r.to, Remark: r.remark, Corrects: r.corrects,
+		Outcome: how, Time: cmp.Or(r.at, s.now).UTC(), Attempts: attempts, Answer: answer, By: s.Node,
+	}
+	switch {
+	case x.topic.isCheck():
+		d.Outage, d.Event, d.Check = x.id, x.event(r.step), x.topic.check
+	case x.topic.isTrouble():
+		d.Trouble = events.TroubleEventID(x.id, r.step)
+	default:
+		d.Bulletin = x.id
+	}
+	return d
+}
+
+// forget drops what is no longer needed about a topic, and returns when there may be more to drop.
+func (s *State) forget(t *topic) (next time.Time) {
+	inUse := len(t.news) > 0 || t.offer != nil || t.calls > 0 || t.starved || t.look.call != 0
+	if inUse || slices.ContainsFunc(t.rows, func(r *row) bool { return r.hand != nil }) {
+		return next
+	}
+	if t.isCheck() {
+		s.book.Forget(t.check, s.now)
+	}
+	last := t.last()
+	t.stories = slices.DeleteFunc(t.stories, func(x *story) bool {
+		if x == last && !x.over() {
+			return false
+		}
+		until := cmp.Or(x.ended, x.seen)
+		for _, r := range t.rows {
+			if r.story == x {
+				until = later(until, s.neededSince(r))
+			}
+		}
+		if until = until.Add(keep); until.After(s.now) {
+			next = sooner(next, until)
+			return false
+		}
+		s.dropRows(x)
+		return true
+	})
+	t.sort()
+	if t.found == nil && t.look.at.IsZero() {
+		for _, x := range t.stories {
+			x.opening, x.latest = nil, nil
+		}
+	}
+	switch {
+	case len(t.stories) > 0:
+	case t.isCheck() && s.book.Knows(t.check):
+		next = s.now.Add(keep)
+	case !t.dirty:
+		delete(s.topics, t.topicKey)
+	}
+	return next
+}
+
+// neededSince returns the moment from which a row is kept for a day.
+func (s *State) neededSince(r *row) time.Time {
+	switch {
+	case r.state == waiting:
+		return s.now
+	case r.role() == flaps:
+		if e, ok := s.book.Episode(r.story.topic.check, r.story.id); ok && e.Steady == nil {
+			return s.now
+		}
+	}
+	return cmp.Or(r.at, r.seen)
+}
+
+func (s *State) dropRows(x *story) {
+	x.topic.rows = slices.DeleteFunc(x.topic.rows, func(r *row) bool {
+		if r.story == x {
+			delete(s.rows, r.id)
+		}
+		return r.story == x
+	})
+}

@@ -1,0 +1,141 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// news is a committed event whose own notices this mailer computes. It does so at once if its node has committed the event, or if a
+// consumer hands it over. Otherwise it does after a while, in case the others couldn't.
+type news struct {
+	Event
+	story   *story
+	heard   time.Time
+	from    time.Time       // when it is this mailer's turn
+	catalog *events.Catalog // from its leader; nil: this node's copy counts
+	handed  []handed
+
+	history bool      // the log was read for people who were notified without the queue
+	ready   bool      // this mailer knows enough to decide
+	looked  bool      // the parents were checked
+	done    bool      // all that the event calls for is stored
+	urged   time.Time // when this mailer last asked for a turn
+}
+
+type handed struct {
+	id uint64
+	at time.Time
+}
+
+func (s *State) newsOf(x *story, e Event) *news {
+	t := x.topic
+	for _, n := range t.news {
+		if n.story == x && n.step() == e.step() {
+			return n
+		}
+	}
+	n := &news{Event: e, story: x, heard: s.now, from: s.now.Add(s.Timing.stepIn())}
+	t.news = append(t.news, n)
+	slices.SortStableFunc(t.news, func(a, b *news) int {
+		if a.story != b.story {
+			return a.story.place - b.story.place
+		}
+		return a.step() - b.step()
+	})
+	return n
+}
+
+// takeOn makes an event this mailer's business, and those before it: what follows from an event depends on them.
+func (t *topic) takeOn(n *news, now time.Time) {
+	for _, o := range t.news[:slices.Index(t.news, n)+1] {
+		o.from = sooner(o.from, now)
+	}
+}
+
+func (h Handed) apply(s *State) {
+	if !h.known() {
+		s.do(Handled{ID: h.ID})
+		return
+	}
+	if s.catalog == nil {
+		Configured{h.Catalog}.apply(s)
+	}
+	x, _ := s.learnEvent(h.Event)
+	n := s.newsOf(x, h.Event)
+	n.catalog, n.done, n.handed = &h.Catalog, false, append(n.handed, handed{h.ID, s.now})
+	x.topic.takeOn(n, s.now)
+}
+
+// inform finds out what this mailer has to know before it decides about an event, and returns when to go on.
+func (s *State) inform(t *topic, n *news) (next time.Time) {
+	patience := s.Timing.Courtesy // In doubt people are notified.
+	switch {
+	case n.ready:
+		return next
+	case s.now.Before(n.from):
+		return n.from
+	case n.catalog == nil || s.now.Sub(n.decided()) > s.Timing.GiveUp:
+		patience = s.Timing.Election
+	}
+	if ok, until := s.caughtUp(t, patience); !ok {
+		return until
+	}
+	if until := s.askAround(n.Event); s.now.Before(until) {
+		return until
+	}
+	if since := s.historyFor(n.Event); !since.IsZero() && !n.history {
+		if t.calls == 0 && s.mayCall(t) {
+			s.busy++
+			s.find(t, nil, since, func(map[string]Found) { s.busy--; n.history = true })
+		}
+		return next
+	}
+	n.ready = true
+	for _, to := range s.told.Recipients(n.told()) {
+		s.adopt(n.Event, row{id: n.story.noticeID(n.step(), to), to: to, story: n.story, step: n.step()})
+	}
+	return next
+}
+
+// own returns the rows of the event's own notices.
+func (n *news) own() (rows []*row) {
+	for _, r := range n.story.topic.rows {
+		if r.story == n.story && r.step == n.step() && r.remark == "" {
+			rows = append(rows, r)
+		}
+	}
+	return rows
+}
+
+// watch answers the consumers, and follows the notices of each event until they are sent or wait. It returns when to look again.
+func (s *State) watch(t *topic) (next time.Time) {
+	overdue := false
+	t.news = slices.DeleteFunc(t.news, func(n *news) bool {
+		n.handed = slices.DeleteFunc(n.handed, func(h handed) bool {
+			switch until := h.at.Add(s.Timing.Stuck); {
+			case n.done:
+				s.do(Handled{ID: h.id})
+			case s.now.Before(until):
+				next = sooner(next, until)
+				return false
+			default: // Another mailer may do better.
+				s.do(Handled{ID: h.id, Error: "can't queue all notifications"})
+			}
+			return true
+		})
+		unsent := slices.ContainsFunc(n.own(), func(r *row) bool { return r.pending() && r.state != waiting })
+		if n.done && !unsent || len(n.handed) == 0 && s.now.Sub(later(n.heard, n.urged)) > fresh {
+			return true
+		}
+		if at := later(n.heard, s.gap).Add(s.Timing.stepIn()); s.now.Before(at) {
+			next = sooner(next, at)
+			return false
+		}
+		overdue, next = true, sooner(sooner(next, s.urge(t, n)), later(n.heard, n.urged).Add(fresh))
+		return false
+	})
+	s.setOverdue(t, overdue)
+	return next
+}

@@ -1,0 +1,184 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
+)
+
+// debt is what is owed about one topic, and isn't in the table.
+type debt struct {
+	wants   []want
+	remarks []events.Remark // they are stored after the notices: a crash in between then repeats them, and loses none
+	decided []*news         // nothing more is owed for these events
+	parents []parentsOf     // they have to be checked first
+	next    time.Time       // when to ask again if nothing changes before
+}
+
+// want is a notice that is owed.
+type want struct {
+	row
+	event        *Event         // that it carries; nil: it has to be read
+	about        *events.Remark // it is about this remark
+	instead, why string         // Notice.Instead and Notice.Because
+	due          time.Time      // Notice.Due
+	catalog      *events.Catalog
+
+	certain bool // it is the notice of a fresh event, so nobody can have got it long ago
+	wakes   bool // it says late that a check is down, so the check has to run first
+}
+
+type parentsOf struct {
+	news   *news
+	checks []events.Check
+}
+
+// owing works out a debt.
+type owing struct {
+	*State
+	debt
+	t     *topic
+	lines [][]*row
+}
+
+// owed returns what is owed about a topic now: by its events, its rows, the configuration and the time.
+func (s *State) owed(t *topic) debt {
+	o := &owing{State: s, t: t, lines: t.lines()}
+	if b := t.offer; b != nil {
+		o.want(want{row: row{id: t.bulletin, to: b.To, story: t.stories[0]}}, true)
+		return o.debt
+	}
+	if t.bulletin != "" {
+		return o.debt
+	}
+	undecided := false
+	for _, n := range t.news {
+		if !n.done && (undecided || !n.ready || !o.event(n)) {
+			undecided = true
+		}
+	}
+	if undecided || len(o.remarks) > 0 {
+		return o.debt
+	}
+	late, until := s.caughtUp(t, s.Timing.Stuck)
+	o.next = sooner(o.next, until)
+	if late {
+		o.lasting()
+	}
+	o.closing(late)
+	if late && len(o.wants) == 0 {
+		o.corrections()
+	}
+	return o.debt
+}
+
+// want adds a notice, unless it is stored. With doubt, it isn't enough that another mailer was heard offering it.
+func (o *owing) want(w want, doubt bool) {
+	if r := o.rows[w.id]; r != nil && r.state != absent && (!doubt || r.sure || r.final() || r.state == owed) {
+		return
+	}
+	if !slices.ContainsFunc(o.wants, func(v want) bool { return v.id == w.id }) {
+		o.wants = append(o.wants, w)
+	}
+}
+
+// certain reports whether an event is so fresh that its notices need no search: the queue still knows their ids.
+func (o *owing) certain(n *news) bool {
+	return !n.heard.Before(o.gap) && o.now.Sub(n.decided()) < o.Timing.Stale && !n.decided().Before(o.gap.Add(-skew))
+}
+
+// event adds what an event itself calls for, apart from the end (closing). It reports whether it could decide.
+func (o *owing) event(n *news) bool {
+	c := o.catalog
+	if n.catalog != nil {
+		c = n.catalog
+	}
+	x := n.story
+	var d quiet.Decision
+	switch {
+	case o.now.Sub(n.decided()) > o.Timing.GiveUp && (x.over() || x != o.t.last()):
+		// A mailer that is added to an old cluster doesn't mail its history.
+	case n.Trouble != nil:
+		d.Notify = true
+	case n.Outage.Event == events.Removed:
+		if !o.book.Acknowledged(o.t.check, x.id) {
+			d.Remark = noReminders(n.Outage)
+		}
+	case len(c.RecipientSettings(o.t.check)) > 0:
+		d = o.book.Judge(*n.Outage, n.looked, o.now)
+	}
+	if len(d.Parents) > 0 {
+		o.parents = append(o.parents, parentsOf{n, d.Parents})
+		return false
+	}
+	if d.Remark != nil {
+		o.remarks = append(o.remarks, *d.Remark)
+	}
+	if d.Notify && !n.ends() {
+		for _, to := range atOnce(c, n.Event) {
+			w := want{row: row{id: x.noticeID(n.step(), to), to: to, story: x, step: n.step()}, event: &n.Event, catalog: c, certain: o.certain(n)}
+			w.why = oncall.Because(*c, recipientsOf(c, o.t), to, o.t.isCheck(), x.began, later(x.began, n.decided()))
+			if d.Remark != nil {
+				w.id, w.remark, w.about = events.RemarkNoticeID(d.Remark.ID, to), d.Remark.ID, d.Remark
+			}
+			if d.Remark != nil || n.step() > 1 || !o.hasHeard(to, x) {
+				o.want(w, true)
+			}
+		}
+	}
+	o.decided = append(o.decided, n)
+	return true
+}
+
+// hasHeard reports whether somebody gets another notice than the usual one as the first about a story.
+func (o *owing) hasHeard(to string, x *story) bool {
+	return slices.ContainsFunc(o.line(to), func(r *row) bool { return r.story == x && r.role().opens() && r.role() != begins })
+}
+
+func (o *owing) line(to string) []*row {
+	key := fold(to)
+	for _, line := range o.lines {
+		if line[0].key == key {
+			return line
+		}
+	}
+	return nil
+}
+
+// atOnce returns who is notified of an event that isn't an end.
+func atOnce(c *events.Catalog, e Event) []string {
+	if e.Trouble != nil {
+		return oncall.Operators(*c, e.Trouble.Began, e.Trouble.Time)
+	}
+	return oncall.AtOnce(*c, e.Outage.Check, e.Outage.Opened)
+}
+
+// recipientsOf returns what the files of those say who may be notified: the operators, if it is a trouble.
+func recipientsOf(c *events.Catalog, t *topic) []events.Recipient {
+	if t.isTrouble() {
+		return oncall.OperatorSettings(*c)
+	}
+	return c.RecipientSettings(t.check)
+}
+
+// untimed returns those who are always notified at once.
+func untimed(c *events.Catalog, t *topic) (to []string) {
+	for _, r := range recipientsOf(c, t) {
+		if !oncall.Timed(r) {
+			to = append(to, r.Address)
+		}
+	}
+	return to
+}
+
+// noReminders returns a remark for mailers of the first release. They don't know that a check can be removed while it is down, and would
+// send reminders of the outage as soon as the check is added again.
+func noReminders(o *events.Outage) *events.Remark {
+	return &events.Remark{
+		ID: events.RemarkID(o.Outage, events.Acknowledged, 1), Outage: o.Outage, Check: o.Check, Kind: events.Acknowledged, Step: 1,
+		Time: o.Time, By: "dmonitor", Reason: o.Reason,
+	}
+}

@@ -1,0 +1,162 @@
+package outbox
+
+import (
+	"slices"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
+)
+
+// closing adds the ends: whoever has a notice that something began gets one that it is over, whatever the files say by now. Without late,
+// it adds only those of events that this mailer is handling.
+func (o *owing) closing(late bool) {
+	for _, line := range o.lines {
+		for _, r := range line {
+			if !r.role().opens() {
+				continue
+			}
+			x := r.story
+			if r.role() == flaps {
+				if e, ok := o.book.Episode(o.t.check, x.id); ok {
+					x = o.t.story(e.Last)
+					o.steady(e.Steady, r.to, late)
+				}
+			}
+			o.end(x, r.to, late)
+		}
+	}
+	for _, n := range o.t.news {
+		if n.ends() && !n.done {
+			for _, to := range o.unlisted(n.story) {
+				o.end(n.story, to, late)
+			}
+		}
+	}
+	if len(o.remarks) > 0 && o.remarks[0].Kind == events.Steady && !slices.ContainsFunc(o.t.rows, func(r *row) bool { return r.role() == flaps }) {
+		for _, to := range untimed(o.catalog, o.t) { // The flapping began before what the log of deliveries was read for.
+			o.steady(nil, to, late)
+		}
+	}
+}
+
+// end adds the notice of a story's end, if it has ended.
+func (o *owing) end(x *story, to string, late bool) {
+	if x == nil || !x.over() || o.now.Sub(x.ended) > o.Timing.GiveUp {
+		return
+	}
+	w := want{row: row{id: x.noticeID(x.steps, to), to: to, story: x, step: x.steps}, catalog: o.catalog}
+	i := slices.IndexFunc(o.t.news, func(n *news) bool { return n.story == x && n.ends() })
+	if i >= 0 {
+		w.event, w.certain = &o.t.news[i].Event, o.certain(o.t.news[i])
+	}
+	if i >= 0 || late {
+		o.want(w, i >= 0)
+	}
+}
+
+// steady adds the notice that a check has stopped flapping, if that is stored or has just been decided.
+func (o *owing) steady(r *events.Remark, to string, late bool) {
+	if r == nil && len(o.remarks) > 0 && o.remarks[0].Kind == events.Steady {
+		r = new(o.remarks[0])
+	}
+	if r == nil || !late || o.now.Sub(r.Time) > o.Timing.GiveUp {
+		return
+	}
+	e, _ := o.book.Episode(o.t.check, r.Outage)
+	if x := o.t.story(e.Latest); x != nil && x.over() {
+		o.want(want{row: row{id: events.RemarkNoticeID(r.ID, to), to: to, story: x, step: x.steps, remark: r.ID}, about: r, catalog: o.catalog}, false)
+	}
+}
+
+// unlisted returns who knows of a story without a row that says so. They were notified without a majority, as another arbiter had decided
+// it; or the story began before this mailer started, and the log of deliveries has forgotten it.
+func (s *State) unlisted(x *story) []string {
+	t := x.topic
+	beginning := told.Event{About: events.OutageSubject(events.Opened, t.check), ID: events.EventID(x.id, events.Opened), Decided: x.began}
+	if t.isTrouble() {
+		beginning.About, beginning.ID = events.TroubleSubject(events.Began, t.trouble), events.TroubleEventID(x.id, 1)
+	}
+	people := s.told.Notified(beginning)
+	known := slices.ContainsFunc(t.rows, func(r *row) bool { return r.story == x && r.role().opens() })
+	if len(people) > 0 || known || !x.began.Before(s.started) || t.isCheck() && !s.book.Plain(t.check, x.id) {
+		return people
+	}
+	return untimed(s.catalog, t)
+}
+
+// corrections adds a notice of the true state for everybody whose last message may be a stale one.
+func (o *owing) corrections() {
+	last := o.t.last()
+	for _, line := range o.lines {
+		r := o.mayBeLast(line)
+		if r == nil || last == nil {
+			continue
+		}
+		x := r.story
+		committed := x.steps >= r.step
+		if !committed && !o.abandoned(x) {
+			continue
+		}
+		switch {
+		case !r.doubt.open:
+			if x == last && committed {
+				continue
+			}
+		case closedBy(line, r) != nil && x.over():
+			o.correct(r, x, x.steps)
+		case !committed && last.ended.After(x.began):
+			o.correct(r, last, last.steps)
+		default:
+			continue
+		}
+		if !last.over() && slices.ContainsFunc(line, func(l *row) bool { return l.story == last && l.arrived() && l.role().opens() }) {
+			o.correct(r, last, last.steps)
+		}
+	}
+}
+
+// abandoned reports whether the arbiters have stopped announcing an event of a story that they never committed.
+func (o *owing) abandoned(x *story) bool {
+	at := later(x.announced, o.gap).Add(told.ClaimFor)
+	if o.now.Before(at) {
+		o.next = sooner(o.next, at)
+	}
+	return !o.now.Before(at)
+}
+
+// mayBeLast returns the doubtful row of a line whose message may be the last that arrived; nil if there is none, or more is on its way.
+func (o *owing) mayBeLast(line []*row) (r *row) {
+	for _, l := range line {
+		if l.pending() {
+			return nil
+		}
+		if l.doubt != nil && (r == nil || !l.doubt.at.Before(r.doubt.at)) {
+			r = l
+		}
+	}
+	if r == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp {
+		return nil
+	}
+	for _, l := range line {
+		margin := r.doubt.margin
+		if l.by == o.Node {
+			margin = 0
+		}
+		if l != r && l.arrived() && l.role() != acknowledges && l.at.After(r.doubt.at.Add(margin)) {
+			return nil
+		}
+	}
+	return r
+}
+
+func (o *owing) correct(stale *row, x *story, step int) {
+	id := events.CorrectionNoticeID(x.noticeID(step, stale.to), stale.id)
+	o.want(want{row: row{id: id, to: stale.to, story: x, step: step, corrects: stale.id}, catalog: o.catalog}, false)
+}
+
+// closedBy returns the row by which the recipient has learned that what another row is about is over; nil if there is none.
+func closedBy(line []*row, r *row) *row {
+	return lastOf(line, func(l *row) bool {
+		return l.state == sent && l.role().closes() && !r.role().closes() && (l.story == r.story || r.role() == flaps && inOrder(r, l) < 0)
+	})
+}

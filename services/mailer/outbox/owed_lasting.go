@@ -1,0 +1,190 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
+)
+
+// While something lasts, one rule covers escalations, hours, hand-overs, reminders, the end of a silence and substitutes: whoever is due now
+// gets the latest word about it, unless they have got that.
+
+const (
+	// hanging is how long after the beginning the escalation starts, if no attempt has ended by then.
+	hanging = time.Minute
+	// tooOld is how long before an edit somebody was due if the edit doesn't notify them. It is long, because a program may write the
+	// files every few minutes without changing anything.
+	tooOld = 24 * time.Hour
+)
+
+// person is somebody who is due.
+type person struct {
+	to      string
+	timed   bool   // they may become due at any time; others are notified when something happens
+	instead string // they stand in for this recipient
+}
+
+// lasting adds what time makes due.
+func (o *owing) lasting() {
+	x := o.t.last()
+	if x == nil {
+		return
+	}
+	st := quiet.Standing{Wakes: true, From: x.began}
+	var d quiet.Decision
+	if o.t.isCheck() {
+		var next time.Time
+		d, next = o.book.Due(o.t.check, o.now)
+		st = o.book.Standing(o.t.check, x.id, o.now)
+		o.next = sooner(o.next, sooner(next, st.Until))
+	}
+	if d.Remark != nil && (!d.Notify || d.Remark.Kind == events.Steady) {
+		o.remarks, d.Remark = append(o.remarks, *d.Remark), nil
+	}
+	if x.over() {
+		return
+	}
+	o.acknowledgement(x, st.Acknowledged)
+	if !st.Wakes {
+		return
+	}
+	recipients := recipientsOf(o.catalog, o.t)
+	start := o.escalationStart(x, recipients, st.From)
+	people := o.due(x, recipients, start)
+	if d.Remark != nil && d.Remark.Outage == x.id && len(people) > 0 { // Otherwise it stays due until somebody is.
+		o.remarks, st.Word, st.First = append(o.remarks, *d.Remark), d.Remark, d.First
+	}
+	for _, p := range people {
+		o.latestWord(x, p, &st, recipients, start)
+	}
+}
+
+// escalationStart returns from when on delays count: from the first notification, or its first failed attempt. If nobody was due at once,
+// they count from the moment at which somebody could have been notified.
+func (o *owing) escalationStart(x *story, recipients []events.Recipient, from time.Time) time.Time {
+	if !slices.ContainsFunc(recipients, oncall.Timed) {
+		return from
+	}
+	if first, _ := oncall.DueNow(*o.catalog, recipients, from, from); len(first) == 0 && o.t.isCheck() {
+		return from
+	}
+	start := later(from, x.seen).Add(hanging)
+	for _, r := range o.t.rows {
+		if r.story == x && r.role().opens() {
+			start = sooner(sooner(start, r.tried), r.at)
+		}
+	}
+	return later(start, from)
+}
+
+// due returns who is due now, and who stands in for those who can't be reached.
+func (o *owing) due(x *story, recipients []events.Recipient, start time.Time) (people []person) {
+	all, next := oncall.DueNow(*o.catalog, recipients, start, o.now)
+	o.next = sooner(o.next, next)
+	var edited time.Time
+	if def := o.catalog.Checks[o.t.check]; len(def.Recipients) > 0 {
+		edited = def.Edited
+	}
+	for _, p := range all {
+		r := &p.Recipient
+		isNew := start.Add(p.Delay + tooOld).Before(later(r.Edited, edited)) // Nobody is notified of old outages because of a new file.
+		people = append(people, person{to: p.Address, timed: events.RotaOf(r.Address) != "" || oncall.Timed(*r) && !isNew})
+	}
+	var unreachable []*row
+	for _, line := range o.lines {
+		if r := lastOf(line, func(r *row) bool { return r.story == x && r.role().opens() }); r != nil {
+			if at := o.unreachableAt(r); at.After(o.now) {
+				o.next = sooner(o.next, at)
+			} else if !at.IsZero() {
+				unreachable = append(unreachable, r)
+			}
+		}
+	}
+	for _, r := range unreachable {
+		useless := func(to string) bool {
+			return !isChannel(to) && o.mailIsDown(r) || slices.ContainsFunc(unreachable, func(u *row) bool { return u.key == fold(to) })
+		}
+		check := &o.t.check
+		if o.t.isTrouble() {
+			check = nil
+		}
+		for _, to := range oncall.Fallback(*o.catalog, check, r.to, o.now, useless) {
+			if !slices.ContainsFunc(people, func(p person) bool { return events.SameRecipient(p.to, to) }) {
+				people = append(people, person{to: to, timed: true, instead: r.to})
+			}
+		}
+	}
+	return people
+}
+
+// latestWord adds the notice that somebody lacks about a story that lasts. Which one that is doesn't depend on the moment at which a mailer
+// asks: two mailers must not send the same news under two ids.
+func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []events.Recipient, start time.Time) {
+	w := want{row: row{to: p.to, story: x, step: x.steps}, instead: p.instead, catalog: o.catalog, wakes: o.t.isCheck() && p.instead == ""}
+	word := st.Word
+	recent := word != nil && o.now.Sub(word.Time) < fresh
+	heard := lastOf(o.line(p.to), func(r *row) bool {
+		return r.role().opens() && (r.story == x || st.Flapping && r.role() == flaps && o.sameEpisode(r.story, x))
+	})
+	switch {
+	case heard != nil:
+		gap := min(time.Minute, o.catalog.Checks[o.t.check].Remind.Duration()/2)
+		if word == nil || heard.pending() || !later(heard.at, x.began).Add(gap).Before(word.Time) || !p.timed && !recent {
+			return
+		}
+	case st.Flapping, !p.timed && recent, p.timed && st.First && o.wasDue(p.to, recipients, start, word.Time):
+	case p.timed, st.Suppressed && word == nil:
+		word = nil
+	default:
+		return
+	}
+	if w.id = x.noticeID(w.step, p.to); word != nil {
+		w.id, w.remark, w.about = events.RemarkNoticeID(word.ID, p.to), word.ID, word
+	}
+	if p.instead == "" {
+		w.due, w.why = o.now, oncall.Because(*o.catalog, recipients, p.to, o.t.isCheck(), start, o.now)
+	}
+	o.want(w, false)
+}
+
+func (o *owing) wasDue(to string, recipients []events.Recipient, start, at time.Time) bool {
+	people, _ := oncall.DueNow(*o.catalog, recipients, start, at)
+	return slices.ContainsFunc(people, func(p oncall.Person) bool { return events.SameRecipient(p.Address, to) })
+}
+
+// sameEpisode reports whether two outages belong to the same time of flapping.
+func (s *State) sameEpisode(a, b *story) bool {
+	first, ok := s.book.Episode(a.topic.check, a.id)
+	second, also := s.book.Episode(b.topic.check, b.id)
+	return ok && also && first.Flapped[0] == second.Flapped[0]
+}
+
+// acknowledgement adds the notices that tell incident managers that somebody has acknowledged an outage.
+func (o *owing) acknowledgement(x *story, by *events.Remark) {
+	if by == nil {
+		return
+	}
+	for _, line := range o.lines {
+		to := line[0].to
+		opened := func(r *row) bool {
+			return r.role().opens() && (r.story == x || r.role() == flaps && o.sameEpisode(r.story, x))
+		}
+		if o.Traits(to).Incidents && slices.ContainsFunc(line, opened) {
+			w := want{row: row{id: events.RemarkNoticeID(by.ID, to), to: to, story: x, step: 1, remark: by.ID}, about: by, catalog: o.catalog}
+			o.want(w, false)
+		}
+	}
+}
+
+// lastOf returns the last row of a line for which a condition holds; nil if there is none.
+func lastOf(line []*row, is func(*row) bool) *row {
+	for _, r := range slices.Backward(line) {
+		if is(r) {
+			return r
+		}
+	}
+	return nil
+}

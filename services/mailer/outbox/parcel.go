@@ -1,0 +1,376 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
+)
+
+// parcel is rows for one recipient that go out together: a notice for which this mailer has got a permit, and what waits about the same
+// check or host. There is one way out, whatever the permit: prepare, and then send.
+type parcel struct {
+	rows   []*row
+	since  time.Time
+	byTurn bool
+	ready  bool // it waits in its lane for its message to begin
+	alarm  alarm
+
+	finds    int       // Finds under way
+	claims   int       // claims under way
+	asked    time.Time // when the leaders were last asked; zero: not yet
+	first    time.Time // since when they are asked without an answer
+	answered bool
+	found    map[string]Found
+	passed   []*row // records that couldn't be claimed since then
+}
+
+// longestHeld is how long a notice may wait here. After that it goes back into the queue: the bus would take it away.
+const longestHeld = 10 * time.Minute
+
+// pack makes a parcel of a row that has just been taken in hand.
+func (s *State) pack(r *row) {
+	r.hand.parcel = &parcel{rows: []*row{r}, since: s.now, byTurn: r.hand.turn != nil}
+	s.touch(r.story.topic)
+}
+
+// prepare takes a parcel as far towards its message as it can go now. It is called after each change that concerns one of its rows.
+func (s *State) prepare(p *parcel) {
+	if p.ready || p.claims > 0 {
+		return
+	}
+	for _, step := range []func(*parcel) (until time.Time, ok bool){s.sift, s.gather, s.check, s.claimAll, s.awaitTurns, s.sift, s.keepOrder, s.lookFirst} {
+		until, ok := step(p)
+		if p.rows = slices.DeleteFunc(p.rows, func(r *row) bool { return r.hand == nil || r.hand.parcel != p }); len(p.rows) == 0 {
+			s.unset(&p.alarm)
+			return
+		}
+		if !ok {
+			s.set(&p.alarm, until, func() { s.prepare(p) })
+			return
+		}
+	}
+	s.unset(&p.alarm)
+	if !s.holdForHost(p) {
+		s.enter(p)
+	}
+}
+
+// sift settles the rows that need no message any more, and gives back what this mailer can't send.
+func (s *State) sift(p *parcel) (time.Time, bool) {
+	for _, r := range p.rows {
+		if r.hand == nil || r.hand.parcel != p || s.settleIfNeedless(r) {
+			continue
+		}
+		if h := r.hand; !s.stopped.IsZero() || s.now.Sub(h.taken) > longestHeld || (h.seq != 0 || h.turn != nil) && !s.permitted(r, s.now) {
+			s.letGo(r, false, 0)
+		}
+	}
+	return time.Time{}, true
+}
+
+// gather adds the records about the same checks, and about the same host if that is what the parcel has waited for.
+func (s *State) gather(p *parcel) (time.Time, bool) {
+	add := func(r *row) {
+		if r.hand == nil && s.free(r) && !slices.Contains(p.passed, r) {
+			s.reach(r)
+			r.hand.parcel, p.rows, p.asked = p, append(p.rows, r), time.Time{}
+		}
+	}
+	if p.byTurn || p.finds > 0 {
+		return time.Time{}, true
+	}
+	if g := p.rows[0].hand.from; g != nil && g.key.host != "" {
+		for e := g.rows.Front(); e != nil && len(p.rows) < portion/2; e = e.Next() {
+			r, _ := e.Value.(*row)
+			add(r)
+		}
+	}
+	for _, r := range p.rows {
+		for _, l := range r.story.topic.line(r.key) {
+			add(l)
+		}
+	}
+	return time.Time{}, true
+}
+
+// patience returns how long a parcel waits for the leaders; 0: it is the first delivery of a fresh notice, and nothing is unknown about it.
+func (s *State) patience(p *parcel) (d time.Duration) {
+	for _, r := range p.rows {
+		h := r.hand
+		if p.byTurn {
+			return 0
+		}
+		decided := letter.Decided(h.notice)
+		if h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {
+			return s.Timing.Election
+		}
+		if decided.Before(s.gap.Add(skew)) || r.remark != "" || len(s.unclear(r)) > 0 {
+			d = s.Timing.Courtesy
+		}
+	}
+	return d
+}
+
+// unclear returns the ids of other notices about a row's check whose fate decides what the row's message says, or when it may go.
+func (s *State) unclear(r *row) (ids []string) {
+	x := r.story
+	t := x.topic
+	line := t.line(r.key)
+	if x.place > 0 {
+		if before := t.stories[x.place-1]; before.steps > 0 && (before.over() || t.isCheck()) {
+			if id := before.noticeID(max(before.steps, 2), r.to); s.rows[id] == nil {
+				ids = append(ids, id)
+			}
+		}
+	}
+	if r.role() == ends && !slices.ContainsFunc(line, func(l *row) bool { return l.story == x && l.role().opens() }) {
+		ids = append(ids, x.noticeID(1, r.to))
+	}
+	for _, l := range line {
+		if l != r && l.pending() {
+			ids = append(ids, l.id)
+		}
+	}
+	return ids
+}
+
+// check asks the leaders once whether the rows were sent, and what is true now. Without an answer, the parcel goes after a while.
+func (s *State) check(p *parcel) (time.Time, bool) {
+	if p.asked.Before(s.gap) && p.finds == 0 {
+		p.asked = time.Time{}
+	}
+	patience := s.patience(p)
+	if patience == 0 && p.finds == 0 || !p.asked.IsZero() && p.answered {
+		return time.Time{}, true
+	}
+	if p.first.Before(s.gap) {
+		p.first = s.now
+	}
+	until := p.first.Add(patience)
+	if again := p.asked.Add(s.Timing.retry() / 4); p.finds == 0 && s.now.Before(again) {
+		until = sooner(until, again)
+	} else if p.finds == 0 && (s.now.Before(until) || p.asked.IsZero()) {
+		s.askLeaders(p)
+	}
+	return until, !s.now.Before(p.first.Add(patience))
+}
+
+func (s *State) askLeaders(p *parcel) {
+	p.asked, p.answered, p.found, p.passed = s.now, false, map[string]Found{}, nil
+	var topics []*topic
+	for _, r := range p.rows {
+		if !slices.Contains(topics, r.story.topic) {
+			topics = append(topics, r.story.topic)
+		}
+	}
+	all := true
+	for _, t := range topics {
+		ids, since := s.questions(p, t)
+		p.finds++
+		s.find(t, ids, since, func(found map[string]Found) {
+			p.finds, all = p.finds-1, all && found != nil
+			for id, f := range found {
+				p.found[id] = f
+			}
+			if p.answered = all && p.finds == 0; p.answered {
+				p.first = time.Time{}
+			}
+			if p.finds == 0 && len(p.rows) > 0 {
+				s.touch(p.rows[0].story.topic)
+			}
+		})
+	}
+}
+
+// questions returns which notices of a topic a parcel has to find, the earliest first, and from when on it needs the topic's events.
+func (s *State) questions(p *parcel, t *topic) (ids []string, since time.Time) {
+	var mine []string
+	for _, r := range p.rows {
+		x := r.story
+		if x.topic != t {
+			continue
+		}
+		ids, mine = append(ids, s.unclear(r)...), append(mine, r.id)
+		if t.bulletin != "" {
+			continue
+		}
+		if r.role().opens() && (t.isCheck() || x.over()) {
+			mine = append(mine, x.noticeID(max(x.steps, 2), r.to))
+		}
+		if x != t.last() || r.role() == ends && !gotBeginning(r) {
+			since = sooner(since, x.began.Add(-time.Hour))
+		}
+		if e, ok := eventOf(&r.hand.notice); ok && r.hand.notice.ID != "" && r.remark == "" {
+			since = sooner(since, s.historyFor(e))
+		}
+	}
+	ids = append(slices.DeleteFunc(ids, func(id string) bool { return slices.Contains(mine, id) }), mine...)
+	var once []string
+	for _, id := range ids {
+		if !slices.Contains(once, id) {
+			once = append(once, id)
+		}
+	}
+	return once, since
+}
+
+// claimAll claims the parcel's records, and leaves out what the leaders say is somebody else's.
+func (s *State) claimAll(p *parcel) (time.Time, bool) {
+	for _, r := range p.rows {
+		h := r.hand
+		f, found := p.found[r.id]
+		switch {
+		case r.final() || h.seq != 0 || h.turn != nil:
+		case !h.claims():
+			last := h.tasks[len(h.tasks)-1]
+			if f.Record != nil && roundOf(&f.Record.Notice) > roundOf(&last.Notice) || f.Place > last.Place {
+				s.letGo(r, true, 0) // Its mailer died before it could take it out of the queue.
+			}
+		case !found || f.Record == nil || !s.free(r) || r.round != h.round || roundOf(&f.Record.Notice) != h.round:
+			if p.passed = append(p.passed, r); !found {
+				h.round = -1
+			}
+			s.letGo(r, false, 0)
+		default:
+			w := f.Record.Notice.Waited
+			h.notice, h.attempt, h.since = f.Record.Notice, w.Attempts+1, w.Since
+			p.claims++
+			s.claim(r, f.Seq, func(ok bool) {
+				if p.claims--; !ok {
+					p.passed = append(p.passed, r)
+					s.letGo(r, false, 0)
+				}
+				s.prepareLater(p)
+			})
+		}
+	}
+	return time.Time{}, p.claims == 0
+}
+
+// prepareLater goes on with a parcel when the effects that it waits for have ended.
+func (s *State) prepareLater(p *parcel) {
+	for _, r := range p.rows {
+		if p.claims == 0 && r.hand != nil && r.hand.parcel == p {
+			s.touch(r.story.topic)
+			return
+		}
+	}
+}
+
+// awaitTurns finds out who was notified without the queue, and waits for a mailer that is doing so right now.
+func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
+	for _, r := range p.rows {
+		e, isEvent := eventOf(&r.hand.notice)
+		if p.byTurn || r.final() || !isEvent || r.remark != "" || r.corrects != "" {
+			continue
+		}
+		if s.now.Sub(e.decided()) > s.Timing.Stale && r.hand.notice.Waited == nil && r.hand.notice.Due.IsZero() && p.since.After(s.askedAt) {
+			s.askAround(e)
+		}
+		if s.now.Sub(e.decided()) > s.Timing.Stale && s.now.Before(s.answered) && s.now.Sub(p.since) < s.Timing.Election {
+			until = sooner(until, s.answered)
+		}
+		about := e.told().About
+		if !s.adopt(e, *r) && s.told.Claimed(about, s.now) && s.byAbout[about] == nil && s.now.Sub(p.since) < told.Telling {
+			until = sooner(until, s.now.Add(turnTick))
+		}
+	}
+	return until, until.IsZero()
+}
+
+// keepOrder makes the rows wait whose recipient has to get an earlier message about the same check first. They become a parcel of their
+// own, so that they hold up no others.
+func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
+	var waits []*row
+	for _, r := range p.rows {
+		before := s.ahead(p, r)
+		if before == nil {
+			continue
+		}
+		if h := before.hand; h != nil && h.parcel != nil && h.parcel.ready && h.parcel.byTurn == p.byTurn {
+			r.hand.parcel, h.parcel.rows = h.parcel, append(h.parcel.rows, r)
+			continue
+		}
+		bound := s.Timing.Overtake
+		if r.role().closes() && (p.answered || before.hand != nil) {
+			bound *= 10 // Nobody is waiting for it, and the earlier message may say it all.
+		}
+		if at := later(p.since, s.gap).Add(bound); s.now.Before(at) {
+			waits, until = append(waits, r), sooner(until, at)
+		}
+	}
+	switch {
+	case len(waits) == 0:
+		return until, true
+	case len(waits) < len(p.rows):
+		rest := &parcel{since: p.since, byTurn: p.byTurn}
+		for _, r := range waits {
+			r.hand.parcel, rest.rows = rest, append(rest.rows, r)
+			s.touch(r.story.topic)
+		}
+		return until, true
+	case p.byTurn || p.finds > 0:
+		return until, false
+	case s.now.Sub(p.asked) >= s.Timing.First:
+		s.askLeaders(p)
+	}
+	return sooner(until, p.asked.Add(s.Timing.First)), false
+}
+
+// ahead returns the last row before another one that is unsent and not in its parcel; nil if there is none. Without the bus, only what
+// this mailer has in hand counts.
+func (s *State) ahead(p *parcel, r *row) *row {
+	return lastOf(r.story.topic.line(r.key), func(l *row) bool {
+		return inOrder(l, r) < 0 && l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p)
+	})
+}
+
+// lookFirst runs the check before a notice from before this mailer's start says that it is down: it may have been repaired meanwhile.
+func (s *State) lookFirst(p *parcel) (until time.Time, ok bool) {
+	for _, r := range p.rows {
+		t := r.story.topic
+		if p.byTurn || !t.isCheck() || !r.role().opens() || r.story.over() || !r.hand.notice.Outage.Time.Before(s.started) ||
+			!r.hand.notice.Due.Before(s.started) || s.now.Sub(s.started) > s.checkedWithin(t.check) {
+			continue
+		}
+		if down, again := s.stillDown(t, s.started); !down {
+			until = sooner(until, again)
+		}
+	}
+	return until, until.IsZero()
+}
+
+// gotBeginning reports whether the recipient of a row has got a message that its story has begun.
+func gotBeginning(r *row) bool {
+	return slices.ContainsFunc(r.story.topic.rows, func(l *row) bool {
+		return l.key == r.key && (l.story == r.story || l.role() == flaps) && l.role().opens() && (l.arrived() || l.state == gone)
+	})
+}
+
+// settleIfNeedless settles a row that is final, or whose news has been overtaken, and reports whether it did.
+func (s *State) settleIfNeedless(r *row) bool {
+	why := ""
+	switch end := closedBy(r.story.topic.line(r.key), r); {
+	case r.final():
+	case end != nil && (r.corrects == "" || r.story.over()):
+		why = "the notification at " + end.at.UTC().Format(time.RFC3339) + " said that it had ended"
+	case r.story.over() && (r.role() == acknowledges || r.role() == repeats && gotBeginning(r)):
+		why = "it had ended by then"
+	default:
+		return false
+	}
+	r.hand.parcel = nil
+	if why != "" {
+		d := s.deliveryOf(r, events.Sent, r.hand.attempt, notSentSeparately+": "+why)
+		s.finish(r, &d)
+	}
+	if r.recorded || r.hand.turn != nil && len(r.hand.tasks) == 0 {
+		s.release(r)
+	} else {
+		s.record(r, s.deliveryOf(r, events.Sent, max(r.hand.attempt, 1), r.answer))
+	}
+	return true
+}

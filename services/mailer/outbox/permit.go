@@ -1,0 +1,198 @@
+package outbox
+
+import (
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// A mailer sends a notice only with a permit. A task from the queue permits a first attempt, a claim on its record permits a notice that
+// has waited, and a turn (turn.go) permits sending without the bus.
+
+// offers is how often a mailer that can't reach a recipient offers a task to the others at once.
+const offers = 5
+
+// hand is what this mailer has of a notice that it is sending.
+type hand struct {
+	notice  events.Notice // of a record that isn't claimed yet: zero
+	attempt int
+	since   time.Time // when it was first queued
+	taken   time.Time
+	parcel  *parcel // nil: its message has begun
+	tried   bool
+	noWait  bool // it couldn't be stored to wait for its host
+
+	tasks []Task // the queue may hand it out again
+	turn  *turn
+
+	from    *group // of its record
+	round   int    // of that record
+	seq     uint64 // of its claim; 0: there is none
+	until   time.Time
+	writing bool   // its claim is being renewed
+	then    func() // what waits for that
+	renewal alarm
+}
+
+// claims reports whether the permit is a claim, or is to be one.
+func (h *hand) claims() bool { return h.from != nil }
+
+func (s *State) take(r *row, h *hand) {
+	r.hand, h.taken = h, s.now
+	s.hands++
+}
+
+func (t Task) apply(s *State) {
+	switch {
+	case !s.stopped.IsZero():
+		s.do(GiveBack{Task: t.ID})
+		return
+	case t.NoRoute && t.Attempt <= offers:
+		s.noRoute[fold(t.Recipient)] = true
+		s.do(GiveBack{t.ID, time.Millisecond}) // The shortest delay lets others go first.
+		return
+	}
+	r := s.rowOfNotice(&t.Notice)
+	if s.inQueue(r, roundOf(&t.Notice)); r.state == owed || r.state == gone {
+		s.move(r, queued)
+	}
+	r.sure = r.sure || r.state == queued
+	if r.hand != nil {
+		r.hand.tasks = append(r.hand.tasks, t)
+		return
+	}
+	h := &hand{notice: t.Notice, attempt: t.Attempt, since: t.Queued, tasks: []Task{t}}
+	if isChannel(t.Recipient) {
+		h.attempt = 1 // Before that, it may only have been offered.
+	}
+	if w := t.Waited; w != nil {
+		h.attempt, h.since = w.Attempts+h.attempt, w.Since
+	}
+	s.take(r, h)
+	s.pack(r)
+}
+
+// lead begins to send a notice that waits.
+func (s *State) lead(r *row) {
+	s.reach(r)
+	s.pack(r)
+}
+
+// reach takes a record in hand. It has to be found and claimed.
+func (s *State) reach(r *row) {
+	r.group.out++
+	s.take(r, &hand{from: r.group, round: r.round})
+}
+
+// free reports whether no mailer is sending a notice that waits, as far as is known. A claim ends by this mailer's own clock.
+func (s *State) free(r *row) bool {
+	return r.state == waiting && (!r.claimed || s.now.Sub(r.seen) >= s.Timing.Claim)
+}
+
+// claim writes a record back with the next round, as one that isn't due, if nobody has changed it. It does so again and again, as long as
+// the notice is in hand.
+func (s *State) claim(r *row, expect uint64, then func(ok bool)) {
+	h, asked := r.hand, s.now
+	w := events.Waiting{Notice: h.notice, For: events.ForTime, Due: s.now.Add(s.Timing.Claim), Tried: s.now, By: s.Node}
+	w.Notice.Waited = new(*h.notice.Waited)
+	w.Notice.Waited.Round = h.round + 1
+	h.writing = true
+	s.call(Store{Waiting: w, Expect: expect}, func(got Result) {
+		h.writing = false
+		if got.Outcome == Done {
+			h.seq, h.round, h.until = got.Seq, h.round+1, asked.Add(s.Timing.Claim*3/4)
+			if !r.final() && r.round <= h.round {
+				s.wait(r, &w)
+			}
+		}
+		if then(got.Outcome == Done); h.then != nil {
+			h.then()
+		} else if r.hand == h && h.seq != 0 {
+			s.set(&h.renewal, later(asked.Add(s.Timing.Claim/4), s.now.Add(s.Timing.retry()/2)), func() { s.renew(r) })
+		}
+	})
+}
+
+// renew renews a claim. If that has no clear result, the record may be this mailer's all the same.
+func (s *State) renew(r *row) {
+	h := r.hand
+	s.claim(r, h.seq, func(ok bool) {
+		if ok {
+			return
+		}
+		s.find(r.story.topic, []string{r.id}, time.Time{}, func(all map[string]Found) {
+			if w := all[r.id].Record; w != nil && w.By == s.Node && isClaim(w) && all[r.id].Seq > h.seq {
+				h.seq, h.round = all[r.id].Seq, roundOf(&w.Notice)
+			}
+		})
+	})
+}
+
+// settled does something with a claim once its sequence can no longer change.
+func (s *State) settled(h *hand, do func()) {
+	s.unset(&h.renewal)
+	if h.writing {
+		h.then = do
+	} else {
+		do()
+	}
+}
+
+// permitted reports whether this mailer may still send a row. Whether a task is still held, only the caller knows.
+func (s *State) permitted(r *row, now time.Time) bool {
+	h := r.hand
+	switch {
+	case r.final() || closedBy(r.story.topic.line(r.key), r) != nil && r.corrects == "":
+		return false
+	case h.turn != nil:
+		return len(s.told.Mine([]string{h.turn.About()}, r.to, now)) > 0
+	case h.claims():
+		return now.Before(h.until)
+	default:
+		return true
+	}
+}
+
+// letGo ends this mailer's work on a row. With done, it takes the row's tasks out of the queue; otherwise it gives them back. A claim
+// ends by itself.
+func (s *State) letGo(r *row, done bool, delay time.Duration) {
+	h := r.hand
+	s.unset(&h.renewal)
+	for _, t := range h.tasks {
+		if !done {
+			s.do(GiveBack{t.ID, delay})
+			continue
+		}
+		s.hands++
+		s.call(Ack{t.ID}, func(got Result) {
+			if s.hands--; got.Outcome != Done {
+				s.do(note(Debug, r.story, "can't take a finished notification out of the queue; it comes again").because(got.Error))
+			}
+		})
+	}
+	r.hand, h.parcel = nil, nil
+	s.hands--
+	if r.state == absent {
+		s.move(r, absent)
+	}
+	s.touch(r.story.topic)
+	if h.turn != nil {
+		s.turnEnded(h.turn)
+	}
+	if h.claims() {
+		s.handedBack(h.from, h.tried, h.round >= 0)
+	}
+}
+
+// release takes a final row out of the queue and the records.
+func (s *State) release(r *row) {
+	h := r.hand
+	h.parcel = nil
+	s.settled(h, func() {
+		if h.seq != 0 {
+			s.hands++
+			s.call(Delete{h.seq}, func(Result) { s.hands-- }) // If it stays, the next reading finds it.
+		}
+		s.letGo(r, true, 0)
+	})
+}

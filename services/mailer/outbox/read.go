@@ -1,0 +1,230 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
+)
+
+// reader knows how complete the table is. A mailer hears what concerns it at once. It reads the logs at its start and after each Gap, and
+// now and then for what it may have missed.
+type reader struct {
+	gap     time.Time // the start, the last reconnection or the end of the last pause
+	read    bool      // the logs were read since
+	whole   bool      // the next reading has to go back to the beginning
+	reading bool
+	readTo  time.Time // when the last complete reading began
+	records int       // how many records were known then
+	reread  alarm
+	busy    int // calls that are under way to find and store what is owed
+}
+
+// overlap is how far each reading goes back before the last one, because clocks differ and copies lag.
+const overlap = time.Minute
+
+func (g Gap) apply(s *State) {
+	s.whole = true
+	if g.Complete { // The question after the Gap may have been lost, because connections are made one after the other.
+		s.ask(everything)
+		s.readLogs()
+		return
+	}
+	s.resume()
+}
+
+// resume begins anew after the start, a reconnection or a pause: what this mailer knew may be outdated, and it wasn't waiting meanwhile.
+func (s *State) resume() {
+	s.gap, s.read, s.failing = s.now, false, time.Time{}
+	s.answered, s.answeredAll = s.now.Add(s.Timing.Ask), time.Time{}
+	s.ask(everything)
+	s.readLogs()
+}
+
+// readLogs reads the events, and then the rest from the oldest open outage on.
+func (s *State) readLogs() {
+	if s.reading || !s.stopped.IsZero() {
+		return
+	}
+	began, gap, whole, since := s.now, s.gap, s.whole, s.readTo
+	if whole {
+		since = s.now.Add(-keep)
+	}
+	s.reading, s.whole = true, false
+	end := func(r Result) {
+		wait := s.Timing.Reread
+		switch s.reading = false; {
+		case r.Outcome != Done:
+			s.do(note(Debug, nil, "can't read earlier notifications; trying again").because(r.Error))
+			s.whole, wait = s.whole || whole, s.Timing.First
+		case s.whole || !gap.Equal(s.gap):
+			wait = 0
+		default:
+			s.readTo = began
+			s.markRead()
+		}
+		s.set(&s.reread, s.now.Add(wait), s.readLogs)
+	}
+	s.call(ReadEvents{Last: whole, Since: since.Add(-overlap)}, func(r Result) {
+		if r.Outcome != Done {
+			end(r)
+			return
+		}
+		rest := ReadRest{Since: since, Records: s.waiting}
+		switch {
+		case whole:
+			rest = ReadRest{Since: s.oldestOpen(since), Records: AllRecords}
+		case s.waiting != s.records: // While many are being sent or stored the numbers never agree, and sending needs the time.
+			rest.Records = NoRecords
+		}
+		s.records, rest.Since = s.waiting, rest.Since.Add(-overlap)
+		s.call(rest, end)
+	})
+}
+
+func (s *State) oldestOpen(since time.Time) time.Time {
+	for _, t := range s.topics {
+		if x := t.last(); x != nil && !x.over() {
+			since = sooner(since, x.began)
+		}
+	}
+	return since
+}
+
+func (s *State) markRead() {
+	if s.read {
+		return
+	}
+	s.read = true
+	var waited []*topic
+	for _, t := range s.topics {
+		if t.unread {
+			waited = append(waited, t)
+		}
+	}
+	s.touchAll(waited)
+}
+
+// caughtUp reports whether the logs were read since the last Gap, or a topic has waited long enough for that. Otherwise it returns until
+// when it waits.
+func (s *State) caughtUp(t *topic, patience time.Duration) (ok bool, until time.Time) {
+	if until = s.gap.Add(patience); s.read || !s.now.Before(until) {
+		return true, time.Time{}
+	}
+	t.unread = true
+	return false, until
+}
+
+// search is what a topic knows from its calls on the bus.
+type search struct {
+	calls   int             // under way
+	found   map[string]bool // notices that the leaders had nowhere at foundAt
+	foundAt time.Time
+	log     told.Log  // the topic's events at foundAt, if they were needed
+	deep    bool      // all of its remarks were read
+	reading bool      // its events are being read for a turn
+	unread  bool      // it has waited for the logs to be read
+	failing time.Time // since when what is owed can't be stored
+	retry   time.Time // when to try again
+}
+
+// find asks the logs about a topic and some of its notices, and puts the answers into the table. With since, it reads the events from then
+// on. then gets nil if there is no answer.
+func (s *State) find(t *topic, ids []string, since time.Time, then func(map[string]Found)) {
+	f := Find{Check: t.check, Trouble: t.trouble, Since: since, Remarks: s.now.Add(-keep), Notices: ids}
+	deep := t.isCheck() && !t.deep && s.book.HasFlapped(t.check) // The flapping may have begun long ago.
+	if x := t.last(); deep {
+		f.Remarks = time.Time{}
+	} else if x != nil {
+		f.Remarks = x.began.Add(-overlap)
+	}
+	versions := make([]uint64, len(ids))
+	for i, id := range ids {
+		if r := s.rows[id]; r != nil {
+			versions[i] = r.version
+		}
+	}
+	t.calls++
+	s.call(f, func(got Result) {
+		t.calls--
+		s.touch(t)
+		if got.Outcome != Done || len(got.Found) != len(ids) {
+			then(nil)
+			return
+		}
+		t.deep = t.deep || deep
+		s.learnLog(t, got, !since.IsZero())
+		all := make(map[string]Found, len(ids))
+		for i, id := range ids {
+			all[id] = got.Found[i]
+			s.learnFound(id, got.Found[i], versions[i])
+		}
+		then(all)
+	})
+}
+
+func (s *State) learnLog(t *topic, got Result, whole bool) {
+	t.log = told.Log{}
+	for _, e := range got.Events {
+		if !e.known() {
+			continue
+		}
+		s.learnEvent(e)
+		if x := e.told(); whole && !slices.ContainsFunc(t.log.Events, func(l told.Logged) bool { return l.Seq == e.Seq }) {
+			t.log.Events = append(t.log.Events, told.Logged{About: x.About, ID: x.ID, Seq: e.Seq, Decided: x.Decided})
+		}
+	}
+	// A copy that lags behind, and lacks an event that this mailer knows, may lack what came before it too.
+	last := t.last()
+	t.log.Known = whole && (last == nil || last.seq == 0 || slices.ContainsFunc(t.log.Events, func(l told.Logged) bool { return l.Seq >= last.seq }))
+	for _, r := range got.Remarks {
+		Remarked{r}.apply(s)
+	}
+}
+
+// learnFound puts into the table what the leaders say about a notice, unless its row has changed since they were asked.
+func (s *State) learnFound(id string, f Found, version uint64) {
+	if f.Delivery != nil {
+		Delivered{Delivery: *f.Delivery}.apply(s)
+	}
+	r := s.rows[id]
+	if f.Record != nil {
+		r = s.rowOfNotice(&f.Record.Notice)
+	} else if f.Notice != nil {
+		r = s.rowOfNotice(f.Notice)
+	}
+	switch {
+	case r == nil:
+	case r.final():
+		if f.Record != nil && (r.hand == nil || !r.hand.claims()) {
+			s.call(Delete{f.Seq}, func(Result) {})
+		}
+	case r.version != version, r.state == owed:
+	case f.Place > 0 && (f.Record == nil || roundOf(f.Notice) >= roundOf(&f.Record.Notice)):
+		if r.round, r.sure = roundOf(f.Notice), true; r.state != queued {
+			s.move(r, queued)
+		}
+	case f.Record != nil:
+		if r.sure = true; r.state != waiting || r.round != roundOf(&f.Record.Notice) {
+			s.wait(r, f.Record)
+		}
+	case r.sure || r.round > 0 && r.role() != alone:
+		s.move(r, gone)
+	default:
+		s.move(r, absent)
+	}
+}
+
+// historyFor returns from when on a topic's events are needed to know whether people were notified of one without the queue; the zero time:
+// nobody was notified of anything like it.
+func (s *State) historyFor(e Event) time.Time {
+	since, ok := s.told.Since(e.told())
+	if !ok {
+		return time.Time{}
+	}
+	return sooner(since, e.decided()).Add(-time.Hour) // The log's clock isn't the arbiter's.
+}
+
+// everything is what a question to the other mailers is about if it is about no event: their answers have all recent notifications.
+var everything = events.TroubleSubject(events.Began, events.TroubleKey{Kind: events.TroubleMajority})

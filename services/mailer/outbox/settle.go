@@ -1,0 +1,258 @@
+package outbox
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/letter"
+)
+
+// After an attempt a mailer first marks the row, then stores what happened, and only then gives up its permit. So a notice is always in one
+// of the streams.
+
+// maxAnswer is how many bytes of a reply or a failure are stored.
+const maxAnswer = 500
+
+// sent settles the rows of a message that was accepted. over says which threads have said that their story is over.
+func (s *State) sent(threads []thread, over []bool, answer string) {
+	answer = events.CleanText(answer, maxAnswer)
+	first := threads[0][0]
+	var servers []string
+	if !isChannel(first.to) {
+		servers = append(servers, s.Server)
+	}
+	s.doubt(threads, over)
+	for i, t := range threads {
+		for j, r := range t {
+			h := r.hand
+			if w := h.notice.Waited; w != nil && w.Server != "" && !slices.Contains(servers, w.Server) {
+				servers = append(servers, w.Server)
+			}
+			rows := []*row{r}
+			if x := r.story; over[i] && j == 0 { // The end first: its mailer waits for the beginning, and must not send it then.
+				end := s.rowOf(row{id: x.noticeID(x.steps, r.to), to: r.to, story: x, step: x.steps})
+				if !end.final() {
+					rows = []*row{end, r}
+				}
+			}
+			s.delivered(rows, answer)
+		}
+	}
+	s.accepted(first.key, servers)
+}
+
+// delivered makes rows final, of which the last is in hand.
+func (s *State) delivered(rows []*row, answer string) {
+	r := rows[len(rows)-1]
+	h := r.hand
+	h.tried = true
+	n := note(Info, r.story, "%s: notified %s", nameOf(&h.notice), r.to)
+	n.Attempt, n.Counter, n.Count = h.attempt, CountSent, 1
+	var all []events.Delivery
+	var told []events.Told
+	for _, r := range rows {
+		d := s.deliveryOf(r, events.Sent, h.attempt, answer)
+		d.Time = s.now.UTC()
+		if h.turn != nil {
+			d.Answer = answerFor(s.Node, s.now)
+		}
+		s.finish(r, &d)
+		all, told = append(all, d), append(told, s.toldOf(r, h)...)
+	}
+	if h.turn == nil {
+		s.do(n)
+		rows[0].recorded = true
+		s.recordOr(r, all, func() { s.announce(told) })
+		return
+	}
+	n.Level, n.Counter, n.Text = Warning, CountUncommitted, fmt.Sprintf("notified %s without a majority (%s)", r.to, answer)
+	s.do(n)
+	if s.announce(told); len(h.tasks) > 0 {
+		s.record(r, all...)
+	} else {
+		s.release(r)
+	}
+}
+
+// doubt marks the rows of a message that may have arrived after a later one about the same check.
+func (s *State) doubt(threads []thread, over []bool) {
+	rows := slices.Concat(threads...)
+	for i, t := range threads[:len(over)] {
+		r := t.shown()
+		d := &doubt{at: s.now, margin: skew, open: r.role().opens() && !over[i]}
+		overtaken := slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
+			waited := l.pending() && l.hand == nil && s.now.Sub(l.seen) >= s.Timing.Overtake*5/6
+			return inOrder(r, l) < 0 && (l.arrived() || waited) && !slices.Contains(rows, l)
+		})
+		switch {
+		case r.role() == alone || r.role() == acknowledges:
+		case overtaken || s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10 || r.corrects != "":
+			r.doubt = d
+		case r.hand.turn != nil:
+			r.doubt, d.margin = d, 0
+		default:
+			r.doubt = nil
+		}
+	}
+}
+
+// record stores the delivery of a final row, and then releases the row if it is in hand.
+func (s *State) record(r *row, all ...events.Delivery) { s.recordOr(r, all, func() {}) }
+
+// recordOr is record, and calls slow once if the log doesn't answer soon. Meanwhile another mailer may get the same notice, so it has to
+// learn of the message in another way.
+func (s *State) recordOr(r *row, all []events.Delivery, slow func()) {
+	h, late := r.hand, new(alarm)
+	r.recorded = true
+	release := func() {
+		if h != nil && r.hand == h {
+			s.release(r)
+		}
+		h = nil
+	}
+	s.set(late, s.now.Add(s.Timing.Courtesy), func() {
+		if slow(); !s.stopped.IsZero() {
+			release()
+		}
+	})
+	var try func(attempt int)
+	try = func(attempt int) {
+		s.call(Record{all}, func(got Result) {
+			if got.Outcome != Done && late.place > 0 {
+				slow()
+			}
+			if got.Outcome != Done && attempt == 1 {
+				s.do(note(Warning, r.story, "the notification to %s has ended, but that can't be recorded; trying again", r.to).because(got.Error))
+			}
+			if got.Outcome != Done && s.now.Sub(all[0].Time) < keep {
+				s.after(min(s.Timing.Delay(attempt), s.Timing.Server), func() { try(attempt + 1) })
+			}
+			s.unset(late)
+			release()
+		})
+	}
+	try(1)
+}
+
+// notSent settles the rows of a message that wasn't accepted: they are given up, or wait for the next attempt.
+func (s *State) notSent(threads []thread, over []bool, f *Failure) {
+	if f.Unclear {
+		s.doubt(threads, over)
+	}
+	if f.NoRoute {
+		s.noRoute[threads[0][0].key] = true
+	}
+	for _, r := range slices.Concat(threads...) {
+		h := r.hand
+		h.tried = f.Fault != Withdrawn
+		switch why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since)); {
+		case s.settleIfNeedless(r):
+		case f.Fault == Withdrawn:
+			s.letGo(r, false, 0)
+		case h.turn != nil:
+			s.turnFailed(r, f)
+		case why != "":
+			n := note(Error, r.story, "%s: %s can't be notified: %s", nameOf(&h.notice), r.to, why)
+			n.Attempt, n.Counter, n.Count = h.attempt, CountFailed, 1
+			s.do(n)
+			d := s.deliveryOf(r, events.Failed, h.attempt, events.CleanText(why, maxAnswer))
+			s.finish(r, &d)
+			s.record(r, d)
+		default:
+			n := note(Warning, r.story, "%s: %s not notified yet, trying again in %s", nameOf(&h.notice), r.to, again.Round(time.Second)).because(f.Text)
+			if n.Attempt = h.attempt; f.Hint != "" {
+				n.Level, n.Text = Error, n.Text+"; "+f.Hint
+			}
+			s.do(n)
+			s.postpone(r, events.Waiting{For: cmp.Or(f.Waits, events.ForRecipient), Due: s.now.Add(again), Tried: s.now}, f.Text)
+		}
+	}
+}
+
+// decide returns why a notice of this age is given up after a failed attempt, or else the time until the next one. The last attempt comes
+// when GiveUp is reached.
+func (t Timing) decide(f *Failure, channel bool, attempt int, age time.Duration) (giveUp string, again time.Duration) {
+	switch {
+	case f.Fault == BadAddress:
+		return f.Text, 0
+	case age >= t.GiveUp:
+		return fmt.Sprintf("given up after %s: %s", age.Round(time.Minute), f.Text), 0
+	}
+	if again = t.Delay(attempt); channel || f.Waits == events.ForServer { // Nothing but an attempt finds out that it works again.
+		again = min(again, t.Server)
+	}
+	return "", min(max(again, f.After), t.GiveUp-age)
+}
+
+// postpone stores a row in hand as a record that waits. w says for what, and until when.
+func (s *State) postpone(r *row, w events.Waiting, failure string) {
+	h := r.hand
+	if h.parcel = nil; h.turn != nil {
+		s.letGo(r, false, s.Timing.First)
+		return
+	}
+	s.settled(h, func() {
+		waited := events.Waited{Round: max(h.round, roundOf(&h.notice)) + 1, Attempts: h.attempt, Since: h.since}
+		if before := h.notice.Waited; failure == "" && before != nil {
+			waited.Server, waited.Failure = before.Server, before.Failure
+		} else if waited.Failure = events.CleanText(failure, maxAnswer); !isChannel(r.to) {
+			waited.Server = s.Server
+		}
+		w.Notice, w.By = h.notice, s.Node
+		w.Notice.Waited = &waited
+		store := Store{Waiting: w, Expect: h.seq}
+		if !h.claims() {
+			store.Task = h.tasks[len(h.tasks)-1].ID
+		}
+		s.call(store, func(got Result) { s.postponed(r, store, got) })
+	})
+}
+
+func (s *State) postponed(r *row, store Store, got Result) {
+	h, w := r.hand, &store.Waiting
+	switch {
+	case got.Outcome == Done:
+		s.resolve(StoreProblem)
+		if !r.final() && r.round <= roundOf(&w.Notice) {
+			s.wait(r, w)
+			r.sure = true
+		}
+		h.tasks = slices.DeleteFunc(h.tasks, func(t Task) bool { return t.ID == store.Task })
+		s.letGo(r, true, 0)
+	case w.Host != "": // In the queue it would wait much longer.
+		h.attempt, h.noWait = h.attempt+1, true
+		s.pack(r)
+	default:
+		if got.Outcome == Refused && got.Error != "" && !h.claims() {
+			s.do(note(Warning, r.story, "can't store the notification to %s; it waits in the queue", r.to).because(got.Error))
+			s.report(StoreProblem, s.Timing.Longest+time.Minute, events.Problem{
+				Kind: "mail", Text: "Notifications that wait for a retry can't be stored: " + got.Error,
+				Remedy: "Check the disk space, and why so many notifications can't be sent: dmonitor status",
+			})
+		}
+		s.letGo(r, false, w.Due.Sub(s.now))
+	}
+}
+
+// toldOf returns the message to the other mailers that a row was sent; none if the row is no event's own notice.
+func (s *State) toldOf(r *row, h *hand) []events.Told {
+	x := r.story
+	t := events.Told{By: s.Node, Recipients: []string{r.to}, Decided: letter.Decided(h.notice), Time: s.now.UTC()}
+	if r.hand != h {
+		t.Decided = x.ended
+	}
+	switch e, ok := eventOf(&h.notice); {
+	case !ok || r.remark != "" || r.corrects != "":
+		return nil
+	case r.hand == h:
+		t.About, t.Event = e.told().About, e.told().ID
+	case x.topic.isTrouble():
+		t.About, t.Event = events.TroubleSubject(events.Ended, x.topic.trouble), events.TroubleEventID(x.id, r.step)
+	default:
+		t.About, t.Event = events.OutageSubject(x.event(r.step), x.topic.check), events.EventID(x.id, x.event(r.step))
+	}
+	return []events.Told{t}
+}

@@ -1,0 +1,258 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// What is owed is stored here, and nowhere else: first the notices, then the remark, and then the consumer gets its answer.
+
+// mostCalls is how many calls may be under way for what is owed. Events that are handed over don't count: the consumers limit them.
+const mostCalls = 64
+
+// refresh does what follows from the changes of a topic, and from the time.
+func (s *State) refresh(t *topic) {
+	t.dirty, t.unread = false, false
+	if s.topics[t.topicKey] != t {
+		return
+	}
+	var next time.Time
+	if s.catalog != nil && s.stopped.IsZero() {
+		for _, n := range t.news {
+			next = sooner(next, s.inform(t, n))
+		}
+		next = sooner(next, s.pay(t, s.owed(t)))
+		next = sooner(next, s.watch(t))
+	}
+	for _, r := range slices.Clone(t.rows) {
+		if r.hand != nil && r.hand.parcel != nil {
+			s.prepare(r.hand.parcel)
+		}
+	}
+	s.set(&t.alarm, sooner(next, s.forget(t)), func() { s.touch(t) })
+}
+
+// nextTopic returns the next topic to refresh; nil if there is none.
+func (s *State) nextTopic() (t *topic) {
+	switch {
+	case len(s.dirty) > 0:
+		t, s.dirty = s.dirty[0], s.dirty[1:]
+	case len(s.starved) > 0 && s.busy < mostCalls:
+		t, s.starved = s.starved[0], s.starved[1:]
+		t.starved = false
+	}
+	return t
+}
+
+// mayCall reports whether there is room for a call about a topic. Otherwise the topic is refreshed when there is.
+func (s *State) mayCall(t *topic) bool {
+	if s.busy < mostCalls || slices.ContainsFunc(t.news, func(n *news) bool { return len(n.handed) > 0 }) {
+		return true
+	}
+	if !t.starved {
+		t.starved = true
+		s.starved = append(s.starved, t)
+	}
+	return false
+}
+
+// pay takes the next step towards storing a debt, and returns when to ask again.
+func (s *State) pay(t *topic, d debt) (next time.Time) {
+	next = d.next
+	s.watchParents(t)
+	for _, p := range d.parents {
+		next = sooner(next, s.checkParents(t, p))
+	}
+	doubts, at := s.doubts(t)
+	next = sooner(next, at)
+	deep := t.isCheck() && !t.deep && s.book.HasFlapped(t.check)
+	certain := slices.DeleteFunc(slices.Clone(d.wants), func(w want) bool { return !w.certain })
+	switch {
+	case len(d.wants)+len(d.remarks)+len(doubts) == 0 && !deep:
+		if !slices.ContainsFunc(t.rows, func(r *row) bool { return r.state == owed }) {
+			s.paid(t, d.decided)
+		}
+	case s.now.Before(t.retry):
+		return sooner(next, t.retry)
+	case len(certain) > 0:
+		if s.mayCall(t) {
+			s.store(t, certain)
+		}
+	case t.calls > 0 || !s.mayCall(t):
+	case len(d.wants)+len(doubts) > 0 || deep:
+		return sooner(next, s.confirm(t, d.wants, doubts))
+	default:
+		s.storeRemark(t, d.remarks[0])
+	}
+	return next
+}
+
+// paid records that nothing is owed about a topic.
+func (s *State) paid(t *topic, decided []*news) {
+	t.found, t.failing, t.offer = nil, time.Time{}, nil
+	t.look.rest()
+	for _, n := range decided {
+		n.done = true
+		for _, r := range n.own() {
+			if r.final() && !r.recorded && r.hand == nil { // It was sent by turn.
+				s.do(note(Info, r.story, "%s: %s was %s", n.name(), r.to, r.answer))
+				s.record(r, s.deliveryOf(r, events.Sent, 1, r.answer))
+			}
+		}
+		if len(n.handed) > 0 && !slices.ContainsFunc(t.rows, func(r *row) bool { return r.story == n.story }) {
+			s.do(note(Info, n.story, "%s; nobody is to be notified now", n.name()))
+		}
+	}
+}
+
+// doubts returns the notices that another mailer was heard offering to the queue a while ago, and of which nothing was heard since.
+func (s *State) doubts(t *topic) (ids []string, next time.Time) {
+	for _, r := range t.rows {
+		if r.state != queued || r.sure || r.hand != nil {
+			continue
+		}
+		if at := r.seen.Add(s.Timing.Stuck); s.now.Before(at) {
+			next = sooner(next, at)
+		} else {
+			ids = append(ids, r.id)
+		}
+	}
+	return ids, next
+}
+
+// confirm runs the check if people are to be woken, asks the leaders whether the notices exist, and stores those that don't. A table that
+// lacks something must not become a storm of notifications.
+func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
+	if t.failing.IsZero() && slices.ContainsFunc(wants, func(w want) bool { return w.wakes }) {
+		if down, until := s.stillDown(t, s.now.Add(-s.Timing.Election)); !down {
+			return until
+		}
+	}
+	found := t.foundAt.After(s.gap) && s.now.Sub(t.foundAt) < s.Timing.Courtesy
+	if found && len(wants) > 0 && !slices.ContainsFunc(wants, func(w want) bool { return !t.found[w.id] }) {
+		if !t.failing.IsZero() && slices.ContainsFunc(wants, func(w want) bool { return w.wakes }) {
+			t.failing = time.Time{} // The bus answers again: now it is worth running the check.
+			s.touch(t)
+			return next
+		}
+		t.found = nil
+		s.store(t, wants)
+		return next
+	}
+	var since time.Time
+	for _, w := range wants {
+		if ids = append(ids, w.id); w.event == nil && t.bulletin == "" && (w.story != t.last() || w.step != w.story.steps) {
+			since = sooner(since, w.story.began.Add(-time.Hour))
+		}
+	}
+	s.busy++
+	s.find(t, ids, since, func(all map[string]Found) {
+		if s.busy--; all == nil {
+			s.tryAgain(t)
+			return
+		}
+		t.found, t.foundAt = map[string]bool{}, s.now
+		for id, f := range all {
+			t.found[id] = f.Record == nil && f.Place == 0 && f.Delivery == nil
+			if r := s.rows[id]; r == nil && !t.found[id] { // A newer version has queued it.
+				t.retry = s.now.Add(s.Timing.Stuck)
+			}
+		}
+	})
+	return next
+}
+
+// tryAgain records that a call for what is owed has failed.
+func (s *State) tryAgain(t *topic) {
+	if t.failing.Before(s.gap) {
+		t.failing = s.now
+	}
+	t.retry = s.now.Add(min(max(s.now.Sub(t.failing)/4, s.Timing.retry()), s.Timing.First))
+	s.touch(t)
+}
+
+// store queues notices. A bulletin that isn't due yet becomes a record.
+func (s *State) store(t *topic, wants []want) {
+	left, stored := len(wants), 0
+	for _, w := range wants {
+		r := s.rowOf(w.row)
+		n, err := s.noticeOf(w)
+		if err != nil { // Another attempt would fail as well.
+			s.do(note(Error, w.story, "can't notify %s", w.to).because(err.Error()))
+			s.move(r, gone)
+			r.sure, left = true, left-1
+			continue
+		}
+		var do Action = Queue{n}
+		record := events.Waiting{Notice: n, For: events.ForTime, By: s.Node}
+		if b := t.offer; b != nil && b.Due.After(s.now) {
+			record.Due, record.Notice.Waited = b.Due, &events.Waited{Round: 1, Since: b.Due} // It is given up a day after it is due.
+			do = Store{Waiting: record}
+		}
+		s.move(r, owed)
+		s.busy, t.calls = s.busy+1, t.calls+1
+		s.call(do, func(got Result) {
+			s.busy, t.calls, left = s.busy-1, t.calls-1, left-1
+			s.stored(r, got, &record)
+			if got.Outcome == Done {
+				stored++
+			}
+			if left == 0 && stored > 0 && n.Bulletin == nil {
+				s.do(note(Info, w.story, "%s; notifications queued", nameOf(&n)))
+			}
+		})
+		if w.instead != "" {
+			s.do(note(Warning, w.story, "%s: %s can't be reached; notifying %s instead", nameOf(&n), w.instead, w.to))
+		}
+	}
+}
+
+// stored takes the result of storing a notice.
+func (s *State) stored(r *row, got Result, record *events.Waiting) {
+	t := r.story.topic
+	s.touch(t)
+	switch {
+	case got.Outcome == Done:
+		r.sure, t.failing = true, time.Time{}
+		s.resolve(QueueProblem)
+		if r.state == owed && !record.Due.IsZero() {
+			s.wait(r, record)
+		} else if r.state == owed {
+			s.move(r, queued)
+		}
+	case r.state == owed:
+		if got.Outcome != Refused || record.Due.IsZero() { // Otherwise another mailer was first.
+			s.do(note(Warning, r.story, "can't queue all notifications; trying again").because(got.Error))
+		}
+		s.move(r, absent)
+		s.tryAgain(t)
+	}
+}
+
+func (s *State) storeRemark(t *topic, r events.Remark) {
+	s.busy, t.calls = s.busy+1, t.calls+1
+	s.call(Remark{r}, func(got Result) {
+		s.busy, t.calls = s.busy-1, t.calls-1
+		if s.touch(t); got.Outcome != Done {
+			s.tryAgain(t)
+			return
+		}
+		s.book.Remark(r)
+		if x := t.story(r.Outage); r.Kind == events.Suppressed && x != nil {
+			n := note(Info, x, "%s; nobody is notified: %s", r.Event, r.Reason)
+			if r.Event == events.Closed || r.Step == 1 {
+				n.Counter, n.Cause, n.Count = CountSuppressed, r.Cause, len(atOnce(s.catalog, Event{Outage: &events.Outage{Check: t.check, Opened: x.began}}))
+			}
+			s.do(n)
+		}
+	})
+}
+
+func (b Bulletin) apply(s *State) {
+	id := events.BulletinNoticeID(b.Key, b.To)
+	x := s.storyOf(topicKey{bulletin: id}, b.Key, s.now)
+	x.topic.offer = &b
+	s.touch(x.topic)
+}

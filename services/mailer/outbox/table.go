@@ -1,0 +1,345 @@
+package outbox
+
+import (
+	"cmp"
+	"container/list"
+	"slices"
+	"strings"
+	"time"
+	"unique"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// table has a row for each notice. An absent row means "unknown", never "not notified".
+type table struct {
+	rows    map[string]*row // by the notice's id
+	topics  map[topicKey]*topic
+	dirty   []*topic // something about them has changed
+	starved []*topic // they wait until fewer calls are under way
+}
+
+func newTable() table { return table{rows: map[string]*row{}, topics: map[topicKey]*topic{}} }
+
+// topicKey has one field set.
+type topicKey struct {
+	check    events.Check
+	trouble  events.TroubleKey
+	bulletin string // the id of its notice
+}
+
+func (k topicKey) isCheck() bool   { return k.check != events.Check{} }
+func (k topicKey) isTrouble() bool { return k.trouble.Kind != "" }
+
+func (k topicKey) compare(o topicKey) int {
+	return cmp.Or(
+		k.check.Compare(o.check), cmp.Compare(k.trouble.Kind, o.trouble.Kind), cmp.Compare(k.trouble.Node, o.trouble.Node),
+		cmp.Compare(k.bulletin, o.bulletin),
+	)
+}
+
+// topic is what notifications are about: a check, a kind of trouble, or one bulletin. Every step concerns few topics.
+type topic struct {
+	topicKey
+	stories []*story // the oldest first
+	rows    []*row
+	news    []*news   // events that are fresh, or handed to this mailer
+	offer   *Bulletin // until it is surely stored
+	alarm   alarm     // when time changes what is owed
+
+	dirty, starved bool
+	search
+	look look
+}
+
+// story is one outage or trouble, or a bulletin.
+type story struct {
+	topic        *topic
+	id           string
+	place        int    // in the topic
+	seq          uint64 // of one of its events; 0: none is known
+	steps        int    // of its latest committed event that is known; 0: none is
+	began, ended time.Time
+	removed      bool      // it ended because its check was removed
+	seen         time.Time // when this mailer learned that it is committed; before that, when it learned of it at all
+	announced    time.Time // when an arbiter last said that it can't commit one of its events
+
+	opening, latest *Event // kept only while they are needed
+}
+
+func (x *story) over() bool { return !x.ended.IsZero() }
+
+// noticeID returns the id of the notice about one of the story's events.
+func (x *story) noticeID(step int, to string) string {
+	if x.topic.isTrouble() {
+		return events.TroubleNoticeID(events.TroubleEventID(x.id, step), to)
+	}
+	return events.NoticeID(x.id, x.event(step), to)
+}
+
+// event returns the event of an outage with this step.
+func (x *story) event(step int) events.Event {
+	switch {
+	case step == 1:
+		return events.Opened
+	case x.removed:
+		return events.Removed
+	default:
+		return events.Closed
+	}
+}
+
+// state is where a notice is.
+//
+//	owed ► queued ► sent | failed
+//	         ▼  ▲     ▲
+//	        waiting ──┘
+//
+// A row that is queued or waiting is being sent here if it has a hand.
+type state uint8
+
+const (
+	absent  state = iota // nowhere, as far as is known: it is sent by turn
+	owed                 // this mailer is storing it
+	queued               // in the queue, or with the mailer that has its task
+	waiting              // a record
+	gone                 // it was stored, and the leaders have it nowhere: its sender couldn't record it
+	sent                 // final, whoever reports it
+	failed               // final, unless somebody reports that it was sent
+)
+
+// role is what a notice says. Notices of one story are in this order.
+type role uint8
+
+const (
+	begins role = iota
+	flaps
+	repeats
+	acknowledges
+	ends
+	steadies
+	alone // a bulletin
+)
+
+// opens reports whether the recipient believes afterwards that something is wrong.
+func (r role) opens() bool { return r <= repeats }
+
+func (r role) closes() bool { return r == ends || r == steadies }
+
+// row is one notice. There may be 100,000, so their texts stay on the bus.
+type row struct {
+	id, to, key string // key is to in lower case
+	story       *story
+	step        int    // of the event that the notice carries
+	remark      string // the id of the remark that it is about
+	corrects    string // the id of the stale notice that it corrects
+	closing     bool   // its event is an end, which may not be committed
+
+	state   state
+	sure    bool      // a stream has confirmed that it is stored
+	seen    time.Time // when this mailer learned of the state, or of the record's round
+	version uint64    // counts such news
+	hand    *hand
+
+	round   int  // of its record; 0: it never had one
+	claimed bool // the record is a claim
+	group   *group
+	element *list.Element
+	waits   groupKey  // the group of its last record that was no claim
+	since   time.Time // when it was first queued
+	tried   time.Time // its first failed attempt that is known
+	expiry  alarm
+
+	at       time.Time // when it became final, by the clock of its sender
+	by       string
+	answer   string
+	needless bool // it is final without a message of its own
+	recorded bool // a mailer stores its delivery
+	doubt    *doubt
+}
+
+// doubt says that a message may have arrived after a later one.
+type doubt struct {
+	at     time.Time
+	margin time.Duration // messages that other mailers sent so long afterwards may have been first
+	open   bool          // it said that something is wrong
+}
+
+func (r *row) final() bool { return r.state >= sent }
+
+// pending reports whether the notice is still to be sent.
+func (r *row) pending() bool {
+	return !r.final() && (r.hand != nil || r.state != absent && r.state != gone)
+}
+
+// arrived reports whether the recipient got a message with this notice.
+func (r *row) arrived() bool { return r.state == sent && !r.needless }
+
+func (r *row) role() role {
+	x := r.story
+	if r.remark != "" {
+		switch _, kind := parseRemark(r.remark); kind {
+		case events.Flapping:
+			return flaps
+		case events.Steady:
+			return steadies
+		case events.Acknowledged:
+			return acknowledges
+		default:
+			return repeats
+		}
+	}
+	switch {
+	case x.topic.bulletin != "":
+		return alone
+	case r.step == 1:
+		return begins
+	case x.topic.isCheck() || r.closing || x.over() && r.step == x.steps:
+		return ends
+	default:
+		return repeats
+	}
+}
+
+// inOrder orders the rows of one recipient as their messages have to arrive.
+func inOrder(a, b *row) int {
+	return cmp.Or(
+		a.story.place-b.story.place, cmp.Compare(a.role(), b.role()), a.step-b.step, cmp.Compare(len(a.remark), len(b.remark)),
+		cmp.Compare(a.remark, b.remark), cmp.Compare(a.corrects, b.corrects),
+	)
+}
+
+// line returns the rows of one recipient, in order.
+func (t *topic) line(key string) (line []*row) {
+	for _, r := range t.rows {
+		if r.key == key {
+			line = append(line, r)
+		}
+	}
+	slices.SortStableFunc(line, inOrder)
+	return line
+}
+
+// lines returns the rows of each recipient, in order, and sorted by recipient.
+func (t *topic) lines() (all [][]*row) {
+	rows := slices.Clone(t.rows)
+	slices.SortStableFunc(rows, func(a, b *row) int {
+		if a.key != b.key {
+			return cmp.Compare(a.key, b.key)
+		}
+		return inOrder(a, b)
+	})
+	for len(rows) > 0 {
+		n := 1
+		for n < len(rows) && rows[n].key == rows[0].key {
+			n++
+		}
+		all, rows = append(all, rows[:n:n]), rows[n:]
+	}
+	return all
+}
+
+// last returns the latest story of which an event is committed; nil if there is none.
+func (t *topic) last() *story {
+	for _, x := range slices.Backward(t.stories) {
+		if x.steps > 0 {
+			return x
+		}
+	}
+	return nil
+}
+
+func (t *topic) story(id string) *story {
+	for _, x := range slices.Backward(t.stories) {
+		if x.id == id {
+			return x
+		}
+	}
+	return nil
+}
+
+// sort puts the stories in order: that of the log, whatever the clocks say, as far as it is known.
+func (t *topic) sort() {
+	slices.SortStableFunc(t.stories, func(a, b *story) int {
+		if a.seq != 0 && b.seq != 0 {
+			return cmp.Compare(a.seq, b.seq)
+		}
+		return a.began.Compare(b.began)
+	})
+	for i, x := range t.stories {
+		x.place = i
+	}
+}
+
+func (s *State) topicOf(k topicKey) *topic {
+	t := s.topics[k]
+	if t == nil {
+		t = &topic{topicKey: k}
+		s.topics[k] = t
+		s.touch(t)
+	}
+	return t
+}
+
+// storyOf returns a story, which began at about this time if it is new.
+func (s *State) storyOf(k topicKey, id string, began time.Time) *story {
+	t := s.topicOf(k)
+	x := t.story(id)
+	if x == nil {
+		x = &story{topic: t, id: id, began: began, seen: s.now}
+		t.stories = append(t.stories, x)
+		t.sort()
+	}
+	return x
+}
+
+// rowOf returns the row with the id of a new one, and adds the new one if there is none.
+func (s *State) rowOf(n row) *row {
+	if r := s.rows[n.id]; r != nil {
+		return r
+	}
+	r := &n
+	r.to, r.key, r.seen = unique.Make(r.to).Value(), fold(r.to), s.now
+	s.rows[r.id] = r
+	r.story.topic.rows = append(r.story.topic.rows, r)
+	return r
+}
+
+// move gives a row another state.
+func (s *State) move(r *row, to state) {
+	t := r.story.topic
+	if to != waiting {
+		s.leaveGroup(r)
+		s.unset(&r.expiry)
+		r.claimed = false
+	}
+	r.state, r.seen = to, s.now
+	r.version++
+	if to > owed && r.role() == begins && t.isCheck() {
+		s.book.Notified(t.check, r.story.id, cmp.Or(r.at, s.now))
+	}
+	if to == absent && r.hand == nil && s.rows[r.id] == r {
+		delete(s.rows, r.id)
+		t.rows = slices.DeleteFunc(t.rows, func(o *row) bool { return o == r })
+	}
+	s.touch(t)
+}
+
+// touch makes the step look at a topic again.
+func (s *State) touch(t *topic) {
+	if !t.dirty {
+		t.dirty = true
+		s.dirty = append(s.dirty, t)
+	}
+}
+
+// touchAll touches topics in a fixed order.
+func (s *State) touchAll(all []*topic) {
+	slices.SortFunc(all, func(a, b *topic) int { return a.compare(b.topicKey) })
+	for _, t := range all {
+		s.touch(t)
+	}
+}
+
+// fold returns an address in lower case, and stores equal ones once.
+func fold(address string) string { return unique.Make(strings.ToLower(address)).Value() }

@@ -1,0 +1,266 @@
+package outbox
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
+)
+
+// There is one fallback for all that the bus can't do. An arbiter announces an event that it can't commit. A mailer announces a committed
+// event whose notices are neither sent, waiting nor held for Timing.Stuck, while the bus gives no permit. Then the mailers that hear each
+// other take turns, as package told decides. A turn is a permit on the usual way out. This is for events only: otherwise a node that is
+// cut off would send every retry and escalation again.
+
+const (
+	turnTick  = 500 * time.Millisecond
+	turnRenew = 10 * time.Second // how often claims of turns are renewed: a few times within told.ClaimFor
+)
+
+type turns struct {
+	told    *told.Book
+	byAbout map[string]*turn // those under way
+	inTurn  int              // their rows
+	tick    alarm
+
+	overdue map[*topic]bool // topics with events whose notices should have been sent by now
+	failing time.Time       // since when the bus fails the probe
+	probing bool
+	probe   alarm
+
+	journal
+}
+
+func newTurns(node string) turns {
+	return turns{told: told.New(node), byAbout: map[string]*turn{}, overdue: map[*topic]bool{}}
+}
+
+// turn is the permit to notify some people of one event without the queue.
+type turn struct {
+	told.Order
+	left    int // rows in hand
+	failed  bool
+	refused []string
+	renewed time.Time
+}
+
+func (in Uncommitted) apply(s *State) {
+	e := Event{Outage: in.Outage, Trouble: in.Trouble}
+	if !e.known() {
+		return
+	}
+	id, began := e.story()
+	x := s.storyOf(e.key(), id, began)
+	x.announced = s.now
+	s.told.Uncommitted(in.Uncommitted, s.now)
+	if s.tick.place == 0 {
+		s.set(&s.tick, s.now.Add(turnTick), s.takeTurns)
+	}
+	var held []string // This mailer has a permit from the bus, and its mail server is slow.
+	for _, r := range x.topic.rows {
+		if h := r.hand; h != nil && h.turn == nil && r.story == x && r.step == e.step() && !r.final() && h.parcel == nil {
+			held = append(held, r.to)
+		}
+	}
+	if len(held) > 0 {
+		s.do(Publish{s.claimOf(told.Order{Uncommitted: in.Uncommitted, Recipients: held})})
+	}
+}
+
+// takeTurns does what package told says is due.
+func (s *State) takeTurns() {
+	s.told.ForgetEvents(s.now)
+	if s.told.IsIdle() || !s.stopped.IsZero() {
+		return
+	}
+	s.set(&s.tick, s.now.Add(turnTick), s.takeTurns)
+	for _, about := range slices.Sorted(maps.Keys(s.byAbout)) {
+		if t := s.byAbout[about]; s.now.Sub(t.renewed) >= turnRenew && s.told.Renew(about, s.now) {
+			t.renewed = s.now
+			s.do(Publish{s.claimOf(t.Order)})
+		}
+	}
+	if s.catalog == nil || !s.read && s.now.Sub(s.gap) < s.Timing.Election {
+		return
+	}
+	for _, u := range s.told.Unread(s.now, s.unnotified) {
+		s.readBeforeTurn(u)
+	}
+	for _, o := range s.told.Next(s.now, s.unnotified) {
+		switch {
+		case o.Claim:
+			s.do(Publish{s.claimOf(o)})
+		case s.inTurn >= portion:
+			s.told.Done(o.About(), nil, s.now.Add(turnTick))
+		default:
+			s.beginTurn(o)
+		}
+	}
+}
+
+// readBeforeTurn reads the log where that decides who has to be notified. It needs a copy, not a majority.
+func (s *State) readBeforeTurn(u events.Uncommitted) {
+	e := Event{Outage: u.Outage, Trouble: u.Trouble}
+	if t := s.topicOf(e.key()); !t.reading && s.busy < 2*mostCalls {
+		t.reading, s.busy = true, s.busy+1
+		s.find(t, nil, s.historyFor(e), func(found map[string]Found) {
+			if t.reading, s.busy = false, s.busy-1; found == nil {
+				t.log = told.Log{}
+			}
+			s.told.Read(u.About(), t.log, s.now)
+		})
+	}
+}
+
+// unnotified returns who is notified of an event by turn. Nobody can acknowledge it, so nobody waits for that; hours and rotas apply,
+// unless that leaves nobody.
+func (s *State) unnotified(u events.Uncommitted) []string {
+	e := Event{Outage: u.Outage, Trouble: u.Trouble}
+	id, began := e.story()
+	x := s.storyOf(e.key(), id, began)
+	t := x.topic
+	var people []string
+	switch {
+	case e.ends():
+		people = s.unlisted(x)
+		for _, r := range t.rows {
+			if _, flapping := s.book.Episode(t.check, x.id); r.story == x && r.role().opens() && (r.role() != flaps || !flapping) {
+				people = append(people, r.to)
+			}
+		}
+	case e.Outage == nil || !s.book.Quiet(*e.Outage, s.now):
+		people = oncall.Undelayed(*s.catalog, recipientsOf(s.catalog, t), e.decided())
+	}
+	return slices.DeleteFunc(oncall.Once(people), func(to string) bool {
+		key := fold(to)
+		return slices.ContainsFunc(t.rows, func(r *row) bool {
+			same := r.step == e.step() && r.role() != acknowledges || r.role().closes() && r.state == sent
+			return r.key == key && r.story == x && same && (r.final() || r.state == waiting || r.hand != nil && r.hand.turn == nil)
+		})
+	})
+}
+
+// claimOf returns the message that this mailer notifies people of an event. Nodes of the first release must be able to read it.
+func (s *State) claimOf(o told.Order) *events.Told {
+	e := Event{Outage: o.Outage, Trouble: o.Trouble}.told()
+	mails := slices.DeleteFunc(slices.Clone(o.Recipients), isChannel)
+	return &events.Told{By: s.Node, About: e.About, Event: e.ID, Claim: true, Recipients: mails, Decided: e.Decided, Time: s.now.UTC()}
+}
+
+func (s *State) beginTurn(o told.Order) {
+	e := Event{Outage: o.Outage, Trouble: o.Trouble}
+	id, began := e.story()
+	x := s.storyOf(e.key(), id, began)
+	t := &turn{Order: o, renewed: s.now}
+	for _, to := range o.Recipients {
+		r := s.rowOf(row{id: x.noticeID(e.step(), to), to: to, story: x, step: e.step()})
+		if r.hand != nil {
+			continue
+		}
+		r.closing = e.ends()
+		h := &hand{notice: events.Notice{ID: r.id, Recipient: to, Created: s.now.UTC()}, attempt: 1, since: s.now, turn: t}
+		carry(&h.notice, e, s.catalog)
+		if !e.ends() {
+			h.notice.Because = oncall.Because(*s.catalog, recipientsOf(s.catalog, x.topic), to, e.Outage != nil, began, later(began, e.decided()))
+		}
+		s.take(r, h)
+		s.pack(r)
+		t.left, s.inTurn = t.left+1, s.inTurn+1
+	}
+	if s.byAbout[o.About()] = t; t.left == 0 {
+		s.endTurn(t)
+	}
+}
+
+// turnFailed settles a row that couldn't be sent by turn. This mailer or another one tries again with a later turn.
+func (s *State) turnFailed(r *row, f *Failure) {
+	t := r.hand.turn
+	if t.failed = true; f.Fault == BadAddress {
+		t.refused = append(t.refused, r.to)
+		s.do(note(Error, r.story, "%s can't be notified without a majority", r.to).because(f.Text))
+	} else {
+		s.do(note(Error, r.story, "%s not notified without a majority yet; trying again", r.to).because(f.Text))
+	}
+	s.letGo(r, false, 0)
+}
+
+// turnEnded records that a row of a turn has left this mailer's hands.
+func (s *State) turnEnded(t *turn) {
+	if t.left, s.inTurn = t.left-1, s.inTurn-1; t.left == 0 {
+		s.endTurn(t)
+	}
+}
+
+func (s *State) endTurn(t *turn) {
+	again := s.Timing.retry()
+	if t.failed {
+		again = min(s.Timing.Delay(s.told.Tries(t.About())+1), s.Timing.Server)
+	}
+	delete(s.byAbout, t.About())
+	s.told.Done(t.About(), t.refused, s.now.Add(again))
+}
+
+func (Progress) apply(s *State) { s.told.Answered(s.now) }
+
+// urge asks the mailers to take turns, if the bus has given no permit for an event's notices for so long. It returns when to ask again.
+func (s *State) urge(t *topic, n *news) time.Time {
+	failing := s.failing
+	if !t.failing.Before(s.gap) {
+		failing = sooner(failing, t.failing)
+	}
+	if failing.IsZero() {
+		return time.Time{}
+	}
+	at := later(later(n.heard, s.gap).Add(s.Timing.Stuck), failing.Add(s.Timing.Stuck-s.Timing.stepIn()))
+	if at = later(at, n.urged.Add(told.Turn)); s.now.Before(at) {
+		return at
+	}
+	// The date is after the commit: otherwise the mailers would ignore it, as the event is committed.
+	u := events.Uncommitted{By: s.Node, Since: s.now.Add(time.Second - events.UncommittedAfter), Outage: n.Outage, Trouble: n.Trouble}
+	if len(s.unnotified(u)) == 0 || n.Outage != nil && n.Outage.Event == events.Removed { // That can wait.
+		return s.now.Add(told.Turn)
+	}
+	if n.urged.IsZero() {
+		s.do(note(Warning, n.story, "%s: the notifications can't be queued, so people are notified without the queue", n.name()))
+	}
+	n.urged = s.now
+	s.report(QueueProblem, 2*time.Minute, events.Problem{
+		Kind: "mail", Urgent: true, Text: "Notifications can't be queued, and are sent without the queue",
+		Remedy: "See what else dmonitor status reports, such as nodes that are gone or a full disk",
+	})
+	s.do(Publish{&u})
+	return s.now.Add(told.Turn)
+}
+
+// setOverdue records whether a topic has overdue events. While any has, the bus is probed. If it works, the queue is merely long.
+func (s *State) setOverdue(t *topic, overdue bool) {
+	if !overdue {
+		delete(s.overdue, t)
+		return
+	}
+	if s.overdue[t] = true; !s.probing {
+		s.probing = true
+		s.probeBus()
+	}
+}
+
+func (s *State) probeBus() {
+	asked := s.now
+	if len(s.overdue) == 0 {
+		s.probing, s.failing = false, time.Time{}
+		return
+	}
+	s.call(Probe{}, func(got Result) {
+		switch {
+		case got.Outcome == Done || asked.Before(s.gap):
+			s.failing = time.Time{}
+		case s.failing.IsZero():
+			s.failing = asked
+			s.touchAll(slices.Collect(maps.Keys(s.overdue)))
+		}
+		s.set(&s.probe, s.now.Add(s.Timing.Stuck/10), s.probeBus)
+	})
+}

@@ -1,0 +1,150 @@
+package quiet
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Standing is what decides who has to hear of an open outage now.
+type Standing struct {
+	Wakes bool      // people who are due are notified: nobody has acknowledged it, and nothing but flapping covers it
+	Until time.Time // when that may change by itself; zero: it doesn't
+	From  time.Time // since when people could be notified of it: its beginning, or the end of what suppressed it
+
+	Word       *events.Remark // the latest reminder, or notification that the check is flapping; nil: there is none
+	First      bool           // Word was the first notification of the outage
+	Flapping   bool           // Word says that the check is flapping, and it still is
+	Suppressed bool           // its usual notice was suppressed, but somebody has got it all the same
+
+	Acknowledged *events.Remark // nil: it isn't
+}
+
+// Standing returns the standing of an open outage.
+func (b *Book) Standing(c events.Check, outage string, now time.Time) (st Standing) {
+	x := b.checks[c][outage]
+	if x == nil {
+		return st
+	}
+	if st.From = b.freeSince(c, x, now); x.acknowledged() {
+		st.Acknowledged = new(x.acknowledge)
+	}
+	if !b.concerns(c, x) {
+		return st
+	}
+	if at := b.checkedBy(c); now.Before(at) && x.opened.Before(b.added[c]) {
+		st.Until = at
+		return st
+	}
+	back, _ := b.backSince(b.mayCover(c))
+	cov, covered := b.cover(c, x, now, x.informed().IsZero() || back.After(x.opened)) // Behind a parent that has recovered, it may be up by now.
+	st.Wakes, st.Until = !covered || cov.Cause == events.ByFlapping, cov.Until
+	switch {
+	case covered && cov.Cause == events.ByFlapping:
+		st.Word, st.Flapping = new(b.flapping(c).flap), true
+	case x.reminder.ID != "":
+		st.Word, st.First = new(x.reminder), x.reminder.Step == 1 && x.withheld.ID != ""
+	default:
+		st.Suppressed = x.withheld.ID != "" && !x.notified.IsZero()
+	}
+	return st
+}
+
+// freeSince returns since when nothing but flapping has covered an outage that was suppressed. The silences, parents and remarks say that,
+// so all mailers agree, also after a restart.
+func (b *Book) freeSince(c events.Check, x *outage, now time.Time) time.Time {
+	from := x.opened
+	if x.withheld.ID == "" || x.withheld.Cause == events.ByFlapping {
+		return from
+	}
+	if x.reminder.Step > 0 {
+		now = x.reminded
+	}
+	consider := func(end time.Time) {
+		if !end.After(now) {
+			from = later(from, end)
+		}
+	}
+	consider(x.withheld.Until)
+	for _, s := range b.silences {
+		if s.Until.After(from) && b.catalog.Groups.Silenced(&s, c, s.From) {
+			consider(s.Until)
+		}
+	}
+	if back, down := b.backSince(b.mayCover(c)); !down && x.withheld.Cause == events.ByParent {
+		consider(back)
+	}
+	return from
+}
+
+// Acknowledged reports whether there is a remark that acknowledges an outage, even one that was undone.
+func (b *Book) Acknowledged(c events.Check, outage string) bool {
+	x := b.checks[c][outage]
+	return x != nil && x.acknowledge.ID != ""
+}
+
+// Episode is a time in which a check flaps. It is one problem, however many outages it has. It ends when the check has been up for
+// SteadyAfter, or with an outage that lasts so long.
+type Episode struct {
+	Flapped []string       // the outages with which people were notified that it is flapping, in order
+	Latest  string         // its latest outage
+	Steady  *events.Remark // it has ended with this remark
+	Last    string         // it ends with the end of this outage, which has lasted or whose check was removed
+	outages []string
+}
+
+// Episode returns the episode to which an outage belongs; ok is false if there is none.
+func (b *Book) Episode(c events.Check, outage string) (e Episode, ok bool) {
+	for _, e := range b.episodes(c) {
+		if slices.Contains(e.outages, outage) {
+			return e, true
+		}
+	}
+	return e, false
+}
+
+// HasFlapped reports whether a remark says that a check is or was flapping.
+func (b *Book) HasFlapped(c events.Check) bool {
+	for _, x := range b.checks[c] {
+		if x.flapping {
+			return true
+		}
+	}
+	return false
+}
+
+func (b *Book) episodes(c events.Check) (all []Episode) {
+	if !b.HasFlapped(c) {
+		return nil
+	}
+	began := func(x *outage) time.Time { return cmp.Or(x.opened, x.withheld.Time, x.flapped, x.reminded) }
+	var outages []*outage
+	for _, x := range b.checks[c] {
+		outages = append(outages, x)
+	}
+	slices.SortFunc(outages, func(x, y *outage) int { return cmp.Or(began(x).Compare(began(y)), cmp.Compare(x.id, y.id)) })
+	var e *Episode
+	for _, x := range outages {
+		if e != nil && (e.Last != "" || e.Steady != nil && began(x).After(e.Steady.Time)) {
+			e = nil
+		}
+		if e == nil && !x.flapped.IsZero() {
+			all = append(all, Episode{})
+			e = &all[len(all)-1]
+		}
+		if e == nil {
+			continue
+		}
+		if e.outages, e.Latest = append(e.outages, x.id), x.id; !x.flapped.IsZero() {
+			e.Flapped = append(e.Flapped, x.id)
+		}
+		if x.steady.ID != "" {
+			e.Steady = new(x.steady)
+		} else if e.Steady == nil && (x.reminded.After(x.flapped) || x.removed) {
+			e.Last = x.id
+		}
+	}
+	return all
+}
