@@ -21,7 +21,7 @@ func TestChannelNextToTheRelease(t *testing.T) {
 	var hooks atomic.Int32
 	service := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { hooks.Add(1) }))
 	t.Cleanup(service.Close)
-	s := newStageOf(t, releasedBinary(t, firstRelease), 3, "DMONITOR_GRACE=1h", name)
+	s := newStageOf(t, releasedBinary(t, format1), 3, "DMONITOR_GRACE=1h", name)
 	text, err := os.ReadFile(filepath.Join(s.nodes[0].Etc(), "hosts.d", name, "tcp"))
 	if err != nil {
 		t.Fatal(err)

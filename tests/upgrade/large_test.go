@@ -14,12 +14,12 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// While a host is down, the configuration grows beyond one message. The nodes of the last release can't read it any more. They must not
-// take its checks for removed, and they still vote about them. If an old node is the scheduler, only new nodes run them regularly.
+// While a host is down, the configuration grows beyond one message. The nodes of the last release must not take its checks for removed,
+// and they still vote about them.
 func TestLargeConfigurationNextToTheRelease(t *testing.T) {
 	t.Parallel()
 	const name, hosts = "live.example", 700
-	s := newStageOf(t, releasedBinary(t, lastRelease), 3, "DMONITOR_GRACE=1h", name)
+	s := newStageOf(t, releasedBinary(t, format2), 3, "DMONITOR_GRACE=1h", name)
 	s.replace(0, "")
 	s.down(name, 1)
 

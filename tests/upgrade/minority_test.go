@@ -58,7 +58,7 @@ func TestVersionsWithoutMajority(t *testing.T) {
 		n.Stop()
 	}
 	for _, l := range s.logs() {
-		if unread.MatchString(l.Message+l.Error) && !memory(l) && !slowStart(l) {
+		if unread.MatchString(l.Message+l.Error) && !memory(l) {
 			t.Errorf("%s: %s (%s)", l.Level, l.Message, l.Error)
 		}
 	}

@@ -95,7 +95,7 @@ var next struct {
 // newer returns the path of the newer dmonitor. It is beside today's, and is removed with it.
 func newer(t *testing.T) string {
 	t.Helper()
-	dir := filepath.Join(filepath.Dir(rig.Binary(t)), "next")
+	dir := filepath.Join(filepath.Dir(rig.Binary(t)), nextVersion)
 	next.Do(func() { next.binary, next.err = buildNext(dir) })
 	if next.err != nil {
 		t.Fatal(next.err)
@@ -103,9 +103,12 @@ func newer(t *testing.T) string {
 	return next.binary
 }
 
+// TestBuildNewer compiles the newer dmonitor, so that later tests only need to link it.
+func TestBuildNewer(t *testing.T) { newer(t) }
+
 func buildNext(dir string) (string, error) {
 	tree, binary := filepath.Join(dir, "tree"), filepath.Join(dir, "dmonitor")
-	if err := copyTree("../..", tree); err != nil {
+	if err := copyTree(root, tree); err != nil {
 		return "", err
 	}
 	for _, e := range edits() {

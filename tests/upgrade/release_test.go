@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -20,41 +21,73 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// The commits of releases: the first one, and the last one before today's version.
+// root is the top of the repository.
+const root = "../.."
+
+// The commits that released the formats of stored data and messages.
 const (
-	firstRelease = "244e19c"
-	lastRelease  = "d5475e3"
+	format1 = "244e19c"
+	format2 = "74aaddf"
 )
 
-// released are the programs of the releases, each built once.
-var released = map[string]*struct {
-	sync.Once
-	binary string
-	err    error
-}{firstRelease: {}, lastRelease: {}}
+// formats has all of them, the oldest first.
+var formats = []string{format1, format2}
 
-// releasedBinary returns the path of a release's program, built from the repository's history.
-func releasedBinary(t *testing.T, release string) string {
+// eachFormat runs a parallel subtest for each released format.
+func eachFormat(t *testing.T, test func(t *testing.T, commit string)) {
 	t.Helper()
-	r := released[release]
-	dir := filepath.Join(filepath.Dir(rig.Binary(t)), release)
-	r.Do(func() { r.binary, r.err = buildRelease(release, dir) })
-	if r.err != nil {
-		t.Fatal(r.err)
+	for i, commit := range formats {
+		t.Run(fmt.Sprintf("format%d", i+1), func(t *testing.T) {
+			t.Parallel()
+			test(t, commit)
+		})
 	}
-	return r.binary
 }
 
-func buildRelease(release, dir string) (string, error) {
-	tree, binary := filepath.Join(dir, "tree"), filepath.Join(dir, "dmonitor")
-	if err := os.MkdirAll(tree, 0o755); err != nil {
-		return "", err
+// TestBuildFormats builds today's program and the released ones, so that later tests need no compiler beside their nodes.
+func TestBuildFormats(t *testing.T) {
+	rig.Binary(t)
+	for _, commit := range formats {
+		releasedBinary(t, commit)
 	}
-	archive := exec.Command("sh", "-c", `git -C "$(git rev-parse --show-toplevel)" archive "$1" | tar -x -C "$2"`, "sh", release, tree)
+}
+
+// building lets one test build at a time, so that the others find the result.
+var building sync.Mutex
+
+// releasedBinary returns the path of a commit's program. It is built from the repository's history, unless an earlier run has done that.
+func releasedBinary(t *testing.T, commit string) string {
+	t.Helper()
+	binary, err := filepath.Abs(filepath.Join(root, ".cache", "releases", commit+"-"+runtime.Version()+"-"+runtime.GOARCH, "dmonitor"))
+	must(t, err)
+	building.Lock()
+	defer building.Unlock()
+	if _, err := os.Stat(binary); err == nil {
+		return binary
+	}
+	must(t, os.MkdirAll(filepath.Dir(binary), 0o755))
+	partial := fmt.Sprintf("%s.%d", binary, os.Getpid()) // Another process must not find half a program.
+	must(t, testkit.Build(partial, filepath.Join(releasedTree(t, commit), "cmd", "dmonitor"), "."))
+	must(t, os.Rename(partial, binary))
+	return binary
+}
+
+// releasedTree returns a temporary folder with the files of a commit.
+func releasedTree(t *testing.T, commit string) string {
+	t.Helper()
+	tree := t.TempDir()
+	archive := exec.Command("sh", "-c", `git -C "$1" archive "$2" | tar -x -C "$3"`, "sh", root, commit, tree)
 	if out, err := archive.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("take %s out of the history: %w\n%s", release, err, out)
+		t.Fatalf("take %s out of the history: %v\n%s", commit, err, out)
 	}
-	return binary, testkit.Build(binary, filepath.Join(tree, "cmd", "dmonitor"), ".")
+	return tree
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // Nodes of the first release have notices that wait for a retry. They are sent after the last node is upgraded, and so are
@@ -62,7 +95,7 @@ func buildRelease(release, dir string) (string, error) {
 // message.
 func TestWaitingNoticesSurviveTheUpgrade(t *testing.T) {
 	t.Parallel()
-	s := newStageOf(t, releasedBinary(t, firstRelease), 3, "DMONITOR_GRACE=1h", "over.example", "old.example", "mixed.example", "new.example")
+	s := newStageOf(t, releasedBinary(t, format1), 3, "DMONITOR_GRACE=1h", "over.example", "old.example", "mixed.example", "new.example")
 	var away atomic.Bool
 	away.Store(true)
 	var refused atomic.Int32

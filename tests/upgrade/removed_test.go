@@ -18,7 +18,7 @@ import (
 func TestRemovedWhileDownNextToTheRelease(t *testing.T) {
 	t.Parallel()
 	const name, remind = "gone.example", 2 * time.Minute
-	s := newStageOf(t, releasedBinary(t, firstRelease), 3, "DMONITOR_GRACE=1h", name)
+	s := newStageOf(t, releasedBinary(t, format1), 3, "DMONITOR_GRACE=1h", name)
 	folder := filepath.Join(s.nodes[0].Etc(), "hosts.d", name)
 	text, err := os.ReadFile(filepath.Join(folder, "tcp"))
 	if err != nil {

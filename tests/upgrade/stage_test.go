@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -28,13 +30,13 @@ var recipients = []string{"day@example.com", "night@example.com"}
 type stage struct {
 	t     *testing.T
 	nodes []*rig.Node
-	isNew []bool
+	isNew []bool // runs the newer dmonitor
 	hosts map[string]*host.Host
 	post  *rig.Post
-	first []int // how long each node's log was when all had started for the first time
+	login []nats.Option
 }
 
-// newStage starts nodes of today's version. All of them have to agree on hosts whose names begin with "all", two on others.
+// newStage starts nodes of today's version.
 func newStage(t *testing.T, nodes int, env string, hosts ...string) *stage {
 	t.Helper()
 	return newStageOf(t, "", nodes, env, hosts...)
@@ -43,9 +45,35 @@ func newStage(t *testing.T, nodes int, env string, hosts ...string) *stage {
 // newStageOf is newStage with nodes of another program; empty: today's.
 func newStageOf(t *testing.T, binary string, nodes int, env string, hosts ...string) *stage {
 	t.Helper()
-	s := &stage{t: t, isNew: make([]bool, nodes), hosts: map[string]*host.Host{}, post: rig.NewPost(t, nodes)}
-	// Not every version supports cluster keys.
-	files := map[string]string{rig.KeyFile: "", "alert.d/" + recipients[0]: "operator: false\n", "alert.d/" + recipients[1]: ""}
+	return setup{binary: binary, nodes: nodes, env: env, interval: 10 * time.Second}.start(t, hosts...)
+}
+
+// setup describes a stage.
+type setup struct {
+	binary   string // empty: today's
+	nodes    int
+	env      string
+	interval time.Duration // of the checks, and their timeout
+	keyed    bool          // the nodes have a cluster key
+}
+
+// quick returns the setup of three nodes of a released format that check often. Nobody is notified about dmonitor itself while a node is
+// away.
+func quick(t *testing.T, commit string) setup {
+	t.Helper()
+	return setup{binary: releasedBinary(t, commit), nodes: 3, env: "DMONITOR_GRACE=1h", interval: 3 * time.Second}
+}
+
+// start starts the nodes. All of them have to agree on hosts whose names begin with "all", two on others.
+func (c setup) start(t *testing.T, hosts ...string) *stage {
+	t.Helper()
+	s := &stage{t: t, isNew: make([]bool, c.nodes), hosts: map[string]*host.Host{}, post: rig.NewPost(t, c.nodes)}
+	files := map[string]string{"alert.d/" + recipients[0]: "operator: false\n", "alert.d/" + recipients[1]: ""}
+	if c.keyed {
+		s.login = rig.Login(t)
+	} else {
+		files[rig.KeyFile] = ""
+	}
 	for _, name := range hosts {
 		h, err := host.New(host.Options{HTTPListen: "127.0.0.1:0"})
 		if err != nil {
@@ -59,21 +87,17 @@ func newStageOf(t *testing.T, binary string, nodes int, env string, hosts ...str
 		}
 		agree := 2
 		if strings.HasPrefix(name, "all") {
-			agree = nodes
+			agree = c.nodes
 		}
-		// The timeout is long, so that only the test takes hosts down, however busy the machine is.
-		files["hosts.d/"+name+"/tcp"] = fmt.Sprintf("interval: 10s\ntimeout: 10s\nagree: %d\nargs: [-H, 127.0.0.1, -p, %q]\n", agree, port)
+		files["hosts.d/"+name+"/tcp"] = fmt.Sprintf("interval: %s\ntimeout: %[1]s\nagree: %d\nargs: [-H, 127.0.0.1, -p, %q]\n", c.interval, agree, port)
 	}
-	s.nodes = rig.NewNodes(t, nodes, files, env, "DMONITOR_MAIL_FROM=dmonitor@example.com")
+	s.nodes = rig.NewNodes(t, c.nodes, files, c.env, "DMONITOR_MAIL_FROM=dmonitor@example.com")
 	for i, n := range s.nodes {
 		n.Set("DMONITOR_SMTP_URL", s.post.URL(i))
-		n.Use(binary)
+		n.Use(c.binary)
 		n.Start()
 	}
 	s.ready(0)
-	for _, n := range s.nodes {
-		s.first = append(s.first, len(n.Log()))
-	}
 	return s
 }
 
@@ -82,7 +106,7 @@ func (s *stage) replace(i int, binary string) {
 	s.t.Helper()
 	s.nodes[i].Stop()
 	s.nodes[i].Use(binary)
-	s.isNew[i] = binary != ""
+	s.isNew[i] = filepath.Base(filepath.Dir(binary)) == nextVersion
 	s.nodes[i].Start()
 	s.ready(i)
 }
@@ -142,6 +166,43 @@ func (s *stage) awaitMails(name string, event events.Event, times int) {
 	})
 }
 
+// downAndRefused takes a host down, and waits until the mail server has refused everybody's notification of that for now. It refuses them
+// until accept is called, which waits for them.
+func (s *stage) downAndRefused(name string) (accept func()) {
+	s.t.Helper()
+	var refused sync.Map
+	s.post.Watch(func(step rig.Step, l *rig.Letter) error {
+		if step != rig.Content || !slices.Contains(l.Header["X-Dmonitor-Check"], name+"/tcp") {
+			return nil
+		}
+		refused.Store(l.To[0], true)
+		return rig.ErrNotNow
+	})
+	s.hosts[name].Down()
+	for _, to := range recipients {
+		rig.Until(s.t, "the mail server refuses the notification of "+to, func() bool { _, ok := refused.Load(to); return ok })
+	}
+	return func() {
+		s.t.Helper()
+		s.post.Watch(nil)
+		s.awaitMails(name, events.Opened, 1)
+	}
+}
+
+// awaitRecords waits until a notification for each recipient waits in the stream of records.
+func (s *stage) awaitRecords() {
+	s.t.Helper()
+	_, js := s.connect(0)
+	rig.Until(s.t, "the notifications wait as records", func() bool {
+		records, err := js.Stream(s.t.Context(), "RECORDS")
+		if err != nil {
+			return false
+		}
+		info, err := records.Info(s.t.Context(), jetstream.WithSubjectFilter("dmonitor.records.waiting.>"))
+		return err == nil && len(info.State.Subjects) >= len(recipients)
+	})
+}
+
 // mails counts the mails about one event of a host's outages that somebody got.
 func (s *stage) mails(name string, event events.Event, to string) (n int) {
 	for _, l := range s.post.Letters() {
@@ -155,8 +216,9 @@ func (s *stage) mails(name string, event events.Event, to string) (n int) {
 // connect connects to a node as another program would.
 func (s *stage) connect(i int) (*nats.Conn, jetstream.JetStream) {
 	s.t.Helper()
-	nc, err := nats.Connect("nats://"+s.nodes[i].Addr+":4222", nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond),
-		nats.IgnoreDiscoveredServers(), nats.Timeout(rig.Patience))
+	nc, err := nats.Connect("nats://"+s.nodes[i].Addr+":4222", append([]nats.Option{
+		nats.MaxReconnects(-1), nats.ReconnectWait(50 * time.Millisecond), nats.IgnoreDiscoveredServers(), nats.Timeout(rig.Patience),
+	}, s.login...)...)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -268,17 +330,14 @@ func (s *stage) mentions(name, to string) (n int) {
 // logLine is a line of a node's log.
 type logLine struct {
 	Level, Error, Message string
-	firstStart            bool // all nodes still had the same version
 }
 
 // logs returns what all nodes have logged above the level info.
 func (s *stage) logs() (all []logLine) {
 	s.t.Helper()
-	for i, n := range s.nodes {
-		read := 0
+	for _, n := range s.nodes {
 		for line := range strings.Lines(n.Log()) {
-			read += len(line)
-			l := logLine{Level: "error", Message: line, firstStart: read <= s.first[i]} // If it is not JSON, the program crashed.
+			l := logLine{Level: "error", Message: line} // If it is not JSON, the program crashed.
 			_ = json.Unmarshal([]byte(line), &l)
 			if l.Level != "info" && l.Level != "debug" {
 				all = append(all, l)

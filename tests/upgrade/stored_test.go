@@ -5,6 +5,7 @@ package upgrade
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -15,21 +16,56 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// All nodes of a release are stopped, and started as today's. Their stored data is still there: outages, the reasons
-// why people were notified or not, silences, remarks. The first node to start has no majority, and knows from its data
-// folder what to check.
+// All nodes of a released format are stopped, and started as today's. Their stored data is still there.
 func TestStoredDataOpens(t *testing.T) {
 	t.Parallel()
-	for release := range released {
-		t.Run(release, func(t *testing.T) {
-			t.Parallel()
-			testStoredDataOpens(t, releasedBinary(t, release))
-		})
-	}
+	eachFormat(t, func(t *testing.T, commit string) {
+		t.Run("history", func(t *testing.T) { t.Parallel(); storedHistory(t, commit) })
+		t.Run("notifications", func(t *testing.T) { t.Parallel(); storedNotifications(t, commit) })
+	})
 }
 
-func testStoredDataOpens(t *testing.T, binary string) {
-	s := newStageOf(t, binary, 3, "DMONITOR_GRACE=1h", "past.example", "taken.example", "quiet.example")
+// storedNotifications: notifications that wait for a retry are sent, once. Those that a node sent without a majority, and so wrote only into
+// its told.log, are not sent again when the outage is committed.
+func storedNotifications(t *testing.T, commit string) {
+	c := quick(t, commit)
+	c.nodes, c.env = 5, "DMONITOR_GRACE=5s" // Two of five agree on an outage without a majority, and soon notify people.
+	s := c.start(t, "late.example", "told.example")
+	accept := s.downAndRefused("late.example")
+	if commit != format1 { // There they wait in the queue.
+		s.awaitRecords()
+	}
+	for _, n := range s.nodes[2:] {
+		n.Stop()
+	}
+	s.down("told.example", 1)
+	rig.Until(t, "told.log has everybody", func() bool {
+		told, _ := os.ReadFile(filepath.Join(s.nodes[0].Data(), "told.log")) // It notifies people, because its name comes first.
+		return !slices.ContainsFunc(recipients, func(to string) bool { return !strings.Contains(string(told), to) })
+	})
+	s.nodes[1].Stop()
+	s.nodes[0].Stop()
+
+	for i, n := range s.nodes {
+		n.Use("")
+		n.Start()
+		rig.WaitClients(t, s.nodes[i:i+1])
+	}
+	s.ready(0)
+	rig.Until(t, "the outage is committed", func() bool {
+		return slices.ContainsFunc(s.history(0), func(o events.Outage) bool { return o.Host == "told.example" })
+	})
+	s.up("told.example", 1)
+	accept()
+	s.finished(0)
+	s.wantMails("told.example", map[events.Event]int{events.Opened: 1, events.Closed: 1})
+	s.wantMails("late.example", map[events.Event]int{events.Opened: 1})
+}
+
+// storedHistory: outages, the reasons why people were notified or not, silences and remarks. The first node to start has no majority, and
+// knows from its data folder what to check.
+func storedHistory(t *testing.T, commit string) {
+	s := quick(t, commit).start(t, "past.example", "taken.example", "quiet.example")
 	s.down("past.example", 1)
 	s.up("past.example", 1)
 	s.down("taken.example", 1)

@@ -8,50 +8,103 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// Three nodes are upgraded, one after the other, and one goes back. In each phase, people are notified once of the opening
-// and once of the end of an outage that all three nodes must agree on. The same goes for an outage that began before the
-// upgrade and ends after it.
+// Three nodes of the last format are upgraded, one after the other, and go back in the same way. The old nodes then have what today's nodes
+// stored: a silence, and notifications that wait for a retry.
 func TestUpgradeOneNodeAtATime(t *testing.T) {
 	t.Parallel()
-	binary := newer(t)
-	// Nobody should be notified about dmonitor itself while a node is away for some seconds, however slow the machine.
-	s := newStage(t, 3, "DMONITOR_GRACE=1h", "all.example", "long.example")
-	outages := 0
-	turn := func() {
-		t.Helper()
-		outages++
-		s.down("all.example", outages)
-		s.up("all.example", outages)
-	}
-	turn()
-	s.down("long.example", 1)
-	for i := range s.nodes {
-		s.replace(i, binary)
-		turn()
-	}
-	s.replace(1, "")
-	turn()
-	s.up("long.example", 1)
-	s.finished(0)
+	old := quick(t, format2)
+	old.keyed = true
+	r := beginRolling(old.start(t, "all.example", "long.example", "late.example", "quiet.example"))
+	r.roll("", 0, 1, 2)
+	r.mustRun("silence", "quiet.example", "--for", "1h", "--because", "new disks")
+	accept := r.downAndRefused("late.example")
+	r.awaitRecords()
+	r.roll(old.binary, 0, 1, 2)
+	accept()
+	r.up("late.example", 1)
+	r.outages++
+	rig.Until(t, "an old node lists the silence", func() bool {
+		out, _ := r.nodes[0].Run("silences")
+		return strings.Contains(out, "new disks")
+	})
+	r.end()
+}
 
-	history := s.history(1)
-	s.once(history)
+// Three nodes of the first format are upgraded, one after the other.
+func TestRollingUpgradeFromFormat1(t *testing.T) {
+	t.Parallel()
+	r := beginRolling(quick(t, format1).start(t, "all.example", "long.example"))
+	r.roll("", 0, 1, 2)
+	r.end()
+}
+
+// Three of today's nodes are upgraded, one after the other, and one goes back.
+func TestRollingUpgradeToANewerVersion(t *testing.T) {
+	t.Parallel()
+	binary := newer(t)
+	r := beginRolling(newStage(t, 3, "DMONITOR_GRACE=1h", "all.example", "long.example"))
+	r.roll(binary, 0, 1, 2)
+	r.roll("", 1)
+	r.end()
+}
+
+// rolling is a rolling upgrade. In each phase, people are notified once of the opening and once of the end of an outage that all three
+// nodes must agree on: that of all.example. The same goes for that of long.example, which begins before the upgrade and ends after it.
+type rolling struct {
+	*stage
+	turns   int // the outages of all.example
+	outages int // those of other hosts
+}
+
+func beginRolling(s *stage) *rolling {
+	s.t.Helper()
+	r := &rolling{stage: s, outages: 1}
+	r.down("long.example", 1)
+	r.turn()
+	return r
+}
+
+func (r *rolling) turn() {
+	r.t.Helper()
+	r.turns++
+	r.down("all.example", r.turns)
+	r.up("all.example", r.turns)
+}
+
+// roll replaces the program of these nodes, one at a time; empty: by today's.
+func (r *rolling) roll(binary string, nodes ...int) {
+	r.t.Helper()
+	for _, i := range nodes {
+		r.replace(i, binary)
+		r.turn()
+	}
+}
+
+// end checks the mails, the log of outages and what the nodes have logged.
+func (r *rolling) end() {
+	r.t.Helper()
+	r.up("long.example", 1)
+	r.finished(0)
+
+	history := r.history(1)
+	r.once(history)
 	by := map[events.Event]int{}
 	for _, o := range history {
 		by[o.Event]++
-		if o.Host == "all.example" && o.Event == events.Opened && len(o.Witnesses(events.Down)) != len(s.nodes) {
-			t.Errorf("opened by %v, want all nodes", o.Witnesses(events.Down))
+		if o.Host == "all.example" && o.Event == events.Opened && len(o.Witnesses(events.Down)) != len(r.nodes) {
+			r.t.Errorf("opened by %v, want all nodes", o.Witnesses(events.Down))
 		}
 	}
-	if by[events.Opened] != outages+1 || by[events.Closed] != outages+1 || len(history) != 2*(outages+1) {
-		t.Errorf("the log has %v, want %d outages", by, outages+1)
+	if want := r.turns + r.outages; by[events.Opened] != want || by[events.Closed] != want || len(history) != 2*want {
+		r.t.Errorf("the log has %v, want %d outages", by, want)
 	}
-	for _, n := range s.nodes {
+	for _, n := range r.nodes {
 		n.Stop()
 	}
-	s.checkLogs()
+	r.checkLogs()
 }
 
 // unread matches log lines about a message that could not be read.
@@ -65,20 +118,13 @@ func memory(l logLine) bool {
 	return (older || strings.HasPrefix(l.Message, "can't read the latest results")) && strings.Contains(l.Error, "read stream RESULTS")
 }
 
-// slowStart reports whether the line only says that the cluster took long to form, as it does on a busy machine.
-func slowStart(l logLine) bool {
-	noAnswer := strings.HasSuffix(l.Error, "context deadline exceeded") || strings.HasSuffix(l.Error, "no responders available for request")
-	return strings.HasPrefix(l.Message, "can't read the log of outages yet") && noAnswer ||
-		strings.HasPrefix(l.Message, "can't read the merged configuration; until then") && l.firstStart
-}
-
 // checkLogs checks that old and new nodes read each other's messages, and that nothing is worse than a warning. A restart
-// explains many warnings (a member is away, too few nodes can judge), and more of them on a slow machine.
+// explains many warnings (a member is away, too few nodes can judge).
 func (s *stage) checkLogs() {
 	s.t.Helper()
 	seen := map[string]bool{}
 	for _, l := range s.logs() {
-		if memory(l) || slowStart(l) || l.Level == "warn" && !unread.MatchString(l.Message+l.Error) || seen[l.Message] {
+		if memory(l) || l.Level == "warn" && !unread.MatchString(l.Message+l.Error) || seen[l.Message] {
 			continue
 		}
 		seen[l.Message] = true

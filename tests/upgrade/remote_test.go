@@ -1,0 +1,52 @@
+//go:build upgrade
+
+package upgrade
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/tests/rig"
+)
+
+// A remote prober of a released format, with credentials that its own program made, works for today's nodes: its vote opens an outage.
+func TestReleasedRemoteProber(t *testing.T) {
+	t.Parallel()
+	eachFormat(t, func(t *testing.T, commit string) {
+		const name, remote = "web.example", "tokyo"
+		c := quick(t, commit)
+		old := c.binary
+		c.binary, c.keyed = "", true
+		s := c.start(t, name)
+
+		creds := filepath.Join(t.TempDir(), "prober.creds")
+		s.nodes[0].Use(old) // for this command only
+		s.mustRun("creds", "prober", remote, "-o", creds)
+		s.nodes[0].Use("")
+		prober := rig.NewRemote(t, "nats://"+s.nodes[0].Addr+":4222", creds)
+		prober.Use(old)
+		prober.Start()
+		results := rig.Subscribe(t, s.nodes[1].Addr+":4222", "dmonitor.results."+remote+".>")
+		rig.Until(t, "the remote prober runs the check", func() bool { return len(results.Events()) > 0 })
+
+		file := filepath.Join(s.nodes[0].Etc(), "hosts.d", name, "tcp")
+		text, err := os.ReadFile(file)
+		must(t, err)
+		const all = "all.example" // It has the same port, and needs all four votes.
+		rig.Write(t, filepath.Join(s.nodes[0].Etc(), "hosts.d", all, "tcp"), strings.Replace(string(text), "agree: 2", "agree: 4", 1))
+		s.hosts[all] = s.hosts[name]
+		s.ready(0)
+		s.down(all, 1)
+		s.up(all, 1)
+		s.finished(0)
+		s.wantMails(all, map[events.Event]int{events.Opened: 1, events.Closed: 1})
+		if !slices.ContainsFunc(s.history(0), func(o events.Outage) bool { return o.Host == all && len(o.Witnesses(events.Down)) == 4 }) {
+			t.Error("no outage has the remote prober's vote")
+		}
+		prober.Stop()
+	})
+}
