@@ -127,18 +127,6 @@ func putAndDie(t *testing.T, b *bus.Bus, c events.Contribution, pieces int) {
 	}
 }
 
-// answeredCatalog returns the whole configuration. It asks again if the server was too slow; any other error ends the test.
-func answeredCatalog(t *testing.T, b *bus.Bus) (cat events.Catalog) {
-	t.Helper()
-	var err error
-	eventually(t, "an answer with the configuration", func() bool {
-		cat, err = b.WholeCatalog(within(t))
-		return !errors.Is(err, context.DeadlineExceeded)
-	})
-	must(t, err)
-	return cat
-}
-
 // While the pieces of an edit are stored, and if its writer dies then, everybody has the configuration before it. So has a process that
 // starts then.
 func TestHalfAnEditIsNotInForce(t *testing.T) {
@@ -156,7 +144,8 @@ func TestHalfAnEditIsNotInForce(t *testing.T) {
 	for _, after := range []int{1, 7, 20} {
 		putAndDie(t, b, next, after)
 		for what, reader := range map[string]*bus.Bus{"a member": b, "a client": cluster.Client(t)} {
-			cat := answeredCatalog(t, reader)
+			cat, err := reader.WholeCatalog(within(t))
+			must(t, err)
 			if len(cat.Checks) != 1000 {
 				t.Errorf("%s has %d checks after %d pieces", what, len(cat.Checks), after)
 			}
@@ -168,7 +157,9 @@ func TestHalfAnEditIsNotInForce(t *testing.T) {
 		}
 	}
 	must(t, b.PutContribution(within(t), next))
-	if answeredCatalog(t, b).Checks[check(hostN(7))].Agree != 5 {
+	cat, err := b.WholeCatalog(within(t))
+	must(t, err)
+	if cat.Checks[check(hostN(7))].Agree != 5 {
 		t.Error("the next attempt isn't in force")
 	}
 }

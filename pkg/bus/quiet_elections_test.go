@@ -93,8 +93,7 @@ func readyAll(t *testing.T, members []*bus.Bus) {
 	}
 }
 
-// loud returns the warnings and errors, except those that name the member that is away, and the server's remarks on a slow
-// machine.
+// loud returns the warnings and errors, except those that name the member that is away.
 func loud(t *testing.T, log string) []string {
 	t.Helper()
 	var out []string
@@ -102,8 +101,7 @@ func loud(t *testing.T, log string) []string {
 		var entry struct{ Level, Message string }
 		must(t, json.Unmarshal([]byte(line), &entry))
 		away := strings.HasPrefix(entry.Message, "lost the connection to the member mon")
-		slow := strings.Contains(entry.Message, " took too long: ") || strings.Contains(entry.Message, " Readloop processing time: ")
-		if !away && !slow && slices.Contains([]string{"warn", "error"}, entry.Level) {
+		if !away && slices.Contains([]string{"warn", "error"}, entry.Level) {
 			out = append(out, line)
 		}
 	}

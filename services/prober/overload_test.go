@@ -20,21 +20,12 @@ import (
 // run or not. Requests that are not run are counted. Confirmations run all the same, and the bus and the node's presence
 // continue to work. After the overload everything is as before.
 func TestOverload(t *testing.T) {
-	t.Parallel()
-	// The queue must fill up before jobs expire. If the machine is too slow for that, they may wait longer in the next attempt.
-	for interval, again := 20*time.Second, true; again; interval *= 3 {
-		again = false
-		t.Run(interval.String(), func(t *testing.T) { again = overload(t, interval) })
-	}
-}
-
-// overload floods a new node with jobs. It returns true if the queue was never full, because the flood took longer than the interval.
-func overload(t *testing.T, interval time.Duration) (tooSlow bool) {
 	const (
-		flood   = maxWaiting + 1000
-		portion = 200
+		flood    = maxWaiting + 1000
+		portion  = 200
+		interval = 20 * time.Second // The queue must fill up before jobs expire, also on a busy machine.
 	)
-	s := plainStage(t, 2)
+	s := setStage(t, 2)
 	s.plugin("slow", "sleep 0.2; echo OK")
 	got := collect(s)
 	ctx, stop := context.WithCancel(t.Context())
@@ -44,7 +35,6 @@ func overload(t *testing.T, interval time.Duration) (tooSlow bool) {
 	defer watch.Wait()
 	defer stop()
 
-	began := time.Now()
 	for i := range flood {
 		s.jobOn(fmt.Sprintf("j%d", i), fmt.Sprintf("h%d", i), "slow", interval)
 		// The server hangs up if one write takes 2 s. On a busy machine that happens when it has the whole flood to pass on.
@@ -54,7 +44,6 @@ func overload(t *testing.T, interval time.Duration) (tooSlow bool) {
 			})
 		}
 	}
-	took := time.Since(began)
 	for i := range 5 {
 		asked := time.Now()
 		s.confirmation(fmt.Sprintf("c%d", i), "slow", "tokyo")
@@ -79,9 +68,6 @@ func overload(t *testing.T, interval time.Duration) (tooSlow bool) {
 		}
 	}
 	t.Logf("%d jobs: %d ran, %d waited too long, %d found no room", flood, ran, waited, noRoom)
-	if noRoom == 0 && took > interval && interval < testkit.Patience/2 {
-		return true
-	}
 	if ran == 0 || ran*10 > flood || waited == 0 || noRoom == 0 {
 		t.Error("that is no overload, or too little was run")
 	}
@@ -107,7 +93,6 @@ func overload(t *testing.T, interval time.Duration) (tooSlow bool) {
 	if got.doubles() > 0 {
 		t.Errorf("%d orders were answered twice", got.doubles())
 	}
-	return false
 }
 
 // watchMetrics checks all the time how many plugins run and how many requests wait, according to the metrics.

@@ -43,12 +43,6 @@ type stage struct {
 func setStage(t *testing.T, concurrency int) *stage {
 	t.Helper()
 	t.Parallel()
-	return plainStage(t, concurrency)
-}
-
-// plainStage is setStage for a test that doesn't run in parallel with its siblings.
-func plainStage(t *testing.T, concurrency int) *stage {
-	t.Helper()
 	s := &stage{
 		t: t, bus: bustest.New(t, 1).Bus(0), dir: t.TempDir(),
 		results: make(chan events.Result, 1000), presence: make(chan events.Presence, 1000), ended: make(chan error, 1),

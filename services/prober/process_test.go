@@ -172,7 +172,8 @@ func TestProcessServesMetrics(t *testing.T) {
 	p.done <- nil // for the clean-up
 }
 
-// The results from before a node was frozen don't count when it continues.
+// The results from before a node was frozen don't count when it continues. (It is frozen for less time than the bus keeps its
+// connection.)
 func TestFrozenNodeCannotTell(t *testing.T) {
 	const timeout = time.Second
 	b := bustest.New(t, 1).Bus(0)
@@ -196,10 +197,7 @@ func TestFrozenNodeCannotTell(t *testing.T) {
 	if r := p.result("frozen"); r.Status != events.Unknown || !strings.Contains(r.Output, "stood still") || !strings.Contains(r.Detail, "no route") {
 		t.Errorf("result %s %q %q", r.Status, r.Output, r.Detail)
 	}
-	testkit.Eventually(t, "a result", func() bool { // If it was frozen for longer than meant, it connects again, and misses jobs meanwhile.
-		request("awake", patient)
-		return len(p.results) > 0
-	})
+	request("awake", patient)
 	if r := p.result("awake"); r.Status != events.Fail {
 		t.Errorf("result %s %q", r.Status, r.Output)
 	}

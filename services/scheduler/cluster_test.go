@@ -48,9 +48,8 @@ func (r *rig) jobs() {
 		first, last = minTime(first, j.Due), maxTime(last, j.Due)
 	}
 	want := float64(last.Sub(first))/float64(interval)*3 + 1
-	stalled := r.stalled(first, last)
-	if n := float64(len(ids)); n < 0.8*(want-float64(stalled)/float64(interval)*3) || n > 1.05*want {
-		r.Errorf("%d jobs in %v, want %.0f (the process stood still for %v)", len(ids), last.Sub(first), want, stalled)
+	if ratio := float64(len(ids)) / want; ratio < 0.8 || ratio > 1.05 {
+		r.Errorf("%d jobs in %v, want %.0f", len(ids), last.Sub(first), want)
 	}
 }
 

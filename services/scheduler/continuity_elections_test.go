@@ -160,17 +160,17 @@ func (r *rig) complete(what string, watch time.Duration, do func() []int) {
 }
 
 // missing returns the jobs of node i that were due after from and up to to and have not arrived. worst is how late the latest
-// of the others was. A job doesn't count as missing if the process stalled before the fallback's turn to publish it.
+// of the others was.
 func (r *rig) missing(i int, from, to time.Time) (ids []string, worst time.Duration) {
 	var checks []events.Definition
 	for k := range pinned {
 		checks = append(checks, definition(fmt.Sprintf("n%d-%d", i, k), pinnedRepeat))
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	for _, j := range plan.New(checks, []events.Presence{{Node: r.parts[i].name}}).Take(from, to) {
-		r.mu.Lock()
 		at, ok := r.ids[j.ID]
-		r.mu.Unlock()
-		if !ok && r.stalled(j.Due, j.Due.Add(plan.Grace+fallbackInterval)) == 0 {
+		if !ok {
 			ids = append(ids, j.ID)
 		}
 		worst = max(worst, at.Sub(j.Due))

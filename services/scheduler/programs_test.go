@@ -1,8 +1,6 @@
 package scheduler
 
 import (
-	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -84,14 +82,9 @@ func TestHostProgramHangs(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := NewHostPrograms(dir, child.Limits{})
-	var output []byte
-	var err error
-	for p.timeout = time.Second; ; p.timeout *= 2 { // On a busy machine the time may be over before the program has begun.
-		p.RunAll(t.Context())
-		if output, _, err = p.HostList("groups.d/slow/hosts"); !errors.Is(err, context.DeadlineExceeded) {
-			break
-		}
-	}
+	p.timeout = 2 * time.Second
+	p.RunAll(t.Context())
+	output, _, err := p.HostList("groups.d/slow/hosts")
 	if want := "the program did not end within " + p.timeout.String(); err == nil || err.Error() != want || len(output) > 0 {
 		t.Errorf("output %q, %v, want %s", output, err, want)
 	}

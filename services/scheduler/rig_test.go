@@ -15,7 +15,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
 
 // rig is a cluster whose members each have a scheduler with its own directory, and a stand-in for a prober, which publishes its
@@ -30,12 +29,7 @@ type rig struct {
 	got  []received
 	ids  map[string]time.Time // when each first arrived
 	seen chan struct{}        // closed and replaced when something has arrived
-
-	stalls []stall // guarded by mu, too
 }
-
-// stall is a time in which this process stood still for longer than plan.Slack. Schedulers rightly skip jobs after that.
-type stall struct{ from, to time.Time }
 
 type part struct {
 	name, dir string
@@ -53,7 +47,6 @@ type received struct {
 
 func newRig(t *testing.T, n int) *rig {
 	r := &rig{T: t, cluster: bustest.New(t, n), ids: map[string]time.Time{}, seen: make(chan struct{})}
-	go r.recordStalls(t.Context())
 	for i := range n {
 		p := &part{name: r.cluster.Name(i), dir: t.TempDir(), log: &testkit.Log{}}
 		r.parts = append(r.parts, p)
@@ -61,30 +54,6 @@ func newRig(t *testing.T, n int) *rig {
 		r.startProber(i)
 	}
 	return r
-}
-
-// recordStalls records the stalls of this process until ctx ends.
-func (r *rig) recordStalls(ctx context.Context) {
-	for last := time.Now(); ctx.Err() == nil; {
-		<-time.After(50 * time.Millisecond)
-		now := time.Now()
-		if now.Sub(last) > plan.Slack {
-			r.mu.Lock()
-			r.stalls = append(r.stalls, stall{last, now})
-			r.mu.Unlock()
-		}
-		last = now
-	}
-}
-
-// stalled returns how much of the time between two moments belongs to stalls.
-func (r *rig) stalled(from, to time.Time) (sum time.Duration) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, s := range r.stalls {
-		sum += max(0, minTime(s.to, to).Sub(maxTime(s.from, from)))
-	}
-	return sum
 }
 
 func (r *rig) startScheduler(i int) {

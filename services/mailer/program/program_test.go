@@ -141,18 +141,15 @@ func TestNothingRemains(t *testing.T) {
 			}
 			began := time.Now()
 			reference, f := p.Send(t.Context(), path, secret, notification)
-			text, _ := os.ReadFile(path + ".pid")
-			for len(text) == 0 && p.timeout < 8*time.Second { // On a busy machine the time may be over before the program has begun.
-				p.timeout, began = 2*p.timeout, time.Now()
-				reference, f = p.Send(t.Context(), path, secret, notification)
-				text, _ = os.ReadFile(path + ".pid")
-			}
-			late := "did not end within " + p.timeout.String()
-			if reference != c.reference || (f == nil) != (c.reference != "") || f != nil && (f.Fault != channels.Temporary || !strings.Contains(f.Text, late)) {
+			if reference != c.reference || (f == nil) != (c.reference != "") || f != nil && (f.Fault != channels.Temporary || !strings.Contains(f.Text, "did not end within 1s")) {
 				t.Errorf("%q, %v", reference, f)
 			}
 			if took := time.Since(began); took > 15*time.Second {
 				t.Errorf("it took %v", took)
+			}
+			text, err := os.ReadFile(path + ".pid")
+			if err != nil {
+				t.Fatal(err)
 			}
 			pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
 			if err != nil {

@@ -279,7 +279,7 @@ echo $$ >> %[1]s
 wait
 sleep 3600
 `, pids), 0o755)
-		if a := runUntilTimeout(t, r, pids); a.Status != events.Timeout {
+		if a := r.Run(t.Context(), order("x", 2*time.Second)); a.Status != events.Timeout {
 			t.Errorf("%s %q", a.Status, a.Output)
 		}
 		allGone(t, pids, 1)
@@ -327,18 +327,6 @@ func TestManyAtOnce(t *testing.T) {
 		}
 		wg.Wait()
 	})
-}
-
-// runUntilTimeout runs check_x, which writes to a file and then hangs. If a busy machine uses up the timeout before the plugin has
-// written, the plugin runs again with twice the time.
-func runUntilTimeout(t *testing.T, r *Runner, file string) Answer {
-	t.Helper()
-	for timeout := 2 * time.Second; ; timeout *= 2 {
-		a := r.Run(t.Context(), order("x", timeout))
-		if written, _ := os.ReadFile(file); len(written) > 0 || a.Elapsed < timeout || timeout > patient {
-			return a
-		}
-	}
 }
 
 // allGone waits until no process listed in the file is alive. The file must list at least this many.

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -31,13 +32,11 @@ func TestProcessesInTheirOwnSessionEndWithTheRun(t *testing.T) {
 					pids := filepath.Join(t.TempDir(), "pids")
 					wait := fmt.Sprintf("\nwhile ! [ -s %s ]; do sleep 0.05; done\n", pids)
 					put(t, dir, "x", "#!/bin/sh\n"+fmt.Sprintf(script, pids)+wait+end+"\n", 0o755)
-					var a Answer
+					timeout := patient
 					if want == events.Timeout {
-						a = runUntilTimeout(t, r, pids)
-					} else {
-						a = r.Run(t.Context(), order("x", patient))
+						timeout = 2 * time.Second
 					}
-					if a.Status != want {
+					if a := r.Run(t.Context(), order("x", timeout)); a.Status != want {
 						t.Errorf("%s %q", a.Status, a.Output)
 					}
 					allGone(t, pids, 1)
