@@ -59,11 +59,8 @@ func TestRestartDuringAnOutage(t *testing.T) {
 		if c.away > 0 {
 			s.until("each node has noticed that dmonitor did not run there", func() bool { return s.countGaps()-gaps == len(s.nodes) })
 		}
-		gaps = s.countGaps() - gaps
-		// On a busy machine a short restart may take that long, too. If only some nodes say so, it depends on who declares the recovery.
-		unseen := c.upBetween && len(c.nodes) == len(s.nodes)
-		if late := s.closingContains("dmonitor did not run"); late && !(unseen && gaps > 0) || !late && unseen && gaps == len(s.nodes) {
-			t.Errorf("%+v: the mail says that dmonitor did not run: %v; %d nodes say so", c, late, gaps)
+		if late := s.closingContains("dmonitor did not run"); late != (c.away > 0) {
+			t.Errorf("%+v: the mail says that dmonitor did not run: %v, want %v", c, late, c.away > 0)
 		}
 	}
 	s.finish()

@@ -292,14 +292,6 @@ func (s *rightsStage) refusesCredentials(t *testing.T) {
 	_, foreign := rig.Mint(t, key.New(), events.CredentialReader, "x")
 	_, good := rig.Mint(t, s.key, events.CredentialReader, "x")
 	_, other := rig.Mint(t, s.key, events.CredentialReader, "y")
-	soon, _, err := ring.Mint(events.CredentialReader, "x", time.Now(), time.Now().Add(2*time.Second))
-	if err != nil {
-		t.Fatal(err)
-	}
-	expiring, err := key.ParseCreds("x", soon)
-	if err != nil {
-		t.Fatal(err)
-	}
 	trust := nats.Secure(good.TLS())
 	stranger, _ := nkeys.CreateUser()
 	strangerKey, _ := stranger.PublicKey()
@@ -345,12 +337,17 @@ func (s *rightsStage) refusesCredentials(t *testing.T) {
 			nc.Close()
 		}
 	}
+	soon, _, err := ring.Mint(events.CredentialReader, "x", time.Now(), time.Now().Add(3*time.Second))
+	if err != nil {
+		t.Fatal(err)
+	}
+	expiring, err := key.ParseCreds("x", soon)
+	if err != nil {
+		t.Fatal(err)
+	}
 	over := make(chan error, 1)
 	nc, err := nats.Connect(s.Bus(0).ClientURL(), append(rig.As(expiring), nats.NoReconnect(), nats.ClosedHandler(func(nc *nats.Conn) { over <- nc.LastError() }))...)
-	if err != nil { // a busy machine
-		t.Logf("it had expired by then: %v", err)
-		return
-	}
+	must(t, err)
 	defer nc.Close()
 	select {
 	case <-over:

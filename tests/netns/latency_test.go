@@ -3,7 +3,6 @@
 package netns
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -28,12 +27,8 @@ func newSlowStage(t *testing.T) (*stage, map[string]*slowCable) {
 
 // Each node in turn is half a second away from all others, so an answer takes a second. One of them leads the log. There is no false
 // outage, and people are notified once of a real one. No notification is lost on its way to a mailer, to come again 20 s later.
-//
-// A busy machine adds its own delay, and then a connection may break. That excuses a late notification and an event that a plain
-// subscriber misses, but nothing else.
 func TestLatency(t *testing.T) {
 	s, cables := newSlowStage(t)
-	s.shortenForCalls(cables)
 	for n, far := range nodes {
 		cable := cables[far]
 		cable.set(atTheLimit)
@@ -41,9 +36,10 @@ func TestLatency(t *testing.T) {
 		s.awaitResults(3, nodes...)
 		s.wantExactly(n, n, nodes...)
 		s.host.Down()
-		s.awaitOnSlowLine(n+1, n)
+		s.awaitEvents(n+1, n, nodes...)
+		s.awaitResults(1, nodes...)
 		s.up()
-		s.awaitOnSlowLine(n+1, n+1)
+		s.awaitEvents(n+1, n+1, nodes...)
 		s.wantExactly(n+1, n+1, nodes...)
 		if cable.moved.Load() == before {
 			t.Error("nothing went through the slow cable: the test has shown nothing")
@@ -52,15 +48,9 @@ func TestLatency(t *testing.T) {
 	}
 	s.awaitWhole()
 	s.wantExactly(len(nodes), len(nodes), nodes...)
-
-	report := t.Errorf
-	if s.broken() || s.countLogged("no heartbeat received", "stream NOTICES") > 0 {
-		t.Log("a connection broke, or a mailer gave up waiting for the queue: notifications may be late")
-		report = t.Logf
-	}
 	for _, line := range s.loggedWith("notified ops@example.com") {
 		if !strings.Contains(line, `"attempt":1,`) {
-			report("somebody was notified late: %s", line)
+			t.Errorf("somebody was notified late: %s", line)
 		}
 	}
 }
@@ -91,45 +81,6 @@ func TestFarNodeComesBack(t *testing.T) {
 		}
 	}
 	s.wantExactly(0, 0, nodes...)
-}
-
-// shortenForCalls sets a cable below the limit whenever members have called each other in vain.
-func (s *stage) shortenForCalls(cables map[string]*slowCable) {
-	rig.Background(s.t, func(ctx context.Context) error {
-		for known := 0; ; {
-			select {
-			case <-ctx.Done():
-				return nil
-			case <-time.After(time.Second):
-			}
-			failed := s.countLogged("Error trying to connect to route", "i/o timeout")
-			for name, c := range cables {
-				if failed > known && c.delay.CompareAndSwap(int64(atTheLimit), int64(belowTheLimit)) {
-					s.t.Logf("a connection of %s broke: its delay is %v now", name, belowTheLimit)
-				}
-			}
-			known = failed
-		}
-	})
-}
-
-// broken reports whether a connection between members, or that of a subscriber of events, was ever given up for its silence.
-func (s *stage) broken() bool {
-	return s.countLogged("rid:", "Stale Connection") > 0 ||
-		slices.ContainsFunc(nodes, func(name string) bool { return s.nodes[name].outages.Gaps() > 0 })
-}
-
-// awaitOnSlowLine is awaitEvents at all nodes, unless a connection has broken. Then clients may miss the last event.
-func (s *stage) awaitOnSlowLine(opened, closed int) {
-	s.t.Helper()
-	s.awaitEvents(opened, closed)
-	rig.Until(s.t, "all clients have the event, or a connection has broken", func() bool {
-		return s.broken() || !slices.ContainsFunc(nodes, func(name string) bool { return len(s.nodes[name].events()) < opened+closed })
-	})
-	s.awaitResults(1, nodes...)
-	if s.broken() {
-		s.missedAtMost(opened+closed-1, nodes)
-	}
 }
 
 // loggedWith returns the lines of all nodes' logs that contain all of these texts.
