@@ -17,7 +17,7 @@ const majorityEvery = 5 * time.Second
 
 // watchMajority reports to the state machine whether there is a majority. Asking the bus takes 3 s at most.
 func (a *Arbiter) watchMajority(ctx context.Context) {
-	was := true
+	was, confirmed := true, time.Now()
 	for {
 		err := a.bus.Majority(ctx)
 		if ctx.Err() != nil {
@@ -25,7 +25,9 @@ func (a *Arbiter) watchMajority(ctx context.Context) {
 		}
 		in := trouble.Majority{There: err == nil}
 		if err != nil {
-			in.Why = err.Error()
+			in.Why, in.Late = err.Error(), time.Since(confirmed)
+		} else {
+			confirmed = time.Now()
 		}
 		if in.There && !was {
 			a.wantReread()

@@ -1,6 +1,10 @@
 package trouble
 
-import "github.com/dmonitor/dmonitor/pkg/events"
+import (
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
 
 // Input is something that happened. The inputs are types of this package.
 type Input interface{ input() }
@@ -26,7 +30,8 @@ type NodeGone struct {
 // Majority reports whether a decision could be committed. The caller passes it regularly. Before the first time there is none.
 type Majority struct {
 	There bool
-	Why   string // why there is none, for people
+	Why   string        // why there is none, for people
+	Late  time.Duration // for how long it may have been missing before the caller noticed
 }
 
 // Remembered is the event about the missing majority that this arbiter published before a restart. The caller passes it when the

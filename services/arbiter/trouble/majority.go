@@ -12,6 +12,7 @@ type majority struct {
 	there     bool
 	why       string
 	changed   time.Time       // when that last changed
+	late      time.Duration   // how long before that it was lost
 	published *events.Trouble // the event that was published about its absence and is not in the log yet
 	publishAt time.Time       // when to publish that again
 	attempts  int
@@ -28,8 +29,11 @@ func (s *State) setMajority(in Majority, now time.Time) {
 	if in.There && now.Sub(m.changed) >= s.rules.Back {
 		s.graceFrom = now
 	}
-	m.there, m.changed = in.There, now
+	m.there, m.changed, m.late = in.There, now, min(in.Late, s.rules.Majority/5)
 }
+
+// lost returns since when there is no majority.
+func (m *majority) lost() time.Time { return m.changed.Add(-m.late) }
 
 // majorityDue returns when to publish that there is no majority.
 func (s *State) majorityDue() (time.Time, bool) {
@@ -40,16 +44,17 @@ func (s *State) majorityDue() (time.Time, bool) {
 	if m.published != nil {
 		return m.publishAt, true
 	}
-	return m.changed.Add(s.rules.Majority), true
+	return m.lost().Add(s.rules.Majority), true
 }
 
 // publishMajority publishes to the mailers that there is no majority. Each time only the reason changes, with the nodes that are
-// down.
+// down. The mailers wait for events.UncommittedAfter from Since, so Since is the beginning of the absence: otherwise the two waits
+// would add up.
 func (s *State) publishMajority(now time.Time) {
 	m := &s.majority
 	t := events.Trouble{
 		Trouble: events.TroubleID(events.TroubleKey{Kind: events.TroubleMajority}, now), Step: 1,
-		TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: now, Began: m.changed, By: s.by,
+		TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: now, Began: m.lost(), By: s.by,
 	}
 	t.ID = events.TroubleEventID(t.Trouble, t.Step)
 	if m.published != nil {
@@ -60,7 +65,7 @@ func (s *State) publishMajority(now time.Time) {
 	t.Reason = events.CleanText(s.whyAway(t.Began, now), events.MaxReason)
 	m.published, m.publishAt = &t, now.Add(s.rules.Publish)
 	m.attempts++
-	s.out = append(s.out, Decision{Kind: Uncommitted, Trouble: &t, Try: m.attempts, Since: t.Time})
+	s.out = append(s.out, Decision{Kind: Uncommitted, Trouble: &t, Try: m.attempts, Since: t.Began})
 }
 
 // dueMajority writes a published absence of the majority to the log when it is over, and ends it.
@@ -100,7 +105,7 @@ func (s *State) sameTime(t, published *events.Trouble) bool {
 // begin at once what another one has just ended.
 func (s *State) dropPublished(t *events.Trouble, now time.Time) {
 	if t.Event == events.Ended && !s.majority.there && !s.majority.changed.IsZero() {
-		s.majority.changed = now
+		s.majority.changed, s.majority.late = now, 0
 	}
 	if published := s.majority.published; published != nil && s.sameTime(t, published) {
 		s.majority.published = nil

@@ -284,6 +284,25 @@ func TestMajority(t *testing.T) {
 	w.wantLog("began majority", "ended majority", "began node nyc", "began majority", "ended majority")
 }
 
+// TestMajorityNotifiedInTime: the 45 s count from the loss of the majority, not from when the arbiter noticed it, and the mailers' own
+// wait is part of them.
+func TestMajorityNotifiedInTime(t *testing.T) {
+	for late, want := range map[time.Duration]time.Duration{
+		0: 45 * time.Second, 8 * time.Second: 37 * time.Second,
+		time.Hour: 36 * time.Second, // The process was paused, and an election must still fit in.
+	} {
+		w := newWorld(t, 1)
+		there(w)
+		w.pass(time.Minute)
+		noticed := w.now
+		w.all(trouble.Majority{Late: late})
+		w.pass(2 * time.Minute)
+		if got := w.arbiters[0].notifyAt.Sub(noticed); got != want {
+			t.Errorf("noticed %v late: the operators are notified %v after that, want %v", late, got, want)
+		}
+	}
+}
+
 // TestMajorityNoticedLate: if an arbiter notices the return of the majority later than another one, it accepts the other's
 // event, and writes none of its own.
 func TestMajorityNoticedLate(t *testing.T) {

@@ -28,7 +28,7 @@ type Decision struct {
 	Trouble *events.Trouble // not to be changed
 	Last    uint64          // of Propose: the key's last sequence, 0 if it has none
 	Try     int             // of Propose and Uncommitted: 1 for the first
-	Since   time.Time       // of Uncommitted: when it was decided
+	Since   time.Time       // of Uncommitted: since when nothing can be committed
 }
 
 // State is everything that an arbiter knows about dmonitor itself. Its size is bounded by the number of checks and nodes.

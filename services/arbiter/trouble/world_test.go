@@ -31,6 +31,7 @@ type arbiter struct {
 	name      string
 	state     *trouble.State
 	said      []*events.Trouble // published without a majority
+	notifyAt  time.Time         // when the mailers act on the first of them
 	proposals []trouble.Decision
 	adopted   int
 }
@@ -85,6 +86,9 @@ func (a *arbiter) give(in trouble.Input) {
 			copied := *d.Trouble
 			if _, err := events.Encode(&events.Uncommitted{By: a.name, Since: d.Since, Trouble: &copied}); err != nil {
 				a.w.t.Fatalf("%s: the message can't be sent: %v", a.name, err)
+			}
+			if len(a.said) == 0 {
+				a.notifyAt = slices.MaxFunc([]time.Time{d.Since.Add(events.UncommittedAfter), a.w.now}, time.Time.Compare)
 			}
 			a.said = append(a.said, d.Trouble)
 		case trouble.Adopted:
