@@ -792,6 +792,18 @@ components:
         recipient: {type: string, maxLength: 254}
         from: {type: string, format: date-time, description: The last bulletin has what was noted after this.}
         until: {type: string, format: date-time, description: Up to this.}
+        written: {type: string, format: date-time, description: When the last bulletin was decided.}
+        suppressed: {type: array, maxItems: 20000, items: {type: string}, description: 'Findings that no bulletin has had yet, because of a silence or maintenance. Each is the first 16 digits of the name of its record.'}
+        late: {type: array, maxItems: 20000, items: {type: string}, description: Findings that the last bulletin has because they are no longer suppressed.}
+        incidents: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/WarningIncident'}, description: 'Of an incident manager: the incidents for warnings that it may have open.'}
+    WarningIncident:
+      type: object
+      required: [key]
+      properties:
+        key: {$ref: '#/components/schemas/Id', description: 'Key of the incident, and of the bulletin that opens it.'}
+        findings: {type: array, items: {type: string}, description: It lasts as long as one of these findings does.}
+        sent: {type: boolean, description: The bulletin that opens it was delivered.}
+        ended: {type: string, format: date-time, description: When its end was decided.}
     Delivery:
       type: object
       required: [v, notice, outcome, outage, event, host, test, recipient, time, attempts, by]

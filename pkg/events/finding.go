@@ -45,6 +45,9 @@ func FindingName(k FindingKind, c Check) string {
 	return hex.EncodeToString(sum[:16])
 }
 
+// ID returns a short name that all findings of this kind and check have.
+func (f *Finding) ID() string { return FindingName(f.Kind, f.Check)[:16] }
+
 // Subject returns the subject under which the record is stored.
 func (f *Finding) Subject() string { return RecordSubject(RecordFinding, FindingName(f.Kind, f.Check)) }
 
@@ -94,6 +97,26 @@ type Digest struct {
 	Recipient string    `json:"recipient"`
 	From      time.Time `json:"from,omitzero"` // the last bulletin has what was noted after this; zero: everything
 	Until     time.Time `json:"until"`         // up to this
+
+	Written    time.Time `json:"written,omitzero"`     // when the last bulletin was decided; zero: at Until
+	Suppressed []string  `json:"suppressed,omitempty"` // findings (Finding.ID) that were noted up to Until, and that no bulletin has had yet
+	Late       []string  `json:"late,omitempty"`       // findings that the last bulletin has because they are no longer suppressed
+
+	Incidents []WarningIncident `json:"incidents,omitempty"` // of an incident manager: those that it may have open
+}
+
+// Limits of a Digest, so that it fits into a message.
+const (
+	MaxSuppressed       = 20_000
+	MaxWarningIncidents = 2000
+)
+
+// WarningIncident is an incident that a bulletin opens at an incident manager.
+type WarningIncident struct {
+	Key      string    `json:"key"`                // of the incident, and of the bulletin that opens it
+	Findings []string  `json:"findings,omitempty"` // it lasts as long as one of them (Finding.ID) does
+	Sent     bool      `json:"sent,omitempty"`     // the bulletin that opens it was delivered
+	Ended    time.Time `json:"ended,omitzero"`     // when its end was decided
 }
 
 // DigestName returns the name of a recipient's record.
@@ -107,9 +130,27 @@ func (d *Digest) Validate() error {
 	if d.Until.IsZero() || d.Until.Before(d.From) {
 		return fmt.Errorf("until is missing, or before from")
 	}
-	return cmp.Or(validateStoredRecipient(d.Recipient), validateTime("from", d.From), validateTime("until", d.Until))
+	if max(len(d.Suppressed), len(d.Late)) > MaxSuppressed || len(d.Incidents) > MaxWarningIncidents {
+		return fmt.Errorf("too many findings or incidents: at most %d and %d are allowed", MaxSuppressed, MaxWarningIncidents)
+	}
+	for _, in := range d.Incidents {
+		if err := cmp.Or(validateID("incident", in.Key), validateTime("ended", in.Ended)); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(
+		validateStoredRecipient(d.Recipient), validateTime("from", d.From), validateTime("until", d.Until), validateTime("written", d.Written),
+	)
 }
 
-func (d *Digest) tidy()                         { d.From, d.Until = stamp(d.From), stamp(d.Until) }
+func (d *Digest) tidy() {
+	d.From, d.Until, d.Written = stamp(d.From), stamp(d.Until), stamp(d.Written)
+	d.Suppressed, d.Late, d.Incidents = omitEmpty(d.Suppressed), omitEmpty(d.Late), omitEmpty(slices.Clone(d.Incidents))
+	for i := range d.Incidents {
+		in := &d.Incidents[i]
+		in.Findings, in.Ended = omitEmpty(in.Findings), stamp(in.Ended)
+	}
+}
+
 func (d *Digest) version() *int                 { return &d.V }
 func (d *Digest) belongsOn(subject string) bool { return subject == d.Subject() }

@@ -1,9 +1,11 @@
 package mailer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -13,24 +15,23 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/digest"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
 // Recipients are notified of warnings and partial outages in bulletins: once a day, or soon. A record for each recipient says up to when
 // that was done (events.Digest). It is written first, by compare-and-swap: so all mailers write the same bulletin. If the mailer that wrote
-// it dies, another one queues the bulletin.
-
-const (
-	// warningPause is the time between two bulletins about warnings for somebody who wants them at once.
-	warningPause = 15 * time.Minute
-	// digestLate is how long after its moment a bulletin is still queued, if the mailer that recorded it has died.
-	digestLate = 12 * time.Hour
-)
+// it dies, another one queues the bulletin. Package digest decides what is due.
 
 // warned knows which warnings last. It is safe for concurrent use.
 type warned struct {
 	mu       sync.Mutex
 	all      map[events.Check]events.Finding
 	complete chan struct{} // closed when it has those from before the start
+
+	// Only notifyOfWarnings uses these, so they need no lock.
+	queued  map[string]time.Time // by recipient in lower case: Until of the last record whose bulletin is queued
+	log     digest.Log
+	logRead time.Time
 }
 
 func (w *warned) put(f events.Finding) {
@@ -87,28 +88,58 @@ func (m *Mailer) wakeBulletins() {
 	}
 }
 
+// coveredUntil reports whether a silence or maintenance covers a check at a moment, and until when. The moment may be in the past.
+func (m *Mailer) coveredUntil(check events.Check, now time.Time) (until time.Time, covered bool) {
+	covered = m.ledger.ask(func(b *quiet.Book) bool {
+		cover, ok := b.Planned(check, now)
+		until = cover.Until
+		return ok
+	})
+	return until, covered
+}
+
+// hasOutage reports whether a check has an open outage.
+func (m *Mailer) hasOutage(check events.Check) bool {
+	return m.ledger.ask(func(b *quiet.Book) bool { return b.Down(check) })
+}
+
+// knowsCovers reports whether the silences and outages from before the start have been read.
+func (m *Mailer) knowsCovers() bool { return m.ledger.isRead() }
+
 // notifyOfWarnings queues the bulletins about warnings that are due. It is a bulletinSource.
 func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.Catalog) (next time.Time, err error) {
-	var all []events.Finding
-	read := false
+	recipients := slices.DeleteFunc(slices.Clone(c.Recipients), func(r events.Recipient) bool {
+		return warningMode(r) == events.WarningsOff && !managesIncidents(r.Address) // It may still have incidents.
+	})
+	if len(recipients) == 0 {
+		return time.Time{}, nil
+	}
+	if !m.knowsCovers() {
+		return now, nil
+	}
+	all, err := m.readWarnings(ctx, now)
+	if err != nil {
+		return time.Time{}, err
+	}
+	latest := sync.OnceValue(func() map[events.Check]string { return m.latestWarnings(ctx, all) })
 	var errs []error
-	for _, r := range c.Recipients {
-		mode := r.WarningsWanted()
-		channel, _ := events.ChannelOf(r.Address)
-		if mode == events.WarningsOff || r.Warnings == "" && channels.KeepsApart(channel) { // It would open an incident.
-			continue
+	for _, r := range recipients {
+		v := digest.View{Mode: warningMode(r), Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now, Latest: latest}
+		if zone, err := events.Location(r.Zone); err == nil {
+			v.Zone = zone
 		}
-		if !read {
-			stored, err := m.bus.Findings(ctx)
-			if err != nil {
-				return time.Time{}, err
-			}
-			for _, f := range stored {
-				all = append(all, f.Finding)
-			}
-			read = true
+		for _, f := range all {
+			f.Unwanted = !isNotified(c, f.Check, r.Address)
+			v.Findings = append(v.Findings, f)
 		}
-		again, err := m.notifyOneOfWarnings(ctx, now, c, r, m.warningsFor(c, r.Address, all, now))
+		notify := m.notifyPerson
+		if managesIncidents(r.Address) {
+			notify = m.notifyManager
+		}
+		again, err := notify(ctx, r.Address, &v)
+		if errors.Is(err, bus.ErrConflict) { // Another mailer was first. It may die before it has queued anything.
+			again, err = now, nil
+		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", r.Address, err))
 		}
@@ -120,126 +151,150 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	return next, errors.Join(errs...)
 }
 
-// warningsFor returns the findings about checks of which a recipient is notified, without those that are silenced.
-func (m *Mailer) warningsFor(c events.Catalog, recipient string, all []events.Finding, now time.Time) (its []events.Finding) {
-	for _, f := range all {
-		event := events.Outage{Check: f.Check, Event: events.Opened, Opened: now, Time: now}
-		if isNotified(c, f.Check, recipient) && !m.ledger.quiet(event, now) {
-			its = append(its, f)
-		}
+// warningMode returns how a recipient is notified of warnings. Where they would open an incident, that has to be asked for.
+func warningMode(r events.Recipient) events.WarningMode {
+	if channel, _ := events.ChannelOf(r.Address); r.Warnings == "" && channels.KeepsApart(channel) {
+		return events.WarningsOff
 	}
-	return its
+	return r.WarningsWanted()
 }
 
-// notifyOneOfWarnings queues the bulletin for one recipient if it is due, and returns when the next one may be.
-func (m *Mailer) notifyOneOfWarnings(ctx context.Context, now time.Time, c events.Catalog, r events.Recipient, all []events.Finding) (next time.Time, err error) {
-	zone, err := events.Location(r.Zone)
-	if err != nil {
-		zone = time.UTC
+func managesIncidents(recipient string) bool {
+	channel, _ := events.ChannelOf(recipient)
+	return channels.ManagesIncidents(channel)
+}
+
+// readWarnings returns all findings, with what suppresses them.
+func (m *Mailer) readWarnings(ctx context.Context, now time.Time) (all []digest.Finding, err error) {
+	stored, err := m.bus.Findings(ctx)
+	for _, s := range stored {
+		f := digest.Finding{Finding: s.Finding, Down: m.hasOutage(s.Check)}
+		if until, covered := m.coveredUntil(f.Check, now); covered {
+			f.CoveredUntil = until
+		}
+		_, f.BeganCovered = m.coveredUntil(f.Check, f.Noted)
+		all = append(all, f)
 	}
-	last, seq, err := m.bus.LastDigest(ctx, r.Address)
+	return all, err
+}
+
+// notifyPerson queues the bulletin for somebody who reads it, if one is due, and returns when to ask again.
+func (m *Mailer) notifyPerson(ctx context.Context, to string, v *digest.View) (next time.Time, err error) {
+	last, seq, err := m.bus.LastDigest(ctx, to)
 	if err != nil {
 		return next, err
 	}
-	soon := r.WarningsWanted() == events.WarningsNow
-	var until time.Time
-	if soon {
-		until, next = untilNow(all, last.Until, now, m.timing.warning)
-	} else {
-		until, next = digest.Moment(now.Add(-m.timing.warning), digest.Hour, zone)
-		next = next.Add(m.timing.warning)
+	if err := m.putWarnings(ctx, last, v); err != nil { // The next record replaces this one.
+		return next, err
 	}
-	news := false
-	for _, f := range all {
-		news = news || until.After(last.Until) && digest.IsNew(f, last.Until, until)
-	}
-	if news {
-		d := events.Digest{Recipient: r.Address, From: last.Until, Until: until}
-		_, err := m.bus.PutDigest(ctx, d, seq)
-		if errors.Is(err, bus.ErrConflict) { // Another mailer was first, and its bulletin may have another end.
-			d, _, err = m.bus.LastDigest(ctx, r.Address)
-		}
-		if err != nil {
-			return next, err
-		}
-		last = d
-	}
-	if last.Until.IsZero() || now.Sub(last.Until) > digestLate {
+	d, due, next := v.Next(last)
+	if !due {
 		return next, nil
 	}
-	return next, m.putWarnings(ctx, c, last, all, zone, soon)
-}
-
-// untilNow returns up to when a bulletin for somebody who wants warnings at once has what is new; the zero time: none is due. The news about
-// a storm are collected for a moment.
-func untilNow(all []events.Finding, last, now time.Time, collect time.Duration) (until, next time.Time) {
-	for _, f := range all {
-		if !f.Noted.After(last) || !f.Ended.IsZero() && f.Kind == events.FindingWarning {
-			continue
-		}
-		due := later(f.Noted.Add(collect), last.Add(warningPause))
-		switch {
-		case !due.After(now):
-			until = later(until, f.Noted)
-		case next.IsZero() || due.Before(next):
-			next = due
-		}
+	d.Recipient = to
+	if _, err := m.bus.PutDigest(ctx, d, seq); err != nil {
+		return next, err
 	}
-	return until, next
+	return next, m.putWarnings(ctx, d, v)
 }
 
-// putWarnings writes and queues the bulletin that a record stands for, unless that was done.
-func (m *Mailer) putWarnings(ctx context.Context, c events.Catalog, d events.Digest, all []events.Finding, zone *time.Location, soon bool) error {
-	key := fmt.Sprintf("warnings-%d", d.Until.UnixMilli())
-	done := key + " " + strings.ToLower(d.Recipient)
-	if _, ok := m.digested.get(done); ok {
+// putWarnings queues the bulletin that a record stands for, unless that was done.
+func (m *Mailer) putWarnings(ctx context.Context, d events.Digest, v *digest.View) error {
+	to := strings.ToLower(d.Recipient)
+	if m.warned.queued[to].Equal(d.Until) {
 		return nil
 	}
-	latest, err := m.latestWarnings(ctx, all)
-	if err != nil {
-		return err
-	}
-	title, text := digest.Write(latest, d.From, d.Until, zone, soon)
-	if title != "" {
-		b := events.Bulletin{Key: key, Kind: events.BulletinDigest, Title: title, Text: text, Time: d.Until}
-		if soon {
-			b.Kind = events.BulletinWarning
-		}
+	if b, ok := v.Bulletin(d); ok {
 		if err := m.putBulletin(ctx, b, d.Recipient); err != nil {
 			return err
 		}
 	}
-	m.digested.put(done, "")
+	if m.warned.queued == nil {
+		m.warned.queued = map[string]time.Time{}
+	}
+	m.warned.queued[to] = d.Until
 	return nil
 }
 
-// latestWarnings adds to each finding what a node reports now. The stored text may be from weeks ago.
-func (m *Mailer) latestWarnings(ctx context.Context, all []events.Finding) (out []digest.Finding, err error) {
-	now := map[events.Check]string{}
-	for _, f := range all {
-		if f.Kind == events.FindingWarning {
-			now[f.Check] = ""
+// notifyManager opens and ends the incidents of an incident manager, and returns when to ask again.
+func (m *Mailer) notifyManager(ctx context.Context, to string, v *digest.View) (next time.Time, err error) {
+	if err := m.readIncidents(ctx, v.Now); err != nil {
+		return next, err
+	}
+	last, seq, err := m.bus.LastDigest(ctx, to)
+	if err != nil {
+		return next, err
+	}
+	fates := map[string]digest.Fate{}
+	for _, key := range digest.Awaited(last) {
+		f, err := m.bus.FindNotice(ctx, events.BulletinNoticeID(key, to))
+		if err != nil {
+			return next, err
+		}
+		fates[key] = digest.FateOf(f.Delivered, f.Waits > 0 || f.Queued > 0)
+	}
+	p := v.Incidents(last, m.warned.log.Of(to), fates)
+	if p.Changed {
+		p.Record.Recipient = to
+		if _, err := m.bus.PutDigest(ctx, p.Record, seq); err != nil {
+			return next, err
 		}
 	}
-	if len(now) > 0 {
-		err = m.bus.EachLastResult(ctx, func(r bus.Arrived) {
-			if _, asked := now[r.Check]; asked && r.Status == events.Warning {
-				now[r.Check] = r.Output
-			}
-		})
-	}
-	for _, f := range all {
-		d := digest.Finding{Finding: f}
-		if f.Kind == events.FindingWarning {
-			d.Now = now[f.Check]
+	for _, b := range p.Bulletins {
+		if err := m.putBulletin(ctx, b, to); err != nil {
+			return next, err
 		}
-		out = append(out, d)
 	}
-	if err != nil && ctx.Err() == nil { // They are only in memory, and may be lost.
-		m.log.Debug().Err(err).Msg("can't read the latest results; the digest has older texts")
-		err = nil
+	return p.Next, nil
+}
+
+// readIncidents reads which bulletins about warnings incident managers have got since the last time; the first time, all of them.
+func (m *Mailer) readIncidents(ctx context.Context, now time.Time) error {
+	w := &m.warned
+	if w.logRead.Equal(now) {
+		return nil
 	}
-	return out, err
+	since := w.logRead
+	if !since.IsZero() {
+		since = since.Add(-time.Minute) // Clocks differ, and a copy of the log may lag.
+	}
+	err := m.bus.Deliveries(ctx, since, func(d events.Delivery) error {
+		if d.Bulletin != "" && managesIncidents(d.Recipient) {
+			w.log.Add(d)
+		}
+		return nil
+	})
+	if err == nil {
+		w.logRead = now
+	}
+	return err
+}
+
+// latestWarnings returns what digest.View.Latest does.
+func (m *Mailer) latestWarnings(ctx context.Context, all []digest.Finding) map[events.Check]string {
+	asked, latest := map[events.Check]bool{}, map[events.Check]string{}
+	for _, f := range all {
+		if f.Kind == events.FindingWarning {
+			asked[f.Check] = true
+		}
+	}
+	if len(asked) == 0 {
+		return nil
+	}
+	err := m.bus.EachLastResult(ctx, func(r bus.Arrived) {
+		switch _, known := latest[r.Check]; {
+		case !asked[r.Check]:
+		case r.Status == events.Warning:
+			latest[r.Check] = cmp.Or(r.Output, "WARNING")
+		case !known && r.Status != events.Unknown:
+			latest[r.Check] = ""
+		}
+	})
+	if err != nil { // They are only in memory, and may be lost.
+		m.log.Debug().Err(err).Msg("can't read the latest results; notifications of warnings have older texts")
+		return nil
+	}
+	return latest
 }
 
 // warningWait is how long the notification of an outage may wait for the last text of the warning before it.

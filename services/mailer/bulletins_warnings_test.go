@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -156,5 +157,93 @@ func TestOutageAfterWarning(t *testing.T) {
 	commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
 	if text := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Text; !strings.Contains(text, "Warning: since 2026-02-04 09:00:00 UTC (disk 97%)") {
 		t.Errorf("the mail says\n%s", text)
+	}
+}
+
+// TestWarningUnderASilence: a warning that begins under a silence is sent once when that ends, although a later one was sent before.
+func TestWarningUnderASilence(t *testing.T) {
+	t.Parallel()
+	b, in, h := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), newHook(t)
+	now := time.Now()
+	s := events.Silence{ID: "s1", Pattern: "db.*", From: now.Add(-time.Minute), Until: now.Add(time.Hour), By: "ann"}
+	c := events.Contribution{Node: "osaka-1", Time: now, Recipients: []events.Recipient{{Address: "now@example.com", Warnings: events.WarningsNow}}}
+	_, first := b.PutFinding(t.Context(), warnFinding("db.example.com", now.Add(-time.Second)), 0)
+	_, second := b.PutFinding(t.Context(), warnFinding("www.example.com", now), 0)
+	if err := errors.Join(first, second, b.PutSilence(t.Context(), s), b.PutContribution(t.Context(), c)); err != nil {
+		t.Fatal(err)
+	}
+	for _, node := range []string{"fra", "nyc"} {
+		runWith(t, b, node, in, h, (*Mailer).bulletinSources)
+	}
+	in.Wait(t, 1)
+	s.Until = time.Now()
+	if err := b.PutSilence(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, m := range in.Wait(t, 2) {
+		got = append(got, smtptest.Parse(t, m.Data).Get(t, "Subject"))
+	}
+	if want := []string{"Warning: www.example.com/https", "Warning: db.example.com/https"}; !slices.Equal(got, want) {
+		t.Errorf("subjects %q, want %q", got, want)
+	}
+}
+
+// TestIncidentsOfWarnings: two mailers open and end one incident for a warning, and end the one that an older mailer left open.
+func TestIncidentsOfWarnings(t *testing.T) {
+	t.Parallel()
+	b, in, h := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), newHook(t)
+	const to, oldKey = "pagerduty/ops", "warnings-1700000000000"
+	var mu sync.Mutex
+	queued := map[string]events.Bulletin{}
+	sub, err := bus.Subscribe(b, events.AllNotices, func(n events.Notice) {
+		mu.Lock()
+		defer mu.Unlock()
+		queued[n.ID] = *n.Bulletin
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer sub.Stop()
+	deliver := func(key string) error {
+		d := events.Delivery{Notice: events.BulletinNoticeID(key, to), Bulletin: key, Recipient: to, Outcome: events.Sent, Time: time.Now()}
+		return b.PutDelivery(t.Context(), d)
+	}
+	await := func(what string, is func(events.Bulletin) bool) (found events.Bulletin) {
+		testkit.Eventually(t, what, func() bool {
+			mu.Lock()
+			defer mu.Unlock()
+			for _, found = range queued {
+				if is(found) {
+					return true
+				}
+			}
+			return false
+		})
+		return found
+	}
+	f := warnFinding("www.example.com", time.Now())
+	seq, err := b.PutFinding(t.Context(), f, 0)
+	c := events.Contribution{Node: "osaka-1", Time: time.Now(), Recipients: []events.Recipient{{Address: to, Warnings: events.WarningsNow}}}
+	if err := errors.Join(err, deliver(oldKey), b.PutContribution(t.Context(), c)); err != nil {
+		t.Fatal(err)
+	}
+	for _, node := range []string{"fra", "nyc"} {
+		runWith(t, b, node, in, h, (*Mailer).bulletinSources) // The channel has no valid settings, so the test records the deliveries.
+	}
+	await("the old incident ends", func(b events.Bulletin) bool { return b.Ends && b.Incident == oldKey })
+	began := await("an incident begins", func(b events.Bulletin) bool { return !b.Ends })
+	if err := deliver(began.Key); err != nil {
+		t.Fatal(err)
+	}
+	f.Ended = time.Now()
+	if _, err := b.PutFinding(t.Context(), f, seq); err != nil {
+		t.Fatal(err)
+	}
+	await("it ends", func(b events.Bulletin) bool { return b.Ends && b.Incident == began.Incident })
+	mu.Lock()
+	defer mu.Unlock()
+	if len(queued) != 3 {
+		t.Errorf("queued %+v", queued)
 	}
 }

@@ -1,5 +1,11 @@
-// Package digest writes what people should know although it is no outage: warnings and partial outages, as one text. It is pure: findings
-// and times go in, and a bulletin comes out, the same on every node.
+// Package digest decides and writes what people should know although it is no outage: warnings and partial outages. It is pure: findings,
+// a recipient's record and the time go in, and the next record and its bulletins come out.
+//
+// What holds:
+//
+//   - People get one text about all that is new (View.Next). The record alone says what is new in it, so every mailer writes the same.
+//   - What a silence or maintenance suppresses is sent when that ends, if it still holds.
+//   - An incident manager gets one incident for each finding, and its end if and after it got the beginning (View.Incidents).
 package digest
 
 import (
@@ -39,6 +45,11 @@ func Moment(now time.Time, hour int, zone *time.Location) (today, next time.Time
 type Finding struct {
 	events.Finding
 	Now string // empty: it is over, or nobody knows
+
+	CoveredUntil time.Time // a silence or maintenance covers the check now; zero: none does
+	BeganCovered bool      // one covered it when the finding was noted
+	Down         bool      // the check has an open outage
+	Unwanted     bool      // the recipient isn't notified of the check
 }
 
 // IsNew reports whether a finding is news in a period. A partial outage is news also if it is over: nobody has heard of it. A warning isn't.

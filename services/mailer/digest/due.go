@@ -1,0 +1,169 @@
+package digest
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// Pause is the time between two bulletins for somebody who wants warnings at once.
+	Pause = 15 * time.Minute
+	// tooLate is how long after its record a bulletin is still queued, if the mailer that recorded it has died.
+	tooLate = 12 * time.Hour
+	// rarely is how many times View.Again passes between two looks at something that may not change for days.
+	rarely = 4
+	// joinedPrefix begins the key of a bulletin about all that is new. The record's Until follows, in milliseconds.
+	joinedPrefix = "warnings-"
+)
+
+// View is what a mailer knows at a moment, for one recipient.
+type View struct {
+	Findings []Finding
+	Mode     events.WarningMode
+	Zone     *time.Location
+	Collect  time.Duration // for how long news are collected, so that those with one cause are one message
+	Again    time.Duration // how soon to look again at something that changes without notice
+	Now      time.Time
+
+	// Latest returns the text of a warning among the latest results of each check, or an empty one if they have no warning. A check without
+	// results is missing. It is only called if the answer matters, because reading the results takes long.
+	Latest func() map[events.Check]string
+}
+
+// calm reports whether the nodes no longer report a warning. Its finding ends only half an hour later.
+func (v *View) calm(f *Finding) bool {
+	if f.Kind != events.FindingWarning {
+		return false
+	}
+	text, known := v.Latest()[f.Check]
+	return known && text == ""
+}
+
+// suppressed reports whether a finding has to wait, and when to look again. One that waited before must still hold.
+func (v *View) suppressed(f *Finding, waited bool) (is bool, again time.Time) {
+	switch {
+	case !f.Ended.IsZero(): // It may come back.
+		return waited || !f.CoveredUntil.IsZero(), time.Time{}
+	case !f.CoveredUntil.IsZero():
+		return true, earlier(f.CoveredUntil, v.Now.Add(rarely*v.Again))
+	case waited && v.calm(f):
+		return true, v.Now.Add(rarely * v.Again)
+	}
+	return false, time.Time{}
+}
+
+// Next returns the record that follows last if a bulletin is due, and when to ask again; zero: after a change.
+func (v *View) Next(last events.Digest) (d events.Digest, due bool, next time.Time) {
+	var fresh, waiting []*Finding
+	d = events.Digest{From: last.Until, Written: v.Now}
+	owed := set(last.Suppressed)
+	for i := range v.Findings {
+		f := &v.Findings[i]
+		missed := len(owed) > 0 && owed[f.ID()]
+		if f.Unwanted || !missed && !f.Noted.After(last.Until) {
+			continue
+		}
+		is, again := v.suppressed(f, missed || f.BeganCovered)
+		switch next = earlier(next, again); {
+		case is:
+			waiting = append(waiting, f)
+		case missed && !f.Noted.After(last.Until):
+			d.Late = append(d.Late, f.ID())
+		case f.Ended.IsZero() || f.Kind == events.FindingPartial:
+			fresh = append(fresh, f)
+		}
+	}
+	until, open, again := v.period(last, fresh)
+	next = earlier(next, again)
+	if !open || len(d.Late) == 0 && !slices.ContainsFunc(fresh, func(f *Finding) bool { return !f.Noted.After(until) }) {
+		return last, false, next
+	}
+	d.Until = later(until, last.Until.Add(time.Millisecond)) // It names the bulletin, so it must differ.
+	for _, f := range waiting {
+		if !f.Noted.After(d.Until) && len(d.Suppressed) < events.MaxSuppressed { // Further ones are sent: too much, but never too little.
+			d.Suppressed = append(d.Suppressed, f.ID())
+		}
+	}
+	return d, true, next
+}
+
+// period returns up to when a bulletin would have what is new, whether one may be sent now at all, and when that changes.
+func (v *View) period(last events.Digest, fresh []*Finding) (until time.Time, open bool, next time.Time) {
+	if v.Mode != events.WarningsNow {
+		until, next = Moment(v.Now.Add(-v.Collect), Hour, v.Zone)
+		return until, !until.IsZero(), next.Add(v.Collect)
+	}
+	for _, f := range fresh {
+		if due := later(f.Noted.Add(v.Collect), written(last).Add(Pause)); due.After(v.Now) {
+			next = earlier(next, due)
+		} else {
+			until = later(until, f.Noted)
+		}
+	}
+	return until, true, next
+}
+
+// Bulletin returns the bulletin that a record stands for; ok is false if there is nothing to send any more.
+func (v *View) Bulletin(d events.Digest) (b events.Bulletin, ok bool) {
+	if d.Until.IsZero() || v.Now.Sub(written(d)) > tooLate {
+		return b, false
+	}
+	var all []Finding
+	suppressed, late := set(d.Suppressed), set(d.Late)
+	for _, f := range v.Findings {
+		id := f.ID()
+		if late[id] && !f.Noted.After(d.Until) {
+			f.Noted = d.Until
+		}
+		if !f.Unwanted && !suppressed[id] && (f.CoveredUntil.IsZero() || IsNew(f.Finding, d.From, d.Until)) {
+			all = append(all, v.withText(f))
+		}
+	}
+	b = events.Bulletin{Key: fmt.Sprint(joinedPrefix, d.Until.UnixMilli()), Kind: v.kind(), Time: written(d)}
+	b.Title, b.Text = Write(all, d.From, d.Until, v.Zone, v.Mode == events.WarningsNow)
+	return b, b.Title != ""
+}
+
+func (v *View) kind() events.BulletinKind {
+	if v.Mode == events.WarningsNow {
+		return events.BulletinWarning
+	}
+	return events.BulletinDigest
+}
+
+// withText adds what a node reports now. The stored text may be from weeks ago.
+func (v *View) withText(f Finding) Finding {
+	if f.Kind == events.FindingWarning {
+		f.Now = v.Latest()[f.Check]
+	}
+	return f
+}
+
+// written returns when the bulletin of a record was decided. After a silence, that is long after its news were noted.
+func written(d events.Digest) time.Time { return later(d.Until, d.Written) }
+
+func set(ids []string) map[string]bool {
+	all := make(map[string]bool, len(ids))
+	for _, id := range ids {
+		all[id] = true
+	}
+	return all
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// earlier returns the earlier of two moments, where zero means never.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}

@@ -1,0 +1,174 @@
+package digest
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// endFor is for how long the end of an incident is queued again if the logs have no trace of it.
+const endFor = 24 * time.Hour
+
+// Fate is what has become of a bulletin.
+type Fate int
+
+// The fates.
+const (
+	Absent   Fate = iota // the logs don't have it
+	OnItsWay             // it is queued, or waits
+	Sent
+	Failed
+)
+
+// FateOf returns the fate of a bulletin with this delivery, which may be nil.
+func FateOf(d *events.Delivery, queued bool) Fate {
+	switch {
+	case d != nil && d.Outcome == events.Sent:
+		return Sent
+	case queued:
+		return OnItsWay
+	case d != nil:
+		return Failed
+	}
+	return Absent
+}
+
+// Awaited returns the keys of the bulletins whose fates Incidents needs.
+func Awaited(d events.Digest) (keys []string) {
+	for _, in := range d.Incidents {
+		switch {
+		case !in.Ended.IsZero():
+			keys = append(keys, in.Key+endSuffix)
+		case !in.Sent:
+			keys = append(keys, in.Key)
+		}
+	}
+	return keys
+}
+
+// Plan is what to do for an incident manager: store the record if it has changed, and only then queue the bulletins.
+type Plan struct {
+	Record    events.Digest
+	Changed   bool
+	Bulletins []events.Bulletin
+	Next      time.Time // when to ask again; zero: after a change
+}
+
+// Incidents decides which incidents to open and end at an incident manager. Only their beginnings depend on what the recipient wants.
+func (v *View) Incidents(last events.Digest, log []Logged, fates map[string]Fate) (p Plan) {
+	byID, taken := make(map[string]*Finding, len(v.Findings)), map[string]bool{}
+	for i := range v.Findings {
+		byID[v.Findings[i].ID()] = &v.Findings[i]
+	}
+	for _, in := range v.adopt(last.Incidents, log) {
+		if !v.follow(&p, &in, byID, fates) {
+			continue
+		}
+		p.Record.Incidents = append(p.Record.Incidents, in)
+		for _, id := range in.Findings { // Also while it is being ended, so that the next beginning comes after that.
+			taken[id] = true
+		}
+	}
+	for i := range v.Findings {
+		f := &v.Findings[i]
+		if !taken[f.ID()] && len(p.Record.Incidents) < events.MaxWarningIncidents && v.opens(&p, f) {
+			in := events.WarningIncident{Key: incidentKey(f, v.Now), Findings: []string{f.ID()}}
+			p.Record.Incidents = append(p.Record.Incidents, in)
+			p.queue(v, v.beginning(in.Key, f))
+		}
+	}
+	p.Changed = !slices.EqualFunc(p.Record.Incidents, last.Incidents, func(a, b events.WarningIncident) bool {
+		return a.Key == b.Key && a.Sent == b.Sent && a.Ended.Equal(b.Ended)
+	})
+	p.Record.Until = later(last.Until, v.Now)
+	p.Record.From = p.Record.Until // An older mailer finds nothing to send in this period.
+	return p
+}
+
+func (p *Plan) queue(v *View, b events.Bulletin) {
+	p.Bulletins, p.Next = append(p.Bulletins, b), earlier(p.Next, v.Now.Add(v.Again))
+}
+
+// follow takes an incident one step further, and reports whether the record has to keep it.
+func (v *View) follow(p *Plan, in *events.WarningIncident, byID map[string]*Finding, fates map[string]Fate) (keep bool) {
+	var lasting *Finding
+	for _, id := range in.Findings {
+		if f := byID[id]; f != nil && f.lasts() {
+			lasting = f
+		}
+	}
+	in.Sent = in.Sent || fates[in.Key] == Sent
+	if in.Sent && lasting == nil && in.Ended.IsZero() {
+		in.Ended = v.Now
+	}
+	fate, ends := fates[in.Key], !in.Ended.IsZero()
+	if ends {
+		fate = fates[in.Key+endSuffix]
+	}
+	switch {
+	case fate == OnItsWay:
+		p.Next = earlier(p.Next, v.Now.Add(v.Again))
+	case ends && (fate != Absent || v.Now.Sub(in.Ended) > endFor), !ends && lasting == nil:
+		return false
+	case ends:
+		p.queue(v, ending(in, byID))
+	case !in.Sent && fate == Absent:
+		p.queue(v, v.beginning(in.Key, lasting))
+	default: // The check may go down.
+		p.Next = earlier(p.Next, v.Now.Add(rarely*v.Again))
+	}
+	return true
+}
+
+// lasts reports whether a finding deserves an incident. An outage takes its place, unless nobody is notified of the outage yet.
+func (f *Finding) lasts() bool { return f.Ended.IsZero() && (!f.Down || !f.CoveredUntil.IsZero()) }
+
+// opens reports whether an incident is due for a finding that has none. Incident managers get no digest.
+func (v *View) opens(p *Plan, f *Finding) bool {
+	if v.Mode != events.WarningsNow || f.Unwanted || !f.Ended.IsZero() {
+		return false
+	}
+	wait, again := true, f.Noted.Add(v.Collect)
+	switch {
+	case again.After(v.Now):
+	case f.Down: // The warning may outlast the outage.
+		again = v.Now.Add(rarely * v.Again)
+	default:
+		wait, again = v.suppressed(f, true)
+	}
+	p.Next = earlier(p.Next, again)
+	return !wait
+}
+
+func (v *View) beginning(key string, f *Finding) events.Bulletin {
+	_, at, _ := parseKey(key)
+	b := events.Bulletin{Key: key, Incident: key, Kind: events.BulletinWarning, Time: at}
+	_, b.Text = Write([]Finding{v.withText(*f)}, time.Time{}, f.Noted, v.Zone, true)
+	b.Title = f.title()
+	return b
+}
+
+func (f *Finding) title() string {
+	if f.Kind == events.FindingPartial {
+		return "Partial outage: " + f.Check.String()
+	}
+	return "Warning: " + f.Check.String()
+}
+
+func ending(in *events.WarningIncident, byID map[string]*Finding) events.Bulletin {
+	b := events.Bulletin{
+		Key: in.Key + endSuffix, Incident: in.Key, Ends: true, Kind: events.BulletinWarning, Time: in.Ended,
+		Title: "Warnings have ended", Text: "The warnings of this incident have ended.\n",
+	}
+	if len(in.Findings) != 1 || byID[in.Findings[0]] == nil {
+		return b
+	}
+	f := byID[in.Findings[0]]
+	b.Title, b.Text = f.title()+" has ended", fmt.Sprintf("The nodes no longer report this about %s.\n", f.Check)
+	if f.Down {
+		b.Text = fmt.Sprintf("%s is DOWN now. The outage takes the place of this incident.\n", f.Check)
+	}
+	return b
+}
