@@ -23,6 +23,7 @@ type whomAnswer struct {
 	Never    []string       `json:"never"`    // recipients whose hours are over
 	Withheld []whomWithheld `json:"withheld"` // what keeps people from being notified then
 	Behind   []string       `json:"behind"`   // if one of these is down, too, people are only notified of that
+	Rules    []string       `json:"rules"`    // what else decides who is notified when, for people
 }
 
 // whomStep is a step in which people are notified, if the check is still down.
@@ -48,16 +49,23 @@ type whomWithheld struct {
 // whom decides it from the merged configuration and the silences.
 func whom(c events.Catalog, silences []events.Silence, check events.Check, at time.Time) whomAnswer {
 	a := whomAnswer{Check: check, At: at, Steps: []whomStep{}, Never: []string{}, Withheld: []whomWithheld{}, Behind: list(c.Hosts[check.Host].Parents)}
-	for _, s := range oncall.Steps(c, check, at) {
+	windows := c.Hosts[check.Host].Windows
+	start := oncall.Uncovered(c, silences, windows, check, at).In(at.Location())
+	planned := oncall.Escalation(c, c.RecipientSettings(check), start, start)
+	a.Rules = whomRules(c.Checks[check], planned, start)
+	for _, s := range oncall.Postponed(c, silences, windows, check, planned) {
 		step := whomStep{Due: s.Due, Recipient: s.Recipient.Address}
-		step.Why, step.File, step.Line = whyStep(c, check, at, s)
+		step.Why, step.File, step.Line = whyStep(c, check, at, start, s)
+		if !slices.ContainsFunc(planned, func(p oncall.Step) bool { return p.To[0] == s.To[0] && p.Due.Equal(s.Due) }) {
+			step.Why += "; later because of a silence or maintenance"
+		}
 		for _, p := range s.To {
-			step.People = append(step.People, whoPerson{p, list(oncall.Instead(c, &check, p, s.Due))})
+			step.People = append(step.People, whoPerson{p, list(oncall.Fallback(c, &check, p, s.Due, nil))})
 		}
 		a.Steps = append(a.Steps, step)
 	}
 	for _, r := range c.RecipientSettings(check) {
-		if _, ok := oncall.Due(r, at); !ok && !oncall.Over(c.RecipientSettings(check), at) {
+		if _, ok := oncall.Due(r, start); !ok && !oncall.Over(c.RecipientSettings(check), start) {
 			a.Never = append(a.Never, r.Address)
 		}
 	}
@@ -72,8 +80,28 @@ func whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 	return a
 }
 
-// whyStep returns why people are notified in a step, and the file and line that say so.
-func whyStep(c events.Catalog, check events.Check, at time.Time, s oncall.Step) (why, file string, line int) {
+// whomRules returns the rules that matter for these steps, and that their times don't show.
+func whomRules(d events.Definition, steps []oncall.Step, start time.Time) []string {
+	rules := []string{}
+	add := func(rule string, applies func(oncall.Step) bool) {
+		if slices.ContainsFunc(steps, applies) {
+			rules = append(rules, rule)
+		}
+	}
+	add("delays count from the first notification, or from its first failed attempt", func(s oncall.Step) bool {
+		return s.Delay > 0 && steps[0].Due.Equal(start)
+	})
+	add("before a later notification the check is run once more; checks of one host share a message", func(s oncall.Step) bool { return s.Due.After(start) })
+	add("whoever comes on call is notified, too, until somebody acknowledges the outage", func(s oncall.Step) bool {
+		return s.Shift != nil && !s.Shift.Until.IsZero()
+	})
+	add("a reminder outside somebody's hours comes when they begin", func(s oncall.Step) bool { return d.Remind > 0 && len(s.Recipient.When) > 0 })
+	return rules
+}
+
+// whyStep returns why people are notified in a step, and the file and line that say so. The check goes down at at, and nothing suppresses
+// that from start on.
+func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall.Step) (why, file string, line int) {
 	var reasons []string
 	file = path.Join(confdir.AlertDir, s.Recipient.Address)
 	if len(c.Checks[check].Recipients) > 0 {
@@ -82,6 +110,9 @@ func whyStep(c events.Catalog, check events.Check, at time.Time, s oncall.Step) 
 	rota := events.RotaOf(s.Recipient.Address)
 	switch {
 	case rota == "":
+	case s.Follows():
+		reasons = append(reasons, fmt.Sprintf("next in the rota (%s)", rota))
+		file = path.Join(confdir.AlertDir, s.Recipient.Address)
 	case s.Shift == nil:
 		reasons = append(reasons, fmt.Sprintf("there is no rota %s, so the operators are notified", rota))
 	case s.Shift.Turn == nil:
@@ -90,20 +121,26 @@ func whyStep(c events.Catalog, check events.Check, at time.Time, s oncall.Step) 
 	default:
 		r := c.Rotas[strings.ToLower(rota)]
 		text := fmt.Sprintf("on call (%s)", rota)
+		if s.HandOver {
+			text = "comes " + text
+		}
 		if until := r.Shifts(s.Due, 1)[0].Until; !until.IsZero() {
 			text += " until " + nearby(until, at)
 		}
 		reasons = append(reasons, text+reason(s.Shift.Turn.Because))
 		file, line = path.Join(confdir.OnCallDir, r.Name), s.Shift.Turn.Line
 	}
-	if after := s.Recipient.After.Duration(); after > 0 {
-		reasons = append(reasons, fmt.Sprintf("after %s, unless somebody acknowledges the outage", events.Span(after)))
+	if s.Delay > 0 && !s.HandOver {
+		reasons = append(reasons, fmt.Sprintf("after %s, unless somebody acknowledges the outage", events.Span(s.Delay)))
 	}
-	if _, ok := oncall.Due(s.Recipient, at); !ok {
+	if _, ok := oncall.Due(s.Recipient, start); !ok {
 		reasons = append(reasons, "the hours of all recipients are over, so they don't count")
 	}
-	if s.Due.After(at.Add(s.Recipient.After.Duration())) {
+	if len(s.Recipient.When) > 0 && !s.HandOver && s.Due.After(start.Add(s.Delay)) {
 		reasons = append(reasons, "when the hours in its file begin")
+	}
+	if len(reasons) == 0 && start.After(at) {
+		reasons = append(reasons, "as soon as nothing suppresses the outage")
 	}
 	return cmp.Or(strings.Join(reasons, "; "), "at once"), file, line
 }
@@ -191,5 +228,8 @@ func (a whomAnswer) print(w io.Writer) {
 	}
 	for _, r := range a.Never {
 		fmt.Fprintf(w, "  never: %s, whose hours are over\n", r)
+	}
+	for _, r := range a.Rules {
+		fmt.Fprintf(w, "  %s\n", r)
 	}
 }

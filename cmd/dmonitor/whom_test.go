@@ -43,6 +43,9 @@ func TestWhom(t *testing.T) {
   if boss@x.example can't be reached: ntfy/ann
   if desk@x.example can't be reached: root@x.example
   never: old@x.example, whose hours are over
+  delays count from the first notification, or from its first failed attempt
+  before a later notification the check is run once more; checks of one host share a message
+  whoever comes on call is notified, too, until somebody acknowledges the outage
 `},
 		"a swap, in a check's recipients, while it is silenced and planned": {
 			events.Contribution{
@@ -53,12 +56,28 @@ func TestWhom(t *testing.T) {
 			},
 			[]events.Silence{{Pattern: "w*", From: at.Add(-time.Hour), Until: at.Add(48 * time.Hour), By: "ann"}, {Pattern: "www", From: at.Add(-time.Hour), Until: at, By: "bob"}},
 			`www/ssh, if down from Sat 2026-11-07 03:00 UTC:
-  03:00  dave@x.example  on call (ops) until 04:00: swapped with ann  oncall.d/ops:1
+  Mon 03:00  ntfy/ann  on call (ops) until Mon 09:00  oncall.d/ops:2
   but not before 05:00: planned maintenance: new kernel
   but not before Mon 03:00: silenced by ann
   unless gw is down, too: then only of that
+  if ntfy/ann can't be reached: bob@x.example
+  whoever comes on call is notified, too, until somebody acknowledges the outage
 `,
 		},
+		"along the rota, with a swap that ends": {events.Contribution{
+			Checks: []events.Definition{define(ssh)}, Recipients: []events.Recipient{{Address: "rota/ops", Next: events.Millis(40 * time.Minute), Else: []string{"root@x.example"}}},
+			Rotas: []events.Rota{{Name: "ops", Turns: []events.Turn{swap, week}}},
+		}, nil, `www/ssh, if down from Sat 2026-11-07 03:00 UTC:
+  03:00  dave@x.example  on call (ops) until 04:00: swapped with ann                                    oncall.d/ops:1
+  03:40  bob@x.example   next in the rota (ops); after 40 min, unless somebody acknowledges the outage  alert.d/rota/ops
+  04:00  ntfy/ann        comes on call (ops) until Mon 09:00                                            oncall.d/ops:2
+  if dave@x.example can't be reached: root@x.example
+  if bob@x.example can't be reached: root@x.example
+  if ntfy/ann can't be reached: root@x.example
+  delays count from the first notification, or from its first failed attempt
+  before a later notification the check is run once more; checks of one host share a message
+  whoever comes on call is notified, too, until somebody acknowledges the outage
+`},
 		"all hours are over": {events.Contribution{
 			Checks: []events.Definition{define(ssh)}, Recipients: []events.Recipient{{Address: "old@x.example", When: []events.Window{{From: at.Add(-2 * time.Hour), Until: at}}}},
 		}, nil, `www/ssh, if down from Sat 2026-11-07 03:00 UTC:
@@ -69,6 +88,9 @@ func TestWhom(t *testing.T) {
 		}, nil, `www/ssh, if down from Sat 2026-11-07 03:00 UTC:
   03:00  ann@x.example  nobody is on call (ops), so everybody in the rota is notified  oncall.d/ops
   03:00  bob@x.example  nobody is on call (ops), so everybody in the rota is notified  oncall.d/ops
+  if ann@x.example can't be reached: bob@x.example
+  if bob@x.example can't be reached: ann@x.example
+  whoever comes on call is notified, too, until somebody acknowledges the outage
 `},
 		"several parents": {events.Contribution{
 			Checks: []events.Definition{define(ssh)}, Hosts: []events.HostFile{{Host: "www", Parents: []string{"gw1", "gw2"}}}, Recipients: []events.Recipient{{Address: "root@x.example"}},

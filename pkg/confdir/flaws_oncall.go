@@ -48,7 +48,11 @@ func FlawsOnCall(c events.Catalog, now time.Time) (problems Problems) {
 		case over > 0:
 			problems = append(problems, Problem{File: file, Message: "when: " + events.Count(over, "window") + " in the past", Remedy: "remove what is over"})
 		}
-		if rota := c.Rotas[strings.ToLower(events.RotaOf(r.Address))]; r.TurnReminder > 0 && events.RotaOf(r.Address) != "" {
+		rota, exists := c.Rotas[strings.ToLower(events.RotaOf(r.Address))]
+		if r.Next > 0 && exists && len(rota.Everybody()) < 2 {
+			problems = append(problems, Problem{File: file, Message: "next: has no effect, because the rota has no second person", Remedy: "add people to " + rotaFile(rota.Name) + ", or remove the line"})
+		}
+		if r.TurnReminder > 0 && events.RotaOf(r.Address) != "" {
 			problems = append(problems, Problem{File: file, Message: "turn_reminder: has no effect for a rota", Remedy: "write it into the file of each person who wants it" + example(rota.Everybody())})
 		} else if r.TurnReminder > 0 && !members[strings.ToLower(r.Address)] {
 			problems = append(problems, Problem{File: file, Message: "turn_reminder: " + r.Address + " is in no rota", Remedy: "add this name to a file in " + OnCallDir})

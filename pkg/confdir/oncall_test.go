@@ -1,6 +1,7 @@
 package confdir
 
 import (
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -71,4 +72,23 @@ func FuzzRotaFile(f *testing.F) {
 			last = s.Until
 		}
 	})
+}
+
+// Only a rota has a next person, and only if it has several.
+func TestNextInTheRota(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{"next: 10m": "", "next: 10": "write for example 10m", "next: 0s": "next: ", "next: 9999h": "next: "} {
+		r, problems := parseRecipient("f", []byte(text), "rota/ops", "", edited)
+		if got := fmt.Sprint(problems); want == "" && (len(problems) > 0 || r.Next.Duration() != 10*time.Minute || !r.Operator) || !strings.Contains(got, want) {
+			t.Errorf("%s: %+v, %s", text, r, got)
+		}
+	}
+	if _, problems := parseRecipient("f", []byte("next: 10m"), "ann@example.com", "", edited); !strings.Contains(fmt.Sprint(problems), "only a rota has a next person") {
+		t.Errorf("for a person: %v", problems)
+	}
+	alone, _ := parseRota("ops", []byte("weekly from 2020-11-02 09:00 ann@example.com"), "ops", "", edited)
+	c := events.Merge([]events.Contribution{{Rotas: []events.Rota{alone}, Recipients: []events.Recipient{{Address: "rota/ops", Next: events.Millis(time.Minute)}}}})
+	if got := fmt.Sprint(FlawsOnCall(c, edited)); !strings.Contains(got, "next: has no effect") {
+		t.Errorf("with one person: %s", got)
+	}
 }

@@ -4,9 +4,10 @@
 //
 // What holds:
 //
-//   - A recipient is notified at the first moment that lies in its hours, once the outage has lasted for its delay.
+//   - A recipient is notified at the first moment that lies in its hours, once its delay is over.
 //   - A rota stands for whoever is on call at that moment. If nobody is, it stands for everybody in it. A rota that doesn't exist stands for
 //     the operators.
+//   - Whoever comes on call is due from then on. With Next, one more person of the rota is due at each step, in the order of Following.
 //   - Somebody who is on call is notified whatever the hours and the delay in their own file: those are for what they get as themselves.
 //   - If the hours of all recipients are over for good, they don't count.
 //   - Nobody gets two steps of one outage: the earliest counts.
@@ -26,6 +27,10 @@ type Step struct {
 	Due       time.Time
 	To        []string      // mail addresses and CHANNEL/NAME
 	Shift     *events.Shift // who is on call, if the recipient is a rota; nil if there is no such rota
+
+	// Set by Escalation.
+	Delay    time.Duration // as of a Person
+	HandOver bool          // the people come on call after the rota first became due
 }
 
 // Steps returns the steps for an outage of a check that began at a moment, the earliest first.

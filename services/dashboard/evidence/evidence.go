@@ -237,6 +237,9 @@ func (g *gathering) deliveries(ctx context.Context) error {
 			last = r.Time
 		}
 	}
+	if g.Outages[len(g.Outages)-1].Event == events.Opened { // Somebody may come on call days later.
+		last = g.Now
+	}
 	read := 0
 	return g.bus.Deliveries(ctx, g.Outages[0].Opened.Add(-time.Minute), func(d events.Delivery) error {
 		if read++; d.Time.After(last.Add(notifyFor)) || read > maxDeliveries {

@@ -3,6 +3,7 @@ package why
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -56,7 +57,8 @@ type Gate struct {
 	Silence    *events.Silence   `json:"silence,omitempty"`
 	Deliveries []events.Delivery `json:"deliveries,omitempty"`
 
-	lead string // start of the answer if this is the last gate reached; empty: "not notified"
+	lead string   // start of the answer if this is the last gate reached; empty: "not notified"
+	more []string // further parts of Why, which the answer leaves out
 }
 
 // Answer explains why people were notified, or why not.
@@ -93,7 +95,9 @@ func Explain(e Evidence) Answer {
 		case g.State == Unclear && unclear == nil:
 			unclear = &g
 		}
-		a.Gates = append(a.Gates, g)
+		full := g
+		full.Why = strings.Join(append([]string{g.Why}, g.more...), "; ")
+		a.Gates = append(a.Gates, full)
 	}
 	last := a.Gates[len(a.Gates)-1]
 	switch {

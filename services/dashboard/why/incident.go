@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // incident is the subject of an answer: an outage, a dismissed round, or a down vote without a known round. If nothing happened, it has
@@ -18,7 +19,8 @@ type incident struct {
 	closed     *events.Outage    // the event that ended it
 	votes      []events.NodeVote // one per node, sorted by node
 	began, end time.Time
-	again      bool // a down vote of a node whose previous result was down, too
+	again      bool          // a down vote of a node whose previous result was down, too
+	escalation []oncall.Step // see steps
 }
 
 // choose returns the incident nearest to the time in question. If two are equally near, it returns the later one.

@@ -1,6 +1,7 @@
 package why
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,7 +18,13 @@ func (m *incident) steps() []oncall.Step {
 	if len(m.Catalog.Recipients) == 0 && len(m.Catalog.Checks) == 0 {
 		return nil
 	}
-	return oncall.Steps(m.Catalog, m.Check, m.began)
+	if m.escalation == nil {
+		start, _ := m.start()
+		until, _ := m.lasted()
+		all := oncall.Escalation(m.Catalog, m.Catalog.RecipientSettings(m.Check), start, until)
+		m.escalation = oncall.Postponed(m.Catalog, m.Silences, m.Windows, m.Check, all)
+	}
+	return m.escalation
 }
 
 // lasted returns until when people were due to be notified, and why not later.
@@ -50,19 +57,32 @@ func (m *incident) due() (people []string) {
 	return people
 }
 
+// dueSince returns since when the first of some people has been due.
+func (m *incident) dueSince(people []string) time.Time {
+	for _, s := range m.steps() {
+		if slices.ContainsFunc(s.To, func(p string) bool { return has(people, p) }) {
+			return s.Due
+		}
+	}
+	return m.began
+}
+
 // later explains why other recipients are not notified, or not yet.
 func (m *incident) later() string {
+	if _, known := m.start(); !known {
+		return ""
+	}
 	var parts []string
 	until, why := m.lasted()
 	for _, s := range m.steps() {
-		if !s.Due.After(until) || slices.ContainsFunc(s.To, m.notified) {
+		if !s.Due.After(until) || slices.ContainsFunc(s.To, m.notified) || s.HandOver && why != "" {
 			continue
 		}
 		if why != "" {
-			parts = append(parts, fmt.Sprintf("%s was due %s, but %s", nameOf(s), conditions(s.Recipient), why))
+			parts = append(parts, fmt.Sprintf("%s was due %s, but %s", nameOf(s), conditions(s), why))
 			continue
 		}
-		parts = append(parts, fmt.Sprintf("%s is notified %s: due %s", nameOf(s), conditions(s.Recipient), m.moment(s.Due)))
+		parts = append(parts, fmt.Sprintf("%s is notified %s: due %s", nameOf(s), conditions(s), m.moment(s.Due)))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -76,6 +96,7 @@ func (m *incident) notified(person string) bool {
 func (m *incident) reasons() string {
 	var parts []string
 	until, _ := m.lasted()
+	start, _ := m.start()
 	for _, s := range m.steps() {
 		rota := events.RotaOf(s.Recipient.Address)
 		if s.Due.After(until) {
@@ -83,9 +104,13 @@ func (m *incident) reasons() string {
 		}
 		ends := oncall.Until(m.Catalog, s.Recipient.Address, s.Due)
 		switch {
-		case rota == "" && s.Due.After(m.began):
-			parts = append(parts, s.Recipient.Address+" "+conditions(s.Recipient))
+		case rota == "" && s.Due.After(start):
+			parts = append(parts, s.Recipient.Address+" "+conditions(s))
 		case rota == "":
+		case s.Follows():
+			parts = append(parts, nameOf(s)+" "+conditions(s))
+		case s.HandOver && len(s.Shift.People) > 0:
+			parts = append(parts, fmt.Sprintf("%s came on call in rota %s at %s", few(s.To), rota, m.moment(s.Due)))
 		case s.Shift == nil:
 			parts = append(parts, fmt.Sprintf("there is no rota %s, so %s %s notified", rota, few(s.To), verb(s.To, "is", "are")))
 		case len(s.Shift.People) == 0:
@@ -100,22 +125,29 @@ func (m *incident) reasons() string {
 }
 
 func nameOf(s oncall.Step) string {
-	if rota := events.RotaOf(s.Recipient.Address); rota != "" {
+	switch rota := events.RotaOf(s.Recipient.Address); {
+	case rota == "":
+		return s.Recipient.Address
+	case s.Follows():
+		return fmt.Sprintf("%s, next in rota %s,", few(s.To), rota)
+	default:
 		return "whoever is on call in rota " + rota
 	}
-	return s.Recipient.Address
 }
 
 // conditions says when a recipient is notified: "after 15 min", "mon-fri 08:00 to 18:00", or both.
-func conditions(r events.Recipient) string {
+func conditions(s oncall.Step) string {
+	if s.HandOver {
+		return "at the hand-over"
+	}
 	var parts []string
-	if r.After > 0 {
-		parts = append(parts, "after "+events.Span(r.After.Duration()))
+	if s.Delay > 0 {
+		parts = append(parts, "after "+events.Span(s.Delay))
 	}
-	if len(r.When) > 0 {
-		parts = append(parts, oncall.Hours(r.When))
+	if len(s.Recipient.When) > 0 {
+		parts = append(parts, oncall.Hours(s.Recipient.When))
 	}
-	return strings.Join(parts, ", ")
+	return cmp.Or(strings.Join(parts, ", "), "first")
 }
 
 // moment formats a time that is up to a week away with its weekday, in the zone of the time in question.

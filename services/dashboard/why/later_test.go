@@ -72,3 +72,60 @@ func TestLater(t *testing.T) {
 		}
 	}
 }
+
+// The times that why names are those at which the mailers act, and it names the rules behind them.
+func TestRules(t *testing.T) {
+	t.Parallel()
+	ops, boss := events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "boss@example.com", After: events.Millis(time.Hour)}
+	edit := func(e why.Evidence, f func(*why.Evidence)) why.Evidence { f(&e); return e }
+	sent := func(e why.Evidence, to string, seconds float64, f func(*events.Delivery)) why.Evidence {
+		d := delivery(events.Sent, to, "ok", seconds)
+		d.Attempts = 1
+		if f != nil {
+			f(&d)
+		}
+		e.Deliveries = append(slices.Clone(e.Deliveries), d)
+		return e
+	}
+	silenced := func(from, until float64) why.Evidence {
+		return edit(with(declared(), ops, boss), func(e *why.Evidence) {
+			e.Silences = []events.Silence{{Pattern: "www.*", From: at(from), Until: at(until), By: "ann"}}
+		})
+	}
+	because := func(c events.Cause) why.Evidence {
+		return edit(with(declared(), ops, boss), func(e *why.Evidence) { e.Remarks = []events.Remark{suppressed(c, "a reason")} })
+	}
+	inRota := func(next time.Duration, handOver string) why.Evidence {
+		return edit(with(declared(), events.Recipient{Address: "rota/ops", Operator: true, Next: events.Millis(next)}), func(e *why.Evidence) {
+			e.Catalog.Rotas["ops"] = events.Rota{Name: "ops", Turns: []events.Turn{{Days: 7, First: "2026-12-10", At: handOver, People: []string{"ann@x", "bob@x", "eve@x"}}}}
+		})
+	}
+	office := events.Recipient{Address: "ops@example.com", When: []events.Window{{From: three, Until: at(3600)}}}
+	ack := func(d *events.Delivery) { d.Remark = events.RemarkID("o1", events.Acknowledged, 1) }
+	for name, s := range map[string]struct {
+		e         why.Evidence
+		want, not string
+	}{
+		"in a silence":         {silenced(0, 7200), "delays count from then; ops@example.com is notified first: due 05:00; boss@example.com is notified after 1 h: due 06:00", ""},
+		"after a silence":      {sent(silenced(0, 1200), ops.Address, 1203, nil), "due 04:20; delays count from 03:20:03, the first attempt", ""},
+		"a silence in between": {sent(silenced(600, 7200), ops.Address, 8, nil), "boss@example.com is notified after 1 h: due 05:00", ""},
+		"behind a parent":      {because(events.ByParent), "the check is run once more", "due 0"},
+		"after a parent":       {sent(because(events.ByParent), ops.Address, 900, nil), "after 1 h: due 04:15", ""},
+		"flapping":             {because(events.ByFlapping), "others get FLAPPING when they are due", "due 0"},
+		"a slow server":        {sent(with(declared(), ops, boss), ops.Address, 300, nil), "delays count from 03:01:07", ""},
+		"nobody at once":       {with(declared(), boss), "delays count from 03:00:07, when the outage began", ""},
+		"next":                 {sent(inRota(20*time.Minute, "09:00"), "ann@x", 8, nil), "bob@x, next in rota ops, after 20 min); eve@x, next in rota ops, is notified after 40 min: due 03:40", ""},
+		"a hand-over":          {sent(inRota(0, "03:10"), "ann@x", 8, nil), "bob@x came on call in rota ops at 03:10", ""},
+		"a fallback":           {sent(inRota(0, "09:00"), "ann@x", 8, func(d *events.Delivery) { d.Outcome = events.Failed }), "the fallback for ann@x is bob@x", ""},
+		"a reminder":           {edit(with(notified(), office), func(e *why.Evidence) { e.Definition.Remind = boss.After }), "a reminder outside the hours of ops@example.com comes when they begin", ""},
+		"other files":          {with(notified(), events.Recipient{Address: "new@x"}), "the end goes to those who got the beginning, also to ops@example.com", ""},
+		"an acknowledgement":   {sent(notified(), "pagerduty/ops", 300, ack), "pagerduty/ops got the acknowledgement at 03:05:00", "and pagerduty/ops"},
+		"a correction":         {sent(notified(), ops.Address, 60, func(d *events.Delivery) { d.Corrects = "n1" }), "ops@example.com got a correction at 03:01:00", ""},
+	} {
+		a := why.Explain(s.e)
+		all := a.Answer + "\n" + a.Gates[6].Why + "\n" + a.Gates[7].Why
+		if !strings.Contains(all, s.want) || s.not != "" && strings.Contains(all, s.not) {
+			t.Errorf("%s:\n got %s\nwant %s, and not %q", name, all, s.want, s.not)
+		}
+	}
+}

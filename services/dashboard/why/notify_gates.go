@@ -33,18 +33,22 @@ func (m *incident) wanted() Gate {
 		g.Why, g.Silence = m.planned()
 	}
 	switch {
-	case g.Why != "" && !notified:
+	case g.Why != "" && !notified && !m.dueAfterCover():
 		g.State, g.lead = Stopped, "not notified"
+		g.more = m.afterCover(suppressed >= 0 && mine[suppressed].Cause == events.ByFlapping)
 		if m.closed == nil {
 			g.lead = "not notified so far"
 		}
 		return g
+	case g.Why != "" && !notified:
+		g.Why += "; due after that"
 	case g.Why != "":
 		g.Why += "; notified after that"
 	case len(m.Recipients) == 0 && !notified:
 		return Gate{State: Stopped, Why: "it has no recipients: no file in alert.d matches, and the check names none"}
 	case len(due) == 0 && !notified && later != "":
 		g.State, g.Why, g.lead = Stopped, later, "not notified"
+		g.more = m.ahead()
 		if m.closed == nil {
 			g.lead = "not notified so far"
 		}
@@ -63,7 +67,15 @@ func (m *incident) wanted() Gate {
 		g.Why += "; " + later
 	}
 	g.Why += m.acknowledgement(mine)
+	g.more = m.ahead()
 	return g
+}
+
+// dueAfterCover reports whether what suppressed the outage has ended, and a notification has failed since or is in the queue.
+func (m *incident) dueAfterCover() bool {
+	start, known := m.start()
+	until, _ := m.lasted()
+	return len(m.sendings(events.Failed)) > 0 || known && start.Before(until) && len(m.due()) > 0 && m.Waiting > 0
 }
 
 // whyNot returns why the mailer did not notify people.
@@ -131,10 +143,11 @@ func (m *incident) acknowledgement(remarks []events.Remark) string {
 	return ""
 }
 
-// sendings returns the results of notifications that the check is down, with reminders. An empty outcome selects all.
+// sendings returns the results of notifications that the check is down, with reminders. Corrections and acknowledgements are
+// left out. An empty outcome selects all.
 func (m *incident) sendings(o events.Outcome) (out []events.Delivery) {
 	for _, d := range m.Deliveries {
-		if d.Outage == m.outage() && d.Event == events.Opened && (o == "" || d.Outcome == o) {
+		if d.Outage == m.outage() && d.Event == events.Opened && d.Corrects == "" && !isAbout(&d, events.Acknowledged) && (o == "" || d.Outcome == o) {
 			out = append(out, d)
 		}
 	}
@@ -178,7 +191,7 @@ func (m *incident) firstNotified(sent []events.Delivery) string {
 func (m *incident) notifiedOfEnd() string {
 	for _, d := range m.Deliveries {
 		switch {
-		case d.Outage != m.outage() || d.Outcome != events.Sent:
+		case d.Outage != m.outage() || d.Outcome != events.Sent || d.Corrects != "":
 		case d.Event == events.Closed:
 			return "; and of the recovery at " + m.clock(d.Time)
 		case d.Event == events.Removed:
@@ -201,7 +214,8 @@ func (m *incident) sent() Gate {
 			waiting = append(waiting, r)
 		}
 	}
-	g := Gate{State: Passed, Deliveries: m.sendings("")}
+	g := Gate{State: Passed, Deliveries: m.sendings(""), more: m.besides(notified, refused)}
+	waited := m.Now.Sub(m.dueSince(waiting))
 	var parts []string
 	if len(notified) > 0 {
 		parts = append(parts, "notified "+m.firstNotified(sent))
@@ -213,14 +227,14 @@ func (m *incident) sent() Gate {
 	// Today's recipients may not have been recipients then. So they are only mentioned if there are notifications in the queue.
 	if len(waiting) > 0 && m.Waiting > 0 {
 		parts = append(parts, fmt.Sprintf("the notification to %s has waited for %s: %s has not accepted it yet; the logs of the nodes have the reason",
-			few(waiting), fineSpan(m.Now.Sub(m.began)), serverOf(waiting)))
+			few(waiting), fineSpan(waited), serverOf(waiting)))
 	}
 	g.Why = strings.Join(parts, "; ")
 	switch {
 	case len(notified) > 0:
 		g.lead = g.Why
 		g.Why += aside(sent[0].Answer) + m.notifiedOfEnd()
-	case len(refused) == 0 && m.Now.Sub(m.began) < onItsWay:
+	case len(refused) == 0 && waited < onItsWay:
 		g.State, g.lead, g.Why = Stopped, "not notified yet", fmt.Sprintf("declared DOWN %s ago, and the notification is being sent", fineSpan(m.Now.Sub(m.began)))
 	case len(refused) > 0:
 		g.State = Stopped

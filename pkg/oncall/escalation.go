@@ -1,0 +1,111 @@
+package oncall
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// maxMoments limits how many changes of hours and turns Escalation follows.
+const maxMoments = 5000
+
+// Escalation returns the steps in which DueNow reaches people if nobody acknowledges an outage, the earliest first. Hand-overs go on
+// for ever, so it has only those up to until, or up to the last of the other steps if that is later.
+func Escalation(c events.Catalog, recipients []events.Recipient, start, until time.Time) (all []Step) {
+	until = lastStep(c, recipients, start, until)
+	seen := map[string]bool{}
+	place := func(p Person) int {
+		return slices.IndexFunc(recipients, func(r events.Recipient) bool { return r.Address == p.Recipient.Address })
+	}
+	for at, n := start, 0; !at.IsZero() && !at.After(until) && n < maxMoments; n++ {
+		people, next := DueNow(c, recipients, start, at)
+		people = slices.DeleteFunc(people, func(p Person) bool { return seen[strings.ToLower(p.Address)] })
+		slices.SortStableFunc(people, func(a, b Person) int { return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a.Delay, b.Delay)) })
+		for i, p := range people {
+			seen[strings.ToLower(p.Address)] = true
+			if i == 0 || people[i-1].Recipient.Address != p.Recipient.Address || people[i-1].Delay != p.Delay {
+				all = append(all, stepOf(c, &p, start, at))
+			}
+			all[len(all)-1].To = append(all[len(all)-1].To, p.Address)
+		}
+		at = next
+	}
+	return all
+}
+
+// stepOf returns a step without people, for somebody who becomes due at a moment.
+func stepOf(c events.Catalog, p *Person, start, at time.Time) Step {
+	s := Step{Recipient: p.Recipient, Due: at, Delay: p.Delay}
+	_, s.Shift = People(c, p.Recipient.Address, at)
+	s.HandOver = s.Shift != nil && !s.Follows() && at.After(firstDue(&p.Recipient, start))
+	return s
+}
+
+// Follows reports whether the people of a step are notified because they are next in a rota.
+func (s *Step) Follows() bool { return s.Delay > s.Recipient.After.Duration() }
+
+// lastStep returns when the last person becomes due without a hand-over, or least if that is later.
+func lastStep(c events.Catalog, recipients []events.Recipient, start, least time.Time) time.Time {
+	all := []time.Time{start, least}
+	for i := range recipients {
+		r := &recipients[i]
+		at := firstDue(r, start)
+		if _, ok := Due(*r, start); !ok && !Over(recipients, start) {
+			continue
+		}
+		all = append(all, at)
+		if r.Next > 0 {
+			at, _ = nextHour(r, at.Add(time.Duration(len(Following(c, r.Address, at)))*r.Next.Duration()))
+			all = append(all, at)
+		}
+	}
+	return slices.MaxFunc(all, time.Time.Compare)
+}
+
+// maxCovers limits how many silences and maintenance windows in a row Uncovered follows. Daily windows may leave no gap.
+const maxCovers = 400
+
+// Uncovered returns the first moment from at on at which neither a silence nor one of these maintenance windows covers a check.
+func Uncovered(c events.Catalog, silences []events.Silence, windows []events.Window, check events.Check, at time.Time) time.Time {
+	for range maxCovers {
+		end := at
+		for i := range silences {
+			if s := &silences[i]; c.Groups.Silenced(s, check, at) && s.Until.After(end) {
+				end = s.Until
+			}
+		}
+		for i := range windows {
+			if until, in := windows[i].Covers(at); in && until.After(end) {
+				end = until
+			}
+		}
+		if end.Equal(at) {
+			break
+		}
+		at = end
+	}
+	return at
+}
+
+// Postponed returns steps as silences and maintenance windows delay them: each is due when they end and its hours begin.
+func Postponed(c events.Catalog, silences []events.Silence, windows []events.Window, check events.Check, steps []Step) []Step {
+	steps = slices.Clone(steps)
+	for i := range steps {
+		s := &steps[i]
+		for range maxCovers {
+			free := Uncovered(c, silences, windows, check, s.Due)
+			if free.Equal(s.Due) {
+				break
+			}
+			s.Due = free
+			if at, ok := nextHour(&s.Recipient, free); ok {
+				s.Due = at
+			}
+		}
+	}
+	slices.SortStableFunc(steps, func(a, b Step) int { return a.Due.Compare(b.Due) })
+	return steps
+}

@@ -1,0 +1,102 @@
+package why
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// What the last two gates say besides the answer: the rules that decide what happens next, and notifications other than DOWN and UP.
+
+// afterCover says what happens when the reason ends for which nobody was notified.
+func (m *incident) afterCover(flapping bool) (parts []string) {
+	if m.closed != nil {
+		return nil
+	}
+	if flapping {
+		return []string{"that applies only to people who were sent FLAPPING: others get FLAPPING when they are due"}
+	}
+	start, known := m.start()
+	if !known || start.After(m.Now) {
+		parts = append(parts, "when that ends, the check is run once more, and people are notified if it is still DOWN")
+		if slices.ContainsFunc(m.Catalog.RecipientSettings(m.Check), func(r events.Recipient) bool { return r.After > 0 || r.Next > 0 }) {
+			parts = append(parts, "delays count from then")
+		}
+	}
+	if later := m.later(); later != "" {
+		parts = append(parts, later)
+	}
+	return parts
+}
+
+// ahead says by which rules people are notified while the outage lasts and nobody acknowledges it.
+func (m *incident) ahead() (parts []string) {
+	if _, over := m.lasted(); over != "" {
+		return nil
+	}
+	var pending, delayed, rota bool
+	var hours []string
+	for _, s := range m.steps() {
+		pending, delayed = pending || s.Due.After(m.Now), delayed || s.Delay > 0 && s.Due.After(m.Now)
+		rota = rota || s.Shift != nil && !s.Shift.Until.IsZero()
+		if len(s.Recipient.When) > 0 && !s.Due.After(m.Now) {
+			hours = append(hours, s.To...)
+		}
+	}
+	if start, _ := m.start(); delayed {
+		parts = append(parts, "delays count from "+m.clock(start)+", "+m.startsWith())
+	}
+	if pending {
+		parts = append(parts, "the check is run once more before a later notification, which may wait up to 17 s for other checks of the host")
+	}
+	if rota {
+		parts = append(parts, "whoever comes on call is notified, too, until somebody acknowledges the outage")
+	}
+	if len(hours) > 0 && m.Definition != nil && m.Definition.Remind > 0 {
+		parts = append(parts, fmt.Sprintf("a reminder outside the hours of %s comes when they begin", few(hours)))
+	}
+	return parts
+}
+
+// startsWith names the moment from which delays count.
+func (m *incident) startsWith() string {
+	start, _ := m.start()
+	switch steps := m.steps(); {
+	case len(steps) > 0 && !steps[0].Due.After(start):
+		return "the first attempt to notify somebody"
+	case start.After(m.began):
+		return "when the outage was no longer suppressed"
+	}
+	return "when the outage began"
+}
+
+// besides lists fallbacks, acknowledgements that were passed on, corrections, and who gets the end if the files name other people by now.
+func (m *incident) besides(notified, refused []string) (parts []string) {
+	for _, d := range m.sendings(events.Failed) {
+		others := oncall.Fallback(m.Catalog, &m.Check, d.Recipient, d.Time, func(p string) bool { return has(refused, p) })
+		if text := fmt.Sprintf("the fallback for %s is %s", d.Recipient, few(others)); len(others) > 0 && !slices.Contains(parts, text) {
+			parts = append(parts, text)
+		}
+	}
+	for _, d := range m.Deliveries {
+		switch {
+		case d.Outage != m.outage() || d.Outcome != events.Sent:
+		case d.Corrects != "":
+			parts = append(parts, fmt.Sprintf("%s got a correction at %s, because an outdated notification may have arrived last", d.Recipient, m.clock(d.Time)))
+		case isAbout(&d, events.Acknowledged):
+			parts = append(parts, fmt.Sprintf("%s got the acknowledgement at %s", d.Recipient, m.clock(d.Time)))
+		}
+	}
+	due := m.due()
+	if others := slices.DeleteFunc(slices.Clone(notified), func(p string) bool { return has(due, p) }); len(others) > 0 && m.closed == nil {
+		parts = append(parts, fmt.Sprintf("the end goes to those who got the beginning, also to %s", few(others)))
+	}
+	return parts
+}
+
+func has(people []string, person string) bool {
+	return slices.ContainsFunc(people, func(p string) bool { return strings.EqualFold(p, person) })
+}
