@@ -740,6 +740,8 @@ components:
         title: {type: string, maxLength: 200}
         text: {type: string, maxLength: 262144}
         time: {type: string, format: date-time, description: The moment to which it belongs.}
+        incident: {$ref: '#/components/schemas/Id', description: 'For incident managers: the key of the incident. Without it, key is used.'}
+        ends: {type: boolean, description: The bulletin ends the incident instead of opening it.}
     Waited:
       type: object
       description: What happened to a notification that could not be sent at once.

@@ -67,8 +67,8 @@ func TestDueNow(t *testing.T) {
 func TestFollowing(t *testing.T) {
 	t.Parallel()
 	now, week := at(t, "2026-11-10 10:00"), weekly("c@x", "a@x", "b@x") // It is a's week.
-	swap := func(person string, days time.Duration) events.Turn {
-		from := now.Add(days * 24 * time.Hour)
+	swap := func(person string, days int) events.Turn {
+		from := now.AddDate(0, 0, days)
 		return events.Turn{Window: events.Window{From: from, Until: from.Add(time.Hour)}, People: []string{person}}
 	}
 	for want, turns := range map[string][]events.Turn{
