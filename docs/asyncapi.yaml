@@ -113,8 +113,8 @@ channels:
     title: What is stored until it is due
     parameters:
       kind:
-        enum: [waiting, month, finding, digest]
-        description: 'The kind of record: a notification that is not due yet; the totals of a month; a warning or a partial outage; up to when a recipient was notified of those.'
+        enum: [waiting, month, finding, digest, bundle]
+        description: 'The kind of record: a notification that is not due yet; the totals of a month; a warning or a partial outage; up to when a recipient was notified of those; the outages that one link acknowledges.'
       record:
         description: 'The record''s name: the id of the notification, the month and the part, such as 2026-11-part0, or a hash of what it is about.'
     messages:
@@ -126,6 +126,8 @@ channels:
         $ref: '#/components/messages/finding'
       digest:
         $ref: '#/components/messages/digest'
+      bundle:
+        $ref: '#/components/messages/bundle'
     x-stream: RECORDS
   contributions:
     address: $KV.CONFIG.{node}
@@ -414,6 +416,9 @@ components:
     digest:
       title: Up to when a recipient was notified of warnings
       payload: {$ref: '#/components/schemas/Digest'}
+    bundle:
+      title: Outages that one link acknowledges
+      payload: {$ref: '#/components/schemas/Bundle'}
     waiting:
       title: Waiting notification
       payload: {$ref: '#/components/schemas/Waiting'}
@@ -716,7 +721,7 @@ components:
       type: object
       required: [v, id, recipient, created]
       properties:
-        v: {type: integer, enum: [1, 2, 3, 4], description: '2 if the notification is about a remark, 3 if the recipient is no mail address, 4 if it is a bulletin: older nodes leave it to newer ones. Otherwise 1.'}
+        v: {type: integer, enum: [1, 2, 3, 4, 5], description: '2 if the notification is about a remark, 3 if the recipient is no mail address, 4 if it is a bulletin, 5 if it acknowledges an incident or names or ends that of a bulletin: older nodes leave it to newer ones. Otherwise 1.'}
         id: {$ref: '#/components/schemas/Id', description: 'Hash of outage, event and recipient; also in the mail''s Message-ID.'}
         recipient: {type: string, maxLength: 254}
         created: {type: string, format: date-time, description: When it was queued.}
@@ -740,6 +745,8 @@ components:
         title: {type: string, maxLength: 200}
         text: {type: string, maxLength: 262144}
         time: {type: string, format: date-time, description: The moment to which it belongs.}
+        incident: {$ref: '#/components/schemas/Id', description: 'For incident managers: the key of the incident. Without it, key is used.'}
+        ends: {type: boolean, description: The bulletin ends the incident instead of opening it.}
     Waited:
       type: object
       description: What happened to a notification that could not be sent at once.
@@ -758,7 +765,7 @@ components:
       type: object
       required: [v, notice, for, due, by]
       properties:
-        v: {type: integer, enum: [1, 3, 4], description: As for a notification.}
+        v: {type: integer, enum: [1, 3, 4, 5], description: As for a notification.}
         notice: {$ref: '#/components/schemas/Notice', description: The notification as it will be queued.}
         for: {$ref: '#/components/schemas/WaitsFor'}
         due: {type: string, format: date-time, description: When it is queued again.}
@@ -792,6 +799,19 @@ components:
         recipient: {type: string, maxLength: 254}
         from: {type: string, format: date-time, description: The last bulletin has what was noted after this.}
         until: {type: string, format: date-time, description: Up to this.}
+    Bundle:
+      type: object
+      required: [v, outages]
+      properties:
+        v: {$ref: '#/components/schemas/Version'}
+        outages: {type: array, minItems: 1, maxItems: 1000, items: {$ref: '#/components/schemas/Bundled'}}
+    Bundled:
+      type: object
+      required: [outage, host, test]
+      properties:
+        outage: {$ref: '#/components/schemas/Id'}
+        host: {$ref: '#/components/schemas/Host'}
+        test: {$ref: '#/components/schemas/Test'}
     Delivery:
       type: object
       required: [v, notice, outcome, outage, event, host, test, recipient, time, attempts, by]

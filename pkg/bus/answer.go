@@ -47,6 +47,13 @@ func (b *Bus) findOutage(ctx context.Context, id string) (a Answered, err error)
 	if a.Seq == 0 {
 		return a, ErrNotFound
 	}
+	return b.withRemarks(ctx, a.Committed)
+}
+
+// withRemarks reads how an outage is acknowledged.
+func (b *Bus) withRemarks(ctx context.Context, o Committed) (a Answered, err error) {
+	a.Committed = o
+	id := o.Outage.Outage
 	var all []events.Remark
 	err = b.RemarksOf(ctx, a.Check, a.Opened.Add(-time.Minute), func(r events.Remark) error { // clocks differ
 		if r.Outage == id && r.Kind == events.Unacknowledged && r.Time.After(a.undone) {
@@ -63,9 +70,14 @@ func (b *Bus) findOutage(ctx context.Context, id string) (a Answered, err error)
 // acknowledged already. It returns ErrNotFound if the outage has ended, or if somebody undid an acknowledgement after the answer.
 func (b *Bus) Answer(ctx context.Context, a Answer) (Answered, error) {
 	is, err := b.FindOutage(ctx, a.Outage)
-	switch {
-	case err != nil:
+	if err != nil {
 		return is, err
+	}
+	return b.answer(ctx, is, a)
+}
+
+func (b *Bus) answer(ctx context.Context, is Answered, a Answer) (Answered, error) {
+	switch {
 	case is.Event != events.Opened:
 		return is, fmt.Errorf("acknowledge the outage %s, which has ended: %w", a.Outage, ErrNotFound)
 	case is.By != nil:

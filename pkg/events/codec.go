@@ -26,14 +26,23 @@ const channelVersion = 3
 // bulletinVersion is the version of messages about bulletins. Nodes that don't know them would drop a notice that has no event.
 const bulletinVersion = 4
 
+// incidentVersion is the version of a notice that acknowledges an incident, or that names or ends that of a bulletin. Older nodes would
+// open an incident for it, and never end that one.
+const incidentVersion = 5
+
+// managesIncident reports whether the notice needs incidentVersion.
+func (n *Notice) managesIncident() bool {
+	return n.Remark != nil && n.Remark.Kind == Acknowledged || n.Bulletin != nil && (n.Bulletin.Ends || n.Bulletin.Incident != "")
+}
+
 // versionFor returns the version that a message must have.
 func versionFor(m Message) int {
-	to, remark, queued, bulletin := "", false, false, false
+	to, remark, queued, bulletin, incident := "", false, false, false, false
 	switch m := m.(type) {
 	case *Notice:
-		to, remark, bulletin = m.Recipient, m.Remark != nil, m.Bulletin != nil
+		to, remark, bulletin, incident = m.Recipient, m.Remark != nil, m.Bulletin != nil, m.managesIncident()
 	case *Waiting:
-		to, bulletin = m.Notice.Recipient, m.Notice.Bulletin != nil
+		to, bulletin, incident = m.Notice.Recipient, m.Notice.Bulletin != nil, m.Notice.managesIncident()
 	case *Delivery:
 		to, bulletin = m.Recipient, m.Bulletin != ""
 	case *Told:
@@ -43,6 +52,8 @@ func versionFor(m Message) int {
 		}
 	}
 	switch {
+	case incident:
+		return incidentVersion
 	case bulletin:
 		return bulletinVersion
 	case isChannel(to), queued:

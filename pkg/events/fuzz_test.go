@@ -84,6 +84,7 @@ func FuzzDecodeRemark(f *testing.F)    { fuzzDecode[events.Remark](f, "remark") 
 func FuzzDecodeSilence(f *testing.F)   { fuzzDecode[events.Silence](f, "silence") }
 func FuzzDecodeRound(f *testing.F)     { fuzzDecode[events.Round](f, "round") }
 func FuzzDecodeSummaries(f *testing.F) { fuzzDecode[events.Summaries](f, "summaries") }
+func FuzzDecodeBundle(f *testing.F)    { fuzzDecode[events.Bundle](f, "bundle") }
 func FuzzDecodeMonth(f *testing.F)     { fuzzDecode[events.Month](f, "month") }
 
 func FuzzParseResultSubject(f *testing.F) {

@@ -241,6 +241,7 @@ func (g gen) messages() []sample {
 			Kind: pick(g, events.FindingKinds), Check: g.check(), Since: g.time(), Noted: g.time(), Ended: g.time(), Output: g.text(10_000),
 			Texts: some(g, 9, func() string { return g.text(3000) }), Votes: g.votes(events.Opened, 2), By: g.text(300),
 		}, decoder[events.Finding]},
+		{"bundle", &events.Bundle{Outages: []events.Bundled{{Outage: g.id(), Check: g.check()}}}, decoder[events.Bundle]},
 		{"digest", &events.Digest{Recipient: recipient, Until: g.time()}, decoder[events.Digest]},
 		{"waiting", &events.Waiting{
 			Notice: events.Notice{

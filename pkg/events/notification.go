@@ -7,7 +7,7 @@ const NotificationVersion = 1
 
 // Notification is what a notification channel gets: one message to one recipient. It usually has one subject. In a storm it has
 // several, and Host, Test, Outage and Since are empty. A channel whose service keeps an incident for each outage uses the
-// subjects, and ignores the text.
+// subjects instead of the text.
 type Notification struct {
 	V         int               `json:"v"`
 	ID        string            `json:"id"`   // the same for each attempt to send it
@@ -24,6 +24,12 @@ type Notification struct {
 	Previous  string            `json:"previous,omitempty"` // the channel's reference for its first message about the outage
 	Recipient string            `json:"recipient"`          // CHANNEL/NAME
 	Subjects  []Subject         `json:"subjects"`
+	// Correction is set if the notification repeats the current state, because an outdated one may have arrived after the newer one.
+	Correction bool `json:"correction,omitempty"`
+	// Acknowledge and Answer are like those of a subject, but acknowledge all subjects that have them. They are only set if there are
+	// several, and if the nodes could store which ones.
+	Acknowledge string `json:"acknowledge,omitempty"`
+	Answer      string `json:"-"`
 }
 
 // Subject is one outage, or one trouble of dmonitor itself, that a notification is about. A test notification has one subject, of the kind
@@ -38,6 +44,13 @@ type Subject struct {
 	Since    time.Time `json:"since"`
 	Ends     bool      `json:"ends"` // it is over
 	Previous string    `json:"previous,omitempty"`
+	// Incident is the key of the incident at a service. It is the outage's id, unless several outages are one problem, as while a check flaps.
+	Incident     string            `json:"incident,omitempty"`
+	Closes       []string          `json:"closes,omitempty"`       // further keys of incidents that end with it; only if Ends is set
+	Acknowledged bool              `json:"acknowledged,omitempty"` // somebody has acknowledged the outage
+	Links        map[string]string `json:"links,omitempty"`        // like those of the notification; only if that has several subjects
+	Text         string            `json:"-"`                      // the whole message about this subject alone; likewise
+	Notices      string            `json:"-"`                      // the ids of its notices; the same in each attempt, whatever else is sent with it
 	// Acknowledge is the address at which the recipient can acknowledge the outage without a login. It is secret, like Answer, the token in
 	// it, with which a channel's own buttons can do the same.
 	Acknowledge string `json:"acknowledge,omitempty"`

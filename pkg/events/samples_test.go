@@ -49,12 +49,16 @@ func samples() []sample {
 		{"notice", sampleNotice(), decoder[events.Notice]},
 		{"waiting", sampleWaiting(), decoder[events.Waiting]},
 		{"finding", sampleFinding(), decoder[events.Finding]},
+		{"bundle", &events.Bundle{Outages: []events.Bundled{
+			{Outage: "5e91d4e7618e9e83", Check: ssh}, {Outage: "0c7d2b9a41f6e358", Check: events.Check{Host: ssh.Host, Test: "https"}},
+		}}, decoder[events.Bundle]},
 		{"digest", &events.Digest{Recipient: "ops@example.com", From: at(-76 * time.Hour), Until: at(-4 * time.Hour)}, decoder[events.Digest]},
 		{"delivery", sampleDelivery(), decoder[events.Delivery]},
 		{"trouble-began", sampleBlind(), decoder[events.Trouble]},
 		{"trouble-ended", sampleNodeBack(), decoder[events.Trouble]},
 		{"notice-trouble", sampleTroubleNotice(), decoder[events.Notice]},
 		{"notice-remark", sampleReminder(), decoder[events.Notice]},
+		{"notice-incident", sampleWarningEnds(), decoder[events.Notice]},
 		{"notice-bulletin", sampleDigest(), decoder[events.Notice]},
 		{"uncommitted", &events.Uncommitted{By: "tokyo-1", Since: at(90 * ms), Outage: &opened}, decoder[events.Uncommitted]},
 		{"told", sampleTold(), decoder[events.Told]},
@@ -114,6 +118,14 @@ func sampleFinding() *events.Finding {
 		Kind: events.FindingWarning, Check: events.Check{Host: "www.example.com", Test: "https"}, Since: noon, Noted: noon, Output: votes[0].Output,
 		Texts: []string{"warning certificate expire in day"}, Votes: votes, By: "tokyo-1",
 	}
+}
+
+func sampleWarningEnds() *events.Notice {
+	b := &events.Bulletin{
+		Key: "warning-7c1e-ended", Kind: events.BulletinWarning, Title: "OK https on www.example.com", Text: "The warning has ended.\n",
+		Time: at(43 * time.Hour), Incident: "warning-7c1e", Ends: true,
+	}
+	return &events.Notice{ID: events.BulletinNoticeID(b.Key, "pagerduty/web"), Recipient: "pagerduty/web", Created: at(43*time.Hour + 50*ms), Bulletin: b}
 }
 
 func sampleDigest() *events.Notice {

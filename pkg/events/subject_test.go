@@ -64,7 +64,7 @@ func TestSubjectsMatchTheirPatterns(t *testing.T) {
 		"job": "dmonitor.jobs.*", "confirmation": events.AllConfirm, "result": events.AllResults, "presence": events.AllPresence,
 		"contribution": "*", "root": "*", "outage": events.AllPropose, "notice": events.AllNotices, "delivery": events.AllDeliveries, "waiting": events.AllWaiting,
 		"bulletin": events.AllNotices, "delivery of a bulletin": events.AllDeliveries,
-		"finding": events.AllFindings, "digest": events.AllRecords,
+		"finding": events.AllFindings, "digest": events.AllRecords, "bundle": events.AllRecords,
 		"trouble": events.AllProposeTrouble, "uncommitted": events.AllUncommitted, "told": events.AllTold,
 		"remark": events.AllRemarks, "silence": events.AllSilences, "round": events.AllRounds, "summaries": events.AllSummaries,
 		"month": events.RecordSubject(events.RecordMonth, "*"),

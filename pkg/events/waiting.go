@@ -17,7 +17,7 @@ const (
 )
 
 // RecordKinds lists every kind.
-var RecordKinds = []RecordKind{RecordWaiting, RecordMonth, RecordFinding, RecordDigest}
+var RecordKinds = []RecordKind{RecordWaiting, RecordMonth, RecordFinding, RecordDigest, RecordBundle}
 
 // WaitsFor is why a notice waits, and so what can end the wait before the notice is due.
 type WaitsFor string

@@ -25,6 +25,7 @@ var ErrNotAnswer = errors.New("it was changed, or made for somebody who is no lo
 type Answer struct {
 	Recipient string
 	Outage    string
+	Bundle    bool // Outage is the name of an events.Bundle: the recipient was notified of all its outages
 	Expires   time.Time
 }
 
@@ -35,7 +36,7 @@ var answerForm = regexp.MustCompile(`([0-9a-f]{16})\.([0-9a-z]{6,8})\.([a-z2-7]+
 // answerProof is the length of the proof: 128 bits in base 32.
 const answerProof = 26
 
-// AnswerToken returns the text with which a recipient can acknowledge one outage without a login, until it expires. Anyone who has it can do
+// AnswerToken returns the text with which a recipient can acknowledge an outage, or a bundle, without a login, until it expires. Anyone who has it can do
 // so in the recipient's name. The same arguments give the same text. It returns "" without a key, or for an unusual outage id.
 func (r *Ring) AnswerToken(a Answer) string {
 	k, err := r.inUse()
@@ -63,13 +64,15 @@ func (r *Ring) CheckAnswer(text string, recipients []string, now time.Time) (Ans
 	a := Answer{Outage: part[1], Expires: time.Unix(expires, 0).UTC()}
 	for _, k := range r.keys {
 		for _, a.Recipient = range recipients {
-			if !hmac.Equal([]byte(part[3]), []byte(k.answerProof(a))) {
-				continue
+			for _, a.Bundle = range []bool{false, true} {
+				if !hmac.Equal([]byte(part[3]), []byte(k.answerProof(a))) {
+					continue
+				}
+				if !now.Before(a.Expires) {
+					return a, ErrExpired
+				}
+				return a, nil
 			}
-			if !now.Before(a.Expires) {
-				return a, ErrExpired
-			}
-			return a, nil
 		}
 	}
 	return Answer{}, ErrNotAnswer
@@ -86,5 +89,8 @@ func (k *derived) answerProof(a Answer) string {
 		mac.Write([]byte(field))
 	}
 	_ = binary.Write(mac, binary.BigEndian, a.Expires.Unix())
+	if a.Bundle { // Only the proof differs. So a node that knows no bundles refuses the token, and still hides it in its log.
+		mac.Write([]byte("bundle"))
+	}
 	return strings.ToLower(base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(mac.Sum(nil)[:16]))
 }

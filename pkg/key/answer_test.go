@@ -87,3 +87,22 @@ func FuzzCheckAnswer(f *testing.F) {
 		}
 	})
 }
+
+// The token of a bundle fits a button, and is never taken for that of an outage: older nodes compute only that proof.
+func TestBundleToken(t *testing.T) {
+	t.Parallel()
+	all := ann
+	all.Bundle = true
+	r := ringOf(t, 1)
+	text := r.AnswerToken(all)
+	if a, err := r.CheckAnswer(text, []string{ann.Recipient}, ann.Expires.Add(-time.Hour)); err != nil || a != all || len(text) > MaxAnswer {
+		t.Errorf("%q: got %+v, %v", text, a, err)
+	}
+	if text == r.AnswerToken(ann) || HideAnswers(text) != "[hidden]" {
+		t.Errorf("got %q, and %q for an outage", text, r.AnswerToken(ann))
+	}
+	const released = "5e91d4e7618e9e83.tbkxc5.ttoqndcuz2gg2fykhxl5g5c76a"
+	if got := r.AnswerToken(ann); got != released {
+		t.Errorf("the token of an outage has changed, so links that people have don't work any more: %s", got)
+	}
+}

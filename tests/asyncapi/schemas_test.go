@@ -22,7 +22,7 @@ var messages = []reflect.Type{
 	reflect.TypeFor[events.Waiting](), reflect.TypeFor[events.Delivery](), reflect.TypeFor[events.Contribution](),
 	reflect.TypeFor[events.Trouble](), reflect.TypeFor[events.Uncommitted](), reflect.TypeFor[events.Told](), reflect.TypeFor[events.ToldAsk](),
 	reflect.TypeFor[events.Remark](), reflect.TypeFor[events.Silence](), reflect.TypeFor[events.Round](), reflect.TypeFor[events.Summaries](),
-	reflect.TypeFor[events.Month](), reflect.TypeFor[events.Finding](), reflect.TypeFor[events.Digest](),
+	reflect.TypeFor[events.Month](), reflect.TypeFor[events.Finding](), reflect.TypeFor[events.Digest](), reflect.TypeFor[events.Bundle](),
 }
 
 var enums = map[string][]string{
