@@ -14,10 +14,12 @@ import (
 )
 
 // Whoever was notified of an outage can acknowledge it without a login, through the address in the notification. It contains a token for
-// this recipient and this outage. Mail scanners open such addresses, so only POST acknowledges anything.
+// this recipient and this outage, or a bundle of outages. Mail scanners open such addresses, so only POST acknowledges anything.
 
 // answerPath begins the addresses in notifications. Package letter writes them.
 const answerPath = "/ack/"
+
+const cantStore = "Nothing can be stored right now, because too few nodes are up or reachable. Try again later."
 
 // isAnswer reports whether a request is for such an address.
 func isAnswer(r *http.Request) bool { return strings.HasPrefix(path.Clean("/"+r.URL.Path), answerPath) }
@@ -28,6 +30,10 @@ type answerData struct {
 	Outage  events.Outage
 	As      string         // the recipient
 	By      *events.Remark // how it is acknowledged
+
+	Several    bool           // the address is for a bundle
+	Bundle     []bus.Answered // its outages, instead of Outage and By
+	Open, Left int            // how many of them are open, and how many of those nobody has acknowledged
 }
 
 // Title returns the page's first line.
@@ -35,6 +41,12 @@ func (a answerData) Title() string {
 	switch {
 	case a.Problem != "":
 		return "Nothing was acknowledged"
+	case a.Several && a.Open == 0:
+		return "These outages have ended"
+	case a.Several && a.Open == 1:
+		return "1 check is DOWN"
+	case a.Several:
+		return events.Count(a.Open, "check") + " are DOWN"
 	case a.Outage.Event == events.Closed:
 		return a.Outage.Check.String() + " is UP again"
 	case a.Outage.Event == events.Removed:
@@ -77,6 +89,9 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 	case err != nil:
 		return fail(http.StatusForbidden, "This link is not valid: it is incomplete, or was made for somebody who is no longer notified, or with another cluster key.")
 	}
+	if a.Bundle {
+		return d.answeredBundle(r, a)
+	}
 	var is bus.Answered
 	if r.Method == http.MethodPost {
 		is, err = d.bus.Answer(detached(r), bus.Answer{Outage: a.Outage, By: a.Recipient, Time: now()})
@@ -94,8 +109,36 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 		return http.StatusGone, data
 	case !errors.Is(err, bus.ErrNotFound), d.bus.Majority(r.Context()) != nil: // An outage that isn't committed can't be acknowledged.
 		d.log.Warn().Err(err).Msgf("%s can't acknowledge an outage now", a.Recipient)
-		return fail(http.StatusServiceUnavailable, "Nothing can be stored right now, because too few nodes are up or reachable. Try again later.")
+		return fail(http.StatusServiceUnavailable, cantStore)
 	default:
 		return fail(http.StatusGone, "This outage has ended.")
 	}
+}
+
+// answeredBundle is answered for the valid token of a bundle.
+func (d *Dashboard) answeredBundle(r *http.Request, a key.Answer) (code int, data answerData) {
+	var all []bus.Answered
+	var err error
+	if r.Method == http.MethodPost {
+		all, err = d.bus.Bundles().Answer(detached(r), bus.Answer{Outage: a.Outage, By: a.Recipient, Time: now()})
+	} else {
+		all, err = d.bus.Bundles().Find(r.Context(), a.Outage)
+	}
+	switch {
+	case errors.Is(err, bus.ErrNotFound):
+		return http.StatusGone, answerData{Problem: "The nodes no longer know which outages this link is for. If they last, the next reminder has a new one."}
+	case err != nil:
+		d.log.Warn().Err(err).Msgf("%s can't acknowledge outages now", a.Recipient)
+		return http.StatusServiceUnavailable, answerData{Problem: cantStore}
+	}
+	open, acknowledged := bus.CountAnswered(all)
+	data = answerData{As: a.Recipient, Several: true, Bundle: all, Open: open, Left: open - acknowledged}
+	if r.Method != http.MethodPost {
+		return http.StatusOK, data
+	}
+	if open == 0 {
+		return http.StatusGone, data
+	}
+	d.log.Info().Msgf("%s acknowledged %s, through the link in a notification", a.Recipient, events.Count(acknowledged, "outage"))
+	return http.StatusOK, data
 }

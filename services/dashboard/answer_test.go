@@ -108,3 +108,36 @@ func (s *stage) acknowledged(o events.Outage) (remarks int, by string) {
 	}))
 	return remarks, by
 }
+
+// One address acknowledges all outages of its bundle: no other, and no later one of the same check.
+func TestAnswerBundle(t *testing.T) {
+	t.Parallel()
+	ring := bustest.NewRing(t)
+	s := newStage(t, Options{Key: func() *key.Ring { return ring }})
+	checks := []events.Check{{Host: "a.example.com", Test: "ssh"}, {Host: "b.example.com", Test: "ssh"}, {Host: "a.example.com", Test: "ping"}, {Host: "a.example.com", Test: "smtp"}}
+	s.configure(checks...)
+	var outages []events.Outage
+	for _, c := range checks {
+		outages = append(outages, s.open(c, "refused"))
+	}
+	bundle := events.Bundle{Outages: []events.Bundled{
+		{Outage: outages[0].Outage, Check: checks[0]}, {Outage: outages[1].Outage, Check: checks[1]}, {Outage: "0123456789abcdef", Check: checks[2]},
+	}}
+	address := answerPath + ring.AnswerToken(key.Answer{Recipient: "ops@example.com", Outage: bundle.Name(), Bundle: true, Expires: time.Now().Add(time.Hour)})
+	s.until(address, "no longer know")
+	must(t, s.bus.Bundles().Put(t.Context(), bundle))
+	s.until(address, "2 checks are DOWN", "Acknowledge all 2 outages as ops@example.com", "b.example.com/ssh")
+	if _, by := s.acknowledged(outages[0]); by != "" {
+		t.Fatal("opening the address has acknowledged an outage")
+	}
+	for range 2 {
+		if got := s.send(http.MethodPost, address, nil); got.code != http.StatusOK || strings.Count(got.body, "acknowledged by ops@example.com") != 2 || strings.Contains(got.body, "<form") {
+			t.Errorf("got %d\n%s", got.code, got.body)
+		}
+	}
+	for i, want := range []int{1, 1, 0, 0} {
+		if n, _ := s.acknowledged(outages[i]); n != want {
+			t.Errorf("%s has %d remarks, want %d", checks[i], n, want)
+		}
+	}
+}
