@@ -1,6 +1,10 @@
 package mailer
 
 import (
+	"context"
+	"slices"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
@@ -14,7 +18,31 @@ func (m *Mailer) ring() *key.Ring {
 	return m.key()
 }
 
-// answerToken returns the token with which the recipient of a notice can acknowledge its outage; empty without a cluster key.
-func (m *Mailer) answerToken(n events.Notice) string {
-	return m.ring().AnswerToken(key.Answer{Recipient: n.Recipient, Outage: n.Outage.Outage, Expires: letter.Due(n).Add(key.AnswerLife)})
+// bundler is a bus that stores bundles.
+type bundler interface{ Bundles() bus.Bundles }
+
+// answerToken returns the token with which the recipient of some notices can acknowledge their outages; empty without a cluster key.
+// For several outages it first stores their bundle, and returns nothing if that takes too long: the notification matters more.
+func (m *Mailer) answerToken(notices ...events.Notice) string {
+	latest := slices.MaxFunc(notices, func(a, b events.Notice) int { return letter.Due(a).Compare(letter.Due(b)) })
+	a := key.Answer{Recipient: latest.Recipient, Outage: latest.Outage.Outage, Expires: letter.Due(latest).Add(key.AnswerLife)}
+	if len(notices) == 1 {
+		return m.ring().AnswerToken(a)
+	}
+	b, ok := m.bus.(bundler)
+	if !ok || m.ring() == nil {
+		return ""
+	}
+	var bundle events.Bundle
+	for _, n := range notices {
+		bundle.Outages = append(bundle.Outages, events.Bundled{Outage: n.Outage.Outage, Check: n.Outage.Check})
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), m.timing.courtesy)
+	defer cancel()
+	if err := b.Bundles().Put(ctx, bundle); err != nil {
+		m.log.Debug().Err(err).Msgf("the notification to %s has a link for each outage instead of one for all", a.Recipient)
+		return ""
+	}
+	a.Outage, a.Bundle = bundle.Name(), true
+	return m.ring().AnswerToken(a)
 }

@@ -153,6 +153,8 @@ func (s source) read(ctx context.Context) (f *channels.Failure) {
 	return s.Read(ctx)
 }
 
+const notValid = "This button is not valid any more."
+
 // handle acknowledges the outage that an answer is about, in the name of the recipient. It ignores outages that none of these recipients was notified of.
 func (a *answers) handle(ctx context.Context, recipients []string, got channels.Answer) (reply string, err error) {
 	proved, err := a.m.ring().CheckAnswer(strings.TrimSpace(got.Token), recipients, time.Now())
@@ -161,7 +163,7 @@ func (a *answers) handle(ctx context.Context, recipients []string, got channels.
 		return "This button has expired. If the outage lasts, the next reminder has a new one.", nil
 	case err != nil:
 		a.m.log.Debug().Err(err).Msgf("an answer in the channel of %s has no effect: it was not made for them", strings.Join(recipients, ", "))
-		return "This button is not valid any more.", nil
+		return notValid, nil
 	}
 	answer := bus.Answer{Outage: proved.Outage, By: proved.Recipient, Time: got.Time}
 	if got.By != "" {
@@ -169,6 +171,9 @@ func (a *answers) handle(ctx context.Context, recipients []string, got channels.
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.m.timing.call)
 	defer cancel()
+	if proved.Bundle {
+		return a.handleBundle(ctx, answer)
+	}
 	is, err := a.m.bus.Answer(ctx, answer)
 	switch {
 	case errors.Is(err, bus.ErrNotFound) && (is.Event.Ends() || a.m.bus.Majority(ctx) == nil): // Otherwise it may not be committed yet.
@@ -179,6 +184,27 @@ func (a *answers) handle(ctx context.Context, recipients []string, got channels.
 	}
 	a.m.log.Info().Msgf("%s is acknowledged by %s, in the channel", is.Check, is.By.By)
 	return "Acknowledged " + is.Check.String() + ". No more reminders for this outage.", nil
+}
+
+// handleBundle acknowledges all outages of a message.
+func (a *answers) handleBundle(ctx context.Context, answer bus.Answer) (reply string, err error) {
+	b, ok := a.m.bus.(bundler)
+	if !ok {
+		return notValid, nil
+	}
+	all, err := b.Bundles().Answer(ctx, answer)
+	open, acknowledged := bus.CountAnswered(all)
+	switch {
+	case errors.Is(err, bus.ErrNotFound):
+		return notValid, nil
+	case err != nil:
+		a.m.log.Warn().Err(err).Msgf("%s can't acknowledge outages now", answer.By)
+		return "", err
+	case open == 0:
+		return "These outages have ended.", nil
+	}
+	a.m.log.Info().Msgf("%s acknowledged %s, in the channel", answer.By, events.Count(acknowledged, "outage"))
+	return "Acknowledged " + events.Count(acknowledged, "outage") + ". No more reminders.", nil
 }
 
 // failed records that a source can't be read, and reports it if that lasts.

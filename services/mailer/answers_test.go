@@ -182,3 +182,28 @@ func TestAnswerWithoutMajority(t *testing.T) {
 		}
 	}
 }
+
+// TestOneButtonForAll: the button of a message about 200 outages fits Telegram, and acknowledges exactly these.
+func TestOneButtonForAll(t *testing.T) {
+	t.Parallel()
+	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
+	m := newBench(t, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } }).Mailer
+	m.bus, m.timing.courtesy, m.timing.call = b, time.Minute, time.Minute
+	var notices []events.Notice
+	now := time.Now()
+	for i := range 201 {
+		o := outageOf(events.Check{Host: fmt.Sprintf("h%d.example.com", i/3), Test: fmt.Sprint("t", i%3)}, "r1", events.Opened, now, now)
+		commit(t, b, o, 0)
+		notices = append(notices, events.Notice{Recipient: "telegram/ops", Outage: o})
+	}
+	token := m.answerToken(notices[:200]...)
+	reply, err := newAnswers(m).handle(t.Context(), []string{"telegram/ops"}, channels.Answer{Token: token, Time: time.Now()})
+	if len(token) > key.MaxAnswer || err != nil || !strings.HasPrefix(reply, "Acknowledged 200 outages") {
+		t.Fatalf("%q: got %q, %v", token, reply, err)
+	}
+	for i, want := range map[int]string{0: "telegram/ops", 199: "telegram/ops", 200: ""} {
+		if by := acknowledgedBy(t, b, notices[i].Outage); by != want {
+			t.Errorf("outage %d is acknowledged by %q", i, by)
+		}
+	}
+}

@@ -2,23 +2,32 @@ package channels
 
 import (
 	"slices"
+	"strconv"
 	"strings"
-
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// maxAnswers is how many outages of one message can be acknowledged there.
+// maxAnswers is how many outages of one message have an action of their own, if there is none for all.
 const maxAnswers = 10
 
-// answerable returns the outages that the recipient can acknowledge, on the page or in the channel.
-func (c *call) answerable() (out []events.Subject) {
-	here := c.answersHere()
+// action is a link or a button that acknowledges outages.
+type action struct{ label, address, token string }
+
+// actions returns how the recipient can acknowledge, on the page or in the channel: one action for all outages, or else one for each.
+func (c *call) actions() (out []action) {
+	usable := func(a action) bool { return a.address != "" || a.token != "" && c.answersHere() }
 	for _, s := range c.Subjects {
-		if (s.Acknowledge != "" || here && s.Answer != "") && len(out) < maxAnswers {
-			out = append(out, s)
+		a := action{"Acknowledge " + s.Host + "/" + s.Test, s.Acknowledge, s.Answer}
+		if len(c.Subjects) == 1 {
+			a.label = "Acknowledge"
+		}
+		if usable(a) {
+			out = append(out, a)
 		}
 	}
-	return out
+	if all := (action{"Acknowledge all " + strconv.Itoa(len(out)), c.Acknowledge, c.Answer}); usable(all) {
+		return []action{all}
+	}
+	return out[:min(len(out), maxAnswers)]
 }
 
 // answersHere reports whether a Reader reads the answers in the channel itself.
@@ -27,39 +36,46 @@ func (c *call) answersHere() bool {
 	return to != "" && to != "no" && c.service.answers != nil
 }
 
-// linked returns those of them that need a link, because they have no button.
-func (c *call) linked() []events.Subject {
-	all := c.answerable()
-	return slices.DeleteFunc(all[min(c.buttons, len(all)):], func(s events.Subject) bool { return s.Acknowledge == "" })
+// linked returns the actions that need a link, because they have no button.
+func (c *call) linked() []action {
+	all := c.actions()
+	return slices.DeleteFunc(all[min(c.buttons, len(all)):], func(a action) bool { return a.address == "" })
 }
 
-// takeButtons returns the outages for which the message gets a button, at most so many, and removes their addresses from its text.
-func (c *call) takeButtons(most int) []events.Subject {
-	all := c.answerable()
+// takeButtons returns the actions for which the message gets a button, at most so many, and removes their addresses from its text.
+func (c *call) takeButtons(most int) []action {
+	all := c.actions()
 	all = all[:min(len(all), most)]
-	for _, s := range all {
-		c.Text = withoutAddress(c.Text, s)
+	for _, a := range all {
+		c.Text = a.removeFrom(c.Text)
 	}
 	c.buttons = len(all)
 	return all
 }
 
-// withoutAddress removes the line with the address that acknowledges an outage.
-func withoutAddress(text string, s events.Subject) string {
-	if s.Acknowledge == "" {
-		return text
-	}
-	before, after, found := strings.Cut(text, s.Acknowledge)
-	if !found {
+// removeFrom removes the line with the action's address from a text.
+func (a action) removeFrom(text string) string {
+	before, after, found := strings.Cut(text, a.address)
+	if a.address == "" || !found {
 		return text
 	}
 	return strings.TrimRight(before, " ") + strings.TrimPrefix(after, "\n")
 }
 
-// answerLabel names the button or link that acknowledges an outage.
-func (c *call) answerLabel(s events.Subject) string {
-	if len(c.Subjects) == 1 {
-		return "Acknowledge"
+// fitWithLinks is fit for a text with the addresses that acknowledge outages. If the text is too long, or lacks them, they go to its
+// end, and the rest is cut. The first one may take all the room, further ones half of it.
+func (c *call) fitWithLinks(text string, most int, size func(string) int) string {
+	links := c.linked()
+	if short := fit(text, most, size, asIs); !slices.ContainsFunc(links, func(a action) bool { return !strings.Contains(short, a.address) }) {
+		return short
 	}
-	return "Acknowledge " + s.Host + "/" + s.Test
+	end, room := "", most
+	for _, a := range links {
+		text = a.removeFrom(text)
+		if more := end + "\n" + a.label + ": " + a.address; size(more) <= room {
+			end = more
+		}
+		room = most / 2
+	}
+	return fit(text, most-size(end), size, asIs) + end
 }

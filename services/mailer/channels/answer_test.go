@@ -26,7 +26,7 @@ func answerable(n events.Notification, page string) events.Notification {
 // because each part of it costs money.
 func TestAnswerAddress(t *testing.T) {
 	for name, buttons := range map[string]map[string]int{
-		"one outage": {"ntfy": 1, "telegram": 1}, "many outages": {"ntfy": 3, "telegram": maxAnswers},
+		"one outage": {"ntfy": 1, "telegram": 1, "teams": 1}, "many outages": {"ntfy": 3, "telegram": maxAnswers, "teams": teamsButtons},
 	} {
 		t.Run(name, func(t *testing.T) {
 			each(t, func(t *testing.T, channel string, m *inbox, s Settings) {
@@ -62,4 +62,29 @@ func TestTelegramRefusesButton(t *testing.T) {
 	if all := m.all(); len(all) != 1 || len(all[0].buttons) > 0 || strings.Count(all[0].text, `<a href="http://monitor:8080/ack/o1.">Acknowledge</a>`) != 1 {
 		t.Errorf("got %+v", all)
 	}
+}
+
+// TestOneAction: a message about many outages has one action, which survives however long the text is.
+func TestOneAction(t *testing.T) {
+	const address = "https://monitor.example.com/ack/0123456789abcdef.tc8xk0.abcdefghijklmnopqrstuvwxyz"
+	each(t, func(t *testing.T, channel string, m *inbox, s Settings) {
+		if trials[channel].each || channel == "webhook" || channel == "twilio" {
+			return
+		}
+		one, many := opened(channel), storm(channel, 200)
+		one.Subjects[0].Acknowledge, many.Acknowledge, many.ID = address, address, "other"
+		for i := range many.Subjects {
+			many.Subjects[i].Acknowledge = "https://monitor.example.com/ack/own"
+		}
+		for i, n := range []events.Notification{one, many} {
+			n.Text += strings.Repeat("Look at the replica, then at the queue.\n", 1000) + "    " + address + "\n"
+			if _, f := Send(t.Context(), channel, s, n); f != nil {
+				t.Fatal(f)
+			}
+			got := m.all()[i]
+			if all := got.text + strings.Join(got.buttons, " "); strings.Count(all, address) != 1 || strings.Count(all, "/ack/") != 1 {
+				t.Errorf("got the buttons %q and the text ...%s", got.buttons, got.text[max(0, len(got.text)-300):])
+			}
+		}
+	})
 }

@@ -34,7 +34,9 @@ type call struct {
 	values  map[string]string
 	hide    *strings.Replacer // removes secrets from what a service says
 	client  *http.Client
-	buttons int // how many of the outages that can be acknowledged have a button, so that they need no link
+	buttons int // how many of the actions have a button, so that they need no link
+
+	titleOnly bool // the service has refused the text
 }
 
 // newCall prepares a call. Each has its own connections, so none that a server has closed meanwhile swallows a notification.

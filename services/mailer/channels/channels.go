@@ -149,7 +149,7 @@ func Send(ctx context.Context, channel string, s Settings, n events.Notification
 	defer c.client.CloseIdleConnections()
 	reference, f := v.send(ctx, c)
 	if f != nil && (f.verdict == unreadable || f.verdict == unclear) {
-		c.Text = ""
+		c.Text, c.titleOnly = "", true
 		reference, f = v.send(ctx, c)
 	}
 	return reference, f

@@ -132,6 +132,7 @@ func mockTeams(m *inbox) {
 						Type    string
 						Inlines []run
 					}
+					Actions []struct{ Type, URL string }
 				}
 			}
 		}](m.t, r)
@@ -144,6 +145,13 @@ func mockTeams(m *inbox) {
 			lines = append(lines, b.Inlines[0].Text)
 		}
 		m.add("", strings.Join(lines, "\n"), "")
+		var buttons []string
+		for _, a := range in.Attachments[0].Content.Actions {
+			if a.Type == "Action.OpenUrl" && strings.Contains(a.URL, "/ack/") {
+				buttons = append(buttons, a.URL)
+			}
+		}
+		m.buttons(buttons)
 		w.WriteHeader(http.StatusAccepted)
 	})
 }

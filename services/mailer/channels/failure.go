@@ -38,6 +38,7 @@ type Failure struct { //nolint:errname // It is a result, with its evidence.
 	Text  string        // what happened and, if somebody must correct something, what; one line without secrets
 
 	verdict verdict
+	limited bool // the service has had too many requests
 }
 
 // Error returns the text.
@@ -134,7 +135,7 @@ func (c *call) failure(v verdict, todo string, a answer) *Failure {
 	in := " in " + file(c.Notification)
 	switch {
 	case v == later:
-		f.Fault, f.After = Temporary, a.wait()
+		f.Fault, f.After, f.limited = Temporary, a.wait(), a.status == http.StatusTooManyRequests
 	case v == strange:
 		f.Fault, f.Text = Temporary, fmt.Sprintf("HTTP %d, but not a reply of %s; is a proxy or a login page in between?", a.status, c.name())
 	case v == unreadable:

@@ -51,6 +51,10 @@ func (m markup) body(c *call, most int) string {
 	if news = oneLine(calm(news)); news != c.Title {
 		add(fit(news, left/2, m.size, m.escape))
 	}
+	for _, a := range c.linked() {
+		add(m.link(safeURL.Replace(a.address), m.escape(a.label)))
+		details = a.removeFrom(details) // Nobody can click it there.
+	}
 	var links []string
 	for _, name := range []string{"page", "runbook"} {
 		if to := c.Links[name]; to != "" {
@@ -58,15 +62,28 @@ func (m markup) body(c *call, most int) string {
 		}
 	}
 	add(strings.Join(links, " · "))
-	for _, s := range c.linked() {
-		add(m.link(safeURL.Replace(s.Acknowledge), m.escape(c.answerLabel(s))))
-		details = withoutAddress(details, s) // Nobody can click it there.
+	half := left / 2
+	for _, r := range c.runbooks() {
+		if link := m.link(safeURL.Replace(r.address), m.escape(r.label)); left-m.size(link) > half {
+			add(link)
+		}
 	}
 	room := left - m.size(m.newline+m.code[0]+m.code[1])
 	if details = strings.Trim(calm(details), "\n"); details != "" && room >= minCode {
 		add(m.code[0] + fit(details, room, m.size, m.escapeCode) + m.code[1])
 	}
 	return strings.Join(parts, m.newline)
+}
+
+// runbooks returns each runbook of a message whose outages have different ones.
+func (c *call) runbooks() (all []action) {
+	seen := map[string]bool{"": true, c.Links["runbook"]: true}
+	for _, s := range c.Subjects {
+		if to := s.Links["runbook"]; !seen[to] {
+			seen[to], all = true, append(all, action{label: "runbook of " + s.Host, address: to})
+		}
+	}
+	return all
 }
 
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }

@@ -93,16 +93,18 @@ const maxNtfyActions = 3
 // ntfyActions returns the buttons of a message. The app sends the answer itself, so nobody has to open the page. The request has no token:
 // everybody who reads the topic could see it.
 func (c *call) ntfyActions() (all []object) {
-	if runbook := c.Links["runbook"]; runbook != "" {
-		all = append(all, object{"action": "view", "label": "Runbook", "url": runbook})
+	var runbook []object
+	if to := c.Links["runbook"]; to != "" {
+		runbook = []object{{"action": "view", "label": "Runbook", "url": to}}
 	}
-	for _, s := range c.takeButtons(maxNtfyActions - len(all)) {
-		button := object{"action": "http", "label": c.answerLabel(s), "url": s.Acknowledge, "method": http.MethodPost, "clear": true}
+	for _, a := range c.takeButtons(maxNtfyActions - len(runbook)) {
+		button := object{"action": "http", "label": a.label, "url": a.address, "method": http.MethodPost, "clear": true}
 		if c.answersHere() {
-			button["url"], button["body"] = withoutLogin(c.ntfyAnswers()), s.Answer
+			button["url"], button["body"] = withoutLogin(c.ntfyAnswers()), a.token
 		}
 		all = append(all, button)
 	}
+	all = append(all, runbook...)
 	return all
 }
 

@@ -31,54 +31,6 @@ var gotify = service{
 	},
 }
 
-// pushover repeats a message of priority 2 until somebody confirms it, or its outage has ended.
-var pushover = service{
-	apart:   true,
-	url:     "https://api.pushover.net",
-	example: "https://api.pushover.net",
-	keys: []key{
-		{"token", true, "the API token of an application, from pushover.net"},
-		{"user", true, "the user key, or the key of a group, from pushover.net"},
-		{"priority", false, "of outages: -2 to 2; 2 repeats the sound until somebody confirms the message"},
-		{"device", false, "one of the user's devices"},
-		{"sound", false, "the name of a sound"},
-	},
-	check:   func(s Settings) error { return between(s, "priority", -2, 2) },
-	success: []string{"status=1"},
-	replies: []saying{
-		{"application token", badLogin, ""},
-		{"user identifier", badSetting, "correct the key in user"},
-		{"message cannot be blank", unreadable, ""},
-	},
-	send: sendPushover,
-}
-
-func sendPushover(ctx context.Context, c *call) (string, *Failure) {
-	priority := c.priority(1, 0)
-	message := form(
-		"token", c.values["token"], "user", c.values["user"], "device", c.values["device"], "sound", c.values["sound"],
-		"title", fit(c.Title, maxTitle, inCharacters, asIs), "message", c.plain(1024, inCharacters), "priority", strconv.Itoa(priority),
-	)
-	if page := c.Links["page"]; page != "" && len(page) <= 512 {
-		message.Set("url", page)
-	}
-	if priority == 2 {
-		message.Set("retry", "60")
-		message.Set("expire", "10800") // three hours, the longest that is possible
-	}
-	a, f := c.do(ctx, request{url: c.at("1/messages.json"), body: message})
-	if f != nil {
-		return "", f
-	}
-	c.ended(ctx, func(ctx context.Context, c *call, receipt string) *Failure {
-		_, f := c.do(ctx, request{url: c.at("1/receipts/" + receipt + "/cancel.json"), body: form("token", c.values["token"])})
-		return f
-	})
-	var says struct{ Receipt string }
-	a.read(&says)
-	return c.reference(says.Receipt), nil
-}
-
 // pushbullet recognises a repeated push by its guid.
 var pushbullet = service{
 	url:     "https://api.pushbullet.com",

@@ -18,8 +18,9 @@ var teams = service{
 
 // Limits of a card: Teams accepts 28 KB in all, with what JSON adds to each line.
 const (
-	teamsText  = 10000
-	teamsLines = 100
+	teamsText    = 10000
+	teamsLines   = 100
+	teamsButtons = 4 // that acknowledge; Teams shows six, and two are for the page and the runbook
 )
 
 func sendTeams(ctx context.Context, c *call) (string, *Failure) {
@@ -27,6 +28,10 @@ func sendTeams(ctx context.Context, c *call) (string, *Failure) {
 	line := func(text string, run object) object {
 		run["type"], run["text"] = "TextRun", text
 		return object{"type": "RichTextBlock", "spacing": "None", "inlines": []object{run}}
+	}
+	actions := []object{}
+	for _, a := range c.takeButtons(teamsButtons) { // Nobody can click an address in the text.
+		actions = append(actions, object{"type": "Action.OpenUrl", "title": a.label, "url": a.address})
 	}
 	body := []object{line(fit(c.sign()+c.Title, maxTitle, inCharacters, asIs), object{"weight": "Bolder", "size": "Medium", "color": color})}
 	for i, text := range strings.Split(c.plain(teamsText, inJSON), "\n") {
@@ -38,7 +43,6 @@ func sendTeams(ctx context.Context, c *call) (string, *Failure) {
 			body = append(body, line(text, object{}))
 		}
 	}
-	actions := []object{}
 	for _, name := range []string{"page", "runbook"} {
 		if to := c.Links[name]; to != "" {
 			actions = append(actions, object{"type": "Action.OpenUrl", "title": name, "url": to})

@@ -69,12 +69,12 @@ func sendTelegram(ctx context.Context, c *call) (string, *Failure) {
 	return reference, f
 }
 
-// telegramButtons returns a row for each outage that the recipient can acknowledge.
+// telegramButtons returns a row for each action.
 func (c *call) telegramButtons() (rows [][]object) {
-	for _, s := range c.takeButtons(maxAnswers) {
-		button := object{"text": c.answerLabel(s), "url": s.Acknowledge}
+	for _, a := range c.takeButtons(maxAnswers) {
+		button := object{"text": a.label, "url": a.address}
 		if c.answersHere() {
-			button = object{"text": c.answerLabel(s), "callback_data": s.Answer}
+			button = object{"text": a.label, "callback_data": a.token}
 		}
 		rows = append(rows, []object{button})
 	}

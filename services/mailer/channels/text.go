@@ -76,13 +76,13 @@ func isFlagHalf(r rune) bool { return r >= 0x1f1e6 && r <= 0x1f1ff }
 func asIs(s string) string { return s }
 
 // plain returns the text without the title, for services that show the title by itself. Lines end where a mail's do, so the first
-// paragraph becomes one: phones break it where it fits.
+// paragraph becomes one: phones break it where it fits. However short it gets, it keeps the address that acknowledges it.
 func (c *call) plain(most int, size func(string) int) string {
 	news, details, _ := strings.Cut(strings.TrimSpace(c.Text), "\n\n")
 	if text := strings.TrimSpace(oneLine(news) + "\n\n" + details); text != "" {
-		return fit(text, most, size, asIs)
+		return c.fitWithLinks(text, most, size)
 	}
-	return fit(c.Title, most, size, asIs)
+	return c.fitWithLinks(c.Title, most, size)
 }
 
 // The signs.

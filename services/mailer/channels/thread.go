@@ -73,6 +73,7 @@ func (c *call) ended(ctx context.Context, do func(ctx context.Context, c *call, 
 		}
 		one := *c
 		one.Outage, one.Host, one.Test, one.State, one.Title, one.Text, one.Subjects = s.Outage, s.Host, s.Test, s.State, s.Title, "", []events.Subject{s}
+		one.Acknowledge, one.Answer = "", "" // They are for other outages.
 		if do(ctx, &one, id) != nil {
 			return
 		}

@@ -1,12 +1,13 @@
 package letter
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// maxAnswers is how many outages of a letter have an address that acknowledges them.
+// maxAnswers is how many outages of a letter have an address of their own, if there is none for all.
 const maxAnswers = 10
 
 // answer returns the token that acknowledges the outage of a notice; empty if there is none, or nothing to acknowledge.
@@ -25,19 +26,42 @@ func (o Options) answerPage(token string) string {
 	return strings.TrimSuffix(o.Page, "/") + "/ack/" + token
 }
 
-// answers returns the checks of a letter about many outages that can be acknowledged, with the address for each.
-func answers(lines []*outageLine, o Options) (out []fact) {
+// answerAll returns the token that acknowledges all outages of a letter, and how many these are. It returns none for a single one, and
+// none without a majority, because the nodes have to store the list.
+func (o Options) answerAll(lines []*outageLine) (token string, outages int) {
+	var all []events.Notice
+	for _, x := range lines {
+		if x.answerable() {
+			all = append(all, *x.notice)
+		}
+	}
+	if o.Answer == nil || len(all) < 2 || o.Uncommitted != "" || o.Page == "" && !o.Channel {
+		return "", 0
+	}
+	return o.Answer(all...), len(all)
+}
+
+// answers returns the address that acknowledges all outages of a letter about many, or else one for each, and the words before them.
+func answers(lines []*outageLine, o Options) (ask string, out []fact) {
+	if token, outages := o.answerAll(lines); o.answerPage(token) != "" {
+		return "To acknowledge these outages and stop their reminders:", []fact{{fmt.Sprintf("Acknowledge all %d", outages), o.answerPage(token)}}
+	}
 	for _, x := range lines {
 		if to := o.answerPage(x.answer(o)); to != "" && len(out) < maxAnswers {
 			out = append(out, fact{x.check, to})
 		}
 	}
-	return out
+	return "To acknowledge an outage and stop its reminders:", out
+}
+
+// answerable reports whether the outage of a line is open, and nobody has acknowledged it. A flapping check may be up.
+func (x *outageLine) answerable() bool {
+	return x.notice != nil && !x.hasEnded() && x.closed == nil && x.ended.IsZero() && x.acknowledged == nil && ackCommand(*x.opened) != ""
 }
 
 // answer returns the token that acknowledges the outage of a line; empty if there is none.
 func (x *outageLine) answer(o Options) string {
-	if x.notice == nil || x.hasEnded() || x.closed != nil || !x.ended.IsZero() { // A flapping check may be up.
+	if !x.answerable() {
 		return ""
 	}
 	return o.answer(*x.notice)

@@ -37,7 +37,12 @@ func TestAnswer(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := Options{From: "dmonitor@example.com", Now: decided.Add(time.Second), Detail: c.detail, Page: "https://monitor.example.com/"}
-			o.Answer = func(n events.Notice) string { return n.Outage.Outage + "-for-" + n.Recipient }
+			o.Answer = func(n ...events.Notice) string {
+				if len(n) > 1 { // Their list can't be stored.
+					return ""
+				}
+				return n[0].Outage.Outage + "-for-" + n[0].Recipient
+			}
 			const address = "https://monitor.example.com/ack/"
 			l := WriteGroup(c.items, o)
 			if strings.Count(l.Text, "    "+address) != c.want || strings.Count(l.HTML, `<a href="`+address) != c.want || strings.Count(l.Text, "-for-ops@example.com\n") != c.want {

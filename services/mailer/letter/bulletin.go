@@ -89,5 +89,11 @@ func (b *bulletin) html() string {
 
 // bulletinSubject describes a bulletin to a notification channel.
 func bulletinSubject(b events.Bulletin, title string) events.Subject {
-	return events.Subject{Kind: string(b.Kind), Outage: b.Key, State: strings.ToUpper(string(b.Kind)), Title: title, Since: b.Time}
+	s := events.Subject{
+		Kind: string(b.Kind), Outage: b.Key, State: strings.ToUpper(string(b.Kind)), Title: title, Since: b.Time, Incident: b.Incident,
+	}
+	if b.Ends {
+		s.State, s.Ends = stateOver, true
+	}
+	return s
 }

@@ -44,6 +44,8 @@ type Warned struct {
 // References lists the Message-IDs that the openings would have as letters of their own. The closing mail of an outage replies
 // to that Message-ID, so mail programs show it in the same thread. Attempt, Failure and Closed of Options are ignored.
 func WriteGroup(items []Item, o Options) Letter {
+	items = current(items)
+	o.acknowledged, o.correction = items[0].Acknowledged, slices.ContainsFunc(items, func(i Item) bool { return i.Correction })
 	if len(items) == 1 {
 		o.Attempt, o.Failure, o.Closed, o.Removed, o.Warned = items[0].Attempt, items[0].Failure, items[0].Closed, items[0].Removed, items[0].Warned
 		return Write(items[0].Notice, o)
@@ -71,6 +73,9 @@ func WriteGroup(items []Item, o Options) Letter {
 		}
 	}
 	title, news := groupTitle(lines, back), groupNews(lines)
+	if o.correction && len(l.References) > 0 {
+		l.InReplyTo = l.References[0]
+	}
 	if h := o.Host; h != nil {
 		title, news = h.title(lines, back), h.news(lines)
 		l.InReplyTo = h.threadOf(lines, items[0].Recipient)
@@ -88,18 +93,19 @@ func WriteGroup(items []Item, o Options) Letter {
 	s := sheet{
 		Title: title, Heading: "Each outage, with the output of a node that reports DOWN:",
 		Sentences: []string{news},
-		Asides:    slices.Concat(because(notices...), uncommitted(o), cutShort(o), instead(notices...), lateGroup(items, o)),
-		Answers:   answers(lines, o),
+		Asides:    slices.Concat(corrects(o), because(notices...), uncommitted(o), cutShort(o), instead(notices...), lateGroup(items, o)),
+		Notes:     notes(items),
 		Page:      pageOfAll(o.Page, lines),
 		Commands:  []string{"dmonitor status", "dmonitor outages"},
 		Foot:      "dmonitor; notifications that come within seconds are sent in one " + o.message(),
 	}
+	s.Ask, s.Answers = answers(lines, o)
 	if o.Host != nil && o.Host.ack(lines) != "" {
 		s.Commands = append(s.Commands, o.Host.ack(lines))
 	}
 	for _, x := range lines {
 		s.Rows = append(s.Rows, x.row())
-		if x.state() == stillDown && ackCommand(*x.opened) != "" && len(s.Commands) == 2 { // One is enough as an example.
+		if x.state() == stillDown && x.acknowledged == nil && ackCommand(*x.opened) != "" && len(s.Commands) == 2 { // One is enough as an example.
 			s.Commands = append(s.Commands, ackCommand(*x.opened))
 		}
 	}
@@ -155,6 +161,8 @@ type outageLine struct {
 	removed        bool      // it ended because the check was removed
 	remark         *events.Remark
 	notice         *events.Notice // of opened
+	acknowledged   *events.Remark
+	items          []Item // all that are about the outage
 }
 
 // fold makes one line of each outage: first what is down, then what has ended, each in the order of the events.
@@ -178,9 +186,10 @@ func fold(items []Item) []*outageLine {
 			x.opened, x.ended, x.removed = ev, items[i].Closed, x.removed || items[i].Removed
 			x.notice = &items[i].Notice
 		}
-		if r := items[i].Remark; r != nil {
+		if r := items[i].Remark; r != nil && !items[i].isAcknowledgement() {
 			x.remark = r
 		}
+		x.acknowledged, x.items = cmp.Or(items[i].Acknowledged, x.acknowledged), append(x.items, items[i])
 	}
 	endedLast := func(x *outageLine) int {
 		if x.hasEnded() {
@@ -206,6 +215,8 @@ func (x *outageLine) hasEnded() bool {
 
 func (x *outageLine) state() string {
 	switch {
+	case x.opened != nil && !slices.ContainsFunc(x.items, func(i Item) bool { return !i.isAcknowledgement() }):
+		return stateAcknowledged
 	case x.remark != nil && x.remark.Kind == events.Steady && x.closed != nil:
 		return "STEADY"
 	case x.opened == nil && x.removed:
@@ -223,7 +234,16 @@ func (x *outageLine) state() string {
 	}
 }
 
+// row returns the check, its state, and what there is to say about it.
 func (x *outageLine) row() []string {
+	r := x.news()
+	if x.acknowledged != nil { // Before the output, which may be cut.
+		r = slices.Insert(r, 2, acknowledgement(x.acknowledged))
+	}
+	return r
+}
+
+func (x *outageLine) news() []string {
 	r := []string{x.check, x.state()}
 	switch x.state() {
 	case "STEADY":
@@ -301,7 +321,7 @@ func countStates(checks []*outageLine) string {
 		count[x.state()]++
 	}
 	var parts []string
-	for _, s := range []string{"DOWN", stillDown, stateFlapping, "UP", "STEADY", stateRemoved, "WAS DOWN"} {
+	for _, s := range []string{"DOWN", stillDown, stateAcknowledged, stateFlapping, "UP", "STEADY", stateRemoved, "WAS DOWN"} {
 		if n := count[s]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%s %d", s, n))
 		}

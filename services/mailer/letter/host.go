@@ -155,5 +155,9 @@ func (h *Host) ack(lines []*outageLine) string {
 	if down, _ := h.down(lines); len(down) == 0 || events.ValidateHost(h.Name) != nil {
 		return ""
 	}
+	acknowledged := func(x *outageLine) bool { return x.acknowledged != nil }
+	if slices.ContainsFunc(lines, acknowledged) && !slices.ContainsFunc(lines, (*outageLine).answerable) {
+		return ""
+	}
 	return "dmonitor ack " + h.Name
 }

@@ -44,9 +44,12 @@ type Options struct {
 	Page        string // the address of dmonitor's page, to which the letter links; empty: none
 	Channel     bool   // the text goes to a notification channel, not by mail
 	Host        *Host  // how the host is that the letter is about; nil: that isn't known, or it is about several
-	// Answer returns the token with which the recipient of a notice can acknowledge its outage on the page, or in a channel, without a
-	// login; empty: there is none. The same notice must have the same token. It may be nil.
-	Answer func(events.Notice) string
+	// Answer returns the token with which the recipient of some notices can acknowledge all their outages on the page, or in a channel,
+	// without a login; empty: there is none. The same notices must have the same token. It may be nil.
+	Answer func(...events.Notice) string
+
+	acknowledged *events.Remark // as in Item
+	correction   bool           // likewise
 }
 
 // message is what the letter calls itself.
@@ -95,7 +98,7 @@ func Write(n events.Notice, o Options) Letter {
 	if n.Outage.Event == events.Opened {
 		first = o.Host.Thread(first, n.Outage.Opened)
 	}
-	if first != n.Outage.Outage || n.Outage.Event.Ends() {
+	if first != n.Outage.Outage || n.Outage.Event.Ends() || o.correction {
 		l.InReplyTo = messageID(events.NoticeID(first, events.Opened, n.Recipient))
 	}
 	if n.Remark != nil {

@@ -1,6 +1,7 @@
 package letter
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -16,30 +17,40 @@ const (
 // Notify returns what a notification channel gets about these notices to one recipient. Title and text are those of the letter.
 // previous has the channel's reference for its first message about each outage or trouble, by id.
 func Notify(items []Item, o Options, previous map[string]string) events.Notification {
-	o.Channel = true
+	o.Channel, items = true, current(items)
+	var lines []*outageLine
+	if items[0].Bulletin == nil && items[0].Trouble == nil {
+		lines = fold(items)
+	}
+	all, _ := o.answerAll(lines)
+	if each := o.Answer; each != nil { // The text needs the same token, and asking for it may take a moment.
+		o.Answer = func(notices ...events.Notice) string {
+			if len(notices) > 1 {
+				return all
+			}
+			return each(notices...)
+		}
+	}
 	l := WriteGroup(items, o)
 	n := events.Notification{
 		V: events.NotificationVersion, ID: strings.TrimSuffix(strings.TrimPrefix(l.MessageID, "<"), "@"+Domain+">"),
-		Title: l.Subject, Text: l.Text, Recipient: items[0].Recipient,
+		Title: l.Subject, Text: l.Text, Recipient: items[0].Recipient, Answer: all, Acknowledge: o.answerPage(all),
+		Correction: slices.ContainsFunc(items, func(i Item) bool { return i.Correction }),
 	}
-	if b := items[0].Bulletin; b != nil {
-		n.Subjects = []events.Subject{bulletinSubject(*b, l.Subject)}
-		n.Links = links(overview(o.Page), "")
-	} else if items[0].Trouble != nil {
-		n.Subjects = []events.Subject{troubleSubject(items[0], o)}
-		n.Links = links(overview(o.Page), "")
-	} else {
-		lines := fold(items)
+	switch b := items[0].Bulletin; {
+	case b != nil:
+		n.Subjects, n.Links = []events.Subject{withIncident(bulletinSubject(*b, l.Subject), items[:1])}, links(overview(o.Page), "")
+	case items[0].Trouble != nil:
+		n.Subjects, n.Links = []events.Subject{withIncident(troubleSubject(items[0], o), items[:1])}, links(overview(o.Page), "")
+	default:
 		for _, x := range lines {
-			s := outageSubject(x, items, o)
-			s.Answer = x.answer(o)
-			s.Acknowledge = o.answerPage(s.Answer)
-			n.Subjects = append(n.Subjects, s)
+			n.Subjects = append(n.Subjects, withIncident(outageSubject(x, o, len(lines) > 1), x.items))
 		}
-		n.Links = links(pageOfAll(o.Page, lines), "")
+		n.Links = links(pageOfAll(o.Page, lines), commonRunbook(items))
 	}
 	for i := range n.Subjects {
-		n.Subjects[i].Previous = previous[n.Subjects[i].Outage]
+		s := &n.Subjects[i]
+		s.Previous = cmp.Or(previous[s.Incident], previous[s.Outage])
 	}
 	first := n.Subjects[0]
 	n.Kind, n.State = first.Kind, first.State
@@ -77,21 +88,47 @@ func troubleSubject(i Item, o Options) events.Subject {
 	return s
 }
 
-// outageSubject describes the outage of a line. Its title is what the letter about this outage alone would have as its subject.
-func outageSubject(x *outageLine, all []Item, o Options) events.Subject {
-	o.Host = nil
-	own := slices.Clone(all)
-	own = slices.DeleteFunc(own, func(i Item) bool { return i.Outage.Outage != x.outage })
-	last := x.closed
-	if last == nil {
-		last = x.opened
+// commonRunbook returns the runbook if all items have the same one.
+func commonRunbook(items []Item) string {
+	if slices.ContainsFunc(items, func(i Item) bool { return i.Runbook != items[0].Runbook }) {
+		return ""
 	}
+	return line(items[0].Runbook)
+}
+
+// withIncident adds to a subject what its items say about incidents. If they name several and the subject ends, all of them end.
+func withIncident(s events.Subject, items []Item) events.Subject {
+	var keys, ids []string
+	for _, i := range items {
+		s.Incident = cmp.Or(i.Incident, s.Incident)
+		keys, ids = append(append(keys, i.Incident), i.Closes...), append(ids, i.ID)
+	}
+	s.Incident = cmp.Or(s.Incident, s.Outage)
+	slices.Sort(ids)
+	s.Notices = strings.Join(ids, " ")
+	if keys = slices.DeleteFunc(keys, func(k string) bool { return k == "" || k == s.Incident }); s.Ends && len(keys) > 0 {
+		slices.Sort(keys)
+		s.Closes = slices.Compact(keys)
+	}
+	return s
+}
+
+// outageSubject describes the outage of a line, as the letter about this outage alone would. One of several has its own text and links.
+func outageSubject(x *outageLine, o Options, several bool) events.Subject {
+	o.Host = nil
+	last, own := cmp.Or(x.closed, x.opened), WriteGroup(x.items, o)
 	s := events.Subject{
 		Kind: string(last.Event), Outage: x.outage, Host: cleanName(last.Host), Test: cleanName(last.Test),
-		State: x.state(), Title: WriteGroup(own, o).Subject, Since: last.Opened, Ends: x.hasEnded(),
+		State: x.state(), Title: own.Subject, Since: last.Opened, Ends: x.hasEnded(), Acknowledged: x.acknowledged != nil, Answer: x.answer(o),
 	}
+	s.Acknowledge = o.answerPage(s.Answer)
 	if x.remark != nil {
 		s.Kind = string(x.remark.Kind)
+	} else if s.State == stateAcknowledged {
+		s.Kind = string(events.Acknowledged)
+	}
+	if several {
+		s.Text, s.Links = own.Text, links(PageOf(o.Page, last.Check), line(x.items[len(x.items)-1].Runbook))
 	}
 	return s
 }

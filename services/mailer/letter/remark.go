@@ -19,6 +19,9 @@ func (v *view) describeRemark(ev events.Outage, r events.Remark, o Options) {
 		v.State, v.InBrief = "STEADY", "up for "+events.Span(r.Time.Sub(ev.Time))
 		v.Sentences = []string{fmt.Sprintf("%s is no longer flapping. It has been UP since %s: %s.", check, stamp(ev.Time), why)}
 		return
+	case events.Acknowledged:
+		v.State, v.InBrief = stateAcknowledged, "by "+events.Cut(line(r.By), maxSubject/2)
+		v.Sentences = []string{check + " " + v.downSince(ev)}
 	case events.Flapping:
 		often, _, _ := strings.Cut(why, ";")
 		v.State, v.InBrief = stateFlapping, often

@@ -22,7 +22,9 @@ type sheet struct {
 	Heading   string // of the list
 	Rows      [][]string
 	More      string // what the list leaves out
-	Answers   []fact // checks that are down, and the address that acknowledges each
+	Notes     []note
+	Ask       string // the words before the answers
+	Answers   []fact // addresses that acknowledge outages, with their names
 	Page      string // with more about it; empty: none
 	Commands  []string
 	Foot      string
@@ -52,6 +54,12 @@ func (s *sheet) text() string {
 		put("", "")
 	}
 	putFacts(&b, s.Facts)
+	if len(s.Answers) > 0 { // Before the list, which may be long.
+		put("", "", s.Ask)
+	}
+	for _, a := range s.Answers {
+		put(indent, a.Name, a.Value)
+	}
 	if len(s.Rows) > 0 {
 		put("", "", s.Heading, "")
 	}
@@ -61,11 +69,11 @@ func (s *sheet) text() string {
 	if s.More != "" {
 		put("", s.More)
 	}
-	if len(s.Answers) > 0 {
-		put("", "", "To acknowledge an outage and stop its reminders:")
-	}
-	for _, a := range s.Answers {
-		put(indent, a.Name, a.Value)
+	for _, n := range s.Notes {
+		put("", "")
+		put("", wrap(n.Heading, width)...)
+		putPage(&b, n.Link)
+		put(indent, n.Lines...)
 	}
 	if len(s.Commands) > 0 {
 		put("", "", "For details:")

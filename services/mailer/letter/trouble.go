@@ -13,11 +13,11 @@ func writeTrouble(l Letter, n events.Notice, o Options) Letter {
 	t := *n.Trouble
 	l.Extra = append(l.Extra,
 		Header{headerTrouble, line(t.TroubleKey.String())}, Header{headerEvent, line(string(t.Event))})
-	if t.Event != events.Began {
+	if t.Event != events.Began || o.correction {
 		l.InReplyTo = messageID(events.TroubleNoticeID(events.TroubleEventID(t.Trouble, 1), n.Recipient))
 	}
 	s := describeTrouble(t, o)
-	s.Asides = slices.Concat(because(n), uncommitted(o), cutShort(o), instead(n), late(n, o))
+	s.Asides = slices.Concat(corrects(o), because(n), uncommitted(o), cutShort(o), instead(n), late(n, o))
 	if r := events.Cut(line(t.Reason), maxReason); r != "" {
 		s.Facts = append([]fact{{"Why", r}}, s.Facts...)
 	}

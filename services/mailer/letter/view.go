@@ -72,13 +72,18 @@ func newView(n events.Notice, o Options) view {
 		v.describeRemark(ev, *n.Remark, o)
 	}
 	v.Sentences = append(v.Sentences, o.Host.describe(n, ev.Event.Ends() || !o.Closed.IsZero())...)
-	if ev.Event == events.Opened && o.Closed.IsZero() {
+	if r := o.acknowledged; r != nil {
+		v.Sentences = append(v.Sentences, "The outage was "+acknowledgement(r)+".")
+		if why := events.Cut(line(r.Reason), maxReason); why != "" && o.Detail == Full {
+			v.Facts = append(v.Facts, fact{"Comment", why})
+		}
+	} else if ev.Event == events.Opened && o.Closed.IsZero() {
 		v.Ack, v.AckPage = ackCommand(ev), o.answerPage(o.answer(n))
 	}
 	if o.Closed.IsZero() { // Otherwise it could say that the check is still down.
 		v.Asides = because(n)
 	}
-	v.Asides = slices.Concat(v.Asides, uncommitted(o), cutShort(o), instead(n), late(n, o))
+	v.Asides = slices.Concat(corrects(o), v.Asides, uncommitted(o), cutShort(o), instead(n), late(n, o))
 	if o.Uncommitted != "" {
 		v.InBrief += ", " + withoutMajority
 	}
