@@ -23,10 +23,19 @@ type answers struct {
 	mu       sync.Mutex
 	failing  map[string]time.Time // by source: since when it can't be read
 	reported map[string]string    // by source: the key of its problem
+	apart    map[string]bool      // by login: it lacks the right to one of its topics, so each has a stream of its own
+	turns    map[string]time.Time // by server: when the last of its refused sources tries again
 }
 
+// Pauses after a failure, as multiples of the first one. Reading answers uses the same quotas as notifications: ntfy allows an address one
+// failed login a minute, and then refuses the right ones, too.
+const (
+	longestPause = 12 // a minute
+	refusedPause = 60 // five minutes between two refused logins at one server
+)
+
 func newAnswers(m *Mailer) *answers {
-	return &answers{m: m, failing: map[string]time.Time{}, reported: map[string]string{}}
+	return &answers{m: m, failing: map[string]time.Time{}, reported: map[string]string{}, apart: map[string]bool{}, turns: map[string]time.Time{}}
 }
 
 // source is where the answers of some recipients come from.
@@ -50,15 +59,30 @@ func (a *answers) sources() map[string]source {
 			continue // It is reported, or the program has buttons of its own.
 		}
 		if r := channels.NewReader(way.channel, to, channels.Settings(way.settings)); r != nil {
-			s := by[r.Source]
-			by[r.Source] = source{r, append(s.recipients, to)}
+			a.add(by, r, to)
 		}
 	}
 	out := map[string]source{}
-	for id, s := range by {
-		out[id+" "+strings.Join(s.recipients, " ")] = s
+	for _, s := range by {
+		out[s.Source+" "+strings.Join(s.recipients, " ")] = s
 	}
 	return out
+}
+
+// add adds a recipient to its source. Recipients with the same login share one, because servers limit the streams of an address.
+func (a *answers) add(by map[string]source, r *channels.Reader, recipient string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	id := r.Login
+	if a.apart[r.Login] {
+		id = r.Source
+	}
+	s, known := by[id]
+	if known {
+		s.Join(r)
+		r = s.Reader
+	}
+	by[id] = source{r, append(s.recipients, recipient)}
 }
 
 // run competes for the lease while there is anything to read, until ctx ends.
@@ -133,14 +157,35 @@ func (a *answers) follow(ctx context.Context, id string, s source) {
 	s.Handle = func(ctx context.Context, got channels.Answer) (string, error) {
 		return a.handle(ctx, s.recipients, got)
 	}
-	for ctx.Err() == nil {
+	for again := a.m.timing.answers; ctx.Err() == nil; {
+		began := time.Now()
+		f := s.read(ctx)
+		if f == nil || time.Since(began) > longestPause*a.m.timing.answers {
+			again = a.m.timing.answers
+		}
 		wait := a.m.timing.due // Services wait with their replies, so this is seldom.
-		if f := s.read(ctx); f != nil && ctx.Err() == nil {
-			a.failed(id, s.recipients[0], f, time.Now())
-			wait = max(a.m.timing.answers, f.After)
+		if f != nil && ctx.Err() == nil {
+			wait, again = max(again, f.After), min(2*again, longestPause*a.m.timing.answers)
+			if f.RefusedLogin() {
+				wait = a.refused(s, f, time.Now())
+			}
+			a.failed(id, s, f, time.Now())
 		}
 		a.pause(ctx, wait)
 	}
+}
+
+// refused returns how long a source has to wait whose login was refused. All such sources of a server take turns.
+func (a *answers) refused(s source, f *channels.Failure, now time.Time) time.Duration {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if f.LacksRight() && s.Joined() {
+		a.apart[s.Login] = true
+		return refusedPause * a.m.timing.answers // Sources for each topic replace this one before.
+	}
+	wait := max(a.turns[s.Server()].Sub(now), 0) + refusedPause*a.m.timing.answers
+	a.turns[s.Server()] = now.Add(wait)
+	return wait
 }
 
 // read makes one attempt. A fault in the code of a channel must not end the mailer.
@@ -207,8 +252,16 @@ func (a *answers) handleBundle(ctx context.Context, answer bus.Answer) (reply st
 	return "Acknowledged " + events.Count(acknowledged, "outage") + ". No more reminders.", nil
 }
 
-// failed records that a source can't be read, and reports it if that lasts.
-func (a *answers) failed(id, recipient string, f *channels.Failure, now time.Time) {
+// failed records that a source can't be read, and reports it if that lasts, or won't pass by itself.
+func (a *answers) failed(id string, s source, f *channels.Failure, now time.Time) {
+	if f.LacksRight() && s.Joined() {
+		return // It isn't known yet whose topic it is.
+	}
+	recipient := strings.Join(s.recipients, ", ")
+	remedy := "Check alert.d/" + s.recipients[0] + ", and that this node reaches the service"
+	if f.RefusedLogin() {
+		remedy = "Correct the token in alert.d/" + s.recipients[0] + ", or allow it to read the answers"
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.failing[id].IsZero() {
@@ -216,17 +269,17 @@ func (a *answers) failed(id, recipient string, f *channels.Failure, now time.Tim
 	}
 	since := a.failing[id]
 	a.m.log.Debug().Err(f).Msgf("the answers of %s can't be read; trying again", recipient)
-	if now.Sub(since) < a.m.timing.unanswered {
+	if now.Sub(since) < a.m.timing.unanswered && !f.RefusedLogin() {
 		return
 	}
 	if a.reported[id] == "" {
 		a.m.log.Warn().Err(f).Msgf("the answers of %s can't be read, so its buttons have no effect", recipient)
 	}
-	a.reported[id] = "answers " + strings.ToLower(recipient)
+	a.reported[id] = "answers " + strings.ToLower(s.recipients[0])
 	if a.m.problems.to != nil {
 		a.m.problems.to.Report(a.reported[id], events.Problem{
 			Kind: "channel", Since: since, Text: fmt.Sprintf("The buttons in the messages to %s have no effect, because the answers can't be read: %v", recipient, f),
-			Remedy: "Check alert.d/" + recipient + ", and that this node reaches the service. Until then, acknowledge with `dmonitor ack`",
+			Remedy: remedy + ". Until then, acknowledge with `dmonitor ack`",
 		})
 	}
 }

@@ -207,3 +207,57 @@ func TestOneButtonForAll(t *testing.T) {
 		}
 	}
 }
+
+// TestRefusedReadersWait: ntfy locks out an address after some failed logins, also for notifications. So recipients with the same login
+// share a stream, and those that are refused take turns, seldom.
+func TestRefusedReadersWait(t *testing.T) {
+	t.Parallel()
+	var mu sync.Mutex
+	var failed []time.Time
+	streams := map[string]bool{}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		status := http.StatusOK
+		switch {
+		case strings.HasSuffix(r.URL.Path, "/account"):
+		case !strings.HasPrefix(r.Header.Get("Authorization"), "Bearer good"):
+			status, failed = http.StatusUnauthorized, append(failed, time.Now())
+		case strings.Contains(r.URL.Path, "g-answers"):
+			status = http.StatusForbidden
+		default:
+			streams[r.URL.Path] = true
+		}
+		mu.Unlock()
+		w.WriteHeader(status)
+		if status == http.StatusOK && strings.HasSuffix(r.URL.Path, "/json") {
+			io.WriteString(w, `{"id":"o","event":"open"}`+"\n")
+			w.(http.Flusher).Flush()
+			<-r.Context().Done()
+		}
+	}))
+	t.Cleanup(server.Close)
+	tokens := map[string]string{"a": "dead1", "b": "dead1", "c": "dead2", "d": "good1", "e": "good1", "f": "good2", "g": "good2"}
+	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
+	addRecipients(t, b, "ntfy/a", "ntfy/b", "ntfy/c", "ntfy/d", "ntfy/e", "ntfy/f", "ntfy/g")
+	found := &list{all: map[string]events.Problem{}}
+	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
+		o.Key, o.Problems = func() *key.Ring { return ring }, found
+		o.Settings = func(r events.Recipient) (events.ChannelSettings, error) {
+			name := strings.TrimPrefix(r.Address, "ntfy/")
+			return events.ChannelSettings{URL: server.URL + "/" + name, Values: map[string]string{"token": tokens[name], "answers": name + "-answers"}}, nil
+		}
+	})
+	testkit.Eventually(t, "a refused reader tries again, and the others read", func() bool {
+		mu.Lock()
+		defer mu.Unlock()
+		return len(failed) > 2 && len(streams) >= 2
+	})
+	mu.Lock()
+	defer mu.Unlock()
+	if fmt.Sprint(streams) != "map[/d-answers,e-answers/json:true /f-answers/json:true]" || failed[2].Sub(failed[0]) < 500*time.Millisecond {
+		t.Errorf("the streams are %v, and logins failed at %v", streams, failed)
+	}
+	if p, _ := found.get("answers ntfy/a"); !strings.Contains(p.Text, "ntfy/a, ntfy/b") || !strings.Contains(p.Remedy, "token") {
+		t.Errorf("got %+v", p)
+	}
+}

@@ -61,9 +61,11 @@ func (v *verifier) routes() map[string]route {
 func (v *verifier) verify(ctx context.Context, now time.Time) {
 	next := map[string]time.Time{}
 	refused := map[string]channelState{}
+	wary := map[string]bool{} // servers that have just refused a login: some lock out an address, also for notifications, if it has many
 	for to, way := range v.routes() {
+		server := channels.Server(way.channel, channels.Settings(way.settings))
 		id, key := to+" "+string(way.settings.Reveal()), strings.ToLower(to)
-		if due, known := v.next[id]; known && now.Before(due) {
+		if due := v.next[id]; now.Before(due) || wary[server] {
 			next[id] = due
 			if s := v.m.channels.refusal(key); s != nil {
 				refused[key] = *s
@@ -80,7 +82,7 @@ func (v *verifier) verify(ctx context.Context, now time.Time) {
 		case f.Fault == channels.Temporary: // It says nothing about the settings.
 			next[id] = now.Add(max(refusedLook, f.After))
 		default:
-			next[id] = now.Add(refusedLook)
+			next[id], wary[server] = now.Add(refusedLook), f.RefusedLogin()
 			s := channelState{why: channelFailure(f), since: now, last: now}
 			if before := v.m.channels.refusal(key); before != nil {
 				s.since = before.since

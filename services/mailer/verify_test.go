@@ -71,3 +71,29 @@ func TestAcceptedAfterRefusal(t *testing.T) {
 		t.Error("the refusal is still reported")
 	}
 }
+
+// A server gets one refused login in each round, however many of its recipients have a revoked token. In the end all are found.
+func TestRefusedTokensTakeTurns(t *testing.T) {
+	t.Parallel()
+	var asked atomic.Int32
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		asked.Add(1)
+		w.WriteHeader(http.StatusUnauthorized)
+	}))
+	t.Cleanup(srv.Close)
+	b := newBench(t, "127.0.0.1:1", func(o *Options) {
+		o.Settings = func(events.Recipient) (events.ChannelSettings, error) {
+			return events.ChannelSettings{URL: srv.URL + "/topic", Values: map[string]string{"token": "revoked"}}, nil
+		}
+	})
+	b.minority.catalog.Store(&events.Catalog{Recipients: []events.Recipient{{Address: "ntfy/a"}, {Address: "ntfy/b"}, {Address: "ntfy/c"}}})
+	v := verifier{m: b.Mailer}
+	for round, want := range []int32{1, 2, 3, 3} {
+		if v.verify(t.Context(), time.Now()); asked.Load() != want {
+			t.Fatalf("round %d: asked %d times", round, asked.Load())
+		}
+	}
+	if b.channels.refusal("ntfy/a") == nil || b.channels.refusal("ntfy/b") == nil || b.channels.refusal("ntfy/c") == nil {
+		t.Error("a refusal isn't known")
+	}
+}

@@ -45,8 +45,17 @@ func newCall(v *service, s Settings, n events.Notification) *call {
 	if c.url == "" {
 		c.url = v.url
 	}
+	if v.address != nil {
+		c.url = v.address(c.url)
+	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.IdleConnTimeout = patience
+	transport.OnProxyConnectResponse = func(_ context.Context, _ *url.URL, _ *http.Request, reply *http.Response) error {
+		if reply.StatusCode != http.StatusOK {
+			return proxyError(reply.StatusCode)
+		}
+		return nil
+	}
 	c.client = &http.Client{
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -77,6 +86,9 @@ func (c *call) do(ctx context.Context, r request) (answer, *Failure) {
 	req, err := r.http(ctx)
 	if err != nil { // Its text may contain the URL or a header.
 		return answer{}, &Failure{Fault: Misconfigured, verdict: badSetting, Text: "url and settings make no valid request; correct " + file(c.Notification)}
+	}
+	if agent := c.service.agent; agent != "" {
+		req.Header.Set("User-Agent", agent)
 	}
 	resp, err := c.client.Do(req)
 	if err != nil {

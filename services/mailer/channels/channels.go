@@ -2,9 +2,11 @@ package channels
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -31,8 +33,14 @@ type service struct {
 	manages bool // it is an incident manager: see ManagesIncidents
 	threads bool // one can reply to its messages
 
-	success []string // what a reply has if the service accepted the message: see answer.has; empty: any 2xx will do
-	replies []saying // what its errors mean, if the HTTP status doesn't say it
+	whole bool // a program reads the notification: it is never shortened, nor given up for its text
+
+	address func(string) string // corrects the url; may be nil
+	agent   string              // the User-Agent that it wants; empty: any
+
+	failed  *regexp.Regexp // matches a reply that is no JSON and reports an error, although its status is 2xx; may be nil
+	success []string       // what a reply has if the service accepted the message: see answer.has; empty: any 2xx will do
+	replies []saying       // what its errors mean, if the HTTP status doesn't say it
 	send    func(context.Context, *call) (string, *Failure)
 	answers func(context.Context, *call, *Reader) *Failure // reads answers, see Reader.Read; nil: the service has none
 }
@@ -122,6 +130,11 @@ func (v *service) checkURL(s string) error {
 		return fmt.Errorf("url is missing; want something like %s", v.example)
 	}
 	u, err := url.Parse(s)
+	scheme, _, _ := strings.Cut(s, "://")
+	if slices.Contains(schemes, scheme) && strings.Contains(s, "@") && (err != nil || strings.Contains(u.Fragment, "@")) {
+		return errors.New("url can't be read, probably because of special characters in its user or password; " +
+			"encode them: %23 for #, %25 for %, %2F for /, %3F for ?")
+	}
 	if err != nil || !slices.Contains(schemes, u.Scheme) || u.Hostname() == "" {
 		return fmt.Errorf("url is not an address that begins with %s://; want something like %s", strings.Join(schemes, ":// or "), v.example)
 	}
@@ -148,7 +161,7 @@ func Send(ctx context.Context, channel string, s Settings, n events.Notification
 	c := newCall(&v, trimmed(s), n)
 	defer c.client.CloseIdleConnections()
 	reference, f := v.send(ctx, c)
-	if f != nil && (f.verdict == unreadable || f.verdict == unclear) {
+	if f != nil && !v.whole && (f.verdict == unreadable || f.verdict == unclear) {
 		c.Text, c.titleOnly = "", true
 		reference, f = v.send(ctx, c)
 	}

@@ -10,8 +10,11 @@ import (
 var mattermost = service{
 	example: "https://chat.example.com/hooks/...",
 	success: []string{"=ok"},
-	replies: []saying{{"incoming_webhook.invalid", badAddress, "the webhook was deleted: create another one, and write it to url"}},
-	send:    textWebhook(markdown("\\`*~|[]<", inCharacters, 16000)), // Mattermost splits texts of more than 16383.
+	replies: []saying{
+		{"incoming_webhook.invalid", badAddress, "the webhook was deleted: create another one, and write it to url"},
+		{"incoming_webhook.general", unclear, "check that the webhook still exists, and may post to its channel; Mattermost's log has the reason"},
+	},
+	send: textWebhook(markdown("\\`*~|[]<", inCharacters, 16000)), // Mattermost splits texts of more than 16383.
 }
 
 var rocketchat = service{

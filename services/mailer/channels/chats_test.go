@@ -56,7 +56,7 @@ func mockDiscord(m *inbox) {
 		}
 		return text
 	}
-	m.HandleFunc("POST /api/webhooks/42/"+secret, func(w http.ResponseWriter, r *http.Request) {
+	m.HandleFunc("POST /api/v10/webhooks/42/"+secret, func(w http.ResponseWriter, r *http.Request) {
 		if text := read(w, r); text != "" {
 			id := m.add("", text, "")
 			if r.URL.Query().Get("wait") == "true" {
@@ -66,7 +66,7 @@ func mockDiscord(m *inbox) {
 			}
 		}
 	})
-	m.HandleFunc("PATCH /api/webhooks/42/"+secret+"/messages/{id}", func(w http.ResponseWriter, r *http.Request) {
+	m.HandleFunc("PATCH /api/v10/webhooks/42/"+secret+"/messages/{id}", func(w http.ResponseWriter, r *http.Request) {
 		if text := read(w, r); text != "" && m.edit(r.PathValue("id"), text) {
 			reply(w, http.StatusOK, object{"id": r.PathValue("id")})
 		} else if text != "" {

@@ -38,11 +38,27 @@ type Failure struct { //nolint:errname // It is a result, with its evidence.
 	Text  string        // what happened and, if somebody must correct something, what; one line without secrets
 
 	verdict verdict
-	limited bool // the service has had too many requests
+	status  int // of the reply; 0: there was none, or not by HTTP
 }
 
 // Error returns the text.
 func (f *Failure) Error() string { return f.Text }
+
+// RefusedLogin reports whether the service refused the login, or its rights. Services may lock out whoever repeats that.
+func (f *Failure) RefusedLogin() bool { return f.verdict == badLogin }
+
+// LacksRight reports whether the service knows the login, but doesn't allow it what was requested.
+func (f *Failure) LacksRight() bool { return f.status == http.StatusForbidden }
+
+// proxyError is the status with which a proxy refused a connection.
+type proxyError int
+
+func (e proxyError) Error() string {
+	if e == http.StatusUnauthorized || e == http.StatusProxyAuthRequired {
+		return fmt.Sprintf("the proxy refuses the login (HTTP %d); correct the user and password in HTTPS_PROXY or HTTP_PROXY", int(e))
+	}
+	return fmt.Sprintf("the proxy refuses the connection (HTTP %d); check its rules, or HTTPS_PROXY and NO_PROXY", int(e))
+}
 
 // verdict is what a service's reply means.
 type verdict int
@@ -90,6 +106,9 @@ func (v *service) judge(a answer) (verdict, string) {
 		equal, has := a.has(s)
 		genuine, found = genuine || equal, found || has
 	}
+	if by == accepted && genuine && v.failed != nil && !json.Valid(a.body) && v.failed.Match(a.body) {
+		return later, ""
+	}
 	if by == accepted && genuine || by == later {
 		return by, ""
 	}
@@ -109,8 +128,8 @@ func (v *service) judge(a answer) (verdict, string) {
 	}
 }
 
-// has reports whether a reply is as wanted, and whether it has the wanted field at all. Wanted is "field=value" or "field" for JSON,
-// "=text" for a reply that is only this text, or "!text" for one that doesn't begin with it.
+// has reports whether a reply is as wanted, and whether it has the wanted field at all. Wanted is "field=value" or "field" for JSON
+// or the first object of a list, "=text" for a reply that is only this text, or "!text" for one that doesn't begin with it.
 func (a answer) has(want string) (equal, found bool) {
 	name, value, exact := strings.Cut(want, "=")
 	text := strings.TrimSpace(string(a.body))
@@ -121,24 +140,28 @@ func (a answer) has(want string) (equal, found bool) {
 		return text == value, false
 	}
 	var fields map[string]any
-	a.read(&fields)
+	if list := []map[string]any(nil); !a.read(&fields) && a.read(&list) && len(list) > 0 {
+		fields = list[0]
+	}
 	got, found := fields[name]
 	return found && (!exact || fmt.Sprint(got) == value), found
 }
 
 // failure describes a reply that isn't a success.
 func (c *call) failure(v verdict, todo string, a answer) *Failure {
-	f := &Failure{verdict: v, Fault: Misconfigured, Text: fmt.Sprintf("HTTP %d", a.status)}
+	f := &Failure{verdict: v, status: a.status, Fault: Misconfigured, Text: fmt.Sprintf("HTTP %d", a.status)}
 	if says := c.excerpt(a); says != "" {
 		f.Text += ": " + says
 	}
 	in := " in " + file(c.Notification)
 	switch {
 	case v == later:
-		f.Fault, f.After, f.limited = Temporary, a.wait(), a.status == http.StatusTooManyRequests
+		f.Fault, f.After = Temporary, a.wait()
 	case v == strange:
 		f.Fault, f.Text = Temporary, fmt.Sprintf("HTTP %d, but not a reply of %s; is a proxy or a login page in between?", a.status, c.name())
-	case v == unreadable:
+	case a.status == http.StatusProxyAuthRequired:
+		f.Text = proxyError(a.status).Error()
+	case v == unreadable && !c.service.whole:
 		f.Fault = Refused
 	case a.status/100 == 3:
 		f.Text = fmt.Sprintf("HTTP %d redirects to another address; write the final one to url", a.status) + in
@@ -165,6 +188,7 @@ func (c *call) unanswered(ctx context.Context, err error) *Failure {
 		record  tls.RecordHeaderError
 		dns     *net.DNSError
 		op      *net.OpError
+		proxy   proxyError
 	)
 	f := &Failure{verdict: later}
 	wrong := func(text string) {
@@ -178,10 +202,17 @@ func (c *call) unanswered(ctx context.Context, err error) *Failure {
 		f.Text = "interrupted"
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):
 		f.Text = "no reply in time"
+	case errors.As(err, &proxy):
+		f.Text = proxy.Error()
+	case errors.As(err, &op) && op.Op == "proxyconnect":
+		f.Text = "no connection to the proxy; check HTTPS_PROXY or HTTP_PROXY"
 	case errors.As(err, &host):
 		wrong("the server's certificate is for another name")
 	case errors.As(err, &unknown):
 		wrong("the server's certificate is not signed by an authority that this system trusts")
+		if c.ownURL {
+			f.Text += ", or name the certificate of your own authority in SSL_CERT_FILE"
+		}
 	case errors.As(err, &invalid), errors.As(err, &cert):
 		wrong("the server's certificate is not valid")
 	case errors.As(err, &record), strings.Contains(err.Error(), "server gave HTTP response to HTTPS client"):

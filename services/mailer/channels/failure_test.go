@@ -64,7 +64,7 @@ func TestUnanswered(t *testing.T) {
 		{op(&net.DNSError{Err: "no such host", Name: "hooks.secret.example", IsNotFound: true}), Misconfigured, "name is not in the DNS; correct url in alert.d/webhook/ops"},
 		{op(&net.DNSError{Err: "i/o timeout", Name: "hooks.secret.example", Server: "192.0.2.7:53", IsTimeout: true}), Temporary, "the DNS doesn't answer"},
 		{x509.HostnameError{Host: "hooks.secret.example", Certificate: &x509.Certificate{DNSNames: []string{"x"}}}, Misconfigured, "for another name"},
-		{&tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}, Misconfigured, "not signed by an authority"},
+		{&tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}, Misconfigured, "SSL_CERT_FILE"},
 		{&tls.CertificateVerificationError{Err: x509.CertificateInvalidError{Reason: x509.Expired}}, Misconfigured, "not valid"},
 		{context.DeadlineExceeded, Temporary, "no reply in time"},
 		{io.ErrUnexpectedEOF, Temporary, "no reply: unexpected EOF"},
@@ -106,6 +106,9 @@ func TestPlainServer(t *testing.T) {
 // TestRefusedText: if a service refuses what a plugin printed, people get the title.
 func TestRefusedText(t *testing.T) {
 	each(t, func(t *testing.T, channel string, m *inbox, s Settings) {
+		if channel == "webhook" { // See TestWebhookComesAgain.
+			return
+		}
 		m.trouble = func(w http.ResponseWriter, r *http.Request) bool {
 			data, _ := io.ReadAll(r.Body)
 			r.Body = io.NopCloser(strings.NewReader(string(data)))

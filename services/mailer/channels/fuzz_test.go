@@ -1,6 +1,8 @@
 package channels
 
 import (
+	"io"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -35,6 +37,29 @@ func FuzzReply(f *testing.F) {
 			if got.After < 0 || got.After > maxWait || got.Fault == Refused && means != unreadable {
 				t.Errorf("%s: got %+v", name, got)
 			}
+		}
+	})
+}
+
+// scripted is a connection to a broker that sends some bytes, whatever it gets.
+type scripted struct {
+	net.Conn
+	from io.Reader
+}
+
+func (s scripted) Read(p []byte) (int, error) { return s.from.Read(p) }
+func (scripted) Write(p []byte) (int, error)  { return len(p), nil }
+
+// FuzzBroker: whatever a broker sends, a message counts as delivered only after a welcome and a confirmation.
+func FuzzBroker(f *testing.F) {
+	for _, s := range []string{"\x20\x03\x00\x00\x00\x40\x02\x00\x01", "\x20\x03\x00\x00\x00\xe0\x00", "\x20\x03\x00\x00\x00\x40\x01\x00", "\x20\xff\xff\xff\x7f"} {
+		f.Add(s)
+	}
+	f.Fuzz(func(t *testing.T, sent string) {
+		c := newCall(&mqtt, trials["mqtt"].settings, opened("mqtt"))
+		refused, err := c.publish5(scripted{from: strings.NewReader(sent)}, []byte("{}"))
+		if refused == nil && err == nil && (sent[0] != mqttConnack || !strings.Contains(sent, "\x40") || !strings.Contains(sent, "\x00\x01")) {
+			t.Errorf("%q counts as delivered", sent)
 		}
 	})
 }

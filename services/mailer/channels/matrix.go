@@ -20,7 +20,7 @@ var matrix = service{
 	success: []string{"event_id"},
 	replies: []saying{
 		{"M_FORBIDDEN", badSetting, "invite the account to the room, and accept"},
-		{"M_UNKNOWN_TOKEN", badLogin, ""},
+		{"M_UNKNOWN_TOKEN", badLogin, "correct token: it has to be a token that lasts, not that of a session in a chat program"},
 		{"M_MISSING_TOKEN", badLogin, ""},
 		{"M_LIMIT_EXCEEDED", later, ""},
 		{"M_TOO_LARGE", unreadable, ""},

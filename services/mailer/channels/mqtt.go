@@ -15,8 +15,10 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// mqtt publishes the notification as JSON, like webhook, and waits until the broker has it (quality of service 1).
+// mqtt publishes the notification as JSON, like webhook, and waits until the broker has it (quality of service 1). It tries MQTT 5
+// first: in 3.1.1 a broker confirms even a message that it drops.
 var mqtt = service{
+	whole:   true,
 	schemes: []string{"mqtts", "mqtt"},
 	example: "mqtts://user:password@mqtt.example.com",
 	keys:    []key{{"topic", true, "where to publish, such as dmonitor/outages"}},
@@ -33,19 +35,30 @@ var mqtt = service{
 		if f != nil {
 			return "", f
 		}
-		conn, err := c.dialMQTT(ctx)
-		if err != nil {
-			return "", c.unanswered(ctx, err)
+		refused, err := c.converse(ctx, c.publish5, payload)
+		if errors.Is(err, errOlderBroker) && ctx.Err() == nil {
+			refused, err = c.converse(ctx, c.publish, payload)
 		}
-		defer conn.Close()
-		defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
-		refused, err := c.publish(conn, payload)
 		if err != nil {
 			return "", c.unanswered(ctx, err)
 		}
 		return "", refused
 	},
 }
+
+// converse publishes on a connection of its own.
+func (c *call) converse(ctx context.Context, publish func(net.Conn, []byte) (*Failure, error), payload []byte) (*Failure, error) {
+	conn, err := c.dialMQTT(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
+	return publish(conn, payload)
+}
+
+// mqttClient names this client. Every broker accepts 23 characters.
+func (c *call) mqttClient() string { return "dm" + events.Cut(c.ID, 20) }
 
 func (c *call) dialMQTT(ctx context.Context) (net.Conn, error) {
 	u, err := url.Parse(c.url)
@@ -61,11 +74,11 @@ func (c *call) dialMQTT(ctx context.Context) (net.Conn, error) {
 // maxPacket limits what is read of a broker: its replies have four bytes.
 const maxPacket = 64
 
-// publish has the conversation with the broker. It returns a failure if the broker refuses the login.
+// publish has the conversation with the broker in MQTT 3.1.1. It returns a failure if the broker refuses the login.
 func (c *call) publish(conn net.Conn, payload []byte) (*Failure, error) {
 	connect := packets.NewControlPacket(packets.Connect).(*packets.ConnectPacket)
 	connect.ProtocolName, connect.ProtocolVersion, connect.CleanSession, connect.Keepalive = "MQTT", 4, true, 60
-	connect.ClientIdentifier = "dm" + events.Cut(c.ID, 20) // Every broker accepts 23 characters.
+	connect.ClientIdentifier = c.mqttClient()
 	if u, err := url.Parse(c.url); err == nil && u.User != nil {
 		password, has := u.User.Password()
 		connect.UsernameFlag, connect.Username, connect.PasswordFlag, connect.Password = true, u.User.Username(), has, []byte(password)
@@ -100,5 +113,6 @@ func (c *call) publish(conn net.Conn, payload []byte) (*Failure, error) {
 	if ack, ok := reply.(*packets.PubackPacket); !ok || ack.MessageID != publish.MessageID {
 		return nil, errors.New("the broker did not confirm the message")
 	}
-	return nil, packets.NewControlPacket(packets.Disconnect).Write(conn)
+	_ = packets.NewControlPacket(packets.Disconnect).Write(conn) // The broker has the message.
+	return nil, nil
 }

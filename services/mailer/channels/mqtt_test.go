@@ -13,8 +13,17 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// broker accepts one connection, and passes it to a function. It returns the settings for it.
+// broker is one that only knows MQTT 3.1.1. It refuses the first connection for its version, and passes the second to a function.
 func broker(t *testing.T, serve func(conn net.Conn)) Settings {
+	t.Helper()
+	return listen(t, func(conn net.Conn) {
+		conn.Read(make([]byte, 1000))
+		conn.Write([]byte{0x20, 2, 0, packets.ErrRefusedBadProtocolVersion})
+	}, serve)
+}
+
+// listen passes a connection to each function in turn. It returns the settings for them.
+func listen(t *testing.T, serve ...func(conn net.Conn)) Settings {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -23,9 +32,11 @@ func broker(t *testing.T, serve func(conn net.Conn)) Settings {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		if conn, err := l.Accept(); err == nil {
-			defer conn.Close()
-			serve(conn)
+		for _, serve := range serve {
+			if conn, err := l.Accept(); err == nil {
+				serve(conn)
+				conn.Close()
+			}
 		}
 	}()
 	t.Cleanup(func() { l.Close(); <-done })
@@ -100,5 +111,39 @@ func TestMQTTFailures(t *testing.T) {
 				t.Errorf("got %+v", f)
 			}
 		})
+	}
+}
+
+// TestMQTT5: only this version can say that the broker has dropped a message.
+func TestMQTT5(t *testing.T) {
+	const welcome = "\x20\x03\x00\x00\x00"
+	for name, c := range map[string]struct {
+		replies []string
+		want    string
+	}{
+		"accepted":          {[]string{welcome, "\x40\x02\x00\x01"}, ""},
+		"nobody subscribes": {[]string{welcome, "\x40\x03\x00\x01\x10"}, ""},
+		"topic not allowed": {[]string{welcome, "\x40\x03\x00\x01\x87"}, "access list"},
+		"thrown out":        {[]string{welcome, "\xe0\x01\x87"}, "access list"},
+		"over the quota":    {[]string{welcome, "\x40\x03\x00\x01\x97"}, "0x97"},
+		"another message":   {[]string{welcome, "\x40\x02\x00\x02"}, "did not confirm"},
+		"wrong password":    {[]string{"\x20\x03\x00\x86\x00"}, "correct url"},
+	} {
+		s := listen(t, func(conn net.Conn) {
+			for i, reply := range c.replies {
+				got := make([]byte, 10000)
+				if conn.Read(got); i == 0 && !strings.Contains(string(got), "MQTT\x05") {
+					return
+				}
+				conn.Write([]byte(reply))
+			}
+			conn.Read(make([]byte, 10))
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		_, f := Send(ctx, "mqtt", s, opened("mqtt"))
+		cancel()
+		if (f == nil) != (c.want == "") || f != nil && !strings.Contains(f.Text, c.want) {
+			t.Errorf("%s: got %+v", name, f)
+		}
 	}
 }

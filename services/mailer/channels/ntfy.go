@@ -36,6 +36,7 @@ var ntfy = service{
 		return nil
 	},
 	success: []string{"id"},
+	replies: []saying{{`"code":40301`, badLogin, "correct token, or give its user the right to the topic with `ntfy access`"}},
 	send:    sendNtfy,
 	answers: readNtfy,
 }
@@ -111,6 +112,9 @@ func (c *call) ntfyActions() (all []object) {
 // ntfySilence is how long a server may say nothing. It sends a sign of life every 45 seconds, unless it is configured otherwise.
 const ntfySilence = 3 * time.Minute
 
+// ntfyShort is how long a stream must last to count as one. Each request uses up a quota that notifications need.
+const ntfyShort = 20 * time.Second
+
 // withoutLogin removes a user and a password from an address.
 func withoutLogin(address string) string {
 	u, err := url.Parse(address)
@@ -127,10 +131,11 @@ func (c *call) ntfyAnswers() string {
 	return server + c.values[keyAnswers]
 }
 
-// readNtfy reads the topic with the answers. The server keeps them for some hours, so none is lost while nobody reads.
+// readNtfy reads the topics with the answers. The server keeps them for some hours, so none is lost while nobody reads.
 func readNtfy(ctx context.Context, c *call, r *Reader) *Failure {
-	to := c.ntfyAnswers() + "/json?since=" + cmp.Or(r.next, "all")
-	return c.lines(ctx, request{method: http.MethodGet, url: to, header: c.bearer()}, ntfySilence, func(line []byte) *Failure {
+	c.values[keyAnswers] = strings.Join(r.topics, ",")
+	to, began := c.ntfyAnswers()+"/json?since="+cmp.Or(r.next, "all"), time.Now()
+	f := c.lines(ctx, request{method: http.MethodGet, url: to, header: c.bearer()}, ntfySilence, func(line []byte) *Failure {
 		var m struct {
 			ID, Event, Message string
 			Time               int64
@@ -148,4 +153,8 @@ func readNtfy(ctx context.Context, c *call, r *Reader) *Failure {
 		r.next = m.ID
 		return nil
 	})
+	if f == nil && ctx.Err() == nil && time.Since(began) < ntfyShort {
+		return &Failure{verdict: later, Text: "the server ended the stream at once; does a proxy allow long replies?"}
+	}
+	return f
 }

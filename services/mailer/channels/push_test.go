@@ -94,7 +94,7 @@ func mockSignal(m *inbox) {
 			Number, Message string
 			Recipients      []string
 		}](m.t, r)
-		if in.Number != "+4915112345678" || len(in.Recipients) != 2 || in.Recipients[1] != "group."+secret || in.Message == "" || len(in.Message) > 2000 {
+		if in.Number != "+4915112345678" || len(in.Recipients) != 1 || in.Message == "" || len(in.Message) > 2000 {
 			reply(w, http.StatusBadRequest, object{"error": "Couldn't process request"})
 			return
 		}

@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"context"
 	"io"
+	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,6 +26,8 @@ type Answer struct {
 type Reader struct {
 	// Source identifies where the answers come from. Recipients with the same source need only one Reader. It contains secrets.
 	Source string
+	// Login is like Source, but the same for readers that can be joined: they differ at most in their topic.
+	Login string
 	// Works is called whenever the service can be read.
 	Works func()
 	// Handle is called for each answer. It returns what the person shall read, if the service can show it, or an error if the answer must be
@@ -32,7 +36,8 @@ type Reader struct {
 
 	channel, recipient string
 	settings           Settings
-	next               string // where to continue
+	topics             []string // the values of keyAnswers, sorted
+	next               string   // where to continue
 }
 
 // NewReader returns a reader for a recipient; nil if its settings don't ask for one, or are wrong.
@@ -42,13 +47,33 @@ func NewReader(channel, recipient string, s Settings) *Reader {
 	if to := s.Values[keyAnswers]; !ok || v.answers == nil || to == "" || to == "no" || Validate(channel, s) != nil {
 		return nil
 	}
-	return &Reader{Source: strings.Join([]string{channel, s.URL, s.Values["token"], s.Values[keyAnswers]}, " "), channel: channel, recipient: recipient, settings: s}
+	server := s.URL
+	if channel == "ntfy" {
+		server, _ = path.Split(strings.TrimRight(s.URL, "/"))
+	}
+	login := strings.Join([]string{channel, server, s.Values["token"]}, " ")
+	return &Reader{
+		Source: login + " " + s.Values[keyAnswers], Login: login, channel: channel, recipient: recipient, settings: s, topics: []string{s.Values[keyAnswers]},
+	}
 }
+
+// Join makes a reader read the answers of another one with the same Login, too, in the same stream. Call it before Read. The service
+// refuses the whole stream if the login may not read one of its topics.
+func (r *Reader) Join(other *Reader) {
+	r.topics = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.topics, other.topics))))
+	r.Source = r.Login + " " + strings.Join(r.topics, ",")
+}
+
+// Joined reports whether the reader has several topics.
+func (r *Reader) Joined() bool { return len(r.topics) > 1 }
+
+// Server is the function Server for the reader's recipient.
+func (r *Reader) Server() string { return Server(r.channel, r.settings) }
 
 // Read reads answers until the service ends the connection, ctx ends or something fails. Then call it again: it continues where it was.
 func (r *Reader) Read(ctx context.Context) *Failure {
 	v := services()[r.channel]
-	c := newCall(&v, r.settings, events.Notification{Recipient: r.recipient})
+	c := newCall(&v, trimmed(r.settings), events.Notification{Recipient: r.recipient})
 	defer c.client.CloseIdleConnections()
 	return v.answers(ctx, c, r)
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"maps"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -100,7 +101,7 @@ func (s step) make(ctx context.Context, paused *atomic.Pointer[Failure]) *Failur
 		return f
 	}
 	f := s.do(ctx)
-	if f != nil && f.limited {
+	if f != nil && f.status == http.StatusTooManyRequests {
 		paused.Store(f)
 	}
 	return f

@@ -2,13 +2,15 @@ package channels
 
 import (
 	"context"
+	"regexp"
 	"strings"
 )
 
 // teams posts an adaptive card through a workflow. Its texts are no Markdown, so they need no escaping.
 var teams = service{
 	example: "https://...powerplatform.com/.../workflows/...",
-	success: []string{"!<"}, // A workflow may reply anything, but no page.
+	success: []string{"!<"},                                        // A workflow may reply anything, but no page.
+	failed:  regexp.MustCompile(`(?i)fail|error|invalid|required`), // Connectors, which came before workflows, do that.
 	replies: []saying{
 		{"TriggerIsNotEnabled", badAddress, "the workflow is turned off: turn it on"},
 		{"WorkflowNotFound", badAddress, "the workflow was deleted: create another one, and write its address to url"},

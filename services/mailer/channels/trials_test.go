@@ -40,7 +40,7 @@ var trials = map[string]trial{
 	"pushbullet": {settings: Settings{URL: "BASE", Values: map[string]string{"token": "o." + secret}}, mock: mockPushbullet},
 	"pushover":   {settings: Settings{URL: "BASE", Values: map[string]string{"token": "a" + secret, "user": "u" + secret}}, mock: mockPushover},
 	"rocketchat": {settings: Settings{URL: "BASE/hooks/id/" + secret}, mock: mockRocketChat},
-	"signal":     {settings: Settings{URL: "BASE", Values: map[string]string{"from": "+4915112345678", "to": "+4915187654321, group." + secret}}, mock: mockSignal},
+	"signal":     {settings: Settings{URL: "BASE", Values: map[string]string{"from": "+4915112345678", "to": "+4915187654321" + secret}}, mock: mockSignal},
 	"slack":      {settings: Settings{URL: "BASE/api", Values: map[string]string{"token": "xoxb-" + secret, "channel": "C0123456789"}}, mock: mockSlack, edits: true, replies: true},
 	"teams":      {settings: Settings{URL: "BASE/workflows/9/triggers/manual/paths/invoke?sig=" + secret}, mock: mockTeams},
 	"telegram":   {settings: Settings{URL: "BASE", Values: map[string]string{"token": "123456:" + secret, "chat": "-1001234567890"}}, mock: mockTelegram, edits: true, replies: true},

@@ -54,3 +54,22 @@ func TestSendWithWrongSettings(t *testing.T) {
 		t.Errorf("got %+v", f)
 	}
 }
+
+func TestNotes(t *testing.T) {
+	token := map[string]string{"token": "t"}
+	for _, c := range []struct {
+		channel string
+		s       Settings
+		want    string
+	}{
+		{"teams", Settings{URL: "https://acme.webhook.office.com/webhookb2/a@b/IncomingWebhook/c"}, "retired"},
+		{"teams", Settings{URL: "https://prod-00.westeurope.logic.azure.com:443/workflows/1"}, "retired"},
+		{"teams", Settings{URL: "https://a.environment.api.powerplatform.com/workflows/1"}, ""},
+		{"ntfy", Settings{URL: "https://u:p@ntfy.example.com/t", Values: token}, "are not sent"},
+		{"gotify", Settings{URL: "https://u:p@gotify.example.com", Values: token}, ""},
+	} {
+		if got := strings.Join(Notes(c.channel, c.s), ""); !strings.Contains(got, c.want) || (got == "") != (c.want == "") || Validate(c.channel, c.s) != nil {
+			t.Errorf("%s: got %q, want %q", c.s.URL, got, c.want)
+		}
+	}
+}

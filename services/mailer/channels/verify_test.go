@@ -20,7 +20,7 @@ func TestVerify(t *testing.T) {
 		yes, no  string
 		noStatus int
 	}{
-		"discord":    {"/api/webhooks/1/s3cret?thread_id=5", nil, "GET /api/webhooks/1/s3cret", `{"id":"1"}`, `{"message":"Unknown Webhook","code":10015}`, 404},
+		"discord":    {"/api/webhooks/1/s3cret?thread_id=5", nil, "GET /api/v10/webhooks/1/s3cret", `{"id":"1"}`, `{"message":"Unknown Webhook","code":10015}`, 404},
 		"matrix":     {"", map[string]string{"token": "s3cret", "room": "!a:b"}, "GET /_matrix/client/v3/account/whoami Bearer s3cret", `{"user_id":"@a:b"}`, `{"errcode":"M_UNKNOWN_TOKEN"}`, 401},
 		"ntfy":       {"/sub/topic", map[string]string{"token": "s3cret"}, "GET /sub/v1/account Bearer s3cret", `{"username":"a"}`, `{"code":40101,"error":"unauthorized"}`, 401},
 		"pushbullet": {"", map[string]string{"token": "s3cret"}, "GET /v2/users/me s3cret", `{"iden":"a"}`, `{"error":{"message":"Access token is missing or invalid."}}`, 401},

@@ -4,9 +4,12 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/hex"
 	"errors"
+	"strconv"
 	"strings"
+	"time"
 
 	"golang.org/x/net/http/httpguts"
 
@@ -17,8 +20,9 @@ import (
 // the reply is JSON with the field "reference", such as the number of a ticket, later notifications have it as "previous".
 var webhook = service{
 	example: "https://tickets.example.com/dmonitor",
+	whole:   true,
 	keys: []key{
-		{name: "secret", meaning: "signs the body: header X-Hub-Signature-256"},
+		{name: "secret", meaning: "signs the body: headers webhook-signature and X-Hub-Signature-256"},
 		{name: "token", meaning: "sent as Authorization: Bearer TOKEN"},
 		{name: "header", meaning: "another header, such as X-Api-Key: KEY"},
 	},
@@ -43,14 +47,14 @@ func sendWebhook(ctx context.Context, c *call) (string, *Failure) {
 	}
 	header := map[string]string{
 		"ce-specversion": "1.0", "ce-id": c.ID, "ce-type": "org.dmonitor.notification." + c.Kind, "ce-source": "dmonitor",
+		"webhook-id": c.ID, "webhook-timestamp": strconv.FormatInt(time.Now().Unix(), 10),
 	}
 	if c.Host != "" {
 		header["ce-subject"] = c.Host + "/" + c.Test
 	}
 	if secret := c.values["secret"]; secret != "" {
-		mac := hmac.New(sha256.New, []byte(secret))
-		mac.Write(body)
-		header["X-Hub-Signature-256"] = "sha256=" + hex.EncodeToString(mac.Sum(nil))
+		header["X-Hub-Signature-256"] = "sha256=" + hex.EncodeToString(sign([]byte(secret), "", body))
+		header["webhook-signature"] = "v1," + base64.StdEncoding.EncodeToString(sign(standardKey(secret), c.ID+"."+header["webhook-timestamp"]+".", body))
 	}
 	if t := c.values["token"]; t != "" {
 		header["Authorization"] = "Bearer " + t
@@ -65,4 +69,23 @@ func sendWebhook(ctx context.Context, c *call) (string, *Failure) {
 	var says struct{ Reference string }
 	a.read(&says)
 	return oneLine(events.CleanText(says.Reference, maxReference)), nil
+}
+
+// sign returns the HMAC of a body with a text before it.
+func sign(key []byte, before string, body []byte) []byte {
+	mac := hmac.New(sha256.New, key)
+	mac.Write([]byte(before))
+	mac.Write(body)
+	return mac.Sum(nil)
+}
+
+// standardKey returns the key of a secret by the convention of Standard Webhooks, which writes it as whsec_ and base 64. Any other secret is
+// its own key.
+func standardKey(secret string) []byte {
+	if encoded, ok := strings.CutPrefix(secret, "whsec_"); ok {
+		if key, err := base64.StdEncoding.DecodeString(encoded); err == nil {
+			return key
+		}
+	}
+	return []byte(secret)
 }

@@ -1,0 +1,97 @@
+package channels
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+)
+
+// twilio sends the title alone, because every further part of an SMS costs as much as the first.
+var twilio = service{
+	url:     "https://api.twilio.com",
+	example: "https://api.twilio.com",
+	keys: []key{
+		{"account", true, "the account SID (AC...), from the console"},
+		{"token", true, "the auth token, from the console"},
+		{"from", true, "your Twilio number, such as +15005550006, or the SID of a messaging service (MG...)"},
+		{"to", true, "the number that gets the SMS, such as +491701234567"},
+	},
+	check: func(s Settings) error {
+		if f := s.Values["from"]; !strings.HasPrefix(f, "MG") && f != "" && strings.Trim(f, "0123456789") == "" && len(f) > 6 {
+			return errors.New("settings: from lacks the + and the country")
+		}
+		return startsWith(s, "to", "+", "a number with the country, such as +491701234567")
+	},
+	success: []string{"sid"},
+	replies: []saying{
+		{`"code":20003`, badLogin, ""},
+		{`"code":21211`, badSetting, "the number in to is not valid: correct it"},
+		{`"code":21610`, badSetting, "the number has unsubscribed: send START from it"},
+		{`"code":21608`, badSetting, "a trial account only sends to verified numbers"},
+		{`"code":21408`, badSetting, "allow SMS to this country in the console"},
+		{`"code":21611`, later, ""}, // The queue is full.
+		{`"code":21617`, unreadable, ""},
+	},
+	send: func(ctx context.Context, c *call) (string, *Failure) {
+		from := "From"
+		if strings.HasPrefix(c.values["from"], "MG") {
+			from = "MessagingServiceSid"
+		}
+		to := c.at("2010-04-01/Accounts/" + c.values["account"] + "/Messages.json")
+		a, f := c.do(ctx, request{url: to, header: basic(c.values["account"], c.values["token"]), body: form(
+			"To", c.values["to"], from, c.values["from"], "Body", fit(cheap.Replace(c.Title), 300, inCharacters, asIs),
+		)})
+		if f == nil && c.Kind == "test" {
+			f = c.awaitSMS(ctx, a)
+		}
+		return "", f
+	},
+}
+
+// cheap replaces characters that more than halve how much fits into one SMS.
+var cheap = strings.NewReplacer("–", "-", "…", "...")
+
+// How long a test waits for the end of an SMS, and how often it asks.
+const (
+	smsWait  = 20 * time.Second
+	smsAgain = time.Second
+)
+
+// awaitSMS asks what became of an SMS that Twilio has accepted. Not every carrier confirms a delivery, so in the end "sent" is enough.
+func (c *call) awaitSMS(ctx context.Context, created answer) *Failure {
+	ctx, cancel := context.WithTimeout(ctx, smsWait)
+	defer cancel()
+	var sms struct {
+		SID, Status string
+		Code        int `json:"error_code"`
+	}
+	created.read(&sms)
+	to := c.at("2010-04-01/Accounts/" + c.values["account"] + "/Messages/" + url.PathEscape(sms.SID) + ".json")
+	for ctx.Err() == nil {
+		a, f := c.do(ctx, request{method: http.MethodGet, url: to, header: basic(c.values["account"], c.values["token"])})
+		if f == nil {
+			a.read(&sms)
+		} else if f.Fault != Temporary {
+			return nil // It can't be found out, and the SMS was accepted.
+		}
+		switch sms.Status {
+		case "delivered", "read":
+			return nil
+		case "failed", "undelivered", "canceled":
+			return &Failure{Fault: Misconfigured, verdict: badSetting, Text: fmt.Sprintf(
+				"Twilio accepted the SMS, but could not deliver it (error %d); see its console, and check from and to in %s", sms.Code, file(c.Notification))}
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(smsAgain):
+		}
+	}
+	if sms.Status == "sent" {
+		return nil
+	}
+	return &Failure{verdict: later, Text: "Twilio accepted the SMS, but it is still " + c.clean(sms.Status) + "; it may arrive later"}
+}
