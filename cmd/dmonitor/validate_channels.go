@@ -68,3 +68,14 @@ func installedChannels(dirs []string) (names []string) {
 	}
 	return names
 }
+
+// notesOnChannels lists settings of channels that are valid, but probably don't work as intended.
+func notesOnChannels(s confdir.Snapshot) (notes []string) {
+	for _, r := range s.Recipients {
+		channel, _ := events.ChannelOf(r.Address)
+		for _, note := range channels.Notes(channel, channels.Settings(s.Settings[r.Address])) {
+			notes = append(notes, path.Join(confdir.AlertDir, r.Address)+": "+note)
+		}
+	}
+	return notes
+}
