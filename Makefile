@@ -108,8 +108,8 @@ test-compose: ## the containers: an outage, its mail, and the same with one node
 	$(GO) test -tags compose -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/compose
 
 .PHONY: test-mta
-test-mta: ## mail through a real mail server (Exim, downloaded, not installed)
-	$(GO) test -tags mta -count=1 -v -timeout 9m $(TESTFLAGS) ./tests/mta
+test-mta: ## mail through a real mail server (Exim), and MQTT through a real broker (Mosquitto); downloaded, not installed
+	$(GO) test -tags mta -count=1 -v -timeout 9m $(TESTFLAGS) ./tests/mta ./tests/channels
 
 .PHONY: test-browser
 test-browser: ## the page in a real browser (Chromium), while nodes are killed; pictures in tests/browser/artefacts
