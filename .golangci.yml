@@ -69,6 +69,11 @@ linters:
             - {pkg: log, desc: a pure package returns its reasons}
             - {pkg: math/rand, desc: a pure package leaves nothing to chance}
             - {pkg: crypto/rand, desc: a pure package leaves nothing to chance}
+        outbox:
+          files: ["**/services/mailer/outbox/**", "!$test"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/dmonitor/dmonitor/pkg/bus, desc: the state machine returns effects and does no I/O}
         server:
           files: ["!**/pkg/bus/embed/**", "!**/tests/**", "!$test"]
           list-mode: lax

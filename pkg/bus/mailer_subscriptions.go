@@ -16,6 +16,8 @@ type Hearing struct {
 	ToldAsk     func(events.ToldAsk)     // from mailers, this one included
 	Committed   func(about string)       // an event was committed: its public subject
 	Outage      func(events.Outage)      // a committed event, after Committed
+	Event       func(Committed)          // the same with its place in the log, if set; then Committed and Outage may be nil
+	Trouble     func(CommittedTrouble)   // likewise, for a trouble
 	Remark      func(events.Remark)      // what was done about notifying people, after it was stored
 	Silence     func(events.Silence)     // a new or changed one, after it was stored
 	Again       func()                   // messages may have been missed; see OnReconnect
@@ -30,6 +32,9 @@ func (b *Bus) Hear(h Hearing) (stop func(), err error) {
 		func() (*Subscription, error) { return Subscribe(b, events.AllTold, h.Told) },
 		func() (*Subscription, error) { return Subscribe(b, events.AllToldAsk, h.ToldAsk) },
 		func() (*Subscription, error) {
+			if h.Event != nil {
+				return b.SubscribeOutages(h.Event)
+			}
 			return b.SubscribeOutages(func(c Committed) {
 				h.Committed(events.OutageSubject(c.Event, c.Check))
 				h.Outage(c.Outage)
@@ -38,6 +43,9 @@ func (b *Bus) Hear(h Hearing) (stop func(), err error) {
 		func() (*Subscription, error) { return b.SubscribeRemarks(h.Remark) },
 		func() (*Subscription, error) { return b.SubscribeSilences(h.Silence) },
 		func() (*Subscription, error) {
+			if h.Trouble != nil {
+				return b.SubscribeTroubles(h.Trouble)
+			}
 			return b.SubscribeTroubles(func(c CommittedTrouble) { h.Committed(events.TroubleSubject(c.Event, c.TroubleKey)) })
 		},
 	)

@@ -26,17 +26,23 @@ const channelVersion = 3
 // bulletinVersion is the version of messages about bulletins. Nodes that don't know them would drop a notice that has no event.
 const bulletinVersion = 4
 
-// correctionVersion is the version of messages about corrections. Nodes that don't know them expect another id in the notice.
-const correctionVersion = 5
+// incidentVersion is the version of a notice that acknowledges an incident, or that names or ends that of a bulletin. Older nodes would
+// open an incident for it, and never end that one. It is also that of a correction, in which they expect another id.
+const incidentVersion = 5
+
+// isOfIncidentVersion reports whether the notice needs incidentVersion.
+func (n *Notice) isOfIncidentVersion() bool {
+	return n.Corrects != "" || n.Remark != nil && n.Remark.Kind == Acknowledged || n.Bulletin != nil && (n.Bulletin.Ends || n.Bulletin.Incident != "")
+}
 
 // versionFor returns the version that a message must have.
 func versionFor(m Message) int {
-	to, remark, queued, bulletin, corrects := "", false, false, false, false
+	to, remark, queued, bulletin, incident := "", false, false, false, false
 	switch m := m.(type) {
 	case *Notice:
-		to, remark, bulletin, corrects = m.Recipient, m.Remark != nil, m.Bulletin != nil, m.Corrects != ""
+		to, remark, bulletin, incident = m.Recipient, m.Remark != nil, m.Bulletin != nil, m.isOfIncidentVersion()
 	case *Waiting:
-		to, bulletin, corrects = m.Notice.Recipient, m.Notice.Bulletin != nil, m.Notice.Corrects != ""
+		to, bulletin, incident = m.Notice.Recipient, m.Notice.Bulletin != nil, m.Notice.isOfIncidentVersion()
 	case *Delivery:
 		to, bulletin = m.Recipient, m.Bulletin != ""
 	case *Told:
@@ -46,8 +52,8 @@ func versionFor(m Message) int {
 		}
 	}
 	switch {
-	case corrects:
-		return correctionVersion
+	case incident:
+		return incidentVersion
 	case bulletin:
 		return bulletinVersion
 	case isChannel(to), queued:

@@ -182,3 +182,82 @@ func TestAnswerWithoutMajority(t *testing.T) {
 		}
 	}
 }
+
+// TestOneButtonForAll: the button of a message about 200 outages fits Telegram, and acknowledges exactly these.
+func TestOneButtonForAll(t *testing.T) {
+	t.Parallel()
+	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
+	m := newBench(t, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } }).Mailer
+	m.bus, m.timing.courtesy, m.timing.call = b, time.Minute, time.Minute
+	var notices []events.Notice
+	now := time.Now()
+	for i := range 201 {
+		o := outageOf(events.Check{Host: fmt.Sprintf("h%d.example.com", i/3), Test: fmt.Sprint("t", i%3)}, "r1", events.Opened, now, now)
+		commit(t, b, o, 0)
+		notices = append(notices, events.Notice{Recipient: "telegram/ops", Outage: o})
+	}
+	token := m.answerToken(notices[:200]...)
+	reply, err := newAnswers(m).handle(t.Context(), []string{"telegram/ops"}, channels.Answer{Token: token, Time: time.Now()})
+	if len(token) > key.MaxAnswer || err != nil || !strings.HasPrefix(reply, "Acknowledged 200 outages") {
+		t.Fatalf("%q: got %q, %v", token, reply, err)
+	}
+	for i, want := range map[int]string{0: "telegram/ops", 199: "telegram/ops", 200: ""} {
+		if by := acknowledgedBy(t, b, notices[i].Outage); by != want {
+			t.Errorf("outage %d is acknowledged by %q", i, by)
+		}
+	}
+}
+
+// TestRefusedReadersWait: ntfy locks out an address after some failed logins, also for notifications. So recipients with the same login
+// share a stream, and those that are refused take turns, seldom.
+func TestRefusedReadersWait(t *testing.T) {
+	t.Parallel()
+	var mu sync.Mutex
+	var failed []time.Time
+	streams := map[string]bool{}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		status := http.StatusOK
+		switch {
+		case strings.HasSuffix(r.URL.Path, "/account"):
+		case !strings.HasPrefix(r.Header.Get("Authorization"), "Bearer good"):
+			status, failed = http.StatusUnauthorized, append(failed, time.Now())
+		case strings.Contains(r.URL.Path, "g-answers"):
+			status = http.StatusForbidden
+		default:
+			streams[r.URL.Path] = true
+		}
+		mu.Unlock()
+		w.WriteHeader(status)
+		if status == http.StatusOK && strings.HasSuffix(r.URL.Path, "/json") {
+			io.WriteString(w, `{"id":"o","event":"open"}`+"\n")
+			w.(http.Flusher).Flush()
+			<-r.Context().Done()
+		}
+	}))
+	t.Cleanup(server.Close)
+	tokens := map[string]string{"a": "dead1", "b": "dead1", "c": "dead2", "d": "good1", "e": "good1", "f": "good2", "g": "good2"}
+	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
+	addRecipients(t, b, "ntfy/a", "ntfy/b", "ntfy/c", "ntfy/d", "ntfy/e", "ntfy/f", "ntfy/g")
+	found := &list{all: map[string]events.Problem{}}
+	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
+		o.Key, o.Problems = func() *key.Ring { return ring }, found
+		o.Settings = func(r events.Recipient) (events.ChannelSettings, error) {
+			name := strings.TrimPrefix(r.Address, "ntfy/")
+			return events.ChannelSettings{URL: server.URL + "/" + name, Values: map[string]string{"token": tokens[name], "answers": name + "-answers"}}, nil
+		}
+	})
+	testkit.Eventually(t, "a refused reader tries again, and the others read", func() bool {
+		mu.Lock()
+		defer mu.Unlock()
+		return len(failed) > 2 && len(streams) >= 2
+	})
+	mu.Lock()
+	defer mu.Unlock()
+	if fmt.Sprint(streams) != "map[/d-answers,e-answers/json:true /f-answers/json:true]" || failed[2].Sub(failed[0]) < 500*time.Millisecond {
+		t.Errorf("the streams are %v, and logins failed at %v", streams, failed)
+	}
+	if p, _ := found.get("answers ntfy/a"); !strings.Contains(p.Text, "ntfy/a, ntfy/b") || !strings.Contains(p.Remedy, "token") {
+		t.Errorf("got %+v", p)
+	}
+}

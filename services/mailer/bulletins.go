@@ -3,12 +3,11 @@ package mailer
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
-	"github.com/dmonitor/dmonitor/services/mailer/backlog"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // A bulletin is a text for somebody that is about neither an outage nor a trouble, such as a digest or a report. Every mailer runs all
@@ -35,7 +34,7 @@ const bulletinPause = time.Second
 func (m *Mailer) runBulletins(ctx context.Context) error {
 	due := map[string]time.Time{}
 	for ctx.Err() == nil {
-		c := m.minority.catalog.Load()
+		c := m.catalog.Load()
 		first := time.Now().Add(time.Hour) // The clock may be set, and a suspended machine's timers stand still.
 		for what, source := range m.bulletins {
 			now := time.Now()
@@ -84,13 +83,15 @@ func later(a, b time.Time) time.Time {
 
 // putBulletin queues a bulletin for a recipient, unless that was done before. Outside the recipient's hours it waits. For a rota, it goes to
 // those who are on call at the bulletin's time, or when the wait ends.
-func (m *Mailer) putBulletin(ctx context.Context, b events.Bulletin, recipient string) error {
-	c := m.minority.catalog.Load()
+func (m *Mailer) putBulletin(b events.Bulletin, recipient string) error {
+	c := m.catalog.Load()
 	if c == nil {
 		return errors.New("the configuration isn't known yet")
 	}
 	settings := c.Recipient(recipient)
-	settings.After = 0 // It is for outages that may end by themselves.
+	if settings.After = 0; b.Ends { // The delay is for outages that may end by themselves, and an end wakes nobody.
+		settings.When = nil
+	}
 	due, ok := oncall.Due(settings, b.Time)
 	if !ok {
 		return nil // The recipient has no hours left, so nothing is sent to it any more.
@@ -100,36 +101,8 @@ func (m *Mailer) putBulletin(ctx context.Context, b events.Bulletin, recipient s
 	if due.Before(now) { // It is late, so the hours may be over.
 		due, _ = oncall.Due(settings, now)
 	}
-	var errs []error
 	for _, to := range people {
-		if err := m.putBulletinTo(ctx, b, to, due, now); err != nil {
-			errs = append(errs, fmt.Errorf("queue %s for %s: %w", b.Key, to, err))
-		}
+		m.input(outbox.Bulletin{Bulletin: b, To: to, Due: due})
 	}
-	return errors.Join(errs...)
-}
-
-// putBulletinTo queues a bulletin for one person or channel, or stores it until it is due.
-func (m *Mailer) putBulletinTo(ctx context.Context, b events.Bulletin, to string, due, now time.Time) error {
-	ctx, cancel := context.WithTimeout(ctx, m.timing.call)
-	defer cancel()
-	n := events.Notice{ID: events.BulletinNoticeID(b.Key, to), Recipient: to, Created: now.UTC(), Bulletin: &b}
-	if _, err := events.Encode(&n); err != nil { // Another attempt would fail as well.
-		m.log.Error().Err(err).Str("bulletin", b.Key).Msgf("can't notify %s", to)
-		return nil
-	}
-	f, err := m.bus.FindNotice(ctx, n.ID) // The queue forgets an id after a day.
-	if err != nil || f.Waits > 0 || f.Queued > 0 || f.Delivered != nil {
-		return err
-	}
-	if !due.After(now) {
-		return m.bus.PutNotice(ctx, n)
-	}
-	n.Waited = &events.Waited{Round: 1, Since: due} // It is given up a day after it is due, not after it was written.
-	w := events.Waiting{Notice: n, For: events.ForTime, Due: due, By: m.node}
-	if err := m.bus.PutWaiting(ctx, w); err != nil {
-		return err
-	}
-	m.retries.with(func(b *backlog.Book, now time.Time) { b.Put(w, now) })
 	return nil
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/digest"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
-	"github.com/dmonitor/dmonitor/services/mailer/quiet"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // Recipients are notified of warnings and partial outages in bulletins: once a day, or soon. A record for each recipient says up to when
@@ -90,21 +90,21 @@ func (m *Mailer) wakeBulletins() {
 
 // coveredUntil reports whether a silence or maintenance covers a check at a moment, and until when. The moment may be in the past.
 func (m *Mailer) coveredUntil(check events.Check, now time.Time) (until time.Time, covered bool) {
-	covered = m.ledger.ask(func(b *quiet.Book) bool {
-		cover, ok := b.Planned(check, now)
-		until = cover.Until
-		return ok
-	})
+	m.ask(func(s *outbox.State, _ time.Time) { until, covered = s.Covered(check, now) })
 	return until, covered
 }
 
 // hasOutage reports whether a check has an open outage.
-func (m *Mailer) hasOutage(check events.Check) bool {
-	return m.ledger.ask(func(b *quiet.Book) bool { return b.Down(check) })
+func (m *Mailer) hasOutage(check events.Check) (down bool) {
+	m.ask(func(s *outbox.State, _ time.Time) { down = s.Down(check) })
+	return down
 }
 
 // knowsCovers reports whether the silences and outages from before the start have been read.
-func (m *Mailer) knowsCovers() bool { return m.ledger.isRead() }
+func (m *Mailer) knowsCovers() (knows bool) {
+	m.ask(func(s *outbox.State, _ time.Time) { knows = s.CaughtUp() })
+	return knows
+}
 
 // notifyOfWarnings queues the bulletins about warnings that are due. It is a bulletinSource.
 func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.Catalog) (next time.Time, err error) {
@@ -129,7 +129,7 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 			v.Zone = zone
 		}
 		for _, f := range all {
-			f.Unwanted = !isNotified(c, f.Check, r.Address)
+			f.Unwanted = !outbox.IsNotified(c, f.Check, r.Address)
 			v.Findings = append(v.Findings, f)
 		}
 		notify := m.notifyPerson
@@ -184,7 +184,7 @@ func (m *Mailer) notifyPerson(ctx context.Context, to string, v *digest.View) (n
 	if err != nil {
 		return next, err
 	}
-	if err := m.putWarnings(ctx, last, v); err != nil { // The next record replaces this one.
+	if err := m.putWarnings(last, v); err != nil { // The next record replaces this one.
 		return next, err
 	}
 	d, due, next := v.Next(last)
@@ -195,17 +195,17 @@ func (m *Mailer) notifyPerson(ctx context.Context, to string, v *digest.View) (n
 	if _, err := m.bus.PutDigest(ctx, d, seq); err != nil {
 		return next, err
 	}
-	return next, m.putWarnings(ctx, d, v)
+	return next, m.putWarnings(d, v)
 }
 
 // putWarnings queues the bulletin that a record stands for, unless that was done.
-func (m *Mailer) putWarnings(ctx context.Context, d events.Digest, v *digest.View) error {
+func (m *Mailer) putWarnings(d events.Digest, v *digest.View) error {
 	to := strings.ToLower(d.Recipient)
 	if m.warned.queued[to].Equal(d.Until) {
 		return nil
 	}
 	if b, ok := v.Bulletin(d); ok {
-		if err := m.putBulletin(ctx, b, d.Recipient); err != nil {
+		if err := m.putBulletin(b, d.Recipient); err != nil {
 			return err
 		}
 	}
@@ -241,7 +241,7 @@ func (m *Mailer) notifyManager(ctx context.Context, to string, v *digest.View) (
 		}
 	}
 	for _, b := range p.Bulletins {
-		if err := m.putBulletin(ctx, b, to); err != nil {
+		if err := m.putBulletin(b, to); err != nil {
 			return next, err
 		}
 	}

@@ -5,28 +5,25 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 	"github.com/dmonitor/dmonitor/services/mailer/program"
 )
 
-const (
-	// channelTimeout is how long an attempt may take. A program has a minute, and a moment to end.
-	channelTimeout = program.DefaultTimeout + 10*time.Second
-	// offers is how often a mailer that can't notify a recipient offers the notice to the others at once.
-	offers = 5
-)
+// channelTimeout is how long an attempt may take. A program has a minute, and a moment to end.
+const channelTimeout = program.DefaultTimeout + 10*time.Second
 
 // isChannel reports whether a recipient is CHANNEL/NAME, not a mail address.
-func isChannel(recipient string) bool {
+func isChannel(recipient string) bool { return channelOf(recipient) != "" }
+
+func channelOf(recipient string) string {
 	channel, _ := events.ChannelOf(recipient)
-	return channel != ""
+	return channel
 }
 
 // channelSender notifies recipients that are no mail addresses: through the program notify_CHANNEL if there is one, else through an
@@ -72,7 +69,7 @@ func (c *channelSender) route(recipient string) (r route, err error) {
 
 // configured returns the recipient's entry in the configuration.
 func (c *channelSender) configured(recipient string) events.Recipient {
-	if catalog := c.m.minority.catalog.Load(); catalog != nil {
+	if catalog := c.m.catalog.Load(); catalog != nil {
 		for _, r := range catalog.Recipients {
 			if events.SameRecipient(r.Address, recipient) {
 				return r
@@ -82,39 +79,26 @@ func (c *channelSender) configured(recipient string) events.Recipient {
 	return events.Recipient{Address: recipient}
 }
 
-// offer gives a notice back to the queue if only another mailer may be able to send it, and reports whether it did. Without a cluster
-// key, for example, only one node has the recipient's settings. After some offers the notice waits like any other that failed, and is then
-// offered again.
-func (c *channelSender) offer(t *bus.Task) bool {
-	if !isChannel(t.Recipient) || t.Attempt > offers {
-		return false
-	}
-	if _, err := c.route(t.Recipient); err == nil {
-		return false
-	}
-	c.m.put(t.Notice, t, time.Millisecond) // The shortest delay lets others go first.
-	return true
-}
-
 // send makes one attempt to send notices to one recipient in one message.
-func (c *channelSender) send(ctx context.Context, items []letter.Item, o letter.Options, h hold) (reference string, f *failure) {
-	recipient := items[0].Recipient
+func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter.Options, h hold) (reference string, f *outbox.Failure) {
+	recipient := message.Items[0].Recipient
 	if left := c.pause(recipient, time.Now()); left > 0 {
-		return "", &failure{text: fmt.Sprintf("the service asked to wait for another %s", events.Span(left)), waits: events.ForRecipient, after: left}
+		return "", &outbox.Failure{Text: fmt.Sprintf("the service asked to wait for another %s", events.Span(left)), Waits: events.ForRecipient, After: left}
 	}
 	r, err := c.route(recipient)
 	if err != nil {
-		f := &failure{fault: badSettings, text: err.Error(), waits: events.ForRecipient, hint: "another node may be able to send it", channel: true}
+		f := &outbox.Failure{Fault: outbox.BadSettings, Text: err.Error(), Waits: events.ForRecipient, Hint: "another node may be able to send it", NoRoute: true}
 		c.failed(recipient, f, time.Now())
 		return "", f
 	}
-	previous := c.m.references(ctx, items)
-	if r.program == "" {
-		c.m.addThread(ctx, r.channel, items, o.Host, previous)
+	for outage, first := range message.Thread { // A chat shows the outages of a host in one thread.
+		if r.program == "" && message.Previous[outage] == "" {
+			message.Previous[outage] = channels.InThread(r.channel, first)
+		}
 	}
-	n := letter.Notify(items, o, previous)
+	n := letter.Notify(message.Items, o, message.Previous)
 	if !h.still() {
-		return "", &failure{text: "another mailer sends it", waits: events.ForRecipient}
+		return "", &outbox.Failure{Fault: outbox.Withdrawn, Text: "another mailer sends it"}
 	}
 	ctx, cancel := context.WithTimeout(ctx, channelTimeout)
 	defer cancel()
@@ -124,7 +108,7 @@ func (c *channelSender) send(ctx context.Context, items []letter.Item, o letter.
 		c.delivered(recipient)
 		return reference, nil
 	case errors.Is(ctx.Err(), context.Canceled): // This mailer stops.
-		return "", &failure{text: refusal.Text, waits: events.ForRecipient}
+		return "", &outbox.Failure{Fault: outbox.Withdrawn, Text: refusal.Text, Unclear: true}
 	}
 	f = channelFailure(refusal)
 	c.failed(recipient, f, time.Now())
@@ -146,114 +130,16 @@ func (r *route) send(ctx context.Context, programs *program.Programs, n events.N
 }
 
 // channelFaults are the faults that package channels knows.
-var channelFaults = map[channels.Fault]fault{channels.Temporary: temporary, channels.Misconfigured: badSettings, channels.Refused: refused}
+var channelFaults = map[channels.Fault]outbox.Fault{
+	channels.Temporary: outbox.Temporary, channels.Misconfigured: outbox.BadSettings, channels.Refused: outbox.BadAddress,
+}
 
 // channelFailure returns the failure of a channel. What waits for a channel always waits for the recipient: one whose service is down
 // delays nobody else.
-func channelFailure(f *channels.Failure) *failure {
-	out := &failure{fault: channelFaults[f.Fault], text: f.Text, waits: events.ForRecipient, after: f.After, channel: true}
-	if out.fault == badSettings {
-		out.hint = "this won't pass by itself: see the recipient's file in alert.d"
+func channelFailure(f *channels.Failure) *outbox.Failure {
+	out := &outbox.Failure{Fault: channelFaults[f.Fault], Text: f.Text, Waits: events.ForRecipient, After: f.After, Unclear: f.Fault == channels.Temporary}
+	if out.Fault == outbox.BadSettings {
+		out.Hint = "this won't pass by itself: see the recipient's file in alert.d"
 	}
 	return out
-}
-
-// Answers of deliveries that are no reference.
-const (
-	toldWithoutMajority = "notified without a majority"
-	notSentSeparately   = "not sent separately"
-)
-
-// referenceIn returns the reference in the answer of a delivery; empty if there is none.
-func referenceIn(answer string) string {
-	if strings.HasPrefix(answer, toldWithoutMajority) || strings.HasPrefix(answer, notSentSeparately) {
-		return ""
-	}
-	return answer
-}
-
-// references returns the channel's references for its first messages about the outages and troubles of these notices, by id. They come
-// from the deliveries that this mailer has received, or else from their log. If the first message was sent just now, its record may be a
-// moment late.
-func (m *Mailer) references(ctx context.Context, items []letter.Item) map[string]string {
-	ctx, cancel := context.WithTimeout(ctx, m.timing.courtesy)
-	defer cancel()
-	var mu sync.Mutex
-	out := map[string]string{}
-	var asking sync.WaitGroup
-	free := make(chan struct{}, settleAtOnce)
-	for _, i := range items {
-		about, first := firstNotices(&i.Notice)
-		if len(first) == 0 {
-			continue
-		}
-		free <- struct{}{}
-		asking.Go(func() {
-			defer func() { <-free }()
-			if reference := m.reference(ctx, first, time.Since(letter.Decided(i.Notice))); reference != "" {
-				mu.Lock()
-				defer mu.Unlock()
-				out[about] = reference
-			}
-		})
-	}
-	asking.Wait()
-	return out
-}
-
-// firstNotices returns the id of a notice's outage or trouble, and the ids of the notices that may have been the first about it; none if
-// this one is.
-func firstNotices(n *events.Notice) (about string, first []string) {
-	if n.Bulletin != nil {
-		return "", nil
-	}
-	if t := n.Trouble; t != nil {
-		if t.Event != events.Began {
-			first = []string{events.TroubleNoticeID(events.TroubleEventID(t.Trouble, 1), n.Recipient)}
-		}
-		return t.Trouble, first
-	}
-	outage := n.Outage.Outage
-	if n.Remark != nil {
-		outage = n.Remark.Outage
-	} else if n.Outage.Event == events.Opened {
-		return outage, nil
-	}
-	first = []string{events.NoticeID(outage, events.Opened, n.Recipient)}
-	for _, kind := range []events.RemarkKind{events.Flapping, events.Reminded} { // Instead of the opening, if something covered that.
-		first = append(first, events.RemarkNoticeID(events.RemarkID(outage, kind, 1), n.Recipient))
-	}
-	return n.Outage.Outage, slices.DeleteFunc(first, func(id string) bool { return id == n.ID })
-}
-
-// reference returns the reference of the first of these notices that was sent. While one of them is in the queue, or may have left it just
-// now, it waits for the record until ctx ends.
-func (m *Mailer) reference(ctx context.Context, notices []string, age time.Duration) string {
-	for {
-		underway := age < m.timing.courtesy
-		for _, id := range notices {
-			if answer, ok := m.replies.get(id); ok { // The log may be electing its leader.
-				return referenceIn(answer)
-			}
-			f, err := m.bus.FindNotice(ctx, id)
-			if err != nil {
-				return ""
-			}
-			if d := f.Delivered; d != nil {
-				if d.Outcome != events.Sent {
-					return ""
-				}
-				return referenceIn(d.Answer)
-			}
-			underway = underway || f.Queued > 0
-		}
-		if !underway {
-			return ""
-		}
-		select {
-		case <-ctx.Done():
-			return ""
-		case <-time.After(askAgain):
-		}
-	}
 }

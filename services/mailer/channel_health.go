@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 const (
@@ -24,14 +25,14 @@ const (
 
 // channelState is what has gone wrong with a recipient since it was last notified.
 type channelState struct {
-	why         *failure
+	why         *outbox.Failure
 	since, last time.Time
 	next        time.Time // the service has asked not to try before
 }
 
 // failed records a failed attempt. A failure of the settings outweighs one that may pass by itself.
-func (c *channelSender) failed(recipient string, f *failure, now time.Time) {
-	if f.fault == refused {
+func (c *channelSender) failed(recipient string, f *outbox.Failure, now time.Time) {
+	if f.Fault == outbox.BadAddress {
 		return // It concerns one notification, and is recorded with it.
 	}
 	c.mu.Lock()
@@ -41,10 +42,10 @@ func (c *channelSender) failed(recipient string, f *failure, now time.Time) {
 		s = &channelState{since: now, why: f}
 		c.states[strings.ToLower(recipient)] = s
 	}
-	if f.fault != temporary || s.why.fault == temporary {
+	if f.Fault != outbox.Temporary || s.why.Fault == outbox.Temporary {
 		s.why = f
 	}
-	s.last, s.next = now, now.Add(f.after)
+	s.last, s.next = now, now.Add(f.After)
 }
 
 // delivered records that a recipient was notified, by any mailer.
@@ -77,14 +78,14 @@ func (c *channelSender) watch(ctx context.Context) {
 				if _, known := reported[key]; !known {
 					c.m.log.Warn().Msgf("%s. %s", p.Text, p.Remedy)
 				}
-				if c.m.problems.to != nil {
-					c.m.problems.to.Report(key, p)
+				if c.m.problems != nil {
+					c.m.problems.Report(key, p)
 				}
 			}
 		}
 		for key := range reported {
-			if _, still := found[key]; !still && c.m.problems.to != nil {
-				c.m.problems.to.Resolve(key)
+			if _, still := found[key]; !still && c.m.problems != nil {
+				c.m.problems.Resolve(key)
 			}
 		}
 		reported = maps.Clone(found)
@@ -134,7 +135,7 @@ func (c *channelSender) problem(recipient string, now time.Time) (p events.Probl
 	way, err := c.route(recipient)
 	if err != nil { // It is urgent only if a notification waits for this: another node may be able to send it.
 		return events.Problem{
-			Urgent: s != nil, Text: fmt.Sprintf("This node can't notify %s: %v", recipient, err), Remedy: way.remedy(recipient, err, temporary),
+			Urgent: s != nil, Text: fmt.Sprintf("This node can't notify %s: %v", recipient, err), Remedy: way.remedy(recipient, err, outbox.Temporary),
 		}, true
 	}
 	if way.program == "" {
@@ -144,16 +145,16 @@ func (c *channelSender) problem(recipient string, now time.Time) (p events.Probl
 			}, true
 		}
 	}
-	if s == nil || s.why.fault == temporary && now.Sub(s.since) < channelReportAfter {
+	if s == nil || s.why.Fault == outbox.Temporary && now.Sub(s.since) < channelReportAfter {
 		return c.noButtons(recipient, way)
 	}
 	p = events.Problem{Urgent: true, Since: s.since, Text: fmt.Sprintf("%s can't be notified: %v", recipient, s.why)}
-	p.Remedy = way.remedy(recipient, nil, s.why.fault) + "; notifications are tried again for a day"
+	p.Remedy = way.remedy(recipient, nil, s.why.Fault) + "; notifications are tried again for a day"
 	return p, true
 }
 
 // remedy returns what to do if there is no route to a recipient (err), or an attempt fails.
-func (r *route) remedy(recipient string, err error, f fault) string {
+func (r *route) remedy(recipient string, err error, f outbox.Fault) string {
 	switch {
 	case errors.Is(err, events.ErrNoSettings):
 		return "Give all nodes the same cluster key (dmonitor keygen), or this node its own copy of alert.d/" + recipient
@@ -161,7 +162,7 @@ func (r *route) remedy(recipient string, err error, f fault) string {
 		return "Install the program on this node, or correct or remove alert.d/" + recipient
 	case r.program != "":
 		return fmt.Sprintf("Check the program %s and alert.d/%s", r.program, recipient)
-	case f == temporary:
+	case f == outbox.Temporary:
 		return "Check that this node reaches the service of channel " + r.channel
 	default:
 		return "Correct alert.d/" + recipient

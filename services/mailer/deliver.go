@@ -10,7 +10,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // unclearTries is how often a mail with several notices is tried in a row while it is unclear whether the server has accepted it.
@@ -22,15 +24,62 @@ type hold struct {
 	progress func()      // called with each reply of the server; nil: nobody needs to know
 }
 
-// deliver makes one attempt to send these notices to their recipient in one message.
-func (m *Mailer) deliver(ctx context.Context, items []letter.Item, o letter.Options, h hold) (answer string, f *failure) {
-	o.Page, o.Answer = m.page, m.answerToken
-	if isChannel(items[0].Recipient) {
-		reference, f := m.channels.send(ctx, items, o, h)
-		return key.HideAnswers(reference), f // References are stored and shown, and a program may print what it got.
+// send carries out a Send. tasks are its permits from the queue.
+func (m *Mailer) send(ctx context.Context, id uint64, message outbox.Send, tasks []*task) outbox.Result {
+	withdrawn := false
+	h := hold{still: func() bool {
+		permitted := false
+		m.ask(func(s *outbox.State, now time.Time) { permitted = s.Permitted(id, now) })
+		withdrawn = withdrawn || !permitted || slices.ContainsFunc(tasks, func(t *task) bool { return !t.Held() })
+		return !withdrawn
+	}}
+	o := letter.Options{From: m.from, Now: time.Now(), Host: message.Host, Page: m.page, Answer: m.answerToken}
+	attempt, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if message.Turn {
+		o.Uncommitted = m.node
+		silence := time.AfterFunc(told.ClaimFor, cancel) // After so long without a reply it is another mailer's turn.
+		defer silence.Stop()
+		h.progress = func() { silence.Reset(told.ClaimFor); m.input(outbox.Progress{}) }
 	}
-	answer, refused := m.mail(ctx, items, o, h)
-	return answer, mailFailure(refused)
+	var r outbox.Result
+	if first := &message.Items[0]; len(message.Items) == 1 && first.Outage.Event == events.Opened {
+		first.Warned = m.warningBefore(first.Outage)
+	}
+	if isChannel(message.Items[0].Recipient) {
+		r.Answer, r.Failure = m.channels.send(attempt, &message, o, h)
+		r.Answer = key.HideAnswers(r.Answer) // References are stored and shown, and a program may print what it got.
+	} else {
+		answer, refused := m.mail(attempt, message.Items, o, h)
+		r.Answer, r.Failure = answer, mailFailure(refused)
+	}
+	switch {
+	case r.Failure == nil:
+		r.Outcome = outbox.Done
+	case withdrawn || ctx.Err() != nil:
+		r.Failure.Fault = outbox.Withdrawn
+	}
+	return r
+}
+
+// mailFaults are the faults that package smtp knows.
+var mailFaults = map[smtp.Fault]outbox.Fault{
+	smtp.Temporary: outbox.Temporary, smtp.Settings: outbox.BadSettings, smtp.Recipient: outbox.BadAddress, smtp.Content: outbox.BadText,
+}
+
+// mailFailure returns the failure of a mail; nil if it was sent.
+func mailFailure(f *smtp.Failure) *outbox.Failure {
+	if f == nil {
+		return nil
+	}
+	out := &outbox.Failure{Fault: mailFaults[f.Fault()], Text: f.Error(), Waits: f.WaitsFor(), Unclear: f.Unclear()}
+	switch out.Fault {
+	case outbox.BadSettings:
+		out.Hint = "this won't pass by itself: see DMONITOR_SMTP_URL, DMONITOR_MAIL_FROM and the mail server's settings"
+	case outbox.BadText:
+		out.Hint = "the mail server rejects even host, test and state: see its filter"
+	}
+	return out
 }
 
 // mail makes one attempt to send these notices in one mail. If the mail server rejects the text, it sends a shorter mail at
@@ -61,13 +110,13 @@ func (m *Mailer) tryUntilClear(ctx context.Context, mail smtp.Message, notices i
 	defer cancel()
 	for try := 1; ; try++ {
 		answer, f = m.try(ctx, mail)
-		if f == nil || notices == 1 || f.Step != smtp.EndOfData || f.Code != 0 || try == unclearTries || !mail.Still() {
+		if f == nil || notices == 1 || !f.Unclear() || try == unclearTries || !mail.Still() {
 			return answer, f
 		}
 		select {
 		case <-ctx.Done():
 			return answer, f
-		case <-time.After(m.timing.first):
+		case <-time.After(m.timing.First):
 		}
 	}
 }
@@ -92,7 +141,7 @@ func (m *Mailer) mailRecipients() []string { return slices.DeleteFunc(m.recipien
 // recipients lists everybody whom the mailer may have to notify. It is called every few seconds, and goes through all checks only after a
 // change of the configuration.
 func (m *Mailer) recipients() []string {
-	catalog := m.minority.catalog.Load()
+	catalog := m.catalog.Load()
 	if catalog == nil {
 		return nil
 	}

@@ -13,42 +13,36 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Limits of the journal's file: it is rewritten when it has more lines than this, and when it is opened.
-const (
-	journalName  = "told.log"
-	journalLines = 20_000
-)
+const journalName = "told.log"
 
-// journal stores on disk who was notified without a majority: one events.Told per line. It is not safe for concurrent use. Its
-// zero value stores nothing.
+// journal stores on disk who was notified without a majority: one events.Told per line. It is not safe for concurrent use. Without a path
+// it stores nothing.
 type journal struct {
-	path  string
-	lines int
-	lacks bool // an entry could not be written, so the file has to be rewritten
+	path    string
+	atStart []events.Told
 }
 
 // openJournal reads the journal in a folder; with "" it stores nothing. It skips lines that it can't read, such as one that was
-// half written when the power failed.
-func openJournal(folder string) (*journal, []events.Told, error) {
+// half written when the power failed. After an error the journal stores nothing.
+func openJournal(folder string) (*journal, error) {
 	if folder == "" {
-		return &journal{}, nil, nil
+		return &journal{}, nil
 	}
 	j := &journal{path: filepath.Join(folder, journalName)}
 	data, err := os.ReadFile(j.path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return j, nil, nil
+		return j, nil
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("read who was notified without a majority: %w", err)
+		return &journal{}, fmt.Errorf("read who was notified without a majority: %w", err)
 	}
-	var all []events.Told
 	for line := range bytes.SplitSeq(data, []byte("\n")) {
 		var t events.Told
 		if json.Unmarshal(line, &t) == nil && t.Validate() == nil {
-			all = append(all, t)
+			j.atStart = append(j.atStart, t)
 		}
 	}
-	return j, all, nil
+	return j, nil
 }
 
 // add appends entries. With sync they are on disk when it returns nil.
@@ -66,7 +60,6 @@ func (j *journal) add(sync bool, all ...events.Told) error {
 	}
 	f, err := os.OpenFile(j.path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
-		j.lacks = true
 		return fmt.Errorf("write who was notified without a majority: %w", err)
 	}
 	_, err = f.Write(b)
@@ -74,15 +67,10 @@ func (j *journal) add(sync bool, all ...events.Told) error {
 		err = f.Sync()
 	}
 	if err := errors.Join(err, f.Close()); err != nil {
-		j.lacks = true
 		return fmt.Errorf("write who was notified without a majority: %w", err)
 	}
-	j.lines += len(all)
 	return nil
 }
-
-// full reports whether it is time for rewrite.
-func (j *journal) full() bool { return j.lines > journalLines || j.lacks }
 
 // rewrite replaces the file with these entries, as a whole or not at all.
 func (j *journal) rewrite(all []events.Told) error {
@@ -101,6 +89,5 @@ func (j *journal) rewrite(all []events.Told) error {
 	if err := folder.Replace(j.path, b.Bytes()); err != nil {
 		return fmt.Errorf("write who was notified without a majority: %w", err)
 	}
-	j.lines, j.lacks = len(all), false
 	return nil
 }

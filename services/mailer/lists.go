@@ -11,7 +11,7 @@ import (
 )
 
 // notifyOfLists notifies the operators once of each list of hosts that waits. It is a bulletinSource.
-func (m *Mailer) notifyOfLists(ctx context.Context, _ time.Time, c events.Catalog) (next time.Time, err error) {
+func (m *Mailer) notifyOfLists(_ context.Context, _ time.Time, c events.Catalog) (next time.Time, err error) {
 	var errs []error
 	for _, l := range c.Lists {
 		if l.Waits == nil {
@@ -19,7 +19,7 @@ func (m *Mailer) notifyOfLists(ctx context.Context, _ time.Time, c events.Catalo
 		}
 		b := listBulletin(l)
 		for _, operator := range c.Operators() {
-			errs = append(errs, m.putBulletin(ctx, b, operator))
+			errs = append(errs, m.putBulletin(b, operator))
 		}
 	}
 	return time.Time{}, errors.Join(errs...)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // countEvery is how often the notices in the queue are counted.
@@ -45,6 +46,20 @@ func makeMetrics(auto promauto.Factory) metrics {
 		pending: auto.NewGauge(prometheus.GaugeOpts{
 			Name: "dmonitor_notices_pending", Help: "Notices in the queue that are not sent yet, the same on all mailers; NaN while that can't be known.",
 		}),
+	}
+}
+
+// count adds what a note counts.
+func (m metrics) count(n outbox.Note) {
+	switch n.Counter {
+	case outbox.CountSent:
+		m.sent.Add(float64(n.Count))
+	case outbox.CountFailed:
+		m.failed.Add(float64(n.Count))
+	case outbox.CountUncommitted:
+		m.uncommitted.Add(float64(n.Count))
+	case outbox.CountSuppressed:
+		m.suppressed.WithLabelValues(string(n.Cause)).Add(float64(n.Count))
 	}
 }
 

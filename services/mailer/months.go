@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/monthly"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 	"github.com/dmonitor/dmonitor/services/mailer/report"
 )
 
@@ -81,11 +82,11 @@ func (s *months) send(ctx context.Context, month string, now time.Time, c events
 		return next, err
 	}
 	for _, r := range due {
-		about := ledger.Report(c, func(check events.Check) bool { return isNotified(c, check, r.Address) })
+		about := ledger.Report(c, func(check events.Check) bool { return outbox.IsNotified(c, check, r.Address) })
 		if len(about.Checks) > 0 {
 			from, _ := report.SendBetween(month, r.Zone)
 			b := events.Bulletin{Key: "report-" + month, Kind: events.BulletinReport, Title: about.Subject(), Text: about.ShortText(), Time: from}
-			if failed := s.m.putBulletin(ctx, b, r.Address); failed != nil {
+			if failed := s.m.putBulletin(b, r.Address); failed != nil {
 				err = errors.Join(err, failed)
 				continue
 			}

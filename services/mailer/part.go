@@ -2,12 +2,15 @@ package mailer
 
 import (
 	"context"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 	"github.com/dmonitor/dmonitor/services/mailer/program"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // Part makes the mailer a part of a process, as its environment says.
@@ -25,19 +28,28 @@ func Part(p *proc.Process) (proc.Part, error) {
 	if err != nil {
 		return proc.Part{}, err
 	}
-	meanwhile := func(ctx context.Context) { m.answerBeforeStart(ctx, p.Bus) }
+	meanwhile := func(ctx context.Context) { m.answerBeforeStart(ctx) }
 	return proc.Part{Name: "mailer", AwaitsLog: true, Meanwhile: meanwhile, Run: m.Run, Alive: m.Alive}, nil
 }
 
 // answerBeforeStart answers from the journal who was notified without a majority, until ctx ends. After a restart of all nodes, another
 // mailer may start seconds before this one, and would notify these people again.
-func (m *Mailer) answerBeforeStart(ctx context.Context, b *bus.Bus) {
-	sub, err := bus.Subscribe(b, events.AllToldAsk, m.minority.answer)
+func (m *Mailer) answerBeforeStart(ctx context.Context) {
+	book := told.New(m.node)
+	for _, t := range m.journal.atStart {
+		book.Told(t, time.Now())
+	}
+	answer := func(a events.ToldAsk) { // It only reads the book.
+		for _, t := range outbox.Answers(book, m.node, a, true, time.Now()) {
+			m.publish(&t)
+		}
+	}
+	sub, err := bus.Subscribe(m.bus, events.AllToldAsk, answer)
 	if err != nil {
 		m.log.Debug().Err(err).Msg("can't answer other mailers before this one has started")
 		return
 	}
 	defer sub.Stop()
-	m.minority.answer(events.ToldAsk{}) // They may have asked already.
+	answer(events.ToldAsk{}) // They may have asked already.
 	<-ctx.Done()
 }

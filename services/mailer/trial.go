@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp"
 )
 
@@ -117,9 +118,9 @@ func (t *trials) try(ctx context.Context, r *events.TrialResult, by string) {
 	r.Elapsed = events.Millis(time.Since(start))
 	if f != nil {
 		if ctx.Err() != nil {
-			f.text = "gave up after " + events.Span(r.Elapsed.Duration())
+			f.Text = "gave up after " + events.Span(r.Elapsed.Duration())
 		}
-		r.Failure, r.Remedy = f.text, remedy
+		r.Failure, r.Remedy = f.Text, remedy
 		t.forget(r.Recipient) // Nobody was disturbed, and whoever repairs it wants to try again.
 	}
 }
@@ -144,7 +145,7 @@ func (t *trials) forget(recipient string) {
 }
 
 // send makes one attempt, in the same way as for a real notification. If that fails, it also returns what to do.
-func (t *trials) send(ctx context.Context, recipient, by string) (f *failure, remedy string) {
+func (t *trials) send(ctx context.Context, recipient, by string) (f *outbox.Failure, remedy string) {
 	about := letter.Trial{ID: strings.ToLower(rand.Text()), Recipient: recipient, Node: t.m.node, By: by}
 	o := letter.Options{From: t.m.from, Now: time.Now(), Page: t.m.page}
 	if !isChannel(recipient) {
@@ -152,11 +153,11 @@ func (t *trials) send(ctx context.Context, recipient, by string) (f *failure, re
 	}
 	c := t.m.channels
 	if left := c.pause(recipient, time.Now()); left > 0 {
-		return &failure{text: "the service asked to wait"}, "Try again in " + events.Span(left)
+		return &outbox.Failure{Text: "the service asked to wait"}, "Try again in " + events.Span(left)
 	}
 	way, err := c.route(recipient)
 	if err != nil {
-		return &failure{text: err.Error()}, way.remedy(recipient, err, temporary)
+		return &outbox.Failure{Text: err.Error()}, way.remedy(recipient, err, outbox.Temporary)
 	}
 	_, refusal := way.send(ctx, c.programs, letter.NotifyTrial(about, o))
 	if refusal == nil {
@@ -164,19 +165,19 @@ func (t *trials) send(ctx context.Context, recipient, by string) (f *failure, re
 		return nil, ""
 	}
 	f = channelFailure(refusal) // It isn't reported as a problem of this node: no notification waits.
-	return f, way.remedy(recipient, nil, f.fault)
+	return f, way.remedy(recipient, nil, f.Fault)
 }
 
-func (t *trials) mail(ctx context.Context, l letter.Letter) (f *failure, remedy string) {
+func (t *trials) mail(ctx context.Context, l letter.Letter) (f *outbox.Failure, remedy string) {
 	mail, err := smtp.Encode(l)
 	if err != nil {
-		return &failure{text: err.Error()}, "Correct DMONITOR_MAIL_FROM, or the recipient"
+		return &outbox.Failure{Text: err.Error()}, "Correct DMONITOR_MAIL_FROM, or the recipient"
 	}
 	_, refusal := t.m.client.Send(ctx, mail)
 	if refusal == nil {
 		return nil, ""
 	}
-	if f = mailFailure(refusal); f.fault == refused {
+	if f = mailFailure(refusal); f.Fault == outbox.BadAddress {
 		return f, fmt.Sprintf("Correct or remove alert.d/%s, or free the mailbox", l.To)
 	}
 	return f, refusal.Remedy()

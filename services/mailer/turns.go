@@ -2,7 +2,6 @@ package mailer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // mostDown is how many outages a reminder lists; the others are counted.
@@ -31,12 +31,11 @@ func (m *Mailer) remindOfTurns(ctx context.Context, now time.Time, c events.Cata
 		}
 		down = "\n" + listDown(open)
 	}
-	var errs []error
 	for _, r := range due {
 		b := events.Bulletin{Key: r.Key, Kind: events.BulletinTurn, Title: r.Title, Text: r.Text + down, Time: r.Due}
-		errs = append(errs, m.putBulletinTo(ctx, b, r.Recipient, r.Due, now))
+		m.input(outbox.Bulletin{Bulletin: b, To: r.Recipient, Due: r.Due})
 	}
-	return next, errors.Join(errs...)
+	return next, nil
 }
 
 func listDown(open []string) string {

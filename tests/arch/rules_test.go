@@ -27,7 +27,7 @@ func sound() files {
 		"services/dashboard/why/w.go":      src("why", "slices"),
 		"services/mailer/letter/l.go":      src("letter", "strings"),
 		"pkg/oncall/o.go":                  src("oncall", "slices"),
-		"services/mailer/backlog/b.go":     src("backlog", "slices"),
+		"services/mailer/outbox/o.go":      src("outbox", "slices"),
 		"services/mailer/batch/b.go":       src("batch", "slices"),
 		"services/mailer/told/t.go":        src("told", "slices"),
 		"services/mailer/quiet/q.go":       src("quiet", "slices"),

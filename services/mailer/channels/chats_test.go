@@ -56,7 +56,7 @@ func mockDiscord(m *inbox) {
 		}
 		return text
 	}
-	m.HandleFunc("POST /api/webhooks/42/"+secret, func(w http.ResponseWriter, r *http.Request) {
+	m.HandleFunc("POST /api/v10/webhooks/42/"+secret, func(w http.ResponseWriter, r *http.Request) {
 		if text := read(w, r); text != "" {
 			id := m.add("", text, "")
 			if r.URL.Query().Get("wait") == "true" {
@@ -66,7 +66,7 @@ func mockDiscord(m *inbox) {
 			}
 		}
 	})
-	m.HandleFunc("PATCH /api/webhooks/42/"+secret+"/messages/{id}", func(w http.ResponseWriter, r *http.Request) {
+	m.HandleFunc("PATCH /api/v10/webhooks/42/"+secret+"/messages/{id}", func(w http.ResponseWriter, r *http.Request) {
 		if text := read(w, r); text != "" && m.edit(r.PathValue("id"), text) {
 			reply(w, http.StatusOK, object{"id": r.PathValue("id")})
 		} else if text != "" {
@@ -132,6 +132,7 @@ func mockTeams(m *inbox) {
 						Type    string
 						Inlines []run
 					}
+					Actions []struct{ Type, URL string }
 				}
 			}
 		}](m.t, r)
@@ -144,6 +145,13 @@ func mockTeams(m *inbox) {
 			lines = append(lines, b.Inlines[0].Text)
 		}
 		m.add("", strings.Join(lines, "\n"), "")
+		var buttons []string
+		for _, a := range in.Attachments[0].Content.Actions {
+			if a.Type == "Action.OpenUrl" && strings.Contains(a.URL, "/ack/") {
+				buttons = append(buttons, a.URL)
+			}
+		}
+		m.buttons(buttons)
 		w.WriteHeader(http.StatusAccepted)
 	})
 }

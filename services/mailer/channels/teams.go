@@ -2,13 +2,15 @@ package channels
 
 import (
 	"context"
+	"regexp"
 	"strings"
 )
 
 // teams posts an adaptive card through a workflow. Its texts are no Markdown, so they need no escaping.
 var teams = service{
 	example: "https://...powerplatform.com/.../workflows/...",
-	success: []string{"!<"}, // A workflow may reply anything, but no page.
+	success: []string{"!<"},                                        // A workflow may reply anything, but no page.
+	failed:  regexp.MustCompile(`(?i)fail|error|invalid|required`), // Connectors, which came before workflows, do that.
 	replies: []saying{
 		{"TriggerIsNotEnabled", badAddress, "the workflow is turned off: turn it on"},
 		{"WorkflowNotFound", badAddress, "the workflow was deleted: create another one, and write its address to url"},
@@ -18,8 +20,9 @@ var teams = service{
 
 // Limits of a card: Teams accepts 28 KB in all, with what JSON adds to each line.
 const (
-	teamsText  = 10000
-	teamsLines = 100
+	teamsText    = 10000
+	teamsLines   = 100
+	teamsButtons = 4 // that acknowledge; Teams shows six, and two are for the page and the runbook
 )
 
 func sendTeams(ctx context.Context, c *call) (string, *Failure) {
@@ -27,6 +30,10 @@ func sendTeams(ctx context.Context, c *call) (string, *Failure) {
 	line := func(text string, run object) object {
 		run["type"], run["text"] = "TextRun", text
 		return object{"type": "RichTextBlock", "spacing": "None", "inlines": []object{run}}
+	}
+	actions := []object{}
+	for _, a := range c.takeButtons(teamsButtons) { // Nobody can click an address in the text.
+		actions = append(actions, object{"type": "Action.OpenUrl", "title": a.label, "url": a.address})
 	}
 	body := []object{line(fit(c.sign()+c.Title, maxTitle, inCharacters, asIs), object{"weight": "Bolder", "size": "Medium", "color": color})}
 	for i, text := range strings.Split(c.plain(teamsText, inJSON), "\n") {
@@ -38,7 +45,6 @@ func sendTeams(ctx context.Context, c *call) (string, *Failure) {
 			body = append(body, line(text, object{}))
 		}
 	}
-	actions := []object{}
 	for _, name := range []string{"page", "runbook"} {
 		if to := c.Links[name]; to != "" {
 			actions = append(actions, object{"type": "Action.OpenUrl", "title": name, "url": to})

@@ -116,7 +116,8 @@ type Result struct {
 	Outcome Outcome
 	Error   string // why it isn't done
 
-	Seq uint64 // of a Store without a task: the record's new sequence
+	Rejected bool   // of a Store that isn't done: the stream has answered that it can't store it, for example because it is full
+	Seq      uint64 // of a Store without a task: the record's new sequence
 
 	Answer  string   // of a Send that is done: the server's reply, or the channel's reference
 	Failure *Failure // of any other Send

@@ -14,7 +14,7 @@ import (
 // of the streams.
 
 // maxAnswer is how many bytes of a reply or a failure are stored.
-const maxAnswer = 500
+const maxAnswer = 1000
 
 // sent settles the rows of a message that was accepted. over says which threads have said that their story is over.
 func (s *State) sent(threads []thread, over []bool, answer string) {
@@ -226,7 +226,7 @@ func (s *State) postponed(r *row, store Store, got Result) {
 		h.attempt, h.noWait = h.attempt+1, true
 		s.pack(r)
 	default:
-		if got.Outcome == Refused && got.Error != "" && !h.claims() {
+		if got.Rejected {
 			s.do(note(Warning, r.story, "can't store the notification to %s; it waits in the queue", r.to).because(got.Error))
 			s.report(StoreProblem, s.Timing.Longest+time.Minute, events.Problem{
 				Kind: "mail", Text: "Notifications that wait for a retry can't be stored: " + got.Error,

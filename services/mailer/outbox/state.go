@@ -116,6 +116,12 @@ func (s *State) Covered(c events.Check, now time.Time) (until time.Time, covered
 	return cover.Until, covered
 }
 
+// Down reports whether a check has an open outage.
+func (s *State) Down(c events.Check) bool { return s.book.Down(c) }
+
+// CaughtUp reports whether the logs were read since the start, and since messages were last missed.
+func (s *State) CaughtUp() bool { return s.read }
+
 func (Tick) apply(*State) {}
 
 func (r Result) apply(s *State) {

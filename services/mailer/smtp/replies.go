@@ -60,6 +60,9 @@ func (f *Failure) WaitsFor() events.WaitsFor {
 	return events.ForServer
 }
 
+// Unclear reports whether the server may have accepted the mail all the same: it has the whole text, and its reply was lost.
+func (f *Failure) Unclear() bool { return f.Step == EndOfData && f.Code == 0 && !f.aborted }
+
 // RejectsText reports whether the server may accept a shorter mail about the same.
 func (f *Failure) RejectsText() bool { return f.Fault() == Content }
 

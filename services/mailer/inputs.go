@@ -1,0 +1,172 @@
+package mailer
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/batch"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+)
+
+// hear subscribes to everything that concerns notifications. stop ends that.
+func (m *Mailer) hear() (stop func(), err error) {
+	stopNews, err := m.bus.Hear(bus.Hearing{
+		Presence:    func(p events.Presence) { m.input(outbox.Present{Presence: p}) },
+		Uncommitted: func(u events.Uncommitted) { m.input(outbox.Uncommitted{Uncommitted: u}) },
+		Told:        func(t events.Told) { m.input(outbox.Told{Told: t}) },
+		ToldAsk:     func(a events.ToldAsk) { m.input(outbox.Asked{ToldAsk: a}) },
+		Event: func(o bus.Committed) {
+			m.input(outbox.Committed{Event: ofOutage(o)})
+			if _, warns := m.warned.get(o.Check); warns {
+				m.wakeBulletins()
+			}
+		},
+		Trouble:  func(t bus.CommittedTrouble) { m.input(outbox.Committed{Event: ofTrouble(t)}) },
+		Remark:   func(r events.Remark) { m.input(outbox.Remarked{Remark: r}) },
+		Silence:  func(s events.Silence) { m.input(outbox.Silenced{Silence: s}); m.wakeBulletins() },
+		Again:    func() { m.input(outbox.Gap{}) },
+		Complete: func() { m.input(outbox.Gap{Complete: true}) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	stopNotices, err := m.bus.HearWaiting(bus.WaitingNews{
+		Stored: func(w events.Waiting) { m.input(outbox.Waits{Waiting: w}) },
+		Queued: func(n events.Notice) { m.input(outbox.Queued{Notice: n}) },
+		Delivered: func(d events.Delivery) {
+			if m.input(outbox.Delivered{Delivery: d}); d.Outcome == events.Sent {
+				m.channels.delivered(d.Recipient)
+			}
+		},
+	})
+	if err != nil {
+		stopNews()
+		return nil, err
+	}
+	return func() { stopNews(); stopNotices() }, nil
+}
+
+func ofOutage(o bus.Committed) outbox.Event {
+	return outbox.Event{Outage: &o.Outage, Seq: o.Seq, Stored: o.Stored}
+}
+
+func ofTrouble(t bus.CommittedTrouble) outbox.Event {
+	return outbox.Event{Trouble: &t.Trouble, Seq: t.Seq, Stored: t.Stored}
+}
+
+// followCatalog follows the configuration until ctx ends. It logs once when there are no recipients, unless there are no checks either:
+// every new bus begins like that, until the first node has published its configuration folder.
+func (m *Mailer) followCatalog(ctx context.Context) error {
+	had := true
+	return m.bus.FollowCatalog(ctx, func(c events.Catalog) {
+		m.catalog.Store(&c)
+		m.input(outbox.Configured{Catalog: c})
+		m.log.Debug().Msgf("%d recipients configured", len(c.Recipients))
+		m.wakeBulletins()
+		has := hasRecipients(c)
+		switch {
+		case !has && len(c.Checks) == 0:
+			return
+		case had && !has:
+			m.log.Warn().Msg("no recipients: nobody is notified of outages; add a file named after an address to alert.d")
+		case has && !had:
+			m.log.Info().Msg("there are recipients now")
+		}
+		had = has
+	})
+}
+
+// hasRecipients reports whether the configuration names any recipient.
+func hasRecipients(c events.Catalog) bool {
+	if len(c.Recipients) > 0 {
+		return true
+	}
+	for _, d := range c.Checks {
+		if len(d.Recipients) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+func (m *Mailer) handOutage(ctx context.Context, o bus.Committed) error {
+	return m.hand(ctx, ofOutage(o))
+}
+
+func (m *Mailer) handTrouble(ctx context.Context, t bus.CommittedTrouble) error {
+	return m.hand(ctx, ofTrouble(t))
+}
+
+// hand returns nil when all that an event calls for is stored. After an error the bus delivers the event again.
+func (m *Mailer) hand(ctx context.Context, e outbox.Event) error {
+	catalog, err := m.leadersCatalog(ctx)
+	if err != nil {
+		return err
+	}
+	answer := make(chan error, 1)
+	m.post(func(s *outbox.State, now time.Time) {
+		m.lastID++
+		m.handed[m.lastID] = answer
+		s.Step(outbox.Handed{ID: m.lastID, Event: e, Catalog: catalog}, now)
+	})
+	select {
+	case err := <-answer:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// leadersCatalog reads the configuration from its leader: a copy that is a second behind might say "nobody". During an election each try
+// takes two seconds at most, so the next one comes soon after there is a leader.
+func (m *Mailer) leadersCatalog(ctx context.Context) (events.Catalog, error) {
+	ctx, cancel := context.WithTimeout(ctx, m.timing.call)
+	defer cancel()
+	for {
+		c, err := m.bus.Catalog(ctx)
+		if err == nil || errors.Is(err, events.ErrVersion) {
+			return c, err
+		}
+		if pause(ctx, 250*time.Millisecond); ctx.Err() != nil {
+			return c, err
+		}
+	}
+}
+
+// task is a notice that the queue has handed to this mailer. The bus keeps it for this mailer until ended is closed.
+type task struct {
+	*bus.Task
+	ended chan struct{}
+}
+
+// mostHeld is how many tasks a mailer holds: as many as some services that hang take, and room for the others.
+const mostHeld = 4 * batch.Held
+
+// takeNotices takes notices from the queue until ctx ends and all that this mailer holds are settled.
+func (m *Mailer) takeNotices(ctx context.Context) error {
+	select { // The mail about an outage mentions the warning before it. Meanwhile, other mailers may take the notices.
+	case <-m.warned.complete:
+	case <-ctx.Done():
+	case <-time.After(m.timing.Courtesy):
+	}
+	return m.bus.ConsumeNotices(ctx, mostHeld, func(_ context.Context, got *bus.Task) {
+		t := &task{got, make(chan struct{})}
+		in := outbox.Task{Notice: t.Notice, Attempt: t.Attempt, Queued: t.Queued, Place: t.Place()}
+		if isChannel(t.Recipient) {
+			_, err := m.channels.route(t.Recipient)
+			in.NoRoute = err != nil
+		}
+		m.post(func(s *outbox.State, now time.Time) {
+			m.lastID++
+			in.ID, m.tasks[m.lastID] = m.lastID, t
+			s.Step(in, now)
+		})
+		select {
+		case <-t.ended:
+		case <-m.ended:
+		}
+	})
+}

@@ -1,0 +1,118 @@
+package mailer
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/services/mailer/channels"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+)
+
+// loop is the one goroutine that owns the state of the notifications. Everything else reaches the state through steps.
+type loop struct {
+	steps   chan func(*outbox.State, time.Time)
+	ended   chan struct{} // closed when it takes no more steps
+	running atomic.Bool
+
+	// Only steps use these.
+	tasks   map[uint64]*task
+	handed  map[uint64]chan error
+	lastID  uint64
+	workers sync.WaitGroup
+	slots   slots
+}
+
+func newLoop() loop {
+	return loop{
+		steps: make(chan func(*outbox.State, time.Time), 256), ended: make(chan struct{}),
+		tasks: map[uint64]*task{}, handed: map[uint64]chan error{}, slots: newSlots(),
+	}
+}
+
+// post hands a step to the loop, unless that has ended.
+func (l *loop) post(step func(*outbox.State, time.Time)) {
+	select {
+	case l.steps <- step:
+	case <-l.ended:
+	}
+}
+
+func (l *loop) input(in outbox.Input) {
+	l.post(func(s *outbox.State, now time.Time) { s.Step(in, now) })
+}
+
+// ask reads the state, and waits until that is done or the loop has ended.
+func (l *loop) ask(read func(*outbox.State, time.Time)) {
+	done := make(chan struct{})
+	l.post(func(s *outbox.State, now time.Time) { read(s, now); close(done) })
+	select {
+	case <-done:
+	case <-l.ended:
+	}
+}
+
+// Alive returns nil when the mailer takes steps, and ctx's error if it doesn't in time. It may wait for the bus and for mail servers for
+// as long as that takes.
+func (m *Mailer) Alive(ctx context.Context) error {
+	if !m.running.Load() {
+		return nil
+	}
+	return proc.Answers(ctx, func() bool { m.ask(func(*outbox.State, time.Time) {}); return true })
+}
+
+// decide runs the loop until ctx ends, and after that until what is under way is recorded or the grace is over.
+func (m *Mailer) decide(ctx context.Context) error {
+	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer m.workers.Wait()
+	defer cancel()
+	defer close(m.ended)
+	m.running.Store(true)
+	s := outbox.New(outbox.Options{
+		Node: m.node, Server: m.server(), Flapping: m.flapping, Timing: m.timing.Timing, Journal: m.journal.atStart, Traits: traits,
+	}, time.Now())
+	tick, next := proc.NewTicker(time.Second), time.NewTimer(0)
+	defer tick.Stop()
+	defer next.Stop()
+	stop := ctx.Done()
+	var grace <-chan time.Time
+	for {
+		for _, e := range s.Ready() {
+			m.carryOut(work, e)
+		}
+		if stop == nil && s.Idle() {
+			return nil
+		}
+		if at := s.Next(); !at.IsZero() {
+			next.Reset(time.Until(at))
+		}
+		select {
+		case step := <-m.steps:
+			step(s, time.Now())
+		case <-tick.C:
+			s.Step(outbox.Tick{}, time.Now())
+		case <-next.C:
+			s.Step(outbox.Tick{}, time.Now())
+		case <-stop:
+			stop, grace = nil, time.After(m.timing.grace)
+			s.Step(outbox.Stop{}, time.Now())
+		case <-grace:
+			return nil
+		}
+	}
+}
+
+func traits(recipient string) outbox.Traits {
+	channel := channelOf(recipient)
+	return outbox.Traits{Apart: channel != "" && channels.KeepsApart(channel), Incidents: channel != "" && channels.ManagesIncidents(channel)}
+}
+
+// pause waits for d, or until ctx ends.
+func pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}

@@ -1,0 +1,107 @@
+package mailer
+
+import (
+	"context"
+	"errors"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+)
+
+// The effects that read. Their types in package outbox say what each has to do.
+
+func (m *Mailer) readEvents(ctx context.Context, a outbox.ReadEvents) error {
+	troubles, err := m.bus.LastTroubles(ctx)
+	if err != nil {
+		return err
+	}
+	for _, t := range troubles {
+		m.input(outbox.Committed{Event: ofTrouble(t), Read: true})
+	}
+	each := func(o bus.Committed) error { m.input(outbox.Committed{Event: ofOutage(o), Read: true}); return nil }
+	if a.Last {
+		last, err := m.bus.LastOutages(ctx)
+		if err != nil {
+			return err
+		}
+		for _, o := range last {
+			_ = each(o)
+		}
+	}
+	return m.bus.Outages(ctx, a.Since, each)
+}
+
+func (m *Mailer) readRest(ctx context.Context, a outbox.ReadRest) error {
+	silences, err := m.bus.Silences(ctx)
+	if err != nil {
+		return err
+	}
+	for _, s := range silences {
+		m.input(outbox.Silenced{Silence: s})
+	}
+	if err := m.bus.Remarks(ctx, a.Since, func(r events.Remark) error { m.input(outbox.Remarked{Remark: r}); return nil }); err != nil {
+		return err
+	}
+	err = m.bus.Deliveries(ctx, a.Since, func(d events.Delivery) error { m.input(outbox.Delivered{Delivery: d, Read: true}); return nil })
+	if err != nil || a.Records == outbox.NoRecords {
+		return err
+	}
+	if a.Records != outbox.AllRecords {
+		if n, err := m.bus.CountWaiting(ctx); err != nil || int(n) == a.Records {
+			return err
+		}
+	}
+	return m.bus.Waiting(ctx, func(w events.Waiting) error { m.input(outbox.Waits{Waiting: w, Read: true}); return nil })
+}
+
+func (m *Mailer) find(ctx context.Context, a outbox.Find, r *outbox.Result) (err error) {
+	switch {
+	case a.Check != events.Check{}:
+		err = m.findCheck(ctx, a, r)
+	case a.Trouble.Kind != "":
+		err = m.findTrouble(ctx, a, r)
+	}
+	for _, id := range a.Notices {
+		if err != nil {
+			break
+		}
+		var f bus.Found
+		f, err = m.bus.FindNotice(ctx, id)
+		found := outbox.Found{Place: f.Queued, Delivery: f.Delivered}
+		if f.Record != nil {
+			found.Record, found.Seq = &f.Record.Waiting, f.Record.Seq
+		}
+		if f.Queued > 0 {
+			found.Notice = f.Notice
+		}
+		r.Found = append(r.Found, found)
+	}
+	return err
+}
+
+func (m *Mailer) findCheck(ctx context.Context, a outbox.Find, r *outbox.Result) error {
+	if !a.Since.IsZero() {
+		if err := m.bus.OutagesOf(ctx, a.Check, a.Since, func(o bus.Committed) error { r.Events = append(r.Events, ofOutage(o)); return nil }); err != nil {
+			return err
+		}
+	}
+	switch last, err := m.bus.LastOutage(ctx, a.Check); {
+	case err == nil:
+		r.Events = append(r.Events, ofOutage(last))
+	case !errors.Is(err, bus.ErrNotFound):
+		return err
+	}
+	return m.bus.RemarksOf(ctx, a.Check, a.Remarks, func(x events.Remark) error { r.Remarks = append(r.Remarks, x); return nil })
+}
+
+func (m *Mailer) findTrouble(ctx context.Context, a outbox.Find, r *outbox.Result) error {
+	if !a.Since.IsZero() {
+		return m.bus.TroublesOf(ctx, a.Trouble, a.Since, func(t bus.CommittedTrouble) error { r.Events = append(r.Events, ofTrouble(t)); return nil })
+	}
+	last, err := m.bus.LastTroubles(ctx)
+	if t, ok := last[a.Trouble]; ok {
+		r.Events = append(r.Events, ofTrouble(t))
+	}
+	return err
+}
