@@ -114,7 +114,7 @@ linters:
     staticcheck:
       checks: [all, -ST1000, -QF1001, -QF1008]
     misspell:
-      ignore-rules: [agre] # a misspelt setting, in a test
+      ignore-rules: [agre, mosquitto] # a misspelt setting, in a test; an MQTT broker
     nolintlint:
       require-explanation: true
       require-specific: true

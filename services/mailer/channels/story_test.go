@@ -162,8 +162,13 @@ func TestSirensEnd(t *testing.T) {
 	}
 	steady := []events.Subject{{Kind: "steady", Outage: "o3", Incident: "k", Ends: true, Closes: []string{"a/b,c"}, Notices: "n"}}
 	for i, subjects := range [][]events.Subject{
-		{{Outage: "k"}}, {{Kind: "reminded", Outage: "k"}, {Outage: "x"}}, {{Kind: "flapping", Outage: "o2", Incident: "k"}}, {{Outage: "a/b,c"}},
-		{{Outage: "other"}}, {{Outage: "handled", Acknowledged: true}}, steady, steady,
+		{{Outage: "k"}},
+		{{Kind: "reminded", Outage: "k"}, {Outage: "x"}},
+		{{Kind: "flapping", Outage: "o2", Incident: "k"}},
+		{{Outage: "a/b,c"}},
+		{{Outage: "other"}},
+		{{Outage: "handled", Acknowledged: true}},
+		steady, steady,
 	} {
 		if _, f := Send(t.Context(), "pushover", s, about("pushover", subjects...)); (f != nil) != (i == 6) {
 			t.Fatalf("message %d: got %v", i, f)

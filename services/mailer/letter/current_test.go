@@ -158,8 +158,12 @@ func TestIncidentKeys(t *testing.T) {
 		item Item
 		want string
 	}{
-		{down, down.Outage.Outage + " false []"}, {keyed(down), "k false []"}, {keyed(up), "k true [old]"},
-		{keyed(Item{Notice: over}), "k true [old]"}, {warning(false), "w false []"}, {warning(true), "w true []"},
+		{down, down.Outage.Outage + " false []"},
+		{keyed(down), "k false []"},
+		{keyed(up), "k true [old]"},
+		{keyed(Item{Notice: over}), "k true [old]"},
+		{warning(false), "w false []"},
+		{warning(true), "w true []"},
 	} {
 		if s := Notify([]Item{c.item}, linking(), nil).Subjects[0]; fmt.Sprint(s.Incident, " ", s.Ends, " ", s.Closes) != c.want {
 			t.Errorf("want %s, got %+v", c.want, s)
