@@ -1,18 +1,26 @@
-// Package sim runs dmonitor's real decisions (rounds, schedule, presence and notices) on a simulated bus, with simulated clocks
-// and hosts. A seed decides at random which faults happen: messages are lost, late, doubled and out of order; nodes crash,
-// restart, freeze and are cut off; clocks differ; plugins hang; disks fail; hosts flap; mail servers refuse mail because of the
-// rate, the text or the sender. The same seed always has the same story, to the byte, so that a bug can be examined.
+// Package sim runs dmonitor's real decisions on a simulated bus, with simulated clocks, hosts and mail servers. A seed decides at random what
+// happens. The same seed always has the same story, to the byte, so that a bug can be examined: "make sim SEED=7" prints one.
+//
+// Each node runs the mailer's state machine (services/mailer/outbox), and the simulator carries out its effects (effects.go). In every
+// tenth story the real schedulers and arbiters write the log of outages (arbiter.go). In the others a cheap script does (script.go).
+//
+// What goes wrong:
+//
+//   - Nodes crash, stop, freeze and are cut off, also between any two effects. Disks fail, plugins hang, and clocks differ (fault.go).
+//   - Each stream has its own leader and elections. Outcomes are unknown, ids are forgotten at a restart, copies lag, tasks are handed out
+//     again, and plain messages are lost (bus.go). TestContract compares the stores with those of a real bus.
+//   - Mail servers and services are away or slow, refuse messages, and lose their replies (server.go).
+//   - Hosts fail, alone and behind parents, and flap (host.go). People silence, acknowledge and edit the configuration (people.go, team.go).
 //
 // These rules are checked all the time:
 //
 //   - No outage is opened unless Agree sites really saw the host down at that moment. Each of its votes is a run that took place
 //     and failed, and the runs are no further apart than a round and the delays of messages allow.
-//   - Opened and closed alternate for each check.
-//   - No notice is sent for an event that isn't committed.
+//   - Opened and closed alternate for each check. After the faults, each check that is down has an open outage, and no other has one.
 //   - A stored round leads to the same decision in a replay.
+//   - Each message that is written is valid.
 //   - If nobody is notified of an outage in time, a node reports a problem.
 //
-// After the faults have stopped, each check that is down has an open outage, and no other check has one. The recipient was
-// notified of every event in the log exactly once. The exception are duplicates that SMTP allows, which are counted separately: a
-// mailer died between the mail server's 250 and its own acknowledgement.
+// At the end a judge checks the ten promises of package outbox, with one function for each (promises.go, doubles.go). It reads the inboxes,
+// and knows the logs, the configuration and which faults happened when. It never looks at a mailer's state.
 package sim

@@ -1,110 +1,67 @@
 package sim
 
 import (
+	"slices"
 	"time"
-
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// host is a monitored host: whether it really is down, and for which nodes it only seems to be.
-type host struct {
-	check     events.Check
-	down      bool
-	since     time.Time            // of the last change
-	removed   time.Time            // since when its check is not configured; zero: it is
-	blindFrom map[string]time.Time // nodes whose own network makes them see it down, until then
-	fooled    map[string]time.Time // nodes that see it up, such as through a cache, until then
-}
-
-// status returns the result of the check on a node at this moment.
-func (h *host) status(w *World, node string) events.Status {
-	if w.now.Before(h.fooled[node]) {
-		return events.OK
+// planFaults decides what will happen to nodes, links and the bus. Many stories have little of that, because each fault excuses something.
+func (w *World) planFaults() {
+	strikes := pick(w, 0, 0, 1, 1, 1, 2, 2, 3, 5, 10)
+	if w.real {
+		strikes = 2 + w.rng.IntN(10)
+		w.net.loss, w.net.slow, w.net.double = pick(w, 0, 0.01, 0.1, 0.3), pick(w, 0, 0.05, 0.3), pick(w, 0, 0.05)
 	}
-	if h.down || w.now.Before(h.blindFrom[node]) {
-		return events.Fail
+	w.jitter = pick(w, 0, 0, 0.03, 0.2)
+	if w.chance(0.2) {
+		w.bus.shaky, w.bus.ackLoss = w.sometime(time.Minute, 8*time.Minute), pick(w, 0.05, 0.3)
+		w.at(w.bus.shaky.from, w.changed)
+		w.at(w.bus.shaky.until, w.changed)
 	}
-	return events.OK
-}
-
-// faults decides at random what will fail, and when the hosts go down.
-func (w *World) faults() {
-	for _, h := range w.hosts {
-		w.after(w.upTo(2*time.Minute), func() { w.toggle(h) })
-		w.after(w.upTo(3*time.Minute), func() { w.localTrouble(h) })
-	}
-	if w.chance(0.3) {
-		w.after(w.upTo(5*time.Minute), func() { w.removal(w.hosts[0]) })
-	}
-	w.net.loss = []float64{0, 0.01, 0.1, 0.3}[w.rng.IntN(4)]
-	w.net.slow = []float64{0, 0.05, 0.3}[w.rng.IntN(3)]
-	w.net.double = []float64{0, 0.05}[w.rng.IntN(2)]
-	w.log.ackLoss = []float64{0, 0.05, 0.3}[w.rng.IntN(3)]
-	w.post.refusal = []float64{0, 0.3, 0.8}[w.rng.IntN(3)]
-	if w.chance(0.6) {
-		w.after(w.upTo(5*time.Minute), w.refuse)
-	}
-	for range 2 + w.rng.IntN(10) {
-		w.after(w.upTo(faulty-10*time.Second), w.strike)
-	}
-}
-
-// removal removes a check from the configuration for a while, sometimes for less than it takes to end its outage.
-func (w *World) removal(h *host) {
-	if w.calm {
-		return
-	}
-	w.configure(h, false)
-	w.after(w.between(10*time.Second, 4*time.Minute), func() {
-		w.configure(h, true)
-		w.after(w.between(10*time.Second, 4*time.Minute), func() { w.removal(h) })
-	})
-}
-
-// configure adds a check to the configuration or removes it. The nodes learn of it one after the other.
-func (w *World) configure(h *host, there bool) {
-	if there == h.removed.IsZero() {
-		return
-	}
-	h.removed = time.Time{}
-	if !there {
-		h.removed = w.now
-	}
-	w.logf("%s is configured: %v", h.check, there)
-	for _, n := range w.nodes {
-		n.later(w.upTo(3*time.Second), n.configure)
-	}
-}
-
-// strike causes one fault of a node, or between nodes.
-func (w *World) strike() {
-	n := w.nodes[w.rng.IntN(len(w.nodes))]
-	switch w.rng.IntN(7) {
-	case 0:
-		n.crash()
-		w.after(w.between(time.Second, 2*time.Minute), n.boot)
-	case 1:
-		n.freeze()
-		w.after(w.between(100*time.Millisecond, time.Minute), n.thaw)
-	case 2:
-		w.net.cutOff(n)
-		w.after(w.between(time.Second, 2*time.Minute), w.net.heal)
-	case 3:
-		w.net.split()
-		w.after(w.between(time.Second, 2*time.Minute), w.net.heal)
-	case 4: // Many go down at once, such as by a power cut, and come back one after the other.
+	for range strikes {
+		at, strike := start.Add(w.upTo(faulty-10*time.Second)), w.planStrike()
 		if w.chance(0.5) {
-			for _, n := range w.nodes[w.rng.IntN(3):] {
-				n.crash()
-				w.after(w.between(time.Second, 2*time.Minute), n.boot)
+			w.traps = append(w.traps, &trap{from: start.Add(at.Sub(start) * 2 / 3), at: moment(w.rng.IntN(int(moments))), strike: strike})
+			continue
+		}
+		n := pick(w, w.nodes...)
+		w.at(at, func() { strike(n) })
+	}
+}
+
+// planStrike returns one fault of a node, or between nodes.
+func (w *World) planStrike() func(*node) {
+	lasts := pick(w, w.between(100*time.Millisecond, 3*time.Second), w.between(3*time.Second, 40*time.Second), w.between(40*time.Second, 3*time.Minute))
+	others, sides := w.nodes[w.rng.IntN(3):], w.rng.Uint32()
+	crash := func(n *node) { n.crash(); w.after(time.Second+lasts+w.upTo(lasts/4), n.boot) }
+	divide := func(apart func(a, b int) bool) { w.net.divide(apart); w.after(lasts, w.net.heal) }
+	switch w.rng.IntN(14) {
+	case 0, 1:
+		return crash
+	case 2, 3, 4:
+		return func(n *node) { n.freeze(); w.after(lasts, n.thaw) }
+	case 5, 6:
+		return func(n *node) { w.net.cutOff(n); w.after(lasts, w.net.heal) }
+	case 7:
+		return func(*node) { divide(func(a, b int) bool { return sides>>a&1 != sides>>b&1 }) }
+	case 8: // One link is cut. Both of its ends still reach the others.
+		return func(n *node) { divide(func(a, b int) bool { return a == n.number && b == (a+1)%len(w.nodes) }) }
+	case 9: // Many go down at once, such as by a power cut, and come back one after the other.
+		return func(*node) {
+			for _, n := range others {
+				crash(n)
 			}
 		}
-	case 5:
-		n.slowUntil = w.now.Add(w.upTo(time.Minute)) // its plugins hang
-	case 6: // The disks of one, of some or of all nodes are full, read-only or hang.
-		for _, n := range w.nodes[w.rng.IntN(len(w.nodes)):] {
-			w.failDisk(n, true)
-			w.after(w.between(time.Second, 3*time.Minute), func() { w.failDisk(n, false) })
+	case 10:
+		return func(n *node) { n.slowUntil = w.now.Add(lasts / 3) } // its plugins hang
+	case 11:
+		return func(n *node) { n.stop(); w.after(stopWithin+lasts, n.boot) }
+	default: // The disks of some or of all nodes are full, read-only or hang.
+		return func(*node) {
+			for _, n := range others {
+				w.failDisk(n, true)
+				w.after(lasts+w.upTo(lasts/4), func() { w.failDisk(n, false) })
+			}
 		}
 	}
 }
@@ -115,67 +72,64 @@ func (w *World) failDisk(n *node, fails bool) {
 	}
 	n.diskFails = fails
 	w.logf("the disk of %s fails=%v", n.name, fails)
-	if fails {
-		w.Stats.Disks++
-	}
+	w.count("disks")
+	w.changed()
 }
 
-// toggle takes a host down or up, repeatedly while there are faults.
-func (w *World) toggle(h *host) {
-	if w.calm {
-		return
-	}
-	h.set(w, !h.down)
-	stay := w.between(5*time.Second, 2*time.Minute)
-	if w.chance(0.3) { // it flaps
-		stay = w.between(100*time.Millisecond, 8*time.Second)
-	}
-	w.after(stay, func() { w.toggle(h) })
+// moment is a point in a mailer's work. A fault at a random time would seldom hit it.
+type moment int
+
+// The moments.
+const (
+	atEvent moment = iota
+	atTask
+	atQueue
+	atStore
+	atStored
+	atRemark
+	atSend
+	atLastCheck
+	atEndOfText
+	atRecord
+	atRelease
+	moments
+)
+
+// trap strikes the first node that comes to some moment.
+type trap struct {
+	from   time.Time
+	at     moment
+	strike func(*node)
 }
 
-func (h *host) set(w *World, down bool) {
-	if h.down == down {
-		return
+// pass makes the node go on with its work after a moment, unless a trap stops it there.
+func (n *node) pass(m moment, do func()) {
+	w, then := n.w, n.untilRestart(do)
+	if i := slices.IndexFunc(w.traps, func(t *trap) bool { return t.at == m && t.from.Before(w.now) }); i >= 0 {
+		t := w.traps[i]
+		w.traps = slices.Delete(w.traps, i, i+1)
+		w.count("traps")
+		t.strike(n)
 	}
-	h.down, h.since = down, w.now
-	w.logf("%s down=%v", h.check.Host, down)
+	then()
 }
 
-// localTrouble makes one node see a host in the wrong state.
-func (w *World) localTrouble(h *host) {
-	if w.calm {
-		return
-	}
-	n, until := w.nodes[w.rng.IntN(len(w.nodes))], w.now.Add(w.between(time.Second, 40*time.Second))
-	if w.chance(0.3) {
-		h.fooled[n.name] = until
-	} else {
-		h.blindFrom[n.name] = until
-	}
-	w.logf("%s by itself sees %s up or down until %.3f", n.name, h.check.Host, until.Sub(start).Seconds())
-	w.after(w.between(5*time.Second, 3*time.Minute), func() { w.localTrouble(h) })
-}
-
-// endFaults repairs everything, and then takes each host down and up once more. People must be notified of that in time.
+// endFaults repairs everything.
 func (w *World) endFaults() {
 	w.logf("the faults are over")
-	w.calm = true
+	w.over, w.traps = true, nil
 	w.net.heal()
 	w.net.loss, w.net.slow, w.net.double = 0, 0, 0
-	w.log.ackLoss, w.post.refusal = 0, 0
-	w.acceptMails()
 	for _, n := range w.nodes {
-		n.slowUntil = time.Time{}
+		n.slowUntil = earlier(n.slowUntil, w.now)
 		w.failDisk(n, false)
 		n.thaw()
 		n.boot()
+		if n.stopping {
+			w.after(stopWithin+time.Second, n.boot)
+		}
 	}
-	for _, h := range w.hosts {
-		w.configure(h, true)
-		clear(h.blindFrom)
-		clear(h.fooled)
-		h.set(w, false)
-		w.after(calmFor, func() { w.expect(h, false); h.set(w, true) })
-		w.after(2*calmFor, func() { w.expect(h, true); h.set(w, false) })
+	if w.real {
+		w.lastRound()
 	}
 }

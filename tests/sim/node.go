@@ -1,58 +1,51 @@
 package sim
 
 import (
-	"slices"
-	"strings"
+	"fmt"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/arbiter/round"
-	"github.com/dmonitor/dmonitor/services/mailer/backlog"
-	"github.com/dmonitor/dmonitor/services/mailer/batch"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp"
-	"github.com/dmonitor/dmonitor/services/scheduler/plan"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // node is one host that runs everything. Apart from the decisions themselves, it does in short what the services' shells do.
 type node struct {
 	w          *World
+	number     int
 	name, site string
 	skew       time.Duration // of its wall clock
 	up, frozen bool
-	life       int      // counts the starts: what belongs to an earlier one is lost
+	dropped    bool     // it has been frozen for so long that the others have closed their connections
+	life       int      // counts the starts and ends: what belongs to an earlier life is lost
 	waiting    []func() // what reaches a frozen node
+	presence   outbox.Input
 	slowUntil  time.Time
 	diskFails  bool
+	copied     time.Time // its copies of the logs have what was stored until then; never: they follow their leaders
 
-	present plan.Present      // of the scheduler
-	peers   []events.Presence // the nodes that are up, sorted by name
-	plan    *plan.Plan
-	cursor  *plan.Cursor
-	own     *plan.Own
+	announced map[events.Check]events.Uncommitted // on disk: what its arbiter has published and not seen committed
+	journal   []events.Told                       // on disk
+	synced    int                                 // so many entries of the journal survive a power cut
 
-	ran map[string]bool // of the prober
-
-	state        *round.State // of the arbiter
-	door         round.Door
-	now          time.Time
-	lastPresence map[string]time.Time // when the last presence message of each node arrived
-	lastSweep    time.Time
-	wake         time.Time
-	standby      round.Standby
-
-	books    bookKeeping // of the mailer
-	gathered *batch.State[*held]
-	server   *mailServer
-	waits    *backlog.Book
-	counted  time.Time // when the records were read; zero: they weren't yet
-	health   *smtp.Health
-	team     teamBook
+	arbiter
+	script
+	mailer
+	record
 }
 
-func newNode(w *World, name string) *node {
-	n := &node{w: w, name: name, site: name}
-	if w.chance(0.3) {
-		n.skew = w.between(-5*time.Second, 5*time.Second)
+// record is what has happened to a node, for the judge.
+type record struct {
+	starts  []time.Time
+	killed  spans   // it was down, and hadn't stopped properly
+	stood   spans   // it was frozen
+	offline spans   // it couldn't reach the leaders of all streams
+	apart   []spans // by node: one of the two couldn't hear the other
+}
+
+func newNode(w *World, number int) *node {
+	n := &node{w: w, number: number, name: fmt.Sprintf("n%d", number), announced: map[events.Check]events.Uncommitted{}}
+	if n.site = n.name; w.chance(0.3) {
+		n.skew = w.between(-maxSkew, maxSkew)
 	}
 	return n
 }
@@ -90,57 +83,72 @@ func (n *node) untilRestart(do func()) func() {
 	}
 }
 
+// every repeats something until the node stops, or until a moment.
+func (n *node) every(d time.Duration, until time.Time, do func()) {
+	var tick func()
+	tick = n.untilRestart(func() {
+		if n.w.now.Before(until) {
+			n.w.after(d, tick)
+			do()
+		}
+	})
+	n.w.after(d, tick)
+}
+
 func (n *node) boot() {
 	if n.up {
 		return
 	}
 	n.w.logf("%s starts", n.name)
-	n.up, n.frozen, n.waiting = true, false, nil
+	n.up, n.frozen, n.dropped, n.waiting = true, false, false, nil
 	n.life++
-	n.present, n.ran = plan.Present{}, map[string]bool{}
-	n.cursor, n.own = plan.NewCursor(n.clock()), plan.NewOwn(n.name, n.clock())
-	n.replan()
-	n.state, n.door, n.now, n.wake = round.New(n.name), round.NewDoor(n.w.now), time.Time{}, time.Time{}
-	n.lastPresence, n.lastSweep, n.standby = map[string]time.Time{}, time.Time{}, round.Standby{}
-	n.configure()
-	n.reread()
-	n.every(time.Second, n.publishPresence)
-	n.every(time.Second, n.findMissing)
-	n.every(250*time.Millisecond, n.schedule)
-	n.every(30*time.Second, n.reread)
-	n.openTeam()
-	n.openBook()
-	n.recall()
-	n.gathered = batch.New[*held]()
-	n.every(500*time.Millisecond, n.mail)
-	n.waits, n.counted, n.health = backlog.New(n.name, backlog.DefaultRules), time.Time{}, &smtp.Health{}
-	n.every(500*time.Millisecond, n.queueDue)
-	n.every(time.Second, n.probe)
+	n.starts = append(n.starts, n.w.now)
+	n.killed.set(false, n.w.now)
+	n.startMailer()
+	n.w.disturb()
+	n.startScript()
+	if n.w.real {
+		n.startArbiter()
+	}
 }
 
-// every repeats something until the node stops.
-func (n *node) every(d time.Duration, do func()) {
-	var tick func()
-	tick = n.untilRestart(func() { do(); n.w.after(d, tick) })
-	n.w.after(d, tick)
-}
-
+// crash kills the node. Now and then it loses its power, and with that what it hasn't synced.
 func (n *node) crash() {
 	if !n.up {
 		return
 	}
-	n.up = false
-	n.life++
-	n.w.Stats.Crashes++
+	n.w.count("crashes")
 	n.w.logf("%s dies", n.name)
+	if n.w.chance(0.3) {
+		n.journal = n.journal[:n.synced]
+	}
+	n.killed.set(true, n.w.now)
+	n.exit()
 }
 
+func (n *node) exit() {
+	n.up, n.frozen, n.waiting = false, false, nil
+	n.life++
+	n.w.disturb()
+}
+
+// dropAfter is how long the others keep their connections to a node that doesn't answer.
+const dropAfter = 2500 * time.Millisecond
+
 func (n *node) freeze() {
-	if n.works() {
-		n.frozen = true
-		n.w.Stats.Freezes++
-		n.w.logf("%s freezes", n.name)
+	if !n.works() {
+		return
 	}
+	n.frozen = true
+	n.w.count("freezes")
+	n.w.logf("%s freezes", n.name)
+	n.w.changed()
+	n.w.after(dropAfter, func() {
+		if n.stood.contain(n.w.now.Add(-dropAfter), n.w.now) {
+			n.dropped = true
+			n.w.changed()
+		}
+	})
 }
 
 // thaw continues a frozen node, with everything that has arrived in the meantime.
@@ -148,236 +156,19 @@ func (n *node) thaw() {
 	if !n.up || !n.frozen {
 		return
 	}
-	n.frozen = false
-	waiting := n.waiting
+	n.frozen, n.dropped = false, false
+	waiting, life := n.waiting, n.life
 	n.waiting = nil
 	n.w.logf("%s thaws, with %d things waiting", n.name, len(waiting))
+	n.w.changed()
 	for _, do := range waiting {
-		n.receive(do)
-	}
-}
-
-// publishPresence publishes that this node is up.
-func (n *node) publishPresence() {
-	p := &events.Presence{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}
-	n.w.net.publish(n, func(to *node) { to.receivePresence(p) })
-}
-
-func (n *node) receivePresence(p *events.Presence) {
-	if n.present.Record(*p, n.w.now) {
-		n.replan()
-	}
-	n.door.Votes(n.w.now, n.w.now)
-	n.lastPresence[p.Node] = n.w.now
-	n.apply(round.NodePresent{Presence: p})
-}
-
-// findMissing finds the nodes that are down. After a pause of this node itself, missing messages prove nothing.
-func (n *node) findMissing() {
-	if n.present.Sweep(n.w.now) {
-		n.replan()
-	}
-	paused := !n.lastSweep.IsZero() && n.w.now.Sub(n.lastSweep) > 2*time.Second
-	n.lastSweep = n.w.now
-	if paused {
-		return
-	}
-	for _, m := range n.w.nodes {
-		at, ok := n.lastPresence[m.name]
-		if ok && n.w.now.Sub(at) > events.PresenceTimeout {
-			delete(n.lastPresence, m.name)
-			n.apply(round.NodeGone{Node: m.name})
-		}
-	}
-	n.shareWork()
-}
-
-// shareWork lets the arbiter stand by while enough others judge the results.
-func (n *node) shareWork() {
-	if !n.standby.Update(n.name, n.peers, func() bool { return round.IsQuiet(n.state) }, n.w.now) {
-		return
-	}
-	n.apply(round.Unwatched{})
-	if n.standby.Idle() {
-		n.w.Stats.Standby++
-	} else {
-		n.door = round.NewDoor(n.w.now)
-	}
-}
-
-// configure stores the current configuration.
-func (n *node) configure() {
-	checks := map[events.Check]events.Definition{}
-	for _, h := range n.w.hosts {
-		if h.removed.IsZero() {
-			checks[h.check] = n.w.defs[h.check]
-		}
-	}
-	n.apply(round.CatalogChanged{Checks: events.Catalog{Checks: checks}.Sorted()})
-	n.replan()
-}
-
-func (n *node) replan() {
-	var defs []events.Definition
-	for _, h := range n.w.hosts {
-		if h.removed.IsZero() {
-			defs = append(defs, n.w.defs[h.check])
-		}
-	}
-	n.plan = plan.New(defs, n.present.Up())
-	n.peers = n.present.Up()
-	slices.SortFunc(n.peers, func(a, b events.Presence) int { return strings.Compare(a.Node, b.Node) })
-	n.own.Use(n.plan, n.w.now, n.clock())
-}
-
-// schedule publishes the jobs of all nodes if this node has the lease, which here is the leader of the log. It also publishes its
-// own jobs that no other node has published.
-func (n *node) schedule() {
-	if n.w.log.leader == n && n.w.log.serves(n) {
-		jobs, _ := n.cursor.Take(n.plan, n.clock())
-		for _, j := range jobs {
-			n.w.net.publish(n, func(to *node) {
-				if to.name == j.Node {
-					to.own.Record(j, to.w.now, to.clock())
-					to.job(j)
-				}
-			})
-		}
-	} else {
-		*n.cursor = *plan.NewCursor(n.clock())
-	}
-	for _, j := range n.own.Missing(n.w.now, n.clock()) {
-		n.job(j)
-	}
-}
-
-// job runs a job, but never twice.
-func (n *node) job(j events.Job) { n.run(j.ID, "", j.Check) }
-
-func (n *node) run(id, confirms string, c events.Check) {
-	if n.ran[id] {
-		return
-	}
-	n.ran[id] = true
-	took := n.w.between(5*time.Millisecond, 200*time.Millisecond)
-	if n.w.now.Before(n.slowUntil) && n.w.chance(0.5) {
-		took = timeout
-	}
-	n.later(took, func() {
-		status := n.w.hostOf(c).status(n.w, n.name)
-		if took == timeout {
-			status = events.Timeout
-		}
-		n.w.Stats.Runs++
-		n.w.runs[id] = run{n.name, c, status, n.w.now}
-		n.w.saw[seen{n.name, c}] = append(n.w.saw[seen{n.name, c}], n.w.runs[id])
-		r := events.Result{
-			ID: id, Confirms: confirms, Node: n.name, Site: n.site, Check: c, Status: status, Started: n.clock(), Elapsed: events.Millis(took),
-		}
-		n.w.net.publish(n, func(to *node) { to.receiveResult(r) })
-	})
-}
-
-func (w *World) hostOf(c events.Check) *host {
-	for _, h := range w.hosts {
-		if h.check == c {
-			return h
-		}
-	}
-	return nil
-}
-
-func (n *node) receiveResult(r events.Result) {
-	if n.standby.Idle() {
-		return
-	}
-	if vote, at := n.door.Votes(n.w.now, n.w.now); vote {
-		n.apply(round.Arrived{Result: &r})
-	} else {
-		n.apply(round.History{Result: &r, Time: at})
-	}
-}
-
-func (n *node) receiveCommitted(o events.Outage, seq uint64) {
-	n.door.Votes(n.w.now, n.w.now)
-	n.team.book.Outage(o)
-	n.apply(round.Committed{Outage: &o, Seq: seq})
-}
-
-// reread reads the last event of every check, if the log can be read.
-func (n *node) reread() {
-	if !n.works() || !n.w.log.serves(n) {
-		return
-	}
-	for _, h := range n.w.hosts {
-		if o := n.w.log.of(h.check); o != nil {
-			n.apply(round.Committed{Outage: o, Seq: n.w.log.last[h.check]})
+		if n.life == life {
+			n.receive(do)
 		}
 	}
 }
 
-// apply gives an input to the arbiter's state machine, and carries out its decisions.
-func (n *node) apply(in round.Input) {
-	if n.w.now.After(n.now) {
-		n.now = n.w.now
-	}
-	for _, d := range round.Apply(n.state, in, n.now) {
-		if d.Kind == round.Adopted {
-			delete(n.books.announced, d.Check)
-		}
-		if d.Ended != nil {
-			n.w.checkReplay(d)
-		}
-		n.do(d)
-	}
-	if at, ok := round.Next(n.state); ok && (n.wake.IsZero() || at.Before(n.wake) || !n.wake.After(n.now)) {
-		n.wake = at
-		n.later(max(0, at.Sub(n.w.now)), func() { n.apply(round.Tick{}) })
-	}
-}
-
-func (n *node) do(d round.Decision) {
-	switch d.Kind {
-	case round.Ask:
-		conf := *d.Confirmation
-		n.w.net.publish(n, func(to *node) {
-			for _, name := range conf.Nodes {
-				if name == to.name {
-					to.run(events.ConfirmedID(conf.ID, to.name), conf.ID, conf.Check)
-				}
-			}
-		})
-	case round.ProposeOpened, round.ProposeClosed, round.ProposeRemoved:
-		if d.Kind == round.ProposeRemoved && !n.w.lacks(d.Check) {
-			n.later(n.w.upTo(time.Second), func() { n.apply(round.ProposalFailed{Check: d.Check, ID: d.Outage.ID}) })
-			return
-		}
-		o, life := *d.Outage, n.life
-		o.Votes = append([]events.NodeVote(nil), o.Votes...)
-		n.w.log.propose(n, o, d.Last, func(got outcome, seq uint64) {
-			if n.life == life {
-				n.receive(func() { n.proposed(d, got, seq) })
-			}
-		})
-	case round.Uncommitted:
-		o := *d.Outage
-		o.Votes = append([]events.NodeVote(nil), o.Votes...)
-		n.announceUncommitted(o, d.Since)
-	case round.Dismissed:
-		n.w.Stats.Dismissed++
-	}
-}
-
-// proposed reports the outcome of a proposal to the arbiter. The log is read before the next attempt.
-func (n *node) proposed(d round.Decision, got outcome, seq uint64) {
-	if got == committed {
-		n.apply(round.Committed{Outage: d.Outage, Seq: seq})
-		return
-	}
-	if n.w.log.serves(n) {
-		if o := n.w.log.of(d.Check); o != nil {
-			n.apply(round.Committed{Outage: o, Seq: n.w.log.last[d.Check]})
-		}
-	}
-	n.apply(round.ProposalFailed{Check: d.Check, ID: d.Outage.ID})
+// hears reports whether both nodes work, and have a connection.
+func (n *node) hears(m *node) bool {
+	return n.works() && m.works() && n.w.net.linked[n.number][m.number]
 }

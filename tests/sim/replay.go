@@ -18,7 +18,7 @@ func (w *World) checkReplay(d round.Decision) {
 		w.wrong("round %s of %s can't be replayed: %v", stored.ID, d.Check, err)
 		return
 	}
-	w.Stats.Replayed++
+	w.count("replayed rounds")
 	var event []byte
 	if d.Outage != nil {
 		if event, err = events.Encode(new(*d.Outage)); err != nil {

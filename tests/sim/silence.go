@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -12,43 +13,30 @@ const notifyWithin = time.Minute
 
 // expectMail makes sure that silence means OK: if nobody is notified of an outage in time, a node reports a problem. If the
 // server postpones a mail although it accepts the sender, that is no problem of a node yet, because many servers do so with
-// every new sender. By then "dmonitor status" reports that a notification waits.
-func (w *World) expectMail(n *events.Notice) {
-	if n.Outage.Event != events.Opened {
-		return
-	}
+// every new sender. By then "dmonitor status" reports that a notification waits. Faults of nodes and links are reported in their own ways.
+func (w *World) expectMail(o events.Outage) {
 	began := w.now
 	w.after(notifyWithin, func() {
-		if w.post.mails[n.ID] > 0 || w.post.accepted.After(began) || w.now.Sub(w.disturbed) < notifyWithin || w.disturbs() {
-			return
-		}
-		if r, waits := w.post.records[n.ID]; waits && r.For == events.ForRecipient {
-			return
-		}
-		for _, m := range w.nodes {
-			if len(m.health.Problems(m.server.name, []string{recipient}, w.now)) > 0 {
-				w.Stats.Reported++
+		var failed *message
+		for _, m := range w.post {
+			if byMail(m.to) && m.arrived.After(began) && m.arrived.Before(never) {
 				return
 			}
+			if byMail(m.to) && m.began.After(began) && m.items[0].Outage.Outage == o.Outage && m.began.Sub(began) < time.Second && m.refused != nil {
+				failed = m
+			}
 		}
-		w.wrong("nobody was notified of the outage of %s within %v, and every node reports that all is OK", n.Outage.Check, notifyWithin)
+		if failed == nil || failed.refused.Waits == events.ForRecipient || failed.unclear || w.rough.touch(began.Add(-notifyWithin), w.now) {
+			return // The judge finds out if there was no attempt at all.
+		}
+		if slices.ContainsFunc(w.nodes, (*node).reportsProblem) {
+			w.count("reported problems")
+		} else if !slices.ContainsFunc(w.post, func(m *message) bool { return m.began.After(failed.began) && m.replied.Equal(never) }) {
+			w.wrong("nobody was notified of the outage of %s within %v, and every node reports that all is OK", o.Check, notifyWithin)
+		}
 	})
 }
 
-// disturbs reports whether anything but a mail server fails now. Each such fault is reported in its own way.
-func (w *World) disturbs() bool {
-	for _, n := range w.nodes {
-		if !n.stores() || !w.log.serves(n) {
-			return true
-		}
-	}
-	return false
-}
-
-// watch notes when anything but a mail server last failed.
-func (w *World) watch() {
-	if w.disturbs() {
-		w.disturbed = w.now
-	}
-	w.after(time.Second, w.watch)
+func (n *node) reportsProblem() bool {
+	return n.up && len(n.problems)+len(n.health.Problems(n.server(), append(n.w.mailAddresses(), spare), n.w.now)) > 0
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -14,6 +15,7 @@ var (
 	seed  = flag.Uint64("seed", 0, "play this story alone, and print it")
 	seeds = flag.Int("seeds", 20, "how many stories are played")
 	first = flag.Uint64("first", 1, "the first one")
+	every = flag.Bool("every", false, "go on after a story has failed")
 )
 
 func TestMain(m *testing.M) {
@@ -45,7 +47,7 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 // No story breaks a rule.
 func TestStories(t *testing.T) {
 	if *seed != 0 {
-		w := New(*seed)
+		w := New(*seed).Traced()
 		failures := w.Run()
 		fmt.Print(w.Trace())
 		for _, f := range failures {
@@ -55,14 +57,14 @@ func TestStories(t *testing.T) {
 	}
 	var (
 		mu   sync.Mutex
-		sum  Stats
+		sum  = Stats{}
 		next = *first
 		all  sync.WaitGroup
 	)
 	take := func() (uint64, bool) {
 		mu.Lock()
 		defer mu.Unlock()
-		if next >= *first+uint64(*seeds) || t.Failed() {
+		if next >= *first+uint64(*seeds) || t.Failed() && !*every {
 			return 0, false
 		}
 		next++
@@ -74,7 +76,9 @@ func TestStories(t *testing.T) {
 				w := New(s)
 				failures := w.Run()
 				mu.Lock()
-				sum.add(w.Stats)
+				for what, n := range w.Stats {
+					sum[what] += n
+				}
 				for _, f := range failures {
 					t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
 				}
@@ -83,21 +87,32 @@ func TestStories(t *testing.T) {
 		})
 	}
 	all.Wait()
-	fmt.Fprintf(os.Stderr, "%d stories: %+v\n", next-*first, sum)
-	if sum.Opened == 0 || sum.Closed == 0 || sum.Dismissed == 0 || sum.Mails == 0 || sum.Window == 0 || sum.Crashes == 0 ||
-		sum.Freezes == 0 || sum.Groups == 0 || sum.Mentions == 0 || sum.Cuts == 0 || sum.Refused == 0 || sum.Unsure == 0 ||
-		sum.Replayed == 0 || sum.Disks == 0 || sum.Removed == 0 || sum.Standby == 0 || sum.Steps == 0 ||
-		sum.Refusals == 0 || sum.Postponed == 0 || sum.Merged == 0 || sum.Reported == 0 {
-		t.Errorf("something never happened: %+v", sum)
+	fmt.Fprintf(os.Stderr, "%d stories: %v\n", next-*first, sum)
+	for _, what := range mustHappen {
+		if sum[what] == 0 && next-*first >= 300 {
+			t.Errorf("this never happened: %s", what)
+		}
 	}
 }
 
-// One seed always gives the same story.
+// mustHappen is what 300 stories have at least once.
+var mustHappen = []string{
+	"opened", "closed", "removed", "dismissed", "standbys", "replayed rounds", "refused proposals", "uncommitted", "troubles",
+	"crashes", "freezes", "stops", "cuts", "disks", "traps", "unknown outcomes", "redeliveries", "lost replies",
+	"edits", "silences", "acknowledgements", "failed attempts", "records", "refused claims", "withdrawn", "checks before waking",
+	"messages by turn", "excused doubles", "reported problems",
+	stateDown, stateStillDown, stateWasDown, stateFlapping, stateSteady, stateAcknowledged, "UP", "REMOVED", "TROUBLE", "OVER", "WARNING",
+}
+
+// One seed always gives the same story, whether or not it is written down.
 func TestSameSeedSameStory(t *testing.T) {
-	a, b := New(7), New(7)
-	a.Run()
-	b.Run()
-	if a.Trace() != b.Trace() || len(a.Trace()) < 1000 {
-		t.Error("two stories of one seed differ, or there is none")
+	for s := range uint64(12) {
+		a, b, unread := New(s).Traced(), New(s).Traced(), New(s)
+		a.Run()
+		b.Run()
+		unread.Run()
+		if a.Trace() != b.Trace() || len(a.Trace()) < 1000 || !maps.Equal(a.Stats, unread.Stats) {
+			t.Errorf("two stories of seed %d differ, or there is none", s)
+		}
 	}
 }

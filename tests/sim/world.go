@@ -8,6 +8,8 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
 // Times of a story.
@@ -15,9 +17,11 @@ const (
 	interval = 10 * time.Second
 	timeout  = 2 * time.Second
 	maxDelay = round.Grace      // of a message: a message that is later than that can't be distinguished from a new one
+	maxSkew  = 5 * time.Second  // of a clock, each way
 	faulty   = 10 * time.Minute // for how long things go wrong
-	calmness = 4 * time.Minute  // how long nothing fails afterwards
-	calmFor  = 70 * time.Second // how soon everything must be repaired
+	calmness = 4 * time.Minute  // how long the real arbiters run afterwards
+	calmFor  = 70 * time.Second // how soon they must have repaired everything
+	epilogue = 8 * time.Minute  // how long the mailers run afterwards, unless a check may be flapping
 )
 
 // start is when every story starts.
@@ -29,50 +33,41 @@ type World struct {
 	now     time.Time
 	elapsed time.Duration // from the start until now
 	queue   agenda
-	calm    bool // the faults are over
+	over    bool // the faults are
+	end     time.Time
 
-	disturbed time.Time // when something else than a mail server last failed
+	real     bool // the real arbiters and schedulers decide, not the script
+	detailed bool // messages have their whole text
+	jitter   float64
+	flapping int // see quiet.New
+	timing   outbox.Timing
 
 	nodes []*node
 	hosts []*host
 	net   network
+	bus   cluster
 	log   outageLog
-	post  postOffice
-	team  team
-	defs  map[events.Check]events.Definition
+	traps []*trap
+	rough spans // when anything but a server failed
+
+	teams     []*team // every edition of the configuration
+	hostFiles []events.HostFile
+	people    people
+	servers   []serverFault
+	relays    bool       // each node has a mail server of its own
+	post      []*message // every attempt to send one, in the order in which they began
+
 	runs  map[string]run // by the id of the result
 	saw   map[seen][]run // what each node saw, one after the other
 	agree int
 
-	trace    bytes.Buffer
+	trace    *bytes.Buffer // nil: nobody reads it
 	failures []string
 	Stats    Stats
 }
 
 // Stats count what happened, to show that a successful run has tested something.
-type Stats struct {
-	Opened, Closed, Dismissed, Mails, Window             int
-	Crashes, Freezes, Cuts, Disks, Runs, Refused, Unsure int
-	Uncommitted, Mentions, Covered, Groups               int
-	Replayed                                             int // rounds
-	Removed                                              int // outages that ended because their check was removed
-	Standby                                              int // how often an arbiter left the results to others
-	Refusals, Postponed, Merged                          int // faults of mail servers; notices that waited, and that went out with another one
-	Steps                                                int // notifications that were due later than others
-	Reported                                             int // outages that nobody was notified of in time, for a reason that was reported
-}
-
-func (s *Stats) add(o Stats) {
-	s.Opened, s.Closed, s.Dismissed = s.Opened+o.Opened, s.Closed+o.Closed, s.Dismissed+o.Dismissed
-	s.Mails, s.Window, s.Crashes, s.Freezes = s.Mails+o.Mails, s.Window+o.Window, s.Crashes+o.Crashes, s.Freezes+o.Freezes
-	s.Disks += o.Disks
-	s.Refusals, s.Postponed, s.Merged, s.Reported = s.Refusals+o.Refusals, s.Postponed+o.Postponed, s.Merged+o.Merged, s.Reported+o.Reported
-	s.Steps += o.Steps
-	s.Groups, s.Replayed, s.Removed = s.Groups+o.Groups, s.Replayed+o.Replayed, s.Removed+o.Removed
-	s.Standby += o.Standby
-	s.Uncommitted, s.Mentions, s.Covered = s.Uncommitted+o.Uncommitted, s.Mentions+o.Mentions, s.Covered+o.Covered
-	s.Cuts, s.Runs, s.Refused, s.Unsure = s.Cuts+o.Cuts, s.Runs+o.Runs, s.Refused+o.Refused, s.Unsure+o.Unsure
-}
+type Stats map[string]int
 
 // run is one run of a plugin, as it really was.
 type run struct {
@@ -88,69 +83,70 @@ type seen struct {
 	check events.Check
 }
 
-// New prepares a story.
+// New prepares a story. What happens to hosts, nodes, servers and the configuration is decided here, so it doesn't depend on the mailers.
 func New(seed uint64) *World {
 	w := &World{
-		rng: rand.New(rand.NewPCG(seed, 0x646d6f6e69746f72)), now: start,
-		defs: map[events.Check]events.Definition{}, runs: map[string]run{}, saw: map[seen][]run{}, agree: 2,
+		rng: rand.New(rand.NewPCG(seed, 0x646d6f6e69746f72)), now: start, end: start.Add(faulty + epilogue),
+		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0, timing: outbox.DefaultTiming,
+		runs: map[string]run{}, saw: map[seen][]run{}, agree: 2, Stats: Stats{},
 	}
-	w.post.w, w.log.w, w.net.w = w, w, w
-	members := 3 + w.rng.IntN(3)
-	shared := w.chance(0.3)
+	w.net.w, w.timing.Unreached = w, 2*time.Minute
+	if w.chance(0.12) {
+		w.flapping, w.end = quiet.FlapsAfter, w.end.Add(quiet.SteadyAfter)
+	}
+	members := pick(w, 3, 3, 3, 3, 4, 5)
 	for i := range members {
-		n := newNode(w, fmt.Sprintf("n%d", i))
-		if shared && i == members-1 && members > 3 {
-			n.site = w.nodes[0].site
-		}
-		w.nodes = append(w.nodes, n)
+		w.nodes = append(w.nodes, newNode(w, i))
 	}
-	w.openServers()
-	for i := range 1 + w.rng.IntN(4) {
-		h := &host{check: events.Check{Host: fmt.Sprintf("host%d", i), Test: "ssh"}, blindFrom: map[string]time.Time{}, fooled: map[string]time.Time{}}
-		w.hosts = append(w.hosts, h)
-		w.defs[h.check] = events.Definition{
-			Run:      events.Run{Check: h.check, Plugin: "ssh", Timeout: events.Millis(timeout)},
-			Interval: events.Millis(interval), Agree: w.agree,
-		}
-		if d := w.defs[h.check]; seed%3 == 0 { // Only as many sites as are needed run the checks of this story, and others replace them.
-			d.Sites = w.agree
-			w.defs[h.check] = d
-		}
+	if members > 3 && w.real && w.chance(0.3) {
+		w.nodes[members-1].site = w.nodes[0].site
 	}
-	w.team.configure(w)
+	for _, n := range w.nodes {
+		n.presence = outbox.Present{Presence: events.Presence{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}}
+	}
+	w.bus.open(w)
+	w.log = outageLog{stream: w.bus.outages, last: map[events.Check]uint64{}}
+	w.planHosts(seed%3 == 0)
+	w.planTeam()
+	w.planPeople()
+	w.planServers()
+	w.planFaults()
 	return w
 }
 
 // Run plays the story and returns which rules were broken; nothing if none was.
 func (w *World) Run() []string {
-	w.log.elect()
-	w.watch()
+	w.changed()
 	for _, n := range w.nodes {
 		w.after(w.upTo(3*time.Second), n.boot)
 	}
-	w.faults()
 	w.at(start.Add(faulty), w.endFaults)
 	for len(w.failures) == 0 {
-		next, ok := w.queue.next(faulty + calmness)
+		next, ok := w.queue.next(w.end.Sub(start))
 		if !ok {
+			newJudge(w).verdict()
 			break
 		}
 		w.now, w.elapsed = start.Add(next.at), next.at
 		next.do()
 	}
-	if len(w.failures) == 0 {
-		w.verdict()
-	}
 	return w.failures
+}
+
+// Traced makes the world write down what happens. That doesn't change the story.
+func (w *World) Traced() *World {
+	w.trace = new(bytes.Buffer)
+	w.describe()
+	return w
 }
 
 // Trace returns what happened, one line each.
 func (w *World) Trace() string { return w.trace.String() }
 
 func (w *World) logf(format string, args ...any) {
-	fmt.Fprintf(&w.trace, "%9.3f  ", w.now.Sub(start).Seconds())
-	fmt.Fprintf(&w.trace, format, args...)
-	w.trace.WriteByte('\n')
+	if w.trace != nil {
+		fmt.Fprintf(w.trace, "%9.3f  %s\n", second(w.now), fmt.Sprintf(format, args...))
+	}
 }
 
 // wrong records that a rule is broken. The story ends there.
@@ -159,13 +155,32 @@ func (w *World) wrong(format string, args ...any) {
 	w.failures = append(w.failures, fmt.Sprintf(format, args...))
 }
 
-func (w *World) chance(p float64) bool { return w.rng.Float64() < p }
+func (w *World) count(what string) { w.Stats[what]++ }
+
+func (w *World) chance(p float64) bool { return p > 0 && w.rng.Float64() < p }
+
+func pick[T any](w *World, from ...T) T { return from[w.rng.IntN(len(from))] }
 
 // upTo returns a random duration of at most d.
 func (w *World) upTo(d time.Duration) time.Duration { return time.Duration(w.rng.Int64N(int64(d) + 1)) }
 
 func (w *World) between(a, b time.Duration) time.Duration { return a + w.upTo(b-a) }
 
-func (w *World) at(t time.Time, do func()) { w.queue.add(entry{t.Sub(start), do}) }
+// latency returns how long a call or a message is on its way.
+func (w *World) latency() time.Duration {
+	if w.chance(w.jitter) {
+		return w.upTo(400 * time.Millisecond)
+	}
+	return w.between(100*time.Microsecond, 5*time.Millisecond)
+}
+
+// sometime returns a span that is over when the faults end.
+func (w *World) sometime(shortest, longest time.Duration) span {
+	d := w.between(shortest, longest).Round(time.Second)
+	from := start.Add(w.between(15*time.Second, faulty-d-time.Second).Round(time.Second))
+	return span{from, from.Add(d)}
+}
+
+func (w *World) at(t time.Time, do func()) { w.queue.add(entry{max(t.Sub(start), w.elapsed), do}) }
 
 func (w *World) after(d time.Duration, do func()) { w.queue.add(entry{w.elapsed + d, do}) }

@@ -1,0 +1,153 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// mergingKeeps judges promise 9: escalations and reminders are merged by host, and a merged message has everything.
+func (j *judge) mergingKeeps() {
+	j.lines(func(l *line, x *story, _ []*line) {
+		if l.Ends || l.state() == stateAcknowledged {
+			return
+		}
+		if j.detailed && len(l.Subjects) > 1 {
+			j.hasEverything(l, x)
+		}
+		if l.to == pager || !j.calm(x.from, l.arrived) || !j.reachable(l.to, x.from, l.arrived) || !j.isLater(l, x) {
+			return
+		}
+		for _, y := range j.stories {
+			if y.host == nil || y.host == x.host || y.host.check.Host != x.host.check.Host || y.from.Sub(x.from).Abs() > sample ||
+				!j.free(y, y.from, l.arrived) || !j.free(x, x.from, l.arrived) {
+				continue
+			}
+			for _, k := range j.inbox[box{l.to, y.topic}] {
+				if d := k.began.Sub(l.began); k.story == y.id && !k.Ends && j.isLater(k, y) && k.state() == l.state() && d > 0 && d < sample {
+					j.broken(9, l.to, l.topic, l.began, "%s and %s have a message each", x.topic, y.topic)
+				}
+			}
+		}
+	})
+}
+
+// isLater reports whether a line is a reminder or an escalation.
+func (j *judge) isLater(l *line, x *story) bool {
+	return !l.correction && !l.instead && (l.state() == stateStillDown || l.to == boss && l.state() == stateDown) && l.began.Sub(x.from) > 4*sample
+}
+
+// hasEverything makes sure that a merged message has the notes and the runbook of an outage, and that its first action acknowledges it.
+func (j *judge) hasEverything(l *line, x *story) {
+	text := l.Notification.Text
+	file := j.team(l.began).catalog.Hosts[x.host.check.Host]
+	for _, want := range []string{x.host.def.Note, file.Note, file.Runbook} {
+		if !strings.Contains(text, want) {
+			j.broken(9, l.to, l.topic, l.began, "a merged message lacks %q", want)
+		}
+	}
+	_, action, _ := strings.Cut(text, "/ack/")
+	if action, _, _ = strings.Cut(action, "\n"); l.Subject.Answer != "" && !l.turn && !strings.Contains(action, x.id) {
+		j.broken(9, l.to, l.topic, l.began, "the first action of a merged message doesn't acknowledge %s", x.id)
+	}
+}
+
+// nothingLostOrDoubled judges promise 10.
+func (j *judge) nothingLostOrDoubled() {
+	j.report(10)
+	for _, x := range j.stories {
+		for _, to := range everybody {
+			if x.until.Equal(never) && j.owedAtOnce(x, to) && !slices.ContainsFunc(j.inbox[box{to, x.topic}], func(l *line) bool { return j.tells(l, x) }) {
+				j.broken(10, to, x.topic, x.from, "no notification of %s", x.id)
+			}
+		}
+	}
+	for _, b := range j.people.bulletins {
+		to, key := b.message.To, b.message.Incident
+		got := slices.ContainsFunc(j.inbox[box{to, key}], func(l *line) bool { return l.event == b.message.Key || l.Ends })
+		if !got && j.settled(to, b.at.Add(2*time.Minute)).Before(j.end) {
+			j.broken(10, to, key, b.at, "no notification of %s", b.message.Key)
+		}
+	}
+	j.boxes(func(b box, lines []*line) {
+		for i, l := range lines {
+			excused := true
+			for k, first := range slices.Backward(lines[:i]) {
+				if j.repeats(first, l, lines[k+1:i]) {
+					if excused = j.mayDouble(first.message, l.message) || j.mayDouble(l.message, first.message); excused {
+						j.count("excused doubles")
+						break
+					}
+				}
+			}
+			if !excused {
+				j.broken(10, b.to, b.topic, l.arrived, "%s of %s is doubled", l.state(), l.story)
+			}
+		}
+	})
+}
+
+// repeats reports whether a line says nothing that an earlier one didn't.
+func (j *judge) repeats(first, l *line, between []*line) bool {
+	x := j.byID[l.story]
+	switch {
+	case first.message == l.message || first.Ends != l.Ends:
+		return false
+	case l.correction || first.correction:
+		return l.correction == first.correction && l.items[0].ID == first.items[0].ID
+	case first.story != l.story: // Two arbiters may have decided the same.
+		return x != nil && j.tells(first, x) && first.state() == l.state() && len(between) == 0 && l.remark == "" && !l.whole() && j.sameTime(first, l)
+	case l.Ends:
+		return l.state() != stateSteady && first.state() != stateSteady || l.remark == first.remark
+	case x == nil || x.host == nil:
+		return l.event == first.event
+	case l.state() == stateAcknowledged || first.state() == stateAcknowledged || isFlapping(l):
+		return l.remark == first.remark
+	default: // A reminder is new, if there are reminders or the check has flapped.
+		return l.remark == first.remark || l.remark == "" || x.host.def.Remind == 0 && !j.flapped(x)
+	}
+}
+
+// sameTime reports whether two stories were decided together.
+func (j *judge) sameTime(a, b *line) bool {
+	x, y := j.byID[a.story], j.byID[b.story]
+	return x.decided.Sub(y.decided).Abs() < latest
+}
+
+// mayDouble reports whether promise 10 excuses that b was sent although a had passed its last check.
+func (j *judge) mayDouble(a, b *message) bool {
+	if a.checked.After(b.checked) {
+		return false
+	}
+	until := earlier(a.recorded, b.checked)
+	if a.turn { // Its record is the journal and a plain message.
+		until = earlier(until, a.replied.Add(time.Second))
+	}
+	other := a.by != b.by || a.life != b.life
+	switch {
+	case a.unclear:
+		return true
+	case !other:
+		return false
+	case a.by.killed.touch(a.checked, until), a.by.stood.touch(a.checked, until):
+		return true
+	case !a.turn && a.by.offline.touch(a.checked, until) && b.checked.Before(a.replied.Add(time.Second)):
+		return true // It was cut off, and couldn't keep its permit.
+	default:
+		return j.unheard(a, b)
+	}
+}
+
+// unheard reports whether the sender of b could learn of a neither from its sender nor from the logs.
+func (j *judge) unheard(a, b *message) bool {
+	if a.by == b.by && a.life == b.life {
+		return false
+	}
+	from := earlier(a.began, b.began)
+	if a.turn || b.turn { // A turn is claimed some time before.
+		from = from.Add(-latest)
+	}
+	asked := b.began.Add(-j.timing.Election - callWait)
+	logs := a.recorded.After(b.began) || b.by.offline.touch(asked, b.began) || j.bus.shaky.touches(asked, b.began)
+	return logs && b.by.apart[a.by.number].touch(from, b.checked)
+}

@@ -1,0 +1,175 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// The judge works out by itself who is due, without package oncall.
+
+// gap is a time in which somebody was due for an open outage, nothing failed, and yet the last message wasn't about that outage.
+type gap struct {
+	promise int
+	to      string
+	story   *story
+	at      time.Time
+	what    string
+}
+
+// report reports the gaps that break a promise.
+func (j *judge) report(promise int) {
+	for _, g := range j.gaps {
+		if g.promise == promise {
+			j.broken(promise, g.to, g.story.topic, g.at, "%s of %s", g.what, g.story.id)
+		}
+	}
+}
+
+// free reports whether an outage was open, and surely neither covered nor acknowledged.
+func (j *judge) free(x *story, from, to time.Time) bool {
+	return x.contains(from, to) && !j.covers[x.host].touch(from, to) && !x.answered.touch(from, to)
+}
+
+// findGap follows an outage, and looks at somebody's inbox whenever that person has been due for long enough.
+func (j *judge) findGap(x *story, to string) {
+	if x.host == nil || x.place == 0 || j.team(x.from).entry(to) == nil {
+		return
+	}
+	b, remind := box{to, x.topic}, x.host.def.Remind.Duration()
+	freeSince, dueSince := never, never
+	for t := x.from.Add(sample); t.Before(earlier(x.until, j.end)); t = t.Add(sample) {
+		before := t.Add(-sample)
+		if !j.free(x, before, t) || !j.calm(before, t) {
+			freeSince, dueSince = never, never
+			continue
+		}
+		if freeSince = earlier(freeSince, t); !j.due(x, to, t, freeSince) || !j.reachable(to, before, t) || j.flaps(b, t) {
+			dueSince = never
+			continue
+		}
+		if dueSince = earlier(dueSince, t); t.Sub(dueSince) < patience {
+			continue
+		}
+		switch l := j.last(b, t); {
+		case l == nil || l.Ends || !j.tells(l, x):
+			promise, what := j.blame(x, to, t)
+			j.gaps = append(j.gaps, gap{promise, to, x, t, what})
+			return
+		case remind > 0 && t.Sub(later(l.arrived, dueSince)) > remind+patience:
+			j.gaps = append(j.gaps, gap{3, to, x, t, "no reminder"})
+			return
+		}
+	}
+}
+
+// blame returns which promise is broken if somebody's last message isn't about an outage.
+func (j *judge) blame(x *story, to string, at time.Time) (promise int, what string) {
+	t, lines := j.team(at), j.inbox[box{to, x.topic}]
+	r, place := t.entry(to), slices.Index(inRota, to)
+	switch {
+	case slices.ContainsFunc(lines, func(l *line) bool { return l.story == x.id && l.arrived.Before(at) }):
+		return 1, "the last message is not that"
+	case r.After > 0 || place >= 0 && t.onCall(at) != place:
+		return 6, "no escalation"
+	case place >= 0 && j.team(x.from).onCall(x.from) != place:
+		return 7, "whoever came on call hasn't heard"
+	case j.covers[x.host].touch(x.from, at) || !hours(r).contain(x.from, at) || j.flapping > 0 && j.flapped(x):
+		return 3, "no late notification"
+	default:
+		return 10, "no notification"
+	}
+}
+
+// flapped reports whether anybody was sent FLAPPING about the check of an outage.
+func (j *judge) flapped(x *story) bool {
+	return slices.ContainsFunc(everybody, func(to string) bool { return slices.ContainsFunc(j.inbox[box{to, x.topic}], isFlapping) })
+}
+
+// configured reports whether a recipient was in each edition from one moment until another.
+func (j *judge) configured(to string, from, until time.Time) bool {
+	return !slices.ContainsFunc(j.teams, func(t *team) bool { return t.touches(from, until) && t.entry(to) == nil })
+}
+
+// due reports whether somebody is surely due at a moment, for an outage that has been free since another.
+func (j *judge) due(x *story, to string, at, free time.Time) bool {
+	t := j.team(at)
+	r := t.entry(to)
+	if !j.configured(to, x.decided.Add(-recovery), at) || t.from.After(at.Add(-sample)) || !hours(r).contain(at.Add(-unsure), at.Add(unsure)) {
+		return false
+	}
+	delay := r.After.Duration()
+	if place := slices.Index(inRota, to); place >= 0 && (t.onCall(at.Add(-unsure)) != place || t.onCall(at.Add(unsure)) != place) {
+		first := t.onCall(x.decided.Add(-unsure))
+		if r.Next == 0 || first == place || first != t.onCall(free.Add(latest+unsure)) || free.Sub(x.decided) > t.shift || t.from.After(longAgo) {
+			return false
+		}
+		delay = r.Next.Duration() * time.Duration((place-first+len(inRota))%len(inRota))
+	}
+	if delay == 0 {
+		return true
+	}
+	counts := free.Add(latest)
+	if m := j.firstAttempt(x, func(m *message) bool { return m.recorded.Before(never) }); m != nil && j.free(x, m.began, at) {
+		counts = earlier(counts, m.replied)
+	}
+	return at.After(counts.Add(delay))
+}
+
+// soonest returns the shortest delay with which any edition may make somebody due from one moment until another; ok is false if none does.
+func (j *judge) soonest(to string, from, until time.Time) (delay time.Duration, ok bool) {
+	delay = never.Sub(start)
+	for _, t := range j.teams {
+		r, place := t.entry(to), slices.Index(inRota, to)
+		if r == nil || t.from.After(until) || !hours(r).touch(from, until) || t.until.Before(from) && j.calm(t.until, from) {
+			continue
+		}
+		if place < 0 {
+			delay, ok = min(delay, r.After.Duration()), true
+			continue
+		}
+		for at := from; at.Before(until.Add(sample)); at = at.Add(sample) {
+			if steps := (place - t.onCall(at) + len(inRota)) % len(inRota); steps == 0 || r.Next > 0 {
+				delay, ok = min(delay, r.Next.Duration()*time.Duration(steps)), true
+			}
+		}
+	}
+	return delay, ok
+}
+
+// atOnce reports whether each edition has somebody who is always notified at once.
+func (j *judge) atOnce() bool {
+	return !slices.ContainsFunc(j.teams, func(t *team) bool {
+		return !slices.ContainsFunc(t.entries, func(r events.Recipient) bool { return r.After == 0 && len(r.When) == 0 })
+	})
+}
+
+// settled returns the first moment from some other on until which nothing has failed for long enough to notify somebody of everything.
+func (j *judge) settled(to string, from time.Time) time.Time {
+	at := from.Add(patience)
+	for at.Before(j.end) && (!j.calm(at.Add(-patience), at) || !j.reachable(to, at.Add(-patience), at)) {
+		at = at.Add(sample)
+	}
+	return at
+}
+
+// owedAtOnce reports whether somebody surely was owed the beginning of a story, however short that was and whatever failed.
+func (j *judge) owedAtOnce(x *story, to string) bool {
+	from, until := earlier(x.decided, x.known[0]).Add(-unsure), j.settled(to, x.from)
+	if x.place == 0 || !until.Before(j.end) || !j.configured(to, from.Add(-recovery), until) {
+		return false
+	}
+	if delay, _ := j.soonest(to, from, until); delay > 0 || !hours(j.team(from).entry(to)).contain(from, until) {
+		return false
+	}
+	for at := from; at.Before(until); at = at.Add(sample) {
+		if place := slices.Index(inRota, to); place >= 0 && j.team(at).onCall(at) != place {
+			return false
+		}
+	}
+	if x.host == nil {
+		return j.team(from).entry(to).Operator && j.team(until).entry(to).Operator
+	}
+	return !j.covers[x.host].touch(from, until) && !x.answered.touch(from, until) && !j.flapped(x)
+}

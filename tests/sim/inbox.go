@@ -1,0 +1,158 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+)
+
+// States in a message.
+const (
+	stateDown         = "DOWN"
+	stateStillDown    = "STILL DOWN"
+	stateWasDown      = "WAS DOWN"
+	stateFlapping     = "FLAPPING"
+	stateSteady       = "STEADY"
+	stateAcknowledged = "ACKNOWLEDGED"
+)
+
+// message is one attempt to send a message, as its server saw it. A moment that didn't come is never.
+type message struct {
+	to    string
+	by    *node
+	life  int  // of the node
+	turn  bool // it says that it is sent without a majority
+	items []letter.Item
+	host  *letter.Host
+
+	began    time.Time
+	checked  time.Time // the sender's last check
+	arrived  time.Time
+	replied  time.Time // the sender learned how it ended
+	recorded time.Time // all its deliveries were stored
+	stored   int       // how many are
+	unclear  bool      // the reply was lost
+	refused  *refusal
+
+	events.Notification // what arrived
+}
+
+// fact is what the judge needs of an event.
+type fact struct {
+	topic     string // the check or the trouble's key
+	story, id string // of the outage or trouble, and of the event
+	ends      bool
+}
+
+func topicOf(e outbox.Event) string {
+	if e.Trouble != nil {
+		return e.Trouble.TroubleKey.String()
+	}
+	return e.Outage.Check.String()
+}
+
+func factOf(e outbox.Event) fact {
+	if t := e.Trouble; t != nil {
+		return fact{topicOf(e), t.Trouble, t.ID, t.Event == events.Ended}
+	}
+	return fact{topicOf(e), e.Outage.Outage, e.Outage.ID, e.Outage.Event.Ends()}
+}
+
+// about returns what an item is about. All bulletins of one incident are one story.
+func about(i *letter.Item) fact {
+	if b := i.Bulletin; b != nil {
+		return fact{b.Incident, b.Incident, b.Key, b.Ends}
+	}
+	return factOf(outbox.Event{Outage: &i.Outage, Trouble: i.Trouble})
+}
+
+func (w *World) newMessage(n *node, s outbox.Send) *message {
+	m := &message{
+		to: s.Items[0].Recipient, by: n, life: n.life, turn: s.Turn, items: s.Items, host: s.Host,
+		began: w.now, checked: never, arrived: never, replied: never, recorded: never,
+	}
+	w.post = append(w.post, m)
+	if len(w.post) > 2000 {
+		w.wrong("the mailers don't stop sending")
+	}
+	return m
+}
+
+// deliver puts a message into its recipient's inbox, in the words of the real letter.
+func (w *World) deliver(m *message) {
+	o := letter.Options{From: "dmonitor@example.com", Now: m.began.Add(m.by.skew), Host: m.host, Detail: letter.Bare}
+	if m.turn {
+		o.Uncommitted = m.by.name
+		w.count("messages by turn")
+	}
+	if w.detailed {
+		o.Detail, o.Page, o.Answer = letter.Full, "https://page.example.com", token
+	}
+	m.arrived, m.Notification = w.now, letter.Notify(m.items, o, nil)
+	for _, s := range m.Subjects {
+		w.count(s.State)
+		w.logf("INBOX %s: %s %s/%s %s (by %s, %s)", m.to, s.State, s.Host, s.Test, s.Outage, m.by.name, itemWords(m.items))
+	}
+}
+
+// token names the outages that an action acknowledges.
+func token(notices ...events.Notice) string {
+	var ids []string
+	for _, n := range notices {
+		ids = append(ids, n.Outage.Outage)
+	}
+	return strings.Join(ids, "-")
+}
+
+// recorded notes that a node has stored a delivery.
+func (w *World) recorded(n *node, d events.Delivery) {
+	for _, m := range slices.Backward(w.post) {
+		if m.by == n && m.replied.Before(never) && slices.ContainsFunc(m.items, func(i letter.Item) bool { return i.ID == d.Notice }) {
+			if m.stored++; m.stored == len(m.items) {
+				m.recorded = w.now
+			}
+			return
+		}
+	}
+}
+
+// line is what one message says about one outage, trouble or warning.
+type line struct {
+	*message
+	events.Subject
+	topic, story string
+	correction   bool
+	instead      bool   // it says that somebody else can't be reached
+	remark       string // which reminder it is, if it is one
+	event        string // the id of the latest event that it has
+}
+
+// linesOf splits a message that has arrived.
+func linesOf(m *message) (lines []*line) {
+	for _, s := range m.Subjects {
+		l := &line{message: m, Subject: s}
+		for i := range m.items {
+			item := &m.items[i]
+			if f := about(item); f.story == s.Outage || f.id == s.Outage {
+				l.topic, l.story, l.event = f.topic, f.story, f.id
+				l.correction, l.instead = l.correction || item.Correction, l.instead || item.Instead != ""
+				if item.Remark != nil {
+					l.remark = item.Remark.ID
+				}
+			}
+		}
+		lines = append(lines, l)
+	}
+	return lines
+}
+
+func (l *line) state() string { return l.Subject.State }
+
+// whole reports whether the line is both the beginning and the end.
+func (l *line) whole() bool {
+	return l.state() == stateWasDown || l.Ends && l.Subject.Host == "" && (l.Subject.Kind == string(events.Began) || l.Subject.Kind == string(events.Grew))
+}

@@ -1,0 +1,286 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+)
+
+// lastIsTrue judges promise 1: the last message is true, and messages about one check arrive in order.
+func (j *judge) lastIsTrue() {
+	j.report(1)
+	j.boxes(func(b box, lines []*line) {
+		for _, up := range j.timesUp(b.topic) {
+			for _, at := range []time.Time{j.settled(b.to, up.from), up.until} {
+				l := j.last(b, at)
+				if l == nil || l.Ends || at.After(up.until) || !j.settled(b.to, at.Add(-patience)).Equal(at) || at.Sub(up.from) < patience {
+					continue
+				}
+				if !j.flaps(b, at.Add(-patience)) && !j.flaps(b, at) && !j.uncorrectable(l) {
+					j.broken(1, b.to, b.topic, at, "the last message says %s of %s, and it is over", l.state(), l.story)
+					return
+				}
+			}
+		}
+		for i, l := range lines {
+			newer := slices.IndexFunc(lines[:i], func(k *line) bool { return j.rank(k) > j.rank(l) && j.rank(l) > 0 })
+			if newer >= 0 && !j.mayOvertake(lines[newer], l) {
+				j.broken(1, b.to, b.topic, l.arrived, "%s of %s arrives after %s of %s", l.state(), l.story, lines[newer].state(), lines[newer].story)
+			}
+		}
+	})
+}
+
+// timesUp returns when a check was up or a trouble was over, according to the log.
+func (j *judge) timesUp(topic string) (up spans) {
+	from, known := start, false
+	for _, x := range j.stories {
+		if x.topic == topic {
+			if known = true; x.place > 0 {
+				up, from = append(up, span{from, x.known[0]}), x.until
+			}
+		}
+	}
+	if known && from.Before(j.end) {
+		up = append(up, span{from, j.end})
+	}
+	return up
+}
+
+// uncorrectable reports whether nobody can know that a line has arrived: its sender died before it could say so.
+func (j *judge) uncorrectable(l *line) bool {
+	return l.by.killed.touch(l.checked, earlier(l.replied, j.end).Add(time.Second)) && l.recorded.Equal(never) ||
+		l.by.killed.touch(l.checked, j.safeAgain(l.message))
+}
+
+// safeAgain returns when the sender of a message had been able to tell the others about it.
+func (j *judge) safeAgain(m *message) time.Time {
+	at := earlier(m.replied, j.end)
+	for at.Before(j.end) && (m.by.offline.touch(at, at.Add(time.Second)) || j.bus.shaky.touches(at, at)) {
+		at = at.Add(time.Second)
+	}
+	return at.Add(2 * time.Second)
+}
+
+// mayOvertake reports whether something excuses that a newer line arrived before a stale one.
+func (j *judge) mayOvertake(newer, stale *line) bool {
+	x := j.byID[stale.story]
+	switch {
+	case stale.by.stood.touch(stale.checked, stale.arrived), stale.by.killed.touch(stale.checked, stale.arrived):
+		return true
+	case j.unheard(newer.message, stale.message) || j.unheard(stale.message, newer.message):
+		return true
+	case newer.story == stale.story: // An end waits for its beginning, but only for a while if the leaders are away.
+		return newer.by.offline.touch(newer.began.Add(-j.timing.Election), newer.began) && newer.began.Sub(x.known[1]) >= j.timing.Overtake-unsure
+	default: // A new beginning waits only for a while. So does what was lost with its sender.
+		return newer.began.Sub(j.byID[newer.story].known[0]) >= j.timing.Overtake-unsure || j.rough.touch(x.known[0], newer.began)
+	}
+}
+
+// openIsClosed judges promise 2: the end goes to exactly those who got the beginning, and each incident is ended.
+func (j *judge) openIsClosed() {
+	for _, x := range j.stories {
+		for _, to := range everybody {
+			if x.until.Before(never) && j.owedAtOnce(x, to) && !slices.ContainsFunc(j.inbox[box{to, x.topic}], func(l *line) bool { return j.tells(l, x) }) {
+				j.broken(2, to, x.topic, x.until, "%s was owed, and is over: no message says so", x.id)
+			}
+		}
+	}
+	j.boxes(func(b box, lines []*line) {
+		for _, l := range lines {
+			j.pairs(b, l, lines)
+		}
+		if b.to == pager {
+			j.incidents(b, lines)
+		}
+	})
+	j.acknowledgements()
+}
+
+// pairs makes sure that a beginning has its end, and an end its beginning.
+func (j *judge) pairs(b box, l *line, lines []*line) {
+	x := j.byID[l.story]
+	if x == nil || l.whole() || l.correction || l.state() == stateAcknowledged || slices.ContainsFunc(lines, isFlapping) {
+		return
+	}
+	if slices.ContainsFunc(lines, func(k *line) bool { return j.tells(k, x) && (k.Ends != l.Ends || k.whole()) }) {
+		return
+	}
+	if !l.Ends && j.settled(b.to, x.until).Before(j.end) && !j.uncorrectable(l) {
+		j.broken(2, b.to, b.topic, l.arrived, "%s of %s is never followed by its end", l.state(), l.story)
+	}
+	if l.Ends && j.firstAttempt(x, func(m *message) bool { return m.to == b.to && m.unclear }) == nil {
+		j.broken(2, b.to, b.topic, l.arrived, "%s of %s goes to somebody who never got its beginning", l.state(), l.story)
+	}
+}
+
+// incidents plays an incident manager: one problem is one incident, and none stays open.
+func (j *judge) incidents(b box, lines []*line) {
+	var open []*line
+	for _, l := range lines {
+		switch {
+		case l.Ends:
+			open = slices.DeleteFunc(open, func(k *line) bool { return k.Incident == l.Incident || slices.Contains(l.Closes, k.Incident) })
+		case l.state() != stateAcknowledged && !slices.ContainsFunc(open, func(k *line) bool { return k.Incident == l.Incident }):
+			if i := slices.IndexFunc(open, isFlapping); i >= 0 && j.calm(open[i].began, l.arrived) {
+				j.broken(2, b.to, b.topic, l.arrived, "a check that flaps has the incidents %s and %s", open[i].Incident, l.Incident)
+			}
+			open = append(open, l)
+		}
+	}
+	over := start.Add(faulty) // as each warning is
+	if up := j.timesUp(b.topic); len(up) > 0 {
+		if over = up[len(up)-1].from; !up[len(up)-1].until.Equal(j.end) {
+			return
+		}
+	}
+	for _, l := range open {
+		if j.settled(b.to, over).Before(j.end) && !j.flaps(b, j.end.Add(-patience)) && !j.uncorrectable(l) {
+			j.broken(2, b.to, b.topic, l.arrived, "the incident %s stays open", l.Incident)
+		}
+	}
+}
+
+// acknowledgements makes sure that incident managers learn of them, and nobody else.
+func (j *judge) acknowledgements() {
+	j.lines(func(l *line, x *story, _ []*line) {
+		if l.state() == stateAcknowledged && l.to != pager {
+			j.broken(2, l.to, l.topic, l.arrived, "an acknowledgement goes to somebody who is no incident manager")
+		}
+		if l.to != pager || l.Ends || len(x.answered) == 0 || !l.arrived.Before(x.answered[0].from) {
+			return
+		}
+		by := j.settled(pager, x.answered[0].from)
+		heard := slices.ContainsFunc(j.inbox[box{pager, l.topic}], func(k *line) bool { return k.story == x.id && k.Acknowledged })
+		if !heard && x.answered[0].contains(by, by) && x.contains(by, by) && by.Before(j.end) && !j.uncorrectable(l) {
+			j.broken(2, l.to, l.topic, by, "the incident manager doesn't learn that %s is acknowledged", x.id)
+		}
+	})
+}
+
+// withheldIsSent judges promise 3: what a cover or working hours hold back is sent when the reason ends, and no sooner.
+func (j *judge) withheldIsSent() {
+	j.report(3)
+	j.lines(func(l *line, x *story, _ []*line) {
+		from := earlier(x.decided, x.known[0]).Add(-unsure)
+		if !l.Ends && !l.correction && j.planned(x.host).contain(from, l.began.Add(unsure)) && j.calm(from, l.began) && l.state() != stateAcknowledged {
+			j.broken(3, l.to, l.topic, l.began, "%s of %s is sent during a silence or maintenance", l.state(), l.story)
+		}
+	})
+}
+
+// checksBeforeWaking judges promise 4: nobody is woken for what was held back and has been repaired meanwhile.
+func (j *judge) checksBeforeWaking() {
+	j.lines(func(l *line, x *story, before []*line) {
+		if l.Ends || l.turn || slices.ContainsFunc(before, of(x)) || isFlapping(l) {
+			return
+		}
+		ended := j.reasonEnded(x, l)
+		if ended.Equal(never) || x.host.downs.touch(ended.Add(-l.by.skew.Abs()-time.Second), l.began) {
+			return
+		}
+		answers := j.calm(l.began, l.began) && !j.real && !slices.ContainsFunc(j.nodes, func(n *node) bool { return n.slowUntil.After(ended.Add(-unsure)) })
+		if answers && l.began.Sub(ended) < checkedIn(x.host)-unsure {
+			j.broken(4, l.to, l.topic, l.began, "%s of %s was held back, and the check has been up since before that ended", l.state(), l.story)
+		}
+	})
+}
+
+// reasonEnded returns when what surely held a line back has ended; never if nothing did.
+func (j *judge) reasonEnded(x *story, l *line) time.Time {
+	for _, s := range j.planned(x.host) {
+		if s.contains(x.decided.Add(-unsure), x.from.Add(unsure)) && s.until.Before(l.began.Add(unsure)) {
+			return s.until
+		}
+	}
+	if r := j.team(l.began).entry(l.to); r != nil && len(r.When) > 0 && !l.instead && r.When[0].From.After(x.from.Add(unsure)) {
+		return r.When[0].From
+	}
+	return never
+}
+
+// wordsAreCurrent judges promise 5: a message says what is true when it is sent.
+func (j *judge) wordsAreCurrent() {
+	const heard = time.Second // until an event has reached each mailer
+	j.lines(func(l *line, x *story, _ []*line) {
+		knows := func(at time.Time) bool { // The sender has heard of it, or has had the time to read it.
+			since := later(at.Add(-heard), l.began.Add(-recovery))
+			return l.began.Sub(at) > heard && !l.by.offline.touch(since, l.began)
+		}
+		switch {
+		case l.Ends && x.place > 0 && x.known[1].After(l.began):
+			j.broken(5, l.to, l.topic, l.began, "%s of %s, which hasn't ended", l.state(), l.story)
+		case l.Ends || isFlapping(l) || l.state() == stateAcknowledged:
+		case knows(x.until):
+			j.broken(5, l.to, l.topic, l.began, "%s of %s, which has ended", l.state(), l.story)
+		case !l.Acknowledged && len(x.answered) > 0 && x.answered[0].contains(l.began, l.began) && knows(x.answered[0].from):
+			j.broken(5, l.to, l.topic, l.began, "%s of %s doesn't say that it is acknowledged", l.state(), l.story)
+		}
+	})
+}
+
+// escalationCounts judges promise 6: those who are notified later are notified in time, and no sooner.
+func (j *judge) escalationCounts() {
+	j.report(6)
+	j.lines(func(l *line, x *story, before []*line) {
+		byTurn := j.firstAttempt(x, func(m *message) bool { return m.turn }) != nil
+		if l.instead || l.correction || byTurn || l.Ends && !l.whole() || slices.ContainsFunc(before, func(k *line) bool { return j.tells(k, x) }) || j.flapped(x) {
+			return
+		}
+		counts := x.decided
+		if first := j.firstAttempt(x, func(*message) bool { return true }); j.atOnce() {
+			counts = earlier(first.began, x.known[0].Add(latest))
+		}
+		switch delay, ok := j.soonest(l.to, x.decided.Add(-unsure), l.began.Add(unsure)); {
+		case !ok:
+			j.broken(6, l.to, l.topic, l.began, "%s of %s goes to somebody who was never due", l.state(), l.story)
+		case delay > 0 && l.began.Add(unsure).Before(counts.Add(delay)):
+			j.broken(6, l.to, l.topic, l.began, "%s of %s comes %v after the first attempt, want %v", l.state(), l.story, l.began.Sub(counts), delay)
+		case delay > 0 && x.answered.contain(counts.Add(delay-unsure), l.began) && j.calm(x.answered[0].from, l.began):
+			j.broken(6, l.to, l.topic, l.began, "%s escalates although it is acknowledged", l.story)
+		}
+	})
+}
+
+// onCallHears judges promise 7: whoever comes on call hears of open outages that nobody has acknowledged.
+func (j *judge) onCallHears() { j.report(7) }
+
+// fallbackIsOther judges promise 8: if somebody can't be reached, somebody else is notified.
+func (j *judge) fallbackIsOther() {
+	for _, x := range j.stories {
+		for _, f := range j.servers {
+			until := x.from.Add(2*j.timing.Unreached + patience)
+			if f.refusal != nil && f.refusal.Fault == outbox.BadAddress {
+				until = x.from.Add(2 * patience)
+			}
+			if x.host == nil || x.place == 0 || f.recipient == "" || f.refusal == nil || f.refusal.Fault == outbox.BadText || f.share < 1 ||
+				!f.contains(x.from, until) || !j.free(x, x.from, until) || !j.calm(x.from, until) || j.flapped(x) || j.team(until).from.After(longAgo) {
+				continue
+			}
+			if j.firstAttempt(x, func(m *message) bool { return m.to == f.recipient && m.began.Before(x.from.Add(patience/2)) }) != nil {
+				j.standIn(x, f.recipient, until)
+			}
+		}
+	}
+}
+
+// standIn makes sure that one of those who can stand in for a recipient has heard of an outage.
+func (j *judge) standIn(x *story, absent string, by time.Time) {
+	t := j.team(by)
+	others := t.entry(absent).Else
+	if len(others) == 0 {
+		others = slices.DeleteFunc(slices.Clone(everybody), func(p string) bool {
+			r := t.entry(p)
+			return p == absent || r == nil || !r.Operator && r != t.entry(absent)
+		})
+	}
+	for _, to := range others {
+		if l := j.last(box{to, x.topic}, by); l != nil && l.story == x.id || !j.reachable(to, x.from, by) {
+			return
+		}
+	}
+	if len(others) > 0 {
+		j.broken(8, absent, x.topic, by, "none of %v is notified of %s instead", others, x.id)
+	}
+}
