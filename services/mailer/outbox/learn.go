@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // What other mailers and the logs say goes into the table. Nothing is decided here.
@@ -74,7 +75,7 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 	if e.step() <= x.steps {
 		return x, false
 	}
-	if x.steps == 0 {
+	if t.log = (told.Log{}); x.steps == 0 { // That reading would say that this event isn't committed.
 		x.seen = s.now
 	}
 	if x.steps = e.step(); e.ends() {

@@ -121,7 +121,7 @@ type search struct {
 	calls   int             // under way
 	found   map[string]bool // notices that the leaders had nowhere at foundAt
 	foundAt time.Time
-	log     told.Log  // the topic's events at foundAt, if they were needed
+	log     told.Log  // the topic's events, if they were needed and none has come since
 	deep    bool      // all of its remarks were read
 	reading bool      // its events are being read for a turn
 	unread  bool      // it has waited for the logs to be read
@@ -165,19 +165,24 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 }
 
 func (s *State) learnLog(t *topic, got Result, whole bool) {
-	t.log = told.Log{}
+	var log told.Log
 	for _, e := range got.Events {
 		if !e.known() {
 			continue
 		}
 		s.learnEvent(e)
-		if x := e.told(); whole && !slices.ContainsFunc(t.log.Events, func(l told.Logged) bool { return l.Seq == e.Seq }) {
-			t.log.Events = append(t.log.Events, told.Logged{About: x.About, ID: x.ID, Seq: e.Seq, Decided: x.Decided})
+		if x := e.told(); whole && !slices.ContainsFunc(log.Events, func(l told.Logged) bool { return l.Seq == e.Seq }) {
+			log.Events = append(log.Events, told.Logged{About: x.About, ID: x.ID, Seq: e.Seq, Decided: x.Decided})
 		}
 	}
 	// A copy that lags behind, and lacks an event that this mailer knows, may lack what came before it too.
-	last := t.last()
-	t.log.Known = whole && (last == nil || last.seq == 0 || slices.ContainsFunc(t.log.Events, func(l told.Logged) bool { return l.Seq >= last.seq }))
+	if last := t.last(); whole {
+		log.Known = last == nil || slices.ContainsFunc(got.Events, func(e Event) bool {
+			id, _ := e.story()
+			return e.known() && id == last.id && e.step() == last.steps
+		})
+		t.log = log
+	}
 	for _, r := range got.Remarks {
 		Remarked{r}.apply(s)
 	}
