@@ -72,11 +72,17 @@ func (o *owing) steady(r *events.Remark, to string, late bool) {
 // it; or the story began before this mailer started, and the log of deliveries has forgotten it.
 func (s *State) unlisted(x *story) []string {
 	t := x.topic
-	beginning := told.Event{About: events.OutageSubject(events.Opened, t.check), ID: events.EventID(x.id, events.Opened), Decided: x.began}
+	beginning := events.OutageSubject(events.Opened, t.check)
 	if t.isTrouble() {
-		beginning.About, beginning.ID = events.TroubleSubject(events.Began, t.trouble), events.TroubleEventID(x.id, 1)
+		beginning = events.TroubleSubject(events.Began, t.trouble)
 	}
-	people := s.told.Notified(beginning)
+	var people []string
+	for _, m := range s.told.To(beginning, "") {
+		id, _ := cutLast(m.Event)
+		if other := t.story(id); other == x || (other == nil || other.steps == 0) && m.Decided.Sub(x.began).Abs() < told.SameMoment {
+			people = append(people, m.Recipients...)
+		}
+	}
 	known := slices.ContainsFunc(t.rows, func(r *row) bool { return r.story == x && r.role().opens() })
 	if len(people) > 0 || known || !x.began.Before(s.started) || t.isCheck() && !s.book.Plain(t.check, x.id) {
 		return people

@@ -167,15 +167,5 @@ func Opposite(about string) string {
 	}
 }
 
-// Notified returns who was notified of an event without a majority, or of the same event as another arbiter decided it.
-func (b *Book) Notified(e Event) (all []string) {
-	for _, r := range b.records[e.About] {
-		if !r.Queued && (r.Event == e.ID || r.Decided.Sub(e.Decided).Abs() < sameMoment) {
-			all = append(all, r.Recipients...)
-		}
-	}
-	return all
-}
-
-// sameMoment is how far apart two arbiters may decide the same.
-const sameMoment = time.Minute
+// SameMoment is how far apart two arbiters may decide the same.
+const SameMoment = time.Minute
