@@ -32,6 +32,7 @@ var failedOnce = []uint64{
 	1546, // An arbiter took an OK from before a pause for newer than the votes in the log, and closed the outage.
 	18,   // An old reading of the log made a new UP pass for one that was sent without a majority.
 	10,   // Somebody got the end of a suppressed outage, because the next one began within a minute.
+	11,   // An operator got only the end of a trouble.
 }
 
 // The stories that once broke a rule break none.

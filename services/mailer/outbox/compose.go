@@ -88,7 +88,7 @@ func (s *State) items(t thread) []letter.Item {
 		item.Acknowledged = s.book.Standing(x.topic.check, x.id, s.now).Acknowledged
 	}
 	item.Incident, item.Closes = s.incident(r, r.role().closes() || t.saysOver() || item.Removed)
-	if r.role() != ends || !x.topic.isCheck() || r.corrects != "" || gotBeginning(r) {
+	if r.role() != ends || r.corrects != "" || gotBeginning(r) {
 		return []letter.Item{item}
 	}
 	opening := item
@@ -98,11 +98,16 @@ func (s *State) items(t thread) []letter.Item {
 			opening.Failure = w.Failure
 		}
 	} else if missed := slices.ContainsFunc(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() }); missed && x.opening != nil {
-		opening.Outage = *x.opening.Outage
+		if opening.Trouble = x.opening.Trouble; x.topic.isCheck() {
+			opening.Outage = *x.opening.Outage
+		}
 	} else {
 		return []letter.Item{item}
 	}
-	opening.ID, opening.Remark = x.noticeID(1, r.to), nil
+	if opening.ID, opening.Remark = x.noticeID(1, r.to), nil; x.topic.isTrouble() { // Its letter has one event, and says that it is over.
+		opening.Closed = cmp.Or(x.ended, h.notice.Trouble.Time)
+		return []letter.Item{opening}
+	}
 	return []letter.Item{opening, item}
 }
 
