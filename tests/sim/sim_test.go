@@ -33,6 +33,7 @@ var failedOnce = []uint64{
 	18,   // An old reading of the log made a new UP pass for one that was sent without a majority.
 	10,   // Somebody got the end of a suppressed outage, because the next one began within a minute.
 	11,   // An operator got only the end of a trouble.
+	1046, // Somebody whose DOWN was stuck in the queue got a bare UP by turn.
 }
 
 // The stories that once broke a rule break none.

@@ -101,7 +101,10 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 	for _, r := range p.rows {
 		h := r.hand
 		if p.byTurn {
-			return 0
+			if r.role() == ends && !gotBeginning(r) && (r.story.opening == nil || p.finds > 0) {
+				d = s.Timing.Courtesy // Any copy of the log has the beginning.
+			}
+			continue
 		}
 		decided := letter.Decided(h.notice)
 		if h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {
@@ -169,6 +172,9 @@ func (s *State) askLeaders(p *parcel) {
 	all := true
 	for _, t := range topics {
 		ids, since := s.questions(p, t)
+		if p.byTurn {
+			ids = nil
+		}
 		p.finds++
 		s.find(t, ids, since, func(found map[string]Found) {
 			p.finds, all = p.finds-1, all && found != nil

@@ -150,6 +150,7 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 		t.calls--
 		s.touch(t)
 		if got.Outcome != Done || len(got.Found) != len(ids) {
+			s.learnLog(t, got, false) // The copies may have answered.
 			then(nil)
 			return
 		}
