@@ -34,6 +34,7 @@ var failedOnce = []uint64{
 	10,   // Somebody got the end of a suppressed outage, because the next one began within a minute.
 	11,   // An operator got only the end of a trouble.
 	1046, // Somebody whose DOWN was stuck in the queue got a bare UP by turn.
+	151,  // A substitute got DOWN, and a second later STILL DOWN.
 }
 
 // The stories that once broke a rule break none.

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -131,7 +132,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	})
 	switch {
 	case heard != nil:
-		gap := min(time.Minute, o.catalog.Checks[o.t.check].Remind.Duration()/2)
+		gap := min(time.Minute, cmp.Or(o.catalog.Checks[o.t.check].Remind.Duration()/2, time.Minute))
 		if word == nil || heard.pending() || !later(heard.at, x.began).Add(gap).Before(word.Time) || !p.timed && !recent {
 			return
 		}
