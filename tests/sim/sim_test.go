@@ -35,6 +35,7 @@ var failedOnce = []uint64{
 	11,   // An operator got only the end of a trouble.
 	1046, // Somebody whose DOWN was stuck in the queue got a bare UP by turn.
 	151,  // A substitute got DOWN, and a second later STILL DOWN.
+	322,  // A hand-over after a silence put off everybody's reminder.
 }
 
 // The stories that once broke a rule break none.

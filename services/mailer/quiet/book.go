@@ -1,6 +1,7 @@
 package quiet
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -183,7 +184,7 @@ func (x *outage) acknowledged() bool {
 
 // informed returns when people were last notified that it is down; zero: they were not.
 func (x *outage) informed() time.Time {
-	at := later(later(x.reminded, x.flapped), x.notified)
+	at := cmp.Or(later(x.reminded, x.flapped), x.notified)
 	if at.IsZero() && x.withheld.ID == "" {
 		return x.opened
 	}
