@@ -36,6 +36,7 @@ var failedOnce = []uint64{
 	1046, // Somebody whose DOWN was stuck in the queue got a bare UP by turn.
 	151,  // A substitute got DOWN, and a second later STILL DOWN.
 	322,  // A hand-over after a silence put off everybody's reminder.
+	254,  // Two mailers corrected each other while a silence had ended for one of them.
 }
 
 // The stories that once broke a rule break none.

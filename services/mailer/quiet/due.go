@@ -94,7 +94,7 @@ func (b *Book) longAgo(c events.Check, heard, now time.Time) bool {
 // new remark: two mailers, of which one doesn't know of a silence yet, must not correct each other for ever.
 func otherCover(x *outage, cov Cover, now time.Time) bool {
 	if x.withheld.Until.IsZero() {
-		return cov.Cause != x.withheld.Cause
+		return cov.Cause != x.withheld.Cause && (cov.Until.IsZero() || cov.Until.Sub(now) > ahead) // By another clock it may be over.
 	}
 	return !now.Before(x.withheld.Until) && !cov.Until.Equal(x.withheld.Until)
 }
