@@ -65,7 +65,7 @@ func (j *judge) nothingLostOrDoubled() {
 	for _, b := range j.people.bulletins {
 		to, key := b.message.To, b.message.Incident
 		got := slices.ContainsFunc(j.inbox[box{to, key}], func(l *line) bool { return l.event == b.message.Key || l.Ends })
-		if !got && j.settled(to, b.at.Add(2*time.Minute)).Before(j.end) {
+		if !got && j.offered(to, b.at).Before(j.end) {
 			j.broken(10, to, key, b.at, "no notification of %s", b.message.Key)
 		}
 	}

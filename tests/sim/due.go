@@ -154,6 +154,11 @@ func (j *judge) settled(to string, from time.Time) time.Time {
 	return at
 }
 
+// offered returns by when a bulletin has surely been offered again after its beginning was sent, and has been sent itself.
+func (j *judge) offered(to string, from time.Time) time.Time {
+	return j.settled(to, j.settled(to, from).Add(offerEvery))
+}
+
 // owedAtOnce reports whether somebody surely was owed the beginning of a story, however short that was and whatever failed.
 func (j *judge) owedAtOnce(x *story, to string) bool {
 	from, until := earlier(x.decided, x.known[0]).Add(-unsure), j.settled(to, x.from)

@@ -48,6 +48,9 @@ func (n *node) carryOut(e outbox.Effect) {
 	case outbox.Record:
 		n.pass(atRecord, func() { n.recordAll(a.Deliveries, true, done) })
 	case outbox.Remark:
+		if len(bus.remarks) > 20+3*len(bus.events)+int(w.elapsed/time.Minute)*len(w.hosts) {
+			w.wrong("the mailers don't stop writing remarks")
+		}
 		r := encoded(w, a.Remark)
 		n.pass(atRemark, func() { n.call(bus.remarked, callWait, func() { w.putRemark(r) }, done.answered) })
 	case outbox.Journal:

@@ -174,6 +174,14 @@ func of(x *story) func(*line) bool { return func(l *line) bool { return l.story 
 
 func isFlapping(l *line) bool { return l.state() == stateFlapping }
 
+// ahead returns by how much the fastest clock is ahead.
+func (j *judge) ahead() (d time.Duration) {
+	for _, n := range j.nodes {
+		d = max(d, n.skew)
+	}
+	return d
+}
+
 // calm reports whether nodes, links and the bus have worked from a while before one moment until another.
 func (j *judge) calm(from, to time.Time) bool { return !j.rough.touch(from.Add(-recovery), to) }
 

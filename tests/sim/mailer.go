@@ -32,7 +32,7 @@ func (n *node) startMailer() {
 	n.later(0, func() { n.step(outbox.Tick{}); n.readConfiguration(); n.offer() })
 	n.every(time.Second, never, n.tick)
 	n.every(30*time.Second, never, n.readConfiguration)
-	n.every(2*time.Minute, never, n.offer)
+	n.every(offerEvery, never, n.offer)
 }
 
 // tick gives the mailer the presence of each node that it hears, its own included.

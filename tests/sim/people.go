@@ -16,6 +16,8 @@ type people struct {
 	bulletins   []stored[outbox.Bulletin]
 }
 
+const offerEvery = 2 * time.Minute // of bulletins
+
 // trouble is a problem of dmonitor itself, and when it holds.
 type trouble struct {
 	span
@@ -107,10 +109,12 @@ func (p *people) planWarning() {
 	}
 }
 
-// offer gives the mailer all bulletins that there are by now, as their source on each node does again and again.
+// offer gives the mailer all bulletins that there are by now, as their source on each node does again and again. An end is written
+// only after its beginning was delivered.
 func (n *node) offer() {
 	for _, b := range n.w.people.bulletins {
-		if !b.at.After(n.w.now) && !n.stopping {
+		_, opened := n.w.bus.delivered[events.BulletinNoticeID(b.message.Incident, b.message.To)]
+		if !b.at.After(n.w.now) && !n.stopping && (opened || !b.message.Ends) {
 			n.step(b.message)
 		}
 	}

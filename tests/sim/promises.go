@@ -24,6 +24,9 @@ func (j *judge) lastIsTrue() {
 			}
 		}
 		for i, l := range lines {
+			if i+1 < len(lines) && lines[i+1].message == l.message {
+				continue // The latest news of a message counts.
+			}
 			newer := slices.IndexFunc(lines[:i], func(k *line) bool { return j.rank(k) > j.rank(l) && j.rank(l) > 0 })
 			if newer >= 0 && !j.mayOvertake(lines[newer], l) {
 				j.broken(1, b.to, b.topic, l.arrived, "%s of %s arrives after %s of %s", l.state(), l.story, lines[newer].state(), lines[newer].story)
@@ -129,7 +132,7 @@ func (j *judge) incidents(b box, lines []*line) {
 			open = append(open, l)
 		}
 	}
-	over := start.Add(faulty) // as each warning is
+	over := j.offered(b.to, start.Add(faulty)).Add(-patience) // as each warning is
 	if up := j.timesUp(b.topic); len(up) > 0 {
 		if over = up[len(up)-1].from; !up[len(up)-1].until.Equal(j.end) {
 			return
@@ -177,7 +180,7 @@ func (j *judge) checksBeforeWaking() {
 			return
 		}
 		ended := j.reasonEnded(x, l)
-		if ended.Equal(never) || x.host.downs.touch(ended.Add(-l.by.skew.Abs()-time.Second), l.began) {
+		if ended.Equal(never) || x.host.downs.touch(ended.Add(-j.ahead()-time.Second), l.began) {
 			return
 		}
 		answers := j.calm(l.began, l.began) && !j.real && !slices.ContainsFunc(j.nodes, func(n *node) bool { return n.slowUntil.After(ended.Add(-unsure)) })

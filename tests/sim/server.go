@@ -76,6 +76,9 @@ func (w *World) planServers() {
 		} else if f.recipient == "" && w.relays && w.chance(0.4) {
 			f.node = pick(w, w.nodes...)
 		}
+		if byMail(f.recipient) && f.refusal != nil { // No mail server is away for one address.
+			f.refusal = mailboxFull
+		}
 		w.servers = append(w.servers, f)
 	}
 	if w.chance(0.08) {
