@@ -37,6 +37,7 @@ var failedOnce = []uint64{
 	151,  // A substitute got DOWN, and a second later STILL DOWN.
 	322,  // A hand-over after a silence put off everybody's reminder.
 	254,  // Two mailers corrected each other while a silence had ended for one of them.
+	71,   // An arbiter that reached no leader decided an open outage again, and people got a second DOWN.
 }
 
 // The stories that once broke a rule break none.
