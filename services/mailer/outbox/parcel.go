@@ -330,7 +330,8 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 // this mailer has in hand counts.
 func (s *State) ahead(p *parcel, r *row) *row {
 	return lastOf(r.story.topic.line(r.key), func(l *row) bool {
-		return inOrder(l, r) < 0 && l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p)
+		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending ||
+			l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p))
 	})
 }
 

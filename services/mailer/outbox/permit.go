@@ -19,6 +19,7 @@ type hand struct {
 	since   time.Time // when it was first queued
 	taken   time.Time
 	parcel  *parcel // nil: its message has begun
+	sending bool    // it is under way, even if another mailer has sent the same
 	tried   bool
 	noWait  bool // it couldn't be stored to wait for its host
 

@@ -104,8 +104,15 @@ func (s *State) send(m *message) {
 	for i, t := range threads {
 		over[i] = t.saysOver()
 	}
+	underWay := func(is bool) {
+		for _, r := range slices.Concat(threads...) {
+			r.hand.sending = is
+		}
+	}
+	underWay(true)
 	id := s.call(s.compose(threads), func(got Result) {
 		delete(s.sending, got.ID)
+		underWay(false)
 		m.parts = m.parts[1:]
 		switch f := got.Failure; {
 		case got.Outcome == Done:
