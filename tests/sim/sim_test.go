@@ -39,6 +39,7 @@ var failedOnce = []uint64{
 	254,  // Two mailers corrected each other while a silence had ended for one of them.
 	71,   // An arbiter that reached no leader decided an open outage again, and people got a second DOWN.
 	713,  // A mailer's end overtook its own beginning, which another mailer had sent too.
+	308,  // A new recipient got an old outage after the current one.
 }
 
 // The stories that once broke a rule break none.

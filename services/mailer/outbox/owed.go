@@ -124,7 +124,7 @@ func (o *owing) event(n *news) bool {
 			if d.Remark != nil {
 				w.id, w.remark, w.about = events.RemarkNoticeID(d.Remark.ID, to), d.Remark.ID, d.Remark
 			}
-			if d.Remark != nil || n.step() > 1 || !o.hasHeard(to, x) {
+			if (d.Remark != nil || n.step() > 1 || !o.hasHeard(to, x)) && (len(n.handed) > 0 || !o.knowsLater(to, x)) {
 				o.want(w, true)
 			}
 		}
@@ -136,6 +136,12 @@ func (o *owing) event(n *news) bool {
 // hasHeard reports whether somebody gets another notice than the usual one as the first about a story.
 func (o *owing) hasHeard(to string, x *story) bool {
 	return slices.ContainsFunc(o.line(to), func(r *row) bool { return r.story == x && r.role().opens() && r.role() != begins })
+}
+
+// knowsLater reports whether somebody has a notice about a later story. Then only a consumer says that an earlier one is still owed: a
+// mailer that steps in may merely have a newer configuration.
+func (o *owing) knowsLater(to string, x *story) bool {
+	return slices.ContainsFunc(o.line(to), func(r *row) bool { return r.story.place > x.place && r.story.steps > 0 })
 }
 
 func (o *owing) line(to string) []*row {
