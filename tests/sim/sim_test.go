@@ -40,6 +40,7 @@ var failedOnce = []uint64{
 	71,   // An arbiter that reached no leader decided an open outage again, and people got a second DOWN.
 	713,  // A mailer's end overtook its own beginning, which another mailer had sent too.
 	308,  // A new recipient got an old outage after the current one.
+	531,  // A turn for an end and a task for its beginning each became a WAS DOWN.
 }
 
 // The stories that once broke a rule break none.

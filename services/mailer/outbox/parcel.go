@@ -280,7 +280,8 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 			until = sooner(until, s.answered)
 		}
 		about := e.told().About
-		if !s.adopt(e, *r) && s.told.Claimed(about, s.now) && s.byAbout[about] == nil && s.now.Sub(p.since) < told.Telling {
+		claimed := func(about string) bool { return s.told.Claimed(about, s.now) && s.byAbout[about] == nil }
+		if !s.adopt(e, *r) && (claimed(about) || claimed(told.Opposite(about))) && s.now.Sub(p.since) < told.Telling { // WAS DOWN is both.
 			until = sooner(until, s.now.Add(turnTick))
 		}
 	}

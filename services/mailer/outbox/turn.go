@@ -61,7 +61,7 @@ func (in Uncommitted) apply(s *State) {
 	}
 	var held []string // This mailer has a permit from the bus, and its mail server is slow.
 	for _, r := range x.topic.rows {
-		if h := r.hand; h != nil && h.turn == nil && r.story == x && r.step == e.step() && !r.final() && h.parcel == nil {
+		if h := r.hand; h != nil && h.turn == nil && r.story == x && (r.step == e.step() || e.ends()) && !r.final() && h.parcel == nil {
 			held = append(held, r.to)
 		}
 	}
