@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
@@ -88,6 +89,12 @@ func (s *State) items(t thread) []letter.Item {
 		item.Acknowledged = s.book.Standing(x.topic.check, x.id, s.now).Acknowledged
 	}
 	item.Incident, item.Closes = s.incident(r, r.role().closes() || t.saysOver() || item.Removed)
+	if end := x.latest; t.saysOver() && x.topic.isCheck() && end != nil && end.ends() { // It has the Message-ID of the end.
+		closing := item
+		item.ID, item.Remark = x.noticeID(1, r.to), nil
+		closing.ID, closing.Remark, closing.Outage, closing.Closed = x.noticeID(x.steps, r.to), nil, *end.Outage, time.Time{}
+		return []letter.Item{item, closing}
+	}
 	if r.role() != ends || !x.topic.isCheck() || r.corrects != "" || gotBeginning(r) {
 		return []letter.Item{item}
 	}

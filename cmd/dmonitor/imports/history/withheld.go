@@ -12,6 +12,7 @@ import (
 // mailers decide nothing. So it applies their rules to the log of outages, with the configuration that is in force now.
 type rehearsal struct {
 	book     *quiet.Book
+	checks   []events.Check // that the book knows
 	clock    time.Time
 	withheld map[string]events.Cause // by outage; of the others people are notified
 }
@@ -28,7 +29,7 @@ func Withheld(log []events.Outage, catalog events.Catalog, silences []events.Sil
 	r := &rehearsal{book: quiet.New("rehearsal", flaps), clock: log[0].Time, withheld: map[string]events.Cause{}}
 	r.book.Catalog(catalog, r.clock)
 	for _, s := range silences {
-		r.book.Silence(s)
+		r.book.Silence(s, r.clock)
 	}
 	acknowledged := slices.DeleteFunc(slices.Clone(remarks), func(m events.Remark) bool {
 		return m.Kind != events.Acknowledged && m.Kind != events.Unacknowledged
@@ -44,7 +45,10 @@ func Withheld(log []events.Outage, catalog events.Catalog, silences []events.Sil
 		r.event(o, log[i+1:])
 		if o.Time.Sub(pruned) > time.Hour {
 			pruned = o.Time
-			r.book.Forget(pruned)
+			for _, c := range r.checks {
+				r.book.Forget(c, pruned)
+			}
+			r.checks = slices.DeleteFunc(r.checks, func(c events.Check) bool { return !r.book.Knows(c) })
 		}
 	}
 	r.wait(now)
@@ -70,6 +74,9 @@ func Withheld(log []events.Outage, catalog events.Catalog, silences []events.Sil
 // event decides about an event. Before people are notified of a host with parents, these are checked at once. Whether they were down then is
 // in the log: their outages follow soon.
 func (r *rehearsal) event(o events.Outage, next []events.Outage) {
+	if i, known := slices.BinarySearchFunc(r.checks, o.Check, events.Check.Compare); !known {
+		r.checks = slices.Insert(r.checks, i, o.Check)
+	}
 	d := r.book.Judge(o, false, o.Time)
 	if len(d.Parents) > 0 {
 		for _, p := range next {
@@ -82,8 +89,8 @@ func (r *rehearsal) event(o events.Outage, next []events.Outage) {
 		}
 		d = r.book.Judge(o, true, o.Time)
 	}
-	if !d.Wait.IsZero() {
-		d = r.book.Judge(o, true, d.Wait)
+	if d.Notify && d.Remark == nil && o.Event == events.Opened {
+		r.book.Notified(o.Check, o.Outage, o.Time)
 	}
 	r.carryOut(d)
 }
@@ -91,15 +98,15 @@ func (r *rehearsal) event(o events.Outage, next []events.Outage) {
 // wait lets time pass until a moment, and does what is due meanwhile.
 func (r *rehearsal) wait(until time.Time) {
 	for r.clock.Before(until) {
-		due, next := r.book.Due(r.clock)
-		for _, d := range due {
-			r.carryOut(d)
-		}
-		if len(due) > 0 { // Something else may be due after it.
-			next = r.clock.Add(time.Second)
-		}
-		if next.IsZero() || next.After(until) {
-			next = until
+		next := until
+		for _, c := range r.checks {
+			d, at := r.book.Due(c, r.clock)
+			if r.carryOut(d); d.Remark != nil { // Something else may be due after it.
+				at = r.clock.Add(time.Second)
+			}
+			if at.After(r.clock) && at.Before(next) {
+				next = at
+			}
 		}
 		r.clock = next
 	}
@@ -108,7 +115,6 @@ func (r *rehearsal) wait(until time.Time) {
 func (r *rehearsal) carryOut(d quiet.Decision) {
 	switch {
 	case d.Remark == nil:
-		r.book.Told(d.Check, d.Outage, d.To, r.clock)
 		return
 	case d.Notify:
 		delete(r.withheld, d.Remark.Outage)
