@@ -149,10 +149,11 @@ func (s *stage) finish() (v verdict, notices, others int) {
 	if out, code := s.healthyNodes()[0].Run("replay"); code != 0 || !strings.Contains(out, "the same decisions, byte for byte") {
 		s.t.Errorf("not all rounds lead to the same decisions again:\n%s", out)
 	}
-	want := map[notice]bool{}
-	for _, l := range log {
+	want, places := map[notice]bool{}, map[notice]int{}
+	for i, l := range log {
 		for _, to := range recipients {
-			want[notice{thread(l.Outage, to), l.Event, to}] = true
+			n := notice{thread(l.Outage, to), l.Event, to}
+			want[n], places[n] = true, i+1
 		}
 	}
 	notices = len(want)
@@ -176,8 +177,8 @@ func (s *stage) finish() (v verdict, notices, others int) {
 		}
 	}
 	v = judge(want, deliveries, s.spans, s.acks())
-	if !v.ok() {
-		s.t.Errorf("lost: %q\ndoubled: %q\nforeign: %q", v.lost, v.doubled, v.foreign)
+	if v.misordered = misordered(places, deliveries, s.spans); !v.ok() {
+		s.t.Errorf("lost: %q\ndoubled: %q\nforeign: %q\nout of order: %q", v.lost, v.doubled, v.foreign, v.misordered)
 	}
 	return v, notices, others
 }

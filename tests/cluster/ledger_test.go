@@ -24,6 +24,7 @@ type delivery struct {
 	messageID   string
 	among       int  // how many notices the mail contains
 	perhaps     bool // the mail reports a whole outage, and there may be another one for this event
+	correction  bool // the mail repeats the current state, because a stale one may have arrived
 }
 
 // span is a time in which a node did not work normally: killed, frozen or stopping.
@@ -39,6 +40,7 @@ const window = time.Second
 // verdict lists the notices that were not delivered exactly once.
 type verdict struct {
 	lost, doubled, foreign []string // never sent; sent twice without an excuse; sent although there was no such event
+	misordered             []string // see misordered
 	window                 []string // sent again because the sender failed within the window
 	regrouped              []string // the same, but the first mail contained several notices, and the second one combined them with others
 	electing               []string // sent again because the sender failed while the queue was electing its leader and could not take the acknowledgement
@@ -54,7 +56,7 @@ type ack struct {
 // ackFor is how long a mailer tries to acknowledge.
 const ackFor = 30 * time.Second
 
-func (v verdict) ok() bool { return len(v.lost)+len(v.doubled)+len(v.foreign) == 0 }
+func (v verdict) ok() bool { return len(v.lost)+len(v.doubled)+len(v.foreign)+len(v.misordered) == 0 }
 
 // judge compares the notices that were due with the mails that were sent. crashes are the kills and freezes; a polite stop
 // excuses nothing.
@@ -62,12 +64,12 @@ func judge(want map[notice]bool, deliveries []delivery, crashes []span, acks []a
 	var v verdict
 	byNotice := map[notice][]delivery{}
 	for _, t := range deliveries {
-		if !t.perhaps {
+		if !t.perhaps && !t.correction {
 			byNotice[t.notice] = append(byNotice[t.notice], t)
 		}
 	}
 	for _, t := range deliveries {
-		if t.perhaps && len(byNotice[t.notice]) == 0 {
+		if (t.perhaps || t.correction) && len(byNotice[t.notice]) == 0 {
 			byNotice[t.notice] = append(byNotice[t.notice], t)
 		}
 	}

@@ -21,6 +21,7 @@ func deliveriesIn(l rig.Letter) (all []delivery, ok bool) {
 		return delivery{
 			notice: notice{thread: thread, event: event, recipient: to},
 			check:  check, by: l.By, began: l.Began, took: l.Taken, messageID: l.MessageID,
+			correction: strings.Contains(l.Text, "repeats the current state"),
 		}
 	}
 	for _, to := range l.To {

@@ -66,6 +66,7 @@ func (t *table) close(v verdict, notices, others int) {
 	t.verdict.lost = append(t.verdict.lost, v.lost...)
 	t.verdict.doubled = append(t.verdict.doubled, v.doubled...)
 	t.verdict.foreign = append(t.verdict.foreign, v.foreign...)
+	t.verdict.misordered = append(t.verdict.misordered, v.misordered...)
 	t.verdict.window = append(t.verdict.window, v.window...)
 	t.verdict.regrouped = append(t.verdict.regrouped, v.regrouped...)
 	t.verdict.electing = append(t.verdict.electing, v.electing...)
@@ -100,8 +101,8 @@ func (t *table) print(seed uint64) {
 		repeated += r.repeated
 	}
 	v := t.verdict
-	fmt.Printf("notices: %d due, %d lost, %d doubled, %d without an event; %d doubled in the stated window of SMTP, %d more there in a different mail, %d as the queue had no leader to acknowledge to\n",
-		t.notices, len(v.lost), len(v.doubled), len(v.foreign), len(v.window), len(v.regrouped), len(v.electing))
+	fmt.Printf("notices: %d due, %d lost, %d doubled, %d without an event, %d out of order; %d doubled in the stated window of SMTP, %d more there in a different mail, %d as the queue had no leader to acknowledge to\n",
+		t.notices, len(v.lost), len(v.doubled), len(v.foreign), len(v.misordered), len(v.window), len(v.regrouped), len(v.electing))
 	fmt.Printf("events that a plain subscriber of a healthy node did not get: %d; got once more from the same place in the log: %d; mails about dmonitor itself: %d\n",
 		missing, repeated, t.others)
 	for _, x := range slices.Concat(v.window, v.regrouped, v.electing) {
