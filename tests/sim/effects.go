@@ -225,7 +225,7 @@ func (n *node) readTopic(a outbox.Find, r *outbox.Result) bool {
 		last = bus.lastOf(topic, never)
 	}
 	for _, e := range bus.events {
-		if m := e.message; !a.Since.IsZero() && !e.at.After(until) && !m.Stored.Before(a.Since) && m.Seq < last.Seq && topicOf(m) == topic {
+		if m := e.message; !a.Since.IsZero() && !e.at.After(until) && !m.Stored.Before(a.Since) && topicOf(m) == topic {
 			r.Events = append(r.Events, m)
 		}
 	}

@@ -41,6 +41,7 @@ var failedOnce = []uint64{
 	713,  // A mailer's end overtook its own beginning, which another mailer had sent too.
 	308,  // A new recipient got an old outage after the current one.
 	531,  // A turn for an end and a task for its beginning each became a WAS DOWN.
+	1251, // A copy that lagged made an earlier UP by turn pass for that of the current outage.
 }
 
 // The stories that once broke a rule break none.

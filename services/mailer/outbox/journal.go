@@ -93,7 +93,7 @@ func (s *State) learnTold(t events.Told) bool {
 // adopt makes the row of an event's notice final if its recipient was notified without the queue, also as another arbiter had decided the
 // event. It reports whether that is so.
 func (s *State) adopt(e Event, n row) bool {
-	t, ok := s.told.Covered(e.told(), n.to, n.story.topic.log)
+	t, ok := s.told.Covered(e.told(), n.to, n.story.topic.log())
 	if ok {
 		s.finishByTurn(s.rowOf(n), t)
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // What other mailers and the logs say goes into the table. Nothing is decided here.
@@ -75,7 +74,7 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 	if e.step() <= x.steps {
 		return x, false
 	}
-	if t.log = (told.Log{}); x.steps == 0 { // That reading would say that this event isn't committed.
+	if t.logged = false; x.steps == 0 {
 		x.seen = s.now
 	}
 	if x.steps = e.step(); e.ends() {

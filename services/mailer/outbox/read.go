@@ -1,7 +1,6 @@
 package outbox
 
 import (
-	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -121,7 +120,7 @@ type search struct {
 	calls   int             // under way
 	found   map[string]bool // notices that the leaders had nowhere at foundAt
 	foundAt time.Time
-	log     told.Log  // the topic's events, if they were needed and none has come since
+	logged  bool      // its earlier events were read since its latest one is known
 	deep    bool      // all of its remarks were read
 	reading bool      // its events are being read for a turn
 	unread  bool      // it has waited for the logs to be read
@@ -166,27 +165,43 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 }
 
 func (s *State) learnLog(t *topic, got Result, whole bool) {
-	var log told.Log
 	for _, e := range got.Events {
-		if !e.known() {
-			continue
-		}
-		s.learnEvent(e)
-		if x := e.told(); whole && !slices.ContainsFunc(log.Events, func(l told.Logged) bool { return l.Seq == e.Seq }) {
-			log.Events = append(log.Events, told.Logged{About: x.About, ID: x.ID, Seq: e.Seq, Decided: x.Decided})
+		if e.known() {
+			s.learnEvent(e)
 		}
 	}
-	// A copy that lags behind, and lacks an event that this mailer knows, may lack what came before it too.
-	if last := t.last(); whole {
-		log.Known = last == nil || slices.ContainsFunc(got.Events, func(e Event) bool {
-			id, _ := e.story()
-			return e.known() && id == last.id && e.step() == last.steps
-		})
-		t.log = log
-	}
+	t.logged = t.logged || whole
 	for _, r := range got.Remarks {
 		Remarked{r}.apply(s)
 	}
+}
+
+// log returns the committed events of a topic for package told. They come from the table, because one reading may have holes: its last
+// event is from the leader, and the others are from a copy that may lag.
+func (t *topic) log() told.Log {
+	log := told.Log{Known: t.logged}
+	for _, x := range t.stories {
+		for step := 1; step <= x.steps; step++ {
+			e := x.told(step)
+			log.Events = append(log.Events, told.Logged{About: e.About, ID: e.ID, Seq: uint64(len(log.Events)) + 1, Decided: e.Decided})
+		}
+	}
+	return log
+}
+
+// told returns what package told needs of one of a story's committed events.
+func (x *story) told(step int) told.Event {
+	at, event := x.began, events.Began
+	switch {
+	case x.over() && step == x.steps:
+		at, event = x.ended, events.Ended
+	case step > 1:
+		event = events.Grew
+	}
+	if t := x.topic; t.isCheck() {
+		return told.Event{About: events.OutageSubject(x.event(step), t.check), ID: events.EventID(x.id, x.event(step)), Decided: at}
+	}
+	return told.Event{About: events.TroubleSubject(event, x.topic.trouble), ID: events.TroubleEventID(x.id, step), Decided: at}
 }
 
 // learnFound puts into the table what the leaders say about a notice, unless its row has changed since they were asked.

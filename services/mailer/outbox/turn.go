@@ -107,10 +107,8 @@ func (s *State) readBeforeTurn(u events.Uncommitted) {
 	if t := s.topicOf(e.key()); !t.reading && s.busy < 2*mostCalls {
 		t.reading, s.busy = true, s.busy+1
 		s.find(t, nil, s.historyFor(e), func(found map[string]Found) {
-			if t.reading, s.busy = false, s.busy-1; found == nil {
-				t.log = told.Log{}
-			}
-			s.told.Read(u.About(), t.log, s.now)
+			t.reading, t.logged, s.busy = false, found != nil, s.busy-1
+			s.told.Read(u.About(), t.log(), s.now)
 		})
 	}
 }
