@@ -42,6 +42,7 @@ var failedOnce = []uint64{
 	308,  // A new recipient got an old outage after the current one.
 	531,  // A turn for an end and a task for its beginning each became a WAS DOWN.
 	1251, // A copy that lagged made an earlier UP by turn pass for that of the current outage.
+	897,  // The DOWN was offered to the queue and never stored, and a bare UP followed.
 }
 
 // The stories that once broke a rule break none.

@@ -104,18 +104,34 @@ func (s *State) items(t thread) []letter.Item {
 		if w := first.hand.notice.Waited; w != nil {
 			opening.Failure = w.Failure
 		}
-	} else if missed := slices.ContainsFunc(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() }); missed && x.opening != nil {
-		if opening.Trouble = x.opening.Trouble; x.topic.isCheck() {
-			opening.Outage = *x.opening.Outage
-		}
-	} else {
+	} else if e, ok := s.missedBeginning(r); !ok {
 		return []letter.Item{item}
+	} else if opening.Trouble = e.Trouble; e.Outage != nil {
+		opening.Outage = *e.Outage
 	}
 	if opening.ID, opening.Remark = x.noticeID(1, r.to), nil; x.topic.isTrouble() { // Its letter has one event, and says that it is over.
 		opening.Closed = cmp.Or(x.ended, h.notice.Trouble.Time)
 		return []letter.Item{opening}
 	}
 	return []letter.Item{opening, item}
+}
+
+// missedBeginning returns the beginning of a story, if the recipient of its end isn't known to have got it, and that would be known.
+func (s *State) missedBeginning(r *row) (e Event, ok bool) {
+	x := r.story
+	if slices.ContainsFunc(s.unlistedByTurn(x), func(to string) bool { return fold(to) == r.key }) {
+		return e, false
+	}
+	owed := slices.ContainsFunc(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
+	switch end := r.hand.notice.Outage; {
+	case x.opening != nil:
+		return *x.opening, owed || s.now.Sub(x.began) < keep
+	case x.topic.isCheck(): // No copy of the log answers. The end says when it began.
+		end.Event, end.Time, end.Votes, end.Reason = events.Opened, end.Opened, nil, ""
+		return Event{Outage: &end}, owed || !x.began.Before(s.started)
+	default:
+		return e, false
+	}
 }
 
 // incident returns the key under which a service keeps a row's problem, if that isn't the story's id. If the message ends the problem, it

@@ -72,22 +72,28 @@ func (o *owing) steady(r *events.Remark, to string, late bool) {
 // it; or the story began before this mailer started, and the log of deliveries has forgotten it.
 func (s *State) unlisted(x *story) []string {
 	t := x.topic
+	people := s.unlistedByTurn(x)
+	known := slices.ContainsFunc(t.rows, func(r *row) bool { return r.story == x && r.role().opens() })
+	if len(people) > 0 || known || !x.began.Before(s.started) || t.isCheck() && !s.book.Plain(t.check, x.id) {
+		return people
+	}
+	return untimed(s.catalog, t)
+}
+
+// unlistedByTurn returns who was notified without a majority that a story has begun, as any arbiter had decided that.
+func (s *State) unlistedByTurn(x *story) (people []string) {
+	t := x.topic
 	beginning := events.OutageSubject(events.Opened, t.check)
 	if t.isTrouble() {
 		beginning = events.TroubleSubject(events.Began, t.trouble)
 	}
-	var people []string
 	for _, m := range s.told.To(beginning, "") {
 		id, _ := cutLast(m.Event)
 		if other := t.story(id); other == x || (other == nil || other.steps == 0) && m.Decided.Sub(x.began).Abs() < told.SameMoment {
 			people = append(people, m.Recipients...)
 		}
 	}
-	known := slices.ContainsFunc(t.rows, func(r *row) bool { return r.story == x && r.role().opens() })
-	if len(people) > 0 || known || !x.began.Before(s.started) || t.isCheck() && !s.book.Plain(t.check, x.id) {
-		return people
-	}
-	return untimed(s.catalog, t)
+	return people
 }
 
 // corrections adds a notice of the true state for everybody whose last message may be a stale one.
