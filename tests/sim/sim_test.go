@@ -43,6 +43,7 @@ var failedOnce = []uint64{
 	531,  // A turn for an end and a task for its beginning each became a WAS DOWN.
 	1251, // A copy that lagged made an earlier UP by turn pass for that of the current outage.
 	897,  // The DOWN was offered to the queue and never stored, and a bare UP followed.
+	902,  // A third mailer reported a beginning as needless, and WAS DOWN was sent again.
 }
 
 // The stories that once broke a rule break none.

@@ -330,8 +330,10 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 // ahead returns the last row before another one that is unsent and not in its parcel; nil if there is none. Without the bus, only what
 // this mailer has in hand counts.
 func (s *State) ahead(p *parcel, r *row) *row {
+	// A beginning is needless only after its end was sent. That news may come from a third mailer, before the record of the end.
+	sentElsewhere := r.role() == ends && r.corrects == "" && !gotBeginning(r)
 	return lastOf(r.story.topic.line(r.key), func(l *row) bool {
-		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending ||
+		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending || l.needless && l.story == r.story && sentElsewhere ||
 			l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p))
 	})
 }
