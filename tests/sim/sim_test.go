@@ -44,6 +44,7 @@ var failedOnce = []uint64{
 	1251, // A copy that lagged made an earlier UP by turn pass for that of the current outage.
 	897,  // The DOWN was offered to the queue and never stored, and a bare UP followed.
 	902,  // A third mailer reported a beginning as needless, and WAS DOWN was sent again.
+	1806, // A DOWN that was never committed stayed the last message, because a clock was behind.
 }
 
 // The stories that once broke a rule break none.

@@ -100,30 +100,39 @@ func (s *State) unlistedByTurn(x *story) (people []string) {
 func (o *owing) corrections() {
 	last := o.t.last()
 	for _, line := range o.lines {
-		r := o.mayBeLast(line)
-		if r == nil || last == nil {
+		if last == nil || slices.ContainsFunc(line, (*row).pending) {
 			continue
 		}
-		x := r.story
-		committed := x.steps >= r.step
-		if !committed && !o.abandoned(x) {
-			continue
-		}
-		switch {
-		case !r.doubt.open:
-			if x == last && committed {
-				continue
+		for _, r := range slices.Backward(line) {
+			if before := len(o.wants); o.mayBeLast(line, r) {
+				if o.correctAfter(line, r, last); len(o.wants) > before {
+					break
+				}
 			}
-		case closedBy(line, r) != nil && x.over():
-			o.correct(r, x, x.steps)
-		case !committed && last.ended.After(x.began):
-			o.correct(r, last, last.steps)
-		default:
-			continue
 		}
-		if !last.over() && slices.ContainsFunc(line, func(l *row) bool { return l.story == last && l.arrived() && l.role().opens() }) {
-			o.correct(r, last, last.steps)
+	}
+}
+
+// correctAfter adds what has to follow a message that may be the last of its line, if that isn't true any more.
+func (o *owing) correctAfter(line []*row, r *row, last *story) {
+	x := r.story
+	committed := x.steps >= r.step
+	switch {
+	case !committed && !o.abandoned(x):
+		return
+	case !r.doubt.open:
+		if x == last && committed {
+			return
 		}
+	case closedBy(line, r) != nil && x.over():
+		o.correct(r, x, x.steps)
+	case !committed && last.ended.After(x.began):
+		o.correct(r, last, last.steps)
+	default:
+		return
+	}
+	if !last.over() && slices.ContainsFunc(line, func(l *row) bool { return l.story == last && l.arrived() && l.role().opens() }) {
+		o.correct(r, last, last.steps)
 	}
 }
 
@@ -136,29 +145,27 @@ func (o *owing) abandoned(x *story) bool {
 	return !o.now.Before(at)
 }
 
-// mayBeLast returns the doubtful row of a line whose message may be the last that arrived; nil if there is none, or more is on its way.
-func (o *owing) mayBeLast(line []*row) (r *row) {
-	for _, l := range line {
-		if l.pending() {
-			return nil
-		}
-		if l.doubt != nil && (r == nil || !l.doubt.at.Before(r.doubt.at)) {
-			r = l
-		}
+// mayBeLast reports whether a row is doubtful, and no other message has surely arrived after it. An incident that isn't in the log stays
+// open whatever follows, unless that knew of it.
+func (o *owing) mayBeLast(line []*row, r *row) bool {
+	if r.doubt == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp {
+		return false
 	}
-	if r == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp {
-		return nil
-	}
-	for _, l := range line {
+	stray := r.doubt.open && r.story.steps == 0 && o.Traits(r.to).Incidents
+	return !slices.ContainsFunc(line, func(l *row) bool {
 		margin := r.doubt.margin
-		if l.by == o.Node {
+		switch {
+		case l.corrects == r.id && l.role().closes() == o.t.last().over():
+			return true
+		case stray:
+			return l.corrects == r.id
+		case l.by == o.Node && (r.by == o.Node || margin > 0):
 			margin = 0
+		case inOrder(l, r) < 0:
+			margin = skew
 		}
-		if l != r && l.arrived() && l.role() != acknowledges && l.at.After(r.doubt.at.Add(margin)) {
-			return nil
-		}
-	}
-	return r
+		return l != r && l.arrived() && l.role() != acknowledges && l.at.After(r.doubt.at.Add(margin))
+	})
 }
 
 func (o *owing) correct(stale *row, x *story, step int) {
