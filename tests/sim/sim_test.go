@@ -45,6 +45,7 @@ var failedOnce = []uint64{
 	897,  // The DOWN was offered to the queue and never stored, and a bare UP followed.
 	902,  // A third mailer reported a beginning as needless, and WAS DOWN was sent again.
 	1806, // A DOWN that was never committed stayed the last message, because a clock was behind.
+	806,  // A DOWN by turn arrived without a reply, and was never ended.
 }
 
 // The stories that once broke a rule break none.

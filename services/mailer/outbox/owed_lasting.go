@@ -128,7 +128,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	word := st.Word
 	recent := word != nil && o.now.Sub(word.Time) < fresh
 	heard := lastOf(o.line(p.to), func(r *row) bool {
-		return r.role().opens() && (r.story == x || st.Flapping && r.role() == flaps && o.sameEpisode(r.story, x))
+		return (r.state != absent || r.hand != nil) && r.role().opens() && (r.story == x || st.Flapping && r.role() == flaps && o.sameEpisode(r.story, x))
 	})
 	switch {
 	case heard != nil:

@@ -99,7 +99,7 @@ func (x *story) event(step int) events.Event {
 type state uint8
 
 const (
-	absent  state = iota // nowhere, as far as is known: it is sent by turn
+	absent  state = iota // nowhere, as far as is known: it is sent by turn, or an attempt by turn got no reply
 	owed                 // this mailer is storing it
 	queued               // in the queue, or with the mailer that has its task
 	waiting              // a record
@@ -318,7 +318,7 @@ func (s *State) move(r *row, to state) {
 	if to > owed && r.role() == begins && t.isCheck() {
 		s.book.Notified(t.check, r.story.id, cmp.Or(r.at, s.now))
 	}
-	if to == absent && r.hand == nil && s.rows[r.id] == r {
+	if to == absent && r.hand == nil && r.doubt == nil && s.rows[r.id] == r {
 		delete(s.rows, r.id)
 		t.rows = slices.DeleteFunc(t.rows, func(o *row) bool { return o == r })
 	}
