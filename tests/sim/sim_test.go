@@ -46,6 +46,7 @@ var failedOnce = []uint64{
 	902,  // A third mailer reported a beginning as needless, and WAS DOWN was sent again.
 	1806, // A DOWN that was never committed stayed the last message, because a clock was behind.
 	806,  // A DOWN by turn arrived without a reply, and was never ended.
+	271,  // A mailer that had missed a commit sent the end of the next trouble to those who knew of the first.
 }
 
 // The stories that once broke a rule break none.

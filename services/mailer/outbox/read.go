@@ -240,9 +240,13 @@ func (s *State) learnFound(id string, f Found, version uint64) {
 // historyFor returns from when on a topic's events are needed to know whether people were notified of one without the queue; the zero time:
 // nobody was notified of anything like it.
 func (s *State) historyFor(e Event) time.Time {
-	since, ok := s.told.Since(e.told())
-	if !ok {
-		return time.Time{}
+	since, _ := s.told.Since(e.told())
+	if e.ends() { // Whoever got a beginning gets the end, if it was this one's.
+		began, _ := s.told.Since(told.Event{About: told.Opposite(e.told().About)})
+		since = sooner(since, began)
+	}
+	if since.IsZero() {
+		return since
 	}
 	return sooner(since, e.decided()).Add(-time.Hour) // The log's clock isn't the arbiter's.
 }
