@@ -47,6 +47,7 @@ var failedOnce = []uint64{
 	1806, // A DOWN that was never committed stayed the last message, because a clock was behind.
 	806,  // A DOWN by turn arrived without a reply, and was never ended.
 	271,  // A mailer that had missed a commit sent the end of the next trouble to those who knew of the first.
+	288,  // After a restart of all nodes, an end whose beginning was never sent said UP.
 }
 
 // The stories that once broke a rule break none.

@@ -41,9 +41,12 @@ func (v *view) describeEnded(n events.Notice, o Options) {
 	if why := whyLateInBrief(n, o); why != "" {
 		v.InBrief = "late: " + why
 	}
+	by := ""
+	if len(ev.Votes) > 0 { // Otherwise only its end could be read.
+		by = ", reported by " + v.reporters(ev, events.Down)
+	}
 	v.Sentences = []string{
-		fmt.Sprintf("%s on %s was DOWN for %s, from %s to %s, reported by %s.",
-			v.Test, v.Host, down, stamp(ev.Opened), stamp(o.Closed), v.reporters(ev, events.Down)),
+		fmt.Sprintf("%s on %s was DOWN for %s, from %s to %s%s.", v.Test, v.Host, down, stamp(ev.Opened), stamp(o.Closed), by),
 		"It is UP again.",
 	}
 }

@@ -188,7 +188,7 @@ func (v *view) reporters(ev events.Outage, vote events.Vote) string {
 
 // evidence lists the votes and the reason of the arbiter that decided.
 func (v *view) evidence(ev events.Outage) (out []fact) {
-	if ev.Event != events.Removed { // Nobody voted.
+	if len(ev.Votes) > 0 { // Nobody votes on a removal.
 		down, up := ev.Witnesses(events.Down), ev.Witnesses(events.Up)
 		votes := fmt.Sprintf("%d down%s, %d up%s", len(down), names(down), len(up), names(up))
 		if pending := ev.Able - len(down) - len(up); pending > 0 {

@@ -122,16 +122,13 @@ func (s *State) missedBeginning(r *row) (e Event, ok bool) {
 	if slices.ContainsFunc(s.unlistedByTurn(x), func(to string) bool { return fold(to) == r.key }) {
 		return e, false
 	}
-	owed := slices.ContainsFunc(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
-	switch end := r.hand.notice.Outage; {
-	case x.opening != nil:
-		return *x.opening, owed || s.now.Sub(x.began) < keep
-	case x.topic.isCheck(): // No copy of the log answers. The end says when it began.
-		end.Event, end.Time, end.Votes, end.Reason = events.Opened, end.Opened, nil, ""
-		return Event{Outage: &end}, owed || !x.began.Before(s.started)
-	default:
-		return e, false
+	missed := s.now.Sub(x.began) < keep || slices.ContainsFunc(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
+	if x.opening != nil {
+		return *x.opening, missed
 	}
+	o := r.hand.notice.Outage // No copy of the log has answered. The end says when it began.
+	o.Event, o.Time, o.Votes, o.Reason = events.Opened, o.Opened, nil, ""
+	return Event{Outage: &o}, missed && x.topic.isCheck()
 }
 
 // incident returns the key under which a service keeps a row's problem, if that isn't the story's id. If the message ends the problem, it
