@@ -48,6 +48,7 @@ var failedOnce = []uint64{
 	806,  // A DOWN by turn arrived without a reply, and was never ended.
 	271,  // A mailer that had missed a commit sent the end of the next trouble to those who knew of the first.
 	288,  // After a restart of all nodes, an end whose beginning was never sent said UP.
+	2831, // No copy of the log answered, and the same outage was sent by turn under two ids.
 }
 
 // The stories that once broke a rule break none.

@@ -134,18 +134,22 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 	}
 	return slices.DeleteFunc(oncall.Once(people), func(to string) bool {
 		key := fold(to)
-		return !e.ends() && believesOpen(x, key) || slices.ContainsFunc(t.rows, func(r *row) bool {
+		return !e.ends() && s.isOldNews(x, key) || slices.ContainsFunc(t.rows, func(r *row) bool {
 			same := r.step == e.step() && r.role() != acknowledges || r.role().closes() && r.state == sent
 			return r.key == key && r.story == x && same && (r.final() || r.state == waiting || r.hand != nil && r.hand.turn == nil)
 		})
 	})
 }
 
-// believesOpen reports whether a story that isn't committed is no news to somebody. An arbiter that can't read the log may decide again
-// what the others have committed.
-func believesOpen(x *story, key string) bool {
+// isOldNews reports whether a story that isn't committed is no news to somebody. An arbiter that can't read the log may decide again what
+// others have decided, and go on announcing that after it has ended.
+func (s *State) isOldNews(x *story, key string) bool {
+	last := x.topic.last()
+	if x.steps > 0 || last != nil && last.ended.After(x.began.Add(skew)) {
+		return x.steps == 0
+	}
 	r := lastOf(x.topic.line(key), func(l *row) bool { return l.story != x && l.role() != acknowledges && (l.arrived() || l.pending()) })
-	return x.steps == 0 && r != nil && r.role().opens() && !r.story.over() && (r.story == x.topic.last() || r.recorded)
+	return r != nil && r.role().opens() && !r.story.over() && (r.story == last || s.now.Sub(r.at) < told.SameFor)
 }
 
 // claimOf returns the message that this mailer notifies people of an event. Nodes of the first release must be able to read it.
