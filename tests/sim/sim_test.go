@@ -49,6 +49,7 @@ var failedOnce = []uint64{
 	271,  // A mailer that had missed a commit sent the end of the next trouble to those who knew of the first.
 	288,  // After a restart of all nodes, an end whose beginning was never sent said UP.
 	2831, // No copy of the log answered, and the same outage was sent by turn under two ids.
+	1352, // A late reminder of flapping met the end of the flapping, and stopped all reminders.
 }
 
 // The stories that once broke a rule break none.

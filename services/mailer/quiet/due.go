@@ -61,16 +61,19 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 		}
 	}
 	cov, covered := b.cover(c, x, now, informed.IsZero())
+	if covered && cov.Cause == events.ByFlapping {
+		next = b.flapsAgainAt(c, f)
+	}
 	switch {
-	case covered && cov.Cause == events.ByFlapping && b.longAgo(c, f.flapped, now):
-		return b.notify(c, x, events.Flapping, "the outages continue; "+nextWhenSteady, now), next
+	case !next.IsZero() && !now.Before(next):
+		return b.notify(c, x, events.Flapping, "the outages continue; "+nextWhenSteady, now), time.Time{}
 	case covered && informed.IsZero() && otherCover(x, cov, now):
 		return b.withhold(c, x, events.Opened, cov, now), cov.Until
 	case covered:
 		if noted := x.withheld.Until; noted.After(now) && (cov.Until.IsZero() || noted.Before(cov.Until)) {
-			return d, noted
+			return d, sooner(next, noted)
 		}
-		return d, cov.Until
+		return d, sooner(next, cov.Until)
 	case f != nil:
 		d = b.notify(c, x, events.Reminded, fmt.Sprintf("it was flapping before, and has now been DOWN for %s", inMinutes(now.Sub(x.opened))), now)
 		d.First = informed.IsZero()
@@ -84,10 +87,12 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 	}
 }
 
-// longAgo reports whether the last notification of a check is so old that a reminder is due.
-func (b *Book) longAgo(c events.Check, heard, now time.Time) bool {
-	remind := b.catalog.Checks[c].Remind.Duration()
-	return remind > 0 && !now.Before(heard.Add(remind))
+// flapsAgainAt returns when people are reminded that a check is flapping; zero: it has no reminders, or hasn't changed since they were notified.
+func (b *Book) flapsAgainAt(c events.Check, f *outage) time.Time {
+	if remind := b.catalog.Checks[c].Remind.Duration(); remind > 0 && b.changed(c).After(f.flapped) {
+		return f.flapped.Add(remind)
+	}
+	return time.Time{}
 }
 
 // otherCover reports whether the cover in the last remark has ended, and another one has taken its place. Only then is there a
