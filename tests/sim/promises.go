@@ -227,7 +227,9 @@ func (j *judge) wordsAreCurrent() {
 func (j *judge) escalationCounts() {
 	j.report(6)
 	j.lines(func(l *line, x *story, before []*line) {
-		byTurn := j.firstAttempt(x, func(m *message) bool { return m.turn }) != nil
+		byTurn := slices.ContainsFunc(j.stories, func(y *story) bool { // Without a majority nobody waits.
+			return (y == x || y.place == 0 && y.topic == x.topic) && j.firstAttempt(y, func(m *message) bool { return m.turn }) != nil
+		})
 		if l.instead || l.correction || byTurn || l.Ends && !l.whole() || slices.ContainsFunc(before, func(k *line) bool { return j.tells(k, x) }) || j.flapped(x) {
 			return
 		}
