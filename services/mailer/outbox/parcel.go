@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -330,10 +331,8 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 // ahead returns the last row before another one that is unsent and not in its parcel; nil if there is none. Without the bus, only what
 // this mailer has in hand counts.
 func (s *State) ahead(p *parcel, r *row) *row {
-	// A beginning is needless only after its end was sent. That news may come from a third mailer, before the record of the end.
-	sentElsewhere := r.role() == ends && r.corrects == "" && !gotBeginning(r)
 	return lastOf(r.story.topic.line(r.key), func(l *row) bool {
-		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending || l.needless && l.story == r.story && sentElsewhere ||
+		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending ||
 			l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p))
 	})
 }
@@ -360,13 +359,19 @@ func gotBeginning(r *row) bool {
 	})
 }
 
+const saidEnded = " said that it had ended"
+
 // settleIfNeedless settles a row that is final, or whose news has been overtaken, and reports whether it did.
 func (s *State) settleIfNeedless(r *row) bool {
 	why := ""
 	switch end := closedBy(r.story.topic.line(r.key), r); {
 	case r.final():
 	case end != nil && (r.corrects == "" || r.story.over()):
-		why = "the notification at " + end.at.UTC().Format(time.RFC3339) + " said that it had ended"
+		why = "the notification at " + end.at.UTC().Format(time.RFC3339) + saidEnded
+	case r.role() == ends && r.corrects == "" && slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
+		return l.story == r.story && l.role() == begins && strings.HasSuffix(l.answer, saidEnded)
+	}): // A third mailer has heard of that message. Its sender may have died before it could record it.
+		why = "another notification" + saidEnded
 	case r.story.over() && (r.role() == acknowledges || r.role() == repeats && gotBeginning(r)):
 		why = "it had ended by then"
 	default:
