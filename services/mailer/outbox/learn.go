@@ -126,7 +126,7 @@ func (w Waits) apply(s *State) {
 	case r.final():
 	case roundOf(&w.Notice) > r.round || r.state == gone:
 		s.wait(r, &w.Waiting)
-		r.sure = w.Read
+		r.sure = w.Read || r.role() != alone // Only a mailer that had its task writes the first record.
 	}
 }
 

@@ -150,6 +150,7 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 		s.touch(t)
 		if got.Outcome != Done || len(got.Found) != len(ids) {
 			s.learnLog(t, got, false) // The copies may have answered.
+			s.refusal = got.Error
 			then(nil)
 			return
 		}

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -28,6 +29,7 @@ type turns struct {
 
 	overdue map[*topic]bool // topics with events whose notices should have been sent by now
 	failing time.Time       // since when the bus fails the probe
+	refusal string          // why the last probe, or the last attempt to queue, has failed
 	probing bool
 	probe   alarm
 
@@ -233,7 +235,7 @@ func (s *State) urge(t *topic, n *news) time.Time {
 	}
 	n.urged = s.now
 	s.report(QueueProblem, 2*time.Minute, events.Problem{
-		Kind: "mail", Urgent: true, Text: "Notifications can't be queued, and are sent without the queue",
+		Kind: "mail", Urgent: true, Text: "Notifications can't be queued, and are sent without the queue: " + s.refusal,
 		Remedy: "See what else dmonitor status reports, such as nodes that are gone or a full disk",
 	})
 	s.do(Publish{&u})
@@ -259,6 +261,7 @@ func (s *State) probeBus() {
 		return
 	}
 	s.call(Probe{}, func(got Result) {
+		s.refusal = cmp.Or(got.Error, s.refusal)
 		switch {
 		case got.Outcome == Done || asked.Before(s.gap):
 			s.failing = time.Time{}
