@@ -51,6 +51,7 @@ var failedOnce = []uint64{
 	2831, // No copy of the log answered, and the same outage was sent by turn under two ids.
 	1352, // A late reminder of flapping met the end of the flapping, and stopped all reminders.
 	191,  // The record of a WAS DOWN was lost with its sender, and held up the next UP.
+	1014, // A short outage was in the log and over, and was sent again by turn under another id.
 }
 
 // The stories that once broke a rule break none.

@@ -147,7 +147,8 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 // others have decided, and go on announcing that after it has ended.
 func (s *State) isOldNews(x *story, key string) bool {
 	last := x.topic.last()
-	if x.steps > 0 || last != nil && last.ended.After(x.began.Add(skew)) {
+	ended := last != nil && last.ended.After(x.began) && (last.ended.Sub(x.began) > skew || last.began.Sub(x.began).Abs() < skew)
+	if x.steps > 0 || ended {
 		return x.steps == 0
 	}
 	r := lastOf(x.topic.line(key), func(l *row) bool { return l.story != x && l.role() != acknowledges && (l.arrived() || l.pending()) })
