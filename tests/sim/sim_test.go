@@ -52,6 +52,7 @@ var failedOnce = []uint64{
 	1352, // A late reminder of flapping met the end of the flapping, and stopped all reminders.
 	191,  // The record of a WAS DOWN was lost with its sender, and held up the next UP.
 	1014, // A short outage was in the log and over, and was sent again by turn under another id.
+	3754, // A trouble that was handled late passed for the next one, which was sent by turn.
 }
 
 // The stories that once broke a rule break none.

@@ -89,8 +89,11 @@ func (b *Book) same(e Event, r events.Told, recipient string, log Log) bool {
 		return false
 	}
 	over := func(x Logged) bool {
-		if !undoes(x.About, e.About) || at != 0 && x.Seq > at {
-			return false // An event that isn't in the log comes after all that is.
+		if !undoes(x.About, e.About) {
+			return false
+		}
+		if at != 0 && x.Seq > at { // The notification may be about something that came after e was undone.
+			return x.Decided.Add(SameMoment / 2).Before(r.Decided)
 		}
 		if told != 0 {
 			return x.Seq > told
