@@ -53,6 +53,8 @@ var failedOnce = []uint64{
 	191,  // The record of a WAS DOWN was lost with its sender, and held up the next UP.
 	1014, // A short outage was in the log and over, and was sent again by turn under another id.
 	3754, // A trouble that was handled late passed for the next one, which was sent by turn.
+	2331, // FLAPPING was merged with an end, and became WAS DOWN.
+	4663, // Two mailers chose DOWN and STILL DOWN as the first notification.
 }
 
 // The stories that once broke a rule break none.

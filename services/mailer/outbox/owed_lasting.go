@@ -133,7 +133,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	switch {
 	case heard != nil:
 		gap := min(time.Minute, cmp.Or(o.catalog.Checks[o.t.check].Remind.Duration()/2, time.Minute))
-		if word == nil || heard.pending() || !later(heard.at, x.began).Add(gap).Before(word.Time) || !p.timed && !recent {
+		if word == nil || st.First || heard.pending() || !later(heard.at, x.began).Add(gap).Before(word.Time) || !p.timed && !recent {
 			return
 		}
 	case st.Flapping, !p.timed && recent, p.timed && st.First && o.wasDue(p.to, recipients, start, word.Time):

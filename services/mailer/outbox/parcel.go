@@ -359,6 +359,24 @@ func gotBeginning(r *row) bool {
 	})
 }
 
+// isRepeated reports whether a row is a second way to say first that a check is down. Mailers that know different things may choose the
+// plain notice and a reminder.
+func (s *State) isRepeated(r *row) bool {
+	word := r.hand.notice.Remark
+	return slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
+		return l.story == r.story && l.arrived() &&
+			(r.role() == begins && l.role() == repeats || r.role() == repeats && l.role() == begins && word != nil && l.at.After(word.Time))
+	})
+}
+
+// goesOn reports whether the recipient of an end knows its outage only as flapping, which goes on. Its mailer didn't know that yet.
+func (s *State) goesOn(r *row) bool {
+	x := r.story
+	e, ok := s.book.Episode(x.topic.check, x.id)
+	last := lastOf(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
+	return ok && e.Last != x.id && last != nil && last.role() == flaps && s.rows[x.noticeID(1, r.to)] == nil
+}
+
 const saidEnded = " said that it had ended"
 
 // settleIfNeedless settles a row that is final, or whose news has been overtaken, and reports whether it did.
@@ -374,6 +392,12 @@ func (s *State) settleIfNeedless(r *row) bool {
 		why = "another notification" + saidEnded
 	case r.story.over() && (r.role() == acknowledges || r.role() == repeats && gotBeginning(r)):
 		why = "it had ended by then"
+	case r.corrects != "" || !r.story.topic.isCheck():
+		return false
+	case s.isRepeated(r):
+		why = "another notification has just said the same"
+	case r.role() == ends && s.goesOn(r):
+		why = "the check is flapping"
 	default:
 		return false
 	}
