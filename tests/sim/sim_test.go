@@ -55,6 +55,7 @@ var failedOnce = []uint64{
 	3754, // A trouble that was handled late passed for the next one, which was sent by turn.
 	2331, // FLAPPING was merged with an end, and became WAS DOWN.
 	4663, // Two mailers chose DOWN and STILL DOWN as the first notification.
+	4221, // An arbiter dropped an outage that was sent by turn, and no UP followed.
 }
 
 // The stories that once broke a rule break none.

@@ -126,7 +126,7 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 		}
 	case closedBy(line, r) != nil && x.over():
 		o.correct(r, x, x.steps)
-	case !committed && last.ended.After(x.began):
+	case !committed && last.over():
 		o.correct(r, last, last.steps)
 	default:
 		return
@@ -139,6 +139,9 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 // abandoned reports whether the arbiters have stopped announcing an event of a story that they never committed.
 func (o *owing) abandoned(x *story) bool {
 	at := later(x.announced, o.gap).Add(told.ClaimFor)
+	if last := o.t.last(); !last.ended.After(x.began) {
+		at = at.Add(o.checkedWithin(o.t.check)) // If it lasts, they commit it anew.
+	}
 	if o.now.Before(at) {
 		o.next = sooner(o.next, at)
 	}
