@@ -173,6 +173,23 @@ func (s *State) finish(r *row, d *events.Delivery) {
 	}
 	s.move(r, to)
 	s.learnReach(r)
+	doubtOvertaken(r.story.topic.line(r.key))
+}
+
+// doubtOvertaken marks the rows whose message has surely arrived after a later one. Its sender may not have known of that.
+func doubtOvertaken(line []*row) {
+	var first time.Time // of the later messages
+	var next *row
+	for _, r := range slices.Backward(line) {
+		if !r.arrived() || r.role() == acknowledges {
+			continue
+		}
+		same := next != nil && next.story == r.story && next.at.Sub(r.at).Abs() < time.Second // They were one message.
+		if r.doubt == nil && !same && !first.IsZero() && r.at.Sub(first) > skew {
+			r.doubt = &doubt{at: r.at, open: r.role().opens()}
+		}
+		first, next = sooner(first, r.at), r
+	}
 }
 
 // deliveryOf returns the record of a row that becomes final now, or has.
