@@ -19,7 +19,7 @@ func (j *judge) mergingKeeps() {
 			return
 		}
 		for _, y := range j.stories {
-			if y.host == nil || y.host == x.host || y.host.check.Host != x.host.check.Host || y.from.Sub(x.from).Abs() > sample ||
+			if y.host == nil || y.host == x.host || y.host.check.Host != x.host.check.Host || y.from.Sub(x.from).Abs() > j.timing.Host.Settle/2 ||
 				!j.free(y, y.from, l.arrived) || !j.free(x, x.from, l.arrived) {
 				continue
 			}
@@ -74,7 +74,8 @@ func (j *judge) nothingLostOrDoubled() {
 			excused := true
 			for k, first := range slices.Backward(lines[:i]) {
 				if j.repeats(first, l, lines[k+1:i]) {
-					if excused = j.mayDouble(first.message, l.message) || j.mayDouble(l.message, first.message); excused {
+					blind := first.story != l.story && l.by.offline.touch(l.began, l.began) // Only the log says that two ids are one outage.
+					if excused = blind && !l.turn || j.mayDouble(first.message, l.message) || j.mayDouble(l.message, first.message); excused {
 						j.count("excused doubles")
 						break
 					}
