@@ -1,6 +1,7 @@
 package mailer
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -12,31 +13,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
-
-// TestDeliveredOnceMore: if this process stands still while it sends a notification, the bus delivers the notice once more. That makes no
-// second mail, whether the first one is under way, or was accepted and recorded meanwhile.
-func TestDeliveredOnceMore(t *testing.T) {
-	t.Parallel()
-	n := freshNotice("ops@example.com")
-	again, late := &fakeTask{}, &fakeTask{}
-	var b *bench
-	first := true
-	in := (&smtptest.Inbox{OnRcpt: func(string) error {
-		if first {
-			first = false
-			b.send(t.Context(), n, 2, time.Now(), again)
-		}
-		return nil
-	}}).Serve(t)
-	b = newBench(t, in.Addr)
-	b.send(t.Context(), n, 1, time.Now(), &fakeTask{})
-	again.want(t, "retry 5s")
-	b.send(t.Context(), n, 3, time.Now(), late)
-	late.want(t, "done")
-	if got := in.All(); len(got) != 1 || len(b.bus.deliveries) != 1 {
-		t.Errorf("%d mails and %d records, want one each", len(got), len(b.bus.deliveries))
-	}
-}
 
 // TestRecordOfSentNotice: a mailer that was frozen may store the record of a notice after another mailer has sent it. Nobody gets
 // that notice again, neither by itself nor with the notification of the end.
@@ -79,5 +55,49 @@ func TestRecordOfSentNotice(t *testing.T) {
 	}
 	if p := smtptest.Parse(t, got[2].Data); !strings.HasPrefix(p.Get(t, "Subject"), "UP ") || p.Header.Get("In-Reply-To") == "" {
 		t.Errorf("the last mail doesn't answer the first one:\n%s", got[2].Data)
+	}
+}
+
+// TestBusIsKilled: a bus that was killed together with its mailer has forgotten which notices it had, and delivers the event
+// again.
+func TestBusIsKilled(t *testing.T) {
+	t.Parallel()
+	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
+	addRecipients(t, b, "ops@example.com")
+	stop := start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+	now := time.Now()
+	o := outageOf(ssh, "r1", events.Opened, now, now)
+	commit(t, b, o, 0)
+	testkit.Eventually(t, "it is sent", func() bool { return len(deliveries(t, b)) == 1 })
+	stop()
+	again := noticeFor(o, "ops@example.com")
+	if err := b.Publish(&again); err != nil { // without the id by which the queue would know it
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "it is queued again", func() bool { return pending(t, b) == 1 })
+	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+	testkit.Eventually(t, "it is done with", func() bool { return pending(t, b) == 0 })
+	if n := len(in.All()); n != 1 {
+		t.Errorf("%d mails", n)
+	}
+}
+
+// TestQueuedAgainAfterRestart: the queue has forgotten a notice that another mailer has sent, and accepts it again. It isn't sent again.
+func TestQueuedAgainAfterRestart(t *testing.T) {
+	t.Parallel()
+	b, in, n := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), freshNotice("ops@example.com")
+	d := events.Delivery{
+		Notice: n.ID, Recipient: n.Recipient, Outage: n.Outage.Outage, Event: events.Opened, Check: ssh,
+		Outcome: events.Sent, Time: time.Now().UTC(), Attempts: 1, By: "mailer-2",
+	}
+	if err := errors.Join(b.PutDelivery(t.Context(), d), b.PutNotice(t.Context(), n)); err != nil {
+		t.Fatal(err)
+	}
+	times := quick()
+	times.Election = patience
+	startIn(t, times, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
+	if got := len(in.All()); got != 0 {
+		t.Errorf("%d mails, want none", got)
 	}
 }

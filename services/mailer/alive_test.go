@@ -3,34 +3,34 @@ package mailer
 import (
 	"context"
 	"errors"
-	"sync"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
-// TestAlive: Alive returns as long as the mailer's locks can be taken.
+// TestAlive: Alive returns as long as the mailer takes steps, and before it runs.
 func TestAlive(t *testing.T) {
 	t.Parallel()
-	for name, hold := range map[string]func(*Mailer) sync.Locker{
-		"all locks are free":                   nil,
-		"the lock of minority is never free":   func(m *Mailer) sync.Locker { return &m.minority.mu },
-		"the lock of the ledger is never free": func(m *Mailer) sync.Locker { return &m.ledger.mu },
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			m := newBench(t, "127.0.0.1:1").Mailer
-			wait := patience
-			if hold != nil {
-				lock := hold(m)
-				lock.Lock()
-				defer lock.Unlock()
-				wait = 50 * time.Millisecond
-			}
-			ctx, cancel := context.WithTimeout(t.Context(), wait)
-			defer cancel()
-			if err := m.Alive(ctx); (err == nil) != (hold == nil) || err != nil && !errors.Is(err, context.DeadlineExceeded) {
-				t.Errorf("got %v", err)
-			}
-		})
+	m, _ := idle(t, bustest.New(t, 1).Bus(0), "127.0.0.1:1")
+	alive := func(wait time.Duration) error {
+		ctx, cancel := context.WithTimeout(t.Context(), wait)
+		defer cancel()
+		return m.Alive(ctx)
+	}
+	if err := alive(patience); err != nil {
+		t.Errorf("before it runs: %v", err)
+	}
+	background(t, m.Run)
+	hangs, proceed := make(chan struct{}), make(chan struct{})
+	m.post(func(*outbox.State, time.Time) { close(hangs); <-proceed })
+	<-hangs
+	if err := alive(50 * time.Millisecond); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("while a step hangs: %v", err)
+	}
+	close(proceed)
+	if err := alive(patience); err != nil {
+		t.Errorf("afterwards: %v", err)
 	}
 }

@@ -168,27 +168,12 @@ func TestUnreadableAnswers(t *testing.T) {
 	})
 }
 
-// Without a majority, an outage of which people were notified may not be in the log yet. So nobody is notified that it has ended.
-func TestAnswerWithoutMajority(t *testing.T) {
-	t.Parallel()
-	ring, n := bustest.NewRing(t), freshNotice("telegram/ops")
-	b := newBench(t, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } })
-	b.bus.failAnswer = fmt.Errorf("find it: %w", bus.ErrNotFound)
-	for _, away := range []error{nil, errDown} {
-		b.bus.failRead = away
-		reply, err := newAnswers(b.Mailer).handle(t.Context(), []string{n.Recipient}, channels.Answer{Token: b.answerToken(n), Time: time.Now()})
-		if (err != nil) != (away != nil) || (reply != "") == (away != nil) {
-			t.Errorf("majority: %v; reply %q, %v", away, reply, err)
-		}
-	}
-}
-
 // TestOneButtonForAll: the button of a message about 200 outages fits Telegram, and acknowledges exactly these.
 func TestOneButtonForAll(t *testing.T) {
 	t.Parallel()
 	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
-	m := newBench(t, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } }).Mailer
-	m.bus, m.timing.courtesy, m.timing.call = b, time.Minute, time.Minute
+	m, _ := idle(t, b, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } })
+	m.timing.Courtesy, m.timing.call = patience, patience
 	var notices []events.Notice
 	now := time.Now()
 	for i := range 201 {

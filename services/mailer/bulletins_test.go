@@ -62,13 +62,13 @@ func TestBulletinReachesEachOnce(t *testing.T) {
 	digest := events.Bulletin{Key: "digest-1", Kind: events.BulletinDigest, Title: "Warnings: 1 new", Text: "New:\n\n  www/https  expires\n", Time: now}
 	var calls atomic.Int32
 	sources := func(m *Mailer) map[string]bulletinSource {
-		return map[string]bulletinSource{"digests": func(ctx context.Context, now time.Time, c events.Catalog) (time.Time, error) {
+		return map[string]bulletinSource{"digests": func(_ context.Context, now time.Time, c events.Catalog) (time.Time, error) {
 			if calls.Add(1) < 3 {
 				return time.Time{}, errors.New("the log can't be read")
 			}
 			var errs []error
 			for _, r := range c.Recipients {
-				errs = append(errs, m.putBulletin(ctx, digest, r.Address))
+				errs = append(errs, m.putBulletin(digest, r.Address))
 			}
 			return now.Add(100 * time.Millisecond), errors.Join(errs...)
 		}}
@@ -107,20 +107,20 @@ func TestBulletinReachesEachOnce(t *testing.T) {
 // TestBulletinsInAStorm: thousands of new warnings don't make each mailer read all of them again and again.
 func TestBulletinsInAStorm(t *testing.T) {
 	t.Parallel()
-	b := newBench(t, "127.0.0.1:1")
+	m, _ := idle(t, nil, "127.0.0.1:1")
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		calls := 0
-		b.minority.catalog.Store(&events.Catalog{})
-		b.configured = make(chan struct{}, 1)
-		b.bulletins = map[string]bulletinSource{"tests": func(context.Context, time.Time, events.Catalog) (time.Time, error) {
+		m.catalog.Store(&events.Catalog{})
+		m.configured = make(chan struct{}, 1)
+		m.bulletins = map[string]bulletinSource{"tests": func(context.Context, time.Time, events.Catalog) (time.Time, error) {
 			calls++
 			return time.Time{}, nil
 		}}
 		ended := make(chan error)
-		go func() { ended <- b.runBulletins(ctx) }()
+		go func() { ended <- m.runBulletins(ctx) }()
 		for range 1000 {
-			b.wakeBulletins()
+			m.wakeBulletins()
 			time.Sleep(10 * time.Millisecond)
 		}
 		time.Sleep(5 * time.Second)

@@ -297,9 +297,6 @@ func (m *Mailer) latestWarnings(ctx context.Context, all []digest.Finding) map[e
 	return latest
 }
 
-// warningWait is how long the notification of an outage may wait for the last text of the warning before it.
-const warningWait = 200 * time.Millisecond
-
 // warningBefore returns the warning that lasted when an outage began. Hardly any check has one, so that others wait for nothing.
 func (m *Mailer) warningBefore(o events.Outage) letter.Warned {
 	f, ok := m.warned.get(o.Check)
@@ -307,7 +304,7 @@ func (m *Mailer) warningBefore(o events.Outage) letter.Warned {
 		return letter.Warned{}
 	}
 	w := letter.Warned{Since: f.Since}
-	ctx, cancel := context.WithTimeout(context.Background(), warningWait)
+	ctx, cancel := context.WithTimeout(context.Background(), m.timing.mention)
 	defer cancel()
 	_ = m.bus.ResultsOf(ctx, o.Check, o.Opened.Add(-time.Hour), func(r bus.Arrived) error { // Without it, the time is enough.
 		if r.Status == events.Warning && r.Time.Before(o.Time) {

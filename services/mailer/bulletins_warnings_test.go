@@ -1,7 +1,6 @@
 package mailer
 
 import (
-	"context"
 	"errors"
 	"io"
 	"slices"
@@ -10,8 +9,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -27,14 +24,6 @@ func warnFinding(host string, noted time.Time) events.Finding {
 	}
 }
 
-// slowFindings is a bus that takes a moment to list the warnings.
-type slowFindings struct{ *bus.Bus }
-
-func (b slowFindings) Findings(ctx context.Context) ([]bus.StoredFinding, error) {
-	<-time.After(300 * time.Millisecond)
-	return b.Bus.Findings(ctx)
-}
-
 // TestWarningBeforeAnOutage: a mailer that has just started knows the warning before an outage, and mentions it.
 func TestWarningBeforeAnOutage(t *testing.T) {
 	t.Parallel()
@@ -47,11 +36,9 @@ func TestWarningBeforeAnOutage(t *testing.T) {
 	if err := b.PutNotice(t.Context(), n); err != nil {
 		t.Fatal(err)
 	}
-	o := Options{Node: "fra", From: "dmonitor@example.com", Log: zerolog.New(&testkit.Log{})}
-	times := defaultTiming
-	times.courtesy = patience // On a busy machine the mailer would stop waiting for the warnings.
-	m := newMailer(slowFindings{b}, o, transportTo(t, "smtp://localhost", in.Addr), times)
-	go func() { _ = m.Run(t.Context()) }()
+	times := quick()
+	times.Courtesy = patience // It bounds the wait for the warnings.
+	startIn(t, times, b, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	if text := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Text; !strings.Contains(text, "Warning: since ") {
 		t.Errorf("it doesn't mention the warning:\n%s", text)
 	}
@@ -151,7 +138,7 @@ func TestOutageAfterWarning(t *testing.T) {
 		err := errors.Join(b.Publish(r), b.EachLastResult(t.Context(), func(bus.Arrived) { n++ }))
 		return err == nil && n > 0
 	})
-	m, _ := startMailer(t, quick(), patientBus{b}, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+	m, _ := startMailer(t, quick(), b, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	testkit.Eventually(t, "the mailer knows the warning", func() bool { _, ok := m.warned.get(ssh); return ok })
 	opened := time.Now()
 	commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)

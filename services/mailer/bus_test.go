@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -20,13 +22,13 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
-// quick returns short durations, so that retries come at once.
+// quick returns short durations, so that retries come at once, and long ones where they only bound a wait.
 func quick() timing {
 	t := defaultTiming
-	t.first, t.longest = 10*time.Millisecond, 50*time.Millisecond
-	t.due = 20 * time.Millisecond
+	t.First, t.Longest, t.TakeOver, t.Again = 10*time.Millisecond, 50*time.Millisecond, 100*time.Millisecond, 10*time.Millisecond
+	t.Present, t.due = 100*time.Millisecond, 20*time.Millisecond
 	t.answers, t.lease, t.unanswered = 50*time.Millisecond, 4*time.Second, 200*time.Millisecond
-	t.takeOver, t.again, t.bulletin, t.warning = 100*time.Millisecond, 10*time.Millisecond, 50*time.Millisecond, 200*time.Millisecond
+	t.bulletin, t.warning, t.mention = 50*time.Millisecond, 200*time.Millisecond, patience
 	return t
 }
 
@@ -37,14 +39,14 @@ func start(t *testing.T, b *bus.Bus, name string, post *smtp.Client, log io.Writ
 }
 
 // startIn is start with durations of its own.
-func startIn(t *testing.T, in timing, b queue, name string, post *smtp.Client, log io.Writer, change ...func(*Options)) (stop func()) {
+func startIn(t *testing.T, in timing, b *bus.Bus, name string, post *smtp.Client, log io.Writer, change ...func(*Options)) (stop func()) {
 	t.Helper()
 	_, stop = startMailer(t, in, b, name, post, log, change...)
 	return stop
 }
 
 // startMailer is startIn, and returns the mailer, too.
-func startMailer(t *testing.T, in timing, b queue, name string, post *smtp.Client, log io.Writer, change ...func(*Options)) (m *Mailer, stop func()) {
+func startMailer(t *testing.T, in timing, b *bus.Bus, name string, post *smtp.Client, log io.Writer, change ...func(*Options)) (m *Mailer, stop func()) {
 	t.Helper()
 	own := &testkit.Log{}
 	o := Options{Node: name, From: "dmonitor@example.com", Log: zerolog.New(io.MultiWriter(log, own)).Level(zerolog.DebugLevel).With().Timestamp().Logger()}
@@ -101,10 +103,10 @@ func pending(t *testing.T, b *bus.Bus) uint64 {
 	return answered(t, func() (uint64, error) { return b.PendingNotices(t.Context()) })
 }
 
-// answered repeats a question to the bus while a busy machine doesn't answer in time.
+// answered repeats a test's own question to the bus, whose calls have time limits.
 func answered[T any](t *testing.T, ask func() (T, error)) T {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); ; {
+	for end := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
 		got, err := ask()
 		if err == nil {
 			return got
@@ -226,9 +228,9 @@ func TestEventComesAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	other := newMailer(b, Options{Node: "mailer-2", Log: zerolog.Nop()}, transportTo(t, "smtp://localhost", in.Addr), quick())
+	other, _ := startMailer(t, quick(), b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	for range 3 {
-		if err := other.fanOut(t.Context(), last); err != nil {
+		if err := other.handOutage(t.Context(), last); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -343,4 +345,68 @@ func TestTroubleBecomesMail(t *testing.T) {
 			t.Errorf("%s is no operator", got.To[0])
 		}
 	}
+}
+
+// sayAll publishes every 50 ms which events can't be committed and which nodes are up, until the returned function is called.
+func sayAll(t *testing.T, b *bus.Bus, u *events.Uncommitted, nodes ...string) (stop func()) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		for ctx.Err() == nil {
+			for _, n := range nodes {
+				_ = b.Publish(&events.Presence{Node: n, Site: n, Version: "1", Instance: n})
+			}
+			_ = b.Publish(u)
+			time.Sleep(50 * time.Millisecond)
+		}
+	}()
+	return func() { cancel(); <-done }
+}
+
+// commitSoon is commit, but waits for the elections after a restart.
+func commitSoon(t *testing.T, b *bus.Bus, o events.Outage, last uint64) (seq uint64) {
+	t.Helper()
+	testkit.Eventually(t, "the event is committed", func() bool {
+		got, err := b.Propose(t.Context(), o, last)
+		seq = got
+		return err == nil
+	})
+	return seq
+}
+
+// idle returns a mailer that doesn't run, and its log. b may be nil if the test doesn't need it.
+func idle(t *testing.T, b *bus.Bus, smtpAddr string, change ...func(*Options)) (*Mailer, *testkit.Log) {
+	t.Helper()
+	log := &testkit.Log{}
+	o := Options{Node: "mailer-1", From: "dmonitor@example.com", Log: zerolog.New(log)}
+	for _, f := range change {
+		f(&o)
+	}
+	return newMailer(b, o, transportTo(t, "smtp://localhost", smtpAddr), quick()), log
+}
+
+// background calls run until the test ends.
+func background(t *testing.T, run func(context.Context) error) {
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() {
+		if err := run(t.Context()); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// refuseWrites makes a stream refuse every message, until the returned function is called.
+func refuseWrites(t *testing.T, b *bus.Bus, stream string) (mend func()) {
+	t.Helper()
+	config := answered(t, func() (jetstream.Stream, error) { return b.JetStream().Stream(t.Context(), stream) }).CachedInfo().Config
+	update := func(c jetstream.StreamConfig) {
+		answered(t, func() (jetstream.Stream, error) { return b.JetStream().UpdateStream(t.Context(), c) })
+	}
+	tiny := config
+	tiny.MaxMsgSize = 1
+	update(tiny)
+	return func() { update(config) }
 }

@@ -10,7 +10,9 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
@@ -42,11 +44,30 @@ func TestChannelsWithoutMajority(t *testing.T) {
 	seq := commitSoon(t, c.Bus(0), rival, 0)
 	testkit.Eventually(t, "both deliveries say that the recipient was notified", func() bool {
 		all := deliveries(t, c.Bus(0))
-		return len(all) == 2 && !slices.ContainsFunc(all, func(d events.Delivery) bool { return !strings.HasPrefix(d.Answer, toldWithoutMajority) })
+		return len(all) == 2 && !slices.ContainsFunc(all, func(d events.Delivery) bool { return !strings.HasPrefix(d.Answer, "notified without a majority") })
 	})
 	commitSoon(t, c.Bus(0), outageOf(ssh, "r2", events.Closed, rival.Time, time.Now()), seq)
 	in.Wait(t, 2)
 	if got, want := h.wait(t, 2), []string{"DOWN", "UP"}; !slices.Equal(got, want) {
 		t.Errorf("the webhook got %q, want %q", got, want)
+	}
+}
+
+// Without a majority, an outage of which people were notified may not be in the log yet. So nobody is notified that it has ended.
+func TestAnswerWithoutMajority(t *testing.T) {
+	t.Parallel()
+	c, ring, n := bustest.New(t, 3), bustest.NewRing(t), freshNotice("telegram/ops")
+	m, _ := idle(t, c.Bus(0), "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } })
+	press := func() (string, error) {
+		return newAnswers(m).handle(t.Context(), []string{n.Recipient}, channels.Answer{Token: m.answerToken(n), Time: time.Now()})
+	}
+	if reply := answered(t, press); reply != "This outage has ended." {
+		t.Errorf("with a majority: %q", reply)
+	}
+	c.Stop(1)
+	c.Stop(2)
+	testkit.Eventually(t, "the majority is lost", func() bool { return c.Bus(0).Majority(t.Context()) != nil })
+	if reply, err := press(); err == nil || reply != "" {
+		t.Errorf("without a majority: %q, %v", reply, err)
 	}
 }

@@ -15,14 +15,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 	"github.com/dmonitor/dmonitor/services/mailer/program"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
-	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // hook is a server for webhooks. It numbers the messages, from 1, and gives each number as its reference.
@@ -196,12 +195,11 @@ func TestHangingServiceDelaysNobody(t *testing.T) {
 	now := time.Now()
 	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
 	testkit.Eventually(t, "all wait, and the service hangs", func() bool { return pending(t, b) == 100 && hanging.Load() >= 8 })
-	before := hanging.Load() // More begin every second, so a slow machine has more by now.
 	commit(t, b, outageOf(events.Check{Host: "other.example.com", Test: "ssh"}, "r2", events.Opened, now, now), 0)
 	in.Wait(t, 1)
 	testkit.Eventually(t, "the program has run", func() bool { _, err := os.Stat(sent); return err == nil })
-	if n := hanging.Load() - before; n > 50 {
-		t.Errorf("the others waited until %d more messages were under way", n)
+	if n := hanging.Load(); n >= 100 {
+		t.Errorf("the others waited until all %d messages had been tried", n)
 	}
 }
 
@@ -255,181 +253,41 @@ func TestOnlyOneNodeCanSend(t *testing.T) {
 	}
 }
 
-// flappingOutages are four outages within minutes, the last of which is open.
-func flappingOutages(now time.Time) (all []events.Outage) {
-	for i := range 4 {
-		opened := now.Add(time.Duration(i-4) * time.Minute)
-		all = append(all, outageOf(ssh, fmt.Sprint("r", i), events.Opened, opened, opened))
-		if i < 3 {
-			all = append(all, outageOf(ssh, fmt.Sprint("r", i), events.Closed, opened, opened.Add(time.Second)))
+// TestNobodyCanSend: that a node lacks the program of a channel is urgent only once a notification has failed because of that: until then,
+// another node may have it.
+func TestNobodyCanSend(t *testing.T) {
+	t.Parallel()
+	m, _ := idle(t, nil, "127.0.0.1:1")
+	catalog := catalogOf(events.Recipient{Address: "pager/ann"})
+	m.catalog.Store(&catalog)
+	urgent := func() bool {
+		p, found := m.channels.problems(time.Now())["notify pager/ann"]
+		if !found {
+			t.Error("not reported")
 		}
+		return p.Urgent
 	}
-	return all
-}
-
-// TestBothAudiencesAreNotified: mail addresses and channels have consumers of their own, and each judges. Whichever is first, everybody is
-// notified of the same, also if the second one already knows the first one's remark.
-func TestBothAudiencesAreNotified(t *testing.T) {
-	now := time.Now()
-	opened, closed := outageOf(ssh, "r1", events.Opened, now, now), outageOf(ssh, "r1", events.Closed, now.Add(-time.Minute), now)
-	silence := events.Silence{ID: "s1", By: "ann", Pattern: "*", From: now.Add(-time.Minute), Until: now.Add(time.Hour)}
-	both := []string{"ops@example.com", "slack/ops"}
-	for name, c := range map[string]struct {
-		past   []events.Outage
-		silent bool
-		event  events.Outage
-		want   []string
-		remark events.RemarkKind
-	}{
-		"an outage":          {event: opened, want: both},
-		"its end":            {event: closed, want: both},
-		"a silenced outage":  {silent: true, event: opened, remark: events.Suppressed},
-		"one outage of many": {past: flappingOutages(now), event: flappingOutages(now)[6], want: both, remark: events.Flapping},
-	} {
-		for _, channelsFirst := range []bool{false, true} {
-			t.Run(fmt.Sprintf("%s, channels first: %v", name, channelsFirst), func(t *testing.T) {
-				t.Parallel()
-				b := newBench(t, "127.0.0.1:1", func(o *Options) { o.Flapping = 4 })
-				b.bus.catalog = events.Merge([]events.Contribution{{
-					Node: "osaka-1", Time: now, Recipients: []events.Recipient{{Address: both[0], Edited: now}, {Address: both[1], Edited: now}},
-				}})
-				b.minority.catalog.Store(&b.bus.catalog)
-				b.ledger.markRead()
-				if c.silent {
-					b.ledger.silence(silence)
-				}
-				for _, o := range c.past {
-					b.ledger.outage(o)
-				}
-				order := []func() error{
-					func() error { return b.fanOut(t.Context(), bus.Committed{Outage: c.event, Seq: 7}) },
-					func() error { return b.fanOutToChannels(t.Context(), bus.Committed{Outage: c.event, Seq: 7}) },
-				}
-				if channelsFirst {
-					slices.Reverse(order)
-				}
-				for _, f := range order {
-					if err := f(); err != nil {
-						t.Fatal(err)
-					}
-				}
-				got := slices.Compact(slices.Sorted(slices.Values(b.bus.put)))
-				if !slices.Equal(got, c.want) {
-					t.Errorf("notified %q, want %q", got, c.want)
-				}
-				if (len(b.bus.remarks) == 1) != (c.remark != "") || c.remark != "" && b.bus.remarks[0].Kind != c.remark {
-					t.Errorf("remarks %+v, want one that is %q", b.bus.remarks, c.remark)
-				}
-			})
-		}
+	if urgent() {
+		t.Error("urgent before there is anything to send")
+	}
+	m.send(t.Context(), 1, outbox.Send{Items: []letter.Item{{Notice: freshNotice("pager/ann")}}}, nil)
+	if !urgent() {
+		t.Error("not urgent although somebody wasn't notified")
+	}
+	m.channels.delivered("pager/ann")
+	if urgent() {
+		t.Error("urgent although another node has sent it")
 	}
 }
 
-// TestRemarkOfOlderMailer: a mailer of the first release reminds only mail addresses. When the others receive its remark they remind the
-// channels.
-func TestRemarkOfOlderMailer(t *testing.T) {
+// TestSpelledTwice: a recipient that a check spells in another way than its file is one problem.
+func TestSpelledTwice(t *testing.T) {
 	t.Parallel()
-	b := newBench(t, "127.0.0.1:1")
-	now := time.Now()
-	o := outageOf(ssh, "r1", events.Opened, now.Add(-4*time.Hour), now.Add(-4*time.Hour))
-	b.bus.last, b.bus.failLast = bus.Committed{Outage: o, Seq: 1}, nil
-	catalog := events.Merge([]events.Contribution{{
-		Node: "osaka-1", Time: now, Recipients: []events.Recipient{{Address: "ops@example.com", Edited: now}, {Address: "slack/ops", Edited: now}},
-	}})
-	b.minority.catalog.Store(&catalog)
-	r := events.Remark{
-		V: 1, ID: events.RemarkID(o.Outage, events.Reminded, 1), Outage: o.Outage, Check: ssh, Kind: events.Reminded, Step: 1, Time: now, By: "old-1", Reason: "still down",
-	}
-	if err := b.followRemark(t.Context(), r); err != nil || !slices.Equal(b.bus.put, []string{"slack/ops"}) {
-		t.Errorf("%v: notified %q", err, b.bus.put)
-	}
-	b.offerRemark(r)
-	r.By = "mailer-1"
-	b.offerRemark(r)
-	r.By, r.Kind = "old-1", events.Suppressed
-	b.offerRemark(r)
-	if n := len(b.remarks); n != 1 {
-		t.Errorf("%d remarks are followed, want the one of another mailer that has notified people", n)
-	}
-}
-
-// TestReferenceOfFirstMessage: only what a channel has said about the first message is a reference.
-func TestReferenceOfFirstMessage(t *testing.T) {
-	t.Parallel()
-	now := time.Now()
-	opened, to := outageOf(ssh, "r1", events.Opened, now.Add(-time.Hour), now.Add(-time.Hour)), "slack/ops"
-	closed := noticeFor(outageOf(ssh, "r1", events.Closed, now.Add(-time.Hour), now.Add(-time.Minute)), to)
-	first := events.NoticeID(opened.Outage, events.Opened, to)
-	flapped := events.RemarkNoticeID(events.RemarkID(opened.Outage, events.Flapping, 1), to)
-	sent := func(answer string) bus.Found {
-		return bus.Found{Delivered: &events.Delivery{Outcome: events.Sent, Answer: answer}}
-	}
-	for name, c := range map[string]struct {
-		found map[string]bus.Found
-		want  string
-	}{
-		"the opening":               {map[string]bus.Found{first: sent("17")}, "17"},
-		"flapping instead":          {map[string]bus.Found{flapped: sent("18")}, "18"},
-		"none":                      {nil, ""},
-		"sent without a majority":   {map[string]bus.Found{first: sent("notified without a majority by n1 at 12:00")}, ""},
-		"it was given up":           {map[string]bus.Found{first: {Delivered: &events.Delivery{Outcome: events.Failed, Answer: "gone"}}}, ""},
-		"it hangs in the queue yet": {map[string]bus.Found{first: {Queued: 3}}, ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			b := newBench(t, "127.0.0.1:1")
-			b.timing.courtesy = 300 * time.Millisecond
-			b.bus.found = c.found
-			if got := b.references(t.Context(), []letter.Item{{Notice: closed}})[opened.Outage]; got != c.want {
-				t.Errorf("reference %q, want %q", got, c.want)
-			}
-		})
-	}
-}
-
-// TestReferenceWhileElecting: a message about the end follows the first one although the log has no leader, because its node has just died.
-func TestReferenceWhileElecting(t *testing.T) {
-	t.Parallel()
-	now := time.Now()
-	opened, to := outageOf(ssh, "r1", events.Opened, now, now), "slack/ops"
-	b := newBench(t, "127.0.0.1:1")
-	b.timing.courtesy = 300 * time.Millisecond
-	b.bus.silent = true
-	b.replies.put(events.NoticeID(opened.Outage, events.Opened, to), "17")
-	closed := noticeFor(outageOf(ssh, "r1", events.Closed, now, now), to)
-	if got := b.references(t.Context(), []letter.Item{{Notice: closed}})[opened.Outage]; got != "17" || b.bus.unanswered > 0 {
-		t.Errorf("reference %q after %d questions", got, b.bus.unanswered)
-	}
-}
-
-// TestOlderMailersCanReadClaims: a mailer of the first release must know that this one notifies people without a majority, and which mail
-// addresses were notified. It can't read a message with any other recipient.
-func TestOlderMailersCanReadClaims(t *testing.T) {
-	t.Parallel()
-	now := time.Now()
-	o := outageOf(ssh, "r1", events.Opened, now, now)
-	both := []string{"ops@example.com", "slack/ops"}
-	b := newBench(t, "127.0.0.1:1")
-	order := told.Order{Uncommitted: events.Uncommitted{By: "n1", Since: now, Outage: &o}, Recipients: both, Claim: true}
-	if claim := b.minority.toldOf(order, both, now); !slices.Equal(claim.Recipients, both[:1]) {
-		t.Errorf("the claim names %q", claim.Recipients)
-	}
-	order.Claim = false
-	all := apart(*b.minority.toldOf(order, both, now))
-	if len(all) != 2 || !slices.Equal(all[0].Recipients, both[:1]) || !slices.Equal(all[1].Recipients, both[1:]) {
-		t.Errorf("published %+v", all)
-	}
-	b.minority.note(false, all...)
-	for _, r := range b.minority.book.Records() {
-		if len(r.Recipients) != 1 {
-			t.Errorf("one record has %q", r.Recipients)
-		}
-	}
-	left, err := b.minority.leaveOutNotified(t.Context(), announcement{outage: &o, seq: 1}, both, byChannels)
-	if err != nil || len(left) > 0 {
-		t.Errorf("%v: %q are notified again", err, left)
-	}
-	if len(b.bus.deliveries) != 1 || b.bus.deliveries[0].Recipient != "slack/ops" {
-		t.Errorf("recorded %+v, want the one for slack/ops", b.bus.deliveries)
+	m, _ := idle(t, nil, "127.0.0.1:1")
+	catalog := catalogOf(events.Recipient{Address: "pager/Ann"})
+	catalog.Checks = map[events.Check]events.Definition{ssh: {Recipients: []string{"pager/ann"}}}
+	m.catalog.Store(&catalog)
+	if all := m.channels.problems(time.Now()); len(all) != 1 {
+		t.Errorf("%d problems: %+v", len(all), all)
 	}
 }

@@ -56,7 +56,10 @@ func (m *Mailer) send(ctx context.Context, id uint64, message outbox.Send, tasks
 	switch {
 	case r.Failure == nil:
 		r.Outcome = outbox.Done
-	case withdrawn || ctx.Err() != nil:
+	case ctx.Err() != nil: // The loop has ended, and logs nothing any more.
+		m.log.Warn().Err(r.Failure).Msgf("%s not notified yet; the next mailer tries again", message.Items[0].Recipient)
+		r.Failure.Fault = outbox.Withdrawn
+	case withdrawn:
 		r.Failure.Fault = outbox.Withdrawn
 	}
 	return r

@@ -2,12 +2,18 @@ package mailer
 
 import (
 	"bytes"
-	"fmt"
+	"io"
+	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+	"github.com/dmonitor/dmonitor/services/mailer/smtp"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
@@ -34,13 +40,13 @@ func TestTextIsRejected(t *testing.T) {
 					}
 					return nil
 				}}).Serve(t)
-				b := newBench(t, in.Addr)
-				if majority {
-					task := &fakeTask{}
-					b.send(t.Context(), freshNotice("ops@example.com"), 1, time.Now(), task)
-					task.want(t, "done")
+				b := bustest.New(t, 1).Bus(0)
+				addRecipients(t, b, "ops@example.com")
+				start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+				if now := time.Now(); majority {
+					commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
 				} else {
-					telling(t, b, 1, 0, "ops@example.com")()
+					defer sayAll(t, b, undecided(longAgo(events.Opened, "r1")), "mailer-1")()
 				}
 				got := in.Wait(t, 1)
 				text := string(got[0].Data)
@@ -62,38 +68,53 @@ func TestTextIsRejected(t *testing.T) {
 	}
 }
 
-// TestAllTextIsRejected: if a server accepts no text at all, it isn't sent a separate mail about each of 200 outages, which
-// would look like spam. If it rejects only one of them, the others are sent.
-func TestAllTextIsRejected(t *testing.T) {
+// mailAbout makes one attempt to send a mail about so many outages.
+func mailAbout(t *testing.T, m *Mailer, outages int, still func() bool) *smtp.Failure {
+	var items []letter.Item
+	for i := range outages {
+		items = append(items, letter.Item{Notice: noticeFor(hostDown(i, time.Now()), "ops@example.com"), Attempt: 1})
+	}
+	_, f := m.mail(t.Context(), items, letter.Options{From: m.from, Now: time.Now()}, hold{still: still})
+	return f
+}
+
+func always() bool { return true }
+
+// TestGroupOfUnknownFate: if it is unclear whether the server has accepted a mail, the same mail is sent again unchanged.
+func TestGroupOfUnknownFate(t *testing.T) {
 	t.Parallel()
-	for poison, sent := range map[string]int{"Subject": 0, "db0.example.com": 199, "db199.example.com": 199} {
-		t.Run(poison, func(t *testing.T) {
-			t.Parallel()
-			in := (&smtptest.Inbox{OnContent: func(_ string, data []byte) error {
-				if bytes.Contains(data, []byte(poison)) {
-					return smtptest.Says(550, "message content rejected")
-				}
-				return nil
-			}}).Serve(t)
-			b := newBench(t, in.Addr)
-			now := time.Now()
-			var all []heldNotice
-			for i := range 200 {
-				n := noticeFor(outageOf(hostOf(fmt.Sprint("db", i)), "r1", events.Opened, now, now), "ops@example.com")
-				all = append(all, heldNotice{Notice: n, attempt: 1, queued: now, taken: now, task: &fakeTask{}})
-			}
-			b.sendAll(t.Context(), all)
-			done := 0
-			for _, p := range all {
-				if did := p.task.(*fakeTask).did; len(did) != 1 {
-					t.Errorf("%s: %q", p.Outage.Host, did)
-				} else if did[0] == "done" {
-					done++
-				}
-			}
-			if done != sent || in.Datas() > 60 {
-				t.Errorf("%d of 200 were sent, want %d; the server saw %d mails", done, sent, in.Datas())
-			}
-		})
+	in := (&smtptest.Inbox{DropAfter: 1}).Serve(t)
+	m, _ := idle(t, nil, in.Addr)
+	if f := mailAbout(t, m, 3, always); f != nil {
+		t.Error(f)
+	}
+	if got := ids(t, in.All()); len(got) != 2 || got[0] != got[1] {
+		t.Errorf("mails %q", got)
+	}
+}
+
+// TestLost: a mailer that loses its permit while it talks with the server doesn't complete the mail.
+func TestLost(t *testing.T) {
+	t.Parallel()
+	var lost atomic.Bool
+	in := (&smtptest.Inbox{OnRcpt: func(string) error { lost.Store(true); return nil }}).Serve(t)
+	m, _ := idle(t, nil, in.Addr)
+	if f := mailAbout(t, m, 1, func() bool { return !lost.Load() }); f == nil {
+		t.Error("it was sent")
+	}
+	// The next mail shows that the server has finished with the one before, and that the connection works.
+	if f := mailAbout(t, m, 2, always); f != nil || len(in.All()) != 1 {
+		t.Errorf("%v; the server has taken %d mails, want 1", f, len(in.All()))
+	}
+}
+
+// TestAttemptIsBounded: a server that replies just often enough can't hold a notice for ever.
+func TestAttemptIsBounded(t *testing.T) {
+	t.Parallel()
+	m, _ := idle(t, nil, smtptest.Script(t, func(_ func(string), hear func() string, _ net.Conn) { hear() }))
+	m.timing.attempt = time.Millisecond
+	f := mailFailure(mailAbout(t, m, 1, always))
+	if f == nil || f.Fault != outbox.Temporary || !strings.Contains(f.Text, "cancelled after 1ms") && !strings.Contains(f.Text, "i/o timeout") {
+		t.Errorf("got %+v", f) // The dialler may notice first.
 	}
 }

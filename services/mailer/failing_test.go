@@ -75,18 +75,20 @@ func TestServerFails(t *testing.T) {
 		{"drops the connection instead of its 250", func(_ *testing.T, in *smtptest.Inbox, _ *smtp.Options) { in.DropAfter = 1 }, 2, "end of DATA: "},
 		{"stalls", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
 			silent := smtptest.Script(t, func(_ func(string), hear func() string, _ net.Conn) { hear() })
-			o.Limits.Step = 200 * time.Millisecond
-			onDial(o, &tries[3], func() (net.Conn, error) { return net.Dial("tcp", silent) })
+			onDial(o, &tries[3], func() (net.Conn, error) {
+				conn, err := net.Dial("tcp", silent)
+				return &hurried{Conn: conn, now: true}, err
+			})
 		}, 1, "greeting: read tcp"},
 		{"stalls after the content", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
-			stalled := (&smtptest.Inbox{OnData: func(int) error { <-t.Context().Done(); return nil }}).Serve(t)
-			o.Limits.End = 200 * time.Millisecond
-			usual := o.Dial
-			o.Dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
-				conn, err := usual(ctx, network, addr)
-				return withoutDeadline{conn}, err // A working server may take longer too, and would get the mail twice.
-			}
-			onDial(o, &tries[4], func() (net.Conn, error) { return net.Dial("tcp", stalled.Addr) })
+			conn := &hurried{}
+			stalled := (&smtptest.Inbox{OnData: func(int) error { conn.hurry(); <-t.Context().Done(); return nil }}).Serve(t)
+			onDial(o, &tries[4], func() (_ net.Conn, err error) {
+				conn.mu.Lock()
+				defer conn.mu.Unlock()
+				conn.Conn, err = net.Dial("tcp", stalled.Addr)
+				return conn, err
+			})
 		}, 1, "end of DATA: "},
 		{"shows a stranger's certificate", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
 			bad := (&smtptest.Inbox{Cert: stranger}).Serve(t)
@@ -133,10 +135,28 @@ func TestServerFails(t *testing.T) {
 	}
 }
 
-// withoutDeadline is a connection that never times out.
-type withoutDeadline struct{ net.Conn }
+// hurried is a connection whose time limits for reading are over when a test says so. Short limits would also hit a server that works.
+type hurried struct {
+	net.Conn
+	mu  sync.Mutex
+	now bool
+}
 
-func (withoutDeadline) SetDeadline(time.Time) error { return nil }
+func (c *hurried) SetDeadline(at time.Time) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.now && !at.IsZero() {
+		return c.SetReadDeadline(time.Now())
+	}
+	return c.Conn.SetDeadline(at)
+}
+
+func (c *hurried) hurry() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.now = true
+	_ = c.SetReadDeadline(time.Now())
+}
 
 // onDial changes how a client makes its first connection.
 func onDial(o *smtp.Options, tries *atomic.Int32, first func() (net.Conn, error)) {
@@ -163,13 +183,8 @@ func TestDownForADay(t *testing.T) {
 	b, registry, log := bustest.New(t, 1).Bus(0), prometheus.NewRegistry(), &testkit.Log{}
 	addRecipients(t, b, "ops@example.com")
 	day := quick()
-	day.giveUp = 6 * time.Second
-	m := newMailer(b, Options{Node: "mailer-1", From: "dmonitor@example.com", Log: testLog(log), Metrics: registry},
-		transportTo(t, "smtp://localhost", in.Addr), day)
-	ctx, stop := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	running.Go(func() { _ = m.Run(ctx) })
-	t.Cleanup(func() { stop(); running.Wait() })
+	day.GiveUp = 6 * time.Second
+	startIn(t, day, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log, func(o *Options) { o.Metrics = registry })
 
 	of := func(test string) events.Check { return events.Check{Host: "www.example.com", Test: test} }
 	now := time.Now()
@@ -180,11 +195,6 @@ func TestDownForADay(t *testing.T) {
 	})
 	now = time.Now()
 	commit(t, b, outageOf(of("http"), "r1", events.Opened, now, now), 0)
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Logf("the log:\n%s", log)
-		}
-	})
 	testkit.Eventually(t, "the second was tried", func() bool {
 		for line := range strings.Lines(log.String()) {
 			if strings.Contains(line, "www.example.com/http") && strings.Contains(line, "not notified yet") {
@@ -209,44 +219,15 @@ func TestDownForADay(t *testing.T) {
 // TestPendingIsCounted: the length of the queue is a metric. It is NaN while it isn't known.
 func TestPendingIsCounted(t *testing.T) {
 	t.Parallel()
-	r := prometheus.NewRegistry()
-	b := newBench(t, "127.0.0.1:1", func(o *Options) { o.Metrics = r })
-	done, stop := context.WithCancel(t.Context())
-	stop()
-	_ = b.countPending(done)
-	if got := metric(t, r, "dmonitor_notices_pending"); got != 7 {
-		t.Errorf("%g wait", got)
+	c, r := bustest.New(t, 1), prometheus.NewRegistry()
+	m, _ := idle(t, c.Bus(0), "127.0.0.1:1", func(o *Options) { o.Metrics = r })
+	for _, to := range []string{"ops@example.com", "web@example.com"} {
+		if err := c.Bus(0).PutNotice(t.Context(), freshNotice(to)); err != nil {
+			t.Fatal(err)
+		}
 	}
-	b.bus.failRead = errDown
-	_ = b.countPending(done)
-	if got := metric(t, r, "dmonitor_notices_pending"); !math.IsNaN(got) {
-		t.Errorf("%g wait, though nobody knows", got)
-	}
-}
-
-// TestDecide: what happens to a notice that could not be sent.
-func TestDecide(t *testing.T) {
-	later, never := &smtp.Failure{Step: smtp.RcptTo, Code: 450, Text: "later"}, &smtp.Failure{Step: smtp.RcptTo, Code: 550, Text: "no such user"}
-	gone := &smtp.Failure{Step: smtp.Connect, Text: "connection refused"}
-	for _, c := range []struct {
-		name    string
-		f       *smtp.Failure
-		attempt int
-		age     time.Duration
-		want    decision
-	}{
-		{"soon", later, 1, time.Second, decision{again: 5 * time.Second, waits: events.ForRecipient}},
-		{"no answer is no answer", gone, 2, time.Second, decision{again: 10 * time.Second, waits: events.ForServer}},
-		{"later and later", later, 30, time.Hour, decision{again: 15 * time.Minute, waits: events.ForRecipient}},
-		{"a server that is away is tried each minute", gone, 30, time.Hour, decision{again: time.Minute, waits: events.ForServer}},
-		{"the last time at the very end", later, 99, GiveUp - time.Minute, decision{again: time.Minute, waits: events.ForRecipient}},
-		{"a day is enough", gone, 99, GiveUp, decision{giveUp: "given up after 24h0m0s: connect: connection refused"}},
-		{"no is no", never, 1, 0, decision{giveUp: "RCPT TO: 550 no such user"}},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			if got := decide(mailFailure(c.f), c.attempt, c.age, defaultTiming); got != c.want {
-				t.Errorf("got %+v, want %+v", got, c.want)
-			}
-		})
-	}
+	background(t, m.countPending)
+	testkit.Eventually(t, "two wait", func() bool { return metric(t, r, "dmonitor_notices_pending") == 2 })
+	c.Stop(0)
+	testkit.Eventually(t, "nobody knows", func() bool { return math.IsNaN(metric(t, r, "dmonitor_notices_pending")) })
 }

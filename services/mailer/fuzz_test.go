@@ -13,7 +13,7 @@ import (
 // and read again.
 func FuzzJournal(f *testing.F) {
 	dir := f.TempDir()
-	j, _, err := openJournal(dir)
+	j, err := openJournal(dir)
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -32,10 +32,11 @@ func FuzzJournal(f *testing.F) {
 		if err := os.WriteFile(filepath.Join(dir, journalName), text, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		j, all, err := openJournal(dir)
+		j, err := openJournal(dir)
 		if err != nil {
 			t.Fatalf("a broken line has to be ignored: %v", err)
 		}
+		all := j.atStart
 		for i := range all {
 			if _, err := events.Encode(&all[i]); err != nil { // It makes an empty list of none.
 				t.Errorf("accepted, but: %v", err)
@@ -44,15 +45,15 @@ func FuzzJournal(f *testing.F) {
 		if err := j.rewrite(all); err != nil {
 			t.Fatal(err)
 		}
-		_, again, err := openJournal(dir)
-		if err != nil || !reflect.DeepEqual(again, all) {
-			t.Errorf("written and read: %v\n%+v\nwant\n%+v", err, again, all)
+		again, err := openJournal(dir)
+		if err != nil || !reflect.DeepEqual(again.atStart, all) {
+			t.Errorf("written and read: %v\n%+v\nwant\n%+v", err, again.atStart, all)
 		}
 		if err := j.add(false, toldBefore(3, "db@example.com")); err != nil {
 			t.Fatal(err)
 		}
-		if _, more, err := openJournal(dir); err != nil || len(more) != len(all)+1 {
-			t.Errorf("one added to %d makes %d (%v)", len(all), len(more), err)
+		if more, err := openJournal(dir); err != nil || len(more.atStart) != len(all)+1 {
+			t.Errorf("one added to %d makes %d (%v)", len(all), len(more.atStart), err)
 		}
 	})
 }

@@ -57,11 +57,11 @@ func ofTrouble(t bus.CommittedTrouble) outbox.Event {
 	return outbox.Event{Trouble: &t.Trouble, Seq: t.Seq, Stored: t.Stored}
 }
 
-// followCatalog follows the configuration until ctx ends. It logs once when there are no recipients, unless there are no checks either:
+// takeCatalogs returns the handler for each new configuration. It logs once when there are no recipients, unless there are no checks either:
 // every new bus begins like that, until the first node has published its configuration folder.
-func (m *Mailer) followCatalog(ctx context.Context) error {
+func (m *Mailer) takeCatalogs() func(events.Catalog) {
 	had := true
-	return m.bus.FollowCatalog(ctx, func(c events.Catalog) {
+	return func(c events.Catalog) {
 		m.catalog.Store(&c)
 		m.input(outbox.Configured{Catalog: c})
 		m.log.Debug().Msgf("%d recipients configured", len(c.Recipients))
@@ -76,7 +76,7 @@ func (m *Mailer) followCatalog(ctx context.Context) error {
 			m.log.Info().Msg("there are recipients now")
 		}
 		had = has
-	})
+	}
 }
 
 // hasRecipients reports whether the configuration names any recipient.

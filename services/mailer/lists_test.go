@@ -42,8 +42,8 @@ func TestOperatorsAreNotifiedOfLists(t *testing.T) {
 	if err := b.PutContribution(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, "the change arrives", func() bool { return m.minority.catalog.Load().Lists[1].Waits.Gone == 287 })
-	if _, err := m.notifyOfLists(t.Context(), now, *m.minority.catalog.Load()); err != nil {
+	testkit.Eventually(t, "the change arrives", func() bool { return m.catalog.Load().Lists[1].Waits.Gone == 287 })
+	if _, err := m.notifyOfLists(t.Context(), now, *m.catalog.Load()); err != nil {
 		t.Fatal(err)
 	}
 	testkit.Eventually(t, "everything is sent", func() bool { n, err := b.PendingNotices(t.Context()); return err == nil && n == 0 })

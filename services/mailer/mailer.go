@@ -84,13 +84,14 @@ type timing struct {
 	unanswered time.Duration // how long answers can't be read before that is reported
 	verify     time.Duration // how often to check whether it is time to ask services whether they accept the recipients' settings
 	warning    time.Duration // for how long new warnings are collected, so that those with one cause are one message
+	mention    time.Duration // how long the notification of an outage may wait for the last text of the warning before it
 	bulletin   time.Duration // how soon a source of bulletins is called again after an error
 }
 
 var defaultTiming = timing{
 	Timing: outbox.DefaultTiming, attempt: 50 * time.Minute, call: 15 * time.Second, grace: proc.StopTimeout - time.Second,
 	due: time.Second, answers: 5 * time.Second, lease: time.Minute, unanswered: 2 * time.Minute, verify: time.Minute,
-	warning: 20 * time.Second, bulletin: 15 * time.Second,
+	warning: 20 * time.Second, mention: 200 * time.Millisecond, bulletin: 15 * time.Second,
 }
 
 // Mailer notifies people. Create it with New, and run it once.
@@ -182,7 +183,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 		})
 	}
 	part("decide", m.decide)
-	part("follow the configuration", m.followCatalog)
+	part("follow the configuration", func(ctx context.Context) error { return m.bus.FollowCatalog(ctx, m.takeCatalogs()) })
 	// Mailers of older versions use one consumer for mail addresses and another one for channels. This one does everything for both.
 	beside := func(events.Outage) bool { return true }
 	part("read outages", func(ctx context.Context) error { return m.bus.ConsumeOutages(ctx, beside, m.handOutage) })

@@ -4,14 +4,13 @@ package mailer
 
 import (
 	"context"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -42,10 +41,13 @@ func TestWithoutMajority(t *testing.T) {
 			t.Errorf("subject %q", got)
 		}
 	}
-	testkit.Eventually(t, "the other mailer has it on disk", func() bool {
-		kept, err := os.ReadFile(filepath.Join(data, journalName))
-		return err == nil && strings.Contains(string(kept), "ops@example.com") && strings.Contains(string(kept), "web@example.com")
-	})
+	onDisk := func(folder string) func() bool {
+		return func() bool {
+			kept, err := os.ReadFile(filepath.Join(folder, journalName))
+			return err == nil && strings.Contains(string(kept), "ops@example.com") && strings.Contains(string(kept), "web@example.com")
+		}
+	}
+	testkit.Eventually(t, "the other mailer has it on disk", onDisk(data))
 	stop()
 	c.Start(1)
 	c.Start(2)
@@ -68,27 +70,11 @@ func TestWithoutMajority(t *testing.T) {
 		t.Fatal(err)
 	}
 	// A mailer that was on the other side knows nothing, and asks.
-	stranger := newMailer(c.Bus(1), Options{Node: "n7", Log: zerolog.Nop()}, transportTo(t, "smtp://localhost", in.Addr), quick())
-	listening, end := context.WithCancel(t.Context())
-	defer end()
-	go func() { _ = stranger.minority.run(listening) }()
-	testkit.Eventually(t, "the stranger leaves out people whom others have notified", func() bool {
-		left, err := stranger.minority.leaveOutNotified(t.Context(), announcement{outage: &last.Outage, seq: last.Seq}, []string{"ops@example.com", "web@example.com", "new@example.com"}, byMail)
-		stranger.minority.with(func(b *toldBook, _ time.Time) { stranger.minority.asked = time.Time{} })
-		return err == nil && slices.Equal(left, []string{"new@example.com"})
-	})
-	end()
-	// A mailer that starts only now asks by itself, because an arbiter that starts with it may decide the same again.
-	newcomer := newMailer(c.Bus(2), Options{Node: "n8", Log: zerolog.Nop()}, transportTo(t, "smtp://localhost", in.Addr), quick())
-	starting, end := context.WithCancel(t.Context())
-	defer end()
-	go func() { _ = newcomer.minority.run(starting) }()
-	anew := outageOf(ssh, "r3", events.Opened, time.Now(), time.Now())
-	testkit.Eventually(t, "the newcomer leaves out people whom others have notified, for an event that was decided just now", func() bool {
-		left, err := newcomer.minority.leaveOutNotified(t.Context(), announcement{outage: &anew, seq: last.Seq}, []string{"ops@example.com", "new@example.com"}, byMail)
-		return err == nil && slices.Equal(left, []string{"new@example.com"})
-	})
-	end()
+	own := t.TempDir()
+	stranger, leave := startMailer(t, quick(), c.Bus(1), "n7", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) { o.Data = own })
+	testkit.Eventually(t, "the stranger knows whom the others have notified", onDisk(own))
+	testkit.Eventually(t, "the stranger has handled the event", func() bool { return stranger.handOutage(t.Context(), last) == nil })
+	leave()
 
 	commitSoon(t, c.Bus(0), outageOf(ssh, "r2", events.Closed, rival.Time, time.Now()), seq)
 	all := in.Wait(t, 4)
@@ -104,7 +90,7 @@ func TestQueueStopsDelivering(t *testing.T) {
 	c, in := bustest.New(t, 3), (&smtptest.Inbox{}).Serve(t)
 	b, log, times := c.Bus(0), &testkit.Log{}, quick()
 	addRecipients(t, b, "ops@example.com")
-	times.stuck, times.unread = time.Second, 200*time.Millisecond
+	times.Stuck = time.Second
 	pause := func(until time.Time) {
 		testkit.Eventually(t, "the queue's consumer has its pause", func() bool {
 			ctx, stop := context.WithTimeout(t.Context(), 5*time.Second)

@@ -16,7 +16,7 @@ import (
 func TestAnswerBeforeStart(t *testing.T) {
 	t.Parallel()
 	b, data, before := bustest.New(t, 1).Bus(0), t.TempDir(), toldBefore(0, "ops@example.com")
-	j, _, err := openJournal(data)
+	j, err := openJournal(data)
 	if err == nil {
 		err = j.add(true, before)
 	}
@@ -34,7 +34,7 @@ func TestAnswerBeforeStart(t *testing.T) {
 	m := newMailer(b, Options{Node: "fra", Data: data}, transportTo(t, "smtp://localhost", "127.0.0.1:1"), quick())
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
-	running.Go(func() { m.answerBeforeStart(t.Context(), b) })
+	running.Go(func() { m.answerBeforeStart(t.Context()) })
 	testkit.Eventually(t, "an answer without a question", func() bool { return answers.Load() == 1 })
 	if err := b.Publish(&events.ToldAsk{By: "nyc", About: before.About}); err != nil {
 		t.Fatal(err)

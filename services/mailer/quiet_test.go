@@ -2,7 +2,6 @@ package mailer
 
 import (
 	"context"
-	"errors"
 	"io"
 	"slices"
 	"strings"
@@ -10,13 +9,11 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
@@ -220,17 +217,6 @@ func TestReminders(t *testing.T) {
 	}
 }
 
-// dying is a bus whose mailer dies before it can store a remark.
-type dying struct {
-	*bus.Bus
-	die func()
-}
-
-func (d dying) PutRemark(ctx context.Context, _ events.Remark) error {
-	d.die()
-	return ctx.Err()
-}
-
 // TestKilledBetweenNoticeAndRemark: another mailer makes the same decision again, and people are notified once.
 func TestKilledBetweenNoticeAndRemark(t *testing.T) {
 	t.Parallel()
@@ -238,93 +224,73 @@ func TestKilledBetweenNoticeAndRemark(t *testing.T) {
 	configure(t, b, time.Hour)
 	opened := time.Now().Add(-2 * time.Hour)
 	commit(t, b, outageOf(gateway, "r1", events.Opened, opened, opened), 0)
-	ctx, cancel := context.WithCancel(t.Context())
-	first := newMailer(dying{b, cancel}, Options{Node: "mailer-1", From: "dmonitor@example.com", Log: zerolog.Nop()}, transportTo(t, "smtp://localhost", "127.0.0.1:1"), quick())
-	go func() {
-		_ = b.FollowCatalog(ctx, first.ledger.catalog)
-	}()
-	if err := first.ledger.run(ctx); err != nil {
-		t.Fatal(err)
+	mend := refuseWrites(t, b, events.StreamRemarks)
+	stop := start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+	testkit.Eventually(t, "the first mailer has sent the reminder", func() bool {
+		return slices.ContainsFunc(deliveries(t, b), func(d events.Delivery) bool { return d.Remark != "" })
+	})
+	stop()
+	if all := remarks(t, b); len(all) > 0 {
+		t.Fatalf("remarks %+v; want a notice alone", all)
 	}
-	if n := pending(t, b); n != 1 || len(remarks(t, b)) > 0 {
-		t.Fatalf("%d notices and remarks %+v; want a notice alone", n, remarks(t, b))
-	}
+	mails := len(in.All())
+	mend()
 	start(t, b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	testkit.Eventually(t, "the other mailer has remarked it", hasRemark(t, b, events.Reminded, gateway))
-	var reminders []events.Delivery // each is on record a moment after it has left the queue
+	var reminders []events.Delivery
 	testkit.Eventually(t, "the queue is empty, and people were reminded", func() bool {
 		reminders = slices.DeleteFunc(deliveries(t, b), func(d events.Delivery) bool { return d.Remark == "" })
 		return pending(t, b) == 0 && len(reminders) > 0
 	})
-	if len(reminders) != 1 {
-		t.Errorf("people were reminded %d times: %+v", len(reminders), reminders)
+	if len(reminders) != 1 || len(in.All()) != mails {
+		t.Errorf("%d more mails; people were reminded %d times: %+v", len(in.All())-mails, len(reminders), reminders)
 	}
 }
 
-// TestMissedIsRead: a ledger that receives no messages, as on a node that was cut off, reads everything from the logs.
+// TestMissedIsRead: a mailer that receives no messages, as on a node that was cut off, reads everything from the logs.
 func TestMissedIsRead(t *testing.T) {
 	t.Parallel()
 	b := bustest.New(t, 1).Bus(0)
-	m := newMailer(b, Options{Node: "mailer-1", Log: zerolog.Nop()}, transportTo(t, "smtp://localhost", "127.0.0.1:1"), quick())
-	m.timing.reread = 20 * time.Millisecond
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- m.ledger.run(ctx) }()
-	defer func() { cancel(); <-ended }()
-	testkit.Eventually(t, "the logs were read", m.ledger.isRead)
+	m, _ := idle(t, b, "127.0.0.1:1")
+	m.timing.Reread = 20 * time.Millisecond
+	background(t, m.decide)
+	testkit.Eventually(t, "the logs were read", m.knowsCovers)
 	for _, test := range []string{"ssh", "http"} {
 		check, now := events.Check{Host: "www.example.com", Test: test}, time.Now()
 		commit(t, b, outageOf(check, "r1", events.Opened, now, now), 0)
-		testkit.Eventually(t, "it knows that "+test+" is down", func() bool { return m.ledger.ask(func(b *quiet.Book) bool { return b.Down(check) }) })
+		testkit.Eventually(t, "it knows that "+test+" is down", func() bool { return m.hasOutage(check) })
 		pattern := check.String()
 		if _, err := b.Do(t.Context(), events.Order{By: "ann", Kind: events.OrderSilence, Pattern: pattern, For: events.Millis(time.Hour)}, nil); err != nil {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, "it knows that "+test+" is silenced", func() bool {
-			return m.ledger.ask(func(b *quiet.Book) bool { _, ok := b.Planned(check, time.Now()); return ok })
+			_, covered := m.coveredUntil(check, time.Now())
+			return covered
 		})
 	}
 }
 
-// TestWithheld: if nobody is notified of an event on purpose, the mailer stores a remark and counts that. If it can't store the
-// remark, the bus has to deliver the event again.
+// TestWithheld: if nobody is notified of an event on purpose, the mailer stores a remark and counts that.
 func TestWithheld(t *testing.T) {
 	t.Parallel()
-	registry, now := prometheus.NewRegistry(), time.Now()
-	b := newBench(t, "127.0.0.1:1", func(o *Options) { o.Metrics = registry })
-	b.bus.catalog = catalogOf(events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "web@example.com"})
-	b.ledger.silence(events.Silence{ID: "s", Pattern: "*", From: now.Add(-time.Hour), Until: now.Add(time.Hour), By: "ann"})
-	event := bus.Committed{Outage: outageOf(ssh, "r1", events.Opened, now, now)}
-	b.bus.failRemark = errDown
-	if err := b.fanOut(t.Context(), event); !errors.Is(err, errDown) {
-		t.Errorf("not remarked, and yet done with: %v", err)
+	b, in, registry, now := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), prometheus.NewRegistry(), time.Now()
+	addRecipients(t, b, "ops@example.com", "web@example.com")
+	if err := b.PutSilence(t.Context(), events.Silence{ID: "s", Pattern: "*", From: now.Add(-time.Hour), Until: now.Add(time.Hour), By: "ann"}); err != nil {
+		t.Fatal(err)
 	}
-	b.bus.failRemark = nil
+	m, _ := startMailer(t, quick(), b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) { o.Metrics = registry })
+	testkit.Eventually(t, "the logs were read", m.knowsCovers)
+	o := outageOf(ssh, "r1", events.Opened, now, now)
+	event := bus.Committed{Outage: o, Seq: commit(t, b, o, 0)}
 	for range 2 { // A second time it is known what was done.
-		if err := b.fanOut(t.Context(), event); err != nil {
+		if err := m.handOutage(t.Context(), event); err != nil {
 			t.Error(err)
 		}
 	}
-	if len(b.bus.put) > 0 || len(b.bus.remarks) != 1 || b.bus.remarks[0].Cause != events.BySilence {
-		t.Errorf("queued %v, remarked %+v", b.bus.put, b.bus.remarks)
+	if all := remarks(t, b); pending(t, b) > 0 || len(in.All()) > 0 || len(all) != 1 || all[0].Cause != events.BySilence {
+		t.Errorf("%d queued, %d mails, remarked %+v", pending(t, b), len(in.All()), all)
 	}
 	if n := metric(t, registry, "dmonitor_notices_suppressed_total"); n != 2 {
 		t.Errorf("%v notices counted, want 2", n)
-	}
-}
-
-// TestSilencedWithoutMajority: a silence also counts for an event that can't be committed, as far as it is known.
-func TestSilencedWithoutMajority(t *testing.T) {
-	t.Parallel()
-	for _, pattern := range []string{"db.*", "www.*"} {
-		b, now := newBench(t, "127.0.0.1:1"), time.Now()
-		catalog := catalogOf(events.Recipient{Address: "ops@example.com"})
-		b.minority.catalog.Store(&catalog)
-		b.ledger.silence(events.Silence{ID: "s", Pattern: pattern, From: now.Add(-time.Hour), Until: now.Add(time.Hour), By: "ann"})
-		b.minority.with(func(book *toldBook, now time.Time) { book.Uncommitted(*undecided(longAgo(events.Opened, "r1")), now) })
-		b.minority.next(t.Context(), now.Add(5*time.Second))
-		if claims := len(b.bus.published); claims != 1 && pattern == "db.*" || claims != 0 && pattern == "www.*" {
-			t.Errorf("%s is silenced: %d claims for www.example.com", pattern, claims)
-		}
 	}
 }

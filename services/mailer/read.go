@@ -52,7 +52,12 @@ func (m *Mailer) readRest(ctx context.Context, a outbox.ReadRest) error {
 			return err
 		}
 	}
-	return m.bus.Waiting(ctx, func(w events.Waiting) error { m.input(outbox.Waits{Waiting: w, Read: true}); return nil })
+	n := 0
+	err = m.bus.Waiting(ctx, func(w events.Waiting) error { n++; m.input(outbox.Waits{Waiting: w, Read: true}); return nil })
+	if err == nil && n > 0 {
+		m.log.Info().Msgf("%d notifications wait for a retry", n)
+	}
+	return err
 }
 
 func (m *Mailer) find(ctx context.Context, a outbox.Find, r *outbox.Result) (err error) {

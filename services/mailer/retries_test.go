@@ -9,14 +9,13 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	"github.com/dmonitor/dmonitor/services/mailer/backlog"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
@@ -24,12 +23,9 @@ import (
 // patient returns durations with which no retry comes by itself.
 func patient() timing {
 	t := quick()
-	t.first, t.longest, t.server, t.again, t.takeOver = time.Hour, time.Hour, time.Hour, time.Hour, time.Hour
+	t.First, t.Longest, t.Server, t.Again, t.TakeOver = time.Hour, time.Hour, time.Hour, time.Hour, time.Hour
 	return t
 }
-
-// hostOf returns the check of a host.
-func hostOf(name string) events.Check { return events.Check{Host: name + ".example.com", Test: "ssh"} }
 
 // commitAll commits many openings at once.
 func commitAll(t *testing.T, b *bus.Bus, checks []events.Check, at time.Time) {
@@ -169,11 +165,9 @@ func TestOneMessageForWhatIsOver(t *testing.T) {
 			return new(net.Dialer).DialContext(ctx, network, in.Addr)
 		}
 	})
-	patient := quick()
-	patient.courtesy = patient.call // On a busy machine the mailer would write the mail without the log's answer.
-	startIn(t, patient, patientBus{b}, "mailer-1", post, io.Discard)
+	start(t, b, "mailer-1", post, io.Discard)
 	opened := time.Date(2026, 3, 1, 2, 10, 0, 0, time.UTC)
-	if time.Since(opened) > GiveUp {
+	if time.Since(opened) > defaultTiming.GiveUp {
 		opened = time.Now().UTC().Truncate(time.Hour).Add(-3 * time.Hour)
 	}
 	closed := opened.Add(55 * time.Minute)
@@ -193,206 +187,31 @@ func TestOneMessageForWhatIsOver(t *testing.T) {
 	}
 }
 
-// TestOpeningIsElsewhere: the retry of a recovery says "WAS DOWN" while the opening is unsent, wherever that is at the moment.
-func TestOpeningIsElsewhere(t *testing.T) {
-	t.Parallel()
-	now := time.Now()
-	opening := noticeFor(outageOf(ssh, "r1", events.Opened, now.Add(-time.Hour), now.Add(-time.Hour)), "ops@example.com")
-	closing := noticeFor(outageOf(ssh, "r1", events.Closed, now.Add(-time.Hour), now), "ops@example.com")
-	for name, c := range map[string]struct {
-		attempt int
-		found   []bus.Found // one for each search
-		subject string
-	}{
-		"in the queue":             {2, []bus.Found{{Queued: 3, Notice: &opening}}, "WAS DOWN ssh"},
-		"in an unknown record":     {2, []bus.Found{{Waits: 1, Notice: &opening}}, "WAS DOWN ssh"},
-		"on its way to a record":   {2, []bus.Found{{}, {Waits: 2, Notice: &opening}}, "WAS DOWN ssh"},
-		"sent":                     {2, []bus.Found{{Queued: 3, Notice: &opening, Delivered: &events.Delivery{Outcome: events.Sent}}}, "UP ssh"},
-		"never queued":             {2, []bus.Found{{}, {}}, "UP ssh"},
-		"no attempt failed before": {1, nil, "UP ssh"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			in := (&smtptest.Inbox{}).Serve(t)
-			b, task := newBench(t, in.Addr), &fakeTask{}
-			b.bus.find = func(id string) (f bus.Found) {
-				if id != opening.ID || len(c.found) == 0 {
-					t.Errorf("a needless search for %s", id)
-					return f
-				}
-				f, c.found = c.found[0], c.found[1:]
-				return f
-			}
-			b.send(t.Context(), closing, c.attempt, now, task)
-			task.want(t, "done")
-			if got := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.HasPrefix(got, c.subject) {
-				t.Errorf("subject %q, want %s …", got, c.subject)
-			}
-			if got := b.bus.deliveries; len(got) != 1 || got[0].Notice != closing.ID {
-				t.Errorf("recorded %+v, want only the recovery: the opening's holder records the opening", got)
-			}
-		})
-	}
-}
-
-// TestAttemptOvertakesQueueing: a notice whose attempt has failed before the bus confirmed that it was queued still waits afterwards.
-func TestAttemptOvertakesQueueing(t *testing.T) {
-	t.Parallel()
-	for _, overtakes := range []bool{false, true} {
-		b, now := newBench(t, "127.0.0.1:1"), time.Now()
-		n := noticeFor(outageOf(ssh, "r1", events.Opened, now, now), "ops@example.com")
-		store := func(round int) {
-			w := events.Waiting{Notice: n, For: events.ForServer, Due: now, Tried: now, By: b.node}
-			w.Notice.Waited = &events.Waited{Round: round, Attempts: round, Since: now}
-			b.retries.with(func(book *backlog.Book, now time.Time) { book.Put(w, now) })
-		}
-		store(1)
-		want := 0
-		if overtakes {
-			b.bus.queueing, want = func() { store(2) }, 2
-		}
-		b.retries.queueDue(t.Context(), true)
-		if got := b.retries.book.Round(n.ID); got != want {
-			t.Errorf("overtakes: %v: the notice waits in round %d, want %d", overtakes, got, want)
-		}
-	}
-}
-
 // TestStoreIsFull: a notice that can't be stored waits in the queue, and that is reported.
 func TestStoreIsFull(t *testing.T) {
 	t.Parallel()
-	in := (&smtptest.Inbox{OnRcpt: func(string) error { return smtptest.Says(450, "later") }}).Serve(t)
-	said := &reported{}
-	b, task := newBench(t, in.Addr, func(o *Options) { o.Problems = said }), &fakeTask{failPostpone: errDown}
-	b.send(t.Context(), freshNotice("ops@example.com"), 1, time.Now(), task)
-	task.want(t, "retry 5s")
-	if p, ok := said.get(storeProblem); !ok || !strings.Contains(p.Text, errDown.Error()) {
-		t.Errorf("reported %+v", p)
-	}
-	task.failPostpone = nil
-	b.send(t.Context(), freshNotice("ops@example.com"), 2, time.Now(), task)
-	if _, ok := said.get(storeProblem); ok {
-		t.Error("it is still reported")
-	}
-}
-
-// TestStoreWorksAgain: another mailer may send a notice that this one could not store. Then nothing here shows that the problem
-// has ended, and it is resolved after a while.
-func TestStoreWorksAgain(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		said := &reported{}
-		p := problems{to: said}
-		for range 3 {
-			p.report(storeProblem, 16*time.Minute, events.Problem{Kind: "mail"})
-			time.Sleep(15 * time.Minute)
-			if _, ok := said.get(storeProblem); !ok {
-				t.Error("it isn't reported between two tries")
-			}
+	var works atomic.Bool
+	in := (&smtptest.Inbox{OnRcpt: func(string) error {
+		if !works.Load() {
+			return smtptest.Says(450, "later")
 		}
-		time.Sleep(2 * time.Minute)
-		if _, ok := said.get(storeProblem); ok {
-			t.Error("it is still reported")
-		}
+		return nil
+	}}).Serve(t)
+	b, found := bustest.New(t, 1).Bus(0), &list{all: map[string]events.Problem{}}
+	addRecipients(t, b, "ops@example.com")
+	mend := refuseWrites(t, b, events.StreamRecords)
+	start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) { o.Problems = found })
+	now := time.Now()
+	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
+	testkit.Eventually(t, "it is reported, with the reason", func() bool {
+		p, ok := found.get(outbox.StoreProblem)
+		return ok && strings.Contains(p.Text, "exceeds maximum")
 	})
-}
-
-// TestLogIsSilent: while the log has no leader, a mail about many outages waits for one answer, not for one per outage.
-func TestLogIsSilent(t *testing.T) {
-	t.Parallel()
-	in := (&smtptest.Inbox{}).Serve(t)
-	b := newBench(t, in.Addr)
-	b.timing.courtesy = 10 * time.Millisecond
-	b.bus.silent = true
-	now := time.Now()
-	var all []heldNotice
-	for i := range 20 {
-		opened := outageOf(hostOf(fmt.Sprint("db", i)), "r1", events.Opened, now, now)
-		closed := outageOf(opened.Check, "r1", events.Closed, now, now)
-		all = append(all, heldNotice{Notice: noticeFor(closed, "ops@example.com"), attempt: 1, queued: now, taken: now, task: &fakeTask{}})
-		w := events.Waiting{Notice: noticeFor(opened, "ops@example.com"), For: events.ForServer, Due: now.Add(time.Hour), Tried: now, By: "n1"}
-		w.Notice.Waited = &events.Waited{Round: 1, Attempts: 1, Since: now}
-		b.retries.with(func(book *backlog.Book, now time.Time) { book.Put(w, now) })
-	}
-	b.sendAll(t.Context(), all)
-	if got := in.Wait(t, 1); len(got) != 1 || b.bus.unanswered != 1 {
-		t.Errorf("%d mails after %d questions without an answer", len(got), b.bus.unanswered)
-	}
-}
-
-// TestReadWhenStill: a mailer reads records that it has missed, but not while the number of records changes.
-func TestReadWhenStill(t *testing.T) {
-	t.Parallel()
-	b := newBench(t, "127.0.0.1:1")
-	now := time.Now()
-	record := func(host string) events.Waiting {
-		w := events.Waiting{Notice: noticeFor(outageOf(hostOf(host), "r1", events.Opened, now, now), "ops@example.com"), For: events.ForServer, Due: now, By: "n1"}
-		w.Notice.Waited = &events.Waited{Round: 1, Attempts: 1, Since: now}
-		return w
-	}
-	if err := b.bus.PutWaiting(t.Context(), record("missed")); err != nil {
-		t.Fatal(err)
-	}
-	for i := range 5 {
-		b.retries.with(func(book *backlog.Book, now time.Time) { book.Put(record(fmt.Sprint("heard", i)), now) })
-		if !b.retries.read(t.Context(), true) || b.bus.readings > 0 {
-			t.Errorf("all were read %d times while there was news", b.bus.readings)
-		}
-	}
-	if !b.retries.read(t.Context(), true) || b.bus.readings != 1 || b.retries.book.Len() != 1 {
-		t.Errorf("then they were read %d times, and %d are known", b.bus.readings, b.retries.book.Len())
-	}
-}
-
-// reported is what a mailer reported.
-type reported struct{ sync.Map }
-
-func (p *reported) Report(key string, x events.Problem) { p.Store(key, x) }
-func (p *reported) Resolve(key string)                  { p.Delete(key) }
-
-func (p *reported) get(key string) (events.Problem, bool) {
-	x, ok := p.Load(key)
-	if !ok {
-		return events.Problem{}, false
-	}
-	return x.(events.Problem), true
-}
-
-// A notice that waits as a record goes out with another one of its thread. It may be queued at the same moment, because it is due. In each
-// order it is sent once.
-func TestRecordIsQueuedWhileItIsSent(t *testing.T) {
-	t.Parallel()
-	for name, recordFirst := range map[string]bool{"as a record first": true, "from the queue first": false} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			reached, proceed := make(chan struct{}), make(chan struct{})
-			in := (&smtptest.Inbox{OnData: func(nth int) error {
-				if nth == 1 {
-					close(reached)
-					<-proceed
-				}
-				return nil
-			}}).Serve(t)
-			b, now := newBench(t, in.Addr), time.Now()
-			opening := noticeFor(outageOf(ssh, "r1", events.Opened, now, now), "ops@example.com")
-			end := noticeFor(outageOf(ssh, "r1", events.Closed, now, now), "ops@example.com")
-			b.postpone(t.Context(), heldNotice{Notice: end, attempt: 1, queued: now, task: record{m: b.Mailer}}, wait{what: events.ForTime, delay: time.Hour})
-			first := func() { b.send(t.Context(), opening, 1, now, &fakeTask{}) }
-			second := func() { b.send(t.Context(), end, 2, now, &fakeTask{}) }
-			if !recordFirst {
-				first, second = second, first
-			}
-			var sending sync.WaitGroup
-			sending.Go(first)
-			<-reached
-			second() // It doesn't wait for the mail that hangs.
-			close(proceed)
-			sending.Wait()
-			if len(b.sending.ids)+len(b.sending.records) > 0 {
-				t.Errorf("still being sent: %v, %v", b.sending.ids, b.sending.records)
-			}
-			if n := b.log.Count("closed: notified"); n != 1 {
-				t.Errorf("the end was sent %d times, in %d mails", n, len(in.All()))
-			}
-		})
+	mend()
+	testkit.Eventually(t, "the report is gone", func() bool { _, ok := found.get(outbox.StoreProblem); return !ok })
+	works.Store(true)
+	testkit.Eventually(t, "it is sent", func() bool { return len(deliveries(t, b)) == 1 && pending(t, b) == 0 })
+	if n := len(in.All()); n != 1 {
+		t.Errorf("%d mails, want 1", n)
 	}
 }

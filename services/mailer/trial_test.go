@@ -96,11 +96,11 @@ func TestTrialFromEachMailer(t *testing.T) {
 // TestTrialOfSlowService: a test notification that takes too long is given up, and says so.
 func TestTrialOfSlowService(t *testing.T) {
 	t.Parallel()
-	b := newBench(t, "127.0.0.1:1")
+	m, _ := idle(t, nil, "127.0.0.1:1")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	r := events.TrialResult{Recipient: "ops@example.com"}
-	newTrials(b.Mailer).try(ctx, &r, "ann")
+	newTrials(m).try(ctx, &r, "ann")
 	if r.Failure == "" || r.Remedy == "" {
 		t.Errorf("%+v", r)
 	}

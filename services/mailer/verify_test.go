@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // A service that refuses a token is found without a notification, by one of the mailers, which asks once. A corrected token ends the problem.
@@ -61,13 +62,14 @@ func TestRefusedToken(t *testing.T) {
 // A service may refuse a token by mistake, while it has a fault. The next notification that it accepts ends the problem.
 func TestAcceptedAfterRefusal(t *testing.T) {
 	t.Parallel()
-	b, now := newBench(t, "127.0.0.1:1"), time.Now()
-	b.channels.refuses(map[string]channelState{"slack/ops": {why: &failure{fault: badSettings, text: "Unauthorized"}, since: now, last: now}})
-	if b.channels.refusal("slack/ops") == nil {
+	m, _ := idle(t, nil, "127.0.0.1:1")
+	now := time.Now()
+	m.channels.refuses(map[string]channelState{"slack/ops": {why: &outbox.Failure{Fault: outbox.BadSettings, Text: "Unauthorized"}, since: now, last: now}})
+	if m.channels.refusal("slack/ops") == nil {
 		t.Error("the refusal isn't known")
 	}
-	b.channels.delivered("Slack/ops")
-	if b.channels.refusal("slack/ops") != nil {
+	m.channels.delivered("Slack/ops")
+	if m.channels.refusal("slack/ops") != nil {
 		t.Error("the refusal is still reported")
 	}
 }
@@ -81,19 +83,19 @@ func TestRefusedTokensTakeTurns(t *testing.T) {
 		w.WriteHeader(http.StatusUnauthorized)
 	}))
 	t.Cleanup(srv.Close)
-	b := newBench(t, "127.0.0.1:1", func(o *Options) {
+	m, _ := idle(t, nil, "127.0.0.1:1", func(o *Options) {
 		o.Settings = func(events.Recipient) (events.ChannelSettings, error) {
 			return events.ChannelSettings{URL: srv.URL + "/topic", Values: map[string]string{"token": "revoked"}}, nil
 		}
 	})
-	b.minority.catalog.Store(&events.Catalog{Recipients: []events.Recipient{{Address: "ntfy/a"}, {Address: "ntfy/b"}, {Address: "ntfy/c"}}})
-	v := verifier{m: b.Mailer}
+	m.catalog.Store(&events.Catalog{Recipients: []events.Recipient{{Address: "ntfy/a"}, {Address: "ntfy/b"}, {Address: "ntfy/c"}}})
+	v := verifier{m: m}
 	for round, want := range []int32{1, 2, 3, 3} {
 		if v.verify(t.Context(), time.Now()); asked.Load() != want {
 			t.Fatalf("round %d: asked %d times", round, asked.Load())
 		}
 	}
-	if b.channels.refusal("ntfy/a") == nil || b.channels.refusal("ntfy/b") == nil || b.channels.refusal("ntfy/c") == nil {
+	if m.channels.refusal("ntfy/a") == nil || m.channels.refusal("ntfy/b") == nil || m.channels.refusal("ntfy/c") == nil {
 		t.Error("a refusal isn't known")
 	}
 }

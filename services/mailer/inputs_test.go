@@ -1,0 +1,52 @@
+package mailer
+
+import (
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// TestNoRecipientsIsSaidOnce: the mailer logs that there are no recipients once, not at each change, and not while there are no
+// checks.
+func TestNoRecipientsIsSaidOnce(t *testing.T) {
+	t.Parallel()
+	m, log := idle(t, nil, "127.0.0.1:1")
+	say := m.takeCatalogs()
+	told := catalogOf(events.Recipient{Address: "ops@example.com"})
+	own := events.Catalog{Checks: map[events.Check]events.Definition{ssh: {Recipients: []string{"ops@example.com"}}}}
+	untold := events.Catalog{Checks: map[events.Check]events.Definition{ssh: {}}}
+	for i, step := range []struct {
+		c    events.Catalog
+		warn int
+		info int
+	}{
+		{events.Catalog{}, 0, 0},
+		{untold, 1, 0},
+		{untold, 1, 0},
+		{events.Catalog{}, 1, 0},
+		{told, 1, 1},
+		{own, 1, 1},
+		{untold, 2, 1},
+		{untold, 2, 1},
+	} {
+		say(step.c)
+		if w, n := log.Count("nobody is notified of outages"), log.Count("there are recipients now"); w != step.warn || n != step.info {
+			t.Errorf("step %d: said %d times that there are none and %d times that there are; want %d, %d", i, w, n, step.warn, step.info)
+		}
+	}
+}
+
+// TestNothingIsFannedOutBlindly: while it isn't known who is notified of an event, the bus has to deliver it again.
+func TestNothingIsFannedOutBlindly(t *testing.T) {
+	t.Parallel()
+	c := bustest.New(t, 1)
+	m, _ := idle(t, c.Bus(0), "127.0.0.1:1")
+	m.timing.call = time.Millisecond
+	c.Stop(0)
+	if err := m.handOutage(t.Context(), bus.Committed{Outage: longAgo(events.Opened, "r1")}); err == nil || len(m.steps) > 0 {
+		t.Errorf("got %v, and %d steps", err, len(m.steps))
+	}
+}
