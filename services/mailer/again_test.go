@@ -86,11 +86,7 @@ func TestBusIsKilled(t *testing.T) {
 func TestQueuedAgainAfterRestart(t *testing.T) {
 	t.Parallel()
 	b, in, n := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), freshNotice("ops@example.com")
-	d := events.Delivery{
-		Notice: n.ID, Recipient: n.Recipient, Outage: n.Outage.Outage, Event: events.Opened, Check: ssh,
-		Outcome: events.Sent, Time: time.Now().UTC(), Attempts: 1, By: "mailer-2",
-	}
-	if err := errors.Join(b.PutDelivery(t.Context(), d), b.PutNotice(t.Context(), n)); err != nil {
+	if err := errors.Join(b.PutDelivery(t.Context(), sentBy("mailer-2", n)), b.PutNotice(t.Context(), n)); err != nil {
 		t.Fatal(err)
 	}
 	times := quick()

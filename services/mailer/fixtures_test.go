@@ -77,3 +77,11 @@ func longAgo(e events.Event, round string) events.Outage {
 	at := time.Now().Add(-40 * time.Second)
 	return outageOf(ssh, round, e, at, at)
 }
+
+// sentBy returns the record that a mailer has sent the notice of an event at once.
+func sentBy(node string, n events.Notice) events.Delivery {
+	return events.Delivery{
+		Notice: n.ID, Recipient: n.Recipient, Outage: n.Outage.Outage, Event: n.Outage.Event, Check: n.Outage.Check,
+		Outcome: events.Sent, Time: n.Created.UTC(), Attempts: 1, By: node,
+	}
+}

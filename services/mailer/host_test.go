@@ -52,6 +52,7 @@ func TestHostFails(t *testing.T) {
 	configureWeb(t, b)
 	times, log := quick(), &testkit.Log{}
 	times.Host.Settle = times.Host.Follow // All recoveries have to be stored within that time.
+	times.TakeOver = patience             // No mailer dies here.
 	for _, name := range []string{"mailer-1", "mailer-2", "mailer-3"} {
 		startIn(t, times, b, name, transportTo(t, "smtp://localhost", in.Addr), log)
 	}

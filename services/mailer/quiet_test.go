@@ -223,7 +223,11 @@ func TestKilledBetweenNoticeAndRemark(t *testing.T) {
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
 	configure(t, b, time.Hour)
 	opened := time.Now().Add(-2 * time.Hour)
-	commit(t, b, outageOf(gateway, "r1", events.Opened, opened, opened), 0)
+	o := outageOf(gateway, "r1", events.Opened, opened, opened)
+	commit(t, b, o, 0)
+	if err := b.PutDelivery(t.Context(), sentBy("mailer-0", noticeFor(o, "ops@example.com"))); err != nil {
+		t.Fatal(err)
+	}
 	mend := refuseWrites(t, b, events.StreamRemarks)
 	stop := start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	testkit.Eventually(t, "the first mailer has sent the reminder", func() bool {
@@ -233,7 +237,6 @@ func TestKilledBetweenNoticeAndRemark(t *testing.T) {
 	if all := remarks(t, b); len(all) > 0 {
 		t.Fatalf("remarks %+v; want a notice alone", all)
 	}
-	mails := len(in.All())
 	mend()
 	start(t, b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 	testkit.Eventually(t, "the other mailer has remarked it", hasRemark(t, b, events.Reminded, gateway))
@@ -242,8 +245,8 @@ func TestKilledBetweenNoticeAndRemark(t *testing.T) {
 		reminders = slices.DeleteFunc(deliveries(t, b), func(d events.Delivery) bool { return d.Remark == "" })
 		return pending(t, b) == 0 && len(reminders) > 0
 	})
-	if len(reminders) != 1 || len(in.All()) != mails {
-		t.Errorf("%d more mails; people were reminded %d times: %+v", len(in.All())-mails, len(reminders), reminders)
+	if len(reminders) != 1 || len(in.All()) != 1 {
+		t.Errorf("%d mails; people were reminded %d times: %+v", len(in.All()), len(reminders), reminders)
 	}
 }
 

@@ -66,7 +66,7 @@ func got(t *testing.T, in *smtptest.Inbox) (all []string) {
 	return all
 }
 
-// TestLaterStep: whoever is on call is notified at once, and the boss if the outage lasts: once, by whichever mailer. Both are notified of the
+// TestLaterStep: whoever is on call is notified at once, and the boss if the outage lasts: once, by whichever mailer. They are notified of the
 // end, and nobody else is notified of anything.
 func TestLaterStep(t *testing.T) {
 	t.Parallel()
@@ -84,22 +84,23 @@ func TestLaterStep(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		first.Text:  "You are on call (ops) until ",
-		second.Text: "It is still DOWN after 2 s, and nobody has acknowledged it.",
+		second.Text: "It is still DOWN, and nobody has acknowledged it within 2 s.",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 			t.Errorf("no %q in:\n%s", want, text)
 		}
 	}
 	testkit.Eventually(t, "both are on record", func() bool { return len(deliveries(t, b)) == 2 })
-	// The rota is edited: ann is notified of the end all the same, and bob isn't.
+	// The rota is edited: bob comes on call and hears of the outage. ann is notified of the end all the same.
 	team(t, b, func(c *events.Contribution) {
 		c.Rotas[0].Edited = time.Now()
 		c.Rotas[0].Turns[1].People = []string{"bob@example.com"}
 	}, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
+	in.Wait(t, 3)
 	commit(t, b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
-	in.Wait(t, 4)
+	in.Wait(t, 6)
 	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
-	if all := got(t, in); !slices.Equal(all, []string{"DOWN ann", "DOWN boss", "UP ann", "UP boss"}) {
+	if all := got(t, in); !slices.Equal(all, []string{"DOWN ann", "DOWN bob", "DOWN boss", "UP ann", "UP bob", "UP boss"}) {
 		t.Errorf("%q", all)
 	}
 }
