@@ -74,7 +74,7 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 	if e.step() <= x.steps {
 		return x, false
 	}
-	if x.steps == 0 {
+	if t.logged = false; x.steps == 0 {
 		x.seen = s.now
 	}
 	if x.steps = e.step(); e.ends() {

@@ -61,7 +61,7 @@ func (in Uncommitted) apply(s *State) {
 	}
 	var held []string // This mailer has a permit from the bus, and its mail server is slow.
 	for _, r := range x.topic.rows {
-		if h := r.hand; h != nil && h.turn == nil && r.story == x && r.step == e.step() && !r.final() && h.parcel == nil {
+		if h := r.hand; h != nil && h.turn == nil && r.story == x && (r.step == e.step() || e.ends()) && !r.final() && h.parcel == nil {
 			held = append(held, r.to)
 		}
 	}
@@ -107,10 +107,8 @@ func (s *State) readBeforeTurn(u events.Uncommitted) {
 	if t := s.topicOf(e.key()); !t.reading && s.busy < 2*mostCalls {
 		t.reading, s.busy = true, s.busy+1
 		s.find(t, nil, s.historyFor(e), func(found map[string]Found) {
-			if t.reading, s.busy = false, s.busy-1; found == nil {
-				t.log = told.Log{}
-			}
-			s.told.Read(u.About(), t.log, s.now)
+			t.reading, t.logged, s.busy = false, found != nil, s.busy-1
+			s.told.Read(u.About(), t.log(), s.now)
 		})
 	}
 }
@@ -136,11 +134,18 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 	}
 	return slices.DeleteFunc(oncall.Once(people), func(to string) bool {
 		key := fold(to)
-		return slices.ContainsFunc(t.rows, func(r *row) bool {
+		return !e.ends() && believesOpen(x, key) || slices.ContainsFunc(t.rows, func(r *row) bool {
 			same := r.step == e.step() && r.role() != acknowledges || r.role().closes() && r.state == sent
 			return r.key == key && r.story == x && same && (r.final() || r.state == waiting || r.hand != nil && r.hand.turn == nil)
 		})
 	})
+}
+
+// believesOpen reports whether a story that isn't committed is no news to somebody. An arbiter that can't read the log may decide again
+// what the others have committed.
+func believesOpen(x *story, key string) bool {
+	r := lastOf(x.topic.line(key), func(l *row) bool { return l.story != x && l.role() != acknowledges && (l.arrived() || l.pending()) })
+	return x.steps == 0 && r != nil && r.role().opens() && !r.story.over() && (r.story == x.topic.last() || r.recorded)
 }
 
 // claimOf returns the message that this mailer notifies people of an event. Nodes of the first release must be able to read it.
