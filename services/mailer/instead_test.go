@@ -9,23 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
-
-// tellAll publishes recipients.
-func tellAll(t *testing.T, b *bus.Bus, all ...events.Recipient) {
-	t.Helper()
-	for i := range all {
-		all[i].Edited = time.Now()
-	}
-	if err := b.PutContribution(t.Context(), events.Contribution{Node: "osaka-1", Time: time.Now(), Recipients: all}); err != nil {
-		t.Fatal(err)
-	}
-}
 
 // mailsTo returns "subject" of all mails to an address.
 func mailsTo(t *testing.T, in *smtptest.Inbox, to string) (out []string) {
@@ -58,7 +46,7 @@ func TestOthersAreNotifiedInstead(t *testing.T) {
 		return !works.Load()
 	}
 	web := []string{"www.*"}
-	tellAll(t, b,
+	team(t, b, nil,
 		events.Recipient{Address: "webhook/tickets", Hosts: web, Else: []string{"gone@example.com", "boss@example.com"}},
 		events.Recipient{Address: "gone@example.com", Hosts: web, Else: []string{"webhook/tickets", "BOSS@example.com"}},
 		events.Recipient{Address: "gone-too@example.com", Hosts: web}, // The operators are notified instead.
