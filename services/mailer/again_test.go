@@ -46,7 +46,7 @@ func TestRecordOfSentNotice(t *testing.T) {
 
 	store(first, now.Add(time.Hour))
 	store(second, now)
-	testkit.Eventually(t, "the record that was due is gone", func() bool { return waitingRecords(t, b) == 1 })
+	testkit.Eventually(t, "both records are gone", func() bool { return waitingRecords(t, b) == 0 })
 	commit(t, b, outageOf(first.Check, "r1", events.Closed, now, now.Add(time.Second)), seq)
 	sent(3)
 	got := in.All()
