@@ -90,3 +90,24 @@ func TestSomeoneGoesFirst(t *testing.T) {
 		}
 	})
 }
+
+// TestLate: an escalation or a reminder waits only if another check of the host is down, and for Follow at most.
+func TestLate(t *testing.T) {
+	t.Parallel()
+	down := []Sibling{sibling("a", 1, 5), sibling("b", 1, 0)}
+	for name, c := range map[string]struct {
+		others     []Sibling
+		last, want time.Time
+	}{
+		"alone":                       {nil, sec(99), time.Time{}},
+		"the others have recovered":   {down[:1], sec(99), time.Time{}},
+		"the first message":           {down, time.Time{}, sec(102)},
+		"long after a message":        {down, sec(50), sec(102)},
+		"just after a message":        {down, sec(99), sec(114)},
+		"a clock that is much faster": {down, sec(3600), sec(115)},
+	} {
+		if got := DefaultWaits.Late(c.others, c.last, sec(100)); !got.Equal(c.want) {
+			t.Errorf("%s: until %v, want %v", name, got, c.want)
+		}
+	}
+}

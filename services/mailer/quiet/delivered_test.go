@@ -16,10 +16,9 @@ func TestNotifiedBeforeTheDecision(t *testing.T) {
 		b.Catalog(events.Merge([]events.Contribution{checks("www/ssh")}), noon.Add(-time.Hour))
 		o := events.Outage{Outage: "r1", ID: "r1-opened", Event: events.Opened, Check: check("www/ssh"), Opened: noon, Time: noon}
 		b.Outage(o)
-		b.Silence(events.Silence{ID: "s", Pattern: "www", From: noon.Add(time.Second), Until: noon.Add(time.Hour), By: "ann"})
-		sent := events.Delivery{Outcome: events.Sent, Outage: o.Outage, Event: o.Event, Check: o.Check, Time: noon.Add(time.Second)}
+		b.Silence(events.Silence{ID: "s", Pattern: "www", From: noon.Add(time.Second), Until: noon.Add(time.Hour), By: "ann"}, noon)
 		if before {
-			b.Delivered(sent)
+			b.Notified(o.Check, o.Outage, noon.Add(time.Second))
 		}
 		d := b.Judge(o, false, noon.Add(2*time.Second))
 		if d.Notify != before || (d.Remark == nil) != before {
@@ -28,9 +27,9 @@ func TestNotifiedBeforeTheDecision(t *testing.T) {
 		if d.Remark != nil {
 			b.Remark(*d.Remark)
 		}
-		b.Delivered(sent)
-		if due, _ := b.Due(noon.Add(2 * time.Hour)); len(due) > 0 {
-			t.Errorf("delivered before: %v; notified again after the silence: %+v", before, due[0].Remark)
+		b.Notified(o.Check, o.Outage, noon.Add(time.Second))
+		if due, _ := b.Due(o.Check, noon.Add(2*time.Hour)); due.Remark != nil {
+			t.Errorf("delivered before: %v; notified again after the silence: %+v", before, due.Remark)
 		}
 		o.Event, o.ID, o.Time = events.Closed, "r1-closed", noon.Add(time.Minute)
 		if d := b.Judge(o, false, o.Time); !d.Notify || d.Remark != nil {

@@ -1,28 +1,25 @@
-// Package quiet decides when people are notified, and when not on purpose. It is pure: the logs, the configuration and the time
-// go in; notifications and remarks come out. All mailers have the same book, and may make the same decision at the same time:
-// their notices and remarks have the same ids, and are stored once.
+// Package quiet decides when people are notified of a check, and when not on purpose. It is pure: the logs, the configuration and the
+// time go in; decisions and remarks come out. All mailers have the same book, and may make the same decision at the same time: their
+// remarks have the same ids, and are stored once. Package outbox decides who is notified, and knows who was.
 //
 // Guarantees:
 //
 //   - People are notified of each open outage, unless somebody has acknowledged it, or something covers it: a silence, a
 //     maintenance window, parents that are all down, or an earlier notification that the check is flapping. When the last cover
 //     ends and the check is still down, they are notified then.
-//   - People who were notified that a check is down are notified that it is up, whatever covers it by then. Others aren't. In
-//     doubt, for example if a mailer died between the notices and the remark, they are.
-//   - Nobody is silenced because a check flaps before everybody has been sent a notification that it does.
-//   - When a check is removed while it is down, the people who were notified of the outage are notified of that, whatever
-//     covers the check.
+//   - The end of an outage is noted as suppressed only if nobody was notified of the outage, or the check is flapping. In doubt, for
+//     example if a mailer died between the notices and the remark, it isn't. A removal never is.
+//   - Flapping covers a check only after a notification that it flaps, and only for those who got one (Standing). All outages until
+//     the check is steady are one Episode.
 //   - Parents cover a check only while all of them are known to be down, only if it failed together with them, and only if each
 //     of its recipients is notified of one of them. A parent that isn't checked is never down, and a host in a circle of
 //     parents has none.
 //   - While a check is down people get reminders at the interval in its definition, but not under a cover. If it keeps
 //     flapping, the reminders say so.
-//   - People who are notified later than others, or only in their hours, are notified when it is time, once, if the check is still down,
-//     nobody has acknowledged that, and nothing covers it (steps.go).
+//   - Standing says whether people who become due later may be woken, and from when on their delays count.
 //
-// Limit: a cover may begin between the notices of an ordinary opening and its acknowledgement. The mailers then know from the
-// record of the delivery that people were notified. One that is restarted doesn't read these records: people may be notified
-// once more, or not that it is up.
+// A cover may begin after somebody has got the usual notice of an outage. The caller reports each such notice with Notified, and the
+// outage then counts as known.
 package quiet
 
 import "time"

@@ -90,8 +90,7 @@ func TestReasonOfSeveralParents(t *testing.T) {
 	t.Errorf("no such remark in %+v", w.log)
 }
 
-// TestQuietWithoutMajority: nobody is notified of an event that can't be committed if it is covered, as far as is known; nor of
-// the end of an outage of which nobody knows.
+// TestQuietWithoutMajority: nobody is notified of an opening that can't be committed if it is covered, as far as is known.
 func TestQuietWithoutMajority(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, checks("www/ssh", "db/ssh"), 1)
@@ -108,9 +107,7 @@ func TestQuietWithoutMajority(t *testing.T) {
 	}{
 		{"silenced", event("www/ssh", events.Opened, "new"), true},
 		{"not silenced", event("db/ssh", events.Opened, "new"), false},
-		{"the end of an outage that nobody was notified of", event("www/ssh", events.Closed, w.opened[check("www/ssh")].Outage), true},
-		{"the end of an outage that people were notified of", event("db/ssh", events.Closed, w.opened[check("db/ssh")].Outage), false},
-		{"the end of what isn't known, in a silence", event("www/ssh", events.Closed, "other"), false},
+		{"suppressed when it was committed", event("www/ssh", events.Opened, w.opened[check("www/ssh")].Outage), true},
 	} {
 		if got := b.Quiet(c.event, w.now); got != c.quiet {
 			t.Errorf("%s: quiet %t", c.name, got)
@@ -118,7 +115,7 @@ func TestQuietWithoutMajority(t *testing.T) {
 	}
 }
 
-// TestEventsComeAgain: an event that is delivered again gives the same remark, or nothing. But people are notified of the end
+// TestEventsComeAgain: an event that is delivered again gives nothing, if its remark is stored. But people are notified of the end
 // of an outage of which they may know.
 func TestEventsComeAgain(t *testing.T) {
 	t.Parallel()
@@ -127,8 +124,8 @@ func TestEventsComeAgain(t *testing.T) {
 	w.silence("www", time.Hour)
 	w.down("www/ssh")
 	opened := w.opened[check("www/ssh")]
-	if d := b.Judge(opened, false, w.now); d.Notify || d.Remark == nil || !w.remarks[d.Remark.ID] {
-		t.Errorf("the opening came again: %+v; want the same remark, in case it was not stored", d)
+	if d := b.Judge(opened, false, w.now); d.Notify || d.Remark != nil {
+		t.Errorf("the opening came again: %+v", d)
 	}
 	end := opened
 	end.Event, end.Time = events.Closed, noon.Add(61*minute) // after the silence; a mailer died before its remark
@@ -152,14 +149,13 @@ func TestUntold(t *testing.T) {
 	if d := b.Judge(o, false, noon); !d.Notify {
 		t.Fatalf("%+v", d)
 	}
-	b.NotQueued(o)
 	w.silence("www", time.Hour)
 	d := b.Judge(o, false, noon.Add(minute))
 	if d.Notify || d.Remark == nil {
 		t.Fatalf("in the silence: %+v", d)
 	}
 	b.Remark(*d.Remark)
-	if due, _ := b.Due(noon.Add(61 * minute)); len(due) != 1 || !due[0].Notify {
+	if due, _ := b.Due(c, noon.Add(61*minute)); !due.Notify || !due.First {
 		t.Errorf("after the silence: %+v", due)
 	}
 }
@@ -184,8 +180,7 @@ func TestEndBeforeFlapping(t *testing.T) {
 	}
 }
 
-// TestRemarksInAnyOrder: the latest remark counts, even if it arrives first. The remarks of open outages are read, however old
-// they are.
+// TestRemarksInAnyOrder: the latest remark counts, even if it arrives first.
 func TestRemarksInAnyOrder(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, checks("www/ssh"), 1)
@@ -199,8 +194,5 @@ func TestRemarksInAnyOrder(t *testing.T) {
 	b.Remark(first)
 	if got := b.last(first.Check).withheld.Until; !got.Equal(second.Until) {
 		t.Errorf("withheld until %v", got)
-	}
-	if got := b.Since(noon.Add(100 * time.Hour)); !got.Equal(noon) {
-		t.Errorf("remarks are read since %v", got)
 	}
 }

@@ -92,7 +92,10 @@ func (w *world) chaos() map[string]func(*rapid.T) {
 		"restart": func(t *rapid.T) { w.restart(rapid.IntRange(0, len(w.books)-1).Draw(t, "mailer")) },
 		"forget": func(*rapid.T) {
 			for _, b := range w.books {
-				b.Forget(w.now)
+				for _, name := range names {
+					b.Forget(check(name), w.now)
+				}
+				b.ForgetSilences(w.now)
 			}
 		},
 	}

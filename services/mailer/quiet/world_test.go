@@ -86,19 +86,36 @@ func (w *world) happens(o events.Outage) {
 func (w *world) judge(o events.Outage, looked bool) {
 	w.n++
 	b := w.books[w.n%len(w.books)]
-	d := b.Judge(o, looked, w.now)
-	if w.some {
-		w.some, d = false, d.AfterSome()
+	if o.Event.Ends() && slices.ContainsFunc(w.open, func(x events.Outage) bool { return x.Outage == o.Outage }) {
+		w.open = append(w.open, o) // Package outbox asks about the events of an outage in their order.
+		return
 	}
+	if w.some {
+		w.some = false
+		w.notified(o.Check, o.Outage)
+	}
+	d := b.Judge(o, looked, w.now)
 	switch {
 	case len(d.Parents) > 0 && w.healthy:
 		w.judge(o, true)
 	case len(d.Parents) > 0:
 		w.open = append(w.open, o)
-	case !d.Wait.IsZero():
-		w.open = append(w.open, o)
 	case !w.carryOut(d, string(o.Event), o.Outage):
 		w.judge(o, true) // The event is delivered again.
+	}
+}
+
+// notice is the usual notice that an outage began.
+type notice struct {
+	check  events.Check
+	outage string
+	at     time.Time
+}
+
+func (w *world) notified(c events.Check, outage string) {
+	w.log = append(w.log, notice{c, outage, w.now})
+	for _, b := range w.books {
+		b.Notified(c, outage, w.now)
 	}
 }
 
@@ -122,6 +139,9 @@ func (w *world) carryOut(d Decision, event, outage string) bool {
 		w.notices[id] = true
 		w.say("%s %s", what, d.Check)
 		w.hear(d, event, outage)
+		if event == string(events.Opened) && d.Remark == nil {
+			w.notified(d.Check, outage)
+		}
 	}
 	if d.Notify && w.dies {
 		w.dies = false
@@ -234,10 +254,11 @@ func (w *world) due() (next time.Time) {
 	for { // What is due may make more due, but not for ever.
 		var all []Decision
 		for _, b := range w.books {
-			due, at := b.Due(w.now)
-			all = append(all, due...)
-			if !at.IsZero() && (next.IsZero() || at.Before(next)) {
-				next = at
+			for _, c := range slices.SortedFunc(maps.Keys(b.checks), events.Check.Compare) {
+				d, at := b.Due(c, w.now)
+				if next = sooner(next, at); d.Remark != nil {
+					all = append(all, d)
+				}
 			}
 		}
 		if len(all) == 0 {
@@ -262,7 +283,7 @@ func (w *world) silence(pattern string, d time.Duration) events.Silence {
 func (w *world) set(s events.Silence) {
 	w.log = append(w.log, s)
 	for _, b := range w.books {
-		b.Silence(s)
+		b.Silence(s, w.now)
 	}
 }
 
@@ -299,7 +320,9 @@ func (w *world) restart(i int) {
 		case events.Remark:
 			b.Remark(m)
 		case events.Silence:
-			b.Silence(m)
+			b.Silence(m, w.now)
+		case notice:
+			b.Notified(m.check, m.outage, m.at)
 		}
 	}
 }

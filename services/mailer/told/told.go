@@ -1,5 +1,5 @@
-// Package told decides which mailer notifies people of events that can't be committed, and remembers who was notified. It is
-// pure: messages and the time go in, and what this mailer has to do comes out.
+// Package told decides which mailer notifies people of events that can't be committed or whose notices can't be queued, and remembers
+// who was notified without a record in the logs. It is pure: messages and the time go in, and turns come out. Package outbox sends.
 //
 // Guarantees among mailers that reach each other:
 //
@@ -10,7 +10,8 @@
 //     or among the notifications. The log's order counts, not the arbiters' clocks. An event that never reached the log counts
 //     for an hour (SameFor). If the log can't be read, people are notified.
 //
-// Mailers on two sides of a network split don't receive each other's messages: then people may be notified twice.
+// Mailers on two sides of a network split don't receive each other's messages: then people may be notified twice. So they may
+// beyond 500,000 records, when the oldest tenth is forgotten.
 package told
 
 import (
@@ -33,7 +34,7 @@ const (
 
 	ReadFor = 10 * time.Second // how long a reading of the log is valid
 
-	Telling  = 20 * time.Second // how long a fan-out waits for a mailer that has claimed the same event
+	Telling  = 20 * time.Second // how long a notice from the queue waits for a mailer that has claimed the same event
 	keepDone = time.Hour        // how long a commit is remembered
 
 	KeepFor        = 30 * 24 * time.Hour // how long it is remembered who was notified

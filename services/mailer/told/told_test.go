@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 var (
@@ -424,26 +425,64 @@ func TestBounds(t *testing.T) {
 	if b.Told(ahead, noon) || b.Told(record(0, at(3600)), noon) || b.Told(record(0, noon.Add(-31*24*time.Hour)), noon) {
 		t.Error("took a record of the future, or one that is too old")
 	}
-	for i := range maxRecords + 10 {
+	flood := testkit.Volume(maxRecords+10, 6000)
+	for i := range flood {
 		b.Told(record(i, at(float64(i))), at(float64(i)))
 		b.Present(fmt.Sprint("node-", i), false, noon)
 		u := decision(events.Opened, "r", noon)
 		u.Outage.Host = fmt.Sprintf("h%d.example.com", i)
 		b.Uncommitted(u, noon)
 	}
-	if len(b.Records()) != maxRecords || b.Records()[maxRecords-1].Event != "10" {
-		t.Errorf("%d records, the oldest is %s", len(b.Records()), b.Records()[len(b.Records())-1].Event)
+	oldest := 0
+	if flood > maxRecords {
+		oldest = maxRecords/10 + 1
+	}
+	if all := b.Records(); len(all) != flood-oldest || b.Len() != len(all) || all[len(all)-1].Event != fmt.Sprint(oldest) {
+		t.Errorf("%d records, counted %d, the oldest is %s", len(all), b.Len(), all[len(all)-1].Event)
 	}
 	if len(b.present) > maxNodes || len(b.uncommitted) > maxUncommitted {
 		t.Errorf("%d nodes, %d matters", len(b.present), len(b.uncommitted))
 	}
-	b.Forget(at(2000).Add(KeepFor))
-	if n := len(b.Records()); n != maxRecords+10-2000 || b.count != n || len(b.uncommitted) != 0 {
+	b.Forget(at(float64(oldest + 2000)).Add(KeepFor))
+	if n := len(b.Records()); n != flood-oldest-2000 || b.count != n || len(b.uncommitted) != 0 {
 		t.Errorf("%d records, counted %d; %d matters", n, b.count, len(b.uncommitted))
 	}
 	b.Forget(at(1e6).Add(KeepFor))
 	if len(b.records) != 0 || b.count != 0 {
 		t.Errorf("%d records, counted %d", len(b.records), b.count)
+	}
+}
+
+// TestTo: the book lists who was notified on a subject, but not those who were only queued.
+func TestTo(t *testing.T) {
+	t.Parallel()
+	b, u := New("fra"), decision(events.Opened, "r", noon)
+	queued := toldBy("nyc", u, false, noon, "c@example.com")
+	queued.Queued = true
+	b.Told(queued, noon)
+	b.Told(toldBy("nyc", u, false, noon, "a@example.com", "b@example.com"), noon)
+	b.Told(toldBy("nyc", decision(events.Closed, "r", noon), false, noon, "d@example.com"), noon)
+	for to, want := range map[string]int{"": 1, "A@example.com": 1, "c@example.com": 0, "d@example.com": 0} {
+		if got := b.To(u.About(), to); len(got) != want {
+			t.Errorf("to %q: %+v", to, got)
+		}
+	}
+	if got := b.Recipients(eventOf(u)); !slices.Equal(got, everybody(u)) || b.Len() != 3 {
+		t.Errorf("recipients %q, %d records", got, b.Len())
+	}
+}
+
+// TestForgetEvents: an event is dropped when nobody has announced it for a while, and the records stay.
+func TestForgetEvents(t *testing.T) {
+	t.Parallel()
+	b, u := New("fra"), decision(events.Opened, "r", noon)
+	b.Uncommitted(u, noon)
+	b.Told(toldBy("nyc", u, false, noon, "a@example.com"), noon)
+	if b.ForgetEvents(noon.Add(ClaimFor)); b.IsIdle() {
+		t.Error("forgotten too soon")
+	}
+	if b.ForgetEvents(noon.Add(ClaimFor + time.Second)); !b.IsIdle() || b.Len() != 1 {
+		t.Errorf("idle %t, %d records", b.IsIdle(), b.Len())
 	}
 }
 

@@ -1,0 +1,118 @@
+package quiet
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// flap makes www/ssh fail for a minute, so many times, and returns the outages.
+func (w *world) flap(times int) (ids []string) {
+	for range times {
+		w.down("www/ssh")
+		ids = append(ids, w.opened[check("www/ssh")].Outage)
+		w.wait(minute)
+		w.up("www/ssh")
+		w.wait(minute)
+	}
+	return ids
+}
+
+// TestStanding: what covers an open outage, from when on delays count, and what the latest word is. A restart changes none of it.
+func TestStanding(t *testing.T) {
+	t.Parallel()
+	type standing struct {
+		wakes, first, suppressed, acknowledged bool
+		from, until                            time.Duration // after noon
+		word                                   events.RemarkKind
+	}
+	silenced := func(w *world) { w.silence("www", time.Hour); w.down("www/ssh") }
+	behind := func(w *world) { w.down("gw/ping", "www/ssh"); w.wait(10 * minute); w.up("gw/ping") }
+	for name, c := range map[string]struct {
+		play func(*world)
+		want standing
+	}{
+		"plain":           {func(w *world) { w.down("www/ssh") }, standing{wakes: true}},
+		"acknowledged":    {func(w *world) { w.down("www/ssh"); w.acknowledge("www/ssh") }, standing{acknowledged: true}},
+		"that is undone":  {func(w *world) { w.down("www/ssh"); w.acknowledge("www/ssh"); w.unacknowledge("www/ssh") }, standing{wakes: true}},
+		"reminded":        {func(w *world) { w.down("www/ssh"); w.wait(5 * time.Hour) }, standing{wakes: true, word: events.Reminded}},
+		"in a silence":    {silenced, standing{until: time.Hour}},
+		"after a silence": {func(w *world) { silenced(w); w.wait(2 * time.Hour) }, standing{wakes: true, from: time.Hour, word: events.Reminded, first: true}},
+		"a later silence doesn't restart the delays": {
+			func(w *world) { silenced(w); w.wait(2 * time.Hour); w.silence("www", minute); w.wait(time.Hour) },
+			standing{wakes: true, from: time.Hour, word: events.Reminded, first: true},
+		},
+		"a silence that was removed": {
+			func(w *world) { s := w.silence("www", time.Hour); w.down("www/ssh"); s.Until = noon.Add(minute); w.set(s); w.wait(2 * minute) },
+			standing{wakes: true, from: minute, word: events.Reminded, first: true},
+		},
+		"silenced, but somebody got it": {
+			func(w *world) { silenced(w); w.notified(check("www/ssh"), w.opened[check("www/ssh")].Outage); w.wait(2 * time.Hour) },
+			standing{wakes: true, from: time.Hour, suppressed: true},
+		},
+		"the parent has just recovered": {behind, standing{from: 10 * minute, until: 11*minute + 10*time.Second}},
+		"and it was checked since":      {func(w *world) { behind(w); w.wait(2 * minute) }, standing{wakes: true, from: 10 * minute, word: events.Reminded, first: true}},
+		"flapping":                      {func(w *world) { w.flap(4); w.down("www/ssh") }, standing{wakes: true, from: 8 * minute, until: 38 * minute, word: events.Flapping}},
+	} {
+		w := newWorld(t, reachedBy(checks("gw/ping", "www/ssh"), "www", "gw"), 2)
+		c.play(w)
+		w.restart(1)
+		for _, b := range w.books {
+			st := b.Standing(check("www/ssh"), w.opened[check("www/ssh")].Outage, w.now)
+			got := standing{st.Wakes, st.First, st.Suppressed, st.Acknowledged != nil, st.From.Sub(noon), later(st.Until, noon).Sub(noon), ""}
+			if st.Word != nil {
+				got.word = st.Word.Kind
+			}
+			if got != c.want || st.Flapping != (got.word == events.Flapping) {
+				t.Errorf("%s, %s: %+v, flapping %t; want %+v", name, b.by, got, st.Flapping, c.want)
+			}
+		}
+	}
+}
+
+// TestEpisode: all outages from the notification that a check flaps until it is steady are one episode, also beyond a reminder.
+func TestEpisode(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, checks("www/ssh"), 1)
+	b, c := w.books[0], check("www/ssh")
+	first := w.flap(130)
+	w.wait(2 * time.Hour)
+	second := w.flap(5)
+	w.down("www/ssh")
+	w.wait(time.Hour)
+	for _, id := range []string{first[2], second[0], "unknown"} {
+		if e, ok := b.Episode(c, id); ok {
+			t.Errorf("%s belongs to %+v", id, e)
+		}
+	}
+	if e, _ := b.Episode(c, first[50]); !slices.Equal(e.Flapped, []string{first[3], first[123]}) || e.Steady == nil || e.Latest != first[129] || e.Last != "" {
+		t.Errorf("the episode that ended up: %+v", e)
+	}
+	if e, _ := b.Episode(c, second[4]); !slices.Equal(e.Flapped, second[3:4]) || e.Steady != nil || e.Last != w.opened[c].Outage {
+		t.Errorf("the episode that ends with an outage that lasts: %+v", e)
+	}
+}
+
+// TestForget: the beginning of an episode is kept as long as it lasts, and nothing is a day after its end.
+func TestForget(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, checks("www/ssh"), 1)
+	b, c := w.books[0], check("www/ssh")
+	w.silence("db", minute)
+	began := w.flap(4)[3]
+	w.down("www/ssh")
+	last := w.opened[c].Outage
+	w.wait(3 * KeepFor)
+	b.Forget(c, w.now)
+	if e, _ := b.Episode(c, last); !slices.Equal(e.Flapped, []string{began}) || len(b.checks[c]) != 2 {
+		t.Errorf("%d outages, and the episode %+v", len(b.checks[c]), e)
+	}
+	w.up("www/ssh")
+	w.wait(KeepFor + minute)
+	b.Forget(c, w.now)
+	if b.ForgetSilences(w.now); b.Knows(c) || len(b.hosts)+len(b.silences) > 0 {
+		t.Errorf("left: %v, %v, %v", b.checks, b.hosts, b.silences)
+	}
+}
