@@ -3,6 +3,7 @@ package sim
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -14,6 +15,7 @@ var (
 	seed  = flag.Uint64("seed", 0, "play this story alone, and print it")
 	seeds = flag.Int("seeds", 20, "how many stories are played")
 	first = flag.Uint64("first", 1, "the first one")
+	every = flag.Bool("every", false, "go on after a story has failed")
 )
 
 func TestMain(m *testing.M) {
@@ -28,6 +30,21 @@ var failedOnce = []uint64{
 	31,   // An arbiter that had been frozen took results from half a minute for votes of one moment.
 	566,  // People were notified of an outage without a majority, and never of its end.
 	1546, // An arbiter took an OK from before a pause for newer than the votes in the log, and closed the outage.
+	18,   // An old reading of the log made a new UP pass for one that was sent without a majority.
+	10,   // Somebody got the end of a suppressed outage, because the next one began within a minute.
+	11,   // An operator got only the end of a trouble.
+	1046, // Somebody whose DOWN was stuck in the queue got a bare UP by turn.
+	151,  // A substitute got DOWN, and a second later STILL DOWN.
+	322,  // A hand-over after a silence put off everybody's reminder.
+	254,  // Two mailers corrected each other while a silence had ended for one of them.
+	71,   // An arbiter that reached no leader decided an open outage again, and people got a second DOWN.
+	713,  // A mailer's end overtook its own beginning, which another mailer had sent too.
+	308,  // A new recipient got an old outage after the current one.
+	531,  // A turn for an end and a task for its beginning each became a WAS DOWN.
+	1251, // A copy that lagged made an earlier UP by turn pass for that of the current outage.
+	897,  // The DOWN was offered to the queue and never stored, and a bare UP followed.
+	902,  // A third mailer reported a beginning as needless, and WAS DOWN was sent again.
+	1806, // A DOWN that was never committed stayed the last message, because a clock was behind.
 }
 
 // The stories that once broke a rule break none.
@@ -45,7 +62,7 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 // No story breaks a rule.
 func TestStories(t *testing.T) {
 	if *seed != 0 {
-		w := New(*seed)
+		w := New(*seed).Traced()
 		failures := w.Run()
 		fmt.Print(w.Trace())
 		for _, f := range failures {
@@ -55,14 +72,14 @@ func TestStories(t *testing.T) {
 	}
 	var (
 		mu   sync.Mutex
-		sum  Stats
+		sum  = Stats{}
 		next = *first
 		all  sync.WaitGroup
 	)
 	take := func() (uint64, bool) {
 		mu.Lock()
 		defer mu.Unlock()
-		if next >= *first+uint64(*seeds) || t.Failed() {
+		if next >= *first+uint64(*seeds) || t.Failed() && !*every {
 			return 0, false
 		}
 		next++
@@ -74,7 +91,9 @@ func TestStories(t *testing.T) {
 				w := New(s)
 				failures := w.Run()
 				mu.Lock()
-				sum.add(w.Stats)
+				for what, n := range w.Stats {
+					sum[what] += n
+				}
 				for _, f := range failures {
 					t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
 				}
@@ -83,21 +102,32 @@ func TestStories(t *testing.T) {
 		})
 	}
 	all.Wait()
-	fmt.Fprintf(os.Stderr, "%d stories: %+v\n", next-*first, sum)
-	if sum.Opened == 0 || sum.Closed == 0 || sum.Dismissed == 0 || sum.Mails == 0 || sum.Window == 0 || sum.Crashes == 0 ||
-		sum.Freezes == 0 || sum.Groups == 0 || sum.Mentions == 0 || sum.Cuts == 0 || sum.Refused == 0 || sum.Unsure == 0 ||
-		sum.Replayed == 0 || sum.Disks == 0 || sum.Removed == 0 || sum.Standby == 0 || sum.Steps == 0 ||
-		sum.Refusals == 0 || sum.Postponed == 0 || sum.Merged == 0 || sum.Reported == 0 {
-		t.Errorf("something never happened: %+v", sum)
+	fmt.Fprintf(os.Stderr, "%d stories: %v\n", next-*first, sum)
+	for _, what := range mustHappen {
+		if sum[what] == 0 && next-*first >= 300 {
+			t.Errorf("this never happened: %s", what)
+		}
 	}
 }
 
-// One seed always gives the same story.
+// mustHappen is what 300 stories have at least once.
+var mustHappen = []string{
+	"opened", "closed", "removed", "dismissed", "standbys", "replayed rounds", "refused proposals", "uncommitted", "troubles",
+	"crashes", "freezes", "stops", "cuts", "disks", "traps", "unknown outcomes", "redeliveries", "lost replies",
+	"edits", "silences", "acknowledgements", "failed attempts", "records", "refused claims", "withdrawn", "checks before waking",
+	"messages by turn", "excused doubles", "reported problems",
+	stateDown, stateStillDown, stateWasDown, stateFlapping, stateSteady, stateAcknowledged, "UP", "REMOVED", "TROUBLE", "OVER", "WARNING",
+}
+
+// One seed always gives the same story, whether or not it is written down.
 func TestSameSeedSameStory(t *testing.T) {
-	a, b := New(7), New(7)
-	a.Run()
-	b.Run()
-	if a.Trace() != b.Trace() || len(a.Trace()) < 1000 {
-		t.Error("two stories of one seed differ, or there is none")
+	for s := range uint64(12) {
+		a, b, unread := New(s).Traced(), New(s).Traced(), New(s)
+		a.Run()
+		b.Run()
+		unread.Run()
+		if a.Trace() != b.Trace() || len(a.Trace()) < 1000 || !maps.Equal(a.Stats, unread.Stats) {
+			t.Errorf("two stories of seed %d differ, or there is none", s)
+		}
 	}
 }

@@ -74,7 +74,7 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 	if e.step() <= x.steps {
 		return x, false
 	}
-	if x.steps == 0 {
+	if t.logged = false; x.steps == 0 {
 		x.seen = s.now
 	}
 	if x.steps = e.step(); e.ends() {
@@ -126,7 +126,7 @@ func (w Waits) apply(s *State) {
 	case r.final():
 	case roundOf(&w.Notice) > r.round || r.state == gone:
 		s.wait(r, &w.Waiting)
-		r.sure = w.Read
+		r.sure = w.Read || r.role() != alone // Only a mailer that had its task writes the first record.
 	}
 }
 

@@ -101,7 +101,10 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 	for _, r := range p.rows {
 		h := r.hand
 		if p.byTurn {
-			return 0
+			if r.role() == ends && !gotBeginning(r) && (r.story.opening == nil || p.finds > 0) {
+				d = s.Timing.Courtesy // Any copy of the log has the beginning.
+			}
+			continue
 		}
 		decided := letter.Decided(h.notice)
 		if h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {
@@ -169,6 +172,9 @@ func (s *State) askLeaders(p *parcel) {
 	all := true
 	for _, t := range topics {
 		ids, since := s.questions(p, t)
+		if p.byTurn {
+			ids = nil
+		}
 		p.finds++
 		s.find(t, ids, since, func(found map[string]Found) {
 			p.finds, all = p.finds-1, all && found != nil
@@ -274,7 +280,8 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 			until = sooner(until, s.answered)
 		}
 		about := e.told().About
-		if !s.adopt(e, *r) && s.told.Claimed(about, s.now) && s.byAbout[about] == nil && s.now.Sub(p.since) < told.Telling {
+		claimed := func(about string) bool { return s.told.Claimed(about, s.now) && s.byAbout[about] == nil }
+		if !s.adopt(e, *r) && (claimed(about) || claimed(told.Opposite(about))) && s.now.Sub(p.since) < told.Telling { // WAS DOWN is both.
 			until = sooner(until, s.now.Add(turnTick))
 		}
 	}
@@ -323,8 +330,11 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 // ahead returns the last row before another one that is unsent and not in its parcel; nil if there is none. Without the bus, only what
 // this mailer has in hand counts.
 func (s *State) ahead(p *parcel, r *row) *row {
+	// A beginning is needless only after its end was sent. That news may come from a third mailer, before the record of the end.
+	sentElsewhere := r.role() == ends && r.corrects == "" && !gotBeginning(r)
 	return lastOf(r.story.topic.line(r.key), func(l *row) bool {
-		return inOrder(l, r) < 0 && l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p)
+		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending || l.needless && l.story == r.story && sentElsewhere ||
+			l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p))
 	})
 }
 

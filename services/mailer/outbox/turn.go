@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -28,6 +29,7 @@ type turns struct {
 
 	overdue map[*topic]bool // topics with events whose notices should have been sent by now
 	failing time.Time       // since when the bus fails the probe
+	refusal string          // why the last probe, or the last attempt to queue, has failed
 	probing bool
 	probe   alarm
 
@@ -61,7 +63,7 @@ func (in Uncommitted) apply(s *State) {
 	}
 	var held []string // This mailer has a permit from the bus, and its mail server is slow.
 	for _, r := range x.topic.rows {
-		if h := r.hand; h != nil && h.turn == nil && r.story == x && r.step == e.step() && !r.final() && h.parcel == nil {
+		if h := r.hand; h != nil && h.turn == nil && r.story == x && (r.step == e.step() || e.ends()) && !r.final() && h.parcel == nil {
 			held = append(held, r.to)
 		}
 	}
@@ -107,10 +109,8 @@ func (s *State) readBeforeTurn(u events.Uncommitted) {
 	if t := s.topicOf(e.key()); !t.reading && s.busy < 2*mostCalls {
 		t.reading, s.busy = true, s.busy+1
 		s.find(t, nil, s.historyFor(e), func(found map[string]Found) {
-			if t.reading, s.busy = false, s.busy-1; found == nil {
-				t.log = told.Log{}
-			}
-			s.told.Read(u.About(), t.log, s.now)
+			t.reading, t.logged, s.busy = false, found != nil, s.busy-1
+			s.told.Read(u.About(), t.log(), s.now)
 		})
 	}
 }
@@ -136,11 +136,18 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 	}
 	return slices.DeleteFunc(oncall.Once(people), func(to string) bool {
 		key := fold(to)
-		return slices.ContainsFunc(t.rows, func(r *row) bool {
+		return !e.ends() && believesOpen(x, key) || slices.ContainsFunc(t.rows, func(r *row) bool {
 			same := r.step == e.step() && r.role() != acknowledges || r.role().closes() && r.state == sent
 			return r.key == key && r.story == x && same && (r.final() || r.state == waiting || r.hand != nil && r.hand.turn == nil)
 		})
 	})
+}
+
+// believesOpen reports whether a story that isn't committed is no news to somebody. An arbiter that can't read the log may decide again
+// what the others have committed.
+func believesOpen(x *story, key string) bool {
+	r := lastOf(x.topic.line(key), func(l *row) bool { return l.story != x && l.role() != acknowledges && (l.arrived() || l.pending()) })
+	return x.steps == 0 && r != nil && r.role().opens() && !r.story.over() && (r.story == x.topic.last() || r.recorded)
 }
 
 // claimOf returns the message that this mailer notifies people of an event. Nodes of the first release must be able to read it.
@@ -228,7 +235,7 @@ func (s *State) urge(t *topic, n *news) time.Time {
 	}
 	n.urged = s.now
 	s.report(QueueProblem, 2*time.Minute, events.Problem{
-		Kind: "mail", Urgent: true, Text: "Notifications can't be queued, and are sent without the queue",
+		Kind: "mail", Urgent: true, Text: "Notifications can't be queued, and are sent without the queue: " + s.refusal,
 		Remedy: "See what else dmonitor status reports, such as nodes that are gone or a full disk",
 	})
 	s.do(Publish{&u})
@@ -254,6 +261,7 @@ func (s *State) probeBus() {
 		return
 	}
 	s.call(Probe{}, func(got Result) {
+		s.refusal = cmp.Or(got.Error, s.refusal)
 		switch {
 		case got.Outcome == Done || asked.Before(s.gap):
 			s.failing = time.Time{}
