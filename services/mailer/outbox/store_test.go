@@ -1,0 +1,150 @@
+package outbox
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// What is owed gets into the queue, whatever fails on the way.
+
+// The mailer of the committing node queues at once, without a search, although no consumer hands out the event.
+func TestQueuedEarly(t *testing.T) {
+	w := newWorld(t, 2)
+	w.noConsumer = true
+	finds := w.hold(before, every[Find])
+	w.down(www)
+	w.want(ann, "0s DOWN www/ssh")
+	w.expect(finds.hits == 0, "%d searches", finds.hits)
+}
+
+// If neither that mailer nor a consumer does, another mailer steps in.
+func TestAnotherMailerStepsIn(t *testing.T) {
+	w := newWorld(t, 3)
+	w.noConsumer = true
+	w.a.kill()
+	w.down(www)
+	w.wait(hour)
+	w.want(ann, "20s DOWN www/ssh")
+}
+
+// The consumer gets its answer only when all notices are queued, and a call without a result doubles nothing.
+func TestFanOut(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob))
+	w.lose(every[Queue]).once()
+	broken := w.fail(every[Queue])
+	w.down(www)
+	w.wait(10 * second)
+	w.expect(len(w.handed) == 1, "the event was answered, although a notice isn't queued")
+	broken.end()
+	w.wait(hour)
+	w.want(ann, "0s DOWN www/ssh")
+	w.want(bob, "DOWN www/ssh")
+	w.wantSettled()
+}
+
+// If the remark that says why nobody is notified can't be stored, the event comes again.
+func TestWithheld(t *testing.T) {
+	w := newWorld(t, 1)
+	w.silence("www", 0, hour)
+	broken := w.fail(every[Remark])
+	w.down(www)
+	w.wait(minute)
+	broken.end()
+	w.wait(minute)
+	w.expect(len(w.remarks) == 1 && w.remarks[0].Cause == events.BySilence, "remarks: %+v", w.remarks)
+	w.want(ann)
+	w.wantSettled()
+}
+
+// An address that no notice can have holds up nobody.
+func TestBadRecipientHoldsUpNobody(t *testing.T) {
+	w := newWorld(t, 1, to("a b"), to(bob))
+	w.flap(www, 1, minute)
+	w.want(bob, "0s DOWN www/ssh", "1m0s UP www/ssh")
+	w.wantSettled()
+}
+
+// A mailer that is added to an old cluster notifies of what lasts, and not of its history.
+func TestHistoryIsNotSent(t *testing.T) {
+	w := newWorld(t, 0)
+	w.flap(db, 1, minute)
+	w.commit(w.trouble(events.Began, 1))
+	w.commit(w.trouble(events.Ended, 2))
+	w.down(www)
+	w.wait(48 * hour)
+	w.start("a", nil)
+	w.wait(hour)
+	w.want(ann, "DOWN www/ssh")
+	w.wantSettled()
+}
+
+// If a mailer dies between the notices and the remark, another one decides the same, and people are notified once.
+func TestKilledBetweenNoticeAndRemark(t *testing.T) {
+	w := newWorld(t, 1)
+	w.remind(hour)
+	w.down(www)
+	w.hold(before, every[Remark]).once()
+	w.wait(hour + second)
+	w.expect(len(w.inbox) == 2 && len(w.remarks) == 0, "%d mails, %d remarks", len(w.inbox), len(w.remarks))
+	w.a.kill()
+	clear(w.ids)
+	w.start("b", nil)
+	w.wait(30 * minute)
+	w.want(ann, "DOWN www/ssh", "STILL DOWN www/ssh")
+	w.expect(len(w.remarks) == 1, "%d remarks", len(w.remarks))
+}
+
+// A mailer that hears no plain messages reads what it has missed, and doubles nothing.
+func TestMissedIsRead(t *testing.T) {
+	w := newWorld(t, 2, to(ann), after(5*minute, boss))
+	w.b.deaf = true
+	w.down(www, db)
+	w.acknowledge(db)
+	w.wait(minute)
+	w.a.kill()
+	clear(w.ids)
+	w.wait(hour)
+	w.wantEach(ann, []string{www, db}, "DOWN")
+	w.want(boss, "5m0s DOWN www/ssh")
+}
+
+// A table that lacks the deliveries doesn't become a storm of notifications: the leaders are asked first.
+func TestIncompleteReadDoublesNothing(t *testing.T) {
+	w := newWorld(t, 1, to("rota/ops"), after(minute, boss))
+	w.down(www)
+	w.wait(hour)
+	w.fail(every[ReadRest])
+	clear(w.ids)
+	w.a.restart()
+	w.wait(hour)
+	w.want(ann, "DOWN www/ssh")
+	w.want(boss, "DOWN www/ssh")
+}
+
+// The end reaches people even if the log of deliveries has forgotten the beginning.
+func TestEndOfAForgottenBeginning(t *testing.T) {
+	w := newWorld(t, 1)
+	w.down(www)
+	w.wait(hour)
+	w.deliveries = nil
+	clear(w.delivered)
+	w.a.restart()
+	w.wait(hour)
+	w.up(www)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+}
+
+// IsNotified agrees with the catalog.
+func TestIsNotified(t *testing.T) {
+	w := newWorld(t, 0, to(ann), events.Recipient{Address: bob, Hosts: []string{"db"}}, events.Recipient{Address: hook, Tests: []string{"ping"}})
+	w.edit(func(c *events.Contribution) { c.Checks[0].Recipients = []string{cat} })
+	for c := range w.catalog.Checks {
+		for _, to := range []string{ann, bob, cat, hook, boss} {
+			want := slices.Contains(w.catalog.RecipientsOf(c), to)
+			w.expect(IsNotified(w.catalog, c, to) == want, "%s, %s: want %t", c, to, want)
+		}
+	}
+}

@@ -1,0 +1,285 @@
+package outbox
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Without the bus the mailers take turns.
+
+// uncommitted lets the majority be lost, and an arbiter decide an event.
+func (w *world) uncommitted(name string, e events.Event) Event {
+	w.noMajority = true
+	event := w.decide(name, e)
+	w.announce(event)
+	return event
+}
+
+// majorityIsBack commits events at last.
+func (w *world) majorityIsBack(all ...Event) {
+	w.noMajority = false
+	for _, e := range all {
+		w.commit(e)
+	}
+	w.wait(10 * minute)
+}
+
+// A trouble that can't be committed is sent 30 s after it was decided, by one mailer.
+func TestNoMajorityToldLate(t *testing.T) {
+	w := newWorld(t, 2)
+	w.noMajority = true
+	w.announce(w.trouble(events.Began, 1))
+	w.wait(5 * minute)
+	w.want(ann, "31s BEGAN x")
+}
+
+// Who was notified without a majority isn't when the event is committed, and the others are. A restart forgets none of that.
+func TestToldInPart(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob))
+	later := w.putOff(bob)
+	e := w.uncommitted(www, events.Opened)
+	w.wait(minute)
+	later.end()
+	w.a.restart()
+	w.majorityIsBack(e)
+	w.up(www)
+	w.wait(minute)
+	w.want(ann, "31s DOWN www/ssh", "UP www/ssh")
+	w.want(bob, "DOWN www/ssh", "UP www/ssh")
+	w.expect(len(w.deliveries) == 4, "%d deliveries", len(w.deliveries))
+}
+
+// If another arbiter commits the outage under its own id, people aren't notified again, and the incident ends under the first id.
+func TestCommittedUnderAnotherID(t *testing.T) {
+	w := newWorld(t, 2, to(pager))
+	first := w.uncommitted(www, events.Opened)
+	w.wait(minute)
+	w.logged[first.Outage.ID] = true // Its arbiter stops announcing it.
+	w.majorityIsBack(w.decide(www, events.Opened))
+	w.up(www)
+	w.wait(hour)
+	w.want(pager, "DOWN www/ssh", "UP www/ssh")
+	w.expect(len(w.incidents()) == 0, "incidents: %q", w.incidents())
+}
+
+// An earlier outage of which people were notified without a majority doesn't hide the next one.
+func TestSecondTimeWithoutMajority(t *testing.T) {
+	w := newWorld(t, 2)
+	for range 2 {
+		e := w.uncommitted(www, events.Opened)
+		w.wait(minute)
+		w.majorityIsBack(e)
+		w.up(www)
+		w.wait(minute)
+	}
+	w.want(ann, "31s DOWN www/ssh", "UP www/ssh", "12m31s DOWN www/ssh", "UP www/ssh")
+}
+
+// A silence also counts without a majority, and an end goes only to those who got the beginning.
+func TestSilencedWithoutMajority(t *testing.T) {
+	w := newWorld(t, 2, to(ann))
+	w.silence("db", 0, hour)
+	w.down(www)
+	w.edit(func(c *events.Contribution) { c.Recipients = append(c.Recipients, to(bob)) })
+	w.wait(minute)
+	w.uncommitted(db, events.Opened)
+	w.uncommitted(www, events.Closed)
+	w.wait(5 * minute)
+	w.want(ann, "DOWN www/ssh", "1m31s UP www/ssh")
+	w.want(bob)
+}
+
+// Many outages are few mails, a trouble has its own, and an address that is refused for good isn't tried again.
+func TestStormWithoutMajority(t *testing.T) {
+	w := newWorld(t, 2, to(ann), to(bob))
+	dead := w.refuse(sendTo(bob), Failure{Fault: BadAddress})
+	names := w.many(50, "h%d/ssh")
+	for _, name := range names {
+		w.uncommitted(name, events.Opened)
+	}
+	w.wait(minute)
+	hits := dead.hits
+	w.wait(2 * minute)
+	n := w.wantEach(ann, names, "DOWN")
+	w.expect(n <= 5 && dead.hits == hits, "%d mails; %d attempts for bob, then %d", n, hits, dead.hits)
+}
+
+// After each refusal the delay before the next turn grows, and a service that hangs delays no mail.
+func TestSlowerAndSlower(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob))
+	later := w.putOff(bob)
+	w.uncommitted(www, events.Opened)
+	w.wait(3 * minute)
+	w.expect(later.hits >= 4 && later.hits <= 7, "%d attempts", later.hits)
+	later.end()
+	w.wait(70 * second)
+	w.want(ann, "DOWN www/ssh")
+	w.want(bob, "DOWN www/ssh")
+}
+
+// A service that hangs delays neither this outage's mails nor the next outage's.
+func TestHangingChannelsWithoutMajority(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(hook))
+	w.hold(before, sendTo(hook))
+	w.uncommitted(www, events.Opened)
+	w.wait(10 * second)
+	w.uncommitted(db, events.Opened)
+	w.wait(minute)
+	w.want(ann, "31s DOWN www/ssh", "41s DOWN db/ssh")
+}
+
+// If the mailer whose turn it is stands still, another one takes over, and the first completes nothing afterwards.
+func TestLookAgain(t *testing.T) {
+	w := newWorld(t, 2)
+	slow := w.hold(before, sendTo(ann)).once()
+	w.uncommitted(www, events.Opened)
+	w.wait(35 * second)
+	first := w.a
+	if len(first.sending) == 0 {
+		first = w.b
+	}
+	first.freeze()
+	w.wait(2 * minute)
+	w.want(ann, "DOWN www/ssh")
+	slow.end()
+	first.thaw()
+	w.wait(5 * minute)
+	w.want(ann, "DOWN www/ssh")
+}
+
+// Mailers of the first release can read the claims: they name only mail addresses.
+func TestOlderMailersCanReadClaims(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(hook))
+	claims := 0
+	w.hold(before, func(a Action) bool {
+		p, _ := a.(Publish)
+		if m, ok := p.Message.(*events.Told); ok && (m.Claim || slices.Contains(m.Recipients, ann)) {
+			claims++
+			w.expect(slices.Equal(m.Recipients, []string{ann}), "%+v", m)
+		}
+		return false
+	})
+	w.uncommitted(www, events.Opened)
+	w.wait(minute)
+	w.expect(claims >= 2 && len(w.inbox) == 2, "%d claims and reports, %d messages", claims, len(w.inbox))
+}
+
+// If the notices of a committed event can't be queued, people are notified by turn, and not again when they can.
+func TestCommittedButNotQueued(t *testing.T) {
+	w := newWorld(t, 3)
+	broken := w.fail(every[Queue])
+	w.down(www)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh")
+	w.expect(w.problems[QueueProblem], "it isn't reported")
+	broken.end()
+	w.wait(hour)
+	w.want(ann, "DOWN www/ssh")
+	w.wantSettled()
+	w.expect(!w.problems[QueueProblem] && len(w.deliveries) == 1, "%v, %d deliveries", w.problems, len(w.deliveries))
+}
+
+// So they are if the majority is lost in the moment of the commit.
+func TestCommittedButNotRead(t *testing.T) {
+	w := newWorld(t, 2)
+	w.noMajority = true
+	w.a.kill()
+	w.down(www)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh")
+	w.majorityIsBack()
+	w.want(ann, "DOWN www/ssh")
+	w.wantSettled()
+}
+
+// If it is lost after the notices were queued, those are notified by turn whose notices no mailer has taken.
+func TestQueuedButNotTaken(t *testing.T) {
+	w := newWorld(t, 2, to(ann), to(bob))
+	slow := w.hold(before, func(a Action) bool { w.noMajority = w.noMajority || sendTo(ann)(a); return sendTo(ann)(a) }).once()
+	w.down(www)
+	w.wait(minute)
+	w.want(bob, "DOWN www/ssh")
+	slow.end()
+	w.majorityIsBack()
+	w.want(ann, "1m0s DOWN www/ssh")
+	w.want(bob, "DOWN www/ssh")
+}
+
+// A notice from the queue and a turn of the same mailer are one mail, also if the first attempt fails.
+func TestTwoWaysSendOneMail(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob))
+	slow := w.hold(checked, every[Send])
+	w.refuse(sendTo(bob), Failure{}).once()
+	e := w.uncommitted(www, events.Opened)
+	w.wait(32 * second)
+	w.noMajority = false
+	w.commit(e)
+	w.wait(5 * second)
+	slow.end()
+	w.wait(hour)
+	w.want(ann, "DOWN www/ssh")
+	w.want(bob, "DOWN www/ssh")
+	w.wantSettled()
+}
+
+// A notice from the queue waits while another mailer notifies people of its event, but not for ever.
+func TestAwaitClaim(t *testing.T) {
+	w := newWorld(t, 2, to(ann), to(bob))
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.hold(before, sendTo(bob)).once()
+	e := w.uncommitted(www, events.Opened)
+	w.wait(35 * second)
+	if w.noMajority, w.taker = false, w.a; len(w.a.sending) > 0 {
+		w.taker = w.b
+	}
+	w.commit(e)
+	w.wait(10 * second)
+	slow.end()
+	w.wait(minute)
+	w.want(ann, "45s DOWN www/ssh")
+	w.want(bob, "DOWN www/ssh")
+}
+
+// A mailer that was cut off asks the others whom they have notified, before it handles an old event.
+func TestWaitForAnswers(t *testing.T) {
+	w := newWorld(t, 1)
+	e := w.uncommitted(www, events.Opened)
+	w.wait(minute)
+	w.a.give(Stop{})
+	w.start("b", nil)
+	w.a.deaf = true
+	w.majorityIsBack(e)
+	w.want(ann, "DOWN www/ssh")
+	w.wantSettled()
+}
+
+// Only time in which the process ran counts towards the 30 s after which people are notified without the queue.
+func TestPauseRestartsTheCount(t *testing.T) {
+	w := newWorld(t, 1)
+	w.noMajority = true
+	w.down(www)
+	w.wait(25 * second)
+	w.a.freeze()
+	w.wait(35 * second)
+	w.a.thaw()
+	w.wait(29 * second)
+	w.want(ann)
+	w.wait(20 * second)
+	w.want(ann, "DOWN www/ssh")
+}
+
+// A node that is cut off sends no retry, escalation or reminder by turn.
+func TestTurnsAreOnlyForEvents(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob), after(minute, boss))
+	w.remind(10 * minute)
+	w.putOff(bob).once()
+	w.down(www)
+	w.noMajority = true
+	w.wait(15 * minute)
+	w.expect(len(w.inbox) == 1, "%d mails without a majority", len(w.inbox))
+	w.noMajority = false
+	w.wait(minute)
+	w.expect(len(w.mails(ann)) == 2 && len(w.mails(bob)) == 1 && len(w.mails(boss)) == 1, "%d mails afterwards", len(w.inbox))
+}
