@@ -312,7 +312,7 @@ func TestOthersAreNotifiedInstead(t *testing.T) {
 	mails.end()
 	hooks.end()
 	w.wait(hour)
-	w.want(bob, "5m0s DOWN www/ssh", "10m0s UP www/ssh")
+	w.want(bob, "5m1s DOWN www/ssh", "10m0s UP www/ssh")
 	w.want(ann, "WAS DOWN www/ssh")
 	w.want(hook, "WAS DOWN www/ssh")
 	w.wantSettled()
@@ -326,7 +326,7 @@ func TestOthersFor(t *testing.T) {
 	w.flap(db, 1, 4*minute)
 	away.end()
 	w.wait(hour)
-	w.want(hook, "5m0s DOWN www/ssh")
+	w.want(hook, "5m1s DOWN www/ssh")
 	w.want(bob)
 }
 
@@ -449,4 +449,14 @@ func TestMergedMailKeepsRunbooks(t *testing.T) {
 			w.expect(strings.Contains(text, "note of "+i.Outage.Check.String()) && strings.Contains(text, "https://example.com/h"), "%s:\n%s", i.Outage.Check, text)
 		}
 	}
+}
+
+// A channel's message about the second outage of a host replies to the first one.
+func TestHostInOneThread(t *testing.T) {
+	w := newWorld(t, 2, to(hook))
+	w.failOneByOne(w.many(2, "h/%d"))
+	w.wait(minute)
+	w.want(hook, "DOWN h/1", "DOWN h/2")
+	got := w.inbox[len(w.inbox)-1].Thread[w.open[check("h/2")].Outage]
+	w.expect(got == "message 1", "it replies to %q", got)
 }

@@ -449,3 +449,18 @@ func TestStopping(t *testing.T) {
 	w.expect(!slices.ContainsFunc(w.inbox, func(m mail) bool { return m.by == "a" }), "the mailer that stops has sent a mail")
 	w.wantSettled()
 }
+
+// If all nodes restart, the queue may have a notice again that was sent. Its mailer asks until the logs have a leader, and sends nothing.
+func TestQueuedAgainAfterRestart(t *testing.T) {
+	w := newWorld(t, 1)
+	w.fail(every[Ack]).once()
+	w.down(www)
+	w.fail(every[ReadRest])
+	w.a.restart()
+	electing := w.fail(every[Find])
+	w.wait(ackWait + 10*second)
+	electing.end()
+	w.wait(hour)
+	w.want(ann, "DOWN www/ssh")
+	w.wantSettled()
+}

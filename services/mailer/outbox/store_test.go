@@ -33,7 +33,7 @@ func TestAnotherMailerStepsIn(t *testing.T) {
 func TestFanOut(t *testing.T) {
 	w := newWorld(t, 1, to(ann), to(bob))
 	w.lose(every[Queue]).once()
-	broken := w.fail(every[Queue])
+	broken := w.fail(func(a Action) bool { q, _ := a.(Queue); return q.Notice.Recipient == bob })
 	w.down(www)
 	w.wait(10 * second)
 	w.expect(len(w.handed) == 1, "the event was answered, although a notice isn't queued")
@@ -50,7 +50,8 @@ func TestWithheld(t *testing.T) {
 	w.silence("www", 0, hour)
 	broken := w.fail(every[Remark])
 	w.down(www)
-	w.wait(minute)
+	w.wait(45 * second)
+	w.expect(len(w.handed) == 1, "the event was answered without its remark")
 	broken.end()
 	w.wait(minute)
 	w.expect(len(w.remarks) == 1 && w.remarks[0].Cause == events.BySilence, "remarks: %+v", w.remarks)
@@ -101,8 +102,8 @@ func TestMissedIsRead(t *testing.T) {
 	w := newWorld(t, 2, to(ann), after(5*minute, boss))
 	w.b.deaf = true
 	w.down(www, db)
-	w.acknowledge(db)
 	w.wait(minute)
+	w.acknowledge(db)
 	w.a.kill()
 	clear(w.ids)
 	w.wait(hour)
@@ -127,7 +128,7 @@ func TestIncompleteReadDoublesNothing(t *testing.T) {
 func TestEndOfAForgottenBeginning(t *testing.T) {
 	w := newWorld(t, 1)
 	w.down(www)
-	w.wait(hour)
+	w.wait(25 * hour)
 	w.deliveries = nil
 	clear(w.delivered)
 	w.a.restart()
@@ -146,5 +147,13 @@ func TestIsNotified(t *testing.T) {
 			want := slices.Contains(w.catalog.RecipientsOf(c), to)
 			w.expect(IsNotified(w.catalog, c, to) == want, "%s, %s: want %t", c, to, want)
 		}
+	}
+}
+
+// IsNotified is asked for each recipient and check of a host, so it makes no list. This test counts allocations, and isn't parallel.
+func TestIsNotifiedMakesNoList(t *testing.T) {
+	c := events.Merge([]events.Contribution{{Node: "a", Recipients: []events.Recipient{to(ann), to(bob), to(cat)}}})
+	if n := testing.AllocsPerRun(10, func() { IsNotified(c, check(www), cat) }); n > 0 {
+		t.Errorf("%v allocations", n)
 	}
 }

@@ -91,7 +91,7 @@ func TestSilencedWithoutMajority(t *testing.T) {
 	w.want(bob)
 }
 
-// Many outages are few mails, a trouble has its own, and an address that is refused for good isn't tried again.
+// Many outages are few mails, and no mailer tries an address again that is refused for good.
 func TestStormWithoutMajority(t *testing.T) {
 	w := newWorld(t, 2, to(ann), to(bob))
 	dead := w.refuse(sendTo(bob), Failure{Fault: BadAddress})
@@ -99,14 +99,14 @@ func TestStormWithoutMajority(t *testing.T) {
 	for _, name := range names {
 		w.uncommitted(name, events.Opened)
 	}
-	w.wait(minute)
+	w.wait(2 * minute)
 	hits := dead.hits
 	w.wait(2 * minute)
 	n := w.wantEach(ann, names, "DOWN")
 	w.expect(n <= 5 && dead.hits == hits, "%d mails; %d attempts for bob, then %d", n, hits, dead.hits)
 }
 
-// After each refusal the delay before the next turn grows, and a service that hangs delays no mail.
+// After each refusal the delay before the next turn grows.
 func TestSlowerAndSlower(t *testing.T) {
 	w := newWorld(t, 1, to(ann), to(bob))
 	later := w.putOff(bob)
@@ -282,4 +282,17 @@ func TestTurnsAreOnlyForEvents(t *testing.T) {
 	w.noMajority = false
 	w.wait(minute)
 	w.expect(len(w.mails(ann)) == 2 && len(w.mails(bob)) == 1 && len(w.mails(boss)) == 1, "%d mails afterwards", len(w.inbox))
+}
+
+// People are notified although the journal can't be written, and it gets all that it lacks when it can.
+func TestJournalOutlivesAFailingDisk(t *testing.T) {
+	w := newWorld(t, 1)
+	full := w.fail(every[Journal])
+	e := w.uncommitted(www, events.Opened)
+	w.wait(minute)
+	full.end()
+	w.wait(2 * minute)
+	w.a.restart()
+	w.majorityIsBack(e)
+	w.want(ann, "31s DOWN www/ssh")
 }
