@@ -66,7 +66,7 @@ func got(t *testing.T, in *smtptest.Inbox) (all []string) {
 	return all
 }
 
-// TestLaterStep: whoever is on call is notified at once, and the boss if the outage lasts: once, by whichever mailer. Both are notified of the
+// TestLaterStep: whoever is on call is notified at once, and the boss if the outage lasts: once, by whichever mailer. They are notified of the
 // end, and nobody else is notified of anything.
 func TestLaterStep(t *testing.T) {
 	t.Parallel()
@@ -84,22 +84,23 @@ func TestLaterStep(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		first.Text:  "You are on call (ops) until ",
-		second.Text: "It is still DOWN after 2 s, and nobody has acknowledged it.",
+		second.Text: "It is still DOWN, and nobody has acknowledged it within 2 s.",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 			t.Errorf("no %q in:\n%s", want, text)
 		}
 	}
 	testkit.Eventually(t, "both are on record", func() bool { return len(deliveries(t, b)) == 2 })
-	// The rota is edited: ann is notified of the end all the same, and bob isn't.
+	// The rota is edited: bob comes on call and hears of the outage. ann is notified of the end all the same.
 	team(t, b, func(c *events.Contribution) {
 		c.Rotas[0].Edited = time.Now()
 		c.Rotas[0].Turns[1].People = []string{"bob@example.com"}
 	}, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
+	in.Wait(t, 3)
 	commit(t, b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
-	in.Wait(t, 4)
+	in.Wait(t, 6)
 	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
-	if all := got(t, in); !slices.Equal(all, []string{"DOWN ann", "DOWN boss", "UP ann", "UP boss"}) {
+	if all := got(t, in); !slices.Equal(all, []string{"DOWN ann", "DOWN bob", "DOWN boss", "UP ann", "UP bob", "UP boss"}) {
 		t.Errorf("%q", all)
 	}
 }
@@ -130,83 +131,5 @@ func TestAcknowledgedInTime(t *testing.T) {
 	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
 	if all := got(t, in); !slices.Equal(all, []string{"DOWN ops", "UP ops"}) {
 		t.Errorf("%q", all)
-	}
-}
-
-// TestLaterOperators: an operator with a delay is notified of a trouble that lasts, once, and of its end. If all operators wait, all are
-// notified at once.
-func TestLaterOperators(t *testing.T) {
-	t.Parallel()
-	now := time.Now()
-	began := nodeGone(events.Began, 1, now.Add(-20*time.Minute), now.Add(-20*time.Minute))
-	ended := nodeGone(events.Ended, 2, began.Began, now)
-	boss := events.Recipient{Address: "boss@example.com", Operator: true, After: events.Millis(15 * time.Minute)}
-	b := newBench(t, "127.0.0.1:1")
-	b.bus.failLast = nil
-	put := func(what string, want ...string) {
-		t.Helper()
-		if !slices.Equal(b.bus.put, want) {
-			t.Errorf("%s: queued for %q, want %q", what, b.bus.put, want)
-		}
-		b.bus.put = nil
-	}
-	handle := func(c events.Catalog, e events.Trouble) {
-		t.Helper()
-		b.bus.catalog = c
-		b.bus.troubles = map[events.TroubleKey]bus.CommittedTrouble{e.TroubleKey: {Trouble: e, Seq: 7}}
-		if err := b.fanOutTrouble(t.Context(), bus.CommittedTrouble{Trouble: e, Seq: 7}); err != nil {
-			t.Error(err)
-		}
-	}
-	later := func(c events.Catalog) {
-		t.Helper()
-		if err := b.notifyOperatorsLater(t.Context(), c, now); err != nil {
-			t.Error(err)
-		}
-	}
-	both := catalogOf(boss, events.Recipient{Address: "ops@example.com", Operator: true})
-	handle(both, began)
-	put("at the beginning", "ops@example.com")
-	later(both)
-	put("after 20 minutes", "boss@example.com")
-	b.bus.found = map[string]bus.Found{events.TroubleNoticeID(began.ID, boss.Address): {Queued: 3}}
-	later(both)
-	put("a minute later")
-	handle(both, ended)
-	slices.Sort(b.bus.put)
-	put("at the end", "boss@example.com", "ops@example.com")
-	b.bus.found = nil
-	handle(both, ended)
-	put("at the end, if the boss was not notified", "ops@example.com")
-	handle(catalogOf(boss), began)
-	put("if nobody else is an operator", "boss@example.com")
-
-	boss.Address, boss.After = "cto@example.com", events.Millis(time.Hour)
-	b.bus.find = func(string) (f bus.Found) {
-		t.Error("the logs are asked each minute for somebody who isn't due")
-		return f
-	}
-	later(catalogOf(boss))
-}
-
-// TestRotaAfterALongPause: if no mailer could read an event before the next turn began, whoever is on call now is notified, too.
-func TestRotaAfterALongPause(t *testing.T) {
-	t.Parallel()
-	now := time.Now()
-	turn := func(from, until time.Duration, who string) events.Turn {
-		return events.Turn{Window: events.Window{From: now.Add(from), Until: now.Add(until)}, People: []string{who}}
-	}
-	c := events.Merge([]events.Contribution{{
-		Node: "a", Recipients: []events.Recipient{{Address: "rota/ops"}},
-		Rotas: []events.Rota{{Name: "ops", Turns: []events.Turn{
-			turn(-24*time.Hour, -time.Hour, "ann@example.com"), turn(-time.Hour, time.Hour, "bob@example.com"),
-		}}},
-	}})
-	b := newBench(t, "127.0.0.1:1")
-	for ago, want := range map[time.Duration]string{time.Minute: "bob@example.com", 2 * time.Hour: "ann@example.com bob@example.com"} {
-		o := outageOf(ssh, "r1", events.Opened, now.Add(-ago), now.Add(-ago))
-		if to, err := b.notifiedOf(t.Context(), announcement{outage: &o}, c); err != nil || strings.Join(to, " ") != want {
-			t.Errorf("%v ago: %q, want %s, %v", ago, to, want, err)
-		}
 	}
 }

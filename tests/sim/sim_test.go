@@ -45,6 +45,12 @@ var failedOnce = []uint64{
 	897,  // The DOWN was offered to the queue and never stored, and a bare UP followed.
 	902,  // A third mailer reported a beginning as needless, and WAS DOWN was sent again.
 	1806, // A DOWN that was never committed stayed the last message, because a clock was behind.
+	806,  // A DOWN by turn arrived without a reply, and was never ended.
+	271,  // A mailer that had missed a commit sent the end of the next trouble to those who knew of the first.
+	288,  // After a restart of all nodes, an end whose beginning was never sent said UP.
+	2831, // No copy of the log answered, and the same outage was sent by turn under two ids.
+	1352, // A late reminder of flapping met the end of the flapping, and stopped all reminders.
+	191,  // The record of a WAS DOWN was lost with its sender, and held up the next UP.
 }
 
 // The stories that once broke a rule break none.
