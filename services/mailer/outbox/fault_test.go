@@ -46,7 +46,9 @@ func (w *world) answer(s stage, is func(Action) bool, r Result) *fault {
 }
 
 // fail makes effects fail, and lose makes them happen without an answer.
-func (w *world) fail(is func(Action) bool) *fault { return w.answer(before, is, Result{Error: "timeout"}) }
+func (w *world) fail(is func(Action) bool) *fault {
+	return w.answer(before, is, Result{Error: "timeout"})
+}
 
 func (w *world) lose(is func(Action) bool) *fault {
 	return w.answer(done, is, Result{Error: "timeout", Failure: &Failure{Text: "no reply", Waits: events.ForServer, Unclear: true}})
@@ -63,7 +65,9 @@ func (w *world) serverAway() *fault {
 	return w.refuse(isMail, Failure{Waits: events.ForServer})
 }
 
-func (w *world) putOff(to string) *fault { return w.refuse(sendTo(to), Failure{Waits: events.ForRecipient}) }
+func (w *world) putOff(to string) *fault {
+	return w.refuse(sendTo(to), Failure{Waits: events.ForRecipient})
+}
 
 func (f *fault) once() *fault      { f.left = 1; return f }
 func (f *fault) on(n *node) *fault { f.node = n; return f }
@@ -80,7 +84,9 @@ func (f *fault) end() {
 
 // pass lets an effect pass a stage, unless a fault hits it.
 func (n *node) pass(e Effect, s stage, goOn func()) {
-	i := slices.IndexFunc(n.w.faults, func(f *fault) bool { return f.left != 0 && f.stage == s && (f.node == nil || f.node == n) && f.is(e.Do) })
+	i := slices.IndexFunc(n.w.faults, func(f *fault) bool {
+		return f.left != 0 && f.stage == s && (f.node == nil || f.node == n) && f.is(e.Do)
+	})
 	if i < 0 {
 		goOn()
 		return

@@ -43,6 +43,7 @@ func (s *State) recall(all []events.Told) {
 func (s *State) tidyJournal() {
 	s.told.Forget(s.now)
 	s.book.ForgetSilences(s.now)
+	s.forgetLapses()
 	if s.lacks {
 		s.write()
 	}

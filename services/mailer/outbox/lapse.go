@@ -1,6 +1,8 @@
 package outbox
 
 import (
+	"cmp"
+	"maps"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -10,7 +12,8 @@ import (
 // the records and the deliveries.
 type lapse struct {
 	since time.Time
-	final bool // a notification was given up
+	last  time.Time // the latest failed attempt
+	final bool      // a notification was given up
 }
 
 // lapseKey returns who can't be reached if a row waits after a failure.
@@ -23,9 +26,9 @@ func lapseKey(r *row) string {
 
 // learnLapse records that an attempt has failed.
 func (s *State) learnLapse(r *row) {
-	if _, known := s.lapses[lapseKey(r)]; !known {
-		s.lapses[lapseKey(r)] = lapse{since: r.since}
-	}
+	l := s.lapses[lapseKey(r)]
+	l.since, l.last = cmp.Or(l.since, r.since), s.now
+	s.lapses[lapseKey(r)] = l
 }
 
 // learnReach records how the sending of a notice ended.
@@ -38,6 +41,11 @@ func (s *State) learnReach(r *row) {
 			delete(s.lapses, events.EverybodyByMail)
 		}
 	}
+}
+
+// forgetLapses drops the lapses that no notice has confirmed for a day: the next failure may be a short one.
+func (s *State) forgetLapses() {
+	maps.DeleteFunc(s.lapses, func(_ string, l lapse) bool { return s.now.Sub(later(l.since, l.last)) > keep })
 }
 
 // lastsAt returns when a lapse is more than a short failure; the zero time: there is none.

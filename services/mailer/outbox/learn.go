@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
 // What other mailers and the logs say goes into the table. Nothing is decided here.
@@ -198,6 +199,9 @@ func (s *State) forget(t *topic) (next time.Time) {
 	inUse := len(t.news) > 0 || t.offer != nil || t.calls > 0 || t.starved || t.look.call != 0
 	if inUse || slices.ContainsFunc(t.rows, func(r *row) bool { return r.hand != nil }) {
 		return next
+	}
+	if until := t.look.asked.Add(quiet.ParentTimeout); len(t.stories) == 0 && s.now.Before(until) { // Its children need the result.
+		return until
 	}
 	if t.isCheck() {
 		s.book.Forget(t.check, s.now)

@@ -157,7 +157,7 @@ func (s *State) checkParents(t *topic, p parentsOf) time.Time {
 		}
 		parent := s.topicOf(topicKey{check: c})
 		l := &parent.look
-		if l.votes == nil || l.call == 0 && l.at.Before(n.heard) { // Hundreds of children may need the same parent checked.
+		if l.votes == nil || l.call == 0 && l.asked.Before(n.heard) { // Hundreds of children may need the same parent checked.
 			s.run(parent, quiet.ParentTimeout)
 		}
 		n.looked = l.votes.Up()
@@ -170,10 +170,17 @@ func (s *State) checkParents(t *topic, p parentsOf) time.Time {
 
 // watchParents makes a topic be refreshed when one of its parents changes, while its check is down.
 func (s *State) watchParents(t *topic) {
-	if x := t.last(); x == nil || !t.isCheck() || x.over() && len(t.news) == 0 {
+	x := t.last()
+	if x == nil || !t.isCheck() {
 		return
 	}
 	for _, c := range s.book.Parents(t.check) {
+		if x.over() && len(t.news) == 0 {
+			if delete(s.children[c], t); len(s.children[c]) == 0 {
+				delete(s.children, c)
+			}
+			continue
+		}
 		if s.children[c] == nil {
 			s.children[c] = map[*topic]bool{}
 		}

@@ -123,7 +123,9 @@ func TestAnotherOutageSince(t *testing.T) {
 func TestRecipientsChangedWhileDown(t *testing.T) {
 	w := newWorld(t, 1, to(pager))
 	w.down(www)
-	w.edit(func(c *events.Contribution) { c.Recipients = []events.Recipient{{Address: pager, Hosts: []string{"db"}}, to(bob)} })
+	w.edit(func(c *events.Contribution) {
+		c.Recipients = []events.Recipient{{Address: pager, Hosts: []string{"db"}}, to(bob)}
+	})
 	w.wait(30 * hour)
 	w.a.restart()
 	w.wait(minute)
@@ -138,7 +140,9 @@ func TestRemovalIsToldToWhoeverWasNotified(t *testing.T) {
 	w := newWorld(t, 2, to(ann), after(hour, boss))
 	w.down(www)
 	w.wait(minute)
-	w.edit(func(c *events.Contribution) { c.Checks, c.Recipients = c.Checks[1:], []events.Recipient{to(bob), to(boss)} })
+	w.edit(func(c *events.Contribution) {
+		c.Checks, c.Recipients = c.Checks[1:], []events.Recipient{to(bob), to(boss)}
+	})
 	w.commit(w.decide(www, events.Removed))
 	w.wait(2 * hour)
 	w.want(ann, "DOWN www/ssh", "1m0s REMOVED www/ssh")

@@ -158,7 +158,7 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 		case l.corrects == r.id && l.role().closes() == o.t.last().over():
 			return true
 		case stray:
-			return l.corrects == r.id
+			return l.corrects == r.id || l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew)) // Its sender knew the key, too.
 		case l.by == o.Node && (r.by == o.Node || margin > 0):
 			margin = 0
 		case inOrder(l, r) < 0:

@@ -53,7 +53,10 @@ func (o *owing) lasting() {
 		return
 	}
 	recipients := recipientsOf(o.catalog, o.t)
-	start := o.escalationStart(x, recipients, st.From)
+	start := st.From
+	if !st.Flapping { // Otherwise there is no first notification to wait for.
+		start = o.escalationStart(x, recipients, st.From)
+	}
 	people := o.due(x, recipients, start)
 	if d.Remark != nil && d.Remark.Outage == x.id && len(people) > 0 { // Otherwise it stays due until somebody is.
 		o.remarks, st.Word, st.First = append(o.remarks, *d.Remark), d.Remark, d.First
@@ -133,7 +136,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	switch {
 	case heard != nil:
 		gap := min(time.Minute, cmp.Or(o.catalog.Checks[o.t.check].Remind.Duration()/2, time.Minute))
-		if word == nil || heard.pending() || !later(heard.at, x.began).Add(gap).Before(word.Time) || !p.timed && !recent {
+		if word == nil || heard.pending() || !later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {
 			return
 		}
 	case st.Flapping, !p.timed && recent, p.timed && st.First && o.wasDue(p.to, recipients, start, word.Time):

@@ -92,7 +92,9 @@ func (s *State) pay(t *topic, d debt) (next time.Time) {
 // paid records that nothing is owed about a topic.
 func (s *State) paid(t *topic, decided []*news) {
 	t.found, t.failing, t.offer = nil, time.Time{}, nil
-	t.look.rest()
+	if !slices.ContainsFunc(t.rows, func(r *row) bool { return r.hand != nil && r.hand.parcel != nil }) { // It may wait for that result.
+		t.look.rest()
+	}
 	for _, n := range decided {
 		n.done = true
 		for _, r := range n.own() {
