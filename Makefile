@@ -198,6 +198,7 @@ bench: ## measure: running a plugin, dmonitor beside similar programs, from a FA
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(ROUNDS)),-short) -benchtime $(ROUNDS)x -timeout 30m ./tests/bench/runner
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(TENS)),-short) -benchtime $(TENS)x -timeout 60m ./tests/bench/pipeline
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 60m ./tests/bench/telling
+	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x ./services/mailer/outbox
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x -timeout 60m ./tests/bench/size $(if $(filter 1,$(TENS)),-sizes 500 -window 2s,-sizes 2000$(COMMA)20000$(COMMA)100000)
 
 .PHONY: lint

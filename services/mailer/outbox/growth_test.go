@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"runtime"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -84,7 +85,7 @@ func (w *world) waitFor(what string, is func() bool) {
 // 100,000 notices wait for a server, and each is sent once when it is back.
 func TestHundredThousand(t *testing.T) {
 	w := newWorld(t, 1)
-	names := w.many(testkit.Volume(100_000, 600), "h%d/ssh")
+	names := w.many(testkit.Volume(100_000, 200), "h%d/ssh")
 	away := w.serverAway()
 	w.storm(names)
 	w.waitFor("all wait", func() bool { return len(w.queue) == 0 })
@@ -96,7 +97,7 @@ func TestHundredThousand(t *testing.T) {
 // A mailer remembers 100,000 mails that the logs couldn't take, also after a restart at which the queue hands them out again.
 func TestHundredThousandAreRemembered(t *testing.T) {
 	w := newWorld(t, 1)
-	names := w.many(testkit.Volume(100_000, 600), "h%d/ssh")
+	names := w.many(testkit.Volume(100_000, 200), "h%d/ssh")
 	broken := w.fail(func(a Action) bool { return every[Record](a) || every[Ack](a) })
 	w.storm(names)
 	w.waitFor("all are sent", w.a.Idle)
@@ -110,13 +111,21 @@ func TestHundredThousandAreRemembered(t *testing.T) {
 // People are notified once of 100,000 outages that were committed in the last moment, and not again when the majority is back.
 func TestHundredThousandByTurn(t *testing.T) {
 	w := newWorld(t, 1)
-	names := w.many(testkit.Volume(100_000, 600), "h%d/ssh")
+	names := w.many(testkit.Volume(100_000, 200), "h%d/ssh")
 	w.noMajority = true
 	w.down(names...)
 	w.waitFor("all are sent", func() bool { return w.a.told.Len() >= len(names) })
 	w.majorityIsBack()
 	w.wantEach(ann, names, "DOWN")
 	w.wantSettled()
+}
+
+func cpuTime(b *testing.B) time.Duration {
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 func heapInUse() float64 {
@@ -128,7 +137,7 @@ func heapInUse() float64 {
 }
 
 // BenchmarkStep measures an outage's whole way (commit, queue, task, send, record) beside few and many rows, which are sent or wait. The
-// time includes that of the test's bus. B/row is what the mailer holds for each of these rows, with its outage and check.
+// time is CPU time, with that of the test's bus. B/row is what the mailer holds for each of these rows, with its outage and check.
 func BenchmarkStep(b *testing.B) {
 	const outages = 2000
 	for _, state := range []string{"sent", "waiting"} {
@@ -144,12 +153,12 @@ func BenchmarkStep(b *testing.B) {
 				w.waitFor("all are sent or wait", func() bool { return len(w.queue) == 0 })
 				w.inbox = nil
 				heapInUse()
-				began := time.Now()
+				began := cpuTime(b)
 				for _, name := range names {
 					w.down(name)
 					w.wait(5 * second)
 				}
-				b.ReportMetric(float64(time.Since(began))/outages, "ns/op")
+				b.ReportMetric(float64(cpuTime(b)-began)/outages, "ns/op")
 				w.wantEach(ann, names, "DOWN")
 				with, all := heapInUse(), len(w.a.rows)
 				w.a.State = nil

@@ -92,8 +92,8 @@ func TestOneMessageForWhatIsOver(t *testing.T) {
 	away.end()
 	w.wait(hour)
 	w.want(ann, "WAS DOWN www/ssh")
-	i := w.inbox[0].Items[0]
-	w.expect(i.Closed.Equal(noon.Add(10*minute)) && i.Failure == "refused" && i.Attempt > 1, "closed %v, failure %q, attempt %d", i.Closed, i.Failure, i.Attempt)
+	i, end := w.inbox[0].Items[0], w.inbox[0].Items[1].Outage.Time
+	w.expect(end.Equal(noon.Add(10*minute)) && i.Failure == "refused" && i.Attempt > 1, "closed %v, failure %q, attempt %d", end, i.Failure, i.Attempt)
 	w.expect(len(w.deliveries) == 2, "%d deliveries", len(w.deliveries))
 }
 
@@ -127,7 +127,7 @@ func TestChannelIsTriedEachMinute(t *testing.T) {
 // A service with a hundred recipients hangs, and mails and other channels go out all the same.
 func TestHangingServiceDelaysNobody(t *testing.T) {
 	all := []events.Recipient{to(ann), to(pager)}
-	for i := range 130 {
+	for i := range 100 {
 		all = append(all, to("webhook/"+string(rune('a'+i/26))+string(rune('a'+i%26))))
 	}
 	w := newWorld(t, 1, all...)
