@@ -63,9 +63,8 @@ func (s *State) delivered(rows []*row, answer string) {
 		all, told = append(all, d), append(told, s.toldOf(r, h)...)
 	}
 	if h.turn == nil {
-		s.do(n)
 		rows[0].recorded = true
-		s.recordOr(r, all, func() { s.announce(told) })
+		s.recordOr(r, all, func() { s.announce(told) }, func() { s.do(n) })
 		return
 	}
 	n.Level, n.Counter, n.Text = Warning, CountUncommitted, fmt.Sprintf("notified %s without a majority (%s)", r.to, answer)
@@ -89,8 +88,11 @@ func (s *State) doubt(threads []thread, over []bool) {
 		})
 		switch {
 		case r.role() == alone || r.role() == acknowledges:
-		case overtaken || s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10 || r.corrects != "":
+		case overtaken || r.corrects != "":
 			r.doubt = d
+		case s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10: // Its permit may have ended.
+			r.doubt = d
+			s.dispel(r)
 		case r.hand.turn != nil:
 			r.doubt, d.margin = d, 0
 		default:
@@ -99,19 +101,32 @@ func (s *State) doubt(threads []thread, over []bool) {
 	}
 }
 
+// dispel asks the leaders whether a slow message is still true now that it has arrived. Then whatever follows comes after it.
+func (s *State) dispel(r *row) {
+	x, d := r.story, r.doubt
+	s.find(x.topic, []string{r.id}, time.Time{}, func(found map[string]Found) {
+		line := x.topic.line(r.key)
+		if found != nil && r.doubt == d && x == x.topic.last() && d.open != x.over() && len(line) > 0 && line[len(line)-1] == r {
+			r.doubt = nil
+		}
+	})
+}
+
 // record stores the delivery of a final row, and then releases the row if it is in hand.
-func (s *State) record(r *row, all ...events.Delivery) { s.recordOr(r, all, func() {}) }
+func (s *State) record(r *row, all ...events.Delivery) {
+	s.recordOr(r, all, func() {}, func() {})
+}
 
 // recordOr is record, and calls slow once if the log doesn't answer soon. Meanwhile another mailer may get the same notice, so it has to
-// learn of the message in another way.
-func (s *State) recordOr(r *row, all []events.Delivery, slow func()) {
+// learn of the message in another way. ended is called once, when the log has answered or this mailer stops waiting for it.
+func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
 	h, late := r.hand, new(alarm)
 	r.recorded = true
 	release := func() {
-		if h != nil && r.hand == h {
+		if ended(); h != nil && r.hand == h {
 			s.release(r)
 		}
-		h = nil
+		h, ended = nil, func() {}
 	}
 	s.set(late, s.now.Add(s.Timing.Courtesy), func() {
 		if slow(); !s.stopped.IsZero() {
