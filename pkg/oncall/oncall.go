@@ -4,9 +4,10 @@
 //
 // What holds:
 //
-//   - A recipient is notified at the first moment that lies in its hours, once the outage has lasted for its delay.
+//   - A recipient is notified at the first moment that lies in its hours, once its delay is over.
 //   - A rota stands for whoever is on call at that moment. If nobody is, it stands for everybody in it. A rota that doesn't exist stands for
 //     the operators.
+//   - Whoever comes on call is due from then on. With Next, one more person of the rota is due at each step, in the order of Following.
 //   - Somebody who is on call is notified whatever the hours and the delay in their own file: those are for what they get as themselves.
 //   - If the hours of all recipients are over for good, they don't count.
 //   - Nobody gets two steps of one outage: the earliest counts.
@@ -26,6 +27,10 @@ type Step struct {
 	Due       time.Time
 	To        []string      // mail addresses and CHANNEL/NAME
 	Shift     *events.Shift // who is on call, if the recipient is a rota; nil if there is no such rota
+
+	// Set by Escalation.
+	Delay    time.Duration // as of a Person
+	HandOver bool          // the people come on call after the rota first became due
 }
 
 // Steps returns the steps for an outage of a check that began at a moment, the earliest first.
@@ -61,7 +66,11 @@ func StepsFor(c events.Catalog, recipients []events.Recipient, began time.Time) 
 
 // Due returns when a recipient is notified of something that began at a moment. Without an hour left in its windows, ok is false.
 func Due(r events.Recipient, began time.Time) (due time.Time, ok bool) {
-	due = began.Add(r.After.Duration())
+	return nextHour(&r, began.Add(r.After.Duration()))
+}
+
+// nextHour returns the first moment from due on that lies in the hours of a recipient.
+func nextHour(r *events.Recipient, due time.Time) (time.Time, bool) {
 	if len(r.When) == 0 {
 		return due, true
 	}
