@@ -30,17 +30,18 @@ type ExistingCheck struct {
 }
 
 // Add creates the files of new checks in a configuration folder, each with the same content, and the folder of their host. It never
-// changes an existing file. If a name or the content is wrong, it returns the problems, as Read would find them, and creates nothing.
+// changes an existing file. The host may have a port: www.example.com:8443. If Read would refuse or ignore the files, or the host can't be
+// reached by its name, Add returns the problems and creates nothing.
 //
 // Everybody may read the files. New folders have the group and the mode of hosts.d, so that whoever may add hosts may also add checks
 // to them.
 func Add(dir, host string, tests []string, content []byte) (Addition, Problems, error) {
-	if ascii, ok := ASCIIHost(host); ok && events.ValidateHost(host) != nil {
-		host = ascii
-	}
 	hosts := filepath.Join(dir, HostsDir)
-	host = spelledHost(hosts, host)
+	host = spelledHost(hosts, folderName(host))
 	checks, problems := additions(host, tests, content)
+	if len(problems) == 0 {
+		problems = addressProblems(dir, host)
+	}
 	if len(problems) > 0 {
 		return Addition{}, problems, nil
 	}
@@ -69,6 +70,37 @@ func Add(dir, host string, tests []string, content []byte) (Addition, Problems, 
 		}
 	}
 	return done, nil, nil
+}
+
+// folderName returns the name of a host's folder: in ASCII, and an IPv6 address without brackets.
+func folderName(host string) string {
+	if len(host) > 2 && host[0] == '[' && host[len(host)-1] == ']' {
+		return host[1 : len(host)-1]
+	}
+	name, _, _ := strings.Cut(host, ":")
+	if ascii, ok := ASCIIHost(name); ok && events.ValidateHost(name) != nil {
+		return ascii + host[len(name):]
+	}
+	return host
+}
+
+// addressProblems returns why no check of a host could work: its file _host is wrong, or plugins could not use its name.
+func addressProblems(dir, host string) Problems {
+	r, h := reader{fsys: os.DirFS(dir)}, events.HostFile{Host: host}
+	if _, err := fs.Stat(r.fsys, hostFile(host, HostFile)); err == nil && !r.about(&h) {
+		return r.problems
+	}
+	if h.Address != "" || usable(host) {
+		return nil
+	}
+	p := Problem{
+		File: HostsDir + "/" + host, Message: fmt.Sprintf("host %s is neither a name nor an address that a plugin could use", quoted(host)),
+		Remedy: "write for example www.example.com, www.example.com:8443 or 192.0.2.1",
+	}
+	if _, _, err := splitPort(host); err != nil && strings.Count(host, ":") == 1 {
+		p.Message, p.Remedy = err.Error(), ""
+	}
+	return Problems{p}
 }
 
 // withoutGrouped separates the checks that their host has from a group from the others.

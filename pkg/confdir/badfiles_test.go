@@ -99,7 +99,7 @@ times:1: when: "weekdays" is neither a date nor days of the week; write for exam
 times:2: after: "15" has no unit; write for example 15m
 times:3: warnings: "weekly" is not known; write now or daily or off
 times:4: reports: "daily" is not known; write monthly
-times:5: turn_reminder: "1d" is not a duration; write for example 24h`,
+times:5: turn_reminder: "1 day" is not a duration; write for example 24h`,
 	"check/target-fraction": `target-fraction:1: target: "0.999" is not an availability; write for example 99.9%`,
 	"recipient/group":       `group:1: a value that starts with @ needs quotes in YAML; write "@..."`,
 	"channel/group":         `group:1: a value that starts with @ needs quotes in YAML; write "@..."`,

@@ -117,7 +117,7 @@ func (l *lines) duration(f field, example string, low, high time.Duration, old e
 	if !ok {
 		return old
 	}
-	d, err := time.ParseDuration(s.text)
+	d, err := ParseDuration(s.text)
 	switch {
 	case err != nil && isNumber(s.text):
 		l.report(s.line, fmt.Sprintf("%s: %s has no unit", f.key, quoted(s.text)), "write for example "+example)

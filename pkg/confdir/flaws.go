@@ -28,6 +28,7 @@ func Flaws(c events.Catalog, nodes []string, sites int) Problems {
 		}
 	}
 	f.groups()
+	f.copies()
 	return f.problems
 }
 
@@ -107,6 +108,8 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 				continue // It is reported with the group.
 			} else if !found && group != "" && key == "hosts" && f.catalog.Groups[group] == nil {
 				f.report(file, fmt.Sprintf("%s: there is no group %s", key, quoted(group)), f.otherGroup(group))
+			} else if odd := invisibleIn(p); !found && odd != "" {
+				f.report(file, fmt.Sprintf("%s: %s matches nothing", key, quoted(p)), "it "+odd)
 			} else if !found {
 				f.report(file, fmt.Sprintf("%s: %s matches nothing", key, quoted(p)), "correct or remove it")
 			}
@@ -148,9 +151,13 @@ func (f *flaws) standsIn(recipient string) bool {
 	})
 }
 
-// usable reports whether a host's name can be resolved, or is an address. Other names are accepted, too, for plugins that
-// know better.
+// usable reports whether a host's name can be resolved, or is an address, with or without a port. Other names are accepted, too, for
+// plugins that know better.
 func usable(host string) bool {
+	if strings.Count(host, ":") == 1 {
+		name, _, err := splitPort(host)
+		return err == nil && usable(name)
+	}
 	if _, err := netip.ParseAddr(host); err == nil {
 		return true
 	}

@@ -1,6 +1,7 @@
 package confdir
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -85,25 +86,53 @@ func example(people []string) string {
 	return ", such as " + recipientFile(people[0])
 }
 
-// hidden lists the lines that never apply, because people take turns all the time in a line above them.
+// hidden lists the lines that never apply because of the lines above them, and the swaps of which a longer swap above hides a part.
 func hidden(r *events.Rota, now time.Time) (problems Problems) {
-	above := events.Rota{}
-	for _, t := range r.Turns {
-		alone := events.Rota{Turns: []events.Turn{t}}
-		begins := now
-		if s := alone.On(now); len(s.People) == 0 {
-			begins = s.Until
+	for i, t := range r.Turns {
+		by, longer, applies := hiddenBy(&events.Rota{Turns: r.Turns[:i]}, t, now)
+		message := "has no effect"
+		if applies {
+			by, message = longer, "applies only in part"
 		}
-		if s := above.On(begins); !begins.IsZero() && s.Turn != nil {
+		if by != nil {
 			problems = append(problems, Problem{
-				File: rotaFile(r.Name), Line: t.Line, Message: fmt.Sprintf("has no effect, because line %d applies first", s.Turn.Line), Remedy: "move it above that line",
+				File: rotaFile(r.Name), Line: t.Line, Message: fmt.Sprintf("%s, because line %d applies first", message, by.Line), Remedy: "move it above that line",
 			})
-		}
-		if t.Days > 0 {
-			above.Turns = append(above.Turns, t)
 		}
 	}
 	return problems
+}
+
+// maxHiddenSteps is how many changes of the lines above hiddenBy follows, before it takes a repeating line as hidden for ever.
+const maxHiddenSteps = 1000
+
+// hiddenBy follows a line through its hours. It returns the first line above that covers some of them, the first longer swap that does,
+// and whether the line itself ever applies.
+func hiddenBy(above *events.Rota, t events.Turn, now time.Time) (first, longer *events.Turn, applies bool) {
+	alone, at := events.Rota{Turns: []events.Turn{t}}, now
+	length := func(t *events.Turn) time.Duration { return t.Window.Until.Sub(t.Window.From) } // 0 if it repeats
+	if length(&t) > 0 && t.Window.Until.After(now) {
+		at = t.Window.From // A swap that has begun may have applied already.
+	}
+	for step := 0; step < maxHiddenSteps && !at.IsZero(); step++ {
+		if own := alone.On(at); own.Turn == nil {
+			at = own.Until
+			continue
+		}
+		s := above.On(at)
+		switch {
+		case s.Turn == nil && length(&t) == 0:
+			return nil, nil, true
+		case s.Turn == nil:
+			applies = true
+		case s.Turn.Days > 0: // People take turns for ever.
+			return cmp.Or(first, s.Turn), longer, applies
+		case length(&t) > 0 && length(s.Turn) > length(&t):
+			longer = cmp.Or(longer, s.Turn)
+		}
+		first, at = cmp.Or(first, s.Turn), s.Until
+	}
+	return first, longer, applies
 }
 
 // strangers lists the people in a rota whom nobody can reach, or whose name is almost that of somebody else. Those who replace somebody once

@@ -58,12 +58,12 @@ alert.d/ops@example.com: ops@example.com is never notified; no check matches bot
 				"alert.d/ops@example.com: else: there is no alert.d/slack/boss; create it: nobody knows how to reach this recipient",
 		},
 		{
-			"a port in a host's name",
-			map[string]string{"hosts.d/db:5432/tcp": ""},
-			`hosts.d/db:5432/tcp: host "db:5432" is neither a name nor an address that a plugin could use; rename its folder, or write its address into the file _host there`,
+			"a wrong port in a host's name",
+			map[string]string{"hosts.d/db:54321x/tcp": ""},
+			`hosts.d/db:54321x/tcp: host "db:54321x" is neither a name nor an address that a plugin could use; rename its folder, or write its address into the file _host there`,
 		},
-		{"which is OK if _host has an address", map[string]string{"hosts.d/db:5432/tcp": "", "hosts.d/db:5432/_host": "address: 192.0.2.7"}, ""},
-		{"and with args", map[string]string{"hosts.d/db:5432/tcp": "args: [db, 5432]", "hosts.d/2001:db8::5/ping": "", "hosts.d/192.0.2.7/ping": ""}, ""},
+		{"which is OK if _host has an address", map[string]string{"hosts.d/db:54321x/tcp": "", "hosts.d/db:54321x/_host": "address: 192.0.2.7"}, ""},
+		{"and with args", map[string]string{"hosts.d/db:54321x/tcp": "args: [db, 5432]", "hosts.d/2001:db8::5/ping": "", "hosts.d/192.0.2.7/ping": ""}, ""},
 		{"people on call, who are notified of nothing else", map[string]string{
 			"hosts.d/db/ping": "", "alert.d/rota/ops": "", "alert.d/ntfy/bob": "hosts: off\nturn_reminder: 24h", "oncall.d/ops": week,
 		}, ""},

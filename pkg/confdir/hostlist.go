@@ -27,6 +27,7 @@ func ParseHostList(file string, data []byte) ([]string, Problems) {
 		return nil, l.problems
 	}
 	data = events.PlainText(data)
+	l.data = data
 	if line := notText(data); line > 0 {
 		l.report(line, "contains bytes that are not text", "write it as UTF-8 without control characters")
 		return nil, l.problems

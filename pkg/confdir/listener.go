@@ -56,6 +56,8 @@ func (e *listener) note(path string) {
 	rest, inside := strings.CutPrefix(path, e.dir+"/")
 	host, ok := hostOf(rest)
 	switch {
+	case ok && passedOver(host): // a hidden link, through which any host may lead
+		e.unclear = true
 	case ok && host != "":
 		e.changed[host] = true
 	case !inside || rest == HostsDir:

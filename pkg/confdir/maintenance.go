@@ -15,6 +15,7 @@ import (
 func parseMaintenance(file string, data []byte, zone string) ([]events.Window, Problems) {
 	l := &lines{file: file}
 	data = events.PlainText(data)
+	l.data = data
 	if line := notText(data); line > 0 {
 		l.report(line, "contains bytes that are not text", "write it as UTF-8 without control characters")
 		return nil, l.problems

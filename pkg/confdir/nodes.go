@@ -19,10 +19,10 @@ const DefaultPort = 2929
 // ParseNode writes them. If there is a problem, it returns no nodes: half a list would make another cluster.
 func ParseNodes(file string, data []byte) ([]string, Problems) {
 	var nodes []string
-	l := &lines{file: file}
+	l := &lines{file: file, data: events.PlainText(data)}
 	first := map[string]int{}
 	n := 0
-	for line := range bytes.Lines(events.PlainText(data)) {
+	for line := range bytes.Lines(l.data) {
 		n++
 		text, _, _ := strings.Cut(string(line), "#")
 		text = strings.TrimSpace(text)

@@ -54,6 +54,7 @@ func parseRota(file string, data []byte, name, zone string, edited time.Time) (e
 	l := &lines{file: file}
 	rota := events.Rota{Name: name, Turns: []events.Turn{}, Edited: edited}
 	data = events.PlainText(data)
+	l.data = data
 	if line := notText(data); line > 0 {
 		l.report(line, "contains bytes that are not text", "write it as UTF-8 without control characters")
 		return rota, l.problems

@@ -20,6 +20,12 @@ func whoIsRevoked(file string) (events.Revocation, error) {
 	return r, events.ValidateRevocable(r.Kind, name)
 }
 
+// CheckRevocation returns the problems that Read would find in a file of revoked.d.
+func CheckRevocation(r events.Revocation, data []byte) Problems {
+	_, problems := parseRevocation(RevokedDir+"/"+r.String(), data, r, r.Before)
+	return problems
+}
+
 // parseRevocation reads the file of one revocation of r's kind and name. An empty file, or one with comments only, revokes
 // what was issued up to the last change of the file. If there is a problem, the caller ignores the file.
 func parseRevocation(file string, data []byte, r events.Revocation, edited time.Time) (events.Revocation, Problems) {

@@ -3,6 +3,7 @@ package confdir
 import (
 	"cmp"
 	"context"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -181,5 +182,11 @@ func (w *watch) concerns(e fsnotify.Event) bool {
 	if filepath.Dir(e.Name) == filepath.Dir(w.dir) {
 		return e.Name == w.dir
 	}
-	return !passedOver(filepath.Base(e.Name))
+	if !passedOver(filepath.Base(e.Name)) {
+		return true
+	}
+	// Files may be links that lead through a hidden link to a folder. Kubernetes updates a ConfigMap by replacing that link, "..data".
+	_, err := os.Readlink(e.Name)
+	info, statErr := os.Stat(e.Name)
+	return err == nil && statErr == nil && info.IsDir()
 }

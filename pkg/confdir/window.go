@@ -208,7 +208,7 @@ func (p *windowParser) end(once bool) (length time.Duration, day time.Time, cloc
 	case "for":
 		s := p.next()
 		p.skip()
-		d, err := time.ParseDuration(s)
+		d, err := ParseDuration(s)
 		switch {
 		case s == "":
 			p.fail("doesn't say how long the window is", "write for example 30m or 2h")

@@ -21,12 +21,17 @@ type lines struct {
 	file     string
 	secret   bool   // the file has secrets, which no problem may quote
 	zone     string // the node's time zone, for times without one
+	data     []byte // the text of the file
+	yaml     bool   // it is YAML
 	problems Problems
 }
 
 func (l *lines) report(line int, message, remedy string) {
 	switch n := len(l.problems); {
 	case n < maxPerFile:
+		if cause := l.invisibleCause(line); cause != "" && !strings.Contains(message, "direction of writing") { // That names it already.
+			remedy = strings.TrimSuffix(cause+"; "+remedy, "; ")
+		}
 		l.problems = append(l.problems, Problem{File: l.file, Line: line, Message: message, Remedy: remedy})
 	case n == maxPerFile:
 		l.problems = append(l.problems, Problem{File: l.file, Message: "has more problems than these", Remedy: "see whether it is the right file"})
@@ -67,6 +72,7 @@ type scalar struct {
 // keys that are unknown or repeated. The returned fields are valid as far as this function can check.
 func (l *lines) fields(data []byte, known []string) []field {
 	data = events.PlainText(data) // With CRLF the library miscounts lines after a comment.
+	l.data, l.yaml = data, true
 	if line := notText(data); line > 0 {
 		l.report(line, "contains bytes that are not text", "write it as UTF-8 without control characters")
 		return nil
@@ -150,14 +156,10 @@ func (l *lines) parse(data []byte) (root ast.Node, ok bool) {
 func remedyFor(data []byte, line int) string {
 	all := strings.Split(string(data), "\n")
 	text := all[min(max(line, 1), len(all))-1]
-	switch indent := text[:len(text)-len(strings.TrimLeft(text, " \t"))]; {
-	case strings.Contains(indent, "\t"):
+	if indent := text[:len(text)-len(strings.TrimLeft(text, " \t"))]; strings.Contains(indent, "\t") {
 		return "the line begins with a tab; use spaces"
-	case strings.ContainsRune(string(data), '\u00a0'):
-		return "there is a no-break space, as in text copied from a web page; replace it with a space"
-	default:
-		return "want lines of the form key: value, with a space after the colon; put a value with ': ' or ' #' in it in quotes"
 	}
+	return "want lines of the form key: value, with a space after the colon; put a value with ': ' or ' #' in it in quotes"
 }
 
 // value fills in f.vals and reports whether the value has the form of a setting.

@@ -12,17 +12,20 @@ import (
 // one that every node knows: as a part of the reason, it would open the window at the wrong time.
 func (p *windowParser) zone(otherwise string) string {
 	word := strings.Trim(p.next(), "()[],;")
-	if strings.EqualFold(word, "UTC") {
+	name := strings.TrimRight(word, ":.")
+	// With further words, a small z is more likely the beginning of a reason.
+	if strings.EqualFold(name, "UTC") || name == "Z" || word == "z" && (p.strict || len(p.words) == 1) {
 		p.skip()
 		return "UTC"
 	}
 	area, _, slash := strings.Cut(word, "/")
+	if _, err := events.Location(name); err == nil && slash {
+		p.skip()
+		return name
+	}
 	_, err := events.Location(word)
 	known := err == nil && word != ""
 	switch {
-	case known && slash:
-		p.skip()
-		return word
 	case slash && slices.ContainsFunc(areas, func(a string) bool { return strings.EqualFold(a, area) }), offset.MatchString(word),
 		slices.Contains(shortZones, word), slices.Contains(smallZones, word):
 		p.skip()
