@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/netip"
 	"strconv"
 	"strings"
@@ -37,6 +38,7 @@ type call struct {
 
 	aliases map[string]string            // long options that others call otherwise, and what they are called here
 	rewrite func(args []string) []string // makes arguments as others write them ours; may be nil
+	rules   []func() error               // check the parsed options, without files or the network
 
 	host    string
 	timeout timeSpan
@@ -45,6 +47,9 @@ type call struct {
 
 	ends []func() // called at the end of the run
 }
+
+// require registers a rule for the options. The rules run before the check, and in Validate.
+func (c *call) require(rule func() error) { c.rules = append(c.rules, rule) }
 
 // atEnd registers a function to call at the end of the run.
 func (c *call) atEnd(do func()) { c.ends = append(c.ends, do) }
@@ -106,6 +111,11 @@ func (c *call) parse(args []string) error {
 			c.budget = d
 		}
 	}
+	for _, rule := range c.rules {
+		if err := rule(); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
@@ -120,6 +130,15 @@ func (c *call) parseHost() error {
 	case c.host == "":
 		// With args: in a test's file the host isn't an argument, unless it is written there.
 		c.host = c.env("DMONITOR_HOST")
+	}
+	if host, port, err := net.SplitHostPort(c.host); err == nil && !strings.ContainsAny(c.host, "/@") {
+		if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
+			return fmt.Errorf("host %s: want a port from 1 to 65535 after the colon", quote(c.host))
+		}
+		c.host = host
+		if !c.flags.Changed("port") {
+			_ = c.flags.Set("port", strings.TrimLeft(port, "0")) // It fails only for check_ping, which needs none.
+		}
 	}
 	if s, ok := strings.CutPrefix(c.host, "["); ok && strings.HasSuffix(s, "]") {
 		c.host = strings.TrimSuffix(s, "]")
@@ -154,7 +173,11 @@ func (c *call) elapsed() (time.Duration, string) {
 func parseSpan(s string) (time.Duration, error) {
 	d, err := time.ParseDuration(s)
 	if err != nil {
-		sec, ferr := strconv.ParseFloat(s, 64)
+		number, days := strings.CutSuffix(s, "d")
+		sec, ferr := strconv.ParseFloat(number, 64)
+		if days {
+			sec *= 24 * 60 * 60
+		}
 		if ferr != nil {
 			return 0, fmt.Errorf("%s: want seconds or a duration, such as 10 or 500ms", quote(s))
 		}

@@ -35,13 +35,11 @@ func cert(c *call) func(context.Context) outcome {
 	f.Float64VarP(&k.given.crit, "critical", "c", 0, "fail if it expires within this many days (default: 7, or a twelfth of its lifetime if that is less)")
 	f.StringVar(&k.trust.caFile, "ca-file", "", "trust the certificate authorities in this PEM file instead of the system's")
 	f.BoolVar(&k.trust.insecure, "insecure", false, "check only when it expires, not its names and signatures")
+	c.require(k.check)
 	return k.run
 }
 
 func (k *certCheck) run(ctx context.Context) outcome {
-	if err := k.check(); err != nil {
-		return k.call.misused(err)
-	}
 	roots, err := k.trust.roots()
 	if err != nil {
 		return broken(err)

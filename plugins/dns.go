@@ -60,13 +60,11 @@ func dns(c *call) func(context.Context) outcome {
 	f.BoolVar(&d.norec, "norec", false, "don't request recursion")
 	f.BoolVarP(&d.authority, "authoritative", "A", false, "the answer must be authoritative")
 	f.BoolVar(&d.dnssec, "dnssec", false, "the server must have validated the answer, or signed it if it is the authority")
+	c.require(d.check)
 	return d.run
 }
 
 func (d *dnsCheck) run(ctx context.Context) outcome {
-	if err := d.check(); err != nil {
-		return d.call.misused(err)
-	}
 	r, err := d.ask(ctx)
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return unknown("interrupted while waiting for an answer")

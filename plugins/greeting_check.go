@@ -26,15 +26,13 @@ func newGreeter(c *call, proto string, port uint16, quit string) *greeter {
 	g := &greeter{call: c, slow: slowness(c), proto: proto, limit: maxTalk, quit: quit, eol: "\r\n"}
 	c.flags.Uint16VarP(&g.port, "port", "p", port, "TCP port")
 	c.flags.StringVarP(&g.expect, "expect", "e", "", "fail unless the greeting contains this")
+	c.require(g.enc.check)
 	return g
 }
 
 // run connects, calls talk for the conversation, and judges it. The response time ends with the last answer that was needed,
 // and doesn't include the goodbye.
 func (g *greeter) run(ctx context.Context, talk func(*dialogue) error) outcome {
-	if err := g.enc.check(); err != nil {
-		return g.call.misused(err)
-	}
 	if g.enc.name == "" {
 		g.enc.name, _, _ = strings.Cut(g.call.host, "%") // no certificate is for a zone
 	}

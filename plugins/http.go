@@ -92,7 +92,18 @@ func newWeb(c *call, overTLS bool) *web {
 		f.Bool(name, false, "")
 		_ = f.MarkHidden(name) // what they ask for is always done
 	}
+	c.require(w.page.prepare)
+	c.require(w.checkRequest)
 	return w
+}
+
+// checkRequest returns an error if the options make no valid request.
+func (w *web) checkRequest() error {
+	if w.bareAuth != "" {
+		return fmt.Errorf("-a: %w with --auth-file", errBareSecret)
+	}
+	_, err := w.request(context.Background())
+	return err
 }
 
 // rewriteHTTP converts -f follow and -S1.2, the forms of getopt, to -f=follow and -S=1.2.
@@ -114,22 +125,16 @@ func rewriteHTTP(args []string) []string {
 
 // run requests the page and judges the response.
 func (w *web) run(ctx context.Context) outcome {
-	if err := w.page.prepare(); err != nil {
-		return w.call.misused(err)
-	}
-	if w.bareAuth != "" {
-		return w.call.misused(fmt.Errorf("-a: %w with --auth-file", errBareSecret))
-	}
 	x, err := w.exchange()
 	if err != nil {
 		return broken(err)
 	}
 	req, err := w.request(ctx)
-	if isOwn(err) {
-		return broken(err)
-	}
 	if err != nil {
 		return w.call.misused(err)
+	}
+	if err := w.logIn(req); err != nil {
+		return broken(err)
 	}
 	resp, err := x.send(req)
 	if err != nil {

@@ -89,7 +89,7 @@ func (w *web) firstPort() uint16 {
 	return 80
 }
 
-// request returns the first request. The error is the node's own, or about invalid options.
+// request returns the first request, without the login. The error is about invalid options.
 func (w *web) request(ctx context.Context) (*http.Request, error) {
 	u, err := url.ParseRequestURI(w.path)
 	if err != nil || !strings.HasPrefix(w.path, "/") {
@@ -119,9 +119,6 @@ func (w *web) request(ctx context.Context) (*http.Request, error) {
 		req.Header.Set("Content-Type", w.contentType)
 	}
 	req.Header.Set("User-Agent", w.agent)
-	if err := w.logIn(req); err != nil {
-		return nil, err
-	}
 	return req, w.addHeaders(req)
 }
 
@@ -149,6 +146,9 @@ func (w *web) logIn(req *http.Request) error {
 	secret, err := secretFile(w.authFile)
 	if err != nil {
 		return err
+	}
+	if _, given := req.Header["Authorization"]; given { // --header wins
+		return nil
 	}
 	if strings.HasPrefix(secret, "Bearer ") {
 		req.Header.Set("Authorization", secret)

@@ -46,19 +46,23 @@ func newLDAP(c *call, atOnce bool) *ldap {
 	c.aliases["starttls"] = "tls" // as in Nagios' check_ldap
 	c.flags.StringVarP(&l.base, "base", "b", "", "fail unless there is this entry, such as dc=example,dc=com; with --filter, one below it")
 	c.flags.StringVarP(&l.filter, "filter", "f", "", "search for this below --base, such as (uid=jane)")
+	c.require(l.checkFilter)
+	c.require(l.login.check)
 	return l
+}
+
+func (l *ldap) checkFilter() error {
+	if l.filter == "" {
+		return nil
+	}
+	if _, err := directory.CompileFilter(l.filter); err != nil || l.base == "" {
+		return fmt.Errorf("filter %s: want one such as (uid=jane), and --base", quote(l.filter))
+	}
+	return nil
 }
 
 // run binds, anonymously or with the login file, and reads the root entry, which every server has, and the entry for --base.
 func (l *ldap) run(ctx context.Context) outcome {
-	if l.filter != "" {
-		if _, err := directory.CompileFilter(l.filter); err != nil || l.base == "" {
-			return l.call.misused(fmt.Errorf("filter %s: want one such as (uid=jane), and --base", quote(l.filter)))
-		}
-	}
-	if err := l.login.check(); err != nil {
-		return l.call.misused(err)
-	}
 	if err := l.login.load(); err != nil {
 		return broken(err)
 	}

@@ -67,15 +67,13 @@ func openMySQL(c *call) func(context.Context) outcome {
 	m.query.asks(c)
 	m.lag.asks(c, "a replica is behind by")
 	m.used.asks(c, "connections", "the connections")
+	c.require(m.check)
 	return m.run
 }
 
 // run logs in, if there is a login, and runs the queries. Without one it tries a login all the same, which the server
 // refuses: a server counts clients that leave after its greeting, and in the end blocks the whole node (max_connect_errors).
 func (m *mysql) run(ctx context.Context) outcome {
-	if err := m.check(); err != nil {
-		return m.call.misused(err)
-	}
 	if err := m.login.load(); err != nil {
 		return broken(err)
 	}

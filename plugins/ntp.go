@@ -40,14 +40,17 @@ func ntpServer(c *call) func(context.Context) outcome {
 	f.Uint8VarP(&n.wStrat, "stratum-warning", "W", 0, "warning if its stratum is higher")
 	f.Uint8VarP(&n.cStrat, "stratum-critical", "C", 0, "fail if its stratum is higher")
 	c.aliases["swarn"], c.aliases["scrit"] = "stratum-warning", "stratum-critical"
+	c.require(func() error {
+		if n.crit > 0 && n.crit < n.warn && f.Changed("warning") {
+			return errors.New("want more for the fail than for the warning")
+		}
+		return nil
+	})
 	return n.run
 }
 
 func (n *ntpCheck) run(ctx context.Context) outcome {
 	if n.crit > 0 && n.crit < n.warn {
-		if n.call.flags.Changed("warning") {
-			return n.call.misused(errors.New("want more for the fail than for the warning"))
-		}
 		n.warn = n.crit
 	}
 	r, _, err := firstOf(ctx, n.call, n.call.host, n.port, askNTP)

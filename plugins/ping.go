@@ -37,13 +37,16 @@ func ping(c *call) func(context.Context) outcome {
 	c.flags.VarP(&p.wait, "wait", "W", "how long to wait for the last reply")
 	c.flags.VarP(&p.warn, "warning", "w", "warning if replies take longer, or more packets are lost")
 	c.flags.VarP(&p.crit, "critical", "c", "fail if replies take longer, or more packets are lost")
+	c.require(func() error {
+		if p.packets == 0 || p.packets > maxPackets {
+			return fmt.Errorf("packets %d: want 1 to %d", p.packets, maxPackets)
+		}
+		return nil
+	})
 	return p.run
 }
 
 func (p *pinger) run(ctx context.Context) outcome {
-	if p.packets == 0 || p.packets > maxPackets {
-		return p.call.misused(fmt.Errorf("packets %d: want 1 to %d", p.packets, maxPackets))
-	}
 	echoes, err := p.pingAll(ctx)
 	if err != nil {
 		return broken(err)

@@ -67,6 +67,18 @@ func Run(ctx context.Context, name string, args []string, env func(string) strin
 	return run(ctx, name, args, env, net.DefaultResolver).print(stdout)
 }
 
+// Validate returns the error with which a plugin refuses its arguments for a host; nil if it accepts them, or isn't included. It reads no
+// file and sends nothing.
+func Validate(name, host string, args []string) error {
+	p, ok := find(name)
+	if !ok {
+		return nil
+	}
+	c := newCall(p, func(variable string) string { return map[string]string{"DMONITOR_HOST": host}[variable] }, nil)
+	p.open(c)
+	return c.parse(args)
+}
+
 func run(ctx context.Context, name string, args []string, env func(string) string, names resolver) (o outcome) {
 	// An uncaught panic would exit with 2, which reads as "the host is down".
 	defer func() {

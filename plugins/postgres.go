@@ -42,14 +42,12 @@ func openPostgres(c *call) func(context.Context) outcome {
 	c.flags.Var(&p.role, "role", "fail if the server isn't this: primary or standby; needs --login-file")
 	p.lag.asks(c, "a standby is behind by")
 	p.used.asks(c, "connections", "the connections")
+	c.require(p.check)
 	return p.run
 }
 
 // run logs in, if there is a login, and runs the queries.
 func (p *postgres) run(ctx context.Context) outcome {
-	if err := p.check(); err != nil {
-		return p.call.misused(err)
-	}
 	if err := p.login.load(); err != nil {
 		return broken(err)
 	}

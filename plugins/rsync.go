@@ -31,10 +31,8 @@ func rsync(c *call) func(context.Context) outcome {
 	g := newGreeter(c, "rsync", rsyncPort, "")
 	g.limit, g.eol = maxModules, "\n"
 	module := c.flags.StringP("module", "m", "", "fail unless the server has this module")
+	c.require(func() error { return moduleName(*module) })
 	return func(ctx context.Context) outcome {
-		if err := moduleName(*module); err != nil {
-			return c.misused(err)
-		}
 		return g.run(ctx, func(d *dialogue) error { return rsyncTalk(d, *module) })
 	}
 }

@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"os"
+	"path/filepath"
 	"time"
 )
 
@@ -18,12 +19,13 @@ type filesRead struct {
 // cachedFiles are the configuration of the resolver, which package net reads every 5 s, and the certificate authorities, which
 // crypto/x509 reads once (root_linux.go). Reading these takes as long as a hundred checks.
 func cachedFiles() []string {
-	return []string{
+	return append([]string{
+		os.Getenv("SSL_CERT_FILE"),
 		"/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf",
 		"/etc/ssl/certs", "/etc/pki/tls/certs",
 		"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem",
 		"/etc/pki/tls/cacert.pem", "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/cert.pem",
-	}
+	}, filepath.SplitList(os.Getenv("SSL_CERT_DIR"))...)
 }
 
 func readFiles(paths ...string) filesRead {

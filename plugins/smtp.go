@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -32,15 +33,11 @@ func newMailServer(c *call, port uint16, wrapped bool) *mailServer {
 	c.flags.StringVarP(&m.fqdn, "fqdn", "F", "", "name to send with EHLO (default: the address it connects from)")
 	c.flags.StringVarP(&m.rcpt, "rcpt", "r", "", "fail unless the server accepts mail to this address; none is sent")
 	c.flags.StringVarP(&m.from, "from", "f", "", "sender for --rcpt (default: the empty one, <>)")
+	c.require(func() error { return cmp.Or(mailWord(m.fqdn), mailWord(m.from), mailWord(m.rcpt)) })
 	return m
 }
 
 func (m *mailServer) run(ctx context.Context) outcome {
-	for _, word := range []string{m.fqdn, m.from, m.rcpt} {
-		if err := mailWord(word); err != nil {
-			return m.call.misused(err)
-		}
-	}
 	return m.greeter.run(ctx, m.talk)
 }
 

@@ -22,10 +22,13 @@ func tcp(c *call) func(context.Context) outcome {
 	expect := c.flags.StringP("expect", "e", "", "fail unless the answer contains this")
 	c.flags.BoolP("escape", "E", false, "no effect: accepted because Nagios' check_tcp has it")
 	slow := slowness(c)
-	return func(ctx context.Context) outcome {
+	c.require(func() error {
 		if *port == 0 {
-			return c.misused(errors.New("the port is missing"))
+			return errors.New("the port is missing")
 		}
+		return nil
+	})
+	return func(ctx context.Context) outcome {
 		conn, err := c.dial(ctx, c.host, *port)
 		if err != nil {
 			return broken(err)

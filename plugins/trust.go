@@ -86,6 +86,11 @@ func (t *trust) explain(err error, host string) error {
 	case errors.As(err, &name):
 		return fmt.Errorf("certificate is not for %s but for %s", host, forNames(name.Certificate))
 	case errors.As(err, &who):
+		if file := os.Getenv("SSL_CERT_FILE"); t.caFile == "" && file != "" {
+			if _, err := (&trust{caFile: file}).roots(); err != nil { // The library ignores that.
+				return own("SSL_CERT_FILE: %w", err)
+			}
+		}
 		if t.caFile == "" && !haveRoots() {
 			return own("it has no certificate authorities to verify %s with; Debian has them in the package ca-certificates", host)
 		}
