@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -78,7 +79,8 @@ func Load(environ []string, host string) (Env, error) {
 		}
 	}
 	var e Env
-	errs, unread := explain(vars, env.ParseWithOptions(&e, env.Options{Prefix: Prefix, Environment: vars}))
+	parsers := map[reflect.Type]env.ParserFunc{reflect.TypeFor[time.Duration](): func(s string) (any, error) { return confdir.ParseDuration(s) }}
+	errs, unread := explain(vars, env.ParseWithOptions(&e, env.Options{Prefix: Prefix, Environment: vars, FuncMap: parsers}))
 	e.fill(host, vars)
 	e.Nodes = splitWords(e.Nodes)
 	for i, dir := range e.Plugins {
@@ -194,7 +196,7 @@ func (e *Env) remind() (time.Duration, error) {
 	if e.Remind == confdir.Off {
 		return -1, nil
 	}
-	d, err := time.ParseDuration(e.Remind)
+	d, err := confdir.ParseDuration(e.Remind)
 	if err != nil || d < events.MinInterval || d > events.MaxRemind {
 		return 0, fmt.Errorf("%q: want a duration from %v to %v, such as 4h, or %s", e.Remind, events.MinInterval, events.MaxRemind, confdir.Off)
 	}
@@ -245,6 +247,9 @@ func settings() []setting {
 	return out
 }
 
+// ofKubernetes matches the variables, as NAME=value, that Kubernetes sets for a Service whose name begins with dmonitor.
+var ofKubernetes = regexp.MustCompile(`^\w+_(SERVICE_(HOST|PORT\w*)=|PORT_\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?=|PORT=(tcp|udp|sctp)://)`)
+
 // unknown returns an error for DMONITOR_ variables that don't exist: a mistyped setting would otherwise silently have its
 // default.
 func unknown(vars map[string]string) error {
@@ -253,8 +258,9 @@ func unknown(vars map[string]string) error {
 	for _, s := range settings() {
 		known = append(known, strings.ToLower(s.Name))
 	}
-	for name := range vars {
-		if !strings.HasPrefix(name, Prefix) || name == strings.ToUpper(name) && slices.Contains(known, strings.ToLower(name)) {
+	for name, value := range vars {
+		if !strings.HasPrefix(name, Prefix) || ofKubernetes.MatchString(name+"="+value) ||
+			name == strings.ToUpper(name) && slices.Contains(known, strings.ToLower(name)) {
 			continue
 		}
 		hint := "see --help for those there are"

@@ -27,6 +27,8 @@ type health struct {
 	found error
 
 	notes func() []events.Problem // of the process; nil: none
+
+	proxied bool // DMONITOR_HTTP_NAMES is set, so any request may be from a stranger
 }
 
 // begin sets the test, once the parts run.
@@ -51,14 +53,23 @@ func (h *health) check(ctx context.Context) error {
 	return h.found
 }
 
-// ServeHTTP serves /readyz.
+// ServeHTTP serves /readyz. The reasons name recipients and servers, so whoever may have come through a proxy gets none.
 func (h *health) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	forwarded := r.Header.Get("X-Forwarded-For")+r.Header.Get("Forwarded")+r.Header.Get("X-Real-Ip") != ""
+	h.answer(w, r, !h.proxied && !forwarded)
+}
+
+// answer reports whether this process is ready, with or without the reasons.
+func (h *health) answer(w http.ResponseWriter, r *http.Request, reasons bool) {
 	text, code := "ok\n", http.StatusOK
 	// Concurrent requests share the result, so a client that disconnects must not cancel the test.
 	if err := h.check(context.WithoutCancel(r.Context())); err != nil {
-		text, code = "not ready: "+oneLine(err.Error())+"\n", http.StatusServiceUnavailable
+		text, code = "not ready\n", http.StatusServiceUnavailable
+		if reasons {
+			text = "not ready: " + oneLine(err.Error()) + "\n"
+		}
 	}
-	if h.notes != nil {
+	if reasons && h.notes != nil {
 		for _, p := range h.notes() {
 			if p.Kind == pageProblem && !p.Urgent { // These concern whoever opens this address.
 				text += "problem: " + oneLine(p.Text) + "\n"

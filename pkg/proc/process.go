@@ -127,7 +127,7 @@ func Start(ctx context.Context, e Env, log zerolog.Logger, options ...Option) (*
 func (p *Process) open(ctx context.Context, nodes []string) (*Process, error) {
 	e, log := p.Env, p.Log
 	keyPath, _ := e.KeyPath()
-	metrics, h := newRegistry(), &health{}
+	metrics, h := newRegistry(), &health{proxied: len(e.HTTPNames) > 0}
 	problems := newProblems(metrics)
 	h.notes = problems.List
 	b, err := bus.Open(ctx, bus.Options{

@@ -158,10 +158,8 @@ func (p *Process) forOthers() http.Handler {
 			p.HTTP.ServeHTTP(w, r)
 		case page == metricsPage:
 			http.Error(w, "metrics are for this machine only, or with "+Prefix+"INSECURE=true for everybody", http.StatusForbidden)
-		case page == readyPage && p.health.check(context.WithoutCancel(r.Context())) != nil:
-			http.Error(w, "not ready", http.StatusServiceUnavailable)
 		case page == readyPage:
-			_, _ = io.WriteString(w, "ok\n") // the client may have disconnected
+			p.health.answer(w, r, false)
 		default:
 			p.HTTP.ServeHTTP(w, r)
 		}
