@@ -181,7 +181,7 @@ func (p *HostPrograms) run(ctx context.Context, file string) programResult {
 
 // programEnvironment returns all variables of a program. Those of dmonitor may have secrets.
 func programEnvironment(file string) []string {
-	env := []string{"LANG=C.UTF-8", "DMONITOR_GROUP=" + path.Base(path.Dir(file))}
+	env := append(child.Authorities(), "LANG=C.UTF-8", "DMONITOR_GROUP="+path.Base(path.Dir(file)))
 	for name, value := range map[string]string{"PATH": programPath, "HOME": "/"} {
 		if own := os.Getenv(name); own != "" {
 			value = own

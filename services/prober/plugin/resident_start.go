@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -45,7 +46,7 @@ func (r *Runner) startWorker(program string, requests, replies *os.File) (worker
 		mark, err := child.Start(context.Background(), func() error {
 			p.cmd = &exec.Cmd{
 				Path: program, Args: []string{frames.Program}, Dir: "/",
-				Env:   append([]string{r.path, "LANG=C.UTF-8"}, workerTuning...),
+				Env:   slices.Concat(r.env, workerTuning),
 				Stdin: requests, Stdout: replies, Stderr: &p.errors,
 				SysProcAttr: child.Attributes(), WaitDelay: outputGrace,
 			}

@@ -1,11 +1,13 @@
 package plugin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -41,7 +43,7 @@ type Options struct {
 type Runner struct {
 	Finder
 	node    string
-	path    string   // PATH=…
+	env     []string // the variables that all plugins get
 	stdin   *os.File // /dev/null
 	limiter limiter
 	stuck   atomic.Int64
@@ -74,10 +76,9 @@ func NewRunner(o Options) (*Runner, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open standard input for plugins: %w", err)
 	}
-	r := &Runner{node: o.Node, stdin: stdin, path: "PATH=" + os.Getenv("PATH"), limiter: child.NewLimiter(o.Limits)}
-	if r.path == "PATH=" {
-		r.path += defaultPath
-	}
+	r := &Runner{node: o.Node, stdin: stdin, limiter: child.NewLimiter(o.Limits)}
+	// With this language, numbers have a point, and messages are in English.
+	r.env = append([]string{"PATH=" + cmp.Or(os.Getenv("PATH"), defaultPath), "LANG=C.UTF-8"}, child.Authorities()...)
 	for _, dir := range o.Dirs { // plugins run in the root folder, where relative paths are wrong
 		abs, err := filepath.Abs(dir)
 		if err != nil {
@@ -160,11 +161,10 @@ func (r *Runner) command(path string, run events.Run) command {
 	return command{
 		path: path,
 		argv: append(argv, run.Args...),
-		env: []string{
-			r.path, "LANG=C.UTF-8", // numbers with a point, and messages in English
+		env: slices.Concat(r.env, []string{
 			"DMONITOR_HOST=" + run.Host, "DMONITOR_TEST=" + run.Test, "DMONITOR_NODE=" + r.node,
 			"DMONITOR_TIMEOUT=" + strconv.FormatFloat(timeout.Seconds(), 'f', -1, 64), // in seconds, as most tools expect
-		},
+		}),
 		timeout: timeout,
 	}
 }

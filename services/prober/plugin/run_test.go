@@ -159,6 +159,8 @@ func TestWhatCannotBeStarted(t *testing.T) {
 
 func TestArgumentsAndEnvironment(t *testing.T) {
 	t.Setenv("SECRET_OF_THE_PROBER", "x")
+	t.Setenv("SSL_CERT_FILE", "")
+	t.Setenv("SSL_CERT_DIR", "")
 	r, dir := newRunner(t, false)
 	slow, slowDir := newRunner(t, true)
 	for _, w := range []struct {
@@ -365,4 +367,17 @@ func alive(pid int) bool {
 func hasProc() bool {
 	_, err := os.Stat("/proc/self/stat")
 	return err == nil
+}
+
+// Plugins trust the certificate authorities that dmonitor trusts. They run in another folder, so the paths are absolute.
+func TestAuthoritiesReachPlugins(t *testing.T) {
+	here := t.TempDir()
+	t.Chdir(here)
+	t.Setenv("SSL_CERT_FILE", "ca.pem")
+	t.Setenv("SSL_CERT_DIR", "/a:b")
+	r, dir := newRunner(t, false)
+	put(t, dir, "x", "#!/bin/sh\necho \"$SSL_CERT_FILE $SSL_CERT_DIR\"\n", 0o755)
+	if got, want := r.Run(t.Context(), order("x", 90*time.Second)).Output, here+"/ca.pem /a:"+here+"/b"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

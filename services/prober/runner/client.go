@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 )
@@ -280,4 +281,6 @@ func (c *Client) resolve() {
 }
 
 // setup returns what the other process needs to know.
-func (c *Client) setup() setup { return setup{Options: c.o.Plugin, Path: os.Getenv("PATH")} }
+func (c *Client) setup() setup {
+	return setup{Options: c.o.Plugin, Path: os.Getenv("PATH"), Authorities: child.Authorities()}
+}

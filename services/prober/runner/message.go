@@ -15,6 +15,8 @@ import (
 type setup struct {
 	Options plugin.Options
 	Path    string // PATH, which plugins inherit
+
+	Authorities []string // child.Authorities, which they inherit, too
 }
 
 // state is what a prober reads without a request of its own.

@@ -36,6 +36,7 @@ type stage struct {
 	stop     context.CancelFunc // of the Server
 	stopped  *sync.WaitGroup
 	problems problems
+	prepare  func(*plugin.Options) error
 }
 
 func newStage(t *testing.T) *stage {
@@ -63,7 +64,7 @@ func (s *stage) serve() {
 				return
 			}
 			s.stopped.Go(func() {
-				if err := (&Server{}).Serve(ctx, conn); err != nil {
+				if err := (&Server{Prepare: s.prepare}).Serve(ctx, conn); err != nil {
 					s.t.Errorf("Serve: %v", err)
 				}
 			})
@@ -391,5 +392,18 @@ func TestBadProber(t *testing.T) {
 	}
 	if err := <-ended; err == nil || errors.Is(err, context.Canceled) {
 		t.Errorf("a run without options: %v", err)
+	}
+}
+
+// The other process has no environment of its own, so it gets the certificate authorities from the prober.
+func TestAuthoritiesAreSent(t *testing.T) {
+	t.Setenv("SSL_CERT_FILE", "/etc/own-ca.pem")
+	s := &stage{t: t, dir: t.TempDir(), socket: filepath.Join(t.TempDir(), "s")}
+	s.prepare = func(*plugin.Options) error { return os.Unsetenv("SSL_CERT_FILE") }
+	s.plugin("x", `echo "$SSL_CERT_FILE"`)
+	s.serve()
+	t.Cleanup(s.end)
+	if a := s.client(usual).Run(t.Context(), run("x")); a.Output != "/etc/own-ca.pem" {
+		t.Error(show(a))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -62,8 +63,11 @@ func (s *Server) newRunner(from *stream) (*plugin.Runner, error) {
 			return nil, err
 		}
 	}
-	if err := os.Setenv("PATH", want.Path); err != nil {
-		return nil, fmt.Errorf("set PATH: %w", err)
+	for _, variable := range append(want.Authorities, "PATH="+want.Path) {
+		name, value, _ := strings.Cut(variable, "=")
+		if err := os.Setenv(name, value); err != nil {
+			return nil, fmt.Errorf("set %s: %w", name, err)
+		}
 	}
 	return plugin.NewRunner(want.Options)
 }
