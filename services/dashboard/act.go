@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
@@ -122,7 +123,7 @@ func (d *Dashboard) order(r *http.Request, name string) (events.Order, error) {
 	o := events.Order{By: name, Kind: events.OrderKind(r.PathValue("order")), Because: events.CleanText(r.PostFormValue("because"), events.MaxBecause)}
 	switch o.Kind {
 	case events.OrderSilence:
-		length, err := time.ParseDuration(r.PostFormValue("for"))
+		length, err := confdir.ParseDuration(r.PostFormValue("for"))
 		if err != nil {
 			return o, errors.New("for how long? Write a duration such as 1h")
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 const addPath = "/add"
@@ -73,9 +74,15 @@ func (d *Dashboard) addChecks(w http.ResponseWriter, r *http.Request, name strin
 		d.fail(w, r, http.StatusBadRequest, "Nothing was added: write only the name of the host, such as www.example.com, not the address of a page.")
 		return
 	}
+	var nodes []events.Presence
+	d.watch.withBoard(r.Context(), func(b *board.Board) { nodes = b.Present(now()) })
 	for _, test := range tests {
 		if !slices.ContainsFunc(d.o.Tests, func(t Test) bool { return t.Name == test }) {
 			d.fail(w, r, http.StatusBadRequest, "Nothing was added: "+events.Excerpt(test)+" can't be added on the page.")
+			return
+		}
+		if err := confdir.NoPlugin(nodes, test); err != nil && len(nodes) > 0 {
+			d.fail(w, r, http.StatusBadRequest, "Nothing was added: "+err.Error()+". Install or repair the plugin first.")
 			return
 		}
 	}

@@ -1,7 +1,10 @@
 package dashboard
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"io"
 	"net"
 	"net/http"
 	"net/netip"
@@ -26,13 +29,18 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 // guard refuses requests that no reader's browser would send, and sets the security headers of each response.
 func (d *Dashboard) guard(next http.Handler) http.Handler {
 	own := d.ownForms(next)
-	// Strangers have a limit of their own, so they can't lock out people who have logged in.
-	inside, outside := make(chan struct{}, mostRequests), make(chan struct{}, mostRequests)
+	// Strangers have a limit of their own, so they can't lock out people who have logged in, or who answer a notification.
+	inside, outside, answers := make(chan struct{}, mostRequests), make(chan struct{}, mostRequests), make(chan struct{}, mostRequests)
 	limited := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !receiveBody(w, r) {
+			return
+		}
 		busy := inside
 		asked := path.Clean("/" + r.URL.Path)
-		if slices.Contains([]string{"/login", "/status", "/api/status"}, asked) || isAnswer(r) {
+		if slices.Contains([]string{"/login", "/status", "/api/status"}, asked) {
 			busy = outside
+		} else if isAnswer(r) {
+			busy = answers
 		}
 		if asked != livePath { // streams have their own limit
 			select {
@@ -44,7 +52,6 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 				return
 			}
 		}
-		r.Body = http.MaxBytesReader(w, r.Body, mostBody)
 		own.ServeHTTP(w, r)
 	})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -78,6 +85,19 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 			limited.ServeHTTP(w, r)
 		}
 	})
+}
+
+// receiveBody reads a request's body into memory, or refuses the request and returns false. A request counts towards the limits only
+// afterwards: waiting for a slow sender is no work.
+func receiveBody(w http.ResponseWriter, r *http.Request) bool {
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostBody))
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
+		http.Error(w, "that form is too large", http.StatusRequestEntityTooLarge)
+	} else if err != nil {
+		http.Error(w, "only a part of the form has arrived: send it again", http.StatusBadRequest)
+	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	return err == nil
 }
 
 // ownForms refuses forms that were not sent from our own pages. It compares the page's origin, because browsers send no more than that

@@ -15,7 +15,11 @@ func (m *incident) configured() Gate {
 	d := m.Definition
 	switch {
 	case d != nil:
-		why := fmt.Sprintf("by hosts.d/%s on %s, changed %s", d.Check, d.From, m.clock(d.Edited))
+		folder := "hosts.d/" + d.Host
+		if d.Group != "" {
+			folder = "groups.d/" + d.Group
+		}
+		why := fmt.Sprintf("by %s/%s on %s, changed %s", folder, d.Test, d.From, m.clock(d.Edited))
 		if m.happened() && d.Edited.After(m.began) {
 			why += ", after this; it may have been different before"
 		}

@@ -473,3 +473,12 @@ func TestDownJustBeforeAnOutage(t *testing.T) {
 		t.Errorf("%s", a.Answer)
 	}
 }
+
+func TestNamesTheFileOfAGroup(t *testing.T) {
+	t.Parallel()
+	e := calm()
+	e.Definition.Group = "web"
+	if got := why.Explain(e).Gates[0].Why; !strings.HasPrefix(got, "by groups.d/web/"+www.Test+" on fra") {
+		t.Error(got)
+	}
+}
