@@ -2,15 +2,16 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -20,7 +21,7 @@ import (
 )
 
 type addCmd struct {
-	Host     string   `arg:"" help:"The host, such as www.example.com."`
+	Host     string   `arg:"" help:"The host, such as www.example.com, or with a port: www.example.com:8443."`
 	Tests    []string `arg:"" optional:"" name:"test" help:"What to check, such as https or ping: the name of a plugin without check_."`
 	Interval string   `placeholder:"TIME" help:"How often every node runs them, such as 5m (default: DMONITOR_INTERVAL)."`
 	Note     string   `placeholder:"TEXT" help:"What to do if they are down, shown in each notification."`
@@ -49,9 +50,9 @@ func (c addCmd) Run(a *app) error {
 	if err := c.usage(); err != nil {
 		return err
 	}
-	runs := map[string]string{}
+	runs, nodes := map[string]string{}, a.nodesUp(&e)
 	for _, test := range c.Tests {
-		if runs[test], err = whatRuns(&e, c.Host, test); err != nil {
+		if runs[test], err = whatRuns(&e, nodes, c.Host, test); err != nil {
 			return err
 		}
 	}
@@ -111,34 +112,56 @@ func inQuotes(s string) string {
 	return strings.TrimSpace(b.String())
 }
 
-// whatRuns says which plugin runs a test. It returns an error if the test's name seems misspelt, or if the plugin doesn't work without
-// arguments.
-func whatRuns(e *proc.Env, host, test string) (string, error) {
+// nodesUp returns the nodes that are up; none if the bus can't be reached.
+func (a *app) nodesUp(e *proc.Env) []events.Presence {
+	if e.BusURL == "" && !runsHere(e) { // A connection to the bus would be tried for longer.
+		return nil
+	}
+	b, _, err := a.connect()
+	if err != nil {
+		return nil
+	}
+	defer closeBus(b)
+	ctx, cancel := context.WithTimeout(a.ctx, connectTimeout)
+	defer cancel()
+	k, _ := learn(ctx, b, events.StatesRequest{}) // After an error, this node's files decide.
+	return k.nodes
+}
+
+// whatRuns says which plugin runs a test. It returns an error if no node can run the plugin, or if it doesn't work without arguments.
+func whatRuns(e *proc.Env, nodes []events.Presence, host, test string) (string, error) {
+	if events.ValidateTest(test) != nil { // Add explains that.
+		return "", nil
+	}
 	finder := plugin.Finder{Dirs: pluginOptions(e).Dirs}
-	known := finder.Plugins()
-	file, err := finder.Find(test)
-	for _, p := range plugins.All() {
-		known = append(known, p.Name)
-		if p.Name != test || err == nil && filepath.Dir(file) == filepath.Join(e.Config, "plugins") { // the user's own plugin wins
-			continue
+	file, notHere := finder.Find(test)
+	nowhere, own := confdir.NoPlugin(nodes, test), filepath.Join(e.Config, confdir.HostsDir, host, test)
+	withheld := slices.ContainsFunc(nodes, func(n events.Presence) bool {
+		return slices.ContainsFunc(n.Withheld, func(w events.Withheld) bool { return w.Plugin == test })
+	})
+	all := plugins.All()
+	included := slices.IndexFunc(all, func(p plugins.About) bool { return p.Name == test })
+	switch {
+	case nowhere != nil && (withheld || notHere != nil && included < 0): // A new file counts before its node has announced it.
+		known := finder.Plugins()
+		for _, p := range all {
+			known = append(known, p.Name)
 		}
-		if !p.HostOnly {
+		hint := fmt.Sprintf("put a plugin that works into %s; if a node that isn't up has it, create the file yourself: %s", filepath.Join(e.Config, "plugins"), own)
+		if meant := confdir.Nearest(test, slices.Sorted(slices.Values(known))); meant != "" && meant != test {
+			hint = "did you mean " + meant + "? If not, " + hint
+		}
+		return "", hintError{fmt.Errorf("nothing was created: %w", nowhere), hint}
+	case isIncluded(e, test):
+		if _, _, noPort := net.SplitHostPort(host); noPort != nil && !all[included].HostOnly {
 			return "", hintError{
-				fmt.Errorf("nothing was created: %s%s needs arguments: %s", plugin.Prefix, test, p.Arguments),
-				fmt.Sprintf("write them into the file %s, for example: args: [-p, 5432]", filepath.Join(e.Config, confdir.HostsDir, host, test)),
+				fmt.Errorf("nothing was created: %s%s needs arguments: %s", plugin.Prefix, test, all[included].Arguments),
+				fmt.Sprintf("write the host with its port, for example: dmonitor add %s:5432 %s", host, test),
 			}
 		}
-		return fmt.Sprintf("%s%s %s", plugin.Prefix, test, p.Does), nil
-	}
-	if err == nil {
+		return fmt.Sprintf("%s%s %s", plugin.Prefix, test, all[included].Does), nil
+	case notHere == nil:
 		return "runs " + file, nil
-	}
-	slices.Sort(known)
-	if meant := confdir.Nearest(test, known); meant != "" {
-		return "", hintError{
-			fmt.Errorf("nothing was created: there is no plugin %s%s on this node", plugin.Prefix, events.Excerpt(test)),
-			fmt.Sprintf("did you mean %s? If another node has the plugin, create the file yourself: %s", meant, filepath.Join(e.Config, confdir.HostsDir, host, test)),
-		}
 	}
 	return fmt.Sprintf("there is no plugin %s%s on this node; only nodes that have it run the check", plugin.Prefix, test), nil
 }
@@ -160,7 +183,7 @@ func (a *app) afterAdding(e *proc.Env, interval string, done confdir.Addition) {
 	if len(done.Created) == 0 {
 		return
 	}
-	within, err := time.ParseDuration(interval)
+	within, err := confdir.ParseDuration(interval)
 	if err != nil {
 		within = e.Interval
 	}

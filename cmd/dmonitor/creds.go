@@ -5,12 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -134,17 +132,9 @@ func goodUntil(c key.Credential) string {
 // longest is the longest time for which credentials can be valid. A longer one is certainly a typo.
 const longest = 100 * 365 * 24 * time.Hour
 
-// parseSpan parses a period of validity: a number of days, which time.ParseDuration doesn't support, or that function's format.
+// parseSpan parses a period of validity.
 func parseSpan(s string) (time.Duration, error) {
-	d, err := time.ParseDuration(s)
-	if days, ok := strings.CutSuffix(s, "d"); ok {
-		var n float64
-		n, err = strconv.ParseFloat(days, 64)
-		if err == nil && (math.IsNaN(n) || math.Abs(n) > longest.Hours()/24) {
-			n = -1
-		}
-		d = time.Duration(n * 24 * float64(time.Hour))
-	}
+	d, err := confdir.ParseDuration(s)
 	if err != nil {
 		return 0, fmt.Errorf("%q is not a duration such as 30m, 36h or 90d", s)
 	}

@@ -76,12 +76,15 @@ func earlierRevocation(e proc.Env, r events.Revocation) (events.Revocation, bool
 }
 
 func writeRevocation(file string, r events.Revocation) error {
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		return err
-	}
 	text := "before: " + r.Before.Format(time.RFC3339) + "\n"
 	if r.Because != "" {
 		text += "because: " + strconv.Quote(r.Because) + "\n"
+	}
+	if err := confdir.CheckRevocation(r, []byte(text)).Err(); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return err
 	}
 	return folder.ReplaceSetting(file, []byte(text), 0o644)
 }

@@ -182,22 +182,23 @@ func TestParseSpan(t *testing.T) {
 	t.Parallel()
 	for s, want := range map[string]time.Duration{
 		"90d": 90 * 24 * time.Hour, "2160h": 90 * 24 * time.Hour, "1.5d": 36 * time.Hour, "1m": time.Minute, "36500d": longest,
-		"1h30m": 90 * time.Minute,
+		"1h30m": 90 * time.Minute, "1d12h": 36 * time.Hour,
 	} {
 		if got, err := parseSpan(s); err != nil || got != want {
 			t.Errorf("%s: %v, %v, want %v", s, got, err, want)
 		}
 	}
 	for s, want := range map[string]string{
-		"90":     `"90" is not a duration such as 30m, 36h or 90d`,
-		"d":      `"d" is not a duration such as 30m, 36h or 90d`,
-		"1d12h":  `"1d12h" is not a duration such as 30m, 36h or 90d`,
-		"-1d":    `"-1d": write at least a minute and at most a hundred years`,
-		"0d":     `"0d": write at least a minute and at most a hundred years`,
-		"59s":    `"59s": write at least a minute and at most a hundred years`,
-		"1e300d": `"1e300d": write at least a minute and at most a hundred years`,
-		"NaNd":   `"NaNd": write at least a minute and at most a hundred years`,
-		"36501d": `"36501d": write at least a minute and at most a hundred years`,
+		"90":      `"90" is not a duration such as 30m, 36h or 90d`,
+		"d":       `"d" is not a duration such as 30m, 36h or 90d`,
+		"1d12":    `"1d12" is not a duration such as 30m, 36h or 90d`,
+		"213504d": `"213504d" is not a duration such as 30m, 36h or 90d`,
+		"-1d":     `"-1d": write at least a minute and at most a hundred years`,
+		"0d":      `"0d": write at least a minute and at most a hundred years`,
+		"59s":     `"59s": write at least a minute and at most a hundred years`,
+		"1e300d":  `"1e300d" is not a duration such as 30m, 36h or 90d`,
+		"NaNd":    `"NaNd" is not a duration such as 30m, 36h or 90d`,
+		"36501d":  `"36501d": write at least a minute and at most a hundred years`,
 	} {
 		if got, err := parseSpan(s); err == nil || err.Error() != want {
 			t.Errorf("%s: %v, %v\nwant %s", s, got, err, want)

@@ -16,11 +16,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/alecthomas/kong"
 
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/plugins/frames"
@@ -107,6 +110,7 @@ func (a *app) main(args []string) int {
 	left := -1 // because kong tries to exit by itself after --help
 	parser, err := kong.New(&c, kong.Name("dmonitor"), kong.Description(description), kong.Writers(a.stdout, a.stderr),
 		kong.Exit(func(code int) { left = code }), kong.UsageOnError(), kong.Bind(a),
+		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(durationFlag)),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true}))
 	if err != nil {
 		return proc.Fail(a.stderr, "dmonitor", err)
@@ -120,6 +124,20 @@ func (a *app) main(args []string) int {
 		return proc.ExitUsage
 	}
 	return a.exitCode(k.Run(a))
+}
+
+// durationFlag reads the value of a flag that is a duration.
+func durationFlag(ctx *kong.DecodeContext, target reflect.Value) error {
+	var text string
+	if err := ctx.Scan.PopValueInto("duration", &text); err != nil {
+		return err
+	}
+	d, err := confdir.ParseDuration(text)
+	if err != nil {
+		return fmt.Errorf("%q is not a duration such as 30m, 36h or 7d", text)
+	}
+	target.SetInt(int64(d))
+	return nil
 }
 
 // customary supports arguments that people know from other programs: "help", "help status" and "--version". Without arguments, it selects

@@ -17,7 +17,7 @@ import (
 type outagesCmd struct {
 	Pattern string        `arg:"" optional:"" help:"Only these checks: HOST/TEST or HOST, both perhaps with the wildcards * and ?, or a group: @web."`
 	Follow  bool          `short:"f" help:"Then print new events as they happen."`
-	Since   time.Duration `default:"168h" help:"Period to list (default: ${default}, a week)."`
+	Since   time.Duration `default:"7d" help:"Period to list (default: ${default})."`
 	JSON    bool          `name:"json" help:"Print events as JSON, one per line."`
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 // pastedTime is a time with spaces, as mails and commands print it: 2026-12-17 03:00:12 UTC.
-var pastedTime = regexp.MustCompile(`^\d{4}-\d\d-\d\d( \d\d:\d\d(:\d\d)?( ([A-Z]{3,5}|[+-]\d{2,4}))?)?$`)
+var pastedTime = regexp.MustCompile(`^\d{4}-\d\d-\d\d( \d\d:\d\d(:\d\d)?( (Z|[A-Z]{3,5}|[+-]\d{2,4}))?)?$`)
 
 // pastedTimes joins the words of a time after a flag, because nobody thinks of quotes when pasting it from a mail:
 // --at 2026-12-17 03:00:12 UTC. The arguments of plugins, and words to complete, stay as they are.

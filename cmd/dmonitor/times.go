@@ -40,6 +40,9 @@ func parseAhead(s string, now time.Time) (time.Time, error) {
 }
 
 func readMoment(s string, now time.Time, ahead bool) (time.Time, error) {
+	if rest, ok := strings.CutSuffix(s, " Z"); ok {
+		s = rest + " UTC"
+	}
 	if i := strings.LastIndexByte(s, ' '); i > 0 && (s[i+1:] == "UTC" || strings.Contains(s[i+1:], "/")) {
 		loc, err := events.Location(s[i+1:])
 		if err != nil {
@@ -102,10 +105,7 @@ func readSpan(s string, now time.Time, ahead bool) (time.Time, error) {
 	if ahead && !ago {
 		text = strings.TrimPrefix(text, "in ")
 	}
-	span, err := time.ParseDuration(text)
-	if err != nil {
-		span, err = parseSpan(text) // which supports days
-	}
+	span, err := confdir.ParseDuration(text)
 	switch {
 	case (err != nil || span < 0) && ahead:
 		return time.Time{}, fmt.Errorf("%q is not a time: write for example \"sat 03:00\", \"2026-12-24 18:00\", \"tomorrow 09:00\", or 2h for in two hours", s)

@@ -156,8 +156,11 @@ func summarise(s confdir.Snapshot, problems confdir.Problems) validation {
 	}
 }
 
-// notesOnHosts lists what is valid in _host and _maintenance but may be a mistake: parents without a check in this folder, and windows in
-// the past.
+// rareZones are abbreviations of time zones that a maintenance window accepts as the first word of its reason.
+var rareZones = strings.Fields("UT ET CT MT PT AST ADT NST NDT BRT ART CLT COT PET WAT CAT EAT IDT TRT GST PKT NPT ICT WIB MYT PHT ACDT")
+
+// notesOnHosts lists what is valid in _host and _maintenance but may be a mistake: parents without a check in this folder, windows in the
+// past, and reasons that look like a time zone.
 func notesOnHosts(s confdir.Snapshot, now time.Time) (notes []string) {
 	watched := map[string]bool{}
 	for _, d := range s.Checks {
@@ -183,6 +186,10 @@ func notesOnHosts(s confdir.Snapshot, now time.Time) (notes []string) {
 		for _, w := range h.Windows {
 			if len(w.Days) == 0 && w.Until.Before(now) {
 				over++
+			}
+			if word, _, _ := strings.Cut(w.Because, " "); slices.Contains(rareZones, strings.Trim(word, "()[],;:.")) {
+				notes = append(notes, fmt.Sprintf("%s: %q counts as the reason, not as a time zone; replace it with a name such as Europe/Berlin, or begin the reason with another word",
+					planned, word))
 			}
 		}
 		if over > 0 {

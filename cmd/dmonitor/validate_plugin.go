@@ -59,7 +59,7 @@ func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
 	for _, name := range plugins.Names() { // They are in this program, whether they are installed or not.
 		known = append(known, strings.TrimPrefix(name, plugin.Prefix))
 	}
-	notes = append(notes, deadLinks(s, e)...)
+	notes = slices.Concat(notes, deadLinks(s, e), refusedArguments(s, e))
 	for _, d := range s.Checks {
 		if slices.Contains(known, d.Plugin) {
 			continue
@@ -75,6 +75,37 @@ func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
 			note += "; only nodes that have it run the check"
 		}
 		notes, known = append(notes, note), append(known, d.Plugin)
+	}
+	return notes
+}
+
+// isIncluded reports whether an included plugin runs under this name, and not one of the user's own.
+func isIncluded(e *proc.Env, name string) bool {
+	own := plugin.Finder{Dirs: append([]string{filepath.Join(e.Config, "plugins")}, e.Plugins...)}
+	if file, err := own.Find(name); err == nil {
+		if to, _ := filepath.EvalSymlinks(file); !strings.HasPrefix(filepath.Base(to), "dmonitor") {
+			return false
+		}
+	}
+	return slices.Contains(plugins.Names(), plugin.Prefix+name)
+}
+
+// refusedArguments lists the files whose arguments an included plugin refuses. Their checks never have a result.
+func refusedArguments(s confdir.Snapshot, e *proc.Env) (notes []string) {
+	catalog, seen := s.Catalog(e.Node), map[string]bool{}
+	for _, d := range catalog.Sorted() {
+		file := confdir.FileOf(d)
+		if seen[file] { // All hosts of a group have one file.
+			continue
+		}
+		seen[file] = true
+		if err := plugins.Validate(d.Plugin, d.Host, d.Args); err != nil && isIncluded(e, d.Plugin) {
+			lineOf, _ := confdir.Lines(os.DirFS(e.Config), file, d.Edited)
+			notes = append(notes, confdir.Problem{
+				File: file, Line: lineOf["args"], Message: fmt.Sprintf("%s%s refuses its arguments: %v", plugin.Prefix, d.Plugin, err),
+				Remedy: "the check has no result until you correct args; man dmonitor-plugins lists the options",
+			}.String())
+		}
 	}
 	return notes
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -174,13 +175,16 @@ func (d *draft) finish() Result {
 func (d *draft) nameHosts() {
 	taken := map[string]bool{}
 	for _, h := range d.hosts { // Names that are valid already stay as they are.
-		if h.name != "" && h.name == hostName(h.name) {
+		if h.name != "" && h.name == hostName(h.name) && !confdir.Ignored(h.name) {
 			h.id = unique(taken, events.MaxHostLen, h.name)
 		}
 	}
 	for _, h := range d.hosts {
 		if h.id == "" {
-			h.id = unique(taken, events.MaxHostLen, hostName(h.name), cmp.Or(hostName(h.address), "host"))
+			if confdir.Ignored(hostName(h.name)) {
+				h.address = cmp.Or(h.address, h.name)
+			}
+			h.id = unique(taken, events.MaxHostLen, folderName(h.name), cmp.Or(folderName(h.address), "host"))
 		}
 	}
 }

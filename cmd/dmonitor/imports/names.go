@@ -68,6 +68,14 @@ func hostName(s string) string {
 	return name
 }
 
+// folderName is hostName for the name of a folder, which must not be one that dmonitor ignores.
+func folderName(s string) string {
+	if s = hostName(s); confdir.Ignored(s) {
+		return strings.ReplaceAll(s, ".", "-")
+	}
+	return s
+}
+
 // unique returns the first of the names that isn't taken, and takes it. If all are, it numbers the last one. Case doesn't count.
 func unique(taken map[string]bool, most int, names ...string) string {
 	for _, n := range names {

@@ -5,7 +5,8 @@ import (
 	"io/fs"
 	"path"
 	"strings"
-	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
 // prometheus is prometheus.yml with the files beside it.
@@ -129,7 +130,7 @@ func (p *prometheus) targets(job, groups *tree, file string) {
 			module := cmp.Or(strings.Join(job.get("params", "module").texts(), ","), group.get("labels", "__param_module").text, group.get("labels", "module").text)
 			c := &check{where: p.at(target.line), name: shownURL(target.text)}
 			for _, t := range []*tree{job, p.global} {
-				if d, err := time.ParseDuration(t.get("scrape_interval").text); err == nil && c.interval == 0 {
+				if d, err := confdir.ParseDuration(t.get("scrape_interval").text); err == nil && c.interval == 0 {
 					c.interval = d
 				}
 			}
