@@ -18,7 +18,7 @@ func TestHostWithPort(t *testing.T) {
 	host, port, _ := net.SplitHostPort(at)
 	for line, want := range map[string]int{"http " + at: 0, "tcp " + at: 0, "tcp " + host + ":1 -p " + port: 0, "http " + host + ":0": 3, "http " + host + ":x": 3} {
 		words := strings.Fields(line)
-		if o := run(t.Context(), words[0], append(words[1:], "-t", "60"), func(string) string { return "" }, fakeNames{host}); int(o.exit) != want {
+		if o := run(t.Context(), words[0], append(words[1:], "-t", "60"), func(string) string { return "" }, fakeNames{host}); o.exit != want {
 			t.Errorf("%s: %+v, want exit code %d", line, o, want)
 		}
 	}

@@ -130,7 +130,7 @@ func (a *app) nodesUp(e *proc.Env) []events.Presence {
 
 // whatRuns says which plugin runs a test. It returns an error if no node can run the plugin, or if it doesn't work without arguments.
 func whatRuns(e *proc.Env, nodes []events.Presence, host, test string) (string, error) {
-	if events.ValidateTest(test) != nil { // Add explains that.
+	if valid := events.ValidateTest(test) == nil; !valid { // Add explains that.
 		return "", nil
 	}
 	finder := plugin.Finder{Dirs: pluginOptions(e).Dirs}

@@ -18,7 +18,7 @@ func TestAddRefusesWhatNeverRuns(t *testing.T) {
 		"a:b:c": "neither a name nor an address", "broken": "hosts.d/broken/_host:1",
 	} {
 		dir := t.TempDir()
-		write(t, filepath.Join(dir, "hosts.d/broken/_host"), "adress: 192.0.2.1\n")
+		write(t, filepath.Join(dir, "hosts.d/broken/_host"), "adr: 192.0.2.1\n")
 		done, problems, err := Add(dir, host, []string{"http"}, nil)
 		if err != nil || len(done.Created) > 0 || !strings.Contains(fmt.Sprint(problems), want) {
 			t.Errorf("%s: created %v, %v, %v; want %q", host, done.Created, problems, err, want)
