@@ -67,7 +67,8 @@ func TestExitCodes(t *testing.T) {
 
 // TestInput: a program gets the notification as JSON, and only the promised variables.
 func TestInput(t *testing.T) {
-	t.Parallel()
+	t.Setenv("SSL_CERT_FILE", "/etc/ours.pem")
+	t.Setenv("SSL_CERT_DIR", "")
 	p, path := put(t, "#!/bin/sh\ncat >\"$0.json\"\n/usr/bin/env >\"$0.env\"\n", 0o755)
 	if _, f := p.Send(t.Context(), path, secret, notification); f != nil {
 		t.Fatal(f)
@@ -89,6 +90,7 @@ func TestInput(t *testing.T) {
 		if want := map[string]string{
 			"DMONITOR_HOST": "www.example.com", "DMONITOR_TEST": "ssh", "DMONITOR_STATE": "DOWN", "DMONITOR_RECIPIENT": "pager/ops", "DMONITOR_URL": secret.URL,
 			"DMONITOR_SETTING_API_KEY": "0123456789", "DMONITOR_SETTING_PRIORITY": "5", "LANG": "C.UTF-8", "PATH": os.Getenv("PATH"),
+			"SSL_CERT_FILE": "/etc/ours.pem",
 		}[name]; want != "" {
 			names = append(names, name)
 			if value != want {
@@ -98,7 +100,7 @@ func TestInput(t *testing.T) {
 			t.Errorf("there is %q", line)
 		}
 	}
-	if len(names) != 9 {
+	if len(names) != 10 {
 		t.Errorf("only %q", names)
 	}
 }
