@@ -1048,6 +1048,16 @@ components:
         unmonitored_ms: {$ref: '#/components/schemas/Millis', description: 'No result counted, although the check existed.'}
         outages: {type: integer, minimum: 0}
         longest: {type: array, maxItems: 20, items: {$ref: '#/components/schemas/MonthOutage'}, description: 'The longest outages, the oldest first.'}
+        downtimes: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Downtime'}, description: 'The intervals that down_ms and silenced_ms are the sums of. Older versions stored none.'}
+    Downtime:
+      type: object
+      description: An interval in which an outage was open. If there are too many, neighbours are joined, and the times add up to less than the interval.
+      required: [from, until]
+      properties:
+        from: {type: string, format: date-time}
+        until: {type: string, format: date-time}
+        down_ms: {$ref: '#/components/schemas/Millis'}
+        silenced_ms: {$ref: '#/components/schemas/Millis'}
     MonthOutage:
       type: object
       required: [from, until]
@@ -1078,6 +1088,8 @@ components:
         unseen_ms: {$ref: '#/components/schemas/Millis', description: 'The check was not configured, or had not run yet.'}
         nodes: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/NodeSummary'}}
         by: {type: string, maxLength: 256, description: The arbiter.}
+        first: {type: string, format: date-time, description: 'The first moment that counted, if it is later than from.'}
+        downtimes: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Downtime'}, description: 'The intervals that down_ms and silenced_ms are the sums of. Older versions stored none.'}
     NodeSummary:
       type: object
       description: One node's results of a check. The run times are those of results that count as up.

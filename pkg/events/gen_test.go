@@ -314,6 +314,10 @@ func (g gen) summaries() *events.Summaries {
 			Slots: []int{i, 7, 9}, Counts: []int{1 + g.IntN(9), 1, 2},
 		})
 	}
+	s.First = s.From.Add(g.between(0, p.Length()/2).Duration())
+	s.Downtimes = some(g, 3, func() events.Downtime {
+		return events.Downtime{From: s.From, Until: s.First, Down: s.Down, Silenced: s.Silenced}
+	})
 	return &events.Summaries{Period: p, Part: events.SummaryPart(s.Check), From: s.From, Checks: []events.Summary{s}}
 }
 
@@ -330,6 +334,7 @@ func (g gen) month() *events.Month {
 	for i := range g.IntN(4) {
 		t.Longest = append(t.Longest, events.MonthOutage{From: from.Add(time.Duration(i) * time.Hour), Until: from.Add(part().Duration()/2 + 4*time.Hour)})
 	}
+	t.Downtimes = some(g, 3, func() events.Downtime { return events.Downtime{From: from, Until: to, Down: part(), Silenced: part()} })
 	return &events.Month{Month: month, Part: events.MonthPart(t.Check), Checks: []events.MonthTotal{t}, By: g.text(300)}
 }
 

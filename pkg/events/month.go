@@ -60,6 +60,8 @@ type MonthTotal struct {
 	Unmonitored Millis        `json:"unmonitored_ms,omitempty"` // no result counted
 	Outages     int           `json:"outages,omitempty"`
 	Longest     []MonthOutage `json:"longest,omitempty"` // the longest outages, at most MaxMonthOutages, the oldest first
+
+	Downtimes []Downtime `json:"downtimes,omitempty"` // when it was down or silenced, the oldest first; older versions stored none
 }
 
 // MonthOutage is an outage, as far as it lay in the month.
@@ -115,7 +117,7 @@ func (t *MonthTotal) validate(from, to time.Time) error {
 			return fmt.Errorf("outage from %v until %v: want two moments in the month, the earlier first", o.From, o.Until)
 		}
 	}
-	return nil
+	return validateDowntimes(t.Downtimes, from, to)
 }
 
 func (m *Month) tidy() {
@@ -125,7 +127,7 @@ func (m *Month) tidy() {
 		for _, d := range []*Millis{&t.Up, &t.Down, &t.Silenced, &t.Blind, &t.Unmonitored} {
 			*d = d.round()
 		}
-		t.Longest = omitEmpty(slices.Clone(t.Longest))
+		t.Longest, t.Downtimes = omitEmpty(slices.Clone(t.Longest)), tidyDowntimes(t.Downtimes)
 		for j := range t.Longest {
 			t.Longest[j] = MonthOutage{From: stamp(t.Longest[j].From), Until: stamp(t.Longest[j].Until)}
 		}

@@ -105,6 +105,9 @@ type Summary struct {
 	Unseen   Millis        `json:"unseen_ms,omitempty"`   // the check was not configured, or had no result yet
 	Nodes    []NodeSummary `json:"nodes"`                 // sorted by node
 	By       string        `json:"by"`                    // the arbiter
+
+	First     time.Time  `json:"first,omitzero"`      // the first moment that counted, if it is later than From
+	Downtimes []Downtime `json:"downtimes,omitempty"` // when it was down or silenced, the oldest first; see AllDowntimes
 }
 
 // Available returns the availability in percent, or false if both times are 0. It is rounded down, so only a check that was never down
@@ -155,7 +158,11 @@ func (s *Summary) Validate() error {
 			return fmt.Errorf("nodes: %s after %s: want each once, sorted", s.Nodes[i].Node, s.Nodes[i-1].Node)
 		}
 	}
-	return cmp.Or(validateTime("from", s.From), validateText("by", s.By, maxShortText))
+	until := s.From.Add(s.Period.Length())
+	if !s.First.IsZero() && (s.First.Before(s.From) || s.First.After(until)) {
+		return fmt.Errorf("first %v: want a moment in the %s", s.First, s.Period)
+	}
+	return cmp.Or(validateDowntimes(s.Downtimes, s.From, until), validateTime("from", s.From), validateText("by", s.By, maxShortText))
 }
 
 func (n *NodeSummary) validate() error {
@@ -184,6 +191,7 @@ func (s *Summary) tidy() {
 	for _, d := range []*Millis{&s.Up, &s.Down, &s.Silenced, &s.Blind, &s.Unseen} {
 		*d = d.round()
 	}
+	s.First, s.Downtimes = stamp(s.First), tidyDowntimes(s.Downtimes)
 	s.Nodes = neverNull(slices.Clone(s.Nodes))
 	slices.SortFunc(s.Nodes, func(a, b NodeSummary) int { return strings.Compare(a.Node, b.Node) })
 	for i := range s.Nodes {

@@ -105,8 +105,7 @@ func (a *Arbiter) wantReread() {
 func (a *Arbiter) followCatalog(ctx context.Context, gap round.Slept) {
 	first := true
 	err := a.bus.FollowCatalog(ctx, func(c events.Catalog) {
-		a.statistics.planned.hosts.Store(&c.Hosts)
-		a.statistics.planned.groups.Store(&c.Groups)
+		a.statistics.planned.configure(&c)
 		a.catalog.Store(&c)
 		a.put(ctx, round.CatalogChanged{Checks: c.Definitions()})
 		if first {

@@ -24,6 +24,17 @@ type planned struct {
 	hosts  atomic.Pointer[map[string]events.HostFile] // with their maintenance windows
 	groups atomic.Pointer[events.Groups]
 	now    atomic.Pointer[plan]
+	edited chan struct{} // hosts or groups have changed
+}
+
+// configure has the plan made again with a new configuration.
+func (p *planned) configure(c *events.Catalog) {
+	p.hosts.Store(&c.Hosts)
+	p.groups.Store(&c.Groups)
+	select {
+	case p.edited <- struct{}{}:
+	default: // An update is due already.
+	}
 }
 
 // plan has the silences and maintenance windows that are in force now, or soon.
@@ -55,7 +66,7 @@ func planFor(silences []events.Silence, hosts map[string]events.HostFile, now ti
 	return p
 }
 
-// followPlanned updates the plan every half minute and after each new silence, until ctx ends.
+// followPlanned updates the plan every half minute and after each new silence or edit, until ctx ends.
 func (s *statistics) followPlanned(ctx context.Context) {
 	changed := make(chan struct{}, 1)
 	notify := func() {
@@ -92,6 +103,7 @@ func (s *statistics) followPlanned(ctx context.Context) {
 		next := time.NewTimer(now.Truncate(planEvery).Add(planEvery).Sub(now))
 		select {
 		case <-next.C:
+		case <-s.planned.edited:
 		case <-changed:
 			read = time.Time{}
 			pause(ctx, time.Second) // The silence may not be stored yet.

@@ -40,6 +40,7 @@ type statistics struct {
 	store   hourStore
 	saves   chan *summary.Book // for the store
 	loaded  bool               // the hours from before the start have been read
+	found   []time.Time        // those hours
 }
 
 const (
@@ -53,6 +54,7 @@ func newStatistics(o Options) *statistics {
 	return &statistics{
 		bus: o.Bus, node: o.Node, log: o.Log, now: time.Now, delay: writeDelay, again: time.Minute,
 		book: summary.NewHour(time.Now()), store: hourStore{data: o.Data}, saves: make(chan *summary.Book, maxSaves),
+		planned: planned{edited: make(chan struct{}, 1)},
 	}
 }
 

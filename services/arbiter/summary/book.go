@@ -47,6 +47,9 @@ type page struct {
 	hours uint32            // one bit for each hour that was added
 	nodes []tally           // in the order of their first results
 
+	downtimes *[]events.Downtime // nil for most checks, to save memory
+	first     uint32             // one more than the milliseconds before the first moment that counted; 0: there is none
+
 	standing Standing // as what the time counts since the last call of count
 	pass     uint32   // that call; another one if the check isn't configured any more
 	waited   uint32   // milliseconds of Book.waited that are counted already
@@ -54,7 +57,7 @@ type page struct {
 
 // NewHour begins the book of the hour that contains a moment. The time before that moment counts as not seen.
 func NewHour(at time.Time) *Book {
-	at = at.Round(0).UTC() // The hour by the wall clock counts.
+	at = at.UTC().Truncate(time.Millisecond) // The hour by the wall clock counts.
 	return &Book{period: events.Hour, from: at.Truncate(time.Hour), at: at, checks: map[events.Check]*page{}}
 }
 
@@ -95,6 +98,7 @@ func (b *Book) Begin(c events.Check) bool {
 	}
 	b.settle(p)
 	p.standing = Up
+	b.counts(p, b.at.Add(b.waited))
 	return true
 }
 
@@ -103,6 +107,7 @@ func (b *Book) settle(p *page) {
 	if p.pass == b.passes {
 		d := uint32(b.waited / time.Millisecond)
 		p.times[p.standing] += d - p.waited
+		p.addDowntime(b.unsettled(p))
 		p.waited = d
 	}
 }
@@ -129,7 +134,7 @@ func (b *Book) Pass(now time.Time, checks iter.Seq2[events.Check, Standing]) *Bo
 	case b.from.Sub(now) > time.Hour: // The clock was set back, by more than is worth waiting for.
 		next = NewHour(now)
 	case now.Sub(b.at) > MaxPause && now.Before(b.Until()):
-		b.at = now
+		b.at = now.Truncate(time.Millisecond)
 	case now.Sub(b.at) > MaxPause:
 		next = NewHour(now)
 	case !now.Before(b.Until()):
@@ -142,12 +147,17 @@ func (b *Book) Pass(now time.Time, checks iter.Seq2[events.Check, Standing]) *Bo
 
 func (b *Book) count(now time.Time, checks iter.Seq2[events.Check, Standing]) {
 	d := max(now.Sub(b.at), 0).Truncate(time.Millisecond)
+	from := b.at
 	b.at = b.at.Add(d)
 	b.passes++
 	for c, s := range checks {
 		p := b.page(c)
 		p.times[s] += uint32(d / time.Millisecond)
 		p.standing, p.pass = s, b.passes
+		p.addDowntime(downtime(s, from, d))
+		if p.first == 0 && s != Unseen && d > 0 {
+			b.counts(p, from)
+		}
 	}
 	b.seen += d
 }
@@ -191,6 +201,7 @@ func (b *Book) Add(s events.Summary) {
 	if b.period == events.Hour {
 		b.seen = max(b.seen, min(total, time.Hour))
 	}
+	b.addMoments(p, &s)
 	for i := range s.Nodes {
 		if t := p.node(s.Nodes[i].Node); t != nil {
 			t.add(&s.Nodes[i])
@@ -205,6 +216,9 @@ func (b *Book) Clone() *Book {
 	for name, p := range b.checks {
 		q := *p
 		q.nodes = slices.Clone(p.nodes)
+		if p.downtimes != nil {
+			q.downtimes = new(slices.Clone(*p.downtimes))
+		}
 		for i := range q.nodes {
 			q.nodes[i].slots = slices.Clone(q.nodes[i].slots)
 		}
@@ -267,6 +281,7 @@ func (b *Book) summary(c events.Check, p *page, by string) events.Summary {
 	}
 	// While the check was not configured, its time was not counted.
 	s.Unseen += max(events.Millis(b.Seen())-s.Up-s.Down-s.Silenced-s.Blind-s.Unseen, 0)
+	s.First, s.Downtimes = b.moments(p)
 	for i := range p.nodes {
 		n := p.nodes[i].summary()
 		if b.period == events.Day { // Nobody adds up days.

@@ -179,6 +179,7 @@ func TestHours(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			got := only(t, c.play())
 			c.want.Period, c.want.Check, c.want.From, c.want.By = events.Hour, www, ten, "fra"
+			got.First, got.Downtimes = time.Time{}, nil // See TestDowntimes.
 			if !reflect.DeepEqual(got, c.want) {
 				t.Errorf("got  %+v\nwant %+v", got, c.want)
 			}

@@ -6,6 +6,7 @@
 //   - The five times of a check add up to the part of the hour that was seen here. A pause of more than MaxPause between two
 //     calls of Pass is not seen: nobody knows what happened in it, least of all that the check was down.
 //   - A time counts as one thing only. Blind comes before down: without enough nodes nobody knows whether the check is down.
+//   - The downtimes of a check add up to its times down and silenced.
 //   - p50 and p95 are run times of nearest rank, read from slots that are 6 % wide. They are off by 3 % at most, or by half a
 //     millisecond if that is more. Min and max are exact to the microsecond. In p50 and p95, any run time above 20 min counts
 //     as 20 min.

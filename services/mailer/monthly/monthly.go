@@ -30,6 +30,7 @@ type Logs interface {
 	Outages(ctx context.Context, since time.Time, handle func(bus.Committed) error) error
 	LastOutages(ctx context.Context) (map[events.Check]bus.Committed, error)
 	Silences(ctx context.Context) ([]events.Silence, error)
+	Remarks(ctx context.Context, since time.Time, handle func(events.Remark) error) error
 }
 
 // errEnough ends reading early.
@@ -50,7 +51,23 @@ func Read(ctx context.Context, b Logs, cat events.Catalog, month string, now tim
 	if err != nil {
 		return nil, err
 	}
-	return l, r.outages(ctx)
+	if err := r.outages(ctx); err != nil {
+		return nil, err
+	}
+	return l, r.planned(ctx)
+}
+
+// planned reads what the log knows about silences and maintenance windows.
+func (r *reader) planned(ctx context.Context) error {
+	silences, err := r.Silences(ctx)
+	if err != nil {
+		return err
+	}
+	r.ledger.AddSilences(silences)
+	return r.Remarks(ctx, r.ledger.From(), func(remark events.Remark) error {
+		r.ledger.AddRemark(remark)
+		return nil
+	})
 }
 
 // ifNothing returns the error only if nothing else is known about the month.
@@ -122,11 +139,6 @@ func (r *reader) summaries(ctx context.Context, cat events.Catalog) error {
 // outages reads the events since the beginning of the month, the outages that were open before and still are, and the openings of those that
 // ended since.
 func (r *reader) outages(ctx context.Context) error {
-	silences, err := r.Silences(ctx)
-	if err != nil {
-		return err
-	}
-	r.ledger.AddSilences(silences)
 	last, err := r.LastOutages(ctx)
 	if err != nil {
 		return err

@@ -71,6 +71,8 @@ func (l *logs) LastOutages(context.Context) (map[events.Check]bus.Committed, err
 
 func (l *logs) Silences(context.Context) ([]events.Silence, error) { return nil, nil }
 
+func (l *logs) Remarks(context.Context, time.Time, func(events.Remark) error) error { return nil }
+
 // fill adds a day for each day from a moment on, on which the hosts were up.
 func (l *logs) fill(from, to time.Time, hosts ...string) {
 	for ; from.Before(to); from = from.AddDate(0, 0, 1) {
@@ -91,6 +93,11 @@ func (l *logs) add(host string, from, to int) {
 		Votes: []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Output: "no answer"}},
 	}
 	l.outages = append(l.outages, bus.Committed{Outage: o, Stored: o.Time})
+	for _, day := range l.days {
+		if s := &day.Checks[0]; s.Check == c && !s.From.Before(o.Opened) && (to == 0 || s.From.Day() < to) {
+			s.Up, s.Down = 0, s.Up
+		}
+	}
 	if to != 0 {
 		o.Event, o.Time, o.Votes = events.Closed, november.AddDate(0, 0, to-1), nil
 		l.outages = append(l.outages, bus.Committed{Outage: o, Stored: o.Time})

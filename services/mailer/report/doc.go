@@ -1,6 +1,6 @@
 // Package report computes how available the checks were in a month, from what the logs say, and writes that as text, HTML or CSV.
 //
-// A Ledger collects the log's messages about one month (ledger.go, outages.go). It makes the totals that are stored for years, and the
+// A Ledger collects the log's messages about one month (ledger.go, outages.go, shares.go). It makes the totals that are stored for years, and the
 // Report that people read. Months are those in UTC, because the daily summaries are.
 //
 // What counts as what:

@@ -10,15 +10,16 @@ import (
 
 // Ledger collects what the logs say about one month. The order matters in one case: days come before hours. What is added twice counts once.
 type Ledger struct {
-	month    string
-	from, to time.Time
-	until    time.Time // to, or now if the month isn't over
-	periods  map[period]bool
-	accounts map[events.Check]*account
-	stored   map[events.Check]events.MonthTotal // from the totals of the month, if there are some
-	outages  map[string]*outage                 // by id
-	silences []events.Silence
-	extra    []string // further notes
+	month      string
+	from, to   time.Time
+	until      time.Time // to, or now if the month isn't over
+	periods    map[period]bool
+	accounts   map[events.Check]*account
+	stored     map[events.Check]events.MonthTotal // from the totals of the month, if there are some
+	outages    map[string]*outage                 // by id
+	silences   []events.Silence
+	suppressed map[events.Check][]interval // planned times in which outages began
+	extra      []string                    // further notes
 }
 
 // period is an hour or a day of one part of the checks.
@@ -31,8 +32,10 @@ type period struct {
 // account has the times of one check.
 type account struct {
 	up, down, silenced, blind events.Millis
-	before                    bool     // it existed before the month
-	first, last               interval // the first and the last period in which it was seen
+	before                    bool              // it existed before the month
+	first, last               interval          // the first and the last period in which it was seen
+	began                     time.Time         // the first moment that counted; zero if only its period is known
+	downtimes                 []events.Downtime // of all periods
 }
 
 func (a *account) counted() events.Millis { return a.up + a.down + a.silenced + a.blind }
@@ -71,6 +74,7 @@ func NewLedger(month string, now time.Time) (*Ledger, error) {
 	return &Ledger{
 		month: month, from: from, to: to, until: earlier(to, now.UTC()), periods: map[period]bool{},
 		accounts: map[events.Check]*account{}, stored: map[events.Check]events.MonthTotal{}, outages: map[string]*outage{},
+		suppressed: map[events.Check][]interval{},
 	}, nil
 }
 
@@ -110,9 +114,12 @@ func (l *Ledger) add(s *events.Summary) {
 		return
 	}
 	a.up, a.down, a.silenced, a.blind = a.up+s.Up, a.down+s.Down, a.silenced+s.Silenced, a.blind+s.Blind
+	for _, d := range s.AllDowntimes() {
+		a.downtimes = events.AddDowntime(a.downtimes, d)
+	}
 	i := interval{from, from.Add(s.Period.Length()), counted}
 	if a.first.from.IsZero() || from.Before(a.first.from) {
-		a.first = i
+		a.first, a.began = i, s.First
 	}
 	if from.After(a.last.from) {
 		a.last = i
@@ -178,21 +185,21 @@ func (l *Ledger) Totals(cat events.Catalog, by string) []events.Month {
 	for i := range parts {
 		parts[i] = events.Month{Month: l.month, Part: i, By: by}
 	}
-	listed := l.outagesByCheck(cat)
+	listed := l.outagesByCheck()
 	for _, c := range l.Checks() {
 		part := &parts[events.MonthPart(c)]
 		t := l.total(c, cat, len(listed[c]))
-		t.Longest = l.longest(listed[c])
+		t.Longest, t.Downtimes = l.longest(listed[c]), l.downtimes(c)
 		part.Checks = append(part.Checks, t)
 	}
 	return parts
 }
 
-// total returns the figures of a check. The target is that of today, or the stored one if the check has none any more.
+// total returns the figures of a check. A stored month keeps its target; if it had none, today's counts.
 func (l *Ledger) total(c events.Check, cat events.Catalog, outages int) events.MonthTotal {
 	definition, configured := cat.Checks[c]
 	if t, ok := l.stored[c]; ok {
-		if definition.Target > 0 {
+		if t.Target == 0 {
 			t.Target = definition.Target
 		}
 		return t
@@ -208,9 +215,12 @@ func (l *Ledger) total(c events.Check, cat events.Catalog, outages int) events.M
 // period, and one that was removed ended in its last.
 func (l *Ledger) unmonitored(a *account, configured bool) events.Millis {
 	from, to, known := a.first.from, earlier(a.last.to, l.until), events.Millis(0)
-	if a.before {
+	switch {
+	case a.before:
 		from = l.from
-	} else {
+	case !a.began.IsZero() && (configured || a.first.from != a.last.from):
+		from = a.began
+	default:
 		known = a.first.missing(l.until)
 	}
 	switch {

@@ -15,15 +15,16 @@ const maxEvidence = 500
 // Outage is one outage of a month, with its evidence.
 type Outage struct {
 	events.Check
-	Opened   time.Time     `json:"opened"`
-	Ended    time.Time     `json:"ended,omitzero"` // zero if it isn't over
-	Removed  bool          `json:"removed,omitempty"`
-	Down     events.Millis `json:"down_ms"`               // as far as it lay in the month, outside silences and maintenance windows
-	Silenced events.Millis `json:"silenced_ms,omitempty"` // the rest of it in the month
-	Agree    int           `json:"agree,omitempty"`       // sites needed
-	Sites    int           `json:"sites,omitempty"`       // sites that reported DOWN
-	Evidence string        `json:"evidence,omitempty"`    // what each node reported at the beginning; empty if the log has forgotten it
-	End      string        `json:"end,omitempty"`         // what each node reported at the end
+	Opened    time.Time     `json:"opened"`
+	Ended     time.Time     `json:"ended,omitzero"` // zero if it isn't over
+	Removed   bool          `json:"removed,omitempty"`
+	Down      events.Millis `json:"down_ms"`                // as far as it lay in the month, outside silences and maintenance windows
+	Silenced  events.Millis `json:"silenced_ms,omitempty"`  // as far as it lay in the month, in a silence or a maintenance window
+	Uncounted events.Millis `json:"uncounted_ms,omitempty"` // the rest of it in the month: blind, or not monitored
+	Agree     int           `json:"agree,omitempty"`        // sites needed
+	Sites     int           `json:"sites,omitempty"`        // sites that reported DOWN
+	Evidence  string        `json:"evidence,omitempty"`     // what each node reported at the beginning; empty if the log has forgotten it
+	End       string        `json:"end,omitempty"`          // what each node reported at the end
 
 	HaveSites bool `json:"-"` // otherwise the text calls the sites nodes
 }
@@ -77,15 +78,6 @@ func (l *Ledger) Unproven() (first time.Time) {
 // concerns reports whether a part of the outage lay in the month.
 func (l *Ledger) concerns(o *outage) bool { return o.Ended.IsZero() || o.Ended.After(l.from) }
 
-// AddSilences adds silences. They say how much of an outage was silenced.
-func (l *Ledger) AddSilences(all []events.Silence) {
-	for _, s := range all {
-		if s.Until.After(l.from) && s.From.Before(l.until) {
-			l.silences = append(l.silences, s)
-		}
-	}
-}
-
 // evidence lists what each node reported: "DOWN fra, nyc: connection refused; UP sgp: OK".
 func evidence(votes []events.NodeVote) string {
 	type said struct {
@@ -124,74 +116,38 @@ type begin struct {
 }
 
 // outagesByCheck returns the outages of each check, the oldest first. Those that the log has forgotten come from the stored totals.
-func (l *Ledger) outagesByCheck(cat events.Catalog) map[events.Check][]Outage {
+func (l *Ledger) outagesByCheck() map[events.Check][]Outage {
 	all := map[events.Check][]Outage{}
 	begins := map[begin]bool{}
 	for _, o := range l.outages {
 		if !l.concerns(o) {
 			continue
 		}
-		from, to := later(o.Opened, l.from), l.until
-		if !o.Ended.IsZero() {
-			to = earlier(o.Ended, l.until)
-		}
-		o.Silenced = events.Millis(l.planned(cat, o.Check, from, to))
-		o.Down = events.Millis(max(to.Sub(from), 0)) - o.Silenced
 		all[o.Check] = append(all[o.Check], o.Outage)
-		begins[begin{o.Check, from.Unix()}] = true
+		begins[begin{o.Check, later(o.Opened, l.from).Unix()}] = true
 	}
 	for c, t := range l.stored {
 		for _, o := range t.Longest {
 			if !begins[begin{c, o.From.Unix()}] {
-				silenced := events.Millis(l.planned(cat, c, o.From, o.Until))
-				all[c] = append(all[c], Outage{Check: c, Opened: o.From, Ended: o.Until, Silenced: silenced, Down: events.Millis(o.Until.Sub(o.From)) - silenced})
+				all[c] = append(all[c], Outage{Check: c, Opened: o.From, Ended: o.Until})
 			}
 		}
 	}
-	for _, some := range all {
+	for c, some := range all {
 		slices.SortFunc(some, func(a, b Outage) int { return a.Opened.Compare(b.Opened) })
+		l.shareOut(c, some)
 	}
 	return all
-}
-
-// planned returns how much of the time from a moment until another lies in silences or maintenance windows.
-func (l *Ledger) planned(cat events.Catalog, c events.Check, from, to time.Time) (sum time.Duration) {
-	var times []interval
-	for _, s := range l.silences {
-		if s.From.Before(to) && s.Until.After(from) && cat.Groups.Match(s.Pattern, c) {
-			times = append(times, interval{from: later(s.From, from), to: earlier(s.Until, to)})
-		}
-	}
-	for i := range cat.Hosts[c.Host].Windows {
-		w := &cat.Hosts[c.Host].Windows[i]
-		for at := w.Next(from); !at.IsZero() && at.Before(to); at = w.Next(at) {
-			end, in := w.Covers(at)
-			if !in || !end.After(at) {
-				break
-			}
-			times = append(times, interval{from: at, to: earlier(end, to)})
-			at = end
-		}
-	}
-	slices.SortFunc(times, func(a, b interval) int { return a.from.Compare(b.from) })
-	at := from
-	for _, t := range times {
-		if t.to.After(at) {
-			sum += t.to.Sub(later(t.from, at))
-			at = t.to
-		}
-	}
-	return sum
 }
 
 // longest returns the longest outages of a check for its totals.
 func (l *Ledger) longest(all []Outage) (out []events.MonthOutage) {
 	all = slices.Clone(all)
-	length := func(o Outage) events.Millis { return o.Down + o.Silenced }
+	length := func(o Outage) time.Duration { return l.during(&o).length() }
 	slices.SortStableFunc(all, func(a, b Outage) int { return cmp.Compare(length(b), length(a)) })
 	for _, o := range all[:min(len(all), events.MaxMonthOutages)] {
 		from := later(o.Opened, l.from)
-		out = append(out, events.MonthOutage{From: from, Until: from.Add(length(o).Duration())})
+		out = append(out, events.MonthOutage{From: from, Until: from.Add(length(o))})
 	}
 	slices.SortFunc(out, func(a, b events.MonthOutage) int { return a.From.Compare(b.From) })
 	return out

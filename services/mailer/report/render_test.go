@@ -18,9 +18,9 @@ var update = flag.Bool("update", false, "write the files in testdata anew")
 func TestText(t *testing.T) {
 	shop, db := events.Check{Host: "shop.example.com", Test: "https"}, events.Check{Host: "db.example.com", Test: "ssh"}
 	l := open(t, december.AddDate(0, 0, 2))
-	add(l, db, 0, 0)
-	add(l, shop, 129*time.Minute, 0)
-	add(l, www, 0, 40*time.Minute)
+	add(l, db, 1, 0, 0)
+	add(l, shop, 3, 129*time.Minute, 0)
+	add(l, www, 12, 0, 40*time.Minute)
 	l.AddSilences([]events.Silence{{ID: "s", Pattern: "www.*", From: at(12, 22, 0), Until: at(12, 23, 0)}})
 	first, second := opened(shop, at(3, 4, 12)), opened(www, at(12, 22, 5))
 	for _, o := range []events.Outage{first, closed(first, at(3, 6, 21)), second, closed(second, at(12, 22, 45))} {
@@ -54,7 +54,7 @@ func TestText(t *testing.T) {
 // What a plugin printed stays text in a page and in a spreadsheet.
 func TestOutputIsText(t *testing.T) {
 	l := open(t, december)
-	add(l, www, time.Hour, 0)
+	add(l, www, 1, time.Hour, 0)
 	o := opened(www, at(1, 0, 0))
 	for i := range o.Votes {
 		o.Votes[i].Output = "<script>alert(1)</script>\x1b[2J, \"=1+1\""

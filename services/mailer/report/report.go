@@ -34,7 +34,7 @@ type Line struct {
 // Report returns the report about the checks that wants selects.
 func (l *Ledger) Report(cat events.Catalog, wants func(events.Check) bool) Report {
 	r := Report{Month: l.month, From: l.from, Until: l.until, Over: l.until.Equal(l.to), Checks: []Line{}, Outages: []Outage{}, Notes: []string{}}
-	outages, known, forgotten := l.outagesByCheck(cat), map[events.Check]bool{}, 0
+	outages, known, forgotten := l.outagesByCheck(), map[events.Check]bool{}, 0
 	for _, c := range l.Checks() {
 		if !wants(c) {
 			continue
@@ -109,7 +109,7 @@ func (r *Report) Missed() (missed, targets int) {
 func lineOf(t events.MonthTotal) Line {
 	digits := digitsOf(t.Target)
 	line := Line{MonthTotal: t, Available: percent(t.Up, t.Down, digits), WithSilenced: percent(t.Up, t.Down+t.Silenced, digits)}
-	line.Longest = nil // The report has the outages themselves.
+	line.Longest, line.Downtimes = nil, nil // The report has the outages themselves.
 	line.Missed = t.Target > 0 && line.Available != nil && *line.Available < t.Target-rounding
 	return line
 }

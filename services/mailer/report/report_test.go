@@ -152,8 +152,10 @@ func (h *history) summaries(p events.Period, from, to time.Time) (all []events.S
 				s.Up += events.Millis(step)
 			case "down":
 				s.Down += events.Millis(step)
+				s.Downtimes = events.AddDowntime(s.Downtimes, events.Downtime{From: when, Until: when.Add(step), Down: events.Millis(step)})
 			case "silenced":
 				s.Silenced += events.Millis(step)
+				s.Downtimes = events.AddDowntime(s.Downtimes, events.Downtime{From: when, Until: when.Add(step), Silenced: events.Millis(step)})
 			case "blind":
 				s.Blind += events.Millis(step)
 			}
@@ -173,12 +175,9 @@ func TestRecomputed(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h := drawHistory(t)
 		want := map[string]time.Duration{}
-		known, unclear := h.from.Before(november), time.Duration(0)
+		known := h.from.Before(november)
 		for when := november; when.Before(december); when = when.Add(step) {
 			state := h.state(when)
-			if state == "blind" || state == "unseen" {
-				unclear += step
-			}
 			if known || state != "unseen" { // A check counts from its first result.
 				want[state] += step
 				known = known || state != "none"
@@ -212,12 +211,12 @@ func TestRecomputed(t *testing.T) {
 		if d := got.Unmonitored.Duration(); d > want["unseen"] || want["unseen"]-d >= 2*events.Day.Length() {
 			t.Fatalf("%v unmonitored, want %v without a part of the first day", d, want["unseen"])
 		}
-		// Blind and unmonitored time may hide a part of an outage from the totals, but nothing else may.
+		// The list of outages adds up to the table.
 		open, silenced := time.Duration(0), time.Duration(0)
 		for _, o := range r.Outages {
 			open, silenced = open+(o.Down+o.Silenced).Duration(), silenced+o.Silenced.Duration()
 		}
-		if hidden := open - want["down"] - want["silenced"]; hidden < 0 || hidden > unclear || silenced < want["silenced"] {
+		if open != want["down"]+want["silenced"] || silenced != want["silenced"] {
 			t.Fatalf("the outages add up to %v, %v of it silenced; want %v", open, silenced, want)
 		}
 		storedTotalsSayTheSame(t, l, &h, cat, r)
@@ -252,8 +251,8 @@ func storedTotalsSayTheSame(t *rapid.T, l *report.Ledger, h *history, cat events
 	for _, o := range h.outages {
 		again.AddOutage(o)
 	}
-	if got := len(again.Report(cat, every).Outages); got != len(want.Outages) {
-		t.Fatalf("%d outages, want %d: those in the totals are also in the log", got, len(want.Outages))
+	if got := again.Report(cat, every).Outages; !slices.Equal(got, want.Outages) {
+		t.Fatalf("from the totals, the outages are\n%+v, want\n%+v", got, want.Outages)
 	}
 }
 
@@ -265,11 +264,11 @@ func flat(lines []report.Line) (out []string) {
 	return out
 }
 
-// add adds a check that was up for all of November, except for some time.
-func add(l *report.Ledger, c events.Check, down, silenced time.Duration) {
+// add adds a check that was up for all of November, except for some time on one day.
+func add(l *report.Ledger, c events.Check, on int, down, silenced time.Duration) {
 	for day := november; day.Before(december); day = day.AddDate(0, 0, 1) {
 		s := events.Summary{Period: events.Day, Check: c, From: day, Up: events.Millis(24 * time.Hour)}
-		if day.Equal(november) {
+		if day.Day() == on {
 			s.Up, s.Down, s.Silenced = s.Up-events.Millis(down+silenced), events.Millis(down), events.Millis(silenced)
 		}
 		l.AddHour(s) // one check by itself
@@ -282,13 +281,13 @@ func TestTargets(t *testing.T) {
 	check := func(name string) events.Check { return events.Check{Host: name, Test: "http"} }
 	targets := map[events.Check]float64{check("a"): 0, check("b"): 99.9, check("c"): 99.9, check("d"): 99.999, check("e"): 100, check("f"): 100, check("g"): 99}
 	l := open(t, december)
-	add(l, check("a"), 5*time.Hour, 0)
-	add(l, check("b"), month/1000, 0)
-	add(l, check("c"), month/1000+time.Second, 0)
-	add(l, check("d"), 27*time.Second, 0)
-	add(l, check("e"), 0, 0)
-	add(l, check("f"), time.Millisecond, 0)
-	add(l, check("g"), 0, 10*time.Hour)
+	add(l, check("a"), 1, 5*time.Hour, 0)
+	add(l, check("b"), 1, month/1000, 0)
+	add(l, check("c"), 1, month/1000+time.Second, 0)
+	add(l, check("d"), 1, 27*time.Second, 0)
+	add(l, check("e"), 1, 0, 0)
+	add(l, check("f"), 1, time.Millisecond, 0)
+	add(l, check("g"), 1, 0, 10*time.Hour)
 	r := l.Report(catalog(targets), every)
 	var got []string
 	for _, c := range r.Checks {

@@ -210,6 +210,13 @@ func (o *Outage) Times() string {
 
 // Length returns how long the check was down in this month.
 func (o *Outage) Length() string {
+	if o.Uncounted > 0 {
+		return o.counted() + ", blind or not monitored for " + events.Span(o.Uncounted.Duration())
+	}
+	return o.counted()
+}
+
+func (o *Outage) counted() string {
 	switch {
 	case o.Silenced == 0:
 		return "down for " + events.Span(o.Down.Duration())
