@@ -30,7 +30,10 @@ const connectTimeout = 3 * time.Second
 // connect opens a connection to the bus of this host, or to the one in DMONITOR_BUS_URL. It uses the credentials in DMONITOR_BUS_CREDS, if
 // that is set. On a host with the cluster key, it creates an operator's credentials for this connection, in the name of the user who is
 // logged in.
-func (a *app) connect() (*bus.Bus, proc.Env, error) {
+func (a *app) connect() (*bus.Bus, proc.Env, error) { return a.connectAs(events.CredentialOperator) }
+
+// connectAs is connect with another kind of credentials than an operator's.
+func (a *app) connectAs(kind events.CredentialKind) (*bus.Bus, proc.Env, error) {
 	e, err := a.env()
 	if err != nil {
 		return nil, e, err
@@ -41,7 +44,7 @@ func (a *app) connect() (*bus.Bus, proc.Env, error) {
 			line.Discard()
 		}
 	}))
-	o := bus.Options{URL: e.BusURL, Creds: e.BusCreds, Kind: events.CredentialOperator, Node: a.person(), Log: log}
+	o := bus.Options{URL: e.BusURL, Creds: e.BusCreds, Kind: kind, Node: a.person(), Log: log}
 	if o.URL == "" {
 		o.URL = "nats://" + dialable(e.ClientListen)
 	}

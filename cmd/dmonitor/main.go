@@ -77,6 +77,8 @@ type commands struct {
 	Notify   notifyCmd   `cmd:"" help:"Send a test notification from every node."`
 	Replay   replayCmd   `cmd:"" help:"Repeat past decisions, or try another value of agree."`
 	Plugin   pluginCmd   `cmd:"" help:"Run a plugin on this host and show how its result counts."`
+	Backup   backupCmd   `cmd:"" help:"Write everything that the cluster has stored to a file."`
+	Restore  restoreCmd  `cmd:"" help:"Fill an empty data folder from a backup."`
 	Keygen   keygenCmd   `cmd:"" help:"Create a cluster key, by which the nodes trust each other."`
 	Creds    credsCmd    `cmd:"" help:"Create, show and revoke credentials."`
 	Version  versionCmd  `cmd:"" help:"Print the version."`

@@ -180,7 +180,11 @@ func (m *member) setUp(ctx context.Context, h *history) error {
 	if h != nil {
 		m.log.Info().Uint64("outages", h.Outages).Uint64("notices", h.Notices).
 			Msgf("moving this node's own history into the cluster (%s)", p.old.Dir())
-		for _, want := range all {
+		streams, err := p.withUnknown(ctx, all, len(m.srv.Nodes()))
+		if err != nil {
+			return fmt.Errorf("carry over the history: %w", err)
+		}
+		for _, want := range streams {
 			if carried(want) {
 				if err := m.carry(ctx, p, h.ID, want); err != nil {
 					return fmt.Errorf("carry over the history: %w", err)

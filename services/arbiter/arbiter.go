@@ -172,6 +172,7 @@ func (a *Arbiter) Run(ctx context.Context) error {
 	a.tasks.Go(func() { a.watchMembers(ctx) })
 	a.tasks.Go(func() { a.watchRecipients(ctx) })
 	a.tasks.Go(func() { a.statistics.run(ctx) })
+	a.tasks.Go(func() { a.statistics.adoptRestored(ctx, a.do) })
 	a.loop(ctx)
 	return nil
 }

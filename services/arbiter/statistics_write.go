@@ -26,6 +26,7 @@ func (s *statistics) load() {
 	}
 	for i := range s.store.hours {
 		h := &s.store.hours[i]
+		s.found = append(s.found, h.from)
 		if !h.from.Equal(s.book.From()) {
 			h.due = time.Now().Add(s.delay(0))
 			continue

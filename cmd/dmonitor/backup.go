@@ -1,0 +1,141 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+type backupCmd struct {
+	Out string `short:"o" required:"" placeholder:"FILE" help:"Write the backup to this file, mode 0600. An older backup is replaced when the new one is complete."`
+}
+
+// Help is shown under the command's flags.
+func (backupCmd) Help() string {
+	return "Run it on any one node, while the cluster runs. The backup has outages, silences, statistics and the published\n" +
+		"configuration. It has neither the cluster key nor the files of the configuration folder. See docs/backup.md."
+}
+
+// Run writes a backup.
+func (c backupCmd) Run(a *app) error {
+	if err := mayReplace(c.Out); err != nil {
+		return hintError{err, "name a new file, or an older backup"}
+	}
+	b, e, err := a.connectAs(events.CredentialNode)
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	var info bus.BackupInfo
+	err = folder.ReplaceWith(c.Out, func(w io.Writer) (err error) {
+		info, err = bus.WriteBackup(a.ctx, b, w)
+		_, ofFile := errors.AsType[*fs.PathError](err)
+		switch {
+		case errors.Is(err, bus.ErrNeedsKey):
+			return hintError{err, "run the command as root on a node, without DMONITOR_BUS_CREDS"}
+		case err != nil && !ofFile:
+			return logGone(err)
+		}
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("write the backup %s: %w", c.Out, err)
+	}
+	keyPath, _ := e.KeyPath()
+	fmt.Fprintf(a.stdout, "Wrote the backup %s: everything that was stored at %s.\n", c.Out, moment(info.Time))
+	fmt.Fprintf(a.stdout, "It has the published configuration; the secrets in it are still encrypted.\n")
+	fmt.Fprintf(a.stdout, "Not included: the cluster key (%s) and the files of each node's configuration folder (%s). Back them up separately.\n", keyPath, e.Config)
+	if info.WithoutHour > 0 {
+		fmt.Fprintf(a.stdout, "note: no node sent the statistics of the current hour for %s\n", events.Count(info.WithoutHour, "check"))
+	}
+	return nil
+}
+
+// mayReplace returns nil if a file is missing, empty or a backup. A mistyped name must not destroy a key or a device.
+func mayReplace(name string) error {
+	if name == "-" {
+		return errors.New("a backup can't be written to standard output")
+	}
+	info, err := os.Lstat(name)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil:
+		return err
+	case !info.Mode().IsRegular():
+		return fmt.Errorf("%s exists and is not a regular file", name)
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if info.Size() > 0 && !bus.IsBackup(f) {
+		return fmt.Errorf("%s exists and is %w, so it was not replaced", name, bus.ErrNoBackup)
+	}
+	return nil
+}
+
+type restoreCmd struct {
+	File string `arg:"" help:"A file that \"dmonitor backup\" wrote."`
+}
+
+// Help is shown under the command's flags.
+func (restoreCmd) Help() string {
+	return "Run it on one node, while dmonitor is stopped there. The data folder (DMONITOR_DATA) must be empty. That node then\n" +
+		"starts alone, or as a new cluster with other nodes whose data folders are empty. See docs/backup.md."
+}
+
+// Run fills the data folder from a backup.
+func (c restoreCmd) Run(a *app) error {
+	e, err := a.env()
+	if err != nil {
+		return err
+	}
+	if info, err := os.Stat(c.File); err == nil && !info.Mode().IsRegular() {
+		return hintError{fmt.Errorf("%s is not a regular file", c.File), "copy the backup to a file: it is checked first, and then read again"}
+	}
+	f, err := os.Open(c.File)
+	if err != nil {
+		return fmt.Errorf("read the backup: %w", err)
+	}
+	defer f.Close()
+	r, err := bus.RestoreBackup(a.ctx, f, e.Data, e.Logger(a.stderr).Level(zerolog.WarnLevel))
+	if err != nil {
+		return restoreError(fmt.Errorf("restore %s: %w", c.File, err))
+	}
+	fmt.Fprintf(a.stdout, "Restored the backup of %s into %s.\n", moment(r.Time), e.Data)
+	fmt.Fprintln(a.stdout, "The time since then counts as not monitored.")
+	if r.Dropped > 0 {
+		fmt.Fprintf(a.stdout, "Dropped %s that had not been sent.\n", events.Count(r.Dropped, "notification"))
+	}
+	fmt.Fprintln(a.stdout, "next: put back the cluster key and each node's configuration folder, then start dmonitor. Other nodes need empty data folders.")
+	if len(r.Nodes) > 1 {
+		fmt.Fprintf(a.stdout, "The backup has the configuration of %s. For a node that won't come back: dmonitor nodes forget NAME\n",
+			events.CleanText(strings.Join(r.Nodes, ", "), events.MaxReason))
+	}
+	return nil
+}
+
+// restoreError adds a hint to an error, if there is one.
+func restoreError(err error) error {
+	switch {
+	case errors.Is(err, bus.ErrDamaged), errors.Is(err, bus.ErrNoBackup):
+		return hintError{err, "nothing was written; try another copy, or an older backup"}
+	case errors.Is(err, bus.ErrNotEmpty), errors.Is(err, bus.ErrInUse):
+		return hintError{err, "stop dmonitor, and move everything out of the data folder"}
+	case errors.Is(err, fs.ErrPermission):
+		return hintError{err, "run the command as root, or set DMONITOR_DATA"}
+	default:
+		return err
+	}
+}

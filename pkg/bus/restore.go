@@ -1,0 +1,149 @@
+package bus
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/bus/embed"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Errors of RestoreBackup about the data folder.
+var (
+	ErrNotEmpty = embed.ErrNotEmpty
+	ErrInUse    = embed.ErrInUse
+)
+
+// Restored describes a backup that was restored.
+type Restored struct {
+	BackupInfo
+	Dropped int // notifications that weren't sent yet, and never will be
+}
+
+// RestoreBackup fills an empty data folder from a backup. It writes nothing unless the backup is whole. The result is the store of a
+// node that ran alone, so a node starts from it, or carries it into a new cluster.
+func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zerolog.Logger) (r Restored, err error) {
+	var about []byte
+	err = readFrames(file, func(kind byte, data []byte) error {
+		if kind == frameAbout {
+			about = data
+		}
+		return ctx.Err()
+	})
+	if err != nil {
+		return r, err
+	}
+	if err := json.Unmarshal(about, &r.BackupInfo); err != nil {
+		return r, fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	if _, err := file.Seek(0, io.SeekStart); err != nil {
+		return r, err
+	}
+	o := embed.Options{Name: "restore", Data: data, MaxPayload: events.MaxMessage + spareBytes, Log: log}
+	err = embed.Fill(ctx, o, func(store *embed.Old) error {
+		nc, err := nats.Connect("", nats.InProcessServer(store), nats.MaxReconnects(0))
+		if err != nil {
+			return err
+		}
+		defer nc.Close()
+		b := &Bus{log: log, nc: nc, closing: ctx}
+		b.membership = client{b}
+		if err := b.storeThrough(nc); err != nil {
+			return err
+		}
+		if err := restoreFrames(ctx, b, file); err != nil {
+			return err
+		}
+		r.Dropped, err = dropOwed(ctx, b)
+		return err
+	})
+	return r, err
+}
+
+// restoreFrames creates the streams of a backup, each with one copy.
+func restoreFrames(ctx context.Context, b *Bus, file io.Reader) error {
+	var stream *restoring
+	var hours [][]byte
+	finish := func() error {
+		if stream == nil {
+			return nil
+		}
+		return stream.finish(ctx)
+	}
+	err := readFrames(file, func(kind byte, data []byte) (err error) {
+		switch {
+		case kind == frameHour:
+			hours = append(hours, data)
+		case kind == frameStream:
+			var p packed
+			if err := errors.Join(finish(), json.Unmarshal(data, &p)); err != nil {
+				return err
+			}
+			p.Config.Replicas = 1
+			stream, err = restore(ctx, b.stores, p.Config, p.State)
+		case kind == framePiece && stream != nil:
+			err = stream.send(ctx, data)
+		}
+		return err
+	})
+	if err == nil {
+		err = finish()
+	}
+	for i := 0; err == nil && i < len(hours); i++ {
+		err = putRestoredHour(ctx, b, hours[i])
+	}
+	return err
+}
+
+// The log gets an hour only once, so the part of an hour before a backup can't go there: the restored cluster may count the rest of it.
+// It becomes a record instead, which each arbiter adds to its own statistics when it starts.
+const recordRestored events.RecordKind = "restored"
+
+func restoredSubject(s *events.Summaries) string {
+	return events.RecordSubject(recordRestored, fmt.Sprintf("%s-part%d", s.From.UTC().Format("2006-01-02T15"), s.Part))
+}
+
+func putRestoredHour(ctx context.Context, b *Bus, data []byte) error {
+	s, err := decodeReply[events.Summaries](data)
+	if err == nil {
+		data, err = squeeze(data)
+	}
+	if err == nil {
+		msg := &nats.Msg{Subject: restoredSubject(s), Data: data, Header: nats.Header{headerEncoding: {encodingGzip}}}
+		_, err = b.store(ctx, msg, jetstream.WithMsgTTL(hoursAge))
+	}
+	if err != nil {
+		return fmt.Errorf("store the statistics of the last hour: %w", err)
+	}
+	return nil
+}
+
+// RestoredHours returns the statistics that the arbiters had in memory when the backup was made from which this cluster was restored.
+// There are none from some days after the restore on.
+func RestoredHours(ctx context.Context, b *Bus) (map[time.Time][]events.Summary, error) {
+	if _, err := b.findStream(ctx, markerBucket); err != nil { // Until it exists, the records may be half carried over.
+		return nil, err
+	}
+	hours := map[time.Time][]events.Summary{}
+	err := b.readSince(ctx, events.StreamRecords, events.RecordSubject(recordRestored, "*"), time.Time{}, func(m stored) error {
+		data, err := m.body()
+		if err != nil {
+			return b.passOver(m, err)
+		}
+		s, err := decodeReply[events.Summaries](data)
+		if err != nil {
+			return b.passOver(m, err)
+		}
+		hours[s.From.UTC()] = append(hours[s.From.UTC()], s.Checks...)
+		return nil
+	})
+	return hours, err
+}
