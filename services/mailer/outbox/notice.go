@@ -9,7 +9,10 @@ import (
 // noticeOf writes a notice that is owed.
 func (s *State) noticeOf(w want) (events.Notice, error) {
 	n := events.Notice{
-		ID: w.id, Recipient: w.to, Created: s.now.UTC(), Remark: w.about, Instead: w.instead, Because: w.why, Due: w.due, Corrects: w.corrects,
+		ID: w.id, Recipient: w.to, Created: s.now.UTC(), Remark: w.about, Instead: w.instead, Due: w.due, Corrects: w.corrects,
+	}
+	if w.why != nil {
+		n.Because = w.why()
 	}
 	e := w.event
 	for _, known := range []*Event{w.story.opening, w.story.latest} {

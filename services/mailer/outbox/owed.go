@@ -21,11 +21,12 @@ type debt struct {
 // want is a notice that is owed.
 type want struct {
 	row
-	event        *Event         // that it carries; nil: it has to be read
-	about        *events.Remark // it is about this remark
-	instead, why string         // Notice.Instead and Notice.Because
-	due          time.Time      // Notice.Due
-	catalog      *events.Catalog
+	event   *Event         // that it carries; nil: it has to be read
+	about   *events.Remark // it is about this remark
+	instead string         // Notice.Instead
+	why     func() string  // Notice.Because, which takes some work; nil: none
+	due     time.Time      // Notice.Due
+	catalog *events.Catalog
 
 	certain bool // it is the notice of a fresh event, so nobody can have got it long ago
 	wakes   bool // it says late that a check is down, so the check has to run first
@@ -120,7 +121,9 @@ func (o *owing) event(n *news) bool {
 	if d.Notify && !n.ends() {
 		for _, to := range atOnce(c, n.Event) {
 			w := want{row: row{id: x.noticeID(n.step(), to), to: to, story: x, step: n.step()}, event: &n.Event, catalog: c, certain: o.certain(n)}
-			w.why = oncall.Because(*c, recipientsOf(c, o.t), to, o.t.isCheck(), x.began, later(x.began, n.decided()))
+			w.why = func() string {
+				return oncall.Because(*c, recipientsOf(c, o.t), to, o.t.isCheck(), x.began, later(x.began, n.decided()))
+			}
 			if d.Remark != nil {
 				w.id, w.remark, w.about = events.RemarkNoticeID(d.Remark.ID, to), d.Remark.ID, d.Remark
 			}

@@ -149,7 +149,8 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 		w.id, w.remark, w.about = events.RemarkNoticeID(word.ID, p.to), word.ID, word
 	}
 	if p.instead == "" {
-		w.due, w.why = o.now, oncall.Because(*o.catalog, recipients, p.to, o.t.isCheck(), start, o.now)
+		w.due = o.now
+		w.why = func() string { return oncall.Because(*o.catalog, recipients, p.to, o.t.isCheck(), start, o.now) }
 	}
 	o.want(w, false)
 }

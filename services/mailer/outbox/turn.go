@@ -91,12 +91,14 @@ func (s *State) takeTurns() {
 	for _, u := range s.told.Unread(s.now, s.unnotified) {
 		s.readBeforeTurn(u)
 	}
+	putOff := 0
 	for _, o := range s.told.Next(s.now, s.unnotified) {
 		switch {
 		case o.Claim:
 			s.do(Publish{s.claimOf(o)})
 		case s.inTurn >= portion:
-			s.told.Done(o.About(), nil, s.now.Add(turnTick))
+			s.told.Done(o.About(), nil, s.now.Add(turnTick*time.Duration(1+putOff/portion)))
+			putOff++
 		default:
 			s.beginTurn(o)
 		}

@@ -37,11 +37,12 @@ const (
 	Telling  = 20 * time.Second // how long a notice from the queue waits for a mailer that has claimed the same event
 	keepDone = time.Hour        // how long a commit is remembered
 
-	KeepFor        = 30 * 24 * time.Hour // how long it is remembered who was notified
-	maxAhead       = 10 * time.Minute    // records from further in the future are ignored
-	maxRecords     = 500_000
-	maxUncommitted = 250_000
-	maxNodes       = 1000
+	KeepFor         = 30 * 24 * time.Hour // how long it is remembered who was notified
+	maxAhead        = 10 * time.Minute    // records from further in the future are ignored
+	maxRecords      = 500_000
+	maxUncommitted  = 250_000
+	manyUncommitted = 1000
+	maxNodes        = 1000
 )
 
 // Book is what one mailer knows. It is not safe for concurrent use.

@@ -1,7 +1,6 @@
 package told
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -19,8 +18,8 @@ type Order struct {
 // sorted by subject. Call Read for each.
 func (b *Book) Unread(now time.Time, who func(events.Uncommitted) []string) []events.Uncommitted {
 	var out []events.Uncommitted
-	for _, about := range b.subjects() {
-		if m := b.uncommitted[about]; b.open(m, now) && b.unread(m, now, who(m.u)) {
+	for _, about := range b.subjects(now) {
+		if m := b.uncommitted[about]; b.unread(m, now, who(m.u)) {
 			out = append(out, m.u)
 		}
 	}
@@ -36,7 +35,7 @@ func (b *Book) Read(about string, log Log, now time.Time) {
 
 // open reports whether this mailer has to consider an event now.
 func (b *Book) open(m *uncommitted, now time.Time) bool {
-	return !m.busy && !m.over && now.Sub(m.heard) <= Fresh && !now.Before(m.next)
+	return !m.busy && !m.over && now.Sub(m.heard) <= Fresh && !now.Before(m.next) && (!now.Before(m.turn) || !m.claimed.IsZero())
 }
 
 // unread reports whether the log decides who has to be notified, and has not been read lately.
@@ -54,13 +53,13 @@ func (b *Book) unread(m *uncommitted, now time.Time, recipients []string) bool {
 // order that isn't a claim. Events that Unread lists wait.
 func (b *Book) Next(now time.Time, who func(events.Uncommitted) []string) []Order {
 	var out []Order
-	for _, about := range b.subjects() {
+	for _, about := range b.subjects(now) {
 		m := b.uncommitted[about]
-		if !b.open(m, now) {
-			continue
-		}
 		all := who(m.u)
 		to := b.untold(m, all)
+		if len(to) == 0 && len(b.uncommitted) > manyUncommitted { // To find that out takes some work.
+			m.next = now.Add(Turn)
+		}
 		if len(to) == 0 || b.unread(m, now, all) {
 			continue
 		}
@@ -190,10 +189,13 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-// subjects returns the subjects of the uncommitted events, sorted. Usually there are none, and then it allocates nothing.
-func (b *Book) subjects() []string {
-	if len(b.uncommitted) == 0 {
-		return nil
+// subjects returns the subjects of the events that this mailer has to consider now, sorted.
+func (b *Book) subjects(now time.Time) (all []string) {
+	for about, m := range b.uncommitted {
+		if b.open(m, now) {
+			all = append(all, about)
+		}
 	}
-	return slices.Sorted(maps.Keys(b.uncommitted))
+	slices.Sort(all)
+	return all
 }
