@@ -46,8 +46,14 @@ func edits() []edit {
 		exactly("pkg/events/enum.go", "var Events = []Event{Opened, Closed, Removed}", `var Events = []Event{Opened, Closed, Removed, "`+noted+`"}`),
 		exactly("pkg/events/codec.go", "\tcase v > Version:\n", "\tcase v > Version+1:\n"),
 		exactly("pkg/events/codec.go", "m.(jsonAppender); ok {", "m.(jsonAppender); ok && false { // it doesn't know the field"),
-		exactly("services/mailer/announcement.go", "t.outage.Event == events.Opened || t.outage.Event.Ends()",
-			`t.outage.Event == events.Opened || t.outage.Event.Ends() || t.outage.Event == "`+noted+`"`),
+		exactly("services/mailer/inputs.go", "\tanswer := make(chan error, 1)\n", `	if o := e.Outage; o != nil && o.Event == "`+noted+`" {
+		for _, to := range catalog.RecipientsOf(o.Check) {
+			err = errors.Join(err, m.bus.PutNotice(ctx, events.Notice{ID: events.NoticeID(o.Outage, o.Event, to), Recipient: to, Created: time.Now(), Outage: *o}))
+		}
+		return err
+	}
+	answer := make(chan error, 1)
+`),
 	}
 	for _, m := range []struct{ file, name string }{
 		{"result", "Result"},
