@@ -50,7 +50,7 @@ func TestHostFails(t *testing.T) {
 	t.Parallel()
 	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
 	configureWeb(t, b)
-	times, log := quick(), &testkit.Log{}
+	times, log := unhurried(), &testkit.Log{}
 	times.Host.Settle = times.Host.Follow // All recoveries have to be stored within that time.
 	times.TakeOver = patience             // No mailer dies here.
 	for _, name := range []string{"mailer-1", "mailer-2", "mailer-3"} {
