@@ -182,9 +182,11 @@ func TestOneButtonForAll(t *testing.T) {
 		notices = append(notices, events.Notice{Recipient: "telegram/ops", Outage: o})
 	}
 	token := m.answerToken(notices[:200]...)
-	reply, err := newAnswers(m).handle(t.Context(), []string{"telegram/ops"}, channels.Answer{Token: token, Time: time.Now()})
-	if len(token) > key.MaxAnswer || err != nil || !strings.HasPrefix(reply, "Acknowledged 200 outages") {
-		t.Fatalf("%q: got %q, %v", token, reply, err)
+	reply := answered(t, func() (string, error) {
+		return newAnswers(m).handle(t.Context(), []string{"telegram/ops"}, channels.Answer{Token: token, Time: time.Now()})
+	})
+	if len(token) > key.MaxAnswer || !strings.HasPrefix(reply, "Acknowledged 200 outages") {
+		t.Fatalf("%q: got %q", token, reply)
 	}
 	for i, want := range map[int]string{0: "telegram/ops", 199: "telegram/ops", 200: ""} {
 		if by := acknowledgedBy(t, b, notices[i].Outage); by != want {

@@ -44,6 +44,13 @@ func commitWeb(t *testing.T, b *bus.Bus, tests []string, e events.Event, opened 
 	}
 }
 
+// unhurried returns durations with which a mailer waits for the logs however long they take. Without an answer, nothing waits for its host.
+func unhurried() timing {
+	t := quick()
+	t.Courtesy, t.Election = patience, patience
+	return t
+}
+
 // TestHostFails: five of seven checks of a host fail, and recover. With several mailers people get three mails in one thread: the first
 // outage at once, the result of all checks, and the recovery. Each notification is recorded by itself.
 func TestHostFails(t *testing.T) {
@@ -107,7 +114,7 @@ func TestHostRecoversInPart(t *testing.T) {
 	t.Parallel()
 	b, in, log := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), &testkit.Log{}
 	configureWeb(t, b)
-	in1 := quick()
+	in1 := unhurried()
 	in1.Host.Follow, in1.Host.Recover = time.Second, 10*time.Second
 	stop := startIn(t, in1, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
 	testkit.Eventually(t, "the mailer knows who is notified", func() bool { return log.Count("1 recipients configured") > 0 })
@@ -139,7 +146,7 @@ func TestDownAgainWhileOthersRecover(t *testing.T) {
 	t.Parallel()
 	b, in, log := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), &testkit.Log{}
 	configureWeb(t, b)
-	soon := quick()
+	soon := unhurried()
 	soon.Host.Follow, soon.Host.Recover = time.Second, 10*time.Second
 	startIn(t, soon, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
 	testkit.Eventually(t, "the mailer knows who is notified", func() bool { return log.Count("1 recipients configured") > 0 })
