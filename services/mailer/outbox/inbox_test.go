@@ -28,6 +28,14 @@ func (w *world) mails(to string) []mail {
 	return slices.DeleteFunc(slices.Clone(w.inbox), func(m mail) bool { return m.Items[0].Recipient != to })
 }
 
+func (w *world) lastMail() mail {
+	w.t.Helper()
+	if len(w.inbox) == 0 {
+		w.t.Fatal("nobody has got anything")
+	}
+	return w.inbox[len(w.inbox)-1]
+}
+
 // letter returns the message as its recipient gets it.
 func (m mail) letter() events.Notification {
 	return letter.Notify(m.Items, letter.Options{Now: m.at}, m.Previous)

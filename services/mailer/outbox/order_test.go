@@ -173,7 +173,7 @@ func TestReferenceOfFirstMessage(t *testing.T) {
 	w.up(www)
 	w.wait(minute)
 	w.want(hook, "DOWN www/ssh", "UP www/ssh")
-	got := w.inbox[len(w.inbox)-1].letter().Previous
+	got := w.lastMail().letter().Previous
 	w.expect(got == "message 1", "it follows %q", got)
 }
 
@@ -242,7 +242,7 @@ func TestAcknowledgementWhileFlapping(t *testing.T) {
 	w.down(www)
 	w.acknowledge(www)
 	w.wait(minute)
-	last := w.inbox[len(w.inbox)-1].says()
+	last := w.lastMail().says()
 	w.expect(last == "ACKNOWLEDGED www/ssh" && len(w.incidents()) == 1, "%s; incidents %q", last, w.incidents())
 }
 

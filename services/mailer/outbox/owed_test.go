@@ -382,7 +382,7 @@ func TestHostRecoversInPart(t *testing.T) {
 	w.a.kill()
 	w.wait(hour)
 	w.want(ann, "DOWN h/1", "DOWN h/2", "1m45s UP h/1")
-	host := w.inbox[len(w.inbox)-1].Host
+	host := w.lastMail().Host
 	w.expect(host != nil && len(host.Down) == 1, "the mail says of the host: %+v", host)
 }
 
@@ -457,6 +457,6 @@ func TestHostInOneThread(t *testing.T) {
 	w.failOneByOne(w.many(2, "h/%d"))
 	w.wait(minute)
 	w.want(hook, "DOWN h/1", "DOWN h/2")
-	got := w.inbox[len(w.inbox)-1].Thread[w.open[check("h/2")].Outage]
+	got := w.lastMail().Thread[w.open[check("h/2")].Outage]
 	w.expect(got == "message 1", "it replies to %q", got)
 }

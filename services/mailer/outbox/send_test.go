@@ -92,7 +92,8 @@ func TestOneMessageForWhatIsOver(t *testing.T) {
 	away.end()
 	w.wait(hour)
 	w.want(ann, "WAS DOWN www/ssh")
-	i, end := w.inbox[0].Items[0], w.inbox[0].Items[1].Outage.Time
+	items := w.lastMail().Items
+	i, end := items[0], items[len(items)-1].Outage.Time
 	w.expect(end.Equal(noon.Add(10*minute)) && i.Failure == "refused" && i.Attempt > 1, "closed %v, failure %q, attempt %d", end, i.Failure, i.Attempt)
 	w.expect(len(w.deliveries) == 2, "%d deliveries", len(w.deliveries))
 }
@@ -374,7 +375,7 @@ func TestServerFails(t *testing.T) {
 	w.down(www)
 	w.wait(hour)
 	w.want(ann, "DOWN www/ssh", "DOWN www/ssh")
-	w.expect(w.inbox[0].letter().ID == w.inbox[len(w.inbox)-1].letter().ID, "the ids differ")
+	w.expect(w.lastMail().letter().ID == w.inbox[0].letter().ID, "the ids differ")
 }
 
 // Of 500 outages people get the first at once, and the others in few mails that name each once.
@@ -397,7 +398,7 @@ func TestTextIsRejected(t *testing.T) {
 	names := w.many(100, "h%d/ssh")
 	w.refuse(func(a Action) bool {
 		s, _ := a.(Send)
-		return slices.ContainsFunc(threadsIn(s), func(name string) bool { return name == "h50/ssh" })
+		return slices.Contains(checksIn(s), "h50/ssh")
 	}, Failure{Fault: BadText})
 	w.down(names...)
 	w.wait(minute)
@@ -405,7 +406,7 @@ func TestTextIsRejected(t *testing.T) {
 	w.expect(len(w.records) == 1, "%d notices wait", len(w.records))
 }
 
-func threadsIn(s Send) (names []string) {
+func checksIn(s Send) (names []string) {
 	for _, i := range s.Items {
 		names = append(names, i.Outage.Check.String())
 	}

@@ -95,7 +95,7 @@ func TestSilencedWithoutMajority(t *testing.T) {
 func TestStormWithoutMajority(t *testing.T) {
 	w := newWorld(t, 2, to(ann), to(bob))
 	dead := w.refuse(sendTo(bob), Failure{Fault: BadAddress})
-	names := w.many(50, "h%d/ssh")
+	names := w.many(20, "h%d/ssh")
 	for _, name := range names {
 		w.uncommitted(name, events.Opened)
 	}

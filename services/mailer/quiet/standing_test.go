@@ -45,11 +45,21 @@ func TestStanding(t *testing.T) {
 			standing{wakes: true, from: time.Hour, word: events.Reminded, first: true},
 		},
 		"a silence that was removed": {
-			func(w *world) { s := w.silence("www", time.Hour); w.down("www/ssh"); s.Until = noon.Add(minute); w.set(s); w.wait(2 * minute) },
+			func(w *world) {
+				s := w.silence("www", time.Hour)
+				w.down("www/ssh")
+				s.Until = noon.Add(minute)
+				w.set(s)
+				w.wait(2 * minute)
+			},
 			standing{wakes: true, from: minute, word: events.Reminded, first: true},
 		},
 		"silenced, but somebody got it": {
-			func(w *world) { silenced(w); w.notified(check("www/ssh"), w.opened[check("www/ssh")].Outage); w.wait(2 * time.Hour) },
+			func(w *world) {
+				silenced(w)
+				w.notified(check("www/ssh"), w.opened[check("www/ssh")].Outage)
+				w.wait(2 * time.Hour)
+			},
 			standing{wakes: true, from: time.Hour, suppressed: true},
 		},
 		"the parent has just recovered": {behind, standing{from: 10 * minute, until: 11*minute + 10*time.Second}},
