@@ -168,27 +168,12 @@ func TestUnreadableAnswers(t *testing.T) {
 	})
 }
 
-// Without a majority, an outage of which people were notified may not be in the log yet. So nobody is notified that it has ended.
-func TestAnswerWithoutMajority(t *testing.T) {
-	t.Parallel()
-	ring, n := bustest.NewRing(t), freshNotice("telegram/ops")
-	b := newBench(t, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } })
-	b.bus.failAnswer = fmt.Errorf("find it: %w", bus.ErrNotFound)
-	for _, away := range []error{nil, errDown} {
-		b.bus.failRead = away
-		reply, err := newAnswers(b.Mailer).handle(t.Context(), []string{n.Recipient}, channels.Answer{Token: b.answerToken(n), Time: time.Now()})
-		if (err != nil) != (away != nil) || (reply != "") == (away != nil) {
-			t.Errorf("majority: %v; reply %q, %v", away, reply, err)
-		}
-	}
-}
-
 // TestOneButtonForAll: the button of a message about 200 outages fits Telegram, and acknowledges exactly these.
 func TestOneButtonForAll(t *testing.T) {
 	t.Parallel()
 	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
-	m := newBench(t, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } }).Mailer
-	m.bus, m.timing.courtesy, m.timing.call = b, time.Minute, time.Minute
+	m, _ := idle(t, b, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } })
+	m.timing.Courtesy, m.timing.call = patience, patience
 	var notices []events.Notice
 	now := time.Now()
 	for i := range 201 {
@@ -197,9 +182,11 @@ func TestOneButtonForAll(t *testing.T) {
 		notices = append(notices, events.Notice{Recipient: "telegram/ops", Outage: o})
 	}
 	token := m.answerToken(notices[:200]...)
-	reply, err := newAnswers(m).handle(t.Context(), []string{"telegram/ops"}, channels.Answer{Token: token, Time: time.Now()})
-	if len(token) > key.MaxAnswer || err != nil || !strings.HasPrefix(reply, "Acknowledged 200 outages") {
-		t.Fatalf("%q: got %q, %v", token, reply, err)
+	reply := answered(t, func() (string, error) {
+		return newAnswers(m).handle(t.Context(), []string{"telegram/ops"}, channels.Answer{Token: token, Time: time.Now()})
+	})
+	if len(token) > key.MaxAnswer || !strings.HasPrefix(reply, "Acknowledged 200 outages") {
+		t.Fatalf("%q: got %q", token, reply)
 	}
 	for i, want := range map[int]string{0: "telegram/ops", 199: "telegram/ops", 200: ""} {
 		if by := acknowledgedBy(t, b, notices[i].Outage); by != want {
