@@ -136,11 +136,12 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 	case e.Outage == nil || !s.book.Quiet(*e.Outage, s.now):
 		people = oncall.Undelayed(*s.catalog, recipientsOf(s.catalog, t), e.decided())
 	}
+	works := s.probing && s.failing.IsZero() && t.failing.IsZero() // The queue does, for this mailer. Then it is merely slow.
 	return slices.DeleteFunc(oncall.Once(people), func(to string) bool {
 		key := fold(to)
 		return !e.ends() && s.isOldNews(x, key) || slices.ContainsFunc(t.rows, func(r *row) bool {
 			same := r.step == e.step() && r.role() != acknowledges || r.role().closes() && r.state == sent
-			return r.key == key && r.story == x && same && (r.final() || r.state == waiting || r.hand != nil && r.hand.turn == nil)
+			return r.key == key && r.story == x && same && (r.state == queued && r.sure && works || r.final() || r.state == waiting || r.hand != nil && r.hand.turn == nil)
 		})
 	})
 }
