@@ -158,6 +158,9 @@ func (s *State) incident(r *row, ending bool) (key string, closes []string) {
 			}
 		}
 	}
+	if stale := s.rows[r.corrects]; stale != nil && stale.story.steps == 0 {
+		closes = append(closes, stale.story.id)
+	}
 	slices.Sort(closes)
 	return key, slices.DeleteFunc(slices.Compact(closes), func(id string) bool { return id == cmp.Or(key, x.id) })
 }
