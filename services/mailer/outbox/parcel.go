@@ -362,19 +362,23 @@ func gotBeginning(r *row) bool {
 // isRepeated reports whether a row is a second way to say first that a check is down. Mailers that know different things may choose the
 // plain notice and a reminder.
 func (s *State) isRepeated(r *row) bool {
-	word := r.hand.notice.Remark
+	if !r.role().opens() {
+		return false
+	}
+	word, st := r.hand.notice.Remark, s.book.Standing(r.story.topic.check, r.story.id, s.now)
+	first := st.First && st.Word.ID == r.remark
 	return slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
 		return l.story == r.story && l.arrived() &&
-			(r.role() == begins && l.role() == repeats || r.role() == repeats && l.role() == begins && word != nil && l.at.After(word.Time))
+			(r.role() == begins && l.role() == repeats || r.role() == repeats && l.role() == begins && word != nil && (first || l.at.After(word.Time)))
 	})
 }
 
 // goesOn reports whether the recipient of an end knows its outage only as flapping, which goes on. Its mailer didn't know that yet.
 func (s *State) goesOn(r *row) bool {
 	x := r.story
-	e, ok := s.book.Episode(x.topic.check, x.id)
+	e, _ := s.book.Episode(x.topic.check, x.id) // Its remark is stored after the notices.
 	last := lastOf(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
-	return ok && e.Last != x.id && last != nil && last.role() == flaps && s.rows[x.noticeID(1, r.to)] == nil
+	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && s.rows[x.noticeID(1, r.to)] == nil
 }
 
 const saidEnded = " said that it had ended"
