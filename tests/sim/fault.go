@@ -29,6 +29,21 @@ func (w *World) planFaults() {
 	}
 }
 
+// planStutter takes the majority away when notices are queued, and gives it back while a slow server gets them without the queue.
+func (w *World) planStutter() {
+	slow := serverFault{span: span{start, start.Add(faulty / 2)}, slow: 8 * time.Second, thinks: 8 * time.Second, share: 1}
+	w.servers = append(w.servers, slow, serverFault{span: slow.span, refusal: refusals[1], share: 0.3})
+	for i := range 4 {
+		lasts := w.between(25*time.Second, 38*time.Second)
+		w.traps = append(w.traps, &trap{from: start.Add(time.Duration(i) * 70 * time.Second), at: atQueue, strike: func(*node) {
+			for _, n := range w.nodes[1:] {
+				w.failDisk(n, true)
+				w.after(lasts, func() { w.failDisk(n, false) })
+			}
+		}})
+	}
+}
+
 // planStrike returns one fault of a node, or between nodes.
 func (w *World) planStrike() func(*node) {
 	lasts := pick(w, w.between(100*time.Millisecond, 3*time.Second), w.between(3*time.Second, 40*time.Second), w.between(40*time.Second, 3*time.Minute))

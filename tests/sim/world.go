@@ -110,7 +110,9 @@ func New(seed uint64) *World {
 	w.planTeam()
 	w.planPeople()
 	w.planServers()
-	w.planFaults()
+	if w.planFaults(); seed%10 == 5 {
+		w.planStutter()
+	}
 	return w
 }
 
