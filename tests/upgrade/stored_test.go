@@ -35,6 +35,13 @@ func storedNotifications(t *testing.T, commit string) {
 	if commit != format1 { // There they wait in the queue.
 		s.awaitRecords()
 	}
+	// Released mailers send an event that they have heard again without the queue, if those who took its notices are gone. It would share
+	// a mail with the next one, and the server would refuse both. After a restart they don't know of it.
+	for i, n := range s.nodes[:2] {
+		n.Stop()
+		n.Start()
+		s.ready(i)
+	}
 	for _, n := range s.nodes[2:] {
 		n.Stop()
 	}
