@@ -195,11 +195,12 @@ func TestHangingServiceDelaysNobody(t *testing.T) {
 	now := time.Now()
 	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
 	testkit.Eventually(t, "all wait, and the service hangs", func() bool { return pending(t, b) == 100 && hanging.Load() >= 8 })
+	before := hanging.Load() // More begin every second, so a slow machine has more by now.
 	commit(t, b, outageOf(events.Check{Host: "other.example.com", Test: "ssh"}, "r2", events.Opened, now, now), 0)
 	in.Wait(t, 1)
 	testkit.Eventually(t, "the program has run", func() bool { _, err := os.Stat(sent); return err == nil })
-	if n := hanging.Load(); n >= 100 {
-		t.Errorf("the others waited until all %d messages had been tried", n)
+	if n := hanging.Load() - before; n > 50 {
+		t.Errorf("the others waited until %d more messages were under way", n)
 	}
 }
 
