@@ -136,22 +136,37 @@ func heapInUse() float64 {
 	return float64(m.HeapAlloc)
 }
 
+// prefill puts outages into the logs, whose notices to bob were sent or wait.
+func (w *world) prefill(names []string, waits bool) {
+	w.down(names...)
+	w.unhanded = nil
+	for _, e := range w.log {
+		o := e.Outage
+		id := events.NoticeID(o.Outage, o.Event, bob)
+		if !waits {
+			w.record(events.Delivery{Notice: id, Recipient: bob, Outage: o.Outage, Event: o.Event, Check: o.Check, Outcome: events.Sent, Time: w.now})
+			continue
+		}
+		n := events.Notice{ID: id, Recipient: bob, Outage: *o, Waited: &events.Waited{Round: 1, Attempts: 1, Since: w.now, Failure: "refused"}}
+		w.store(Store{Waiting: events.Waiting{Notice: n, For: events.ForRecipient, Due: w.now, Tried: w.now, By: "a"}}, new(Result))
+	}
+	w.wait(hour)
+}
+
 // BenchmarkStep measures an outage's whole way (commit, queue, task, send, record) beside few and many rows, which are sent or wait. The
 // time is CPU time, with that of the test's bus. B/row is what the mailer holds for each of these rows, with its outage and check.
 func BenchmarkStep(b *testing.B) {
-	const outages = 2000
+	const outages = 1000
 	for _, state := range []string{"sent", "waiting"} {
 		for _, rows := range []int{100, 100_000} {
 			b.Run(fmt.Sprintf("%s=%d", state, rows), func(b *testing.B) {
-				w := newWorld(b, 1, events.Recipient{Address: ann, Hosts: []string{"new*"}}, events.Recipient{Address: bob, Hosts: []string{"old*"}})
+				w := newWorld(b, 0, events.Recipient{Address: ann, Hosts: []string{"new*"}}, events.Recipient{Address: bob, Hosts: []string{"old*"}})
 				old, names := w.many(rows, "old%d/ssh"), w.many(outages, "new%d/ssh")
-				if state == "waiting" {
-					w.putOff(bob)
-				}
-				w.storm(old)
-				w.wait(20 * minute)
-				w.waitFor("all are sent or wait", func() bool { return len(w.queue) == 0 })
-				w.inbox = nil
+				w.putOff(bob)
+				w.prefill(old, state == "waiting")
+				w.start("a", nil)
+				w.wait(minute)
+				w.expect(len(w.a.rows) == rows, "%d rows", len(w.a.rows))
 				heapInUse()
 				began := cpuTime(b)
 				for _, name := range names {
