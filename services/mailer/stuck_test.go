@@ -28,7 +28,7 @@ func TestCommittedButNotQueued(t *testing.T) {
 	if subject := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.Contains(subject, "sent without a majority") {
 		t.Errorf("subject %q", subject)
 	}
-	if p, ok := found.get(outbox.QueueProblem); !ok || !p.Urgent {
+	if p, ok := found.get(outbox.QueueProblem); !ok || !p.Urgent || !strings.Contains(p.Text, "queue notice") {
 		t.Errorf("reported %+v", p)
 	}
 	mend()

@@ -6,7 +6,7 @@
 //	owed.go     says what is owed: for an event (news.go), while something lasts (owed_lasting.go), and at its end (owed_closing.go)
 //	store.go    stores it: first the notices, then the remark. Every mailer may, and the queue accepts each id once.
 //	permit.go   gets the permit to send: a task from the queue, a claim on a record (wait.go), or a turn without the bus (turn.go)
-//	parcel.go   asks the leaders once, takes along what waits, and keeps the order of the messages about a check
+//	parcel.go   asks the leaders once (check.go), takes along what waits, and keeps the order of the messages about a check
 //	compose.go  chooses the words, at the moment of sending (send.go)
 //	settle.go   records what happened, and then gives up the permit
 //

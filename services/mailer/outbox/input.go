@@ -149,7 +149,7 @@ const (
 )
 
 // Failure is why an attempt to notify somebody failed, by mail or through a channel. Its text has no secret.
-type Failure struct {
+type Failure struct { //nolint:errname // It is named like the failures of packages smtp and channels.
 	Fault   Fault
 	Text    string
 	Waits   events.WaitsFor // what may bring the next attempt forward

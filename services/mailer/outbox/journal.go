@@ -68,7 +68,8 @@ func (s *State) learnTold(t events.Told) bool {
 	}
 	var k topicKey
 	id, _ := cutLast(t.Event)
-	step, closing := 1, false
+	var closing bool
+	step := 1
 	if e, c, err := events.ParseOutageSubject(t.About); err == nil {
 		if k.check, closing = c, e.Ends(); closing {
 			step = 2

@@ -12,6 +12,9 @@ import (
 // mostCalls is how many calls may be under way for what is owed. Events that are handed over don't count: the consumers limit them.
 const mostCalls = 64
 
+// mostAsked is how many owed notices one Find searches for. It has one time limit for all of them.
+const mostAsked = 20
+
 // refresh does what follows from the changes of a topic, and from the time.
 func (s *State) refresh(t *topic) {
 	t.dirty, t.unread = false, false
@@ -127,6 +130,7 @@ func (s *State) doubts(t *topic) (ids []string, next time.Time) {
 // confirm runs the check if people are to be woken, asks the leaders whether the notices exist, and stores those that don't. A table that
 // lacks something must not become a storm of notifications.
 func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
+	wants, ids = wants[:min(len(wants), mostAsked)], ids[:min(len(ids), mostAsked)]
 	if t.failing.IsZero() && slices.ContainsFunc(wants, func(w want) bool { return w.wakes }) {
 		if down, until := s.stillDown(t, s.now.Add(-s.Timing.Election)); !down {
 			return until

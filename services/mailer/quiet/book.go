@@ -12,8 +12,9 @@ import (
 // Book holds the outages, remarks, silences and configuration that one mailer knows. They may arrive in any order, and more
 // than once. It is not safe for concurrent use.
 type Book struct {
-	by             string // the author of the remarks
-	flaps          int    // so many outages within FlapsWithin count as flapping; 0: none do
+	by             string        // the author of the remarks
+	flaps          int           // so many outages within FlapsWithin count as flapping; 0: none do
+	none           events.Remark // stands for each remark that an outage doesn't have: most have none
 	catalog        events.Catalog
 	configured     map[string][]events.Check // by host: a cache of ChecksOf
 	parents        map[string][]events.Check // by host: a cache of parentsOf
@@ -30,16 +31,16 @@ type outage struct {
 	opened, closed time.Time // zero: not yet, or not known
 	removed        bool      // closed is when it ended because its check was removed
 	steps          map[events.RemarkKind]int
-	withheld       events.Remark // the last remark on why people are not notified that it is down
-	notified       time.Time     // when people were notified that it is down, or this mailer decided to do so
-	reminder       events.Remark // the last reminder
-	flap           events.Remark // the last notification that it is flapping
-	acknowledge    events.Remark // the last acknowledgement
-	steady         events.Remark // that the flapping has ended of which people were notified with this outage
-	reminded       time.Time     // when they were last reminded
-	flapped        time.Time     // when they were last notified that it is flapping
-	endWithheld    bool          // people are not notified that it is up
-	flapping       bool          // a remark about it mentions flapping
+	withheld       *events.Remark // the last remark on why people are not notified that it is down
+	notified       time.Time      // when people were notified that it is down, or this mailer decided to do so
+	reminder       *events.Remark // the last reminder
+	flap           *events.Remark // the last notification that it is flapping
+	acknowledge    *events.Remark // the last acknowledgement
+	steady         *events.Remark // that the flapping has ended of which people were notified with this outage
+	reminded       time.Time      // when they were last reminded
+	flapped        time.Time      // when they were last notified that it is flapping
+	endWithheld    bool           // people are not notified that it is up
+	flapping       bool           // a remark about it mentions flapping
 }
 
 // New makes an empty book for the mailer on a node. flaps outages within FlapsWithin count as flapping; 0: none do.
@@ -93,7 +94,8 @@ func (b *Book) outage(c events.Check, id string) *outage {
 	}
 	x := b.checks[c][id]
 	if x == nil {
-		x = &outage{id: id, steps: map[events.RemarkKind]int{}}
+		none := &b.none
+		x = &outage{id: id, withheld: none, reminder: none, flap: none, acknowledge: none, steady: none}
 		b.checks[c][id] = x
 	}
 	return x
@@ -105,6 +107,9 @@ func (b *Book) Remark(r events.Remark) bool {
 	if r.Step <= x.steps[r.Kind] && (r.Kind != events.Suppressed || r.Event == events.Closed && x.endWithheld || r.Event != events.Closed && x.withheld.ID != "") {
 		return false
 	}
+	if x.steps == nil {
+		x.steps = map[events.RemarkKind]int{}
+	}
 	x.steps[r.Kind] = max(x.steps[r.Kind], r.Step)
 	x.flapping = x.flapping || r.Kind == events.Flapping || r.Cause == events.ByFlapping
 	switch r.Kind {
@@ -112,16 +117,16 @@ func (b *Book) Remark(r events.Remark) bool {
 		if r.Event == events.Closed {
 			x.endWithheld = true
 		} else {
-			x.withheld = r
+			x.withheld = &r
 		}
 	case events.Reminded:
-		x.reminded, x.reminder = later(x.reminded, r.Time), r
+		x.reminded, x.reminder = later(x.reminded, r.Time), &r
 	case events.Flapping:
-		x.flapped, x.flap = later(x.flapped, r.Time), r
+		x.flapped, x.flap = later(x.flapped, r.Time), &r
 	case events.Steady:
-		x.steady = r
+		x.steady = &r
 	case events.Acknowledged:
-		x.acknowledge = r
+		x.acknowledge = &r
 	}
 	return true
 }

@@ -29,7 +29,7 @@ func (b *Book) Standing(c events.Check, outage string, now time.Time) (st Standi
 		return st
 	}
 	if st.From = b.freeSince(c, x, now); x.acknowledged() {
-		st.Acknowledged = new(x.acknowledge)
+		st.Acknowledged = x.acknowledge
 	}
 	if !b.concerns(c, x) {
 		return st
@@ -43,9 +43,9 @@ func (b *Book) Standing(c events.Check, outage string, now time.Time) (st Standi
 	st.Wakes, st.Until = !covered || cov.Cause == events.ByFlapping, cov.Until
 	switch {
 	case covered && cov.Cause == events.ByFlapping:
-		st.Word, st.Flapping = new(b.flapping(c).flap), true
+		st.Word, st.Flapping = b.flapping(c).flap, true
 	case x.reminder.ID != "":
-		st.Word, st.First = new(x.reminder), x.reminder.Step == 1 && x.withheld.ID != ""
+		st.Word, st.First = x.reminder, x.reminder.Step == 1 && x.withheld.ID != ""
 	default:
 		st.Suppressed = x.withheld.ID != "" && !x.notified.IsZero()
 	}
@@ -141,7 +141,7 @@ func (b *Book) episodes(c events.Check) (all []Episode) {
 			e.Flapped = append(e.Flapped, x.id)
 		}
 		if x.steady.ID != "" {
-			e.Steady = new(x.steady)
+			e.Steady = x.steady
 		} else if e.Steady == nil && (x.reminded.After(x.flapped) || x.removed) {
 			e.Last = x.id
 		}
