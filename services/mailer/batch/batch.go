@@ -55,6 +55,7 @@ type queue[T any] struct {
 	mails map[int]mail         // under way
 	hosts map[string]time.Time // when there was news about each host
 	last  time.Time            // when there was any
+	swept time.Time            // when hosts was last searched for old news
 	good  bool                 // the last mail that ended was quick
 }
 
@@ -203,7 +204,8 @@ func (s *State[T]) forget(now time.Time) {
 	for to, q := range s.who {
 		if len(q.waits) == 0 && len(q.mails) == 0 && now.Sub(q.last) >= NewsFor {
 			delete(s.who, to)
-		} else if len(q.hosts) > Held {
+		} else if len(q.hosts) > Held && now.Sub(q.swept) >= time.Minute {
+			q.swept = now
 			maps.DeleteFunc(q.hosts, func(_ string, at time.Time) bool { return now.Sub(at) >= NewsFor })
 		}
 	}
