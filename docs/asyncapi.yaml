@@ -740,6 +740,8 @@ components:
         title: {type: string, maxLength: 200}
         text: {type: string, maxLength: 262144}
         time: {type: string, format: date-time, description: The moment to which it belongs.}
+        incident: {$ref: '#/components/schemas/Id', description: 'For incident managers: the key of the incident. Without it, key is used.'}
+        ends: {type: boolean, description: The bulletin ends the incident instead of opening it.}
     Waited:
       type: object
       description: What happened to a notification that could not be sent at once.
@@ -792,6 +794,18 @@ components:
         recipient: {type: string, maxLength: 254}
         from: {type: string, format: date-time, description: The last bulletin has what was noted after this.}
         until: {type: string, format: date-time, description: Up to this.}
+        written: {type: string, format: date-time, description: When the last bulletin was decided.}
+        suppressed: {type: array, maxItems: 20000, items: {type: string}, description: 'Findings that no bulletin has had yet, because of a silence or maintenance. Each is the first 16 digits of the name of its record.'}
+        late: {type: array, maxItems: 20000, items: {type: string}, description: Findings that the last bulletin has because they are no longer suppressed.}
+        incidents: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/WarningIncident'}, description: 'Of an incident manager: the incidents for warnings that it may have open.'}
+    WarningIncident:
+      type: object
+      required: [key]
+      properties:
+        key: {$ref: '#/components/schemas/Id', description: 'Key of the incident, and of the bulletin that opens it.'}
+        findings: {type: array, items: {type: string}, description: It lasts as long as one of these findings does.}
+        sent: {type: boolean, description: The bulletin that opens it was delivered.}
+        ended: {type: string, format: date-time, description: When its end was decided.}
     Delivery:
       type: object
       required: [v, notice, outcome, outage, event, host, test, recipient, time, attempts, by]
@@ -802,6 +816,7 @@ components:
         remark: {$ref: '#/components/schemas/Id', description: 'Id of the remark that the notification was about, if any.'}
         trouble: {$ref: '#/components/schemas/Id', description: Id of the trouble's event. Then the next four fields are empty.}
         bulletin: {$ref: '#/components/schemas/Id', description: Key of the bulletin that the notification was. Then they are empty, too.}
+        corrects: {$ref: '#/components/schemas/Id', description: 'Id of an outdated notification that arrived late, and that this one corrected.'}
         outage: {$ref: '#/components/schemas/Id'}
         event: {$ref: '#/components/schemas/Event'}
         host: {$ref: '#/components/schemas/Host'}
@@ -899,6 +914,7 @@ components:
         after_ms: {$ref: '#/components/schemas/Millis', description: 'It is notified only of outages that last so long and that nobody has acknowledged.'}
         warnings: {type: string, description: 'How it is notified of warnings: now, daily or off. Missing: daily for operators.'}
         reports: {type: string, description: 'monthly: it gets a report about each month.'}
+        next_ms: {$ref: '#/components/schemas/Millis', description: 'Of a rota: its next person is notified this often, until somebody acknowledges.'}
         turn_reminder_ms: {$ref: '#/components/schemas/Millis', description: 'How long before a turn on call it is reminded of it.'}
         zone: {type: string, description: 'The time zone for what is sent at a time of day. Missing: UTC.'}
         edited: {type: string, format: date-time}
