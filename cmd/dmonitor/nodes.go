@@ -18,6 +18,7 @@ import (
 type nodesCmd struct {
 	List   nodesListCmd `cmd:"" default:"withargs" help:"List the nodes, and whether they are up."`
 	Forget forgetCmd    `cmd:"" help:"Remove the configuration of a node that is gone for good."`
+	Repair repairCmd    `cmd:"" help:"Replace a node's copy of the history if it differs from the others."`
 }
 
 type nodesListCmd struct {

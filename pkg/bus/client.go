@@ -50,6 +50,9 @@ func (client) reopened() context.Context     { return context.Background() }
 func (client) catchUp(context.Context) error { return nil }
 func (client) stop(context.Context) error    { return nil }
 
+func (client) growing() *past             { return nil }
+func (c client) reader(string) *nats.Conn { return c.stores }
+
 func (client) setNodes([]string) error {
 	return errors.New("set the members: this process connects to a bus and has no member")
 }
@@ -64,6 +67,7 @@ func (c client) prepare(ctx context.Context) error {
 			return err
 		}
 	}
+	c.formed.Store(true)
 	for _, want := range consumers() {
 		if want.Durable == events.ConsumerChannels {
 			continue // Members of an older version lack it; then there is no such recipient yet.
@@ -94,5 +98,8 @@ func (c client) consumer(ctx context.Context, want durable) (jetstream.Consumer,
 }
 
 func (c client) write(ctx context.Context, msg *nats.Msg, opts ...jetstream.PublishOpt) (*jetstream.PubAck, error) {
+	if err := c.awaitsStreams(ctx); err != nil {
+		return nil, err
+	}
 	return c.js.PublishMsg(ctx, msg, opts...)
 }

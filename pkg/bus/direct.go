@@ -112,13 +112,14 @@ func (b *Bus) readPage(ctx context.Context, stream string, req *directReq, handl
 	if err != nil {
 		return 0, false, err
 	}
-	inbox := b.stores.NewInbox()
-	sub, err := b.stores.SubscribeSync(inbox)
+	nc := b.membership.reader(stream)
+	inbox := nc.NewInbox()
+	sub, err := nc.SubscribeSync(inbox)
 	if err != nil {
 		return 0, false, err
 	}
 	defer func() { _ = sub.Unsubscribe() }()
-	if err := b.stores.PublishRequest(b.api()+"DIRECT.GET."+stream, inbox, body); err != nil {
+	if err := nc.PublishRequest(b.api()+"DIRECT.GET."+stream, inbox, body); err != nil {
 		return 0, false, err
 	}
 	for {

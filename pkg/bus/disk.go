@@ -32,7 +32,7 @@ const (
 	writeAgain = time.Minute
 )
 
-// Problems receives what is wrong with a member's data folder. proc.Problems implements it.
+// Problems receives what is wrong with a member's data folder or clock. proc.Problems implements it.
 type Problems interface {
 	Report(key string, p events.Problem)
 	Resolve(key string)
@@ -61,6 +61,8 @@ type diskReport struct {
 	Disk   *events.Problem   `json:"disk,omitempty"`   // what is wrong with its own disk; nil if nothing is
 	Behind map[string]string `json:"behind,omitempty"` // members that don't keep up, each with a log that this one leads
 }
+
+func (r diskReport) diskFails() bool { return r.Disk != nil && r.Disk.Urgent }
 
 func (d *diskWatch) report() diskReport {
 	d.mu.Lock()
@@ -114,6 +116,9 @@ var errReopened = errors.New("the stores were opened again")
 
 // write makes one attempt to store a message. If there is no reply and the disk is the reason, the error says so.
 func (m *member) write(ctx context.Context, msg *nats.Msg, opts ...jetstream.PublishOpt) (*jetstream.PubAck, error) {
+	if err := m.mayWrite(ctx); err != nil {
+		return nil, err
+	}
 	began := time.Now()
 	try, end := context.WithCancelCause(ctx)
 	defer end(nil)
@@ -169,7 +174,7 @@ func (m *member) watchDisk() {
 		reopen := m.disk.state.see(seen, now)
 		fault, problems := m.disk.state.fault, m.disk.state.problems()
 		m.disk.mu.Unlock()
-		m.reportDisk(problems)
+		m.report(problems)
 		switch {
 		case fault != nil && before == nil:
 			m.log.Error().Msgf("%s; people are notified all the same. Remedy: %s", fault.Text, fault.Remedy)
@@ -251,7 +256,7 @@ func (m *member) seeDisk(now time.Time, suspect bool) diskSeen {
 	return seen
 }
 
-func (m *member) reportDisk(problems map[string]*events.Problem) {
+func (m *member) report(problems map[string]*events.Problem) {
 	if m.o.Problems == nil {
 		return
 	}

@@ -45,7 +45,7 @@ func (b *Bus) Do(ctx context.Context, o events.Order, answer func(events.Result)
 	if err := o.Validate(); err != nil {
 		return Done{}, err
 	}
-	now := time.Now()
+	now := b.o.Clock.Now()
 	switch o.Kind {
 	case events.OrderAcknowledge, events.OrderUnacknowledge:
 		return b.acknowledge(ctx, o, "", now)

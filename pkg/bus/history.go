@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -52,6 +53,8 @@ type past struct {
 	old *embed.Old
 	nc  *nats.Conn
 	js  jetstream.JetStream
+
+	used atomic.Bool // services have read from it; see reader
 }
 
 // openPast opens and reads what this node stored while it was alone.
@@ -213,6 +216,9 @@ func (m *member) leavePast(carried string) {
 	p, h := m.past, m.history
 	m.past, m.history = nil, nil
 	m.mu.Unlock()
+	if p != nil && h.ID != carried && p.used.Load() { // The services know sequences that mean nothing in the cluster.
+		defer m.srv.Fail(ErrStartAgain)
+	}
 	switch {
 	case p == nil:
 	case h.ID == carried:

@@ -59,8 +59,8 @@ func leads(c *jetstream.ClusterInfo) error {
 	return nil
 }
 
-// Alone reports whether this process is the only member of its bus.
-func (b *Bus) Alone() bool { return b.membership.alone() }
+// Alone reports whether this process is the only member of its bus, or was so and waits for its cluster to form.
+func (b *Bus) Alone() bool { return b.membership.alone() || b.membership.growing() != nil }
 
 func (m *member) majority(ctx context.Context, answer error) error {
 	fault := m.diskFault()

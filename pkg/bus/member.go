@@ -25,6 +25,8 @@ type membership interface {
 	keyChanged()
 	here() []string // the other members that this one is connected to
 	alone() bool
+	growing() *past
+	reader(stream string) *nats.Conn
 	setNodes(nodes []string) error
 	catchUp(ctx context.Context) error
 	reopened() context.Context // ends when the stores of this member are opened again
@@ -49,17 +51,19 @@ type member struct {
 	disk               diskWatch
 	settled            atomic.Bool // the streams of this cluster exist; see settle
 	maintainingResults sync.Once
+	problems           map[string]struct{} // the keys of those that compare has reported
 
 	mu         sync.Mutex // guards the rest
 	past       *past      // what this node stored while it was alone, until it is in the cluster or the cluster has another one
 	history    *history   // a summary of past
 	memberList memberList
+	divergence divergence
 }
 
 // openMember starts the embedded server and connects to it.
 func (b *Bus) openMember(ctx context.Context) error {
 	b.memory.folder, b.names.folder = b.o.Data, b.o.Data
-	m := &member{Bus: b}
+	m := &member{Bus: b, problems: map[string]struct{}{}}
 	m.disk.suspect, m.disk.state.dir = make(chan struct{}, 1), b.o.Data
 	var err error
 	m.srv, err = embed.Start(ctx, embed.Options{

@@ -64,7 +64,8 @@ func (l *memberList) known() known {
 	return out
 }
 
-// maintainMembers removes servers that are no longer members from the majority. If this one is none, it logs that.
+// maintainMembers removes servers that are no longer members from the majority. If this one is none, it logs that. It also
+// compares this member with the others.
 func (m *member) maintainMembers() {
 	tick := ticker.New(maintainEvery)
 	defer tick.Stop()
@@ -79,8 +80,9 @@ func (m *member) maintainMembers() {
 		if k.calm(m.connections(), time.Now()) {
 			continue
 		}
-		reports, now := m.allReports(m.closing, ""), time.Now()
+		reports, now := m.allReports(m.closing, askPositions), time.Now()
 		k.agreed = ""
+		again := m.compare(reports, now)
 		if by := unlisted(m.o.Node, reports); len(by) > 0 {
 			m.leave(by, &k, now)
 			continue
@@ -92,7 +94,7 @@ func (m *member) maintainMembers() {
 		}
 		if m.settled.Load() && m.scale(reports, &k, now) {
 			m.retire(reports, &k, now)
-			if len(k.away) == 0 {
+			if len(k.away) == 0 && !again {
 				k.agreed, k.asked = m.connections(), now
 			}
 		}

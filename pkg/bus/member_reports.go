@@ -43,6 +43,12 @@ type memberReport struct {
 	Copies  copies         `json:"copies,omitempty"`  // of streams, if the question was askCopies
 	Former  former         `json:"former,omitempty"`  // names that it had before
 	diskReport
+
+	Positions positions `json:"positions,omitempty"` // of its copies, if the question was askPositions
+	Diverged  []string  `json:"diverged,omitempty"`  // the streams whose copies on this member differ from the others
+	Now       time.Time `json:"now,omitzero"`        // by its clock; zero if its release doesn't report it
+
+	offset time.Duration // see clockOffset; set by the member that asked
 }
 
 // members returns the names in a member's list, sorted, and whether it knows all of them.
@@ -62,11 +68,21 @@ func (r memberReport) members() (names []string, complete bool) {
 // answerMembers sends this member's report to members that ask for it.
 func (m *member) answerMembers() error {
 	_, err := m.nc.Subscribe(events.SubjectMembers, func(msg *nats.Msg) {
-		r := m.ownReport()
-		if string(msg.Data) == askCopies {
+		switch r, question := m.ownReport(), string(msg.Data); {
+		case question == askRepair+m.o.Node:
+			m.background(func() { m.repair(msg) })
+		case strings.HasPrefix(question, askRepair):
+		case question == askPositions && !r.diskFails():
+			go func() { // A disk that begins to hang must not block the next report, which says so.
+				r.Positions = m.srv.Positions()
+				m.answer(msg, r)
+			}()
+		case question == askCopies:
 			r.Copies = m.srv.Copies()
+			fallthrough
+		default:
+			m.answer(msg, r)
 		}
-		m.answer(msg, r)
 	})
 	return err
 }
@@ -78,7 +94,7 @@ func (m *member) ownReport() memberReport {
 	r := memberReport{
 		Name: m.o.Node, Site: m.o.Site, Version: m.o.Version, ID: m.srv.ID(),
 		Former: m.Former(), Listed: m.memberList.now, Known: m.memberList.known(), Dropped: slices.Clone(m.memberList.dropped),
-		History: m.history, diskReport: m.disk.report(),
+		History: m.history, diskReport: m.disk.report(), Diverged: m.divergence.streams(), Now: time.Now(),
 	}
 	if m.alone() {
 		r.Listed = m.srv.Listed(m.closing)
@@ -102,12 +118,14 @@ func (b *Bus) requestReports(ctx context.Context, question string, enough int) [
 	ctx, stop := context.WithTimeout(ctx, reportWait)
 	defer stop()
 	var all []memberReport
+	asked := time.Now()
 	for msg, err := range b.ask(ctx, events.SubjectMembers, []byte(question)) {
 		if err != nil {
 			break
 		}
 		var r memberReport
 		if json.Unmarshal(msg.Data, &r) == nil && r.Name != "" && !slices.ContainsFunc(all, named(r.Name)) {
+			r.offset = clockOffset(asked, r.Now, time.Now())
 			all = append(all, r)
 		}
 		if len(all) >= enough {

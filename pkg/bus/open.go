@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -55,8 +56,10 @@ type Options struct {
 	Data string
 	// Insecure allows Listen and ClientListen to be reachable from other hosts without a key (DMONITOR_INSECURE).
 	Insecure bool
-	// Problems is where a member reports what is wrong with its data folder; nil: nowhere.
+	// Problems is where a member reports what is wrong with its data folder or clock; nil: nowhere.
 	Problems Problems
+	// Clock is corrected by a member whose clock differs from the others; nil: nothing is.
+	Clock *Clock
 	// Log is for what the bus logs.
 	Log zerolog.Logger
 }
@@ -88,6 +91,7 @@ type Bus struct {
 	// stores is the connection of js: nc, or in a member one of its own.
 	stores     *nats.Conn
 	membership membership
+	formed     atomic.Bool // the cluster has all its streams; see awaitsStreams
 
 	process string // distinguishes this opening of the bus from all others
 

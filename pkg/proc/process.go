@@ -44,6 +44,8 @@ type Process struct {
 	Metrics prometheus.Registerer
 	// Problems is where parts report their problems.
 	Problems *Problems
+	// Clock is the time on which most nodes agree, for decisions that compare the time with timestamps of other nodes.
+	Clock *bus.Clock
 	// HTTP has the pages that are served on DMONITOR_HTTP_LISTEN. A part may add its own when it is made.
 	HTTP *http.ServeMux
 	// Arbiter beats while the arbiter of this process judges.
@@ -128,11 +130,11 @@ func (p *Process) open(ctx context.Context, nodes []string) (*Process, error) {
 	e, log := p.Env, p.Log
 	keyPath, _ := e.KeyPath()
 	metrics, h := newRegistry(), &health{}
-	problems := newProblems(metrics)
+	problems, clock := newProblems(metrics), &bus.Clock{}
 	h.notes = problems.List
 	b, err := bus.Open(ctx, bus.Options{
 		URL: e.BusURL, Creds: e.BusCreds, Node: e.Node, Site: e.Site, Version: Version(), Nodes: nodes, Listen: e.Listen,
-		ClientListen: e.ClientListen, Data: e.Data, Insecure: e.Insecure, Log: log, Problems: problems,
+		ClientListen: e.ClientListen, Data: e.Data, Insecure: e.Insecure, Log: log, Problems: problems, Clock: clock,
 		Plain: p.plain && e.BusURL != "", Key: p.key.source(), KeyPath: keyPath,
 	})
 	if errors.Is(err, bus.ErrNoKey) {
@@ -144,7 +146,7 @@ func (p *Process) open(ctx context.Context, nodes []string) (*Process, error) {
 	e.reportMistakes(problems, log)
 	next := &Process{
 		Env: e, Log: log, Bus: b, nodes: nodes, Metrics: metrics, HTTP: newPages(metrics, h), patience: LogPatience, plain: p.plain,
-		key: p.key, health: h, Problems: problems,
+		key: p.key, health: h, Problems: problems, Clock: clock,
 	}
 	next.rememberNodes()
 	return next, nil
@@ -211,7 +213,7 @@ func (p *Process) runAll(ctx context.Context, parts []Part, super *supervisor) e
 	group.Go(func() error {
 		select {
 		case err := <-p.Bus.Failed():
-			if errors.Is(err, bus.ErrListedAgain) {
+			if errors.Is(err, bus.ErrListedAgain) || errors.Is(err, bus.ErrStartAgain) {
 				return &modeError{same: true, why: err.Error()}
 			}
 			return fmt.Errorf("bus: %w", err)

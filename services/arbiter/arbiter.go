@@ -45,6 +45,7 @@ type Options struct {
 	// Key returns the cluster key, which proves at which site a node is; nil, or returning nil: there is none, and every node is believed.
 	Key      key.Source
 	Problems Problems      // where the arbiter reports nodes without that proof; nil: nowhere
+	Clock    *bus.Clock    // knows whether this node's clock is wrong; nil: it is right
 	Pulse    *proc.Pulse   // beats while the arbiter judges; nil: nobody wants to know
 	Rules    trouble.Rules // when operators are notified of problems of dmonitor itself; zero: trouble.DefaultRules
 }
@@ -65,6 +66,7 @@ type Arbiter struct {
 	key      key.Source
 	problems Problems
 	pulse    *proc.Pulse
+	clock    *bus.Clock
 
 	metrics metrics
 	counts  round.Counts  // of the checks, when they were counted last
@@ -124,15 +126,12 @@ func New(o Options) (*Arbiter, error) {
 		o.Rules = trouble.DefaultRules()
 	}
 	a := &Arbiter{
-		bus: o.Bus, node: o.Node, data: o.Data, log: o.Log, key: o.Key, problems: o.Problems, pulse: o.Pulse,
+		bus: o.Bus, node: o.Node, data: o.Data, log: o.Log, key: o.Key, problems: o.Problems, pulse: o.Pulse, clock: o.Clock,
 		created: time.Now(), inputs: make(chan input, queue),
 		reread: make(chan struct{}, 1), calls: make(chan func()), writing: make(chan struct{}, writers),
 		rounds: make(chan *round.Ended, roundsWaiting),
 		saves:  make(chan []events.Uncommitted, 1), noting: make(chan map[string]string, 1),
 		state: round.New(o.Node), troubles: trouble.New(o.Node, o.Rules), messages: messages{log: o.Log}, statistics: newStatistics(o),
-	}
-	if o.Bus.Alone() {
-		round.Alone(a.state)
 	}
 	a.dismissals = rate.NewLimiter(rate.Every(dismissedEvery), dismissedAtOnce)
 	a.metrics = newMetrics(o.Metrics)

@@ -27,6 +27,7 @@ func TestThreeArbiters(t *testing.T) {
 		{"restart while down", restartWhileDown},
 		{"late with an old view", lateWithAnOldView},
 		{"a log that has forgotten", logForgets},
+		{"a log that has lost an open outage", logLoses},
 		{"an event of a newer version", newerEvent},
 	})
 }
@@ -258,6 +259,30 @@ func logForgets(t *testing.T, cl *bustest.Cluster) {
 	}
 	l.all(check, events.Fail)
 	testkit.Eventually(t, "opened once more", lastIs(cl.Bus(0), check, events.Opened))
+}
+
+// logLoses: the arbiters find out when they read the log again, and store the same event once more.
+func logLoses(t *testing.T, cl *bustest.Cluster) {
+	l := newLab(t, cl, 2)
+	check, all := court(t, l, "lost.example.com", 2)
+	l.all(check, events.Fail)
+	testkit.Eventually(t, "opened", lastIs(cl.Bus(0), check, events.Opened))
+	opened := wantEvents(t, cl.Bus(0), check, events.Opened)[0]
+	agreed(t, all, check, round.IsDown, opened.Seq)
+	stream, err := cl.Bus(0).JetStream().Stream(t.Context(), events.StreamOutages)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := stream.Purge(t.Context(), jetstream.WithPurgeSubject(events.ProposeFilter(check))); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "the same outage is stored again", func() bool {
+		all[0].wantReread()
+		last, err := cl.Bus(0).LastOutage(t.Context(), check)
+		return err == nil && last.ID == opened.ID && last.Seq > opened.Seq
+	})
+	l.all(check, events.OK)
+	testkit.Eventually(t, "closed", lastIs(cl.Bus(0), check, events.Closed))
 }
 
 // newerEvent: an event that this version doesn't know blocks nothing, even if it is the first one of its check.

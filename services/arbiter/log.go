@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
 )
@@ -16,6 +17,9 @@ const (
 	logPatience = 5 * time.Second
 	// proposeWait bounds one attempt to write an event, including reading the log afterwards.
 	proposeWait = 15 * time.Second
+	// giveWay is how long an arbiter with a wrong clock waits before it writes an event. Another arbiter is first then, so the event
+	// has the right time, by which all nodes apply silences and escalations.
+	giveWay = 3 * time.Second
 )
 
 // adoptLog reads which outages are open, before anything is decided.
@@ -23,11 +27,11 @@ func (a *Arbiter) adoptLog(ctx context.Context) {
 	try, stop := context.WithTimeout(ctx, logPatience)
 	defer stop()
 	for {
-		ins, troubles, err := a.readLogs(try)
+		last, troubles, err := a.readLogs(try)
 		if err == nil {
 			a.messages.starting = true
-			for _, in := range ins {
-				a.apply(ctx, in, time.Now())
+			for _, c := range last {
+				a.apply(ctx, committed(c), time.Now())
 			}
 			for _, in := range troubles {
 				a.applyTrouble(ctx, in)
@@ -47,25 +51,13 @@ func (a *Arbiter) adoptLog(ctx context.Context) {
 }
 
 // readLogs reads the last event of each check and of each trouble.
-func (a *Arbiter) readLogs(ctx context.Context) ([]round.Input, []trouble.Input, error) {
-	ins, err := a.readLog(ctx)
+func (a *Arbiter) readLogs(ctx context.Context) (map[events.Check]bus.Committed, []trouble.Input, error) {
+	last, err := a.bus.LastOutages(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	troubles, err := a.readTroubles(ctx)
-	return ins, troubles, err // Use what could be read.
-}
-
-func (a *Arbiter) readLog(ctx context.Context) ([]round.Input, error) {
-	last, err := a.bus.LastOutages(ctx)
-	if err != nil {
-		return nil, err
-	}
-	ins := make([]round.Input, 0, len(last))
-	for _, c := range last {
-		ins = append(ins, committed(c))
-	}
-	return ins, nil
+	return last, troubles, err // Use what could be read.
 }
 
 // followLog reads the log again regularly and after every reconnect. After a reconnect it also retries all proposals at once.
@@ -85,12 +77,12 @@ func (a *Arbiter) followLog(ctx context.Context) {
 		case <-a.reread:
 			a.put(ctx, round.Retry{})
 		}
-		ins, troubles, err := a.readLogs(ctx)
+		last, troubles, err := a.readLogs(ctx)
 		if err != nil {
 			a.log.Debug().Err(err).Msg("can't read the log of outages; retrying")
 		}
-		for _, in := range ins {
-			a.put(ctx, in)
+		for _, c := range last {
+			a.put(ctx, committed(c))
 		}
 		for _, in := range troubles {
 			a.putTrouble(ctx, in)
@@ -98,6 +90,9 @@ func (a *Arbiter) followLog(ctx context.Context) {
 		if err == nil && !logged {
 			logged = true
 			a.putTrouble(ctx, nil)
+		}
+		if last != nil {
+			a.findLost(ctx, last)
 		}
 	}
 }
@@ -112,6 +107,9 @@ func (a *Arbiter) propose(ctx context.Context, d round.Decision) {
 			a.put(ctx, failed)
 			return
 		}
+	}
+	if a.clock.Ahead() != 0 && !pause(ctx, giveWay) {
+		return
 	}
 	select {
 	case a.writing <- struct{}{}:
@@ -132,10 +130,11 @@ func (a *Arbiter) propose(ctx context.Context, d round.Decision) {
 	}
 	last, readErr := a.bus.LastOutage(try, d.Check)
 	switch {
-	case readErr == nil, errors.Is(readErr, bus.ErrNotFound) && last.Seq > 0: // then the event is of a newer version
+	case readErr != nil && !errors.Is(readErr, bus.ErrNotFound):
+	case errors.Is(err, bus.ErrConflict) && last.Seq < d.Last:
+		a.put(ctx, rewound(d.Check, last, d.Last))
+	case last.Seq > 0: // With ErrNotFound, the event is of a newer version.
 		a.put(ctx, committed(last))
-	case errors.Is(readErr, bus.ErrNotFound) && errors.Is(err, bus.ErrConflict) && d.Last > 0:
-		failed.Forgotten = true
 	}
 	a.put(ctx, failed)
 }

@@ -194,6 +194,7 @@ func (a *Arbiter) everySecond(ctx context.Context) {
 		a.log.Warn().Msgf("node %s is down: no message from it for 5 s", node)
 		a.gone(ctx, node, false, now)
 	}
+	round.Alone(a.state, a.bus.Alone())
 	a.shareWork(ctx, now)
 	if a.results == nil && !a.standby.Idle() {
 		a.watchResults(ctx, now)

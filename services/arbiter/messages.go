@@ -41,6 +41,8 @@ func (m *messages) decisions(decisions []round.Decision) {
 		case round.Adopted:
 			m.about(m.log.Info(), d).Str("outage", d.Outage.Outage).
 				Msgf("outage %s: %s %s, declared by %s", d.Outage.Event, d.Reason, votesLine(d.Votes), d.Outage.By)
+		case round.Lost:
+			m.about(m.log.Warn(), d).Str("outage", d.Outage.Outage).Msg(d.Reason + "; storing it again, unless the history has a newer one")
 		case round.Dismissed:
 			m.about(m.log.Info(), d).Msg("dismissed: " + d.Reason)
 		case round.Blind, round.NotBlind:

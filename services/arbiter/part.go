@@ -9,7 +9,7 @@ import (
 func Part(p *proc.Process) (proc.Part, error) {
 	a, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Log: p.Log, Data: p.Env.Data, Metrics: p.Metrics, Rules: trouble.RulesFor(p.Env.Grace),
-		Key: p.Ring, Problems: p.Problems, Pulse: &p.Arbiter,
+		Key: p.Ring, Problems: p.Problems, Clock: p.Clock, Pulse: &p.Arbiter,
 	})
 	if err != nil {
 		return proc.Part{}, err

@@ -86,14 +86,17 @@ func (a *Arbiter) proposeTrouble(ctx context.Context, d trouble.Decision) {
 		a.messages.troubleNotWritten(d, err)
 	}
 	last, readErr := a.bus.LastTroubles(try)
-	switch c, ok := last[failed.Key]; {
-	case readErr != nil:
-	case ok:
-		a.putTrouble(ctx, committedTrouble(c))
-	default:
-		failed.Forgotten = errors.Is(err, bus.ErrConflict) && d.Last > 0
+	c, ok := last[failed.Key]
+	failed.Forgotten = readErr == nil && errors.Is(err, bus.ErrConflict) && c.Seq < d.Last
+	if failed.Forgotten { // First, or the state machine would ignore the older event.
+		a.putTrouble(ctx, failed)
 	}
-	a.putTrouble(ctx, failed)
+	if ok {
+		a.putTrouble(ctx, committedTrouble(c))
+	}
+	if !failed.Forgotten {
+		a.putTrouble(ctx, failed)
+	}
 }
 
 // reportNotBlind reports checks that the log lists as blind, but that enough sites can run. Without the latest results, nobody knows that:

@@ -13,8 +13,9 @@ import (
 
 // Words in the names of folders that were set aside. Such folders are never deleted.
 const (
-	wordCarried = "carried" // its content is in the folder of the other mode
-	wordBefore  = "before"  // an older history, which another one replaced
+	wordCarried  = "carried"  // its content is in the folder of the other mode
+	wordBefore   = "before"   // an older history, which another one replaced
+	wordDiverged = "diverged" // it differed from the copies of the other members
 )
 
 // carryBack turns the copies of a cluster member into the store of a standalone node: the same messages with the same sequences

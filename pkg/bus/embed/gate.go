@@ -40,7 +40,7 @@ const pruneFrom = 256
 
 func newGate(o Options, system string) *gate {
 	g := &gate{
-		log: o.Log, source: o.Key, system: system, says: newThrottle(),
+		log: o.Log, source: o.Key, system: system, says: newThrottle(sayAgain),
 		in: map[uint64]key.Credential{}, prune: pruneFrom, refuses: o.Refuses,
 	}
 	if g.refuses == nil {

@@ -38,7 +38,7 @@ type serverLog struct {
 const mostLines = 1000
 
 func newServerLog(log zerolog.Logger, failed func(error), taken func(string)) *serverLog {
-	return &serverLog{log: log, failed: failed, taken: taken, strangers: newThrottle(), attempts: newAttempts(), last: map[string]time.Time{}}
+	return &serverLog{log: log, failed: failed, taken: taken, strangers: newThrottle(sayAgain), attempts: newAttempts(), last: map[string]time.Time{}}
 }
 
 // stranger logs that a host connected to the members' port without our cluster key, or with a key while we have none.

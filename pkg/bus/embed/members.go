@@ -122,7 +122,7 @@ func (s *Server) Listed(ctx context.Context) (out []Listed) {
 	known := s.connectedNames(time.Now())
 	unknown := slices.DeleteFunc(slices.Clone(nodes), func(addr string) bool { return known[addr].name != "" })
 	found := map[string]Listed{}
-	for _, p := range probe(ctx, unknown, s.routeTLS()) {
+	for _, p := range s.probe(ctx, unknown) {
 		if p.err != nil {
 			p.name = ""
 		}

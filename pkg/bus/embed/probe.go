@@ -40,7 +40,8 @@ var (
 
 // probe connects to all members' addresses at once, with the TLS of the routes if there is a cluster key. A member sends its
 // name before anything else, so probe sends nothing.
-func probe(ctx context.Context, addrs []string, routes *tls.Config) []peer {
+func (s *Server) probe(ctx context.Context, addrs []string) []peer {
+	routes := s.routeTLS()
 	ctx, stop := context.WithTimeout(ctx, probeWait)
 	defer stop()
 	out := make([]peer, len(addrs))
@@ -49,7 +50,7 @@ func probe(ctx context.Context, addrs []string, routes *tls.Config) []peer {
 		wg.Go(func() {
 			out[i].addr = addr
 			if routes == nil {
-				out[i].name, out[i].err = probePlain(ctx, addr)
+				out[i].name, out[i].err = probePlain(ctx, addr, s.keyChecks)
 			} else {
 				out[i].name, out[i].err = probeTLS(ctx, addr, routes)
 			}
@@ -71,7 +72,9 @@ func dial(ctx context.Context, addr string) (net.Conn, error) {
 	return conn, nil
 }
 
-func probePlain(ctx context.Context, addr string) (string, error) {
+// probePlain asks a silent host whether it has a key. A member without one may only be slow, and would take repeated handshakes for a
+// sign that this node has a key (see attempts). So a host that has shown none isn't asked again until keyChecks allows it.
+func probePlain(ctx context.Context, addr string, keyChecks *throttle) (string, error) {
 	greet, stop := context.WithTimeout(ctx, greetWait)
 	defer stop()
 	conn, err := dial(greet, addr)
@@ -80,7 +83,8 @@ func probePlain(ctx context.Context, addr string) (string, error) {
 	}
 	defer conn.Close()
 	name, err := readName(conn)
-	if err != nil && hasKey(ctx, addr) {
+	if err != nil && keyChecks.due(addr, time.Now()) && hasKey(ctx, addr) {
+		keyChecks.forget(addr)
 		return "", errNoKeyHere
 	}
 	return name, err
@@ -164,7 +168,7 @@ func keyTrouble(err error) string {
 // nameIsFree returns an error if a running member already has this one's name. It is called before the server starts, so any
 // member that answers is another one.
 func (s *Server) nameIsFree(ctx context.Context) error {
-	for _, p := range probe(ctx, s.o.Nodes, s.routeTLS()) {
+	for _, p := range s.probe(ctx, s.o.Nodes) {
 		if p.name == s.o.Name {
 			return errTaken(s.o.Name, p.addr)
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
@@ -53,6 +54,7 @@ type Server struct {
 	systemKey  nkeys.KeyPair
 	gate       *gate
 	crossing   *crossing
+	keyChecks  *throttle   // see probePlain
 	routes     *routeKeys  // nil: alone, or without a cluster key
 	clientTLS  *tls.Config // nil: without a cluster key
 	old        atomic.Pointer[Old]
@@ -60,6 +62,8 @@ type Server struct {
 	removed    atomic.Bool            // the others have removed this member
 	writeError atomic.Pointer[string] // the first since the stores were opened; see WriteError
 	failed     chan error
+	had        []string    // the streams in the store at the start
+	discard    atomic.Bool // see Discard
 
 	o Options // the options at the start
 
@@ -85,7 +89,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{o: o, nodes: o.Nodes, lock: lock, log: o.Log, crossing: newCrossing(), failed: make(chan error, 1)}
+	s := &Server{o: o, nodes: o.Nodes, lock: lock, log: o.Log, crossing: newCrossing(), keyChecks: newThrottle(insistWithin), failed: make(chan error, 1)}
 	if err := s.start(ctx, conf, client, cluster); err != nil {
 		s.closeOld()
 		return nil, errors.Join(err, lock.Unlock())
@@ -120,7 +124,7 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 		}
 		s.old.Store(old)
 	}
-	conf.StoreDir = dir
+	conf.StoreDir, s.had = dir, kept(dir)
 	if err := s.users(conf); err != nil {
 		return err
 	}
@@ -223,6 +227,13 @@ func (s *Server) Stop(ctx context.Context) error {
 	case <-ctx.Done():
 		return fmt.Errorf("stop the embedded bus: %w", ctx.Err()) // the lock stays: the server may still write
 	}
+	if s.discard.Swap(false) {
+		aside, err := setAside(filepath.Join(s.o.Data, clusterDir), wordDiverged)
+		if err != nil {
+			return errors.Join(err, s.lock.Unlock())
+		}
+		s.log.Info().Msgf("this node's old copy of the history is in %s and may be deleted", aside)
+	}
 	if err := s.lock.Unlock(); err != nil {
 		return fmt.Errorf("unlock the data folder: %w", err)
 	}
@@ -295,7 +306,7 @@ func (s *Server) Links() map[string]uint64 {
 // resolved or a member has another cluster key. It takes up to a second.
 func (s *Server) Away(ctx context.Context) []string {
 	var out []string
-	for _, p := range probe(ctx, s.Nodes(), s.routeTLS()) {
+	for _, p := range s.probe(ctx, s.Nodes()) {
 		if p.err != nil {
 			out = append(out, p.addr+reason(p.err))
 		}

@@ -13,23 +13,34 @@ const (
 	sayOf    = 256
 )
 
-// throttle decides when something may be logged again.
+// throttle decides when something may be logged or tried again.
 type throttle struct {
+	every time.Duration
+
 	mu   sync.Mutex
 	last map[string]time.Time
 }
 
-func newThrottle() *throttle { return &throttle{last: map[string]time.Time{}} }
+func newThrottle(every time.Duration) *throttle {
+	return &throttle{every: every, last: map[string]time.Time{}}
+}
 
 func (t *throttle) due(what string, now time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	maps.DeleteFunc(t.last, func(_ string, at time.Time) bool { return now.Sub(at) >= sayAgain })
+	maps.DeleteFunc(t.last, func(_ string, at time.Time) bool { return now.Sub(at) >= t.every })
 	if _, said := t.last[what]; said || len(t.last) >= sayOf {
 		return false
 	}
 	t.last[what] = now
 	return true
+}
+
+// forget makes something due again at once.
+func (t *throttle) forget(what string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	delete(t.last, what)
 }
 
 // hostOf returns an address without its port, which differs between connections.

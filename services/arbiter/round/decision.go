@@ -20,12 +20,13 @@ const (
 	ProposeRemoved Kind = "propose removed"
 	Uncommitted    Kind = "uncommitted" // Outage can't be committed; publish that. Repeated every few seconds until it is
 	Adopted        Kind = "adopted"     // the log has a new event, Outage, and the state follows it
+	Lost           Kind = "lost"        // the log no longer has Outage, which was open
 	Blind          Kind = "blind"       // too few sites can run the check
 	NotBlind       Kind = "sighted"     // enough sites can run it again
 )
 
 // Kinds lists every kind.
-var Kinds = []Kind{Ask, ProposeOpened, ProposeClosed, ProposeRemoved, Uncommitted, Dismissed, Adopted, Blind, NotBlind}
+var Kinds = []Kind{Ask, ProposeOpened, ProposeClosed, ProposeRemoved, Uncommitted, Dismissed, Adopted, Lost, Blind, NotBlind}
 
 // Decision is one decision about one check.
 type Decision struct {
@@ -36,7 +37,7 @@ type Decision struct {
 	Votes  []events.NodeVote // of the round so far, sorted by node; for blind and sighted the latest results of the nodes
 
 	Confirmation *events.Confirmation // of Ask
-	Outage       *events.Outage       // of ProposeOpened, ProposeClosed, Uncommitted and Adopted; not to be changed
+	Outage       *events.Outage       // of ProposeOpened, ProposeClosed, Uncommitted, Adopted and Lost; not to be changed
 	Last         uint64               // of the proposals: the check's last sequence, 0 if it has none
 	Try          int                  // of the proposals and of Uncommitted: 1 for the first
 	Able, Agree  int                  // of Blind and NotBlind: how many sites can run the check, and how many are needed

@@ -6,7 +6,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Input is something that happened. The inputs are the types of this file.
+// Input is something that happened. Most inputs are the types of this file.
 type Input interface{ input() }
 
 // Arrived is a result that arrived now: an answer to a confirmation or an ordinary one. Both are votes.
@@ -41,8 +41,6 @@ type Committed struct {
 type ProposalFailed struct {
 	Check events.Check
 	ID    string // of the event
-	// Forgotten means that the log refused the event because it has dropped all events of the check: they were too old.
-	Forgotten bool
 }
 
 // Remembered is an event that this arbiter published as uncommitted before a restart. The caller passes it when the log has

@@ -103,15 +103,7 @@ func (s *State) failed(in ProposalFailed, now time.Time) {
 		s.schedule(c)
 		return
 	}
-	if in.Forgotten {
-		s.forget(c)
-	}
 	p := c.pending
-	if p == nil {
-		s.dropUnused(c)
-		s.schedule(c)
-		return
-	}
 	p.writing = false
 	p.retry = now.Add(min(firstRetry<<min(p.tries-1, 16), maxRetry))
 	s.schedule(c)
@@ -172,18 +164,6 @@ func voters(votes []events.NodeVote) int {
 		}
 	}
 	return n
-}
-
-// forget follows a log that has no event of the check any more. Then no outage is open, and the next event is the first one.
-func (s *State) forget(c *check) {
-	c.seq, c.last, c.outage = 0, "", nil
-	for _, w := range c.results {
-		w.sinceOpened = false
-		w.resetQuiet()
-	}
-	if c.pending.outage.Event.Ends() {
-		c.pending, c.round = nil, nil
-	}
 }
 
 // committed follows an event of the log.

@@ -27,6 +27,7 @@ var commands = map[string]func(*script, []string){
 	"retry":    func(s *script, _ []string) { s.apply(round.Retry{}) },
 	"conflict": (*script).conflict,
 	"forget":   (*script).forget,
+	"lose":     (*script).lose,
 	"told":     (*script).deliver,
 	"remember": (*script).remember,
 	"slept":    (*script).slept,
@@ -211,8 +212,24 @@ func (s *script) forget(w []string) {
 	c := s.name(w[0])
 	delete(s.log, c)
 	if d, ok := s.proposed[c]; ok && d.Last > 0 {
-		s.apply(round.ProposalFailed{Check: c, ID: d.Outage.ID, Forgotten: true})
+		s.apply(round.Rewound{Committed: round.Committed{Outage: &events.Outage{Check: c}}, From: d.Last})
+		s.apply(round.ProposalFailed{Check: c, ID: d.Outage.ID})
 	}
+}
+
+// lose: CHECK SEQUENCE; that event is the check's last one in the log again (0: none), and the arbiter reads the log.
+func (s *script) lose(w []string) {
+	c := s.name(w[0])
+	seq, err := strconv.Atoi(w[1])
+	s.check(err)
+	delete(s.log, c)
+	last := round.Committed{Outage: &events.Outage{Check: c}}
+	if seq > 0 {
+		last = s.all[seq-1]
+		s.log[c] = last
+	}
+	from := round.Missing(s.state, func(events.Check) round.Committed { return last })[c]
+	s.apply(round.Rewound{Committed: last, From: from})
 }
 
 // told: CHECK [SEQUENCE].

@@ -60,16 +60,16 @@ func New(by string) *State {
 	return &State{by: by, nodes: map[string]*node{}, checks: map[events.Check]*check{}, reasons: plainReasons{}}
 }
 
-// Alone makes the arbiter publish an event as uncommitted even if only one node has voted. Call it if the bus has a single
+// Alone sets whether the arbiter publishes an event as uncommitted even if only one node has voted. Set it while the bus has a single
 // member: no other arbiter can know better, and if its disk is full, nobody else notifies people.
-func Alone(s *State) { s.alone = true }
+func Alone(s *State, alone bool) { s.alone = alone }
 
 // Apply handles one input and returns the decisions, in the order in which the caller must carry them out. now must never go
 // backwards. The caller must not change afterwards what in points to.
 func Apply(s *State, in Input, now time.Time) []Decision {
 	s.handleTimers(now)
 	switch in.(type) {
-	case CatalogChanged, Committed, ProposalFailed, Remembered, Unwatched:
+	case CatalogChanged, Committed, Rewound, ProposalFailed, Remembered, Unwatched:
 		s.allChanged = true
 		s.odd++
 	}
@@ -86,6 +86,8 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.catalog(in.Checks, now)
 	case Committed:
 		s.committed(in.Outage, in.Seq, now)
+	case Rewound:
+		s.rewind(in, now)
 	case ProposalFailed:
 		s.failed(in, now)
 	case Remembered:

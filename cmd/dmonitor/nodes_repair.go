@@ -1,0 +1,31 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+type repairCmd struct {
+	Node string `arg:"" help:"Name of the node that dmonitor status names."`
+}
+
+// Run makes a node replace its copy of the history with that of the others.
+func (c repairCmd) Run(a *app) error {
+	if err := events.ValidateNode(c.Node); err != nil {
+		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
+	}
+	b, _, err := a.connect()
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	if err := bus.Repair(a.ctx, b, c.Node); err != nil {
+		return err
+	}
+	fmt.Fprintf(a.stdout, "node %s starts again, and gets the history from the other nodes; dmonitor status shows when it is back\n"+
+		"its old copy stays in its data folder as bus-cluster.diverged-*, and may be deleted\n", c.Node)
+	return nil
+}

@@ -1,0 +1,122 @@
+package bus
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Questions on events.SubjectMembers. Members of older releases answer both with their ordinary report.
+const (
+	askPositions = "positions" // the report has the positions of the member's copies
+	askRepair    = "repair "   // + <node>: only that member answers, with repaired
+)
+
+// ErrStartAgain is delivered by Failed if the bus must be closed and opened again, with all that uses it.
+var ErrStartAgain = errors.New("this node changes to the history of the cluster")
+
+// compare reports whether this member's clock or copies differ from the others'. It returns true if it should be called again soon.
+func (m *member) compare(reports []memberReport, now time.Time) (again bool) {
+	if p, known := clockProblem(m.o.Node, reports); known || len(m.here()) == 0 {
+		m.setProblem("clock", p)
+		if ahead := outvoted(len(m.srv.Nodes()), reports); ahead != 0 || p == nil { // One late answer doesn't end a correction.
+			m.o.Clock.set(ahead)
+		}
+	}
+	if !m.settled.Load() {
+		return true
+	}
+	m.mu.Lock()
+	again = m.divergence.see(m.o.Node, reports, now)
+	streams := m.divergence.streams()
+	m.mu.Unlock()
+	m.setProblem("history", divergedProblem(m.o.Node, streams))
+	return again
+}
+
+// setProblem reports a problem, or its end if p is nil, and logs each change. Only maintainMembers calls it.
+func (m *member) setProblem(key string, p *events.Problem) {
+	switch _, had := m.problems[key]; {
+	case p != nil && !had:
+		m.problems[key] = struct{}{}
+		m.log.Error().Msgf("%s. Remedy: %s", p.Text, p.Remedy)
+	case p == nil && had:
+		delete(m.problems, key)
+		m.log.Info().Msgf("this node's %s agrees with the others again", key)
+	}
+	m.report(map[string]*events.Problem{key: p})
+}
+
+// repaired is the answer to askRepair.
+type repaired struct {
+	Repairs bool   `json:"repairs,omitempty"`
+	Refusal string `json:"refusal,omitempty"`
+}
+
+// Repair makes a member whose copies have diverged set them aside, start again, and get new ones from the others. It returns when the
+// member has begun. The member refuses if its copies are intact or a member is down, so Repair can't destroy a history.
+func Repair(ctx context.Context, b *Bus, node string) error {
+	ctx, stop := context.WithTimeout(ctx, askWait+reportWait)
+	defer stop()
+	for msg, err := range b.ask(ctx, events.SubjectMembers, []byte(askRepair+node)) {
+		var r repaired
+		switch {
+		case err != nil || json.Unmarshal(msg.Data, &r) != nil:
+		case r.Repairs:
+			return nil
+		case r.Refusal != "":
+			return fmt.Errorf("repair node %s: %s", node, events.CleanText(r.Refusal, events.MaxReason))
+		}
+	}
+	return fmt.Errorf("repair node %s: no node with this name answers, or its version can't do this", node)
+}
+
+// repair answers askRepair.
+func (m *member) repair(request *nats.Msg) {
+	if err := mayRepair(m.o.Node, m.allReports(m.closing, askPositions)); err != nil {
+		m.answer(request, repaired{Refusal: err.Error()})
+		return
+	}
+	m.log.Warn().Msg("an operator asked to repair this node: it sets its copy of the history aside, and gets a new one from the others")
+	m.answer(request, repaired{Repairs: true})
+	_ = sleep(m.closing, readyTry) // The answer is on its way.
+	m.srv.Discard()
+	m.srv.Fail(ErrStartAgain)
+}
+
+// mayRepair returns nil if the member called me should discard its copies, and the others can replace all of them.
+func mayRepair(me string, reports []memberReport) error {
+	if i := slices.IndexFunc(reports, named(me)); i < 0 || len(reports[i].Diverged) == 0 {
+		return errors.New("it has found no difference between its copy of the history and the others; nothing was changed")
+	}
+	members, ok := agreed(me, reports)
+	if !ok {
+		return errors.New("all nodes in nodes.txt must be up, and have the same nodes.txt; see dmonitor nodes")
+	}
+	for _, r := range members {
+		if r.diskFails() && r.Name != me {
+			return fmt.Errorf("first repair the disk of %s: %s", r.Name, r.Disk.Text)
+		}
+	}
+	var lacking []string
+	for stream := range positionsOf(me, reports) {
+		if !slices.ContainsFunc(members, func(r memberReport) bool {
+			p := r.Positions[stream]
+			return r.Name != me && p.Leader != "" && p.Idle
+		}) {
+			lacking = append(lacking, stream)
+		}
+	}
+	if slices.Sort(lacking); len(lacking) > 0 {
+		return fmt.Errorf("no other node has a complete copy of %s now; try again in a moment", strings.Join(lacking, ", "))
+	}
+	return nil
+}
