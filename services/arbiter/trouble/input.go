@@ -49,7 +49,7 @@ type Committed struct {
 type ProposalFailed struct {
 	Key       events.TroubleKey
 	ID        string // of the event
-	Forgotten bool   // the log has no event of the key any more
+	Forgotten bool   // the log has lost the last known event of the key
 }
 
 // Tick is the input for the time that Next returned. Any other input does the same.
