@@ -3,6 +3,7 @@
 package cluster
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -111,8 +112,11 @@ func TestOldCopyOfADisk(t *testing.T) {
 		return code == 0
 	})
 	rig.Until(t, "the old copy is set aside", func() bool { return strings.Contains(first.Log(), "bus-cluster.diverged-") })
+	rig.Until(t, "the repaired node is ready", func() bool {
+		r, err := http.Get("http://" + first.Addr + ":8080/readyz") //nolint:noctx // It answers within 5 s.
+		return err == nil && r.Body.Close() == nil && r.StatusCode == http.StatusOK
+	})
 	awaitStatus(t, first, "dmonitor itself: OK")
-	second.Stop()
 	s.Up(t)
 	awaitMails(t, s, "UP", 3)
 }
