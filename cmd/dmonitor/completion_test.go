@@ -84,7 +84,7 @@ func TestComplete(t *testing.T) {
 		{"a value that is one of a list", []string{"outages", "--form", ""}, []string{"long", "short"}},
 		{"a value inside the flag is no word more", []string{"outages", "--since=1h", "--fol"}, []string{"--follow"}},
 		{"a flag before the command", []string{"--config", "nodes", "w"}, []string{"why"}},
-		{"commands of a command", []string{"nodes", ""}, []string{"forget", "list", "repair"}},
+		{"commands of a command", []string{"nodes", ""}, []string{"forget", "list"}},
 		{"the flags of the command that is meant", []string{"nodes", "--j"}, []string{"--json"}},
 		{"tests: those that are shipped, and those there are", []string{"plugin", "qu"}, []string{"queue"}},
 		{"a shipped one", []string{"plugin", "pin"}, []string{"ping"}},
