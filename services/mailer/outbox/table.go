@@ -258,6 +258,17 @@ func (t *topic) story(id string) *story {
 	return nil
 }
 
+// follow takes the sequence of an event that has just been committed. Higher ones are from a log that has lost its end, and order nothing.
+func (t *topic) follow(x *story, seq uint64) {
+	for _, o := range t.stories {
+		if o.seq > seq {
+			o.seq = 0
+		}
+	}
+	x.seq = seq
+	t.sort()
+}
+
 // sort puts the stories in order: that of the log, whatever the clocks say, as far as it is known.
 func (t *topic) sort() {
 	slices.SortStableFunc(t.stories, func(a, b *story) int {
