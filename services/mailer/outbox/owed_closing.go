@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
@@ -179,6 +180,7 @@ func (o *owing) correct(stale *row, x *story, step int) {
 // closedBy returns the row by which the recipient has learned that what another row is about is over; nil if there is none.
 func closedBy(line []*row, r *row) *row {
 	return lastOf(line, func(l *row) bool {
-		return l.state == sent && l.role().closes() && !r.role().closes() && (l.story == r.story || r.role() == flaps && inOrder(r, l) < 0)
+		said := l.arrived() || l.needless && strings.HasSuffix(l.answer, saidEnded)
+		return said && l.role().closes() && !r.role().closes() && (l.story == r.story || r.role() == flaps && inOrder(r, l) < 0)
 	})
 }
