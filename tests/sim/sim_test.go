@@ -57,6 +57,7 @@ var failedOnce = []uint64{
 	4663, // Two mailers chose DOWN and STILL DOWN as the first notification.
 	4221, // An arbiter dropped an outage that was sent by turn, and no UP followed.
 	4332, // A mailer that had been cut off sent an old WAS DOWN after the current DOWN.
+	315,  // One mailer sent WAS DOWN from the queue and by turn at the same time.
 }
 
 // The stories that once broke a rule break none.

@@ -303,7 +303,7 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 			continue
 		}
 		bound := s.Timing.Overtake
-		if r.role().closes() && (p.answered || before.hand != nil) {
+		if r.story.over() && before.hand != nil || r.role().closes() && (p.answered || before.hand != nil) {
 			bound *= 10 // Nobody is waiting for it, and the earlier message may say it all.
 		}
 		if at := later(p.since, s.gap).Add(bound); s.now.Before(at) {
@@ -332,6 +332,9 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 // this mailer has in hand counts.
 func (s *State) ahead(p *parcel, r *row) *row {
 	return lastOf(r.story.topic.line(r.key), func(l *row) bool {
+		if h := l.hand; h != nil && l.story == r.story && l.role().closes() && r.role().opens() { // Its end has left, and says it all.
+			return h.sending || h.parcel != nil && h.parcel.ready
+		}
 		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending ||
 			l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p))
 	})
