@@ -1,0 +1,77 @@
+package outbox
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// A notice may have been overtaken by the time that it can be sent. Then it is recorded without a message of its own.
+
+// gotBeginning reports whether the recipient of a row has got a message that its story has begun.
+func gotBeginning(r *row) bool {
+	return slices.ContainsFunc(r.story.topic.rows, func(l *row) bool {
+		return l.key == r.key && (l.story == r.story || l.role() == flaps) && l.role().opens() && (l.arrived() || l.state == gone)
+	})
+}
+
+// isRepeated reports whether a row is a second way to say first that a check is down. Mailers that know different things may choose the
+// plain notice and a reminder.
+func (s *State) isRepeated(r *row) bool {
+	if !r.role().opens() {
+		return false
+	}
+	word, st := r.hand.notice.Remark, s.book.Standing(r.story.topic.check, r.story.id, s.now)
+	first := st.First && st.Word.ID == r.remark
+	return slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
+		return l.story == r.story && l.arrived() &&
+			(r.role() == begins && l.role() == repeats || r.role() == repeats && l.role() == begins && word != nil && (first || l.at.After(word.Time)))
+	})
+}
+
+// goesOn reports whether the recipient of an end knows its outage only as flapping, which goes on. Its mailer didn't know that yet.
+func (s *State) goesOn(r *row) bool {
+	x := r.story
+	e, _ := s.book.Episode(x.topic.check, x.id) // Its remark is stored after the notices.
+	last := lastOf(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
+	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && s.rows[x.noticeID(1, r.to)] == nil
+}
+
+const saidEnded = " said that it had ended"
+
+// settleIfNeedless settles a row that is final, or whose news has been overtaken, and reports whether it did.
+func (s *State) settleIfNeedless(r *row) bool {
+	why := ""
+	switch end := closedBy(r.story.topic.line(r.key), r); {
+	case r.final():
+	case end != nil && (r.corrects == "" || r.story.over()):
+		why = "the notification at " + end.at.UTC().Format(time.RFC3339) + saidEnded
+	case r.role() == ends && r.corrects == "" && slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
+		return l.story == r.story && l.role() == begins && strings.HasSuffix(l.answer, saidEnded)
+	}): // A third mailer has heard of that message. Its sender may have died before it could record it.
+		why = "another notification" + saidEnded
+	case r.story.over() && (r.role() == acknowledges || r.role() == repeats && gotBeginning(r)):
+		why = "it had ended by then"
+	case r.corrects != "" || !r.story.topic.isCheck():
+		return false
+	case s.isRepeated(r):
+		why = "another notification has just said the same"
+	case r.role() == ends && s.goesOn(r):
+		why = "the check is flapping"
+	default:
+		return false
+	}
+	r.hand.parcel = nil
+	if why != "" {
+		d := s.deliveryOf(r, events.Sent, r.hand.attempt, notSentSeparately+": "+why)
+		s.finish(r, &d)
+	}
+	if r.recorded || r.hand.turn != nil && len(r.hand.tasks) == 0 {
+		s.release(r)
+	} else {
+		s.record(r, s.deliveryOf(r, events.Sent, max(r.hand.attempt, 1), r.answer))
+	}
+	return true
+}
