@@ -27,37 +27,38 @@ func TestMain(m *testing.M) {
 
 // failedOnce has every seed whose story has ever broken a rule. Add each new one, with the fault that it found.
 var failedOnce = []uint64{
-	31,   // An arbiter that had been frozen took results from half a minute for votes of one moment.
-	566,  // People were notified of an outage without a majority, and never of its end.
-	1546, // An arbiter took an OK from before a pause for newer than the votes in the log, and closed the outage.
-	18,   // An old reading of the log made a new UP pass for one that was sent without a majority.
-	10,   // Somebody got the end of a suppressed outage, because the next one began within a minute.
-	11,   // An operator got only the end of a trouble.
-	1046, // Somebody whose DOWN was stuck in the queue got a bare UP by turn.
-	151,  // A substitute got DOWN, and a second later STILL DOWN.
-	322,  // A hand-over after a silence put off everybody's reminder.
-	254,  // Two mailers corrected each other while a silence had ended for one of them.
-	71,   // An arbiter that reached no leader decided an open outage again, and people got a second DOWN.
-	713,  // A mailer's end overtook its own beginning, which another mailer had sent too.
-	308,  // A new recipient got an old outage after the current one.
-	531,  // A turn for an end and a task for its beginning each became a WAS DOWN.
-	1251, // A copy that lagged made an earlier UP by turn pass for that of the current outage.
-	897,  // The DOWN was offered to the queue and never stored, and a bare UP followed.
-	902,  // A third mailer reported a beginning as needless, and WAS DOWN was sent again.
-	1806, // A DOWN that was never committed stayed the last message, because a clock was behind.
-	806,  // A DOWN by turn arrived without a reply, and was never ended.
-	271,  // A mailer that had missed a commit sent the end of the next trouble to those who knew of the first.
-	288,  // After a restart of all nodes, an end whose beginning was never sent said UP.
-	2831, // No copy of the log answered, and the same outage was sent by turn under two ids.
-	1352, // A late reminder of flapping met the end of the flapping, and stopped all reminders.
-	191,  // The record of a WAS DOWN was lost with its sender, and held up the next UP.
-	1014, // A short outage was in the log and over, and was sent again by turn under another id.
-	3754, // A trouble that was handled late passed for the next one, which was sent by turn.
-	2331, // FLAPPING was merged with an end, and became WAS DOWN.
-	4663, // Two mailers chose DOWN and STILL DOWN as the first notification.
-	4221, // An arbiter dropped an outage that was sent by turn, and no UP followed.
-	4332, // A mailer that had been cut off sent an old WAS DOWN after the current DOWN.
-	315,  // One mailer sent WAS DOWN from the queue and by turn at the same time.
+	31,     // An arbiter that had been frozen took results from half a minute for votes of one moment.
+	566,    // People were notified of an outage without a majority, and never of its end.
+	1546,   // An arbiter took an OK from before a pause for newer than the votes in the log, and closed the outage.
+	18,     // An old reading of the log made a new UP pass for one that was sent without a majority.
+	10,     // Somebody got the end of a suppressed outage, because the next one began within a minute.
+	11,     // An operator got only the end of a trouble.
+	1046,   // Somebody whose DOWN was stuck in the queue got a bare UP by turn.
+	151,    // A substitute got DOWN, and a second later STILL DOWN.
+	322,    // A hand-over after a silence put off everybody's reminder.
+	254,    // Two mailers corrected each other while a silence had ended for one of them.
+	71,     // An arbiter that reached no leader decided an open outage again, and people got a second DOWN.
+	713,    // A mailer's end overtook its own beginning, which another mailer had sent too.
+	308,    // A new recipient got an old outage after the current one.
+	531,    // A turn for an end and a task for its beginning each became a WAS DOWN.
+	1251,   // A copy that lagged made an earlier UP by turn pass for that of the current outage.
+	897,    // The DOWN was offered to the queue and never stored, and a bare UP followed.
+	902,    // A third mailer reported a beginning as needless, and WAS DOWN was sent again.
+	1806,   // A DOWN that was never committed stayed the last message, because a clock was behind.
+	806,    // A DOWN by turn arrived without a reply, and was never ended.
+	271,    // A mailer that had missed a commit sent the end of the next trouble to those who knew of the first.
+	288,    // After a restart of all nodes, an end whose beginning was never sent said UP.
+	2831,   // No copy of the log answered, and the same outage was sent by turn under two ids.
+	1352,   // A late reminder of flapping met the end of the flapping, and stopped all reminders.
+	191,    // The record of a WAS DOWN was lost with its sender, and held up the next UP.
+	1014,   // A short outage was in the log and over, and was sent again by turn under another id.
+	3754,   // A trouble that was handled late passed for the next one, which was sent by turn.
+	2331,   // FLAPPING was merged with an end, and became WAS DOWN.
+	4663,   // Two mailers chose DOWN and STILL DOWN as the first notification.
+	4221,   // An arbiter dropped an outage that was sent by turn, and no UP followed.
+	4332,   // A mailer that had been cut off sent an old WAS DOWN after the current DOWN.
+	315,    // One mailer sent WAS DOWN from the queue and by turn at the same time.
+	101415, // The queue came back just before a turn, and two mailers sent the same.
 }
 
 // The stories that once broke a rule break none.

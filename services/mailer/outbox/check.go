@@ -15,8 +15,8 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 	for _, r := range p.rows {
 		h := r.hand
 		if p.byTurn {
-			if r.role() == ends && !gotBeginning(r) && (r.story.opening == nil || p.finds > 0) {
-				d = s.Timing.Courtesy // Any copy of the log has the beginning.
+			if r.story.steps >= r.step || r.role() == ends && !gotBeginning(r) && (r.story.opening == nil || p.finds > 0) {
+				d = s.Timing.Courtesy // The queue may be back. And any copy of the log has the beginning.
 			}
 			continue
 		}
@@ -83,10 +83,19 @@ func (s *State) askLeaders(p *parcel) {
 			topics = append(topics, r.story.topic)
 		}
 	}
+	if p.byTurn {
+		p.finds++
+		s.call(Probe{}, func(got Result) {
+			if p.finds, p.handsOut = p.finds-1, got.Outcome == Done; p.finds == 0 && len(p.rows) > 0 {
+				p.answered = len(p.found) > 0
+				s.touch(p.rows[0].story.topic)
+			}
+		})
+	}
 	all := true
 	for _, t := range topics {
 		ids, since := s.questions(p, t)
-		if p.byTurn {
+		if p.byTurn && p.rows[0].story.steps < p.rows[0].step {
 			ids = nil
 		}
 		p.finds++

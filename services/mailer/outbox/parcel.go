@@ -21,6 +21,7 @@ type parcel struct {
 	asked    time.Time // when the leaders were last asked; zero: not yet
 	first    time.Time // since when they are asked without an answer
 	answered bool
+	handsOut bool // the queue does, although this is a turn
 	found    map[string]Found
 	passed   []*row // records that couldn't be claimed since then
 }
@@ -100,6 +101,8 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		h := r.hand
 		f, found := p.found[r.id]
 		switch {
+		case h.turn != nil && len(h.tasks) == 0 && p.handsOut && f.Place > 0 && !r.final():
+			s.letGo(r, false, 0) // Another mailer may have its task.
 		case r.final() || h.seq != 0 || h.turn != nil:
 		case !h.claims():
 			last := h.tasks[len(h.tasks)-1]
