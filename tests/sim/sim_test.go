@@ -59,6 +59,7 @@ var failedOnce = []uint64{
 	4332,   // A mailer that had been cut off sent an old WAS DOWN after the current DOWN.
 	315,    // One mailer sent WAS DOWN from the queue and by turn at the same time.
 	101415, // The queue came back just before a turn, and two mailers sent the same.
+	101429, // A stale DOWN opened an incident again, and the next outage hid that.
 }
 
 // The stories that once broke a rule break none.

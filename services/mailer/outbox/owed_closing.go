@@ -149,13 +149,14 @@ func (o *owing) abandoned(x *story) bool {
 	return !o.now.Before(at)
 }
 
-// mayBeLast reports whether a row is doubtful, and no other message has surely arrived after it. An incident that isn't in the log stays
-// open whatever follows, unless that knew of it.
+// mayBeLast reports whether a row is doubtful, and no other message has surely arrived after it. An incident that isn't in the log, or
+// that was opened again after its end, stays open whatever follows.
 func (o *owing) mayBeLast(line []*row, r *row) bool {
 	if r.doubt == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp {
 		return false
 	}
-	stray := r.doubt.open && r.story.steps == 0 && o.Traits(r.to).Incidents
+	end := closedBy(line, r)
+	stray := r.doubt.open && (r.story.steps == 0 || end != nil && end.at.Before(r.doubt.at)) && o.Traits(r.to).Incidents
 	return !slices.ContainsFunc(line, func(l *row) bool {
 		margin := r.doubt.margin
 		switch {
