@@ -60,6 +60,7 @@ var failedOnce = []uint64{
 	315,    // One mailer sent WAS DOWN from the queue and by turn at the same time.
 	101415, // The queue came back just before a turn, and two mailers sent the same.
 	101429, // A stale DOWN opened an incident again, and the next outage hid that.
+	101072, // One mailer suppressed an outage and another sent it, and the first reminder was dropped.
 }
 
 // The stories that once broke a rule break none.

@@ -27,7 +27,7 @@ func (s *State) isRepeated(r *row) bool {
 	first := st.First && st.Word.ID == r.remark
 	return slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
 		return l.story == r.story && l.arrived() &&
-			(r.role() == begins && l.role() == repeats || r.role() == repeats && l.role() == begins && word != nil && (first || l.at.After(word.Time)))
+			(r.role() == begins && l.role() == repeats || r.role() == repeats && l.role() == begins && word != nil && (l.at.After(word.Time) || first && word.Time.Sub(l.at) < time.Minute))
 	})
 }
 
