@@ -61,6 +61,7 @@ var failedOnce = []uint64{
 	101415, // The queue came back just before a turn, and two mailers sent the same.
 	101429, // A stale DOWN opened an incident again, and the next outage hid that.
 	101072, // One mailer suppressed an outage and another sent it, and the first reminder was dropped.
+	101335, // A second failed attempt brought the escalation forward.
 }
 
 // The stories that once broke a rule break none.
