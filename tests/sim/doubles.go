@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // mergingKeeps judges promise 9: escalations and reminders are merged by host, and a merged message has everything.
@@ -134,9 +136,16 @@ func (j *judge) mayDouble(a, b *message) bool {
 		return true
 	case !a.turn && a.by.offline.touch(a.checked, until) && b.checked.Before(a.replied.Add(time.Second)):
 		return true // It was cut off, and couldn't keep its permit.
+	case (a.blind || b.blind) && b.checked.Before(a.replied.Add(time.Second)):
+		return true // One couldn't hear the logs, and the other had nothing to tell it yet.
 	default:
-		return j.unheard(a, b)
+		return j.unheard(a, b) || j.silentTurn(a, b)
 	}
+}
+
+// silentTurn reports whether b was sent because a turn seemed dead: its server hadn't replied for as long as others wait for that.
+func (j *judge) silentTurn(a, b *message) bool {
+	return a.turn && a.by != b.by && b.began.Sub(a.began) >= told.Telling && b.began.Before(a.replied)
 }
 
 // unheard reports whether the sender of b could learn of a neither from its sender nor from the logs.

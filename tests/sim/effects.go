@@ -189,7 +189,7 @@ func (n *node) find(a outbox.Find, done reply) {
 				places[i].find(id, &r.Found[k])
 			}
 		}, func(answered bool) {
-			if answered {
+			if n.unanswered = !answered; answered {
 				ask(i + 1)
 				return
 			}

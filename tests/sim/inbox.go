@@ -26,6 +26,7 @@ type message struct {
 	by    *node
 	life  int  // of the node
 	turn  bool // it says that it is sent without a majority
+	blind bool // the leaders have not answered its sender
 	items []letter.Item
 	host  *letter.Host
 
@@ -72,7 +73,7 @@ func about(i *letter.Item) fact {
 
 func (w *World) newMessage(n *node, s outbox.Send) *message {
 	m := &message{
-		to: s.Items[0].Recipient, by: n, life: n.life, turn: s.Turn, items: s.Items, host: s.Host,
+		to: s.Items[0].Recipient, by: n, life: n.life, blind: n.unanswered && !s.Turn, turn: s.Turn, items: s.Items, host: s.Host,
 		began: w.now, checked: never, arrived: never, replied: never, recorded: never,
 	}
 	w.post = append(w.post, m)

@@ -35,11 +35,12 @@ type node struct {
 
 // record is what has happened to a node, for the judge.
 type record struct {
-	starts  []time.Time
-	killed  spans   // it was down, and hadn't stopped properly
-	stood   spans   // it was frozen
-	offline spans   // it couldn't reach the leaders of all streams
-	apart   []spans // by node: one of the two couldn't hear the other
+	unanswered bool // its last question to the leaders is
+	starts     []time.Time
+	killed     spans   // it was down, and hadn't stopped properly
+	stood      spans   // it was frozen
+	offline    spans   // it couldn't reach the leaders of all streams
+	apart      []spans // by node: one of the two couldn't hear the other
 }
 
 func newNode(w *World, number int) *node {

@@ -72,7 +72,7 @@ func (j *judge) mayOvertake(newer, stale *line) bool {
 	switch {
 	case stale.by.stood.touch(stale.checked, stale.arrived), stale.by.killed.touch(stale.checked, stale.arrived):
 		return true
-	case j.unheard(newer.message, stale.message) || j.unheard(stale.message, newer.message):
+	case j.unheard(newer.message, stale.message) || j.unheard(stale.message, newer.message) || j.silentTurn(stale.message, newer.message):
 		return true
 	case newer.story == stale.story: // An end waits for its beginning, but only for a while if the leaders are away.
 		return newer.by.offline.touch(newer.began.Add(-j.timing.Election), newer.began) && newer.began.Sub(x.known[1]) >= j.timing.Overtake-unsure
@@ -139,6 +139,9 @@ func (j *judge) incidents(b box, lines []*line) {
 		}
 	}
 	for _, l := range open {
+		if l.items[0].Bulletin != nil && l.by.stood.touch(l.checked, l.arrived) {
+			continue // A limit: warnings have no corrections.
+		}
 		if j.settled(b.to, over).Before(j.end) && !j.flaps(b, j.end.Add(-patience)) && !j.uncorrectable(l) {
 			j.broken(2, b.to, b.topic, l.arrived, "the incident %s stays open", l.Incident)
 		}
@@ -256,10 +259,10 @@ func (j *judge) fallbackIsOther() {
 	for _, x := range j.stories {
 		for _, f := range j.servers {
 			until := x.from.Add(2*j.timing.Unreached + patience)
-			if f.refusal != nil && f.refusal.Fault == outbox.BadAddress {
+			if f.refusal != nil && f.refusal.failure.Fault == outbox.BadAddress {
 				until = x.from.Add(2 * patience)
 			}
-			if x.host == nil || x.place == 0 || f.recipient == "" || f.refusal == nil || f.refusal.Fault == outbox.BadText || f.share < 1 ||
+			if x.host == nil || x.place == 0 || f.recipient == "" || f.refusal == nil || f.refusal.failure.Fault == outbox.BadText || f.share < 1 ||
 				!f.contains(x.from, until) || !j.free(x, x.from, until) || !j.calm(x.from, until) || j.flapped(x) || j.team(until).from.After(longAgo) {
 				continue
 			}

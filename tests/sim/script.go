@@ -85,7 +85,7 @@ func (n *node) learn(e outbox.Event) {
 func (n *node) relearn() {
 	if until, ok := n.anyCopy(); ok {
 		for _, e := range n.w.bus.events {
-			if !e.at.After(until) && (e.at.After(n.w.now.Add(-faulty/2)) || !n.w.over) {
+			if !e.at.After(until) {
 				n.learn(e.message)
 			}
 		}

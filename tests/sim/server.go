@@ -26,8 +26,8 @@ type serverFault struct {
 
 // refusal is a failure, and what package smtp makes of it. That takes too long to find out each time.
 type refusal struct {
-	reply *smtp.Failure
-	outbox.Failure
+	reply   *smtp.Failure
+	failure outbox.Failure
 }
 
 func refusalOf(step smtp.Step, code int, text string) *refusal {
@@ -98,6 +98,8 @@ func (f *serverFault) concerns(recipient string) bool {
 	return f.recipient == recipient || f.recipient == "" && byMail(recipient)
 }
 
+func (r *refusal) String() string { return r.failure.Text }
+
 // server returns the name of the node's mail server.
 func (n *node) server() string {
 	if n.w.relays {
@@ -114,7 +116,7 @@ func (n *node) behaviour(recipient string) (b serverFault) {
 			continue
 		}
 		b.slow, b.thinks, b.mute = max(b.slow, f.slow), max(b.thinks, f.thinks), b.mute || f.mute
-		if f.refusal != nil && (f.refusal.Fault != outbox.BadText || f.shortest == letter.Full) {
+		if f.refusal != nil && (f.refusal.failure.Fault != outbox.BadText || f.shortest == letter.Full) {
 			b.refusal = f.refusal
 		}
 	}
@@ -185,8 +187,8 @@ func (a *attempt) end(r *refusal) {
 	if r != nil {
 		w.count("failed attempts")
 		reply, a.refused = r.reply, r
-		result = outbox.Result{Outcome: outbox.Refused, Error: r.Text, Failure: new(r.Failure)}
-		if r.Unclear {
+		result = outbox.Result{Outcome: outbox.Refused, Error: r.failure.Text, Failure: new(r.failure)}
+		if r.failure.Unclear {
 			result.Outcome = outbox.Unknown
 		}
 		if !byMail(a.to) {

@@ -26,7 +26,7 @@ func (w *World) expectMail(o events.Outage) {
 				failed = m
 			}
 		}
-		if failed == nil || failed.refused.Waits == events.ForRecipient || failed.unclear || w.rough.touch(began.Add(-notifyWithin), w.now) {
+		if failed == nil || failed.refused.failure.Waits == events.ForRecipient || failed.unclear || w.rough.touch(began.Add(-notifyWithin), w.now) {
 			return // The judge finds out if there was no attempt at all.
 		}
 		if slices.ContainsFunc(w.nodes, (*node).reportsProblem) {
