@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
@@ -148,13 +149,14 @@ func (o *owing) abandoned(x *story) bool {
 	return !o.now.Before(at)
 }
 
-// mayBeLast reports whether a row is doubtful, and no other message has surely arrived after it. An incident that isn't in the log stays
-// open whatever follows, unless that knew of it.
+// mayBeLast reports whether a row is doubtful, and no other message has surely arrived after it. An incident that isn't in the log, or
+// that was opened again after its end, stays open whatever follows.
 func (o *owing) mayBeLast(line []*row, r *row) bool {
 	if r.doubt == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp {
 		return false
 	}
-	stray := r.doubt.open && r.story.steps == 0 && o.Traits(r.to).Incidents
+	end := closedBy(line, r)
+	stray := r.doubt.open && (r.story.steps == 0 || end != nil && end.at.Before(r.doubt.at)) && o.Traits(r.to).Incidents
 	return !slices.ContainsFunc(line, func(l *row) bool {
 		margin := r.doubt.margin
 		switch {
@@ -179,6 +181,7 @@ func (o *owing) correct(stale *row, x *story, step int) {
 // closedBy returns the row by which the recipient has learned that what another row is about is over; nil if there is none.
 func closedBy(line []*row, r *row) *row {
 	return lastOf(line, func(l *row) bool {
-		return l.state == sent && l.role().closes() && !r.role().closes() && (l.story == r.story || r.role() == flaps && inOrder(r, l) < 0)
+		said := l.arrived() || l.needless && strings.HasSuffix(l.answer, saidEnded)
+		return said && l.role().closes() && !r.role().closes() && (l.story == r.story || r.role() == flaps && inOrder(r, l) < 0)
 	})
 }
