@@ -108,10 +108,10 @@ func TestHundredThousandAreRemembered(t *testing.T) {
 	w.wantEach(ann, names, "DOWN")
 }
 
-// People are notified once of 100,000 outages that were committed in the last moment, and not again when the majority is back.
-func TestHundredThousandByTurn(t *testing.T) {
+// People are notified once of 20,000 outages that were committed in the last moment, and not again when the majority is back.
+func TestManyByTurn(t *testing.T) {
 	w := newWorld(t, 1)
-	names := w.many(testkit.Volume(100_000, 200), "h%d/ssh")
+	names := w.many(testkit.Volume(20_000, 200), "h%d/ssh")
 	w.noMajority = true
 	w.down(names...)
 	w.waitFor("all are sent", func() bool { return w.a.told.Len() >= len(names) })

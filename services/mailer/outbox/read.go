@@ -10,14 +10,15 @@ import (
 // reader knows how complete the table is. A mailer hears what concerns it at once. It reads the logs at its start and after each Gap, and
 // now and then for what it may have missed.
 type reader struct {
-	gap     time.Time // the start, the last reconnection or the end of the last pause
-	read    bool      // the logs were read since
-	whole   bool      // the next reading has to go back to the beginning
-	reading bool
-	readTo  time.Time // when the last complete reading began
-	records int       // how many records were known then
-	reread  alarm
-	busy    int // calls that are under way to find and store what is owed
+	gap      time.Time // the start, the last reconnection or the end of the last pause
+	read     bool      // the logs were read since
+	whole    bool      // the next reading has to go back to the beginning
+	reading  bool
+	readTo   time.Time // when the last complete reading began
+	records  int       // how many records were known then
+	reread   alarm
+	busy     int       // calls that are under way to find and store what is owed
+	unstored time.Time // since when they fail, and no notice was stored
 }
 
 // overlap is how far each reading goes back before the last one, because clocks differ and copies lag.

@@ -170,8 +170,14 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 	return next
 }
 
-// tryAgain records that a call for what is owed has failed.
+// tryAgain records that a call for what is owed has failed. It counts as under way for a moment longer: a bus that refuses at once must not
+// be asked about all topics again and again.
 func (s *State) tryAgain(t *topic) {
+	s.busy++
+	s.after(s.Timing.retry(), func() { s.busy-- })
+	if s.unstored.Before(s.gap) {
+		s.unstored = s.now
+	}
 	if t.failing.Before(s.gap) {
 		t.failing = s.now
 	}
@@ -221,7 +227,7 @@ func (s *State) stored(r *row, got Result, record *events.Waiting) {
 	s.touch(t)
 	switch {
 	case got.Outcome == Done:
-		r.sure, t.failing = true, time.Time{}
+		r.sure, t.failing, s.unstored = true, time.Time{}, time.Time{}
 		s.resolve(QueueProblem)
 		if r.state == owed && !record.Due.IsZero() {
 			s.wait(r, record)

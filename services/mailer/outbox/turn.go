@@ -226,6 +226,9 @@ func (s *State) urge(t *topic, n *news) time.Time {
 	if !t.failing.Before(s.gap) {
 		failing = sooner(failing, t.failing)
 	}
+	if t.starved && !s.unstored.Before(s.gap) { // It hasn't had its own attempt yet.
+		failing = sooner(failing, s.unstored)
+	}
 	if failing.IsZero() {
 		return time.Time{}
 	}
