@@ -62,6 +62,7 @@ var failedOnce = []uint64{
 	101429, // A stale DOWN opened an incident again, and the next outage hid that.
 	101072, // One mailer suppressed an outage and another sent it, and the first reminder was dropped.
 	101335, // A second failed attempt brought the escalation forward.
+	101891, // FLAPPING was sent, its remark was lost, and its end was dropped.
 }
 
 // The stories that once broke a rule break none.

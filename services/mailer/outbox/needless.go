@@ -34,9 +34,9 @@ func (s *State) isRepeated(r *row) bool {
 // goesOn reports whether the recipient of an end knows its outage only as flapping, which goes on. Its mailer didn't know that yet.
 func (s *State) goesOn(r *row) bool {
 	x := r.story
-	e, _ := s.book.Episode(x.topic.check, x.id) // Its remark is stored after the notices.
+	e, ok := s.book.Episode(x.topic.check, x.id) // Its remark is stored after the notices, unless their mailer dies.
 	last := lastOf(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
-	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && s.rows[x.noticeID(1, r.to)] == nil
+	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && (ok || last.pending()) && s.rows[x.noticeID(1, r.to)] == nil
 }
 
 const saidEnded = " said that it had ended"
