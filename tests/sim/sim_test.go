@@ -63,6 +63,7 @@ var failedOnce = []uint64{
 	101072, // One mailer suppressed an outage and another sent it, and the first reminder was dropped.
 	101335, // A second failed attempt brought the escalation forward.
 	101891, // FLAPPING was sent, its remark was lost, and its end was dropped.
+	201458, // A claim seemed over, because an earlier one of the same round was never stored.
 }
 
 // The stories that once broke a rule break none.

@@ -125,7 +125,7 @@ func (w Waits) apply(s *State) {
 	case r.final() && r.hand == nil:
 		s.find(r.story.topic, []string{r.id}, time.Time{}, func(map[string]Found) {}) // It deletes the record, if that is left over.
 	case r.final():
-	case roundOf(&w.Notice) > r.round || r.state == gone:
+	case roundOf(&w.Notice) > r.round || r.state == gone || !w.Read && r.claimed && isClaim(&w.Waiting) && roundOf(&w.Notice) == r.round:
 		s.wait(r, &w.Waiting)
 		r.sure = w.Read || r.role() != alone // Only a mailer that had its task writes the first record.
 	}
