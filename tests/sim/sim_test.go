@@ -64,6 +64,7 @@ var failedOnce = []uint64{
 	101335, // A second failed attempt brought the escalation forward.
 	101891, // FLAPPING was sent, its remark was lost, and its end was dropped.
 	201458, // A claim seemed over, because an earlier one of the same round was never stored.
+	201731, // A mailer that was cut off sent an old DOWN again, and no other one corrected it.
 }
 
 // The stories that once broke a rule break none.

@@ -87,6 +87,9 @@ func (s *State) learnTold(t events.Told) bool {
 		if r := s.rowOf(row{id: x.noticeID(step, to), to: to, story: x, step: step}); !r.final() {
 			r.closing, r.doubt = closing, &doubt{at: t.Time, open: !closing}
 			s.finishByTurn(r, t)
+		} else if r.arrived() && t.Time.Sub(r.at) > skew+s.Timing.Courtesy { // It was sent once more.
+			r.doubt = &doubt{at: t.Time, open: !closing}
+			s.touch(x.topic)
 		}
 	}
 	return true
