@@ -65,6 +65,7 @@ var failedOnce = []uint64{
 	101891, // FLAPPING was sent, its remark was lost, and its end was dropped.
 	201458, // A claim seemed over, because an earlier one of the same round was never stored.
 	201731, // A mailer that was cut off sent an old DOWN again, and no other one corrected it.
+	201745, // A task stopped waiting for a turn whose server was slow, but replied.
 }
 
 // The stories that once broke a rule break none.

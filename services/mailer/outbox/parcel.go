@@ -155,7 +155,7 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		}
 		about := e.told().About
 		claimed := func(about string) bool { return s.told.Claimed(about, s.now) && s.byAbout[about] == nil }
-		if !s.adopt(e, *r) && (claimed(about) || claimed(told.Opposite(about))) && s.now.Sub(p.since) < told.Telling { // WAS DOWN is both.
+		if !s.adopt(e, *r) && (claimed(about) || claimed(told.Opposite(about))) && s.now.Sub(p.since) < told.ClaimFor { // WAS DOWN is both.
 			until = sooner(until, s.now.Add(turnTick))
 		}
 	}
