@@ -20,6 +20,9 @@ func (j *judge) mergingKeeps() {
 		if l.to == pager || !j.calm(x.from, l.arrived) || !j.reachable(l.to, x.from, l.arrived) || !j.isLater(l, x) {
 			return
 		}
+		if l.state() == stateStillDown && slices.ContainsFunc(j.nodes, func(n *node) bool { return n.skew != 0 }) {
+			return // Each reminder counts from the last one, by any clock. So those of a host drift apart.
+		}
 		for _, y := range j.stories {
 			if y.host == nil || y.host == x.host || y.host.check.Host != x.host.check.Host || y.from.Sub(x.from).Abs() > j.timing.Host.Settle/2 ||
 				!j.free(y, y.from, l.arrived) || !j.free(x, x.from, l.arrived) {
