@@ -62,6 +62,10 @@ var failedOnce = []uint64{
 	101429, // A stale DOWN opened an incident again, and the next outage hid that.
 	101072, // One mailer suppressed an outage and another sent it, and the first reminder was dropped.
 	101335, // A second failed attempt brought the escalation forward.
+	101891, // FLAPPING was sent, its remark was lost, and its end was dropped.
+	201458, // A claim seemed over, because an earlier one of the same round was never stored.
+	201731, // A mailer that was cut off sent an old DOWN again, and no other one corrected it.
+	201745, // A task stopped waiting for a turn whose server was slow, but replied.
 }
 
 // The stories that once broke a rule break none.
