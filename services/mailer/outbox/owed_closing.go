@@ -163,7 +163,8 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 		case l.corrects == r.id && l.role().closes() == o.t.last().over():
 			return true
 		case stray:
-			return l.corrects == r.id || l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew)) // Its sender knew the key, too.
+			knew := r.story.steps == 0 && l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew)) // Its sender ended that key, too.
+			return l.corrects == r.id || knew
 		case l.by == o.Node && (r.by == o.Node || margin > 0):
 			margin = 0
 		case inOrder(l, r) < 0:
