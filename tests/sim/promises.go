@@ -179,7 +179,7 @@ func (j *judge) withheldIsSent() {
 // checksBeforeWaking judges promise 4: nobody is woken for what was held back and has been repaired meanwhile.
 func (j *judge) checksBeforeWaking() {
 	j.lines(func(l *line, x *story, before []*line) {
-		if l.Ends || l.turn || slices.ContainsFunc(before, of(x)) || isFlapping(l) {
+		if l.Ends || l.turn || l.state() == stateAcknowledged || slices.ContainsFunc(before, of(x)) || isFlapping(l) {
 			return
 		}
 		ended := j.reasonEnded(x, l)
