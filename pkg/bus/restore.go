@@ -56,6 +56,7 @@ func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zer
 		defer nc.Close()
 		b := &Bus{log: log, nc: nc, closing: ctx}
 		b.membership = client{b}
+		b.formed.Store(true) // Nothing is being carried over into this store.
 		if err := b.storeThrough(nc); err != nil {
 			return err
 		}
