@@ -127,6 +127,7 @@ type line struct {
 	events.Subject
 	topic, story string
 	correction   bool
+	over         bool   // it says that its outage has ended, whatever else it says
 	instead      bool   // it says that somebody else can't be reached
 	remark       string // which reminder it is, if it is one
 	event        string // the id of the latest event that it has
@@ -141,7 +142,7 @@ func linesOf(m *message) (lines []*line) {
 			if f := about(item); f.story == s.Outage || f.id == s.Outage {
 				l.topic, l.story, l.event = f.topic, f.story, f.id
 				l.correction, l.instead = l.correction || item.Correction, l.instead || item.Instead != ""
-				if item.Remark != nil {
+				if l.over = l.over || !item.Closed.IsZero(); item.Remark != nil {
 					l.remark = item.Remark.ID
 				}
 			}

@@ -111,7 +111,7 @@ func (j *judge) rank(l *line) int {
 	switch x := j.byID[l.story]; {
 	case x == nil || x.place == 0:
 		return 0
-	case l.Ends:
+	case l.Ends || l.over:
 		return 2*x.place + 1
 	default:
 		return 2 * x.place

@@ -64,6 +64,16 @@ var failedOnce = []uint64{
 	101335, // A second failed attempt brought the escalation forward.
 	101891, // FLAPPING was sent, its remark was lost, and its end was dropped.
 	201458, // A claim seemed over, because an earlier one of the same round was never stored.
+	200790, // A copy of the log lagged, and a notification was given up.
+	300986, // Two notices about one check waited for a server, and left in two messages.
+	301246, // FLAPPING was dropped, because its outage had ended.
+	301823, // FLAPPING was offered to the queue and never stored, and nobody got DOWN either.
+	302171, // Of two corrections only one could be written, and it passed for both.
+	302291, // A stale DOWN was sent once more after its correction.
+	302651, // The end of an outage was sent by turn, and passed for the end of an earlier one.
+	304612, // The end of a trouble didn't say what had begun, because no copy of the log answered.
+	305267, // Attempts together with other notices lengthened the pause to ten minutes.
+	305805, // A beginning that was in hand passed for sent.
 	201731, // A mailer that was cut off sent an old DOWN again, and no other one corrected it.
 	201745, // A task stopped waiting for a turn whose server was slow, but replied.
 }

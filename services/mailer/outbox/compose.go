@@ -126,9 +126,14 @@ func (s *State) missedBeginning(r *row) (e Event, ok bool) {
 	if x.opening != nil {
 		return *x.opening, missed
 	}
-	o := r.hand.notice.Outage // No copy of the log has answered. The end says when it began.
+	if end := r.hand.notice.Trouble; end != nil { // No copy of the log has answered. The end says when it began.
+		t := *end
+		t.Event, t.Time, t.Step, t.ID = events.Began, t.Began, 1, events.TroubleEventID(x.id, 1)
+		return Event{Trouble: &t}, missed
+	}
+	o := r.hand.notice.Outage
 	o.Event, o.Time, o.Votes, o.Reason = events.Opened, o.Opened, nil, ""
-	return Event{Outage: &o}, missed && x.topic.isCheck()
+	return Event{Outage: &o}, missed
 }
 
 // incident returns the key under which a service keeps a row's problem, if that isn't the story's id. If the message ends the problem, it
@@ -153,7 +158,7 @@ func (s *State) incident(r *row, ending bool) (key string, closes []string) {
 	}
 	for _, m := range s.told.To(opening.About, r.to) {
 		if id, _ := cutLast(m.Event); t.story(id) == nil || t.story(id).steps == 0 {
-			if !m.Decided.After(cmp.Or(x.ended, s.now)) && m.Time.After(x.began.Add(-told.SameFor)) {
+			if !m.Decided.After(x.until(s.now)) && m.Time.After(x.began.Add(-told.SameFor)) {
 				closes = append(closes, id)
 			}
 		}

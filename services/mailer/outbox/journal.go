@@ -99,6 +99,10 @@ func (s *State) learnTold(t events.Told) bool {
 // event. It reports whether that is so.
 func (s *State) adopt(e Event, n row) bool {
 	t, ok := s.told.Covered(e.told(), n.to, n.story.topic.log())
+	id, _ := cutLast(t.Event)
+	if other := n.story.topic.story(id); other != nil && other != n.story && other.steps > 0 && n.story.steps > 0 {
+		return false // The log has both, so they are two.
+	}
 	if ok {
 		s.finishByTurn(s.rowOf(n), t)
 	}

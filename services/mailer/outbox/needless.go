@@ -13,7 +13,7 @@ import (
 // gotBeginning reports whether the recipient of a row has got a message that its story has begun.
 func gotBeginning(r *row) bool {
 	return slices.ContainsFunc(r.story.topic.rows, func(l *row) bool {
-		return l.key == r.key && (l.story == r.story || l.role() == flaps) && l.role().opens() && (l.arrived() || l.state == gone)
+		return l.key == r.key && (l.story == r.story || l.role() == flaps) && l.role().opens() && (l.arrived() || l.state == gone && l.hand == nil)
 	})
 }
 
@@ -39,12 +39,25 @@ func (s *State) goesOn(r *row) bool {
 	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && (ok || last.pending()) && s.rows[x.noticeID(1, r.to)] == nil
 }
 
+// overtakenBy returns the message after which a row is no news; nil if there is none. That a check flaps is news even after the end of
+// its outage: further ones are withheld.
+func (s *State) overtakenBy(r *row) *row {
+	x := r.story
+	end := closedBy(x.topic.line(r.key), r)
+	if end != nil && r.role() == flaps && end.role() == ends && end.story == x && !x.removed {
+		if e, _ := s.book.Episode(x.topic.check, x.id); e.Last == "" && e.Steady == nil {
+			return nil
+		}
+	}
+	return end
+}
+
 const saidEnded = " said that it had ended"
 
 // settleIfNeedless settles a row that is final, or whose news has been overtaken, and reports whether it did.
 func (s *State) settleIfNeedless(r *row) bool {
 	why := ""
-	switch end := closedBy(r.story.topic.line(r.key), r); {
+	switch end := s.overtakenBy(r); {
 	case r.final():
 	case end != nil && (r.corrects == "" || r.story.over()):
 		why = "the notification at " + end.at.UTC().Format(time.RFC3339) + saidEnded

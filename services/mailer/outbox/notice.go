@@ -6,6 +6,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
+var errNoEvent = errors.New("the log no longer has the event")
+
 // noticeOf writes a notice that is owed.
 func (s *State) noticeOf(w want) (events.Notice, error) {
 	n := events.Notice{
@@ -24,7 +26,7 @@ func (s *State) noticeOf(w want) (events.Notice, error) {
 	case t.offer != nil:
 		n.Bulletin = &t.offer.Bulletin
 	case e == nil:
-		return n, errors.New("the log no longer has the event")
+		return n, errNoEvent
 	default:
 		carry(&n, *e, w.catalog)
 	}

@@ -136,9 +136,11 @@ func (o *owing) event(n *news) bool {
 	return true
 }
 
-// hasHeard reports whether somebody gets another notice than the usual one as the first about a story.
+// hasHeard reports whether somebody surely gets another notice than the usual one as the first about a story.
 func (o *owing) hasHeard(to string, x *story) bool {
-	return slices.ContainsFunc(o.line(to), func(r *row) bool { return r.story == x && r.role().opens() && r.role() != begins })
+	return slices.ContainsFunc(o.line(to), func(r *row) bool {
+		return r.story == x && r.role().opens() && r.role() != begins && (r.sure || r.state != queued || r.hand != nil)
+	})
 }
 
 // knowsLater reports whether somebody has a notice about a later story. Then only a consumer says that an earlier one is still owed: a

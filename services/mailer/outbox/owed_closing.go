@@ -90,7 +90,8 @@ func (s *State) unlistedByTurn(x *story) (people []string) {
 	}
 	for _, m := range s.told.To(beginning, "") {
 		id, _ := cutLast(m.Event)
-		if other := t.story(id); other == x || (other == nil || other.steps == 0) && m.Decided.Sub(x.began).Abs() < told.SameMoment {
+		meanwhile := m.Decided.Sub(x.began).Abs() < told.SameMoment && m.Decided.Before(x.until(s.now).Add(skew))
+		if other := t.story(id); other == x || (other == nil || other.steps == 0) && meanwhile {
 			people = append(people, m.Recipients...)
 		}
 	}
@@ -155,16 +156,16 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 	if r.doubt == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp {
 		return false
 	}
-	end := closedBy(line, r)
+	end, id := closedBy(line, r), uncorrected(r)
 	stray := r.doubt.open && (r.story.steps == 0 || end != nil && end.at.Before(r.doubt.at)) && o.Traits(r.to).Incidents
 	return !slices.ContainsFunc(line, func(l *row) bool {
 		margin := r.doubt.margin
 		switch {
-		case l.corrects == r.id && l.role().closes() == o.t.last().over():
+		case l.corrects == id && l.role().closes() == o.t.last().over():
 			return true
 		case stray:
 			knew := r.story.steps == 0 && l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew)) // Its sender ended that key, too.
-			return l.corrects == r.id || knew
+			return l.corrects == id || knew
 		case l.by == o.Node && (r.by == o.Node || margin > 0):
 			margin = 0
 		case inOrder(l, r) < 0:
@@ -174,9 +175,22 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 	})
 }
 
+// uncorrected returns what a correction of a stale row names: its id, or that of its last correction if it was sent once more after that.
+func uncorrected(stale *row) string {
+	line, id := stale.story.topic.line(stale.key), stale.id
+	for {
+		l := lastOf(line, func(l *row) bool { return l.corrects == id && l.final() && l.at.Add(skew).Before(stale.doubt.at) })
+		if l == nil {
+			return id
+		}
+		id = l.id
+	}
+}
+
 func (o *owing) correct(stale *row, x *story, step int) {
-	id := events.CorrectionNoticeID(x.noticeID(step, stale.to), stale.id)
-	o.want(want{row: row{id: id, to: stale.to, story: x, step: step, corrects: stale.id}, catalog: o.catalog}, false)
+	corrects := uncorrected(stale)
+	id := events.CorrectionNoticeID(x.noticeID(step, stale.to), corrects)
+	o.want(want{row: row{id: id, to: stale.to, story: x, step: step, corrects: corrects}, catalog: o.catalog}, false)
 }
 
 // closedBy returns the row by which the recipient has learned that what another row is about is over; nil if there is none.

@@ -77,6 +77,7 @@ func (t Task) apply(s *State) {
 func (s *State) lead(r *row) {
 	s.reach(r)
 	s.pack(r)
+	s.gather(r.hand.parcel) // Otherwise the others about its check may become parcels of their own.
 }
 
 // reach takes a record in hand. It has to be found and claimed.
@@ -143,7 +144,7 @@ func (s *State) settled(h *hand, do func()) {
 func (s *State) permitted(r *row, now time.Time) bool {
 	h := r.hand
 	switch {
-	case r.final() || closedBy(r.story.topic.line(r.key), r) != nil && r.corrects == "":
+	case r.final() || s.overtakenBy(r) != nil && r.corrects == "":
 		return false
 	case h.turn != nil:
 		return len(s.told.Mine([]string{h.turn.About()}, r.to, now)) > 0

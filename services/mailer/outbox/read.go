@@ -126,6 +126,7 @@ type search struct {
 	reading bool      // its events are being read for a turn
 	unread  bool      // it has waited for the logs to be read
 	failing time.Time // since when what is owed can't be stored
+	missing time.Time // since when the log lacks an event that a notice has to carry
 	retry   time.Time // when to try again
 }
 

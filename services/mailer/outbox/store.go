@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -94,7 +95,7 @@ func (s *State) pay(t *topic, d debt) (next time.Time) {
 
 // paid records that nothing is owed about a topic.
 func (s *State) paid(t *topic, decided []*news) {
-	t.found, t.failing, t.offer = nil, time.Time{}, nil
+	t.found, t.failing, t.missing, t.offer = nil, time.Time{}, time.Time{}, nil
 	if !slices.ContainsFunc(t.rows, func(r *row) bool { return r.hand != nil && r.hand.parcel != nil }) { // It may wait for that result.
 		t.look.rest()
 	}
@@ -189,8 +190,14 @@ func (s *State) tryAgain(t *topic) {
 func (s *State) store(t *topic, wants []want) {
 	left, stored := len(wants), 0
 	for _, w := range wants {
-		r := s.rowOf(w.row)
 		n, err := s.noticeOf(w)
+		if errors.Is(err, errNoEvent) && s.mayLag(t) {
+			if left--; w.corrects != "" { // The next correction would pass for both.
+				return
+			}
+			continue
+		}
+		r := s.rowOf(w.row)
 		if err != nil { // Another attempt would fail as well.
 			s.do(note(Error, w.story, "can't notify %s", w.to).because(err.Error()))
 			s.move(r, gone)
@@ -219,6 +226,16 @@ func (s *State) store(t *topic, wants []want) {
 			s.do(note(Warning, w.story, "%s: %s can't be reached; notifying %s instead", nameOf(&n), w.instead, w.to))
 		}
 	}
+}
+
+// mayLag reports whether an event may be missing only because the copy of the log that has answered is behind. Then it is read again.
+func (s *State) mayLag(t *topic) bool {
+	if t.missing.IsZero() {
+		t.missing = s.now
+	}
+	t.retry = s.now.Add(s.Timing.First)
+	s.touch(t)
+	return s.now.Sub(later(t.missing, s.gap)) < fresh
 }
 
 // stored takes the result of storing a notice.

@@ -62,12 +62,16 @@ type story struct {
 	began, ended time.Time
 	removed      bool      // it ended because its check was removed
 	seen         time.Time // when this mailer learned that it is committed; before that, when it learned of it at all
+	proposedEnd  time.Time // when an arbiter has decided an end that it can't commit
 	announced    time.Time // when an arbiter last said that it can't commit one of its events
 
 	opening, latest *Event // kept only while they are needed
 }
 
 func (x *story) over() bool { return !x.ended.IsZero() }
+
+// until returns when the story has ended, also if that isn't committed; now if it lasts.
+func (x *story) until(now time.Time) time.Time { return cmp.Or(x.ended, x.proposedEnd, now) }
 
 // noticeID returns the id of the notice about one of the story's events.
 func (x *story) noticeID(step int, to string) string {

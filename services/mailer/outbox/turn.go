@@ -56,7 +56,9 @@ func (in Uncommitted) apply(s *State) {
 	}
 	id, began := e.story()
 	x := s.storyOf(e.key(), id, began)
-	x.announced = s.now
+	if x.announced = s.now; e.ends() {
+		x.proposedEnd = e.decided()
+	}
 	s.told.Uncommitted(in.Uncommitted, s.now)
 	if s.tick.place == 0 {
 		s.set(&s.tick, s.now.Add(turnTick), s.takeTurns)
