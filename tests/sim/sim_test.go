@@ -66,6 +66,7 @@ var failedOnce = []uint64{
 	201458, // A claim seemed over, because an earlier one of the same round was never stored.
 	201731, // A mailer that was cut off sent an old DOWN again, and no other one corrected it.
 	201745, // A task stopped waiting for a turn whose server was slow, but replied.
+	301485, // An end said it all while its beginning was still being queued, and so did the beginning.
 }
 
 // The stories that once broke a rule break none.

@@ -169,6 +169,9 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 	for _, r := range p.rows {
 		before := s.ahead(p, r)
 		if before == nil {
+			if at := later(p.since, s.gap).Add(s.Timing.Overtake); !p.byTurn && s.now.Before(at) && mayStillBegin(r) {
+				waits, until = append(waits, r), sooner(until, at)
+			}
 			continue
 		}
 		if h := before.hand; h != nil && h.parcel != nil && h.parcel.ready && h.parcel.byTurn == p.byTurn {
@@ -211,6 +214,13 @@ func (s *State) ahead(p *parcel, r *row) *row {
 		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending ||
 			l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p))
 	})
+}
+
+// mayStillBegin reports whether a row is an end whose beginning is nowhere, but may yet be queued. Each would then say it all.
+func mayStillBegin(r *row) bool {
+	x := r.story
+	return r.role() == ends && slices.ContainsFunc(x.topic.news, func(n *news) bool { return n.story == x && n.step() == 1 && !n.done }) &&
+		!slices.ContainsFunc(x.topic.rows, func(l *row) bool { return l.key == r.key && l.story == x && l.role().opens() })
 }
 
 // lookFirst runs the check before a notice from before this mailer's start says that it is down: it may have been repaired meanwhile.
