@@ -67,6 +67,7 @@ var failedOnce = []uint64{
 	201731, // A mailer that was cut off sent an old DOWN again, and no other one corrected it.
 	201745, // A task stopped waiting for a turn whose server was slow, but replied.
 	301485, // An end said it all while its beginning was still being queued, and so did the beginning.
+	301551, // A mailer whose copy lagged sent DOWN after FLAPPING.
 }
 
 // The stories that once broke a rule break none.

@@ -18,7 +18,7 @@ func gotBeginning(r *row) bool {
 }
 
 // isRepeated reports whether a row is a second way to say first that a check is down. Mailers that know different things may choose the
-// plain notice and a reminder.
+// plain notice, and a reminder or that it flaps.
 func (s *State) isRepeated(r *row) bool {
 	if !r.role().opens() {
 		return false
@@ -27,7 +27,7 @@ func (s *State) isRepeated(r *row) bool {
 	first := st.First && st.Word.ID == r.remark
 	return slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
 		return l.story == r.story && l.arrived() &&
-			(r.role() == begins && l.role() == repeats || r.role() == repeats && l.role() == begins && word != nil && (l.at.After(word.Time) || first && word.Time.Sub(l.at) < time.Minute))
+			(r.role() == begins && l.role().opens() && l != r || r.role() == repeats && l.role() == begins && word != nil && (l.at.After(word.Time) || first && word.Time.Sub(l.at) < time.Minute))
 	})
 }
 
@@ -36,7 +36,8 @@ func (s *State) goesOn(r *row) bool {
 	x := r.story
 	e, ok := s.book.Episode(x.topic.check, x.id) // Its remark is stored after the notices, unless their mailer dies.
 	last := lastOf(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
-	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && (ok || last.pending()) && s.rows[x.noticeID(1, r.to)] == nil
+	plain := s.rows[x.noticeID(1, r.to)]
+	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && (ok || last.pending()) && (plain == nil || plain.needless)
 }
 
 const saidEnded = " said that it had ended"
