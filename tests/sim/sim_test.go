@@ -68,6 +68,7 @@ var failedOnce = []uint64{
 	201745, // A task stopped waiting for a turn whose server was slow, but replied.
 	301485, // An end said it all while its beginning was still being queued, and so did the beginning.
 	301551, // A mailer whose copy lagged sent DOWN after FLAPPING.
+	300781, // The delivery of a warning was lost with its sender, and its incident was never ended.
 }
 
 // The stories that once broke a rule break none.

@@ -148,7 +148,7 @@ func (in Delivered) apply(s *State) {
 	}
 	r := s.rowOf(row{id: d.Notice, to: d.Recipient, story: s.storyOf(k, id, d.Time), step: step, remark: d.Remark, corrects: d.Corrects})
 	s.finish(r, d)
-	r.recorded = true
+	r.recorded, r.logged = true, r.logged || in.Read
 }
 
 // The beginnings of the answers in deliveries that no server has given.

@@ -267,5 +267,10 @@ func (b Bulletin) apply(s *State) {
 	id := events.BulletinNoticeID(b.Key, b.To)
 	x := s.storyOf(topicKey{bulletin: id}, b.Key, s.now)
 	x.topic.offer = &b
+	// Its source goes by the log, and ends no incident that isn't there. The sender may have died before it could store the delivery.
+	if r := s.rows[id]; r != nil && r.arrived() && !r.logged && r.hand == nil && s.now.Sub(r.seen) > 2*s.Timing.Reread {
+		r.logged = true
+		s.record(r, s.deliveryOf(r, events.Sent, 1, r.answer))
+	}
 	s.touch(x.topic)
 }

@@ -155,6 +155,7 @@ type row struct {
 	answer   string
 	needless bool // it is final without a message of its own
 	recorded bool // a mailer stores its delivery
+	logged   bool // its delivery was read from the log, or stored a second time
 	doubt    *doubt
 }
 
