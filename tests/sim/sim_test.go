@@ -69,6 +69,8 @@ var failedOnce = []uint64{
 	301485, // An end said it all while its beginning was still being queued, and so did the beginning.
 	301551, // A mailer whose copy lagged sent DOWN after FLAPPING.
 	300781, // The delivery of a warning was lost with its sender, and its incident was never ended.
+	303785, // A turn tried again without a word, and a task stopped waiting for it.
+	305745, // A mailer ignored a claim, because it hadn't heard the event announced.
 }
 
 // The stories that once broke a rule break none.

@@ -170,6 +170,11 @@ func (s *State) beginTurn(o told.Order) {
 	id, began := e.story()
 	x := s.storyOf(e.key(), id, began)
 	t := &turn{Order: o, renewed: s.now}
+	if at := s.told.OwnClaim(o.About()); s.now.Sub(at) > told.Turn { // A mailer with a task waits only for claims that it has heard lately.
+		again := s.claimOf(o)
+		again.Time = at.UTC()
+		s.do(Publish{again})
+	}
 	for _, to := range o.Recipients {
 		r := s.rowOf(row{id: x.noticeID(e.step(), to), to: to, story: x, step: e.step()})
 		if r.hand != nil {

@@ -51,6 +51,7 @@ type Book struct {
 	present     map[string]time.Time    // when the latest presence of each node arrived
 	uncommitted map[string]*uncommitted // by subject
 	settled     map[string]settled      // committed since, by subject
+	claimed     map[string]time.Time    // when another mailer's claim last arrived, by subject; its event may be unknown here
 	records     map[string][]events.Told
 	count       int       // of records
 	told        time.Time // when this mailer last notified anybody
@@ -59,20 +60,23 @@ type Book struct {
 // uncommitted is an event that can't be committed.
 type uncommitted struct {
 	u       events.Uncommitted
-	heard   time.Time            // when an arbiter last reported an event on this subject
-	said    time.Time            // when one last reported this very event
-	claims  map[string]time.Time // of other mailers: when each last arrived
-	claimed time.Time            // when this mailer claimed it; zero: it didn't
-	tries   int                  // claims of this mailer that ran out
-	told    int                  // how often this mailer has tried to notify people
-	turn    time.Time            // when the first turn began
-	next    time.Time            // when it may be tried again
-	busy    bool                 // this mailer is notifying people of it
-	over    bool                 // it was committed
-	refused map[string]bool      // recipients whom the mail server refuses for good
-	log     Log                  // the log's events on the subject
-	read    time.Time            // when that was read; zero: never
+	heard   time.Time        // when an arbiter last reported an event on this subject
+	said    time.Time        // when one last reported this very event
+	claims  map[string]claim // the latest of each other mailer
+	claimed time.Time        // when this mailer claimed it; zero: it didn't
+	tries   int              // claims of this mailer that ran out
+	told    int              // how often this mailer has tried to notify people
+	turn    time.Time        // when the first turn began
+	next    time.Time        // when it may be tried again
+	busy    bool             // this mailer is notifying people of it
+	over    bool             // it was committed
+	refused map[string]bool  // recipients whom the mail server refuses for good
+	log     Log              // the log's events on the subject
+	read    time.Time        // when that was read; zero: never
 }
+
+// claim is another mailer's claim. A repetition has the same date, and puts off nobody's turn.
+type claim struct{ date, arrived time.Time }
 
 // settled is an event that was committed after all.
 type settled struct {
@@ -84,7 +88,7 @@ type settled struct {
 func New(node string) *Book {
 	return &Book{
 		node: node, present: map[string]time.Time{}, uncommitted: map[string]*uncommitted{},
-		settled: map[string]settled{}, records: map[string][]events.Told{},
+		settled: map[string]settled{}, claimed: map[string]time.Time{}, records: map[string][]events.Told{},
 	}
 }
 
@@ -125,7 +129,7 @@ func (b *Book) Uncommitted(u events.Uncommitted, now time.Time) {
 }
 
 func (b *Book) newUncommitted(u events.Uncommitted, now time.Time) *uncommitted {
-	return &uncommitted{u: u, turn: due(u, now), said: now, claims: map[string]time.Time{}, refused: map[string]bool{}}
+	return &uncommitted{u: u, turn: due(u, now), said: now, claims: map[string]claim{}, refused: map[string]bool{}}
 }
 
 // isOutdated reports whether an event was committed, and its arbiter doesn't know that yet. For a moment after a commit, all
@@ -151,8 +155,13 @@ func due(u events.Uncommitted, first time.Time) time.Time {
 // whether it is a new notification, for the journal.
 func (b *Book) Told(t events.Told, now time.Time) (news bool) {
 	if t.Claim {
+		if _, known := b.claimed[t.About]; t.By != b.node && (known || len(b.claimed) < maxUncommitted) {
+			b.claimed[t.About] = now
+		}
 		if m := b.uncommitted[t.About]; m != nil && t.By != b.node {
-			m.claims[t.By] = now
+			if t.Time.IsZero() || !t.Time.Equal(m.claims[t.By].date) {
+				m.claims[t.By] = claim{t.Time, now}
+			}
 			if t.By < b.node { // Both claimed at the same time, or one did not receive the other's claim.
 				m.claimed = time.Time{}
 			}
@@ -218,6 +227,7 @@ func (b *Book) forgetOldest() {
 func (b *Book) Forget(now time.Time) {
 	b.forgetUntil(now.Add(-KeepFor - 1))
 	maps.DeleteFunc(b.settled, func(_ string, s settled) bool { return now.Sub(s.at) > keepDone })
+	maps.DeleteFunc(b.claimed, func(_ string, at time.Time) bool { return now.Sub(at) >= Telling })
 	b.ForgetEvents(now)
 }
 
@@ -291,13 +301,14 @@ func (b *Book) IsIdle() bool { return len(b.uncommitted) == 0 }
 // Claimed reports whether a mailer is notifying people of this right now, as far as is known.
 func (b *Book) Claimed(about string, now time.Time) bool {
 	m := b.uncommitted[about]
-	if m == nil {
-		return false
+	at, heard := b.claimed[about]
+	return heard && now.Sub(at) < Telling || m != nil && m.busy
+}
+
+// OwnClaim returns when this mailer made or last renewed its claim; the zero time: it has none.
+func (b *Book) OwnClaim(about string) time.Time {
+	if m := b.uncommitted[about]; m != nil {
+		return m.claimed
 	}
-	for _, at := range m.claims {
-		if now.Sub(at) < Telling {
-			return true
-		}
-	}
-	return m.busy
+	return time.Time{}
 }

@@ -102,8 +102,8 @@ func (b *Book) turn(m *uncommitted, now time.Time) (claim, ok bool) {
 		m.turn, m.claimed = later(m.turn, m.claimed.Add(ClaimFor)), time.Time{}
 		m.tries++
 	}
-	for _, at := range m.claims {
-		m.turn = later(m.turn, at.Add(ClaimFor))
+	for _, c := range m.claims {
+		m.turn = later(m.turn, c.arrived.Add(ClaimFor))
 	}
 	rank, others := b.rank(now)
 	return true, !now.Before(m.turn.Add(time.Duration(rank+min(m.tries, 2)*others) * Turn))
