@@ -18,6 +18,7 @@
 //     other notices.
 //   - Without a majority only events are sent. Escalations, reminders, substitutes, and what waits as a record wait for the majority.
 //   - A stale message gets no correction if its sender dies before it can queue one.
+//   - A mailer that has missed the first failed attempt counts an escalation from when the notice was queued, so it may come early.
 //   - Each mailer combines what it holds. So in a storm n mailers may send n mails where one would send one.
 //   - Notifications and ends that are a day late are given up.
 package mailer

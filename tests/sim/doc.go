@@ -24,7 +24,7 @@
 // At the end a judge checks the ten promises of package outbox, with one function for each (promises.go, doubles.go). It reads the inboxes,
 // and knows the logs, the configuration and which faults happened when. It never looks at a mailer's state.
 //
-// It knows three limits that the promises don't name. If the server of a turn doesn't reply for 20 s, a mailer that gets the same notice from
+// It knows four limits that the promises don't name. If the server of a turn doesn't reply for 20 s, a mailer that gets the same notice from
 // the queue sends it too. And if a frozen mailer sends a warning after its end, no correction follows. If clocks differ, reminders about one
-// host may have a message each.
+// host may have a message each. A mailer that has missed the first failed attempt counts an escalation from when the notice was queued.
 package sim

@@ -85,6 +85,9 @@ func (j *judge) add(e outbox.Event, at time.Time) (x *story, ends bool) {
 		}
 		j.byID[x.id], j.stories = x, append(j.stories, x)
 	}
+	if e.Trouble != nil {
+		x.decided = earlier(x.decided, at)
+	}
 	if x.known[0] = earlier(x.known[0], at); f.ends {
 		x.known[1] = earlier(x.known[1], at)
 	}

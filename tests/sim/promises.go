@@ -238,7 +238,9 @@ func (j *judge) escalationCounts() {
 		}
 		counts := x.decided
 		if first := j.firstAttempt(x, func(*message) bool { return true }); j.atOnce() {
-			counts = earlier(first.began, x.known[0].Add(latest))
+			if counts = earlier(first.began, x.known[0].Add(latest)); j.missedFailure(first) {
+				counts = earlier(counts, x.from)
+			}
 		}
 		switch delay, ok := j.soonest(l.to, x.decided.Add(-unsure), l.began.Add(unsure)); {
 		case !ok:
@@ -249,6 +251,11 @@ func (j *judge) escalationCounts() {
 			j.broken(6, l.to, l.topic, l.began, "%s escalates although it is acknowledged", l.story)
 		}
 	})
+}
+
+// missedFailure reports whether an attempt has failed, and a mailer couldn't hear that. A limit: it counts from when the notice was queued.
+func (j *judge) missedFailure(m *message) bool {
+	return m.refused != nil && slices.ContainsFunc(m.by.apart, func(s spans) bool { return s.touch(m.replied, m.replied.Add(time.Second)) })
 }
 
 // onCallHears judges promise 7: whoever comes on call hears of open outages that nobody has acknowledged.
