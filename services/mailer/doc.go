@@ -17,7 +17,8 @@
 //   - SMTP and webhooks are at-least-once: promise 10 names the cases of a double. It has the same Message-ID, unless it is combined with
 //     other notices.
 //   - Without a majority only events are sent. Escalations, reminders, substitutes, and what waits as a record wait for the majority.
-//   - A stale message gets no correction if its sender dies before it can queue one.
+//   - A turn whose server is silent for 20 seconds may be doubled from the queue.
+//   - A stale message gets no correction if its sender dies before it can queue one, or if it is a warning.
 //   - A mailer that has missed the first failed attempt counts an escalation from when the notice was queued, so it may come early.
 //   - Each mailer combines what it holds. So in a storm n mailers may send n mails where one would send one.
 //   - Notifications and ends that are a day late are given up.
