@@ -76,6 +76,22 @@ func TestCorrectionAfterStaleDown(t *testing.T) {
 	w.wantSettled()
 }
 
+// If the check has had another outage since, the correction is about that one.
+func TestCorrectionIsTheLatestNews(t *testing.T) {
+	w := newWorld(t, 3)
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(www)
+	w.a.freeze()
+	w.up(www)
+	w.wait(minute)
+	w.down(www)
+	w.wait(minute)
+	slow.end()
+	w.a.thaw()
+	w.wait(hour)
+	w.want(ann, "WAS DOWN www/ssh", "DOWN www/ssh", "DOWN www/ssh", "DOWN www/ssh (correction)")
+}
+
 // So is a stale UP, if the check is down again.
 func TestCorrectionAfterStaleUp(t *testing.T) {
 	w := newWorld(t, 2)

@@ -119,6 +119,9 @@ func (o *owing) corrections() {
 func (o *owing) correctAfter(line []*row, r *row, last *story) {
 	x := r.story
 	committed := x.steps >= r.step
+	knowsLast := slices.ContainsFunc(line, func(l *row) bool {
+		return l.story == last && l.arrived() && (last.over() && l.role() == ends || !last.over() && l.role().opens())
+	})
 	switch {
 	case !committed && !o.abandoned(x):
 		return
@@ -126,6 +129,8 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 		if x == last && committed {
 			return
 		}
+	case closedBy(line, r) != nil && x.over() && x != last && knowsLast && !o.Traits(r.to).Incidents: // Its own end is old news by now.
+		o.correct(r, last, last.steps)
 	case closedBy(line, r) != nil && x.over():
 		o.correct(r, x, x.steps)
 	case !committed && last.over():
@@ -133,7 +138,7 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 	default:
 		return
 	}
-	if !last.over() && slices.ContainsFunc(line, func(l *row) bool { return l.story == last && l.arrived() && l.role().opens() }) {
+	if !last.over() && knowsLast {
 		o.correct(r, last, last.steps)
 	}
 }
