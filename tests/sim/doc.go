@@ -27,4 +27,7 @@
 // It knows four limits that the promises don't name. If the server of a turn doesn't reply for 20 s, a mailer that gets the same notice from
 // the queue sends it too. And if a frozen mailer sends a warning after its end, no correction follows. If clocks differ, reminders about one
 // host may have a message each. A mailer that has missed the first failed attempt counts an escalation from when the notice was queued.
+//
+// A turn that gets no answer from the leaders can't hear the logs: it may send what is already under way from the queue. And escalations
+// are expected in one message only if their outages began within a second of the first one.
 package sim

@@ -23,8 +23,13 @@ func (j *judge) mergingKeeps() {
 		if l.state() == stateStillDown && slices.ContainsFunc(j.nodes, func(n *node) bool { return n.skew != 0 }) {
 			return // Each reminder counts from the last one, by any clock. So those of a host drift apart.
 		}
+		from := x.from // The message waits from its first outage on.
+		for i := range l.items {
+			from = earlier(from, j.byID[about(&l.items[i]).story].from)
+		}
 		for _, y := range j.stories {
-			if y.host == nil || y.host == x.host || y.host.check.Host != x.host.check.Host || y.from.Sub(x.from).Abs() > j.timing.Host.Settle/2 ||
+			if y.host == nil || y.host == x.host || y.host.check.Host != x.host.check.Host ||
+				max(y.from.Sub(from), x.from.Sub(y.from)) > j.timing.Host.Settle/2 ||
 				!j.free(y, y.from, l.arrived) || !j.free(x, x.from, l.arrived) {
 				continue
 			}
@@ -139,11 +144,17 @@ func (j *judge) mayDouble(a, b *message) bool {
 		return true
 	case !a.turn && a.by.offline.touch(a.checked, until) && b.checked.Before(a.replied.Add(time.Second)):
 		return true // It was cut off, and couldn't keep its permit.
-	case (a.blind || b.blind) && b.checked.Before(a.replied.Add(time.Second)):
+	case (a.unaware(b) || b.unaware(a)) && b.checked.Before(a.replied.Add(time.Second)):
 		return true // One couldn't hear the logs, and the other had nothing to tell it yet.
 	default:
 		return j.unheard(a, b) || j.silentTurn(a, b)
 	}
+}
+
+// unaware reports whether a message's sender couldn't learn of another one, because the leaders didn't answer. A turn is announced, so it
+// is excused only if the other message was from the queue, and under way first.
+func (m *message) unaware(of *message) bool {
+	return m.blind && (!m.turn || !of.turn && of.began.Before(m.began))
 }
 
 // silentTurn reports whether b was sent because a turn seemed dead: its server hadn't replied for as long as others wait for that.

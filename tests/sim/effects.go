@@ -189,6 +189,9 @@ func (n *node) find(a outbox.Find, done reply) {
 				places[i].find(id, &r.Found[k])
 			}
 		}, func(answered bool) {
+			for _, id := range a.Notices {
+				n.unfound[id] = !answered
+			}
 			if n.unanswered = !answered; answered {
 				ask(i + 1)
 				return

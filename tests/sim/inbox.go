@@ -73,7 +73,7 @@ func about(i *letter.Item) fact {
 
 func (w *World) newMessage(n *node, s outbox.Send) *message {
 	m := &message{
-		to: s.Items[0].Recipient, by: n, life: n.life, blind: n.unanswered && !s.Turn, turn: s.Turn, items: s.Items, host: s.Host,
+		to: s.Items[0].Recipient, by: n, life: n.life, blind: n.unanswered || n.unfound[s.Items[len(s.Items)-1].ID], turn: s.Turn, items: s.Items, host: s.Host,
 		began: w.now, checked: never, arrived: never, replied: never, recorded: never,
 	}
 	w.post = append(w.post, m)

@@ -35,7 +35,8 @@ type node struct {
 
 // record is what has happened to a node, for the judge.
 type record struct {
-	unanswered bool // its last question to the leaders is
+	unanswered bool            // its last question to the leaders is
+	unfound    map[string]bool // notices about which its last question is
 	starts     []time.Time
 	killed     spans   // it was down, and hadn't stopped properly
 	stood      spans   // it was frozen
@@ -45,6 +46,7 @@ type record struct {
 
 func newNode(w *World, number int) *node {
 	n := &node{w: w, number: number, name: fmt.Sprintf("n%d", number), announced: map[events.Check]events.Uncommitted{}}
+	n.unfound = map[string]bool{}
 	if n.site = n.name; w.chance(0.3) {
 		n.skew = w.between(-maxSkew, maxSkew)
 	}

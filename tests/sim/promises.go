@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
@@ -233,7 +234,8 @@ func (j *judge) escalationCounts() {
 		byTurn := slices.ContainsFunc(j.stories, func(y *story) bool { // Without a majority nobody waits.
 			return (y == x || y.place == 0 && y.topic == x.topic) && j.firstAttempt(y, func(m *message) bool { return m.turn }) != nil
 		})
-		if l.instead || l.correction || byTurn || l.Ends && !l.whole() || slices.ContainsFunc(before, func(k *line) bool { return j.tells(k, x) }) || j.flapped(x) {
+		instead := l.instead || l.whole() && j.bus.substitutes[events.NoticeID(x.id, events.Opened, l.to)] // Its end has overtaken it.
+		if instead || l.correction || byTurn || l.Ends && !l.whole() || slices.ContainsFunc(before, func(k *line) bool { return j.tells(k, x) }) || j.flapped(x) {
 			return
 		}
 		counts := x.decided

@@ -81,6 +81,10 @@ var failedOnce = []uint64{
 	300781, // The delivery of a warning was lost with its sender, and its incident was never ended.
 	303785, // A turn tried again without a word, and a task stopped waiting for it.
 	305745, // A mailer ignored a claim, because it hadn't heard the event announced.
+	411251, // The judge took a sender for informed, because another question had got an answer.
+	412712, // A turn that couldn't hear the logs sent what was under way from the queue.
+	411949, // The judge didn't know a substitute whose end had overtaken its beginning.
+	411826, // The judge wanted an escalation in a message that an earlier outage had begun.
 }
 
 // The stories that once broke a rule break none.
