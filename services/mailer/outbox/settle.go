@@ -196,7 +196,8 @@ func (t Timing) decide(f *Failure, channel bool, attempt int, age time.Duration)
 	case age >= t.GiveUp:
 		return fmt.Sprintf("given up after %s: %s", age.Round(time.Minute), f.Text), 0
 	}
-	again = min(t.Delay(attempt), age+t.First) // Attempts together with other notices may have been many.
+	// Attempts together with other notices may have been many.
+	again = min(t.Delay(attempt), age+t.First)
 	if channel || f.Waits == events.ForServer { // Nothing but an attempt finds out that it works again.
 		again = min(again, t.Server)
 	}
