@@ -175,3 +175,14 @@ func TestGroupPromises(t *testing.T) {
 		}
 	})
 }
+
+// A letter about a whole outage doesn't hide that its end may have been missed.
+func TestWholeOutageNamesTheGap(t *testing.T) {
+	items := storm(1)
+	end := ends(items, time.Hour)[0]
+	end.Outage.Gap = &events.Gap{From: items[0].Outage.Time.Add(time.Minute), To: end.Outage.Time}
+	l := writeEnded(items[0], end, optionsFor(end.Notice))
+	if text := strings.Join(strings.Fields(l.Text), " "); !strings.Contains(text, "dmonitor did not run from") {
+		t.Errorf("the letter says %s", text)
+	}
+}
