@@ -65,7 +65,15 @@ func TestLeftovers(t *testing.T) {
 			if names := slices.Collect(consumersOf(t, members[1])); len(names) > 0 {
 				t.Errorf("consumers %q were made too early", names)
 			}
-			seq := propose(t, members[1], opened(check("left.example.com"), "n1"), 0)
+			event := opened(check("left.example.com"), "n1")
+			if _, err := members[1].Propose(shortly(t), event, 0); err == nil {
+				t.Error("an event was accepted too early")
+			}
+			text, err := events.Encode(&event) // An older version writes it all the same.
+			must(t, err)
+			ack, err := members[1].JetStream().Publish(within(t), event.Subject(), text)
+			must(t, err)
+			seq := ack.Sequence
 
 			ready := make(chan error, 1)
 			go func() { ready <- members[1].Ready(within(t)) }()

@@ -5,6 +5,8 @@ package cluster
 import (
 	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -83,6 +85,14 @@ func TestTwoOfFourTellAnOutage(t *testing.T) {
 	stopAll(t, s)
 }
 
+// journalHas reports whether a node has written down that somebody was notified of an outage.
+func journalHas(a *actor, to string) bool {
+	text, _ := os.ReadFile(filepath.Join(a.Data(), "told.log")) // There is none before the first entry.
+	return slices.ContainsFunc(strings.Split(string(text), "\n"), func(line string) bool {
+		return strings.Contains(line, ".outages.opened.") && strings.Contains(line, to)
+	})
+}
+
 // The two nodes that notified people end too, and then all four start again. The journals on their disks say who was
 // notified. So nobody is notified again, although no arbiter remembers its decisions.
 func TestToldIsRememberedOnDisk(t *testing.T) {
@@ -93,6 +103,11 @@ func TestToldIsRememberedOnDisk(t *testing.T) {
 	s.down(0)
 	s.awaitNotified("opened", 0)
 	s.awaitTrouble("majority", "began", 1)
+	for _, to := range recipients { // A sender that dies between the server's reply and its journal may send twice.
+		s.until("a journal has the mail to "+to, func() bool {
+			return slices.ContainsFunc(s.nodes, func(a *actor) bool { return journalHas(a, to) })
+		})
+	}
 	s.takeAway(kill, s.healthyNodes()...)
 	s.bringBack(s.nodes...)
 	s.awaitLog("opened")
