@@ -265,6 +265,10 @@ func (s *rightsStage) repliesLeadNowhere(t *testing.T) {
 	_, prober := rig.Mint(t, s.key, events.CredentialProber, "tokyo-1")
 	client := rig.Speak(t, s.Bus(1).ClientURL(), prober)
 	observer := record(t, s.Bus(2).Conn())
+	rig.Until(t, "the other member knows of the observer", func() bool { // Until then it drops what the observer should see.
+		client.Say("PUB dmonitor.presence.tokyo-1 5\r\nhello")
+		return slices.Contains(observer.all(), "dmonitor.presence.tokyo-1")
+	})
 	targets := []string{"dmonitor.jobs.n0", "dmonitor.results.n0.ssh.www.example.com", "$JS.API.STREAM.PURGE.OUTAGES", "elsewhere"}
 	for _, reply := range targets {
 		for _, subject := range []string{"dmonitor.results.tokyo-1.ssh.www.example.com", "dmonitor.presence.tokyo-1"} {
