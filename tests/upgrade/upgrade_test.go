@@ -23,6 +23,9 @@ func TestUpgradeOneNodeAtATime(t *testing.T) {
 	accept := r.downAndRefused("late.example")
 	r.awaitRecords()
 	r.roll(old.binary, 0, 1, 2)
+	// Each step has caused attempts, and an old mailer doubles its pause with each, to several minutes. One more step ends that pause.
+	r.post.Watch(nil)
+	r.roll(old.binary, 0)
 	accept()
 	r.up("late.example", 1)
 	r.outages++
