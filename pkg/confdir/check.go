@@ -9,7 +9,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var checkKeys = []string{"interval", "timeout", "agree", "plugin", "args", "nodes", "sites", "recipients", "note", "remind", "target", "off"}
+var checkKeys = []string{"interval", "timeout", "agree", "plugin", "args", "nodes", "sites", "recipients", "note", "remind", "target", "off",
+	"secrets"}
 
 // parseCheck reads the file of one check. An empty file means the defaults. If there is a problem, the caller ignores the
 // definition. File is the name in the problems; edited is when the file was last changed.
@@ -27,6 +28,7 @@ func newCheckParser(file string, data []byte, c events.Check, d Defaults, edited
 	}
 	if len(p.problems) == 0 {
 		p.together() // the values can't be compared while one of them is wrong
+		p.withSecrets()
 	}
 	// Whatever the rules above accept must also be valid on the bus: one invalid definition would hold up all.
 	if err := p.def.Validate(); err != nil && len(p.problems) == 0 {
@@ -40,6 +42,8 @@ type checkParser struct {
 	def events.Definition
 	off bool           // the file switches the check off
 	at  map[string]int // the line of every key that is there
+
+	secrets []string // the names of the secrets that a run needs
 }
 
 func (p *checkParser) set(f field) {
@@ -68,6 +72,8 @@ func (p *checkParser) set(f field) {
 		p.target(f)
 	case "off":
 		p.off = p.boolean(f)
+	case "secrets":
+		p.secretsKey(f)
 	}
 }
 
