@@ -102,7 +102,7 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 }
 
 func find(name string) (plugin, bool) {
-	for _, p := range list() {
+	for _, p := range append(list(), reserved()...) {
 		if name == p.name || prefix+name == p.name {
 			return p, true
 		}
