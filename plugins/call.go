@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -43,7 +44,12 @@ type call struct {
 	host    string
 	timeout timeSpan
 	v4, v6  bool
+	each    bool          // run the plugin for each address
 	budget  time.Duration // how long the run may take
+
+	target func() string         // returns the name to connect to, if an option replaces the host; may be nil
+	pinned netip.Addr            // if set, the target has only this address
+	reach  atomic.Pointer[reach] // nil until the run has tried to reach its target
 
 	ends []func() // called at the end of the run
 }
@@ -77,6 +83,7 @@ func newCall(p plugin, env func(string) string, names resolver) *call {
 	c.flags.VarP(&c.timeout, "timeout", "t", "give up after this long, such as 5 or 500ms; never later than DMONITOR_TIMEOUT")
 	c.flags.BoolVarP(&c.v4, "ipv4", "4", false, "use IPv4 only")
 	c.flags.BoolVarP(&c.v6, "ipv6", "6", false, "use IPv6 only")
+	c.flags.BoolVar(&c.each, "each-address", false, "check every address of the name: warning if some fail, fail if all do")
 	return c
 }
 

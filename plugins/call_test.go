@@ -91,7 +91,7 @@ func FuzzParseSpan(f *testing.F) {
 }
 
 func TestNames(t *testing.T) {
-	want := "check_cert check_dns check_ftp check_http check_https check_imap check_imaps check_ldap check_ldaps " +
+	want := "check_cert check_dns check_domain check_ftp check_http check_https check_imap check_imaps check_ldap check_ldaps " +
 		"check_mysql check_ntp check_ping check_pop3 check_pop3s check_postgres check_redis check_rsync check_smtp " +
 		"check_smtps check_ssh check_tcp"
 	if got := strings.Join(Names(), " "); got != want {

@@ -30,11 +30,12 @@ type trial[T any] struct {
 }
 
 // tryHost tries the addresses of a host until one succeeds. It starts an attempt every t.stagger, or at once if the previous one
-// failed, and waits for all attempts to end. Every plugin reaches its host through tryHost. It returns an error if there was no
+// failed, and waits for all attempts to end. Every plugin reaches its host through it or tryAll. It returns an error if there was no
 // address to try. If all attempts failed, won is nil and failed lists them.
 func tryHost[T any](ctx context.Context, c *call, host string, t trial[T]) (won *attempt[T], failed []attempt[T], err error) {
 	s, stop := c.search(ctx, host, t.limit)
 	defer stop()
+	defer func() { noteReach(c, host, won, failed) }()
 	if only, ok := s.only(ctx); ok {
 		a := t.attempt(ctx, c, only)
 		if a.err == nil {

@@ -61,6 +61,7 @@ func dns(c *call) func(context.Context) outcome {
 	f.BoolVarP(&d.authority, "authoritative", "A", false, "the answer must be authoritative")
 	f.BoolVar(&d.dnssec, "dnssec", false, "the server must have validated the answer, or signed it if it is the authority")
 	c.require(d.check)
+	c.target = d.whom
 	return d.run
 }
 

@@ -11,7 +11,7 @@
 //   - A server's data is read up to a limit, and printed only as a short, escaped part of one line.
 //
 // A name may have several addresses, of both families. A plugin tries at most maxAddrs of them, and one that answers
-// is enough.
+// is enough. With --each-address it runs once for each address (each.go). The line "address: …" in the details says which one it used.
 //
 // # Whose fault
 //
@@ -75,6 +75,10 @@
 //	a record that dnsmessage can't parse              library        OK, or UNKNOWN if its value is expected
 //	no time, a time that it doesn't know itself       host           FAIL
 //	it is asked too often (RATE)                      node           UNKNOWN
+//
+//	domains (domain.go, rdap.go)
+//	expired, on hold, not registered                  host           FAIL
+//	any fault of the registry, a rate limit, no date  registry       UNKNOWN
 //
 // # Start-up
 //

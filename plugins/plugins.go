@@ -23,6 +23,7 @@ func list() []plugin {
 	return []plugin{
 		{"check_cert", "HOST [-p PORT] [--starttls PROTOCOL] [-w DAYS] [-c DAYS]", "checks a server's certificate", cert},
 		{"check_dns", "HOST [-l NAME] [-T TYPE] [-a VALUE]", "queries a DNS server", dns},
+		{"check_domain", "HOST [-w DAYS] [-c DAYS]", "asks the registry when the host's domain expires", domain},
 		{"check_ftp", "HOST [-p PORT]", "connects to an FTP server, with TLS if the server offers it", ftp},
 		{"check_http", "HOST [-p PORT] [-u PATH] [-s STRING]", "requests a page from a web server", plainHTTP},
 		{"check_https", "HOST [-p PORT] [-u PATH] [-s STRING]", "requests a page from a web server over TLS", overTLS},
@@ -41,7 +42,7 @@ func list() []plugin {
 		{"check_smtp", "HOST [-p PORT] [-r ADDRESS]", "connects to a mail server, with TLS if the server offers it", smtp},
 		{"check_smtps", "HOST [-p PORT] [-r ADDRESS]", "connects to a mail server over TLS", smtps},
 		{"check_ssh", "HOST [-p PORT]", "reads the greeting of an SSH server", ssh},
-		{"check_tcp", "HOST -p PORT [-s STRING] [-e STRING]", "opens a TCP connection", tcp},
+		{"check_tcp", "HOST -p PORT [-s STRING] [-e STRING] [--closed]", "opens a TCP connection", tcp},
 	}
 }
 
@@ -98,7 +99,10 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 	ctx, cancel := context.WithTimeout(ctx, c.budget)
 	defer cancel()
 	defer c.end()
-	return check(ctx)
+	if c.each {
+		return c.eachAddress(ctx, args)
+	}
+	return c.withAddress(check(ctx))
 }
 
 func find(name string) (plugin, bool) {

@@ -115,6 +115,9 @@ func TestResolvingEverywhere(t *testing.T) {
 	t.Parallel()
 	names := nameServer(t)
 	for _, name := range Names() {
+		if name == "check_domain" {
+			continue // It asks the registry, not the host.
+		}
 		for host, want := range map[string]int{"nxdomain.example": exitFail, "servfail.example": exitUnknown} {
 			args := []string{host}
 			if name == "check_tcp" {

@@ -48,7 +48,11 @@ type found struct {
 // half to answer.
 func (c *call) search(ctx context.Context, host string, limit int) (s *search, stop func()) {
 	s = &search{call: c, host: host, left: limit, open: len(c.families())}
-	if known := knownAddresses(ctx, host); len(known) > 0 {
+	known := []netip.Addr{c.pinned}
+	if !c.pinned.IsValid() || !c.isTarget(host) {
+		known = knownAddresses(ctx, host)
+	}
+	if len(known) > 0 {
 		s.open = 0
 		if len(known) == 1 {
 			s.literal = known[0].Unmap()

@@ -32,6 +32,9 @@ func TestOneFamilyIsEnough(t *testing.T) {
 		if name == "check_ping" || name == "check_ntp" || name == "check_dns" {
 			continue // there a port that nobody listens on is another matter
 		}
+		if name == "check_domain" {
+			continue // It asks the registry, not the host.
+		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			args := []string{"v4only.example", "-p", port, "-t", "3"}

@@ -21,14 +21,21 @@ func tcp(c *call) func(context.Context) outcome {
 	send := c.flags.StringP("send", "s", "", `send this after connecting; \r \n \t \\ are escapes`)
 	expect := c.flags.StringP("expect", "e", "", "fail unless the answer contains this")
 	c.flags.BoolP("escape", "E", false, "no effect: accepted because Nagios' check_tcp has it")
+	closed := c.flags.Bool("closed", false, "the port must be closed: fail if any address accepts the connection")
 	slow := slowness(c)
 	c.require(func() error {
 		if *port == 0 {
 			return errors.New("the port is missing")
 		}
+		if *closed {
+			return c.closedRule()
+		}
 		return nil
 	})
 	return func(ctx context.Context) outcome {
+		if *closed {
+			return c.closed(ctx, *port)
+		}
 		conn, err := c.dial(ctx, c.host, *port)
 		if err != nil {
 			return broken(err)

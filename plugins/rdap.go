@@ -1,0 +1,222 @@
+package plugins
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	// ianaBootstrap lists the RDAP server of each top-level domain (RFC 9224).
+	ianaBootstrap = "https://data.iana.org/rdap/dns.json"
+	maxRDAP       = 1 << 20 // bytes of an answer; IANA's list has less than a tenth
+	maxRDAPHops   = 5       // redirects
+)
+
+// registry is a client for RDAP (RFC 7480, RFC 9082).
+type registry struct {
+	call              *call
+	server, bootstrap string
+	trust             trust
+}
+
+// registration is what a registry says about a domain.
+type registration struct {
+	source  string    // the server's name
+	missing bool      // the domain isn't registered
+	expires time.Time // zero: the registry doesn't say
+	status  []string
+}
+
+// check returns an error for invalid options.
+func (r *registry) check() error {
+	if r.server != "" && r.call.flags.Changed("bootstrap") {
+		return errors.New("use only one of --server and --bootstrap")
+	}
+	if s := orElse(r.server, r.bootstrap); !isWebURL(s) {
+		return fmt.Errorf("%s: want a URL such as https://rdap.example.net/, without a login", quote(withoutLogin(s)))
+	}
+	return nil
+}
+
+func isWebURL(s string) bool {
+	u, err := url.Parse(s)
+	return err == nil && (u.Scheme == "https" || u.Scheme == "http") && u.Hostname() != "" && u.User == nil
+}
+
+// lookUp finds the server for a domain and asks it.
+func (r *registry) lookUp(ctx context.Context, name string) (registration, error) {
+	client, err := r.client()
+	if err != nil {
+		return registration{}, err
+	}
+	server := r.server
+	if server == "" {
+		resp, list, err := r.get(ctx, client, r.bootstrap)
+		if err == nil && resp.StatusCode != http.StatusOK {
+			err = refusedBy(resp)
+		}
+		if err != nil {
+			return registration{}, fmt.Errorf("read the list of registries: %w", err)
+		}
+		if server, err = serverFor(list, name); err != nil {
+			return registration{}, err
+		}
+	}
+	resp, body, err := r.get(ctx, client, strings.TrimSuffix(server, "/")+"/domain/"+name)
+	if err != nil {
+		return registration{}, err
+	}
+	source := resp.Request.URL.Host
+	switch {
+	case resp.StatusCode == http.StatusNotFound && !strings.Contains(resp.Header.Get("Content-Type"), "html"): // not a web server's error page
+		return registration{source: source, missing: true}, nil
+	case resp.StatusCode != http.StatusOK:
+		return registration{}, refusedBy(resp)
+	}
+	found, err := parseRegistration(body)
+	if err != nil {
+		return registration{}, fmt.Errorf("%s %w", source, err)
+	}
+	found.source = source
+	return found, nil
+}
+
+func (r *registry) client() (*http.Client, error) {
+	roots, err := r.trust.roots()
+	if err != nil {
+		return nil, err
+	}
+	return &http.Client{
+		Transport: &http.Transport{
+			DialContext: func(ctx context.Context, _, addr string) (net.Conn, error) {
+				host, p, _ := net.SplitHostPort(addr)
+				port, err := strconv.ParseUint(p, 10, 16)
+				if err != nil {
+					return nil, fmt.Errorf("port %s: not a number up to 65535", quote(p))
+				}
+				return r.call.dial(ctx, host, uint16(port))
+			},
+			TLSClientConfig:   &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
+			DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeader,
+		},
+		CheckRedirect: func(next *http.Request, before []*http.Request) error {
+			switch {
+			case len(before) > maxRDAPHops:
+				return fmt.Errorf("more than %d redirects", maxRDAPHops)
+			case next.URL.Scheme != "https" && before[len(before)-1].URL.Scheme == "https":
+				return errors.New("a redirect leads to a server without TLS")
+			}
+			return nil
+		},
+	}, nil
+}
+
+// get returns a response, whatever its status is, and its body.
+func (r *registry) get(ctx context.Context, client *http.Client, address string) (*http.Response, []byte, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	req.Header.Set("Accept", "application/rdap+json, application/json")
+	req.Header.Set("User-Agent", "dmonitor "+r.call.plugin.name)
+	var body []byte
+	resp, err := client.Do(req)
+	if err == nil {
+		defer resp.Body.Close()
+		body, err = io.ReadAll(io.LimitReader(resp.Body, maxRDAP+1))
+	}
+	if u, ok := errors.AsType[*url.Error](err); ok {
+		err = u.Err
+	}
+	switch {
+	case timedOut(err):
+		return nil, nil, fmt.Errorf("%s didn't answer within %s", req.URL.Host, fineSpan(r.call.budget))
+	case err != nil:
+		return nil, nil, fmt.Errorf("ask %s: %w", req.URL.Host, err)
+	case len(body) > maxRDAP:
+		return nil, nil, fmt.Errorf("the answer of %s has more than %d KiB", req.URL.Host, maxRDAP>>10)
+	}
+	return resp, body, nil
+}
+
+// refusedBy returns the error for a status that brings no data.
+func refusedBy(resp *http.Response) error {
+	if resp.StatusCode == http.StatusTooManyRequests {
+		return fmt.Errorf("%s limits the rate of requests (429); use a longer interval or fewer nodes", resp.Request.URL.Host)
+	}
+	return fmt.Errorf("%s answered %s", resp.Request.URL.Host, quote(resp.Status))
+}
+
+// serverFor returns the server in a bootstrap file whose suffix matches the most labels of the name. It prefers one with TLS.
+func serverFor(bootstrap []byte, name string) (string, error) {
+	var file struct{ Services [][][]string }
+	if err := json.Unmarshal(bootstrap, &file); err != nil || len(file.Services) == 0 {
+		return "", fmt.Errorf("the list of registries is no RDAP bootstrap file: it begins with %s", quote(string(bootstrap)))
+	}
+	var best, longest string
+	for _, s := range file.Services {
+		if len(s) < 2 {
+			continue
+		}
+		servers := slices.DeleteFunc(s[1], func(u string) bool { return !isWebURL(u) })
+		for _, suffix := range s[0] {
+			if len(servers) > 0 && len(suffix) > len(longest) && strings.HasSuffix("."+name, "."+strings.ToLower(suffix)) {
+				secure := slices.IndexFunc(servers, func(u string) bool { return strings.HasPrefix(u, "https:") })
+				best, longest = servers[max(secure, 0)], suffix
+			}
+		}
+	}
+	if best == "" {
+		return "", fmt.Errorf("the list of registries has no RDAP server for .%s; if there is one, name it with --server",
+			name[strings.LastIndexByte(name, '.')+1:])
+	}
+	return best, nil
+}
+
+// parseRegistration reads a domain object (RFC 9083, section 5.3). If it has several expiry dates, the earliest one counts.
+func parseRegistration(body []byte) (registration, error) {
+	var object struct {
+		ObjectClassName string
+		Status          []string
+		Events          []struct{ EventAction, EventDate string }
+	}
+	err := json.Unmarshal(body, &object)
+	if err != nil || !strings.EqualFold(object.ObjectClassName, "domain") && (object.ObjectClassName != "" || object.Events == nil) {
+		return registration{}, fmt.Errorf("sent no domain's data, but %s", quote(string(body)))
+	}
+	r := registration{status: object.Status}
+	for _, e := range object.Events {
+		if !slices.Contains([]string{"expiration", "registrar expiration", "record expires"}, strings.ToLower(e.EventAction)) {
+			continue
+		}
+		at, ok := parseRDAPDate(e.EventDate)
+		if !ok {
+			return registration{}, fmt.Errorf("sent an expiry date that makes no sense: %s", quote(e.EventDate))
+		}
+		if r.expires.IsZero() || at.Before(r.expires) {
+			r.expires = at
+		}
+	}
+	return r, nil
+}
+
+// parseRDAPDate accepts RFC 3339 and the forms of registries that deviate. Dates from before the first domain are placeholders.
+func parseRDAPDate(s string) (time.Time, bool) {
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05", time.DateTime, time.DateOnly} {
+		if t, err := time.Parse(layout, s); err == nil {
+			return t, t.Year() >= 1985
+		}
+	}
+	return time.Time{}, false
+}
