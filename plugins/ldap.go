@@ -68,7 +68,7 @@ func (l *ldap) run(ctx context.Context) outcome {
 	}
 	if l.login.given() && l.login.password == "" {
 		// A server takes a name without a password for nobody, and lets it in: RFC 4513, section 5.1.2.
-		return unknown("login file %s has no password: the server would take that for an anonymous bind", l.login.file)
+		return unknown("%s has no password: the server would take that for an anonymous bind", l.login.origin())
 	}
 	conn, err := l.call.dialTalk(ctx, l.port)
 	if err != nil {

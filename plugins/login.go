@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// login has the user and password for a server. They come from a file, never from arguments or the environment, which other
+// login has the user and password for a server. They come from a file or a secret, never from arguments, which other
 // users on this node can read. All plugins use the same format, one line of user:password, because the tools' own files
 // (.pgpass, .my.cnf) all differ. The first colon separates: a password may contain more of them, and either part may be
 // empty.
 type login struct {
-	file      string
+	loginSource
 	cleartext bool // the password may be sent where others on the way can read it
 
 	user, password string
@@ -21,6 +21,7 @@ type login struct {
 // asks declares the options.
 func (l *login) asks(c *call) {
 	c.flags.StringVar(&l.file, "login-file", "", "file with the login, in one line: user:password; other users must not be able to read it")
+	l.asksSecret(c)
 }
 
 // asksCleartext declares the option for protocols that also work without TLS.
@@ -39,26 +40,23 @@ func (l *login) asksNagios(c *call, user, u, password, p string) {
 // check returns what is wrong with the options.
 func (l *login) check() error {
 	if l.bare[0] != "" || l.bare[1] != "" {
-		return fmt.Errorf("%w with --login-file", errBareSecret)
+		return fmt.Errorf("%w with --login-file, or its name in secrets.d with --login-secret", errBareSecret)
 	}
 	return nil
 }
 
-// given reports whether there is a login.
-func (l *login) given() bool { return l.file != "" }
-
-// load reads the file. Its errors are this node's own and never contain the file's content.
+// load reads the login. Its errors are this node's own and never contain it.
 func (l *login) load() error {
 	if !l.given() {
 		return nil
 	}
-	line, err := secretFile(l.file)
+	line, err := l.read()
 	if err != nil {
 		return err
 	}
 	var ok bool
 	if l.user, l.password, ok = strings.Cut(line, ":"); !ok || strings.Contains(line, "\x00") {
-		return own("login file %s: want user:password in its first line", l.file)
+		return own("%s: want user:password in its first line", l.origin())
 	}
 	return nil
 }

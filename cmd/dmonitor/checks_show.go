@@ -37,6 +37,7 @@ type checkSetting struct {
 // show prints the settings of one check.
 func (i *inventory) show(a *app, asJSON bool, check events.Check, now time.Time) error {
 	d := i.catalog.Checks[check]
+	d.Run, _, _ = d.Shown()
 	v := checkView{checkRow: i.rows(check.String(), now)[0], Edited: d.Edited, Command: append([]string{plugin.Prefix + d.Plugin}, d.Args...)}
 	if len(d.Args) == 0 {
 		v.Command = append(v.Command, d.Host)
@@ -126,6 +127,8 @@ func (o origin) of(name, value, builtIn, variable string) checkSetting {
 // settingsOf lists the settings of a check and of its host.
 func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSetting {
 	d, h := c.Checks[check], c.Hosts[check.Host]
+	var secrets []string
+	d.Run, secrets, _ = d.Shown()
 	o := origin{file: confdir.FileOf(d), node: d.From}
 	o.lines, o.here = lines(o.file, d.Edited)
 	about, planned := confdir.HostFilesOf(h)
@@ -153,6 +156,7 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 			all = append(all, o.of(name, value, "", ""))
 		}
 	}
+	add(o, "secrets", strings.Join(secrets, ", "))
 	if d.Target > 0 {
 		add(o, "target", strconv.FormatFloat(d.Target, 'f', -1, 64)+"%")
 	}

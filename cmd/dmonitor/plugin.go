@@ -2,7 +2,10 @@ package main
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -128,9 +131,10 @@ func (c pluginCmd) user() (*user.User, error) {
 // run runs the plugin. It removes its temporary folder before anything is printed, because writing to a closed pipe (as with "| head -1")
 // ends the process at once.
 func (c pluginCmd) run(a *app, e proc.Env, check events.Check, who *user.User) (answer plugin.Answer, err error) {
+	run, secrets := c.definition(e, check), a.secrets(&e)
 	if who != nil {
 		err = asUser(a.ctx, who, pluginOptions(&e), a.stderr, func(r *runner.Client) error {
-			answer = r.Run(a.ctx, c.definition(e, check))
+			answer = prober.RunWithSecrets(a.ctx, r, run, secrets)
 			return nil
 		})
 		return answer, err
@@ -149,7 +153,37 @@ func (c pluginCmd) run(a *app, e proc.Env, check events.Check, who *user.User) (
 		return plugin.Answer{}, err
 	}
 	defer r.Close()
-	return r.Run(a.ctx, c.definition(e, check)), nil
+	return prober.RunWithSecrets(a.ctx, r, run, secrets), nil
+}
+
+// secrets reads secrets from this host's folder, and asks the cluster for those that aren't there.
+func (a *app) secrets(e *proc.Env) prober.Secrets {
+	return func(name string) (events.SecretValue, error) {
+		if value, err := confdir.Secret(os.DirFS(e.Config), name); !errors.Is(err, fs.ErrNotExist) {
+			return value, err
+		}
+		ring, err := e.LoadKey()
+		var contributions []events.Contribution
+		if ring != nil {
+			contributions, err = a.contributions()
+		}
+		if err != nil {
+			return events.SecretValue{}, fmt.Errorf("this host has no file %s/%s, and can't ask the cluster for it: %w", confdir.SecretsDir, name, err)
+		}
+		return proc.OpenSecret(events.Merge(contributions), name, ring, e.Config)
+	}
+}
+
+// contributions returns the configuration of each node.
+func (a *app) contributions() ([]events.Contribution, error) {
+	b, _, err := a.connect()
+	if err != nil {
+		return nil, err
+	}
+	defer closeBus(b)
+	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
+	defer cancel()
+	return b.Contributions(ctx)
 }
 
 // pluginOptions returns the prober's options for plugins.
@@ -183,8 +217,10 @@ func (c pluginCmd) definition(e proc.Env, check events.Check) events.Run {
 	if len(further) > 0 && further[0] == "--" { // kong doesn't remove it
 		further = further[1:]
 	}
+	run, secrets := run.Unwrap()
 	if len(further) > 0 {
 		run.Args = append([]string{address}, further...)
+		secrets = slices.Compact(slices.Sorted(slices.Values(append(secrets, confdir.Logins(run)...))))
 	}
-	return run.At(address)
+	return run.At(address).WithSecrets(secrets)
 }

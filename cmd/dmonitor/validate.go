@@ -89,7 +89,8 @@ func (c validateCmd) Run(a *app) error {
 	if another { // Its files may be copied into the one in use, which has further plugins.
 		e.Plugins = append([]string{filepath.Join(installed, "plugins")}, e.Plugins...)
 	}
-	v.Notes = append(v.Notes, a.notesOnPlugins(snapshot, &e)...)
+	v.Notes = append(v.Notes, a.notesOnPlugins(withRealPlugins(snapshot), &e)...)
+	v.Notes = append(v.Notes, notesOnSecrets(snapshot, &e, pluginUser(unitDirs))...)
 	if v.Checks > 0 && v.Recipients == 0 {
 		v.Notes = append(v.Notes, a.noRecipients(e, c.Dir == ""))
 	}

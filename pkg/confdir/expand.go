@@ -153,6 +153,7 @@ func (s Snapshot) Catalog(node string) events.Catalog {
 	s = s.ExpandParents()
 	return events.Merge([]events.Contribution{{
 		Node: node, Checks: s.Checks, Hosts: s.Hosts, Off: s.Off, Lists: s.Lists(), Recipients: s.Recipients, Rotas: s.Rotas, Revoked: s.Revoked,
+		Secrets: s.Secrets,
 	}})
 }
 
@@ -162,7 +163,8 @@ func isAbout(d events.Definition, hosts []events.HostFile) bool {
 	if i := slices.IndexFunc(hosts, func(h events.HostFile) bool { return h.Host == d.Host && h.Address != "" }); i >= 0 {
 		names = append(names, hosts[i].Address)
 	}
-	return slices.ContainsFunc(d.Args, func(arg string) bool {
+	run, _ := d.Unwrap()
+	return slices.ContainsFunc(run.Args, func(arg string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return strings.Contains(arg, name) })
 	})
 }
@@ -170,7 +172,7 @@ func isAbout(d events.Definition, hosts []events.HostFile) bool {
 // Stored returns the directory's content from which a node made its contribution. Where hosts have files of their own, it may lack those of
 // their groups.
 func Stored(c events.Contribution) Snapshot {
-	s := Snapshot{Checks: c.Checks, Hosts: c.Hosts, Off: c.Off, Recipients: c.AllRecipients(), Rotas: c.Rotas, Revoked: c.Revoked}
+	s := Snapshot{Checks: c.Checks, Hosts: c.Hosts, Off: c.Off, Recipients: c.AllRecipients(), Rotas: c.Rotas, Revoked: c.Revoked, Secrets: c.Secrets}
 	at := map[string]int{}
 	group := func(name string) *Group {
 		i, ok := at[name]

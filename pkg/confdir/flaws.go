@@ -29,6 +29,7 @@ func Flaws(c events.Catalog, nodes []string, sites int) Problems {
 	}
 	f.groups()
 	f.copies()
+	f.secretCopies()
 	return f.problems
 }
 
@@ -72,7 +73,9 @@ func (f *flaws) check(d events.Definition, nodes []string, sites int) {
 		f.report(file, fmt.Sprintf("agree: %d nodes have to report DOWN, and this cluster has %s: no outage is ever reported", d.Agree, events.Count(sites, "node")),
 			"add nodes, or lower agree (DMONITOR_AGREE)")
 	}
-	if len(d.Args) == 0 && f.catalog.Hosts[d.Host].Address == "" && !usable(d.Host) {
+	run, secrets := d.Unwrap()
+	f.secrets(file, secrets)
+	if len(run.Args) == 0 && f.catalog.Hosts[d.Host].Address == "" && !usable(d.Host) {
 		f.report(file, fmt.Sprintf("host %q is neither a name nor an address that a plugin could use", events.Excerpt(d.Host)),
 			"rename its folder, or write its address into the file _host there")
 	}

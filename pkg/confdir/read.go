@@ -32,6 +32,7 @@ func Read(fsys fs.FS, d Defaults) (Snapshot, Problems) {
 		r.recipients()
 		r.rotas()
 		r.revoked()
+		r.secrets()
 		r.hosts()
 		r.groups()
 		r.nodes()

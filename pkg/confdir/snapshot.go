@@ -18,11 +18,12 @@ const (
 	AlertDir   = "alert.d"
 	OnCallDir  = "oncall.d"
 	RevokedDir = "revoked.d"
+	SecretsDir = "secrets.d"
 	NodesFile  = "nodes.txt"
 )
 
 // topNames are all of them.
-var topNames = []string{HostsDir, GroupsDir, AlertDir, OnCallDir, RevokedDir, NodesFile}
+var topNames = []string{HostsDir, GroupsDir, AlertDir, OnCallDir, RevokedDir, SecretsDir, NodesFile}
 
 // Snapshot is the content of the directory.
 type Snapshot struct {
@@ -34,13 +35,15 @@ type Snapshot struct {
 	Settings   map[string]events.ChannelSettings // of channels, by the recipient's address; nil if there are none
 	Rotas      []events.Rota                     // by name
 	Revoked    []events.Revocation               // by kind, then name
+	Secrets    []events.Secret                   // by name
+	Values     map[string]events.SecretValue     // of Secrets; nil if there are none
 	Nodes      []string                          // "host:port" as net.JoinHostPort writes it, in the order of the file
-	Blank      []string                          // the empty ones of ".", hosts.d, groups.d, alert.d, the folders of both, oncall.d and nodes.txt; see Vanished
+	Blank      []string                          // the empty ones of ".", hosts.d, groups.d, alert.d, the folders of both, oncall.d, secrets.d and nodes.txt; see Vanished
 }
 
-// Empty reports whether the directory has no checks, groups, recipients, rotas, revocations and files about hosts.
+// Empty reports whether the directory has no checks, groups, recipients, rotas, revocations, secrets and files about hosts.
 func (s Snapshot) Empty() bool {
-	return len(s.Checks)+len(s.Hosts)+len(s.Off)+len(s.Groups)+len(s.Recipients)+len(s.Rotas)+len(s.Revoked) == 0
+	return len(s.Checks)+len(s.Hosts)+len(s.Off)+len(s.Groups)+len(s.Recipients)+len(s.Rotas)+len(s.Revoked)+len(s.Secrets) == 0
 }
 
 func (s *Snapshot) sort() {
@@ -53,6 +56,7 @@ func (s *Snapshot) sort() {
 	slices.SortFunc(s.Groups, func(a, b Group) int { return strings.Compare(a.Name, b.Name) })
 	slices.SortFunc(s.Recipients, func(a, b events.Recipient) int { return strings.Compare(a.Address, b.Address) })
 	slices.SortFunc(s.Rotas, func(a, b events.Rota) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(s.Secrets, func(a, b events.Secret) int { return strings.Compare(a.Name, b.Name) })
 	slices.SortFunc(s.Revoked, func(a, b events.Revocation) int {
 		return cmp.Or(strings.Compare(string(a.Kind), string(b.Kind)), strings.Compare(a.Name, b.Name))
 	})
@@ -114,6 +118,8 @@ func Keep(old, fresh Snapshot, problems Problems) Snapshot {
 		Settings:   maps.Clone(fresh.Settings),
 		Rotas:      slices.Clone(fresh.Rotas),
 		Revoked:    slices.Clone(fresh.Revoked),
+		Secrets:    slices.Clone(fresh.Secrets),
+		Values:     maps.Clone(fresh.Values),
 		Nodes:      slices.Clone(fresh.Nodes),
 		Blank:      slices.Clone(fresh.Blank),
 	}
@@ -170,6 +176,7 @@ func Keep(old, fresh Snapshot, problems Problems) Snapshot {
 			kept.Revoked = append(kept.Revoked, r)
 		}
 	}
+	kept.keepSecrets(old, problems)
 	if problems.Cover(NodesFile) {
 		kept.Nodes = slices.Clone(old.Nodes)
 	}

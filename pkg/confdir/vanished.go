@@ -45,6 +45,9 @@ func Vanished(old, fresh Snapshot) (problems Problems) {
 	if slices.Contains(fresh.Blank, AlertDir) && len(old.Recipients) > 1 {
 		report(AlertDir, events.Count(len(old.Recipients), "recipient"))
 	}
+	if slices.Contains(fresh.Blank, SecretsDir) && len(old.Secrets) > 1 {
+		report(SecretsDir, events.Count(len(old.Secrets), "secret"))
+	}
 	used := usedRotas(events.Merge([]events.Contribution{{Checks: fresh.Checks, Recipients: fresh.Recipients}}))
 	inUse := func(r events.Rota) bool { return used[strings.ToLower(r.Name)] }
 	if slices.Contains(fresh.Blank, OnCallDir) && (len(old.Rotas) > 1 || slices.ContainsFunc(old.Rotas, inUse)) {

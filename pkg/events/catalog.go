@@ -20,6 +20,7 @@ type Catalog struct {
 	Rotas       map[string]Rota     // by name in lower case; nil if there are none
 	Conflicts   []Conflict          // sorted by check
 	Revocations []Revocation        // sorted by kind and name, one for each
+	Secrets     map[string]Secret   // by name; nil if there are none
 
 	definitions *definitions // shared by all copies of the catalog; nil: the caller made the catalog
 }
@@ -45,7 +46,7 @@ func Merge(contributions []Contribution) Catalog {
 		return strings.Compare(a.Node, b.Node)
 	})
 	cat := Catalog{Hosts: mergeHosts(sorted), Lists: mergeLists(sorted), Rotas: mergeRotas(sorted), definitions: &definitions{}}
-	cat.Groups = groupsOf(cat.Hosts)
+	cat.Groups, cat.Secrets = groupsOf(cat.Hosts), mergeSecrets(sorted)
 	recipients, newest := map[string]Recipient{}, map[string]time.Time{}
 	for _, c := range sorted {
 		cat.Revocations = append(cat.Revocations, c.Revoked...)

@@ -25,7 +25,7 @@ func (d *Definition) Chosen(up []Presence, buf []int) []int {
 			continue
 		}
 		weights[i] = mix(hashText(seed, up[i].Node))>>1 | 1
-		if _, has := slices.BinarySearch(up[i].Plugins, d.Plugin); has {
+		if d.Lacks(up[i].Plugins) == "" {
 			weights[i] |= 1 << 63
 		}
 	}

@@ -269,10 +269,11 @@ type Contribution struct {
 	Rotas      []Rota       `json:"rotas,omitempty"`
 	Revoked    []Revocation `json:"revoked,omitempty"`
 	Hosts      []HostFile   `json:"hosts,omitempty"`
-	Off        []OffCheck   `json:"off,omitempty"`    // checks that hosts have from their groups, and that their own folders switch off
-	Pieces     []Piece      `json:"pieces,omitempty"` // where checks, hosts and off are, if they don't fit into this message
-	Lists      []GroupList  `json:"lists,omitempty"`  // the node's groups
-	Time       time.Time    `json:"time"`             // when the node read its folder
+	Off        []OffCheck   `json:"off,omitempty"`     // checks that hosts have from their groups, and that their own folders switch off
+	Pieces     []Piece      `json:"pieces,omitempty"`  // where checks, hosts and off are, if they don't fit into this message
+	Lists      []GroupList  `json:"lists,omitempty"`   // the node's groups
+	Secrets    []Secret     `json:"secrets,omitempty"` // the files in secrets.d
+	Time       time.Time    `json:"time"`              // when the node read its folder
 }
 
 // Subject returns the key in BucketConfig.
@@ -313,7 +314,7 @@ func (c *Contribution) Validate() error {
 			return err
 		}
 	}
-	if err := validateRevocations(c.Revoked); err != nil {
+	if err := cmp.Or(validateRevocations(c.Revoked), validateSecrets(c.Secrets)); err != nil {
 		return err
 	}
 	if err := validatePieces(c.Node, c.Pieces); err != nil {
@@ -361,6 +362,10 @@ func (c *Contribution) tidy() {
 	c.Revoked = omitEmpty(slices.Clone(c.Revoked))
 	for i := range c.Revoked {
 		c.Revoked[i].tidy()
+	}
+	c.Secrets = omitEmpty(slices.Clone(c.Secrets))
+	for i, s := range c.Secrets {
+		c.Secrets[i] = Secret{Name: s.Name, Sealed: s.Sealed, Edited: stamp(s.Edited)}
 	}
 	c.Pieces = omitEmpty(c.Pieces)
 }

@@ -29,6 +29,9 @@ type Run struct {
 
 // At returns the run with address as the plugin's only argument. With an empty address, or if Args are set, it returns r unchanged.
 func (r Run) At(address string) Run {
+	if r.Plugin == SecretsPlugin {
+		return r.secretsAt(address)
+	}
 	if len(r.Args) == 0 && address != "" {
 		r.Args = []string{address}
 	}

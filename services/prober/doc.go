@@ -15,6 +15,8 @@
 //     checks alone. A check that isn't known to be slow and has run for a second is stopped if others wait; it runs again
 //     among the slow ones, until its timeout. This needs four slots in all, and quick checks that fit into an eighth of the
 //     slots. Slow checks that don't fit into the others are dropped as described above.
+//   - A job names secrets, and never has their values. They go to the plugin alone, and are masked in its result. Without them
+//     the plugin doesn't run, and the result is unknown.
 //   - If a run ends more than a second after its timeout, its result is unknown: this node was suspended or frozen meanwhile.
 //   - The node publishes its presence each second, and once more when it leaves. The presence lists the plugins that exist, as
 //     of the last three seconds.

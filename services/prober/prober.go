@@ -45,7 +45,7 @@ const (
 // Runner runs plugins: a plugin.Runner does so in this process, a runner.Client in another one.
 type Runner interface {
 	// Run runs a plugin once. It never fails: if the plugin can't run, the result is unknown.
-	Run(ctx context.Context, run events.Run) plugin.Answer
+	Run(ctx context.Context, run events.Run, secrets ...plugin.Secret) plugin.Answer
 	// Plugins lists the plugins that can run now, without "check_".
 	Plugins() []string
 	// SelfTest returns the plugins that exist but don't work on this node.
@@ -59,12 +59,14 @@ type Runner interface {
 type Options struct {
 	Bus         *bus.Bus
 	Node        string
-	Site        string        // the node's name if empty
-	SiteProof   func() string // returns the proof for it (key.Ring.SiteProof); nil: there is none
-	PluginDirs  []string      // see child.Dirs
-	Concurrency int           // plugins that run at once, DefaultConcurrency if 0; confirmations may use a quarter more
-	Limits      *child.Limits // of each plugin; nil: the defaults
-	Socket      string        // of the process that runs the plugins; empty: this one does
+	Site        string                   // the node's name if empty
+	SiteProof   func() string            // returns the proof for it (key.Ring.SiteProof); nil: there is none
+	PluginDirs  []string                 // see child.Dirs
+	Concurrency int                      // plugins that run at once, DefaultConcurrency if 0; confirmations may use a quarter more
+	Limits      *child.Limits            // of each plugin; nil: the defaults
+	Socket      string                   // of the process that runs the plugins; empty: this one does
+	Secrets     Secrets                  // nil: there are none
+	Address     func(host string) string // returns the address in a host's _host; nil: only jobs say it
 	Problems    runner.Problems
 	Version     string      // of dmonitor
 	Arbiter     *proc.Pulse // of the arbiter in the same process; nil: there is none
@@ -292,7 +294,8 @@ func (p *Prober) runQueue(ctx context.Context, o request) {
 
 // runCheck runs one request and publishes the result.
 func (p *Prober) runCheck(ctx context.Context, o request) {
-	if why := p.withheldReason(o.Plugin); why != "" {
+	inner, _ := o.Unwrap()
+	if why := p.withheldReason(inner.Plugin); why != "" {
 		p.publish(p.unknownResult(o, Withheld+" ("+why+")"))
 		return
 	}
@@ -305,7 +308,7 @@ func (p *Prober) runCheck(ctx context.Context, o request) {
 		p.sampled.stalled.Warn().Str("check", o.Check.String()).Msg(why)
 		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: why, Detail: a.Output}
 	} else if a.Path != "" { // Only plugins that exist are counted, so that made-up names can't add metrics without end.
-		p.metrics.runs.WithLabelValues(o.Plugin).Observe(a.Elapsed.Seconds())
+		p.metrics.runs.WithLabelValues(inner.Plugin).Observe(a.Elapsed.Seconds())
 	}
 	p.publish(events.Result{
 		ID: o.id, Confirms: o.confirms, Node: p.o.Node, Site: p.o.Site, Check: o.Check,
@@ -317,7 +320,7 @@ func (p *Prober) runCheck(ctx context.Context, o request) {
 // runPlugin runs a request's plugin. If the run yields its slot to others, it is stopped and queued again.
 func (p *Prober) runPlugin(ctx context.Context, o request) (a plugin.Answer, yielded bool) {
 	if o.confirms != "" || o.pace == slow {
-		return p.runner.Run(ctx, o.Run), false
+		return p.run(ctx, o.Run), false
 	}
 	own, stop := context.WithCancel(ctx)
 	defer stop()
@@ -336,7 +339,7 @@ func (p *Prober) runPlugin(ctx context.Context, o request) (a plugin.Answer, yie
 	})
 	close(armed)
 	defer timer.Stop()
-	a = p.runner.Run(own, o.Run)
+	a = p.run(own, o.Run)
 	if !a.Stopped || ctx.Err() != nil {
 		return a, false
 	}

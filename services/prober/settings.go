@@ -1,7 +1,9 @@
 package prober
 
 import (
+	"context"
 	"fmt"
+	"sync"
 
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
@@ -18,15 +20,25 @@ func part(p *proc.Process, arbiter *proc.Pulse) (proc.Part, error) {
 		warnIfRoot(p.Log)
 	}
 	limits := Limits(&p.Env, child.MachineMemory())
+	config := &merged{process: p}
 	s, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Site: p.Env.Site, Version: proc.Version(), Log: p.Log,
 		PluginDirs: child.Dirs(p.Env.Config, p.Env.Plugins...), Concurrency: p.Env.Concurrency,
 		Limits: &limits, Socket: p.Env.PluginSocket, Problems: p.Problems, Metrics: p.Metrics, SiteProof: siteProof(p), Arbiter: arbiter,
+		Secrets: config.secret, Address: config.address,
 	})
 	if err != nil {
 		return proc.Part{}, err
 	}
-	return proc.Part{Name: "prober", Run: s.Run, Alive: s.Alive}, nil
+	run := func(ctx context.Context) error {
+		var following sync.WaitGroup
+		defer following.Wait()
+		ctx, stop := context.WithCancel(ctx)
+		defer stop()
+		following.Go(func() { config.follow(ctx) })
+		return s.Run(ctx)
+	}
+	return proc.Part{Name: "prober", Run: run, Alive: s.Alive}, nil
 }
 
 // CheckSettings returns an error for a setting with which a prober would not start.

@@ -49,31 +49,37 @@ func (s *Scheduler) renewSecretsOf(ctx context.Context, nodes []string) (absent 
 			continue
 		}
 		absent = append(absent, c.Node)
-		texts := s.contrib.secrets.renewed(c.Channels)
+		texts := s.contrib.secrets.renewed(c.Channels, c.Secrets...)
 		if !slices.Contains(nodes, c.Node) || len(texts) == 0 {
 			continue
 		}
 		switch err := s.o.Bus.ReplaceInContribution(ctx, c.Node, texts); {
 		case err == nil:
-			s.log.Info().Str("of", c.Node).Int("recipients", len(texts)).Msg("encrypted the settings of recipients again, for a node that is down")
+			s.log.Info().Str("of", c.Node).Int("secrets", len(texts)).Msg("encrypted secrets again, for a node that is down")
 		case !errors.Is(err, bus.ErrConflict) && ctx.Err() == nil:
-			s.log.Warn().Err(err).Msgf("can't encrypt the settings of recipients again for %s, which is down; trying again", c.Node)
+			s.log.Warn().Err(err).Msgf("can't encrypt secrets again for %s, which is down; trying again", c.Node)
 		}
 	}
 	return absent
 }
 
-// renewed returns the encrypted settings that another key than that in use has encrypted, and what replaces them.
-func (s secrets) renewed(recipients []events.Recipient) map[string]string {
+// renewed returns the encrypted settings and secrets that another key than that in use has encrypted, and what replaces them.
+func (s secrets) renewed(recipients []events.Recipient, files ...events.Secret) map[string]string {
 	texts := map[string]string{}
-	for _, r := range recipients {
-		plain := s.openOutdated(&r)
+	renew := func(old, context string) {
+		plain := s.openOutdated(old, context)
 		if plain == nil {
-			continue
+			return
 		}
-		if sealed, err := s.ring().Seal(plain, r.Address); err == nil {
-			texts[r.Sealed] = sealed
+		if sealed, err := s.ring().Seal(plain, context); err == nil {
+			texts[old] = sealed
 		}
+	}
+	for _, r := range recipients {
+		renew(r.Sealed, r.Address)
+	}
+	for _, f := range files {
+		renew(f.Sealed, events.SecretContext(f.Name))
 	}
 	return texts
 }

@@ -48,7 +48,9 @@ func reflects(cat events.Catalog, c events.Contribution) bool {
 		got, ok := cat.Checks[d.Check]
 		d = d.Joined()
 		d.From = c.Node
-		d.Run = d.Run.At(cat.Hosts[d.Host].Address)
+		if len(cat.Hosts) > 0 {
+			d.Run = d.Run.At(cat.Hosts[d.Host].Address)
+		}
 		if !ok || got.From == c.Node && !got.Equal(&d) {
 			return false
 		}
@@ -78,6 +80,11 @@ func reflects(cat events.Catalog, c events.Contribution) bool {
 	}
 	for _, r := range c.Rotas {
 		if _, ok := cat.Rotas[strings.ToLower(r.Name)]; !ok {
+			return false
+		}
+	}
+	for _, s := range c.Secrets {
+		if _, ok := cat.Secrets[s.Name]; !ok {
 			return false
 		}
 	}

@@ -255,7 +255,8 @@ func (c *contributor) publish(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	nothing := c.stored == nil && len(next.Checks)+len(next.Hosts)+len(next.AllRecipients())+len(next.Rotas)+len(next.Revoked)+len(next.Off)+len(next.Lists) == 0
+	nothing := c.stored == nil && len(next.Checks)+len(next.Hosts)+len(next.AllRecipients())+len(next.Rotas)+len(next.Revoked)+len(next.Off)+len(next.Lists)+
+		len(next.Secrets) == 0
 	if nothing || c.stored != nil && !c.force && sameContent(*c.stored, next) {
 		c.noteLists(next.Lists)
 		c.settled = now
@@ -365,15 +366,20 @@ func (c *contributor) next(ctx context.Context, now time.Time, names spelling) (
 	if err != nil {
 		return events.Contribution{}, err
 	}
+	secrets, err := c.secrets.sealFiles(s.Secrets, s.Values)
+	if err != nil {
+		return events.Contribution{}, err
+	}
 	next := events.Contribution{
 		Node: c.node, Checks: s.Checks, Hosts: s.Hosts, Off: s.Off, Lists: s.Lists(),
-		Recipients: recipients, Rotas: s.Rotas, Revoked: s.Revoked, Time: now,
+		Recipients: recipients, Rotas: s.Rotas, Revoked: s.Revoked, Secrets: secrets, Time: now,
 	}
 	// Compare what a reader gets.
 	if err := next.Normalize(); err != nil {
 		return next, fmt.Errorf("%w: %w", errNotPublishable, err)
 	}
 	sortByHost(&next)
+	addAddresses(&next)
 	correctDates(&next, c.stored, now)
 	if (events.Contribution{Checks: next.Checks}).SameEntries(events.Contribution{Checks: c.want.Checks}) {
 		next.Checks = c.want.Checks // One list of a hundred thousand checks takes 30 MB.

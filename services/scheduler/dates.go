@@ -20,6 +20,7 @@ func correctDates(next, stored *events.Contribution, now time.Time) {
 	correct(next.Recipients, stored.Recipients, now, recipient)
 	correct(next.Channels, stored.Channels, now, recipient)
 	correct(next.OnCall, stored.OnCall, now, recipient)
+	correct(next.Secrets, stored.Secrets, now, func(s *events.Secret) (any, []*time.Time) { return s.Name, []*time.Time{&s.Edited} })
 	correct(next.Rotas, stored.Rotas, now, func(r *events.Rota) (any, []*time.Time) { return r.Name, []*time.Time{&r.Edited} })
 	correct(next.Hosts, stored.Hosts, now, func(h *events.HostFile) (any, []*time.Time) { return h.Host, []*time.Time{&h.Edited, &h.Planned} })
 }

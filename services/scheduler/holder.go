@@ -28,6 +28,8 @@ func holderOf(file string, c *events.Catalog) string {
 				return l.Node
 			}
 		}
+	case confdir.SecretsDir:
+		return c.Secrets[name].From
 	case confdir.OnCallDir:
 		return c.Rotas[strings.ToLower(name)].From
 	}

@@ -55,10 +55,20 @@ func (r *reporter) updateFlaws(flaws confdir.Problems, inForce events.Catalog) {
 		return
 	}
 	now := map[string]events.Problem{}
-	for _, p := range flaws[:min(len(flaws), maxReports)] {
-		now["flaw "+p.String()] = events.Problem{Kind: kindConfig, Text: p.File + ": " + p.Message, Remedy: p.Remedy, Node: holderOf(p.File, &inForce)}
+	for i, p := range flaws {
+		if i >= maxReports && !isUrgent(p) {
+			continue
+		}
+		now["flaw "+p.String()] = events.Problem{
+			Kind: kindConfig, Text: p.File + ": " + p.Message, Remedy: p.Remedy, Node: holderOf(p.File, &inForce), Urgent: isUrgent(p),
+		}
 	}
 	r.flaws = r.replace(r.flaws, now)
+}
+
+// isUrgent reports whether a flaw is that copies of the heartbeats' secret differ. Then jobs may report to addresses that no node knows.
+func isUrgent(flaw confdir.Problem) bool {
+	return flaw.File == confdir.SecretsDir+"/"+events.BeatSecret
 }
 
 // replace resolves the problems with the keys in before, unless now has them too, reports those in now, and returns their

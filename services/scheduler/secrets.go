@@ -2,12 +2,13 @@ package scheduler
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
-// secrets encrypts the settings of channels before they are published. Without a cluster key they are never published: then the recipient
+// secrets encrypts the settings of channels and the files in secrets.d before they are published. Without a cluster key they are never published: then the recipient
 // names this node as their holder.
 type secrets struct {
 	node string
@@ -29,13 +30,13 @@ func (s secrets) keyID() string {
 	return ""
 }
 
-// openOutdated returns the settings of a recipient if another key than that in use has encrypted them. It returns nil if that key isn't
+// openOutdated decrypts a text if another key than that in use has encrypted it. It returns nil if that key isn't
 // accepted any more: then dmonitor status says who can't be notified.
-func (s secrets) openOutdated(r *events.Recipient) []byte {
-	if r.Sealed == "" || key.SealedBy(r.Sealed) == s.keyID() {
+func (s secrets) openOutdated(sealed, context string) []byte {
+	if sealed == "" || key.SealedBy(sealed) == s.keyID() {
 		return nil
 	}
-	plain, err := s.ring().Open(r.Sealed, r.Address)
+	plain, err := s.ring().Open(sealed, context)
 	if err != nil {
 		return nil
 	}
@@ -52,7 +53,7 @@ func (s secrets) seal(recipients []events.Recipient, settings map[string]events.
 		if own, ok := settings[r.Address]; ok {
 			plain = own.Reveal()
 		} else {
-			plain = s.openOutdated(r)
+			plain = s.openOutdated(r.Sealed, r.Address)
 		}
 		switch {
 		case plain == nil:
@@ -67,4 +68,41 @@ func (s secrets) seal(recipients []events.Recipient, settings map[string]events.
 		}
 	}
 	return out, nil
+}
+
+// sealFiles does the same for the files in secrets.d. Without a cluster key only their names are published.
+func (s secrets) sealFiles(files []events.Secret, values map[string]events.SecretValue) (out []events.Secret, err error) {
+	ring, out := s.ring(), slices.Clone(files)
+	for i := range out {
+		file, context := &out[i], events.SecretContext(out[i].Name)
+		plain := []byte(values[file.Name].Reveal())
+		if len(plain) == 0 {
+			plain = s.openOutdated(file.Sealed, context)
+		}
+		switch {
+		case plain == nil:
+		case ring == nil:
+			file.Sealed = ""
+		default:
+			if file.Sealed, err = ring.Seal(plain, context); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return out, nil
+}
+
+// addAddresses puts the addresses of hosts into their checks with secrets, for schedulers that don't do that. The hosts must be sorted.
+func addAddresses(c *events.Contribution) {
+	for i := range c.Checks {
+		d := &c.Checks[i]
+		if d.Plugin != events.SecretsPlugin {
+			continue
+		}
+		address := ""
+		if at, ok := slices.BinarySearchFunc(c.Hosts, d.Host, func(h events.HostFile, host string) int { return strings.Compare(h.Host, host) }); ok {
+			address = c.Hosts[at].Address
+		}
+		d.Run = d.At(address)
+	}
 }

@@ -30,8 +30,7 @@ func (b *Board) ableSites(now time.Time) func(*events.Definition) int {
 		}
 		sites = sites[:0]
 		can := func(i int) bool {
-			_, has := slices.BinarySearch(up[i].Plugins, def.Plugin)
-			return has && def.LooksFrom(up[i].Node) && b.couldJudge(def.Check, up[i].Node)
+			return def.Lacks(up[i].Plugins) == "" && def.LooksFrom(up[i].Node) && b.couldJudge(def.Check, up[i].Node)
 		}
 		if def.Sites > 0 && !slices.ContainsFunc(def.Chosen(up, nil), can) {
 			return 0 // Nobody would notice that it is down.

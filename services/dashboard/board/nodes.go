@@ -51,10 +51,8 @@ func (b *Board) Nodes(now time.Time) []Node {
 func (b *Board) missing(h LastPresence) []string {
 	lacks := map[string]bool{}
 	for _, d := range b.catalog.Checks {
-		if d.LooksFrom(h.Node) && !lacks[d.Plugin] {
-			if _, has := slices.BinarySearch(h.Plugins, d.Plugin); !has {
-				lacks[d.Plugin] = true
-			}
+		if plugin := d.Lacks(h.Plugins); plugin != "" && d.LooksFrom(h.Node) {
+			lacks[plugin] = true
 		}
 	}
 	for _, w := range h.Withheld {
@@ -71,7 +69,7 @@ func (b *Board) NodesFor(c events.Check, now time.Time) []string {
 	}
 	var out []string
 	for name, h := range b.nodes {
-		if _, has := slices.BinarySearch(h.Plugins, def.Plugin); has && h.isUp(now) && def.LooksFrom(name) {
+		if def.Lacks(h.Plugins) == "" && h.isUp(now) && def.LooksFrom(name) {
 			out = append(out, name)
 		}
 	}

@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,6 +16,10 @@ import (
 
 // Prefix begins the file name of every plugin.
 const Prefix = "check_"
+
+// yielding lists the included plugins whose names people may have given to others before. Any other plugin of that name comes first, in
+// whichever folder, or an upgrade would change what a check does. A link in the configuration's own folder still chooses ours.
+var yielding = []string{"domain"}
 
 // Finder finds plugins in folders, in the order of Dirs. It caches nothing, so new and removed plugins are noticed at once.
 // A search costs two system calls per folder and two for the file, some hundredths of what starting the plugin costs
@@ -31,7 +36,11 @@ func (f Finder) Find(name string) (string, error) {
 	if err := events.ValidatePlugin(name); err != nil {
 		return "", err
 	}
-	for _, dir := range f.Dirs {
+	if events.IsReserved(name) {
+		return "", fmt.Errorf("the plugin name %s is reserved, and this node has nothing to run for it", name)
+	}
+	included := ""
+	for i, dir := range f.Dirs {
 		path := filepath.Join(dir, Prefix+name)
 		err := child.Executable(path)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -43,7 +52,14 @@ func (f Finder) Find(name string) (string, error) {
 		if err != nil {
 			return "", err
 		}
+		if i > 0 && slices.Contains(yielding, name) && isOurs(path) {
+			included = cmp.Or(included, path)
+			continue
+		}
 		return path, nil
+	}
+	if included != "" {
+		return included, nil
 	}
 	return "", f.notFound(name)
 }
@@ -60,7 +76,7 @@ func (f Finder) Plugins() []string {
 		}
 		for _, e := range entries {
 			name, ok := strings.CutPrefix(e.Name(), Prefix)
-			if !ok || seen[name] {
+			if !ok || seen[name] || events.IsReserved(name) {
 				continue
 			}
 			seen[name] = true // As for Find, the first folder decides.

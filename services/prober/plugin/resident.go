@@ -6,10 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/dmonitor/dmonitor/plugins/frames"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
@@ -27,14 +24,8 @@ const (
 
 // resident runs the included plugins in a worker. All other plugins, and these while no worker is ready, run as programs.
 type resident struct {
-	workers *worker.Supervisor
-	files   sync.Map // by path: the knownFile there
-}
-
-// knownFile is a plugin's file, and whether it is a link to one of dmonitor's programs.
-type knownFile struct {
-	id       worker.FileID
-	included bool
+	workers  *worker.Supervisor
+	programs *programs
 }
 
 // WorkerState returns how often the process that runs the included plugins was started, and how often it failed.
@@ -50,15 +41,15 @@ func (r *resident) run(ctx context.Context, c *command) (o outcome, ok bool) {
 	if r == nil || ctx.Err() != nil {
 		return outcome{}, false
 	}
-	program, included := r.program(c.path)
+	file := r.programs.at(c.path)
 	switch {
-	case !included:
+	case file.program == "":
 		return outcome{}, false
 	case hasZone(c.argv):
 		return notRun(worker.ErrNone), false
 	}
 	started := time.Now()
-	reply, late, err := r.workers.Run(ctx, program, frames.Call{Timeout: c.timeout, Argv: c.argv, Env: c.env})
+	reply, late, err := r.workers.Run(ctx, worker.Program{Path: c.path, ID: file.id}, frames.Call{Timeout: c.timeout, Argv: c.argv, Env: c.env})
 	o.ended = time.Now()
 	if err == nil && (late || reply.Exit == 2) && stoodStill(reply.Pause, o.ended.Sub(started), c.timeout) {
 		err = &worker.FaultError{Why: fmt.Sprintf("stood still for %v", reply.Pause.Round(time.Millisecond))}
@@ -83,26 +74,6 @@ func (r *resident) run(ctx context.Context, c *command) (o outcome, ok bool) {
 // timeout, or than half of the run. The last one is for checks that fail if the response takes some tenths of a second.
 func stoodStill(pause, elapsed, timeout time.Duration) bool {
 	return pause > min(maxPause, timeout/4, max(elapsed/2, minPause))
-}
-
-// program returns the program behind a plugin's file, and whether it can be a worker: the file must be a link to one of
-// dmonitor's programs. A copy that somebody made is a plugin of theirs.
-func (r *resident) program(path string) (worker.Program, bool) {
-	var st unix.Stat_t
-	if err := unix.Stat(path, &st); err != nil {
-		return worker.Program{}, false
-	}
-	id := worker.FileID{
-		Device: uint64(st.Dev), Inode: st.Ino, Size: st.Size, //nolint:unconvert // its type differs between systems
-		Modified: st.Mtim.Nano(), Changed: st.Ctim.Nano(),
-	}
-	known, ok := r.files.Load(path)
-	file, _ := known.(knownFile)
-	if !ok || file.id != id {
-		file = knownFile{id, isOurs(path) && isBuiltByUs(path)}
-		r.files.Store(path, file)
-	}
-	return worker.Program{Path: path, ID: id}, file.included
 }
 
 // isBuiltByUs reports whether a program says that it was built from dmonitor's source. Anybody can name a script dmonitor.

@@ -49,6 +49,7 @@ type Runner struct {
 	stuck   atomic.Int64
 	// portable makes Run use os/exec. It is set if the kernel has no process descriptors.
 	portable atomic.Bool
+	programs programs
 	resident *resident // nil without Options.Resident
 	buffers  sync.Pool
 }
@@ -89,7 +90,7 @@ func NewRunner(o Options) (*Runner, error) {
 	r.buffers.New = func() any { return new(buffers) }
 	r.portable.Store(!fastPath())
 	if o.Resident {
-		r.resident = &resident{workers: worker.New(r.startWorker)}
+		r.resident = &resident{workers: worker.New(r.startWorker), programs: &r.programs}
 	}
 	return r, nil
 }
@@ -106,19 +107,20 @@ func (r *Runner) Close() error {
 func (r *Runner) Stuck() int { return int(r.stuck.Load()) }
 
 // Run runs a plugin once and judges it. It returns when the plugin has ended, at the latest some seconds after its timeout,
-// or soon after ctx has ended. It never fails: if a plugin can't run, the result is unknown.
-func (r *Runner) Run(ctx context.Context, run events.Run) Answer {
+// or soon after ctx has ended. It never fails: if a plugin can't run, the result is unknown. The plugin finds the secrets
+// in its environment, and they are masked in the answer.
+func (r *Runner) Run(ctx context.Context, run events.Run, secrets ...Secret) Answer {
 	started := time.Now()
-	path, err := r.Find(run.Plugin)
+	path, err := r.find(run.Plugin)
 	if err != nil {
 		o := notRun(err)
 		return Answer{Started: started, Elapsed: o.ended.Sub(started), Verdict: Judge(o.Seen)}
 	}
-	return r.runFile(ctx, started, path, run)
+	return r.runFile(ctx, started, path, run, secrets...)
 }
 
 // runFile runs a file as the plugin.
-func (r *Runner) runFile(ctx context.Context, started time.Time, path string, run events.Run) Answer {
+func (r *Runner) runFile(ctx context.Context, started time.Time, path string, run events.Run, secrets ...Secret) Answer {
 	a := Answer{Started: started}
 	buf, _ := r.buffers.Get().(*buffers)
 	var o outcome
@@ -127,6 +129,9 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 	} else {
 		a.Path = path
 		c := r.command(path, run)
+		for _, s := range secrets {
+			c.env = append(c.env, events.SecretVariable(s.Name)+"="+s.Value.Reveal())
+		}
 		var done bool
 		if o, done = r.resident.run(ctx, &c); !done {
 			started = time.Now() // without the time in a worker that failed
@@ -138,7 +143,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 		}
 	}
 	a.Elapsed, a.Stopped = o.ended.Sub(started), o.stopped
-	a.Verdict = Judge(o.Seen)
+	a.Verdict = judgeMasked(o.Seen, secrets)
 	r.buffers.Put(buf) // Judge has copied what it needs
 	return a
 }
@@ -154,6 +159,9 @@ type command struct {
 func (r *Runner) command(path string, run events.Run) command {
 	argv := make([]string, 0, 2+len(run.Args))
 	argv = append(argv, path)
+	if events.IsReserved(run.Plugin) { // It has no link, so only this tells the program which plugin to be.
+		argv[0] = Prefix + run.Plugin
+	}
 	if len(run.Args) == 0 {
 		argv = append(argv, run.Host)
 	}

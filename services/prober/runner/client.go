@@ -104,7 +104,7 @@ func (c *Client) Plugins() []string {
 }
 
 // Run runs a plugin once, as plugin.Runner does. If the other process fails to do that, the result is unknown.
-func (c *Client) Run(ctx context.Context, run events.Run) plugin.Answer {
+func (c *Client) Run(ctx context.Context, run events.Run, secrets ...plugin.Secret) plugin.Answer {
 	started := time.Now()
 	s, _, err := c.current()
 	if s == nil {
@@ -115,7 +115,7 @@ func (c *Client) Run(ctx context.Context, run events.Run) plugin.Answer {
 	var a plugin.Answer
 	if err == nil {
 		started = time.Now()
-		a, err = s.run(ctx, &run, c.timing.slack)
+		a, err = s.run(ctx, &run, secrets, c.timing.slack)
 	}
 	a.Started = started
 	switch {

@@ -57,6 +57,26 @@ func parseRun(body []byte) (r events.Run, ok bool) {
 	return r, f.done()
 }
 
+func appendSecrets(b []byte, secrets []plugin.Secret) []byte {
+	b = binary.AppendUvarint(b, uint64(len(secrets)))
+	for _, s := range secrets {
+		b = appendString(appendString(b, s.Name), s.Value.Reveal())
+	}
+	return b
+}
+
+// parseSecrets returns the secrets at the start of a body, and what follows them: nothing, if they are invalid.
+func parseSecrets(body []byte) (secrets []plugin.Secret, rest []byte) {
+	f := fields{rest: body}
+	for range f.count(events.MaxRunSecrets) {
+		secrets = append(secrets, plugin.Secret{Name: f.text(), Value: events.NewSecretValue(f.text())})
+	}
+	if f.bad {
+		return nil, nil
+	}
+	return secrets, f.rest
+}
+
 // appendAnswer appends all but the time of the start, which the prober knows.
 func appendAnswer(b []byte, a *plugin.Answer) []byte {
 	for _, s := range [...]string{string(a.Status), a.Output, a.Detail, a.Path} {

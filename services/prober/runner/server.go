@@ -98,13 +98,17 @@ func (w *work) receive(ctx context.Context, alive func()) error {
 				alive()
 			}
 			err = w.sendState()
-		case kindRun:
+		case kindRun, kindRunWith:
+			var secrets []plugin.Secret
+			if k == kindRunWith {
+				secrets, body = parseSecrets(body)
+			}
 			run, ok := parseRun(body)
 			if !ok {
 				return errors.New("the prober sent an invalid run")
 			}
 			w.start(ctx, id, func(ctx context.Context) {
-				a := w.runner.Run(ctx, run)
+				a := w.runner.Run(ctx, run, secrets...)
 				_ = w.to.send(kindAnswer, id, func(b []byte) []byte { return appendAnswer(b, &a) })
 			})
 		case kindTest:

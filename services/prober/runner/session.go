@@ -147,12 +147,16 @@ func (s *session) fail(err error) {
 }
 
 // run runs a plugin. When ctx ends, it waits until the plugin has ended, too.
-func (s *session) run(ctx context.Context, run *events.Run, slack time.Duration) (plugin.Answer, error) {
+func (s *session) run(ctx context.Context, run *events.Run, secrets []plugin.Secret, slack time.Duration) (plugin.Answer, error) {
 	id, replies, err := s.begin()
 	if err != nil {
 		return plugin.Answer{}, err
 	}
-	if err := s.send(kindRun, id, func(b []byte) []byte { return appendRun(b, run) }); err != nil {
+	k, body := kindRun, func(b []byte) []byte { return appendRun(b, run) }
+	if len(secrets) > 0 {
+		k, body = kindRunWith, func(b []byte) []byte { return appendRun(appendSecrets(b, secrets), run) }
+	}
+	if err := s.send(k, id, body); err != nil {
 		s.end(id, reply{})
 		return plugin.Answer{}, err
 	}

@@ -1,0 +1,91 @@
+package prober
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/services/prober/plugin"
+)
+
+// Secrets returns the value of a secret, or an error that says why this node hasn't got it.
+type Secrets func(name string) (events.SecretValue, error)
+
+// RunWithSecrets runs a check as a job describes it. If one of its secrets is missing, nothing runs and the result is unknown.
+func RunWithSecrets(ctx context.Context, r Runner, run events.Run, secrets Secrets) plugin.Answer {
+	run, names := run.Unwrap()
+	var given []plugin.Secret
+	for _, name := range names {
+		value, err := secrets.forCheck(name)
+		if err != nil {
+			return plugin.Answer{Started: time.Now(), Verdict: plugin.Judge(plugin.Seen{NotRun: fmt.Errorf("not run: %w", err)})}
+		}
+		given = append(given, plugin.Secret{Name: name, Value: value})
+	}
+	return r.Run(ctx, run, given...)
+}
+
+func (s Secrets) forCheck(name string) (events.SecretValue, error) {
+	switch {
+	case name == events.BeatSecret:
+		return events.SecretValue{}, fmt.Errorf("no check may use the secret %s", name)
+	case s == nil:
+		return events.SecretValue{}, fmt.Errorf("the secret %s is missing", name)
+	}
+	return s(name)
+}
+
+// run runs a check. This is the place for a reserved plugin that is built into the prober; builtIn announces it.
+func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
+	if run.Plugin != events.SecretsPlugin {
+		return p.runner.Run(ctx, run)
+	}
+	if p.o.Address != nil { // The scheduler may be of a version that adds no address to such a run.
+		if address := p.o.Address(run.Host); address != "" {
+			run = run.At(address)
+		}
+	}
+	return RunWithSecrets(ctx, p.runner, run, p.o.Secrets)
+}
+
+// builtIn lists the reserved plugins that the prober itself provides, given those of its runner.
+func builtIn(plugins []string) []string {
+	if len(plugins) == 0 {
+		return nil
+	}
+	return []string{events.SecretsPlugin}
+}
+
+// merged is what a prober knows of the merged configuration. A remote prober knows nothing.
+type merged struct {
+	process *proc.Process
+	latest  atomic.Pointer[events.Catalog]
+}
+
+// follow keeps it up to date until ctx ends. Only a member of the bus and a process with the cluster key may read the configuration.
+func (m *merged) follow(ctx context.Context) {
+	p := m.process
+	if p.Env.BusURL != "" && (p.Env.BusCreds != "" || p.Ring() == nil) {
+		return
+	}
+	err := p.Bus.FollowCatalog(ctx, func(c events.Catalog) { m.latest.Store(&events.Catalog{Secrets: c.Secrets, Hosts: c.Hosts}) })
+	if ctx.Err() == nil {
+		p.Log.Error().Err(err).Msg("can't follow the configuration; checks get only the secrets in this node's own folder")
+	}
+}
+
+func (m *merged) catalog() events.Catalog {
+	if c := m.latest.Load(); c != nil {
+		return *c
+	}
+	return events.Catalog{}
+}
+
+func (m *merged) secret(name string) (events.SecretValue, error) {
+	return m.process.Secret(m.catalog(), name)
+}
+
+func (m *merged) address(host string) string { return m.catalog().Hosts[host].Address }
