@@ -631,6 +631,7 @@ components:
         time: {type: string, format: date-time, description: 'When the result arrived, by the arbiter''s clock.'}
         elapsed_ms: {$ref: '#/components/schemas/Millis', description: How long the plugin ran.}
         result: {$ref: '#/components/schemas/Id', description: Id of the result.}
+        address: {type: string, maxLength: 256, description: 'The IP address that the plugin reached, or those that it tried, separated by ", ".'}
 
     Job:
       type: object

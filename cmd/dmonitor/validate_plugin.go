@@ -82,6 +82,9 @@ func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
 // isIncluded reports whether an included plugin runs under this name, and not one of the user's own.
 func isIncluded(e *proc.Env, name string) bool {
 	own := plugin.Finder{Dirs: append([]string{filepath.Join(e.Config, "plugins")}, e.Plugins...)}
+	if name == "domain" { // It gives way to one of Nagios, too.
+		own.Dirs = pluginOptions(e).Dirs
+	}
 	if file, err := own.Find(name); err == nil {
 		if to, _ := filepath.EvalSymlinks(file); !strings.HasPrefix(filepath.Base(to), "dmonitor") {
 			return false

@@ -96,6 +96,9 @@ func printWhy(w io.Writer, a why.Answer) {
 		fmt.Fprintln(w)
 		table(w, []string{"NODE", "RESULT", "TIME", "DURATION"}, voteRows(a.Votes, why.MissingResult(a.Decided())))
 	}
+	if a.Addresses != "" {
+		fmt.Fprintf(w, "\n%s\n", a.Addresses)
+	}
 	if len(a.Unread) > 0 {
 		fmt.Fprintf(w, "\ncould not be read: %s\n", strings.Join(texts(a.Unread), ", "))
 	}

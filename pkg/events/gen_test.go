@@ -156,7 +156,7 @@ func (g gen) votes(event events.Event, agree int) []events.NodeVote {
 		status := pick(g, slices.DeleteFunc(slices.Clone(events.Statuses), func(s events.Status) bool { return s.Vote() != want }))
 		out = append(out, events.NodeVote{
 			Node: fmt.Sprintf("n%d", i), Site: fmt.Sprintf("s%d", i), Vote: want, Status: status, Output: g.text(9000),
-			Time: g.time(), Elapsed: g.between(0, time.Hour), Result: g.id(),
+			Time: g.time(), Elapsed: g.between(0, time.Hour), Result: g.id(), Address: g.text(300),
 		})
 	}
 	for i := range g.IntN(4) {

@@ -12,12 +12,13 @@ import (
 type NodeVote struct {
 	Node    string    `json:"node"`
 	Site    string    `json:"site"`
-	Vote    Vote      `json:"vote"`             // none: no answer yet if there is no status; otherwise the node couldn't tell
-	Status  Status    `json:"status,omitempty"` // empty: no answer yet
-	Output  string    `json:"output,omitempty"` // output of the plugin
-	Time    time.Time `json:"time,omitzero"`    // when the result arrived, by the arbiter's clock
-	Elapsed Millis    `json:"elapsed_ms"`       // response time
-	Result  string    `json:"result,omitempty"` // id of the result
+	Vote    Vote      `json:"vote"`              // none: no answer yet if there is no status; otherwise the node couldn't tell
+	Status  Status    `json:"status,omitempty"`  // empty: no answer yet
+	Output  string    `json:"output,omitempty"`  // output of the plugin
+	Time    time.Time `json:"time,omitzero"`     // when the result arrived, by the arbiter's clock
+	Elapsed Millis    `json:"elapsed_ms"`        // response time
+	Result  string    `json:"result,omitempty"`  // id of the result
+	Address string    `json:"address,omitempty"` // see Result.Address
 }
 
 func (v NodeVote) validate() error {
@@ -37,6 +38,7 @@ func (v NodeVote) validate() error {
 	}
 	if err := cmp.Or(
 		validateText("output", v.Output, MaxVoteOutput),
+		validateText("address", v.Address, maxVoteAddress),
 		validateTime("time", v.Time),
 		validateElapsed(v.Elapsed),
 	); err != nil {
@@ -63,6 +65,7 @@ func tidyVotes(votes []NodeVote) []NodeVote {
 	for i := range votes {
 		v := &votes[i]
 		v.Output, v.Time, v.Elapsed = CleanText(v.Output, MaxVoteOutput), stamp(v.Time), v.Elapsed.round()
+		v.Address = CleanText(v.Address, maxVoteAddress)
 	}
 	slices.SortStableFunc(votes, func(a, b NodeVote) int { return strings.Compare(a.Node, b.Node) })
 	return votes

@@ -10,6 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/dashboard/board"
+	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 // How far back the page of a check goes, and how many entries it lists.
@@ -77,6 +78,7 @@ type checkData struct {
 	Rounds    []events.Round `json:"rounds"`                      // of the last week, the newest first, without their tapes
 	Outages   []board.Span   `json:"outages"`                     // of 90 days, the newest first
 	Lacks     []string       `json:"lacks,omitempty"`
+	Addresses string         `json:"addresses,omitempty"` // see why.OtherAddress
 }
 
 // Title returns the title of the browser's tab.
@@ -101,7 +103,10 @@ func (d *Dashboard) check(r *http.Request) (any, error) {
 		return d.bus.SummariesOf(ctx, c, events.Hour, at.Add(-pastHours*time.Hour), func(s events.Summary) error { past.Hours = append(past.Hours, s); return nil })
 	})
 	all.read(r.Context(), "results", func(ctx context.Context) error {
-		return d.bus.ResultsOf(ctx, c, at.Add(-time.Hour), func(r bus.Arrived) error {
+		return d.bus.ResultsOf(ctx, c, at.Add(-max(time.Hour, why.Reach(data.Definition))), func(r bus.Arrived) error {
+			if data.AddDetails(&r.Result); r.Time.Before(at.Add(-time.Hour)) {
+				return nil
+			}
 			// Not r.Started: the node's clock may differ from this one's, and the run would be outside of the chart.
 			runs = append(runs, board.Measured{Node: r.Node, At: r.Time, Up: r.Status.Vote() == events.Up, Elapsed: r.Elapsed})
 			return nil
@@ -118,7 +123,7 @@ func (d *Dashboard) check(r *http.Request) (any, error) {
 		return d.bus.OutagesOf(ctx, c, at.AddDate(0, 0, -pastDays), func(o bus.Committed) error { outages.Outage(&o.Outage); return nil })
 	})
 	all.group.Wait()
-	data.Lacks = all.Lacks
+	data.Lacks, data.Addresses = all.Lacks, why.OtherAddress(data.Votes())
 	if data.Definition == nil && len(data.Rounds) == 0 && outages.Empty() && len(data.Lacks) == 0 {
 		return nil, problem{http.StatusNotFound, "No such check is configured, and none was in the last 90 days."}
 	}

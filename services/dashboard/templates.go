@@ -82,6 +82,9 @@ var functions = template.FuncMap{
 	"onlySaw":  onlySaw,
 	"proof":    func(votes []events.NodeVote, decided bool) proof { return proof{votes, why.MissingResult(decided)} },
 	"sentence": sentence,
+
+	"otherAddress": why.OtherAddress,
+
 	"gateSign": func(s why.State) string {
 		return map[why.State]string{why.Passed: "fine", why.Stopped: "fail", why.Unclear: "unknown"}[s] // not reached: none
 	},

@@ -152,7 +152,7 @@ func (a *jumble) result() *events.Result {
 	a.runs++
 	a.last = &events.Result{
 		ID: a.id(0), Node: a.node(), Check: theCheck, Status: statuses.Draw(a.t, "status"),
-		Output: "what it\tsaid", Elapsed: events.Millis(1234567), Detail: "more",
+		Output: "what it\tsaid", Elapsed: events.Millis(1234567), Detail: "more\naddress: 192.0.2.7",
 	}
 	a.last.Site = rapid.SampledFrom([]string{"x", "y", "z", a.last.Node}).Draw(a.t, "site")
 	return a.last

@@ -107,7 +107,7 @@ func (r *round) record(res *events.Result, now time.Time) {
 	v := events.NodeVote{
 		Node: res.Node, Site: res.Site, Vote: res.Status.Vote(), Status: res.Status,
 		Output: events.CleanText(res.Output, events.MaxVoteOutput),
-		Time:   now, Elapsed: res.Elapsed, Result: res.ID,
+		Time:   now, Elapsed: res.Elapsed, Result: res.ID, Address: res.Address(),
 	}
 	i, ok := slices.BinarySearchFunc(r.votes, v.Node, compareVote)
 	switch {

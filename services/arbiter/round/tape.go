@@ -113,7 +113,7 @@ func (t *tape) add(in tapeInput, now time.Time) {
 	for _, r := range []**events.Result{&in.Arrived, &in.History} {
 		if *r != nil {
 			*r = leanResult(*r)
-			t.size += len((*r).Output)
+			t.size += len((*r).Output) + len((*r).Detail)
 		}
 	}
 	if t.size += inputSize; t.size > maxSize {
@@ -176,8 +176,12 @@ func lean(d events.Definition) events.Definition {
 
 // leanResult returns only those parts of a result that are in a vote.
 func leanResult(r *events.Result) *events.Result {
+	var detail string
+	if a := r.Address(); a != "" {
+		detail = events.AddressPrefix + a
+	}
 	return &events.Result{
 		V: events.Version, ID: r.ID, Confirms: r.Confirms, Node: r.Node, Site: r.Site, Check: r.Check, Status: r.Status,
-		Output: events.CleanText(r.Output, events.MaxVoteOutput), Elapsed: r.Elapsed,
+		Output: events.CleanText(r.Output, events.MaxVoteOutput), Elapsed: r.Elapsed, Detail: detail,
 	}
 }

@@ -32,6 +32,35 @@ type NodeResult struct {
 	Node string `json:"node"`
 	Cell
 	Output string `json:"output"`
+
+	// The board doesn't store these for thousands of checks; see AddDetails.
+	Detail  string `json:"detail,omitempty"`
+	Address string `json:"address,omitempty"`
+}
+
+// Folded reports whether the details are shown only on request. Those of a problem are shown at once, unless they would fill the screen.
+func (n NodeResult) Folded() bool {
+	lines := strings.Count(n.Detail, "\n") + 1
+	return lines > 1 && n.Status == events.OK || lines > 20 || len(n.Detail) > 2000
+}
+
+// AddDetails adds the details of a stored result, if it says the same as the latest result of its node. Of several, the last one counts.
+func (d *Detail) AddDetails(r *events.Result) {
+	for i := range d.Nodes {
+		if n := &d.Nodes[i]; n.Node == r.Node && n.Status == r.Status && n.Output == cutOutput(r.Output) {
+			n.Detail, n.Address = r.Detail, r.Address()
+		}
+	}
+}
+
+// Votes returns the latest results that are still valid, as votes.
+func (d *Detail) Votes() (votes []events.NodeVote) {
+	for _, n := range d.Nodes {
+		if !n.Old {
+			votes = append(votes, events.NodeVote{Node: n.Node, Vote: n.Status.Vote(), Status: n.Status, Address: n.Address})
+		}
+	}
+	return votes
 }
 
 // Detail returns the present state of a check.
@@ -58,7 +87,7 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	d.State, d.Warn = stateOf[state], state == events.StateWarning
 	for _, s := range b.results[c] {
 		old := def.Stale(now.Sub(s.at)) || len(up) > 0 && !up[s.node]
-		d.Nodes = append(d.Nodes, NodeResult{s.node, Cell{Status: s.status, Time: s.at, Old: old, Elapsed: s.elapsed}, s.output})
+		d.Nodes = append(d.Nodes, NodeResult{Node: s.node, Cell: Cell{Status: s.status, Time: s.at, Old: old, Elapsed: s.elapsed}, Output: s.output})
 	}
 	slices.SortFunc(d.Nodes, func(a, b NodeResult) int { return strings.Compare(a.Node, b.Node) })
 	for _, conflict := range b.catalog.Conflicts {

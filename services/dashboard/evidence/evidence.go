@@ -121,6 +121,7 @@ func (g *gathering) storedResults(ctx context.Context, reach time.Duration) erro
 		}
 		g.Results = append(g.Results, events.NodeVote{
 			Node: r.Node, Site: r.Site, Vote: r.Status.Vote(), Status: r.Status, Output: r.Output, Time: r.Time, Elapsed: r.Elapsed, Result: r.ID,
+			Address: r.Address(),
 		})
 		return nil
 	})

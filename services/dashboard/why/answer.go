@@ -73,12 +73,15 @@ type Answer struct {
 	Round    string            `json:"round,omitempty"`  // its id
 	Outage   string            `json:"outage,omitempty"` // its id
 	Unread   []Source          `json:"unread,omitempty"` // sources that could not be read
+
+	Addresses string `json:"addresses,omitempty"` // see OtherAddress
 }
 
 // Explain checks the evidence at each gate, up to the first one that stops the notification.
 func Explain(e Evidence) Answer {
 	m := choose(&e)
 	a := Answer{Check: e.Check, At: e.At, Votes: append([]events.NodeVote{}, m.votes...), Outage: m.outage(), Unread: e.Unread}
+	a.Addresses = m.otherAddress()
 	if m.round != nil {
 		a.Round = m.round.ID
 	}
