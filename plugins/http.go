@@ -37,7 +37,7 @@ type web struct {
 	contentType string
 	agent       string
 	headers     texts
-	authFile    string
+	auth        loginSource
 	bareAuth    string
 
 	statuses  statusList
@@ -60,6 +60,7 @@ func overTLS(c *call) func(context.Context) outcome   { return newWeb(c, true).r
 func newWeb(c *call, overTLS bool) *web {
 	w := &web{call: c, tls: tlsUse{on: overTLS}, slow: slowness(c)}
 	c.rewrite = rewriteHTTP
+	c.target = func() string { return w.addr }
 	c.aliases["IP-address"], c.aliases["ip"] = "address", "address"
 	c.aliases["expect"], c.aliases["follow"] = "status", "onredirect"
 	c.aliases["ereg"], c.aliases["eregi"], c.aliases["authorization"] = "regex", "regexi", "auth"
@@ -73,7 +74,8 @@ func newWeb(c *call, overTLS bool) *web {
 	f.StringVarP(&w.contentType, "content-type", "T", "application/x-www-form-urlencoded", "type of that body")
 	f.VarP(&w.headers, "header", "k", `header to send, such as "Accept: text/plain"; may be repeated`)
 	f.StringVarP(&w.agent, "useragent", "A", "dmonitor "+c.plugin.name, "name of the client")
-	f.StringVar(&w.authFile, "auth-file", "", `file with the login, in one line: user:password or "Bearer TOKEN"; other users must not be able to read it`)
+	f.StringVar(&w.auth.file, "auth-file", "", `file with the login, in one line: user:password or "Bearer TOKEN"; other users must not be able to read it`)
+	w.auth.asksSecret(c)
 	f.StringVarP(&w.bareAuth, "auth", "a", "", "")
 	_ = f.MarkHidden("auth") // it is there
 	f.VarP(&w.statuses, "status", "e", "status codes that are ok, such as 200,401 or 2xx,300-308; all others fail")
@@ -100,7 +102,7 @@ func newWeb(c *call, overTLS bool) *web {
 // checkRequest returns an error if the options make no valid request.
 func (w *web) checkRequest() error {
 	if w.bareAuth != "" {
-		return fmt.Errorf("-a: %w with --auth-file", errBareSecret)
+		return fmt.Errorf("-a: %w with --auth-file, or use --login-secret", errBareSecret)
 	}
 	_, err := w.request(context.Background())
 	return err

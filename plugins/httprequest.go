@@ -33,6 +33,12 @@ func (w *web) exchange() (*exchange, error) {
 	if !w.tls.on && !w.redirects.follows() && w.trust.caFile+w.certFile+w.keyFile == "" {
 		return &exchange{web: w}, nil // there will be no TLS
 	}
+	conf, err := w.tlsConfig()
+	return &exchange{web: w, conf: conf}, err
+}
+
+// tlsConfig returns what all TLS connections of a run have in common.
+func (w *web) tlsConfig() (*tls.Config, error) {
 	conf, err := w.trust.config()
 	if err != nil {
 		return nil, err
@@ -48,7 +54,7 @@ func (w *web) exchange() (*exchange, error) {
 		}
 		conf.Certificates = []tls.Certificate{pair}
 	}
-	return &exchange{web: w, conf: conf}, nil
+	return conf, nil
 }
 
 // orElse returns the first text that isn't empty.
@@ -138,12 +144,12 @@ func (w *web) addHeaders(req *http.Request) error {
 	return nil
 }
 
-// logIn adds the login from --auth-file.
+// logIn adds the login from --auth-file or --login-secret.
 func (w *web) logIn(req *http.Request) error {
-	if w.authFile == "" {
+	if !w.auth.given() {
 		return nil
 	}
-	secret, err := secretFile(w.authFile)
+	secret, err := w.auth.read()
 	if err != nil {
 		return err
 	}
@@ -156,7 +162,7 @@ func (w *web) logIn(req *http.Request) error {
 	}
 	name, password, ok := strings.Cut(secret, ":")
 	if !ok {
-		return own(`the first line of %s is neither "user:password" nor "Bearer TOKEN"`, w.authFile)
+		return own(`the first line of the %s is neither "user:password" nor "Bearer TOKEN"`, w.auth.origin())
 	}
 	req.SetBasicAuth(name, password)
 	return nil

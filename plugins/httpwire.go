@@ -22,6 +22,10 @@ type exchange struct {
 	cookies cookies
 	plain   bool // use HTTP/1.1, because the server asked for it
 
+	proxy  *proxy  // may be nil
+	times  *timing // may be nil
+	secret bool    // the request has a password that isn't in its header Authorization
+
 	odd []string // properties of the server that some clients refuse: a warning
 }
 
@@ -51,15 +55,17 @@ func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
 
 func (x *exchange) once(req *http.Request) (*http.Response, error) {
 	w := x.web
+	defer x.times.end()
 	peer, err := x.connect(req.Context(), req.URL)
 	if err != nil {
 		return nil, err
 	}
-	login := req.Header.Get("Authorization") != "" || peer.old && len(x.conf.Certificates) > 0
+	login := x.secret || req.Header.Get("Authorization") != "" || peer.old && len(x.conf.Certificates) > 0
 	if login && req.URL.Scheme == "https" && peer.weak() && (peer.old || w.tls.min == 0) {
 		return nil, peer.withoutLogin()
 	}
 	w.waitFor(anAnswer)
+	x.times.begin(phaseFirstByte)
 	var resp *http.Response
 	if peer.next == "h2" {
 		resp, err = x.askHTTP2(peer, req)
@@ -77,7 +83,7 @@ func (x *exchange) connect(ctx context.Context, to *url.URL) (*tlsPeer, error) {
 	x.odd = nil
 	x.web.waitFor(connection)
 	addr := addressOf(to)
-	conn, err := x.web.dial(ctx, addr)
+	conn, err := x.dial(ctx, to.Scheme, addr)
 	if err != nil {
 		return nil, err
 	}
@@ -86,6 +92,7 @@ func (x *exchange) connect(ctx context.Context, to *url.URL) (*tlsPeer, error) {
 		return &tlsPeer{Conn: conn}, nil
 	}
 	x.web.waitFor("the TLS handshake")
+	x.times.begin(phaseTLS)
 	return x.secure(ctx, conn, addr, to.Hostname())
 }
 
@@ -97,7 +104,10 @@ func (x *exchange) secure(ctx context.Context, conn net.Conn, addr, host string)
 	if !x.plain {
 		conf.NextProtos = []string{"h2", "http/1.1"}
 	}
-	peer, err := x.web.call.handshake(ctx, conn, conf, func() (net.Conn, error) { return x.web.dial(ctx, addr) })
+	peer, err := x.web.call.handshake(ctx, conn, conf, func() (net.Conn, error) {
+		defer x.times.begin(phaseTLS)
+		return x.dial(ctx, "https", addr)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +146,13 @@ func (x *exchange) askHTTP2(peer *tlsPeer, req *http.Request) (*http.Response, e
 func (x *exchange) ask(conn net.Conn, req *http.Request) (*http.Response, error) {
 	req.Close = true      // one request, and the server needn't wait for another
 	var text bytes.Buffer // its body is text that we have
-	wrote := req.Write(&text)
+	write, relayed := req.Write, x.proxy.relays(req.URL.Scheme)
+	if relayed {
+		if write = req.WriteProxy; x.proxy.login != "" {
+			req.Header.Set("Proxy-Authorization", x.proxy.authorization())
+		}
+	}
+	wrote := write(&text)
 	if wrote == nil {
 		_, wrote = conn.Write(text.Bytes())
 	}
@@ -150,6 +166,9 @@ func (x *exchange) ask(conn net.Conn, req *http.Request) (*http.Response, error)
 			err = wrote
 		}
 		return nil, err
+	}
+	if relayed && x.proxy.refuses(resp) {
+		return nil, x.proxy.refusal(resp)
 	}
 	resp.Request, resp.ContentLength = req, -1
 	resp.Body = struct {

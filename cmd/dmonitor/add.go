@@ -21,10 +21,15 @@ import (
 )
 
 type addCmd struct {
-	Host     string   `arg:"" help:"The host, such as www.example.com, or with a port: www.example.com:8443."`
-	Tests    []string `arg:"" optional:"" name:"test" help:"What to check, such as https or ping: the name of a plugin without check_."`
+	Host     string   `arg:"" help:"The host, such as www.example.com, or with a port: www.example.com:8443. Or the URL of a web check: https://shop.example.com/health."`
+	Tests    []string `arg:"" optional:"" name:"test" help:"What to check, such as https or ping: the name of a plugin without check_. After a URL: the name of its check (default: its path)."`
 	Interval string   `placeholder:"TIME" help:"How often every node runs them, such as 5m (default: DMONITOR_INTERVAL)."`
 	Note     string   `placeholder:"TEXT" help:"What to do if they are down, shown in each notification."`
+
+	Assert []string `sep:"none" placeholder:"CONDITION" help:"For a URL: it is down unless this holds, such as '$.status == \"UP\"'. May be repeated."`
+	Warn   []string `sep:"none" placeholder:"CONDITION" help:"For a URL: a warning unless this holds, such as 'time < 500ms'. May be repeated."`
+
+	url string // of a web check
 }
 
 // Help is shown under the command's flags.
@@ -44,6 +49,11 @@ func (c addCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
+	if strings.Contains(c.Host, "://") {
+		if c, err = c.forURL(); err != nil {
+			return err
+		}
+	}
 	if host, test, ok := strings.Cut(c.Host, "/"); ok && len(c.Tests) == 0 && events.ValidateTest(test) == nil { // as other commands write a check
 		c.Host, c.Tests = host, []string{test}
 	}
@@ -52,7 +62,9 @@ func (c addCmd) Run(a *app) error {
 	}
 	runs, nodes := map[string]string{}, a.nodesUp(&e)
 	for _, test := range c.Tests {
-		if runs[test], err = whatRuns(&e, nodes, c.Host, test); err != nil {
+		if c.url != "" {
+			runs[test] = c.webRuns()
+		} else if runs[test], err = whatRuns(&e, nodes, c.Host, test); err != nil {
 			return err
 		}
 	}
@@ -73,15 +85,17 @@ func (c addCmd) Run(a *app) error {
 	if err != nil {
 		return hintError{fmt.Errorf("can't create the files: %w", err), whyNotWritten(err, e.Config)}
 	}
+	if c.url != "" && len(done.Existing) > 0 {
+		fmt.Fprintln(a.stdout, "For another check, write its name after the URL.")
+	}
 	a.afterAdding(&e, c.Interval, done)
 	return exitIf(len(content) > 0 && len(done.Existing) > 0) // The settings were not written.
 }
 
-// usage returns an error if a test is missing, or if the host is an address of a web page.
+// usage returns an error if a test is missing, or if conditions lack a URL.
 func (c addCmd) usage() error {
-	if _, rest, ok := strings.Cut(c.Host, "://"); ok {
-		host, _, _ := strings.Cut(rest, "/")
-		return hintError{fmt.Errorf("%w: %q is no host", proc.ErrUsage, c.Host), "write the name only: dmonitor add " + host + " https"}
+	if c.url == "" && len(c.Assert)+len(c.Warn) > 0 {
+		return hintError{fmt.Errorf("%w: --assert and --warn need a URL", proc.ErrUsage), "write for example: dmonitor add https://" + events.Excerpt(c.Host) + "/health --assert ..."}
 	}
 	if len(c.Tests) == 0 {
 		return hintError{fmt.Errorf("%w: what should be checked on %s?", proc.ErrUsage, events.Excerpt(c.Host)), "name one or more tests, such as ping, ssh or https; dmonitor add --help lists them"}
@@ -92,6 +106,9 @@ func (c addCmd) usage() error {
 // content returns the content of the files. JSON's strings are also valid in YAML.
 func (c addCmd) content() []byte {
 	var b bytes.Buffer
+	if c.url != "" {
+		c.webContent(&b)
+	}
 	if c.Interval != "" {
 		fmt.Fprintf(&b, "interval: %s\n", inQuotes(c.Interval))
 	}

@@ -9,8 +9,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var checkKeys = []string{"interval", "timeout", "agree", "plugin", "args", "nodes", "sites", "recipients", "note", "remind", "target", "off",
-	"secrets"}
+var checkKeys = append([]string{
+	"interval", "timeout", "agree", "plugin", "args", "nodes", "sites", "recipients", "note", "remind", "target", "off", "secrets",
+}, webKeys...)
 
 // parseCheck reads the file of one check. An empty file means the defaults. If there is a problem, the caller ignores the
 // definition. File is the name in the problems; edited is when the file was last changed.
@@ -22,10 +23,12 @@ func parseCheck(file string, data []byte, c events.Check, d Defaults, edited tim
 // newCheckParser returns a parser that has read the file.
 func newCheckParser(file string, data []byte, c events.Check, d Defaults, edited time.Time) *checkParser {
 	p := &checkParser{lines: lines{file: file}, def: d.definition(c, edited), at: map[string]int{}}
-	for _, f := range p.fields(data, checkKeys) {
+	fields := p.fields(data, checkKeys)
+	for _, f := range fields {
 		p.at[f.key] = f.line
 		p.set(f)
 	}
+	p.webCheck(fields)
 	if len(p.problems) == 0 {
 		p.together() // the values can't be compared while one of them is wrong
 		p.withSecrets()
@@ -101,6 +104,7 @@ func (p *checkParser) target(f field) {
 
 // together checks rules about several values.
 func (p *checkParser) together() {
+	p.usualInterval()
 	timeoutLine, ownTimeout := p.at["timeout"]
 	if !ownTimeout {
 		p.def.Timeout = min(p.def.Timeout, p.def.Interval)

@@ -33,6 +33,7 @@ func (r *reader) host(host string, names []string) {
 			r.check(events.Check{Host: host, Test: name})
 		}
 	}
+	atAddress(r.snapshot.Checks[before:], about)
 	if !known {
 		r.snapshot.Checks = r.snapshot.Checks[:before]
 	}

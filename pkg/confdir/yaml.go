@@ -1,8 +1,10 @@
 package confdir
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -45,7 +47,8 @@ type field struct {
 	list bool     // the value is a list
 	vals []scalar // the list's values, or the one value
 
-	entries []entry // of a map; only "settings" has one
+	entries []entry  // of a map; only "settings" has one
+	node    ast.Node // instead of vals, for the keys of a web check whose values have keys
 }
 
 // entry is one "key: value" below a key.
@@ -86,6 +89,11 @@ func (l *lines) fields(data []byte, known []string) []field {
 		l.report(lineOf(root), "want lines of the form key: value", "keys are "+strings.Join(known, ", "))
 		return nil
 	}
+	return l.mapping(m, known)
+}
+
+// mapping returns the fields of a file, or of one of its steps.
+func (l *lines) mapping(m *ast.MappingNode, known []string) []field {
 	var out []field
 	first := map[string]int{}
 	for _, kv := range m.Values {
@@ -133,6 +141,10 @@ func (l *lines) parse(data []byte) (root ast.Node, ok bool) {
 			l.report(line, "a value that starts with @ needs quotes in YAML", `write "@..."`)
 			return nil, false
 		}
+		if line := barePlaceholder(data); line > 0 && !l.secret {
+			l.report(line, "a value that starts with {{ needs quotes in YAML", `write "{{...}}"`)
+			return nil, false
+		}
 		if l.secret { // The library quotes what it can't read.
 			l.report(line, "not YAML", remedyFor(data, line))
 			return nil, false
@@ -152,6 +164,18 @@ func (l *lines) parse(data []byte) (root ast.Node, ok bool) {
 	return root, true
 }
 
+// barePlaceholder returns the first line with a placeholder that YAML takes for a map; 0 if there is none.
+func barePlaceholder(data []byte) int {
+	at := startsWithPlaceholder.FindIndex(data)
+	if at == nil {
+		return 0
+	}
+	return 1 + bytes.Count(data[:at[1]], []byte("\n"))
+}
+
+// startsWithPlaceholder finds a placeholder outside of quotes, at the start of a value or inside of brackets.
+var startsWithPlaceholder = regexp.MustCompile(`(?m)^(?:[^"'#\n]|"[^"\n]*"|'[^'\n]*')*?(?:: +|[{\[][^"'#\n]*)\{\{ *[\w.-]+ *\}\}`)
+
 // remedyFor guesses from a line why it isn't YAML, without quoting it.
 func remedyFor(data []byte, line int) string {
 	all := strings.Split(string(data), "\n")
@@ -164,6 +188,10 @@ func remedyFor(data []byte, line int) string {
 
 // value fills in f.vals and reports whether the value has the form of a setting.
 func (l *lines) value(f *field, n ast.Node) bool {
+	if _, empty := n.(*ast.NullNode); !empty && slices.Contains([]string{"headers", "json", "steps", "capture"}, f.key) {
+		f.node = n
+		return true
+	}
 	if m, ok := n.(*ast.MappingNode); ok && f.key == "settings" {
 		var pairs []pair
 		for _, kv := range m.Values {

@@ -22,7 +22,7 @@ var house = []layer{
 	{"pkg/key", []string{"pkg/events"}},
 	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker"}},
 	{"pkg/oncall", []string{"pkg/events"}},
-	{"pkg/confdir", []string{"pkg/events", "pkg/oncall"}},
+	{"pkg/confdir", []string{"pkg/events", "pkg/oncall", "plugins/webcheck"}},
 	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker"}},
 	{"services/", []string{"pkg", "plugins/frames"}},
 	{"plugins", nil},

@@ -1,0 +1,63 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"net/url"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// forURL returns the command for the web check of a URL: the URL's host, and a test that is named after its path.
+func (c addCmd) forURL() (addCmd, error) {
+	u, err := url.Parse(c.Host)
+	switch {
+	case err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https": // It may have a password, so it isn't repeated.
+		return c, hintError{fmt.Errorf("%w: that is neither a host nor the URL of a web page", proc.ErrUsage), "write for example: dmonitor add https://shop.example.com/health"}
+	case len(c.Tests) > 1:
+		return c, hintError{fmt.Errorf("%w: a URL makes one check", proc.ErrUsage), "give it one name, or none"}
+	case len(c.Tests) == 0:
+		words := strings.FieldsFunc(strings.ToLower(u.Path), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+		name := strings.Join(words, "-")
+		c.Tests = []string{cmp.Or(name[:min(len(name), events.MaxTestLen)], "web")}
+	}
+	c.url, c.Host = c.Host, u.Hostname()
+	return c, nil
+}
+
+// webContent writes the keys of a web check.
+func (c addCmd) webContent(b *bytes.Buffer) {
+	fmt.Fprintf(b, "url: %s\n", plainOrQuoted(c.url))
+	for _, list := range []struct {
+		key        string
+		conditions []string
+	}{{"assert", c.Assert}, {"warn", c.Warn}} {
+		if len(list.conditions) > 0 {
+			fmt.Fprintf(b, "%s:\n", list.key)
+		}
+		for _, condition := range list.conditions {
+			fmt.Fprintf(b, "  - %s\n", plainOrQuoted(condition))
+		}
+	}
+}
+
+// plainOrQuoted writes a URL or a condition as people do in YAML: in quotes only if it needs them.
+func plainOrQuoted(s string) string {
+	plain := s != "" && (s[0] == '$' || 'a' <= s[0] && s[0] <= 'z') && !strings.Contains(s+" ", ": ") && !strings.Contains(s, " #") &&
+		!strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' })
+	if plain {
+		return s
+	}
+	return inQuotes(s)
+}
+
+// webRuns says what the new web check does.
+func (c addCmd) webRuns() string {
+	if len(c.Assert)+len(c.Warn) > 0 {
+		return "requests the page, and tests the conditions"
+	}
+	return `requests the page, and wants the status 2xx; to test its content, add a line such as: assert: $.status == "UP"`
+}

@@ -1,0 +1,55 @@
+// Package webcheck is the language of web checks: requests, placeholders, conditions and captures. The reader of the configuration uses
+// it to find mistakes, and the plugin to build requests and to judge answers. It sends nothing and has no clock.
+//
+// A file becomes a list of entries, and each entry an argument of the plugin: "--assert=$.queue < 100". So nodes that don't know web checks
+// pass them on unchanged, and abstain. Entries after a "step" belong to that step.
+//
+// Guarantees:
+//
+//   - What New accepts for a file, it accepts on the node that runs the check.
+//   - No text that a Finding returns has a secret or a captured value, or a part of one that was cut off.
+//   - The work for an answer is limited. Beyond the limits a Finding has an error, and neither holds nor fails.
+package webcheck
+
+// Plugin is the reserved name of the plugin that runs web checks.
+const Plugin = "dmonitor-web"
+
+// Limits of a check. The entries must fit into the arguments of a job, with room for secrets and for a group's placeholders. All steps and
+// conditions must fit into the details of a result.
+const (
+	MaxEntries = 56
+	MaxEntry   = 3500     // bytes; a longer body takes several entries
+	MaxSent    = 32 << 10 // bytes of a request's body
+
+	maxSteps         = 10
+	maxConditions    = 28
+	maxCondition     = 1000 // bytes
+	maxRedirects     = 20
+	defaultRedirects = 10
+)
+
+// Limits of an answer.
+const (
+	MaxBody = 1 << 20 // bytes, after decompression
+
+	maxNesting  = 64
+	maxMatches  = 10_000
+	maxCaptured = 8 << 10 // bytes
+)
+
+// Mistake is what is wrong with an entry.
+type Mistake struct {
+	Entry   int // its index
+	Message string
+	Remedy  string // may be empty
+}
+
+// Error implements error.
+func (m *Mistake) Error() string {
+	if m.Remedy == "" {
+		return m.Message
+	}
+	return m.Message + "; " + m.Remedy
+}
+
+func mistake(message, remedy string) *Mistake { return &Mistake{Message: message, Remedy: remedy} }

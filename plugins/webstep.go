@@ -1,0 +1,205 @@
+package plugins
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/dmonitor/dmonitor/plugins/webcheck"
+)
+
+// maxSearch limits the time in which the conditions of one step search its answer.
+const maxSearch = 2 * time.Second
+
+var errLongBody = fmt.Errorf("has more than %d KiB", webcheck.MaxBody>>10)
+
+// stepResult is what happened in one step.
+type stepResult struct {
+	step    *webcheck.Step
+	number  int    // from 1
+	skipped string // why it didn't run
+
+	trouble  outcome // why there is no answer to judge; its exit is OK if there is one
+	answer   webcheck.Answer
+	status   string // "200 OK"
+	redirect string // what became of redirects
+	odd      []string
+	times    timing
+
+	conditions []webcheck.Finding
+	captures   []webcheck.Finding
+}
+
+// runStep sends the step's request, and judges the answer.
+func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
+	began := time.Now()
+	asking, cancel := context.WithDeadline(ctx, end)
+	defer cancel()
+	r.call.budget = max(end.Sub(began), 0) // Messages name it, and name servers get half of it.
+	r.x.times = &s.times
+	req := s.step.Request(&r.values)
+	resp, err := r.follow(asking, s, &req)
+	if err != nil {
+		s.trouble = r.client.noAnswer(asking, err)
+		return
+	}
+	defer resp.Body.Close()
+	s.status, s.odd = resp.Status, r.x.odd
+	s.answer = webcheck.Answer{Status: resp.StatusCode, Header: resp.Header, IP: s.times.address()}
+	if resp.TLS != nil {
+		s.answer.Expires = resp.TLS.PeerCertificates[0].NotAfter
+	}
+	if s.step.NeedsBody() {
+		if err := r.read(asking, resp, &s.answer); err != nil {
+			s.trouble = r.client.cutOff(asking, where(req.URL)+" answered "+quote(resp.Status), pageSeen{err: err, missing: "its end"})
+			return
+		}
+	}
+	s.answer.Now = time.Now()
+	s.answer.Took = s.answer.Now.Sub(began)
+	r.judge(ctx, s)
+	if code := resp.StatusCode; req.Secret && (code == http.StatusUnauthorized || code == http.StatusForbidden) && !s.wantsStatus() {
+		s.trouble = unknown("%s answered %s to a request with a secret: is the secret still valid?", where(req.URL), quote(resp.Status))
+	}
+}
+
+func (r *webRun) judge(ctx context.Context, s *stepResult) {
+	if s.step.NeedsBody() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, maxSearch)
+		defer cancel()
+	}
+	for _, c := range s.step.Conditions {
+		s.conditions = append(s.conditions, c.Judge(ctx, &s.answer, &r.values))
+	}
+	for _, c := range s.step.Captures { // also after a failure: a step with "always" may need the value to clean up
+		s.captures = append(s.captures, c.Take(ctx, &s.answer, &r.values))
+	}
+}
+
+// wantsStatus reports whether the conditions name the status, and those that must hold accept it.
+func (s *stepResult) wantsStatus() bool {
+	for i, c := range s.step.Conditions {
+		if c.OnStatus() && !s.conditions[i].Holds {
+			return false
+		}
+	}
+	return s.step.NamesStatus()
+}
+
+// follow sends a request and follows redirects. It leaves the last request in req.
+func (r *webRun) follow(ctx context.Context, s *stepResult, req *webcheck.Request) (*http.Response, error) {
+	for followed := 0; ; followed++ {
+		resp, err := r.send(ctx, req)
+		if err != nil {
+			return nil, err
+		}
+		location := resp.Header.Get("Location")
+		if !isRedirect(resp.StatusCode) || location == "" {
+			return resp, nil
+		}
+		to, err := req.URL.Parse(location)
+		switch {
+		case s.step.Redirects == 0:
+			s.redirect = "it redirects to " + r.shownTarget(location)
+			return resp, nil
+		case err != nil || to.Scheme != "http" && to.Scheme != "https" || to.Hostname() == "":
+			err = errors.New("redirect to an invalid URL, " + r.shownTarget(location))
+		case followed == s.step.Redirects:
+			err = fmt.Errorf("more than %d redirects, the last to %s", followed, r.shownTarget(location))
+		case req.Private && !sameServer(req.URL, to):
+			s.redirect = "a secret follows no redirect to another host, " + r.shownTarget(location)
+			return resp, nil
+		case req.Private && req.URL.Scheme == "https" && to.Scheme == "http" && !r.check.Cleartext:
+			s.redirect = "a secret follows no redirect away from TLS, " + r.shownTarget(location)
+			return resp, nil
+		}
+		_ = resp.Body.Close() // Nobody needs it.
+		if err != nil {
+			return nil, redirectError{err}
+		}
+		s.redirect = "after a redirect to " + r.shownTarget(location)
+		redirect(req, to, resp.StatusCode)
+	}
+}
+
+// shownTarget returns where a redirect leads, without the login and the query, which often has a token.
+func (r *webRun) shownTarget(location string) string {
+	location, _, _ = strings.Cut(r.values.Hide(location), "?")
+	return quote(shownURL(location))
+}
+
+func isRedirect(code int) bool {
+	return code >= http.StatusMovedPermanently && code <= http.StatusSeeOther || code == http.StatusTemporaryRedirect || code == http.StatusPermanentRedirect
+}
+
+// sameServer reports whether two URLs have the same host and port. The usual ports of http and https count as the same.
+func sameServer(a, b *url.URL) bool {
+	usual := func(u *url.URL) bool {
+		return addressOf(u) == addressOf(&url.URL{Scheme: u.Scheme, Host: u.Hostname()})
+	}
+	return strings.EqualFold(addressOf(a), addressOf(b)) || strings.EqualFold(a.Hostname(), b.Hostname()) && usual(a) && usual(b)
+}
+
+// redirect changes a request as browsers do.
+func redirect(req *webcheck.Request, to *url.URL, code int) {
+	if code == http.StatusSeeOther && req.Method != http.MethodHead || code < http.StatusSeeOther && req.Method == http.MethodPost {
+		req.Method, req.Body = http.MethodGet, ""
+		req.Header.Del("Content-Type")
+	}
+	if !sameServer(req.URL, to) {
+		req.Header.Del("Host")
+	}
+	if !req.Private && (!sameServer(req.URL, to) || req.URL.Scheme == "https" && to.Scheme == "http") {
+		req.Header.Del("Authorization")
+		req.Header.Del("Cookie")
+	}
+	to.User, to.Fragment = nil, ""
+	req.URL = to
+}
+
+// send sends one request.
+func (r *webRun) send(ctx context.Context, req *webcheck.Request) (*http.Response, error) {
+	r.client.first = req.URL
+	r.client.waitFor(connection)
+	if r.x.conf == nil && (req.URL.Scheme == "https" || r.x.proxy != nil && r.x.proxy.Scheme == "https") {
+		var err error
+		if r.x.conf, err = r.client.tlsConfig(); err != nil {
+			return nil, err
+		}
+	}
+	out := &http.Request{Method: req.Method, URL: req.URL, Header: req.Header, Host: req.Header.Get("Host"), ContentLength: int64(len(req.Body))}
+	if req.Body != "" {
+		out.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(req.Body)), nil }
+		out.Body, _ = out.GetBody()
+	}
+	r.x.secret = req.Private
+	return r.x.RoundTrip(out.WithContext(ctx))
+}
+
+// read reads the body into the answer. A body over the limit is no error: the other conditions still count.
+func (r *webRun) read(ctx context.Context, resp *http.Response, a *webcheck.Answer) error {
+	body, err := r.x.page(ctx, resp)
+	if err == nil {
+		a.Body, err = io.ReadAll(io.LimitReader(body, webcheck.MaxBody+1))
+	}
+	if a.Size = len(a.Body); a.Size > webcheck.MaxBody {
+		a.Body, a.BodyErr = nil, errLongBody
+		return nil
+	}
+	// Many servers send UTF-8 and declare something else. Some encodings of Asia and UTF-16 can look like UTF-8, but have these bytes.
+	if !utf8.Valid(a.Body) || slices.Contains(a.Body, 0) || slices.Contains(a.Body, 0x1b) {
+		text := pageText{bytes: a.Body, kind: resp.Header.Get("Content-Type")}
+		if text.settle(); text.charset != nil {
+			a.Body = text.shown()
+		}
+	}
+	return err
+}
