@@ -65,6 +65,9 @@ func TestPingForReal(t *testing.T) {
 		{"nobody shows a certificate", inside{Args: []string{"cert", "198.51.100.1", "-t", "0.5"}}, exitFail, "connect to 198.51.100.1 port 443: no answer within 500 ms"},
 		{"nobody answers ping", inside{Groups: root, Args: []string{"ping", "198.51.100.1", "-W", "0.2"}}, exitFail, "no reply from 198.51.100.1 to 5 packets within"},
 		{"nobody answers raw ping", inside{Groups: none, Raw: true, Args: []string{"ping", "198.51.100.1", "-W", "0.2"}}, exitFail, "no reply from 198.51.100.1 to 5 packets within"},
+		{"a filtered port is closed", inside{Args: []string{"tcp", "198.51.100.1", "-p", "22", "--closed", "-t", "0.5"}}, exitOK, "is closed: no answer within 500 ms"},
+		{"one without a route is not", inside{Args: []string{"tcp", "192.0.2.1", "-p", "22", "--closed"}}, exitUnknown, "no way from here to 192.0.2.1"},
+		{"each address by ping", inside{Groups: root, Args: []string{"ping", "localhost", "-4", "--each-address"}}, exitOK, "\n127.0.0.1: OK 5 of 5 replies"},
 		{"nobody answers TCP", inside{Args: []string{"tcp", "198.51.100.1", "-p", "22", "-t", "0.5"}}, exitFail, "connect to 198.51.100.1 port 22: no answer within 500 ms"},
 	}
 	for _, c := range cases {
