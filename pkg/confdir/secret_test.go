@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -16,7 +17,7 @@ import (
 func secretFolder(pairs ...string) fstest.MapFS {
 	dir := fstest.MapFS{}
 	for pair := range slices.Chunk(pairs, 2) {
-		dir[pair[0]] = &fstest.MapFile{Data: []byte(pair[1]), Mode: 0o640}
+		dir[pair[0]] = &fstest.MapFile{Data: []byte(pair[1]), Mode: 0o640, ModTime: time.Unix(1e9, 0)}
 	}
 	return dir
 }
