@@ -320,7 +320,7 @@ func TestLateConfirmationIsAnswered(t *testing.T) {
 func TestPresence(t *testing.T) {
 	s := setStage(t, 1)
 	s.plugin("web", "echo OK")
-	p := s.awaitPresence("there is a plugin", func(p events.Presence) bool { return slices.Equal(p.Plugins, []string{"web"}) })
+	p := s.awaitPresence("there is a plugin", func(p events.Presence) bool { return slices.Equal(p.Plugins, []string{events.SecretsPlugin, "web"}) })
 	if p.Node != "tokyo" || p.Site != "japan" || p.Version != "v9" || p.Leaving || p.Instance == "" || p.Running != 0 {
 		t.Errorf("presence %+v", p)
 	}

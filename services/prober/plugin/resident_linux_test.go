@@ -383,8 +383,8 @@ func TestOwnCopyIsAProgram(t *testing.T) {
 		t.Fatal(err)
 	}
 	put(t, dir, "tcp", string(program), 0o755)
-	r := &resident{}
-	if _, ok := r.program(filepath.Join(dir, Prefix+"tcp")); ok {
+	r := &programs{}
+	if r.at(filepath.Join(dir, Prefix+"tcp")).program != "" {
 		t.Error("a copy in a plugin's place is somebody's own plugin")
 	}
 	put(t, dir, "x", "#!/bin/sh\necho OK\n", 0o755)
@@ -394,7 +394,7 @@ func TestOwnCopyIsAProgram(t *testing.T) {
 	if err := os.Symlink("dmonitor", filepath.Join(dir, Prefix+"ssh")); err != nil {
 		t.Fatal(err)
 	}
-	if _, ok := r.program(filepath.Join(dir, Prefix+"ssh")); ok {
+	if r.at(filepath.Join(dir, Prefix+"ssh")).program != "" {
 		t.Error("a script called dmonitor is no program of ours")
 	}
 }

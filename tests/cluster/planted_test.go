@@ -1,0 +1,284 @@
+//go:build cluster
+
+package cluster
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/tests/rig"
+)
+
+// planted is a secret that every encoding changes. Any of its traces shows a leak.
+const planted = `Zq7geheim/Xw+"9Kp&ö`
+
+var traces = []string{"geheim", "Z2VoZWlt", "dlaGVp", "nZWhlaW"} // the last three: base64 at each offset
+
+// echoServer wants the secret. When it is broken, it repeats it in every way that it can think of.
+type echoServer struct {
+	secret atomic.Value
+	broken atomic.Bool
+	asked  func()
+}
+
+func (e *echoServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	e.asked()
+	got := r.Header.Get("X-Api-Key")
+	if _, password, ok := r.BasicAuth(); ok {
+		got = password
+	}
+	switch {
+	case got != e.secret.Load():
+		w.WriteHeader(http.StatusUnauthorized)
+	case e.broken.Load():
+		echo := []string{got, url.QueryEscape(got), base64.StdEncoding.EncodeToString([]byte("monitor:" + got))}
+		if r.URL.Path == "/" { // check_http prints only this of an answer
+			w.Header().Set("Location", "/login?"+echo[1])
+			w.WriteHeader(http.StatusFound)
+		}
+		_ = json.NewEncoder(w).Encode(map[string]any{"status": strings.Join(echo, " "), "all": echo})
+	default:
+		fmt.Fprint(w, `{"status": "UP", "all": ["x"]}`)
+	}
+}
+
+// ownPlugin keeps the secret out of curl's arguments, and repeats the answer wherever a plugin can.
+const ownPlugin = `#!/bin/sh
+answer=$(printf 'X-Api-Key: %%s' "$DMONITOR_SECRET_SHOP" | curl -s --noproxy '*' -H @- "http://$1:%s/own")
+case $answer in
+*'"UP"'*) echo "up at $1" ;;
+'') echo "refused"; exit 3 ;;
+*) echo "FAIL $answer | '$DMONITOR_SECRET_SHOP'=1"; echo "$answer"; echo "$DMONITOR_SECRET_SHOP" >&2 ;;
+esac
+`
+
+func writeMode(t *testing.T, n *rig.Node, name, text string, mode fs.FileMode) {
+	t.Helper()
+	file := filepath.Join(n.Etc(), name)
+	hidden := filepath.Join(filepath.Dir(file), ".new")
+	rig.Write(t, hidden, text)
+	must(t, os.Chmod(hidden, mode))
+	must(t, os.Rename(hidden, file))
+}
+
+// Node 1 has two secrets, and checks that use them: a web check, an included plugin and an own one. All nodes run them; a remote prober
+// abstains until it has copies. The server repeats the secret, and it appears nowhere all the same.
+func TestPlantedSecret(t *testing.T) {
+	t.Parallel()
+	if rig.Key() == "" {
+		t.Log("without a cluster key see TestSecretsWithoutKey")
+		return
+	}
+	s := rig.SetStage(t, 3, interval)
+	creds, _ := rig.Mint(t, rig.Key(), events.CredentialProber, tokyo)
+	remote := rig.NewRemote(t, "nats://"+s.Nodes[1].Addr+":4222", creds)
+	all := append(slices.Clone(s.Nodes), remote)
+	var processes sync.Map // the arguments of all processes, while a plugin waits for the server
+	server := &echoServer{asked: func() {
+		files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+		for _, file := range files {
+			if text, err := os.ReadFile(file); err == nil {
+				processes.Store(string(text), true)
+			}
+		}
+	}}
+	tests := plantChecks(t, all, server)
+	for _, n := range all {
+		n.Start()
+	}
+	rig.WaitClients(t, s.Nodes)
+	var buses []*rig.TextClient
+	for _, n := range s.Nodes {
+		buses = append(buses, rig.Subscribe(t, n.Addr+":4222", ">"))
+	}
+	results := rig.Subscribe(t, s.Nodes[1].Addr+":4222", events.AllResults)
+	members := []string{"node-1", "node-2", "node-3"}
+	awaitResults(t, results, members, tests, `"status":"ok"`)
+	awaitResults(t, results, []string{tokyo}, tests, `"status":"unknown","output":"not run: the secret`)
+
+	const changed = planted + "2"
+	server.secret.Store(changed)
+	for _, n := range []*rig.Node{s.Nodes[0], remote} {
+		writeMode(t, n, "secrets.d/shop", changed+"\n", 0o640)
+		writeMode(t, n, "secrets.d/login", "monitor:"+changed+"\n", 0o600)
+	}
+	awaitResults(t, results, append(members, tokyo), tests, `"status":"ok"`)
+	server.broken.Store(true)
+	awaitResults(t, results, append(members, tokyo), tests, `"status":"fail"`, events.Masked)
+	rig.Until(t, "a notification of each outage", func() bool {
+		mails := fmt.Sprintf("%+v", s.Inbox.Mails())
+		return !slices.ContainsFunc(tests, func(test string) bool { return !strings.Contains(mails, "shop.example/"+test) })
+	})
+
+	seen := map[string]string{"mails": fmt.Sprintf("%+v", s.Inbox.Mails())}
+	lookEverywhere(t, s.Nodes[1], tests, seen)
+	for i, n := range all {
+		seen[fmt.Sprint("log ", i)] = n.Log()
+		readFiles(n.Data(), seen)
+	}
+	for i, b := range buses {
+		for k, e := range b.Events() {
+			seen[fmt.Sprint("message ", i, ".", k, " on ", e.Subject)] = string(e.Data)
+		}
+	}
+	processes.Range(func(args, _ any) bool { seen["ps"] += fmt.Sprintln(args); return true })
+	for where, want := range map[string]string{
+		"ps": "check_own", "mails": events.Masked, "checks shop.example/own": "check_own 127.0.0.1", "plugin own shop.example": "FAIL",
+		"/check/shop.example/own": "check_own 127.0.0.1", "try shop.example/web": events.Masked,
+	} {
+		if !strings.Contains(seen[where], want) {
+			t.Errorf("%s lacks %q:\n%s", where, want, seen[where])
+		}
+	}
+	for where, text := range seen {
+		for _, trace := range traces {
+			if at := strings.Index(text, trace); at >= 0 {
+				t.Errorf("the secret is in %s: …%s…", where, text[max(0, at-200):min(len(text), at+50)])
+			}
+		}
+	}
+}
+
+// plantChecks starts the server, and gives the first node the secrets and the checks. It returns their tests.
+func plantChecks(t *testing.T, nodes []*rig.Node, server *echoServer) []string {
+	t.Helper()
+	if _, err := exec.LookPath("curl"); err != nil {
+		t.Fatal("this test needs curl")
+	}
+	server.secret.Store(planted)
+	web := httptest.NewServer(server)
+	t.Cleanup(web.Close)
+	port := web.URL[strings.LastIndex(web.URL, ":")+1:]
+	for _, n := range nodes {
+		writeMode(t, n, "plugins/check_own", fmt.Sprintf(ownPlugin, port), 0o755)
+	}
+	writeMode(t, nodes[0], "secrets.d/shop", planted+"\n", 0o640)
+	writeMode(t, nodes[0], "secrets.d/login", "monitor:"+planted+"\n", 0o600)
+	writeMode(t, nodes[0], "hosts.d/shop.example/_host", "address: 127.0.0.1\n", 0o644)
+	for test, text := range map[string]string{
+		"own":  "secrets: [shop]\n",
+		"http": "args: [127.0.0.1, -p, " + strconv.Quote(port) + ", -f, critical, --login-secret, login]\n",
+		"web":  "url: " + web.URL + "/web\ncleartext: true\nheaders: {X-Api-Key: \"{{secret.shop}}\"}\nassert: ['$.status == \"UP\"', '$.all[*] == \"x\"']\n",
+	} {
+		writeMode(t, nodes[0], "hosts.d/shop.example/"+test, fmt.Sprintf("interval: %s\n%s", interval, text), 0o644)
+	}
+	return []string{"own", "http", "web"}
+}
+
+// awaitResults waits until each node has published a new result of each test that has all these texts.
+func awaitResults(t *testing.T, results *rig.TextClient, nodes, tests []string, texts ...string) {
+	t.Helper()
+	start := results.Count()
+	for _, node := range nodes {
+		for _, test := range tests {
+			rig.Until(t, fmt.Sprintf("%s on %s has %q", test, node, texts), func() bool {
+				return slices.ContainsFunc(results.Since(start), func(e rig.TextEvent) bool {
+					return e.Subject == "dmonitor.results."+node+"."+test+".shop.example" &&
+						!slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(string(e.Data), text) })
+				})
+			})
+		}
+	}
+}
+
+// lookEverywhere adds to seen what a node's commands print, its pages and its backup.
+func lookEverywhere(t *testing.T, n *rig.Node, tests []string, seen map[string]string) {
+	t.Helper()
+	commands, paths := []string{"status", "validate", "nodes", "outages", "checks"}, []string{"/", "/nodes", "/notices", "/api/overview", "/api/status", "/api/notices", "/metrics"}
+	for _, test := range tests {
+		check := "shop.example/" + test
+		commands = append(commands, "checks "+check, "why "+check, "try "+check, "history "+check, "plugin "+test+" shop.example")
+		paths = append(paths, "/check/"+check, "/why/"+check, "/api/check/"+check, "/api/why/"+check)
+	}
+	for _, command := range commands {
+		seen[command], _ = n.Run(strings.Fields(command)...)
+		name, rest, _ := strings.Cut(command, " ")
+		seen[command+" --json"], _ = n.Run(append([]string{name, "--json"}, strings.Fields(rest)...)...)
+	}
+	for _, path := range paths {
+		seen[path] = get(t, "http://"+n.Addr+":8080"+path)
+	}
+	dir := t.TempDir()
+	if out, code := n.Run("backup", filepath.Join(dir, "backup")); code != 0 {
+		t.Errorf("backup: %s", out)
+	}
+	readFiles(dir, seen)
+}
+
+func readFiles(dir string, seen map[string]string) {
+	_ = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err == nil && d.Type().IsRegular() {
+			data, _ := os.ReadFile(path) // the file may be gone by now
+			seen[path] = string(data)
+		}
+		return nil
+	})
+}
+
+// Without a cluster key a secret stays on the node with the file. The others abstain, say why, and use a copy as soon as they have one.
+func TestSecretsWithoutKey(t *testing.T) {
+	t.Parallel()
+	s := rig.SetStage(t, 3, interval)
+	for _, n := range s.Nodes {
+		n.WriteKey("")
+	}
+	tests := plantChecks(t, s.Nodes, &echoServer{asked: func() {}})
+	for _, n := range s.Nodes {
+		n.Start()
+	}
+	rig.WaitClients(t, s.Nodes)
+	results := rig.Subscribe(t, s.Nodes[1].Addr+":4222", events.AllResults)
+	awaitResults(t, results, []string{"node-1"}, tests, `"status":"ok"`)
+	awaitResults(t, results, []string{"node-2", "node-3"}, tests, `"status":"unknown"`, "stays on node-1, because there is no cluster key")
+	writeMode(t, s.Nodes[1], "secrets.d/shop", planted, 0o600)
+	awaitResults(t, results, []string{"node-2"}, []string{"own", "web"}, `"status":"ok"`)
+	seen := map[string]string{}
+	for _, n := range s.Nodes {
+		readFiles(n.Data(), seen)
+	}
+	for file, text := range seen {
+		if strings.Contains(text, traces[0]) {
+			t.Errorf("the secret is in %s", file)
+		}
+	}
+}
+
+// The newest copy is in force on all nodes, status says that copies differ, and the secret outlives the node that has the file.
+func TestCopiesOfASecret(t *testing.T) {
+	t.Parallel()
+	if rig.Key() == "" {
+		t.Log("without a cluster key see TestSecretsWithoutKey")
+		return
+	}
+	s, server := rig.SetStage(t, 3, interval), &echoServer{asked: func() {}}
+	plantChecks(t, s.Nodes, server)
+	for _, n := range s.Nodes {
+		n.Start()
+	}
+	rig.WaitClients(t, s.Nodes)
+	results := rig.Subscribe(t, s.Nodes[1].Addr+":4222", events.AllResults)
+	awaitResults(t, results, []string{"node-1"}, []string{"own"}, `"status":"ok"`)
+	server.secret.Store("the new one")
+	writeMode(t, s.Nodes[2], "secrets.d/shop", "the new one", 0o600)
+	rig.Until(t, "status says that the copies differ", func() bool {
+		out, _ := s.Nodes[0].Run("status")
+		return strings.Contains(out, "the secret shop has another value on node-1")
+	})
+	s.Nodes[2].Stop()
+	awaitResults(t, results, []string{"node-1", "node-2"}, []string{"own"}, `"status":"ok"`)
+}
