@@ -859,11 +859,22 @@ components:
         on_call: {type: array, items: {$ref: '#/components/schemas/Recipient'}, description: 'Rotas as recipients, as rota/NAME.'}
         rotas: {type: array, items: {$ref: '#/components/schemas/Rota'}, description: Who is on call when.}
         revoked: {type: array, maxItems: 1000, items: {$ref: '#/components/schemas/Revocation'}, description: Revoked credentials.}
+        secrets: {type: array, maxItems: 4096, items: {$ref: '#/components/schemas/Secret'}, description: The files in secrets.d.}
         hosts: {type: array, items: {$ref: '#/components/schemas/HostFile'}, description: Settings of whole hosts.}
         off: {type: array, items: {$ref: '#/components/schemas/OffCheck'}, description: 'Checks that hosts have from their groups, and that their own folders switch off.'}
         pieces: {type: array, maxItems: 16384, items: {$ref: '#/components/schemas/Piece'}, description: 'Where checks, hosts and off are, if they don''t fit into this message.'}
         lists: {type: array, items: {$ref: '#/components/schemas/GroupList'}, description: 'The groups of hosts whose files the node has.'}
         time: {type: string, format: date-time, description: When the node read its configuration folder.}
+    Secret:
+      type: object
+      description: |
+        A secret for checks. A check that needs secrets has the plugin dmonitor-secrets. Its first argument is PLUGIN:SECRET,SECRET, and
+        the arguments of that plugin follow. If there are none, the first one may end with @ADDRESS, the address of the host.
+      required: [name, edited]
+      properties:
+        name: {type: string, pattern: '^[a-z0-9][a-z0-9._-]{0,62}$', description: The name of its file.}
+        sealed: {type: string, description: 'Its value, encrypted with the cluster key. Missing if there is no cluster key.'}
+        edited: {type: string, format: date-time, description: 'When the file was last changed. Of several copies, the newest is in force.'}
     Piece:
       type: object
       required: [key, sum]

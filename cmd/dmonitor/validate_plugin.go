@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
@@ -59,6 +60,7 @@ func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
 	for _, name := range plugins.Names() { // They are in this program, whether they are installed or not.
 		known = append(known, strings.TrimPrefix(name, plugin.Prefix))
 	}
+	known = append(known, events.WebPlugin)
 	notes = slices.Concat(notes, deadLinks(s, e), refusedArguments(s, e))
 	for _, d := range s.Checks {
 		if slices.Contains(known, d.Plugin) {
@@ -82,6 +84,9 @@ func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
 // isIncluded reports whether an included plugin runs under this name, and not one of the user's own.
 func isIncluded(e *proc.Env, name string) bool {
 	own := plugin.Finder{Dirs: append([]string{filepath.Join(e.Config, "plugins")}, e.Plugins...)}
+	if plugin.Yields(name) {
+		own.Dirs = pluginOptions(e).Dirs
+	}
 	if name == "domain" { // It gives way to one of Nagios, too.
 		own.Dirs = pluginOptions(e).Dirs
 	}

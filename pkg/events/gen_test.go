@@ -221,9 +221,10 @@ func (g gen) messages() []sample {
 			Revoked: some(g, 4, func() events.Revocation {
 				return events.Revocation{Kind: pick(g, events.CredentialKinds), Name: g.node(), Before: g.time(), Because: g.text(3000)}
 			}),
-			Hosts: some(g, 3, g.hostFile),
-			Lists: some(g, 3, g.groupList),
-			Off:   some(g, 3, func() events.OffCheck { return events.OffCheck{Check: g.check(), Edited: g.time()} }),
+			Secrets: some(g, 3, func() events.Secret { return events.Secret{Name: g.node(), Sealed: g.node(), Edited: g.time()} }),
+			Hosts:   some(g, 3, g.hostFile),
+			Lists:   some(g, 3, g.groupList),
+			Off:     some(g, 3, func() events.OffCheck { return events.OffCheck{Check: g.check(), Edited: g.time()} }),
 		}, decoder[events.Contribution]},
 		{"root", &events.Contribution{Node: "root", Time: g.time(), Pieces: []events.Piece{
 			{Key: "root.0." + pick(g, []string{"a", "b"}), Sum: events.PieceSum([]byte(g.text(9)))}, {Key: "root.1.a", Sum: events.PieceSum(nil)},

@@ -259,7 +259,8 @@ func sampleContribution() *events.Contribution {
 			{Kind: events.CredentialProber, Name: "osaka-1", Before: at(-2 * time.Hour), Because: "the machine was stolen"},
 			{Kind: events.CredentialReader, Name: "grafana", Before: at(-3 * time.Hour)},
 		},
-		Hosts: sampleHosts(),
+		Secrets: []events.Secret{{Name: "shop", Sealed: "dmonitor-sealed-1.4f9c2a71.c2VhbGVkIGFuZCBub3QgdGhlIHZhbHVl", Edited: at(-48 * time.Hour)}},
+		Hosts:   sampleHosts(),
 		Lists: []events.GroupList{{
 			Group: "web", Source: "hosts.json", Runs: false, Hosts: 300, Tests: 2,
 			Waits: &events.WaitingList{Since: at(-10 * time.Minute), Until: at(50 * time.Minute), Hosts: 12, Gone: 288, Of: 300},
@@ -281,6 +282,7 @@ func sampleRoot() *events.Contribution {
 		root.Pieces = append(root.Pieces, events.Piece{Key: events.PieceKey("tokyo-1", i, inUse), Sum: events.PieceSum(data)})
 	}
 	root.OnCall, root.Rotas, root.Revoked, root.Lists, root.Recipients = nil, nil, nil, nil, root.Recipients[:1]
+	root.Secrets = nil
 	return &root
 }
 

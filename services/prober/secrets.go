@@ -38,7 +38,7 @@ func (s Secrets) forCheck(name string) (events.SecretValue, error) {
 	return s(name)
 }
 
-// run runs a check. This is the place for a reserved plugin that is built into the prober; builtIn announces it.
+// run runs a check. This is the place for a reserved plugin that is built into the prober; withBuiltIn announces it.
 func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
 	if run.Plugin != events.SecretsPlugin {
 		return p.runner.Run(ctx, run)
@@ -51,12 +51,12 @@ func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
 	return RunWithSecrets(ctx, p.runner, run, p.o.Secrets)
 }
 
-// builtIn lists the reserved plugins that the prober itself provides, given those of its runner.
-func builtIn(plugins []string) []string {
+// withBuiltIn adds the reserved plugins that the prober itself provides to those of its runner.
+func withBuiltIn(plugins []string) []string {
 	if len(plugins) == 0 {
 		return nil
 	}
-	return []string{events.SecretsPlugin}
+	return append(plugins, events.SecretsPlugin)
 }
 
 // merged is what a prober knows of the merged configuration. A remote prober knows nothing.

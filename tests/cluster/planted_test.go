@@ -98,6 +98,7 @@ func TestPlantedSecret(t *testing.T) {
 		}
 	}}
 	tests := plantChecks(t, all, server)
+	writeMode(t, s.Nodes[0], "hosts.d/shop.example/bare", "args: [--token, in-the-open]\n", 0o644) // No node has its plugin.
 	for _, n := range all {
 		n.Start()
 	}
@@ -143,6 +144,11 @@ func TestPlantedSecret(t *testing.T) {
 	} {
 		if !strings.Contains(seen[where], want) {
 			t.Errorf("%s lacks %q:\n%s", where, want, seen[where])
+		}
+	}
+	for _, path := range []string{"/check/shop.example/bare", "/api/check/shop.example/bare"} {
+		if page := get(t, "http://"+s.Nodes[1].Addr+":8080"+path); strings.Contains(page, "in-the-open") || !strings.Contains(page, "--token") {
+			t.Errorf("%s doesn't mask the argument:\n%s", path, page)
 		}
 	}
 	for where, text := range seen {

@@ -14,7 +14,8 @@ import (
 type Detail struct {
 	State      State              `json:"state"`
 	Warn       bool               `json:"warning,omitempty"`    // up, and a node reports a warning
-	Definition *events.Definition `json:"definition,omitempty"` // nil: it isn't configured
+	Definition *events.Definition `json:"definition,omitempty"` // nil: it isn't configured; what looks like a secret is masked
+	Secrets    []string           `json:"secrets,omitempty"`    // the names of those that its plugin gets
 	HostFile   events.HostFile    `json:"host_file"`
 	Recipients []string           `json:"recipients"`
 	Open       *Span              `json:"open,omitempty"`
@@ -74,6 +75,7 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	d.Voter = events.Voter(haveSites)
 	def, ok := b.catalog.Checks[c]
 	if ok {
+		def.Run, d.Secrets, _ = def.Shown()
 		d.Definition = &def
 	}
 	for _, s := range b.spans {

@@ -122,13 +122,14 @@ func (m *incident) ableNodes() (can, cannot []string) {
 	}
 	for _, i := range m.Definition.Chosen(m.Nodes, nil) {
 		p := &m.Nodes[i]
-		if slices.Contains(p.Plugins, m.Definition.Plugin) {
+		lacks := m.Definition.Lacks(p.Plugins)
+		if lacks == "" {
 			can = append(can, p.Node)
 			continue
 		}
-		why := p.Node + " has no working plugin check_" + m.Definition.Plugin
+		why := p.Node + " has no working plugin check_" + lacks
 		for _, w := range p.Withheld {
-			if w.Plugin == m.Definition.Plugin {
+			if w.Plugin == lacks {
 				why = "check_" + w.Plugin + " does not work on " + p.Node + aside(w.Why)
 			}
 		}

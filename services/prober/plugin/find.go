@@ -17,9 +17,9 @@ import (
 // Prefix begins the file name of every plugin.
 const Prefix = "check_"
 
-// yielding lists the included plugins whose names people may have given to others before. Any other plugin of that name comes first, in
-// whichever folder, or an upgrade would change what a check does. A link in the configuration's own folder still chooses ours.
-var yielding = []string{"domain"}
+// Yields reports whether people may have given the name of an included plugin to another one before. Any other plugin of that name
+// comes first, in whichever folder, or an upgrade would change what a check does. A link in the configuration's own folder chooses ours.
+func Yields(name string) bool { return name == "domain" }
 
 // Finder finds plugins in folders, in the order of Dirs. It caches nothing, so new and removed plugins are noticed at once.
 // A search costs two system calls per folder and two for the file, some hundredths of what starting the plugin costs
@@ -52,7 +52,7 @@ func (f Finder) Find(name string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if i > 0 && slices.Contains(yielding, name) && isOurs(path) {
+		if i > 0 && Yields(name) && isOurs(path) {
 			included = cmp.Or(included, path)
 			continue
 		}

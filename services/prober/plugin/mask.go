@@ -131,7 +131,10 @@ func (m *masker) mask(text string, cut bool) string {
 func (m *masker) search(v view, cut bool, depth int, hidden []bool) {
 	text := fold(v.text)
 	hide := func(from, to int) {
-		for i := v.origin(from); i < v.origin(to); i++ {
+		if from == to {
+			return
+		}
+		for i := v.origin(from); i < v.end(to-1); i++ {
 			hidden[i] = true
 		}
 	}

@@ -12,8 +12,8 @@ import (
 
 // view is a plugin's output, perhaps decoded.
 type view struct {
-	text string
-	from []int // for each byte and for the end: where it begins in the output; nil: nothing was decoded
+	text     string
+	from, to []int // for each byte: where it begins and ends in the output; nil: nothing was decoded
 }
 
 func (v view) origin(i int) int {
@@ -21,6 +21,13 @@ func (v view) origin(i int) int {
 		return i
 	}
 	return v.from[i]
+}
+
+func (v view) end(i int) int {
+	if v.to == nil {
+		return i + 1
+	}
+	return v.to[i]
 }
 
 // decoder undoes one encoding.
@@ -40,7 +47,7 @@ func (v view) decode(d decoder) (decoded view, changed bool) {
 	if strings.IndexByte(strings.TrimSuffix(v.text, "\n"), d.first) < 0 {
 		return v, false
 	}
-	text, from := make([]byte, 0, len(v.text)), make([]int, 0, len(v.text)+1)
+	text, from, to := make([]byte, 0, len(v.text)), make([]int, 0, len(v.text)), make([]int, 0, len(v.text))
 	for i := 0; i < len(v.text); {
 		meant, n := v.text[i:i+1], 1
 		if v.text[i] == d.first {
@@ -50,11 +57,11 @@ func (v view) decode(d decoder) (decoded view, changed bool) {
 		}
 		text = append(text, meant...)
 		for range len(meant) {
-			from = append(from, v.origin(i))
+			from, to = append(from, v.origin(i)), append(to, v.end(i+n-1))
 		}
 		i += n
 	}
-	return view{string(text), append(from, v.origin(len(v.text)))}, changed
+	return view{string(text), from, to}, changed
 }
 
 // readPercent reads %2F, as in a URL.
