@@ -44,7 +44,10 @@ func newShop(t *testing.T, secure bool) *webShop {
 	text("/long", strings.Repeat("x", webcheck.MaxBody+1))
 	text("/deep", strings.Repeat("[", 100_000))
 	text("/many", "["+strings.Repeat("0,", 20_000)+"0]")
-	text("/latin", "gr\xfcn")
+	mux.HandleFunc("/latin", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/plain; charset=iso-8859-1")
+		_, _ = io.WriteString(w, "gr\xfcn")
+	})
 	mux.HandleFunc("/bomb", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Encoding", "gzip")
 		for z, err := gzip.NewWriter(w), error(nil); err == nil; {

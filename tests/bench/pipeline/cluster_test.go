@@ -93,12 +93,18 @@ func (c cluster) install(b *testing.B, name, path string) {
 // check adds checks, and returns a function that removes them, and the executables that were installed.
 func (c cluster) check(b *testing.B, test string, plugin []string) (stop func()) {
 	b.Helper()
-	hosts := filepath.Join(c.nodes[0].Etc(), "hosts.d")
 	args, err := json.Marshal(plugin[1:])
 	if err != nil {
 		b.Fatal(err)
 	}
-	text := fmt.Sprintf("interval: %v\ntimeout: %[1]v\nplugin: %s\nargs: %s\n", interval, plugin[0], args)
+	return c.checkFile(b, test, fmt.Sprintf("plugin: %s\nargs: %s\n", plugin[0], args))
+}
+
+// checkFile does the same for the text of a check's file.
+func (c cluster) checkFile(b *testing.B, test, text string) (stop func()) {
+	b.Helper()
+	hosts := filepath.Join(c.nodes[0].Etc(), "hosts.d")
+	text += fmt.Sprintf("interval: %v\ntimeout: %[1]v\n", interval)
 	for i := range int(rate * interval.Seconds() / nodes) {
 		rig.Write(b, filepath.Join(hosts, fmt.Sprintf("host-%03d.example.com", i), test), text)
 	}
