@@ -100,16 +100,16 @@ func TestLoginFile(t *testing.T) {
 func TestLoginAmongArguments(t *testing.T) {
 	t.Parallel()
 	for _, args := range [][]string{
-		{"check_mysql", "-u", "watch", "-p", "secret"},
-		{"check_mysql", "-psecret"},
-		{"check_mysql", "--password=secret"},
-		{"check_mysql", "-P", "1", "-p", "secret"},
-		{"check_ldap", "-D", "cn=watch", "-P", "secret"},
-		{"check_ldap", "--pass", "secret"},
+		{"check_mysql", "-u", "watch", "-p", "hunter2"},
+		{"check_mysql", "-phunter2"},
+		{"check_mysql", "--password=hunter2"},
+		{"check_mysql", "-P", "1", "-p", "hunter2"},
+		{"check_ldap", "-D", "cn=watch", "-P", "hunter2"},
+		{"check_ldap", "--pass", "hunter2"},
 	} {
 		exit, out := try(t, nil, args[0], append([]string{"-H", "127.0.0.1"}, args[1:]...)...)
 		expect(t, exit, out, exitUnknown, "put it in a file and pass that with --login-file")
-		if strings.Contains(out, "secret") {
+		if strings.Contains(out, "hunter2") {
 			t.Errorf("%v: the password is shown: %s", args, out)
 		}
 	}
@@ -125,7 +125,7 @@ func TestLoginParts(t *testing.T) {
 		"a:b\n": {"a", "b"}, "a:b:c": {"a", "b:c"}, ":p\r\n": {"", "p"}, "u:\n": {"u", ""}, "a: b \n": {"a", " b "}, "a:b\nmore\n": {"a", "b"},
 		"cn=x,dc=y:pässword\n": {"cn=x,dc=y", "pässword"},
 	} {
-		l := login{file: loginFile(t, text, 0o640)}
+		l := login{loginSource: loginSource{file: loginFile(t, text, 0o640)}}
 		if err := l.load(); err != nil || l.user != want[0] || l.password != want[1] {
 			t.Errorf("%q: %q, %q, %v; want %q", text, l.user, l.password, err, want)
 		}

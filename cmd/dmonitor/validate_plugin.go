@@ -87,15 +87,12 @@ func isIncluded(e *proc.Env, name string) bool {
 	if plugin.Yields(name) {
 		own.Dirs = pluginOptions(e).Dirs
 	}
-	if name == "domain" { // It gives way to one of Nagios, too.
-		own.Dirs = pluginOptions(e).Dirs
-	}
 	if file, err := own.Find(name); err == nil {
 		if to, _ := filepath.EvalSymlinks(file); !strings.HasPrefix(filepath.Base(to), "dmonitor") {
 			return false
 		}
 	}
-	return slices.Contains(plugins.Names(), plugin.Prefix+name)
+	return name == events.WebPlugin || slices.Contains(plugins.Names(), plugin.Prefix+name)
 }
 
 // refusedArguments lists the files whose arguments an included plugin refuses. Their checks never have a result.

@@ -71,7 +71,7 @@ func secretsProblem(d events.Definition, e *proc.Env) (p confdir.Problem) {
 	included := isIncluded(e, run.Plugin)
 	login := included && confdir.TakesLogin(run.Plugin)
 	if !masked {
-		if included && len(confdir.Logins(run)) == 0 {
+		if included && run.Plugin != events.WebPlugin && len(confdir.Logins(run)) == 0 {
 			p.Message, p.Remedy = fmt.Sprintf("check_%s doesn't use the secret %s", run.Plugin, secrets[0]), "remove the line with secrets"
 		}
 		if p.Message != "" && login {

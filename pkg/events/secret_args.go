@@ -16,7 +16,7 @@ var secretPatterns = sync.OnceValue(func() (p struct {
 	inside []*regexp.Regexp // the first group is the secret
 },
 ) {
-	p.option = regexp.MustCompile(`(?i)^--?(?:[a-z0-9_-]*` + secretWord + `|auth)$`)
+	p.option = regexp.MustCompile(`(?i)^--?(?:[a-z0-9_-]*` + secretWord + `|(?:basic-)?auth)$`)
 	for _, pattern := range []string{
 		`://[^/:@\s]*:([^/\s]+)@`,
 		`(?i)\bBearer +([^\s"'\\]{6,})`,
@@ -49,7 +49,7 @@ func (r Run) Shown() (shown Run, secrets []string, masked bool) {
 	for i := 0; i < len(args); i++ {
 		option, value, joined := strings.Cut(args[i], "=")
 		switch {
-		case option == LoginOption:
+		case option == LoginOption, option == "--capture" && r.Plugin == WebPlugin: // names, not values
 		case joined && r.takesSecret(option, value):
 			args[i] = option + "=" + Masked
 		case !joined && i+1 < len(args) && r.takesSecret(option, args[i+1]):

@@ -81,7 +81,9 @@ func TestShown(t *testing.T) {
 		`http|-P|{"user":"ann","password":"ge heim"}`: `-P|{"user":"ann","password":"***"}`,
 		"x|postgres://ann:ge@heim@db/shop":            "postgres://ann:***@db/shop",
 		"x|glpat-geheimgeheimgeheim":                  "***",
+		"dmonitor-web|--basic-auth=ann:geheim":        "--basic-auth=***",
 
+		"dmonitor-web|--capture=token=$.token":            "",
 		"mysql|-p|3306|--login-secret|db":                 "",
 		"redis|--login-secret=db":                         "",
 		"x|--password-file|/etc/pw|--no-password|-v":      "",

@@ -88,13 +88,11 @@ func TestPlantedSecret(t *testing.T) {
 	creds, _ := rig.Mint(t, rig.Key(), events.CredentialProber, tokyo)
 	remote := rig.NewRemote(t, "nats://"+s.Nodes[1].Addr+":4222", creds)
 	all := append(slices.Clone(s.Nodes), remote)
-	var processes sync.Map // the arguments of all processes, while a plugin waits for the server
+	var processes sync.Map // the arguments of what this test has started, while a plugin waits for the server
+	var looks atomic.Int32
 	server := &echoServer{asked: func() {
-		files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
-		for _, file := range files {
-			if text, err := os.ReadFile(file); err == nil {
-				processes.Store(string(text), true)
-			}
+		if looks.Add(1) <= 30 {
+			processes.Store(commandsBelow(strconv.Itoa(os.Getpid())), true)
 		}
 	}}
 	tests := plantChecks(t, all, server)
@@ -158,6 +156,20 @@ func TestPlantedSecret(t *testing.T) {
 			}
 		}
 	}
+}
+
+// commandsBelow returns what ps shows of a process and its descendants.
+func commandsBelow(pid string) string {
+	args, _ := os.ReadFile("/proc/" + pid + "/cmdline") // The process may have ended.
+	text := string(args) + "\n"
+	lists, _ := filepath.Glob("/proc/" + pid + "/task/*/children")
+	for _, list := range lists {
+		children, _ := os.ReadFile(list)
+		for child := range strings.FieldsSeq(string(children)) {
+			text += commandsBelow(child)
+		}
+	}
+	return text
 }
 
 // plantChecks starts the server, and gives the first node the secrets and the checks. It returns their tests.
