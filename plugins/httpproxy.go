@@ -36,6 +36,14 @@ func (p *proxy) relays(scheme string) bool {
 	return p != nil && p.Scheme != "socks5" && scheme == "http"
 }
 
+// address makes a request one for the proxy to relay: with the whole URL. WriteProxy would take the host from the header Host.
+func (p *proxy) address(req *http.Request) {
+	req.URL.Opaque = "//" + req.URL.Host + orElse(req.URL.EscapedPath(), "/")
+	if p.login != "" {
+		req.Header.Set("Proxy-Authorization", p.authorization())
+	}
+}
+
 // dial connects to a host and port, directly or through the proxy.
 func (x *exchange) dial(ctx context.Context, scheme, addr string) (net.Conn, error) {
 	p := x.proxy

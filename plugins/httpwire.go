@@ -146,13 +146,11 @@ func (x *exchange) askHTTP2(peer *tlsPeer, req *http.Request) (*http.Response, e
 func (x *exchange) ask(conn net.Conn, req *http.Request) (*http.Response, error) {
 	req.Close = true      // one request, and the server needn't wait for another
 	var text bytes.Buffer // its body is text that we have
-	write, relayed := req.Write, x.proxy.relays(req.URL.Scheme)
+	relayed := x.proxy.relays(req.URL.Scheme)
 	if relayed {
-		if write = req.WriteProxy; x.proxy.login != "" {
-			req.Header.Set("Proxy-Authorization", x.proxy.authorization())
-		}
+		x.proxy.address(req)
 	}
-	wrote := write(&text)
+	wrote := req.Write(&text)
 	if wrote == nil {
 		_, wrote = conn.Write(text.Bytes())
 	}

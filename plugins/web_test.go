@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"bufio"
 	"compress/gzip"
 	"encoding/base64"
 	"encoding/json"
@@ -221,7 +222,7 @@ step 1: GET https://127.0.0.1:\d+/health: status 200; DNS \S+ m?s, connection \S
 
 func TestWebSteps(t *testing.T) {
 	t.Parallel()
-	const login = "step=POST /login\nassert=$.token exists\nassert=$.id > 0\nassert=header Set-Cookie exists\ncapture=token=$.token\ncapture=id=$.id\n"
+	const login = "step=POST /login\nassert=$.token exists\nassert=$.id > 0\nassert=header Set-Cookie exists\ncapture=token from $.token\ncapture=id from $.id\n"
 	const logout = "step=POST /logout\nalways=true\nheader=Authorization: {{token}}\n"
 	for _, c := range []struct {
 		rule, lines    string
@@ -247,7 +248,7 @@ func TestWebSteps(t *testing.T) {
 			exitFail, "/logout: status 200", "GET /hang, POST /logout", []string{"-t", "600ms"},
 		},
 		{
-			"always can't run without its value", "step=GET /health\ncapture=token=$.token\n" + logout,
+			"always can't run without its value", "step=GET /health\ncapture=token from $.token\n" + logout,
 			exitFail, "step 1: $.token is missing, want one value to capture as token", "GET /health", nil,
 		},
 		{
@@ -332,5 +333,10 @@ func TestWebProxy(t *testing.T) {
 	} {
 		expectWeb(t, c.scheme+"://shop.invalid/", "proxy="+c.proxy, c.exit, c.want)
 	}
+	echo := serve(t, func(c net.Conn) {
+		line, _ := bufio.NewReader(c).ReadString('\n')
+		_, _ = io.WriteString(c, ok+line)
+	})
+	expectWeb(t, "http://shop.invalid?a=b", "proxy=http://127.0.0.1:"+echo+"\nheader=Host: other\nassert=body == 'GET http://shop.invalid/?a=b HTTP/1.1'", exitOK, "holds")
 	expectWeb(t, "https://shop.invalid/", "proxy=http://"+answers(), exitFail, "got no connection to shop.invalid:443", "-t", "200ms")
 }

@@ -84,7 +84,7 @@ func (r *webRun) judge(ctx context.Context, s *stepResult) {
 	}
 }
 
-// wantsStatus reports whether the conditions name the status, and those that must hold accept it.
+// wantsStatus reports whether the conditions name the status, and accept it.
 func (s *stepResult) wantsStatus() bool {
 	for i, c := range s.step.Conditions {
 		if c.OnStatus() && !s.conditions[i].Holds {

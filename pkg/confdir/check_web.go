@@ -96,6 +96,9 @@ func (p *checkParser) isWebCheck(first field) bool {
 			p.report(p.at[pair[0]], pair[0]+": can't be used with "+pair[1], pair[2])
 		}
 	}
+	if line := p.at["client-key"]; line > 0 && p.at["client-cert"] == 0 {
+		p.report(line, "client-key: the certificate is missing", "add client-cert")
+	}
 	return true
 }
 
@@ -111,7 +114,7 @@ func (w *webFile) set(f field) {
 	case "headers":
 		w.pairs(f, "header", ": ", `{Accept: application/json}`)
 	case "capture":
-		w.pairs(f, "capture", "=", "{token: $.token}")
+		w.pairs(f, "capture", " from ", "{token: $.token}")
 	case "assert", "warn":
 		if len(f.vals) == 0 {
 			w.report(f.line, f.key+": the list is empty", "remove the line")
@@ -203,8 +206,8 @@ func (w *webFile) pairs(f field, entry, between, example string) {
 		return
 	}
 	for _, e := range f.entries {
-		if strings.Contains(e.key, strings.TrimSpace(between)) {
-			w.report(e.line, f.key+": a name can't have "+strings.TrimSpace(between), "write for example "+f.key+": "+example)
+		if strings.Contains(e.key, between) {
+			w.report(e.line, f.key+": a name can't have spaces", "write for example "+f.key+": "+example)
 		}
 		w.add(f.key, e.line, entry, e.key+between+e.value.text)
 	}

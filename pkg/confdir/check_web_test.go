@@ -44,11 +44,30 @@ url: https://shop.example.com
 `)
 	want := []string{
 		"--url=https://shop.example.com", "--header=X-Number: 0x10",
-		"--step=POST /login", `--json={"user":"<{{node}}>","all":[1,"2",1.5,1e3,"007",true,null,{"a":"b"}],"text":"5\n"}`, "--capture=token=$.token",
+		"--step=POST /login", `--json={"user":"<{{node}}>","all":[1,"2",1.5,1e3,"007",true,null,{"a":"b"}],"text":"5\n"}`, "--capture=token from $.token",
 		"--step=GET /orders", "--always=true", `--json={"a":1}`, "--assert=count $.orders[*] > 0", `--warn=$.a == "b"`, "--warn=time < 1s", "--ipv6",
 	}
 	if diff := cmp.Diff(want, d.Args); diff != "" || len(problems) > 0 || d.Plugin != webcheck.Plugin {
 		t.Errorf("plugin %s, problems %v, args: %s", d.Plugin, problems, diff)
+	}
+}
+
+// A file that keeps its secrets in secrets.d has nothing that looks like one.
+func TestWebCheckLooksLikeNoSecret(t *testing.T) {
+	t.Parallel()
+	d, problems := parseWeb(`
+url: https://shop.example.com
+steps:
+  - post: /login
+    json: {password: "{{secret.shop}}"}
+    capture: {token: $.token}
+    assert: [$.token != "", length $.password == 8]
+  - get: /orders?token={{token}}
+    headers: {Authorization: "Bearer {{token}}"}
+    basic-auth: ann:{{secret.shop}}
+`)
+	if shown, _, masked := d.Shown(); masked || len(problems) > 0 {
+		t.Error(shown.Args, problems)
 	}
 }
 
@@ -122,8 +141,8 @@ func TestMistakesInWebChecks(t *testing.T) {
 		url + "body: a\njson: [1]":     "f:3: json: a request has only one body",
 		url + "json: word":             "f:2: json: want keys with values",
 		url + "json: {a: 1, a: 2}":     `f:2: json: "a" is there twice`,
-		url + "json: {a: {{node}}}":    "f:2: a value that starts with {{ needs quotes",
-		url + "body: {{node}}":         "f:2: a value that starts with {{ needs quotes",
+		url + "json: {a: {{node}}}":    "f:2: YAML takes this {{ for a bracket",
+		url + "body: {{node}}":         "f:2: YAML takes this {{ for a bracket",
 		url + "body: '{{secrets.a}}'":  "f:2: body: {{secrets.a}} is not known here",
 		url + "body: '{{secret.A}}'":   `f:2: body: "A" is not the name of a secret`,
 		url + "headers: [a]":           "f:2: headers: want names with values",
@@ -134,6 +153,9 @@ func TestMistakesInWebChecks(t *testing.T) {
 		url + "redirects: many":        "f:2: redirects: \"many\" is not a number",
 		url + "ca-file: ca.pem":        "f:2: ca-file: \"ca.pem\" is not the full path",
 		url + "address: a/b":           "f:2: address: ",
+		url + "assert: [$.a[0] == 1]":  "put a value with a bracket or a comma in quotes",
+		url + "body: {a: 1}":           "write json instead of body",
+		url + "client-key: /a":         "f:2: client-key: the certificate is missing",
 		url + "ip: 5":                  "f:2: ip: ",
 		url + "steps: /a":              "f:2: steps: want a list of requests",
 		steps + "assert: time < 1s":    "f:4: assert: this check has steps; move it into the step",
@@ -143,7 +165,7 @@ func TestMistakesInWebChecks(t *testing.T) {
 		steps + "  - get: b":           "f:4: get: must begin with",
 		steps + "    capture: {a: id}": `f:4: capture: "id" is no subject`,
 
-		url + "headers:\n  A: b\n  X-Key: {{secret.a}}":                                    "f:4: a value that starts with {{ needs quotes",
+		url + "headers:\n  A: b\n  X-Key: {{secret.a}}":                                    "f:4: YAML takes this {{ for a bracket",
 		url + "assert:\n  - time < 1s\n\n  # why\n  - $.a == UP":                           `f:6: assert: "UP" is not a value`,
 		url + "warn:\n  - body contains \"a #1\"":                                          "put the whole condition in quotes",
 		url + "warn:\n  - body contains \"a: 1\"":                                          "f:3: warn: want a value or a list of values, not further keys; see the indentation; put a value with ': ' in quotes",

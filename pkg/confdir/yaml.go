@@ -142,11 +142,15 @@ func (l *lines) parse(data []byte) (root ast.Node, ok bool) {
 			return nil, false
 		}
 		if line := barePlaceholder(data); line > 0 && !l.secret {
-			l.report(line, "a value that starts with {{ needs quotes in YAML", `write "{{...}}"`)
+			l.report(line, "YAML takes this {{ for a bracket", `put the whole value in quotes: "{{...}}"`)
 			return nil, false
 		}
 		if l.secret { // The library quotes what it can't read.
 			l.report(line, "not YAML", remedyFor(data, line))
+			return nil, false
+		}
+		if strings.HasSuffix(why, "must be specified") && bytes.Contains(data, []byte("url:")) { // as in assert: [$.a[0] == 1]
+			l.report(line, "not YAML: "+why, "close each bracket; inside of [...] and {...}, put a value with a bracket or a comma in quotes")
 			return nil, false
 		}
 		l.report(line, "not YAML: "+why, "check brackets and indentation; a value with ': ' in it has to be in quotes")
@@ -242,6 +246,9 @@ func (l *lines) scalar(f *field, n ast.Node) (scalar, bool) {
 	case *ast.SequenceNode:
 		return bad("a list in a list", "write [value, value]")
 	default:
+		if f.key == "body" {
+			return bad("want a text, not further keys", "write json instead of body, or put the text in quotes")
+		}
 		return bad("want a value or a list of values, not further keys", "see the indentation; put a value with ': ' in quotes")
 	}
 	return s, true

@@ -18,9 +18,9 @@ type Capture struct {
 	pattern *regexp.Regexp // its group is the value; nil: the whole subject is
 }
 
-// parseCapture reads "token=$.token". It returns the capture's name also with a mistake.
+// parseCapture reads "token from $.token". It returns the capture's name also with a mistake.
 func parseCapture(text string) (*Capture, *Mistake) {
-	name, source, _ := strings.Cut(text, "=")
+	name, source, _ := strings.Cut(text, " from ")
 	c := &Capture{Name: name}
 	if word, _ := cutWord(name); word != name || name == "" || len(name) > maxName || !(part{name: name}).private() {
 		return c, mistake(quoted(name)+" can't be the name of a value", "use letters, digits, - and _, and neither node nor host")

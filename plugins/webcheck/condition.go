@@ -229,7 +229,7 @@ func parseLiteral(s string) (w want, m *Mistake) {
 		}
 	}
 	if err != nil {
-		return w, mistake(quoted(s)+" is not a value", "put a text in quotes: "+quoted(s))
+		return w, mistake(quoted(s)+" is not a value", meantValue(s))
 	}
 	if text, ok := w.value.(string); ok {
 		if t := parseTemplate(text); t.has(func(p part) bool { return p.name != "" }) {
@@ -237,6 +237,17 @@ func parseLiteral(s string) (w want, m *Mistake) {
 		}
 	}
 	return w, nil
+}
+
+// meantValue says how to write what isn't a value.
+func meantValue(s string) string {
+	switch lower := strings.ToLower(s); {
+	case lower == "true" || lower == "false" || lower == "null":
+		return "write " + lower + ", or put a text in quotes"
+	case strings.ContainsAny(s, "“”„‘’"):
+		return `use straight quotes: "..."`
+	}
+	return "put a text in quotes: " + quoted(s)
 }
 
 // parseStatus parses 200, 2xx or 200-299.

@@ -134,6 +134,8 @@ func TestMistakesInConditions(t *testing.T) {
 		``:                        `is no subject`,
 		`[BODY].status == UP`:     `"[BODY].status" is no subject`,
 		`$.status == UP`:          `put a text in quotes: "UP"`,
+		`$.status == “UP”`:        `use straight quotes`,
+		`$.up == True`:            `write true`,
 		`$.status = "UP"`:         `want an operator after $.status, not "="`,
 		`$.status`:                `not nothing`,
 		`$.status ==`:             `the value after == is missing`,
@@ -185,7 +187,7 @@ func TestCaptures(t *testing.T) {
 		`$.id`: "9007199254740993", `header Vary`: "Accept, Cookie", `body matches '"word":"(.*?)"'`: "grün", `$.at matches '^(\d+)'`: "2030",
 		`$.gone`: "is missing", `$.checks[*].name`: "has 2 matches", `$.tags`: "is neither a text nor a number", `body matches "(nope)"`: "doesn't match",
 	} {
-		c, m := parseCapture("x=" + source)
+		c, m := parseCapture("x from " + source)
 		if m != nil {
 			t.Fatal(m)
 		}

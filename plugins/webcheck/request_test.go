@@ -42,7 +42,7 @@ func FuzzValues(f *testing.F) {
 
 // Arguments that are accepted make requests for the web, with a host.
 func FuzzEntries(f *testing.F) {
-	f.Add("--url=/a b/{{node}}?x=%\n--header=A: {{host}}\n--step=GET /b\n--capture=a=$.a\n--step=PUT http://[::1]:8/{{a}}\n--body={{{a}}}")
+	f.Add("--url=/a b/{{node}}?x=%\n--header=A: {{host}}\n--step=GET /b\n--capture=a from $.a\n--step=PUT http://[::1]:8/{{a}}\n--body={{{a}}}")
 	f.Add("--url=HTTP://{{host}}:80\n--proxy=socks5://a:{{secret.p}}@proxy\n--cleartext=true\n--assert=status in [2xx]")
 	f.Fuzz(func(t *testing.T, args string) {
 		entries, _ := Entries(strings.Split(args, "\n"))
