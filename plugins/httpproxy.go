@@ -81,7 +81,7 @@ func (p *proxy) tunnel(conn net.Conn, addr string) error {
 		request += "Proxy-Authorization: " + p.authorization() + "\r\n"
 	}
 	_, _ = io.WriteString(conn, request+"\r\n") // If that fails, so does reading.
-	resp, err := readHead(bufio.NewReader(conn))
+	resp, err := readHead(bufio.NewReader(conn)) //nolint:bodyclose // It has no body.
 	switch {
 	case timedOut(err):
 		return err

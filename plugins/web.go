@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"slices"
 	"strings"
 	"time"
 
@@ -42,7 +41,7 @@ func openWeb(c *call) func(context.Context) outcome {
 	}
 	c.require(func() error {
 		if len(mistakes) > 0 {
-			return &mistakes[0]
+			return mistakes[0].Err()
 		}
 		return r.prepare()
 	})
@@ -108,8 +107,13 @@ func (r *webRun) run(ctx context.Context) outcome {
 
 // reserve returns the time that a step must leave to later steps with "always". Together these have a quarter of the budget.
 func reserve(steps []*webcheck.Step, i int, budget time.Duration) time.Duration {
-	count := func(steps []*webcheck.Step) time.Duration {
-		return time.Duration(len(slices.DeleteFunc(slices.Clone(steps), func(s *webcheck.Step) bool { return !s.Always })))
+	count := func(steps []*webcheck.Step) (n int64) {
+		for _, s := range steps {
+			if s.Always {
+				n++
+			}
+		}
+		return n
 	}
-	return budget / 4 * count(steps[i+1:]) / max(count(steps), 1)
+	return time.Duration(int64(budget) / 4 * count(steps[i+1:]) / max(count(steps), 1))
 }

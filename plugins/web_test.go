@@ -245,7 +245,8 @@ func TestWebSteps(t *testing.T) {
 		},
 		{
 			"a step that hangs leaves time for always", login + "step=GET /hang\n" + logout,
-			exitFail, "/logout: status 200", "GET /hang, POST /logout", []string{"-t", "600ms"},
+			exitFail, "/logout: status 200", "GET /hang, POST /logout",
+			[]string{"-t", "600ms"},
 		},
 		{
 			"always can't run without its value", "step=GET /health\ncapture=token from $.token\n" + logout,

@@ -36,7 +36,7 @@ type want struct {
 func ParseCondition(text string) (*Condition, error) {
 	c, m := parseCondition(text)
 	if m != nil {
-		return nil, m
+		return nil, m.Err()
 	}
 	return c, nil
 }

@@ -11,6 +11,11 @@
 //   - The work for an answer is limited. Beyond the limits a Finding has an error, and neither holds nor fails.
 package webcheck
 
+import (
+	"errors"
+	"strings"
+)
+
 // Plugin is the reserved name of the plugin that runs web checks.
 const Plugin = "dmonitor-web"
 
@@ -44,12 +49,9 @@ type Mistake struct {
 	Remedy  string // may be empty
 }
 
-// Error implements error.
-func (m *Mistake) Error() string {
-	if m.Remedy == "" {
-		return m.Message
-	}
-	return m.Message + "; " + m.Remedy
+// Err returns the mistake and its remedy as an error.
+func (m *Mistake) Err() error {
+	return errors.New(strings.TrimSuffix(m.Message+"; "+m.Remedy, "; "))
 }
 
 func mistake(message, remedy string) *Mistake { return &Mistake{Message: message, Remedy: remedy} }
