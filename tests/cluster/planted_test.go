@@ -20,7 +20,10 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -96,15 +99,14 @@ func TestPlantedSecret(t *testing.T) {
 		}
 	}}
 	tests := plantChecks(t, all, server)
+	// With the checks, but not the secrets, dmonitor plugin has to ask the cluster.
+	must(t, os.CopyFS(filepath.Join(s.Nodes[1].Etc(), "hosts.d"), os.DirFS(filepath.Join(s.Nodes[0].Etc(), "hosts.d"))))
 	writeMode(t, s.Nodes[0], "hosts.d/shop.example/bare", "args: [--token, in-the-open]\n", 0o644) // No node has its plugin.
 	for _, n := range all {
 		n.Start()
 	}
 	rig.WaitClients(t, s.Nodes)
-	var buses []*rig.TextClient
-	for _, n := range s.Nodes {
-		buses = append(buses, rig.Subscribe(t, n.Addr+":4222", ">"))
-	}
+	messages := recordBus(t, s.Nodes[0])
 	results := rig.Subscribe(t, s.Nodes[1].Addr+":4222", events.AllResults)
 	members := []string{"node-1", "node-2", "node-3"}
 	awaitResults(t, results, members, tests, `"status":"ok"`)
@@ -120,7 +122,12 @@ func TestPlantedSecret(t *testing.T) {
 	server.broken.Store(true)
 	awaitResults(t, results, append(members, tokyo), tests, `"status":"fail"`, events.Masked)
 	rig.Until(t, "a notification of each outage", func() bool {
-		mails := fmt.Sprintf("%+v", s.Inbox.Mails())
+		mails := ""
+		for _, m := range s.Inbox.Mails() {
+			if text := fmt.Sprintf("%+v", m); strings.Contains(text, events.Masked) {
+				mails += text
+			}
+		}
 		return !slices.ContainsFunc(tests, func(test string) bool { return !strings.Contains(mails, "shop.example/"+test) })
 	})
 
@@ -130,18 +137,14 @@ func TestPlantedSecret(t *testing.T) {
 		seen[fmt.Sprint("log ", i)] = n.Log()
 		readFiles(n.Data(), seen)
 	}
-	for i, b := range buses {
-		for k, e := range b.Events() {
-			seen[fmt.Sprint("message ", i, ".", k, " on ", e.Subject)] = string(e.Data)
-		}
-	}
+	seen["the bus"] = messages.String()
 	processes.Range(func(args, _ any) bool { seen["ps"] += fmt.Sprintln(args); return true })
 	for where, want := range map[string]string{
-		"ps": "check_own", "mails": events.Masked, "checks shop.example/own": "check_own 127.0.0.1", "plugin own shop.example": "FAIL",
+		"ps": "check_own", "the bus": `"secrets":[{"name":"login","sealed":`, "checks shop.example/own": "check_own 127.0.0.1", "plugin own shop.example": "FAIL",
 		"/check/shop.example/own": "check_own 127.0.0.1", "try shop.example/web": events.Masked,
 	} {
 		if !strings.Contains(seen[where], want) {
-			t.Errorf("%s lacks %q:\n%s", where, want, seen[where])
+			t.Errorf("%s lacks %q:\n%.2000s", where, want, seen[where])
 		}
 	}
 	for _, path := range []string{"/check/shop.example/bare", "/api/check/shop.example/bare"} {
@@ -156,6 +159,18 @@ func TestPlantedSecret(t *testing.T) {
 			}
 		}
 	}
+}
+
+// recordBus records all messages from now on.
+func recordBus(t *testing.T, n *rig.Node) *testkit.Log {
+	t.Helper()
+	messages := &testkit.Log{}
+	nc, err := nats.Connect("nats://"+n.Addr+":4222", append(rig.Login(t), nats.MaxReconnects(-1))...)
+	must(t, err)
+	t.Cleanup(nc.Close)
+	_, err = nc.Subscribe(">", func(m *nats.Msg) { fmt.Fprintf(messages, "%s %v %s\n", m.Subject, m.Header, m.Data) })
+	must(t, err)
+	return messages
 }
 
 // commandsBelow returns what ps shows of a process and its descendants.
@@ -232,7 +247,7 @@ func lookEverywhere(t *testing.T, n *rig.Node, tests []string, seen map[string]s
 		seen[path] = get(t, "http://"+n.Addr+":8080"+path)
 	}
 	dir := t.TempDir()
-	if out, code := n.Run("backup", filepath.Join(dir, "backup")); code != 0 {
+	if out, code := n.Run("backup", "-o", filepath.Join(dir, "backup")); code != 0 {
 		t.Errorf("backup: %s", out)
 	}
 	readFiles(dir, seen)

@@ -30,10 +30,10 @@ func TestLastReleaseAbstains(t *testing.T) {
 		must(t, os.Chmod(path, mode))
 	}
 	for node := range s.nodes {
-		write(node, "plugins/check_own", "#!/bin/sh\n"+`[ "$1 $DMONITOR_SECRET_SHOP" = "192.0.2.7 ann:geheim" ] && echo OK || echo "FAIL at $1"`, 0o755)
+		write(node, "plugins/check_own", "#!/bin/sh\n"+`[ "$1 $DMONITOR_SECRET_SHOP" = "127.0.0.7 ann:geheim" ] && echo OK || echo "FAIL at $1"`, 0o755)
 	}
 	write(1, "secrets.d/shop", "ann:geheim\n", 0o600)
-	write(1, "hosts.d/"+name+"/_host", "address: 192.0.2.7\n", 0o644) // Only the own plugin gets it, and that connects to nothing.
+	write(1, "hosts.d/"+name+"/_host", "address: 127.0.0.7\n", 0o644) // Only the own plugin gets it, and that connects to nothing.
 	address := s.hosts[name].HTTPAddr()
 	files := map[string]string{
 		"own": "secrets: [shop]", "http": fmt.Sprintf("args: [%q, --login-secret, shop]", address),
