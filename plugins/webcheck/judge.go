@@ -160,7 +160,7 @@ func (c *Condition) counted(n int, v *Values) Finding {
 
 func (c *Condition) timed(d time.Duration, v *Values) Finding {
 	return Finding{
-		Holds: c.holds(number(int64(d)), v), subject: c.Subject, verb: "is", values: []any{words(span(d))},
+		Holds: c.holds(number(int64(d)), v), subject: c.Subject, verb: "is", values: []any{words(asOperand(d))},
 		amount: strconv.FormatFloat(d.Seconds(), 'f', 3, 64) + "s",
 	}
 }
@@ -303,8 +303,8 @@ func parseTime(value any) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// span writes a duration as conditions do.
-func span(d time.Duration) string {
+// asOperand writes a duration as conditions do, so that it can be copied into one.
+func asOperand(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch size := d.Abs(); {
 	case size >= 2*day:
