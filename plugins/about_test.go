@@ -1,8 +1,6 @@
 package plugins
 
 import (
-	"context"
-	"net"
 	"strings"
 	"testing"
 )
@@ -10,15 +8,12 @@ import (
 // A plugin counts as needing no arguments exactly if it doesn't complain about its usage when it gets the host alone.
 func TestHostOnly(t *testing.T) {
 	t.Parallel()
-	over, cancel := context.WithCancel(t.Context()) // so that nothing is sent
-	cancel()
 	for _, a := range All() {
 		if a.Does == "" || strings.HasPrefix(a.Name, prefix) {
 			t.Errorf("%+v", a)
 		}
-		o := run(over, a.Name, []string{"127.0.0.1"}, func(string) string { return "" }, net.DefaultResolver)
-		if complains := strings.Contains(o.text, "usage:"); complains == a.HostOnly {
-			t.Errorf("%s: HostOnly is %t, but with the host alone it says: %s", a.Name, a.HostOnly, o.text)
+		if err := Validate(a.Name, "www.example.com", nil); (err != nil) == a.HostOnly {
+			t.Errorf("%s: HostOnly is %t, but with the host alone it says: %v", a.Name, a.HostOnly, err)
 		}
 	}
 }

@@ -62,33 +62,32 @@ func (r *registry) lookUp(ctx context.Context, name string) (registration, error
 	}
 	server := r.server
 	if server == "" {
-		resp, list, err := r.get(ctx, client, r.bootstrap)
-		if err == nil && resp.StatusCode != http.StatusOK {
-			err = refusedBy(resp)
+		list, err := r.get(ctx, client, r.bootstrap)
+		if err == nil && list.code != http.StatusOK {
+			err = list.refusal()
 		}
 		if err != nil {
 			return registration{}, fmt.Errorf("read the list of registries: %w", err)
 		}
-		if server, err = serverFor(list, name); err != nil {
+		if server, err = serverFor(list.body, name); err != nil {
 			return registration{}, err
 		}
 	}
-	resp, body, err := r.get(ctx, client, strings.TrimSuffix(server, "/")+"/domain/"+name)
+	a, err := r.get(ctx, client, strings.TrimSuffix(server, "/")+"/domain/"+name)
 	if err != nil {
 		return registration{}, err
 	}
-	source := resp.Request.URL.Host
 	switch {
-	case resp.StatusCode == http.StatusNotFound && !strings.Contains(resp.Header.Get("Content-Type"), "html"): // not a web server's error page
-		return registration{source: source, missing: true}, nil
-	case resp.StatusCode != http.StatusOK:
-		return registration{}, refusedBy(resp)
+	case a.code == http.StatusNotFound && !strings.Contains(a.kind, "html"): // not a web server's error page
+		return registration{source: a.host, missing: true}, nil
+	case a.code != http.StatusOK:
+		return registration{}, a.refusal()
 	}
-	found, err := parseRegistration(body)
+	found, err := parseRegistration(a.body)
 	if err != nil {
-		return registration{}, fmt.Errorf("%s %w", source, err)
+		return registration{}, fmt.Errorf("%s %w", a.host, err)
 	}
-	found.source = source
+	found.source = a.host
 	return found, nil
 }
 
@@ -122,11 +121,19 @@ func (r *registry) client() (*http.Client, error) {
 	}, nil
 }
 
-// get returns a response, whatever its status is, and its body.
-func (r *registry) get(ctx context.Context, client *http.Client, address string) (*http.Response, []byte, error) {
+// rdapAnswer is a response that has been read.
+type rdapAnswer struct {
+	host         string // after redirects
+	code         int
+	status, kind string
+	body         []byte
+}
+
+// get returns a response, whatever its status is.
+func (r *registry) get(ctx context.Context, client *http.Client, address string) (rdapAnswer, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return nil, nil, err
+		return rdapAnswer{}, err
 	}
 	req.Header.Set("Accept", "application/rdap+json, application/json")
 	req.Header.Set("User-Agent", "dmonitor "+r.call.plugin.name)
@@ -141,21 +148,21 @@ func (r *registry) get(ctx context.Context, client *http.Client, address string)
 	}
 	switch {
 	case timedOut(err):
-		return nil, nil, fmt.Errorf("%s didn't answer within %s", req.URL.Host, fineSpan(r.call.budget))
+		return rdapAnswer{}, fmt.Errorf("%s didn't answer within %s", req.URL.Host, fineSpan(r.call.budget))
 	case err != nil:
-		return nil, nil, fmt.Errorf("ask %s: %w", req.URL.Host, err)
+		return rdapAnswer{}, fmt.Errorf("ask %s: %w", req.URL.Host, err)
 	case len(body) > maxRDAP:
-		return nil, nil, fmt.Errorf("the answer of %s has more than %d KiB", req.URL.Host, maxRDAP>>10)
+		return rdapAnswer{}, fmt.Errorf("the answer of %s has more than %d KiB", req.URL.Host, maxRDAP>>10)
 	}
-	return resp, body, nil
+	return rdapAnswer{resp.Request.URL.Host, resp.StatusCode, resp.Status, resp.Header.Get("Content-Type"), body}, nil
 }
 
-// refusedBy returns the error for a status that brings no data.
-func refusedBy(resp *http.Response) error {
-	if resp.StatusCode == http.StatusTooManyRequests {
-		return fmt.Errorf("%s limits the rate of requests (429); use a longer interval or fewer nodes", resp.Request.URL.Host)
+// refusal returns the error for a status that brings no data.
+func (a rdapAnswer) refusal() error {
+	if a.code == http.StatusTooManyRequests {
+		return fmt.Errorf("%s limits the rate of requests (429); use a longer interval or fewer nodes", a.host)
 	}
-	return fmt.Errorf("%s answered %s", resp.Request.URL.Host, quote(resp.Status))
+	return fmt.Errorf("%s answered %s", a.host, quote(a.status))
 }
 
 // serverFor returns the server in a bootstrap file whose suffix matches the most labels of the name. It prefers one with TLS.
