@@ -77,7 +77,7 @@ func TestLDAP(t *testing.T) {
 			t.Parallel()
 			exit, out := try(t, nil, "check_ldap", append([]string{"127.0.0.1", "-p", serve(t, answersLDAP(c.codes))}, c.args...)...)
 			expect(t, exit, out, c.exit, c.want)
-			if strings.Contains(out, "secret") {
+			if showsPassword(out) {
 				t.Errorf("the password is shown: %s", out)
 			}
 		})

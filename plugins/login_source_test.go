@@ -3,6 +3,7 @@ package plugins
 import (
 	"io"
 	"net"
+	"strings"
 	"testing"
 )
 
@@ -21,4 +22,9 @@ func TestLoginFromASecret(t *testing.T) {
 	if received := <-got; received != want {
 		t.Errorf("the server received %q, want %q", received, want)
 	}
+}
+
+// showsPassword reports whether an output has the password of the tests. The usage has the same word.
+func showsPassword(out string) bool {
+	return strings.Contains(strings.NewReplacer("--login-secret", "", "secrets.d", "").Replace(out), "secret")
 }

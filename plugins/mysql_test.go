@@ -87,7 +87,7 @@ func TestMySQL(t *testing.T) {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
 			out := expectRun(t, nil, "check_mysql", append([]string{"127.0.0.1", "-p", serve(t, c.talk)}, c.args...), c.exit, c.want)
-			if strings.Contains(out, "secret") {
+			if showsPassword(out) {
 				t.Errorf("the password is shown: %s", out)
 			}
 		})

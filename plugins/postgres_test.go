@@ -85,7 +85,7 @@ func TestLoginFile(t *testing.T) {
 		for _, c := range cases {
 			exit, out := try(t, nil, name, "127.0.0.1", "-p", closedPort(t), "--login-file", loginFile(t, c.text, c.mode))
 			expect(t, exit, out, exitUnknown, c.want)
-			if strings.Contains(out, "secret") || strings.Contains(out, "xxx") {
+			if showsPassword(out) || strings.Contains(out, "xxx") {
 				t.Errorf("%s shows what is in the file: %s", name, out)
 			}
 		}
@@ -224,7 +224,7 @@ func TestPostgres(t *testing.T) {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
 			out := expectRun(t, nil, "check_postgres", append([]string{"127.0.0.1", "-p", serve(t, c.talk)}, c.args...), c.exit, c.want)
-			if strings.Contains(out, "secret") {
+			if showsPassword(out) {
 				t.Errorf("the password is shown: %s", out)
 			}
 		})

@@ -80,7 +80,7 @@ func TestRedis(t *testing.T) {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
 			out := expectRun(t, nil, "check_redis", append([]string{"127.0.0.1", "-p", serve(t, c.talk)}, c.args...), c.exit, c.want)
-			if strings.Contains(out, "secret") {
+			if showsPassword(out) {
 				t.Errorf("the password is shown: %s", out)
 			}
 		})

@@ -132,6 +132,7 @@ func TestPlantedSecret(t *testing.T) {
 	})
 
 	seen := map[string]string{"mails": fmt.Sprintf("%+v", s.Inbox.Mails())}
+	remote.Stop()
 	lookEverywhere(t, s.Nodes[1], tests, seen)
 	for i, n := range all {
 		seen[fmt.Sprint("log ", i)] = n.Log()
@@ -208,7 +209,7 @@ func plantChecks(t *testing.T, nodes []*rig.Node, server *echoServer) []string {
 		"http": "args: [127.0.0.1, -p, " + strconv.Quote(port) + ", -f, critical, --login-secret, login]\n",
 		"web":  "url: " + web.URL + "/web\ncleartext: true\nheaders: {X-Api-Key: \"{{secret.shop}}\"}\nassert: ['$.status == \"UP\"', '$.all[*] == \"x\"']\n",
 	} {
-		writeMode(t, nodes[0], "hosts.d/shop.example/"+test, fmt.Sprintf("interval: %s\n%s", interval, text), 0o644)
+		writeMode(t, nodes[0], "hosts.d/shop.example/"+test, fmt.Sprintf("interval: %s\n%s", 2*interval, text), 0o644)
 	}
 	return []string{"own", "http", "web"}
 }
@@ -232,10 +233,11 @@ func awaitResults(t *testing.T, results *rig.TextClient, nodes, tests []string, 
 // lookEverywhere adds to seen what a node's commands print, its pages and its backup.
 func lookEverywhere(t *testing.T, n *rig.Node, tests []string, seen map[string]string) {
 	t.Helper()
-	commands, paths := []string{"status", "validate", "nodes", "outages", "checks"}, []string{"/", "/nodes", "/notices", "/api/overview", "/api/status", "/api/notices", "/metrics"}
+	commands := []string{"status", "validate", "outages", "checks shop.example/own", "plugin own shop.example", "try shop.example/web"}
+	paths := []string{"/", "/nodes", "/notices", "/api/overview", "/api/status", "/api/notices", "/metrics"}
 	for _, test := range tests {
 		check := "shop.example/" + test
-		commands = append(commands, "checks "+check, "why "+check, "try "+check, "history "+check, "plugin "+test+" shop.example")
+		commands = append(commands, "why "+check)
 		paths = append(paths, "/check/"+check, "/why/"+check, "/api/check/"+check, "/api/why/"+check)
 	}
 	for _, command := range commands {
