@@ -2,7 +2,6 @@ package plugins
 
 import (
 	"net"
-	"strings"
 	"testing"
 
 	ber "github.com/go-asn1-ber/asn1-ber"
