@@ -14,7 +14,7 @@ import (
 type importCmd struct {
 	Nagios      importNagiosCmd      `cmd:"" help:"Import objects.cache of Nagios, Naemon or Icinga 1."`
 	Icinga      importIcingaCmd      `cmd:"" help:"Import the output of \"icinga2 object list\"."`
-	Gatus       importGatusCmd       `cmd:"" help:"Import config.yaml of Gatus."`
+	Gatus       importGatusCmd       `cmd:"" help:"Import config.yaml of Gatus, or its folder."`
 	Kuma        importKumaCmd        `cmd:"" help:"Import kuma.db of Uptime Kuma, or a backup in JSON."`
 	UptimeRobot importUptimeRobotCmd `cmd:"" name:"uptimerobot" help:"Import the list of monitors of UptimeRobot, as CSV."`
 	Prometheus  importPrometheusCmd  `cmd:"" help:"Import the blackbox targets in prometheus.yml."`
@@ -34,25 +34,33 @@ type importFlags struct {
 	JSON bool   `name:"json" help:"Print as JSON."`
 }
 
-// maxImport is the size of the largest file that is imported. 100,000 checks of Nagios take 100 MB.
-const maxImport = 1 << 30
+// Sizes of the largest files that are read. 100,000 checks of Nagios take 100 MB; the files of other tools are much smaller.
+const (
+	maxImport      = 1 << 30
+	maxSmallImport = 64 << 20
+)
 
-func (a *app) readInput(name string) ([]byte, error) {
-	in := a.stdin
+func (a *app) readInput(name string) ([]byte, error) { return a.readUpTo(name, maxImport) }
+
+func (a *app) readUpTo(name string, limit int64) ([]byte, error) {
+	in, tooLarge := a.stdin, fmt.Errorf("%s has more than %d MB", name, limit>>20)
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", proc.ErrUsage, err)
 		}
 		defer f.Close()
+		if info, err := f.Stat(); err == nil && info.Size() > limit {
+			return nil, tooLarge
+		}
 		in = f
 	}
-	data, err := io.ReadAll(io.LimitReader(in, maxImport+1))
+	data, err := io.ReadAll(io.LimitReader(in, limit+1))
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
-	if len(data) > maxImport {
-		return nil, fmt.Errorf("%s has more than %d MB", name, maxImport>>20)
+	if int64(len(data)) > limit {
+		return nil, tooLarge
 	}
 	return data, nil
 }
@@ -66,8 +74,8 @@ func (f importFlags) name() string {
 }
 
 // text converts a file that is read as a whole.
-func (f importFlags) text(a *app, o imports.Options, convert func(imports.Options, string, []byte) (imports.Result, error)) (imports.Result, error) {
-	data, err := a.readInput(f.File)
+func (f importFlags) text(a *app, o imports.Options, limit int64, convert func(imports.Options, string, []byte) (imports.Result, error)) (imports.Result, error) {
+	data, err := a.readUpTo(f.File, limit)
 	if err != nil {
 		return imports.Result{}, err
 	}
@@ -88,7 +96,7 @@ func (f importFlags) run(a *app, convert func(imports.Options) (imports.Result, 
 	if err := usableFolder(f.To); err != nil {
 		return err
 	}
-	r, err := convert(imports.Options{Config: e.Config, Node: f.Node, Zone: e.Defaults().Zone})
+	r, err := convert(imports.Options{Node: f.Node, Zone: e.Defaults().Zone})
 	if err != nil {
 		return err
 	}

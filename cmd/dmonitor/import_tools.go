@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/sqlite"
@@ -28,7 +27,7 @@ func (c importNagiosCmd) Run(a *app) error {
 			}
 			o.Macros = imports.NagiosMacros(text)
 		}
-		return c.text(a, o, imports.Nagios)
+		return c.text(a, o, maxImport, imports.Nagios)
 	})
 }
 
@@ -36,35 +35,15 @@ type importIcingaCmd struct{ importFlags }
 
 // Run imports from Icinga 2.
 func (c importIcingaCmd) Run(a *app) error {
-	return c.run(a, func(o imports.Options) (imports.Result, error) { return c.text(a, o, imports.Icinga) })
-}
-
-type importGatusCmd struct{ importFlags }
-
-// Run imports from Gatus.
-func (c importGatusCmd) Run(a *app) error {
-	return c.run(a, func(o imports.Options) (imports.Result, error) { return c.text(a, o, imports.Gatus) })
+	return c.run(a, func(o imports.Options) (imports.Result, error) { return c.text(a, o, maxImport, imports.Icinga) })
 }
 
 type importUptimeRobotCmd struct{ importFlags }
 
 // Run imports from UptimeRobot.
 func (c importUptimeRobotCmd) Run(a *app) error {
-	return c.run(a, func(o imports.Options) (imports.Result, error) { return c.text(a, o, imports.UptimeRobot) })
-}
-
-type importPrometheusCmd struct{ importFlags }
-
-// Run imports from Prometheus. The lists of targets are in files beside prometheus.yml.
-func (c importPrometheusCmd) Run(a *app) error {
-	beside := "."
-	if c.File != "-" {
-		beside = filepath.Dir(c.File)
-	}
 	return c.run(a, func(o imports.Options) (imports.Result, error) {
-		return c.text(a, o, func(o imports.Options, name string, data []byte) (imports.Result, error) {
-			return imports.Prometheus(o, name, data, os.DirFS(beside))
-		})
+		return c.text(a, o, maxSmallImport, imports.UptimeRobot)
 	})
 }
 
@@ -78,7 +57,7 @@ func (c importKumaCmd) Run(a *app) error {
 			return imports.Result{}, err
 		}
 		if db == nil {
-			return c.text(a, o, imports.KumaBackup)
+			return c.text(a, o, maxSmallImport, imports.KumaBackup)
 		}
 		defer db.Close()
 		if log == nil {

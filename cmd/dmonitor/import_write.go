@@ -48,10 +48,14 @@ func writeImported(root *os.Root, file imports.File) error {
 		if c != '/' {
 			continue
 		}
-		if err := root.Mkdir(file.Path[:i], 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+		mode := fs.FileMode(0o755)
+		if file.Path[:i] == confdir.SecretsDir {
+			mode = 0o750
+		}
+		if err := root.Mkdir(file.Path[:i], mode); err != nil && !errors.Is(err, fs.ErrExist) {
 			return err
 		}
-		if err := root.Chmod(file.Path[:i], 0o755); err != nil { // The umask may have removed some rights.
+		if err := root.Chmod(file.Path[:i], mode); err != nil { // The umask may have removed some rights.
 			return err
 		}
 	}

@@ -16,85 +16,151 @@ type channelKeys struct {
 	channel  string
 	url      []string          // parts of the URL, put together with a slash
 	settings map[string]string // our names, and those of the other tool
+	usual    map[string]string // what the other tool does without a key, or when it has been left as it was
+	looks    string            // keys that only say how a message looks
 }
+
+type keys = map[string]string
 
 // kumaChannels returns the notification types of Uptime Kuma that dmonitor has, too.
 func kumaChannels() map[string]channelKeys {
 	return map[string]channelKeys{
-		"slack":       {"slack", []string{"slackwebhookURL"}, nil},
-		"telegram":    {"telegram", nil, map[string]string{"token": "telegramBotToken", "chat": "telegramChatID", "thread": "telegramMessageThreadID"}},
-		"discord":     {"discord", []string{"discordWebhookUrl"}, nil},
-		"ntfy":        {"ntfy", []string{"ntfyserverurl", "ntfytopic"}, map[string]string{"token": "ntfyaccesstoken"}},
-		"gotify":      {"gotify", []string{"gotifyserverurl"}, map[string]string{"token": "gotifyapplicationToken"}},
-		"pushover":    {"pushover", nil, map[string]string{"token": "pushoverapptoken", "user": "pushoveruserkey"}},
-		"pushbullet":  {"pushbullet", nil, map[string]string{"token": "pushbulletAccessToken"}},
-		"matrix":      {"matrix", []string{"homeserverUrl"}, map[string]string{"token": "accessToken", "room": "internalRoomId"}},
-		"teams":       {"teams", []string{"webhookUrl"}, nil},
-		"mattermost":  {"mattermost", []string{"mattermostWebhookUrl"}, nil},
-		"rocket.chat": {"rocketchat", []string{"rocketwebhookURL"}, nil},
-		"GoogleChat":  {"googlechat", []string{"googleChatWebhookURL"}, nil},
-		"PagerDuty":   {"pagerduty", nil, map[string]string{"key": "pagerdutyIntegrationKey"}},
+		"slack": {
+			"slack",
+			[]string{"slackwebhookURL"},
+			nil,
+			keys{"slackchannelnotify": "false"},
+			"slackusername slackiconemo slackbutton slackrichmessage slackIncludeGroupName slackTemplate slackUseTemplate",
+		},
+		"telegram": {
+			"telegram", nil,
+			keys{"token": "telegramBotToken", "chat": "telegramChatID", "thread": "telegramMessageThreadID"},
+			keys{"telegramServerUrl": "https://api.telegram.org", "telegramSendSilently": "false", "telegramProtectContent": "false"},
+			"telegramTemplate telegramTemplateParseMode telegramUseTemplate",
+		},
+		"discord": {
+			"discord",
+			[]string{"discordWebhookUrl"},
+			nil,
+			keys{"discordChannelType": "channel", "discordSuppressNotifications": "false"},
+			"discordUsername discordMessageFormat discordMessageTemplate discordUseMessageTemplate disableUrl",
+		},
+		"ntfy": {
+			"ntfy",
+			[]string{"ntfyserverurl", "ntfytopic"},
+			keys{"token": "ntfyaccesstoken", "priority": "ntfyPriorityDown ntfyPriority"},
+			nil,
+			"ntfyAuthenticationMethod ntfyIcon ntfyCustomMessage ntfyCustomTitle ntfyUseTemplate",
+		},
+		"gotify": {"gotify", []string{"gotifyserverurl"}, keys{"token": "gotifyapplicationToken", "priority": "gotifyPriority"}, nil, ""},
+		"pushover": {"pushover", nil, keys{
+			"token": "pushoverapptoken", "user": "pushoveruserkey", "priority": "pushoverpriority", "device": "pushoverdevice", "sound": "pushoversounds",
+		}, nil, "pushovertitle pushoverttl pushoversounds_up"},
+		"pushbullet":  {"pushbullet", nil, keys{"token": "pushbulletAccessToken"}, nil, ""},
+		"matrix":      {"matrix", []string{"homeserverUrl"}, keys{"token": "accessToken", "room": "internalRoomId"}, nil, "matrixTemplate matrixUseTemplate"},
+		"teams":       {"teams", []string{"webhookUrl"}, nil, nil, "teamsEnableTags"},
+		"mattermost":  {"mattermost", []string{"mattermostWebhookUrl"}, nil, nil, "mattermosticonemo mattermosticonurl mattermostusername"},
+		"rocket.chat": {"rocketchat", []string{"rocketwebhookURL"}, nil, nil, "rocketbutton rocketiconemo rocketusername"},
+		"GoogleChat":  {"googlechat", []string{"googleChatWebhookURL"}, nil, nil, "googleChatMaxRetries googleChatTemplate googleChatUseTemplate"},
+		"PagerDuty": {
+			"pagerduty", nil,
+			keys{"key": "pagerdutyIntegrationKey", "severity": "pagerdutyPriority"},
+			keys{"pagerdutyIntegrationUrl": "https://events.pagerduty.com/v2/enqueue"},
+			"pagerdutyAutoResolve",
+		},
+		"twilio": {"twilio", nil, keys{"account": "twilioAccountSID", "token": "twilioAuthToken", "from": "twilioFromNumber", "to": "twilioToNumber"}, nil, ""},
 	}
 }
 
 // gatusChannels returns the alert types of Gatus that dmonitor has, too.
 func gatusChannels() map[string]channelKeys {
+	hook := []string{"webhook-url"}
 	return map[string]channelKeys{
-		"slack":           {"slack", []string{"webhook-url"}, nil},
-		"telegram":        {"telegram", nil, map[string]string{"token": "token", "chat": "id", "thread": "topic-id"}},
-		"discord":         {"discord", []string{"webhook-url"}, nil},
-		"ntfy":            {"ntfy", []string{"url", "topic"}, map[string]string{"token": "token"}},
-		"gotify":          {"gotify", []string{"server-url"}, map[string]string{"token": "token"}},
-		"pushover":        {"pushover", nil, map[string]string{"token": "application-token", "user": "user-key"}},
-		"matrix":          {"matrix", []string{"server-url"}, map[string]string{"token": "access-token", "room": "internal-room-id"}},
-		"teams-workflows": {"teams", []string{"webhook-url"}, nil},
-		"mattermost":      {"mattermost", []string{"webhook-url"}, nil},
-		"rocketchat":      {"rocketchat", []string{"webhook-url"}, nil},
-		"googlechat":      {"googlechat", []string{"webhook-url"}, nil},
-		"pagerduty":       {"pagerduty", nil, map[string]string{"key": "integration-key"}},
+		"slack":    {"slack", hook, nil, nil, "title"},
+		"telegram": {"telegram", nil, keys{"token": "token", "chat": "id", "thread": "topic-id"}, keys{"api-url": "https://api.telegram.org"}, ""},
+		"discord":  {"discord", hook, nil, nil, "title"},
+		"ntfy": {
+			"ntfy",
+			[]string{"url", "topic"},
+			keys{"token": "token", "priority": "priority"},
+			keys{"url": "https://ntfy.sh"},
+			"click disable-firebase disable-cache",
+		},
+		"gotify": {"gotify", []string{"server-url"}, keys{"token": "token", "priority": "priority"}, nil, "title"},
+		"pushover": {
+			"pushover", nil,
+			keys{"token": "application-token", "user": "user-key", "priority": "priority", "sound": "sound", "device": "device"},
+			nil,
+			"title resolved-priority ttl",
+		},
+		"matrix": {
+			"matrix", []string{"server-url"}, keys{"token": "access-token", "room": "internal-room-id"}, keys{"server-url": "https://matrix-client.matrix.org"}, "",
+		},
+		"teams-workflows": {"teams", hook, nil, nil, "title"},
+		"mattermost":      {"mattermost", hook, nil, nil, ""},
+		"rocketchat":      {"rocketchat", hook, nil, nil, ""},
+		"googlechat":      {"googlechat", hook, nil, nil, ""},
+		"pagerduty":       {"pagerduty", nil, keys{"key": "integration-key"}, nil, ""},
+		"signal":          {"signal", []string{"api-url"}, keys{"from": "number", "to": "recipients"}, nil, ""},
+		"twilio": {
+			"twilio", nil, keys{"account": "sid", "token": "token", "from": "from", "to": "to"}, nil, "text-twilio-triggered text-twilio-resolved",
+		},
 	}
 }
 
-// channel returns the recipient for a notification that isn't mail, and remembers its settings. It returns why that isn't possible.
-func (d *draft) channel(known map[string]channelKeys, kind, name string, setting func(string) string) (recipient string, problem string) {
-	keys, ok := known[kind]
+// firstOf returns the value of the first of some settings that has one of the keys. It marks them all.
+func firstOf(settings []*tree, names ...string) (value string) {
+	for _, t := range settings {
+		for _, name := range names {
+			value = cmp.Or(value, strings.TrimSpace(strings.Join(t.get(name).texts(), ", ")))
+		}
+	}
+	return value
+}
+
+// channel returns the recipient for a notification that isn't mail, and remembers its settings; none if that isn't possible. Of the
+// settings, the first that has a key counts.
+func (d *draft) channel(known map[string]channelKeys, kind, name, where, title string, settings ...*tree) []string {
+	k, ok := known[kind]
 	if !ok {
-		return "", "no included channel is like " + events.Excerpt(kind) + "; see docs/channels.md"
+		settings[0].skip()
+		d.todo(where, title, "no included channel is like %s; see docs/channels.md", events.Excerpt(kind))
+		return nil
+	}
+	settings[0].ignore(strings.Fields(k.looks)...)
+	for key, value := range k.usual {
+		settings[0].usual(key, value)
 	}
 	var parts []string
-	for _, k := range keys.url {
-		parts = append(parts, strings.Trim(setting(k), "/"))
+	for _, key := range k.url {
+		parts = append(parts, strings.Trim(cmp.Or(firstOf(settings, key), k.usual[key]), "/"))
 	}
-	address, settings := strings.Join(parts, "/"), map[string]string{}
-	for ours, theirs := range keys.settings {
-		if v := setting(theirs); v != "" {
-			settings[ours] = v
-		}
-	}
-	if strings.Contains(address, "${") || slices.ContainsFunc(slices.Collect(maps.Values(settings)), func(v string) bool { return strings.Contains(v, "${") }) {
-		return "", "its settings are environment variables; replace them by their values, and repeat the import"
-	}
-	if channels.Validate(keys.channel, channels.Settings{URL: address, Values: settings}) != nil { // The error might quote a secret.
-		return "", "its settings are not complete; see docs/channels.md"
-	}
+	address, values := strings.Join(parts, "/"), map[string]string{}
 	var b strings.Builder
+	for _, ours := range slices.Sorted(maps.Keys(k.settings)) {
+		if v := firstOf(settings, strings.Fields(k.settings[ours])...); v != "" {
+			values[ours] = v
+			fmt.Fprintf(&b, "  %s: %s\n", ours, quoteYAML(v))
+		}
+	}
+	text := ""
 	if address != "" {
-		fmt.Fprintf(&b, "url: %s\n", quoteYAML(address))
+		text = fmt.Sprintf("url: %s\n", quoteYAML(address))
 	}
-	if len(settings) > 0 {
-		b.WriteString("settings:\n")
-		for _, k := range slices.Sorted(maps.Keys(settings)) {
-			fmt.Fprintf(&b, "  %s: %s\n", k, quoteYAML(settings[k]))
-		}
+	if len(values) > 0 {
+		text += "settings:\n" + b.String()
 	}
-	for base, i := keys.channel+"/"+cmp.Or(testName(name), "imported"), 1; ; i++ {
-		recipient = base
-		if i > 1 {
-			recipient = fmt.Sprintf("%s-%d", base, i)
-		}
-		if text, taken := d.settings[recipient]; !taken || text == b.String() {
-			d.settings[recipient] = b.String()
-			return recipient, ""
-		}
+	if problem := unsetIn(address + strings.Join(slices.Sorted(maps.Values(values)), "")); problem != "" {
+		d.todo(where, title, "%s", problem)
+		return nil
 	}
+	if len(text) > events.MaxArgLen || channels.Validate(k.channel, channels.Settings{URL: address, Values: values}) != nil { // The error might quote a secret.
+		d.todo(where, title, "its settings are not complete, or not valid; see docs/channels.md")
+		return nil
+	}
+	if d.channels[k.channel+text] == "" {
+		recipient := d.recipients.unique(len(k.channel)+1+events.MaxTestLen, k.channel+"/"+cmp.Or(testName(d.hide(name)), "imported"))
+		d.channels[k.channel+text], d.settings[recipient] = recipient, text
+	}
+	return []string{d.channels[k.channel+text]}
 }

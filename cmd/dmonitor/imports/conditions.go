@@ -1,113 +1,292 @@
 package imports
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
-// conditions are those of an endpoint of Gatus, such as "[STATUS] == 200". All must hold.
-type conditions struct {
-	status   [600]bool // which are good
-	anything bool      // there is no condition about the status
-	time     time.Duration
-	days     int      // that the certificate has to be valid
-	body     []string // conditions about the body
-	unknown  []string // those that have no counterpart
+// condition is one of an endpoint of Gatus, such as "len([BODY].items) > 3".
+type condition struct {
+	text     string
+	function string // len or has
+	subject  string // BODY; empty if the condition can't be read
+	path     string // .items
+	operator string
+	value    string
 }
 
-var condition = pattern.Lazy(`^\s*(.+?)\s+(==|!=|<=|>=|<|>)\s+(.*?)\s*$`)
+var (
+	placeholder = pattern.Lazy(`^(?:(len|has)\()?\[([A-Za-z_]+)\](.*)$`)
+	reference   = pattern.Lazy(`(?i)^(?:len\(|has\()?\[(?:STATUS|IP|DNS_RCODE|RESPONSE_TIME|BODY|CONNECTED|CONTEXT|(?:CERTIFICATE|DOMAIN)_EXPIRATION)\]`)
+	pathPart    = pattern.Lazy(`^(?:\.?\[([0-9]+)\]|\.([^.\[\]]+))`)
+)
 
-func parseConditions(all []string) *conditions {
-	w := &conditions{anything: true}
-	for i := 100; i < len(w.status); i++ {
-		w.status[i] = true
+// parseCondition reads a condition. Its placeholder may be on either side.
+func parseCondition(text string) condition {
+	for _, o := range [][2]string{{"==", "=="}, {"!=", "!="}, {"<=", ">="}, {">=", "<="}, {">", "<"}, {"<", ">"}} {
+		left, right, ok := strings.Cut(text, " "+o[0]+" ")
+		if !ok {
+			continue
+		}
+		left, right, operator := strings.TrimSpace(left), strings.TrimSpace(right), o[0]
+		if !reference().MatchString(left) {
+			left, right, operator = right, left, o[1]
+		}
+		m := placeholder().FindStringSubmatch(left)
+		if m == nil || reference().MatchString(right) || hasVariable(text) {
+			break
+		}
+		if m[1] != "" {
+			m[3] = strings.TrimSuffix(m[3], ")")
+		}
+		return condition{text: text, function: m[1], subject: strings.ToUpper(m[2]), path: m[3], operator: operator, value: right}
 	}
-	for _, text := range all {
-		if m := condition().FindStringSubmatch(text); m == nil || !w.add(m[1], m[2], m[3], text) {
-			w.unknown = append(w.unknown, text)
+	return condition{text: text}
+}
+
+// is reports whether the condition is about a placeholder itself, with one of these operators.
+func (k condition) is(subject string, operators ...string) bool {
+	return k.subject == subject && k.function == "" && k.path == "" && slices.Contains(operators, k.operator)
+}
+
+// says reports whether the condition wants a placeholder to be true, or to be false.
+func (k condition) says(subject string, value bool) bool {
+	return k.is(subject, "==") && k.value == strconv.FormatBool(value) || k.is(subject, "!=") && k.value == strconv.FormatBool(!value)
+}
+
+func (k condition) compares() bool { return k.operator != "==" && k.operator != "!=" }
+
+// argument returns what is in pat(...) or any(...).
+func (k condition) argument(function string) (inner string, ok bool) {
+	inner, ok = strings.CutPrefix(k.value, function+"(")
+	return strings.TrimSuffix(inner, ")"), ok && strings.HasSuffix(inner, ")")
+}
+
+// values returns the value, or those in any(...).
+func (k condition) values() []string {
+	if inner, ok := k.argument("any"); ok {
+		return list(inner)
+	}
+	return []string{k.value}
+}
+
+// duration returns the value as a time. A number is milliseconds.
+func (k condition) duration() (d time.Duration, ok bool) {
+	if ms, err := strconv.ParseInt(k.value, 10, 40); err == nil {
+		return time.Duration(ms) * time.Millisecond, ms >= 0
+	}
+	d, err := time.ParseDuration(k.value)
+	return d, err == nil && d >= 0
+}
+
+// limit returns the time that an answer may take, if the condition is about that.
+func (k condition) limit() (d time.Duration, ok bool) {
+	d, ok = k.duration()
+	return d, ok && d > 0 && k.is("RESPONSE_TIME", "<", "<=")
+}
+
+// days returns for how many days a certificate or a domain has to be valid, if the condition is about that.
+func (k condition) days(subject string) (days string, ok bool) {
+	d, ok := k.duration()
+	return strconv.FormatFloat(float64(d.Milliseconds()/86400)/1000, 'f', -1, 64), ok && k.is(subject, ">", ">=")
+}
+
+// inner returns TEXT of pat(*TEXT*).
+func (k condition) inner() (text string, ok bool) {
+	glob, ok := k.argument("pat")
+	text = strings.Trim(glob, "*")
+	return text, ok && text != "" && strings.HasPrefix(glob, "*") && strings.HasSuffix(glob, "*") && !strings.ContainsAny(text, `*?[\`)
+}
+
+// expression returns pat(...) as a regular expression, without anchors.
+func (k condition) expression() (expression string, ok bool) {
+	glob, ok := k.argument("pat")
+	var b strings.Builder
+	for i := 0; i < len(glob); i++ {
+		switch end := strings.IndexByte(glob[i:], ']'); {
+		case glob[i] == '*':
+			b.WriteString(".*")
+		case glob[i] == '?':
+			b.WriteString(".")
+		case glob[i] == '[' && end > 0:
+			b.WriteString(glob[i : i+end+1])
+			i += end
+		case glob[i] == '\\' && i+1 < len(glob):
+			i++
+			fallthrough
+		default:
+			b.WriteString(regexp.QuoteMeta(glob[i : i+1]))
 		}
 	}
-	return w
+	_, err := regexp.Compile(b.String())
+	return b.String(), ok && err == nil
 }
 
-// add adds a condition. It reports whether there is a counterpart.
-func (w *conditions) add(left, operator, right, text string) bool {
+// jsonPath returns a path of Gatus, such as .items[0].name, as JSONPath.
+func jsonPath(path string) (converted string, ok bool) {
+	converted = "$"
+	for path != "" {
+		m := pathPart().FindStringSubmatch(path)
+		if m == nil {
+			return "", false
+		}
+		if path = path[len(m[0]):]; m[1] != "" {
+			converted += "[" + m[1] + "]"
+		} else {
+			converted += member(m[2])
+		}
+	}
+	return converted, true
+}
+
+// want returns a condition on the answer of a web server, other than its status.
+func (k condition) want() (w want, ok bool) {
+	if limit, ok := k.limit(); ok {
+		return want{condition: fmt.Sprintf("time %s %s", k.operator, limit), args: []string{"-c", limit.String()}}, true
+	}
+	d, isDuration := k.duration()
 	switch {
-	case left == "[CONNECTED]" || left == "[DNS_RCODE]" && operator == "==" && right == "NOERROR":
-		return operator == "==" // Every plugin demands that.
-	case left == "[STATUS]":
-		return w.addStatus(operator, right)
-	case left == "[RESPONSE_TIME]" && strings.HasPrefix(operator, "<"):
-		ms, err := strconv.Atoi(strings.TrimSuffix(right, "ms"))
-		w.time = time.Duration(ms) * time.Millisecond
-		return err == nil && ms > 0
-	case left == "[CERTIFICATE_EXPIRATION]" && strings.HasPrefix(operator, ">"):
-		d, err := time.ParseDuration(right)
-		w.days = int(math.Ceil(d.Hours() / 24))
-		return err == nil && d >= 0
-	case strings.HasPrefix(left, "[BODY]") && operator == "==":
-		w.body = append(w.body, text)
-		return true
+	case k.is("RESPONSE_TIME", ">", ">=") && isDuration:
+		return want{condition: fmt.Sprintf("time %s %s", k.operator, d)}, true
+	case k.is("CERTIFICATE_EXPIRATION", "<", "<=", ">", ">=") && isDuration:
+		w.condition = fmt.Sprintf("certificate %s %s", k.operator, confdir.Duration(d))
+		if days, ok := k.days(k.subject); ok {
+			w.args = []string{"-C", days + "," + days}
+		}
+		return w, true
+	case k.is("IP", "==", "!="):
+		return k.wantText("ip", "^", "$")
+	case k.subject != "BODY":
+		return w, false
+	case k.path == "":
+		return k.wantPage()
 	}
-	return false
+	path, ok := jsonPath(k.path)
+	if !ok {
+		return w, false
+	}
+	return k.wantField(path)
 }
 
-func (w *conditions) addStatus(operator, right string) bool {
-	var values []int
-	for s := range strings.SplitSeq(strings.TrimSuffix(strings.TrimPrefix(right, "any("), ")"), ",") {
-		n, err := strconv.Atoi(strings.TrimSpace(s))
-		if err != nil {
-			return false
-		}
-		values = append(values, n)
+// wantPage returns a condition on the whole body.
+func (k condition) wantPage() (w want, ok bool) {
+	switch text, isInner := k.inner(); {
+	case k.function == "len" && k.value == "0" && k.operator == ">": // It is entries of a list, or else bytes.
+		return wantPattern(`^\s*(?:\[\s*\]\s*)?$`, false), true
+	case k.function == "len":
+		return k.wantNumber("length $")
+	case k.function == "has":
+		return wantPattern(`\S`, (k.value == "true") == (k.operator == "==")), !k.compares() && (k.value == "true" || k.value == "false")
+	case k.compares():
+		return k.wantNumber("$")
+	case isInner:
+		return wantText(text, k.operator == "=="), true
 	}
-	w.anything = false
-	for i := range w.status {
-		holds := operator == "!="
-		for _, v := range values {
-			switch operator {
-			case "==":
-				holds = holds || i == v
-			case "!=":
-				holds = holds && i != v
-			case "<":
-				holds = i < v
-			case "<=":
-				holds = i <= v
-			case ">":
-				holds = i > v
-			case ">=":
-				holds = i >= v
-			}
+	return k.wantText("body", `^\s*`, `\s*$`)
+}
+
+// wantField returns a condition on a value in JSON.
+func (k condition) wantField(path string) (w want, ok bool) {
+	_, isPattern := k.argument("pat")
+	switch {
+	case k.function == "len":
+		return k.wantNumber("length " + path)
+	case k.function == "has":
+		w.condition = path + " != null" // For Gatus, null is not there.
+		if (k.value == "true") != (k.operator == "==") {
+			w.condition = "$[?" + path + " && " + path + " != null] absent"
 		}
-		w.status[i] = w.status[i] && holds
+		return w, !k.compares() && (k.value == "true" || k.value == "false")
+	case k.compares():
+		return k.wantNumber(path)
+	case isPattern:
+		return k.wantText(path, "^", "$")
+	case strings.HasPrefix(k.value, "{{") && strings.Index(k.value, "}}") == len(k.value)-2: // a value from an earlier step
+		return want{condition: path + " " + k.operator + " " + k.value}, true
+	case k.value == "[]":
+		return want{condition: "length " + path + " " + k.operator + " 0"}, true
+	}
+	return wantValue(path, k.operator == "==", k.values()...), len(k.values()) > 0 && !strings.HasPrefix(k.value, "[") && !strings.HasPrefix(k.value, "{\"")
+}
+
+// wantNumber returns a comparison with a number.
+func (k condition) wantNumber(subject string) (w want, ok bool) {
+	values := k.values()
+	w.condition = subject + " " + k.operator + " " + k.value
+	if _, several := k.argument("any"); several {
+		w.condition = subject + map[string]string{"==": " in [", "!=": " not in ["}[k.operator] + strings.Join(values, ", ") + "]"
+		ok = k.compares()
+	}
+	return w, !ok && len(values) > 0 && !slices.ContainsFunc(values, func(v string) bool { return !isNumber(v) })
+}
+
+// wantText returns a comparison with texts or a pattern. The pattern has to match from begin to end.
+func (k condition) wantText(subject, begin, end string) (w want, ok bool) {
+	not := map[string]string{"!=": " not"}[k.operator]
+	if _, isPattern := k.argument("pat"); isPattern {
+		expression, ok := k.expression()
+		if expression = "(?s)" + begin + expression + end; subject == "body" {
+			return wantPattern(expression, not == ""), ok
+		}
+		return want{condition: subject + not + " matches " + quoteText(expression)}, ok
+	}
+	var values []string
+	for _, v := range k.values() {
+		values = append(values, quoteJSON(v))
+	}
+	if len(values) == 1 {
+		return want{condition: subject + " " + k.operator + " " + values[0]}, true
+	}
+	return want{condition: subject + not + " in [" + strings.Join(values, ", ") + "]"}, len(values) > 0
+}
+
+// statuses are the status codes that are not good.
+type statuses [600]bool
+
+// restrict applies a condition about the status. It reports whether it is one.
+func (bad *statuses) restrict(k condition) bool {
+	if k.subject != "STATUS" || k.function != "" || k.path != "" {
+		return false
+	}
+	equal := func(status int) bool { return slices.Contains(k.values(), strconv.Itoa(status)) }
+	if expression, ok := k.expression(); ok {
+		matches := regexp.MustCompile("^" + expression + "$")
+		equal = func(status int) bool { return matches.MatchString(strconv.Itoa(status)) }
+	} else if len(k.value) > 1000 || slices.ContainsFunc(k.values(), func(v string) bool { return !isNumber(v) }) {
+		return false
+	}
+	n, err := strconv.Atoi(k.value)
+	if err != nil && k.compares() {
+		return false
+	}
+	for i := range bad {
+		switch order := cmp.Compare(i, n); k.operator {
+		case "==", "!=":
+			bad[i] = bad[i] || equal(i) != (k.operator == "==")
+		default:
+			bad[i] = bad[i] || !strings.Contains(k.operator, []string{"<", "=", ">"}[order+1])
+		}
 	}
 	return true
 }
 
-// statuses writes the good status codes as check_http's option -e has them.
-func (w *conditions) statuses() string {
-	if w.anything {
-		return "100-599"
-	}
-	return ranges(w.status[:])
-}
-
-// ranges writes the positions that are true, such as 200,204-206.
-func ranges(good []bool) string {
+// String writes the good status codes, such as 200,204-206.
+func (bad *statuses) String() string {
 	var parts []string
-	for i := 0; i < len(good); i++ {
-		if !good[i] {
+	for i := 100; i < len(bad); i++ {
+		if bad[i] {
 			continue
 		}
 		from := i
-		for i+1 < len(good) && good[i+1] {
+		for i+1 < len(bad) && !bad[i+1] {
 			i++
 		}
 		if from == i {
@@ -117,83 +296,4 @@ func ranges(good []bool) string {
 		}
 	}
 	return strings.Join(parts, ",")
-}
-
-func (w *conditions) forTime() []string {
-	if w.time == 0 {
-		return nil
-	}
-	return []string{"-c", w.time.String()}
-}
-
-func (w *conditions) forPing() []string {
-	if w.time == 0 {
-		return nil
-	}
-	return []string{"-c", fmt.Sprintf("%d,100%%", w.time.Milliseconds())}
-}
-
-func (w *conditions) forCertificate() []string {
-	if w.days == 0 { // It only has to be valid now.
-		return []string{"-c", "0"}
-	}
-	return []string{"-w", strconv.Itoa(w.days), "-c", strconv.Itoa(w.days)}
-}
-
-// forDNS returns the options for the expected value.
-func (w *conditions) forDNS() (args []string) {
-	for _, text := range w.body {
-		value := condition().FindStringSubmatch(text)[3]
-		if strings.ContainsAny(value, "*()") {
-			w.unknown = append(w.unknown, text)
-			continue
-		}
-		args = append(args, "-a", value)
-	}
-	return append(args, w.forTime()...)
-}
-
-// forPage returns check_http's options. It has one pattern for the page; further conditions become unknown.
-func (w *conditions) forPage(overTLS bool) []string {
-	args := w.forTime()
-	if w.days > 0 && overTLS {
-		args = append(args, "-C", fmt.Sprintf("%d,%d", w.days, w.days))
-	}
-	done := false
-	for _, text := range w.body {
-		option, ok := bodyOption(condition().FindStringSubmatch(text))
-		if !ok || done {
-			w.unknown = append(w.unknown, text)
-			continue
-		}
-		args, done = append(args, option...), true
-	}
-	return args
-}
-
-var jsonField = pattern.Lazy(`^\[BODY\](?:\.[A-Za-z0-9_-]+)*\.([A-Za-z0-9_-]+)$`)
-
-// bodyOption returns the option for a condition about the page: a text, or a pattern. A field of JSON becomes a pattern for its last name.
-func bodyOption(m []string) (option []string, ok bool) {
-	left, value := m[1], m[3]
-	glob, isGlob := strings.CutPrefix(value, "pat(")
-	glob = strings.TrimSuffix(glob, ")")
-	if !isGlob && strings.Contains(value, "any(") {
-		return nil, false
-	}
-	pattern := regexp.QuoteMeta(value)
-	if isGlob {
-		pattern = strings.ReplaceAll(regexp.QuoteMeta(glob), `\*`, ".*")
-	}
-	if left == "[BODY]" {
-		if inner := strings.Trim(glob, "*"); isGlob && "*"+inner+"*" == glob && inner != "" && !strings.Contains(inner, "*") {
-			return []string{"-s", inner}, true
-		}
-		return []string{"-l", "-r", "^" + pattern + "$"}, true
-	}
-	field := jsonField().FindStringSubmatch(left)
-	if field == nil {
-		return nil, false
-	}
-	return []string{"-r", `"` + regexp.QuoteMeta(field[1]) + `"\s*:\s*"?` + strings.ReplaceAll(pattern, ".*", `[^",}]*`) + `["\s,}]`}, true
 }

@@ -2,13 +2,18 @@
 //
 // Each tool has a function that takes the text of its file and returns a Result. These functions read no clock and no network, and no file
 // but those that they are given. They fill in a draft: hosts, checks and recipients as the tool has them. What happens next is the same for
-// all tools: names become valid (names.go), commands become plugins with arguments (program.go), recipients get their patterns
-// (recipients.go), and everything becomes files (folder.go).
+// all tools: names become valid (names.go), commands become plugins with arguments (program.go, included.go), requests become check_http or
+// web checks (web.go), recipients get their patterns (recipients.go), and everything becomes files (folder.go).
+//
+// Every input is read into a tree that remembers which keys an importer has read (tree.go). To ignore a key, an importer has to name it.
 //
 // Guarantees:
 //
 //   - Every check of the input is converted, or it is in Result.Todo or Result.Off with the reason. Everything else of the input is counted
 //     in Result.Rest.
-//   - The files are valid together.
+//   - Every key of a converted check or recipient is used, or known to mean nothing, or named in Result.Look (unused.go).
+//   - An included plugin only takes the place of another one if all options of the command are known to mean the same.
+//   - The files are valid together. A check that dmonitor would refuse is in Result.Todo (valid.go).
+//   - Input beyond the limits of its parser is an error.
 //   - No note contains a password. A file that does has the mode 0640.
 package imports

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -19,18 +18,23 @@ type draft struct {
 	tool string // as people write its name
 	file string // the input
 
-	hosts    []*host
-	byName   map[string]*host
-	checks   []*check
-	groups   []*hostGroup
-	people   bool // the tool says who is notified of which check
-	rest     map[leftover]int
-	programs map[string]*Program
-	wrappers map[string]string  // scripts in plugins/, by name
-	settings map[string]string  // of recipients that are no mail addresses: secret lines of their files
-	periods  map[string]*period // by name
-	used     map[string]bool    // what the files of recipients say about hours
-	result   Result
+	hosts      []*host
+	byName     map[string]*host
+	checks     []*check
+	groups     []*hostGroup
+	people     bool // the tool says who is notified of which check
+	rest       map[leftover]int
+	lists      map[string]map[string]bool // names, by the beginning of the line that lists them
+	noted      map[Note]bool
+	programs   map[string]*Program
+	wrappers   map[string]string // scripts in plugins/, by name
+	settings   map[string]string // of recipients that are no mail addresses: secret lines of their files
+	channels   map[string]string // those recipients, by their channel and lines
+	recipients takenNames
+	periods    map[string]*period // by name
+	used       map[string]bool    // what the files of recipients say about hours
+	secrets    secrets
+	result     Result
 }
 
 // host is one that the other tool knows.
@@ -48,25 +52,34 @@ type host struct {
 // check is one that can be converted.
 type check struct {
 	where, name string
+	source      *tree // its settings in the other tool; those that aren't marked become notes
 	host        *host
 	tests       []string // possible names, the best first; valid or empty
 	plugin      string
 	args        []string
-	login       string // user:password, for a login file
+	keys        string // lines of its file in place of plugin and args, as a web check has them
 	secret      bool   // the arguments have a password
 	alone       bool   // it checks the node itself
 	alive       bool   // it only asks whether the host answers
 	interval    time.Duration
 	timeout     time.Duration
-	people      []string           // recipients, sorted
-	hours       map[string]*period // in which each of them is notified
+	remind      time.Duration       // or never; 0: dmonitor's default
+	to          map[string]notified // by recipient
+	windows     []string            // of maintenance, as lines of _maintenance
 	note        string
-	address     bool // the plugin gets the host's address besides its arguments
+	address     bool     // the plugin gets the host's address besides its arguments
+	differences []string // notes, in case that it is converted
+	beside      []*check // what the other tool does in the same check, and dmonitor in one of its own
+	extra       bool     // it is one of those
 
 	test   string   // its name in dmonitor
+	people []string // the recipients that its file names
 	also   []string // names of checks that do the same
 	groups int      // that have it instead of the host's folder
 }
+
+// never is the time between reminders if there are none.
+const never = -1
 
 // leftover is a kind of objects that are not converted, and why.
 type leftover struct{ kind, why string }
@@ -75,85 +88,124 @@ func newDraft(o Options, tool, file string) *draft {
 	return &draft{
 		Options: o, tool: tool, file: file, byName: map[string]*host{}, rest: map[leftover]int{}, programs: map[string]*Program{},
 		wrappers: map[string]string{}, settings: map[string]string{}, periods: map[string]*period{}, used: map[string]bool{},
+		lists: map[string]map[string]bool{}, noted: map[Note]bool{}, secrets: newSecrets(), channels: map[string]string{}, recipients: takenNames{},
 	}
 }
 
 // host returns the host with this name, and creates it if necessary.
 func (d *draft) host(name, where string) *host {
-	key := strings.ToLower(name)
-	if h := d.byName[key]; h != nil {
+	if h := d.byName[name]; h != nil {
 		return h
 	}
 	h := &host{where: where, name: name}
-	d.hosts, d.byName[key] = append(d.hosts, h), h
+	d.hosts, d.byName[name] = append(d.hosts, h), h
 	return h
 }
 
-func (d *draft) at(line int) string {
-	if line <= 0 {
-		return d.file
-	}
-	return fmt.Sprintf("%s:%d", d.file, line)
+// aim lets a check run a plugin for a name in the DNS or an address.
+func (d *draft) aim(c *check, address, plugin string, args ...string) {
+	c.host, c.plugin, c.args, c.address = d.host(strings.ToLower(address), c.where), plugin, args, true
+	c.tests = []string{plugin}
 }
 
-// maxMore is how many arguments a check may get when it is written: its host and a login file.
-const maxMore = 4
-
-// add adds a check that can be converted.
-func (d *draft) add(c *check) {
-	if len(c.args) > events.MaxArgs-maxMore {
-		d.fail(c.where, c.name, "it has %d arguments; write a script plugins/check_NAME that contains them", len(c.args))
-		return
+// at returns the file and the line of a value.
+func (d *draft) at(t *tree) string {
+	file := d.file
+	if t.file != nil {
+		file = *t.file
 	}
-	for _, a := range c.args {
-		if strings.Contains(a, "\x00") || !utf8.ValidString(a) {
-			d.fail(c.where, c.name, "one of its arguments is no text")
-			return
-		}
-		if len(a) > events.MaxArgLen {
-			d.fail(c.where, c.name, "one of its arguments has %d bytes; write a script plugins/check_NAME that contains it", len(a))
-			return
-		}
+	if t.line <= 0 {
+		return file
+	}
+	return fmt.Sprintf("%s:%d", file, t.line)
+}
+
+// differs adds a note about a check that only counts if the check is converted.
+func (c *check) differs(format string, args ...any) {
+	c.differences = append(c.differences, fmt.Sprintf(format, args...))
+}
+
+// add adds a check that can be converted, unless dmonitor would refuse its file.
+func (d *draft) add(c *check) {
+	if problem := d.refused(c); problem != "" {
+		d.fail(c, "%s", problem)
+		return
 	}
 	d.result.Total++
 	d.result.Converted++
 	d.checks = append(d.checks, c)
+	if text := c.keys + strings.Join(c.args, "\n"); d.hide(text) != text {
+		c.secret = true
+	}
+	if c.interval > events.MaxInterval {
+		c.differs("its interval was %s; dmonitor checks at least once a day", confdir.Duration(c.interval))
+	}
+	for _, b := range c.beside {
+		b.where, b.name, b.extra, b.remind = c.where, c.name+" ("+b.plugin+")", true, c.remind
+		if problem := d.refused(b); problem != "" {
+			c.differs("its check %s is not converted: %s", b.plugin, problem)
+			continue
+		}
+		b.to = maps.Clone(c.to)
+		d.checks = append(d.checks, b)
+	}
+	for _, text := range c.differences {
+		d.addDifference(c.where, c.name, "%s", text)
+	}
+	if c.source != nil {
+		d.reportUnused(c.source, c.where, c.name)
+	}
 }
 
 // fail adds a check that can't be converted.
-func (d *draft) fail(where, name, format string, args ...any) {
+func (d *draft) fail(c *check, format string, args ...any) {
 	d.result.Total++
-	d.todo(where, name, format, args...)
+	d.result.Todo = append(d.result.Todo, d.note(c.where, c.name, format, args...))
+	if c.source != nil {
+		c.source.skip()
+	}
 }
 
 // off adds a check that was switched off.
-func (d *draft) off(where, name, format string, args ...any) {
+func (d *draft) off(c *check, why string) {
 	d.result.Total++
-	d.result.Off = append(d.result.Off, note(where, name, format, args...))
+	d.result.Off = append(d.result.Off, d.note(c.where, c.name, "%s", why))
+	if c.source != nil {
+		c.source.skip()
+	}
 }
 
 // todo adds something that needs somebody.
 func (d *draft) todo(where, name, format string, args ...any) {
-	d.result.Todo = append(d.result.Todo, note(where, name, format, args...))
+	d.once(&d.result.Todo, d.note(where, name, format, args...))
 }
 
 // addDifference adds something that is converted, but different from before.
 func (d *draft) addDifference(where, name, format string, args ...any) {
-	d.result.Look = append(d.result.Look, note(where, name, format, args...))
+	d.once(&d.result.Look, d.note(where, name, format, args...))
 }
 
-func note(where, name, format string, args ...any) Note {
-	return Note{Where: where, Name: events.CleanText(events.Excerpt(name), 100), Text: events.CleanText(fmt.Sprintf(format, args...), 1000)}
+func (d *draft) once(notes *[]Note, n Note) {
+	if !d.noted[n] {
+		d.noted[n], *notes = true, append(*notes, n)
+	}
+}
+
+func (d *draft) note(where, name, format string, args ...any) Note {
+	return Note{
+		Where: where, Name: events.CleanText(events.Excerpt(d.hide(name)), 100), Text: events.CleanText(d.hide(fmt.Sprintf(format, args...)), 1000),
+	}
 }
 
 // left counts an object of a kind that isn't converted.
 func (d *draft) left(kind, why string) {
-	d.rest[leftover{kind, why}]++
+	d.rest[leftover{events.CleanText(events.Excerpt(kind), 100), events.CleanText(why, 1000)}]++
 }
 
 // finish returns the result. It resolves names first, because everything else is written with them.
 func (d *draft) finish() Result {
 	d.nameHosts()
+	d.mergeChecks()
 	d.nameChecks()
 	d.write()
 	d.leftPeriods()
@@ -164,6 +216,7 @@ func (d *draft) finish() Result {
 	for _, l := range kinds {
 		r.Rest = append(r.Rest, fmt.Sprintf("%s: %s", events.Count(d.rest[l], l.kind), l.why))
 	}
+	r.Rest = append(r.Rest, d.listed()...)
 	for _, name := range slices.Sorted(maps.Keys(d.programs)) {
 		r.Programs = append(r.Programs, *d.programs[name])
 	}
@@ -173,72 +226,35 @@ func (d *draft) finish() Result {
 
 // nameHosts gives each host a valid name of its own.
 func (d *draft) nameHosts() {
-	taken := map[string]bool{}
+	taken := takenNames{}
 	for _, h := range d.hosts { // Names that are valid already stay as they are.
 		if h.name != "" && h.name == hostName(h.name) && !confdir.Ignored(h.name) {
-			h.id = unique(taken, events.MaxHostLen, h.name)
+			h.id = taken.unique(events.MaxHostLen, h.name)
 		}
 	}
 	for _, h := range d.hosts {
 		if h.id == "" {
-			if confdir.Ignored(hostName(h.name)) {
-				h.address = cmp.Or(h.address, h.name)
-			}
-			h.id = unique(taken, events.MaxHostLen, folderName(h.name), cmp.Or(folderName(h.address), "host"))
+			h.id = taken.unique(events.MaxHostLen, folderName(h.name), cmp.Or(folderName(h.address), "host"))
+		}
+		if h.address == "" && isAddress(h.name) {
+			h.address = h.name
 		}
 	}
 }
 
-// nameChecks gives each check a name that is unique on its host, and leaves out those that are the same as another one.
+// nameChecks gives each check a name that is unique on its host.
 func (d *draft) nameChecks() {
-	pings := map[*host]*check{}
-	for _, c := range d.checks {
-		if c.plugin == "ping" && !c.alive && pings[c.host] == nil {
-			pings[c.host] = c
-		}
-	}
-	kept := d.checks[:0]
-	for _, c := range d.checks {
-		other := pings[c.host]
-		if i := slices.IndexFunc(c.host.checks, c.same); i >= 0 {
-			other = c.host.checks[i]
-		} else if !c.alive {
-			other = nil
-		}
-		if other != nil {
-			other.also = append(other.also, c.name)
-			d.left("check", "the same as another one of its host")
-			continue
-		}
-		c.host.checks, kept = append(c.host.checks, c), append(kept, c)
-	}
-	d.checks = kept
 	for _, h := range d.hosts {
-		taken := map[string]bool{}
+		taken := takenNames{}
 		for _, c := range h.checks { // "disk" keeps its name, whether or not "disk /" comes first.
 			if len(c.tests) > 0 && c.tests[0] != "" && strings.HasSuffix(strings.ToLower(c.name), "/"+c.tests[0]) {
-				c.test = unique(taken, events.MaxTestLen, c.tests...)
+				c.test = taken.unique(events.MaxTestLen, c.tests...)
 			}
 		}
 		for _, c := range h.checks {
 			if c.test == "" {
-				c.test = unique(taken, events.MaxTestLen, append(slices.Clone(c.tests), cmp.Or(testName(c.plugin), "check"))...)
+				c.test = taken.unique(events.MaxTestLen, append(slices.Clone(c.tests), cmp.Or(testName(c.plugin), "check"))...)
 			}
 		}
-	}
-}
-
-// same reports whether another check of the same host does the same.
-func (c *check) same(o *check) bool {
-	return c.plugin == o.plugin && c.login == o.login && c.address == o.address && slices.Equal(c.args, o.args)
-}
-
-// beAlive makes the check of a host itself simpler if it only asks for any reply: the included ping does that without arguments.
-func (c *check) beAlive() {
-	critical, rest := takeOption(c.args, "-c", "--critical")
-	_, rest = takeOption(rest, "-w", "--warning")
-	_, rest = takeOption(rest, "-p", "--packets")
-	if c.plugin == "ping" && strings.HasSuffix(critical, ",100%") && len(rest) == 0 {
-		c.args, c.alive, c.timeout = nil, true, 0
 	}
 }

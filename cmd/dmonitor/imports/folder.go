@@ -20,11 +20,8 @@ const (
 	defaultTimeout  = 10 * time.Second
 )
 
-// Folders in the configuration folder, besides those that confdir reads.
-const (
-	LoginDir   = "logins"  // the login files of plugins
-	pluginsDir = "plugins" // the admin's own plugins
-)
+// pluginsDir is the folder of the admin's own plugins.
+const pluginsDir = "plugins"
 
 // write makes the files.
 func (d *draft) write() {
@@ -37,17 +34,18 @@ func (d *draft) write() {
 		}
 		d.result.Hosts++
 		d.writeHost(h)
-		here := loopback(cmp.Or(h.address, h.name))
+		d.writeMaintenance(h)
 		for _, c := range h.checks {
-			switch {
-			case here && d.Node != "":
+			switch address := cmp.Or(h.address, h.name); {
+			case !loopback(address):
+			case d.Node != "":
 				c.alone = true
-			case here && !c.alone:
-				d.addDifference(c.where, c.name, "each node checks itself under the address %s; write the machine's own address, or repeat the import with --node NODE",
-					cmp.Or(h.address, h.name))
+			default:
+				d.addDifference(h.where, h.name, "each node checks itself under the address %s; write the machine's own address, or repeat the import with --node NODE", address)
 			}
 		}
 	}
+	d.writeSecrets()
 	d.shareChecks()
 	for _, h := range d.hosts {
 		for _, c := range h.checks {
@@ -74,7 +72,7 @@ func (d *draft) emit(name, text string, mode fs.FileMode) {
 // writeHost writes the file _host, if there is anything to say.
 func (d *draft) writeHost(h *host) {
 	var b strings.Builder
-	if a := hostName(h.address); a != "" && a != h.id {
+	if a := hostName(h.address); isAddress(h.address) && a != h.id {
 		fmt.Fprintf(&b, "address: %s\n", quoteYAML(a))
 	}
 	if len(h.parents) > 0 {
@@ -85,6 +83,8 @@ func (d *draft) writeHost(h *host) {
 	}
 	if events.ValidateRunbook(h.runbook) == nil && h.runbook != "" {
 		fmt.Fprintf(&b, "runbook: %s\n", quoteYAML(h.runbook))
+	} else if h.runbook != "" {
+		d.left("link of a host", "not converted, since a runbook begins with http:// or https://")
 	}
 	if b.Len() > 0 {
 		d.emit(path.Join(confdir.HostsDir, h.id, confdir.HostFile), b.String(), modePlain)
@@ -106,7 +106,7 @@ func (d *draft) writeCheck(c *check) {
 	}
 	var names []string
 	for _, name := range append([]string{c.name}, c.also...) {
-		names = append(names, oldName(name))
+		names = append(names, oldName(d.hide(name)))
 	}
 	d.emit(path.Join(confdir.HostsDir, c.host.id, c.test), d.checkText(c, names, d.arguments(c)), mode)
 }
@@ -117,21 +117,26 @@ func (d *draft) checkText(c *check, names, args []string) string {
 	for _, name := range names {
 		fmt.Fprintf(&b, "# %s: %s\n", d.tool, name)
 	}
-	if c.plugin != c.test {
+	b.WriteString(c.keys)
+	if c.plugin != c.test && c.keys == "" {
 		fmt.Fprintf(&b, "plugin: %s\n", quoteYAML(c.plugin))
 	}
 	if len(args) > 0 {
 		fmt.Fprintf(&b, "args:%s\n", listYAML(args))
 	}
-	interval := min(max(c.interval, 0), events.MaxInterval)
-	if interval != 0 && interval != defaultInterval {
+	interval := min(max(cmp.Or(c.interval, defaultInterval), events.MinInterval), events.MaxInterval)
+	if interval != defaultInterval {
 		fmt.Fprintf(&b, "interval: %s\n", confdir.Duration(interval))
 	}
-	if interval == 0 {
-		interval = defaultInterval
+	if timeout := max(min(c.timeout, interval, events.MaxTimeout), events.MinTimeout); c.timeout != 0 && timeout != defaultTimeout {
+		fmt.Fprintf(&b, "timeout: %s\n", confdir.Duration(timeout))
 	}
-	if c.timeout != 0 && c.timeout != defaultTimeout {
-		fmt.Fprintf(&b, "timeout: %s\n", confdir.Duration(max(min(c.timeout, interval, events.MaxTimeout), events.MinTimeout)))
+	switch {
+	case len(c.to) == 0:
+	case c.remind == never:
+		b.WriteString("remind: off\n")
+	case c.remind > 0:
+		fmt.Fprintf(&b, "remind: %s\n", confdir.Duration(min(max(c.remind, time.Minute), events.MaxRemind)))
 	}
 	if c.alone {
 		fmt.Fprintf(&b, "nodes:%s\nagree: 1\n", listYAML([]string{d.Node}))
@@ -139,7 +144,7 @@ func (d *draft) checkText(c *check, names, args []string) string {
 	if len(c.people) > 0 {
 		fmt.Fprintf(&b, "recipients:%s\n", listYAML(c.people))
 	}
-	if n := noteText(c.note); n != "" {
+	if n := noteText(d.hide(c.note)); n != "" {
 		fmt.Fprintf(&b, "note: %s\n", quoteYAML(n))
 	}
 	return b.String()
@@ -148,11 +153,6 @@ func (d *draft) checkText(c *check, names, args []string) string {
 // arguments returns the plugin's arguments; none if it only needs the host.
 func (d *draft) arguments(c *check) []string {
 	args := slices.Clone(c.args)
-	if c.login != "" {
-		name := path.Join(LoginDir, strings.ReplaceAll(c.host.id, ":", "_")+"."+c.test)
-		d.emit(name, c.login+"\n", modeSecret)
-		args = append(args, "--login-file", path.Join(d.Config, name))
-	}
 	if a := hostName(c.host.address); c.address && len(args) > 0 && a != "" && a != c.host.id {
 		args = append([]string{"-H", a}, args...) // With args of its own, a plugin gets the host's name only.
 	}

@@ -3,6 +3,7 @@ package imports
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -30,17 +31,25 @@ func FuzzImport(f *testing.F) {
 		in := txtar.Parse(data).Files[0]
 		f.Add(filepath.Base(filepath.Dir(in.Name)), in.Data)
 	}
+	for _, c := range verdicts {
+		f.Add(c.tool, []byte(c.text))
+	}
+	for _, c := range keeps {
+		f.Add(c.tool, []byte(c.text))
+	}
+	for tool, s := range samples {
+		f.Add(tool, []byte(strings.NewReplacer("§", "", "¶", "").Replace(s.text)))
+	}
 	f.Add("gatus", []byte("endpoints:\n  - dns: {0}")) // without a host
 	f.Fuzz(func(t *testing.T, tool string, data []byte) {
-		convert := tools[tool]
-		if convert == nil {
+		if tools[tool] == nil {
 			return
 		}
-		r, err := convert(Options{Config: "/etc/dmonitor", Node: "fra"}, "input", data)
+		r, err := imported(Options{Node: "fra", Macros: Variables(data)}, tool, string(data))
 		if err != nil {
 			return
 		}
-		if listed := len(r.Todo) + len(r.Off); r.Converted+listed < r.Total || r.Checks > r.Converted {
+		if listed := len(r.Todo) + len(r.Off); r.Converted+listed < r.Total || r.Checks > 0 && r.Converted == 0 {
 			t.Errorf("%d checks: %d converted, %d written, %d listed", r.Total, r.Converted, r.Checks, listed)
 		}
 		folder := fstest.MapFS{}

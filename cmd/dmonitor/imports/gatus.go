@@ -2,193 +2,218 @@ package imports
 
 import (
 	"cmp"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// gatus is a configuration file of Gatus.
+// gatus is the configuration of Gatus.
 type gatus struct {
 	*draft
-	people map[string][]string // recipients by "TYPE GROUP"; without a group for all others
+	alerting *tree
+	people   map[*tree][]string // recipients by the settings of an alert type, or by those for one group
+	windows  []string           // of maintenance, for all endpoints
 }
 
-// Gatus converts config.yaml.
+// Gatus converts config.yaml, together with the files in Options.More.
 func Gatus(o Options, file string, data []byte) (Result, error) {
-	docs, err := parseYAML(file, readText(data))
-	if err != nil {
-		return Result{}, err
-	}
-	g := &gatus{draft: newDraft(o, "Gatus", file), people: map[string][]string{}}
-	found := false
-	for _, doc := range docs {
-		g.alerting(doc.get("alerting"))
-		for _, key := range []string{"endpoints", "services"} { // as they were called before version 3
-			for _, e := range doc.get(key).items {
-				found = true
-				g.endpoint(e)
-			}
+	g := &gatus{draft: newDraft(o, "Gatus", file), people: map[*tree][]string{}}
+	all := &tree{}
+	for _, s := range append([]Source{{file, data}}, o.More...) {
+		docs, err := parseYAML(s.Name, markVariables(readText(s.Data)))
+		if err != nil {
+			return Result{}, err
 		}
-		g.others(doc)
+		for _, doc := range docs {
+			if g.setVariables(doc); doc.list || doc.text != "" {
+				return Result{}, inputError(s.Name, int(doc.line), "want keys such as endpoints; is it the configuration of Gatus?")
+			}
+			all.kids = append(all.kids, doc.kids...)
+		}
 	}
-	if !found && g.result.Total == 0 {
+	all.join()
+	g.alerting = all.get("alerting")
+	g.providers()
+	g.windows = g.maintenance(all.get("maintenance"))
+	for _, e := range slices.Concat(all.get("endpoints").items(), all.get("services").items()) { // as they were called before version 3
+		g.endpoint(e)
+	}
+	for _, s := range all.get("suites").items() {
+		g.suite(s)
+	}
+	for _, e := range all.get("external-endpoints").items() {
+		g.fail(g.newCheck(e), "another program sends its results to Gatus; dmonitor runs all checks itself")
+	}
+	if g.result.Total == 0 {
 		return Result{}, inputError(file, 0, "no endpoints; is it the configuration of Gatus?")
 	}
+	g.others(all)
 	return g.finish(), nil
 }
 
-// others lists what has no counterpart.
-func (g *gatus) others(doc *tree) {
-	for _, e := range doc.get("external-endpoints").items {
-		g.fail(g.at(e.line), endpointName(e), "another program sends its results to Gatus; dmonitor runs all checks itself")
-	}
-	for _, s := range doc.get("suites").items {
-		for _, e := range s.get("endpoints").items {
-			g.fail(g.at(e.line), s.get("name").text+"/"+e.get("name").text, "a step of a suite; write a plugin that does all steps, see docs/own-plugins.md")
+// join makes one of the keys with the same name, as Gatus does with the files in a folder. Texts stay apart, so a second one becomes a note.
+func (t *tree) join() {
+	first := map[string]*tree{}
+	t.kids = slices.DeleteFunc(t.kids, func(kid *tree) bool {
+		other := first[kid.key]
+		if other == nil || other.text != "" || kid.text != "" || other.list != kid.list && len(other.kids) > 0 && len(kid.kids) > 0 {
+			first[kid.key] = kid
+			return false
 		}
-	}
-	for _, key := range doc.keys {
-		switch key {
-		case "endpoints", "services", "alerting", "external-endpoints", "suites":
-		case "maintenance":
-			g.left("setting \"maintenance\"", "not converted; see _maintenance in docs/configuration.md")
-		default:
-			g.left("setting \""+key+"\"", "about Gatus itself")
-		}
-	}
-}
-
-// alerting remembers who gets the alerts of each type. A group of endpoints can have settings of its own.
-func (g *gatus) alerting(a *tree) {
-	g.draft.people = g.draft.people || len(a.keys) > 0
-	for _, kind := range a.keys {
-		settings := a.get(kind)
-		all := append([]*tree{settings}, settings.get("overrides").items...)
-		for _, t := range all {
-			group := t.get("group").text
-			where, name := g.at(t.line), strings.TrimSpace("alerting."+kind+" "+group)
-			if kind == "email" {
-				g.people[kind+" "+group] = g.addresses(t.get("to").text, where, name)
-				continue
-			}
-			recipient, problem := g.channel(gatusChannels(), kind, cmp.Or(group, "gatus"), func(key string) string {
-				return cmp.Or(t.get(key).text, settings.get(key).text)
-			})
-			if problem != "" {
-				g.todo(where, name, "%s", problem)
-				continue
-			}
-			g.people[kind+" "+group] = []string{recipient}
+		other.kids, other.list = append(other.kids, kid.kids...), other.list || kid.list
+		return true
+	})
+	for _, kid := range t.kids {
+		if !kid.list {
+			kid.join()
 		}
 	}
 }
 
-func endpointName(e *tree) string {
-	if group := e.get("group").text; group != "" {
-		return group + "/" + e.get("name").text
+// others accounts for the keys outside of endpoints.
+func (g *gatus) others(all *tree) {
+	for _, t := range all.kids {
+		switch {
+		case slices.Contains([]string{
+			"web", "ui", "storage", "security", "metrics", "debug", "concurrency", "connectivity", "announcements", "tunneling",
+			"skip-invalid-config-update", "disable-monitoring-lock",
+		}, t.key):
+			g.list("settings about Gatus itself", t.key)
+			t.skip()
+		case !t.used && (t.anchor || slices.ContainsFunc(t.kids, func(kid *tree) bool { return kid.anchor })):
+			g.list("templates, which count where they are used", t.key)
+			t.skip()
+		}
+		g.reportUnused(&tree{kids: []*tree{t}}, g.at(t), "Gatus")
 	}
-	return e.get("name").text
+}
+
+func (g *gatus) newCheck(e *tree) *check {
+	name := e.str("name")
+	if group := e.str("group"); group != "" {
+		name = group + "/" + name
+	}
+	return &check{where: g.at(e), name: name, source: e, windows: slices.Clone(g.windows)}
 }
 
 func (g *gatus) endpoint(e *tree) {
-	c := &check{where: g.at(e.line), name: endpointName(e)}
+	c := g.newCheck(e)
 	if e.get("enabled").isFalse() {
-		g.off(c.where, c.name, "switched off in Gatus")
+		g.off(c, "switched off in Gatus")
 		return
 	}
-	address := e.get("url").text
-	if strings.Contains(address, "${") {
-		g.fail(c.where, c.name, "its URL has an environment variable; replace it by its value, and repeat the import")
+	c.interval, c.timeout = c.duration(e.get("interval")), c.duration(e.get("client", "timeout"))
+	if problem := g.run(c, e); problem != "" {
+		g.fail(c, "%s", problem)
 		return
 	}
-	for _, t := range []struct {
-		key string
-		to  *time.Duration
-	}{{"interval", &c.interval}, {"timeout", &c.timeout}} {
-		if d, err := time.ParseDuration(cmp.Or(e.get(t.key).text, e.get("client", t.key).text)); err == nil && d > 0 {
-			*t.to = d
-		}
+	for _, w := range e.get("maintenance-windows").items() {
+		c.windows = append(c.windows, g.maintenance(w)...)
 	}
-	wants := parseConditions(e.get("conditions").texts())
-	if problem := g.convert(c, e, address, wants); problem != "" {
-		g.fail(c.where, c.name, "%s", problem)
-		return
-	}
-	for _, text := range wants.unknown {
-		g.addDifference(c.where, c.name, "the condition %s is not converted", text)
-	}
-	for _, a := range e.get("alerts").items {
-		if kind := a.get("type").text; !a.get("enabled").isFalse() {
-			to, own := g.people[kind+" "+e.get("group").text]
-			if !own {
-				to = g.people[kind+" "]
-			}
-			c.people = append(c.people, to...)
-		}
-	}
-	slices.Sort(c.people)
-	c.people = slices.Compact(c.people)
+	g.alerts(c, e, e.str("group"))
 	g.add(c)
 }
 
-// convert sets what the check runs. It returns why that isn't possible.
-func (g *gatus) convert(c *check, e *tree, address string, w *conditions) (problem string) {
-	u, err := url.Parse(address)
-	if dns := e.get("dns"); len(dns.fields) > 0 {
-		host, port := splitTarget(strings.TrimPrefix(address, "dns://"))
-		if host == "" {
-			return errURL.Error()
-		}
-		c.host, c.plugin, c.address = g.host(host, c.where), "dns", true
-		c.args = []string{"-l", dns.get("query-name").text, "-T", cmp.Or(dns.get("query-type").text, "A")}
-		if port != "" && port != "53" {
-			c.args = append(c.args, "-p", port)
-		}
-		c.tests = []string{"dns", testName("dns-" + dns.get("query-name").text)}
-		c.args = append(c.args, w.forDNS()...)
-		return ""
+// duration returns a time such as 90s; 0 if there is none. One that can't be read becomes a note.
+func (c *check) duration(t *tree) time.Duration {
+	d, err := confdir.ParseDuration(t.text)
+	if t.text != "" && (err != nil || d < 0) {
+		c.differs("its %s %s can't be read; dmonitor's default applies", t.key, events.Excerpt(t.text))
+		return 0
 	}
-	if err != nil || u.Hostname() == "" {
-		return errURL.Error()
+	return d
+}
+
+// maintenance returns a window as a line of _maintenance; none if it is switched off, or can't be converted.
+func (g *gatus) maintenance(w *tree) []string {
+	if w.empty() || w.get("enabled").isFalse() {
+		w.skip()
+		return nil
 	}
-	switch u.Scheme {
-	case "http", "https":
-		r := request{
-			url: address, follow: !e.get("client", "ignore-redirect").true(), insecure: e.get("client", "insecure").true(),
-			method: e.get("method").text, body: e.get("body").text, statuses: w.statuses(),
-		}
-		for _, name := range e.get("headers").keys {
-			r.headers = append(r.headers, [2]string{name, e.get("headers", name).text})
-		}
-		if err := g.request(c, r); err != nil {
-			return err.Error()
-		}
-		c.args = append(c.args, w.forPage(u.Scheme == "https")...)
-	case "icmp":
-		c.host, c.plugin, c.address, c.tests = g.host(u.Hostname(), c.where), "ping", true, []string{"ping"}
-		c.args = w.forPing()
-	case "tcp":
-		g.connection(c, u.Hostname(), u.Port())
-		c.args = append(c.args, w.forTime()...)
-	case "ssh":
-		c.host, c.plugin, c.address, c.tests = g.host(u.Hostname(), c.where), "ssh", true, []string{"ssh"}
-		if p := u.Port(); p != "" && p != "22" {
-			c.args = []string{"-p", p}
-		}
-		c.args = append(c.args, w.forTime()...)
-		w.unknown = append(w.unknown, w.body...)
-	case "tls", "starttls":
-		c.host, c.plugin, c.address, c.tests = g.host(u.Hostname(), c.where), "cert", true, []string{"cert", testName("cert-" + u.Port())}
-		c.args = append([]string{"-p", cmp.Or(u.Port(), "443")}, w.forCertificate()...)
-		if u.Scheme == "starttls" {
-			c.args = append(c.args, "--starttls", "smtp")
-		}
-		if e.get("client", "insecure").true() {
-			c.args = append(c.args, "--insecure")
-		}
-	default:
-		return "no included plugin checks " + u.Scheme + "; see docs/own-plugins.md"
+	var days []string
+	for _, day := range w.get("every").texts() {
+		days = append(days, strings.ToLower(events.Cut(day, 3)))
 	}
-	return ""
+	start := w.str("start")
+	if strings.Index(start, ":") == 1 {
+		start = "0" + start
+	}
+	line, ok := window(cmp.Or(strings.Join(days, ","), "daily")+" "+start+" for "+w.str("duration"), cmp.Or(w.str("timezone"), "UTC"), "from Gatus")
+	if !ok {
+		w.refuse()
+		return nil
+	}
+	return []string{line}
+}
+
+// providers finds out who gets the alerts of each type. A group of endpoints can have settings of its own.
+func (g *gatus) providers() {
+	for _, settings := range g.alerting.fields() {
+		g.draft.people = true
+		g.people[settings] = g.provider(settings.key, "gatus", settings)
+		for _, group := range settings.get("overrides").items() {
+			g.people[group] = g.provider(settings.key, group.str("group"), group, settings)
+		}
+		defaults := settings.get("default-alert")
+		defaults.ignore(alertKeys...)
+		defaults.ignore("enabled", "description", "minimum-reminder-interval")
+		if _, known := gatusChannels()[settings.key]; !known && settings.key != "email" {
+			settings.skip()
+		}
+		g.reportUnused(settings, g.at(settings), "alerting."+settings.key)
+	}
+}
+
+// provider returns the recipients of some settings, of which the first that has a key counts.
+func (g *gatus) provider(kind, name string, settings ...*tree) []string {
+	where, title := g.at(settings[0]), "alerting."+kind
+	if len(settings) > 1 {
+		title += " " + name
+	}
+	if kind == "email" {
+		settings[0].ignore("from", "username", "password", "host", "port")
+		settings[0].get("client").ignore("insecure", "timeout")
+		g.list("mail servers, which are not converted (set DMONITOR_SMTP_URL)", cmp.Or(settings[len(settings)-1].str("host"), "that of Gatus"))
+		return g.addresses(firstOf(settings, "to"), where, title)
+	}
+	return g.channel(gatusChannels(), kind, name, where, title, settings...)
+}
+
+// alertKeys are those of an alert that dmonitor doesn't need: it asks other nodes at once, and always says when an outage has ended.
+var alertKeys = []string{"failure-threshold", "success-threshold", "send-on-resolved"}
+
+// alerts adds the recipients of an endpoint.
+func (g *gatus) alerts(c *check, e *tree, group string) {
+	for _, a := range e.get("alerts").items() {
+		kind := a.str("type")
+		settings := []*tree{g.alerting.peek(kind)}
+		defaults := settings[0].peek("default-alert")
+		if a.get("enabled").isFalse() || a.str("enabled") == "" && defaults.get("enabled").isFalse() {
+			a.skip()
+			continue
+		}
+		a.ignore(alertKeys...)
+		overrides := settings[0].peek("overrides").kids
+		if i := slices.IndexFunc(overrides, func(t *tree) bool { return t.str("group") == group }); i >= 0 {
+			settings = slices.Insert(settings, 0, overrides[i])
+		}
+		to, known := g.people[settings[0]]
+		if own := a.get("provider-override"); !own.empty() {
+			g.draft.people, known = true, true
+			to = g.provider(kind, c.name, slices.Insert(settings, 0, own)...)
+		}
+		if !known {
+			g.todo(g.file, "alerting."+kind, "endpoints have alerts of this type, but it has no settings, so nobody gets them")
+		}
+		for _, address := range to {
+			c.notify(address, notified{})
+		}
+		if text := firstOf([]*tree{a, defaults}, "description"); !strings.Contains(c.note, text) {
+			c.note = strings.TrimSpace(c.note + "\n" + text)
+		}
+		c.remindEvery(cmp.Or(c.duration(a.get("minimum-reminder-interval")), c.duration(defaults.get("minimum-reminder-interval"))))
+	}
 }

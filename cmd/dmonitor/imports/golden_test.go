@@ -68,12 +68,14 @@ func TestGolden(t *testing.T) {
 func convert(t *testing.T, inputs []txtar.File) (Result, error) {
 	t.Helper()
 	tool, name, _ := strings.Cut(strings.TrimPrefix(inputs[0].Name, "in/"), "/")
-	o := Options{Config: "/etc/dmonitor", Zone: "Europe/Berlin"}
+	o := Options{Zone: "Europe/Berlin"}
 	dir := t.TempDir()
 	for _, f := range inputs[1:] {
 		switch base := filepath.Base(f.Name); base {
 		case "resource.cfg":
 			o.Macros = NagiosMacros(f.Data)
+		case "blackbox.yml":
+			o.More = append(o.More, Source{base, f.Data})
 		case "node":
 			o.Node = strings.TrimSpace(string(f.Data))
 		default:
@@ -129,8 +131,8 @@ func notes(r Result, err error) []byte {
 	return b.Bytes()
 }
 
-// secrets are the passwords and tokens in testdata.
-var secrets = []string{"geheim", "hunter2", "s3cret", "AAF0abc", "abc.def", "webhooks/123/abc"}
+// planted are the passwords and tokens in testdata.
+var planted = []string{"geheim", "hunter2", "s3cret", "AAF0abc", "abc.def", "webhooks/123/abc"}
 
 // mustHideSecrets checks that they are neither in notes nor in files that everybody may read.
 func mustHideSecrets(t *testing.T, r Result) {
@@ -141,7 +143,7 @@ func mustHideSecrets(t *testing.T, r Result) {
 			public = append(public, f.Data...)
 		}
 	}
-	for _, s := range secrets {
+	for _, s := range planted {
 		if bytes.Contains(public, []byte(s)) {
 			t.Errorf("everybody can read the secret %q", s)
 		}

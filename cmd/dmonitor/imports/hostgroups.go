@@ -69,14 +69,14 @@ func (d *draft) shareChecks() {
 			return true
 		})
 	}
-	taken := map[string]bool{}
+	taken := takenNames{}
 	for _, g := range found {
 		if len(g.tests) == 0 {
 			leave(g, "other groups have the checks")
 			continue
 		}
 		d.left(g.kind, "converted to "+confdir.GroupsDir)
-		d.writeGroup(g, unique(taken, events.MaxTestLen, testName(g.name), "group"), shared)
+		d.writeGroup(g, taken.unique(events.MaxTestLen, testName(g.name), "group"), shared)
 	}
 	for key, names := range without {
 		kind, why, _ := strings.Cut(key, "\n")
@@ -97,7 +97,7 @@ func (d *draft) resolveGroup(g *hostGroup, in map[*host]int) (why string) {
 	var list strings.Builder
 	seen := map[*host]bool{}
 	for _, name := range g.members {
-		h := d.byName[strings.ToLower(name)]
+		h := d.byName[name]
 		switch {
 		case h == nil || len(h.checks) == 0:
 			return "some hosts have no check that could be converted"
@@ -142,7 +142,7 @@ func (d *draft) commonTests(g *hostGroup, shared map[*check]string) (common []st
 
 // groupText returns the file of a check as a group has it, with placeholders for the host. It is empty if that wouldn't be the same check.
 func (d *draft) groupText(c *check) string {
-	if c.login != "" || c.test == confdir.HostListFile { // Each host has a login file of its own.
+	if c.test == confdir.HostListFile {
 		return ""
 	}
 	h := c.host

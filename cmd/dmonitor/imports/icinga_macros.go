@@ -3,7 +3,6 @@ package imports
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,7 +11,9 @@ import (
 // macros resolves the macros of one check of Icinga. For the check of a host, service is the host.
 type macros struct {
 	host, service, command *item
-	undecided              []string // flags for which a function decides whether they are set
+	undecided              []string        // options for which a function decides whether they are set
+	read                   map[string]bool // names of macros
+	effort                 int             // bytes that macros have stood for
 }
 
 // maxNested is how deep the value of a macro may contain further macros.
@@ -31,14 +32,18 @@ type argument struct {
 // commandLine returns the command with its arguments, as Icinga runs it.
 func (m *macros) commandLine() (argv []string, problem string) {
 	base := m.command.get("command")
-	if !base.isList {
-		words, ok := splitShell(base.text)
-		if !ok {
-			return nil, "its command needs a shell; write a script plugins/check_NAME that contains it"
-		}
-		base = &attribute{list: words}
+	words, ok := base.texts(), true
+	if base.isFunction() {
+		return nil, "a function computes its command"
 	}
-	for _, w := range base.list {
+	if !base.list {
+		words, ok = splitShell(strings.ReplaceAll(base.text, "$", unsetStart)) // Icinga quotes what macros stand for.
+	}
+	if !ok {
+		return nil, "its command needs a shell; write a script plugins/check_NAME that contains it"
+	}
+	for _, w := range words {
+		w = strings.ReplaceAll(w, unsetStart, "$")
 		values, found, problem := m.expand(w, 0)
 		if problem != "" {
 			return nil, problem
@@ -47,11 +52,11 @@ func (m *macros) commandLine() (argv []string, problem string) {
 			argv = append(argv, values...)
 		}
 	}
-	if env := m.command.get("env"); len(env.keys) > 0 {
+	if env := m.command.get("env").fields(); len(env) > 0 {
 		set := []string{"env"}
-		for _, key := range env.keys {
-			if values, found, _ := m.expand(env.get(key).text, 0); found {
-				set = append(set, key+"="+strings.Join(values, ""))
+		for _, t := range env {
+			if values, found, _ := m.expand(t.text, 0); found {
+				set = append(set, t.key+"="+strings.Join(values, ""))
 			}
 		}
 		argv = append(set, argv...)
@@ -82,9 +87,9 @@ func (a *argument) words() (words []string) {
 
 // arguments returns the options that are set, in their order.
 func (m *macros) arguments() (all []argument, problem string) {
-	list := m.command.get("arguments")
-	for _, key := range slices.Sorted(maps.Keys(list.fields)) {
-		a, set, problem := m.argument(key, list.fields[key])
+	byKey := func(a, b *tree) int { return strings.Compare(a.key, b.key) }
+	for _, t := range slices.SortedFunc(slices.Values(m.command.get("arguments").fields()), byKey) {
+		a, set, problem := m.argument(t)
 		if problem != "" {
 			return nil, problem
 		}
@@ -96,47 +101,54 @@ func (m *macros) arguments() (all []argument, problem string) {
 	return all, ""
 }
 
-func (m *macros) argument(key string, x *attribute) (a argument, set bool, problem string) {
-	a.key = cmp.Or(x.get("key").text, key)
-	a.order, _ = strconv.ParseFloat(x.get("order").text, 64)
-	a.bare, a.once, a.glue = x.get("skip_key").true(), x.get("repeat_key").text == "false", x.get("separator").text
-	if condition := x.fields["set_if"]; condition != nil && !condition.isFunction() {
-		values, found, _ := m.expand(condition.text, 0)
-		if !found || len(values) == 0 || !(&attribute{text: values[0]}).true() {
+func (m *macros) argument(x *tree) (a argument, set bool, problem string) {
+	a.key = x.key
+	value, condition, required := x, &tree{}, false
+	if len(x.kids) > 0 && !x.list && !x.isFunction() {
+		x.ignore("description")
+		a.key, value, condition, required = cmp.Or(x.str("key"), x.key), x.get("value"), x.get("set_if"), x.get("required").isSet()
+		a.order, _ = strconv.ParseFloat(x.str("order"), 64)
+		a.bare, a.once, a.glue = x.get("skip_key").isSet(), x.str("repeat_key") == "false", x.str("separator")
+	}
+	decided := !condition.isFunction()
+	if value.isFunction(); condition.key != "" && decided {
+		if values, found, _ := m.expand(condition.text, 0); !found || len(values) == 0 || !(&tree{text: values[0]}).isSet() {
+			value.texts()
 			return a, false, ""
 		}
 	}
-	value := x
-	if len(x.fields) > 0 && !x.isFunction() {
-		value = x.fields["value"]
-	}
+	found := false
 	switch {
-	case value == nil && x.get("set_if").isFunction():
-		m.undecided = append(m.undecided, key)
-		return a, false, ""
-	case value == nil: // a flag
-		return a, x.fields["set_if"] != nil, ""
 	case value.isFunction():
-		return a, false, fmt.Sprintf("a function computes its argument %s", key)
-	case value.isList:
-		for _, v := range value.list {
+		text, known := m.computed(a.key)
+		if !known {
+			return a, false, fmt.Sprintf("a function computes its argument %s", x.key)
+		}
+		a.values, set = []string{text}, text != ""
+	case value.list:
+		for _, v := range value.texts() {
 			values, _, _ := m.expand(v, 0)
 			a.values = append(a.values, values...)
 		}
-		return a, len(a.values) > 0, ""
+		set = len(a.values) > 0
+	case value.text == "" && !value.quoted: // a flag
+		set = decided
+	default:
+		a.values, found, problem = m.expand(value.text, 0)
+		if set = found && len(a.values) > 0; !found && required && problem == "" {
+			problem = fmt.Sprintf("its argument %s has no value", x.key)
+		}
 	}
-	values, found, problem := m.expand(value.text, 0)
-	a.values = values
-	if !found && x.get("required").true() {
-		return a, false, fmt.Sprintf("its argument %s has no value", key)
+	if !decided && (set || value.empty()) && !m.onlyNeedsValue(a.key) && !slices.Contains(m.undecided, a.key) {
+		m.undecided = append(m.undecided, a.key)
 	}
-	return a, found && len(values) > 0, problem
+	return a, set, problem
 }
 
 // expand replaces the macros in a text. A text that is one macro may have several values. Found is false if a macro has no value.
 func (m *macros) expand(s string, depth int) (values []string, found bool, problem string) {
-	if depth > maxNested {
-		return nil, false, "its macros refer to each other"
+	if m.effort += len(s) + 1; depth > maxNested || m.effort > 4*maxBody {
+		return nil, false, "its macros refer to each other, or are too long"
 	}
 	if name, whole := strings.CutPrefix(s, "$"); whole && len(name) > 1 && strings.Index(name, "$") == len(name)-1 {
 		return m.value(name[:len(name)-1], depth)
@@ -171,13 +183,12 @@ func (m *macros) value(name string, depth int) (values []string, found bool, pro
 	switch {
 	case x == nil:
 		return nil, false, ""
-	case name == "check_address" && x.isFunction(): // of Icinga's own commands
-		address := cmp.Or(m.host.get("address").text, m.host.get("address6").text)
-		return []string{address}, address != "", ""
+	case x.isFunction() && (name == "check_address" || name == "snmp_address"): // of Icinga's own commands
+		return []string{m.address()}, m.address() != "", ""
 	case x.isFunction():
 		return nil, false, fmt.Sprintf("a function computes its value %s", name)
-	case x.isList:
-		for _, v := range x.list {
+	case x.list:
+		for _, v := range x.texts() {
 			more, _, problem := m.expand(v, depth+1)
 			if problem != "" {
 				return nil, false, problem
@@ -192,7 +203,8 @@ func (m *macros) value(name string, depth int) (values []string, found bool, pro
 }
 
 // lookup finds a macro where Icinga does: the service, the host, the command.
-func (m *macros) lookup(name string) *attribute {
+func (m *macros) lookup(name string) *tree {
+	m.read[name] = true
 	for prefix, x := range map[string]*item{"host.": m.host, "service.": m.service, "command.": m.command} {
 		if rest, ok := strings.CutPrefix(name, prefix); ok {
 			return x.find(strings.Split(rest, "."))
@@ -209,11 +221,14 @@ func (m *macros) lookup(name string) *attribute {
 	return nil
 }
 
-func (a *attribute) find(path []string) *attribute {
+// find marks and returns the value at a path; nil if there is none.
+func (x *item) find(path []string) *tree {
+	t := x.tree
 	for _, key := range path {
-		if a = a.fields[key]; a == nil {
+		if !t.has(key) {
 			return nil
 		}
+		t = t.peek(key)
 	}
-	return a
+	return x.get(path...)
 }

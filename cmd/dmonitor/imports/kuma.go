@@ -1,11 +1,11 @@
 package imports
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,19 +15,21 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/sqlite"
 )
 
-// monitor is a monitor of Uptime Kuma: its columns in the database. Those of a backup have the same names here.
-type monitor map[string]string
-
-// kuma is the content of a database or a backup.
+// kuma is the content of a database or a backup. The keys of a monitor are the columns of the database; those of a backup get the same names.
 type kuma struct {
 	*draft
-	monitors map[string]monitor
+	monitors map[string]*tree
+	proxies  map[string]*tree
 	people   map[string][]string // recipients by the notification's id
 	notified map[string][]string // ids of notifications by the monitor's
+	planned  map[string][]*tree  // maintenance by the monitor's id
 }
 
 func newKuma(o Options, file string) *kuma {
-	k := &kuma{draft: newDraft(o, "Kuma", file), monitors: map[string]monitor{}, people: map[string][]string{}, notified: map[string][]string{}}
+	k := &kuma{
+		draft: newDraft(o, "Kuma", file), monitors: map[string]*tree{}, proxies: map[string]*tree{}, people: map[string][]string{},
+		notified: map[string][]string{}, planned: map[string][]*tree{},
+	}
 	k.draft.people = true
 	return k
 }
@@ -41,92 +43,85 @@ func KumaDatabase(o Options, file string, db io.ReaderAt, length int64, log io.R
 	if !s.Has("monitor") {
 		return Result{}, inputError(file, 0, "no table \"monitor\"; is it kuma.db from the data folder of Uptime Kuma?")
 	}
-	k := newKuma(o, file)
-	var all []monitor
-	err = errors.Join(
-		s.Rows("monitor", func(r sqlite.Row) error {
-			m := monitor{}
-			for _, c := range r.Columns() {
-				m[c] = r.Text(c)
+	tables, values := map[string][]*tree{}, 0
+	for _, name := range []string{"monitor", "notification", "monitor_notification", "proxy", "maintenance", "monitor_maintenance", "status_page"} {
+		err = errors.Join(err, s.Rows(name, func(r sqlite.Row) error {
+			row := &tree{}
+			for _, column := range r.Columns() {
+				if values++; values > 5*maxValues {
+					return errTooMany
+				}
+				if text := r.Text(column); text != "" || column == "auth_method" { // Old versions have no such column.
+					row.add(column, text)
+				}
 			}
-			all = append(all, m)
+			tables[name] = append(tables[name], row)
 			return nil
-		}),
-		s.Rows("notification", func(r sqlite.Row) error {
-			k.notification(r.Text("id"), r.Text("name"), r.Text("config"))
-			return nil
-		}),
-		s.Rows("monitor_notification", func(r sqlite.Row) error {
-			m := r.Text("monitor_id")
-			k.notified[m] = append(k.notified[m], r.Text("notification_id"))
-			return nil
-		}),
-	)
+		}))
+	}
 	if err != nil {
 		return Result{}, fmt.Errorf("%s: %w", file, err)
 	}
-	return k.convert(all), nil
+	return newKuma(o, file).tables(tables), nil
+}
+
+// tables converts the rows of a database.
+func (k *kuma) tables(tables map[string][]*tree) Result {
+	for _, link := range tables["monitor_notification"] {
+		k.notified[link.str("monitor_id")] = append(k.notified[link.str("monitor_id")], link.str("notification_id"))
+	}
+	plans := map[string]*tree{}
+	for _, plan := range tables["maintenance"] {
+		plans[plan.str("id")] = plan
+	}
+	for _, link := range tables["monitor_maintenance"] {
+		if plan := plans[link.str("maintenance_id")]; plan != nil {
+			k.planned[link.str("monitor_id")] = append(k.planned[link.str("monitor_id")], plan)
+		}
+	}
+	for range tables["status_page"] {
+		k.left("status page", "not converted")
+	}
+	return k.convert(tables["monitor"], tables["notification"], tables["proxy"])
 }
 
 // KumaBackup converts a backup, as Uptime Kuma exported it before version 2.
 func KumaBackup(o Options, file string, data []byte) (Result, error) {
-	var backup struct {
-		Monitors      []map[string]json.RawMessage `json:"monitorList"`
-		Notifications []struct {
-			ID     json.Number `json:"id"`
-			Name   string      `json:"name"`
-			Config string      `json:"config"`
-		} `json:"notificationList"`
+	backup, err := parseJSON(file, readText(data))
+	if err != nil {
+		return Result{}, fmt.Errorf("%w; want kuma.db, or a backup in JSON", err)
 	}
-	if err := json.Unmarshal([]byte(readText(data)), &backup); err != nil {
-		return Result{}, inputError(file, 0, "neither an SQLite database nor a backup in JSON: %v", err)
-	}
-	if backup.Monitors == nil {
+	if !backup.has("monitorList") {
 		return Result{}, inputError(file, 0, "no \"monitorList\"; is it a backup of Uptime Kuma?")
 	}
 	k := newKuma(o, file)
-	for _, n := range backup.Notifications {
-		k.notification(n.ID.String(), n.Name, n.Config)
-	}
-	var all []monitor
-	for _, raw := range backup.Monitors {
-		m := monitor{}
-		for key, value := range raw {
-			m[snake(key)] = plainJSON(value)
+	monitors, notifications, proxies := backup.get("monitorList").items(), backup.get("notificationList").items(), backup.get("proxyList").items()
+	backup.ignore("version")
+	for _, t := range backup.kids {
+		if !t.used || t.refused {
+			k.reportUnused(&tree{kids: []*tree{t}}, k.at(t), "backup")
 		}
-		if codes := m["accepted_statuscodes"]; codes != "" {
-			m["accepted_statuscodes_json"] = codes
-		}
-		k.notified[m["id"]] = notificationIDs(raw["notificationIDList"])
-		all = append(all, m)
 	}
-	return k.convert(all), nil
-}
-
-// notificationIDs reads {"1": true} or, as some versions write it, [1].
-func notificationIDs(raw json.RawMessage) (ids []string) {
-	var list []json.Number
-	if json.Unmarshal(raw, &list) == nil {
-		for _, id := range list {
-			ids = append(ids, id.String())
+	for _, m := range slices.Concat(monitors, notifications, proxies) {
+		for _, t := range m.kids {
+			t.key = snake(t.key)
 		}
-		return ids
 	}
-	var set map[string]bool
-	if json.Unmarshal(raw, &set) == nil {
-		for id, yes := range set {
-			if yes {
-				ids = append(ids, id)
+	for _, m := range monitors {
+		ids := m.get("notification_id_list") // {"1": true} or, as some versions write it, [1]
+		for _, t := range ids.children(ids.list) {
+			if ids.list || t.true() {
+				k.notified[m.str("id")] = append(k.notified[m.str("id")], cmp.Or(t.key, t.text))
 			}
 		}
 	}
-	return ids
+	return k.convert(monitors, notifications, proxies), nil
 }
 
-// snake converts ignoreTls to ignore_tls.
+// snake converts ignoreTls to ignore_tls, and childrenIDs to children_ids.
 func snake(s string) string {
 	var b strings.Builder
-	for i, r := range s {
+	for i, r := range strings.ReplaceAll(s, "ID", "Id") {
 		if unicode.IsUpper(r) && i > 0 {
 			b.WriteByte('_')
 		}
@@ -135,212 +130,149 @@ func snake(s string) string {
 	return b.String()
 }
 
-// plainJSON returns a text without quotes, 1 and 0 for true and false, and everything else as it is.
-func plainJSON(raw json.RawMessage) string {
-	var s string
-	if json.Unmarshal(raw, &s) == nil {
-		return s
-	}
-	switch string(raw) {
-	case "true":
-		return "1"
-	case "false":
-		return "0"
-	}
-	return string(raw)
-}
-
 // notification remembers whom a notification reaches.
-func (k *kuma) notification(id, name, config string) {
-	var settings map[string]any
-	if err := json.Unmarshal([]byte(config), &settings); err != nil {
-		k.todo(k.file, "notification "+name, "its settings can't be read")
-		return
-	}
-	setting := func(key string) string {
-		if v := settings[key]; v != nil {
-			return strings.TrimSpace(fmt.Sprint(v))
+func (k *kuma) notification(n *tree) {
+	id, name, settings := n.str("id"), n.str("name"), n.get("config").unpack()
+	where, title, kind := k.at(n), "notification "+name, settings.str("type")
+	n.ignore("active", "user_id", "is_default")
+	settings.ignore("id", "name", "active", "userId", "isDefault", "applyExisting")
+	others := append(slices.Collect(maps.Keys(kumaChannels())), "smtp", "webhook")
+	for _, t := range settings.kids { // The form keeps what was entered for other types.
+		if slices.ContainsFunc(others, func(other string) bool {
+			return other != kind && strings.HasPrefix(strings.ToLower(t.key), strings.ToLower(other))
+		}) {
+			t.skip()
 		}
-		return ""
 	}
-	if setting("type") == "smtp" {
-		k.people[id] = k.addresses(setting("smtpTo")+","+setting("smtpCC")+","+setting("smtpBCC"), k.file, "notification "+name)
+	switch kind {
+	case "":
+		k.people[id] = nil
+		k.todo(where, title, "its settings can't be read")
 		return
+	case "smtp":
+		k.people[id] = k.addresses(settings.str("smtpTo")+","+settings.str("smtpCC")+","+settings.str("smtpBCC"), where, title)
+		k.list("mail servers, which are not converted (set DMONITOR_SMTP_URL)", cmp.Or(settings.str("smtpHost"), "that of Kuma"))
+		settings.ignore(strings.Fields(`smtpPort smtpSecure smtpIgnoreTLSError smtpIgnoreSTARTTLS smtpUsername smtpPassword smtpFrom customSubject customBody
+			htmlBody smtpDkimDomain smtpDkimHashAlgo smtpDkimKeySelector smtpDkimPrivateKey smtpDkimheaderFieldNames smtpDkimskipFields`)...)
+	default:
+		k.people[id] = k.channel(kumaChannels(), kind, name, where, title, settings)
 	}
-	recipient, problem := k.channel(kumaChannels(), setting("type"), name, setting)
-	if problem != "" {
-		k.todo(k.file, "notification "+name, "%s", problem)
-		return
-	}
-	k.people[id] = []string{recipient}
+	k.reportUnused(n, where, title)
 }
 
-func (k *kuma) convert(all []monitor) Result {
-	for _, m := range all {
-		k.monitors[m["id"]] = m
+func (k *kuma) convert(monitors, notifications, proxies []*tree) Result {
+	for _, n := range notifications {
+		k.notification(n)
 	}
-	for _, m := range all {
-		c := &check{where: k.file, name: m["name"], interval: m.seconds("interval"), timeout: m.seconds("timeout"), note: m["description"]}
-		if m["type"] == "group" {
-			k.left("group", "not needed; their monitors are converted")
-			continue
-		}
-		if k.switchedOff(m) {
-			k.off(c.where, c.name, "paused in Uptime Kuma")
-			continue
-		}
-		if problem := k.run(c, m); problem != "" {
-			k.fail(c.where, c.name, "%s", problem)
-			continue
-		}
-		for _, id := range k.notified[m["id"]] {
-			c.people = append(c.people, k.people[id]...)
-		}
-		slices.Sort(c.people)
-		c.people = slices.Compact(c.people)
-		k.add(c)
+	for _, p := range proxies {
+		k.proxies[p.str("id")] = p
+	}
+	for _, m := range monitors {
+		k.monitors[m.str("id")] = m
+	}
+	for _, m := range monitors {
+		k.monitor(m)
 	}
 	return k.finish()
 }
 
-// switchedOff reports whether a monitor, or a group in which it is, is paused.
-func (k *kuma) switchedOff(m monitor) bool {
-	for range 20 { // Groups can be in groups.
-		if m == nil {
-			return false
-		}
-		if m["active"] == "0" {
-			return true
-		}
-		m = k.monitors[m["parent"]]
+// withGroups returns a monitor and the groups in which it is. A group is down if any of its monitors is.
+func (k *kuma) withGroups(m *tree) (all []*tree) {
+	for ; m != nil && !slices.Contains(all, m) && len(all) < maxDepth; m = k.monitors[cmp.Or(m.str("parent"), "none")] {
+		all = append(all, m)
 	}
-	return false
+	return all
 }
 
-func (m monitor) seconds(key string) time.Duration {
-	s, err := strconv.ParseFloat(m[key], 64)
-	if err != nil || s <= 0 || s > 1e9 {
+func (k *kuma) monitor(m *tree) {
+	c := &check{where: k.at(m), name: m.str("name"), source: m, note: m.str("description")}
+	chain := k.withGroups(m)
+	paused := slices.ContainsFunc(chain, func(t *tree) bool { return t.get("active").isFalse() })
+	k.harmless(m)
+	c.interval = c.seconds(m.get("interval"), time.Second)
+	if c.timeout = c.seconds(m.get("timeout"), time.Second); c.timeout == 0 && isKumaWeb(m) {
+		c.timeout = c.interval * 8 / 10 // as Kuma does
+	}
+	c.remind = c.seconds(m.get("resend_interval"), cmp.Or(c.interval, defaultInterval))
+	switch {
+	case m.str("type") == "group":
+		k.left("group", "its monitors are converted, and notify its recipients")
+		m.usual("upside_down", "0", "false")
+		k.reportUnused(m, c.where, c.name)
+		return
+	case paused:
+		k.off(c, "paused in Uptime Kuma")
+		return
+	}
+	if problem := k.run(c, m); problem != "" {
+		k.fail(c, "%s", problem)
+		return
+	}
+	// Kuma says when a certificate or a domain expires; here that is a warning.
+	warns := m.get("domain_expiry_notification").true() && k.domain(c, cmp.Or(c.host.address, c.host.name), "-w", "21", "-c", "0") ||
+		m.get("expiry_notification").true() && strings.HasPrefix(m.peek("url").text, "https://") && isKumaWeb(m) && !m.get("ignore_tls").true()
+	for _, t := range chain {
+		for _, id := range k.notified[t.str("id")] {
+			to, known := k.people[id]
+			if !known {
+				c.differs("its notification with the number %s is not in the file", id)
+			}
+			for _, address := range to {
+				c.notify(address, notified{warnings: warns && t == m})
+			}
+		}
+		for _, plan := range k.planned[t.str("id")] {
+			k.maintenance(c, plan)
+		}
+	}
+	m.ignore("expiry_notification")
+	k.add(c)
+}
+
+// seconds returns a number of seconds, or of another unit; 0 if there is none. One that can't be read becomes a note.
+func (c *check) seconds(t *tree, unit time.Duration) time.Duration {
+	n, err := strconv.ParseFloat(t.text, 64)
+	if t.text != "" && (err != nil || !(n >= 0 && n*unit.Seconds() < 1e9)) {
+		t.refuse()
 		return 0
 	}
-	return time.Duration(s * float64(time.Second)).Round(time.Millisecond)
+	return time.Duration(n * float64(unit)).Round(time.Millisecond)
 }
 
-// run sets what a monitor runs. It returns why that isn't possible.
-func (k *kuma) run(c *check, m monitor) (problem string) {
-	if m["upside_down"] == "1" {
-		return "it is upside down: it wants the host not to answer; write a plugin for that, see docs/own-plugins.md"
+// maintenance adds the window of a plan, if dmonitor can say it.
+func (k *kuma) maintenance(c *check, plan *tree) {
+	if plan.get("active").isFalse() {
+		return
 	}
-	name, port := strings.TrimSpace(m["hostname"]), m["port"]
-	at := func(plugin, usual string, args ...string) string {
-		if name == "" {
-			return "it has no host"
+	minutes := func(key string) string { // without the seconds
+		text := strings.Replace(plan.str(key), "T", " ", 1)
+		return text[:min(len(text), strings.Index(text, ":")+3)]
+	}
+	days, times := "", ""
+	switch plan.str("strategy") {
+	case "single":
+		times = minutes("start_date") + " to " + minutes("end_date")
+	case "recurring-interval":
+		days = map[string]string{"1": "daily"}[plan.str("interval_day")]
+	case "recurring-weekday":
+		var names []string
+		for _, day := range plan.get("weekdays").unpack().texts() {
+			if n, err := strconv.ParseUint(day, 10, 3); err == nil {
+				names = append(names, weekdays[(n+6)%7][:3])
+			}
 		}
-		c.host, c.plugin, c.address, c.tests = k.host(name, c.where), plugin, true, []string{plugin, testName(plugin + "-" + port)}
-		if port != "" && port != "0" && port != usual {
-			c.args = []string{"-p", port}
+		days = strings.Join(names, ",")
+	}
+	if days != "" {
+		times = days + " " + minutes("start_time") + " to " + minutes("end_time")
+		if plan.str("end_date") != "" {
+			c.differs("its maintenance %s was only until %s; dmonitor repeats it for ever", plan.str("title"), minutes("end_date"))
 		}
-		c.args = append(c.args, args...)
-		return ""
 	}
-	switch m["type"] {
-	case "http", "keyword", "json-query":
-		return k.web(c, m)
-	case "port":
-		if name == "" || port == "" {
-			return "it has no host or no port"
-		}
-		k.connection(c, name, port)
-		return ""
-	case "ping":
-		port = ""
-		return at("ping", "")
-	case "smtp":
-		return at("smtp", "25")
-	case "ntp":
-		return at("ntp", "123")
-	case "dns":
-		server, _, _ := strings.Cut(m["dns_resolve_server"], ",")
-		args := []string{"-T", m["dns_resolve_type"]}
-		if server == "" {
-			return "it names no DNS server"
-		}
-		return at("dns", "53", append(args, "-s", strings.TrimSpace(server))...)
-	case "mysql", "postgres", "redis":
-		return k.database(c, m)
-	case "push":
-		return "another program sends its results to Uptime Kuma; dmonitor runs all checks itself"
+	line, ok := window(times, cmp.Or(strings.TrimPrefix(plan.str("timezone"), "SAME_AS_SERVER"), k.Zone, "UTC"), plan.str("title"))
+	if !ok {
+		c.differs("its maintenance %s (%s) is not converted; see _maintenance in docs/configuration.md", plan.str("title"), plan.str("strategy"))
+		return
 	}
-	return "no included plugin checks " + m["type"] + "; see docs/own-plugins.md"
-}
-
-func (k *kuma) web(c *check, m monitor) (problem string) {
-	r := request{url: m["url"], follow: m["maxredirects"] != "0", insecure: m["ignore_tls"] == "1", method: m["method"], body: m["body"]}
-	var codes []string
-	if json.Unmarshal([]byte(m["accepted_statuscodes_json"]), &codes) == nil {
-		r.statuses = strings.Join(codes, ",")
-	}
-	switch m["auth_method"] {
-	case "", "null", "basic":
-		if m["basic_auth_user"] != "" && m["basic_auth_user"] != "null" {
-			r.login = m["basic_auth_user"] + ":" + m["basic_auth_pass"]
-		}
-	default:
-		return "no included plugin logs in by " + m["auth_method"]
-	}
-	var headers map[string]any
-	if json.Unmarshal([]byte(m["headers"]), &headers) == nil {
-		for name, value := range headers {
-			r.headers = append(r.headers, [2]string{name, fmt.Sprint(value)})
-		}
-		slices.SortFunc(r.headers, func(a, b [2]string) int { return strings.Compare(a[0], b[0]) })
-	}
-	if r.body == "null" {
-		r.body = ""
-	}
-	if err := k.request(c, r); err != nil {
-		return err.Error()
-	}
-	if m["proxy_id"] != "" && m["proxy_id"] != "null" {
-		k.addDifference(c.where, c.name, "Uptime Kuma used a proxy; dmonitor asks the server itself")
-	}
-	if c.plugin == "https" && m["expiry_notification"] == "1" && !r.insecure {
-		c.args = append(c.args, "-C", "14")
-	}
-	switch {
-	case m["type"] == "keyword" && m["invert_keyword"] == "1":
-		c.args = append(c.args, "--not-string", m["keyword"])
-	case m["type"] == "keyword":
-		c.args = append(c.args, "-s", m["keyword"])
-	case m["type"] == "json-query":
-		option, ok := bodyOption([]string{"", "[BODY]." + strings.TrimPrefix(m["json_path"], "$."), "==", m["expected_value"]})
-		if !ok || m["json_path_operator"] != "" && m["json_path_operator"] != "==" {
-			k.addDifference(c.where, c.name, "what it wants in the JSON is not converted; see -r in docs/plugins.md")
-			return ""
-		}
-		c.args = append(c.args, option...)
-	}
-	return ""
-}
-
-// database converts a check of a database, whose URL usually has a password.
-func (k *kuma) database(c *check, m monitor) (problem string) {
-	u, err := url.Parse(m["database_connection_string"])
-	if err != nil || u.Hostname() == "" {
-		return errURL.Error()
-	}
-	c.host, c.plugin, c.address, c.tests = k.host(u.Hostname(), c.where), m["type"], true, []string{m["type"], testName(m["name"])}
-	if u.Port() != "" {
-		c.args = append(c.args, "-p", u.Port())
-	}
-	if u.User != nil {
-		password, _ := u.User.Password()
-		c.login = u.User.Username() + ":" + password
-	}
-	if name := strings.Trim(u.Path, "/"); name != "" && m["type"] != "redis" {
-		c.args = append(c.args, "-d", name)
-	}
-	if q := strings.TrimSpace(m["database_query"]); q != "" && q != "null" && !strings.EqualFold(strings.TrimSuffix(q, ";"), "select 1") {
-		c.args = append(c.args, "-q", q)
-	}
-	return ""
+	c.windows = append(c.windows, line)
 }

@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -27,7 +28,7 @@ func splitCommand(s string) (name string, args []string) {
 }
 
 // expandLine replaces the macros of a command line. Problem says why that isn't possible.
-func (n *nagios) expandLine(line string, host, x object, args []string) (expanded, problem string) {
+func (n *nagios) expandLine(line string, host, x *tree, args []string) (expanded, problem string) {
 	for i, a := range args {
 		if args[i], problem = n.expand(a, host, x, nil); problem != "" {
 			return "", problem
@@ -47,7 +48,7 @@ func (n *nagios) hasSecret(args []string) bool {
 }
 
 // expand replaces the macros in a text.
-func (n *nagios) expand(s string, host, x object, args []string) (expanded, problem string) {
+func (n *nagios) expand(s string, host, x *tree, args []string) (expanded, problem string) {
 	var b strings.Builder
 	for {
 		before, rest, ok := strings.Cut(s, "$")
@@ -57,6 +58,8 @@ func (n *nagios) expand(s string, host, x object, args []string) (expanded, prob
 		}
 		name, after, ok := strings.Cut(rest, "$")
 		switch value, known := n.macro(name, host, x, args); {
+		case b.Len() > maxBody:
+			return "", "its command is too long; write a script plugins/check_NAME that contains it"
 		case !ok: // a single $
 			b.WriteString("$" + rest)
 			return b.String(), ""
@@ -74,7 +77,7 @@ func (n *nagios) expand(s string, host, x object, args []string) (expanded, prob
 }
 
 // macro returns the value of a macro.
-func (n *nagios) macro(name string, host, x object, args []string) (value string, ok bool) {
+func (n *nagios) macro(name string, host, x *tree, args []string) (value string, ok bool) {
 	if value, ok = n.Macros[name]; ok {
 		return value, true
 	}
@@ -104,32 +107,32 @@ func (n *nagios) macro(name string, host, x object, args []string) (value string
 	if custom, isService := strings.CutPrefix(name, "_SERVICE"); isService {
 		return customField(x, custom), true
 	}
-	switch f := host.fields; name {
+	switch name {
 	case "HOSTNAME":
-		return f["host_name"], true
+		return host.str("host_name"), true
 	case "HOSTADDRESS":
-		return f["address"], true
+		return cmp.Or(host.str("address"), host.str("host_name")), true
 	case "HOSTALIAS":
-		return f["alias"], true
+		return host.str("alias"), true
 	case "HOSTDISPLAYNAME":
-		return f["display_name"], true
+		return host.str("display_name"), true
 	case "HOSTNOTES":
-		return f["notes"], true
+		return host.str("notes"), true
 	case "SERVICEDESC":
-		return x.fields["service_description"], true
+		return x.str("service_description"), true
 	case "SERVICEDISPLAYNAME":
-		return x.fields["display_name"], true
+		return x.str("display_name"), true
 	case "SERVICENOTES":
-		return x.fields["notes"], true
+		return x.str("notes"), true
 	}
 	return "", false
 }
 
 // customField returns a custom variable, whose name has no case.
-func customField(x object, name string) string {
-	for k, v := range x.fields {
-		if strings.EqualFold(k, "_"+name) {
-			return v
+func customField(x *tree, name string) string {
+	for _, t := range x.kids {
+		if strings.EqualFold(t.key, "_"+name) {
+			return x.str(t.key)
 		}
 	}
 	return ""

@@ -3,27 +3,24 @@ package imports
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
 
-// object is one "define" of objects.cache.
-type object struct {
-	kind   string
-	line   int
-	fields map[string]string
-}
-
-// nagios is the content of objects.cache.
+// nagios is the content of objects.cache. An object is a tree whose key is its kind.
 type nagios struct {
 	*draft
 	commands    map[string]string // command lines by name
-	hostObjects map[string]object
-	contacts    map[string]object
+	hostObjects map[string]*tree
+	contacts    map[string]*tree
 	groups      map[string][]string // contacts by group
+	nested      map[string][]string // groups by the group in which they are
 	mail        map[string][]string // valid mail addresses by contact
+	escalations map[string][]*tree  // by the name of a check
 }
+
+// maxFields is how many values objects.cache or an object list can have. 100,000 checks have 4 million.
+const maxFields = 12_000_000
 
 // Nagios converts objects.cache, in which Nagios, Naemon and Icinga 1 write their objects with all templates expanded.
 func Nagios(o Options, file string, data []byte) (Result, error) {
@@ -32,53 +29,65 @@ func Nagios(o Options, file string, data []byte) (Result, error) {
 		return Result{}, err
 	}
 	n := &nagios{
-		draft: newDraft(o, "Nagios", file), commands: map[string]string{}, hostObjects: map[string]object{}, contacts: map[string]object{},
-		groups: map[string][]string{}, mail: map[string][]string{},
+		draft: newDraft(o, "Nagios", file), commands: map[string]string{}, hostObjects: map[string]*tree{}, contacts: map[string]*tree{},
+		groups: map[string][]string{}, nested: map[string][]string{}, mail: map[string][]string{}, escalations: map[string][]*tree{},
 	}
 	n.people = true
 	for _, x := range all {
 		n.learn(x)
 	}
 	for _, x := range all {
-		switch x.kind {
+		switch x.key {
 		case "host":
 			n.hostCheck(x)
 		case "service":
 			n.service(x)
+		case "hostdependency", "servicedependency":
+			n.dependency(x)
 		}
+	}
+	for _, x := range all { // only now, since any check may use a variable of any host
+		n.account(x)
 	}
 	return n.finish(), nil
 }
 
 // parseObjects reads the objects of a file. It refuses configuration files, in which most checks only name a template.
-func parseObjects(file, text string) (all []object, err error) {
-	var x *object
-	for i, line := range strings.Split(text, "\n") {
+func parseObjects(file, text string) (all []*tree, err error) {
+	if strings.Count(text, "\n") > maxFields {
+		return nil, inputError(file, 0, "too large: it has more than %d lines", maxFields)
+	}
+	var x *tree
+	i := 0
+	for line := range strings.Lines(text) {
+		i++
 		line = strings.TrimSpace(line)
 		rest, begins := strings.CutPrefix(line, "define ")
 		switch {
 		case line == "" || line[0] == '#' || line[0] == ';':
 		case begins && x == nil:
-			x = &object{kind: strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(rest), "{")), line: i + 1, fields: map[string]string{}}
+			x = &tree{key: strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(rest), "{")), line: int32(i)}
 		case line == "{" && x != nil:
 		case line == "}" && x != nil:
-			all, x = append(all, *x), nil
+			all, x = append(all, x), nil
 		case x == nil:
-			return nil, inputError(file, i+1, "want objects such as \"define host {\"; is it the file that object_cache_file in nagios.cfg names?")
+			return nil, inputError(file, i, "want objects such as \"define host {\"; is it the file that object_cache_file in nagios.cfg names?")
+		case len(x.kids) == maxKeys:
+			return nil, inputError(file, i, "too large: this %s has more than %d settings", x.key, maxKeys)
 		default:
 			key, value := line, ""
 			if at := strings.IndexAny(line, "\t "); at > 0 {
 				key, value = line[:at], strings.TrimSpace(line[at:])
 			}
 			if key == "use" || key == "register" {
-				return nil, inputError(file, i+1, "this is a configuration file with templates; import objects.cache, in which Nagios has expanded them "+
+				return nil, inputError(file, i, "this is a configuration file with templates; import objects.cache, in which Nagios has expanded them "+
 					"(object_cache_file in nagios.cfg names it)")
 			}
-			x.fields[key] = value
+			x.add(key, value)
 		}
 	}
 	if x != nil {
-		return nil, inputError(file, x.line, "this %s has no end: the file is not complete", x.kind)
+		return nil, inputError(file, int(x.line), "this %s has no end: the file is not complete", x.key)
 	}
 	if len(all) == 0 {
 		return nil, inputError(file, 0, "no objects; want the file that object_cache_file in nagios.cfg names")
@@ -86,151 +95,186 @@ func parseObjects(file, text string) (all []object, err error) {
 	return all, nil
 }
 
-// notNeeded says why kinds of objects aren't converted.
-var notNeeded = map[string]string{
-	"command":      "those that checks use are part of them",
-	"contactgroup": "their members are recipients",
-	"servicegroup": "not needed",
+// objectName returns how notes call an object.
+func objectName(x *tree) string {
+	host, service := x.str("host_name"), x.str("service_description")
+	switch {
+	case service != "":
+		return host + "/" + service
+	case host != "":
+		return host
+	}
+	return x.key + " " + x.str(x.key+"_name")
 }
 
 // learn remembers what checks refer to.
-func (n *nagios) learn(x object) {
-	f := x.fields
-	switch x.kind {
+func (n *nagios) learn(x *tree) {
+	name := x.str(x.key + "_name")
+	switch x.key {
 	case "host":
-		n.hostObjects[f["host_name"]] = x
-		h := n.host(f["host_name"], n.at(x.line))
-		h.address, h.parents, h.note = f["address"], list(f["parents"]), f["notes"]
-		h.runbook, _ = n.expand(f["notes_url"], x, x, nil)
+		n.hostObjects[name] = x
+		h := n.host(name, n.at(x))
+		h.address, h.parents, h.note = x.str("address"), list(x.str("parents")), x.str("notes")
+		h.runbook, _ = n.expand(x.str("notes_url"), x, x, nil)
 		h.runbook = strings.ReplaceAll(h.runbook, " ", "%20")
-		return
-	case "service":
-		return
+	case "service", "hostdependency", "servicedependency":
+	case "hostescalation", "serviceescalation":
+		n.escalations[objectName(x)] = append(n.escalations[objectName(x)], x)
+		n.left(x.key, "its contacts are recipients, with a delay (after)")
+		x.ignore(escalationKeys...)
 	case "contact":
-		n.contacts[f["contact_name"]] = x
-		return
-	case "command":
-		n.commands[f["command_name"]] = f["command_line"]
-	case "hostgroup":
-		n.draft.groups = append(n.draft.groups, &hostGroup{kind: x.kind, name: f["hostgroup_name"], members: list(f["members"])})
-		return
-	case "contactgroup":
-		n.groups[f["contactgroup_name"]] = list(f["members"])
-	case "timeperiod":
-		more := false // exceptions, and other periods
-		for key := range f {
-			more = more || !slices.Contains(weekdays, key) && key != "timeperiod_name" && key != "alias"
+		n.contacts[name] = x
+		for _, group := range list(x.str("contactgroups")) {
+			n.groups[group] = append(n.groups[group], name)
 		}
-		n.periods[f["timeperiod_name"]] = newPeriod(x.kind, f["timeperiod_name"], f, more)
-		return
+	case "command":
+		n.commands[name] = x.str("command_line")
+		n.left(x.key, "those that checks use are part of them")
+	case "hostgroup":
+		n.draft.groups = append(n.draft.groups, &hostGroup{kind: x.key, name: name, members: list(x.str("members"))})
+		x.ignore("notes", "notes_url", "hostgroup_members")
+	case "contactgroup":
+		n.groups[name], n.nested[name] = append(n.groups[name], list(x.str("members"))...), list(x.str("contactgroup_members"))
+		n.left(x.key, "their members are recipients")
+	case "timeperiod":
+		x.ignore("alias")
+		n.periods[name] = newPeriod(x.key, name, x, false)
+	default:
+		n.left(x.key, cmp.Or(map[string]string{"servicegroup": "not needed"}[x.key], "not converted"))
+		x.skip()
 	}
-	n.left(x.kind, cmp.Or(notNeeded[x.kind], "not converted"))
+}
+
+// nagiosHarmless are the keys that are about the pages of Nagios, about what it stores, or about how it tells an outage from a mishap.
+var nagiosHarmless = strings.Fields(`alias display_name hostgroups servicegroups action_url icon_image icon_image_alt vrml_image statusmap_image 2d_coords
+	3d_coords initial_state retry_interval retry_check_interval max_check_attempts parallelize_check obsess obsess_over_host obsess_over_service
+	event_handler_enabled low_flap_threshold high_flap_threshold flap_detection_enabled flap_detection_options freshness_threshold check_freshness
+	stalking_options process_perf_data retain_status_information retain_nonstatus_information failure_prediction_enabled can_submit_commands
+	passive_checks_enabled importance hourly_value`)
+
+// account makes notes of what nothing has used of an object.
+func (n *nagios) account(x *tree) {
+	x.ignore(nagiosHarmless...)
+	x.usual("is_volatile", "0")
+	if x.str("event_handler_enabled") == "0" {
+		x.ignore("event_handler")
+	}
+	if x.key == "contact" {
+		x.ignore(contactKeys...)
+		x.usual("minimum_importance", "0")
+		x.usual("minimum_value", "0")
+	}
+	for _, t := range x.kids {
+		if strings.HasPrefix(t.key, "_") && !t.used {
+			n.list("variables that no converted command uses", t.key)
+			t.skip()
+		}
+	}
+	n.reportUnused(x, n.at(x), objectName(x))
 }
 
 // hostCheck converts the check of a host itself.
-func (n *nagios) hostCheck(x object) {
-	f := x.fields
-	if f["check_command"] == "" {
+func (n *nagios) hostCheck(x *tree) {
+	if x.str("check_command") == "" {
+		x.ignore(checkKeys...)
 		return
 	}
-	c := &check{where: n.at(x.line), name: f["host_name"], host: n.host(f["host_name"], "")}
-	if !n.active(c, x) || !n.run(c, x, x) {
+	c := &check{where: n.at(x), name: x.str("host_name"), host: n.host(x.str("host_name"), "")}
+	n.convert(c, x, x)
+}
+
+// checkKeys are those of a host that are only about its own check.
+var checkKeys = strings.Fields(`check_period check_interval normal_check_interval active_checks_enabled contacts contact_groups notification_period
+	notification_options notifications_enabled notification_interval first_notification_delay`)
+
+func (n *nagios) service(x *tree) {
+	c := &check{where: n.at(x), name: objectName(x), tests: []string{testName(x.str("service_description"))}}
+	host := n.hostObjects[x.str("host_name")]
+	if host == nil {
+		c.source = x
+		n.fail(c, "its host is not in the file")
 		return
 	}
-	n.notify(c, x, "host")
-	c.beAlive()
+	link, problem := n.expand(x.str("notes_url"), host, x, nil)
+	if problem != "" {
+		link = x.str("notes_url")
+	}
+	c.host, c.note = n.host(x.str("host_name"), ""), strings.TrimSpace(x.str("notes")+"\n"+link)
+	n.convert(c, host, x)
+}
+
+func (n *nagios) convert(c *check, host, x *tree) {
+	problem, off := "", false
+	switch {
+	case x.str("active_checks_enabled") != "0":
+		problem = n.run(c, host, x)
+	case x.str("passive_checks_enabled") == "0" || x == host:
+		off = true
+	default:
+		problem = "a passive check: another program sends its results to Nagios; dmonitor runs all checks itself"
+	}
+	if x.ignore(checkKeys...); off || problem != "" {
+		if x.ignore("check_command"); x != host {
+			c.source = x
+		}
+		if off {
+			n.off(c, "switched off in Nagios")
+		} else {
+			n.fail(c, "%s", problem)
+		}
+		return
+	}
+	if x == host {
+		c.beAlive()
+	}
+	n.notify(c, x)
 	n.add(c)
 }
 
-func (n *nagios) service(x object) {
-	f := x.fields
-	name := f["host_name"] + "/" + f["service_description"]
-	if _, ok := n.hostObjects[f["host_name"]]; !ok {
-		n.fail(n.at(x.line), name, "its host is not in the file")
-		return
+// run sets what a check runs, and how often. It returns why that isn't possible.
+func (n *nagios) run(c *check, host, x *tree) (problem string) {
+	c.interval = cmp.Or(c.seconds(x.get("check_interval"), time.Minute), c.seconds(x.get("normal_check_interval"), time.Minute)).Round(time.Second)
+	if c.interval == 0 && x.has("check_interval") && x != host {
+		c.differs("Nagios didn't run it regularly; dmonitor does")
 	}
-	c := &check{
-		where: n.at(x.line), name: name, host: n.host(f["host_name"], ""), tests: []string{testName(f["service_description"])},
-		note: strings.TrimSpace(f["notes"] + "\n" + f["notes_url"]),
+	if p := n.hoursIn(x.str("check_period")); p != nil {
+		c.differs("Nagios checked only in the timeperiod %s; dmonitor always checks", p.name)
 	}
-	if n.active(c, x) && n.run(c, n.hostObjects[f["host_name"]], x) {
-		n.notify(c, x, "service")
-		n.add(c)
-	}
-}
-
-// active reports whether Nagios runs the check. If not, it notes why.
-func (n *nagios) active(c *check, x object) bool {
-	switch f := x.fields; {
-	case f["active_checks_enabled"] != "0":
-		return true
-	case f["passive_checks_enabled"] == "0" || x.kind == "host":
-		n.off(c.where, c.name, "switched off in Nagios")
-	default:
-		n.fail(c.where, c.name, "a passive check: another program sends its results to Nagios; dmonitor runs all checks itself")
-	}
-	return false
-}
-
-// run sets what a check runs, and how often. It reports whether that is possible, and notes why not.
-func (n *nagios) run(c *check, host, x object) bool {
-	minutes, err := strconv.ParseFloat(x.fields["check_interval"], 64)
-	if err == nil && minutes > 0 && minutes < 1e6 {
-		c.interval = time.Duration(minutes * float64(time.Minute)).Round(time.Second)
-	}
-	name, args := splitCommand(x.fields["check_command"])
+	name, args := splitCommand(x.str("check_command"))
 	line, ok := n.commands[name]
 	if !ok {
-		n.fail(c.where, c.name, "its command %s is not in the file", name)
-		return false
+		return "its command " + name + " is not in the file"
 	}
 	expanded, problem := n.expandLine(line, host, x, args)
 	if problem != "" {
-		n.fail(c.where, c.name, "%s", problem)
-		return false
+		return problem
 	}
 	words, ok := splitShell(expanded)
 	if !ok {
-		n.fail(c.where, c.name, "its command needs a shell; write a script plugins/check_NAME that contains it: see %s", name)
-		return false
+		return "its command needs a shell; write a script plugins/check_NAME that contains it: see " + name
 	}
-	if problem := n.command(c, words); problem != "" {
-		n.fail(c.where, c.name, "%s", problem)
-		return false
-	}
+	problem = n.command(c, words, time.Minute) // service_check_timeout, unless nagios.cfg sets another
 	c.secret = c.secret || n.hasSecret(c.args)
-	return true
+	return problem
 }
 
-// notify adds the mail addresses of those who are notified of a check.
-func (n *nagios) notify(c *check, x object, kind string) {
-	f := x.fields
-	if f["notifications_enabled"] == "0" {
+// dependency makes a host the parent of one that depends on it. Services have no parents.
+func (n *nagios) dependency(x *tree) {
+	master, host, service := objectName(x), x.str("dependent_host_name"), x.str("dependent_service_description")
+	x.ignore("inherits_parent", "execution_failure_options", "execution_failure_criteria")
+	when := list(cmp.Or(x.str("notification_failure_options"), x.str("notification_failure_criteria"), x.str("execution_failure_options")))
+	if x.key == "hostdependency" && n.hostObjects[host] != nil && n.hoursIn(x.str("dependency_period")) == nil &&
+		(slices.Contains(when, "d") || slices.Contains(when, "a")) {
+		h := n.host(host, "")
+		h.parents = append(h.parents, master)
+		n.left(x.key, "converted to parents")
 		return
 	}
-	if p := n.hoursIn(f["check_period"]); p != nil {
-		n.addDifference(c.where, c.name, "Nagios checked only in the timeperiod %s; dmonitor always checks", p.name)
-	}
-	names := list(f["contacts"])
-	for _, g := range list(f["contact_groups"]) {
-		names = append(names, n.groups[g]...)
-	}
-	for _, name := range names {
-		x, ok := n.contacts[name]
-		if !ok || x.fields[kind+"_notifications_enabled"] == "0" || x.fields[kind+"_notification_options"] == "n" {
-			continue
-		}
-		if _, known := n.mail[name]; !known {
-			n.mail[name] = n.addresses(x.fields["email"], n.at(x.line), "contact "+name)
-			if x.fields["email"] == "" {
-				n.todo(n.at(x.line), "contact "+name, "has no mail address; see docs/channels.md for other ways to notify people")
-			}
-		}
-		for _, address := range n.mail[name] {
-			c.notify(address, both(n.hoursIn(f["notification_period"]), n.hoursIn(x.fields[kind+"_notification_period"])))
-		}
-	}
+	x.ignore("dependency_period")
+	n.addDifference(n.at(x), strings.TrimSuffix(host+"/"+service, "/")+" on "+master, notParent)
 }
+
+const notParent = "this dependency is not converted, so people are notified of both; only hosts have parents, see docs/quiet.md"
 
 // list splits a list of names.
 func list(s string) (names []string) {

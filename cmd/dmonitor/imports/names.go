@@ -2,6 +2,7 @@ package imports
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 	"unicode"
 
@@ -76,19 +77,33 @@ func folderName(s string) string {
 	return s
 }
 
-// unique returns the first of the names that isn't taken, and takes it. If all are, it numbers the last one. Case doesn't count.
-func unique(taken map[string]bool, most int, names ...string) string {
+// isAddress reports whether a name or an address means the same host after hostName.
+func isAddress(s string) bool {
+	s = strings.TrimSuffix(strings.TrimSpace(s), ".")
+	if _, err := netip.ParseAddr(s); err != nil && strings.Count(s, ":") > 1 {
+		return false
+	}
+	_, international := confdir.ASCIIHost(s)
+	return events.ValidateHost(s) == nil || international && strings.Contains(s, ".")
+}
+
+// takenNames has the names that are taken, each with the last number that was appended to it. Case doesn't count.
+type takenNames map[string]int
+
+// unique returns the first of the names that isn't taken, and takes it. If all are, it numbers the last one.
+func (taken takenNames) unique(most int, names ...string) string {
 	for _, n := range names {
-		if n != "" && !taken[strings.ToLower(n)] {
-			taken[strings.ToLower(n)] = true
+		if n != "" && taken[strings.ToLower(n)] == 0 {
+			taken[strings.ToLower(n)] = 1
 			return n
 		}
 	}
 	last := names[len(names)-1]
-	for i := 2; ; i++ {
-		suffix := fmt.Sprintf("-%d", i)
-		if n := strings.TrimRight(events.Cut(last, most-len(suffix)), "-") + suffix; !taken[strings.ToLower(n)] {
-			taken[strings.ToLower(n)] = true
+	for key := strings.ToLower(last); ; {
+		taken[key]++
+		suffix := fmt.Sprintf("-%d", taken[key])
+		if n := strings.TrimRight(events.Cut(last, most-len(suffix)), "-") + suffix; taken[strings.ToLower(n)] == 0 {
+			taken[strings.ToLower(n)] = 1
 			return n
 		}
 	}

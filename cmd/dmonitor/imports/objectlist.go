@@ -7,22 +7,11 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
 )
 
-// attribute is a value in the output of "icinga2 object list": a text, a list, or further attributes.
-type attribute struct {
-	text   string // as written, without quotes
-	quoted bool
-	open   bool // it goes on in the next line
-	list   []string
-	isList bool
-	keys   []string // of fields, in their order
-	fields map[string]*attribute
-}
-
-// item is one object of that output.
+// item is one object in the output of "icinga2 object list".
 type item struct {
 	kind, name string
 	where      string // the file and line that define it
-	attribute
+	*tree
 }
 
 var (
@@ -34,15 +23,22 @@ var (
 // parseObjectList reads the output of "icinga2 object list". Its texts have neither escapes nor a mark for further lines, so a line that is
 // no attribute belongs to the text before it.
 func parseObjectList(file, text string) (items []*item, err error) {
+	if strings.Count(text, "\n")+strings.Count(text, ", ") > 3*maxFields { // Most lines only say where a value is from.
+		return nil, inputError(file, 0, "too large: it has more than %d lines", 3*maxFields)
+	}
 	var (
 		current *item
-		above   []*attribute // the attributes in which the current one is, by indentation
-		last    *attribute   // the last text, in case that it goes on
+		above   []*tree // the attributes in which the current one is, by indentation
+		open    *tree   // the last text, if it goes on
+		i       int
 	)
-	for i, line := range strings.Split(colors().ReplaceAllString(text, ""), "\n") {
+	for line := range strings.SplitSeq(text, "\n") {
+		if i++; strings.Contains(line, "\x1b") {
+			line = colors().ReplaceAllString(line, "")
+		}
 		if m := itemHead().FindStringSubmatch(line); m != nil {
-			current = &item{name: m[1], kind: m[2]}
-			items, above, last = append(items, current), []*attribute{&current.attribute}, nil
+			current = &item{name: m[1], kind: m[2], tree: &tree{}}
+			items, above, open = append(items, current), []*tree{current.tree}, nil
 			continue
 		}
 		body := strings.TrimLeft(line, " ")
@@ -50,19 +46,32 @@ func parseObjectList(file, text string) (items []*item, err error) {
 		switch {
 		case current == nil && body == "":
 		case current == nil:
-			return nil, inputError(file, i+1, "want the output of \"icinga2 object list\", which begins with \"Object '...' of type '...':\"")
+			return nil, inputError(file, i, "want the output of \"icinga2 object list\", which begins with \"Object '...' of type '...':\"")
 		case strings.HasPrefix(body, "% ") && level > 0:
 			if m := declared().FindStringSubmatch(body); m != nil && current.where == "" {
 				current.where = m[1] + ":" + m[2]
 			}
 		case strings.HasPrefix(body, "* ") && level >= 1 && level <= len(above):
-			key, value, has := strings.Cut(body[2:], " = ")
-			last = parseAttribute(value, has)
-			above[level-1].set(key, last)
-			above = append(above[:level], last)
-		case last != nil && last.open: // The text before has several lines.
+			if level > maxDepth {
+				return nil, inputError(file, i, "%v", errTooDeep)
+			}
+			if len(above[level-1].kids) == maxKeys {
+				return nil, inputError(file, i, "too large: more than %d keys in one place", maxKeys)
+			}
+			key, value, _ := strings.Cut(body[2:], " = ")
+			t, goesOn := parseAttribute(value)
+			t.key, above[level-1].kids = key, append(above[level-1].kids, t)
+			if above, open = append(above[:level], t), nil; goesOn {
+				open = t
+			}
+		case open != nil:
 			end := strings.TrimSuffix(line, `"`)
-			last.text, last.open = last.text+"\n"+end, end == line
+			if len(open.text) <= maxBody { // Nothing can use a longer one.
+				open.text += "\n" + end
+			}
+			if end != line {
+				open = nil
+			}
 		}
 	}
 	if len(items) == 0 {
@@ -71,73 +80,50 @@ func parseObjectList(file, text string) (items []*item, err error) {
 	return items, nil
 }
 
-func (a *attribute) set(key string, value *attribute) {
-	if a.fields == nil {
-		a.fields = map[string]*attribute{}
-	}
-	if a.fields[key] == nil {
-		a.keys = append(a.keys, key)
-	}
-	a.fields[key] = value
-}
-
-func parseAttribute(s string, has bool) *attribute {
-	switch a := (&attribute{text: s}); {
-	case !has || s == "null":
-		return &attribute{}
+// parseAttribute reads a value. GoesOn is true for a text that has further lines.
+func parseAttribute(s string) (t *tree, goesOn bool) {
+	switch {
+	case s == "null":
+		return &tree{}, false
 	case strings.HasPrefix(s, `"`) || strings.HasPrefix(s, "'"):
-		a.text = strings.TrimSuffix(s[1:], s[:1])
-		a.quoted, a.open = true, a.text == s[1:]
-		return a
+		t = &tree{text: strings.TrimSuffix(s[1:], s[:1]), quoted: true}
+		return t, t.text == s[1:]
 	case strings.HasPrefix(s, "[") && strings.HasSuffix(s, "]"):
-		a.text, a.isList = "", true
-		a.list = listItems(strings.TrimSpace(s[1 : len(s)-1]))
-		return a
-	default:
-		if f, err := strconv.ParseFloat(s, 64); err == nil { // 60.000000, as older versions write it
-			a.text = strconv.FormatFloat(f, 'f', -1, 64)
-		}
-		return a
+		return listItems(strings.TrimSpace(s[1 : len(s)-1])), false
 	}
+	if f, err := strconv.ParseFloat(s, 64); err == nil { // 60.000000, as older versions write it
+		s = strconv.FormatFloat(f, 'f', -1, 64)
+	}
+	return &tree{text: s}, false
 }
 
 // listItems splits "a", "b", 3.
-func listItems(s string) (all []string) {
+func listItems(s string) *tree {
+	t := &tree{list: true}
 	for s != "" {
+		text, rest, _ := strings.Cut(s, ", ")
 		if s[0] == '"' || s[0] == '\'' {
-			end := strings.Index(s[1:], s[:1]+", ")
-			if end < 0 {
-				return append(all, strings.TrimSuffix(s[1:], s[:1]))
+			var more bool
+			if text, rest, more = strings.Cut(s[1:], s[:1]+", "); !more {
+				text = strings.TrimSuffix(text, s[:1])
 			}
-			all, s = append(all, s[1:end+1]), s[end+4:]
-			continue
 		}
-		item, rest, _ := strings.Cut(s, ", ")
-		all, s = append(all, item), rest
+		t.add("", text)
+		s = rest
 	}
-	return all
+	return t
 }
 
-// get returns the attribute at a path, or an empty one.
-func (a *attribute) get(path ...string) *attribute {
-	for _, key := range path {
-		if a == nil {
-			break
-		}
-		a = a.fields[key]
-	}
-	if a == nil {
-		return &attribute{}
-	}
-	return a
+// isSet reports whether a value counts as true in a condition of Icinga.
+func (t *tree) isSet() bool {
+	return len(t.kids) > 0 || t.text != "" && t.text != "false" && t.text != "0"
 }
 
-// true reports whether the value counts as true in a condition of Icinga.
-func (a *attribute) true() bool {
-	if a.isList {
-		return len(a.list) > 0
+// isFunction reports whether Icinga computes the value. The list doesn't say how.
+func (t *tree) isFunction() bool {
+	if t.peek("type").text != "Function" {
+		return false
 	}
-	return len(a.fields) > 0 || a.text != "" && a.text != "false" && a.text != "0"
+	t.ignore("type", "name", "arguments", "deprecated", "side_effect_free")
+	return true
 }
-
-func (a *attribute) isFunction() bool { return a.get("type").text == "Function" }

@@ -2,7 +2,6 @@ package imports
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -13,7 +12,7 @@ func (d *draft) connect() {
 	parents := map[*host][]*host{}
 	for _, h := range d.hosts {
 		for _, name := range h.parents {
-			p := d.byName[strings.ToLower(name)]
+			p := d.byName[name]
 			switch {
 			case p == nil || len(p.checks) == 0:
 				d.addDifference(h.where, h.name, "its parent %s has no check, so it is left out", name)

@@ -3,6 +3,7 @@ package imports
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 type period struct {
 	kind, name string   // kind is what the tool calls it
 	when       []string // as alert.d has it, without a time zone; empty: dmonitor can't say it
+	others     []string // its keys besides the days of the week
 	always     bool
 	never      bool
 }
@@ -21,13 +23,14 @@ type period struct {
 // weekdays in the order in which people write them.
 var weekdays = []string{"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"}
 
-// newPeriod reads the times of each day, such as "09:00-12:00,13:00-17:00". What else the period has can't be converted.
-func newPeriod(kind, name string, days map[string]string, more bool) *period {
+// newPeriod reads the times of each day, such as "09:00-12:00,13:00-17:00". With any other key that isn't marked, such as a date, or if more
+// is true, it can't be converted.
+func newPeriod(kind, name string, days *tree, more bool) *period {
 	p := &period{kind: kind, name: name}
 	byTime := map[string][]int{} // the days with a range
 	var ranges []string
 	for i, day := range weekdays {
-		for _, text := range list(days[day]) {
+		for _, text := range list(days.str(day)) {
 			from, to, _ := strings.Cut(text, "-")
 			from, to = strings.TrimSpace(from), strings.TrimSpace(to)
 			_, err := time.Parse("15:04", from)
@@ -42,7 +45,7 @@ func newPeriod(kind, name string, days map[string]string, more bool) *period {
 			byTime[text] = append(byTime[text], i)
 		}
 	}
-	if more || len(ranges) > events.MaxWindows {
+	if p.others = days.unused(); more || len(p.others) > 0 || len(ranges) > events.MaxWindows {
 		return p
 	}
 	p.never = len(ranges) == 0
@@ -95,64 +98,44 @@ func both(p, q *period) *period {
 	return &period{kind: p.kind, name: p.name + " and " + q.name}
 }
 
-// notify adds somebody who is notified of a check in a period. An address may belong to several people.
-func (c *check) notify(address string, p *period) {
-	if p != nil && p.never {
-		return
+// either returns the time that lies in one of two periods.
+func either(p, q *period) *period {
+	switch {
+	case p == nil || q == nil:
+		return nil
+	case p == q || len(p.when) > 0 && slices.Equal(p.when, q.when):
+		return p
 	}
-	if !slices.Contains(c.people, address) {
-		c.people = append(c.people, address)
-		slices.Sort(c.people)
-		if c.hours == nil {
-			c.hours = map[string]*period{}
-		}
-		c.hours[address] = p
-		return
-	}
-	switch old := c.hours[address]; {
-	case old == nil || p == nil:
-		c.hours[address] = nil
-	case !slices.Equal(old.when, p.when) || len(p.when) == 0:
-		c.hours[address] = &period{kind: p.kind, name: old.name + " or " + p.name}
-	}
+	return &period{kind: p.kind, name: events.Excerpt(p.name + " or " + q.name)}
 }
 
-// hoursOf returns the hours of each recipient who is notified of all its checks at the same times. The others are notified at any time, and
-// the notes say so.
-func (d *draft) hoursOf() map[string]string {
-	all, differ := map[string]*period{}, map[string]bool{}
-	for _, c := range d.checks {
-		for _, address := range c.people {
-			p := c.hours[address]
-			old, known := all[address]
-			differ[address] = differ[address] || known && (old == nil) != (p == nil) || p != nil && (len(p.when) == 0 || old != nil && !slices.Equal(old.when, p.when))
-			all[address] = p
-		}
-	}
-	hours := map[string]string{}
-	for address, p := range all {
-		if p == nil || differ[address] {
-			continue
-		}
+// hoursOf returns the line with the hours of a recipient who is notified of all its checks at the same times. Another one is notified at any
+// time, and the notes say so.
+func (d *draft) hoursOf(address string, checks []*check) string {
+	first := checks[0].to[address].hours
+	if first != nil && len(first.when) > 0 && !slices.ContainsFunc(checks, func(c *check) bool {
+		p := c.to[address].hours
+		return p == nil || !slices.Equal(p.when, first.when)
+	}) {
 		var when []string
-		for _, w := range p.when {
+		for _, w := range first.when {
 			when = append(when, w+" "+cmp.Or(d.Zone, "UTC"))
 		}
-		hours[address] = fmt.Sprintf("when:%s\n", listYAML(when))
+		d.used[strings.Join(first.when, "\n")] = true
+		return fmt.Sprintf("when:%s\n", listYAML(when))
 	}
-	for _, c := range d.checks {
-		for _, address := range c.people {
-			p := c.hours[address]
-			switch {
-			case p == nil:
-			case hours[address] != "":
-				d.used[strings.Join(p.when, "\n")] = true
-			default:
-				d.addDifference(c.where, c.name, "%s notified %s only in the %s %s; dmonitor notifies at any time: see \"when\" in alert.d", d.tool, address, strings.ToLower(p.kind), p.name)
-			}
+	byPeriod := map[string][]string{} // names of checks
+	for _, c := range checks {
+		if p := c.to[address].hours; p != nil {
+			name := strings.ToLower(p.kind) + " " + p.name
+			byPeriod[name] = append(byPeriod[name], c.name)
 		}
 	}
-	return hours
+	for _, name := range slices.Sorted(maps.Keys(byPeriod)) {
+		d.addDifference(d.file, address, "dmonitor notifies it at any time (see \"when\" in alert.d); %s did only in the %s for %s: %s", d.tool, name,
+			events.Count(len(byPeriod[name]), "check"), strings.Join(byPeriod[name], ", "))
+	}
+	return ""
 }
 
 // leftPeriods says what became of the periods.
@@ -165,6 +148,8 @@ func (d *draft) leftPeriods() {
 			d.left(p.kind, "never, so its contacts are no recipients")
 		case d.used[strings.Join(p.when, "\n")]:
 			d.left(p.kind, "converted to the hours of recipients (when), in the time zone "+cmp.Or(d.Zone, "UTC"))
+		case len(p.others) > 0:
+			d.left(p.kind, fmt.Sprintf("not converted, because %s has %s", events.Excerpt(p.name), strings.Join(p.others, ", ")))
 		default:
 			d.left(p.kind, "not converted; for the hours of a recipient, see \"when\" in alert.d")
 		}

@@ -3,245 +3,305 @@ package imports
 import (
 	"cmp"
 	"io/fs"
+	"maps"
 	"path"
+	"slices"
 	"strings"
-
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"time"
 )
 
 // prometheus is prometheus.yml with the files beside it.
 type prometheus struct {
 	*draft
 	beside  fs.FS
-	modules *tree // of blackbox_exporter
+	modules map[string]*tree // of blackbox_exporter; nil if there is no file with them
 	global  *tree
 }
 
+// job is one of scrape_configs.
+type job struct {
+	*tree
+	name    string
+	labels  map[string]string // that all its targets have at first
+	rules   []rule
+	problem string // why its targets can't be computed
+	probes  bool   // it asks blackbox_exporter for some
+}
+
 // Prometheus converts the targets of blackbox_exporter in prometheus.yml. Beside is the folder in which that file is: it may have the
-// lists of targets and the modules (blackbox.yml).
+// lists of targets. The modules are in one of Options.More.
 func Prometheus(o Options, file string, data []byte, beside fs.FS) (Result, error) {
 	docs, err := parseYAML(file, readText(data))
 	if err != nil {
 		return Result{}, err
 	}
-	p := &prometheus{draft: newDraft(o, "Prometheus", file), beside: beside, modules: &tree{}, global: &tree{}}
-	for _, name := range []string{"blackbox.yml", "blackbox.yaml", "blackbox_exporter/blackbox.yml", "blackbox/blackbox.yml", "blackbox-exporter.yml"} {
-		if text, err := fs.ReadFile(beside, name); err == nil {
-			docs, err := parseYAML(name, readText(text))
-			if err != nil {
-				return Result{}, err
-			}
-			if len(docs) > 0 {
-				p.modules = docs[0].get("modules")
-			}
-			break
-		}
+	all := &tree{}
+	for _, doc := range docs {
+		all.kids = append(all.kids, doc.kids...)
 	}
-	if len(docs) == 0 || len(docs[0].get("scrape_configs").items)+len(docs[0].get("scrape_config_files").items) == 0 {
+	if all.join(); all.peek("scrape_configs").empty() && all.peek("scrape_config_files").empty() {
 		return Result{}, inputError(file, 0, "no scrape_configs; is it prometheus.yml?")
 	}
-	p.global = docs[0].get("global")
-	p.jobs(file, docs[0].get("scrape_configs"))
-	for _, pattern := range docs[0].get("scrape_config_files").texts() {
-		for _, name := range p.find(pattern) {
-			more, err := p.readYAML(name)
-			if err != nil || more == nil {
-				p.todo(name, "scrape_config_files", "the file can't be read")
-				continue
-			}
-			p.jobs(name, more.get("scrape_configs"))
+	p := &prometheus{draft: newDraft(o, "Prometheus", file), beside: beside, global: all.get("global")}
+	if err := p.readModules(); err != nil {
+		return Result{}, err
+	}
+	p.jobs(all.get("scrape_configs"))
+	for _, pattern := range all.get("scrape_config_files").texts() {
+		for _, more := range p.read(pattern, p.at(all.get("scrape_config_files")), "scrape_config_files") {
+			p.jobs(more.get("scrape_configs"))
+			p.reportUnused(more, p.at(more), "scrape_config_files")
 		}
 	}
+	for _, name := range all.get("rule_files").texts() {
+		p.list("rules, which are not converted (a check is down if its probe fails; add limits for times and certificates)", name)
+	}
+	p.global.ignore("scrape_interval", "scrape_timeout")
+	p.listUnused(p.global, "settings about Prometheus itself")
+	for _, t := range all.kids {
+		if t.anchor && !t.used || slices.Contains([]string{"alerting", "remote_write", "remote_read", "storage", "tracing", "runtime", "otlp"}, t.key) {
+			p.list("settings about Prometheus itself", t.key)
+			t.skip()
+		}
+	}
+	p.reportUnused(all, file, "Prometheus")
 	r := p.finish()
 	r.Rest = append(r.Rest, "no recipients: they are in Alertmanager; create alert.d/ADDRESS for each person")
 	return r, nil
 }
 
-// find returns the files that a path in the configuration means. It may be the path on another machine, so the end of it is tried, too.
-func (p *prometheus) find(pattern string) []string {
-	parts := strings.Split(strings.Trim(path.Clean("/"+pattern), "/"), "/")
-	for i := range parts {
-		if found, err := fs.Glob(p.beside, path.Join(parts[i:]...)); err == nil && len(found) > 0 {
-			return found
+// readModules reads the files that may have modules. If several define one, the first counts.
+func (p *prometheus) readModules() error {
+	for _, s := range p.More {
+		if !strings.Contains(string(s.Data), "modules") {
+			continue
 		}
+		docs, err := parseYAML(s.Name, readText(s.Data))
+		if err != nil {
+			return err
+		}
+		if len(docs) == 0 || docs[0].peek("modules").empty() {
+			continue
+		}
+		if p.list("modules of blackbox_exporter from", s.Name); p.modules == nil {
+			p.modules = map[string]*tree{}
+		}
+		for _, m := range docs[0].get("modules").fields() {
+			if first := p.modules[m.key]; first != nil {
+				p.addDifference(p.at(m), "module "+m.key, "it is also in %s, which counts; name the right file with --blackbox FILE", p.at(first))
+			} else {
+				p.modules[m.key], _ = m.clone()
+			}
+			m.skip()
+		}
+		docs[0].kids = slices.DeleteFunc(docs[0].kids, func(t *tree) bool { return t.anchor })
+		p.reportUnused(docs[0], s.Name, "blackbox_exporter")
 	}
 	return nil
 }
 
-func (p *prometheus) readYAML(name string) (*tree, error) {
+// read returns the files that a path in the configuration means. It may be the path on another machine, so the end of it is tried, too.
+func (p *prometheus) read(pattern, where, name string) (files []*tree) {
+	var found []string
+	parts := strings.Split(strings.Trim(path.Clean("/"+pattern), "/"), "/")
+	for i := 0; i < len(parts) && len(found) == 0; i++ {
+		found, _ = fs.Glob(p.beside, path.Join(parts[i:]...))
+	}
+	if len(found) == 0 {
+		p.todo(where, name, "its file %s is not beside prometheus.yml; copy it there, and repeat the import", pattern)
+	}
+	for _, file := range found {
+		docs, err := p.readFile(file)
+		if err != nil {
+			p.todo(file, name, "the file can't be read: %v", err)
+		}
+		files = append(files, docs...)
+	}
+	return files
+}
+
+func (p *prometheus) readFile(name string) ([]*tree, error) {
+	if info, err := fs.Stat(p.beside, name); err == nil && (info.Size() > maxJSON || !info.Mode().IsRegular()) {
+		return nil, inputError(name, 0, "want a file of at most %d MB", maxJSON>>20)
+	}
 	data, err := fs.ReadFile(p.beside, name)
 	if err != nil {
 		return nil, err
 	}
-	docs, err := parseYAML(name, readText(data))
-	if err != nil || len(docs) == 0 {
+	if path.Ext(name) != ".json" {
+		return parseYAML(name, readText(data))
+	}
+	t, err := parseJSON(name, readText(data))
+	if err != nil {
 		return nil, err
 	}
-	return docs[0], nil
+	return []*tree{t}, nil
 }
 
-func (p *prometheus) jobs(file string, list *tree) {
-	for _, job := range list.items {
-		p.file = file
-		name := job.get("job_name").text
-		if !strings.Contains(job.get("metrics_path").text, "probe") {
+func (p *prometheus) jobs(list *tree) {
+	for _, t := range list.items() {
+		j := p.newJob(t)
+		if !j.probes && !slices.ContainsFunc(j.rules, func(r rule) bool { return strings.HasPrefix(r.target, "__param_") }) && !hasProbePath(t) {
 			p.left("scrape job", "not for blackbox_exporter; dmonitor collects no metrics")
+			t.skip()
 			continue
 		}
-		for _, r := range job.get("relabel_configs").items {
-			if r.get("target_label").text == "__param_target" && (r.get("replacement").text != "" && r.get("replacement").text != "$1" || r.get("regex").text != "") {
-				p.addDifference(p.at(r.line), "job "+name, "its targets are rewritten (relabel_configs), which is not done here")
-			}
-		}
-		p.targets(job, job.get("static_configs"), file)
-		for _, files := range job.get("file_sd_configs").items {
+		p.targets(j, t.get("static_configs"))
+		for _, files := range t.get("file_sd_configs").items() {
+			files.ignore("refresh_interval")
 			for _, pattern := range files.get("files").texts() {
-				p.listed(job, pattern, p.at(files.line))
-			}
-		}
-		for _, key := range job.keys {
-			if strings.HasSuffix(key, "_sd_configs") && key != "file_sd_configs" {
-				p.todo(p.at(job.get(key).line), "job "+name, "its targets come from %s; a program in groups.d can list them", strings.TrimSuffix(key, "_configs"))
-			}
-		}
-	}
-}
-
-// listed reads the targets from files beside the configuration.
-func (p *prometheus) listed(job *tree, pattern, where string) {
-	found := p.find(pattern)
-	if len(found) == 0 {
-		p.todo(where, "job "+job.get("job_name").text, "its list of targets %s is not beside the file; copy it there, and repeat the import", pattern)
-	}
-	for _, name := range found {
-		list, err := p.readYAML(name) // JSON is YAML, too.
-		if err != nil || list == nil {
-			p.todo(name, "job "+job.get("job_name").text, "the list of targets can't be read")
-			continue
-		}
-		p.targets(job, list, name)
-	}
-}
-
-func (p *prometheus) targets(job, groups *tree, file string) {
-	p.file = file
-	for _, group := range groups.items {
-		for _, target := range group.get("targets").items {
-			module := cmp.Or(strings.Join(job.get("params", "module").texts(), ","), group.get("labels", "__param_module").text, group.get("labels", "module").text)
-			c := &check{where: p.at(target.line), name: shownURL(target.text)}
-			for _, t := range []*tree{job, p.global} {
-				if d, err := confdir.ParseDuration(t.get("scrape_interval").text); err == nil && c.interval == 0 {
-					c.interval = d
+				for _, groups := range p.read(pattern, p.at(files), j.name) {
+					groups.used = true
+					p.targets(j, groups)
+					p.reportUnused(&tree{kids: []*tree{groups}}, p.at(groups), j.name)
 				}
 			}
-			if problem := p.run(c, target.text, module); problem != "" {
-				p.fail(c.where, c.name, "%s", problem)
-				continue
+		}
+		if !j.probes {
+			p.left("scrape job", "not for blackbox_exporter; dmonitor collects no metrics")
+			t.skip()
+		}
+		for _, sd := range t.kids {
+			if strings.HasSuffix(sd.key, "_sd_configs") && !sd.used {
+				p.todo(p.at(sd), j.name, "its targets come from %s; a program in groups.d can list them", strings.TrimSuffix(sd.key, "_configs"))
+				sd.skip()
 			}
-			p.add(c)
+		}
+		for _, key := range strings.Fields(aboutScraping) {
+			if t.has(key) {
+				p.list("settings about Prometheus itself", key)
+				t.get(key).skip()
+			}
+		}
+		p.reportUnused(t, p.at(t), j.name)
+	}
+}
+
+// aboutScraping are the keys of a job that say how Prometheus asks the exporter, and what it stores.
+const aboutScraping = `scheme honor_labels honor_timestamps metric_relabel_configs basic_auth authorization bearer_token bearer_token_file tls_config
+	follow_redirects enable_http2 enable_compression sample_limit label_limit body_size_limit scrape_protocols fallback_scrape_protocol proxy_url`
+
+// hasProbePath reports whether a label of some targets sets the path of blackbox_exporter.
+func hasProbePath(job *tree) (found bool) {
+	job.walk(func(t *tree) { found = found || t.key == "__metrics_path__" && strings.Contains(t.text, "probe") })
+	return found
+}
+
+func (p *prometheus) newJob(t *tree) *job {
+	j := &job{tree: t, name: "job " + t.str("job_name"), probes: strings.Contains(t.str("metrics_path"), "probe"), labels: map[string]string{
+		"job": t.str("job_name"), "__metrics_path__": t.str("metrics_path"), "__scheme__": cmp.Or(t.str("scheme"), "http"),
+		"__scrape_interval__": cmp.Or(t.str("scrape_interval"), p.global.str("scrape_interval")),
+		"__scrape_timeout__":  cmp.Or(t.str("scrape_timeout"), p.global.str("scrape_timeout")),
+	}}
+	for _, name := range []string{"module", "target", "hostname"} {
+		if values := t.get("params", name).texts(); len(values) > 0 {
+			j.labels["__param_"+name] = values[0] // The exporter only reads the first.
+		}
+	}
+	j.rules, j.problem = parseRules(t.get("relabel_configs").items())
+	return j
+}
+
+func (p *prometheus) targets(j *job, groups *tree) {
+	for _, group := range groups.items() {
+		labels := maps.Clone(j.labels)
+		for _, l := range group.get("labels").fields() {
+			if len(labels) < maxLabels {
+				labels[l.key] = l.text
+			}
+			if !strings.HasPrefix(l.key, "__") && l.key != "module" {
+				p.list("labels, which dmonitor doesn't have", l.key)
+			}
+		}
+		for _, t := range group.get("targets").items() {
+			p.target(j, t, maps.Clone(labels))
 		}
 	}
 }
 
-// prober returns what a module does, by its definition or else by its name, which most people take from the example of blackbox_exporter.
-func (p *prometheus) prober(name, target string) (kind string, module *tree) {
-	if m := p.modules.get(name); m.get("prober").text != "" {
-		for _, line := range m.get("tcp", "query_response").items {
-			if strings.Contains(line.get("expect").text, "SSH-") {
-				return "ssh", m
-			}
-		}
-		return m.get("prober").text, m
+func (p *prometheus) target(j *job, t *tree, labels map[string]string) {
+	c := &check{where: p.at(t), name: shownURL(t.text)}
+	if labels["__address__"] = t.text; j.problem != "" {
+		j.get("relabel_configs").skip()
+		p.fail(c, "%s", j.problem)
+		return
 	}
-	for _, known := range [][2]string{{"ssh", "ssh"}, {"icmp", "icmp"}, {"ping", "icmp"}, {"dns", "dns"}, {"http", "http"}, {"tcp", "tcp"}, {"tls", "tcp"}, {"banner", "tcp"}} {
-		if strings.Contains(strings.ToLower(name), known[0]) {
-			return known[1], &tree{}
+	for _, r := range j.rules {
+		if !r.apply(labels) {
+			p.off(c, "the relabel_configs of its job drop it")
+			return
 		}
 	}
-	if strings.Contains(target, "://") {
-		return "http", &tree{}
+	if !strings.Contains(labels["__metrics_path__"], "probe") {
+		return
 	}
-	return "", &tree{}
+	j.probes = true
+	target, module := labels["__param_target"], labels["__param_module"]
+	if len(j.rules) == 0 { // Then the file is an excerpt.
+		target, module = cmp.Or(target, t.text), cmp.Or(module, labels["module"])
+	}
+	if target == "" {
+		p.fail(c, "the relabel_configs of its job set no __param_target")
+		return
+	}
+	c.name = shownURL(target)
+	c.interval = c.duration(&tree{key: "scrape_interval", text: labels["__scrape_interval__"]})
+	c.timeout = c.duration(&tree{key: "scrape_timeout", text: labels["__scrape_timeout__"]})
+	for _, name := range slices.Sorted(maps.Keys(labels)) {
+		if param, ok := strings.CutPrefix(name, "__param_"); ok && !slices.Contains([]string{"target", "module", "hostname"}, param) {
+			c.differs("its parameter %s is not converted", param)
+		}
+	}
+	if problem := p.probe(c, j, target, cmp.Or(module, "http_2xx"), labels["__param_hostname"]); problem != "" {
+		p.fail(c, "%s", problem)
+		return
+	}
+	p.add(c)
 }
 
-// run sets what a target runs. It returns why that isn't possible.
-func (p *prometheus) run(c *check, target, name string) (problem string) {
-	kind, m := p.prober(name, target)
-	_, withoutScheme, has := strings.Cut(target, "://")
-	if !has {
-		withoutScheme = target
-	}
-	host, port := splitTarget(withoutScheme)
-	if host == "" {
-		return "it has no host"
-	}
-	switch kind {
-	case "http":
-		return p.web(c, target, m.get("http"))
-	case "icmp":
-		c.host, c.plugin, c.address, c.tests = p.host(host, c.where), "ping", true, []string{"ping"}
-	case "ssh":
-		c.host, c.plugin, c.address, c.tests = p.host(host, c.where), "ssh", true, []string{"ssh", testName("ssh-" + port)}
-		if port != "" && port != "22" {
-			c.args = []string{"-p", port}
-		}
-	case "tcp":
-		if port == "" {
-			return "it has no port"
-		}
-		p.connection(c, host, port)
-		if m.get("tcp", "tls").true() {
-			c.plugin, c.tests = "cert", []string{"cert", "cert-" + port}
-			c.args = append(c.args, "-c", "0") // It only has to be valid now.
-			if m.get("tcp", "tls_config", "insecure_skip_verify").true() {
-				c.args = append(c.args, "--insecure")
-			}
-		}
-		if len(m.get("tcp", "query_response").items) > 0 {
-			p.addDifference(c.where, c.name, "the dialogue of the module %s is not converted; see -s and -e in docs/plugins.md", name)
-		}
-	case "dns":
-		c.host, c.plugin, c.address, c.tests = p.host(host, c.where), "dns", true, []string{"dns", testName("dns-" + m.get("dns", "query_name").text)}
-		if q := m.get("dns", "query_name").text; q != "" {
-			c.args = []string{"-l", q, "-T", cmp.Or(m.get("dns", "query_type").text, "A")}
-		}
-		if port != "" && port != "53" {
-			c.args = append(c.args, "-p", port)
-		}
+// probe sets what a target runs. It returns why that isn't possible.
+func (p *prometheus) probe(c *check, j *job, target, name, hostname string) (problem string) {
+	m, where, title := p.modules[name], p.at(j.tree), "module "+name+" of "+j.name
+	switch guess := guessModule(name, target); {
+	case m != nil:
+		m, _ = m.clone() // What is used may depend on the target.
+		where = p.at(m)
+	case p.modules != nil:
+		return "its module " + name + " is not in the file of blackbox_exporter; name the right one with --blackbox FILE"
+	case guess == nil:
+		return "its module " + name + " is not known without blackbox.yml; repeat the import with --blackbox FILE"
 	default:
-		return "the module " + cmp.Or(name, "of its job") + " is not known; copy blackbox.yml beside the file, and repeat the import"
+		m = guess
+		p.todo(where, title, "blackbox.yml was not found, so what the module does is guessed from its name; repeat the import with --blackbox FILE")
 	}
-	return ""
+	if limit := c.duration(m.get("timeout")); limit > 0 {
+		c.timeout = min(cmp.Or(c.timeout, 10*time.Second), limit)
+	}
+	if problem = p.module(c, m, target, hostname); problem == "" {
+		p.reportUnused(m, where, title)
+	}
+	return problem
 }
 
-func (p *prometheus) web(c *check, target string, m *tree) (problem string) {
-	if !strings.Contains(target, "://") {
-		target = "http://" + target
-	}
-	r := request{
-		url: target, follow: !m.get("no_follow_redirects").true() && !m.get("follow_redirects").isFalse(), statuses: "200-299",
-		method: m.get("method").text, body: m.get("body").text, insecure: m.get("tls_config", "insecure_skip_verify").true(),
-	}
-	if codes := m.get("valid_status_codes").texts(); len(codes) > 0 {
-		r.statuses = strings.Join(codes, ",")
-	}
-	for _, name := range m.get("headers").keys {
-		r.headers = append(r.headers, [2]string{name, m.get("headers", name).text})
-	}
-	if user := m.get("basic_auth", "username").text; user != "" {
-		r.login = user + ":" + m.get("basic_auth", "password").text
-	}
-	if err := p.request(c, r); err != nil {
-		return err.Error()
-	}
-	for key, option := range map[string][]string{"fail_if_body_not_matches_regexp": {"-r"}, "fail_if_body_matches_regexp": {"--invert-regex", "-r"}} {
-		for i, pattern := range m.get(key).texts() {
-			if i > 0 || len(m.get("fail_if_body_not_matches_regexp").items) > 0 && key == "fail_if_body_matches_regexp" {
-				p.addDifference(c.where, c.name, "a check has one pattern for the page, so %s is not converted", quoteYAML(pattern))
-				continue
-			}
-			c.args = append(append(c.args, option...), pattern)
+// guessModule returns what a module probably does. Most people take the names from the example of blackbox_exporter.
+func guessModule(name, target string) *tree {
+	name = strings.ToLower(name)
+	for _, known := range [][2]string{
+		{"ssh", "{prober: tcp, tcp: {query_response: [{expect: SSH-}]}}"},
+		{"icmp", "prober: icmp"},
+		{"ping", "prober: icmp"},
+		{"dns", "prober: dns"},
+		{"post", "{prober: http, http: {method: POST}}"},
+		{"http", "prober: http"},
+		{"tls", "{prober: tcp, tcp: {tls: true}}"},
+		{"tcp", "prober: tcp"},
+		{"banner", "prober: tcp"},
+		{"://", "prober: http"},
+	} {
+		if strings.Contains(name, known[0]) || known[0] == "://" && strings.Contains(target, "://") {
+			docs, _ := parseYAML("", known[1])
+			return docs[0]
 		}
 	}
-	return ""
+	return nil
 }

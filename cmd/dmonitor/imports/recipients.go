@@ -1,15 +1,44 @@
 package imports
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
+
+// notified says how the other tool notifies one recipient of one check. The zero value is: of outages, always and at once.
+type notified struct {
+	hours        *period
+	after        time.Duration
+	warnings     bool // also of warnings
+	noWarnings   bool // on purpose not of warnings
+	onlyWarnings bool // not of outages
+}
+
+// notify adds a recipient of a check. An address may belong to several people; then it gets what any of them gets.
+func (c *check) notify(address string, n notified) {
+	if n.hours != nil && n.hours.never {
+		return
+	}
+	if c.to == nil {
+		c.to = map[string]notified{}
+	}
+	if old, known := c.to[address]; known {
+		n = notified{
+			hours: either(old.hours, n.hours), after: min(old.after, n.after), warnings: old.warnings || n.warnings,
+			noWarnings: (old.noWarnings || n.noWarnings) && !old.warnings && !n.warnings, onlyWarnings: old.onlyWarnings && n.onlyWarnings,
+		}
+	}
+	c.to[address] = n
+}
 
 // direct writes whom to notify: a file in alert.d for each recipient, with the hosts of which it is mostly notified. Checks for which
 // these files would say something else get recipients of their own. So the result is what the other tool does, in few lines.
@@ -17,76 +46,120 @@ func (d *draft) direct() {
 	if !d.people {
 		return
 	}
-	checks, notified := map[*host]int{}, map[string]map[*host]int{}
+	checks, silent, all := map[string][]*check{}, map[*host]bool{}, map[*host]bool{}
 	for _, c := range d.checks {
-		checks[c.host]++
-		for _, p := range c.people {
-			if notified[p] == nil {
-				notified[p] = map[*host]int{}
-			}
-			notified[p][c.host]++
+		all[c.host] = true
+		silent[c.host] = silent[c.host] || len(c.to) == 0 // A check can't name nobody, so no file may have its host.
+		for address := range c.to {
+			checks[address] = append(checks[address], c)
 		}
 	}
-	byFile, hours := map[string]map[*host]bool{}, d.hoursOf()
-	for p, hosts := range notified {
-		byFile[p] = map[*host]bool{}
-		for h, n := range hosts {
-			byFile[p][h] = 2*n > checks[h]
+	byFile := map[*host][]string{}
+	for _, address := range slices.Sorted(maps.Keys(checks)) {
+		count := map[*host]int{}
+		for _, c := range checks[address] {
+			count[c.host]++
 		}
-		d.writeRecipient(p, byFile[p], len(checks), hours[p])
+		maps.DeleteFunc(count, func(h *host, n int) bool { return silent[h] || 2*n <= len(h.checks) })
+		if len(count) < len(all) && len(count) > events.MaxList { // too many for a list
+			clear(count)
+		}
+		for h := range count {
+			byFile[h] = append(byFile[h], address)
+		}
+		d.writeRecipient(address, slices.Collect(maps.Keys(count)), len(all), checks[address])
 	}
 	for _, c := range d.checks {
-		var expected []string
-		for p, hosts := range byFile {
-			if hosts[c.host] {
-				expected = append(expected, p)
-			}
-		}
-		slices.Sort(expected)
+		people := slices.Sorted(maps.Keys(c.to))
 		switch {
-		case slices.Equal(expected, c.people):
-			c.people = nil
-		case len(c.people) == 0:
-			d.addDifference(c.where, c.name, "%s notified nobody of it; dmonitor notifies %s", d.tool, strings.Join(expected, ", "))
+		case len(people) == 0:
+			d.left("check", d.tool+" notified nobody that is converted, so dmonitor notifies nobody")
+		case slices.Equal(people, byFile[c.host]):
+		case len(people) > events.MaxList:
+			c.people = people[:events.MaxList]
+			d.todo(c.where, c.name, "a check can have %d recipients; left out: %s", events.MaxList, strings.Join(people[events.MaxList:], ", "))
+		default:
+			c.people = people
 		}
 	}
 }
 
-// writeRecipient writes the file of a recipient. If its hosts are too many for a list, it empties them, and each check names it.
-func (d *draft) writeRecipient(address string, hosts map[*host]bool, all int, hours string) {
+// writeRecipient writes the file of a recipient. Without hosts, each of its checks names it.
+func (d *draft) writeRecipient(address string, hosts []*host, all int, checks []*check) {
 	var ids []string
-	for h, yes := range hosts {
-		if yes {
-			ids = append(ids, h.id)
-		}
+	for _, h := range hosts {
+		ids = append(ids, h.id)
 	}
-	text := ""
-	switch {
-	case len(ids) == all:
-	case len(ids) == 0 || len(ids) > events.MaxList:
-		clear(hosts)
-		text = "hosts: off # the checks name this recipient\n"
+	slices.Sort(ids)
+	text := d.settings[address]
+	switch len(ids) {
+	case all:
+	case 0:
+		text += "hosts: off # the checks name this recipient\n"
 	default:
-		slices.Sort(ids)
-		text = fmt.Sprintf("hosts:%s\n", listYAML(ids))
+		text += fmt.Sprintf("hosts:%s\n", listYAML(ids))
 	}
 	mode := fs.FileMode(modePlain)
 	if d.settings[address] != "" {
 		mode = modeSecret
 	}
 	d.result.Recipients++
-	d.emit(path.Join(confdir.AlertDir, address), d.settings[address]+text+hours, mode)
+	d.emit(path.Join(confdir.AlertDir, address), text+d.hoursOf(address, checks)+d.delayOf(address, checks)+d.warningsOf(address, checks), mode)
 }
 
-// addresses returns the valid mail addresses in a text, and reports the others.
-func (d *draft) addresses(text, where, name string) (valid []string) {
-	for _, a := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(",; \t", r) }) {
-		if err := events.ValidateRecipient(a); err != nil || !strings.Contains(a, "@") || strings.Contains(a, "/") {
-			d.todo(where, name, "%s is no mail address that dmonitor can use", events.Excerpt(a))
-			continue
+// delayOf returns the line with the delay of a recipient. If its checks differ in that, the shortest counts, and the notes name the others.
+func (d *draft) delayOf(address string, checks []*check) string {
+	shortest := events.MaxAfter
+	for _, c := range checks {
+		shortest = min(shortest, c.to[address].after)
+	}
+	for _, c := range checks {
+		if after := c.to[address].after; after != shortest {
+			d.addDifference(c.where, c.name, "%s notified %s after %s; dmonitor does earlier, since a recipient has one delay (after) for all checks",
+				d.tool, address, confdir.Duration(after))
 		}
-		if !slices.Contains(valid, strings.ToLower(a)) {
-			valid = append(valid, strings.ToLower(a))
+	}
+	if shortest == 0 {
+		return ""
+	}
+	return fmt.Sprintf("after: %s\n", confdir.Duration(shortest))
+}
+
+// warningsOf returns the line by which a recipient is notified of warnings, if it was of any.
+func (d *draft) warningsOf(address string, checks []*check) string {
+	warned, spared := false, []string(nil)
+	for _, c := range checks {
+		n := c.to[address]
+		if warned = warned || n.warnings; n.noWarnings {
+			spared = append(spared, c.name)
+		}
+		if n.onlyWarnings {
+			d.addDifference(c.where, c.name, "%s notified %s only of its warnings; dmonitor also notifies of its outages", d.tool, address)
+		}
+	}
+	if !warned {
+		return ""
+	}
+	if len(spared) > 0 {
+		d.addDifference(d.file, address, "dmonitor notifies it of the warnings of all its checks; %s left out those of %s: %s", d.tool,
+			events.Count(len(spared), "check"), strings.Join(spared, ", "))
+	}
+	return "warnings: now\n"
+}
+
+// addresses returns the valid mail addresses in a text, and reports the others. "Ann <ann@example.com>" is an address, too.
+func (d *draft) addresses(text, where, name string) (valid []string) {
+	seen := map[string]bool{}
+	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == ';' }) {
+		if _, rest, ok := strings.Cut(part, "<"); ok {
+			part = cmp.Or(strings.TrimSuffix(strings.TrimSpace(rest), ">"), part)
+		}
+		for a := range strings.FieldsSeq(part) {
+			if err := events.ValidateRecipient(a); err != nil || !strings.Contains(a, "@") || strings.Contains(a, "/") || confdir.Ignored(a) {
+				d.todo(where, name, "%s is no mail address that dmonitor can use", events.Excerpt(a))
+			} else if a = strings.ToLower(a); !seen[a] {
+				seen[a], valid = true, append(valid, a)
+			}
 		}
 	}
 	return valid

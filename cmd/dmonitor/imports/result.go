@@ -7,10 +7,16 @@ import (
 
 // Options is what a conversion has to know besides the input.
 type Options struct {
-	Config string            // the folder in which the files will be; login files are named with it
 	Node   string            // the node that runs checks of the monitoring host itself; empty: they are not converted
 	Zone   string            // time zone of the other tool, such as Europe/Berlin; empty: UTC
-	Macros map[string]string // values of $USER2$ and the like, from Nagios' resource.cfg
+	Macros map[string]string // values of Nagios' $USER2$ and the like, or of Gatus' variables
+	More   []Source          // further files: the others in Gatus' folder, or those that may have the modules of blackbox_exporter
+}
+
+// Source is a file of the other tool.
+type Source struct {
+	Name string
+	Data []byte
 }
 
 // Result is what became of the input.
@@ -18,7 +24,7 @@ type Result struct {
 	Files      []File    `json:"-"`
 	Total      int       `json:"total"`      // checks in the input
 	Converted  int       `json:"converted"`  // of these
-	Checks     int       `json:"checks"`     // that were written; fewer than Converted if some were the same
+	Checks     int       `json:"checks"`     // that were written; some may be merged, and others split
 	Hosts      int       `json:"hosts"`      // that have them
 	Recipients int       `json:"recipients"` // that were written
 	Todo       []Note    `json:"todo"`       // checks and recipients that are not converted, and need somebody

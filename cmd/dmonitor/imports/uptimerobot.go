@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,27 +17,38 @@ import (
 )
 
 // robotColumns are the titles of columns, which differ between exports: only letters and digits count.
-var robotColumns = map[string][]string{
-	"name":     {"friendlyname", "name", "monitorname", "monitor"},
-	"url":      {"urlip", "url", "urliphost", "target", "domain", "website"},
-	"type":     {"type", "monitortype"},
-	"interval": {"interval", "monitoringinterval", "intervalmin", "intervalminutes", "intervalsec", "intervalseconds", "checkinterval"},
-	"keyword":  {"keywordvalue", "keyword"},
-	"exists":   {"keywordtype"},
-	"port":     {"port"},
-	"subtype":  {"subtype", "porttype"},
-	"status":   {"status", "state"},
-	"user":     {"httpusername", "username", "httpuser"},
-	"password": {"httppassword", "password"},
-	"contacts": {"alertcontacts", "alertcontact", "contacts", "notification", "notifications", "email"},
+var robotColumns = map[string]string{
+	"name":         "friendlyname name monitorname monitor",
+	"url":          "urlip url urliphost target domain website",
+	"type":         "type monitortype",
+	"interval":     "interval monitoringinterval intervalmin intervalminutes intervalsec intervalseconds checkinterval",
+	"timeout":      "timeout requesttimeout timeoutsec timeoutseconds",
+	"keyword":      "keywordvalue keyword",
+	"keyword type": "keywordtype",
+	"keyword case": "keywordcasetype keywordcase",
+	"method":       "httpmethod method",
+	"port":         "port",
+	"subtype":      "subtype porttype",
+	"status":       "status state",
+	"user":         "httpusername username httpuser",
+	"password":     "httppassword password",
+	"contacts":     "alertcontacts alertcontact contacts notification notifications email",
 }
+
+// robotHistory matches the titles of columns that say what has happened, not what to check.
+var robotHistory = pattern.Lazy(`^(?:monitor)?id$|uptime|ratio$|^creat|^last|^average|^responsetime$|^tags?$|^logs$`)
+
+// Limits of a file in CSV, and of UptimeRobot.
+const (
+	maxCSV        = 32 << 20 // bytes
+	robotInterval = 30 * time.Second
+)
 
 // robot is a list of monitors.
 type robot struct {
 	*draft
-	columns map[string]int
-	row     []string
-	unit    time.Duration // of intervals without one
+	titles []string      // of the columns; our names for those that are known
+	unit   time.Duration // of intervals without one
 }
 
 // UptimeRobot converts the list of monitors as CSV.
@@ -46,19 +58,33 @@ func UptimeRobot(o Options, file string, data []byte) (Result, error) {
 		return Result{}, err
 	}
 	r := &robot{draft: newDraft(o, "UptimeRobot", file)}
-	for len(rows) > 0 && r.columns == nil {
+	for len(rows) > 0 && r.titles == nil {
 		r.header(rows[0])
 		rows, lines = rows[1:], lines[1:]
 	}
-	if r.columns == nil {
+	if r.titles == nil {
 		return Result{}, inputError(file, 0, "no line with the titles of the columns, such as \"Friendly Name,URL/IP,Type\"; want the list of monitors, not that of events")
 	}
-	_, r.people = r.columns["contacts"]
-	r.intervals(rows)
+	r.people = slices.Contains(r.titles, "contacts")
+	var monitors []*tree
 	for i, row := range rows {
-		if r.row = row; strings.TrimSpace(strings.Join(row, "")) != "" {
-			r.monitor(lines[i])
+		m := &tree{line: int32(lines[i])}
+		for column, text := range row {
+			title := fmt.Sprintf("number %d", column+1)
+			if column < len(r.titles) {
+				title = cmp.Or(r.titles[column], title)
+			}
+			if text = strings.TrimSpace(text); text != "" {
+				m.add(title, text)
+			}
 		}
+		if !m.empty() {
+			monitors = append(monitors, m)
+		}
+	}
+	r.intervals(monitors)
+	for _, m := range monitors {
+		r.monitor(m)
 	}
 	return r.finish(), nil
 }
@@ -72,6 +98,9 @@ func readCSV(file, text string) (rows [][]string, lines []int, err error) {
 		if strings.Count(first, string(comma)) > strings.Count(first, string(c.Comma)) {
 			c.Comma = comma
 		}
+	}
+	if len(text) > maxCSV || strings.Count(text, string(c.Comma))+strings.Count(text, "\n") > maxValues {
+		return nil, nil, inputError(file, 0, "too large: a file in CSV can have %d MB and %d values", maxCSV>>20, maxValues)
 	}
 	for {
 		row, err := c.Read()
@@ -88,148 +117,174 @@ func readCSV(file, text string) (rows [][]string, lines []int, err error) {
 
 var notLetter = pattern.Lazy(`[^a-z0-9]+`)
 
+func bareTitle(title string) string { return notLetter().ReplaceAllString(strings.ToLower(title), "") }
+
 // header remembers which column is where, if a row has the titles.
 func (r *robot) header(row []string) {
-	columns := map[string]int{}
+	if len(row) > maxKeys {
+		return
+	}
+	titles, known := make([]string, len(row)), map[string]bool{}
 	for i, title := range row {
-		title = notLetter().ReplaceAllString(strings.ToLower(title), "")
-		for name, known := range robotColumns {
-			if _, twice := columns[name]; !twice && slices.Contains(known, title) {
-				columns[name] = i
-				if name == "interval" && strings.Contains(title, "min") {
-					r.unit = time.Minute
-				}
-				if name == "interval" && strings.Contains(title, "sec") {
-					r.unit = time.Second
-				}
+		titles[i] = strings.TrimSuffix(`"`+strings.TrimSpace(title)+`"`, `""`)
+		title = bareTitle(title)
+		for name, spellings := range robotColumns {
+			if known[name] || title == "" || !strings.Contains(" "+spellings+" ", " "+title+" ") {
+				continue
+			}
+			titles[i], known[name] = name, true
+			if name == "interval" && strings.Contains(title, "min") {
+				r.unit = time.Minute
+			}
+			if name == "interval" && strings.Contains(title, "sec") {
+				r.unit = time.Second
 			}
 		}
 	}
-	if _, ok := columns["url"]; ok && len(columns) > 1 {
-		r.columns = columns
+	if known["url"] && len(known) > 1 {
+		r.titles = titles
 	}
 }
 
-func (r *robot) get(name string) string {
-	if i, ok := r.columns[name]; ok && i < len(r.row) {
-		return strings.TrimSpace(r.row[i])
+var thousands = pattern.Lazy(`^[1-9][0-9]{0,2}(?:[.,'’ \x{a0}\x{202f}][0-9]{3})+$`)
+
+// number reads a number as spreadsheets of any language write it: 1.800 and 1,800 are 1800, and 1,5 is 1.5.
+func number(s string) (n float64, ok bool) {
+	if thousands().MatchString(s) {
+		s = notLetter().ReplaceAllString(s, "")
 	}
-	return ""
+	n, err := strconv.ParseFloat(strings.Replace(s, ",", ".", 1), 64)
+	return n, err == nil && n > 0 && n < 1e6
 }
 
 // intervals finds out whether intervals without a unit are minutes or seconds. There are none below 30 seconds.
-func (r *robot) intervals(rows [][]string) {
-	if r.unit != 0 {
+func (r *robot) intervals(monitors []*tree) {
+	if r.unit != 0 || !slices.Contains(r.titles, "interval") {
 		return
 	}
 	r.unit = time.Second
-	for _, r.row = range rows {
-		if n, err := strconv.Atoi(r.get("interval")); err == nil && n > 0 && n < 30 {
+	for _, m := range monitors {
+		if n, ok := number(m.str("interval")); ok && n < robotInterval.Seconds() {
 			r.unit = time.Minute
 		}
 	}
-	if _, ok := r.columns["interval"]; ok {
-		r.left("column of intervals", "read as "+map[time.Duration]string{time.Second: "seconds", time.Minute: "minutes"}[r.unit])
-	}
+	r.left("column of intervals", "read as "+map[time.Duration]string{time.Second: "seconds", time.Minute: "minutes"}[r.unit])
 }
 
-// interval returns the interval; 0 if there is none. Ok is false if it can't be read.
-func (r *robot) interval() (d time.Duration, ok bool) {
-	s := strings.ToLower(r.get("interval"))
-	if s == "" {
-		return 0, true
+var robotTime = pattern.Lazy(`^(?:every )?(.*?)\s*(?:(s|sec|second|sekunde|m|min|minute|h|hr|hour|stunde|d|day)[sn]?\.?)?$`)
+
+// robotDuration returns a time; 0 if there is none. One that can't be read, or is shorter than possible, becomes a note.
+func robotDuration(c *check, t *tree, unit, shortest time.Duration) time.Duration {
+	m := robotTime().FindStringSubmatch(strings.ToLower(t.text))
+	if m != nil && m[2] != "" {
+		unit = map[byte]time.Duration{'s': time.Second, 'm': time.Minute, 'h': time.Hour, 'd': 24 * time.Hour}[strings.Replace(m[2], "stunde", "h", 1)[0]]
 	}
-	number := strings.TrimRight(s, "abcdefghijklmnopqrstuvwxyz. ")
-	n, err := strconv.ParseFloat(number, 64)
-	if err != nil || !(n > 0 && n < 1e6) {
-		return 0, false
+	if m != nil {
+		if n, ok := number(m[1]); ok && n*unit.Seconds() >= shortest.Seconds() && n*unit.Seconds() < 1e9 {
+			return time.Duration(n * float64(unit)).Round(time.Second)
+		}
 	}
-	unit := r.unit
-	switch rest := strings.TrimSpace(s[len(number):]); {
-	case strings.HasPrefix(rest, "s"):
-		unit = time.Second
-	case strings.HasPrefix(rest, "m"):
-		unit = time.Minute
-	case strings.HasPrefix(rest, "h"):
-		unit = time.Hour
+	if t.text != "" {
+		c.differs("its %s %q can't be read; dmonitor's default applies", t.key, events.Excerpt(t.text))
 	}
-	return time.Duration(n * float64(unit)).Round(time.Second), true
+	return 0
 }
 
-func (r *robot) monitor(line int) {
-	c := &check{where: r.at(line), name: cmp.Or(r.get("name"), "monitor")}
-	interval, known := r.interval()
-	c.interval = interval
-	if s := strings.ToLower(r.get("status")); s == "0" || strings.HasPrefix(s, "paused") {
-		r.off(c.where, c.name, "paused in UptimeRobot")
+func (r *robot) monitor(m *tree) {
+	c := &check{where: r.at(m), name: cmp.Or(m.str("name"), "monitor")}
+	if s := strings.ToLower(m.str("status")); s == "0" || strings.HasPrefix(s, "paused") {
+		r.off(c, "paused in UptimeRobot")
 		return
 	}
-	if problem := r.run(c); problem != "" {
-		r.fail(c.where, c.name, "%s", problem)
+	c.interval, c.timeout = robotDuration(c, m.get("interval"), r.unit, robotInterval), robotDuration(c, m.get("timeout"), time.Second, time.Second)
+	if problem := r.run(c, m); problem != "" {
+		r.fail(c, "%s", problem)
 		return
 	}
-	if !known {
-		r.addDifference(c.where, c.name, "its interval %q can't be read; dmonitor's default applies", events.Excerpt(r.get("interval")))
-	}
-	if contacts := r.get("contacts"); strings.Contains(contacts, "@") {
-		c.people = slices.Sorted(slices.Values(r.addresses(contacts, c.where, c.name)))
+	if contacts := m.str("contacts"); strings.Contains(contacts, "@") {
+		for _, address := range r.addresses(contacts, c.where, c.name) {
+			c.notify(address, notified{})
+		}
 	} else if contacts != "" {
-		r.left("monitor", "has alert contacts, but the file has only their numbers; create alert.d/ADDRESS for each person")
+		r.todo(c.where, c.name, "the file has only the numbers or names of its alert contacts; create alert.d/ADDRESS for each person")
+	}
+	for _, title := range m.unused() {
+		if robotHistory().MatchString(bareTitle(title)) {
+			r.list("columns that are no settings", title)
+		} else {
+			c.differs("its column %s is not converted", events.Excerpt(title))
+		}
 	}
 	r.add(c)
 }
 
-// ports are the kinds of port monitors, and the included plugins for them.
-var ports = map[string]string{"ftp": "ftp", "smtp": "smtp", "pop3": "pop3", "imap": "imap", "2": "https", "1": "http", "3": "ftp", "4": "smtp", "5": "pop3", "6": "imap"}
+// robotPorts are the kinds of port monitors, by name and by number.
+var robotPorts = map[string]string{
+	"http": "80", "https": "443", "ftp": "21", "smtp": "25", "pop3": "110", "imap": "143", "1": "80", "2": "443", "3": "21", "4": "25", "5": "110", "6": "143",
+}
 
 // run sets what a monitor runs. It returns why that isn't possible. Types can be numbers, as in the API.
-func (r *robot) run(c *check) (problem string) {
-	address, kind := r.get("url"), strings.ToLower(r.get("type"))
+func (r *robot) run(c *check, m *tree) (problem string) {
+	address, kind := m.str("url"), strings.ToLower(m.str("type"))
+	is := func(number string, names ...string) bool {
+		return kind == number || slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(kind, name) })
+	}
+	host, port := splitTarget(address)
 	switch {
-	case kind == "5" || strings.HasPrefix(kind, "heartbeat") || strings.HasPrefix(kind, "cron"):
+	case is("5", "heartbeat", "cron"):
 		return "another program sends its results to UptimeRobot; dmonitor runs all checks itself"
 	case address == "":
 		return "it has no URL or address"
-	}
-	_, rest, hasScheme := strings.Cut(address, "://")
-	if !hasScheme {
-		rest = address
-	}
-	host, port := splitTarget(rest)
-	switch {
-	case kind == "3" || strings.HasPrefix(kind, "ping"):
-		c.host, c.plugin, c.address, c.tests = r.host(host, c.where), "ping", true, []string{"ping"}
-		return ""
-	case kind == "4" || strings.HasPrefix(kind, "port") || strings.HasPrefix(kind, "tcp"):
-		port = cmp.Or(strings.TrimSuffix(r.get("port"), ".0"), port) // as spreadsheets write it
-		if plugin := ports[strings.ToLower(r.get("subtype"))]; plugin != "" {
-			c.host, c.plugin, c.address, c.tests = r.host(host, c.where), plugin, true, []string{plugin}
-			return ""
+	case is("3", "ping"):
+		r.aim(c, host, "ping")
+	case is("4", "port", "tcp"):
+		if n, ok := number(m.str("port")); ok {
+			port = strconv.FormatFloat(n, 'f', -1, 64)
 		}
-		if _, err := strconv.ParseUint(port, 10, 16); err != nil {
+		if port = cmp.Or(port, robotPorts[strings.ToLower(m.str("subtype"))]); port == "" {
 			return "it has no port"
 		}
 		r.connection(c, host, port)
-		return ""
-	case kind != "" && kind != "1" && kind != "2" && !strings.HasPrefix(kind, "http") && !strings.HasPrefix(kind, "keyword") && !strings.HasPrefix(kind, "website"):
+	case is("1", "http", "website"):
+		m.ignore("keyword", "keyword type", "keyword case")
+		return r.web(c, m, false)
+	case kind == "" || is("2", "keyword"):
+		return r.web(c, m, kind != "" || m.has("keyword"))
+	default:
 		return "no included plugin checks " + kind
 	}
-	if !hasScheme {
-		address = "http://" + address
+	m.ignore("keyword", "keyword type", "keyword case", "method", "user", "password", "port", "subtype")
+	return ""
+}
+
+func (r *robot) web(c *check, m *tree, keyword bool) (problem string) {
+	q := request{url: m.str("url"), redirects: usualRedirects, statuses: "200-399", method: m.str("method")}
+	if !strings.Contains(q.url, "://") {
+		q.url = "http://" + q.url
 	}
-	q := request{url: address, follow: true, statuses: "200-399"}
-	if r.get("user") != "" {
-		q.login = r.get("user") + ":" + r.get("password")
+	if n, err := strconv.ParseUint(q.method, 10, 3); err == nil {
+		q.method = []string{"", "HEAD", "GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"}[n]
 	}
-	if err := r.request(c, q); err != nil {
+	if user, password := m.str("user"), m.str("password"); user != "" {
+		q.login = user + ":" + password
+	}
+	m.ignore("port", "subtype") // They are for port monitors.
+	word, when := m.str("keyword"), strings.ToLower(m.str("keyword type"))
+	present := when != "1" && (!strings.Contains(when, "exist") || strings.Contains(when, "not") || strings.Contains(when, "n't")) // It says when people are notified.
+	switch ignoreCase := strings.ToLower(m.str("keyword case")); {
+	case !keyword:
+	case word == "":
+		c.differs("the file doesn't have its keyword, so only the status counts; add -s TEXT to args")
+	case ignoreCase == "1" || strings.Contains(ignoreCase, "insens"):
+		q.wants = append(q.wants, wantPattern("(?i)"+regexp.QuoteMeta(word), present))
+	default:
+		q.wants = append(q.wants, wantText(word, present))
+	}
+	if len(q.wants) > 0 && when != "1" && when != "2" && !strings.Contains(when, "exist") {
+		c.differs("the file doesn't say whether its keyword has to be there; dmonitor wants it. If it must not be, write --not-string in place of -s")
+	}
+	if err := r.request(c, nil, q); err != nil {
 		return err.Error()
-	}
-	if word := r.get("keyword"); word != "" && kind != "1" && !strings.HasPrefix(kind, "http") {
-		option := "-s" // "not exists" is when UptimeRobot notifies people.
-		if k := strings.ToLower(r.get("exists")); k == "1" || strings.Contains(k, "exist") && !strings.Contains(k, "not") {
-			option = "--not-string"
-		}
-		c.args = append(c.args, option, word)
 	}
 	return ""
 }

@@ -1,0 +1,195 @@
+package imports
+
+import (
+	"cmp"
+	"net"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// module sets what a module of blackbox_exporter does with a target. It returns why that isn't possible.
+func (p *prometheus) module(c *check, m *tree, target, hostname string) (problem string) {
+	kind := m.str("prober")
+	for _, other := range []string{"http", "tcp", "dns", "icmp", "grpc"} {
+		if other != kind {
+			m.get(other).skip() // The exporter doesn't read them either.
+		}
+	}
+	settings, family := m.get(kind), ""
+	if preferred := settings.str("preferred_ip_protocol"); settings.get("ip_protocol_fallback").isFalse() {
+		family = strings.TrimPrefix(cmp.Or(preferred, "ip6"), "ip")
+	}
+	host, port := splitTarget(target)
+	switch {
+	case kind == "http":
+		return p.web(c, settings, target, hostname, family)
+	case host == "":
+		return "it has no host"
+	case kind == "icmp":
+		p.aim(c, host, "ping")
+	case kind == "dns":
+		p.dns(c, settings, host, port)
+	case kind != "tcp":
+		return "no included plugin checks " + kind + "; see docs/own-plugins.md"
+	case port == "":
+		return "it has no port"
+	default:
+		p.tcp(c, settings, host, port, hostname)
+	}
+	if family != "" {
+		c.args = append(c.args, "-"+family)
+	}
+	return ""
+}
+
+func (p *prometheus) dns(c *check, m *tree, host, port string) {
+	p.aim(c, host, "dns")
+	if name := m.str("query_name"); name != "" {
+		c.args, c.tests = []string{"-l", name, "-T", cmp.Or(m.str("query_type"), "A")}, append(c.tests, testName("dns-"+name))
+		if m.str("query_type") == "" {
+			c.differs("blackbox_exporter asked for records of any type; dmonitor asks for an address (-T A)")
+		}
+	}
+	c.atPort(port, "53")
+	m.usual("query_class", "IN")
+	m.usual("dns_over_tls", "false")
+	if m.str("transport_protocol") == "tcp" {
+		c.args = append(c.args, "--tcp")
+	}
+	if m.get("recursion_desired").isFalse() {
+		c.args = append(c.args, "--norec")
+	}
+	switch strings.Join(m.get("valid_rcodes").texts(), ",") {
+	case "", "NOERROR":
+	case "NXDOMAIN":
+		c.args = append(c.args, "-n")
+	default:
+		m.get("valid_rcodes").refuse()
+	}
+}
+
+func (p *prometheus) tcp(c *check, m *tree, host, port, hostname string) {
+	p.connection(c, host, port)
+	if m.get("tls").true() {
+		p.aim(c, host, "cert", "-p", port, "-w", "0", "-c", "0") // It only has to be valid now.
+		c.tests = append(c.tests, testName("cert-"+port))
+		if m.get("tls_config", "insecure_skip_verify").true() {
+			c.args = append(c.args, "--insecure")
+		}
+		for _, o := range [][2]string{{"--sni", cmp.Or(m.str("tls_config", "server_name"), hostname)}, {"--ca-file", m.str("tls_config", "ca_file")}} {
+			if o[1] != "" {
+				c.args = append(c.args, o[:]...)
+			}
+		}
+		return // A dialogue stays unmarked.
+	}
+	m.get("tls_config").usual("insecure_skip_verify", "false", "true")
+	var args []string
+	for _, line := range m.get("query_response").items() { // The plugin can send a text, and then want one.
+		expect, send := line.str("expect"), line.str("send")
+		if strings.HasPrefix(strings.TrimPrefix(expect, "^"), "SSH-") {
+			p.aim(c, host, "ssh")
+			c.atPort(port, "22")
+			m.get("query_response").skip()
+			return
+		}
+		text := strings.ReplaceAll(strings.TrimPrefix(expect, "^"), `\`, "")
+		if len(line.kids) != 1 || slices.Contains(args, "-e") || send != "" && len(args) > 0 || regexp.QuoteMeta(text) != strings.TrimPrefix(expect, "^") {
+			m.get("query_response").refuse()
+			return
+		}
+		if send != "" {
+			args = append(args, "-s", escapeSent(send+"\n"))
+		} else if text != "" {
+			args = append(args, "-e", escapeSent(text))
+		}
+	}
+	c.args = append(c.args, args...)
+}
+
+func (p *prometheus) web(c *check, m *tree, target, hostname, family string) (problem string) {
+	if !strings.Contains(target, "://") {
+		target = "http://" + target
+	}
+	r := request{
+		url: target, statuses: cmp.Or(strings.Join(m.get("valid_status_codes").texts(), ","), "200-299"), method: m.str("method"), body: m.str("body"),
+		client: client{
+			insecure: m.get("tls_config", "insecure_skip_verify").true(), family: family, proxy: m.str("proxy_url"),
+			caFile: m.str("tls_config", "ca_file"), cert: m.str("tls_config", "cert_file"), key: m.str("tls_config", "key_file"),
+		},
+	}
+	if no, yes := m.get("no_follow_redirects"), m.get("follow_redirects"); !no.true() && !yes.isFalse() {
+		r.redirects = usualRedirects
+	}
+	for _, h := range m.get("headers").fields() {
+		r.headers = append(r.headers, [2]string{h.key, h.text})
+	}
+	if hostname != "" {
+		r.usualHeader("Host", hostname)
+	}
+	blackboxName(m, &r)
+	if user := m.str("basic_auth", "username"); user != "" {
+		r.login = user + ":" + m.str("basic_auth", "password")
+	}
+	if token := cmp.Or(m.str("bearer_token"), m.str("authorization", "credentials")); token != "" {
+		r.usualHeader("Authorization", cmp.Or(m.str("authorization", "type"), "Bearer")+" "+token)
+	}
+	blackboxWants(m, &r)
+	var logins []request
+	if o := m.get("oauth2"); !o.empty() {
+		more := url.Values{"scope": {strings.Join(o.get("scopes").texts(), " ")}}
+		for _, t := range o.get("endpoint_params").fields() {
+			more.Set(t.key, t.text)
+		}
+		logins = append(logins, oauth(&r, o.str("token_url"), o.str("client_id"), o.str("client_secret"), false, more))
+	}
+	if err := p.request(c, logins, r); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// blackboxName lets a request with TLS ask for the name of its header Host, since the exporter wants the certificate to be for that name.
+func blackboxName(m *tree, r *request) {
+	name, _ := splitTarget(r.header("Host"))
+	u, err := url.Parse(r.url)
+	host, _ := splitTarget(r.url)
+	if err != nil || u.Scheme != "https" || r.proxy != "" || m.has("oauth2") || !isAddress(name) || name == u.Hostname() {
+		m.get("tls_config").usual("server_name", name, host)
+		return
+	}
+	m.get("tls_config").usual("server_name", name)
+	r.address, u.Host = u.Hostname(), strings.TrimSuffix(net.JoinHostPort(name, u.Port()), ":")
+	r.url = u.String()
+}
+
+// blackboxWants adds what a module wants of the answer.
+func blackboxWants(m *tree, r *request) {
+	overTLS := strings.HasPrefix(r.url, "https://")
+	if m.get("fail_if_ssl").true() && (overTLS || r.redirects > 0) {
+		m.get("fail_if_ssl").refuse()
+	}
+	if m.get("fail_if_not_ssl").true() && !overTLS { // It has to lead to a page with TLS.
+		r.wants = append(r.wants, want{condition: "certificate > 0s"})
+	}
+	if versions := m.get("valid_http_versions"); !slices.Contains(versions.texts(), "HTTP/1.1") {
+		versions.refuse()
+	}
+	m.ignore("enable_http2", "compression", "skip_resolve_phase_with_proxy")
+	for _, present := range []bool{true, false} {
+		kind := map[bool]string{true: "not_matches", false: "matches"}[present]
+		for _, expression := range m.get("fail_if_body_" + kind + "_regexp").texts() {
+			r.wants = append(r.wants, wantPattern(expression, present))
+		}
+		for _, h := range m.get("fail_if_header_" + kind).items() {
+			if h.get("allow_missing").true() { // A condition on a header that is missing fails.
+				m.get("fail_if_header_" + kind).refuse()
+				continue
+			}
+			not := map[bool]string{false: " not"}[present]
+			r.wants = append(r.wants, want{condition: "header " + h.str("header") + not + " matches " + quoteText(h.str("regexp"))})
+		}
+	}
+}

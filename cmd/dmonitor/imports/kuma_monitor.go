@@ -1,0 +1,330 @@
+package imports
+
+import (
+	"cmp"
+	"net"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
+)
+
+// kumaColumns are the columns that only some types of monitors read, by these types. Kuma fills them in for all.
+var kumaColumns = map[string]string{
+	"": `id user_id weight created_date maxretries retry_interval retry_only_on_status_code_failure path path_name children_ids force_inactive
+		maintenance include_sensitive_data dns_last_result screenshot save_response save_error_response response_max_length ping_numeric`,
+	"http keyword json-query": `url method body headers http_body_encoding maxredirects accepted_statuscodes accepted_statuscodes_json proxy_id ignore_tls
+		cache_bust ip_family auth_method basic_auth_user basic_auth_pass bearer_token auth_domain auth_workstation tls_ca tls_cert tls_key oauth_client_id
+		oauth_client_secret oauth_token_url oauth_scopes oauth_audience oauth_auth_method`,
+	"keyword":                "keyword invert_keyword",
+	"json-query":             "json_path json_path_operator expected_value",
+	"port ping dns smtp ntp": "hostname",
+	"port dns smtp ntp":      "port",
+	"port smtp":              "smtp_security",
+	"port":                   "expected_tls_alert",
+	"ping":                   "packet_size ping_count ping_per_request_timeout",
+	"dns":                    "dns_resolve_type dns_resolve_server",
+	"dns mysql postgres":     "conditions",
+	"ntp":                    "ntp_stratum_threshold ntp_time_offset_threshold ntp_root_dispersion_threshold",
+	"mysql postgres redis":   "database_connection_string",
+	"mysql postgres":         "database_query",
+	"mysql":                  "radius_password",
+	"push":                   "push_token",
+	"others": `subtype location protocol game docker_container docker_host remote_browser screenshot_delay system_service_name manual_status ws_* mqtt_*
+		grpc_* radius_username radius_secret radius_call* gamedig_* kafka_* snmp_* rabbitmq_*`,
+}
+
+// harmless marks the keys of a monitor that mean nothing for its type.
+func (k *kuma) harmless(m *tree) {
+	for types, columns := range kumaColumns {
+		if slices.Contains(strings.Fields(types), m.str("type")) {
+			continue
+		}
+		for column := range strings.FieldsSeq(columns) {
+			prefix, several := strings.CutSuffix(column, "*")
+			for _, t := range m.kids {
+				if t.key == column || several && strings.HasPrefix(t.key, prefix) {
+					t.skip()
+				}
+			}
+		}
+	}
+	for _, tag := range m.get("tags").items() {
+		k.list("tags, which are not converted", tag.str("name"))
+	}
+	if m.get("tags").skip(); m.str("type") == "group" {
+		m.ignore("expiry_notification", "domain_expiry_notification")
+	}
+}
+
+func isKumaWeb(m *tree) bool {
+	return slices.Contains([]string{"http", "keyword", "json-query"}, m.str("type"))
+}
+
+// run sets what a monitor runs. It returns why that isn't possible.
+func (k *kuma) run(c *check, m *tree) (problem string) {
+	kind, upsideDown := m.str("type"), m.get("upside_down").true()
+	name := strings.Trim(strings.TrimSpace(m.str("hostname")), "[]")
+	switch {
+	case upsideDown && kind != "port":
+		return "it is upside down: it wants the check to fail, which dmonitor can only want of a port; see docs/own-plugins.md"
+	case isKumaWeb(m):
+		return k.web(c, m)
+	case kind == "mysql" || kind == "postgres" || kind == "redis":
+		return k.database(c, m)
+	case kind == "push":
+		return "another program sends its results to Uptime Kuma; dmonitor runs all checks itself"
+	case !slices.Contains([]string{"port", "ping", "smtp", "ntp", "dns"}, kind):
+		return "no included plugin checks " + kind + "; see docs/own-plugins.md"
+	case name == "":
+		return "it has no host"
+	case kind == "dns":
+		return k.dns(c, m, name)
+	}
+	switch k.aim(c, name, kind); kind {
+	case "port":
+		if k.connection(c, name, m.str("port")); upsideDown {
+			c.args, c.tests = append(c.args, "--closed"), []string{testName("closed-" + m.str("port"))}
+		}
+		if m.usual("expected_tls_alert", "none"); !m.get("expiry_notification").true() {
+			m.ignore("smtp_security")
+		}
+		m.usual("smtp_security", "nostarttls")
+	case "ping":
+		m.usual("packet_size", "56")
+		m.ignore("ping_count", "ping_per_request_timeout") // Any reply is enough for both.
+	case "smtp":
+		c.atPort(m.str("port"), "25")
+		c.args = append(c.args, map[string][]string{"secure": {"--ssl"}, "starttls": {"--starttls"}, "nostarttls": {"--no-starttls"}}[m.str("smtp_security")]...)
+	case "ntp":
+		c.atPort(m.str("port"), "123")
+		if stratum, err := strconv.Atoi(m.str("ntp_stratum_threshold")); err == nil && stratum > 1 {
+			c.args = append(c.args, "-C", strconv.Itoa(stratum-1))
+		}
+		if offset := m.str("ntp_time_offset_threshold"); offset != "" {
+			c.args = append(c.args, "-w", offset+"ms", "-c", offset+"ms")
+		}
+	}
+	return ""
+}
+
+func (k *kuma) dns(c *check, m *tree, name string) (problem string) {
+	servers := list(m.str("dns_resolve_server"))
+	if len(servers) == 0 {
+		return "it names no DNS server"
+	}
+	if len(servers) > 1 {
+		c.differs("Kuma asked further DNS servers if the first one didn't answer; dmonitor only asks %s", servers[0])
+	}
+	k.aim(c, name, "dns", "-T", cmp.Or(m.str("dns_resolve_type"), "A"), "-s", strings.Trim(servers[0], "[]"))
+	c.tests = append(c.tests, testName("dns-"+m.str("dns_resolve_type")))
+	c.atPort(m.str("port"), "53")
+	conditions := m.get("conditions").unpack().items()
+	for i, t := range conditions { // The plugin wants one of some values.
+		if t.str("variable") != "record" || t.str("operator") != "equals" || i > 0 && t.str("andOr") != "or" {
+			m.get("conditions").refuse()
+			return ""
+		}
+	}
+	for _, t := range conditions {
+		t.ignore("type", "andOr")
+		c.args = append(c.args, "-a", t.str("value"))
+	}
+	return ""
+}
+
+func (k *kuma) web(c *check, m *tree) (problem string) {
+	r := request{url: m.str("url"), method: m.str("method"), body: m.str("body"), redirects: usualRedirects}
+	r.insecure, r.family = m.get("ignore_tls").true(), strings.TrimPrefix(m.str("ip_family"), "ipv")
+	if n, err := strconv.ParseUint(m.str("maxredirects"), 10, 16); err == nil {
+		r.redirects = int(n)
+	}
+	codes := append(m.get("accepted_statuscodes_json").unpack().texts(), m.get("accepted_statuscodes").texts()...)
+	r.statuses = cmp.Or(strings.Join(slices.Compact(codes), ","), "200-299")
+	for _, h := range m.get("headers").unpack().fields() {
+		r.headers = append(r.headers, [2]string{h.key, h.text})
+	}
+	encoding := cmp.Or(m.str("http_body_encoding"), "json")
+	if strings.TrimSpace(r.body) == "" {
+		r.body = ""
+	} else if contentType, ok := kumaEncodings[encoding]; ok {
+		r.usualHeader("Content-Type", contentType)
+	} else {
+		m.get("http_body_encoding").refuse()
+	}
+	m.usual("cache_bust", "0", "false")
+	logins, problem := k.webLogin(c, m, &r)
+	if problem != "" {
+		return problem
+	}
+	if strings.HasPrefix(r.url, "https://") && m.get("expiry_notification").true() && !r.insecure {
+		r.wants = append(r.wants, want{condition: "certificate > 21d", args: []string{"-C", "21"}, warn: true})
+	}
+	switch m.str("type") {
+	case "keyword":
+		r.wants = append(r.wants, kumaKeyword(m.str("keyword"), !m.get("invert_keyword").true()))
+	case "json-query":
+		path, operator, value := m.str("json_path"), cmp.Or(m.str("json_path_operator"), "=="), m.str("expected_value")
+		if w, ok := kumaQuery(path, operator, value); ok {
+			r.wants = append(r.wants, w)
+		} else {
+			c.differs("its JSON query %s %s %s is not converted, so only the status counts; write it as a condition", path, operator, value)
+		}
+	}
+	if err := k.request(c, logins, r); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+var kumaEncodings = map[string]string{"json": "application/json", "xml": "text/xml; charset=utf-8", "form": "application/x-www-form-urlencoded"}
+
+// webLogin adds the login and the proxy to a request. It returns the request by which it logs in, if there is any.
+func (k *kuma) webLogin(c *check, m *tree, r *request) (logins []request, problem string) {
+	if id := m.str("proxy_id"); id != "" {
+		switch p := k.proxies[id]; {
+		case p == nil:
+			c.differs("its proxy is not in the file, so dmonitor asks the server itself; import kuma.db, or add the key proxy")
+		case !p.get("active").isFalse():
+			u := url.URL{Scheme: p.str("protocol"), Host: net.JoinHostPort(p.str("host"), p.str("port"))}
+			if u.Scheme == "socks" {
+				u.Scheme = "socks5"
+			}
+			if p.ignore("username", "password", "user_id", "default", "created_date"); p.get("auth").true() {
+				u.User = url.UserPassword(p.str("username"), p.str("password"))
+			}
+			r.proxy = u.String()
+			k.reportUnused(p, k.at(p), "proxy "+p.str("host"))
+		}
+	}
+	method := m.str("auth_method")
+	for _, t := range m.kids { // The form keeps what was entered for other methods.
+		if slices.ContainsFunc([]string{"basic_auth_", "bearer_", "oauth_", "auth_domain", "auth_workstation", "tls_c", "tls_key"}, func(prefix string) bool {
+			return strings.HasPrefix(t.key, prefix)
+		}) {
+			t.skip()
+		}
+	}
+	switch method {
+	case "", "basic":
+		if user := m.str("basic_auth_user"); user != "" && (method != "" || !m.has("auth_method")) { // Old versions had no other method.
+			r.login = user + ":" + m.str("basic_auth_pass")
+		}
+	case "bearer":
+		r.usualHeader("Authorization", "Bearer "+m.str("bearer_token"))
+	case "oauth2-cc":
+		more := url.Values{"scope": {m.str("oauth_scopes")}, "audience": {m.str("oauth_audience")}}
+		inBody := m.str("oauth_auth_method") == "client_secret_post"
+		return []request{oauth(r, m.str("oauth_token_url"), m.str("oauth_client_id"), m.str("oauth_client_secret"), inBody, more)}, ""
+	case "mtls":
+		return nil, "its client certificate is in Kuma's database; save it as files on every node, and write a web check with client-cert and client-key"
+	default:
+		return nil, "no included plugin logs in by " + method
+	}
+	return nil, ""
+}
+
+var afterQuote = pattern.Lazy(`"([:,])|(,|\\\{)"`)
+
+// kumaKeyword returns the condition for a keyword. Kuma searches JSON without the blanks between its values.
+func kumaKeyword(word string, present bool) want {
+	if !strings.Contains(word, `":`) || strings.Contains(word, `": `) {
+		return wantText(word, present)
+	}
+	return wantPattern(afterQuote().ReplaceAllStringFunc(regexp.QuoteMeta(word), func(s string) string {
+		if s[0] == '"' {
+			return `"\s*` + s[1:] + `\s*`
+		}
+		return s[:len(s)-1] + `\s*"`
+	}), present)
+}
+
+var jsonataPart = pattern.Lazy("^(?:\\.([A-Za-z_][A-Za-z0-9_]*)|\\.`([^`]+)`|\\.\"([^\"\\\\]+)\"|\\.?\\[(-?[0-9]+)\\]|" +
+	`\[\s*([A-Za-z_]\w*)\s*=\s*("[^"\\]*"|'[^'\\]*'|-?[0-9]+|true|false)\s*\])`)
+
+// kumaQuery returns the condition for a query in JSONata, if that only selects a value or counts values.
+func kumaQuery(query, operator, value string) (w want, ok bool) {
+	query, counts := strings.CutPrefix(strings.TrimSpace(query), "$count(")
+	if counts {
+		query = strings.TrimSuffix(query, ")")
+	}
+	if rest, root := strings.CutPrefix(query, "$"); root || query == "" {
+		query = rest
+	} else {
+		query = "." + query
+	}
+	path := "$"
+	for query != "" {
+		m := jsonataPart().FindStringSubmatch(query)
+		switch {
+		case m == nil:
+			return w, false
+		case m[4] != "":
+			path += "[" + m[4] + "]"
+		case m[5] != "":
+			path += "[?@." + m[5] + "==" + m[6] + "]"
+		default:
+			path += member(m[1] + m[2] + m[3])
+		}
+		query = query[len(m[0]):]
+	}
+	switch {
+	case counts:
+		return want{condition: "count " + path + " " + operator + " " + value}, isNumber(value) && operator != "contains"
+	case operator == "contains":
+		return want{condition: map[bool]string{true: "body", false: path}[path == "$"] + " contains " + quoteJSON(value)}, true
+	case path == "$" && (operator == "==" || operator == "!="): // The answer may be plain text.
+		return want{condition: "body" + map[string]string{"!=": " not"}[operator] + " in [" + quoteJSON(value) + ", " + quoteJSON(quoteJSON(value)) + "]"}, true
+	case operator == "==" || operator == "!=":
+		return wantValue(path, operator == "==", value), true
+	}
+	return want{condition: path + " " + operator + " " + value}, isNumber(value)
+}
+
+// database converts a check of a database, whose URL usually has a password.
+func (k *kuma) database(c *check, m *tree) (problem string) {
+	kind := m.str("type")
+	u, err := url.Parse(m.str("database_connection_string"))
+	if err != nil || u.Hostname() == "" {
+		return errURL.Error()
+	}
+	k.aim(c, u.Hostname(), kind)
+	c.tests = append(c.tests, testName(c.name))
+	c.atPort(u.Port(), "")
+	if name := strings.Trim(u.Path, "/"); name != "" && kind != "redis" {
+		c.args = append(c.args, "-d", name)
+	}
+	if q := strings.TrimSpace(m.str("database_query")); q != "" && kind != "redis" && !strings.EqualFold(strings.TrimSuffix(q, ";"), "select 1") {
+		c.args = append(c.args, "-q", q)
+	}
+	m.get("conditions").unpack()
+	options := &tree{}
+	for name, values := range u.Query() {
+		options.add(name, values[0])
+	}
+	slices.SortFunc(options.kids, func(a, b *tree) int { return strings.Compare(a.key, b.key) })
+	mode := options.str("sslmode")
+	overTLS := u.Scheme == "rediss" || options.get("ssl").true() || mode != "" && mode != "disable"
+	if overTLS {
+		c.args = append(c.args, "--tls")
+	}
+	if overTLS && (mode == "no-verify" || m.get("ignore_tls").true()) {
+		c.args = append(c.args, "--insecure")
+	}
+	for _, name := range options.unused() {
+		c.differs("the option %s of its URL is not converted", name)
+	}
+	password, _ := u.User.Password()
+	if kind == "mysql" {
+		password = cmp.Or(m.str("radius_password"), password) // Kuma keeps it there.
+	}
+	if u.User != nil {
+		if k.logIn(c, u.User.Username()+":"+password); !overTLS && kind != "postgres" {
+			c.args = append(c.args, "--cleartext") // as Kuma sent it
+		}
+	}
+	return ""
+}

@@ -1,0 +1,114 @@
+package imports
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Keys that notify reads of those contacts and escalations that a converted check has. Of the others they mean nothing.
+var (
+	contactKeys = strings.Fields(`email pager address1 address2 address3 address4 address5 address6 host_notifications_enabled service_notifications_enabled
+		host_notification_period service_notification_period host_notification_options service_notification_options host_notification_commands
+		service_notification_commands`)
+	escalationKeys = strings.Fields(`contacts contact_groups first_notification last_notification notification_interval escalation_period escalation_options`)
+)
+
+// states are those of which somebody is notified.
+type states struct{ outages, warnings bool }
+
+func (s states) and(o states) states { return states{s.outages && o.outages, s.warnings && o.warnings} }
+
+// nagiosStates reads options such as w,c,r. Without any, people are notified of everything.
+func nagiosStates(options string) states {
+	has := func(letter string) bool {
+		return options == "" || slices.Contains(list(options), letter) || slices.Contains(list(options), "a")
+	}
+	return states{outages: has("c") || has("d"), warnings: has("w")}
+}
+
+// notifyOf adds a recipient if it is notified of any state. Hosts have no warnings.
+func (c *check) notifyOf(address string, s states, isHost bool, n notified) {
+	if s.warnings = s.warnings && !isHost; s.outages || s.warnings {
+		n.warnings, n.noWarnings, n.onlyWarnings = s.warnings, !s.warnings && !isHost, !s.outages
+		c.notify(address, n)
+	}
+}
+
+// notify adds those who are notified of a check, at once or by an escalation.
+func (n *nagios) notify(c *check, x *tree) {
+	if x.str("notifications_enabled") == "0" {
+		return
+	}
+	wanted, hours := nagiosStates(x.str("notification_options")), n.hoursIn(x.str("notification_period"))
+	delay, again := c.seconds(x.get("first_notification_delay"), time.Minute), c.seconds(x.get("notification_interval"), time.Minute)
+	if x.has("notification_interval") {
+		c.remind = cmp.Or(again, never)
+	}
+	n.notifyContacts(c, x.key, x, wanted, notified{hours: hours, after: delay})
+	for _, e := range n.escalations[c.name] {
+		first, _ := strconv.ParseUint(e.str("first_notification"), 10, 16)
+		if first > 1 && again == 0 { // There never is a second notification.
+			continue
+		}
+		after := delay + time.Duration(max(first, 1)-1)*min(again, 24*time.Hour)
+		n.notifyContacts(c, x.key, e, wanted.and(nagiosStates(e.str("escalation_options"))),
+			notified{hours: both(hours, n.hoursIn(e.str("escalation_period"))), after: after})
+	}
+}
+
+// notifyContacts adds the contacts of a host, a service or an escalation.
+func (n *nagios) notifyContacts(c *check, kind string, x *tree, wanted states, how notified) {
+	names, groups := list(x.str("contacts")), list(x.str("contact_groups"))
+	seen := map[string]bool{}
+	for i := 0; i < len(groups); i++ {
+		if _, known := n.nested[groups[i]]; !known {
+			c.differs("its contactgroup %s is not in the file", groups[i])
+		}
+		if !seen[groups[i]] {
+			seen[groups[i]], names, groups = true, append(names, n.groups[groups[i]]...), append(groups, n.nested[groups[i]]...)
+		}
+	}
+	for _, name := range names {
+		contact := n.contacts[name]
+		if contact == nil {
+			c.differs("its contact %s is not in the file", name)
+			continue
+		}
+		s := wanted.and(nagiosStates(contact.str(kind + "_notification_options")))
+		if contact.str(kind+"_notifications_enabled") == "0" || s == (states{}) {
+			continue
+		}
+		to := how
+		to.hours = both(how.hours, n.hoursIn(contact.str(kind+"_notification_period")))
+		for _, address := range n.mailOf(contact) {
+			c.notifyOf(address, s, kind == "host", to)
+		}
+	}
+}
+
+// mailOf returns the mail addresses of a contact, and notes how else it was notified.
+func (n *nagios) mailOf(x *tree) []string {
+	name := objectName(x)
+	if addresses, known := n.mail[name]; known {
+		return addresses
+	}
+	n.mail[name] = n.addresses(x.str("email"), n.at(x), name)
+	var others []string
+	for _, command := range list(x.str("host_notification_commands") + "," + x.str("service_notification_commands")) {
+		command, _ = splitCommand(command)
+		line, known := n.commands[command]
+		if byMail := strings.Contains(line, "$CONTACTEMAIL$") || !known && strings.Contains(command, "mail"); !byMail && !slices.Contains(others, command) {
+			others = append(others, command)
+		}
+	}
+	switch {
+	case len(others) > 0:
+		n.todo(n.at(x), name, "Nagios notified it through %s; only mail is converted, see docs/channels.md for other ways", strings.Join(others, ", "))
+	case x.str("email") == "":
+		n.todo(n.at(x), name, "has no mail address; see docs/channels.md for other ways to notify people")
+	}
+	return n.mail[name]
+}
