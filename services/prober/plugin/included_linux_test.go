@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // folders returns a configuration's plugin folder, one with links to the included plugins, and a later one.
@@ -43,6 +44,13 @@ func TestNoFolderOverridesReservedPlugins(t *testing.T) {
 		}
 		if a := r.Run(t.Context(), order(events.WebPlugin, long, "--help")); !strings.Contains(a.Output, "usage: check_dmonitor-web") {
 			t.Errorf("web: %+v", a)
+		}
+		if resident {
+			testkit.Eventually(t, "a worker runs web checks", func() bool {
+				c := r.command(filepath.Join(shipped, "dmonitor-plugins"), order(events.WebPlugin, long, "--help"))
+				_, done := r.resident.run(t.Context(), &c)
+				return done
+			})
 		}
 		if err := r.Close(); err != nil {
 			t.Error(err)
