@@ -117,7 +117,7 @@ func (m *macros) argument(x *tree) (a argument, set bool, problem string) {
 			return a, false, ""
 		}
 	}
-	found := false
+	var found bool
 	switch {
 	case value.isFunction():
 		text, known := m.computed(a.key)

@@ -245,33 +245,40 @@ func kumaKeyword(word string, present bool) want {
 var jsonataPart = pattern.Lazy("^(?:\\.([A-Za-z_][A-Za-z0-9_]*)|\\.`([^`]+)`|\\.\"([^\"\\\\]+)\"|\\.?\\[(-?[0-9]+)\\]|" +
 	`\[\s*([A-Za-z_]\w*)\s*=\s*("[^"\\]*"|'[^'\\]*'|-?[0-9]+|true|false)\s*\])`)
 
+// jsonataPath returns a path in JSONata as JSONPath.
+func jsonataPath(query string) (path string, ok bool) {
+	query, root := strings.CutPrefix(query, "$")
+	if !root && query != "" {
+		query = "." + query
+	}
+	parts := []string{"$"}
+	for query != "" {
+		m := jsonataPart().FindStringSubmatch(query)
+		switch {
+		case m == nil:
+			return "", false
+		case m[4] != "":
+			parts = append(parts, "["+m[4]+"]")
+		case m[5] != "":
+			parts = append(parts, "[?@."+m[5]+"=="+m[6]+"]")
+		default:
+			parts = append(parts, member(m[1]+m[2]+m[3]))
+		}
+		query = query[len(m[0]):]
+	}
+	return strings.Join(parts, ""), true
+}
+
 // kumaQuery returns the condition for a query in JSONata, if that only selects a value or counts values.
 func kumaQuery(query, operator, value string) (w want, ok bool) {
 	query, counts := strings.CutPrefix(strings.TrimSpace(query), "$count(")
 	if counts {
 		query = strings.TrimSuffix(query, ")")
 	}
-	if rest, root := strings.CutPrefix(query, "$"); root || query == "" {
-		query = rest
-	} else {
-		query = "." + query
-	}
-	path := "$"
-	for query != "" {
-		m := jsonataPart().FindStringSubmatch(query)
-		switch {
-		case m == nil:
-			return w, false
-		case m[4] != "":
-			path += "[" + m[4] + "]"
-		case m[5] != "":
-			path += "[?@." + m[5] + "==" + m[6] + "]"
-		default:
-			path += member(m[1] + m[2] + m[3])
-		}
-		query = query[len(m[0]):]
-	}
+	path, ok := jsonataPath(query)
 	switch {
+	case !ok:
+		return w, false
 	case counts:
 		return want{condition: "count " + path + " " + operator + " " + value}, isNumber(value) && operator != "contains"
 	case operator == "contains":

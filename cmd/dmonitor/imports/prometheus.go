@@ -167,7 +167,7 @@ func (p *prometheus) jobs(list *tree) {
 				sd.skip()
 			}
 		}
-		for _, key := range strings.Fields(aboutScraping) {
+		for key := range strings.FieldsSeq(aboutScraping) {
 			if t.has(key) {
 				p.list("settings about Prometheus itself", key)
 				t.get(key).skip()

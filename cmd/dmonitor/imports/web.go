@@ -140,15 +140,16 @@ func (d *draft) isSimple(r *request, rest string) bool {
 		}
 		options[w.args[0]] = true
 	}
-	plain := rest + "\n" + r.body
+	parts := []string{rest, r.body}
 	for _, h := range r.headers {
 		if secretName().MatchString(h[0]) && (r.login != "" || !isBearer(h)) || h[1] == "" || hasVariable(h[1]) {
 			return false
 		}
 		if !isBearer(h) {
-			plain += "\n" + h[1]
+			parts = append(parts, h[1])
 		}
 	}
+	plain := strings.Join(parts, "\n")
 	return r.proxy == "" && len(r.captures) == 0 && !secretKey().MatchString(plain) && d.hide(plain) == plain
 }
 
