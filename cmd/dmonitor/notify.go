@@ -15,7 +15,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/pkg/proc"
-	"github.com/dmonitor/dmonitor/services/mailer/channels"
 )
 
 type notifyCmd struct {
@@ -67,7 +66,7 @@ func printNotified(w io.Writer, rows []events.TrialRow) {
 	var cells [][]string
 	for _, r := range rows {
 		result := fmt.Sprintf("delivered in %.1f s", r.Elapsed.Duration().Seconds())
-		if channel, _ := events.ChannelOf(r.Recipient); channels.OnlyAccepts(channel) {
+		if r.OnlyAccepted() {
 			result = fmt.Sprintf("accepted in %.1f s; the service doesn't say whether it arrives, so look for it", r.Elapsed.Duration().Seconds())
 		}
 		if !r.Delivered {

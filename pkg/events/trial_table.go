@@ -18,6 +18,12 @@ type TrialRow struct {
 	Pending   bool   `json:"pending,omitempty"` // the node hasn't answered yet
 }
 
+// OnlyAccepted reports whether the row's service replies before it tries to deliver a message, and can't be asked how that ended.
+func (r TrialRow) OnlyAccepted() bool {
+	channel, _ := ChannelOf(r.Recipient)
+	return channel == "teams"
+}
+
 // TrialTable collects the results of a Trial. Several goroutines may use it at once.
 type TrialTable struct {
 	recipients, nodes []string

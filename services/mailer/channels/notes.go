@@ -23,9 +23,6 @@ func Notes(channel string, s Settings) (notes []string) {
 	return notes
 }
 
-// OnlyAccepts reports whether a channel's service replies before it tries to deliver a message, and can't be asked how that ended.
-func OnlyAccepts(channel string) bool { return channel == "teams" }
-
 // Server returns the server that a recipient's requests go to. It is secret.
 func Server(channel string, s Settings) string {
 	if u, err := url.Parse(trimmed(s).URL); err == nil && u.Host != "" {
