@@ -92,7 +92,9 @@ func (a *Arbiter) followLog(ctx context.Context) {
 			a.putTrouble(ctx, nil)
 		}
 		if last != nil {
-			a.findLost(ctx, last)
+			for _, lost := range a.findLost(ctx, last, a.lastByLeader, logPatience) {
+				a.put(ctx, lost)
+			}
 		}
 	}
 }

@@ -178,7 +178,8 @@ func (s *State) committed(o *events.Outage, seq uint64, now time.Time) {
 	}
 	newer := c.pending.follows(o)
 	var ended *Ended
-	if s.own(c, o) && o.Event != events.Removed {
+	// Before a restart, this node may have decided the same in another round.
+	if s.own(c, o) && o.Event != events.Removed && o.Time.Sub(c.pending.outage.Time).Abs() < time.Millisecond {
 		ended = c.endedByEvent(o)
 	}
 	switch o.Event {
