@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -130,20 +131,20 @@ type Found struct {
 	Notice *events.Notice
 }
 
-// FindNotice searches the records, the queue and the deliveries for a notice.
+// FindNotice searches the queue, the records and the deliveries for a notice. That is its way, so it can't slip through.
 func (b *Bus) FindNotice(ctx context.Context, notice string) (f Found, err error) {
-	switch w, err := b.WaitingNotice(ctx, notice); {
-	case err == nil:
-		f.Waits, f.Notice, f.Record = w.Notice.Waited.Round, &w.Notice, &w
-	case !errors.Is(err, ErrNotFound):
-		return f, err
-	}
 	switch m, err := b.lastFromLeader(ctx, events.StreamNotices, events.NoticeSubject(notice)); {
 	case err == nil:
 		f.Queued = m.seq
 		if n, err := events.Decode[events.Notice](m.subject, m.data); err == nil {
 			f.Notice = &n
 		}
+	case !errors.Is(err, ErrNotFound):
+		return f, err
+	}
+	switch w, err := b.WaitingNotice(ctx, notice); {
+	case err == nil:
+		f.Waits, f.Notice, f.Record = w.Notice.Waited.Round, cmp.Or(f.Notice, &w.Notice), &w
 	case !errors.Is(err, ErrNotFound):
 		return f, err
 	}

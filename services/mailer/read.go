@@ -102,7 +102,10 @@ func (m *Mailer) findCheck(ctx context.Context, a outbox.Find, r *outbox.Result)
 
 func (m *Mailer) findTrouble(ctx context.Context, a outbox.Find, r *outbox.Result) error {
 	if !a.Since.IsZero() {
-		return m.bus.TroublesOf(ctx, a.Trouble, a.Since, func(t bus.CommittedTrouble) error { r.Events = append(r.Events, ofTrouble(t)); return nil })
+		add := func(t bus.CommittedTrouble) error { r.Events = append(r.Events, ofTrouble(t)); return nil }
+		if err := m.bus.TroublesOf(ctx, a.Trouble, a.Since, add); err != nil {
+			return err
+		}
 	}
 	last, err := m.bus.LastTroubles(ctx)
 	if t, ok := last[a.Trouble]; ok {

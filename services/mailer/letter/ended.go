@@ -72,7 +72,7 @@ func whyLateInBrief(n events.Notice, o Options) string {
 		return ""
 	case strings.Contains(o.Failure, " 4.2.") || strings.Contains(o.Failure, " 5.2."): // RFC 3463: the mailbox's status
 		return "mailbox unavailable"
-	case o.Failure != "" || o.Attempt > 1:
+	case o.Failure != "": // An attempt without a failure ended with its node.
 		return o.server() + " unavailable"
 	default:
 		return "not sent until now"

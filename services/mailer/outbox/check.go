@@ -21,10 +21,11 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 			continue
 		}
 		decided := letter.Decided(h.notice)
-		if h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {
+		again := h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || h.noWait // It may have a record.
+		if again || s.lacksHistory(r) && believesOpen(r) || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {
 			return s.Timing.Election
 		}
-		if decided.Before(s.gap.Add(skew)) || r.remark != "" || len(s.unclear(r)) > 0 {
+		if decided.Before(s.gap.Add(skew)) || r.remark != "" || len(s.unclear(r)) > 0 || s.lacksHistory(r) {
 			d = s.Timing.Courtesy
 		}
 	}
@@ -38,7 +39,7 @@ func (s *State) unclear(r *row) (ids []string) {
 	line := t.line(r.key)
 	if x.place > 0 {
 		if before := t.stories[x.place-1]; before.steps > 0 && (before.over() || t.isCheck()) {
-			if id := before.noticeID(max(before.steps, 2), r.to); s.rows[id] == nil {
+			if id := before.noticeID(max(before.steps, 2), r.to); s.rows[id] == nil && !s.isStranger(r.key, before) {
 				ids = append(ids, id)
 			}
 		}
@@ -47,17 +48,33 @@ func (s *State) unclear(r *row) (ids []string) {
 		ids = append(ids, x.noticeID(1, r.to))
 	}
 	for _, l := range line {
-		if l != r && l.pending() {
+		if l != r && l.pending() || r.role() == ends && l.story == x && l.state == gone {
 			ids = append(ids, l.id)
 		}
 	}
 	return ids
 }
 
+// isStranger reports whether somebody has nothing to do with a story that is over. The notices of its end are queued together, and
+// somebody else has got one by now.
+func (s *State) isStranger(key string, x *story) bool {
+	heard := false
+	for _, r := range x.topic.rows {
+		if r.story == x && r.key == key {
+			return false
+		}
+		heard = heard || r.story == x && r.role() == ends && r.final() && x.seen.After(s.gap.Add(skew))
+	}
+	return heard
+}
+
 // check asks the leaders once whether the rows were sent, and what is true now. Without an answer, the parcel goes after a while.
 func (s *State) check(p *parcel) (time.Time, bool) {
-	if p.asked.Before(s.gap) && p.finds == 0 {
-		p.asked = time.Time{}
+	old := !p.asked.IsZero() && s.now.Sub(p.asked) > 2*s.Timing.First && (p.answered || s.now.Sub(s.silent) > s.Timing.First)
+	if p.finds == 0 && (p.asked.Before(s.gap) || old || p.answered && slices.ContainsFunc(p.rows, s.lacksHistory)) {
+		if p.asked = (time.Time{}); old {
+			p.first = time.Time{}
+		}
 	}
 	patience := s.patience(p)
 	if patience == 0 && p.finds == 0 || !p.asked.IsZero() && p.answered {
@@ -102,7 +119,7 @@ func (s *State) askLeaders(p *parcel) {
 		s.find(t, ids, since, func(found map[string]Found) {
 			p.finds, all = p.finds-1, all && found != nil
 			maps.Copy(p.found, found)
-			if p.answered = all && p.finds == 0; p.answered {
+			if p.answered = all && p.finds == 0 && !slices.ContainsFunc(p.rows, s.lacksHistory); p.answered {
 				p.first = time.Time{}
 			}
 			if p.finds == 0 && len(p.rows) > 0 {
@@ -130,9 +147,7 @@ func (s *State) questions(p *parcel, t *topic) (ids []string, since time.Time) {
 		if x != t.last() || r.role() == ends && !gotBeginning(r) {
 			since = sooner(since, x.began.Add(-time.Hour))
 		}
-		if e, ok := eventOf(&r.hand.notice); ok && r.hand.notice.ID != "" && r.remark == "" {
-			since = sooner(since, s.historyFor(e))
-		}
+		since = sooner(since, s.historyOf(r))
 	}
 	ids = append(slices.DeleteFunc(ids, func(id string) bool { return slices.Contains(mine, id) }), mine...)
 	var once []string
@@ -142,4 +157,23 @@ func (s *State) questions(p *parcel, t *topic) (ids []string, since time.Time) {
 		}
 	}
 	return once, since
+}
+
+// historyOf is historyFor for the event of a row in hand.
+func (s *State) historyOf(r *row) time.Time {
+	if e, ok := eventOf(&r.hand.notice); ok && r.hand.notice.ID != "" && r.remark == "" {
+		return s.historyFor(e)
+	}
+	return time.Time{}
+}
+
+// believesOpen reports whether the last message to a row's recipient was about a beginning that isn't in the log. Then nothing is urgent.
+func believesOpen(r *row) bool {
+	l := lastOf(r.story.topic.line(r.key), func(l *row) bool { return l.story != r.story && l.arrived() })
+	return l != nil && l.role().opens() && l.story.steps == 0
+}
+
+// lacksHistory reports whether only earlier events can say whether a row's recipient was notified without the queue, and they aren't known.
+func (s *State) lacksHistory(r *row) bool {
+	return r.hand != nil && r.hand.turn == nil && !r.story.topic.logged && !s.historyOf(r).IsZero()
 }

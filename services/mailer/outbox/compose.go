@@ -3,7 +3,6 @@ package outbox
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -148,9 +147,14 @@ func (s *State) incident(r *row, ending bool) (key string, closes []string) {
 	if t.isCheck() {
 		opening.About = events.OutageSubject(events.Opened, t.check)
 		e, ok := s.book.Episode(t.check, x.id)
-		knows := slices.ContainsFunc(t.rows, func(l *row) bool { return l.key == r.key && l.role() == flaps && s.sameEpisode(l.story, x) })
-		if ok && (r.remark != "" && r.role() != acknowledges || e.Last == x.id || knows && r.role() == acknowledges) {
-			key, closes = e.Flapped[0], append(e.Flapped[1:], x.id)
+		var flapped []string // A mailer that had missed the beginning of the flapping has begun it anew.
+		for _, l := range t.rows {
+			if l.key == r.key && l.role() == flaps && s.sameEpisode(l.story, x) {
+				flapped = append(flapped, l.story.id)
+			}
+		}
+		if ok && (r.remark != "" && r.role() != acknowledges || e.Last == x.id || len(flapped) > 0 && r.role() == acknowledges) {
+			key, closes = e.Flapped[0], slices.Concat(e.Flapped[1:], flapped, []string{x.id})
 		}
 	}
 	if !ending {
@@ -163,7 +167,7 @@ func (s *State) incident(r *row, ending bool) (key string, closes []string) {
 			}
 		}
 	}
-	if stale := s.rows[r.corrects]; stale != nil && stale.story.steps == 0 {
+	if stale := s.rows[r.corrects]; stale != nil && (stale.story.steps == 0 || stale.story.over()) {
 		closes = append(closes, stale.story.id)
 	}
 	slices.Sort(closes)
@@ -191,7 +195,7 @@ func (s *State) references(threads []thread, host *letter.Host) (previous, ofHos
 
 // reference returns what a channel replied to a row's message; empty if that isn't known.
 func reference(r *row) string {
-	if r == nil || !r.arrived() || strings.HasPrefix(r.answer, withoutMajority) {
+	if r == nil || !r.arrived() || r.byTurn() {
 		return ""
 	}
 	return r.answer

@@ -63,8 +63,9 @@ type Publish struct{ Message events.Message }
 
 // Find reads what the logs have about a check or a trouble, and asks the leaders where some notices are.
 //
-// Its Result has the last event, from the leader if there is one, and the events from Since on, unless that is zero. For a check it has
-// the remarks from Remarks on. Then it searches for each notice, in this order: in the records, the queue and the deliveries.
+// Its Result has the events from Since on, unless that is zero, and then the last event, from the leader if there is one. For a check it
+// has the remarks from Remarks on. Then it searches for each notice, in this order: in the queue, the records and the deliveries. That
+// is its way, so it can't slip through.
 type Find struct {
 	Check   events.Check      // zero, if it is about a trouble or a bulletin
 	Trouble events.TroubleKey // likewise

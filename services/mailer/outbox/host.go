@@ -32,8 +32,9 @@ func (s *State) holdForHost(p *parcel) bool {
 		return false
 	}
 	var others []batch.Sibling
-	for _, x := range s.outagesOfHost(n.Outage.Host, r.to) {
-		if x.Check != n.Outage.Check {
+	known := s.catalog != nil && IsNotified(*s.catalog, n.Outage.Check, r.to) // This node's copy may lack a new recipient.
+	for _, x := range s.book.OfHost(n.Outage.Host) {
+		if x.Check != n.Outage.Check && (!known && !n.Due.IsZero() || known && IsNotified(*s.catalog, x.Check, r.to)) {
 			others = append(others, batch.Sibling(x))
 		}
 	}

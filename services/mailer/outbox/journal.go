@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -44,6 +45,7 @@ func (s *State) tidyJournal() {
 	s.told.Forget(s.now)
 	s.book.ForgetSilences(s.now)
 	s.forgetLapses()
+	maps.DeleteFunc(s.ended, func(_ incident, at time.Time) bool { return s.now.Sub(at) > keep })
 	if s.lacks {
 		s.write()
 	}
@@ -83,13 +85,13 @@ func (s *State) learnTold(t events.Told) bool {
 		return true
 	}
 	x := s.storyOf(k, id, t.Decided)
+	x.announced = s.now // As far as this mailer knows, its arbiter is still trying.
 	for _, to := range t.Recipients {
 		if r := s.rowOf(row{id: x.noticeID(step, to), to: to, story: x, step: step}); !r.final() {
 			r.closing, r.doubt = closing, &doubt{at: t.Time, open: !closing}
 			s.finishByTurn(r, t)
-		} else if r.arrived() && t.Time.Sub(r.at) > skew+s.Timing.Courtesy { // It was sent once more.
-			r.doubt = &doubt{at: t.Time, open: !closing}
-			s.touch(x.topic)
+		} else {
+			s.sentAgain(r, t.Time, len(t.Recipients) == 1 && !r.byTurn(), !closing)
 		}
 	}
 	return true
@@ -110,7 +112,12 @@ func (s *State) adopt(e Event, n row) bool {
 }
 
 func (s *State) finishByTurn(r *row, t events.Told) {
-	s.finish(r, &events.Delivery{Outcome: events.Sent, Time: t.Time, Answer: answerFor(t.By, t.Time)})
+	r.roughly = r.roughly || !r.final() && len(t.Recipients) > 1
+	d := events.Delivery{Outcome: events.Sent, Time: t.Time, Answer: answerFor(t.By, t.Time)}
+	if t.By == s.Node { // Other mailers also repeat what they have only heard.
+		d.By = t.By
+	}
+	s.finish(r, &d)
 }
 
 // answerFor returns what the record of a delivery says if a mailer notified people without a majority.

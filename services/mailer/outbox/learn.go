@@ -93,6 +93,9 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 func (s *State) rowOfNotice(n *events.Notice) *row {
 	e, ok := eventOf(n)
 	if !ok {
+		if k := (incident{n.Bulletin.Incident, fold(n.Recipient)}); n.Bulletin.Ends && k.key != "" {
+			s.ended[k] = later(s.ended[k], n.Created)
+		}
 		return s.rowOf(row{id: n.ID, to: n.Recipient, story: s.storyOf(topicKey{bulletin: n.ID}, n.Bulletin.Key, s.now)})
 	}
 	x, _ := s.learnEvent(e)
@@ -125,8 +128,8 @@ func (w Waits) apply(s *State) {
 	switch r := s.rowOfNotice(&w.Notice); {
 	case r.final() && r.hand == nil:
 		s.find(r.story.topic, []string{r.id}, time.Time{}, func(map[string]Found) {}) // It deletes the record, if that is left over.
-	case r.final():
-	case roundOf(&w.Notice) > r.round || r.state == gone || !w.Read && r.claimed && isClaim(&w.Waiting) && roundOf(&w.Notice) == r.round:
+	case r.final(), r.hand != nil && w.By == s.Node && !w.Read: // Of its own record this mailer learns whether it is stored.
+	case roundOf(&w.Notice) > r.round || r.state == gone || !w.Read && isClaim(&w.Waiting) && roundOf(&w.Notice) == r.round:
 		s.wait(r, &w.Waiting)
 		r.sure = w.Read || r.role() != alone // Only a mailer that had its task writes the first record.
 	}
@@ -147,8 +150,22 @@ func (in Delivered) apply(s *State) {
 		return
 	}
 	r := s.rowOf(row{id: d.Notice, to: d.Recipient, story: s.storyOf(k, id, d.Time), step: step, remark: d.Remark, corrects: d.Corrects})
+	if d.Outcome == events.Sent && !strings.HasPrefix(d.Answer, notSentSeparately) && (r.role().opens() || r.role().closes()) {
+		s.sentAgain(r, d.Time, !strings.HasPrefix(d.Answer, withoutMajority), r.role().opens())
+	}
 	s.finish(r, d)
 	r.recorded, r.logged = true, r.logged || in.Read
+}
+
+// sentAgain takes the news that a row was sent at some moment. If it had been sent before, that message may be a stale one. A Told has one
+// time for all its recipients, so a moment from there may not be exact.
+func (s *State) sentAgain(r *row, at time.Time, exact, open bool) {
+	apart := at.Sub(r.at)
+	again := apart > skew || exact && !r.roughly && apart.Abs() > time.Second/10
+	if r.arrived() && again && (r.doubt == nil || r.doubt.margin == 0 || at.After(r.doubt.at)) {
+		r.doubt = &doubt{at: later(at, r.at), margin: skew, open: open}
+		s.touch(r.story.topic)
+	}
 }
 
 // The beginnings of the answers in deliveries that no server has given.

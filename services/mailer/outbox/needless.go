@@ -1,11 +1,13 @@
 package outbox
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
 // A notice may have been overtaken by the time that it can be sent. Then it is recorded without a message of its own.
@@ -24,10 +26,19 @@ func (s *State) isRepeated(r *row) bool {
 		return false
 	}
 	word, st := r.hand.notice.Remark, s.book.Standing(r.story.topic.check, r.story.id, s.now)
-	first := st.First && st.Word.ID == r.remark
+	first := st.First && st.Word.ID == r.remark || word != nil && quiet.SaysFirst(*word)
+	def, _ := s.book.Definition(r.story.topic.check)
 	return slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
-		return l.story == r.story && l.arrived() &&
-			(r.role() == begins && l.role().opens() && l != r || r.role() == repeats && l.role() == begins && word != nil && (l.at.After(word.Time) || first && word.Time.Sub(l.at) < time.Minute))
+		switch {
+		case l.story != r.story:
+			return false
+		case !l.arrived():
+			return r.role() == begins && l.role() == flaps && l.pending() && l.sure && l.hand == nil
+		case r.role() == repeats && l.role() == begins && word != nil: // After a minute it serves as a reminder.
+			return l.at.After(word.Time) || first && (def.Remind == 0 || word.Time.Sub(l.at) < time.Minute)
+		default:
+			return r.role() == begins && l.role().opens() && l != r
+		}
 	})
 }
 
@@ -37,7 +48,7 @@ func (s *State) goesOn(r *row) bool {
 	e, ok := s.book.Episode(x.topic.check, x.id) // Its remark is stored after the notices, unless their mailer dies.
 	last := lastOf(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
 	plain := s.rows[x.noticeID(1, r.to)]
-	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && (ok || last.pending()) && (plain == nil || plain.needless)
+	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && ok && (plain == nil || plain.needless)
 }
 
 // overtakenBy returns the message after which a row is no news; nil if there is none. That a check flaps is news even after the end of
@@ -55,33 +66,41 @@ func (s *State) overtakenBy(r *row) *row {
 
 const saidEnded = " said that it had ended"
 
-// settleIfNeedless settles a row that is final, or whose news has been overtaken, and reports whether it did.
-func (s *State) settleIfNeedless(r *row) bool {
-	why := ""
-	switch end := s.overtakenBy(r); {
-	case r.final():
+// whyNeedless returns why a row in hand needs no message any more; empty if it does.
+func (s *State) whyNeedless(r *row) string {
+	switch end, b := s.overtakenBy(r), r.hand.notice.Bulletin; {
+	case b != nil && !b.Ends && r.hand.notice.Created.Add(skew).Before(s.ended[incident{cmp.Or(b.Incident, b.Key), r.key}]):
+		return "it had ended by then"
 	case end != nil && (r.corrects == "" || r.story.over()):
-		why = "the notification at " + end.at.UTC().Format(time.RFC3339) + saidEnded
+		return "the notification at " + end.at.UTC().Format(time.RFC3339) + saidEnded
 	case r.role() == ends && r.corrects == "" && slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
 		return l.story == r.story && l.role() == begins && strings.HasSuffix(l.answer, saidEnded)
 	}): // A third mailer has heard of that message. Its sender may have died before it could record it.
-		why = "another notification" + saidEnded
+		return "another notification" + saidEnded
 	case r.story.over() && (r.role() == acknowledges || r.role() == repeats && gotBeginning(r)):
-		why = "it had ended by then"
+		return "it had ended by then"
 	case r.corrects != "" || !r.story.topic.isCheck():
-		return false
+		return ""
 	case s.isRepeated(r):
-		why = "another notification has just said the same"
+		return "another notification has just said the same"
 	case r.role() == ends && s.goesOn(r):
-		why = "the check is flapping"
+		return "the check is flapping"
 	default:
-		return false
+		return ""
 	}
-	r.hand.parcel = nil
-	if why != "" {
+}
+
+// settleIfNeedless settles a row that is final, or whose news has been overtaken, and reports whether it did.
+func (s *State) settleIfNeedless(r *row) bool {
+	if !r.final() {
+		why := s.whyNeedless(r)
+		if why == "" {
+			return false
+		}
 		d := s.deliveryOf(r, events.Sent, r.hand.attempt, notSentSeparately+": "+why)
 		s.finish(r, &d)
 	}
+	r.hand.parcel = nil
 	if r.recorded || r.hand.turn != nil && len(r.hand.tasks) == 0 {
 		s.release(r)
 	} else {

@@ -18,6 +18,8 @@ type news struct {
 	handed  []handed
 
 	history bool      // the log was read for people who were notified without the queue
+	asked   time.Time // when that was last tried
+	led     bool      // the leaders have answered then
 	ready   bool      // this mailer knows enough to decide
 	looked  bool      // the parents were checked
 	done    bool      // all that the event calls for is stored
@@ -86,15 +88,36 @@ func (s *State) inform(t *topic, n *news) (next time.Time) {
 		return until
 	}
 	if since := s.historyFor(n.Event); !since.IsZero() && !n.history {
-		if t.calls == 0 && s.mayCall(t) {
-			s.busy++
-			s.find(t, nil, since, func(map[string]Found) { s.busy--; n.history = true })
-		}
-		return next
+		return s.readHistory(t, n, since)
 	}
 	n.ready = true
+	if !n.led { // Whoever gets the notices then finds out who has been notified.
+		return next
+	}
 	for _, to := range s.told.Recipients(n.told()) {
-		s.adopt(n.Event, row{id: n.story.noticeID(n.step(), to), to: to, story: n.story, step: n.step()})
+		id := n.story.noticeID(n.step(), to)
+		if r := s.rows[id]; r == nil || !r.pending() { // Otherwise its sender decides.
+			s.adopt(n.Event, row{id: id, to: to, story: n.story, step: n.step()})
+		}
+	}
+	return next
+}
+
+// readHistory reads the events before a new one, and returns when to try again. A copy that is behind catches up within seconds.
+func (s *State) readHistory(t *topic, n *news, since time.Time) (next time.Time) {
+	if again := n.asked.Add(s.Timing.retry() / 2); s.now.Before(again) {
+		return again
+	}
+	if t.calls == 0 && s.mayCall(t) {
+		s.busy++
+		var ids []string // Any copy may answer about events, but only leaders about a notice.
+		if people := s.told.Recipients(n.told()); len(people) > 0 {
+			ids = append(ids, n.story.noticeID(n.step(), people[0]))
+		}
+		s.find(t, ids, since, func(found map[string]Found) {
+			s.busy, n.asked, n.led = s.busy-1, s.now, found != nil
+			n.history = found == nil || t.logged || s.now.Sub(later(n.heard, s.gap)) >= s.Timing.Election
+		})
 	}
 	return next
 }

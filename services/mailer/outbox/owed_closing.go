@@ -13,7 +13,7 @@ import (
 func (o *owing) closing(late bool) {
 	for _, line := range o.lines {
 		for _, r := range line {
-			if !r.role().opens() {
+			if !r.role().opens() || r.state == absent && r.doubt == nil { // A turn may end without a message.
 				continue
 			}
 			x := r.story
@@ -90,7 +90,7 @@ func (s *State) unlistedByTurn(x *story) (people []string) {
 	}
 	for _, m := range s.told.To(beginning, "") {
 		id, _ := cutLast(m.Event)
-		meanwhile := m.Decided.Sub(x.began).Abs() < told.SameMoment && m.Decided.Before(x.until(s.now).Add(skew))
+		meanwhile := m.Decided.Sub(x.began).Abs() < told.SameMoment && m.Decided.Before(x.until(s.now))
 		if other := t.story(id); other == x || (other == nil || other.steps == 0) && meanwhile {
 			people = append(people, m.Recipients...)
 		}
@@ -120,7 +120,7 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 	x := r.story
 	committed := x.steps >= r.step
 	knowsLast := slices.ContainsFunc(line, func(l *row) bool {
-		return l.story == last && l.arrived() && (last.over() && l.role() == ends || !last.over() && l.role().opens())
+		return l.story == last && l.arrived() && (!last.over() || l.role() == ends)
 	})
 	switch {
 	case !committed && !o.abandoned(x):
@@ -138,7 +138,8 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 	default:
 		return
 	}
-	if !last.over() && knowsLast {
+	saidOver := slices.ContainsFunc(line, func(l *row) bool { return l.story == last && l.closing && l.arrived() }) // That may yet be committed.
+	if !last.over() && knowsLast && (!saidOver || o.abandoned(last)) {
 		o.correct(r, last, last.steps)
 	}
 }
@@ -168,12 +169,16 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 		switch {
 		case l.corrects == id && l.role().closes() == o.t.last().over():
 			return true
+		case l == end && margin == 0 && l.at.Equal(r.doubt.at): // They were one message.
+			return true
 		case stray:
-			knew := r.story.steps == 0 && l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew)) // Its sender ended that key, too.
+			knew := r.story.steps == 0 && r.arrived() && l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew)) // Its sender ended that key, too.
 			return l.corrects == id || knew
 		case l.by == o.Node && (r.by == o.Node || margin > 0):
 			margin = 0
-		case inOrder(l, r) < 0:
+		case r.by == o.Node && l.seen.Sub(l.at) > skew && (r.at.After(o.started) || l.byTurn()):
+			margin = skew + o.Timing.Overtake // The two couldn't hear each other, and a server may reply long after it has delivered.
+		case l.story != r.story || inOrder(l, r) < 0:
 			margin = skew
 		}
 		return l != r && l.arrived() && l.role() != acknowledges && l.at.After(r.doubt.at.Add(margin))

@@ -73,12 +73,15 @@ func (o *owing) escalationStart(x *story, recipients []events.Recipient, from ti
 		return from
 	}
 	if first, _ := oncall.DueNow(*o.catalog, recipients, from, from); len(first) == 0 && o.t.isCheck() {
+		if from.Equal(x.began) {
+			return later(here(from, x.seen), from)
+		}
 		return from
 	}
 	start := later(from, x.seen).Add(hanging)
 	for _, r := range o.t.rows {
 		if r.story == x && r.role().opens() {
-			start = sooner(sooner(start, r.tried), r.at)
+			start = sooner(sooner(start, r.tried), here(r.at, r.seen))
 		}
 	}
 	return later(start, from)
@@ -136,7 +139,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	switch {
 	case heard != nil:
 		gap := min(time.Minute, cmp.Or(o.catalog.Checks[o.t.check].Remind.Duration()/2, time.Minute))
-		if word == nil || st.First || heard.pending() || !later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {
+		if word == nil || st.First || o.onItsWay(heard) || !later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {
 			return
 		}
 	case st.Flapping, !p.timed && recent, p.timed && st.First && o.wasDue(p.to, recipients, start, word.Time):
@@ -153,6 +156,18 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 		w.why = func() string { return oncall.Because(*o.catalog, recipients, p.to, o.t.isCheck(), start, o.now) }
 	}
 	o.want(w, false)
+}
+
+// onItsWay reports whether a notice is still to be sent. One that has been in the queue for long may have left it without a record.
+func (o *owing) onItsWay(r *row) bool {
+	if r.state != queued || r.hand != nil {
+		return r.pending()
+	}
+	until := r.seen.Add(2 * o.Timing.Stuck)
+	if o.now.Before(until) {
+		o.next = sooner(o.next, until)
+	}
+	return o.now.Before(until)
 }
 
 func (o *owing) wasDue(to string, recipients []events.Recipient, start, at time.Time) bool {

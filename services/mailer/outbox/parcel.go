@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
@@ -40,7 +41,7 @@ func (s *State) prepare(p *parcel) {
 	if p.ready || p.claims > 0 {
 		return
 	}
-	for _, step := range []func(*parcel) (until time.Time, ok bool){s.sift, s.gather, s.check, s.claimAll, s.awaitTurns, s.sift, s.keepOrder, s.lookFirst} {
+	for _, step := range []func(*parcel) (until time.Time, ok bool){s.sift, s.gather, s.check, s.claimAll, s.awaitTurns, s.sift, s.leaveToEnd, s.keepOrder, s.lookFirst} {
 		until, ok := step(p)
 		if p.rows = slices.DeleteFunc(p.rows, func(r *row) bool { return r.hand == nil || r.hand.parcel != p }); len(p.rows) == 0 {
 			s.unset(&p.alarm)
@@ -101,14 +102,11 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		h := r.hand
 		f, found := p.found[r.id]
 		switch {
-		case h.turn != nil && len(h.tasks) == 0 && p.handsOut && f.Place > 0 && !r.final():
-			s.letGo(r, false, 0) // Another mailer may have its task.
+		case h.turn != nil && len(h.tasks) == 0 && p.handsOut && !r.final() && (f.Place > 0 || p.endIsQueued(r)):
+			s.letGo(r, false, 0) // Another mailer may have that task.
 		case r.final() || h.seq != 0 || h.turn != nil:
 		case !h.claims():
-			last := h.tasks[len(h.tasks)-1]
-			if f.Record != nil && roundOf(&f.Record.Notice) > roundOf(&last.Notice) || f.Place > last.Place {
-				s.letGo(r, true, 0) // Its mailer died before it could take it out of the queue.
-			}
+			s.keepTask(p, r, f)
 		case !found || f.Record == nil || !s.free(r) || r.round != h.round || roundOf(&f.Record.Notice) != h.round:
 			if p.passed = append(p.passed, r); !found {
 				h.round = -1
@@ -130,6 +128,25 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 	return time.Time{}, p.claims == 0
 }
 
+// endIsQueued reports whether the leaders have the end of a row's story in the queue. Its message says it all.
+func (p *parcel) endIsQueued(r *row) bool {
+	x := r.story
+	return x.over() && p.found[x.noticeID(x.steps, r.to)].Place > 0
+}
+
+// keepTask lets go of a row whose task may no longer be the only permit to send it.
+func (s *State) keepTask(p *parcel, r *row, f Found) {
+	h := r.hand
+	last := h.tasks[len(h.tasks)-1]
+	round := roundOf(&last.Notice)
+	switch {
+	case f.Record != nil && roundOf(&f.Record.Notice) > round || f.Place > last.Place || r.state == waiting && r.round > round+1:
+		s.letGo(r, true, 0) // It has gone on as a record, and its mailer couldn't take it out of the queue.
+	case p.answered && p.asked.After(s.silent) && s.silent.Sub(h.taken) > s.Timing.Claim/2 && len(h.tasks) == 1:
+		s.letGo(r, false, s.Timing.First) // While the leaders were away, nobody could extend it.
+	}
+}
+
 // prepareLater goes on with a parcel when the effects that it waits for have ended.
 func (s *State) prepareLater(p *parcel) {
 	for _, r := range p.rows {
@@ -144,7 +161,18 @@ func (s *State) prepareLater(p *parcel) {
 func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 	for _, r := range p.rows {
 		e, isEvent := eventOf(&r.hand.notice)
-		if p.byTurn || r.final() || !isEvent || r.remark != "" || r.corrects != "" {
+		if r.final() || !isEvent || r.remark != "" || r.corrects != "" {
+			continue
+		}
+		about, patient := e.told().About, s.now.Sub(p.since) < told.ClaimFor
+		claimed := func(about string) bool { // Of its own turns for the same story, this mailer has the rows in hand.
+			own := s.byAbout[about]
+			return s.told.Claimed(about, s.now) && (own == nil || own.story != r.story)
+		}
+		if p.byTurn {
+			if r.role() == ends && r.story.over() && !gotBeginning(r) && claimed(told.Opposite(about)) && patient { // WAS DOWN is both.
+				until = sooner(until, s.now.Add(turnTick))
+			}
 			continue
 		}
 		if s.now.Sub(e.decided()) > s.Timing.Stale && r.hand.notice.Waited == nil && r.hand.notice.Due.IsZero() && p.since.After(s.askedAt) {
@@ -153,13 +181,28 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		if s.now.Sub(e.decided()) > s.Timing.Stale && s.now.Before(s.answered) && s.now.Sub(p.since) < s.Timing.Election {
 			until = sooner(until, s.answered)
 		}
-		about := e.told().About
-		claimed := func(about string) bool { return s.told.Claimed(about, s.now) && s.byAbout[about] == nil }
-		if !s.adopt(e, *r) && (claimed(about) || claimed(told.Opposite(about))) && s.now.Sub(p.since) < told.ClaimFor { // WAS DOWN is both.
+		if !s.adopt(e, *r) && (claimed(about) || claimed(told.Opposite(about))) && patient {
 			until = sooner(until, s.now.Add(turnTick))
 		}
 	}
 	return until, until.IsZero()
+}
+
+// leaveToEnd makes a beginning whose story is over wait as a record, for the mailer that has the notice of the end. Only one of the two may
+// say that it is over.
+func (s *State) leaveToEnd(p *parcel) (time.Time, bool) {
+	for _, r := range p.rows {
+		x, h := r.story, r.hand
+		if p.byTurn || h.noWait || !(thread{r}).saysOver() || r.corrects != "" || s.now.Sub(x.ended) > s.Timing.GiveUp ||
+			!p.asked.IsZero() && !p.answered {
+			continue
+		}
+		if end := s.rows[x.noticeID(x.steps, r.to)]; end == nil || end.pending() && end.hand == nil {
+			h.attempt--
+			s.postpone(r, events.Waiting{For: events.ForTime, Due: s.now.Add(s.Timing.First)}, "")
+		}
+	}
+	return time.Time{}, true
 }
 
 // keepOrder makes the rows wait whose recipient has to get an earlier message about the same check first. They become a parcel of their
@@ -179,7 +222,7 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 			continue
 		}
 		bound := s.Timing.Overtake
-		if r.story.over() && before.hand != nil || r.role().closes() && (p.answered || before.hand != nil) {
+		if (r.story.over() || r.role().closes() || inOrder(r, before) < 0) && (p.answered || before.hand != nil) {
 			bound *= 10 // Nobody is waiting for it, and the earlier message may say it all.
 		}
 		if at := later(p.since, s.gap).Add(bound); s.now.Before(at) {
@@ -208,7 +251,7 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 // this mailer has in hand counts.
 func (s *State) ahead(p *parcel, r *row) *row {
 	return lastOf(r.story.topic.line(r.key), func(l *row) bool {
-		if h := l.hand; h != nil && l.story == r.story && l.role().closes() && r.role().opens() { // Its end has left, and says it all.
+		if h := l.hand; h != nil && l.story == r.story && r.role().opens() && inOrder(r, l) < 0 { // Later news has left, and may say it all.
 			return h.sending || h.parcel != nil && h.parcel.ready
 		}
 		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending ||

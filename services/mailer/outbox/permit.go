@@ -18,8 +18,9 @@ type hand struct {
 	attempt int
 	since   time.Time // when it was first queued
 	taken   time.Time
-	parcel  *parcel // nil: its message has begun
-	sending bool    // it is under way, even if another mailer has sent the same
+	began   time.Time // its message
+	parcel  *parcel   // nil: its message has begun
+	sending bool      // it is under way, even if another mailer has sent the same
 	tried   bool
 	noWait  bool // it couldn't be stored to wait for its host
 
@@ -57,7 +58,7 @@ func (t Task) apply(s *State) {
 	if s.inQueue(r, roundOf(&t.Notice)); r.state == owed || r.state == gone {
 		s.move(r, queued)
 	}
-	r.sure = r.sure || r.state == queued
+	r.sure, r.version = r.sure || r.state == queued, r.version+1
 	if r.hand != nil {
 		r.hand.tasks = append(r.hand.tasks, t)
 		return
@@ -144,7 +145,7 @@ func (s *State) settled(h *hand, do func()) {
 func (s *State) permitted(r *row, now time.Time) bool {
 	h := r.hand
 	switch {
-	case r.final() || s.overtakenBy(r) != nil && r.corrects == "":
+	case r.final() || s.whyNeedless(r) != "":
 		return false
 	case h.turn != nil:
 		return len(s.told.Mine([]string{h.turn.About()}, r.to, now)) > 0
@@ -186,10 +187,14 @@ func (s *State) letGo(r *row, done bool, delay time.Duration) {
 	}
 }
 
-// release takes a final row out of the queue and the records.
+// release takes a final row out of the queue and the records. It stores the remark of a reminder if that is missing: otherwise the next
+// reminder would get the same id.
 func (s *State) release(r *row) {
 	h := r.hand
 	h.parcel = nil
+	if w := h.notice.Remark; w != nil && w.Kind == events.Reminded && s.book.Remark(*w) {
+		s.call(Remark{*w}, func(Result) {})
+	}
 	s.settled(h, func() {
 		if h.seq != 0 {
 			s.hands++

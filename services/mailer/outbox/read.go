@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -19,6 +20,7 @@ type reader struct {
 	reread   alarm
 	busy     int       // calls that are under way to find and store what is owed
 	unstored time.Time // since when they fail, and no notice was stored
+	silent   time.Time // when the leaders last failed to answer
 }
 
 // overlap is how far each reading goes back before the last one, because clocks differ and copies lag.
@@ -133,6 +135,7 @@ type search struct {
 // find asks the logs about a topic and some of its notices, and puts the answers into the table. With since, it reads the events from then
 // on. then gets nil if there is no answer.
 func (s *State) find(t *topic, ids []string, since time.Time, then func(map[string]Found)) {
+	ids = s.withEnds(ids)
 	f := Find{Check: t.check, Trouble: t.trouble, Since: since, Remarks: s.now.Add(-keep), Notices: ids}
 	deep := t.isCheck() && !t.deep && s.book.HasFlapped(t.check) // The flapping may have begun long ago.
 	if x := t.last(); deep {
@@ -152,12 +155,12 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 		s.touch(t)
 		if got.Outcome != Done || len(got.Found) != len(ids) {
 			s.learnLog(t, got, false) // The copies may have answered.
-			s.refusal = got.Error
+			s.refusal, s.silent = got.Error, s.now
 			then(nil)
 			return
 		}
 		t.deep = t.deep || deep
-		s.learnLog(t, got, !since.IsZero())
+		s.learnLog(t, got, isWhole(got.Events, since))
 		all := make(map[string]Found, len(ids))
 		for i, id := range ids {
 			all[id] = got.Found[i]
@@ -165,6 +168,23 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 		}
 		then(all)
 	})
+}
+
+// withEnds adds the end of each beginning that may have said that it is over. The end is recorded first, so it is searched last.
+func (s *State) withEnds(ids []string) []string {
+	for _, id := range ids {
+		if r := s.rows[id]; r != nil && r.role().opens() && r.story.over() {
+			end := r.story.noticeID(r.story.steps, r.to)
+			ids = append(slices.DeleteFunc(slices.Clone(ids), func(o string) bool { return o == end }), end)
+		}
+	}
+	return ids
+}
+
+// isWhole reports whether the events of a Find are all since a moment. They aren't if the copy that has answered lacks the last one.
+func isWhole(all []Event, since time.Time) bool {
+	n := len(all)
+	return !since.IsZero() && (n == 0 || all[n-1].Stored.Before(since) || n > 1 && all[n-2].Seq >= all[n-1].Seq)
 }
 
 func (s *State) learnLog(t *topic, got Result, whole bool) {
@@ -182,7 +202,12 @@ func (s *State) learnLog(t *topic, got Result, whole bool) {
 // log returns the committed events of a topic for package told. They come from the table, because one reading may have holes: its last
 // event is from the leader, and the others are from a copy that may lag.
 func (t *topic) log() told.Log {
-	log := told.Log{Known: t.logged}
+	log := told.Log{Known: t.logged, Over: map[string]time.Time{}}
+	for _, r := range t.rows {
+		if r.arrived() && r.role().closes() {
+			log.Over[r.key] = later(log.Over[r.key], r.at)
+		}
+	}
 	for _, x := range t.stories {
 		for step := 1; step <= x.steps; step++ {
 			e := x.told(step)
@@ -226,11 +251,12 @@ func (s *State) learnFound(id string, f Found, version uint64) {
 		}
 	case r.version != version, r.state == owed:
 	case f.Place > 0 && (f.Record == nil || roundOf(f.Notice) >= roundOf(&f.Record.Notice)):
+		r.version++ // A slower search may have missed it.
 		if r.round, r.sure = roundOf(f.Notice), true; r.state != queued {
 			s.move(r, queued)
 		}
 	case f.Record != nil:
-		if r.sure = true; r.state != waiting || r.round != roundOf(&f.Record.Notice) {
+		if r.sure = true; r.state != waiting || r.round != roundOf(&f.Record.Notice) || r.claimed != isClaim(f.Record) {
 			s.wait(r, f.Record)
 		}
 	case r.sure || r.round > 0 && r.role() != alone:

@@ -110,6 +110,11 @@ func (s *State) send(m *message) {
 		}
 	}
 	underWay(true)
+	for _, r := range slices.Concat(threads...) {
+		if r.hand.began = s.now; r.hand.turn != nil {
+			s.repeatClaim(r.hand.turn)
+		}
+	}
 	id := s.call(s.compose(threads), func(got Result) {
 		delete(s.sending, got.ID)
 		underWay(false)
@@ -148,6 +153,7 @@ func (s *State) Permitted(send uint64, now time.Time) bool {
 
 func (Stop) apply(s *State) {
 	s.stopped = s.now
+	s.write() // The disk may work again.
 	for _, channel := range slices.Sorted(maps.Keys(s.lanes)) {
 		for _, p := range s.lanes[channel].Drain() {
 			s.sift(p)

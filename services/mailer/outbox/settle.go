@@ -86,6 +86,7 @@ func (s *State) doubt(threads []thread, over []bool) {
 			waited := l.pending() && l.hand == nil && s.now.Sub(l.seen) >= s.Timing.Overtake*5/6
 			return inOrder(r, l) < 0 && (l.arrived() || waited) && !slices.Contains(rows, l)
 		})
+		s.doubtMeanwhile(r, rows)
 		switch {
 		case r.role() == alone || r.role() == acknowledges:
 		case overtaken || r.corrects != "":
@@ -97,6 +98,15 @@ func (s *State) doubt(threads []thread, over []bool) {
 			r.doubt, d.margin = d, 0
 		default:
 			r.doubt = nil
+		}
+	}
+}
+
+// doubtMeanwhile marks the earlier rows that another mailer has sent while a message was under way. Either may have arrived first.
+func (s *State) doubtMeanwhile(r *row, own []*row) {
+	for _, l := range r.story.topic.line(r.key) {
+		if l.arrived() && l.by != s.Node && l.seen.After(r.hand.began) && l.role().opens() && inOrder(l, r) < 0 && !slices.Contains(own, l) {
+			l.doubt = &doubt{at: s.now, margin: skew, open: true}
 		}
 	}
 }
@@ -239,7 +249,7 @@ func (s *State) postponed(r *row, store Store, got Result) {
 		}
 		h.tasks = slices.DeleteFunc(h.tasks, func(t Task) bool { return t.ID == store.Task })
 		s.letGo(r, true, 0)
-	case w.Host != "": // In the queue it would wait much longer.
+	case w.For == events.ForTime && !h.claims(): // In the queue it would wait much longer.
 		h.attempt, h.noWait = h.attempt+1, true
 		s.pack(r)
 	default:

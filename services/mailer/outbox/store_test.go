@@ -86,7 +86,7 @@ func TestKilledBetweenNoticeAndRemark(t *testing.T) {
 	w := newWorld(t, 1)
 	w.remind(hour)
 	w.down(www)
-	w.hold(before, every[Remark]).once()
+	w.hold(before, every[Remark]).on(w.a)
 	w.wait(hour + second)
 	w.expect(len(w.inbox) == 2 && len(w.remarks) == 0, "%d mails, %d remarks", len(w.inbox), len(w.remarks))
 	w.a.kill()

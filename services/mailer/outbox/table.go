@@ -17,9 +17,16 @@ type table struct {
 	topics  map[topicKey]*topic
 	dirty   []*topic // something about them has changed
 	starved []*topic // they wait until fewer calls are under way
+
+	ended map[incident]time.Time // when the end of a warning was queued. It is only if the beginning has been sent.
 }
 
-func newTable() table { return table{rows: map[string]*row{}, topics: map[topicKey]*topic{}} }
+// incident is a warning at one incident manager.
+type incident struct{ key, recipient string }
+
+func newTable() table {
+	return table{rows: map[string]*row{}, topics: map[topicKey]*topic{}, ended: map[incident]time.Time{}}
+}
 
 // topicKey has one field set.
 type topicKey struct {
@@ -157,6 +164,7 @@ type row struct {
 	at       time.Time // when it became final, by the clock of its sender
 	by       string
 	answer   string
+	roughly  bool // at is the time of several recipients
 	needless bool // it is final without a message of its own
 	recorded bool // a mailer stores its delivery
 	logged   bool // its delivery was read from the log, or stored a second time
@@ -179,6 +187,9 @@ func (r *row) pending() bool {
 
 // arrived reports whether the recipient got a message with this notice.
 func (r *row) arrived() bool { return r.state == sent && !r.needless }
+
+// byTurn reports whether a final row was sent without the queue, or its sender couldn't record it in time.
+func (r *row) byTurn() bool { return strings.HasPrefix(r.answer, withoutMajority) }
 
 func (r *row) role() role {
 	x := r.story

@@ -78,3 +78,11 @@ func later(a, b time.Time) time.Time {
 	}
 	return a
 }
+
+// here returns a moment of another node by this mailer's clock, if this mailer has heard of it at once.
+func here(at, heard time.Time) time.Time {
+	if heard.Sub(at).Abs() <= skew {
+		return heard
+	}
+	return at
+}

@@ -43,10 +43,12 @@ func newTurns(node string) turns {
 // turn is the permit to notify some people of one event without the queue.
 type turn struct {
 	told.Order
-	left    int // rows in hand
-	failed  bool
-	refused []string
-	renewed time.Time
+	story    *story
+	left     int // rows in hand
+	failed   bool
+	refused  []string
+	renewed  time.Time
+	repeated time.Time
 }
 
 func (in Uncommitted) apply(s *State) {
@@ -59,7 +61,9 @@ func (in Uncommitted) apply(s *State) {
 	if x.announced = s.now; e.ends() {
 		x.proposedEnd = e.decided()
 	}
-	s.told.Uncommitted(in.Uncommitted, s.now)
+	if !s.yields(x, e) {
+		s.told.Uncommitted(in.Uncommitted, s.now)
+	}
 	if s.tick.place == 0 {
 		s.set(&s.tick, s.now.Add(turnTick), s.takeTurns)
 	}
@@ -72,6 +76,14 @@ func (in Uncommitted) apply(s *State) {
 	if len(held) > 0 {
 		s.do(Publish{s.claimOf(told.Order{Uncommitted: in.Uncommitted, Recipients: held})})
 	}
+}
+
+// yields reports whether the beginning of a story that is over has to make room for that of a later one. Turns go by subject, and people
+// need to know what is true now.
+func (s *State) yields(x *story, e Event) bool {
+	return x.over() && !e.ends() && slices.ContainsFunc(x.topic.stories[x.place+1:], func(y *story) bool {
+		return !y.over() && s.now.Sub(y.announced) < told.Fresh
+	})
 }
 
 // takeTurns does what package told says is due.
@@ -171,12 +183,8 @@ func (s *State) beginTurn(o told.Order) {
 	e := Event{Outage: o.Outage, Trouble: o.Trouble}
 	id, began := e.story()
 	x := s.storyOf(e.key(), id, began)
-	t := &turn{Order: o, renewed: s.now}
-	if at := s.told.OwnClaim(o.About()); s.now.Sub(at) > told.Turn { // A mailer with a task waits only for claims that it has heard lately.
-		again := s.claimOf(o)
-		again.Time = at.UTC()
-		s.do(Publish{again})
-	}
+	t := &turn{Order: o, story: x, renewed: s.now}
+	s.repeatClaim(t)
 	for _, to := range o.Recipients {
 		r := s.rowOf(row{id: x.noticeID(e.step(), to), to: to, story: x, step: e.step()})
 		if r.hand != nil {
@@ -194,6 +202,15 @@ func (s *State) beginTurn(o told.Order) {
 	}
 	if s.byAbout[o.About()] = t; t.left == 0 {
 		s.endTurn(t)
+	}
+}
+
+// repeatClaim publishes a turn's claim again, with its old date. A mailer with a task waits only for claims that it has heard lately.
+func (s *State) repeatClaim(t *turn) {
+	if at := s.told.OwnClaim(t.About()); s.now.Sub(later(at, t.repeated)) > told.Turn {
+		again := s.claimOf(t.Order)
+		again.Time, t.repeated = at.UTC(), s.now
+		s.do(Publish{again})
 	}
 }
 

@@ -80,10 +80,10 @@ func (s *State) wait(r *row, w *events.Waiting) {
 		r.waits = key
 	}
 	if waited.Failure != "" {
-		if waited.Attempts > 1 && r.tried.IsZero() { // This mailer has missed the first attempt.
+		if waited.Attempts > 1 && waited.Round > 1 && r.tried.IsZero() { // This mailer has missed the first attempt.
 			r.tried = waited.Since
 		}
-		r.tried = sooner(r.tried, cmp.Or(w.Tried, waited.Since))
+		r.tried = sooner(r.tried, here(cmp.Or(w.Tried, waited.Since), s.now))
 	}
 	switch tried := sooner(w.Tried, s.now); {
 	case !w.Tried.IsZero() && !r.claimed:

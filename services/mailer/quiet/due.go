@@ -2,6 +2,7 @@ package quiet
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -79,13 +80,18 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 		d.First = informed.IsZero()
 		return d, next
 	case informed.IsZero():
-		d := b.notify(c, x, events.Reminded, "nobody was notified before: "+x.withheld.Reason, now)
+		d := b.notify(c, x, events.Reminded, nobodyBefore+x.withheld.Reason, now)
 		d.First = true
 		return d, next
 	default:
 		return b.notify(c, x, events.Reminded, "it is still down, and nobody has acknowledged it", now), next
 	}
 }
+
+const nobodyBefore = "nobody was notified before: "
+
+// SaysFirst reports whether a reminder is meant as the first notification of its outage.
+func SaysFirst(r events.Remark) bool { return strings.HasPrefix(r.Reason, nobodyBefore) }
 
 // flapsAgainAt returns when people are reminded that a check is flapping; zero: it has no reminders, or hasn't changed since they were notified.
 func (b *Book) flapsAgainAt(c events.Check, f *outage) time.Time {

@@ -28,6 +28,7 @@ type Health struct {
 	people map[string]*failing // by address, in lower case: those whom mails don't reach although the server accepts others
 	last   time.Time           // of the last result of any kind
 	slow   time.Time           // when the server was too slow last
+	unsent *failing            // mails that the server didn't even begin, since it accepted the last one. A login doesn't end this.
 }
 
 // failing is what has gone wrong since the last success.
@@ -58,15 +59,22 @@ func (h *Health) Mail(m Message, f *Failure, now time.Time) {
 	defer h.mu.Unlock()
 	h.result(f, now)
 	if f == nil {
-		h.server = nil
+		h.server, h.unsent = nil, nil
 		delete(h.people, m.address())
 		return
 	}
 	since := now
+	if !f.pastSender() {
+		if h.unsent != nil && now.Sub(h.unsent.last) > urgentAfter {
+			h.unsent = nil
+		}
+		h.unsent = h.unsent.add(m, f, now)
+		since = h.unsent.since
+	}
 	if f.Step == RcptTo || f.Step == EndOfData {
 		h.refuse(m, f, now)
 		if h.server != nil && !h.server.pastSender() {
-			since, h.server = h.server.since, nil // It accepted the login and the sender.
+			since, h.server = earliest(since, h.server.since), nil // It accepted the login and the sender.
 		}
 	}
 	if f.Fault() != Recipient {
@@ -75,6 +83,13 @@ func (h *Health) Mail(m Message, f *Failure, now time.Time) {
 			h.server.since = since // It has accepted no mail in between.
 		}
 	}
+}
+
+func earliest(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
 }
 
 // result records when the last result came, and whether the server was too slow.

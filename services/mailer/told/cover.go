@@ -32,6 +32,7 @@ type Logged struct {
 type Log struct {
 	Known  bool
 	Events []Logged
+	Over   map[string]time.Time // when each recipient, in lower case, last got a message that it is over
 }
 
 // seq returns an event's sequence; 0: it isn't in the log.
@@ -88,12 +89,18 @@ func (b *Book) same(e Event, r events.Told, recipient string, log Log) bool {
 	if told == 0 && e.Decided.Sub(r.Decided).Abs() > SameFor {
 		return false
 	}
+	if !ends(e.About) && log.Over[strings.ToLower(recipient)].After(r.Time) {
+		return false
+	}
+	if told == 0 && at != 0 && !ends(e.About) && r.Decided.Sub(e.Decided) > SameMoment {
+		return false // Its arbiter couldn't read the log, so e may have ended by then.
+	}
 	over := func(x Logged) bool {
 		if !undoes(x.About, e.About) {
 			return false
 		}
 		if at != 0 && x.Seq > at { // The notification may be about something that came after e was undone.
-			return x.Decided.Add(SameMoment / 2).Before(r.Decided)
+			return x.Decided.Before(r.Decided)
 		}
 		if told != 0 {
 			return x.Seq > told

@@ -129,7 +129,11 @@ func (b *Book) Uncommitted(u events.Uncommitted, now time.Time) {
 }
 
 func (b *Book) newUncommitted(u events.Uncommitted, now time.Time) *uncommitted {
-	return &uncommitted{u: u, turn: due(u, now), said: now, claims: map[string]claim{}, refused: map[string]bool{}}
+	m := &uncommitted{u: u, turn: due(u, now), said: now, claims: map[string]claim{}, refused: map[string]bool{}}
+	if at, heard := b.claimed[u.About()]; heard && now.Sub(at) < Turn { // A claim has overtaken the announcement.
+		m.claims[""] = claim{arrived: at}
+	}
+	return m
 }
 
 // isOutdated reports whether an event was committed, and its arbiter doesn't know that yet. For a moment after a commit, all
