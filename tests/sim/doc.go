@@ -24,10 +24,15 @@
 // At the end a judge checks the ten promises of package outbox, with one function for each (promises.go, doubles.go). It reads the inboxes,
 // and knows the logs, the configuration and which faults happened when. It never looks at a mailer's state.
 //
-// It knows four limits that the promises don't name. If the server of a turn doesn't reply for 20 s, a mailer that gets the same notice from
-// the queue sends it too. And if a frozen mailer sends a warning after its end, no correction follows. If clocks differ, reminders about one
-// host may have a message each. A mailer that has missed the first failed attempt counts an escalation from when the notice was queued.
+// It knows these limits, which the promises don't name:
 //
-// A turn that gets no answer from the leaders can't hear the logs: it may send what is already under way from the queue. And escalations
-// are expected in one message only if their outages began within a second of the first one.
+//   - If the server of a turn doesn't reply for 15 s, a mailer that gets the same notice from the queue sends it too. A turn that gets no
+//     answer from the leaders may send what is under way from the queue, or an end to somebody who got the beginning of another outage.
+//   - A mailer that thaws completes its write of a record. Another one may be sending that notice by then.
+//   - No correction follows if a frozen mailer sends a warning after its end, or if nobody but a sender that has ended knew of a message.
+//   - A message whose reply was lost is sent again, also after a later one.
+//   - A mailer that has missed the first failed attempt counts an escalation from when the notice was queued.
+//   - A node that has missed the removal of a silence goes by that silence until it has caught up.
+//   - Escalations about one host may have a message each if their outages began over a second apart, or calls are slow. So may reminders
+//     if clocks differ.
 package sim

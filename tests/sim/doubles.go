@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
@@ -23,13 +24,17 @@ func (j *judge) mergingKeeps() {
 		if l.state() == stateStillDown && slices.ContainsFunc(j.nodes, func(n *node) bool { return n.skew != 0 }) {
 			return // Each reminder counts from the last one, by any clock. So those of a host drift apart.
 		}
+		together := j.timing.Host.Settle / 2
+		if j.jitter > 0 { // Slow calls use up the time for which a notice waits.
+			together = 0
+		}
 		from := x.from // The message waits from its first outage on.
 		for i := range l.items {
 			from = earlier(from, j.byID[about(&l.items[i]).story].from)
 		}
 		for _, y := range j.stories {
 			if y.host == nil || y.host == x.host || y.host.check.Host != x.host.check.Host ||
-				max(y.from.Sub(from), x.from.Sub(y.from)) > j.timing.Host.Settle/2 ||
+				max(y.from.Sub(from), x.from.Sub(y.from)) > together ||
 				!j.free(y, y.from, l.arrived) || !j.free(x, x.from, l.arrived) {
 				continue
 			}
@@ -70,6 +75,7 @@ func (j *judge) nothingLostOrDoubled() {
 			if x.until.Equal(never) && j.owedAtOnce(x, to) && !slices.ContainsFunc(j.inbox[box{to, x.topic}], func(l *line) bool { return j.tells(l, x) }) {
 				j.broken(10, to, x.topic, x.from, "no notification of %s", x.id)
 			}
+			j.needsNoMajority(x, to)
 		}
 	}
 	for _, b := range j.people.bulletins {
@@ -84,8 +90,8 @@ func (j *judge) nothingLostOrDoubled() {
 			excused := true
 			for k, first := range slices.Backward(lines[:i]) {
 				if j.repeats(first, l, lines[k+1:i]) {
-					blind := first.story != l.story && l.by.offline.touch(l.began, l.began) // Only the log says that two ids are one outage.
-					if excused = blind && !l.turn || j.mayDouble(first.message, l.message) || j.mayDouble(l.message, first.message); excused {
+					blind := first.story != l.story && (l.blind || l.by.offline.touch(l.began, l.began)) // Only the log says that two ids are one outage.
+					if excused = blind && (!l.turn || l.noLog) || j.mayDouble(first.message, l.message) || j.mayDouble(l.message, first.message); excused {
 						j.count("excused doubles")
 						break
 					}
@@ -95,6 +101,36 @@ func (j *judge) nothingLostOrDoubled() {
 				j.broken(10, b.to, b.topic, l.arrived, "%s of %s is doubled", l.state(), l.story)
 			}
 		}
+	})
+}
+
+// needsNoMajority makes sure that somebody hears of a lasting outage in time, whether or not the logs can be written. The nodes that run must
+// have heard each other all the time.
+func (j *judge) needsNoMajority(x *story, to string) {
+	if x.host == nil || j.real || !j.owedAtOnce(x, to) {
+		return
+	}
+	from, by := x.known[0], x.known[0].Add(byTurnWithin)
+	for by.Before(j.end) && !j.reachable(to, by.Add(-told.ClaimFor), by) {
+		by = by.Add(sample)
+	}
+	waits := slices.ContainsFunc(j.bus.records, func(r *stored[events.Waiting]) bool { // A retry needs a majority.
+		return r.message.Notice.Recipient == to && r.message.Notice.Outage.Outage == x.id
+	})
+	if waits || !x.host.downs.contain(x.decided.Add(unsure), by) || !j.sameNodes(from.Add(-recovery), by) {
+		return
+	}
+	if !slices.ContainsFunc(j.inbox[box{to, x.topic}], func(l *line) bool { return j.tells(l, x) && l.arrived.Before(by) }) {
+		j.broken(10, to, x.topic, by, "no notification of %s without a majority", x.id)
+	}
+}
+
+// sameNodes reports whether each node has either been down from one moment until another, or heard all the others that haven't.
+func (j *judge) sameNodes(from, to time.Time) bool {
+	from = later(from, start.Add(sample))
+	running := slices.DeleteFunc(slices.Clone(j.nodes), func(n *node) bool { return n.killed.contain(from, to) })
+	return len(running) > 0 && !slices.ContainsFunc(running, func(n *node) bool {
+		return slices.ContainsFunc(running, func(m *node) bool { return n.apart[m.number].touch(from, to) })
 	})
 }
 
@@ -119,10 +155,12 @@ func (j *judge) repeats(first, l *line, between []*line) bool {
 	}
 }
 
-// sameTime reports whether two stories were decided together.
+// sameTime reports whether two stories were decided together: soon after each other, and without an end in between.
 func (j *judge) sameTime(a, b *line) bool {
 	x, y := j.byID[a.story], j.byID[b.story]
-	return x.decided.Sub(y.decided).Abs() < latest
+	between := span{earlier(x.decided, y.decided), later(x.decided, y.decided)}
+	ended := slices.ContainsFunc(j.stories, func(z *story) bool { return z.topic == x.topic && between.touches(z.ended.Add(-unsure), z.ended) })
+	return between.until.Sub(between.from) < latest && !ended
 }
 
 // mayDouble reports whether promise 10 excuses that b was sent although a had passed its last check.
@@ -135,6 +173,7 @@ func (j *judge) mayDouble(a, b *message) bool {
 		until = earlier(until, a.replied.Add(time.Second))
 	}
 	other := a.by != b.by || a.life != b.life
+	thaws := func(n *node) bool { return n.stood.touch(a.began, a.began) && !n.stood.contain(a.began, b.began) }
 	switch {
 	case a.unclear:
 		return true
@@ -142,6 +181,8 @@ func (j *judge) mayDouble(a, b *message) bool {
 		return false
 	case a.by.killed.touch(a.checked, until), a.by.stood.touch(a.checked, until):
 		return true
+	case b.items[0].Waited != nil && b.began.Before(a.replied) && slices.ContainsFunc(j.nodes, thaws):
+		return true // It had the task when it froze, and has made a record of it since.
 	case !a.turn && a.by.offline.touch(a.checked, until) && b.checked.Before(a.replied.Add(time.Second)):
 		return true // It was cut off, and couldn't keep its permit.
 	case (a.unaware(b) || b.unaware(a)) && b.checked.Before(a.replied.Add(time.Second)):
@@ -158,8 +199,9 @@ func (m *message) unaware(of *message) bool {
 }
 
 // silentTurn reports whether b was sent because a turn seemed dead: its server hadn't replied for as long as others wait for that.
+// They count from its claim, which may be a turn older than the message.
 func (j *judge) silentTurn(a, b *message) bool {
-	return a.turn && a.by != b.by && b.began.Sub(a.began) >= told.Telling && b.began.Before(a.replied)
+	return a.turn && a.by != b.by && b.began.Sub(a.began) >= told.Telling-told.Turn && b.began.Before(a.replied)
 }
 
 // unheard reports whether the sender of b could learn of a neither from its sender nor from the logs.

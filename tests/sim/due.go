@@ -57,7 +57,7 @@ func (j *judge) findGap(x *story, to string) {
 			promise, what := j.blame(x, to, t)
 			j.gaps = append(j.gaps, gap{promise, to, x, t, what})
 			return
-		case remind > 0 && t.Sub(later(l.arrived, dueSince)) > remind+patience:
+		case remind > 0 && t.Sub(later(l.arrived, dueSince)) > remind+patience+j.timing.Host.Follow: // One that follows a message closely is left out.
 			j.gaps = append(j.gaps, gap{3, to, x, t, "no reminder"})
 			return
 		}
@@ -122,7 +122,7 @@ func (j *judge) soonest(to string, from, until time.Time) (delay time.Duration, 
 	delay = never.Sub(start)
 	for _, t := range j.teams {
 		r, place := t.entry(to), slices.Index(inRota, to)
-		if r == nil || t.from.After(until) || !hours(r).touch(from, until) || t.until.Before(from) && j.calm(t.until, from) {
+		if r == nil || t.from.After(until) || !hours(r).touch(from, until) || t.until.Before(from) && j.calm(t.until, until) {
 			continue
 		}
 		if place < 0 {

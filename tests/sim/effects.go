@@ -81,6 +81,9 @@ func (n *node) carryOut(e outbox.Effect) {
 
 func (n *node) queue(notice events.Notice, done reply) {
 	w := n.w
+	if notice.Instead != "" {
+		w.substitutes[notice.ID] = true
+	}
 	w.net.tell(n, ofNotices, outbox.Queued{Notice: notice})
 	n.call(w.bus.notices, callWait, func() { w.bus.putNotice(notice, w.now); w.bus.tasks.wake() }, done.answered)
 }
@@ -177,7 +180,7 @@ func (n *node) find(a outbox.Find, done reply) {
 	places := []struct {
 		*stream
 		find func(string, *outbox.Found)
-	}{{bus.waits, bus.findRecord}, {bus.notices, bus.findQueued}, {bus.sent, bus.findDelivery}}
+	}{{bus.notices, bus.findQueued}, {bus.waits, bus.findRecord}, {bus.sent, bus.findDelivery}}
 	var ask func(i int)
 	ask = func(i int) {
 		if i == len(places) || len(a.Notices) == 0 {
@@ -189,16 +192,22 @@ func (n *node) find(a outbox.Find, done reply) {
 				places[i].find(id, &r.Found[k])
 			}
 		}, func(answered bool) {
-			for _, id := range a.Notices {
-				n.unfound[id] = !answered
+			if !answered || i == len(places)-1 {
+				n.unanswered = !answered
+				for _, id := range a.Notices {
+					n.unfound[id] = !answered
+				}
 			}
-			if n.unanswered = !answered; answered {
+			if answered {
 				ask(i + 1)
 				return
 			}
 			r.Outcome, r.Error, r.Found = outbox.Unknown, "no answer", nil
 			done(r)
 		})
+	}
+	for _, id := range a.Notices {
+		n.unfound[id] = true
 	}
 	n.later(n.w.latency(), func() {
 		if n.readTopic(a, &r) {
@@ -221,6 +230,7 @@ func (n *node) readTopic(a outbox.Find, r *outbox.Result) bool {
 	}
 	until, ok := n.anyCopy()
 	if !ok {
+		n.unread[topic] = n.w.now
 		return false
 	}
 	last := bus.lastOf(topic, until)

@@ -44,6 +44,25 @@ func (w *World) planStutter() {
 	}
 }
 
+// planRelapse takes the majority away when a notice is queued. It comes back for long enough to hand the notice out while an attempt without
+// the queue is failing, and then stays away for minutes.
+func (w *World) planRelapse() {
+	away := func(lasts time.Duration) {
+		for _, n := range w.nodes[1:] {
+			w.failDisk(n, true)
+			w.after(lasts, func() { w.failDisk(n, false) })
+		}
+	}
+	w.traps = append(w.traps, &trap{from: start, at: atQueue, strike: func(*node) {
+		if w.elapsed > faulty/2 {
+			return
+		}
+		w.servers = append(w.servers, serverFault{span: span{w.now, w.now.Add(40 * time.Second)}, refusal: refusals[1], slow: 15 * time.Second, share: 1})
+		away(w.between(25*time.Second, 32*time.Second))
+		w.traps = append(w.traps, &trap{from: w.now, at: atTask, strike: func(*node) { away(4 * time.Minute) }})
+	}})
+}
+
 // planStrike returns one fault of a node, or between nodes.
 func (w *World) planStrike() func(*node) {
 	lasts := pick(w, w.between(100*time.Millisecond, 3*time.Second), w.between(3*time.Second, 40*time.Second), w.between(40*time.Second, 3*time.Minute))

@@ -8,6 +8,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // States in a message.
@@ -27,6 +28,7 @@ type message struct {
 	life  int  // of the node
 	turn  bool // it says that it is sent without a majority
 	blind bool // the leaders have not answered its sender
+	noLog bool // not even a copy of the log has
 	items []letter.Item
 	host  *letter.Host
 
@@ -36,6 +38,7 @@ type message struct {
 	replied  time.Time // the sender learned how it ended
 	recorded time.Time // all its deliveries were stored
 	stored   int       // how many are
+	noDisk   bool      // its sender couldn't write its journal then
 	unclear  bool      // the reply was lost
 	refused  *refusal
 
@@ -74,7 +77,7 @@ func about(i *letter.Item) fact {
 func (w *World) newMessage(n *node, s outbox.Send) *message {
 	m := &message{
 		to: s.Items[0].Recipient, by: n, life: n.life, blind: n.unanswered || n.unfound[s.Items[len(s.Items)-1].ID], turn: s.Turn, items: s.Items, host: s.Host,
-		began: w.now, checked: never, arrived: never, replied: never, recorded: never,
+		noLog: w.now.Sub(n.unread[about(&s.Items[0]).topic]) < told.ReadFor, began: w.now, checked: never, arrived: never, replied: never, recorded: never,
 	}
 	w.post = append(w.post, m)
 	if len(w.post) > 2000 {
@@ -112,13 +115,27 @@ func token(notices ...events.Notice) string {
 // recorded notes that a node has stored a delivery.
 func (w *World) recorded(n *node, d events.Delivery) {
 	for _, m := range slices.Backward(w.post) {
-		if m.by == n && m.replied.Before(never) && slices.ContainsFunc(m.items, func(i letter.Item) bool { return i.ID == d.Notice }) {
-			if m.stored++; m.stored == len(m.items) {
+		if ids := m.notices(); m.by == n && m.replied.Before(never) && slices.Contains(ids, d.Notice) {
+			if m.stored++; m.stored == len(ids) {
 				m.recorded = w.now
 			}
 			return
 		}
 	}
+}
+
+// notices returns the ids of the notices that a message stands for. One about a trouble that is over has no item for the end.
+func (m *message) notices() (ids []string) {
+	for i := range m.items {
+		item := &m.items[i]
+		if ids = append(ids, item.ID); item.Trouble != nil && !item.Closed.IsZero() {
+			end := m.by.w.bus.lastOf(item.Trouble.TroubleKey.String(), m.began)
+			if t := end.Trouble; t != nil && t.Trouble == item.Trouble.Trouble && t.ID != item.Trouble.ID {
+				ids = append(ids, events.TroubleNoticeID(t.ID, m.to))
+			}
+		}
+	}
+	return ids
 }
 
 // line is what one message says about one outage, trouble or warning.

@@ -17,6 +17,8 @@ const (
 	recovery = time.Minute             // how long after a fault claims, tasks and turns may still wait for their owner
 	latest   = time.Minute             // after so long an escalation counts, even if nobody was tried
 	sample   = 5 * time.Second
+
+	byTurnWithin = 2 * time.Minute // how long a notification may take without a majority: the wait for the queue, and one claim that runs out
 )
 
 // judge compares what recipients received with the truth: the logs, the configuration, and which faults happened when. It knows nothing
@@ -36,13 +38,14 @@ type box struct{ to, topic string }
 
 // story is an outage, a trouble or a warning.
 type story struct {
-	span      // from the commit of its beginning to that of its end
-	topic, id string
-	host      *host // of an outage
-	place     int   // in the log; 0: it never got there
-	decided   time.Time
-	known     [2]time.Time // from when mailers could know of its beginning and its end, with or without the log
-	answered  spans        // when it was acknowledged
+	span         // from the commit of its beginning to that of its end
+	topic, id    string
+	host         *host     // of an outage
+	place        int       // in the log; 0: it never got there
+	since, ended time.Time // when it began and ended, as its arbiters say
+	decided      time.Time
+	known        [2]time.Time // from when mailers could know of its beginning and its end, with or without the log
+	answered     spans        // when it was acknowledged
 }
 
 func newJudge(w *World) *judge {
@@ -81,7 +84,9 @@ func (j *judge) add(e outbox.Event, at time.Time) (x *story, ends bool) {
 	if x = j.byID[f.story]; x == nil {
 		x = &story{span: span{never, never}, topic: f.topic, id: f.story, known: [2]time.Time{never, never}, decided: at}
 		if e.Outage != nil {
-			x.host, x.decided = j.hostOf(e.Outage.Check), e.Outage.Opened
+			x.host, x.since, x.decided = j.hostOf(e.Outage.Check), e.Outage.Opened, e.Outage.Opened
+		} else {
+			x.since = e.Trouble.Began
 		}
 		j.byID[x.id], j.stories = x, append(j.stories, x)
 	}
@@ -89,7 +94,9 @@ func (j *judge) add(e outbox.Event, at time.Time) (x *story, ends bool) {
 		x.decided = earlier(x.decided, at)
 	}
 	if x.known[0] = earlier(x.known[0], at); f.ends {
-		x.known[1] = earlier(x.known[1], at)
+		if x.known[1], x.ended = earlier(x.known[1], at), at; e.Outage != nil {
+			x.ended = e.Outage.Time
+		}
 	}
 	return x, f.ends
 }
@@ -188,10 +195,17 @@ func (j *judge) ahead() (d time.Duration) {
 // calm reports whether nodes, links and the bus have worked from a while before one moment until another.
 func (j *judge) calm(from, to time.Time) bool { return !j.rough.touch(from.Add(-recovery), to) }
 
-// reachable reports whether a recipient's server has worked. After a fault, the next attempt may be as far away as that has lasted.
+// reachable reports whether a recipient's server has worked. After a fault, the next attempt may be as far away as that has lasted,
+// together with a fault that it followed.
 func (j *judge) reachable(to string, from, until time.Time) bool {
 	return !slices.ContainsFunc(j.servers, func(f serverFault) bool {
-		return f.concerns(to) && f.widened(0, f.until.Sub(f.from)+f.slow+f.thinks+recovery/2).touches(from, until)
+		began := f.from
+		for _, g := range j.servers {
+			if g.concerns(to) && g.refusal != nil && g.contains(f.from, f.from) {
+				began = earlier(began, g.from)
+			}
+		}
+		return f.concerns(to) && f.widened(0, f.until.Sub(began)+f.slow+f.thinks+recovery/2).touches(from, until)
 	})
 }
 
@@ -220,6 +234,17 @@ func checkedIn(h *host) time.Duration {
 func (j *judge) coversOf(h *host) (s spans) {
 	for _, x := range j.planned(h) {
 		s = append(s, x.widened(unsure+2*maxSkew, unsure))
+	}
+	for _, x := range j.bus.silences { // A node that has missed its removal goes by the silence until it has caught up.
+		for _, n := range j.nodes {
+			at := x.at
+			for at.Before(j.end) && !x.message.Until.After(x.at.Add(unsure)) && n.offline.touch(at.Add(-2*catchUp), at) {
+				at = at.Add(sample)
+			}
+			if events.MatchPattern(x.message.Pattern, h.check) && at.After(x.at) {
+				s = append(s, span{x.at, at})
+			}
+		}
 	}
 	for _, x := range h.absences {
 		s = append(s, x.widened(unsure, checkedIn(h)))

@@ -35,8 +35,9 @@ type node struct {
 
 // record is what has happened to a node, for the judge.
 type record struct {
-	unanswered bool            // its last question to the leaders is
-	unfound    map[string]bool // notices about which its last question is
+	unanswered bool                 // its last question to the leaders is
+	unfound    map[string]bool      // notices about which its last question is
+	unread     map[string]time.Time // when no copy of the log has last answered about a check or a trouble
 	starts     []time.Time
 	killed     spans   // it was down, and hadn't stopped properly
 	stood      spans   // it was frozen
@@ -46,7 +47,7 @@ type record struct {
 
 func newNode(w *World, number int) *node {
 	n := &node{w: w, number: number, name: fmt.Sprintf("n%d", number), announced: map[events.Check]events.Uncommitted{}}
-	n.unfound = map[string]bool{}
+	n.unfound, n.unread = map[string]bool{}, map[string]time.Time{}
 	if n.site = n.name; w.chance(0.3) {
 		n.skew = w.between(-maxSkew, maxSkew)
 	}

@@ -18,6 +18,9 @@ func (j *judge) lastIsTrue() {
 				if l == nil || l.Ends || at.After(up.until) || !j.settled(b.to, at.Add(-patience)).Equal(at) || at.Sub(up.from) < patience {
 					continue
 				}
+				if at.Before(j.settled(b.to, j.safeAgain(l.message))) {
+					continue // Only its sender knew of it.
+				}
 				if !j.flaps(b, at.Add(-patience)) && !j.flaps(b, at) && !j.uncorrectable(l) {
 					j.broken(1, b.to, b.topic, at, "the last message says %s of %s, and it is over", l.state(), l.story)
 					return
@@ -29,7 +32,8 @@ func (j *judge) lastIsTrue() {
 				continue // The latest news of a message counts.
 			}
 			newer := slices.IndexFunc(lines[:i], func(k *line) bool { return j.rank(k) > j.rank(l) && j.rank(l) > 0 })
-			if newer >= 0 && !j.mayOvertake(lines[newer], l) {
+			again := func(k *line) bool { return k.event == l.event && !k.correction && !l.correction } // Promise 10 judges that.
+			if newer >= 0 && !slices.ContainsFunc(lines[:newer], again) && !j.mayOvertake(lines[newer], l) {
 				j.broken(1, b.to, b.topic, l.arrived, "%s of %s arrives after %s of %s", l.state(), l.story, lines[newer].state(), lines[newer].story)
 			}
 		}
@@ -54,6 +58,12 @@ func (j *judge) timesUp(topic string) (up spans) {
 
 // uncorrectable reports whether nobody can know that a line has arrived: its sender died before it could say so.
 func (j *judge) uncorrectable(l *line) bool {
+	if l.turn && l.unclear && l.by.life != l.life {
+		return true // A limit: only its sender knows of an attempt by turn that got no reply.
+	}
+	if l.noDisk && slices.ContainsFunc(l.by.starts, func(t time.Time) bool { return t.After(l.replied) && t.Before(j.safeAgain(l.message)) }) {
+		return true
+	}
 	return l.by.killed.touch(l.checked, earlier(l.replied, j.end).Add(time.Second)) && l.recorded.Equal(never) ||
 		l.by.killed.touch(l.checked, j.safeAgain(l.message))
 }
@@ -72,6 +82,10 @@ func (j *judge) mayOvertake(newer, stale *line) bool {
 	x := j.byID[stale.story]
 	switch {
 	case stale.by.stood.touch(stale.checked, stale.arrived), stale.by.killed.touch(stale.checked, stale.arrived):
+		return true
+	case !j.configured(stale.to, x.decided.Add(-unsure), newer.began): // The consumers have read different editions.
+		return true
+	case newer.unclear: // Nobody knows that it has arrived.
 		return true
 	case j.unheard(newer.message, stale.message) || j.unheard(stale.message, newer.message) || j.silentTurn(stale.message, newer.message):
 		return true
@@ -114,7 +128,10 @@ func (j *judge) pairs(b box, l *line, lines []*line) {
 	if !l.Ends && j.settled(b.to, x.until).Before(j.end) && !j.uncorrectable(l) {
 		j.broken(2, b.to, b.topic, l.arrived, "%s of %s is never followed by its end", l.state(), l.story)
 	}
-	if l.Ends && j.firstAttempt(x, func(m *message) bool { return m.to == b.to && m.unclear }) == nil {
+	meanwhile := func(k *line) bool { // Only the log says later that this beginning was of another story.
+		return k.turn && !k.Ends && (k.began.After(x.since) && k.began.Before(x.until) || l.turn)
+	}
+	if l.Ends && !slices.ContainsFunc(lines, meanwhile) && j.firstAttempt(x, func(m *message) bool { return m.to == b.to && m.unclear }) == nil {
 		j.broken(2, b.to, b.topic, l.arrived, "%s of %s goes to somebody who never got its beginning", l.state(), l.story)
 	}
 }
@@ -234,7 +251,7 @@ func (j *judge) escalationCounts() {
 		byTurn := slices.ContainsFunc(j.stories, func(y *story) bool { // Without a majority nobody waits.
 			return (y == x || y.place == 0 && y.topic == x.topic) && j.firstAttempt(y, func(m *message) bool { return m.turn }) != nil
 		})
-		instead := l.instead || l.whole() && j.bus.substitutes[events.NoticeID(x.id, events.Opened, l.to)] // Its end has overtaken it.
+		instead := l.instead || l.whole() && j.substitutes[events.NoticeID(x.id, events.Opened, l.to)] // Its end has overtaken it.
 		if instead || l.correction || byTurn || l.Ends && !l.whole() || slices.ContainsFunc(before, func(k *line) bool { return j.tells(k, x) }) || j.flapped(x) {
 			return
 		}
@@ -255,9 +272,13 @@ func (j *judge) escalationCounts() {
 	})
 }
 
-// missedFailure reports whether an attempt has failed, and a mailer couldn't hear that. A limit: it counts from when the notice was queued.
+// missedFailure reports whether an attempt has failed, and a mailer couldn't hear that or has started since. A limit: it counts from when
+// the notice was queued.
 func (j *judge) missedFailure(m *message) bool {
-	return m.refused != nil && slices.ContainsFunc(m.by.apart, func(s spans) bool { return s.touch(m.replied, m.replied.Add(time.Second)) })
+	missed := func(n *node) bool {
+		return m.by.apart[n.number].touch(m.replied, m.replied.Add(time.Second)) || n.starts[len(n.starts)-1].After(m.replied)
+	}
+	return m.refused != nil && slices.ContainsFunc(j.nodes, missed)
 }
 
 // onCallHears judges promise 7: whoever comes on call hears of open outages that nobody has acknowledged.

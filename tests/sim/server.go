@@ -181,7 +181,7 @@ func (a *attempt) endText() {
 
 func (a *attempt) end(r *refusal) {
 	n, w := a.by, a.by.w
-	a.replied = w.now
+	a.replied, a.noDisk = w.now, n.diskFails
 	var reply *smtp.Failure
 	result := outbox.Result{Outcome: outbox.Done, Answer: "250 OK"}
 	if r != nil {

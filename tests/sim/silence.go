@@ -29,9 +29,13 @@ func (w *World) expectMail(o events.Outage) {
 		if failed == nil || failed.refused.failure.Waits == events.ForRecipient || failed.unclear || w.rough.touch(began.Add(-notifyWithin), w.now) {
 			return // The judge finds out if there was no attempt at all.
 		}
+		if failed.replied.After(began.Add(notifyWithin / 3)) {
+			return // A real connection fails sooner.
+		}
+		refuses := func(f serverFault) bool { return f.refusal == failed.refused && f.contains(w.now, w.now) }
 		if slices.ContainsFunc(w.nodes, (*node).reportsProblem) {
 			w.count("reported problems")
-		} else if !slices.ContainsFunc(w.post, func(m *message) bool { return m.began.After(failed.began) && m.replied.Equal(never) }) {
+		} else if slices.ContainsFunc(w.servers, refuses) && !slices.ContainsFunc(w.post, func(m *message) bool { return m.began.After(failed.began) && m.replied.Equal(never) }) {
 			w.wrong("nobody was notified of the outage of %s within %v, and every node reports that all is OK", o.Check, notifyWithin)
 		}
 	})

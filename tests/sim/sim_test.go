@@ -85,6 +85,55 @@ var failedOnce = []uint64{
 	412712, // A turn that couldn't hear the logs sent what was under way from the queue.
 	411949, // The judge didn't know a substitute whose end had overtaken its beginning.
 	411826, // The judge wanted an escalation in a message that an earlier outage had begun.
+
+	// A copy of the log lagged, and two outages passed for one, or one for two.
+	302985, 508946, 600146, 601560, 745404, 773579, 779946,
+	// The DOWN of a later outage passed for that of an earlier one.
+	306951, 506791, 700611, 705639, 710951,
+	// A DOWN by turn passed for that of a new outage, although its correction had followed.
+	806259,
+	// A mailer took a notice for sent by turn, and its sender didn't.
+	700538, 706444, 813118,
+	// A search missed a notice that moved, or was overtaken by a later search.
+	400415, 604605, 850275,
+	// A beginning and its end each said that it was over.
+	502791, 604095, 607838, 721505, 740715, 744684, 748176, 749666, 750385, 752266, 801685, 823545,
+	// A mailer relied on a task or an answer that was too old.
+	500615, 503057, 737627, 763735, 745106,
+	// A claim was taken for ended, or an ended one for held.
+	719495, 770591, 776105,
+	// Somebody got two kinds of first notification.
+	722157, 739615, 763555, 747922, 750005,
+	// A stale message stayed the last one, because the times of two nodes were close.
+	700955, 701596, 708715, 714272, 766249, 785556, 787399, 808175, 828195, 872751,
+	// A correction was sent although the last message was true.
+	710691, 715966, 716971, 742331, 783568,
+	// An incident stayed open.
+	700126, 726863, 772166, 797615, 755295,
+	// Reminders stopped after a notice or a remark was lost.
+	711625, 851019, 871199,
+	// WAS DOWN by turn stayed the last message, although the end was never committed.
+	870079,
+	// FLAPPING stayed the last message, because its remark was never stored.
+	784526,
+	// Nobody was notified without a majority.
+	606359, 700859, 704399,
+	// A mailer stopped without writing its journal, although its disk worked again.
+	815571,
+	// A DOWN overtook the notices of the outage before it.
+	772666,
+	// An escalation came too early, or apart from the others of its host.
+	503921, 504482, 604772, 606840, 707507,
+	// A turn that sent nothing made its recipient get the end.
+	822295, 827865,
+	// Logins worked and mails didn't, and no node reported that.
+	411152,
+	// A restarted arbiter took the event from before its restart for its new round's.
+	828786,
+	// The judge didn't know a limit or an excuse that the promises have, or one of the faults above was the cause.
+	300207, 507031, 600965, 601702, 602439, 602703, 602986, 605199, 609309, 706291, 721403, 721678, 728459, 731731, 736531, 739035,
+	739855, 741251, 742179, 742481, 745572, 757949, 759714, 762826, 767757, 771030, 772775, 801937, 808035, 815453, 822026, 828899,
+	832219, 834120, 839695, 839810, 841033, 842345, 850606, 851328, 859026, 883893,
 }
 
 // The stories that once broke a rule break none.

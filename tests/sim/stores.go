@@ -22,7 +22,6 @@ type stores struct {
 	remarks    []stored[events.Remark]
 	silences   []stored[events.Silence]
 
-	substitutes         map[string]bool      // the notices that were queued because somebody else can't be reached
 	queueIDs, recordIDs map[string]time.Time // the message ids that were accepted, and when
 }
 
@@ -34,7 +33,7 @@ type stored[T any] struct {
 
 func newStores() stores {
 	return stores{
-		waiting: map[string]uint64{}, delivered: map[string]int{}, substitutes: map[string]bool{},
+		waiting: map[string]uint64{}, delivered: map[string]int{},
 		queueIDs: map[string]time.Time{}, recordIDs: map[string]time.Time{},
 	}
 }
@@ -50,9 +49,7 @@ func once(ids map[string]time.Time, id string, now time.Time) bool {
 
 func (s *stores) putNotice(n events.Notice, now time.Time) {
 	if once(s.queueIDs, n.QueueID(), now) {
-		if s.queue.add(n, now); n.Instead != "" {
-			s.substitutes[n.ID] = true
-		}
+		s.queue.add(n, now)
 	}
 }
 

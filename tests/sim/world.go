@@ -57,6 +57,8 @@ type World struct {
 	relays    bool       // each node has a mail server of its own
 	post      []*message // every attempt to send one, in the order in which they began
 
+	substitutes map[string]bool // the notices that were offered to the queue because somebody else can't be reached
+
 	runs  map[string]run // by the id of the result
 	saw   map[seen][]run // what each node saw, one after the other
 	agree int
@@ -88,7 +90,7 @@ func New(seed uint64) *World {
 	w := &World{
 		rng: rand.New(rand.NewPCG(seed, 0x646d6f6e69746f72)), now: start, end: start.Add(faulty + epilogue),
 		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0, timing: outbox.DefaultTiming,
-		runs: map[string]run{}, saw: map[seen][]run{}, agree: 2, Stats: Stats{},
+		runs: map[string]run{}, saw: map[seen][]run{}, agree: 2, Stats: Stats{}, substitutes: map[string]bool{},
 	}
 	w.net.w, w.timing.Unreached = w, 2*time.Minute
 	if w.chance(0.12) {
@@ -112,6 +114,8 @@ func New(seed uint64) *World {
 	w.planServers()
 	if w.planFaults(); seed%10 == 5 {
 		w.planStutter()
+	} else if seed%20 == 19 {
+		w.planRelapse()
 	}
 	return w
 }
