@@ -22,6 +22,9 @@ type importGatusCmd struct {
 func (c importGatusCmd) Run(a *app) error {
 	return c.run(a, func(o imports.Options) (imports.Result, error) {
 		o.Macros = map[string]string{}
+		if c.EnvFile == "" {
+			a.addEnvFile(&o, c.File)
+		}
 		for _, line := range a.environ {
 			name, value, _ := strings.Cut(line, "=")
 			o.Macros[name] = value
@@ -43,6 +46,24 @@ func (c importGatusCmd) Run(a *app) error {
 		o.More = files[1:]
 		return imports.Gatus(o, files[0].Name, files[0].Data)
 	})
+}
+
+// addEnvFile reads the variables in the file .env that Docker Compose has beside the configuration, or in the folder above it.
+func (a *app) addEnvFile(o *imports.Options, config string) {
+	if info, err := os.Stat(config); err != nil {
+		return
+	} else if !info.IsDir() {
+		config = filepath.Dir(config)
+	}
+	for _, name := range []string{filepath.Join(config, ".env"), filepath.Join(config, "..", ".env")} {
+		if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
+			continue
+		}
+		if text, err := a.readUpTo(name, maxSmallImport); err == nil { // Otherwise the notes name the variables.
+			o.Macros, o.MacrosFrom = imports.Variables(text), name
+			return
+		}
+	}
 }
 
 // readFolder returns the files in YAML below a folder. Names with two dots are the copies that Kubernetes keeps of a ConfigMap.

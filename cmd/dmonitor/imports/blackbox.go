@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"net"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
 )
 
 // module sets what a module of blackbox_exporter does with a target. It returns why that isn't possible.
@@ -18,10 +19,13 @@ func (p *prometheus) module(c *check, m *tree, target, hostname string) (problem
 		}
 	}
 	settings, family := m.get(kind), ""
+	host, port := splitTarget(target)
 	if preferred := settings.str("preferred_ip_protocol"); settings.get("ip_protocol_fallback").isFalse() {
 		family = strings.TrimPrefix(cmp.Or(preferred, "ip6"), "ip")
+	} else if preferred == "ip4" && net.ParseIP(host) == nil { // The exporter tries IPv6 only for a name without IPv4, not if that fails.
+		family = "4"
+		p.left("check", "only over IPv4, which its module prefers; remove that for a host that has only IPv6")
 	}
-	host, port := splitTarget(target)
 	switch {
 	case kind == "http":
 		return p.web(c, settings, target, hostname, family)
@@ -70,45 +74,6 @@ func (p *prometheus) dns(c *check, m *tree, host, port string) {
 	}
 }
 
-func (p *prometheus) tcp(c *check, m *tree, host, port, hostname string) {
-	p.connection(c, host, port)
-	if m.get("tls").true() {
-		p.aim(c, host, "cert", "-p", port, "-w", "0", "-c", "0") // It only has to be valid now.
-		c.tests = append(c.tests, testName("cert-"+port))
-		if m.get("tls_config", "insecure_skip_verify").true() {
-			c.args = append(c.args, "--insecure")
-		}
-		for _, o := range [][2]string{{"--sni", cmp.Or(m.str("tls_config", "server_name"), hostname)}, {"--ca-file", m.str("tls_config", "ca_file")}} {
-			if o[1] != "" {
-				c.args = append(c.args, o[:]...)
-			}
-		}
-		return // A dialogue stays unmarked.
-	}
-	m.get("tls_config").usual("insecure_skip_verify", "false", "true")
-	var args []string
-	for _, line := range m.get("query_response").items() { // The plugin can send a text, and then want one.
-		expect, send := line.str("expect"), line.str("send")
-		if strings.HasPrefix(strings.TrimPrefix(expect, "^"), "SSH-") {
-			p.aim(c, host, "ssh")
-			c.atPort(port, "22")
-			m.get("query_response").skip()
-			return
-		}
-		text := strings.ReplaceAll(strings.TrimPrefix(expect, "^"), `\`, "")
-		if len(line.kids) != 1 || slices.Contains(args, "-e") || send != "" && len(args) > 0 || regexp.QuoteMeta(text) != strings.TrimPrefix(expect, "^") {
-			m.get("query_response").refuse()
-			return
-		}
-		if send != "" {
-			args = append(args, "-s", escapeSent(send+"\n"))
-		} else if text != "" {
-			args = append(args, "-e", escapeSent(text))
-		}
-	}
-	c.args = append(c.args, args...)
-}
-
 func (p *prometheus) web(c *check, m *tree, target, hostname, family string) (problem string) {
 	if !strings.Contains(target, "://") {
 		target = "http://" + target
@@ -125,6 +90,14 @@ func (p *prometheus) web(c *check, m *tree, target, hostname, family string) (pr
 	}
 	for _, h := range m.get("headers").fields() {
 		r.headers = append(r.headers, [2]string{h.key, h.text})
+	}
+	for _, h := range m.get("http_headers").fields() {
+		if values := append(h.get("values").texts(), h.get("secrets").texts()...); len(values) > 0 {
+			r.usualHeader(h.key, strings.Join(values, ", "))
+		}
+		for _, value := range h.get("secrets").texts() {
+			p.secrets.outside[value] = h.key
+		}
 	}
 	if hostname != "" {
 		r.usualHeader("Host", hostname)
@@ -183,7 +156,12 @@ func blackboxWants(m *tree, r *request) {
 		for _, expression := range m.get("fail_if_body_" + kind + "_regexp").texts() {
 			r.wants = append(r.wants, wantPattern(expression, present))
 		}
+		r.wants = append(r.wants, celWants(m.get("fail_if_body_json_"+kind+"_cel"), present)...)
 		for _, h := range m.get("fail_if_header_" + kind).items() {
+			if expression := h.str("regexp"); h.get("allow_missing").true() && !present && (expression == ".*" || expression == "") {
+				r.wants = append(r.wants, want{condition: "header " + h.str("header") + " absent"})
+				continue
+			}
 			if h.get("allow_missing").true() { // A condition on a header that is missing fails.
 				m.get("fail_if_header_" + kind).refuse()
 				continue
@@ -192,4 +170,25 @@ func blackboxWants(m *tree, r *request) {
 			r.wants = append(r.wants, want{condition: "header " + h.str("header") + not + " matches " + quoteText(h.str("regexp"))})
 		}
 	}
+}
+
+var celComparison = pattern.Lazy(`^\s*body((?:\.[A-Za-z_]\w*|\[[0-9]+\])+)\s*([!=]=|[<>]=?)\s*` + literal + `\s*$`)
+
+// celWants returns the conditions that an expression in CEL holds, or that it doesn't. It refuses one that does more than compare fields.
+func celWants(t *tree, holds bool) (all []want) {
+	if t.text == "" {
+		return nil
+	}
+	for part := range strings.SplitSeq(t.text, map[bool]string{true: "&&", false: "||"}[holds]) {
+		m := celComparison().FindStringSubmatch(part)
+		if m == nil || m[2] != "==" && m[2] != "!=" && !isNumber(m[3]) {
+			t.refuse()
+			return nil
+		}
+		if !holds {
+			m[2] = opposite[m[2]]
+		}
+		all = append(all, want{condition: "$" + m[1] + " " + m[2] + " " + m[3]})
+	}
+	return all
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // condition is one of an endpoint of Gatus, such as "len([BODY].items) > 3".
@@ -21,6 +22,7 @@ type condition struct {
 	path     string // .items
 	operator string
 	value    string
+	other    string // the path in the value, if that is a field of the body, too
 }
 
 var (
@@ -33,7 +35,7 @@ var (
 func parseCondition(text string) condition {
 	for _, o := range [][2]string{{"==", "=="}, {"!=", "!="}, {"<=", ">="}, {">=", "<="}, {">", "<"}, {"<", ">"}} {
 		left, right, ok := strings.Cut(text, " "+o[0]+" ")
-		if !ok {
+		if !ok || len(text) > events.MaxArgLen {
 			continue
 		}
 		left, right, operator := strings.TrimSpace(left), strings.TrimSpace(right), o[0]
@@ -41,13 +43,17 @@ func parseCondition(text string) condition {
 			left, right, operator = right, left, o[1]
 		}
 		m := placeholder().FindStringSubmatch(left)
-		if m == nil || reference().MatchString(right) || hasVariable(text) {
+		other, isField := strings.CutPrefix(right, "[BODY]")
+		if isField = isField && other != "" && strings.HasPrefix(left, "[BODY]") && left != "[BODY]"; !isField {
+			other = ""
+		}
+		if m == nil || reference().MatchString(right) && !isField || hasVariable(text) {
 			break
 		}
 		if m[1] != "" {
 			m[3] = strings.TrimSuffix(m[3], ")")
 		}
-		return condition{text: text, function: m[1], subject: strings.ToUpper(m[2]), path: m[3], operator: operator, value: right}
+		return condition{text: text, function: m[1], subject: strings.ToUpper(m[2]), path: m[3], operator: operator, value: right, other: other}
 	}
 	return condition{text: text}
 }
@@ -197,6 +203,9 @@ func (k condition) wantPage() (w want, ok bool) {
 func (k condition) wantField(path string) (w want, ok bool) {
 	_, isPattern := k.argument("pat")
 	switch {
+	case k.other != "":
+		other, ok := jsonPath(k.other)
+		return want{condition: fmt.Sprintf("$[?%s && %s && %[1]s %[3]s %[2]s] exists", path, other, k.operator)}, ok
 	case k.function == "len":
 		return k.wantNumber("length " + path)
 	case k.function == "has":

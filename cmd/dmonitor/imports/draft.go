@@ -72,6 +72,7 @@ type check struct {
 	beside      []*check // what the other tool does in the same check, and dmonitor in one of its own
 	extra       bool     // it is one of those
 
+	needs  []string // names of the secrets that its script gets
 	test   string   // its name in dmonitor
 	people []string // the recipients that its file names
 	also   []string // names of checks that do the same
@@ -140,6 +141,7 @@ func (d *draft) add(c *check) {
 	if c.interval > events.MaxInterval {
 		c.differs("its interval was %s; dmonitor checks at least once a day", confdir.Duration(c.interval))
 	}
+	c.secret = c.secret || masks(c.plugin, c.args...)
 	for _, b := range c.beside {
 		b.where, b.name, b.extra, b.remind = c.where, c.name+" ("+b.plugin+")", true, c.remind
 		if problem := d.refused(b); problem != "" {
@@ -193,7 +195,7 @@ func (d *draft) once(notes *[]Note, n Note) {
 
 func (d *draft) note(where, name, format string, args ...any) Note {
 	return Note{
-		Where: where, Name: events.CleanText(events.Excerpt(d.hide(name)), 100), Text: events.CleanText(d.hide(fmt.Sprintf(format, args...)), 1000),
+		Where: where, Name: events.CleanText(events.Excerpt(d.public(name)), 100), Text: events.CleanText(d.public(fmt.Sprintf(format, args...)), 1000),
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -32,6 +33,9 @@ func service(w http.ResponseWriter, r *http.Request) {
 	case "/health":
 		fmt.Fprint(w, `{"status": "DOWN", "parts": [{"name": "db", "status": "DOWN"}, {"name": "disk", "status": "UP"}], "queue": 7, "id": "12", "ok": true,
 			"errors": null, "odd-name": {"a": "b/c"}}`)
+	case "/bot12:hunter2-hunter2/me":
+	case "/any":
+		only(strings.Contains(fmt.Sprint(r.Header, r.URL)+string(body), "hunter2"), "fine")
 	case "/lines":
 		fmt.Fprint(w, "first\nsecond\n")
 	case "/moved":
@@ -122,11 +126,13 @@ func nagiosRuns(command string) string {
 
 const up, down = 0, 2
 
-// verdicts say what the other tool makes of the service, by the name of the rule.
-var verdicts = map[string]struct {
+type verdict struct {
 	tool, text string
 	want       int
-}{
+}
+
+// verdicts say what the other tool makes of the service, by the name of the rule.
+var verdicts = map[string]verdict{
 	"a field is not one of the same name below": {"gatus", gatusWants("[BODY].status == UP"), down},
 	"a field in a list":                         {"gatus", gatusWants("[BODY].parts[1].status == UP", "[BODY].odd-name.a == pat(b*c)"), up},
 	"numbers are compared as texts":             {"gatus", gatusWants("[BODY].id == 12", "[BODY].queue == 7", "[BODY].ok == true", "[BODY].queue != 8"), up},
@@ -195,7 +201,9 @@ func TestSameVerdict(t *testing.T) {
 	t.Cleanup(overTLS.Close)
 	_, port, _ := net.SplitHostPort(web.Listener.Addr().String())
 	places := strings.NewReplacer("WEB", web.Listener.Addr().String(), "TLS", overTLS.Listener.Addr().String(), "TCP", listen(t, "-LOADING\r\n"), "PORT", port)
-	for name, c := range verdicts {
+	all := maps.Clone(verdicts)
+	maps.Copy(all, moreVerdicts)
+	for name, c := range all {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r, err := imported(Options{Node: "fra", Macros: map[string]string{"API_TOKEN": "hunter2"}}, c.tool, places.Replace(c.text))
@@ -234,11 +242,13 @@ func nagiosPing(lines ...string) string {
 
 const mailInKuma = `"notificationList": [{"id": 1, "name": "m", "config": "{\"type\": \"smtp\", \"smtpTo\": \"Ops <ops@example.com>\"}"}], `
 
-// keeps are inputs with what their notes and files have to have. A text that begins with ! must not be there.
-var keeps = map[string]struct {
+type kept struct {
 	tool, text string
 	want       []string
-}{
+}
+
+// keeps are inputs with what their notes and files have to have. A text that begins with ! must not be there.
+var keeps = map[string]kept{
 	"a silent service doesn't silence its host": {"nagios", nagiosPing("notifications_enabled 0"), []string{"alert.d/ann@example.com\n", "remind: 30m", "!hosts: off", "!look"}},
 	"merged checks notify both":                 {"nagios", nagiosPing("contacts bob"), []string{"1 checks on", "alert.d/ann@example.com\n", "alert.d/bob@example.com\nwarnings: now"}},
 	"a ping of something else isn't merged": {
@@ -308,7 +318,12 @@ var keeps = map[string]struct {
 // What the other tool does is in the files, or else in the notes.
 func TestNothingIsLost(t *testing.T) {
 	t.Parallel()
-	for name, c := range keeps {
+	mustKeep(t, keeps)
+}
+
+func mustKeep(t *testing.T, all map[string]kept) {
+	t.Helper()
+	for name, c := range all {
 		r, err := imported(Options{Macros: map[string]string{"ZONE": "example.org"}}, c.tool, c.text)
 		mustBeValid(t, r.Files)
 		got := everything(r, err)
@@ -324,7 +339,9 @@ func TestNothingIsLost(t *testing.T) {
 func TestKumaTables(t *testing.T) {
 	t.Parallel()
 	all, err := parseJSON("", `{
-		"monitor": [{"id": 1, "name": "all", "type": "group"}, {"id": 2, "name": "site", "type": "http", "url": "https://a.test", "parent": 1, "proxy_id": 3}],
+		"monitor": [{"id": 1, "name": "all", "type": "group"}, {"id": 2, "name": "site", "type": "http", "url": "https://a.test", "parent": 1, "proxy_id": 3,
+			"expiry_notification": 1}],
+		"setting": [{"key": "tlsExpiryNotifyDays", "value": "[7,45,14]"}, {"key": "serverTimezone", "value": "\"Europe/Berlin\""}],
 		"proxy": [{"id": 3, "protocol": "http", "host": "gate.test", "port": 3128, "auth": 1, "username": "bob", "password": "hunter2", "active": 1}],
 		"maintenance": [
 			{"id": 1, "title": "backup", "strategy": "recurring-weekday", "weekdays": "[0,3]", "start_time": "02:00:00", "end_time": "03:00", "timezone": "SAME_AS_SERVER"},
@@ -338,12 +355,12 @@ func TestKumaTables(t *testing.T) {
 	for _, table := range all.kids {
 		tables[table.key] = table.kids
 	}
-	r := newKuma(Options{Zone: "Europe/Berlin"}, "kuma.db").tables(tables)
+	r := newKuma(Options{Zone: "UTC"}, "kuma.db").tables(tables)
 	mustBeValid(t, r.Files)
 	mustHideSecrets(t, r)
 	for _, want := range []string{
 		"sun,wed 02:00 to 03:00 Europe/Berlin # backup", "2030-01-02 22:00 to 2030-01-03 01:00 Asia/Tokyo # move", "its maintenance billing (cron) is not converted",
-		"http://bob:{{secret.a-test-proxy}}@gate.test:3128",
+		"http://bob:{{secret.a-test-proxy}}@gate.test:3128", "certificate > 45d",
 	} {
 		if got := everything(r, nil); !strings.Contains(got, want) {
 			t.Errorf("want %q in\n%s", want, got)

@@ -106,7 +106,7 @@ func (d *draft) writeCheck(c *check) {
 	}
 	var names []string
 	for _, name := range append([]string{c.name}, c.also...) {
-		names = append(names, oldName(d.hide(name)))
+		names = append(names, oldName(d.public(name)))
 	}
 	d.emit(path.Join(confdir.HostsDir, c.host.id, c.test), d.checkText(c, names, d.arguments(c)), mode)
 }
@@ -123,6 +123,9 @@ func (d *draft) checkText(c *check, names, args []string) string {
 	}
 	if len(args) > 0 {
 		fmt.Fprintf(&b, "args:%s\n", listYAML(args))
+	}
+	if len(c.needs) > 0 {
+		fmt.Fprintf(&b, "secrets:%s\n", listYAML(c.needs))
 	}
 	interval := min(max(cmp.Or(c.interval, defaultInterval), events.MinInterval), events.MaxInterval)
 	if interval != defaultInterval {
@@ -144,7 +147,7 @@ func (d *draft) checkText(c *check, names, args []string) string {
 	if len(c.people) > 0 {
 		fmt.Fprintf(&b, "recipients:%s\n", listYAML(c.people))
 	}
-	if n := noteText(d.hide(c.note)); n != "" {
+	if n := noteText(d.public(c.note)); n != "" {
 		fmt.Fprintf(&b, "note: %s\n", quoteYAML(n))
 	}
 	return b.String()

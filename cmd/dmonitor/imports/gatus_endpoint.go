@@ -295,6 +295,8 @@ func (g *gatus) stricter(c *check, k condition) {
 	case k.subject != "BODY" || k.function == "has":
 	case k.function == "len" && k.path == "" && (k.value != "0" || k.operator != ">"):
 		c.differs("for the condition %s, the body has to be a list in JSON; if it isn't, write \"length body\"", k.text)
+	case k.path != "" && strings.HasPrefix(k.value, "pat("):
+		g.left("pattern for a field", "stricter than in Gatus: the field has to be a text, not a number, a list or an object")
 	case k.path != "" && k.operator != "==":
 		g.left("condition on JSON", "stricter than in Gatus: a field that is missing, or a text where a number belongs, fails")
 	}

@@ -148,7 +148,7 @@ func (d *draft) groupText(c *check) string {
 	h := c.host
 	var names []string
 	for _, name := range append([]string{c.name}, c.also...) {
-		rest, ok := strings.CutPrefix(oldName(name), h.id)
+		rest, ok := strings.CutPrefix(oldName(d.public(name)), h.id)
 		if !ok || rest != "" && rest[0] != '/' {
 			return ""
 		}

@@ -128,6 +128,9 @@ func (d *draft) useIncluded(c *check, s standard, args []string) bool {
 	if m.unverified {
 		d.left("check", "with --insecure, since "+d.tool+" didn't verify the certificate; remove that from args if you can")
 	}
+	if m.moveLogin(); d.useWebCheck(c, m) {
+		return true
+	}
 	named := slices.Contains(m.args, "-I") || strings.HasPrefix(m.plugin, "http") // Its name is that of the web site, not just a way to find it.
 	c.address = m.host == cmp.Or(c.host.address, c.host.name) || m.host == c.host.name && !named
 	if c.plugin, c.args = m.plugin, m.args; !c.address {
@@ -156,6 +159,11 @@ var statusLine = pattern.Lazy(`^\s*(?:HTTP/1\.[01] )?([1-5][0-9][0-9])(?: [A-Za-
 
 func (c *command) web() bool {
 	c.ignore("sni", "N", "E", "L")
+	for i := 1; i < len(c.args); i++ {
+		if c.args[i-1] == "-r" || c.args[i-1] == "-R" { // In Go, the ends of a word are \b.
+			c.args[i] = strings.NewReplacer(`\\`, `\\`, `\<`, `\b`, `\>`, `\b`).Replace(c.args[i])
+		}
+	}
 	site, port := splitTarget(c.str("H"))
 	if port != "" && cmp.Or(c.str("p"), port) != port { // It connects to one port, and names another.
 		return false

@@ -79,6 +79,9 @@ func (r *jsonReader) kids(t *tree, depth int) error {
 	for r.More() {
 		key := ""
 		if !t.list {
+			if len(t.kids) == maxKeys {
+				return fmt.Errorf("too large: more than %d keys in one place", maxKeys)
+			}
 			token, err := r.next()
 			if err != nil {
 				return err

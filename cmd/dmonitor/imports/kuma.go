@@ -23,12 +23,14 @@ type kuma struct {
 	people   map[string][]string // recipients by the notification's id
 	notified map[string][]string // ids of notifications by the monitor's
 	planned  map[string][]*tree  // maintenance by the monitor's id
+
+	certDays, domainDays string // before it expires, Kuma first notifies people
 }
 
 func newKuma(o Options, file string) *kuma {
 	k := &kuma{
 		draft: newDraft(o, "Kuma", file), monitors: map[string]*tree{}, proxies: map[string]*tree{}, people: map[string][]string{},
-		notified: map[string][]string{}, planned: map[string][]*tree{},
+		notified: map[string][]string{}, planned: map[string][]*tree{}, certDays: "21", domainDays: "21",
 	}
 	k.draft.people = true
 	return k
@@ -44,7 +46,7 @@ func KumaDatabase(o Options, file string, db io.ReaderAt, length int64, log io.R
 		return Result{}, inputError(file, 0, "no table \"monitor\"; is it kuma.db from the data folder of Uptime Kuma?")
 	}
 	tables, values := map[string][]*tree{}, 0
-	for _, name := range []string{"monitor", "notification", "monitor_notification", "proxy", "maintenance", "monitor_maintenance", "status_page"} {
+	for _, name := range []string{"monitor", "notification", "monitor_notification", "proxy", "maintenance", "monitor_maintenance", "status_page", "setting"} {
 		err = errors.Join(err, s.Rows(name, func(r sqlite.Row) error {
 			row := &tree{}
 			for _, column := range r.Columns() {
@@ -70,6 +72,9 @@ func (k *kuma) tables(tables map[string][]*tree) Result {
 	for _, link := range tables["monitor_notification"] {
 		k.notified[link.str("monitor_id")] = append(k.notified[link.str("monitor_id")], link.str("notification_id"))
 	}
+	for _, s := range tables["setting"] {
+		k.setting(s.str("key"), s.get("value").unpack().texts())
+	}
 	plans := map[string]*tree{}
 	for _, plan := range tables["maintenance"] {
 		plans[plan.str("id")] = plan
@@ -83,6 +88,23 @@ func (k *kuma) tables(tables map[string][]*tree) Result {
 		k.left("status page", "not converted")
 	}
 	return k.convert(tables["monitor"], tables["notification"], tables["proxy"])
+}
+
+// setting remembers one that counts for all monitors.
+func (k *kuma) setting(key string, values []string) {
+	first := 0
+	for _, value := range values {
+		days, _ := strconv.Atoi(value)
+		first = max(first, days)
+	}
+	switch {
+	case key == "serverTimezone" && len(values) == 1:
+		k.Zone = values[0]
+	case key == "tlsExpiryNotifyDays" && first > 0:
+		k.certDays = strconv.Itoa(first)
+	case key == "domainExpiryNotifyDays" && first > 0:
+		k.domainDays = strconv.Itoa(first)
+	}
 }
 
 // KumaBackup converts a backup, as Uptime Kuma exported it before version 2.
@@ -209,7 +231,7 @@ func (k *kuma) monitor(m *tree) {
 		return
 	}
 	// Kuma says when a certificate or a domain expires; here that is a warning.
-	warns := m.get("domain_expiry_notification").true() && k.domain(c, cmp.Or(c.host.address, c.host.name), "-w", "21", "-c", "0") ||
+	warns := m.get("domain_expiry_notification").true() && k.domain(c, cmp.Or(c.host.address, c.host.name), "-w", k.domainDays, "-c", "0") ||
 		m.get("expiry_notification").true() && strings.HasPrefix(m.peek("url").text, "https://") && isKumaWeb(m) && !m.get("ignore_tls").true()
 	for _, t := range chain {
 		for _, id := range k.notified[t.str("id")] {

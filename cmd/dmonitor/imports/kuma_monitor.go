@@ -161,7 +161,7 @@ func (k *kuma) web(c *check, m *tree) (problem string) {
 		return problem
 	}
 	if strings.HasPrefix(r.url, "https://") && m.get("expiry_notification").true() && !r.insecure {
-		r.wants = append(r.wants, want{condition: "certificate > 21d", args: []string{"-C", "21"}, warn: true})
+		r.wants = append(r.wants, want{condition: "certificate > " + k.certDays + "d", args: []string{"-C", k.certDays}, warn: true})
 	}
 	switch m.str("type") {
 	case "keyword":
@@ -169,7 +169,8 @@ func (k *kuma) web(c *check, m *tree) (problem string) {
 	case "json-query":
 		path, operator, value := m.str("json_path"), cmp.Or(m.str("json_path_operator"), "=="), m.str("expected_value")
 		if w, ok := kumaQuery(path, operator, value); ok {
-			r.wants = append(r.wants, w)
+			r.wants = append(r.wants, w...)
+			k.left("JSON query", "stricter than in Kuma: a field that is missing, a list without an index, or a text where a number belongs, fails")
 		} else {
 			c.differs("its JSON query %s %s %s is not converted, so only the status counts; write it as a condition", path, operator, value)
 		}
@@ -240,55 +241,6 @@ func kumaKeyword(word string, present bool) want {
 		}
 		return s[:len(s)-1] + `\s*"`
 	}), present)
-}
-
-var jsonataPart = pattern.Lazy("^(?:\\.([A-Za-z_][A-Za-z0-9_]*)|\\.`([^`]+)`|\\.\"([^\"\\\\]+)\"|\\.?\\[(-?[0-9]+)\\]|" +
-	`\[\s*([A-Za-z_]\w*)\s*=\s*("[^"\\]*"|'[^'\\]*'|-?[0-9]+|true|false)\s*\])`)
-
-// jsonataPath returns a path in JSONata as JSONPath.
-func jsonataPath(query string) (path string, ok bool) {
-	query, root := strings.CutPrefix(query, "$")
-	if !root && query != "" {
-		query = "." + query
-	}
-	parts := []string{"$"}
-	for query != "" {
-		m := jsonataPart().FindStringSubmatch(query)
-		switch {
-		case m == nil:
-			return "", false
-		case m[4] != "":
-			parts = append(parts, "["+m[4]+"]")
-		case m[5] != "":
-			parts = append(parts, "[?@."+m[5]+"=="+m[6]+"]")
-		default:
-			parts = append(parts, member(m[1]+m[2]+m[3]))
-		}
-		query = query[len(m[0]):]
-	}
-	return strings.Join(parts, ""), true
-}
-
-// kumaQuery returns the condition for a query in JSONata, if that only selects a value or counts values.
-func kumaQuery(query, operator, value string) (w want, ok bool) {
-	query, counts := strings.CutPrefix(strings.TrimSpace(query), "$count(")
-	if counts {
-		query = strings.TrimSuffix(query, ")")
-	}
-	path, ok := jsonataPath(query)
-	switch {
-	case !ok:
-		return w, false
-	case counts:
-		return want{condition: "count " + path + " " + operator + " " + value}, isNumber(value) && operator != "contains"
-	case operator == "contains":
-		return want{condition: map[bool]string{true: "body", false: path}[path == "$"] + " contains " + quoteJSON(value)}, true
-	case path == "$" && (operator == "==" || operator == "!="): // The answer may be plain text.
-		return want{condition: "body" + map[string]string{"!=": " not"}[operator] + " in [" + quoteJSON(value) + ", " + quoteJSON(quoteJSON(value)) + "]"}, true
-	case operator == "==" || operator == "!=":
-		return wantValue(path, operator == "==", value), true
-	}
-	return want{condition: path + " " + operator + " " + value}, isNumber(value)
 }
 
 // database converts a check of a database, whose URL usually has a password.

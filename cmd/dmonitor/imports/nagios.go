@@ -249,6 +249,9 @@ func (n *nagios) run(c *check, host, x *tree) (problem string) {
 	if problem != "" {
 		return problem
 	}
+	if name, _, sets := strings.Cut(expanded, "="); sets && plainName().MatchString(name) {
+		expanded = "env " + expanded
+	}
 	words, ok := splitShell(expanded)
 	if !ok {
 		return "its command needs a shell; write a script plugins/check_NAME that contains it: see " + name

@@ -51,7 +51,11 @@ func (d *draft) command(c *check, argv []string, limit time.Duration) (problem s
 		}
 		c.alone = true
 	}
-	c.plugin, c.args, c.secret = d.install(name, before, program), args, hasSecret(args)
+	before, exports, problem := d.exportSecrets(c, before)
+	if problem != "" {
+		return problem
+	}
+	c.plugin, c.args, c.secret = d.install(name, exports, before, program), args, hasSecret(args) || masks(name, args...)
 	d.programs[c.plugin].Checks++
 	if c.timeout += time.Second; c.timeout == time.Second || c.timeout > limit { // The plugin itself gives up first.
 		c.timeout = limit
@@ -130,7 +134,7 @@ var (
 // hasSecret reports whether arguments seem to contain a password.
 func hasSecret(args []string) bool {
 	for i, a := range args {
-		if m := secretOption().FindStringSubmatch(a); m != nil && (m[1] != "" || i+1 < len(args) && strings.ContainsFunc(args[i+1], isLetter)) {
+		if m := secretOption().FindStringSubmatch(a); m != nil && (m[1] != "" || i+1 < len(args) && strings.ContainsFunc(args[i+1], isLetter) && args[i+1][0] != '-') {
 			return true
 		}
 		if secretValue().MatchString(a) {
@@ -142,14 +146,14 @@ func hasSecret(args []string) bool {
 
 // install returns the name under which dmonitor finds a plugin that isn't included. If it wouldn't find it, there will be a script that
 // starts it.
-func (d *draft) install(name string, before []string, program string) string {
+func (d *draft) install(name, exports string, before []string, program string) string {
 	where := program
 	if !strings.Contains(where, "/") {
 		where = PluginDir + "/" + program
 	}
 	script := ""
 	if len(before) > 0 || path.Dir(where) != PluginDir || path.Base(where) != "check_"+name || plugins.Has(name) {
-		script = "#!/bin/sh\nexec " + quoteShell(append(slices.Clone(before), where)) + " \"$@\"\n"
+		script = "#!/bin/sh\n" + exports + "exec " + quoteShell(append(slices.Clone(before), where)) + " \"$@\"\n"
 	}
 	if plugins.Has(name) { // Its name is that of an included one, which would do something else.
 		name = "nagios-" + name

@@ -155,6 +155,13 @@ func (d *draft) addresses(text, where, name string) (valid []string) {
 			part = cmp.Or(strings.TrimSuffix(strings.TrimSpace(rest), ">"), part)
 		}
 		for a := range strings.FieldsSeq(part) {
+			if a = strings.Trim(a, "()[]"); strings.Contains(part, "@") && !strings.ContainsAny(a, "@./+0123456789"+unsetStart) { // a name beside the address
+				continue
+			}
+			if scheme, _, isURL := strings.Cut(a, "://"); isURL { // The rest is a webhook's secret.
+				host, _ := splitTarget(a)
+				a = scheme + "://" + host + "/…"
+			}
 			if err := events.ValidateRecipient(a); err != nil || !strings.Contains(a, "@") || strings.Contains(a, "/") || confdir.Ignored(a) {
 				d.todo(where, name, "%s is no mail address that dmonitor can use", events.Excerpt(a))
 			} else if a = strings.ToLower(a); !seen[a] {

@@ -11,6 +11,8 @@ type Options struct {
 	Zone   string            // time zone of the other tool, such as Europe/Berlin; empty: UTC
 	Macros map[string]string // values of Nagios' $USER2$ and the like, or of Gatus' variables
 	More   []Source          // further files: the others in Gatus' folder, or those that may have the modules of blackbox_exporter
+
+	MacrosFrom string // the file with Macros, if the import has found it by itself
 }
 
 // Source is a file of the other tool.

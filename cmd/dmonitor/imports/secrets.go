@@ -104,6 +104,9 @@ func (d *draft) writeSecrets() {
 		for _, m := range secretUse().FindAllStringSubmatch(c.keys, -1) {
 			needed[m[1]] = true
 		}
+		for _, name := range c.needs {
+			needed[name] = true
+		}
 		if i := slices.Index(c.args, loginOption); i >= 0 && i+1 < len(c.args) {
 			needed[c.args[i+1]] = true
 		}

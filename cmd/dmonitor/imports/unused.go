@@ -55,7 +55,7 @@ func (d *draft) list(kind, name string) {
 	if d.lists[kind] == nil {
 		d.lists[kind] = map[string]bool{}
 	}
-	d.lists[kind][events.CleanText(events.Excerpt(d.hide(name)), 100)] = true
+	d.lists[kind][events.CleanText(events.Excerpt(d.public(name)), 100)] = true
 }
 
 // maxListed is how many names a line has.

@@ -27,6 +27,8 @@ var robotColumns = map[string]string{
 	"keyword type": "keywordtype",
 	"keyword case": "keywordcasetype keywordcase",
 	"method":       "httpmethod method",
+	"headers":      "customhttpheaders httpheaders headers",
+	"body":         "postvalue requestbody body",
 	"port":         "port",
 	"subtype":      "subtype porttype",
 	"status":       "status state",
@@ -37,6 +39,9 @@ var robotColumns = map[string]string{
 
 // robotHistory matches the titles of columns that say what has happened, not what to check.
 var robotHistory = pattern.Lazy(`^(?:monitor)?id$|uptime|ratio$|^creat|^last|^average|^responsetime$|^tags?$|^logs$`)
+
+// robotRuns matches the status of a monitor that isn't paused.
+var robotRuns = pattern.Lazy(`^(?:|[1289]|up|ok|active|started|preparing|(?:seems|looks)?down|notchecked(?:yet)?)$`)
 
 // Limits of a file in CSV, and of UptimeRobot.
 const (
@@ -146,12 +151,12 @@ func (r *robot) header(row []string) {
 	}
 }
 
-var thousands = pattern.Lazy(`^[1-9][0-9]{0,2}(?:[.,'’ \x{a0}\x{202f}][0-9]{3})+$`)
+var thousands = pattern.Lazy(`^[1-9][0-9]{0,2}(?:[.,'’ \x{a0}\x{202f}][0-9]{3})+([.,]0{1,2})?$`)
 
 // number reads a number as spreadsheets of any language write it: 1.800 and 1,800 are 1800, and 1,5 is 1.5.
 func number(s string) (n float64, ok bool) {
-	if thousands().MatchString(s) {
-		s = notLetter().ReplaceAllString(s, "")
+	if m := thousands().FindStringSubmatch(s); m != nil {
+		s = notLetter().ReplaceAllString(strings.TrimSuffix(s, m[1]), "")
 	}
 	n, err := strconv.ParseFloat(strings.Replace(s, ",", ".", 1), 64)
 	return n, err == nil && n > 0 && n < 1e6
@@ -175,6 +180,9 @@ var robotTime = pattern.Lazy(`^(?:every )?(.*?)\s*(?:(s|sec|second|sekunde|m|min
 
 // robotDuration returns a time; 0 if there is none. One that can't be read, or is shorter than possible, becomes a note.
 func robotDuration(c *check, t *tree, unit, shortest time.Duration) time.Duration {
+	if clock, err := time.Parse(time.TimeOnly, t.text); err == nil { // as a spreadsheet writes a time
+		t = &tree{key: t.key, text: fmt.Sprintf("%d s", clock.Hour()*3600+clock.Minute()*60+clock.Second())}
+	}
 	m := robotTime().FindStringSubmatch(strings.ToLower(t.text))
 	if m != nil && m[2] != "" {
 		unit = map[byte]time.Duration{'s': time.Second, 'm': time.Minute, 'h': time.Hour, 'd': 24 * time.Hour}[strings.Replace(m[2], "stunde", "h", 1)[0]]
@@ -192,9 +200,11 @@ func robotDuration(c *check, t *tree, unit, shortest time.Duration) time.Duratio
 
 func (r *robot) monitor(m *tree) {
 	c := &check{where: r.at(m), name: cmp.Or(m.str("name"), "monitor")}
-	if s := strings.ToLower(m.str("status")); s == "0" || strings.HasPrefix(s, "paused") {
+	if s := strings.ToLower(m.str("status")); s == "0" || strings.HasPrefix(s, "paus") {
 		r.off(c, "paused in UptimeRobot")
 		return
+	} else if !robotRuns().MatchString(bareTitle(s)) {
+		c.differs("its status %q is not known here; dmonitor runs it", events.Excerpt(s))
 	}
 	c.interval, c.timeout = robotDuration(c, m.get("interval"), r.unit, robotInterval), robotDuration(c, m.get("timeout"), time.Second, time.Second)
 	if problem := r.run(c, m); problem != "" {
@@ -267,6 +277,12 @@ func (r *robot) web(c *check, m *tree, keyword bool) (problem string) {
 	}
 	if user, password := m.str("user"), m.str("password"); user != "" {
 		q.login = user + ":" + password
+	}
+	for _, h := range m.get("headers").unpack().fields() {
+		q.headers = append(q.headers, [2]string{h.key, h.text})
+	}
+	if body := m.peek("body").text; body != "" && q.header("Content-Type") != "" { // Otherwise the file doesn't say how it is sent.
+		q.body = m.str("body")
 	}
 	m.ignore("port", "subtype") // They are for port monitors.
 	word, when := m.str("keyword"), strings.ToLower(m.str("keyword type"))

@@ -25,7 +25,9 @@ func unsetIn(s string) string {
 
 // markVariables marks $NAME and ${NAME} in a file, as Gatus finds them. $$ is a dollar sign.
 func markVariables(text string) string {
-	return os.Expand(strings.NewReplacer(unsetStart, "", unsetEnd, "").Replace(text), func(name string) string {
+	text = strings.NewReplacer(unsetStart, "", unsetEnd, "").Replace(text)
+	end := strings.LastIndex(text, "}") + 1 // Expand drops each ${ after that, too, but searches the whole rest for its end.
+	return os.Expand(text[:end]+strings.NewReplacer("$$", "$$", "${", "").Replace(text[end:]), func(name string) string {
 		if name == "$" {
 			return name
 		}
@@ -35,13 +37,17 @@ func markVariables(text string) string {
 
 // setVariables replaces the marked variables that have a value.
 func (d *draft) setVariables(t *tree) {
+	title := "variables whose values were used"
+	if d.MacrosFrom != "" {
+		title += ", from the environment or else from " + d.MacrosFrom
+	}
 	value := func(marked string) string {
 		name := strings.Trim(marked, unsetStart+unsetEnd)
 		value, ok := d.Macros[name]
 		if !ok {
 			return marked
 		}
-		if d.list("variables whose values were used", name); secretName().MatchString(name) {
+		if d.list(title, name); secretName().MatchString(name) {
 			d.secrets.outside[value] = name
 		}
 		return value

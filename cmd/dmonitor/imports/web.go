@@ -57,7 +57,7 @@ var errURL = errors.New("its URL is not valid")
 
 // shownURL returns a URL without its secrets.
 func shownURL(s string) string {
-	s = userInfo().ReplaceAllString(s, "//")
+	s = bareLogin().ReplaceAllString(userInfo().ReplaceAllString(s, "//"), "")
 	if path, query, _ := strings.Cut(s, "?"); secretKey().MatchString(query) {
 		return path + "?…"
 	}
@@ -111,10 +111,10 @@ func (d *draft) request(c *check, logins []request, steps ...request) error {
 	}
 	d.aim(c, u.Hostname(), u.Scheme)
 	path, _, _ := strings.Cut(rest, "?")
-	if path = strings.Trim(path, "/"); d.hide(path) != path {
+	if path = strings.Trim(path, "/"); d.hide(path) != path || hasToken(rest) {
 		path = ""
 	}
-	c.tests = []string{u.Scheme, testName(u.Scheme + "-" + path), testName(u.Scheme + "-" + d.hide(c.name))}
+	c.tests = []string{u.Scheme, testName(u.Scheme + "-" + path), testName(u.Scheme + "-" + d.public(c.name))}
 	for _, file := range []string{steps[0].caFile, steps[0].cert, steps[0].key} {
 		if file != "" {
 			d.list("files that every node needs", file)
@@ -140,17 +140,23 @@ func (d *draft) isSimple(r *request, rest string) bool {
 		}
 		options[w.args[0]] = true
 	}
+	return r.proxy == "" && len(r.captures) == 0 && !d.sendsSecret(r, rest) &&
+		!slices.ContainsFunc(r.headers, func(h [2]string) bool { return h[1] == "" || hasVariable(h[1]) })
+}
+
+// sendsSecret reports whether a request has a secret besides its login.
+func (d *draft) sendsSecret(r *request, rest string) bool {
 	parts := []string{rest, r.body}
 	for _, h := range r.headers {
-		if secretName().MatchString(h[0]) && (r.login != "" || !isBearer(h)) || h[1] == "" || hasVariable(h[1]) {
-			return false
+		if isSecretHeader(h) && (r.login != "" || !isBearer(h)) {
+			return true
 		}
 		if !isBearer(h) {
 			parts = append(parts, h[1])
 		}
 	}
 	plain := strings.Join(parts, "\n")
-	return r.proxy == "" && len(r.captures) == 0 && !secretKey().MatchString(plain) && d.hide(plain) == plain
+	return secretKey().MatchString(plain) || hasToken(rest) || d.hide(plain) != plain
 }
 
 func isBearer(h [2]string) bool {

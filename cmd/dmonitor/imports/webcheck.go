@@ -44,7 +44,7 @@ func (d *draft) webCheck(c *check, origin *url.URL, steps []request) error {
 		}
 		before, indent, method := f.text.Len(), "", cmp.Or(strings.ToUpper(r.method), "GET")
 		path, query, _ := strings.Cut(rest, "?")
-		rest = strings.TrimSuffix(f.variables(path, false)+"?"+f.form(query), "?")
+		rest = strings.TrimSuffix(f.path(path)+"?"+f.form(query), "?")
 		switch {
 		case len(steps) == 1:
 			if f.line("", "url", u.String()+rest); method != "GET" || r.body != "" {
@@ -58,8 +58,10 @@ func (d *draft) webCheck(c *check, origin *url.URL, steps []request) error {
 			f.line("  - ", strings.ToLower(method), u.String()+rest)
 		}
 		f.request(indent, r)
-		if written := f.text.String()[before:]; u.Scheme == "http" && (secretUse().MatchString(written) || len(steps) > 1 && strings.Contains(written, "{{")) {
-			f.cleartext = true
+		if written := f.text.String()[before:]; secretUse().MatchString(written) || len(steps) > 1 && strings.Contains(written, "{{") {
+			if f.cleartext = f.cleartext || u.Scheme == "http"; r.redirects > 0 {
+				d.list("hosts that get a secret, so a redirect to another host or port is the answer (if there is one, write its target in url)", u.Host)
+			}
 		}
 	}
 	if err := f.client(steps[len(steps)-1].client); err != nil {
@@ -94,7 +96,7 @@ func (f *webFile) request(indent string, r request) {
 	var headers [][2]string
 	for _, h := range r.headers {
 		value := f.variables(h[1], secretName().MatchString(h[0]))
-		if scheme := authScheme().FindString(value); secretName().MatchString(h[0]) && value != "" && !strings.Contains(value, "{{") {
+		if scheme := authScheme().FindString(value); isSecretHeader(h) && value != "" && !strings.Contains(value, "{{") {
 			value = scheme + f.placeholder(h[0], value[len(scheme):])
 		}
 		headers = append(headers, [2]string{h[0], value})
@@ -203,12 +205,20 @@ func (f *webFile) variables(text string, all bool) string {
 	})
 }
 
+// path replaces the secrets in the path of a URL.
+func (f *webFile) path(text string) string {
+	return pathToken().ReplaceAllStringFunc(f.variables(text, false), func(part string) string {
+		m := pathToken().FindStringSubmatch(part)
+		return m[1] + f.placeholder("token", m[2])
+	})
+}
+
 // form replaces the secrets in a query or a form.
 func (f *webFile) form(text string) string {
 	return formField().ReplaceAllStringFunc(f.variables(text, false), func(field string) string {
 		m := formField().FindStringSubmatch(field)
 		value, err := url.QueryUnescape(m[3])
-		if err != nil || !secretName().MatchString(m[2]) || strings.Contains(value, "{{") {
+		if err != nil || !secretName().MatchString(m[2]) && !isToken(value) || strings.Contains(value, "{{") {
 			return field
 		}
 		if hasVariable(value) {

@@ -154,7 +154,8 @@ func (r *treeReader) read(n ast.Node) *tree {
 	case *ast.AliasNode:
 		return r.alias(n.Value.String())
 	case *ast.TagNode:
-		return r.read(n.Value)
+		t = r.read(n.Value)
+		t.refused = t.refused || n.Start.Value == "!!binary" // Its text is not what the tool sends.
 	case *ast.StringNode:
 		t.text, t.quoted = n.Value, true
 	case *ast.LiteralNode:
