@@ -58,7 +58,7 @@ func (c addCmd) addBeat(a *app, e *proc.Env) error {
 			spec.Words(), spec.Expect.Clock(spec.Expect.Next(time.Now()).At, time.Now()))
 		address, note := beatAddress(e, secret.value, secret.unknown, check)
 		if address != "" {
-			fmt.Fprintf(a.stdout, "The job reports to this address. Keep it secret:\n  %s\nFor the crontab:\n  %s\n", address, crontabLine(spec.Expect, address))
+			fmt.Fprintf(a.stdout, "The job reports to this address. Keep it secret:\n  %s\nFor the crontab%s:\n  %s\n", address, inZone(spec.Expect), crontabLine(spec.Expect, address))
 		}
 		if note != "" {
 			fmt.Fprintln(a.stdout, "note: "+note)
@@ -95,6 +95,14 @@ func (f beatFlags) beatContent(zone string) (spec beat.Spec, content []byte, err
 		spec.Runtime, _ = confdir.ParseDuration(f.Runtime)
 	}
 	return spec.Filled(), b.Bytes(), nil
+}
+
+// inZone returns the reminder that cron goes by the clock of its own host.
+func inZone(s *beat.Schedule) string {
+	if words := strings.Fields(s.String()); words[0] != "every" {
+		return ", if the time zone of the job's host is " + words[len(words)-1]
+	}
+	return ""
 }
 
 // crontabLine returns an example of a line that runs a job and reports its exit code.

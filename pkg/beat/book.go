@@ -32,6 +32,7 @@ type entry struct {
 	Record
 	spec     Spec      // without Expect: the check isn't configured
 	edited   time.Time // when its file was changed, or since when it isn't configured
+	away     *Span     // the last time in which it wasn't configured, so that its beats were refused
 	reported events.Status
 }
 
@@ -64,6 +65,9 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 	}
 	for _, c := range checks {
 		e := b.entry(c.Check, now)
+		if e.edited.Before(now) {
+			e.away = &Span{e.edited, now}
+		}
 		if e.Schedule != c.Spec.Expect.String() || e.Since.After(now.Add(ahead)) {
 			e.Since = now
 			news = append(news, Note{Check: c.Check, Record: Record{Schedule: c.Spec.Expect.String(), Since: now}})
@@ -192,14 +196,23 @@ func (b *Book) SetDown(c events.Check, opened time.Time) {
 func (b *Book) Answer(c events.Check, now time.Time) Answer {
 	a := Answer{Node: b.node, Note: Note{Check: c}}
 	if e := b.entries[c]; e != nil {
-		a.Record = e.Record
+		a.Record, a.Listening = e.Record, b.listened(e, now)
 	}
-	from := a.Since
-	if len(a.Beats) > 0 {
-		from = a.Beats[0].Time
-	}
-	a.Listening = b.listening.since(from, now)
+	a.Listening.Off = b.listening.Off
 	return a
+}
+
+// listened returns when this node could receive the beats of one check.
+func (b *Book) listened(e *entry, now time.Time) Listening {
+	from := e.Since
+	if len(e.Beats) > 0 {
+		from = e.Beats[0].Time
+	}
+	l := b.listening.since(from, now)
+	if l.Now = l.Now && e.spec.Expect != nil; e.away != nil {
+		l.cut(*e.away)
+	}
+	return l
 }
 
 // Look returns the verdict by what this node knows. Unless it is final, send the other nodes this node's Answer, merge theirs, and call
@@ -248,7 +261,7 @@ func (b *Book) trial(c events.Check, answers []Answer, now time.Time) *trial {
 	}
 	t := &trial{
 		Spec: e.spec, Record: &e.Record, usual: e.usual(e.spec.Expect.period), down: b.down[c], edited: e.edited, now: now,
-		answers: map[string]Listening{b.node: {Spans: b.listening.Spans, Now: b.listening.goesOn(now), Off: b.listening.Off}},
+		answers: map[string]Listening{b.node: b.listened(e, now)},
 	}
 	for _, a := range answers {
 		if a.Node != b.node {

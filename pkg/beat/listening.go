@@ -63,6 +63,20 @@ func (l *Listening) since(from, now time.Time) Listening {
 	return Listening{Spans: slices.Clone(l.Spans[first:]), Now: l.goesOn(now), Off: l.Off}
 }
 
+// cut takes a time out of the spans.
+func (l *Listening) cut(out Span) {
+	var spans []Span
+	for i, s := range l.Spans {
+		if s.From.Before(out.From) {
+			spans = append(spans, Span{s.From, slices.MinFunc([]time.Time{s.To, out.From}, time.Time.Compare)})
+		}
+		if s.To.After(out.To) || l.Now && i == len(l.Spans)-1 {
+			spans = append(spans, Span{later(s.From, out.To), later(s.To, out.To)})
+		}
+	}
+	l.Spans = spans[max(0, len(spans)-keptSpans):]
+}
+
 // gap returns the last time between from and to in which the node, which listens now, didn't. Its start is zero if it isn't known.
 func (l *Listening) gap(from, to time.Time) (gap Span, ok bool) {
 	var before time.Time

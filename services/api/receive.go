@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -93,7 +94,9 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	if no != nil {
 		return no
 	}
-	b, text, no := parse(kuma, action, r.URL.Query(), body)
+	// A script may print its own address, and more people can read its output than may know that.
+	token, _, _ := strings.Cut(address, "/")
+	b, text, no := parse(kuma, action, r.URL.Query(), bytes.ReplaceAll(body, []byte(token), []byte(events.Masked)))
 	if no != nil {
 		return no
 	}

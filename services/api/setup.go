@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,7 +24,7 @@ const problemKind = "beats"
 type setup struct {
 	catalog  events.Catalog
 	doors    map[string]*door        // by beat.HashID of the address
-	unusable map[events.Check]string // the checks that can't be judged, and why
+	unusable map[events.Check]string // the checks that this node can't take beats for and can't judge, and why
 	deaf     bool                    // the node should know some addresses, and doesn't
 }
 
@@ -104,7 +105,8 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 		own := &door{check: check}
 		if other := s.doors[spec.ID]; other != nil {
 			const why = "%s has the same id, so beats count for neither: give each check its own id"
-			other.shared, s.unusable[check], s.unusable[other.check] = true, fmt.Sprintf(why, other.check), fmt.Sprintf(why, check)
+			own.shared, other.shared = true, true
+			s.unusable[check], s.unusable[other.check] = fmt.Sprintf(why, other.check), fmt.Sprintf(why, check)
 		} else if spec.ID != "" {
 			s.doors[spec.ID] = own
 		}
@@ -113,14 +115,13 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 		case err == nil:
 			s.doors[beat.HashID(beat.Key(key, check.Host)+"/"+check.Test)] = own
 		case spec.ID != "":
-		case !exists || key != nil:
-			s.unusable[check] = "the check has no address: " + err.Error()
-			fallthrough
+		case exists && published.Sealed == "" && key == nil:
+			lacking = err // Without a cluster key only the nodes with a copy of the file receive its beats, but all judge them.
 		default:
-			// Without a cluster key, only the nodes with a copy of the file receive such beats.
-			lacking, s.deaf = err, published.Sealed != "" && key == nil
+			lacking, s.deaf, s.unusable[check] = err, exists && key == nil, "the check has no address: "+err.Error()
 		}
 	}
+	checks = slices.DeleteFunc(checks, func(c beat.Configured) bool { return s.unusable[c.Check] != "" })
 	if lacking == nil {
 		k.o.Problems.Resolve(problemKind + " secret")
 	} else {

@@ -126,7 +126,7 @@ func (k *Keeper) write(ctx context.Context, j *store.Journal) {
 // tick records whether the node listens, and reports whether records have expired.
 func (k *Keeper) tick(stores, expire bool) (expired bool) {
 	s := k.setup.Load()
-	listens := s != nil && !s.deaf && stores && !k.o.Off && k.o.Reachable()
+	listens := s != nil && stores && !k.o.Off && k.o.Reachable()
 	k.metrics.listens(listens)
 	k.mu.Lock()
 	defer k.mu.Unlock()

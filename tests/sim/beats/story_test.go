@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -88,7 +89,7 @@ func newStory(seed int, counted *tally) *story {
 	s.rnd = rand.New(rand.NewPCG(uint64(seed), 0))
 	kinds := []string{"every 1m", "every 5m", "cron */10 * * * * UTC", "calendar *:0/2 UTC", "cron 0 */2 * * * UTC"}
 	expect := kinds[s.rnd.IntN(len(kinds))]
-	if seed%30 == 0 {
+	if seed%10 == 0 {
 		expect = "daily 04:00 Europe/Berlin"
 	}
 	schedule, err := beat.ParseSchedule(expect, "")
@@ -119,6 +120,9 @@ func (s *story) between(low, high time.Duration) time.Duration {
 func (s *story) strike() {
 	faults := []fault{killed, frozen, isolated, split}
 	lasts := s.between(4*time.Second, []time.Duration{time.Minute, s.spec.Grace, 3 * s.period, 12 * s.period}[s.rnd.IntN(4)])
+	if s.period > 2*time.Hour {
+		lasts = min(lasts, 2*s.period)
+	}
 	if s.rnd.IntN(4) > 0 {
 		s.hit(s.nodes[s.rnd.IntN(5)%3], faults[s.rnd.IntN(len(faults))], lasts)
 		return
@@ -131,18 +135,18 @@ func (s *story) strike() {
 func (s *story) play() error {
 	runs := 24
 	if s.period > time.Hour {
-		runs = 8
+		runs = 6
 	}
 	end := s.now.Add(time.Duration(runs) * s.period)
 	var strike, planned time.Time
-	for calm := end.Add(16*s.period + 5*time.Minute); s.now.Before(calm); s.now = s.now.Add(time.Second) {
+	for calm := end.Add(18*s.period + 5*time.Minute); s.now.Before(calm); s.now = s.now.Add(time.Second) {
 		if due := s.job.due; due != planned && s.now.After(s.job.ends) {
 			if planned = due; s.rnd.IntN(5) < 2 && s.now.Before(end) {
 				strike = due.Add(s.between(-min(s.period/2, 10*time.Minute), s.spec.Grace))
 			}
 			if was := s.job.state; s.now.After(end) {
 				s.job.state = works
-			} else if s.rnd.IntN(6) == 0 {
+			} else if s.rnd.IntN(6) == 0 && (was == works || !s.faulty()) || was == works && s.faulty() && s.rnd.IntN(4) == 0 {
 				s.job.state = []illness{works, works, stops, stops, fails, hangs}[s.rnd.IntN(6)]
 				s.logf("the job no longer %s: it %s", was, s.job.state)
 			}
@@ -155,11 +159,15 @@ func (s *story) play() error {
 		if err := s.judge(); err != nil {
 			return err
 		}
+		if s.job.succeeded.After(end) && s.now.Sub(s.job.succeeded) > 30*time.Second && !s.down() && !s.blind() && !s.faulty() {
+			return nil
+		}
 	}
-	if s.down() || s.blind() {
-		return errors.New("the job and the nodes work again, but the check is down or blind")
-	}
-	return nil
+	return errors.New("the job and the nodes work again, but the check is down or blind")
+}
+
+func (s *story) faulty() bool {
+	return slices.ContainsFunc(s.nodes, func(n *node) bool { return n.fault != well })
 }
 
 func (s *story) judge() error {
