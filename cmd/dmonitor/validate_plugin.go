@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
@@ -59,6 +60,7 @@ func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
 	for _, name := range plugins.Names() { // They are in this program, whether they are installed or not.
 		known = append(known, strings.TrimPrefix(name, plugin.Prefix))
 	}
+	known = append(known, events.WebPlugin)
 	notes = slices.Concat(notes, deadLinks(s, e), refusedArguments(s, e))
 	for _, d := range s.Checks {
 		if slices.Contains(known, d.Plugin) {
@@ -82,7 +84,7 @@ func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
 // isIncluded reports whether an included plugin runs under this name, and not one of the user's own.
 func isIncluded(e *proc.Env, name string) bool {
 	own := plugin.Finder{Dirs: append([]string{filepath.Join(e.Config, "plugins")}, e.Plugins...)}
-	if name == "domain" { // It gives way to one of Nagios, too.
+	if plugin.Yields(name) {
 		own.Dirs = pluginOptions(e).Dirs
 	}
 	if file, err := own.Find(name); err == nil {
@@ -90,7 +92,7 @@ func isIncluded(e *proc.Env, name string) bool {
 			return false
 		}
 	}
-	return slices.Contains(plugins.Names(), plugin.Prefix+name)
+	return name == events.WebPlugin || slices.Contains(plugins.Names(), plugin.Prefix+name)
 }
 
 // refusedArguments lists the files whose arguments an included plugin refuses. Their checks never have a result.

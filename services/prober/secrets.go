@@ -38,7 +38,7 @@ func (s Secrets) forCheck(name string) (events.SecretValue, error) {
 	return s(name)
 }
 
-// run runs a check. This is the place for a reserved plugin that is built into the prober; builtIn announces it.
+// run runs a check. This is the place for a reserved plugin that is built into the prober; withBuiltIn announces it.
 func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
 	if run.Plugin == events.BeatPlugin && p.o.Beats != nil {
 		started := time.Now()
@@ -56,15 +56,15 @@ func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
 	return RunWithSecrets(ctx, p.runner, run, p.o.Secrets)
 }
 
-// builtIn lists the reserved plugins that the prober itself provides, given those of its runner.
-func (p *Prober) builtIn(plugins []string) (own []string) {
-	if p.o.Beats != nil {
-		own = append(own, events.BeatPlugin)
-	}
+// withBuiltIn adds the reserved plugins that the prober itself provides to those of its runner.
+func (p *Prober) withBuiltIn(plugins []string) []string {
 	if len(plugins) > 0 {
-		own = append(own, events.SecretsPlugin)
+		plugins = append(plugins, events.SecretsPlugin)
 	}
-	return own
+	if p.o.Beats != nil {
+		plugins = append(plugins, events.BeatPlugin)
+	}
+	return plugins
 }
 
 // merged is what a prober knows of the merged configuration. A remote prober knows nothing.
