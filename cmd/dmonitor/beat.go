@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -46,6 +47,18 @@ func (c *beatCmd) takeCommand(args []string) []string {
 	return args[:i]
 }
 
+// despite prints a mistake in the flags, and runs the job all the same: an empty variable in a crontab must not cost a backup.
+func (c beatCmd) despite(a *app, args []string, mistake error) error {
+	text := regexp.MustCompile(`[^\s"]*(://|/ping/)[^\s"]*`).ReplaceAllString(mistake.Error(), "URL")
+	fmt.Fprintf(a.stderr, "dmonitor: %s\nhint: dmonitor beat --help\n", text)
+	flags := args[:len(args)-len(c.command)]
+	if len(c.command) == 0 || slices.ContainsFunc(flags, func(s string) bool { return strings.HasPrefix(s, "--plug") }) {
+		return exitError(proc.ExitUsage)
+	}
+	r, _ := beater.NewReporter(nil, "", 0) // Only a file can make it fail.
+	return beatCmd{command: c.command, NoOutput: true}.runJob(a, r)
+}
+
 // Run exits with the job's exit code. Without a job it exits with 1 if no node took the report.
 func (c beatCmd) Run(a *app) error {
 	if err := c.misused(); err != nil {
@@ -53,20 +66,23 @@ func (c beatCmd) Run(a *app) error {
 	}
 	addresses, problems := beater.Addresses(c.URL, c.URLs)
 	r, err := beater.NewReporter(addresses, c.CAFile, c.RetryFor)
-	warn := func(err error) {
-		if err != nil {
-			proc.Fail(a.stderr, "dmonitor beat", err)
-		}
+	if err := errors.Join(append(problems, err)...); err != nil {
+		proc.Fail(a.stderr, "dmonitor", err)
 	}
-	warn(errors.Join(append(problems, err)...))
 	switch {
 	case c.Plugin != "":
 		return c.reportPlugin(a, r)
 	case c.command == nil:
 		return r.Success(a.ctx)
 	}
+	return c.runJob(a, r)
+}
+
+func (c beatCmd) runJob(a *app, r *beater.Reporter) error {
 	exit, err := r.Run(a.ctx, beater.Job{Command: c.command, Env: a.environ, Stdin: a.stdin, Stdout: a.stdout, Stderr: a.stderr, Private: c.NoOutput})
-	warn(err)
+	if err != nil {
+		proc.Fail(a.stderr, "dmonitor", err)
+	}
 	return exitError(exit)
 }
 
@@ -77,7 +93,7 @@ func (c beatCmd) misused() error {
 		return errors.New("an argument is no URL; write -- before the job, as in: dmonitor beat --urls FILE -- backup.sh")
 	case c.command != nil && len(c.command) == 0 && c.Plugin == "":
 		return errors.New("the job is missing after --")
-	case c.Timeout < events.MinTimeout || c.Timeout > events.MaxTimeout:
+	case c.Plugin != "" && (c.Timeout < events.MinTimeout || c.Timeout > events.MaxTimeout):
 		return fmt.Errorf("--timeout: want %v to %v", events.MinTimeout, events.MaxTimeout)
 	}
 	return nil

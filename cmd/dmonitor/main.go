@@ -122,6 +122,9 @@ func (a *app) main(args []string) int {
 	if left >= 0 {
 		return left
 	}
+	if err != nil && args[0] == "beat" {
+		return a.exitCode(c.Beat.despite(a, args, err))
+	}
 	if err != nil {
 		fmt.Fprintf(a.stderr, "dmonitor: %v\nhint: %s --help\n", err, called(err))
 		return proc.ExitUsage

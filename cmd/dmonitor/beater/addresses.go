@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -25,7 +26,7 @@ const (
 // Addresses returns the valid addresses among the arguments and in a file, in that order, and an error for each of the others.
 func Addresses(args []string, file string) (all []*url.URL, problems []error) {
 	if strings.Contains(file, "://") || strings.Contains(file, "/ping/") && !exists(file) { // It is an address, and must not be printed.
-		args, file = append(args[:len(args):len(args)], file), ""
+		args, file = append(slices.Clip(args), file), ""
 	}
 	for i, arg := range args {
 		if u, err := parseAddress(arg); err != nil {

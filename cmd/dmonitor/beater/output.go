@@ -105,7 +105,7 @@ func pump(r *os.File, to io.Writer, last *tail) error {
 			}
 		}
 		if err != nil {
-			return nil //nolint:nilerr // It is the end of the pipe.
+			return nil // It is the end of the pipe.
 		}
 	}
 }
