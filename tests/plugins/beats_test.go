@@ -55,7 +55,7 @@ func TestBorgmatic(t *testing.T) {
 	hooks, await := receiver(t, "backup", "hooks:")
 	d.write("files/one", "1")
 	d.write("config.yaml", fmt.Sprintf("location:\n    source_directories: [%s]\n    repositories: [%s]\n%s", d.path("files"), d.path("repo"), hooks))
-	d.start("sh", "-c", "borg init -e none repo && borgmatic -c config.yaml create; rm -r repo; borgmatic -c config.yaml create; exec sleep infinity")
+	d.start("sh", "-c", "borg init -e none repo && borgmatic -c config.yaml --monitoring-verbosity 1 create; rm -r repo; borgmatic -c config.yaml create; exec sleep infinity")
 	if run := await(beat.Succeeded, "Creating archive"); run.Elapsed == 0 {
 		t.Errorf("no run time: %+v", run)
 	}
