@@ -2,7 +2,6 @@ package plugins
 
 import (
 	"net"
-	"strings"
 	"testing"
 
 	ber "github.com/go-asn1-ber/asn1-ber"
@@ -77,7 +76,7 @@ func TestLDAP(t *testing.T) {
 			t.Parallel()
 			exit, out := try(t, nil, "check_ldap", append([]string{"127.0.0.1", "-p", serve(t, answersLDAP(c.codes))}, c.args...)...)
 			expect(t, exit, out, c.exit, c.want)
-			if strings.Contains(out, "secret") {
+			if showsPassword(out) {
 				t.Errorf("the password is shown: %s", out)
 			}
 		})
