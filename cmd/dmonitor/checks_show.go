@@ -162,7 +162,7 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 		o.of("remind", cmp.Or(strings.TrimPrefix(confdir.Duration(d.Remind.Duration()), "0s"), confdir.Off), confdir.Duration(events.DefaultRemind), "REMIND"),
 	}
 	if d.Plugin == events.BeatPlugin {
-		all = append(beatSettings(o, d.Run), all[2:]...)
+		all = beatSettings(o, d, all[2:])
 	}
 	add := func(o origin, name, value string) {
 		if value != "" {

@@ -59,19 +59,22 @@ func (i *inventory) heartbeat(a *app, d events.Definition, now time.Time) (*beat
 	return v, nil
 }
 
-// beatSettings returns the settings that a heartbeat check has in place of a plugin and its arguments.
-func beatSettings(o origin, run events.Run) []checkSetting {
-	spec, err := beat.SpecOf(run)
+// beatSettings returns the settings of a heartbeat check, and then those that all checks have, which begin with the interval.
+func beatSettings(o origin, d events.Definition, common []checkSetting) []checkSetting {
+	spec, err := beat.SpecOf(d.Run)
 	if err != nil {
-		return nil
+		return common
+	}
+	if common[0].Line == 0 && d.Interval.Duration() == min(spec.Expect.Period(), spec.Grace, spec.Runtime) {
+		common[0].Source = "no longer than period, grace and runtime"
 	}
 	usual := beat.Spec{Expect: spec.Expect}.Filled()
-	return []checkSetting{
+	return append([]checkSetting{
 		o.of("expect", spec.Expect.Words(), "", ""),
 		o.of("grace", confdir.Duration(spec.Grace), confdir.Duration(usual.Grace), ""),
 		o.of("runtime", confdir.Duration(spec.Runtime), confdir.Duration(spec.Grace), ""),
 		o.of("failures", strconv.Itoa(spec.Failures), "1", ""),
-	}
+	}, common...)
 }
 
 func (v *beatsView) print(w io.Writer, now time.Time) {

@@ -2,17 +2,6 @@ package events
 
 import "strings"
 
-// The subjects and the stream of heartbeat checks. Package beat has their messages.
-const (
-	SubjectBeats     = "dmonitor.beats."      // + <kind>.<test>.<host>: a beat with its text
-	SubjectBeatsTell = "_dmonitor.beats.tell" // what a node knows about a check; with a reply subject, each other node answers with what it knows
-	SubjectBeatsAsk  = "_dmonitor.beats.ask"  // a Check; each node answers with what it knows
-
-	AllBeats = SubjectBeats + ">"
-
-	StreamBeats = "BEATS" // AllBeats; the last ones of each kind and check
-)
-
 // BeatSubject returns the subject on which a beat is stored. The kind * gives the pattern for all beats of the check.
 func BeatSubject(kind string, c Check) string { return SubjectBeats + kind + "." + c.tail() }
 
