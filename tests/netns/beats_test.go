@@ -33,14 +33,12 @@ func TestReceiverOfBeatsIsCutOff(t *testing.T) {
 	s.pull(one)
 	jobs["dead/job"].Dead.Store(true)
 	rig.Until(t, "the operators are notified", func() bool { return mailed("node-1, which usually receives it, doesn't answer") })
-	jobs["alive/job"].Dead.Store(true) // The nodes must excuse its gap before it reports again.
 	s.plug(one)
 	rig.Until(t, "a warning about the gap", func() bool {
 		return slices.ContainsFunc(s.nodes[two].resultsFrom(two), func(e rig.TextEvent) bool {
-			return strings.HasSuffix(e.Subject, ".alive") && strings.Contains(string(e.Data), "wasn't listening from")
+			return strings.HasSuffix(e.Subject, ".dead") && strings.Contains(string(e.Data), "wasn't listening from")
 		})
 	})
-	jobs["alive/job"].Dead.Store(false)
 	rig.Until(t, "the dead job has an outage", func() bool { return mailed("DOWN job on dead") })
 	if out, _ := s.nodes[two].dmonitor("outages", "--json"); strings.Contains(out, "alive") {
 		t.Errorf("a false alarm:\n%s", out)

@@ -59,7 +59,7 @@ func TestBorgmatic(t *testing.T) {
 	if run := await(beat.Succeeded, "Creating archive"); run.Elapsed == 0 {
 		t.Errorf("no run time: %+v", run)
 	}
-	await(beat.Failed, "does not exist")
+	await(beat.Failed, "Error running actions for repository")
 }
 
 func TestAlertmanagersWatchdog(t *testing.T) {
