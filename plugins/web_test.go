@@ -165,6 +165,9 @@ func TestWebRules(t *testing.T) {
 		{"another host gets no login", "/status/302?to=" + other.URL + "/echo/", "header=Authorization: x\nassert=$.header.Authorization absent", exitOK, "holds"},
 		{"headers replace and remove ours", "/echo/", "header=Host: shop\nheader=User-Agent: {{node}}\nheader=Content-Type: {{host}}\nassert=$.host == 'shop'\n" +
 			"assert=$.header['User-Agent'] == [\"tokyo\"]", exitOK, "2 conditions hold"},
+		{"a placeholder as text", "/echo/", "json=[\"{{!a}}\",\"{{!!b}}{{node}}\"]\nassert=$.body matches '^..[{][{]a}}...[{][{]!b}}tokyo'\n" +
+			"assert=$.body contains '{{!a}}'", exitOK, "2 conditions hold"},
+		{"also before the path of a step", "/echo/{{!a}}/", "step=GET /b\nassert=$.uri == '/echo/%7B%7Ba%7D%7D/b'", exitOK, "holds"},
 		{"a page in Latin-1", "/latin", `assert=body == "grün"`, exitOK, "holds"},
 
 		{"a long body is unknown", "/long", `assert=body contains "x"`, exitUnknown, "the body has more than 1024 KiB"},
@@ -251,6 +254,14 @@ func TestWebSteps(t *testing.T) {
 		{
 			"always can't run without its value", "step=GET /health\ncapture=token from $.token\n" + logout,
 			exitFail, "step 1: $.token is missing, want one value to capture as token", "GET /health", nil,
+		},
+		{
+			"a value that a capture has missed isn't shown", "step=POST /login\nassert=body contains 'id'\nassert=$.token exists\ncapture=token from $.typo",
+			exitFail, "$.token exists (is ***)", "POST /login", nil,
+		},
+		{
+			"the details say why always failed", "step=GET /status/500\nstep=GET /circle\nalways=true\nredirects=1",
+			exitFail, "more than 1 redirects", "GET /circle", nil,
 		},
 		{
 			"a refused secret stays unknown if always fails", "cleartext=true\nstep=POST /status/401\nbody={{secret.shop-key}}\nstep=GET /status/500\nalways=true",

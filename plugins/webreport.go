@@ -140,6 +140,8 @@ func holding(results []*stepResult) string {
 	return "; " + strconv.Itoa(n) + " conditions hold"
 }
 
+var detailLabels = [...]string{"  ok      ", "  WARNING ", "  FAIL    ", "  UNKNOWN "}
+
 // details returns a line about the request, and one for each condition. Captures have a line only if they fail.
 func (s *stepResult) details(values *webcheck.Values) []string {
 	line := "step " + strconv.Itoa(s.number) + ": " + s.step.Method + " " + clean(s.step.Where(values), maxQuoted) + ": "
@@ -152,6 +154,9 @@ func (s *stepResult) details(values *webcheck.Values) []string {
 		line += "status " + strconv.Itoa(s.answer.Status)
 	}
 	lines := []string{line + s.times.String()}
+	if s.trouble.exit != exitOK && s.step.Always { // The first line of the result may be about an earlier step.
+		lines = append(lines, detailLabels[s.trouble.exit]+values.Hide(s.trouble.text))
+	}
 	for i, v := range s.verdicts() {
 		if i >= len(s.conditions) && (v.exit == exitOK || s.badStatus()) {
 			continue
@@ -160,8 +165,7 @@ func (s *stepResult) details(values *webcheck.Values) []string {
 		if subject := v.finding.Subject(values); subject != v.subject {
 			found = subject + " " + found
 		}
-		label := [...]string{"  ok      ", "  WARNING ", "  FAIL    ", "  UNKNOWN "}[v.exit]
-		lines = append(lines, label+clean(v.rule, maxLine/2)+" ("+found+")")
+		lines = append(lines, detailLabels[v.exit]+clean(v.rule, maxLine/2)+" ("+found+")")
 	}
 	return lines
 }

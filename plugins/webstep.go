@@ -82,6 +82,12 @@ func (r *webRun) judge(ctx context.Context, s *stepResult) {
 	for _, c := range s.step.Captures { // also after a failure: a step with "always" may need the value to clean up
 		s.captures = append(s.captures, c.Take(ctx, &s.answer, &r.values))
 	}
+	// A value that a capture has missed can't be masked. Unless the server reports an error, the answer probably has it.
+	if s.answer.Status < http.StatusBadRequest && slices.ContainsFunc(s.captures, func(f webcheck.Finding) bool { return !f.Holds }) {
+		for i, f := range s.conditions {
+			s.conditions[i] = f.WithoutText()
+		}
+	}
 }
 
 // wantsStatus reports whether the conditions name the status, and accept it.

@@ -2,6 +2,7 @@ package confdir
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -209,7 +210,9 @@ func (w *webFile) pairs(f field, entry, between, example string) {
 		if strings.Contains(e.key, between) {
 			w.report(e.line, f.key+": a name can't have spaces", "write for example "+f.key+": "+example)
 		}
-		w.add(f.key, e.line, entry, e.key+between+e.value.text)
+		if !w.curly(f.key, e.value) {
+			w.add(f.key, e.line, entry, e.key+between+e.value.text)
+		}
 	}
 }
 
@@ -258,3 +261,23 @@ func atAddress(checks []events.Definition, h events.HostFile) {
 }
 
 func isURLOption(arg string) bool { return strings.HasPrefix(arg, "--url=") }
+
+// bracketed puts a group's placeholder in brackets if it is the host of a URL and stands for an IPv6 address.
+func bracketed(arg, placeholder, value string) string {
+	if a, err := netip.ParseAddr(value); err != nil || a.Is4() {
+		return arg
+	}
+	return strings.Replace(arg, "://"+placeholder, "://["+placeholder+"]", 1)
+}
+
+// curly reports a value that an editor has put in typographic quotes. YAML keeps them, so the server would get them.
+func (l *lines) curly(key string, s scalar) bool {
+	first, _ := utf8.DecodeRuneInString(s.text)
+	last, _ := utf8.DecodeLastRuneInString(s.text)
+	const quotes = "“”„‘’"
+	found := strings.ContainsRune(quotes, first) && strings.ContainsRune(quotes, last)
+	if found {
+		l.report(s.line, key+": a value is in typographic quotes", `use straight quotes: "..."`)
+	}
+	return found
+}

@@ -99,6 +99,7 @@ func TestWebCheckOnItsHost(t *testing.T) {
 	for name, text := range map[string]string{
 		"groups.d/web/hosts": "a\nb\n", "groups.d/web/shared": "url: /health", "groups.d/web/named": "url: http://$HOST:81/",
 		"hosts.d/a/_host": "address: 192.0.2.1", "hosts.d/a/own": "url: /{{secret.key}}", "hosts.d/b/own": "url: /",
+		"groups.d/six/hosts": "2001:db8::1\n", "groups.d/six/named": "url: http://$ADDRESS:81/$HOST",
 	} {
 		dir[name] = &fstest.MapFile{Data: []byte(text), ModTime: time.Unix(1, 0)}
 	}
@@ -113,6 +114,7 @@ func TestWebCheckOnItsHost(t *testing.T) {
 	want := map[string]string{
 		"a/own": "--host=192.0.2.1", "a/shared": "--host=192.0.2.1", "a/named": "--url=http://a:81/",
 		"b/own": "--host=b", "b/shared": "--host=b", "b/named": "--url=http://b:81/",
+		"2001:db8::1/named": "--url=http://[2001:db8::1]:81/2001:db8::1",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
@@ -130,7 +132,12 @@ func TestMistakesInWebChecks(t *testing.T) {
 		"url: https://a:hunter2@shop":  "f:1: url: has a login",
 		"url: https://bücher.example":  "Punycode",
 		"url: https://shop:99999":      `"99999" is not a port`,
-		"url: https://$HOST/":          "is not a host",
+		"url: https://$HOST/":          "is not a host; write {{host}}",
+		url + "body: '{{secret:a}}'":   "f:2: body: {{secret:a}} is not known here",
+		url + "body: '{{secret.a b}}'": `f:2: body: "a b" is not the name of a secret`,
+		url + "body: '{{word}}'":       "to send this text, write {{!word}}",
+		url + "headers:\n  A: “b”":     "f:3: headers: a value is in typographic quotes",
+		url + "json: {a: „b“}":         "f:2: json: a value is in typographic quotes",
 		"url: https://{{secret.a}}/":   "can't be part of the host's name",
 		"url: /100%":                   "write %25",
 		"url: http://a/{{secret.a}}":   "f:1: url: a secret would be sent without TLS; use https, or allow it with cleartext: true",

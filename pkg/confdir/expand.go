@@ -77,6 +77,9 @@ func (g *Group) fillIn(d *events.Definition, key events.Check, address string) b
 	names := strings.NewReplacer(hostPlaceholder, d.Host, addressPlaceholder, cmp.Or(address, d.Host))
 	d.Args = slices.Clone(d.Args)
 	for i, a := range d.Args {
+		if isURLOption(a) || strings.HasPrefix(a, "--step=") {
+			a = bracketed(bracketed(a, hostPlaceholder, d.Host), addressPlaceholder, cmp.Or(address, d.Host))
+		}
 		d.Args[i] = names.Replace(a)
 	}
 	return true

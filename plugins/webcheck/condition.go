@@ -232,9 +232,11 @@ func parseLiteral(s string) (w want, m *Mistake) {
 		return w, mistake(quoted(s)+" is not a value", meantValue(s))
 	}
 	if text, ok := w.value.(string); ok {
-		if t := parseTemplate(text); t.has(func(p part) bool { return p.name != "" }) {
+		t := parseTemplate(text)
+		if t.has(func(p part) bool { return p.name != "" }) {
 			return want{text: t}, nil
 		}
+		w.value = t.String()
 	}
 	return w, nil
 }

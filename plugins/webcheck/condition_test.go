@@ -53,6 +53,9 @@ func TestConditionsThatHold(t *testing.T) {
 		$..ms > 4
 		$.null == null
 		$.null exists
+		$.null != "DOWN"
+		$.checks != null
+		$.checks != []
 		$.gone absent
 		$.none == []
 		$['odd key'] == {"a":1,"b":2}
@@ -97,6 +100,8 @@ func TestConditionsThatFail(t *testing.T) {
 		`$.gone < 100`:                 `$.gone is missing, want < 100`,
 		`$.gone != 1`:                  `$.gone is missing, want anything but 1`,
 		`$.none[*] not in [1]`:         `$.none[*] selects nothing, want none of [1]`,
+		`$.checks != "DOWN"`:           `$.checks is [an object, an object], want anything but "DOWN"`,
+		`$['odd key'] not in [0]`:      `$['odd key'] is an object, want none of [0]`,
 		`$.null absent`:                `$.null is null, want it to be absent`,
 		`$.five == 5`:                  `$.five is "5", a text, want 5`,
 		`$.five < 6`:                   `$.five is "5", a text, want < 6`,
@@ -124,6 +129,20 @@ func TestConditionsThatFail(t *testing.T) {
 	for _, body := range []string{"", "<html>", `{"b":1} and more`} {
 		if got := judged(t, "$.a absent", body); !strings.Contains(got, "the body is not JSON") {
 			t.Errorf("%q: %s", body, got)
+		}
+	}
+}
+
+func TestFutureIsNotRecent(t *testing.T) {
+	t.Parallel()
+	const body = `{"soon":"2030-01-01T14:00:00Z","never":"9999-12-31T00:00:00Z"}`
+	for condition, want := range map[string]string{
+		"age $.soon < 15m":  "",
+		"age $.never < -1h": "",
+		"age $.never < 15m": `age $.never is not known, because "9999-12-31T00:00:00Z" is not in the past, want < 15m`,
+	} {
+		if got := judged(t, condition, body); got != want {
+			t.Errorf("%s: %s", condition, got)
 		}
 	}
 }

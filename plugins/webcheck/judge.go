@@ -13,6 +13,9 @@ import (
 	"unicode/utf8"
 )
 
+// maxAhead is how far in the future a recent time may be, because of a wrong clock or a missing time zone.
+const maxAhead = 24 * time.Hour
+
 // Answer is what a server answered to a step.
 type Answer struct {
 	Status  int
@@ -62,6 +65,18 @@ func (f Finding) Amount(v *Values) string {
 		return ""
 	}
 	return f.amount
+}
+
+// WithoutText returns the finding without the texts of the answer.
+func (f Finding) WithoutText() Finding {
+	f.values = slices.Clone(f.values)
+	for i, value := range f.values {
+		switch value.(type) {
+		case string, []any:
+			f.values[i] = words(mask)
+		}
+	}
+	return f
 }
 
 // Judge tests the condition. The context ends a search that takes too long.
@@ -189,10 +204,14 @@ func (c *Condition) judgeOne(value any, a *Answer, v *Values) (f Finding) {
 		f = c.timed(a.Expires.Sub(a.Now), v)
 		f.verb = "expires in"
 	case ofAge:
-		if then, ok := parseTime(value); ok {
-			return c.timed(a.Now.Sub(then), v)
+		then, ok := parseTime(value)
+		switch {
+		case !ok:
+			return unfit("a time")
+		case then.Sub(a.Now) > maxAhead && c.op[0] == '<' && c.holds(number(0), v): // It would count as recent for ever.
+			return unfit("in the past")
 		}
-		return unfit("a time")
+		return c.timed(a.Now.Sub(then), v)
 	case ofCount, ofLength:
 		n, ok := size(value)
 		if text, isText := value.(string); isText && c.kind == ofLength {
@@ -245,6 +264,9 @@ func (c *Condition) holds(value any, v *Values) bool {
 		return equal(value, w.resolve(v))
 	}
 	text, isText := value.(string)
+	if (c.op == "!=" || c.op == "in") && !slices.ContainsFunc(c.wants, func(w want) bool { return sameShape(value, w.resolve(v)) }) {
+		return false
+	}
 	switch c.op {
 	case "exists", "absent":
 		return c.op == "exists"
@@ -269,6 +291,13 @@ func (c *Condition) holds(value any, v *Values) bool {
 	}
 	order := compare(n, limit)
 	return order < 0 && c.op[0] == '<' || order > 0 && c.op[0] == '>' || order == 0 && len(c.op) == 2
+}
+
+// sameShape reports whether it makes sense to compare a value with what is wanted. A list or an object never equals "DOWN", whatever it has.
+func sameShape(value, wanted any) bool {
+	_, many := size(value)
+	_, wantsMany := size(wanted)
+	return !many || wantsMany || wanted == nil
 }
 
 func (w want) resolve(v *Values) any {

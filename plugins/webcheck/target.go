@@ -56,6 +56,8 @@ func validHost(authority string) *Mistake {
 	switch {
 	case strings.ContainsFunc(authority, func(r rune) bool { return r >= utf8.RuneSelf }):
 		return mistake("the host "+quoted(authority)+" has letters outside of ASCII", "write international names in Punycode")
+	case strings.Contains(authority, "$"):
+		return mistake(quoted(authority)+" is not a host", "write {{host}} for the host of the check's folder")
 	case err != nil, u.Hostname() == "", strings.Contains(u.Hostname(), ":") && authority[0] != '[',
 		strings.ContainsFunc(u.Hostname(), func(r rune) bool { return !isWord(r) && !strings.ContainsRune(".:%", r) }):
 		return mistake(quoted(authority)+" is not a host", "write for example shop.example.com, shop.example.com:8443 or [2001:db8::1]")
@@ -68,7 +70,10 @@ func validHost(authority string) *Mistake {
 
 // below appends the path of a step to a URL.
 func (t target) below(step target) target {
-	t.path = slices.Concat(parseTemplate(strings.TrimSuffix(t.path.String(), "/")), step.path)
+	last := len(t.path) - 1
+	if t.path = slices.Concat(t.path, step.path); last >= 0 {
+		t.path[last].text = strings.TrimSuffix(t.path[last].text, "/")
+	}
 	t.query = step.query
 	return t
 }

@@ -22,7 +22,7 @@ func (p part) isSecret() bool { return strings.HasPrefix(p.name, secretPrefix) }
 // private reports whether the part is a secret or a captured value.
 func (p part) private() bool { return p.name != "" && p.name != "host" && p.name != "node" }
 
-// parseTemplate finds the placeholders in a text. Braces around anything but one word are text.
+// parseTemplate finds the placeholders in a text. Braces around anything but one word are text, and {{!word}} is the text {{word}}.
 func parseTemplate(s string) (t template) {
 	done := 0
 	for at := 0; ; at++ {
@@ -32,8 +32,13 @@ func parseTemplate(s string) (t template) {
 		}
 		at += open
 		inside, _, closed := strings.Cut(s[at+2:min(len(s), at+4*maxName)], "}}")
-		name := strings.TrimSpace(inside)
-		if !closed || name == "" || strings.ContainsFunc(name, func(r rune) bool { return !isWord(r) && r != '.' }) {
+		name := strings.TrimSpace(strings.TrimLeft(inside, "!"))
+		secret := strings.HasPrefix(name, "secret") && !strings.ContainsAny(name, "{\n") // also one that is misspelled, so that it is reported
+		if !closed || name == "" || !secret && strings.ContainsFunc(name, func(r rune) bool { return !isWord(r) && r != '.' }) {
+			continue
+		}
+		if inside[0] == '!' {
+			t, done = append(t, part{text: s[done:at] + "{{"}), at+len("{{!")
 			continue
 		}
 		if at > done {
@@ -96,12 +101,14 @@ func (b *builder) known(t template) *Mistake {
 		case secret && !slices.Contains(b.Secrets, name):
 			b.Secrets = append(b.Secrets, name)
 		case !secret && p.private() && !slices.Contains(b.captured, name):
-			return mistake("{{"+name+"}} is not known here", "there are {{secret.NAME}}, {{node}}, {{host}}, and what earlier steps capture")
+			return mistake("{{"+name+"}} is not known here", "there are {{secret.NAME}}, {{node}}, {{host}}, and what earlier steps capture; "+
+				"to send this text, write {{!"+name+"}}")
 		}
 	}
 	return nil
 }
 
 func isSecretName(s string) bool {
-	return s != "" && len(s) <= maxName && s[0] != '-' && s[0] != '_' && s[0] != '.' && s == strings.ToLower(s)
+	return s != "" && len(s) <= maxName && s[0] != '-' && s[0] != '_' && s[0] != '.' && s == strings.ToLower(s) &&
+		!strings.ContainsFunc(s, func(r rune) bool { return !isWord(r) && r != '.' })
 }
