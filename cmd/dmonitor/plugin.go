@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"os/user"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -131,7 +132,11 @@ func (c pluginCmd) user() (*user.User, error) {
 // run runs the plugin. It removes its temporary folder before anything is printed, because writing to a closed pipe (as with "| head -1")
 // ends the process at once.
 func (c pluginCmd) run(a *app, e proc.Env, check events.Check, who *user.User) (answer plugin.Answer, err error) {
-	run, secrets := c.definition(e, check), a.secrets(&e)
+	run, err := c.definition(e, check)
+	if err != nil {
+		return answer, err
+	}
+	secrets := a.secrets(&e)
 	if who != nil {
 		err = asUser(a.ctx, who, pluginOptions(&e), a.stderr, func(r *runner.Client) error {
 			answer = prober.RunWithSecrets(a.ctx, r, run, secrets)
@@ -205,12 +210,14 @@ var voteNames = map[events.Vote]string{events.Up: "up", events.Down: "down", eve
 
 // definition reads the plugin, arguments and timeout from the check's file, if there is one. Arguments on the command line replace those of
 // the file.
-func (c pluginCmd) definition(e proc.Env, check events.Check) events.Run {
+func (c pluginCmd) definition(e proc.Env, check events.Check) (events.Run, error) {
 	run := events.Run{Check: check, Plugin: check.Test, Timeout: events.Millis(e.Timeout)}
-	snapshot, _ := confdir.Read(os.DirFS(e.Config), e.Defaults())
+	snapshot, problems := confdir.Read(os.DirFS(e.Config), e.Defaults())
 	merged := events.Merge([]events.Contribution{{Checks: snapshot.Checks, Hosts: snapshot.Hosts}})
 	if d, ok := merged.Checks[check]; ok {
 		run = d.Run
+	} else if err := mistakesOf(check, snapshot, problems); err != nil && len(c.Args) == 0 {
+		return run, err // The defaults would test something else, and may be OK.
 	}
 	address := cmp.Or(merged.Hosts[check.Host].Address, check.Host)
 	further := c.Args
@@ -222,5 +229,18 @@ func (c pluginCmd) definition(e proc.Env, check events.Check) events.Run {
 		run.Args = append([]string{address}, further...)
 		secrets = slices.Compact(slices.Sorted(slices.Values(append(secrets, confdir.Logins(run)...))))
 	}
-	return run.At(address).WithSecrets(secrets)
+	return run.At(address).WithSecrets(secrets), nil
+}
+
+// mistakesOf returns the mistakes in the files that would define a check: its own, and those of its host's groups.
+func mistakesOf(check events.Check, s confdir.Snapshot, problems confdir.Problems) error {
+	files := []string{path.Join(confdir.HostsDir, check.Host, check.Test)}
+	for _, h := range s.Hosts {
+		for _, group := range h.Groups {
+			if h.Host == check.Host {
+				files = append(files, path.Join(confdir.GroupsDir, group, check.Test))
+			}
+		}
+	}
+	return slices.DeleteFunc(problems, func(p confdir.Problem) bool { return p.Line == 0 || !slices.Contains(files, p.File) }).Err()
 }
