@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // print shows the status on one screen: what is down, whether dmonitor itself is OK, and which nodes are up.
@@ -106,7 +107,7 @@ func (s *status) printNodes(w io.Writer) {
 		if n.Node == s.Scheduler {
 			role = "scheduler"
 		}
-		rows = append(rows, []string{n.Node, n.Site, n.Version, fmt.Sprint(len(n.Plugins)), fmt.Sprint(n.Running), fmt.Sprint(n.Late), role})
+		rows = append(rows, []string{n.Node, n.Site, n.Version, fmt.Sprint(len(board.Installed(n.Plugins))), fmt.Sprint(n.Running), fmt.Sprint(n.Late), role})
 	}
 	table(w, []string{"NODE", "SITE", "VERSION", "PLUGINS", "RUNNING", "LATE", "ROLE"}, rows)
 }

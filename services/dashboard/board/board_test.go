@@ -412,3 +412,12 @@ func BenchmarkFirstPage(b *testing.B) {
 		all.Matrix(noon, "", 1)
 	}
 }
+
+func TestReservedPluginsAreNotListed(t *testing.T) {
+	t.Parallel()
+	b := known(ssh)
+	b.Presence(board.LastPresence{Presence: events.Presence{Node: "ams", Plugins: []string{events.SecretsPlugin, events.WebPlugin, "ssh"}}, Time: noon})
+	if got := b.Nodes(noon)[0].Plugins; !slices.Equal(got, []string{"ssh"}) {
+		t.Errorf("the plugins are %q", got)
+	}
+}

@@ -29,7 +29,7 @@ func (b *Board) Nodes(now time.Time) []Node {
 	for name, h := range b.nodes {
 		all[name] = Node{
 			Node: name, Up: h.isUp(now), LastSeen: h.Time, Site: h.Site, Version: h.Version, Schedules: name == b.leader,
-			Running: h.Running, Late: h.Late, Plugins: h.Plugins, Withheld: append([]events.Withheld{}, h.Withheld...),
+			Running: h.Running, Late: h.Late, Plugins: Installed(h.Plugins), Withheld: append([]events.Withheld{}, h.Withheld...),
 			Missing: b.missing(h),
 		}
 	}
@@ -86,4 +86,9 @@ func (b *Board) Present(now time.Time) []events.Presence {
 		}
 	}
 	return out
+}
+
+// Installed returns a node's plugins without the reserved ones, which people neither install nor call.
+func Installed(plugins []string) []string {
+	return slices.DeleteFunc(slices.Clone(plugins), events.IsReserved)
 }
