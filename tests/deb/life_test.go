@@ -41,12 +41,13 @@ func TestLife(t *testing.T) {
 	if !strings.Contains(out, "can't read all files in /etc/dmonitor") {
 		t.Errorf("no message mentions the files that the user dmonitor can't read:\n%s", out)
 	}
-	if after := r.run(modes + " | grep -v revoked.d"); after != before {
+	if after := r.run(modes + " | grep -v -e revoked.d -e secrets.d"); after != before {
 		t.Errorf("the configuration that was there is no longer what it was:\n%s\nbefore:\n%s", after, before)
 	}
 	r.wantOutput("dmonitor version | cut -d' ' -f2", older)
 	r.wantOutput("stat -c '%A %U:%G' /var/lib/dmonitor /etc/dmonitor/revoked.d /etc/default/dmonitor",
 		"drwxr-x--- dmonitor:dmonitor\ndrwxr-xr-x root:root\n-rw-r----- root:dmonitor")
+	r.wantOutput("stat -c '%A %U:%G' /etc/dmonitor/secrets.d", "drwxr-s--- root:dmonitor")
 	r.wantOutput("getent passwd dmonitor | cut -d: -f6,7; test $(id -u dmonitor) -lt 1000 && echo system", "/var/lib/dmonitor:/usr/sbin/nologin\nsystem")
 	// The old tool ran as root; the service does not, and could not read this.
 	if out, code := r.try("dmonitor validate"); code != 1 || !strings.Contains(out, "let the user that dmonitor runs as read it") {
@@ -66,14 +67,14 @@ func TestLife(t *testing.T) {
 		t.Errorf("an upgrade prints the hints for a first installation:\n%s", out)
 	}
 	r.wantOutput("dmonitor version | cut -d' ' -f2; tail -n 1 /etc/default/dmonitor; ls /var/lib/dmonitor", newer+"\nDMONITOR_SITE=cellar\nkept")
-	if after := r.run(modes + " | grep -v revoked.d"); after != before {
+	if after := r.run(modes + " | grep -v -e revoked.d -e secrets.d"); after != before {
 		t.Errorf("after an upgrade the configuration is no longer what it was:\n%s", after)
 	}
 
 	r.run("apt-get remove -y dmonitor 2>&1")
 	r.wantOutput("tail -n 1 /etc/default/dmonitor; ls /var/lib/dmonitor; ls /usr/bin/dmonitor /usr/lib/dmonitor 2>/dev/null; getent passwd dmonitor | cut -d: -f1",
 		"DMONITOR_SITE=cellar\nkept\ndmonitor")
-	if after := r.run(modes + " | grep -v revoked.d"); after != before {
+	if after := r.run(modes + " | grep -v -e revoked.d -e secrets.d"); after != before {
 		t.Errorf("after a removal the configuration is no longer what it was:\n%s", after)
 	}
 	r.install(newerDeb)
