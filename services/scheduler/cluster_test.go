@@ -19,6 +19,7 @@ func TestCluster(t *testing.T) {
 	t.Run("bad edit", func(t *testing.T) { r.T = t; r.badEdit() })
 	t.Run("another node's check", func(t *testing.T) { r.T = t; r.another() })
 	t.Run("another check of the host", func(t *testing.T) { r.T = t; r.siblings() })
+	t.Run("a new check with a long interval", func(t *testing.T) { r.T = t; r.firstRun() })
 	t.Run("conflict", func(t *testing.T) { r.T = t; r.conflict() })
 	t.Run("removal", func(t *testing.T) { r.T = t; r.removal() })
 	t.Run("who leads", func(t *testing.T) { r.T = t; r.whoLeads() })

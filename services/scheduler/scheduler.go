@@ -121,6 +121,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	group.Go(func() error { return s.removeSilentNodes(ctx) })
 	group.Go(func() error { return s.renewAbsent(ctx) })
 	group.Go(func() error { return s.follow(ctx) })
+	group.Go(func() error { return s.runFirst(ctx) })
 	group.Go(func() error {
 		return s.o.Bus.HoldLease(ctx, events.LeaseScheduler, s.o.Node, LeaseTTL, func(ctx context.Context, _ uint64) error {
 			s.leads.Set(1)

@@ -6,10 +6,10 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// siblings: when a check goes down, every node runs the host's other checks at once, although they are due in a day.
+// siblings: when a check goes down, every node runs the host's other checks at once, although they are due in an hour.
 func (r *rig) siblings() {
-	r.write(0, "hosts.d/box/ssh", "interval: 24h\nagree: 1\n")
-	r.write(0, "hosts.d/box/http", "interval: 24h\nagree: 1\n")
+	r.write(0, "hosts.d/box/ssh", "interval: 1h\nagree: 1\n")
+	r.write(0, "hosts.d/box/http", "interval: 1h\nagree: 1\n")
 	r.write(0, "hosts.d/ready/ssh", "interval: 200ms\nagree: 1\n")
 	r.until("the scheduler knows the checks", r.everyNode("ready", 1))
 	now, ssh := time.Now(), events.Check{Host: "box", Test: "ssh"}
@@ -25,4 +25,10 @@ func (r *rig) siblings() {
 			r.Errorf("%s runs again", j.Check)
 		}
 	}
+}
+
+// firstRun: every node runs a new check soon, although it is due in a day.
+func (r *rig) firstRun() {
+	r.write(0, "hosts.d/rare/domain", "interval: 24h\n")
+	r.until("jobs for every node", r.everyNode("rare", 1))
 }

@@ -4,6 +4,7 @@ package upgrade
 
 import (
 	"fmt"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -23,7 +24,9 @@ func TestLargeConfigurationNextToTheRelease(t *testing.T) {
 	s.replace(0, "")
 	s.down(name, 1)
 
-	note := "interval: 24h\nnote: " + strings.Repeat("x", events.MaxNote) + "\nargs: [-H, 127.0.0.1, -p, \"9\"]\n"
+	open := httptest.NewServer(nil) // for their first runs
+	t.Cleanup(open.Close)
+	note := fmt.Sprintf("interval: 24h\nnote: %s\nargs: [%q]\n", strings.Repeat("x", events.MaxNote), open.Listener.Addr())
 	for i := range hosts {
 		rig.Write(t, filepath.Join(s.nodes[0].Etc(), "hosts.d", fmt.Sprintf("large%d.example", i), "tcp"), note)
 	}

@@ -17,7 +17,7 @@
 //   - Windows of Take don't overlap and leave no gap: Take(a, b) and Take(b, c) together are Take(a, c).
 //
 // Cursor moves through time in such windows and knows what to do when the wall clock jumps. Own finds one node's jobs that
-// no other scheduler publishes. Siblings decides which checks run outside their interval.
+// no other scheduler publishes. Siblings and First decide which checks run outside their interval.
 //
 // The package never reads the clock, and does no input or output.
 package plan
