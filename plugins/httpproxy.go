@@ -80,7 +80,7 @@ func (p *proxy) tunnel(conn net.Conn, addr string) error {
 	if p.login != "" {
 		request += "Proxy-Authorization: " + p.authorization() + "\r\n"
 	}
-	_, _ = io.WriteString(conn, request+"\r\n") // If that fails, so does reading.
+	_, _ = io.WriteString(conn, request+"\r\n")  // If that fails, so does reading.
 	resp, err := readHead(bufio.NewReader(conn)) //nolint:bodyclose // It has no body.
 	switch {
 	case timedOut(err):

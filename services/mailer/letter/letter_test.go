@@ -132,7 +132,7 @@ func golden() map[string]func() (events.Notice, Options) {
 		}),
 		"late-overtaken": with(two, func(n *events.Notice, o *Options) {
 			o.Now, o.Attempt = n.Outage.Time.Add(5*time.Hour), 3
-			o.Closed = n.Outage.Time.Add(20 * time.Minute)
+			o.Closed, o.Failure = n.Outage.Time.Add(20*time.Minute), "connect to mail.example.com:25: connection refused"
 		}),
 		"late-removed": with(two, func(n *events.Notice, o *Options) {
 			o.Now, o.Attempt = n.Outage.Time.Add(5*time.Hour), 3

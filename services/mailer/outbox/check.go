@@ -70,7 +70,7 @@ func (s *State) isStranger(key string, x *story) bool {
 
 // check asks the leaders once whether the rows were sent, and what is true now. Without an answer, the parcel goes after a while.
 func (s *State) check(p *parcel) (time.Time, bool) {
-	old := !p.asked.IsZero() && s.now.Sub(p.asked) > 2*s.Timing.First && (p.answered || s.now.Sub(s.silent) > s.Timing.First)
+	old := !p.asked.IsZero() && s.now.Sub(p.asked) > answerFresh && (p.answered || s.now.Sub(s.silent) > s.Timing.First)
 	if p.finds == 0 && (p.asked.Before(s.gap) || old || p.answered && slices.ContainsFunc(p.rows, s.lacksHistory)) {
 		if p.asked = (time.Time{}); old {
 			p.first = time.Time{}

@@ -73,7 +73,9 @@ func (s *State) pay(t *topic, d debt) (next time.Time) {
 	next = sooner(next, at)
 	deep := t.isCheck() && !t.deep && s.book.HasFlapped(t.check)
 	certain := slices.DeleteFunc(slices.Clone(d.wants), func(w want) bool { // None overtakes one that needs a search.
-		return slices.ContainsFunc(d.wants, func(v want) bool { return !v.certain && (v.id == w.id || v.to == w.to && v.story.place < w.story.place) })
+		return slices.ContainsFunc(d.wants, func(v want) bool {
+			return !v.certain && (v.id == w.id || v.to == w.to && v.story.place < w.story.place)
+		})
 	})
 	switch {
 	case len(d.wants)+len(d.remarks)+len(doubts) == 0 && !deep:

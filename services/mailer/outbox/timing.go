@@ -47,6 +47,8 @@ const (
 	fresh = 10 * time.Minute // after that, no mailer but the one that is handed an event computes its notices
 	keep  = 24 * time.Hour   // how long rows stay after their outage has ended
 	skew  = 10 * time.Second // by how much the clocks of two mailers may differ
+
+	answerFresh = 10 * time.Second // how long a parcel relies on an answer of the leaders; longer than they take to give one
 )
 
 // Delay returns how long a notice waits after this many attempts.
