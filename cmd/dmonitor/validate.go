@@ -82,7 +82,6 @@ func (c validateCmd) Run(a *app) error {
 		v.Notes = append(v.Notes, note)
 	}
 	v.Notes = append(v.Notes, notesOnPrograms(snapshot)...)
-	v.Notes = append(v.Notes, notesOnBeats(snapshot)...)
 	v.Notes = append(v.Notes, notesOnChannels(snapshot)...)
 	v.Notes = append(v.Notes, notesOnHosts(snapshot, time.Now())...)
 	v.Notes = append(v.Notes, notesOnFlaws(snapshot, &e, installed, problems)...)

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -64,7 +63,7 @@ func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
 	known = append(known, events.WebPlugin)
 	notes = slices.Concat(notes, deadLinks(s, e), refusedArguments(s, e))
 	for _, d := range s.Checks {
-		if slices.Contains(known, d.Plugin) || beat.Is(d.Run) {
+		if slices.Contains(known, d.Plugin) {
 			continue
 		}
 		if file, err := finder.Find(d.Plugin); err == nil && u != nil {

@@ -2,7 +2,6 @@ package confdir
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -10,9 +9,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var checkKeys = slices.Concat([]string{
+var checkKeys = append([]string{
 	"interval", "timeout", "agree", "plugin", "args", "nodes", "sites", "recipients", "note", "remind", "target", "off", "secrets",
-}, webKeys, beatKeys)
+}, webKeys...)
 
 // parseCheck reads the file of one check. An empty file means the defaults. If there is a problem, the caller ignores the
 // definition. File is the name in the problems; edited is when the file was last changed.
@@ -30,7 +29,6 @@ func newCheckParser(file string, data []byte, c events.Check, d Defaults, edited
 		p.set(f)
 	}
 	p.webCheck(fields)
-	p.heartbeat(fields, d.Zone)
 	if len(p.problems) == 0 {
 		p.together() // the values can't be compared while one of them is wrong
 		p.withSecrets()

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -114,8 +113,8 @@ func (s *State) obstacles(c *check) []Obstacle {
 			continue
 		}
 		reason := s.obstacle(c, name)
-		if i, ok := c.find(name); reason == "" && ok && c.results[i].undecided() {
-			reason = "reports " + strings.ToUpper(string(c.results[i].status))
+		if i, ok := c.find(name); reason == "" && ok && c.results[i].status == events.Unknown {
+			reason = "reports UNKNOWN"
 			if out := firstLine(c.results[i].output); out != "" {
 				reason += " (" + out + ")"
 			}
@@ -128,7 +127,7 @@ func (s *State) obstacles(c *check) []Obstacle {
 }
 
 // able returns the sites that can run the check: at least one of their nodes can, and its latest result, if there is one, is not
-// undecided. If only some sites run the check regularly and none of them can, there are none: nobody would notice that it is down.
+// UNKNOWN. If only some sites run the check regularly and none of them can, there are none: nobody would notice that it is down.
 func (s *State) able(c *check) []string {
 	if c.def.Sites > 0 && !s.isWatched(c) {
 		return nil
@@ -145,7 +144,7 @@ func (s *State) able(c *check) []string {
 
 func (s *State) canRun(c *check, name string) bool {
 	i, ok := c.find(name)
-	return s.obstacle(c, name) == "" && (!ok || !c.results[i].undecided())
+	return s.obstacle(c, name) == "" && (!ok || c.results[i].status != events.Unknown)
 }
 
 // isWatched reports whether one of the nodes that run the check regularly can do so.
