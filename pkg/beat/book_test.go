@@ -89,8 +89,10 @@ func TestVerdicts(t *testing.T) {
 		{"a long run doesn't count for the next one", "cron 0 * * * *, grace=10m, runtime=1h", "1 13:00 start; 1 13:59 ok; 1 14:11", "fail no beat within 10 min, due 14:00"},
 		{"a plugin's warning", daily, "2 03:00 warning", "warning next due"},
 		{"a plugin that can't tell", daily, "2 03:00 unknown", "unknown"},
-		{"a gap excuses a run", daily, ran + "3 02:58 off; 3 03:20 on; 3 04:01",
-			"warning dmonitor wasn't listening from 02:58 to 03:20 UTC; the next run decides, due tomorrow 03:00 UTC" + events.BeatUndecided},
+		{
+			"a gap excuses a run", daily, ran + "3 02:58 off; 3 03:20 on; 3 04:01",
+			"warning dmonitor wasn't listening from 02:58 to 03:20 UTC; the next run decides, due tomorrow 03:00 UTC" + events.BeatUndecided,
+		},
 		{"a long gap is one gap", "every 10m", "1 12:07 ok; 1 12:10 off; 1 15:00 on; 1 15:20", "warning dmonitor wasn't listening from 12:10 to 15:00 UTC; the next run decides, due 15:07 UTC; last"},
 		{"a gap excuses a missing end", daily + ", runtime=10m", "2 03:00 start; 2 03:05 off; 2 03:06 on; 2 05:00", "warning"},
 		{"so does a time without the check's file", daily, ran + "3 02:59 remove; 3 03:10 edit daily 03:00; 3 04:01", "warning dmonitor wasn't listening from 02:59 to 03:10"},

@@ -126,7 +126,7 @@ func (s *Schedule) afterGap(missed Due, end time.Time) Due {
 		return s.Next(after)
 	}
 	// The job keeps its rhythm, or begins a new one when it reaches a node again.
-	at := missed.At.Add((after.Sub(missed.At)/s.period + 1) * s.period)
+	at := missed.At.Add(after.Sub(missed.At).Truncate(s.period) + s.period)
 	return Due{at, later(at, end.Add(s.period))}
 }
 

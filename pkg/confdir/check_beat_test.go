@@ -41,7 +41,7 @@ func TestHeartbeatFiles(t *testing.T) {
 
 func TestHeartbeatInAGroup(t *testing.T) {
 	s, problems := Read(fstest.MapFS{
-		"groups.d/db/hosts": {Data: []byte("db1\ndb2\n")},
+		"groups.d/db/hosts":  {Data: []byte("db1\ndb2\n")},
 		"groups.d/db/backup": {Data: []byte("expect: daily 03:00\n")},
 		"groups.d/db/export": {Data: []byte("expect: daily 03:00\nid: 0123456789\n")},
 	}, Defaults{})
