@@ -186,6 +186,7 @@ FIRST ?= 1
 .PHONY: sim
 sim: ## thousands of simulated faults; SEED=7 prints one
 	$(GO) test -count=1 -timeout 60m $(TESTFLAGS) ./tests/sim -seeds $(SEEDS) -first $(FIRST) -seed $(SEED)
+	$(GO) test -count=1 -timeout 60m $(TESTFLAGS) ./tests/sim/beats -seeds $$(($(SEEDS) / 10 + 30)) -first $(FIRST) -seed $(SEED)
 
 .PHONY: chaos
 chaos: ROUNDS = 30

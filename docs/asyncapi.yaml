@@ -129,6 +129,19 @@ channels:
       bundle:
         $ref: '#/components/messages/bundle'
     x-stream: RECORDS
+  beats:
+    address: dmonitor.beats.{kind}.{test}.{host}
+    title: What jobs have reported to heartbeat checks
+    parameters:
+      kind:
+        enum: [start, ok, warning, fail, unknown, log, added]
+        description: What the beat reports. A message of the kind "added" has no beat; it says when a node first saw the check.
+      test: *testParameter
+      host: *hostParameter
+    messages:
+      note:
+        $ref: '#/components/messages/note'
+    x-stream: BEATS
   contributions:
     address: $KV.CONFIG.{node}
     title: The configuration of each node
@@ -268,6 +281,10 @@ channels:
     x-stream: HISTORY
 
 operations:
+  beat:
+    action: send
+    channel: {$ref: '#/channels/beats'}
+    summary: The node that has received a beat stores it. It may do so twice.
   remark:
     action: send
     channel: {$ref: '#/channels/remarks'}
@@ -416,6 +433,9 @@ components:
     digest:
       title: Up to when a recipient was notified of warnings
       payload: {$ref: '#/components/schemas/Digest'}
+    note:
+      title: A beat of a heartbeat check
+      payload: {$ref: '#/components/schemas/Note'}
     bundle:
       title: Outages that one link acknowledges
       payload: {$ref: '#/components/schemas/Bundle'}
@@ -1121,6 +1141,37 @@ components:
         by: {type: string, maxLength: 256, description: The arbiter.}
         first: {type: string, format: date-time, description: 'The first moment that counted, if it is later than from.'}
         downtimes: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Downtime'}, description: 'The intervals that down_ms and silenced_ms are the sums of. Older versions stored none.'}
+    Note:
+      type: object
+      required: [host, test, expect, since]
+      properties:
+        host: {$ref: '#/components/schemas/Host'}
+        test: {$ref: '#/components/schemas/Test'}
+        expect: {type: string, description: The check's schedule.}
+        since: {type: string, format: date-time, description: When a node first saw the check with that schedule.}
+        beats: {type: array, items: {$ref: '#/components/schemas/Beat'}, description: 'In the stream, one at most.'}
+        receivers: {type: array, items: {$ref: '#/components/schemas/Receiver'}, description: Only between nodes.}
+        text: {type: string, maxLength: 8192, description: The end of what the job sent.}
+    Beat:
+      type: object
+      required: [time, node, kind]
+      properties:
+        time: {type: string, format: date-time, description: When it arrived.}
+        node: {$ref: '#/components/schemas/Node'}
+        kind: {$ref: '#/components/schemas/Kind'}
+        exit: {type: integer, minimum: 0, maximum: 255}
+        elapsed_ms: {$ref: '#/components/schemas/Millis'}
+        rid: {type: string, maxLength: 64, description: Pairs a start with its end.}
+        summary: {type: string, maxLength: 600, description: One line for the check's result.}
+        perf: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Perf'}}
+    Kind: {type: string, enum: [start, ok, warning, fail, unknown, log], description: What a beat reports.}
+    Receiver:
+      type: object
+      description: When a node last received a beat of the check.
+      required: [node, time]
+      properties:
+        node: {$ref: '#/components/schemas/Node'}
+        time: {type: string, format: date-time}
     NodeSummary:
       type: object
       description: One node's results of a check. The run times are those of results that count as up.

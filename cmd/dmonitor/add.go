@@ -26,6 +26,8 @@ type addCmd struct {
 	Interval string   `placeholder:"TIME" help:"How often every node runs them, such as 5m (default: DMONITOR_INTERVAL)."`
 	Note     string   `placeholder:"TEXT" help:"What to do if they are down, shown in each notification."`
 
+	Beat beatFlags `embed:""`
+
 	Assert []string `sep:"none" placeholder:"CONDITION" help:"For a URL: it is down unless this holds, such as '$.status == \"UP\"'. May be repeated."`
 	Warn   []string `sep:"none" placeholder:"CONDITION" help:"For a URL: a warning unless this holds, such as 'time < 500ms'. May be repeated."`
 
@@ -59,6 +61,9 @@ func (c addCmd) Run(a *app) error {
 	}
 	if err := c.usage(); err != nil {
 		return err
+	}
+	if c.Beat != (beatFlags{}) {
+		return c.addBeat(a, &e)
 	}
 	runs, nodes := map[string]string{}, a.nodesUp(&e)
 	for _, test := range c.Tests {

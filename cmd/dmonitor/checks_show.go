@@ -20,10 +20,11 @@ import (
 // checkView is what `dmonitor checks HOST/TEST --json` prints.
 type checkView struct {
 	checkRow
-	Edited   time.Time      `json:"edited"`   // when the file was last changed
-	Command  []string       `json:"command"`  // what the nodes run
-	Settings []checkSetting `json:"settings"` // of the check, and of its host
-	Notified whomAnswer     `json:"notified"` // as `dmonitor whom --json`, for now
+	Edited   time.Time      `json:"edited"`          // when the file was last changed
+	Command  []string       `json:"command"`         // what the nodes run
+	Settings []checkSetting `json:"settings"`        // of the check, and of its host
+	Beats    *beatsView     `json:"beats,omitempty"` // of a heartbeat check
+	Notified whomAnswer     `json:"notified"`        // as `dmonitor whom --json`, for now
 }
 
 // checkSetting is a value that is in force, and where it comes from.
@@ -45,6 +46,10 @@ func (i *inventory) show(a *app, asJSON bool, check events.Check, now time.Time)
 	dir := os.DirFS(i.env.Config)
 	v.Settings = settingsOf(i.catalog, check, func(file string, edited time.Time) (map[string]int, bool) { return confdir.Lines(dir, file, edited) })
 	v.Notified = whom(i.catalog, i.silences, check, now.Truncate(time.Millisecond))
+	var err error
+	if v.Beats, err = i.heartbeat(a, d, now); err != nil {
+		return err
+	}
 	if asJSON {
 		return printJSON(a.stdout, v, nil)
 	}
@@ -80,7 +85,12 @@ func (v *checkView) print(w io.Writer) {
 		rows = append(rows, []string{s.Name, events.Excerpt(value), source})
 	}
 	table(w, []string{"SETTING", "VALUE", "SET BY"}, rows)
-	fmt.Fprintf(w, "\nThe nodes run: %s\n\nIf it goes down now, these are notified:\n", commandLine(v.Command))
+	if v.Beats != nil {
+		v.Beats.print(w, time.Now())
+	} else {
+		fmt.Fprintf(w, "\nThe nodes run: %s\n", commandLine(v.Command))
+	}
+	fmt.Fprint(w, "\nIf it goes down now, these are notified:\n")
 	v.Notified.print(w)
 }
 
@@ -150,6 +160,9 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 		o.of("sites", cmp.Or(strings.TrimPrefix(strconv.Itoa(d.Sites), "0"), "all"), "all", ""),
 		o.of("recipients", cmp.Or(strings.Join(d.Recipients, ", "), "as alert.d says"), "as alert.d says", ""),
 		o.of("remind", cmp.Or(strings.TrimPrefix(confdir.Duration(d.Remind.Duration()), "0s"), confdir.Off), confdir.Duration(events.DefaultRemind), "REMIND"),
+	}
+	if d.Plugin == events.BeatPlugin {
+		all = beatSettings(o, d, all[2:])
 	}
 	add := func(o origin, name, value string) {
 		if value != "" {

@@ -80,6 +80,7 @@ type commands struct {
 	Notify   notifyCmd   `cmd:"" help:"Send a test notification from every node."`
 	Replay   replayCmd   `cmd:"" help:"Repeat past decisions, or try another value of agree."`
 	Plugin   pluginCmd   `cmd:"" help:"Run a plugin on this host and show how its result counts."`
+	Beat     beatCmd     `cmd:"" help:"Run a job, and report its start and end to a heartbeat check."`
 	Backup   backupCmd   `cmd:"" help:"Write everything that the cluster has stored to a file."`
 	Restore  restoreCmd  `cmd:"" help:"Fill an empty data folder from a backup."`
 	Keygen   keygenCmd   `cmd:"" help:"Create a cluster key, by which the nodes trust each other."`
@@ -117,9 +118,12 @@ func (a *app) main(args []string) int {
 	if err != nil {
 		return proc.Fail(a.stderr, "dmonitor", err)
 	}
-	k, err := parser.Parse(pastedTimes(customary(args)))
+	k, err := parser.Parse(pastedTimes(c.Beat.takeCommand(customary(args))))
 	if left >= 0 {
 		return left
+	}
+	if err != nil && args[0] == "beat" {
+		return a.exitCode(c.Beat.despite(a, args, err))
 	}
 	if err != nil {
 		fmt.Fprintf(a.stderr, "dmonitor: %v\nhint: %s --help\n", err, called(err))

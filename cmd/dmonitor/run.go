@@ -7,6 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
+	"github.com/dmonitor/dmonitor/services/api"
 	"github.com/dmonitor/dmonitor/services/arbiter"
 	"github.com/dmonitor/dmonitor/services/dashboard"
 	"github.com/dmonitor/dmonitor/services/mailer"
@@ -34,7 +35,7 @@ func (a *app) untilEOF(stop func()) {
 	}()
 }
 
-// Run runs scheduler, prober, arbiter, mailer and dashboard on one bus.
+// Run runs scheduler, prober, arbiter, mailer, dashboard and the receiver of beats on one bus.
 func (c runCmd) Run(a *app) error {
 	e, err := a.env()
 	if err != nil {
@@ -49,7 +50,7 @@ func (c runCmd) Run(a *app) error {
 	log := e.Logger(a.stderr)
 	log.Info().Msg(proc.VersionLine("dmonitor") + " starts")
 	return proc.Serve(ctx, e, log, []proc.Builder{
-		scheduler.Part, arbiter.Part, mailer.Part, dashboard.PartWith(testsForPage()), withPlugins(prober.PartBesideArbiter),
+		scheduler.Part, arbiter.Part, mailer.Part, api.Part, dashboard.PartWith(testsForPage()), withPlugins(prober.PartBesideArbiter),
 	})
 }
 

@@ -82,6 +82,7 @@ func (c validateCmd) Run(a *app) error {
 		v.Notes = append(v.Notes, note)
 	}
 	v.Notes = append(v.Notes, notesOnPrograms(snapshot)...)
+	v.Notes = append(v.Notes, notesOnBeats(snapshot)...)
 	v.Notes = append(v.Notes, notesOnChannels(snapshot)...)
 	v.Notes = append(v.Notes, notesOnHosts(snapshot, time.Now())...)
 	v.Notes = append(v.Notes, notesOnFlaws(snapshot, &e, installed, problems)...)

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -63,7 +64,7 @@ func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
 	known = append(known, events.WebPlugin)
 	notes = slices.Concat(notes, deadLinks(s, e), refusedArguments(s, e))
 	for _, d := range s.Checks {
-		if slices.Contains(known, d.Plugin) {
+		if slices.Contains(known, d.Plugin) || beat.Is(d.Run) {
 			continue
 		}
 		if file, err := finder.Find(d.Plugin); err == nil && u != nil {

@@ -59,6 +59,9 @@ func (client) setNodes([]string) error {
 
 func (c client) prepare(ctx context.Context) error {
 	for _, want := range streams(1) {
+		if want.Name == events.StreamBeats {
+			continue // Members of an older version lack it.
+		}
 		s, err := c.findStream(ctx, want.Name)
 		if err == nil {
 			err = checkLeader(want, s.CachedInfo().Cluster)

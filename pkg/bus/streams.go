@@ -33,6 +33,9 @@ const (
 	leaseMarker    = time.Second
 	recordsBytes   = 1 << 30 // 100,000 waiting notices take 150 to 300 MB
 	recordsMemory  = time.Hour
+	beatsAge       = 400 * 24 * time.Hour // a job may run once a year
+	beatsBytes     = 256 << 20
+	beatsPerKind   = 10 // of one check; many successes displace no failure
 )
 
 // Consumer settings. ackWait is how long a message stays with a process that no longer responds. A process that handles
@@ -125,6 +128,10 @@ func streams(nodes int) []jetstream.StreamConfig {
 		// A full log refuses messages, and none expires because of its age.
 		MaxBytes: recordsBytes, Discard: jetstream.DiscardNew, Duplicates: recordsMemory,
 		AllowDirect: true, AllowMsgTTL: true,
+	}, jetstream.StreamConfig{
+		Name: events.StreamBeats, Description: "the last beats of heartbeat checks, with their text",
+		Subjects: []string{events.AllBeats}, MaxMsgsPerSubject: beatsPerKind,
+		MaxAge: beatsAge, MaxBytes: beatsBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
 	})
 	config, leases := bucket(events.BucketConfig, "what each node's directory says"), bucket(events.BucketLeases, "who leads")
 	config.RePublish = &jetstream.RePublish{

@@ -2,6 +2,7 @@ package confdir
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -9,9 +10,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var checkKeys = append([]string{
+var checkKeys = slices.Concat([]string{
 	"interval", "timeout", "agree", "plugin", "args", "nodes", "sites", "recipients", "note", "remind", "target", "off", "secrets",
-}, webKeys...)
+}, webKeys, beatKeys)
 
 // parseCheck reads the file of one check. An empty file means the defaults. If there is a problem, the caller ignores the
 // definition. File is the name in the problems; edited is when the file was last changed.
@@ -29,6 +30,7 @@ func newCheckParser(file string, data []byte, c events.Check, d Defaults, edited
 		p.set(f)
 	}
 	p.webCheck(fields)
+	p.heartbeat(fields, d.Zone)
 	if len(p.problems) == 0 {
 		p.together() // the values can't be compared while one of them is wrong
 		p.withSecrets()

@@ -44,6 +44,9 @@ const (
 	SubjectStates  = "_dmonitor.states"  // the present state of all checks: a StatesRequest; arbiters answer with States
 	SubjectTrial   = "_dmonitor.trial."  // + <operator>: a Trial; every mailer answers with a TrialResult for each recipient
 	SubjectAccept  = "_dmonitor.accept." // + <operator>: an Acceptance; every scheduler answers with an AcceptanceResult
+
+	SubjectBeatsTell = "_dmonitor.beats.tell" // what a node knows about a heartbeat check; with a reply subject, each other node answers with what it knows
+	SubjectBeatsAsk  = "_dmonitor.beats.ask"  // a Check; each node answers with what it knows
 )
 
 // JetStream's API has two prefixes: JetStreamAPI for members and nodes, and OperatorAPI for the calls that operators may make. Operators
@@ -91,12 +94,14 @@ func operatorRequests() []string {
 		SubjectHours,
 		SubjectHealth,
 		SubjectStates,
+		SubjectBeatsAsk,
 		OperatorAPI + "DIRECT.GET." + StreamOutages,
 		OperatorAPI + "DIRECT.GET." + StreamTroubles,
 		OperatorAPI + "DIRECT.GET." + StreamDeliveries,
 		OperatorAPI + "DIRECT.GET." + StreamResults,
 		OperatorAPI + "DIRECT.GET." + StreamRemarks,
 		OperatorAPI + "DIRECT.GET." + StreamHistory,
+		OperatorAPI + "DIRECT.GET." + StreamBeats,
 		OperatorAPI + "DIRECT.GET.KV_" + BucketConfig,
 		OperatorAPI + "STREAM.MSG.GET.KV_" + BucketConfig,
 		OperatorAPI + "STREAM.MSG.GET.KV_" + BucketLeases,

@@ -28,6 +28,7 @@ const (
 	SubjectRounds         = "dmonitor.rounds."          // + <verdict>.<test>.<host>
 	SubjectSummaries      = "dmonitor.summaries."       // + <period>.<part>
 	SubjectRecords        = "dmonitor.records."         // + <kind of record>.<name of the record>
+	SubjectBeats          = "dmonitor.beats."           // + <kind>.<test>.<host>; package beat has the message
 
 	SubjectStoredRemarks  = "dmonitor.stored.remarks."  // + <kind>.<test>.<host>; stored only
 	SubjectStoredSilences = "dmonitor.stored.silences." // + <silence id>; stored only
@@ -50,6 +51,7 @@ const (
 	AllSilences       = SubjectSilences + "*"
 	AllRounds         = SubjectRounds + ">"
 	AllSummaries      = SubjectSummaries + ">"
+	AllBeats          = SubjectBeats + ">"
 	AllRecords        = SubjectRecords + ">"
 	AllWaiting        = SubjectRecords + string(RecordWaiting) + ".*" // + <notice id>
 	AllFindings       = SubjectRecords + string(RecordFinding) + ".*" // + FindingName
@@ -75,6 +77,7 @@ const (
 	StreamRemarks    = "REMARKS"    // AllRemarks and AllSilences, republished to AllStored… once stored; kept a year
 	StreamHistory    = "HISTORY"    // AllRounds and AllSummaries; kept 90 days, hours for 8
 	StreamRecords    = "RECORDS"    // AllRecords; one record per subject, until it is deleted
+	StreamBeats      = "BEATS"      // AllBeats; the last ones of each kind and check
 	BucketConfig     = "CONFIG"     // one Contribution per node, by ConfigKey
 	BucketLeases     = "LEASES"     // one key per lease, with a time to live
 

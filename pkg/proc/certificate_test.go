@@ -17,6 +17,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -202,9 +203,9 @@ func TestOthersWantHTTPS(t *testing.T) {
 		code             int
 		want             string // in the body or as Location
 	}{
-		{"plain HTTP from here", "127.0.0.1:9", "/page", p.toHTTPS(used), 200, "a page"},
-		{"plain HTTP from afar", "192.0.2.1:9", "/page?a=b", p.toHTTPS(used), 307, "https://monitor.example.com:8443/page?a=b"},
-		{"without a certificate", "192.0.2.1:9", "/page", p.toHTTPS(&pageCert{}), 503, "no certificate that can be used"},
+		{"plain HTTP from here", "127.0.0.1:9", "/page", toHTTPS(used, p.HTTP), 200, "a page"},
+		{"plain HTTP from afar", "192.0.2.1:9", "/page?a=b", toHTTPS(used, p.HTTP), 307, "https://monitor.example.com:8443/page?a=b"},
+		{"without a certificate", "192.0.2.1:9", "/page", toHTTPS(&pageCert{}, p.HTTP), 503, "no certificate that can be used"},
 		{"a page from afar", "[2001:db8::1]:9", "/page", p.forOthers(), 200, "a page"},
 		{"metrics from afar", "192.0.2.1:9", "/metrics", p.forOthers(), 403, "metrics are for this machine only"},
 		{"metrics from here", "[::ffff:127.0.0.1]:9", "/metrics", p.forOthers(), 200, "go_goroutines"},
@@ -249,7 +250,7 @@ func TestOthersLeaveRoom(t *testing.T) {
 	t.Parallel()
 	l := make(arriving)
 	defer close(l)
-	_, plain := sortConns(l)
+	_, plain := sortConns(l, new(atomic.Bool))
 	connect := func(addr string) net.Conn {
 		here, there := net.Pipe()
 		t.Cleanup(func() { _ = here.Close() })

@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -97,28 +98,36 @@ func loopback(host string) bool {
 // serveHTTP serves the process's pages on DMONITOR_HTTP_LISTEN until ctx ends. It never fails: monitoring must go on even if
 // another process uses the address. So that is a warning, and serveHTTP retries.
 func (p *Process) serveHTTP(ctx context.Context) error {
-	if p.Env.HTTPListen == HTTPOff {
+	if p.Env.HTTPListen == HTTPOff && p.Env.PublicListen == "" {
 		return nil
 	}
+	var others sync.WaitGroup
+	defer others.Wait()
 	var cert *pageCert // nil: no TLS
 	if p.Env.HasCertificate() {
 		cert = &pageCert{env: &p.Env, problems: p.Problems, log: p.Log}
 		cert.reload(time.Now())
-		var following sync.WaitGroup
-		following.Go(func() { cert.follow(ctx) })
-		defer following.Wait()
+		p.entrance.cert.Store(cert)
+		others.Go(func() { cert.follow(ctx) })
 	}
-	for warned := false; ctx.Err() == nil; {
+	open := &p.entrance.open
+	if p.Env.PublicListen != "" {
+		open = new(atomic.Bool)
+		others.Go(func() { p.servePublic(ctx, cert) })
+	}
+	for warned := false; ctx.Err() == nil && p.Env.HTTPListen != HTTPOff; {
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", p.Env.HTTPListen)
 		if err == nil {
 			warned = false
 			p.logAddress(l)
+			open.Store(true)
 			if cert != nil {
-				err = p.serveSecure(ctx, l, cert)
+				err = p.serveSecure(ctx, l, cert, p.HTTP, p.forOthers())
 			} else {
 				srv := p.newServer(p.HTTP)
 				err = serveUntil(ctx, srv, func() error { return srv.Serve(l) })
 			}
+			open.Store(false)
 		}
 		if err != nil && !warned {
 			warned = true
@@ -133,12 +142,8 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 }
 
 func (p *Process) logAddress(l net.Listener) {
-	scheme := "http"
-	if p.Env.HasCertificate() {
-		scheme = "https"
-	}
 	if _, page := p.HTTP.Handler(&http.Request{Method: http.MethodGet, URL: &url.URL{Path: "/"}}); page != "" {
-		p.Log.Info().Msgf("the page is on %s://%s", scheme, l.Addr())
+		p.Log.Info().Msgf("the page is on %s://%s", p.Env.scheme(), l.Addr())
 	}
 	p.Log.Info().Msgf("metrics are on http://%s/metrics", l.Addr())
 	if host, _, err := net.SplitHostPort(p.Env.HTTPListen); err == nil && !loopback(host) && !p.Env.HasCertificate() {

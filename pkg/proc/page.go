@@ -36,6 +36,13 @@ func (e *Env) mendPage() {
 		fail("HTTP_LISTEN", err)
 		e.HTTPListen = HTTPOff
 	}
+	if e.PublicListen == HTTPOff {
+		e.PublicListen = ""
+	}
+	if err := e.checkPublic(); err != nil {
+		fail("PUBLIC_LISTEN", err)
+		e.PublicListen = ""
+	}
 	var public, names []string
 	for _, p := range splitWords(e.HTTPPublic) {
 		if err := events.ValidatePattern(p); err != nil {

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -48,6 +49,10 @@ type Process struct {
 	Clock *bus.Clock
 	// HTTP has the pages that are served on DMONITOR_HTTP_LISTEN. A part may add its own when it is made.
 	HTTP *http.ServeMux
+	// Public has the pages that are served on DMONITOR_PUBLIC_LISTEN. They need no login.
+	Public *http.ServeMux
+	// Beats is the plugin of heartbeat checks, which the prober runs; nil: this process receives no beats.
+	Beats func(context.Context, events.Run) events.Result
 	// Arbiter beats while the arbiter of this process judges.
 	Arbiter Pulse
 
@@ -56,6 +61,7 @@ type Process struct {
 
 	key      *keyring
 	health   *health
+	entrance entrance
 	patience time.Duration // LogPatience
 	plain    bool          // see Plain
 }
@@ -146,7 +152,7 @@ func (p *Process) open(ctx context.Context, nodes []string) (*Process, error) {
 	e.reportMistakes(problems, log)
 	next := &Process{
 		Env: e, Log: log, Bus: b, nodes: nodes, Metrics: metrics, HTTP: newPages(metrics, h), patience: LogPatience, plain: p.plain,
-		key: p.key, health: h, Problems: problems, Clock: clock,
+		key: p.key, health: h, Problems: problems, Clock: clock, Public: http.NewServeMux(),
 	}
 	next.rememberNodes()
 	return next, nil

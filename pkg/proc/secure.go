@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -69,8 +70,9 @@ func (b *begun) Read(p []byte) (int, error) {
 	return b.Conn.Read(p)
 }
 
-// sortConns splits the connections to l into those with TLS and the others, until l is closed.
-func sortConns(l net.Listener) (secure, plain net.Listener) {
+// sortConns splits the connections to l into those with TLS and the others, until l is closed. It sets refused when there is no room for
+// one.
+func sortConns(l net.Listener, refused *atomic.Bool) (secure, plain net.Listener) {
 	all, end := context.WithCancel(context.Background())
 	s, p := newSorted(all, l), newSorted(all, l)
 	room := make(chan struct{}, maxOthers)
@@ -91,6 +93,7 @@ func sortConns(l net.Listener) (secure, plain net.Listener) {
 				case room <- struct{}{}:
 					leave = sync.OnceFunc(func() { <-room })
 				default:
+					refused.Store(true)
 					_ = c.Close()
 					continue
 				}
@@ -122,19 +125,19 @@ func sortConn(c *begun, secure, plain *sorted) {
 	}
 }
 
-// serveSecure serves the process's pages on l with TLS, and to this machine also without, until ctx ends.
-func (p *Process) serveSecure(ctx context.Context, l net.Listener, cert *pageCert) error {
+// serveSecure serves pages on l with TLS, and local to this machine without, until ctx ends.
+func (p *Process) serveSecure(ctx context.Context, l net.Listener, cert *pageCert, local, pages http.Handler) error {
 	defer l.Close()
-	secure, plain := sortConns(l)
+	secure, plain := sortConns(l, &p.entrance.refused)
 	var all sync.WaitGroup
 	errs := make([]error, 2)
 	all.Go(func() {
-		srv := p.newServer(p.forOthers())
+		srv := p.newServer(pages)
 		srv.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: cert.get}
 		errs[0] = serveUntil(ctx, srv, func() error { return srv.ServeTLS(secure, "", "") })
 	})
 	all.Go(func() {
-		srv := p.newServer(p.toHTTPS(cert))
+		srv := p.newServer(toHTTPS(cert, local))
 		errs[1] = serveUntil(ctx, srv, func() error { return srv.Serve(plain) })
 	})
 	all.Wait()
@@ -167,11 +170,11 @@ func (p *Process) forOthers() http.Handler {
 }
 
 // toHTTPS answers this machine, and sends others to https.
-func (p *Process) toHTTPS(cert *pageCert) http.Handler {
+func toHTTPS(cert *pageCert, local http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case IsLocal(r):
-			p.HTTP.ServeHTTP(w, r)
+			local.ServeHTTP(w, r)
 		case cert.used.Load() == nil:
 			http.Error(w, "this page has no certificate that can be used: see dmonitor status on its machine", http.StatusServiceUnavailable)
 		case r.Method != http.MethodGet && r.Method != http.MethodHead || r.Host == "":

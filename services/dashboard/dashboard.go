@@ -32,6 +32,8 @@ type Options struct {
 	Tests  []Test
 	// Key is the cluster key, which verifies an operator's token; nil: nobody can log in.
 	Key key.Source
+	// BeatAddress returns the address of a heartbeat check, or "" if it can't; nil: it isn't shown.
+	BeatAddress func(events.Catalog, events.Check) string
 	// Problems receives the problems of the page itself; nil: they are only logged.
 	Problems Problems
 	Log      zerolog.Logger

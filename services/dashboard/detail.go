@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/dashboard/board"
@@ -71,6 +72,7 @@ func (d *Dashboard) host(r *http.Request) (any, error) {
 type checkData struct {
 	events.Check
 	board.Detail
+	Beats     *views.Beats   `json:"beats,omitempty"` // of a heartbeat check
 	History   []board.Strip  `json:"history"`
 	Latency   board.Chart    `json:"latency"`                     // of the last day, hour by hour
 	Runs      board.Chart    `json:"latency_hour"`                // of the last hour, run by run
@@ -96,6 +98,7 @@ func (d *Dashboard) check(r *http.Request) (any, error) {
 	var runs []board.Measured
 	outages := board.New()
 	var all reads
+	all.group.Go(func() { data.Beats = d.heartbeat(r, data.Definition) })
 	all.read(r.Context(), "days", func(ctx context.Context) error {
 		return d.bus.SummariesOf(ctx, c, events.Day, at.AddDate(0, 0, -pastDays), func(s events.Summary) error { past.Days = append(past.Days, s); return nil })
 	})

@@ -9,7 +9,7 @@ func part(p *proc.Process, tests []Test) (proc.Part, error) {
 	d, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Version: proc.Version(), Log: p.Log,
 		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems,
-		Config: p.Env.Config, Tests: tests,
+		Config: p.Env.Config, Tests: tests, BeatAddress: beatAddress(p),
 		LoginFromAfar: p.Env.HasCertificate() && !p.Env.Insecure,
 	})
 	if err != nil {

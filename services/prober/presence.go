@@ -79,7 +79,7 @@ func (p *Prober) presence() events.Presence {
 	p.lastPresence = time.Now()
 	return events.Presence{
 		Node: p.o.Node, Site: p.o.Site, Version: p.o.Version, Instance: p.conflict.instance,
-		Plugins: withBuiltIn(workingPlugins(slices.Clone(p.plugins), p.withheld)), Withheld: p.withheld, Running: p.queue.running, Late: p.queue.late,
+		Plugins: p.withBuiltIn(workingPlugins(slices.Clone(p.plugins), p.withheld)), Withheld: p.withheld, Running: p.queue.running, Late: p.queue.late,
 		SiteProof: p.proof, Arbiter: p.o.Arbiter != nil && p.o.Arbiter.Beats(arbiterPatience),
 	}
 }

@@ -72,6 +72,9 @@ type Options struct {
 	Arbiter     *proc.Pulse // of the arbiter in the same process; nil: there is none
 	Log         zerolog.Logger
 	Metrics     prometheus.Registerer // where the metrics are registered, once; nil: nowhere
+
+	// Beats is the plugin of heartbeat checks; nil: this node abstains from them.
+	Beats func(context.Context, events.Run) events.Result
 }
 
 // Prober is the service. It runs once.

@@ -40,6 +40,11 @@ func (s Secrets) forCheck(name string) (events.SecretValue, error) {
 
 // run runs a check. This is the place for a reserved plugin that is built into the prober; withBuiltIn announces it.
 func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
+	if run.Plugin == events.BeatPlugin && p.o.Beats != nil {
+		started := time.Now()
+		r := p.o.Beats(ctx, run)
+		return plugin.Answer{Verdict: plugin.Verdict{Status: r.Status, Output: r.Output, Perf: r.Perf}, Started: started, Elapsed: time.Since(started), Stopped: ctx.Err() != nil}
+	}
 	if run.Plugin != events.SecretsPlugin {
 		return p.runner.Run(ctx, run)
 	}
@@ -52,11 +57,14 @@ func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
 }
 
 // withBuiltIn adds the reserved plugins that the prober itself provides to those of its runner.
-func withBuiltIn(plugins []string) []string {
-	if len(plugins) == 0 {
-		return nil
+func (p *Prober) withBuiltIn(plugins []string) []string {
+	if len(plugins) > 0 {
+		plugins = append(plugins, events.SecretsPlugin)
 	}
-	return append(plugins, events.SecretsPlugin)
+	if p.o.Beats != nil {
+		plugins = append(plugins, events.BeatPlugin)
+	}
+	return plugins
 }
 
 // merged is what a prober knows of the merged configuration. A remote prober knows nothing.

@@ -22,13 +22,15 @@ var house = []layer{
 	{"pkg/key", []string{"pkg/events"}},
 	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker"}},
 	{"pkg/oncall", []string{"pkg/events"}},
-	{"pkg/confdir", []string{"pkg/events", "pkg/oncall", "plugins/webcheck"}},
+	{"pkg/beat", []string{"pkg/events"}},
+	{"pkg/confdir", []string{"pkg/events", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
 	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker"}},
-	{"services/", []string{"pkg", "plugins/frames"}},
+	{"internal", []string{"pkg"}},
+	{"services/", []string{"pkg", "internal", "plugins/frames"}},
 	{"plugins", nil},
 	{"demo", nil},
-	{"cmd", []string{"pkg", "services", "plugins", "demo"}},
-	{"tests", []string{"pkg", "services", "plugins", "demo", "cmd"}},
+	{"cmd", []string{"pkg", "internal", "services", "plugins", "demo"}},
+	{"tests", []string{"pkg", "internal", "services", "plugins", "demo", "cmd"}},
 }
 
 // layers finds imports in a direction that is not allowed, and folders that are missing in house.

@@ -26,6 +26,7 @@ func sound() files {
 		"services/arbiter/round/r.go":      src("round", Prefix+"pkg/events", "net/netip") + "\nimport \"time\"\n\nfunc later(a, b time.Time) bool { return a.After(b) }\n",
 		"services/dashboard/why/w.go":      src("why", "slices"),
 		"services/mailer/letter/l.go":      src("letter", "strings"),
+		"pkg/beat/b.go":                    src("beat", "slices"),
 		"pkg/oncall/o.go":                  src("oncall", "slices"),
 		"services/mailer/outbox/o.go":      src("outbox", "slices"),
 		"services/mailer/batch/b.go":       src("batch", "slices"),

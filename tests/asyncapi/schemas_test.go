@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -23,11 +24,12 @@ var messages = []reflect.Type{
 	reflect.TypeFor[events.Trouble](), reflect.TypeFor[events.Uncommitted](), reflect.TypeFor[events.Told](), reflect.TypeFor[events.ToldAsk](),
 	reflect.TypeFor[events.Remark](), reflect.TypeFor[events.Silence](), reflect.TypeFor[events.Round](), reflect.TypeFor[events.Summaries](),
 	reflect.TypeFor[events.Month](), reflect.TypeFor[events.Finding](), reflect.TypeFor[events.Digest](), reflect.TypeFor[events.Bundle](),
+	reflect.TypeFor[beat.Note](),
 }
 
 var enums = map[string][]string{
 	"Status": text(events.Statuses), "Vote": text(events.Votes), "Event": text(events.Events), "Outcome": text(events.Outcomes),
-	"WaitsFor": text(events.AllWaitsFor), "FindingKind": text(events.FindingKinds),
+	"Kind": text(beat.Kinds), "WaitsFor": text(events.AllWaitsFor), "FindingKind": text(events.FindingKinds),
 	"TroubleKind": text(events.TroubleKinds), "TroubleEvent": text(events.TroubleEvents),
 	"RemarkKind": text(events.RemarkKinds), "Cause": text(events.Causes), "Verdict": text(events.Verdicts), "Period": text(events.Periods),
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -88,6 +89,7 @@ func TestAddresses(t *testing.T) {
 		"silences":           events.SubjectSilences + "{silence}",
 		"storedRemarks":      events.SubjectStoredRemarks + "{kind}.{test}.{host}",
 		"storedSilences":     events.SubjectStoredSilences + "{silence}",
+		"beats":              events.BeatSubject("{kind}", check),
 		"rounds":             events.RoundSubject("{verdict}", check),
 		"summaries":          events.SubjectSummaries + "{period}.{part}",
 	}
@@ -109,6 +111,9 @@ func TestAddresses(t *testing.T) {
 		kinds := text(events.TroubleKinds)
 		if name == "remarks" || name == "storedRemarks" {
 			kinds = text(events.RemarkKinds)
+		}
+		if name == "beats" {
+			kinds = append(text(beat.Kinds), "added")
 		}
 		if name == "records" {
 			kinds = text(events.RecordKinds)

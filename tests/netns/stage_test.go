@@ -124,6 +124,7 @@ func (s *stage) newNode(name string, set settings) *node {
 	n.env = []string{
 		"DMONITOR_CONFIG=" + etc, "DMONITOR_DATA=" + filepath.Join(n.dir, "var"), "DMONITOR_NODE=" + name, "DMONITOR_INSECURE=true",
 		"DMONITOR_LOG_FORMAT=json", "DMONITOR_LOG_LEVEL=debug", "DMONITOR_FLAPPING=0", "DMONITOR_SMTP_URL=smtp://" + addrs[mail], "DMONITOR_MAIL_FROM=dmonitor@example.com",
+		"DMONITOR_PUBLIC_LISTEN=:8081",
 	}
 	return n
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
 // built builds dmonitor-plugins once and returns the binary's path.
@@ -26,6 +27,7 @@ var built = sync.OnceValues(func() (string, error) {
 
 func TestMain(m *testing.M) {
 	code := m.Run()
+	rig.RemoveBinary()
 	if binary, err := built(); err == nil {
 		os.RemoveAll(filepath.Dir(binary))
 	}

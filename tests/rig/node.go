@@ -39,10 +39,15 @@ var build = sync.OnceValues(func() (string, error) {
 // Main runs the tests of a package that uses Binary, and removes what it built.
 func Main(m *testing.M) {
 	code := m.Run()
+	RemoveBinary()
+	os.Exit(code)
+}
+
+// RemoveBinary removes what Binary has built, for a package with a TestMain of its own.
+func RemoveBinary() {
 	if built != "" {
 		os.RemoveAll(built)
 	}
-	os.Exit(code)
 }
 
 // Binary returns the path of dmonitor, built from this tree.

@@ -153,6 +153,9 @@ func (w *lastResult) set(r *events.Result, at time.Time) {
 	w.site, w.id, w.status, w.output, w.elapsed, w.arrived = r.Site, r.ID, r.Status, shortOutput(r.Output), r.Elapsed, at
 }
 
+// undecided reports whether the node can't tell whether the check is up.
+func (w *lastResult) undecided() bool { return events.Undecided(w.status, w.output) }
+
 func (w *lastResult) resetQuiet() { w.misses, w.quietUntil = 0, time.Time{} }
 
 // asVote returns the result as a vote, for people. It belongs to no round.

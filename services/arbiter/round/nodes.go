@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -113,8 +114,8 @@ func (s *State) obstacles(c *check) []Obstacle {
 			continue
 		}
 		reason := s.obstacle(c, name)
-		if i, ok := c.find(name); reason == "" && ok && c.results[i].status == events.Unknown {
-			reason = "reports UNKNOWN"
+		if i, ok := c.find(name); reason == "" && ok && c.results[i].undecided() {
+			reason = "reports " + strings.ToUpper(string(c.results[i].status))
 			if out := firstLine(c.results[i].output); out != "" {
 				reason += " (" + out + ")"
 			}
@@ -127,7 +128,7 @@ func (s *State) obstacles(c *check) []Obstacle {
 }
 
 // able returns the sites that can run the check: at least one of their nodes can, and its latest result, if there is one, is not
-// UNKNOWN. If only some sites run the check regularly and none of them can, there are none: nobody would notice that it is down.
+// undecided. If only some sites run the check regularly and none of them can, there are none: nobody would notice that it is down.
 func (s *State) able(c *check) []string {
 	if c.def.Sites > 0 && !s.isWatched(c) {
 		return nil
@@ -144,7 +145,7 @@ func (s *State) able(c *check) []string {
 
 func (s *State) canRun(c *check, name string) bool {
 	i, ok := c.find(name)
-	return s.obstacle(c, name) == "" && (!ok || c.results[i].status != events.Unknown)
+	return s.obstacle(c, name) == "" && (!ok || !c.results[i].undecided())
 }
 
 // isWatched reports whether one of the nodes that run the check regularly can do so.

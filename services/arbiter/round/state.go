@@ -127,13 +127,13 @@ func (s *State) arrived(r *events.Result, now time.Time) {
 	if c.recording() {
 		c.round.tape.add(tapeInput{Arrived: r}, now)
 	}
-	abstained := w.status == events.Unknown
+	undecided := w.undecided()
 	if w.vote != events.Up || c.outage != nil {
 		s.change(c)
 	}
 	s.noteResult(w, r)
 	w.update(r, now, c.outage != nil)
-	if abstained != (r.Status == events.Unknown) {
+	if undecided != w.undecided() {
 		s.updateBlind(c, now)
 	}
 	if vote == events.Down {

@@ -51,7 +51,7 @@ func (b *Board) Nodes(now time.Time) []Node {
 func (b *Board) missing(h LastPresence) []string {
 	lacks := map[string]bool{}
 	for _, d := range b.catalog.Checks {
-		if plugin := d.Lacks(h.Plugins); plugin != "" && d.LooksFrom(h.Node) {
+		if plugin := d.Lacks(h.Plugins); plugin != "" && plugin != events.BeatPlugin && d.LooksFrom(h.Node) { // nobody can install that one
 			lacks[plugin] = true
 		}
 	}

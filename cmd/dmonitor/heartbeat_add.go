@@ -1,0 +1,187 @@
+package main
+
+import (
+	"bytes"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// beatFlags are the flags of `dmonitor add` for a heartbeat check.
+type beatFlags struct {
+	Expect  string `placeholder:"SCHEDULE" help:"Wait for a job to report: 'daily 03:00', 'every 5m', 'cron 0 3 * * 1-5' or 'calendar Mon..Fri 03:00'. A time zone may follow."`
+	Grace   string `placeholder:"TIME" help:"With --expect: how late the job may report (default: its period, at most 1h)."`
+	Runtime string `placeholder:"TIME" help:"With --expect: how long it may run after it has reported its start (default: the grace)."`
+}
+
+// addBeat creates the files of heartbeat checks, and prints how their jobs report.
+func (c addCmd) addBeat(a *app, e *proc.Env) error {
+	spec, content, err := c.Beat.beatContent(e.Defaults().Zone)
+	if err != nil {
+		return err
+	}
+	secret, err := a.beatSecretOrNew(e)
+	if err != nil {
+		return err
+	}
+	done, problems, err := confdir.Add(e.Config, c.Host, c.Tests, append(content, c.content()...))
+	if len(problems) > 0 {
+		return fmt.Errorf("%w: nothing was created: %w", proc.ErrUsage, problems.Err())
+	}
+	if err != nil {
+		return hintError{fmt.Errorf("can't create the files: %w", err), whyNotWritten(err, e.Config)}
+	}
+	for _, check := range done.Existing {
+		fmt.Fprintf(a.stdout, "%s has a file already, which is unchanged: %s\n", check.Check, filepath.Join(e.Config, check.File))
+	}
+	if len(done.Created) == 0 {
+		return exitIf(true)
+	}
+	if err := secret.create(a, e); err != nil {
+		return err
+	}
+	for _, check := range done.Created {
+		fmt.Fprintf(a.stdout, "Created %s\n  expects %s; first due %s\n", filepath.Join(e.Config, confdir.HostsDir, check.Host, check.Test),
+			spec.Words(), spec.Expect.Clock(spec.Expect.Next(time.Now()).At, time.Now()))
+		address, note := beatAddress(e, secret.value, secret.unknown, check)
+		if address != "" {
+			fmt.Fprintf(a.stdout, "The job reports to this address. Keep it secret:\n  %s\nFor the crontab%s:\n  %s\n", address, inZone(spec.Expect), crontabLine(spec.Expect, address))
+		}
+		if note != "" {
+			fmt.Fprintln(a.stdout, "note: "+note)
+		}
+	}
+	if len(recipientsIn(e.Config)) == 0 {
+		fmt.Fprintln(a.stdout, "note: "+a.noRecipients(*e, true))
+	}
+	return exitIf(len(done.Existing) > 0)
+}
+
+// beatContent returns the lines of a heartbeat check's file. They name the time zone, so that a copy means the same on another node.
+func (f beatFlags) beatContent(zone string) (spec beat.Spec, content []byte, err error) {
+	if f.Expect == "" {
+		return spec, nil, hintError{fmt.Errorf("%w: --grace and --runtime need --expect", proc.ErrUsage), "say when the job runs, such as --expect 'daily 03:00'"}
+	}
+	if spec.Expect, err = confdir.ParseExpect(f.Expect, zone); err == nil && spec.Expect.Next(time.Now()).At.IsZero() {
+		err = errors.New("all of its runs are over")
+	}
+	if err != nil {
+		return spec, nil, hintError{fmt.Errorf("%w: --expect: %w", proc.ErrUsage, err), "write for example 'every 5m', 'daily 03:00 Europe/Berlin' or 'cron 0 3 * * 1-5'"}
+	}
+	text := spec.Expect.String()
+	if strings.HasPrefix(text, "every ") {
+		text = strings.Join(strings.Fields(f.Expect), " ")
+	}
+	b := bytes.NewBufferString("expect: " + text + "\n")
+	if f.Grace != "" {
+		fmt.Fprintf(b, "grace: %s\n", inQuotes(f.Grace))
+		spec.Grace, _ = confdir.ParseDuration(f.Grace) // Add explains a mistake.
+	}
+	if f.Runtime != "" {
+		fmt.Fprintf(b, "runtime: %s\n", inQuotes(f.Runtime))
+		spec.Runtime, _ = confdir.ParseDuration(f.Runtime)
+	}
+	return spec.Filled(), b.Bytes(), nil
+}
+
+// inZone returns the reminder that cron goes by the clock of its own host.
+func inZone(s *beat.Schedule) string {
+	if words := strings.Fields(s.String()); words[0] != "every" {
+		return ", if the time zone of the job's host is " + words[len(words)-1]
+	}
+	return ""
+}
+
+// crontabLine returns an example of a line that runs a job and reports its exit code.
+func crontabLine(s *beat.Schedule, address string) string {
+	times, ok := s.Crontab()
+	if !ok {
+		times = "MIN HOUR DAY MONTH WEEKDAY"
+	}
+	return fmt.Sprintf("%s /path/to/job; curl -fsS -m 10 --retry 5 -o /dev/null %s/$?", times, address)
+}
+
+// beatAddress returns the address of a heartbeat check, and what people must know about it. unknown is why there is no secret.
+func beatAddress(e *proc.Env, secret events.SecretValue, unknown error, c events.Check) (address, note string) {
+	if unknown == nil {
+		unknown = beat.ValidateSecret(secret)
+	}
+	if unknown != nil {
+		return "", "its address can't be shown here: " + unknown.Error()
+	}
+	base, local := e.BeatsURL()
+	switch {
+	case base == "" || e.BusURL != "" && e.HTTPURL == "":
+		base, note = "https://NODE", "replace NODE by the address of a node; DMONITOR_PUBLIC_LISTEN opens one for jobs"
+	case local:
+		note = "only this machine reaches that address; for jobs on other hosts set DMONITOR_PUBLIC_LISTEN=:8081 and restart dmonitor"
+	}
+	return base + beat.Path([]byte(secret.Reveal()), c), note
+}
+
+// pingSecret is the secret from which the addresses of heartbeat checks are derived.
+type pingSecret struct {
+	value   events.SecretValue
+	unknown error // the cluster has one, but this command can't read it
+	isNew   bool  // its file must be created
+}
+
+// beatSecretOrNew returns the cluster's secret, or a new one if it surely has none: a second one would break crontabs.
+func (a *app) beatSecretOrNew(e *proc.Env) (s pingSecret, err error) {
+	var all []events.Contribution
+	if e.BusURL != "" || runsHere(e) {
+		all, err = a.contributions()
+	} else {
+		all, err = bus.RememberedIn(e.Data)
+	}
+	_, own := os.Lstat(filepath.Join(e.Config, confdir.SecretsDir, events.BeatSecret))
+	published := slices.ContainsFunc(all, func(c events.Contribution) bool {
+		return slices.ContainsFunc(c.Secrets, func(s events.Secret) bool { return s.Name == events.BeatSecret })
+	})
+	switch {
+	case published || !errors.Is(own, fs.ErrNotExist):
+		ring, _ := e.LoadKey() // Without it, the file on this host counts.
+		s.value, s.unknown = proc.OpenSecret(events.Merge(all), events.BeatSecret, ring, e.Config)
+		return s, nil
+	case err != nil:
+		return s, hintError{
+			fmt.Errorf("nothing was created: can't find out whether another node has %s/%s: %w", confdir.SecretsDir, events.BeatSecret, err),
+			"run the command as root on a node whose cluster is up, or copy that file to this host",
+		}
+	}
+	return pingSecret{value: events.NewSecretValue(rand.Text() + rand.Text()), isNew: true}, nil
+}
+
+// create writes the file of a new secret.
+func (s pingSecret) create(a *app, e *proc.Env) error {
+	if !s.isNew {
+		return nil
+	}
+	dir := filepath.Join(e.Config, confdir.SecretsDir)
+	err := os.Mkdir(dir, 0o750)
+	if err == nil && letGroupRead(dir) != "" {
+		err = os.Chmod(dir, 0o750) //nolint:gosec // a folder
+	}
+	file := filepath.Join(dir, events.BeatSecret)
+	if err == nil || errors.Is(err, fs.ErrExist) {
+		err = folder.Create(file, []byte(s.value.Reveal()+"\n"), 0o600)
+	}
+	if err != nil {
+		return hintError{fmt.Errorf("the check has no address yet: %w", err), "write a random line of 32 characters into " + file + ", with mode 0640"}
+	}
+	fmt.Fprintf(a.stdout, "Created %s%s\n  the addresses of all jobs are derived from it, so keep a copy\n", file, letGroupRead(file))
+	return nil
+}

@@ -1,0 +1,146 @@
+// Package store has small typed stores, on the bus and in a node's data folder.
+package store
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Beats is how nodes share beats. Telling and asking are plain messages, which need no majority. The stream is the history, and what a
+// backup has.
+type Beats struct{ raw bus.Raw }
+
+// NewBeats returns the beats on a bus.
+func NewBeats(b *bus.Bus) Beats { return Beats{bus.RawOf(b)} }
+
+// added is the kind in the subject of a note that has no beat: it says when the check was added.
+const added = "added"
+
+// Put adds a note with one beat at most to the history.
+func (s Beats) Put(ctx context.Context, n beat.Note) error {
+	kind := added
+	if len(n.Beats) > 0 {
+		kind = string(n.Beats[0].Kind)
+	}
+	data, err := json.Marshal(n)
+	if err == nil {
+		err = s.raw.Store(ctx, events.BeatSubject(kind, n.Check), data)
+	}
+	if err != nil {
+		return fmt.Errorf("store a beat of %s: %w", n.Check, err)
+	}
+	return nil
+}
+
+// History calls handle for the stored notes of a check; with the zero check, for all. A note may come twice.
+func (s Beats) History(ctx context.Context, c events.Check, handle func(beat.Note)) error {
+	pattern := events.AllBeats
+	if c != (events.Check{}) {
+		pattern = events.BeatSubject("*", c)
+	}
+	return s.raw.Read(ctx, events.StreamBeats, pattern, func(data []byte) {
+		if n, err := decode[beat.Note](data); err == nil { // A newer version may have other kinds.
+			handle(n)
+		}
+	})
+}
+
+// Tell sends the other nodes a note. Those that miss it get it when they ask.
+func (s Beats) Tell(node string, n beat.Note) error {
+	n.Text = ""
+	data, err := json.Marshal(beat.Answer{Node: node, Note: n})
+	if err != nil {
+		return err
+	}
+	return s.raw.Send(events.SubjectBeatsTell, data)
+}
+
+// Exchange sends the other nodes what this one knows, and returns their answers. It waits until the awaited nodes have answered, or ctx
+// ends.
+func (s Beats) Exchange(ctx context.Context, own beat.Answer, awaited []string) []beat.Answer {
+	own.Listening = beat.Listening{}
+	if len(awaited) == 0 {
+		_ = s.Tell(own.Node, own.Note) // Nobody seems to be there.
+		return nil
+	}
+	data, _ := json.Marshal(own) // All of its fields can be encoded.
+	return s.collect(ctx, events.SubjectBeatsTell, data, own.Check, awaited)
+}
+
+// askWait is how long nodes get to answer a person.
+const askWait = 500 * time.Millisecond
+
+// Ask returns what the nodes know about a check. It waits half a second, or until the awaited nodes have answered.
+func (s Beats) Ask(ctx context.Context, c events.Check, awaited []string) []beat.Answer {
+	ctx, stop := context.WithTimeout(ctx, askWait)
+	defer stop()
+	data, _ := json.Marshal(c) // two strings
+	return s.collect(ctx, events.SubjectBeatsAsk, data, c, awaited)
+}
+
+func (s Beats) collect(ctx context.Context, subject string, question []byte, c events.Check, awaited []string) (all []beat.Answer) {
+	missing := slices.Clone(awaited)
+	for data := range s.raw.Ask(ctx, subject, question) {
+		if a, err := decode[beat.Answer](data); err == nil && a.Check == c {
+			all, missing = append(all, a), slices.DeleteFunc(missing, func(node string) bool { return node == a.Node })
+		}
+		if len(missing) == 0 && len(awaited) > 0 || len(all) == events.MaxVotes {
+			break
+		}
+	}
+	return all
+}
+
+// Serve passes the notes of other nodes to told, and answers their questions and those of people, until stop is called.
+func (s Beats) Serve(node string, told func(beat.Note), answer func(events.Check) beat.Answer) (stop func(), err error) {
+	respond := func(c events.Check, reply func([]byte) error) error {
+		if reply == nil {
+			return nil
+		}
+		data, err := json.Marshal(answer(c))
+		if err != nil {
+			return err
+		}
+		return reply(data)
+	}
+	tell, err := s.raw.Handle(events.SubjectBeatsTell, func(data []byte, reply func([]byte) error) error {
+		a, err := decode[beat.Answer](data)
+		if err != nil || a.Node == node {
+			return err
+		}
+		told(a.Note)
+		return respond(a.Check, reply)
+	})
+	if err != nil {
+		return nil, err
+	}
+	ask, err := s.raw.Handle(events.SubjectBeatsAsk, func(data []byte, reply func([]byte) error) error {
+		c, err := decode[events.Check](data)
+		if err != nil {
+			return err
+		}
+		return respond(c, reply)
+	})
+	if err != nil {
+		tell.Stop()
+		return nil, err
+	}
+	return func() { tell.Stop(); ask.Stop() }, nil
+}
+
+func decode[T any, P interface {
+	*T
+	Validate() error
+}](data []byte) (m T, err error) {
+	if err = json.Unmarshal(data, &m); err == nil {
+		err = P(&m).Validate()
+	}
+	return m, err
+}

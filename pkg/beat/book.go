@@ -1,0 +1,287 @@
+package beat
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// keptRemoved is how long the record of a check outlives its file. A folder that is replaced moves no deadline, and a check that
+	// returns after a month isn't overdue at once.
+	keptRemoved = time.Hour
+	// retired is how long before a check was added a node must have vanished, so that it can't be the job's address.
+	retired = time.Hour
+	// keptNodes is how long a vanished node is remembered.
+	keptNodes = MaxPeriod
+)
+
+// Book is what one node knows about all heartbeat checks, and about itself. All times are those of the wall clock. It is not safe for
+// concurrent use.
+type Book struct {
+	node      string
+	entries   map[events.Check]*entry
+	down      map[events.Check]time.Time
+	listening Listening
+	nodes     map[string]time.Time // the other nodes that take beats, and when each was last heard
+}
+
+type entry struct {
+	Record
+	spec     Spec      // without Expect: the check isn't configured
+	edited   time.Time // when its file was changed, or since when it isn't configured
+	away     *Span     // the last time in which it wasn't configured, so that its beats were refused
+	reported events.Status
+}
+
+// Self is what a node remembers about itself across a restart.
+type Self struct {
+	Spans []Span               `json:"spans,omitempty"`
+	Nodes map[string]time.Time `json:"nodes,omitempty"`
+}
+
+// NewBook returns an empty book for a node. off says that the node has no address for beats.
+func NewBook(node string, off bool) *Book {
+	return &Book{
+		node: node, entries: map[events.Check]*entry{}, down: map[events.Check]time.Time{}, listening: Listening{Off: off}, nodes: map[string]time.Time{},
+	}
+}
+
+// Configured is a heartbeat check.
+type Configured struct {
+	events.Check
+	Spec   Spec
+	Edited time.Time
+}
+
+// Configure replaces the checks. It returns notes about those that are new here or have a new schedule, for the disk and the other nodes.
+func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
+	for _, e := range b.entries {
+		if e.spec.Expect != nil {
+			e.spec, e.edited = Spec{}, now
+		}
+	}
+	for _, c := range checks {
+		e := b.entry(c.Check, now)
+		if e.edited.Before(now) {
+			e.away = &Span{e.edited, now}
+		}
+		if e.Schedule != c.Spec.Expect.String() || e.Since.After(now.Add(ahead)) {
+			e.Since = now
+			news = append(news, Note{Check: c.Check, Record: Record{Schedule: c.Spec.Expect.String(), Since: now}})
+		}
+		e.spec, e.edited, e.Schedule = c.Spec, c.Edited, c.Spec.Expect.String()
+	}
+	return news
+}
+
+func (b *Book) entry(c events.Check, now time.Time) *entry {
+	e := b.entries[c]
+	if e == nil {
+		e = &entry{edited: now}
+		b.entries[c] = e
+	}
+	return e
+}
+
+// Expire drops the records of checks that were removed long ago, and reports whether there were any.
+func (b *Book) Expire(now time.Time) bool {
+	before := len(b.entries)
+	maps.DeleteFunc(b.entries, func(_ events.Check, e *entry) bool { return e.spec.Expect == nil && now.Sub(e.edited) > keptRemoved })
+	maps.DeleteFunc(b.nodes, func(_ string, heard time.Time) bool { return now.Sub(heard) > keptNodes })
+	return len(b.entries) < before
+}
+
+// Receive adds a beat that has arrived at this node. It returns the note for the disk and the other nodes.
+func (b *Book) Receive(c events.Check, in Beat, now time.Time) Note {
+	e := b.entry(c, now)
+	// An end must follow its start, even if the node that received the start has a faster clock.
+	if in.Node, in.Time = b.node, now; !now.After(e.newest()) && e.newest().Sub(now) < ahead {
+		in.Time = e.newest().Add(time.Microsecond)
+	}
+	for _, start := range slices.Backward(e.Beats) {
+		if in.Kind.ends() && in.Elapsed == 0 && start.Kind == Start && start.endedBy(in) {
+			in.Elapsed = events.Millis(min(max(in.Time.Sub(start.Time), 0), MaxPeriod).Round(time.Microsecond))
+		}
+	}
+	n := Note{Check: c, Record: Record{Schedule: e.Schedule, Since: e.Since, Beats: []Beat{in}}}
+	e.Merge(n.Record, now)
+	return n
+}
+
+// Merge adds a note of another node. If that was news, it returns the note for the disk.
+func (b *Book) Merge(n Note, now time.Time) (kept Note, news bool) {
+	e := b.entry(n.Check, now)
+	if e.spec.Expect == nil && e.Schedule != n.Schedule && n.Schedule != "" {
+		e.Schedule, e.Since = n.Schedule, n.Since
+	}
+	news = e.Merge(n.Record, now)
+	n.Schedule, n.Since, n.Text = e.Schedule, e.Since, ""
+	return n, news
+}
+
+// Recall adds a note from the disk. It trusts the times, because the clock may be wrong just after a start.
+func (b *Book) Recall(n Note, now time.Time) {
+	b.entry(n.Check, now)
+	b.Merge(n, time.Date(lastYear, 1, 1, 0, 0, 0, 0, time.UTC))
+}
+
+// Notes returns all records.
+func (b *Book) Notes() []Note {
+	notes := make([]Note, 0, len(b.entries))
+	for c, e := range b.entries {
+		notes = append(notes, Note{Check: c, Record: e.Record})
+	}
+	return notes
+}
+
+// Self returns what the node must remember about itself: everything, or only the last span.
+func (b *Book) Self(whole bool) Self {
+	spans := b.listening.Spans
+	if !whole {
+		spans = spans[max(0, len(spans)-2):] // The one before may have just been shortened.
+	}
+	return Self{Spans: slices.Clone(spans), Nodes: maps.Clone(b.nodes)}
+}
+
+// RecallSelf adds what Self has returned before a restart, in the same order.
+func (b *Book) RecallSelf(s Self) {
+	if len(s.Spans) > 0 {
+		spans := slices.DeleteFunc(b.listening.Spans, func(old Span) bool { return !old.From.Before(s.Spans[0].From) })
+		spans = append(spans, s.Spans...)
+		b.listening.Spans = spans[max(0, len(spans)-keptSpans):]
+	}
+	maps.Copy(b.nodes, s.Nodes)
+}
+
+// ForgetSpans makes the node count as not listening so far, because it has lost beats.
+func (b *Book) ForgetSpans() { b.listening = Listening{Off: b.listening.Off} }
+
+// Empty reports whether the book has no record.
+func (b *Book) Empty() bool { return len(b.entries) == 0 }
+
+// Tick records whether the node can receive beats now. Call it every TickEvery, and at once when a beat was lost.
+func (b *Book) Tick(listens bool, now time.Time) { b.listening.tick(listens && !b.listening.Off, now) }
+
+// Heard records that another node that takes beats is up.
+func (b *Book) Heard(node string, now time.Time) {
+	if node != b.node {
+		b.nodes[node] = now
+	}
+}
+
+// Awaited returns the nodes whose answers are worth waiting for: those that are up. A node that has just started, resumed or found the
+// others again doesn't know yet which these are.
+func (b *Book) Awaited(now time.Time) (nodes []string) {
+	l := &b.listening
+	unsure := len(l.Spans) == 0 || now.Sub(l.Spans[len(l.Spans)-1].From) < events.PresenceTimeout || l.Now && !l.goesOn(now)
+	for _, node := range slices.Sorted(maps.Keys(b.nodes)) {
+		if now.Sub(b.nodes[node]).Abs() < events.PresenceTimeout || unsure && !l.Off {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+// SetDown records since when a check has an open outage; zero: it has none.
+func (b *Book) SetDown(c events.Check, opened time.Time) {
+	if b.down[c] = opened; opened.IsZero() {
+		delete(b.down, c)
+	}
+}
+
+// Answer returns what this node knows about a check.
+func (b *Book) Answer(c events.Check, now time.Time) Answer {
+	a := Answer{Node: b.node, Note: Note{Check: c}}
+	if e := b.entries[c]; e != nil {
+		a.Record, a.Listening = e.Record, b.listened(e, now)
+	}
+	a.Listening.Off = b.listening.Off
+	return a
+}
+
+// listened returns when this node could receive the beats of one check.
+func (b *Book) listened(e *entry, now time.Time) Listening {
+	from := e.Since
+	if len(e.Beats) > 0 {
+		from = e.Beats[0].Time
+	}
+	l := b.listening.since(from, now)
+	if l.Now = l.Now && e.spec.Expect != nil; e.away != nil {
+		l.cut(*e.away)
+	}
+	return l
+}
+
+// Look returns the verdict by what this node knows. Unless it is final, send the other nodes this node's Answer, merge theirs, and call
+// Judge.
+func (b *Book) Look(c events.Check, now time.Time) (v Verdict, final bool) {
+	t := b.trial(c, nil, now)
+	if t == nil {
+		return notConfigured, true
+	}
+	v = t.verdict()
+	if final = v.Status == events.OK && t.down.IsZero() && len(t.overrun()) == 0; final {
+		b.entries[c].reported = v.Status
+	}
+	return v, final
+}
+
+var notConfigured = Verdict{Status: events.Unknown, Output: "this node doesn't have the check's file yet"}
+
+// Judge returns the verdict with the answers that the other nodes have given just now.
+func (b *Book) Judge(c events.Check, answers []Answer, now time.Time) Verdict {
+	t := b.trial(c, answers, now)
+	if t == nil {
+		return notConfigured
+	}
+	v := t.verdict()
+	b.entries[c].reported = v.Status
+	return v
+}
+
+// Turned reports whether a check seems to have another status than this node reported last. It does so once for each change.
+func (b *Book) Turned(c events.Check, now time.Time) bool {
+	t := b.trial(c, nil, now)
+	if t == nil {
+		return false
+	}
+	e, status := b.entries[c], t.verdict().Status
+	turned := status != e.reported
+	e.reported = status
+	return turned
+}
+
+func (b *Book) trial(c events.Check, answers []Answer, now time.Time) *trial {
+	e := b.entries[c]
+	if e == nil || e.spec.Expect == nil {
+		return nil
+	}
+	t := &trial{
+		Spec: e.spec, Record: &e.Record, usual: e.usual(e.spec.Expect.period), down: b.down[c], edited: e.edited, now: now,
+		answers: map[string]Listening{b.node: b.listened(e, now)},
+	}
+	for _, a := range answers {
+		if a.Node != b.node {
+			t.answers[a.Node] = a.Listening
+		}
+	}
+	if len(t.usual) > 0 {
+		return t
+	}
+	// The job has never reported, so it may have the address of any node.
+	for node, l := range t.answers {
+		if !l.Off {
+			t.usual = append(t.usual, node)
+		}
+	}
+	for node, heard := range b.nodes {
+		if _, answered := t.answers[node]; !answered && e.Since.Sub(heard) < retired {
+			t.usual = append(t.usual, node)
+		}
+	}
+	slices.Sort(t.usual)
+	return t
+}

@@ -1,0 +1,102 @@
+package proc
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// entrance is the state of the addresses at which jobs report.
+type entrance struct {
+	open    atomic.Bool // the public address accepts connections; without one, that of the page
+	refused atomic.Bool // a connection was closed for lack of room since Accepts was called
+	cert    atomic.Pointer[pageCert]
+}
+
+// Accepts reports whether other machines could connect, ever since it was last called: to the public address if there is one, or else to
+// the page.
+func (p *Process) Accepts() bool {
+	cert := p.entrance.cert.Load()
+	return !p.entrance.refused.Swap(false) && p.entrance.open.Load() && (cert == nil || cert.used.Load() != nil)
+}
+
+// checkPublic returns an error for an invalid public address. Any host is allowed: what is served there needs no login.
+func (e *Env) checkPublic() error {
+	_, port, _ := net.SplitHostPort(e.PublicListen)
+	if _, err := strconv.ParseUint(port, 10, 16); err != nil && e.PublicListen != "" {
+		return fmt.Errorf("%q: want host:port, such as :8081", e.PublicListen)
+	}
+	return nil
+}
+
+// servePublic serves Process.Public on DMONITOR_PUBLIC_LISTEN until ctx ends. Like serveHTTP it never fails.
+func (p *Process) servePublic(ctx context.Context, cert *pageCert) {
+	const key = "public listener"
+	for warned := false; ctx.Err() == nil; {
+		l, err := new(net.ListenConfig).Listen(ctx, "tcp", p.Env.PublicListen)
+		if err == nil {
+			warned = false
+			p.Problems.Resolve(key)
+			p.Log.Info().Msgf("jobs can report to %s://%s", p.Env.scheme(), l.Addr())
+			p.entrance.open.Store(true)
+			err = p.servePublicOn(ctx, l, cert)
+			p.entrance.open.Store(false)
+		}
+		if err != nil && !warned {
+			warned = true
+			p.Log.Warn().Err(err).Msg("can't receive beats on " + Prefix + "PUBLIC_LISTEN. Retrying")
+			p.Problems.Report(key, events.Problem{
+				Kind: "beats", Text: "this node can't receive beats: " + err.Error(), Remedy: "free the address, or change " + Prefix + "PUBLIC_LISTEN",
+			})
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(httpRetry):
+		}
+	}
+}
+
+func (p *Process) servePublicOn(ctx context.Context, l net.Listener, cert *pageCert) error {
+	if cert != nil {
+		return p.serveSecure(ctx, l, cert, p.Public, p.Public)
+	}
+	defer l.Close()
+	secure, plain := sortConns(l, &p.entrance.refused) // It limits the connections.
+	_ = secure.Close()                                 // never fails
+	srv := p.newServer(p.Public)
+	return serveUntil(ctx, srv, func() error { return srv.Serve(plain) })
+}
+
+// BeatsURL returns the address at which jobs report to this node, without a path; empty if it has none. local says that only this machine
+// reaches it.
+func (e *Env) BeatsURL() (base string, local bool) {
+	host, port, err := net.SplitHostPort(cmp.Or(e.PublicListen, e.HTTPListen))
+	switch {
+	case err != nil:
+		return "", false
+	case e.HTTPURL != "" && (e.PublicListen == "" || loopback(host)): // A proxy may be in front.
+		return e.HTTPURL, false
+	case loopback(host):
+		return "http://" + net.JoinHostPort(host, port), true
+	}
+	if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
+		machine, _ := os.Hostname() // The node's name is the best guess without it.
+		host = cmp.Or(hostOf(e.HTTPURL), machine, e.Node)
+	}
+	return e.scheme() + "://" + net.JoinHostPort(host, port), false
+}
+
+func (e *Env) scheme() string {
+	if e.HasCertificate() {
+		return "https"
+	}
+	return "http"
+}

@@ -1,0 +1,235 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+)
+
+const (
+	secret = "0123456789abcdef"
+	uuid   = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
+)
+
+var backup = events.Check{Host: "db", Test: "backup"}
+
+type problems struct{ sync.Map }
+
+func (p *problems) Report(key string, _ events.Problem) { p.Store(key, true) }
+func (p *problems) Resolve(key string)                  { p.Delete(key) }
+
+// configure publishes heartbeat checks of the host db, with their ids by test.
+func configure(t *testing.T, b *bus.Bus, ids map[string]string) {
+	t.Helper()
+	expect, err := beat.ParseSchedule("every 1h", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := events.Contribution{Node: "files", Time: time.Now()}
+	for test, id := range ids {
+		spec := beat.Spec{Expect: expect}.Filled()
+		if id != "" {
+			spec.ID = beat.HashID(id)
+		}
+		run := events.Run{Check: events.Check{Host: "db", Test: test}, Plugin: events.BeatPlugin, Args: spec.Args(), Timeout: events.Millis(time.Minute)}
+		c.Checks = append(c.Checks, events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 1, Edited: c.Time})
+	}
+	testkit.Eventually(t, "the configuration is stored", func() bool { return b.PutContribution(t.Context(), c) == nil })
+}
+
+// start runs a keeper until the test ends or stop is called, and waits until it knows the checks.
+func start(t *testing.T, b *bus.Bus, node, data string) (k *Keeper, stop func()) {
+	t.Helper()
+	k = New(Options{
+		Bus: b, Node: node, Data: data, Now: time.Now, Problems: &problems{}, Reachable: func() bool { return true },
+		Secret: func(events.Catalog) (events.SecretValue, error) { return events.NewSecretValue(secret), nil },
+	})
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan error, 1)
+	go func() { done <- k.Run(ctx) }()
+	stop = sync.OnceFunc(func() {
+		cancel()
+		if err := <-done; err != nil {
+			t.Error(err)
+		}
+	})
+	t.Cleanup(stop)
+	<-k.ready
+	return k, stop
+}
+
+func request(k *Keeper, method, target string, body io.Reader) *httptest.ResponseRecorder {
+	w := httptest.NewRecorder()
+	k.ServeHTTP(w, httptest.NewRequest(method, target, body))
+	return w
+}
+
+func verdict(k *Keeper, c events.Check) string {
+	r := k.Judge(context.Background(), events.Run{Check: c, Timeout: events.Millis(time.Minute)})
+	return string(r.Status) + " " + r.Output
+}
+
+func TestRequests(t *testing.T) {
+	b := bustest.New(t, 1).Bus(0)
+	configure(t, b, map[string]string{"backup": uuid, "start": "", "slug": "projectkey/nightly", "one": "same-id-twice", "two": "same-id-twice"})
+	k, _ := start(t, b, "a", t.TempDir())
+	path, key := beat.Path([]byte(secret), backup), beat.Key([]byte(secret), "db")
+	for _, c := range []struct {
+		method, target, body string
+		code                 int
+		verdict              string // a part of it, afterwards
+	}{
+		{"GET", path + "/fail", "", 200, "fail the run of"},
+		{"HEAD", path + "/", "", 200, "ok next due"},
+		{"POST", "/ping/" + uuid + "/7", "a\n\x1b[1m<b>\x1b[0m\x00\n", 200, "failed with exit code 7: a | <b>\ufffd"},
+		{"POST", path + "/1", strings.Repeat("x\n", 400_000) + "+ curl " + path, 200, "x | + curl /ping/***/backup"},
+		{"GET", "/ping/" + strings.ToUpper(uuid) + "/0?elapsed_ms=61000", "", 200, "took 1 min 1 s"},
+		{"GET", path + "/start?rid=" + uuid, "", 200, "ok running since"},
+		{"POST", path + "/log", "half way", 200, "ok running since"},
+		{"POST", path + "/result", `{"status":"warning","output":"DISK 91 %","perf":[{"label":"/","value":91}]}`, 200, "warning DISK 91 %; next due"},
+		{"PUT", "/api/push/" + uuid + "?status=down&msg=no+route", "", 200, "failed: no route"},
+		{"GET", "/api/push/" + uuid + "?status=up&msg=start", "", 200, "failed: no route"},
+		{"GET", "/api/push/" + key + "/backup?msg=17+files&ping=", "", 200, "ok 17 files; next due"},
+		{"POST", path, `{"receiver":"x","status":"resolved","alerts":[{"status":"resolved"}]}`, 200, "Prometheus no longer sends it"},
+		{"POST", path, `{"receiver":"x","status":"firing","alerts":[{"status":"resolved"},{}]}`, 200, "ok next due"},
+		{"GET", "/ping/" + key + "/start", "", 200, "ok next due"}, // a test with that name
+		{"GET", "/ping/projectkey/nightly/fail", "", 200, "ok next due"},
+		{"GET", path + "/256", "", 400, "ok"},
+		{"GET", path + "/fail?rid=<x>", "", 400, "ok"},
+		{"GET", path + "/fail?elapsed_ms=-1", "", 400, "ok"},
+		{"POST", path + "/result", `{"status":"bad"}`, 400, "ok"},
+		{"GET", path + "/failed", "", 404, "ok"},
+		{"GET", "/ping/" + beat.Key([]byte(secret), "web") + "/backup/fail", "", 404, "ok"},
+		{"GET", "/api/push/nothing?status=down", "", 404, "ok"},
+		{"DELETE", path + "/fail", "", 405, "ok"},
+		{"GET", "/ping/same-id-twice", "", 409, "ok"},
+		{"POST", path + "/fail", strings.Repeat("x", maxBody+1), 413, "ok"},
+	} {
+		w := request(k, c.method, c.target, io.MultiReader(strings.NewReader(c.body))) // without a length
+		want := map[bool]string{false: "OK", true: `{"ok":true}`}[strings.HasPrefix(c.target, beat.PushPath)]
+		if got := verdict(k, backup); w.Code != c.code || (w.Body.String() == want) != (c.code == 200) || !strings.Contains(got, c.verdict) {
+			t.Errorf("%s %s: %d %s, then %s\nwant %d, then %s", c.method, c.target, w.Code, w.Body, got, c.code, c.verdict)
+		}
+	}
+	if got := verdict(k, events.Check{Host: "db", Test: "one"}); !strings.HasPrefix(got, "unknown db/two has the same id") {
+		t.Error(got)
+	}
+}
+
+// unread is a body that nobody may read.
+type unread struct{ t *testing.T }
+
+func (u unread) Read([]byte) (int, error) {
+	u.t.Error("the body of a refused request was read")
+	return 0, errors.New("unread")
+}
+
+func TestFloodsStoreNothingAndDelayNoOtherCheck(t *testing.T) {
+	b := bustest.New(t, 1).Bus(0)
+	configure(t, b, map[string]string{"backup": uuid, "other": "another-long-id"})
+	k, _ := start(t, b, "a", t.TempDir())
+	stored := func() (n uint64) { k.locked(func() { n = k.backlog.seq }); return n }
+	d, _ := k.setup.Load().find(uuid)
+	now, admitted := time.Now(), 0
+	for range 1000 {
+		if d.admits(now) {
+			admitted++
+		}
+	}
+	if admitted != beatBurst || !d.admits(now.Add(beatEvery)) {
+		t.Errorf("%d beats were admitted at once", admitted)
+	}
+	before := stored()
+	for target, code := range map[string]int{"/ping/" + uuid: http.StatusTooManyRequests, "/ping/unknown": http.StatusNotFound} {
+		d.busy.Store(time.Now().Add(2 * beatBurst * beatEvery).UnixNano())
+		if w := request(k, "POST", target, unread{t}); w.Code != code || stored() != before {
+			t.Errorf("%s: %d, and %d notes were stored", target, w.Code, stored()-before)
+		}
+	}
+	if w := request(k, "GET", "/ping/another-long-id", nil); w.Code != http.StatusOK {
+		t.Error(w.Code)
+	}
+}
+
+// A node that is cut off takes a beat. A copy of its folder at the moment of the reply has it, even with half a line after it. Afterwards it
+// reaches the other nodes, which missed it, and the history.
+func TestBeatNeedsNoMajority(t *testing.T) {
+	c := bustest.New(t, 3)
+	configure(t, c.Bus(0), map[string]string{"backup": uuid})
+	data, copied := t.TempDir(), t.TempDir()
+	a, stop := start(t, c.Bus(0), "a", data)
+	other, _ := start(t, c.Bus(1), "b", t.TempDir())
+	c.Cut(0)
+	testkit.Eventually(t, "the node is alone", func() bool { return len(c.Bus(0).Members()) == 0 })
+	if w := request(a, "POST", "/ping/"+uuid+"/3", strings.NewReader("no space left")); w.Code != http.StatusOK {
+		t.Fatal(w.Code)
+	}
+	journal, err := os.ReadFile(filepath.Join(data, "beats.jsonl"))
+	if err = errors.Join(err, os.WriteFile(filepath.Join(copied, "beats.jsonl"), append(journal, `{"note":{"ho`...), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	stop()
+	c.Heal(0)
+	a, _ = start(t, c.Bus(0), "a", copied)
+	testkit.Eventually(t, "both nodes know the failure", func() bool {
+		return strings.HasSuffix(verdict(a, backup), "no space left") && strings.HasSuffix(verdict(other, backup), "no space left")
+	})
+	testkit.Eventually(t, "the history has it", func() (found bool) {
+		_ = store.NewBeats(c.Bus(2)).History(t.Context(), backup, func(n beat.Note) { found = found || n.Text == "no space left" })
+		return found
+	})
+}
+
+func TestNodeThatCannotStoreIsNotListening(t *testing.T) {
+	b := bustest.New(t, 1).Bus(0)
+	configure(t, b, map[string]string{"backup": uuid})
+	data := t.TempDir()
+	obstacle := filepath.Join(data, "beats.jsonl.new")
+	if err := os.MkdirAll(obstacle+"/x", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	k, _ := start(t, b, "a", data)
+	reported := func() bool { _, ok := k.o.Problems.(*problems).Load("beats journal"); return ok }
+	if w := request(k, "GET", "/ping/"+uuid, nil); w.Code != http.StatusServiceUnavailable {
+		t.Error(w.Code)
+	}
+	testkit.Eventually(t, "it is a problem", func() bool { return reported() && !k.answer(backup).Listening.Now })
+	if err := os.RemoveAll(obstacle); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "it listens again", func() bool { return !reported() && k.answer(backup).Listening.Now })
+}
+
+// Other nodes and the journal accept whatever this node has accepted.
+func FuzzRequest(f *testing.F) {
+	f.Add(false, "result", "rid=a&elapsed_ms=1.5", []byte(`{"status":"ok","output":"a\u0000","perf":[{"label":"x","value":1}]}`))
+	f.Add(true, "", "status=down&msg=%ff%0a&ping=NaN", []byte(`{"status":"resolved","alerts":[{}]}`))
+	f.Add(false, "255", "", []byte("\xff\x1b[31m\r"))
+	f.Fuzz(func(t *testing.T, kuma bool, action, query string, body []byte) {
+		values, _ := url.ParseQuery(query)
+		b, text, no := parse(kuma, action, values, body)
+		if no != nil {
+			return
+		}
+		n := beat.NewBook("a", false).Receive(backup, b, time.Unix(1e9, 0))
+		if n.Text = text; n.Validate() != nil {
+			t.Fatalf("%+v: %v", n, n.Validate())
+		}
+	})
+}

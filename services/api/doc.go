@@ -1,0 +1,13 @@
+// Package api serves the addresses to which jobs report, and judges heartbeat checks for the prober in the same process. Package beat
+// makes the decisions.
+//
+// Guarantees:
+//
+//   - A beat that got the reply 200 is on this node's disk. It needs no other node for that.
+//   - A request for an unknown address is refused before its body is read. Neither it, nor one over the rate limit, nor one with a large
+//     body stores anything.
+//   - The node counts as listening only while it knows the checks and their addresses, accepts connections, can write its journal, and
+//     reaches another member of its cluster.
+//
+// What may go wrong: if the history can't be stored for a long time, it loses the oldest beats. Verdicts don't depend on it.
+package api

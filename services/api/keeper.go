@@ -1,0 +1,273 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// answerWait is how long a verdict waits for the other nodes.
+	answerWait = 2 * time.Second
+	// retryAfter is the pause before something that failed is tried again.
+	retryAfter = 2 * time.Second
+)
+
+// Problems collects the problems that a part of a process has.
+type Problems interface {
+	Report(key string, p events.Problem)
+	Resolve(key string)
+}
+
+// Options of a Keeper. All but Off, Log and Metrics are needed.
+type Options struct {
+	Bus       *bus.Bus
+	Node      string
+	Data      string // the folder of the journal
+	Off       bool   // the node has no address for beats
+	Secret    func(events.Catalog) (events.SecretValue, error)
+	Reachable func() bool // reports whether jobs can reach the node
+	Now       func() time.Time
+	Problems  Problems
+	Log       zerolog.Logger
+	Metrics   prometheus.Registerer
+}
+
+// Keeper receives beats and keeps the node's book of them. It runs once.
+type Keeper struct {
+	o       Options
+	beats   store.Beats
+	metrics metrics
+	setup   atomic.Pointer[setup] // nil: the configuration isn't known yet
+	needed  chan struct{}         // closed when there is a heartbeat check; until then the keeper is idle
+	ready   chan struct{}         // closed after the first attempt to read the open outages
+	wake    chan struct{}         // there are lines to write
+	unsent  chan struct{}         // there are notes for the history
+
+	mu      sync.Mutex // guards what follows
+	book    *beat.Book
+	batch   *batch // waits for the journal; nil: the keeper doesn't run
+	backlog backlog
+}
+
+// New returns a Keeper.
+func New(o Options) *Keeper {
+	return &Keeper{
+		o: o, beats: store.NewBeats(o.Bus), metrics: newMetrics(o.Metrics), book: beat.NewBook(o.Node, o.Off),
+		needed: make(chan struct{}), ready: make(chan struct{}), wake: make(chan struct{}, 1), unsent: make(chan struct{}, 1),
+	}
+}
+
+// now returns the time without the monotonic clock, which other nodes and the journal don't have.
+func (k *Keeper) now() time.Time { return k.o.Now().Round(0) }
+
+// Run works until ctx ends.
+func (k *Keeper) Run(ctx context.Context) error {
+	journal := store.NewJournal(k.o.Data)
+	defer journal.Close()
+	complete := k.recall(journal)
+	stop, err := k.beats.Serve(k.o.Node, k.merge, k.answer)
+	if err != nil {
+		return err
+	}
+	defer stop()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	var all sync.WaitGroup
+	all.Go(func() { cancel(k.followCatalog(ctx)) })
+	all.Go(func() {
+		select {
+		case <-k.needed:
+		case <-ctx.Done():
+			return
+		}
+		all.Go(func() { k.sendBacklog(ctx) })
+		if !complete {
+			all.Go(func() { k.readHistory(ctx) })
+		}
+		cancel(k.followCluster(ctx))
+	})
+	k.write(ctx, journal)
+	all.Wait()
+	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
+		return err
+	}
+	return nil
+}
+
+// followCluster keeps the book up to date about nodes and outages, until ctx ends.
+func (k *Keeper) followCluster(ctx context.Context) error {
+	presence, err := bus.Subscribe(k.o.Bus, events.AllPresence, func(p events.Presence) {
+		if (events.Run{Plugin: events.BeatPlugin}).Lacks(p.Plugins) == "" {
+			k.locked(func() { k.book.Heard(p.Node, k.now()) })
+		}
+	})
+	if err != nil {
+		return err
+	}
+	defer presence.Stop()
+	newer := map[events.Check]bool{} // than the read that is under way
+	set := func(o *events.Outage) {
+		if k.book.SetDown(o.Check, time.Time{}); o.Event == events.Opened {
+			k.book.SetDown(o.Check, o.Opened)
+		}
+	}
+	outages, err := k.o.Bus.SubscribeOutages(func(o bus.Committed) { k.locked(func() { newer[o.Check] = true; set(&o.Outage) }) })
+	if err != nil {
+		return err
+	}
+	defer outages.Stop()
+	again, ready := make(chan struct{}, 1), sync.OnceFunc(func() { close(k.ready) })
+	k.o.Bus.OnReconnect(func() { signal(again) })
+	for {
+		k.locked(func() { clear(newer) })
+		last, err := k.o.Bus.LastOutages(ctx)
+		k.locked(func() {
+			for c, o := range last {
+				if !newer[c] {
+					set(&o.Outage)
+				}
+			}
+		})
+		ready()
+		if !await(ctx, again, err != nil) {
+			return nil
+		}
+	}
+}
+
+func (k *Keeper) locked(do func()) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	do()
+}
+
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
+
+// await waits for a signal, or with retry for retryAfter at most. It returns false if ctx ends.
+func await(ctx context.Context, c <-chan struct{}, retry bool) bool {
+	var timer <-chan time.Time
+	if retry {
+		timer = time.After(retryAfter)
+	}
+	select {
+	case <-c:
+	case <-timer:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+// receive stores a beat that has arrived at this node, and returns when it is on the disk.
+func (k *Keeper) receive(c events.Check, b beat.Beat, text string) error {
+	k.mu.Lock()
+	pending := k.batch
+	if pending == nil || len(pending.lines) >= maxBatch {
+		k.book.Tick(false, k.now())
+		k.mu.Unlock()
+		return errors.New("this node is stopping, or its disk is too slow")
+	}
+	n := k.book.Receive(c, b, k.now())
+	n.Text = text
+	k.keep(n, true)
+	pending.sync = true
+	turned := k.book.Turned(c, k.now())
+	k.mu.Unlock()
+	_ = k.beats.Tell(k.o.Node, n) // Nodes that miss it ask before they vote.
+	if turned {
+		k.runNow(c)
+	}
+	<-pending.done
+	return pending.err
+}
+
+// merge adds what another node knows.
+func (k *Keeper) merge(n beat.Note) {
+	turned := false
+	k.locked(func() { turned = k.learn(n) && k.book.Turned(n.Check, k.now()) })
+	if turned {
+		k.runNow(n.Check)
+	}
+}
+
+// learn adds a note to the book, and reports whether it was news. The caller holds the lock.
+func (k *Keeper) learn(n beat.Note) bool {
+	n, news := k.book.Merge(n, k.now())
+	if news {
+		k.keep(n, false)
+	}
+	return news
+}
+
+func (k *Keeper) answer(c events.Check) (a beat.Answer) {
+	k.locked(func() { a = k.book.Answer(c, k.now()) })
+	return a
+}
+
+// runNow has this node's prober run a check at once, so that a beat that changes its state starts a round.
+func (k *Keeper) runNow(c events.Check) {
+	s := k.setup.Load()
+	if s == nil {
+		return
+	}
+	if d, ok := s.catalog.Checks[c]; ok && d.LooksFrom(k.o.Node) {
+		now := time.Now()
+		id := fmt.Sprintf("%s@beat%d", events.JobID(c, k.o.Node, now), now.Nanosecond())
+		_ = k.o.Bus.Publish(&events.Job{ID: id, Node: k.o.Node, Run: d.Run, Interval: d.Interval, Due: now}) // The next regular job follows.
+	}
+}
+
+// Judge is the plugin of heartbeat checks. It sets the status, the output and the performance data.
+func (k *Keeper) Judge(ctx context.Context, run events.Run) events.Result {
+	ctx, stop := context.WithTimeout(ctx, min(answerWait, run.Timeout.Duration()*3/4))
+	defer stop()
+	v := k.judge(ctx, run.Check)
+	return events.Result{Status: v.Status, Output: v.Output, Perf: v.Perf}
+}
+
+func (k *Keeper) judge(ctx context.Context, c events.Check) (v beat.Verdict) {
+	select {
+	case <-k.ready:
+	case <-ctx.Done():
+		return beat.Verdict{Status: events.Unknown, Output: "this node hasn't read the configuration and the open outages yet"}
+	}
+	if why := k.setup.Load().unusable[c]; why != "" {
+		return beat.Verdict{Status: events.Unknown, Output: why}
+	}
+	var own beat.Answer
+	var awaited []string
+	final := false
+	k.locked(func() {
+		if v, final = k.book.Look(c, k.now()); !final {
+			own, awaited = k.book.Answer(c, k.now()), k.book.Awaited(k.now())
+		}
+	})
+	if final {
+		return v
+	}
+	asked := k.now() // The answers say nothing about the time after it.
+	answers := k.beats.Exchange(ctx, own, awaited)
+	k.locked(func() {
+		for _, a := range answers {
+			k.learn(a.Note)
+		}
+		v = k.book.Judge(c, answers, asked)
+	})
+	return v
+}

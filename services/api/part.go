@@ -1,0 +1,28 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// Part returns the receiver of beats as a part of a process. Build it before the prober, which runs its plugin.
+func Part(p *proc.Process) (proc.Part, error) {
+	k := New(Options{
+		Bus: p.Bus, Node: p.Env.Node, Data: p.Env.Data, Log: p.Log, Metrics: p.Metrics, Problems: p.Problems, Now: p.Clock.Now,
+		Off:    p.Env.HTTPListen == proc.HTTPOff && p.Env.PublicListen == "",
+		Secret: func(c events.Catalog) (events.SecretValue, error) { return p.Secret(c, events.BeatSecret) },
+		Reachable: func() bool {
+			// A member that reaches no other one has probably lost its network.
+			return p.Accepts() && p.Bus.Conn().IsConnected() && (p.Env.BusURL != "" || p.Bus.Alone() || len(p.Bus.Members()) > 0)
+		},
+	})
+	for _, mux := range []*http.ServeMux{p.HTTP, p.Public} {
+		mux.Handle(beat.PingPath, k)
+		mux.Handle(beat.PushPath, k)
+	}
+	p.Beats = k.Judge
+	return proc.Part{Name: "beats", Run: k.Run}, nil
+}

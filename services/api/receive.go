@@ -1,0 +1,214 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Limits of a request's body, in bytes.
+const (
+	maxBody = 1 << 20
+	maxJSON = 64 << 10 // of a larger body only the end is kept
+)
+
+// refusal is a reply other than 200.
+type refusal struct {
+	code int
+	why  string
+}
+
+var (
+	unknownAddress = &refusal{http.StatusNotFound, "not found"}
+	tooLarge       = &refusal{http.StatusRequestEntityTooLarge, "the body has more than 1 MiB: send only the last lines"}
+)
+
+func badRequest(format string, args ...any) *refusal {
+	return &refusal{http.StatusBadRequest, fmt.Sprintf(format, args...)}
+}
+
+// ServeHTTP receives a beat, as Healthchecks or Uptime Kuma would.
+func (k *Keeper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	address, kuma := strings.CutPrefix(r.URL.Path, beat.PushPath)
+	no := k.take(w, r, strings.TrimSuffix(strings.TrimPrefix(address, beat.PingPath), "/"), kuma)
+	h, code, text := w.Header(), http.StatusOK, "OK"
+	h.Set("Access-Control-Allow-Origin", "*")
+	h.Set("Ping-Body-Limit", strconv.Itoa(beat.MaxText))
+	h.Set("Cache-Control", "no-store")
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Content-Type", "text/plain; charset=utf-8")
+	if no != nil {
+		code, text = no.code, no.why+"\n"
+		if r.ContentLength != 0 {
+			h.Set("Connection", "close") // Otherwise the server would wait for the rest of the body.
+		}
+	}
+	if kuma {
+		h.Set("Content-Type", "application/json")
+		if text = `{"ok":true}`; no != nil {
+			why, _ := json.Marshal(no.why) // a string
+			text = `{"ok":false,"msg":` + string(why) + "}"
+		}
+	}
+	if code == http.StatusTooManyRequests || code == http.StatusServiceUnavailable {
+		h.Set("Retry-After", "1")
+	}
+	k.metrics.requests.WithLabelValues(strconv.Itoa(code)).Inc()
+	w.WriteHeader(code)
+	_, _ = io.WriteString(w, text) //nolint:gosec // It is no HTML. The client may have disconnected.
+}
+
+func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, kuma bool) *refusal {
+	s := k.setup.Load()
+	if s == nil {
+		return &refusal{http.StatusServiceUnavailable, "this node hasn't read the configuration yet"}
+	}
+	d, action := s.find(address)
+	switch {
+	case d == nil && s.deaf:
+		return &refusal{http.StatusServiceUnavailable, "this node doesn't know all addresses now"}
+	case d == nil || kuma && action != "":
+		return unknownAddress
+	case d.shared:
+		return &refusal{http.StatusConflict, "two checks have this id"}
+	case !kuma && r.Method != http.MethodGet && r.Method != http.MethodHead && r.Method != http.MethodPost:
+		w.Header().Set("Allow", "GET, HEAD, POST")
+		return &refusal{http.StatusMethodNotAllowed, "use GET, HEAD or POST"}
+	case r.ContentLength > maxBody:
+		return tooLarge
+	case !d.admits(time.Now()):
+		return &refusal{http.StatusTooManyRequests, "too many beats for this check"}
+	}
+	body, no := readEnd(http.MaxBytesReader(w, r.Body, maxBody))
+	if no != nil {
+		return no
+	}
+	// A script may print its own address, and more people can read its output than may know that.
+	token, _, _ := strings.Cut(address, "/")
+	b, text, no := parse(kuma, action, r.URL.Query(), bytes.ReplaceAll(body, []byte(token), []byte(events.Masked)))
+	if no != nil {
+		return no
+	}
+	if err := k.receive(d.check, b, text); err != nil {
+		return &refusal{http.StatusServiceUnavailable, "this node can't store the beat"}
+	}
+	return nil
+}
+
+// find returns the door of an address, and what follows the address. An address has two parts or one.
+func (s *setup) find(address string) (d *door, action string) {
+	parts := strings.SplitN(address, "/", 3)
+	for n := min(len(parts), 2); n > 0; n-- {
+		if d := s.doors[beat.HashID(strings.Join(parts[:n], "/"))]; d != nil {
+			return d, strings.Join(parts[n:], "/")
+		}
+	}
+	return nil, ""
+}
+
+// readEnd returns a body, or the end of a large one.
+func readEnd(r io.Reader) ([]byte, *refusal) {
+	var kept []byte
+	for {
+		more, err := io.ReadAll(io.LimitReader(r, maxJSON))
+		if _, large := errors.AsType[*http.MaxBytesError](err); large {
+			return nil, tooLarge
+		} else if err != nil {
+			return nil, badRequest("only a part of the body has arrived")
+		}
+		if len(more) > 0 {
+			kept = append(kept[max(0, len(kept)-beat.MaxText):len(kept):len(kept)], more...)
+		}
+		if len(more) < maxJSON {
+			return kept, nil
+		}
+	}
+}
+
+// parse returns the beat that a request stands for, and its text.
+func parse(kuma bool, action string, query url.Values, body []byte) (b beat.Beat, text string, no *refusal) {
+	switch {
+	case kuma:
+		b, text = parseKuma(query)
+	case action == "result":
+		var r beat.Result
+		if err := json.Unmarshal(body, &r); err != nil {
+			return b, "", badRequest("want a plugin's result as JSON of 64 KiB at most")
+		}
+		if b, text = r.Beat(); b.Kind == "" {
+			return b, "", badRequest("status: want ok, warning, fail, timeout or unknown")
+		}
+	default:
+		if b, no = parseAction(action); no != nil {
+			return b, "", no
+		}
+		if text = beat.Tail(body); b.Kind == beat.Failed {
+			b.Summary = beat.LastLines(text)
+		}
+	}
+	if b.Kind == beat.Succeeded && isResolved(body) {
+		b.Kind, b.Summary = beat.Failed, "Alertmanager reports that the alert is resolved: Prometheus no longer sends it"
+	}
+	if given := query.Get("elapsed_ms"); given != "" && b.Kind != beat.Start && b.Elapsed.UnmarshalJSON([]byte(given)) != nil {
+		return b, "", badRequest("elapsed_ms: want a number")
+	}
+	b.RID = query.Get("rid")
+	whole := b
+	whole.Time, whole.Node = time.Unix(1, 0), "node" // The book sets them.
+	if err := whole.Validate(); err != nil {
+		return b, "", badRequest("%v", err)
+	}
+	return b, text, nil
+}
+
+func parseAction(action string) (beat.Beat, *refusal) {
+	if kind, ok := map[string]beat.Kind{"": beat.Succeeded, "start": beat.Start, "fail": beat.Failed, "log": beat.Log}[action]; ok {
+		return beat.Beat{Kind: kind}, nil
+	}
+	if strings.Trim(action, "0123456789") != "" {
+		return beat.Beat{}, unknownAddress
+	}
+	switch exit, err := strconv.ParseUint(action, 10, 8); {
+	case err != nil:
+		return beat.Beat{}, badRequest("exit code: want 0 to 255")
+	case exit == 0:
+		return beat.Beat{Kind: beat.Succeeded}, nil
+	default:
+		return beat.Beat{Kind: beat.Failed, Exit: int(exit)}, nil
+	}
+}
+
+func parseKuma(query url.Values) (beat.Beat, string) {
+	text := beat.Tail([]byte(query.Get("msg")))
+	b := beat.Beat{Kind: beat.Succeeded, Summary: beat.OneLine(text)}
+	if ms, err := strconv.ParseFloat(query.Get("ping"), 64); err == nil && !math.IsNaN(ms) && !math.IsInf(ms, 0) {
+		b.Perf = []events.Perf{{Label: "ping", Value: ms, Unit: "ms"}}
+	}
+	switch status := query.Get("status"); {
+	case status != "" && status != "up":
+		b.Kind = beat.Failed
+	case text == "start": // borgmatic sends it before the backup
+		b = beat.Beat{Kind: beat.Start}
+	}
+	return b, text
+}
+
+// isResolved reports whether a body is Alertmanager's news that its alerts have ended. A Watchdog fires for ever, so that is a failure.
+func isResolved(body []byte) bool {
+	var m struct {
+		Status string     `json:"status"`
+		Alerts []struct{} `json:"alerts"`
+	}
+	return len(body) > 0 && json.Unmarshal(body, &m) == nil && m.Status == "resolved" && len(m.Alerts) > 0
+}

@@ -1,0 +1,48 @@
+package dashboard
+
+import (
+	"net/http"
+
+	views "github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/services/dashboard/board"
+)
+
+// heartbeat returns what a heartbeat check expects, and what came; nil for any other check. Only operators get its address.
+func (d *Dashboard) heartbeat(r *http.Request, def *events.Definition) *views.Beats {
+	if def == nil || !beat.Is(def.Run) {
+		return nil
+	}
+	var known events.Catalog
+	var nodes []string
+	d.watch.withBoard(r.Context(), func(b *board.Board) {
+		known = b.Known()
+		for _, n := range b.Nodes(now()) {
+			if n.Up && (events.Run{Plugin: events.BeatPlugin}).Lacks(n.Plugins) == "" {
+				nodes = append(nodes, n.Node)
+			}
+		}
+	})
+	v, err := views.Heartbeat(r.Context(), d.bus, def.Run, nodes, now())
+	if err != nil {
+		return nil // The results say what is wrong.
+	}
+	if d.who(r) != "" && d.o.BeatAddress != nil {
+		v.Address = d.o.BeatAddress(known, def.Check)
+	}
+	return &v
+}
+
+// beatAddress returns Options.BeatAddress for a process.
+func beatAddress(p *proc.Process) func(events.Catalog, events.Check) string {
+	return func(known events.Catalog, c events.Check) string {
+		secret, err := p.Secret(known, events.BeatSecret)
+		if err != nil || beat.ValidateSecret(secret) != nil {
+			return ""
+		}
+		base, _ := p.Env.BeatsURL()
+		return base + beat.Path([]byte(secret.Reveal()), c)
+	}
+}
