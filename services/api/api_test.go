@@ -233,3 +233,24 @@ func FuzzRequest(f *testing.F) {
 		}
 	})
 }
+
+// While the history can't be stored, the notes that wait for it are bounded, and successes don't displace a failure.
+func TestBacklogKeepsFailures(t *testing.T) {
+	k := &Keeper{}
+	note := func(kind beat.Kind) beat.Note {
+		return beat.Note{Record: beat.Record{Beats: []beat.Beat{{Kind: kind}}}, Text: strings.Repeat("x", beat.MaxText)}
+	}
+	k.keep(note(beat.Failed), true)
+	for range 2000 {
+		k.keep(note(beat.Succeeded), true)
+	}
+	if k.backlog.lines[0].Seq != 1 {
+		t.Error("the failure is gone")
+	}
+	for range 2000 {
+		k.keep(note(beat.Failed), true)
+	}
+	if k.backlog.bytes > backlogBytes || k.backlog.lines[0].Note.Beats[0].Kind != beat.Failed {
+		t.Errorf("%d bytes wait", k.backlog.bytes)
+	}
+}

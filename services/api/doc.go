@@ -9,5 +9,6 @@
 //   - The node counts as listening only while it knows the checks and their addresses, accepts connections, can write its journal, and
 //     reaches another member of its cluster.
 //
-// What may go wrong: if the history can't be stored for a long time, it loses the oldest beats. Verdicts don't depend on it.
+// What may go wrong: if beats arrive faster than the bus stores them for a long time, the history leaves some out, failures last. Verdicts
+// don't depend on it.
 package api

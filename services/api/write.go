@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -18,8 +19,11 @@ const (
 	maxBatch     = 1 << 16 // lines that wait for the disk
 	backlogBytes = 8 << 20 // of the notes that wait for the history
 	noteBytes    = 400     // of such a note without its text
-	storedAtOnce = 64
-	expireEvery  = 60 // ticks
+	storedAtOnce = 8
+	// The bus syncs each message. So the history rests this many times as long as it took to store, and leaves the disk to beats and
+	// notifications.
+	storeRests  = 3
+	expireEvery = 60 // ticks
 )
 
 // batch is the lines that are written together, so that many beats share one sync.
@@ -40,6 +44,11 @@ type backlog struct {
 	stored uint64 // of the last one that has left
 }
 
+// hasRoomFor reports whether a note should wait for the history. Half of the room is kept for what went wrong.
+func (b *backlog) hasRoomFor(n *beat.Note) bool {
+	return b.bytes < backlogBytes/2 || len(n.Beats) > 0 && n.Beats[0].Kind == beat.Failed
+}
+
 func (b *backlog) add(l store.Line) {
 	b.lines, b.seq, b.bytes = append(b.lines, l), l.Seq, b.bytes+noteBytes+len(l.Note.Text)
 	for b.bytes > backlogBytes {
@@ -58,7 +67,7 @@ func (b *backlog) drop(upTo uint64) {
 // keep queues a note for the journal, and one of this node for the history, too. The caller holds the lock.
 func (k *Keeper) keep(n beat.Note, own bool) {
 	l := store.Line{Note: &n}
-	if own {
+	if own && k.backlog.hasRoomFor(&n) {
 		l.Seq = k.backlog.seq + 1
 		k.backlog.add(l)
 		signal(k.unsent)
@@ -165,6 +174,7 @@ func (k *Keeper) sendBacklog(ctx context.Context) {
 		var lines []store.Line
 		k.locked(func() { lines = slices.Clone(k.backlog.lines[:min(len(k.backlog.lines), storedAtOnce)]) })
 		var all errgroup.Group
+		began := time.Now()
 		for _, l := range lines {
 			all.Go(func() error { return k.beats.Put(ctx, *l.Note) })
 		}
@@ -176,6 +186,10 @@ func (k *Keeper) sendBacklog(ctx context.Context) {
 			await(ctx, k.unsent, false)
 		default:
 			k.locked(func() { k.backlog.drop(lines[len(lines)-1].Seq) })
+			select {
+			case <-time.After(min(storeRests*time.Since(began), retryAfter)):
+			case <-ctx.Done():
+			}
 		}
 		if ctx.Err() != nil {
 			return
