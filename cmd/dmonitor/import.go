@@ -12,12 +12,13 @@ import (
 )
 
 type importCmd struct {
-	Nagios      importNagiosCmd      `cmd:"" help:"Import objects.cache of Nagios, Naemon or Icinga 1."`
-	Icinga      importIcingaCmd      `cmd:"" help:"Import the output of \"icinga2 object list\"."`
-	Gatus       importGatusCmd       `cmd:"" help:"Import config.yaml of Gatus, or its folder."`
-	Kuma        importKumaCmd        `cmd:"" help:"Import kuma.db of Uptime Kuma, or a backup in JSON."`
-	UptimeRobot importUptimeRobotCmd `cmd:"" name:"uptimerobot" help:"Import the list of monitors of UptimeRobot, as CSV."`
-	Prometheus  importPrometheusCmd  `cmd:"" help:"Import the blackbox targets in prometheus.yml."`
+	Nagios       importNagiosCmd       `cmd:"" help:"Import objects.cache of Nagios, Naemon or Icinga 1."`
+	Icinga       importIcingaCmd       `cmd:"" help:"Import the output of \"icinga2 object list\"."`
+	Gatus        importGatusCmd        `cmd:"" help:"Import config.yaml of Gatus, or its folder."`
+	Kuma         importKumaCmd         `cmd:"" help:"Import kuma.db of Uptime Kuma, or a backup in JSON."`
+	UptimeRobot  importUptimeRobotCmd  `cmd:"" name:"uptimerobot" help:"Import the list of monitors of UptimeRobot, as CSV."`
+	Healthchecks importHealthchecksCmd `cmd:"" help:"Import the list of checks of Healthchecks, as its API returns it."`
+	Prometheus   importPrometheusCmd   `cmd:"" help:"Import the blackbox targets in prometheus.yml."`
 }
 
 // Help is shown under the command's flags.

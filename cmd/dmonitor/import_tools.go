@@ -47,6 +47,15 @@ func (c importUptimeRobotCmd) Run(a *app) error {
 	})
 }
 
+type importHealthchecksCmd struct{ importFlags }
+
+// Run imports from Healthchecks.
+func (c importHealthchecksCmd) Run(a *app) error {
+	return c.run(a, func(o imports.Options) (imports.Result, error) {
+		return c.text(a, o, maxSmallImport, imports.Healthchecks)
+	})
+}
+
 type importKumaCmd struct{ importFlags }
 
 // Run imports from Uptime Kuma. A database can have gigabytes of heartbeats, so only the pages that are needed are read.

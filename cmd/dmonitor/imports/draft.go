@@ -33,6 +33,7 @@ type draft struct {
 	recipients takenNames
 	periods    map[string]*period // by name
 	used       map[string]bool    // what the files of recipients say about hours
+	beats      map[string]bool    // hashes of the ids of heartbeat checks
 	secrets    secrets
 	result     Result
 }
@@ -59,6 +60,7 @@ type check struct {
 	args        []string
 	keys        string // lines of its file in place of plugin and args, as a web check has them
 	secret      bool   // the arguments have a password
+	heartbeat   bool   // it waits for a job; its keys have the secret part of the job's address
 	alone       bool   // it checks the node itself
 	alive       bool   // it only asks whether the host answers
 	interval    time.Duration
@@ -89,7 +91,8 @@ func newDraft(o Options, tool, file string) *draft {
 	return &draft{
 		Options: o, tool: tool, file: file, byName: map[string]*host{}, rest: map[leftover]int{}, programs: map[string]*Program{},
 		wrappers: map[string]string{}, settings: map[string]string{}, periods: map[string]*period{}, used: map[string]bool{},
-		lists: map[string]map[string]bool{}, noted: map[Note]bool{}, secrets: newSecrets(), channels: map[string]string{}, recipients: takenNames{},
+		lists: map[string]map[string]bool{}, noted: map[Note]bool{}, beats: map[string]bool{},
+		secrets: newSecrets(), channels: map[string]string{}, recipients: takenNames{},
 	}
 }
 
@@ -135,7 +138,7 @@ func (d *draft) add(c *check) {
 	d.result.Total++
 	d.result.Converted++
 	d.checks = append(d.checks, c)
-	if text := c.keys + strings.Join(c.args, "\n"); d.hide(text) != text {
+	if text := c.keys + strings.Join(c.args, "\n"); d.hide(text) != text && !c.heartbeat {
 		c.secret = true
 	}
 	if c.interval > events.MaxInterval {

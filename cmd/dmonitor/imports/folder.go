@@ -100,6 +100,9 @@ func (d *draft) writeCheck(c *check) {
 		mode = modeSecret
 		d.addDifference(c.where, c.name, "its arguments contain a secret, so its file has the mode 0640")
 	}
+	if c.heartbeat {
+		mode = modeSecret
+	}
 	d.result.Checks++
 	if c.groups > 0 {
 		return

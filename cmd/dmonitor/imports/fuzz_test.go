@@ -14,7 +14,7 @@ import (
 )
 
 var tools = map[string]func(Options, string, []byte) (Result, error){
-	"nagios": Nagios, "icinga": Icinga, "gatus": Gatus, "kuma": KumaBackup, "uptimerobot": UptimeRobot,
+	"nagios": Nagios, "icinga": Icinga, "gatus": Gatus, "kuma": KumaBackup, "uptimerobot": UptimeRobot, "healthchecks": Healthchecks,
 	"prometheus": func(o Options, name string, data []byte) (Result, error) {
 		return Prometheus(o, name, data, fstest.MapFS{})
 	},

@@ -45,7 +45,7 @@ func Gatus(o Options, file string, data []byte) (Result, error) {
 		g.suite(s)
 	}
 	for _, e := range all.get("external-endpoints").items() {
-		g.fail(g.newCheck(e), "another program sends its results to Gatus; dmonitor runs all checks itself")
+		g.external(e)
 	}
 	if g.result.Total == 0 {
 		return Result{}, inputError(file, 0, "no endpoints; is it the configuration of Gatus?")
@@ -110,6 +110,11 @@ func (g *gatus) endpoint(e *tree) {
 		g.fail(c, "%s", problem)
 		return
 	}
+	g.finishEndpoint(c, e)
+}
+
+// finishEndpoint adds a check with the maintenance and the recipients of its endpoint.
+func (g *gatus) finishEndpoint(c *check, e *tree) {
 	for _, w := range e.get("maintenance-windows").items() {
 		c.windows = append(c.windows, g.maintenance(w)...)
 	}

@@ -192,7 +192,7 @@ func (n *icinga) check(x *item) {
 	case x.str("enable_active_checks") == "false":
 		n.off(c, "switched off in Icinga, or passive")
 	case name == "passive":
-		n.fail(c, "a passive check: another program sends its results to Icinga; dmonitor runs all checks itself")
+		n.fail(c, "%s", passive(n.tool))
 	case agent != "":
 		n.fail(c, "an agent of Icinga runs it (command_endpoint); dmonitor has no agents, but can use check_nrpe or check_by_ssh")
 	case command == nil:

@@ -76,7 +76,7 @@ func (k *kuma) run(c *check, m *tree) (problem string) {
 	case kind == "mysql" || kind == "postgres" || kind == "redis":
 		return k.database(c, m)
 	case kind == "push":
-		return "another program sends its results to Uptime Kuma; dmonitor runs all checks itself"
+		return k.push(c, m)
 	case !slices.Contains([]string{"port", "ping", "smtp", "ntp", "dns"}, kind):
 		return "no included plugin checks " + kind + "; see docs/own-plugins.md"
 	case name == "":

@@ -211,7 +211,7 @@ func (n *nagios) convert(c *check, host, x *tree) {
 	case x.str("passive_checks_enabled") == "0" || x == host:
 		off = true
 	default:
-		problem = "a passive check: another program sends its results to Nagios; dmonitor runs all checks itself"
+		problem = passive(n.tool)
 	}
 	if x.ignore(checkKeys...); off || problem != "" {
 		if x.ignore("check_command"); x != host {

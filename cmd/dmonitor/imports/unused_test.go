@@ -69,7 +69,8 @@ suites: [{§name: order, endpoints: [{§name: a, url: "https://shop.example.com/
   mail: {§prober: tcp, tcp: {§query_response: [{expect: "220 "}]}}}}
 === list.yml
 [{§targets: ["mail.example.com:25"]}]`, inYAML},
-	"uptimerobot": {"Friendly Name,URL/IP,Type,§Interval\nSite,https://www.example.com,HTTP,¶300\nRouter,192.0.2.1,Ping,¶300\n", func(_, key string) string { return key + "," }},
+	"healthchecks": {`{§"checks": [{§"name": "a", "uuid": "` + someUUID + `", "timeout": 60, "grace": 60, "n_pings": 3, "methods": "", "filter_body": false}]}`, inJSON},
+	"uptimerobot":  {"Friendly Name,URL/IP,Type,§Interval\nSite,https://www.example.com,HTTP,¶300\nRouter,192.0.2.1,Ping,¶300\n", func(_, key string) string { return key + "," }},
 	"nagios": {`define timeperiod {
 	§timeperiod_name work
 	monday 09:00-17:00

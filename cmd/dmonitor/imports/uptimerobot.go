@@ -242,7 +242,7 @@ func (r *robot) run(c *check, m *tree) (problem string) {
 	host, port := splitTarget(address)
 	switch {
 	case is("5", "heartbeat", "cron"):
-		return "another program sends its results to UptimeRobot; dmonitor runs all checks itself"
+		return passive(r.tool)
 	case address == "":
 		return "it has no URL or address"
 	case is("3", "ping"):

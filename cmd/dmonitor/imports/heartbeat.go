@@ -1,0 +1,175 @@
+package imports
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+)
+
+// jobsHost has the heartbeat checks. The other tools don't know on which host a job runs.
+const jobsHost = "jobs"
+
+// passive is the reason for a check whose results another program sends in a form that dmonitor doesn't receive.
+func passive(tool string) string {
+	return "a passive check: another program sends its results to " + tool + "; make it a heartbeat check, see docs/cron-jobs.md"
+}
+
+// expectation is what a heartbeat check waits for.
+type expectation struct {
+	expect   string
+	grace    time.Duration // 0: dmonitor's default
+	failures int
+	id       string // in the job's address
+	moves    bool   // the job's address has a form that dmonitor doesn't serve
+}
+
+func every(period time.Duration) string {
+	const day = 24 * time.Hour
+	if period = min(max(period, 5*time.Second), beat.MaxPeriod); period%day == 0 {
+		return fmt.Sprintf("every %dd", period/day)
+	}
+	return "every " + confdir.Duration(period)
+}
+
+// heartbeat makes a heartbeat check. Whoever knows its id can report for the job, so only its file has it, and not everybody may read that.
+func (d *draft) heartbeat(c *check, name string, e expectation) (problem string) {
+	if problem := unsetIn(e.id); problem != "" {
+		return problem
+	}
+	if e.id == "" {
+		return "the file doesn't have its address"
+	}
+	if beat.ValidateID(e.id) != nil || d.beats[beat.HashID(e.id)] { // The new id is as hard to guess as the old one.
+		sum := sha256.Sum256(fmt.Appendf(nil, "%s\n%s\n%d", e.id, c.name, len(d.beats)))
+		e.id, e.moves = hex.EncodeToString(sum[:16]), true
+	}
+	d.beats[beat.HashID(e.id)] = true
+	c.host, c.tests = d.host(jobsHost, c.where), []string{testName(d.hide(name)), testName(d.hide(c.name)), "job"}
+	c.interval, c.timeout, c.heartbeat = 0, 0, true
+	c.keys = "expect: " + quoteYAML(e.expect) + "\n"
+	if e.grace > 0 {
+		c.keys += "grace: " + confdir.Duration(min(max(e.grace, beat.MinGrace), beat.MaxPeriod)) + "\n"
+	}
+	if e.failures > 1 {
+		c.keys += fmt.Sprintf("failures: %d\n", min(e.failures, beat.MaxFailures))
+	}
+	c.keys += "id: " + quoteYAML(e.id) + "\n"
+	if e.moves {
+		c.differs("its job needs a new address: /ping/ID on any node, with the id in its file; see docs/cron-jobs.md")
+	} else {
+		d.left("heartbeat check", "in hosts.d/"+jobsHost+"; change the host name in the address of each job to that of a node")
+	}
+	return ""
+}
+
+// push converts a push monitor. Kuma waits for its retries before it notifies anybody.
+func (k *kuma) push(c *check, m *tree) (problem string) {
+	retries, _ := strconv.ParseUint(m.str("maxretries"), 10, 8)
+	period := cmp.Or(c.interval, defaultInterval)
+	again := min(cmp.Or(c.seconds(m.get("retry_interval"), time.Second), period), beat.MaxPeriod)
+	return k.heartbeat(c, c.name, expectation{
+		expect: every(period), grace: max(time.Duration(retries)*again, min(period, time.Minute)), failures: int(retries) + 1, id: m.str("push_token"),
+	})
+}
+
+// external converts an endpoint whose results another program sends.
+func (g *gatus) external(e *tree) {
+	c := g.newCheck(e)
+	if e.get("enabled").isFalse() {
+		g.off(c, "switched off in Gatus")
+		return
+	}
+	period, failures := c.duration(e.get("heartbeat", "interval")), 0
+	if period == 0 {
+		period = beat.MaxPeriod
+		c.differs("Gatus didn't expect it at any time, so only failures count; write in expect how often its job runs")
+	}
+	for _, a := range e.get("alerts").items() {
+		n, _ := strconv.Atoi(cmp.Or(a.str("failure-threshold"), g.alerting.peek(a.str("type")).peek("default-alert").str("failure-threshold")))
+		failures = min(cmp.Or(failures, n), max(n, 1))
+	}
+	expected := expectation{expect: every(period), grace: min(period, time.Minute), failures: failures, id: e.str("token"), moves: true}
+	if problem := g.heartbeat(c, e.str("name"), expected); problem != "" {
+		g.fail(c, "%s", problem)
+		return
+	}
+	g.finishEndpoint(c, e)
+}
+
+// Healthchecks converts the list of checks that its API returns for /api/v3/checks/.
+func Healthchecks(o Options, file string, data []byte) (Result, error) {
+	all, err := parseJSON(file, readText(data))
+	if err != nil {
+		return Result{}, err
+	}
+	if all.peek("checks").empty() {
+		return Result{}, inputError(file, 0, "no \"checks\"; want the answer of Healthchecks to /api/v3/checks/")
+	}
+	d := newDraft(o, "Healthchecks", file)
+	for _, t := range all.get("checks").items() {
+		d.healthcheck(t)
+	}
+	d.reportUnused(all, file, "Healthchecks")
+	return d.finish(), nil
+}
+
+func (d *draft) healthcheck(t *tree) {
+	c := &check{where: d.at(t), name: cmp.Or(t.str("name"), t.str("slug"), "unnamed"), source: t, note: t.str("desc")}
+	if t.str("status") == "paused" {
+		d.off(c, "paused in Healthchecks")
+		return
+	}
+	address := t.str("ping_url")
+	e := expectation{grace: c.seconds(t.get("grace"), time.Second), id: cmp.Or(t.str("uuid"), address[strings.LastIndex(address, "/")+1:])}
+	period, schedule, zone := c.seconds(t.get("timeout"), time.Second), strings.TrimSpace(t.str("schedule")), cmp.Or(t.str("tz"), "UTC")
+	switch {
+	case e.id == "":
+		d.fail(c, "the file doesn't have its address; get the list with an API key that is not read-only")
+		return
+	case schedule == "" && period == 0:
+		d.fail(c, "it has neither a period nor a schedule")
+		return
+	case schedule == "":
+		e.expect = every(period)
+	case strings.Contains(schedule, "\n"):
+		d.fail(c, "it has several schedules; a heartbeat check has one")
+		return
+	case len(strings.Fields(schedule)) == 5:
+		e.expect = "cron " + schedule + " " + zone
+	default:
+		e.expect = "calendar " + schedule + " " + zone
+		if _, err := confdir.ParseExpect(e.expect, zone); err != nil { // It may name a zone itself.
+			e.expect = "calendar " + schedule
+			if _, err := time.LoadLocation(schedule[strings.LastIndex(schedule, " ")+1:]); err != nil {
+				e.expect += " " + zone
+			}
+		}
+	}
+	if problem := d.heartbeat(c, cmp.Or(t.str("slug"), c.name), e); problem != "" {
+		d.fail(c, "%s", problem)
+		return
+	}
+	for tag := range strings.FieldsSeq(t.str("tags")) {
+		d.list("tags, which are not converted", tag)
+	}
+	if t.str("channels") != "" {
+		d.todo(d.file, "integrations", "the file has only their ids; create a file in alert.d for each person and channel")
+	}
+	t.ignore(strings.Fields(`n_pings started last_ping next_ping last_duration manual_resume badge_url update_url pause_url resume_url unique_key`)...)
+	filters := false // They look for keywords in what a job sends.
+	for _, key := range []string{"filter_subject", "filter_body", "filter_http_body"} {
+		filters = filters || t.peek(key).text == "true"
+		t.usual(key, "false")
+	}
+	if t.usual("filter_default_fail", "false"); !filters {
+		t.ignore("subject", "subject_fail", "start_kw", "success_kw", "failure_kw", "filter_default_fail")
+	}
+	d.add(c)
+}
