@@ -1,4 +1,4 @@
-# What travels on dmonitor's bus. docs/events.md is the same for people; tests/asyncapi holds this file against the code:
+# What travels on dmonitor's bus. docs/reference/events.md is the same for people; tests/asyncapi holds this file against the code:
 # every subject, field and value of an enum stands here and there, or a test fails.
 asyncapi: 3.0.0
 id: urn:org:dmonitor

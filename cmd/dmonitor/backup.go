@@ -22,7 +22,7 @@ type backupCmd struct {
 // Help is shown under the command's flags.
 func (backupCmd) Help() string {
 	return "Run it on any one node, while the cluster runs. The backup has outages, silences, statistics and the published\n" +
-		"configuration. It has neither the cluster key nor the files of the configuration folder. See docs/backup.md."
+		"configuration. It has neither the cluster key nor the files of the configuration folder. See docs/operations/backup.md."
 }
 
 // Run writes a backup.
@@ -92,7 +92,7 @@ type restoreCmd struct {
 // Help is shown under the command's flags.
 func (restoreCmd) Help() string {
 	return "Run it on one node, while dmonitor is stopped there. The data folder (DMONITOR_DATA) must be empty. That node then\n" +
-		"starts alone, or as a new cluster with other nodes whose data folders are empty. See docs/backup.md."
+		"starts alone, or as a new cluster with other nodes whose data folders are empty. See docs/operations/backup.md."
 }
 
 // Run fills the data folder from a backup.

@@ -17,7 +17,7 @@ func TestFirstCommands(t *testing.T) {
 		packaged       bool // the package has created the folders
 	}{
 		{"README.md", "## Monitor your own hosts", "dmonitor run", false},
-		{"docs/install.md", "## How do I install it on Debian?", "\n## ", true},
+		{"docs/operations/install.md", "## How do I install it on Debian?", "\n## ", true},
 		{"packaging/man/dmonitor.8.md", "# SET UP", "\n# ", true},
 		{"packaging/scripts/postinst", "dmonitor is running", "# Files of an older tool", true},
 	} {

@@ -24,7 +24,7 @@ type importCmd struct {
 // Help is shown under the command's flags.
 func (importCmd) Help() string {
 	return "Writes the files of a configuration folder, and lists what needs you. The configuration in force stays as it is.\n" +
-		"See docs/migrating.md."
+		"See docs/guides/migrating.md."
 }
 
 // importFlags are the common arguments of all tools.

@@ -42,7 +42,7 @@ func (c keygenCmd) Run(a *app) error {
 	if errors.Is(err, fs.ErrExist) {
 		return hintError{
 			fmt.Errorf("%s already exists. It was not replaced: nodes with the old key would refuse this one", c.Out),
-			"to change the key of a cluster, see docs/credentials.md; to start a new cluster, remove the file first",
+			"to change the key of a cluster, see docs/operations/credentials.md; to start a new cluster, remove the file first",
 		}
 	}
 	if err != nil {

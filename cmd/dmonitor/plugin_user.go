@@ -53,7 +53,7 @@ func sharesUser(units []string) bool {
 
 // noteOnUser is the hint for people if sharesUser returns true.
 const noteOnUser = "on this machine plugins run as the user who can read the cluster key; to give them a user of their own: " +
-	separatePlugins + " (see docs/install.md)"
+	separatePlugins + " (see docs/operations/install.md)"
 
 // asUser calls do with a client that runs plugins as another user, in a process like the service's. It requires root.
 func asUser(ctx context.Context, u *user.User, o plugin.Options, stderr io.Writer, do func(*runner.Client) error) error {

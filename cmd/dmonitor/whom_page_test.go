@@ -13,12 +13,12 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var updatePage = flag.Bool("update", false, "write the output of whom in docs/oncall.md anew")
+var updatePage = flag.Bool("update", false, "write the output of whom in docs/guides/oncall.md anew")
 
 // The files on the page about rotas are valid and without a flaw, and whom prints what the page shows. The test is not parallel, because it
 // may write the page.
 func TestPageAboutRotas(t *testing.T) {
-	const page = "../../docs/oncall.md"
+	const page = "../../docs/guides/oncall.md"
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
-// docs/questions.md shows an answer exactly as the command prints it.
+// docs/guides/questions.md shows an answer exactly as the command prints it.
 func TestPrintWhy(t *testing.T) {
 	t.Parallel()
 	at := func(ms int) time.Time {
@@ -34,12 +34,12 @@ func TestPrintWhy(t *testing.T) {
 			},
 		}},
 	}))
-	doc, err := os.ReadFile("../../docs/questions.md")
+	doc, err := os.ReadFile("../../docs/guides/questions.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(doc), "$ dmonitor why www.example.com/https --at 03:00\n"+out.String()+"```") {
-		t.Errorf("docs/questions.md does not show this answer:\n%s", out.String())
+		t.Errorf("docs/guides/questions.md does not show this answer:\n%s", out.String())
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 // The manual page and the page in docs have every key.
 func TestManualHasEveryKey(t *testing.T) {
 	t.Parallel()
-	for page, mark := range map[string]string{"../../packaging/man/dmonitor-config.5.md": "**", "../../docs/configuration.md": "`"} {
+	for page, mark := range map[string]string{"../../packaging/man/dmonitor-config.5.md": "**", "../../docs/reference/configuration.md": "`"} {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

@@ -176,7 +176,7 @@ func TestGuideToCronJobs(t *testing.T) {
 		t.Fatal(err)
 	}
 	key, beats := "", map[string]int{}
-	for _, e := range rig.Examples(t, "../../docs/cron-jobs.md") {
+	for _, e := range rig.Examples(t, "../../docs/guides/cron-jobs.md") {
 		text := strings.NewReplacer("https://mon1.example.com:8081", "http://"+public, "KEY", key, "/usr/local/bin", bin, "/etc/backup.urls", bin+"/urls").Replace(e.Text)
 		if check, ok := strings.CutPrefix(strings.SplitN(text, "\n", 2)[0], "# hosts.d/"); ok {
 			rig.Write(t, filepath.Join(n.Etc(), "hosts.d", check), text)

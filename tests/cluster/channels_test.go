@@ -53,16 +53,16 @@ func (h *hook) messages() (all []string) {
 	return all
 }
 
-// smsProgram returns the program that docs/channels.md shows.
+// smsProgram returns the program that docs/reference/channels.md shows.
 func smsProgram(t *testing.T) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/channels.md")
+	page, err := os.ReadFile("../../docs/reference/channels.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	m := regexp.MustCompile("(?s)```sh\n(#!/bin/sh\n# /etc/dmonitor/plugins/notify_sms.*?)```").FindSubmatch(page)
 	if m == nil {
-		t.Fatal("docs/channels.md doesn't show notify_sms any more")
+		t.Fatal("docs/reference/channels.md doesn't show notify_sms any more")
 	}
 	return string(m[1])
 }

@@ -57,7 +57,7 @@ func testDisks(t *testing.T, f diskFault, failing, nodes int) {
 
 	switch {
 	case failing != 1 || nodes != 3:
-	case f.name == "hanging": // A hanging leader holds up the others until it is stopped: see docs/operating.md.
+	case f.name == "hanging": // A hanging leader holds up the others until it is stopped: see docs/operations/operating.md.
 		makeLead(t, s.Nodes[2], "node-3")
 	default:
 		makeLead(t, s.Nodes[0], "node-1")

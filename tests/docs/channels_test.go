@@ -19,7 +19,7 @@ var (
 // Each example of a recipient's file can be read as it is. Package channels tests its settings.
 func TestChannelExamples(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../docs/channels.md")
+	text, err := os.ReadFile("../../docs/reference/channels.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,9 +21,9 @@ import (
 	"github.com/dmonitor/dmonitor/services/prober"
 )
 
-const page = "../../docs/configuration.md"
+const page = "../../docs/reference/configuration.md"
 
-var update = flag.Bool("update", false, "write the errors in docs/configuration.md and the mail in docs/mails.md anew")
+var update = flag.Bool("update", false, "write the errors in docs/reference/configuration.md and the mail in docs/reference/mails.md anew")
 
 // block is a marked code block: its kind, the rest of the mark, and its text.
 var block = regexp.MustCompile("(?s)<!-- (\\w+):? ?([^\n]*?) ?-->\n```\\w*\n(.*?)```\n")

@@ -13,7 +13,7 @@ import (
 // The examples of groups are valid, and mean what the page says.
 func TestGroups(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../docs/groups.md")
+	text, err := os.ReadFile("../../docs/guides/groups.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	mailsPage = "../../docs/mails.md"
+	mailsPage = "../../docs/reference/mails.md"
 	mailsDir  = "../../services/mailer/letter/testdata"
 )
 

@@ -14,7 +14,7 @@ import (
 // Every row of the tables names the tests that prove it, and these tests exist.
 func TestOperatingIsShown(t *testing.T) {
 	t.Parallel()
-	data, err := os.ReadFile("../../docs/operating.md")
+	data, err := os.ReadFile("../../docs/operations/operating.md")
 	if err != nil {
 		t.Fatal(err)
 	}

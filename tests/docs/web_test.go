@@ -18,7 +18,7 @@ import (
 	"github.com/dmonitor/dmonitor/plugins/webcheck"
 )
 
-const webPage, shopSecret = "../../docs/web-checks.md", "open-Sesame-7"
+const webPage, shopSecret = "../../docs/guides/web-checks.md", "open-Sesame-7"
 
 // shop is the server that the page describes. One of its parts is down.
 func shop(w http.ResponseWriter, r *http.Request) {

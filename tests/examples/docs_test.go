@@ -12,9 +12,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var update = flag.Bool("update", false, "write the code blocks of docs/events.md anew")
+var update = flag.Bool("update", false, "write the code blocks of docs/reference/events.md anew")
 
-const page = "../../docs/events.md"
+const page = "../../docs/reference/events.md"
 
 // block is a marked code block: the file or output that it shows, and its text.
 var block = regexp.MustCompile("(?s)<!-- (file|output): (\\S+) -->\n```\\w*\n(.*?)```\n")

@@ -30,7 +30,7 @@ func wantLines() []string {
 	}
 }
 
-// The programs in docs/events.md receive each committed event once, and no proposal that lost the race. The one with a place
+// The programs in docs/reference/events.md receive each committed event once, and no proposal that lost the race. The one with a place
 // in the stream also receives events from before its start.
 func TestProgramsOfThePage(t *testing.T) {
 	t.Parallel()

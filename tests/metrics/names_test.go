@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	page      = "../../docs/monitoring-dmonitor.md"
+	page      = "../../docs/operations/monitoring-dmonitor.md"
 	ruleFile  = "../../packaging/prometheus/dmonitor.rules.yml"
 	dashboard = "../../packaging/grafana/dmonitor.json"
 )

@@ -22,8 +22,8 @@ var block = regexp.MustCompile("(?s)<!-- (\\w+): ([^\n]*?) -->\n```\\w*\n(.*?)``
 
 // Two pages are about plugins: the included ones, and how to write one.
 const (
-	plugins    = "plugins.md"
-	ownPlugins = "own-plugins.md"
+	plugins    = "reference/plugins.md"
+	ownPlugins = "guides/own-plugins.md"
 )
 
 func page(t *testing.T, name string) string {
@@ -152,12 +152,12 @@ func TestOptionsOfTheDocs(t *testing.T) { // not in parallel: see TestMain
 	for _, o := range option.FindAllString(page(t, plugins), -1) {
 		documented[o] = true
 		if !there[o] {
-			t.Errorf("docs/plugins.md mentions %s, which no plugin has", o)
+			t.Errorf("docs/reference/plugins.md mentions %s, which no plugin has", o)
 		}
 	}
 	for o := range there {
 		if !documented[o] {
-			t.Errorf("docs/plugins.md does not mention %s", o)
+			t.Errorf("docs/reference/plugins.md does not mention %s", o)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func (p *prometheus) module(c *check, m *tree, target, hostname string) (problem
 	case kind == "dns":
 		p.dns(c, settings, host, port)
 	case kind != "tcp":
-		return "no included plugin checks " + kind + "; see docs/own-plugins.md"
+		return "no included plugin checks " + kind + "; see docs/guides/own-plugins.md"
 	case port == "":
 		return "it has no port"
 	default:

@@ -124,7 +124,7 @@ func (d *draft) channel(known map[string]channelKeys, kind, name, where, title s
 	k, ok := known[kind]
 	if !ok {
 		settings[0].skip()
-		d.todo(where, title, "no included channel is like %s; see docs/channels.md", events.Excerpt(kind))
+		d.todo(where, title, "no included channel is like %s; see docs/reference/channels.md", events.Excerpt(kind))
 		return nil
 	}
 	settings[0].ignore(strings.Fields(k.looks)...)
@@ -155,7 +155,7 @@ func (d *draft) channel(known map[string]channelKeys, kind, name, where, title s
 		return nil
 	}
 	if len(text) > events.MaxArgLen || channels.Validate(k.channel, channels.Settings{URL: address, Values: values}) != nil { // The error might quote a secret.
-		d.todo(where, title, "its settings are not complete, or not valid; see docs/channels.md")
+		d.todo(where, title, "its settings are not complete, or not valid; see docs/reference/channels.md")
 		return nil
 	}
 	if d.channels[k.channel+text] == "" {

@@ -47,7 +47,7 @@ func (g *gatus) run(c *check, e *tree) (problem string) {
 	case scheme == "tls" || scheme == "starttls":
 		option = g.certificate(c, e, scheme, host, port)
 	default:
-		return "no included plugin checks " + shownURL(scheme) + "; see docs/own-plugins.md"
+		return "no included plugin checks " + shownURL(scheme) + "; see docs/guides/own-plugins.md"
 	}
 	if family := g.family(e); family != "" {
 		c.args = append(c.args, "-"+family)
@@ -120,7 +120,7 @@ func (g *gatus) options(c *check, conditions []condition, option func(condition)
 
 // inverted returns why an endpoint that wants a failure isn't converted: without its condition it would say the opposite.
 func inverted(k condition) string {
-	return "no included plugin can want " + k.text + " of it; see docs/own-plugins.md"
+	return "no included plugin can want " + k.text + " of it; see docs/guides/own-plugins.md"
 }
 
 func (g *gatus) family(e *tree) string {

@@ -18,7 +18,7 @@ const jobsHost = "jobs"
 
 // passive is the reason for a check whose results another program sends in a form that dmonitor doesn't receive.
 func passive(tool string) string {
-	return "a passive check: another program sends its results to " + tool + "; make it a heartbeat check, see docs/cron-jobs.md"
+	return "a passive check: another program sends its results to " + tool + "; make it a heartbeat check, see docs/guides/cron-jobs.md"
 }
 
 // expectation is what a heartbeat check waits for.
@@ -62,7 +62,7 @@ func (d *draft) heartbeat(c *check, name string, e expectation) (problem string)
 	}
 	c.keys += "id: " + quoteYAML(e.id) + "\n"
 	if e.moves {
-		c.differs("its job needs a new address: /ping/ID on any node, with the id in its file; see docs/cron-jobs.md")
+		c.differs("its job needs a new address: /ping/ID on any node, with the id in its file; see docs/guides/cron-jobs.md")
 	} else {
 		d.left("heartbeat check", "in hosts.d/"+jobsHost+"; change the host name in the address of each job to that of a node")
 	}

@@ -289,7 +289,7 @@ func (n *icinga) notification(c *check, x *item, isHost bool) {
 			n.todo(n.file, "User "+name, "notifications name it, but it is not in the file")
 		case user.str("enable_notifications") == "false":
 		case !strings.Contains(strings.ToLower(command), "mail"):
-			n.todo(user.where, "User "+name, "Icinga notified it through %s; only mail is converted, see docs/channels.md for other ways", command)
+			n.todo(user.where, "User "+name, "Icinga notified it through %s; only mail is converted, see docs/reference/channels.md for other ways", command)
 		default:
 			how := notified{hours: both(n.hoursIn(x.str("period")), n.hoursIn(user.str("period"))), after: c.seconds(x.get("times", "begin"), time.Second)}
 			for _, address := range n.mailOf(user) {
@@ -306,7 +306,7 @@ func (n *icinga) mailOf(user *item) []string {
 	if _, known := n.mail[user.name]; !known {
 		n.mail[user.name] = n.addresses(user.str("email"), user.where, "User "+user.name)
 		if user.str("email") == "" {
-			n.todo(user.where, "User "+user.name, "has no mail address; see docs/channels.md for other ways to notify people")
+			n.todo(user.where, "User "+user.name, "has no mail address; see docs/reference/channels.md for other ways to notify people")
 		}
 	}
 	return n.mail[user.name]

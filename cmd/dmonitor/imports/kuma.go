@@ -293,7 +293,7 @@ func (k *kuma) maintenance(c *check, plan *tree) {
 	}
 	line, ok := window(times, cmp.Or(strings.TrimPrefix(plan.str("timezone"), "SAME_AS_SERVER"), k.Zone, "UTC"), plan.str("title"))
 	if !ok {
-		c.differs("its maintenance %s (%s) is not converted; see _maintenance in docs/configuration.md", plan.str("title"), plan.str("strategy"))
+		c.differs("its maintenance %s (%s) is not converted; see _maintenance in docs/reference/configuration.md", plan.str("title"), plan.str("strategy"))
 		return
 	}
 	c.windows = append(c.windows, line)

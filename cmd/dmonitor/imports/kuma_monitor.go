@@ -70,7 +70,7 @@ func (k *kuma) run(c *check, m *tree) (problem string) {
 	name := strings.Trim(strings.TrimSpace(m.str("hostname")), "[]")
 	switch {
 	case upsideDown && kind != "port":
-		return "it is upside down: it wants the check to fail, which dmonitor can only want of a port; see docs/own-plugins.md"
+		return "it is upside down: it wants the check to fail, which dmonitor can only want of a port; see docs/guides/own-plugins.md"
 	case isKumaWeb(m):
 		return k.web(c, m)
 	case kind == "mysql" || kind == "postgres" || kind == "redis":
@@ -78,7 +78,7 @@ func (k *kuma) run(c *check, m *tree) (problem string) {
 	case kind == "push":
 		return k.push(c, m)
 	case !slices.Contains([]string{"port", "ping", "smtp", "ntp", "dns"}, kind):
-		return "no included plugin checks " + kind + "; see docs/own-plugins.md"
+		return "no included plugin checks " + kind + "; see docs/guides/own-plugins.md"
 	case name == "":
 		return "it has no host"
 	case kind == "dns":

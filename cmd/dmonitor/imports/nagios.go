@@ -277,7 +277,7 @@ func (n *nagios) dependency(x *tree) {
 	n.addDifference(n.at(x), strings.TrimSuffix(host+"/"+service, "/")+" on "+master, notParent)
 }
 
-const notParent = "this dependency is not converted, so people are notified of both; only hosts have parents, see docs/quiet.md"
+const notParent = "this dependency is not converted, so people are notified of both; only hosts have parents, see docs/guides/quiet.md"
 
 // list splits a list of names.
 func list(s string) (names []string) {

@@ -106,9 +106,9 @@ func (n *nagios) mailOf(x *tree) []string {
 	}
 	switch {
 	case len(others) > 0:
-		n.todo(n.at(x), name, "Nagios notified it through %s; only mail is converted, see docs/channels.md for other ways", strings.Join(others, ", "))
+		n.todo(n.at(x), name, "Nagios notified it through %s; only mail is converted, see docs/reference/channels.md for other ways", strings.Join(others, ", "))
 	case x.str("email") == "":
-		n.todo(n.at(x), name, "has no mail address; see docs/channels.md for other ways to notify people")
+		n.todo(n.at(x), name, "has no mail address; see docs/reference/channels.md for other ways to notify people")
 	}
 	return n.mail[name]
 }

@@ -75,7 +75,7 @@ func (d *draft) exportSecrets(c *check, before []string) (rest []string, exports
 		case value == "" || !plainName().MatchString(name) || !secretName().MatchString(name) && !isToken(value):
 			rest = append(rest, word)
 		case slices.ContainsFunc(before, func(w string) bool { return strings.HasSuffix(w, "sudo") || w == "-i" }): // These clear the environment.
-			return nil, "", "its command sets the secret " + name + " for another user; write a script plugins/check_NAME, see docs/secrets.md"
+			return nil, "", "its command sets the secret " + name + " for another user; write a script plugins/check_NAME, see docs/guides/secrets.md"
 		default:
 			secret := d.secret(c, c.host.name+"-"+name, value)
 			exports += "export " + name + `="$` + events.SecretVariable(secret) + "\"\n"

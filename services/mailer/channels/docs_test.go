@@ -9,9 +9,9 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// TestPage compares docs/channels.md with the code: its examples are valid, and its table has each channel with all settings.
+// TestPage compares docs/reference/channels.md with the code: its examples are valid, and its table has each channel with all settings.
 func TestPage(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/channels.md")
+	page, err := os.ReadFile("../../../docs/reference/channels.md")
 	if err != nil {
 		t.Fatal(err)
 	}

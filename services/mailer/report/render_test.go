@@ -14,7 +14,7 @@ import (
 
 var update = flag.Bool("update", false, "write the files in testdata anew")
 
-// The story of the example in docs/reports.md: an outage that missed the target, and one that was planned.
+// The story of the example in docs/guides/reports.md: an outage that missed the target, and one that was planned.
 func TestText(t *testing.T) {
 	shop, db := events.Check{Host: "shop.example.com", Test: "https"}, events.Check{Host: "db.example.com", Test: "ssh"}
 	l := open(t, december.AddDate(0, 0, 2))
@@ -45,9 +45,9 @@ func TestText(t *testing.T) {
 			t.Errorf("%s: %v; got\n%s\nwant\n%s", name, err, got, want)
 		}
 	}
-	doc, err := os.ReadFile("../../../docs/reports.md")
+	doc, err := os.ReadFile("../../../docs/guides/reports.md")
 	if err != nil || !strings.Contains(string(doc), "```\n"+r.Text()+"```\n") {
-		t.Errorf("docs/reports.md: %v; it must have this example:\n%s", err, r.Text())
+		t.Errorf("docs/guides/reports.md: %v; it must have this example:\n%s", err, r.Text())
 	}
 }
 
