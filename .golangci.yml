@@ -58,7 +58,7 @@ linters:
             - "**/services/arbiter/findings/**"
             - "**/services/mailer/letter/**"
             - "**/services/mailer/quiet/**"
-            - "**/services/dashboard/why/**"
+            - "**/internal/view/why/**"
             - "!$test"
           list-mode: strict
           allow: [$gostd, github.com/dmonitor/dmonitor/pkg/events, github.com/dmonitor/dmonitor/pkg/oncall]

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // Blind and planned time doesn't reduce the availability, but even a short outage makes it less than 100 %.

@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/evidence"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
-	"github.com/dmonitor/dmonitor/services/dashboard/evidence"
 )
 
 // known is what a command knows about the checks. A running node has it in memory, and answers at once. If none does, the command reads the

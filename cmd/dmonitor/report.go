@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/monthly"
+	"github.com/dmonitor/dmonitor/internal/view/report"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
-	"github.com/dmonitor/dmonitor/services/mailer/monthly"
-	"github.com/dmonitor/dmonitor/services/mailer/report"
 )
 
 type reportCmd struct {

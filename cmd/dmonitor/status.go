@@ -8,12 +8,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // askTimeout is how long a command waits for answers from the log.

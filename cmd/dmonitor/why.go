@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/evidence"
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
-	"github.com/dmonitor/dmonitor/services/dashboard/evidence"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 type whyCmd struct {

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 // docs/guides/questions.md shows an answer exactly as the command prints it.

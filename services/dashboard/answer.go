@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // Whoever was notified of an outage can acknowledge it without a login, through the address in the notification. It contains a token for

@@ -4,10 +4,10 @@ import (
 	"net/http"
 
 	views "github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // heartbeat returns what a heartbeat check expects, and what came; nil for any other check. Only operators get its address.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // BenchmarkOverviewPage renders the overview of 5,000 checks on three nodes, of which 50 are down, and reports the size of the page.

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	views "github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 // How far back the page of a check goes, and how many entries it lists.

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/evidence"
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
-	"github.com/dmonitor/dmonitor/services/dashboard/evidence"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 // whyWait is the time limit for gathering the evidence for one answer.

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // nodesData is the data of the page about the nodes.

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 )
 
 // The stream of events that makes open pages fetch themselves again.

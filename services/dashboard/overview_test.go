@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // Outages behind a host that is down are listed inside its outage. The headline links to the absent node.

@@ -16,9 +16,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 //go:embed html/*.html assets/*

@@ -6,10 +6,10 @@ import (
 	"hash/fnv"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/monthly"
+	"github.com/dmonitor/dmonitor/internal/view/report"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/monthly"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
-	"github.com/dmonitor/dmonitor/services/mailer/report"
 )
 
 const (

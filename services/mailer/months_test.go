@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/report"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	"github.com/dmonitor/dmonitor/services/mailer/report"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 

@@ -12,8 +12,8 @@ var purePackages = []string{
 	"pkg/oncall", "pkg/beat",
 	"services/scheduler/plan", "services/arbiter/round", "services/arbiter/trouble", "services/arbiter/summary", "services/arbiter/findings",
 	"services/mailer/outbox", "services/mailer/batch", "services/mailer/told", "services/mailer/letter", "services/mailer/quiet",
-	"services/mailer/report", "services/mailer/digest",
-	"services/dashboard/board", "services/dashboard/why",
+	"internal/view/report", "services/mailer/digest",
+	"internal/view/board", "internal/view/why",
 }
 
 // impure are the parts of the standard library that use the machine, the network, randomness or the log. A path also stands for

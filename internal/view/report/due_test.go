@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/services/mailer/report"
+	"github.com/dmonitor/dmonitor/internal/view/report"
 )
 
 // A report is sent on the first at 08:00 by the recipient's clock, but not before the month is over in UTC and its totals are stored.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/report"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/report"
 )
 
 func minutes(n int) events.Millis { return events.Millis(time.Duration(n) * time.Minute) }

@@ -1,4 +1,4 @@
-// Package evidence reads from the bus the data about one check around a given time, for services/dashboard/why. It reads only data that
+// Package evidence reads from the bus the data about one check around a given time, for internal/view/why. It reads only data that
 // operators may read, and changes nothing.
 package evidence
 
@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 // Limits for one answer. Data beyond them is left out.

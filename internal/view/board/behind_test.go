@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // An outage is folded under its cause if all parents of its host are down since about the same time.

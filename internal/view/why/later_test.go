@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 // with configures recipients, and the rota ops in which ann is on call until nine.

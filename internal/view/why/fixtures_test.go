@@ -3,8 +3,8 @@ package why_test
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 var (

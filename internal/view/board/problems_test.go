@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/board"
 )
 
 // A problem that several nodes report is listed once, and urgent ones come first. While there is an urgent problem, the state isn't OK.

@@ -4,5 +4,5 @@
 // around a given time to each gate. It names the first gate that stopped the notification, or who was notified and when. If evidence
 // can't be read, or isn't stored any more, the gate is unclear: Explain never guesses.
 //
-// The package is pure: Evidence in, Answer out. services/dashboard/evidence gathers the evidence.
+// The package is pure: Evidence in, Answer out. internal/view/evidence gathers the evidence.
 package why

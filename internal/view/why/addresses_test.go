@@ -3,8 +3,8 @@ package why_test
 import (
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 func voteAt(node string, s events.Status, address string) events.NodeVote {

@@ -11,12 +11,12 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/view/evidence"
+	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/services/dashboard/evidence"
-	"github.com/dmonitor/dmonitor/services/dashboard/why"
 )
 
 var www = events.Check{Host: "www.example.com", Test: "http"}
