@@ -1141,6 +1141,20 @@ components:
         by: {type: string, maxLength: 256, description: The arbiter.}
         first: {type: string, format: date-time, description: 'The first moment that counted, if it is later than from.'}
         downtimes: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Downtime'}, description: 'The intervals that down_ms and silenced_ms are the sums of. Older versions stored none.'}
+        values: {type: array, maxItems: 8, items: {$ref: '#/components/schemas/ValueSummary'}, description: 'The first values of the performance data.'}
+    ValueSummary:
+      type: object
+      description: One value of the performance data, from the results of all nodes.
+      required: [label, count, min, mean, max]
+      properties:
+        label: {type: string, maxLength: 256}
+        unit: {type: string, maxLength: 256}
+        warn: {type: string, maxLength: 256, description: The latest range for a warning.}
+        crit: {type: string, maxLength: 256, description: The latest range for a failure.}
+        count: {type: integer, minimum: 1, description: Results that had the value.}
+        min: {type: number}
+        mean: {type: number}
+        max: {type: number}
     Note:
       type: object
       required: [host, test, expect, since]

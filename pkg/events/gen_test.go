@@ -320,6 +320,9 @@ func (g gen) summaries() *events.Summaries {
 	s.Downtimes = some(g, 3, func() events.Downtime {
 		return events.Downtime{From: s.From, Until: s.First, Down: s.Down, Silenced: s.Silenced}
 	})
+	s.Values = some(g, events.MaxValues, func() events.ValueSummary {
+		return events.ValueSummary{Label: g.text(300), Unit: g.text(5), Warn: g.text(9), Count: 1 + g.IntN(180), Min: -g.Float64(), Mean: g.Float64(), Max: 1e9}
+	})
 	return &events.Summaries{Period: p, Part: events.SummaryPart(s.Check), From: s.From, Checks: []events.Summary{s}}
 }
 
