@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -21,39 +20,29 @@ const maxFind = 100
 // views returns the pages for people who may see everything, by address.
 func (d *Dashboard) views() map[string]view {
 	return map[string]view{
-		"/{$}":                 {"overview", d.overview},
-		"/host/{host}":         {"host", d.host},
-		"/check/{host}/{test}": {"check", d.check},
-		"/why/{host}/{test}":   {"why", d.why},
-		"/outage/{outage}":     {"outage", d.outage},
-		"/nodes":               {"nodes", d.nodes},
-		"/notices":             {"notices", d.notices},
-		trialsPath:             {"trial", d.trial},
-		addPath:                {"add", d.addForm},
+		"/{$}":               {"overview", d.overview},
+		"/host/{host}":       {"host", d.host},
+		"/why/{host}/{test}": {"why", d.why},
+		"/outage/{outage}":   {"outage", d.outage},
+		"/nodes":             {"nodes", d.nodes},
+		"/notices":           {"notices", d.notices},
+		trialsPath:           {"trial", d.trial},
 	}
 }
 
 // routes returns the handler for all addresses. Each page's data is also available as JSON below /api.
 func (d *Dashboard) routes() http.Handler {
-	mux := http.NewServeMux()
-	for path, view := range d.views() {
-		mux.HandleFunc("GET "+path, d.known(d.page(view)))
-		api := "/api" + path
-		if path == "/{$}" {
-			api = "/api/overview"
-		}
-		mux.HandleFunc("GET "+api, d.known(d.api(view)))
+	mux := router{http.NewServeMux(), d}
+	for path, v := range d.views() {
+		mux.view(path, v)
 	}
-	status := view{"status", d.status}
-	mux.HandleFunc("GET /status", d.page(status)) // for everybody
-	mux.HandleFunc("GET /api/status", d.api(status))
+	d.checkRoutes(mux)
+	d.editRoutes(mux)
+	d.peopleRoutes(mux)
+	d.statusRoutes(mux)
 	mux.HandleFunc("GET "+livePath, d.known(d.live))
-	mux.HandleFunc("GET /login", d.page(view{"login", d.loginForm}))
-	mux.HandleFunc("POST /login", d.login)
-	mux.HandleFunc("POST /logout", d.logout)
 	mux.HandleFunc("POST /do/{order}", d.operator(d.do))
 	mux.HandleFunc("POST /do/notify", d.operator(d.sendTrial))
-	mux.HandleFunc("POST /do/add", d.operator(d.addChecks))
 	mux.HandleFunc("GET "+answerPath+"{token}", d.answer)
 	mux.HandleFunc("POST "+answerPath+"{token}", d.answer)
 	mux.Handle("GET /assets/", http.HandlerFunc(asset))
@@ -74,6 +63,21 @@ func (d *Dashboard) routes() http.Handler {
 	return tidy(mux)
 }
 
+// router collects the addresses of all features.
+type router struct {
+	*http.ServeMux
+	d *Dashboard
+}
+
+// view adds a page for people who may see everything, and its data as JSON below /api.
+func (m router) view(path string, v view) {
+	m.HandleFunc("GET "+path, m.d.known(m.d.page(v)))
+	if path == "/{$}" {
+		path = "/overview"
+	}
+	m.HandleFunc("GET /api"+path, m.d.known(m.d.api(v)))
+}
+
 // view is one page: the name of its template, and the function that returns its data. The API returns the same data.
 type view struct {
 	name string
@@ -87,52 +91,6 @@ type problem struct {
 }
 
 func (p problem) Error() string { return p.text }
-
-// frame is the data of a template: the common parts of every page, and the page's own data.
-type frame struct {
-	View    string
-	Title   string
-	Now     time.Time
-	Summary string
-	State   board.State
-	Urgent  []board.Problem
-	Done    string // the result of the operator's last order
-	Ready   bool   // all logs have been read
-	Who     string // the operator who has logged in; empty: nobody
-	Keyed   bool   // there is a cluster key, so people can log in
-	Node    string
-	Version string
-	Here    string // this page's own address, to return to
-	Root    string // see root
-	Data    any
-}
-
-// frame returns the data for a page's template.
-func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
-	f := frame{
-		View: name, Title: name, Now: now(), Node: d.o.Node, Version: d.o.Version, Data: data, Here: r.URL.RequestURI(), Root: root(r),
-		Who: d.who(r), Keyed: d.ring() != nil,
-	}
-	if r.Method == http.MethodPost || name == "login" {
-		f.Here = "/" // nobody can return to the address of a form's action
-	}
-	if t, ok := data.(interface{ Title() string }); ok {
-		f.Title = t.Title()
-	}
-	if name == "status" || name == "login" || d.isStranger(r) {
-		return f
-	}
-	f.Done = d.done(r)
-	f.Ready = d.watch.withBoard(r.Context(), func(b *board.Board) {
-		if o, ok := data.(overviewData); ok { // counting many checks again would take a while
-			f.State, f.Summary = o.State, o.Summary
-		} else {
-			f.State, f.Summary = b.Summary(f.Now)
-		}
-		f.Urgent = b.Urgent()
-	})
-	return f
-}
 
 // page returns a handler that answers with an HTML page.
 func (d *Dashboard) page(v view) http.HandlerFunc {

@@ -2,14 +2,9 @@ package dashboard
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"embed"
-	"encoding/hex"
 	"fmt"
 	"html/template"
-	"io/fs"
-	"net/http"
-	"path"
 	"reflect"
 	"slices"
 	"strings"
@@ -24,31 +19,8 @@ import (
 //go:embed html/*.html assets/*
 var files embed.FS
 
-// Assets and templates are loaded for the first request, and not at the start: this program is also every included plugin, and
-// plugins start often.
-
-// assets maps the names of the page's files to their addresses. An address contains a fingerprint, so a changed file has a new one.
-var assets = sync.OnceValue(func() map[string]string {
-	out := map[string]string{}
-	all, _ := fs.Glob(files, "assets/*") // the pattern is valid
-	for _, name := range all {
-		data, _ := files.ReadFile(name) // it is embedded
-		sum := sha256.Sum256(data)
-		out[path.Base(name)] = "/" + name + "?" + hex.EncodeToString(sum[:6])
-	}
-	return out
-})
-
-// asset serves a file. Browsers may cache it forever, since a changed file has another address.
-func asset(w http.ResponseWriter, r *http.Request) {
-	if _, ok := assets()[path.Base(r.URL.Path)]; !ok {
-		http.NotFound(w, r)
-		return
-	}
-	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
-	http.ServeFileFS(w, r, files, "assets/"+path.Base(r.URL.Path))
-}
-
+// templates are parsed for the first request, and not at the start: this program is also every included plugin, and plugins start
+// often.
 var templates = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Funcs(functions).ParseFS(files, "html/*.html"))
 })
@@ -63,7 +35,7 @@ var functions = template.FuncMap{
 				name = "fine.svg"
 			}
 		}
-		return assets()[name]
+		return assets()[name].address
 	},
 	"iso":   func(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.0Z") },
 	"age":   func(t time.Time) string { return inOneUnit(now().Sub(t)) },
@@ -96,7 +68,9 @@ var functions = template.FuncMap{
 	"calm": func(all []board.Problem) []board.Problem {
 		return slices.DeleteFunc(slices.Clone(all), func(p board.Problem) bool { return p.Urgent })
 	},
-	"act":     func(s any, back string) any { return act{asSpan(s), back} },
+	"act":     newAct,
+	"sign":    signOf,
+	"ballot":  newBallot,
 	"group":   func(g board.Group, who string) any { return outage{g, who} },
 	"alone":   func(s board.Span, who string) any { return outage{board.Group{Span: s}, who} },
 	"operate": func(check string, f frame) any { return operate{f, check} },
@@ -113,7 +87,17 @@ var functions = template.FuncMap{
 // act is the data of the form with the orders for an outage, and the address to return to.
 type act struct {
 	board.Span
-	Back string
+	Back                       string
+	MayAcknowledge, MaySilence bool
+}
+
+// newAct returns the orders for an outage on a page, which is a frame or the address of one whose reader may do everything.
+func newAct(span, page any) act {
+	s := asSpan(span)
+	if f, ok := page.(frame); ok {
+		return act{s, f.Here, f.May("acknowledge", s.Host), f.May("silence", s.Host)}
+	}
+	return act{s, fmt.Sprint(page), true, true}
 }
 
 // outage is an outage on the overview, with those that follow from it, and the operator who has logged in.

@@ -8,7 +8,7 @@ const silence = 15000; // ms without a word after which what is shown may be old
 const live = $("live");
 const root = new URL(document.body.dataset.root, location.href); // dmonitor may be served below a path
 const to = (page) => new URL(page, root);
-const quietView = ["login", "tried", "problem", "why"].includes(document.body.dataset.view); // an answer to one question stays as it is
+const quietView = "still" in document.body.dataset; // an answer to one question stays as it is
 const slow = ["overview", "nodes"].includes(document.body.dataset.view) ? 4000 : 30000; // ms until it is looked again without news
 
 const span = (ms) => {
@@ -95,7 +95,7 @@ function say(on) {
   if (!live || live.dataset.live === (on ? "on" : "off") && !live.hidden) return;
   live.hidden = false;
   live.dataset.live = on ? "on" : "off";
-  live.textContent = on ? "live" : "not live since " + short.format(Math.min(heard, looked));
+  live.textContent = on ? "Live." : "Not live since " + short.format(Math.min(heard, looked));
   live.setAttribute("role", "status");
 }
 
@@ -163,7 +163,16 @@ document.addEventListener("keydown", (e) => {
   if (act && document.body.dataset.view !== "status") { e.preventDefault(); act(); }
 });
 
+// A menu closes when the reader clicks beside it, or presses Escape.
+const menus = () => document.querySelectorAll("details.menu[open]");
+document.addEventListener("click", (e) => { for (const m of menus()) if (!m.contains(e.target)) m.open = false; });
+document.addEventListener("keydown", (e) => {
+  if (e.key !== "Escape") return;
+  for (const m of menus()) { m.open = false; m.querySelector("summary").focus(); }
+});
+
 localise(document);
+put($("zone"), short.resolvedOptions().timeZone);
 tick();
 for (const el of document.querySelectorAll(".keys")) el.hidden = false;
 if (location.hash === "#find") $("find")?.focus();

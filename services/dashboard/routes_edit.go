@@ -1,0 +1,7 @@
+package dashboard
+
+// editRoutes adds the pages that add and change checks.
+func (d *Dashboard) editRoutes(mux router) {
+	mux.view(addPath, view{"add", d.addForm})
+	mux.HandleFunc("POST /do/add", d.operator(d.addChecks))
+}
