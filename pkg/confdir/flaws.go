@@ -28,6 +28,7 @@ func Flaws(c events.Catalog, nodes []string, sites int) Problems {
 		}
 	}
 	f.groups()
+	f.pages()
 	f.copies()
 	f.secretCopies()
 	return f.problems
@@ -94,7 +95,7 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 	if message, remedy := missing(f.catalog, r.Address); message != "" {
 		f.report(file, message, remedy)
 	}
-	standsIn := f.standsIn(r.Address)
+	standsIn := f.standsIn(r.Address) || f.followsPage(r.Address)
 	empty := f.emptyGroup(r.Hosts)
 	matched := func(key string, patterns []string, match func(pattern string, c events.Check) bool) {
 		for _, p := range patterns {

@@ -35,6 +35,7 @@ func Read(fsys fs.FS, d Defaults) (Snapshot, Problems) {
 		r.secrets()
 		r.hosts()
 		r.groups()
+		r.pages()
 		r.nodes()
 	}
 	events.ShareTexts(r.snapshot.Checks)

@@ -23,7 +23,7 @@ const (
 )
 
 // topNames are all of them.
-var topNames = []string{HostsDir, GroupsDir, AlertDir, OnCallDir, RevokedDir, SecretsDir, NodesFile}
+var topNames = []string{HostsDir, GroupsDir, StatusDir, AlertDir, OnCallDir, RevokedDir, SecretsDir, NodesFile}
 
 // Snapshot is the content of the directory.
 type Snapshot struct {
@@ -31,6 +31,7 @@ type Snapshot struct {
 	Hosts      []events.HostFile                 // by host; only hosts with a file of their own, or in a group
 	Off        []events.OffCheck                 // by host, then test: the files that switch a check off
 	Groups     []Group                           // by name; what Checks and Hosts have from groups is made of them
+	Pages      []events.StatusPage               // by name
 	Recipients []events.Recipient                // by address
 	Settings   map[string]events.ChannelSettings // of channels, by the recipient's address; nil if there are none
 	Rotas      []events.Rota                     // by name
@@ -43,7 +44,7 @@ type Snapshot struct {
 
 // Empty reports whether the directory has no checks, groups, recipients, rotas, revocations, secrets and files about hosts.
 func (s Snapshot) Empty() bool {
-	return len(s.Checks)+len(s.Hosts)+len(s.Off)+len(s.Groups)+len(s.Recipients)+len(s.Rotas)+len(s.Revoked)+len(s.Secrets) == 0
+	return len(s.Checks)+len(s.Hosts)+len(s.Off)+len(s.Groups)+len(s.Pages)+len(s.Recipients)+len(s.Rotas)+len(s.Revoked)+len(s.Secrets) == 0
 }
 
 func (s *Snapshot) sort() {
@@ -114,6 +115,7 @@ func Keep(old, fresh Snapshot, problems Problems) Snapshot {
 		Hosts:      ownHosts(fresh.Hosts),
 		Off:        slices.Clone(fresh.Off),
 		Groups:     keepGroups(old.Groups, fresh.Groups, problems),
+		Pages:      keepPages(old.Pages, fresh.Pages, problems),
 		Recipients: slices.Clone(fresh.Recipients),
 		Settings:   maps.Clone(fresh.Settings),
 		Rotas:      slices.Clone(fresh.Rotas),

@@ -48,6 +48,9 @@ func Vanished(old, fresh Snapshot) (problems Problems) {
 	if slices.Contains(fresh.Blank, SecretsDir) && len(old.Secrets) > 1 {
 		report(SecretsDir, events.Count(len(old.Secrets), "secret"))
 	}
+	if slices.Contains(fresh.Blank, StatusDir) && len(old.Pages) > 1 {
+		report(StatusDir, events.Count(len(old.Pages), "status page"))
+	}
 	used := usedRotas(events.Merge([]events.Contribution{{Checks: fresh.Checks, Recipients: fresh.Recipients}}))
 	inUse := func(r events.Rota) bool { return used[strings.ToLower(r.Name)] }
 	if slices.Contains(fresh.Blank, OnCallDir) && (len(old.Rotas) > 1 || slices.ContainsFunc(old.Rotas, inUse)) {

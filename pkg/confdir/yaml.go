@@ -192,7 +192,7 @@ func remedyFor(data []byte, line int) string {
 
 // value fills in f.vals and reports whether the value has the form of a setting.
 func (l *lines) value(f *field, n ast.Node) bool {
-	if _, empty := n.(*ast.NullNode); !empty && slices.Contains([]string{"headers", "json", "steps", "capture"}, f.key) {
+	if _, empty := n.(*ast.NullNode); !empty && slices.Contains([]string{"headers", "json", "steps", "capture", "components"}, f.key) {
 		f.node = n
 		return true
 	}

@@ -18,6 +18,7 @@ type Catalog struct {
 	Off         map[Check]string    // the checks that are switched off, and the node whose file does that; nil if there are none
 	Recipients  []Recipient         // sorted by address
 	Rotas       map[string]Rota     // by name in lower case; nil if there are none
+	Pages       []StatusPage        // sorted by name
 	Conflicts   []Conflict          // sorted by check
 	Revocations []Revocation        // sorted by kind and name, one for each
 	Secrets     map[string]Secret   // by name; nil if there are none
@@ -60,6 +61,7 @@ func Merge(contributions []Contribution) Catalog {
 		}
 	}
 	cat.mergeChecks(sorted)
+	cat.Pages = mergePages(sorted)
 	cat.Revocations = mergeRevocations(cat.Revocations)
 	cat.Recipients = slices.SortedFunc(maps.Values(recipients), func(a, b Recipient) int {
 		return strings.Compare(a.Address, b.Address)

@@ -273,6 +273,7 @@ type Contribution struct {
 	Pieces     []Piece      `json:"pieces,omitempty"`  // where checks, hosts and off are, if they don't fit into this message
 	Lists      []GroupList  `json:"lists,omitempty"`   // the node's groups
 	Secrets    []Secret     `json:"secrets,omitempty"` // the files in secrets.d
+	Pages      []StatusPage `json:"pages,omitempty"`   // the folders in status.d
 	Time       time.Time    `json:"time"`              // when the node read its folder
 }
 
@@ -317,7 +318,7 @@ func (c *Contribution) Validate() error {
 	if err := cmp.Or(validateRevocations(c.Revoked), validateSecrets(c.Secrets)); err != nil {
 		return err
 	}
-	if err := validatePieces(c.Node, c.Pieces); err != nil {
+	if err := cmp.Or(validatePieces(c.Node, c.Pieces), validatePages(c.Pages)); err != nil {
 		return err
 	}
 	return validateTime("time", c.Time)
@@ -367,7 +368,7 @@ func (c *Contribution) tidy() {
 	for i, s := range c.Secrets {
 		c.Secrets[i] = Secret{Name: s.Name, Sealed: s.Sealed, Edited: stamp(s.Edited)}
 	}
-	c.Pieces = omitEmpty(c.Pieces)
+	c.Pieces, c.Pages = omitEmpty(c.Pieces), tidyPages(c.Pages)
 }
 
 func (c *Contribution) version() *int             { return &c.V }

@@ -78,7 +78,8 @@ func Rights(kind CredentialKind, name string) (publish, subscribe []string) {
 	case CredentialReader:
 		return nil, []string{AllOutages}
 	case CredentialOperator:
-		return append(operatorRequests(), SubjectDo+name, SubjectTrial+name, SubjectAccept+name), []string{AllOutages, AllPresence, InboxPrefix(kind, name) + ".>"}
+		return append(operatorRequests(), SubjectDo+name, SubjectTrial+name, SubjectAccept+name, SubjectIncident+name),
+			[]string{AllOutages, AllPresence, InboxPrefix(kind, name) + ".>"}
 	default:
 		return nil, nil
 	}

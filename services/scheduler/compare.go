@@ -78,6 +78,11 @@ func reflects(cat events.Catalog, c events.Contribution) bool {
 			return false
 		}
 	}
+	for _, p := range c.Pages {
+		if !slices.ContainsFunc(cat.Pages, func(has events.StatusPage) bool { return has.Name == p.Name }) {
+			return false
+		}
+	}
 	for _, r := range c.Rotas {
 		if _, ok := cat.Rotas[strings.ToLower(r.Name)]; !ok {
 			return false

@@ -22,6 +22,7 @@ func correctDates(next, stored *events.Contribution, now time.Time) {
 	correct(next.OnCall, stored.OnCall, now, recipient)
 	correct(next.Secrets, stored.Secrets, now, func(s *events.Secret) (any, []*time.Time) { return s.Name, []*time.Time{&s.Edited} })
 	correct(next.Rotas, stored.Rotas, now, func(r *events.Rota) (any, []*time.Time) { return r.Name, []*time.Time{&r.Edited} })
+	correct(next.Pages, stored.Pages, now, func(p *events.StatusPage) (any, []*time.Time) { return p.Name, []*time.Time{&p.Edited} })
 	correct(next.Hosts, stored.Hosts, now, func(h *events.HostFile) (any, []*time.Time) { return h.Host, []*time.Time{&h.Edited, &h.Planned} })
 }
 

@@ -1,0 +1,205 @@
+package confdir
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/goccy/go-yaml/ast"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// StatusDir has a folder for each status page. PageFile is the file in that folder that describes the page.
+const (
+	StatusDir = "status.d"
+	PageFile  = "page"
+)
+
+// defaultPageAfter is how long an outage must last to become an incident.
+const defaultPageAfter = 2 * time.Minute
+
+var pageKeys = []string{"title", "url", "home", "after", "login", "components", "recipients"}
+
+func (r *reader) pages() {
+	if !r.isDir(StatusDir, true) {
+		return
+	}
+	names := r.list(StatusDir)
+	if len(names) > events.MaxPages {
+		r.report(StatusDir, fmt.Sprintf("has more than %d pages", events.MaxPages), "move some of them to another node")
+		return
+	}
+	for _, name := range names {
+		dir := path.Join(StatusDir, name)
+		if err := events.ValidatePage(name); err != nil {
+			r.report(dir, err.Error(), "rename the folder")
+		} else if r.isDir(dir, true) {
+			r.page(name, dir)
+		}
+	}
+}
+
+// page reads the folder of one page. If one of its files has a problem, the page contributes nothing.
+func (r *reader) page(name, dir string) {
+	before, files := len(r.problems), r.list(dir)
+	page := events.StatusPage{Name: name, Title: name, After: events.Millis(defaultPageAfter)}
+	for _, name := range files {
+		file := path.Join(dir, name)
+		parse, known := pageParsers[name]
+		if !known {
+			r.report(file, "not read", otherPageFile(name))
+			continue
+		}
+		if data, edited, ok := r.read(file); ok {
+			l := &lines{file: file}
+			parse(l, data, &page)
+			r.problems = append(r.problems, l.problems...)
+			if edited.After(page.Edited) {
+				page.Edited = edited
+			}
+		}
+	}
+	switch {
+	case !slices.Contains(files, PageFile):
+		r.report(dir, "has no file named "+PageFile, "write its title and components there, or remove the folder")
+	case len(page.LogoPNG) > 0 && len(page.LogoSVG) > 0:
+		r.report(dir, "has both logo.png and logo.svg", "keep one of the two")
+	case len(r.problems) == before:
+		r.snapshot.Pages = append(r.snapshot.Pages, page)
+	}
+}
+
+// pageParsers has the files in the folder of a page.
+var pageParsers = map[string]func(*lines, []byte, *events.StatusPage){
+	PageFile: (*lines).page, "logo.svg": (*lines).logoSVG, "logo.png": (*lines).logoPNG, "style.css": (*lines).style,
+}
+
+func otherPageFile(name string) string {
+	known := slices.Sorted(maps.Keys(pageParsers))
+	if meant := Nearest(name, known); meant != "" {
+		return "did you mean " + meant + "?"
+	}
+	return "the files of a page are " + strings.Join(known, ", ")
+}
+
+func (l *lines) page(data []byte, p *events.StatusPage) {
+	for _, f := range l.fields(data, pageKeys) {
+		switch f.key {
+		case "title":
+			p.Title = l.checked(f, func(s string) error { return events.ValidateLine("the text", s, events.MaxPageText) })
+		case "url":
+			p.URL = strings.TrimRight(l.checked(f, events.ValidatePageURL), "/")
+		case "home":
+			p.Home = l.checked(f, events.ValidatePageURL)
+		case "after":
+			p.After = l.duration(f, "2m", 0, events.MaxPageAfter, p.After)
+		case "login":
+			p.Login = l.boolean(f)
+		case "components":
+			p.Components = l.components(f)
+		case "recipients":
+			p.Recipients = l.names(f, events.MaxList, "nobody is notified of incidents", validatePageRecipient)
+		}
+	}
+	if len(p.Components) == 0 && len(l.problems) == 0 {
+		l.report(0, "the page has no components", "write components: and below it lines such as \"  Web shop: www.example.com/https\"")
+	}
+}
+
+// checked returns the one value of a field, if it is valid.
+func (l *lines) checked(f field, valid func(string) error) string {
+	s, ok := l.one(f)
+	if !ok {
+		return ""
+	}
+	if err := valid(s.text); err != nil {
+		l.report(s.line, f.key+": "+err.Error(), "")
+	}
+	return s.text
+}
+
+func validatePageRecipient(s string) error {
+	if events.RotaOf(s) != "" {
+		return fmt.Errorf("%s is a rota: want a mail address or a channel", quoted(s))
+	}
+	return events.ValidateRecipient(s)
+}
+
+func (l *lines) components(f field) (all []events.Component) {
+	m, ok := f.node.(*ast.MappingNode)
+	switch {
+	case !ok:
+		l.report(f.line, "components: want a name and its checks on each line below", `write for example "  Web shop: www.example.com/https"`)
+		return nil
+	case len(m.Values) > events.MaxComponents:
+		l.report(f.line, fmt.Sprintf("components: %d of them", len(m.Values)), fmt.Sprintf("at most %d are allowed", events.MaxComponents))
+		return nil
+	}
+	first := map[string]int{}
+	for _, kv := range m.Values {
+		name, line := keyText(kv.Key), lineOf(kv.Key)
+		checks := field{key: "component " + quoted(name), line: line}
+		_, nested := kv.Value.(*ast.MappingNode)
+		switch err := events.ValidateComponent(name); {
+		case err != nil:
+			l.report(line, err.Error(), "")
+		case first[strings.ToLower(name)] > 0:
+			l.report(line, fmt.Sprintf("%s stands on line %d already", checks.key, first[strings.ToLower(name)]), "keep one of the two")
+		case nested:
+			l.report(line, checks.key+": want checks, not further keys", "write a group as GROUP/NAME: HOST/TEST")
+		case l.value(&checks, kv.Value):
+			first[strings.ToLower(name)] = line
+			all = append(all, events.Component{Name: name, Checks: l.names(checks, events.MaxList, "the page doesn't show it", events.ValidatePattern)})
+		}
+	}
+	return all
+}
+
+// keepPages is Keep for status pages.
+func keepPages(old, fresh []events.StatusPage, problems Problems) []events.StatusPage {
+	kept := slices.Clone(fresh)
+	for _, was := range old {
+		dir := path.Join(StatusDir, was.Name)
+		bad := problems.Cover(dir) || slices.ContainsFunc(problems, func(p Problem) bool { return path.Dir(p.File) == dir })
+		if bad && !slices.ContainsFunc(fresh, func(p events.StatusPage) bool { return p.Name == was.Name }) {
+			kept = append(kept, was)
+		}
+	}
+	slices.SortFunc(kept, func(a, b events.StatusPage) int { return strings.Compare(a.Name, b.Name) })
+	return kept
+}
+
+// pages reports patterns that match no check, recipients that can't be notified, and addresses that two pages have.
+func (f *flaws) pages() {
+	urls := map[string]string{}
+	for _, p := range f.catalog.Pages {
+		file := path.Join(StatusDir, p.Name, PageFile)
+		for _, c := range p.Components {
+			for _, pattern := range c.Checks {
+				if len(f.catalog.Matching(pattern)) == 0 {
+					f.report(file, fmt.Sprintf("component %s: %s matches no check", quoted(c.Name), quoted(pattern)), "correct or remove it")
+				}
+			}
+		}
+		for _, r := range p.Recipients {
+			if message, remedy := missing(f.catalog, r); message != "" {
+				f.report(file, "recipients: "+message, remedy)
+			}
+		}
+		if other, twice := urls[strings.ToLower(p.URL)]; twice && p.URL != "" {
+			f.report(file, "url: the page "+other+" has the same address, and is shown there", "give each page its own")
+		}
+		urls[strings.ToLower(p.URL)] = p.Name
+	}
+}
+
+// followsPage reports whether a status page has this recipient.
+func (f *flaws) followsPage(recipient string) bool {
+	return slices.ContainsFunc(f.catalog.Pages, func(p events.StatusPage) bool {
+		return slices.ContainsFunc(p.Recipients, func(r string) bool { return events.SameRecipient(r, recipient) })
+	})
+}

@@ -1,0 +1,147 @@
+package events
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Limits of status pages. With them, the pages of one node take half a message at most.
+const (
+	MaxPages      = 16       // of one node
+	MaxComponents = 100      // of one page
+	MaxPageText   = 100      // bytes of a title, or of the name of a component
+	MaxLogo       = 64 << 10 // bytes
+	MaxStyle      = 16 << 10 // bytes
+	MaxPageAfter  = 24 * time.Hour
+)
+
+// What status pages have on the bus besides their configuration. Package internal/store has the messages.
+const (
+	RecordUpdate      RecordKind = "update"      // what a person wrote about an incident
+	RecordMaintenance RecordKind = "maintenance" // public maintenance that has begun
+
+	SubjectIncident = "_dmonitor.incident." // + <operator>: a request to write about an incident; one node answers
+	SubjectUpdated  = "_dmonitor.updated"   // an update was stored; no body
+
+	BulletinIncident BulletinKind = "incident" // an update of an incident, for customers
+)
+
+// StatusPage is a folder in status.d.
+type StatusPage struct {
+	Name       string      `json:"name"`
+	Title      string      `json:"title"`
+	URL        string      `json:"url,omitempty"`  // where customers find it, without a final slash
+	Home       string      `json:"home,omitempty"` // the site that it is about
+	After      Millis      `json:"after_ms"`       // shorter outages open no incident
+	Login      bool        `json:"login,omitempty"`
+	Components []Component `json:"components"`
+	Recipients []string    `json:"recipients,omitempty"`
+	LogoSVG    []byte      `json:"logo_svg,omitempty"`
+	LogoPNG    []byte      `json:"logo_png,omitempty"`
+	Style      string      `json:"style,omitempty"`
+	Edited     time.Time   `json:"edited"` // when one of its files was last changed
+}
+
+// Component is a part of a service, as customers know it.
+type Component struct {
+	Name   string   `json:"name"`   // NAME or GROUP/NAME
+	Checks []string `json:"checks"` // see ValidatePattern
+}
+
+// ValidatePage returns nil for a valid name of a status page. The rule is that of a test's name.
+func ValidatePage(s string) error { return validateWord("page name", s, MaxTestLen, true) }
+
+// ValidateLine returns an error unless s is one line of text that isn't blank.
+func ValidateLine(what, s string, most int) error {
+	if strings.TrimSpace(s) == "" || strings.ContainsAny(s, "\n\t") {
+		return fmt.Errorf("%s: want one line of text", what)
+	}
+	return validateText(what, s, most)
+}
+
+// ValidateComponent returns nil for NAME and GROUP/NAME.
+func ValidateComponent(s string) error {
+	parts := strings.Split(s, "/")
+	if len(parts) > 2 || slices.ContainsFunc(parts, func(p string) bool { return p == "" || p != strings.TrimSpace(p) }) {
+		return fmt.Errorf("component %q: want NAME or GROUP/NAME, without spaces around the slash", Excerpt(s))
+	}
+	return ValidateLine("component", s, MaxPageText)
+}
+
+// ValidatePageURL returns an error unless s is empty or the address of a site.
+func ValidatePageURL(s string) error {
+	if s == "" {
+		return nil
+	}
+	if u, err := url.Parse(s); err != nil || ValidateRunbook(s) != nil || u.Hostname() == "" || u.User != nil || strings.ContainsAny(s, "?# \"<>") {
+		return fmt.Errorf("%q: want an address such as https://status.example.com, without a login, ? or #", Excerpt(s))
+	}
+	return nil
+}
+
+// Validate returns an error if a field breaks the rules.
+func (p *StatusPage) Validate() error {
+	if len(p.Components) > MaxComponents || len(p.Recipients) > MaxList || len(p.LogoSVG)+len(p.LogoPNG) > MaxLogo {
+		return fmt.Errorf("more than %d components, %d recipients or %d bytes of a logo", MaxComponents, MaxList, MaxLogo)
+	}
+	err := cmp.Or(ValidatePage(p.Name), ValidateLine("title", p.Title, MaxPageText), ValidatePageURL(p.URL), ValidatePageURL(p.Home),
+		inRange("after", p.After, 0, MaxPageAfter), validateText("style", p.Style, MaxStyle), validateTime("edited", p.Edited))
+	for _, c := range p.Components {
+		err = cmp.Or(err, ValidateComponent(c.Name))
+		for _, pattern := range c.Checks {
+			err = cmp.Or(err, ValidatePattern(pattern))
+		}
+	}
+	for _, r := range p.Recipients {
+		err = cmp.Or(err, validateStoredRecipient(r))
+	}
+	return err
+}
+
+func validatePages(all []StatusPage) error {
+	for i := range all {
+		if err := all[i].Validate(); err != nil {
+			return fmt.Errorf("status page %s: %w", Excerpt(all[i].Name), err)
+		}
+	}
+	return nil
+}
+
+func tidyPages(all []StatusPage) (out []StatusPage) {
+	for _, p := range all {
+		p.After, p.Edited, p.Components = p.After.round(), stamp(p.Edited), neverNull(p.Components)
+		p.Recipients, p.LogoSVG, p.LogoPNG = omitEmpty(p.Recipients), omitEmpty(p.LogoSVG), omitEmpty(p.LogoPNG)
+		out = append(out, p)
+	}
+	return out
+}
+
+// mergePages returns the newest copy of each page, sorted by name; nil if there are none.
+func mergePages(sorted []Contribution) (all []StatusPage) {
+	for i := range sorted {
+		for _, p := range sorted[i].Pages {
+			p.Edited = editTime(p.Edited, sorted[i].Time)
+			switch at, ok := slices.BinarySearchFunc(all, p.Name, func(p StatusPage, name string) int { return strings.Compare(p.Name, name) }); {
+			case !ok:
+				all = slices.Insert(all, at, p)
+			case p.Edited.After(all[at].Edited):
+				all[at] = p
+			}
+		}
+	}
+	return all
+}
+
+// PublicReason reports whether the reason of a silence or a maintenance window is for customers, and returns their part of it. Such a reason
+// begins with "public:", in any case.
+func PublicReason(because string) (text string, ok bool) {
+	word, text, ok := strings.Cut(because, ":")
+	if !ok || !strings.EqualFold(strings.TrimSpace(word), "public") {
+		return "", false
+	}
+	return strings.TrimSpace(text), true
+}
