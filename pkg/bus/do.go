@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -24,7 +25,7 @@ var ErrOldMember = errors.New("the member that answered has an older version, wh
 // Done is the result of an order.
 type Done struct {
 	Remark  *events.Remark  // of OrderAcknowledge and OrderUnacknowledge
-	Silence *events.Silence // of OrderSilence and OrderLift, after the change
+	Silence *events.Silence // of OrderSilence, OrderPlan and OrderLift, after the change
 }
 
 // Do carries out an order of an operator: it acknowledges an outage or undoes that, creates or removes a silence, or runs a check
@@ -49,9 +50,10 @@ func (b *Bus) Do(ctx context.Context, o events.Order, answer func(events.Result)
 	switch o.Kind {
 	case events.OrderAcknowledge, events.OrderUnacknowledge:
 		return b.acknowledge(ctx, o, "", now)
-	case events.OrderSilence:
+	case events.OrderSilence, events.OrderPlan:
+		from := cmp.Or(o.From, now)
 		s := events.Silence{
-			ID: strings.ToLower(rand.Text()[:8]), Pattern: o.Pattern, From: now, Until: now.Add(o.For.Duration()),
+			ID: strings.ToLower(rand.Text()[:8]), Pattern: o.Pattern, From: from, Until: from.Add(o.For.Duration()),
 			Because: o.Because, By: o.By,
 		}
 		return Done{Silence: &s}, b.PutSilence(ctx, s)
@@ -69,13 +71,13 @@ func (b *Bus) removeSilence(ctx context.Context, o events.Order, now time.Time) 
 	if err != nil {
 		return Done{}, fmt.Errorf("remove the silence %s: %w", o.Silence, err)
 	}
-	i := slices.IndexFunc(all, func(s events.Silence) bool { return s.ID == o.Silence && now.Before(s.Until) })
+	i := slices.IndexFunc(all, func(s events.Silence) bool { return s.ID == o.Silence && (s.Active(now) || s.Planned(now)) })
 	if i < 0 {
 		return Done{}, fmt.Errorf("remove the silence %s: %w", o.Silence, ErrNotFound)
 	}
 	s := all[i]
-	if s.Until = now; s.Until.Before(s.From) { // The clock of the member that created it is ahead.
-		s.Until = s.From
+	if s.Until = now; s.Until.Before(s.From) { // It is planned, or the clock of the member that created it is ahead.
+		s.From = now
 	}
 	return Done{Silence: &s}, b.PutSilence(ctx, s)
 }

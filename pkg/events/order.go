@@ -14,12 +14,13 @@ const (
 	OrderAcknowledge   OrderKind = "acknowledge"   // acknowledge the open outage of Check
 	OrderUnacknowledge OrderKind = "unacknowledge" // undo the acknowledgement of the open outage of Check
 	OrderSilence       OrderKind = "silence"       // silence Pattern for the time For
+	OrderPlan          OrderKind = "plan"          // the same from the time From on; a kind of its own, because older members ignore From
 	OrderLift          OrderKind = "lift"          // remove the silence with the id Silence
 	OrderTry           OrderKind = "try"           // run Check now, on Nodes
 )
 
 // OrderKinds lists every kind.
-var OrderKinds = []OrderKind{OrderAcknowledge, OrderUnacknowledge, OrderSilence, OrderLift, OrderTry}
+var OrderKinds = []OrderKind{OrderAcknowledge, OrderUnacknowledge, OrderSilence, OrderPlan, OrderLift, OrderTry}
 
 func (k OrderKind) validate() error { return oneOf("order", k, OrderKinds) }
 
@@ -31,6 +32,7 @@ type Order struct {
 	Check   *Check    `json:"check,omitempty"`
 	Pattern string    `json:"pattern,omitempty"` // see ValidatePattern
 	For     Millis    `json:"for_ms,omitempty"`
+	From    time.Time `json:"from,omitzero"` // only of OrderPlan
 	Because string    `json:"because,omitempty"`
 	Silence string    `json:"silence,omitempty"` // id of a silence
 	Nodes   []string  `json:"nodes,omitempty"`
@@ -44,12 +46,15 @@ func (o *Order) Validate() error {
 	if err := cmp.Or(ValidateCredential(CredentialOperator, o.By), o.Kind.validate(), validateText("because", o.Because, MaxBecause)); err != nil {
 		return err
 	}
+	if o.From.IsZero() == (o.Kind == OrderPlan) {
+		return fmt.Errorf("%s: a planned silence needs a start, and no other order has one", o.Kind)
+	}
 	switch o.Kind {
-	case OrderSilence:
+	case OrderSilence, OrderPlan:
 		if o.For.Duration() < time.Second || o.For.Duration() > MaxSilence {
 			return fmt.Errorf("silence for %v: want 1 second to %d days", o.For, MaxSilence/(24*time.Hour))
 		}
-		return ValidatePattern(o.Pattern)
+		return cmp.Or(ValidatePattern(o.Pattern), validateTime("from", o.From))
 	case OrderLift:
 		return validateWord("silence", o.Silence, MaxTestLen, true)
 	default:

@@ -11,8 +11,11 @@ import (
 // MaxSilence is the longest duration of a silence. A check that should be quiet for longer is better removed from the configuration.
 const MaxSilence = 90 * 24 * time.Hour
 
-// Silence stops notifications about some checks for a while. The checks still run. If one is still down when the silence ends, people
-// are notified then.
+// clockSlack is how far the clock of a silence's author may be ahead. A silence that begins within that time counts as begun.
+const clockSlack = 10 * time.Second
+
+// Silence stops notifications about some checks for a while, from now on or, if it is planned, later. The checks still run. If one is
+// still down when the silence ends, people are notified then.
 type Silence struct {
 	V       int       `json:"v"`
 	ID      string    `json:"id"`      // one subject token
@@ -65,6 +68,16 @@ func MatchPattern(pattern string, c Check) bool {
 
 // Covers reports whether a check is silenced at a moment. It knows no groups: see Groups.Silenced.
 func (s *Silence) Covers(c Check, at time.Time) bool { return Groups(nil).Silenced(s, c, at) }
+
+// Planned reports whether the silence begins later, and wasn't removed.
+func (s *Silence) Planned(now time.Time) bool {
+	return s.From.Sub(now) >= clockSlack && s.From.Before(s.Until)
+}
+
+// Active reports whether the silence has begun and not ended.
+func (s *Silence) Active(now time.Time) bool {
+	return !s.Planned(now) && now.Before(s.Until) && s.From.Before(s.Until)
+}
 
 // Subject returns the subject under which the silence is stored.
 func (s *Silence) Subject() string { return SubjectSilences + s.ID }
