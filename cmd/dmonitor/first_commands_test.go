@@ -8,15 +8,14 @@ import (
 	"testing"
 )
 
-// The first commands that somebody types work as they are printed: in the README, on the page about installing, in the manual page, and
-// after the installation of the package.
+// The first commands that somebody types work as they are printed: on the page about installing, in the manual page, and
+// after the installation of the package. tests/cluster runs the page "Getting started".
 func TestFirstCommands(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		file, from, to string
 		packaged       bool // the package has created the folders
 	}{
-		{"README.md", "## Monitor your own hosts", "dmonitor run", false},
 		{"docs/operations/install.md", "## How do I install it on Debian?", "\n## ", true},
 		{"packaging/man/dmonitor.8.md", "# SET UP", "\n# ", true},
 		{"packaging/scripts/postinst", "dmonitor is running", "# Files of an older tool", true},

@@ -13,12 +13,12 @@ var shown = regexp.MustCompile(`(?:\]\(|src(?:set)?=")([^")\s]+\.png)`)
 // Every picture on a page exists, and every existing picture is on a page.
 func TestPictures(t *testing.T) {
 	t.Parallel()
-	pages, err := filepath.Glob("../../docs/*.md")
+	pages, err := filepath.Glob("../../docs/*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	seen := map[string]bool{}
-	for _, page := range append(pages, "../../README.md") {
+	for _, page := range append(pages, "../../README.md", "../../docs/getting-started.md", "../../docs/concepts.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

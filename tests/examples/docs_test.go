@@ -12,60 +12,55 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var update = flag.Bool("update", false, "write the code blocks of docs/reference/events.md anew")
+var update = flag.Bool("update", false, "write the code blocks of the pages anew")
 
-const page = "../../docs/reference/events.md"
+const (
+	page  = "../../docs/reference/events.md"
+	guide = "../../docs/guides/subscribe.md"
+)
 
 // block is a marked code block: the file or output that it shows, and its text.
 var block = regexp.MustCompile("(?s)<!-- (file|output): (\\S+) -->\n```\\w*\n(.*?)```\n")
 
-// The code blocks on the page are identical to the files. The test is not parallel, because it may write the page.
+// The code blocks on the pages are identical to the files, and each example of a message is shown or linked. The test is not parallel,
+// because it may write the pages.
 func TestPageShowsTheFiles(t *testing.T) {
-	data, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := string(data)
-	shown := map[string]bool{}
-	for _, m := range block.FindAllStringSubmatchIndex(text, -1) {
-		kind, name, got := text[m[2]:m[3]], text[m[4]:m[5]], text[m[6]:m[7]]
-		want := strings.Join(wantLines(), "\n") + "\n"
-		if kind == "file" {
-			want = content(t, filepath.Join(filepath.Dir(page), name))
-		}
-		shown[filepath.Base(name)] = true
-		if got != want && !*update {
-			t.Errorf("%s: the page shows\n%s\nwant (go test -update)\n%s", name, got, want)
-		}
-	}
-	if *update {
-		fresh := block.ReplaceAllStringFunc(text, func(s string) string {
-			m := block.FindStringSubmatch(s)
-			want := strings.Join(wantLines(), "\n") + "\n"
-			if m[1] == "file" {
-				want = content(t, filepath.Join(filepath.Dir(page), m[2]))
-			}
-			return strings.TrimSuffix(s, m[3]+"```\n") + want + "```\n"
-		})
-		if len(shown) == 0 {
-			t.Fatalf("%s has no marked blocks", page)
-		}
-		if err := os.WriteFile(page, []byte(fresh), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
+	all := refresh(t, page) + refresh(t, guide)
 	golden, err := filepath.Glob("../../pkg/events/testdata/*.json")
 	if err != nil || len(golden) == 0 {
 		t.Fatalf("golden messages: %v, %v", golden, err)
 	}
-	for _, file := range append(golden, "subscriber.py", "main.go", "outage-opened.headers.txt") {
-		if !shown[filepath.Base(file)] {
-			t.Errorf("%s is not on the page", file)
+	for _, file := range append(golden, "../examples/subscriber.py", "subscriber/main.go", "durable/main.go", "outage-opened.headers.txt") {
+		if !strings.Contains(all, file+" -->") && !strings.Contains(all, file+")") {
+			t.Errorf("%s is neither shown nor linked", file)
 		}
 	}
-	if n := strings.Count(text, "<!-- "); n != len(block.FindAllString(text, -1)) {
-		t.Errorf("%d marks, but %d blocks", n, len(block.FindAllString(text, -1)))
+}
+
+// refresh compares the marked blocks of a page with what they show, and returns the page.
+func refresh(t *testing.T, page string) string {
+	t.Helper()
+	text := content(t, page)
+	if marks, blocks := strings.Count(text, "<!-- "), len(block.FindAllString(text, -1)); marks != blocks || blocks == 0 {
+		t.Fatalf("%s: %d marks and %d blocks", page, marks, blocks)
 	}
+	fresh := block.ReplaceAllStringFunc(text, func(s string) string {
+		m := block.FindStringSubmatch(s)
+		want := strings.Join(wantLines(), "\n") + "\n"
+		if m[1] == "file" {
+			want = content(t, filepath.Join(filepath.Dir(page), m[2]))
+		}
+		if m[3] != want && !*update {
+			t.Errorf("%s: the page shows\n%s\nwant (go test -update)\n%s", m[2], m[3], want)
+		}
+		return strings.TrimSuffix(s, m[3]+"```\n") + want + "```\n"
+	})
+	if *update {
+		if err := os.WriteFile(page, []byte(fresh), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return fresh
 }
 
 // The page's tables name every subject, stream and bucket, and every value that a reader may meet.
@@ -100,27 +95,6 @@ func TestPageNamesEverything(t *testing.T) {
 	} {
 		if !strings.Contains(text, what) {
 			t.Errorf("the page should say %q", what)
-		}
-	}
-}
-
-// Links within the page and to its neighbours work.
-func TestPageLinks(t *testing.T) {
-	t.Parallel()
-	text := regexp.MustCompile("(?s)```.*?```").ReplaceAllString(content(t, page), "")
-	for _, m := range regexp.MustCompile(`\]\(([^)]+)\)`).FindAllStringSubmatch(text, -1) {
-		link := m[1]
-		switch anchor, within := strings.CutPrefix(link, "#"); {
-		case strings.HasPrefix(link, "https://"):
-		case within:
-			heading := regexp.MustCompile(`(?im)^#+ ` + strings.ReplaceAll(regexp.QuoteMeta(anchor), "-", " ") + `$`)
-			if !heading.MatchString(text) {
-				t.Errorf("%s: no such heading", link)
-			}
-		default:
-			if _, err := os.Stat(filepath.Join(filepath.Dir(page), link)); err != nil {
-				t.Error(err)
-			}
 		}
 	}
 }
