@@ -10,19 +10,19 @@ import (
 
 // The checks of a bad night. All their messages are real ones on a real bus.
 var (
-	shop   = events.Check{Host: "shop.example.com", Test: "https"} // down, acknowledged and silenced
-	mail   = events.Check{Host: "mail.example.com", Test: "smtp"}  // was down
-	db     = events.Check{Host: "db1.example.com", Test: "redis"}  // blind: one node has the plugin
-	www    = events.Check{Host: "www.example.com", Test: "cert"}   // a warning
-	router = events.Check{Host: "2001:db8::1", Test: "ping"}       // only one node reported it down
-	gone   = events.Check{Host: "old.example.com", Test: "ssh"}    // not configured any more
+	shop    = events.Check{Host: "shop.example.com", Test: "https"} // down, acknowledged and silenced
+	mail    = events.Check{Host: "mail.example.com", Test: "smtp"}  // was down
+	db      = events.Check{Host: "db1.example.com", Test: "redis"}  // blind: one node has the plugin
+	www     = events.Check{Host: "www.example.com", Test: "cert"}   // a warning
+	gateway = events.Check{Host: "2001:db8::1", Test: "ping"}       // only one node reported it down
+	gone    = events.Check{Host: "old.example.com", Test: "ssh"}    // not configured any more
 )
 
 // night publishes all messages of the night. Two of three nodes stay up. It returns the ids of the open and the ended outage.
 func (s *stage) night() (open, ended string) {
 	s.t.Helper()
 	ctx, now := s.t.Context(), time.Now()
-	s.configure(shop, mail, db, www, router)
+	s.configure(shop, mail, db, www, gateway)
 	s.unwell(events.Problem{Kind: "mail", Text: "the mail server refuses the login: 535 5.7.8", Remedy: "check DMONITOR_SMTP_URL", Urgent: true, Since: now},
 		events.Problem{Kind: "config", Text: "hosts.d/www.example.com/http:3: unknown key", Remedy: "repair the file", Since: now})
 	s.present("sgp", nil)
@@ -39,13 +39,13 @@ func (s *stage) night() (open, ended string) {
 		}
 	}()
 	s.until("/", `data-host="mail.example.com"`, "2 of ")
-	for _, c := range []events.Check{shop, mail, www, router} {
+	for _, c := range []events.Check{shop, mail, www, gateway} {
 		for _, n := range []string{"fra", "nyc"} {
 			s.result(c, n, events.OK, "OK")
 		}
 	}
 	s.result(www, "fra", events.Warning, "WARNING certificate expires in 9 days")
-	s.result(router, "fra", events.Fail, "FAIL no route to host")
+	s.result(gateway, "fra", events.Fail, "FAIL no route to host")
 
 	down := s.open(shop, "FAIL HTTP 502 Bad Gateway")
 	was := s.open(mail, "FAIL connection refused")
@@ -73,7 +73,7 @@ func (s *stage) night() (open, ended string) {
 	}))
 	must(s.t, s.bus.PutSilence(ctx, events.Silence{ID: "quiet", Pattern: "shop.*", From: now.Add(-time.Minute), Until: now.Add(time.Hour), By: "ann", Because: "new pool"}))
 	must(s.t, s.bus.PutRound(ctx, events.Round{
-		ID: "alone", Check: router, Verdict: events.Dismissed, Started: now, Ended: now.Add(time.Second), Agree: 2, Able: 2, Reason: "only fra failed", By: "fra",
+		ID: "alone", Check: gateway, Verdict: events.Dismissed, Started: now, Ended: now.Add(time.Second), Agree: 2, Able: 2, Reason: "only fra failed", By: "fra",
 		Votes: []events.NodeVote{
 			{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: "FAIL no route to host", Time: now, Result: "a"},
 			{Node: "nyc", Site: "nyc", Vote: events.Up, Status: events.OK, Output: "OK", Time: now, Result: "b"},

@@ -65,7 +65,7 @@ func (r *reader) logIn(token string) {
 	r.t.Helper()
 	_, at, body := r.open(r.first + "login?to=/nodes")
 	_, at, body = r.post(resolve(r.t, at, formOf(r.t, body, "login")), at.String(), url.Values{"token": {token}, "to": {"/nodes"}})
-	if at.String() != r.first+"nodes" || !strings.Contains(body, "log out") {
+	if at.String() != r.first+"nodes" || !strings.Contains(body, "Log out") {
 		r.t.Fatalf("after logging in at %s:\n%s", at, body)
 	}
 }
@@ -172,7 +172,7 @@ func TestEveryLink(t *testing.T) {
 
 	asked := url.Values{"at": {time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)}}.Encode()
 	every := map[string]string{ // a page for each route
-		"/{$}": "/", "/host/{host}": "/host/" + router.Host, "/check/{host}/{test}": "/check/shop.example.com/https", "/why/{host}/{test}": "/why/mail.example.com/smtp?" + asked,
+		"/{$}": "/", "/host/{host}": "/host/" + gateway.Host, "/check/{host}/{test}": "/check/shop.example.com/https", "/why/{host}/{test}": "/why/mail.example.com/smtp?" + asked,
 		"/outage/{outage}": "/outage/" + open, "/nodes": "/nodes", "/notices": "/notices", "/notices/test": "/notices/test", "/add": "/add", "/status": "/status", "/login": "/login",
 	}
 	for path := range s.d.views() {
@@ -180,7 +180,7 @@ func TestEveryLink(t *testing.T) {
 			t.Errorf("no page of %s is tried", path)
 		}
 	}
-	for _, c := range []events.Check{shop, mail, db, www, router} {
+	for _, c := range []events.Check{shop, mail, db, www, gateway} {
 		every["check "+c.String()], every["why "+c.String()] = "/check/"+c.String(), "/why/"+c.String()
 	}
 	every["over"], every["never configured"], every["behind a slash"] = "/outage/"+over, "/why/"+gone.String(), "/status/"
@@ -199,7 +199,7 @@ func TestEveryLink(t *testing.T) {
 				from = append(from, r.first+page[1:])
 			}
 			found := r.crawl(r.first)
-			for _, page := range []string{"/nodes", "/notices", "/notices/test", "/outage/" + open, "/outage/" + over, "/check/" + db.String(), "/why/" + shop.String(), "/host/" + router.Host} {
+			for _, page := range []string{"/nodes", "/notices", "/notices/test", "/outage/" + open, "/outage/" + over, "/check/" + db.String(), "/why/" + shop.String(), "/host/" + gateway.Host} {
 				if !slices.Contains(found, page) {
 					t.Errorf("no way leads from the overview to %s, of %q", page, found)
 				}
