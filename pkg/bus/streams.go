@@ -33,6 +33,8 @@ const (
 	leaseMarker    = time.Second
 	recordsBytes   = 1 << 30 // 100,000 waiting notices take 150 to 300 MB
 	recordsMemory  = time.Hour
+	auditAge       = 366 * 24 * time.Hour
+	auditBytes     = 128 << 20            // an entry has 0.3 KB
 	beatsAge       = 400 * 24 * time.Hour // a job may run once a year
 	beatsBytes     = 256 << 20
 	beatsPerKind   = 10 // of one check; many successes displace no failure
@@ -132,6 +134,10 @@ func streams(nodes int) []jetstream.StreamConfig {
 		Name: events.StreamBeats, Description: "the last beats of heartbeat checks, with their text",
 		Subjects: []string{events.AllBeats}, MaxMsgsPerSubject: beatsPerKind,
 		MaxAge: beatsAge, MaxBytes: beatsBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
+	})
+	all = append(all, jetstream.StreamConfig{
+		Name: events.StreamAudit, Description: "who logged in, and who changed which check",
+		Subjects: []string{events.AllAudit}, MaxAge: auditAge, MaxBytes: auditBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
 	})
 	config, leases := bucket(events.BucketConfig, "what each node's directory says"), bucket(events.BucketLeases, "who leads")
 	config.RePublish = &jetstream.RePublish{

@@ -22,6 +22,7 @@ type Catalog struct {
 	Conflicts   []Conflict          // sorted by check
 	Revocations []Revocation        // sorted by kind and name, one for each
 	Secrets     map[string]Secret   // by name; nil if there are none
+	Logins      Logins
 
 	definitions *definitions // shared by all copies of the catalog; nil: the caller made the catalog
 }
@@ -47,7 +48,7 @@ func Merge(contributions []Contribution) Catalog {
 		return strings.Compare(a.Node, b.Node)
 	})
 	cat := Catalog{Hosts: mergeHosts(sorted), Lists: mergeLists(sorted), Rotas: mergeRotas(sorted), definitions: &definitions{}}
-	cat.Groups, cat.Secrets = groupsOf(cat.Hosts), mergeSecrets(sorted)
+	cat.Groups, cat.Secrets, cat.Logins = groupsOf(cat.Hosts), mergeSecrets(sorted), mergeLogins(sorted)
 	recipients, newest := map[string]Recipient{}, map[string]time.Time{}
 	for _, c := range sorted {
 		cat.Revocations = append(cat.Revocations, c.Revoked...)

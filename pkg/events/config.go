@@ -274,6 +274,7 @@ type Contribution struct {
 	Lists      []GroupList  `json:"lists,omitempty"`   // the node's groups
 	Secrets    []Secret     `json:"secrets,omitempty"` // the files in secrets.d
 	Pages      []StatusPage `json:"pages,omitempty"`   // the folders in status.d
+	Logins     Logins       `json:"logins,omitzero"`   // people.d and login.yaml
 	Time       time.Time    `json:"time"`              // when the node read its folder
 }
 
@@ -315,7 +316,7 @@ func (c *Contribution) Validate() error {
 			return err
 		}
 	}
-	if err := cmp.Or(validateRevocations(c.Revoked), validateSecrets(c.Secrets)); err != nil {
+	if err := cmp.Or(validateRevocations(c.Revoked), validateSecrets(c.Secrets), c.Logins.validate()); err != nil {
 		return err
 	}
 	if err := cmp.Or(validatePieces(c.Node, c.Pieces), validatePages(c.Pages)); err != nil {
@@ -368,7 +369,7 @@ func (c *Contribution) tidy() {
 	for i, s := range c.Secrets {
 		c.Secrets[i] = Secret{Name: s.Name, Sealed: s.Sealed, Edited: stamp(s.Edited)}
 	}
-	c.Pieces, c.Pages = omitEmpty(c.Pieces), tidyPages(c.Pages)
+	c.Pieces, c.Pages, c.Logins = omitEmpty(c.Pieces), tidyPages(c.Pages), c.Logins.tidied()
 }
 
 func (c *Contribution) version() *int             { return &c.V }

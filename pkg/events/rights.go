@@ -103,6 +103,7 @@ func operatorRequests() []string {
 		OperatorAPI + "DIRECT.GET." + StreamRemarks,
 		OperatorAPI + "DIRECT.GET." + StreamHistory,
 		OperatorAPI + "DIRECT.GET." + StreamBeats,
+		OperatorAPI + "DIRECT.GET." + StreamAudit,
 		OperatorAPI + "DIRECT.GET.KV_" + BucketConfig,
 		OperatorAPI + "STREAM.MSG.GET.KV_" + BucketConfig,
 		OperatorAPI + "STREAM.MSG.GET.KV_" + BucketLeases,

@@ -23,8 +23,10 @@ const (
 // when it expires (seconds since 1970), the fingerprint of the cluster key, and the proof, a MAC over everything before it.
 const (
 	tokenPrefix = "dmonitor-token-1"
-	tokenFields = 6
-	maxPasted   = 256 // bytes; a token with the longest name has 165
+	// personPrefix is for people in people.d. Nodes that know no roles refuse it.
+	personPrefix = "dmonitor-person-1"
+	tokenFields  = 6
+	maxPasted    = 256 // bytes; a token with the longest name has 165
 )
 
 // ErrNotToken is returned for a text that is not exactly as a key made it.
@@ -33,6 +35,15 @@ var ErrNotToken = errors.New("this is not a whole token: want all of the line th
 // Token returns the text with which an operator logs in on the page: one line, valid until expires and never longer than
 // MaxTokenLife. Anyone who has it can log in.
 func (r *Ring) Token(name string, now, expires time.Time) (string, error) {
+	return r.token(tokenPrefix, name, now, expires)
+}
+
+// PersonToken is Token for somebody with a file in people.d. It is worth what that file says, and nothing without it.
+func (r *Ring) PersonToken(name string, now, expires time.Time) (string, error) {
+	return r.token(personPrefix, name, now, expires)
+}
+
+func (r *Ring) token(prefix, name string, now, expires time.Time) (string, error) {
 	k, err := r.inUse()
 	if err == nil {
 		err = events.ValidateCredential(events.CredentialOperator, name)
@@ -47,7 +58,7 @@ func (r *Ring) Token(name string, now, expires time.Time) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("make a token: %w", err)
 	}
-	text := fmt.Sprintf("%s.%s.%d.%d.%s", tokenPrefix, name, now.Unix(), expires.Unix(), k.id)
+	text := fmt.Sprintf("%s.%s.%d.%d.%s", prefix, name, now.Unix(), expires.Unix(), k.id)
 	return text + "." + k.proof(text), nil
 }
 
@@ -55,21 +66,30 @@ func (r *Ring) Token(name string, now, expires time.Time) (string, error) {
 // are for the person who pasted the text: ErrNotToken, ErrIssuer, or ErrExpired, with which it also returns the credential.
 // It doesn't know who was revoked; events.Catalog.Revoked does, as for any credential.
 func (r *Ring) CheckToken(text string, now time.Time) (Credential, error) {
-	c, err := r.checkToken(text, now)
+	return r.checkTokenOf(tokenPrefix, text, now)
+}
+
+// CheckPersonToken is CheckToken for a token of PersonToken. Neither accepts the tokens of the other.
+func (r *Ring) CheckPersonToken(text string, now time.Time) (Credential, error) {
+	return r.checkTokenOf(personPrefix, text, now)
+}
+
+func (r *Ring) checkTokenOf(prefix, text string, now time.Time) (Credential, error) {
+	c, err := r.checkToken(prefix, text, now)
 	if err != nil {
 		return c, fmt.Errorf("check the token: %w", err)
 	}
 	return c, nil
 }
 
-func (r *Ring) checkToken(text string, now time.Time) (Credential, error) {
+func (r *Ring) checkToken(prefix, text string, now time.Time) (Credential, error) {
 	none := Credential{}
 	if len(text) > maxPasted {
 		return none, ErrNotToken
 	}
 	text = strings.TrimSpace(text)
 	f := strings.Split(text, ".")
-	if len(f) != tokenFields || f[0] != tokenPrefix {
+	if len(f) != tokenFields || f[0] != prefix {
 		return none, ErrNotToken
 	}
 	k := r.byID(f[4])

@@ -59,6 +59,7 @@ type Process struct {
 	nodes   []string // in force
 	refused []string // the list in nodes.txt that the bus could not use
 
+	shared   []sharedPart
 	key      *keyring
 	health   *health
 	entrance entrance
@@ -199,6 +200,9 @@ func (p *Process) runOnce(ctx context.Context, builders []Builder, super *superv
 			return errors.Join(fmt.Errorf("%w: %w", ErrUsage, err), p.Close())
 		}
 		parts = append(parts, part)
+	}
+	for _, s := range p.shared {
+		parts = append(parts, Part{Name: s.name, Run: s.runner.Run})
 	}
 	return p.runAll(ctx, parts, super)
 }

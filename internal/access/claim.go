@@ -1,0 +1,161 @@
+package access
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
+)
+
+// How long sessions and links are valid.
+const (
+	SessionLife  = 30 * 24 * time.Hour
+	ProviderLife = 12 * time.Hour // of a session by single sign-on; then the provider is asked again
+	LinkLife     = time.Hour      // the default
+	MaxLinkLife  = 7 * 24 * time.Hour
+)
+
+// claim is who somebody has proved to be. It has no rights: see person.
+type claim struct {
+	ID      string    `json:"i,omitempty"` // of a session or a link
+	Name    string    `json:"n,omitempty"` // empty with Address
+	Classic bool      `json:"c,omitempty"` // needs no file in people.d
+	Address string    `json:"a,omitempty"` // as the provider has verified it
+	Groups  []string  `json:"g,omitempty"` // those at the provider that have a file
+	Issuer  string    `json:"p,omitempty"` // the provider
+	KeyID   string    `json:"k,omitempty"` // the key that made the token or the link
+	Issued  time.Time `json:"t"`           // when the token or the link was made; revocations compare this
+	Expires time.Time `json:"e"`
+}
+
+// person returns the rights of a claim in a configuration.
+func (c claim) person(cat events.Catalog) (Person, error) {
+	file, ok := cat.Logins.Person(c.Name)
+	name := c.Name
+	if c.Address != "" {
+		if p := cat.Logins.Provider; p == nil || p.Issuer != c.Issuer {
+			return Person{}, unauthorized("The identity provider has changed. Log in again.")
+		}
+		if file, name, ok = signedOn(cat.Logins.People, c.Address, c.Groups); !ok {
+			return Person{}, unauthorized(fmt.Sprintf("No file in people.d has `login: %s`, or one of your groups. Ask an administrator for one.", c.Address))
+		}
+	}
+	for _, n := range []string{name, file.Name} {
+		if _, revoked := cat.Revoked(events.CredentialOperator, n, c.Issued); revoked {
+			return Person{}, unauthorized(fmt.Sprintf("The access of %s is revoked.", n))
+		}
+	}
+	switch {
+	case !ok && !c.Classic:
+		return Person{}, unauthorized(fmt.Sprintf("No node has the file people.d/%s.", name))
+	case !ok, c.Classic && file.Role.Includes(Operator): // A file only limits an operator's token.
+		file.Role = Operator
+	case !file.Role.Includes(Viewer):
+		return Person{}, unauthorized(fmt.Sprintf("The role %s is unknown to this node. Upgrade the node.", file.Role))
+	}
+	return Person{Name: name, Role: file.Role, Hosts: file.Hosts, Classic: c.Classic, groups: cat.Groups}, nil
+}
+
+// signedOn returns the file for somebody whom the provider knows, and the person's name. A file with the address counts before those
+// of groups. Among groups the highest role wins, then the first name.
+func signedOn(people []events.Person, address string, groups []string) (file events.Person, name string, ok bool) {
+	for _, p := range people {
+		if p.Login != "" && lowerASCII(p.Login) == lowerASCII(address) {
+			return p, p.Name, true
+		}
+		if p.Group != "" && slices.Contains(groups, p.Group) && (!ok || !file.Role.Includes(p.Role)) {
+			file, ok = p, true
+		}
+	}
+	return file, nameFor(address), ok
+}
+
+// lowerASCII leaves other letters alone: Unicode's rules would make the Kelvin sign a k, and so one address another.
+func lowerASCII(s string) string {
+	return strings.Map(func(r rune) rune {
+		if 'A' <= r && r <= 'Z' {
+			return r + 'a' - 'A'
+		}
+		return r
+	}, s)
+}
+
+// nameFor returns the name under which somebody without a file of their own acts: bob-at-example-com.
+func nameFor(address string) string {
+	words := strings.FieldsFunc(strings.Replace(lowerASCII(address), "@", " at ", 1), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+	name := strings.Join(words, "-")
+	return strings.TrimRight(name[:min(len(name), events.MaxNodeLen)], "-")
+}
+
+// purpose is what a text is encrypted for, so that it can't be used for anything else. No recipient or secret has such a name.
+type purpose string
+
+const (
+	forSession purpose = "login session"
+	forLink    purpose = "login link"
+	forSignOn  purpose = "login attempt"
+)
+
+// mostSealed is the longest text that open looks at, in bytes: browsers keep no longer cookie.
+const mostSealed = 4096
+
+func seal[T any](ring *key.Ring, what purpose, v T) (string, error) {
+	data, err := json.Marshal(v)
+	if err != nil {
+		return "", err
+	}
+	return ring.Seal(data, string(what))
+}
+
+func open[T any](ring *key.Ring, what purpose, text string) (v T, err error) {
+	if len(text) > mostSealed {
+		return v, key.ErrSealed
+	}
+	data, err := ring.Open(text, string(what))
+	if err == nil {
+		err = json.Unmarshal(data, &v)
+	}
+	return v, err
+}
+
+// tokenClaim returns what a token of either kind proves.
+func tokenClaim(ring *key.Ring, text string, now time.Time) (claim, error) {
+	classic := false
+	c, err := ring.CheckPersonToken(text, now)
+	if errors.Is(err, key.ErrNotToken) {
+		classic = true
+		c, err = ring.CheckToken(text, now)
+	}
+	if err != nil {
+		return claim{}, unauthorized("This token is refused: " + err.Error())
+	}
+	return claim{Name: c.Name, Classic: classic, KeyID: c.KeyID, Issued: c.Issued, Expires: c.Expires}, nil
+}
+
+// Link is an address that logs somebody in once. Opening it only shows a button, so a mail scanner doesn't use it up.
+type Link struct {
+	Page    string // the address of the first page of any node
+	Name    string
+	Classic bool // the person is an operator, and needs no file in people.d
+	Life    time.Duration
+}
+
+// URL makes a new link.
+func (l Link) URL(ring *key.Ring, now time.Time) (string, error) {
+	if err := events.ValidateCredential(events.CredentialOperator, l.Name); err != nil {
+		return "", err
+	}
+	now = now.UTC().Truncate(time.Second)
+	text, err := seal(ring, forLink, claim{ID: rand.Text(), Name: l.Name, Classic: l.Classic, Issued: now, Expires: now.Add(min(l.Life, MaxLinkLife))})
+	if err != nil {
+		return "", fmt.Errorf("make a link: %w", err)
+	}
+	return strings.TrimRight(l.Page, "/") + "/login?" + url.Values{"link": {text}}.Encode(), nil
+}

@@ -1,0 +1,14 @@
+// Package access says who sent a request to the page or the API, and what that person may do.
+//
+// Guarantees:
+//
+//   - Tokens, login links and sessions carry a name and no rights. The rights are read from the merged configuration at each request, so
+//     an edit in people.d or revoked.d takes effect as soon as the node has it. While no configuration is known, nobody gets in.
+//   - A session is a cookie that is encrypted with the cluster key. So it is valid on every node, outlasts restarts, and needs no majority.
+//   - A logout and the use of a link reach all connected nodes at once, and the others when they are connected again.
+//   - Nothing here is a credential for the bus.
+//   - Wrong attempts never lock out somebody with a valid token.
+//
+// What the caller must accept: while the cluster is split, a node that hasn't heard of a logout still accepts that session, and a node
+// without a majority accepts a link that was used on the other side.
+package access

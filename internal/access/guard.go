@@ -1,0 +1,169 @@
+package access
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/rs/zerolog"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// Options configure a Guard. Only Bus is required.
+type Options struct {
+	Bus     *bus.Bus
+	Node    string
+	Key     key.Source // nil: nobody can log in
+	Data    string     // the node's data folder; empty: what the cluster hasn't stored yet is lost with the process
+	Metrics prometheus.Registerer
+	Now     func() time.Time
+	Log     zerolog.Logger
+}
+
+// Guard checks the requests of one process. Create it with Of or New.
+type Guard struct {
+	o       Options
+	catalog atomic.Pointer[events.Catalog]
+	known   chan struct{} // closed when there is a catalog
+	metrics metrics
+
+	failures, writes, logins limits
+}
+
+// Of returns the guard that the parts of a process share. The process runs it.
+func Of(p *proc.Process) *Guard {
+	return proc.Shared(p, "logins", func() *Guard {
+		return New(Options{Bus: p.Bus, Node: p.Env.Node, Key: p.Ring, Data: p.Env.Data, Metrics: p.Metrics, Now: p.Clock.Now, Log: p.Log})
+	})
+}
+
+// New returns a guard. It lets nobody in before Run is called.
+func New(o Options) *Guard {
+	if o.Key == nil {
+		o.Key = func() *key.Ring { return nil }
+	}
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	return &Guard{
+		o: o, known: make(chan struct{}), metrics: newMetrics(o.Metrics),
+		failures: limits{atOnce: failuresAtOnce, every: failureEvery},
+		writes:   limits{atOnce: writesAtOnce, every: writeEvery},
+		logins:   limits{atOnce: loginsAtOnce, every: loginEvery},
+	}
+}
+
+// Run follows the configuration, and writes the audit. It returns nil when ctx ends.
+func (g *Guard) Run(ctx context.Context) error {
+	group, run := errgroup.WithContext(ctx)
+	known := sync.OnceFunc(func() { close(g.known) })
+	group.Go(func() error {
+		return g.o.Bus.FollowCatalog(run, func(c events.Catalog) { g.catalog.Store(&c); known() })
+	})
+	if err := group.Wait(); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+// Person returns who sent a request: the owner of the token in the Authorization header or, without such a token, of the session.
+// The error is a Refusal; ErrNobody if the request has neither. Browsers send the cookie by themselves, so a handler that changes
+// something must refuse requests from other sites, or else call Bearer.
+func (g *Guard) Person(r *http.Request) (Person, error) {
+	if token, ok := bearer(r); ok && strings.HasPrefix(token, "dmonitor-") { // A proxy in front may pass on a token of its own.
+		return g.Bearer(r)
+	}
+	return Person{}, ErrNobody
+}
+
+// Bearer is Person for tokens only.
+func (g *Guard) Bearer(r *http.Request) (Person, error) {
+	token, ok := bearer(r)
+	if !ok {
+		return Person{}, ErrNobody
+	}
+	_, p, err := g.token(r.Context(), token)
+	return p, g.failed(r, byBearer, err)
+}
+
+func bearer(r *http.Request) (token string, ok bool) {
+	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	return strings.TrimSpace(token), strings.EqualFold(scheme, "Bearer")
+}
+
+// Write counts a change that a person is about to make. It returns a Refusal if there were too many.
+func (g *Guard) Write(p Person) error {
+	if g.writes.allow(p.Name, time.Now()) {
+		return nil
+	}
+	return &Refusal{Status: http.StatusTooManyRequests, Text: "Too many changes: a person may make 100 at once, and then 10 a second. Wait a moment."}
+}
+
+// Record adds what a person did to the audit, and sets the entry's time and node. Silences and acknowledgements are there without it.
+func (g *Guard) Record(e store.AuditEntry) {
+	e.Time, e.Node = g.o.Now(), g.o.Node
+	if err := store.NewAudit(g.o.Bus).Record(context.Background(), e); err != nil {
+		g.o.Log.Error().Err(err).Msg("the audit lacks an entry")
+	}
+}
+
+var errNoKey = unauthorized("Nobody can log in, because this cluster has no key. Make one with: dmonitor keygen")
+
+func (g *Guard) token(ctx context.Context, text string) (claim, Person, error) {
+	ring := g.o.Key()
+	if ring == nil {
+		return claim{}, Person{}, errNoKey
+	}
+	c, err := tokenClaim(ring, text, g.o.Now())
+	if err != nil {
+		return c, Person{}, err
+	}
+	p, err := g.rights(ctx, c)
+	return c, p, err
+}
+
+func (g *Guard) rights(ctx context.Context, c claim) (Person, error) {
+	cat, err := g.configuration(ctx)
+	if err != nil {
+		return Person{}, err
+	}
+	return c.person(cat)
+}
+
+// configuration returns the merged configuration. After a start it waits until the node has read it, or has taken its own copy.
+func (g *Guard) configuration(ctx context.Context) (events.Catalog, error) {
+	ctx, stop := context.WithTimeout(ctx, bus.RememberAfter+2*time.Second)
+	defer stop()
+	select {
+	case <-g.known:
+	case <-ctx.Done():
+	}
+	if c := g.catalog.Load(); c != nil {
+		return *c, nil
+	}
+	return events.Catalog{}, &Refusal{Status: http.StatusServiceUnavailable, Text: "This node can't read who may log in yet. Try again in a moment, or on another node."}
+}
+
+// failed counts an attempt that was refused with err, and returns what the sender is told. It returns other errors as they are.
+func (g *Guard) failed(r *http.Request, way method, err error) error {
+	if refusal, ok := errors.AsType[*Refusal](err); !ok || refusal.Status != http.StatusUnauthorized {
+		return err
+	}
+	g.metrics.failed.WithLabelValues(string(way)).Inc()
+	if !g.failures.allow(network(sender(r)), time.Now()) {
+		return &Refusal{Status: http.StatusTooManyRequests, Text: "Too many failed logins from this address. Wait a minute. A valid token still works."}
+	}
+	g.o.Log.Warn().Err(err).Msgf("somebody at %s could not log in (%s)", sender(r), way)
+	return err
+}

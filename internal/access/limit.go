@@ -1,0 +1,63 @@
+package access
+
+import (
+	"maps"
+	"net/http"
+	"net/netip"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+)
+
+// Rate limits on each node: so many at once, and then one per period.
+const (
+	failuresAtOnce, failureEvery = 10, 6 * time.Second         // of one address
+	writesAtOnce, writeEvery     = 100, 100 * time.Millisecond // of one person
+	loginsAtOnce, loginEvery     = 30, time.Minute             // of one person; each takes room in the audit
+	mostLimited                  = 10_000                      // addresses or people; all further ones share one limit
+)
+
+// limits has one rate limit for each key.
+type limits struct {
+	atOnce int
+	every  time.Duration
+
+	mu    sync.Mutex
+	all   map[string]*rate.Limiter
+	swept time.Time
+}
+
+// allow reports whether a key is within its limit, and counts one more use if it is.
+func (l *limits) allow(key string, now time.Time) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if now.Sub(l.swept) > time.Minute {
+		maps.DeleteFunc(l.all, func(_ string, one *rate.Limiter) bool { return one.TokensAt(now) >= float64(l.atOnce) })
+		l.swept = now
+	}
+	if l.all[key] == nil && len(l.all) >= mostLimited {
+		key = ""
+	}
+	if l.all == nil {
+		l.all = map[string]*rate.Limiter{}
+	}
+	if l.all[key] == nil {
+		l.all[key] = rate.NewLimiter(rate.Every(l.every), l.atOnce)
+	}
+	return l.all[key].AllowN(now, 1)
+}
+
+// sender returns the address of a request's connection. Anybody can write X-Forwarded-For, so that doesn't count.
+func sender(r *http.Request) netip.Addr {
+	a, _ := netip.ParseAddrPort(r.RemoteAddr) // zero if it is none
+	return a.Addr().Unmap().WithZone("")
+}
+
+// network returns what one machine can send from: an address, or a /64 of IPv6.
+func network(a netip.Addr) string {
+	if p, err := a.Prefix(64); err == nil && a.Is6() {
+		return p.String()
+	}
+	return a.String()
+}

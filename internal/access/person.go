@@ -1,0 +1,88 @@
+package access
+
+import (
+	"fmt"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Role is what a person may do.
+type Role = events.PersonRole
+
+// The roles. Each includes those before it.
+const (
+	Viewer   = events.Viewer
+	Operator = events.Operator
+	Editor   = events.Editor
+)
+
+// Everything is the pattern for a change that concerns no single host. Only people without a limit may make it.
+const Everything = "*"
+
+// Person is who sent a request. The zero value is nobody, and may do nothing.
+type Person struct {
+	Name  string // valid as events.Order.By
+	Role  Role
+	Hosts []string // what the person may change; empty: everything
+	// Classic says that the person came with an operator's token. Only such a person may use the form that writes to hosts.d.
+	Classic bool
+
+	groups events.Groups
+}
+
+// Is reports whether the person has a role, or a higher one.
+func (p Person) Is(role Role) bool { return p.Role.Includes(role) }
+
+// Can reports whether May returns nil. It is for templates.
+func (p Person) Can(role Role, patterns ...string) bool { return p.May(role, patterns...) == nil }
+
+// May returns nil if the person has a role, and may change all that the patterns match, now and later. A pattern is a host, a check, or
+// any other that events.ValidatePattern accepts. The error is a Refusal.
+func (p Person) May(role Role, patterns ...string) error {
+	switch {
+	case p.Name == "":
+		return ErrNobody
+	case !p.Is(role):
+		return &Refusal{Status: http.StatusForbidden, Text: fmt.Sprintf("This needs the role %s, and %s has the role %s.", role, p.Name, p.Role)}
+	}
+	for _, pattern := range patterns {
+		host, _, _ := strings.Cut(strings.ToLower(pattern), "/")
+		if len(p.Hosts) == 0 || slices.ContainsFunc(p.Hosts, func(limit string) bool { return p.within(host, strings.ToLower(limit)) }) {
+			continue
+		}
+		text := fmt.Sprintf("%s may change only %s", p.Name, strings.Join(p.Hosts, ", "))
+		if pattern != Everything {
+			text += fmt.Sprintf(", and %q is not within that", events.Excerpt(pattern))
+		}
+		return &Refusal{Status: http.StatusForbidden, Text: text + "."}
+	}
+	return nil
+}
+
+// MaySilence is May for a silence. A reason that customers get to see needs a person without a limit.
+func (p Person) MaySilence(pattern, because string) error {
+	if _, public := events.PublicReason(because); public && p.Can(Operator, pattern) && !p.Can(Operator, Everything) {
+		return &Refusal{Status: http.StatusForbidden, Text: "Only people without a limit of hosts may announce maintenance to customers. Write the reason without public:."}
+	}
+	return p.May(Operator, pattern)
+}
+
+// within reports whether every host that a pattern can ever match is within a limit. If that is hard to tell, the answer is no.
+func (p Person) within(hosts, limit string) bool {
+	switch {
+	case limit == Everything || limit == hosts:
+		return true
+	case events.GroupOf(hosts) != "": // The group may get other hosts tomorrow.
+		return false
+	case events.GroupOf(limit) != "":
+		return p.groups.Has(events.GroupOf(limit), hosts)
+	case strings.ContainsAny(hosts, `[\`), strings.ContainsAny(hosts, "*?") && strings.ContainsAny(limit, `?[\`):
+		return false
+	}
+	ok, _ := path.Match(limit, hosts) // Only a star of the limit can match a wildcard, and so it matches all that the wildcard stands for.
+	return ok
+}

@@ -1,0 +1,156 @@
+package events
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// PersonRole is what a person may do on the page and by the API. A role of a newer version is valid, and allows nothing.
+type PersonRole string
+
+// The roles.
+const (
+	Viewer   PersonRole = "viewer"   // reads
+	Operator PersonRole = "operator" // also acknowledges, silences, and writes incidents
+	Editor   PersonRole = "editor"   // also changes checks
+)
+
+// PersonRoles lists every role. Each includes those before it.
+var PersonRoles = []PersonRole{Viewer, Operator, Editor}
+
+// Includes reports whether a role may do all that another one may.
+func (r PersonRole) Includes(other PersonRole) bool {
+	need := slices.Index(PersonRoles, other)
+	return need >= 0 && slices.Index(PersonRoles, r) >= need
+}
+
+// MaxPeople is how many files people.d may have on one node.
+const MaxPeople = 2000
+
+// Person is a file in people.d.
+type Person struct {
+	Name   string     `json:"name"`
+	Role   PersonRole `json:"role"`
+	Hosts  []string   `json:"hosts,omitempty"` // what the person may change: globs, and groups as @NAME; empty: everything
+	Login  string     `json:"login,omitempty"` // the mail address at the identity provider
+	Group  string     `json:"group,omitempty"` // everybody in this group of the identity provider has these rights
+	Edited time.Time  `json:"edited"`
+	From   string     `json:"-"` // the node whose file is in force; set by Merge
+}
+
+// Validate returns an error if a field breaks the rules.
+func (p *Person) Validate() error {
+	if len(p.Hosts) > MaxList {
+		return fmt.Errorf("hosts: %d of them, at most %d are allowed", len(p.Hosts), MaxList)
+	}
+	for _, h := range p.Hosts {
+		if err := ValidatePattern(h); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(ValidateCredential(CredentialOperator, p.Name), validateWord("role", string(p.Role), MaxNodeLen, false),
+		validateText("login", p.Login, maxShortText), validateText("group", p.Group, maxShortText), validateTime("edited", p.Edited))
+}
+
+// ProviderSecret is the name under which the client secret of login.yaml is among a node's secrets. No check may use it.
+const ProviderSecret = "login.yaml"
+
+// Provider is login.yaml: the identity provider for single sign-on.
+type Provider struct {
+	Issuer      string    `json:"issuer"`
+	ClientID    string    `json:"client_id"`
+	HasSecret   bool      `json:"has_secret,omitempty"` // see ProviderSecret
+	Name        string    `json:"name,omitempty"`       // for the button
+	Scopes      []string  `json:"scopes,omitempty"`     // besides openid and email
+	GroupsClaim string    `json:"groups_claim,omitempty"`
+	Edited      time.Time `json:"edited"`
+	From        string    `json:"-"` // the node whose file is in force; set by Merge
+}
+
+// Validate returns an error if a field breaks the rules.
+func (p *Provider) Validate() error {
+	return cmp.Or(validateText("issuer", p.Issuer, maxGlob), validateText("client_id", p.ClientID, maxGlob), validateText("name", p.Name, maxShortText),
+		validateText("scopes", strings.Join(p.Scopes, " "), maxGlob), validateText("groups_claim", p.GroupsClaim, maxShortText), validateTime("edited", p.Edited))
+}
+
+// Logins is who may log in, and how.
+type Logins struct {
+	People   []Person  `json:"people,omitempty"` // by name
+	Provider *Provider `json:"provider,omitempty"`
+}
+
+// Empty reports whether there is neither a person nor a provider.
+func (l Logins) Empty() bool { return len(l.People) == 0 && l.Provider == nil }
+
+// Person returns the file with a name.
+func (l Logins) Person(name string) (Person, bool) {
+	i := slices.IndexFunc(l.People, func(p Person) bool { return p.Name == name })
+	if i < 0 {
+		return Person{}, false
+	}
+	return l.People[i], true
+}
+
+func (l Logins) validate() error {
+	if len(l.People) > MaxPeople {
+		return fmt.Errorf("people: %d of them, at most %d are allowed", len(l.People), MaxPeople)
+	}
+	for i := range l.People {
+		if err := l.People[i].Validate(); err != nil {
+			return fmt.Errorf("people: %w", err)
+		}
+	}
+	if l.Provider == nil {
+		return nil
+	}
+	return l.Provider.Validate()
+}
+
+// tidied returns a copy as a reader gets it.
+func (l Logins) tidied() Logins {
+	l.People = omitEmpty(slices.Clone(l.People))
+	for i := range l.People {
+		p := &l.People[i]
+		p.Hosts, p.Edited, p.From = omitEmpty(p.Hosts), stamp(p.Edited), ""
+	}
+	if l.Provider != nil {
+		p := *l.Provider
+		p.Scopes, p.Edited, p.From = omitEmpty(p.Scopes), stamp(p.Edited), ""
+		l.Provider = &p
+	}
+	return l
+}
+
+// mergeLogins returns the newest copy of each file.
+func mergeLogins(sorted []Contribution) (all Logins) {
+	for i := range sorted {
+		c := &sorted[i]
+		for _, p := range c.Logins.People {
+			p.From, p.Edited = c.Node, editTime(p.Edited, c.Time)
+			all.People = append(all.People, p)
+		}
+		if c.Logins.Provider != nil {
+			p := *c.Logins.Provider
+			if p.From, p.Edited = c.Node, editTime(p.Edited, c.Time); all.Provider == nil || p.Edited.After(all.Provider.Edited) {
+				all.Provider = &p
+			}
+		}
+	}
+	slices.SortStableFunc(all.People, func(a, b Person) int { return cmp.Or(strings.Compare(a.Name, b.Name), b.Edited.Compare(a.Edited)) })
+	all.People = slices.CompactFunc(all.People, func(a, b Person) bool { return a.Name == b.Name })
+	return all
+}
+
+// The audit, and what nodes share about sessions. Package store has the messages.
+const (
+	StreamAudit         = "AUDIT"                   // AllAudit; kept a year
+	SubjectAuditActions = "dmonitor.audit.actions"  // what a person did
+	SubjectAuditFiles   = "dmonitor.audit.files"    // how the merged configuration changed; by compare-and-swap
+	AllAudit            = "dmonitor.audit.*"        // both
+	SubjectSpent        = SubjectRecords + "spent." // + <id>: a session that has ended, or a login link that was used
+	AllSpent            = SubjectSpent + "*"        // all of them
+	SubjectSpentTell    = "_dmonitor.spent"         // the same for nodes without a majority; each answers with those that it knows
+)
