@@ -3,12 +3,14 @@ package api
 import (
 	"net/http"
 
+	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
+	v1 "github.com/dmonitor/dmonitor/services/api/v1"
 )
 
-// Part returns the receiver of beats as a part of a process. Build it before the prober, which runs its plugin.
+// Part returns the receiver of beats as a part of a process, and adds the API to its page. Build it before the prober, which runs its plugin.
 func Part(p *proc.Process) (proc.Part, error) {
 	k := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Data: p.Env.Data, Log: p.Log, Metrics: p.Metrics, Problems: p.Problems, Now: p.Clock.Now,
@@ -24,5 +26,8 @@ func Part(p *proc.Process) (proc.Part, error) {
 		mux.Handle(beat.PushPath, k)
 	}
 	p.Beats = k.Judge
+	p.HTTP.Handle(v1.Prefix+"/", v1.New(v1.Options{
+		Bus: p.Bus, Node: p.Env.Node, Guard: access.Of(p), Now: p.Clock.Now, Log: p.Log, Metrics: p.Metrics,
+	}))
 	return proc.Part{Name: "beats", Run: k.Run}, nil
 }

@@ -1,0 +1,96 @@
+package v1
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// call is a request that was admitted: the person has the route's role. The handler must still check the person's hosts.
+type call struct {
+	*http.Request
+	who   access.Person
+	query url.Values
+	body  []byte
+}
+
+// readQuery refuses parameters that the route doesn't know: a misspelled filter or dry_run must not go unnoticed.
+func (c *call) readQuery(known []string) (err error) {
+	if len(c.URL.RawQuery) > mostQuery {
+		return fail(http.StatusRequestURITooLong, "the query is too long: at most %d bytes", mostQuery)
+	}
+	if c.query, err = url.ParseQuery(c.URL.RawQuery); err != nil {
+		return fail(http.StatusBadRequest, "the query can't be read: %v", err)
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.query)) {
+		switch {
+		case len(known) == 0:
+			return fail(http.StatusBadRequest, "unknown parameter %q: this address has none", events.Excerpt(name))
+		case !slices.Contains(known, name):
+			return fail(http.StatusBadRequest, "unknown parameter %q: want %s", events.Excerpt(name), strings.Join(known, ", "))
+		case len(c.query[name]) > 1:
+			return fail(http.StatusBadRequest, "the parameter %s is given twice", name)
+		}
+	}
+	return nil
+}
+
+// flag returns a parameter that is 1 or true, or else 0, false or absent.
+func (c *call) flag(name string) (bool, error) {
+	switch value := c.query.Get(name); {
+	case value == "1" || value == "true":
+		return true, nil
+	case value == "0" || value == "false" || !c.query.Has(name):
+		return false, nil
+	default:
+		return false, fail(http.StatusBadRequest, "%s=%s: want 1 or 0", name, events.Excerpt(value))
+	}
+}
+
+// check returns the check in an address with {host} and {test}.
+func (c *call) check() (events.Check, error) {
+	check, err := events.ParseCheck(c.PathValue("host") + "/" + c.PathValue("test"))
+	if err != nil {
+		return check, fail(http.StatusBadRequest, "%v", err)
+	}
+	return check, nil
+}
+
+// decode reads a body that is one JSON object. It refuses unknown fields, and ignores Content-Type, which `curl -d` gets wrong.
+func decode[T any](body []byte) (T, error) {
+	var v T
+	d := json.NewDecoder(bytes.NewReader(body))
+	d.DisallowUnknownFields()
+	err := d.Decode(&v)
+	if err == nil && len(bytes.TrimSpace(body[d.InputOffset():])) > 0 {
+		err = errors.New("more text follows the object")
+	}
+	if err == nil {
+		return v, nil
+	}
+	f := fail(http.StatusBadRequest, "the body is not the expected JSON: %s", events.Cut(strings.TrimPrefix(err.Error(), "json: "), events.MaxReason))
+	offset := d.InputOffset()
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		offset = syntax.Offset
+	} else if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		offset, f.Text = wrong.Offset, "the body must be a JSON object"
+		if wrong.Field != "" {
+			f.Text = wrong.Field + ": a JSON " + wrong.Value + " is wrong here; see the examples in " + Prefix + "/openapi.yaml"
+		}
+	} else if errors.Is(err, io.EOF) {
+		return v, fail(http.StatusBadRequest, "the body is empty: send a JSON object")
+	} else if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok {
+		offset = int64(max(0, bytes.Index(body, []byte(name))))
+	}
+	f.Line = 1 + bytes.Count(body[:min(offset, int64(len(body)))], []byte("\n"))
+	return v, f
+}

@@ -1,0 +1,3 @@
+package v1
+
+func (s *Server) checkRoutes() []route { return nil }

@@ -1,0 +1,3 @@
+package v1
+
+func (s *Server) incidentRoutes() []route { return nil }

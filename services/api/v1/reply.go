@@ -1,0 +1,87 @@
+package v1
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+)
+
+// reply is the answer to a request.
+type reply struct {
+	code   int
+	header http.Header
+	body   []byte
+}
+
+// replyJSON returns a reply with a JSON body.
+func replyJSON[T any](code int, v T) (reply, error) {
+	body, err := json.Marshal(v)
+	if err != nil {
+		return reply{}, fail(http.StatusInternalServerError, "encode the reply: %v", err)
+	}
+	return reply{code: code, body: append(body, '\n')}.with("Content-Type", "application/json"), nil
+}
+
+// with returns the reply with one more header.
+func (r reply) with(name, value string) reply {
+	if r.header = r.header.Clone(); r.header == nil {
+		r.header = http.Header{}
+	}
+	r.header.Set(name, value)
+	return r
+}
+
+func (r reply) write(w http.ResponseWriter) {
+	maps.Copy(w.Header(), r.header)
+	w.WriteHeader(r.code)
+	_, _ = w.Write(r.body) // It fails only if the client has gone away.
+}
+
+// failure is an error with its status code, and the body of the reply.
+type failure struct {
+	Text     string           `json:"error"`
+	Line     int              `json:"line,omitempty"`     // of the request's body
+	Problems confdir.Problems `json:"problems,omitempty"` // all mistakes in a check's file
+
+	code   int
+	header http.Header
+}
+
+// fail returns an error that a handler can return, like an access.Refusal. Any other error counts as one of the bus: 503.
+func fail(code int, format string, args ...any) *failure {
+	return &failure{code: code, Text: fmt.Sprintf(format, args...), header: http.Header{}}
+}
+
+func (f *failure) Error() string { return f.Text }
+
+// with adds a header to the reply.
+func (f *failure) with(name, value string) *failure {
+	f.header.Set(name, value)
+	return f
+}
+
+func asFailure(err error) *failure {
+	if f, ok := errors.AsType[*failure](err); ok {
+		return f
+	}
+	if refusal, ok := errors.AsType[*access.Refusal](err); ok {
+		f := fail(refusal.Status, "%s", refusal.Text)
+		access.Status(f.header, refusal)
+		return f
+	}
+	return fail(http.StatusServiceUnavailable, "%v; are more than half of the nodes up? Try again, or ask another node", err)
+}
+
+func (f *failure) reply() reply {
+	r, _ := replyJSON(f.code, f) // It has only strings and numbers.
+	maps.Copy(r.header, f.header)
+	if retry := f.code == http.StatusTooManyRequests || f.code == http.StatusServiceUnavailable; retry && r.header.Get("Retry-After") == "" {
+		r.header.Set("Retry-After", "1")
+	}
+	return r
+}
