@@ -92,4 +92,10 @@
 // Each run must find what a new process would find. So nothing about a host may be remembered: no connection, no TLS session, no
 // answer of a name server. Data from this machine's files may be remembered until they change (cachedFiles). A plugin reads
 // its environment through its call, and never changes the process: its folder, its environment or its umask.
+//
+// # Decisions
+//
+//   - The second TLS client runs only after crypto/tls has failed, and never sends a password.
+//   - PostgreSQL's messages come from pgproto3 and the password proof from lib/pq's scram. pgconn would add 0.15 ms to each start and 2.3
+//     MB to the binary. Redis replies have a parser of ours, because the clients allocate whatever length a server announces.
 package plugins

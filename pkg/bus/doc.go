@@ -56,4 +56,22 @@
 //
 // A lease's time to live runs on the clock of the log's leader. If clocks disagree, a lease may be free for longer, but never has
 // two holders. Nothing else here depends on clocks that agree.
+//
+// # Decisions
+//
+//   - Results are stored in memory, 6 MiB at most. SyncAlways applies to the whole server, so a file would cost one disk flush per result.
+//   - Members don't gossip addresses. Gossip would spread them as other members see them, and clients would move to other members.
+//   - One member leads the log of outages, the queue and its consumer (lead.go). A mail needs all three, so with different leaders the
+//     death of most members would delay it by an election. They hand over only while the queue is empty.
+//   - The server remembers a store's first write error, and then answers no publisher. So each member watches its data folder (disk.go),
+//     and reopens the stores inside the running server when it can write again.
+//   - Raft assumes that no member forgets, but one that is set back to a disk snapshot does. So members compare the positions of their
+//     copies (diverged.go), and their clocks (clocks.go). Both rules use only evidence that delays can't produce.
+//   - A configuration above 4 MiB is cut into at most 16,384 pieces by a hash of the host's name, so one host's checks may have 4 MiB. An
+//     edit writes each changed piece under a new key, and then the root with the checksums (config_put.go): half an edit is never in force.
+//     Readers decode only what is newer. Older nodes can't read pieces, so they never conclude that such a check was removed.
+//   - A backup is the server's snapshot of each stream on disk, so a new stream needs no code there. A restore makes it the store of a node
+//     that ran alone. Each notification that was owed gets a delivery, or mailers would send it again (restore_owed.go).
+//   - New kinds of records get a subject in RECORDS, because older members reset the settings of the streams that they know.
+//   - TLS between members costs 1.2 times the processor time per message, and 5 % more round-trip time (BenchmarkRoutes).
 package bus

@@ -27,4 +27,11 @@
 // Nodes with the key ignore the time: they trust each other even if their clocks differ by years. Whoever can read a node's
 // memory has the key. A certificate that was shown stays valid until its key is removed; only that removal shuts out
 // somebody who had the key.
+//
+// # Decisions
+//
+//   - While a key is changed, a member shows clients its new certificate, and short-lived ones in which the other accepted keys vouch for
+//     it. Between members there are none: an old key must be worthless there as soon as its line is removed.
+//   - The same secret always has the same encrypted text, or each start of a node would look like an edit.
+//   - The token that acknowledges an outage is a MAC of recipient, outage and time. So nothing is stored, and any node can check it.
 package key

@@ -35,4 +35,16 @@
 //
 // If results arrive faster than they are judged, the subscription waits. The bus then drops the oldest ones and logs that. Lost
 // results delay a decision, but never make a wrong one.
+//
+// # Decisions
+//
+//   - With more than three arbiters, three at different sites judge, and the others get no results (round/standby.go). Each decides that
+//     for itself, by the nodes that it sees. One that hangs is replaced after 15 s, and one that is cut off judges by itself.
+//   - If the log has lost events of a check, the arbiter follows the log's leader, and proposes a lost open outage again with the same id
+//     (round/rewind.go).
+//   - An arbiter whose clock is outvoted proposes 3 s late, so that events get another node's time.
+//   - A trouble that ends before it could be committed is dropped, unlike an outage.
+//   - Summaries have the intervals in which a check was down or silenced, so no report depends on today's files. All checks share 64
+//     compressed messages per hour: with one for each check, a week of 2,000 checks took five times the space, and seconds to read.
+//   - The current hour of a backup is restored as records, which each arbiter adds to its own hour (statistics_restored.go).
 package arbiter

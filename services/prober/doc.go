@@ -26,4 +26,14 @@
 //
 // What may go wrong: results and presence are plain messages. While the bus is not connected they are lost. That is right for
 // results: nobody may count them later.
+//
+// # Decisions
+//
+//   - A result that only repeats that a check is up waits up to half a second for others, if there are many (outbox.go). Each message on
+//     its own wakes every member several times.
+//   - The parent sets a plugin's limits just after its start. A wrapper would cost half as much again as the plugin.
+//   - A node doesn't offer a plugin that can't work there (plugin.SelfTest). If every node lacked the same right, all would agree on an
+//     outage of everything.
+//   - A fault of the worker is never a vote: the prober repeats its checks, or abstains. The worker must reply to pings, and reports how
+//     long it stood still during each check.
 package prober

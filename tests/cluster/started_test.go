@@ -104,7 +104,7 @@ func enter(t *testing.T, n *rig.Node, c typed, here *strings.Replacer) (output s
 	}
 	var shown []string
 	for _, line := range c.shown {
-		shown = append(shown, strings.ReplaceAll(here.Replace(line), "/"+"KEY/", "/…/"))
+		shown = append(shown, strings.ReplaceAll(here.Replace(line), "/KEY/", "/…/"))
 	}
 	repeatable := regexp.MustCompile(`^(curl|dmonitor (status|try|whom|notify)) ?`).MatchString(c.command)
 	defer func() { t.Logf("%s# %s\n%s", c.on, c.command, output) }()

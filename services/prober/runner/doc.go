@@ -14,4 +14,11 @@
 //
 // A connection carries the frames of package frames in both directions, with kinds of their own, and any number of runs at once.
 // Bodies of runs and answers are compact; others are JSON.
+//
+// # Decisions
+//
+//   - There is one process for each connection. So plugins end with the service that started them, a process that died is replaced by
+//     connecting again, and there are no settings to keep equal.
+//   - Its systemd unit uses only restrictions that are made by mounts. Almost all others set NoNewPrivileges, and then no setuid plugin
+//     works, on every node at once.
 package runner
