@@ -24,6 +24,8 @@ type Silence struct {
 	Until   time.Time `json:"until"` // removing the silence early sets this to that moment
 	Because string    `json:"because,omitempty"`
 	By      string    `json:"by"` // the operator
+
+	RemovedBy string `json:"removed_by,omitempty"` // the operator who removed it early
 }
 
 // ValidatePattern returns nil for "HOST/TEST", and for "HOST", which means all tests of the host. Both parts can be globs for path.Match:
@@ -98,6 +100,7 @@ func (s *Silence) Validate() error {
 		validateTime("until", s.Until),
 		validateText("because", s.Because, MaxBecause),
 		validateText("by", s.By, maxShortText),
+		validateText("removed_by", s.RemovedBy, maxShortText),
 	)
 }
 
