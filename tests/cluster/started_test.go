@@ -110,7 +110,8 @@ func enter(t *testing.T, n *rig.Node, c typed, here *strings.Replacer) (output s
 	defer func() { t.Logf("%s# %s\n%s", c.on, c.command, output) }()
 	rig.Until(t, c.command+" prints what the page shows", func() bool {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", here.Replace(c.command))
-		cmd.Env = append(n.Environ(), "PATH="+filepath.Dir(rig.Binary(t))+":"+os.Getenv("PATH"))
+		// Only the service reads /etc/default/dmonitor.
+		cmd.Env = append(n.Environ(), "DMONITOR_PUBLIC_LISTEN=", "PATH="+filepath.Dir(rig.Binary(t))+":"+os.Getenv("PATH"))
 		out, err := cmd.CombinedOutput()
 		output = string(out)
 		ok := matches(shown, output) && (err == nil || strings.Contains(strings.Join(shown, ""), "DOWN"))
