@@ -13,7 +13,7 @@ import (
 )
 
 // noAnswer returns the outcome of a request without a response.
-func (w *web) noAnswer(ctx context.Context, err error) outcome {
+func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 	at, host := where(w.first), w.call.host
 	if u, ok := errors.AsType[*url.Error](err); ok {
 		err = u.Err
@@ -58,7 +58,7 @@ func (w *web) noAnswer(ctx context.Context, err error) outcome {
 }
 
 // cutOff returns the outcome of a page that ended before everything required was found.
-func (w *web) cutOff(ctx context.Context, answered string, page pageSeen) outcome {
+func (w *httpCheck) cutOff(ctx context.Context, answered string, page pageSeen) outcome {
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
 		return unknown("interrupted while reading the page")
@@ -69,7 +69,7 @@ func (w *web) cutOff(ctx context.Context, answered string, page pageSeen) outcom
 }
 
 // expiry adds the lifetime of the server's certificate.
-func (w *web) expiry(state *tls.ConnectionState, o outcome) outcome {
+func (w *httpCheck) expiry(state *tls.ConnectionState, o outcome) outcome {
 	if state == nil || len(state.PeerCertificates) == 0 {
 		return o
 	}

@@ -7,12 +7,13 @@ import (
 	"net/url"
 	"strings"
 	"sync/atomic"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/web"
 )
 
 // Limits of what is read from a web server.
 const (
-	maxHeader        = 256 << 10 // bytes of headers; browsers take as many
-	maxBody          = 1 << 20   // bytes of the page that are searched
+	maxBody          = 1 << 20 // bytes of the page that are searched
 	defaultRedirects = 10
 )
 
@@ -24,7 +25,7 @@ const (
 
 // web has the options of check_http and check_https. Their letters mean the same as in Nagios' check_http, so that command
 // lines can be reused. An option that would put a password into the arguments is refused.
-type web struct {
+type httpCheck struct {
 	call *call
 	slow *slow
 	tls  tlsUse
@@ -57,8 +58,8 @@ type web struct {
 func plainHTTP(c *call) func(context.Context) outcome { return newWeb(c, false).run }
 func overTLS(c *call) func(context.Context) outcome   { return newWeb(c, true).run }
 
-func newWeb(c *call, overTLS bool) *web {
-	w := &web{call: c, tls: tlsUse{on: overTLS}, slow: slowness(c)}
+func newWeb(c *call, overTLS bool) *httpCheck {
+	w := &httpCheck{call: c, tls: tlsUse{on: overTLS}, slow: slowness(c)}
 	c.rewrite = rewriteHTTP
 	c.target = func() string { return w.addr }
 	c.aliases["IP-address"], c.aliases["ip"] = "address", "address"
@@ -100,7 +101,7 @@ func newWeb(c *call, overTLS bool) *web {
 }
 
 // checkRequest returns an error if the options make no valid request.
-func (w *web) checkRequest() error {
+func (w *httpCheck) checkRequest() error {
 	if w.bareAuth != "" {
 		return fmt.Errorf("-a: %w with --auth-file, or use --login-secret", errBareSecret)
 	}
@@ -126,7 +127,7 @@ func rewriteHTTP(args []string) []string {
 }
 
 // run requests the page and judges the response.
-func (w *web) run(ctx context.Context) outcome {
+func (w *httpCheck) run(ctx context.Context) outcome {
 	x, err := w.exchange()
 	if err != nil {
 		return broken(err)
@@ -147,7 +148,7 @@ func (w *web) run(ctx context.Context) outcome {
 }
 
 // judge returns the outcome of a response: first its status, then its headers and the page.
-func (w *web) judge(ctx context.Context, x *exchange, resp *http.Response) outcome {
+func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response) outcome {
 	o := w.statuses.judge(resp.StatusCode)
 	o.text = fmt.Sprintf("%s answered %s", where(resp.Request.URL), quote(resp.Status))
 	if to := resp.Header.Get("Location"); to != "" && resp.StatusCode/100 == 3 {
@@ -164,7 +165,7 @@ func (w *web) judge(ctx context.Context, x *exchange, resp *http.Response) outco
 		o.text += " with " + quote(w.inHeader) + " in its headers"
 	}
 	if w.page.wanted() {
-		body, err := x.page(ctx, resp)
+		body, err := web.Page(ctx, resp)
 		page := pageSeen{outcome: fail(""), err: err, missing: "its beginning"}
 		if err == nil {
 			page = w.page.run(body, resp.Header.Get("Content-Type"))

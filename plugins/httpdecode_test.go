@@ -17,6 +17,8 @@ import (
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/japanese"
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/web"
 )
 
 // packed compresses a text as a server does.
@@ -156,7 +158,7 @@ func FuzzHTTPPage(f *testing.F) {
 	f.Add(byte(7), `text/html; charset="shift_jis`, []byte("\xff\xfe\x00<?xml encoding='utf-16'?>"))
 	codings := []string{"gzip", "deflate", "deflate", "br", "zstd", "identity"}
 	f.Fuzz(func(t *testing.T, coding byte, kind string, body []byte) {
-		r, err := unpacked(t.Context(), bytes.NewReader(body), codings[int(coding)%len(codings):][:1])
+		r, err := web.Unpacked(t.Context(), bytes.NewReader(body), codings[int(coding)%len(codings):][:1])
 		if err != nil {
 			return
 		}

@@ -15,6 +15,7 @@ import (
 
 	socks "golang.org/x/net/proxy"
 
+	"github.com/dmonitor/dmonitor/plugins/internal/web"
 	"github.com/dmonitor/dmonitor/plugins/webcheck"
 )
 
@@ -80,8 +81,8 @@ func (p *proxy) tunnel(conn net.Conn, addr string) error {
 	if p.login != "" {
 		request += "Proxy-Authorization: " + p.authorization() + "\r\n"
 	}
-	_, _ = io.WriteString(conn, request+"\r\n")  // If that fails, so does reading.
-	resp, err := readHead(bufio.NewReader(conn)) //nolint:bodyclose // It has no body.
+	_, _ = io.WriteString(conn, request+"\r\n")      // If that fails, so does reading.
+	resp, err := web.ReadHead(bufio.NewReader(conn)) //nolint:bodyclose // It has no body.
 	switch {
 	case timedOut(err):
 		return err

@@ -53,7 +53,7 @@ func (r *redirectPolicy) exit() int {
 }
 
 // redirect is called before each redirect, and returns an error if it must not be followed.
-func (w *web) redirect(req *http.Request, via []*http.Request) error {
+func (w *httpCheck) redirect(req *http.Request, via []*http.Request) error {
 	first := via[0]
 	switch {
 	case !w.redirects.follows():

@@ -29,7 +29,7 @@ func (*texts) Type() string { return "stringArray" }
 
 // exchange returns the transport for the requests. It opens a connection for each request, always to the host, whatever name
 // the request has.
-func (w *web) exchange() (*exchange, error) {
+func (w *httpCheck) exchange() (*exchange, error) {
 	if !w.tls.on && !w.redirects.follows() && w.trust.caFile+w.certFile+w.keyFile == "" {
 		return &exchange{web: w}, nil // there will be no TLS
 	}
@@ -38,7 +38,7 @@ func (w *web) exchange() (*exchange, error) {
 }
 
 // tlsConfig returns what all TLS connections of a run have in common.
-func (w *web) tlsConfig() (*tls.Config, error) {
+func (w *httpCheck) tlsConfig() (*tls.Config, error) {
 	conf, err := w.trust.config()
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func orElse(s, other string) string {
 }
 
 // dial connects to the host of the request, or to --address if that is the checked host.
-func (w *web) dial(ctx context.Context, addr string) (net.Conn, error) {
+func (w *httpCheck) dial(ctx context.Context, addr string) (net.Conn, error) {
 	host, p, err := net.SplitHostPort(addr)
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (w *web) dial(ctx context.Context, addr string) (net.Conn, error) {
 }
 
 // firstPort returns the port of the first request.
-func (w *web) firstPort() uint16 {
+func (w *httpCheck) firstPort() uint16 {
 	switch {
 	case w.port != 0:
 		return w.port
@@ -96,7 +96,7 @@ func (w *web) firstPort() uint16 {
 }
 
 // request returns the first request, without the login. The error is about invalid options.
-func (w *web) request(ctx context.Context) (*http.Request, error) {
+func (w *httpCheck) request(ctx context.Context) (*http.Request, error) {
 	u, err := url.ParseRequestURI(w.path)
 	if err != nil || !strings.HasPrefix(w.path, "/") {
 		return nil, fmt.Errorf("path %s: want one that starts with /", quote(withoutLogin(w.path)))
@@ -128,7 +128,7 @@ func (w *web) request(ctx context.Context) (*http.Request, error) {
 	return req, w.addHeaders(req)
 }
 
-func (w *web) addHeaders(req *http.Request) error {
+func (w *httpCheck) addHeaders(req *http.Request) error {
 	given := http.Header{}
 	for _, h := range w.headers {
 		name, value, ok := strings.Cut(h, ":")
@@ -145,7 +145,7 @@ func (w *web) addHeaders(req *http.Request) error {
 }
 
 // logIn adds the login from --auth-file or --login-secret.
-func (w *web) logIn(req *http.Request) error {
+func (w *httpCheck) logIn(req *http.Request) error {
 	if !w.auth.given() {
 		return nil
 	}
@@ -168,7 +168,7 @@ func (w *web) logIn(req *http.Request) error {
 	return nil
 }
 
-func (w *web) waitFor(stage string) { w.stage.Store(&stage) }
+func (w *httpCheck) waitFor(stage string) { w.stage.Store(&stage) }
 
 // tlsUse is whether to use TLS, and which versions; 0 is the library's default.
 type tlsUse struct {

@@ -6,20 +6,21 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/web"
 )
 
 // exchange implements http.RoundTripper. It leaves HTTP/2 to net/http, and reads HTTP/1 responses itself, because net/http
 // refuses many responses that browsers accept.
 type exchange struct {
-	web     *web
+	web     *httpCheck
 	conf    *tls.Config
-	cookies cookies
+	cookies web.Cookies
 	plain   bool // use HTTP/1.1, because the server asked for it
 
 	proxy  *proxy  // may be nil
@@ -32,7 +33,7 @@ type exchange struct {
 // RoundTrip implements http.RoundTripper.
 func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
 	req = req.Clone(req.Context())
-	if all := x.cookies.header(req.URL, req.Header.Get("Cookie")); all != "" {
+	if all := x.cookies.Header(req.URL, req.Header.Get("Cookie")); all != "" {
 		req.Header.Set("Cookie", all)
 	}
 	resp, err := x.once(req)
@@ -46,9 +47,9 @@ func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	x.cookies.store(req.URL, resp.Header)
+	x.cookies.Store(req.URL, resp.Header)
 	if to := resp.Header.Get("Location"); to != "" {
-		resp.Header.Set("Location", tidyURL(to))
+		resp.Header.Set("Location", web.TidyURL(to))
 	}
 	return resp, nil
 }
@@ -137,7 +138,7 @@ func (x *exchange) askHTTP2(peer *tlsPeer, req *http.Request) (*http.Response, e
 		ForceAttemptHTTP2:      true,
 		DisableKeepAlives:      true, // one request, and the server needn't wait for another
 		DisableCompression:     true, // what comes compressed all the same is unpacked within limits
-		MaxResponseHeaderBytes: maxHeader,
+		MaxResponseHeaderBytes: web.MaxHeader,
 	}
 	return t.RoundTrip(req)
 }
@@ -155,9 +156,9 @@ func (x *exchange) ask(conn net.Conn, req *http.Request) (*http.Response, error)
 		_, wrote = conn.Write(text.Bytes())
 	}
 	r := bufio.NewReader(conn) // a server may refuse a request before it has read all of it
-	resp, err := readHead(r)
-	if errors.Is(err, errCutHead) {
-		x.odd, err = append(x.odd, errCutHead.Error()), nil
+	resp, err := web.ReadHead(r)
+	if errors.Is(err, web.ErrCutHead) {
+		x.odd, err = append(x.odd, web.ErrCutHead.Error()), nil
 	}
 	if err != nil {
 		if wrote != nil && !timedOut(err) {
@@ -172,39 +173,8 @@ func (x *exchange) ask(conn net.Conn, req *http.Request) (*http.Response, error)
 	resp.Body = struct {
 		io.Reader
 		io.Closer
-	}{bodyOf(r, resp, req.Method), conn}
+	}{web.BodyOf(r, resp, req.Method), conn}
 	return resp, nil
-}
-
-// page returns the decompressed body of a response.
-func (x *exchange) page(ctx context.Context, resp *http.Response) (io.Reader, error) {
-	codings := listed(resp.Header, "Content-Encoding")
-	for _, c := range listed(resp.Header, "Transfer-Encoding") {
-		if c != "chunked" {
-			codings = append(codings, c)
-		}
-	}
-	return unpacked(ctx, resp.Body, codings)
-}
-
-// tidyURL escapes the characters in a redirect's URL that browsers escape and net/url refuses: control characters, and percent
-// signs without two digits after them.
-func tidyURL(s string) string {
-	var b strings.Builder
-	for i := 0; i < len(s); i++ {
-		c := s[i]
-		hex := func(at int) bool {
-			return at < len(s) && strings.IndexByte("0123456789abcdefABCDEF", s[at]) >= 0
-		}
-		switch {
-		case c == '\t' || c == '\n' || c == '\r': // browsers drop them
-		case c < ' ' || c == 0x7f, c == '%' && !(hex(i+1) && hex(i+2)):
-			fmt.Fprintf(&b, "%%%02X", c)
-		default:
-			b.WriteByte(c)
-		}
-	}
-	return b.String()
 }
 
 // send sends the request. It follows redirects only if the options say so, and otherwise ignores where they lead.

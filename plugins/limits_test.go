@@ -61,7 +61,7 @@ func TestDNSNameWithADot(t *testing.T) {
 		t.Fatal(err)
 	}
 	data := slices.Concat([]byte("\x03ns1\xc0\x0c\x08john.doe\xc0\x0c"), make([]byte, 20))
-	answer := slices.Concat(question, []byte{0xc0, 0x0c, 0, 6, 0, 1, 0, 0, 0, 9}, withLength(nil, 2, data))
+	answer := slices.Concat(question, []byte{0xc0, 0x0c, 0, 6, 0, 1, 0, 0, 0, 9}, []byte{0, byte(len(data))}, data)
 	answer[2], answer[3], answer[7] = 0x84, 0, 1 // an answer, by the zone's own authority, with one record
 	r, ours, err := d.understand(7, answer)
 	if !ours || err != nil {

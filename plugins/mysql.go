@@ -238,7 +238,7 @@ func (m *mysql) broke(ctx context.Context, when, version string, err error) outc
 	return m.call.lost(ctx, m.conn, "MySQL", when, err)
 }
 
-// secondTry repeats a failed handshake with lenientTLS. The driver can't use that connection, so nothing more is checked.
+// secondTry repeats a failed handshake with oldtls. The driver can't use that connection, so nothing more is checked.
 func (m *mysql) secondTry(ctx context.Context, err error) outcome {
 	conf, cerr := m.tls.config(m.call.host)
 	if cerr != nil {

@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/printable"
 )
 
 // The exit codes, as Nagios plugins mean them.
@@ -20,7 +20,7 @@ const (
 // Limits of what is printed, in bytes. A line is for people who read a mail on a phone.
 const (
 	maxText   = 300 // the first line without its perfdata
-	maxQuoted = 60  // a server's words, inside that line
+	maxQuoted = printable.MaxQuoted
 	maxLine   = 160 // a line of detail
 	maxLines  = 40
 )
@@ -75,45 +75,9 @@ func (o outcome) print(w io.Writer) int {
 	return o.exit
 }
 
-// clean makes a text safe for a part of a line. It escapes characters that are not printable, and the bar, which would start
-// perfdata. It cuts what is longer than limit bytes.
-func clean(s string, limit int) string {
-	var b strings.Builder
-	for len(s) > 0 {
-		r, n := utf8.DecodeRuneInString(s)
-		piece := s[:n]
-		switch {
-		case r == utf8.RuneError && n == 1:
-			piece = fmt.Sprintf(`\x%02x`, s[0])
-		case r == '|' || !unicode.IsPrint(r):
-			piece = escape(r)
-		}
-		if b.Len()+len(piece) > limit {
-			return b.String() + "…"
-		}
-		b.WriteString(piece)
-		s = s[n:]
-	}
-	return b.String()
-}
+func clean(s string, limit int) string { return printable.Clean(s, limit) }
 
-func escape(r rune) string {
-	switch r {
-	case '\t':
-		return `\t`
-	case '\n':
-		return `\n`
-	case '\r':
-		return `\r`
-	}
-	if r < 0x100 {
-		return fmt.Sprintf(`\x%02x`, r)
-	}
-	return fmt.Sprintf(`\u%04x`, r)
-}
-
-// quote returns a server's words as a part of a line.
-func quote(s string) string { return `"` + clean(strings.TrimRight(s, "\r\n"), maxQuoted) + `"` }
+func quote(s string) string { return printable.Quote(s) }
 
 // fineSpan formats a short duration: "0.4 ms", "12 ms", "3.2 s".
 func fineSpan(d time.Duration) string {

@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/web"
 )
 
 const (
@@ -107,7 +109,7 @@ func (r *registry) client() (*http.Client, error) {
 				return r.call.dial(ctx, host, uint16(port))
 			},
 			TLSClientConfig:   &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
-			DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeader,
+			DisableKeepAlives: true, MaxResponseHeaderBytes: web.MaxHeader,
 		},
 		CheckRedirect: func(next *http.Request, before []*http.Request) error {
 			switch {

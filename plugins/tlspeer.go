@@ -9,15 +9,17 @@ import (
 	"net"
 	"slices"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/oldtls"
 )
 
-// tlsPeer is a TLS connection to a server, made by crypto/tls or by lenientTLS.
+// tlsPeer is a TLS connection to a server, made by crypto/tls or by oldtls.
 type tlsPeer struct {
 	net.Conn
 	version uint16
 	next    string              // the negotiated protocol (ALPN)
 	certs   []*x509.Certificate // the server's own first; empty with an anonymous cipher suite
-	old     bool                // made by lenientTLS
+	old     bool                // made by oldtls
 	odd     []string            // properties that some clients refuse: a warning
 	oddCert string              // the same about the certificate
 }
@@ -53,7 +55,7 @@ func usualCurves() []tls.CurveID {
 }
 
 // handshake starts TLS. If crypto/tls fails, the reason may be a limit of crypto/tls. Then again opens another connection, up to
-// the point where TLS starts, and lenientTLS tries the same server.
+// the point where TLS starts, and oldtls tries the same server.
 func (c *call) handshake(ctx context.Context, conn net.Conn, conf *tls.Config, again func() (net.Conn, error)) (*tlsPeer, error) {
 	p, err := newPeer(ctx, conn, conf)
 	if err != nil {
@@ -119,7 +121,7 @@ func worthAnother(ctx context.Context, err error) bool {
 	return ctx.Err() == nil && !verified && !other && !timedOut(err) && !isOwn(err)
 }
 
-// secondTry repeats a failed handshake with lenientTLS. It returns the first error if that fails as well.
+// secondTry repeats a failed handshake with oldtls. It returns the first error if that fails as well.
 func (c *call) secondTry(ctx context.Context, conf *tls.Config, first error, again func() (net.Conn, error)) (*tlsPeer, error) {
 	if again == nil || !worthAnother(ctx, first) {
 		return nil, first
@@ -129,27 +131,27 @@ func (c *call) secondTry(ctx context.Context, conf *tls.Config, first error, aga
 		return nil, first
 	}
 	c.atEnd(bound(ctx, conn))
-	o := newLenientTLS(conn)
-	err = o.handshake(conf.ServerName)
+	o := oldtls.New(conn)
+	err = o.Handshake(conf.ServerName)
 	unread, unreadable := strings.CutPrefix(first.Error(), "tls: failed to parse certificate from server: ")
-	if o.version == 0 && unreadable { // a server with TLS 1.3 only
+	if o.Version() == 0 && unreadable { // a server with TLS 1.3 only
 		if conn, err := again(); err == nil {
 			c.atEnd(bound(ctx, conn))
-			o = newLenientTLS(conn)
+			o = oldtls.New(conn)
 		}
-		err = o.handshake13(conf.ServerName)
+		err = o.Handshake13(conf.ServerName)
 	}
 	switch {
-	case o.version == 0 && unreadable:
+	case o.Version() == 0 && unreadable:
 		return nil, &tlsHalfError{why: "its certificate can't be read here (" + unread + ")"}
-	case o.version == 0:
+	case o.Version() == 0:
 		return c.thirdTry(ctx, conf, first, again)
-	case o.version < conf.MinVersion, conf.MaxVersion != 0 && o.version > conf.MaxVersion:
+	case o.Version() < conf.MinVersion, conf.MaxVersion != 0 && o.Version() > conf.MaxVersion:
 		return nil, first
 	}
-	p := &tlsPeer{Conn: o, version: o.version, old: true}
-	for _, der := range o.certs {
-		cert, odd, err := readCertificate(der)
+	p := &tlsPeer{Conn: o, version: o.Version(), old: true}
+	for _, der := range o.Certificates() {
+		cert, odd, err := oldtls.ReadCertificate(der)
 		if odd != nil && p.oddCert == "" {
 			p.oddCert = "its certificate breaks a rule (" + strings.TrimPrefix(odd.Error(), "x509: ") + ")"
 		}
@@ -158,7 +160,7 @@ func (c *call) secondTry(ctx context.Context, conf *tls.Config, first error, aga
 		}
 		p.certs = append(p.certs, cert)
 	}
-	if len(p.certs) == 0 && len(o.certs) > 0 {
+	if len(p.certs) == 0 && len(o.Certificates()) > 0 {
 		return nil, &tlsHalfError{why: "its certificate can't be read here (" + unread + ")"}
 	}
 	if conf.VerifyConnection != nil {
@@ -166,14 +168,14 @@ func (c *call) secondTry(ctx context.Context, conf *tls.Config, first error, aga
 			return nil, err
 		}
 	}
-	if o.version < tls.VersionTLS13 && !slices.Contains(usualSuites(), o.suite.id) {
-		p.odd = append(p.odd, "its TLS works only with an old cipher suite ("+o.suite.name+")")
-	} else if p.oddCert == "" && o.version >= tls.VersionTLS12 {
+	if suite, name := o.Suite(); o.Version() < tls.VersionTLS13 && !slices.Contains(usualSuites(), suite) {
+		p.odd = append(p.odd, "its TLS works only with an old cipher suite ("+name+")")
+	} else if p.oddCert == "" && o.Version() >= tls.VersionTLS12 {
 		p.odd = append(p.odd, "its TLS works only with old settings ("+strings.TrimPrefix(reason(first), "tls: ")+")")
 	}
 	p.obsolete()
 	switch {
-	case errors.Is(err, errNotSpoken):
+	case errors.Is(err, oldtls.ErrNotSpoken):
 		return nil, &tlsHalfError{certs: p.certs, why: strings.Join(p.odd, "; ")}
 	case err != nil:
 		return nil, first

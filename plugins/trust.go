@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/oldtls"
 )
 
 // maxNames is how many of a certificate's names are printed.
@@ -56,7 +58,7 @@ func (t *trust) roots() (*x509.CertPool, error) {
 	}
 	roots, some := x509.NewCertPool(), false
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
-		if cert, _, err := readCertificate(block.Bytes); err == nil && block.Type == "CERTIFICATE" {
+		if cert, _, err := oldtls.ReadCertificate(block.Bytes); err == nil && block.Type == "CERTIFICATE" {
 			allowExtensions(cert)
 			roots.AddCert(cert)
 			some = true

@@ -22,12 +22,12 @@ type webRun struct {
 	call   *call
 	check  *webcheck.Check
 	values webcheck.Values
-	client web
+	client httpCheck
 	x      exchange
 }
 
 func openWeb(c *call) func(context.Context) outcome {
-	r := &webRun{call: c, client: web{call: c}}
+	r := &webRun{call: c, client: httpCheck{call: c}}
 	r.x.web = &r.client
 	c.target = func() string { return r.client.addr }
 	var mistakes []webcheck.Mistake

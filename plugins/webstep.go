@@ -12,6 +12,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/dmonitor/dmonitor/plugins/internal/web"
 	"github.com/dmonitor/dmonitor/plugins/webcheck"
 )
 
@@ -192,7 +193,7 @@ func (r *webRun) send(ctx context.Context, req *webcheck.Request) (*http.Respons
 
 // read reads the body into the answer. A body over the limit is no error: the other conditions still count.
 func (r *webRun) read(ctx context.Context, resp *http.Response, a *webcheck.Answer) error {
-	body, err := r.x.page(ctx, resp)
+	body, err := web.Page(ctx, resp)
 	if err == nil {
 		a.Body, err = io.ReadAll(io.LimitReader(body, webcheck.MaxBody+1))
 	}

@@ -200,8 +200,8 @@ func (c *Condition) parseValue(s string) (want, *Mistake) {
 	_, isNumber := w.value.(json.Number)
 	_, isText := w.value.(string)
 	switch numeric := c.kind == ofCount || c.kind == ofLength || c.ordered(); {
-	case w.text.has(part.isSecret):
-		return w, mistake("a condition can't have a secret", "")
+	case numeric && w.text.has(part.isSecret):
+		return w, mistake("a secret is a text, not a number", "compare it with ==, !=, in or contains")
 	case w.bare:
 	case numeric && !isNumber:
 		return w, mistake(shorten(s, maxShown)+" is not a number", "write for example "+c.example()+", without quotes")

@@ -168,7 +168,7 @@ func TestMistakesInConditions(t *testing.T) {
 		`$.a not exists`:          `there are !=, absent`,
 		`$.a matches "\d"`:        `use 'single quotes'`,
 		`$.a matches '('`:         `not a regular expression`,
-		`$.a == "{{secret.a}}"`:   `can't have a secret`,
+		`$.a > {{secret.a}}`:      `a secret is a text`,
 		`$[?@..a] exists`:         `could take too long`,
 		`$[?@[0,0]] exists`:       `could take too long`,
 		`$[?$[?$[*]]] exists`:     `could take too long`,

@@ -1,4 +1,4 @@
-package plugins
+package oldtls
 
 // oldSuite is a cipher suite with its number and its name in OpenSSL, which is the name in the configuration of servers.
 type oldSuite struct {
@@ -7,7 +7,7 @@ type oldSuite struct {
 }
 
 // oldSuites lists the cipher suites that OpenSSL knows for TLS 1.2 and older ("openssl ciphers -V ALL:COMPLEMENTOFALL"), and
-// those of its older versions. The suites that lenientTLS implements come first, because most servers choose the first one they know.
+// those of its older versions. The suites that Conn implements come first, because most servers choose the first one they know.
 func oldSuites() []oldSuite {
 	return []oldSuite{
 		{0xc02c, "ECDHE-ECDSA-AES256-GCM-SHA384"},

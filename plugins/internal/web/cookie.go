@@ -1,4 +1,4 @@
-package plugins
+package web
 
 import (
 	"net"
@@ -16,9 +16,9 @@ const (
 	maxCookie  = 4 << 10 // bytes
 )
 
-// cookies stores the cookies that servers set during one run, for use after a redirect. net/http drops names and values that
+// Cookies stores the cookies that servers set during one run, for use after a redirect. net/http drops names and values that
 // browsers accept, such as JSON. Without them some sites redirect for ever.
-type cookies []cookie
+type Cookies []cookie
 
 type cookie struct {
 	name, value  string
@@ -27,8 +27,8 @@ type cookie struct {
 	secure       bool
 }
 
-// store stores the cookies of a response (RFC 6265, sections 5.2 and 5.3).
-func (c *cookies) store(from *url.URL, h http.Header) {
+// Store stores the cookies of a response (RFC 6265, sections 5.2 and 5.3).
+func (c *Cookies) Store(from *url.URL, h http.Header) {
 	now, err := http.ParseTime(h.Get("Date"))
 	if err != nil {
 		now = time.Now()
@@ -94,8 +94,8 @@ func within(host, domain string) bool {
 	return host == domain || strings.HasSuffix(host, "."+domain) && net.ParseIP(host) == nil
 }
 
-// header returns the Cookie header for a request: the one from the options, then the stored cookies.
-func (c cookies) header(to *url.URL, given string) string {
+// Header returns the Cookie header for a request: the one from the options, then the stored cookies.
+func (c Cookies) Header(to *url.URL, given string) string {
 	var all []string
 	if given != "" {
 		all = append(all, given)

@@ -10,7 +10,6 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
-	"errors"
 	"io"
 	"math/big"
 	"net"
@@ -20,6 +19,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/oldtls"
 )
 
 // ownCert returns a self-signed certificate with these extensions, and the name of its PEM file.
@@ -161,6 +162,11 @@ func TestClosedInsteadOfAnAlert(t *testing.T) {
 // The dates, names and signature of a certificate count even if crypto/x509 can't parse it.
 func TestOddCertificates(t *testing.T) {
 	t.Parallel()
+	const derSequence, derDNSName, derIPAddress = 0x30, 0x82, 0x87
+	putDER := func(tag byte, parts ...[]byte) []byte { // of less than 128 bytes
+		inside := slices.Concat(parts...)
+		return append([]byte{tag, byte(len(inside))}, inside...)
+	}
 	san := func(names ...[]byte) pkix.Extension {
 		return pkix.Extension{Id: []int{2, 5, 29, 17}, Value: putDER(derSequence, names...)}
 	}
@@ -208,31 +214,6 @@ func TestOddCertificates(t *testing.T) {
 	})
 }
 
-// No message of a server can cause a panic.
-func FuzzLenientTLS(f *testing.F) {
-	hello := slices.Concat([]byte{3, 3}, make([]byte, 32), []byte{0, 0, 0x9e, 0})
-	group := slices.Concat(withLength(nil, 2, bytes.Repeat([]byte{0xff}, 32)), withLength(nil, 2, []byte{2}), withLength(nil, 2, []byte{5}), []byte{4, 1, 0, 1, 0})
-	say := func(parts ...[]byte) []byte {
-		return withLength([]byte{recordHandshake, 3, 3}, 2, slices.Concat(parts...))
-	}
-	message := func(kind byte, body []byte) []byte { return withLength([]byte{kind}, 3, body) }
-	f.Add(say(message(tlsServerHello, hello), message(tlsCertificate, withLength(nil, 3, withLength(nil, 3, []byte{0x30, 0}))), message(tlsServerKey, group), message(tlsHelloDone, nil)))
-	hello[35], hello[36] = 0, 0xa6 // without a certificate
-	f.Add(say(message(tlsServerHello, hello), message(tlsServerKey, group), message(tlsHelloDone, nil)))
-	f.Add([]byte{recordAlert, 3, 1, 0, 2, 2, 40})
-	f.Fuzz(func(t *testing.T, said []byte) {
-		if err := newLenientTLS(script{r: bytes.NewReader(said)}).handshake13("x.test"); err == nil {
-			t.Errorf("%x is a whole handshake", said)
-		}
-		o := newLenientTLS(script{r: bytes.NewReader(said)})
-		if err := o.handshake("x.test"); err == nil {
-			t.Errorf("%x is a whole handshake", said)
-		} else if errors.Is(err, errNotSpoken) && o.version == 0 {
-			t.Errorf("%x: no server hello, and %v", said, err)
-		}
-	})
-}
-
 // Any bytes are a certificate or an error.
 func FuzzReadCertificate(f *testing.F) {
 	key, _ := rsa.GenerateKey(rand.Reader, 1024)
@@ -242,7 +223,7 @@ func FuzzReadCertificate(f *testing.F) {
 	}
 	f.Add([]byte{0x30, 0x80})
 	f.Fuzz(func(t *testing.T, der []byte) {
-		cert, odd, err := readCertificate(der)
+		cert, odd, err := oldtls.ReadCertificate(der)
 		if (cert == nil) != (err != nil) || err == nil && odd != nil && !bytes.HasPrefix(der, cert.Raw) {
 			t.Errorf("%v, %v, %v", cert != nil, odd, err)
 		}

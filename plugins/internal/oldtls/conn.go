@@ -1,4 +1,4 @@
-package plugins
+package oldtls
 
 import (
 	"bufio"
@@ -29,12 +29,8 @@ const (
 	tlsCertificateRequest, tlsHelloDone, tlsClientKey, tlsFinished                = 13, 14, 16, 20
 )
 
-// lenientTLS is a client for TLS. It connects to servers that OpenSSL supports and crypto/tls doesn't: with DHE key exchange, or
-// with a certificate that crypto/x509 can't parse. So the plugins can check what such a server answers.
-//
-// lenientTLS is not secure enough for secrets. Its decryption doesn't run in constant time, and it accepts weak cipher suites. Never
-// send a password over it.
-type lenientTLS struct {
+// Conn is a connection to a server. It is ready for data after a handshake.
+type Conn struct {
 	net.Conn
 	r *bufio.Reader
 
@@ -49,16 +45,26 @@ type lenientTLS struct {
 	sending, hearing *oldCipher
 }
 
-// errNotSpoken is returned if the server accepts a cipher suite that lenientTLS doesn't implement.
-var errNotSpoken = errors.New("cipher suite not implemented")
+// ErrNotSpoken is returned if the server accepts a cipher suite that Conn doesn't implement.
+var ErrNotSpoken = errors.New("cipher suite not implemented")
 
-func newLenientTLS(conn net.Conn) *lenientTLS {
-	return &lenientTLS{Conn: conn, r: bufio.NewReaderSize(conn, maxRecord+5)}
+// New returns a client for a connection on which TLS can start.
+func New(conn net.Conn) *Conn {
+	return &Conn{Conn: conn, r: bufio.NewReaderSize(conn, maxRecord+5)}
 }
 
-// handshake starts TLS 1.0 to 1.2. It offers all cipher suites that OpenSSL knows. It returns errNotSpoken if the server accepts one that lenientTLS doesn't
+// Version returns the version of TLS that the server chose; 0 if no server hello came.
+func (o *Conn) Version() uint16 { return o.version }
+
+// Suite returns the number of the cipher suite that the server chose, and its name in OpenSSL.
+func (o *Conn) Suite() (id uint16, name string) { return o.suite.id, o.suite.name }
+
+// Certificates returns those that the server sent, its own first.
+func (o *Conn) Certificates() [][]byte { return o.certs }
+
+// Handshake starts TLS 1.0 to 1.2. It offers all cipher suites that OpenSSL knows. It returns ErrNotSpoken if the server accepts one that Conn doesn't
 // implement, and a tls.AlertError if the server refuses all of them.
-func (o *lenientTLS) handshake(name string) error {
+func (o *Conn) Handshake(name string) error {
 	o.client = make([]byte, 32)
 	_, _ = rand.Read(o.client) // never fails: see crypto/rand
 	if err := o.write(recordHandshake, o.message(tlsClientHello, o.hello(name))); err != nil {
@@ -96,7 +102,7 @@ func (o *lenientTLS) handshake(name string) error {
 }
 
 // finish reads the server's last message, which proves that nobody changed the handshake.
-func (o *lenientTLS) finish(master []byte, hearing *oldCipher) error {
+func (o *Conn) finish(master []byte, hearing *oldCipher) error {
 	typ, data, err := o.record()
 	if err == nil && (typ != recordChange || len(data) != 1 || len(o.pending) > 0) {
 		err = fmt.Errorf("record %d instead of the end of the handshake", typ)
@@ -114,7 +120,7 @@ func (o *lenientTLS) finish(master []byte, hearing *oldCipher) error {
 }
 
 // hello returns the body of a client hello.
-func (o *lenientTLS) hello(name string) []byte {
+func (o *Conn) hello(name string) []byte {
 	b := binary.BigEndian.AppendUint16(nil, tls.VersionTLS12)
 	b = append(append(b, o.client...), 0) // no session
 	var suites []byte
@@ -124,7 +130,7 @@ func (o *lenientTLS) hello(name string) []byte {
 	suites = append(suites, 0x00, 0xff) // secure renegotiation: RFC 5746, section 3.3
 	b = append(withLength(b, 2, suites), 1, 0)
 	ext := serverName(nil, name)
-	// X25519 and the NIST curves. lenientTLS doesn't implement the others (X448, Brainpool, secp256k1), but OpenSSL does.
+	// X25519 and the NIST curves. Conn doesn't implement the others (X448, Brainpool, secp256k1), but OpenSSL does.
 	ext = extension(ext, 10, withLength(nil, 2, []byte{0, 29, 0, 23, 0, 24, 0, 25, 0, 30, 0, 26, 0, 27, 0, 28, 0, 22}))
 	ext = extension(ext, 11, []byte{1, 0})
 	ext = extension(ext, 13, withLength(nil, 2, []byte{ // RSA and ECDSA with all SHA, RSA-PSS, Ed25519, DSA
@@ -157,14 +163,14 @@ func extension(b []byte, id uint16, data []byte) []byte {
 }
 
 // message returns a handshake message and adds it to the transcript.
-func (o *lenientTLS) message(kind byte, body []byte) []byte {
+func (o *Conn) message(kind byte, body []byte) []byte {
 	m := withLength([]byte{kind}, 3, body)
 	o.transcript = append(o.transcript, m...)
 	return m
 }
 
 // readServer reads the server's messages up to its "hello done". It returns the key exchange message, or nil without one.
-func (o *lenientTLS) readServer() (key []byte, err error) {
+func (o *Conn) readServer() (key []byte, err error) {
 	for {
 		kind, body, err := o.next()
 		if err != nil {
@@ -190,7 +196,7 @@ func (o *lenientTLS) readServer() (key []byte, err error) {
 	}
 }
 
-func (o *lenientTLS) serverHello(b []byte) error {
+func (o *Conn) serverHello(b []byte) error {
 	if len(b) < 35 || len(b) < 35+int(b[34])+3 {
 		return errors.New("a server hello cut short")
 	}
@@ -238,7 +244,7 @@ func cutLength(b []byte, n int) (data, rest []byte, ok bool) {
 }
 
 // next returns the next handshake message.
-func (o *lenientTLS) next() (kind byte, body []byte, err error) {
+func (o *Conn) next() (kind byte, body []byte, err error) {
 	for {
 		if body, rest, ok := cutLength(o.pending[min(1, len(o.pending)):], 3); ok {
 			kind := o.pending[0]
@@ -257,7 +263,7 @@ func (o *lenientTLS) next() (kind byte, body []byte, err error) {
 		case typ != recordHandshake:
 			return 0, nil, fmt.Errorf("record %d within the handshake", typ)
 		case len(o.pending)+len(data) > maxHandshake, len(o.transcript) > maxHandshake:
-			return 0, nil, errTooMuch
+			return 0, nil, errors.New("too much else came")
 		}
 		o.pending = append(o.pending, data...)
 	}

@@ -1,4 +1,4 @@
-package plugins
+package web
 
 import (
 	"bufio"
@@ -9,21 +9,27 @@ import (
 	"net/textproto"
 	"strconv"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/printable"
 )
+
+// MaxHeader is how many bytes of headers a response can have. Browsers take as many.
+const MaxHeader = 256 << 10
 
 // maxSlop limits the empty lines and spaces before a status line. Browsers accept as many.
 const maxSlop = 4
 
-var errLongHeader = errors.New("more than 256 KiB of headers") // maxHeader
+var errLongHeader = errors.New("more than 256 KiB of headers") // MaxHeader
 
-var errCutHead = errors.New("the connection ended among the headers")
+// ErrCutHead comes with a response that may lack headers.
+var ErrCutHead = errors.New("the connection ended among the headers")
 
-// readHead reads a status line and headers as tolerantly as browsers do. net/http refuses lines without a colon, a second status
-// line, names with spaces or special characters and invalid lengths; browsers ignore them. readHead returns an error where
+// ReadHead reads a status line and headers as tolerantly as browsers do. net/http refuses lines without a colon, a second status
+// line, names with spaces or special characters and invalid lengths; browsers ignore them. ReadHead returns an error where
 // browsers do: without a version or a status code, or with a zero byte. It skips informational responses (1xx). If the connection
-// ends among the headers, it returns errCutHead and the response as far as it came; curl accepts that.
-func readHead(r *bufio.Reader) (*http.Response, error) {
-	lines := &headLines{r: r, left: maxHeader}
+// ends among the headers, it returns ErrCutHead and the response as far as it came; curl accepts that.
+func ReadHead(r *bufio.Reader) (*http.Response, error) {
+	lines := &headLines{r: r, left: MaxHeader}
 	for {
 		line, err := lines.next()
 		for slop := 0; err == nil && line == "" && slop < maxSlop; slop++ {
@@ -38,7 +44,7 @@ func readHead(r *bufio.Reader) (*http.Response, error) {
 		}
 		resp.Header, err = lines.headers()
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return resp, errCutHead
+			return resp, ErrCutHead
 		}
 		if err != nil {
 			return nil, err
@@ -68,13 +74,13 @@ func (l *headLines) next() (string, error) {
 		case errors.Is(err, bufio.ErrBufferFull):
 			continue
 		case errors.Is(err, io.EOF) && len(line) > 0:
-			return "", fmt.Errorf("%w after %s", io.ErrUnexpectedEOF, quote(string(line)))
+			return "", fmt.Errorf("%w after %s", io.ErrUnexpectedEOF, printable.Quote(string(line)))
 		case err != nil:
 			return "", err
 		}
 		text := strings.TrimSuffix(strings.TrimSuffix(string(line), "\n"), "\r")
 		if strings.Contains(text, "\x00") {
-			return "", errors.New("malformed HTTP response: a zero byte in " + quote(text))
+			return "", errors.New("malformed HTTP response: a zero byte in " + printable.Quote(text))
 		}
 		return text, nil
 	}
@@ -82,7 +88,7 @@ func (l *headLines) next() (string, error) {
 
 // statusLine parses "HTTP/1.1 200 OK", and "ICY 200 OK" as radio streams send it.
 func statusLine(line string) (*http.Response, error) {
-	malformed := fmt.Errorf("malformed HTTP response %s", quote(line))
+	malformed := fmt.Errorf("malformed HTTP response %s", printable.Quote(line))
 	start := strings.TrimLeft(line[:min(len(line), maxSlop)], " \t") + line[min(len(line), maxSlop):]
 	version, rest, _ := strings.Cut(start, " ")
 	resp := &http.Response{Proto: version, ProtoMajor: 1, ProtoMinor: 1}

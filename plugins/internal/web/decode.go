@@ -1,4 +1,4 @@
-package plugins
+package web
 
 import (
 	"bufio"
@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/http"
 	"slices"
 
 	"github.com/andybalholm/brotli"
@@ -21,8 +22,19 @@ const (
 	maxWindow  = 8 << 20 // bytes; what RFC 9659 wants of a browser
 )
 
-// unpacked returns the decompressed page. A page that isn't compressed, although its header says so, stays as it is.
-func unpacked(ctx context.Context, body io.Reader, codings []string) (io.Reader, error) {
+// Page returns the decompressed body of a response.
+func Page(ctx context.Context, resp *http.Response) (io.Reader, error) {
+	codings := listed(resp.Header, "Content-Encoding")
+	for _, c := range listed(resp.Header, "Transfer-Encoding") {
+		if c != "chunked" {
+			codings = append(codings, c)
+		}
+	}
+	return Unpacked(ctx, resp.Body, codings)
+}
+
+// Unpacked returns the decompressed page. A page that isn't compressed, although its header says so, stays as it is.
+func Unpacked(ctx context.Context, body io.Reader, codings []string) (io.Reader, error) {
 	if len(codings) > maxCodings {
 		return nil, fmt.Errorf("compressed %d times", len(codings))
 	}

@@ -1,4 +1,4 @@
-package plugins
+package oldtls
 
 import (
 	"crypto/aes"
@@ -17,9 +17,9 @@ import (
 // tlsEncryptedExtensions and tlsCertificateVerify are messages of TLS 1.3 only (RFC 8446, section 4).
 const tlsEncryptedExtensions, tlsCertificateVerify = 8, 15
 
-// handshake13 starts TLS 1.3 (RFC 8446). It is for servers that speak nothing older and whose certificate crypto/x509 can't parse.
-// It returns errNotSpoken if the server wants anything but X25519 and AES.
-func (o *lenientTLS) handshake13(name string) error {
+// Handshake13 starts TLS 1.3 (RFC 8446). It is for servers that speak nothing older and whose certificate crypto/x509 can't parse.
+// It returns ErrNotSpoken if the server wants anything but X25519 and AES.
+func (o *Conn) Handshake13(name string) error {
 	o.client = make([]byte, 32)
 	_, _ = rand.Read(o.client) // never fails: see crypto/rand
 	key, err := ecdh.X25519().GenerateKey(rand.Reader)
@@ -52,7 +52,7 @@ func (o *lenientTLS) handshake13(name string) error {
 }
 
 // finish13 reads the encrypted part of the server's messages and answers it. secret is the handshake secret.
-func (o *lenientTLS) finish13(secret []byte) error {
+func (o *Conn) finish13(secret []byte) error {
 	seen := o.digest()
 	ours, theirs := o.derive(secret, "c hs traffic", seen), o.derive(secret, "s hs traffic", seen)
 	var err error
@@ -103,7 +103,7 @@ func (o *lenientTLS) finish13(secret []byte) error {
 }
 
 // hello13 returns the body of a client hello.
-func (o *lenientTLS) hello13(name string, key *ecdh.PrivateKey) []byte {
+func (o *Conn) hello13(name string, key *ecdh.PrivateKey) []byte {
 	b := binary.BigEndian.AppendUint16(nil, tls.VersionTLS12)
 	b = withLength(append(b, o.client...), 1, o.client) // middleboxes expect a session
 	b = append(b, 0, 4, 0x13, 0x02, 0x13, 0x01, 1, 0)   // AES-256-GCM and AES-128-GCM, no compression
@@ -116,7 +116,7 @@ func (o *lenientTLS) hello13(name string, key *ecdh.PrivateKey) []byte {
 }
 
 // serverHello13 returns the server's public key.
-func (o *lenientTLS) serverHello13(b []byte) (share []byte, err error) {
+func (o *Conn) serverHello13(b []byte) (share []byte, err error) {
 	if len(b) < 35 || len(b) < 35+int(b[34])+3 {
 		return nil, errKey
 	}
@@ -127,7 +127,7 @@ func (o *lenientTLS) serverHello13(b []byte) (share []byte, err error) {
 	case tls.TLS_AES_256_GCM_SHA384:
 		o.suite = oldSuite{tls.TLS_AES_256_GCM_SHA384, "AES256-GCM-SHA384"}
 	default:
-		return nil, errNotSpoken
+		return nil, ErrNotSpoken
 	}
 	extensions, _, _ := cutLength(rest[3:], 2)
 	for len(extensions) >= 4 {
@@ -145,13 +145,13 @@ func (o *lenientTLS) serverHello13(b []byte) (share []byte, err error) {
 		}
 	}
 	if o.version != tls.VersionTLS13 || share == nil {
-		return nil, errNotSpoken // another group, for one
+		return nil, ErrNotSpoken // another group, for one
 	}
 	return share, nil
 }
 
 // certificates13 splits a certificate message. Each certificate has extensions after it.
-func (o *lenientTLS) certificates13(b []byte) error {
+func (o *Conn) certificates13(b []byte) error {
 	_, b, ok := cutLength(b, 1)
 	all, _, ok2 := cutLength(b, 3)
 	for ok = ok && ok2; ok && len(all) > 0; {
@@ -168,7 +168,7 @@ func (o *lenientTLS) certificates13(b []byte) error {
 }
 
 // verify13 verifies the signature of the handshake so far with the key of the certificate (RFC 8446, section 4.4.3).
-func (o *lenientTLS) verify13(b, seen []byte) error {
+func (o *Conn) verify13(b, seen []byte) error {
 	if len(b) < 2 {
 		return errKey
 	}
@@ -181,7 +181,7 @@ func (o *lenientTLS) verify13(b, seen []byte) error {
 	return o.verifySignature(tls.SignatureScheme(binary.BigEndian.Uint16(b)), text, signature)
 }
 
-func (o *lenientTLS) extract(salt, secret []byte) []byte {
+func (o *Conn) extract(salt, secret []byte) []byte {
 	if secret == nil {
 		secret = make([]byte, o.hash()().Size())
 	}
@@ -190,7 +190,7 @@ func (o *lenientTLS) extract(salt, secret []byte) []byte {
 }
 
 // derive is "Derive-Secret" with the digest of the messages; nil stands for no messages (RFC 8446, section 7.1).
-func (o *lenientTLS) derive(secret []byte, label string, seen []byte) []byte {
+func (o *Conn) derive(secret []byte, label string, seen []byte) []byte {
 	if seen == nil {
 		seen = o.hash()().Sum(nil)
 	}
@@ -203,13 +203,13 @@ func expandLabel(h func() hash.Hash, secret []byte, label string, context []byte
 	return key
 }
 
-func (o *lenientTLS) finished13(secret, seen []byte) []byte {
+func (o *Conn) finished13(secret, seen []byte) []byte {
 	mac := hmac.New(o.hash(), expandLabel(o.hash(), secret, "finished", nil, len(seen)))
 	mac.Write(seen)
 	return mac.Sum(nil)
 }
 
-func (o *lenientTLS) cipher13(secret []byte) (*oldCipher, error) {
+func (o *Conn) cipher13(secret []byte) (*oldCipher, error) {
 	size := 16
 	if o.suite.id == tls.TLS_AES_256_GCM_SHA384 {
 		size = 32

@@ -1,4 +1,4 @@
-package plugins
+package oldtls
 
 import (
 	"bytes"
@@ -20,6 +20,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/printable"
 )
 
 var errRecord = errors.New("can't decrypt a record")
@@ -107,8 +109,8 @@ func (c *oldCipher) open(typ byte, data []byte) ([]byte, error) {
 	return data[:n], nil
 }
 
-// ciphers derives the keys of both directions from the master secret. It returns errNotSpoken for unknown ciphers.
-func (o *lenientTLS) ciphers(master []byte) (sending, hearing *oldCipher, err error) {
+// ciphers derives the keys of both directions from the master secret. It returns ErrNotSpoken for unknown ciphers.
+func (o *Conn) ciphers(master []byte) (sending, hearing *oldCipher, err error) {
 	name := o.suite.name
 	key, iv, mac := 16, 16, sha1.New
 	switch {
@@ -119,7 +121,7 @@ func (o *lenientTLS) ciphers(master []byte) (sending, hearing *oldCipher, err er
 	case strings.Contains(name, "RC4"):
 		iv = 0
 	case !strings.Contains(name, "AES128"):
-		return nil, nil, errNotSpoken
+		return nil, nil, ErrNotSpoken
 	}
 	macSize := 20
 	switch {
@@ -165,7 +167,7 @@ func (o *lenientTLS) ciphers(master []byte) (sending, hearing *oldCipher, err er
 }
 
 // prf is the pseudorandom function: RFC 5246, section 5, and for older versions RFC 2246, section 5.
-func (o *lenientTLS) prf(secret []byte, label string, seed []byte, n int) []byte {
+func (o *Conn) prf(secret []byte, label string, seed []byte, n int) []byte {
 	seed = append([]byte(label), seed...)
 	if o.version == tls.VersionTLS12 {
 		return expand(o.hash(), secret, seed, n)
@@ -194,7 +196,7 @@ func expand(h func() hash.Hash, secret, seed []byte, n int) (out []byte) {
 }
 
 // hash returns the hash function that TLS 1.2 and 1.3 use with this suite.
-func (o *lenientTLS) hash() func() hash.Hash {
+func (o *Conn) hash() func() hash.Hash {
 	if strings.HasSuffix(o.suite.name, "SHA384") {
 		return sha512.New384
 	}
@@ -202,7 +204,7 @@ func (o *lenientTLS) hash() func() hash.Hash {
 }
 
 // digest returns the hash of all handshake messages so far.
-func (o *lenientTLS) digest() []byte {
+func (o *Conn) digest() []byte {
 	if o.version >= tls.VersionTLS12 {
 		h := o.hash()()
 		h.Write(o.transcript)
@@ -213,7 +215,7 @@ func (o *lenientTLS) digest() []byte {
 }
 
 // record reads the next record. It skips warnings, and returns a fatal alert as a tls.AlertError.
-func (o *lenientTLS) record() (typ byte, data []byte, err error) {
+func (o *Conn) record() (typ byte, data []byte, err error) {
 	for {
 		var head [5]byte
 		if _, err := io.ReadFull(o.r, head[:]); err != nil {
@@ -221,7 +223,7 @@ func (o *lenientTLS) record() (typ byte, data []byte, err error) {
 		}
 		n := int(binary.BigEndian.Uint16(head[3:]))
 		if head[0] < recordChange || head[0] > recordData || head[1] != 3 || n > maxRecord {
-			return 0, nil, fmt.Errorf("not a TLS record: %s", quote(string(head[:])))
+			return 0, nil, fmt.Errorf("not a TLS record: %s", printable.Quote(string(head[:])))
 		}
 		data := make([]byte, n)
 		if _, err := io.ReadFull(o.r, data); err != nil {
@@ -254,7 +256,7 @@ func (o *lenientTLS) record() (typ byte, data []byte, err error) {
 	}
 }
 
-func (o *lenientTLS) write(typ byte, data []byte) error {
+func (o *Conn) write(typ byte, data []byte) error {
 	version := min(max(o.version, tls.VersionTLS10), tls.VersionTLS12)
 	switch {
 	case o.sending == nil:
@@ -268,7 +270,7 @@ func (o *lenientTLS) write(typ byte, data []byte) error {
 }
 
 // Read implements io.Reader.
-func (o *lenientTLS) Read(p []byte) (int, error) {
+func (o *Conn) Read(p []byte) (int, error) {
 	for len(o.plain) == 0 {
 		typ, data, err := o.record()
 		if err != nil {
@@ -284,7 +286,7 @@ func (o *lenientTLS) Read(p []byte) (int, error) {
 }
 
 // Write implements io.Writer.
-func (o *lenientTLS) Write(p []byte) (n int, err error) {
+func (o *Conn) Write(p []byte) (n int, err error) {
 	const most = 16384
 	for len(p) > 0 && err == nil {
 		part := p[:min(len(p), most)]

@@ -1,4 +1,4 @@
-package plugins
+package oldtls
 
 import (
 	"bytes"
@@ -16,10 +16,10 @@ const maxExtensions = 50
 
 var errNoCertificate = errors.New("not a certificate")
 
-// readCertificate parses a certificate as tolerantly as OpenSSL does. crypto/x509 refuses a whole certificate because of one
-// invalid name in it. readCertificate leaves out the parts that crypto/x509 refuses, and returns the reason as odd. Dates,
+// ReadCertificate parses a certificate as tolerantly as OpenSSL does. crypto/x509 refuses a whole certificate because of one
+// invalid name in it. ReadCertificate leaves out the parts that crypto/x509 refuses, and returns the reason as odd. Dates,
 // names and the signature are checked as for any other certificate; the signature covers the original bytes.
-func readCertificate(der []byte) (cert *x509.Certificate, odd, err error) {
+func ReadCertificate(der []byte) (cert *x509.Certificate, odd, err error) {
 	cert, odd = x509.ParseCertificate(der)
 	if odd == nil {
 		return cert, nil, nil

@@ -1,4 +1,4 @@
-package plugins
+package oldtls
 
 import (
 	"crypto"
@@ -25,14 +25,14 @@ const (
 var errKey = errors.New("invalid key exchange")
 
 // exchange computes the shared secret from the server's key exchange message, and returns it with our own message. It returns
-// errNotSpoken for key exchanges that lenientTLS doesn't implement.
-func (o *lenientTLS) exchange(theirs []byte) (secret, ours []byte, err error) {
+// ErrNotSpoken for key exchanges that Conn doesn't implement.
+func (o *Conn) exchange(theirs []byte) (secret, ours []byte, err error) {
 	name := o.suite.name
 	anonymous := strings.HasPrefix(name, "ADH-") || strings.HasPrefix(name, "AECDH-")
 	unknown := func(s string) bool { return strings.Contains(name, s) }
 	switch {
 	case slices.ContainsFunc([]string{"PSK", "SRP", "DSS", "NULL", "CCM", "ARIA", "CAMELLIA", "CHACHA", "IDEA", "SEED", "DES-CBC-"}, unknown):
-		return nil, nil, errNotSpoken
+		return nil, nil, ErrNotSpoken
 	case strings.HasPrefix(name, "DHE-"), strings.HasPrefix(name, "ADH-"):
 		secret, ours, theirs, err = exchangeDH(theirs)
 	case strings.HasPrefix(name, "ECDHE-"), strings.HasPrefix(name, "AECDH-"):
@@ -88,7 +88,7 @@ func exchangeECDH(b []byte) (secret, ours []byte, signed []byte, err error) {
 	case tls.CurveP521:
 		curve = ecdh.P521()
 	default:
-		return nil, nil, nil, errNotSpoken
+		return nil, nil, nil, ErrNotSpoken
 	}
 	point, rest, ok := cutLength(b[3:], 1)
 	if !ok {
@@ -107,20 +107,20 @@ func exchangeECDH(b []byte) (secret, ours []byte, signed []byte, err error) {
 }
 
 // leafKey returns the public key of the server's certificate.
-func (o *lenientTLS) leafKey() (crypto.PublicKey, error) {
+func (o *Conn) leafKey() (crypto.PublicKey, error) {
 	if len(o.certs) == 0 {
 		return nil, errors.New("no certificate came")
 	}
-	cert, _, err := readCertificate(o.certs[0])
+	cert, _, err := ReadCertificate(o.certs[0])
 	if err != nil || cert.PublicKey == nil {
-		return nil, errNotSpoken
+		return nil, ErrNotSpoken
 	}
 	return cert.PublicKey, nil
 }
 
 // encryptSecret implements the RSA key exchange: it encrypts a random secret with the server's key (RFC 5246, section 7.4.7.1;
 // RFC 8017, section 7.2.1). crypto/rsa refuses the short keys of some devices.
-func (o *lenientTLS) encryptSecret() (secret, ours []byte, err error) {
+func (o *Conn) encryptSecret() (secret, ours []byte, err error) {
 	public, err := o.leafKey()
 	if err != nil {
 		return nil, nil, err
@@ -144,7 +144,7 @@ func (o *lenientTLS) encryptSecret() (secret, ours []byte, err error) {
 }
 
 // signed verifies the signature of the key exchange with the key of the certificate (RFC 5246, section 7.4.3).
-func (o *lenientTLS) signed(b []byte) error {
+func (o *Conn) signed(b []byte) error {
 	params, rest, _ := cutLength(b, 3)
 	scheme := tls.SignatureScheme(0)
 	if o.version == tls.VersionTLS12 {
@@ -161,7 +161,7 @@ func (o *lenientTLS) signed(b []byte) error {
 }
 
 // verifySignature verifies a signature with the key of the certificate. The scheme is 0 before TLS 1.2.
-func (o *lenientTLS) verifySignature(scheme tls.SignatureScheme, all, signature []byte) error {
+func (o *Conn) verifySignature(scheme tls.SignatureScheme, all, signature []byte) error {
 	public, err := o.leafKey()
 	if err != nil {
 		return err
@@ -182,7 +182,7 @@ func (o *lenientTLS) verifySignature(scheme tls.SignatureScheme, all, signature 
 	case ed25519.PublicKey:
 		good = ed25519.Verify(key, all, signature)
 	default:
-		return errNotSpoken
+		return ErrNotSpoken
 	}
 	if !good {
 		return errors.New("the signature of the key exchange is wrong")

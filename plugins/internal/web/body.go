@@ -1,4 +1,4 @@
-package plugins
+package web
 
 import (
 	"bufio"
@@ -9,10 +9,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/printable"
 )
 
-// bodyOf returns the body of a response. Like browsers it ignores invalid lengths; then the body ends with the connection.
-func bodyOf(r *bufio.Reader, resp *http.Response, method string) io.Reader {
+// BodyOf returns the body of a response. Like browsers it ignores invalid lengths; then the body ends with the connection.
+func BodyOf(r *bufio.Reader, resp *http.Response, method string) io.Reader {
 	code := resp.StatusCode
 	if method == http.MethodHead || code == http.StatusNoContent || code == http.StatusNotModified || code/100 == 1 {
 		return http.NoBody
@@ -117,7 +119,7 @@ func (c *chunks) next() error {
 	n, err := strconv.ParseUint(line[:digits], 16, 63)
 	switch {
 	case err != nil:
-		return fmt.Errorf("invalid chunk length %s", quote(line))
+		return fmt.Errorf("invalid chunk length %s", printable.Quote(line))
 	case n == 0: // only trailers follow
 		return io.EOF
 	}
