@@ -16,7 +16,7 @@ import (
 
 // condition is one of an endpoint of Gatus, such as "len([BODY].items) > 3".
 type condition struct {
-	text     string
+	text     string // for notes: without what looks like a secret
 	function string // len or has
 	subject  string // BODY; empty if the condition can't be read
 	path     string // .items
@@ -28,11 +28,23 @@ type condition struct {
 var (
 	placeholder = pattern.Lazy(`^(?:(len|has)\()?\[([A-Za-z_]+)\](.*)$`)
 	reference   = pattern.Lazy(`(?i)^(?:len\(|has\()?\[(?:STATUS|IP|DNS_RCODE|RESPONSE_TIME|BODY|CONNECTED|CONTEXT|(?:CERTIFICATE|DOMAIN)_EXPIRATION)\]`)
+	valueWord   = pattern.Lazy(`[^\s(),*]+`)
 	pathPart    = pattern.Lazy(`^(?:\.?\[([0-9]+)\]|\.([^.\[\]]+))`)
 )
 
 // parseCondition reads a condition. Its placeholder may be on either side.
 func parseCondition(text string) condition {
+	k := readCondition(text)
+	k.text = valueWord().ReplaceAllStringFunc(events.Cut(text, events.MaxArgLen), func(word string) string {
+		if !strings.ContainsAny(word, "[]") && isSecretValue(events.Cut(text, 200), word) && !hasVariable(word) {
+			return events.Masked
+		}
+		return word
+	})
+	return k
+}
+
+func readCondition(text string) condition {
 	for _, o := range [][2]string{{"==", "=="}, {"!=", "!="}, {"<=", ">="}, {">=", "<="}, {">", "<"}, {"<", ">"}} {
 		left, right, ok := strings.Cut(text, " "+o[0]+" ")
 		if !ok || len(text) > events.MaxArgLen {

@@ -144,7 +144,7 @@ func (d *draft) add(c *check) {
 	if c.interval > events.MaxInterval {
 		c.differs("its interval was %s; dmonitor checks at least once a day", confdir.Duration(c.interval))
 	}
-	c.secret = c.secret || masks(c.plugin, c.args...)
+	c.secret = c.secret || masks(c.plugin, c.args...) || slices.ContainsFunc(c.args, isToken)
 	for _, b := range c.beside {
 		b.where, b.name, b.extra, b.remind = c.where, c.name+" ("+b.plugin+")", true, c.remind
 		if problem := d.refused(b); problem != "" {

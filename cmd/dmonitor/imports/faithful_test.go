@@ -36,6 +36,8 @@ func service(w http.ResponseWriter, r *http.Request) {
 	case "/bot12:hunter2-hunter2/me":
 	case "/any":
 		only(strings.Contains(fmt.Sprint(r.Header, r.URL)+string(body), "hunter2"), "fine")
+	case "/echo":
+		fmt.Fprint(w, `{"api_key": "hunter2"}`)
 	case "/lines":
 		fmt.Fprint(w, "first\nsecond\n")
 	case "/moved":
@@ -211,7 +213,7 @@ func TestSameVerdict(t *testing.T) {
 				t.Fatalf("%s", notes(r, err))
 			}
 			mustHideSecrets(t, r)
-			if got, out := runImported(t, r); got != c.want {
+			if got, out := runImported(t, r); got != c.want || strings.Contains(out, "hunter2") && strings.Contains(c.text, "/echo") {
 				t.Errorf("exit code %d, want %d: %s\n%s", got, c.want, out, everything(r, nil))
 			}
 		})

@@ -12,7 +12,6 @@ type icinga struct {
 	*draft
 	items    map[string]map[string]*item // by kind and name
 	groups   map[string][]string         // users by group
-	mail     map[string][]string         // valid mail addresses by user
 	about    map[string][]*item          // notifications and downtimes by the name of their host or service
 	commands map[*item]bool              // that converted checks use
 }
@@ -24,7 +23,7 @@ func Icinga(o Options, file string, data []byte) (Result, error) {
 		return Result{}, err
 	}
 	n := &icinga{
-		draft: newDraft(o, "Icinga", file), items: map[string]map[string]*item{}, groups: map[string][]string{}, mail: map[string][]string{},
+		draft: newDraft(o, "Icinga", file), items: map[string]map[string]*item{}, groups: map[string][]string{},
 		about: map[string][]*item{}, commands: map[*item]bool{},
 	}
 	n.people = true
@@ -281,18 +280,19 @@ func (n *icinga) notification(c *check, x *item, isHost bool) {
 			n.todo(n.file, "UserGroup "+g, "notifications name it, but the file lists no users in it; if a rule assigns them, create alert.d/ADDRESS for each")
 		}
 	}
-	command := x.str("command")
+	m := n.mailing(x)
 	for _, name := range users {
 		user := n.items["User"][name]
 		switch {
 		case user == nil:
 			n.todo(n.file, "User "+name, "notifications name it, but it is not in the file")
 		case user.str("enable_notifications") == "false":
-		case !strings.Contains(strings.ToLower(command), "mail"):
-			n.todo(user.where, "User "+name, "Icinga notified it through %s; only mail is converted, see docs/reference/channels.md for other ways", command)
+		case m.other:
+			n.reportMailing(m, user.where, "User "+name, x.str("command"))
 		default:
+			n.reportMailing(m, user.where, "User "+name, x.str("command"))
 			how := notified{hours: both(n.hoursIn(x.str("period")), n.hoursIn(user.str("period"))), after: c.seconds(x.get("times", "begin"), time.Second)}
-			for _, address := range n.mailOf(user) {
+			for _, address := range n.mailedBy(m, x, user) {
 				c.notifyOf(address, icingaStates(x).and(icingaStates(user)), isHost, how)
 			}
 			if x.has("interval") {
@@ -300,14 +300,4 @@ func (n *icinga) notification(c *check, x *item, isHost bool) {
 			}
 		}
 	}
-}
-
-func (n *icinga) mailOf(user *item) []string {
-	if _, known := n.mail[user.name]; !known {
-		n.mail[user.name] = n.addresses(user.str("email"), user.where, "User "+user.name)
-		if user.str("email") == "" {
-			n.todo(user.where, "User "+user.name, "has no mail address; see docs/reference/channels.md for other ways to notify people")
-		}
-	}
-	return n.mail[user.name]
 }

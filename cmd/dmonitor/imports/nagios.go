@@ -15,7 +15,7 @@ type nagios struct {
 	contacts    map[string]*tree
 	groups      map[string][]string // contacts by group
 	nested      map[string][]string // groups by the group in which they are
-	mail        map[string][]string // valid mail addresses by contact
+	mail        map[string][]string // valid mail addresses by kind of check and contact
 	escalations map[string][]*tree  // by the name of a check
 }
 

@@ -6,6 +6,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Keys that notify reads of those contacts and escalations that a converted check has. Of the others they mean nothing.
@@ -83,32 +86,60 @@ func (n *nagios) notifyContacts(c *check, kind string, x *tree, wanted states, h
 		}
 		to := how
 		to.hours = both(how.hours, n.hoursIn(contact.str(kind+"_notification_period")))
-		for _, address := range n.mailOf(contact) {
+		for _, address := range n.mailOf(contact, kind) {
 			c.notifyOf(address, s, kind == "host", to)
 		}
 	}
 }
 
-// mailOf returns the mail addresses of a contact, and notes how else it was notified.
-func (n *nagios) mailOf(x *tree) []string {
-	name := objectName(x)
-	if addresses, known := n.mail[name]; known {
+// mailOf returns the addresses that the commands of a contact mail for a host or for a service, and notes what else they do.
+func (n *nagios) mailOf(x *tree, kind string) []string {
+	name, where := objectName(x), n.at(x)
+	if addresses, known := n.mail[kind+" "+name]; known {
 		return addresses
 	}
-	n.mail[name] = n.addresses(x.str("email"), n.at(x), name)
-	var others []string
-	for _, command := range list(x.str("host_notification_commands") + "," + x.str("service_notification_commands")) {
-		command, _ = splitCommand(command)
-		line, known := n.commands[command]
-		if byMail := strings.Contains(line, "$CONTACTEMAIL$") || !known && strings.Contains(command, "mail"); !byMail && !slices.Contains(others, command) {
-			others = append(others, command)
+	var to []string
+	other := false
+	for _, call := range list(x.str(kind + "_notification_commands")) {
+		command, args := splitCommand(call)
+		m := readMailing(cmp.Or(n.commands[command], command), func(word string) string { return n.expandContact(word, x, args) })
+		n.reportMailing(m, where, name, command)
+		if to, other = append(to, m.to...), other || m.other; m.script != "" && len(m.to) == 0 { // It has the macros in its environment.
+			to = append(to, x.str("email"))
 		}
 	}
-	switch {
-	case len(others) > 0:
-		n.todo(n.at(x), name, "Nagios notified it through %s; only mail is converted, see docs/reference/channels.md for other ways", strings.Join(others, ", "))
-	case x.str("email") == "":
-		n.todo(n.at(x), name, "has no mail address; see docs/reference/channels.md for other ways to notify people")
+	if len(to) == 0 { // Mail is better than nothing.
+		to = []string{x.str("email")}
 	}
-	return n.mail[name]
+	if strings.Join(to, "") == "" && !other {
+		n.todo(where, name, "has no mail address; see docs/reference/channels.md for other ways to notify people")
+	}
+	n.mail[kind+" "+name] = n.addresses(strings.Join(to, ","), where, name)
+	return n.mail[kind+" "+name]
+}
+
+var nagiosMacro = pattern.Lazy(`\$[A-Za-z_][A-Za-z0-9_]*\$`)
+
+// expandContact replaces the macros that may have an address of a contact. Others stay.
+func (n *nagios) expandContact(word string, contact *tree, args []string) string {
+	room := maxBody
+	return nagiosMacro().ReplaceAllStringFunc(word, func(macro string) string {
+		name, value := strings.Trim(macro, "$"), macro
+		key, ofContact := strings.CutPrefix(strings.ToLower(name), "contact")
+		switch custom, isCustom := strings.CutPrefix(name, "_CONTACT"); {
+		case isCustom:
+			value = customField(contact, custom)
+		case ofContact && (key == "email" || key == "pager" || strings.HasPrefix(key, "address")):
+			value = contact.str(key)
+		case strings.HasPrefix(name, "ARG"):
+			value, _ = n.macro(name, contact, contact, args)
+			value = strings.ReplaceAll(value, "$CONTACTEMAIL$", events.Cut(contact.str("email"), events.MaxArgLen))
+		case strings.HasPrefix(name, "USER") && (name == "USER1" || strings.ContainsAny(n.Macros[name], "@/")): // The others may be passwords.
+			value, _ = n.macro(name, contact, contact, nil)
+		}
+		if room -= len(value); room < 0 {
+			return macro
+		}
+		return value
+	})
 }

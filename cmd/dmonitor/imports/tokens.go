@@ -14,6 +14,7 @@ var (
 	// pathToken matches the paths in which chats and bots have their token, which is the second group.
 	pathToken = pattern.Lazy(`(/bot[0-9]+:|/services/T\w+/B\w+/|/webhooks/[0-9]+/|/hooks/|/api/push/)([\w-]{12,})`)
 	longWord  = pattern.Lazy(`[A-Za-z0-9]{20,}`)
+	hexWord   = pattern.Lazy(`^[0-9a-fA-F]{32,}$`)
 	bareLogin = pattern.Lazy(`^[^/:@\s]+:[^/\s]+@`) // of a URL without a scheme
 	linkWord  = pattern.Lazy(`\S*[/@?]\S*`)
 )
@@ -26,13 +27,29 @@ func masks(plugin string, args ...string) bool {
 
 // isToken reports whether a value looks like a token, whatever its name is.
 func isToken(value string) bool {
-	return masks("", value) || slices.ContainsFunc(longWord().FindAllString(value, -1), func(word string) bool {
+	return masks("", value) || hexWord().MatchString(value) || slices.ContainsFunc(longWord().FindAllString(value, -1), func(word string) bool {
 		return strings.ContainsFunc(word, unicode.IsUpper) && strings.ContainsFunc(word, unicode.IsLower) && strings.ContainsFunc(word, unicode.IsDigit)
 	}) && !strings.ContainsAny(value, " ?") && !strings.HasPrefix(value, "/") && !strings.Contains(value, "://")
 }
 
-// isSecretHeader reports whether the name or the value of a header says that it has a secret.
-func isSecretHeader(h [2]string) bool { return secretName().MatchString(h[0]) || isToken(h[1]) }
+var (
+	// plainHeader matches the headers that say what is asked for, and how.
+	plainHeader = pattern.Lazy(`(?i)^(?:accept.*|content-.*|user-agent|host|origin|referer|from|cache-control|pragma|connection|upgrade|range|te|dnt|via|prefer|` +
+		`expect|depth|forwarded|soapaction|if-.*|sec-.*|access-control-.*|x-forwarded-.*|x-real-ip|x-requested-with|.*-version)$`)
+	// plainValue matches what is too short for a secret, and words such as production or Health Check.
+	plainValue = pattern.Lazy(`^(?:.{0,5}|[A-Z]?[a-z]{1,12}(?:[-_ ./][A-Z]?[a-z]{1,12}){0,2}|[A-Z]{1,12})$`)
+)
+
+// isSecretHeader reports whether a header may have a secret. Servers invent any name for theirs, so it has one unless its name or its value
+// is known to be harmless.
+func isSecretHeader(h [2]string) bool {
+	return secretName().MatchString(h[0]) || isToken(h[1]) || !plainHeader().MatchString(h[0]) && !plainValue().MatchString(h[1]) && !hasVariable(h[1])
+}
+
+// isSecretValue reports whether a text that an answer should have at some place looks like a secret.
+func isSecretValue(place, value string) bool {
+	return !strings.Contains(value, "{{") && (isToken(value) || secretName().MatchString(place) && !plainValue().MatchString(value))
+}
 
 // hasToken reports whether a path with its query has a token that its name doesn't give away.
 func hasToken(rest string) bool {

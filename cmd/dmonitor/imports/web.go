@@ -144,8 +144,12 @@ func (d *draft) isSimple(r *request, rest string) bool {
 		!slices.ContainsFunc(r.headers, func(h [2]string) bool { return h[1] == "" || hasVariable(h[1]) })
 }
 
-// sendsSecret reports whether a request has a secret besides its login.
+// sendsSecret reports whether a request has a secret besides its login, or wants one in the answer.
 func (d *draft) sendsSecret(r *request, rest string) bool {
+	if slices.ContainsFunc(r.wants, func(w want) bool { return len(d.secretsIn(w.condition)) > 0 }) ||
+		slices.ContainsFunc(jsonField().FindAllStringSubmatch(r.body, -1), func(m []string) bool { return isToken(strings.Trim(m[3], `"`)) }) {
+		return true
+	}
 	parts := []string{rest, r.body}
 	for _, h := range r.headers {
 		if isSecretHeader(h) && (r.login != "" || !isBearer(h)) {

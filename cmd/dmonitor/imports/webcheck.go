@@ -63,6 +63,7 @@ func (d *draft) webCheck(c *check, origin *url.URL, steps []request) error {
 				d.list("hosts that get a secret, so a redirect to another host or port is the answer (if there is one, write its target in url)", u.Host)
 			}
 		}
+		f.wants(indent, r)
 	}
 	if err := f.client(steps[len(steps)-1].client); err != nil {
 		return err
@@ -91,7 +92,7 @@ func (f *webFile) pairs(indent, key string, pairs [][2]string) {
 	}
 }
 
-// request writes what a request sends and wants.
+// request writes what a request sends.
 func (f *webFile) request(indent string, r request) {
 	var headers [][2]string
 	for _, h := range r.headers {
@@ -115,6 +116,10 @@ func (f *webFile) request(indent string, r request) {
 	default:
 		fmt.Fprintf(&f.text, "%sredirects: %d\n", indent, min(r.redirects, maxRedirects))
 	}
+}
+
+// wants writes what a request wants of its answer.
+func (f *webFile) wants(indent string, r request) {
 	for _, key := range []string{"assert", "warn"} {
 		var conditions []string
 		if key == "assert" {
@@ -122,7 +127,7 @@ func (f *webFile) request(indent string, r request) {
 		}
 		for _, w := range r.wants {
 			if w.warn == (key == "warn") {
-				conditions = append(conditions, w.condition)
+				conditions = append(conditions, f.condition(w.condition))
 			}
 		}
 		if len(conditions) > 0 {
@@ -235,7 +240,7 @@ func (f *webFile) body(text, contentType string) string {
 	case strings.HasPrefix(trimmed, "{") || strings.HasPrefix(trimmed, "["):
 		text = jsonField().ReplaceAllStringFunc(f.variables(text, false), func(field string) string {
 			m, value := jsonField().FindStringSubmatch(field), ""
-			if !secretName().MatchString(m[1]) || json.Unmarshal([]byte(m[3]), &value) != nil || strings.Contains(value, "{{") {
+			if json.Unmarshal([]byte(m[3]), &value) != nil || !secretName().MatchString(m[1]) && !isToken(value) || strings.Contains(value, "{{") {
 				return field
 			}
 			if hasVariable(value) {
