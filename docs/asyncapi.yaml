@@ -1177,6 +1177,7 @@ components:
         elapsed_ms: {$ref: '#/components/schemas/Millis'}
         rid: {type: string, maxLength: 64, description: Pairs a start with its end.}
         summary: {type: string, maxLength: 600, description: One line for the check's result.}
+        roams: {type: boolean, description: The job has the addresses of several nodes.}
         perf: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Perf'}}
     Kind: {type: string, enum: [start, ok, warning, fail, unknown, log], description: What a beat reports.}
     Receiver:

@@ -17,6 +17,13 @@ const (
 	PushPath = "/api/push/"
 )
 
+// A job that has the addresses of several nodes gives their number as the parameter AddressesParameter. A node that reaches no other one
+// replies with AloneHeader: it has stored the beat, but the job should report to the next node, too.
+const (
+	AddressesParameter = "addresses"
+	AloneHeader        = "Ping-Node-Alone"
+)
+
 // Limits of an id, and of the secret from which addresses are derived, in bytes.
 const (
 	minID     = 10

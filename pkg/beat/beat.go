@@ -47,6 +47,7 @@ type Beat struct {
 	RID     string        `json:"rid,omitempty"`        // pairs a start with its end
 	Summary string        `json:"summary,omitempty"`    // one line for the result
 	Perf    []events.Perf `json:"perf,omitempty"`
+	Roams   bool          `json:"roams,omitempty"` // the job has the addresses of several nodes
 }
 
 // Began returns when the run began, as far as that is known.

@@ -34,6 +34,7 @@ type entry struct {
 	edited   time.Time // when its file was changed, or since when it isn't configured
 	away     *Span     // the last time in which it wasn't configured, so that its beats were refused
 	reported events.Status
+	unshared bool // this node has become a usual receiver, and no other one has confirmed that it knows
 }
 
 // Self is what a node remembers about itself across a restart.
@@ -105,6 +106,9 @@ func (b *Book) Receive(c events.Check, in Beat, now time.Time) Note {
 		if in.Kind.ends() && in.Elapsed == 0 && start.Kind == Start && start.endedBy(in) {
 			in.Elapsed = events.Millis(min(max(in.Time.Sub(start.Time), 0), MaxPeriod).Round(time.Microsecond))
 		}
+	}
+	if e.spec.Expect != nil && len(b.nodes) > 0 && !slices.Contains(e.usual(e.spec.Expect.period), b.node) {
+		e.unshared = true
 	}
 	n := Note{Check: c, Record: Record{Schedule: e.Schedule, Since: e.Since, Beats: []Beat{in}}}
 	e.Merge(n.Record, now)
@@ -223,7 +227,7 @@ func (b *Book) Look(c events.Check, now time.Time) (v Verdict, final bool) {
 		return notConfigured, true
 	}
 	v = t.verdict()
-	if final = v.Status == events.OK && t.down.IsZero() && len(t.overrun()) == 0; final {
+	if final = v.Status == events.OK && t.down.IsZero() && len(t.overrun()) == 0 && !b.entries[c].unshared; final {
 		b.entries[c].reported = v.Status
 	}
 	return v, final
@@ -237,19 +241,20 @@ func (b *Book) Judge(c events.Check, answers []Answer, now time.Time) Verdict {
 	if t == nil {
 		return notConfigured
 	}
-	v := t.verdict()
-	b.entries[c].reported = v.Status
+	e, v := b.entries[c], t.verdict()
+	e.reported, e.unshared = v.Status, e.unshared && len(t.answers) == 1 && len(b.nodes) > 0
 	return v
 }
 
-// Turned reports whether a check seems to have another status than this node reported last. It does so once for each change.
+// Turned reports whether a check should run at once: it seems to have another status than this node reported last, or the other nodes
+// must learn that the job now reports to this one. It reports each change of the status once.
 func (b *Book) Turned(c events.Check, now time.Time) bool {
 	t := b.trial(c, nil, now)
 	if t == nil {
 		return false
 	}
 	e, status := b.entries[c], t.verdict().Status
-	turned := status != e.reported
+	turned := status != e.reported || e.unshared
 	e.reported = status
 	return turned
 }
@@ -268,20 +273,30 @@ func (b *Book) trial(c events.Check, answers []Answer, now time.Time) *trial {
 			t.answers[a.Node] = a.Listening
 		}
 	}
-	if len(t.usual) > 0 {
-		return t
+	if len(t.usual) == 0 {
+		t.usual = b.possible(e, t.answers)
 	}
-	// The job has never reported, so it may have the address of any node.
-	for node, l := range t.answers {
+	for node, heard := range b.nodes {
+		if _, answered := t.answers[node]; !answered && e.newest().Sub(heard) < events.PresenceTimeout && e.knows(node) {
+			t.vanished = append(t.vanished, node)
+		}
+	}
+	slices.Sort(t.vanished)
+	return t
+}
+
+// possible returns the nodes whose address a job may have that has never reported.
+func (b *Book) possible(e *entry, answers map[string]Listening) (nodes []string) {
+	for node, l := range answers {
 		if !l.Off {
-			t.usual = append(t.usual, node)
+			nodes = append(nodes, node)
 		}
 	}
 	for node, heard := range b.nodes {
-		if _, answered := t.answers[node]; !answered && e.Since.Sub(heard) < retired {
-			t.usual = append(t.usual, node)
+		if _, answered := answers[node]; !answered && e.Since.Sub(heard) < retired {
+			nodes = append(nodes, node)
 		}
 	}
-	slices.Sort(t.usual)
-	return t
+	slices.Sort(nodes)
+	return nodes
 }

@@ -32,7 +32,7 @@ func play(t *testing.T, args, script string) Verdict {
 	for step := range strings.SplitSeq(script, "; ") {
 		words := append(strings.SplitN(step, " ", 4), "", "")
 		for until := at(t, "2026-01-0"+words[0]+" "+words[1]+":00"); now.Before(until); {
-			now = now.Add(pause)
+			now = now.Add(Pause)
 			if b.Tick(true, now); up {
 				a.Tick(true, now)
 				b.Heard("a", now)
@@ -42,6 +42,12 @@ func play(t *testing.T, args, script string) Verdict {
 		case "":
 		case "off", "on":
 			up = what == "on"
+		case "also": // A third node, c, receives a beat.
+			b.Merge(Note{Check: backup, Record: Record{Beats: []Beat{{Time: now, Node: "c", Kind: Succeeded}}}}, now)
+		case "hear": // c is heard for the last time.
+			b.Heard("c", now)
+		case "roams":
+			b.Merge(a.Receive(backup, Beat{Kind: Succeeded, Roams: true}, now), now)
 		case "remove":
 			a.Configure(nil, now)
 		case "down":
@@ -103,6 +109,11 @@ func TestVerdicts(t *testing.T) {
 		{"two gaps in a row", daily, ran + "3 02:58 off; 3 03:20 on; 4 03:00 off; 4 03:01 on; 4 04:01", "unknown dmonitor wasn't listening from 03:00 to 03:01 UTC, and missed 2 runs in a row"},
 		{"an absent receiver", daily, ran + "3 02:58 off; 3 04:01", "unknown no beat, due 03:00 UTC, but the node a, which usually receives it, doesn't answer"},
 		{"any node may be the first receiver", daily, "2 02:00 off; 2 04:01", "unknown no beat, due 03:00 UTC, but the node a, which may be the job's address"},
+		{"a node that the job doesn't know is not awaited", daily, ran + "3 02:00 hear; 3 04:01", "fail no beat within 1 h, due 03:00 UTC; last"},
+		{"one that it may know is", daily, "2 03:00 roams; 3 02:00 hear; 3 04:01", "unknown no beat within 1 h, due 03:00 UTC, but the job may have fallen back to the node c, which doesn't answer; dmonitor waits for it until 05:00"},
+		{"for an hour", daily, "2 03:00 roams; 3 02:00 hear; 3 05:01", "fail no beat within 1 h, due 03:00 UTC, unless the job reports to the node c"},
+		{"and one that it has used long ago", "every 1m", "1 12:01 also; 1 12:20 ok; 1 12:21 ok; 1 12:22 ok; 1 12:22 hear; 1 12:25", "unknown no beat within 1 min, due 12:23:00 UTC, but the job may"},
+		{"unless the job has reported without it", daily, "2 02:00 hear; 2 03:00 roams; 3 04:01", "fail no beat within 1 h, due 03:00 UTC; last"},
 		{"an outage lasts through a gap", daily, ran + "3 04:01 down; 3 05:00 off; 3 06:00", "fail no run has succeeded since the outage began"},
 		{"also that of a run that hangs", daily + ", runtime=10m", "2 03:00 start; 2 03:11 down; 2 03:12 off; 2 03:13", "fail no run has succeeded"},
 		{"and through a first failure", daily + ", failures=2", ran + "3 04:01 down; 3 05:00 fail", "fail no run has succeeded"},
@@ -142,6 +153,24 @@ func TestMergeInAnyOrder(t *testing.T) {
 		if !reflect.DeepEqual(got, want) || got.Merge(other, now) {
 			t.Fatalf("seed %d:\ngot  %+v\nwant %+v", seed, got, want)
 		}
+	}
+}
+
+// Only a usual receiver is awaited, so the others must know of a new one, even if they missed its note.
+func TestNewReceiverMakesItselfKnown(t *testing.T) {
+	now, a := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
+	a.Configure([]Configured{{Check: backup, Spec: Spec{Expect: schedule(t, "every 5m")}.Filled()}}, now)
+	a.Heard("b", now)
+	a.Receive(backup, Beat{Kind: Succeeded}, now)
+	for _, answers := range [][]Answer{nil, {{Node: "b"}}} {
+		if _, final := a.Look(backup, now); final || !a.Turned(backup, now) {
+			t.Fatal("no other node has confirmed it")
+		}
+		a.Judge(backup, answers, now)
+	}
+	a.Receive(backup, Beat{Kind: Succeeded}, now)
+	if _, final := a.Look(backup, now); !final || a.Turned(backup, now) {
+		t.Error("each beat causes an exchange")
 	}
 }
 

@@ -13,6 +13,9 @@
 //     operators are notified.
 //   - A restart moves no deadline, and only a successful beat ends an outage.
 //
-// What may go wrong: a beat that only an unusual node has received is unknown to the others while that node is cut off. They judge without
-// it.
+// A job may be cut off together with a node that doesn't usually receive its beats. From outside that looks as if both were dead. So if a
+// node whose address the job may have has vanished since the last beat, the check is unknown for an hour, and then fails.
+//
+// What may go wrong: if such a partition lasts longer, or the job has never used that node and doesn't say that it has several addresses,
+// the others judge without the beat.
 package beat

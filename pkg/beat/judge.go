@@ -9,7 +9,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// patience is how long a verdict may wait for the next run before the operators are notified.
+// patience is how long a verdict may wait: for the next run before the operators are notified, and for a node that the job may have fallen
+// back to before the check fails.
 const patience = time.Hour
 
 // Verdict is the result of a heartbeat check.
@@ -28,6 +29,8 @@ type trial struct {
 	down    time.Time            // when the open outage began; zero: there is none
 	edited  time.Time
 	now     time.Time
+	// The nodes that the job knows, and that have vanished since its last known beat. The job may be cut off together with one of them.
+	vanished []string
 }
 
 func (t *trial) verdict() Verdict {
@@ -52,7 +55,7 @@ func (t *trial) byBeats() Verdict {
 			return t.say(events.Unknown, "started %s and no end is known, but %s", t.clock(start.Time), absent)
 		}
 		if _, excused := t.gap(start.Time, start.Time.Add(t.Runtime)); !excused {
-			return t.say(events.Fail, "started %s, but no end within %s", t.clock(start.Time), events.Span(t.Runtime))
+			return t.missing(start.Time.Add(t.Runtime), "started %s, but no end within %s", t.clock(start.Time), events.Span(t.Runtime))
 		}
 	}
 	var gaps []Span // that have hidden a run
@@ -67,7 +70,7 @@ func (t *trial) byBeats() Verdict {
 		}
 		gap, ok := t.gap(from, by)
 		if !ok {
-			return t.say(events.Fail, "no beat within %s, due %s", events.Span(t.Grace), t.clock(due.At))
+			return t.missing(by, "no beat within %s, due %s", events.Span(t.Grace), t.clock(due.At))
 		}
 		gaps, due = append(gaps, gap), t.Expect.afterGap(due, gap.To)
 		waits = due.At.Sub(later(by, gap.To))
@@ -83,6 +86,19 @@ func (t *trial) byBeats() Verdict {
 		return t.say(events.Warning, "%s%s; the next run decides, due %s", events.BeatGap, t.during(gaps[0]), t.clock(due.At))
 	}
 	return t.onTime(due)
+}
+
+// missing returns the verdict about a beat that no usual receiver got by a deadline, although they listened.
+func (t *trial) missing(by time.Time, format string, args ...any) Verdict {
+	text := fmt.Sprintf(format, args...)
+	switch {
+	case len(t.vanished) == 0:
+		return t.say(events.Fail, "%s", text)
+	case t.now.Sub(by) > patience:
+		return t.say(events.Fail, "%s, unless the job reports to the node %s, which doesn't answer", text, t.vanished[0])
+	}
+	return t.say(events.Unknown, "%s, but the job may have fallen back to the node %s, which doesn't answer; dmonitor waits for it until %s",
+		text, t.vanished[0], t.clock(by.Add(patience)))
 }
 
 // overrun returns the starts whose end is overdue. A later success makes up for it.

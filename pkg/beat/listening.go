@@ -12,8 +12,8 @@ import (
 const (
 	// TickEvery is how often a node tells its book whether it listens.
 	TickEvery = time.Second
-	// pause is the longest time between two ticks of a process that runs. Clients wait longer for a reply.
-	pause = 3 * time.Second
+	// Pause is the longest time between two ticks of a process that runs. Clients wait longer for a reply.
+	Pause = 3 * time.Second
 	// doubt is how long it may take a node to notice that it no longer listens.
 	doubt = 5 * time.Second
 	// keptSpans bounds the spans of a node. Before the first one, it counts as not listening.
@@ -51,7 +51,7 @@ func (l *Listening) tick(listens bool, now time.Time) {
 }
 
 func (l *Listening) goesOn(now time.Time) bool {
-	return l.Now && now.Sub(l.Spans[len(l.Spans)-1].To).Abs() <= pause
+	return l.Now && now.Sub(l.Spans[len(l.Spans)-1].To).Abs() <= Pause
 }
 
 // since returns a copy as of now, without what ended before a time.

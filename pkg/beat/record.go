@@ -161,6 +161,11 @@ func (r *Record) failures() (n int) {
 	return n
 }
 
+// knows reports whether the job may have the address of a node: it has used it once, or says that it has several.
+func (r *Record) knows(node string) bool {
+	return len(r.Beats) > 0 && r.Beats[len(r.Beats)-1].Roams || slices.ContainsFunc(r.Receivers, func(v Receiver) bool { return v.Node == node })
+}
+
 // usual returns the nodes that usually receive the beats: those of the last periods, and of the last runs.
 func (r *Record) usual(period time.Duration) (nodes []string) {
 	since := r.newest().Add(-usualFor * period)

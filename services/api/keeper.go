@@ -22,6 +22,10 @@ const (
 	answerWait = 2 * time.Second
 	// retryAfter is the pause before something that failed is tried again.
 	retryAfter = 2 * time.Second
+	// staleFor is how long after a pause a request may be from before its end.
+	staleFor = 3 * time.Second
+	// hangUpWait is how long the server may take to notice that a client has closed its connection.
+	hangUpWait = 250 * time.Millisecond
 )
 
 // Problems collects the problems that a part of a process has.
@@ -32,16 +36,17 @@ type Problems interface {
 
 // Options of a Keeper. All but Off, Log and Metrics are needed.
 type Options struct {
-	Bus       *bus.Bus
-	Node      string
-	Data      string // the folder of the journal
-	Off       bool   // the node has no address for beats
-	Secret    func(events.Catalog) (events.SecretValue, error)
-	Reachable func() bool // reports whether jobs can reach the node
-	Now       func() time.Time
-	Problems  Problems
-	Log       zerolog.Logger
-	Metrics   prometheus.Registerer
+	Bus      *bus.Bus
+	Node     string
+	Data     string // the folder of the journal
+	Off      bool   // the node has no address for beats
+	Secret   func(events.Catalog) (events.SecretValue, error)
+	Accepts  func() bool // reports whether the node accepts connections
+	Alone    func() bool // reports whether the node is cut off from all others of its cluster
+	Now      func() time.Time
+	Problems Problems
+	Log      zerolog.Logger
+	Metrics  prometheus.Registerer
 }
 
 // Keeper receives beats and keeps the node's book of them. It runs once.
@@ -59,6 +64,9 @@ type Keeper struct {
 	book    *beat.Book
 	batch   *batch // waits for the journal; nil: the keeper doesn't run
 	backlog backlog
+	ticked  time.Time // when the book was last told whether the node listens
+	resumed time.Time // the first tick after a pause
+	outages bool      // the book has the open outages
 }
 
 // New returns a Keeper.
@@ -134,6 +142,7 @@ func (k *Keeper) followCluster(ctx context.Context) error {
 		k.locked(func() { clear(newer) })
 		last, err := k.o.Bus.LastOutages(ctx)
 		k.locked(func() {
+			k.outages = k.outages || err == nil
 			for c, o := range last {
 				if !newer[c] {
 					set(&o.Outage)
@@ -174,6 +183,27 @@ func await(ctx context.Context, c <-chan struct{}, retry bool) bool {
 	return ctx.Err() == nil
 }
 
+// abandoned reports whether a request has waited in a socket while this process was paused, and its client has given up. Such a beat would
+// count as new: an old start would wait for an end that another node got long ago, and an old success would end an outage.
+func (k *Keeper) abandoned(request context.Context) bool {
+	paused := false
+	k.locked(func() { paused = k.pausedAt(k.now()) || k.now().Sub(k.resumed).Abs() < staleFor })
+	if !paused {
+		return false
+	}
+	select {
+	case <-time.After(hangUpWait):
+		return false
+	case <-request.Done():
+		k.locked(func() { k.book.Tick(false, k.now()) })
+		return true
+	}
+}
+
+func (k *Keeper) pausedAt(now time.Time) bool {
+	return !k.ticked.IsZero() && now.Sub(k.ticked) > beat.Pause
+}
+
 // receive stores a beat that has arrived at this node, and returns when it is on the disk.
 func (k *Keeper) receive(c events.Check, b beat.Beat, text string) error {
 	k.mu.Lock()
@@ -186,7 +216,6 @@ func (k *Keeper) receive(c events.Check, b beat.Beat, text string) error {
 	n := k.book.Receive(c, b, k.now())
 	n.Text = text
 	k.keep(n, true)
-	pending.sync = true
 	turned := k.book.Turned(c, k.now())
 	k.mu.Unlock()
 	_ = k.beats.Tell(k.o.Node, n) // Nodes that miss it ask before they vote.
@@ -267,7 +296,9 @@ func (k *Keeper) judge(ctx context.Context, c events.Check) (v beat.Verdict) {
 		for _, a := range answers {
 			k.learn(a.Note)
 		}
-		v = k.book.Judge(c, answers, asked)
+		if v = k.book.Judge(c, answers, asked); v.Status == events.Warning && !k.outages { // It counts as up, so it could end an outage.
+			v.Status, v.Output = events.Unknown, v.Output+"; this node can't read whether the check has an outage"
+		}
 	})
 	return v
 }

@@ -100,8 +100,14 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	if no != nil {
 		return no
 	}
+	if k.abandoned(r.Context()) {
+		return &refusal{http.StatusServiceUnavailable, "this node was paused"}
+	}
 	if err := k.receive(d.check, b, text); err != nil {
 		return &refusal{http.StatusServiceUnavailable, "this node can't store the beat"}
+	}
+	if k.o.Alone() {
+		w.Header().Set(beat.AloneHeader, "true")
 	}
 	return nil
 }
@@ -163,7 +169,8 @@ func parse(kuma bool, action string, query url.Values, body []byte) (b beat.Beat
 	if given := query.Get("elapsed_ms"); given != "" && b.Kind != beat.Start && b.Elapsed.UnmarshalJSON([]byte(given)) != nil {
 		return b, "", badRequest("elapsed_ms: want a number")
 	}
-	b.RID = query.Get("rid")
+	addresses, _ := strconv.Atoi(query.Get(beat.AddressesParameter)) // 0 without it
+	b.RID, b.Roams = query.Get("rid"), addresses > 1
 	whole := b
 	whole.Time, whole.Node = time.Unix(1, 0), "node" // The book sets them.
 	if err := whole.Validate(); err != nil {

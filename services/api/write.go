@@ -64,7 +64,8 @@ func (b *backlog) drop(upTo uint64) {
 	b.stored, b.seq = max(b.stored, upTo), max(b.seq, upTo)
 }
 
-// keep queues a note for the journal, and one of this node for the history, too. The caller holds the lock.
+// keep queues a note for the journal, and one of this node for the history, too. Those of other nodes are synced with the next tick: after
+// a power cut their receiver may be the last to return. The caller holds the lock.
 func (k *Keeper) keep(n beat.Note, own bool) {
 	l := store.Line{Note: &n}
 	if own && k.backlog.hasRoomFor(&n) {
@@ -73,7 +74,7 @@ func (k *Keeper) keep(n beat.Note, own bool) {
 		signal(k.unsent)
 	}
 	if k.batch != nil && (own || len(k.batch.lines) < maxBatch/2) { // Other nodes have the rest.
-		k.batch.lines = append(k.batch.lines, l)
+		k.batch.lines, k.batch.sync = append(k.batch.lines, l), true
 	}
 	if own {
 		signal(k.wake)
@@ -135,11 +136,16 @@ func (k *Keeper) write(ctx context.Context, j *store.Journal) {
 // tick records whether the node listens, and reports whether records have expired.
 func (k *Keeper) tick(stores, expire bool) (expired bool) {
 	s := k.setup.Load()
-	listens := s != nil && stores && !k.o.Off && k.o.Reachable()
+	listens := s != nil && stores && !k.o.Off && k.o.Accepts() && !k.o.Alone() // A node that is alone has probably lost its network.
 	k.metrics.listens(listens)
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.book.Tick(listens, k.now())
+	now := k.now()
+	if k.pausedAt(now) {
+		k.resumed = now
+	}
+	k.ticked = now
+	k.book.Tick(listens, now)
 	if !k.book.Empty() { // A node without heartbeat checks writes nothing.
 		k.batch.lines = append(k.batch.lines, store.Line{Self: new(k.book.Self(false)), Stored: k.backlog.stored})
 	}

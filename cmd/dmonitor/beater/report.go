@@ -16,6 +16,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
 )
 
 const (
@@ -87,17 +89,21 @@ func (r *Reporter) deliver(ctx context.Context, q request) error {
 	}
 }
 
-// tryEach tries the nodes in turn until one takes the beat. Again reports whether another attempt may succeed.
+// tryEach tries the nodes in turn until one takes the beat that can share it with the others. Again reports whether another attempt may succeed.
 func (r *Reporter) tryEach(ctx context.Context, q request) (again bool, err error) {
 	var reasons []string
+	taken, first := false, r.first
 	for i := range r.addresses {
-		n := (r.first + i) % len(r.addresses)
-		why, final := r.send(ctx, r.addresses[n], q)
-		if why == "" {
-			r.first = n
-			return false, nil
+		n := (first + i) % len(r.addresses)
+		got := r.send(ctx, r.addresses[n], q)
+		if got.why != "" {
+			again, reasons = again || !got.final, append(reasons, r.addresses[n].Host+": "+got.why)
+		} else if taken, r.first = true, n; !got.alone {
+			break
 		}
-		again, reasons = again || !final, append(reasons, r.addresses[n].Host+": "+why)
+	}
+	if taken {
+		return false, nil
 	}
 	if len(reasons) == 0 {
 		return false, errors.New("nothing was reported: there is no valid address")
@@ -105,17 +111,26 @@ func (r *Reporter) tryEach(ctx context.Context, q request) (again bool, err erro
 	return again, fmt.Errorf("no node took the report: %s", strings.Join(reasons, "; "))
 }
 
-// send sends a beat to one node, and returns why the node didn't take it; empty: it did. The reason has no text from the server, which
-// may repeat the address.
-func (r *Reporter) send(ctx context.Context, address *url.URL, q request) (why string, final bool) {
+// reply is what became of a request to one node.
+type reply struct {
+	why   string // the node didn't take the beat; empty: it did. It has no text from the server, which may repeat the address.
+	final bool   // another attempt wouldn't help
+	alone bool   // the node reaches no other one
+}
+
+// send sends a beat to one node.
+func (r *Reporter) send(ctx context.Context, address *url.URL, q request) (got reply) {
 	to := *address
 	to.Path, to.RawPath = strings.TrimRight(to.Path, "/")+q.suffix, ""
 	query := to.Query()
 	maps.Copy(query, q.query)
+	if len(r.addresses) > 1 {
+		query.Set(beat.AddressesParameter, strconv.Itoa(len(r.addresses)))
+	}
 	to.RawQuery = query.Encode()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to.String(), bytes.NewReader(q.body))
 	if err != nil {
-		return "the address is invalid", true
+		return reply{why: "the address is invalid", final: true}
 	}
 	req.Header.Set("User-Agent", "dmonitor beat")
 	if q.kind != "" {
@@ -123,9 +138,17 @@ func (r *Reporter) send(ctx context.Context, address *url.URL, q request) (why s
 	}
 	resp, err := r.client.Do(req)
 	if err != nil {
-		return unreached(err)
+		got.why, got.final = unreached(err)
+		return got
 	}
 	defer resp.Body.Close()
+	got.why, got.final = refused(resp)
+	got.alone = resp.Header.Get(beat.AloneHeader) != ""
+	return got
+}
+
+// refused explains a reply; why is empty if the node took the beat.
+func refused(resp *http.Response) (why string, final bool) {
 	text, _ := io.ReadAll(io.LimitReader(resp.Body, 64))
 	switch code, said := resp.StatusCode, strings.TrimSpace(string(text)); {
 	case code/100 == 2 && (said == "OK" || said == "Created" || said == ""):

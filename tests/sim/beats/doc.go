@@ -2,7 +2,7 @@
 // (services/arbiter/round), and what that reports to the operators (services/arbiter/trouble). A seed decides what happens.
 //
 // Nodes are killed, lose what they haven't synced, freeze, lose their network, and are cut off from the others while the job still reaches
-// them. All of them go down at once. Most faults are aimed at the time when the job reports. Messages get lost. The job stops, fails or
+// them, or only them. All of them go down at once. Most faults are aimed at the time when the job reports. Messages get lost. The job stops, fails or
 // hangs, and recovers.
 //
 // These promises are checked all the time:

@@ -19,6 +19,7 @@ var (
 	seeds = flag.Int("seeds", 30, "how many stories")
 	first = flag.Int("first", 1, "the first seed")
 	seed  = flag.Int("seed", 0, "print the story of this seed")
+	quick = flag.Bool("quick", false, "leave out jobs that run less than once an hour; their stories take most of the time")
 )
 
 type illness string
@@ -34,6 +35,7 @@ const (
 type job struct {
 	nodes  []*node
 	starts bool // it reports its start, too
+	roams  bool // it runs under dmonitor beat, with several addresses; otherwise it uses curl
 	takes  time.Duration
 	state  illness
 
@@ -42,15 +44,22 @@ type job struct {
 	succeeded time.Time // when a node last took a success
 }
 
-func (j *job) send(w *world, kind beat.Kind) bool {
+func (j *job) send(w *world, b beat.Beat) (taken bool) {
+	if j.roams {
+		b.Roams, b.RID = true, fmt.Sprint(j.ends.Unix())
+	}
 	for _, n := range j.nodes {
-		if w.receive(n, beat.Beat{Kind: kind}) {
-			w.logf("the job reports %s to %s", kind, n.name)
-			return true
+		if w.receive(n, b) {
+			w.logf("the job reports %s to %s", b.Kind, n.name)
+			if taken = true; !j.roams || !w.alone(n) {
+				break
+			}
 		}
 	}
-	w.logf("the job's %s is lost", kind)
-	return false
+	if !taken {
+		w.logf("the job's %s is lost", b.Kind)
+	}
+	return taken
 }
 
 func (j *job) step(w *world) {
@@ -58,16 +67,16 @@ func (j *job) step(w *world) {
 		if j.state != works && j.ill.IsZero() {
 			j.ill = w.now
 		}
-		if j.state != stops && j.starts {
-			j.send(w, beat.Start)
-		}
 		j.due, j.ends = w.spec.Expect.Next(w.now).At, w.now.Add(j.takes)
+		if j.state != stops && j.starts {
+			j.send(w, beat.Beat{Kind: beat.Start})
+		}
 	}
 	switch {
 	case !w.now.Equal(j.ends):
 	case j.state == fails:
-		j.send(w, beat.Failed)
-	case j.state == works && j.send(w, beat.Succeeded):
+		j.send(w, beat.Beat{Kind: beat.Failed})
+	case j.state == works && j.send(w, beat.Beat{Kind: beat.Succeeded}):
 		j.succeeded, j.ill = w.now, time.Time{}
 	}
 }
@@ -109,6 +118,7 @@ func newStory(seed int, counted *tally) *story {
 		s.start(n)
 	}
 	s.job = job{nodes: s.nodes[:1+s.rnd.IntN(3)], starts: s.rnd.IntN(2) == 0, takes: s.between(time.Second, s.spec.Grace/2), state: works, due: schedule.Next(s.now).At}
+	s.job.roams = len(s.job.nodes) > 1 && s.rnd.IntN(2) == 0
 	s.logf("%s; the job knows %d nodes, and takes %v", s.spec.Words(), len(s.job.nodes), s.job.takes)
 	return s
 }
@@ -122,6 +132,14 @@ func (s *story) strike() {
 	lasts := s.between(4*time.Second, []time.Duration{time.Minute, s.spec.Grace, 3 * s.period, 12 * s.period}[s.rnd.IntN(4)])
 	if s.period > 2*time.Hour {
 		lasts = min(lasts, 2*s.period)
+	}
+	// The others wait for such a node for an hour. They can do so only if they know that the job has several addresses.
+	if s.job.roams && !s.faulty() && s.now.Sub(s.job.succeeded) < s.period && s.job.succeeded.After(s.changed) && s.rnd.IntN(3) == 0 {
+		s.hit(s.job.nodes[s.rnd.IntN(len(s.job.nodes))], island, min(lasts, time.Hour))
+		return
+	}
+	if slices.ContainsFunc(s.nodes, func(n *node) bool { return n.fault == island }) {
+		return // A beat to a node that is killed on the island is lost without a trace.
 	}
 	if s.rnd.IntN(4) > 0 {
 		s.hit(s.nodes[s.rnd.IntN(5)%3], faults[s.rnd.IntN(len(faults))], lasts)
@@ -226,6 +244,9 @@ func TestStories(t *testing.T) {
 	var counted tally
 	for n := from; n < to; n++ {
 		s := newStory(n, &counted)
+		if *quick && s.period > time.Hour {
+			continue
+		}
 		err := s.play()
 		counted.lost += strings.Count(s.story.String(), "is lost")
 		counted.blind += len(s.reports)

@@ -23,6 +23,7 @@ const (
 	frozen   fault = "freezes"
 	isolated fault = "loses its network"
 	split    fault = "is cut off from the other nodes"
+	island   fault = "is cut off together with the job"
 )
 
 // noticed is how long it takes a node to notice that it reaches no other one.
@@ -128,13 +129,16 @@ func (w *world) tick(n *node) {
 			}
 		}
 	}
-	n.book.Tick(w.now.Sub(n.contact) < noticed, w.now)
+	n.book.Tick(!w.alone(n), w.now)
+	n.synced = len(n.notes)
 	w.follow(n)
 	if w.now.Unix()%5 == 0 {
 		w.arbitrate(n, round.Tick{})
 		w.report(n, trouble.Majority{There: w.hasMajority(n)})
 	}
 }
+
+func (w *world) alone(n *node) bool { return w.now.Sub(n.contact) >= noticed }
 
 // follow lets a node read what the logs have.
 func (w *world) follow(n *node) {
@@ -154,7 +158,8 @@ func (w *world) follow(n *node) {
 
 // receive is a request of the job to a node. It reports whether the reply is 200.
 func (w *world) receive(n *node, b beat.Beat) bool {
-	if n.fault != well && n.fault != split {
+	islands := slices.ContainsFunc(w.nodes, func(o *node) bool { return o.fault == island })
+	if n.fault != island && (islands || n.fault != well && n.fault != split) {
 		return false
 	}
 	note := n.book.Receive(check, b, w.now)
