@@ -57,8 +57,7 @@ func configure(t *testing.T, b *bus.Bus, ids map[string]string) {
 func start(t *testing.T, b *bus.Bus, node, data string) (k *Keeper, stop func()) {
 	t.Helper()
 	k = New(Options{
-		Bus: b, Node: node, Data: data, Now: time.Now, Problems: &problems{}, Accepts: func() bool { return true },
-		Alone:  func() bool { return !b.Alone() && len(b.Members()) == 0 },
+		Bus: b, Node: node, Data: data, Now: time.Now, Problems: &problems{}, Reachable: func() bool { return b.Alone() || len(b.Members()) > 0 },
 		Secret: func(events.Catalog) (events.SecretValue, error) { return events.NewSecretValue(secret), nil },
 	})
 	ctx, cancel := context.WithCancel(context.Background())
@@ -177,7 +176,7 @@ func TestBeatNeedsNoMajority(t *testing.T) {
 	a, stop := start(t, c.Bus(0), "a", data)
 	other, _ := start(t, c.Bus(1), "b", t.TempDir())
 	c.Cut(0)
-	testkit.Eventually(t, "the node is alone", func() bool { return len(c.Bus(0).Members()) == 0 })
+	testkit.Eventually(t, "the node is alone", func() bool { return len(c.Bus(0).Members()) == 0 && !a.listens.Load() })
 	if w := request(a, "POST", "/ping/"+uuid+"/3", strings.NewReader("no space left")); w.Code != http.StatusOK || w.Header().Get(beat.AloneHeader) == "" {
 		t.Fatal(w.Code, w.Header())
 	}

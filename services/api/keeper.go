@@ -36,17 +36,16 @@ type Problems interface {
 
 // Options of a Keeper. All but Off, Log and Metrics are needed.
 type Options struct {
-	Bus      *bus.Bus
-	Node     string
-	Data     string // the folder of the journal
-	Off      bool   // the node has no address for beats
-	Secret   func(events.Catalog) (events.SecretValue, error)
-	Accepts  func() bool // reports whether the node accepts connections
-	Alone    func() bool // reports whether the node is cut off from all others of its cluster
-	Now      func() time.Time
-	Problems Problems
-	Log      zerolog.Logger
-	Metrics  prometheus.Registerer
+	Bus       *bus.Bus
+	Node      string
+	Data      string // the folder of the journal
+	Off       bool   // the node has no address for beats
+	Secret    func(events.Catalog) (events.SecretValue, error)
+	Reachable func() bool // reports whether jobs and other nodes can reach the node
+	Now       func() time.Time
+	Problems  Problems
+	Log       zerolog.Logger
+	Metrics   prometheus.Registerer
 }
 
 // Keeper receives beats and keeps the node's book of them. It runs once.
@@ -59,6 +58,7 @@ type Keeper struct {
 	ready   chan struct{}         // closed after the first attempt to read the open outages
 	wake    chan struct{}         // there are lines to write
 	unsent  chan struct{}         // there are notes for the history
+	listens atomic.Bool           // as of the last tick
 
 	mu      sync.Mutex // guards what follows
 	book    *beat.Book

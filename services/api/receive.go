@@ -106,7 +106,7 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	if err := k.receive(d.check, b, text); err != nil {
 		return &refusal{http.StatusServiceUnavailable, "this node can't store the beat"}
 	}
-	if k.o.Alone() {
+	if !k.listens.Load() {
 		w.Header().Set(beat.AloneHeader, "true")
 	}
 	return nil

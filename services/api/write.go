@@ -136,7 +136,8 @@ func (k *Keeper) write(ctx context.Context, j *store.Journal) {
 // tick records whether the node listens, and reports whether records have expired.
 func (k *Keeper) tick(stores, expire bool) (expired bool) {
 	s := k.setup.Load()
-	listens := s != nil && stores && !k.o.Off && k.o.Accepts() && !k.o.Alone() // A node that is alone has probably lost its network.
+	listens := s != nil && stores && !k.o.Off && k.o.Reachable()
+	k.listens.Store(listens)
 	k.metrics.listens(listens)
 	k.mu.Lock()
 	defer k.mu.Unlock()

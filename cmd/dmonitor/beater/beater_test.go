@@ -21,6 +21,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
 )
 
 const secret = "/ping/s3cretkey/backup"
@@ -208,6 +210,23 @@ func TestNodesAreTriedInTurn(t *testing.T) {
 	}
 	if got := []string{mute.got(), starting.got(), good.got(), spare.got()}; !slices.Equal(got, []string{"/start", "/start", "/start /0", ""}) {
 		t.Errorf("beats %q", got)
+	}
+}
+
+// A node that is cut off can't share the beat, and the others don't know that it has one.
+func TestNodeThatIsAloneIsPassed(t *testing.T) {
+	alone := func() *node {
+		return newNode(t, func(w http.ResponseWriter, _ *http.Request, _ int) { w.Header().Set(beat.AloneHeader, "true") })
+	}
+	a, b, c := alone(), newNode(t, nil), newNode(t, nil)
+	if err := reporter(t, 0, a, b, c).Success(t.Context()); err != nil || len(a.query) != 1 || len(b.query) != 1 || len(c.query) != 0 {
+		t.Fatalf("%v; requests: %v, %v, %v", err, a.query, b.query, c.query)
+	}
+	if got := b.query[0].Get(beat.AddressesParameter); got != "3" {
+		t.Errorf("the job says that it has %q addresses", got)
+	}
+	if err := reporter(t, 0, alone(), newNode(t, status(http.StatusBadGateway))).Success(t.Context()); err != nil {
+		t.Errorf("a node has stored the beat, but: %v", err)
 	}
 }
 

@@ -43,9 +43,10 @@ type Book struct {
 
 // page has the statistics of one check.
 type page struct {
-	times [standings]uint32 // milliseconds
-	hours uint32            // one bit for each hour that was added
-	nodes []tally           // in the order of their first results
+	times  [standings]uint32 // milliseconds
+	hours  uint32            // one bit for each hour that was added
+	nodes  []tally           // in the order of their first results
+	values []value           // of the performance data
 
 	downtimes *[]events.Downtime // nil for most checks, to save memory
 	first     uint32             // one more than the milliseconds before the first moment that counted; 0: there is none
@@ -180,6 +181,7 @@ func (b *Book) AddResult(r *events.Result) {
 	if t := p.node(r.Node); t != nil {
 		t.addResult(r.Status.Vote(), r.Elapsed.Duration())
 	}
+	b.addPerf(p, r.Perf)
 }
 
 // Add adds a summary of one of the book's hours: to a day, or to the hour itself what was seen of it earlier. It ignores a
@@ -202,6 +204,7 @@ func (b *Book) Add(s events.Summary) {
 		b.seen = max(b.seen, min(total, time.Hour))
 	}
 	b.addMoments(p, &s)
+	b.addValues(p, s.Values)
 	for i := range s.Nodes {
 		if t := p.node(s.Nodes[i].Node); t != nil {
 			t.add(&s.Nodes[i])
@@ -215,7 +218,7 @@ func (b *Book) Clone() *Book {
 	c.checks = make(map[events.Check]*page, len(b.checks))
 	for name, p := range b.checks {
 		q := *p
-		q.nodes = slices.Clone(p.nodes)
+		q.nodes, q.values = slices.Clone(p.nodes), slices.Clone(p.values)
 		if p.downtimes != nil {
 			q.downtimes = new(slices.Clone(*p.downtimes))
 		}
@@ -282,6 +285,7 @@ func (b *Book) summary(c events.Check, p *page, by string) events.Summary {
 	// While the check was not configured, its time was not counted.
 	s.Unseen += max(events.Millis(b.Seen())-s.Up-s.Down-s.Silenced-s.Blind-s.Unseen, 0)
 	s.First, s.Downtimes = b.moments(p)
+	s.Values = b.values(p)
 	for i := range p.nodes {
 		n := p.nodes[i].summary()
 		if b.period == events.Day { // Nobody adds up days.

@@ -11,6 +11,7 @@
 //     millisecond if that is more. Min and max are exact to the microsecond. In p50 and p95, any run time above 20 min counts
 //     as 20 min.
 //   - A day is the sum of its hours, each counted once, in any order.
+//   - A check has eight values of its performance data at most, and fewer if there are more than 5,000 checks. Each takes 48 bytes.
 //
 // A check with three nodes takes about 500 bytes (see BenchmarkSize), and a result a tenth of a microsecond. Results of checks
 // that aren't configured are ignored, and so are those of more than events.MaxVotes nodes.
