@@ -32,8 +32,8 @@
 //
 //	TLS (https, STARTTLS, databases, directories; tlspeer.go)
 //	no TLS, silence, no shared cipher suite at all    host           FAIL
-//	a suite, a signature or a key that Go refuses     library        asked again by lenientTLS: WARNING, and what follows counts
-//	a suite that lenientTLS doesn't speak either          library        WARNING with its name; the certificate counts
+//	a suite, a signature or a key that Go refuses     library        asked again by oldtls: WARNING, and what follows counts
+//	a suite that oldtls doesn't speak either          library        WARNING with its name; the certificate counts
 //	TLS 1.0, TLS 1.1                                  host           WARNING, unless --ssl wants a newer one
 //	it wants a certificate, and there is none         host           FAIL, as for everybody without one
 //	it shows no certificate (anonymous suites)        host           FAIL; WARNING after STARTTLS that nobody asked for
