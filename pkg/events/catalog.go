@@ -16,6 +16,7 @@ type Catalog struct {
 	Groups      Groups              // nil if there are none
 	Lists       []GroupList         // what each node has of each group; nil if there is nothing
 	Off         map[Check]string    // the checks that are switched off, and the node whose file does that; nil if there are none
+	Paused      []Pause             // stored checks that don't run, sorted
 	Recipients  []Recipient         // sorted by address
 	Rotas       map[string]Rota     // by name in lower case; nil if there are none
 	Pages       []StatusPage        // sorted by name
@@ -62,6 +63,7 @@ func Merge(contributions []Contribution) Catalog {
 		}
 	}
 	cat.mergeChecks(sorted)
+	cat.Paused = cat.mergePauses(sorted)
 	cat.Pages = mergePages(sorted)
 	cat.Revocations = mergeRevocations(cat.Revocations)
 	cat.Recipients = slices.SortedFunc(maps.Values(recipients), func(a, b Recipient) int {

@@ -270,6 +270,7 @@ type Contribution struct {
 	Revoked    []Revocation `json:"revoked,omitempty"`
 	Hosts      []HostFile   `json:"hosts,omitempty"`
 	Off        []OffCheck   `json:"off,omitempty"`     // checks that hosts have from their groups, and that their own folders switch off
+	Paused     []Pause      `json:"paused,omitempty"`  // only StoreName has them
 	Pieces     []Piece      `json:"pieces,omitempty"`  // where checks, hosts and off are, if they don't fit into this message
 	Lists      []GroupList  `json:"lists,omitempty"`   // the node's groups
 	Secrets    []Secret     `json:"secrets,omitempty"` // the files in secrets.d
@@ -305,6 +306,9 @@ func (c *Contribution) Validate() error {
 		if err := cmp.Or(o.Check.Validate(), validateTime("edited", o.Edited)); err != nil {
 			return fmt.Errorf("off: %w", err)
 		}
+	}
+	if err := validatePauses(c.Paused); err != nil {
+		return fmt.Errorf("paused: %w", err)
 	}
 	for i := range c.Lists {
 		if err := c.Lists[i].validate(); err != nil {
@@ -356,6 +360,10 @@ func (c *Contribution) tidy() {
 	c.Off = omitEmpty(slices.Clone(c.Off))
 	for i := range c.Off {
 		c.Off[i].Edited = stamp(c.Off[i].Edited)
+	}
+	c.Paused = omitEmpty(slices.Clone(c.Paused))
+	for i := range c.Paused {
+		c.Paused[i].Since = stamp(c.Paused[i].Since)
 	}
 	c.Lists = omitEmpty(slices.Clone(c.Lists))
 	for i := range c.Lists {

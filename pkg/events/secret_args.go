@@ -45,6 +45,7 @@ const LoginOption = "--login-secret"
 // returns the names of its secrets, and whether anything was masked.
 func (r Run) Shown() (shown Run, secrets []string, masked bool) {
 	r, secrets = r.Unwrap()
+	r, restricted := r.Unrestricted()
 	args := slices.Clone(r.Args)
 	for i := 0; i < len(args); i++ {
 		option, value, joined := strings.Cut(args[i], "=")
@@ -61,8 +62,11 @@ func (r Run) Shown() (shown Run, secrets []string, masked bool) {
 			args[i] = maskInside(args[i])
 		}
 	}
-	masked, r.Args = !slices.Equal(args, r.Args), args
-	return r, secrets, masked
+	shown = r
+	if shown.Args = args; restricted {
+		shown = shown.maskSent()
+	}
+	return shown, secrets, !slices.Equal(shown.Args, r.Args)
 }
 
 // takesSecret reports whether the value of an option looks like a secret.

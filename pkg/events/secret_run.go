@@ -11,11 +11,13 @@ const (
 	WebPlugin     = "dmonitor-web"     // checks with url
 	BeatPlugin    = "dmonitor-beat"    // checks with expect
 	SecretsPlugin = "dmonitor-secrets" // runs another plugin with secrets; see WithSecrets
+
+	RestrictedPlugin = "dmonitor-restricted" // runs an included plugin for an editor; see Restricted
 )
 
 // IsReserved reports whether a plugin's name is reserved.
 func IsReserved(plugin string) bool {
-	return plugin == WebPlugin || plugin == BeatPlugin || plugin == SecretsPlugin
+	return plugin == WebPlugin || plugin == BeatPlugin || plugin == SecretsPlugin || plugin == RestrictedPlugin
 }
 
 // WithSecrets returns a run of SecretsPlugin that stands for r with these secrets. Its first argument is PLUGIN:SECRET,SECRET, and the

@@ -32,6 +32,7 @@ type States struct {
 	Others     map[CheckState]int `json:"others,omitempty"` // counts the checks that are neither described nor listed
 	Hosts      []HostFile         `json:"hosts,omitempty"`
 	Off        []ListedChecks     `json:"off,omitempty"` // that are switched off, if checks are listed
+	Paused     []Pause            `json:"paused,omitempty"`
 	Recipients []Recipient        `json:"recipients,omitempty"`
 	Rotas      []Rota             `json:"rotas,omitempty"`
 	Conflicts  []Conflict         `json:"conflicts,omitempty"`
@@ -73,7 +74,7 @@ const OutputDropped = "dropped: this node has more to do than it can run"
 
 // Add adds another part of the same answer.
 func (s *States) Add(part *States) {
-	s.Node = part.Node
+	s.Node, s.Paused = part.Node, append(s.Paused, part.Paused...)
 	s.Present, s.Described, s.Listed = append(s.Present, part.Present...), append(s.Described, part.Described...), append(s.Listed, part.Listed...)
 	s.Hosts, s.Off, s.Recipients = append(s.Hosts, part.Hosts...), append(s.Off, part.Off...), append(s.Recipients, part.Recipients...)
 	s.Rotas, s.Conflicts, s.Dropped = append(s.Rotas, part.Rotas...), append(s.Conflicts, part.Conflicts...), append(s.Dropped, part.Dropped...)
@@ -87,7 +88,7 @@ func (s *States) Add(part *States) {
 
 // Catalog returns the part of the merged configuration that the states have. It lacks the checks that are only listed.
 func (s *States) Catalog() Catalog {
-	c := Catalog{Checks: make(map[Check]Definition, len(s.Described)), Conflicts: s.Conflicts}
+	c := Catalog{Checks: make(map[Check]Definition, len(s.Described)), Conflicts: s.Conflicts, Paused: s.Paused}
 	for i := range s.Described {
 		c.Checks[s.Described[i].Check] = s.Described[i].Definition
 	}
@@ -121,7 +122,7 @@ func (s *States) Catalog() Catalog {
 // Configure adds what the catalog says about the described hosts and their parents, and about everybody who may be notified. Of hosts whose
 // checks are only listed, it adds the groups and the maintenance windows.
 func (s *States) Configure(c *Catalog, described []Check, at time.Time, listed bool) {
-	s.Recipients, s.Conflicts = c.Recipients, c.Conflicts
+	s.Recipients, s.Conflicts, s.Paused = c.Recipients, c.Conflicts, c.Paused
 	for _, r := range c.Rotas {
 		s.Rotas = append(s.Rotas, r)
 	}

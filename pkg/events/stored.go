@@ -1,0 +1,97 @@
+package events
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// StoreName is the name under which the checks that were made by the API or the page are published, as if a node had them. No node may
+// have it. Their definitions have no time of editing, so every file wins against them.
+const StoreName = "dmonitor-api"
+
+// Stored reports whether a definition of a catalog was made by the API or the page, not by a file.
+func (d *Definition) Stored() bool { return d.From == StoreName }
+
+// Pause says that a stored check doesn't run until somebody resumes it.
+type Pause struct {
+	Check
+	By    string    `json:"by"`
+	Since time.Time `json:"since"`
+}
+
+func validatePauses(all []Pause) error {
+	for _, p := range all {
+		if err := cmp.Or(p.Check.Validate(), validateText("by", p.By, maxShortText), validateTime("since", p.Since)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// mergePauses returns the paused checks that no file defines, sorted. Checks must be there.
+func (c *Catalog) mergePauses(sorted []Contribution) (all []Pause) {
+	for i := range sorted {
+		for _, p := range sorted[i].Paused {
+			if _, runs := c.Checks[p.Check]; !runs {
+				all = append(all, p)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b Pause) int { return a.Check.Compare(b.Check) })
+	return all
+}
+
+// PausedMatching returns the paused checks that match a pattern (Groups.Match), sorted.
+func (c Catalog) PausedMatching(pattern string) []Pause {
+	return slices.DeleteFunc(slices.Clone(c.Paused), func(p Pause) bool { return !c.Groups.Match(pattern, p.Check) })
+}
+
+// Restricted returns a run of RestrictedPlugin that stands for r. Its first argument is the plugin of r, and the arguments of r follow.
+// WithSecrets comes after it.
+func (r Run) Restricted() Run {
+	r.Plugin, r.Args = RestrictedPlugin, append([]string{r.Plugin}, r.Args...)
+	return r
+}
+
+// Unrestricted undoes Restricted, and reports whether there was something to undo.
+func (r Run) Unrestricted() (run Run, restricted bool) {
+	if r.Plugin != RestrictedPlugin || len(r.Args) == 0 || ValidatePlugin(r.Args[0]) != nil {
+		return r, false
+	}
+	r.Plugin, r.Args = r.Args[0], omitEmpty(r.Args[1:])
+	return r, true
+}
+
+// maskSent masks everything that a run sends in headers and bodies. Editors have no files for secrets, so they write them there, under
+// any name.
+func (r Run) maskSent() Run {
+	letters := map[string]string{"http": "kP", "https": "kP", "tcp": "s"}[r.Plugin]
+	mask := func(option, value string) string {
+		if name, _, ok := strings.Cut(value, ":"); ok && (option == "--header" || option == "-k") {
+			return name + ": " + Masked
+		}
+		return Masked
+	}
+	r.Args = slices.Clone(r.Args)
+	for i := 0; i < len(r.Args); i++ {
+		arg := r.Args[i]
+		option, value, joined := strings.Cut(arg, "=")
+		sends := slices.Contains([]string{"--header", "--body", "--json", "--post", "--send"}, option)
+		if len(arg) > 1 && arg[0] == '-' && arg[1] != '-' { // Short options may stand together: -Sk VALUE.
+			at := strings.IndexAny(arg, letters)
+			if sends = at > 0; sends {
+				option, value, joined = arg[:at+1], arg[at+1:], at+1 < len(arg)
+			}
+		}
+		switch {
+		case sends && joined:
+			r.Args[i] = strings.TrimSuffix(arg, value) + mask(option, value)
+		case sends && i+1 < len(r.Args):
+			i++
+			r.Args[i] = mask(option, r.Args[i])
+		}
+	}
+	return r
+}
