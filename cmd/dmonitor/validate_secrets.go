@@ -5,7 +5,6 @@ import (
 	"maps"
 	"os"
 	"os/user"
-	"path"
 	"path/filepath"
 	"slices"
 
@@ -43,7 +42,7 @@ func notesOnSecrets(s confdir.Snapshot, e *proc.Env, u *user.User) (notes []stri
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Values)) {
-		file := path.Join(confdir.SecretsDir, name)
+		file := confdir.SecretFile(name)
 		if len(s.Values[name].Reveal()) < shortSecret {
 			notes = append(notes, file+": the secret is very short, so other text in results may be masked, too; use a longer one")
 		}

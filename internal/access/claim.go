@@ -25,7 +25,7 @@ const (
 // claim is who somebody has proved to be. It has no rights: see person.
 type claim struct {
 	ID      string    `json:"i,omitempty"` // of a session or a link
-	Name    string    `json:"n,omitempty"` // empty with Address
+	Name    string    `json:"n,omitempty"` // with Address, only what the person was called at the login
 	Classic bool      `json:"c,omitempty"` // needs no file in people.d
 	Address string    `json:"a,omitempty"` // as the provider has verified it
 	Groups  []string  `json:"g,omitempty"` // those at the provider that have a file

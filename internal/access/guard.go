@@ -36,9 +36,15 @@ type Guard struct {
 	o       Options
 	catalog atomic.Pointer[events.Catalog]
 	known   chan struct{} // closed when there is a catalog
+	changed chan struct{} // there is another one
+	began   time.Time
 	metrics metrics
+	ledger  *ledger
+	files   *store.FileAudit
 
-	failures, writes, logins limits
+	discovery discovery
+
+	failures, writes, logins, returns limits
 }
 
 // Of returns the guard that the parts of a process share. The process runs it.
@@ -57,7 +63,9 @@ func New(o Options) *Guard {
 		o.Now = time.Now
 	}
 	return &Guard{
-		o: o, known: make(chan struct{}), metrics: newMetrics(o.Metrics),
+		o: o, known: make(chan struct{}), changed: make(chan struct{}, 1), began: time.Now(),
+		metrics: newMetrics(o.Metrics), ledger: newLedger(o), files: newFileAudit(o),
+		returns:  limits{atOnce: returnsAtOnce, every: returnEvery},
 		failures: limits{atOnce: failuresAtOnce, every: failureEvery},
 		writes:   limits{atOnce: writesAtOnce, every: writeEvery},
 		logins:   limits{atOnce: loginsAtOnce, every: loginEvery},
@@ -69,8 +77,17 @@ func (g *Guard) Run(ctx context.Context) error {
 	group, run := errgroup.WithContext(ctx)
 	known := sync.OnceFunc(func() { close(g.known) })
 	group.Go(func() error {
-		return g.o.Bus.FollowCatalog(run, func(c events.Catalog) { g.catalog.Store(&c); known() })
+		return g.o.Bus.FollowCatalog(run, func(c events.Catalog) {
+			g.catalog.Store(&c)
+			known()
+			select {
+			case g.changed <- struct{}{}:
+			default:
+			}
+		})
 	})
+	group.Go(func() error { return g.ledger.run(run) })
+	group.Go(func() error { g.auditFiles(run); return nil })
 	if err := group.Wait(); ctx.Err() == nil {
 		return err
 	}
@@ -81,10 +98,20 @@ func (g *Guard) Run(ctx context.Context) error {
 // The error is a Refusal; ErrNobody if the request has neither. Browsers send the cookie by themselves, so a handler that changes
 // something must refuse requests from other sites, or else call Bearer.
 func (g *Guard) Person(r *http.Request) (Person, error) {
-	if token, ok := bearer(r); ok && strings.HasPrefix(token, "dmonitor-") { // A proxy in front may pass on a token of its own.
+	if HasToken(r) {
 		return g.Bearer(r)
 	}
-	return Person{}, ErrNobody
+	c, ok := g.session(r)
+	if !ok || g.ledger.isSpent(r.Context(), c.ID) {
+		return Person{}, ErrNobody
+	}
+	return g.rights(r.Context(), c)
+}
+
+// HasToken reports whether a request has a token of dmonitor in its Authorization header. A proxy in front may pass on one of its own.
+func HasToken(r *http.Request) bool {
+	token, ok := bearer(r)
+	return ok && strings.HasPrefix(token, "dmonitor-")
 }
 
 // Bearer is Person for tokens only.
@@ -111,11 +138,10 @@ func (g *Guard) Write(p Person) error {
 }
 
 // Record adds what a person did to the audit, and sets the entry's time and node. Silences and acknowledgements are there without it.
+// Without a majority, the node keeps the entry until it can be stored.
 func (g *Guard) Record(e store.AuditEntry) {
 	e.Time, e.Node = g.o.Now(), g.o.Node
-	if err := store.NewAudit(g.o.Bus).Record(context.Background(), e); err != nil {
-		g.o.Log.Error().Err(err).Msg("the audit lacks an entry")
-	}
+	g.ledger.record(e.Tidied())
 }
 
 var errNoKey = unauthorized("Nobody can log in, because this cluster has no key. Make one with: dmonitor keygen")
@@ -143,7 +169,7 @@ func (g *Guard) rights(ctx context.Context, c claim) (Person, error) {
 
 // configuration returns the merged configuration. After a start it waits until the node has read it, or has taken its own copy.
 func (g *Guard) configuration(ctx context.Context) (events.Catalog, error) {
-	ctx, stop := context.WithTimeout(ctx, bus.RememberAfter+2*time.Second)
+	ctx, stop := context.WithDeadline(ctx, g.began.Add(2*bus.RememberAfter))
 	defer stop()
 	select {
 	case <-g.known:

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"net/http"
 	"net/netip"
+	"strings"
 	"sync"
 	"time"
 
@@ -14,7 +15,8 @@ import (
 const (
 	failuresAtOnce, failureEvery = 10, 6 * time.Second         // of one address
 	writesAtOnce, writeEvery     = 100, 100 * time.Millisecond // of one person
-	loginsAtOnce, loginEvery     = 30, time.Minute             // of one person; each takes room in the audit
+	loginsAtOnce, loginEvery     = 100, 10 * time.Second       // of one person; each takes room in the audit
+	returnsAtOnce, returnEvery   = 60, time.Second             // of one address, from the identity provider; each is a request to it
 	mostLimited                  = 10_000                      // addresses or people; all further ones share one limit
 )
 
@@ -52,6 +54,15 @@ func (l *limits) allow(key string, now time.Time) bool {
 func sender(r *http.Request) netip.Addr {
 	a, _ := netip.ParseAddrPort(r.RemoteAddr) // zero if it is none
 	return a.Addr().Unmap().WithZone("")
+}
+
+// origin returns where a request came from, for the audit.
+func origin(r *http.Request) string {
+	all := r.Header.Get("X-Forwarded-For")
+	if said, err := netip.ParseAddr(strings.TrimSpace(all[strings.LastIndexByte(all, ',')+1:])); err == nil {
+		return said.WithZone("").String() + " through " + sender(r).String()
+	}
+	return sender(r).String()
 }
 
 // network returns what one machine can send from: an address, or a /64 of IPv6.

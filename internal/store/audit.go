@@ -27,6 +27,9 @@ const (
 	AuditIncident AuditKind = "incident" // target: the status page
 )
 
+// AuditAsFile is the detail of a check whose file was written for a person. The entry for the new file is then left out.
+const AuditAsFile = "as a file"
+
 // AuditKinds lists every kind.
 var AuditKinds = []AuditKind{AuditLogin, AuditSilence, AuditAck, AuditCheck, AuditPerson, AuditIncident}
 
@@ -77,6 +80,7 @@ type auditMessage struct {
 	Entries []AuditEntry `json:"entries"`
 	// Only of edited files: fingerprints of the whole configuration afterwards, and of each entry's target.
 	State string   `json:"state,omitempty"`
+	Cut   bool     `json:"cut,omitempty"` // there were more edits than entries
 	Sums  []string `json:"sums,omitempty"`
 }
 
@@ -145,10 +149,18 @@ func (a Audit) List(ctx context.Context, f AuditFilter) ([]AuditEntry, error) {
 	if !since.IsZero() {
 		since = since.Add(-time.Minute) // clocks differ
 	}
+	named := map[string]time.Time{}
 	err := a.raw.Entries(ctx, events.StreamAudit, events.AllAudit, 0, since, func(m bus.Entry) {
 		var message auditMessage
 		if json.Unmarshal(m.Data, &message) == nil {
 			for _, e := range message.Entries {
+				what := e.Action + " " + e.Target
+				if e.By != "" && e.Detail == AuditAsFile {
+					named[what] = e.Time
+				} else if at, ok := named[what]; ok && e.Kind == AuditCheck && e.Time.Sub(at).Abs() < time.Minute {
+					delete(named, what) // The page wrote this file, and has recorded for whom.
+					continue
+				}
 				keep(e)
 			}
 		}

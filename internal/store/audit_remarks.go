@@ -20,8 +20,8 @@ func (a Audit) silences(ctx context.Context, keep func(AuditEntry)) error {
 			return
 		}
 		e := AuditEntry{ID: "silence-" + s.ID, Time: m.Time, Kind: AuditSilence, By: s.By, Action: "silenced", Target: s.Pattern}
-		if end, known := ends[s.ID]; known && s.Until.Before(end) {
-			e.ID, e.Action, e.By = e.ID+"-removed", "removed the silence of", cmp.Or("unknown")
+		if end, known := ends[s.ID]; s.RemovedBy != "" || known && s.Until.Before(end) {
+			e.ID, e.Action, e.By = e.ID+"-removed", "removed the silence of", cmp.Or(s.RemovedBy, "unknown")
 		} else {
 			e.Detail = "for " + confdir.Duration(s.Until.Sub(s.From).Round(time.Second))
 			if s.From.After(m.Time.Add(time.Minute)) {

@@ -39,6 +39,8 @@ func (p *checkParser) withSecrets() {
 			p.report(line, "want the name of a secret: lower-case letters, digits and . - _", "write the name of its file in "+SecretsDir)
 		case name == events.BeatSecret:
 			p.report(line, "no check may use the secret "+name+": the addresses of heartbeat checks are derived from it", "give your secret another name")
+		case name == events.ProviderSecret:
+			p.report(line, "no check may use the client secret in "+LoginFile, "give your secret another name")
 		case variables[variable] != "":
 			p.report(line, fmt.Sprintf("the secrets %s and %s would both be %s", variables[variable], name, variable), "rename one of them")
 		}

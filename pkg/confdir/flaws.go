@@ -29,6 +29,7 @@ func Flaws(c events.Catalog, nodes []string, sites int) Problems {
 	}
 	f.groups()
 	f.pages()
+	f.people()
 	f.copies()
 	f.secretCopies()
 	return f.problems

@@ -17,6 +17,11 @@ func (f *flaws) groups() {
 			named[events.GroupOf(p)] = true
 		}
 	}
+	for _, p := range f.catalog.Logins.People {
+		for _, limit := range p.Hosts {
+			named[events.GroupOf(limit)] = true
+		}
+	}
 	for _, h := range f.catalog.Hosts {
 		named[h.Group], named[h.PlannedGroup] = true, true
 	}

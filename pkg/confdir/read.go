@@ -33,6 +33,8 @@ func Read(fsys fs.FS, d Defaults) (Snapshot, Problems) {
 		r.rotas()
 		r.revoked()
 		r.secrets()
+		r.people()
+		r.provider()
 		r.hosts()
 		r.groups()
 		r.pages()

@@ -42,6 +42,10 @@ func (r *reader) secret(name string) (value events.SecretValue) {
 		r.report(file, err.Error(), remedy)
 		return value
 	}
+	if name == events.ProviderSecret {
+		r.report(file, "this name is reserved", "move "+LoginFile+" up one folder, or rename it")
+		return value
+	}
 	data, edited, ok := r.read(file)
 	if !ok {
 		return value
@@ -89,7 +93,7 @@ func Secret(fsys fs.FS, name string) (events.SecretValue, error) {
 // keepSecrets is Keep for secrets.
 func (s *Snapshot) keepSecrets(old Snapshot, problems Problems) {
 	for _, was := range old.Secrets {
-		if _, fresh := s.Values[was.Name]; fresh || !problems.Cover(path.Join(SecretsDir, was.Name)) || len(s.Secrets) == events.MaxSecrets {
+		if _, fresh := s.Values[was.Name]; fresh || !problems.Cover(SecretFile(was.Name)) || len(s.Secrets) == events.MaxSecrets {
 			continue
 		}
 		s.Secrets = append(s.Secrets, was)
@@ -120,7 +124,7 @@ func (f *flaws) secrets(file string, names []string) {
 func (f *flaws) secretCopies() {
 	for _, name := range slices.Sorted(maps.Keys(f.catalog.Secrets)) {
 		if s := f.catalog.Secrets[name]; len(s.Differ) > 0 {
-			f.report(path.Join(SecretsDir, name),
+			f.report(SecretFile(name),
 				fmt.Sprintf("the secret %s has another value on %s; the newest file is in force, that on %s", name, strings.Join(s.Differ, ", "), s.From),
 				"keep the right file and remove the others: one is enough")
 		}

@@ -19,11 +19,13 @@ const (
 	OnCallDir  = "oncall.d"
 	RevokedDir = "revoked.d"
 	SecretsDir = "secrets.d"
+	PeopleDir  = "people.d"
+	LoginFile  = "login.yaml"
 	NodesFile  = "nodes.txt"
 )
 
 // topNames are all of them.
-var topNames = []string{HostsDir, GroupsDir, StatusDir, AlertDir, OnCallDir, RevokedDir, SecretsDir, NodesFile}
+var topNames = []string{HostsDir, GroupsDir, StatusDir, AlertDir, OnCallDir, RevokedDir, SecretsDir, PeopleDir, LoginFile, NodesFile}
 
 // Snapshot is the content of the directory.
 type Snapshot struct {
@@ -38,13 +40,15 @@ type Snapshot struct {
 	Revoked    []events.Revocation               // by kind, then name
 	Secrets    []events.Secret                   // by name
 	Values     map[string]events.SecretValue     // of Secrets; nil if there are none
+	Logins     events.Logins                     // people.d and login.yaml, whose client secret is among Secrets
 	Nodes      []string                          // "host:port" as net.JoinHostPort writes it, in the order of the file
 	Blank      []string                          // the empty ones of ".", hosts.d, groups.d, alert.d, the folders of both, oncall.d, secrets.d and nodes.txt; see Vanished
 }
 
 // Empty reports whether the directory has no checks, groups, recipients, rotas, revocations, secrets and files about hosts.
 func (s Snapshot) Empty() bool {
-	return len(s.Checks)+len(s.Hosts)+len(s.Off)+len(s.Groups)+len(s.Pages)+len(s.Recipients)+len(s.Rotas)+len(s.Revoked)+len(s.Secrets) == 0
+	return len(s.Checks)+len(s.Hosts)+len(s.Off)+len(s.Groups)+len(s.Pages)+len(s.Recipients)+len(s.Rotas)+len(s.Revoked)+len(s.Secrets) == 0 &&
+		s.Logins.Empty()
 }
 
 func (s *Snapshot) sort() {
@@ -125,6 +129,7 @@ func Keep(old, fresh Snapshot, problems Problems) Snapshot {
 		Nodes:      slices.Clone(fresh.Nodes),
 		Blank:      slices.Clone(fresh.Blank),
 	}
+	kept.keepLogins(old, fresh, problems)
 	if len(problems) == 0 {
 		kept.expand(nil)
 		kept.sort()

@@ -88,6 +88,14 @@ func reflects(cat events.Catalog, c events.Contribution) bool {
 			return false
 		}
 	}
+	for _, p := range c.Logins.People {
+		if _, ok := cat.Logins.Person(p.Name); !ok {
+			return false
+		}
+	}
+	if c.Logins.Provider != nil && cat.Logins.Provider == nil {
+		return false
+	}
 	for _, s := range c.Secrets {
 		if _, ok := cat.Secrets[s.Name]; !ok {
 			return false

@@ -256,7 +256,7 @@ func (c *contributor) publish(ctx context.Context) error {
 		return err
 	}
 	nothing := c.stored == nil && len(next.Checks)+len(next.Hosts)+len(next.AllRecipients())+len(next.Rotas)+len(next.Revoked)+len(next.Off)+len(next.Lists)+
-		len(next.Pages)+len(next.Secrets) == 0
+		len(next.Pages)+len(next.Secrets) == 0 && next.Logins.Empty()
 	if nothing || c.stored != nil && !c.force && sameContent(*c.stored, next) {
 		c.noteLists(next.Lists)
 		c.settled = now
@@ -372,7 +372,7 @@ func (c *contributor) next(ctx context.Context, now time.Time, names spelling) (
 	}
 	next := events.Contribution{
 		Node: c.node, Checks: s.Checks, Hosts: s.Hosts, Off: s.Off, Lists: s.Lists(), Pages: s.Pages,
-		Recipients: recipients, Rotas: s.Rotas, Revoked: s.Revoked, Secrets: secrets, Time: now,
+		Recipients: recipients, Rotas: s.Rotas, Revoked: s.Revoked, Secrets: secrets, Logins: s.Logins, Time: now,
 	}
 	// Compare what a reader gets.
 	if err := next.Normalize(); err != nil {

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"reflect"
 	"time"
 
@@ -21,6 +22,12 @@ func correctDates(next, stored *events.Contribution, now time.Time) {
 	correct(next.Channels, stored.Channels, now, recipient)
 	correct(next.OnCall, stored.OnCall, now, recipient)
 	correct(next.Secrets, stored.Secrets, now, func(s *events.Secret) (any, []*time.Time) { return s.Name, []*time.Time{&s.Edited} })
+	correct(next.Logins.People, stored.Logins.People, now, func(p *events.Person) (any, []*time.Time) { return p.Name, []*time.Time{&p.Edited} })
+	if p := next.Logins.Provider; p != nil {
+		one, was := []events.Provider{*p}, cmp.Or(stored.Logins.Provider, &events.Provider{})
+		correct(one, []events.Provider{*was}, now, func(p *events.Provider) (any, []*time.Time) { return nil, []*time.Time{&p.Edited} })
+		next.Logins.Provider = &one[0]
+	}
 	correct(next.Rotas, stored.Rotas, now, func(r *events.Rota) (any, []*time.Time) { return r.Name, []*time.Time{&r.Edited} })
 	correct(next.Pages, stored.Pages, now, func(p *events.StatusPage) (any, []*time.Time) { return p.Name, []*time.Time{&p.Edited} })
 	correct(next.Hosts, stored.Hosts, now, func(h *events.HostFile) (any, []*time.Time) { return h.Host, []*time.Time{&h.Edited, &h.Planned} })

@@ -30,6 +30,9 @@ func holderOf(file string, c *events.Catalog) string {
 		}
 	case confdir.SecretsDir:
 		return c.Secrets[name].From
+	case confdir.PeopleDir:
+		p, _ := c.Logins.Person(name)
+		return p.From
 	case confdir.OnCallDir:
 		return c.Rotas[strings.ToLower(name)].From
 	}

@@ -1,0 +1,127 @@
+package store
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// mostEdits is how many edits of one moment get an entry of their own. One more entry counts the rest.
+const mostEdits = 200
+
+// FileAudit records how files change the merged configuration. Every node sees an edit, and the audit gets it once: a node first reads
+// what the others have recorded, and writes what is missing by compare-and-swap. One goroutine may use it.
+type FileAudit struct {
+	raw    bus.Raw
+	before events.Catalog // all edits up to this configuration are recorded
+	since  time.Time      // when it came into force, as far as that was known at the start
+	began  time.Time
+
+	last   uint64            // the sequence of the newest message that was read
+	state  string            // the configuration that it led to
+	passed map[string]bool   // the configurations that others have recorded since before
+	sums   map[string]string // the newest recorded fingerprint of each target
+}
+
+// NewFileAudit returns a recorder. known is the configuration that this node had when it stopped, so that edits since then are
+// recorded, too. Without one, the files that are older than now count as the beginning, not as edits.
+func NewFileAudit(b *bus.Bus, known []events.Contribution, now time.Time) *FileAudit {
+	f := &FileAudit{raw: bus.RawOf(b), before: events.Merge(known), began: now, passed: map[string]bool{}, sums: map[string]string{}}
+	for _, c := range known {
+		if c.Time.After(f.since) {
+			f.since = c.Time
+		}
+	}
+	if len(known) == 0 {
+		f.since = now
+	} else {
+		f.began = time.Time{}
+	}
+	return f
+}
+
+// Record makes sure that the audit has the edits that led to a configuration, which this node got at a time. After an error, call it again.
+func (f *FileAudit) Record(ctx context.Context, c events.Catalog, at time.Time) error {
+	edits := editsOf(f.before, c)
+	changed := len(edits) > 0
+	edits = slices.DeleteFunc(edits, func(e edit) bool { return e.Action == "added" && e.edited.Before(f.began) })
+	if len(edits) > 0 {
+		if err := f.write(ctx, edits, stateOf(c), at); err != nil {
+			return fmt.Errorf("record edited files in the audit: %w", err)
+		}
+		clear(f.passed)
+	}
+	if f.before = c; changed {
+		f.began = time.Time{}
+	}
+	return nil
+}
+
+func (f *FileAudit) write(ctx context.Context, edits []edit, state string, at time.Time) error {
+	for refused := false; ; refused = true {
+		read := f.last
+		if err := f.read(ctx); err != nil {
+			return err
+		}
+		if refused && f.last == read { // This copy of the stream is behind, or the message that was read last has expired.
+			f.last, f.since, f.state = 0, at, ""
+			clear(f.sums)
+			return bus.ErrConflict
+		}
+		missing := slices.DeleteFunc(slices.Clone(edits), func(e edit) bool { return f.sums[e.Target] == e.sum })
+		if f.state == state || f.passed[state] || len(missing) == 0 {
+			return nil
+		}
+		data, err := json.Marshal(editsMessage(missing, state, at))
+		if err == nil {
+			err = f.raw.Append(ctx, events.SubjectAuditFiles, data, f.last, 0)
+		}
+		if !errors.Is(err, bus.ErrConflict) {
+			return err
+		}
+	}
+}
+
+// read learns what was recorded since the last call.
+func (f *FileAudit) read(ctx context.Context) error {
+	return f.raw.Entries(ctx, events.StreamAudit, events.SubjectAuditFiles, f.last, time.Time{}, func(stored bus.Entry) {
+		var m auditMessage
+		if f.last = stored.Seq; json.Unmarshal(stored.Data, &m) != nil {
+			return
+		}
+		if f.state = m.State; stored.Time.After(f.since) {
+			f.passed[m.State] = true
+		}
+		if m.Cut {
+			clear(f.sums)
+		}
+		for i := range min(len(m.Sums), len(m.Entries)) {
+			f.sums[m.Entries[i].Target] = m.Sums[i]
+		}
+	})
+}
+
+func editsMessage(edits []edit, state string, at time.Time) auditMessage {
+	m := auditMessage{State: state, Cut: len(edits) > mostEdits}
+	count := map[string]int{}
+	for i, e := range edits {
+		if e.Time = at; i < mostEdits {
+			m.Entries, m.Sums = append(m.Entries, e.Tidied()), append(m.Sums, e.sum)
+		} else {
+			count[e.Action]++
+		}
+	}
+	if m.Cut {
+		m.Entries = append(m.Entries, AuditEntry{
+			Time: at, Kind: AuditCheck, Node: edits[mostEdits].Node, Action: "changed many more",
+			Detail: fmt.Sprintf("%d added, %d changed, %d removed", count["added"], count["changed"], count["removed"]),
+		}.Tidied())
+	}
+	return m
+}

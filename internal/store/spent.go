@@ -1,0 +1,74 @@
+package store
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"regexp"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Spent is a session that has ended, or a login link that was used. It is kept until it would have expired anyway.
+type Spent struct {
+	ID    string    `json:"id"`
+	Until time.Time `json:"until"`
+}
+
+var spentID = regexp.MustCompile(`^[A-Z2-7]{1,64}$`)
+
+// Validate returns an error unless the id can be part of a subject.
+func (s *Spent) Validate() error {
+	if !spentID.MatchString(s.ID) {
+		return errors.New("no id of a session or a link")
+	}
+	return nil
+}
+
+// SpentLog is how nodes share what is spent. Telling needs no majority; the stream is for nodes that were away, and for the backup.
+type SpentLog struct{ raw bus.Raw }
+
+// NewSpentLog returns the log on a bus.
+func NewSpentLog(b *bus.Bus) SpentLog { return SpentLog{bus.RawOf(b)} }
+
+// Put makes one attempt to store it. It returns bus.ErrConflict if it is stored already.
+func (l SpentLog) Put(ctx context.Context, s Spent, now time.Time) error {
+	data, err := json.Marshal(s)
+	if err != nil {
+		return err
+	}
+	return l.raw.Append(ctx, events.SubjectSpent+s.ID, data, 0, max(s.Until.Sub(now), 0)+time.Hour) // clocks differ
+}
+
+// Read calls handle for all that was stored since a time, and returns the time from which to read on.
+func (l SpentLog) Read(ctx context.Context, since time.Time, handle func(Spent)) (time.Time, error) {
+	err := l.raw.Entries(ctx, events.StreamRecords, events.AllSpent, 0, since, func(m bus.Entry) {
+		if s, err := decode[Spent](m.Data); err == nil {
+			handle(s)
+		}
+		since = m.Time.Add(-time.Minute) // The next leader's clock may be behind.
+	})
+	return since, err
+}
+
+// Tell sends it to the nodes that are connected.
+func (l SpentLog) Tell(s Spent) error {
+	data, err := json.Marshal(s)
+	if err != nil {
+		return err
+	}
+	return l.raw.Send(events.SubjectSpentTell, data)
+}
+
+// Listen calls handle for what nodes tell.
+func (l SpentLog) Listen(handle func(Spent)) (*bus.Subscription, error) {
+	return l.raw.Handle(events.SubjectSpentTell, func(data []byte, _ func([]byte) error) error {
+		s, err := decode[Spent](data)
+		if err == nil {
+			handle(s)
+		}
+		return err
+	})
+}

@@ -1,0 +1,108 @@
+package confdir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/netip"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+var providerKeys = []string{"issuer", "client_id", "client_secret", "name", "scopes", "groups_claim"}
+
+// provider reads login.yaml. Its client secret becomes one of the node's secrets, and so is published only encrypted.
+func (r *reader) provider() {
+	if _, err := fs.Stat(r.fsys, LoginFile); errors.Is(err, fs.ErrNotExist) && !r.dangling(LoginFile) {
+		return
+	}
+	data, edited, ok := r.read(LoginFile)
+	if !ok {
+		return
+	}
+	p, secret, problems := parseProvider(data, r.mode(LoginFile), edited)
+	if r.problems = append(r.problems, problems...); len(problems) > 0 {
+		return
+	}
+	if p.HasSecret && len(r.snapshot.Secrets) == events.MaxSecrets {
+		r.report(LoginFile, "this node has too many secrets", "move the file to another node")
+		return
+	}
+	if r.snapshot.Logins.Provider = &p; p.HasSecret {
+		if r.snapshot.Values == nil {
+			r.snapshot.Values = map[string]events.SecretValue{}
+		}
+		r.snapshot.Secrets = append(r.snapshot.Secrets, events.Secret{Name: events.ProviderSecret, Edited: edited})
+		r.snapshot.Values[events.ProviderSecret] = secret
+	}
+}
+
+// SecretFile returns the file that has a secret.
+func SecretFile(name string) string {
+	if name == events.ProviderSecret {
+		return LoginFile
+	}
+	return SecretsDir + "/" + name
+}
+
+// parseProvider reads login.yaml. No problem quotes a value.
+func parseProvider(data []byte, mode fs.FileMode, edited time.Time) (events.Provider, events.SecretValue, Problems) {
+	l := &lines{file: LoginFile, secret: true}
+	p, secret := events.Provider{Edited: edited}, ""
+	for _, f := range l.fields(data, providerKeys) {
+		switch f.key {
+		case "issuer":
+			p.Issuer = l.issuer(f)
+		case "client_id":
+			p.ClientID = l.word(f)
+		case "client_secret":
+			if secret = l.word(f); strings.Contains(secret, "{{") {
+				l.report(f.line, "client_secret: placeholders don't work here", "write the secret itself; it is published only encrypted")
+			} else if mode.Perm()&tooOpen != 0 {
+				l.report(f.line, fmt.Sprintf("mode %#o is too open for a secret", mode.Perm()), "chmod 0640, and chgrp dmonitor so that the service can read it")
+			}
+		case "name":
+			p.Name = l.word(f)
+		case "groups_claim":
+			p.GroupsClaim = l.word(f)
+		case "scopes":
+			for _, s := range f.vals {
+				p.Scopes = append(p.Scopes, strings.Fields(s.text)...)
+			}
+		}
+	}
+	p.HasSecret = secret != ""
+	switch {
+	case len(l.problems) > 0:
+	case p.Issuer == "":
+		l.report(0, "issuer is missing", "write the address of the identity provider, such as issuer: https://id.example.com")
+	case p.ClientID == "":
+		l.report(0, "client_id is missing", "register dmonitor at the identity provider, and write the id that it gets there")
+	case p.Validate() != nil:
+		l.report(0, "scopes: too long, or has control characters", "write for example scopes: [groups]")
+	}
+	return p, events.NewSecretValue(secret), l.problems
+}
+
+func (l *lines) issuer(f field) string {
+	text := l.word(f)
+	switch u, err := url.Parse(text); {
+	case text == "":
+	case err != nil || u.Hostname() == "" || u.User != nil || strings.ContainsAny(text, "?#"):
+		l.report(f.line, "issuer: want an address without a login, ? and #", "write for example https://id.example.com")
+	case !SafeForSecrets(u):
+		l.report(f.line, "issuer: want https", "only a provider on this machine may use http")
+	case strings.Contains(u.Path, "/.well-known/"):
+		l.report(f.line, "issuer: this is the address of the provider's description", "remove /.well-known/openid-configuration")
+	}
+	return text
+}
+
+// SafeForSecrets reports whether nobody on the network can read a request to an address.
+func SafeForSecrets(u *url.URL) bool {
+	ip, _ := netip.ParseAddr(u.Hostname()) // zero for a name
+	return u.Scheme == "https" || u.Scheme == "http" && (ip.IsLoopback() || u.Hostname() == "localhost")
+}
