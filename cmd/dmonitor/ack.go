@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -34,52 +35,19 @@ func (o *outagesArg) UnmarshalText(text []byte) error {
 // one reports whether the argument names one check.
 func (o *outagesArg) one() bool { return o.check.Test != "" }
 
-// groupsFor returns the groups of hosts, if a pattern names one.
-func groupsFor(ctx context.Context, b *bus.Bus, pattern string) (events.Groups, error) {
-	host, _, _ := strings.Cut(pattern, "/")
-	name := events.GroupOf(host)
-	if name == "" {
-		return nil, nil
-	}
-	contributions, err := b.Contributions(ctx)
-	if err != nil {
-		return nil, logGone(err)
-	}
-	groups := events.Merge(contributions).Groups
-	if groups[name] == nil {
-		return nil, noGroup(pattern)
-	}
-	return groups, nil
-}
-
-// down returns the selected open outages by check, and the remarks that acknowledge them.
-func (o *outagesArg) down(ctx context.Context, b *bus.Bus) ([]events.Outage, map[string]events.Remark, error) {
+// down returns the selected open outages, by check.
+func (o *outagesArg) down(ctx context.Context, b *bus.Bus) ([]view.Outage, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	last, err := b.LastOutages(ctx)
+	down, err := view.Outages(ctx, b, view.OutageFilter{Pattern: o.pattern, State: view.OutageOpen})
 	if err != nil {
-		return nil, nil, logGone(err)
-	}
-	groups, err := groupsFor(ctx, b, o.pattern)
-	if err != nil {
-		return nil, nil, err
-	}
-	var down []events.Outage
-	for c, l := range last {
-		if l.Event == events.Opened && groups.Match(o.pattern, c) {
-			down = append(down, l.Outage)
-		}
+		return nil, unmatched(o.pattern, err)
 	}
 	if len(down) == 0 {
-		return nil, nil, hintError{fmt.Errorf("nothing is DOWN there: %s", o.pattern), cmp.Or(whatIsDown(ctx, b), "no other check is down either")}
+		return nil, hintError{fmt.Errorf("nothing is DOWN there: %s", o.pattern), cmp.Or(whatIsDown(ctx, b), "no other check is down either")}
 	}
-	slices.SortFunc(down, func(a, b events.Outage) int { return a.Opened.Compare(b.Opened) })
-	acknowledged, err := acknowledgements(ctx, b, down)
-	if err != nil {
-		return nil, nil, logGone(err)
-	}
-	slices.SortFunc(down, func(a, b events.Outage) int { return a.Check.Compare(b.Check) })
-	return down, acknowledged, nil
+	slices.SortFunc(down, func(a, b view.Outage) int { return a.Check.Compare(b.Check) })
+	return down, nil
 }
 
 type ackCmd struct {
@@ -108,12 +76,12 @@ func (c ackCmd) Run(a *app) error {
 		}
 		return err
 	}
-	down, acknowledged, err := c.Outages.down(a.ctx, b)
+	down, err := c.Outages.down(a.ctx, b)
 	if err != nil {
 		return err
 	}
 	for _, o := range down {
-		if r, ok := acknowledged[o.Outage]; ok {
+		if r := o.Acknowledged; r != nil {
 			fmt.Fprintf(a.stdout, "%s was acknowledged before, by %s%s\n", o.Check, r.By, reason(r.Reason))
 		} else if err := a.acknowledgeIfDown(b, events.OrderAcknowledge, o.Check, c.Because); err != nil {
 			return err
@@ -147,17 +115,14 @@ func (c unackCmd) Run(a *app) error {
 		}
 		return err
 	}
-	down, acknowledged, err := c.Outages.down(a.ctx, b)
+	down, err := c.Outages.down(a.ctx, b)
 	if err != nil {
 		return err
 	}
-	if len(acknowledged) == 0 {
+	if down = slices.DeleteFunc(down, func(o view.Outage) bool { return o.Acknowledged == nil }); len(down) == 0 {
 		return notAcknowledged(c.Outages.pattern)
 	}
 	for _, o := range down {
-		if _, ok := acknowledged[o.Outage]; !ok {
-			continue
-		}
 		if err := a.acknowledgeIfDown(b, events.OrderUnacknowledge, o.Check, c.Because); err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -39,7 +40,7 @@ func widthOf(w io.Writer) int {
 }
 
 // print writes the list, and the number of checks at its end. Recipients that don't fit into the width are counted.
-func (i *inventory) print(w io.Writer, width int, rows []checkRow, count string) {
+func (i *inventory) print(w io.Writer, width int, rows []view.CheckRow, count string) {
 	out := bufio.NewWriter(w)
 	defer out.Flush()
 	if len(rows) > 0 {
@@ -48,18 +49,18 @@ func (i *inventory) print(w io.Writer, width int, rows []checkRow, count string)
 	}
 	fmt.Fprintln(out, count)
 	switch {
-	case len(rows) > manyChecks && i.board != nil:
+	case len(rows) > manyChecks && i.Board != nil:
 		fmt.Fprintln(out, "Only what isn't OK: dmonitor checks --problems. A part: dmonitor checks 'www.*'")
 	case len(rows) > 0:
 		fmt.Fprintln(out, "Every setting of a check: dmonitor checks "+rows[0].Check.String())
 	}
 }
 
-func (i *inventory) printRows(out io.Writer, width int, rows []checkRow) {
+func (i *inventory) printRows(out io.Writer, width int, rows []view.CheckRow) {
 	cells, columns := make([][3]string, len(rows)), [3]int{}
 	header := [3]string{"STATE", "CHECK", "FILE IN"}
 	for n, r := range rows {
-		cells[n] = [3]string{r.condition(), r.Check.String(), i.folder(r)}
+		cells[n] = [3]string{condition(r), r.Check.String(), i.folder(r)}
 		for c, cell := range cells[n] {
 			columns[c] = max(columns[c], len(cell), len(header[c]))
 		}
@@ -69,7 +70,7 @@ func (i *inventory) printRows(out io.Writer, width int, rows []checkRow) {
 	line := func(c [3]string, rest func(room int) string) {
 		text = text[:0]
 		for n, cell := range c {
-			if n == 0 && i.board == nil {
+			if n == 0 && i.Board == nil {
 				continue // All states would be the same.
 			}
 			text = append(text, cell...)
@@ -94,7 +95,7 @@ func (i *inventory) printRows(out io.Writer, width int, rows []checkRow) {
 var stateNames = map[events.CheckState]string{events.StateDown: "DOWN", events.StateOK: "OK"}
 
 // condition returns the state for people, and whether they are notified.
-func (r checkRow) condition() string {
+func condition(r view.CheckRow) string {
 	state := cmp.Or(stateNames[r.State], string(r.State))
 	switch {
 	case r.Quiet == nil:
@@ -108,12 +109,12 @@ func (r checkRow) condition() string {
 
 // folder returns the folder of the file that defines the check: the rest of its name repeats the check's. If there are several nodes, it
 // begins with the node that has the file.
-func (i *inventory) folder(r checkRow) string {
+func (i *inventory) folder(r view.CheckRow) string {
 	dir := path.Dir(r.File)
 	if strings.HasPrefix(r.File, "hosts.d/") {
 		dir = "hosts.d"
 	}
-	if i.several {
+	if i.Several {
 		return r.Node + ":" + dir
 	}
 	return dir

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -19,12 +20,12 @@ import (
 
 // checkView is what `dmonitor checks HOST/TEST --json` prints.
 type checkView struct {
-	checkRow
-	Edited   time.Time      `json:"edited"`          // when the file was last changed
-	Command  []string       `json:"command"`         // what the nodes run
-	Settings []checkSetting `json:"settings"`        // of the check, and of its host
-	Beats    *beatsView     `json:"beats,omitempty"` // of a heartbeat check
-	Notified whomAnswer     `json:"notified"`        // as `dmonitor whom --json`, for now
+	view.CheckRow
+	Edited   time.Time       `json:"edited"`          // when the file was last changed
+	Command  []string        `json:"command"`         // what the nodes run
+	Settings []checkSetting  `json:"settings"`        // of the check, and of its host
+	Beats    *beatsView      `json:"beats,omitempty"` // of a heartbeat check
+	Notified view.Escalation `json:"notified"`        // as `dmonitor whom --json`, for now
 }
 
 // checkSetting is a value that is in force, and where it comes from.
@@ -37,15 +38,15 @@ type checkSetting struct {
 
 // show prints the settings of one check.
 func (i *inventory) show(a *app, asJSON bool, check events.Check, now time.Time) error {
-	d := i.catalog.Checks[check]
+	d := i.Catalog.Checks[check]
 	d.Run, _, _ = d.Shown()
-	v := checkView{checkRow: i.rows(check.String(), now)[0], Edited: d.Edited, Command: append([]string{plugin.Prefix + d.Plugin}, d.Args...)}
+	v := checkView{CheckRow: i.Checks(check.String(), now)[0], Edited: d.Edited, Command: append([]string{plugin.Prefix + d.Plugin}, d.Args...)}
 	if len(d.Args) == 0 {
 		v.Command = append(v.Command, d.Host)
 	}
 	dir := os.DirFS(i.env.Config)
-	v.Settings = settingsOf(i.catalog, check, func(file string, edited time.Time) (map[string]int, bool) { return confdir.Lines(dir, file, edited) })
-	v.Notified = whom(i.catalog, i.silences, check, now.Truncate(time.Millisecond))
+	v.Settings = settingsOf(i.Catalog, check, func(file string, edited time.Time) (map[string]int, bool) { return confdir.Lines(dir, file, edited) })
+	v.Notified = view.Whom(i.Catalog, i.Silences, check, now.Truncate(time.Millisecond))
 	var err error
 	if v.Beats, err = i.heartbeat(a, d, now); err != nil {
 		return err
@@ -67,7 +68,7 @@ func (i *inventory) changed(dir fs.FS, d events.Definition) bool {
 }
 
 func (v *checkView) print(w io.Writer) {
-	fmt.Fprintf(w, "%s: %s\n", v.Check, v.condition())
+	fmt.Fprintf(w, "%s: %s\n", v.Check, condition(v.CheckRow))
 	if v.Quiet != nil {
 		fmt.Fprintf(w, "  until %s%s\n", moment(v.Quiet.Until), reason(v.Quiet.Because))
 	}
@@ -91,7 +92,7 @@ func (v *checkView) print(w io.Writer) {
 		fmt.Fprintf(w, "\nThe nodes run: %s\n", commandLine(v.Command))
 	}
 	fmt.Fprint(w, "\nIf it goes down now, these are notified:\n")
-	v.Notified.print(w)
+	printEscalation(w, v.Notified)
 }
 
 // commandLine writes a command so that a shell reads the same arguments.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -29,20 +29,19 @@ func stocked(n int, now time.Time) *inventory {
 		}
 		own.Checks = append(own.Checks, d)
 	}
-	i := &inventory{catalog: events.Merge([]events.Contribution{own, {Node: "fra", Time: now}}), several: true}
+	known := view.Known{Catalog: events.Merge([]events.Contribution{own, {Node: "fra", Time: now}}), Several: true}
 	down := own.Checks[0].Check
-	var results []bus.Arrived
 	for k, d := range own.Checks {
 		status := events.OK
 		if k == 1 {
 			status = events.Warning
 		}
-		results = append(results, bus.Arrived{Time: now, Result: events.Result{Check: d.Check, Node: "tokyo", Site: "tokyo", Status: status}})
+		known.Results = append(known.Results, bus.Arrived{Time: now, Result: events.Result{Check: d.Check, Node: "tokyo", Site: "tokyo", Status: status}})
 	}
-	i.board = boardOf(i.catalog, map[events.Check]bus.Committed{down: {Outage: events.Outage{Outage: "1", Check: down, Event: events.Opened, Opened: now, Time: now}}}, results)
-	i.board.Silence(events.Silence{ID: "s", Pattern: "www00001.*", From: now.Add(-time.Hour), Until: now.Add(time.Hour)})
-	i.board.Presence(board.LastPresence{Presence: events.Presence{Node: "tokyo", Site: "tokyo", Plugins: []string{"https"}}, Time: now})
-	return i
+	known.Last = map[events.Check]bus.Committed{down: {Outage: events.Outage{Outage: "1", Check: down, Event: events.Opened, Opened: now, Time: now}}}
+	known.Nodes = []events.Presence{{Node: "tokyo", Site: "tokyo", Plugins: []string{"https"}}}
+	silences := []events.Silence{{ID: "s", Pattern: "www00001.*", From: now.Add(-time.Hour), Until: now.Add(time.Hour)}}
+	return &inventory{Inventory: view.InventoryOf(&known, silences, now)}
 }
 
 // The list begins with what is wrong, fits into 80 columns, and ends with the number of checks.
@@ -50,9 +49,9 @@ func TestChecksList(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	i := stocked(4, now)
-	rows := i.rows("", now)
+	rows := i.Checks("", now)
 	var out strings.Builder
-	i.print(&out, narrowest, rows, i.count(rows, now))
+	i.print(&out, narrowest, rows, i.Count(rows, now))
 	want := `STATE              CHECK                       FILE IN             NOTIFIED
 DOWN               www00000.example.com/https  tokyo:hosts.d       ann@example.com +2
 warning, silenced  www00001.example.com/https  tokyo:groups.d/web  ann@example.com +2
@@ -66,7 +65,7 @@ Every setting of a check: dmonitor checks www00000.example.com/https
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	out.Reset()
-	i.print(&out, 0, i.rows("@web", now), "")
+	i.print(&out, 0, i.Checks("@web", now), "")
 	if text := out.String(); strings.Contains(text, "+2") || !strings.Contains(text, "ann@example.com, ntfy/oncall, ops@example.com") {
 		t.Errorf("a pipe gets less than everything:\n%s", text)
 	}
@@ -181,8 +180,8 @@ func BenchmarkChecksList(b *testing.B) {
 	i := stocked(100_000, now)
 	for b.Loop() {
 		var out strings.Builder
-		rows := i.rows("", now)
-		i.print(&out, narrowest, rows, i.count(rows, now))
+		rows := i.Checks("", now)
+		i.print(&out, narrowest, rows, i.Count(rows, now))
 		if n := strings.Count(out.String(), "\n"); n < 100_000 || !utf8.ValidString(out.String()) {
 			b.Fatal(n)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/history"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/sqlite"
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -35,7 +36,7 @@ flapping. Checks are found by the names in the files that "dmonitor import" wrot
 // Run compares.
 func (c compareCmd) Run(a *app) error {
 	now := time.Now()
-	since, err := parseMoment(c.Since, now)
+	since, err := view.ParseMoment(c.Since, now)
 	if err != nil {
 		return fmt.Errorf("%w: --since: %w", proc.ErrUsage, err)
 	}
@@ -148,12 +149,9 @@ func readOurs(ctx context.Context, b *bus.Bus, since time.Time, flaps int) (ours
 		return ours, nil, err
 	}
 	log = slices.DeleteFunc(log, func(o bus.Committed) bool { return o.Stored.Before(since) })
-	for _, s := range spans(log) {
-		o := history.Outage{Check: s.opened.Check, From: s.opened.Opened, Withheld: withheld[s.opened.Outage]}
-		if s.closed != nil {
-			o.To = s.closed.Time
-		}
-		for _, v := range s.opened.Votes {
+	for _, s := range view.OutagesIn(log) {
+		o := history.Outage{Check: s.Check, From: s.Opened, To: s.Ended, Withheld: withheld[s.ID]}
+		for _, v := range s.Votes {
 			if v.Vote == events.Down {
 				o.Down = append(o.Down, v.Node)
 			}
@@ -174,7 +172,7 @@ func readOurs(ctx context.Context, b *bus.Bus, since time.Time, flaps int) (ours
 			return all
 		}
 		for _, p := range []events.Period{events.Hour, events.Day} {
-			all, err := readPast(ctx, b, c, p, since.Truncate(p.Length()))
+			all, err := view.Summaries(ctx, b, c, p, since.Truncate(p.Length()))
 			if err != nil && *failed == nil {
 				*failed = err
 			}

@@ -35,7 +35,7 @@ func (i *inventory) heartbeat(a *app, d events.Definition, now time.Time) (*beat
 	defer cancel()
 	var b *bus.Bus
 	var all []events.Contribution
-	if i.board != nil {
+	if i.Board != nil {
 		var err error
 		if b, _, err = a.connect(); err != nil {
 			return nil, err

@@ -1,41 +1,20 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/arbiter/summary"
 )
 
 type historyCmd struct {
 	Target target `arg:"" name:"host[/test]" help:"The check, such as www.example.com/http, or a host for all its checks."`
 	Days   bool   `help:"Show the last 90 days, in UTC, instead of the last 24 hours."`
 	JSON   bool   `name:"json" help:"Print as JSON."`
-}
-
-// The number of periods to show, including the present one.
-const (
-	pastHours = 24
-	pastDays  = 90
-)
-
-// past is the history of a check.
-type past struct {
-	events.Check
-	Available *float64   `json:"available_percent"` // null: there is no time that counts
-	Periods   []interval `json:"periods"`           // the oldest first
-}
-
-// interval is an hour or a day, with the availability in it.
-type interval struct {
-	events.Summary
-	Available *float64 `json:"available_percent"`
 }
 
 func (c historyCmd) Run(a *app) error {
@@ -48,14 +27,18 @@ func (c historyCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	var all []past
+	var all []view.Past
+	of := events.Hour
+	if c.Days {
+		of = events.Day
+	}
 	for _, check := range checks {
-		periods, err := c.read(a.ctx, b, check)
+		p, err := view.History(a.ctx, b, check, of, time.Now())
 		if err != nil {
-			return fmt.Errorf("%w: read the history: %w", errBusGone, err)
+			return fmt.Errorf("%w: %w", errBusGone, err)
 		}
-		if len(periods) > 0 {
-			all = append(all, pastOf(check, periods))
+		if len(p.Periods) > 0 {
+			all = append(all, p)
 		}
 	}
 	if len(all) == 0 {
@@ -75,18 +58,8 @@ func (c historyCmd) Run(a *app) error {
 	return nil
 }
 
-// read returns the hours or days of a check.
-func (c historyCmd) read(ctx context.Context, b *bus.Bus, check events.Check) ([]events.Summary, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	if c.Days {
-		return readDays(ctx, b, check, time.Now())
-	}
-	return readPast(ctx, b, check, events.Hour, time.Now().Truncate(time.Hour).Add(-(pastHours-1)*time.Hour))
-}
-
 // printHostPast writes a line for each check of a host.
-func printHostPast(w io.Writer, all []past) {
+func printHostPast(w io.Writer, all []view.Past) {
 	var rows [][]string
 	for _, p := range all {
 		var down events.Millis
@@ -98,71 +71,6 @@ func printHostPast(w io.Writer, all []past) {
 	table(w, []string{"CHECK", "AVAILABLE", "DOWN"}, rows)
 }
 
-func readPast(ctx context.Context, b *bus.Bus, c events.Check, p events.Period, since time.Time) (all []events.Summary, err error) {
-	err = b.SummariesOf(ctx, c, p, since, func(s events.Summary) error {
-		all = append(all, s)
-		return nil
-	})
-	return all, err
-}
-
-// readDays reads the daily summaries. A day without a summary, such as today, is the sum of its hours.
-func readDays(ctx context.Context, b *bus.Bus, c events.Check, now time.Time) ([]events.Summary, error) {
-	today := now.UTC().Truncate(events.Day.Length())
-	days, err := readPast(ctx, b, c, events.Day, today.AddDate(0, 0, 1-pastDays))
-	if err != nil {
-		return nil, err
-	}
-	hours, err := readPast(ctx, b, c, events.Hour, today.AddDate(0, 0, -7))
-	return withHours(c, days, hours), err
-}
-
-// withHours adds the days for which there are only hourly summaries.
-func withHours(c events.Check, days, hours []events.Summary) []events.Summary {
-	known := map[time.Time]bool{}
-	for _, d := range days {
-		known[d.From.UTC()] = true
-	}
-	sums := map[time.Time]*summary.Book{}
-	for _, h := range hours {
-		day := h.From.UTC().Truncate(events.Day.Length())
-		if known[day] {
-			continue
-		}
-		if sums[day] == nil {
-			sums[day] = summary.NewDay(day)
-		}
-		sums[day].Add(h)
-	}
-	for _, day := range sums {
-		if s, ok := day.Summary(c, ""); ok {
-			days = append(days, s)
-		}
-	}
-	slices.SortFunc(days, func(a, b events.Summary) int { return a.From.Compare(b.From) })
-	return days
-}
-
-func pastOf(c events.Check, all []events.Summary) past {
-	p := past{Check: c}
-	var up, down events.Millis
-	for _, s := range all {
-		up, down = up+s.Up, down+s.Down
-		p.Periods = append(p.Periods, interval{s, available(s.Up, s.Down)})
-	}
-	p.Available = available(up, down)
-	return p
-}
-
-// available returns events.Available for JSON: nil if no time counts.
-func available(up, down events.Millis) *float64 {
-	percent, ok := events.Available(up, down)
-	if !ok {
-		return nil
-	}
-	return &percent
-}
-
 func percent(p *float64) string {
 	if p == nil {
 		return "-"
@@ -170,7 +78,7 @@ func percent(p *float64) string {
 	return fmt.Sprintf("%.2f %%", *p)
 }
 
-func printPast(w io.Writer, p past, now time.Time) {
+func printPast(w io.Writer, p view.Past, now time.Time) {
 	var nodes []string
 	for _, s := range p.Periods {
 		for _, n := range s.Nodes {

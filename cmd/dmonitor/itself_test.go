@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -14,10 +16,10 @@ import (
 // goodStatus is the status of two members without any problem.
 func goodStatus() status {
 	a, b := embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929", Name: "b"}
-	return status{
+	return status{view.Status{
 		Checks: 1, Recipients: 1, Operators: 1, Scheduler: "a",
-		members: viewNodes([]bus.Member{member("a", a, b), member("b", a, b)}, nil, "a"),
-	}
+		Members: view.MergeNodes([]bus.Member{member("a", a, b), member("b", a, b)}, nil, "a"),
+	}}
 }
 
 // One line says whether dmonitor is OK. Then come the problems, the urgent ones first, each with a hint.
@@ -54,18 +56,18 @@ func TestItself(t *testing.T) {
 		},
 		{
 			"a member that does not answer", func(s *status) {
-				s.members = viewNodes([]bus.Member{member("a", embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929"})}, nil, "a")
+				s.Members = view.MergeNodes([]bus.Member{member("a", embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929"})}, nil, "a")
 			}, false,
 			"NOT OK (1 of 2 members up, a is the scheduler)\n  AWAY  b:2929 is in nodes.txt and does not answer\n  hint:  is dmonitor running there",
 		},
 		{
-			"no majority: nobody schedules then, which is not said besides", func(s *status) { s.Trouble, s.Scheduler = noMajority, "" }, false,
+			"no majority: nobody schedules then, which is not said besides", func(s *status) { s.Trouble, s.Scheduler = view.NoMajority, "" }, false,
 			"NOT OK (2 of 2 members up)\n  TROUBLE  there is no majority of the members of the bus, or none yet: storing an outage or an acknowledgement can fail; " +
 				"people are still notified of what two nodes agree on, after half a minute\n  hint:  more than half of the members in nodes.txt have to run and reach each other\n\n",
 		},
 		{
 			"an urgent problem of a node, and one that can wait after it", func(s *status) {
-				s.Problems = problemsOf([]events.Health{
+				s.Problems = view.ProblemsOf([]events.Health{
 					{Node: "a", Problems: []events.Problem{{Kind: "config", Text: "hosts.d/www/ssh:3: no", Remedy: "repair it", Since: noon}}},
 					{Node: "b", Problems: []events.Problem{{Kind: "mail", Text: "the mail server refuses the login", Remedy: "see DMONITOR_SMTP_URL", Since: noon, Urgent: true}}},
 				})
@@ -74,17 +76,17 @@ func TestItself(t *testing.T) {
 				"  CONFIG  a  hosts.d/www/ssh:3: no, since " + moment(noon) + "\n  hint:  repair it\n\n",
 		},
 		{"a problem that can wait", func(s *status) {
-			s.Problems = problemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: "config", Text: "no", Since: noon}}}})
+			s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: "config", Text: "no", Since: noon}}}})
 		}, true, "  CONFIG  a  no"},
 		{"many problems of a kind", func(s *status) {
-			s.Problems = problemsOf([]events.Health{{Node: "a", Problems: slices.Repeat([]events.Problem{{Kind: "config", Text: "no", Since: noon}}, 13)}})
+			s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: slices.Repeat([]events.Problem{{Kind: "config", Text: "no", Since: noon}}, 13)}})
 		}, true, "  CONFIG  a  and 3 more\n\n"},
 		{"nobody schedules", func(s *status) { s.Scheduler = "" }, true, "  JOBS  no node is the scheduler"},
 		{"nobody is notified", func(s *status) { s.Recipients, s.Operators = 0, 0 }, true, "  UNTOLD  nobody is notified of outages\n  hint:  add a file named after a mail address to alert.d\n"},
 		{
 			"an upgrade, and what can't wait before it", func(s *status) {
-				s.members.Nodes[1].Version = "v2"
-				s.Blind = []blindCheck{{Check: up, Able: 1, Agree: 2}, {Check: down, Able: 1, Agree: 2}}
+				s.Members.Nodes[1].Version = "v2"
+				s.Blind = []board.BlindCheck{{Check: up, Able: 1, Agree: 2}, {Check: down, Able: 1, Agree: 2}}
 			}, false,
 			"  BLIND  up.example.com/ssh  too few nodes can run this check: 1 of 2 nodes\n  BLIND  down.example.com/ssh  too few nodes can run this check: 1 of 2 nodes\n" +
 				"  hint:  add a node, or set DMONITOR_AGREE=1 to trust a single node\n" +
@@ -97,7 +99,7 @@ func TestItself(t *testing.T) {
 			if out := screen(s); !strings.Contains(out, tc.want) {
 				t.Errorf("no\n%s\nin\n%s", tc.want, out)
 			}
-			if s.checkItself(time.Now()); s.Well != tc.well {
+			if s.CheckItself(time.Now()); s.Well != tc.well {
 				t.Errorf("well: %t, want %t", s.Well, tc.well)
 			}
 		})

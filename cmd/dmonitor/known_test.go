@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -102,7 +103,7 @@ func TestNodeKnowsWhatTheLogsSay(t *testing.T) {
 	go func() { defer close(done); _ = a.Run(running) }()
 	defer func() { end(); <-done }()
 
-	var fromNode, fromLogs known
+	var fromNode, fromLogs view.Known
 	testkit.Eventually(t, "the arbiter answers, and has all results", func() bool {
 		for _, node := range []string{"fra", "nyc", "sin"} {
 			if err := member.Publish(&events.Presence{Node: node, Site: node, Version: "1", Instance: "i", Plugins: []string{"ssh"}}); err != nil {
@@ -113,24 +114,21 @@ func TestNodeKnowsWhatTheLogsSay(t *testing.T) {
 		if err != nil {
 			return false
 		}
-		fromNode = knownFrom(s)
+		fromNode = view.KnownFrom(s)
 		return len(s.Present) == 3 && len(s.Described) == 6 && s.Others[events.StatePending] == 1
 	})
-	if fromLogs, err = readLogs(ctx, operator); err != nil {
+	if fromLogs, err = view.ReadLogs(ctx, operator); err != nil {
 		t.Fatal(err)
 	}
-	fromLogs.nodes = fromNode.nodes
-	fromLogs.overload = overloads(fromLogs.catalog, fromLogs.nodes, fromLogs.results)
-	text := func(k *known) string {
-		var s status
-		s.adopt(k)
-		s.summarize(now)
+	fromLogs.Nodes = fromNode.Nodes
+	fromLogs.Overload = fromLogs.Overloads()
+	text := func(k *view.Known) string {
+		s := status{view.StatusOf(&view.Facts{Known: *k}, now)}
 		for i := range s.Suspected {
 			s.Suspected[i].Since = time.Time{} // Only the node knows it exactly.
 		}
-		s.Partial, s.quiet.Maintenance = nil, plannedNow(k.catalog, now)
 		var out bytes.Buffer
-		s.checkItself(now)
+		s.CheckItself(now)
 		s.print(&out, now) // Both texts say for how many seconds a check has been down.
 		return out.String()
 	}
@@ -143,8 +141,8 @@ func TestNodeKnowsWhatTheLogsSay(t *testing.T) {
 func TestFilesOfANodeThatIsDown(t *testing.T) {
 	for from, several := range map[string]bool{"fra": false, "nyc": true} {
 		s := events.States{Node: "fra", Present: []events.Presence{{Node: "fra"}}, Listed: []events.ListedChecks{{Host: "www", Tests: []string{"ssh"}, From: from}}}
-		if k := knownFrom(&s); k.several != several {
-			t.Errorf("the file is on %s: several nodes: %v", from, k.several)
+		if k := view.KnownFrom(&s); k.Several != several {
+			t.Errorf("the file is on %s: several nodes: %v", from, k.Several)
 		}
 	}
 }
@@ -165,10 +163,10 @@ func BenchmarkChecksFromNode(b *testing.B) {
 		if err := json.Unmarshal(data, &s); err != nil {
 			b.Fatal(err)
 		}
-		k := knownFrom(&s)
-		i := inventoryOf(&k, nil)
-		rows := i.rows("", now)
-		i.print(io.Discard, narrowest, rows, i.count(rows, now))
+		k := view.KnownFrom(&s)
+		i := inventory{Inventory: view.InventoryOf(&k, nil, now)}
+		rows := i.Checks("", now)
+		i.print(io.Discard, narrowest, rows, i.Count(rows, now))
 	}
 }
 
@@ -176,10 +174,10 @@ func BenchmarkChecksFromNode(b *testing.B) {
 func TestStatusCountsBlindChecks(t *testing.T) {
 	t.Parallel()
 	s, more := statusOf("fra", "nyc"), 89
-	for len(s.Blind) <= mostBlind {
+	for len(s.Blind) <= view.MostBlind {
 		s.Blind = append(s.Blind, s.Blind[0])
 	}
-	s.moreBlind = more
+	s.MoreBlind = more
 	if out := screen(s); !strings.Contains(out, "BLIND  and 90 more\n") {
 		t.Errorf("the others are not counted:\n%s", out)
 	}

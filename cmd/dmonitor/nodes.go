@@ -8,8 +8,8 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -25,142 +25,25 @@ type nodesListCmd struct {
 	JSON bool `name:"json" help:"Print as JSON."`
 }
 
-// nodesView is what `dmonitor nodes --json` prints.
-type nodesView struct {
-	Nodes    []nodeRow `json:"nodes"`
-	Disagree []string  `json:"disagree"` // members whose nodes.txt differs from that of the first one that answered
-	Retired  []string  `json:"retired"`  // nodes that are gone, but whose configuration still counts
-	Trouble  string    `json:"trouble,omitempty"`
-
-	members []bus.Member // those that answered
-}
-
-// nodeRow is one node, or an address in nodes.txt at which no node answers.
-type nodeRow struct {
-	Node       string `json:"node"`    // empty: unknown
-	Address    string `json:"address"` // from nodes.txt; empty: it isn't listed there
-	Up         bool   `json:"here"`
-	Member     bool   `json:"member"` // it runs a member of the bus
-	Site       string `json:"site"`
-	Version    string `json:"version"`
-	RunsChecks bool   `json:"looks"`
-	Schedules  bool   `json:"schedules"` // it is the scheduler
-
-	GoneSince time.Time `json:"gone_since,omitzero"` // only of a remote prober that is gone
-
-	remembered bool   // no node answers at this address; the name is that of the last one that did
-	untrusted  string // why it and a member can't connect: their cluster keys differ
-}
-
 func (c nodesListCmd) Run(a *app) error {
 	b, _, err := a.connect()
 	if err != nil {
 		return err
 	}
 	defer closeBus(b)
-	v, err := askNodes(a.ctx, b)
+	v, err := view.ReadNodes(a.ctx, b)
 	if err != nil {
-		return err
+		return fmt.Errorf("%w: %w", errBusGone, err)
 	}
-	unwell := v.Trouble != "" || len(v.Disagree) > 0 || slices.ContainsFunc(v.Nodes, func(r nodeRow) bool { return !r.Up })
+	unwell := v.Trouble != "" || len(v.Disagree) > 0 || slices.ContainsFunc(v.Nodes, func(r view.Node) bool { return !r.Up })
 	if c.JSON {
 		return printJSON(a.stdout, v, exitIf(unwell))
 	}
-	v.print(a.stdout)
+	printNodeList(a.stdout, &v)
 	return exitIf(unwell)
 }
 
-func askNodes(ctx context.Context, b *bus.Bus) (nodesView, error) {
-	members, err := b.AskMembers(ctx)
-	if err != nil {
-		return nodesView{}, fmt.Errorf("%w: %w", errBusGone, err)
-	}
-	present, err := listenForNodes(ctx, b)
-	if err != nil {
-		return nodesView{}, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	holder, err := b.LeaseHolder(ctx, events.LeaseScheduler)
-	v := viewNodes(members, present, holder)
-	if err != nil {
-		v.Trouble = "the scheduler is not known, because the log has no leader; are more than half of the members in nodes.txt up?"
-	}
-	contributions, err := b.Contributions(ctx)
-	if err != nil {
-		return v, nil // v.Trouble has the reason already
-	}
-	for _, c := range contributions {
-		if !v.knows(c.Node) {
-			v.Retired = append(v.Retired, c.Node)
-		}
-	}
-	slices.Sort(v.Retired)
-	v.addGone(goneProbers(ctx, b, &v, contributions))
-	return v, nil
-}
-
-func (v *nodesView) knows(node string) bool {
-	return slices.ContainsFunc(v.Nodes, func(r nodeRow) bool { return r.Node == node && !r.remembered })
-}
-
-// viewNodes merges what members and probers report about themselves.
-func viewNodes(members []bus.Member, present []events.Presence, holder string) nodesView {
-	v := nodesView{Nodes: []nodeRow{}, Disagree: []string{}, Retired: []string{}, members: members}
-	row := func(node, address string) *nodeRow {
-		for i, r := range v.Nodes {
-			if node != "" && r.Node == node || node == "" && r.Address == address {
-				return &v.Nodes[i]
-			}
-		}
-		v.Nodes = append(v.Nodes, nodeRow{Node: node, Address: address})
-		return &v.Nodes[len(v.Nodes)-1]
-	}
-	names, silent := bus.Listed(members)
-	for _, m := range members {
-		r := row(m.Name, "")
-		r.Up, r.Member, r.Site, r.Version = true, true, m.Site, m.Version
-	}
-	for _, m := range members {
-		for _, l := range m.Listed {
-			r := row(names[l.Addr], l.Addr)
-			r.Address = cmp.Or(r.Address, l.Addr)
-			r.remembered = r.remembered || silent[l.Addr] && !r.Up
-			if l.Why != "" && !r.Up {
-				r.untrusted = m.Name + " can't connect to it: " + l.Why
-			}
-		}
-		if !slices.Equal(listedBy(m, names), listedBy(members[0], names)) {
-			v.Disagree = append(v.Disagree, m.Name)
-		}
-	}
-	for _, p := range present {
-		r := row(p.Node, "")
-		r.Up, r.RunsChecks, r.remembered, r.Site, r.Version = true, true, false, p.Site, p.Version
-	}
-	for i := range v.Nodes {
-		v.Nodes[i].Schedules = holder != "" && v.Nodes[i].Node == holder
-	}
-	v.sort()
-	return v
-}
-
-func (v *nodesView) sort() {
-	slices.SortFunc(v.Nodes, func(a, b nodeRow) int {
-		return cmp.Or(-cmp.Compare(min(len(a.Node), 1), min(len(b.Node), 1)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Address, b.Address))
-	})
-}
-
-// listedBy returns a member's list of nodes, by name where the name is known: one host may have two addresses.
-func listedBy(m bus.Member, names map[string]string) (out []string) {
-	for _, l := range m.Listed {
-		out = append(out, cmp.Or(names[l.Addr], l.Addr))
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
-func (v *nodesView) print(w io.Writer) {
+func printNodeList(w io.Writer, v *view.Nodes) {
 	var rows [][]string
 	for _, r := range v.Nodes {
 		state := "up"
@@ -170,12 +53,12 @@ func (v *nodesView) print(w io.Writer) {
 		if !r.GoneSince.IsZero() {
 			state = "gone since " + moment(r.GoneSince)
 		}
-		rows = append(rows, []string{cmp.Or(r.Node, "?"), cmp.Or(r.Address, "-"), state, cmp.Or(r.Site, "-"), cmp.Or(r.Version, "-"), r.does()})
+		rows = append(rows, []string{cmp.Or(r.Node, "?"), cmp.Or(r.Address, "-"), state, cmp.Or(r.Site, "-"), cmp.Or(r.Version, "-"), roleOf(r)})
 	}
 	table(w, []string{"NODE", "ADDRESS", "STATE", "SITE", "VERSION", "ROLE"}, rows)
 	for _, r := range v.Nodes {
-		if r.untrusted != "" {
-			fmt.Fprintf(w, "\n  %s: %s\n", cmp.Or(r.Node, r.Address), r.untrusted)
+		if r.Untrusted != "" {
+			fmt.Fprintf(w, "\n  %s: %s\n", cmp.Or(r.Node, r.Address), r.Untrusted)
 		}
 	}
 	if v.Trouble != "" {
@@ -189,7 +72,7 @@ func (v *nodesView) print(w io.Writer) {
 	}
 }
 
-func (r nodeRow) does() string {
+func roleOf(r view.Node) string {
 	var what []string
 	switch {
 	case !r.GoneSince.IsZero():
@@ -221,15 +104,15 @@ func (c forgetCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	v, err := askNodes(a.ctx, b)
+	v, err := view.ReadNodes(a.ctx, b)
 	if err != nil {
-		return err
+		return fmt.Errorf("%w: %w", errBusGone, err)
 	}
 	there := hintError{
 		fmt.Errorf("forget node %s: it is up, and would publish its configuration again at once", c.Node),
 		"stop dmonitor on that host first; to remove only its checks, empty its hosts.d",
 	}
-	if slices.ContainsFunc(v.Nodes, func(r nodeRow) bool { return r.Node == c.Node && r.Up }) {
+	if slices.ContainsFunc(v.Nodes, func(r view.Node) bool { return r.Node == c.Node && r.Up }) {
 		return there
 	}
 	ctx, cancel := context.WithTimeout(a.ctx, 2*askTimeout) // It first reads the configuration.

@@ -3,10 +3,12 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -84,9 +86,9 @@ func TestViewNodes(t *testing.T) {
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			v := viewNodes(tc.members, tc.present, tc.holder)
+			v := view.MergeNodes(tc.members, tc.present, tc.holder)
 			var out bytes.Buffer
-			v.print(&out)
+			printNodeList(&out, &v)
 			text := strings.Join(strings.Fields(strings.ReplaceAll(out.String(), "\n", " | ")), " ")
 			for _, line := range tc.want {
 				if !strings.Contains(text, "| "+line+" ") {
@@ -103,63 +105,13 @@ func TestViewNodes(t *testing.T) {
 	}
 }
 
-// An absent node counts as gone even if members remember its name. Its configuration still counts, and the operator has to know that.
-func TestRememberedIsGone(t *testing.T) {
-	m := member("a", embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929"})
-	m.Known = map[string]string{"b:2929": "b"}
-	v := viewNodes([]bus.Member{m}, nil, "")
-	if v.knows("b") || !v.knows("a") {
-		t.Errorf("%+v", v.Nodes)
-	}
-	c := member("c", embed.Listed{Addr: "b:2929", Name: "b"}) // can reach it
-	if v := viewNodes([]bus.Member{m, c}, nil, ""); !v.knows("b") {
-		t.Errorf("%+v", v.Nodes)
-	}
-}
-
-// A remote prober that is gone stays in the list, until it is forgotten. Members that are gone are listed by their addresses.
-func TestGoneProbers(t *testing.T) {
+// A remote prober that is gone is listed with the time.
+func TestPrintGoneProber(t *testing.T) {
 	t.Parallel()
-	noon := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	m := member("a", embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929"})
-	m.Known, m.Dropped, m.Former = map[string]string{"b:2929": "b"}, []string{"c"}, map[string]time.Time{"old": noon}
-	missing := func(node string, e events.TroubleEvent, prober, retired bool) events.Trouble {
-		return events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: node}, Event: e, Began: noon, Prober: prober, Retired: retired}
-	}
-	later := noon.Add(time.Minute)
-	for _, c := range []struct {
-		name     string
-		troubles []events.Trouble
-		results  []string // nodes
-		want     string
-	}{
-		{"it is up", nil, []string{"a", "far"}, ""},
-		{"it stopped just now", nil, []string{"a", "tokyo"}, "tokyo 12:01"},
-		{"the operators were notified", []events.Trouble{missing("tokyo", events.Began, true, false)}, []string{"tokyo"}, "tokyo 12:00"},
-		{"it has no results any more", []events.Trouble{missing("tokyo", events.Began, true, false)}, nil, "tokyo 12:00"},
-		{"it was forgotten", []events.Trouble{missing("tokyo", events.Ended, true, true)}, []string{"tokyo"}, ""},
-		{"it came back, and is gone again", []events.Trouble{missing("tokyo", events.Ended, true, false)}, []string{"tokyo"}, "tokyo 12:01"},
-		{"members", []events.Trouble{missing("b", events.Began, false, false)}, []string{"b", "c", "old"}, ""},
-	} {
-		v := viewNodes([]bus.Member{m}, []events.Presence{{Node: "a"}, {Node: "far"}}, "")
-		last := map[string]time.Time{}
-		for _, node := range c.results {
-			last[node] = later
-		}
-		v.addGone(v.gone(c.troubles, last))
-		got := ""
-		for _, r := range v.Nodes {
-			if !r.GoneSince.IsZero() {
-				got += r.Node + r.GoneSince.Format(" 15:04")
-			}
-		}
-		if got != c.want {
-			t.Errorf("%s: gone %q, want %q", c.name, got, c.want)
-		}
-		var out bytes.Buffer
-		if v.print(&out); c.want != "" && !strings.Contains(out.String(), "tokyo  -        gone since 2026-03-01 12:0") {
-			t.Errorf("%s:\n%s", c.name, &out)
-		}
+	var out bytes.Buffer
+	printNodeList(&out, &view.Nodes{Nodes: []view.Node{{Node: "tokyo", GoneSince: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)}}})
+	if !strings.Contains(out.String(), "tokyo  -        gone since 2026-03-01 12:00") {
+		t.Error(&out)
 	}
 }
 
@@ -167,19 +119,23 @@ func TestGoneProbers(t *testing.T) {
 func TestOtherKeyIsShown(t *testing.T) {
 	t.Parallel()
 	const why = "it has another cluster key than this node"
-	s := status{members: viewNodes([]bus.Member{member("a", embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929", Why: why})}, nil, "")}
-	found := s.findAway(time.Now())
+	s := view.Status{Members: view.MergeNodes([]bus.Member{member("a", embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929", Why: why})}, nil, "")}
+	away := func() []view.Finding {
+		s.CheckItself(time.Now())
+		return slices.DeleteFunc(s.Itself, func(f view.Finding) bool { return f.What != "AWAY" })
+	}
+	found := away()
 	if len(found) != 1 || found[0].Text != "b:2929 is in nodes.txt, but a can't connect to it: "+why || !strings.Contains(found[0].Remedy, "cluster.key") {
 		t.Errorf("%+v", found)
 	}
-	s.members.Nodes[1].Node = "b" // it was up before, with the right key
+	s.Members.Nodes[1].Node = "b" // it was up before, with the right key
 	s.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "b"}}}
-	if again := s.findAway(time.Now()); len(again) != 1 || !strings.HasSuffix(again[0].Text, why) {
+	if again := away(); len(again) != 1 || !strings.HasSuffix(again[0].Text, why) {
 		t.Errorf("with its absence in the log of troubles: %+v", again)
 	}
-	s.members.Nodes[1].Node = ""
+	s.Members.Nodes[1].Node = ""
 	var out bytes.Buffer
-	if s.members.print(&out); !strings.Contains(out.String(), "\n  b:2929: a can't connect to it: "+why+"\n") {
+	if printNodeList(&out, &s.Members); !strings.Contains(out.String(), "\n  b:2929: a can't connect to it: "+why+"\n") {
 		t.Errorf("%s", &out)
 	}
 }

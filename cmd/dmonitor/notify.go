@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -139,11 +140,11 @@ func (c notifyCmd) nodes(ctx context.Context, b *bus.Bus) (all []string, err err
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errBusGone, err)
 	}
-	present, err := listenForNodes(ctx, b)
+	present, err := view.ListenForNodes(ctx, b)
 	if err != nil {
 		return nil, err
 	}
-	for _, r := range viewNodes(members, present, "").Nodes {
+	for _, r := range view.MergeNodes(members, present, "").Nodes {
 		if r.Up && r.Member && r.RunsChecks {
 			all = append(all, r.Node)
 		}

@@ -3,12 +3,13 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -32,6 +33,25 @@ func (c outagesCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
+	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
+	defer cancel()
+	if c.JSON || c.Follow {
+		return c.printEvents(ctx, a, b)
+	}
+	all, err := view.Outages(ctx, b, view.OutageFilter{Pattern: c.Pattern, Since: time.Now().Add(-c.Since)})
+	if err != nil {
+		return unmatched(c.Pattern, err)
+	}
+	printOutages(a.stdout, all, time.Now(), c.Since)
+	return nil
+}
+
+// printEvents prints the log as it is, and follows it if that is wanted.
+func (c outagesCmd) printEvents(ctx context.Context, a *app, b *bus.Bus) error {
+	matches, err := view.Matcher(ctx, b, c.Pattern)
+	if err != nil {
+		return unmatched(c.Pattern, err)
+	}
 	var follow *follower
 	if c.Follow { // It subscribes before it reads the history, so that it misses nothing in between.
 		if follow, err = newFollower(b); err != nil {
@@ -39,13 +59,6 @@ func (c outagesCmd) Run(a *app) error {
 		}
 	}
 	var history []bus.Committed
-	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
-	defer cancel()
-	groups, err := groupsFor(ctx, b, c.Pattern)
-	if err != nil {
-		return err
-	}
-	wanted := func(o bus.Committed) bool { return c.Pattern == "" || groups.Match(c.Pattern, o.Check) }
 	err = b.Outages(ctx, time.Now().Add(-c.Since), func(o bus.Committed) error {
 		history = append(history, o)
 		return nil
@@ -53,24 +66,26 @@ func (c outagesCmd) Run(a *app) error {
 	if err != nil {
 		return fmt.Errorf("%w: read the outages: %w", errBusGone, err)
 	}
-	if c.JSON || c.Follow {
-		for _, o := range history {
-			if wanted(o) {
-				c.printEvent(a.stdout, o)
-			}
+	show := func(o bus.Committed) {
+		if matches(o.Check) {
+			c.printEvent(a.stdout, o)
 		}
-	} else {
-		some := slices.DeleteFunc(slices.Clone(history), func(o bus.Committed) bool { return !wanted(o) })
-		printOutages(a.stdout, spans(some), time.Now(), c.Since)
+	}
+	for _, o := range history {
+		show(o)
 	}
 	if follow == nil {
 		return nil
 	}
-	return follow.run(a.ctx, history, func(o bus.Committed) {
-		if wanted(o) {
-			c.printEvent(a.stdout, o)
-		}
-	})
+	return follow.run(a.ctx, history, show)
+}
+
+// unmatched returns the error for a command that couldn't read what a pattern matches.
+func unmatched(pattern string, err error) error {
+	if errors.Is(err, view.ErrNoGroup) {
+		return noGroup(pattern)
+	}
+	return logGone(err)
 }
 
 func (c outagesCmd) printEvent(w io.Writer, o bus.Committed) {
@@ -123,50 +138,22 @@ func seen(votes []events.NodeVote, v events.Vote) string {
 	return strings.Join(outputs, "; ")
 }
 
-// outageSpan is one outage from its opening to its end.
-type outageSpan struct {
-	opened events.Outage
-	closed *events.Outage // the event that ended it
-}
-
-// spans pairs the beginnings and ends of outages, oldest first. An end has no beginning if that is too old to be listed.
-func spans(history []bus.Committed) []outageSpan {
-	var out []outageSpan
-	byID := map[string]int{}
-	for _, c := range history {
-		o := c.Outage
-		i, known := byID[o.Outage]
-		if !known {
-			byID[o.Outage] = len(out)
-			i = len(out)
-			out = append(out, outageSpan{opened: o})
-		}
-		if o.Event.Ends() && out[i].closed == nil { // An arbiter of an older version may also close an outage that ended with its check's removal.
-			out[i].closed = &o
-		}
-	}
-	return out
-}
-
-func printOutages(w io.Writer, all []outageSpan, now time.Time, since time.Duration) {
+func printOutages(w io.Writer, all []view.Outage, now time.Time, since time.Duration) {
 	if len(all) == 0 {
 		fmt.Fprintf(w, "no outages in the last %s\n", events.Span(since))
 		return
 	}
-	slices.Reverse(all)
 	var rows [][]string
-	for _, s := range all {
-		state, end := "DOWN", now
-		if s.closed != nil {
-			state, end = "recovered", s.closed.Time
-			if s.closed.Event == events.Removed {
-				state = "removed"
-			}
+	for _, o := range all {
+		state, end := string(o.State), o.Ended
+		if o.State == view.OutageOpen {
+			state, end = "DOWN", now
 		}
-		rows = append(rows, []string{
-			state, s.opened.Check.String(), moment(s.opened.Opened), events.Span(end.Sub(s.opened.Opened)),
-			howSure(s.opened), seen(s.opened.Votes, events.Down),
-		})
+		sure := "-"
+		if len(o.Votes) > 0 {
+			sure = howSure(events.Outage{Votes: o.Votes, Able: o.Able})
+		}
+		rows = append(rows, []string{state, o.Check.String(), moment(o.Opened), events.Span(end.Sub(o.Opened)), sure, seen(o.Votes, events.Down)})
 	}
 	table(w, []string{"STATE", "CHECK", "DOWN SINCE", "DURATION", "REPORTED BY", "OUTPUT"}, rows)
 }

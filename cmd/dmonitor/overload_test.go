@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober"
@@ -29,11 +30,12 @@ func TestOverloads(t *testing.T) {
 	add("nyc", up, events.Unknown, dropped)
 	add("nyc", down, events.Unknown, dropped)
 	add("nyc", events.Check{Host: "was", Test: "ssh"}, events.Unknown, dropped)
-	got := overloads(catalog, []events.Presence{{Node: "tokyo"}, {Node: "nyc"}, {Node: "fra"}}, results)
-	if want := []overload{{"nyc", 2, 2}, {"tokyo", 1, 2}}; !reflect.DeepEqual(got, want) {
+	k := view.Known{Catalog: catalog, Nodes: []events.Presence{{Node: "tokyo"}, {Node: "nyc"}, {Node: "fra"}}, Results: results}
+	got := k.Overloads()
+	if want := []events.DroppedRuns{{Node: "nyc", Dropped: 2, Checks: 2}, {Node: "tokyo", Dropped: 1, Checks: 2}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	out := screen(status{Overload: got[1:]})
+	out := screen(status{view.Status{Overload: got[1:]}})
 	if want := "  OVERLOAD  tokyo has more checks than it can run: it dropped the latest run of 1 of its 2 checks\n" +
 		"  hint:  a higher DMONITOR_CONCURRENCY there, longer intervals or fewer checks\n"; !strings.Contains(out, want) {
 		t.Errorf("no\n%sin\n%s", want, out)

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -56,4 +57,7 @@ func firstLine(output string) string {
 }
 
 // moment formats a recent time in the local zone.
-func moment(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 MST") }
+func moment(t time.Time) string { return view.Moment(t) }
+
+// reason returns a text that follows a colon, if there is one.
+func reason(text string) string { return view.Reason(text) }

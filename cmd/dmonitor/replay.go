@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -65,10 +66,10 @@ type selection struct {
 
 func (c replayCmd) parse(now time.Time) (s selection, err error) {
 	s.check = c.Check.Check
-	if s.from, err = parseMoment(c.From, now); err != nil {
+	if s.from, err = view.ParseMoment(c.From, now); err != nil {
 		return s, fmt.Errorf("--from: %w", err)
 	}
-	if s.to, err = parseMoment(c.To, now); err != nil {
+	if s.to, err = view.ParseMoment(c.To, now); err != nil {
 		return s, fmt.Errorf("--to: %w", err)
 	}
 	if s.to.Before(s.from) {

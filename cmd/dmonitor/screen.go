@@ -17,7 +17,7 @@ func (s *status) print(w io.Writer, now time.Time) {
 	fmt.Fprintln(w, s.Summary)
 	for _, o := range s.causesFirst() {
 		behind := ""
-		if cause, ok := s.behind[o.Check]; ok {
+		if cause, ok := s.Behind[o.Check]; ok {
 			behind = fmt.Sprintf(", behind %s, which is down", cause)
 		}
 		fmt.Fprintf(w, "  DOWN   %s  for %s, since %s (%s)%s\n         %s\n", o.Check, events.Span(now.Sub(o.Opened)),
@@ -49,7 +49,7 @@ func (s *status) causesFirst() []events.Outage {
 		at[o.Check] = i
 	}
 	place := func(o events.Outage) int {
-		if i, down := at[s.behind[o.Check]]; down {
+		if i, down := at[s.Behind[o.Check]]; down {
 			return 2*i + 1
 		}
 		return 2 * at[o.Check]
@@ -80,7 +80,7 @@ func (s *status) printItself(w io.Writer) {
 func (s *status) attendance() string {
 	var facts []string
 	here, members := 0, 0
-	for _, r := range s.members.Nodes {
+	for _, r := range s.Members.Nodes {
 		if r.Member || r.Address != "" {
 			members++
 			if r.Up {
@@ -110,37 +110,4 @@ func (s *status) printNodes(w io.Writer) {
 		rows = append(rows, []string{n.Node, n.Site, n.Version, fmt.Sprint(len(board.Installed(n.Plugins))), fmt.Sprint(n.Running), fmt.Sprint(n.Late), role})
 	}
 	table(w, []string{"NODE", "SITE", "VERSION", "PLUGINS", "RUNNING", "LATE", "ROLE"}, rows)
-}
-
-// because joins sentences such as "fra is down", which begin with a node. Nodes with the same reason share it: "fra, nyc are down".
-func because(why []string) string {
-	if len(why) == 0 {
-		return ""
-	}
-	var reasons []string
-	nodes := map[string][]string{}
-	for _, sentence := range why {
-		node, reason, _ := strings.Cut(sentence, " ")
-		if nodes[reason] == nil {
-			reasons = append(reasons, reason)
-		}
-		nodes[reason] = append(nodes[reason], node)
-	}
-	for i, reason := range reasons {
-		who := nodes[reason]
-		if len(who) > 1 {
-			reason = inPlural(reason)
-		}
-		reasons[i] = strings.Join(who, ", ") + " " + reason
-	}
-	return ": " + strings.Join(reasons, "; ")
-}
-
-// inPlural adapts a reason of round.Obstacle to several nodes.
-func inPlural(reason string) string {
-	verb, rest, _ := strings.Cut(reason, " ")
-	if many, ok := map[string]string{"is": "are", "has": "have", "reports": "report"}[verb]; ok {
-		verb = many
-	}
-	return verb + " " + strings.Replace(rest, " it can run", " they can run", 1)
 }

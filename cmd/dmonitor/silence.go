@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -89,11 +89,11 @@ func (c liftCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	active, err := silences(a.ctx, b, false)
+	active, err := view.Silences(a.ctx, b, time.Now(), false)
 	if err != nil {
-		return err
+		return logGone(err)
 	}
-	active = slices.DeleteFunc(active, func(s silenceRow) bool { return s.ID != c.Which && !strings.EqualFold(s.Pattern, c.Which) })
+	active = slices.DeleteFunc(active, func(s view.Silence) bool { return s.ID != c.Which && !strings.EqualFold(s.Pattern, c.Which) })
 	if len(active) == 0 {
 		return hintError{fmt.Errorf("no silence has the id or pattern %q", c.Which), "dmonitor silences lists them"}
 	}
@@ -111,12 +111,6 @@ type silencesCmd struct {
 	JSON bool `name:"json" help:"Print as JSON."`
 }
 
-// silenceRow is one silence in the output of `dmonitor silences --json`.
-type silenceRow struct {
-	events.Silence
-	Active bool `json:"active"`
-}
-
 // Run lists silences.
 func (c silencesCmd) Run(a *app) error {
 	b, _, err := a.connect()
@@ -124,9 +118,9 @@ func (c silencesCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	all, err := silences(a.ctx, b, c.All)
+	all, err := view.Silences(a.ctx, b, time.Now(), c.All)
 	if err != nil {
-		return err
+		return logGone(err)
 	}
 	if c.JSON {
 		return printJSON(a.stdout, list(all), nil)
@@ -145,22 +139,4 @@ func (c silencesCmd) Run(a *app) error {
 	}
 	table(a.stdout, []string{"ID", "CHECKS", "LEFT", "FROM", "UNTIL", "BY", "REASON"}, rows)
 	return nil
-}
-
-// silences reads the active silences, or all, sorted by their end.
-func silences(ctx context.Context, b *bus.Bus, all bool) (rows []silenceRow, err error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	found, err := b.Silences(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errBusGone, err)
-	}
-	now := time.Now()
-	for _, s := range found {
-		if active := now.Before(s.Until); active || all {
-			rows = append(rows, silenceRow{s, active})
-		}
-	}
-	slices.SortStableFunc(rows, func(a, b silenceRow) int { return a.Until.Compare(b.Until) })
-	return rows, nil
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/view"
 )
 
 // The fields of `dmonitor status --json` are part of the released interface. New ones may be added to testdata/golden/status_fields.txt;
@@ -17,7 +19,7 @@ func TestStatusJSONFields(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, want := fieldsOf(reflect.TypeFor[status](), ""), strings.Fields(string(data))
+	got, want := fieldsOf(reflect.TypeFor[view.Status](), ""), strings.Fields(string(data))
 	slices.Sort(got)
 	for _, f := range want {
 		if !slices.Contains(got, f) {

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -41,12 +43,10 @@ func statusOf(nodes ...string) status {
 			{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail}, {Node: "nyc", Site: "nyc", Vote: events.Down, Status: events.Fail},
 		},
 	}}}
-	s := status{Nodes: present, Down: []events.Outage{}, Warnings: []warning{}, Blind: []blindCheck{}, Failed: []events.Delivery{}, Overload: overloads(catalog, present, results), Troubles: []events.Trouble{}, Problems: []nodeProblem{}, Notes: []string{}}
-	s.quiet = quiet{Silences: []silenceRow{}, Maintenance: []planned{}, Acknowledged: []events.Remark{}}
-	s.judge(catalog, last, results)
-	s.summarize(time.Now())
-	return s
+	return judged(view.Facts{Known: view.Known{Catalog: catalog, Nodes: present, Last: last, Results: results}})
 }
+
+func judged(f view.Facts) status { return status{view.StatusOf(&f, time.Now())} }
 
 func resultOf(node string, c events.Check, s events.Status, output string) bus.Arrived {
 	return bus.Arrived{Time: time.Now(), Result: events.Result{ID: "r", Node: node, Site: node, Check: c, Status: s, Output: output}}
@@ -55,7 +55,7 @@ func resultOf(node string, c events.Check, s events.Status, output string) bus.A
 // screen returns the status as text.
 func screen(s status) string {
 	var out bytes.Buffer
-	s.checkItself(time.Now())
+	s.CheckItself(time.Now())
 	s.print(&out, time.Now())
 	return out.String()
 }
@@ -101,9 +101,7 @@ func TestStatusShowsCausesFirst(t *testing.T) {
 			},
 		}}
 	}
-	var s status
-	s.judge(catalog, last, nil)
-	s.summarize(time.Now())
+	s := judged(view.Facts{Known: view.Known{Catalog: catalog, Last: last}})
 	var got []string
 	for line := range strings.Lines(screen(s)) {
 		if check, ok := strings.CutPrefix(line, "  DOWN   "); ok {
@@ -138,10 +136,9 @@ func TestStatusShowsWarnings(t *testing.T) {
 		resultOf("fra", down, events.OK, "OK"), resultOf("gone", down, events.Warning, "old news"),
 		resultOf("fra", blind, events.OK, "OK"), resultOf("nyc", blind, events.Warning, "it ran there once"),
 	}
-	s := status{Nodes: present}
-	s.judge(catalog, nil, results)
-	s.members = nodesView{Nodes: []nodeRow{{Node: "fra", Up: true}, {Address: "tokyo:2929"}}}
-	s.summarize(time.Now())
+	s := judged(view.Facts{
+		Known: view.Known{Catalog: catalog, Nodes: present, Results: results}, Members: view.Nodes{Nodes: []view.Node{{Node: "fra", Up: true}, {Address: "tokyo:2929"}}},
+	})
 	if want := "2 OK, 1 warning; 2 of 3 nodes up"; s.Summary != want {
 		t.Errorf("summary %q, want %q", s.Summary, want)
 	}
@@ -153,7 +150,7 @@ func TestStatusShowsWarnings(t *testing.T) {
 // In JSON, empty lists are lists, and not null.
 func TestStatusJSONHasLists(t *testing.T) {
 	s := statusOf("fra", "nyc", "tokyo")
-	s.checkItself(time.Now())
+	s.CheckItself(time.Now())
 	data, err := json.Marshal(s)
 	if err != nil || bytes.Contains(data, []byte("null")) {
 		t.Errorf("%v: %s", err, data)
@@ -183,7 +180,7 @@ func TestStatusRepeatsNothing(t *testing.T) {
 	s, began := statusOf("fra", "nyc"), time.Now().Add(-time.Hour)
 	why := "node tokyo is down: no message from it for 1 min, since " + moment(began)
 	s.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "tokyo"}, Began: began, Reason: why}}
-	s.Blind = []blindCheck{{Check: blind, Able: 1, Agree: 2, Why: []string{
+	s.Blind = []board.BlindCheck{{Check: blind, Able: 1, Agree: 2, Why: []string{
 		"fra is down", "nyc is down", "osaka reports UNKNOWN (no key)", "paris has no check_x it can run", "rome has no check_x it can run",
 	}}}
 	out := screen(s)
@@ -210,8 +207,8 @@ func TestStatusUnfitPlugins(t *testing.T) {
 func TestStatusShowsWhatIsQuiet(t *testing.T) {
 	s, now := statusOf("fra", "nyc"), time.Now()
 	s.Acknowledged = []events.Remark{{Outage: "another", By: "bob"}, {Outage: s.Down[0].Outage, By: "ann", Time: now, Reason: "on it"}}
-	s.Silences = []silenceRow{{Active: true, Silence: events.Silence{Pattern: "www.*", Until: now.Add(2 * time.Hour), By: "ann", Because: "new firewall"}}}
-	s.Maintenance = plannedNow(events.Catalog{Hosts: map[string]events.HostFile{
+	s.Silences = []view.Silence{{Active: true, Silence: events.Silence{Pattern: "www.*", Until: now.Add(2 * time.Hour), By: "ann", Because: "new firewall"}}}
+	s.Maintenance = view.MaintenanceAt(events.Catalog{Hosts: map[string]events.HostFile{
 		"db": {Windows: []events.Window{{From: now.Add(-time.Hour), Until: now.Add(time.Hour), Because: "new kernel"}}},
 		"gw": {Windows: []events.Window{{From: now.Add(-2 * time.Hour), Until: now.Add(-time.Hour)}}},
 	}}, now)
@@ -236,16 +233,17 @@ func TestStatusNamesSuspectedChecks(t *testing.T) {
 	for _, c := range []events.Check{up, down} {
 		catalog.Checks[c] = events.Definition{Run: events.Run{Check: c, Plugin: "ssh"}, Agree: 2, Interval: events.Millis(time.Minute)}
 	}
-	s := status{Nodes: []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}, {Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}}}
+	f := view.Facts{Known: view.Known{Catalog: catalog}}
+	f.Nodes = []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}, {Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}}
 	earlier := resultOf("fra", up, events.Fail, "FAIL refused")
 	earlier.Time = earlier.Time.Add(-2 * time.Minute)
-	s.judge(catalog, nil, []bus.Arrived{
+	f.Results = []bus.Arrived{
 		earlier, resultOf("fra", up, events.Fail, "FAIL no answer"), resultOf("nyc", up, events.OK, "OK"),
 		resultOf("fra", down, events.Fail, "FAIL no answer"), resultOf("nyc", down, events.OK, "OK"),
-	})
+	}
 	since := time.Now().Add(-time.Hour)
-	s.board.Finding(events.Finding{Kind: events.FindingPartial, Check: down, Since: since, Votes: []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down}, {Node: "nyc", Site: "nyc", Vote: events.Up}}})
-	s.summarize(time.Now())
+	f.Findings = append(f.Findings, events.Finding{Kind: events.FindingPartial, Check: down, Since: since, Votes: []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down}, {Node: "nyc", Site: "nyc", Vote: events.Up}}})
+	s := judged(f)
 	out := screen(s)
 	for _, want := range []string{
 		"2 suspected, 0 OK; 2 of 2 nodes up\n", "  SUSPECTED  up.example.com/ssh  fra: FAIL no answer  (since " + moment(earlier.Time) + ")\n",

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -93,25 +94,25 @@ func (t *target) pattern() string {
 
 // learn returns the checks of the target, and what is known about them and the nodes. If none of them is configured, that is the whole
 // configuration.
-func (t *target) learn(ctx context.Context, b *bus.Bus) ([]events.Check, known, error) {
+func (t *target) learn(ctx context.Context, b *bus.Bus) ([]events.Check, view.Known, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	k, err := learn(ctx, b, events.StatesRequest{Pattern: t.pattern()})
-	if err == nil && len(k.catalog.Checks) == 0 && k.contributions == nil {
-		nodes := k.nodes
-		k, err = readLogs(ctx, b)
-		k.nodes = nodes
+	k, err := view.Learn(ctx, b, events.StatesRequest{Pattern: t.pattern()})
+	if err == nil && len(k.Catalog.Checks) == 0 && k.Contributions == nil {
+		nodes := k.Nodes
+		k, err = view.ReadLogs(ctx, b)
+		k.Nodes = nodes
 	}
 	if err != nil {
-		return nil, k, unread(err)
+		return nil, k, logGone(err)
 	}
 	if t.all() {
-		checks, err := t.allIn(k.catalog)
+		checks, err := t.allIn(k.Catalog)
 		return checks, k, err
 	}
-	check, configured := k.catalog.Spelled(t.check)
+	check, configured := k.Catalog.Spelled(t.check)
 	if !configured {
-		check = spelledBefore(t.check, k.last)
+		check = spelledBefore(t.check, k.Last)
 	}
 	return []events.Check{check}, k, nil
 }

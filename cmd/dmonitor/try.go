@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -41,7 +42,7 @@ func (c tryCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	present := sync.OnceValues(func() ([]events.Presence, error) { return listenForNodes(a.ctx, b) })
+	present := sync.OnceValues(func() ([]events.Presence, error) { return view.ListenForNodes(a.ctx, b) })
 	all, unwell := []tried{}, false
 	for i, check := range checks {
 		nodes, err := runners(a.ctx, b, check, present)

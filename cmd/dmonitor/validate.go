@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -33,7 +34,7 @@ type validation struct {
 	Problems   []confdir.Problem `json:"problems"`
 	Notes      []string          `json:"notes"` // valid, but perhaps a mistake
 	User       string            `json:"user"`  // whose rights to read the files were checked
-	Rotas      []rotaView        `json:"rotas"` // the next turns of each
+	Rotas      []view.Rota       `json:"rotas"` // the next turns of each
 
 	Changes    *changesView `json:"changes"`                // null if the folder isn't valid, or couldn't be compared
 	Uncompared string       `json:"not_compared,omitempty"` // why it couldn't be compared
@@ -77,7 +78,7 @@ func (c validateCmd) Run(a *app) error {
 	}
 	problems = append(problems, checkSettings(&e, who, snapshot.Nodes, c.Dir == "" && problem == nil)...)
 	v := summarise(snapshot, problems)
-	v.User, v.Rotas = who.Name, viewRotas(snapshot.Rotas, time.Now(), nextTurns)
+	v.User, v.Rotas = who.Name, view.Rotas(snapshot.Rotas, time.Now(), nextTurns)
 	if note != "" {
 		v.Notes = append(v.Notes, note)
 	}
@@ -126,7 +127,7 @@ func (c validateCmd) Run(a *app) error {
 	}
 	fmt.Fprintf(a.stdout, "files checked as user %s (%s)\n", who.Name, who.why)
 	for _, r := range v.Rotas {
-		r.print(a.stdout)
+		printRota(a.stdout, r)
 	}
 	for _, note := range v.Notes {
 		fmt.Fprintln(a.stdout, "note: "+note)

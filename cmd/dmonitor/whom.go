@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -37,7 +38,7 @@ func (c whomCmd) Run(a *app) error {
 	at := time.Now()
 	if c.At != "" {
 		var err error
-		if at, err = parseAhead(c.At, at); err != nil {
+		if at, err = view.ParseAhead(c.At, at); err != nil {
 			return fmt.Errorf("%w: --at: %w", proc.ErrUsage, err)
 		}
 	}
@@ -52,9 +53,9 @@ func (c whomCmd) Run(a *app) error {
 	if len(checks) == 0 {
 		return hintError{fmt.Errorf("no check matches %s", c.Pattern), "each file in hosts.d/HOST is a check, HOST/TEST; dmonitor status says how many there are"}
 	}
-	answers, untold := []whomAnswer{}, false
+	answers, untold := []view.Escalation{}, false
 	for _, check := range checks {
-		answer := whom(catalog, silences, check, at.Truncate(time.Millisecond))
+		answer := view.Whom(catalog, silences, check, at.Truncate(time.Millisecond))
 		answers, untold = append(answers, answer), untold || len(answer.Steps) == 0
 	}
 	if c.JSON {

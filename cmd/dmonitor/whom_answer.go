@@ -1,170 +1,25 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"path"
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
-// whomAnswer says who would be notified if a check went down at a moment.
-type whomAnswer struct {
-	events.Check
-	At       time.Time      `json:"at"`
-	Steps    []whomStep     `json:"steps"`    // in their order; empty: nobody is notified
-	Never    []string       `json:"never"`    // recipients whose hours are over
-	Withheld []whomWithheld `json:"withheld"` // what keeps people from being notified then
-	Behind   []string       `json:"behind"`   // if one of these is down, too, people are only notified of that
-	Rules    []string       `json:"rules"`    // what else decides who is notified when, for people
-}
-
-// whomStep is a step in which people are notified, if the check is still down.
-type whomStep struct {
-	Due       time.Time   `json:"due"`
-	Recipient string      `json:"recipient"` // as configured; a rota stands for people
-	People    []whoPerson `json:"people"`
-	Why       string      `json:"why"`
-	File      string      `json:"file"`           // which says so
-	Line      int         `json:"line,omitempty"` // 0: the whole file
-}
-
-type whoPerson struct {
-	Recipient string   `json:"recipient"`
-	Instead   []string `json:"else"` // who is notified if this one can't be reached
-}
-
-type whomWithheld struct {
-	Why   string    `json:"why"`
-	Until time.Time `json:"until"`
-}
-
-// whom decides it from the merged configuration and the silences.
-func whom(c events.Catalog, silences []events.Silence, check events.Check, at time.Time) whomAnswer {
-	a := whomAnswer{Check: check, At: at, Steps: []whomStep{}, Never: []string{}, Withheld: []whomWithheld{}, Behind: list(c.Hosts[check.Host].Parents)}
-	windows := c.Hosts[check.Host].Windows
-	start := oncall.Uncovered(c, silences, windows, check, at).In(at.Location())
-	planned := oncall.Escalation(c, c.RecipientSettings(check), start, start)
-	a.Rules = whomRules(c.Checks[check], planned, start)
-	for _, s := range oncall.Postponed(c, silences, windows, check, planned) {
-		step := whomStep{Due: s.Due, Recipient: s.Recipient.Address}
-		step.Why, step.File, step.Line = whyStep(c, check, at, start, s)
-		if !slices.ContainsFunc(planned, func(p oncall.Step) bool { return p.To[0] == s.To[0] && p.Due.Equal(s.Due) }) {
-			step.Why += "; later because of a silence or maintenance"
-		}
-		for _, p := range s.To {
-			step.People = append(step.People, whoPerson{p, list(oncall.Fallback(c, &check, p, s.Due, nil))})
-		}
-		a.Steps = append(a.Steps, step)
-	}
-	for _, r := range c.RecipientSettings(check) {
-		if _, ok := oncall.Due(r, start); !ok && !oncall.Over(c.RecipientSettings(check), start) {
-			a.Never = append(a.Never, r.Address)
-		}
-	}
-	if w, until, ok := c.Maintenance(check.Host, at); ok {
-		a.Withheld = append(a.Withheld, whomWithheld{"planned maintenance" + reason(w.Because), until})
-	}
-	for _, s := range silences {
-		if c.Groups.Silenced(&s, check, at) {
-			a.Withheld = append(a.Withheld, whomWithheld{fmt.Sprintf("silenced by %s%s", s.By, reason(s.Because)), s.Until})
-		}
-	}
-	return a
-}
-
-// whomRules returns the rules that matter for these steps, and that their times don't show.
-func whomRules(d events.Definition, steps []oncall.Step, start time.Time) []string {
-	rules := []string{}
-	add := func(rule string, applies func(oncall.Step) bool) {
-		if slices.ContainsFunc(steps, applies) {
-			rules = append(rules, rule)
-		}
-	}
-	add("delays count from the first notification, or from its first failed attempt", func(s oncall.Step) bool {
-		return s.Delay > 0 && steps[0].Due.Equal(start)
-	})
-	add("before a later notification the check is run once more; checks of one host share a message", func(s oncall.Step) bool { return s.Due.After(start) })
-	add("whoever comes on call is notified, too, until somebody acknowledges the outage", func(s oncall.Step) bool {
-		return s.Shift != nil && !s.Shift.Until.IsZero()
-	})
-	add("a reminder outside somebody's hours comes when they begin", func(s oncall.Step) bool { return d.Remind > 0 && len(s.Recipient.When) > 0 })
-	return rules
-}
-
-// whyStep returns why people are notified in a step, and the file and line that say so. The check goes down at at, and nothing suppresses
-// that from start on.
-func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall.Step) (why, file string, line int) {
-	var reasons []string
-	file = path.Join(confdir.AlertDir, s.Recipient.Address)
-	if len(c.Checks[check].Recipients) > 0 {
-		file = confdir.FileOf(c.Checks[check])
-	}
-	rota := events.RotaOf(s.Recipient.Address)
-	switch {
-	case rota == "":
-	case s.Follows():
-		reasons = append(reasons, fmt.Sprintf("next in the rota (%s)", rota))
-		file = path.Join(confdir.AlertDir, s.Recipient.Address)
-	case s.Shift == nil:
-		reasons = append(reasons, fmt.Sprintf("there is no rota %s, so the operators are notified", rota))
-	case s.Shift.Turn == nil:
-		reasons = append(reasons, fmt.Sprintf("nobody is on call (%s), so everybody in the rota is notified", rota))
-		file = path.Join(confdir.OnCallDir, rota)
-	default:
-		r := c.Rotas[strings.ToLower(rota)]
-		text := fmt.Sprintf("on call (%s)", rota)
-		if s.HandOver {
-			text = "comes " + text
-		}
-		if until := r.Shifts(s.Due, 1)[0].Until; !until.IsZero() {
-			text += " until " + nearby(until, at)
-		}
-		reasons = append(reasons, text+reason(s.Shift.Turn.Because))
-		file, line = path.Join(confdir.OnCallDir, r.Name), s.Shift.Turn.Line
-	}
-	if s.Delay > 0 && !s.HandOver {
-		reasons = append(reasons, fmt.Sprintf("after %s, unless somebody acknowledges the outage", events.Span(s.Delay)))
-	}
-	if _, ok := oncall.Due(s.Recipient, start); !ok {
-		reasons = append(reasons, "the hours of all recipients are over, so they don't count")
-	}
-	if len(s.Recipient.When) > 0 && !s.HandOver && s.Due.After(start.Add(s.Delay)) {
-		reasons = append(reasons, "when the hours in its file begin")
-	}
-	if len(reasons) == 0 && start.After(at) {
-		reasons = append(reasons, "as soon as nothing suppresses the outage")
-	}
-	return cmp.Or(strings.Join(reasons, "; "), "at once"), file, line
-}
-
-// nearby formats a moment for somebody who knows another one: in its time zone, and without the date if that is clear.
-func nearby(t, known time.Time) string {
-	t = t.In(known.Location())
-	switch away := t.Sub(known); {
-	case away >= 0 && t.YearDay() == known.YearDay() && away < 24*time.Hour:
-		return t.Format("15:04")
-	case away >= 0 && away < 6*24*time.Hour:
-		return t.Format("Mon 15:04")
-	default:
-		return oncall.Moment(t, t.Location())
-	}
-}
-
 // printWhom prints the answers. Checks with the same answer share it.
-func printWhom(w io.Writer, answers []whomAnswer) {
+func printWhom(w io.Writer, answers []view.Escalation) {
 	for i := 0; len(answers) > 0; i++ {
 		first := answers[0]
 		var alike []events.Check
-		answers = slices.DeleteFunc(slices.Clone(answers), func(a whomAnswer) bool {
-			same := a.sameAs(first)
+		answers = slices.DeleteFunc(slices.Clone(answers), func(a view.Escalation) bool {
+			same := sameEscalation(a, first)
 			if same {
 				alike = append(alike, a.Check)
 			}
@@ -174,13 +29,13 @@ func printWhom(w io.Writer, answers []whomAnswer) {
 			fmt.Fprintln(w)
 		}
 		fmt.Fprintf(w, "%s, if down from %s:\n", someOf(alike), first.At.Format("Mon 2006-01-02 15:04 MST"))
-		first.print(w)
+		printEscalation(w, first)
 	}
 }
 
-// sameAs reports whether two answers differ only in the check.
-func (a whomAnswer) sameAs(b whomAnswer) bool {
-	for _, one := range []*whomAnswer{&a, &b} {
+// sameEscalation reports whether two answers differ only in the check.
+func sameEscalation(a, b view.Escalation) bool {
+	for _, one := range []*view.Escalation{&a, &b} {
 		one.Steps = slices.Clone(one.Steps)
 		for i, s := range one.Steps {
 			if s.File == path.Join(confdir.HostsDir, one.Host, one.Test) {
@@ -192,7 +47,7 @@ func (a whomAnswer) sameAs(b whomAnswer) bool {
 	return reflect.DeepEqual(a, b)
 }
 
-func (a whomAnswer) print(w io.Writer) {
+func printEscalation(w io.Writer, a view.Escalation) {
 	var rows [][]string
 	for _, s := range a.Steps {
 		file := s.File
@@ -200,7 +55,7 @@ func (a whomAnswer) print(w io.Writer) {
 			file = fmt.Sprintf("%s:%d", file, s.Line)
 		}
 		for _, p := range s.People {
-			rows = append(rows, []string{"  " + nearby(s.Due, a.At), p.Recipient, s.Why, file})
+			rows = append(rows, []string{"  " + view.Nearby(s.Due, a.At), p.Recipient, s.Why, file})
 		}
 	}
 	columns(w, rows)
@@ -208,7 +63,7 @@ func (a whomAnswer) print(w io.Writer) {
 		fmt.Fprintln(w, "  NOBODY is notified")
 	}
 	for _, h := range a.Withheld {
-		fmt.Fprintf(w, "  but not before %s: %s\n", nearby(h.Until, a.At), h.Why)
+		fmt.Fprintf(w, "  but not before %s: %s\n", view.Nearby(h.Until, a.At), h.Why)
 	}
 	switch len(a.Behind) {
 	case 0:

@@ -9,6 +9,7 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -41,7 +42,7 @@ func TestPageAboutRotas(t *testing.T) {
 	shown := regexp.MustCompile("(?s)(<!-- whom: (\\S+) at ([^\n]*) -->\n```\n)(.*?)```\n")
 	fresh := shown.ReplaceAllStringFunc(string(text), func(block string) string {
 		m := shown.FindStringSubmatch(block)
-		at, err := parseAhead(m[3], time.Date(2026, 11, 10, 12, 0, 0, 0, berlin))
+		at, err := view.ParseAhead(m[3], time.Date(2026, 11, 10, 12, 0, 0, 0, berlin))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +52,7 @@ func TestPageAboutRotas(t *testing.T) {
 		}
 		out := &strings.Builder{}
 		out.WriteString("$ dmonitor whom " + m[2] + " --at \"" + m[3] + "\"\n")
-		printWhom(out, []whomAnswer{whom(catalog, nil, check, at)})
+		printWhom(out, []view.Escalation{view.Whom(catalog, nil, check, at)})
 		return m[1] + out.String() + "```\n"
 	})
 	switch {

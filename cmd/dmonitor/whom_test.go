@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -104,9 +105,9 @@ func TestWhom(t *testing.T) {
 	} {
 		c.folder.Node = "fra"
 		catalog := events.Merge([]events.Contribution{c.folder})
-		var answers []whomAnswer
+		var answers []view.Escalation
 		for _, check := range catalog.Matching("www") {
-			answers = append(answers, whom(catalog, c.silences, check, at))
+			answers = append(answers, view.Whom(catalog, c.silences, check, at))
 		}
 		var b strings.Builder
 		printWhom(&b, answers)

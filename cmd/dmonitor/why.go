@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/evidence"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -25,7 +26,7 @@ func (c whyCmd) Run(a *app) error {
 	var at time.Time
 	if c.At != "" {
 		var err error
-		if at, err = parseMoment(c.At, time.Now()); err != nil {
+		if at, err = view.ParseMoment(c.At, time.Now()); err != nil {
 			return fmt.Errorf("%w: --at: %w", proc.ErrUsage, err)
 		}
 	}
@@ -39,7 +40,7 @@ func (c whyCmd) Run(a *app) error {
 		return err
 	}
 	if c.At != "" { // Which nodes were up in the past isn't stored.
-		k.nodes = nil
+		k.Nodes = nil
 	}
 	now := time.Now()
 	if c.At == "" {
@@ -48,7 +49,7 @@ func (c whyCmd) Run(a *app) error {
 	var answers []why.Answer
 	for _, check := range checks {
 		ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
-		answers = append(answers, why.Explain(evidence.GatherMore(ctx, b, k.about(check), check, at.Local(), now)))
+		answers = append(answers, why.Explain(evidence.GatherMore(ctx, b, k.About(check), check, at.Local(), now)))
 		cancel()
 	}
 	unknown := exitIf(answers[0].Ended == why.Configured)

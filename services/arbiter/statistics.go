@@ -9,10 +9,10 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/summary"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
-	"github.com/dmonitor/dmonitor/services/arbiter/summary"
 )
 
 // statistics counts for each hour how long each check was up, down, silenced, blind or unseen, and what each node reported. Every

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/summary"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/arbiter/summary"
 )
 
 // The hour of a backup is continued if it still lasts, and saved for the log if it is over. After a restart it doesn't replace the hour

@@ -36,7 +36,7 @@ func sound() files {
 		"services/mailer/digest/d.go":      src("digest", "slices"),
 		"services/arbiter/trouble/t.go":    src("trouble", "slices"),
 		"internal/view/board/b.go":         src("board", "slices"),
-		"services/arbiter/summary/s.go":    src("summary", "slices"),
+		"internal/summary/s.go":            src("summary", "slices"),
 		"services/arbiter/findings/f.go":   src("findings", "slices"),
 		"services/scheduler/plan/p.go":     src("plan", "slices"),
 		"services/scheduler/testdata/x.go": "this is not Go",

@@ -50,7 +50,7 @@ func (b *Board) couldJudge(c events.Check, node string) bool {
 	results := b.results[c]
 	for i := range results {
 		if results[i].node == node {
-			return results[i].status != events.Unknown
+			return !events.Undecided(results[i].status, results[i].output)
 		}
 	}
 	return true

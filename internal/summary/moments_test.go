@@ -8,8 +8,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/dmonitor/dmonitor/internal/summary"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/arbiter/summary"
 )
 
 // The downtimes of an hour and of its day add up to the times down and silenced. As long as there are few, each second lies in a

@@ -1,4 +1,4 @@
-package main
+package view
 
 import (
 	"strings"
@@ -36,7 +36,7 @@ func TestParseMoment(t *testing.T) {
 		"Thu 17 Dec 03:00":                  time.Date(2026, 12, 17, 3, 0, 0, 0, berlin),
 		"2026-12-16 21:00 America/New_York": time.Date(2026, 12, 17, 2, 0, 0, 0, time.UTC),
 	} {
-		if got, err := parseMoment(s, now); err != nil || !got.Equal(want) {
+		if got, err := ParseMoment(s, now); err != nil || !got.Equal(want) {
 			t.Errorf("%q: %v, %v, want %v", s, got, err, want)
 		}
 	}
@@ -48,7 +48,7 @@ func TestParseMoment(t *testing.T) {
 		"25:00":                   "is not a time",
 		"":                        "is not a time",
 	} {
-		if got, err := parseMoment(s, now); err == nil || !strings.Contains(err.Error(), want) {
+		if got, err := ParseMoment(s, now); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, %v, want an error with %q", s, got, err, want)
 		}
 	}
@@ -87,14 +87,14 @@ func TestParseAhead(t *testing.T) {
 		"in 2d":                   now.Add(48 * time.Hour),
 		"2h ago":                  now.Add(-2 * time.Hour),
 	} {
-		if got, err := parseAhead(s, now); err != nil || !got.Equal(want) {
+		if got, err := ParseAhead(s, now); err != nil || !got.Equal(want) {
 			t.Errorf("%q: %v, %v, want %v", s, got, err, want)
 		}
 	}
 	for s, want := range map[string]string{
 		"Tue 29 Mar 09:00": "is not a time", "sat": "is not a time", "": "is not a time", "sat 03:00 Europe/Berln": "unknown time zone", "next week": "is not a time",
 	} {
-		if got, err := parseAhead(s, now); err == nil || !strings.Contains(err.Error(), want) {
+		if got, err := ParseAhead(s, now); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, %v, want an error with %q", s, got, err, want)
 		}
 	}
@@ -107,7 +107,7 @@ func FuzzParseMoment(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		if got, err := parseMoment(s, now); err == nil && got.After(now) {
+		if got, err := ParseMoment(s, now); err == nil && got.After(now) {
 			t.Errorf("%q: %v", s, got)
 		}
 	})

@@ -1,4 +1,4 @@
-package main
+package view
 
 import (
 	"fmt"
@@ -45,7 +45,7 @@ func needsOldKey(catalog events.Catalog, ring *key.Ring) bool {
 
 // findOldSecrets reports which nodes still need the old cluster key, one finding for each. The node that has a recipient's file encrypts
 // its settings again as soon as it runs with the new key.
-func (s *status) findOldSecrets(time.Time) (found []finding) {
+func (s *Status) findOldSecrets(time.Time) (found []Finding) {
 	ids := s.ring.IDs()
 	if len(ids) == 0 {
 		return nil
@@ -74,7 +74,7 @@ func (s *status) findOldSecrets(time.Time) (found []finding) {
 			what = "the value of " + who + " is"
 		}
 		if g.lost && g.files {
-			found = append(found, finding{
+			found = append(found, Finding{
 				What:   "KEY",
 				Text:   fmt.Sprintf("only %s can use %s: it is encrypted with a cluster key that is not accepted here", g.node, who),
 				Remedy: fmt.Sprintf("start %s with the present key, or copy the file to another node", g.node),
@@ -82,14 +82,14 @@ func (s *status) findOldSecrets(time.Time) (found []finding) {
 			continue
 		}
 		if g.lost {
-			found = append(found, finding{
+			found = append(found, Finding{
 				What:   "KEY",
 				Text:   fmt.Sprintf("only %s can notify %s: the settings are encrypted with a cluster key that is not accepted here", g.node, who),
 				Remedy: fmt.Sprintf("start %s with the present key, or copy the file from its alert.d to another node", g.node),
 			})
 			continue
 		}
-		found = append(found, finding{
+		found = append(found, Finding{
 			What: "KEY", Later: true,
 			Text:   fmt.Sprintf("keep the old line in cluster.key: %s encrypted with that key", what),
 			Remedy: fmt.Sprintf("make the new key the first line on %s; if it is down, another node does its part within minutes. Then this line disappears, and the old key may be removed", g.node),

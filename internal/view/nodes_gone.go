@@ -1,4 +1,4 @@
-package main
+package view
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 const asked = 16
 
 // goneProbers returns the remote probers that are gone, and since when. Without a majority, some of them may be missing.
-func goneProbers(ctx context.Context, b *bus.Bus, v *nodesView, contributions []events.Contribution) map[string]time.Time {
+func goneProbers(ctx context.Context, b *bus.Bus, v *Nodes, contributions []events.Contribution) map[string]time.Time {
 	troubles, err := b.LastTroubles(ctx)
 	if err != nil {
 		return nil
@@ -41,7 +41,7 @@ func goneProbers(ctx context.Context, b *bus.Bus, v *nodesView, contributions []
 }
 
 // checksToAsk returns some checks that any node may run, and some that name a node that isn't up.
-func checksToAsk(v *nodesView, contributions []events.Contribution) (checks []events.Check) {
+func checksToAsk(v *Nodes, contributions []events.Contribution) (checks []events.Check) {
 	anywhere, named := 0, 0
 	for _, c := range contributions {
 		for i := range c.Checks {
@@ -60,7 +60,7 @@ func checksToAsk(v *nodesView, contributions []events.Contribution) (checks []ev
 }
 
 // gone returns the remote probers that are gone. Last has the time of each node's latest result.
-func (v *nodesView) gone(troubles []events.Trouble, last map[string]time.Time) map[string]time.Time {
+func (v *Nodes) gone(troubles []events.Trouble, last map[string]time.Time) map[string]time.Time {
 	since := map[string]time.Time{}
 	retired := map[string]bool{}
 	for _, t := range troubles {
@@ -72,7 +72,7 @@ func (v *nodesView) gone(troubles []events.Trouble, last map[string]time.Time) m
 			since[t.Node] = t.Began
 		}
 	}
-	if slices.ContainsFunc(v.Nodes, func(r nodeRow) bool { return r.Node == "" }) {
+	if slices.ContainsFunc(v.Nodes, func(r Node) bool { return r.Node == "" }) {
 		return since // The results may be those of a member whose name nobody remembers.
 	}
 	for node, at := range last {
@@ -84,16 +84,16 @@ func (v *nodesView) gone(troubles []events.Trouble, last map[string]time.Time) m
 }
 
 // wasMember reports whether a member knows the node as a member, or by a former name. A remote prober is in no list.
-func (v *nodesView) wasMember(node string) bool {
+func (v *Nodes) wasMember(node string) bool {
 	return slices.ContainsFunc(v.members, func(m bus.Member) bool {
 		_, former := m.Former[node]
 		return former || slices.Contains(m.Dropped, node) || slices.Contains(slices.Collect(maps.Values(m.Known)), node)
 	})
 }
 
-func (v *nodesView) addGone(since map[string]time.Time) {
+func (v *Nodes) addGone(since map[string]time.Time) {
 	for node, at := range since {
-		v.Nodes = append(v.Nodes, nodeRow{Node: node, GoneSince: at})
+		v.Nodes = append(v.Nodes, Node{Node: node, GoneSince: at})
 	}
 	v.sort()
 }

@@ -1,4 +1,4 @@
-package main
+package view
 
 import (
 	"cmp"
@@ -12,26 +12,26 @@ import (
 // mostAlike is how many problems of one kind are listed for one node; the others are counted.
 const mostAlike = 10
 
-// nodeProblem is a problem that a node reports about itself.
-type nodeProblem struct {
+// NodeProblem is a problem that a node reports about itself.
+type NodeProblem struct {
 	Node string `json:"node"`
 	events.Problem
 }
 
-// problemsOf lists the problems in the answers of all processes, in the order of the answers. A mistake in a file counts as that of the node
+// ProblemsOf lists the problems in the answers of all processes, in the order of the answers. A mistake in a file counts as that of the node
 // that has the file.
-func problemsOf(answers []events.Health) []nodeProblem {
-	all := []nodeProblem{}
+func ProblemsOf(answers []events.Health) []NodeProblem {
+	all := []NodeProblem{}
 	for _, h := range answers {
 		for _, p := range h.Problems {
-			all = append(all, nodeProblem{cmp.Or(p.Node, h.Node), p})
+			all = append(all, NodeProblem{cmp.Or(p.Node, h.Node), p})
 		}
 	}
 	return all
 }
 
 // findProblems lists the problems that the nodes report about themselves. Those that aren't urgent can wait for the morning.
-func (s *status) findProblems(time.Time) (found []finding) {
+func (s *Status) findProblems(time.Time) (found []Finding) {
 	type alike struct {
 		node, kind string
 		urgent     bool
@@ -43,10 +43,10 @@ func (s *status) findProblems(time.Time) (found []finding) {
 	seen := map[alike]int{}
 	for _, p := range s.Problems {
 		key := alike{p.Node, p.Kind, p.Urgent}
-		f := finding{What: strings.ToUpper(p.Kind), Later: !p.Urgent}
+		f := Finding{What: strings.ToUpper(p.Kind), Later: !p.Urgent}
 		switch seen[key]++; {
 		case seen[key] <= mostAlike:
-			f.Text, f.Remedy = fmt.Sprintf("%s  %s, since %s", p.Node, strings.TrimRight(p.Text, "."), moment(p.Since)), p.Remedy
+			f.Text, f.Remedy = fmt.Sprintf("%s  %s, since %s", p.Node, strings.TrimRight(p.Text, "."), Moment(p.Since)), p.Remedy
 		case seen[key] == mostAlike+1:
 			f.Text = fmt.Sprintf("%s  and %d more", p.Node, count[key]-mostAlike)
 		default:

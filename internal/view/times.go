@@ -1,4 +1,4 @@
-package main
+package view
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // The accepted formats of a time: with a date, with a date without the year, and as a time of day. They include every format that a
@@ -20,22 +21,22 @@ var (
 	clocks   = []string{"15:04", "15:04:05"}
 )
 
-// parseMoment parses a past time in the zone of now: "2026-12-17 03:00", "sat 03:00" and "03:00" (the last time that the clock showed it),
+// ParseMoment parses a past time in the zone of now: "2026-12-17 03:00", "sat 03:00" and "03:00" (the last time that the clock showed it),
 // "2h" or "2h ago". A time in the future is an error.
-func parseMoment(s string, now time.Time) (time.Time, error) {
+func ParseMoment(s string, now time.Time) (time.Time, error) {
 	t, err := readMoment(strings.TrimSpace(s), now, false)
 	if err != nil {
 		return time.Time{}, err
 	}
 	if t.After(now) {
-		return time.Time{}, fmt.Errorf("%q is in the future: it is %s now", s, moment(now))
+		return time.Time{}, fmt.Errorf("%q is in the future: it is %s now", s, Moment(now))
 	}
 	return t, nil
 }
 
-// parseAhead parses a time that is meant to come: "sat 03:00" and "03:00" are the next time that the clock shows it, and "2h" is in two
+// ParseAhead parses a time that is meant to come: "sat 03:00" and "03:00" are the next time that the clock shows it, and "2h" is in two
 // hours. A date may also be in the past.
-func parseAhead(s string, now time.Time) (time.Time, error) {
+func ParseAhead(s string, now time.Time) (time.Time, error) {
 	return readMoment(strings.TrimSpace(s), now, true)
 }
 
@@ -162,3 +163,19 @@ func clockOn(now time.Time, days int, clock time.Time) time.Time {
 	t := events.ClockTime(now.Year(), now.Month(), now.Day()+days, clock.Hour(), clock.Minute(), now.Location())
 	return t.Add(time.Duration(clock.Second()) * time.Second)
 }
+
+// Nearby formats a moment for somebody who knows another one: in its time zone, and without the date if that is clear.
+func Nearby(t, known time.Time) string {
+	t = t.In(known.Location())
+	switch away := t.Sub(known); {
+	case away >= 0 && t.YearDay() == known.YearDay() && away < 24*time.Hour:
+		return t.Format("15:04")
+	case away >= 0 && away < 6*24*time.Hour:
+		return t.Format("Mon 15:04")
+	default:
+		return oncall.Moment(t, t.Location())
+	}
+}
+
+// Moment formats a recent time in the local zone.
+func Moment(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 MST") }

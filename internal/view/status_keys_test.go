@@ -1,4 +1,4 @@
-package main
+package view
 
 import (
 	"strings"
@@ -9,7 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
-// status says which nodes still need the old cluster key, and when that key was removed too early.
+// Status says which nodes still need the old cluster key, and when that key was removed too early.
 func TestOldSecrets(t *testing.T) {
 	t.Parallel()
 	older, newer := key.New(), key.New()
@@ -40,7 +40,7 @@ func TestOldSecrets(t *testing.T) {
 		"no key here":               {nil, older, ""},
 	} {
 		all := []events.Contribution{{Node: "tokyo", Channels: []events.Recipient{sealed(tc.key)}}, {Node: "osaka"}}
-		s := status{recipients: channelRecipients(all, events.Merge(all)), ring: tc.ring}
+		s := Status{recipients: channelRecipients(all, events.Merge(all)), ring: tc.ring}
 		found := s.findOldSecrets(time.Time{})
 		if len(found) == 0 && tc.want == "" {
 			continue

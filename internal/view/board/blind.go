@@ -1,0 +1,63 @@
+package board
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// BlindCheck is a check that too few sites can judge.
+type BlindCheck struct {
+	events.Check
+	Able  int      `json:"able"`
+	Agree int      `json:"agree"`
+	Why   []string `json:"why"` // why the other nodes can't judge it; each sentence begins with a node
+}
+
+// BlindChecks lists the checks that too few sites can judge, by name. It includes those that are down, and all of them if no node is up.
+func (b *Board) BlindChecks(now time.Time) []BlindCheck {
+	all, able, up := []BlindCheck{}, b.ableSites(now), b.up(now)
+	for c, def := range b.catalog.Checks {
+		n := 0
+		if len(up) > 0 {
+			n = able(&def)
+		}
+		if n < def.Agree {
+			all = append(all, BlindCheck{c, n, def.Agree, b.obstacles(&def, up)})
+		}
+	}
+	slices.SortFunc(all, func(a, b BlindCheck) int { return a.Compare(b.Check) })
+	return all
+}
+
+// obstacles says of each node that should run a check why it can't judge it, sorted by node.
+func (b *Board) obstacles(def *events.Definition, up map[string]bool) []string {
+	latest := map[string]lastResult{}
+	for name := range up {
+		latest[name] = lastResult{}
+	}
+	for _, r := range b.results[def.Check] {
+		latest[r.node] = r
+	}
+	why := []string{}
+	for _, name := range slices.Sorted(maps.Keys(latest)) {
+		r, lacks := latest[name], def.Lacks(b.nodes[name].Plugins)
+		switch {
+		case !def.LooksFrom(name):
+		case !up[name]:
+			why = append(why, name+" is down")
+		case lacks != "":
+			why = append(why, name+" has no check_"+lacks+" it can run")
+		case events.Undecided(r.status, r.output):
+			text := name + " reports " + strings.ToUpper(string(r.status))
+			if first, _, _ := strings.Cut(r.output, "\n"); first != "" {
+				text += " (" + first + ")"
+			}
+			why = append(why, text)
+		}
+	}
+	return why
+}

@@ -1,0 +1,163 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Nodes is what `dmonitor nodes --json` prints.
+type Nodes struct {
+	Nodes    []Node   `json:"nodes"`
+	Disagree []string `json:"disagree"` // members whose nodes.txt differs from that of the first one that answered
+	Retired  []string `json:"retired"`  // nodes that are gone, but whose configuration still counts
+	Trouble  string   `json:"trouble,omitempty"`
+
+	members []bus.Member // those that answered
+}
+
+// Node is one node, or an address in nodes.txt at which no node answers.
+type Node struct {
+	Node       string `json:"node"`    // empty: unknown
+	Address    string `json:"address"` // from nodes.txt; empty: it isn't listed there
+	Up         bool   `json:"here"`
+	Member     bool   `json:"member"` // it runs a member of the bus
+	Site       string `json:"site"`
+	Version    string `json:"version"`
+	RunsChecks bool   `json:"looks"`
+	Schedules  bool   `json:"schedules"` // it is the scheduler
+
+	GoneSince time.Time `json:"gone_since,omitzero"` // only of a remote prober that is gone
+
+	remembered bool   // no node answers at this address; the name is that of the last one that did
+	Untrusted  string `json:"-"` // why it and a member can't connect: their cluster keys differ
+}
+
+// ReadNodes asks the members and listens for the probers.
+func ReadNodes(ctx context.Context, b *bus.Bus) (Nodes, error) {
+	members, err := b.AskMembers(ctx)
+	if err != nil {
+		return Nodes{}, err
+	}
+	present, err := ListenForNodes(ctx, b)
+	if err != nil {
+		return Nodes{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, Patience)
+	defer cancel()
+	holder, err := b.LeaseHolder(ctx, events.LeaseScheduler)
+	v := MergeNodes(members, present, holder)
+	if err != nil {
+		v.Trouble = "the scheduler is not known, because the log has no leader; are more than half of the members in nodes.txt up?"
+	}
+	contributions, err := b.Contributions(ctx)
+	if err != nil {
+		return v, nil // v.Trouble has the reason already
+	}
+	for _, c := range contributions {
+		if !v.knows(c.Node) {
+			v.Retired = append(v.Retired, c.Node)
+		}
+	}
+	slices.Sort(v.Retired)
+	v.addGone(goneProbers(ctx, b, &v, contributions))
+	return v, nil
+}
+
+func (v *Nodes) knows(node string) bool {
+	return slices.ContainsFunc(v.Nodes, func(r Node) bool { return r.Node == node && !r.remembered })
+}
+
+// MergeNodes merges what members and probers report about themselves.
+func MergeNodes(members []bus.Member, present []events.Presence, holder string) Nodes {
+	v := Nodes{Nodes: []Node{}, Disagree: []string{}, Retired: []string{}, members: members}
+	row := func(node, address string) *Node {
+		for i, r := range v.Nodes {
+			if node != "" && r.Node == node || node == "" && r.Address == address {
+				return &v.Nodes[i]
+			}
+		}
+		v.Nodes = append(v.Nodes, Node{Node: node, Address: address})
+		return &v.Nodes[len(v.Nodes)-1]
+	}
+	names, silent := bus.Listed(members)
+	for _, m := range members {
+		r := row(m.Name, "")
+		r.Up, r.Member, r.Site, r.Version = true, true, m.Site, m.Version
+	}
+	for _, m := range members {
+		for _, l := range m.Listed {
+			r := row(names[l.Addr], l.Addr)
+			r.Address = cmp.Or(r.Address, l.Addr)
+			r.remembered = r.remembered || silent[l.Addr] && !r.Up
+			if l.Why != "" && !r.Up {
+				r.Untrusted = m.Name + " can't connect to it: " + l.Why
+			}
+		}
+		if !slices.Equal(listedBy(m, names), listedBy(members[0], names)) {
+			v.Disagree = append(v.Disagree, m.Name)
+		}
+	}
+	for _, p := range present {
+		r := row(p.Node, "")
+		r.Up, r.RunsChecks, r.remembered, r.Site, r.Version = true, true, false, p.Site, p.Version
+	}
+	for i := range v.Nodes {
+		v.Nodes[i].Schedules = holder != "" && v.Nodes[i].Node == holder
+	}
+	v.sort()
+	return v
+}
+
+func (v *Nodes) sort() {
+	slices.SortFunc(v.Nodes, func(a, b Node) int {
+		return cmp.Or(-cmp.Compare(min(len(a.Node), 1), min(len(b.Node), 1)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Address, b.Address))
+	})
+}
+
+// listedBy returns a member's list of nodes, by name where the name is known: one host may have two addresses.
+func listedBy(m bus.Member, names map[string]string) (out []string) {
+	for _, l := range m.Listed {
+		out = append(out, cmp.Or(names[l.Addr], l.Addr))
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// listenFor is how long ListenForNodes listens: each announces itself every second.
+const listenFor = 1500 * time.Millisecond
+
+// ListenForNodes collects the nodes that announce themselves.
+func ListenForNodes(ctx context.Context, b *bus.Bus) ([]events.Presence, error) {
+	var mu sync.Mutex
+	seen := map[string]events.Presence{}
+	sub, err := bus.Subscribe(b, events.AllPresence, func(p events.Presence) {
+		mu.Lock()
+		defer mu.Unlock()
+		seen[p.Node] = p
+	})
+	if err != nil {
+		return nil, fmt.Errorf("listen for nodes: %w", err)
+	}
+	defer sub.Stop()
+	select {
+	case <-time.After(listenFor):
+	case <-ctx.Done():
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	var nodes []events.Presence
+	for _, p := range seen {
+		if !p.Leaving {
+			nodes = append(nodes, p)
+		}
+	}
+	slices.SortFunc(nodes, func(a, b events.Presence) int { return cmp.Compare(a.Node, b.Node) })
+	return nodes, nil
+}

@@ -1,0 +1,119 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// OutageState says whether an outage has ended, and how.
+type OutageState string
+
+// The states.
+const (
+	OutageOpen      OutageState = "open"
+	OutageRecovered OutageState = "recovered"
+	OutageRemoved   OutageState = "removed" // its check was removed
+	OutageEnded     OutageState = "ended"   // only in a filter: recovered or removed
+)
+
+// Outage is one outage from its beginning to its end.
+type Outage struct {
+	ID string `json:"id"`
+	events.Check
+	State        OutageState       `json:"state"`
+	Opened       time.Time         `json:"opened"`
+	Ended        time.Time         `json:"ended,omitzero"`
+	Agree        int               `json:"agree"`
+	Able         int               `json:"able"`
+	Votes        []events.NodeVote `json:"votes"`                  // at its beginning; none if that is before the period
+	Acknowledged *events.Remark    `json:"acknowledged,omitempty"` // only while it is open
+}
+
+// OutageFilter selects outages. The zero value selects all that are stored.
+type OutageFilter struct {
+	Pattern string
+	Since   time.Time // of outages that have ended: only those that ended after it
+	State   OutageState
+}
+
+// Outages lists outages, the newest first. Those that are open are listed whatever their age.
+func Outages(ctx context.Context, b *bus.Bus, f OutageFilter) ([]Outage, error) {
+	matches, err := Matcher(ctx, b, f.Pattern)
+	if err != nil {
+		return nil, err
+	}
+	var log []bus.Committed
+	if f.State != OutageEnded {
+		last, err := b.LastOutages(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("read the outages: %w", err)
+		}
+		for c, o := range last {
+			if o.Event == events.Opened && matches(c) {
+				log = append(log, o)
+			}
+		}
+	}
+	if f.State != OutageOpen {
+		if err := b.Outages(ctx, f.Since, func(o bus.Committed) error {
+			if matches(o.Check) {
+				log = append(log, o)
+			}
+			return nil
+		}); err != nil {
+			return nil, fmt.Errorf("read the outages: %w", err)
+		}
+	}
+	all := slices.DeleteFunc(OutagesIn(log), func(o Outage) bool { return f.State == OutageEnded && o.State == OutageOpen })
+	slices.SortFunc(all, func(a, b Outage) int { return cmp.Or(b.Opened.Compare(a.Opened), cmp.Compare(a.ID, b.ID)) })
+	return all, addAcknowledgements(ctx, b, all)
+}
+
+// OutagesIn pairs the beginnings and ends of outages, in the order of the log.
+func OutagesIn(log []bus.Committed) []Outage {
+	all, byID := []Outage{}, map[string]int{}
+	for _, e := range log {
+		i, known := byID[e.Outage.Outage]
+		if !known {
+			i, byID[e.Outage.Outage] = len(all), len(all)
+			all = append(all, Outage{
+				ID: e.Outage.Outage, Check: e.Check, State: OutageOpen, Opened: e.Opened, Agree: e.Agree, Able: e.Able, Votes: []events.NodeVote{},
+			})
+		}
+		switch o := &all[i]; {
+		case e.Event == events.Opened:
+			o.Votes = list(e.Votes)
+		case !e.Event.Ends() || o.State != OutageOpen: // An older arbiter may also close an outage that ended with its check's removal.
+		case e.Event == events.Removed:
+			o.State, o.Ended = OutageRemoved, e.Time
+		default:
+			o.State, o.Ended = OutageRecovered, e.Time
+		}
+	}
+	return all
+}
+
+func addAcknowledgements(ctx context.Context, b *bus.Bus, all []Outage) error {
+	var open []events.Outage
+	for _, o := range all {
+		if o.State == OutageOpen {
+			open = append(open, events.Outage{Opened: o.Opened})
+		}
+	}
+	acknowledged, err := Acknowledgements(ctx, b, open)
+	if err != nil {
+		return fmt.Errorf("read the acknowledgements: %w", err)
+	}
+	for i, o := range all {
+		if r, ok := acknowledged[o.ID]; ok && o.State == OutageOpen {
+			all[i].Acknowledged = &r
+		}
+	}
+	return nil
+}

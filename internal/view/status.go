@@ -1,0 +1,94 @@
+package view
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// Status is what is down, and whether dmonitor itself is OK.
+type Status struct {
+	Summary string            `json:"summary"`
+	Nodes   []events.Presence `json:"nodes"`
+	Checks  int               `json:"checks"`
+	Down    []events.Outage   `json:"down"`
+	Quiet
+	Warnings   []Warning            `json:"warnings"`
+	Suspected  []SuspectedCheck     `json:"suspected"`
+	Partial    []PartialOutage      `json:"partial"`
+	Blind      []board.BlindCheck   `json:"blind"`
+	Conflicts  []events.Conflict    `json:"conflicts"`
+	Overload   []events.DroppedRuns `json:"overload"`
+	Scheduler  string               `json:"scheduler"` // the node that is the scheduler
+	Pending    uint64               `json:"notices_pending"`
+	Failed     []events.Delivery    `json:"notices_failed"` // of the last day
+	Recipients int                  `json:"recipients"`
+	Troubles   []events.Trouble     `json:"troubles"`          // open troubles of dmonitor itself in the log
+	Operators  int                  `json:"operators"`         // recipients who are notified of troubles
+	Trouble    string               `json:"trouble,omitempty"` // why the log can't be read or written now
+	Waiting    *time.Time           `json:"notices_waiting_since,omitempty"`
+	Well       bool                 `json:"well"`     // dmonitor itself has no urgent problem
+	Itself     []Finding            `json:"itself"`   // its problems
+	Problems   []NodeProblem        `json:"problems"` // reported by the nodes about themselves; Itself has them, too
+	Notes      []string             `json:"notes"`    // hints about this machine, which are no problems
+	OnCall     []oncall.Present     `json:"on_call"`  // in each rota
+
+	Members   Nodes                         `json:"-"`
+	MoreBlind int                           `json:"-"` // checks that are blind and not in Blind
+	Behind    map[events.Check]events.Check `json:"-"` // outages that follow from another one, which is the value
+
+	recipients []channelRecipient
+	ring       *key.Ring // this host's cluster key; nil: unknown
+}
+
+// Facts is what the state of the checks is computed from.
+type Facts struct {
+	Known
+	Members  Nodes
+	Health   []events.Health
+	Troubles []events.Trouble // that are open, the oldest first
+	Findings []events.Finding
+}
+
+// StatusOf returns the part of the status that the page shows, too. The page's board decides it.
+func StatusOf(f *Facts, now time.Time) Status {
+	b := f.Board(now)
+	b.Health(f.Health)
+	for _, t := range f.Troubles {
+		b.Trouble(t, 1)
+	}
+	for _, one := range f.Findings {
+		b.Finding(one)
+	}
+	var silent []string
+	for _, r := range f.Members.Nodes {
+		if !r.Up {
+			silent = append(silent, cmp.Or(r.Node, r.Address))
+		}
+	}
+	b.Members(func(node string) events.Role { return bus.RoleOf(node, f.Members.members) }, silent)
+	o := b.Overview(now)
+	s := Status{
+		Summary: o.Summary, Nodes: list(f.Nodes), Checks: o.Checks, Down: []events.Outage{}, Blind: b.BlindChecks(now), MoreBlind: f.Others[events.StateBlind],
+		Conflicts: list(f.Catalog.Conflicts), Overload: list(f.Overload), Troubles: list(f.Troubles), Problems: ProblemsOf(f.Health), Members: f.Members,
+		Recipients: len(f.Catalog.Recipients), Operators: len(f.Catalog.Operators()), OnCall: oncall.OnCall(f.Catalog, now),
+		Quiet: quietOf(f.Catalog, now), Failed: []events.Delivery{}, Notes: []string{}, Behind: map[events.Check]events.Check{},
+	}
+	for _, g := range o.Groups() {
+		for _, child := range g.Children {
+			s.Behind[child.Check] = g.Check
+		}
+	}
+	for _, open := range o.Open {
+		s.Down = append(s.Down, f.Last[open.Check].Outage)
+	}
+	slices.SortFunc(s.Down, func(a, b events.Outage) int { return cmp.Or(a.Opened.Compare(b.Opened), a.Check.Compare(b.Check)) })
+	s.listDoubts(&o, b, f.Results, now)
+	return s
+}

@@ -1,0 +1,85 @@
+package view
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Quiet has the reasons why people get fewer notifications on purpose.
+type Quiet struct {
+	Silences     []Silence       `json:"silences"`         // those that are active
+	Planned      []Silence       `json:"planned_silences"` // those that begin later
+	Maintenance  []Maintenance   `json:"maintenance"`      // hosts with an open window
+	Acknowledged []events.Remark `json:"acknowledged"`     // the latest acknowledgement of each outage in Down
+}
+
+// Maintenance is a host in a maintenance window.
+type Maintenance struct {
+	Host    string    `json:"host"`
+	Until   time.Time `json:"until"`
+	Because string    `json:"because,omitempty"`
+}
+
+// MaintenanceAt lists the hosts with a maintenance window that is open, by name.
+func MaintenanceAt(catalog events.Catalog, now time.Time) []Maintenance {
+	out := []Maintenance{}
+	for _, host := range slices.Sorted(maps.Keys(catalog.Hosts)) {
+		if w, until, ok := catalog.Maintenance(host, now); ok {
+			out = append(out, Maintenance{host, until, w.Because})
+		}
+	}
+	return out
+}
+
+// Acknowledgements returns the remarks that acknowledge these outages, by outage id.
+func Acknowledgements(ctx context.Context, b *bus.Bus, down []events.Outage) (map[string]events.Remark, error) {
+	about, out := map[string][]events.Remark{}, map[string]events.Remark{}
+	if len(down) == 0 {
+		return out, nil
+	}
+	oldest := slices.MinFunc(down, func(a, b events.Outage) int { return a.Opened.Compare(b.Opened) })
+	err := b.Remarks(ctx, oldest.Opened.Add(-time.Minute), func(r events.Remark) error { // clocks differ
+		if r.Kind == events.Acknowledged || r.Kind == events.Unacknowledged {
+			about[r.Outage] = append(about[r.Outage], r)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for id, remarks := range about {
+		if by := events.AcknowledgedBy(id, remarks); by != nil {
+			out[id] = *by
+		}
+	}
+	return out, nil
+}
+
+func quietOf(catalog events.Catalog, now time.Time) Quiet {
+	return Quiet{Silences: []Silence{}, Planned: []Silence{}, Maintenance: MaintenanceAt(catalog, now), Acknowledged: []events.Remark{}}
+}
+
+func (q *Quiet) addSilences(all []Silence) {
+	for _, s := range all {
+		if s.Planned {
+			q.Planned = append(q.Planned, s)
+		} else {
+			q.Silences = append(q.Silences, s)
+		}
+	}
+}
+
+// addAcknowledgements leaves them out if it can't read them, since the outages don't depend on them.
+func (s *Status) addAcknowledgements(ctx context.Context, b *bus.Bus) {
+	acknowledged, _ := Acknowledgements(ctx, b, s.Down)
+	for _, o := range s.Down {
+		if r, ok := acknowledged[o.Outage]; ok {
+			s.Acknowledged = append(s.Acknowledged, r)
+		}
+	}
+}

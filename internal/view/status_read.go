@@ -1,0 +1,105 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
+)
+
+// ReadStatus asks the nodes and reads the logs, all at the same time. Of the blind checks, it may leave out those beyond the first most; 0: it
+// doesn't. ring is this host's cluster key, or nil.
+func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int) (Status, error) {
+	var f Facts
+	var q queue
+	var members []bus.Member
+	var silences []Silence
+	var err, troublesErr, membersErr, queueErr error
+	var reading sync.WaitGroup
+	reading.Go(func() { f.Known, err = Learn(ctx, b, events.StatesRequest{Unusual: true, Blind: most}) })
+	reading.Go(func() { f.Troubles, troublesErr = openTroubles(ctx, b) })
+	reading.Go(func() { members, membersErr = b.AskMembers(ctx) })
+	reading.Go(func() { f.Health, _ = b.AskHealth(ctx) }) // After an error the connection was just lost, and the rest is shown.
+	reading.Go(func() {
+		found, _ := b.Findings(ctx) // Without them, only the time since when is missing.
+		for _, one := range found {
+			f.Findings = append(f.Findings, one.Finding)
+		}
+		silences, _ = Silences(ctx, b, time.Now(), false) // The outages don't depend on them.
+	})
+	reading.Go(func() { queueErr = q.read(ctx, b) })
+	reading.Wait()
+	if err = cmp.Or(err, troublesErr); err == nil && f.Contributions == nil && needsOldKey(f.Catalog, ring) {
+		f.Contributions, err = b.Contributions(ctx)
+	}
+	if err != nil {
+		return Status{}, err
+	}
+	if membersErr == nil {
+		f.Members = MergeNodes(members, f.Nodes, q.scheduler)
+	}
+	s := StatusOf(&f, time.Now())
+	s.Scheduler, s.Pending, s.Waiting, s.Failed = q.scheduler, q.pending, q.waiting, list(q.failed)
+	if queueErr != nil { // Without a majority there is no leader, and the status has the data that could be read.
+		s.Trouble = NoMajority
+	}
+	s.addSilences(silences)
+	s.addAcknowledgements(ctx, b)
+	s.recipients, s.ring = channelRecipients(f.Contributions, f.Catalog), ring
+	s.CheckItself(time.Now())
+	return s, nil
+}
+
+func openTroubles(ctx context.Context, b *bus.Bus) (open []events.Trouble, err error) {
+	last, err := b.LastTroubles(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the troubles: %w", err)
+	}
+	for _, t := range last {
+		if t.Event != events.Ended && t.Event != "" {
+			open = append(open, t.Trouble)
+		}
+	}
+	slices.SortFunc(open, func(a, b events.Trouble) int { return a.Began.Compare(b.Began) })
+	return open, nil
+}
+
+// queue is the data for which the logs need a leader.
+type queue struct {
+	scheduler string
+	pending   uint64
+	waiting   *time.Time
+	failed    []events.Delivery
+}
+
+func (q *queue) read(ctx context.Context, b *bus.Bus) error {
+	ctx, cancel := context.WithTimeout(ctx, Patience/2)
+	defer cancel()
+	var err error
+	if q.scheduler, err = b.LeaseHolder(ctx, events.LeaseScheduler); err != nil {
+		return fmt.Errorf("read the scheduler's lease: %w", err)
+	}
+	var oldest time.Time
+	if q.pending, oldest, err = b.NoticesSince(ctx); err != nil {
+		return fmt.Errorf("count the notices: %w", err)
+	}
+	if q.pending > 0 {
+		q.waiting = &oldest
+	}
+	err = b.Deliveries(ctx, time.Now().Add(-24*time.Hour), func(d events.Delivery) error {
+		if d.Outcome == events.Failed {
+			q.failed = append(q.failed, d)
+		}
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("read the deliveries: %w", err)
+	}
+	return nil
+}

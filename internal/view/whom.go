@@ -1,0 +1,146 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// Escalation says who would be notified if a check went down at a moment.
+type Escalation struct {
+	events.Check
+	At       time.Time  `json:"at"`
+	Steps    []Step     `json:"steps"`    // in their order; empty: nobody is notified
+	Never    []string   `json:"never"`    // recipients whose hours are over
+	Withheld []Withheld `json:"withheld"` // what keeps people from being notified then
+	Behind   []string   `json:"behind"`   // if one of these is down, too, people are only notified of that
+	Rules    []string   `json:"rules"`    // what else decides who is notified when, for people
+}
+
+// Step is a step in which people are notified, if the check is still down.
+type Step struct {
+	Due       time.Time `json:"due"`
+	Recipient string    `json:"recipient"` // as configured; a rota stands for people
+	People    []Person  `json:"people"`
+	Why       string    `json:"why"`
+	File      string    `json:"file"`           // which says so
+	Line      int       `json:"line,omitempty"` // 0: the whole file
+}
+
+// Person is a recipient in a step.
+type Person struct {
+	Recipient string   `json:"recipient"`
+	Instead   []string `json:"else"` // who is notified if this one can't be reached
+}
+
+// Withheld is a reason why nobody is notified for a while.
+type Withheld struct {
+	Why   string    `json:"why"`
+	Until time.Time `json:"until"`
+}
+
+// Whom returns who would be notified if a check went down at a moment, from the merged configuration and the silences.
+func Whom(c events.Catalog, silences []events.Silence, check events.Check, at time.Time) Escalation {
+	a := Escalation{Check: check, At: at, Steps: []Step{}, Never: []string{}, Withheld: []Withheld{}, Behind: list(c.Hosts[check.Host].Parents)}
+	windows := c.Hosts[check.Host].Windows
+	start := oncall.Uncovered(c, silences, windows, check, at).In(at.Location())
+	planned := oncall.Escalation(c, c.RecipientSettings(check), start, start)
+	a.Rules = whomRules(c.Checks[check], planned, start)
+	for _, s := range oncall.Postponed(c, silences, windows, check, planned) {
+		step := Step{Due: s.Due, Recipient: s.Recipient.Address}
+		step.Why, step.File, step.Line = whyStep(c, check, at, start, s)
+		if !slices.ContainsFunc(planned, func(p oncall.Step) bool { return p.To[0] == s.To[0] && p.Due.Equal(s.Due) }) {
+			step.Why += "; later because of a silence or maintenance"
+		}
+		for _, p := range s.To {
+			step.People = append(step.People, Person{p, list(oncall.Fallback(c, &check, p, s.Due, nil))})
+		}
+		a.Steps = append(a.Steps, step)
+	}
+	for _, r := range c.RecipientSettings(check) {
+		if _, ok := oncall.Due(r, start); !ok && !oncall.Over(c.RecipientSettings(check), start) {
+			a.Never = append(a.Never, r.Address)
+		}
+	}
+	if w, until, ok := c.Maintenance(check.Host, at); ok {
+		a.Withheld = append(a.Withheld, Withheld{"planned maintenance" + Reason(w.Because), until})
+	}
+	for _, s := range silences {
+		if c.Groups.Silenced(&s, check, at) {
+			a.Withheld = append(a.Withheld, Withheld{fmt.Sprintf("silenced by %s%s", s.By, Reason(s.Because)), s.Until})
+		}
+	}
+	return a
+}
+
+// whomRules returns the rules that matter for these steps, and that their times don't show.
+func whomRules(d events.Definition, steps []oncall.Step, start time.Time) []string {
+	rules := []string{}
+	add := func(rule string, applies func(oncall.Step) bool) {
+		if slices.ContainsFunc(steps, applies) {
+			rules = append(rules, rule)
+		}
+	}
+	add("delays count from the first notification, or from its first failed attempt", func(s oncall.Step) bool {
+		return s.Delay > 0 && steps[0].Due.Equal(start)
+	})
+	add("before a later notification the check is run once more; checks of one host share a message", func(s oncall.Step) bool { return s.Due.After(start) })
+	add("whoever comes on call is notified, too, until somebody acknowledges the outage", func(s oncall.Step) bool {
+		return s.Shift != nil && !s.Shift.Until.IsZero()
+	})
+	add("a reminder outside somebody's hours comes when they begin", func(s oncall.Step) bool { return d.Remind > 0 && len(s.Recipient.When) > 0 })
+	return rules
+}
+
+// whyStep returns why people are notified in a step, and the file and line that say so. The check goes down at at, and nothing suppresses
+// that from start on.
+func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall.Step) (why, file string, line int) {
+	var reasons []string
+	file = path.Join(confdir.AlertDir, s.Recipient.Address)
+	if len(c.Checks[check].Recipients) > 0 {
+		file = confdir.FileOf(c.Checks[check])
+	}
+	rota := events.RotaOf(s.Recipient.Address)
+	switch {
+	case rota == "":
+	case s.Follows():
+		reasons = append(reasons, fmt.Sprintf("next in the rota (%s)", rota))
+		file = path.Join(confdir.AlertDir, s.Recipient.Address)
+	case s.Shift == nil:
+		reasons = append(reasons, fmt.Sprintf("there is no rota %s, so the operators are notified", rota))
+	case s.Shift.Turn == nil:
+		reasons = append(reasons, fmt.Sprintf("nobody is on call (%s), so everybody in the rota is notified", rota))
+		file = path.Join(confdir.OnCallDir, rota)
+	default:
+		r := c.Rotas[strings.ToLower(rota)]
+		text := fmt.Sprintf("on call (%s)", rota)
+		if s.HandOver {
+			text = "comes " + text
+		}
+		if until := r.Shifts(s.Due, 1)[0].Until; !until.IsZero() {
+			text += " until " + Nearby(until, at)
+		}
+		reasons = append(reasons, text+Reason(s.Shift.Turn.Because))
+		file, line = path.Join(confdir.OnCallDir, r.Name), s.Shift.Turn.Line
+	}
+	if s.Delay > 0 && !s.HandOver {
+		reasons = append(reasons, fmt.Sprintf("after %s, unless somebody acknowledges the outage", events.Span(s.Delay)))
+	}
+	if _, ok := oncall.Due(s.Recipient, start); !ok {
+		reasons = append(reasons, "the hours of all recipients are over, so they don't count")
+	}
+	if len(s.Recipient.When) > 0 && !s.HandOver && s.Due.After(start.Add(s.Delay)) {
+		reasons = append(reasons, "when the hours in its file begin")
+	}
+	if len(reasons) == 0 && start.After(at) {
+		reasons = append(reasons, "as soon as nothing suppresses the outage")
+	}
+	return cmp.Or(strings.Join(reasons, "; "), "at once"), file, line
+}
