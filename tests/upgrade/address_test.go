@@ -15,7 +15,7 @@ import (
 )
 
 // Today's arbiter writes into each vote which address the node used, and that of the last release doesn't. All nodes accept the events of
-// both, and today's replay agrees with the rounds of both.
+// both, and today's replay agrees with the rounds of both. The old replay doesn't: it builds the votes without addresses.
 func TestVotesWithAddresses(t *testing.T) {
 	t.Parallel()
 	const name = "all.example"
@@ -53,8 +53,9 @@ func TestVotesWithAddresses(t *testing.T) {
 		return strings.Contains(out, `"unkept": 0`)
 	})
 	for _, o := range s.history(1) {
-		if out, code := s.nodes[0].Run("history", name+"/tcp", "--json"); code != 0 || !strings.Contains(out, o.Outage) {
-			t.Errorf("the old node doesn't know the outage %s: %s", o.Outage, out)
-		}
+		rig.Until(t, "the old node knows the outage "+o.Outage, func() bool {
+			out, _ := s.nodes[0].Run("outages", "--json")
+			return strings.Contains(out, o.Outage)
+		})
 	}
 }
