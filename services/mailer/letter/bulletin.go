@@ -1,11 +1,7 @@
 package letter
 
 import (
-	"bytes"
-	_ "embed"
-	"html/template"
 	"strings"
-	"sync"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -14,12 +10,10 @@ import (
 const headerBulletin = "X-Dmonitor-Bulletin"
 
 // bulletin is a bulletin as its letter shows it.
-type bulletin struct{ Title, Text, Page, Foot string }
-
-//go:embed bulletin.html
-var bulletinPage string
-
-var bulletinTemplate = sync.OnceValue(func() *template.Template { return template.Must(template.New("bulletin").Parse(bulletinPage)) })
+type bulletin struct {
+	Title, Text, Page, Foot string
+	tone                    tone
+}
 
 // writeBulletin writes the letter of a bulletin. The text keeps its lines, because it may have columns.
 func writeBulletin(l Letter, from events.Bulletin, o Options) Letter {
@@ -27,6 +21,12 @@ func writeBulletin(l Letter, from events.Bulletin, o Options) Letter {
 	b := bulletin{Title: line(from.Title), Page: overview(o.Page), Foot: "dmonitor, " + bulletinName(from.Kind)}
 	if o.Detail == Bare {
 		return l.bare(b.Title, b.Title, "The mail server rejected the text of this mail. Nearly everything in it is also here: dmonitor status")
+	}
+	switch {
+	case from.Ends:
+		b.tone = toneUp
+	case from.Kind == events.BulletinWarning || from.Kind == events.BulletinDigest || from.Kind == events.BulletinGroup:
+		b.tone = toneWarn
 	}
 	var text strings.Builder
 	for row := range strings.Lines(strings.Trim(clean(from.Text), "\n") + "\n") {
@@ -75,15 +75,6 @@ func (b *bulletin) text() string {
 		putPage(&out, b.Page)
 	}
 	putLines(&out, "", append([]string{""}, wrap(b.Foot, width)...))
-	return out.String()
-}
-
-// html writes the HTML part, as view.html does.
-func (b *bulletin) html() string {
-	var out bytes.Buffer
-	if err := bulletinTemplate().Execute(&out, b); err != nil {
-		return ""
-	}
 	return out.String()
 }
 

@@ -91,7 +91,7 @@ func WriteGroup(items []Item, o Options) Letter {
 		return l.bare(groupTitle(lines, ""), news...)
 	}
 	s := sheet{
-		Title: title, Heading: "Each outage, with the output of a node that reports DOWN:",
+		Title: title, tone: toneOfAll(lines), Heading: "Each outage, with the output of a node that reports DOWN:",
 		Sentences: []string{news},
 		Asides:    slices.Concat(corrects(o), because(notices...), uncommitted(o), cutShort(o), instead(notices...), lateGroup(items, o)),
 		Notes:     notes(items),

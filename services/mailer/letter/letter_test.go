@@ -201,7 +201,11 @@ func dump(l Letter) string {
 	for _, h := range l.Extra {
 		fmt.Fprintf(&b, "%s: %s\n", h.Name, h.Value)
 	}
-	return b.String() + "\n--- text ---\n" + l.Text + "\n--- html ---\n" + l.HTML
+	html := l.HTML
+	if _, own, ok := strings.Cut(html, "\n<tr><td bgcolor"); ok { // What comes before is the same in all.
+		html = "<tr><td bgcolor" + own
+	}
+	return b.String() + "\n--- text ---\n" + l.Text + "\n--- html ---\n" + html
 }
 
 // TestGoldenFilesAreUsed keeps testdata free of letters that no test writes.

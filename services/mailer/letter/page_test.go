@@ -1,6 +1,7 @@
 package letter
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -42,8 +43,8 @@ func TestPage(t *testing.T) {
 				return WriteGroup(items, o)
 			}
 			with, without := write(page+"/"), write("")
-			line, link := "    "+c.want+"\n", "\n<p style=\"overflow-wrap: anywhere\"><a href=\""+c.want+"\">"+c.want+"</a></p>"
-			if c.want != "" && (strings.Count(with.Text, line) != 1 || strings.Count(with.HTML, link) != 1) {
+			line, link := "    "+c.want+"\n", regexp.MustCompile(`\n.*<a href="`+regexp.QuoteMeta(c.want)+`".*`).FindString(with.HTML)
+			if c.want != "" && (strings.Count(with.Text, line) != 1 || link == "") {
 				t.Fatalf("no link to %s in\n%s\n%s", c.want, with.Text, with.HTML)
 			}
 			if c.want != "" {

@@ -1,11 +1,7 @@
 package letter
 
 import (
-	"bytes"
-	_ "embed"
-	"html/template"
 	"strings"
-	"sync"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -28,20 +24,7 @@ type sheet struct {
 	Page      string // with more about it; empty: none
 	Commands  []string
 	Foot      string
-}
-
-//go:embed sheet.html
-var sheetPage string
-
-var sheetTemplate = sync.OnceValue(func() *template.Template { return template.Must(template.New("sheet").Parse(sheetPage)) })
-
-// html writes the HTML part, as view.html does.
-func (s *sheet) html() string {
-	var b bytes.Buffer
-	if err := sheetTemplate().Execute(&b, s); err != nil {
-		return ""
-	}
-	return b.String()
+	tone      tone
 }
 
 // text writes the plain part. Rows are not wrapped, so a search for a check finds everything about it on one line.

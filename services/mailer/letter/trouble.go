@@ -52,12 +52,17 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 		s.Title = "TROUBLE " + events.Cut(line(t.TroubleKey.String()), maxSubject/2) + " (dmonitor)"
 		s.Sentences = []string{"A newer version of dmonitor reports a trouble that this version does not know."}
 	}
+	s.tone = toneUp
 	switch {
 	case t.Event == events.Ended:
 		s.Sentences = append(s.Sentences, fmt.Sprintf("The trouble lasted %s, from %s.", events.Span(t.Time.Sub(t.Began)), stamp(t.Began)))
 	case !o.Closed.IsZero():
 		s.Title = "OVER: " + s.Title
 		s.Sentences = append(s.Sentences, fmt.Sprintf("The trouble ended at %s, before this %s was sent.", stamp(o.Closed), o.message()))
+	case t.Kind == events.TroubleDisk && !t.Urgent:
+		s.tone = toneWarn
+	default:
+		s.tone = toneDown
 	}
 	return s
 }

@@ -50,6 +50,7 @@ type view struct {
 	MoreRows   int    // nodes left out of Rows
 	Evidence   []fact // what the decision rests on
 	Foot       string
+	removed    bool // the outage ended because the check was removed
 }
 
 type fact struct{ Name, Value string }
@@ -62,7 +63,7 @@ type row struct {
 
 func newView(n events.Notice, o Options) view {
 	ev := n.Outage
-	v := view{Test: cleanName(ev.Test), Host: cleanName(ev.Host), ShowSite: events.HaveSites(ev.Votes)}
+	v := view{Test: cleanName(ev.Test), Host: cleanName(ev.Host), ShowSite: events.HaveSites(ev.Votes), removed: o.Removed}
 	switch {
 	case n.Remark == nil && ev.Event == events.Opened && !o.Closed.IsZero() && !o.Removed:
 		v.describeEnded(n, o)
