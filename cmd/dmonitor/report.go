@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
@@ -12,10 +13,11 @@ import (
 )
 
 type reportCmd struct {
-	Pattern string `arg:"" optional:"" help:"HOST/TEST, or HOST for all its checks. Both may have the wildcards * and ?, in quotes: 'www.*/http'. @GROUP stands for the hosts of a group."`
-	Month   string `placeholder:"2026-11" help:"The month, in UTC. The default is the last one that is over."`
-	Format  string `enum:"text,html,csv" default:"text" help:"text, html or csv (default: ${default})."`
-	JSON    bool   `name:"json" help:"Print as JSON."`
+	Patterns     []string `name:"pattern" sep:"none" arg:"" optional:"" help:"HOST/TEST, or HOST for all its checks. Both may have the wildcards * and ?, in quotes: 'www.*/http'. @GROUP stands for the hosts of a group. Several patterns make one report."`
+	Month        string   `placeholder:"2026-11" help:"The month, in UTC. The default is the last one that is over."`
+	Format       string   `enum:"text,html,csv" default:"text" help:"text, html or csv (default: ${default})."`
+	ForCustomers bool     `help:"Leave out the names of nodes and the output of plugins."`
+	JSON         bool     `name:"json" help:"Print as JSON."`
 }
 
 // reportTimeout is how long the command reads the logs. Those of 5,000 checks take some seconds.
@@ -25,7 +27,7 @@ const reportTimeout = time.Minute
 func (reportCmd) Help() string {
 	return "Silenced and blind time, and time in which no node ran the check, count neither as up nor as down; they are listed separately.\n" +
 		"The target is the key \"target\" in a check's file.\n\n" +
-		"  dmonitor report --month 2026-11 --format html > november.html"
+		"  dmonitor report --month 2026-11 --format html --for-customers @shop api.example.com > november.html"
 }
 
 // Run prints how available the checks were in a month.
@@ -50,21 +52,37 @@ func (c reportCmd) Run(a *app) error {
 	if err != nil {
 		return fmt.Errorf("%w: read the logs of %s: %w", errBusGone, c.Month, err)
 	}
-	r := ledger.Report(cat, func(check events.Check) bool { return c.Pattern == "" || cat.Groups.Match(c.Pattern, check) })
+	r := ledger.Report(cat, func(check events.Check) bool {
+		return len(c.Patterns) == 0 || slices.ContainsFunc(c.Patterns, func(p string) bool { return cat.Groups.Match(p, check) })
+	})
+	for _, p := range c.Patterns { // A typing error must not leave a customer's check out.
+		if !slices.ContainsFunc(r.Checks, func(l report.Line) bool { return cat.Groups.Match(p, l.Check) }) {
+			return c.nothing(&r, p)
+		}
+	}
 	if len(r.Checks) == 0 {
-		return c.nothing(&r)
+		return c.nothing(&r, "any check")
+	}
+	if c.ForCustomers {
+		r = r.ForCustomers()
 	}
 	return c.print(a, &r)
 }
 
 // complete sets the defaults, and returns an error for wrong arguments.
 func (c *reportCmd) complete(now time.Time) error {
+	c.Patterns = slices.DeleteFunc(c.Patterns, func(p string) bool { return p == "" && len(c.Patterns) == 1 }) // as from an unset variable
 	if c.Month == "" {
 		this := now.UTC()
 		c.Month = events.MonthOf(time.Date(this.Year(), this.Month(), 0, 0, 0, 0, 0, time.UTC))
 	}
-	if _, _, err := events.MonthBounds(c.Pattern); err == nil {
-		return fmt.Errorf("%q is a month: write --month %s", c.Pattern, c.Pattern)
+	for _, p := range c.Patterns {
+		if _, _, err := events.MonthBounds(p); err == nil {
+			return fmt.Errorf("%q is a month: write --month %[1]s", p)
+		}
+		if err := events.ValidatePattern(p); err != nil {
+			return err
+		}
 	}
 	from, _, err := events.MonthBounds(c.Month)
 	switch {
@@ -72,19 +90,12 @@ func (c *reportCmd) complete(now time.Time) error {
 		return fmt.Errorf("--month: %w", err)
 	case from.After(now):
 		return fmt.Errorf("--month: %s is in the future", c.Month)
-	case c.Pattern == "":
-		return nil
-	default:
-		return events.ValidatePattern(c.Pattern)
 	}
+	return nil
 }
 
-// nothing returns the error for an empty report.
-func (c *reportCmd) nothing(r *report.Report) error {
-	what := "any check"
-	if c.Pattern != "" {
-		what = c.Pattern
-	}
+// nothing returns the error for checks without results.
+func (c *reportCmd) nothing(r *report.Report, what string) error {
 	hint := "the totals of each month are stored when it is over; what is known since then: dmonitor report --month " + events.MonthOf(time.Now())
 	if !r.Over {
 		hint = "is the check configured, and has dmonitor been running for more than a few seconds?"

@@ -91,7 +91,7 @@ func TestMonthlyReports(t *testing.T) {
 		t.Errorf("%d mails, want 3", n)
 	}
 	for to, want := range map[string][]string{
-		"all@example.com": {": 1 check missed the target", "2 checks, 0 outages", "www.example.com/http: 99.", "MISSED", "down 3 h", "OK all the time: 1 check"},
+		"all@example.com": {": 1 check missed the target", "2 checks, 0 outages", "www.example.com/http: 99.", " % available; target 99.9 % missed", "down 3 h", "OK all the time: 1 check"},
 		"ann@example.com": {": 1 check missed the target", "1 check, 0 outages"}, // she is on call for www
 		"db@example.com":  {"Availability in ", "1 check, 0 outages", "OK all the time: 1 check"},
 	} {

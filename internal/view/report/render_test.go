@@ -3,12 +3,15 @@ package report_test
 import (
 	"bytes"
 	"encoding/csv"
+	"encoding/json"
+	"errors"
 	"flag"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/report"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -48,6 +51,35 @@ func TestText(t *testing.T) {
 	doc, err := os.ReadFile("../../../docs/guides/reports.md")
 	if err != nil || !strings.Contains(string(doc), "```\n"+r.Text()+"```\n") {
 		t.Errorf("docs/guides/reports.md: %v; it must have this example:\n%s", err, r.Text())
+	}
+}
+
+// No format of a report for customers has a node, the output of a plugin, or an error. The figures are the same.
+func TestForCustomers(t *testing.T) {
+	l := open(t, december)
+	add(l, www, 3, 129*time.Minute, 0)
+	o := opened(www, at(3, 4, 12))
+	l.AddOutage(o)
+	l.AddOutage(closed(o, at(3, 6, 21)))
+	l.AddNote("the current hour: fra doesn't answer")
+	own := l.Report(catalog(map[events.Check]float64{www: 99.9}), every)
+	formats := func(r report.Report) string {
+		var all bytes.Buffer
+		if err := errors.Join(r.HTML(&all), r.CSV(&all), json.NewEncoder(&all).Encode(r)); err != nil {
+			t.Fatal(err)
+		}
+		return all.String() + r.Text()
+	}
+	shown, full := formats(own.ForCustomers()), formats(own)
+	for _, word := range []string{"fra", "nyc", "sgp", "node", "connection refused", "HTTP 200"} {
+		if strings.Contains(shown, word) || !strings.Contains(full, word) {
+			t.Errorf("want %q only in our own report; customers get\n%s", word, shown)
+		}
+	}
+	for _, want := range []string{"99.70 %", "2026-11-03 04:12 to 06:21  down for 2 h 9 min", "- the current hour\n"} {
+		if !strings.Contains(shown, want) {
+			t.Errorf("want %q in\n%s", want, shown)
+		}
 	}
 }
 

@@ -21,7 +21,11 @@ type Report struct {
 	Checks  []Line    `json:"checks"`
 	Outages []Outage  `json:"outages"` // sorted by check, the oldest first
 	Notes   []string  `json:"notes"`   // what the report can't say
+
+	Customers bool `json:"for_customers,omitempty"` // it has no evidence
 }
+
+const noEvidence = "the evidence of some outages: the log keeps it for a year"
 
 // Line has the figures of one check.
 type Line struct {
@@ -75,7 +79,7 @@ func (l *Ledger) notes(r Report, forgotten int) []string {
 		notes = append(notes, fmt.Sprintf("%s, which the log has forgotten: only the longest of each check are stored for good", events.Count(forgotten, "outage")))
 	}
 	if slices.ContainsFunc(r.Outages, func(o Outage) bool { return o.Evidence == "" }) {
-		notes = append(notes, "the evidence of some outages: the log keeps it for a year")
+		notes = append(notes, noEvidence)
 	}
 	return notes
 }
@@ -104,6 +108,36 @@ func (r *Report) Missed() (missed, targets int) {
 		missed += b2i(r.Checks[i].Missed)
 	}
 	return missed, targets
+}
+
+// Verdict says what became of a target.
+type Verdict string
+
+// The verdicts. There is none without a target, or if no time counts.
+const (
+	TargetMet    Verdict = "met"
+	TargetMissed Verdict = "missed"
+)
+
+// Verdict returns what became of the check's target.
+func (l *Line) Verdict() Verdict {
+	switch {
+	case l.Missed:
+		return TargetMissed
+	case l.Target > 0 && l.Available != nil:
+		return TargetMet
+	}
+	return ""
+}
+
+// Verdict returns the worst one of all checks.
+func (r *Report) Verdict() (worst Verdict) {
+	for i := range r.Checks {
+		if v := r.Checks[i].Verdict(); v == TargetMissed || worst == "" {
+			worst = v
+		}
+	}
+	return worst
 }
 
 func lineOf(t events.MonthTotal) Line {

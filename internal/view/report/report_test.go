@@ -303,7 +303,7 @@ func TestTargets(t *testing.T) {
 	if s := r.Summary(); s != "7 checks, 0 outages. 3 of 6 checks missed the target." {
 		t.Error(s)
 	}
-	if text := r.Text(); !strings.Contains(text, "g/http: 98.61 % if silenced time counted as down") {
+	if text := r.Text(); !strings.Contains(text, "g/http: 98.61 % available if silenced time counted as down") {
 		t.Errorf("it doesn't say that the target of g was met only because of a silence:\n%s", text)
 	}
 }

@@ -90,10 +90,7 @@ func (r *Report) ShortText() string {
 func (l *Line) short(b *strings.Builder) {
 	fmt.Fprintf(b, "\n%s: %s available", l.Check, l.AvailableText())
 	if l.Target > 0 {
-		fmt.Fprintf(b, ", target %s", l.TargetText())
-	}
-	if l.Missed {
-		b.WriteString(": MISSED")
+		fmt.Fprintf(b, "; target %s", strings.TrimSpace(l.TargetText()+" "+string(l.Verdict())))
 	}
 	var parts []string
 	for _, t := range []struct {
@@ -121,17 +118,17 @@ func (r *Report) checkTable(b *strings.Builder) {
 	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "CHECK\tTARGET\tAVAILABLE\tDOWN\tSILENCED\tBLIND\tUNMONITORED\tOUTAGES")
 	for _, l := range r.Checks {
-		available := l.AvailableText()
+		target := l.TargetText()
 		if l.Missed {
-			available += " MISSED"
+			target = "MISSED (" + target + ")"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d\n",
-			l.Check, l.TargetText(), available, orDash(l.Down), orDash(l.Silenced), orDash(l.Blind), l.UnmonitoredText(), l.Outages)
+			l.Check, target, l.AvailableText(), orDash(l.Down), orDash(l.Silenced), orDash(l.Blind), l.UnmonitoredText(), l.Outages)
 	}
 	_ = w.Flush() // Writing to memory never fails.
 	for _, l := range r.Checks {
 		if l.HiddenMiss() {
-			fmt.Fprintf(b, "%s: %s if silenced time counted as down\n", l.Check, l.WithSilencedText())
+			fmt.Fprintf(b, "%s: %s available if silenced time counted as down\n", l.Check, l.WithSilencedText())
 		}
 	}
 }
