@@ -188,6 +188,14 @@ func TestHostileMail(t *testing.T) {
 	if h.Get("X-Content-Type-Options") != "nosniff" || !strings.HasPrefix(h.Get("Content-Type"), "text/plain") {
 		t.Errorf("raw mail could be taken for a page: %v", h)
 	}
+	shown := get(t, b, "/html/1")
+	policy := shown.header.Get("Content-Security-Policy")
+	if !strings.Contains(shown.body, evil) || !strings.Contains(body, `<iframe src="/html/1"`) {
+		t.Errorf("the HTML isn't shown in a frame: %s", shown.body)
+	}
+	if !strings.HasPrefix(policy, "sandbox ") || !strings.Contains(policy, "default-src 'none'") || strings.Contains(policy+body, "allow-scripts") {
+		t.Errorf("the HTML of a mail could run or load something: %s", policy)
+	}
 }
 
 // Only the latest mails are stored, up to a number and a size. A mail that is too large is refused.

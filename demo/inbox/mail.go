@@ -75,6 +75,16 @@ func (m *Mail) Text() string {
 	return text
 }
 
+// HTML is the first HTML part that is no attachment; empty if there is none.
+func (m *Mail) HTML() string {
+	for _, p := range m.Parts {
+		if p.Type == "text/html" && p.Name == "" {
+			return p.Text
+		}
+	}
+	return ""
+}
+
 // parse reads what it can of a mail. A mail that is broken is still a mail: it has fewer fields.
 func parse(raw []byte) Mail {
 	m := Mail{Raw: raw, Headers: headers(raw), Parts: []Part{}}

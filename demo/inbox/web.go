@@ -26,7 +26,13 @@ var page = sync.OnceValue(func() *template.Template {
 })
 
 // policy lets the page load its own style and script, and talk to its own server: nothing else, whatever a mail says.
-const policy = "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+const policy = "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src 'self'; frame-src 'self'; " +
+	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+// mailPolicy is for the HTML of a mail, which anybody can send: it runs no script, loads nothing and sends no form. Its links open in a new
+// tab. It keeps its origin, so that the page can measure it.
+const mailPolicy = "sandbox allow-same-origin allow-popups allow-popups-to-escape-sandbox; default-src 'none'; style-src 'unsafe-inline'; " +
+	"base-uri 'none'; form-action 'none'; frame-ancestors 'self'"
 
 // liveBeat is how often a silent stream sends a sign of life, so that nothing on the way closes it.
 const liveBeat = 15 * time.Second
@@ -36,6 +42,7 @@ func (b *Inbox) handler() http.Handler {
 	mux.HandleFunc("GET /{$}", b.servePage)
 	mux.HandleFunc("GET /api/mails", b.serveJSON)
 	mux.HandleFunc("GET /raw/{id}", b.serveRaw)
+	mux.HandleFunc("GET /html/{id}", b.serveHTML)
 	mux.HandleFunc("GET /live", b.serveLive)
 	mux.HandleFunc("GET /style.css", asset("style.css", "text/css; charset=utf-8"))
 	mux.HandleFunc("GET /live.js", asset("live.js", "text/javascript; charset=utf-8"))
@@ -105,6 +112,19 @@ func (b *Inbox) serveRaw(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	_, _ = w.Write(m.Raw) // the browser may have gone
+}
+
+func (b *Inbox) serveHTML(w http.ResponseWriter, r *http.Request) {
+	id, err := strconv.ParseInt(r.PathValue("id"), 10, 64)
+	m, ok := b.store.find(id)
+	if err != nil || !ok || m.HTML() == "" {
+		http.Error(w, "no such mail with HTML, or not any more", http.StatusNotFound)
+		return
+	}
+	w.Header().Set("Content-Security-Policy", mailPolicy)
+	w.Header().Set("X-DNS-Prefetch-Control", "off")
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	_, _ = io.WriteString(w, `<!doctype html><base target="_blank">`+m.HTML()) // the browser may have gone
 }
 
 // serveLive is a stream of server-sent events: how many mails there have been, at once and with every mail.

@@ -11,6 +11,14 @@ function clocks() {
   }
 }
 
+// Makes each frame as high as its mail.
+function fit() {
+  for (const frame of document.querySelectorAll("iframe")) {
+    const height = frame.contentDocument?.documentElement?.offsetHeight;
+    if (height > 50) frame.style.height = `${Math.min(height + 2, 3000)}px`;
+  }
+}
+
 async function refresh() {
   const answer = await fetch("/");
   if (!answer.ok) throw new Error(answer.statusText);
@@ -37,5 +45,8 @@ function follow() {
   };
 }
 
+document.addEventListener("load", fit, true);
+addEventListener("resize", fit);
+fit();
 clocks();
 follow();
