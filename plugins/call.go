@@ -51,6 +51,8 @@ type call struct {
 	pinned netip.Addr            // if set, the target has only this address
 	reach  atomic.Pointer[reach] // nil until the run has tried to reach its target
 
+	limits *limits // nil: the check is from a file, and may do everything
+
 	ends []func() // called at the end of the run
 }
 

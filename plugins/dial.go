@@ -99,7 +99,9 @@ func (t trial[T]) attempt(ctx context.Context, c *call, addr netip.Addr) (a atte
 			a.err = own("%s crashed: %v", c.plugin.name, p)
 		}
 	}()
-	a.got, a.err = t.try(ctx, addr)
+	if a.err = c.limits.allows(addr); a.err == nil { // Nothing is sent without passing here: not after a lookup, nor after a redirect.
+		a.got, a.err = t.try(ctx, addr)
+	}
 	return a
 }
 

@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net"
 	"strings"
@@ -71,9 +72,9 @@ func Run(ctx context.Context, name string, args []string, env func(string) strin
 // Validate returns the error with which a plugin refuses its arguments for a host; nil if it accepts them, or isn't included. It reads no
 // file and sends nothing.
 func Validate(name, host string, args []string) error {
-	p, ok := find(name)
-	if !ok {
-		return nil
+	p, args, ok, err := resolve(name, args)
+	if !ok || err != nil {
+		return err
 	}
 	c := newCall(p, func(variable string) string { return map[string]string{"DMONITOR_HOST": host}[variable] }, nil)
 	p.open(c)
@@ -87,9 +88,12 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 			o = unknown("%s crashed: %v", name, p)
 		}
 	}()
-	p, ok := find(name)
+	p, args, ok, err := resolve(name, args)
 	if !ok {
 		return unknown("no plugin %q; available: %s", name, strings.Join(Names(), " "))
+	}
+	if err != nil {
+		return unknown("not run: %v", err)
 	}
 	c := newCall(p, env, names)
 	check := p.open(c)
@@ -106,7 +110,7 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 }
 
 func find(name string) (plugin, bool) {
-	for _, p := range append(list(), reserved()...) {
+	for _, p := range append(append(list(), reserved()...), plugin{name: prefix + restrictedName}) {
 		if name == p.name || prefix+name == p.name {
 			return p, true
 		}
@@ -116,6 +120,9 @@ func find(name string) (plugin, bool) {
 
 // misused returns the outcome for invalid arguments, and for --help: unknown, with the usage and the options.
 func (c *call) misused(err error) outcome {
+	if _, forbidden := errors.AsType[*NotAllowedError](err); forbidden {
+		return unknown("not run: %v", err)
+	}
 	o := unknown("usage: %s %s: %v", c.plugin.name, c.plugin.usage, err)
 	options := strings.ReplaceAll(c.flags.FlagUsages(), "[=true|false]", "             ") // of the same length, which keeps the columns
 	o.detail = append([]string{c.plugin.name + " " + c.plugin.about + ". Options:"},

@@ -121,6 +121,8 @@ func (e *Env) validate(unread []string) []error {
 	}
 	if err := events.ValidateNode(e.Node); err != nil {
 		fail("NODE", "%v", err)
+	} else if e.Node == events.StoreName {
+		fail("NODE", "%s is reserved for the checks that are made by the API; choose another name", e.Node)
 	}
 	if err := events.ValidateNode(e.Site); err != nil && e.Site != e.Node {
 		fail("SITE", "%v", err)

@@ -27,6 +27,7 @@ type health struct {
 	found error
 
 	notes func() []events.Problem // of the process; nil: none
+	noted func() string           // further lines; nil: none
 
 	proxied bool // DMONITOR_HTTP_NAMES is set, so any request may be from a stranger
 }
@@ -75,6 +76,9 @@ func (h *health) answer(w http.ResponseWriter, r *http.Request, reasons bool) {
 				text += "problem: " + oneLine(p.Text) + "\n"
 			}
 		}
+	}
+	if reasons && h.noted != nil {
+		text += h.noted()
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(code)

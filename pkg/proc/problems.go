@@ -17,6 +17,8 @@ import (
 type Problems struct {
 	mu  sync.Mutex
 	all map[string]events.Problem // by the key of the part that reported it
+
+	notes []func() string // see Note
 }
 
 func newProblems(r prometheus.Registerer) *Problems {
@@ -85,4 +87,23 @@ func (c *problemsCollector) Collect(out chan<- prometheus.Metric) {
 		}
 		out <- prometheus.MustNewConstMetric(c.desc, prometheus.GaugeValue, float64(n), l.kind, urgent)
 	}
+}
+
+// Note adds a line to /readyz about something that stops notifications on purpose, and so is no problem. An empty line is left out.
+func (p *Problems) Note(line func() string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.notes = append(p.notes, line)
+}
+
+// noted returns those lines.
+func (p *Problems) noted() (text string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, note := range p.notes {
+		if line := note(); line != "" {
+			text += line + "\n"
+		}
+	}
+	return text
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
@@ -67,6 +68,7 @@ type Options struct {
 	Socket      string                   // of the process that runs the plugins; empty: this one does
 	Secrets     Secrets                  // nil: there are none
 	Address     func(host string) string // returns the address in a host's _host; nil: only jobs say it
+	Editors     func() confdir.Editors   // returns what editors.yaml allows; nil: nothing more
 	Problems    runner.Problems
 	Version     string      // of dmonitor
 	Arbiter     *proc.Pulse // of the arbiter in the same process; nil: there is none
@@ -298,6 +300,7 @@ func (p *Prober) runQueue(ctx context.Context, o request) {
 // runCheck runs one request and publishes the result.
 func (p *Prober) runCheck(ctx context.Context, o request) {
 	inner, _ := o.Unwrap()
+	inner, _ = inner.Unrestricted()
 	if why := p.withheldReason(inner.Plugin); why != "" {
 		p.publish(p.unknownResult(o, Withheld+" ("+why+")"))
 		return

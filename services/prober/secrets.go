@@ -45,6 +45,9 @@ func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
 		r := p.o.Beats(ctx, run)
 		return plugin.Answer{Verdict: plugin.Verdict{Status: r.Status, Output: r.Output, Perf: r.Perf}, Started: started, Elapsed: time.Since(started), Stopped: ctx.Err() != nil}
 	}
+	if inner, _ := run.Unwrap(); inner.Plugin == events.RestrictedPlugin {
+		return p.runRestricted(ctx, run)
+	}
 	if run.Plugin != events.SecretsPlugin {
 		return p.runner.Run(ctx, run)
 	}

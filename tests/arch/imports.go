@@ -25,6 +25,7 @@ var house = []layer{
 	{"pkg/beat", []string{"pkg/events"}},
 	{"pkg/confdir", []string{"pkg/events", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
 	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker"}},
+	{"internal/editor", []string{"pkg", "internal", "plugins"}}, // It asks the included plugins whether they accept a check.
 	{"internal", []string{"pkg"}},
 	{"services/", []string{"pkg", "internal", "plugins/frames"}},
 	{"plugins", nil},

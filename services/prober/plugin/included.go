@@ -48,7 +48,7 @@ func (p *programs) at(path string) knownFile {
 
 // find returns the file to run for a plugin.
 func (r *Runner) find(name string) (string, error) {
-	if name == events.WebPlugin {
+	if name == events.WebPlugin || name == events.RestrictedPlugin {
 		return r.includedProgram()
 	}
 	return r.Find(name)
@@ -72,12 +72,12 @@ func (r *Runner) includedProgram() (string, error) {
 	return self, nil
 }
 
-// Plugins lists the plugins that can run now, as Finder does, and the reserved one for web checks.
+// Plugins lists the plugins that can run now, as Finder does, and the reserved ones for web checks and for the checks of editors.
 func (r *Runner) Plugins() []string {
 	names := r.Finder.Plugins()
 	if _, err := r.includedProgram(); err == nil {
-		at, _ := slices.BinarySearch(names, events.WebPlugin)
-		names = slices.Insert(names, at, events.WebPlugin)
+		names = append(names, events.RestrictedPlugin, events.WebPlugin)
+		slices.Sort(names)
 	}
 	return names
 }

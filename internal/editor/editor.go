@@ -1,0 +1,245 @@
+package editor
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// Options of an Editor. Only Bus is needed.
+type Options struct {
+	Bus      *bus.Bus
+	Node     string
+	Config   string // the folder that may have editors.yaml
+	Defaults confdir.Defaults
+	Now      func() time.Time
+	Problems Problems
+	Metrics  prometheus.Registerer
+	Log      zerolog.Logger
+}
+
+// Editor is the way to the stored checks.
+type Editor struct {
+	o      Options
+	store  *store.Checks
+	due    chan struct{} // the store may differ from what is published
+	trying chan struct{} // one token for each try that is under way
+	paused atomic.Pointer[[]events.Pause]
+
+	publishing sync.Mutex
+}
+
+// Of returns the editor that the parts of a process share. The process runs it.
+func Of(p *proc.Process) *Editor {
+	return proc.Shared(p, "stored checks", func() *Editor {
+		e := New(Options{
+			Bus: p.Bus, Node: p.Env.Node, Config: p.Env.Config, Defaults: p.Env.Defaults(), Now: p.Clock.Now, Problems: p.Problems,
+			Metrics: p.Metrics, Log: p.Log,
+		})
+		p.Problems.Note(e.pausedNote)
+		return e
+	})
+}
+
+// New returns an Editor. It works without Run, but then nothing repairs a failed publication.
+func New(o Options) *Editor {
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	e := &Editor{o: o, store: store.NewChecks(o.Bus), due: make(chan struct{}, 1), trying: make(chan struct{}, triesAtOnce)}
+	e.paused.Store(new([]events.Pause))
+	e.registerMetrics()
+	return e
+}
+
+// Request names the check to change.
+type Request struct {
+	Who    access.Person
+	Check  events.Check
+	Match  string // the revision that the check must have, or Any, or None; empty: no condition
+	DryRun bool   // do everything but store
+}
+
+// Special values of Request.Match.
+const (
+	Any  = "*" // the check must exist
+	None = "-" // it must not exist
+)
+
+// Outcome is a check after a change.
+type Outcome struct {
+	store.Check
+	Action string // added, changed, paused, resumed or removed; empty: nothing had to change
+}
+
+// Get returns a stored check. If a file defines it instead, the Refusal has that file.
+func (e *Editor) Get(ctx context.Context, who access.Person, name events.Check) (store.Check, error) {
+	if err := who.May(access.Editor, name.Host); err != nil {
+		return store.Check{}, err
+	}
+	cat, err := e.o.Bus.Catalog(ctx)
+	if err != nil {
+		return store.Check{}, err
+	}
+	if file := fileOf(cat, name); file != nil {
+		return store.Check{}, file.refusal()
+	}
+	c, err := e.store.Get(ctx, name)
+	if err == nil && !c.Exists() {
+		err = missing(cat, name)
+	}
+	return c, err
+}
+
+// List returns the stored checks, sorted.
+func (e *Editor) List(ctx context.Context) ([]store.Check, error) {
+	all, err := e.store.All(ctx)
+	return slices.DeleteFunc(slices.Clone(all), func(c store.Check) bool { return !c.Exists() }), err
+}
+
+// Put adds a check, or replaces its text. A paused check stays paused.
+func (e *Editor) Put(ctx context.Context, r Request, text string) (Outcome, error) {
+	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
+		if file := fileOf(cat, r.Check); file != nil {
+			return "", "", file.refusal()
+		}
+		if !c.Exists() {
+			c.Definition.Host = spelledHost(cat, r.Check.Host)
+		}
+		parsed, err := e.vet(ctx, cat, c.Definition.Check, text)
+		if err == nil {
+			err = e.fits(ctx, cat, c, parsed)
+		}
+		def := parsed.Definition
+		switch {
+		case err != nil:
+			return "", "", err
+		case !c.Exists():
+			action = "added"
+		case c.Text != text || !c.Definition.Equal(&def):
+			action, detail = "changed", differences(c.Definition, def)
+		}
+		c.Text, c.Definition, c.Deleted = text, def, false
+		return action, detail, nil
+	})
+}
+
+// Pause stops a check from running, or lets it run again. An outage of a paused check ends as that of a removed one does.
+func (e *Editor) Pause(ctx context.Context, r Request, paused bool) (Outcome, error) {
+	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
+		switch file := fileOf(cat, r.Check); {
+		case file != nil:
+			return "", "", file.refusal()
+		case !c.Exists():
+			return "", "", missing(cat, r.Check)
+		case paused == (c.Pause != nil):
+			return "", "", nil
+		case paused:
+			c.Pause = &events.Pause{Check: c.Definition.Check, By: r.Who.Name, Since: e.o.Now().UTC().Truncate(time.Second)}
+			return "paused", "", nil
+		}
+		c.Pause = nil
+		return "resumed", "", nil
+	})
+}
+
+// Delete removes a stored check, also one that a file has replaced.
+func (e *Editor) Delete(ctx context.Context, r Request) (Outcome, error) {
+	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
+		if !c.Exists() {
+			return "", "", missing(cat, r.Check)
+		}
+		if file := fileOf(cat, r.Check); file != nil {
+			detail = "only the stored copy; " + file.Path + " on " + file.Node + " stays in force"
+		}
+		c.Deleted = true
+		return "removed", detail, nil
+	})
+}
+
+// edit changes a check, and returns what the audit is to say about it. No action means that nothing has changed.
+type edit func(events.Catalog, *store.Check) (action, detail string, err error)
+
+// change applies an edit to the newest state of a check, again and again while others are faster.
+func (e *Editor) change(ctx context.Context, r Request, apply edit) (Outcome, error) {
+	if err := r.Who.May(access.Editor, r.Check.Host); err != nil {
+		return Outcome{}, err
+	}
+	cat, err := e.o.Bus.Catalog(ctx)
+	if err != nil {
+		return Outcome{}, err
+	}
+	if err := mayAffect(r.Who, cat, r.Check); err != nil {
+		return Outcome{}, err
+	}
+	for {
+		c, err := e.store.Get(ctx, r.Check)
+		if err != nil {
+			return Outcome{}, err
+		}
+		before := c
+		action, detail, err := apply(cat, &c)
+		if err == nil {
+			err = r.matches(before)
+		}
+		if err != nil || action == "" || r.DryRun {
+			return Outcome{c, action}, err
+		}
+		c, err = e.store.Change(ctx, c, store.AuditEntry{Time: e.o.Now(), By: r.Who.Name, Action: action, Detail: detail, Node: e.o.Node})
+		if errors.Is(err, bus.ErrConflict) {
+			continue
+		}
+		if err != nil || e.publish(ctx) != nil {
+			e.again() // It may be stored, and then counts. Run finishes the work.
+		}
+		return Outcome{c, action}, err
+	}
+}
+
+// matches returns nil if a check meets the request's condition.
+func (r Request) matches(c store.Check) error {
+	switch {
+	case r.Match == "", r.Match == None && !c.Exists(), c.Exists() && (r.Match == Any || r.Match == c.Revision):
+		return nil
+	case !c.Exists():
+		return refuse(http.StatusPreconditionFailed, "%s doesn't exist any more", r.Check)
+	case r.Match == None:
+		return refuse(http.StatusPreconditionFailed, "%s exists already; choose another name, or edit that check", r.Check)
+	}
+	return refuse(http.StatusPreconditionFailed, "%s changed %s at %s, after you read it; read it again", c.By, r.Check, c.Changed.UTC().Format("2006-01-02 15:04:05 MST"))
+}
+
+// differences names the settings that differ. It has no arguments, which may be secret.
+func differences(a, b events.Definition) string {
+	var all []string
+	add := func(differs bool, what string) {
+		if differs {
+			all = append(all, what)
+		}
+	}
+	add(a.Plugin != b.Plugin || !slices.Equal(a.Args, b.Args), "what is tested")
+	add(a.Interval != b.Interval, "interval "+confdir.Duration(b.Interval.Duration()))
+	add(a.Timeout != b.Timeout, "timeout "+confdir.Duration(b.Timeout.Duration()))
+	add(a.Agree != b.Agree, "agree")
+	add(a.Sites != b.Sites || !slices.Equal(a.Nodes, b.Nodes), "nodes")
+	add(!slices.Equal(a.Recipients, b.Recipients), "recipients")
+	add(a.Remind != b.Remind, "remind")
+	add(a.Target != b.Target, "target")
+	add(a.Note != b.Note, "note")
+	return strings.Join(all, ", ")
+}

@@ -1,0 +1,195 @@
+package editor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	compareEvery = 30 * time.Second // even if no change of the configuration was heard of: a writer may have died before it published
+	retryAfter   = 2 * time.Second
+	publishWait  = 20 * time.Second
+	// reportAfter is how long publishing may fail before that is a problem. An election takes less.
+	reportAfter = time.Minute
+	problemKind = "checks"
+)
+
+// Problems collects the problems of a process.
+type Problems interface {
+	Report(key string, p events.Problem)
+	Resolve(key string)
+}
+
+// Run keeps the published checks equal to the stored ones. It returns nil when ctx ends.
+func (e *Editor) Run(ctx context.Context) error {
+	group, run := errgroup.WithContext(ctx)
+	group.Go(func() error {
+		return e.o.Bus.FollowCatalog(run, func(c events.Catalog) { e.paused.Store(new(c.Paused)); e.again() })
+	})
+	group.Go(func() error {
+		for wait, worked := compareEvery, time.Now(); ; {
+			select {
+			case <-run.Done():
+				return nil
+			case <-e.due:
+			case <-time.After(wait):
+			}
+			attempt, stop := context.WithTimeout(run, publishWait)
+			err := e.publish(attempt)
+			if wait = retryAfter; err == nil {
+				wait, worked = compareEvery, time.Now()
+			}
+			e.report(attempt, err, time.Since(worked))
+			stop()
+		}
+	})
+	if err := group.Wait(); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+// again makes Run compare the store with what is published.
+func (e *Editor) again() {
+	select {
+	case e.due <- struct{}{}:
+	default:
+	}
+}
+
+// report makes a lasting failure a problem, unless the majority is missing: that has a problem of its own.
+func (e *Editor) report(ctx context.Context, err error, lasts time.Duration) {
+	switch {
+	case e.o.Problems == nil:
+	case err == nil:
+		e.o.Problems.Resolve(problemKind)
+	case lasts > reportAfter && e.o.Bus.Majority(ctx) == nil:
+		e.o.Problems.Report(problemKind, events.Problem{
+			Kind: problemKind, Text: "changes of checks on the page or by the API may not be in force: " + err.Error(),
+			Remedy: "It is tried again. If nodes have different versions, finish the upgrade.",
+		})
+	}
+}
+
+// publish makes the published checks equal to the stored ones, and completes the audit. If another node publishes an older state
+// meanwhile, the configuration changes, and all nodes compare again.
+func (e *Editor) publish(ctx context.Context) error {
+	e.publishing.Lock()
+	defer e.publishing.Unlock()
+	all, err := e.store.All(ctx)
+	if err != nil {
+		return err
+	}
+	cat, err := e.o.Bus.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	want := contribution(all, cat)
+	want.Time = e.o.Now()
+	switch {
+	case isPublished(want, cat):
+	case len(want.Checks)+len(want.Paused) > 0:
+		err = e.o.Bus.PutContribution(ctx, want)
+	default:
+		if _, err = e.o.Bus.DropContribution(ctx, events.StoreName); errors.Is(err, bus.ErrNotFound) {
+			err = nil
+		}
+	}
+	for _, c := range all {
+		if failed := e.store.Audit(ctx, c); failed != nil {
+			return errors.Join(err, failed)
+		}
+	}
+	return err
+}
+
+// contribution returns what is to be published: the stored checks that no file defines. Released nodes would call the others conflicts.
+func contribution(all []store.Check, cat events.Catalog) events.Contribution {
+	want := events.Contribution{Node: events.StoreName}
+	if len(all) == 0 {
+		return want
+	}
+	lower := func(c events.Check) events.Check { return events.Check{Host: strings.ToLower(c.Host), Test: c.Test} }
+	replaced := make(map[events.Check]bool, len(all))
+	for _, c := range all {
+		replaced[lower(c.Definition.Check)] = false
+	}
+	replace := func(c events.Check) {
+		if _, stored := replaced[lower(c)]; stored {
+			replaced[lower(c)] = true
+		}
+	}
+	for c, d := range cat.Checks {
+		if !d.Stored() {
+			replace(c)
+		}
+	}
+	for c := range cat.Off {
+		replace(c)
+	}
+	for _, c := range all {
+		switch {
+		case !c.Exists() || replaced[lower(c.Definition.Check)]:
+		case c.Pause != nil:
+			want.Paused = append(want.Paused, *c.Pause)
+		default:
+			want.Checks = append(want.Checks, restricted(c.Definition, cat))
+		}
+	}
+	return want
+}
+
+// restricted returns a stored check as the nodes get it. A heartbeat check runs nothing, so it needs no restriction.
+func restricted(d events.Definition, cat events.Catalog) events.Definition {
+	if !beat.Is(d.Run) {
+		run, secrets := confdir.AtHost(d.Run, cat.Hosts[d.Host]).Unwrap()
+		d.Run = run.Restricted().WithSecrets(secrets)
+	}
+	return d
+}
+
+// isPublished reports whether the configuration has what is wanted from the store, and no more.
+func isPublished(want events.Contribution, cat events.Catalog) bool {
+	if want.Normalize() != nil {
+		return false
+	}
+	wanted, has := events.Merge([]events.Contribution{want}), 0
+	for c, d := range cat.Checks {
+		if w := wanted.Checks[c]; d.Stored() {
+			if has++; !d.Equal(&w) {
+				return false
+			}
+		}
+	}
+	return has == len(wanted.Checks) &&
+		slices.EqualFunc(cat.Paused, wanted.Paused, func(a, b events.Pause) bool { return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) }) &&
+		!slices.ContainsFunc(cat.Conflicts, func(c events.Conflict) bool { return c.Other == events.StoreName })
+}
+
+func (e *Editor) registerMetrics() {
+	promauto.With(e.o.Metrics).NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "dmonitor_checks_paused", Help: "Checks that somebody has paused on the page or by the API. They don't run.",
+	}, func() float64 { return float64(len(*e.paused.Load())) })
+}
+
+// pausedNote returns the line about paused checks for /readyz; empty if there are none.
+func (e *Editor) pausedNote() string {
+	if n := len(*e.paused.Load()); n > 0 {
+		return fmt.Sprintf("paused: %s; dmonitor status lists them", events.Count(n, "check"))
+	}
+	return ""
+}

@@ -1,0 +1,106 @@
+package editor
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Refusal says why nothing was done. A person without the right gets an access.Refusal instead.
+type Refusal struct {
+	Status   int // for HTTP
+	Text     string
+	Problems confdir.Problems // the mistakes in the check's text
+	File     *File            // the file that defines the check
+}
+
+func (r *Refusal) Error() string { return r.Text }
+
+func refuse(status int, format string, args ...any) *Refusal {
+	return &Refusal{Status: status, Text: fmt.Sprintf(format, args...)}
+}
+
+func mistakes(all confdir.Problems) *Refusal {
+	return &Refusal{Status: http.StatusUnprocessableEntity, Text: all[0].String(), Problems: all}
+}
+
+// missing is the error for a check that isn't stored.
+func missing(cat events.Catalog, c events.Check) error {
+	if file := fileOf(cat, c); file != nil {
+		return file.refusal()
+	}
+	return refuse(http.StatusNotFound, "there is no check %s", c)
+}
+
+// File is a file in the configuration folder of a node that defines a check, or switches it off.
+type File struct {
+	Check      events.Check
+	Node, Path string
+	Definition *events.Definition // nil: the file switches the check off
+}
+
+func (f *File) refusal() *Refusal {
+	does := "defines"
+	if f.Definition == nil {
+		does = "switches off"
+	}
+	r := refuse(http.StatusConflict, "the file %s on %s %s %s, and files win; change it there", f.Path, f.Node, does, f.Check)
+	r.File = f
+	return r
+}
+
+// fileOf returns the file of a check; nil if it has none.
+func fileOf(cat events.Catalog, c events.Check) *File {
+	c, _ = cat.Spelled(c)
+	if d, ok := cat.Checks[c]; ok && !d.Stored() {
+		return &File{Check: c, Node: d.From, Path: confdir.FileOf(d), Definition: &d}
+	}
+	for off, node := range cat.Off {
+		if off.Test == c.Test && events.SameHost(off.Host, c.Host) {
+			return &File{Check: off, Node: node, Path: confdir.HostsDir + "/" + off.String()}
+		}
+	}
+	return nil
+}
+
+// spelledHost returns a host's name as the configuration has it, so that its settings and its other checks belong to it.
+func spelledHost(cat events.Catalog, host string) string {
+	for c := range cat.Checks {
+		if events.SameHost(c.Host, host) {
+			return c.Host
+		}
+	}
+	for name := range cat.Hosts {
+		if events.SameHost(name, host) {
+			return name
+		}
+	}
+	return host
+}
+
+// mayAffect refuses a person a check through which other people's hosts are reached. While it is down, nobody is notified about those.
+func mayAffect(who access.Person, cat events.Catalog, c events.Check) error {
+	if len(who.Hosts) == 0 {
+		return nil
+	}
+	children := map[string][]string{} // by parent: a host or a check, in lower case
+	for _, h := range cat.Hosts {
+		for _, p := range h.Parents {
+			p = strings.ToLower(p)
+			children[p] = append(children[p], h.Host)
+		}
+	}
+	for _, parent := range []string{c.Host, c.String()} {
+		for _, child := range children[strings.ToLower(parent)] {
+			if !who.Can(access.Editor, child) {
+				return &access.Refusal{Status: http.StatusForbidden, Text: fmt.Sprintf(
+					"%s is a parent of %s, so an outage of %s can suppress notifications about that host, which %s may not change.", parent, child, c, who.Name)}
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,108 @@
+package confdir
+
+import (
+	"errors"
+	"io/fs"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// EditorsFile says what the checks that are made on the page or by the API may do on this node, beyond the usual. It isn't published: each
+// node has its own loopback and its own files, and so decides for itself.
+const EditorsFile = "editors.yaml"
+
+// Editors is the content of EditorsFile. The zero value allows nothing more.
+type Editors struct {
+	Networks []netip.Prefix
+	Options  []string // long names, without dashes
+	Secrets  []string
+}
+
+// editorOptions are the options that an admin can allow: those that name a file, or another way to the host.
+var editorOptions = []string{"auth-file", "bootstrap", "ca-file", "client-cert", "client-key", "login-file", "private-key", "proxy"}
+
+// EditorOptions lists the options that EditorsFile can allow.
+func EditorOptions() []string { return slices.Clone(editorOptions) }
+
+// ReadEditors reads EditorsFile. A file that is missing or has a problem allows nothing.
+func ReadEditors(fsys fs.FS) (Editors, Problems) {
+	r := &reader{fsys: fsys}
+	e := r.editors()
+	return e, r.problems
+}
+
+func (r *reader) editors() Editors {
+	if _, err := fs.Stat(r.fsys, EditorsFile); errors.Is(err, fs.ErrNotExist) && !r.dangling(EditorsFile) {
+		return Editors{}
+	}
+	data, _, _ := r.read(EditorsFile)
+	e, problems := parseEditors(data)
+	r.problems = append(r.problems, problems...)
+	return e
+}
+
+func parseEditors(data []byte) (e Editors, problems Problems) {
+	const most, without = 32, "editors can use none"
+	l := lines{file: EditorsFile}
+	for _, f := range l.fields(data, []string{"networks", "options", "secrets"}) {
+		switch f.key {
+		case "networks":
+			l.names(f, most, without, func(text string) error {
+				network, err := parseNetwork(text)
+				e.Networks = append(e.Networks, network)
+				return err
+			})
+		case "options":
+			e.Options = l.names(f, most, without, func(name string) error {
+				if !slices.Contains(editorOptions, name) {
+					return errors.New(quoted(name) + ": want one of " + strings.Join(editorOptions, ", "))
+				}
+				return nil
+			})
+		case "secrets":
+			e.Secrets = l.names(f, most, without, events.ValidateSecret)
+		}
+	}
+	if len(l.problems) > 0 {
+		return Editors{}, l.problems
+	}
+	return e, nil
+}
+
+func parseNetwork(text string) (netip.Prefix, error) {
+	network, err := netip.ParsePrefix(text)
+	if a, wrong := netip.ParseAddr(text); wrong == nil && a.Zone() == "" {
+		network, err = a.Prefix(a.BitLen())
+	}
+	if err != nil || network.Addr().Is4In6() {
+		return network, errors.New(quoted(text) + ": want an address or a network, such as 127.0.0.1 or 169.254.10.0/24")
+	}
+	return network.Masked(), nil
+}
+
+// Allow returns a run of events.RestrictedPlugin as the plugin is called: with what the file allows before its other arguments. It returns
+// an error if the run needs a secret that the file doesn't list. Other runs stay as they are.
+func (e Editors) Allow(run events.Run) (events.Run, error) {
+	inner, secrets := run.Unwrap()
+	if inner.Plugin != events.RestrictedPlugin {
+		return run, nil
+	}
+	for _, name := range secrets {
+		if !slices.Contains(e.Secrets, name) {
+			return run, errors.New("the secret " + name + " is not allowed in a check that was made on the page or by the API, unless " +
+				EditorsFile + " lists it under secrets")
+		}
+	}
+	var args []string
+	for _, n := range e.Networks {
+		args = append(args, "--allow-network="+n.String())
+	}
+	for _, o := range e.Options {
+		args = append(args, "--allow-option="+o)
+	}
+	inner.Args = append(args, inner.Args...)
+	return inner.WithSecrets(secrets), nil
+}
