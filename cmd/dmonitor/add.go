@@ -13,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -146,8 +147,8 @@ func (a *app) nodesUp(e *proc.Env) []events.Presence {
 	defer closeBus(b)
 	ctx, cancel := context.WithTimeout(a.ctx, connectTimeout)
 	defer cancel()
-	k, _ := learn(ctx, b, events.StatesRequest{}) // After an error, this node's files decide.
-	return k.nodes
+	k, _ := view.Learn(ctx, b, events.StatesRequest{}) // After an error, this node's files decide.
+	return k.Nodes
 }
 
 // whatRuns says which plugin runs a test. It returns an error if no node can run the plugin, or if it doesn't work without arguments.
