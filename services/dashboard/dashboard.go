@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -32,6 +34,8 @@ type Options struct {
 	Tests  []Test
 	// Key is the cluster key, which verifies an operator's token; nil: nobody can log in.
 	Key key.Source
+	// Access says who sent a request; nil: the dashboard runs a guard of its own.
+	Access *access.Guard
 	// BeatAddress returns the address of a heartbeat check, or "" if it can't; nil: it isn't shown.
 	BeatAddress func(events.Catalog, events.Check) string
 	// Problems receives the problems of the page itself; nil: they are only logged.
@@ -49,6 +53,7 @@ type Problems interface {
 type Dashboard struct {
 	o        Options
 	bus      *bus.Bus
+	access   *access.Guard
 	names    []string // the valid ones of Options.Names
 	shown    []string // the valid ones of Options.Public
 	watch    *watcher
@@ -69,6 +74,9 @@ func New(o Options) (*Dashboard, error) {
 	d := &Dashboard{
 		o: o, bus: o.Bus, watch: newWatcher(o.Bus, o.Log), log: o.Log,
 		streams: make(chan struct{}, mostStreams), over: make(chan struct{}),
+	}
+	if d.access = o.Access; d.access == nil {
+		d.access = access.New(access.Options{Bus: o.Bus, Node: o.Node, Key: o.Key, Log: o.Log})
 	}
 	d.names = d.valid("DMONITOR_HTTP_NAMES", o.Names, events.ValidateHost, "Want names of hosts with a comma between them: monitor.example.com,tools.example.com")
 	d.shown = d.valid("DMONITOR_HTTP_PUBLIC", o.Public, events.ValidatePattern, "Want HOST/TEST or HOST with a comma between them: www.example.com,mail.*/smtp")
@@ -112,6 +120,11 @@ func (d *Dashboard) ServeHTTP(w http.ResponseWriter, r *http.Request) { d.handle
 // and tries again, so that the other parts of the process continue.
 func (d *Dashboard) Run(ctx context.Context) error {
 	defer close(d.over)
+	if d.o.Access == nil {
+		var guard sync.WaitGroup
+		defer guard.Wait()
+		guard.Go(func() { _ = d.access.Run(ctx) }) // If it fails, nobody gets in.
+	}
 	for {
 		err := d.watch.run(ctx)
 		if ctx.Err() != nil {
