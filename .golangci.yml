@@ -54,7 +54,7 @@ linters:
             - "**/pkg/oncall/**"
             - "**/services/scheduler/plan/**"
             - "**/services/arbiter/round/**"
-            - "**/services/arbiter/summary/**"
+            - "**/internal/summary/**"
             - "**/services/arbiter/findings/**"
             - "**/services/mailer/letter/**"
             - "**/services/mailer/quiet/**"
