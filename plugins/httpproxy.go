@@ -51,6 +51,9 @@ func (x *exchange) dial(ctx context.Context, scheme, addr string) (net.Conn, err
 	if p == nil {
 		return x.times.dial(ctx, addr, x.web.dial)
 	}
+	if err := x.web.call.allowsBehindProxy(ctx, addr); err != nil {
+		return nil, err
+	}
 	conn, err := x.times.dial(ctx, p.addr(), x.web.dial)
 	if err != nil {
 		return nil, own("the proxy can't be reached: %w", err)
