@@ -38,7 +38,11 @@ func FuzzPage(f *testing.F) {
 			}
 			return w.Body.String()
 		}
-		if got, want := count(page(raw)), count(page([]byte("Subject: x\r\n\r\ny"))); got != want {
+		plain := "Subject: x\r\n\r\ny"
+		if m := parse(raw); m.HTML() != "" { // That has one frame of ours.
+			plain = "Content-Type: text/html\r\n" + plain
+		}
+		if got, want := count(page(raw)), count(page([]byte(plain))); got != want {
 			t.Errorf("%q brings elements into the page: %v, want %v", raw, got, want)
 		}
 	})
