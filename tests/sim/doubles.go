@@ -115,7 +115,7 @@ func (j *judge) needsNoMajority(x *story, to string) {
 		by = by.Add(sample)
 	}
 	waits := slices.ContainsFunc(j.bus.records, func(r *stored[events.Waiting]) bool { // A retry needs a majority.
-		return r.message.Notice.Recipient == to && r.message.Notice.Outage.Outage == x.id
+		return r.message.Notice.Recipient == to && r.message.Notice.Outage.Outage == x.id && r.at.Before(by)
 	})
 	if waits || !x.host.downs.contain(x.decided.Add(unsure), by) || !j.sameNodes(from.Add(-recovery), by) {
 		return

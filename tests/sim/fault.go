@@ -3,6 +3,8 @@ package sim
 import (
 	"slices"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // planFaults decides what will happen to nodes, links and the bus. Many stories have little of that, because each fault excuses something.
@@ -44,23 +46,49 @@ func (w *World) planStutter() {
 	}
 }
 
-// planRelapse takes the majority away when a notice is queued. It comes back for long enough to hand the notice out while an attempt without
-// the queue is failing, and then stays away for minutes.
+// planRelapse takes the majority away when a notice of a lasting outage is queued. It comes back for long enough to hand the notice to a
+// mailer whose attempt without the queue is about to fail, and then stays away for minutes.
 func (w *World) planRelapse() {
-	away := func(lasts time.Duration) {
+	disks := func(fail bool) {
 		for _, n := range w.nodes[1:] {
-			w.failDisk(n, true)
-			w.after(lasts, func() { w.failDisk(n, false) })
+			w.failDisk(n, fail && !w.over)
 		}
 	}
-	w.traps = append(w.traps, &trap{from: start, at: atQueue, strike: func(*node) {
-		if w.elapsed > faulty/2 {
-			return
+	next := func(at moment, strike func(*node)) {
+		w.traps = append(w.traps, &trap{from: w.now, at: at, strike: strike})
+	}
+	relapse := func(*node) {
+		w.after(time.Second, func() { disks(true) })
+		w.after(4*time.Minute, func() { disks(false) })
+	}
+	recovers := func(sender *node) {
+		w.servers = append(w.servers, serverFault{span: span{w.now, w.now.Add(5 * time.Second)}, refusal: refusals[1], stalls: 20 * time.Second, share: 1})
+		for _, n := range w.nodes {
+			n.stepsBack = n != sender
 		}
-		w.servers = append(w.servers, serverFault{span: span{w.now, w.now.Add(40 * time.Second)}, refusal: refusals[1], slow: 15 * time.Second, share: 1})
-		away(w.between(25*time.Second, 32*time.Second))
-		w.traps = append(w.traps, &trap{from: w.now, at: atTask, strike: func(*node) { away(4 * time.Minute) }})
-	}})
+		disks(false)
+		next(atTask, relapse)
+	}
+	if t := *w.teams[0]; t.entry(all) == nil { // Nothing excuses it if this recipient hears nothing.
+		t.entries, w.teams = append(t.entries, events.Recipient{Address: all, Edited: longAgo}), nil
+		w.publishTeam(t)
+	}
+	w.at(start.Add(w.between(recovery, 2*recovery)), func() {
+		w.fail(w.hosts[0], 1)
+		w.after(6*time.Minute, func() { w.fail(w.hosts[0], -1) })
+		next(atQueue, func(*node) { disks(true); next(atSend, recovers) })
+	})
+}
+
+// planLateRecord lets an attempt fail, and freezes its mailer just before that stores the record. Another one sends the notice meanwhile.
+func (w *World) planLateRecord() {
+	for i := range 3 {
+		lasts := w.between(25*time.Second, 70*time.Second)
+		w.traps = append(w.traps, &trap{from: start.Add(time.Duration(i) * 150 * time.Second), at: atSend, strike: func(*node) {
+			w.servers = append(w.servers, serverFault{span: span{w.now, w.now.Add(time.Second)}, refusal: unreachable, share: 1})
+			w.traps = append(w.traps, &trap{from: w.now, at: atStore, strike: func(n *node) { n.freeze(); w.after(lasts, n.thaw) }})
+		}})
+	}
 }
 
 // planStrike returns one fault of a node, or between nodes.

@@ -205,7 +205,7 @@ func (j *judge) reachable(to string, from, until time.Time) bool {
 				began = earlier(began, g.from)
 			}
 		}
-		return f.concerns(to) && f.widened(0, f.until.Sub(began)+f.slow+f.thinks+recovery/2).touches(from, until)
+		return f.concerns(to) && f.widened(0, f.until.Sub(began)+f.slow+f.stalls+f.thinks+recovery/2).touches(from, until)
 	})
 }
 

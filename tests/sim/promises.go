@@ -85,6 +85,8 @@ func (j *judge) mayOvertake(newer, stale *line) bool {
 		return true
 	case !j.configured(stale.to, x.decided.Add(-unsure), newer.began): // The consumers have read different editions.
 		return true
+	case stale.correction && newer.story == stale.story && newer.turn && x.until.After(stale.began): // That end isn't in the log.
+		return true
 	case newer.unclear: // Nobody knows that it has arrived.
 		return true
 	case j.unheard(newer.message, stale.message) || j.unheard(stale.message, newer.message) || j.silentTurn(stale.message, newer.message):
@@ -312,6 +314,9 @@ func (j *judge) standIn(x *story, absent string, by time.Time) {
 			r := t.entry(p)
 			return p == absent || r == nil || !r.Operator && r != t.entry(absent)
 		})
+	}
+	if place := slices.Index(inRota, absent); place >= 0 && t.onCall(by) != place { // The else of a rota is for the person on call.
+		others = append(slices.Clone(others), inRota[t.onCall(by)])
 	}
 	for _, to := range others {
 		if l := j.last(box{to, x.topic}, by); l != nil && l.story == x.id || !j.reachable(to, x.from, by) {

@@ -20,6 +20,7 @@ type serverFault struct {
 	share    float64       // of the messages that it refuses
 	shortest letter.Detail // a mail that is so short is accepted all the same; Full: none is
 	slow     time.Duration // until the end of the text, at most
+	stalls   time.Duration // and at least
 	thinks   time.Duration // from then until its reply, at most
 	mute     bool          // its reply never arrives
 }
@@ -116,6 +117,7 @@ func (n *node) behaviour(recipient string) (b serverFault) {
 			continue
 		}
 		b.slow, b.thinks, b.mute = max(b.slow, f.slow), max(b.thinks, f.thinks), b.mute || f.mute
+		b.stalls = max(b.stalls, f.stalls)
 		if f.refusal != nil && (f.refusal.failure.Fault != outbox.BadText || f.shortest == letter.Full) {
 			b.refusal = f.refusal
 		}
@@ -137,7 +139,7 @@ func (n *node) send(id uint64, s outbox.Send, done reply) {
 	w := n.w
 	a := &attempt{message: w.newMessage(n, s), Send: s, id: id, done: done}
 	a.how = n.behaviour(a.to)
-	takes := w.between(2*time.Millisecond, 80*time.Millisecond) + w.upTo(a.how.slow)
+	takes := w.between(2*time.Millisecond, 80*time.Millisecond) + a.how.stalls + w.upTo(a.how.slow)
 	if r := a.how.refusal; r != nil && r.reply.Step != smtp.EndOfData {
 		n.later(takes, func() { a.end(r) })
 		return

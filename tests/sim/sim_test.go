@@ -130,6 +130,20 @@ var failedOnce = []uint64{
 	411152,
 	// A restarted arbiter took the event from before its restart for its new round's.
 	828786,
+	// An outage that was never committed upset the order of those that were.
+	905905,
+	// A DOWN that was sent once more passed for earlier than its UP.
+	880451, 1000120,
+	// A new notice waited for the long pause of an old one, although the recipient had got a message since.
+	901508,
+	// FLAPPING was merged into the end of its outage, because its remark was lost.
+	1015546,
+	// A delivery waited for its next attempt to be stored, and was lost with its sender.
+	1016333,
+	// A mailer kept a task that nobody could extend while the leaders were away.
+	1019305,
+	// The judge wanted a substitute for somebody who was no longer on call, and took the correction of an uncommitted end for stale.
+	918758, 1011909,
 	// The judge didn't know a limit or an excuse that the promises have, or one of the faults above was the cause.
 	300207, 507031, 600965, 601702, 602439, 602703, 602986, 605199, 609309, 706291, 721403, 721678, 728459, 731731, 736531, 739035,
 	739855, 741251, 742179, 742481, 745572, 757949, 759714, 762826, 767757, 771030, 772775, 801937, 808035, 815453, 822026, 828899,

@@ -112,9 +112,12 @@ func New(seed uint64) *World {
 	w.planTeam()
 	w.planPeople()
 	w.planServers()
-	if w.planFaults(); seed%10 == 5 {
+	switch w.planFaults(); seed % 20 {
+	case 5, 15:
 		w.planStutter()
-	} else if seed%20 == 19 {
+	case 17:
+		w.planLateRecord()
+	case 19:
 		w.planRelapse()
 	}
 	return w

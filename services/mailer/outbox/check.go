@@ -93,7 +93,7 @@ func (s *State) check(p *parcel) (time.Time, bool) {
 }
 
 func (s *State) askLeaders(p *parcel) {
-	p.asked, p.answered, p.found, p.passed = s.now, false, map[string]Found{}, nil
+	p.asked, p.silent, p.answered, p.found, p.passed = s.now, s.silent, false, map[string]Found{}, nil
 	var topics []*topic
 	for _, r := range p.rows {
 		if !slices.Contains(topics, r.story.topic) {

@@ -8,7 +8,7 @@
 //	permit.go   gets the permit to send: a task from the queue, a claim on a record (wait.go), or a turn without the bus (turn.go)
 //	parcel.go   asks the leaders once (check.go), takes along what waits, and keeps the order of the messages about a check
 //	compose.go  chooses the words, at the moment of sending (send.go)
-//	settle.go   records what happened, and then gives up the permit
+//	settle.go   records what happened (record.go), and then gives up the permit
 //
 // The promises, for each recipient. tests/sim checks them from the inboxes alone.
 //

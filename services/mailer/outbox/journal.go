@@ -180,9 +180,13 @@ func (s *State) sayUnwritten() {
 func (s *State) ask(about string) { s.do(Publish{&events.ToldAsk{By: s.Node, About: about}}) }
 
 // askAround asks all mailers whom they have notified, if an event is so old that the network may have been split since. It returns when the
-// answers can have arrived, also to a question of a moment ago.
+// answers can have arrived, also to a question of a moment ago. A fresh event waits only for those to the question after a Gap.
 func (s *State) askAround(e Event) time.Time {
-	if s.now.Sub(e.decided()) > s.Timing.Stale && s.now.Sub(s.askedAt) > askedFor {
+	old := s.now.Sub(e.decided()) > s.Timing.Stale
+	if !old && s.askedAt.After(s.gap.Add(s.Timing.Ask)) {
+		return time.Time{}
+	}
+	if old && s.now.Sub(s.askedAt) > askedFor {
 		s.askedAt, s.answered = s.now, s.now.Add(s.Timing.Ask)
 		s.ask(e.told().About)
 	}

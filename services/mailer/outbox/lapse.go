@@ -37,6 +37,7 @@ func (s *State) learnReach(r *row) {
 	case r.state == failed:
 		s.lapses[r.key] = lapse{since: r.at, final: true}
 	case r.arrived():
+		s.reached[r.key] = later(s.reached[r.key], sooner(r.at, s.now))
 		if delete(s.lapses, r.key); !isChannel(r.key) {
 			delete(s.lapses, events.EverybodyByMail)
 		}
@@ -46,6 +47,7 @@ func (s *State) learnReach(r *row) {
 // forgetLapses drops the lapses that no notice has confirmed for a day: the next failure may be a short one.
 func (s *State) forgetLapses() {
 	maps.DeleteFunc(s.lapses, func(_ string, l lapse) bool { return s.now.Sub(later(l.since, l.last)) > keep })
+	maps.DeleteFunc(s.reached, func(_ string, at time.Time) bool { return s.now.Sub(at) > s.Timing.Longest })
 }
 
 // lastsAt returns when a lapse is more than a short failure; the zero time: there is none.

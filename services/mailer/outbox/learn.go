@@ -161,9 +161,10 @@ func (in Delivered) apply(s *State) {
 // time for all its recipients, so a moment from there may not be exact.
 func (s *State) sentAgain(r *row, at time.Time, exact, open bool) {
 	apart := at.Sub(r.at)
-	again := apart > skew || exact && !r.roughly && apart.Abs() > time.Second/10
+	late := s.now.Sub(at) > skew && r.seen.Sub(r.at) <= skew && r.seen.Before(s.now) // Unlike the first news: the two couldn't hear each other.
+	again := apart > skew || (exact && !r.roughly || late) && apart.Abs() > time.Second/10
 	if r.arrived() && again && (r.doubt == nil || r.doubt.margin == 0 || at.After(r.doubt.at)) {
-		r.doubt = &doubt{at: later(at, r.at), margin: skew, open: open}
+		r.doubt = &doubt{at: later(at, r.at), margin: skew, open: open, heard: s.now}
 		s.touch(r.story.topic)
 	}
 }

@@ -127,7 +127,7 @@ func (o *owing) event(n *news) bool {
 			if d.Remark != nil {
 				w.id, w.remark, w.about = events.RemarkNoticeID(d.Remark.ID, to), d.Remark.ID, d.Remark
 			}
-			if (d.Remark != nil || n.step() > 1 || !o.hasHeard(to, x)) && (len(n.handed) > 0 || !o.knowsLater(to, x)) {
+			if (d.Remark != nil || n.step() > 1 || !o.hasHeard(to, x)) && (len(n.handed) > 0 || !o.isNewcomer(to, n)) {
 				o.want(w, true)
 			}
 		}
@@ -143,10 +143,13 @@ func (o *owing) hasHeard(to string, x *story) bool {
 	})
 }
 
-// knowsLater reports whether somebody has a notice about a later story. Then only a consumer says that an earlier one is still owed: a
-// mailer that steps in may merely have a newer configuration.
-func (o *owing) knowsLater(to string, x *story) bool {
-	return slices.ContainsFunc(o.line(to), func(r *row) bool { return r.story.place > x.place && r.story.steps > 0 })
+// isNewcomer reports whether somebody has a notice about a later story, or was left out of one that is over. Then only a consumer says
+// that an event is still owed: a mailer that steps in may merely have a newer configuration.
+func (o *owing) isNewcomer(to string, n *news) bool {
+	x, line := n.story, o.line(to)
+	leftOut := slices.ContainsFunc(n.own(), func(r *row) bool { return r.sure || r.final() }) &&
+		!slices.ContainsFunc(line, func(r *row) bool { return r.story == x })
+	return x.over() && leftOut || slices.ContainsFunc(line, func(r *row) bool { return r.story.place > x.place && r.story.steps > 0 })
 }
 
 func (o *owing) line(to string) []*row {

@@ -163,26 +163,37 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 		return false
 	}
 	end, id := closedBy(line, r), uncorrected(r)
-	stray := r.doubt.open && (r.story.steps == 0 || end != nil && end.at.Before(r.doubt.at)) && o.Traits(r.to).Incidents
+	stray := r.doubt.open && (r.story.steps == 0 || end != nil && !o.follows(end, r)) && o.Traits(r.to).Incidents
 	return !slices.ContainsFunc(line, func(l *row) bool {
-		margin := r.doubt.margin
 		switch {
 		case l.corrects == id && l.role().closes() == o.t.last().over():
 			return true
-		case l == end && margin == 0 && l.at.Equal(r.doubt.at): // They were one message.
+		case l.at.Equal(r.doubt.at) && (l == end && r.doubt.margin == 0 || l.corrects != "" && l.arrived() && inOrder(r, l) < 0): // They were one message.
 			return true
 		case stray:
 			knew := r.story.steps == 0 && r.arrived() && l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew)) // Its sender ended that key, too.
 			return l.corrects == id || knew
-		case l.by == o.Node && (r.by == o.Node || margin > 0):
-			margin = 0
-		case r.by == o.Node && l.seen.Sub(l.at) > skew && (r.at.After(o.started) || l.byTurn()):
-			margin = skew + o.Timing.Overtake // The two couldn't hear each other, and a server may reply long after it has delivered.
-		case l.story != r.story || inOrder(l, r) < 0:
-			margin = skew
+		default:
+			return l != r && l.arrived() && l.role() != acknowledges && o.follows(l, r)
 		}
-		return l != r && l.arrived() && l.role() != acknowledges && l.at.After(r.doubt.at.Add(margin))
 	})
+}
+
+// follows reports whether a row's message has surely arrived after that of a doubtful one. A server may reply long after it has delivered.
+func (s *State) follows(l, r *row) bool {
+	d := r.doubt
+	margin := d.margin
+	switch {
+	case !d.heard.IsZero() && !l.began.IsZero():
+		return !l.began.Before(sooner(d.heard, d.at.Add(skew)))
+	case l.by == s.Node && (r.by == s.Node || margin > 0):
+		margin = 0
+	case r.by == s.Node && l.seen.Sub(l.at) > skew && (r.at.After(s.started) || l.byTurn()):
+		margin = skew + s.Timing.Overtake // The two couldn't hear each other.
+	case l.story != r.story || inOrder(l, r) < 0:
+		margin = skew
+	}
+	return l.at.After(d.at.Add(margin))
 }
 
 // uncorrected returns what a correction of a stale row names: its id, or that of its last correction if it was sent once more after that.

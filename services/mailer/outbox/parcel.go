@@ -21,6 +21,7 @@ type parcel struct {
 	claims   int       // claims under way
 	asked    time.Time // when the leaders were last asked; zero: not yet
 	first    time.Time // since when they are asked without an answer
+	silent   time.Time // when they had last failed to answer by then
 	answered bool
 	handsOut bool // the queue does, although this is a turn
 	found    map[string]Found
@@ -74,7 +75,7 @@ func (s *State) sift(p *parcel) (time.Time, bool) {
 // gather adds the records about the same checks, and about the same host if that is what the parcel has waited for.
 func (s *State) gather(p *parcel) (time.Time, bool) {
 	add := func(r *row) {
-		if r.hand == nil && s.free(r) && !slices.Contains(p.passed, r) {
+		if r.hand == nil && s.free(r) && !slices.Contains(p.passed, r) && !s.isLeftToEnd(r) {
 			s.reach(r)
 			r.hand.parcel, p.rows, p.asked = p, append(p.rows, r), time.Time{}
 		}
@@ -89,7 +90,7 @@ func (s *State) gather(p *parcel) (time.Time, bool) {
 		}
 	}
 	for _, r := range p.rows {
-		for _, l := range r.story.topic.line(r.key) {
+		for _, l := range slices.Backward(r.story.topic.line(r.key)) { // An end brings its beginning.
 			add(l)
 		}
 	}
@@ -102,7 +103,7 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		h := r.hand
 		f, found := p.found[r.id]
 		switch {
-		case h.turn != nil && len(h.tasks) == 0 && p.handsOut && !r.final() && (f.Place > 0 || p.endIsQueued(r)):
+		case h.turn != nil && len(h.tasks) == 0 && p.handsOut && !r.final() && f.Place > 0:
 			s.letGo(r, false, 0) // Another mailer may have that task.
 		case r.final() || h.seq != 0 || h.turn != nil:
 		case !h.claims():
@@ -128,12 +129,6 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 	return time.Time{}, p.claims == 0
 }
 
-// endIsQueued reports whether the leaders have the end of a row's story in the queue. Its message says it all.
-func (p *parcel) endIsQueued(r *row) bool {
-	x := r.story
-	return x.over() && p.found[x.noticeID(x.steps, r.to)].Place > 0
-}
-
 // keepTask lets go of a row whose task may no longer be the only permit to send it.
 func (s *State) keepTask(p *parcel, r *row, f Found) {
 	h := r.hand
@@ -142,7 +137,7 @@ func (s *State) keepTask(p *parcel, r *row, f Found) {
 	switch {
 	case f.Record != nil && roundOf(&f.Record.Notice) > round || f.Place > last.Place || r.state == waiting && r.round > round+1:
 		s.letGo(r, true, 0) // It has gone on as a record, and its mailer couldn't take it out of the queue.
-	case p.answered && p.asked.After(s.silent) && s.silent.Sub(h.taken) > s.Timing.Claim/2 && len(h.tasks) == 1:
+	case p.answered && p.silent.Sub(h.taken) > s.Timing.Claim/2 && len(h.tasks) == 1:
 		s.letGo(r, false, s.Timing.First) // While the leaders were away, nobody could extend it.
 	}
 }
@@ -161,19 +156,13 @@ func (s *State) prepareLater(p *parcel) {
 func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 	for _, r := range p.rows {
 		e, isEvent := eventOf(&r.hand.notice)
-		if r.final() || !isEvent || r.remark != "" || r.corrects != "" {
+		if p.byTurn || r.final() || !isEvent || r.remark != "" || r.corrects != "" {
 			continue
 		}
 		about, patient := e.told().About, s.now.Sub(p.since) < told.ClaimFor
 		claimed := func(about string) bool { // Of its own turns for the same story, this mailer has the rows in hand.
 			own := s.byAbout[about]
 			return s.told.Claimed(about, s.now) && (own == nil || own.story != r.story)
-		}
-		if p.byTurn {
-			if r.role() == ends && r.story.over() && !gotBeginning(r) && claimed(told.Opposite(about)) && patient { // WAS DOWN is both.
-				until = sooner(until, s.now.Add(turnTick))
-			}
-			continue
 		}
 		if s.now.Sub(e.decided()) > s.Timing.Stale && r.hand.notice.Waited == nil && r.hand.notice.Due.IsZero() && p.since.After(s.askedAt) {
 			s.askAround(e)
@@ -188,21 +177,26 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 	return until, until.IsZero()
 }
 
-// leaveToEnd makes a beginning whose story is over wait as a record, for the mailer that has the notice of the end. Only one of the two may
-// say that it is over.
+// leaveToEnd makes a beginning whose story is over wait for the mailer that has the permit for the end. Only that one says WAS DOWN, so two
+// mailers never do.
 func (s *State) leaveToEnd(p *parcel) (time.Time, bool) {
 	for _, r := range p.rows {
-		x, h := r.story, r.hand
-		if p.byTurn || h.noWait || !(thread{r}).saysOver() || r.corrects != "" || s.now.Sub(x.ended) > s.Timing.GiveUp ||
-			!p.asked.IsZero() && !p.answered {
-			continue
-		}
-		if end := s.rows[x.noticeID(x.steps, r.to)]; end == nil || end.pending() && end.hand == nil {
+		if h := r.hand; !h.noWait && s.isLeftToEnd(r) {
 			h.attempt--
 			s.postpone(r, events.Waiting{For: events.ForTime, Due: s.now.Add(s.Timing.First)}, "")
 		}
 	}
 	return time.Time{}, true
+}
+
+// isLeftToEnd reports whether a row would say that its story is over, while another mailer may get the permit for the end.
+func (s *State) isLeftToEnd(r *row) bool {
+	x := r.story
+	if !(thread{r}).saysOver() || r.corrects != "" || s.now.Sub(x.ended) > s.Timing.GiveUp {
+		return false
+	}
+	end := s.rows[x.noticeID(x.steps, r.to)]
+	return end == nil || end.pending() && end.hand == nil
 }
 
 // keepOrder makes the rows wait whose recipient has to get an earlier message about the same check first. They become a parcel of their

@@ -70,7 +70,9 @@ func (t Task) apply(s *State) {
 	if w := t.Waited; w != nil {
 		h.attempt, h.since = w.Attempts+h.attempt, w.Since
 	}
-	s.take(r, h)
+	if s.take(r, h); t.Attempt > 1 {
+		s.restoreRemark(r, events.Flapping)
+	}
 	s.pack(r)
 }
 
@@ -187,14 +189,30 @@ func (s *State) letGo(r *row, done bool, delay time.Duration) {
 	}
 }
 
-// release takes a final row out of the queue and the records. It stores the remark of a reminder if that is missing: otherwise the next
-// reminder would get the same id.
+// restoreRemark stores the remark of a row in hand if it is missing: its mailer may have died after it had queued the notice. Otherwise the
+// next reminder would get the same id, and the end of one outage would pass for the end of the flapping.
+func (s *State) restoreRemark(r *row, kind events.RemarkKind) {
+	w, since := r.hand.notice.Remark, s.now
+	if w == nil || w.Kind != kind || !s.book.Remark(*w) {
+		return
+	}
+	s.touch(r.story.topic)
+	var store func()
+	store = func() {
+		s.call(Remark{*w}, func(got Result) {
+			if got.Outcome != Done && s.now.Sub(since) < fresh {
+				s.after(s.Timing.First, store)
+			}
+		})
+	}
+	store()
+}
+
+// release takes a final row out of the queue and the records.
 func (s *State) release(r *row) {
 	h := r.hand
 	h.parcel = nil
-	if w := h.notice.Remark; w != nil && w.Kind == events.Reminded && s.book.Remark(*w) {
-		s.call(Remark{*w}, func(Result) {})
-	}
+	s.restoreRemark(r, events.Reminded)
 	s.settled(h, func() {
 		if h.seq != 0 {
 			s.hands++

@@ -33,7 +33,7 @@ func TestDecide(t *testing.T) {
 		"too old":                   {Failure{}, 24 * hour, 0},
 		"no such address":           {Failure{Fault: BadAddress, Text: "550"}, 0, 0},
 	} {
-		if why, again := DefaultTiming.decide(&c.f, false, 20, c.age); again != c.again || (why != "") != (again == 0) {
+		if why, again := DefaultTiming.decide(&c.f, false, 20, c.age, c.age); again != c.again || (why != "") != (again == 0) {
 			t.Errorf("%s: %q, again in %v", name, why, again)
 		}
 	}

@@ -60,6 +60,7 @@ func (s *State) delivered(rows []*row, answer string) {
 			d.Answer = answerFor(s.Node, s.now)
 		}
 		s.finish(r, &d)
+		r.began = h.began
 		all, told = append(all, d), append(told, s.toldOf(r, h)...)
 	}
 	if h.turn == nil {
@@ -122,46 +123,6 @@ func (s *State) dispel(r *row) {
 	})
 }
 
-// record stores the delivery of a final row, and then releases the row if it is in hand.
-func (s *State) record(r *row, all ...events.Delivery) {
-	s.recordOr(r, all, func() {}, func() {})
-}
-
-// recordOr is record, and calls slow once if the log doesn't answer soon. Meanwhile another mailer may get the same notice, so it has to
-// learn of the message in another way. ended is called once, when the log has answered or this mailer stops waiting for it.
-func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
-	h, late := r.hand, new(alarm)
-	r.recorded = true
-	release := func() {
-		if ended(); h != nil && r.hand == h {
-			s.release(r)
-		}
-		h, ended = nil, func() {}
-	}
-	s.set(late, s.now.Add(s.Timing.Courtesy), func() {
-		if slow(); !s.stopped.IsZero() {
-			release()
-		}
-	})
-	var try func(attempt int)
-	try = func(attempt int) {
-		s.call(Record{all}, func(got Result) {
-			if got.Outcome != Done && late.place > 0 {
-				slow()
-			}
-			if got.Outcome != Done && attempt == 1 {
-				s.do(note(Warning, r.story, "the notification to %s has ended, but that can't be recorded; trying again", r.to).because(got.Error))
-			}
-			if got.Outcome != Done && s.now.Sub(all[0].Time) < keep {
-				s.after(min(s.Timing.Delay(attempt), s.Timing.Server), func() { try(attempt + 1) })
-			}
-			s.unset(late)
-			release()
-		})
-	}
-	try(1)
-}
-
 // notSent settles the rows of a message that wasn't accepted: they are given up, or wait for the next attempt.
 func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 	if f.Unclear {
@@ -173,7 +134,7 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 	for _, r := range slices.Concat(threads...) {
 		h := r.hand
 		h.tried = f.Fault != Withdrawn
-		switch why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since)); {
+		switch why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.now.Sub(later(h.since, s.reached[r.key]))); {
 		case s.settleIfNeedless(r):
 		case f.Fault == Withdrawn:
 			s.letGo(r, false, 0)
@@ -198,16 +159,19 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 }
 
 // decide returns why a notice of this age is given up after a failed attempt, or else the time until the next one. The last attempt comes
-// when GiveUp is reached.
-func (t Timing) decide(f *Failure, channel bool, attempt int, age time.Duration) (giveUp string, again time.Duration) {
+// when GiveUp is reached. failing is for how much of its age the recipient has got nothing.
+func (t Timing) decide(f *Failure, channel bool, attempt int, age, failing time.Duration) (giveUp string, again time.Duration) {
 	switch {
 	case f.Fault == BadAddress:
 		return f.Text, 0
 	case age >= t.GiveUp:
 		return fmt.Sprintf("given up after %s: %s", age.Round(time.Minute), f.Text), 0
 	}
-	// Attempts together with other notices may have been many.
-	again = min(t.Delay(attempt), age+t.First)
+	// Attempts together with other notices may have been many, and newer notices for the recipient wait for this one's next attempt.
+	if f.Fault == BadText {
+		failing = age
+	}
+	again = min(t.Delay(attempt), failing+t.First)
 	if channel || f.Waits == events.ForServer { // Nothing but an attempt finds out that it works again.
 		again = min(again, t.Server)
 	}

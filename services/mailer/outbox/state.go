@@ -42,6 +42,7 @@ type State struct {
 	reader
 	waitingRoom
 	sender
+	recorder
 	turns
 	lookout
 }

@@ -162,6 +162,7 @@ type row struct {
 	expiry  alarm
 
 	at       time.Time // when it became final, by the clock of its sender
+	began    time.Time // when its message began, if this mailer has sent it
 	by       string
 	answer   string
 	roughly  bool // at is the time of several recipients
@@ -176,6 +177,7 @@ type doubt struct {
 	at     time.Time
 	margin time.Duration // messages that other mailers sent so long afterwards may have been first
 	open   bool          // it said that something is wrong
+	heard  time.Time     // when this mailer learned that it was sent once more; zero: it wasn't
 }
 
 func (r *row) final() bool { return r.state >= sent }
@@ -287,14 +289,14 @@ func (t *topic) follow(x *story, seq uint64) {
 
 // sort puts the stories in order: that of the log, whatever the clocks say, as far as it is known.
 func (t *topic) sort() {
-	slices.SortStableFunc(t.stories, func(a, b *story) int {
-		if a.seq != 0 && b.seq != 0 {
-			return cmp.Compare(a.seq, b.seq)
-		}
-		return a.began.Compare(b.began)
-	})
+	slices.SortStableFunc(t.stories, func(a, b *story) int { return a.began.Compare(b.began) })
+	logged := slices.DeleteFunc(slices.Clone(t.stories), func(x *story) bool { return x.seq == 0 })
+	slices.SortStableFunc(logged, func(a, b *story) int { return cmp.Compare(a.seq, b.seq) })
 	for i, x := range t.stories {
-		x.place = i
+		if x.seq != 0 {
+			t.stories[i], logged = logged[0], logged[1:]
+		}
+		t.stories[i].place = i
 	}
 }
 

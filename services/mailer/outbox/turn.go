@@ -61,7 +61,7 @@ func (in Uncommitted) apply(s *State) {
 	if x.announced = s.now; e.ends() {
 		x.proposedEnd = e.decided()
 	}
-	if !s.yields(x, e) {
+	if e.ends() || !x.over() { // Otherwise the turn of its end says both.
 		s.told.Uncommitted(in.Uncommitted, s.now)
 	}
 	if s.tick.place == 0 {
@@ -76,14 +76,6 @@ func (in Uncommitted) apply(s *State) {
 	if len(held) > 0 {
 		s.do(Publish{s.claimOf(told.Order{Uncommitted: in.Uncommitted, Recipients: held})})
 	}
-}
-
-// yields reports whether the beginning of a story that is over has to make room for that of a later one. Turns go by subject, and people
-// need to know what is true now.
-func (s *State) yields(x *story, e Event) bool {
-	return x.over() && !e.ends() && slices.ContainsFunc(x.topic.stories[x.place+1:], func(y *story) bool {
-		return !y.over() && s.now.Sub(y.announced) < told.Fresh
-	})
 }
 
 // takeTurns does what package told says is due.
@@ -141,12 +133,13 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 	var people []string
 	switch {
 	case e.ends():
-		people = s.unlisted(x)
+		people = append(s.unlisted(x), s.unqueued(x)...)
 		for _, r := range t.rows {
 			if _, flapping := s.book.Episode(t.check, x.id); r.story == x && r.role().opens() && (r.role() != flaps || !flapping) {
 				people = append(people, r.to)
 			}
 		}
+	case x.over():
 	case e.Outage == nil || !s.book.Quiet(*e.Outage, s.now):
 		people = oncall.Undelayed(*s.catalog, recipientsOf(s.catalog, t), e.decided())
 	}
@@ -158,6 +151,16 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 			return r.key == key && r.story == x && same && (r.state == queued && r.sure && works || r.final() || r.state == waiting || r.hand != nil && r.hand.turn == nil)
 		})
 	})
+}
+
+// unqueued returns who is owed the beginning of a story that is over, if its notices can't be stored.
+func (s *State) unqueued(x *story) (people []string) {
+	for _, n := range x.topic.news {
+		if n.story == x && x.over() && !n.ends() && !n.done && (n.Outage == nil || !s.book.Quiet(*n.Outage, s.now)) {
+			people = append(people, atOnce(s.catalog, n.Event)...)
+		}
+	}
+	return people
 }
 
 // isOldNews reports whether a story that isn't committed is no news to somebody. An arbiter that can't read the log may decide again what

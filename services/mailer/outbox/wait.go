@@ -20,15 +20,18 @@ const portion = 400
 
 type waitingRoom struct {
 	groups  map[groupKey]*group
-	blamed  map[string]*group // the groups of mail addresses
-	waiting int               // rows in all groups
-	lapses  map[string]lapse  // by recipient in lower case, or events.EverybodyByMail
-	noRoute map[string]bool   // recipients that this node can't reach
-	others  bool              // there are other nodes
+	blamed  map[string]*group    // the groups of mail addresses
+	waiting int                  // rows in all groups
+	lapses  map[string]lapse     // by recipient in lower case, or events.EverybodyByMail
+	reached map[string]time.Time // when each recipient last got a message
+	noRoute map[string]bool      // recipients that this node can't reach
+	others  bool                 // there are other nodes
 }
 
 func newWaitingRoom() waitingRoom {
-	return waitingRoom{groups: map[groupKey]*group{}, blamed: map[string]*group{}, lapses: map[string]lapse{}, noRoute: map[string]bool{}}
+	return waitingRoom{
+		groups: map[groupKey]*group{}, blamed: map[string]*group{}, lapses: map[string]lapse{}, reached: map[string]time.Time{}, noRoute: map[string]bool{},
+	}
 }
 
 // groupKey is what notices wait for. A notice that waits only for a time, or is claimed, is a group by itself.

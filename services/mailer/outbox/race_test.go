@@ -1,0 +1,179 @@
+package outbox
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// These stories need several things to go wrong at once. The simulator finds such stories, but a change of the code changes its seeds.
+
+// sentElsewhere is the news that a mailer which was cut off has sent an event by turn.
+func (w *world) sentElsewhere(e Event, at time.Time, to ...string) {
+	t := e.told()
+	w.tell(Told{events.Told{By: "z", About: t.About, Event: t.ID, Decided: t.Decided, Recipients: to, Time: at}})
+	w.run()
+}
+
+// The log says which outage is the latest, whatever the clocks say, also if one that was never committed lies between them.
+func TestOrderOfTheLog(t *testing.T) {
+	w := newWorld(t, 1)
+	w.remind(10 * minute)
+	stray := w.decide(www, events.Opened)
+	w.tell(Uncommitted{events.Uncommitted{By: "a", Since: w.now, Outage: stray.Outage}})
+	w.wait(second)
+	w.flap(www, 1, 2*second)
+	behind := w.decide(www, events.Opened)
+	behind.Outage.Opened = noon.Add(-second)
+	w.commit(behind)
+	w.wait(11 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "STILL DOWN www/ssh")
+}
+
+// When a recipient has got a message, the pauses between attempts begin anew.
+func TestPausesBeginAnew(t *testing.T) {
+	w := newWorld(t, 1)
+	aboutWWW := func(a Action) bool { s, ok := a.(Send); return ok && s.Items[0].Outage.Check == check(www) }
+	full := w.refuse(aboutWWW, Failure{Waits: events.ForRecipient})
+	w.down(www)
+	w.wait(25 * minute)
+	w.down(db)
+	w.wait(3 * second)
+	full.end()
+	w.wait(30 * second)
+	w.want(ann, "DOWN db/ssh", "DOWN www/ssh")
+}
+
+// A server may deliver an UP long before it replies. A DOWN that another mailer repeats meanwhile is corrected.
+func TestStaleDownBeforeASlowReply(t *testing.T) {
+	w := newWorld(t, 1)
+	w.down(www)
+	w.wait(minute)
+	slow := w.hold(done, sendTo(ann)).once()
+	w.up(www)
+	w.wait(second)
+	w.sentElsewhere(w.log[0], w.now, ann)
+	w.wait(14 * second)
+	slow.end()
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "UP www/ssh (correction)")
+}
+
+// If two mailers that couldn't hear each other have opened an incident, it is ended again, although their clocks say that all was in order.
+func TestIncidentOpenedOnBothSides(t *testing.T) {
+	w := newWorld(t, 1, to(pager), to(hook))
+	w.flap(www, 1, 2*second)
+	w.wait(20 * second)
+	w.down(www)
+	w.sentElsewhere(w.log[0], noon.Add(second), pager, hook)
+	w.wait(minute)
+	w.want(pager, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "UP www/ssh (correction), DOWN www/ssh (correction)")
+}
+
+// FLAPPING isn't lost in the end of its outage if its mailer has died before it could store the remark.
+func TestFlappingWithoutItsRemark(t *testing.T) {
+	w := newWorld(t, 1)
+	w.flap(www, 3, minute)
+	w.hold(before, every[Remark]).on(w.a)
+	w.hold(before, every[Send]).on(w.a)
+	w.down(www)
+	w.noConsumer = true
+	w.wait(second)
+	w.a.restart()
+	w.wait(17 * second)
+	w.putOff(ann).once()
+	w.up(www)
+	w.wait(10 * second)
+	w.noConsumer = false
+	w.wait(5 * minute)
+	w.expect(slices.ContainsFunc(w.inbox, func(m mail) bool { return m.says() == "FLAPPING www/ssh" }), "the last mail: %s", w.lastMail().says())
+}
+
+// A delivery is stored as soon as the log answers again, however long it was away: until then a restart would lose it.
+func TestDeliveriesAreStoredAtOnce(t *testing.T) {
+	w := newWorld(t, 1)
+	away := w.fail(every[Record])
+	names := w.many(40, "h%d/ssh")
+	w.down(names...)
+	w.wait(10 * minute)
+	hits := away.hits
+	w.wait(10 * second)
+	w.expect(away.hits-hits <= 11, "%d attempts in 10 s", away.hits-hits)
+	away.end()
+	w.wait(2 * second)
+	w.expect(len(w.deliveries) == len(names), "%d deliveries", len(w.deliveries))
+}
+
+// A task that nobody could extend goes back into the queue, also if the leaders answer just after they have failed to.
+func TestTaskAfterTheLeadersWereAway(t *testing.T) {
+	w := newWorld(t, 1)
+	e := w.decide(www, events.Opened)
+	w.tell(Told{events.Told{By: "z", About: e.told().About, Event: e.told().ID, Claim: true, Time: w.now}})
+	w.commit(e)
+	w.wait(second)
+	slow, back := w.hold(before, every[Find]).once(), 0
+	w.answer(done, every[Find], Result{Error: "timeout"}).once()
+	w.hold(before, func(a Action) bool {
+		if every[GiveBack](a) {
+			back++
+		}
+		return false
+	})
+	w.a.give(Gap{})
+	w.wait(11 * second)
+	slow.end()
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh")
+	w.expect(back == 1, "it was given back %d times", back)
+}
+
+// A fresh event doesn't wait for the answers to a question about an old one.
+func TestFreshEventWaitsForNoAnswers(t *testing.T) {
+	w := newWorld(t, 1)
+	old := w.decide(www, events.Opened)
+	w.wait(minute)
+	w.commit(old)
+	w.down(db)
+	w.want(ann, "1m0s DOWN db/ssh")
+}
+
+// Without the queue, too, only the end says WAS DOWN.
+func TestWasDownByTurn(t *testing.T) {
+	w := newWorld(t, 3)
+	broken := w.fail(every[Queue])
+	w.flap(www, 1, 5*second)
+	w.wait(minute)
+	w.want(ann, "WAS DOWN www/ssh")
+	broken.end()
+	w.wait(hour)
+	w.want(ann, "WAS DOWN www/ssh")
+	w.wantSettled()
+}
+
+// A mailer that steps in with a newer configuration doesn't notify a new recipient of an outage that is over.
+func TestNewRecipientGetsNoOldOutage(t *testing.T) {
+	w := newWorld(t, 3)
+	w.flap(www, 1, 3*second)
+	w.edit(func(c *events.Contribution) { c.Recipients = append(c.Recipients, to(bob)) })
+	w.wait(hour)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+	w.want(bob)
+}
+
+// The mailer of a new DOWN leaves the record of the beginning before it to the mailer that has that end.
+func TestNewDownLeavesOldBeginningAlone(t *testing.T) {
+	w := newWorld(t, 2)
+	w.putOff(ann).once()
+	w.down(www)
+	slow := w.hold(before, every[Find]).on(w.b)
+	w.taker = w.b
+	w.up(www)
+	w.taker = w.a
+	w.down(www)
+	w.wait(second)
+	slow.end()
+	w.wait(3 * second)
+	w.want(ann, "WAS DOWN www/ssh", "DOWN www/ssh")
+}
