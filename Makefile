@@ -188,6 +188,10 @@ sim: ## thousands of simulated faults; SEED=7 prints one
 	$(GO) test -count=1 -timeout 60m $(TESTFLAGS) ./tests/sim -seeds $(SEEDS) -first $(FIRST) -seed $(SEED)
 	$(GO) test -count=1 -timeout 60m $(TESTFLAGS) ./tests/sim/beats -seeds $$(($(SEEDS) / 10 + 30)) -first $(FIRST) -seed $(SEED)
 
+.PHONY: sim-faults
+sim-faults: ## puts old faults back into the mailer, one at a time; 300 simulated stories must find each
+	$(GO) test -count=1 -timeout 30m -v ./tests/sim -run TestOldFaultsAreFound -faults
+
 .PHONY: chaos
 chaos: ROUNDS = 30
 chaos: ## ROUNDS (30) outages in which real nodes are killed, frozen or stopped; SEED=7 repeats the same ones
