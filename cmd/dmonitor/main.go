@@ -53,40 +53,42 @@ type app struct {
 
 // commands is the command line, as kong reads it.
 type commands struct {
-	Run      runCmd      `cmd:"" help:"Run a monitoring node: all parts in one process."`
-	Bus      busCmd      `cmd:"" help:"Run a third member for two nodes: it stores data, but runs no checks."`
-	Prober   proberCmd   `cmd:"" help:"Run a remote prober: checks from a place without a node."`
-	Runner   runnerCmd   `cmd:"" hidden:"" help:"Run plugins for a node, as another user."`
-	Demo     demoCmd     `cmd:"" help:"Show three nodes, a host that goes down, and the mails."`
-	Add      addCmd      `cmd:"" help:"Add checks of a host."`
-	Import   importCmd   `cmd:"" help:"Import the configuration of another monitoring tool."`
-	Validate validateCmd `cmd:"" help:"Check the configuration folder for mistakes."`
-	Checks   checksCmd   `cmd:"" help:"List the checks with their files and recipients, or all settings of one."`
-	Status   statusCmd   `cmd:"" help:"Show what is down, and whether dmonitor itself is OK."`
-	Nodes    nodesCmd    `cmd:"" help:"List the nodes; forget one that is gone for good."`
-	Groups   groupsCmd   `cmd:"" help:"List the groups of hosts; accept a list that lacks many hosts."`
-	Outages  outagesCmd  `cmd:"" help:"List outages, or follow them live."`
-	History  historyCmd  `cmd:"" help:"Show availability and response times, by hour or day."`
-	Report   reportCmd   `cmd:"" help:"Report how available checks were in a month, next to their targets."`
-	Compare  compareCmd  `cmd:"" help:"Compare the reports of another monitoring tool with dmonitor's."`
-	Why      whyCmd      `cmd:"" help:"Explain why people were notified, or why not."`
-	Whom     whomCmd     `cmd:"" help:"Show who would be notified of an outage, and when."`
-	Ack      ackCmd      `cmd:"" help:"Acknowledge outages: no more reminders."`
-	Unack    unackCmd    `cmd:"" help:"Undo an acknowledgement: reminders again."`
-	Silence  silenceCmd  `cmd:"" help:"Silence checks: no notifications for a while."`
-	Silences silencesCmd `cmd:"" help:"List silences."`
-	Lift     liftCmd     `cmd:"" name:"unsilence" help:"Remove a silence."`
-	Try      tryCmd      `cmd:"" help:"Run a check on every node now."`
-	Notify   notifyCmd   `cmd:"" help:"Send a test notification from every node."`
-	Replay   replayCmd   `cmd:"" help:"Repeat past decisions, or try another value of agree."`
-	Plugin   pluginCmd   `cmd:"" help:"Run a plugin on this host and show how its result counts."`
-	Beat     beatCmd     `cmd:"" help:"Run a job, and report its start and end to a heartbeat check."`
-	Backup   backupCmd   `cmd:"" help:"Write everything that the cluster has stored to a file."`
-	Restore  restoreCmd  `cmd:"" help:"Fill an empty data folder from a backup."`
-	Keygen   keygenCmd   `cmd:"" help:"Create a cluster key, by which the nodes trust each other."`
-	Creds    credsCmd    `cmd:"" help:"Create, show and revoke credentials."`
-	Version  versionCmd  `cmd:"" help:"Print the version."`
-	Complete completeCmd `cmd:"" hidden:"" help:"List completions of the last word."`
+	Run      runCmd        `cmd:"" help:"Run a monitoring node: all parts in one process."`
+	Bus      busCmd        `cmd:"" help:"Run a third member for two nodes: it stores data, but runs no checks."`
+	Prober   proberCmd     `cmd:"" help:"Run a remote prober: checks from a place without a node."`
+	Runner   runnerCmd     `cmd:"" hidden:"" help:"Run plugins for a node, as another user."`
+	Demo     demoCmd       `cmd:"" help:"Show three nodes, a host that goes down, and the mails."`
+	Add      addCmd        `cmd:"" help:"Add checks of a host."`
+	Import   importCmd     `cmd:"" help:"Import the configuration of another monitoring tool."`
+	Validate validateCmd   `cmd:"" help:"Check the configuration folder for mistakes."`
+	Checks   checksCmd     `cmd:"" help:"List the checks with their files and recipients, or all settings of one."`
+	Status   statusCmd     `cmd:"" help:"Show what is down, and whether dmonitor itself is OK."`
+	Nodes    nodesCmd      `cmd:"" help:"List the nodes; forget one that is gone for good."`
+	Groups   groupsCmd     `cmd:"" help:"List the groups of hosts; accept a list that lacks many hosts."`
+	Outages  outagesCmd    `cmd:"" help:"List outages, or follow them live."`
+	History  historyCmd    `cmd:"" help:"Show availability and response times, by hour or day."`
+	Report   reportCmd     `cmd:"" help:"Report how available checks were in a month, next to their targets."`
+	Compare  compareCmd    `cmd:"" help:"Compare the reports of another monitoring tool with dmonitor's."`
+	Why      whyCmd        `cmd:"" help:"Explain why people were notified, or why not."`
+	Whom     whomCmd       `cmd:"" help:"Show who would be notified of an outage, and when."`
+	Ack      ackCmd        `cmd:"" help:"Acknowledge outages: no more reminders."`
+	Unack    unackCmd      `cmd:"" help:"Undo an acknowledgement: reminders again."`
+	Silence  silenceCmd    `cmd:"" help:"Silence checks: no notifications for a while."`
+	Silences silencesCmd   `cmd:"" help:"List silences."`
+	Lift     liftCmd       `cmd:"" name:"unsilence" help:"Remove a silence."`
+	Incident incidentCmd   `cmd:"" help:"List the incidents on status pages; open, update and resolve them."`
+	Page     statusPageCmd `cmd:"" name:"status-page" help:"Write a status page as files for any web server."`
+	Try      tryCmd        `cmd:"" help:"Run a check on every node now."`
+	Notify   notifyCmd     `cmd:"" help:"Send a test notification from every node."`
+	Replay   replayCmd     `cmd:"" help:"Repeat past decisions, or try another value of agree."`
+	Plugin   pluginCmd     `cmd:"" help:"Run a plugin on this host and show how its result counts."`
+	Beat     beatCmd       `cmd:"" help:"Run a job, and report its start and end to a heartbeat check."`
+	Backup   backupCmd     `cmd:"" help:"Write everything that the cluster has stored to a file."`
+	Restore  restoreCmd    `cmd:"" help:"Fill an empty data folder from a backup."`
+	Keygen   keygenCmd     `cmd:"" help:"Create a cluster key, by which the nodes trust each other."`
+	Creds    credsCmd      `cmd:"" help:"Create, show and revoke credentials."`
+	Version  versionCmd    `cmd:"" help:"Print the version."`
+	Complete completeCmd   `cmd:"" hidden:"" help:"List completions of the last word."`
 }
 
 const description = `dmonitor monitors hosts. It reports an outage only when two or more monitoring hosts see it.
