@@ -11,6 +11,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -160,10 +161,10 @@ func TestOperatorRights(t *testing.T) {
 	if err := waitConnected(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ask(t.Context(), o, nil, 0); err != nil {
+	if _, err := view.ReadStatus(t.Context(), o, nil, 0); err != nil {
 		t.Errorf("status: %v", err)
 	}
-	if v, err := askNodes(t.Context(), o); err != nil || v.Trouble != "" || len(v.Nodes) != 1 {
+	if v, err := view.ReadNodes(t.Context(), o); err != nil || v.Trouble != "" || len(v.Nodes) != 1 {
 		t.Errorf("nodes: %+v, %v", v, err)
 	}
 	if err := o.Outages(t.Context(), time.Time{}, func(bus.Committed) error { return nil }); err != nil {
@@ -172,7 +173,7 @@ func TestOperatorRights(t *testing.T) {
 	if _, err := o.LastResults(t.Context()); err != nil {
 		t.Errorf("results: %v", err)
 	}
-	if s, err := ask(t.Context(), o, nil, 0); err != nil || s.Trouble != "" {
+	if s, err := view.ReadStatus(t.Context(), o, nil, 0); err != nil || s.Trouble != "" {
 		t.Errorf("status: %+v, %v", s, err)
 	}
 }
