@@ -39,6 +39,7 @@ func Read(fsys fs.FS, d Defaults) (Snapshot, Problems) {
 		r.groups()
 		r.pages()
 		r.nodes()
+		r.editors()
 	}
 	events.ShareTexts(r.snapshot.Checks)
 	r.snapshot.expand(r.problems.unsure(nil))

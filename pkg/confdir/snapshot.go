@@ -25,7 +25,7 @@ const (
 )
 
 // topNames are all of them.
-var topNames = []string{HostsDir, GroupsDir, StatusDir, AlertDir, OnCallDir, RevokedDir, SecretsDir, PeopleDir, LoginFile, NodesFile}
+var topNames = []string{HostsDir, GroupsDir, StatusDir, AlertDir, OnCallDir, RevokedDir, SecretsDir, PeopleDir, LoginFile, EditorsFile, NodesFile}
 
 // Snapshot is the content of the directory.
 type Snapshot struct {

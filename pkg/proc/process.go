@@ -138,7 +138,7 @@ func (p *Process) open(ctx context.Context, nodes []string) (*Process, error) {
 	keyPath, _ := e.KeyPath()
 	metrics, h := newRegistry(), &health{proxied: len(e.HTTPNames) > 0}
 	problems, clock := newProblems(metrics), &bus.Clock{}
-	h.notes = problems.List
+	h.notes, h.noted = problems.List, problems.noted
 	b, err := bus.Open(ctx, bus.Options{
 		URL: e.BusURL, Creds: e.BusCreds, Node: e.Node, Site: e.Site, Version: Version(), Nodes: nodes, Listen: e.Listen,
 		ClientListen: e.ClientListen, Data: e.Data, Insecure: e.Insecure, Log: log, Problems: problems, Clock: clock,
