@@ -18,7 +18,7 @@ type credsCmd struct {
 	Prober   credsProberCmd   `cmd:"" help:"Create credentials for a remote prober."`
 	Reader   credsReaderCmd   `cmd:"" help:"Create credentials for a tool that receives outage events."`
 	Operator credsOperatorCmd `cmd:"" help:"Create credentials for a person who uses this command line on another machine."`
-	Token    credsTokenCmd    `cmd:"" help:"Create a token to log in on the web page."`
+	Token    credsTokenCmd    `cmd:"" help:"Create a token for the web page and the API."`
 	Show     credsShowCmd     `cmd:"" help:"Show what a credentials file allows, and whether it is valid."`
 	Revoke   credsRevokeCmd   `cmd:"" help:"Revoke credentials."`
 	CA       credsCACmd       `cmd:"" name:"ca" help:"Print the CA certificate for NATS clients."`

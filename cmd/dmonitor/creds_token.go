@@ -12,11 +12,13 @@ import (
 type credsTokenCmd struct {
 	Name    string `arg:"" help:"A name for the person: lower-case letters, digits and -."`
 	Expires string `default:"90d" placeholder:"TIME" help:"How long it is valid, such as 90d or 36h; at most a year (default: ${default})."`
+	operatorFlag
 }
 
 // Help is shown under the command's flags.
 func (credsTokenCmd) Help() string {
-	return "The token is one line. Paste it where the web page asks for it. Everybody who has it can do what an operator can.\n" +
+	return "The token is one line. Paste it where the web page asks for it, or send it to the API. Everybody who has it can do what\n" +
+		"the file people.d/NAME allows. While nobody is in people.d, it is an operator's token.\n" +
 		"It isn't stored anywhere. To revoke it: dmonitor creds revoke operator NAME"
 }
 
@@ -32,12 +34,19 @@ func (c credsTokenCmd) Run(a *app) error {
 	if err != nil {
 		return fmt.Errorf("%w: --expires: %w", proc.ErrUsage, err)
 	}
-	ring, _, err := a.ring()
+	ring, e, err := a.ring()
 	if err != nil {
 		return err
 	}
-	now := time.Now()
-	token, err := ring.Token(c.Name, now, now.Add(life))
+	classic, err := c.classic(a, e, c.Name)
+	if err != nil {
+		return err
+	}
+	now, mint := time.Now(), ring.PersonToken
+	if classic {
+		mint = ring.Token
+	}
+	token, err := mint(c.Name, now, now.Add(life))
 	if err != nil {
 		return err
 	}

@@ -100,6 +100,9 @@ func printWhy(w io.Writer, a why.Answer) {
 	if a.Addresses != "" {
 		fmt.Fprintf(w, "\n%s\n", a.Addresses)
 	}
+	if a.Changed != "" {
+		fmt.Fprintf(w, "\n%s\n", a.Changed)
+	}
 	if len(a.Unread) > 0 {
 		fmt.Fprintf(w, "\ncould not be read: %s\n", strings.Join(texts(a.Unread), ", "))
 	}

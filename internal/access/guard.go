@@ -26,6 +26,7 @@ type Options struct {
 	Node    string
 	Key     key.Source // nil: nobody can log in
 	Data    string     // the node's data folder; empty: what the cluster hasn't stored yet is lost with the process
+	Page    string     // DMONITOR_HTTP_URL
 	Metrics prometheus.Registerer
 	Now     func() time.Time
 	Log     zerolog.Logger
@@ -50,7 +51,7 @@ type Guard struct {
 // Of returns the guard that the parts of a process share. The process runs it.
 func Of(p *proc.Process) *Guard {
 	return proc.Shared(p, "logins", func() *Guard {
-		return New(Options{Bus: p.Bus, Node: p.Env.Node, Key: p.Ring, Data: p.Env.Data, Metrics: p.Metrics, Now: p.Clock.Now, Log: p.Log})
+		return New(Options{Bus: p.Bus, Node: p.Env.Node, Key: p.Ring, Data: p.Env.Data, Page: p.Env.HTTPURL, Metrics: p.Metrics, Now: p.Clock.Now, Log: p.Log})
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
@@ -51,6 +52,22 @@ func (g *Guard) signOnConfiguration(r *http.Request) (events.Catalog, error) {
 		err = &Refusal{Status: http.StatusNotFound, Text: "There is no single sign-on: no node has " + confdir.LoginFile + "."}
 	}
 	return cat, err
+}
+
+// Page returns the address under which a browser has opened the first page, without a slash at its end. prefix is its path, if the
+// request says so. The browser must return to the same name, because its cookies are for that name.
+func (g *Guard) Page(r *http.Request, prefix string) string {
+	asked := url.URL{Scheme: "http", Host: r.Host}
+	if u, err := url.Parse(g.o.Page); err == nil && strings.EqualFold(u.Hostname(), asked.Hostname()) && (asked.Port() == "" || asked.Port() == u.Port()) {
+		return g.o.Page
+	}
+	if IsSecure(r) {
+		asked.Scheme = "https"
+	}
+	if strings.HasPrefix(prefix, "/") {
+		asked.Path = strings.TrimSuffix(prefix, "/")
+	}
+	return asked.String()
 }
 
 // BeginSignOn returns the address at which a person logs in at the identity provider. The provider then sends the browser to returnTo,

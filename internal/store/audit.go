@@ -85,10 +85,13 @@ type auditMessage struct {
 }
 
 // Audit is who changed what, for a year.
-type Audit struct{ raw bus.Raw }
+type Audit struct {
+	bus *bus.Bus
+	raw bus.Raw
+}
 
 // NewAudit returns the audit on a bus.
-func NewAudit(b *bus.Bus) Audit { return Audit{bus.RawOf(b)} }
+func NewAudit(b *bus.Bus) Audit { return Audit{b, bus.RawOf(b)} }
 
 // Record makes one attempt to store an entry. An entry that is stored twice with one id is listed once. Without a time, it is from now.
 func (a Audit) Record(ctx context.Context, e AuditEntry) error {
@@ -111,7 +114,18 @@ type AuditFilter struct {
 	By           string
 	Kind         AuditKind
 	Pattern      string        // see events.ValidatePattern: checks that it matches, and silences that cover it
-	Groups       events.Groups // for patterns with a group
+	Groups       events.Groups // for patterns with a group; nil: List reads them
+}
+
+// Validate returns an error for a filter that a person has got wrong.
+func (f AuditFilter) Validate() error {
+	if f.Kind != "" && !slices.Contains(AuditKinds, f.Kind) {
+		return fmt.Errorf("kind %q: want one of %v", events.Excerpt(string(f.Kind)), AuditKinds)
+	}
+	if f.Pattern == "" {
+		return nil
+	}
+	return events.ValidatePattern(f.Pattern)
 }
 
 func (f AuditFilter) selects(e AuditEntry) bool {
@@ -139,6 +153,13 @@ func (f AuditFilter) selects(e AuditEntry) bool {
 // List returns the entries that a filter selects, the newest first. It needs no majority. Silences and acknowledgements come from their
 // own log, so none is missing, whoever made it and on whichever node.
 func (a Audit) List(ctx context.Context, f AuditFilter) ([]AuditEntry, error) {
+	if f.Pattern != "" && f.Groups == nil {
+		contributions, err := a.bus.Contributions(ctx)
+		if err != nil {
+			return nil, err
+		}
+		f.Groups = events.Merge(contributions).Groups
+	}
 	all, seen := []AuditEntry{}, map[string]bool{}
 	keep := func(e AuditEntry) {
 		if e = e.Tidied(); f.selects(e) && !seen[e.ID] {
@@ -149,22 +170,7 @@ func (a Audit) List(ctx context.Context, f AuditFilter) ([]AuditEntry, error) {
 	if !since.IsZero() {
 		since = since.Add(-time.Minute) // clocks differ
 	}
-	named := map[string]time.Time{}
-	err := a.raw.Entries(ctx, events.StreamAudit, events.AllAudit, 0, since, func(m bus.Entry) {
-		var message auditMessage
-		if json.Unmarshal(m.Data, &message) == nil {
-			for _, e := range message.Entries {
-				what := e.Action + " " + e.Target
-				if e.By != "" && e.Detail == AuditAsFile {
-					named[what] = e.Time
-				} else if at, ok := named[what]; ok && e.Kind == AuditCheck && e.Time.Sub(at).Abs() < time.Minute {
-					delete(named, what) // The page wrote this file, and has recorded for whom.
-					continue
-				}
-				keep(e)
-			}
-		}
-	})
+	err := a.recorded(ctx, since, keep)
 	if err == nil && (f.Kind == "" || f.Kind == AuditSilence) {
 		err = a.silences(ctx, keep)
 	}
@@ -177,4 +183,26 @@ func (a Audit) List(ctx context.Context, f AuditFilter) ([]AuditEntry, error) {
 	slices.Reverse(all)
 	slices.SortStableFunc(all, func(a, b AuditEntry) int { return b.Time.Compare(a.Time) })
 	return all, nil
+}
+
+// recorded passes on the entries in the audit's own stream.
+func (a Audit) recorded(ctx context.Context, since time.Time, keep func(AuditEntry)) error {
+	named := map[string]time.Time{}
+	return a.raw.Entries(ctx, events.StreamAudit, events.AllAudit, 0, since, func(m bus.Entry) {
+		var message auditMessage
+		if json.Unmarshal(m.Data, &message) != nil {
+			return
+		}
+		for _, e := range message.Entries {
+			what := e.Action + " " + e.Target
+			if at, ok := named[what]; ok && e.By == "" && e.Time.Sub(at).Abs() < time.Minute {
+				delete(named, what)
+				continue
+			}
+			if e.Detail == AuditAsFile {
+				named[what] = e.Time
+			}
+			keep(e)
+		}
+	})
 }

@@ -2,6 +2,7 @@ package confdir
 
 import (
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -15,6 +16,13 @@ var personKeys = []string{"role", "hosts", "login", "group"}
 
 // PersonFile returns the file of a person.
 func PersonFile(name string) string { return PeopleDir + "/" + name }
+
+// People returns the files in people.d, and reads no other file.
+func People(fsys fs.FS) ([]events.Person, Problems) {
+	r := &reader{fsys: fsys}
+	r.people()
+	return r.snapshot.Logins.People, r.problems
+}
 
 func (r *reader) people() {
 	if !r.isDir(PeopleDir, true) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -38,6 +39,9 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, name string) {
 		d.fail(w, r, http.StatusBadRequest, "This order is not valid: "+err.Error())
 		return
 	}
+	if !d.mayOrder(w, r, o) {
+		return
+	}
 	tried := triedData{Silent: o.Nodes}
 	if o.Kind == events.OrderTry { // it may take as long as the plugin's timeout
 		tried.Check = *o.Check
@@ -60,6 +64,30 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, name string) {
 	}
 }
 
+// mayOrder reports whether an order is within the person's hosts. Otherwise it answers the request.
+func (d *Dashboard) mayOrder(w http.ResponseWriter, r *http.Request, o events.Order) bool {
+	who := d.person(r)
+	switch {
+	case o.Check != nil:
+		return !d.refused(w, r, who.May(access.Operator, o.Check.Host))
+	case o.Kind != events.OrderLift:
+		return !d.refused(w, r, who.MaySilence(o.Pattern, o.Because))
+	case who.Can(access.Operator, access.Everything):
+		return true
+	}
+	all, err := d.bus.Silences(r.Context())
+	i := slices.IndexFunc(all, func(s events.Silence) bool { return s.ID == o.Silence })
+	switch {
+	case err != nil:
+		d.failWith(w, r, err)
+	case i < 0:
+		d.fail(w, r, http.StatusNotFound, "The silence does not exist any more.")
+	default:
+		return !d.refused(w, r, who.MaySilence(all[i].Pattern, all[i].Because))
+	}
+	return false
+}
+
 // goBack redirects the operator to the page with the form, which then shows what was done.
 func (d *Dashboard) goBack(w http.ResponseWriter, r *http.Request, name, done string) {
 	d.log.Info().Msgf("the operator %s, on the page: %s", name, done)
@@ -71,6 +99,9 @@ func (d *Dashboard) goBack(w http.ResponseWriter, r *http.Request, name, done st
 
 // acknowledgeHost acknowledges all outages of a host that nobody has acknowledged yet.
 func (d *Dashboard) acknowledgeHost(w http.ResponseWriter, r *http.Request, name, host string) {
+	if d.refused(w, r, d.person(r).May(access.Operator, host)) {
+		return
+	}
 	var checks []events.Check
 	if !d.watch.withBoard(r.Context(), func(b *board.Board) { checks = b.Unacknowledged(host) }) {
 		d.fail(w, r, http.StatusServiceUnavailable, "The page is still reading what is DOWN, so nothing was acknowledged. Try again in a moment.")

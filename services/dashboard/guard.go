@@ -11,6 +11,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/access"
 )
 
 // Limits on the work that strangers can cause at once. A page takes some milliseconds.
@@ -19,6 +21,7 @@ const (
 	mostStreams  = 100
 	mostBody     = 16 << 10 // bytes of a form
 	mostQuery    = 1 << 10  // bytes of an address's query
+	mostReturned = 8 << 10  // the same from an identity provider, whose codes can be long
 )
 
 // policy allows the browser to run and load only the page's own files. So a plugin's output couldn't run or load anything, even if it
@@ -28,9 +31,10 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 
 // guard refuses requests that no reader's browser would send, and sets the security headers of each response.
 func (d *Dashboard) guard(next http.Handler) http.Handler {
-	own := d.ownForms(next)
+	own := d.ownForms(d.tokens(next))
 	// Strangers have a limit of their own, so they can't lock out people who have logged in, or who answer a notification.
 	inside, outside, answers := make(chan struct{}, mostRequests), make(chan struct{}, mostRequests), make(chan struct{}, mostRequests)
+	signOns := make(chan struct{}, mostRequests) // A provider that hangs must not keep out people with a token.
 	limited := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !receiveBody(w, r) {
 			return
@@ -41,6 +45,8 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 			busy = outside
 		} else if isAnswer(r) {
 			busy = answers
+		} else if asked == signOnPath {
+			busy = signOns
 		}
 		if asked != livePath { // streams have their own limit
 			select {
@@ -60,7 +66,7 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("X-Frame-Options", "DENY")
 		h.Set("Referrer-Policy", "same-origin") // with "no-referrer", browsers wouldn't send us the origin of our own forms
-		if isSecure(r) {                        // over plain HTTP, browsers ignore it and log a warning
+		if access.IsSecure(r) {                 // over plain HTTP, browsers ignore it and log a warning
 			h.Set("Cross-Origin-Opener-Policy", "same-origin")
 		}
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")
@@ -76,7 +82,7 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 		switch {
 		case r.TLS == nil && !d.knownAs(r.Host): // With TLS, the certificate is valid only for our own names.
 			http.Error(w, "this page is not known by that name: ask for localhost, or set DMONITOR_HTTP_NAMES", http.StatusMisdirectedRequest)
-		case len(r.URL.RawQuery) > mostQuery:
+		case len(r.URL.RawQuery) > mostReturned, len(r.URL.RawQuery) > mostQuery && r.URL.Path != signOnPath:
 			http.Error(w, "that address is too long", http.StatusRequestURITooLong)
 		case r.Method != http.MethodGet && r.Method != http.MethodHead && r.Method != http.MethodPost:
 			h.Set("Allow", "GET, HEAD, POST")
@@ -84,6 +90,19 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 		default:
 			limited.ServeHTTP(w, r)
 		}
+	})
+}
+
+// tokens refuses a request with a token that isn't valid, also where none is needed: a script must learn of that.
+func (d *Dashboard) tokens(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if access.HasToken(r) {
+			if _, err := d.access.Bearer(r); err != nil {
+				writeJSON(w, access.Status(w.Header(), err), refusal(err.Error()))
+				return
+			}
+		}
+		next.ServeHTTP(w, r)
 	})
 }
 

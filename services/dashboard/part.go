@@ -1,6 +1,9 @@
 package dashboard
 
-import "github.com/dmonitor/dmonitor/pkg/proc"
+import (
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
 
 // Part returns the dashboard as a part of a process, configured by its environment. It is served on the same port as the metrics.
 func Part(p *proc.Process) (proc.Part, error) { return part(p, nil) }
@@ -8,7 +11,7 @@ func Part(p *proc.Process) (proc.Part, error) { return part(p, nil) }
 func part(p *proc.Process, tests []Test) (proc.Part, error) {
 	d, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Version: proc.Version(), Log: p.Log,
-		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems,
+		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems, Access: access.Of(p),
 		Config: p.Env.Config, Tests: tests, BeatAddress: beatAddress(p),
 		LoginFromAfar: p.Env.HasCertificate() && !p.Env.Insecure,
 	})

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -102,6 +103,9 @@ func (d *Dashboard) trial(r *http.Request) (any, error) {
 
 // sendTrial has every node send a test notification, and leads the operator to the results. These come later if they take long.
 func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, name string) {
+	if d.refused(w, r, d.person(r).May(access.Operator, access.Everything)) { // Recipients belong to no host.
+		return
+	}
 	to := r.PostFormValue("recipient")
 	var recipients, present []string
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {

@@ -76,6 +76,7 @@ func GatherMore(ctx context.Context, b *bus.Bus, k Known, c events.Check, at, no
 			e.Unread = append(e.Unread, part.source)
 		}
 	}
+	g.changes(ctx)
 	return e
 }
 

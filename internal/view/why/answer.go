@@ -75,13 +75,14 @@ type Answer struct {
 	Unread   []Source          `json:"unread,omitempty"` // sources that could not be read
 
 	Addresses string `json:"addresses,omitempty"` // see OtherAddress
+	Changed   string `json:"changed,omitempty"`   // how the check was changed shortly before the outage
 }
 
 // Explain checks the evidence at each gate, up to the first one that stops the notification.
 func Explain(e Evidence) Answer {
 	m := choose(&e)
 	a := Answer{Check: e.Check, At: e.At, Votes: append([]events.NodeVote{}, m.votes...), Outage: m.outage(), Unread: e.Unread}
-	a.Addresses = m.otherAddress()
+	a.Addresses, a.Changed = m.otherAddress(), m.changedBefore()
 	if m.round != nil {
 		a.Round = m.round.ID
 	}

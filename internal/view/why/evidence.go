@@ -36,6 +36,7 @@ type Evidence struct {
 	Remarks    []events.Remark
 	Silences   []events.Silence
 	Deliveries []events.Delivery // of the outages above
+	Changes    []Change          // of the check, before those outages
 	Waiting    uint64            // all notifications in the queue
 
 	Unread []Source // sources that could not be read

@@ -1,0 +1,50 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+type auditCmd struct {
+	Pattern string        `arg:"" optional:"" help:"Only about these checks: HOST/TEST or HOST, both perhaps with the wildcards * and ?, or a group: @web."`
+	Since   time.Duration `default:"30d" help:"Period to list; a year is stored (default: ${default})."`
+	By      string        `placeholder:"NAME" help:"Only what this person did."`
+	Kind    string        `placeholder:"KIND" help:"Only one kind: login, silence, ack, check, person or incident."`
+	JSON    bool          `name:"json" help:"Print as JSON."`
+}
+
+// Run lists the audit, the newest entry last.
+func (c auditCmd) Run(a *app) error {
+	f := store.AuditFilter{Since: time.Now().Add(-c.Since), By: c.By, Kind: store.AuditKind(c.Kind), Pattern: c.Pattern}
+	if err := f.Validate(); err != nil {
+		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
+	}
+	b, _, err := a.connect()
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
+	defer cancel()
+	all, err := store.NewAudit(b).List(ctx, f)
+	if err != nil {
+		return hintError{fmt.Errorf("%w: %w", errBusGone, err), "is this node upgraded, and has it had a majority since? dmonitor status shows that"}
+	}
+	if c.JSON {
+		return printJSON(a.stdout, all, nil)
+	}
+	if len(all) == 0 {
+		fmt.Fprintf(a.stdout, "no entries since %s\n", moment(f.Since))
+		return nil
+	}
+	rows := make([][]string, len(all))
+	for i, e := range all {
+		rows[len(all)-1-i] = []string{moment(e.Time), e.Who(), e.What()}
+	}
+	table(a.stdout, []string{"TIME", "WHO", "WHAT"}, rows)
+	return nil
+}

@@ -1,0 +1,81 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// operatorFlag is the flag of the commands that let somebody in.
+type operatorFlag struct {
+	Operator bool `help:"Make the name an operator, who needs no file in people.d."`
+}
+
+// classic reports whether a name gets an operator's rights, instead of those in its file. Once anybody has a file, that needs the flag,
+// so a misspelt name gets nothing.
+func (f operatorFlag) classic(a *app, e proc.Env, name string) (bool, error) {
+	people, problems := confdir.People(os.DirFS(e.Config))
+	named := func(p events.Person) bool { return p.Name == name }
+	if !slices.ContainsFunc(people, named) {
+		people = append(people, a.peopleElsewhere(e)...)
+	}
+	switch known := slices.ContainsFunc(people, named); {
+	case known && f.Operator:
+		fmt.Fprintf(a.stderr, "note: %s limits this operator, but only while the file exists, and only on nodes that know roles\n", confdir.PersonFile(name))
+		return true, nil
+	case known, f.Operator:
+		return !known, nil
+	case problems.Cover(confdir.PersonFile(name)):
+		return false, hintError{fmt.Errorf("%w: %w", proc.ErrUsage, problems.Err()), "repair the file; dmonitor validate checks it"}
+	case len(people)+len(problems) == 0:
+		return true, nil
+	}
+	hint := fmt.Sprintf("create %s/%s, or add --operator for an operator without a file", e.Config, confdir.PersonFile(name))
+	var names []string
+	for _, p := range people {
+		names = append(names, p.Name)
+	}
+	if meant := confdir.Nearest(name, names); meant != "" {
+		hint = "did you mean " + meant + "? Otherwise " + hint
+	}
+	return false, hintError{fmt.Errorf("%w: no node has the file %s", proc.ErrUsage, confdir.PersonFile(name)), hint}
+}
+
+// peopleElsewhere returns the people that the cluster has. Without an answer it returns those that this node knew last: people need
+// tokens most when something is broken.
+func (a *app) peopleElsewhere(e proc.Env) (people []events.Person) {
+	all, err := a.liveContributions(e)
+	if err != nil {
+		all, _ = bus.RememberedIn(e.Data) // none before the first start
+	}
+	for _, c := range all {
+		people = append(people, c.Logins.People...)
+	}
+	return people
+}
+
+func (a *app) liveContributions(e proc.Env) ([]events.Contribution, error) {
+	ctx, stop := context.WithTimeout(a.ctx, connectTimeout+3*time.Second)
+	defer stop()
+	if e.BusURL == "" { // connect would wait for a node to start.
+		conn, err := new(net.Dialer).DialContext(ctx, "tcp", dialable(e.ClientListen))
+		if err != nil {
+			return nil, err
+		}
+		_ = conn.Close()
+	}
+	b, _, err := a.connect()
+	if err != nil {
+		return nil, err
+	}
+	defer closeBus(b)
+	return b.Contributions(ctx)
+}

@@ -1,0 +1,83 @@
+package dashboard
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+func (d *Dashboard) ring() *key.Ring {
+	if d.o.Key == nil {
+		return nil
+	}
+	return d.o.Key()
+}
+
+// person returns who sent a request; the zero person for anybody else.
+func (d *Dashboard) person(r *http.Request) access.Person {
+	p, _ := d.access.Person(r) // Whoever is refused is a stranger.
+	return p
+}
+
+// who returns the name of that person.
+func (d *Dashboard) who(r *http.Request) string { return d.person(r).Name }
+
+// isStranger reports whether a request is from somebody who may only see /status. A request through a proxy may be from anybody, even
+// if Names is empty because the proxy uses a plain address, as many do by default. An invalid entry in Names counts, too.
+func (d *Dashboard) isStranger(r *http.Request) bool {
+	return (len(d.o.Names) > 0 || r.Header.Get("X-Forwarded-For") != "" || d.o.LoginFromAfar && !proc.IsLocal(r)) && d.who(r) == ""
+}
+
+// known calls next only for people who needn't log in first.
+func (d *Dashboard) known(next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if d.isStranger(r) {
+			toLogin(w, r)
+			return
+		}
+		next(w, r)
+	}
+}
+
+// allowed calls next only for people who have a role, and don't change too much. next must check their hosts: see refused.
+func (d *Dashboard) allowed(role access.Role, next func(http.ResponseWriter, *http.Request, access.Person)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		who, err := d.access.Person(r)
+		if errors.Is(err, access.ErrNobody) {
+			d.fail(w, r, http.StatusForbidden, "Log in first: only "+string(role)+"s may do that.")
+			return
+		}
+		if !d.refused(w, r, err) && !d.refused(w, r, who.May(role)) && !d.refused(w, r, d.access.Write(who)) {
+			next(w, r, who)
+		}
+	}
+}
+
+// operator is allowed for operators, and a handler that takes their name.
+func (d *Dashboard) operator(next func(w http.ResponseWriter, r *http.Request, name string)) http.HandlerFunc {
+	return d.allowed(access.Operator, func(w http.ResponseWriter, r *http.Request, who access.Person) { next(w, r, who.Name) })
+}
+
+// writesFiles is allowed for the form that writes to hosts.d. Its checks have none of the limits of an editor's, so it is only for
+// operators' tokens.
+func (d *Dashboard) writesFiles(next func(w http.ResponseWriter, r *http.Request, name string)) http.HandlerFunc {
+	return d.allowed(access.Operator, func(w http.ResponseWriter, r *http.Request, who access.Person) {
+		if !who.Classic {
+			d.fail(w, r, http.StatusForbidden, "Only an operator's token may write to hosts.d. An editor adds checks on the page /add.")
+		} else if !d.refused(w, r, who.May(access.Operator, strings.TrimSpace(r.PostFormValue("host")))) {
+			next(w, r, who.Name)
+		}
+	})
+}
+
+// refused answers with a refusal of package access and returns true, unless err is nil.
+func (d *Dashboard) refused(w http.ResponseWriter, r *http.Request, err error) bool {
+	if err != nil {
+		d.fail(w, r, pageStatus(w, err), err.Error())
+	}
+	return err != nil
+}
