@@ -1,3 +1,188 @@
 package v1
 
-func (s *Server) checkRoutes() []route { return nil }
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/editor"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func (s *Server) checkRoutes() []route {
+	const path = "/checks/{host}/{test}"
+	change := func(method, path string, do func(context.Context, editor.Request, *call) (editor.Outcome, error)) route {
+		return route{method: method, path: path, role: access.Editor, query: []string{"dry_run"}, maxBody: editor.MaxText, handle: refusing(changeCheck(do))}
+	}
+	pause := func(paused bool) func(context.Context, editor.Request, *call) (editor.Outcome, error) {
+		return func(ctx context.Context, r editor.Request, _ *call) (editor.Outcome, error) {
+			return s.o.Editor.Pause(ctx, r, paused)
+		}
+	}
+	return []route{
+		{method: http.MethodGet, path: path, role: access.Editor, handle: refusing(s.getCheck)},
+		change(http.MethodPut, path, func(ctx context.Context, r editor.Request, c *call) (editor.Outcome, error) {
+			return s.o.Editor.Put(ctx, r, string(c.body))
+		}),
+		change(http.MethodDelete, path, func(ctx context.Context, r editor.Request, _ *call) (editor.Outcome, error) {
+			return s.o.Editor.Delete(ctx, r)
+		}),
+		change(http.MethodPost, path+"/pause", pause(true)),
+		change(http.MethodPost, path+"/resume", pause(false)),
+		{method: http.MethodPost, path: "/try/{host}/{test}", role: access.Operator, maxBody: editor.MaxText, wait: editor.TryWait, handle: refusing(s.tryCheck)},
+	}
+}
+
+// storedCheck is a check that was made by the API or the page.
+type storedCheck struct {
+	events.Check
+	File      string    `json:"file"`
+	Paused    bool      `json:"paused"`
+	Revision  string    `json:"revision,omitempty"`
+	ChangedBy string    `json:"changed_by,omitempty"`
+	Changed   time.Time `json:"changed,omitzero"`
+	Action    string    `json:"action,omitempty"`
+	DryRun    bool      `json:"dry_run,omitzero"`
+}
+
+func storedCheckOf(c store.Check) storedCheck {
+	return storedCheck{Check: c.Definition.Check, File: c.Text, Paused: c.Pause != nil, Revision: c.Revision, ChangedBy: c.By, Changed: c.Changed}
+}
+
+func (s *Server) getCheck(ctx context.Context, c *call) (reply, error) {
+	check, err := c.check()
+	if err != nil {
+		return reply{}, err
+	}
+	stored, err := s.o.Editor.Get(ctx, c.who, check)
+	if err != nil {
+		return reply{}, err
+	}
+	r, err := replyJSON(http.StatusOK, storedCheckOf(stored))
+	if c.Header.Get("Accept") == "application/yaml" {
+		r = reply{code: http.StatusOK, body: []byte(stored.Text)}.with("Content-Type", "application/yaml")
+	}
+	return r.with("ETag", `"`+stored.Revision+`"`), err
+}
+
+// changeCheck returns the handler for one kind of change.
+func changeCheck(do func(context.Context, editor.Request, *call) (editor.Outcome, error)) func(context.Context, *call) (reply, error) {
+	return func(ctx context.Context, c *call) (reply, error) {
+		r, err := c.editRequest()
+		if err != nil {
+			return reply{}, err
+		}
+		done, err := do(ctx, r, c)
+		if err != nil {
+			return reply{}, err
+		}
+		if done.Deleted {
+			return reply{code: http.StatusNoContent}, nil
+		}
+		body, code := storedCheckOf(done.Check), http.StatusOK
+		if body.Action, body.DryRun = done.Action, r.DryRun; done.Action == "" {
+			body.Action = "unchanged"
+		}
+		if r.DryRun {
+			body.Revision, body.ChangedBy, body.Changed = "", "", time.Time{}
+			return replyJSON(code, body)
+		}
+		if done.Action == "added" {
+			code = http.StatusCreated
+		}
+		answer, err := replyJSON(code, body)
+		return answer.with("ETag", `"`+done.Revision+`"`), err
+	}
+}
+
+// editRequest reads what all changes of a check have in common. A condition that can't be read is refused: ignoring it would lose an edit.
+func (c *call) editRequest() (r editor.Request, err error) {
+	r.Who = c.who
+	if r.Check, err = c.check(); err != nil {
+		return r, err
+	}
+	if r.DryRun, err = c.flag("dry_run"); err != nil {
+		return r, err
+	}
+	match, none := c.Header.Values("If-Match"), c.Header.Values("If-None-Match")
+	switch {
+	case len(match)+len(none) == 0:
+	case len(match) == 0 && len(none) == 1 && none[0] == editor.Any:
+		r.Match = editor.None
+	case len(match) == 1 && len(none) == 0:
+		r.Match = strings.Trim(strings.TrimPrefix(match[0], "W/"), `"`) // A proxy that compresses makes the tag weak.
+		if r.Match != "" && r.Match != editor.None && !strings.ContainsAny(r.Match, `", `) {
+			break
+		}
+		fallthrough
+	default:
+		return r, fail(http.StatusBadRequest, "send either If-Match with one ETag of the check, or If-None-Match: *")
+	}
+	return r, nil
+}
+
+// triedCheck is what the nodes report about one run.
+type triedCheck struct {
+	events.Check
+	Results []triedResult `json:"results"`
+	Silent  []string      `json:"silent"`
+}
+
+type triedResult struct {
+	Node    string        `json:"node"`
+	Status  events.Status `json:"status"`
+	Output  string        `json:"output"`
+	Detail  string        `json:"detail,omitempty"`
+	Elapsed events.Millis `json:"elapsed_ms"`
+}
+
+func (s *Server) tryCheck(ctx context.Context, c *call) (reply, error) {
+	check, err := c.check()
+	if err != nil {
+		return reply{}, err
+	}
+	var t editor.Tried
+	if len(c.body) == 0 {
+		t, err = s.o.Editor.Try(ctx, c.who, check)
+	} else {
+		t, err = s.o.Editor.TryText(ctx, c.who, check, string(c.body))
+	}
+	if err != nil {
+		return reply{}, err
+	}
+	out := triedCheck{Check: t.Check, Results: []triedResult{}, Silent: t.Silent}
+	for _, r := range t.Results {
+		out.Results = append(out.Results, triedResult{r.Node, r.Status, r.Output, r.Detail, r.Elapsed})
+	}
+	return replyJSON(http.StatusOK, out)
+}
+
+// fileConflict is the reply about a check that a file defines.
+type fileConflict struct {
+	Error string `json:"error"`
+	Node  string `json:"node,omitempty"`
+	File  string `json:"file,omitempty"`
+}
+
+// refusing turns the editor's refusals into replies.
+func refusing(handle func(context.Context, *call) (reply, error)) func(context.Context, *call) (reply, error) {
+	return func(ctx context.Context, c *call) (reply, error) {
+		answer, err := handle(ctx, c)
+		r, refused := errors.AsType[*editor.Refusal](err)
+		switch {
+		case !refused:
+			return answer, err
+		case r.File != nil:
+			return replyJSON(r.Status, fileConflict{r.Text, r.File.Node, r.File.Path})
+		}
+		f := fail(r.Status, "%s", r.Text)
+		if f.Problems = r.Problems; len(r.Problems) > 0 {
+			f.Line = r.Problems[0].Line
+		}
+		return reply{}, f
+	}
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/editor"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
@@ -33,6 +34,7 @@ type Options struct {
 	Bus     *bus.Bus
 	Node    string
 	Guard   *access.Guard
+	Editor  *editor.Editor // nil: one that allows editors nothing more, and has the usual defaults
 	Now     func() time.Time
 	Log     zerolog.Logger
 	Metrics prometheus.Registerer
@@ -65,6 +67,9 @@ func (s *Server) routes() []route {
 
 // New returns a Server.
 func New(o Options) *Server {
+	if o.Editor == nil {
+		o.Editor = editor.New(editor.Options{Bus: o.Bus, Node: o.Node, Now: o.Now})
+	}
 	s := &Server{o: o, mux: http.NewServeMux(), busy: make(chan struct{}, mostAtOnce), metrics: newMetrics(o.Metrics)}
 	byPath := map[string][]route{}
 	for _, r := range s.routes() {
