@@ -160,6 +160,11 @@ func printForgotten(w io.Writer, dropped events.Contribution, left events.Catalo
 			fmt.Fprintf(w, "  %s is not notified any more\n", r.Address)
 		}
 	}
+	for _, p := range dropped.Logins.People {
+		if _, still := left.Logins.Person(p.Name); !still {
+			fmt.Fprintf(w, "  people.d/%s is gone: a person's token stops working, and an operator's token has no limit any more\n", p.Name)
+		}
+	}
 	for _, r := range dropped.Revoked {
 		if _, still := left.Revoked(r.Kind, r.Name, r.Before); !still {
 			fmt.Fprintf(w, "  credentials of %s %s are valid again: they were revoked on that node\n", r.Kind, r.Name)
