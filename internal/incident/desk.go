@@ -1,0 +1,122 @@
+// Package incident reads from the bus what status pages are made of, and stores what people write about incidents. The service, the command
+// line, the operators' page and the API all go through a Desk. Package customer makes the decisions.
+//
+// Reading needs only an operator's rights, and no majority. Writing needs a node's rights and a majority.
+package incident
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	readWait = 10 * time.Second       // for all that a request reads
+	copyLag  = 300 * time.Millisecond // a copy of a log is rarely further behind
+)
+
+// Desk remembers what it has read, and so reads only what is new. It is safe for concurrent use.
+type Desk struct {
+	bus   *bus.Bus
+	store store.Incidents
+	now   func() time.Time
+
+	mu      sync.Mutex
+	last    customer.Facts // what can't be read stays as it is here
+	outages outages
+}
+
+// NewDesk returns a desk that has read nothing yet.
+func NewDesk(b *bus.Bus, now func() time.Time) *Desk {
+	return &Desk{bus: b, store: store.NewIncidents(b), now: now}
+}
+
+// Pages returns all pages, without their availability.
+func (d *Desk) Pages(ctx context.Context) ([]customer.Page, error) {
+	ctx, stop := context.WithTimeout(ctx, readWait)
+	defer stop()
+	all, err := d.bus.Contributions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cat := events.Merge(all)
+	if len(cat.Pages) == 0 {
+		return []customer.Page{}, nil
+	}
+	f, err := d.Logs(ctx, cat)
+	if err != nil {
+		return nil, err
+	}
+	_, _ = d.AddStates(ctx, &f) // Without them, the components are unknown.
+	return f.Pages(), nil
+}
+
+// Write carries out a person's request, and returns the incident after the change. A mistake in the request is a customer.Refusal.
+func (d *Desk) Write(ctx context.Context, r customer.Request, by string) (customer.Incident, error) {
+	ctx, stop := context.WithTimeout(ctx, readWait)
+	defer stop()
+	f, u, err := d.decide(ctx, r, by)
+	if refusal, ok := errors.AsType[customer.Refusal](err); ok && refusal.Why != customer.Invalid { // It may refer to what was stored just now.
+		select {
+		case <-time.After(copyLag):
+			f, u, err = d.decide(ctx, r, by)
+		case <-ctx.Done():
+		}
+	}
+	if err == nil {
+		err = d.store.PutUpdate(ctx, u)
+	}
+	if err != nil {
+		return customer.Incident{}, err
+	}
+	f.Updates = append(slices.DeleteFunc(slices.Clone(f.Updates), func(old customer.Update) bool { return old.ID == u.ID && old.Incident == u.Incident }), u)
+	i, err := customer.FindIncident(f.Pages(), u.Incident)
+	if err == nil {
+		_ = store.NewAudit(d.bus).Record(ctx, audited(r, &i, by)) // The update is public by now, and has its author's name.
+	}
+	return i, err
+}
+
+func (d *Desk) decide(ctx context.Context, r customer.Request, by string) (f customer.Facts, u customer.Update, err error) {
+	cat, err := d.bus.Catalog(ctx)
+	if err == nil {
+		f, err = d.Logs(ctx, cat)
+	}
+	if err == nil {
+		u, err = f.Write(r, by, rand.Text())
+	}
+	return f, u, err
+}
+
+// audited returns the audit's entry for a request that was carried out.
+func audited(r customer.Request, i *customer.Incident, by string) store.AuditEntry {
+	e := store.AuditEntry{Kind: store.AuditIncident, By: by, Action: "updated", Target: "incident " + i.ID + " of " + i.Page, Detail: i.Stage.Words() + ": " + i.Title}
+	switch {
+	case r.Incident == "":
+		e.Action = "opened"
+	case r.Corrects != "":
+		e.Action = "corrected"
+	case r.Stage == customer.Resolved:
+		e.Action = "resolved"
+	}
+	return e
+}
+
+// HTTPStatus returns the status code for an error of a Desk.
+func HTTPStatus(err error) int {
+	if refusal, ok := errors.AsType[customer.Refusal](err); ok {
+		return map[customer.Why]int{
+			customer.Invalid: http.StatusUnprocessableEntity, customer.NotFound: http.StatusNotFound, customer.StillDown: http.StatusConflict,
+		}[refusal.Why]
+	}
+	return http.StatusServiceUnavailable
+}

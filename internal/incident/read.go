@@ -1,0 +1,123 @@
+package incident
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// kept is how far back the logs are read.
+const kept = (customer.Days + 1) * 24 * time.Hour
+
+// Logs returns the facts that the logs have. After an error, those that couldn't be read are as they were the last time.
+func (d *Desk) Logs(ctx context.Context, cat events.Catalog) (customer.Facts, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	f := &d.last
+	f.Now, f.Catalog = d.now(), cat // An outage is judged by its age, so the time must not be later than the reading.
+	err := errors.Join(
+		refill(ctx, &f.Outages, func(ctx context.Context) ([]customer.Outage, error) { return d.outages.read(ctx, d.bus, cat, f.Now) }),
+		refill(ctx, &f.Updates, d.store.Updates), refill(ctx, &f.Maintenance, d.store.Maintenance), refill(ctx, &f.Silences, d.bus.Silences),
+	)
+	return *f, err
+}
+
+func refill[T any](ctx context.Context, list *[]T, read func(context.Context) ([]T, error)) error {
+	all, err := read(ctx)
+	if err == nil {
+		*list = all
+	}
+	return err
+}
+
+// outages has those outages that concern a page.
+type outages struct {
+	pages  []events.StatusPage // for which they were read
+	groups events.Groups
+	byID   map[string]customer.Outage
+	stored time.Time // of the newest event that was read; zero: begin again
+}
+
+func (o *outages) read(ctx context.Context, b *bus.Bus, cat events.Catalog, now time.Time) ([]customer.Outage, error) {
+	add := func(e bus.Committed) error {
+		if Shows(cat, e.Check) && o.byID[e.Outage.Outage].Until.IsZero() {
+			o.byID[e.Outage.Outage] = outageOf(&e.Outage)
+		}
+		return nil
+	}
+	if o.stored.IsZero() || !reflect.DeepEqual(o.pages, cat.Pages) || !reflect.DeepEqual(o.groups, cat.Groups) {
+		last, err := b.LastOutages(ctx) // An outage may be older than all that is read below.
+		if err != nil {
+			return nil, err
+		}
+		*o = outages{cat.Pages, cat.Groups, map[string]customer.Outage{}, now.Add(-kept)}
+		for _, e := range last {
+			_ = add(e) // never fails
+		}
+	}
+	// The clocks of the log's leaders may differ a little.
+	if err := b.Outages(ctx, o.stored.Add(-time.Minute), func(e bus.Committed) error { o.stored = e.Stored; return add(e) }); err != nil {
+		return nil, err
+	}
+	maps.DeleteFunc(o.byID, func(_ string, one customer.Outage) bool { return !one.Until.IsZero() && now.Sub(one.Until) > kept })
+	return slices.SortedFunc(maps.Values(o.byID), func(a, b customer.Outage) int { return cmp.Compare(a.ID, b.ID) }), nil
+}
+
+func outageOf(e *events.Outage) customer.Outage {
+	o := customer.Outage{ID: e.Outage, Check: e.Check, From: e.Opened}
+	if e.Event != events.Opened {
+		o.Until = e.Time
+	}
+	return o
+}
+
+// Shows reports whether a check is on a page.
+func Shows(cat events.Catalog, check events.Check) bool {
+	return slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool {
+		return slices.ContainsFunc(p.Components, func(c events.Component) bool { return customer.Has(cat, c, check) })
+	})
+}
+
+// mostUncommitted limits the outages about which an arbiter is asked one by one.
+const mostUncommitted = 20
+
+// AddStates asks an arbiter for the states of the checks. It adds the outages that the log doesn't have, as without a majority; committed
+// says that there are none.
+func (d *Desk) AddStates(ctx context.Context, f *customer.Facts) (committed bool, err error) {
+	answer, err := d.bus.AskStates(ctx, events.StatesRequest{List: true, Wrong: true})
+	if err != nil {
+		return false, err
+	}
+	open := map[events.Check]bool{}
+	for _, o := range f.Outages {
+		open[o.Check] = open[o.Check] || o.Until.IsZero()
+	}
+	var uncommitted []events.Check
+	f.States = map[events.Check]events.CheckState{}
+	for _, l := range answer.Listed {
+		for _, test := range l.Tests {
+			c := events.Check{Host: l.Host, Test: test}
+			if f.States[c] = l.State; l.State == events.StateDown && !open[c] && Shows(f.Catalog, c) {
+				uncommitted = append(uncommitted, c)
+			}
+		}
+	}
+	for _, c := range uncommitted[:min(len(uncommitted), mostUncommitted)] {
+		one, err := d.bus.AskStates(ctx, events.StatesRequest{Pattern: c.String()})
+		if err != nil || len(one.Described) == 0 || one.Described[0].Outage == nil {
+			continue // The component is down all the same.
+		}
+		if o := outageOf(one.Described[0].Outage); !slices.ContainsFunc(f.Outages, func(known customer.Outage) bool { return known.ID == o.ID }) {
+			f.Outages = append(slices.Clip(f.Outages), o)
+		}
+	}
+	return len(uncommitted) == 0, nil
+}

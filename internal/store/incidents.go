@@ -1,0 +1,122 @@
+package store
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Incidents has what status pages store: people's updates, and maintenance that has begun. Each is a record of its own, so writers never
+// conflict.
+type Incidents struct {
+	raw  bus.Raw
+	conn *nats.Conn
+}
+
+// NewIncidents returns the incidents on a bus.
+func NewIncidents(b *bus.Bus) Incidents { return Incidents{bus.RawOf(b), b.Conn()} }
+
+// PutUpdate stores an update, or its correction, and notifies the nodes.
+func (s Incidents) PutUpdate(ctx context.Context, u customer.Update) error {
+	data, _ := json.Marshal(u) // All of its fields can be encoded.
+	if err := s.raw.Store(ctx, events.RecordSubject(events.RecordUpdate, u.Incident+"-"+u.ID), data); err != nil {
+		return fmt.Errorf("store the update: %w", err)
+	}
+	_ = s.raw.Send(events.SubjectUpdated, nil) // Nodes that miss it read the update a little later.
+	return nil
+}
+
+// PutMaintenance stores maintenance, in place of what was stored about it.
+func (s Incidents) PutMaintenance(ctx context.Context, p customer.Planned) error {
+	data, _ := json.Marshal(p) // as above
+	if err := s.raw.Store(ctx, events.RecordSubject(events.RecordMaintenance, p.Page+"-"+p.ID), data); err != nil {
+		return fmt.Errorf("store maintenance of the page %s: %w", p.Page, err)
+	}
+	return nil
+}
+
+// Updates returns all updates. It needs no majority.
+func (s Incidents) Updates(ctx context.Context) ([]customer.Update, error) {
+	return recordsOfPages[customer.Update](ctx, s.raw, events.RecordUpdate)
+}
+
+// Maintenance returns all maintenance that has begun. It needs no majority.
+func (s Incidents) Maintenance(ctx context.Context) ([]customer.Planned, error) {
+	return recordsOfPages[customer.Planned](ctx, s.raw, events.RecordMaintenance)
+}
+
+func recordsOfPages[T any, P interface {
+	*T
+	Validate() error
+}](ctx context.Context, raw bus.Raw, kind events.RecordKind) (all []T, err error) {
+	err = raw.Read(ctx, events.StreamRecords, events.RecordSubject(kind, "*"), func(data []byte) {
+		if m, err := decode[T, P](data); err == nil { // A newer version may have other stages.
+			all = append(all, m)
+		}
+	})
+	return all, err
+}
+
+// Follow calls updated whenever a node has stored an update.
+func (s Incidents) Follow(updated func()) (*bus.Subscription, error) {
+	return s.raw.Handle(events.SubjectUpdated, func([]byte, func([]byte) error) error { updated(); return nil })
+}
+
+// written is a node's answer to an operator's request.
+type written struct {
+	Incident customer.Incident `json:"incident,omitzero"`
+	Refusal  *customer.Refusal `json:"refusal,omitempty"`
+	Error    string            `json:"error,omitempty"`
+}
+
+// ErrNoDesk means that no node takes requests about incidents.
+var ErrNoDesk = errors.New("no node that serves status pages answers")
+
+// Ask makes a node carry out a request, because operators may not write to the bus. It returns the incident after the change.
+func (s Incidents) Ask(ctx context.Context, r customer.Request, operator string) (customer.Incident, error) {
+	question, _ := json.Marshal(r) // only strings
+	for data := range s.raw.Ask(ctx, events.SubjectIncident+operator, question) {
+		var w written
+		switch err := json.Unmarshal(data, &w); {
+		case err != nil:
+			return w.Incident, ErrNoDesk
+		case w.Refusal != nil:
+			return w.Incident, *w.Refusal
+		case w.Error != "":
+			return w.Incident, errors.New(events.CleanText(w.Error, events.MaxReason))
+		}
+		return w.Incident, nil
+	}
+	return customer.Incident{}, ErrNoDesk
+}
+
+// Serve passes requests to write, one at a time. Each request goes to one node. The bus lets an operator publish only under their own name.
+func (s Incidents) Serve(write func(r customer.Request, operator string) (customer.Incident, error)) (stop func(), err error) {
+	sub, err := s.conn.QueueSubscribe(events.SubjectIncident+"*", "desks", func(msg *nats.Msg) {
+		var r customer.Request
+		var w written
+		err := json.Unmarshal(msg.Data, &r)
+		if err == nil {
+			w.Incident, err = write(r, strings.TrimPrefix(msg.Subject, events.SubjectIncident))
+		}
+		if refusal, ok := errors.AsType[customer.Refusal](err); ok {
+			w.Refusal = &refusal
+		} else if err != nil {
+			w.Error = err.Error()
+		}
+		data, _ := json.Marshal(w) // All of its fields can be encoded.
+		_ = msg.Respond(data)      // The operator may have gone.
+	})
+	if err != nil {
+		return nil, fmt.Errorf("take requests about incidents: %w", err)
+	}
+	return func() { _ = sub.Unsubscribe() }, nil // fails only if the connection is closed
+}

@@ -1,0 +1,90 @@
+package customer
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/report"
+)
+
+// Day is a day of a component, in UTC.
+type Day struct {
+	From   time.Time
+	State  State         // the worst; Unknown: it wasn't monitored
+	Lasted time.Duration // how long its incidents lasted on that day; without one, how long checks were down
+	Link   string        // the id of its worst incident, or else of its maintenance
+}
+
+// firstDay returns the beginning of the first day that a page shows.
+func (m *maker) firstDay() time.Time { return m.Now.UTC().Truncate(day).Add(-(Days - 1) * day) }
+
+// uptimes returns the times of a component on each day.
+func (m *maker) uptimes(component string) (days [Days]report.Uptime) {
+	first := m.firstDay()
+	for _, c := range m.checks[component] {
+		announced := func(from, until time.Time) time.Duration { return length(m.planned[c], interval{from, until}) }
+		for i := range m.Summaries[c] {
+			s := &m.Summaries[c][i]
+			if n := int(s.From.Sub(first) / day); !s.From.Before(first) && n < Days {
+				days[n].Add(s, announced)
+			}
+		}
+	}
+	return days
+}
+
+// length returns how much of a union lies in an interval.
+func length(all []interval, in interval) (sum time.Duration) {
+	for _, i := range all {
+		if i = i.within(in); !i.empty() {
+			sum += i.until.Sub(i.from)
+		}
+	}
+	return sum
+}
+
+func (m *maker) available(component string) *float64 {
+	var sum report.Uptime
+	for _, u := range m.uptimes(component) {
+		sum.Up, sum.Down = sum.Up+u.Up, sum.Down+u.Down
+	}
+	return sum.Percent()
+}
+
+func (m *maker) days(component string, now State, stories []*story, p *Page) []Day {
+	var stretches []stretch
+	var down []interval
+	for _, s := range stories {
+		for _, one := range s.stretches[component] {
+			stretches, down = append(stretches, one), append(down, one.interval)
+		}
+	}
+	down = union(down)
+	for _, w := range p.Maintenance {
+		if slices.Contains(w.Components, component) {
+			stretches = append(stretches, stretch{interval{w.From, w.Until}, InMaintenance, w.ID})
+		}
+	}
+	days := make([]Day, Days)
+	for n, u := range m.uptimes(component) {
+		from := m.firstDay().Add(time.Duration(n) * day)
+		d, whole := Day{From: from, State: Operational}, interval{from, earlier(from.Add(day), m.Now.Add(time.Nanosecond))}
+		for _, s := range stretches {
+			if !s.within(whole).empty() && worse(d.State, s.state) != d.State {
+				d.State, d.Link = s.state, s.link
+			}
+		}
+		switch today := n == Days-1; {
+		case d.State.Down():
+			d.Lasted = length(down, interval{from, earlier(whole.until, p.Time)})
+		case today && now.Down(): // It is too young for an incident.
+			d.State, d.Link = now, ""
+		case d.Link == "" && u.Up+u.Down == 0 && (!today || now == Unknown):
+			d.State = Unknown
+		default:
+			d.Lasted = u.Down.Duration()
+		}
+		days[n] = d
+	}
+	return days
+}

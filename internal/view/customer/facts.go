@@ -1,0 +1,114 @@
+package customer
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// How far a page looks back, and ahead.
+const (
+	Days  = 90
+	Ahead = 14 * day
+	day   = 24 * time.Hour
+)
+
+// Facts is what a node knows.
+type Facts struct {
+	Now         time.Time
+	Catalog     events.Catalog
+	States      map[events.Check]events.CheckState // of the checks that aren't OK; nil: the states aren't known
+	Outages     []Outage
+	Silences    []events.Silence
+	Maintenance []Planned // as it is stored
+	Updates     []Update
+	Summaries   map[events.Check][]events.Summary // days, and the hours of days that have no summary
+}
+
+// Outage is the time in which a check was down.
+type Outage struct {
+	ID    string
+	Check events.Check
+	From  time.Time
+	Until time.Time // zero: it isn't over
+}
+
+// State is the state of a component.
+type State string
+
+// The states.
+const (
+	Operational   State = "operational"
+	InMaintenance State = "maintenance"
+	Unknown       State = "unknown"
+	Partial       State = "partial" // some checks are down
+	Major         State = "major"   // all are
+)
+
+// states lists them, the best first.
+var states = []State{Operational, InMaintenance, Unknown, Partial, Major}
+
+func worse(a, b State) State {
+	if slices.Index(states, b) > slices.Index(states, a) {
+		return b
+	}
+	return a
+}
+
+// Down reports whether the state is an outage.
+func (s State) Down() bool { return s == Partial || s == Major }
+
+// Words returns the state as customers read it.
+func (s State) Words() string {
+	return map[State]string{Operational: "Operational", InMaintenance: "Maintenance", Unknown: "Unknown", Partial: "Partial outage", Major: "Major outage"}[s]
+}
+
+// interval includes its beginning, but not its end.
+type interval struct{ from, until time.Time }
+
+// never is the end of what isn't over.
+var never = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
+
+func (i interval) has(t time.Time) bool { return !t.Before(i.from) && t.Before(i.until) }
+
+func (i interval) empty() bool { return !i.until.After(i.from) }
+
+func (i interval) within(o interval) interval {
+	return interval{later(i.from, o.from), earlier(i.until, o.until)}
+}
+
+// union sorts intervals, and joins those that touch.
+func union(all []interval) (joined []interval) {
+	for _, i := range slices.SortedFunc(slices.Values(all), func(a, b interval) int { return a.from.Compare(b.from) }) {
+		joined = extended(joined, i)
+	}
+	return joined
+}
+
+// extended adds an interval to a union, none of whose parts begins later.
+func extended(all []interval, i interval) []interval {
+	if n := len(all) - 1; n >= 0 && !i.from.After(all[n].until) {
+		all[n].until = later(all[n].until, i.until)
+		return all
+	}
+	return append(all, i)
+}
+
+func anyHas(all []interval, t time.Time) bool {
+	return slices.ContainsFunc(all, func(i interval) bool { return i.has(t) })
+}
+
+func earlier(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}

@@ -1,0 +1,13 @@
+// Package statuspage serves the status pages for customers, stores their maintenance when it begins, and queues their updates for their
+// recipients. Package customer decides what a page says, and package site makes its files.
+//
+// Guarantees:
+//
+//   - A request is answered from memory. It causes no work on the bus, and needs no majority.
+//   - A node that doesn't know the states of the checks says so. It never shows a component as operational then.
+//   - Each recipient gets each update once, however many nodes queue it.
+//   - A page with login is served only behind the login of the operators' page, and never exported.
+//
+// What may go wrong: without a majority, updates are neither stored nor sent. They are sent when the majority is back, unless they are
+// older than six hours by then.
+package statuspage

@@ -1,0 +1,106 @@
+package statuspage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/incident"
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/statuspage/site"
+)
+
+// ErrUnknown marks the errors of Current that aren't about the page's name.
+var ErrUnknown = errors.New("this node doesn't know the current state, so nothing is exported")
+
+// Current returns the files of a page; without a name, those of all public pages. They are by the page's name. It returns no files without a
+// majority: they might replace better ones from another node.
+func Current(ctx context.Context, b *bus.Bus, name string) (map[string]map[string][]byte, error) {
+	cat, err := b.Catalog(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUnknown, err)
+	}
+	if name != "" {
+		p, err := customer.FindPage(cat, name)
+		if err != nil {
+			return nil, err
+		}
+		if cat.Pages = []events.StatusPage{p}; p.Login {
+			return nil, fmt.Errorf("the page %s is private (login: true), so it can't be exported", name)
+		}
+	}
+	cat.Pages = slices.DeleteFunc(slices.Clone(cat.Pages), func(p events.StatusPage) bool { return p.Login })
+	f, err := currentFacts(ctx, b, cat)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUnknown, err)
+	}
+	all := map[string]map[string][]byte{}
+	for i, p := range f.Pages() {
+		if all[p.Name], err = site.Files(&p, &cat.Pages[i]); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+func currentFacts(ctx context.Context, b *bus.Bus, cat events.Catalog) (customer.Facts, error) {
+	summaries, err := new(incident.History).Read(ctx, b, cat, time.Now()) // It takes longest, so it comes first.
+	if err != nil {
+		return customer.Facts{}, err
+	}
+	desk := incident.NewDesk(b, time.Now)
+	f, err := desk.Logs(ctx, cat)
+	if f.Summaries = summaries; err == nil {
+		_, err = desk.AddStates(ctx, &f)
+	}
+	return f, err
+}
+
+// Export writes the files of a page into a folder, each whole or not at all, and removes the badges of former components. It refuses a folder
+// with the first page of another site.
+func Export(dir string, files map[string][]byte) error {
+	if old, err := os.ReadFile(filepath.Join(dir, site.Index)); err == nil && !site.IsPage(old) {
+		return fmt.Errorf("%s has the %s of another site: choose an empty folder", dir, site.Index)
+	}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if err := replace(filepath.Join(dir, name), files[name]); err != nil {
+			return fmt.Errorf("export %s: %w", name, err)
+		}
+	}
+	badges, _ := fs.Glob(os.DirFS(dir), path.Join(site.BadgeDir, "*.svg")) // The pattern is valid.
+	for _, name := range badges {
+		if files[name] == nil { // It would stay green for ever.
+			if err := os.Remove(filepath.Join(dir, name)); err != nil {
+				return fmt.Errorf("export: %w", err)
+			}
+		}
+	}
+	return nil
+}
+
+// replace writes a file that a web server of another user can read. It doesn't wait for the disk: the next export is a minute away.
+func replace(file string, data []byte) error {
+	dir := filepath.Dir(file)
+	if err := os.MkdirAll(dir, 0o755); err != nil { //nolint:gosec // They are public.
+		return err
+	}
+	f, err := os.CreateTemp(dir, ".export-*")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name())
+	_, err = f.Write(data)
+	if err = errors.Join(err, f.Chmod(0o644), f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), file)
+}

@@ -1,0 +1,45 @@
+package statuspage
+
+import (
+	"net/http"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// Part returns the status pages as a part of a process. They are served on the address of the operators' page, and on the public one.
+func Part(p *proc.Process) (proc.Part, error) {
+	s := New(Options{Bus: p.Bus, Now: p.Clock.Now, Problems: p.Problems, Log: p.Log})
+	public, all := s.Public(), s.handler(p.BehindLogin)
+	p.Public.Handle("/", public)
+	p.HTTP.Handle(Path+"{page}", all)
+	p.HTTP.Handle(Path+"{page}/", all)
+	own, err := url.Parse(p.Env.HTTPURL)
+	if err != nil {
+		own = new(url.URL)
+	}
+	p.ServeSites(func(r *http.Request) http.Handler {
+		if s.siteOf(r) == nil || forOperators(hostOf(r), own.Hostname()) || keptAddress(r.URL.Path) {
+			return nil
+		}
+		return public
+	})
+	return proc.Part{Name: "status pages", Run: s.Run}, nil
+}
+
+// forOperators reports whether the operators' page has a name, which no status page may take from it.
+func forOperators(host, own string) bool {
+	_, err := netip.ParseAddr(host)
+	return err == nil || host == "localhost" || strings.EqualFold(host, own)
+}
+
+// keptAddress reports whether an address means the same under the name of a status page: those for jobs, for load balancers, and of the
+// page of DMONITOR_HTTP_PUBLIC.
+func keptAddress(path string) bool {
+	return slices.Contains([]string{"/healthz", "/status", "/api/status"}, path) ||
+		slices.ContainsFunc([]string{beat.PingPath, beat.PushPath, "/assets/"}, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
+}

@@ -1,0 +1,174 @@
+package statuspage
+
+import (
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"encoding/hex"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/statuspage/site"
+)
+
+// servedSite is the files of a page. It doesn't change.
+type servedSite struct {
+	page     *customer.Page
+	settings *events.StatusPage
+	host     string // the name under which it is served at /; empty: none
+	files    map[string]*file
+}
+
+type file struct {
+	kind, etag string
+	plain      []byte
+	packed     func() []byte // is made for the first visitor
+}
+
+func newSite(p *customer.Page, settings *events.StatusPage) (*servedSite, error) {
+	files, err := site.Files(p, settings)
+	if err != nil {
+		return nil, err
+	}
+	s := &servedSite{page: p, settings: settings, files: make(map[string]*file, len(files))}
+	if u, err := url.Parse(p.URL); err == nil && u.Path == "" && !p.Login {
+		s.host = strings.ToLower(u.Hostname())
+	}
+	for name, data := range files {
+		sum := sha256.Sum256(data)
+		s.files[name] = &file{site.ContentType(name), `"` + hex.EncodeToString(sum[:12]) + `"`, data, sync.OnceValue(func() []byte { return pack(data) })}
+	}
+	return s, nil
+}
+
+func pack(data []byte) []byte {
+	var out bytes.Buffer
+	w := gzip.NewWriter(&out)
+	_, _ = w.Write(data) // Writing to memory never fails.
+	_ = w.Close()
+	return out.Bytes()
+}
+
+func (s *Service) find(is func(*servedSite) bool) *servedSite {
+	if all := s.sites.Load(); all != nil {
+		for _, one := range slices.Backward(*all) {
+			if is(one) {
+				return one
+			}
+		}
+	}
+	return nil
+}
+
+func (s *Service) site(name string) *servedSite {
+	return s.find(func(one *servedSite) bool { return one.page.Name == name })
+}
+
+// siteOf returns the page whose own name a request asks for; nil if there is none.
+func (s *Service) siteOf(r *http.Request) *servedSite {
+	host := hostOf(r)
+	return s.find(func(one *servedSite) bool { return one.host == host && host != "" })
+}
+
+func hostOf(r *http.Request) string {
+	return strings.TrimSuffix(strings.ToLower((&url.URL{Host: r.Host}).Hostname()), ".")
+}
+
+// Path is the beginning of the addresses of all pages.
+const Path = "/status/"
+
+// split returns the name of the page below Path, and the rest, which is empty or begins with a slash.
+func split(r *http.Request) (name, rest string) {
+	name, _, _ = strings.Cut(strings.TrimPrefix(r.URL.Path, Path), "/")
+	return name, strings.TrimPrefix(r.URL.Path, Path+name)
+}
+
+// Public returns the handler for the pages that need no login: below Path, and at / under their own names.
+func (s *Service) Public() http.Handler { return s.handler(nil) }
+
+// handler is Public if login is nil. Otherwise login guards the other pages.
+func (s *Service) handler(login func(http.Handler) http.Handler) http.Handler {
+	private := http.NotFoundHandler()
+	if login != nil {
+		private = login(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			name, rest := split(r)
+			s.site(name).serve(w, r, rest)
+		}))
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		one, rest := s.siteOf(r), r.URL.Path
+		if strings.HasPrefix(rest, Path) {
+			var name string
+			name, rest = split(r)
+			one = s.site(name)
+		}
+		switch {
+		case s.sites.Load() == nil:
+			w.Header().Set("Retry-After", "5")
+			http.Error(w, "This server has just started. Try again in a moment.", http.StatusServiceUnavailable)
+		case one != nil && one.page.Login:
+			private.ServeHTTP(w, r)
+		default:
+			one.serve(w, r, rest)
+		}
+	})
+}
+
+// serve answers a request for an address below the page. A nil site has no files.
+func (s *servedSite) serve(w http.ResponseWriter, r *http.Request, address string) {
+	h, f := w.Header(), s.file(address)
+	switch {
+	case f == nil && s.file(address+"/") != nil: // Its links are relative. So is this one, because a proxy may have removed a path.
+		h.Set("Location", "./"+path.Base(r.URL.Path)+"/")
+		w.WriteHeader(http.StatusFound)
+		return
+	case f == nil:
+		http.NotFound(w, r)
+		return
+	case r.Method != http.MethodGet && r.Method != http.MethodHead:
+		h.Set("Allow", "GET, HEAD")
+		http.Error(w, "only GET is answered", http.StatusMethodNotAllowed)
+		return
+	}
+	h.Set("Content-Security-Policy", site.Policy)
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Vary", "Accept-Encoding")
+	h.Set("ETag", "W/"+f.etag)
+	if !s.page.Login {
+		h.Set("Access-Control-Allow-Origin", "*")
+		h.Set("Cache-Control", "public, max-age=5")
+	}
+	if strings.Contains(r.Header.Get("If-None-Match"), f.etag) {
+		w.WriteHeader(http.StatusNotModified)
+		return
+	}
+	data := f.plain
+	if accepts := r.Header.Get("Accept-Encoding"); strings.Contains(accepts, "gzip") && !strings.Contains(accepts, "gzip;") {
+		h.Set("Content-Encoding", "gzip")
+		data = f.packed()
+	}
+	h.Set("Content-Type", f.kind)
+	h.Set("Content-Length", strconv.Itoa(len(data)))
+	_, _ = w.Write(data) // fails only if the visitor has gone away
+}
+
+func (s *servedSite) file(address string) *file {
+	if s == nil || address == "" {
+		return nil
+	}
+	name := address[1:]
+	if strings.HasSuffix(address, "/") {
+		name += site.Index
+	}
+	if component, ok := strings.CutPrefix(name, site.BadgeDir+"/"); ok && path.Ext(name) == ".svg" { // People may write its name as the page does.
+		name = path.Join(site.BadgeDir, site.Slug(strings.TrimSuffix(component, ".svg"))+".svg")
+	}
+	return s.files[name]
+}

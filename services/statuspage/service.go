@@ -1,0 +1,206 @@
+package statuspage
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/rs/zerolog"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/dmonitor/dmonitor/internal/incident"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Timing of the pages. Outages, silences, updates and edits are shown without waiting for the next turn.
+const (
+	refreshEvery = 15 * time.Second
+	retryStep    = time.Second            // while a state isn't known, each refresh waits this much longer than the last
+	settleTime   = 300 * time.Millisecond // after a change: more may follow, and this node's copy of a log may lack it still
+	stepWait     = 10 * time.Second       // for each step of a refresh
+	statesLast   = 2 * refreshEvery       // an arbiter that misses a question doesn't turn the page grey
+	problemAfter = 2 * time.Minute
+)
+
+// Options configure a Service.
+type Options struct {
+	Bus      *bus.Bus
+	Now      func() time.Time
+	Problems Problems
+	Log      zerolog.Logger
+}
+
+// Problems collects the problems that a part of a process has.
+type Problems interface {
+	Report(key string, p events.Problem)
+	Resolve(key string)
+}
+
+// Service keeps the files of all status pages up to date. Create it with New.
+type Service struct {
+	o       Options
+	desk    *incident.Desk
+	store   store.Incidents
+	catalog atomic.Pointer[events.Catalog]
+	sites   atomic.Pointer[[]*servedSite] // nil: the configuration isn't known yet
+	changed chan struct{}
+
+	// Only refresh uses what follows.
+	history   incident.History
+	summaries map[events.Check][]events.Summary
+	summed    time.Time // the minute in which they were read
+	states    map[events.Check]events.CheckState
+	asked     time.Time            // when they were known
+	queued    map[string]time.Time // notices, by id
+	retry     time.Duration
+	failing   time.Time // since when; zero: all is well
+}
+
+// New returns a service. It has no pages before Run is called.
+func New(o Options) *Service {
+	return &Service{o: o, desk: incident.NewDesk(o.Bus, o.Now), store: store.NewIncidents(o.Bus), changed: make(chan struct{}, 1), queued: map[string]time.Time{}}
+}
+
+func (s *Service) wake() {
+	select {
+	case s.changed <- struct{}{}:
+	default:
+	}
+}
+
+// Run follows the bus until ctx ends.
+func (s *Service) Run(ctx context.Context) error {
+	group, run := errgroup.WithContext(ctx)
+	updates, e1 := s.store.Follow(s.wake)
+	silences, e2 := s.o.Bus.SubscribeSilences(func(events.Silence) { s.wake() })
+	outages, e3 := s.o.Bus.SubscribeOutages(func(o bus.Committed) {
+		if cat := s.catalog.Load(); cat != nil && incident.Shows(*cat, o.Check) {
+			s.wake()
+		}
+	})
+	stop, e4 := s.store.Serve(func(r customer.Request, by string) (customer.Incident, error) { return s.desk.Write(run, r, by) })
+	if err := errors.Join(e1, e2, e3, e4); err != nil {
+		return err // The process ends, and its connection with it.
+	}
+	defer func() { updates.Stop(); silences.Stop(); outages.Stop(); stop() }()
+	group.Go(func() error {
+		return s.o.Bus.FollowCatalog(run, func(c events.Catalog) { s.catalog.Store(&c); s.wake() })
+	})
+	group.Go(func() error { s.keepFresh(run); return nil })
+	if err := group.Wait(); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+func (s *Service) keepFresh(ctx context.Context) {
+	var due <-chan time.Time
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-due:
+		case <-s.changed:
+			select {
+			case <-ctx.Done():
+			case <-time.After(settleTime):
+			}
+		}
+		switch cat := s.catalog.Load(); {
+		case cat == nil:
+		case len(cat.Pages) == 0: // An idle node does nothing for them.
+			due = nil
+			s.sites.Store(new([]*servedSite))
+			s.report(nil)
+		default:
+			next, err := s.refresh(ctx, *cat)
+			if due = time.After(next); ctx.Err() == nil {
+				s.report(err)
+			}
+		}
+	}
+}
+
+// refresh makes the pages anew, and returns when that is due again.
+func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Duration, err error) {
+	step := func(do func(context.Context) error) error {
+		ctx, stop := context.WithTimeout(ctx, stepWait)
+		defer stop()
+		return do(ctx)
+	}
+	var f customer.Facts
+	var committed bool
+	unread := step(func(ctx context.Context) (err error) { f, err = s.desk.Logs(ctx, cat); return err })
+	unknown := step(func(ctx context.Context) (err error) { committed, err = s.desk.AddStates(ctx, &f); return err })
+	if err = errors.Join(unread, unknown); err == nil {
+		s.states, s.asked = f.States, f.Now
+	} else if f.States = nil; f.Now.Sub(s.asked) < statesLast {
+		f.States = s.states
+	}
+	f.Summaries = s.summaries
+	pages, unmade := s.show(&f)
+	if unread == nil && (committed || unknown != nil) { // An outage that isn't committed may get another id.
+		err = errors.Join(err, step(func(ctx context.Context) error { return s.spread(ctx, &f, pages) }))
+	}
+	// The availability takes longest, and nobody waits for it.
+	if minute := f.Now.Truncate(time.Minute); !minute.Equal(s.summed) {
+		err = errors.Join(err, step(func(ctx context.Context) (err error) {
+			s.summaries, err = s.history.Read(ctx, s.o.Bus, cat, f.Now)
+			return err
+		}))
+		if f.Summaries = s.summaries; unknown == nil {
+			s.summed = minute
+		}
+		_, unmade = s.show(&f)
+	}
+	// After a start or an edit, the states are known within seconds.
+	s.retry = min(s.retry+retryStep, refreshEvery)
+	if committed && !slices.ContainsFunc(pages, func(p customer.Page) bool { return p.State == customer.Unknown }) {
+		s.retry = 0
+		return f.NextChange(refreshEvery), errors.Join(err, unmade)
+	}
+	return f.NextChange(s.retry), errors.Join(err, unmade)
+}
+
+// show makes the files of the pages that have changed, and serves them from now on.
+func (s *Service) show(f *customer.Facts) (pages []customer.Page, err error) {
+	pages = f.Pages()
+	var sites []*servedSite
+	for i := range pages {
+		settings, one := &f.Catalog.Pages[i], s.site(pages[i].Name)
+		if one == nil || !reflect.DeepEqual(one.page, &pages[i]) || !reflect.DeepEqual(one.settings, settings) {
+			made, failed := newSite(&pages[i], settings)
+			if err = errors.Join(err, failed); failed != nil {
+				continue
+			}
+			one = made
+		}
+		sites = append(sites, one)
+	}
+	s.sites.Store(&sites)
+	return pages, err
+}
+
+// report makes a failure that lasts a problem of this process.
+func (s *Service) report(err error) {
+	const key = "status pages"
+	switch {
+	case err == nil:
+		s.failing = time.Time{}
+		s.o.Problems.Resolve(key)
+	case s.failing.IsZero():
+		s.failing = time.Now()
+		s.o.Log.Debug().Err(err).Msg("can't update the status pages; trying again")
+	case time.Since(s.failing) > problemAfter:
+		s.o.Problems.Report(key, events.Problem{
+			Kind: "status-page", Text: "this node can't update its status pages, or notify their recipients: " + err.Error(),
+			Remedy: "are more than half of the nodes up? The node tries again by itself",
+		})
+	}
+}

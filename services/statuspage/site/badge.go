@@ -1,0 +1,52 @@
+package site
+
+import (
+	"fmt"
+	"html"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+)
+
+// badge draws a name and its state.
+func badge(name string, state customer.State, at time.Time) []byte {
+	colour := map[customer.State]string{
+		customer.Operational: "#157347", customer.InMaintenance: "#3059c4", customer.Unknown: "#6b7683", customer.Partial: "#9a6200", customer.Major: "#cd2b20",
+	}[state]
+	words := strings.ToLower(state.Words())
+	left, right := textWidth(name)+2*badgeMargin, textWidth(words)+2*badgeMargin
+	return fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]d" height="20" role="img"><title>%[4]s: %[5]s (%[6]s)</title>`+
+		`<clipPath id="r"><rect width="%[1]d" height="20" rx="4"/></clipPath>`+
+		`<g clip-path="url(#r)"><rect width="%[2]d" height="20" fill="#3a414b"/><rect x="%[2]d" width="%[3]d" height="20" fill="%[7]s"/></g>`+
+		`<g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11" text-anchor="middle">`+
+		`<text x="%[8]d" y="14">%[4]s</text><text x="%[9]d" y="14">%[5]s</text></g></svg>`+"\n",
+		left+right, left, right, html.EscapeString(strings.Map(xmlRune, name)), words, stamp(at), colour, left/2, left+right/2)
+}
+
+const badgeMargin = 6
+
+// xmlRune drops the characters that are text for us, but not for XML.
+func xmlRune(r rune) rune {
+	if r == '\ufffe' || r == '\uffff' {
+		return -1
+	}
+	return r
+}
+
+// textWidth estimates the width of a text in pixels.
+func textWidth(s string) (width int) {
+	for _, r := range s {
+		switch {
+		case strings.ContainsRune("ijlftr .,'!I", r):
+			width += 4
+		case strings.ContainsRune("mwMW", r) || r >= 0x2e80: // East Asian characters are square.
+			width += 11
+		case r >= 'A' && r <= 'Z':
+			width += 8
+		default:
+			width += 7
+		}
+	}
+	return width
+}
