@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer"
 	"github.com/dmonitor/dmonitor/services/prober"
 	"github.com/dmonitor/dmonitor/services/scheduler"
+	"github.com/dmonitor/dmonitor/services/statuspage"
 )
 
 type runCmd struct {
@@ -50,7 +51,8 @@ func (c runCmd) Run(a *app) error {
 	log := e.Logger(a.stderr)
 	log.Info().Msg(proc.VersionLine("dmonitor") + " starts")
 	return proc.Serve(ctx, e, log, []proc.Builder{
-		scheduler.Part, arbiter.Part, mailer.Part, api.Part, dashboard.PartWith(testsForPage()), withPlugins(prober.PartBesideArbiter),
+		scheduler.Part, arbiter.Part, mailer.Part, api.Part, dashboard.PartWith(testsForPage()), statuspage.Part,
+		withPlugins(prober.PartBesideArbiter),
 	})
 }
 

@@ -10,14 +10,11 @@ import (
 	"encoding/pem"
 	"io"
 	"math/big"
-	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -220,66 +217,5 @@ func TestOthersWantHTTPS(t *testing.T) {
 				t.Errorf("%d %s %v", res.Code, res.Body, res.Header())
 			}
 		})
-	}
-}
-
-// from is a connection that seems to come from another address.
-type from struct {
-	net.Conn
-	addr string
-}
-
-func (f from) RemoteAddr() net.Addr {
-	return net.TCPAddrFromAddrPort(netip.MustParseAddrPort(f.addr))
-}
-
-// arriving is a listener to whom a test brings connections.
-type arriving chan net.Conn
-
-func (a arriving) Accept() (net.Conn, error) {
-	if c, ok := <-a; ok {
-		return c, nil
-	}
-	return nil, net.ErrClosed
-}
-func (a arriving) Close() error { return nil }
-func (arriving) Addr() net.Addr { return nil }
-
-// However many connections others keep open, this machine gets one, and so do others when one is closed.
-func TestOthersLeaveRoom(t *testing.T) {
-	t.Parallel()
-	l := make(arriving)
-	defer close(l)
-	_, plain := sortConns(l, new(atomic.Bool))
-	connect := func(addr string) net.Conn {
-		here, there := net.Pipe()
-		t.Cleanup(func() { _ = here.Close() })
-		l <- from{there, addr}
-		return here
-	}
-	accepted := func(addr string) net.Conn {
-		t.Helper()
-		if _, err := connect(addr).Write([]byte("G")); err != nil {
-			t.Fatalf("%s is refused: %v", addr, err)
-		}
-		c, err := plain.Accept()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return c
-	}
-	first := accepted("192.0.2.1:9")
-	for range maxOthers - 1 {
-		accepted("192.0.2.1:9")
-	}
-	if _, err := connect("192.0.2.1:9").Write([]byte("G")); err == nil {
-		t.Error("there is no limit")
-	}
-	accepted("127.0.0.1:9")
-	_ = first.Close()
-	_ = first.Close()
-	accepted("192.0.2.1:9")
-	if _, err := connect("192.0.2.1:9").Write([]byte("G")); err == nil {
-		t.Error("one that was closed twice made room for two")
 	}
 }

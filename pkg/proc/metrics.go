@@ -122,10 +122,10 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 			p.logAddress(l)
 			open.Store(true)
 			if cert != nil {
-				err = p.serveSecure(ctx, l, cert, p.HTTP, p.forOthers())
+				err = p.serveSecure(ctx, l, cert, p.withSites(p.HTTP), p.withSites(p.forOthers()))
 			} else {
-				srv := p.newServer(p.HTTP)
-				err = serveUntil(ctx, srv, func() error { return srv.Serve(l) })
+				srv := p.newServer(p.withSites(p.HTTP))
+				err = serveUntil(ctx, srv, func() error { return srv.Serve(p.entrance.limit(l)) })
 			}
 			open.Store(false)
 		}
@@ -162,7 +162,7 @@ func remedyHTTP(err error) string {
 
 func (p *Process) newServer(h http.Handler) *http.Server {
 	return &http.Server{
-		Handler: h, MaxHeaderBytes: maxHTTPHeader, ReadHeaderTimeout: httpHeaderWait,
+		Handler: p.entrance.thinned(h), MaxHeaderBytes: maxHTTPHeader, ReadHeaderTimeout: httpHeaderWait,
 		ReadTimeout: httpReadWait, WriteTimeout: httpWriteWait, IdleTimeout: httpIdleWait,
 		ErrorLog: slog.NewLogLogger(zerolog.NewSlogHandler(p.Log), slog.LevelDebug), // mostly errors of clients
 	}

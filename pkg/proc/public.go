@@ -5,9 +5,11 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"net/netip"
 	"os"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,9 +18,43 @@ import (
 
 // entrance is the state of the addresses at which jobs report.
 type entrance struct {
-	open    atomic.Bool // the public address accepts connections; without one, that of the page
-	refused atomic.Bool // a connection was closed for lack of room since Accepts was called
-	cert    atomic.Pointer[pageCert]
+	open atomic.Bool // the public address accepts connections; without one, that of the page
+	cert atomic.Pointer[pageCert]
+	crowd
+
+	sites func(*http.Request) http.Handler // see ServeSites
+	login func(http.Handler) http.Handler  // see SetLogin
+}
+
+// ServeSites lets a part answer requests to the page's address in place of Process.HTTP, by names that change while the process runs. For
+// all other requests, site returns nil. Only a Builder may call ServeSites.
+func (p *Process) ServeSites(site func(*http.Request) http.Handler) { p.entrance.sites = site }
+
+// withSites is pages with what ServeSites added.
+func (p *Process) withSites(pages http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if p.entrance.sites != nil {
+			if site := p.entrance.sites(r); site != nil {
+				site.ServeHTTP(w, r)
+				return
+			}
+		}
+		pages.ServeHTTP(w, r)
+	})
+}
+
+// SetLogin sets what BehindLogin does. Only a Builder may call it.
+func (p *Process) SetLogin(login func(http.Handler) http.Handler) { p.entrance.login = login }
+
+// BehindLogin returns a handler for people who may see the operators' page. In a process without that page, it is for nobody.
+func (p *Process) BehindLogin(h http.Handler) http.Handler {
+	login := sync.OnceValue(func() http.Handler { // The part that sets it may be built later.
+		if p.entrance.login == nil {
+			return http.NotFoundHandler()
+		}
+		return p.entrance.login(h)
+	})
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { login().ServeHTTP(w, r) })
 }
 
 // Accepts reports whether other machines could connect, ever since it was last called: to the public address if there is one, or else to
@@ -68,11 +104,8 @@ func (p *Process) servePublicOn(ctx context.Context, l net.Listener, cert *pageC
 	if cert != nil {
 		return p.serveSecure(ctx, l, cert, p.Public, p.Public)
 	}
-	defer l.Close()
-	secure, plain := sortConns(l, &p.entrance.refused) // It limits the connections.
-	_ = secure.Close()                                 // never fails
 	srv := p.newServer(p.Public)
-	return serveUntil(ctx, srv, func() error { return srv.Serve(plain) })
+	return serveUntil(ctx, srv, func() error { return srv.Serve(p.entrance.limit(l)) })
 }
 
 // BeatsURL returns the address at which jobs report to this node, without a path; empty if it has none. local says that only this machine

@@ -9,15 +9,11 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
 // With a certificate, one port answers both TLS and plain HTTP. Plain HTTP is for this machine: health checks, Prometheus and tunnels
 // work as without a certificate. Others are sent to https.
-
-// maxOthers is how many connections other machines may have at once: checks need file descriptors, too.
-const maxOthers = 500
 
 // tlsHandshake is the first byte of every TLS connection.
 const tlsHandshake = 0x16
@@ -52,13 +48,6 @@ func (s *sorted) Close() error { s.close(); return nil }
 type begun struct {
 	net.Conn
 	first []byte
-	leave func() // is called once, when it is closed
-}
-
-// Close implements net.Conn.
-func (b *begun) Close() error {
-	b.leave()
-	return b.Conn.Close()
 }
 
 func (b *begun) Read(p []byte) (int, error) {
@@ -70,12 +59,10 @@ func (b *begun) Read(p []byte) (int, error) {
 	return b.Conn.Read(p)
 }
 
-// sortConns splits the connections to l into those with TLS and the others, until l is closed. It sets refused when there is no room for
-// one.
-func sortConns(l net.Listener, refused *atomic.Bool) (secure, plain net.Listener) {
+// sortConns splits the connections to l into those with TLS and the others, until l is closed.
+func sortConns(l net.Listener) (secure, plain net.Listener) {
 	all, end := context.WithCancel(context.Background())
 	s, p := newSorted(all, l), newSorted(all, l)
-	room := make(chan struct{}, maxOthers)
 	go func() {
 		defer end()
 		for {
@@ -87,18 +74,7 @@ func sortConns(l net.Listener, refused *atomic.Bool) (secure, plain net.Listener
 				<-time.After(100 * time.Millisecond)
 				continue
 			}
-			leave := func() {}
-			if !isLoopback(c.RemoteAddr().String()) {
-				select {
-				case room <- struct{}{}:
-					leave = sync.OnceFunc(func() { <-room })
-				default:
-					refused.Store(true)
-					_ = c.Close()
-					continue
-				}
-			}
-			go sortConn(&begun{Conn: c, leave: leave}, s, p)
+			go sortConn(&begun{Conn: c}, s, p)
 		}
 	}()
 	return s, p
@@ -128,7 +104,7 @@ func sortConn(c *begun, secure, plain *sorted) {
 // serveSecure serves pages on l with TLS, and local to this machine without, until ctx ends.
 func (p *Process) serveSecure(ctx context.Context, l net.Listener, cert *pageCert, local, pages http.Handler) error {
 	defer l.Close()
-	secure, plain := sortConns(l, &p.entrance.refused)
+	secure, plain := sortConns(p.entrance.limit(l))
 	var all sync.WaitGroup
 	errs := make([]error, 2)
 	all.Go(func() {

@@ -141,7 +141,7 @@ func TestService(t *testing.T) {
 	r.exposure("dmonitor", 1.5)
 	r.exposure("dmonitor-runner@x", 8.2)
 	r.exposure("dmonitor-bus", 1.5)
-	r.wantOutput("systemd-analyze verify dmonitor.service dmonitor-prober.service dmonitor-bus.service dmonitor-runner.socket dmonitor-backup.timer 2>&1 | grep dmonitor", "")
+	r.wantOutput("systemd-analyze verify dmonitor.service dmonitor-prober.service dmonitor-bus.service dmonitor-runner.socket dmonitor-backup.timer dmonitor-status-page.timer 2>&1 | grep dmonitor", "")
 	r.wantOutput("systemctl is-enabled dmonitor-backup.timer || true", "disabled")
 	r.wantOutput("systemctl start dmonitor-backup && stat -c %U:%a /var/backups/dmonitor/*.backup", "dmonitor:600")
 

@@ -1,0 +1,169 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/incident"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+type incidentCmd struct {
+	List    incidentListCmd    `cmd:"" default:"withargs" help:"List the open incidents, or show one with its updates."`
+	Open    incidentOpenCmd    `cmd:"" help:"Open an incident on a status page."`
+	Update  incidentUpdateCmd  `cmd:"" help:"Add an update to an incident."`
+	Resolve incidentResolveCmd `cmd:"" help:"Add the last update to an incident."`
+	Correct incidentCorrectCmd `cmd:"" help:"Correct the text of an update. The page marks it as corrected."`
+}
+
+// affects has the flags with which people declare the state of components.
+type affects struct {
+	Component []string       `sep:"none" placeholder:"NAME" help:"An affected component, as in the page's file. Repeat it for several."`
+	Impact    customer.State `placeholder:"STATE" help:"Their state: partial (the default), major or operational. The page never shows a better state than the measured one."`
+}
+
+type incidentOpenCmd struct {
+	Page   string         `arg:"" help:"The page's folder in status.d."`
+	Title  string         `arg:"" help:"What customers notice, such as \"Card payments fail\"."`
+	Text   string         `arg:"" optional:"" help:"The first update (default: We are looking into it.)"`
+	Status customer.Stage `placeholder:"STATUS" help:"investigating (the default), identified or monitoring."`
+	affects
+}
+
+// Run opens an incident.
+func (c incidentOpenCmd) Run(a *app) error {
+	return a.writeIncident(customer.Request{Page: c.Page, Title: c.Title, Text: c.Text, Stage: c.Status, Components: c.Component, Impact: c.Impact})
+}
+
+type incidentUpdateCmd struct {
+	ID     string         `arg:"" help:"The incident, as dmonitor incident list shows it."`
+	Status customer.Stage `arg:"" help:"investigating, identified, monitoring or resolved."`
+	Text   string         `arg:"" help:"What customers should know."`
+	Title  string         `placeholder:"TEXT" help:"A new title for the incident."`
+	affects
+}
+
+// Run adds an update.
+func (c incidentUpdateCmd) Run(a *app) error {
+	return a.writeIncident(customer.Request{Incident: c.ID, Stage: c.Status, Text: c.Text, Title: c.Title, Components: c.Component, Impact: c.Impact})
+}
+
+type incidentResolveCmd struct {
+	ID   string `arg:"" help:"The incident, as dmonitor incident list shows it."`
+	Text string `arg:"" optional:"" help:"What customers should know (default: This incident is resolved.)"`
+}
+
+// Run resolves an incident.
+func (c incidentResolveCmd) Run(a *app) error {
+	return a.writeIncident(customer.Request{Incident: c.ID, Stage: customer.Resolved, Text: c.Text})
+}
+
+type incidentCorrectCmd struct {
+	ID     string `arg:"" help:"The incident."`
+	Update string `arg:"" help:"The update, as dmonitor incident list ID shows it."`
+	Text   string `arg:"" help:"The right text. Recipients don't get it again."`
+}
+
+// Run corrects an update.
+func (c incidentCorrectCmd) Run(a *app) error {
+	return a.writeIncident(customer.Request{Incident: c.ID, Corrects: c.Update, Text: c.Text})
+}
+
+// incidentWait is longer than a node takes for a request.
+const incidentWait = 15 * time.Second
+
+func (a *app) writeIncident(r customer.Request) error {
+	b, _, err := a.connect()
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	ctx, cancel := context.WithTimeout(a.ctx, incidentWait)
+	defer cancel()
+	i, err := store.NewIncidents(b).Ask(ctx, r, a.person())
+	switch refusal, refused := errors.AsType[customer.Refusal](err); {
+	case err == nil:
+		a.printIncident(&i)
+		if r.Incident == "" {
+			fmt.Fprintf(a.stdout, "To add an update: dmonitor incident update %s identified \"TEXT\"\n", i.ID)
+		}
+		return nil
+	case refused && refusal.Why == customer.Invalid:
+		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
+	case refused && r.Incident != "":
+		return hintError{err, "dmonitor incident list --all lists the incidents, and dmonitor incident list ID the updates of one"}
+	case refused:
+		return err
+	case errors.Is(err, store.ErrNoDesk):
+		return hintError{err, "run the command on a node that runs this version with dmonitor run"}
+	default:
+		return logGone(err)
+	}
+}
+
+func (a *app) printIncident(i *customer.Incident) {
+	fmt.Fprintf(a.stdout, "Incident %s on %s, %s: %s\n", i.ID, i.Page, i.Stage, i.Title)
+	for _, c := range i.Affected {
+		fmt.Fprintf(a.stdout, "  %s: %s\n", c.Component, strings.ToLower(c.Now.Words()))
+	}
+	for _, e := range slices.Backward(i.Entries) {
+		by := "measured"
+		if e.By != "" {
+			by = "update " + e.ID + " by " + e.By
+		}
+		if !e.Corrected.IsZero() {
+			by += ", corrected"
+		}
+		fmt.Fprintf(a.stdout, "  %s  %s (%s)\n    %s\n", moment(e.Time), e.Stage, by, strings.ReplaceAll(e.Text, "\n", "\n    "))
+	}
+}
+
+type incidentListCmd struct {
+	ID   string `arg:"" optional:"" help:"Show this incident with its updates."`
+	All  bool   `help:"Also the resolved ones of the last 90 days."`
+	JSON bool   `name:"json" help:"Print as JSON."`
+}
+
+// Run lists incidents.
+func (c incidentListCmd) Run(a *app) error {
+	b, _, err := a.connect()
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	pages, err := incident.NewDesk(b, time.Now).Pages(a.ctx)
+	if err != nil {
+		return logGone(err)
+	}
+	all := customer.Incidents(pages, c.All)
+	if c.ID != "" {
+		one, err := customer.FindIncident(pages, c.ID)
+		if err != nil {
+			return hintError{err, "dmonitor incident list --all lists the incidents"}
+		}
+		all = []customer.Incident{one}
+	}
+	switch {
+	case c.JSON:
+		return printJSON(a.stdout, all, nil)
+	case c.ID != "":
+		a.printIncident(&all[0])
+	case len(pages) == 0:
+		fmt.Fprintln(a.stdout, "no status pages; describe one in status.d/NAME/page")
+	case len(all) == 0:
+		fmt.Fprintln(a.stdout, "no incidents")
+	default:
+		var rows [][]string
+		for _, i := range all {
+			rows = append(rows, []string{i.ID, i.Page, string(i.Stage), moment(i.Began), i.Title})
+		}
+		table(a.stdout, []string{"ID", "PAGE", "STATUS", "BEGAN", "TITLE"}, rows)
+	}
+	return nil
+}
