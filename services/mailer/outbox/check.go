@@ -25,12 +25,15 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 		if again || s.lacksHistory(r) && believesOpen(r) || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {
 			return s.Timing.Election
 		}
-		if decided.Before(s.gap.Add(skew)) || r.remark != "" || len(s.unclear(r)) > 0 || s.lacksHistory(r) {
+		if decided.Before(s.gap.Add(skew)) && !s.witnessed(r.story) || r.remark != "" || len(s.unclear(r)) > 0 || s.lacksHistory(r) {
 			d = s.Timing.Courtesy
 		}
 	}
 	return d
 }
+
+// witnessed reports whether a story has surely begun after the last Gap, whatever the clocks say. What had piled up in a pause comes at once.
+func (s *State) witnessed(x *story) bool { return x.heard.After(s.gap.Add(s.Timing.Ask)) }
 
 // unclear returns the ids of other notices about a row's check whose fate decides what the row's message says, or when it may go.
 func (s *State) unclear(r *row) (ids []string) {
@@ -63,7 +66,7 @@ func (s *State) isStranger(key string, x *story) bool {
 		if r.story == x && r.key == key {
 			return false
 		}
-		heard = heard || r.story == x && r.role() == ends && r.final() && x.seen.After(s.gap.Add(skew))
+		heard = heard || r.story == x && r.role() == ends && r.final() && (s.witnessed(x) || x.seen.After(s.gap.Add(skew)))
 	}
 	return heard
 }

@@ -46,7 +46,9 @@ func (c Committed) apply(s *State) {
 	x, isNew := s.learnEvent(c.Event)
 	if !c.Read {
 		s.told.Committed(c.told().About, s.now)
-		x.topic.follow(x, c.Seq)
+		if x.topic.follow(x, c.Seq); c.step() == 1 && isNew {
+			x.heard = s.now
+		}
 	}
 	// If the log's leader failed during the commit, nobody has heard the event. Of one from before the start, people may have been notified.
 	if !c.Read || isNew && c.Stored.After(s.started) && s.now.Sub(c.Stored) < fresh {

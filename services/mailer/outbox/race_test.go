@@ -177,3 +177,17 @@ func TestNewDownLeavesOldBeginningAlone(t *testing.T) {
 	w.wait(3 * second)
 	w.want(ann, "WAS DOWN www/ssh", "DOWN www/ssh")
 }
+
+// A first notification waits for no search, also soon after a start, and for a recipient who has never got one.
+func TestFirstNotificationNeedsNoSearch(t *testing.T) {
+	w := newWorld(t, 3)
+	w.a.restart()
+	w.wait(2 * second)
+	w.taker = w.a
+	w.hold(before, every[Find])
+	w.flap(www, 1, 2*second)
+	w.edit(func(c *events.Contribution) { c.Recipients = []events.Recipient{to(bob)} })
+	w.down(www)
+	w.want(ann, "2s DOWN www/ssh", "4s UP www/ssh")
+	w.want(bob, "6s DOWN www/ssh")
+}
