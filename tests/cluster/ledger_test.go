@@ -62,24 +62,14 @@ func (v verdict) ok() bool { return len(v.lost)+len(v.doubled)+len(v.foreign)+le
 // excuses nothing.
 func judge(want map[notice]bool, deliveries []delivery, crashes []span, acks []ack) verdict {
 	var v verdict
-	byNotice := map[notice][]delivery{}
-	for _, t := range deliveries {
-		if !t.perhaps && !t.correction {
-			byNotice[t.notice] = append(byNotice[t.notice], t)
-		}
-	}
-	for _, t := range deliveries {
-		if (t.perhaps || t.correction) && len(byNotice[t.notice]) == 0 {
-			byNotice[t.notice] = append(byNotice[t.notice], t)
-		}
-	}
+	byNotice := copiesOf(deliveries)
 	for n := range want {
 		if len(byNotice[n]) == 0 {
 			v.lost = append(v.lost, fmt.Sprint(n))
 		}
 	}
 	for n, copies := range byNotice {
-		if !want[n] {
+		if !want[copies[0].notice] {
 			v.foreign = append(v.foreign, fmt.Sprint(n))
 		}
 		slices.SortFunc(copies, func(a, b delivery) int { return a.took.Compare(b.took) })
@@ -102,6 +92,31 @@ func judge(want map[notice]bool, deliveries []delivery, crashes []span, acks []a
 		slices.Sort(*s)
 	}
 	return v
+}
+
+// copiesOf returns the mails that have delivered each notice. A correction is a notice of its own, unless it has the Message-ID of another
+// mail. A mail about several outages doesn't say which of them it corrects.
+func copiesOf(deliveries []delivery) map[notice][]delivery {
+	byNotice := map[notice][]delivery{}
+	var doubtful []delivery
+	for _, t := range deliveries {
+		n := t.notice
+		if t.correction && !slices.ContainsFunc(deliveries, func(o delivery) bool { return !o.correction && o.messageID == t.messageID }) {
+			n.event += ", corrected by " + t.messageID
+		}
+		if t.perhaps || t.correction && t.among > 1 {
+			doubtful = append(doubtful, t)
+		}
+		if !t.perhaps {
+			byNotice[n] = append(byNotice[n], t)
+		}
+	}
+	for _, t := range doubtful {
+		if len(byNotice[t.notice]) == 0 {
+			byNotice[t.notice] = []delivery{t}
+		}
+	}
+	return byNotice
 }
 
 // excused reports whether a mail's sender failed while it waited for the 250 or just after it. The second copy has the same
@@ -136,6 +151,7 @@ func TestLedger(t *testing.T) {
 	}
 	among := func(t delivery, others int) delivery { t.among += others; return t }
 	perhaps := func(t delivery) delivery { t.perhaps = true; return t }
+	corrects := func(t delivery) delivery { t.correction = true; return t }
 	for name, c := range map[string]struct {
 		want                           map[notice]bool
 		deliveries                     []delivery
@@ -185,6 +201,12 @@ func TestLedger(t *testing.T) {
 		},
 		"reported as over, and then again":    {want: map[notice]bool{n: true}, deliveries: []delivery{perhaps(mail(0, 1, "m")), mail(1, 9, "o")}},
 		"reported as over, and no other mail": {want: map[notice]bool{n: true}, deliveries: []delivery{perhaps(mail(0, 1, "m"))}},
+		"corrected":                           {want: map[notice]bool{n: true}, deliveries: []delivery{mail(0, 1, "m"), corrects(mail(1, 9, "c"))}},
+		"corrected under the old id":          {want: map[notice]bool{n: true}, deliveries: []delivery{mail(0, 1, "m"), corrects(mail(1, 9, "m"))}, doubled: 1},
+		"only the correction":                 {want: map[notice]bool{n: true}, deliveries: []delivery{corrects(mail(1, 9, "c"))}, lost: 1},
+		"the correction twice": {
+			want: map[notice]bool{n: true}, deliveries: []delivery{mail(0, 1, "m"), corrects(mail(1, 9, "c")), corrects(mail(2, 11, "c"))}, doubled: 1,
+		},
 		"thrice, one excuse": {
 			want: map[notice]bool{n: true}, deliveries: []delivery{mail(0, 1, "m"), mail(1, 9, "m"), mail(2, 11, "m")},
 			crashes: []span{{0, at(1.01), at(8)}}, window: 1, doubled: 1,

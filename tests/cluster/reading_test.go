@@ -3,11 +3,15 @@
 package cluster
 
 import (
+	"net/textproto"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/letter"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -17,25 +21,26 @@ func deliveriesIn(l rig.Letter) (all []delivery, ok bool) {
 	if len(checks) == 0 {
 		return nil, false
 	}
+	correction := strings.Contains(strings.Join(strings.Fields(l.Text), " "), "repeats the current state")
 	of := func(to, check, event, thread string) delivery {
 		return delivery{
 			notice: notice{thread: thread, event: event, recipient: to},
 			check:  check, by: l.By, began: l.Began, took: l.Taken, messageID: l.MessageID,
-			correction: strings.Contains(l.Text, "repeats the current state"),
+			correction: correction,
 		}
 	}
 	for _, to := range l.To {
 		var one []delivery
 		if event := l.Header.Get("X-Dmonitor-Event"); event != "" {
 			thread := l.MessageID
-			if event != "opened" {
+			if event != "opened" || correction { // A correction has an id of its own.
 				thread = l.InReplyTo
 			}
 			one = append(one, of(to, checks[0], event, thread))
-			if strings.HasPrefix(l.Subject, "WAS DOWN") { // It is about both, but there may have been another mail about the first.
-				opened := of(to, checks[0], "opened", thread)
-				opened.perhaps = true
-				one = append(one, opened)
+			if strings.HasPrefix(l.Subject, "WAS DOWN") { // It is about both, but there may have been another mail about the other.
+				other := of(to, checks[0], map[string]string{"opened": "closed", "closed": "opened"}[event], thread)
+				other.perhaps = true
+				one = append(one, other)
 			}
 		} else {
 			one = groupDeliveries(l, to, of)
@@ -116,5 +121,32 @@ func TestDeliveriesInMails(t *testing.T) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("read %q\nwant %q", got, want)
+	}
+}
+
+// TestCorrectionsInMails: a correction, in the mailer's own words, is read as one, and belongs to the outage that it is about.
+func TestCorrectionsInMails(t *testing.T) {
+	const to = "ops@example.com"
+	now := time.Now()
+	item := func(host string, e events.Event) letter.Item {
+		o := events.Outage{Outage: "of-" + host, Event: e, Check: events.Check{Host: host, Test: "t"}, Opened: now, Time: now}
+		id := events.CorrectionNoticeID(events.NoticeID(o.Outage, e, to), "stale")
+		return letter.Item{Notice: events.Notice{ID: id, Recipient: to, Created: now, Outage: o}, Correction: true}
+	}
+	for _, items := range [][]letter.Item{{item("a", events.Opened)}, {item("a", events.Closed)}, {item("a", events.Closed), item("b", events.Opened)}} {
+		m := letter.WriteGroup(items, letter.Options{Now: now})
+		l := rig.Letter{To: []string{to}, Subject: m.Subject, MessageID: m.MessageID, InReplyTo: m.InReplyTo, Text: m.Text}
+		l.Header = map[string][]string{"References": {strings.Join(m.References, " ")}}
+		for _, h := range m.Extra {
+			name := textproto.CanonicalMIMEHeaderKey(h.Name)
+			l.Header[name] = append(l.Header[name], h.Value)
+		}
+		got, _ := deliveriesIn(l)
+		for _, i := range items {
+			want := notice{thread(i.Outage.Outage, to), string(i.Outage.Event), to}
+			if len(got) != len(items) || !slices.ContainsFunc(got, func(d delivery) bool { return d.notice == want && d.correction }) {
+				t.Errorf("%q: read %+v, want a correction of %v", m.Subject, got, want)
+			}
+		}
 	}
 }
