@@ -1,65 +1,93 @@
 package dashboard
 
 import (
-	"bytes"
-	"compress/gzip"
+	"context"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 	"time"
 
+	"github.com/rs/zerolog"
+
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// BenchmarkOverviewPage renders the overview of 5,000 checks on three nodes, of which 50 are down, and reports the size of the page.
-func BenchmarkOverviewPage(b *testing.B) {
-	at := now()
-	all, nodes := board.New(), []string{"fra", "nyc", "sgp"}
-	c := events.Contribution{Node: "fra"}
-	for i := range 1000 {
-		for _, test := range []string{"http", "imap", "ping", "smtp", "ssh"} {
-			check := events.Check{Host: fmt.Sprintf("host%d.example.com", i), Test: test}
-			c.Checks = append(c.Checks, events.Definition{
-				Run: events.Run{Check: check, Plugin: test, Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Minute), Agree: 2, Edited: at,
-			})
-		}
-	}
-	all.Catalog(events.Merge([]events.Contribution{c}))
-	for _, n := range nodes {
-		all.Presence(board.LastPresence{Presence: events.Presence{Node: n, Site: n, Plugins: []string{"http", "imap", "ping", "smtp", "ssh"}}, Time: at.Add(time.Hour)})
-	}
-	for back := 30; back >= 0; back-- {
-		for i, d := range c.Checks {
-			status := events.OK
-			if i%100 == 0 && back < 5 {
-				status = events.Fail
+// BenchmarkPages requests every page of a dashboard with 100,000 checks on three nodes. Its board is filled directly; the outages of 1,000
+// checks, 20 silences and the summaries of a day are on a real bus. slowest-ms is the slowest request, which is usually the first.
+func BenchmarkPages(b *testing.B) {
+	d, outage := large(b, 20_000)
+	for _, page := range []string{
+		"/", "/?by=host&page=500", "/?find=@group7", "/?find=host19+down", "/api/overview", "/host/host100.example.com", "/check/host100.example.com/http",
+		"/why/host100.example.com/http", "/outage/" + outage, "/outages", "/silences", "/oncall", "/reports", "/audit", "/nodes", "/notices", "/add",
+	} {
+		b.Run(page, func(b *testing.B) {
+			var slowest time.Duration
+			var size int
+			for b.Loop() {
+				w, began := httptest.NewRecorder(), time.Now()
+				if d.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://localhost"+page, nil)); w.Code != http.StatusOK {
+					b.Fatalf("%d: %s", w.Code, w.Body)
+				}
+				slowest, size = max(slowest, time.Since(began)), w.Body.Len()
 			}
-			for _, n := range nodes {
-				all.Result(&events.Result{Node: n, Site: n, Check: d.Check, Status: status, Output: "said " + string(status), Elapsed: events.Millis(time.Millisecond)}, at.Add(-time.Duration(back)*time.Minute))
-			}
-		}
+			b.ReportMetric(float64(slowest.Milliseconds()), "slowest-ms")
+			b.ReportMetric(float64(size)/1000, "kB/page")
+		})
 	}
-	for i, d := range c.Checks {
-		if i%100 == 0 {
-			o := events.Outage{Outage: fmt.Sprint(i), Event: events.Opened, Check: d.Check, Time: at, Opened: at.Add(-4 * time.Minute), Agree: 2, Able: 3}
-			for _, n := range nodes {
-				o.Votes = append(o.Votes, events.NodeVote{Node: n, Site: n, Vote: events.Down, Status: events.Fail, Output: "said fail"})
-			}
-			all.Outage(&o)
-		}
-	}
-	var page bytes.Buffer
-	for b.Loop() {
-		page.Reset()
-		data := overviewData{all.Overview(at), all.Matrix(at, "", 1)}
-		if err := templates().ExecuteTemplate(&page, "overview.html", frame{View: "overview", Now: at, State: data.State, Summary: data.Summary, Data: data, Ready: true}); err != nil {
+}
+
+// large returns a dashboard with five checks for each host, and the id of an outage.
+func large(b *testing.B, hosts int) (d *Dashboard, outage string) {
+	b.Helper()
+	check := func(_ any, err error) {
+		if err != nil {
 			b.Fatal(err)
 		}
 	}
-	var packed bytes.Buffer
-	w := gzip.NewWriter(&packed)
-	_, _ = w.Write(page.Bytes())
-	_ = w.Close()
-	b.ReportMetric(float64(page.Len())/1000, "kB/page")
-	b.ReportMetric(float64(packed.Len())/1000, "kB/gzip")
+	d, err := New(Options{Bus: bustest.New(b, 1).Bus(0), Node: "fra", Log: zerolog.Nop()})
+	check(d, err)
+	b.Cleanup(func() { close(d.over) })
+	at, ctx, all, nodes, tests := now(), context.Background(), board.New(), []string{"fra", "nyc", "sgp"}, []string{"http", "imap", "ping", "smtp", "ssh"}
+	c, days := events.Contribution{Node: "fra"}, map[int][]events.Summary{}
+	yesterday := at.UTC().Truncate(events.Day.Length()).Add(-events.Day.Length())
+	for i := range hosts {
+		host := fmt.Sprintf("host%d.example.com", i)
+		c.Hosts = append(c.Hosts, events.HostFile{Host: host, Groups: []string{fmt.Sprint("group", i%50)}})
+		for _, test := range tests {
+			run := events.Run{Check: events.Check{Host: host, Test: test}, Plugin: test, Timeout: events.Millis(time.Second)}
+			c.Checks = append(c.Checks, events.Definition{Run: run, Interval: events.Millis(time.Hour), Agree: 2, Edited: at})
+			part := events.SummaryPart(run.Check)
+			days[part] = append(days[part], events.Summary{Period: events.Day, Check: run.Check, From: yesterday, By: "fra", Up: events.Millis(events.Day.Length())})
+		}
+	}
+	all.Catalog(events.Merge([]events.Contribution{c}))
+	for part, some := range days {
+		check(nil, d.bus.PutSummaries(ctx, events.Summaries{Period: events.Day, Part: part, From: yesterday, Checks: some}))
+	}
+	for i := range 20 {
+		s := events.Silence{ID: fmt.Sprint("s", i), Pattern: fmt.Sprintf("host%d7*/ssh", i), From: at, Until: at.Add(time.Hour), By: "ann"}
+		all.Silence(s)
+		check(nil, d.bus.PutSilence(ctx, s))
+	}
+	for _, n := range nodes {
+		all.Presence(board.LastPresence{Presence: events.Presence{Node: n, Site: n, Plugins: tests}, Time: at.Add(time.Hour)})
+	}
+	for i, def := range c.Checks {
+		status := events.OK
+		if i%100 == 0 {
+			o := opening(def.Check, "said fail")
+			status, outage = events.Fail, o.Outage
+			all.Outage(&o)
+			check(d.bus.Propose(ctx, o, 0))
+		}
+		for _, n := range nodes {
+			all.Result(&events.Result{Node: n, Site: n, Check: def.Check, Status: status, Output: "said " + string(status), Elapsed: events.Millis(time.Millisecond)}, at)
+		}
+	}
+	d.watch.board = all
+	close(d.watch.full)
+	return d, outage
 }

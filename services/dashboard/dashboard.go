@@ -60,6 +60,7 @@ type Dashboard struct {
 	sessions sessions
 	public   publicPage
 	trials   trials
+	slow     slowReads
 	handler  http.Handler
 	streams  chan struct{} // one token for each open stream of events
 	over     chan struct{} // closed when Run ends

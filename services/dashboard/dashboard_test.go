@@ -142,6 +142,14 @@ func (s *stage) result(c events.Check, node string, status events.Status, output
 // open commits an outage that two nodes reported before a third one answered.
 func (s *stage) open(c events.Check, output string) events.Outage {
 	s.t.Helper()
+	o := opening(c, output)
+	_, err := s.bus.Propose(context.Background(), o, 0)
+	must(s.t, err)
+	return o
+}
+
+// opening returns the event with which two nodes open an outage now.
+func opening(c events.Check, output string) events.Outage {
 	now := time.Now()
 	id := events.OutageID(c, "round")
 	o := events.Outage{
@@ -152,8 +160,6 @@ func (s *stage) open(c events.Check, output string) events.Outage {
 		o.Votes = append(o.Votes, events.NodeVote{Node: n, Site: n, Vote: events.Down, Status: events.Fail, Output: output, Time: now, Result: "r"})
 	}
 	o.Votes = append(o.Votes, events.NodeVote{Node: "sgp", Site: "sgp", Vote: events.None})
-	_, err := s.bus.Propose(context.Background(), o, 0)
-	must(s.t, err)
 	return o
 }
 
@@ -165,15 +171,15 @@ func TestPages(t *testing.T) {
 	s.configure(ssh)
 	s.until("/", `data-host="www.example.com"`, "last known: 0 OK, 1 pending")
 	s.result(ssh, "fra", events.Fail, nasty)
-	s.until("/", `data-state="doubt"`)
+	s.until("/", `data-state="suspected"`)
 	o := s.open(ssh, nasty)
-	s.until("/", `data-outage="`+o.Outage+`"`, "1 DOWN, 0 OK", "2 of 2 nodes report DOWN")
+	s.until("/", `data-outage="`+o.Outage+`"`, "1 DOWN, 0 OK", "the only node reports down")
 
 	for _, who := range []string{"a@example.com", "b@example.com"} {
 		n := events.Notice{ID: events.NoticeID(o.Outage, o.Event, who), Recipient: who, Created: time.Now(), Outage: o}
 		must(t, s.bus.PutNotice(context.Background(), n))
 	}
-	s.until("/notices", `data-rota="ops">On call (ops): <b>oncall`, " until <time", "2 notifications queued", `data-recipient="a@example.com"`, `data-recipient="b@example.com"`)
+	s.until("/notices", `data-rota="ops"><a href="./oncall">On call (ops)</a>: <b>oncall`, " until <time", "2 notifications queued", `data-recipient="a@example.com"`, `data-recipient="b@example.com"`)
 
 	for _, path := range []string{"/", "/host/www.example.com", "/check/www.example.com/ssh", "/outage/" + o.Outage, "/nodes", "/notices", "/status", "/login", "/nowhere"} {
 		got := s.get(path)
@@ -196,7 +202,7 @@ func TestPages(t *testing.T) {
 		if path == "/status" && (strings.Contains(body, "fra") || strings.Contains(body, "alert(")) {
 			t.Errorf("/status shows nodes or plugin output:\n%s", body)
 		}
-		if strings.HasPrefix(path, "/outage/") && !strings.Contains(body, "</svg> not waited for</td>") {
+		if strings.HasPrefix(path, "/outage/") && !strings.Contains(body, "</svg>not waited for</td>") {
 			t.Errorf("%s: a node that was slower than the others isn't marked as such:\n%s", path, body)
 		}
 		if path == "/nowhere" || path == "/login" {

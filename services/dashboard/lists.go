@@ -93,10 +93,10 @@ type silenced struct {
 // mostMatching is how many checks of a silence are listed.
 const mostMatching = 8
 
-func withChecks(s events.Silence, known events.Catalog) silenced {
-	out := silenced{Silence: s, Checks: append([]events.Check{}, known.Matching(s.Pattern)...)} // never nil, for JSON
-	out.Unmatched, out.More = len(out.Checks) == 0, max(0, len(out.Checks)-mostMatching)
-	out.Checks = out.Checks[:len(out.Checks)-out.More]
+func withChecks(s events.Silence, b *board.Board) silenced {
+	out := silenced{Silence: s}
+	out.Checks, out.More = b.Matching(s.Pattern, mostMatching)
+	out.Unmatched = len(out.Checks) == 0
 	return out
 }
 
@@ -147,8 +147,8 @@ func (d *Dashboard) notices(r *http.Request) (any, error) {
 			n.Recipients = append(n.Recipients, r)
 		}
 		n.OnCall = oncall.OnCall(b.Known(), now())
-		for _, s := range b.Overview(now()).Silences {
-			n.Silences = append(n.Silences, withChecks(s, b.Known()))
+		for _, s := range b.InForce(now()) {
+			n.Silences = append(n.Silences, withChecks(s, b))
 		}
 	})
 	for i := range n.Silences {

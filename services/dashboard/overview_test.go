@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,48 +13,101 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-// Outages behind a host that is down are listed inside its outage. The headline links to the absent node.
-func TestOverviewPage(t *testing.T) {
-	t.Parallel()
-	at := now()
+// damaged returns a board on which a gateway is down with a host behind it, and two of three checks of another host are down. The outages
+// were opened by two nodes; since then, the third reports down, too. A fourth node is absent.
+func damaged(at time.Time) *board.Board {
 	b := board.New()
-	c := events.Contribution{Node: "fra", Hosts: []events.HostFile{{Host: "db.lab", Parents: []string{"gw.lab"}, Edited: at}}}
-	for _, check := range []events.Check{{Host: "gw.lab", Test: "ping"}, {Host: "db.lab", Test: "ping"}, {Host: "db.lab", Test: "redis"}} {
+	c := events.Contribution{Node: "fra", Hosts: []events.HostFile{
+		{Host: "db.lab", Parents: []string{"gw.lab"}, Edited: at}, {Host: "web10.lab", Groups: []string{"web"}}, {Host: "web2.lab", Groups: []string{"web"}},
+	}}
+	down := []string{"gw.lab/ping", "db.lab/ping", "db.lab/redis", "web10.lab/ping", "web10.lab/redis"}
+	for _, name := range append([]string{"web10.lab/ssh", "web2.lab/ping"}, down...) {
+		check, _ := events.ParseCheck(name)
 		run := events.Run{Check: check, Plugin: check.Test, Timeout: events.Millis(time.Second)}
 		c.Checks = append(c.Checks, events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 2, Edited: at})
 	}
 	b.Catalog(events.Merge([]events.Contribution{c}))
-	for node, seen := range map[string]time.Time{"fra": at, "nyc": at, "sgp": at.Add(-time.Hour)} {
-		b.Presence(board.LastPresence{Presence: events.Presence{Node: node, Site: node, Plugins: []string{"ping", "redis"}}, Time: seen})
+	for node, seen := range map[string]time.Time{"fra": at, "nyc": at, "sgp": at, "syd": at.Add(-time.Hour)} {
+		b.Presence(board.LastPresence{Presence: events.Presence{Node: node, Site: node, Plugins: []string{"ping", "redis", "ssh"}}, Time: seen})
 	}
 	for _, d := range c.Checks {
-		o := events.Outage{Outage: d.Host + "-" + d.Test, Event: events.Opened, Check: d.Check, Time: at, Opened: at, Agree: 2, Able: 2}
-		for _, n := range []string{"fra", "nyc"} {
-			b.Result(&events.Result{Node: n, Site: n, Check: d.Check, Status: events.Fail, Output: "no route to host"}, at)
-			o.Votes = append(o.Votes, events.NodeVote{Node: n, Site: n, Vote: events.Down, Status: events.Fail, Output: "no route to host"})
+		status := events.OK
+		if slices.Contains(down, d.Check.String()) {
+			status = events.Fail
+			b.Outage(new(opening(d.Check, "no route to host")))
 		}
-		b.Outage(&o)
+		for i, n := range []string{"fra", "nyc", "sgp"} {
+			b.Result(&events.Result{Node: n, Site: n, Check: d.Check, Status: status, Output: "said " + n, Elapsed: events.Millis(time.Duration(i+1) * 10 * time.Millisecond)}, at)
+		}
 	}
-	for _, who := range []string{"", "ann"} {
-		var page bytes.Buffer
-		data := overviewData{b.Overview(at), b.Matrix(at, "", 1)}
-		must(t, templates().ExecuteTemplate(&page, "overview.html", frame{View: "overview", Now: at, Who: who, Keyed: true, Here: "/", Data: data}))
-		rest := page.String()
-		for _, want := range []string{
-			`<span>3 DOWN, 0 OK; <a href="/nodes#node-sgp">2 of 3 nodes up</a></span>`, `data-check="gw.lab/ping"`,
-			`<b>2 checks DOWN</b> behind gw.lab, which is down: db.lab</summary>`, `data-check="db.lab/ping"`, `data-check="db.lab/redis"`, "</details>\n</article>",
-			`<small>behind gw.lab</small>`, `<a href="/check/db.lab/ping">`,
-		} {
-			_, after, ok := strings.Cut(rest, want)
-			if !ok {
-				t.Errorf("for %q the page lacks %s, or has it too early:\n%s", who, want, rest)
-				break
-			}
-			rest = after
+	return b
+}
+
+func renderOverview(t *testing.T, b *board.Board, f frame) string {
+	t.Helper()
+	data := newOverview(b, board.Search{}, now())
+	f.View, f.Now, f.Keyed, f.Here, f.Data = "overview", now(), true, "/", data
+	f.describe(b, data.Overview)
+	var page bytes.Buffer
+	must(t, templates().ExecuteTemplate(&page, "overview.html", f))
+	return page.String()
+}
+
+// inOrder fails the test unless a page has these texts, one after the other.
+func inOrder(t *testing.T, page string, all ...string) {
+	t.Helper()
+	for _, want := range all {
+		_, after, ok := strings.Cut(page, want)
+		if !ok {
+			t.Errorf("the page lacks %s, or has it too early:\n%s", want, page)
+			return
 		}
-		if buttons, hint := strings.Contains(page.String(), "<button>Acknowledge"), strings.Contains(page.String(), "to acknowledge outages"); buttons != (who != "") || hint != (who == "") {
-			t.Errorf("for %q there are buttons: %t, and a way to log in: %t", who, buttons, hint)
+		page = after
+	}
+}
+
+// Each host with outages has one card, with the votes as they are now. Hosts behind it have none. The checks follow by group, in natural
+// order.
+func TestOverviewPage(t *testing.T) {
+	t.Parallel()
+	page := renderOverview(t, damaged(now()), frame{Ready: true})
+	if n := strings.Count(page, "outage-card"); n != 2 {
+		t.Errorf("%d cards: want 2", n)
+	}
+	inOrder(t, page, "3 of 4 nodes up", "5 outages on 3 hosts<span>, 3 not acknowledged", `href="/nodes#node-syd"`)
+	inOrder(t, page, `data-host="web10.lab"`, `aria-label="fra down, nyc down, sgp down, syd no result"`, "2 of 3 checks down", "3 of 4 nodes agree", "said fra")
+	inOrder(t, page, `data-host="gw.lab"`, "ping down", "1 host behind it is down too", `href="/check/db.lab/redis"`, "</article>")
+	inOrder(t, page, ">@web</a> <small>4 checks: 2 down", `<tr data-host="web2.lab"`, ">20 ms<", `<tr data-host="web10.lab"`, "In no group", "Behind gw.lab")
+}
+
+// People get only the buttons that they may use.
+func TestOverviewButtons(t *testing.T) {
+	t.Parallel()
+	b := damaged(now())
+	for name, c := range map[string]struct {
+		frame
+		acknowledge, silence int
+		hint                 bool
+	}{
+		"nobody":           {frame{}, 0, 0, true},
+		"viewer":           {frame{Who: "vic", may: func(string, string) bool { return false }}, 0, 0, false},
+		"limited operator": {frame{Who: "lim", may: func(_, host string) bool { return host == "gw.lab" }}, 1, 1, false},
+		"operator":         {frame{Who: "ann", may: func(string, string) bool { return true }}, 2, 2, false},
+	} {
+		page := renderOverview(t, b, c.frame)
+		acknowledge, silence := strings.Count(page, `action="/do/acknowledge"`), strings.Count(page, `action="/do/silence"`)
+		if hint := strings.Contains(page, "to acknowledge outages"); acknowledge != c.acknowledge || silence != c.silence || hint != c.hint {
+			t.Errorf("%s gets %d buttons to acknowledge, %d to silence, and a way to log in: %t", name, acknowledge, silence, hint)
 		}
+	}
+}
+
+// An empty installation says what to do first, but a page that hasn't read the configuration yet doesn't take itself for one.
+func TestFirstSteps(t *testing.T) {
+	t.Parallel()
+	inOrder(t, renderOverview(t, board.New(), frame{Ready: true}), "Welcome to dmonitor", "Add a check", "Say whom to notify", "Send a test notification", "Add more nodes")
+	if page := renderOverview(t, board.New(), frame{}); strings.Contains(page, "Welcome") || strings.Contains(page, "Add a check") {
+		t.Errorf("while it loads, the page says:\n%s", page)
 	}
 }
 

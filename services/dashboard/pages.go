@@ -3,25 +3,15 @@ package dashboard
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"io"
 	"net/http"
-	"net/url"
-	"strconv"
-	"strings"
-
-	"github.com/dmonitor/dmonitor/internal/view/board"
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-// maxFind is the maximum length of a search text, in bytes.
-const maxFind = 100
 
 // views returns the pages for people who may see everything, by address.
 func (d *Dashboard) views() map[string]view {
 	return map[string]view{
 		"/{$}":               {"overview", d.overview},
-		"/host/{host}":       {"host", d.host},
+		"/host/{host}":       {"host", d.hostPage},
 		"/why/{host}/{test}": {"why", d.why},
 		"/outage/{outage}":   {"outage", d.outage},
 		"/nodes":             {"nodes", d.nodes},
@@ -36,6 +26,7 @@ func (d *Dashboard) routes() http.Handler {
 	for path, v := range d.views() {
 		mux.view(path, v)
 	}
+	d.listRoutes(mux)
 	d.checkRoutes(mux)
 	d.editRoutes(mux)
 	d.peopleRoutes(mux)
@@ -154,50 +145,4 @@ func (d *Dashboard) failWith(w http.ResponseWriter, r *http.Request, err error) 
 // fail answers with a page that shows an error.
 func (d *Dashboard) fail(w http.ResponseWriter, r *http.Request, code int, text string) {
 	d.show(w, code, d.frame(r, "problem", text))
-}
-
-// overviewData is the data of the first page.
-type overviewData struct {
-	board.Overview
-	Matrix board.Matrix `json:"matrix"`
-}
-
-// Title returns the title of the browser's tab.
-func (o overviewData) Title() string { return o.Summary }
-
-func (d *Dashboard) overview(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	page, _ := strconv.Atoi(q.Get("page")) // none is the first
-	var o overviewData
-	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		at := now()
-		o = overviewData{b.Overview(at), b.Matrix(at, events.Cut(q.Get("find"), maxFind), page)}
-	})
-	return o, nil
-}
-
-// headline is the summary, with a link from the number of nodes to the one that is absent.
-type headline struct{ Before, Nodes, To, After string }
-
-// Headline cuts the number of nodes out of the summary. If all nodes are up, it cuts nothing.
-func (o overviewData) Headline() headline {
-	nodes := fmt.Sprintf("%d of %s up", o.NodesUp, events.Count(o.Nodes, "node"))
-	before, after, ok := strings.Cut(o.Summary, nodes)
-	if !ok || len(o.Absent) == 0 {
-		return headline{Before: o.Summary}
-	}
-	h := headline{before, nodes, "/nodes", after}
-	if len(o.Absent) == 1 {
-		h.To += "#node-" + o.Absent[0]
-	}
-	return h
-}
-
-// PageOf returns the address of another page of the matrix.
-func (o overviewData) PageOf(n int) string {
-	q := url.Values{"page": {strconv.Itoa(n)}}
-	if o.Matrix.Find != "" {
-		q.Set("find", o.Matrix.Find)
-	}
-	return "/?" + q.Encode() + "#matrix"
 }

@@ -116,7 +116,7 @@ func (r *reader) crawl(from ...string) []string {
 		for _, m := range links.FindAllStringSubmatch(body, -1) {
 			to := resolve(r.t, at, html.UnescapeString(m[2]))
 			switch {
-			case strings.Contains(m[0], "noopener"), m[1] == "use": // a runbook, a sign
+			case strings.Contains(m[0], "noopener"), m[1] == "use", strings.Contains(m[0], "nofollow"): // a runbook, a sign, the endless calendar
 			case !strings.HasPrefix(to, r.first):
 				r.t.Errorf("%s links to %s, which is not below %s", address, to, r.first)
 			case m[1] == "form" && strings.Contains(m[0], `method="post"`):
@@ -173,7 +173,8 @@ func TestEveryLink(t *testing.T) {
 	asked := url.Values{"at": {time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)}}.Encode()
 	every := map[string]string{ // a page for each route
 		"/{$}": "/", "/host/{host}": "/host/" + gateway.Host, "/check/{host}/{test}": "/check/shop.example.com/https", "/why/{host}/{test}": "/why/mail.example.com/smtp?" + asked,
-		"/outage/{outage}": "/outage/" + open, "/nodes": "/nodes", "/notices": "/notices", "/notices/test": "/notices/test", "/add": "/add", "/status": "/status", "/login": "/login",
+		"/outage/{outage}": "/outage/" + open, "/nodes": "/nodes", "/notices": "/notices", "/notices/test": "/notices/test", "/add": "/add", "/status": "/status",
+		"/outages": "/outages", "/silences": "/silences", "/oncall": "/oncall", "/reports": "/reports", "/audit": "/audit", "/login": "/login",
 	}
 	for path := range s.d.views() {
 		if every[path] == "" {

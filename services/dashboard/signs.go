@@ -89,3 +89,39 @@ func (c cell) Class() string {
 		return "off"
 	}
 }
+
+// stepSign returns the sign for an entry in the timeline of an outage.
+func stepSign(kind string) sign {
+	switch kind {
+	case string(events.Opened):
+		return signOf("down")
+	case string(events.Closed), string(events.Steady):
+		return signOf("ok")
+	case string(events.Failed), string(events.Flapping):
+		return signOf("warning")
+	case string(events.Sent), string(events.Reminded):
+		return sign{Icon: "bell"}
+	case string(events.Acknowledged):
+		return sign{Icon: "tick"}
+	case string(events.Suppressed):
+		return signOf("silenced")
+	default:
+		return signOf("")
+	}
+}
+
+// explained is an entry in the key below a list of checks.
+type explained struct {
+	Ballot ballot
+	Name   string
+}
+
+func ballotKey() []explained {
+	one := func(name, style string, s events.Status) explained {
+		return explained{ballot{[]cell{{"", s}}, style}, name}
+	}
+	return []explained{
+		one("OK", "", events.OK), one("Warning", "", events.Warning), one("Down, too few nodes agree", "", events.Fail), one("Outage", "agreed", events.Fail),
+		one("Acknowledged or silenced", "agreed acked", events.Fail), one("No result", "", ""),
+	}
+}

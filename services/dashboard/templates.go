@@ -45,6 +45,7 @@ var functions = template.FuncMap{
 	},
 	"span":     inOneUnit,
 	"took":     took,
+	"long":     events.Span,
 	"plural":   func(n any, noun string) string { return strings.TrimSuffix(fmt.Sprint(n, " ", noun, "s"), one(n)) },
 	"join":     func(s []string, sep string) string { return strings.Join(s, sep) },
 	"add":      func(a, b int) int { return a + b },
@@ -71,11 +72,11 @@ var functions = template.FuncMap{
 	"act":     newAct,
 	"sign":    signOf,
 	"ballot":  newBallot,
-	"group":   func(g board.Group, who string) any { return outage{g, who} },
-	"alone":   func(s board.Span, who string) any { return outage{board.Group{Span: s}, who} },
+	"card":    func(c board.Card, page frame) hostCard { return hostCard{c, page} },
+	"step":    stepSign,
+	"capital": capital,
 	"operate": func(check string, f frame) any { return operate{f, check} },
-	"keys":    func() any { return keys },
-	"steady":  func() board.Recent { return slices.Repeat(board.Recent{events.StateOK}, board.RecentTurns) },
+	"keys":    ballotKey,
 	"silence": func(pattern, back string) any { return silence{pattern, back} },
 	"window":  window,
 	"percent": percent,
@@ -91,38 +92,16 @@ type act struct {
 	MayAcknowledge, MaySilence bool
 }
 
-// newAct returns the orders for an outage on a page, which is a frame or the address of one whose reader may do everything.
-func newAct(span, page any) act {
+// newAct returns the orders for an outage on a page.
+func newAct(span any, f frame) act {
 	s := asSpan(span)
-	if f, ok := page.(frame); ok {
-		return act{s, f.Here, f.May("acknowledge", s.Host), f.May("silence", s.Host)}
-	}
-	return act{s, fmt.Sprint(page), true, true}
-}
-
-// outage is an outage on the overview, with those that follow from it, and the operator who has logged in.
-type outage struct {
-	board.Group
-	Who string
+	return act{s, f.Here, f.May("acknowledge", s.Host), f.May("silence", s.Host)}
 }
 
 // operate is the data of the hint for readers who haven't logged in: how to acknowledge a check.
 type operate struct {
 	frame
 	Check string
-}
-
-// keys explains the marks of the latest results.
-var keys = []struct {
-	board.Recent
-	Name string
-}{
-	{board.Recent{events.StateOK}, "OK"},
-	{board.Recent{events.StateWarning}, "warning"},
-	{board.Recent{events.StateDown}, "DOWN"},
-	{board.Recent{events.StateSuspected}, "suspected: too few nodes report DOWN"},
-	{board.Recent{events.StateBlind}, "blind: too few nodes can run the check"},
-	{board.Recent{events.StatePending}, "no result"},
 }
 
 // silence is the data of the form that silences checks.
@@ -138,7 +117,7 @@ func asSpan(s any) board.Span {
 // sources describes the logs that a page may lack (reads).
 var sources = map[string]string{
 	"days": "the last 90 days", "hours": "the last 7 days", "results": "the response times of the last hour", "rounds": "votes", "remarks": "what was acknowledged or suppressed",
-	"deliveries": "what was sent", "notices": "what was sent", "waiting": "what is queued", "members": "the members of the bus",
+	"deliveries": "what was sent", "notices": "what was sent", "waiting": "what is queued", "members": "the nodes that carry the bus",
 }
 
 // lacking describes the data that a page lacks.
@@ -177,6 +156,14 @@ func sentence(s string) string {
 		s += "."
 	}
 	return s
+}
+
+// capital returns a word with a capital letter.
+func capital(word string) string {
+	if word == "" {
+		return ""
+	}
+	return strings.ToUpper(word[:1]) + word[1:]
 }
 
 // proof is the data of the table of a round's votes.

@@ -70,7 +70,7 @@ func TestTrialOnThePage(t *testing.T) {
 	if about := <-asked; about.By != "ann" || len(about.Recipients) != 1 || about.Recipients[0] != "ops@example.com" {
 		t.Errorf("asked for %+v", about)
 	}
-	if body := s.with(trialsPath, ann).body; !strings.Contains(body, "Waiting for results") || strings.Count(body, " waiting</td>") != 1 {
+	if body := s.with(trialsPath, ann).body; !strings.Contains(body, "Waiting for results") || strings.Count(body, ">waiting</td>") != 1 {
 		t.Errorf("meanwhile:\n%s", body)
 	}
 	if res := s.post("/do/notify", url.Values{"recipient": {everybody}}, ann); res.code != http.StatusSeeOther || len(asked) > 0 {

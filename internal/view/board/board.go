@@ -33,6 +33,7 @@ type Board struct {
 	role     func(node string) events.Role // on the bus
 	silent   []string                      // members in nodes.txt that do not answer
 	names    map[string]string             // one copy of each name of a node
+	listed   []listedHost                  // see hosts
 
 	// A command gets these from a node, instead of thousands of definitions and results.
 	others         map[events.CheckState]int
@@ -82,7 +83,7 @@ func (b *Board) Catalog(c events.Catalog) {
 			}
 		}
 	}
-	b.catalog = c
+	b.catalog, b.listed = c, nil
 }
 
 // Known returns the present catalog.

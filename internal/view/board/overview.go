@@ -57,7 +57,7 @@ type Warned struct {
 func (b *Board) Overview(now time.Time) Overview {
 	o := Overview{
 		Now: now, Checks: len(b.catalog.Checks), Open: []Span{}, Resolved: []Span{},
-		Troubles: b.openTroubles(), Silences: b.inForce(now), Dismissed: b.dismissed(now), Problems: b.Problems(), Warnings: []Warned{}, Suspected: []SuspectedCheck{}, Partial: b.partial(),
+		Troubles: b.openTroubles(), Silences: b.InForce(now), Dismissed: b.dismissed(now), Problems: b.Problems(), Warnings: []Warned{}, Suspected: []SuspectedCheck{}, Partial: b.partial(),
 	}
 	behind := b.behind()
 	for _, s := range b.spans {
@@ -70,9 +70,7 @@ func (b *Board) Overview(now time.Time) Overview {
 			}
 			continue
 		}
-		if def, still := b.catalog.Checks[s.Check]; still {
-			one, file := *s, b.catalog.Hosts[s.Host]
-			one.Quiet, one.Note, one.Runbook = b.quiet(s.Check, now), cmp.Or(def.Note, file.Note), file.Runbook
+		if one, still := b.described(s, now); still {
 			one.Behind = behind[s.Check]
 			o.Open = append(o.Open, one)
 		}
@@ -85,6 +83,29 @@ func (b *Board) Overview(now time.Time) Overview {
 		return cmp.Or(b.Closed.Compare(a.Closed), strings.Compare(a.Check.String(), b.Check.String()))
 	})
 	b.count(&o, now)
+	return o
+}
+
+// described returns an open outage with what the configuration says about it, and reports whether its check is still configured.
+func (b *Board) described(s *Span, now time.Time) (Span, bool) {
+	def, still := b.catalog.Checks[s.Check]
+	one, file := *s, b.catalog.Hosts[s.Host]
+	one.Quiet, one.Note, one.Runbook = b.quiet(s.Check, now), cmp.Or(def.Note, file.Note), file.Runbook
+	return one, still
+}
+
+// OpenOf returns an overview that has only the open outages of one host.
+func (b *Board) OpenOf(host string, now time.Time) Overview {
+	o := Overview{Now: now}
+	for _, s := range b.spans {
+		if s.Host != host || s.Opened.IsZero() || !s.Closed.IsZero() {
+			continue
+		}
+		if one, still := b.described(s, now); still {
+			o.Open = append(o.Open, one)
+		}
+	}
+	slices.SortFunc(o.Open, func(a, b Span) int { return a.Check.Compare(b.Check) })
 	return o
 }
 
@@ -184,7 +205,8 @@ func (b *Board) openTroubles() []OpenTrouble {
 	return out
 }
 
-func (b *Board) inForce(now time.Time) []events.Silence {
+// InForce lists the silences that apply now; the one that ends first is the first.
+func (b *Board) InForce(now time.Time) []events.Silence {
 	out := []events.Silence{}
 	for _, s := range b.silences {
 		if !now.Before(s.From) && now.Before(s.Until) {

@@ -78,16 +78,7 @@ func (b *Board) recent(now time.Time) func(events.Check) Recent {
 	present := b.states(now)
 	return func(c events.Check) Recent {
 		def := b.catalog.Checks[c]
-		end, length := turnOf(&def, now), int64(max(def.Interval.Duration(), events.MinInterval))
-		var newest int64
-		for _, s := range b.results[c] {
-			if !def.Stale(now.Sub(s.at)) {
-				newest = max(newest, s.turns.last)
-			}
-		}
-		if newest > 0 { // The results of the present turn may not have arrived yet.
-			end = newest
-		}
+		end, length := b.lastTurn(&def, now), int64(max(def.Interval.Duration(), events.MinInterval))
 		out := make(Recent, RecentTurns)
 		for i := range out {
 			turn := end - int64(RecentTurns-1-i)
@@ -102,6 +93,17 @@ func (b *Board) recent(now time.Time) func(events.Check) Recent {
 		}
 		return out
 	}
+}
+
+// lastTurn returns the newest turn of a check that is shown. The results of the present turn may not have arrived yet.
+func (b *Board) lastTurn(def *events.Definition, now time.Time) int64 {
+	var newest int64
+	for _, s := range b.results[def.Check] {
+		if !def.Stale(now.Sub(s.at)) {
+			newest = max(newest, s.turns.last)
+		}
+	}
+	return cmp.Or(newest, turnOf(def, now))
 }
 
 // stateAt returns the state of a check in a turn.
@@ -150,34 +152,4 @@ func (r Recent) String() string {
 var stateNames = map[events.CheckState]string{
 	events.StateDown: "DOWN", events.StateBlind: "blind", events.StateSuspected: "suspected", events.StatePending: "without a result",
 	events.StateWarning: "warning", events.StateOK: "OK",
-}
-
-// Marks has all marks of one state in a strip.
-type Marks struct {
-	State events.CheckState
-	Path  string // for SVG; a mark is 3 wide and at most 12 high, and the next one begins 4 further on
-}
-
-// outlines has the shapes of the marks, which differ so that nobody needs to see the colours. A worse state is higher, a suspected one
-// is thin, and a blind one is hollow.
-var outlines = map[events.CheckState]string{
-	events.StateOK: "7h3v5h-3z", events.StateWarning: "12l1.5-9 1.5 9z", events.StateDown: "0h3v12h-3z", events.StateSuspected: "0h1v12h-1z",
-	events.StateBlind: "3h3v9h-3zm1 1v7h1v-7z", events.StatePending: "11h1v1h-1z",
-}
-
-// Marks draws the strip.
-func (r Recent) Marks() []Marks {
-	var all []Marks
-	for _, state := range events.CheckStates {
-		var path strings.Builder
-		for i, s := range r {
-			if s == state {
-				fmt.Fprintf(&path, "M%d %s", 4*i, outlines[state])
-			}
-		}
-		if path.Len() > 0 {
-			all = append(all, Marks{state, path.String()})
-		}
-	}
-	return all
 }

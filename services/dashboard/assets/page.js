@@ -65,20 +65,25 @@ async function look() {
   if (more) { more = false; look(); }
 }
 
+// twins lists the controls in a part that do the same as one control, so that the focus stays on it when the part is replaced.
+const purpose = (el) => [el.tagName, el.id, el.getAttribute("href"), el.value, el.closest("details")?.id, el.form?.getAttribute("action")].join();
+const twins = (part, el) => [...part.querySelectorAll(el.tagName)].filter((other) => purpose(other) === purpose(el));
+
 function replace(next) {
   for (const part of document.querySelectorAll("[data-part]")) {
     const fresh = next.getElementById(part.id);
     const at = document.activeElement;
-    if (!fresh || part.contains(at) && at.matches("input, select, textarea") || part.querySelector("button:active")) continue;
+    if (!fresh || part.contains(at) && at.matches("input, select, textarea") || part.querySelector("a:active, button:active, summary:active")) continue;
     for (const open of part.querySelectorAll("details[open]")) {
       const same = open.id && next.getElementById(open.id);
       if (same && touched(open)) same.replaceWith(open);
       else if (same) same.open = true;
     }
-    const kept = part.contains(at) && at.getAttribute("href");
     localise(fresh);
+    if (!part.contains(at)) { part.replaceWith(fresh); continue; }
+    const before = twins(part, at).indexOf(at);
     part.replaceWith(fresh);
-    if (kept) fresh.querySelector(`a[href="${CSS.escape(kept)}"]`)?.focus({ preventScroll: true });
+    twins(fresh, at)[before]?.focus({ preventScroll: true });
   }
   document.title = next.title;
   const icon = next.querySelector("link[rel=icon]");
@@ -131,6 +136,7 @@ setInterval(() => {
   tick();
   if (quietView || !live) return;
   if (!current()) say(false);
+  if (!document.hidden && !busy && document.querySelector("[data-soon]")) look(); // the server is still reading
   if (stream?.readyState === EventSource.CLOSED && Date.now() - tried > 5000) { listen(); look(); }
 }, 1000);
 
@@ -170,6 +176,28 @@ document.addEventListener("keydown", (e) => {
   if (e.key !== "Escape") return;
   for (const m of menus()) { m.open = false; m.querySelector("summary").focus(); }
 });
+
+// A start that the reader types is in the reader's zone, like all times on the page.
+document.addEventListener("formdata", (e) => {
+  const from = e.target.querySelector("input[type=datetime-local][name=from]");
+  if (from?.value) e.formData.set("from", new Date(from.value).toISOString());
+}, true);
+
+// The list of checks follows the search text while the reader types.
+let typing;
+document.addEventListener("input", (e) => {
+  if (e.target.id !== "find") return;
+  clearTimeout(typing);
+  typing = setTimeout(() => {
+    history.replaceState(null, "", "?" + new URLSearchParams(new FormData(e.target.form)));
+    look();
+  }, 200);
+});
+
+if ($("back") && history.length > 1) {
+  $("back").hidden = false;
+  $("back").addEventListener("click", () => history.back());
+}
 
 localise(document);
 put($("zone"), short.resolvedOptions().timeZone);

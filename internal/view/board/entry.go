@@ -1,0 +1,91 @@
+package board
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Entry is a check in a list.
+type Entry struct {
+	events.Check
+	State     Shown
+	Heartbeat bool
+	Open      *Span
+	Behind    []string          // the hosts that are down and without which this one can't be reached
+	Quiet     *Quiet            // why people are not notified now
+	Votes     []events.NodeVote // as they are now, one for each node of the list
+	Recent    Recent
+	Lanes     [][RecentTurns]events.Status // for each node of the list its latest results, the newest last; empty: none
+}
+
+// lines returns a function that describes a check.
+func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) Entry {
+	recent, behind, open := b.recent(now), b.behind(), map[events.Check]*Span{}
+	for _, s := range b.spans {
+		if s.Closed.IsZero() && !s.Opened.IsZero() {
+			open[s.Check] = s
+		}
+	}
+	return func(c events.Check, state Shown) Entry {
+		def := b.catalog.Checks[c]
+		l := Entry{
+			Check: c, State: state, Heartbeat: beat.Is(def.Run), Behind: hostsOf(behind[c]), Quiet: b.quiet(c, now), Votes: b.VotesNow(c, nodes, now),
+			Recent: recent(c), Lanes: make([][RecentTurns]events.Status, len(nodes)),
+		}
+		if s := open[c]; s != nil {
+			l.Open = new(*s)
+		}
+		end := b.lastTurn(&def, now)
+		for _, r := range b.results[c] {
+			if i := slices.Index(nodes, r.node); i >= 0 {
+				for j := range RecentTurns {
+					l.Lanes[i][j], _ = r.turns.at(end - int64(RecentTurns-1-j))
+				}
+			}
+		}
+		return l
+	}
+}
+
+// VotesNow returns the latest result of a check on each of these nodes. A node without a result that counts has no status.
+func (b *Board) VotesNow(c events.Check, nodes []string, now time.Time) []events.NodeVote {
+	latest, votes := b.Latest(c, now), make([]events.NodeVote, len(nodes))
+	for i, node := range nodes {
+		votes[i] = events.NodeVote{Node: node, Site: cmp.Or(b.nodes[node].Site, node), Vote: events.None}
+		if j := slices.IndexFunc(latest, func(v events.NodeVote) bool { return v.Node == node }); j >= 0 {
+			votes[i] = latest[j]
+		}
+	}
+	return votes
+}
+
+// Output returns what the node with the worst result says.
+func (l Entry) Output() string { return worst(l.Votes).Output }
+
+func worst(votes []events.NodeVote) (w events.NodeVote) {
+	for _, v := range votes {
+		if severity[v.Status] > severity[w.Status] {
+			w = v
+		}
+	}
+	return w
+}
+
+// Response returns the median response time of the nodes that report up; zero: none does, or it is a heartbeat check.
+func (l Entry) Response() events.Millis {
+	var all []events.Millis
+	for _, v := range l.Votes {
+		if v.Vote == events.Up {
+			all = append(all, max(v.Elapsed, 1))
+		}
+	}
+	if len(all) == 0 || l.Heartbeat {
+		return 0
+	}
+	slices.Sort(all)
+	return all[len(all)/2]
+}

@@ -1,0 +1,86 @@
+package dashboard
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	views "github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// outagesData is the data of the page with past outages.
+type outagesData struct {
+	filter
+	State   string // open or ended; empty: both
+	Lines   []pastOutage
+	Pager   pager
+	Count   int
+	Total   time.Duration // of all that the filter selects
+	Longest time.Duration
+}
+
+// Title returns the title of the browser's tab.
+func (outagesData) Title() string { return "Outages" }
+
+// pastOutage is a line of that page.
+type pastOutage struct {
+	views.Outage
+	For time.Duration
+}
+
+// Output returns what a node said when the outage began.
+func (o pastOutage) Output() string {
+	for _, v := range o.Votes {
+		if v.Vote == events.Down {
+			return v.Output
+		}
+	}
+	return ""
+}
+
+// Ballot returns the votes that opened the outage.
+func (o pastOutage) Ballot() ballot {
+	if o.State == views.OutageOpen && o.Acknowledged == nil {
+		return newBallot(o.Votes, "agreed")
+	}
+	return newBallot(o.Votes, "agreed over")
+}
+
+func (d *Dashboard) outages(r *http.Request) (any, error) {
+	data := outagesData{filter: d.filterOf(r), State: r.URL.Query().Get("state")}
+	if data.State != "" && data.State != string(views.OutageOpen) && data.State != string(views.OutageEnded) {
+		data.Problem = "Choose one of the states in the list."
+	}
+	if data.Problem != "" {
+		return data, nil
+	}
+	since := data.since()
+	all, known, err := d.slow.outages.get(d.over, question[[]views.Outage]{key: data.Since, read: func(ctx context.Context) ([]views.Outage, error) {
+		return views.Outages(ctx, d.bus, views.OutageFilter{Since: since})
+	}})
+	if err != nil {
+		return nil, err
+	}
+	data.Reading = !known
+	data.choose(all, now())
+	data.Lines, data.Pager = paged(r.URL, data.Lines)
+	return data, nil
+}
+
+// choose lists and counts the outages that the filter selects.
+func (data *outagesData) choose(all []views.Outage, at time.Time) {
+	matches := data.matcher()
+	for _, o := range all {
+		open := o.State == views.OutageOpen
+		if !matches(o.Check) || data.State != "" && open != (data.State == string(views.OutageOpen)) {
+			continue
+		}
+		line := pastOutage{o, o.Ended.Sub(o.Opened)}
+		if open {
+			line.For = at.Sub(o.Opened)
+		}
+		data.Lines, data.Total, data.Longest = append(data.Lines, line), data.Total+line.For, max(data.Longest, line.For)
+	}
+	data.Count = len(data.Lines)
+}

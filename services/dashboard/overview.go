@@ -1,0 +1,168 @@
+package dashboard
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+const (
+	maxFind   = 100 // bytes of a search text
+	mostCards = 12
+)
+
+// overviewData is the data of the first page.
+type overviewData struct {
+	board.Overview
+	Matrix board.Matrix `json:"matrix"` // only as JSON
+
+	Cards      board.Cards      `json:"-"`
+	List       checkList        `json:"-"`
+	OnCall     []oncall.Present `json:"-"`
+	Recipients int              `json:"-"`
+}
+
+// Title returns the title of the browser's tab.
+func (o overviewData) Title() string { return o.Summary }
+
+func (d *Dashboard) overview(r *http.Request) (any, error) {
+	q := r.URL.Query()
+	search := board.Search{Find: events.Cut(q.Get("find"), maxFind), Flat: q.Get("by") == "host", Page: pageOf(r.URL)}
+	var o overviewData
+	d.watch.withBoard(r.Context(), func(b *board.Board) {
+		if at := now(); strings.HasPrefix(r.URL.Path, "/api/") {
+			o = overviewData{Overview: b.Overview(at), Matrix: b.Matrix(at, search.Find, search.Page)}
+		} else {
+			o = newOverview(b, search, at)
+		}
+	})
+	d.complete(&o.List, r)
+	return o, nil
+}
+
+func newOverview(b *board.Board, s board.Search, at time.Time) overviewData {
+	o := overviewData{Overview: b.Overview(at), List: checkList{List: b.List(s, at)}, OnCall: oncall.OnCall(b.Known(), at), Recipients: len(b.Known().Recipients)}
+	o.Cards = b.Cards(o.Overview, mostCards)
+	return o
+}
+
+// complete adds to a list what the board doesn't know.
+func (d *Dashboard) complete(l *checkList, r *http.Request) {
+	l.Available, l.Pager = d.available(l.List), pager{l.Page, l.Pages, r.URL}
+}
+
+// headline is the first line of the overview: the news, and an aside.
+type headline struct{ News, Aside string }
+
+// Headline returns the first line. It says that all is OK only if that is known.
+func (o overviewData) Headline(ready bool) headline {
+	states := o.List.All.States
+	switch {
+	case len(o.Open) > 0:
+		return o.outages()
+	case !ready:
+		return headline{News: "Loading"}
+	case o.List.All.Checks == 0:
+		return headline{News: "Welcome to dmonitor"}
+	case o.NodesUp == 0:
+		return headline{"No node is up", ", so nothing is monitored"}
+	case o.Blind > 0:
+		return headline{events.Count(o.Blind, "blind check"), ": too few nodes can run " + itThem(o.Blind)}
+	case o.State == board.Trouble:
+		return headline{"No outages", ", but dmonitor has a problem"}
+	case len(o.Warnings) > 0:
+		return headline{"No outages", ", " + events.Count(len(o.Warnings), "warning")}
+	case states[board.Shown(events.StateOK)] < o.List.All.Checks:
+		return headline{News: "No outages"}
+	case o.Checks == 1:
+		return headline{News: "The check is OK"}
+	default:
+		return headline{News: fmt.Sprintf("All %d checks are OK", o.Checks)}
+	}
+}
+
+func (o overviewData) outages() headline {
+	h := headline{News: events.Count(len(o.Open), "outage")}
+	if len(o.Open) > 1 {
+		h.News += " on " + events.Count(o.Cards.Hosts, "host")
+	}
+	switch o.Cards.Waiting {
+	case 0:
+	case len(o.Open):
+		h.Aside = ", not acknowledged"
+	default:
+		h.Aside = fmt.Sprintf(", %d not acknowledged", o.Cards.Waiting)
+	}
+	return h
+}
+
+// hostCard is a host with outages, on a page.
+type hostCard struct {
+	board.Card
+	Page frame
+}
+
+// Ballot returns the votes as they are now.
+func (c hostCard) Ballot() ballot {
+	if c.Calm() {
+		return newBallot(c.Now, "large agreed acked")
+	}
+	return newBallot(c.Now, "large agreed")
+}
+
+// Agreement says how many nodes report down now: "all 3 nodes agree".
+func (c hostCard) Agreement() string {
+	sites := map[string]bool{}
+	for _, v := range c.Now {
+		sites[v.Site] = true
+	}
+	down, all, voter := len(events.Sites(c.Now, events.Down)), len(sites), events.Voter(events.HaveSites(c.Now))
+	switch {
+	case down == 0:
+		return "no " + voter + " reports down now"
+	case all == 1:
+		return "the only " + voter + " reports down"
+	case down == 1:
+		return fmt.Sprintf("1 of %d %ss reports down", all, voter)
+	case down == all:
+		return fmt.Sprintf("all %d %ss agree", all, voter)
+	default:
+		return fmt.Sprintf("%d of %d %ss agree", down, all, voter)
+	}
+}
+
+// Pattern returns what the card's button silences: one check, or the host.
+func (c hostCard) Pattern() string {
+	if len(c.Down) == 1 {
+		return c.Check.String()
+	}
+	return c.Host
+}
+
+// hostPage is the data of a host's page.
+type hostPage struct {
+	hostData
+	Cards board.Cards `json:"-"`
+	List  checkList   `json:"-"`
+}
+
+func (d *Dashboard) hostPage(r *http.Request) (any, error) {
+	data, err := d.host(r)
+	if err != nil {
+		return nil, err
+	}
+	var h hostPage
+	h.hostData, _ = data.(hostData)
+	d.watch.withBoard(r.Context(), func(b *board.Board) {
+		at := now()
+		h.List.List = b.List(board.Search{Host: h.Host, Flat: true, Page: pageOf(r.URL)}, at)
+		h.Cards = b.Cards(b.OpenOf(h.Host, at), 1)
+	})
+	d.complete(&h.List, r)
+	return h, nil
+}

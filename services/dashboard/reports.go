@@ -1,0 +1,151 @@
+package dashboard
+
+import (
+	"bytes"
+	"context"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/monthly"
+	reports "github.com/dmonitor/dmonitor/internal/view/report"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// offeredMonths is how many months that are over the form offers.
+const offeredMonths = 12
+
+// month is what the logs say about a month.
+type month struct {
+	ledger  *reports.Ledger
+	catalog events.Catalog
+	all     reports.Report // of all checks
+}
+
+// reportsData is the data of the page with the report about a month.
+type reportsData struct {
+	filter
+	Month           string
+	Report          *reports.Report // of all checks, whatever the filter
+	Lines           []*reports.Line
+	Pager           pager
+	Checks, Outages int
+	Missed, Targets int
+	Down            time.Duration
+}
+
+// Title returns the title of the browser's tab.
+func (reportsData) Title() string { return "Reports" }
+
+// Months lists the values of Month.
+func (data reportsData) Months() (all []choice) {
+	offered := false
+	for _, m := range append([]string{events.MonthOf(now())}, reports.LastMonths(now(), offeredMonths)...) {
+		from, _, _ := events.MonthBounds(m) // it is valid
+		all, offered = append(all, choice{m, from.Format("January 2006")}), offered || m == data.Month
+	}
+	if !offered && data.Problem == "" {
+		all = append(all, choice{data.Month, data.Month})
+	}
+	return all
+}
+
+// Download returns the address of the report as a file.
+func (data reportsData) Download(format string) string {
+	return "/reports/download?" + url.Values{"month": {data.Month}, "pattern": {data.Pattern}, "format": {format}}.Encode()
+}
+
+// month returns the form of a request, and the month that it asks for; nil: the form is wrong, or the month is still being read.
+func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
+	data := reportsData{filter: d.filterOf(r), Month: r.URL.Query().Get("month")}
+	if data.Month == "" {
+		data.Month = events.MonthOf(now())
+	}
+	if from, _, err := events.MonthBounds(data.Month); err != nil || from.After(now()) {
+		data.Problem = "Choose one of the months in the list."
+	}
+	if data.Problem != "" {
+		return data, nil, nil
+	}
+	var catalog events.Catalog
+	if data.Reading = !d.watch.withBoard(r.Context(), func(b *board.Board) { catalog = b.Known() }); data.Reading {
+		return data, nil, nil
+	}
+	name := data.Month
+	m, known, err := d.slow.months.get(d.over, question[*month]{name, 20 * time.Second, func(ctx context.Context) (*month, error) {
+		ledger, err := monthly.Read(ctx, d.bus, catalog, name, now())
+		if err != nil {
+			return nil, err
+		}
+		return &month{ledger, catalog, ledger.Report(catalog, func(events.Check) bool { return true })}, nil
+	}})
+	data.Reading = !known
+	return data, m, err
+}
+
+func (d *Dashboard) reports(r *http.Request) (any, error) {
+	data, m, err := d.month(r)
+	if m == nil || err != nil {
+		return data, err
+	}
+	data.choose(&m.all)
+	data.Lines, data.Pager = paged(r.URL, data.Lines)
+	return data, nil
+}
+
+// choose lists and counts the checks that the filter selects.
+func (data *reportsData) choose(all *reports.Report) {
+	data.Report = all
+	matches := data.matcher()
+	for i := range all.Checks {
+		l := &all.Checks[i]
+		if !matches(l.Check) {
+			continue
+		}
+		data.Lines, data.Outages, data.Down = append(data.Lines, l), data.Outages+l.Outages, data.Down+l.Down.Duration()
+		if l.Target > 0 {
+			data.Targets++
+		}
+		if l.Missed {
+			data.Missed++
+		}
+	}
+	data.Checks = len(data.Lines)
+}
+
+// downloadReport answers with the report as a file, the same as `dmonitor report` prints.
+func (d *Dashboard) downloadReport(w http.ResponseWriter, r *http.Request) {
+	data, m, err := d.month(r)
+	switch {
+	case err != nil:
+		d.failWith(w, r, err)
+		return
+	case data.Problem != "":
+		d.fail(w, r, http.StatusBadRequest, data.Problem)
+		return
+	case m == nil:
+		d.fail(w, r, http.StatusServiceUnavailable, "The history is still being read. Try again in a moment.")
+		return
+	}
+	all := m.ledger.Report(m.catalog, data.matcher())
+	write, kind := all.HTML, "html"
+	switch r.URL.Query().Get("format") {
+	case "html":
+	case "customers":
+		write = new(all.ForCustomers()).HTML
+	case "csv":
+		write, kind = all.CSV, "csv"
+	default:
+		d.fail(w, r, http.StatusBadRequest, "format: want html, customers or csv")
+		return
+	}
+	var out bytes.Buffer
+	if err := write(&out); err != nil {
+		d.fail(w, r, http.StatusInternalServerError, "The report can't be written: "+err.Error())
+		return
+	}
+	w.Header().Set("Content-Type", "text/"+kind+"; charset=utf-8")
+	w.Header().Set("Content-Disposition", `attachment; filename="availability-`+all.Month+"."+kind+`"`)
+	_, _ = out.WriteTo(w) // fails only if the reader has gone away
+}

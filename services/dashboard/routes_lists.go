@@ -1,0 +1,89 @@
+package dashboard
+
+import (
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	views "github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// listRoutes adds the pages that list the past and the plans. Programs get the same from /api/v1.
+func (d *Dashboard) listRoutes(mux router) {
+	for _, v := range []view{{"outages", d.outages}, {"silences", d.silences}, {"oncall", d.onCall}, {"reports", d.reports}, {"audit", d.audit}} {
+		mux.HandleFunc("GET /"+v.name, d.known(d.page(v)))
+	}
+	mux.HandleFunc("GET /reports/download", d.known(d.downloadReport))
+}
+
+// slowReads has the answers that take long with many checks.
+type slowReads struct {
+	totals   slow[*totals]
+	hours    slow[map[events.Check][]events.Summary]
+	outages  slow[[]views.Outage]
+	silences slow[[]views.Silence]
+	months   slow[*month]
+	audit    slow[[]store.AuditEntry]
+}
+
+// filter is the form above a list: which checks, and since when.
+type filter struct {
+	Pattern string
+	Since   string // one of Periods
+	Problem string // what is wrong with the form; then nothing is listed
+	Reading bool   // the list isn't there yet
+
+	groups events.Groups
+}
+
+// choice is an option of a form.
+type choice struct{ Value, Name string }
+
+var periods = map[string]int{"1d": 1, "7d": 7, "30d": 30, "90d": 90, "365d": 365}
+
+// Periods lists the values of Since.
+func (filter) Periods() []choice {
+	return []choice{{"1d", "24 hours"}, {"7d", "7 days"}, {"30d", "30 days"}, {"90d", "90 days"}, {"365d", "1 year"}}
+}
+
+// HasForm keeps a browser without scripts from emptying the form.
+func (filter) HasForm() {}
+
+// filterOf returns the filter in a request's address.
+func (d *Dashboard) filterOf(r *http.Request) filter {
+	f := filter{Pattern: strings.TrimSpace(r.URL.Query().Get("pattern")), Since: r.URL.Query().Get("since")}
+	d.watch.withBoard(r.Context(), func(b *board.Board) { f.groups = b.Known().Groups })
+	if f.Since == "" {
+		f.Since = "30d"
+	}
+	if periods[f.Since] == 0 {
+		f.Problem = "Choose one of the periods in the list."
+	}
+	for pattern := range strings.FieldsSeq(f.Pattern) {
+		host, _, _ := strings.Cut(pattern, "/")
+		if err := events.ValidatePattern(pattern); err != nil {
+			f.Problem = sentence(err.Error())
+		} else if group := events.GroupOf(host); group != "" && f.groups[group] == nil {
+			f.Problem = "There is no group " + host + "."
+		}
+	}
+	return f
+}
+
+func (f filter) since() time.Time { return now().AddDate(0, 0, -periods[f.Since]) }
+
+// matcher returns a function that reports whether one of the patterns matches a check.
+func (f filter) matcher() func(events.Check) bool {
+	patterns := strings.Fields(f.Pattern)
+	return func(c events.Check) bool {
+		for _, p := range patterns {
+			if f.groups.Match(p, c) {
+				return true
+			}
+		}
+		return len(patterns) == 0
+	}
+}

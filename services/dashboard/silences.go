@@ -1,0 +1,104 @@
+package dashboard
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	views "github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// mostEnded is how many silences that have ended are listed. The audit trail has the others.
+const mostEnded = 10
+
+// silencesData is the data of the page about silences and maintenance.
+type silencesData struct {
+	Pattern     string // for the form
+	Reading     bool
+	Current     []silenced // active ones first, then planned ones
+	Pager       pager
+	Ended       []events.Silence
+	Maintenance []maintenance // the next one first
+	MoreWindows int
+}
+
+// Title returns the title of the browser's tab.
+func (silencesData) Title() string { return "Silences" }
+
+// HasForm keeps a browser without scripts from emptying the form.
+func (silencesData) HasForm() {}
+
+// maintenance is a window in a file _maintenance.
+type maintenance struct {
+	events.Window
+	Of      string // a host, or a group with its @
+	Next    time.Time
+	Running time.Time // until when it lasts; zero: it hasn't begun
+}
+
+func (d *Dashboard) silences(r *http.Request) (any, error) {
+	all, known, err := d.slow.silences.get(d.over, question[[]views.Silence]{read: func(ctx context.Context) ([]views.Silence, error) {
+		return views.Silences(ctx, d.bus, now(), true)
+	}})
+	if err != nil {
+		return nil, err
+	}
+	data, at := silencesData{Pattern: r.URL.Query().Get("pattern"), Reading: !known}, now()
+	var active, planned []events.Silence
+	for _, s := range all {
+		switch {
+		case s.Silence.Active(at):
+			active = append(active, s.Silence)
+		case s.Silence.Planned(at):
+			planned = append(planned, s.Silence)
+		case s.Until.After(s.From): // otherwise it was cancelled before it began
+			data.Ended = append(data.Ended, s.Silence)
+		}
+	}
+	slices.SortStableFunc(planned, func(a, b events.Silence) int { return a.From.Compare(b.From) })
+	slices.Reverse(data.Ended)
+	data.Ended = data.Ended[:min(len(data.Ended), mostEnded)]
+	var current []events.Silence
+	current, data.Pager = paged(r.URL, append(active, planned...))
+	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {
+		for _, s := range current {
+			data.Current = append(data.Current, withChecks(s, b))
+		}
+		data.Maintenance = maintenanceOf(b.Known(), at)
+	})
+	for i := range data.Current {
+		data.Current[i].Unmatched = data.Current[i].Unmatched && ready // until then, some checks may be unknown
+	}
+	data.MoreWindows = max(0, len(data.Maintenance)-perPage)
+	data.Maintenance = data.Maintenance[:len(data.Maintenance)-data.MoreWindows]
+	return data, nil
+}
+
+// maintenanceOf lists the windows that aren't over. Those of a group are listed once.
+func maintenanceOf(c events.Catalog, at time.Time) (all []maintenance) {
+	seen := map[string]bool{}
+	for of, h := range c.Hosts {
+		if h.PlannedGroup != "" {
+			of = events.GroupPrefix + h.PlannedGroup
+		}
+		if len(h.Windows) == 0 || seen[of] {
+			continue
+		}
+		seen[of] = true
+		for _, w := range h.Windows {
+			m := maintenance{Window: w, Of: of, Next: w.Next(at)}
+			if until, ok := w.Covers(at); ok {
+				m.Running = until
+			}
+			if !m.Next.IsZero() {
+				all = append(all, m)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b maintenance) int { return cmp.Or(a.Next.Compare(b.Next), board.Natural(a.Of, b.Of)) })
+	return all
+}
