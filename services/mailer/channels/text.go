@@ -114,7 +114,7 @@ func warns(kind string) bool {
 
 // toRead reports whether a kind of notification is only to be read some time: there is nothing to acknowledge, and it has no end.
 func toRead(kind string) bool {
-	return slices.Contains([]string{string(events.BulletinDigest), string(events.BulletinReport), string(events.BulletinTurn)}, kind)
+	return slices.Contains([]events.BulletinKind{events.BulletinDigest, events.BulletinReport, events.BulletinTurn, events.BulletinIncident}, events.BulletinKind(kind))
 }
 
 // calm reports whether nobody has to get up for the notification.
