@@ -87,6 +87,8 @@ type commands struct {
 	Restore  restoreCmd    `cmd:"" help:"Fill an empty data folder from a backup."`
 	Keygen   keygenCmd     `cmd:"" help:"Create a cluster key, by which the nodes trust each other."`
 	Creds    credsCmd      `cmd:"" help:"Create, show and revoke credentials."`
+	Login    loginCmd      `cmd:"" help:"Print a link that logs a person in on the web page, once."`
+	Audit    auditCmd      `cmd:"" help:"List who logged in, and who changed what."`
 	Version  versionCmd    `cmd:"" help:"Print the version."`
 	Complete completeCmd   `cmd:"" hidden:"" help:"List completions of the last word."`
 }
