@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -97,6 +98,9 @@ func (d *Dashboard) addChecks(w http.ResponseWriter, r *http.Request, name strin
 		f := d.frame(r, "add", addData{Command: "dmonitor add " + host + " " + strings.Join(tests, " ")})
 		d.show(w, http.StatusConflict, f)
 		return
+	}
+	for _, c := range done.Created {
+		d.access.Record(store.AuditEntry{Kind: store.AuditCheck, By: name, Action: "added", Target: c.String(), Detail: store.AuditAsFile})
 	}
 	d.goBack(w, r, name, added(done))
 }
