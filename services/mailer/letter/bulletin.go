@@ -18,6 +18,9 @@ type bulletin struct {
 // writeBulletin writes the letter of a bulletin. The text keeps its lines, because it may have columns.
 func writeBulletin(l Letter, from events.Bulletin, o Options) Letter {
 	l.Extra = append(l.Extra, Header{headerBulletin, line(string(from.Kind))})
+	if from.Kind == events.BulletinIncident {
+		return forCustomers(l, from, o)
+	}
 	b := bulletin{Title: line(from.Title), Page: overview(o.Page), Foot: "dmonitor, " + bulletinName(from.Kind)}
 	if o.Detail == Bare {
 		return l.bare(b.Title, b.Title, "The mail server rejected the text of this mail. Nearly everything in it is also here: dmonitor status")

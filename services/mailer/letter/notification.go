@@ -38,6 +38,8 @@ func Notify(items []Item, o Options, previous map[string]string) events.Notifica
 		Correction: slices.ContainsFunc(items, func(i Item) bool { return i.Correction }),
 	}
 	switch b := items[0].Bulletin; {
+	case b != nil && b.Kind == events.BulletinIncident: // Customers get no link to the operators' page.
+		n.Subjects = []events.Subject{withIncident(bulletinSubject(*b, l.Subject), items[:1])}
 	case b != nil:
 		n.Subjects, n.Links = []events.Subject{withIncident(bulletinSubject(*b, l.Subject), items[:1])}, links(overview(o.Page), "")
 	case items[0].Trouble != nil:
