@@ -40,6 +40,8 @@ func FuzzImport(f *testing.F) {
 	for tool, s := range samples {
 		f.Add(tool, []byte(strings.NewReplacer("§", "", "¶", "").Replace(s.text)))
 	}
+	f.Add("nagios", []byte(nagiosMails(`printf "To: $ARG1$\n" | mail -s 'a b' -c noc@example.com $CONTACTEMAIL$ 2>&1 && html-mail.pl`)))
+	f.Add("icinga", []byte(icingaMails("fancy-mail.py", `copy = "noc@example.com"`)))
 	f.Add("gatus", []byte("endpoints:\n  - dns: {0}")) // without a host
 	f.Fuzz(func(t *testing.T, tool string, data []byte) {
 		if tools[tool] == nil {
