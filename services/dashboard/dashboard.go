@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/editor"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -36,6 +37,8 @@ type Options struct {
 	Key key.Source
 	// Access says who sent a request; nil: the dashboard runs a guard of its own.
 	Access *access.Guard
+	// Editor changes the stored checks; nil: the dashboard has one of its own.
+	Editor *editor.Editor
 	// BeatAddress returns the address of a heartbeat check, or "" if it can't; nil: it isn't shown.
 	BeatAddress func(events.Catalog, events.Check) string
 	// Problems receives the problems of the page itself; nil: they are only logged.
