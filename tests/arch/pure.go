@@ -13,7 +13,7 @@ var purePackages = []string{
 	"services/scheduler/plan", "services/arbiter/round", "services/arbiter/trouble", "internal/summary", "services/arbiter/findings",
 	"services/mailer/outbox", "services/mailer/batch", "services/mailer/told", "services/mailer/letter", "services/mailer/quiet",
 	"internal/view/report", "services/mailer/digest",
-	"internal/view/board", "internal/view/why",
+	"internal/view/board", "internal/view/why", "internal/view/customer", "services/statuspage/site",
 }
 
 // impure are the parts of the standard library that use the machine, the network, randomness or the log. A path also stands for
@@ -57,7 +57,8 @@ func impurity(dir, imported string) string {
 		if ours == "pkg/events" || ours == "pkg/oncall" || below(ours, dir) {
 			return ""
 		}
-		if dir == "services/mailer/outbox" && slices.Contains(purePackages, ours) { // It joins the mailer's other pure packages.
+		joins := []string{"services/mailer/outbox", "internal/view/customer", "services/statuspage/site"} // They build on other pure packages.
+		if slices.Contains(joins, dir) && slices.Contains(purePackages, ours) {
 			return ""
 		}
 		return "of the project's own only pkg/events and pkg/oncall may be imported here"
