@@ -19,5 +19,6 @@ func part(p *proc.Process, tests []Test) (proc.Part, error) {
 		return proc.Part{}, err
 	}
 	p.HTTP.Handle("/", d)
+	p.SetLogin(d.behindLogin)
 	return proc.Part{Name: "dashboard", Run: d.Run}, nil
 }
