@@ -2,12 +2,11 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"net/url"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/internal/editor"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -20,9 +19,7 @@ func (c addCmd) forURL() (addCmd, error) {
 	case len(c.Tests) > 1:
 		return c, hintError{fmt.Errorf("%w: a URL makes one check", proc.ErrUsage), "give it one name, or none"}
 	case len(c.Tests) == 0:
-		words := strings.FieldsFunc(strings.ToLower(u.Path), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
-		name := strings.Join(words, "-")
-		c.Tests = []string{cmp.Or(name[:min(len(name), events.MaxTestLen)], "web")}
+		c.Tests = []string{editor.TestOfPath(u.Path)}
 	}
 	c.url, c.Host = c.Host, u.Hostname()
 	return c, nil

@@ -21,7 +21,7 @@ type backupCmd struct {
 
 // Help is shown under the command's flags.
 func (backupCmd) Help() string {
-	return "Run it on any one node, while the cluster runs. The backup has outages, silences, statistics and the published\n" +
+	return "Run it on any one node, while the cluster runs. The backup has outages, silences, statistics, the stored checks and the published\n" +
 		"configuration. It has neither the cluster key nor the files of the configuration folder. See docs/operations/backup.md."
 }
 

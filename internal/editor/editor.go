@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -27,10 +26,10 @@ type Options struct {
 	Node     string
 	Config   string // the folder that may have editors.yaml
 	Defaults confdir.Defaults
+	BeatsURL string // where jobs reach this node
 	Now      func() time.Time
 	Problems Problems
 	Metrics  prometheus.Registerer
-	Log      zerolog.Logger
 }
 
 // Editor is the way to the stored checks.
@@ -47,9 +46,10 @@ type Editor struct {
 // Of returns the editor that the parts of a process share. The process runs it.
 func Of(p *proc.Process) *Editor {
 	return proc.Shared(p, "stored checks", func() *Editor {
+		beats, _ := p.Env.BeatsURL()
 		e := New(Options{
 			Bus: p.Bus, Node: p.Env.Node, Config: p.Env.Config, Defaults: p.Env.Defaults(), Now: p.Clock.Now, Problems: p.Problems,
-			Metrics: p.Metrics, Log: p.Log,
+			Metrics: p.Metrics, BeatsURL: beats,
 		})
 		p.Problems.Note(e.pausedNote)
 		return e

@@ -43,7 +43,9 @@ func WriteBackup(ctx context.Context, b *Bus, w io.Writer) (BackupInfo, error) {
 		return info, err
 	}
 	for _, c := range contributions {
-		info.Nodes = append(info.Nodes, c.Node)
+		if c.Node != events.StoreName {
+			info.Nodes = append(info.Nodes, c.Node)
+		}
 	}
 	out := newFrameWriter(w)
 	checks := events.Merge(contributions).Checks

@@ -39,6 +39,9 @@ func (b *Bus) Forget(ctx context.Context, node string) (Forgotten, error) {
 	if err := events.ValidateNode(node); err != nil {
 		return Forgotten{}, err
 	}
+	if node == events.StoreName { // It is no node.
+		return Forgotten{}, fmt.Errorf("forget the node %s: %w", node, ErrNotFound)
+	}
 	if b.kind == events.CredentialOperator {
 		return b.askForget(ctx, node)
 	}

@@ -10,7 +10,8 @@ import (
 // CheckText is the file of a check that is in no folder.
 type CheckText struct {
 	events.Definition
-	Lines map[string]int // the line of each key that the text has
+	Lines  map[string]int    // the line of each key that the text has
+	Values map[string]string // as it was written, for each key with one value
 }
 
 // ParseCheckText reads the file of a check as Read would in the folder of its host. The definition has no time of editing.
@@ -23,7 +24,13 @@ func ParseCheckText(c events.Check, text []byte, d Defaults) (CheckText, Problem
 	}
 	p := newCheckParser(checkFile(c), text, c, d, time.Time{})
 	sortProblems(p.problems)
-	return CheckText{p.def, p.at}, p.problems
+	values := map[string]string{}
+	for _, f := range (&lines{}).fields(text, checkKeys) {
+		if !f.list && len(f.vals) == 1 {
+			values[f.key] = f.vals[0].text
+		}
+	}
+	return CheckText{p.def, p.at, values}, p.problems
 }
 
 // AtHost returns the run of such a check with the address that its host has in _host.

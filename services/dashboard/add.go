@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -32,6 +33,8 @@ type addData struct {
 	Tests    []Test `json:"tests"`
 	Writable bool   `json:"writable"` // this node may add checks to its configuration folder
 
+	Allowed bool `json:"-"` // the reader may use the form
+
 	// The command that does the same, if this node may not.
 	Command string `json:"-"`
 }
@@ -57,9 +60,11 @@ func (a addData) More() []Test {
 	return slices.DeleteFunc(slices.Clone(a.Tests), func(t Test) bool { return slices.Contains(usualTests, t.Name) })
 }
 
-func (d *Dashboard) addForm(*http.Request) (any, error) {
+func (d *Dashboard) addForm(r *http.Request) (any, error) {
+	who := d.person(r)
 	return addData{
-		Tests: append([]Test{}, d.o.Tests...), Writable: len(d.o.Tests) > 0 && confdir.CanAdd(d.o.Config), Command: "dmonitor add www.example.com https",
+		Allowed: who.Classic && who.Is(access.Operator),
+		Tests:   append([]Test{}, d.o.Tests...), Writable: len(d.o.Tests) > 0 && confdir.CanAdd(d.o.Config), Command: "dmonitor add www.example.com https",
 	}, nil
 }
 
@@ -95,7 +100,7 @@ func (d *Dashboard) addChecks(w http.ResponseWriter, r *http.Request, name strin
 	}
 	if err != nil {
 		d.log.Warn().Err(err).Msgf("the operator %s, on the page: can't add checks of %s", name, host)
-		f := d.frame(r, "add", addData{Command: "dmonitor add " + host + " " + strings.Join(tests, " ")})
+		f := d.frame(r, "add", addData{Allowed: true, Command: "dmonitor add " + host + " " + strings.Join(tests, " ")})
 		d.show(w, http.StatusConflict, f)
 		return
 	}

@@ -13,7 +13,13 @@ import (
 
 func (m *incident) configured() Gate {
 	d := m.Definition
-	switch {
+	switch paused := m.Catalog.PausedMatching(m.Check.String()); {
+	case d != nil && d.Stored():
+		return Gate{State: Passed, Why: "on the page or by the API; dmonitor audit says by whom"}
+	case len(paused) > 0 && !m.happened() && !m.At.Before(paused[0].Since):
+		return Gate{State: Stopped, lead: "not checked", Why: fmt.Sprintf("%s paused it %s; resume it on the page or by the API", paused[0].By, m.clock(paused[0].Since))}
+	case len(paused) > 0:
+		return Gate{State: Passed, Why: fmt.Sprintf("it was; %s paused it %s", paused[0].By, m.clock(paused[0].Since))}
 	case d != nil:
 		folder := "hosts.d/" + d.Host
 		if d.Group != "" {

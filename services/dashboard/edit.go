@@ -1,0 +1,220 @@
+package dashboard
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/editor"
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	editPath  = "/edit"
+	storeWait = 10 * time.Second
+	// boardWait is how long a change may take to reach the page that the editor is led to.
+	boardWait = 2 * time.Second
+)
+
+// editPage shows the form for a new check, or for the one in the address.
+func (d *Dashboard) editPage(w http.ResponseWriter, r *http.Request) {
+	who := d.person(r)
+	if who.Name == "" && d.ring() != nil {
+		redirect(w, r, "/login?to="+url.QueryEscape(r.URL.RequestURI()))
+		return
+	}
+	c, err := checkInAddress(r)
+	if err != nil {
+		d.fail(w, r, http.StatusNotFound, "There is no such check.")
+		return
+	}
+	if !who.Is(access.Editor) {
+		d.fail(w, r, http.StatusForbidden, "Only people with the role editor can change checks here. An admin gives that role with the line "+
+			"“role: editor” in people.d/NAME; see docs/guides/edit-checks.md.")
+		return
+	}
+	e := &editData{Form: newForm(r.URL.Query())}
+	if c != (events.Check{}) {
+		ctx, stop := context.WithTimeout(r.Context(), storeWait)
+		defer stop()
+		stored, err := d.o.Editor.Get(ctx, who, c)
+		if refusal, ok := errors.AsType[*editor.Refusal](err); ok && refusal.File != nil {
+			d.show(w, http.StatusOK, d.frame(r, "file", fileData{refusal.File}))
+			return
+		}
+		if err != nil {
+			code, text := editFailure(w, err)
+			d.fail(w, r, code, text)
+			return
+		}
+		e = &editData{Form: editor.FormOf(stored.Definition.Check, stored.Text), Revision: stored.Revision, Stored: &stored, Existing: true}
+	}
+	d.showEditor(w, r, http.StatusOK, e)
+}
+
+// checkInAddress returns the check that a request is about; the zero check for a new one.
+func checkInAddress(r *http.Request) (events.Check, error) {
+	if r.PathValue("host") == "" {
+		return events.Check{}, nil
+	}
+	return events.ParseCheck(r.PathValue("host") + "/" + r.PathValue("test"))
+}
+
+// edit answers each button of the form. All but those that store something lead to the form again, with all that was typed.
+func (d *Dashboard) edit(w http.ResponseWriter, r *http.Request, who access.Person) {
+	do := r.PostFormValue("do")
+	c, err := checkInAddress(r)
+	if err != nil {
+		d.fail(w, r, http.StatusNotFound, "There is no such check.")
+		return
+	}
+	e := &editData{Form: readForm(r.PostForm, c), Revision: r.PostForm.Get("revision"), Existing: c != events.Check{}}
+	ctx, stop := context.WithTimeout(detached(r), storeWait)
+	defer stop()
+	if e.Existing {
+		if slices.Contains([]string{"pause", "resume", "delete"}, do) {
+			d.switchCheck(ctx, w, r, editor.Request{Who: who, Check: c}, do)
+			return
+		}
+		if stored, err := d.o.Editor.Get(ctx, who, c); err == nil {
+			e.Stored = &stored
+		}
+	}
+	switch row, remove := strings.CutPrefix(do, "remove-"); {
+	case remove:
+		i, _ := strconv.Atoi(row)
+		e.removeRule(i)
+	case do == "condition":
+		e.Rules, e.Focus = append(e.Rules, editor.Rule{Operator: "=="}), fmt.Sprintf("rule-%d", len(e.Rules))
+	case do == "text":
+		e.Form, e.Focus = editor.Form{Kind: editor.KindText, Host: e.Check().Host, Test: e.Check().Test, Text: e.File()}, "text"
+	case do == "try", do == "check", do == "save":
+		if err = d.submit(ctx, w, r, who, e); err == nil && do == "save" {
+			d.saved(w, r, who, e)
+			return
+		}
+	}
+	code := http.StatusOK
+	if err != nil {
+		code = e.refused(w, err)
+	}
+	d.showEditor(w, r, code, e)
+}
+
+// submit tries the form's check, saves it, or only tests whether it could be saved.
+func (d *Dashboard) submit(ctx context.Context, w http.ResponseWriter, r *http.Request, who access.Person, e *editData) error {
+	if err := e.complete(); err != nil {
+		return err
+	}
+	do := r.PostForm.Get("do")
+	request := editor.Request{Who: who, Check: e.Check(), Match: cmp.Or(e.Revision, editor.None), DryRun: do != "save"}
+	if do == "try" {
+		_ = http.NewResponseController(w).SetWriteDeadline(now().Add(editor.TryWait + storeWait)) // If that fails, the server's deadline applies.
+		trying, stop := context.WithTimeout(r.Context(), editor.TryWait)
+		defer stop()
+		tried, err := d.o.Editor.TryText(trying, who, request.Check, e.File())
+		if err == nil {
+			e.Tried, e.Focus = &tried, "verdict"
+		}
+		return err
+	}
+	done, err := d.o.Editor.Put(ctx, request, e.File())
+	if e.Valid, e.Focus = err == nil, "verdict"; e.Valid && !request.DryRun {
+		e.Stored = &done.Check
+	}
+	return err
+}
+
+// saved leads to the check's page, or for a heartbeat check back to the form, which has its address.
+func (d *Dashboard) saved(w http.ResponseWriter, r *http.Request, who access.Person, e *editData) {
+	c := e.Stored.Definition.Check
+	to, text := "/check/"+c.String(), "Saved "+c.String()+". Every node soon runs it."
+	switch {
+	case e.Stored.Pause != nil:
+		to, text = editPath+"/"+c.String(), "Saved "+c.String()+". It is still paused."
+	case beat.Is(e.Stored.Definition.Run):
+		to, text = editPath+"/"+c.String(), "Saved "+c.String()+". Let the job request the address below."
+	}
+	d.awaitBoard(r.Context(), c, e.Stored.Pause == nil)
+	r.PostForm.Set("back", to)
+	d.goBack(w, r, who.Name, text)
+}
+
+// switchCheck pauses, resumes or deletes a check.
+func (d *Dashboard) switchCheck(ctx context.Context, w http.ResponseWriter, r *http.Request, request editor.Request, do string) {
+	var err error
+	c := request.Check
+	to, text := editPath+"/"+c.String(), "Resumed "+c.String()+"."
+	switch do {
+	case "delete":
+		_, err = d.o.Editor.Delete(ctx, request)
+		to, text = "/", "Deleted "+c.String()+". Its past outages stay in the history."
+	case "pause":
+		text = "Paused " + c.String() + "."
+		fallthrough
+	default:
+		_, err = d.o.Editor.Pause(ctx, request, do == "pause")
+	}
+	if err != nil {
+		code, text := editFailure(w, err)
+		d.fail(w, r, code, text)
+		return
+	}
+	d.awaitBoard(r.Context(), c, do == "resume")
+	r.PostForm.Set("back", to)
+	d.goBack(w, r, request.Who.Name, text)
+}
+
+// awaitBoard waits a moment until the page knows that a check runs, or that it doesn't.
+func (d *Dashboard) awaitBoard(ctx context.Context, c events.Check, runs bool) {
+	for until, known := now().Add(boardWait), !runs; known != runs && now().Before(until) && ctx.Err() == nil; time.Sleep(boardWait / 100) {
+		d.watch.withBoard(ctx, func(b *board.Board) { _, known = b.Known().Checks[c] })
+	}
+}
+
+// editFailure returns the status and the text for an error of the editor.
+func editFailure(w http.ResponseWriter, err error) (code int, text string) {
+	if refusal, ok := errors.AsType[*editor.Refusal](err); ok {
+		return refusal.Status, sentence(refusal.Text)
+	}
+	if _, ok := errors.AsType[*access.Refusal](err); ok {
+		return access.Status(w.Header(), err), err.Error()
+	}
+	return http.StatusServiceUnavailable, "The cluster didn't confirm it. Are more than half of the nodes up? Try again in a moment. (" + err.Error() + ")"
+}
+
+// showEditor completes the form with what the cluster knows, and shows it.
+func (d *Dashboard) showEditor(w http.ResponseWriter, r *http.Request, code int, e *editData) {
+	var known events.Catalog
+	d.watch.withBoard(r.Context(), func(b *board.Board) {
+		known = b.Known()
+		for _, n := range b.Nodes(now()) {
+			e.Nodes = append(e.Nodes, n.Node)
+		}
+	})
+	e.Defaults, e.Notified = d.o.Editor.Defaults(), strings.FieldsFunc(e.Recipients, func(r rune) bool { return r == ',' || r == ' ' })
+	if len(e.Notified) == 0 {
+		known.Checks = nil // The form decides, not what is stored.
+		e.Notified = known.RecipientsOf(e.Check())
+	}
+	if _, derived := known.Secrets[events.BeatSecret]; e.Kind == editor.KindHeartbeat && e.ID == "" && !derived {
+		e.ID = strings.ToLower(rand.Text())
+	}
+	if s := e.Stored; s != nil && beat.Is(s.Definition.Run) {
+		if e.Address = d.o.Editor.BeatAddress(s.Definition.Check, s.Text); e.Address == "" && d.o.BeatAddress != nil {
+			e.Address = d.o.BeatAddress(known, s.Definition.Check)
+		}
+	}
+	d.show(w, code, d.frame(r, "edit", e))
+}
