@@ -59,6 +59,8 @@ type commands struct {
 	Runner   runnerCmd     `cmd:"" hidden:"" help:"Run plugins for a node, as another user."`
 	Demo     demoCmd       `cmd:"" help:"Show three nodes, a host that goes down, and the mails."`
 	Add      addCmd        `cmd:"" help:"Add checks of a host."`
+	Remove   removeCmd     `cmd:"" help:"Remove a check, or all checks of a host."`
+	Export   exportCmd     `cmd:"" help:"Write the checks that were made on the page or by the API as files."`
 	Import   importCmd     `cmd:"" help:"Import the configuration of another monitoring tool."`
 	Validate validateCmd   `cmd:"" help:"Check the configuration folder for mistakes."`
 	Checks   checksCmd     `cmd:"" help:"List the checks with their files and recipients, or all settings of one."`
