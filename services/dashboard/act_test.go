@@ -33,8 +33,8 @@ func TestAcknowledgeHost(t *testing.T) {
 	ann, bob := s.logIn(token(t, ring, "ann", time.Now())), s.logIn(token(t, ring, "bob", time.Now()))
 	page := func(path string) string { return s.with(path, ann).body }
 
-	const four, three = "Acknowledge all 4 on www.example.com</button>", "Acknowledge all 3 on www.example.com</button>"
-	if body := page("/"); strings.Count(body, four) != 2 || strings.Contains(body, "on db.example.com</button>") { // with a comment and without
+	const four, three = "Acknowledge all 4</button>", "Acknowledge all 3</button>"
+	if body := page("/"); strings.Count(body, four) != 1 || strings.Count(body, "Acknowledge</button>") != 1 {
 		t.Errorf("the overview has another number of buttons:\n%s", body)
 	}
 	for _, path := range []string{"/check/www.example.com/ssh", "/host/www.example.com"} {
@@ -45,7 +45,7 @@ func TestAcknowledgeHost(t *testing.T) {
 	if res := s.post("/do/acknowledge", url.Values{"check": {all[0].String()}, "because": {"mine"}}, bob); res.code != http.StatusSeeOther {
 		t.Fatalf("bob acknowledges one: %d", res.code)
 	}
-	s.until("/", "acknowledged by bob: mine")
+	s.until("/", "4 not acknowledged")
 	if body := page("/"); !strings.Contains(body, three) {
 		t.Errorf("no button for the other three:\n%s", body)
 	}
@@ -66,7 +66,7 @@ func TestAcknowledgeHost(t *testing.T) {
 		t.Errorf("there is nothing left, and the answer is %d", res.code)
 	}
 
-	if body := page("/check/www.example.com/ssh"); !strings.Contains(body, "Undo the acknowledgement") {
+	if body := page("/check/www.example.com/ssh"); !strings.Contains(body, ">Undo</button>") {
 		t.Errorf("no button to undo it:\n%s", body)
 	}
 	undo := url.Values{"check": {"www.example.com/ssh"}}

@@ -25,7 +25,7 @@ func TestAnswer(t *testing.T) {
 		return answerPath + ring.AnswerToken(key.Answer{Recipient: who, Outage: outage, Expires: time.Now().Add(life)})
 	}
 	own := address("ops@example.com", o.Outage, time.Hour)
-	const button = "<button>Acknowledge as ops@example.com</button>"
+	const button = ">Acknowledge as ops@example.com</button>"
 	for range 2 {
 		s.until(own, "www.example.com/ssh is DOWN", button)
 	}

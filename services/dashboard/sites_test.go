@@ -24,9 +24,11 @@ func TestSitesOrNodes(t *testing.T) {
 				},
 			}, 0)
 			must(t, err)
-			s.until("/", "2 of 3 "+voters+" report DOWN")
+			s.until("/", id)
 			s.until("/outage/"+id, "3 "+voters+" can run this check")
 			must(t, s.bus.Publish(&events.Presence{Node: "fra", Site: siteOfFra, Version: "test", Instance: "i"}))
+			s.result(ssh, "fra", events.Fail, "refused")
+			s.until("/", "the only "+voters[:4]+" reports down")
 			s.until("/check/www.example.com/ssh", "when 2 "+voters+" report DOWN at the same time")
 		})
 	}

@@ -47,8 +47,13 @@ func newTab(t *testing.T, width, height int, flags ...chromedp.ExecAllocatorOpti
 	if err := chromedp.Listen(b.ctx, b.recordError); err != nil { // The browser runs as long as this context.
 		t.Fatalf("open a browser: %v", err)
 	}
-	b.do("size the window", chromedp.EmulateViewport(int64(width), int64(height)))
+	b.resize(width, height)
 	return b
+}
+
+func (b *tab) resize(width, height int) {
+	b.t.Helper()
+	b.do("size the window", chromedp.EmulateViewport(int64(width), int64(height)))
 }
 
 // recordError records errors in scripts, and what the page's own policy refuses.
@@ -96,12 +101,12 @@ func (b *tab) open(url string) {
 	b.do("open "+url, chromedp.Navigate(url), chromedp.WaitVisible("main"))
 }
 
-// dark makes the browser prefer dark pages.
-func (b *tab) dark() {
+// scheme makes the browser prefer "dark" or "light" pages.
+func (b *tab) scheme(name string) {
 	b.t.Helper()
-	b.do("want it dark", chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+	b.do("want it "+name, chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
 		_, err := cdp.Call(ctx, t, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
-			Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}},
+			Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: name}},
 		})
 		return err
 	}))

@@ -32,22 +32,21 @@ func TestLoginBelowPath(t *testing.T) {
 	s.awaitAllChecked()
 	s.setAnswer("git.example.com.ssh", "FAIL connection refused")
 	s.committed("git.example.com/ssh", true)
-	token := operator(t)
 	first := below(t, s.url(0, ""))
 	b := newTab(t, 1280, 900, chromedp.Flag("host-resolver-rules", "MAP "+toolbox+" 127.0.0.1"))
 	b.open(first + "check/git.example.com/ssh")
 	b.until("a stranger is asked to log in", `document.getElementById("token") !== null`)
-	eval[bool](b, `document.getElementById("token").value = "`+token+`"; document.querySelector(".login form").requestSubmit(); true`)
-	b.until("the check is shown", `location.href === "`+first+`check/git.example.com/ssh" && document.querySelector(".acts button") !== null`)
+	b.pasteToken()
+	b.until("the check is shown", `location.href === "`+first+`check/git.example.com/ssh" && document.querySelector(".actions .btn.main") !== null`)
 	b.until("the page is live", `document.getElementById("live").dataset.live === "on"`)
-	eval[bool](b, `document.querySelector(".acts button").click(); true`)
+	eval[bool](b, `document.querySelector(".actions .btn.main").click(); true`)
 	b.until("it is acknowledged", `document.querySelector(".done")?.innerText === "Acknowledged git.example.com/ssh. No more reminders for this outage."`)
 	b.picture("acknowledged")
 	b.wantNoErrors()
 }
 
 // All checks of a host fail at once. An operator opens the link in the mail, over TLS, and acknowledges all of them with one
-// button. Another operator undoes one of them.
+// button. Then the operator undoes one of them.
 func TestAcknowledgeHost(t *testing.T) {
 	cert, secret := certificate(t)
 	s := newStage(t, nil, "DMONITOR_HTTP_CERT="+cert, "DMONITOR_HTTP_KEY="+secret)
@@ -59,20 +58,20 @@ func TestAcknowledgeHost(t *testing.T) {
 	first := strings.Replace(s.url(0, "/"), "http:", "https:", 1)
 	b := newTab(t, 1280, 900, chromedp.Flag("ignore-certificate-errors", true))
 	b.open(first + "login?to=/check/mail.example.com/smtp")
-	eval[bool](b, `document.getElementById("token").value = "`+operator(t)+`"; document.querySelector(".login form").requestSubmit(); true`)
-	const all = `[...document.querySelectorAll(".acts button")].find(b => b.innerText === "Acknowledge all 3 on mail.example.com")`
-	b.until("there is a button for all", all+` !== undefined`)
+	b.pasteToken()
+	b.until("the check can be acknowledged", `document.querySelector(".actions .btn.main") !== null`)
 	b.until("the page is live", `document.getElementById("live").dataset.live === "on"`)
-	b.picture("acknowledge-check")
 	b.open(first)
-	b.until("there is one on the overview", all+` !== undefined`)
-	b.picture("acknowledge-all")
+	const all = `document.querySelector("#open .btn.main")`
+	b.until("there is a button for all", all+`?.innerText === "Acknowledge all 3"`)
 	eval[bool](b, all+`.click(); true`)
-	b.until("they are acknowledged", `document.querySelector(".done")?.innerText === "Acknowledged 3 outages of mail.example.com. No more reminders for them." && document.querySelectorAll(".tag.ack").length === 3`)
+	b.until("they are acknowledged", `document.querySelector(".done")?.innerText === "Acknowledged 3 outages of mail.example.com. No more reminders for them." && document.querySelector("#open .acked") !== null`)
 	b.picture("acknowledged-all")
-	eval[bool](b, `[...document.querySelectorAll(".acts button")].find(b => b.innerText === "Undo the acknowledgement").click(); true`)
-	b.until("one is no longer", `document.querySelector(".done")?.innerText.endsWith(" is no longer acknowledged. Reminders start again.") && document.querySelectorAll(".tag.ack").length === 2`)
-	b.picture("unacknowledged")
+	b.open(first + "check/mail.example.com/smtp")
+	eval[bool](b, `document.querySelector("form[action$=unacknowledge] button").click(); true`)
+	b.until("one is no longer", `document.querySelector(".done")?.innerText.endsWith(" is no longer acknowledged. Reminders start again.")`)
+	b.open(first)
+	b.until("the card asks for somebody again", all+`?.innerText === "Acknowledge"`)
 	b.wantNoErrors()
 }
 
@@ -126,4 +125,10 @@ func below(t *testing.T, page string) string {
 	srv := httptest.NewServer(front)
 	t.Cleanup(srv.Close)
 	return strings.Replace(srv.URL, "127.0.0.1", toolbox, 1) + "/monitor/"
+}
+
+// pasteToken fills in the open login form as the operator ann, and sends it.
+func (b *tab) pasteToken() {
+	b.t.Helper()
+	eval[bool](b, `{ const field = document.getElementById("token"); field.value = "`+operator(b.t)+`"; field.form.requestSubmit(); true }`)
 }

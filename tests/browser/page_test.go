@@ -11,7 +11,7 @@ import (
 
 // shown returns a script that reports whether the overview lists a check as down.
 func shown(check string) string {
-	return `document.querySelector('#open [data-check="` + check + `"]') !== null`
+	return `document.querySelector('#open [data-checks~="` + check + `"]') !== null`
 }
 
 // The overview shows an outage within a second after the commit, without a reload. Busy machines are sometimes slower, so
@@ -21,7 +21,7 @@ func TestOutageLive(t *testing.T) {
 	s.awaitAllChecked()
 	b := newTab(t, 1280, 900)
 	b.open(s.url(1, "/"))
-	b.until("three nodes are up, nothing is down", `document.querySelector("h1").innerText.includes("3 of 3 nodes up")`)
+	b.until("three nodes are up, nothing is down", `document.getElementById("nodes-up").innerText.includes("3 of 3 nodes up")`)
 	b.picture("fine")
 	var took []time.Duration
 	for _, host := range []string{"git.example.com", "files.example.com", "db2.example.com"} {
@@ -75,15 +75,12 @@ func TestPhone(t *testing.T) {
 	outage := eval[string](b, `new URL(document.querySelector("#open a[href*='outage/']").href).pathname`)
 	for name, page := range map[string]string{
 		"overview": "/", "check": "/check/git.example.com/ssh", "outage": outage, "host": "/host/db1.example.com", "nodes": "/nodes",
-		"notices": "/notices", "trial": "/notices/test", "status": "/status", "login": "/login",
+		"notices": "/notices", "trial": "/notices/test", "status": "/status", "login": "/login", "outages": "/outages",
 	} {
 		b.open(s.url(0, page))
 		b.picture(name)
 		if wide := eval[int](b, `document.documentElement.scrollWidth`); wide > 360 {
 			t.Errorf("%s is %d pixels wide: want 360 at most", name, wide)
-		}
-		if hidden := eval[int](b, `Math.max(0, ...[...document.querySelectorAll(".scroll")].map((el) => el.scrollWidth - el.clientWidth))`); hidden > 0 {
-			t.Errorf("%s has a table of which %d pixels are out of sight", name, hidden)
 		}
 	}
 	b.wantNoErrors()
@@ -121,41 +118,40 @@ func TestWithoutScripts(t *testing.T) {
 	b.wantNoErrors()
 }
 
-// Hosts behind a host that is down are folded under it, and stay unfolded when the page is renewed. The check's page shows
-// the latest results, the response times and the missing node.
+// Hosts behind a host that is down are folded under it, and stay unfolded when the page is renewed. The overview shows
+// the latest results, the availability and the missing node.
 func TestCause(t *testing.T) {
 	s := newStage(t, map[string]string{"hosts.d/git.example.com/_host": "parents: [gw-osaka.example.net]\n"})
 	s.awaitAllChecked()
 	b := newTab(t, 1280, 900)
-	b.open(s.url(0, "/check/git.example.com/https"))
-	b.until("each node has a line of response times", `document.querySelectorAll("#latency figure:first-child .chart .line").length === 3`)
 	s.setAnswer("gw-osaka.example.net", "FAIL no route to host")
 	s.setAnswer("git.example.com", "FAIL no route to host")
 	s.committed("gw-osaka.example.net/ping", true)
 	s.committed("git.example.com/https", true)
 	s.committed("git.example.com/ssh", true)
 	b.open(s.url(0, "/"))
-	cause := `document.querySelector('#open > [data-check="gw-osaka.example.net/ping"] .behind')`
-	b.until("two checks are folded under the gateway", cause+`?.querySelectorAll("article").length === 2 && !`+cause+`.open`)
+	cause := `document.querySelector('#open > [data-host="gw-osaka.example.net"] .behind')`
+	b.until("two checks are folded under the gateway", cause+`?.querySelectorAll("a").length === 2 && !`+cause+`.open`)
 	if all := eval[int](b, `document.querySelectorAll("#open > article").length`); all != 1 {
-		t.Errorf("%d outages stand for themselves: want 1", all)
+		t.Errorf("%d hosts have a card: want 1", all)
 	}
-	if line := b.text("#open .behind summary"); line != "2 checks DOWN behind gw-osaka.example.net, which is down: git.example.com" {
+	if line := b.text("#open .behind summary"); line != "1 host behind it is down too" {
 		t.Errorf("the folded checks are summed up as %q", line)
 	}
-	b.until("the strips show that it was OK and is down", `["ok", "down"].every((s) => document.querySelector('#matrix [data-host="git.example.com"] .recent .' + s))`)
+	b.until("the lanes show that it was OK and is down", `["ok", "down", "outage"].every((s) => document.querySelector('#matrix [data-host="git.example.com"] .lanes .' + s))`)
+	b.until("the availability is known", `document.querySelector('#matrix [data-host="git.example.com"]').innerText.includes("%")`)
 	eval[bool](b, cause+`.open = true; document.getElementById("truth").dataset.old = 1; true`)
 	s.nodes[2].Kill()
-	b.until("the headline links to the missing node", `document.querySelector("h1 a")?.innerText === "2 of 3 nodes up"`)
+	b.until("the overview links to the missing node", `document.querySelector("a.absent") !== null && document.getElementById("nodes-up").innerText.includes("2 of 3 nodes up")`)
 	if !eval[bool](b, cause+`.open && document.getElementById("truth").dataset.old === undefined`) {
 		t.Error("the page was renewed, and the checks are folded again")
 	}
 	b.picture("folded")
-	eval[bool](b, `document.querySelector("h1 a").click(); true`)
+	eval[bool](b, `document.querySelector("a.absent").click(); true`)
 	b.until("the missing node is shown", `location.hash === "#node-sgp" && document.querySelector(":target") !== null`)
 	b.open(s.url(0, "/"))
-	eval[bool](b, `document.querySelector('#matrix [data-host="git.example.com"] td.fail a').click(); true`)
-	b.until("a failed result leads to its check", `location.pathname.startsWith("/check/git.example.com/")`)
+	eval[bool](b, `document.querySelector('#matrix [data-host="git.example.com"] a').click(); true`)
+	b.until("a line leads to its check", `location.pathname.startsWith("/check/git.example.com/")`)
 	b.picture("check")
 	b.wantNoErrors()
 }

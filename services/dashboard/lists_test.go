@@ -1,0 +1,99 @@
+package dashboard
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// After a bad night, each list has what its filter selects and nothing else. A wrong filter is explained.
+func TestLists(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, Options{})
+	open, ended := s.night()
+	at := time.Now()
+	must(t, s.bus.PutSilence(t.Context(), events.Silence{ID: "later", Pattern: "nothing.*", From: at.Add(time.Hour), Until: at.Add(2 * time.Hour), By: "bob", Because: nasty}))
+	must(t, s.bus.PutSilence(t.Context(), events.Silence{ID: "cancelled", Pattern: "never.*", From: at.Add(time.Hour), Until: at.Add(time.Hour), By: "bob"}))
+	must(t, store.NewAudit(s.bus).Record(t.Context(), store.AuditEntry{Kind: store.AuditCheck, By: "eve", Action: "paused", Target: www.String(), Detail: nasty}))
+	month := events.MonthOf(at.Add(-24 * time.Hour))
+	for page, c := range map[string]struct{ has, lacks string }{
+		"/outages":                      {open + "|" + ended + "|2 outages|502 Bad Gateway", ""},
+		"/outages?state=open":           {open, ended},
+		"/outages?state=ended&since=1d": {ended, open},
+		"/outages?pattern=db*+mail.*":   {ended, open},
+		"/outages?pattern=@none":        {"There is no group @none", open},
+		"/outages?pattern=a/b/c":        {"want HOST/TEST", open},
+		"/outages?since=ever":           {"Choose one of the periods", open},
+		"/silences":                     {`data-silence="quiet"|by ann: new pool|data-silence="later"|planned|matches no check`, "never.*"},
+		"/oncall":                       {"Europe/Berlin|oncall1@example.com|<b>09:00</b>|today", ""},
+		"/audit":                        {"paused " + www.String() + "|new pool", ""},
+		"/audit?by=eve":                 {"paused", "new pool"},
+		"/audit?kind=silence":           {"new pool", "paused"},
+		"/reports?month=" + month:       {`data-check="` + shop.String() + "|For customers", ""},
+		"/reports?pattern=db*":          {"No check with results matches", shop.String()},
+		"/reports?month=2999-01":        {"Choose one of the months", shop.String()},
+		"/?find=shop":                   {`<tr data-host="shop.example.com"|` + "\u202f%<", `<tr data-host="mail`},
+		"/reports/download?format=csv&month=" + month:       {"shop.example.com", "<html"},
+		"/reports/download?format=customers&month=" + month: {"shop.example.com", "Bad Gateway"},
+	} {
+		body := s.until(page, strings.Split(c.has, "|")...)
+		if c.lacks != "" && strings.Contains(body, c.lacks) || strings.Contains(body, "<script>") {
+			t.Errorf("%s has %q, or a script:\n%s", page, c.lacks, body)
+		}
+	}
+	for _, page := range []string{"/oncall?from=soon", "/reports/download?format=pdf", "/reports/download?format=csv&month=x"} {
+		if got := s.get(page); got.code != http.StatusBadRequest {
+			t.Errorf("%s: %d", page, got.code)
+		}
+	}
+}
+
+// The calendar begins on Monday in the rota's zone, and a day with a hand-over has both turns, also when the clocks change.
+func TestCalendar(t *testing.T) {
+	t.Parallel()
+	rota := events.Rota{Name: "ops", Zone: "Europe/Berlin", Turns: []events.Turn{
+		{Days: 7, First: "2026-10-05", At: "09:00", Zone: "Europe/Berlin", People: []string{"ann@example.com", "bob@example.com"}},
+	}}
+	c := calendarOf(rota, time.Date(2026, 10, 18, 22, 30, 0, 0, time.UTC), 0) // Monday in Berlin
+	for i, want := range map[int]string{
+		0: "Mon 19 Oct 00:00 true [{bob@example.com   2} {ann@example.com 09:00  1}]",
+		6: "Sun 25 Oct 00:00 false [{ann@example.com   1}]",
+		7: "Mon 26 Oct 00:00 false [{ann@example.com   1} {bob@example.com 09:00  2}]",
+	} {
+		if day := c.Days[i]; fmt.Sprint(day.Date.Format("Mon 2 Jan 15:04 "), day.Today, day.Duties) != want {
+			t.Errorf("day %d is %+v: want %s", i, day, want)
+		}
+	}
+	if c.Now.People[0] != "bob@example.com" || c.Next.People[0] != "ann@example.com" {
+		t.Errorf("now %v, next %v", c.Now, c.Next)
+	}
+}
+
+// Each hour counts once in the availability, wherever it comes from, and only if it lies in the last 30 days.
+func TestTotals(t *testing.T) {
+	t.Parallel()
+	today := time.Date(2026, 12, 15, 0, 0, 0, 0, time.UTC)
+	one := func(of events.Period, hours int, up, down time.Duration) events.Summary {
+		return events.Summary{Period: of, Check: shop, From: today.Add(time.Duration(hours) * time.Hour), Up: events.Millis(up), Down: events.Millis(down)}
+	}
+	all := newTotals(today.Add(150 * time.Minute))
+	for _, s := range []events.Summary{
+		one(events.Day, -30*24, 0, 24*time.Hour), // too old
+		one(events.Day, -24, 22*time.Hour, 0), one(events.Day, -24, 22*time.Hour, 0),
+		one(events.Hour, -3, 0, time.Hour), // its day is there
+		one(events.Hour, 0, time.Hour, 0), one(events.Hour, 1, 0, time.Hour),
+	} {
+		must(t, all.add(events.Summaries{Period: s.Period, From: s.From, Part: events.SummaryPart(shop), Checks: []events.Summary{s}}))
+	}
+	if got := all.percent(shop, []events.Summary{one(events.Hour, 1, 0, time.Hour), one(events.Hour, 2, time.Hour, 0)}); got != "96.00\u202f%" {
+		t.Errorf("24 of 25 hours are %q", got)
+	}
+	if got := all.percent(mail, nil); got != "" {
+		t.Errorf("a check without a history has %q", got)
+	}
+}

@@ -1,0 +1,96 @@
+//go:build browser
+
+package browser
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"testing"
+)
+
+var looks = flag.String("looks", "", "TestLooks takes pictures only of the pages whose names match this")
+
+// everyPage has the pages that exist without any check.
+var everyPage = map[string]string{
+	"overview": "/", "outages": "/outages", "silences": "/silences", "oncall": "/oncall", "reports": "/reports", "audit": "/audit", "nodes": "/nodes",
+	"notices": "/notices", "trial": "/notices/test", "add": "/add", "incidents": "/incidents", "status": "/status", "problem": "/nowhere", "login": "/login",
+}
+
+// Every page fits a phone and a desktop, when there is nothing to show and during an outage of several hosts, and no script fails. With 40
+// hosts, of which three are down, the list of checks begins on the first screen, also with one node and with nine. The pictures are for
+// people to look at.
+func TestLooks(t *testing.T) {
+	b := newTab(t, 1280, 900)
+	s := newScene(t, "fra", "nyc", "tokyo")
+	b.enter(s)
+	b.survey(s, "empty", everyPage)
+
+	ids, pages := s.outage(), maps.Clone(everyPage)
+	b.awaitOutage(s)
+	maps.Copy(pages, map[string]string{
+		"host": "/host/api.example.com", "check": "/check/api.example.com/health", "edit": "/edit/api.example.com/health", "why": "/why/api.example.com/health",
+		"outage": "/outage/" + ids["api/health"], "ended": "/outage/" + ids["www/https"], "search": "/?find=@shop+down", "answer": s.answerLink(ids["api/health"]),
+	})
+	b.survey(s, "down", pages)
+
+	for _, nodes := range [][]string{{"monitor1.example.com"}, {"ams", "fra", "johannesburg", "lon", "nyc", "sao-paulo", "sfo", "syd", "tokyo"}} {
+		t.Run(fmt.Sprint(len(nodes)), func(t *testing.T) {
+			defer func(parent *testing.T) { b.t = parent }(b.t)
+			b.t = t
+			s := newScene(t, nodes...)
+			s.outage()
+			b.enter(s)
+			b.awaitOutage(s)
+			b.survey(s, fmt.Sprint("nodes", len(nodes)), map[string]string{"overview": "/", "check": pages["check"]})
+		})
+	}
+	b.wantNoErrors()
+}
+
+// enter logs in to a scene.
+func (b *tab) enter(s *scene) {
+	b.t.Helper()
+	b.open(s.url + "/login")
+	b.pasteToken()
+	b.until("ann has logged in", `document.getElementById("account") !== null`)
+}
+
+// awaitOutage waits until the overview shows the scene's outage, and tests what the first screen shows.
+func (b *tab) awaitOutage(s *scene) {
+	b.t.Helper()
+	b.resize(1280, 900)
+	b.open(s.url + "/")
+	b.until("three hosts are down, and all checks have results", `document.querySelectorAll("#open > article").length === 3 &&
+		document.querySelector("#open .ack") !== null && !document.querySelector("#matrix tbody .votes .off") && !document.querySelector("a.absent")`)
+	if hosts := eval[int](b, `new Set([...document.querySelectorAll("#matrix tr[data-host]")].map((tr) => tr.dataset.host)).size`); hosts != 40 {
+		b.t.Errorf("%d hosts are listed: want 40", hosts)
+	}
+	if end := eval[int](b, `Math.ceil(document.querySelector("#matrix tr[data-host]").getBoundingClientRect().bottom)`); end > 900 {
+		b.t.Errorf("with %d nodes the first check ends %d pixels down, below the first screen", len(s.nodes), end)
+	}
+}
+
+// survey opens pages at two widths, tests that they fit, and takes light and dark pictures.
+func (b *tab) survey(s *scene, state string, pages map[string]string) {
+	b.t.Helper()
+	for _, name := range slices.Sorted(maps.Keys(pages)) {
+		if !regexp.MustCompile(*looks).MatchString(state + "-" + name) {
+			continue
+		}
+		b.open(s.url + pages[name])
+		b.until(name+" is complete", `!document.querySelector("[data-soon]")`)
+		for _, width := range []int{1280, 390} {
+			b.resize(width, 600)
+			if wide := eval[int](b, `document.documentElement.scrollWidth`); wide > width {
+				b.t.Errorf("%s, %s: %d pixels wide in a window of %d", name, state, wide, width)
+			}
+			for _, scheme := range []string{"dark", "light"} {
+				b.scheme(scheme)
+				b.picture(fmt.Sprint(state, "-", name, "-", width, "-", scheme))
+			}
+		}
+	}
+}
