@@ -53,12 +53,21 @@ func (c addCmd) addBeat(a *app, e *proc.Env) error {
 	if err := secret.create(a, e); err != nil {
 		return err
 	}
+	var at []beat.Entrance
+	if e.BusURL != "" || runsHere(e) {
+		if b, _, err := a.connect(); err == nil { // Otherwise this command's own settings count.
+			at = entrances(a.ctx, b, done.Created[0])
+			closeBus(b)
+		}
+	}
 	for _, check := range done.Created {
 		fmt.Fprintf(a.stdout, "Created %s\n  expects %s; first due %s\n", filepath.Join(e.Config, confdir.HostsDir, check.Host, check.Test),
 			spec.Words(), spec.Expect.Clock(spec.Expect.Next(time.Now()).At, time.Now()))
-		address, note := beatAddress(e, secret.value, secret.unknown, check)
-		if address != "" {
+		addresses, note := beatAddresses(e, at, secret.value, secret.unknown, check)
+		if len(addresses) > 0 {
+			address := addresses[0]
 			fmt.Fprintf(a.stdout, "The job reports to this address. Keep it secret:\n  %s\nFor the crontab%s:\n  %s\n", address, inZone(spec.Expect), crontabLine(spec.Expect, address))
+			printFallbacks(a.stdout, addresses[1:])
 		}
 		if note != "" {
 			fmt.Fprintln(a.stdout, "note: "+note)
@@ -112,24 +121,6 @@ func crontabLine(s *beat.Schedule, address string) string {
 		times = "MIN HOUR DAY MONTH WEEKDAY"
 	}
 	return fmt.Sprintf("%s /path/to/job; curl -fsS -m 10 --retry 5 -o /dev/null %s/$?", times, address)
-}
-
-// beatAddress returns the address of a heartbeat check, and what people must know about it. unknown is why there is no secret.
-func beatAddress(e *proc.Env, secret events.SecretValue, unknown error, c events.Check) (address, note string) {
-	if unknown == nil {
-		unknown = beat.ValidateSecret(secret)
-	}
-	if unknown != nil {
-		return "", "its address can't be shown here: " + unknown.Error()
-	}
-	base, local := e.BeatsURL()
-	switch {
-	case base == "" || e.BusURL != "" && e.HTTPURL == "":
-		base, note = "https://NODE", "replace NODE by the address of a node; DMONITOR_PUBLIC_LISTEN opens one for jobs"
-	case local:
-		note = "only this machine reaches that address; for jobs on other hosts set DMONITOR_PUBLIC_LISTEN=:8081 and restart dmonitor"
-	}
-	return base + beat.Path([]byte(secret.Reveal()), c), note
 }
 
 // pingSecret is the secret from which the addresses of heartbeat checks are derived.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -94,12 +95,25 @@ type Answer struct {
 	Node string `json:"node"`
 	Note
 	Listening Listening `json:"listening"`
+	Entrance  Entrance  `json:"entrance,omitzero"`
 }
+
+// Entrance is where jobs report to a node.
+type Entrance struct {
+	URL   string `json:"url"`             // without the path of a check; empty: the node has none
+	Local bool   `json:"local,omitempty"` // only the node's own machine reaches it
+}
+
+// maxURL bounds that of an Entrance, in bytes.
+const maxURL = 2000
 
 // Validate returns an error if a field breaks the rules.
 func (a *Answer) Validate() error {
 	if n := len(a.Listening.Spans); n > keptSpans || n == 0 && a.Listening.Now {
 		return errors.New("too many spans, or too few")
+	}
+	if url := a.Entrance.URL; url != events.CleanText(url, maxURL) || strings.ContainsAny(url, " \t\n") {
+		return errors.New("the node's address is not a URL")
 	}
 	return cmp.Or(events.ValidateNode(a.Node), a.Note.Validate())
 }

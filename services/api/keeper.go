@@ -34,12 +34,13 @@ type Problems interface {
 	Resolve(key string)
 }
 
-// Options of a Keeper. All but Off, Log and Metrics are needed.
+// Options of a Keeper. All but Off, Entrance, Log and Metrics are needed.
 type Options struct {
 	Bus       *bus.Bus
 	Node      string
 	Data      string // the folder of the journal
 	Off       bool   // the node has no address for beats
+	Entrance  beat.Entrance
 	Secret    func(events.Catalog) (events.SecretValue, error)
 	Reachable func() bool // reports whether jobs and other nodes can reach the node
 	Now       func() time.Time
@@ -246,6 +247,7 @@ func (k *Keeper) learn(n beat.Note) bool {
 
 func (k *Keeper) answer(c events.Check) (a beat.Answer) {
 	k.locked(func() { a = k.book.Answer(c, k.now()) })
+	a.Entrance = k.o.Entrance
 	return a
 }
 

@@ -1,0 +1,74 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// entrances asks the nodes where jobs report to them, because a command lacks the settings of the service. The node that the command is
+// connected to comes first, unless only others can be reached from elsewhere.
+func entrances(ctx context.Context, b *bus.Bus, c events.Check) (all []beat.Entrance) {
+	answers, here := store.NewBeats(b).Ask(ctx, c, nil), b.Conn().ConnectedServerName()
+	rank := func(a beat.Answer) (n int) {
+		if a.Entrance.Local {
+			n += 2
+		}
+		if a.Node != here {
+			n++
+		}
+		return n
+	}
+	slices.SortFunc(answers, func(a, b beat.Answer) int { return cmp.Or(rank(a)-rank(b), strings.Compare(a.Node, b.Node)) })
+	for _, a := range answers {
+		if a.Entrance.URL != "" && !slices.Contains(all, a.Entrance) && (!a.Entrance.Local || len(all) == 0) {
+			all = append(all, a.Entrance)
+		}
+	}
+	return all
+}
+
+// beatAddresses returns the address of a heartbeat check at each entrance, and what people must know about them. unknown is why there is
+// no secret.
+func beatAddresses(e *proc.Env, at []beat.Entrance, secret events.SecretValue, unknown error, c events.Check) (addresses []string, note string) {
+	if unknown == nil {
+		unknown = beat.ValidateSecret(secret)
+	}
+	if unknown != nil {
+		return nil, "its address can't be shown here: " + unknown.Error()
+	}
+	switch base, local := e.BeatsURL(); {
+	case len(at) > 0:
+	case base == "" || e.BusURL != "" && e.HTTPURL == "":
+		at, note = []beat.Entrance{{URL: "https://NODE"}}, "replace NODE by the address of a node; DMONITOR_PUBLIC_LISTEN opens one for jobs"
+	default:
+		at = []beat.Entrance{{URL: base, Local: local}}
+	}
+	if at[0].Local {
+		note = "only this machine reaches that address; for jobs on other hosts set DMONITOR_PUBLIC_LISTEN=:8081 and restart dmonitor"
+	}
+	for _, one := range at {
+		addresses = append(addresses, one.URL+beat.Path([]byte(secret.Reveal()), c))
+	}
+	return addresses, note
+}
+
+func printFallbacks(w io.Writer, addresses []string) {
+	if len(addresses) > 0 {
+		fmt.Fprintf(w, "With `dmonitor beat --urls FILE` the job can fall back to the other nodes:\n  %s\n", strings.Join(addresses, "\n  "))
+	}
+}
+
+func beatAddress(e *proc.Env, secret events.SecretValue, unknown error, c events.Check) (address, note string) {
+	addresses, note := beatAddresses(e, nil, secret, unknown, c)
+	return strings.Join(addresses, ""), note
+}
