@@ -14,5 +14,6 @@ func Part(p *proc.Process) (proc.Part, error) {
 	if err != nil {
 		return proc.Part{}, err
 	}
+	p.OfferValues(a.Values)
 	return proc.Part{Name: "arbiter", AwaitsLog: true, Run: a.Run, Alive: a.Alive}, nil
 }

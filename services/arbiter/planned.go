@@ -23,6 +23,7 @@ const (
 type planned struct {
 	hosts  atomic.Pointer[map[string]events.HostFile] // with their maintenance windows
 	groups atomic.Pointer[events.Groups]
+	checks atomic.Pointer[map[events.Check]events.Definition]
 	now    atomic.Pointer[plan]
 	edited chan struct{} // hosts or groups have changed
 }
@@ -31,6 +32,7 @@ type planned struct {
 func (p *planned) configure(c *events.Catalog) {
 	p.hosts.Store(&c.Hosts)
 	p.groups.Store(&c.Groups)
+	p.checks.Store(&c.Checks)
 	select {
 	case p.edited <- struct{}{}:
 	default: // An update is due already.
