@@ -10,7 +10,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
-// heartbeat returns what a heartbeat check expects, and what came; nil for any other check. Only operators get its address.
+// heartbeat returns what a heartbeat check expects, and what came; nil for any other check. Only people who may change the
+// checks of its host get its address, because it contains the key for all of them.
 func (d *Dashboard) heartbeat(r *http.Request, def *events.Definition) *views.Beats {
 	if def == nil || !beat.Is(def.Run) {
 		return nil
@@ -29,7 +30,7 @@ func (d *Dashboard) heartbeat(r *http.Request, def *events.Definition) *views.Be
 	if err != nil {
 		return nil // The results say what is wrong.
 	}
-	if d.who(r) != "" && d.o.BeatAddress != nil {
+	if d.buttons(r)("edit", def.Host) && d.o.BeatAddress != nil {
 		v.Address = d.o.BeatAddress(known, def.Check)
 	}
 	return &v

@@ -7,9 +7,7 @@ import (
 	"sync"
 	"time"
 
-	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
-	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -66,89 +64,6 @@ func (d *Dashboard) host(r *http.Request) (any, error) {
 		return nil, problem{http.StatusNotFound, "No check of such a host is configured."}
 	}
 	return h, nil
-}
-
-// checkData is the data of a check's page.
-type checkData struct {
-	events.Check
-	board.Detail
-	Beats     *views.Beats   `json:"beats,omitempty"` // of a heartbeat check
-	History   []board.Strip  `json:"history"`
-	Latency   board.Chart    `json:"latency"`                     // of the last day, hour by hour
-	Runs      board.Chart    `json:"latency_hour"`                // of the last hour, run by run
-	RunsSince time.Time      `json:"latency_hour_since,omitzero"` // the oldest stored run, if older ones of this hour are lost
-	Rounds    []events.Round `json:"rounds"`                      // of the last week, the newest first, without their tapes
-	Outages   []board.Span   `json:"outages"`                     // of 90 days, the newest first
-	Lacks     []string       `json:"lacks,omitempty"`
-	Addresses string         `json:"addresses,omitempty"` // see why.OtherAddress
-}
-
-// Title returns the title of the browser's tab.
-func (c checkData) Title() string { return c.Check.String() }
-
-func (d *Dashboard) check(r *http.Request) (any, error) {
-	c := events.Check{Host: r.PathValue("host"), Test: r.PathValue("test")}
-	if err := c.Validate(); err != nil {
-		return nil, problem{http.StatusNotFound, "There can't be such a check: " + err.Error()}
-	}
-	data := checkData{Check: c, Rounds: []events.Round{}, Outages: []board.Span{}}
-	d.watch.withBoard(r.Context(), func(b *board.Board) { data.Detail = b.Detail(c, now()) })
-	at := now()
-	var past board.Past
-	var runs []board.Measured
-	outages := board.New()
-	var all reads
-	all.group.Go(func() { data.Beats = d.heartbeat(r, data.Definition) })
-	all.read(r.Context(), "days", func(ctx context.Context) error {
-		return d.bus.SummariesOf(ctx, c, events.Day, at.AddDate(0, 0, -pastDays), func(s events.Summary) error { past.Days = append(past.Days, s); return nil })
-	})
-	all.read(r.Context(), "hours", func(ctx context.Context) error {
-		return d.bus.SummariesOf(ctx, c, events.Hour, at.Add(-pastHours*time.Hour), func(s events.Summary) error { past.Hours = append(past.Hours, s); return nil })
-	})
-	all.read(r.Context(), "results", func(ctx context.Context) error {
-		return d.bus.ResultsOf(ctx, c, at.Add(-max(time.Hour, why.Reach(data.Definition))), func(r bus.Arrived) error {
-			if data.AddDetails(&r.Result); r.Time.Before(at.Add(-time.Hour)) {
-				return nil
-			}
-			// Not r.Started: the node's clock may differ from this one's, and the run would be outside of the chart.
-			runs = append(runs, board.Measured{Node: r.Node, At: r.Time, Up: r.Status.Vote() == events.Up, Elapsed: r.Elapsed})
-			return nil
-		})
-	})
-	all.read(r.Context(), "rounds", func(ctx context.Context) error {
-		return d.bus.RoundsOf(ctx, c, at.Add(-roundsSince), func(r events.Round) error {
-			r.Tape = ""
-			data.Rounds = append(data.Rounds, r)
-			return nil
-		})
-	})
-	all.read(r.Context(), "outages", func(ctx context.Context) error {
-		return d.bus.OutagesOf(ctx, c, at.AddDate(0, 0, -pastDays), func(o bus.Committed) error { outages.Outage(&o.Outage); return nil })
-	})
-	all.group.Wait()
-	data.Lacks, data.Addresses = all.Lacks, why.OtherAddress(data.Votes())
-	if data.Definition == nil && len(data.Rounds) == 0 && outages.Empty() && len(data.Lacks) == 0 {
-		return nil, problem{http.StatusNotFound, "No such check is configured, and none was in the last 90 days."}
-	}
-	past.Outages = outages.Spans()
-	strip := func(name string, of events.Period, n int, source string) board.Strip {
-		if slices.Contains(data.Lacks, source) {
-			return new(board.Past).Strip(name, of, n, at) // no figure is better than an incomplete one
-		}
-		return past.Strip(name, of, n, at)
-	}
-	data.History = []board.Strip{strip("24 hours", events.Hour, 24, "hours"), strip("7 days", events.Hour, pastHours, "hours"), strip("90 days", events.Day, pastDays, "days")}
-	data.Latency = board.Latency(past.Hours, at.Add(-24*time.Hour), at)
-	var interval time.Duration
-	if data.Definition != nil {
-		interval = data.Definition.Interval.Duration()
-	}
-	data.Runs = board.LatencyOfRuns(runs, interval, at.Add(-time.Hour), at)
-	data.RunsSince = board.StoredSince(runs, past.Hours, interval, at.Add(-time.Hour))
-	slices.Reverse(data.Rounds)
-	data.Rounds = data.Rounds[:min(len(data.Rounds), mostListed)]
-	data.Outages = past.Outages[:min(len(past.Outages), mostListed)]
-	return data, nil
 }
 
 // outageData is the data of an outage's page: its proof.

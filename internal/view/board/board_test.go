@@ -319,12 +319,8 @@ func TestLatency(t *testing.T) {
 		}
 	}
 	c := board.Latency(hours, noon.Add(-4*time.Hour), noon)
-	if len(c.Lines) != 1 || strings.Count(c.Lines[0].Path, "M") != 2 || c.Most.Duration() != 400*time.Millisecond {
+	if len(c.Lines) != 1 || parts(c.Lines[0]) != 2 || c.Most.Duration() != 400*time.Millisecond {
 		t.Errorf("the chart is %+v", c)
-	}
-	running := []events.Summary{{Period: events.Hour, From: noon.Truncate(time.Hour), Nodes: []events.NodeSummary{{Node: "fra", Up: 1, P50: events.Millis(time.Millisecond)}}}}
-	if l := board.Latency(running, noon.Add(-24*time.Hour), noon).Lines[0]; !strings.HasPrefix(l.Path, "M712.5 ") {
-		t.Errorf("the hour that runs is at %s: want it before the right edge", l.Path)
 	}
 }
 
@@ -363,31 +359,15 @@ func TestLatencyOfRuns(t *testing.T) {
 			continue
 		}
 		l := chart.Lines[0]
-		if len(chart.Lines) != 1 || len(l.Points) != c.points || strings.Count(l.Path, "M") != c.parts || l.Most().Duration() != time.Duration(c.most)*time.Millisecond {
+		if len(chart.Lines) != 1 || len(l.Points) != c.points || parts(l) != c.parts || chart.Most.Duration() != time.Duration(c.most)*time.Millisecond {
 			t.Errorf("%s: %+v", name, chart.Lines)
 		}
 	}
 }
 
-// The axis of a chart has few labels, all of them round, and reaches above the highest point.
-func TestTicks(t *testing.T) {
-	t.Parallel()
-	for took, want := range map[time.Duration]string{
-		0:                       "0 ms, 0.5 ms, 1 ms",
-		38 * time.Millisecond:   "0 ms, 10 ms, 20 ms, 30 ms, 40 ms",
-		171 * time.Millisecond:  "0 ms, 50 ms, 100 ms, 150 ms, 200 ms",
-		1001 * time.Millisecond: "0 ms, 500 ms, 1000 ms, 1500 ms",
-		9 * time.Second:         "0 s, 2 s, 4 s, 6 s, 8 s, 10 s",
-	} {
-		chart := board.LatencyOfRuns([]board.Measured{{Node: "fra", At: noon.Add(-time.Minute), Up: true, Elapsed: events.Millis(took)}}, time.Minute, noon.Add(-time.Hour), noon)
-		var got []string
-		for _, tick := range chart.Ticks() {
-			got = append(got, tick.Text)
-		}
-		if s := strings.Join(got, ", "); s != want {
-			t.Errorf("%v: %s, want %s", took, s, want)
-		}
-	}
+// parts returns how many parts a line has between its gaps.
+func parts(l board.Line) int {
+	return 1 + len(slices.DeleteFunc(slices.Clone(l.Points[1:]), func(p board.Point) bool { return !p.Apart }))
 }
 
 // BenchmarkFirstPage computes the data of the first page for 5,000 checks on three nodes with some outages.

@@ -35,8 +35,11 @@ type NodeResult struct {
 	Output string `json:"output"`
 
 	// The board doesn't store these for thousands of checks; see AddDetails.
-	Detail  string `json:"detail,omitempty"`
-	Address string `json:"address,omitempty"`
+	Detail  string        `json:"detail,omitempty"`
+	Address string        `json:"address,omitempty"`
+	Perf    []events.Perf `json:"perf,omitempty"`
+
+	short string // the output as the board has it
 }
 
 // Folded reports whether the details are shown only on request. Those of a problem are shown at once, unless they would fill the screen.
@@ -48,8 +51,8 @@ func (n NodeResult) Folded() bool {
 // AddDetails adds the details of a stored result, if it says the same as the latest result of its node. Of several, the last one counts.
 func (d *Detail) AddDetails(r *events.Result) {
 	for i := range d.Nodes {
-		if n := &d.Nodes[i]; n.Node == r.Node && n.Status == r.Status && n.Output == cutOutput(r.Output) {
-			n.Detail, n.Address = r.Detail, r.Address()
+		if n := &d.Nodes[i]; n.Node == r.Node && n.Status == r.Status && n.short == cutOutput(r.Output) {
+			n.Output, n.Detail, n.Address, n.Perf = r.Output, r.Detail, r.Address(), r.Perf
 		}
 	}
 }
@@ -89,7 +92,7 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	d.State, d.Warn = stateOf[state], state == events.StateWarning
 	for _, s := range b.results[c] {
 		old := def.Stale(now.Sub(s.at)) || len(up) > 0 && !up[s.node]
-		d.Nodes = append(d.Nodes, NodeResult{Node: s.node, Cell: Cell{Status: s.status, Time: s.at, Old: old, Elapsed: s.elapsed}, Output: s.output})
+		d.Nodes = append(d.Nodes, NodeResult{Node: s.node, Cell: Cell{Status: s.status, Time: s.at, Old: old, Elapsed: s.elapsed}, Output: s.output, short: s.output})
 	}
 	slices.SortFunc(d.Nodes, func(a, b NodeResult) int { return strings.Compare(a.Node, b.Node) })
 	for _, conflict := range b.catalog.Conflicts {
