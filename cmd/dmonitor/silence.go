@@ -2,8 +2,9 @@ package main
 
 import (
 	"cmp"
-	"context"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
@@ -16,52 +17,83 @@ import (
 type silenceCmd struct {
 	Pattern string `arg:"" help:"HOST/TEST, or HOST for all its checks. Both may have the wildcards * and ?, in quotes: 'www.*/http'. @GROUP stands for the hosts of a group."`
 	For     string `required:"" placeholder:"TIME" help:"Duration, such as 30m, 2h or 3d; at most 90 days."`
+	From    string `placeholder:"TIME" help:"Begin later: \"tue 22:00\", \"2026-12-24 18:00\", \"tomorrow 09:00\", or 2h for in two hours."`
 	Because string `placeholder:"TEXT" help:"The reason, for the others."`
+
+	command []string // what follows --
 }
 
 // Help is shown under the command's flags.
 func (silenceCmd) Help() string {
 	return "The checks still run, but their outages cause no notifications. If a check is still down when the silence ends, people are notified then.\n" +
-		"For planned or regular maintenance, use the file _maintenance in the host's folder."
+		"For regular maintenance, use the file _maintenance in the host's folder.\n\n" +
+		"A command may follow after --. The silence then ends when the command ends. Input, output, signals and the exit code pass through.\n" +
+		"If the silence can't be stored, the command doesn't run.\n\n" +
+		"    dmonitor silence db1 --for 1h -- ./deploy.sh\n" +
+		"    dmonitor silence db1 --for 2h --from \"tue 22:00\""
 }
 
 // Run silences checks for a while.
 func (c silenceCmd) Run(a *app) error {
-	err := events.ValidatePattern(c.Pattern)
-	length, spanErr := parseSpan(c.For)
-	if spanErr == nil && length > events.MaxSilence {
-		spanErr = fmt.Errorf("%q: 90 days at most; for longer, write \"off: true\" into the check's file", c.For)
-	}
-	if err == nil && spanErr != nil {
-		err = fmt.Errorf("--for: %w", spanErr)
-	}
+	o, err := c.order(time.Now())
 	if err != nil {
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	}
+	if len(c.command) > 0 {
+		return c.around(a, o)
+	}
+	s, err := a.silence(a.stdout, o)
+	if err == nil {
+		fmt.Fprintf(a.stdout, "To remove it: dmonitor unsilence %s\n", s.ID)
+	}
+	return err
+}
+
+func (c silenceCmd) order(now time.Time) (events.Order, error) {
+	if c.command != nil && len(c.command) == 0 {
+		return events.Order{}, errors.New("no command follows after --")
+	}
+	if len(c.command) > 0 && c.From != "" {
+		return events.Order{}, errors.New("--from plans a silence for later, but a command runs now: leave out one of them")
+	}
+	if err := events.ValidatePattern(c.Pattern); err != nil {
+		return events.Order{}, err
+	}
+	o, err := view.SilenceOrder(c.Pattern, c.For, c.From, c.Because, now)
+	if err != nil {
+		return o, fmt.Errorf("--%w", err)
+	}
+	return o, nil
+}
+
+// silence stores a silence, and prints which checks it covers.
+func (a *app) silence(w io.Writer, o events.Order) (*events.Silence, error) {
 	b, _, err := a.connect()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer closeBus(b)
-	done, err := a.do(b, events.Order{Kind: events.OrderSilence, Pattern: c.Pattern, For: events.Millis(length), Because: c.Because}, nil)
+	done, err := a.do(b, o, nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	s := done.Silence
-	fmt.Fprintf(a.stdout, "Silenced %s until %s.\n", s.Pattern, moment(s.Until))
-	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
-	defer cancel()
-	if contributions, err := b.Contributions(ctx); err != nil {
-		fmt.Fprintln(a.stdout, "  The list of these checks can't be read now.")
-	} else if meant := events.Merge(contributions).Matching(s.Pattern); len(meant) == 0 && strings.HasPrefix(s.Pattern, events.GroupPrefix) {
-		fmt.Fprintln(a.stdout, "  WARNING  no check matches; dmonitor groups lists the groups")
-	} else if len(meant) == 0 {
-		fmt.Fprintln(a.stdout, "  WARNING  no check matches; write HOST/TEST or HOST, with the names in hosts.d")
+	if o.Kind == events.OrderPlan {
+		fmt.Fprintf(w, "Planned a silence of %s from %s until %s.\n", s.Pattern, moment(s.From), moment(s.Until))
 	} else {
-		fmt.Fprintf(a.stdout, "  %s: %s\n", events.Count(len(meant), "check"), someOf(meant))
+		fmt.Fprintf(w, "Silenced %s until %s.\n", s.Pattern, moment(s.Until))
 	}
-	fmt.Fprintf(a.stdout, "To remove it: dmonitor unsilence %s\n", s.ID)
-	return nil
+	switch meant, err := view.Matching(a.ctx, b, s.Pattern); {
+	case err != nil:
+		fmt.Fprintln(w, "  The list of these checks can't be read now.")
+	case len(meant) == 0 && strings.HasPrefix(s.Pattern, events.GroupPrefix):
+		fmt.Fprintln(w, "  WARNING  no check matches; dmonitor groups lists the groups")
+	case len(meant) == 0:
+		fmt.Fprintln(w, "  WARNING  no check matches; write HOST/TEST or HOST, with the names in hosts.d")
+	default:
+		fmt.Fprintf(w, "  %s: %s\n", events.Count(len(meant), "check"), someOf(meant))
+	}
+	return s, nil
 }
 
 // someOf names the first few checks.
@@ -79,7 +111,7 @@ func someOf(checks []events.Check) string {
 }
 
 type liftCmd struct {
-	Which string `arg:"" name:"id-or-pattern" help:"The id of the silence, or its pattern."`
+	Which string `arg:"" name:"id-or-pattern" help:"The id of the silence, or its pattern. A planned silence needs its id."`
 }
 
 // Run removes silences.
@@ -94,12 +126,22 @@ func (c liftCmd) Run(a *app) error {
 		return logGone(err)
 	}
 	active = slices.DeleteFunc(active, func(s view.Silence) bool { return s.ID != c.Which && !strings.EqualFold(s.Pattern, c.Which) })
+	// A deployment that ends its silence by the pattern must not cancel next week's.
+	if begun := slices.DeleteFunc(slices.Clone(active), func(s view.Silence) bool { return s.Planned }); len(begun) > 0 {
+		active = begun
+	} else if len(active) > 0 && active[0].ID != c.Which {
+		return hintError{fmt.Errorf("no silence of %s has begun", c.Which), "to remove the planned one: dmonitor unsilence " + active[0].ID}
+	}
 	if len(active) == 0 {
 		return hintError{fmt.Errorf("no silence has the id or pattern %q", c.Which), "dmonitor silences lists them"}
 	}
 	for _, s := range active {
 		if _, err := a.do(b, events.Order{Kind: events.OrderLift, Silence: s.ID}, nil); err != nil {
 			return err
+		}
+		if s.Planned {
+			fmt.Fprintf(a.stdout, "Removed the silence of %s that was planned for %s.\n", s.Pattern, moment(s.From))
+			continue
 		}
 		fmt.Fprintf(a.stdout, "Removed the silence of %s. People are notified now if a check is still down.\n", s.Pattern)
 	}
@@ -123,7 +165,7 @@ func (c silencesCmd) Run(a *app) error {
 		return logGone(err)
 	}
 	if c.JSON {
-		return printJSON(a.stdout, list(all), nil)
+		return printJSON(a.stdout, all, nil)
 	}
 	if len(all) == 0 {
 		fmt.Fprintln(a.stdout, "no silences")
@@ -134,6 +176,8 @@ func (c silencesCmd) Run(a *app) error {
 		left := "ended"
 		if s.Active {
 			left = events.Span(time.Until(s.Until))
+		} else if s.Planned {
+			left = "planned"
 		}
 		rows = append(rows, []string{s.ID, s.Pattern, left, moment(s.From), moment(s.Until), s.By, cmp.Or(s.Because, "-")})
 	}

@@ -25,6 +25,13 @@ func (s *status) printSilences(w io.Writer, now time.Time) {
 	for _, one := range s.Planned {
 		fmt.Fprintf(w, "  PLANNED  silence of %s  from %s for %s, by %s%s\n", one.Pattern, moment(one.From), events.Span(one.Until.Sub(one.From)), one.By, reason(one.Because))
 	}
+	for i, p := range s.Paused {
+		if i == mostWarnings {
+			fmt.Fprintf(w, "  PAUSED  and %d more\n", len(s.Paused)-i)
+			break
+		}
+		fmt.Fprintf(w, "  PAUSED  %s  since %s, by %s\n", p.Check, moment(p.Since), p.By)
+	}
 	for _, p := range s.Maintenance {
 		fmt.Fprintf(w, "  SILENT %s  for another %s, planned%s\n", p.Host, events.Span(p.Until.Sub(now)), reason(p.Because))
 	}

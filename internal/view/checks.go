@@ -3,6 +3,7 @@ package view
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -27,6 +28,9 @@ type CheckRow struct {
 
 	severity int // of the state: the worst is 0
 }
+
+// StatePaused is the state of a check that doesn't run until somebody resumes it.
+const StatePaused events.CheckState = "paused"
 
 // stateUnknown is the state of every check if no node can be asked.
 const stateUnknown events.CheckState = "unknown"
@@ -119,6 +123,9 @@ func (i *Inventory) Checks(pattern string, now time.Time) []CheckRow {
 			})
 		}
 	}
+	for _, p := range i.Catalog.PausedMatching(cmp.Or(pattern, "*")) {
+		rows = append(rows, CheckRow{Check: p.Check, State: StatePaused, Node: events.StoreName, Recipients: []string{}, severity: len(events.CheckStates)})
+	}
 	slices.SortFunc(rows, func(a, b CheckRow) int { return cmp.Or(cmp.Compare(a.severity, b.severity), a.Check.Compare(b.Check)) })
 	return rows
 }
@@ -139,8 +146,13 @@ func (i *Inventory) Named() events.Catalog {
 // Count returns the last line of the list: how many checks match, and their states as in `dmonitor status`.
 func (i *Inventory) Count(rows []CheckRow, now time.Time) string {
 	var tally events.Tally
+	paused := 0
 	for _, r := range rows {
-		tally.Add(r.State)
+		if r.State == StatePaused {
+			paused++
+		} else {
+			tally.Add(r.State)
+		}
 	}
 	checks := len(rows)
 	for state, n := range i.others {
@@ -157,5 +169,24 @@ func (i *Inventory) Count(rows []CheckRow, now time.Time) string {
 		return all + ": " + tally.String()
 	}
 	states, _, _ := strings.Cut(tally.String(), "; ")
+	if paused > 0 {
+		states += fmt.Sprintf(", %d paused", paused)
+	}
 	return all + ": " + states
+}
+
+// Matching lists the checks that match a pattern.
+func Matching(ctx context.Context, b *bus.Bus, pattern string) ([]events.Check, error) {
+	ctx, cancel := context.WithTimeout(ctx, Patience)
+	defer cancel()
+	request := events.StatesRequest{Pattern: pattern}
+	if strings.ContainsAny(pattern, "*?[@") { // They may be many, and names are enough.
+		request = events.StatesRequest{List: true}
+	}
+	if s, err := b.AskStates(ctx, request); err == nil {
+		i := Inventory{Catalog: s.Catalog(), listed: s.Listed}
+		return i.Named().Matching(pattern), nil
+	}
+	all, err := b.Contributions(ctx)
+	return events.Merge(all).Matching(pattern), err
 }

@@ -14,6 +14,7 @@ import (
 type Quiet struct {
 	Silences     []Silence       `json:"silences"`         // those that are active
 	Planned      []Silence       `json:"planned_silences"` // those that begin later
+	Paused       []events.Pause  `json:"paused"`           // checks that don't run
 	Maintenance  []Maintenance   `json:"maintenance"`      // hosts with an open window
 	Acknowledged []events.Remark `json:"acknowledged"`     // the latest acknowledgement of each outage in Down
 }
@@ -61,7 +62,9 @@ func Acknowledgements(ctx context.Context, b *bus.Bus, down []events.Outage) (ma
 }
 
 func quietOf(catalog events.Catalog, now time.Time) Quiet {
-	return Quiet{Silences: []Silence{}, Planned: []Silence{}, Maintenance: MaintenanceAt(catalog, now), Acknowledged: []events.Remark{}}
+	return Quiet{
+		Silences: []Silence{}, Planned: []Silence{}, Paused: list(catalog.Paused), Maintenance: MaintenanceAt(catalog, now), Acknowledged: []events.Remark{},
+	}
 }
 
 func (q *Quiet) addSilences(all []Silence) {

@@ -67,20 +67,37 @@ func (b *Bus) Do(ctx context.Context, o events.Order, answer func(events.Result)
 }
 
 func (b *Bus) removeSilence(ctx context.Context, o events.Order, now time.Time) (Done, error) {
-	all, err := b.Silences(ctx)
+	s, err := SilenceByID(ctx, b, o.Silence)
+	if err == nil && !s.Active(now) && !s.Planned(now) {
+		err = ErrNotFound
+	}
 	if err != nil {
 		return Done{}, fmt.Errorf("remove the silence %s: %w", o.Silence, err)
 	}
-	i := slices.IndexFunc(all, func(s events.Silence) bool { return s.ID == o.Silence && (s.Active(now) || s.Planned(now)) })
-	if i < 0 {
-		return Done{}, fmt.Errorf("remove the silence %s: %w", o.Silence, ErrNotFound)
-	}
-	s := all[i]
 	s.RemovedBy = o.By
 	if s.Until = now; s.Until.Before(s.From) { // It is planned, or the clock of the member that created it is ahead.
 		s.From = now
 	}
 	return Done{Silence: &s}, b.PutSilence(ctx, s)
+}
+
+// SilenceByID returns the latest version of a silence, or ErrNotFound. It asks the leader, because a copy may lack a silence that was
+// stored a moment ago. Operators can't call it.
+func SilenceByID(ctx context.Context, b *Bus, id string) (events.Silence, error) {
+	if o := (events.Order{By: "anybody", Kind: events.OrderLift, Silence: id}); o.Validate() != nil { // It could be a wildcard.
+		return events.Silence{}, ErrNotFound
+	}
+	m, err := b.lastFromLeader(ctx, events.StreamRemarks, events.SubjectSilences+id)
+	if err == nil {
+		return events.Decode[events.Silence](m.subject, m.data)
+	}
+	if !errors.Is(err, ErrNotFound) { // During an election, a copy that has the silence is good enough.
+		all, _ := b.Silences(ctx)
+		if i := slices.IndexFunc(all, func(s events.Silence) bool { return s.ID == id }); i >= 0 {
+			return all[i], nil
+		}
+	}
+	return events.Silence{}, err
 }
 
 // runNow asks nodes to run a check now, and calls answer with their results. These are votes like any other result.

@@ -28,7 +28,7 @@ func Part(p *proc.Process) (proc.Part, error) {
 	}
 	p.Beats = k.Judge
 	p.HTTP.Handle(v1.Prefix+"/", v1.New(v1.Options{
-		Bus: p.Bus, Node: p.Env.Node, Guard: access.Of(p), Editor: editor.Of(p), Now: p.Clock.Now, Log: p.Log, Metrics: p.Metrics,
+		Bus: p.Bus, Node: p.Env.Node, Guard: access.Of(p), Key: p.Ring, Editor: editor.Of(p), Now: p.Clock.Now, Log: p.Log, Metrics: p.Metrics,
 	}))
 	return proc.Part{Name: "beats", Run: k.Run}, nil
 }

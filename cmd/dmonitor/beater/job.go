@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
-	"os/signal"
 	"strconv"
 	"syscall"
 	"time"
@@ -37,13 +36,8 @@ type Job struct {
 
 // Run runs a job, reports its start and its end, and returns its exit code. The error says what else went wrong.
 func (r *Reporter) Run(ctx context.Context, j Job) (exit int, err error) {
-	signals := make(chan os.Signal, 8)
-	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM, syscall.SIGUSR1, syscall.SIGUSR2, syscall.SIGPIPE} {
-		if !signal.Ignored(s) { // What nohup ignores, the job must ignore, too.
-			signal.Notify(signals, s)
-		}
-	}
-	defer signal.Stop(signals)
+	signals, stop := Signals()
+	defer stop()
 	run, started := newRunID(), make(chan struct{})
 	go func() {
 		defer close(started)

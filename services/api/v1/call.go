@@ -94,3 +94,13 @@ func decode[T any](body []byte) (T, error) {
 	f.Line = 1 + bytes.Count(body[:min(offset, int64(len(body)))], []byte("\n"))
 	return v, f
 }
+
+// invalid returns the failure for a wrong value in a JSON body. If the error begins with the name of a field, the failure has its line.
+func (c *call) invalid(err error) *failure {
+	f := fail(http.StatusUnprocessableEntity, "%v", err)
+	name, _, _ := strings.Cut(f.Text, " ")
+	if before, _, found := bytes.Cut(c.body, []byte(`"`+strings.TrimSuffix(name, ":")+`"`)); found {
+		f.Line = 1 + bytes.Count(before, []byte("\n"))
+	}
+	return f
+}

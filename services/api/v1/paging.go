@@ -6,11 +6,8 @@ import (
 	"math"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
-
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Items in one page of a list.
@@ -32,12 +29,9 @@ type page[T any] struct {
 // pageOf returns the page that the call asks for. Items are sorted by their keys, which must differ. A page continues after a key, not
 // after a position, so a list that changes between two requests neither repeats nor skips the items that stay.
 func pageOf[T any](c *call, items []T, key func(T) string) (page[T], error) {
-	limit := defaultLimit
-	if c.query.Has("limit") {
-		var err error
-		if limit, err = strconv.Atoi(c.query.Get("limit")); err != nil || limit < 1 || limit > mostLimit {
-			return page[T]{}, fail(http.StatusBadRequest, "limit=%s: want 1 to %d", events.Excerpt(c.query.Get("limit")), mostLimit)
-		}
+	limit, err := c.number("limit", defaultLimit, mostLimit)
+	if err != nil {
+		return page[T]{}, err
 	}
 	after, err := base64.RawURLEncoding.DecodeString(c.query.Get("after"))
 	if err != nil {

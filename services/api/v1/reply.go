@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
@@ -73,6 +74,9 @@ func asFailure(err error) *failure {
 		f := fail(refusal.Status, "%s", refusal.Text)
 		access.Status(f.header, refusal)
 		return f
+	}
+	if errors.Is(err, view.ErrNoGroup) {
+		return fail(http.StatusNotFound, "%v", err)
 	}
 	return fail(http.StatusServiceUnavailable, "%v; are more than half of the nodes up? Try again, or ask another node", err)
 }

@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -16,6 +17,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/editor"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // Prefix is the start of all addresses.
@@ -27,13 +29,15 @@ const (
 	mostQuery   = 2 << 10  // bytes
 	defaultWait = 10 * time.Second
 	mostAtOnce  = 32 // requests that are worked on
+	mostLarge   = 2  // of them about all checks, which takes much memory and some of an arbiter's time
 )
 
-// Options of a Server. All but Log and Metrics are needed.
+// Options of a Server. All but Key, Log and Metrics are needed.
 type Options struct {
 	Bus     *bus.Bus
 	Node    string
 	Guard   *access.Guard
+	Key     key.Source     // nil: there is none
 	Editor  *editor.Editor // nil: one that allows editors nothing more, and has the usual defaults
 	Now     func() time.Time
 	Log     zerolog.Logger
@@ -45,6 +49,7 @@ type Server struct {
 	o       Options
 	mux     *http.ServeMux
 	busy    chan struct{} // one token for each request that is worked on
+	large   chan struct{} // the same for those about all checks
 	metrics metrics
 }
 
@@ -58,19 +63,25 @@ type route struct {
 	query   []string      // the parameters that it knows; others are refused
 	maxBody int64         // bytes; 0: defaultBody
 	wait    time.Duration // the time limit; 0: defaultWait
+	large   bool          // the answer is about all checks
 }
 
 // routes returns the table of all operations.
 func (s *Server) routes() []route {
-	return slices.Concat(s.descriptionRoutes(), s.checkRoutes(), s.incidentRoutes(), s.auditRoutes())
+	return slices.Concat(
+		s.descriptionRoutes(), s.listRoutes(), s.silenceRoutes(), s.ackRoutes(), s.checkRoutes(), s.incidentRoutes(), s.auditRoutes(),
+	)
 }
 
 // New returns a Server.
 func New(o Options) *Server {
+	if o.Key == nil {
+		o.Key = func() *key.Ring { return nil }
+	}
 	if o.Editor == nil {
 		o.Editor = editor.New(editor.Options{Bus: o.Bus, Node: o.Node, Now: o.Now})
 	}
-	s := &Server{o: o, mux: http.NewServeMux(), busy: make(chan struct{}, mostAtOnce), metrics: newMetrics(o.Metrics)}
+	s := &Server{o: o, mux: http.NewServeMux(), busy: make(chan struct{}, mostAtOnce), large: make(chan struct{}, mostLarge), metrics: newMetrics(o.Metrics)}
 	byPath := map[string][]route{}
 	for _, r := range s.routes() {
 		byPath[r.path] = append(byPath[r.path], r)
@@ -114,22 +125,33 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, routes []route) 
 	if err := c.receive(w, rt); err != nil {
 		return reply{}, err
 	}
-	select { // Only now: waiting for a slow sender is no work.
-	case s.busy <- struct{}{}:
-		defer func() { <-s.busy }()
-	default:
-		return reply{}, fail(http.StatusServiceUnavailable, "too many requests at once; try again in a moment")
-	}
-	ctx, wait := r.Context(), defaultWait
+	return s.work(w, c, rt) // Only now: waiting for a slow sender is no work.
+}
+
+// work runs a handler within the limits.
+func (s *Server) work(w http.ResponseWriter, c *call, rt route) (reply, error) {
+	ctx, wait := c.Context(), cmp.Or(rt.wait, defaultWait)
 	if rt.method != http.MethodGet { // A change is finished even if the client goes away.
 		ctx = context.WithoutCancel(ctx)
 	}
-	if rt.wait > 0 {
-		wait = rt.wait
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(wait + defaultWait)) // If that fails, the server's deadline applies.
-	}
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(wait + defaultWait)) // If that fails, the server's deadline applies.
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
+	busy := fail(http.StatusServiceUnavailable, "too many requests at once; try again in a moment")
+	if rt.large { // They wait outside, so that they never keep a script from silencing a host.
+		select {
+		case s.large <- struct{}{}:
+			defer func() { <-s.large }()
+		case <-time.After(wait / 2):
+			return reply{}, busy
+		}
+	}
+	select {
+	case s.busy <- struct{}{}:
+		defer func() { <-s.busy }()
+	default:
+		return reply{}, busy
+	}
 	return rt.handle(ctx, c)
 }
 
@@ -166,10 +188,7 @@ func (c *call) receive(w http.ResponseWriter, rt route) error {
 	if err := c.readQuery(rt.query); err != nil {
 		return err
 	}
-	most := rt.maxBody
-	if most == 0 {
-		most = defaultBody
-	}
+	most := cmp.Or(rt.maxBody, defaultBody)
 	var err error
 	if c.ContentLength <= most {
 		c.body, err = io.ReadAll(http.MaxBytesReader(w, c.Body, most))

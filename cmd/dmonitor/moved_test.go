@@ -1,5 +1,0 @@
-package main
-
-import "github.com/dmonitor/dmonitor/internal/view"
-
-var ask, askNodes = view.ReadStatus, view.ReadNodes

@@ -1,0 +1,80 @@
+package v1
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// ackWait is the time limit for acknowledging: a pattern may match thousands of outages.
+const ackWait = time.Minute
+
+func (s *Server) ackRoutes() []route {
+	post := func(path string, kind events.OrderKind) route {
+		return route{method: http.MethodPost, path: path, role: access.Operator, wait: ackWait, handle: func(ctx context.Context, c *call) (reply, error) {
+			return s.acknowledge(ctx, c, kind)
+		}}
+	}
+	return []route{post("/ack", events.OrderAcknowledge), post("/unack", events.OrderUnacknowledge)}
+}
+
+// ackRequest is the body of a request to acknowledge outages, or to undo that.
+type ackRequest struct {
+	Pattern string `json:"pattern"`
+	Because string `json:"because"`
+}
+
+// ackReply lists the checks that are down and match.
+type ackReply struct {
+	Changed   []events.Check `json:"changed"`
+	Unchanged []events.Check `json:"unchanged"` // they were as the request wants them
+}
+
+func (s *Server) acknowledge(ctx context.Context, c *call, kind events.OrderKind) (reply, error) {
+	r, err := decode[ackRequest](c.body)
+	if err != nil {
+		return reply{}, err
+	}
+	if err := events.ValidatePattern(r.Pattern); err != nil {
+		return reply{}, c.invalid(err)
+	}
+	if r.Because = events.CleanText(r.Because, 2*events.MaxBecause); len(r.Because) > events.MaxBecause {
+		return reply{}, c.invalid(fmt.Errorf("because: write at most %d bytes", events.MaxBecause))
+	}
+	if err := c.who.MaySilence(r.Pattern, ""); err != nil {
+		return reply{}, err
+	}
+	if err := s.o.Bus.Majority(ctx); err != nil { // Otherwise "nothing is down" might be old news.
+		return reply{}, err
+	}
+	down, err := view.Outages(ctx, s.o.Bus, view.OutageFilter{Pattern: r.Pattern, State: view.OutageOpen})
+	if err != nil {
+		return reply{}, err
+	}
+	slices.SortFunc(down, func(a, b view.Outage) int { return a.Compare(b.Check) })
+	done := ackReply{Changed: []events.Check{}, Unchanged: []events.Check{}}
+	for _, o := range down {
+		if (o.Acknowledged != nil) == (kind == events.OrderAcknowledge) {
+			done.Unchanged = append(done.Unchanged, o.Check)
+			continue
+		}
+		switch _, err := s.do(ctx, c, events.Order{Kind: kind, Check: &o.Check, Because: r.Because}); {
+		case err == nil:
+			done.Changed = append(done.Changed, o.Check)
+		case !errors.Is(err, bus.ErrNotFound): // Otherwise it has just recovered.
+			return reply{}, err
+		}
+	}
+	if len(done.Changed)+len(done.Unchanged) == 0 {
+		return reply{}, fail(http.StatusNotFound, "nothing is DOWN there: %s", r.Pattern)
+	}
+	return replyJSON(http.StatusOK, done)
+}

@@ -1,0 +1,53 @@
+paths:
+  /ack:
+    post:
+      operationId: acknowledge
+      summary: Acknowledge outages, so that there are no more reminders.
+      description: The reply is 404 if nothing that matches is down.
+      x-role: operator
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AckRequest"}
+            example: {pattern: db1, because: on it}
+      responses:
+        "200":
+          description: The checks that match and are down.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AckResult"}
+        default: {$ref: "#/components/responses/Error"}
+  /unack:
+    post:
+      operationId: unacknowledge
+      summary: Undo acknowledgements.
+      description: The reply is 404 if nothing that matches is down.
+      x-role: operator
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AckRequest"}
+            example: {pattern: db1, because: back to you}
+      responses:
+        "200":
+          description: The checks that match and are down.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AckResult"}
+        default: {$ref: "#/components/responses/Error"}
+schemas:
+  AckRequest:
+    type: object
+    required: [pattern]
+    additionalProperties: false
+    properties:
+      pattern: {type: string, description: "HOST, HOST/TEST or @GROUP, perhaps with the wildcards * and ?."}
+      because: {type: string, maxLength: 1024}
+  AckResult:
+    type: object
+    required: [changed, unchanged]
+    properties:
+      changed: {type: array, items: {$ref: "#/components/schemas/CheckName"}}
+      unchanged: {type: array, description: They were as the request wants them., items: {$ref: "#/components/schemas/CheckName"}}
