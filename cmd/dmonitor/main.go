@@ -124,7 +124,7 @@ func (a *app) main(args []string) int {
 	if err != nil {
 		return proc.Fail(a.stderr, "dmonitor", err)
 	}
-	k, err := parser.Parse(pastedTimes(c.Beat.takeCommand(customary(args))))
+	k, err := parser.Parse(pastedTimes(c.Silence.takeCommand(c.Beat.takeCommand(customary(args)))))
 	if left >= 0 {
 		return left
 	}
