@@ -1,7 +1,8 @@
-# dmonitor in containers: three nodes, a remote prober, a host that goes down now and then, and an inbox.
+# dmonitor in containers: three nodes, a remote prober, a host that goes down now and then, a shop that stays up, and an inbox.
 #
 #   docker compose up --build       http://localhost:8080 shows the checks on each node, and http://localhost:8025 the mails:
-#                                   the first one comes after about a minute
+#                                   the first one comes after about a minute; customers get http://localhost:8081/status/shop/
+#   docker compose run --rm login   a new link that logs in; "up" prints the first one
 #   docker compose kill tokyo       one node dies: people are still notified, and still once
 #   docker compose down -v          stop, and delete the data
 #
@@ -41,6 +42,12 @@ x-client-env: &client-env
   DMONITOR_KEY_FILE: /keys/cluster.key
   DMONITOR_LOG_FORMAT: console
 
+x-mail-env: &mail-env
+  DMONITOR_SMTP_URL: smtp://inbox:1025
+  DMONITOR_MAIL_FROM: dmonitor@example.com
+  DMONITOR_HTTP_URL: http://localhost:${PAGE_PORT:-8080}
+  DMONITOR_FLAPPING: "0" # in a demo, every outage should cause a mail
+
 services:
   # Runs once: creates the cluster key for all services but sydney, and credentials for sydney.
   keys:
@@ -67,10 +74,16 @@ services:
     volumes: ["fra:/var/lib/dmonitor", "keys:/keys:ro"]
     networks: [default, afar]
 
+  # This node has all parts in one process, as the package installs it. Only such a node receives the beats of jobs.
   nyc:
     <<: *prober
-    environment: {<<: *prober-env, DMONITOR_NODE: nyc}
+    build: {context: ., target: dmonitor}
+    environment:
+      <<: [*prober-env, *mail-env]
+      DMONITOR_NODE: nyc
+      DMONITOR_PUBLIC_LISTEN: 0.0.0.0:8081
     volumes: ["nyc:/var/lib/dmonitor", "keys:/keys:ro"]
+    ports: ["127.0.0.1:${STATUS_PORT:-8081}:8081"]
 
   # A remote prober: no member of the bus, on a network of its own. It reaches two of the members, and the hosts that it
   # checks. Nobody has to reach it. Its votes count like those of any node.
@@ -95,7 +108,7 @@ services:
       DMONITOR_AGREE: ${AGREE:-2}
     volumes: ["./demo/etc:/etc/dmonitor:ro", "keys:/keys:ro"]
     # The checks start with the scheduler, so their hosts must be up by then.
-    depends_on: [tokyo, fra, nyc, demo-host, inbox]
+    depends_on: [tokyo, fra, nyc, demo-host, shop, inbox]
 
   # Declares outages: two nodes have to report DOWN at the same moment.
   arbiter:
@@ -110,11 +123,8 @@ services:
     <<: *common
     build: {context: ., target: mailer}
     environment:
-      <<: *client-env
+      <<: [*client-env, *mail-env]
       DMONITOR_NODE: mailer
-      DMONITOR_SMTP_URL: smtp://inbox:1025
-      DMONITOR_MAIL_FROM: dmonitor@example.com
-      DMONITOR_FLAPPING: "0" # in a demo, every outage should cause a mail
     volumes: ["keys:/keys:ro"]
     depends_on: [tokyo, fra, nyc, inbox]
 
@@ -133,6 +143,16 @@ services:
     depends_on: [tokyo, fra, nyc]
     ports: ["127.0.0.1:${PAGE_PORT:-8080}:8080"]
 
+  # Runs once: prints a link that logs in to the page.
+  login:
+    <<: *common
+    build: {context: ., target: dmonitor}
+    restart: "no"
+    command: [login, demo, --url, "http://localhost:${PAGE_PORT:-8080}", --expires, 24h]
+    environment: {DMONITOR_KEY_FILE: /keys/cluster.key}
+    volumes: ["./demo/etc:/etc/dmonitor:ro", "keys:/keys:ro"]
+    depends_on: *after-keys
+
   # A web server on port 8080 that is up and down in turns.
   demo-host:
     <<: *common
@@ -144,6 +164,29 @@ services:
       DEMO_UP: 40s
       DEMO_DOWN: 30s
     networks: [default, afar]
+
+  # Answers for all hosts of the shop, and stays up.
+  shop:
+    <<: *common
+    build: {context: ., target: demo-host}
+    tty: true
+    environment: {DEMO_NAME: the shop, DEMO_HTTP_LISTEN: ":8080", DEMO_SSH_LISTEN: ":2222", DEMO_UP: 0s, DEMO_DOWN: 0s}
+    networks: [default, afar]
+
+  # The shop's backup: a job that reports to a heartbeat check. Stop it, and a mail comes five minutes later.
+  job:
+    <<: *common
+    build: {context: ., target: dmonitor}
+    entrypoint: ["bash", "-c"]
+    command:
+      - |
+        trap 'exit 0' TERM
+        while true; do
+          { sleep 5; dmonitor beat --retry-for 1s http://nyc:8081/ping/00000000-0000-4000-8000-00000000de30; } &
+          wait
+        done
+    healthcheck: {disable: true}
+    depends_on: [nyc]
 
   # Accepts every mail and shows it, to this machine only.
   inbox:

@@ -3,6 +3,7 @@ package host
 import (
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"sync"
@@ -42,7 +43,16 @@ func newPage(h *Host) *page {
 	return p
 }
 
-func (p *page) serve(w http.ResponseWriter, _ *http.Request) {
+func (p *page) serve(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/health" { // Its numbers move, so that graphs have something to show.
+		wave := func(period int64) float64 {
+			return math.Sin(2 * math.Pi * float64(time.Now().Unix()%period) / float64(period))
+		}
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprintf(w, `{"status": "UP", "queue": %.0f, "orders_per_minute": %.0f, "disk_percent": %.1f}`+"\n",
+			35+20*wave(170)+8*wave(37), 120+40*wave(600)+9*wave(53), 92+wave(900))
+		return
+	}
 	_, since := p.host.IsUp()
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	fmt.Fprintf(w, "%s is up since %s\n", p.host.opts.Name, since.Format(time.RFC3339))

@@ -30,6 +30,7 @@ func TestDemo(t *testing.T) {
 	checkMails(t, mails, "tokyo", "fra", "nyc", remote)
 	checkContainers(t, d.containers(t))
 	checkPage(t, d)
+	checkLink(t, d)
 
 	victim, left := "tokyo", []string{"fra", "nyc", remote}
 	if d.connectedTo(t, remote, "fra") {
@@ -74,6 +75,19 @@ func checkPage(t *testing.T, d *demo) {
 			}
 			return strings.Contains(body, want)
 		})
+	}
+}
+
+// checkLink checks that the link that the demo prints leads to the page's login.
+func checkLink(t *testing.T, d *demo) {
+	t.Helper()
+	log, err := command(t.Context(), nil, "docker", "logs", strings.TrimPrefix(d.containers(t)["login"].Name, "/"))
+	link := regexp.MustCompile(`http://localhost:` + d.page + `(/login\?\S+)`).FindStringSubmatch(log)
+	if err != nil || link == nil {
+		t.Fatalf("no link that logs in: %v:\n%s", err, log)
+	}
+	if code, body, err := d.fetch(t.Context(), link[1]); err != nil || code != http.StatusOK || !strings.Contains(body, `name="link"`) {
+		t.Errorf("the link leads to %d, %v:\n%s", code, err, body)
 	}
 }
 
@@ -194,12 +208,12 @@ func subjects(mails []mail) []string {
 // checkContainers checks that all containers run, none as root, and that no other machine can reach them.
 func checkContainers(t *testing.T, all map[string]container) {
 	t.Helper()
-	want := []string{"arbiter", "dashboard", "demo-host", "fra", "inbox", "keys", "mailer", "nyc", "scheduler", "sydney", "tokyo"}
+	want := []string{"arbiter", "dashboard", "demo-host", "fra", "inbox", "job", "keys", "login", "mailer", "nyc", "scheduler", "shop", "sydney", "tokyo"}
 	if got := slices.Sorted(maps.Keys(all)); !slices.Equal(got, want) {
 		t.Errorf("containers: %v, want %v", got, want)
 	}
 	for name, c := range all {
-		if once := name == "keys"; c.State.Running == once || c.State.ExitCode != 0 {
+		if once := name == "keys" || name == "login"; c.State.Running == once || c.State.ExitCode != 0 {
 			t.Errorf("%s: running: %t, exit code %d", name, c.State.Running, c.State.ExitCode)
 		}
 		if c.Config.User != "12929:12929" {
@@ -207,7 +221,7 @@ func checkContainers(t *testing.T, all map[string]container) {
 		}
 		for port, bindings := range c.HostConfig.PortBindings {
 			for _, b := range bindings {
-				if name != "inbox" && name != "dashboard" || b.HostIP != "127.0.0.1" {
+				if name != "inbox" && name != "dashboard" && name != "nyc" || b.HostIP != "127.0.0.1" {
 					t.Errorf("%s: port %s is published on %q", name, port, b.HostIP)
 				}
 			}

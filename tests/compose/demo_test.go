@@ -30,6 +30,7 @@ type demo struct {
 	compose []string // the command that runs Compose
 	port    string   // of the inbox's page, on 127.0.0.1
 	page    string   // of dmonitor's page
+	status  string   // of the page for customers
 	mails   []mail   // the last known mails about outages
 
 	troubles []string // subjects of the mails about dmonitor itself
@@ -62,7 +63,7 @@ func (m mail) text() string {
 // containers' logs.
 func startDemo(t *testing.T) *demo {
 	t.Helper()
-	d := &demo{compose: needDocker(t), port: freePort(t), page: freePort(t)}
+	d := &demo{compose: needDocker(t), port: freePort(t), page: freePort(t), status: freePort(t)}
 	needImages(t)
 	d.run(t, "down", "-v", "--remove-orphans") // left by a run that was killed
 	t.Cleanup(func() {
@@ -94,7 +95,7 @@ func (d *demo) visible(ctx context.Context, args ...string) error {
 	args = append(append(slices.Clone(d.compose[1:]), "-p", project), args...)
 	cmd := exec.CommandContext(ctx, d.compose[0], args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = root, os.Stdout, os.Stdout
-	cmd.Env = append(os.Environ(), "INBOX_PORT="+d.port, "PAGE_PORT="+d.page, fmt.Sprintf("AGREE=%d", agree))
+	cmd.Env = append(os.Environ(), "INBOX_PORT="+d.port, "PAGE_PORT="+d.page, "STATUS_PORT="+d.status, fmt.Sprintf("AGREE=%d", agree))
 	cmd.WaitDelay = 5 * time.Second
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("%s %s: %w", d.compose[0], strings.Join(args, " "), err)

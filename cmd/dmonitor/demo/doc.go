@@ -1,5 +1,5 @@
-// Package demo shows dmonitor on one machine: three real `dmonitor run` processes, a host that goes down, and an inbox,
-// all on loopback and on free ports.
+// Package demo shows dmonitor on one machine: three real `dmonitor run` processes, a host that goes down, a shop that
+// stays up, and an inbox, all on loopback and on free ports.
 //
 // Guarantees:
 //

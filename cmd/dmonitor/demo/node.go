@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"os"
 	"os/exec"
@@ -15,12 +16,18 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
+const (
+	keyFile = "cluster.key"
+	ownPath = "http-own-path" // the plugin; as check_http it would run for the shop, too
+)
+
 // node is one `dmonitor run` process with its own folders and its own path to the host.
 type node struct {
 	name, dir, binary string
 	listen, client    string // its addresses on the bus
 	http              string // address of its page
 	members, smtp     string // the members of its bus, and its mail server
+	page              string // where its mails link to
 	path              *host.Path
 
 	cmd    *exec.Cmd
@@ -31,7 +38,7 @@ type node struct {
 
 // configure writes the node's configuration folder. All nodes have the same check, but each plugin uses another path to the host, as if
 // the nodes had different networks.
-func (n *node) configure() error {
+func (n *node) configure(clusterKey string, shop map[string]string) error {
 	etc := filepath.Join(n.dir, "etc")
 	_, port, err := net.SplitHostPort(n.path.Addr())
 	if err != nil {
@@ -39,20 +46,23 @@ func (n *node) configure() error {
 	}
 	files := map[string]string{
 		// On a busy machine, a plugin takes long to start.
-		filepath.Join("hosts.d", hostName, testName): fmt.Sprintf("interval: %s\ntimeout: %s\n", interval, interval),
-		filepath.Join("alert.d", recipient):          "",
-		filepath.Join("plugins", "check_"+testName): fmt.Sprintf(
+		filepath.Join("hosts.d", hostName, testName): fmt.Sprintf("plugin: %s\ninterval: %s\ntimeout: %[2]s\n", ownPath, interval),
+		filepath.Join("alert.d", recipient):          "warnings: off\n",         // The story counts the mails.
+		confdir.EditorsFile:                          "networks: [127.0.0.1]\n", // All that the demo has is there.
+		keyFile:                                      clusterKey,
+		filepath.Join("plugins", "check_"+ownPath): fmt.Sprintf(
 			"#!/bin/sh\n# This node's path to the host is a port of its own, which the demo can cut.\nexec %s -H 127.0.0.1 -p %s\n",
 			shellQuote(filepath.Join(n.dir, "var", "plugins", "check_http")), port),
 	}
+	maps.Copy(files, shop)
 	for name, text := range files {
 		path := filepath.Join(etc, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			return fmt.Errorf("configure %s: %w", n.name, err)
 		}
-		mode := os.FileMode(0o644)
+		mode := os.FileMode(0o600)
 		if strings.HasPrefix(name, "plugins") {
-			mode = 0o755
+			mode = 0o700
 		}
 		if err := os.WriteFile(path, []byte(text), mode); err != nil {
 			return fmt.Errorf("configure %s: %w", n.name, err)
@@ -78,7 +88,7 @@ func (n *node) start() error {
 		"DMONITOR_NODE="+n.name, "DMONITOR_NODES="+n.members, "DMONITOR_LISTEN="+n.listen,
 		"DMONITOR_CLIENT_LISTEN="+n.client, "DMONITOR_HTTP_LISTEN="+n.http, "DMONITOR_SMTP_URL=smtp://"+n.smtp, "DMONITOR_LOG_FORMAT=json",
 		"DMONITOR_FLAPPING=0", // People who try it out want a mail each time.
-		"DMONITOR_MAIL_FROM=dmonitor@"+n.name+".example.com")
+		"DMONITOR_HTTP_URL="+n.page, "DMONITOR_MAIL_FROM=dmonitor@"+n.name+".example.com")
 	n.cmd.Stdout, n.cmd.Stderr = logFile, logFile
 	if n.stdin, err = n.cmd.StdinPipe(); err != nil {
 		return fmt.Errorf("start %s: %w", n.name, err)

@@ -11,7 +11,8 @@ import (
 
 const helpText = `Now break something: type a letter and Enter.
   d  the host goes down, or up again      c  cut nyc off from the host, or reconnect it
-  k  kill fra, or start it again          q  quit (or Ctrl-C)`
+  k  kill fra, or start it again          l  print a new link that logs in
+  q  quit (or Ctrl-C)`
 
 // Play starts the stage and plays the story. Then the user can break things by typing single letters, until ctx or the keys end, or the
 // user types "q". Play calls keys with the context that ends the reading.
@@ -24,7 +25,9 @@ func Play(ctx context.Context, o Options, keys func(context.Context) <-chan stri
 		s.tearDown()
 		o.Out.plain("\nThe demo has ended.")
 	}()
-	o.Out.plain("The page: http://%s   the inbox: http://%s   the nodes' logs: %s/*/log", s.node("tokyo").http, s.inbox.HTTPAddr(), s.dir)
+	if err := s.printLinks(o.Out); err != nil {
+		return err
+	}
 	st := &story{stage: s, out: o.Out}
 	if err := st.play(ctx); err != nil {
 		if ctx.Err() != nil {
@@ -32,8 +35,11 @@ func Play(ctx context.Context, o Options, keys func(context.Context) <-chan stri
 		}
 		return err
 	}
-	o.Out.plain("\nfra is started again. The page stays open at http://%s, the inbox at http://%s\n\n%s\n",
-		s.node("tokyo").http, s.inbox.HTTPAddr(), helpText)
+	o.Out.plain("\nfra is started again, and everything keeps running.\n")
+	if err := s.printLinks(o.Out); err != nil {
+		return err
+	}
+	o.Out.plain("\n%s\n", helpText)
 	if err := s.node("fra").restart(); err != nil {
 		return err
 	}
@@ -89,6 +95,8 @@ func (s *stage) obey(key string, out *Timeline) error {
 		}
 		out.logf("fra is killed (kill -9)")
 		return fra.kill()
+	case "l":
+		return s.printLinks(out)
 	case "":
 	default:
 		out.plain("%s", helpText)
@@ -118,7 +126,7 @@ func (t *reporter) printNew(seen snapshot) {
 		}
 	}
 	for _, o := range seen.outages[t.outages:] {
-		t.out.logf("outage %s: %s", o.Event, o.Reason)
+		t.out.logf("outage of %s %s: %s", o.Check, o.Event, o.Reason)
 	}
 	for _, m := range seen.mails[t.mails:] {
 		t.out.logf("mail: %s", m.Subject)

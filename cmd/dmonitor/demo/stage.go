@@ -15,7 +15,9 @@ import (
 
 	"github.com/dmonitor/dmonitor/demo/host"
 	"github.com/dmonitor/dmonitor/demo/inbox"
+	"github.com/dmonitor/dmonitor/demo/shop"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/port"
 )
 
@@ -47,6 +49,10 @@ type stage struct {
 	watch *watcher
 	stops []func() // in the order of setUp; run in reverse
 
+	shop shop.Place
+	page string // the address of tokyo's page; the story never kills that node
+	ring *key.Ring
+
 	nycIsCut bool // by the user
 }
 
@@ -74,9 +80,13 @@ func setUp(ctx context.Context, o Options) (s *stage, err error) {
 	if err := s.startHost(); err != nil {
 		return s, err
 	}
-	if err := s.startNodes(ctx, o.Binary); err != nil {
+	if err := s.startShop(); err != nil {
 		return s, err
 	}
+	if err := s.startNodes(o.Binary); err != nil {
+		return s, err
+	}
+	s.background(s.runJob)
 	return s, s.connect(ctx)
 }
 
@@ -123,7 +133,7 @@ func (s *stage) startHost() (err error) {
 	return nil
 }
 
-func (s *stage) startNodes(ctx context.Context, binary string) error {
+func (s *stage) startNodes(binary string) error {
 	const each = 3
 	ports, err := s.reservePorts(each * len(nodeNames))
 	if err != nil {
@@ -133,18 +143,23 @@ func (s *stage) startNodes(ctx context.Context, binary string) error {
 	for i := range nodeNames {
 		members = append(members, ports[each*i])
 	}
+	clusterKey := key.New()
+	if s.ring, err = key.Parse("the demo's key", []byte(clusterKey)); err != nil {
+		return err
+	}
+	s.page = "http://" + ports[2]
 	s.onStop(s.stopNodes)
 	for i, name := range nodeNames {
 		n := &node{
 			name: name, dir: filepath.Join(s.dir, name), binary: binary,
 			listen: ports[each*i], client: ports[each*i+1], http: ports[each*i+2],
-			members: strings.Join(members, ","), smtp: s.inbox.SMTPAddr(),
+			members: strings.Join(members, ","), smtp: s.inbox.SMTPAddr(), page: s.page,
 		}
 		if n.path, err = host.NewPath(s.host.HTTPAddr()); err != nil {
 			return fmt.Errorf("make the way from %s to the host: %w", name, err)
 		}
 		s.onStop(n.path.Close)
-		if err := n.configure(); err != nil {
+		if err := n.configure(clusterKey, shop.Files(s.shop)); err != nil {
 			return err
 		}
 		if err := n.start(); err != nil {
@@ -170,7 +185,7 @@ func (s *stage) connect(ctx context.Context) error {
 	for _, n := range s.nodes {
 		urls = append(urls, "nats://"+n.client)
 	}
-	b, err := bus.Open(ctx, bus.Options{URL: strings.Join(urls, ","), Node: "demo", Log: zerolog.Nop()})
+	b, err := bus.Open(ctx, bus.Options{URL: strings.Join(urls, ","), Node: "demo", Key: func() *key.Ring { return s.ring }, Log: zerolog.Nop()})
 	if err != nil {
 		return fmt.Errorf("connect to the nodes: %w", err)
 	}

@@ -331,7 +331,9 @@ func Once(ctx context.Context, o Options) error {
 		return err
 	}
 	defer s.tearDown()
-	err = (&story{stage: s, out: o.Out}).play(ctx)
+	if err = (&story{stage: s, out: o.Out}).play(ctx); err == nil {
+		err = s.visit(ctx)
+	}
 	if errors.Is(err, context.Canceled) {
 		return fmt.Errorf("the story was interrupted: %w", err)
 	}

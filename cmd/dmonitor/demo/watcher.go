@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -23,7 +24,8 @@ type watcher struct {
 
 // snapshot has everything that has arrived so far.
 type snapshot struct {
-	results []seenResult
+	results []seenResult                   // of the story's check
+	latest  map[events.Check]events.Status // of all checks
 	outages []bus.Committed
 	mails   []inbox.Mail
 }
@@ -33,7 +35,9 @@ type seenResult struct {
 	at time.Time
 }
 
-func newWatcher() *watcher { return &watcher{changed: make(chan struct{})} }
+func newWatcher() *watcher {
+	return &watcher{changed: make(chan struct{}), seen: snapshot{latest: map[events.Check]events.Status{}}}
+}
 
 func (w *watcher) update(f func(*snapshot)) {
 	w.mu.Lock()
@@ -50,7 +54,11 @@ func (w *watcher) fail(err error) {
 // follow subscribes to the results and the outages.
 func (w *watcher) follow(b *bus.Bus) error {
 	_, err := bus.Subscribe(b, events.AllResults, func(r events.Result) {
-		w.update(func(s *snapshot) { s.results = append(s.results, seenResult{r, time.Now()}) })
+		w.update(func(s *snapshot) {
+			if s.latest[r.Check] = r.Status; r.Check == (events.Check{Host: hostName, Test: testName}) {
+				s.results = append(s.results, seenResult{r, time.Now()})
+			}
+		})
 	})
 	if err != nil {
 		return fmt.Errorf("follow the results: %w", err)
@@ -105,7 +113,7 @@ func (w *watcher) until(ctx context.Context, what string, most time.Duration, co
 func (w *watcher) now() snapshot {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return snapshot{slices.Clone(w.seen.results), slices.Clone(w.seen.outages), slices.Clone(w.seen.mails)}
+	return snapshot{slices.Clone(w.seen.results), maps.Clone(w.seen.latest), slices.Clone(w.seen.outages), slices.Clone(w.seen.mails)}
 }
 
 // since lists the results that arrived after a given time, newest last.
