@@ -188,6 +188,9 @@ func (f *flaws) pages() {
 		for _, r := range p.Recipients {
 			if message, remedy := missing(f.catalog, r); message != "" {
 				f.report(file, "recipients: "+message, remedy)
+			} else if !p.Login && f.getsInternals(r) {
+				f.report(file, "recipients: "+r+" also gets the operators' notifications, with the names of hosts",
+					"if customers read it, write \"hosts: off\" into "+recipientFile(r)+", and no \"operator: true\"")
 			}
 		}
 		if other, twice := urls[strings.ToLower(p.URL)]; twice && p.URL != "" {
@@ -195,6 +198,13 @@ func (f *flaws) pages() {
 		}
 		urls[strings.ToLower(p.URL)] = p.Name
 	}
+}
+
+// getsInternals reports whether a recipient's file asks for outages, or for problems of dmonitor itself.
+func (f *flaws) getsInternals(recipient string) bool {
+	return slices.ContainsFunc(f.catalog.Recipients, func(r events.Recipient) bool {
+		return events.SameRecipient(r.Address, recipient) && (r.Operator || !slices.Contains(r.Hosts, Off))
+	})
 }
 
 // followsPage reports whether a status page has this recipient.

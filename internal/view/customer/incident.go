@@ -128,16 +128,18 @@ func (s *story) measuredEntries(now time.Time) (all []Entry) {
 		return Entry{ID: ID(s.id, string(stage), fmt.Sprint(at.UnixMilli())), Time: at, Stage: stage, Text: text}
 	}
 	var last []string
-	seen := map[string]bool{}
+	until := map[string]time.Time{} // when each component is up again
 	for _, sp := range s.spans {
-		if seen[sp.component] || s.declares(sp.component, sp.shown) {
+		known := !sp.shown.After(until[sp.component]) || s.byHand && s.declares(sp.component, sp.shown)
+		if until[sp.component] = later(until[sp.component], sp.until); known {
 			continue
 		}
-		seen[sp.component] = true
 		if len(all) == 0 || sp.shown.Sub(all[len(all)-1].Time) > sameEntry {
 			all, last = append(all, entry(sp.shown, Detected, "")), nil
 		}
-		last = append(last, sp.component)
+		if !slices.Contains(last, sp.component) {
+			last = append(last, sp.component)
+		}
 		all[len(all)-1].Text = "Our monitoring found a problem with " + Listed(last) + "."
 	}
 	for _, i := range s.measured {

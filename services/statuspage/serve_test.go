@@ -1,0 +1,108 @@
+package statuspage
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// serving returns a service with a public page and a private one.
+func serving(t *testing.T) *Service {
+	t.Helper()
+	components := []events.Component{{Name: "Payments/Cards", Checks: []string{"pay"}}}
+	s := &Service{}
+	if _, err := s.show(&customer.Facts{Now: time.Unix(1e9, 0), Catalog: events.Catalog{Pages: []events.StatusPage{
+		{Name: "shop", Title: "Shop", URL: "https://Status.example.com", Components: components},
+		{Name: "staff", Title: "Staff", URL: "https://staff.example.com", Components: components, Login: true},
+	}}}); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func ask(h http.Handler, method, url string, header ...string) *httptest.ResponseRecorder {
+	r, w := httptest.NewRequest(method, url, nil), httptest.NewRecorder()
+	for i := 0; i < len(header); i += 2 {
+		r.Header.Set(header[i], header[i+1])
+	}
+	h.ServeHTTP(w, r)
+	return w
+}
+
+func TestAddresses(t *testing.T) {
+	t.Parallel()
+	s := serving(t)
+	for url, want := range map[string]string{
+		"http://node/status/shop/": "200 text/html", "http://node/status/shop": "302 ./shop/", "http://node/status/shop/history": "302 ./history/",
+		"http://status.example.com.:8081/": "200 text/html", "http://status.example.com/history/": "200 text/html",
+		"http://status.example.com/feed.atom": "200 application/atom+xml", "http://status.example.com/api/v2/status.json": "200 application/json",
+		"http://node/status/shop/badge/payments-cards.svg": "200 image/svg+xml", "http://node/status/shop/badge/Payments/Cards.svg": "200 image/svg+xml",
+		"http://node/": "404", "http://node/status/": "404", "http://status.example.com/login": "404", "http://node/status/shop/logo.svg": "404",
+		"http://node/status/staff/": "404", "http://node/status/staff": "404", "http://staff.example.com/": "404", "http://status.example.com/status/staff/": "404",
+	} {
+		w := ask(s.Public(), http.MethodGet, url)
+		if got := w.Result().Status[:4] + w.Header().Get("Location") + w.Header().Get("Content-Type"); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: %s, want %s", url, got, want)
+		}
+	}
+	if w := ask(s.Public(), http.MethodPost, "/status/shop/"); w.Code != http.StatusMethodNotAllowed {
+		t.Errorf("POST: %d", w.Code)
+	}
+	if w := ask(new(Service).Public(), http.MethodGet, "/status/shop/"); w.Code != http.StatusServiceUnavailable {
+		t.Errorf("before the configuration is known: %d", w.Code)
+	}
+	w := ask(s.handler(func(h http.Handler) http.Handler { return h }), http.MethodGet, "/status/staff/")
+	if w.Code != http.StatusOK || w.Header().Get("Cache-Control")+w.Header().Get("Access-Control-Allow-Origin") != "" {
+		t.Errorf("a private page, after the login: %d %v", w.Code, w.Header())
+	}
+}
+
+// All nodes have the same ETag, so a visitor needs no second copy from another one.
+func TestETagsAndCompression(t *testing.T) {
+	t.Parallel()
+	one, other := serving(t).Public(), serving(t).Public()
+	plain := ask(one, http.MethodGet, "/status/shop/")
+	if w := ask(other, http.MethodGet, "/status/shop/", "If-None-Match", plain.Header().Get("ETag")); w.Code != http.StatusNotModified || w.Body.Len() > 0 {
+		t.Errorf("with the ETag: %d", w.Code)
+	}
+	if w := ask(other, http.MethodGet, "/status/shop/history/", "If-None-Match", plain.Header().Get("ETag")); w.Code != http.StatusOK {
+		t.Errorf("with the ETag of another file: %d", w.Code)
+	}
+	packed, err := gzip.NewReader(ask(one, http.MethodGet, "/status/shop/", "Accept-Encoding", "gzip, br").Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if data, err := io.ReadAll(packed); err != nil || !bytes.Equal(data, plain.Body.Bytes()) || !bytes.Contains(data, []byte("status is not known")) {
+		t.Errorf("%v: %s", err, data)
+	}
+}
+
+func TestExport(t *testing.T) {
+	t.Parallel()
+	dir, page := t.TempDir(), serving(t).site("shop").files["index.html"].plain
+	for _, badge := range []string{"badge/old.svg", "badge/new.svg"} {
+		if err := Export(dir, map[string][]byte{"index.html": page, badge: []byte("<svg/>")}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	badges, _ := os.ReadDir(filepath.Join(dir, "badge"))
+	if info, err := os.Stat(filepath.Join(dir, "badge/new.svg")); err != nil || info.Mode().Perm() != 0o644 || len(badges) != 1 {
+		t.Errorf("%v, %v, %v", err, info, badges)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "index.html"), []byte("our shop"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := Export(dir, map[string][]byte{"index.html": page}); err == nil {
+		t.Error("another site was overwritten")
+	}
+}
