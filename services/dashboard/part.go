@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/editor"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -12,7 +13,7 @@ func part(p *proc.Process, tests []Test) (proc.Part, error) {
 	d, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Version: proc.Version(), Log: p.Log,
 		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems, Access: access.Of(p),
-		Config: p.Env.Config, Tests: tests, BeatAddress: beatAddress(p),
+		Config: p.Env.Config, Tests: tests, Editor: editor.Of(p), BeatAddress: beatAddress(p),
 		LoginFromAfar: p.Env.HasCertificate() && !p.Env.Insecure,
 	})
 	if err != nil {
