@@ -60,7 +60,7 @@ func (c claim) person(cat events.Catalog) (Person, error) {
 	case !file.Role.Includes(Viewer):
 		return Person{}, unauthorized(fmt.Sprintf("The role %s is unknown to this node. Upgrade the node.", file.Role))
 	}
-	return Person{Name: name, Role: file.Role, Hosts: file.Hosts, Classic: c.Classic, groups: cat.Groups}, nil
+	return Person{Name: name, Role: file.Role, Hosts: file.Hosts, Classic: c.Classic, catalog: &cat}, nil
 }
 
 // signedOn returns the file for somebody whom the provider knows, and the person's name. A file with the address counts before those

@@ -31,7 +31,7 @@ type Person struct {
 	// Classic says that the person came with an operator's token. Only such a person may use the form that writes to hosts.d.
 	Classic bool
 
-	groups events.Groups
+	catalog *events.Catalog // nil: it has no groups and no parents
 }
 
 // Is reports whether the person has a role, or a higher one.
@@ -63,12 +63,23 @@ func (p Person) May(role Role, patterns ...string) error {
 	return nil
 }
 
-// MaySilence is May for a silence. A reason that customers get to see needs a person without a limit.
+// MaySilence is May for a silence, for its removal, and, without a reason, for an acknowledgement. A reason that customers get to see needs a
+// person without a limit. The hosts behind a parent must be within the limit, too.
 func (p Person) MaySilence(pattern, because string) error {
 	if _, public := events.PublicReason(because); public && p.Can(Operator, pattern) && !p.Can(Operator, Everything) {
 		return &Refusal{Status: http.StatusForbidden, Text: "Only people without a limit of hosts may announce maintenance to customers. Write the reason without public:."}
 	}
-	return p.May(Operator, pattern)
+	if err := p.May(Operator, pattern); err != nil || len(p.Hosts) == 0 || p.catalog == nil {
+		return err
+	}
+	for _, host := range behind(p.catalog, pattern) {
+		if !p.Can(Operator, host) {
+			return &Refusal{Status: http.StatusForbidden, Text: fmt.Sprintf(
+				"%s may change only %s. %s is behind %s, so its outages would be suppressed, too. Name a check that is no parent.",
+				p.Name, strings.Join(p.Hosts, ", "), host, events.Excerpt(pattern))}
+		}
+	}
+	return nil
 }
 
 // within reports whether every host that a pattern can ever match is within a limit. If that is hard to tell, the answer is no.
@@ -79,7 +90,7 @@ func (p Person) within(hosts, limit string) bool {
 	case events.GroupOf(hosts) != "": // The group may get other hosts tomorrow.
 		return false
 	case events.GroupOf(limit) != "":
-		return p.groups.Has(events.GroupOf(limit), hosts)
+		return p.catalog != nil && p.catalog.Groups.Has(events.GroupOf(limit), hosts)
 	case strings.ContainsAny(hosts, `[\`), strings.ContainsAny(hosts, "*?") && strings.ContainsAny(limit, `?[\`):
 		return false
 	}

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -68,8 +68,10 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, name string) {
 func (d *Dashboard) mayOrder(w http.ResponseWriter, r *http.Request, o events.Order) bool {
 	who := d.person(r)
 	switch {
-	case o.Check != nil:
+	case o.Kind == events.OrderTry:
 		return !d.refused(w, r, who.May(access.Operator, o.Check.Host))
+	case o.Check != nil:
+		return !d.refused(w, r, who.MaySilence(o.Check.String(), ""))
 	case o.Kind != events.OrderLift:
 		return !d.refused(w, r, who.MaySilence(o.Pattern, o.Because))
 	case who.Can(access.Operator, access.Everything):
@@ -99,7 +101,7 @@ func (d *Dashboard) goBack(w http.ResponseWriter, r *http.Request, name, done st
 
 // acknowledgeHost acknowledges all outages of a host that nobody has acknowledged yet.
 func (d *Dashboard) acknowledgeHost(w http.ResponseWriter, r *http.Request, name, host string) {
-	if d.refused(w, r, d.person(r).May(access.Operator, host)) {
+	if d.refused(w, r, d.person(r).MaySilence(host, "")) {
 		return
 	}
 	var checks []events.Check
@@ -142,6 +144,8 @@ func report(o events.Order, done bus.Done) string {
 		return o.Check.String() + " is no longer acknowledged. Reminders start again."
 	case done.Silence != nil && o.Kind == events.OrderLift:
 		return "Removed the silence of " + done.Silence.Pattern + "."
+	case done.Silence != nil && o.Kind == events.OrderPlan:
+		return "Planned a silence of " + done.Silence.Pattern + " from " + clock(done.Silence.From, now()) + " until " + clock(done.Silence.Until, now()) + "."
 	case done.Silence != nil:
 		return "Silenced " + done.Silence.Pattern + " until " + clock(done.Silence.Until, now()) + ". The checks go on."
 	default:
@@ -154,11 +158,9 @@ func (d *Dashboard) order(r *http.Request, name string) (events.Order, error) {
 	o := events.Order{By: name, Kind: events.OrderKind(r.PathValue("order")), Because: events.CleanText(r.PostFormValue("because"), events.MaxBecause)}
 	switch o.Kind {
 	case events.OrderSilence:
-		length, err := confdir.ParseDuration(r.PostFormValue("for"))
-		if err != nil {
-			return o, errors.New("for how long? Write a duration such as 1h")
-		}
-		o.Pattern, o.For = r.PostFormValue("pattern"), events.Millis(length)
+		silence, err := views.SilenceOrder(r.PostFormValue("pattern"), r.PostFormValue("for"), r.PostFormValue("from"), o.Because, now())
+		silence.By = name
+		return silence, err
 	case events.OrderLift:
 		o.Silence = r.PostFormValue("silence")
 	default:
