@@ -92,6 +92,10 @@ func fingerprint(target string, all []setting) uint64 {
 	return h.Sum64()
 }
 
+func sumOf(target string, all []setting) string {
+	return strconv.FormatUint(fingerprint(target, all), 36)
+}
+
 // stateOf returns a fingerprint of all that the audit follows. It is the same on every node that has the same configuration.
 func stateOf(c events.Catalog) string {
 	var sum uint64
@@ -108,7 +112,7 @@ func stateOf(c events.Catalog) string {
 
 // compare returns the edit that turns some settings into others; nil stands for a target that doesn't exist.
 func compare(kind AuditKind, target string, before, after []setting) (e edit, differs bool) {
-	e = edit{AuditEntry: AuditEntry{Kind: kind, Action: "changed", Target: target}, sum: strconv.FormatUint(fingerprint(target, after), 36)}
+	e = edit{AuditEntry: AuditEntry{Kind: kind, Action: "changed", Target: target}, sum: sumOf(target, after)}
 	var changes []string
 	for i, s := range after {
 		switch {

@@ -25,14 +25,14 @@ type FileAudit struct {
 
 	last   uint64            // the sequence of the newest message that was read
 	state  string            // the configuration that it led to
-	passed map[string]bool   // the configurations that others have recorded since before
+	passed []string          // the recorded configurations that this node may still see, in their order
 	sums   map[string]string // the newest recorded fingerprint of each target
 }
 
 // NewFileAudit returns a recorder. known is the configuration that this node had when it stopped, so that edits since then are
 // recorded, too. Without one, the files that are older than now count as the beginning, not as edits.
 func NewFileAudit(b *bus.Bus, known []events.Contribution, now time.Time) *FileAudit {
-	f := &FileAudit{raw: bus.RawOf(b), before: events.Merge(known), began: now, passed: map[string]bool{}, sums: map[string]string{}}
+	f := &FileAudit{raw: bus.RawOf(b), before: events.Merge(known), began: now, sums: map[string]string{}}
 	for _, c := range known {
 		if c.Time.After(f.since) {
 			f.since = c.Time
@@ -52,10 +52,15 @@ func (f *FileAudit) Record(ctx context.Context, c events.Catalog, at time.Time) 
 	changed := len(edits) > 0
 	edits = slices.DeleteFunc(edits, func(e edit) bool { return e.Action == "added" && e.edited.Before(f.began) })
 	if len(edits) > 0 {
-		if err := f.write(ctx, edits, stateOf(c), at); err != nil {
+		state := stateOf(c)
+		if err := f.write(ctx, edits, state, at); err != nil {
 			return fmt.Errorf("record edited files in the audit: %w", err)
 		}
-		clear(f.passed)
+		if i := slices.Index(f.passed, state); i >= 0 {
+			f.passed = f.passed[i+1:]
+		} else {
+			f.passed = nil
+		}
 	}
 	if f.before = c; changed {
 		f.began = time.Time{}
@@ -74,8 +79,8 @@ func (f *FileAudit) write(ctx context.Context, edits []edit, state string, at ti
 			clear(f.sums)
 			return bus.ErrConflict
 		}
-		missing := slices.DeleteFunc(slices.Clone(edits), func(e edit) bool { return f.sums[e.Target] == e.sum })
-		if f.state == state || f.passed[state] || len(missing) == 0 {
+		missing := f.missing(edits)
+		if f.state == state || slices.Contains(f.passed, state) || len(missing) == 0 {
 			return nil
 		}
 		data, err := json.Marshal(editsMessage(missing, state, at))
@@ -88,6 +93,20 @@ func (f *FileAudit) write(ctx context.Context, edits []edit, state string, at ti
 	}
 }
 
+// missing returns the edits that aren't recorded. This node may have seen several edits of a target as one.
+func (f *FileAudit) missing(edits []edit) (all []edit) {
+	for _, e := range edits {
+		last := f.sums[e.Target]
+		if e.Action == "added" && last != "" && last != sumOf(e.Target, nil) {
+			e.Action = "changed"
+		}
+		if last != e.sum {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
 // read learns what was recorded since the last call.
 func (f *FileAudit) read(ctx context.Context) error {
 	return f.raw.Entries(ctx, events.StreamAudit, events.SubjectAuditFiles, f.last, time.Time{}, func(stored bus.Entry) {
@@ -96,7 +115,7 @@ func (f *FileAudit) read(ctx context.Context) error {
 			return
 		}
 		if f.state = m.State; stored.Time.After(f.since) {
-			f.passed[m.State] = true
+			f.passed = append(f.passed, m.State)
 		}
 		if m.Cut {
 			clear(f.sums)
