@@ -20,7 +20,7 @@
 //   - A turn whose server is silent for 20 seconds may be doubled from the queue.
 //   - A stale message gets no correction if its sender dies before it can queue one, or if it is a warning.
 //   - A mailer that has missed the first failed attempt counts an escalation from when the notice was queued, so it may come early.
-//   - A turn that gets no answer from the leaders may send what another mailer is already sending from the queue.
+//   - A turn that gets no answer from the leaders may send what another mailer sends from the queue at the same time.
 //   - Escalations about one host that are due more than 2 s apart may have a message each.
 //   - Each mailer combines what it holds. So in a storm n mailers may send n mails where one would send one.
 //   - Notifications and ends that are a day late are given up.

@@ -22,12 +22,14 @@
 //   - If nobody is notified of an outage in time, a node reports a problem.
 //
 // At the end a judge checks the ten promises of package outbox, with one function for each (promises.go, doubles.go). It reads the inboxes,
-// and knows the logs, the configuration and which faults happened when. It never looks at a mailer's state.
+// and knows the logs, the configuration and which faults happened when. It never looks at a mailer's state. "make sim-faults" puts
+// old faults back into the mailer, to see that the stories still find them.
 //
 // It knows these limits, which the promises don't name:
 //
 //   - If the server of a turn doesn't reply for 15 s, a mailer that gets the same notice from the queue sends it too. A turn that gets no
-//     answer from the leaders may send what is under way from the queue, or an end to somebody who got the beginning of another outage.
+//     answer from the leaders may send what is under way from the queue or has waited there for a minute, or an end to somebody who got
+//     the beginning of another outage.
 //   - A mailer that thaws completes its write of a record. Another one may be sending that notice by then.
 //   - No correction follows if a frozen mailer sends a warning after its end, or if nobody but a sender that has ended knew of a message.
 //   - A message whose reply was lost is sent again, also after a later one.

@@ -193,9 +193,10 @@ func (j *judge) mayDouble(a, b *message) bool {
 }
 
 // unaware reports whether a message's sender couldn't learn of another one, because the leaders didn't answer. A turn is announced, so it
-// is excused only if the other message was from the queue, and under way first.
+// is excused only if the other message was from the queue, and was under way first or had waited for turns as long as it may.
 func (m *message) unaware(of *message) bool {
-	return m.blind && (!m.turn || !of.turn && of.began.Before(m.began))
+	impatient := of.began.Sub(of.items[len(of.items)-1].Created) >= told.ClaimFor-unsure
+	return m.blind && (!m.turn || !of.turn && (of.began.Before(m.began) || impatient))
 }
 
 // silentTurn reports whether b was sent because a turn seemed dead: its server hadn't replied for as long as others wait for that.
@@ -214,6 +215,6 @@ func (j *judge) unheard(a, b *message) bool {
 		from = from.Add(-latest)
 	}
 	asked := b.began.Add(-j.timing.Election - callWait)
-	logs := a.recorded.After(b.began) || b.by.offline.touch(asked, b.began) || j.bus.shaky.touches(asked, b.began)
+	logs := a.recorded.After(asked) || b.by.offline.touch(asked, b.began) || j.bus.shaky.touches(asked, b.began)
 	return logs && b.by.apart[a.by.number].touch(from, b.checked)
 }

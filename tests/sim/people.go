@@ -26,7 +26,7 @@ type trouble struct {
 
 func (w *World) planPeople() {
 	p := &w.people
-	p.w, p.acknowledge = w, pick(w, 0, 0, 0.5)
+	p.acknowledge = pick(w, 0, 0, 0.5)
 	for i := range pick(w, 0, 0, 0, 1, 1, 2) {
 		p.planSilence(fmt.Sprintf("s%d", i))
 	}

@@ -144,6 +144,8 @@ var failedOnce = []uint64{
 	1019305,
 	// The judge wanted a substitute for somebody who was no longer on call, and took the correction of an uncommitted end for stale.
 	918758, 1011909,
+	// The judge wanted no double although a mailer was cut off from the logs, which the promise names.
+	1038075, 1041356,
 	// The judge didn't know a limit or an excuse that the promises have, or one of the faults above was the cause.
 	300207, 507031, 600965, 601702, 602439, 602703, 602986, 605199, 609309, 706291, 721403, 721678, 728459, 731731, 736531, 739035,
 	739855, 741251, 742179, 742481, 745572, 757949, 759714, 762826, 767757, 771030, 772775, 801937, 808035, 815453, 822026, 828899,

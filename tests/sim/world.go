@@ -110,9 +110,12 @@ func New(seed uint64) *World {
 	w.log = outageLog{stream: w.bus.outages, last: map[events.Check]uint64{}}
 	w.planHosts(seed%3 == 0)
 	w.planTeam()
-	w.planPeople()
-	w.planServers()
-	switch w.planFaults(); seed % 20 {
+	if w.people.w = w; seed%40 != 19 { // Some relapses come alone, because everything else excuses something.
+		w.planPeople()
+		w.planServers()
+		w.planFaults()
+	}
+	switch seed % 20 {
 	case 5, 15:
 		w.planStutter()
 	case 17:
