@@ -71,6 +71,9 @@ func (t *target) checks(ctx context.Context, b *bus.Bus) ([]events.Check, error)
 // allIn returns all checks of the target that are configured.
 func (t *target) allIn(catalog events.Catalog) ([]events.Check, error) {
 	found := catalog.Matching(t.pattern())
+	if err := pausedError(catalog, t.pattern()); len(found) == 0 && err != nil {
+		return nil, err
+	}
 	if len(found) == 0 && t.group != "" {
 		return nil, noGroup(t.group)
 	}

@@ -132,6 +132,9 @@ func runners(ctx context.Context, b *bus.Bus, check events.Check, present func()
 	}
 	catalog := events.Merge(contributions)
 	def, ok := catalog.Checks[check]
+	if err := pausedError(catalog, check.String()); !ok && err != nil {
+		return nil, err
+	}
 	if !ok {
 		hint := fmt.Sprintf("to run it on this host: dmonitor plugin %s %s", check.Test, check.Host)
 		if known := catalog.Matching(check.Host); len(known) > 0 {
