@@ -22,7 +22,8 @@ const outputShown = 20
 // beatsView is the part of `dmonitor checks HOST/TEST` about a heartbeat check.
 type beatsView struct {
 	view.Beats
-	note string // about the address
+	Fallbacks []string `json:"fallbacks,omitempty"` // the address on the other nodes
+	note      string   // about the address
 }
 
 // heartbeat returns what a heartbeat check expects, and what came; nil for any other check. Whoever can read the secret of the addresses
@@ -35,12 +36,16 @@ func (i *inventory) heartbeat(a *app, d events.Definition, now time.Time) (*beat
 	defer cancel()
 	var b *bus.Bus
 	var all []events.Contribution
+	at := func() []beat.Entrance { return nil }
 	if i.Board != nil {
 		var err error
 		if b, _, err = a.connect(); err != nil {
 			return nil, err
 		}
 		defer closeBus(b)
+		found := make(chan []beat.Entrance, 1)
+		go func() { found <- entrances(ctx, b, d.Check) }()
+		at = func() []beat.Entrance { return <-found }
 		all, _ = b.Contributions(ctx) // Without them, the secret in this host's folder counts.
 	}
 	beats, err := view.Heartbeat(ctx, b, d.Run, nil, now)
@@ -50,7 +55,11 @@ func (i *inventory) heartbeat(a *app, d events.Definition, now time.Time) (*beat
 	v := &beatsView{Beats: beats}
 	ring, _ := i.env.LoadKey() // as above
 	secret, unknown := proc.OpenSecret(events.Merge(all), events.BeatSecret, ring, i.env.Config)
-	if v.Address, v.note = beatAddress(&i.env, secret, unknown, d.Check); v.OwnID {
+	addresses, note := beatAddresses(&i.env, at(), secret, unknown, d.Check)
+	if len(addresses) > 0 {
+		v.Address, v.Fallbacks = addresses[0], addresses[1:]
+	}
+	if v.note = note; v.OwnID {
 		if v.Address == "" {
 			v.note = ""
 		}
@@ -81,6 +90,7 @@ func (v *beatsView) print(w io.Writer, now time.Time) {
 	clock := func(t time.Time) string { return v.Spec.Expect.Clock(t, now) }
 	if v.Address != "" {
 		fmt.Fprintf(w, "\nThe job reports to: %s\n", v.Address)
+		printFallbacks(w, v.Fallbacks)
 	}
 	if v.note != "" {
 		fmt.Fprintf(w, "note: %s\n", v.note)
