@@ -54,7 +54,7 @@ func newRegistry() *prometheus.Registry {
 // ready, and no more: `dmonitor status` shows the state of all nodes.
 func newPages(r *prometheus.Registry, h *health) *http.ServeMux {
 	mux := http.NewServeMux()
-	mux.Handle(metricsPage, promhttp.HandlerFor(r, promhttp.HandlerOpts{MaxRequestsInFlight: maxScrapes}))
+	mux.Handle(metricsPage, newScraper(r, promhttp.HandlerFor(r, promhttp.HandlerOpts{MaxRequestsInFlight: maxScrapes})))
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		_, _ = io.WriteString(w, "ok\n") // the client may have disconnected
