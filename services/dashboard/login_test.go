@@ -88,19 +88,19 @@ func TestLogin(t *testing.T) {
 	if res.code != http.StatusSeeOther || res.to != "/" {
 		t.Errorf("acknowledge: %d, and on to %q", res.code, res.to)
 	}
-	s.until("/", "acknowledged by alice: on my way")
+	s.until("/", ">alice, <time", "“on my way”")
 	if res := s.post("/do/silence", url.Values{"pattern": {"www.*"}, "for": {"1h"}, "because": {"night"}}, cookie); res.code != http.StatusSeeOther {
 		t.Errorf("silence: %d", res.code)
 	}
 	s.until("/", "silenced until", "by alice: night")
 	const slip = "This silence matches no check"
-	if body := s.until("/notices", "by alice: night", "Matches <a class=\"go\" href=\"./check/www.example.com/ssh\">"); strings.Contains(body, slip) {
+	if body := s.until("/silences", "by alice: night", "Matches <a href=\"./check/www.example.com/ssh\">"); strings.Contains(body, slip) {
 		t.Errorf("a silence that means a check is called a slip:\n%s", body)
 	}
 	if res := s.post("/do/silence", url.Values{"pattern": {"wwww.*"}, "for": {"1h"}, "back": {"/notices"}}, cookie); res.to != "/notices" {
 		t.Errorf("silence: %d, and on to %q", res.code, res.to)
 	}
-	s.until("/notices", "wwww.*", slip)
+	s.until("/silences", "wwww.*", slip)
 	for _, bad := range []url.Values{{"pattern": {"["}, "for": {"1h"}}, {"pattern": {"www.*"}, "for": {"9000h"}}, {"pattern": {"www.*"}}, {}} {
 		if res := s.post("/do/silence", bad, cookie); res.code != http.StatusBadRequest {
 			t.Errorf("silence %v: %d", bad, res.code)
