@@ -113,13 +113,13 @@ test-mta: ## mail through a real mail server (Exim), and MQTT through a real bro
 
 .PHONY: test-browser
 test-browser: ## the page in a real browser (Chromium), while nodes are killed; pictures in tests/browser/artefacts
-	@.ci/need chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
+	@.ci/need /usr/bin/python3=python3 chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
 	$(GO) test -tags browser -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/browser
 
 .PHONY: pictures
 pictures: ## the pictures in docs/pictures, taken anew by a real browser from real nodes
 	@.ci/need chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
-	$(GO) test -tags browser -count=1 -v -timeout 14m -run 'TestPictures$$' ./tests/browser -pictures $(CURDIR)/docs/pictures
+	$(GO) test -tags browser -count=1 -v -timeout 14m -run 'Pictures$$' ./tests/browser -pictures $(CURDIR)/docs/pictures
 
 .PHONY: test-metrics
 test-metrics: ## metrics, Prometheus rules and dashboard by Prometheus' own promtool (downloaded, not installed)
