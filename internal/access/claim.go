@@ -32,6 +32,7 @@ type claim struct {
 	Issuer  string    `json:"p,omitempty"` // the provider
 	KeyID   string    `json:"k,omitempty"` // the key that made the token or the link
 	Issued  time.Time `json:"t"`           // when the token or the link was made; revocations compare this
+	Began   time.Time `json:"b,omitzero"`  // of a session
 	Expires time.Time `json:"e"`
 }
 

@@ -4,14 +4,21 @@ import (
 	"context"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// newFileAudit begins with the configuration that the node had when it stopped. It must be read before the bus replaces it.
-func newFileAudit(o Options) *store.FileAudit {
-	known, _ := bus.RememberedIn(o.Data) // The bus logs if it is damaged.
-	return store.NewFileAudit(o.Bus, known, time.Now())
+// endRemoved ends the sessions of the people whom a new configuration lacks.
+func (g *Guard) endRemoved(next events.Logins) {
+	removed := false
+	for _, p := range g.people {
+		if _, still := next.Person(p.Name); !still {
+			g.ledger.remove(p.Name)
+			removed = true
+		}
+	}
+	if g.people = next.People; removed {
+		g.ledger.save()
+	}
 }
 
 // auditFiles records the edits of files until ctx ends.

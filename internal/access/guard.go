@@ -42,6 +42,7 @@ type Guard struct {
 	metrics metrics
 	ledger  *ledger
 	files   *store.FileAudit
+	people  []events.Person // in the configuration before
 
 	discovery discovery
 
@@ -63,14 +64,19 @@ func New(o Options) *Guard {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	return &Guard{
+	known, _ := bus.RememberedIn(o.Data) // before the bus replaces it; the bus logs if it is damaged
+	g := &Guard{
 		o: o, known: make(chan struct{}), changed: make(chan struct{}, 1), began: time.Now(),
-		metrics: newMetrics(o.Metrics), ledger: newLedger(o), files: newFileAudit(o),
+		metrics: newMetrics(o.Metrics), ledger: newLedger(o), files: store.NewFileAudit(o.Bus, known, time.Now()),
 		returns:  limits{atOnce: returnsAtOnce, every: returnEvery},
 		failures: limits{atOnce: failuresAtOnce, every: failureEvery},
 		writes:   limits{atOnce: writesAtOnce, every: writeEvery},
 		logins:   limits{atOnce: loginsAtOnce, every: loginEvery},
 	}
+	for _, c := range known {
+		g.people = append(g.people, c.Logins.People...)
+	}
+	return g
 }
 
 // Run follows the configuration, and writes the audit. It returns nil when ctx ends.
@@ -79,6 +85,7 @@ func (g *Guard) Run(ctx context.Context) error {
 	known := sync.OnceFunc(func() { close(g.known) })
 	group.Go(func() error {
 		return g.o.Bus.FollowCatalog(run, func(c events.Catalog) {
+			g.endRemoved(c.Logins)
 			g.catalog.Store(&c)
 			known()
 			select {
@@ -103,7 +110,7 @@ func (g *Guard) Person(r *http.Request) (Person, error) {
 		return g.Bearer(r)
 	}
 	c, ok := g.session(r)
-	if !ok || g.ledger.isSpent(r.Context(), c.ID) {
+	if !ok || g.ledger.hasEnded(r.Context(), c) {
 		return Person{}, ErrNobody
 	}
 	return g.rights(r.Context(), c)

@@ -144,6 +144,12 @@ func TestSession(t *testing.T) {
 	testkit.Eventually(t, "the edit counts", func() bool { return one.role(second) == Viewer })
 	configure(t, b)
 	testkit.Eventually(t, "she is locked out", func() bool { return one.role(second) == "" })
+	configure(t, b, ann)
+	testkit.Eventually(t, "somebody has that name again", func() bool { _, _, err := one.token(t.Context(), tokenOf(ring, "ann")); return err == nil })
+	testkit.Eventually(t, "her session stays ended on a new node", func() bool { return start(t, b, ring, "").role(second) == "" })
+	if one.role(second) != "" {
+		t.Error("the session of somebody who was removed has come back")
+	}
 	const in = "ann logged in: with a token, from 192.0.2.1"
 	if got := logins(t, b); !slices.Equal(got, []string{in, in, "ann logged out"}) {
 		t.Errorf("the audit has %q", got)

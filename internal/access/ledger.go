@@ -2,6 +2,7 @@ package access
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -45,12 +46,16 @@ type ledger struct {
 
 // ledgerState is the content of the file.
 type ledgerState struct {
-	Spent    map[string]time.Time `json:"spent,omitempty"` // until when, by id
+	Spent    map[string]time.Time `json:"spent,omitempty"`   // until when, by id
+	Removed  map[string]time.Time `json:"removed,omitempty"` // the same by person: see store.Spent
 	Unstored []store.Spent        `json:"unstored,omitempty"`
 	Entries  []store.AuditEntry   `json:"entries,omitempty"`
 }
 
 func newLedger(o Options) *ledger {
+	if _, err := os.Stat(o.Data); err != nil { // A client of the bus needs no data folder.
+		o.Data = ""
+	}
 	l := &ledger{o: o, spent: store.NewSpentLog(o.Bus), audit: store.NewAudit(o.Bus), wake: make(chan struct{}, 1)}
 	if o.Data != "" {
 		data, err := os.ReadFile(filepath.Join(o.Data, ledgerFile))
@@ -63,6 +68,9 @@ func newLedger(o Options) *ledger {
 	}
 	if l.Spent == nil {
 		l.Spent = map[string]time.Time{}
+	}
+	if l.Removed == nil {
+		l.Removed = map[string]time.Time{}
 	}
 	return l
 }
@@ -81,7 +89,9 @@ func (l *ledger) save() {
 	defer l.saving.Unlock()
 	l.mu.Lock()
 	old := l.o.Now().Add(-time.Hour) // clocks differ
-	maps.DeleteFunc(l.Spent, func(_ string, until time.Time) bool { return until.Before(old) })
+	for _, m := range []map[string]time.Time{l.Spent, l.Removed} {
+		maps.DeleteFunc(m, func(_ string, until time.Time) bool { return until.Before(old) })
+	}
 	data, err := json.Marshal(l.ledgerState)
 	l.mu.Unlock()
 	if err == nil && l.o.Data != "" {
@@ -98,7 +108,25 @@ func (l *ledger) learn(s store.Spent) bool {
 	defer l.mu.Unlock()
 	_, known := l.Spent[s.ID]
 	l.Spent[s.ID] = s.Until
+	if s.Person != "" && s.Until.After(l.Removed[s.Person]) {
+		l.Removed[s.Person] = s.Until
+	}
 	return !known
+}
+
+// remove ends all sessions of a person. So they don't come back when somebody else gets a file of that name.
+func (l *ledger) remove(person string) {
+	s := store.Spent{ID: rand.Text(), Until: l.o.Now().Add(SessionLife), Person: person}
+	l.learn(s)
+	l.keep(func() { l.Unstored = append(l.Unstored, s) })
+}
+
+// hasEnded reports whether the owner of a session has logged out, or was removed since the login.
+func (l *ledger) hasEnded(ctx context.Context, c claim) bool {
+	spent := l.isSpent(ctx, c.ID)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return spent || c.Began.Add(SessionLife).Before(l.Removed[c.Name])
 }
 
 // isSpent reports whether a session has ended or a link was used. Now and then it reads what this node may not have been told.

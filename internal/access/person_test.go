@@ -21,9 +21,9 @@ func status(err error) int {
 
 // A person with hosts may change only patterns that lie within them, today and tomorrow.
 func TestHosts(t *testing.T) {
-	ann := Person{Name: "ann", Role: Operator, Hosts: []string{"@web", "*.Shop.example", "db?"}, groups: events.Groups{
+	ann := Person{Name: "ann", Role: Operator, Hosts: []string{"@web", "*.Shop.example", "db?"}, catalog: &events.Catalog{Groups: events.Groups{
 		"web": {"www1": true}, "small": {"www1": true},
-	}}
+	}}}
 	for pattern, want := range map[string]bool{
 		"www1": true, "WWW1/ssh": true, "www1/*": true, "@web": true, "@web/https": true, "pay.shop.example": true, "*.shop.example": true,
 		"p*.shop.example/ssh": true, "db1": true, "db?": true,

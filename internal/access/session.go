@@ -100,7 +100,7 @@ func (g *Guard) begin(w http.ResponseWriter, r *http.Request, c claim, p Person,
 	if !g.logins.allow(p.Name, time.Now()) {
 		return &Refusal{Status: http.StatusTooManyRequests, Text: "You have logged in too often. Wait a moment. A script needs no login: it sends its token as Authorization: Bearer TOKEN."}
 	}
-	c.ID, c.Expires = rand.Text(), c.Expires.UTC().Truncate(time.Second)
+	c.ID, c.Began, c.Expires = rand.Text(), g.o.Now().UTC(), c.Expires.UTC().Truncate(time.Second)
 	text, err := seal(g.o.Key(), forSession, c)
 	if err != nil {
 		return err

@@ -15,6 +15,8 @@ import (
 type Spent struct {
 	ID    string    `json:"id"`
 	Until time.Time `json:"until"`
+	// Person, if set, was removed from people.d. That ends all sessions of the person that could last until then.
+	Person string `json:"person,omitempty"`
 }
 
 var spentID = regexp.MustCompile(`^[A-Z2-7]{1,64}$`)

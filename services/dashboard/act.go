@@ -42,9 +42,13 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, name string) {
 	if !d.mayOrder(w, r, o) {
 		return
 	}
-	tried := triedData{Silent: o.Nodes}
+	var tried triedData
 	if o.Kind == events.OrderTry { // it may take as long as the plugin's timeout
-		tried.Check = *o.Check
+		if d.watch.withBoard(r.Context(), func(b *board.Board) { o.Nodes = b.NodesFor(*o.Check, now()) }); len(o.Nodes) == 0 {
+			d.fail(w, r, http.StatusBadRequest, "This order is not valid: no node that is up can run this check")
+			return
+		}
+		tried = triedData{Check: *o.Check, Silent: slices.Clone(o.Nodes)}
 		_ = http.NewResponseController(w).SetWriteDeadline(now().Add(events.MaxTimeout + time.Minute)) // if that isn't supported, the server's deadline applies
 	}
 	done, err := d.bus.Do(detached(r), o, func(a events.Result) {
@@ -169,12 +173,6 @@ func (d *Dashboard) order(r *http.Request, name string) (events.Order, error) {
 			return o, err
 		}
 		o.Check = &c
-	}
-	if o.Kind == events.OrderTry {
-		d.watch.withBoard(r.Context(), func(b *board.Board) { o.Nodes = b.NodesFor(*o.Check, now()) })
-		if len(o.Nodes) == 0 {
-			return o, errors.New("no node that is up can run this check")
-		}
 	}
 	return o, nil
 }

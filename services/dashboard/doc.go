@@ -9,7 +9,7 @@
 //   - Without scripts only that is missing; the page then reloads itself now and then.
 //   - No input from outside (plugins, notes, requests) can become markup or script, and the policy in each response lets the browser
 //     load only the page's own files.
-//   - Only operators who logged in with a token can give orders. Revoking a token ends its sessions at once. Others can only acknowledge
+//   - Only operators can give orders, and only about their hosts; package access says who they are. Others can only acknowledge
 //     an outage of which they were notified, through the address in the notification.
 //   - It works below any path, if a web server in front removes that path.
 //   - A wrong setting disables a part of the page, and is reported. It never prevents the process from starting.
@@ -20,5 +20,4 @@
 //   - Everybody who can reach the page can read it. With Names for a proxy in front, people must log in first, except for /status.
 //   - The first request after a while waits until the logs are read: 0.5 s, in which the nodes can report their problems, and 4 s at
 //     worst.
-//   - Operators must log in again after a restart of the process, after 12 hours, and on another node.
 package dashboard
