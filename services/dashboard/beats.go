@@ -30,7 +30,7 @@ func (d *Dashboard) heartbeat(r *http.Request, def *events.Definition) *views.Be
 	if err != nil {
 		return nil // The results say what is wrong.
 	}
-	if d.buttons(r)("edit", def.Host) && d.o.BeatAddress != nil {
+	if d.buttons(r)("add", def.Host) && d.o.BeatAddress != nil {
 		v.Address = d.o.BeatAddress(known, def.Check)
 	}
 	return &v
