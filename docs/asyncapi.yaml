@@ -880,11 +880,40 @@ components:
         rotas: {type: array, items: {$ref: '#/components/schemas/Rota'}, description: Who is on call when.}
         revoked: {type: array, maxItems: 1000, items: {$ref: '#/components/schemas/Revocation'}, description: Revoked credentials.}
         secrets: {type: array, maxItems: 4096, items: {$ref: '#/components/schemas/Secret'}, description: The files in secrets.d.}
+        logins: {$ref: '#/components/schemas/Logins'}
         hosts: {type: array, items: {$ref: '#/components/schemas/HostFile'}, description: Settings of whole hosts.}
         off: {type: array, items: {$ref: '#/components/schemas/OffCheck'}, description: 'Checks that hosts have from their groups, and that their own folders switch off.'}
         pieces: {type: array, maxItems: 16384, items: {$ref: '#/components/schemas/Piece'}, description: 'Where checks, hosts and off are, if they don''t fit into this message.'}
         lists: {type: array, items: {$ref: '#/components/schemas/GroupList'}, description: 'The groups of hosts whose files the node has.'}
         time: {type: string, format: date-time, description: When the node read its configuration folder.}
+    Logins:
+      type: object
+      description: Who may log in, and how.
+      properties:
+        people: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/Person'}, description: The files in people.d.}
+        provider: {$ref: '#/components/schemas/Provider'}
+    Person:
+      type: object
+      required: [name, role, edited]
+      properties:
+        name: {type: string, description: The name of the file.}
+        role: {type: string, description: 'viewer, operator or editor. Any other role allows nothing.'}
+        hosts: {type: array, maxItems: 256, items: {type: string}, description: 'What the person may change: patterns and groups. Missing: everything.'}
+        login: {type: string, description: The mail address at the identity provider.}
+        group: {type: string, description: A group at the identity provider.}
+        edited: {type: string, format: date-time}
+    Provider:
+      type: object
+      description: The file login.yaml.
+      required: [issuer, client_id, edited]
+      properties:
+        issuer: {type: string}
+        client_id: {type: string}
+        has_secret: {type: boolean, description: The client secret is the secret with the name login.yaml.}
+        name: {type: string}
+        scopes: {type: array, items: {type: string}}
+        groups_claim: {type: string}
+        edited: {type: string, format: date-time}
     Secret:
       type: object
       description: |
@@ -1057,6 +1086,7 @@ components:
         until: {type: string, format: date-time}
         because: {type: string, maxLength: 1024}
         by: {type: string, maxLength: 256, description: The operator.}
+        removed_by: {type: string, maxLength: 256, description: The operator who removed it early.}
     Round:
       type: object
       required: [v, id, host, test, verdict, closing, started, ended, agree, able, votes, reason, by]
