@@ -90,7 +90,7 @@ func Shows(cat events.Catalog, check events.Check) bool {
 const mostUncommitted = 20
 
 // AddStates asks an arbiter for the states of the checks. It adds the outages that the log doesn't have, as without a majority; committed
-// says that there are none.
+// says that the log is known to lack nothing that matters.
 func (d *Desk) AddStates(ctx context.Context, f *customer.Facts) (committed bool, err error) {
 	answer, err := d.bus.AskStates(ctx, events.StatesRequest{List: true, Wrong: true})
 	if err != nil {
@@ -119,5 +119,15 @@ func (d *Desk) AddStates(ctx context.Context, f *customer.Facts) (committed bool
 			f.Outages = append(slices.Clip(f.Outages), o)
 		}
 	}
-	return len(uncommitted) == 0, nil
+	return len(uncommitted) == 0 && !slices.ContainsFunc(f.Outages, func(o customer.Outage) bool { return ending(f, o) }), nil
+}
+
+// commitTime is longer than an event takes to be committed, even with an election.
+const commitTime = 30 * time.Second
+
+// ending reports whether an outage is about to become an incident, although its check is up. With its end it may turn out to be too short.
+func ending(f *customer.Facts, o customer.Outage) bool {
+	return o.Until.IsZero() && f.States[o.Check] != events.StateDown && slices.ContainsFunc(f.Catalog.Pages, func(p events.StatusPage) bool {
+		return f.Now.Sub(o.From.Add(p.After.Duration())).Abs() < commitTime
+	})
 }

@@ -12,6 +12,9 @@ func (d *Dashboard) statusRoutes(mux router) {
 	status := view{"status", d.status}
 	mux.HandleFunc("GET /status", d.page(status)) // for everybody
 	mux.HandleFunc("GET /api/status", d.api(status))
+	mux.HandleFunc("GET /status/{page}", func(w http.ResponseWriter, r *http.Request) { // Only a process without status pages gets here.
+		d.fail(w, r, http.StatusNotFound, "This process serves only the operators' page. Open this address on a node that was started with dmonitor run.")
+	})
 	desk := incidentDesk{d, incident.NewDesk(d.bus, now)}
 	mux.view(incidentsPath, view{"incidents", func(r *http.Request) (any, error) { return desk.list(r) }})
 	mux.HandleFunc("POST /do/incident", d.allowed(access.Operator, desk.write))

@@ -90,6 +90,16 @@ func (r *root) is(unit, property, want string) {
 	})
 }
 
+// runsAllParts waits until systemd shows that the node is ready, with each of its services.
+func (r *root) runsAllParts() {
+	r.t.Helper()
+	want := regexp.MustCompile(`^running: .*scheduler, arbiter, mailer, .*dashboard, .*status pages, .*prober`)
+	r.eventually("the status line to match "+want.String(), func() bool {
+		out, _ := r.try("systemctl show --value -p StatusText dmonitor")
+		return want.MatchString(out)
+	})
+}
+
 // TestService: the package starts the service, systemd learns that it is up, and plugins have the same rights as without
 // dmonitor.
 func TestService(t *testing.T) {
@@ -98,10 +108,10 @@ func TestService(t *testing.T) {
 	// Pings without privileges are off, so a plugin can ping only with the rights that it was given.
 	r.run("sysctl -q -w net.ipv4.ping_group_range='1 0'")
 	r.is("dmonitor", "ActiveState", "active") // Type=notify: the service has reported that itself
-	r.is("dmonitor", "StatusText", "running: scheduler, arbiter, mailer, dashboard, prober")
+	r.runsAllParts()
 	r.wantOutput("systemctl is-enabled dmonitor dmonitor-prober dmonitor-bus", "enabled\ndisabled\ndisabled")
 	r.run(secrets)
-	r.is("dmonitor", "StatusText", "running: scheduler, arbiter, mailer, dashboard, prober")
+	r.runsAllParts()
 
 	pid := strings.TrimSpace(r.run("systemctl show --value -p MainPID dmonitor"))
 	r.wantOutput("ps -o user=,comm= -p "+pid, "dmonitor dmonitor")
@@ -143,11 +153,18 @@ func TestService(t *testing.T) {
 	r.exposure("dmonitor-bus", 1.5)
 	r.wantOutput("systemd-analyze verify dmonitor.service dmonitor-prober.service dmonitor-bus.service dmonitor-runner.socket dmonitor-backup.timer dmonitor-status-page.timer 2>&1 | grep dmonitor", "")
 	r.wantOutput("systemctl is-enabled dmonitor-backup.timer || true", "disabled")
+	r.wantOutput("systemctl is-enabled dmonitor-status-page.timer || true", "disabled")
+	r.run("mkdir -p /etc/dmonitor/status.d/shop && echo 'components: {All: \"*\"}' >/etc/dmonitor/status.d/shop/page")
+	r.eventually("an export that a web server can read", func() bool {
+		out, _ := r.try("systemctl reset-failed; systemctl start dmonitor-status-page && runuser -u nobody -- cat /var/lib/dmonitor-status/shop/badge.svg")
+		return strings.Contains(out, "operational")
+	})
+	r.run("rm -r /etc/dmonitor/status.d")
 	r.wantOutput("systemctl start dmonitor-backup && stat -c %U:%a /var/backups/dmonitor/*.backup", "dmonitor:600")
 
 	// An upgrade restarts the service; a removal stops it.
 	r.run("dpkg --force-confold -i /root/dmonitor_" + newerDeb + "_*.deb 2>&1")
-	r.is("dmonitor", "StatusText", "running: scheduler, arbiter, mailer, dashboard, prober")
+	r.runsAllParts()
 	if now := strings.TrimSpace(r.run("systemctl show --value -p MainPID dmonitor")); now == pid {
 		t.Error("the upgrade did not restart the service")
 	}
@@ -200,7 +217,7 @@ func TestUpgradeKeepsUser(t *testing.T) {
 	r.wantAll(r.reported("/var/lib/dmonitor"), "user dmonitor,", "reads /etc/dmonitor/cluster.key")
 
 	r.run("dpkg --force-confold -i /root/dmonitor_" + newerDeb + "_*.deb 2>&1")
-	r.is("dmonitor", "StatusText", "running: scheduler, arbiter, mailer, dashboard, prober")
+	r.runsAllParts()
 	r.wantAll(r.reported("/var/lib/dmonitor"), append(mayPing, "user dmonitor,")...)
 	r.wantOutput("stat -c %a /etc/default/dmonitor", "644")
 	const note = "/usr/lib/dmonitor/separate-plugins"
@@ -247,12 +264,12 @@ func TestWatchdog(t *testing.T) {
 	r := booted(t, func(r *root) {
 		r.write("etc/systemd/system/dmonitor.service.d/test.conf", "[Service]\nWatchdogSec=8\nTimeoutAbortSec=2\nRestartSec=1\n", 0o644)
 	})
-	r.is("dmonitor", "StatusText", "running: scheduler, arbiter, mailer, dashboard, prober")
+	r.runsAllParts()
 	r.wantOutput("systemctl cat dmonitor | grep -E '^(WatchdogSec|Restart|Type)='", "Type=notify\nRestart=on-failure\nWatchdogSec=60\nWatchdogSec=8")
 	pid := r.run("systemctl show --value -p MainPID dmonitor")
 	r.run("kill -STOP " + pid)
 	r.is("dmonitor", "NRestarts", "1")
-	r.is("dmonitor", "StatusText", "running: scheduler, arbiter, mailer, dashboard, prober")
+	r.runsAllParts()
 	if now := r.run("systemctl show --value -p MainPID dmonitor"); now == pid {
 		t.Error("the same process runs")
 	}
@@ -293,7 +310,7 @@ func TestKey(t *testing.T) {
 	r.is("dmonitor", "ActiveState", "active")
 	r.wantOutput(reachable, "all")
 	r.run("rm /etc/dmonitor/nodes.txt; systemctl restart dmonitor")
-	r.is("dmonitor", "StatusText", "running: scheduler, arbiter, mailer, dashboard, prober")
+	r.runsAllParts()
 	r.wantOutput("dmonitor status >/dev/null; echo $?; runuser -u dmonitor -- dmonitor status >/dev/null; echo $?", "0\n0")
 	if out, code := r.try("runuser -u nobody -- dmonitor status 2>&1"); code == 0 {
 		t.Errorf("anybody may ask:\n%s", out)

@@ -22,7 +22,7 @@ var pages = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"stamp": stamp, "class": class, "listed": customer.Listed, "label": customer.Label, "bars": bars, "lasted": lasted, "percent": percent,
 		"own":  func(component string) string { _, name := customer.Split(component); return name },
-		"when": when,
+		"when": when, "between": between,
 	}).Parse(pageHTML))
 })
 
@@ -191,6 +191,17 @@ func percent(p *float64) string {
 
 // when returns an element with a time in UTC. The script writes it again, in the visitor's zone, and knows the same forms.
 func when(form string, t time.Time) template.HTML {
-	layout := map[string]string{"moment": "2 Jan, 15:04 UTC", "weekday": "Mon 2 Jan, 15:04 UTC", "date": "2 Jan", "month": "Jan", "day": "2"}[form]
+	layout := map[string]string{"moment": "2 Jan, 15:04 UTC", "date": "2 Jan", "month": "Jan", "day": "2"}[form]
 	return template.HTML(fmt.Sprintf(`<time datetime="%s" data-form="%s">%s</time>`, stamp(t), form, t.UTC().Format(layout))) //nolint:gosec // only our own words
+}
+
+// between is when for two times.
+func between(from, until time.Time) template.HTML {
+	const layout = "Mon 2 Jan, 15:04"
+	end := until.UTC().Format(layout)
+	if from.Truncate(24 * time.Hour).Equal(until.Truncate(24 * time.Hour)) {
+		end = until.UTC().Format("15:04")
+	}
+	return template.HTML(fmt.Sprintf(`<time datetime="%s" data-until="%s" data-form="weekday">%s to %s UTC</time>`, //nolint:gosec // as above
+		stamp(from), stamp(until), from.UTC().Format(layout), end))
 }

@@ -3,7 +3,7 @@
 {
   const minute = 60e3, oldest = 10 * minute;
   const date = { day: "numeric", month: "short" };
-  const moment = { ...date, hour: "2-digit", minute: "2-digit", timeZoneName: "short" };
+  const moment = { ...date, hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZoneName: "short" };
   const forms = { moment, weekday: { ...moment, weekday: "short" }, date, month: { month: "short" }, day: { day: "numeric" } };
   const language = navigator.languages.find(l => l.startsWith("en")) || "en-GB";
   let ahead = 0; // how far the server's clock is ahead of the visitor's
@@ -11,7 +11,8 @@
 
   const localize = () => {
     for (const t of document.querySelectorAll("time[data-form]")) {
-      t.textContent = new Date(t.dateTime).toLocaleString(language, forms[t.dataset.form]);
+      const form = new Intl.DateTimeFormat(language, forms[t.dataset.form]), from = new Date(t.dateTime);
+      t.textContent = t.dataset.until ? form.formatRange(from, new Date(t.dataset.until)) : form.format(from);
     }
     document.getElementById("zone").textContent = `Times are in your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`;
   };

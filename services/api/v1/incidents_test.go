@@ -1,0 +1,36 @@
+package v1
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func TestIncidents(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	s.must(s.bus.PutContribution(t.Context(), events.Contribution{Node: "pages", Time: time.Now(), Pages: []events.StatusPage{{
+		Name: "shop", Title: "Shop", Components: []events.Component{{Name: "Web", Checks: []string{"web*"}}, {Name: "Cards", Checks: []string{"db1"}}},
+	}}}))
+	var i customer.Incident
+	s.must(json.Unmarshal([]byte(s.expect("operator", "POST /incidents", `{"page":"shop","title":"Slow","components":["Web"],"impact":"major"}`, 201, `"state":"major"`)), &i))
+	one := "/incidents/" + i.ID
+	s.expect("web", "POST "+one+"/updates", `{"text":"My own hosts"}`, 403)
+	s.expect("operator", "POST "+one+"/updates", `{"status":"fixed","text":"x"}`, 422, "want investigating")
+	s.expect("operator", "POST /incidents/nope/updates", `{"text":"x"}`, 404)
+	s.expect("operator", "PUT "+one+"/updates/"+i.Entries[0].ID, `{"text":"Better words"}`, 200, `"corrected"`)
+	s.expect("operator", "POST "+one+"/updates", `{"status":"resolved"}`, 201, `"ended"`, "Better words")
+	s.expect("viewer", "GET "+one, "", 200, `"by":"operator"`)
+
+	s.open("db1/ssh", time.Now().Add(-time.Millisecond))
+	var open page[customer.Incident]
+	s.must(json.Unmarshal([]byte(s.expect("viewer", "GET /incidents", "", 200, `"total":1`, "Problem with Cards")), &open))
+	s.expect("operator", "POST /incidents/"+open.Items[0].ID+"/updates", `{"status":"resolved"}`, 409)
+	if all, err := store.NewAudit(s.bus).List(t.Context(), store.AuditFilter{Kind: store.AuditIncident, By: "operator"}); err != nil || len(all) != 3 {
+		t.Errorf("the audit has %+v (%v)", all, err)
+	}
+}
