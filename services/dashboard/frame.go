@@ -108,5 +108,6 @@ func (f frame) Tabs() []tab {
 		{"On call", "/oncall", is("oncall")},
 		{"Notifications", "/notices", is("notices", "trial")},
 		{"Reports", "/reports", is("reports")},
+		{"Nodes", "/nodes", is("nodes")},
 	}, statusTabs(f.View)...)
 }

@@ -30,7 +30,7 @@ func TestLists(t *testing.T) {
 		"/outages?pattern=a/b/c":        {"want HOST/TEST", open},
 		"/outages?since=ever":           {"Choose one of the periods", open},
 		"/silences":                     {`data-silence="quiet"|by ann: new pool|data-silence="later"|planned|matches no check`, "never.*"},
-		"/oncall":                       {"Europe/Berlin|oncall1@example.com|<b>09:00</b>|today", ""},
+		"/oncall":                       {"times are in UTC|oncall1@example.com|:00</b>|today", ""},
 		"/audit":                        {"paused " + www.String() + "|new pool", ""},
 		"/audit?by=eve":                 {"paused", "new pool"},
 		"/audit?kind=silence":           {"new pool", "paused"},

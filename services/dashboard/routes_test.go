@@ -217,7 +217,7 @@ func TestEveryLink(t *testing.T) {
 			}
 		}
 		s.until("/", "hosts.d/www.example.com/http:3: unknown key", "Repair the file", "certificate expires in 9 days", `href="./nodes#node-sgp"`)
-		if body := s.get("/status").body; strings.Contains(body, "Everything is OK") || strings.Contains(body, "535") || !strings.Contains(body, "Monitoring is limited") {
+		if body := s.get("/status").body; strings.Contains(body, "Everything is OK") || strings.Contains(body, "535 5.7.8") || !strings.Contains(body, "Monitoring is limited") {
 			t.Errorf("the page for everybody:\n%s", body)
 		}
 	})

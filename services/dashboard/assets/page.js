@@ -199,8 +199,12 @@ if ($("back") && history.length > 1) {
   $("back").addEventListener("click", () => history.back());
 }
 
+// On a phone the navigation scrolls: show where the reader is.
+const here = document.querySelector(".top nav [aria-current]");
+if (here) here.parentNode.scrollLeft = here.offsetLeft - (here.parentNode.clientWidth - here.offsetWidth) / 2;
+
 localise(document);
-put($("zone"), short.resolvedOptions().timeZone);
+for (const el of document.querySelectorAll(".zone")) put(el, short.resolvedOptions().timeZone);
 tick();
 for (const el of document.querySelectorAll(".keys")) el.hidden = false;
 if (location.hash === "#find") $("find")?.focus();
