@@ -110,6 +110,9 @@ func condition(r view.CheckRow) string {
 // folder returns the folder of the file that defines the check: the rest of its name repeats the check's. If there are several nodes, it
 // begins with the node that has the file.
 func (i *inventory) folder(r view.CheckRow) string {
+	if r.File == "" {
+		return "(page or API)"
+	}
 	dir := path.Dir(r.File)
 	if strings.HasPrefix(r.File, "hosts.d/") {
 		dir = "hosts.d"

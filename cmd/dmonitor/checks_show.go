@@ -72,7 +72,11 @@ func (v *checkView) print(w io.Writer) {
 	if v.Quiet != nil {
 		fmt.Fprintf(w, "  until %s%s\n", moment(v.Quiet.Until), reason(v.Quiet.Because))
 	}
-	fmt.Fprintf(w, "defined by %s on %s, last changed %s\n\n", v.File, v.Node, moment(v.Edited))
+	if v.File == "" {
+		fmt.Fprint(w, "made on the page or by the API; dmonitor audit says by whom\n\n")
+	} else {
+		fmt.Fprintf(w, "defined by %s on %s, last changed %s\n\n", v.File, v.Node, moment(v.Edited))
+	}
 	var rows [][]string
 	for _, s := range v.Settings {
 		source := s.Source
@@ -125,6 +129,8 @@ func (o origin) of(name, value, builtIn, variable string) checkSetting {
 	case s.Line > 0:
 	case value == builtIn:
 		s.Source = "default"
+	case o.node == events.StoreName:
+		s.Source = "page or API"
 	case o.here && variable != "":
 		s.Source = fmt.Sprintf("%s%s on %s", proc.Prefix, variable, o.node)
 	case variable != "":

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -68,6 +69,21 @@ Every setting of a check: dmonitor checks www00000.example.com/https
 	i.print(&out, 0, i.Checks("@web", now), "")
 	if text := out.String(); strings.Contains(text, "+2") || !strings.Contains(text, "ann@example.com, ntfy/oncall, ops@example.com") {
 		t.Errorf("a pipe gets less than everything:\n%s", text)
+	}
+}
+
+// A check that was made by the API has no file, and a paused one is listed last.
+func TestStoredChecksInList(t *testing.T) {
+	t.Parallel()
+	now, runs := time.Now(), events.Definition{Run: events.Run{Check: events.Check{Host: "www", Test: "ssh"}}}
+	stored := events.Contribution{Node: events.StoreName, Checks: []events.Definition{runs}, Paused: []events.Pause{{Check: events.Check{Host: "db1", Test: "ssh"}}}}
+	k := view.Known{Catalog: events.Merge([]events.Contribution{stored}), Nodes: []events.Presence{{Node: "tokyo"}}}
+	i := inventory{Inventory: view.InventoryOf(&k, nil, now)}
+	var out strings.Builder
+	rows := i.Checks("", now)
+	i.print(&out, 0, rows, i.Count(rows, now))
+	if want := `(?s)www/ssh +\(page or API\).*\npaused +db1/ssh +\(page or API\).*\n2 checks: .*, 1 paused\n`; !regexp.MustCompile(want).MatchString(out.String()) {
+		t.Error(&out)
 	}
 }
 

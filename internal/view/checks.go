@@ -23,7 +23,7 @@ type CheckRow struct {
 	State      events.CheckState `json:"state"` // "unknown" where dmonitor doesn't run
 	Quiet      *board.Quiet      `json:"quiet"` // why nobody is notified now; null: people are
 	Node       string            `json:"node"`  // whose file is in force
-	File       string            `json:"file"`  // in that node's configuration folder
+	File       string            `json:"file"`  // in that node's configuration folder; empty: it was made on the page or by the API
 	Recipients []string          `json:"recipients"`
 
 	severity int // of the state: the worst is 0
@@ -100,7 +100,7 @@ func (i *Inventory) Checks(pattern string, now time.Time) []CheckRow {
 		if pattern != "" && !i.Catalog.Groups.Match(pattern, check) {
 			continue
 		}
-		r := CheckRow{Check: check, Node: d.From, File: confdir.FileOf(d), Recipients: list(i.Catalog.RecipientsOf(check))}
+		r := CheckRow{Check: check, Node: d.From, File: fileOf(&d), Recipients: list(i.Catalog.RecipientsOf(check))}
 		r.State, r.Quiet = condition(check)
 		r.severity = slices.Index(events.CheckStates, r.State)
 		rows = append(rows, r)
@@ -119,7 +119,7 @@ func (i *Inventory) Checks(pattern string, now time.Time) []CheckRow {
 				recipients = events.Catalog{Checks: map[events.Check]events.Definition{d.Check: d}}.RecipientsOf(d.Check)
 			}
 			rows = append(rows, CheckRow{
-				Check: d.Check, State: l.State, Quiet: i.Board.Quiet(d.Check, now), Node: d.From, File: confdir.FileOf(d), Recipients: list(recipients), severity: severity,
+				Check: d.Check, State: l.State, Quiet: i.Board.Quiet(d.Check, now), Node: d.From, File: fileOf(&d), Recipients: list(recipients), severity: severity,
 			})
 		}
 	}
@@ -128,6 +128,13 @@ func (i *Inventory) Checks(pattern string, now time.Time) []CheckRow {
 	}
 	slices.SortFunc(rows, func(a, b CheckRow) int { return cmp.Or(cmp.Compare(a.severity, b.severity), a.Check.Compare(b.Check)) })
 	return rows
+}
+
+func fileOf(d *events.Definition) string {
+	if d.Stored() {
+		return ""
+	}
+	return confdir.FileOf(*d)
 }
 
 // Named returns the configuration with all checks, also those that are only listed.

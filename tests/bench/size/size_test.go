@@ -151,6 +151,7 @@ func measure(b *testing.B, checks int, server string) cost {
 		get(b, n, path)
 		c.answers[path] = time.Since(began)
 	}
+	measureAPI(b, n, c.answers)
 	n.Stop()
 	c.everywhere, c.member = measureSpread(b, c.checks, server)
 	return c
@@ -277,7 +278,7 @@ func report(all []cost) {
 		// The clock of a process is no more precise than that.
 		row("CPU without a change or a check, more than an empty node", fmt.Sprintf("%.2f %%", 100*c.idle), c, fmt.Sprintf("%.1f %%", 100*g.idle), c.idle <= g.idle+0.0005)
 		row("CPU of a check", fmt.Sprintf("%v, %.2f ×", c.perCheck.Round(time.Microsecond), relative), c, fmt.Sprintf("%.1f ×", g.perCheck), relative <= g.perCheck)
-		for _, name := range []string{"dmonitor status", "dmonitor why", "dmonitor checks", "dmonitor outages", "/", "/metrics"} {
+		for _, name := range append([]string{"dmonitor status", "dmonitor why", "dmonitor checks", "dmonitor outages", "/", "/metrics"}, apiLists...) {
 			row("answer: "+name, c.answers[name].Round(time.Millisecond).String(), c, answerTime.String(), c.answers[name] <= answerTime)
 		}
 	}

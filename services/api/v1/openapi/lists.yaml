@@ -104,7 +104,7 @@ schemas:
           by: {type: string}
           silence: {type: string, description: The id of the silence.}
       node: {type: string, description: "The node whose file is in force; dmonitor-api for a check that was made by the API or on the page."}
-      file: {type: string, description: "The file in that node's configuration folder, if there is one."}
+      file: {type: string, description: "The file in that node's configuration folder; empty if there is none."}
       recipients: {type: array, items: {type: string}}
   Vote:
     type: object
