@@ -68,6 +68,9 @@ type banner struct {
 	State, Title, Lead string
 }
 
+// Parts splits the title after each dot, where a phone may break the name of a host.
+func (b banner) Parts() []string { return strings.SplitAfter(b.Title, ".") }
+
 // render writes the HTML part. html/template escapes everything. If the template fails, the mail has no HTML part; the text says the same.
 func render[T view | sheet | bulletin](name string, data *T) string {
 	var b strings.Builder
