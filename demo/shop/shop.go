@@ -36,7 +36,7 @@ func Files(p Place) map[string]string {
 		"hosts.d/api.shop.example/health": site + "/health\nassert:\n  - $.status == \"UP\"\n  - $.queue < 100\ntarget: 99.95%\n" + often,
 		"hosts.d/api.shop.example/orders": site + "/health\nassert: $.orders_per_minute > 0\n" + often,
 		"hosts.d/db2.shop.example/disk":   site + "/health\nwarn: $.disk_percent < 90\nnote: A warning wakes nobody.\n" + often,
-		"hosts.d/" + Job:               "expect: every 15s\ngrace: 5m\nid: " + p.JobID + "\n",
+		"hosts.d/" + Job:                  "expect: every 15s\ngrace: 5m\nid: " + p.JobID + "\n",
 
 		"people.d/" + Person: "role: editor\n",
 		"status.d/" + StatusPage + "/page": "title: Example Shop\nafter: 0s\ncomponents:\n  Web shop: \"@web/http\"\n  Checkout: demo-host/http\n" +
