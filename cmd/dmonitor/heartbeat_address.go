@@ -67,8 +67,3 @@ func printFallbacks(w io.Writer, addresses []string) {
 		fmt.Fprintf(w, "With `dmonitor beat --urls FILE` the job can fall back to the other nodes:\n  %s\n", strings.Join(addresses, "\n  "))
 	}
 }
-
-func beatAddress(e *proc.Env, secret events.SecretValue, unknown error, c events.Check) (address, note string) {
-	addresses, note := beatAddresses(e, nil, secret, unknown, c)
-	return strings.Join(addresses, ""), note
-}

@@ -26,11 +26,11 @@ type WebCondition struct {
 type WebFinding struct {
 	Status events.Status
 	Found  string
-	Times  string // of an answer: "DNS 2 ms, connection 1 ms"
+	Times  []string // of an answer: "DNS 2 ms", "connection 1 ms"
 }
 
 var (
-	stepLine      = regexp.MustCompile(`^(step \d+: [A-Z]+ .*?): (status \d+|no answer|skipped, because .*?)(?:; (DNS .*|connection .*|TLS .*|first byte .*)|, ((?:connection|TLS|first byte) .*))?$`)
+	stepLine      = regexp.MustCompile(`^(step \d+: [A-Z]+ .*?): (status \d+|no answer|skipped, because .*?)(?:[;,] ((?:DNS|connection|TLS|first byte) .*))?$`)
 	conditionLine = regexp.MustCompile(`^  (ok|WARNING|FAIL|UNKNOWN) +(.*\))$`)
 	findingStatus = map[string]events.Status{"ok": events.OK, "WARNING": events.Warning, "FAIL": events.Fail, "UNKNOWN": events.Unknown}
 )
@@ -47,7 +47,10 @@ func (d *Detail) WebSteps() (steps []WebStep) {
 				if step++; step == len(steps) {
 					steps = append(steps, WebStep{Request: m[1], Answers: make([]WebFinding, len(d.Nodes))})
 				}
-				steps[step].Answers[node] = WebFinding{Found: m[2], Times: m[3] + m[4]}
+				steps[step].Answers[node] = WebFinding{Found: m[2]}
+				if m[3] != "" {
+					steps[step].Answers[node].Times = strings.Split(m[3], ", ")
+				}
 			} else if m := conditionLine.FindStringSubmatch(line); m != nil && step >= 0 {
 				if rule, found, ok := cutFinding(m[2]); ok {
 					c := steps[step].condition(rule, node, len(d.Nodes))

@@ -25,9 +25,9 @@ step 2: POST /logout: skipped, because step 1 failed`
 func TestWebStepsSideBySide(t *testing.T) {
 	t.Parallel()
 	got := fmt.Sprint(webDetail("step 1: GET /a: b: no answer, connection 3 s", twoSteps).WebSteps())
-	const want = `[{step 1: GET /a: b [{ no answer connection 3 s} { status 200 DNS 2 ms, first byte 9 ms}] ` +
-		`[{$.queue < 100 true [{  } {ok 17 }]} {body contains "a (b)" false [{  } {fail "c (d)" }]}]} ` +
-		`{step 2: POST /logout [{  } { skipped, because step 1 failed }] []}]`
+	const want = `[{step 1: GET /a: b [{ no answer [connection 3 s]} { status 200 [DNS 2 ms first byte 9 ms]}] ` +
+		`[{$.queue < 100 true [{  []} {ok 17 []}]} {body contains "a (b)" false [{  []} {fail "c (d)" []}]}]} ` +
+		`{step 2: POST /logout [{  []} { skipped, because step 1 failed []}] []}]`
 	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

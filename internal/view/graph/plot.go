@@ -39,14 +39,16 @@ type Plot struct {
 	Outages []Shade
 
 	// Of a value:
-	Rules  string        // its thresholds in words
-	Now    string        // its latest number; empty: the latest results lack it
-	Status events.Status // of that number by the thresholds; empty: it has none
+	Rules    string        // its thresholds in words
+	Labelled bool          // the graph has a label for each of them
+	Now      string        // its latest number; empty: the latest results lack it
+	Status   events.Status // of that number by the thresholds; empty: it has none
 }
 
 // Line is the curve of one node, or of all.
 type Line struct {
 	Name, Class, Path string
+	Dots              string // the path of the points without neighbours
 	Last, Least, Most string
 	End               Mark // the name beside the curve; without a text if there is no room
 }
@@ -83,6 +85,7 @@ func (p *Past) draw(all []series, unitName string, limits []limit, steps int) (P
 		}
 	}
 	reach := farLimit * max(-least, most)
+	thresholds := len(limits)
 	limits = slices.DeleteFunc(slices.Clone(limits), func(l limit) bool { return math.Abs(l.at) > reach && reach > 0 })
 	for _, l := range limits {
 		least, most = min(least, l.at), max(most, l.at)
@@ -102,12 +105,13 @@ func (p *Past) draw(all []series, unitName string, limits []limit, steps int) (P
 		}
 		plot.Limits = append(plot.Limits, m)
 	}
+	plot.Labelled = len(labelled) == thresholds
 	var ends []float64
 	for _, s := range all {
 		byMean := func(a, b point) int { return cmp.Compare(a.mean, b.mean) }
 		last := s.points[len(s.points)-1].mean
 		plot.Lines, ends = append(plot.Lines, Line{
-			Name: s.name, Class: s.class, Path: p.path(s.points, y),
+			Name: s.name, Class: s.class, Path: p.path(s.points, y), Dots: p.path(lonely(s.points), y),
 			Last: u.text(last), Least: u.text(slices.MinFunc(s.points, byMean).mean), Most: u.text(slices.MaxFunc(s.points, byMean).mean),
 		}), append(ends, 100*y(last))
 		plot.Band += p.band(s.points, y)
@@ -133,6 +137,16 @@ func (p *Past) path(points []point, y func(float64) float64) string {
 		fmt.Fprintf(&path, form, Size*p.x(v.at), Size*y(v.mean))
 	}
 	return path.String()
+}
+
+// lonely returns the points that no line connects with another one.
+func lonely(points []point) (alone []point) {
+	for i, v := range points {
+		if (i == 0 || v.apart) && (i == len(points)-1 || points[i+1].apart) {
+			alone = append(alone, v)
+		}
+	}
+	return alone
 }
 
 // band returns the area between the lowest and the highest numbers; empty if they are the same.
