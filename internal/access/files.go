@@ -4,8 +4,19 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
+
+// recall begins with the configuration that the node had when it stopped, so that edits since then count, too.
+func (g *Guard) recall() {
+	known, _ := bus.RememberedIn(g.o.Data) // The bus logs if it is damaged.
+	g.files = store.NewFileAudit(g.o.Bus, known, g.began)
+	for _, c := range known {
+		g.people = append(g.people, c.Logins.People...)
+	}
+}
 
 // endRemoved ends the sessions of the people whom a new configuration lacks.
 func (g *Guard) endRemoved(next events.Logins) {

@@ -64,23 +64,19 @@ func New(o Options) *Guard {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	known, _ := bus.RememberedIn(o.Data) // before the bus replaces it; the bus logs if it is damaged
-	g := &Guard{
+	return &Guard{
 		o: o, known: make(chan struct{}), changed: make(chan struct{}, 1), began: time.Now(),
-		metrics: newMetrics(o.Metrics), ledger: newLedger(o), files: store.NewFileAudit(o.Bus, known, time.Now()),
+		metrics: newMetrics(o.Metrics), ledger: newLedger(o),
 		returns:  limits{atOnce: returnsAtOnce, every: returnEvery},
 		failures: limits{atOnce: failuresAtOnce, every: failureEvery},
 		writes:   limits{atOnce: writesAtOnce, every: writeEvery},
 		logins:   limits{atOnce: loginsAtOnce, every: loginEvery},
 	}
-	for _, c := range known {
-		g.people = append(g.people, c.Logins.People...)
-	}
-	return g
 }
 
 // Run follows the configuration, and writes the audit. It returns nil when ctx ends.
 func (g *Guard) Run(ctx context.Context) error {
+	g.recall()
 	group, run := errgroup.WithContext(ctx)
 	known := sync.OnceFunc(func() { close(g.known) })
 	group.Go(func() error {

@@ -15,7 +15,7 @@ import (
 const (
 	failuresAtOnce, failureEvery = 10, 6 * time.Second         // of one address
 	writesAtOnce, writeEvery     = 100, 100 * time.Millisecond // of one person
-	loginsAtOnce, loginEvery     = 100, 10 * time.Second       // of one person; each takes room in the audit
+	loginsAtOnce, loginEvery     = 100, time.Minute            // of one person; each takes room in the audit
 	returnsAtOnce, returnEvery   = 60, time.Second             // of one address, from the identity provider; each is a request to it
 	mostLimited                  = 10_000                      // addresses or people; all further ones share one limit
 )

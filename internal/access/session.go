@@ -98,7 +98,7 @@ func (g *Guard) LogInByLink(w http.ResponseWriter, r *http.Request, text string)
 
 func (g *Guard) begin(w http.ResponseWriter, r *http.Request, c claim, p Person, how string) error {
 	if !g.logins.allow(p.Name, time.Now()) {
-		return &Refusal{Status: http.StatusTooManyRequests, Text: "You have logged in too often. Wait a moment. A script needs no login: it sends its token as Authorization: Bearer TOKEN."}
+		return &Refusal{Status: http.StatusTooManyRequests, Text: "You have logged in too often. Wait a minute. A script needs no login: it sends its token as Authorization: Bearer TOKEN."}
 	}
 	c.ID, c.Began, c.Expires = rand.Text(), g.o.Now().UTC(), c.Expires.UTC().Truncate(time.Second)
 	text, err := seal(g.o.Key(), forSession, c)

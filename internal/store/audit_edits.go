@@ -16,8 +16,7 @@ import (
 // edit is an entry about a file, and the fingerprint of its target afterwards.
 type edit struct {
 	AuditEntry
-	sum    string
-	edited time.Time // of the file
+	sum string
 }
 
 // setting is one value in a file. Those without a public value may have a secret, so the audit only names them.
@@ -134,8 +133,9 @@ func compare(kind AuditKind, target string, before, after []setting) (e edit, di
 	return e, !slices.Equal(before, after)
 }
 
-// editsOf returns how files have changed the merged configuration: people first, then checks, each by name.
-func editsOf(before, after events.Catalog) (all []edit) {
+// editsOf returns how files have changed the merged configuration: people first, then checks, each by name. New files that are older
+// than since are left out.
+func editsOf(before, after events.Catalog, since time.Time) (all []edit) {
 	was, is := loginFiles(before), loginFiles(after)
 	for name, f := range was {
 		if _, still := is[name]; !still {
@@ -143,14 +143,14 @@ func editsOf(before, after events.Catalog) (all []edit) {
 		}
 	}
 	for name, f := range is {
-		if e, differs := compare(AuditPerson, name, was[name].settings, f.settings); differs {
-			e.Node, e.edited = f.node, f.edited
+		if e, differs := compare(AuditPerson, name, was[name].settings, f.settings); differs && (e.Action != "added" || !f.edited.Before(since)) {
+			e.Node = f.node
 			all = append(all, e)
 		}
 	}
 	check := func(c events.Check) {
 		old, next := before.Checks[c], after.Checks[c]
-		if old.Equal(&next) && before.Hosts[c.Host].Address == after.Hosts[c.Host].Address {
+		if !fromFile(&old) && next.Edited.Before(since) || old.Equal(&next) && before.Hosts[c.Host].Address == after.Hosts[c.Host].Address {
 			return
 		}
 		if e, differs := compare(AuditCheck, c.String(), settingsIn(before, c), settingsIn(after, c)); differs {
@@ -158,7 +158,7 @@ func editsOf(before, after events.Catalog) (all []edit) {
 			if !fromFile(&d) {
 				d = old
 			}
-			e.Node, e.edited = cmp.Or(after.Off[c], d.From), next.Edited
+			e.Node = cmp.Or(after.Off[c], d.From)
 			if d.Group != "" {
 				e.Detail = strings.TrimSpace(e.Detail + " (group " + d.Group + ")")
 			}

@@ -21,7 +21,7 @@ type FileAudit struct {
 	raw    bus.Raw
 	before events.Catalog // all edits up to this configuration are recorded
 	since  time.Time      // when it came into force, as far as that was known at the start
-	began  time.Time
+	began  time.Time      // of a new node, until it has a configuration
 
 	last   uint64            // the sequence of the newest message that was read
 	state  string            // the configuration that it led to
@@ -48,10 +48,7 @@ func NewFileAudit(b *bus.Bus, known []events.Contribution, now time.Time) *FileA
 
 // Record makes sure that the audit has the edits that led to a configuration, which this node got at a time. After an error, call it again.
 func (f *FileAudit) Record(ctx context.Context, c events.Catalog, at time.Time) error {
-	edits := editsOf(f.before, c)
-	changed := len(edits) > 0
-	edits = slices.DeleteFunc(edits, func(e edit) bool { return e.Action == "added" && e.edited.Before(f.began) })
-	if len(edits) > 0 {
+	if edits := editsOf(f.before, c, f.began); len(edits) > 0 {
 		state := stateOf(c)
 		if err := f.write(ctx, edits, state, at); err != nil {
 			return fmt.Errorf("record edited files in the audit: %w", err)
@@ -62,7 +59,7 @@ func (f *FileAudit) Record(ctx context.Context, c events.Catalog, at time.Time) 
 			f.passed = nil
 		}
 	}
-	if f.before = c; changed {
+	if f.before = c; len(c.Checks) > 0 || !c.Logins.Empty() {
 		f.began = time.Time{}
 	}
 	return nil

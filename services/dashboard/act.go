@@ -28,7 +28,9 @@ func (t triedData) Title() string { return "tried " + t.Check.String() }
 // do carries out an operator's order. The form has the fields of events.Order.
 func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, name string) {
 	if host := r.PostFormValue("host"); host != "" && r.PathValue("order") == string(events.OrderAcknowledge) {
-		d.acknowledgeHost(w, r, name, host)
+		if !d.refused(w, r, d.person(r).MaySilence(host, "")) {
+			d.acknowledgeHost(w, r, name, host)
+		}
 		return
 	}
 	o, err := d.order(r, name)
@@ -105,9 +107,6 @@ func (d *Dashboard) goBack(w http.ResponseWriter, r *http.Request, name, done st
 
 // acknowledgeHost acknowledges all outages of a host that nobody has acknowledged yet.
 func (d *Dashboard) acknowledgeHost(w http.ResponseWriter, r *http.Request, name, host string) {
-	if d.refused(w, r, d.person(r).MaySilence(host, "")) {
-		return
-	}
 	var checks []events.Check
 	if !d.watch.withBoard(r.Context(), func(b *board.Board) { checks = b.Unacknowledged(host) }) {
 		d.fail(w, r, http.StatusServiceUnavailable, "The page is still reading what is DOWN, so nothing was acknowledged. Try again in a moment.")

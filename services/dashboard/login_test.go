@@ -88,7 +88,7 @@ func TestLogin(t *testing.T) {
 	if res.code != http.StatusSeeOther || res.to != "/" {
 		t.Errorf("acknowledge: %d, and on to %q", res.code, res.to)
 	}
-	s.until("/", ">alice, <time", "“on my way”")
+	s.until("/", ">alice, <time", "“on my way ")
 	if res := s.post("/do/silence", url.Values{"pattern": {"www.*"}, "for": {"1h"}, "because": {"night"}}, cookie); res.code != http.StatusSeeOther {
 		t.Errorf("silence: %d", res.code)
 	}
