@@ -15,6 +15,7 @@ import (
 func TestLists(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, Options{})
+	s.past(shop, time.Now()) // before the first page reads the availability, which it keeps for a minute
 	open, ended := s.night()
 	at := time.Now()
 	must(t, s.bus.PutSilence(t.Context(), events.Silence{ID: "later", Pattern: "nothing.*", From: at.Add(time.Hour), Until: at.Add(2 * time.Hour), By: "bob", Because: nasty}))

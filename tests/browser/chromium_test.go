@@ -15,6 +15,7 @@ import (
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/log"
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
@@ -96,9 +97,18 @@ func ask[T any](b *tab, what string, action chromedp.Action[T]) T {
 	return v
 }
 
+// open loads a page. It asks the page whether it is there: on a busy machine, waiting for the browser's events may never end.
 func (b *tab) open(url string) {
 	b.t.Helper()
-	b.do("open "+url, chromedp.Navigate(url), chromedp.WaitVisible("main"))
+	b.until("the page before is marked", `window.left = true`)
+	b.do("open "+url, chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		_, err := cdp.Call(ctx, t, page.Navigate, page.NavigateParams{URL: url})
+		return err
+	}))
+	b.until(url+" is loaded", `window.left === undefined`)
+	if !eval[bool](b, `document.querySelector("main") !== null`) {
+		b.t.Fatalf("%s is no page of dmonitor: %s", url, b.text("body"))
+	}
 }
 
 // scheme makes the browser prefer "dark" or "light" pages.

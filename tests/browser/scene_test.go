@@ -9,6 +9,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/http/httptest"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -45,7 +46,7 @@ func newScene(t *testing.T, nodes ...string) *scene {
 	s.ring, err = key.Parse(rig.KeyFile, []byte(rig.Key()))
 	s.must(err)
 	d, err := dashboard.New(dashboard.Options{
-		Bus: s.bus, Node: nodes[0], Version: "devel", Log: zerolog.Nop(), Key: func() *key.Ring { return s.ring }, Public: []string{"www.*/https", "api.*/health", "mx1.*/smtp"},
+		Bus: s.bus, Node: nodes[0], Version: "devel", Log: zerolog.New(os.Stderr).Level(zerolog.ErrorLevel), Key: func() *key.Ring { return s.ring }, Public: []string{"www.*/https", "api.*/health", "mx1.*/smtp"},
 	})
 	s.must(err)
 	rig.Background(t, d.Run)
