@@ -20,7 +20,8 @@ const (
 type History struct {
 	checks  []events.Check
 	periods map[events.Check]map[period]events.Summary
-	stored  time.Time // when the log was last read
+	stored  time.Time                   // when the log was last read
+	awaited map[events.Period]time.Time // from when on the log gets the summaries that follow the newest ones read
 }
 
 // period names a day or an hour.
@@ -38,9 +39,9 @@ func (h *History) Read(ctx context.Context, b *bus.Bus, cat events.Catalog, now 
 		}
 	}
 	slices.SortFunc(checks, events.Check.Compare)
-	if checks = slices.Compact(checks); !slices.Equal(checks, h.checks) {
+	if checks = slices.Compact(checks); h.periods == nil || !slices.Equal(checks, h.checks) {
 		before := h.periods
-		*h = History{checks: checks, periods: map[events.Check]map[period]events.Summary{}}
+		*h = History{checks: checks, awaited: map[events.Period]time.Time{}, periods: map[events.Check]map[period]events.Summary{}}
 		for _, c := range checks {
 			h.periods[c] = map[period]events.Summary{}
 			maps.Copy(h.periods[c], before[c])
@@ -68,18 +69,19 @@ func (h *History) readLog(ctx context.Context, b *bus.Bus, now time.Time) error 
 	if now.Sub(h.stored).Abs() < logEvery {
 		return nil
 	}
-	since := now.Add(-kept)
-	if !h.stored.IsZero() {
-		since = h.stored.Add(-logEvery) // This node may have been cut off for a moment.
-	}
-	if err := h.read(ctx, b, events.Day, since); err != nil {
-		return err
-	}
-	if h.stored.IsZero() {
-		since = h.firstGap(now)
-	}
-	if err := h.read(ctx, b, events.Hour, since); err != nil {
-		return err
+	for _, p := range []events.Period{events.Day, events.Hour} {
+		since := h.stored.Add(-logEvery)
+		switch {
+		case h.stored.IsZero() && p == events.Day:
+			since, h.awaited[p] = now.Add(-kept), now.Truncate(day)
+		case h.stored.IsZero():
+			since, h.awaited[p] = h.firstGap(now), now.Truncate(time.Hour)
+		case h.awaited[p].Before(since): // This node's copy of the log may have been behind.
+			since = h.awaited[p]
+		}
+		if err := h.read(ctx, b, p, since); err != nil {
+			return err
+		}
 	}
 	h.stored = now
 	return nil
@@ -106,6 +108,9 @@ func (h *History) read(ctx context.Context, b *bus.Bus, p events.Period, since t
 		return nil
 	}
 	return b.Summaries(ctx, p, since, func(all events.Summaries) error {
+		if next := all.From.Add(2 * p.Length()); next.After(h.awaited[p]) {
+			h.awaited[p] = next
+		}
 		for _, s := range all.Checks {
 			h.add(s)
 		}

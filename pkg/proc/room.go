@@ -13,9 +13,9 @@ import (
 // up that room, or jobs couldn't report. So a new connection takes the place of the one that has got nothing for the longest time.
 
 const (
-	maxConns   = 500                    // of other machines, and as many of this one, such as those of a proxy
-	connGrace  = 500 * time.Millisecond // a connection keeps its place for so long after it began or got something
-	connLively = 2 * time.Second        // one that loses it sooner may have been a beat
+	maxConns   = 500             // of other machines, and as many of this one, such as those of a proxy
+	connGrace  = time.Second     // a connection keeps its place for so long after it began or got something
+	connLively = 3 * time.Second // one that loses it sooner may have been a beat
 )
 
 // crowd says how full the addresses of a process were.
