@@ -52,7 +52,7 @@ func (n NodeResult) Folded() bool {
 func (d *Detail) AddDetails(r *events.Result) {
 	for i := range d.Nodes {
 		if n := &d.Nodes[i]; n.Node == r.Node && n.Status == r.Status && n.short == cutOutput(r.Output) {
-			n.Output, n.Detail, n.Address, n.Perf = r.Output, r.Detail, r.Address(), r.Perf
+			n.Output, n.Detail, n.Address, n.Perf, n.Elapsed = r.Output, r.Detail, r.Address(), r.Perf, r.Elapsed
 		}
 	}
 }
