@@ -97,7 +97,7 @@ func ask[T any](b *tab, what string, action chromedp.Action[T]) T {
 	return v
 }
 
-// open loads a page. It asks the page whether it is there: on a busy machine, waiting for the browser's events may never end.
+// open loads a page. It asks the page whether it is there, because chromedp.WaitVisible sometimes never returns after a navigation.
 func (b *tab) open(url string) {
 	b.t.Helper()
 	b.until("the page before is marked", `window.left = true`)

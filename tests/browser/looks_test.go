@@ -36,7 +36,7 @@ func TestLooks(t *testing.T) {
 	})
 	b.survey(s, "down", pages)
 
-	for _, nodes := range [][]string{{"monitor1.example.com"}, {"ams", "fra", "johannesburg", "lon", "nyc", "sao-paulo", "sfo", "syd", "tokyo"}} {
+	for _, nodes := range [][]string{{"monitor-1"}, {"ams", "fra", "johannesburg", "lon", "nyc", "sao-paulo", "sfo", "syd", "tokyo"}} {
 		t.Run(fmt.Sprint(len(nodes)), func(t *testing.T) {
 			defer func(parent *testing.T) { b.t = parent }(b.t)
 			b.t = t
