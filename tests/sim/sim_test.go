@@ -142,6 +142,10 @@ var failedOnce = []uint64{
 	1016333,
 	// A mailer kept a task that nobody could extend while the leaders were away.
 	1019305,
+	// A message was split after its text was rejected, and a DOWN overtook the outage before it.
+	1055486,
+	// A new claim passed for an old one of the same round, which was never stored.
+	1057715,
 	// The judge wanted a substitute for somebody who was no longer on call, and took the correction of an uncommitted end for stale.
 	918758, 1011909,
 	// The judge wanted no double although a mailer was cut off from the logs, which the promise names.

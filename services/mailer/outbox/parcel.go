@@ -108,7 +108,7 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		case r.final() || h.seq != 0 || h.turn != nil:
 		case !h.claims():
 			s.keepTask(p, r, f)
-		case !found || f.Record == nil || !s.free(r) || r.round != h.round || roundOf(&f.Record.Notice) != h.round:
+		case !found || f.Record == nil || !s.free(r) || r.round != h.round || !r.waitsAs(f.Record):
 			if p.passed = append(p.passed, r); !found {
 				h.round = -1
 			}

@@ -191,3 +191,36 @@ func TestFirstNotificationNeedsNoSearch(t *testing.T) {
 	w.want(ann, "2s DOWN www/ssh", "4s UP www/ssh")
 	w.want(bob, "6s DOWN www/ssh")
 }
+
+// A message whose text is rejected isn't split between two outages of one check: the later one would arrive first.
+func TestRejectedTextKeepsTheOrder(t *testing.T) {
+	w := newWorld(t, 1)
+	away := w.serverAway()
+	w.flap(www, 1, minute)
+	away.end()
+	spam := w.refuse(every[Send], Failure{Fault: BadText})
+	spam.left = 2
+	w.down(www)
+	w.wait(hour)
+	w.want(ann, "WAS DOWN www/ssh, DOWN www/ssh")
+}
+
+// A claim that a search finds is respected anew, although one of the same round was heard of long ago.
+func TestClaimOfTheSameRound(t *testing.T) {
+	w := newWorld(t, 1)
+	w.putOff(ann).once()
+	w.down(www)
+	id := events.NoticeID(w.log[0].Outage.Outage, events.Opened, ann)
+	claim := func() events.Waiting {
+		c := *w.records[id].Record
+		c.For, c.Tried, c.By, c.Notice.Waited = events.ForTime, w.now, "z", new(*c.Notice.Waited)
+		c.Notice.Waited.Round++
+		return c
+	}
+	w.tell(Waits{Waiting: claim()}) // It is never stored.
+	w.wait(19 * second)
+	w.a.deaf = true
+	w.store(Store{Waiting: claim(), Expect: w.records[id].Seq}, new(Result))
+	w.wait(minute)
+	w.want(ann, "40s DOWN www/ssh")
+}

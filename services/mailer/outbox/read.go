@@ -256,7 +256,7 @@ func (s *State) learnFound(id string, f Found, version uint64) {
 			s.move(r, queued)
 		}
 	case f.Record != nil:
-		if r.sure = true; r.state != waiting || r.round != roundOf(&f.Record.Notice) || r.claimed != isClaim(f.Record) {
+		if r.sure = true; !r.waitsAs(f.Record) {
 			s.wait(r, f.Record)
 		}
 	case r.sure || r.round > 0 && r.role() != alone:

@@ -123,9 +123,9 @@ func (s *State) send(m *message) {
 		case got.Outcome == Done:
 			m.rejected = 0
 			s.sent(threads, over, got.Answer)
-		case f.Fault == BadText && len(threads) > 1 && m.rejected+1 < mostRejected: // One thread must not hold up the others.
+		case f.Fault == BadText && middle(threads) > 0 && m.rejected+1 < mostRejected: // One check must not hold up the others.
 			m.rejected++
-			half := len(threads) / 2
+			half := middle(threads)
 			m.parts = append([][]thread{threads[:half], threads[half:]}, m.parts...)
 		case f.Fault == BadText:
 			m.rejected++
@@ -140,6 +140,16 @@ func (s *State) send(m *message) {
 		s.send(m)
 	})
 	s.sending[id] = m
+}
+
+// middle returns where a message can be split into halves, so that the threads about a check stay together and in order; 0: nowhere.
+func middle(threads []thread) (at int) {
+	for i := 1; i < len(threads) && (at == 0 || i <= len(threads)/2); i++ {
+		if threads[i][0].story.topic != threads[i-1][0].story.topic {
+			at = i
+		}
+	}
+	return at
 }
 
 // Permitted reports whether the message of a Send may still be completed. A mailer that stops completes none whose reply it may miss.

@@ -153,8 +153,9 @@ type row struct {
 	version uint64    // counts such news
 	hand    *hand
 
-	round   int  // of its record; 0: it never had one
-	claimed bool // the record is a claim
+	round   int   // of its record; 0: it never had one
+	claimed bool  // the record is a claim
+	stamp   int64 // Tried of the record. Records of one round differ in that, if an attempt to store one has failed.
 	group   *group
 	element *list.Element
 	waits   groupKey  // the group of its last record that was no claim

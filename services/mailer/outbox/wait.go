@@ -53,12 +53,18 @@ type group struct {
 // isClaim reports whether a record says that its notice is being sent. Mailers that don't know claims take it for one that isn't due.
 func isClaim(w *events.Waiting) bool { return w.For == events.ForTime && !w.Tried.IsZero() }
 
+// waitsAs reports whether this is the record that the row knows.
+func (r *row) waitsAs(w *events.Waiting) bool {
+	return r.state == waiting && r.round == roundOf(&w.Notice) && r.claimed == isClaim(w) && (!r.claimed || r.stamp == w.Tried.UnixMilli())
+}
+
 // wait puts a row into the group that its record names. No time from another clock makes it wait for longer than is possible.
 func (s *State) wait(r *row, w *events.Waiting) {
 	s.leaveGroup(r)
 	s.move(r, waiting)
 	waited := w.Notice.Waited
 	r.round, r.claimed, r.since, s.others = waited.Round, isClaim(w), waited.Since, s.others || w.By != s.Node
+	r.stamp = w.Tried.UnixMilli()
 	key, due, by := groupKey{notice: r.id}, w.Due, unique.Make(w.By).Value()
 	switch {
 	case r.claimed:
