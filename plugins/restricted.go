@@ -28,7 +28,7 @@ const listedOptions = " host timeout ipv4 ipv6 each-address port warning critica
 	"starttls no-starttls tls send escape closed packets interval wait fqdn rcpt from remote-version remote-protocol module " +
 	"query type server all nxdomain tcp norec authoritative dnssec domain stratum-warning stratum-critical " +
 	"base filter database role query-warning query-critical lag-warning lag-critical " +
-	"connections-warning connections-critical "
+	"connections-warning connections-critical memory-warning memory-critical "
 
 // limits is what an admin allows editors beyond the usual.
 type limits struct {

@@ -11,6 +11,9 @@ import (
 
 // FileOf returns the file that defines a check, relative to the configuration folder: hosts.d/HOST/TEST or groups.d/GROUP/TEST.
 func FileOf(d events.Definition) string {
+	if d.Stored() { // It has none.
+		return ""
+	}
 	if d.Group != "" {
 		return GroupsDir + "/" + d.Group + "/" + d.Test
 	}

@@ -181,39 +181,6 @@ func (e *editData) Agrees() []editChoice {
 	return editChoices(e.Agree, strconv.Itoa(e.Defaults.Agree), usual, func(v string) string { return fmt.Sprintf("%s of %d", v, len(e.Nodes)) })
 }
 
-// Ballot returns the votes of a try.
-func (e *editData) Ballot() ballot {
-	b := ballot{style: "large"}
-	for _, r := range e.Tried.Results {
-		b.Cells = append(b.Cells, cell{r.Node, r.Status})
-	}
-	for _, node := range e.Tried.Silent {
-		b.Cells = append(b.Cells, cell{Node: node})
-	}
-	return b
-}
-
-// Verdict sums a try up.
-func (e *editData) Verdict() string {
-	count := map[string]int{}
-	cells := e.Ballot().Cells
-	for _, c := range cells {
-		count[c.Class()]++
-	}
-	text := "Tried from " + events.Count(len(cells), "node") + ": "
-	switch {
-	case count["off"] == len(cells):
-		return text + "none could run it"
-	case count["down"] > 0:
-		return text + fmt.Sprintf("down for %d", count["down"])
-	case count["off"] > 0:
-		return text + fmt.Sprintf("up for %d, no result from %d", len(cells)-count["off"], count["off"])
-	case count["warn"] > 0:
-		return text + "up, with a warning"
-	}
-	return text + "up"
-}
-
 // fileLine is a line of a check's file.
 type fileLine struct {
 	Key, Rest string

@@ -26,7 +26,7 @@ func folders(t *testing.T, links ...string) (own, shipped, later string) {
 
 func TestNoFolderOverridesReservedPlugins(t *testing.T) {
 	own, shipped, _ := folders(t, "http")
-	for _, name := range []string{events.WebPlugin, events.SecretsPlugin, events.BeatPlugin, "http"} {
+	for _, name := range []string{events.WebPlugin, events.SecretsPlugin, events.BeatPlugin, events.RestrictedPlugin, "http"} {
 		put(t, own, name, "#!/bin/sh\necho FAIL impostor", 0o755)
 	}
 	for _, resident := range []bool{false, true} {
@@ -34,7 +34,7 @@ func TestNoFolderOverridesReservedPlugins(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := r.Plugins(); !slices.Equal(got, []string{events.WebPlugin, "http"}) {
+		if got := r.Plugins(); !slices.Equal(got, []string{events.RestrictedPlugin, events.WebPlugin, "http"}) {
 			t.Errorf("plugins: %q", got)
 		}
 		for _, name := range []string{events.SecretsPlugin, events.BeatPlugin} {
@@ -44,6 +44,9 @@ func TestNoFolderOverridesReservedPlugins(t *testing.T) {
 		}
 		if a := r.Run(t.Context(), order(events.WebPlugin, long, "--help")); !strings.Contains(a.Output, "usage: check_dmonitor-web") {
 			t.Errorf("web: %+v", a)
+		}
+		if a := r.Run(t.Context(), order("http", long, "--help").Restricted()); !strings.Contains(a.Output, "usage: check_http") {
+			t.Errorf("an editor's check doesn't run the included plugin: %+v", a)
 		}
 		if resident {
 			testkit.Eventually(t, "a worker runs web checks", func() bool {

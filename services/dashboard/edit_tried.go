@@ -1,0 +1,76 @@
+package dashboard
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Ballot returns the votes of a try.
+func (e *editData) Ballot() ballot {
+	b := ballot{style: "large"}
+	for _, r := range e.Tried.Results {
+		b.Cells = append(b.Cells, cell{r.Node, r.Status})
+	}
+	for _, node := range e.Tried.Silent {
+		b.Cells = append(b.Cells, cell{Node: node})
+	}
+	return b
+}
+
+// sideBySide is what the template check-conditions shows.
+type sideBySide struct {
+	Nodes []board.NodeResult
+	Steps []board.WebStep
+}
+
+// Conditions returns what each node found for each condition; nil if the check has none, or a node had no result.
+func (e *editData) Conditions() *sideBySide {
+	parsed, _ := confdir.ParseCheckText(e.Tried.Check, []byte(e.File()), confdir.Defaults{})
+	parsed.Run, _ = parsed.Unwrap()
+	d := board.Detail{Definition: &parsed.Definition}
+	for _, r := range e.Tried.Results {
+		d.Nodes = append(d.Nodes, board.NodeResult{Node: r.Node, Detail: r.Detail, Cell: board.Cell{Status: r.Status, Time: now(), Elapsed: r.Elapsed}})
+	}
+	steps := d.WebSteps()
+	if len(steps) == 0 || slices.ContainsFunc(e.Ballot().Cells, func(c cell) bool { return c.Class() == "off" }) {
+		return nil
+	}
+	return &sideBySide{d.Nodes, steps}
+}
+
+// Worst returns the output of the node that says most about what is wrong; empty if all is well.
+func (e *editData) Worst() string {
+	for _, class := range []string{"down", "warn"} {
+		for _, r := range e.Tried.Results {
+			if (cell{Status: r.Status}).Class() == class {
+				return r.Node + ": " + r.Output
+			}
+		}
+	}
+	return ""
+}
+
+// Verdict sums a try up.
+func (e *editData) Verdict() string {
+	count := map[string]int{}
+	cells := e.Ballot().Cells
+	for _, c := range cells {
+		count[c.Class()]++
+	}
+	text := "Tried from " + events.Count(len(cells), "node") + ": "
+	switch {
+	case count["off"] == len(cells):
+		return text + "none could run it"
+	case count["down"] > 0:
+		return text + fmt.Sprintf("down for %d", count["down"])
+	case count["off"] > 0:
+		return text + fmt.Sprintf("up for %d, no result from %d", len(cells)-count["off"], count["off"])
+	case count["warn"] > 0:
+		return text + "up, with a warning"
+	}
+	return text + "up"
+}
