@@ -59,8 +59,8 @@ func (client) setNodes([]string) error {
 
 func (c client) prepare(ctx context.Context) error {
 	for _, want := range streams(1) {
-		if want.Name == events.StreamBeats {
-			continue // Members of an older version lack it.
+		if want.Name == events.StreamBeats || want.Name == events.StreamAudit {
+			continue // Members of an older version lack them.
 		}
 		s, err := c.findStream(ctx, want.Name)
 		if err == nil {

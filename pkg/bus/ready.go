@@ -103,5 +103,5 @@ func checkLeader(s jetstream.StreamConfig, c *jetstream.ClusterInfo) error {
 // isMinor reports whether a stream decides nothing. People are notified of outages without it, so nobody waits for its leader.
 func isMinor(s jetstream.StreamConfig) bool {
 	return isCache(s) || s.Name == events.StreamRemarks || s.Name == events.StreamHistory || s.Name == events.StreamRecords ||
-		s.Name == events.StreamBeats
+		s.Name == events.StreamBeats || s.Name == events.StreamAudit
 }
