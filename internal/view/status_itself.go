@@ -18,10 +18,10 @@ const (
 	waits, waitsLong = time.Minute, 5 * time.Minute
 	// failedLately is how long dmonitor is not OK after a notification has failed.
 	failedLately = time.Hour
-	// mostBlind is how many blind checks are listed; the others are counted.
+	// MostBlind is how many blind checks are listed; the others are counted.
 	MostBlind = 10
 
-	// noMajority doesn't claim that nothing can be stored: with four members or more, the copies of a log may be on those that are up.
+	// NoMajority doesn't claim that nothing can be stored: with four members or more, the copies of a log may be on those that are up.
 	NoMajority = "there is no majority of the members of the bus, or none yet: storing an outage or an acknowledgement can fail; " +
 		"people are still notified of what two nodes agree on, after half a minute"
 )
