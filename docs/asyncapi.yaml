@@ -883,6 +883,7 @@ components:
         logins: {$ref: '#/components/schemas/Logins'}
         hosts: {type: array, items: {$ref: '#/components/schemas/HostFile'}, description: Settings of whole hosts.}
         off: {type: array, items: {$ref: '#/components/schemas/OffCheck'}, description: 'Checks that hosts have from their groups, and that their own folders switch off.'}
+        paused: {type: array, items: {$ref: '#/components/schemas/Pause'}, description: 'Stored checks that don''t run. Only dmonitor-api has them.'}
         pieces: {type: array, maxItems: 16384, items: {$ref: '#/components/schemas/Piece'}, description: 'Where checks, hosts and off are, if they don''t fit into this message.'}
         lists: {type: array, items: {$ref: '#/components/schemas/GroupList'}, description: 'The groups of hosts whose files the node has.'}
         time: {type: string, format: date-time, description: When the node read its configuration folder.}
@@ -924,6 +925,14 @@ components:
         name: {type: string, pattern: '^[a-z0-9][a-z0-9._-]{0,62}$', description: The name of its file.}
         sealed: {type: string, description: 'Its value, encrypted with the cluster key. Missing if there is no cluster key.'}
         edited: {type: string, format: date-time, description: 'When the file was last changed. Of several copies, the newest is in force.'}
+    Pause:
+      type: object
+      required: [host, test, by, since]
+      properties:
+        host: {$ref: '#/components/schemas/Host'}
+        test: {$ref: '#/components/schemas/Test'}
+        by: {type: string, description: Who paused the check.}
+        since: {type: string, format: date-time}
     Piece:
       type: object
       required: [key, sum]
