@@ -54,14 +54,10 @@ func pureImports(t *Tree) []Finding {
 // impurity returns why a pure package in dir may not import a path; empty if it may.
 func impurity(dir, imported string) string {
 	if ours, ok := own(imported); ok {
-		if ours == "pkg/events" || ours == "pkg/oncall" || below(ours, dir) {
+		if ours == "pkg/events" || below(ours, dir) || slices.Contains(purePackages, ours) {
 			return ""
 		}
-		joins := []string{"services/mailer/outbox", "internal/view/customer", "services/statuspage/site"} // They build on other pure packages.
-		if slices.Contains(joins, dir) && slices.Contains(purePackages, ours) {
-			return ""
-		}
-		return "of the project's own only pkg/events and pkg/oncall may be imported here"
+		return "of the project's own only pkg/events and other pure packages may be imported here"
 	}
 	if !standard(imported) {
 		return "only pkg/events and the standard library may be imported here"

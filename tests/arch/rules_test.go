@@ -3,6 +3,7 @@ package arch
 import (
 	"fmt"
 	"maps"
+	"path"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -13,7 +14,7 @@ type files map[string]string
 
 // sound returns a small tree in which every rule holds.
 func sound() files {
-	return files{
+	tree := files{
 		"go.work":                          "go 1.26\n\nuse (\n\t.\n\t./tests\n)\n",
 		"go.mod":                           "module " + root + "\n\ngo 1.26\n\nrequire example.com/lib v1.2.0\n",
 		"tests/go.mod":                     testsMod,
@@ -24,26 +25,17 @@ func sound() files {
 		"services/arbiter/arbiter.go":      src("arbiter", Prefix+"services/arbiter/round", Prefix+"pkg/bus"),
 		"services/arbiter/a_test.go":       "package arbiter\n\nimport _ \"" + Prefix + "pkg/bus/bustest\"\n",
 		"services/arbiter/round/r.go":      src("round", Prefix+"pkg/events", "net/netip") + "\nimport \"time\"\n\nfunc later(a, b time.Time) bool { return a.After(b) }\n",
-		"internal/view/why/w.go":           src("why", "slices"),
-		"services/mailer/letter/l.go":      src("letter", "strings"),
-		"pkg/beat/b.go":                    src("beat", "slices"),
-		"pkg/oncall/o.go":                  src("oncall", "slices"),
-		"services/mailer/outbox/o.go":      src("outbox", "slices"),
-		"services/mailer/batch/b.go":       src("batch", "slices"),
-		"services/mailer/told/t.go":        src("told", "slices"),
-		"services/mailer/quiet/q.go":       src("quiet", "slices"),
-		"internal/view/report/r.go":        src("report", "slices"),
-		"services/mailer/digest/d.go":      src("digest", "slices"),
-		"services/arbiter/trouble/t.go":    src("trouble", "slices"),
-		"internal/view/board/b.go":         src("board", "slices"),
-		"internal/summary/s.go":            src("summary", "slices"),
-		"services/arbiter/findings/f.go":   src("findings", "slices"),
-		"services/scheduler/plan/p.go":     src("plan", "slices"),
 		"services/scheduler/testdata/x.go": "this is not Go",
 		"CONTRIBUTING.md":                  "A plugin: `plugins/NAME.go`, as in `pkg/bus/bus.go`. Subject: `arbiter/round: why`; `make build` fills `bin/`.\n",
 		"ARCHITECTURE.md": "The bus is `pkg/bus`, see `pkg/events/doc.go` and `/etc/dmonitor`, `hosts.d/www.example.com/ssh`.\n\n" +
 			"```tree\npkg/         what all share\n    bus/embed/   the server\n    events/\nservices/arbiter\n```\n\n```\nnot/a/path\n```\n",
 	}
+	for _, dir := range purePackages {
+		if name := path.Base(dir); name != "round" {
+			tree[dir+"/"+name[:1]+".go"] = src(name, "slices")
+		}
+	}
+	return tree
 }
 
 // testsMod is the go.mod of the tests.
@@ -85,7 +77,7 @@ var broken = []struct {
 	{name: "letter imports net/http", rule: "pure-imports", edit: files{"services/mailer/letter/x.go": src("letter", "net/http")}, want: "imports net/http"},
 	{name: "round logs", rule: "pure-imports", edit: files{"services/arbiter/round/x.go": src("round", "github.com/rs/zerolog")}, want: "only pkg/events and the standard library"},
 	{name: "round counts for Prometheus", rule: "pure-imports", edit: files{"services/arbiter/round/x.go": src("round", "github.com/prometheus/client_golang/prometheus")}, want: "only pkg/events and the standard library"},
-	{name: "round imports bus", rule: "pure-imports", edit: files{"services/arbiter/round/x.go": src("round", Prefix+"pkg/bus")}, want: "only pkg/events and pkg/oncall may"},
+	{name: "round imports bus", rule: "pure-imports", edit: files{"services/arbiter/round/x.go": src("round", Prefix+"pkg/bus")}, want: "only pkg/events and other pure packages may"},
 	{name: "a pure package is gone", rule: "pure-imports", gone: "services/scheduler/plan/p.go", want: "does not exist"},
 	{name: "round reads the clock", rule: "pure-clock", edit: files{"services/arbiter/round/x.go": clock(`"time"`, "time.Now()")}, want: "x.go:6: a pure package uses time.Now"},
 	{name: "round hands the clock on", rule: "pure-clock", edit: files{"services/arbiter/round/x.go": clock(`"time"`, "time.Since")}, want: "uses time.Since"},

@@ -37,7 +37,7 @@ func TestSlug(t *testing.T) {
 func TestLinks(t *testing.T) {
 	t.Parallel()
 	pages := []string{}
-	for _, pattern := range []string{"../../*.md", "../../docs/*.md", "../../docs/*/*.md"} {
+	for _, pattern := range []string{"../../*.md", "../../docs/*.md", "../../docs/*/*.md", "../../tests/*.md"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil || len(found) == 0 {
 			t.Fatalf("%s: no pages: %v", pattern, err)

@@ -1,0 +1,82 @@
+package docs
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// files returns the text of the project's files whose paths match.
+func files(t *testing.T, pattern string) map[string]string {
+	t.Helper()
+	tree, wanted, found := os.DirFS("../.."), regexp.MustCompile(pattern), map[string]string{}
+	err := fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() || !wanted.MatchString(name) || strings.HasSuffix(name, "_test.go") {
+			return err
+		}
+		text, err := fs.ReadFile(tree, name)
+		found[name] = string(text)
+		return err
+	})
+	if err != nil || len(found) == 0 {
+		t.Fatalf("%s: %d files: %v", pattern, len(found), err)
+	}
+	return found
+}
+
+const product = `^(cmd|internal|pkg|plugins|services)/.*\.(go|html)$`
+
+// The runbook has a row for each word with which status begins a problem: its own words, and the kinds of problems that nodes report.
+func TestRunbookHasEveryProblem(t *testing.T) {
+	t.Parallel()
+	runbook := files(t, `^docs/operations/runbook\.md$`)["docs/operations/runbook.md"]
+	word := regexp.MustCompile(`What: +"([A-Z ]+)"|events\.Problem\{\s*Kind: +"([a-z]+)"|\b(?:[pP]roblemKind|\w+Problem|kindConfig|kindSite) += "([a-z]+)"`)
+	seen := map[string]bool{}
+	for name, text := range files(t, product) {
+		for _, m := range word.FindAllStringSubmatch(text, -1) {
+			what := strings.ToUpper(m[1] + m[2] + m[3])
+			seen[what] = true
+			if !strings.Contains(runbook, "\n| `"+what+"` |") {
+				t.Errorf("%s reports %s, and the runbook has no row for it", name, what)
+			}
+		}
+	}
+	if len(seen) < 20 {
+		t.Errorf("only these were found: %v", seen)
+	}
+}
+
+// A message that names a page finds it.
+func TestMessagesNameExistingPages(t *testing.T) {
+	t.Parallel()
+	pages := files(t, `^docs/.*\.md$`)
+	for name, text := range files(t, product+`|^packaging/`) {
+		for _, page := range regexp.MustCompile(`\bdocs/[\w/-]+\.md`).FindAllString(text, -1) {
+			if pages[page] == "" {
+				t.Errorf("%s names %s, which doesn't exist", name, page)
+			}
+		}
+	}
+}
+
+// The index lists every page. The pages describe today's product: they name no test, and only one of them names earlier releases.
+func TestPagesAreAManual(t *testing.T) {
+	t.Parallel()
+	pages := files(t, `^(docs/.*|README|SECURITY|packaging/man/.*)\.md$`)
+	test := regexp.MustCompile(`\b(Test|Fuzz)[A-Z]\w+`)
+	earlier := regexp.MustCompile(`(?i)\b(old|older) (nodes?|mailers?|versions?|releases?)\b|\b(last|first|earlier) release\b|\bupgraded (machine|node)s?\b|74aaddf`)
+	for name, text := range pages {
+		if inDocs, ok := strings.CutPrefix(name, "docs/"); ok && inDocs != "README.md" && !strings.Contains(pages["docs/README.md"], "]("+inDocs+")") {
+			t.Errorf("%s is not in the index", name)
+		}
+		if found := test.FindString(text); found != "" {
+			t.Errorf("%s names %s; that belongs in tests/PROMISES.md", name, found)
+		}
+		if found := earlier.FindString(strings.Join(strings.Fields(text), " ")); found != "" && path.Base(name) != "upgrading.md" {
+			t.Errorf("%s says %q; that belongs on the page about upgrading", name, found)
+		}
+	}
+}
