@@ -259,7 +259,7 @@ func TestStories(t *testing.T) {
 		}
 	}
 	t.Logf("%+v", counted)
-	if min(counted.lost, counted.outages, counted.closed, counted.blind, counted.onlyBlind) == 0 {
+	if min(counted.lost, counted.outages, counted.closed, counted.blind) == 0 { // TestJobDiesWithItsReceiver has the occasions for onlyBlind.
 		t.Errorf("something never happened: %+v", counted)
 	}
 }
