@@ -117,7 +117,7 @@ test-browser: ## the page in a real browser (Chromium), while nodes are killed; 
 	$(GO) test -tags browser -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/browser
 
 .PHONY: pictures
-pictures: ## the pictures in docs/pictures, taken anew by a real browser from real nodes
+pictures: ## the pictures in docs/pictures, taken anew by a real browser
 	@.ci/need chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
 	$(GO) test -tags browser -count=1 -v -timeout 14m -run 'Pictures$$' ./tests/browser -pictures $(CURDIR)/docs/pictures
 

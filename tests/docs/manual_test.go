@@ -33,7 +33,7 @@ const product = `^(cmd|internal|pkg|plugins|services)/.*\.(go|html)$`
 func TestRunbookHasEveryProblem(t *testing.T) {
 	t.Parallel()
 	runbook := files(t, `^docs/operations/runbook\.md$`)["docs/operations/runbook.md"]
-	word := regexp.MustCompile(`What: +"([A-Z ]+)"|events\.Problem\{\s*Kind: +"([a-z]+)"|\b(?:[pP]roblemKind|\w+Problem|kindConfig|kindSite) += "([a-z]+)"`)
+	word := regexp.MustCompile(`What: +"([A-Z ]+)"|events\.Problem\{\s*Kind: +"([a-z-]+)"|\b(?:[pP]roblemKind|\w+Problem|kindConfig|kindSite) += "([a-z]+)"`)
 	seen := map[string]bool{}
 	for name, text := range files(t, product) {
 		for _, m := range word.FindAllStringSubmatch(text, -1) {
