@@ -21,12 +21,11 @@ func (d *Dashboard) listRoutes(mux router) {
 
 // slowReads has the answers that take long with many checks.
 type slowReads struct {
-	totals   slow[*totals]
-	hours    slow[map[events.Check][]events.Summary]
-	outages  slow[[]views.Outage]
-	silences slow[[]views.Silence]
-	months   slow[*month]
-	audit    slow[[]store.AuditEntry]
+	totals  slow[*totals]
+	hours   slow[map[events.Check][]events.Summary]
+	outages slow[[]views.Outage]
+	months  slow[*month]
+	audit   slow[[]store.AuditEntry]
 }
 
 // filter is the form above a list: which checks, and since when.

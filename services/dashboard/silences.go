@@ -2,7 +2,6 @@ package dashboard
 
 import (
 	"cmp"
-	"context"
 	"net/http"
 	"slices"
 	"time"
@@ -17,8 +16,7 @@ const mostEnded = 10
 
 // silencesData is the data of the page about silences and maintenance.
 type silencesData struct {
-	Pattern     string // for the form
-	Reading     bool
+	Pattern     string     // for the form
 	Current     []silenced // active ones first, then planned ones
 	Pager       pager
 	Ended       []events.Silence
@@ -41,13 +39,11 @@ type maintenance struct {
 }
 
 func (d *Dashboard) silences(r *http.Request) (any, error) {
-	all, known, err := d.slow.silences.get(d.over, question[[]views.Silence]{read: func(ctx context.Context) ([]views.Silence, error) {
-		return views.Silences(ctx, d.bus, now(), true)
-	}})
+	all, err := views.Silences(r.Context(), d.bus, now(), true)
 	if err != nil {
 		return nil, err
 	}
-	data, at := silencesData{Pattern: r.URL.Query().Get("pattern"), Reading: !known}, now()
+	data, at := silencesData{Pattern: r.URL.Query().Get("pattern")}, now()
 	var active, planned []events.Silence
 	for _, s := range all {
 		switch {
