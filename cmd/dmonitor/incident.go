@@ -87,7 +87,7 @@ func (a *app) writeIncident(r customer.Request) error {
 	ctx, cancel := context.WithTimeout(a.ctx, incidentWait)
 	defer cancel()
 	i, err := store.NewIncidents(b).Ask(ctx, r, a.person())
-	switch refusal, refused := errors.AsType[customer.Refusal](err); {
+	switch refusal, refused := errors.AsType[customer.RequestError](err); {
 	case err == nil:
 		a.printIncident(&i)
 		if r.Incident == "" {

@@ -60,12 +60,12 @@ func (d *Desk) Pages(ctx context.Context) ([]customer.Page, error) {
 	return f.Pages(), nil
 }
 
-// Write carries out a person's request, and returns the incident after the change. A mistake in the request is a customer.Refusal.
+// Write carries out a person's request, and returns the incident after the change. A mistake in the request is a customer.RequestError.
 func (d *Desk) Write(ctx context.Context, r customer.Request, by string) (customer.Incident, error) {
 	ctx, stop := context.WithTimeout(ctx, readWait)
 	defer stop()
 	f, u, err := d.decide(ctx, r, by)
-	if refusal, ok := errors.AsType[customer.Refusal](err); ok && refusal.Why != customer.Invalid { // It may refer to what was stored just now.
+	if refusal, ok := errors.AsType[customer.RequestError](err); ok && refusal.Why != customer.Invalid { // It may refer to what was stored just now.
 		select {
 		case <-time.After(copyLag):
 			f, u, err = d.decide(ctx, r, by)
@@ -113,7 +113,7 @@ func audited(r customer.Request, i *customer.Incident, by string) store.AuditEnt
 
 // HTTPStatus returns the status code for an error of a Desk.
 func HTTPStatus(err error) int {
-	if refusal, ok := errors.AsType[customer.Refusal](err); ok {
+	if refusal, ok := errors.AsType[customer.RequestError](err); ok {
 		return map[customer.Why]int{
 			customer.Invalid: http.StatusUnprocessableEntity, customer.NotFound: http.StatusNotFound, customer.StillDown: http.StatusConflict,
 		}[refusal.Why]

@@ -72,9 +72,9 @@ func (s Incidents) Follow(updated func()) (*bus.Subscription, error) {
 
 // written is a node's answer to an operator's request.
 type written struct {
-	Incident customer.Incident `json:"incident,omitzero"`
-	Refusal  *customer.Refusal `json:"refusal,omitempty"`
-	Error    string            `json:"error,omitempty"`
+	Incident customer.Incident      `json:"incident,omitzero"`
+	Refusal  *customer.RequestError `json:"refusal,omitempty"`
+	Error    string                 `json:"error,omitempty"`
 }
 
 // ErrNoDesk means that no node takes requests about incidents.
@@ -107,7 +107,7 @@ func (s Incidents) Serve(write func(r customer.Request, operator string) (custom
 		if err == nil {
 			w.Incident, err = write(r, strings.TrimPrefix(msg.Subject, events.SubjectIncident))
 		}
-		if refusal, ok := errors.AsType[customer.Refusal](err); ok {
+		if refusal, ok := errors.AsType[customer.RequestError](err); ok {
 			w.Refusal = &refusal
 		} else if err != nil {
 			w.Error = err.Error()

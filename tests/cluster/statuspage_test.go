@@ -19,7 +19,7 @@ import (
 // updates and the maintenance are back. Through all of that, the recipient gets each update once.
 func TestStatusPageOutlastsNodes(t *testing.T) {
 	t.Parallel()
-	s := rig.SetShop(t, "../..", 3, nil)
+	s := rig.SetShop(t, "../..", 3, map[string]string{"hosts.d/db1.example.com/postgres": "plugin: planted\ninterval: 3s\nagree: 1\n"})
 	s.Start()
 	first, second, last := s.Nodes[0], s.Nodes[1], s.Nodes[2]
 	mailed := func(n int) {
@@ -44,6 +44,8 @@ func TestStatusPageOutlastsNodes(t *testing.T) {
 
 	second.Kill()
 	s.Shows(last, "", "The current status is not known", "We know why.")
+	s.Down("db1.example.com") // One node is enough for this check, but can't commit its outage.
+	s.Shows(last, "", "Some services are down", "Problem with Invoices")
 	out := filepath.Join(t.TempDir(), "www")
 	if _, code := last.Run("status-page", "shop", "--out", out); code != 3 {
 		t.Errorf("an export without a majority: exit code %d", code)
@@ -53,6 +55,7 @@ func TestStatusPageOutlastsNodes(t *testing.T) {
 	}
 
 	last.Kill()
+	s.Up("db1.example.com")
 	for _, n := range s.Nodes {
 		if err := os.RemoveAll(n.Data()); err != nil {
 			t.Fatal(err)

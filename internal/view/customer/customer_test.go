@@ -78,7 +78,7 @@ func (w *world) want(minute int, want string) Page {
 func (w *world) write(minute int, r Request) (Update, Why) {
 	w.Now = at(minute)
 	u, err := w.Write(r, "ann", fmt.Sprint(minute, r))
-	if refusal, ok := errors.AsType[Refusal](err); ok {
+	if refusal, ok := errors.AsType[RequestError](err); ok {
 		return u, refusal.Why
 	}
 	w.Updates = append(slices.DeleteFunc(w.Updates, func(old Update) bool { return old.ID == u.ID }), u)

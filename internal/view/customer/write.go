@@ -22,15 +22,15 @@ type Request struct {
 	Impact     State    `json:"impact,omitempty"`
 }
 
-// Refusal is the error for a request that can't be carried out as it is.
-type Refusal struct {
+// RequestError is the error for a request that can't be carried out as it is.
+type RequestError struct {
 	Why  Why    `json:"why"`
 	Text string `json:"text"`
 }
 
-func (r Refusal) Error() string { return r.Text }
+func (r RequestError) Error() string { return r.Text }
 
-// Why is the kind of a Refusal.
+// Why is the kind of a RequestError.
 type Why string
 
 // The kinds.
@@ -40,7 +40,7 @@ const (
 	StillDown Why = "still-down"
 )
 
-// Write returns the update to store for a request, or a Refusal. random makes its id.
+// Write returns the update to store for a request, or a RequestError. random makes its id.
 func (f *Facts) Write(r Request, by, random string) (u Update, err error) {
 	r.Title, r.Text = strings.TrimSpace(r.Title), strings.TrimSpace(strings.ReplaceAll(r.Text, "\r\n", "\n"))
 	u = Update{ID: ID(random), Time: f.Now.UTC().Truncate(time.Millisecond), By: by, Stage: r.Stage, Text: r.Text, Title: r.Title, Impact: r.Impact}
@@ -56,7 +56,7 @@ func (f *Facts) Write(r Request, by, random string) (u Update, err error) {
 		return Update{}, err
 	}
 	if err := u.Validate(); err != nil {
-		return Update{}, Refusal{Invalid, err.Error()}
+		return Update{}, RequestError{Invalid, err.Error()}
 	}
 	return u, nil
 }
@@ -69,7 +69,7 @@ func (f *Facts) open(r Request, u Update) (_ Update, err error) {
 	u.Opens, u.Page, u.Incident = true, page.Name, ID(page.Name, u.ID)
 	u.Stage, u.Text = cmp.Or(u.Stage, Investigating), cmp.Or(u.Text, "We are looking into it.")
 	if u.Stage == Resolved {
-		return u, Refusal{Invalid, "a new incident can't be resolved already: open it, then resolve it"}
+		return u, RequestError{Invalid, "a new incident can't be resolved already: open it, then resolve it"}
 	}
 	return declared(u, page, r.Components)
 }
@@ -83,11 +83,11 @@ func (f *Facts) update(r Request, u Update) (Update, error) {
 	u.Time = later(u.Time, i.Entries[0].Time.Add(time.Millisecond))
 	switch {
 	case len(i.Entries) >= maxUpdates && (u.Stage != Resolved || !i.Open()):
-		return u, Refusal{Invalid, fmt.Sprintf("the incident %s has too many updates: resolve it, and open another one", i.ID)}
+		return u, RequestError{Invalid, fmt.Sprintf("the incident %s has too many updates: resolve it, and open another one", i.ID)}
 	case u.Stage == Resolved && i.Down:
-		return u, Refusal{StillDown, fmt.Sprintf("the incident %s can't be resolved while its checks are down: write an update with the status monitoring", i.ID)}
+		return u, RequestError{StillDown, fmt.Sprintf("the incident %s can't be resolved while its checks are down: write an update with the status monitoring", i.ID)}
 	case u.Stage == Resolved && (u.Impact != "" || len(r.Components) > 0):
-		return u, Refusal{Invalid, "a resolved incident affects no components"}
+		return u, RequestError{Invalid, "a resolved incident affects no components"}
 	case u.Stage == Resolved:
 		u.Text = cmp.Or(u.Text, "This incident is resolved.")
 	case u.Impact != "" && len(r.Components) == 0:
@@ -107,7 +107,7 @@ func (f *Facts) correct(r Request) (Update, error) {
 			return u, nil
 		}
 	}
-	return Update{}, Refusal{NotFound, fmt.Sprintf("the incident %q has no update %q that a person wrote; measured times can't be corrected",
+	return Update{}, RequestError{NotFound, fmt.Sprintf("the incident %q has no update %q that a person wrote; measured times can't be corrected",
 		events.Excerpt(r.Incident), events.Excerpt(r.Corrects))}
 }
 
@@ -120,19 +120,19 @@ func declared(u Update, page events.StatusPage, components []string) (Update, er
 	for _, name := range components {
 		i := slices.IndexFunc(known, func(k string) bool { return strings.EqualFold(k, name) })
 		if i < 0 {
-			return u, Refusal{Invalid, fmt.Sprintf("the page %s has no component %q; it has %s", page.Name, events.Excerpt(name), strings.Join(known, ", "))}
+			return u, RequestError{Invalid, fmt.Sprintf("the page %s has no component %q; it has %s", page.Name, events.Excerpt(name), strings.Join(known, ", "))}
 		}
 		if !slices.Contains(u.Components, known[i]) {
 			u.Components, u.Impact = append(u.Components, known[i]), cmp.Or(u.Impact, Partial)
 		}
 	}
 	if u.Impact != "" && len(u.Components) == 0 {
-		return u, Refusal{Invalid, fmt.Sprintf("an impact needs a component; the page %s has %s", page.Name, strings.Join(known, ", "))}
+		return u, RequestError{Invalid, fmt.Sprintf("an impact needs a component; the page %s has %s", page.Name, strings.Join(known, ", "))}
 	}
 	return u, nil
 }
 
-// FindPage returns the settings of a page, or a Refusal.
+// FindPage returns the settings of a page, or a RequestError.
 func FindPage(cat events.Catalog, name string) (events.StatusPage, error) {
 	var names []string
 	for _, p := range cat.Pages {
@@ -141,17 +141,17 @@ func FindPage(cat events.Catalog, name string) (events.StatusPage, error) {
 		}
 	}
 	if len(names) == 0 {
-		return events.StatusPage{}, Refusal{NotFound, "there is no status page yet: describe one in status.d/NAME/page"}
+		return events.StatusPage{}, RequestError{NotFound, "there is no status page yet: describe one in status.d/NAME/page"}
 	}
-	return events.StatusPage{}, Refusal{NotFound, fmt.Sprintf("there is no status page %q; the pages are %s", events.Excerpt(name), strings.Join(names, ", "))}
+	return events.StatusPage{}, RequestError{NotFound, fmt.Sprintf("there is no status page %q; the pages are %s", events.Excerpt(name), strings.Join(names, ", "))}
 }
 
-// FindIncident returns an incident by its id, or a Refusal.
+// FindIncident returns an incident by its id, or a RequestError.
 func FindIncident(pages []Page, id string) (Incident, error) {
 	for _, p := range pages {
 		if i := slices.IndexFunc(p.Incidents, func(i Incident) bool { return i.ID == id }); i >= 0 {
 			return p.Incidents[i], nil
 		}
 	}
-	return Incident{}, Refusal{NotFound, fmt.Sprintf("there is no incident %q", events.Excerpt(id))}
+	return Incident{}, RequestError{NotFound, fmt.Sprintf("there is no incident %q", events.Excerpt(id))}
 }

@@ -144,13 +144,11 @@ func bars(days []customer.Day) (all []bar) {
 	const full = 32
 	for n, d := range days {
 		b := bar{X: fmt.Sprintf("%.2f%%", 100*float64(n)/float64(len(days))), Class: class(d.State), Link: d.Link, Height: 20, Title: d.State.Words()}
-		switch {
-		case d.State == customer.Unknown:
+		if d.State == customer.Unknown {
 			b.Title = "No data"
-		case d.State == customer.Major:
-			b.Height = full
-		case d.State == customer.Partial:
-			b.Height = 26
+		}
+		if d.State.Down() {
+			b.Height = map[customer.State]int{customer.Partial: 26, customer.Major: full}[d.State]
 		}
 		if d.Lasted > 0 && d.State.Down() {
 			b.Title += ", " + length(d.Lasted)

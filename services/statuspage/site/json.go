@@ -183,7 +183,8 @@ func apiIncidentOf(p *customer.Page, i *customer.Incident, components []apiCompo
 		stage := e.Stage
 		if stage == customer.Detected {
 			stage = customer.Investigating
-		} else if stage == customer.Monitoring {
+		}
+		if stage == customer.Monitoring {
 			out.Monitoring = new(stamp(e.Time))
 		}
 		out.Updated = max(out.Updated, stamp(edited(&e)))
