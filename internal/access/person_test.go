@@ -3,6 +3,7 @@ package access
 import (
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -109,8 +110,9 @@ func TestRights(t *testing.T) {
 // A limit lets so many through at once, recovers with time, and needs little memory however many addresses there are.
 func TestLimits(t *testing.T) {
 	l, now := limits{atOnce: 2, every: time.Second}, time.Now()
-	if !l.allow("a", now) || !l.allow("a", now) || l.allow("a", now) || !l.allow("b", now) || !l.allow("a", now.Add(time.Second)) {
-		t.Error("want two at once for each key, and then one a second")
+	got := []bool{l.allow("a", now), l.allow("a", now), l.allow("a", now), l.allow("b", now), l.allow("a", now.Add(time.Second))}
+	if !slices.Equal(got, []bool{true, true, false, true, true}) {
+		t.Errorf("%v; want two at once for each key, and then one a second", got)
 	}
 	for i := range 2 * mostLimited {
 		l.allow(time.Duration(i).String(), now)

@@ -6,7 +6,7 @@ import (
 )
 
 // Refusal is why a request isn't allowed.
-type Refusal struct {
+type Refusal struct { //nolint:errname // It is what people are told, more than a fault.
 	Status int    // for HTTP: 401, 403, 429, or 503 if it can't be decided now
 	Text   string // whole sentences for the person
 }
