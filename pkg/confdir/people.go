@@ -62,6 +62,9 @@ func parsePerson(data []byte, name string, edited time.Time) (events.Person, Pro
 				if err := validGlob(s); err != nil {
 					return err
 				}
+				if strings.Contains(s, ",") {
+					return fmt.Errorf("%s: a list needs brackets: [db1, db2]", quoted(s))
+				}
 				return events.ValidatePattern(s)
 			})
 		case "login":

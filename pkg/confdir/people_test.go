@@ -54,6 +54,7 @@ func TestMistakesWithPeople(t *testing.T) {
 		{"people.d/ann", "host: db1", 0o644, "did you mean hosts?"},
 		{"people.d/ann", "hosts: []", 0o644, "the list is empty"},
 		{"people.d/ann", "hosts:", 0o644, "people.d/ann:1:"},
+		{"people.d/ann", "hosts: db1,db2", 0o644, "a list needs brackets"},
 		{"people.d/ann", "hosts: db1/ssh", 0o644, "slash"},
 		{"people.d/ann", "hosts: [@web]", 0o644, "people.d/ann:1:"},
 		{"people.d/ann", `login: "*@example.com"`, 0o644, "for many people use group:"},

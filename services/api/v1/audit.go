@@ -11,7 +11,7 @@ import (
 )
 
 func (s *Server) auditRoutes() []route {
-	return []route{{method: http.MethodGet, path: "/audit", role: access.Viewer, handle: s.audit, query: paged("pattern", "by", "kind", "since")}}
+	return []route{{method: http.MethodGet, path: "/audit", role: access.Viewer, handle: s.audit, large: true, query: paged("pattern", "by", "kind", "since")}}
 }
 
 func (s *Server) audit(ctx context.Context, c *call) (reply, error) {
