@@ -146,6 +146,10 @@ var failedOnce = []uint64{
 	1055486,
 	// A new claim passed for an old one of the same round, which was never stored.
 	1057715,
+	// Somebody who had got DOWN by turn got neither FLAPPING nor reminders.
+	1071423,
+	// An end passed for that of an incident which had been opened after it was decided.
+	1071768,
 	// The judge wanted a substitute for somebody who was no longer on call, and took the correction of an uncommitted end for stale.
 	918758, 1011909,
 	// The judge wanted no double although a mailer was cut off from the logs, which the promise names.

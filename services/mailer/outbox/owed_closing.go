@@ -171,12 +171,18 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 		case l.at.Equal(r.doubt.at) && (l == end && r.doubt.margin == 0 || l.corrects != "" && l.arrived() && inOrder(r, l) < 0): // They were one message.
 			return true
 		case stray:
-			knew := r.story.steps == 0 && r.arrived() && l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew)) // Its sender ended that key, too.
-			return l.corrects == id || knew
+			knew := r.story.steps == 0 && r.arrived() && l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew))
+			return l.corrects == id || knew && o.endsToo(l, r.story)
 		default:
 			return l != r && l.arrived() && l.role() != acknowledges && o.follows(l, r)
 		}
 	})
+}
+
+// endsToo reports whether the message of an end also ends the incident of another story, if its sender knows of that.
+func (s *State) endsToo(end *row, x *story) bool {
+	_, closes := s.incident(end, true)
+	return slices.Contains(closes, x.id)
 }
 
 // follows reports whether a row's message has surely arrived after that of a doubtful one. A server may reply long after it has delivered.

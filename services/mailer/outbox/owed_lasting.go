@@ -137,6 +137,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 		return (r.state != absent || r.hand != nil) && r.role().opens() && (r.story == x || st.Flapping && r.role() == flaps && o.sameEpisode(r.story, x))
 	})
 	switch {
+	case heard != nil && st.Flapping && word.Outage == x.id && heard.role() == begins && heard.arrived(): // Otherwise its reminders would stop unexplained.
 	case heard != nil:
 		gap := min(time.Minute, cmp.Or(o.catalog.Checks[o.t.check].Remind.Duration()/2, time.Minute))
 		if word == nil || st.First || o.onItsWay(heard) || !later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {

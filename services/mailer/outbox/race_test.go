@@ -224,3 +224,32 @@ func TestClaimOfTheSameRound(t *testing.T) {
 	w.wait(minute)
 	w.want(ann, "40s DOWN www/ssh")
 }
+
+// An end that is sent late doesn't stand for the end of an incident that was opened after it, and never committed.
+func TestIncidentOpenedAfterALateEnd(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	w.down(www)
+	w.wait(minute)
+	end := w.decide(www, events.Closed)
+	w.wait(15 * second)
+	stray := w.decide(www, events.Opened)
+	w.sentElsewhere(stray, w.now, pager)
+	w.wait(30 * second)
+	w.commit(end)
+	w.wait(10 * minute)
+	closes := w.lastMail().Items[0].Closes
+	w.expect(slices.Contains(closes, stray.Outage.Outage), "the last message ends %q", closes)
+}
+
+// Whoever has got DOWN without a majority gets FLAPPING if that is decided afterwards, because no reminders follow.
+func TestFlappingAfterDownByTurn(t *testing.T) {
+	w := newWorld(t, 1, to(ann), after(30*second, boss))
+	w.flap(www, 3, 20*second)
+	e := w.uncommitted(www, events.Opened)
+	w.wait(40 * second)
+	w.noMajority = false
+	w.commit(e)
+	w.remark(www, events.Flapping) // Its mailer has missed the turn.
+	w.wait(5 * minute)
+	w.want(boss, "DOWN www/ssh", "FLAPPING www/ssh")
+}
