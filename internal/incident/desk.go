@@ -13,6 +13,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rs/zerolog"
+
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -29,6 +31,7 @@ type Desk struct {
 	bus   *bus.Bus
 	store store.Incidents
 	now   func() time.Time
+	log   zerolog.Logger
 
 	mu      sync.Mutex
 	last    customer.Facts // what can't be read stays as it is here
@@ -37,7 +40,13 @@ type Desk struct {
 
 // NewDesk returns a desk that has read nothing yet.
 func NewDesk(b *bus.Bus, now func() time.Time) *Desk {
-	return &Desk{bus: b, store: store.NewIncidents(b), now: now}
+	return &Desk{bus: b, store: store.NewIncidents(b), now: now, log: zerolog.Nop()}
+}
+
+// WithLog gives a new desk a log. One that writes needs it.
+func (d *Desk) WithLog(log zerolog.Logger) *Desk {
+	d.log = log
+	return d
 }
 
 // Pages returns all pages, without their availability.
@@ -81,7 +90,7 @@ func (d *Desk) Write(ctx context.Context, r customer.Request, by string) (custom
 	f.Updates = append(slices.DeleteFunc(slices.Clone(f.Updates), func(old customer.Update) bool { return old.ID == u.ID && old.Incident == u.Incident }), u)
 	i, err := customer.FindIncident(f.Pages(), u.Incident)
 	if err == nil {
-		_ = store.NewAudit(d.bus).Record(ctx, audited(r, &i, by)) // The update is public by now, and has its author's name.
+		d.audit(ctx, audited(r, &i, by))
 	}
 	return i, err
 }
@@ -95,6 +104,23 @@ func (d *Desk) decide(ctx context.Context, r customer.Request, by string) (f cus
 		u, err = f.Write(r, by, rand.Text())
 	}
 	return f, u, err
+}
+
+// audit tries to record an entry until ctx ends. The update is public by now, so a failure is only logged.
+func (d *Desk) audit(ctx context.Context, e store.AuditEntry) {
+	e.Time = d.now()
+	for e = e.Tidied(); ; { // With one id it is listed once.
+		err := store.NewAudit(d.bus).Record(ctx, e)
+		if err == nil {
+			return
+		}
+		select {
+		case <-time.After(copyLag):
+		case <-ctx.Done():
+			d.log.Error().Err(err).Msgf("the audit lacks an entry: %s %s", e.By, e.What())
+			return
+		}
+	}
 }
 
 // audited returns the audit's entry for a request that was carried out.

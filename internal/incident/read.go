@@ -86,11 +86,7 @@ func Shows(cat events.Catalog, check events.Check) bool {
 	})
 }
 
-// mostUncommitted limits the outages about which an arbiter is asked one by one.
-const mostUncommitted = 20
-
-// AddStates asks an arbiter for the states of the checks. It adds the outages that the log doesn't have, as without a majority; committed
-// says that the log is known to lack nothing that matters.
+// AddStates asks an arbiter for the states of the checks. committed says that the log is known to lack nothing that matters.
 func (d *Desk) AddStates(ctx context.Context, f *customer.Facts) (committed bool, err error) {
 	answer, err := d.bus.AskStates(ctx, events.StatesRequest{List: true, Wrong: true})
 	if err != nil {
@@ -100,26 +96,52 @@ func (d *Desk) AddStates(ctx context.Context, f *customer.Facts) (committed bool
 	for _, o := range f.Outages {
 		open[o.Check] = open[o.Check] || o.Until.IsZero()
 	}
-	var uncommitted []events.Check
-	f.States = map[events.Check]events.CheckState{}
+	states, asked := map[events.Check]events.CheckState{}, 0
+	committed = true
 	for _, l := range answer.Listed {
 		for _, test := range l.Tests {
 			c := events.Check{Host: l.Host, Test: test}
-			if f.States[c] = l.State; l.State == events.StateDown && !open[c] && Shows(f.Catalog, c) {
-				uncommitted = append(uncommitted, c)
+			switch states[c] = l.State; {
+			case l.State == events.StateDown && !open[c] && Shows(f.Catalog, c): // This node's copy of the log is behind.
+				committed = false
+			case l.State == events.StateSuspected && asked < mostSuspected && Shows(f.Catalog, c):
+				if asked++; d.undecided(ctx, c) {
+					states[c] = events.StateBlind
+				}
 			}
 		}
 	}
-	for _, c := range uncommitted[:min(len(uncommitted), mostUncommitted)] {
-		one, err := d.bus.AskStates(ctx, events.StatesRequest{Pattern: c.String()})
-		if err != nil || len(one.Described) == 0 || one.Described[0].Outage == nil {
-			continue // The component is down all the same.
-		}
-		if o := outageOf(one.Described[0].Outage); !slices.ContainsFunc(f.Outages, func(known customer.Outage) bool { return known.ID == o.ID }) {
-			f.Outages = append(slices.Clip(f.Outages), o)
-		}
+	f.States = states
+	return committed && !slices.ContainsFunc(f.Outages, func(o customer.Outage) bool { return ending(f, o) }), nil
+}
+
+// mostSuspected limits the checks about which an arbiter is asked one by one.
+const mostSuspected = 100
+
+// undecided reports whether as many sites report DOWN as an outage needs. Without a majority such a check stays suspected, and must not look
+// operational.
+func (d *Desk) undecided(ctx context.Context, c events.Check) bool {
+	one, err := d.bus.AskStates(ctx, events.StatesRequest{Pattern: c.String()})
+	if err != nil || len(one.Described) == 0 {
+		return true
 	}
-	return len(uncommitted) == 0 && !slices.ContainsFunc(f.Outages, func(o customer.Outage) bool { return ending(f, o) }), nil
+	votes := slices.DeleteFunc(one.Described[0].Votes, func(v events.NodeVote) bool {
+		return !slices.ContainsFunc(one.Present, func(p events.Presence) bool { return p.Node == v.Node })
+	})
+	return len(events.Sites(votes, events.Down)) >= one.Described[0].Agree
+}
+
+// AddUncommitted adds an event that the arbiters have decided, but can't commit. An outage counts only while its check still fails: no event
+// follows it before it is committed.
+func AddUncommitted(f *customer.Facts, e *events.Outage) {
+	switch i := slices.IndexFunc(f.Outages, func(o customer.Outage) bool { return o.ID == e.Outage }); {
+	case i < 0 && e.Event == events.Opened && (f.States[e.Check] == events.StateBlind || f.States[e.Check] == events.StateSuspected):
+		f.Outages = append(slices.Clip(f.Outages), outageOf(e))
+	case i >= 0 && e.Event != events.Opened && f.Outages[i].Until.IsZero():
+		f.Outages, f.States = slices.Clone(f.Outages), maps.Clone(f.States)
+		f.Outages[i] = outageOf(e)
+		delete(f.States, e.Check)
+	}
 }
 
 // commitTime is longer than an event takes to be committed, even with an election.

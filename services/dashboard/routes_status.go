@@ -15,7 +15,7 @@ func (d *Dashboard) statusRoutes(mux router) {
 	mux.HandleFunc("GET /status/{page}", func(w http.ResponseWriter, r *http.Request) { // Only a process without status pages gets here.
 		d.fail(w, r, http.StatusNotFound, "This process serves only the operators' page. Open this address on a node that was started with dmonitor run.")
 	})
-	desk := incidentDesk{d, incident.NewDesk(d.bus, now)}
+	desk := incidentDesk{d, incident.NewDesk(d.bus, now).WithLog(d.log)}
 	mux.view(incidentsPath, view{"incidents", func(r *http.Request) (any, error) { return desk.list(r) }})
 	mux.HandleFunc("POST /do/incident", d.allowed(access.Operator, desk.write))
 }

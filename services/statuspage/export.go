@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/incident"
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/statuspage/site"
 )
@@ -87,20 +88,10 @@ func Export(dir string, files map[string][]byte) error {
 	return nil
 }
 
-// replace writes a file that a web server of another user can read. It doesn't wait for the disk: the next export is a minute away.
+// replace writes a file that a web server of another user can read.
 func replace(file string, data []byte) error {
-	dir := filepath.Dir(file)
-	if err := os.MkdirAll(dir, 0o755); err != nil { //nolint:gosec // They are public.
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil { //nolint:gosec // They are public.
 		return err
 	}
-	f, err := os.CreateTemp(dir, ".export-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-	_, err = f.Write(data)
-	if err = errors.Join(err, f.Chmod(0o644), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), file)
+	return folder.ReplaceSetting(file, data, 0o644)
 }

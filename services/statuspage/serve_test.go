@@ -106,3 +106,26 @@ func TestExport(t *testing.T) {
 		t.Error("another site was overwritten")
 	}
 }
+
+// Without a majority, the page shows what the arbiters have decided.
+func TestUncommittedEvents(t *testing.T) {
+	t.Parallel()
+	c, now := events.Check{Host: "pay", Test: "https"}, time.Now()
+	cat := events.Catalog{
+		Checks: map[events.Check]events.Definition{c: {}},
+		Pages:  []events.StatusPage{{Name: "shop", Components: []events.Component{{Name: "Cards", Checks: []string{"pay"}}}}},
+	}
+	s := &Service{uncommitted: map[events.Check]decision{}}
+	s.catalog.Store(&cat)
+	want := func(event events.Event, check events.CheckState, logged []customer.Outage, state customer.State, incidents int) {
+		t.Helper()
+		s.hear(events.Uncommitted{Outage: &events.Outage{Outage: "o", Event: event, Check: c, Opened: now.Add(-time.Minute), Time: now}})
+		f := customer.Facts{Now: now, Catalog: cat, Outages: logged, States: map[events.Check]events.CheckState{c: check}}
+		if waits, p := s.addUncommitted(&f), f.Pages()[0]; !waits || p.State != state || len(p.Incidents) != incidents {
+			t.Errorf("%s while %s: %s with %d incidents", event, check, p.State, len(p.Incidents))
+		}
+	}
+	want(events.Opened, events.StateSuspected, nil, customer.Major, 1)
+	want(events.Opened, events.StateOK, nil, customer.Operational, 0)
+	want(events.Closed, events.StateDown, []customer.Outage{{ID: "o", Check: c, From: now.Add(-time.Minute)}}, customer.Operational, 1)
+}

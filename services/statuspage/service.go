@@ -3,8 +3,10 @@ package statuspage
 import (
 	"context"
 	"errors"
+	"maps"
 	"reflect"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -51,6 +53,9 @@ type Service struct {
 	sites   atomic.Pointer[[]*servedSite] // nil: the configuration isn't known yet
 	changed chan struct{}
 
+	mu          sync.Mutex
+	uncommitted map[events.Check]decision
+
 	// Only refresh uses what follows.
 	history   incident.History
 	summaries map[events.Check][]events.Summary
@@ -62,9 +67,41 @@ type Service struct {
 	failing   time.Time // since when; zero: all is well
 }
 
+// decision is an event that an arbiter can't commit, and when it last said so.
+type decision struct {
+	event *events.Outage
+	heard time.Time
+}
+
+// hear notes what an arbiter can't commit. It repeats that every few seconds.
+func (s *Service) hear(u events.Uncommitted) {
+	if cat := s.catalog.Load(); u.Outage != nil && cat != nil && incident.Shows(*cat, u.Outage.Check) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if s.uncommitted[u.Outage.Check].event == nil {
+			s.wake()
+		}
+		s.uncommitted[u.Outage.Check] = decision{u.Outage, time.Now()}
+	}
+}
+
+// addUncommitted adds those events to the facts, and reports whether there are any.
+func (s *Service) addUncommitted(f *customer.Facts) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.uncommitted, func(_ events.Check, d decision) bool { return time.Since(d.heard) > refreshEvery })
+	for _, d := range s.uncommitted {
+		incident.AddUncommitted(f, d.event)
+	}
+	return len(s.uncommitted) > 0
+}
+
 // New returns a service. It has no pages before Run is called.
 func New(o Options) *Service {
-	return &Service{o: o, desk: incident.NewDesk(o.Bus, o.Now), store: store.NewIncidents(o.Bus), changed: make(chan struct{}, 1), queued: map[string]time.Time{}}
+	return &Service{
+		o: o, desk: incident.NewDesk(o.Bus, o.Now).WithLog(o.Log), store: store.NewIncidents(o.Bus), changed: make(chan struct{}, 1),
+		uncommitted: map[events.Check]decision{}, queued: map[string]time.Time{},
+	}
 }
 
 func (s *Service) wake() {
@@ -85,10 +122,11 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 	})
 	stop, e4 := s.store.Serve(func(r customer.Request, by string) (customer.Incident, error) { return s.desk.Write(run, r, by) })
-	if err := errors.Join(e1, e2, e3, e4); err != nil {
+	decisions, e5 := bus.Subscribe(s.o.Bus, events.AllUncommitted, s.hear)
+	if err := errors.Join(e1, e2, e3, e4, e5); err != nil {
 		return err // The process ends, and its connection with it.
 	}
-	defer func() { updates.Stop(); silences.Stop(); outages.Stop(); stop() }()
+	defer func() { updates.Stop(); silences.Stop(); outages.Stop(); decisions.Stop(); stop() }()
 	group.Go(func() error {
 		return s.o.Bus.FollowCatalog(run, func(c events.Catalog) { s.catalog.Store(&c); s.wake() })
 	})
@@ -144,8 +182,9 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 		f.States = s.states
 	}
 	f.Summaries = s.summaries
+	waits := s.addUncommitted(&f)
 	pages, unmade := s.show(&f)
-	if unread == nil && (committed || unknown != nil) { // An outage that isn't committed may get another id.
+	if unread == nil && !waits && (committed || unknown != nil) { // An outage that isn't committed may get another id.
 		err = errors.Join(err, step(func(ctx context.Context) error { return s.spread(ctx, &f, pages) }))
 	}
 	// The availability takes longest, and nobody waits for it.

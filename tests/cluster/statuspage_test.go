@@ -44,8 +44,9 @@ func TestStatusPageOutlastsNodes(t *testing.T) {
 
 	second.Kill()
 	s.Shows(last, "", "The current status is not known", "We know why.")
-	s.Down("db1.example.com") // One node is enough for this check, but can't commit its outage.
-	s.Shows(last, "", "Some services are down", "Problem with Invoices")
+	s.Shows(last, "badge/payments-invoices.svg", "operational") // One node is enough for this check, but can't commit its outage.
+	s.Down("db1.example.com")
+	s.Shows(last, "badge/payments-invoices.svg", "unknown")
 	out := filepath.Join(t.TempDir(), "www")
 	if _, code := last.Run("status-page", "shop", "--out", out); code != 3 {
 		t.Errorf("an export without a majority: exit code %d", code)

@@ -10,7 +10,7 @@ import (
 )
 
 func (s *Server) incidentRoutes() []route {
-	d := incidents{incident.NewDesk(s.o.Bus, s.o.Now)}
+	d := incidents{incident.NewDesk(s.o.Bus, s.o.Now).WithLog(s.o.Log)}
 	return []route{
 		{method: http.MethodGet, path: "/incidents", role: access.Viewer, handle: d.list, query: paged("all")},
 		{method: http.MethodPost, path: "/incidents", role: access.Operator, handle: d.open},
