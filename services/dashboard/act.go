@@ -27,9 +27,12 @@ func (t triedData) Title() string { return "tried " + t.Check.String() }
 
 // do carries out an operator's order. The form has the fields of events.Order.
 func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, name string) {
-	if host := r.PostFormValue("host"); host != "" && r.PathValue("order") == string(events.OrderAcknowledge) {
+	ofHost := map[events.OrderKind]func(http.ResponseWriter, *http.Request, string, string){
+		events.OrderAcknowledge: d.acknowledgeHost, events.OrderUnacknowledge: d.unacknowledgeHost,
+	}[events.OrderKind(r.PathValue("order"))]
+	if host := r.PostFormValue("host"); host != "" && ofHost != nil {
 		if !d.refused(w, r, d.person(r).MaySilence(host, "")) {
-			d.acknowledgeHost(w, r, name, host)
+			ofHost(w, r, name, host)
 		}
 		return
 	}
@@ -129,6 +132,31 @@ func (d *Dashboard) acknowledgeHost(w http.ResponseWriter, r *http.Request, name
 		return
 	}
 	d.goBack(w, r, name, fmt.Sprintf("Acknowledged %s of %s. No more reminders for %s.", events.Count(done, "outage"), host, itThem(done)))
+}
+
+// unacknowledgeHost undoes the acknowledgements of all open outages of a host.
+func (d *Dashboard) unacknowledgeHost(w http.ResponseWriter, r *http.Request, name, host string) {
+	var open []board.Span
+	if !d.watch.withBoard(r.Context(), func(b *board.Board) { open = b.OpenOf(host, now()).Open }) {
+		d.fail(w, r, http.StatusServiceUnavailable, "The page is still reading what is DOWN, so nothing was undone. Try again in a moment.")
+		return
+	}
+	done := 0
+	for _, s := range open {
+		_, err := d.bus.Do(detached(r), events.Order{By: name, Kind: events.OrderUnacknowledge, Check: &s.Check}, nil)
+		if err != nil && !errors.Is(err, bus.ErrNotFound) {
+			d.failWith(w, r, err)
+			return
+		}
+		if err == nil { // otherwise it wasn't acknowledged
+			done++
+		}
+	}
+	if done == 0 {
+		d.fail(w, r, http.StatusNotFound, "No outage of this host is acknowledged.")
+		return
+	}
+	d.goBack(w, r, name, fmt.Sprintf("Undid the acknowledgement of %s of %s. Reminders start again.", events.Count(done, "outage"), host))
 }
 
 func itThem(n int) string {

@@ -66,14 +66,14 @@ func TestAcknowledgeHost(t *testing.T) {
 		t.Errorf("there is nothing left, and the answer is %d", res.code)
 	}
 
-	if body := page("/check/www.example.com/ssh"); !strings.Contains(body, ">Undo</button>") {
+	if body := page("/check/www.example.com/ssh"); !strings.Contains(body, ">Undo</button>") || !strings.Contains(body, "Acknowledged</span>") {
 		t.Errorf("no button to undo it:\n%s", body)
 	}
 	undo := url.Values{"check": {"www.example.com/ssh"}}
 	if res := s.post("/do/unacknowledge", undo, ann); res.code != http.StatusSeeOther {
 		t.Fatalf("undo: %d", res.code)
 	}
-	for deadline := time.Now().Add(bustest.Patience); strings.Contains(s.get("/check/www.example.com/ssh").body, "acknowledged by"); time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(bustest.Patience); strings.Contains(page("/check/www.example.com/ssh"), "Acknowledged</span>"); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("it is still acknowledged")
 		}
@@ -81,6 +81,12 @@ func TestAcknowledgeHost(t *testing.T) {
 	if res := s.post("/do/unacknowledge", undo, ann); res.code != http.StatusNotFound {
 		t.Errorf("undone twice: %d", res.code)
 	}
+	for _, want := range []int{http.StatusSeeOther, http.StatusNotFound} {
+		if res := s.post("/do/unacknowledge", url.Values{"host": {"www.example.com"}}, ann); res.code != want {
+			t.Errorf("undo for the host: %d, want %d", res.code, want)
+		}
+	}
+	s.until("/", "5 outages on 2 hosts<span>, not acknowledged")
 }
 
 // Before the page has read the logs, it doesn't claim that nothing is DOWN.
