@@ -40,7 +40,7 @@ func TestStatusPageOutlastsNodes(t *testing.T) {
 	mailed(3)
 	s.Shows(last, "", "All services are operational", "We know why.")
 	backup := filepath.Join(t.TempDir(), "backup")
-	run(t, last, "backup", "-o", backup)
+	rig.Until(t, "the elections are over, and a backup is written", func() bool { _, code := last.Run("backup", "-o", backup); return code == 0 })
 
 	second.Kill()
 	s.Shows(last, "", "The current status is not known", "We know why.")
