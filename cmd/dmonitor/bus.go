@@ -15,8 +15,8 @@ type busCmd struct {
 // Help is shown under the command's flags: this command is set up by the environment.
 func (busCmd) Help() string {
 	var b strings.Builder
-	b.WriteString("Every decision needs a majority: more than half of the members. With two monitoring hosts there is none when one of\n" +
-		"them is down. This command runs a third member on any small machine. It stores a copy of all decisions, but runs no\n" +
+	b.WriteString("Every decision needs a majority: more than half of the nodes. With two nodes there is none when one of\n" +
+		"them is down. This command runs a third node on any small machine. It stores a copy of all decisions, but runs no\n" +
 		"checks and never votes on an outage. List it in nodes.txt on every host, like the others.\n\n" +
 		"It takes no arguments. The environment variables are those of \"dmonitor run\":\n\n")
 	proc.Help(&b)

@@ -75,7 +75,7 @@ func notifiedOf(r history.Report) string {
 	if len(why) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", and would have notified people of %d (withheld: %s)", r.Notified, strings.Join(why, ", "))
+	return fmt.Sprintf(", and would have notified people of %d (suppressed: %s)", r.Notified, strings.Join(why, ", "))
 }
 
 func alarmText(a history.Alarm) string {

@@ -132,7 +132,7 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 func logGone(err error) error {
 	return hintError{
 		fmt.Errorf("%w: %w", errBusGone, err),
-		"are more than half of the members in nodes.txt up, with the same cluster.key? A first start needs all of them; " +
+		"are more than half of the nodes in nodes.txt up, with the same cluster.key? A first start needs all of them; " +
 			"dmonitor's log and /readyz name the nodes that it waits for, and why",
 	}
 }

@@ -22,7 +22,7 @@ type credsRevokeCmd struct {
 
 // Help is shown under the command's flags.
 func (credsRevokeCmd) Help() string {
-	return "This writes a file to revoked.d in the configuration folder. The node there sends it to all members. They refuse all\n" +
+	return "This writes a file to revoked.d in the configuration folder. The node there sends it to all nodes. They refuse all\n" +
 		"credentials of that name issued until now, and close their connections. New credentials of the same name are valid.\n" +
 		"Keep the file: if you remove it, the old credentials are valid again until they expire."
 }
@@ -55,7 +55,7 @@ func (c credsRevokeCmd) Run(a *app) error {
 		return hintError{fmt.Errorf("write the revocation: %w", err), "run the command as a user who may write to " + e.Config}
 	}
 	fmt.Fprintf(a.stdout, "wrote %s: revokes all credentials of %s %s issued until now\n", file, r.Kind, r.Name)
-	fmt.Fprintln(a.stdout, "next: the node with this folder sends it to all members within seconds; keep the file until the credentials expire")
+	fmt.Fprintln(a.stdout, "next: the node with this folder sends it to all nodes within seconds; keep the file until the credentials expire")
 	fmt.Fprintf(a.stdout, "note: check the name %s again: names are not registered, so a misspelt one causes no error\n", r.Name)
 	return nil
 }

@@ -123,7 +123,7 @@ func uncounted(s events.Summary, now time.Time) string {
 	for _, p := range []struct {
 		why string
 		d   events.Millis
-	}{{"silenced", s.Silenced}, {"blind", s.Blind}, {"unseen", unseen}} {
+	}{{"silenced", s.Silenced}, {"blind", s.Blind}, {"not monitored", unseen}} {
 		if p.d.Duration() >= 10*time.Second { // A restart takes a few seconds, which nobody needs to see.
 			parts = append(parts, events.Span(p.d.Duration())+" "+p.why)
 		}

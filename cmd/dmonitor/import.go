@@ -31,7 +31,7 @@ func (importCmd) Help() string {
 type importFlags struct {
 	File string `arg:"" help:"File to import; - is standard input."`
 	To   string `default:"dmonitor-import" placeholder:"DIR" help:"Folder to write to, new or empty (default: ./dmonitor-import)."`
-	Node string `placeholder:"NODE" help:"Node that runs the checks of the monitoring host itself, such as its disks."`
+	Node string `placeholder:"NODE" help:"Node that runs the checks of the old tool's own machine, such as its disks."`
 	JSON bool   `name:"json" help:"Print as JSON."`
 }
 

@@ -32,11 +32,11 @@ func TestItself(t *testing.T) {
 		well bool
 		want string // the part between the outages and the nodes
 	}{
-		{"well", func(*status) {}, true, "dmonitor itself: OK (2 of 2 members up, a is the scheduler)\n"},
+		{"well", func(*status) {}, true, "dmonitor itself: OK (2 of 2 nodes up, a is the scheduler)\n"},
 		{"a notice that has just been queued", func(s *status) { s.Pending, s.Waiting = 1, ago(30*time.Second) }, true, "dmonitor itself: OK (2"},
 		{
 			"one that waits for longer than the mailer gathers", func(s *status) { s.Pending, s.Waiting = 1, ago(2*time.Minute) }, true,
-			"dmonitor itself: OK, with problems that can wait (2 of 2 members up, a is the scheduler)\n  WAITING  1 notification queued, the oldest for 2 min",
+			"dmonitor itself: OK, with problems that can wait (2 of 2 nodes up, a is the scheduler)\n  WAITING  1 notification queued, the oldest for 2 min",
 		},
 		{
 			"one that waits for long", func(s *status) { s.Pending, s.Waiting = 2, ago(10*time.Minute) }, false,
@@ -46,24 +46,24 @@ func TestItself(t *testing.T) {
 			"one that could not be sent", func(s *status) {
 				s.Failed = []events.Delivery{{Event: events.Opened, Check: up, Recipient: "ops@example.com", Answer: "550 no", Time: time.Now()}}
 			}, false,
-			"dmonitor itself: NOT OK (2 of 2 members up, a is the scheduler)\n  NOT SENT  opened up.example.com/ssh to ops@example.com: 550 no\n",
+			"dmonitor itself: NOT OK (2 of 2 nodes up, a is the scheduler)\n  NOT SENT  opened up.example.com/ssh to ops@example.com: 550 no\n",
 		},
 		{
 			"one of last night", func(s *status) {
 				s.Failed = []events.Delivery{{Event: events.Opened, Check: up, Recipient: "ops@example.com", Answer: "550 no", Time: *ago(2 * time.Hour)}}
 			}, true,
-			"dmonitor itself: OK, with problems that can wait (2 of 2 members up, a is the scheduler)\n  NOT SENT  opened",
+			"dmonitor itself: OK, with problems that can wait (2 of 2 nodes up, a is the scheduler)\n  NOT SENT  opened",
 		},
 		{
 			"a member that does not answer", func(s *status) {
 				s.Members = view.MergeNodes([]bus.Member{member("a", embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929"})}, nil, "a")
 			}, false,
-			"NOT OK (1 of 2 members up, a is the scheduler)\n  AWAY  b:2929 is in nodes.txt and does not answer\n  hint:  is dmonitor running there",
+			"NOT OK (1 of 2 nodes up, a is the scheduler)\n  AWAY  b:2929 is in nodes.txt and does not answer\n  hint:  is dmonitor running there",
 		},
 		{
 			"no majority: nobody schedules then, which is not said besides", func(s *status) { s.Trouble, s.Scheduler = view.NoMajority, "" }, false,
-			"NOT OK (2 of 2 members up)\n  TROUBLE  there is no majority of the members of the bus, or none yet: storing an outage or an acknowledgement can fail; " +
-				"people are still notified of what two nodes agree on, after half a minute\n  hint:  more than half of the members in nodes.txt have to run and reach each other\n\n",
+			"NOT OK (2 of 2 nodes up)\n  TROUBLE  there is no majority of the nodes, or none yet: storing an outage or an acknowledgement can fail; " +
+				"people are still notified of what two nodes agree on, after half a minute\n  hint:  more than half of the nodes in nodes.txt have to run and reach each other\n\n",
 		},
 		{
 			"an urgent problem of a node, and one that can wait after it", func(s *status) {

@@ -53,8 +53,8 @@ type app struct {
 
 // commands is the command line, as kong reads it.
 type commands struct {
-	Run      runCmd        `cmd:"" help:"Run a monitoring node: all parts in one process."`
-	Bus      busCmd        `cmd:"" help:"Run a third member for two nodes: it stores data, but runs no checks."`
+	Run      runCmd        `cmd:"" help:"Run a node: all parts in one process."`
+	Bus      busCmd        `cmd:"" help:"Run a third node beside two: it stores the history, but runs no checks."`
 	Prober   proberCmd     `cmd:"" help:"Run a remote prober: checks from a place without a node."`
 	Runner   runnerCmd     `cmd:"" hidden:"" help:"Run plugins for a node, as another user."`
 	Demo     demoCmd       `cmd:"" help:"Show three nodes, a host that goes down, and the mails."`

@@ -130,7 +130,7 @@ func (c forgetCmd) Run(a *app) error {
 	case errors.Is(err, bus.ErrThere): // it has come back
 		return there
 	case err != nil:
-		return hintError{err, "the log can't be written: are more than half of the members in nodes.txt up?"}
+		return hintError{err, "the history can't be written: are more than half of the nodes in nodes.txt up?"}
 	case done.Dropped == nil:
 		return nil
 	}

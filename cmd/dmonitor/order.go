@@ -32,7 +32,7 @@ func (a *app) do(b *bus.Bus, o events.Order, answer func(events.Result)) (bus.Do
 	if err == nil || errors.Is(err, bus.ErrNotFound) || errors.Is(err, bus.ErrOldMember) || a.ctx.Err() != nil {
 		return done, err
 	}
-	return done, hintError{err, "the log can't be written: are more than half of the members in nodes.txt up?"}
+	return done, hintError{err, "the history can't be written: are more than half of the nodes in nodes.txt up?"}
 }
 
 // whatIsDown lists some of the checks that are down. It returns "" if there are none, or if they can't be read.

@@ -16,8 +16,8 @@ type proberCmd struct {
 // Help is shown under the command's flags: this command is set up by the environment.
 func (proberCmd) Help() string {
 	var b strings.Builder
-	b.WriteString("A remote prober runs checks where no member of the bus can be: behind NAT, at a customer's, or on a machine that\n" +
-		"isn't always up. It connects to the members; nothing has to reach it. Its results count like those of any other site.\n" +
+	b.WriteString("A remote prober runs checks where no full node can be: behind NAT, at a customer's, or on a machine that\n" +
+		"isn't always up. It connects to the nodes; nothing has to reach it. Its results count like those of any other site.\n" +
 		"It needs two settings. To create the credentials file, run \"dmonitor creds prober NAME\" on a node.\n\n" +
 		"  DMONITOR_BUS_URL=nats://a.example.com:4222,nats://b.example.com:4222\n" +
 		"  DMONITOR_BUS_CREDS=/etc/dmonitor/prober.creds\n\n" +
@@ -41,8 +41,8 @@ func (c proberCmd) Run(a *app) error {
 	}
 	if e.BusURL == "" {
 		return hintError{
-			fmt.Errorf("%w: DMONITOR_BUS_URL is not set: a remote prober has to know the members to connect to", proc.ErrUsage),
-			"set it to the members' client ports, such as nats://a.example.com:4222,nats://b.example.com:4222; for a node: dmonitor run",
+			fmt.Errorf("%w: DMONITOR_BUS_URL is not set: a remote prober has to know the nodes to connect to", proc.ErrUsage),
+			"set it to the nodes' client ports, such as nats://a.example.com:4222,nats://b.example.com:4222; for a node: dmonitor run",
 		}
 	}
 	ctx, cancel := context.WithCancel(a.ctx)

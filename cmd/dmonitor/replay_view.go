@@ -62,7 +62,7 @@ func (v *replayView) replay(r events.Round, event []byte) {
 	case v.Agree > 0:
 		v.whatIf(&row, r, got)
 	case event == nil && r.Verdict != events.Dismissed:
-		row.Replay, row.Differs = "the log has no such event", true
+		row.Replay, row.Differs = "the history has no such event", true
 	default:
 		row.Replay = got.Differs(r, event)
 		row.Differs = row.Replay != ""
@@ -139,7 +139,7 @@ func (v *replayView) print(w io.Writer) {
 		fmt.Fprintf(w, "%s ended because the check was removed from the configuration; that is no decision to repeat\n", events.Count(v.Removed, "outage"))
 	}
 	if v.NoRound > 0 {
-		fmt.Fprintf(w, "%s in the log without a stored round: it was not stored, or is too old\n", events.Count(v.NoRound, "event"))
+		fmt.Fprintf(w, "%s in the history without a stored round: it was not stored, or is too old\n", events.Count(v.NoRound, "event"))
 	}
 	var rows [][]string
 	for _, r := range v.Rounds {

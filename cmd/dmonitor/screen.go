@@ -89,7 +89,7 @@ func (s *status) attendance() string {
 		}
 	}
 	if members > 0 {
-		facts = append(facts, fmt.Sprintf("%d of %s up", here, events.Count(members, "member")))
+		facts = append(facts, fmt.Sprintf("%d of %s up", here, events.Count(members, "node")))
 	}
 	if s.Scheduler != "" {
 		facts = append(facts, s.Scheduler+" is the scheduler")

@@ -50,9 +50,9 @@ func (s *status) printSuspected(w io.Writer) {
 func (s *status) printPartial(w io.Writer) {
 	for i, p := range s.Partial {
 		if i == mostWarnings {
-			fmt.Fprintf(w, "  PARTIAL  and %d more\n", len(s.Partial)-i)
+			fmt.Fprintf(w, "  ONE NODE  and %d more\n", len(s.Partial)-i)
 			return
 		}
-		fmt.Fprintf(w, "  PARTIAL  %s  %s  (since %s)\n", p.Check, board.Partly(p.Votes), moment(p.Since))
+		fmt.Fprintf(w, "  ONE NODE  %s  %s  (since %s)\n", p.Check, board.Partly(p.Votes), moment(p.Since))
 	}
 }

@@ -247,7 +247,7 @@ func TestStatusNamesSuspectedChecks(t *testing.T) {
 	out := screen(s)
 	for _, want := range []string{
 		"2 suspected, 0 OK; 2 of 2 nodes up\n", "  SUSPECTED  up.example.com/ssh  fra: FAIL no answer  (since " + moment(earlier.Time) + ")\n",
-		"  PARTIAL  down.example.com/ssh  fra reports DOWN; nyc reports UP  (since " + moment(since) + ")\n",
+		"  ONE NODE  down.example.com/ssh  fra reports DOWN; nyc reports UP  (since " + moment(since) + ")\n",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)

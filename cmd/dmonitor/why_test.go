@@ -70,7 +70,7 @@ func TestPrintWhyNotWaitedFor(t *testing.T) {
 		{Node: "nyc", Site: "nyc", Vote: events.Down, Status: events.Fail, Time: now},
 		{Node: "sgp", Site: "sgp", Vote: events.None},
 	}}
-	for verdict, want := range map[events.Verdict]string{events.DeclaredDown: "sgp   not waited for", events.Dismissed: "sgp   no answer"} {
+	for verdict, want := range map[events.Verdict]string{events.DeclaredDown: "sgp   pending", events.Dismissed: "sgp   no answer"} {
 		if r.Verdict = verdict; verdict == events.Dismissed {
 			r.Outage, r.Votes[1].Vote, r.Votes[1].Status = "", events.Up, events.OK
 		}

@@ -54,7 +54,7 @@ func ReadNodes(ctx context.Context, b *bus.Bus) (Nodes, error) {
 	holder, err := b.LeaseHolder(ctx, events.LeaseScheduler)
 	v := MergeNodes(members, present, holder)
 	if err != nil {
-		v.Trouble = "the scheduler is not known, because the log has no leader; are more than half of the members in nodes.txt up?"
+		v.Trouble = "the scheduler is not known, because the nodes have no leader; are more than half of the nodes in nodes.txt up?"
 	}
 	contributions, err := b.Contributions(ctx)
 	if err != nil {

@@ -22,7 +22,7 @@ const (
 	MostBlind = 10
 
 	// NoMajority doesn't claim that nothing can be stored: with four members or more, the copies of a log may be on those that are up.
-	NoMajority = "there is no majority of the members of the bus, or none yet: storing an outage or an acknowledgement can fail; " +
+	NoMajority = "there is no majority of the nodes, or none yet: storing an outage or an acknowledgement can fail; " +
 		"people are still notified of what two nodes agree on, after half a minute"
 )
 
@@ -56,7 +56,7 @@ func (s *Status) CheckItself(now time.Time) {
 
 func (s *Status) findTroubles(time.Time) (found []Finding) {
 	if s.Trouble != "" {
-		found = append(found, Finding{What: "TROUBLE", Text: s.Trouble, Remedy: "more than half of the members in nodes.txt have to run and reach each other"})
+		found = append(found, Finding{What: "TROUBLE", Text: s.Trouble, Remedy: "more than half of the nodes in nodes.txt have to run and reach each other"})
 	}
 	for _, t := range s.Troubles {
 		text := t.Reason
@@ -119,7 +119,7 @@ func (s *Status) findNotices(now time.Time) (found []Finding) {
 	for _, f := range s.Failed {
 		what := fmt.Sprintf("%s %s", f.Event, f.Check)
 		if f.Trouble != "" {
-			what = "trouble " + f.Trouble
+			what = "problem " + f.Trouble
 		}
 		if f.Bulletin != "" {
 			what = f.Bulletin

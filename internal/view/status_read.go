@@ -59,7 +59,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int) (Stat
 func openTroubles(ctx context.Context, b *bus.Bus) (open []events.Trouble, err error) {
 	last, err := b.LastTroubles(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("read the troubles: %w", err)
+		return nil, fmt.Errorf("read the problems of dmonitor itself: %w", err)
 	}
 	for _, t := range last {
 		if t.Event != events.Ended && t.Event != "" {

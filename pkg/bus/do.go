@@ -20,7 +20,7 @@ import (
 const tryGrace = 2 * time.Second
 
 // ErrOldMember is returned if an operator's order reached a member whose version doesn't know it.
-var ErrOldMember = errors.New("the member that answered has an older version, which can't do this; try again, or upgrade all nodes")
+var ErrOldMember = errors.New("the node that answered has an older version, which can't do this; try again, or upgrade all nodes")
 
 // Done is the result of an order.
 type Done struct {
@@ -187,7 +187,7 @@ func (b *Bus) requestOrder(ctx context.Context, o events.Order, answer func(even
 			err = json.Unmarshal(msg.Data, &r)
 		}
 		if err != nil {
-			return Done{}, fmt.Errorf("ask a member to %s: %w", o.Kind, err)
+			return Done{}, fmt.Errorf("ask a node to %s: %w", o.Kind, err)
 		}
 		if len(r.Result) == 0 {
 			break // This is the last one.
@@ -206,9 +206,9 @@ func (r reply) done(o events.Order) (d Done, err error) {
 	case strings.Contains(r.Error, fmt.Sprintf("order %q: want one of", o.Kind)):
 		return d, fmt.Errorf("%s: %w", o.Kind, ErrOldMember)
 	case strings.HasSuffix(r.Error, context.DeadlineExceeded.Error()):
-		return d, fmt.Errorf("%s: the log did not store it in time", o.Kind)
+		return d, fmt.Errorf("%s: the history did not store it in time", o.Kind)
 	case r.Error != "":
-		return d, fmt.Errorf("%s: a member refused: %s", o.Kind, events.CleanText(r.Error, events.MaxReason))
+		return d, fmt.Errorf("%s: a node refused: %s", o.Kind, events.CleanText(r.Error, events.MaxReason))
 	}
 	if len(r.Remark) > 0 {
 		d.Remark, err = decodeReply[events.Remark](r.Remark)

@@ -17,7 +17,7 @@ func TestOldMemberRefuses(t *testing.T) {
 		t.Errorf("an unknown order: %v", err)
 	}
 	late := "write that www.example.com/ssh was acknowledged: context deadline exceeded"
-	if _, err := (reply{End: true, Error: late}).done(o); err == nil || !strings.HasSuffix(err.Error(), ": the log did not store it in time") {
+	if _, err := (reply{End: true, Error: late}).done(o); err == nil || !strings.HasSuffix(err.Error(), ": the history did not store it in time") {
 		t.Errorf("without a majority: %v", err)
 	}
 	if _, err := (reply{End: true, Error: "no majority"}).done(o); err == nil || errors.Is(err, ErrOldMember) {

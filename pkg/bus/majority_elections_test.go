@@ -55,7 +55,7 @@ func TestWithoutMajority(t *testing.T) {
 		if t.Log(why); why == nil {
 			t.Fatal("one of three is a majority")
 		}
-		return strings.Contains(why.Error(), "2 of 3 members away: 127.0.0.1:")
+		return strings.Contains(why.Error(), "2 of 3 nodes away: 127.0.0.1:")
 	})
 	nobody, stop := context.WithTimeout(t.Context(), 20*time.Second)
 	defer stop()

@@ -24,7 +24,7 @@ const (
 	TroubleBlind    TroubleKind = "blind"    // too few sites can run some checks
 	TroubleNode     TroubleKind = "node"     // a node is down
 	TroubleMajority TroubleKind = "majority" // the members have no majority: nothing can be committed
-	TroubleDisk     TroubleKind = "disk"     // the disk of a node is almost full, or the node doesn't store what the other members store
+	TroubleDisk     TroubleKind = "disk"     // the disk of a node is almost full, or the node doesn't store what the other nodes store
 	TroubleReach    TroubleKind = "reach"    // some recipients can't be notified
 )
 

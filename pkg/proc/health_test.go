@@ -105,7 +105,7 @@ func TestReadyNeedsOthers(t *testing.T) {
 	_, stop := member("two", two)
 	readyIs(t, at, http.StatusOK, "ok\n")
 	stop()
-	readyIs(t, at, http.StatusServiceUnavailable, "the log of outages can't be written: 1 of 2 members away: "+two)
+	readyIs(t, at, http.StatusServiceUnavailable, "the log of outages can't be written: 1 of 2 nodes away: "+two)
 }
 
 // TestReadyOfClient: a remote prober is ready as long as it is connected. Whether the members can write their log is their

@@ -79,7 +79,7 @@ func (p *Process) openKey() error {
 	}
 	if p.Env.BusCreds != "" {
 		return fmt.Errorf("%sBUS_CREDS is set and %sBUS_URL isn't: credentials are for clients of members, and this process would be a member; "+
-			"set %sBUS_URL to the members' client ports, or remove %sBUS_CREDS", Prefix, Prefix, Prefix, Prefix)
+			"set %sBUS_URL to the nodes' client ports, or remove %sBUS_CREDS", Prefix, Prefix, Prefix, Prefix)
 	}
 	ring, err := p.Env.LoadKey()
 	if err != nil {

@@ -57,7 +57,7 @@ func disks(members []bus.Member) map[string]trouble.Disk {
 	out := map[string]trouble.Disk{}
 	for _, m := range members {
 		for name, log := range m.Behind {
-			out[name] = trouble.Disk{Urgent: true, Why: "it doesn't store what the other members store (" + log + "): if one more member fails, nothing can be stored"}
+			out[name] = trouble.Disk{Urgent: true, Why: "it doesn't store what the other nodes store (" + log + "): if one more node fails, nothing can be stored"}
 		}
 	}
 	for _, m := range members {

@@ -41,13 +41,13 @@ func newMetrics(r prometheus.Registerer) metrics {
 		blind:       gauge("dmonitor_checks_blind", "Checks that too few sites are able to judge, as this arbiter sees it."),
 		uncommitted: gauge("dmonitor_decisions_uncommitted", "Decisions that wait to be committed."),
 		nodes:       gauge("dmonitor_nodes_present", "Nodes that are up, as this arbiter sees them."),
-		majority:    gauge("dmonitor_majority", "1 if a decision could be committed, 0 if too many members of the bus are away for it."),
+		majority:    gauge("dmonitor_majority", "1 if a decision could be committed, 0 if too many nodes are away for it."),
 		troubles: auto.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "dmonitor_troubles_open", Help: "What is wrong with dmonitor itself, as this arbiter reads the log, by kind: " +
 				"checks are blind, a node is away, there is no majority.",
 		}, []string{"kind"}),
 		warnings: auto.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "dmonitor_warnings_open", Help: "Checks with a warning, and partial outages, as this arbiter knows, by kind.",
+			Name: "dmonitor_warnings_open", Help: "Checks with a warning, or down for one node only, as this arbiter knows, by kind.",
 		}, []string{"kind"}),
 		started: auto.NewCounter(prometheus.CounterOpts{
 			Name: "dmonitor_rounds_started_total", Help: "Rounds that this arbiter has started. Every arbiter holds all of them.",

@@ -114,7 +114,7 @@ func (d *Dashboard) outage(r *http.Request) (any, error) {
 	})
 	all.group.Wait()
 	if data.Opening == nil && data.Closing == nil { // otherwise the page would show it as down since the year 1
-		return nil, problem{http.StatusServiceUnavailable, "The log of outages can't be read right now. Look again in a moment."}
+		return nil, problem{http.StatusServiceUnavailable, "The history can't be read right now. Look again in a moment."}
 	}
 	data.Lacks = all.Lacks
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
@@ -146,7 +146,7 @@ func (d *Dashboard) findOutage(ctx context.Context, id string) (c events.Check, 
 		return nil
 	})
 	if err == nil && opened.IsZero() {
-		err = problem{http.StatusNotFound, "No such outage is in the log, which keeps them for a year."}
+		err = problem{http.StatusNotFound, "No such outage is in the history, which keeps them for a year."}
 	}
 	return c, opened, err
 }

@@ -37,14 +37,14 @@ func makeMetrics(auto promauto.Factory) metrics {
 		return auto.NewCounter(prometheus.CounterOpts{Name: name, Help: help})
 	}
 	return metrics{
-		sent:        count("dmonitor_notices_sent_total", "Notices that this mailer's mail server has taken."),
-		failed:      count("dmonitor_notices_failed_total", "Notices that this mailer has given up: refused for good, or tried for a day."),
-		uncommitted: count("dmonitor_notices_uncommitted_total", "Notices that this mailer has sent without a majority."),
+		sent:        count("dmonitor_notices_sent_total", "Notifications that this mailer's mail server has taken."),
+		failed:      count("dmonitor_notices_failed_total", "Notifications that this mailer has given up: refused for good, or tried for a day."),
+		uncommitted: count("dmonitor_notices_uncommitted_total", "Notifications that this mailer has sent without a majority."),
 		suppressed: auto.NewCounterVec(prometheus.CounterOpts{
-			Name: "dmonitor_notices_suppressed_total", Help: "Notices that this mailer has not queued, on purpose.",
+			Name: "dmonitor_notices_suppressed_total", Help: "Notifications that this mailer has not queued, on purpose.",
 		}, []string{"cause"}),
 		pending: auto.NewGauge(prometheus.GaugeOpts{
-			Name: "dmonitor_notices_pending", Help: "Notices in the queue that are not sent yet, the same on all mailers; NaN while that can't be known.",
+			Name: "dmonitor_notices_pending", Help: "Notifications in the queue that are not sent yet, the same on all mailers; NaN while that can't be known.",
 		}),
 	}
 }

@@ -123,7 +123,7 @@ func (r *reporter) reportUnpublished(err error, checks int, urgent bool) {
 	}
 	r.to.Report(keyPublish, events.Problem{
 		Kind: kindConfig, Text: fmt.Sprintf("can't publish the configuration in %s, so changes to its %d checks don't count: %v", r.dir, checks, err),
-		Remedy: "do more than half of the members in nodes.txt run? If it is too large, shorten notes or use fewer args", Urgent: urgent,
+		Remedy: "do more than half of the nodes in nodes.txt run? If it is too large, shorten notes or use fewer args", Urgent: urgent,
 	})
 }
 

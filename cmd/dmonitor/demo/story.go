@@ -102,7 +102,7 @@ func (s *story) oneNodeFails(ctx context.Context) error {
 		return err
 	}
 	s.out.logf("nyc: %s", suspicion.Output)
-	s.out.logf("tokyo and fra run the check at once and report OK: the suspicion is dismissed")
+	s.out.logf("tokyo and fra run the check at once and report OK: it is down for one node only")
 	if err := s.settle(ctx, nodeNames); err != nil {
 		return err
 	}
@@ -185,7 +185,7 @@ func (s *story) printVotes(o events.Outage) {
 	for _, v := range o.Votes {
 		status := string(v.Status)
 		if status == "" {
-			status = "not answered yet"
+			status = "pending"
 		}
 		statuses = append(statuses, v.Node+" "+status)
 	}

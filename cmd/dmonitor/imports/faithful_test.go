@@ -271,7 +271,7 @@ var keeps = map[string]kept{
 	"a URL for a proxy":           {"nagios", nagiosRuns("check_http -I 127.0.0.1 -u http://other.example.com/"), []string{"plugin: nagios-http"}},
 	"a letter that differs":       {"nagios", nagiosRuns("check_mysql -H 127.0.0.1 -u a -p b -S -w 30"), []string{"plugin: nagios-mysql"}},
 	"a loss that reaches a limit": {"nagios", nagiosRuns("check_ping -H 127.0.0.1 -w 100,20% -c 500,50%"), []string{`"100,19%", -c, "500,50%"`}},
-	"a plugin without a host":     {"nagios", nagiosRuns("check_tcp -p 25"), []string{"it checks the monitoring host itself"}},
+	"a plugin without a host":     {"nagios", nagiosRuns("check_tcp -p 25"), []string{"it checks the old tool's own machine"}},
 	"a group's notification": {
 		"kuma", `{` + mailInKuma + `"monitorList": [{"id": 1, "name": "a", "type": "group", "notificationIDList": {"1": true}},
 		{"id": 2, "name": "b", "type": "group", "parent": 1}, {"id": 3, "name": "c", "type": "ping", "hostname": "2001:db8::5:1", "parent": 2}]}`,

@@ -47,7 +47,7 @@ func (d *draft) command(c *check, argv []string, limit time.Duration) (problem s
 	}
 	if !hasHost(args) && (slices.Contains(local, name) || isStandard && !slices.ContainsFunc(args, c.host.is) && option(args, "-I") == "" && name != "dns") {
 		if d.Node == "" {
-			return "it checks the monitoring host itself; repeat the import with --node NODE, and that node runs it"
+			return "it checks the old tool's own machine; repeat the import with --node NODE, and that node runs it"
 		}
 		c.alone = true
 	}

@@ -7,7 +7,7 @@ import (
 
 // Options is what a conversion has to know besides the input.
 type Options struct {
-	Node   string            // the node that runs checks of the monitoring host itself; empty: they are not converted
+	Node   string            // the node that runs checks of the old tool's own machine; empty: they are not converted
 	Zone   string            // time zone of the other tool, such as Europe/Berlin; empty: UTC
 	Macros map[string]string // values of Nagios' $USER2$ and the like, or of Gatus' variables
 	More   []Source          // further files: the others in Gatus' folder, or those that may have the modules of blackbox_exporter

@@ -111,7 +111,7 @@ func (r *reader) summaries(ctx context.Context, cat events.Catalog) error {
 		return err
 	}
 	if kept := r.now.Add(-daysKept); from.Before(kept) {
-		r.ledger.AddNote(fmt.Sprintf("the days before %s: the log has forgotten them", kept.UTC().Format(time.DateOnly)))
+		r.ledger.AddNote(fmt.Sprintf("the days before %s: the history no longer has them", kept.UTC().Format(time.DateOnly)))
 	}
 	if gap := r.ledger.Gap(r.now.Add(-hoursKept)); gap.Before(until) {
 		if err := r.Summaries(ctx, events.Hour, gap, add); err != nil && !errors.Is(err, errEnough) {

@@ -25,7 +25,7 @@ type Report struct {
 	Customers bool `json:"for_customers,omitempty"` // it has no evidence
 }
 
-const noEvidence = "the evidence of some outages: the log keeps it for a year"
+const noEvidence = "the evidence of some outages: the history keeps it for a year"
 
 // Line has the figures of one check.
 type Line struct {
@@ -76,7 +76,7 @@ func (l *Ledger) Report(cat events.Catalog, wants func(events.Check) bool) Repor
 func (l *Ledger) notes(r Report, forgotten int) []string {
 	notes := slices.Clone(l.extra)
 	if forgotten > 0 {
-		notes = append(notes, fmt.Sprintf("%s, which the log has forgotten: only the longest of each check are stored for good", events.Count(forgotten, "outage")))
+		notes = append(notes, fmt.Sprintf("%s, which the history no longer has: only the longest of each check are stored for good", events.Count(forgotten, "outage")))
 	}
 	if slices.ContainsFunc(r.Outages, func(o Outage) bool { return o.Evidence == "" }) {
 		notes = append(notes, noEvidence)

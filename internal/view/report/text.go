@@ -96,7 +96,7 @@ func (l *Line) short(b *strings.Builder) {
 	for _, t := range []struct {
 		what string
 		d    events.Millis
-	}{{"down", l.Down}, {"silenced", l.Silenced}, {"blind", l.Blind}, {"unmonitored", l.Unmonitored}} {
+	}{{"down", l.Down}, {"silenced", l.Silenced}, {"blind", l.Blind}, {"not monitored", l.Unmonitored}} {
 		if text := orDash(t.d); text != "-" {
 			parts = append(parts, t.what+" "+text)
 		}
@@ -116,7 +116,7 @@ func (r *Report) noteList(b *strings.Builder) {
 func (r *Report) checkTable(b *strings.Builder) {
 	b.WriteByte('\n')
 	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "CHECK\tTARGET\tAVAILABLE\tDOWN\tSILENCED\tBLIND\tUNMONITORED\tOUTAGES")
+	fmt.Fprintln(w, "CHECK\tTARGET\tAVAILABLE\tDOWN\tSILENCED\tBLIND\tNOT MONITORED\tOUTAGES")
 	for _, l := range r.Checks {
 		target := l.TargetText()
 		if l.Missed {

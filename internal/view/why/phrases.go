@@ -41,7 +41,7 @@ func verb(names []string, one, many string) string {
 // in a decided one the node wasn't late.
 func MissingResult(decided bool) string {
 	if decided {
-		return "not waited for"
+		return "pending"
 	}
 	return "no answer"
 }

@@ -236,7 +236,7 @@ func (m *incident) committed() Gate {
 	case m.noMajority():
 		return Gate{
 			State: Stopped, lead: "not notified yet",
-			Why: fmt.Sprintf("there is no majority of the members, so the outage can't be committed; if two nodes agree, people are notified without it after %s",
+			Why: fmt.Sprintf("there is no majority of the nodes, so the outage can't be committed; if two nodes agree, people are notified without it after %s",
 				fineSpan(events.UncommittedAfter)),
 		}
 	default:

@@ -166,14 +166,14 @@ var stopped = []scenario{
 	},
 	{
 		"no majority", agreed(), func(e *why.Evidence) { e.Unread = []why.Source{why.Notices} },
-		why.Committed, "not notified yet: there is no majority of the members, so the outage can't be committed; if two nodes agree, people are notified without it after 30 s",
+		why.Committed, "not notified yet: there is no majority of the nodes, so the outage can't be committed; if two nodes agree, people are notified without it after 30 s",
 	},
 	{
 		"no majority in the night", agreed(), func(e *why.Evidence) {
 			e.Now = at(7200)
 			e.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Began: at(-5), Time: at(-5)}}
 		},
-		why.Committed, "not notified yet: there is no majority of the members, so the outage can't be committed; if two nodes agree, people are notified without it after 30 s",
+		why.Committed, "not notified yet: there is no majority of the nodes, so the outage can't be committed; if two nodes agree, people are notified without it after 30 s",
 	},
 	{
 		"silenced", declared(), func(e *why.Evidence) {
@@ -381,7 +381,7 @@ func TestSent(t *testing.T) {
 func TestNotWaitedFor(t *testing.T) {
 	e := notified()
 	e.Rounds[0].Votes[2] = events.NodeVote{Node: "sgp", Site: "sgp", Vote: events.None}
-	if g := why.Explain(e).Gates[1]; g.Why != "fra and nyc ran it; sgp was not waited for" {
+	if g := why.Explain(e).Gates[1]; g.Why != "fra and nyc ran it; sgp was still pending" {
 		t.Error(g.Why)
 	}
 }

@@ -38,7 +38,7 @@ func whyBlind(all []events.BlindCheck) string {
 // whyAway returns why nothing can be committed, and which nodes are down, as far as the bus and this arbiter know.
 func (s *State) whyAway(began, now time.Time) string {
 	why := fmt.Sprintf("%s has not been able to commit anything for %s: %s", s.by, events.Span(now.Sub(began)),
-		cmp.Or(s.majority.why, "it reaches no majority of the members"))
+		cmp.Or(s.majority.why, "it reaches no majority of the nodes"))
 	if gone := s.nodesDown(); len(gone) > 0 {
 		why += "; no message from " + list(gone)
 	}

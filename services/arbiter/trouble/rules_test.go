@@ -377,7 +377,7 @@ func TestMajorityOnRecord(t *testing.T) {
 func TestMajorityNeverThere(t *testing.T) {
 	w := newWorld(t, 1)
 	w.pass(46 * time.Second)
-	if said := w.arbiters[0].said; len(said) != 1 || !strings.HasSuffix(said[0].Reason, "commit anything for 45 s: it reaches no majority of the members") {
+	if said := w.arbiters[0].said; len(said) != 1 || !strings.HasSuffix(said[0].Reason, "commit anything for 45 s: it reaches no majority of the nodes") {
 		t.Fatalf("said %v", said)
 	}
 }

@@ -90,7 +90,7 @@ func Write(all []Finding, from, until time.Time, zone *time.Location, onlyNew bo
 		}
 	}
 	if len(partial) > 0 {
-		counts = append(counts, events.Count(len(partial), "partial outage"))
+		counts = append(counts, fmt.Sprintf("%d down for one node only", len(partial)))
 	}
 	title = "Warnings: " + strings.Join(counts, ", ")
 	if len(news) == 1 && len(counts) == 1 {
@@ -205,7 +205,7 @@ func writePartial(b *strings.Builder, all []Finding, zone *time.Location) {
 	if len(all) == 0 {
 		return
 	}
-	b.WriteString("\nPartial outages: too few nodes reported DOWN for an outage.\n")
+	b.WriteString("\nDown for one node only, which is no outage:\n")
 	slices.SortFunc(all, func(x, y Finding) int { return x.Check.Compare(y.Check) })
 	for i, f := range all {
 		if i == mostLines {

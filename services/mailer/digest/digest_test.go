@@ -72,7 +72,7 @@ func TestWrite(t *testing.T) {
 	all = append(all, old, cert, partial, over, later)
 
 	title, text := Write(all, friday, monday, zone, false)
-	if want := "Warnings: 12 new, 2 continue, 1 partial outage"; title != want {
+	if want := "Warnings: 12 new, 2 continue, 1 down for one node only"; title != want {
 		t.Errorf("title %q, want %q", title, want)
 	}
 	want := `Nobody has to get up for these, but somebody should look at them.
@@ -92,7 +92,7 @@ Other warnings that continue:
   db1/disk  disk 93%
       since Wed Nov 25
 
-Partial outages: too few nodes reported DOWN for an outage.
+Down for one node only, which is no outage:
 
   gw/ping  since Dec 6 01:30, until Dec 6 03:00
       fra reports DOWN  timeout

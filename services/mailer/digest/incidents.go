@@ -152,7 +152,7 @@ func (v *View) beginning(key string, f *Finding) events.Bulletin {
 
 func (f *Finding) title() string {
 	if f.Kind == events.FindingPartial {
-		return "Partial outage: " + f.Check.String()
+		return "Down for one node only: " + f.Check.String()
 	}
 	return "Warning: " + f.Check.String()
 }

@@ -11,7 +11,7 @@ import (
 
 // digest is the bulletin in testdata.
 var digest = events.Bulletin{
-	Key: "digest-1", Kind: events.BulletinDigest, Title: "Warnings: 12 new, 1 continues, 1 partial outage", Time: decided,
+	Key: "digest-1", Kind: events.BulletinDigest, Title: "Warnings: 12 new, 1 continues, 1 down for one node only", Time: decided,
 	Text: `Nobody has to get up for these, but somebody should look at them.
 
 New warnings:
@@ -24,7 +24,7 @@ Other warnings that continue:
   db1/disk  /var 93%
       since Wed Feb 18
 
-Partial outages: too few nodes reported DOWN for an outage.
+Down for one node only, which is no outage:
 
   gw/ping  since Feb 28 01:30, until Feb 28 03:00
       osaka-1 reports DOWN  no answer within 10 s

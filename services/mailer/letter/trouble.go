@@ -29,7 +29,7 @@ func writeTrouble(l Letter, n events.Notice, o Options) Letter {
 		return l.bare(s.Title, s.Title)
 	}
 	s.Page, s.Commands = overview(o.Page), []string{"dmonitor status", "dmonitor nodes"}
-	s.Foot = fmt.Sprintf("dmonitor, about itself; trouble %s, decided by %s", events.Cut(cleanName(t.Trouble), maxReason), events.Cut(cleanName(t.By), maxReason))
+	s.Foot = fmt.Sprintf("dmonitor, about itself; problem %s, decided by %s", events.Cut(cleanName(t.Trouble), maxReason), events.Cut(cleanName(t.By), maxReason))
 	l.Subject, l.Text, l.HTML = s.Title, s.text(), s.html()
 	return l
 }
@@ -50,15 +50,15 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 		s = describeReach(t, over)
 	default:
 		s.Title = "TROUBLE " + events.Cut(line(t.TroubleKey.String()), maxSubject/2) + " (dmonitor)"
-		s.Sentences = []string{"A newer version of dmonitor reports a trouble that this version does not know."}
+		s.Sentences = []string{"A newer version of dmonitor reports a problem that this version does not know."}
 	}
 	s.tone = toneUp
 	switch {
 	case t.Event == events.Ended:
-		s.Sentences = append(s.Sentences, fmt.Sprintf("The trouble lasted %s, from %s.", events.Span(t.Time.Sub(t.Began)), stamp(t.Began)))
+		s.Sentences = append(s.Sentences, fmt.Sprintf("The problem lasted %s, from %s.", events.Span(t.Time.Sub(t.Began)), stamp(t.Began)))
 	case !o.Closed.IsZero():
 		s.Title = "OVER: " + s.Title
-		s.Sentences = append(s.Sentences, fmt.Sprintf("The trouble ended at %s, before this %s was sent.", stamp(o.Closed), o.message()))
+		s.Sentences = append(s.Sentences, fmt.Sprintf("The problem ended at %s, before this %s was sent.", stamp(o.Closed), o.message()))
 	case t.Kind == events.TroubleDisk && !t.Urgent:
 		s.tone = toneWarn
 	default:
@@ -153,7 +153,7 @@ func describeMajority(t events.Trouble, ended bool) sheet {
 			{"Means", fmt.Sprintf("the nodes keep running the checks; when they agree on an outage, people are notified after %s, perhaps twice; "+
 				"changes of the configuration wait", events.Span(events.UncommittedAfter))},
 			{"Do", "start the nodes that are down, repair the network between the nodes (port 2929), or free space on their disks; " +
-				"if you have only two nodes, add a third member that only carries the bus (dmonitor bus): it keeps the majority when one fails"},
+				"if you have only two nodes, add a third one that only stores the history (dmonitor bus): it keeps the majority when one fails"},
 		},
 	}
 }
@@ -169,7 +169,7 @@ func describeDisk(t events.Trouble, ended bool) sheet {
 	case t.Urgent:
 		return sheet{
 			Title:     fmt.Sprintf("DISK of node %s stores nothing (dmonitor)", node),
-			Sentences: []string{fmt.Sprintf("Node %s can't store outages and notifications. The trouble began at %s.", node, stamp(t.Began))},
+			Sentences: []string{fmt.Sprintf("Node %s can't store outages and notifications. The problem began at %s.", node, stamp(t.Began))},
 			Facts: []fact{
 				{"Means", "the node keeps running checks and notifying people, but doesn't count for the majority: if more nodes fail, nothing can be committed"},
 				{"Do", fmt.Sprintf("look at the disk under the data folder (DMONITOR_DATA) on %s: is it full, read-only or broken (dmesg)? "+
@@ -206,7 +206,7 @@ func describeReach(t events.Trouble, ended bool) sheet {
 	}
 	s := sheet{
 		Title:     fmt.Sprintf("CAN'T REACH %s (dmonitor)", who),
-		Sentences: []string{fmt.Sprintf("dmonitor can't notify %s. The trouble began at %s.", who, stamp(t.Began))},
+		Sentences: []string{fmt.Sprintf("dmonitor can't notify %s. The problem began at %s.", who, stamp(t.Began))},
 		Facts: []fact{
 			{"Means", means},
 			{"Do", events.TroubleKey{Kind: events.TroubleReach}.Remedy(events.RoleUnknown)},

@@ -242,7 +242,7 @@ func newRow(nv events.NodeVote) row {
 		ResponseTime: "-", At: "-", Output: paragraph(nv.Output, maxOutputLines, maxOutput),
 	}
 	if nv.Status == "" {
-		r.Vote, r.Status = "-", "not answered yet"
+		r.Vote, r.Status = "-", "pending"
 		return r
 	}
 	r.ResponseTime = responseTime(nv.Elapsed.Duration())

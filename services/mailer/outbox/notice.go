@@ -6,7 +6,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var errNoEvent = errors.New("the log no longer has the event")
+var errNoEvent = errors.New("the history no longer has the event")
 
 // noticeOf writes a notice that is owed.
 func (s *State) noticeOf(w want) (events.Notice, error) {
