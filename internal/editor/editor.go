@@ -123,7 +123,7 @@ func (e *Editor) Put(ctx context.Context, r Request, text string) (Outcome, erro
 		}
 		parsed, err := e.vet(ctx, cat, c.Definition.Check, text)
 		if err == nil {
-			err = e.fits(ctx, cat, c, parsed)
+			err = e.fits(ctx, cat, c, parsed, text)
 		}
 		def := parsed.Definition
 		switch {

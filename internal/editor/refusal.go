@@ -87,20 +87,26 @@ func mayAffect(who access.Person, cat events.Catalog, c events.Check) error {
 	if len(who.Hosts) == 0 {
 		return nil
 	}
-	children := map[string][]string{} // by parent: a host or a check, in lower case
+	var next []string
+	children := map[string][]string{} // by the parent's host, in lower case
 	for _, h := range cat.Hosts {
 		for _, p := range h.Parents {
-			p = strings.ToLower(p)
-			children[p] = append(children[p], h.Host)
-		}
-	}
-	for _, parent := range []string{c.Host, c.String()} {
-		for _, child := range children[strings.ToLower(parent)] {
-			if !who.Can(access.Editor, child) {
-				return &access.Refusal{Status: http.StatusForbidden, Text: fmt.Sprintf(
-					"%s is a parent of %s, so an outage of %s can suppress notifications about that host, which %s may not change.", parent, child, c, who.Name)}
+			host, test, _ := strings.Cut(strings.ToLower(p), "/")
+			children[host] = append(children[host], h.Host)
+			if events.SameHost(host, c.Host) && (test == "" || test == c.Test) {
+				next = append(next, h.Host)
 			}
 		}
+	}
+	for ; len(next) > 0; next = next[1:] {
+		if !who.Can(access.Editor, next[0]) {
+			return &access.Refusal{Status: http.StatusForbidden, Text: fmt.Sprintf(
+				"%s is a parent of %s, or of its parents. So an outage of %s can suppress notifications about that host, which %s may not change.",
+				c.Host, next[0], c, who.Name)}
+		}
+		host := strings.ToLower(next[0])
+		next = append(next, children[host]...)
+		delete(children, host) // Parents may form a circle.
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package editor
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"slices"
@@ -102,7 +103,10 @@ func (v *vetting) recipients() {
 	if len(v.Recipients) == 0 {
 		return
 	}
-	known := v.catalog.Everybody()
+	files := v.catalog // without the stored checks: they may still name somebody whose file was removed
+	files.Checks = maps.Clone(files.Checks)
+	maps.DeleteFunc(files.Checks, func(_ events.Check, d events.Definition) bool { return d.Stored() })
+	known := files.Everybody()
 	for _, r := range v.catalog.Recipients {
 		known = append(known, r.Address)
 	}
@@ -180,13 +184,16 @@ func (v *vetting) plugin() {
 }
 
 // fits refuses what doesn't go together with the other checks.
-func (e *Editor) fits(ctx context.Context, cat events.Catalog, c *store.Check, def confdir.CheckText) error {
+func (e *Editor) fits(ctx context.Context, cat events.Catalog, c *store.Check, def confdir.CheckText, text string) error {
 	all, err := e.List(ctx)
 	if err != nil {
 		return err
 	}
 	if !c.Exists() && len(all) >= MaxChecks {
 		return refuse(http.StatusUnprocessableEntity, "%d checks are stored, and no more are allowed; turn some into files with dmonitor export", len(all))
+	}
+	if err := room(all, store.Check{Definition: def.Definition, Text: text}); err != nil {
+		return err
 	}
 	id := beatID(def.Definition)
 	taken := func(d events.Definition) bool { return d.Check != def.Check && beatID(d) == id }
