@@ -35,12 +35,12 @@ type Env struct {
 	Data         string        `env:"DATA" envDefault:"/var/lib/dmonitor" help:"folder for dmonitor's data"`
 	Node         string        `env:"NODE" help:"name of this node (default: the host's name, dots as dashes)"`
 	Site         string        `env:"SITE" help:"where this node is; nodes that can fail together share a site (default: the node's name)"`
-	Nodes        []string      `env:"NODES" help:"members of the bus, as a:2929,b:2929 (default: nodes.txt)"`
+	Nodes        []string      `env:"NODES" help:"the nodes, as a:2929,b:2929 (default: nodes.txt)"`
 	Listen       string        `env:"LISTEN" envDefault:":2929" help:"cluster address of this node"`
 	ClientListen string        `env:"CLIENT_LISTEN" envDefault:"127.0.0.1:4222" help:"address for NATS clients: other tools, the command line"`
 	KeyFile      string        `env:"KEY_FILE" help:"the cluster key, the same file on every node (default: cluster.key in the configuration folder, if it is there)"`
 	Insecure     bool          `env:"INSECURE" help:"listen beyond loopback without a cluster key: only on a network you trust"`
-	BusURL       string        `env:"BUS_URL" help:"connect to this bus instead of being a member of it: nats://a:4222,nats://b:4222"`
+	BusURL       string        `env:"BUS_URL" help:"connect to this bus instead of storing the history here: nats://a:4222,nats://b:4222"`
 	BusCreds     string        `env:"BUS_CREDS" help:"credentials file to connect with, as dmonitor creds makes it (default: the cluster key, if it is there)"`
 	SMTPURL      string        `env:"SMTP_URL" envDefault:"smtp://localhost:25" help:"mail server: smtp://, smtps://, with user:password@ if it requires a login"`
 	SMTPPassword string        `env:"SMTP_PASSWORD_FILE" help:"file that holds the mail server's password"`

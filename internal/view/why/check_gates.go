@@ -58,7 +58,7 @@ func (m *incident) checked() Gate {
 	switch {
 	case len(silent) == 0:
 	case m.outage() != "": // enough nodes had answered
-		why += "; " + few(silent) + verb(silent, " was", " were") + " not waited for"
+		why += "; " + few(silent) + verb(silent, " was", " were") + " still pending"
 	default:
 		why += "; " + few(silent) + " did not answer in time"
 	}
