@@ -202,7 +202,7 @@ func TestPages(t *testing.T) {
 		if path == "/status" && (strings.Contains(body, "fra") || strings.Contains(body, "alert(")) {
 			t.Errorf("/status shows nodes or plugin output:\n%s", body)
 		}
-		if strings.HasPrefix(path, "/outage/") && !strings.Contains(body, "</svg>not waited for</td>") {
+		if strings.HasPrefix(path, "/outage/") && !strings.Contains(body, "</svg>pending</td>") {
 			t.Errorf("%s: a node that was slower than the others isn't marked as such:\n%s", path, body)
 		}
 		if path == "/nowhere" || path == "/login" {

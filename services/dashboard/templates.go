@@ -117,7 +117,7 @@ func asSpan(s any) board.Span {
 // sources describes the logs that a page may lack (reads).
 var sources = map[string]string{
 	"days": "the last 90 days", "hours": "the last 7 days", "results": "the response times of the last hour", "rounds": "votes", "remarks": "what was acknowledged or suppressed",
-	"deliveries": "what was sent", "notices": "what was sent", "waiting": "what is queued", "members": "the nodes that carry the bus",
+	"deliveries": "what was sent", "notices": "what was sent", "waiting": "what is queued", "members": "the nodes that store the history",
 }
 
 // lacking describes the data that a page lacks.

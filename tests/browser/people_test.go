@@ -58,7 +58,9 @@ func TestSingleSignOn(t *testing.T) {
 	b := newTab(t, 1280, 800)
 	rig.Until(t, "the page offers single sign-on", func() bool { b.open(first + "nodes"); return b.text("#sso") == "Log in with Example ID" })
 	b.picture("form")
-	click := func(selector string) { eval[bool](b, fmt.Sprintf("document.querySelector(%q).click(); true", selector)) }
+	click := func(selector string) {
+		eval[bool](b, fmt.Sprintf("document.querySelector(%q).click(); true", selector))
+	}
 	refused := func(why string) {
 		b.until(why, fmt.Sprintf(`document.querySelector("[role=alert]")?.innerText.includes(%q) === true`, why))
 	}

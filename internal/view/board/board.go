@@ -31,7 +31,7 @@ type Board struct {
 	cut      *events.Trouble // there is no majority, which can't be committed to the log meanwhile; nil: there is one
 	problems []Problem
 	role     func(node string) events.Role // on the bus
-	silent   []string                      // members in nodes.txt that do not answer
+	silent   []string                      // nodes in nodes.txt that do not answer
 	names    map[string]string             // one copy of each name of a node
 	listed   []listedHost                  // see hosts
 
