@@ -197,6 +197,9 @@ func (e *Editor) change(ctx context.Context, r Request, apply edit) (Outcome, er
 		if err == nil {
 			err = r.matches(before)
 		}
+		if len(c.Unaudited) > 0 { // This may repeat a request that got an error, although it was stored.
+			e.again()
+		}
 		if err != nil || action == "" || r.DryRun {
 			return Outcome{c, action}, err
 		}

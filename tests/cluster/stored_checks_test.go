@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -20,7 +21,7 @@ func TestStoredCheckAndTheCommands(t *testing.T) {
 	shop := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer shop.Close()
 	n := rig.NewNodes(t, 1, map[string]string{
-		"alert.d/ops@example.com": "", "people.d/eva": "role: editor\n", "people.d/vic": "", "editors.yaml": "networks: [127.0.0.1]\n",
+		rig.KeyFile: key.New(), "alert.d/ops@example.com": "", "people.d/eva": "role: editor\n", "people.d/vic": "", "editors.yaml": "networks: [127.0.0.1]\n",
 	}, "DMONITOR_AGREE=1", "DMONITOR_SMTP_URL="+rig.NewPost(t, 1).URL(0), "DMONITOR_MAIL_FROM=dmonitor@example.com")[0]
 	n.Start()
 	says := func(command string, parts ...string) {
