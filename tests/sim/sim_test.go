@@ -150,6 +150,8 @@ var failedOnce = []uint64{
 	1071423,
 	// An end passed for that of an incident which had been opened after it was decided.
 	1071768,
+	// A DOWN had arrived after an uncommitted UP, and the outage was sent once more under another id.
+	1100371,
 	// The judge wanted a substitute for somebody who was no longer on call, and took the correction of an uncommitted end for stale.
 	918758, 1011909,
 	// The judge wanted no double although a mailer was cut off from the logs, which the promise names.

@@ -253,3 +253,20 @@ func TestFlappingAfterDownByTurn(t *testing.T) {
 	w.wait(5 * minute)
 	w.want(boss, "DOWN www/ssh", "FLAPPING www/ssh")
 }
+
+// If a DOWN has arrived after an UP that isn't committed, an arbiter that decides the outage again has no news. If the UP was last, it has.
+func TestDecidedAgainAfterAnOvertakenEnd(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob))
+	full := w.putOff(ann)
+	w.down(www)
+	w.wait(second)
+	end, ended := w.decide(www, events.Closed), w.now
+	w.wait(20 * second)
+	full.end()
+	w.wait(30 * second)
+	w.sentElsewhere(end, ended, ann, bob)
+	w.uncommitted(www, events.Opened)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh")
+	w.want(bob, "DOWN www/ssh", "DOWN www/ssh")
+}
