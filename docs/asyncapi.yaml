@@ -886,7 +886,31 @@ components:
         paused: {type: array, items: {$ref: '#/components/schemas/Pause'}, description: 'Stored checks that don''t run. Only dmonitor-api has them.'}
         pieces: {type: array, maxItems: 16384, items: {$ref: '#/components/schemas/Piece'}, description: 'Where checks, hosts and off are, if they don''t fit into this message.'}
         lists: {type: array, items: {$ref: '#/components/schemas/GroupList'}, description: 'The groups of hosts whose files the node has.'}
+        pages: {type: array, items: {$ref: '#/components/schemas/StatusPage'}, description: The folders in status.d.}
         time: {type: string, format: date-time, description: When the node read its configuration folder.}
+    StatusPage:
+      type: object
+      required: [name, title, after_ms, components, edited]
+      properties:
+        name: {type: string, description: The name of the folder.}
+        title: {type: string}
+        url: {type: string, description: Where customers find the page.}
+        home: {type: string, description: The site that the page is about.}
+        after_ms: {$ref: '#/components/schemas/Millis', description: Shorter outages open no incident.}
+        login: {type: boolean, description: The page is private.}
+        components: {type: array, items: {$ref: '#/components/schemas/Component'}}
+        recipients: {type: array, items: {type: string}, description: They get each update.}
+        logo_svg: {type: string, format: byte}
+        logo_png: {type: string, format: byte}
+        style: {type: string, description: The file style.css.}
+        edited: {type: string, format: date-time}
+    Component:
+      type: object
+      description: A part of a service, as customers know it.
+      required: [name, checks]
+      properties:
+        name: {type: string, description: NAME or GROUP/NAME.}
+        checks: {type: array, items: {type: string}, description: Patterns of checks.}
     Logins:
       type: object
       description: Who may log in, and how.

@@ -145,6 +145,8 @@ func (w walker) kindOf(t reflect.Type) string {
 		return "string date-time"
 	case t == reflect.TypeFor[events.Millis]():
 		return "number"
+	case t == reflect.TypeFor[[]byte]():
+		return "string byte"
 	case t.Kind() == reflect.Pointer:
 		return w.kindOf(t.Elem())
 	case t.Kind() == reflect.Slice:
