@@ -100,6 +100,7 @@ func TestEditChecks(t *testing.T) {
 	})
 	t.Run("without scripts", func(t *testing.T) {
 		b := s.editor(t, 390, 844)
+		b.open(s.url(1, "/edit")) // The overview has requests under way, which would break off with an error.
 		b.withoutScripts()
 		s.heartbeatAndFile(b, b.replacing(b.keyboardHand()))
 	})
