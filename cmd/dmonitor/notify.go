@@ -88,6 +88,9 @@ func (c notifyCmd) recipients(ctx context.Context, b *bus.Bus) (out []string, er
 	}
 	catalog := events.Merge(contributions)
 	all := catalog.Everybody()
+	if len(c.Recipients) == 0 { // A test names nodes, so customers get one only on request.
+		all = oncall.Staff(catalog)
+	}
 	if len(all) == 0 {
 		return nil, hintError{errors.New("no recipient is configured, so nobody is notified"), "create a file such as alert.d/you@example.com"}
 	}

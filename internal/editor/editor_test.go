@@ -50,7 +50,7 @@ func (s *stage) files(files map[string]string) {
 	}
 	read, problems := confdir.Read(dir, confdir.Defaults{})
 	s.must(problems.Err())
-	c := events.Contribution{Node: "fra", Time: time.Now(), Checks: read.Checks, Hosts: read.Hosts, Off: read.Off, Recipients: read.Recipients}
+	c := events.Contribution{Node: "fra", Time: time.Now(), Checks: read.Checks, Hosts: read.Hosts, Off: read.Off, Recipients: read.Recipients, Pages: read.Pages}
 	testkit.Eventually(s.t, "the files are published", func() bool { return s.o.Bus.PutContribution(s.t.Context(), c) == nil })
 }
 
@@ -232,7 +232,10 @@ func TestWritersAtOnceLoseNoEdit(t *testing.T) {
 func TestWhatAnEditorIsRefused(t *testing.T) {
 	t.Parallel()
 	const id = "expect: every 5m\nid: 5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
-	s := newStage(t, map[string]string{"alert.d/ops@example.com": "", "hosts.d/db1/backup": id})
+	s := newStage(t, map[string]string{
+		"alert.d/ops@example.com": "", "hosts.d/db1/backup": id,
+		"alert.d/news@example.com": "hosts: off", "status.d/shop/page": "components: {Backup: db1}\nrecipients: [news@example.com]",
+	})
 	cases := [][3]string{
 		{"disk", "", `the plugin "disk" is not included`},
 		{"x", "note: a\nplugin: sh\n", `:2: the plugin "sh" is not included`},
@@ -248,6 +251,7 @@ func TestWhatAnEditorIsRefused(t *testing.T) {
 		{"ssh", "args: [localhost]", "the loopback address"},
 		{"tcp", "", "the port is missing"},
 		{"ssh", "recipients: [eve@example.com]", `:1: recipients: there is no recipient "eve@example.com"`},
+		{"ssh", "recipients: [news@example.com]", ":1: recipients: customers read"},
 		{"ssh", "interval: 100ms", ":1: interval: too short"},
 		{"ssh", "off: true", ":1: off: only a file"},
 		{"ssh", "\nintervall: 5m", ":2: unknown key"},

@@ -14,6 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/plugins"
 )
 
@@ -106,15 +107,21 @@ func (v *vetting) recipients() {
 	files := v.catalog // without the stored checks: they may still name somebody whose file was removed
 	files.Checks = maps.Clone(files.Checks)
 	maps.DeleteFunc(files.Checks, func(_ events.Check, d events.Definition) bool { return d.Stored() })
-	known := files.Everybody()
+	known := oncall.Staff(files)
 	for _, r := range v.catalog.Recipients {
-		known = append(known, r.Address)
+		if !oncall.ForCustomers(v.catalog, &r) {
+			known = append(known, r.Address)
+		}
 	}
 	for name := range v.catalog.Rotas {
 		known = append(known, events.RotaChannel+"/"+name)
 	}
 	for _, r := range v.Recipients {
-		if !slices.ContainsFunc(known, func(k string) bool { return events.SameRecipient(k, r) }) {
+		switch file := v.catalog.Recipient(r); {
+		case slices.ContainsFunc(known, func(k string) bool { return events.SameRecipient(k, r) }):
+		case oncall.ForCustomers(v.catalog, &file):
+			v.report("recipients", fmt.Sprintf("recipients: customers read what %q gets", r), "choose another recipient")
+		default:
 			v.report("recipients", fmt.Sprintf("recipients: there is no recipient %q", r), "ask an admin to create its file in "+confdir.AlertDir)
 		}
 	}

@@ -114,9 +114,9 @@ func has(people []string, person string) bool {
 }
 
 // nobodyLeft returns whom to notify if a recipient stands for nobody at all, for example because the only operator is a rota whose file is
-// missing: everybody who is configured.
+// missing: everybody who is configured, except customers.
 func nobodyLeft(c events.Catalog) []string {
-	all := c.Everybody()
+	all := Staff(c)
 	for _, r := range c.Rotas {
 		all = append(all, r.Everybody()...)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 const (
@@ -109,10 +110,10 @@ func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, name strin
 	to := r.PostFormValue("recipient")
 	var recipients, present []string
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {
-		for _, known := range b.Known().Everybody() {
-			if to == everybody || events.SameRecipient(known, to) {
-				recipients = append(recipients, known)
-			}
+		if to == everybody { // A test names nodes, so customers get one only on request.
+			recipients = oncall.Staff(b.Known())
+		} else {
+			recipients = slices.DeleteFunc(b.Known().Everybody(), func(known string) bool { return !events.SameRecipient(known, to) })
 		}
 		for _, p := range b.Present(now()) {
 			present = append(present, p.Node)
