@@ -28,6 +28,7 @@ type expectation struct {
 	failures int
 	id       string // in the job's address
 	moves    bool   // the job's address has a form that dmonitor doesn't serve
+	bare     bool   // it is only a host name and the id, as at hc-ping.com
 }
 
 func every(period time.Duration) string {
@@ -61,9 +62,12 @@ func (d *draft) heartbeat(c *check, name string, e expectation) (problem string)
 		c.keys += fmt.Sprintf("failures: %d\n", min(e.failures, beat.MaxFailures))
 	}
 	c.keys += "id: " + quoteYAML(e.id) + "\n"
-	if e.moves {
+	switch {
+	case e.moves:
 		c.differs("its job needs a new address: /ping/ID on any node, with the id in its file; see docs/guides/cron-jobs.md")
-	} else {
+	case e.bare:
+		d.left("heartbeat check", "in hosts.d/"+jobsHost+"; change the address of each job to that of a node, and put /ping before its id")
+	default:
 		d.left("heartbeat check", "in hosts.d/"+jobsHost+"; change the host name in the address of each job to that of a node")
 	}
 	return ""
@@ -128,6 +132,7 @@ func (d *draft) healthcheck(t *tree) {
 	}
 	address := t.str("ping_url")
 	e := expectation{grace: c.seconds(t.get("grace"), time.Second), id: cmp.Or(t.str("uuid"), address[strings.LastIndex(address, "/")+1:])}
+	e.bare = !strings.Contains(address, beat.PingPath)
 	period, schedule, zone := c.seconds(t.get("timeout"), time.Second), strings.TrimSpace(t.str("schedule")), cmp.Or(t.str("tz"), "UTC")
 	switch {
 	case e.id == "":

@@ -45,6 +45,17 @@ func TestHeartbeats(t *testing.T) {
 	}
 }
 
+// Another host name is enough only if the address has /ping/ already.
+func TestHealthchecksAddresses(t *testing.T) {
+	t.Parallel()
+	hosted := healthcheck(`"timeout": 60`)
+	for text, want := range map[string]string{hosted: "put /ping before", strings.Replace(hosted, "hc-ping.com", "hc.example.com/ping", 1): "change the host name"} {
+		if got := everything(imported(Options{}, "healthchecks", text)); !strings.Contains(got, want) {
+			t.Errorf("want %q in\n%s", want, got)
+		}
+	}
+}
+
 // Jobs with the same token, or one that is too short, stay checks of their own and get new ids. What can't be expected is listed.
 func TestHeartbeatsThatChange(t *testing.T) {
 	t.Parallel()
