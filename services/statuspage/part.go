@@ -23,7 +23,7 @@ func Part(p *proc.Process) (proc.Part, error) {
 		own = new(url.URL)
 	}
 	p.ServeSites(func(r *http.Request) http.Handler {
-		if s.siteOf(r) == nil || forOperators(hostOf(r), own.Hostname()) || keptAddress(r.URL.Path) {
+		if !s.owns(r) || forOperators(hostOf(r), own.Hostname()) || keptAddress(r.URL.Path) {
 			return nil
 		}
 		return public

@@ -37,15 +37,20 @@ func newSite(p *customer.Page, settings *events.StatusPage) (*servedSite, error)
 	if err != nil {
 		return nil, err
 	}
-	s := &servedSite{page: p, settings: settings, files: make(map[string]*file, len(files))}
-	if u, err := url.Parse(p.URL); err == nil && u.Path == "" && !p.Login {
-		s.host = strings.ToLower(u.Hostname())
-	}
+	s := &servedSite{page: p, settings: settings, host: ownName(settings), files: make(map[string]*file, len(files))}
 	for name, data := range files {
 		sum := sha256.Sum256(data)
 		s.files[name] = &file{site.ContentType(name), `"` + hex.EncodeToString(sum[:12]) + `"`, data, sync.OnceValue(func() []byte { return pack(data) })}
 	}
 	return s, nil
+}
+
+// ownName returns the name under which a page is served at /; empty if there is none.
+func ownName(p *events.StatusPage) string {
+	if u, err := url.Parse(p.URL); err == nil && u.Path == "" && !p.Login {
+		return strings.ToLower(u.Hostname())
+	}
+	return ""
 }
 
 func pack(data []byte) []byte {
@@ -75,6 +80,14 @@ func (s *Service) site(name string) *servedSite {
 func (s *Service) siteOf(r *http.Request) *servedSite {
 	host := hostOf(r)
 	return s.find(func(one *servedSite) bool { return one.host == host && host != "" })
+}
+
+// owns reports whether a request asks for a page's own name. That is known before its files are made, which can take a while after a start.
+func (s *Service) owns(r *http.Request) bool {
+	if cat, host := s.catalog.Load(), hostOf(r); s.sites.Load() == nil && cat != nil && host != "" {
+		return slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return ownName(&p) == host })
+	}
+	return s.siteOf(r) != nil
 }
 
 func hostOf(r *http.Request) string {

@@ -67,6 +67,20 @@ func TestAddresses(t *testing.T) {
 	}
 }
 
+// While a node makes its first files, customers don't get to the operators' login.
+func TestOwnNameAfterAStart(t *testing.T) {
+	t.Parallel()
+	starting := new(Service)
+	starting.catalog.Store(&events.Catalog{Pages: []events.StatusPage{{URL: "https://status.example.com"}, {URL: "https://staff.example.com", Login: true}}})
+	for _, s := range []*Service{starting, serving(t)} {
+		for host, want := range map[string]bool{"status.example.com": true, "staff.example.com": false, "node": false} {
+			if s.owns(httptest.NewRequest(http.MethodGet, "http://"+host+"/", nil)) != want {
+				t.Errorf("%s: want %v", host, want)
+			}
+		}
+	}
+}
+
 // All nodes have the same ETag, so a visitor needs no second copy from another one.
 func TestETagsAndCompression(t *testing.T) {
 	t.Parallel()
