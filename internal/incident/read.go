@@ -22,9 +22,11 @@ func (d *Desk) Logs(ctx context.Context, cat events.Catalog) (customer.Facts, er
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f := &d.last
-	f.Now, f.Catalog = d.now(), cat // An outage is judged by its age, so the time must not be later than the reading.
-	err := errors.Join(
-		refill(ctx, &f.Outages, func(ctx context.Context) ([]customer.Outage, error) { return d.outages.read(ctx, d.bus, cat, f.Now) }),
+	f.Now = d.now() // An outage is judged by its age, so the time must not be later than the reading.
+	err := d.readDepartures(ctx, cat)
+	f.Catalog = cat
+	err = errors.Join(err,
+		refill(ctx, &f.Outages, func(ctx context.Context) ([]customer.Outage, error) { return d.outages.read(ctx, d.bus, f) }),
 		refill(ctx, &f.Updates, d.store.Updates), refill(ctx, &f.Maintenance, d.store.Maintenance), refill(ctx, &f.Silences, d.bus.Silences),
 	)
 	return *f, err
@@ -46,9 +48,13 @@ type outages struct {
 	stored time.Time // of the newest event that was read; zero: begin again
 }
 
-func (o *outages) read(ctx context.Context, b *bus.Bus, cat events.Catalog, now time.Time) ([]customer.Outage, error) {
+// again makes the next reading begin with the oldest event.
+func (o *outages) again() { o.stored = time.Time{} }
+
+func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]customer.Outage, error) {
+	cat, now := f.Catalog, f.Now
 	add := func(e bus.Committed) error {
-		if Shows(cat, e.Check) && o.byID[e.Outage.Outage].Until.IsZero() {
+		if (f.Departures[e.Outage.Outage] != nil || Shows(cat, e.Check)) && o.byID[e.Outage.Outage].Until.IsZero() {
 			o.byID[e.Outage.Outage] = outageOf(&e.Outage)
 		}
 		return nil

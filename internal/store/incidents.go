@@ -2,10 +2,13 @@ package store
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -14,8 +17,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Incidents has what status pages store: people's updates, and maintenance that has begun. Each is a record of its own, so writers never
-// conflict.
+// Incidents has what status pages store: people's updates, maintenance that has begun, and departures from groups. Each is a record of its
+// own.
 type Incidents struct {
 	raw  bus.Raw
 	conn *nats.Conn
@@ -41,6 +44,28 @@ func (s Incidents) PutMaintenance(ctx context.Context, p customer.Planned) error
 		return fmt.Errorf("store maintenance of the page %s: %w", p.Page, err)
 	}
 	return nil
+}
+
+const (
+	departureRecord events.RecordKind = "departure"
+	departureLife                     = 366 * 24 * time.Hour // longer than the log keeps the outage
+)
+
+// PutDeparture stores a departure, unless another node was first.
+func (s Incidents) PutDeparture(ctx context.Context, d customer.Departure) error {
+	data, _ := json.Marshal(d) // as above
+	name := sha256.Sum256([]byte(d.Outage + "\n" + d.Group))
+	err := s.raw.Append(ctx, events.RecordSubject(departureRecord, hex.EncodeToString(name[:16])), data, 0, departureLife)
+	if err != nil && !errors.Is(err, bus.ErrConflict) {
+		return fmt.Errorf("store that %s has left the group %s: %w", d.Host, d.Group, err)
+	}
+	_ = s.raw.Send(events.SubjectUpdated, nil) // as above
+	return nil
+}
+
+// Departures returns all departures. It needs no majority.
+func (s Incidents) Departures(ctx context.Context) ([]customer.Departure, error) {
+	return recordsOfPages[customer.Departure](ctx, s.raw, departureRecord)
 }
 
 // Updates returns all updates. It needs no majority.

@@ -10,14 +10,14 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// spread stores the maintenance that has begun, and queues the updates that are new. Every node does that: they write the same records, and the
-// queue accepts each notice once.
+// spread stores departures and the maintenance that has begun, and queues the updates that are new. Every node does that: they write the same
+// records, and the queue accepts each notice once.
 func (s *Service) spread(ctx context.Context, f *customer.Facts, pages []customer.Page) error {
-	begun, notices := f.Begun(), s.unqueued(f, pages)
-	if len(begun)+len(notices) == 0 {
+	begun, departed, notices := f.Begun(), f.Departed(), s.unqueued(f, pages)
+	if len(begun)+len(departed)+len(notices) == 0 {
 		return nil
 	}
-	// Neither can be undone, so this node's copy of the configuration must not be behind.
+	// None of that can be undone, so this node's copy of the configuration must not be behind.
 	cat, err := s.o.Bus.Catalog(ctx)
 	if err != nil {
 		return err
@@ -32,6 +32,11 @@ func (s *Service) spread(ctx context.Context, f *customer.Facts, pages []custome
 	}
 	for _, p := range begun {
 		if err := s.store.PutMaintenance(ctx, p); err != nil {
+			return err
+		}
+	}
+	for _, d := range departed {
+		if err := s.store.PutDeparture(ctx, d); err != nil {
 			return err
 		}
 	}

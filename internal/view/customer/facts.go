@@ -20,6 +20,7 @@ type Facts struct {
 	Catalog     events.Catalog
 	States      map[events.Check]events.CheckState // of the checks that aren't OK; nil: the states aren't known
 	Outages     []Outage
+	Departures  map[string][]Departure // by outage
 	Silences    []events.Silence
 	Maintenance []Planned // as it is stored
 	Updates     []Update

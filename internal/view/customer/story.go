@@ -55,7 +55,7 @@ func (m *maker) spans() (all []span) {
 			continue
 		}
 		for _, c := range m.page.Components {
-			if Has(m.Catalog, c, o.Check) {
+			if i := (interval{i.from, earlier(i.until, m.counts(&o, c))}); i.has(shown) {
 				all = append(all, span{i, shown, o.ID, c.Name, o.Check})
 			}
 		}
