@@ -30,12 +30,12 @@ func TestPrintPast(t *testing.T) {
 	printPast(&out, p, ten.Add(4*time.Hour+5*time.Minute))
 	want := `www.example.com/ssh: 90.32 % available; response times of each node in ms: minimum, median, 95th percentile, maximum
 
-FROM              AVAILABLE  DOWN           NOT COUNTED                                  fra                   nyc
-2026-12-17 14:00  100.00 %   -              -                                            -                     -
-2026-12-17 13:00  -          -              1 h blind                                    -                     -
-2026-12-17 12:00  50.00 %    15 min         10 min silenced, 12 min blind, 8 min unseen  -                     -
-2026-12-17 11:00  99.99 %    less than 1 s  -                                            1.23 12.0 99.0 12345  -
-2026-12-17 10:00  100.00 %   -              -                                            1.23 12.0 99.0 12345  -
+FROM              AVAILABLE  DOWN           NOT COUNTED                                         fra                   nyc
+2026-12-17 14:00  100.00 %   -              -                                                   -                     -
+2026-12-17 13:00  -          -              1 h blind                                           -                     -
+2026-12-17 12:00  50.00 %    15 min         10 min silenced, 12 min blind, 8 min not monitored  -                     -
+2026-12-17 11:00  99.99 %    less than 1 s  -                                                   1.23 12.0 99.0 12345  -
+2026-12-17 10:00  100.00 %   -              -                                                   1.23 12.0 99.0 12345  -
 `
 	if out.String() != want {
 		t.Errorf("printed\n%swant\n%s", &out, want)

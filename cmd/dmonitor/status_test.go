@@ -167,7 +167,7 @@ func TestStatusShowsTroubles(t *testing.T) {
 	s.Failed = []events.Delivery{{Trouble: "node-tokyo-1-1", Recipient: "ops@example.com", Answer: "550 no such user"}}
 	out := screen(s)
 	for _, want := range []string{
-		"TROUBLE  node tokyo, since", "has not said for 1m0s", "nobody is notified when dmonitor itself", "NOT SENT  trouble node-tokyo-1-1 to ops@example.com: 550",
+		"TROUBLE  node tokyo, since", "has not said for 1m0s", "nobody is notified when dmonitor itself", "NOT SENT  problem node-tokyo-1-1 to ops@example.com: 550",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)

@@ -30,7 +30,7 @@ func wantLines() []string {
 	}
 }
 
-// The programs in docs/reference/events.md receive each committed event once, and no proposal that lost the race. The one with a place
+// The programs in docs/guides/subscribe.md receive each committed event once, and no proposal that lost the race. The one with a place
 // in the stream also receives events from before its start.
 func TestProgramsOfThePage(t *testing.T) {
 	t.Parallel()
@@ -190,7 +190,7 @@ func golden(t *testing.T, e events.Event) events.Outage {
 func directGet(t *testing.T, b *bus.Bus) {
 	t.Helper()
 	const subject, body = "$JS.API.DIRECT.GET.OUTAGES", `{"last_by_subj":"dmonitor.propose.opened.ssh.www.example.com"}`
-	if !strings.Contains(content(t, page), "nats req '"+subject+"' '"+body+"'") {
+	if !strings.Contains(content(t, guide), "nats req '"+subject+"' '"+body+"'") {
 		t.Error("the page shows another request")
 	}
 	msg, err := b.Conn().Request(subject, []byte(body), bustest.Patience)
