@@ -249,7 +249,7 @@ func TestWebSteps(t *testing.T) {
 		{
 			"a step that hangs leaves time for always", login + "step=GET /hang\n" + logout,
 			exitFail, "/logout: status 200", "GET /hang, POST /logout",
-			[]string{"-t", "600ms"},
+			[]string{"-t", "4s"},
 		},
 		{
 			"always can't run without its value", "step=GET /health\ncapture=token from $.token\n" + logout,

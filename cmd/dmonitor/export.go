@@ -97,7 +97,7 @@ func (a *app) prune(e *editor.Editor, c store.Check) (bool, error) {
 	defer cancel()
 	r := editor.Request{Who: a.admin(), Check: c.Definition.Check, Match: c.Revision}
 	_, err := e.Get(ctx, r.Who, r.Check)
-	refusal, ok := errors.AsType[*editor.Refusal](err)
+	refusal, ok := errors.AsType[*editor.RefusedError](err)
 	if !ok || refusal.File == nil {
 		return false, err
 	}

@@ -87,7 +87,7 @@ type Outcome struct {
 	Action string // added, changed, paused, resumed or removed; empty: nothing had to change
 }
 
-// Get returns a stored check. If a file defines it instead, the Refusal has that file.
+// Get returns a stored check. If a file defines it instead, the RefusedError has that file.
 func (e *Editor) Get(ctx context.Context, who access.Person, name events.Check) (store.Check, error) {
 	if err := who.May(access.Editor, name.Host); err != nil {
 		return store.Check{}, err

@@ -108,7 +108,7 @@ func (s *stage) audit() (all []string) {
 }
 
 func status(err error) int {
-	if r, ok := errors.AsType[*Refusal](err); ok {
+	if r, ok := errors.AsType[*RefusedError](err); ok {
 		return r.Status
 	}
 	if err == nil {
@@ -172,7 +172,7 @@ func TestFilesWinAndTheStoreIsTheTruth(t *testing.T) {
 		s.files(c.files)
 		s.await(c.want)
 		_, err := s.Put(t.Context(), request(ann, "web1/ssh"), "interval: 5m")
-		if r, ok := errors.AsType[*Refusal](err); !ok || r.Status != http.StatusConflict || r.File.Node != "fra" || r.File.Path != c.file {
+		if r, ok := errors.AsType[*RefusedError](err); !ok || r.Status != http.StatusConflict || r.File.Node != "fra" || r.File.Path != c.file {
 			t.Errorf("%s: %v", c.file, err)
 		}
 		testkit.Eventually(t, "no conflict is reported", func() bool {

@@ -154,9 +154,10 @@ func Exported(c store.Check) string {
 	if c.Pause == nil {
 		return c.Text
 	}
-	text := "# Paused by " + c.Pause.By + ". To run it, remove these two lines and the # before the others.\noff: true\n"
+	var text strings.Builder
+	text.WriteString("# Paused by " + c.Pause.By + ". To run it, remove these two lines and the # before the others.\noff: true\n")
 	for line := range strings.Lines(string(events.PlainText([]byte(c.Text)))) {
-		text += "#" + strings.TrimSuffix(line, "\n") + "\n"
+		text.WriteString("#" + strings.TrimSuffix(line, "\n") + "\n")
 	}
-	return text
+	return text.String()
 }

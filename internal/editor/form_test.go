@@ -23,7 +23,10 @@ func TestFormsAndTheirFiles(t *testing.T) {
 		{Form{Kind: KindHeartbeat, Host: "db1", Test: "backup", Expect: "daily 03:00", Grace: "2h"}, "db1/backup", "expect: daily 03:00\ngrace: 2h\n"},
 		{
 			Form{Kind: KindURL, URL: "https://a.example", Headers: "X-Key: a: b\n", Rules: []Rule{
-				{"$.status", "==", "UP", false}, {"$.queue", "<", "100", true}, {"", "==", "", false}, {"$.a[?@.b == 1]", "exists", "x", false},
+				{"$.status", "==", "UP", false},
+				{"$.queue", "<", "100", true},
+				{"", "==", "", false},
+				{"$.a[?@.b == 1]", "exists", "x", false},
 				{"body", "not contains", "500", false},
 			}},
 			"a.example/web",

@@ -10,22 +10,22 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Refusal says why nothing was done. A person without the right gets an access.Refusal instead.
-type Refusal struct {
+// RefusedError says why nothing was done. A person without the right gets an access.Refusal instead.
+type RefusedError struct {
 	Status   int // for HTTP
 	Text     string
 	Problems confdir.Problems // the mistakes in the check's text
 	File     *File            // the file that defines the check
 }
 
-func (r *Refusal) Error() string { return r.Text }
+func (r *RefusedError) Error() string { return r.Text }
 
-func refuse(status int, format string, args ...any) *Refusal {
-	return &Refusal{Status: status, Text: fmt.Sprintf(format, args...)}
+func refuse(status int, format string, args ...any) *RefusedError {
+	return &RefusedError{Status: status, Text: fmt.Sprintf(format, args...)}
 }
 
-func mistakes(all confdir.Problems) *Refusal {
-	return &Refusal{Status: http.StatusUnprocessableEntity, Text: all[0].String(), Problems: all}
+func mistakes(all confdir.Problems) *RefusedError {
+	return &RefusedError{Status: http.StatusUnprocessableEntity, Text: all[0].String(), Problems: all}
 }
 
 // missing is the error for a check that isn't stored.
@@ -43,7 +43,7 @@ type File struct {
 	Definition *events.Definition // nil: the file switches the check off
 }
 
-func (f *File) refusal() *Refusal {
+func (f *File) refusal() *RefusedError {
 	does := "defines"
 	if f.Definition == nil {
 		does = "switches off"

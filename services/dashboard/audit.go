@@ -24,8 +24,13 @@ func (auditData) Title() string { return "Audit trail" }
 // Kinds lists the values of Kind.
 func (auditData) Kinds() []choice {
 	return []choice{
-		{"", "Everything"}, {string(store.AuditCheck), "Checks"}, {string(store.AuditSilence), "Silences"}, {string(store.AuditAck), "Acknowledgements"},
-		{string(store.AuditIncident), "Incidents"}, {string(store.AuditPerson), "People"}, {string(store.AuditLogin), "Logins"},
+		{"", "Everything"},
+		{string(store.AuditCheck), "Checks"},
+		{string(store.AuditSilence), "Silences"},
+		{string(store.AuditAck), "Acknowledgements"},
+		{string(store.AuditIncident), "Incidents"},
+		{string(store.AuditPerson), "People"},
+		{string(store.AuditLogin), "Logins"},
 	}
 }
 

@@ -96,11 +96,13 @@ func (d *Dashboard) available(l board.List) map[events.Check]string {
 	if !known {
 		return nil
 	}
-	hours, _, _ := d.slow.hours.get(d.over, question[map[events.Check][]events.Summary]{key.String(), 10 * time.Second,
+	hours, _, _ := d.slow.hours.get(d.over, question[map[events.Check][]events.Summary]{
+		key.String(), 10 * time.Second,
 		func(ctx context.Context) (map[events.Check][]events.Summary, error) {
 			all := map[events.Check][]events.Summary{}
 			return all, d.bus.HoursNow(ctx, checks, func(s events.Summary) { all[s.Check] = append(all[s.Check], s) })
-		}})
+		},
+	})
 	out := map[events.Check]string{}
 	for _, c := range checks {
 		out[c] = t.percent(c, hours[c])

@@ -49,7 +49,7 @@ func (d *Dashboard) editPage(w http.ResponseWriter, r *http.Request) {
 		ctx, stop := context.WithTimeout(r.Context(), storeWait)
 		defer stop()
 		stored, err := d.o.Editor.Get(ctx, who, c)
-		if refusal, ok := errors.AsType[*editor.Refusal](err); ok && refusal.File != nil {
+		if refusal, ok := errors.AsType[*editor.RefusedError](err); ok && refusal.File != nil {
 			d.show(w, http.StatusOK, d.frame(r, "file", fileData{refusal.File}))
 			return
 		}
@@ -178,14 +178,24 @@ func (d *Dashboard) switchCheck(ctx context.Context, w http.ResponseWriter, r *h
 
 // awaitBoard waits a moment until the page knows that a check runs, or that it doesn't.
 func (d *Dashboard) awaitBoard(ctx context.Context, c events.Check, runs bool) {
-	for until, known := now().Add(boardWait), !runs; known != runs && now().Before(until) && ctx.Err() == nil; time.Sleep(boardWait / 100) {
+	ctx, cancel := context.WithTimeout(ctx, boardWait)
+	defer cancel()
+	for known := !runs; ; {
 		d.watch.withBoard(ctx, func(b *board.Board) { _, known = b.Known().Checks[c] })
+		if known == runs {
+			return
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(boardWait / 100):
+		}
 	}
 }
 
 // editFailure returns the status and the text for an error of the editor.
 func editFailure(w http.ResponseWriter, err error) (code int, text string) {
-	if refusal, ok := errors.AsType[*editor.Refusal](err); ok {
+	if refusal, ok := errors.AsType[*editor.RefusedError](err); ok {
 		return refusal.Status, sentence(refusal.Text)
 	}
 	if _, ok := errors.AsType[*access.Refusal](err); ok {

@@ -73,7 +73,7 @@ func readForm(v url.Values, c events.Check) editor.Form {
 
 // complete returns an error if a field is empty without which the file would be one of another kind.
 func (e *editData) complete() error {
-	text := ""
+	var text string
 	switch c := e.Check(); {
 	case e.Kind == editor.KindURL && e.URL == "":
 		text = "paste the URL to check, such as https://shop.example.com/health"
@@ -88,13 +88,13 @@ func (e *editData) complete() error {
 	default:
 		return nil
 	}
-	return &editor.Refusal{Status: http.StatusUnprocessableEntity, Text: text}
+	return &editor.RefusedError{Status: http.StatusUnprocessableEntity, Text: text}
 }
 
 // refused shows an error in the form, and returns the status of the response.
 func (e *editData) refused(w http.ResponseWriter, err error) (code int) {
 	code, e.Failure = editFailure(w, err)
-	if refusal, ok := errors.AsType[*editor.Refusal](err); ok {
+	if refusal, ok := errors.AsType[*editor.RefusedError](err); ok {
 		e.Problems = refusal.Problems
 	}
 	if e.Focus = "failure"; code == http.StatusPreconditionFailed && e.Existing {

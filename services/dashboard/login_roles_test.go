@@ -24,9 +24,14 @@ func peopleStage(t *testing.T) (*stage, *key.Ring, map[string]string) {
 	must(t, s.bus.PutContribution(t.Context(), events.Contribution{
 		Node: "n1", Time: now, Revoked: []events.Revocation{{Kind: events.CredentialOperator, Name: "revoked", Before: now}},
 		Logins: events.Logins{People: []events.Person{
-			{Name: "viewer", Role: access.Viewer}, {Name: "operator", Role: access.Operator}, {Name: "editor", Role: access.Editor},
-			{Name: "inside", Role: access.Operator, Hosts: []string{"db*"}}, {Name: "outside", Role: access.Editor, Hosts: other},
-			{Name: "revoked", Role: access.Editor}, {Name: "old-viewer", Role: access.Viewer}, {Name: "old-outside", Role: access.Operator, Hosts: other},
+			{Name: "viewer", Role: access.Viewer},
+			{Name: "operator", Role: access.Operator},
+			{Name: "editor", Role: access.Editor},
+			{Name: "inside", Role: access.Operator, Hosts: []string{"db*"}},
+			{Name: "outside", Role: access.Editor, Hosts: other},
+			{Name: "revoked", Role: access.Editor},
+			{Name: "old-viewer", Role: access.Viewer},
+			{Name: "old-outside", Role: access.Operator, Hosts: other},
 		}},
 	}))
 	tokens := map[string]string{"nobody": ""}

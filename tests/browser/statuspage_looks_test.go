@@ -28,8 +28,10 @@ const shopLogo = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 34 34"><r
 // shopStory returns the facts about a shop that is 90 days old, and has an incident now.
 func shopStory(t *testing.T, now time.Time) *customer.Facts {
 	const day = 24 * time.Hour
-	page := events.StatusPage{Name: "shop", Title: "Example Shop", Home: "https://www.example.com/", After: events.Millis(2 * time.Minute),
-		LogoSVG: []byte(shopLogo), Style: ":root { --brand: #3b2a7a; }"}
+	page := events.StatusPage{
+		Name: "shop", Title: "Example Shop", Home: "https://www.example.com/", After: events.Millis(2 * time.Minute),
+		LogoSVG: []byte(shopLogo), Style: ":root { --brand: #3b2a7a; }",
+	}
 	f := &customer.Facts{States: map[events.Check]events.CheckState{}, Summaries: map[events.Check][]events.Summary{}}
 	f.Catalog.Checks = map[events.Check]events.Definition{}
 	check := func(component, n int) events.Check {

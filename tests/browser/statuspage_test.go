@@ -120,7 +120,7 @@ func writeOnThePage(t *testing.T, n *rig.Node) {
 func wantOnlyStatusPages(t *testing.T, n *rig.Node) {
 	t.Helper()
 	for _, at := range [][2]string{{":8081", ""}, {":8081", "status.example.com"}, {":8080", "status.example.com"}} {
-		for _, path := range strings.Fields("/login /nodes /incidents /metrics /readyz /api/overview /api/v1/status /status/staff/ /status/staff/feed.atom") {
+		for path := range strings.FieldsSeq("/login /nodes /incidents /metrics /readyz /api/overview /api/v1/status /status/staff/ /status/staff/feed.atom") {
 			if code, body := rig.Get("http://"+n.Addr+at[0]+path, at[1]); code != http.StatusNotFound {
 				t.Errorf("%v%s: %d %s", at, path, code, body)
 			}

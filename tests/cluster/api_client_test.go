@@ -48,7 +48,7 @@ func apiOf(t *testing.T, nodes []*rig.Node, person string, used *sync.Map) (*api
 	var text []byte
 	for _, n := range nodes {
 		rig.Until(t, n.Addr+" knows "+person, func() bool {
-			r, body, err := a.send(n, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/api/v1/openapi.yaml", nil), nil)
+			r, body, err := a.send(n, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/api/v1/openapi.yaml", nil), nil) //nolint:bodyclose // send has closed it.
 			text = body
 			return err == nil && r.StatusCode == http.StatusOK
 		})

@@ -242,7 +242,7 @@ func (s *apiStory) withoutMajority(t *testing.T) {
 	for request, want := range map[string]int{"POST /api/v1/silences": 503, "GET /api/v1/silences": 200, "GET /api/v1/checks": 200, "GET /api/v1/status": 200} {
 		all.Go(func() {
 			method, path, _ := strings.Cut(request, " ")
-			r, text, err := lone.send(s.Nodes[2], httptest.NewRequestWithContext(t.Context(), method, path, nil), []byte(`{"pattern":"db1","for":"1h"}`))
+			r, text, err := lone.send(s.Nodes[2], httptest.NewRequestWithContext(t.Context(), method, path, nil), []byte(`{"pattern":"db1","for":"1h"}`)) //nolint:bodyclose // send has closed it.
 			if err != nil || r.StatusCode != want {
 				t.Errorf("%s without a majority: %v %s, want %d", request, err, text, want)
 			}

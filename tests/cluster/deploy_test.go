@@ -84,7 +84,7 @@ func TestDeployGuide(t *testing.T) {
 		if _, made, ok := strings.Cut(out.String(), "\ntoken="); ok && made != token {
 			token = made
 			rig.Until(t, "the node has read people.d", func() bool {
-				r, _, err := (&anyNode{token: token}).send(n, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/api/v1/silences", nil), nil)
+				r, _, err := (&anyNode{token: token}).send(n, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/api/v1/silences", nil), nil) //nolint:bodyclose // send has closed it.
 				return err == nil && r.StatusCode == http.StatusOK
 			})
 		}

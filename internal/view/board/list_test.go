@@ -112,8 +112,8 @@ func TestLongList(t *testing.T) {
 func TestCards(t *testing.T) {
 	t.Parallel()
 	b := grouped(nil, "a/1", "a/2", "a/3", "a/4", "b/1", "c/1", "d/1")
-	for name, minutes := range map[string]time.Duration{"a/1": 5, "a/2": 7, "a/3": 9, "b/1": 1, "c/1": 2, "d/1": 20} {
-		goDown(b, name, minutes*time.Minute)
+	for name, minutes := range map[string]int{"a/1": 5, "a/2": 7, "a/3": 9, "b/1": 1, "c/1": 2, "d/1": 20} {
+		goDown(b, name, time.Duration(minutes)*time.Minute)
 	}
 	for _, id := range []string{"a/3", "b/1"} {
 		b.Remark(events.Remark{ID: id, Outage: id, Kind: events.Acknowledged, Step: 1})

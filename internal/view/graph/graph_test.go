@@ -85,10 +85,10 @@ func TestDay(t *testing.T) {
 		{Opened: noon.Add(-30 * time.Hour), Closed: noon.Add(-18 * time.Hour)},
 		{Opened: noon.Add(-50 * time.Hour), Closed: noon.Add(-49 * time.Hour)},
 	}}
-	for _, ago := range []time.Duration{40, 3, 2, 0} {
+	for _, ago := range []int{40, 3, 2, 0} {
 		p.Hours = append(p.Hours, events.Summary{
-			Period: events.Hour, From: noon.Truncate(time.Hour).Add(-ago * time.Hour),
-			Nodes:  []events.NodeSummary{{Node: "fra", Up: 1, P50: events.Millis((ago + 1) * time.Millisecond)}},
+			Period: events.Hour, From: noon.Truncate(time.Hour).Add(-time.Duration(ago) * time.Hour),
+			Nodes:  []events.NodeSummary{{Node: "fra", Up: 1, P50: events.Millis(time.Duration(ago+1) * time.Millisecond)}},
 			Values: []events.ValueSummary{{Label: "load", Min: 1, Mean: 2, Max: float64(3 + ago)}},
 		})
 	}

@@ -172,7 +172,7 @@ type fileConflict struct {
 func refusing(handle func(context.Context, *call) (reply, error)) func(context.Context, *call) (reply, error) {
 	return func(ctx context.Context, c *call) (reply, error) {
 		answer, err := handle(ctx, c)
-		r, refused := errors.AsType[*editor.Refusal](err)
+		r, refused := errors.AsType[*editor.RefusedError](err)
 		switch {
 		case !refused:
 			return answer, err
