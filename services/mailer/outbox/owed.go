@@ -115,6 +115,9 @@ func (o *owing) event(n *news) bool {
 		o.parents = append(o.parents, parentsOf{n, d.Parents})
 		return false
 	}
+	if d.Remark != nil && d.Remark.Cause == events.BySilence && !n.ends() && o.doubtsSilence() {
+		return false
+	}
 	if d.Remark != nil {
 		o.remarks = append(o.remarks, *d.Remark)
 	}
@@ -133,6 +136,21 @@ func (o *owing) event(n *news) bool {
 		}
 	}
 	o.decided = append(o.decided, n)
+	return true
+}
+
+// doubtsSilence reports whether a silence from before the last Gap may have been removed, and the copies of the logs may not say so yet.
+// Nothing is suppressed until they do: nobody would ever hear of an outage that is over by then.
+func (o *owing) doubtsSilence() bool {
+	until := o.gap.Add(o.Timing.Election)
+	if !o.others || !o.now.Before(until) {
+		return false
+	}
+	cover, _ := o.book.Planned(o.t.check, o.gap.Add(-skew))
+	if cover.Cause != events.BySilence || !cover.Until.After(until) {
+		return false
+	}
+	o.next = sooner(o.next, until)
 	return true
 }
 

@@ -270,3 +270,20 @@ func TestDecidedAgainAfterAnOvertakenEnd(t *testing.T) {
 	w.want(ann, "DOWN www/ssh")
 	w.want(bob, "DOWN www/ssh", "DOWN www/ssh")
 }
+
+// A copy that lags may have a silence that was removed long ago. A short outage isn't lost to it, and a silence that holds still holds.
+func TestRemovedSilenceInAnOldCopy(t *testing.T) {
+	w := newWorld(t, 2)
+	w.silence("www", 0, hour)
+	w.silence("db", 0, hour)
+	w.wait(minute)
+	w.a.restart()
+	w.taker = w.a
+	w.wait(2 * second)
+	w.flap(www, 1, 2*second)
+	w.flap(db, 1, 2*second)
+	w.silence("www", 0, 30*second) // The copy has caught up.
+	w.wait(10 * minute)
+	w.want(ann, "WAS DOWN www/ssh")
+	w.wantSettled()
+}
