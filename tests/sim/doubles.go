@@ -159,7 +159,9 @@ func (j *judge) repeats(first, l *line, between []*line) bool {
 func (j *judge) sameTime(a, b *line) bool {
 	x, y := j.byID[a.story], j.byID[b.story]
 	between := span{earlier(x.decided, y.decided), later(x.decided, y.decided)}
-	ended := slices.ContainsFunc(j.stories, func(z *story) bool { return z.topic == x.topic && between.touches(z.ended.Add(-unsure), z.ended) })
+	ended := slices.ContainsFunc(j.stories, func(z *story) bool {
+		return z.topic == x.topic && (between.touches(z.ended.Add(-unsure), z.ended) || between.contains(z.loggedEnd, z.loggedEnd))
+	})
 	return between.until.Sub(between.from) < latest && !ended
 }
 

@@ -38,14 +38,16 @@ type box struct{ to, topic string }
 
 // story is an outage, a trouble or a warning.
 type story struct {
-	span         // from the commit of its beginning to that of its end
-	topic, id    string
-	host         *host     // of an outage
-	place        int       // in the log; 0: it never got there
-	since, ended time.Time // when it began and ended, as its arbiters say
-	decided      time.Time
-	known        [2]time.Time // from when mailers could know of its beginning and its end, with or without the log
-	answered     spans        // when it was acknowledged
+	span      // from the commit of its beginning to that of its end
+	topic, id string
+	host      *host     // of an outage
+	place     int       // in the log; 0: it never got there
+	since     time.Time // when it began, as its arbiters say
+	ended     time.Time // likewise; of an end that couldn't be committed, if there is one
+	loggedEnd time.Time // when the end that is in the log was decided
+	decided   time.Time
+	known     [2]time.Time // from when mailers could know of its beginning and its end, with or without the log
+	answered  spans        // when it was acknowledged
 }
 
 func newJudge(w *World) *judge {
@@ -56,7 +58,7 @@ func newJudge(w *World) *judge {
 			x.place, x.from = i+1, e.at
 		}
 		if ends {
-			x.until = e.at
+			x.until, x.loggedEnd = e.at, x.ended
 		}
 	}
 	for _, u := range w.log.announced {

@@ -154,6 +154,8 @@ var failedOnce = []uint64{
 	1100371,
 	// A copy that lagged had a silence that was removed long ago, and nobody heard of a short outage.
 	1110842,
+	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.
+	1118526,
 	// The judge wanted a substitute for somebody who was no longer on call, and took the correction of an uncommitted end for stale.
 	918758, 1011909,
 	// The judge wanted no double although a mailer was cut off from the logs, which the promise names.
