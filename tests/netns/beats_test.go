@@ -35,7 +35,9 @@ func TestReceiverOfBeatsIsCutOff(t *testing.T) {
 	rig.Until(t, "the operators are notified", func() bool { return mailed("node-1, which usually receives it, doesn't answer") })
 	s.plug(one)
 	rig.Until(t, "a warning about the gap", func() bool {
-		return slices.ContainsFunc(s.nodes[two].resultsFrom(two), func(e rig.TextEvent) bool {
+		// The warning lasts only until the next run is overdue, and not every node has its turn in that time.
+		all := slices.Concat(s.nodes[one].results.Events(), s.nodes[two].results.Events(), s.nodes[three].results.Events())
+		return slices.ContainsFunc(all, func(e rig.TextEvent) bool {
 			return strings.HasSuffix(e.Subject, ".dead") && strings.Contains(string(e.Data), "wasn't listening from")
 		})
 	})
