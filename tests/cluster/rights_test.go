@@ -40,6 +40,10 @@ var subjects = map[string]string{
 	"SubjectRecords": events.SubjectRecords, "SubjectRemarks": events.SubjectRemarks, "SubjectSilences": events.SubjectSilences,
 	"SubjectStoredRemarks": events.SubjectStoredRemarks, "SubjectStoredSilences": events.SubjectStoredSilences,
 	"SubjectRounds": events.SubjectRounds, "SubjectSummaries": events.SubjectSummaries,
+	"SubjectBeats": events.SubjectBeats, "SubjectBeatsAsk": events.SubjectBeatsAsk, "SubjectBeatsTell": events.SubjectBeatsTell,
+	"SubjectAuditActions": events.SubjectAuditActions, "SubjectAuditFiles": events.SubjectAuditFiles,
+	"SubjectSpent": events.SubjectSpent, "SubjectSpentTell": events.SubjectSpentTell,
+	"SubjectIncident": events.SubjectIncident, "SubjectUpdated": events.SubjectUpdated,
 }
 
 // may has the rights of each kind of credential, written independently of the code: first what it may publish, then what it
@@ -54,7 +58,7 @@ var may = map[events.CredentialKind][2][]string{
 	events.CredentialOperator: {
 		{
 			"_dmonitor.members", "_dmonitor.forget.*", "_dmonitor.do.tokyo-1", "_dmonitor.trial.tokyo-1", "_dmonitor.accept.tokyo-1", "_dmonitor.hours", "_dmonitor.health", "_dmonitor.states", "_dmonitor.api.STREAM.INFO.NOTICES",
-			"_dmonitor.api.DIRECT.GET.REMARKS", "_dmonitor.api.DIRECT.GET.HISTORY",
+			"_dmonitor.api.DIRECT.GET.REMARKS", "_dmonitor.api.DIRECT.GET.HISTORY", "_dmonitor.incident.tokyo-1", "_dmonitor.beats.ask",
 			"_dmonitor.api.DIRECT.GET.OUTAGES", "_dmonitor.api.DIRECT.GET.TROUBLES", "_dmonitor.api.DIRECT.GET.DELIVERIES",
 			"_dmonitor.api.DIRECT.GET.RESULTS", "_dmonitor.api.DIRECT.GET.KV_CONFIG",
 			"_dmonitor.api.STREAM.MSG.GET.KV_CONFIG", "_dmonitor.api.STREAM.MSG.GET.KV_LEASES",

@@ -9,6 +9,7 @@ import (
 	"go/types"
 	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -48,7 +49,10 @@ var (
 func promises(t *testing.T, tree string) map[string]bool {
 	t.Helper()
 	found := map[string]bool{}
-	for _, top := range []string{"cmd", "pkg", "services"} {
+	for _, top := range []string{"cmd", "internal", "pkg", "services"} {
+		if _, err := os.Stat(filepath.Join(tree, top)); top == "internal" && err != nil {
+			continue // The first formats had none.
+		}
 		must(t, filepath.WalkDir(filepath.Join(tree, top), func(path string, d fs.DirEntry, err error) error {
 			switch {
 			case err != nil:
