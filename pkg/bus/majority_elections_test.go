@@ -87,7 +87,7 @@ func majorityCut(t *testing.T, c *bustest.Cluster) {
 	defer c.Heal(0)
 	eventually(t, "the one that is cut off to know it", func() bool {
 		err := c.Bus(0).Majority(within(t))
-		return err != nil && strings.Contains(err.Error(), "2 of 3 members away")
+		return err != nil && strings.Contains(err.Error(), "2 of 3 nodes away")
 	})
 	eventually(t, "the majority without it", func() bool {
 		return c.Bus(1).Majority(within(t)) == nil && c.Bus(2).Majority(within(t)) == nil

@@ -45,7 +45,7 @@ func TestGuideToStatusPages(t *testing.T) {
 		if data, err := os.ReadFile(filepath.Join(export, name)); err == nil {
 			code, served := rig.Get(s.PageURL(n)+name, "")
 			for _, word := range append(rig.Private, "alice") {
-				if code != http.StatusOK || strings.Contains(string(data)+served, word) {
+				if code != http.StatusOK || rig.Names(string(data)+served, word) {
 					t.Errorf("%s: %d, or it has %q", name, code, word)
 				}
 			}

@@ -73,7 +73,7 @@ func TestStatusPageOutlastsNodes(t *testing.T) {
 	for _, l := range s.Mails("announce@example.com") {
 		got = append(got, strings.Fields(l.Subject)[2])
 		for _, word := range rig.Private {
-			if strings.Contains(fmt.Sprint(l.Header, l.Text), word) {
+			if rig.Names(fmt.Sprint(l.Header, l.Text), word) {
 				t.Errorf("a mail to customers has %q:\n%v\n%s", word, l.Header, l.Text)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -27,6 +28,11 @@ const ShopOutput = "FAIL planted output <script>alert(1)</script>"
 
 // Private lists what customers must never see.
 var Private = []string{"planted", "node-", "www.example.com", "shop.example.com", "api.example.com", "db1", "postgres", "ops@"}
+
+var longID = regexp.MustCompile(`[0-9a-f]{16,}|sha256-[\w+/]+`)
+
+// Names reports whether a text has a word outside of ids and checksums, which can contain "db1" by chance.
+func Names(text, word string) bool { return strings.Contains(longID.ReplaceAllString(text, " "), word) }
 
 // SetShop prepares n nodes with the guide's files and some more. It doesn't start them. root is the path of the repository.
 func SetShop(t testing.TB, root string, n int, more map[string]string, env ...string) *Shop {
