@@ -72,6 +72,10 @@ func (v *services) serve(w http.ResponseWriter, r *http.Request) {
 		if id := outageIn.FindSubmatch(body); id != nil {
 			m.outage = string(id[1])
 		}
+		if m.state == "WAS DOWN" { // It stands for both, so after a DOWN it needs the excuse of a double.
+			v.got[recipient] = append(v.got[recipient], message{m.outage, "DOWN", m.took})
+			m.state = "UP"
+		}
 		v.got[recipient] = append(v.got[recipient], m)
 		fmt.Fprint(w, reply)
 	}
