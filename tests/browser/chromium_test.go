@@ -174,10 +174,16 @@ func (b *tab) save(path string) {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, rig.Patience)
 	defer cancel()
-	png, err := chromedp.Run(ctx, chromedp.FullScreenshot(100))
+	var shot page.CaptureScreenshotResult
+	take := chromedp.Func(func(ctx context.Context, t *chromedp.Target) (err error) {
+		quick := filepath.Dir(path) == artefacts // the documentation wants small files
+		shot, err = cdp.Call(ctx, t, page.CaptureScreenshot, page.CaptureScreenshotParams{CaptureBeyondViewport: new(true), OptimizeForSpeed: &quick})
+		return err
+	})
+	err := chromedp.Do(ctx, take)
 	for err != nil && ctx.Err() == nil { // Right after a click on a link there is no page yet.
 		time.Sleep(20 * time.Millisecond)
-		png, err = chromedp.Run(ctx, chromedp.FullScreenshot(100))
+		err = chromedp.Do(ctx, take)
 	}
 	if err != nil {
 		b.t.Fatalf("take a picture: %v", err)
@@ -185,7 +191,7 @@ func (b *tab) save(path string) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		b.t.Fatal(err)
 	}
-	if err := os.WriteFile(path, png, 0o644); err != nil {
+	if err := os.WriteFile(path, shot.Data, 0o644); err != nil {
 		b.t.Fatal(err)
 	}
 }

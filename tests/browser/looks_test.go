@@ -33,6 +33,7 @@ func TestLooks(t *testing.T) {
 	maps.Copy(pages, map[string]string{
 		"host": "/host/api.example.com", "check": "/check/api.example.com/health", "edit": "/edit/api.example.com/health", "why": "/why/api.example.com/health",
 		"outage": "/outage/" + ids["api/health"], "ended": "/outage/" + ids["www/https"], "search": "/?find=@shop+down", "answer": s.answerLink(ids["api/health"]),
+		"heartbeat": "/check/db2.example.com/backup", "paused": "/check/test.example.com/login", "new": "/edit", "job": "/edit?kind=heartbeat",
 	})
 	b.survey(s, "down", pages)
 

@@ -87,7 +87,7 @@ func (s *scene) every(d time.Duration, f func()) {
 func company() map[string]map[string][]string {
 	all := map[string]map[string][]string{
 		"shop":      {"api": {"cert", "health", "login", "orders", "ping"}, "www": {"cert", "https"}, "test": {"https"}},
-		"databases": {"db1": {"ping", "postgres"}, "db2": {"disk", "postgres"}},
+		"databases": {"db1": {"ping", "postgres"}, "db2": {"backup", "disk", "postgres"}},
 		"mail":      {"mx1": {"imaps", "smtp"}, "mx2": {"smtp"}},
 		"workers":   {"gw": {"ping"}}, "web": {}, "office": {},
 	}
@@ -99,11 +99,22 @@ func company() map[string]map[string][]string {
 	return all
 }
 
+// usual has what the tests say when they are OK.
+var usual = map[string]string{"backup": "last beat at 03:04 UTC", "cert": "expires in 61 days", "https": "HTTP 200 OK", "ssh": "SSH-2.0-OpenSSH_9.2"}
+
 // failing has what the checks that are down say. The workers are behind the gateway.
 var failing = map[string]string{
 	"api/health": `$.checks.db.status is "DOWN", want "UP"`, "api/login": "HTTP 503 Service Unavailable", "api/orders": "HTTP 503 Service Unavailable",
 	"gw/ping": "100 % packet loss", "db1/postgres": "connection refused",
 	"worker1/ssh": "no route to host", "worker2/ssh": "no route to host", "worker3/ssh": "no route to host", "worker4/ssh": "no route to host",
+}
+
+// downFor returns how long a check has been down.
+func downFor(name string) time.Duration {
+	if failing[name] == "" {
+		return 0
+	}
+	return cmp.Or(map[string]time.Duration{"api": 23 * time.Minute, "db1": 74 * time.Minute}[name[:3]], 4*time.Minute)
 }
 
 func named(short string) events.Check {
@@ -122,6 +133,10 @@ func (s *scene) configure() {
 		OnCall: []events.Recipient{{Address: "rota/ops", Operator: true, Edited: edited}},
 		Rotas: []events.Rota{{Name: "ops", Zone: "Europe/Berlin", Edited: edited, Turns: []events.Turn{
 			{Days: 7, First: edited.Format(time.DateOnly), At: "09:00", Zone: "Europe/Berlin", People: []string{"ann@example.com", "carol@example.com", "dev@example.com"}},
+		}}},
+		Logins: events.Logins{People: []events.Person{{Name: "ann", Role: "editor", Edited: edited}}},
+		Pages: []events.StatusPage{{Name: "shop", Title: "Example Shop", After: events.Millis(2 * time.Minute), Edited: edited, Components: []events.Component{
+			{Name: "Web shop", Checks: []string{"www.*"}}, {Name: "Checkout", Checks: []string{"api.*"}},
 		}}},
 	}
 	for group, hosts := range company() {
@@ -142,6 +157,9 @@ func (s *scene) configure() {
 				if host == "api" && test != "cert" && test != "ping" {
 					def.Plugin, def.Target = "https", 99.9
 				}
+				if test == "backup" {
+					def.Plugin, def.Args = events.BeatPlugin, []string{"--expect=daily 03:00 UTC"}
+				}
 				c.Checks, s.checks = append(c.Checks, def), append(s.checks, run.Check)
 			}
 		}
@@ -149,6 +167,8 @@ func (s *scene) configure() {
 	slices.SortFunc(s.checks, events.Check.Compare)
 	s.must(c.Normalize())
 	s.must(s.bus.PutContribution(s.t.Context(), c))
+	paused := events.Pause{Check: named("test/login"), By: "ben", Since: c.Time.Add(-26 * time.Hour)}
+	s.must(s.bus.PutContribution(s.t.Context(), events.Contribution{Node: events.StoreName, Time: c.Time, Paused: []events.Pause{paused}}))
 }
 
 func (s *scene) agree() int { return min(2, len(s.nodes)) }
@@ -158,7 +178,7 @@ func (s *scene) result(c events.Check, node int) events.Result {
 	at, name := time.Now(), s.nodes[node]
 	r := events.Result{
 		ID: events.JobID(c, name, at), Node: name, Site: name, Check: c, Status: events.OK, Started: at,
-		Output:  cmp.Or(map[string]string{"cert": "expires in 61 days", "https": "HTTP 200 OK", "ssh": "SSH-2.0-OpenSSH_9.2"}[c.Test], "OK"),
+		Output:  cmp.Or(usual[c.Test], "OK"),
 		Elapsed: events.Millis(time.Duration(5+events.SummaryPart(c)+30*node+rand.IntN(9)) * time.Millisecond),
 	}
 	last := node == len(s.nodes)-1 && node > 1
@@ -186,7 +206,7 @@ func (s *scene) outage() map[string]string {
 		ids[name] = o.Outage
 	}
 	for _, name := range slices.Sorted(maps.Keys(failing)) {
-		began := at.Add(-cmp.Or(map[string]time.Duration{"api": 23 * time.Minute, "db1": 74 * time.Minute}[name[:3]], 4*time.Minute))
+		began := at.Add(-downFor(name))
 		o := s.commit(named(name), events.Opened, began, began, failing[name])
 		if ids[name] = o.Outage; !strings.HasPrefix(name, "worker") {
 			s.must(s.bus.PutDelivery(ctx, events.Delivery{
@@ -229,6 +249,10 @@ func (s *scene) commit(c events.Check, event events.Event, opened, at time.Time,
 	last, _ := s.bus.LastOutage(s.t.Context(), c) // there may be none
 	_, err := s.bus.Propose(s.t.Context(), o, last.Seq)
 	s.must(err)
+	s.must(s.bus.PutRound(s.t.Context(), events.Round{
+		ID: events.JobID(c, s.nodes[0], at), Check: c, Verdict: events.Verdict(strings.ToLower(word)), Closing: event == events.Closed,
+		Started: at.Add(-time.Second), Ended: at, Agree: o.Agree, Able: o.Able, Votes: o.Votes, Outage: id, Reason: o.Reason, By: o.By,
+	}))
 	return o
 }
 
@@ -250,20 +274,25 @@ func (s *scene) remember(days int) {
 	}
 	write(events.Day, 2, s.checks)
 	write(events.Day, 1, s.checks)
-	for back := 30; back > 0; back-- {
+	for back := 30; back > 2; back-- {
 		write(events.Hour, back, []events.Check{named("api/health")})
+	}
+	for back := 2; back >= 0; back-- { // with the outages that are open
+		write(events.Hour, back, s.checks)
 	}
 }
 
 func (s *scene) summary(chance *rand.Rand, p events.Period, from time.Time, c events.Check) events.Summary {
 	sum := events.Summary{Period: p, Check: c, From: from, By: s.nodes[0]}
-	if chance.IntN(16) == 0 {
-		sum.Down = events.Millis(time.Duration(2+chance.IntN(25)) * time.Minute)
+	length := min(p.Length(), time.Since(from))
+	down := min(length, max(0, downFor(short(c))-time.Since(from.Add(length))))
+	if p == events.Day && chance.IntN(16) == 0 {
+		down += time.Duration(2+chance.IntN(25)) * time.Minute
 	}
-	sum.Up = events.Millis(p.Length()) - sum.Down
+	sum.Up, sum.Down = events.Millis(length-down), events.Millis(down)
 	for i, node := range s.nodes {
-		usual := events.Millis(time.Duration(38+57*i+chance.IntN(14)) * time.Millisecond)
-		sum.Nodes = append(sum.Nodes, events.NodeSummary{Node: node, Up: int(p.Length() / time.Minute), Min: usual * 8 / 10, P50: usual, P95: usual * 14 / 10, Max: usual * 2})
+		median := events.Millis(time.Duration(38+57*i+chance.IntN(14)) * time.Millisecond)
+		sum.Nodes = append(sum.Nodes, events.NodeSummary{Node: node, Up: int(p.Length() / time.Minute), Min: median * 8 / 10, P50: median, P95: median * 14 / 10, Max: median * 2})
 	}
 	if c.Test == "health" {
 		mean := float64(20 + chance.IntN(30))
