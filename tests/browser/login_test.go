@@ -130,5 +130,11 @@ func below(t *testing.T, page string) string {
 // pasteToken fills in the open login form as the operator ann, and sends it.
 func (b *tab) pasteToken() {
 	b.t.Helper()
-	eval[bool](b, `{ const field = document.getElementById("token"); field.value = "`+operator(b.t)+`"; field.form.requestSubmit(); true }`)
+	b.paste(operator(b.t))
+}
+
+// paste fills in the open login form, and sends it.
+func (b *tab) paste(token string) {
+	b.t.Helper()
+	eval[bool](b, `{ const field = document.getElementById("token"); field.value = "`+token+`"; field.form.requestSubmit(); true }`)
 }

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+	"time"
 )
 
 var looks = flag.String("looks", "", "TestLooks takes pictures only of the pages whose names match this")
@@ -33,7 +34,7 @@ func TestLooks(t *testing.T) {
 	maps.Copy(pages, map[string]string{
 		"host": "/host/api.example.com", "check": "/check/api.example.com/health", "edit": "/edit/api.example.com/health", "why": "/why/api.example.com/health",
 		"outage": "/outage/" + ids["api/health"], "ended": "/outage/" + ids["www/https"], "search": "/?find=@shop+down", "answer": s.answerLink(ids["api/health"]),
-		"heartbeat": "/check/db2.example.com/backup", "paused": "/check/test.example.com/login", "new": "/edit", "job": "/edit?kind=heartbeat",
+		"heartbeat": "/check/db2.example.com/backup", "paused": "/check/test.example.com/login", "job": "/edit?kind=heartbeat",
 	})
 	b.survey(s, "down", pages)
 
@@ -55,7 +56,9 @@ func TestLooks(t *testing.T) {
 func (b *tab) enter(s *scene) {
 	b.t.Helper()
 	b.open(s.url + "/login")
-	b.pasteToken()
+	token, err := s.ring.PersonToken("ann", time.Now(), time.Now().Add(time.Hour))
+	s.must(err)
+	b.paste(token)
 	b.until("ann has logged in", `document.getElementById("account") !== null`)
 }
 

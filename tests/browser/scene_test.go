@@ -45,6 +45,7 @@ func newScene(t *testing.T, nodes ...string) *scene {
 	var err error
 	s.ring, err = key.Parse(rig.KeyFile, []byte(rig.Key()))
 	s.must(err)
+	s.must(s.bus.PutContribution(t.Context(), events.Contribution{Node: nodes[0], Time: time.Now(), Logins: people()}))
 	d, err := dashboard.New(dashboard.Options{
 		Bus: s.bus, Node: nodes[0], Version: "devel", Log: zerolog.New(os.Stderr).Level(zerolog.ErrorLevel), Key: func() *key.Ring { return s.ring }, Public: []string{"www.*/https", "api.*/health", "mx1.*/smtp"},
 	})
@@ -53,13 +54,17 @@ func newScene(t *testing.T, nodes ...string) *scene {
 	srv := httptest.NewServer(d)
 	t.Cleanup(func() { srv.CloseClientConnections(); srv.Close() })
 	s.url = srv.URL
-	s.must(s.bus.PutContribution(t.Context(), events.Contribution{Node: nodes[0], Time: time.Now()}))
 	s.every(time.Second, func() {
 		for _, n := range nodes {
 			_ = s.bus.Publish(&events.Presence{Node: n, Site: n, Version: "devel", Instance: "i", Plugins: []string{"cert", "disk", "https", "imaps", "ping", "postgres", "smtp", "ssh"}})
 		}
 	})
 	return s
+}
+
+// people returns who may log in: the editor ann.
+func people() events.Logins {
+	return events.Logins{People: []events.Person{{Name: "ann", Role: events.Editor, Edited: time.Now()}}}
 }
 
 func (s *scene) must(err error) {
@@ -134,7 +139,7 @@ func (s *scene) configure() {
 		Rotas: []events.Rota{{Name: "ops", Zone: "Europe/Berlin", Edited: edited, Turns: []events.Turn{
 			{Days: 7, First: edited.Format(time.DateOnly), At: "09:00", Zone: "Europe/Berlin", People: []string{"ann@example.com", "carol@example.com", "dev@example.com"}},
 		}}},
-		Logins: events.Logins{People: []events.Person{{Name: "ann", Role: "editor", Edited: edited}}},
+		Logins: people(),
 		Pages: []events.StatusPage{{Name: "shop", Title: "Example Shop", After: events.Millis(2 * time.Minute), Edited: edited, Components: []events.Component{
 			{Name: "Web shop", Checks: []string{"www.*"}}, {Name: "Checkout", Checks: []string{"api.*"}},
 		}}},
