@@ -15,6 +15,7 @@ type frame struct {
 	View    string
 	Title   string
 	Now     time.Time
+	Asked   time.Time // the page shows every change before this time
 	Summary string
 	State   board.State // empty: the reader may not see it
 	Urgent  []board.Problem
@@ -38,7 +39,7 @@ type frame struct {
 // frame returns the data for a page's template.
 func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
 	f := frame{
-		View: name, Title: name, Now: now(), Node: d.o.Node, Version: d.o.Version, Data: data, Here: r.URL.RequestURI(), Root: root(r),
+		View: name, Title: name, Now: now(), Asked: now(), Node: d.o.Node, Version: d.o.Version, Data: data, Here: r.URL.RequestURI(), Root: root(r),
 		Who: d.who(r), Keyed: d.ring() != nil, may: d.buttons(r), posted: r.Method == http.MethodPost,
 	}
 	if f.posted || name == "login" {

@@ -21,7 +21,8 @@ const (
 type glance struct {
 	State   board.State `json:"state"`
 	Summary string      `json:"summary"`
-	News    bool        `json:"news"` // an important change, to be shown at once
+	News    bool        `json:"news"`             // an important change, to be shown at once
+	Changed time.Time   `json:"changed,omitzero"` // the last such change: a page that was asked for before it has missed it
 	Time    time.Time   `json:"time"`
 }
 
@@ -40,8 +41,8 @@ func (d *Dashboard) live(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("X-Accel-Buffering", "no") // otherwise nginx would buffer the events
 	news := false
 	for !d.isStranger(r) { // after a session has ended, the page must not seem live
-		changed := d.watch.changed()
-		g := glance{News: news, Time: now()}
+		last, changed := d.watch.changed()
+		g := glance{News: news, Changed: last, Time: now()}
 		d.watch.withBoard(r.Context(), func(b *board.Board) { g.State, g.Summary = b.Summary(g.Time) })
 		data, err := json.Marshal(g)
 		if err == nil {

@@ -86,12 +86,15 @@ func (p problem) Error() string { return p.text }
 // page returns a handler that answers with an HTML page.
 func (d *Dashboard) page(v view) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
+		asked := now()
 		data, err := v.data(r)
 		if err != nil {
 			d.failWith(w, r, err)
 			return
 		}
-		d.show(w, http.StatusOK, d.frame(r, v.name, data))
+		f := d.frame(r, v.name, data)
+		f.Asked = asked
+		d.show(w, http.StatusOK, f)
 	}
 }
 

@@ -37,6 +37,7 @@ type watcher struct {
 	used  time.Time
 	since time.Time     // when the first request began to wait for full; zero: none has
 	news  chan struct{} // closed, and replaced, when open pages should show a change at once
+	last  time.Time     // when that happened last
 }
 
 func newWatcher(b *bus.Bus, log zerolog.Logger) *watcher {
@@ -85,12 +86,13 @@ func (w *watcher) withBoard(ctx context.Context, f func(*board.Board)) (ready bo
 	return ready
 }
 
-// changed returns a channel that is closed at the next important change. It counts as use of the page, so the board stays.
-func (w *watcher) changed() <-chan struct{} {
+// changed returns the time of the last important change, and a channel that is closed at the next. It counts as use of the page, so the
+// board stays.
+func (w *watcher) changed() (last time.Time, next <-chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.used = time.Now()
-	return w.news
+	return w.last, w.news
 }
 
 // run follows the bus whenever somebody uses the page, until ctx ends.
@@ -136,7 +138,7 @@ func (w *watcher) update(f func(*board.Board) (news bool)) {
 	defer w.mu.Unlock()
 	if w.board != nil && f(w.board) {
 		close(w.news)
-		w.news = make(chan struct{})
+		w.news, w.last = make(chan struct{}), now()
 	}
 }
 

@@ -86,6 +86,7 @@ function replace(next) {
     twins(fresh, at)[before]?.focus({ preventScroll: true });
   }
   document.title = next.title;
+  document.body.dataset.asked = next.body.dataset.asked;
   const icon = next.querySelector("link[rel=icon]");
   if (icon) document.querySelector("link[rel=icon]").href = icon.getAttribute("href");
   tick();
@@ -110,7 +111,8 @@ const current = () => Date.now() - heard <= silence && (document.hidden || Date.
 function hear(glance) {
   heard = Date.now();
   say(current());
-  if (!document.hidden && (glance.news || Date.now() - looked > slow)) look();
+  const missed = Date.parse(glance.changed) >= document.body.dataset.asked; // before the stream began, or while it was broken
+  if (!document.hidden && (glance.news || missed || Date.now() - looked > slow)) look();
   else if (document.hidden) document.title = glance.summary + " · dmonitor";
 }
 
@@ -201,7 +203,7 @@ if ($("back") && history.length > 1) {
 
 // On a phone the navigation scrolls: show where the reader is.
 const here = document.querySelector(".top nav [aria-current]");
-if (here) here.parentNode.scrollLeft = here.offsetLeft - (here.parentNode.clientWidth - here.offsetWidth) / 2;
+if (here) new ResizeObserver(() => { here.parentNode.scrollLeft = here.offsetLeft - (here.parentNode.clientWidth - here.offsetWidth) / 2; }).observe(here.parentNode);
 
 localise(document);
 for (const el of document.querySelectorAll(".zone")) put(el, short.resolvedOptions().timeZone);
