@@ -66,7 +66,7 @@ func (e *editData) Verdict() string {
 	case count["off"] == len(cells):
 		return text + "none could run it"
 	case count["down"] > 0:
-		return text + fmt.Sprintf("down for %d", count["down"])
+		return text + "down for " + events.Count(count["down"], "node")
 	case count["off"] > 0:
 		return text + fmt.Sprintf("up for %d, no result from %d", len(cells)-count["off"], count["off"])
 	case count["warn"] > 0:

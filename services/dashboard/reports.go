@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -78,7 +79,9 @@ func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &month{ledger, catalog, ledger.Report(catalog, func(events.Check) bool { return true })}, nil
+		all := ledger.Report(catalog, func(events.Check) bool { return true })
+		slices.SortStableFunc(all.Checks, func(a, b reports.Line) int { return board.Natural(a.Check.Host, b.Check.Host) }) // as on the overview
+		return &month{ledger, catalog, all}, nil
 	}})
 	data.Reading = !known
 	return data, m, err

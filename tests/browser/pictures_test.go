@@ -23,7 +23,7 @@ func TestPictures(t *testing.T) {
 	folder := artefacts
 	if *pictures != "" {
 		folder = *pictures
-		b.until("all recent results are there", `document.querySelector("#matrix .lanes .off") === null`)
+		b.until("all recent results are there", `document.querySelector("#matrix tr:not([data-state=paused]) .lanes .off") === null`)
 	}
 	for _, p := range []struct {
 		name, page    string
