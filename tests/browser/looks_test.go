@@ -29,24 +29,20 @@ func TestLooks(t *testing.T) {
 	b.enter(s)
 	b.survey(s, "empty", everyPage)
 
-	ids, pages := s.outage(), maps.Clone(everyPage)
-	b.awaitOutage(s)
-	maps.Copy(pages, map[string]string{
-		"host": "/host/api.example.com", "check": "/check/api.example.com/health", "edit": "/edit/api.example.com/health", "why": "/why/api.example.com/health",
-		"outage": "/outage/" + ids["api/health"], "ended": "/outage/" + ids["www/https"], "search": "/?find=@shop+down", "answer": s.answerLink(ids["api/health"]),
-		"heartbeat": "/check/db2.example.com/backup", "paused": "/check/test.example.com/login", "job": "/edit?kind=heartbeat",
-	})
-	b.survey(s, "down", pages)
-
-	for _, nodes := range [][]string{{"monitor-1"}, {"ams", "fra", "johannesburg", "lon", "nyc", "sao-paulo", "sfo", "syd", "tokyo"}} {
+	for _, nodes := range [][]string{s.nodes, {"monitor-1"}, {"ams", "fra", "johannesburg", "lon", "nyc", "sao-paulo", "sfo", "syd", "tokyo"}} {
 		t.Run(fmt.Sprint(len(nodes)), func(t *testing.T) {
 			defer func(parent *testing.T) { b.t = parent }(b.t)
 			b.t = t
-			s := newScene(t, nodes...)
-			s.outage()
+			s := newScene(t, nodes...) // a new one, because a dashboard keeps the empty report for a while
+			ids, pages := s.outage(), maps.Clone(everyPage)
+			maps.Copy(pages, map[string]string{
+				"host": "/host/api.example.com", "check": "/check/api.example.com/health", "edit": "/edit/api.example.com/health", "why": "/why/api.example.com/health",
+				"outage": "/outage/" + ids["api/health"], "ended": "/outage/" + ids["www/https"], "search": "/?find=@shop+down", "answer": s.answerLink(ids["api/health"]),
+				"heartbeat": "/check/db2.example.com/backup", "paused": "/check/test.example.com/login", "job": "/edit?kind=heartbeat",
+			})
 			b.enter(s)
 			b.awaitOutage(s)
-			b.survey(s, fmt.Sprint("nodes", len(nodes)), map[string]string{"overview": "/", "check": pages["check"]})
+			b.survey(s, "down", pages)
 		})
 	}
 	b.wantNoErrors()

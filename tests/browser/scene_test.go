@@ -56,7 +56,8 @@ func newScene(t *testing.T, nodes ...string) *scene {
 	s.url = srv.URL
 	s.every(time.Second, func() {
 		for _, n := range nodes {
-			_ = s.bus.Publish(&events.Presence{Node: n, Site: n, Version: "devel", Instance: "i", Plugins: []string{"cert", "disk", "https", "imaps", "ping", "postgres", "smtp", "ssh"}})
+			plugins := []string{"cert", "disk", events.BeatPlugin, "https", "imaps", "ping", "postgres", "smtp", "ssh"}
+			_ = s.bus.Publish(&events.Presence{Node: n, Site: n, Version: "devel", Instance: "i", Plugins: plugins})
 		}
 	})
 	return s
