@@ -80,7 +80,9 @@ func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
 			return nil, err
 		}
 		all := ledger.Report(catalog, func(events.Check) bool { return true })
-		slices.SortStableFunc(all.Checks, func(a, b reports.Line) int { return board.Natural(a.Check.Host, b.Check.Host) }) // as on the overview
+		if i := slices.IndexFunc(all.Checks, func(l reports.Line) bool { return !l.Missed }); i >= 0 { // missed targets stay first
+			slices.SortStableFunc(all.Checks[i:], func(a, b reports.Line) int { return board.Natural(a.Check.Host, b.Check.Host) })
+		}
 		return &month{ledger, catalog, all}, nil
 	}})
 	data.Reading = !known

@@ -20,6 +20,9 @@ var everyPage = map[string]string{
 	"notices": "/notices", "trial": "/notices/test", "add": "/add", "incidents": "/incidents", "status": "/status", "problem": "/nowhere", "login": "/login",
 }
 
+// withVotes are the pages that are also tested with one node and with nine. With -looks, all are.
+var withVotes = []string{"overview", "check", "outage", "outages"}
+
 // Every page fits a phone and a desktop, when there is nothing to show and during an outage of several hosts, and no script fails. With 40
 // hosts, of which three are down, the list of checks begins on the first screen, also with one node and with nine. The pictures are for
 // people to look at.
@@ -40,6 +43,9 @@ func TestLooks(t *testing.T) {
 				"outage": "/outage/" + ids["api/health"], "ended": "/outage/" + ids["www/https"], "search": "/?find=@shop+down", "answer": s.answerLink(ids["api/health"]),
 				"heartbeat": "/check/db2.example.com/backup", "paused": "/check/test.example.com/login", "job": "/edit?kind=heartbeat",
 			})
+			if len(nodes) != 3 && *looks == "" {
+				maps.DeleteFunc(pages, func(name, _ string) bool { return !slices.Contains(withVotes, name) })
+			}
 			b.enter(s)
 			b.awaitOutage(s)
 			b.survey(s, "down", pages)
