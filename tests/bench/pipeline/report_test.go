@@ -86,7 +86,7 @@ func (f *figures) rows() []row {
 
 func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// print writes the tables as they are in docs/reference/performance.md.
+// print writes the tables.
 func (f *figures) print(rounds int, all []kind, contenders []contender) {
 	fmt.Printf("\n%d cores, %d rounds, medians\n\n| figure | measured | target | |\n|---|---|---|---|\n", runtime.NumCPU(), rounds)
 	for _, r := range f.rows() {
