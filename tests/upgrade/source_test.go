@@ -31,12 +31,15 @@ func TestInterfacesInSource(t *testing.T) {
 			}
 		}
 		for _, p := range slices.Sorted(maps.Keys(old)) {
-			if !today[p] {
+			if !today[p] && !slices.Contains(foreign, p) {
 				t.Errorf("gone or changed: %s", p)
 			}
 		}
 	})
 }
+
+// foreign are fields of Uptime Kuma's backups, not of ours. The importer reads them without tags, and its own tests show that.
+var foreign = []string{"field monitorList", "field notificationList"}
 
 // The strings in the source that are promises.
 var (
