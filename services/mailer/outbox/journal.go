@@ -194,8 +194,11 @@ func (s *State) askAround(e Event) time.Time {
 }
 
 func (a Asked) apply(s *State) {
-	if a.By != s.Node {
-		s.answer(a.ToldAsk)
+	if a.By == s.Node {
+		return
+	}
+	if s.answer(a.ToldAsk); a.About == everything { // It has died or was cut off, perhaps in the middle of a record.
+		s.recordHeard(s.now)
 	}
 }
 

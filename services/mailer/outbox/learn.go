@@ -156,7 +156,11 @@ func (in Delivered) apply(s *State) {
 		s.sentAgain(r, d.Time, !strings.HasPrefix(d.Answer, withoutMajority), r.role().opens())
 	}
 	s.finish(r, d)
-	r.recorded, r.logged = true, r.logged || in.Read
+	if in.Read {
+		r.markLogged()
+	} else {
+		s.hearDelivery(r, d)
+	}
 }
 
 // sentAgain takes the news that a row was sent at some moment. If it had been sent before, that message may be a stale one. A Told has one

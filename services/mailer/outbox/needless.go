@@ -101,9 +101,12 @@ func (s *State) settleIfNeedless(r *row) bool {
 		s.finish(r, &d)
 	}
 	r.hand.parcel = nil
-	if r.recorded || r.hand.turn != nil && len(r.hand.tasks) == 0 {
+	switch {
+	case r.logged || r.hand.turn != nil && len(r.hand.tasks) == 0:
 		s.release(r)
-	} else {
+	case r.heard != nil:
+		s.record(r, *r.heard)
+	default:
 		s.record(r, s.deliveryOf(r, events.Sent, max(r.hand.attempt, 1), r.answer))
 	}
 	return true

@@ -64,6 +64,7 @@ func (s *State) readLogs() {
 			wait = 0
 		default:
 			s.readTo = began
+			s.recordHeard(began.Add(-s.Timing.Courtesy))
 			s.markRead()
 		}
 		s.set(&s.reread, s.now.Add(wait), s.readLogs)
@@ -238,6 +239,9 @@ func (s *State) learnFound(id string, f Found, version uint64) {
 		Delivered{Delivery: *f.Delivery}.apply(s)
 	}
 	r := s.rows[id]
+	if r != nil && f.Delivery != nil {
+		r.markLogged()
+	}
 	if f.Record != nil {
 		r = s.rowOfNotice(&f.Record.Notice)
 	} else if f.Notice != nil {

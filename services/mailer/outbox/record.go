@@ -1,8 +1,13 @@
 package outbox
 
-import "github.com/dmonitor/dmonitor/pkg/events"
+import (
+	"time"
 
-// Until a delivery is stored, it may be lost with the mailers that know of it, and then nobody sends the end.
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Until a delivery is stored, it may be lost with the mailers that know of it. Then nobody sends the end of a beginning, and an end is sent
+// again. So each mailer that has heard a delivery sees to it that the log has it.
 
 // mostRecorded is how many deliveries that couldn't be stored are tried at a time, once the log answers again.
 const mostRecorded = 16
@@ -11,6 +16,38 @@ const mostRecorded = 16
 type recorder struct {
 	unrecorded [][]events.Delivery
 	recording  int
+	hearsay    []hearsay // the oldest first
+}
+
+// hearsay is a row whose delivery was heard.
+type hearsay struct {
+	row *row
+	at  time.Time
+}
+
+func (r *row) markLogged() { r.logged, r.heard = true, nil }
+
+// hearDelivery keeps a delivery that another mailer has offered to the log.
+func (s *State) hearDelivery(r *row, d *events.Delivery) {
+	if !r.logged && r.heard == nil {
+		r.heard, s.hearsay = d, append(s.hearsay, hearsay{r, s.now})
+	}
+}
+
+// recordHeard stores the deliveries that were heard up to a moment, and weren't found in the log. The log accepts each once.
+func (s *State) recordHeard(until time.Time) {
+	before := len(s.unrecorded)
+	for len(s.hearsay) > 0 && !s.hearsay[0].at.After(until) {
+		if r := s.hearsay[0].row; r.heard != nil {
+			s.unrecorded = append(s.unrecorded, []events.Delivery{*r.heard})
+			r.markLogged()
+		}
+		s.hearsay = s.hearsay[1:]
+	}
+	if len(s.unrecorded) > before && s.recording == 0 {
+		s.recording++
+		s.recordNext(1)
+	}
 }
 
 // record stores the delivery of a final row, and then releases the row if it is in hand.
@@ -22,7 +59,7 @@ func (s *State) record(r *row, all ...events.Delivery) {
 // learn of the message in another way. ended is called once, when the log has answered or this mailer stops waiting for it.
 func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
 	h, late := r.hand, new(alarm)
-	r.recorded = true
+	r.markLogged()
 	release := func() {
 		if ended(); h != nil && r.hand == h {
 			s.release(r)

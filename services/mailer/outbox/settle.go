@@ -64,7 +64,7 @@ func (s *State) delivered(rows []*row, answer string) {
 		all, told = append(all, d), append(told, s.toldOf(r, h)...)
 	}
 	if h.turn == nil {
-		rows[0].recorded = true
+		rows[0].markLogged()
 		s.recordOr(r, all, func() { s.announce(told) }, func() { s.do(n) })
 		return
 	}

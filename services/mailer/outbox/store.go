@@ -106,7 +106,7 @@ func (s *State) paid(t *topic, decided []*news) {
 	for _, n := range decided {
 		n.done = true
 		for _, r := range n.own() {
-			if r.final() && !r.recorded && r.hand == nil { // It was sent by turn.
+			if r.final() && !r.logged && r.heard == nil && r.hand == nil { // It was sent by turn.
 				s.do(note(Info, r.story, "%s: %s was %s", n.name(), r.to, r.answer))
 				s.record(r, s.deliveryOf(r, events.Sent, 1, r.answer))
 			}
@@ -288,10 +288,5 @@ func (b Bulletin) apply(s *State) {
 	id := events.BulletinNoticeID(b.Key, b.To)
 	x := s.storyOf(topicKey{bulletin: id}, b.Key, s.now)
 	x.topic.offer = &b
-	// Its source goes by the log, and ends no incident that isn't there. The sender may have died before it could store the delivery.
-	if r := s.rows[id]; r != nil && r.arrived() && !r.logged && r.hand == nil && s.now.Sub(r.seen) > 2*s.Timing.Reread {
-		r.logged = true
-		s.record(r, s.deliveryOf(r, events.Sent, 1, r.answer))
-	}
 	s.touch(x.topic)
 }

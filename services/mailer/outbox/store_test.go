@@ -157,3 +157,55 @@ func TestIsNotifiedMakesNoList(t *testing.T) {
 		t.Errorf("%v allocations", n)
 	}
 }
+
+// unstoredEnd plays an outage whose UP mailer a sends. The others hear its delivery, but the log doesn't store it, and a gets no answer.
+func unstoredEnd(w *world) {
+	w.down(www)
+	w.wait(minute)
+	w.hold(before, func(a Action) bool {
+		r, ok := a.(Record)
+		if ok {
+			w.tell(Delivered{Delivery: r.Deliveries[0]})
+		}
+		return ok
+	}).once()
+	w.up(www)
+}
+
+// A delivery that was only heard isn't lost with its sender. Otherwise the end would be owed again once all who heard it have restarted.
+func TestHeardDeliveryIsStored(t *testing.T) {
+	for name, fault := range map[string]func(*world){
+		"its task comes again":      func(w *world) { w.a.kill(); w.wait(ackWait + second) },
+		"its sender gets that task": func(w *world) { w.a.restart(); w.taker = w.c; w.wait(ackWait + second) },
+		"its task is gone":          func(w *world) { w.a.kill(); clear(w.queue); w.wait(2 * minute) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 3)
+			unstoredEnd(w)
+			fault(w)
+			w.expect(len(w.deliveries) == 2 && w.deliveries[1].By == "a", "deliveries: %+v", w.deliveries)
+			w.flap(www, 1, 5*second)
+			clear(w.ids)
+			for _, n := range slices.Clone(w.nodes) {
+				n.restart()
+			}
+			w.wait(10 * minute)
+			w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "UP www/ssh")
+		})
+	}
+}
+
+// While all is well, each delivery is stored by its sender alone.
+func TestDeliveryIsStoredOnce(t *testing.T) {
+	w := newWorld(t, 3)
+	records := 0
+	w.hold(before, func(a Action) bool {
+		if every[Record](a) {
+			records++
+		}
+		return false
+	})
+	w.flap(www, 1, 45*second)
+	w.wait(10 * minute)
+	w.expect(records == 2, "%d calls to store two deliveries", records)
+}

@@ -169,9 +169,9 @@ type row struct {
 	answer   string
 	roughly  bool // at is the time of several recipients
 	needless bool // it is final without a message of its own
-	recorded bool // a mailer stores its delivery
-	logged   bool // its delivery was read from the log, or stored a second time
+	logged   bool // the log has its delivery, or this mailer is storing it
 	doubt    *doubt
+	heard    *events.Delivery // another mailer has offered it to the log, and it wasn't found there yet
 }
 
 // doubt says that a message may have arrived after a later one.
