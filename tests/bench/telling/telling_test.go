@@ -1,12 +1,14 @@
 // Package telling measures how long it takes until people are notified: three real nodes on loopback, a host that really stops
 // answering, a mail server and a webhook.
 //
-// One iteration is one outage, opened and closed. Run with -benchtime 100x for a hundred of them.
+// One iteration is one outage, opened and closed. Run with -benchtime 100x for a hundred of them. To compare with another release, build
+// that and add -beside with its path.
 package telling
 
 import (
 	"cmp"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -36,33 +38,75 @@ const (
 
 func TestMain(m *testing.M) { rig.Main(m) }
 
+var beside = flag.String("beside", "", "other builds of dmonitor, separated by commas; their outages take turns with those of this tree")
+
 func BenchmarkTelling(b *testing.B) {
-	s := rig.SetStage(b, 3, interval)
-	post, hooks := rig.NewPost(b, 1), newHooks(b)
-	for _, n := range s.Nodes {
-		n.Set("DMONITOR_SMTP_URL", post.URL(0))
+	clusters := []*cluster{newCluster(b, "")}
+	for program := range strings.FieldsFuncSeq(*beside, func(r rune) bool { return r == ',' }) {
+		clusters = append(clusters, newCluster(b, program))
+	}
+	for b.Loop() {
+		for _, i := range rand.Perm(len(clusters)) {
+			clusters[i].play(b)
+		}
+	}
+	for _, c := range slices.Backward(clusters) { // The metrics are those of the last report.
+		report(b, cmp.Or(c.program, "this tree"), c.all)
+	}
+	for _, c := range clusters[1:] {
+		fmt.Printf("this tree takes %.2f times as long as %s in the median\n", clusters[0].median()/c.median(), c.program)
+	}
+}
+
+// cluster is three nodes of one program, with their host and their recipients' servers.
+type cluster struct {
+	*rig.Stage
+	program                   string // empty: that of this tree
+	post                      *rig.Post
+	hooks                     *hooks
+	results, outages, notices *rig.TextClient
+	all                       []outage
+}
+
+func newCluster(b *testing.B, program string) *cluster {
+	c := &cluster{Stage: rig.SetStage(b, 3, interval), program: program, post: rig.NewPost(b, 1), hooks: newHooks(b)}
+	for _, n := range c.Nodes {
+		n.Use(program)
+		n.Set("DMONITOR_SMTP_URL", c.post.URL(0))
 		n.Start()
 	}
-	rig.WaitClients(b, s.Nodes)
-	subscribe := func(subject string) *rig.TextClient { return rig.Subscribe(b, s.Nodes[0].Addr+":4222", subject) }
-	results, outages, notices := subscribe(events.AllResults), subscribe(events.AllOutages), subscribe(events.AllNotices)
-	s.WaitResults(b, results, 3)
-	var all []outage
-	for i := 0; b.Loop(); i++ {
-		to := newRecipients(b, s.Nodes[0], i, hooks.URL)
-		// The host goes down at a random moment of the interval, independent of the last outage.
-		time.Sleep(rand.N(interval))
-		o := outage{down: time.Now()}
-		s.Host.Down()
-		mail := nextMail(b, post, to, "DOWN")
-		o.fail, o.committed = lastNeeded(b, outages, results)
-		o.queued, o.begun, o.taken, o.called = firstNotice(b, notices, to), mail.Began, mail.Taken, hooks.await(b, to, "DOWN")
-		all = append(all, o)
-		s.Up(b)
-		nextMail(b, post, to, "UP")
-		hooks.await(b, to, "UP")
+	rig.WaitClients(b, c.Nodes)
+	subscribe := func(subject string) *rig.TextClient { return rig.Subscribe(b, c.Nodes[0].Addr+":4222", subject) }
+	c.results, c.outages, c.notices = subscribe(events.AllResults), subscribe(events.AllOutages), subscribe(events.AllNotices)
+	c.WaitResults(b, c.results, 3)
+	return c
+}
+
+// play measures one outage.
+func (c *cluster) play(b *testing.B) {
+	to := newRecipients(b, c.Nodes[0], len(c.all), c.hooks.URL)
+	// The host goes down at a random moment of the interval, independent of the last outage.
+	time.Sleep(rand.N(interval))
+	o := outage{down: time.Now()}
+	c.Host.Down()
+	mail := nextMail(b, c.post, to, "DOWN")
+	o.fail, o.committed = lastNeeded(b, c.outages, c.results)
+	o.queued, o.begun, o.taken, o.called = firstNotice(b, c.notices, to), mail.Began, mail.Taken, c.hooks.await(b, to, "DOWN")
+	c.all = append(c.all, o)
+	c.Up(b)
+	nextMail(b, c.post, to, "UP")
+	c.hooks.await(b, to, "UP")
+}
+
+func (c *cluster) median() float64 {
+	return float64(rig.Percentile(durations(c.all, outage.agreed), 50))
+}
+
+func durations(all []outage, took func(outage) time.Duration) (ds []time.Duration) {
+	for _, o := range all {
+		ds = append(ds, took(o))
 	}
-	report(b, all)
+	return ds
 }
 
 // outage has the moments of one outage, in their order. All clocks are this machine's.
@@ -219,13 +263,8 @@ func finished(b *testing.B, results *rig.TextClient, id string) (end time.Time) 
 	return end
 }
 
-func report(b *testing.B, all []outage) {
-	times := func(took func(outage) time.Duration) (ds []time.Duration) {
-		for _, o := range all {
-			ds = append(ds, took(o))
-		}
-		return ds
-	}
+func report(b *testing.B, program string, all []outage) {
+	times := func(took func(outage) time.Duration) []time.Duration { return durations(all, took) }
 	share := func(d time.Duration) float64 { return float64(d) / float64(interval) }
 	agreed, down := times(outage.agreed), times(func(o outage) time.Duration { return o.taken.Sub(o.down) })
 	b.ReportMetric(float64(rig.Percentile(agreed, 99).Microseconds())/1000, "agreed-p99-ms")
@@ -234,7 +273,7 @@ func report(b *testing.B, all []outage) {
 	b.ReportMetric(float64(rig.Percentile(called, 50))/float64(rig.Percentile(agreed, 50)), "webhook/mail")
 	slowest := slices.MaxFunc(all, func(a, b outage) int { return cmp.Compare(a.agreed(), b.agreed()) })
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(w, "\nthree nodes, interval %v, %d outages\tp50\tp99\tmax\tthe slowest\tgoal\n", interval, len(all))
+	fmt.Fprintf(w, "\n%s: three nodes, interval %v, %d outages\tp50\tp99\tmax\tthe slowest\tgoal\n", program, interval, len(all))
 	row := func(what string, ds []time.Duration, write func(time.Duration) string, slow time.Duration, goal string) {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n",
 			what, write(rig.Percentile(ds, 50)), write(rig.Percentile(ds, 99)), write(slices.Max(ds)), write(slow), goal)
