@@ -154,6 +154,14 @@ var failedOnce = []uint64{
 	1100371,
 	// A copy that lagged had a silence that was removed long ago, and nobody heard of a short outage.
 	1110842,
+	// A journal was written a minute after its disk worked again, and all nodes died before.
+	2005910,
+	// A late reminder of an earlier outage passed for the end of the flapping.
+	2010045,
+	// A reminder overtook a DOWN that a search had found in the queue, because the answer to queueing it was lost.
+	2014025,
+	// Two mailers had the turns of a beginning and of its end at the same time.
+	2017725,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.
 	1118526,
 	// The judge wanted a substitute for somebody who was no longer on call, and took the correction of an uncommitted end for stale.

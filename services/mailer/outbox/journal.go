@@ -25,6 +25,7 @@ type journal struct {
 	writing   bool
 	lines     int
 	lacks     bool // an entry could not be written, so all have to be
+	again     alarm
 	tidy      alarm
 
 	askedAt     time.Time // when this mailer last asked the others because of an old event
@@ -160,6 +161,8 @@ func (s *State) write() {
 		}
 		if len(s.unwritten) > 0 {
 			s.write()
+		} else if s.lacks && s.told.Len() <= few { // More are written when the journal is tidied.
+			s.set(&s.again, s.now.Add(s.Timing.First), s.write)
 		}
 	})
 	s.after(s.Timing.Courtesy, s.sayUnwritten)

@@ -156,13 +156,16 @@ func (s *State) prepareLater(p *parcel) {
 func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 	for _, r := range p.rows {
 		e, isEvent := eventOf(&r.hand.notice)
-		if p.byTurn || r.final() || !isEvent || r.remark != "" || r.corrects != "" {
+		if r.final() || !isEvent || r.remark != "" || r.corrects != "" {
 			continue
 		}
 		about, patient := e.told().About, s.now.Sub(p.since) < told.ClaimFor
-		claimed := func(about string) bool { // Of its own turns for the same story, this mailer has the rows in hand.
-			own := s.byAbout[about]
-			return s.told.Claimed(about, s.now) && (own == nil || own.story != r.story)
+		claimed := func(about string) bool { return s.claimedElsewhere(r.story, about) }
+		if p.byTurn {
+			if e.ends() && !gotBeginning(r) && claimed(told.Opposite(about)) && patient {
+				until = sooner(until, s.now.Add(turnTick))
+			}
+			continue
 		}
 		if s.now.Sub(e.decided()) > s.Timing.Stale && r.hand.notice.Waited == nil && r.hand.notice.Due.IsZero() && p.since.After(s.askedAt) {
 			s.askAround(e)

@@ -287,3 +287,28 @@ func TestRemovedSilenceInAnOldCopy(t *testing.T) {
 	w.want(ann, "WAS DOWN www/ssh")
 	w.wantSettled()
 }
+
+// A reminder of an earlier outage, by a mailer that was cut off, doesn't end the flapping that has begun since.
+func TestStaleReminderEndsNoFlapping(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	w.flap(www, 3, minute)
+	o := w.open[check(www)]
+	w.flap(www, 1, minute)
+	w.putRemark(events.Remark{ID: events.RemarkID(o.Outage, events.Reminded, 1), Outage: o.Outage, Check: o.Check, Kind: events.Reminded, Step: 1, Time: w.now, By: "z"})
+	w.wait(hour)
+	w.expect(len(w.incidents()) == 0, "incidents: %q", w.incidents())
+}
+
+// A notice that a search has found in the queue stays ahead of later ones, although the answer to queueing it is lost.
+func TestFoundInTheQueueWhileOwed(t *testing.T) {
+	w := newWorld(t, 2)
+	w.taker, w.noConsumer = w.b, true
+	answer := w.hold(done, every[Queue]).on(w.a).once()
+	w.hold(before, every[Send]).on(w.b)
+	w.down(www)
+	r := w.a.rows[events.NoticeID(w.log[0].Outage.Outage, events.Opened, ann)]
+	w.a.soon(func() { w.a.find(r.story.topic, []string{r.id}, time.Time{}, func(map[string]Found) {}) })
+	w.a.give(Tick{})
+	w.wait(second)
+	w.expect(answer.hits == 1 && r.state == queued && r.sure, "the row is %+v", r)
+}

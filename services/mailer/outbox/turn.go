@@ -140,6 +140,7 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 			}
 		}
 	case x.over():
+	case !x.proposedEnd.IsZero() && s.claimedElsewhere(x, told.Opposite(u.About())): // That turn may say it all.
 	case e.Outage == nil || !s.book.Quiet(*e.Outage, s.now):
 		people = oncall.Undelayed(*s.catalog, recipientsOf(s.catalog, t), e.decided())
 	}
@@ -151,6 +152,12 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 			return r.key == key && r.story == x && same && (r.state == queued && r.sure && works || r.final() || r.state == waiting || r.hand != nil && r.hand.turn == nil)
 		})
 	})
+}
+
+// claimedElsewhere reports whether a turn is under way on a subject, other than this mailer's own for a story, whose rows it has in hand.
+func (s *State) claimedElsewhere(x *story, about string) bool {
+	own := s.byAbout[about]
+	return s.told.Claimed(about, s.now) && (own == nil || own.story != x)
 }
 
 // unqueued returns who is owed the beginning of a story that is over, if its notices can't be stored.

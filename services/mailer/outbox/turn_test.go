@@ -296,3 +296,48 @@ func TestJournalOutlivesAFailingDisk(t *testing.T) {
 	w.majorityIsBack(e)
 	w.want(ann, "31s DOWN www/ssh")
 }
+
+// A journal that couldn't be written is written soon after the disk works again: until then a restart would lose who is owed the end.
+func TestJournalCatchesUp(t *testing.T) {
+	w := newWorld(t, 1)
+	full := w.fail(every[Journal])
+	w.uncommitted(www, events.Opened)
+	w.wait(35 * second)
+	full.end()
+	w.wait(6 * second)
+	w.expect(len(w.a.disk) == 1, "the journal has %+v", w.a.disk)
+}
+
+// The turn of an end waits for another mailer's turn of the beginning.
+func TestEndWaitsForTheTurnOfItsBeginning(t *testing.T) {
+	w := newWorld(t, 1)
+	w.hold(before, every[Queue])
+	w.down(www)
+	w.wait(second)
+	w.announce(w.decide(www, events.Closed))
+	begun := w.log[0].told()
+	for range 4 {
+		w.tell(Told{events.Told{By: "0", About: begun.About, Event: begun.ID, Claim: true, Time: w.now}})
+		w.wait(10 * second)
+	}
+	w.sentElsewhere(w.log[0], w.now, ann)
+	w.wait(minute)
+	w.want(ann, "UP www/ssh")
+}
+
+// The turn of a beginning doesn't begin while another mailer says that it is over.
+func TestBeginningWaitsForTheTurnOfItsEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	w.fail(every[Queue])
+	w.down(www)
+	w.wait(second)
+	end := w.decide(www, events.Closed)
+	w.announce(end)
+	for range 4 {
+		w.tell(Told{events.Told{By: "0", About: end.told().About, Event: end.told().ID, Claim: true, Time: w.now}})
+		w.wait(10 * second)
+	}
+	w.sentElsewhere(end, w.now, ann)
+	w.wait(minute)
+	w.want(ann)
+}

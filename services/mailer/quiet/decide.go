@@ -113,7 +113,8 @@ func (b *Book) flapping(c events.Check) (f *outage) {
 		return nil
 	}
 	for _, x := range b.checks[c] {
-		if x.reminded.After(f.flapped) || x.removed && x.closed.After(f.flapped) {
+		earlier := !x.opened.IsZero() && x.opened.Before(f.opened) // A mailer that was cut off may remind of it late.
+		if x.reminded.After(f.flapped) && !earlier || x.removed && x.closed.After(f.flapped) {
 			return nil // It was steady, and down; or people were notified that it was removed.
 		}
 	}
