@@ -79,7 +79,7 @@ type Arbiter struct {
 	stored  storedConfig
 	catalog atomic.Pointer[events.Catalog] // the merged configuration, for commands
 
-	rounds    chan *round.Ended         // to be stored
+	rounds    chan endedRound           // to be stored
 	saves     chan []events.Uncommitted // to be written
 	unwritten atomic.Bool               // the last write failed
 	noting    chan map[string]string    // the known nodes, to be written
@@ -129,7 +129,7 @@ func New(o Options) (*Arbiter, error) {
 		bus: o.Bus, node: o.Node, data: o.Data, log: o.Log, key: o.Key, problems: o.Problems, pulse: o.Pulse, clock: o.Clock,
 		created: time.Now(), inputs: make(chan input, queue),
 		reread: make(chan struct{}, 1), calls: make(chan func()), writing: make(chan struct{}, writers),
-		rounds: make(chan *round.Ended, roundsWaiting),
+		rounds: make(chan endedRound, roundsWaiting),
 		saves:  make(chan []events.Uncommitted, 1), noting: make(chan map[string]string, 1),
 		state: round.New(o.Node), troubles: trouble.New(o.Node, o.Rules), messages: messages{log: o.Log}, statistics: newStatistics(o),
 	}

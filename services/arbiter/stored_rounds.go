@@ -15,6 +15,9 @@ const (
 	// roundPatience is how long the arbiter tries to store one. Without a majority the others wait meanwhile, up to
 	// roundsWaiting. So of a long time without a majority, the first rounds are stored.
 	roundPatience = 10 * time.Minute
+	// peopleFirst is how long a round waits before it is stored. To compress and replicate it takes the processor and the disk, just when
+	// the first notification needs them.
+	peopleFirst = 50 * time.Millisecond
 	// lastRounds is how long the arbiter continues to store rounds when it stops.
 	lastRounds = 500 * time.Millisecond
 	// dismissedAtOnce and dismissedEvery limit how many dismissed rounds each arbiter stores: first so many at once, then one in
@@ -24,11 +27,17 @@ const (
 	dismissedEvery  = 2 * time.Minute
 )
 
+// endedRound is a round that waits to be stored.
+type endedRound struct {
+	*round.Ended
+	due time.Time
+}
+
 // storeRound has the round of a decision stored. It never waits: if too many are waiting, it drops the round and counts that.
 func (a *Arbiter) storeRound(d round.Decision) {
 	if d.Kind != round.Dismissed || a.dismissals.AllowN(a.now, 1) {
 		select {
-		case a.rounds <- d.Ended:
+		case a.rounds <- endedRound{d.Ended, time.Now().Add(peopleFirst)}:
 			return
 		default:
 		}
@@ -57,7 +66,8 @@ func (a *Arbiter) writeRounds(ctx context.Context) {
 	}
 }
 
-func (a *Arbiter) writeRound(ctx context.Context, e *round.Ended) {
+func (a *Arbiter) writeRound(ctx context.Context, e endedRound) {
+	pause(ctx, time.Until(e.due))
 	ctx, stop := context.WithTimeout(ctx, roundPatience)
 	defer stop()
 	r := e.Round()

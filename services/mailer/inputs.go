@@ -96,6 +96,15 @@ func (m *Mailer) handOutage(ctx context.Context, o bus.Committed) error {
 	return m.hand(ctx, ofOutage(o))
 }
 
+// secondHand is how long an outage waits that the second consumer hands out. That only repeats the work of the first, unless a mailer of an
+// older version has got it there, and must not slow down the first notification.
+const secondHand = 50 * time.Millisecond
+
+func (m *Mailer) handOutageAgain(ctx context.Context, o bus.Committed) error {
+	pause(ctx, secondHand)
+	return m.handOutage(ctx, o)
+}
+
 func (m *Mailer) handTrouble(ctx context.Context, t bus.CommittedTrouble) error {
 	return m.hand(ctx, ofTrouble(t))
 }

@@ -187,7 +187,9 @@ func (m *Mailer) Run(ctx context.Context) error {
 	// Mailers of older versions use one consumer for mail addresses and another one for channels. This one does everything for both.
 	beside := func(events.Outage) bool { return true }
 	part("read outages", func(ctx context.Context) error { return m.bus.ConsumeOutages(ctx, beside, m.handOutage) })
-	part("read outages for channels", func(ctx context.Context) error { return m.bus.ConsumeOutagesForChannels(ctx, beside, m.handOutage) })
+	part("read outages for channels", func(ctx context.Context) error {
+		return m.bus.ConsumeOutagesForChannels(ctx, beside, m.handOutageAgain)
+	})
 	part("read troubles", func(ctx context.Context) error { return m.bus.ConsumeTroubles(ctx, m.handTrouble) })
 	part("read troubles for channels", func(ctx context.Context) error { return m.bus.ConsumeTroublesForChannels(ctx, m.handTrouble) })
 	part("take notices", m.takeNotices)
