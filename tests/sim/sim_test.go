@@ -162,6 +162,16 @@ var failedOnce = []uint64{
 	2014025,
 	// Two mailers had the turns of a beginning and of its end at the same time.
 	2017725,
+	// FLAPPING was queued before the end of the outage before it.
+	2102691,
+	// The uncommitted end of a later outage passed for the end of an earlier one.
+	2104731,
+	// Somebody who was added while a check flapped got STEADY.
+	2106647,
+	// A late reminder said WAS DOWN while another mailer's turn did.
+	2110555,
+	// The judge wanted a notification for somebody whose file no node could read before the majority was lost.
+	2110219,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.
 	1118526,
 	// The judge wanted a substitute for somebody who was no longer on call, and took the correction of an uncommitted end for stale.

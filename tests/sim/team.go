@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -40,6 +41,7 @@ type team struct {
 	first   int           // who begins
 	edited  time.Time     // of the rota
 	catalog events.Catalog
+	read    time.Time // when the first node could read it
 }
 
 // planTeam decides who is notified, and how that changes.
@@ -121,7 +123,7 @@ func (w *World) publishTeam(t team) {
 			c.Checks = append(c.Checks, h.def)
 		}
 	}
-	t.span, t.catalog = span{longAgo, never}, events.Merge([]events.Contribution{c})
+	t.span, t.read, t.catalog = span{longAgo, never}, time.Time{}, events.Merge([]events.Contribution{c})
 	if len(w.teams) > 0 {
 		t.from, w.teams[len(w.teams)-1].until = w.now, w.now
 	}
@@ -147,7 +149,8 @@ func (w *World) team(at time.Time) *team {
 func (n *node) readConfiguration() {
 	if until, ok := n.anyCopy(); ok {
 		if t := n.w.team(until); n.edition == nil || t.from.After(n.edition.from) {
-			n.edition = t
+			n.edition, t.read = t, cmp.Or(t.read, n.w.now)
+			n.w.logf("%s reads the configuration of %.0f", n.name, max(0, second(t.from)))
 			n.step(outbox.Configured{Catalog: t.catalog})
 		}
 	}

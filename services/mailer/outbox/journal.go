@@ -200,8 +200,8 @@ func (a Asked) apply(s *State) {
 	if a.By == s.Node {
 		return
 	}
-	if s.answer(a.ToldAsk); a.About == everything { // It has died or was cut off, perhaps in the middle of a record.
-		s.recordHeard(s.now)
+	if s.answer(a.ToldAsk); a.About == everything {
+		s.doubtRecordsOf(a.By)
 	}
 }
 

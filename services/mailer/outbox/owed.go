@@ -62,6 +62,7 @@ func (s *State) owed(t *topic) debt {
 		}
 	}
 	if undecided || len(o.remarks) > 0 {
+		o.earlierEnds()
 		return o.debt
 	}
 	late, until := s.caughtUp(t, s.Timing.Stuck)

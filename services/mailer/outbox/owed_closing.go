@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
@@ -13,7 +14,7 @@ import (
 func (o *owing) closing(late bool) {
 	for _, line := range o.lines {
 		for _, r := range line {
-			if !r.role().opens() || r.state == absent && r.doubt == nil { // A turn may end without a message.
+			if !r.needsEnd() {
 				continue
 			}
 			x := r.story
@@ -34,11 +35,31 @@ func (o *owing) closing(late bool) {
 		}
 	}
 	if len(o.remarks) > 0 && o.remarks[0].Kind == events.Steady && !slices.ContainsFunc(o.t.rows, func(r *row) bool { return r.role() == flaps }) {
-		for _, to := range untimed(o.catalog, o.t) { // The flapping began before what the log of deliveries was read for.
-			o.steady(nil, to, late)
+		began := o.now.Add(-keep) // The flapping may have begun before what the log of deliveries was read for.
+		if x := o.t.story(o.remarks[0].Outage); x != nil {
+			began = x.began
+		}
+		for _, r := range recipientsOf(o.catalog, o.t) {
+			if isNew := o.now.Sub(began) < keep && r.Edited.After(began); !isNew && !oncall.Timed(r) {
+				o.steady(nil, r.Address, late)
+			}
 		}
 	}
 }
+
+// earlierEnds adds only the ends that have to arrive before the notices that are wanted so far.
+func (o *owing) earlierEnds() {
+	for _, w := range slices.Clone(o.wants) {
+		for _, r := range o.line(w.to) {
+			if r.story.place < w.story.place && r.needsEnd() && r.role() != flaps {
+				o.end(r.story, r.to, false)
+			}
+		}
+	}
+}
+
+// needsEnd reports whether a row's recipient may have learned that something is wrong. A turn may end without a message.
+func (r *row) needsEnd() bool { return r.role().opens() && (r.state != absent || r.doubt != nil) }
 
 // end adds the notice of a story's end, if it has ended.
 func (o *owing) end(x *story, to string, late bool) {

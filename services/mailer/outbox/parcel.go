@@ -156,13 +156,14 @@ func (s *State) prepareLater(p *parcel) {
 func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 	for _, r := range p.rows {
 		e, isEvent := eventOf(&r.hand.notice)
-		if r.final() || !isEvent || r.remark != "" || r.corrects != "" {
+		if r.final() || !isEvent || r.corrects != "" {
 			continue
 		}
 		about, patient := e.told().About, s.now.Sub(p.since) < told.ClaimFor
 		claimed := func(about string) bool { return s.claimedElsewhere(r.story, about) }
-		if p.byTurn {
-			if e.ends() && !gotBeginning(r) && claimed(told.Opposite(about)) && patient {
+		if p.byTurn || r.remark != "" { // These wait only if they would say WAS DOWN.
+			saysAll := r.role() == ends && !gotBeginning(r) || thread{r}.saysOver()
+			if saysAll && claimed(told.Opposite(about)) && s.now.Sub(p.since) < s.Timing.Overtake {
 				until = sooner(until, s.now.Add(turnTick))
 			}
 			continue

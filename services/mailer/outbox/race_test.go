@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -311,4 +312,50 @@ func TestFoundInTheQueueWhileOwed(t *testing.T) {
 	w.a.give(Tick{})
 	w.wait(second)
 	w.expect(answer.hits == 1 && r.state == queued && r.sure, "the row is %+v", r)
+}
+
+// The end of an outage is queued before the notice that the check flaps, also if one mailer decides both at once.
+func TestEndBeforeFlapping(t *testing.T) {
+	w := newWorld(t, 1)
+	w.flap(www, 2, minute)
+	w.down(www)
+	w.wait(minute)
+	unread := w.hold(before, every[ReadEvents])
+	w.a.give(Gap{})
+	w.up(www)
+	w.down(www)
+	slow := w.hold(before, every[Remark])
+	unread.end()
+	w.wait(5 * second)
+	slow.end()
+	w.wait(minute)
+	w.expect(len(w.inbox) > 0 && strings.HasSuffix(w.lastMail().says(), "FLAPPING www/ssh"), "the last mail: %s", w.lastMail().says())
+}
+
+// The end of a later outage doesn't pass for that of an earlier one, although the copy of the log lacks the later outage.
+func TestLaterEndByTurnIsAnother(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	w.down(www)
+	w.wait(minute)
+	end := w.decide(www, events.Closed)
+	for _, e := range []events.Event{events.Opened, events.Closed} {
+		w.wait(2 * minute)
+		w.sentElsewhere(w.decide(www, e), w.now, pager)
+	}
+	w.commit(end)
+	w.wait(10 * minute)
+	w.expect(slices.ContainsFunc(w.inbox, func(m mail) bool { return m.says() == "UP www/ssh" }), "the last mail: %s", w.lastMail().says())
+}
+
+// A recipient who was added while a check flapped isn't notified that it is steady, even if nobody was notified that it flaps.
+func TestNewRecipientGetsNoSteady(t *testing.T) {
+	w := newWorld(t, 1, events.Recipient{Address: boss, Hosts: []string{"db"}})
+	w.flap(www, 4, minute)
+	w.remark(www, events.Flapping)
+	w.wait(minute)
+	w.edit(func(c *events.Contribution) {
+		c.Recipients = append(c.Recipients, events.Recipient{Address: ann, Edited: w.now})
+	})
+	w.wait(hour)
+	w.want(ann)
 }

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -29,12 +30,21 @@ func (r *row) markLogged() { r.logged, r.heard = true, nil }
 
 // hearDelivery keeps a delivery that another mailer has offered to the log.
 func (s *State) hearDelivery(r *row, d *events.Delivery) {
-	if !r.logged && r.heard == nil {
+	if !r.logged && (r.heard == nil || r.heard.Outcome != events.Sent) {
 		r.heard, s.hearsay = d, append(s.hearsay, hearsay{r, s.now})
 	}
 }
 
-// recordHeard stores the deliveries that were heard up to a moment, and weren't found in the log. The log accepts each once.
+// doubtRecordsOf brings the next reading of the logs forward, if a mailer that has started or reconnected was heard recording. It may
+// have died in the middle of that, and is about to get its task again.
+func (s *State) doubtRecordsOf(node string) {
+	soon := s.now.Add(s.Timing.Courtesy)
+	if s.reread.at.After(soon) && slices.ContainsFunc(s.hearsay, func(h hearsay) bool { return h.row.heard != nil && h.row.heard.By == node }) {
+		s.set(&s.reread, soon, s.readLogs)
+	}
+}
+
+// recordHeard stores the deliveries that were heard up to a moment, and that a later reading of the log lacks.
 func (s *State) recordHeard(until time.Time) {
 	before := len(s.unrecorded)
 	for len(s.hearsay) > 0 && !s.hearsay[0].at.After(until) {

@@ -195,7 +195,7 @@ func TestHeardDeliveryIsStored(t *testing.T) {
 	}
 }
 
-// While all is well, each delivery is stored by its sender alone.
+// While the log has each delivery, only its sender stores it, also when mailers start or reconnect.
 func TestDeliveryIsStoredOnce(t *testing.T) {
 	w := newWorld(t, 3)
 	records := 0
@@ -205,7 +205,9 @@ func TestDeliveryIsStoredOnce(t *testing.T) {
 		}
 		return false
 	})
-	w.flap(www, 1, 45*second)
+	w.flap(www, 1, 5*second)
+	w.a.give(Gap{})
+	w.c.restart()
 	w.wait(10 * minute)
 	w.expect(records == 2, "%d calls to store two deliveries", records)
 }

@@ -3,6 +3,7 @@ package outbox
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -24,6 +25,14 @@ func (w *world) majorityIsBack(all ...Event) {
 		w.commit(e)
 	}
 	w.wait(10 * minute)
+}
+
+// claimsElsewhere is another mailer that claims the turn of an event, and renews that for so long.
+func (w *world) claimsElsewhere(e Event, lasts time.Duration) {
+	for ; lasts >= 0; lasts -= turnRenew {
+		w.tell(Told{events.Told{By: "0", About: e.told().About, Event: e.told().ID, Claim: true, Time: w.now}})
+		w.wait(min(lasts, turnRenew))
+	}
 }
 
 // A trouble that can't be committed is sent 30 s after it was decided, by one mailer.
@@ -315,11 +324,7 @@ func TestEndWaitsForTheTurnOfItsBeginning(t *testing.T) {
 	w.down(www)
 	w.wait(second)
 	w.announce(w.decide(www, events.Closed))
-	begun := w.log[0].told()
-	for range 4 {
-		w.tell(Told{events.Told{By: "0", About: begun.About, Event: begun.ID, Claim: true, Time: w.now}})
-		w.wait(10 * second)
-	}
+	w.claimsElsewhere(w.log[0], 40*second)
 	w.sentElsewhere(w.log[0], w.now, ann)
 	w.wait(minute)
 	w.want(ann, "UP www/ssh")
@@ -333,10 +338,35 @@ func TestBeginningWaitsForTheTurnOfItsEnd(t *testing.T) {
 	w.wait(second)
 	end := w.decide(www, events.Closed)
 	w.announce(end)
-	for range 4 {
-		w.tell(Told{events.Told{By: "0", About: end.told().About, Event: end.told().ID, Claim: true, Time: w.now}})
-		w.wait(10 * second)
-	}
+	w.claimsElsewhere(end, 40*second)
+	w.sentElsewhere(end, w.now, ann)
+	w.wait(minute)
+	w.want(ann)
+}
+
+// A mailer that goes on claiming a beginning holds up the turn of the end only for a while.
+func TestEndWaitsNotForEver(t *testing.T) {
+	w := newWorld(t, 1)
+	w.hold(before, every[Queue])
+	w.down(www)
+	w.wait(second)
+	w.announce(w.decide(www, events.Closed))
+	w.claimsElsewhere(w.log[0], 90*second)
+	w.want(ann, "WAS DOWN www/ssh")
+}
+
+// A late reminder doesn't say that an outage is over while another mailer's turn does.
+func TestReminderWaitsForTheTurnOfItsEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	w.silence("www", 0, minute)
+	w.down(www)
+	slow := w.hold(before, func(a Action) bool { f, ok := a.(Find); return ok && len(w.queue) > 0 && len(f.Notices) > 0 }).once()
+	w.wait(minute + second/2)
+	end := w.decide(www, events.Closed)
+	w.claimsElsewhere(end, 0)
+	w.commit(end)
+	slow.end()
+	w.wait(10 * second)
 	w.sentElsewhere(end, w.now, ann)
 	w.wait(minute)
 	w.want(ann)

@@ -108,7 +108,9 @@ func (b *Book) same(e Event, r events.Told, recipient string, log Log) bool {
 		return !x.Decided.Before(r.Decided)
 	}
 	between := func(o events.Told) bool {
-		return log.seq(o.Event) == 0 && o.Decided.After(r.Decided) && o.Decided.Before(e.Decided) && names(o, recipient)
+		before := o.Decided.After(r.Decided) && o.Decided.Before(e.Decided)
+		after := ends(e.About) && o.Decided.After(e.Decided) && o.Decided.Before(r.Decided) // That notification has ended something later.
+		return log.seq(o.Event) == 0 && (before || after) && names(o, recipient)
 	}
 	return !slices.ContainsFunc(log.Events, over) && !slices.ContainsFunc(b.records[Opposite(e.About)], between)
 }
