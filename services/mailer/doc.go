@@ -15,7 +15,7 @@
 // Limits:
 //
 //   - SMTP and webhooks are at-least-once: promise 10 names the cases of a double. It has the same Message-ID, unless it is combined with
-//     other notices. If it is an end, and the queue is slow to hand it out again, it can follow the messages about a later outage.
+//     other notices. If nobody heard of the first copy, and the queue needs over 30 s to hand it out again, it can follow a later message.
 //   - Without a majority only events are sent. Escalations, reminders, substitutes, and what waits as a record wait for the majority.
 //   - A turn whose server is silent for 20 seconds may be doubled from the queue.
 //   - A stale message gets no correction if its sender dies before it can queue one, or if it is a warning.

@@ -32,6 +32,7 @@
 //     the beginning of another outage.
 //   - A mailer that thaws completes its write of a record. Another one may be sending that notice by then.
 //   - No correction follows if a frozen mailer sends a warning after its end, or if nobody but a sender that has ended knew of a message.
+//     Nor does one follow a turn if all disks fail, and all nodes die before one works again.
 //   - A message whose reply was lost is sent again, also after a later one.
 //   - A mailer that has missed the first failed attempt counts an escalation from when the notice was queued.
 //   - A node that has missed the removal of a silence goes by that silence until it has caught up.

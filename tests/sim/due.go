@@ -53,6 +53,8 @@ func (j *judge) findGap(x *story, to string) {
 			continue
 		}
 		switch l := j.last(b, t); {
+		case l != nil && j.leftNoTrace(l):
+			return
 		case l == nil || l.Ends || !j.tells(l, x):
 			promise, what := j.blame(x, to, t)
 			j.gaps = append(j.gaps, gap{promise, to, x, t, what})

@@ -133,6 +133,7 @@ func (w *World) failDisk(n *node, fails bool) {
 		return
 	}
 	n.diskFails = fails
+	n.diskless.set(fails, w.now)
 	w.logf("the disk of %s fails=%v", n.name, fails)
 	w.count("disks")
 	w.changed()

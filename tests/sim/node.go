@@ -40,6 +40,7 @@ type record struct {
 	unread     map[string]time.Time // when no copy of the log has last answered about a check or a trouble
 	starts     []time.Time
 	killed     spans   // it was down, and hadn't stopped properly
+	diskless   spans   // its disk failed
 	stood      spans   // it was frozen
 	offline    spans   // it couldn't reach the leaders of all streams
 	apart      []spans // by node: one of the two couldn't hear the other

@@ -68,6 +68,20 @@ func (j *judge) uncorrectable(l *line) bool {
 		l.by.killed.touch(l.checked, j.safeAgain(l.message))
 }
 
+// leftNoTrace reports whether a line was sent by turn, and all nodes that could know of it died before any of them had a disk that works.
+func (j *judge) leftNoTrace(l *line) bool {
+	for at := l.replied; l.turn && at.Before(j.end); at = at.Add(time.Second / 4) {
+		running := slices.DeleteFunc(slices.Clone(j.nodes), func(n *node) bool { return n.killed.contain(at, at) })
+		if len(running) == 0 {
+			return true
+		}
+		if slices.ContainsFunc(running, func(n *node) bool { return !n.diskless.contain(at, at) }) {
+			break
+		}
+	}
+	return false
+}
+
 // safeAgain returns when the sender of a message had been able to tell the others about it.
 func (j *judge) safeAgain(m *message) time.Time {
 	at := earlier(m.replied, j.end)

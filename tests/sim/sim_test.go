@@ -172,6 +172,14 @@ var failedOnce = []uint64{
 	2110555,
 	// The judge wanted a notification for somebody whose file no node could read before the majority was lost.
 	2110219,
+	// A stale UP by a mailer that was cut off arrived just after the correction, and got none of its own.
+	2211392,
+	// A reminder was the first message, and neither the log nor a journal had it, so no end followed.
+	2212411,
+	// A slow run of a parent's check passed for a fresh result before somebody was woken.
+	2218464,
+	// The judge wanted a correction although all disks had failed, and all nodes had died.
+	2202985, 2216279,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.
 	1118526,
 	// The judge wanted a substitute for somebody who was no longer on call, and took the correction of an uncommitted end for stale.

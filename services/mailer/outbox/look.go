@@ -122,6 +122,9 @@ func (s *State) stillDown(t *topic, since time.Time) (down bool, again time.Time
 	if until := s.started.Add(s.Timing.Present); s.now.Before(until) {
 		return false, until
 	}
+	if l.asked.Before(since) {
+		l.call = 0 // If that run is still under way, it is too old.
+	}
 	if l.asked.Before(since) || l.call == 0 && l.at.IsZero() || l.up && s.now.Sub(l.at) >= 2*s.Timing.Look {
 		s.run(t, s.Timing.Look)
 	}

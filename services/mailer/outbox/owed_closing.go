@@ -227,7 +227,7 @@ func (s *State) follows(l, r *row) bool {
 func uncorrected(stale *row) string {
 	line, id := stale.story.topic.line(stale.key), stale.id
 	for {
-		l := lastOf(line, func(l *row) bool { return l.corrects == id && l.final() && l.at.Add(skew).Before(stale.doubt.at) })
+		l := lastOf(line, func(l *row) bool { return l.corrects == id && l.final() && stale.doubt.mayFollow(l) })
 		if l == nil {
 			return id
 		}

@@ -359,3 +359,48 @@ func TestNewRecipientGetsNoSteady(t *testing.T) {
 	w.wait(hour)
 	w.want(ann)
 }
+
+// A stale message that a mailer repeats while it is cut off gets another correction, also if it follows the first one at once.
+func TestStaleJustAfterItsCorrection(t *testing.T) {
+	w := newWorld(t, 1)
+	w.down(www)
+	w.wait(minute)
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.up(www)
+	w.down(www)
+	w.wait(40 * second)
+	slow.end()
+	w.wait(3 * second)
+	again, before := w.now, len(w.inbox)
+	w.wait(minute)
+	w.sentElsewhere(w.log[1], again, ann)
+	w.wait(minute)
+	w.expect(len(w.inbox) == before+1 && w.lastMail().says() == "DOWN www/ssh (correction)", "%d more mails", len(w.inbox)-before)
+}
+
+// A run of a check that began long ago, and hasn't ended, doesn't count before somebody is woken.
+func TestSlowRunIsNoFreshResult(t *testing.T) {
+	w := newWorld(t, 1, after(15*second, boss))
+	w.hold(before, every[RunCheck]).once()
+	w.down(www)
+	w.a.soon(func() { w.a.run(w.a.topics[topicKey{check: check(www)}], minute) })
+	w.a.give(Tick{})
+	w.broken[check(www)] = false
+	w.wait(30 * second)
+	w.want(boss)
+}
+
+// If a reminder is the first that somebody hears of an outage, the journal has it while the log can't: that recipient is owed the end.
+func TestUnrecordedFirstReminder(t *testing.T) {
+	w := newWorld(t, 1)
+	w.silence("www", 0, minute)
+	w.down(www)
+	w.fail(every[Record]).on(w.a)
+	w.wait(minute + 3*second)
+	w.expect(len(w.a.disk) == 1, "the journal has %+v", w.a.disk)
+	w.a.restart()
+	w.wait(5 * second)
+	w.up(www)
+	w.wait(minute)
+	w.want(ann, "STILL DOWN www/ssh", "UP www/ssh")
+}

@@ -235,8 +235,9 @@ func (s *State) toldOf(r *row, h *hand) []events.Told {
 	if r.hand != h {
 		t.Decided = x.ended
 	}
+	first := r.role() == repeats && x.topic.isCheck() && s.rows[x.noticeID(1, r.to)] == nil // Such a reminder stands for the beginning.
 	switch e, ok := eventOf(&h.notice); {
-	case !ok || r.remark != "" || r.corrects != "":
+	case !ok || r.remark != "" && !first || r.corrects != "":
 		return nil
 	case r.hand == h:
 		t.About, t.Event = e.told().About, e.told().ID

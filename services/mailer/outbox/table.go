@@ -182,6 +182,12 @@ type doubt struct {
 	heard  time.Time     // when this mailer learned that it was sent once more; zero: it wasn't
 }
 
+// mayFollow reports whether the doubtful message may have arrived after a correction. If its sender was cut off, the clocks decide nothing.
+func (d *doubt) mayFollow(correction *row) bool {
+	unheard := d.heard.Sub(d.at) > skew && d.heard.Sub(correction.seen) > skew
+	return correction.at.Add(skew).Before(d.at) || unheard && correction.at.Before(d.at.Add(skew))
+}
+
 func (r *row) final() bool { return r.state >= sent }
 
 // pending reports whether the notice is still to be sent.
