@@ -2,7 +2,8 @@
 // answering, a mail server and a webhook.
 //
 // One iteration is one outage, opened and closed. Run with -benchtime 100x for a hundred of them. To compare with another release, build
-// that and add -beside with its path.
+// that and add -beside with its path. Add a build of this tree too, and compare those two: the first cluster can be slower than a later one
+// with the same code.
 package telling
 
 import (
