@@ -111,8 +111,8 @@ func (j *judge) needsNoMajority(x *story, to string) {
 		return
 	}
 	from, by := x.known[0], x.known[0].Add(byTurnWithin)
-	if t := j.team(from); t.read.IsZero() || t.read.After(from) { // The majority was lost before any node could read the edit.
-		return
+	if t := j.team(from); (t.read.IsZero() || t.read.After(from)) && !j.configured(to, t.from.Add(-time.Millisecond), from) {
+		return // The majority was lost before any node could read the edit that added this recipient.
 	}
 	for by.Before(j.end) && !j.reachable(to, by.Add(-told.ClaimFor), by) {
 		by = by.Add(sample)
