@@ -105,7 +105,7 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 	reference, refusal := r.send(ctx, c.programs, n)
 	switch {
 	case refusal == nil:
-		c.delivered(recipient)
+		c.delivered(recipient, time.Now())
 		return reference, nil
 	case errors.Is(ctx.Err(), context.Canceled): // This mailer stops.
 		return "", &outbox.Failure{Fault: outbox.Withdrawn, Text: refusal.Text, Unclear: true}

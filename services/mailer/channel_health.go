@@ -12,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 const (
@@ -48,10 +49,13 @@ func (c *channelSender) failed(recipient string, f *outbox.Failure, now time.Tim
 	s.last, s.next = now, now.Add(f.After)
 }
 
-// delivered records that a recipient was notified, by any mailer.
-func (c *channelSender) delivered(recipient string) {
+// delivered records that a recipient was notified, by any mailer. A delivery that is stored late says nothing about a failure since.
+func (c *channelSender) delivered(recipient string, at time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if s := c.states[strings.ToLower(recipient)]; s != nil && s.last.Sub(at) > told.Skew {
+		return
+	}
 	delete(c.states, strings.ToLower(recipient))
 	delete(c.refused, strings.ToLower(recipient))
 }

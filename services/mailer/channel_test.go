@@ -275,7 +275,11 @@ func TestNobodyCanSend(t *testing.T) {
 	if !urgent() {
 		t.Error("not urgent although somebody wasn't notified")
 	}
-	m.channels.delivered("pager/ann")
+	m.channels.delivered("pager/ann", time.Now().Add(-time.Hour))
+	if !urgent() {
+		t.Error("not urgent after the news of an earlier delivery")
+	}
+	m.channels.delivered("pager/ann", time.Now())
 	if urgent() {
 		t.Error("urgent although another node has sent it")
 	}

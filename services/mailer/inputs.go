@@ -38,7 +38,7 @@ func (m *Mailer) hear() (stop func(), err error) {
 		Queued: func(n events.Notice) { m.input(outbox.Queued{Notice: n}) },
 		Delivered: func(d events.Delivery) {
 			if m.input(outbox.Delivered{Delivery: d}); d.Outcome == events.Sent {
-				m.channels.delivered(d.Recipient)
+				m.channels.delivered(d.Recipient, d.Time)
 			}
 		},
 	})

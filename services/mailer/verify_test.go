@@ -68,7 +68,7 @@ func TestAcceptedAfterRefusal(t *testing.T) {
 	if m.channels.refusal("slack/ops") == nil {
 		t.Error("the refusal isn't known")
 	}
-	m.channels.delivered("Slack/ops")
+	m.channels.delivered("Slack/ops", time.Now())
 	if m.channels.refusal("slack/ops") != nil {
 		t.Error("the refusal is still reported")
 	}

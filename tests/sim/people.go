@@ -110,12 +110,21 @@ func (p *people) planWarning() {
 }
 
 // offer gives the mailer all bulletins that there are by now, as their source on each node does again and again. An end is written
-// only after its beginning was delivered.
+// only after its beginning was delivered, or has left the bus without a trace.
 func (n *node) offer() {
 	for _, b := range n.w.people.bulletins {
-		_, opened := n.w.bus.delivered[events.BulletinNoticeID(b.message.Incident, b.message.To)]
-		if !b.at.After(n.w.now) && !n.stopping && (opened || !b.message.Ends) {
+		if !b.at.After(n.w.now) && !n.stopping && (!b.message.Ends || n.w.bus.mayBeOpen(b.message)) {
 			n.step(b.message)
 		}
 	}
+}
+
+// mayBeOpen reports whether the beginning of a bulletin's incident may have been sent.
+func (s *stores) mayBeOpen(b outbox.Bulletin) bool {
+	id := events.BulletinNoticeID(b.Incident, b.To)
+	var f outbox.Found
+	s.findQueued(id, &f)
+	_, delivered := s.delivered[id]
+	_, wasQueued := s.queueIDs[(&events.Notice{ID: id}).QueueID()]
+	return delivered || wasQueued && f.Place == 0 && s.waiting[id] == 0
 }

@@ -178,6 +178,16 @@ var failedOnce = []uint64{
 	2212411,
 	// A slow run of a parent's check passed for a fresh result before somebody was woken.
 	2218464,
+	// A warning's delivery was lost with its sender, who had taken it out of the queue, and its incident was never ended.
+	2302094,
+	// WAS DOWN overtook an earlier outage about which two mailers had decided differently.
+	2308246,
+	// A trouble that began just after the end of another passed for that one.
+	2319775,
+	// An UP passed for later than a DOWN by turn of which its sender knew nothing.
+	3006444,
+	// Somebody whose FLAPPING had been overtaken got the end of that flapping, and of the next.
+	3015843,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.
 	2202985, 2216279,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.

@@ -234,6 +234,21 @@ func TestIncidentAfterAMailerDied(t *testing.T) {
 	s.gets(time.Minute, "Warning: db.test/disk has ended")
 }
 
+// A beginning that the logs lack may have been sent by a mailer that couldn't record it, so its incident is ended.
+func TestIncidentWithoutATrace(t *testing.T) {
+	t.Parallel()
+	s := newStory(t, events.WarningsNow)
+	db := s.warn("db", 0)
+	s.gets(time.Minute, "Warning: db.test/disk")
+	clear(s.fates)
+	db.Ended = s.Now
+	s.deliver(events.Sent, s.gets(time.Minute, "Warning: db.test/disk has ended")...)
+	s.gets(time.Minute, "")
+	if len(s.record.Incidents) > 0 {
+		t.Errorf("the record keeps %+v", s.record.Incidents)
+	}
+}
+
 // Older mailers opened one incident for all that was new, under the key of the bulletin.
 func TestIncidentOfAnOlderMailer(t *testing.T) {
 	t.Parallel()

@@ -100,7 +100,8 @@ func (v *View) follow(p *Plan, in *events.WarningIncident, byID map[string]*Find
 		}
 	}
 	in.Sent = in.Sent || fates[in.Key] == Sent
-	if in.Sent && lasting == nil && in.Ended.IsZero() {
+	mayBeOpen := in.Sent || fates[in.Key] == Absent // Its sender may not have been able to record it.
+	if mayBeOpen && lasting == nil && in.Ended.IsZero() {
 		in.Ended = v.Now
 	}
 	fate, ends := fates[in.Key], !in.Ended.IsZero()

@@ -3,6 +3,7 @@ package outbox
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -86,12 +87,16 @@ func (s *State) learnTold(t events.Told) bool {
 		return true
 	}
 	x := s.storyOf(k, id, t.Decided)
-	x.announced = s.now // As far as this mailer knows, its arbiter is still trying.
+	x.announced = s.now                                               // As far as this mailer knows, its arbiter is still trying.
+	known := slices.ContainsFunc(t.Recipients, func(to string) bool { // The time is that of one recipient, and says nothing about the others.
+		r := s.rows[x.noticeID(step, to)]
+		return r != nil && r.arrived() && r.at.Sub(t.Time).Abs() <= time.Millisecond
+	})
 	for _, to := range t.Recipients {
 		if r := s.rowOf(row{id: x.noticeID(step, to), to: to, story: x, step: step}); !r.final() {
 			r.closing, r.doubt = closing, &doubt{at: t.Time, open: !closing}
 			s.finishByTurn(r, t)
-		} else {
+		} else if !known || t.Time.Sub(r.at) > skew {
 			s.sentAgain(r, t.Time, len(t.Recipients) == 1 && !r.byTurn(), !closing)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // What other mailers and the logs say goes into the table. Nothing is decided here.
 
 func (c Configured) apply(s *State) {
-	s.catalog = &c.Catalog
+	s.catalog, s.configured = &c.Catalog, s.now
 	s.book.Catalog(c.Catalog, s.now)
 	clear(s.noRoute)
 	s.touchAll(slices.Collect(maps.Values(s.topics)))
@@ -152,8 +152,12 @@ func (in Delivered) apply(s *State) {
 		return
 	}
 	r := s.rowOf(row{id: d.Notice, to: d.Recipient, story: s.storyOf(k, id, d.Time), step: step, remark: d.Remark, corrects: d.Corrects})
+	byTurn := strings.HasPrefix(d.Answer, withoutMajority)
 	if d.Outcome == events.Sent && !strings.HasPrefix(d.Answer, notSentSeparately) && (r.role().opens() || r.role().closes()) {
-		s.sentAgain(r, d.Time, !strings.HasPrefix(d.Answer, withoutMajority), r.role().opens())
+		s.sentAgain(r, d.Time, !byTurn, r.role().opens())
+	}
+	if byTurn && !r.final() && r.role().opens() { // Its record has overtaken its Told.
+		r.doubt = &doubt{at: d.Time, open: true}
 	}
 	s.finish(r, d)
 	if in.Read {

@@ -166,6 +166,9 @@ func (o *owing) hasHeard(to string, x *story) bool {
 // that an event is still owed: a mailer that steps in may merely have a newer configuration.
 func (o *owing) isNewcomer(to string, n *news) bool {
 	x, line := n.story, o.line(to)
+	if len(n.own()) == 0 && o.configured.Before(sooner(n.heard, n.decided().Add(skew))) {
+		return false // Nobody has queued anything, and this mailer has the configuration that it had then.
+	}
 	leftOut := slices.ContainsFunc(n.own(), func(r *row) bool { return r.sure || r.final() }) &&
 		!slices.ContainsFunc(line, func(r *row) bool { return r.story == x })
 	return x.over() && leftOut || slices.ContainsFunc(line, func(r *row) bool { return r.story.place > x.place && r.story.steps > 0 })
@@ -198,13 +201,8 @@ func recipientsOf(c *events.Catalog, t *topic) []events.Recipient {
 }
 
 // untimed returns those who are always notified at once.
-func untimed(c *events.Catalog, t *topic) (to []string) {
-	for _, r := range recipientsOf(c, t) {
-		if !oncall.Timed(r) {
-			to = append(to, r.Address)
-		}
-	}
-	return to
+func untimed(c *events.Catalog, t *topic) []events.Recipient {
+	return slices.DeleteFunc(slices.Clone(recipientsOf(c, t)), oncall.Timed)
 }
 
 // noReminders returns a remark for mailers of the first release. They don't know that a check can be removed while it is down, and would

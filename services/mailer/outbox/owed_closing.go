@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
@@ -18,10 +17,11 @@ func (o *owing) closing(late bool) {
 				continue
 			}
 			x := r.story
-			if r.role() == flaps {
+			if r.role() == flaps && !r.needless {
 				if e, ok := o.book.Episode(o.t.check, x.id); ok {
-					x = o.t.story(e.Last)
-					o.steady(e.Steady, r.to, late)
+					if x = o.t.story(e.Last); e.Last == "" {
+						o.steady(e.Steady, r.to, late)
+					}
 				}
 			}
 			o.end(x, r.to, late)
@@ -39,8 +39,8 @@ func (o *owing) closing(late bool) {
 		if x := o.t.story(o.remarks[0].Outage); x != nil {
 			began = x.began
 		}
-		for _, r := range recipientsOf(o.catalog, o.t) {
-			if isNew := o.now.Sub(began) < keep && r.Edited.After(began); !isNew && !oncall.Timed(r) {
+		for _, r := range untimed(o.catalog, o.t) {
+			if isNew := o.now.Sub(began) < keep && r.Edited.After(began); !isNew {
 				o.steady(nil, r.Address, late)
 			}
 		}
@@ -99,7 +99,10 @@ func (s *State) unlisted(x *story) []string {
 	if len(people) > 0 || known || !x.began.Before(s.started) || t.isCheck() && !s.book.Plain(t.check, x.id) {
 		return people
 	}
-	return untimed(s.catalog, t)
+	for _, r := range untimed(s.catalog, t) {
+		people = append(people, r.Address)
+	}
+	return people
 }
 
 // unlistedByTurn returns who was notified without a majority that a story has begun, as any arbiter had decided that.
@@ -217,7 +220,7 @@ func (s *State) follows(l, r *row) bool {
 		margin = 0
 	case r.by == s.Node && l.seen.Sub(l.at) > skew && (r.at.After(s.started) || l.byTurn()):
 		margin = skew + s.Timing.Overtake // The two couldn't hear each other.
-	case l.story != r.story || inOrder(l, r) < 0:
+	case l.story != r.story || inOrder(l, r) < 0, !l.began.IsZero() && r.seen.After(l.began): // It was no answer to that message.
 		margin = skew
 	}
 	return l.at.After(d.at.Add(margin))

@@ -116,6 +116,7 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		default:
 			w := f.Record.Notice.Waited
 			h.notice, h.attempt, h.since = f.Record.Notice, w.Attempts+1, w.Since
+			s.restoreRemark(r, events.Flapping)
 			p.claims++
 			s.claim(r, f.Seq, func(ok bool) {
 				if p.claims--; !ok {
@@ -161,9 +162,8 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		}
 		about, patient := e.told().About, s.now.Sub(p.since) < told.ClaimFor
 		claimed := func(about string) bool { return s.claimedElsewhere(r.story, about) }
-		if p.byTurn || r.remark != "" { // These wait only if they would say WAS DOWN.
-			saysAll := r.role() == ends && !gotBeginning(r) || thread{r}.saysOver()
-			if saysAll && claimed(told.Opposite(about)) && s.now.Sub(p.since) < s.Timing.Overtake {
+		if p.byTurn || r.remark != "" {
+			if saysAll(r) && claimed(told.Opposite(about)) && s.now.Sub(p.since) < s.Timing.Overtake {
 				until = sooner(until, s.now.Add(turnTick))
 			}
 			continue
@@ -208,11 +208,12 @@ func (s *State) isLeftToEnd(r *row) bool {
 func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 	var waits []*row
 	for _, r := range p.rows {
+		if at := later(p.since, s.gap).Add(s.Timing.Overtake); !p.byTurn && s.now.Before(at) && mayStillBegin(r) {
+			waits, until = append(waits, r), sooner(until, at)
+			continue
+		}
 		before := s.ahead(p, r)
 		if before == nil {
-			if at := later(p.since, s.gap).Add(s.Timing.Overtake); !p.byTurn && s.now.Before(at) && mayStillBegin(r) {
-				waits, until = append(waits, r), sooner(until, at)
-			}
 			continue
 		}
 		if h := before.hand; h != nil && h.parcel != nil && h.parcel.ready && h.parcel.byTurn == p.byTurn {
@@ -257,11 +258,17 @@ func (s *State) ahead(p *parcel, r *row) *row {
 	})
 }
 
-// mayStillBegin reports whether a row is an end whose beginning is nowhere, but may yet be queued. Each would then say it all.
+// saysAll reports whether a row's message would say WAS DOWN. Nobody is waiting for that.
+func saysAll(r *row) bool { return r.role() == ends && !gotBeginning(r) || thread{r}.saysOver() }
+
+// mayStillBegin reports whether a row would say WAS DOWN while a beginning is nowhere that may yet be queued: its own, which would say the
+// same, or an earlier one.
 func mayStillBegin(r *row) bool {
-	x := r.story
-	return r.role() == ends && slices.ContainsFunc(x.topic.news, func(n *news) bool { return n.story == x && n.step() == 1 && !n.done }) &&
-		!slices.ContainsFunc(x.topic.rows, func(l *row) bool { return l.key == r.key && l.story == x && l.role().opens() })
+	t := r.story.topic
+	return saysAll(r) && slices.ContainsFunc(t.news, func(n *news) bool {
+		return n.story.place <= r.story.place && n.step() == 1 && !n.done &&
+			!slices.ContainsFunc(t.rows, func(l *row) bool { return l.key == r.key && l.story == n.story && l.role().opens() })
+	})
 }
 
 // lookFirst runs the check before a notice from before this mailer's start says that it is down: it may have been repaired meanwhile.

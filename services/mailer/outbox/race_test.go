@@ -404,3 +404,115 @@ func TestUnrecordedFirstReminder(t *testing.T) {
 	w.wait(minute)
 	w.want(ann, "STILL DOWN www/ssh", "UP www/ssh")
 }
+
+// WAS DOWN waits for an earlier outage that is still to be decided, although another mailer has queued the later one.
+func TestWasDownAfterAnUndecidedOutage(t *testing.T) {
+	w := newWorld(t, 1)
+	w.noConsumer = true
+	for _, e := range []events.Event{events.Opened, events.Closed, events.Opened, events.Closed} {
+		other := w.decide(www, e)
+		other.Outage.By = "z"
+		w.commit(other)
+		w.wait(second / 10)
+	}
+	for _, e := range w.log[2:] {
+		w.enqueue(events.Notice{ID: events.NoticeID(e.Outage.Outage, e.Outage.Event, ann), Recipient: ann, Created: w.now, Outage: *e.Outage})
+	}
+	w.wait(25 * second)
+	w.noConsumer = false
+	w.wait(minute)
+	w.expect(len(w.inbox) > 0 && w.inbox[0].Items[0].Outage.Outage == w.log[0].Outage.Outage, "the earlier outage isn't first")
+	w.expect(w.lastMail().Items[len(w.lastMail().Items)-1].Outage.Outage == w.log[2].Outage.Outage, "the later outage isn't last")
+}
+
+// An outage that began just after the end of another doesn't pass for that one, although its arbiter's clock is behind.
+func TestBeginningJustAfterAnEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	first := w.decide(www, events.Opened)
+	w.wait(50 * second)
+	end, next := w.decide(www, events.Closed), w.decide(www, events.Opened)
+	next.Outage.Opened, next.Outage.Time = w.now.Add(-second), w.now.Add(-second)
+	w.wait(30 * second)
+	w.sentElsewhere(next, w.now, ann)
+	w.commit(first)
+	w.commit(end)
+	w.wait(20 * second)
+	w.want(ann, "WAS DOWN www/ssh")
+}
+
+// A mailer's answer has one time for all recipients. That it is late, and another recipient's time, doesn't mean that anything was sent twice.
+func TestAnswerForSeveralIsNoRepetition(t *testing.T) {
+	w := newWorld(t, 2, to(ann), to(bob))
+	slow := w.hold(before, sendTo(bob)).once()
+	w.down(www)
+	w.wait(second)
+	slow.end()
+	toBob := w.now
+	w.wait(2 * second)
+	w.up(www)
+	w.wait(minute)
+	w.sentElsewhere(w.log[0], toBob, ann, bob)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+	w.want(bob, "DOWN www/ssh", "UP www/ssh")
+}
+
+// An UP whose sender knew nothing of a DOWN by turn may have been first, whatever the clocks say.
+func TestUnknownDownJustBeforeTheEnd(t *testing.T) {
+	for name, hear := range map[string]func(*world, time.Time){
+		"from its sender": func(w *world, at time.Time) { w.sentElsewhere(w.log[0], at, ann) },
+		"from its record": func(w *world, at time.Time) {
+			o := w.log[0].Outage
+			w.tell(Delivered{Delivery: events.Delivery{
+				Notice: events.NoticeID(o.Outage, o.Event, ann), Recipient: ann, Outage: o.Outage, Event: o.Event, Check: o.Check,
+				Outcome: events.Sent, Time: at, Answer: answerFor("z", at), By: "z",
+			}})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1)
+			w.silence("www", 0, minute)
+			w.down(www)
+			w.wait(minute + 12*second)
+			w.up(www)
+			w.wait(8 * second)
+			hear(w, w.now.Add(-13*second))
+			w.wait(minute)
+			w.want(ann, "STILL DOWN www/ssh", "UP www/ssh", "UP www/ssh (correction)")
+		})
+	}
+}
+
+// FLAPPING that has waited for a retry isn't lost in the end of its outage, although its new mailer lacks the remark.
+func TestWaitingFlappingWithoutItsRemark(t *testing.T) {
+	w := newWorld(t, 1)
+	w.flap(www, 3, minute)
+	full := w.putOff(ann)
+	w.down(www)
+	w.wait(second)
+	w.remarks, w.remarksOf = nil, map[events.Check][]events.Remark{}
+	w.a.kill()
+	w.up(www)
+	full.end()
+	slow := w.hold(before, every[Find])
+	w.start("a", nil)
+	w.wait(second)
+	slow.end()
+	w.wait(5 * minute)
+	w.expect(strings.Contains(w.lastMail().says(), "FLAPPING"), "the last mail: %s", w.lastMail().says())
+}
+
+// Whoever knows only of an earlier time of flapping, which has ended with a lasting outage, gets no STEADY of a later one.
+func TestSteadyIsForItsOwnFlapping(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob))
+	w.flap(www, 4, minute)
+	w.down(www)
+	w.wait(hour)
+	w.up(www)
+	w.wait(hour)
+	w.edit(func(c *events.Contribution) { c.Recipients = c.Recipients[:1] })
+	before := len(w.mails(bob))
+	w.flap(www, 5, minute)
+	w.wait(hour)
+	w.expect(w.lastMail().says() == "STEADY www/ssh" && len(w.mails(bob)) == before, "bob has got %d more mails", len(w.mails(bob))-before)
+}

@@ -36,8 +36,9 @@ type State struct {
 	alarms       alarms
 	reported     map[string]*alarm // the problems of this mailer, by key
 
-	catalog *events.Catalog // nil: it isn't known yet
-	book    *quiet.Book
+	catalog    *events.Catalog // nil: it isn't known yet
+	configured time.Time       // when that came
+	book       *quiet.Book
 	table
 	reader
 	waitingRoom

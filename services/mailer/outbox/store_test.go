@@ -211,3 +211,13 @@ func TestDeliveryIsStoredOnce(t *testing.T) {
 	w.wait(10 * minute)
 	w.expect(records == 2, "%d calls to store two deliveries", records)
 }
+
+// If one mailer was heard giving a notice up, and another one sending it, the log gets that it was sent.
+func TestHeardSentOutweighsFailed(t *testing.T) {
+	w := newWorld(t, 1)
+	for _, how := range []events.Outcome{events.Failed, events.Sent, events.Failed} {
+		w.tell(Delivered{Delivery: events.Delivery{Notice: "n", Bulletin: "report", Recipient: ann, Outcome: how, Time: w.now, By: "z"}})
+	}
+	w.wait(2 * minute)
+	w.expect(len(w.deliveries) == 1 && w.deliveries[0].Outcome == events.Sent, "deliveries: %+v", w.deliveries)
+}

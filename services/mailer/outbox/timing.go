@@ -5,6 +5,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // Timing holds the durations that tests with a real bus shorten.
@@ -46,7 +47,7 @@ const (
 	pause = 2 * time.Second  // between two steps: the process has stood still
 	fresh = 10 * time.Minute // after that, no mailer but the one that is handed an event computes its notices
 	keep  = 24 * time.Hour   // how long rows stay after their outage has ended
-	skew  = 10 * time.Second // by how much the clocks of two mailers may differ
+	skew  = told.Skew
 
 	answerFresh = 10 * time.Second // how long a parcel relies on an answer of the leaders; longer than they take to give one
 )

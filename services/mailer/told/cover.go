@@ -100,7 +100,8 @@ func (b *Book) same(e Event, r events.Told, recipient string, log Log) bool {
 			return false
 		}
 		if at != 0 && x.Seq > at { // The notification may be about something that came after e was undone.
-			return x.Decided.Before(r.Decided)
+			justAfter := !ends(e.About) && x.Decided.Sub(r.Decided) < Skew && r.Decided.Sub(e.Decided) > Skew // By a clock that is behind.
+			return x.Decided.Before(r.Decided) || justAfter
 		}
 		if told != 0 {
 			return x.Seq > told
@@ -181,3 +182,6 @@ func Opposite(about string) string {
 
 // SameMoment is how far apart two arbiters may decide the same.
 const SameMoment = time.Minute
+
+// Skew is by how much the clocks of two nodes may differ.
+const Skew = 10 * time.Second
