@@ -2,8 +2,8 @@
 // answering, a mail server and a webhook.
 //
 // One iteration is one outage, opened and closed. Run with -benchtime 100x for a hundred of them. To compare with another release, build
-// that and add -beside with its path. Add a build of this tree too, and compare those two: the first cluster can be slower than a later one
-// with the same code.
+// that and add -beside with its path, and -clusters 8: two clusters of one program differ, because their leaders do. The clusters run one
+// after the other, and the programs take turns.
 package telling
 
 import (
@@ -39,30 +39,54 @@ const (
 
 func TestMain(m *testing.M) { rig.Main(m) }
 
-var beside = flag.String("beside", "", "other builds of dmonitor, separated by commas; their outages take turns with those of this tree")
+var (
+	beside   = flag.String("beside", "", "other builds of dmonitor, separated by commas")
+	clusters = flag.Int("clusters", 1, "how many new clusters each program gets")
+)
 
 func BenchmarkTelling(b *testing.B) {
-	clusters := []*cluster{newCluster(b, "")}
-	for program := range strings.FieldsFuncSeq(*beside, func(r rune) bool { return r == ',' }) {
-		clusters = append(clusters, newCluster(b, program))
+	names := append([]string{"this tree"}, strings.FieldsFunc(*beside, func(r rune) bool { return r == ',' })...)
+	var programs []string
+	for _, path := range append([]string{rig.Binary(b)}, names[1:]...) {
+		programs = append(programs, copyOf(b, path))
 	}
-	for b.Loop() {
-		for _, i := range rand.Perm(len(clusters)) {
-			clusters[i].play(b)
+	all := make([][]outage, len(programs))
+	for range *clusters {
+		for _, i := range rand.Perm(len(programs)) {
+			b.Run(filepath.Base(names[i]), func(b *testing.B) {
+				c := newCluster(b, programs[i])
+				for b.Loop() {
+					c.play(b)
+				}
+				reportMetrics(b, c.all)
+				all[i] = append(all[i], c.all...)
+			})
 		}
 	}
-	for _, c := range slices.Backward(clusters) { // The metrics are those of the last report.
-		report(b, cmp.Or(c.program, "this tree"), c.all)
+	if b.Failed() {
+		return
 	}
-	for _, c := range clusters[1:] {
-		fmt.Printf("this tree takes %.2f times as long as %s in the median\n", clusters[0].median()/c.median(), c.program)
+	for i, name := range names {
+		report(name, all[i])
 	}
+	for i, name := range names[1:] {
+		fmt.Printf("this tree takes %.2f times as long as %s in the median\n", median(all[0])/median(all[i+1]), name)
+	}
+}
+
+// copyOf writes a program anew. How its file was written decides how the kernel keeps it in memory, so that must be the same for all.
+func copyOf(b *testing.B, program string) string {
+	data, err := os.ReadFile(program)
+	path := filepath.Join(b.TempDir(), "dmonitor")
+	if err := cmp.Or(err, os.WriteFile(path, data, 0o755)); err != nil {
+		b.Fatal(err)
+	}
+	return path
 }
 
 // cluster is three nodes of one program, with their host and their recipients' servers.
 type cluster struct {
 	*rig.Stage
-	program                   string // empty: that of this tree
 	post                      *rig.Post
 	hooks                     *hooks
 	results, outages, notices *rig.TextClient
@@ -70,7 +94,7 @@ type cluster struct {
 }
 
 func newCluster(b *testing.B, program string) *cluster {
-	c := &cluster{Stage: rig.SetStage(b, 3, interval), program: program, post: rig.NewPost(b, 1), hooks: newHooks(b)}
+	c := &cluster{Stage: rig.SetStage(b, 3, interval), post: rig.NewPost(b, 1), hooks: newHooks(b)}
 	for _, n := range c.Nodes {
 		n.Use(program)
 		n.Set("DMONITOR_SMTP_URL", c.post.URL(0))
@@ -99,9 +123,7 @@ func (c *cluster) play(b *testing.B) {
 	c.hooks.await(b, to, "UP")
 }
 
-func (c *cluster) median() float64 {
-	return float64(rig.Percentile(durations(c.all, outage.agreed), 50))
-}
+func median(all []outage) float64 { return float64(rig.Percentile(durations(all, outage.agreed), 50)) }
 
 func durations(all []outage, took func(outage) time.Duration) (ds []time.Duration) {
 	for _, o := range all {
@@ -132,7 +154,9 @@ var steps = []struct {
 	{"→ 250", func(o outage) time.Duration { return o.taken.Sub(o.begun) }},
 }
 
-func (o outage) agreed() time.Duration { return o.taken.Sub(o.fail) }
+func (o outage) agreed() time.Duration    { return o.taken.Sub(o.fail) }
+func (o outage) hooked() time.Duration    { return o.called.Sub(o.fail) }
+func (o outage) sinceDown() time.Duration { return o.taken.Sub(o.down) }
 
 // hooks is a service that receives webhooks, and remembers when.
 type hooks struct {
@@ -264,14 +288,19 @@ func finished(b *testing.B, results *rig.TextClient, id string) (end time.Time) 
 	return end
 }
 
-func report(b *testing.B, program string, all []outage) {
+// share returns a time as a share of the interval.
+func share(d time.Duration) float64 { return float64(d) / float64(interval) }
+
+func reportMetrics(b *testing.B, all []outage) {
+	b.ReportMetric(median(all)/float64(time.Millisecond), "agreed-p50-ms")
+	b.ReportMetric(float64(rig.Percentile(durations(all, outage.agreed), 99).Microseconds())/1000, "agreed-p99-ms")
+	b.ReportMetric(share(rig.Percentile(durations(all, outage.sinceDown), 99)), "down-p99-intervals")
+	b.ReportMetric(float64(rig.Percentile(durations(all, outage.hooked), 50))/median(all), "webhook/mail")
+}
+
+func report(program string, all []outage) {
 	times := func(took func(outage) time.Duration) []time.Duration { return durations(all, took) }
-	share := func(d time.Duration) float64 { return float64(d) / float64(interval) }
-	agreed, down := times(outage.agreed), times(func(o outage) time.Duration { return o.taken.Sub(o.down) })
-	b.ReportMetric(float64(rig.Percentile(agreed, 99).Microseconds())/1000, "agreed-p99-ms")
-	called := times(func(o outage) time.Duration { return o.called.Sub(o.fail) })
-	b.ReportMetric(share(rig.Percentile(down, 99)), "down-p99-intervals")
-	b.ReportMetric(float64(rig.Percentile(called, 50))/float64(rig.Percentile(agreed, 50)), "webhook/mail")
+	agreed, down, called := times(outage.agreed), times(outage.sinceDown), times(outage.hooked)
 	slowest := slices.MaxFunc(all, func(a, b outage) int { return cmp.Compare(a.agreed(), b.agreed()) })
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(w, "\n%s: three nodes, interval %v, %d outages\tp50\tp99\tmax\tthe slowest\tgoal\n", program, interval, len(all))
@@ -285,8 +314,8 @@ func report(b *testing.B, program string, all []outage) {
 	for _, s := range steps {
 		row("  "+s.name, times(s.took), ms, s.took(slowest), "")
 	}
-	row("second FAIL → webhook", called, ms, slowest.called.Sub(slowest.fail), "as for mail")
+	row("second FAIL → webhook", called, ms, slowest.hooked(), "as for mail")
 	row("host down → mail server's 250", down, func(d time.Duration) string { return fmt.Sprintf("%.2f intervals", share(d)) },
-		slowest.taken.Sub(slowest.down), fmt.Sprintf("p99 ≤ %.1f: %s", goalDown, rig.Reached(share(rig.Percentile(down, 99)) <= goalDown)))
+		slowest.sinceDown(), fmt.Sprintf("p99 ≤ %.1f: %s", goalDown, rig.Reached(share(rig.Percentile(down, 99)) <= goalDown)))
 	w.Flush()
 }
