@@ -111,8 +111,11 @@ func (j *judge) needsNoMajority(x *story, to string) {
 		return
 	}
 	from, by := x.known[0], x.known[0].Add(byTurnWithin)
-	if t := j.team(from); (t.read.IsZero() || t.read.After(from)) && !j.configured(to, t.from.Add(-time.Millisecond), from) {
-		return // The majority was lost before any node could read the edit that added this recipient.
+	if t := j.team(from); t.read.IsZero() || t.read.After(from) {
+		before := t.from.Add(-time.Millisecond)
+		if place := slices.Index(inRota, to); !j.configured(to, before, from) || place >= 0 && j.team(before).onCall(from) != place {
+			return // The majority was lost before any node could read the edit that added this recipient, or put them on call.
+		}
 	}
 	for by.Before(j.end) && !j.reachable(to, by.Add(-told.ClaimFor), by) {
 		by = by.Add(sample)

@@ -171,7 +171,7 @@ var failedOnce = []uint64{
 	// A late reminder said WAS DOWN while another mailer's turn did.
 	2110555,
 	// The judge wanted a notification for somebody whose file no node could read before the majority was lost.
-	2110219,
+	2110219, 3105239,
 	// A stale UP by a mailer that was cut off arrived just after the correction, and got none of its own.
 	2211392,
 	// A reminder was the first message, and neither the log nor a journal had it, so no end followed.
@@ -188,6 +188,8 @@ var failedOnce = []uint64{
 	3006444,
 	// Somebody whose FLAPPING had been overtaken got the end of that flapping, and of the next.
 	3015843,
+	// A turn said WAS DOWN while another mailer had claimed the beginning, and said the same.
+	3109634,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.
 	2202985, 2216279,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.

@@ -247,14 +247,15 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 }
 
 // ahead returns the last row before another one that is unsent and not in its parcel; nil if there is none. Without the bus, only what
-// this mailer has in hand counts.
+// this mailer has in hand counts, and what another one has claimed about the same story.
 func (s *State) ahead(p *parcel, r *row) *row {
 	return lastOf(r.story.topic.line(r.key), func(l *row) bool {
 		if h := l.hand; h != nil && l.story == r.story && r.role().opens() && inOrder(r, l) < 0 { // Later news has left, and may say it all.
 			return h.sending || h.parcel != nil && h.parcel.ready
 		}
+		claimed := l.story == r.story && l.state == waiting && !s.free(l)
 		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending ||
-			l.pending() && (l.hand == nil && !p.byTurn || l.hand != nil && l.hand.parcel != p))
+			l.pending() && (l.hand == nil && (!p.byTurn || claimed) || l.hand != nil && l.hand.parcel != p))
 	})
 }
 

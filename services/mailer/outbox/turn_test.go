@@ -371,3 +371,22 @@ func TestReminderWaitsForTheTurnOfItsEnd(t *testing.T) {
 	w.wait(minute)
 	w.want(ann)
 }
+
+// The turn of an end waits for a mailer that keeps its claim on the beginning: its message may say it all.
+func TestTurnWaitsForAClaimOfItsBeginning(t *testing.T) {
+	w := newWorld(t, 1)
+	w.putOff(ann).once()
+	w.down(www)
+	id := events.NoticeID(w.log[0].Outage.Outage, events.Opened, ann)
+	claim := *w.records[id].Record
+	w.uncommitted(www, events.Closed)
+	for range 12 {
+		claim.For, claim.Tried, claim.By, claim.Notice.Waited = events.ForTime, w.now, "z", new(*claim.Notice.Waited)
+		claim.Notice.Waited.Round++
+		w.tell(Waits{Waiting: claim})
+		w.wait(4 * second)
+	}
+	w.want(ann)
+	w.wait(6 * minute)
+	w.want(ann, "WAS DOWN www/ssh")
+}
