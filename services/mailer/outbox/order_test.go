@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -272,4 +273,23 @@ func TestAcknowledgedFlappingEnds(t *testing.T) {
 	w.up(www)
 	w.wait(hour)
 	w.expect(len(w.incidents()) == 0, "at the end: %q", w.incidents())
+}
+
+// While a check is down again, WAS DOWN waits for no undecided outage: it would hold up the DOWN, or follow it.
+func TestWasDownHoldsUpNoDown(t *testing.T) {
+	for taker := range 2 {
+		t.Run(fmt.Sprint("mailer ", taker), func(t *testing.T) {
+			w := newWorld(t, 3)
+			w.taker = w.nodes[taker]
+			w.silence("www", 0, 2*second)
+			w.flap(www, 1, second+second/2)
+			away := w.serverAway()
+			w.flap(www, 1, second)
+			w.down(www)
+			w.wait(second)
+			away.end()
+			w.wait(5 * minute)
+			w.want(ann, "WAS DOWN www/ssh, DOWN www/ssh")
+		})
+	}
 }

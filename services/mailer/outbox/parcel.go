@@ -263,11 +263,12 @@ func (s *State) ahead(p *parcel, r *row) *row {
 func saysAll(r *row) bool { return r.role() == ends && !gotBeginning(r) || thread{r}.saysOver() }
 
 // mayStillBegin reports whether a row would say WAS DOWN while a beginning is nowhere that may yet be queued: its own, which would say the
-// same, or an earlier one.
+// same, or an earlier one, unless newer news must not wait.
 func mayStillBegin(r *row) bool {
 	t := r.story.topic
 	return saysAll(r) && slices.ContainsFunc(t.news, func(n *news) bool {
-		return n.story.place <= r.story.place && n.step() == 1 && !n.done &&
+		earlier := n.story.place < r.story.place && t.last().over()
+		return (n.story == r.story || earlier) && n.step() == 1 && !n.done &&
 			!slices.ContainsFunc(t.rows, func(l *row) bool { return l.key == r.key && l.story == n.story && l.role().opens() })
 	})
 }
