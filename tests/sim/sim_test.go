@@ -190,6 +190,14 @@ var failedOnce = []uint64{
 	3015843,
 	// A turn said WAS DOWN while another mailer had claimed the beginning, and said the same.
 	3109634,
+	// An old UP arrived while a slow server had the next DOWN, and was never corrected.
+	3402404,
+	// Somebody was woken by a result from before their hours.
+	3406736,
+	// A DOWN whose sender was frozen for a few seconds followed its end, and was never corrected.
+	3410346,
+	// An outage that had ended was sent again by turn, because the next one had begun.
+	3415511,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.
 	2202985, 2216279,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.

@@ -130,6 +130,7 @@ type search struct {
 	unread  bool      // it has waited for the logs to be read
 	failing time.Time // since when what is owed can't be stored
 	missing time.Time // since when the log lacks an event that a notice has to carry
+	waking  time.Time // since when a notice is owed that wakes somebody late
 	retry   time.Time // when to try again
 }
 

@@ -92,7 +92,7 @@ func (s *State) doubt(threads []thread, over []bool) {
 		case r.role() == alone || r.role() == acknowledges:
 		case overtaken || r.corrects != "":
 			r.doubt = d
-		case s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10: // Its permit may have ended.
+		case s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
 			r.doubt = d
 			s.dispel(r)
 		case r.hand.turn != nil:
@@ -106,8 +106,9 @@ func (s *State) doubt(threads []thread, over []bool) {
 // doubtMeanwhile marks the earlier rows that another mailer has sent while a message was under way. Either may have arrived first.
 func (s *State) doubtMeanwhile(r *row, own []*row) {
 	for _, l := range r.story.topic.line(r.key) {
-		if l.arrived() && l.by != s.Node && l.seen.After(r.hand.began) && l.role().opens() && inOrder(l, r) < 0 && !slices.Contains(own, l) {
-			l.doubt = &doubt{at: s.now, margin: skew, open: true}
+		meanwhile := l.arrived() && l.by != s.Node && l.seen.After(r.hand.began) && r.hand.began.Sub(l.at) < skew
+		if meanwhile && l.role() != acknowledges && inOrder(l, r) < 0 && !slices.Contains(own, l) {
+			l.doubt = &doubt{at: s.now, margin: skew, open: l.role().opens()}
 		}
 	}
 }

@@ -29,6 +29,7 @@ type Traits struct {
 type State struct {
 	Options
 	now, started time.Time
+	thawed       time.Time // when the last pause ended
 	stopped      time.Time // when Stop came; zero: it hasn't
 	count        uint64    // for ids and orders
 	effects      []Effect
@@ -72,6 +73,7 @@ func (s *State) Step(in Input, now time.Time) {
 	paused := now.Sub(s.now) > pause
 	s.now = now
 	if paused {
+		s.thawed = now
 		s.resume()
 	}
 	in.apply(s)

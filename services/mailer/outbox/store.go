@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -99,7 +100,7 @@ func (s *State) pay(t *topic, d debt) (next time.Time) {
 
 // paid records that nothing is owed about a topic.
 func (s *State) paid(t *topic, decided []*news) {
-	t.found, t.failing, t.missing, t.offer = nil, time.Time{}, time.Time{}, nil
+	t.found, t.failing, t.missing, t.waking, t.offer = nil, time.Time{}, time.Time{}, time.Time{}, nil
 	if !slices.ContainsFunc(t.rows, func(r *row) bool { return r.hand != nil && r.hand.parcel != nil }) { // It may wait for that result.
 		t.look.rest()
 	}
@@ -137,7 +138,8 @@ func (s *State) doubts(t *topic) (ids []string, next time.Time) {
 func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 	wants, ids = wants[:min(len(wants), mostAsked)], ids[:min(len(ids), mostAsked)]
 	if t.failing.IsZero() && slices.ContainsFunc(wants, func(w want) bool { return w.wakes }) {
-		if down, until := s.stillDown(t, s.now.Add(-s.Timing.Election)); !down {
+		t.waking = cmp.Or(t.waking, s.now)
+		if down, until := s.stillDown(t, later(t.waking, s.now.Add(-s.Timing.Election))); !down {
 			return until
 		}
 	}

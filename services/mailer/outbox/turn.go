@@ -174,7 +174,9 @@ func (s *State) unqueued(x *story) (people []string) {
 // others have decided, and go on announcing that after it has ended.
 func (s *State) isOldNews(x *story, key string) bool {
 	last := x.topic.last()
-	ended := last != nil && last.ended.After(x.began) && (last.ended.Sub(x.began) > skew || last.began.Sub(x.began).Abs() < skew)
+	ended := slices.ContainsFunc(x.topic.stories, func(y *story) bool {
+		return y.ended.After(x.began) && (y.ended.Sub(x.began) > skew || y.began.Sub(x.began).Abs() < skew)
+	})
 	if x.steps > 0 || ended {
 		return x.steps == 0
 	}

@@ -1,0 +1,80 @@
+package outbox
+
+import (
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// What was true a moment ago must not be the last word.
+
+// A result from before somebody became due doesn't count, although the message for which it was needed is still under way.
+func TestEachWakingHasItsOwnResult(t *testing.T) {
+	w := newWorld(t, 1, after(22*second, boss), after(28*second, bob))
+	w.hold(checked, sendTo(boss))
+	slow := w.hold(before, func(a Action) bool { return every[Find](a) && len(w.queue) > 0 }).once()
+	stored := w.hold(done, every[Queue]).once()
+	w.down(www)
+	w.wait(23 * second)
+	stored.end()
+	slow.end()
+	w.broken[check(www)] = false
+	w.wait(20 * second)
+	w.want(bob)
+}
+
+// An old UP that another mailer has sent while a DOWN was under way may have arrived later, however late the server replies to the DOWN.
+func TestOldEndDuringASlowDown(t *testing.T) {
+	w := newWorld(t, 2)
+	w.down(www)
+	w.wait(minute)
+	w.taker = w.b
+	up := w.hold(checked, sendTo(ann)).once()
+	w.up(www)
+	w.taker = w.a
+	reply := w.hold(done, sendTo(ann)).on(w.a).once()
+	w.down(www)
+	w.wait(31 * second)
+	up.end()
+	w.wait(12 * second)
+	reply.end()
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh (correction)")
+}
+
+// A DOWN whose sender was frozen, however briefly, is corrected if its end turns out to have been sent meanwhile.
+func TestDownAfterAShortFreeze(t *testing.T) {
+	w := newWorld(t, 1)
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(www)
+	w.a.freeze()
+	w.wait(8 * second)
+	w.a.deaf = true
+	w.up(www)
+	o := w.log[1].Outage
+	w.record(events.Delivery{
+		Notice: events.NoticeID(o.Outage, o.Event, ann), Recipient: ann, Outage: o.Outage, Event: o.Event, Check: o.Check,
+		Outcome: events.Sent, Time: w.now, By: "z",
+	})
+	w.noConsumer = true
+	w.hold(before, every[ReadEvents]).once()
+	w.a.thaw()
+	slow.end()
+	w.a.deaf, w.noConsumer = false, false
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh (correction)")
+}
+
+// An arbiter that was frozen announces an outage that has ended since. That is no news, also if the next outage has begun.
+func TestOldNewsDuringTheNextOutage(t *testing.T) {
+	w := newWorld(t, 1)
+	stray := w.decide(www, events.Opened)
+	w.flap(www, 1, 20*second)
+	w.silence("www", 40*second, 80*second)
+	w.down(www)
+	w.wait(30 * second)
+	w.noMajority = true
+	w.announce(stray)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+}
