@@ -174,7 +174,7 @@ func (j *judge) sameTime(a, b *line) bool {
 // mayDouble reports whether promise 10 excuses that b was sent although a had passed its last check.
 func (j *judge) mayDouble(a, b *message) bool {
 	if a.checked.After(b.checked) {
-		return false
+		return j.silentTurn(a, b)
 	}
 	until := earlier(a.recorded, b.checked)
 	if a.turn { // Its record is the journal and a plain message.

@@ -198,6 +198,12 @@ var failedOnce = []uint64{
 	3410346,
 	// An outage that had ended was sent again by turn, because the next one had begun.
 	3415511,
+	// A stale message got no correction, because a copy of the log lacked its end.
+	3502791,
+	// A correction waited 20 s for an event that others had handled, and its mailer died.
+	3516164,
+	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
+	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.
 	2202985, 2216279,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.

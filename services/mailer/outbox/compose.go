@@ -167,7 +167,7 @@ func (s *State) incident(r *row, ending bool) (key string, closes []string) {
 			}
 		}
 	}
-	if stale := s.rows[r.corrects]; stale != nil && (stale.story.steps == 0 || stale.story.over()) {
+	if stale := s.rows[r.corrects]; stale != nil && (stale.story != t.last() || stale.story.over()) {
 		closes = append(closes, stale.story.id)
 	}
 	slices.Sort(closes)

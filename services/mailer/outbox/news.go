@@ -76,7 +76,7 @@ func (s *State) inform(t *topic, n *news) (next time.Time) {
 	switch {
 	case n.ready:
 		return next
-	case s.now.Before(n.from):
+	case s.now.Before(n.from) && !s.mayCorrect(t):
 		return n.from
 	case n.catalog == nil || s.now.Sub(n.decided()) > s.Timing.GiveUp:
 		patience = s.Timing.Election
@@ -101,6 +101,13 @@ func (s *State) inform(t *topic, n *news) (next time.Time) {
 		}
 	}
 	return next
+}
+
+// mayCorrect reports whether a message about a topic has just become doubtful. Its correction waits until all events are decided.
+func (s *State) mayCorrect(t *topic) bool {
+	return slices.ContainsFunc(t.rows, func(r *row) bool {
+		return r.doubt != nil && r.doubt.margin > 0 && s.now.Sub(r.doubt.at) < s.Timing.stepIn()
+	})
 }
 
 // readHistory reads the events before a new one, and returns when to try again. A copy that is behind catches up within seconds.

@@ -157,7 +157,7 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 		o.correct(r, last, last.steps)
 	case closedBy(line, r) != nil && x.over():
 		o.correct(r, x, x.steps)
-	case !committed && last.over():
+	case !committed && last.over(), committed && x != last && !x.over() && knowsLast: // A copy of the log may lack its end.
 		o.correct(r, last, last.steps)
 	default:
 		return

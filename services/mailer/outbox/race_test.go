@@ -462,11 +462,9 @@ func TestUnknownDownJustBeforeTheEnd(t *testing.T) {
 	for name, hear := range map[string]func(*world, time.Time){
 		"from its sender": func(w *world, at time.Time) { w.sentElsewhere(w.log[0], at, ann) },
 		"from its record": func(w *world, at time.Time) {
-			o := w.log[0].Outage
-			w.tell(Delivered{Delivery: events.Delivery{
-				Notice: events.NoticeID(o.Outage, o.Event, ann), Recipient: ann, Outage: o.Outage, Event: o.Event, Check: o.Check,
-				Outcome: events.Sent, Time: at, Answer: answerFor("z", at), By: "z",
-			}})
+			d := sentBy("z", w.log[0].Outage, at)
+			d.Answer = answerFor("z", at)
+			w.tell(Delivered{Delivery: d})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -2,11 +2,20 @@ package outbox
 
 import (
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // What was true a moment ago must not be the last word.
+
+// sentBy returns the delivery of an event's notice to ann.
+func sentBy(node string, o *events.Outage, at time.Time) events.Delivery {
+	return events.Delivery{
+		Notice: events.NoticeID(o.Outage, o.Event, ann), Recipient: ann, Outage: o.Outage, Event: o.Event, Check: o.Check,
+		Outcome: events.Sent, Time: at, By: node,
+	}
+}
 
 // A result from before somebody became due doesn't count, although the message for which it was needed is still under way.
 func TestEachWakingHasItsOwnResult(t *testing.T) {
@@ -52,10 +61,7 @@ func TestDownAfterAShortFreeze(t *testing.T) {
 	w.a.deaf = true
 	w.up(www)
 	o := w.log[1].Outage
-	w.record(events.Delivery{
-		Notice: events.NoticeID(o.Outage, o.Event, ann), Recipient: ann, Outage: o.Outage, Event: o.Event, Check: o.Check,
-		Outcome: events.Sent, Time: w.now, By: "z",
-	})
+	w.record(sentBy("z", o, w.now))
 	w.noConsumer = true
 	w.hold(before, every[ReadEvents]).once()
 	w.a.thaw()
@@ -77,4 +83,46 @@ func TestOldNewsDuringTheNextOutage(t *testing.T) {
 	w.announce(stray)
 	w.wait(minute)
 	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+}
+
+// A correction doesn't wait until its mailer would step in for the end: only that mailer knows that it is needed, and it may die.
+func TestCorrectionComesAtOnce(t *testing.T) {
+	w := newWorld(t, 3)
+	w.taker = w.b
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(www)
+	w.b.freeze()
+	w.wait(minute)
+	w.up(www)
+	w.wait(second)
+	w.a.kill()
+	w.c.kill()
+	w.b.thaw()
+	slow.end()
+	w.wait(3 * second)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "UP www/ssh (correction)")
+}
+
+// A stale DOWN is corrected although a copy of the log that lags has left out its end. The log has a later outage, so it is over.
+func TestStaleDownWhoseEndIsMissing(t *testing.T) {
+	w := newWorld(t, 1)
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(www)
+	w.a.freeze()
+	w.a.deaf, w.noConsumer = true, true
+	w.wait(5 * second)
+	w.ack(w.queue[events.NoticeID(w.log[0].Outage.Outage, events.Opened, ann)].ID)
+	w.record(sentBy("z", w.log[0].Outage, w.now))
+	for _, e := range []events.Event{events.Opened, events.Closed} {
+		w.wait(minute)
+		w.commit(w.decide(www, e))
+		w.record(sentBy("z", w.log[len(w.log)-1].Outage, w.now))
+	}
+	w.wait(minute)
+	w.unhanded = nil
+	w.a.deaf, w.noConsumer = false, false
+	w.a.thaw()
+	slow.end()
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh (correction)")
 }
