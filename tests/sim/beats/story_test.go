@@ -42,6 +42,7 @@ type job struct {
 	due, ends time.Time
 	ill       time.Time // since the first run that went wrong; zero: the last one that a node has heard of was good
 	succeeded time.Time // when a node last took a success
+	failed    time.Time // when the first run since then began whose failure a node took
 }
 
 func (j *job) send(w *world, b beat.Beat) (taken bool) {
@@ -75,9 +76,11 @@ func (j *job) step(w *world) {
 	switch {
 	case !w.now.Equal(j.ends):
 	case j.state == fails:
-		j.send(w, beat.Beat{Kind: beat.Failed})
+		if j.send(w, beat.Beat{Kind: beat.Failed}) && j.failed.IsZero() {
+			j.failed = w.now.Add(-j.takes)
+		}
 	case j.state == works && j.send(w, beat.Beat{Kind: beat.Succeeded}):
-		j.succeeded, j.ill = w.now, time.Time{}
+		j.succeeded, j.ill, j.failed = w.now, time.Time{}, time.Time{}
 	}
 }
 
@@ -210,7 +213,11 @@ func (s *story) judge() error {
 	}
 	// The time for a gap's next run, if that is near, and for finding the check blind.
 	settle := min(s.period+2*time.Minute, time.Hour) + s.spec.Grace + s.spec.Runtime + 4*s.def.Interval.Duration() + time.Minute
-	overdue := s.job.ill.Add(time.Duration(s.spec.Failures-1)*s.period + s.spec.Grace + s.spec.Runtime)
+	counts := s.job.ill
+	if s.spec.Failures > 1 && s.job.failed.After(counts) { // Only reported failures count. Until they are enough, the check warns.
+		counts = s.job.failed
+	}
+	overdue := counts.Add(time.Duration(s.spec.Failures-1)*s.period + s.spec.Grace + s.spec.Runtime)
 	majority := s.hasMajority(s.nodes[0]) || s.hasMajority(s.nodes[1])
 	if s.job.state == works || !majority || s.now.Sub(overdue) < settle || s.now.Sub(s.changed) < settle || s.down() {
 		return nil
@@ -261,5 +268,12 @@ func TestStories(t *testing.T) {
 	t.Logf("%+v", counted)
 	if min(counted.lost, counted.outages, counted.closed, counted.blind) == 0 { // TestJobDiesWithItsReceiver has the occasions for onlyBlind.
 		t.Errorf("something never happened: %+v", counted)
+	}
+}
+
+// A daily job's first failure is lost because all nodes are down. Its second one is then the first of the two that an outage needs.
+func TestLostFailureIsNotCounted(t *testing.T) {
+	if err := newStory(1766707810, new(tally)).play(); err != nil {
+		t.Error(err)
 	}
 }
