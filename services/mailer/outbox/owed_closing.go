@@ -146,6 +146,7 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 	knowsLast := slices.ContainsFunc(line, func(l *row) bool {
 		return l.story == last && l.arrived() && (!last.over() || l.role() == ends)
 	})
+	lacksEnd := x != last && slices.ContainsFunc(line, func(l *row) bool { return l.story == x && l.step > x.steps && l.arrived() })
 	switch {
 	case !committed && !o.abandoned(x):
 		return
@@ -157,7 +158,7 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 		o.correct(r, last, last.steps)
 	case closedBy(line, r) != nil && x.over():
 		o.correct(r, x, x.steps)
-	case !committed && last.over(), committed && x != last && !x.over() && knowsLast: // A copy of the log may lack its end.
+	case !committed && last.over(), committed && lacksEnd && knowsLast: // A copy of the log that lags has left it out.
 		o.correct(r, last, last.steps)
 	default:
 		return

@@ -22,7 +22,8 @@ type hand struct {
 	parcel  *parcel   // nil: its message has begun
 	sending bool      // it is under way, even if another mailer has sent the same
 	tried   bool
-	noWait  bool // it couldn't be stored to wait for its host
+	noWait  bool   // it couldn't be stored to wait for its host
+	hurry   func() // shortens the wait for its record
 
 	tasks []Task // the queue may hand it out again
 	turn  *turn

@@ -68,7 +68,7 @@ func (s *State) record(r *row, all ...events.Delivery) {
 // recordOr is record, and calls slow once if the log doesn't answer soon. Meanwhile another mailer may get the same notice, so it has to
 // learn of the message in another way. ended is called once, when the log has answered or this mailer stops waiting for it.
 func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
-	h, late := r.hand, new(alarm)
+	h, late, began := r.hand, new(alarm), s.now
 	r.markLogged()
 	release := func() {
 		if ended(); h != nil && r.hand == h {
@@ -76,11 +76,19 @@ func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
 		}
 		h, ended = nil, func() {}
 	}
-	s.set(late, s.now.Add(s.Timing.Courtesy), func() {
+	isLate := func() {
 		if slow(); !s.stopped.IsZero() {
 			release()
 		}
-	})
+	}
+	s.set(late, began.Add(s.Timing.Courtesy), isLate)
+	if h != nil {
+		h.hurry = func() {
+			if late.place > 0 && s.stopped.IsZero() {
+				s.set(late, began.Add(s.Timing.Courtesy/8), isLate)
+			}
+		}
+	}
 	s.call(Record{all}, func(got Result) {
 		if got.Outcome != Done {
 			if late.place > 0 {
@@ -93,6 +101,17 @@ func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
 		s.unset(late)
 		release()
 	})
+}
+
+// hurryRecords waits less for the log where a later notice follows an unrecorded one. Its repetition would come after that.
+func hurryRecords(t *topic) {
+	for _, r := range t.rows {
+		if h := r.hand; h != nil && h.hurry != nil &&
+			slices.ContainsFunc(t.rows, func(l *row) bool { return l.key == r.key && l.story.place > r.story.place }) {
+			h.hurry()
+			h.hurry = nil
+		}
+	}
 }
 
 // recordLater ends an attempt that has failed, after a pause.

@@ -113,6 +113,8 @@ func TestStaleDownWhoseEndIsMissing(t *testing.T) {
 	w.wait(5 * second)
 	w.ack(w.queue[events.NoticeID(w.log[0].Outage.Outage, events.Opened, ann)].ID)
 	w.record(sentBy("z", w.log[0].Outage, w.now))
+	w.wait(second)
+	w.record(sentBy("z", w.decide(www, events.Closed).Outage, w.now))
 	for _, e := range []events.Event{events.Opened, events.Closed} {
 		w.wait(minute)
 		w.commit(w.decide(www, e))
@@ -125,4 +127,19 @@ func TestStaleDownWhoseEndIsMissing(t *testing.T) {
 	slow.end()
 	w.wait(minute)
 	w.want(ann, "DOWN www/ssh", "UP www/ssh (correction)")
+}
+
+// A message that isn't recorded yet is in the journal when a later one leaves. If all nodes die then, it would otherwise be repeated after that.
+func TestUnrecordedEndBeforeTheNextDown(t *testing.T) {
+	w := newWorld(t, 1)
+	w.down(www)
+	w.wait(minute)
+	w.hold(before, every[Record]).once()
+	w.up(www)
+	w.wait(second)
+	w.down(www)
+	w.wait(second / 10)
+	w.a.restart()
+	w.wait(5 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
 }

@@ -31,6 +31,7 @@ func (s *State) refresh(t *topic) {
 		next = sooner(next, s.pay(t, s.owed(t)))
 		next = sooner(next, s.watch(t))
 	}
+	hurryRecords(t)
 	for _, r := range slices.Clone(t.rows) {
 		if r.hand != nil && r.hand.parcel != nil {
 			s.prepare(r.hand.parcel)
