@@ -156,6 +156,9 @@ func (in Delivered) apply(s *State) {
 	if d.Outcome == events.Sent && !strings.HasPrefix(d.Answer, notSentSeparately) && (r.role().opens() || r.role().closes()) {
 		s.sentAgain(r, d.Time, !byTurn, r.role().opens())
 	}
+	if !byTurn && r.byTurn() && r.doubt != nil && r.doubt.margin == 0 && d.Time.Sub(r.at).Abs() < s.Timing.Courtesy {
+		r.doubt.queued = true
+	}
 	if byTurn && !r.final() && r.role().opens() { // Its record has overtaken its Told.
 		r.doubt = &doubt{at: d.Time, open: true}
 	}

@@ -143,3 +143,23 @@ func TestUnrecordedEndBeforeTheNextDown(t *testing.T) {
 	w.wait(5 * minute)
 	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
 }
+
+// An UP is in the journal because its record was slow. A mailer that starts soon after the next DOWN doesn't take it for one that was out of order.
+func TestSlowRecordIsNoTurn(t *testing.T) {
+	w := newWorld(t, 2)
+	w.down(www)
+	w.wait(minute)
+	slow := w.hold(before, every[Record]).once()
+	w.up(www)
+	w.wait(3 * second)
+	slow.end()
+	w.wait(2 * second)
+	w.down(www)
+	w.wait(2 * second)
+	unread := w.hold(before, every[ReadEvents]).once()
+	w.b.restart()
+	w.wait(second)
+	unread.end()
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
+}
