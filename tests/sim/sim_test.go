@@ -202,6 +202,12 @@ var failedOnce = []uint64{
 	3502791,
 	// A correction waited 20 s for an event that others had handled, and its mailer died.
 	3516164,
+	// FLAPPING followed an end that wasn't committed yet, and didn't say that the check was up.
+	3802668,
+	// A short trouble passed for the next one, whose arbiter's clock was behind.
+	3815885,
+	// A mailer relied on a task that had lain in a long pause.
+	3816257, 3816910,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

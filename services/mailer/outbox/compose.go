@@ -83,6 +83,8 @@ func (s *State) items(t thread) []letter.Item {
 	}
 	if x.over() && r.role().opens() {
 		item.Closed, item.Removed = x.ended, x.removed
+	} else if end := closedBy(x.topic.line(r.key), r); end != nil && r.role() == flaps && end.story == x { // That end isn't committed yet.
+		item.Closed = x.until(end.at)
 	}
 	if x.topic.isCheck() && !x.over() && !r.role().closes() {
 		item.Acknowledged = s.book.Standing(x.topic.check, x.id, s.now).Acknowledged

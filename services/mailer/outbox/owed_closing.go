@@ -221,7 +221,7 @@ func (s *State) follows(l, r *row) bool {
 		margin = 0
 	case r.by == s.Node && l.seen.Sub(l.at) > skew && (r.at.After(s.started) || l.byTurn()):
 		margin = skew + s.Timing.Overtake // The two couldn't hear each other.
-	case d.queued && inOrder(r, l) < 0 && l.began.IsZero():
+	case d.queued && inOrder(r, l) < 0 && l.began.IsZero(): // The other mailer has waited for that message.
 	case l.story != r.story || inOrder(l, r) < 0, !l.began.IsZero() && r.seen.After(l.began): // It was no answer to that message.
 		margin = skew
 	}

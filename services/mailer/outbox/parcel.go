@@ -65,7 +65,7 @@ func (s *State) sift(p *parcel) (time.Time, bool) {
 		if r.hand == nil || r.hand.parcel != p || s.settleIfNeedless(r) {
 			continue
 		}
-		if h := r.hand; !s.stopped.IsZero() || s.now.Sub(h.taken) > longestHeld || (h.seq != 0 || h.turn != nil) && !s.permitted(r, s.now) {
+		if h := r.hand; !s.stopped.IsZero() || s.now.Sub(h.taken) > longestHeld || (h.seq != 0 || !h.claims()) && !s.permitted(r, s.now) {
 			s.letGo(r, false, 0)
 		}
 	}

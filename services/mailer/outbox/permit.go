@@ -18,6 +18,7 @@ type hand struct {
 	attempt int
 	since   time.Time // when it was first queued
 	taken   time.Time
+	handed  time.Time // its last task
 	began   time.Time // its message
 	parcel  *parcel   // nil: its message has begun
 	sending bool      // it is under way, even if another mailer has sent the same
@@ -61,10 +62,10 @@ func (t Task) apply(s *State) {
 	}
 	r.sure, r.version = r.sure || r.state == queued, r.version+1
 	if r.hand != nil {
-		r.hand.tasks = append(r.hand.tasks, t)
+		r.hand.tasks, r.hand.handed = append(r.hand.tasks, t), s.now
 		return
 	}
-	h := &hand{notice: t.Notice, attempt: t.Attempt, since: t.Queued, tasks: []Task{t}}
+	h := &hand{notice: t.Notice, attempt: t.Attempt, since: t.Queued, handed: s.now, tasks: []Task{t}}
 	if isChannel(t.Recipient) {
 		h.attempt = 1 // Before that, it may only have been offered.
 	}
@@ -155,8 +156,14 @@ func (s *State) permitted(r *row, now time.Time) bool {
 	case h.claims():
 		return now.Before(h.until)
 	default:
-		return true
+		return !h.handed.Before(s.piledUp)
 	}
+}
+
+// endPermits ends the tasks and turns after a long pause, in which nobody has extended them. A claim has a deadline of its own.
+func (s *State) endPermits() {
+	s.piledUp = s.now.Add(s.Timing.Ask / 2)
+	s.told.Resume(s.now)
 }
 
 // letGo ends this mailer's work on a row. With done, it takes the row's tasks out of the queue; otherwise it gives them back. A claim
@@ -166,7 +173,7 @@ func (s *State) letGo(r *row, done bool, delay time.Duration) {
 	s.unset(&h.renewal)
 	for _, t := range h.tasks {
 		if !done {
-			s.do(GiveBack{t.ID, delay})
+			s.do(GiveBack{t.ID, max(delay, s.piledUp.Sub(s.now))})
 			continue
 		}
 		s.hands++

@@ -514,3 +514,21 @@ func TestSteadyIsForItsOwnFlapping(t *testing.T) {
 	w.wait(hour)
 	w.expect(w.lastMail().says() == "STEADY www/ssh" && len(w.mails(bob)) == before, "bob has got %d more mails", len(w.mails(bob))-before)
 }
+
+// A task that has lain in a long pause may run out while the server thinks. It goes back into the queue before anything is sent.
+func TestPauseEndsATask(t *testing.T) {
+	w := newWorld(t, 1)
+	w.hold(before, func(a Action) bool {
+		if _, ok := a.(Queue); ok {
+			w.todo = append(w.todo, func() { w.handOut(); w.a.freeze() })
+		}
+		return false
+	})
+	w.down(www)
+	w.wait(12 * second)
+	w.a.thaw()
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh")
+	w.expect(w.lastMail().Items[0].Attempt == 2, "it was sent with the task from before the pause")
+	w.wantSettled()
+}

@@ -30,6 +30,7 @@ type State struct {
 	Options
 	now, started time.Time
 	thawed       time.Time // when the last pause ended
+	piledUp      time.Time // what has arrived until then may have lain in a long pause
 	stopped      time.Time // when Stop came; zero: it hasn't
 	count        uint64    // for ids and orders
 	effects      []Effect
@@ -61,6 +62,7 @@ func New(o Options, now time.Time) *State {
 		Options: o, now: now, started: now, calls: map[uint64]func(Result){}, reported: map[string]*alarm{}, book: quiet.New(o.Node, o.Flapping),
 		table: newTable(), waitingRoom: newWaitingRoom(), sender: newSender(), turns: newTurns(o.Node), lookout: newLookout(),
 	}
+	s.told.Resume(now)
 	s.recall(o.Journal)
 	s.Journal = nil
 	Gap{}.apply(s)
@@ -70,11 +72,13 @@ func New(o Options, now time.Time) *State {
 
 // Step takes an input.
 func (s *State) Step(in Input, now time.Time) {
-	paused := now.Sub(s.now) > pause
-	s.now = now
-	if paused {
+	stood := now.Sub(s.now)
+	if s.now = now; stood > pause {
 		s.thawed = now
 		s.resume()
+	}
+	if stood > longPause {
+		s.endPermits()
 	}
 	in.apply(s)
 	for range mostWork {

@@ -49,6 +49,7 @@ const (
 	keep  = 24 * time.Hour   // how long rows stay after their outage has ended
 	skew  = told.Skew
 
+	longPause   = 5 * time.Second  // after that, a task may run out before it is extended
 	answerFresh = 10 * time.Second // how long a parcel relies on an answer of the leaders; longer than they take to give one
 )
 

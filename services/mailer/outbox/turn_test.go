@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
 // Without the bus the mailers take turns.
@@ -389,4 +390,55 @@ func TestTurnWaitsForAClaimOfItsBeginning(t *testing.T) {
 	w.want(ann)
 	w.wait(6 * minute)
 	w.want(ann, "WAS DOWN www/ssh")
+}
+
+// An arbiter that was frozen announces an outage that the others have committed and ended meanwhile. Its mailer needs some seconds to reach
+// them again. Neither the pause nor the time before a start counts towards the 30 s after which it takes a turn.
+func TestTurnWaitsAfterAPauseOrAStart(t *testing.T) {
+	for name, away := range map[string]func(*world){
+		"pause": func(w *world) { w.a.freeze(); w.wait(75 * second); w.a.thaw() },
+		"start": func(w *world) { w.wait(75 * second); w.a.restart() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1)
+			w.noMajority = true
+			e := w.decide(www, events.Opened)
+			away(w)
+			w.announce(e)
+			w.wait(29 * second)
+			w.want(ann)
+			w.wait(5 * second)
+			w.want(ann, "DOWN www/ssh")
+		})
+	}
+}
+
+// A claim that is older than a long pause permits nothing: the others have stopped waiting for its owner.
+func TestPauseEndsATurn(t *testing.T) {
+	w := newWorld(t, 1)
+	slow := w.hold(before, sendTo(ann)).once()
+	w.uncommitted(www, events.Opened)
+	w.wait(32 * second)
+	w.a.freeze()
+	w.wait(25 * second)
+	w.a.thaw()
+	slow.end()
+	w.wait(20 * second)
+	w.want(ann)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh")
+}
+
+// FLAPPING that follows an end says that the check is up, also if that end isn't committed yet.
+func TestFlappingAfterAnUncommittedEnd(t *testing.T) {
+	w := newWorld(t, 2)
+	w.flap(www, quiet.FlapsAfter-1, 20*second)
+	w.hold(before, sendTo(ann)).once()
+	w.down(www)
+	w.wait(second)
+	w.a.kill()
+	w.sentElsewhere(w.decide(www, events.Closed), w.now, ann)
+	w.wait(25 * second)
+	m := w.lastMail()
+	w.expect(m.says() == "FLAPPING www/ssh" && !m.Items[0].Closed.IsZero(), "the last message is %s, closed at %v", m.says(), m.Items[0].Closed)
 }

@@ -100,8 +100,8 @@ func (b *Book) same(e Event, r events.Told, recipient string, log Log) bool {
 			return false
 		}
 		if at != 0 && x.Seq > at { // The notification may be about something that came after e was undone.
-			justAfter := !ends(e.About) && x.Decided.Sub(r.Decided) < Skew && r.Decided.Sub(e.Decided) > Skew // By a clock that is behind.
-			return x.Decided.Before(r.Decided) || justAfter
+			// If the clocks leave that open, a beginning isn't covered. That costs no message: it goes together with its end.
+			return x.Decided.Before(r.Decided) || !ends(e.About) && x.Decided.Sub(r.Decided) < Skew
 		}
 		if told != 0 {
 			return x.Seq > told

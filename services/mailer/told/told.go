@@ -55,6 +55,7 @@ type Book struct {
 	records     map[string][]events.Told
 	count       int       // of records
 	told        time.Time // when this mailer last notified anybody
+	resumed     time.Time // see Resume
 }
 
 // uncommitted is an event that can't be committed.
@@ -91,6 +92,10 @@ func New(node string) *Book {
 		settled: map[string]settled{}, claimed: map[string]time.Time{}, records: map[string][]events.Told{},
 	}
 }
+
+// Resume records that the process has started, or has stood still for long. It has no claim any more, and it may take a while to reach the
+// others and learn what they have done. So no event is due until it has run for events.UncommittedAfter.
+func (b *Book) Resume(now time.Time) { b.resumed = now }
 
 // Present records that a node is up, or stops.
 func (b *Book) Present(node string, leaving bool, now time.Time) {
@@ -146,7 +151,7 @@ func (b *Book) isOutdated(about, id string, since, now time.Time) bool {
 }
 
 // due returns when people have to be notified. Even if the arbiter's clock is wrong, they don't wait longer than for an event
-// that was decided just now. A mailer that has just started waits a little, until it knows which nodes are up.
+// that was decided just now. The wait is at least long enough to hear the claim of a mailer that knew of the event earlier.
 func due(u events.Uncommitted, first time.Time) time.Time {
 	at := later(u.Since.Add(events.UncommittedAfter), first.Add(2*events.PresenceInterval))
 	if latest := first.Add(events.UncommittedAfter); at.After(latest) {

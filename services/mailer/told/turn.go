@@ -95,6 +95,9 @@ func eventOf(u events.Uncommitted) Event {
 // turn reports whether it is this mailer's turn, and whether it has to claim first. Turns begin when the event is due, and
 // begin again when a claim has run out.
 func (b *Book) turn(m *uncommitted, now time.Time) (claim, ok bool) {
+	if m.turn = later(m.turn, b.resumed.Add(events.UncommittedAfter)); m.claimed.Before(b.resumed) {
+		m.claimed = time.Time{}
+	}
 	if !m.claimed.IsZero() && now.Sub(m.claimed) < ClaimFor {
 		return false, true
 	}
@@ -143,7 +146,7 @@ func (b *Book) Mine(about []string, recipient string, now time.Time) (mine []str
 
 // holds reports whether this mailer may rely on its claim.
 func (b *Book) holds(m *uncommitted, now time.Time) bool {
-	return !m.claimed.IsZero() && now.Sub(m.claimed) < ClaimFor-spare
+	return m.claimed.After(b.resumed) && now.Sub(m.claimed) < ClaimFor-spare
 }
 
 // Answered records that the mail server still replies, however slowly. That keeps a claim alive, as an accepted mail does.
