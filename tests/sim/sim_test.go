@@ -208,6 +208,10 @@ var failedOnce = []uint64{
 	3815885,
 	// A mailer relied on a task that had lain in a long pause.
 	3816257, 3816910,
+	// All copies of the log lacked an outage when the mailers started, and they never read it.
+	3900145,
+	// A warning was queued again after its end.
+	3909924,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -69,7 +69,7 @@ const saidEnded = " said that it had ended"
 // whyNeedless returns why a row in hand needs no message any more; empty if it does.
 func (s *State) whyNeedless(r *row) string {
 	switch end, b := s.overtakenBy(r), r.hand.notice.Bulletin; {
-	case b != nil && !b.Ends && r.hand.notice.Created.Add(skew).Before(s.ended[incident{cmp.Or(b.Incident, b.Key), r.key}]):
+	case b != nil && !b.Ends && !s.ended[incident{cmp.Or(b.Incident, b.Key), r.key}].IsZero(): // No key is used twice.
 		return "it had ended by then"
 	case end != nil && (r.corrects == "" || r.story.over()):
 		return "the notification at " + end.at.UTC().Format(time.RFC3339) + saidEnded

@@ -15,6 +15,7 @@ type reader struct {
 	read     bool      // the logs were read since
 	whole    bool      // the next reading has to go back to the beginning
 	reading  bool
+	lagging  bool      // the leaders were away when everything was read, so the copy that has answered may have lacked anything
 	readTo   time.Time // when the last complete reading began
 	records  int       // how many records were known then
 	reread   alarm
@@ -53,7 +54,9 @@ func (s *State) readLogs() {
 	if whole {
 		since = s.now.Add(-keep)
 	}
-	s.reading, s.whole = true, false
+	if s.reading, s.whole = true, false; whole || s.lagging {
+		s.call(Probe{}, s.leadersAnswer)
+	}
 	end := func(r Result) {
 		wait := s.Timing.Reread
 		switch s.reading = false; {
@@ -84,6 +87,14 @@ func (s *State) readLogs() {
 		s.records, rest.Since = s.waiting, rest.Since.Add(-overlap)
 		s.call(rest, end)
 	})
+}
+
+// leadersAnswer makes this mailer read everything again when the copies have caught up with leaders that were away.
+func (s *State) leadersAnswer(probe Result) {
+	if s.lagging && probe.Outcome == Done {
+		s.after(s.Timing.Election, func() { Gap{Complete: true}.apply(s) })
+	}
+	s.lagging = probe.Outcome != Done
 }
 
 func (s *State) oldestOpen(since time.Time) time.Time {

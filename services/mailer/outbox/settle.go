@@ -90,11 +90,11 @@ func (s *State) doubt(threads []thread, over []bool) {
 		s.doubtMeanwhile(r, rows)
 		switch {
 		case r.role() == alone || r.role() == acknowledges:
-		case overtaken || r.corrects != "":
+		case r.corrects != "":
 			r.doubt = d
-		case s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
+		case overtaken, s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
 			r.doubt = d
-			s.dispel(r)
+			s.dispel(r, d)
 		case r.hand.turn != nil:
 			r.doubt, d.margin = d, 0
 		default:
@@ -114,11 +114,15 @@ func (s *State) doubtMeanwhile(r *row, own []*row) {
 }
 
 // dispel asks the leaders whether a slow message is still true now that it has arrived. Then whatever follows comes after it.
-func (s *State) dispel(r *row) {
-	x, d := r.story, r.doubt
+func (s *State) dispel(r *row, d *doubt) {
+	x := r.story
 	s.find(x.topic, []string{r.id}, time.Time{}, func(found map[string]Found) {
 		line := x.topic.line(r.key)
-		if found != nil && r.doubt == d && x == x.topic.last() && d.open != x.over() && len(line) > 0 && line[len(line)-1] == r {
+		switch {
+		case r.doubt != d:
+		case found == nil && s.now.Sub(d.at) < fresh: // Its copy of the log may lack what makes the message stale.
+			s.after(s.Timing.retry(), func() { s.dispel(r, d) })
+		case found != nil && x == x.topic.last() && d.open != x.over() && len(line) > 0 && line[len(line)-1] == r:
 			r.doubt = nil
 		}
 	})

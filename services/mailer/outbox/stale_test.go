@@ -163,3 +163,23 @@ func TestSlowRecordIsNoTurn(t *testing.T) {
 	w.wait(minute)
 	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
 }
+
+// A sender that was frozen, and has missed the end, asks the leaders until they answer. Only it knows that a correction is due.
+func TestStaleSenderAsksAgain(t *testing.T) {
+	w := newWorld(t, 2)
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(www)
+	w.a.freeze()
+	w.a.deaf = true
+	w.wait(minute)
+	w.up(www)
+	w.wait(minute)
+	w.fail(every[ReadEvents]).on(w.a)
+	w.fail(every[Find]).on(w.a).once()
+	w.b.kill()
+	w.a.deaf = false
+	slow.end()
+	w.a.thaw()
+	w.wait(35 * second)
+	w.expect(w.lastMail().says() == "UP www/ssh (correction)", "the last message is %s", w.lastMail().says())
+}

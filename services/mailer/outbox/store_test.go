@@ -221,3 +221,31 @@ func TestHeardSentOutweighsFailed(t *testing.T) {
 	w.wait(2 * minute)
 	w.expect(len(w.deliveries) == 1 && w.deliveries[0].Outcome == events.Sent, "deliveries: %+v", w.deliveries)
 }
+
+// Without a majority all copies of the log may lack an outage. A mailer that has started then reads everything again when the leaders are back.
+func TestCopiesLagUntilTheMajorityIsBack(t *testing.T) {
+	w := newWorld(t, 1)
+	w.remind(10 * minute)
+	w.down(www)
+	w.wait(minute)
+	log := w.log
+	w.noMajority, w.log = true, nil
+	w.a.restart()
+	w.wait(3 * minute)
+	w.noMajority, w.log = false, log
+	w.wait(7 * minute)
+	w.want(ann, "DOWN www/ssh", "10m0s STILL DOWN www/ssh")
+}
+
+// A mailer that knows nothing of a warning's end may queue its beginning afterwards. That opens no incident.
+func TestWarningQueuedAfterItsEnd(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	begins := events.Bulletin{Key: "w1", Incident: "w1", Kind: events.BulletinWarning, Title: "disk", Text: "full\n", Time: w.now}
+	ends := begins
+	ends.Key, ends.Ends = "w1-end", true
+	w.a.give(Bulletin{Bulletin: ends, To: pager})
+	w.wait(second)
+	w.a.give(Bulletin{Bulletin: begins, To: pager})
+	w.wait(minute)
+	w.want(pager, "BULLETIN w1-end")
+}
