@@ -161,9 +161,10 @@ func (s *State) permitted(r *row, now time.Time) bool {
 }
 
 // endPermits ends the tasks and turns after a long pause, in which nobody has extended them. A claim has a deadline of its own.
-func (s *State) endPermits() {
+// The wait for the next turn is no longer than the pause, so a machine that stalls again and again still notifies people.
+func (s *State) endPermits(stood time.Duration) {
 	s.piledUp = s.now.Add(s.Timing.Ask / 2)
-	s.told.Resume(s.now)
+	s.told.Resume(s.now, min(stood, s.Timing.Stuck))
 }
 
 // letGo ends this mailer's work on a row. With done, it takes the row's tasks out of the queue; otherwise it gives them back. A claim

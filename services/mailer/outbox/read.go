@@ -22,6 +22,7 @@ type reader struct {
 	busy     int       // calls that are under way to find and store what is owed
 	unstored time.Time // since when they fail, and no notice was stored
 	silent   time.Time // when the leaders last failed to answer
+	unled    []func()  // what waits until they do
 }
 
 // overlap is how far each reading goes back before the last one, because clocks differ and copies lag.
@@ -95,6 +96,29 @@ func (s *State) leadersAnswer(probe Result) {
 		s.after(s.Timing.Election, func() { Gap{Complete: true}.apply(s) })
 	}
 	s.lagging = probe.Outcome != Done
+}
+
+// whenLed does something when the leaders answer again. One probe finds that out for all that waits.
+func (s *State) whenLed(do func()) {
+	if s.unled = append(s.unled, do); len(s.unled) == 1 {
+		s.awaitLeaders()
+	}
+}
+
+func (s *State) awaitLeaders() {
+	s.after(s.Timing.retry(), func() {
+		s.call(Probe{}, func(got Result) {
+			if got.Outcome != Done {
+				s.awaitLeaders()
+				return
+			}
+			all := s.unled
+			s.unled = nil
+			for _, do := range all {
+				do()
+			}
+		})
+	})
 }
 
 func (s *State) oldestOpen(since time.Time) time.Time {

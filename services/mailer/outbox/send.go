@@ -153,9 +153,10 @@ func middle(threads []thread) (at int) {
 }
 
 // Permitted reports whether the message of a Send may still be completed. A mailer that stops completes none whose reply it may miss.
+// After a pause this question may come before the first step.
 func (s *State) Permitted(send uint64, now time.Time) bool {
 	m := s.sending[send]
-	if m == nil || !s.stopped.IsZero() && now.Sub(s.stopped) > s.Timing.Courtesy {
+	if m == nil || now.Sub(s.now) > longPause || !s.stopped.IsZero() && now.Sub(s.stopped) > s.Timing.Courtesy {
 		return false
 	}
 	return !slices.ContainsFunc(slices.Concat(m.parts[0]...), func(r *row) bool { return !s.permitted(r, now) })

@@ -120,8 +120,8 @@ func (s *State) dispel(r *row, d *doubt) {
 		line := x.topic.line(r.key)
 		switch {
 		case r.doubt != d:
-		case found == nil && s.now.Sub(d.at) < fresh: // Its copy of the log may lack what makes the message stale.
-			s.after(s.Timing.retry(), func() { s.dispel(r, d) })
+		case found == nil && !r.byTurn() && s.now.Sub(d.at) < fresh: // Its copy of the log may lack what makes the message stale.
+			s.whenLed(func() { s.dispel(r, d) })
 		case found != nil && x == x.topic.last() && d.open != x.over() && len(line) > 0 && line[len(line)-1] == r:
 			r.doubt = nil
 		}

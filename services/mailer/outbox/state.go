@@ -62,7 +62,7 @@ func New(o Options, now time.Time) *State {
 		Options: o, now: now, started: now, calls: map[uint64]func(Result){}, reported: map[string]*alarm{}, book: quiet.New(o.Node, o.Flapping),
 		table: newTable(), waitingRoom: newWaitingRoom(), sender: newSender(), turns: newTurns(o.Node), lookout: newLookout(),
 	}
-	s.told.Resume(now)
+	s.told.Resume(now, s.Timing.Stuck)
 	s.recall(o.Journal)
 	s.Journal = nil
 	Gap{}.apply(s)
@@ -78,7 +78,7 @@ func (s *State) Step(in Input, now time.Time) {
 		s.resume()
 	}
 	if stood > longPause {
-		s.endPermits()
+		s.endPermits(stood)
 	}
 	in.apply(s)
 	for range mostWork {

@@ -421,8 +421,8 @@ func TestPauseEndsATurn(t *testing.T) {
 	w.wait(32 * second)
 	w.a.freeze()
 	w.wait(25 * second)
+	slow.end() // The last check comes before the first step.
 	w.a.thaw()
-	slow.end()
 	w.wait(20 * second)
 	w.want(ann)
 	w.wait(minute)
@@ -441,4 +441,17 @@ func TestFlappingAfterAnUncommittedEnd(t *testing.T) {
 	w.wait(25 * second)
 	m := w.lastMail()
 	w.expect(m.says() == "FLAPPING www/ssh" && !m.Items[0].Closed.IsZero(), "the last message is %s, closed at %v", m.says(), m.Items[0].Closed)
+}
+
+// A machine that stalls again and again still takes its turn.
+func TestTurnBetweenPauses(t *testing.T) {
+	w := newWorld(t, 1)
+	w.uncommitted(www, events.Opened)
+	for range 3 {
+		w.wait(20 * second)
+		w.a.freeze()
+		w.wait(6 * second)
+		w.a.thaw()
+	}
+	w.want(ann, "DOWN www/ssh")
 }

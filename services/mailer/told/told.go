@@ -56,6 +56,7 @@ type Book struct {
 	count       int       // of records
 	told        time.Time // when this mailer last notified anybody
 	resumed     time.Time // see Resume
+	awake       time.Time // when the wait after that ends
 }
 
 // uncommitted is an event that can't be committed.
@@ -94,8 +95,10 @@ func New(node string) *Book {
 }
 
 // Resume records that the process has started, or has stood still for long. It has no claim any more, and it may take a while to reach the
-// others and learn what they have done. So no event is due until it has run for events.UncommittedAfter.
-func (b *Book) Resume(now time.Time) { b.resumed = now }
+// others and learn what they have done. So no event is due before it has waited.
+func (b *Book) Resume(now time.Time, wait time.Duration) {
+	b.resumed, b.awake = now, later(b.awake, now.Add(wait))
+}
 
 // Present records that a node is up, or stops.
 func (b *Book) Present(node string, leaving bool, now time.Time) {

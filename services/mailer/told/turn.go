@@ -95,7 +95,7 @@ func eventOf(u events.Uncommitted) Event {
 // turn reports whether it is this mailer's turn, and whether it has to claim first. Turns begin when the event is due, and
 // begin again when a claim has run out.
 func (b *Book) turn(m *uncommitted, now time.Time) (claim, ok bool) {
-	if m.turn = later(m.turn, b.resumed.Add(events.UncommittedAfter)); m.claimed.Before(b.resumed) {
+	if m.turn = later(m.turn, b.awake); m.claimed.Before(b.resumed) {
 		m.claimed = time.Time{}
 	}
 	if !m.claimed.IsZero() && now.Sub(m.claimed) < ClaimFor {
