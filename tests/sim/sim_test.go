@@ -212,6 +212,10 @@ var failedOnce = []uint64{
 	3900145,
 	// A warning was queued again after its end.
 	3909924,
+	// A beginning said WAS DOWN because its mailer had a turn for the end, and so did the task of that end.
+	4112395,
+	// An old outage followed the next one, of which its sender hadn't heard.
+	4116035,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -200,7 +200,7 @@ func (s *State) isLeftToEnd(r *row) bool {
 		return false
 	}
 	end := s.rows[x.noticeID(x.steps, r.to)]
-	return end == nil || end.pending() && end.hand == nil
+	return end == nil || end.pending() && (end.hand == nil || end.hasTurn() && !r.hasTurn()) // A turn keeps nobody from getting the task.
 }
 
 // keepOrder makes the rows wait whose recipient has to get an earlier message about the same check first. They become a parcel of their

@@ -41,6 +41,9 @@ type hand struct {
 // claims reports whether the permit is a claim, or is to be one.
 func (h *hand) claims() bool { return h.from != nil }
 
+// hasTurn reports whether a row is in hand, and its permit is a turn.
+func (r *row) hasTurn() bool { return r.hand != nil && r.hand.turn != nil }
+
 func (s *State) take(r *row, h *hand) {
 	r.hand, h.taken = h, s.now
 	s.hands++

@@ -183,3 +183,21 @@ func TestStaleSenderAsksAgain(t *testing.T) {
 	w.wait(35 * second)
 	w.expect(w.lastMail().says() == "UP www/ssh (correction)", "the last message is %s", w.lastMail().says())
 }
+
+// A mailer that was cut off sends an old outage late. It asks whether its recipient has got the next one, and then says that again.
+func TestOldOutageAfterOneThatWasNotHeard(t *testing.T) {
+	w := newWorld(t, 2)
+	slow := w.hold(before, every[Queue])
+	w.flap(www, 1, 10*second)
+	w.b.kill()
+	w.a.deaf = true
+	next := w.decide(www, events.Opened)
+	next.Seq, next.Stored = 3, w.now
+	w.log, w.logOf[next.key()] = append(w.log, next), append(w.logOf[next.key()], next)
+	w.record(sentBy("b", next.Outage, w.now))
+	w.wait(2 * second)
+	w.a.deaf = false
+	slow.end()
+	w.wait(5 * minute)
+	w.want(ann, "WAS DOWN www/ssh", "DOWN www/ssh (correction)")
+}

@@ -455,3 +455,17 @@ func TestTurnBetweenPauses(t *testing.T) {
 	}
 	w.want(ann, "DOWN www/ssh")
 }
+
+// A turn for an end doesn't make its mailer the one that says WAS DOWN with the beginning: another mailer may have the task of that end.
+func TestBeginningIsLeftToTheTaskOfItsEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	w.putOff(ann).once()
+	w.down(www)
+	w.hold(before, every[Probe])
+	w.hold(before, every[Queue])
+	w.up(www)
+	end := w.a.rows[events.NoticeID(w.log[0].Outage.Outage, events.Closed, ann)]
+	w.a.take(end, &hand{turn: &turn{}})
+	w.wait(20 * second)
+	w.want(ann)
+}
