@@ -216,6 +216,8 @@ var failedOnce = []uint64{
 	4112395,
 	// An old outage followed the next one, of which its sender hadn't heard.
 	4116035,
+	// FLAPPING was merged into an UP, and the next outages were withheld.
+	4135946,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -43,12 +43,13 @@ func (s *State) isRepeated(r *row) bool {
 }
 
 // goesOn reports whether the recipient of an end knows its outage only as flapping, which goes on. Its mailer didn't know that yet.
+// So it is if that notice is still to be sent: it says that the outage is over, and must not be merged into an UP.
 func (s *State) goesOn(r *row) bool {
 	x := r.story
 	e, ok := s.book.Episode(x.topic.check, x.id) // Its remark is stored after the notices, unless their mailer dies.
 	last := lastOf(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
 	plain := s.rows[x.noticeID(1, r.to)]
-	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && ok && (plain == nil || plain.needless)
+	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && ok && (plain == nil || plain.needless || last.pending())
 }
 
 // overtakenBy returns the message after which a row is no news; nil if there is none. That a check flaps is news even after the end of

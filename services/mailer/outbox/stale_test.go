@@ -201,3 +201,20 @@ func TestOldOutageAfterOneThatWasNotHeard(t *testing.T) {
 	w.wait(5 * minute)
 	w.want(ann, "WAS DOWN www/ssh", "DOWN www/ssh (correction)")
 }
+
+// FLAPPING that is still unsent when its outage ends isn't merged into an UP, also if its recipient has got that outage's DOWN by turn.
+func TestUnsentFlappingOutlastsItsEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	w.flap(www, 3, minute)
+	w.inbox = nil
+	full := w.putOff(ann)
+	w.down(www)
+	w.sentElsewhere(w.log[len(w.log)-1], w.now, ann)
+	w.wait(10 * second)
+	w.up(www)
+	w.wait(10 * second)
+	full.end()
+	w.flap(www, 2, minute)
+	w.wait(hour)
+	w.want(ann, "FLAPPING www/ssh", "STEADY www/ssh")
+}
