@@ -214,8 +214,8 @@ var failedOnce = []uint64{
 	3909924,
 	// A beginning said WAS DOWN because its mailer had a turn for the end, and so did the task of that end.
 	4112395,
-	// An old outage followed the next one, of which its sender hadn't heard.
-	4116035,
+	// A message followed a later one by a few seconds, and its sender hadn't heard of that.
+	4116035, 4144865,
 	// FLAPPING was merged into an UP, and the next outages were withheld.
 	4135946,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.

@@ -47,9 +47,6 @@ func (s *State) unclear(r *row) (ids []string) {
 			}
 		}
 	}
-	if id := s.nextBeginning(r); id != "" {
-		ids = append(ids, id)
-	}
 	if r.role() == ends && !slices.ContainsFunc(line, func(l *row) bool { return l.story == x && l.role().opens() }) {
 		ids = append(ids, x.noticeID(1, r.to))
 	}
@@ -59,26 +56,6 @@ func (s *State) unclear(r *row) (ids []string) {
 		}
 	}
 	return ids
-}
-
-// nextBeginning returns the id of the notice that may have overtaken a row unheard: the beginning of the latest story. It is empty if that
-// is the row's own story, or the table has the notice.
-func (s *State) nextBeginning(r *row) string {
-	if last := r.story.topic.last(); last != nil && last.place > r.story.place {
-		if id := last.noticeID(1, r.to); s.rows[id] == nil {
-			return id
-		}
-	}
-	return ""
-}
-
-// raisesQuestion reports whether the leaders have to be asked again, because of what this mailer has learned since it asked them.
-func (s *State) raisesQuestion(p *parcel) bool {
-	return slices.ContainsFunc(p.rows, func(r *row) bool {
-		id := s.nextBeginning(r)
-		_, asked := p.found[id]
-		return s.lacksHistory(r) || id != "" && !asked && !p.byTurn
-	})
 }
 
 // isStranger reports whether somebody has nothing to do with a story that is over. The notices of its end are queued together, and
@@ -97,7 +74,7 @@ func (s *State) isStranger(key string, x *story) bool {
 // check asks the leaders once whether the rows were sent, and what is true now. Without an answer, the parcel goes after a while.
 func (s *State) check(p *parcel) (time.Time, bool) {
 	old := !p.asked.IsZero() && s.now.Sub(p.asked) > answerFresh && (p.answered || s.now.Sub(s.silent) > s.Timing.First)
-	if p.finds == 0 && (p.asked.Before(s.gap) || old || p.answered && s.raisesQuestion(p)) {
+	if p.finds == 0 && (p.asked.Before(s.gap) || old || p.answered && slices.ContainsFunc(p.rows, s.lacksHistory)) {
 		if p.asked = (time.Time{}); old {
 			p.first = time.Time{}
 		}

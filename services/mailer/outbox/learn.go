@@ -209,7 +209,8 @@ func (s *State) finish(r *row, d *events.Delivery) {
 	doubtOvertaken(r.story.topic.line(r.key))
 }
 
-// doubtOvertaken marks the rows whose message has surely arrived after a later one. Its sender may not have known of that.
+// doubtOvertaken marks the rows whose message has arrived after a later one, of which its sender didn't know. The sender believes the clocks.
+// The other mailers step in only if that is sure, so that clocks which differ a little cause few needless corrections.
 func doubtOvertaken(line []*row) {
 	var first time.Time // of the later messages
 	var next *row
@@ -218,7 +219,7 @@ func doubtOvertaken(line []*row) {
 			continue
 		}
 		same := next != nil && next.story == r.story && next.at.Sub(r.at).Abs() < time.Second // They were one message.
-		if r.doubt == nil && !same && !first.IsZero() && r.at.Sub(first) > skew {
+		if own := !r.began.IsZero(); r.doubt == nil && !first.IsZero() && (own && r.at.After(first) || !same && r.at.Sub(first) > skew) {
 			r.doubt = &doubt{at: r.at, open: r.role().opens()}
 		}
 		first, next = sooner(first, r.at), r

@@ -184,7 +184,7 @@ func TestStaleSenderAsksAgain(t *testing.T) {
 	w.expect(w.lastMail().says() == "UP www/ssh (correction)", "the last message is %s", w.lastMail().says())
 }
 
-// A mailer that was cut off sends an old outage late. It asks whether its recipient has got the next one, and then says that again.
+// A mailer that was cut off sends an old outage late. When it learns that its recipient had got the next one, it says that again.
 func TestOldOutageAfterOneThatWasNotHeard(t *testing.T) {
 	w := newWorld(t, 2)
 	slow := w.hold(before, every[Queue])
@@ -200,6 +200,18 @@ func TestOldOutageAfterOneThatWasNotHeard(t *testing.T) {
 	slow.end()
 	w.wait(5 * minute)
 	w.want(ann, "WAS DOWN www/ssh", "DOWN www/ssh (correction)")
+}
+
+// So it does if it learns that an end was sent by turn a moment before its own DOWN.
+func TestDownJustAfterAnUnheardEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	w.down(www)
+	w.wait(second)
+	end := w.decide(www, events.Closed)
+	w.sentElsewhere(end, noon.Add(-second/2), ann)
+	w.commit(end)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh (correction)")
 }
 
 // FLAPPING that is still unsent when its outage ends isn't merged into an UP, also if its recipient has got that outage's DOWN by turn.
