@@ -218,6 +218,8 @@ var failedOnce = []uint64{
 	4116035, 4144865,
 	// FLAPPING was merged into an UP, and the next outages were withheld.
 	4135946,
+	// A clock that was ahead caused a needless correction.
+	4152631,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -162,6 +162,9 @@ func (in Delivered) apply(s *State) {
 	if byTurn && !r.final() && r.role().opens() { // Its record has overtaken its Told.
 		r.doubt = &doubt{at: d.Time, open: true}
 	}
+	if in.Read {
+		r.doubtUnaware(d)
+	}
 	s.finish(r, d)
 	if in.Read {
 		r.markLogged()
@@ -209,8 +212,7 @@ func (s *State) finish(r *row, d *events.Delivery) {
 	doubtOvertaken(r.story.topic.line(r.key))
 }
 
-// doubtOvertaken marks the rows whose message has arrived after a later one, of which its sender didn't know. The sender believes the clocks.
-// The other mailers step in only if that is sure, so that clocks which differ a little cause few needless corrections.
+// doubtOvertaken marks the rows whose message has surely arrived after a later one. Its sender may not have known of that.
 func doubtOvertaken(line []*row) {
 	var first time.Time // of the later messages
 	var next *row
@@ -219,10 +221,23 @@ func doubtOvertaken(line []*row) {
 			continue
 		}
 		same := next != nil && next.story == r.story && next.at.Sub(r.at).Abs() < time.Second // They were one message.
-		if own := !r.began.IsZero(); r.doubt == nil && !first.IsZero() && (own && r.at.After(first) || !same && r.at.Sub(first) > skew) {
+		if r.doubt == nil && !same && !first.IsZero() && r.at.Sub(first) > skew {
 			r.doubt = &doubt{at: r.at, open: r.role().opens()}
 		}
 		first, next = sooner(first, r.at), r
+	}
+}
+
+// doubtUnaware takes a delivery that this mailer hasn't heard at once, so that neither sender may have waited for the other. Its own earlier
+// messages that are dated after it may have arrived after it.
+func (r *row) doubtUnaware(d *events.Delivery) {
+	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || strings.HasPrefix(d.Answer, notSentSeparately) {
+		return
+	}
+	for _, own := range r.story.topic.line(r.key) {
+		if !own.began.IsZero() && own.doubt == nil && own.role() != acknowledges && inOrder(own, r) < 0 && own.at.After(d.Time) {
+			own.doubt = &doubt{at: own.at, open: own.role().opens()}
+		}
 	}
 }
 

@@ -272,12 +272,9 @@ func (x *story) told(step int) told.Event {
 // learnFound puts into the table what the leaders say about a notice, unless its row has changed since they were asked.
 func (s *State) learnFound(id string, f Found, version uint64) {
 	if f.Delivery != nil {
-		Delivered{Delivery: *f.Delivery}.apply(s)
+		Delivered{Delivery: *f.Delivery, Read: true}.apply(s)
 	}
 	r := s.rows[id]
-	if r != nil && f.Delivery != nil {
-		r.markLogged()
-	}
 	if f.Record != nil {
 		r = s.rowOfNotice(&f.Record.Notice)
 	} else if f.Notice != nil {

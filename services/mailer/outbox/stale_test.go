@@ -230,3 +230,15 @@ func TestUnsentFlappingOutlastsItsEnd(t *testing.T) {
 	w.wait(hour)
 	w.want(ann, "FLAPPING www/ssh", "STEADY www/ssh")
 }
+
+// A message that was heard at once has come after this mailer's, whatever its sender's clock says.
+func TestClockBehindCausesNoCorrection(t *testing.T) {
+	w := newWorld(t, 1)
+	w.down(www)
+	w.wait(second)
+	end := w.decide(www, events.Closed)
+	w.record(sentBy("z", end.Outage, noon.Add(-3*second)))
+	w.commit(end)
+	w.wait(2 * minute)
+	w.want(ann, "DOWN www/ssh")
+}
