@@ -220,6 +220,10 @@ var failedOnce = []uint64{
 	4135946,
 	// A clock that was ahead caused a needless correction.
 	4152631,
+	// A beginning was handed out before any mailer had heard of the end before it.
+	4155531,
+	// A mailer completed its task although it had heard another one claim the same notice.
+	4164457,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -212,6 +212,10 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 			waits, until = append(waits, r), sooner(until, at)
 			continue
 		}
+		if at := p.since.Add(s.Timing.Courtesy); !p.byTurn && s.now.Before(at) && lacksEarlierEnd(r) {
+			waits, until = append(waits, r), sooner(until, at)
+			continue
+		}
 		before := s.ahead(p, r)
 		if before == nil {
 			continue
@@ -271,6 +275,13 @@ func mayStillBegin(r *row) bool {
 		return (n.story == r.story || earlier) && n.step() == 1 && !n.done &&
 			!slices.ContainsFunc(t.rows, func(l *row) bool { return l.key == r.key && l.story == n.story && l.role().opens() })
 	})
+}
+
+// lacksEarlierEnd reports whether a row's recipient has got an earlier outage, whose end is in the log and isn't queued yet. Such a
+// recipient believes that the check is down, so it costs nothing to wait.
+func lacksEarlierEnd(r *row) bool {
+	l := lastOf(r.story.topic.line(r.key), func(l *row) bool { return l.story.place < r.story.place && l.role() != acknowledges })
+	return l != nil && l.story.steps > 0 && l.arrived() && (l.role() == begins || l.role() == repeats) && r.corrects == ""
 }
 
 // lookFirst runs the check before a notice from before this mailer's start says that it is down: it may have been repaired meanwhile.

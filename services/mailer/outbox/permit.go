@@ -163,6 +163,11 @@ func (s *State) permitted(r *row, now time.Time) bool {
 	}
 }
 
+// yields reports whether another mailer has claimed a row whose task is in hand. A frozen mailer may have made a record of it late.
+func (s *State) yields(r *row) bool {
+	return r.state == waiting && !s.free(r) && !r.hand.claims() && !r.hasTurn()
+}
+
 // endPermits ends the tasks and turns after a long pause, in which nobody has extended them. A claim has a deadline of its own.
 // The wait for the next turn is no longer than the pause, so a machine that stalls again and again still notifies people.
 func (s *State) endPermits(stood time.Duration) {

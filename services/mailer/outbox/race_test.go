@@ -532,3 +532,36 @@ func TestPauseEndsATask(t *testing.T) {
 	w.expect(w.lastMail().Items[0].Attempt == 2, "it was sent with the task from before the pause")
 	w.wantSettled()
 }
+
+// A consumer may hand out a beginning before any mailer has heard of the end before it. That end still arrives first.
+func TestBeginningIsHandedOutBeforeTheLastEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	w.down(www)
+	w.wait(minute)
+	end, next := w.decide(www, events.Closed), w.decide(www, events.Opened)
+	end.Seq, next.Seq = 2, 3
+	w.a.give(Handed{ID: 99, Event: next, Catalog: w.catalog})
+	w.wait(second / 2)
+	w.commit(end)
+	w.commit(next)
+	w.wait(minute)
+	w.expect(len(w.inbox) <= 3 && strings.HasSuffix(w.lastMail().says(), "DOWN www/ssh"), "%d messages, and the last is %s", len(w.inbox), w.lastMail().says())
+}
+
+// A mailer that thaws may make a record of a task that another one has by then. That one withdraws if the record is claimed.
+func TestTaskYieldsToAClaim(t *testing.T) {
+	w := newWorld(t, 1)
+	slow := w.hold(before, sendTo(ann)).once()
+	w.down(www)
+	id := events.NoticeID(w.log[0].Outage.Outage, events.Opened, ann)
+	claim := events.Waiting{Notice: w.queue[id].Notice, For: events.ForTime, Tried: w.now, Due: w.now.Add(20 * second), By: "z"}
+	claim.Notice.Waited = &events.Waited{Round: 2, Since: w.now}
+	w.store(Store{Waiting: claim}, new(Result))
+	w.wait(second)
+	slow.end()
+	w.wait(10 * second)
+	w.want(ann)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh")
+	w.wantSettled()
+}

@@ -159,7 +159,7 @@ func (s *State) Permitted(send uint64, now time.Time) bool {
 	if m == nil || now.Sub(s.now) > longPause || !s.stopped.IsZero() && now.Sub(s.stopped) > s.Timing.Courtesy {
 		return false
 	}
-	return !slices.ContainsFunc(slices.Concat(m.parts[0]...), func(r *row) bool { return !s.permitted(r, now) })
+	return !slices.ContainsFunc(slices.Concat(m.parts[0]...), func(r *row) bool { return !s.permitted(r, now) || s.yields(r) })
 }
 
 func (Stop) apply(s *State) {
