@@ -224,6 +224,8 @@ var failedOnce = []uint64{
 	4155531,
 	// A mailer completed its task although it had heard another one claim the same notice.
 	4164457,
+	// An end overtook a late first notification, of which its mailer knew nothing after its start.
+	4171319,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

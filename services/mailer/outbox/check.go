@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 )
 
@@ -48,11 +49,22 @@ func (s *State) unclear(r *row) (ids []string) {
 		}
 	}
 	if r.role() == ends && !slices.ContainsFunc(line, func(l *row) bool { return l.story == x && l.role().opens() }) {
-		ids = append(ids, x.noticeID(1, r.to))
+		ids = append(ids, firstNotices(x, r.to)...)
 	}
 	for _, l := range line {
 		if l != r && l.pending() || r.role() == ends && l.story == x && l.state == gone {
 			ids = append(ids, l.id)
+		}
+	}
+	return ids
+}
+
+// firstNotices returns the ids under which somebody may get the first notification of a story.
+func firstNotices(x *story, to string) []string {
+	ids := []string{x.noticeID(1, to)}
+	if x.topic.isCheck() {
+		for _, kind := range []events.RemarkKind{events.Flapping, events.Reminded} {
+			ids = append(ids, events.RemarkNoticeID(events.RemarkID(x.id, kind, 1), to))
 		}
 	}
 	return ids

@@ -565,3 +565,19 @@ func TestTaskYieldsToAClaim(t *testing.T) {
 	w.want(ann, "DOWN www/ssh")
 	w.wantSettled()
 }
+
+// A mailer that has just started knows nothing of the queue. Before it sends an end it looks for a late first notification, too.
+func TestEndWaitsForAReminderThatWasNotHeard(t *testing.T) {
+	w := newWorld(t, 1)
+	w.silence("www", 0, minute)
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(www)
+	w.wait(minute + second)
+	w.start("b", nil)
+	w.taker = w.b
+	w.up(www)
+	w.wait(10 * second)
+	slow.end()
+	w.wait(minute)
+	w.want(ann, "STILL DOWN www/ssh", "UP www/ssh")
+}
