@@ -226,6 +226,8 @@ var failedOnce = []uint64{
 	4164457,
 	// An end overtook a late first notification, of which its mailer knew nothing after its start.
 	4171319,
+	// A frozen mailer dated an old end late, and it passed for the end of an uncommitted trouble.
+	4180171,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

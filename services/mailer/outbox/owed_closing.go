@@ -198,6 +198,8 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 		case stray:
 			knew := r.story.steps == 0 && r.arrived() && l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew))
 			return l.corrects == id || knew && o.endsToo(l, r.story)
+		case l.corrects == "" && l.story.over() && r.story.began.Sub(l.story.ended) > skew: // Old news may have come long before its reply.
+			return false
 		default:
 			return l != r && l.arrived() && l.role() != acknowledges && o.follows(l, r)
 		}

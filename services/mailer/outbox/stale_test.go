@@ -242,3 +242,20 @@ func TestClockBehindCausesNoCorrection(t *testing.T) {
 	w.wait(2 * minute)
 	w.want(ann, "DOWN www/ssh")
 }
+
+// A frozen mailer dates its message by the reply, which it reads long after the message has arrived. So an old end doesn't pass for the end
+// of a DOWN that was never committed.
+func TestOldEndIsDatedLate(t *testing.T) {
+	w := newWorld(t, 1)
+	w.down(www)
+	w.hold(before, every[Queue])
+	w.wait(second)
+	w.up(www)
+	w.wait(15 * second)
+	w.sentElsewhere(w.decide(www, events.Opened), w.now.Add(-15*second), ann)
+	w.wait(second)
+	w.record(sentBy("z", w.log[1].Outage, w.now))
+	w.faults[0].end()
+	w.wait(5 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh (correction)")
+}
