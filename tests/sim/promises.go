@@ -273,7 +273,8 @@ func (j *judge) escalationCounts() {
 		}
 		counts := x.decided
 		if first := j.firstAttempt(x, func(*message) bool { return true }); j.atOnce() {
-			if counts = earlier(first.began, x.known[0].Add(latest)); j.missedFailure(first) {
+			missed := j.firstAttempt(x, func(m *message) bool { return !m.began.After(first.replied) && j.missedFailure(m) }) // Several go at once.
+			if counts = earlier(first.began, x.known[0].Add(latest)); missed != nil {
 				counts = earlier(counts, x.from)
 			}
 		}

@@ -228,6 +228,8 @@ var failedOnce = []uint64{
 	4171319,
 	// A frozen mailer dated an old end late, and it passed for the end of an uncommitted trouble.
 	4180171,
+	// The judge knew the limit of a missed first attempt only for one of several that were made at once.
+	4189763,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.
