@@ -230,6 +230,8 @@ var failedOnce = []uint64{
 	4180171,
 	// The judge knew the limit of a missed first attempt only for one of several that were made at once.
 	4189763,
+	// The beginning of a WAS DOWN was recorded before its end, which a turn sent in between.
+	4191905,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

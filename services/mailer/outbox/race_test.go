@@ -581,3 +581,12 @@ func TestEndWaitsForAReminderThatWasNotHeard(t *testing.T) {
 	w.wait(minute)
 	w.want(ann, "STILL DOWN www/ssh", "UP www/ssh")
 }
+
+// Of a beginning and its end in one message, the end is recorded first. Another mailer may only wait for the beginning before it sends that end.
+func TestEndIsRecordedFirst(t *testing.T) {
+	w := newWorld(t, 1)
+	w.putOff(ann).once()
+	w.flap(www, 1, second)
+	w.want(ann, "WAS DOWN www/ssh")
+	w.expect(len(w.deliveries) == 2 && w.deliveries[0].Event == events.Closed, "the log has %+v", w.deliveries)
+}
