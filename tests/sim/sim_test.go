@@ -232,6 +232,8 @@ var failedOnce = []uint64{
 	4189763,
 	// The beginning of a WAS DOWN was recorded before its end, which a turn sent in between.
 	4191905,
+	// An outage was sent again under another id, because the copies of the log hadn't caught up after an election.
+	4222857,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

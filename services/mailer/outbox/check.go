@@ -21,9 +21,12 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 			}
 			continue
 		}
+		if s.lacksHistory(r) && believesOpen(r) { // After an election, the copies have to catch up.
+			return 2 * s.Timing.Election
+		}
 		decided := letter.Decided(h.notice)
 		again := h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || h.noWait // It may have a record.
-		if again || s.lacksHistory(r) && believesOpen(r) || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {
+		if again || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {
 			return s.Timing.Election
 		}
 		if decided.Before(s.gap.Add(skew)) && !s.witnessed(r.story) || r.remark != "" || len(s.unclear(r)) > 0 || s.lacksHistory(r) {

@@ -469,3 +469,18 @@ func TestBeginningIsLeftToTheTaskOfItsEnd(t *testing.T) {
 	w.wait(20 * second)
 	w.want(ann)
 }
+
+// Somebody who has got DOWN by turn loses nothing by waiting: an election and a copy that catches up may pass before the log says whether
+// the committed outage is the same.
+func TestSameOutageIsKnownLate(t *testing.T) {
+	w := newWorld(t, 1)
+	first := w.uncommitted(www, events.Opened)
+	w.wait(minute)
+	w.logged[first.Outage.ID], w.noMajority = true, false
+	away := w.fail(every[Find])
+	w.down(www)
+	w.wait(20 * second)
+	away.end()
+	w.wait(minute)
+	w.want(ann, "31s DOWN www/ssh")
+}
