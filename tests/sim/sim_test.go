@@ -234,6 +234,8 @@ var failedOnce = []uint64{
 	4191905,
 	// An outage was sent again under another id, because the copies of the log hadn't caught up after an election.
 	4222857,
+	// An earlier trouble seemed to be the later one, and its end made a lasting trouble news again.
+	4235631,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -182,9 +182,9 @@ func (s *State) isOldNews(x *story, key string) bool {
 	}
 	line := x.topic.line(key)
 	r := lastOf(line, func(l *row) bool { return l.story != x && l.role() != acknowledges && (l.arrived() || l.pending()) })
-	if end := r; end != nil && end.closing && end.arrived() { // A mailer that knew nothing of that end may have sent the beginning after it.
+	if end := r; end != nil && end.closing && end.arrived() { // A mailer that knew nothing of that end may have sent a beginning after it.
 		r = lastOf(line, func(l *row) bool {
-			return l.story == end.story && l.role().opens() && l.arrived() && l.at.Sub(end.at) > skew
+			return l.story != x && l.role().opens() && l.arrived() && l.at.Sub(end.at) > skew
 		})
 	}
 	return r != nil && r.role().opens() && !r.story.over() && (r.story == last || s.now.Sub(r.at) < told.SameFor)

@@ -484,3 +484,19 @@ func TestSameOutageIsKnownLate(t *testing.T) {
 	w.wait(minute)
 	w.want(ann, "31s DOWN www/ssh")
 }
+
+// Without the log, what somebody has got last decides whether an outage is news, whichever outage seems to have begun last.
+func TestLastMessageDecidesWhatIsNews(t *testing.T) {
+	w := newWorld(t, 1)
+	w.fail(every[Find])
+	lasting := w.decide(www, events.Opened)
+	w.wait(second)
+	w.decide(www, events.Opened)
+	w.sentElsewhere(w.decide(www, events.Closed), w.now, ann)
+	w.wait(minute)
+	w.sentElsewhere(lasting, w.now, ann)
+	w.wait(minute)
+	w.uncommitted(www, events.Opened)
+	w.wait(2 * minute)
+	w.want(ann)
+}
