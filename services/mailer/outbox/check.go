@@ -187,8 +187,10 @@ func (s *State) historyOf(r *row) time.Time {
 
 // believesOpen reports whether the last message to a row's recipient was about a beginning that isn't in the log. Then nothing is urgent.
 func believesOpen(r *row) bool {
-	l := lastOf(r.story.topic.line(r.key), func(l *row) bool { return l.story != r.story && l.arrived() })
-	return l != nil && l.role().opens() && l.story.steps == 0
+	line := r.story.topic.line(r.key)
+	l := lastOf(line, func(l *row) bool { return l.story != r.story && l.arrived() })
+	return l != nil && l.role().opens() && l.story.steps == 0 &&
+		!slices.ContainsFunc(line, func(end *row) bool { return end.arrived() && end.role().closes() && end.at.Sub(l.at) > skew })
 }
 
 // lacksHistory reports whether only earlier events can say whether a row's recipient was notified without the queue, and they aren't known.

@@ -586,7 +586,13 @@ func TestEndWaitsForAReminderThatWasNotHeard(t *testing.T) {
 func TestEndIsRecordedFirst(t *testing.T) {
 	w := newWorld(t, 1)
 	w.putOff(ann).once()
+	w.hold(before, func(a Action) bool { // Calls overtake each other, so it has to be in the same one.
+		if r, ok := a.(Record); ok {
+			w.expect(r.Deliveries[0].Event == events.Closed, "a call begins with the beginning")
+		}
+		return false
+	})
 	w.flap(www, 1, second)
 	w.want(ann, "WAS DOWN www/ssh")
-	w.expect(len(w.deliveries) == 2 && w.deliveries[0].Event == events.Closed, "the log has %+v", w.deliveries)
+	w.expect(len(w.deliveries) == 2, "the log has %+v", w.deliveries)
 }

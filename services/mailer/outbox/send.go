@@ -156,10 +156,12 @@ func middle(threads []thread) (at int) {
 // After a pause this question may come before the first step.
 func (s *State) Permitted(send uint64, now time.Time) bool {
 	m := s.sending[send]
-	if m == nil || now.Sub(s.now) > longPause || !s.stopped.IsZero() && now.Sub(s.stopped) > s.Timing.Courtesy {
+	if m == nil || !s.stopped.IsZero() && now.Sub(s.stopped) > s.Timing.Courtesy {
 		return false
 	}
-	return !slices.ContainsFunc(slices.Concat(m.parts[0]...), func(r *row) bool { return !s.permitted(r, now) || s.yields(r) })
+	return !slices.ContainsFunc(slices.Concat(m.parts[0]...), func(r *row) bool {
+		return !s.permitted(r, now) || s.yields(r) || now.Sub(s.now) > longPause && !r.hand.claims()
+	})
 }
 
 func (Stop) apply(s *State) {

@@ -26,13 +26,14 @@ func (s *State) sent(threads []thread, over []bool, answer string) {
 	}
 	s.doubt(threads, over)
 	for i, t := range threads {
-		for j, r := range slices.Backward(t) { // The end first: another mailer may wait for the beginning, and must not send the end then.
+		for j, r := range t {
 			h := r.hand
 			if w := h.notice.Waited; w != nil && w.Server != "" && !slices.Contains(servers, w.Server) {
 				servers = append(servers, w.Server)
 			}
 			rows := []*row{r}
-			if x := r.story; over[i] && j == len(t)-1 {
+			withEnd := over[i] || r.role().opens() && r.story.over() && t.shown().role() == ends
+			if x := r.story; withEnd && j == 0 { // The end first: another mailer may wait for the beginning, and must not send the end then.
 				end := s.rowOf(row{id: x.noticeID(x.steps, r.to), to: r.to, story: x, step: x.steps})
 				if !end.final() {
 					rows = []*row{end, r}
