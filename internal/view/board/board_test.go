@@ -401,3 +401,15 @@ func TestReservedPluginsAreNotListed(t *testing.T) {
 		t.Errorf("the plugins are %q", got)
 	}
 }
+
+// One message may say that an outage began and ended. Its end is recorded first, and is still listed last.
+func TestStoryListsABeginningBeforeItsEnd(t *testing.T) {
+	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	steps := board.Span{Notifications: []board.Notification{
+		{Recipient: "ann@example.com", Event: events.Closed, Outcome: events.Sent, Time: at},
+		{Recipient: "ann@example.com", Event: events.Opened, Outcome: events.Sent, Time: at},
+	}}.Story(nil)
+	if last := steps[len(steps)-1].Text; last != "notified ann@example.com: "+board.Happened(events.Closed) {
+		t.Errorf("the last step is %q", last)
+	}
+}

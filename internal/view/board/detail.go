@@ -158,13 +158,19 @@ func (s Span) Story(closing *events.Outage) []Step {
 	for _, r := range s.Remarks {
 		out = append(out, Step{r.Time, string(r.Kind), r.Reason, r.By})
 	}
+	var ends []Step // Of one message about both, the end is recorded before the beginning.
 	for _, t := range s.Notifications {
 		text := fmt.Sprintf("notified %s: %s", t.Recipient, Happened(t.Event))
 		if t.Outcome == events.Failed {
 			text = fmt.Sprintf("could not notify %s: %s", t.Recipient, t.Answer)
 		}
-		out = append(out, Step{t.Time, string(t.Outcome), text, ""})
+		if step := (Step{t.Time, string(t.Outcome), text, ""}); t.Event.Ends() {
+			ends = append(ends, step)
+		} else {
+			out = append(out, step)
+		}
 	}
+	out = append(out, ends...)
 	slices.SortStableFunc(out, func(a, b Step) int { return a.Time.Compare(b.Time) })
 	return out
 }
