@@ -32,8 +32,8 @@ var oldFaults = []oldFault{
 		"parcel.go", "s.now.Sub(p.since) < told.ClaimFor", "false",
 	}}},
 	{"a task that meets a turn counts as taken, and goes back into the queue", `promise 10: no notification of \w+ without a majority`, []change{{
-		"permit.go", "r.hand.tasks = append(r.hand.tasks, t)\n",
-		`if r.hand.turn == nil { r.hand.tasks = append(r.hand.tasks, t); return }
+		"permit.go", "r.hand.tasks, r.hand.handed = append(r.hand.tasks, t), s.now\n",
+		`if r.hand.turn == nil { r.hand.tasks, r.hand.handed = append(r.hand.tasks, t), s.now; return }
 		for _, taken := range s.toldOf(r, r.hand) { taken.Queued = true; s.told.Told(taken, s.now); s.do(Publish{&taken}) }
 		s.do(GiveBack{t.ID, s.Timing.First})
 		`,
