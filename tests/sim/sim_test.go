@@ -236,6 +236,8 @@ var failedOnce = []uint64{
 	4222857,
 	// An earlier trouble seemed to be the later one, and its end made a lasting trouble news again.
 	4235631,
+	// A turn's DOWN had arrived without a reply, and its sender forgot that because the outage seemed to last.
+	4263235,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -123,6 +123,7 @@ func (s *State) dispel(r *row, d *doubt) {
 		case r.doubt != d:
 		case found == nil && !r.byTurn() && s.now.Sub(d.at) < fresh: // Its copy of the log may lack what makes the message stale.
 			s.whenLed(func() { s.dispel(r, d) })
+		case r.state == absent: // Nothing else says that it may have arrived, and needs an end.
 		case found != nil && x == x.topic.last() && d.open != x.over() && len(line) > 0 && line[len(line)-1] == r:
 			r.doubt = nil
 		}

@@ -259,3 +259,23 @@ func TestOldEndIsDatedLate(t *testing.T) {
 	w.wait(5 * minute)
 	w.want(ann, "DOWN www/ssh", "UP www/ssh (correction)")
 }
+
+// A DOWN by turn has got no reply, and the outage is suppressed afterwards. It may have arrived, so its end follows.
+func TestUnansweredTurnKeepsItsEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.lose(sendTo(ann)).once()
+	e := w.decide(www, events.Opened)
+	w.announce(e)
+	w.wait(40 * second)
+	w.silence(www, 0, hour)
+	w.commit(e)
+	w.a.freeze()
+	w.wait(3 * second)
+	slow.end()
+	w.a.thaw()
+	w.wait(minute)
+	w.up(www)
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "WAS DOWN www/ssh")
+}
