@@ -220,6 +220,9 @@ func (j *judge) checksBeforeWaking() {
 		if ended.Equal(never) || x.host.downs.touch(ended.Add(-j.ahead()-time.Second), l.began) {
 			return
 		}
+		if j.firstAttempt(x, func(m *message) bool { return m.to == l.to && m.began.Before(ended.Add(-unsure)) }) != nil {
+			return // It is a retry, and wasn't held back. Whether it should have been, promise 3 judges.
+		}
 		answers := j.calm(l.began, l.began) && !j.real && !slices.ContainsFunc(j.nodes, func(n *node) bool { return n.slowUntil.After(ended.Add(-unsure)) })
 		if answers && l.began.Sub(ended) < checkedIn(x.host)-unsure {
 			j.broken(4, l.to, l.topic, l.began, "%s of %s was held back, and the check has been up since before that ended", l.state(), l.story)
