@@ -238,6 +238,10 @@ var failedOnce = []uint64{
 	4235631,
 	// A turn's DOWN had arrived without a reply, and its sender forgot that because the outage seemed to last.
 	4263235,
+	// A notice that had been handed out twice passed for one whose first attempt was missed, and the escalation came early.
+	4316531,
+	// The judge took a retry for a notification that a silence had held back.
+	4302254,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

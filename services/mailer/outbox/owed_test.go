@@ -51,6 +51,20 @@ func TestEscalationCountsFromAFailedAttempt(t *testing.T) {
 	w.want(boss, "2m0s DOWN www/ssh")
 }
 
+// A notice that is handed out again has had no attempt, if its first mailer died at once.
+func TestEscalationCountsFromTheAttemptAfterADeath(t *testing.T) {
+	w := newWorld(t, 2, to(ann), after(2*minute, boss))
+	w.checks("www/http")
+	w.silence("www", 0, minute)
+	w.down(www, "www/http")
+	w.putOff(ann)
+	w.hold(before, every[Store]).on(w.a) // The notices are to wait for each other.
+	w.wait(minute + second)
+	w.a.kill()
+	w.wait(5 * minute)
+	w.want(boss, "3m25s DOWN www/ssh, DOWN www/http")
+}
+
 // If nobody is due at once, it counts from the moment at which somebody could have been notified.
 func TestStepsAfterSilence(t *testing.T) {
 	w := newWorld(t, 2, after(15*minute, boss), events.Recipient{Address: bob, When: []events.Window{between(hour, 3*hour)}})

@@ -60,9 +60,10 @@ func (r *row) waitsAs(w *events.Waiting) bool {
 
 // wait puts a row into the group that its record names. No time from another clock makes it wait for longer than is possible.
 func (s *State) wait(r *row, w *events.Waiting) {
+	waited := w.Notice.Waited
+	missed := waited.Round > 1 && (r.state != waiting || r.round < waited.Round-1) // A record before this one is unknown.
 	s.leaveGroup(r)
 	s.move(r, waiting)
-	waited := w.Notice.Waited
 	r.round, r.claimed, r.since, s.others = waited.Round, isClaim(w), waited.Since, s.others || w.By != s.Node
 	r.stamp = w.Tried.UnixMilli()
 	key, due, by := groupKey{notice: r.id}, w.Due, unique.Make(w.By).Value()
@@ -89,7 +90,7 @@ func (s *State) wait(r *row, w *events.Waiting) {
 		r.waits = key
 	}
 	if waited.Failure != "" {
-		if waited.Attempts > 1 && waited.Round > 1 && r.tried.IsZero() { // This mailer has missed the first attempt.
+		if missed && waited.Attempts > 1 && r.tried.IsZero() { // This may not be the first attempt.
 			r.tried = waited.Since
 		}
 		r.tried = sooner(r.tried, here(cmp.Or(w.Tried, waited.Since), s.now))
