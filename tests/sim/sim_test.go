@@ -242,6 +242,8 @@ var failedOnce = []uint64{
 	4316531,
 	// The judge took a retry for a notification that a silence had held back.
 	4302254,
+	// The end of a trouble overtook a turn which said that it had grown.
+	4345555,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

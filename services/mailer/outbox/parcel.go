@@ -162,8 +162,9 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		}
 		about, patient := e.told().About, s.now.Sub(p.since) < told.ClaimFor
 		claimed := func(about string) bool { return s.claimedElsewhere(r.story, about) }
+		other := slices.ContainsFunc(otherSubjects(r.story.topic, about), claimed)
 		if p.byTurn || r.remark != "" {
-			if saysAll(r) && claimed(told.Opposite(about)) && s.now.Sub(p.since) < s.Timing.Overtake {
+			if saysAll(r) && other && s.now.Sub(p.since) < s.Timing.Overtake {
 				until = sooner(until, s.now.Add(turnTick))
 			}
 			continue
@@ -174,11 +175,24 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		if s.now.Sub(e.decided()) > s.Timing.Stale && s.now.Before(s.answered) && s.now.Sub(p.since) < s.Timing.Election {
 			until = sooner(until, s.answered)
 		}
-		if !s.adopt(e, *r) && (claimed(about) || claimed(told.Opposite(about))) && patient {
+		if !s.adopt(e, *r) && (claimed(about) || other) && patient {
 			until = sooner(until, s.now.Add(turnTick))
 		}
 	}
 	return until, until.IsZero()
+}
+
+// otherSubjects returns on which subjects but one there may be turns about a topic.
+func otherSubjects(t *topic, about string) (all []string) {
+	if !t.isTrouble() {
+		return []string{told.Opposite(about)}
+	}
+	for _, e := range events.TroubleEvents {
+		if other := events.TroubleSubject(e, t.trouble); other != about {
+			all = append(all, other)
+		}
+	}
+	return all
 }
 
 // leaveToEnd makes a beginning whose story is over wait for the mailer that has the permit for the end. Only that one says WAS DOWN, so two

@@ -500,3 +500,18 @@ func TestLastMessageDecidesWhatIsNews(t *testing.T) {
 	w.wait(2 * minute)
 	w.want(ann)
 }
+
+// The end of a trouble waits for another mailer's turn which says that it has grown.
+func TestEndWaitsForTheTurnOfAGrowth(t *testing.T) {
+	w := newWorld(t, 1)
+	w.commit(w.trouble(events.Began, 1))
+	w.wait(minute)
+	grew := w.trouble(events.Grew, 2)
+	w.claimsElsewhere(grew, 0)
+	w.commit(w.trouble(events.Ended, 3))
+	w.wait(5 * second)
+	w.expect(len(w.inbox) == 1, "the end has overtaken the turn")
+	w.sentElsewhere(grew, w.now, ann)
+	w.wait(minute)
+	w.expect(len(w.inbox) == 2, "%d messages, want the beginning and the end", len(w.inbox))
+}
