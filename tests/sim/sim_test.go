@@ -244,6 +244,8 @@ var failedOnce = []uint64{
 	4302254,
 	// The end of a trouble overtook a turn which said that it had grown.
 	4345555,
+	// A late result opened an outage for the second time, two outages later.
+	4365711,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

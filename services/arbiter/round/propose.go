@@ -186,6 +186,7 @@ func (s *State) committed(o *events.Outage, seq uint64, now time.Time) {
 	case events.Opened:
 		s.adoptOpened(c, o, now)
 	case events.Closed, events.Removed:
+		c.ended = append(c.ended[max(len(c.ended)+1-maxEnded, 0):], o.Outage)
 		s.adoptClosed(c, o, now)
 	default:
 		return // It is of a newer version, and only changes the sequence.

@@ -13,6 +13,8 @@ const (
 	Grace = 2 * time.Second
 	// maxQuiet is the longest time, in intervals, in which a node that no other agrees with starts no round.
 	maxQuiet = 32
+	// maxEnded is how many outages of a check may begin and end while a result is on its way.
+	maxEnded = 16
 )
 
 // round is a vote about one check: all nodes that can run it do so at the same moment.
@@ -46,7 +48,7 @@ func (s *State) startOpeningRound(c *check, w *lastResult, r *events.Result, now
 	if now.Before(w.quietUntil) && len(s.downSites(c)) < c.def.Agree {
 		return
 	}
-	if c.last == events.EventID(events.OutageID(c.Check, r.ID), events.Closed) {
+	if slices.Contains(c.ended, events.OutageID(c.Check, r.ID)) {
 		return // It opened an outage that has ended. A second one would have the same id, and nobody would be notified of it.
 	}
 	s.startRound(c, r, false, now)

@@ -46,6 +46,7 @@ type check struct {
 	outage     *events.Outage     // open and committed; nil: up
 	seq        uint64             // of the last committed event
 	last       string             // id of that event
+	ended      []string           // ids of the latest outages that have ended, at most maxEnded
 	closed     time.Time          // when the last outage was closed, according to the log; zero: no known one
 	shortSince time.Time          // since when too few sites can run it; zero: enough can
 	blind      bool
