@@ -91,6 +91,18 @@ func (w *World) planLateRecord() {
 	}
 }
 
+// planSlowHost lets three checks of a host fail together while the server is slow. Other mailers' moment to take over comes while a merged
+// message is on its way.
+func (w *World) planSlowHost() {
+	first := len(w.hosts)
+	for _, test := range []string{"ssh", "http", "smtp"} {
+		w.addCheck(events.Check{Host: "host9", Test: test}, 0)
+	}
+	w.hostFiles = append(w.hostFiles, events.HostFile{Host: "host9", Note: "rack-9", Runbook: "https://wiki.example.com/host9", Edited: longAgo})
+	w.planOutages(w.hosts[first:], 2)
+	w.servers = append(w.servers, serverFault{span: span{start, start.Add(faulty)}, thinks: 40 * time.Second, share: 0.5})
+}
+
 // planStrike returns one fault of a node, or between nodes.
 func (w *World) planStrike() func(*node) {
 	lasts := pick(w, w.between(100*time.Millisecond, 3*time.Second), w.between(3*time.Second, 40*time.Second), w.between(40*time.Second, 3*time.Minute))

@@ -109,6 +109,9 @@ func New(seed uint64) *World {
 	w.bus.open(w)
 	w.log = outageLog{stream: w.bus.outages, last: map[events.Check]uint64{}}
 	w.planHosts(seed%3 == 0)
+	if seed%40 == 13 {
+		w.planSlowHost()
+	}
 	w.planTeam()
 	if w.people.w = w; seed%40 != 19 { // Some relapses come alone, because everything else excuses something.
 		w.planPeople()
