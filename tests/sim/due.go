@@ -55,6 +55,8 @@ func (j *judge) findGap(x *story, to string) {
 		switch l := j.last(b, t); {
 		case l != nil && j.leftNoTrace(l):
 			return
+		case l != nil && l.Ends && l.by.stood.touch(l.checked, l.arrived) && j.uncorrectable(l):
+			return // A limit: the sender of a stale message died before it could queue a correction.
 		case l == nil || l.Ends || !j.tells(l, x):
 			promise, what := j.blame(x, to, t)
 			j.gaps = append(j.gaps, gap{promise, to, x, t, what})

@@ -276,7 +276,7 @@ func (j *judge) escalationCounts() {
 		}
 		counts := x.decided
 		if first := j.firstAttempt(x, func(*message) bool { return true }); j.atOnce() {
-			missed := j.firstAttempt(x, func(m *message) bool { return !m.began.After(first.replied) && j.missedFailure(m) }) // Several go at once.
+			missed := j.firstAttempt(x, func(m *message) bool { return m.began.Before(first.replied.Add(unsure)) && j.missedFailure(m) }) // Each recipient has one.
 			if counts = earlier(first.began, x.known[0].Add(latest)); missed != nil {
 				counts = earlier(counts, x.from)
 			}
@@ -296,7 +296,8 @@ func (j *judge) escalationCounts() {
 // the notice was queued.
 func (j *judge) missedFailure(m *message) bool {
 	missed := func(n *node) bool {
-		return m.by.apart[n.number].touch(m.replied, m.replied.Add(time.Second)) || n.starts[len(n.starts)-1].After(m.replied)
+		until := m.replied.Add(time.Second)
+		return m.by.apart[n.number].touch(m.replied, until) || n.stood.touch(m.replied, until) || n.starts[len(n.starts)-1].After(m.replied)
 	}
 	return m.refused != nil && slices.ContainsFunc(j.nodes, missed)
 }
