@@ -246,6 +246,16 @@ var failedOnce = []uint64{
 	4345555,
 	// A late result opened an outage for the second time, two outages later.
 	4365711,
+	// A row was dropped and added again during a search, whose answer passed for current or was ignored.
+	4439154, 4454197,
+	// Somebody who had got DOWN after the check had begun to flap got neither FLAPPING nor reminders.
+	4411970,
+	// A mailer that was cut off sent a reminder or a warning after its end, and the incident stayed open.
+	4392319, 4422621,
+	// One of several probes was lost, and a turn sent what was under way from the queue.
+	4436095,
+	// The judge didn't apply the limits of a stale message whose sender dies, and of a first failure that a frozen mailer misses.
+	4413098, 4448688,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -36,6 +36,11 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 	return d
 }
 
+// isBlind reports whether a parcel lacks an answer of the leaders that would be more than an improvement.
+func (s *State) isBlind(p *parcel) bool {
+	return !p.asked.IsZero() && !p.answered && s.patience(p) >= s.Timing.Election
+}
+
 // witnessed reports whether a story has surely begun after the last Gap, whatever the clocks say. What had piled up in a pause comes at once.
 func (s *State) witnessed(x *story) bool { return x.heard.After(s.gap.Add(s.Timing.Ask)) }
 
@@ -121,7 +126,10 @@ func (s *State) askLeaders(p *parcel) {
 	if p.byTurn {
 		p.finds++
 		s.call(Probe{}, func(got Result) {
-			if p.finds, p.handsOut = p.finds-1, got.Outcome == Done; p.finds == 0 && len(p.rows) > 0 {
+			if got.Outcome == Done {
+				s.handsOut = s.now
+			}
+			if p.finds--; p.finds == 0 && len(p.rows) > 0 {
 				p.answered = len(p.found) > 0
 				s.touch(p.rows[0].story.topic)
 			}

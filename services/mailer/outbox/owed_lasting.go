@@ -133,11 +133,12 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	w := want{row: row{to: p.to, story: x, step: x.steps}, instead: p.instead, catalog: o.catalog, wakes: o.t.isCheck() && p.instead == ""}
 	word := st.Word
 	recent := word != nil && o.now.Sub(word.Time) < fresh
-	heard := lastOf(o.line(p.to), func(r *row) bool {
-		return (r.state != absent || r.hand != nil) && r.role().opens() && (r.story == x || st.Flapping && r.role() == flaps && o.sameEpisode(r.story, x))
-	})
+	known := slices.DeleteFunc(slices.Clone(o.line(p.to)), func(r *row) bool { return r.state == absent && r.hand == nil })
+	saysFlapping := func(r *row) bool { return st.Flapping && r.role() == flaps && o.sameEpisode(r.story, x) }
+	heard := lastOf(known, func(r *row) bool { return r.story == x && r.role().opens() || saysFlapping(r) })
 	switch {
-	case heard != nil && st.Flapping && word.Outage == x.id && heard.role() == begins && heard.arrived(): // Otherwise its reminders would stop unexplained.
+	case heard != nil && st.Flapping && heard.role() == begins && heard.arrived() && !slices.ContainsFunc(known, saysFlapping):
+		// Otherwise its reminders would stop unexplained.
 	case heard != nil:
 		gap := min(time.Minute, cmp.Or(o.catalog.Checks[o.t.check].Remind.Duration()/2, time.Minute))
 		if word == nil || st.First || o.onItsWay(heard) || !later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {

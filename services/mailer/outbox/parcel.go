@@ -23,7 +23,6 @@ type parcel struct {
 	first    time.Time // since when they are asked without an answer
 	silent   time.Time // when they had last failed to answer by then
 	answered bool
-	handsOut bool // the queue does, although this is a turn
 	found    map[string]Found
 	passed   []*row // records that couldn't be claimed since then
 }
@@ -54,6 +53,10 @@ func (s *State) prepare(p *parcel) {
 		}
 	}
 	s.unset(&p.alarm)
+	blind := s.isBlind(p)
+	for _, r := range p.rows {
+		r.hand.blind = blind
+	}
 	if !s.holdForHost(p) {
 		s.enter(p)
 	}
@@ -103,7 +106,7 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		h := r.hand
 		f, found := p.found[r.id]
 		switch {
-		case h.turn != nil && len(h.tasks) == 0 && p.handsOut && !r.final() && f.Place > 0:
+		case h.turn != nil && len(h.tasks) == 0 && !p.asked.IsZero() && !s.handsOut.Before(p.asked) && !r.final() && f.Place > 0:
 			s.letGo(r, false, 0) // Another mailer may have that task.
 		case r.final() || h.seq != 0 || h.turn != nil:
 		case !h.claims():
@@ -140,6 +143,8 @@ func (s *State) keepTask(p *parcel, r *row, f Found) {
 		s.letGo(r, true, 0) // It has gone on as a record, and its mailer couldn't take it out of the queue.
 	case p.answered && p.silent.Sub(h.taken) > s.Timing.Claim/2 && len(h.tasks) == 1:
 		s.letGo(r, false, s.Timing.First) // While the leaders were away, nobody could extend it.
+	case r.role() == alone && s.Traits(r.to).Incidents && s.isBlind(p):
+		s.letGo(r, false, s.Timing.First) // The warning may have ended, and nothing would end its incident again.
 	}
 }
 

@@ -23,6 +23,7 @@ type hand struct {
 	parcel  *parcel   // nil: its message has begun
 	sending bool      // it is under way, even if another mailer has sent the same
 	tried   bool
+	blind   bool   // the leaders haven't said whether it is still true
 	noWait  bool   // it couldn't be stored to wait for its host
 	hurry   func() // shortens the wait for its record
 
@@ -63,7 +64,7 @@ func (t Task) apply(s *State) {
 	if s.inQueue(r, roundOf(&t.Notice)); r.state == owed || r.state == gone {
 		s.move(r, queued)
 	}
-	r.sure, r.version = r.sure || r.state == queued, r.version+1
+	r.sure, r.version = r.sure || r.state == queued, s.nextVersion()
 	if r.hand != nil {
 		r.hand.tasks, r.hand.handed = append(r.hand.tasks, t), s.now
 		return

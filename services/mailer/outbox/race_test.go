@@ -596,3 +596,14 @@ func TestEndIsRecordedFirst(t *testing.T) {
 	w.want(ann, "WAS DOWN www/ssh")
 	w.expect(len(w.deliveries) == 2, "the log has %+v", w.deliveries)
 }
+
+// Whoever has got a plain DOWN while a check flaps gets FLAPPING, also if that began with an earlier outage: no reminders follow.
+func TestFlappingAfterALaterDown(t *testing.T) {
+	w := newWorld(t, 1, to(ann), after(30*second, boss))
+	w.flap(www, 4, 10*second)
+	e := w.decide(www, events.Opened)
+	w.sentElsewhere(e, w.now, boss)
+	w.commit(e)
+	w.wait(5 * minute)
+	w.want(boss, "FLAPPING www/ssh")
+}

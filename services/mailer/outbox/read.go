@@ -286,9 +286,9 @@ func (s *State) learnFound(id string, f Found, version uint64) {
 		if f.Record != nil && (r.hand == nil || !r.hand.claims()) {
 			s.call(Delete{f.Seq}, func(Result) {})
 		}
-	case r.version != version, r.state == owed && f.Place == 0:
+	case r.version != version && (r.state != absent || f.Place == 0), r.state == owed && f.Place == 0:
 	case f.Place > 0 && (f.Record == nil || roundOf(f.Notice) >= roundOf(&f.Record.Notice)):
-		r.version++ // A slower search may have missed it.
+		r.version = s.nextVersion() // A slower search may have missed it.
 		if r.round, r.sure = roundOf(f.Notice), true; r.state != queued {
 			s.move(r, queued)
 		}

@@ -93,7 +93,7 @@ func (s *State) doubt(threads []thread, over []bool) {
 		case r.role() == alone || r.role() == acknowledges:
 		case r.corrects != "":
 			r.doubt = d
-		case overtaken, s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
+		case overtaken, r.hand.blind, s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
 			r.doubt = d
 			s.dispel(r, d)
 		case r.hand.turn != nil:

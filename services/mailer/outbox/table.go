@@ -18,7 +18,8 @@ type table struct {
 	dirty   []*topic // something about them has changed
 	starved []*topic // they wait until fewer calls are under way
 
-	ended map[incident]time.Time // when the end of a warning was queued. It is only if the beginning has been sent.
+	versions uint64
+	ended    map[incident]time.Time // when the end of a warning was queued. It is only if the beginning has been sent.
 }
 
 // incident is a warning at one incident manager.
@@ -150,7 +151,7 @@ type row struct {
 	state   state
 	sure    bool      // a stream has confirmed that it is stored
 	seen    time.Time // when this mailer learned of the state, or of the record's round
-	version uint64    // counts such news
+	version uint64    // of such news
 	hand    *hand
 
 	round   int   // of its record; 0: it never had one
@@ -343,6 +344,12 @@ func (s *State) rowOf(n row) *row {
 	return r
 }
 
+// nextVersion returns a version that no row has had: a row may be dropped and added again while the leaders are asked about it.
+func (t *table) nextVersion() uint64 {
+	t.versions++
+	return t.versions
+}
+
 // move gives a row another state.
 func (s *State) move(r *row, to state) {
 	t := r.story.topic
@@ -351,8 +358,7 @@ func (s *State) move(r *row, to state) {
 		s.unset(&r.expiry)
 		r.claimed = false
 	}
-	r.state, r.seen = to, s.now
-	r.version++
+	r.state, r.seen, r.version = to, s.now, s.nextVersion()
 	if to > owed && r.role() == begins && t.isCheck() {
 		s.book.Notified(t.check, r.story.id, cmp.Or(r.at, s.now))
 	}

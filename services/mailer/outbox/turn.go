@@ -27,11 +27,12 @@ type turns struct {
 	inTurn  int              // their rows
 	tick    alarm
 
-	overdue map[*topic]bool // topics with events whose notices should have been sent by now
-	failing time.Time       // since when the bus fails the probe
-	refusal string          // why the last probe, or the last attempt to queue, has failed
-	probing bool
-	probe   alarm
+	overdue  map[*topic]bool // topics with events whose notices should have been sent by now
+	failing  time.Time       // since when the bus fails the probe
+	refusal  string          // why the last probe, or the last attempt to queue, has failed
+	handsOut time.Time       // when the queue was last found to work for a turn
+	probing  bool
+	probe    alarm
 
 	journal
 }
