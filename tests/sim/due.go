@@ -38,6 +38,9 @@ func (j *judge) findGap(x *story, to string) {
 		return
 	}
 	b, remind := box{to, x.topic}, x.host.def.Remind.Duration()
+	overtook := func(l *line) func(*line) bool {
+		return func(k *line) bool { return !k.Ends && j.tells(k, x) && k.arrived.Before(l.arrived) }
+	}
 	freeSince, dueSince := never, never
 	for t := x.from.Add(sample); t.Before(earlier(x.until, j.end)); t = t.Add(sample) {
 		before := t.Add(-sample)
@@ -55,7 +58,7 @@ func (j *judge) findGap(x *story, to string) {
 		switch l := j.last(b, t); {
 		case l != nil && j.leftNoTrace(l):
 			return
-		case l != nil && l.Ends && l.by.stood.touch(l.checked, l.arrived) && j.uncorrectable(l):
+		case l != nil && l.Ends && l.by.stood.touch(l.checked, l.arrived) && j.uncorrectable(l) && slices.ContainsFunc(j.inbox[b], overtook(l)):
 			return // A limit: the sender of a stale message died before it could queue a correction.
 		case l == nil || l.Ends || !j.tells(l, x):
 			promise, what := j.blame(x, to, t)

@@ -220,8 +220,9 @@ func (j *judge) checksBeforeWaking() {
 		if ended.Equal(never) || x.host.downs.touch(ended.Add(-j.ahead()-time.Second), l.began) {
 			return
 		}
-		if j.firstAttempt(x, func(m *message) bool { return m.to == l.to && m.began.Before(ended.Add(-unsure)) }) != nil {
-			return // It is a retry, and wasn't held back. Whether it should have been, promise 3 judges.
+		tried := j.firstAttempt(x, func(m *message) bool { return m.to == l.to && m.began.Before(ended.Add(-unsure)) })
+		if tried != nil && !j.calm(x.decided.Add(-unsure), tried.began) {
+			return // It is a retry: a mailer that couldn't know the reason hasn't held it back.
 		}
 		answers := j.calm(l.began, l.began) && !j.real && !slices.ContainsFunc(j.nodes, func(n *node) bool { return n.slowUntil.After(ended.Add(-unsure)) })
 		if answers && l.began.Sub(ended) < checkedIn(x.host)-unsure {
