@@ -93,11 +93,11 @@ func (s *State) doubt(threads []thread, over []bool) {
 		case r.role() == alone || r.role() == acknowledges:
 		case r.corrects != "":
 			r.doubt = d
-		case overtaken, r.hand.blind, s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
+		case overtaken, s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
 			r.doubt = d
 			s.dispel(r, d)
-		case r.hand.turn != nil:
-			r.doubt, d.margin = d, 0
+		case r.hand.turn != nil, r.hand.blind:
+			r.doubt, d.margin, d.queued = d, 0, r.hand.turn == nil
 		default:
 			r.doubt = nil
 		}

@@ -180,7 +180,7 @@ type doubt struct {
 	at     time.Time
 	margin time.Duration // messages that other mailers sent so long afterwards may have been first
 	open   bool          // it said that something is wrong
-	queued bool          // it was no turn, only its record was slow. So later messages have waited for it.
+	queued bool          // it was no turn, so later messages have waited for it if their senders could hear this one
 	heard  time.Time     // when this mailer learned that it was sent once more; zero: it wasn't
 }
 

@@ -185,7 +185,8 @@ func (s *State) isOldNews(x *story, key string) bool {
 	r := lastOf(line, func(l *row) bool { return l.story != x && l.role() != acknowledges && (l.arrived() || l.pending()) })
 	if end := r; end != nil && end.closing && end.arrived() { // A mailer that knew nothing of that end may have sent a beginning after it.
 		r = lastOf(line, func(l *row) bool {
-			return l.story != x && l.role().opens() && l.arrived() && l.at.Sub(end.at) > skew
+			followed := func(e *row) bool { return e.arrived() && e.role().closes() && l.at.Sub(e.at) <= skew }
+			return l.story != x && l.role().opens() && l.arrived() && !slices.ContainsFunc(line, followed)
 		})
 	}
 	return r != nil && r.role().opens() && !r.story.over() && (r.story == last || s.now.Sub(r.at) < told.SameFor)

@@ -515,3 +515,22 @@ func TestEndWaitsForTheTurnOfAGrowth(t *testing.T) {
 	w.wait(minute)
 	w.expect(len(w.inbox) == 2, "%d messages, want the beginning and the end", len(w.inbox))
 }
+
+// A beginning that has arrived after a later end is no longer the last message if its own end has followed. So the next outage is news.
+func TestOutageAfterALateBeginningAndItsEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	w.fail(every[Find])
+	first := w.decide(www, events.Opened)
+	w.wait(second)
+	w.decide(www, events.Opened)
+	w.sentElsewhere(w.decide(www, events.Closed), w.now, ann)
+	w.wait(minute)
+	w.sentElsewhere(first, w.now, ann)
+	w.wait(minute)
+	w.open[check(www)] = *first.Outage
+	w.sentElsewhere(w.decide(www, events.Closed), w.now, ann)
+	w.wait(minute)
+	w.uncommitted(www, events.Opened)
+	w.wait(2 * minute)
+	w.want(ann, "DOWN www/ssh")
+}

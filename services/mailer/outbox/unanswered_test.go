@@ -72,14 +72,20 @@ func TestDownWithoutAnAnswerBeforeAnUnheardEnd(t *testing.T) {
 	w.want(ann, "DOWN www/ssh", "UP www/ssh (correction)")
 }
 
-// A warning that is handed out again opens no incident without the leaders' answer: it may have ended, and would get no correction.
-func TestWarningWaitsForAnAnswer(t *testing.T) {
-	w := newWorld(t, 1, to(pager))
+// warningIsHandedOutAgain restarts the mailer that has the task of a warning, and lets all searches fail.
+func (w *world) warningIsHandedOutAgain() *fault {
 	w.hold(before, every[Send]).once()
 	w.a.give(Bulletin{Bulletin: events.Bulletin{Key: "w1", Incident: "w1", Kind: events.BulletinWarning, Title: "disk", Text: "full\n", Time: w.now}, To: pager})
 	w.wait(second)
 	cut := w.fail(every[Find])
 	w.a.restart()
+	return cut
+}
+
+// A warning that is handed out again opens no incident without the leaders' answer: it may have ended, and would get no correction.
+func TestWarningWaitsForAnAnswer(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	cut := w.warningIsHandedOutAgain()
 	w.wait(2 * minute)
 	w.want(pager)
 	cut.end()
@@ -103,4 +109,30 @@ func TestTurnAfterALostProbe(t *testing.T) {
 	w.wait(minute)
 	w.want(ann, "DOWN www/ssh")
 	w.want(bob, "DOWN www/ssh")
+}
+
+// That wait has an end.
+func TestWarningWaitsNotForEver(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	w.warningIsHandedOutAgain()
+	w.wait(11 * minute)
+	w.want(pager, "BULLETIN w1")
+}
+
+// An end that was heard at once has waited for a DOWN that left without an answer. Nor is anybody asked about that DOWN again and again.
+func TestDownWithoutAnAnswerIsNotCorrected(t *testing.T) {
+	w := newWorld(t, 2)
+	w.refuse(sendTo(ann), Failure{Fault: Withdrawn}).once()
+	cut := w.fail(every[Find])
+	w.down(www)
+	w.wait(12 * second)
+	w.want(ann, "DOWN www/ssh")
+	asked := cut.hits
+	w.wait(3 * second)
+	w.expect(cut.hits == asked, "%d more searches", cut.hits-asked)
+	cut.end()
+	w.taker = w.a
+	w.up(www)
+	w.wait(5 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
 }
