@@ -256,6 +256,8 @@ var failedOnce = []uint64{
 	4436095,
 	// The judge didn't apply the limits of a stale message whose sender dies, and of a first failure that a frozen mailer misses.
 	4413098, 4448688,
+	// FLAPPING was handed out before its remark was stored, and was merged into the end of its outage.
+	4511411,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -76,7 +76,7 @@ func (t Task) apply(s *State) {
 	if w := t.Waited; w != nil {
 		h.attempt, h.since = w.Attempts+h.attempt, w.Since
 	}
-	if s.take(r, h); t.Attempt > 1 {
+	if s.take(r, h); t.Attempt > 1 || r.story.over() {
 		s.restoreRemark(r, events.Flapping)
 	}
 	s.pack(r)

@@ -607,3 +607,19 @@ func TestFlappingAfterALaterDown(t *testing.T) {
 	w.wait(5 * minute)
 	w.want(boss, "FLAPPING www/ssh")
 }
+
+// Nor is FLAPPING lost that is handed out before its remark is stored, if another mailer has queued the end of its outage.
+func TestFlappingOvertakesItsRemark(t *testing.T) {
+	w := newWorld(t, 1)
+	w.flap(www, 3, minute)
+	slow := w.hold(before, every[Queue])
+	w.hold(before, every[Remark])
+	w.down(www)
+	w.up(www)
+	end := *w.log[len(w.log)-1].Outage
+	w.enqueue(events.Notice{ID: events.NoticeID(end.Outage, events.Closed, ann), Recipient: ann, Created: w.now, Outage: end})
+	w.wait(second)
+	slow.end()
+	w.wait(minute)
+	w.expect(strings.Contains(w.lastMail().says(), "FLAPPING"), "the last mail: %s", w.lastMail().says())
+}
