@@ -258,6 +258,12 @@ var failedOnce = []uint64{
 	4413098, 4448688,
 	// FLAPPING was handed out before its remark was stored, and was merged into the end of its outage.
 	4511411,
+	// A sender was frozen again just after its stale message, and then waited with the correction until it died.
+	4521231,
+	// A stale message was sent once more while a slow server had its correction.
+	4524430,
+	// A reminder was the first notification, and its mailer hadn't heard that the plain one was queued.
+	4528407,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -56,7 +56,8 @@ func (s *State) unclear(r *row) (ids []string) {
 			}
 		}
 	}
-	if r.role() == ends && !slices.ContainsFunc(line, func(l *row) bool { return l.story == x && l.role().opens() }) {
+	first := !slices.ContainsFunc(line, func(l *row) bool { return l != r && l.story == x && l.role().opens() })
+	if first && (r.role() == ends || r.role() == repeats && r.remark != "") {
 		ids = append(ids, firstNotices(x, r.to)...)
 	}
 	for _, l := range line {

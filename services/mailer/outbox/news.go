@@ -106,7 +106,7 @@ func (s *State) inform(t *topic, n *news) (next time.Time) {
 // mayCorrect reports whether a message about a topic has just become doubtful. Its correction waits until all events are decided.
 func (s *State) mayCorrect(t *topic) bool {
 	return slices.ContainsFunc(t.rows, func(r *row) bool {
-		return r.doubt != nil && r.doubt.margin > 0 && s.now.Sub(r.doubt.at) < s.Timing.stepIn()
+		return r.doubt != nil && r.doubt.margin > 0 && s.now.Sub(later(r.doubt.at, s.thawed)) < s.Timing.stepIn()
 	})
 }
 

@@ -201,7 +201,7 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 		case l.corrects == "" && l.story.over() && r.story.began.Sub(l.story.ended) > skew: // Old news may have come long before its reply.
 			return false
 		default:
-			return l != r && l.arrived() && l.role() != acknowledges && o.follows(l, r)
+			return l != r && l.arrived() && l.role() != acknowledges && o.follows(l, r) && (l.corrects == "" || !r.doubt.mayFollow(l))
 		}
 	})
 }

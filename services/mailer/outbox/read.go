@@ -277,8 +277,10 @@ func (s *State) learnFound(id string, f Found, version uint64) {
 	r := s.rows[id]
 	if f.Record != nil {
 		r = s.rowOfNotice(&f.Record.Notice)
-	} else if f.Notice != nil {
-		r = s.rowOfNotice(f.Notice)
+	} else if unheard := r == nil; f.Notice != nil {
+		if r = s.rowOfNotice(f.Notice); unheard && r.corrects != "" {
+			r.since = f.Notice.Created
+		}
 	}
 	switch {
 	case r == nil:

@@ -279,3 +279,38 @@ func TestUnansweredTurnKeepsItsEnd(t *testing.T) {
 	w.wait(minute)
 	w.want(ann, "DOWN www/ssh", "WAS DOWN www/ssh")
 }
+
+// A correction of which a mailer hears late, and which is dated before its own stale message, doesn't correct that one.
+func TestUnheardCorrectionBeforeTheStaleMessage(t *testing.T) {
+	w := newWorld(t, 1)
+	e := w.uncommitted(www, events.Opened)
+	w.wait(33 * second)
+	w.want(ann, "DOWN www/ssh")
+	w.a.deaf, w.noConsumer, w.noMajority = true, true, false
+	w.commit(e)
+	w.up(www)
+	end := sentBy("z", w.log[1].Outage, w.now.Add(-6*second))
+	w.record(end)
+	end.Corrects = events.NoticeID(e.Outage.Outage, events.Opened, ann)
+	end.Notice, end.Time = events.CorrectionNoticeID(end.Notice, end.Corrects), end.Time.Add(second)
+	w.record(end)
+	w.wait(8 * second)
+	w.a.deaf, w.unhanded = false, nil
+	w.a.give(Gap{})
+	w.wait(2 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh (correction)")
+}
+
+// A server delivers a correction at once and replies late. Meanwhile a mailer that was cut off sends the stale message once more.
+func TestStaleAgainDuringASlowCorrection(t *testing.T) {
+	w := newWorld(t, 1)
+	w.flap(www, 1, 20*second)
+	slow := w.hold(done, every[Send]).once()
+	w.sentElsewhere(w.log[0], w.now, ann)
+	w.wait(12 * second)
+	w.sentElsewhere(w.log[0], w.now, ann)
+	w.wait(3 * second)
+	slow.end()
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "UP www/ssh (correction)", "UP www/ssh (correction)")
+}

@@ -186,8 +186,18 @@ type doubt struct {
 
 // mayFollow reports whether the doubtful message may have arrived after a correction. If its sender was cut off, the clocks decide nothing.
 func (d *doubt) mayFollow(correction *row) bool {
-	unheard := d.heard.Sub(d.at) > skew && d.heard.Sub(correction.seen) > skew
-	return correction.at.Add(skew).Before(d.at) || unheard && correction.at.Before(d.at.Add(skew))
+	switch {
+	case correction.round == 0 && !correction.since.IsZero() && correction.since.Before(d.at): // It was in the queue, and nobody said so.
+		return true
+	case d.heard.Sub(d.at) > skew && d.heard.Sub(correction.seen) > skew:
+		return correction.at.Before(d.at.Add(skew))
+	case !d.heard.IsZero() && !correction.began.IsZero(): // Its server may have delivered it long before the reply.
+		return correction.began.Before(sooner(d.heard, d.at))
+	case correction.seen.Sub(correction.at) > skew:
+		return correction.at.Before(d.at)
+	default:
+		return correction.at.Add(skew).Before(d.at)
+	}
 }
 
 func (r *row) final() bool { return r.state >= sent }

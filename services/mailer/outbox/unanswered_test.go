@@ -136,3 +136,23 @@ func TestDownWithoutAnAnswerIsNotCorrected(t *testing.T) {
 	w.wait(5 * minute)
 	w.want(ann, "DOWN www/ssh", "UP www/ssh")
 }
+
+// A reminder that is the first notification looks for the plain one, which a mailer that it can't hear may have queued.
+func TestFirstReminderLooksForThePlainNotice(t *testing.T) {
+	w := newWorld(t, 2)
+	w.silence(www, 0, minute)
+	w.down(www)
+	slow := w.hold(before, every[Queue])
+	w.wait(minute + second)
+	o := *w.log[0].Outage
+	w.a.deaf, w.taker = true, w.b
+	plain := w.hold(checked, every[Send]).once()
+	w.enqueue(events.Notice{ID: events.NoticeID(o.Outage, events.Opened, ann), Recipient: ann, Created: w.now, Outage: o})
+	w.wait(0)
+	w.a.deaf, w.taker = false, w.a
+	slow.end()
+	w.wait(second)
+	plain.end()
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh")
+}
