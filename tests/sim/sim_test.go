@@ -264,6 +264,8 @@ var failedOnce = []uint64{
 	4524430,
 	// A reminder was the first notification, and its mailer hadn't heard that the plain one was queued.
 	4528407,
+	// Reminders stopped for good after an end that was never committed.
+	5014147,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.

@@ -56,13 +56,28 @@ func (s *State) goesOn(r *row) bool {
 // its outage: further ones are withheld.
 func (s *State) overtakenBy(r *row) *row {
 	x := r.story
-	end := closedBy(x.topic.line(r.key), r)
+	line := x.topic.line(r.key)
+	end := closedBy(line, r)
+	if end != nil && !x.over() && r.role() > flaps && isTakenBack(line, end) {
+		return nil
+	}
 	if end != nil && r.role() == flaps && end.role() == ends && end.story == x && !x.removed {
 		if e, _ := s.book.Episode(x.topic.check, x.id); e.Last == "" && e.Steady == nil {
 			return nil
 		}
 	}
 	return end
+}
+
+// isTakenBack reports whether the last message after an end says that something is wrong, and is no stale copy from before that end.
+func isTakenBack(line []*row, end *row) bool {
+	last := end
+	for _, l := range line {
+		if l.arrived() && l.role() != acknowledges && l.at.After(last.at) && (l.story != end.story || l.corrects != "") {
+			last = l
+		}
+	}
+	return last.role().opens()
 }
 
 const saidEnded = " said that it had ended"

@@ -314,3 +314,24 @@ func TestStaleAgainDuringASlowCorrection(t *testing.T) {
 	w.wait(minute)
 	w.want(ann, "DOWN www/ssh", "UP www/ssh", "UP www/ssh (correction)", "UP www/ssh (correction)")
 }
+
+// An end that is never committed leaves its outage open. Reminders go on once a correction or another DOWN has taken that end back.
+func TestRemindersAfterAnEndThatWasNeverCommitted(t *testing.T) {
+	for name, takenBack := range map[string]string{"correction": "DOWN www/ssh (correction)", "another outage": "DOWN www/ssh"} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 2, to(ann))
+			w.remind(hour)
+			w.down(www)
+			w.wait(minute)
+			w.uncommitted(www, events.Closed)
+			w.wait(2 * minute)
+			if name == "another outage" {
+				w.uncommitted(www, events.Opened)
+			}
+			w.wait(15 * minute)
+			w.majorityIsBack()
+			w.wait(2 * hour)
+			w.want(ann, "DOWN www/ssh", "UP www/ssh", takenBack, "STILL DOWN www/ssh", "STILL DOWN www/ssh")
+		})
+	}
+}
