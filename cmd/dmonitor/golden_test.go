@@ -118,9 +118,13 @@ func goldenPast(t *testing.T, b *bus.Bus, now time.Time) {
 	}))
 	noError(t, b.PutSilence(ctx, events.Silence{ID: "now", Pattern: "www/warns", From: opened, Until: now.Add(time.Hour), By: "ann", Because: "new disk"}))
 	noError(t, b.PutSilence(ctx, events.Silence{ID: "over", Pattern: "www", From: opened, Until: opened.Add(time.Second), By: "bob"}))
-	for _, back := range []time.Duration{72 * time.Hour, 3 * time.Hour} {
+	hour := now.UTC().Add(-3 * time.Hour).Truncate(time.Hour)
+	if hour.Hour() == 0 { // A day that counts from its very beginning has no field "first".
+		hour = hour.Add(-time.Hour)
+	}
+	for _, from := range []time.Time{hour.AddDate(0, 0, -3), hour} {
 		s := events.Summary{
-			Period: events.Hour, Check: events.Check{Host: "www", Test: "up"}, From: now.UTC().Add(-back).Truncate(time.Hour), By: "fra",
+			Period: events.Hour, Check: events.Check{Host: "www", Test: "up"}, From: from, By: "fra",
 			Up: events.Millis(45 * time.Minute), Down: events.Millis(15 * time.Minute),
 		}
 		noError(t, b.PutSummaries(ctx, events.Summaries{Period: s.Period, Part: events.SummaryPart(s.Check), From: s.From, Checks: []events.Summary{s}}))
