@@ -24,9 +24,13 @@ func TestHeartbeatNextToTheLastRelease(t *testing.T) {
 	rig.Write(t, filepath.Join(s.nodes[1].Etc(), "hosts.d", check), "expect: every 1h\ninterval: 3s\n")
 	for _, step := range [][2]string{{"/fail", "DOWN backup"}, {"", "UP backup"}} {
 		rig.Until(t, "a beat is accepted", func() bool { return rig.Beat(s.nodes[2].BeatURL(check)+step[0], "") })
-		rig.Until(t, step[1], func() bool {
-			return slices.ContainsFunc(s.post.Letters(), func(l rig.Letter) bool { return strings.HasPrefix(l.Subject, step[1]) })
-		})
+		for _, to := range recipients { // A notice that is still unsent would share its mail with the next one.
+			rig.Until(t, step[1]+" reaches "+to, func() bool {
+				return slices.ContainsFunc(s.post.Letters(), func(l rig.Letter) bool {
+					return slices.Contains(l.To, to) && strings.HasPrefix(l.Subject, step[1])
+				})
+			})
+		}
 	}
 	s.down(name, 1)
 	s.up(name, 1)
