@@ -124,6 +124,9 @@ func TestCause(t *testing.T) {
 	s := newStage(t, map[string]string{"hosts.d/git.example.com/_host": "parents: [gw-osaka.example.net]\n"})
 	s.awaitAllChecked()
 	b := newTab(t, 1280, 900)
+	b.open(s.url(0, "/"))
+	// A FAIL replaces the OK of its own turn. One turn is 9 wide.
+	b.until("a lane shows two turns of OK", `/h\d\d/.test(document.querySelector('#matrix [data-host="git.example.com"] .lanes .ok')?.getAttribute("d"))`)
 	s.setAnswer("gw-osaka.example.net", "FAIL no route to host")
 	s.setAnswer("git.example.com", "FAIL no route to host")
 	s.committed("gw-osaka.example.net/ping", true)
