@@ -26,10 +26,11 @@ type Notification struct {
 	Subjects  []Subject         `json:"subjects"`
 	// Correction is set if the notification repeats the current state, because an outdated one may have arrived after the newer one.
 	Correction bool `json:"correction,omitempty"`
-	// Acknowledge and Answer are like those of a subject, but acknowledge all subjects that have them. They are only set if there are
-	// several, and if the nodes could store which ones.
+	// Acknowledge and Answer are like those of a subject, but acknowledge all subjects that have them, and the other outages of their host
+	// that the text names. They are only set if there are several, and if the nodes could store which ones. Answered is how many these are.
 	Acknowledge string `json:"acknowledge,omitempty"`
 	Answer      string `json:"-"`
+	Answered    int    `json:"-"`
 }
 
 // Subject is one outage, or one trouble of dmonitor itself, that a notification is about. A test notification has one subject, of the kind

@@ -12,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
@@ -60,8 +61,11 @@ func TestHostFails(t *testing.T) {
 	times, log := unhurried(), &testkit.Log{}
 	times.Host.Settle = times.Host.Follow // All recoveries have to be stored within that time.
 	times.TakeOver = patience             // No mailer dies here.
+	ring := bustest.NewRing(t)
 	for _, name := range []string{"mailer-1", "mailer-2", "mailer-3"} {
-		startIn(t, times, b, name, transportTo(t, "smtp://localhost", in.Addr), log)
+		startIn(t, times, b, name, transportTo(t, "smtp://localhost", in.Addr), log, func(o *Options) {
+			o.Page, o.Key = "https://monitor.example.com", func() *key.Ring { return ring }
+		})
 	}
 	testkit.Eventually(t, "the mailers know the recipients", func() bool { return log.Count("1 recipients configured") == 3 })
 	recorded := func(n int) {
@@ -75,6 +79,15 @@ func TestHostFails(t *testing.T) {
 	commitWeb(t, b, []string{"imap", "pop3", "smtp", "ssh"}, events.Opened, began.Add(time.Millisecond), last)
 	second := smtptest.Parse(t, in.Wait(t, 2)[1].Data)
 	recorded(5)
+	_, token, _ := strings.Cut(second.Text, "/ack/")
+	token, _, _ = strings.Cut(token, "\n")
+	answer, err := ring.CheckAnswer(token, []string{"ops@example.com"}, time.Now())
+	if err != nil {
+		t.Fatalf("%v in:\n%s", err, second.Text)
+	}
+	if all, err := b.Bundles().Find(t.Context(), answer.Outage); err != nil || len(all) != 5 {
+		t.Errorf("the second mail names five outages, and its link is for %d (%v)", len(all), err)
+	}
 	commitWeb(t, b, []string{"imap", "pop3"}, events.Closed, began.Add(time.Millisecond), last)
 	commitWeb(t, b, web[1:2], events.Closed, began, last)
 	commitWeb(t, b, []string{"smtp", "ssh"}, events.Closed, began.Add(time.Millisecond), last)

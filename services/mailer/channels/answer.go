@@ -24,7 +24,7 @@ func (c *call) actions() (out []action) {
 			out = append(out, a)
 		}
 	}
-	if all := (action{"Acknowledge all " + strconv.Itoa(len(out)), c.Acknowledge, c.Answer}); usable(all) {
+	if all := (action{"Acknowledge all " + strconv.Itoa(c.Answered), c.Acknowledge, c.Answer}); usable(all) {
 		return []action{all}
 	}
 	return out[:min(len(out), maxAnswers)]

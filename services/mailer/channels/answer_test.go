@@ -88,3 +88,16 @@ func TestOneAction(t *testing.T) {
 		}
 	})
 }
+
+// TestActionForTheHost: the button of a message about one outage may acknowledge the others of its host, too, and says so.
+func TestActionForTheHost(t *testing.T) {
+	m, s := start(t, "telegram")
+	n := answerable(opened("telegram"), "http://monitor:8080")
+	n.Text, n.Acknowledge, n.Answered = "Also DOWN: db, http.\n", "http://monitor:8080/ack/all", 3
+	if _, f := Send(t.Context(), "telegram", s, n); f != nil {
+		t.Fatal(f)
+	}
+	if text := m.all()[0].text; strings.Count(text, "/ack/") != 1 || !strings.Contains(text, `/ack/all">Acknowledge all 3</a>`) {
+		t.Errorf("got %s", text)
+	}
+}

@@ -10,6 +10,12 @@ import (
 // maxAnswers is how many outages of a letter have an address of their own, if there is none for all.
 const maxAnswers = 10
 
+const askAll = "To acknowledge these outages and stop their reminders:"
+
+func buttonForAll(outages int, address string) fact {
+	return fact{fmt.Sprintf("Acknowledge all %d", outages), address}
+}
+
 // answer returns the token that acknowledges the outage of a notice; empty if there is none, or nothing to acknowledge.
 func (o Options) answer(n events.Notice) string {
 	if o.Answer == nil || n.Trouble != nil || n.Bulletin != nil || n.Outage.Event != events.Opened || ackCommand(n.Outage) == "" {
@@ -26,15 +32,36 @@ func (o Options) answerPage(token string) string {
 	return strings.TrimSuffix(o.Page, "/") + "/ack/" + token
 }
 
-// answerAll returns the token that acknowledges all outages of a letter, and how many these are. It returns none for a single one, and
-// none without a majority, because the nodes have to store the list.
-func (o Options) answerAll(lines []*outageLine) (token string, outages int) {
-	var all []events.Notice
+// named returns the outages that a letter names and that can be acknowledged: those of its lines, and the others of its host. alone says
+// that the letter has one notice. Then it names no others if it is a reminder. If it is the first news of its host, it doesn't wait until
+// a list is stored: a letter about the others follows.
+func (o Options) named(lines []*outageLine, alone bool) (all []events.Notice) {
 	for _, x := range lines {
 		if x.answerable() {
 			all = append(all, *x.notice)
 		}
 	}
+	if o.Host == nil || len(all) == 0 || alone && (all[0].Remark != nil || o.Host.Running) {
+		return all
+	}
+	own := map[string]bool{}
+	for _, x := range lines {
+		own[x.outage] = true
+	}
+	for _, x := range o.Host.Down {
+		if !own[x.Outage] && !x.Acknowledged {
+			other := all[0]
+			other.Outage.Outage, other.Outage.Test = x.Outage, x.Test
+			all = append(all, other)
+		}
+	}
+	return all
+}
+
+// answerAll returns the token that acknowledges all outages that a letter names, and how many these are. It returns none for a single one,
+// and none without a majority, because the nodes have to store the list.
+func (o Options) answerAll(lines []*outageLine, alone bool) (token string, outages int) {
+	all := o.named(lines, alone)
 	if o.Answer == nil || len(all) < 2 || o.Uncommitted != "" || o.Page == "" && !o.Channel {
 		return "", 0
 	}
@@ -43,8 +70,8 @@ func (o Options) answerAll(lines []*outageLine) (token string, outages int) {
 
 // answers returns the address that acknowledges all outages of a letter about many, or else one for each, and the words before them.
 func answers(lines []*outageLine, o Options) (ask string, out []fact) {
-	if token, outages := o.answerAll(lines); o.answerPage(token) != "" {
-		return "To acknowledge these outages and stop their reminders:", []fact{{fmt.Sprintf("Acknowledge all %d", outages), o.answerPage(token)}}
+	if token, outages := o.answerAll(lines, false); o.answerPage(token) != "" {
+		return askAll, []fact{buttonForAll(outages, o.answerPage(token))}
 	}
 	for _, x := range lines {
 		if to := o.answerPage(x.answer(o)); to != "" && len(out) < maxAnswers {
@@ -52,6 +79,15 @@ func answers(lines []*outageLine, o Options) (ask string, out []fact) {
 		}
 	}
 	return "To acknowledge an outage and stop its reminders:", out
+}
+
+// offerAnswer says how to acknowledge the outage of a letter with one notice, with the others that it names.
+func (v *view) offerAnswer(n events.Notice, o Options) {
+	if token, outages := o.answerAll(fold([]Item{{Notice: n}}), true); token != "" {
+		v.Ack, v.AckPage, v.AckAll = "dmonitor ack "+n.Outage.Host, o.answerPage(token), outages
+		return
+	}
+	v.Ack, v.AckPage = ackCommand(n.Outage), o.answerPage(o.answer(n))
 }
 
 // answerable reports whether the outage of a line is open, and nobody has acknowledged it. A flapping check may be up.

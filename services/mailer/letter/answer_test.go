@@ -1,6 +1,7 @@
 package letter
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -64,5 +65,48 @@ func TestAnswer(t *testing.T) {
 				t.Errorf("an address without a page:\n%s", l.Text)
 			}
 		})
+	}
+}
+
+// TestAnswerForTheHost: a letter about one check that names others has the action for all, unless that would delay the first news.
+func TestAnswerForTheHost(t *testing.T) {
+	items, host := web1("http", "db", "ssh")
+	reminder := Item{Notice: remarked(items[0].Outage, events.Reminded, time.Hour)}
+	for _, c := range []struct {
+		name             string
+		item             Item
+		running, refused bool
+		want             int // outages
+	}{
+		{name: "a later letter", item: items[1], want: 3},
+		{name: "the first news", item: items[0], running: true, want: 1},
+		{name: "a reminder names no others", item: reminder, want: 1},
+		{name: "the list can't be stored", item: items[1], refused: true, want: 1},
+	} {
+		h, lists := *host, 0
+		h.Running = c.running
+		o := Options{Now: decided.Add(time.Minute), Host: &h, Page: "https://monitor.example.com", Answer: func(all ...events.Notice) string {
+			if len(all) > 1 {
+				if lists++; c.refused {
+					return ""
+				}
+			}
+			return "for-" + strconv.Itoa(len(all))
+		}}
+		n := Notify([]Item{c.item}, o, nil)
+		if several := c.want > 1; (n.Acknowledge != "") != several || several && n.Answered != c.want || n.Subjects[0].Answer != "for-1" {
+			t.Errorf("%s: a channel gets %+v", c.name, n)
+		}
+		if (lists == 1) != (c.want > 1 || c.refused) {
+			t.Errorf("%s: %d lists were stored", c.name, lists)
+		}
+		button, command := ">Acknowledge<", "dmonitor ack "+c.item.Outage.Check.String()+"\n"
+		if c.want > 1 {
+			button, command = ">Acknowledge all 3<", "dmonitor ack www.example.com\n"
+		}
+		l := WriteGroup([]Item{c.item}, o)
+		if !strings.Contains(l.Text, "/ack/for-"+strconv.Itoa(c.want)+"\n") || !strings.Contains(l.Text, command) || !strings.Contains(l.HTML, button) {
+			t.Errorf("%s: want %s and %q in\n%s\n%s", c.name, button, command, l.Text, l.HTML)
+		}
 	}
 }

@@ -21,6 +21,7 @@ type Host struct {
 type HostOutage struct {
 	Test, Outage string
 	Opened       time.Time
+	Acknowledged bool
 }
 
 // together is how far apart outages of a host may begin whose letters are in one thread.

@@ -19,7 +19,7 @@ func web1(tests ...string) (items []Item, h *Host) {
 		o.ID, o.Time = events.EventID(o.Outage, o.Event), decided.Add(time.Duration(i)*time.Second)
 		o.Opened = o.Time
 		items = append(items, Item{Notice: noticeOf(o), Attempt: 1})
-		h.Down = append(h.Down, HostOutage{test, o.Outage, o.Opened})
+		h.Down = append(h.Down, HostOutage{Test: test, Outage: o.Outage, Opened: o.Opened})
 	}
 	return items, h
 }

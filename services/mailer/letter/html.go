@@ -103,10 +103,14 @@ func (v *view) Cells() []row {
 
 // Button returns the one thing to click: it acknowledges the outage, or else opens the page. Its Value is empty if there is neither.
 func (v *view) Button() fact {
-	if v.AckPage != "" {
+	switch {
+	case v.AckPage == "":
+		return fact{"Open the check", v.Page}
+	case v.AckAll > 0:
+		return buttonForAll(v.AckAll, v.AckPage)
+	default:
 		return fact{"Acknowledge", v.AckPage}
 	}
-	return fact{"Open the check", v.Page}
 }
 
 // Banner has the subject.

@@ -22,7 +22,7 @@ func Notify(items []Item, o Options, previous map[string]string) events.Notifica
 	if items[0].Bulletin == nil && items[0].Trouble == nil {
 		lines = fold(items)
 	}
-	all, _ := o.answerAll(lines)
+	all, outages := o.answerAll(lines, len(items) == 1)
 	if each := o.Answer; each != nil { // The text needs the same token, and asking for it may take a moment.
 		o.Answer = func(notices ...events.Notice) string {
 			if len(notices) > 1 {
@@ -34,7 +34,7 @@ func Notify(items []Item, o Options, previous map[string]string) events.Notifica
 	l := WriteGroup(items, o)
 	n := events.Notification{
 		V: events.NotificationVersion, ID: strings.TrimSuffix(strings.TrimPrefix(l.MessageID, "<"), "@"+Domain+">"),
-		Title: l.Subject, Text: l.Text, Recipient: items[0].Recipient, Answer: all, Acknowledge: o.answerPage(all),
+		Title: l.Subject, Text: l.Text, Recipient: items[0].Recipient, Answer: all, Acknowledge: o.answerPage(all), Answered: outages,
 		Correction: slices.ContainsFunc(items, func(i Item) bool { return i.Correction }),
 	}
 	switch b := items[0].Bulletin; {

@@ -30,7 +30,11 @@ func (v *view) text() string {
 		put(indent, v.HostNote...)
 	}
 	if v.Ack != "" {
-		put("", "", "To acknowledge it and stop the reminders:")
+		ask := "To acknowledge it and stop the reminders:"
+		if v.AckAll > 0 {
+			ask = askAll
+		}
+		put("", "", ask)
 		putPage(&b, v.AckPage)
 		put(indent, v.Ack)
 	}

@@ -43,6 +43,7 @@ type view struct {
 	HostNote   []string
 	Ack        string // the command that acknowledges the outage; empty: there is nothing to acknowledge
 	AckPage    string // the address that does so for the recipient; empty: none
+	AckAll     int    // for how many outages of the host these two are; 0: only for this one
 	Page       string // the check's page; empty: none
 	Commands   []string
 	ShowSite   bool
@@ -79,7 +80,7 @@ func newView(n events.Notice, o Options) view {
 			v.Facts = append(v.Facts, fact{"Comment", why})
 		}
 	} else if ev.Event == events.Opened && o.Closed.IsZero() {
-		v.Ack, v.AckPage = ackCommand(ev), o.answerPage(o.answer(n))
+		v.offerAnswer(n, o)
 	}
 	if o.Closed.IsZero() { // Otherwise it could say that the check is still down.
 		v.Asides = because(n)
