@@ -1,6 +1,7 @@
 package channels
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -99,5 +100,27 @@ func TestActionForTheHost(t *testing.T) {
 	}
 	if text := m.all()[0].text; strings.Count(text, "/ack/") != 1 || !strings.Contains(text, `/ack/all">Acknowledge all 3</a>`) {
 		t.Errorf("got %s", text)
+	}
+}
+
+// TestTitleNamesOneOutage: if only the title gets through, the action is for the one outage that it names.
+func TestTitleNamesOneOutage(t *testing.T) {
+	m, s := start(t, "telegram")
+	refused := false
+	m.trouble = func(w http.ResponseWriter, _ *http.Request) bool {
+		if refused {
+			return false
+		}
+		refused = true
+		w.WriteHeader(http.StatusUnprocessableEntity)
+		return true
+	}
+	n := answerable(opened("telegram"), "https://monitor.example.com")
+	n.Acknowledge, n.Answered = "https://monitor.example.com/ack/all", 3
+	if _, f := Send(t.Context(), "telegram", s, n); f != nil {
+		t.Fatal(f)
+	}
+	if got := m.all()[0]; len(got.buttons) != 1 || !strings.Contains(got.buttons[0], "/ack/o1.") {
+		t.Errorf("got %+v", got)
 	}
 }

@@ -163,6 +163,9 @@ func Send(ctx context.Context, channel string, s Settings, n events.Notification
 	reference, f := v.send(ctx, c)
 	if f != nil && !v.whole && (f.verdict == unreadable || f.verdict == unclear) {
 		c.Text, c.titleOnly = "", true
+		if len(c.Subjects) == 1 { // Only the text names the other outages.
+			c.Acknowledge, c.Answer = "", ""
+		}
 		reference, f = v.send(ctx, c)
 	}
 	return reference, f

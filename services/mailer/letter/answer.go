@@ -10,8 +10,6 @@ import (
 // maxAnswers is how many outages of a letter have an address of their own, if there is none for all.
 const maxAnswers = 10
 
-const askAll = "To acknowledge these outages and stop their reminders:"
-
 func buttonForAll(outages int, address string) fact {
 	return fact{fmt.Sprintf("Acknowledge all %d", outages), address}
 }
@@ -32,16 +30,16 @@ func (o Options) answerPage(token string) string {
 	return strings.TrimSuffix(o.Page, "/") + "/ack/" + token
 }
 
-// named returns the outages that a letter names and that can be acknowledged: those of its lines, and the others of its host. alone says
+// named returns the outages that the action of a letter is for: those of its lines and, with them, the others of its host. alone says
 // that the letter has one notice. Then it names no others if it is a reminder. If it is the first news of its host, it doesn't wait until
-// a list is stored: a letter about the others follows.
+// a list is stored: the later outages have letters of their own.
 func (o Options) named(lines []*outageLine, alone bool) (all []events.Notice) {
 	for _, x := range lines {
 		if x.answerable() {
 			all = append(all, *x.notice)
 		}
 	}
-	if o.Host == nil || len(all) == 0 || alone && (all[0].Remark != nil || o.Host.Running) {
+	if o.Host == nil || len(all) == 0 || alone && (all[0].Remark != nil || o.Host.beginsWith(all[0])) {
 		return all
 	}
 	own := map[string]bool{}
@@ -71,7 +69,7 @@ func (o Options) answerAll(lines []*outageLine, alone bool) (token string, outag
 // answers returns the address that acknowledges all outages of a letter about many, or else one for each, and the words before them.
 func answers(lines []*outageLine, o Options) (ask string, out []fact) {
 	if token, outages := o.answerAll(lines, false); o.answerPage(token) != "" {
-		return askAll, []fact{buttonForAll(outages, o.answerPage(token))}
+		return "To acknowledge these outages and stop their reminders:", []fact{buttonForAll(outages, o.answerPage(token))}
 	}
 	for _, x := range lines {
 		if to := o.answerPage(x.answer(o)); to != "" && len(out) < maxAnswers {
@@ -83,11 +81,11 @@ func answers(lines []*outageLine, o Options) (ask string, out []fact) {
 
 // offerAnswer says how to acknowledge the outage of a letter with one notice, with the others that it names.
 func (v *view) offerAnswer(n events.Notice, o Options) {
-	if token, outages := o.answerAll(fold([]Item{{Notice: n}}), true); token != "" {
-		v.Ack, v.AckPage, v.AckAll = "dmonitor ack "+n.Outage.Host, o.answerPage(token), outages
-		return
+	token, outages := o.answerAll(fold([]Item{{Notice: n}}), true)
+	if token == "" {
+		token, outages = o.answer(n), 0
 	}
-	v.Ack, v.AckPage = ackCommand(n.Outage), o.answerPage(o.answer(n))
+	v.Ack, v.AckPage, v.AckAll = ackCommand(n.Outage), o.answerPage(token), outages
 }
 
 // answerable reports whether the outage of a line is open, and nobody has acknowledged it. A flapping check may be up.

@@ -71,21 +71,23 @@ func TestAnswer(t *testing.T) {
 // TestAnswerForTheHost: a letter about one check that names others has the action for all, unless that would delay the first news.
 func TestAnswerForTheHost(t *testing.T) {
 	items, host := web1("http", "db", "ssh")
-	reminder := Item{Notice: remarked(items[0].Outage, events.Reminded, time.Hour)}
+	reminder, escalation, substitute := Item{Notice: remarked(items[1].Outage, events.Reminded, time.Hour)}, items[0], items[0]
+	escalation.Due, substitute.Instead = decided.Add(time.Minute), "ann@example.com"
 	for _, c := range []struct {
-		name             string
-		item             Item
-		running, refused bool
-		want             int // outages
+		name    string
+		item    Item
+		refused bool
+		want    int // outages
 	}{
 		{name: "a later letter", item: items[1], want: 3},
-		{name: "the first news", item: items[0], running: true, want: 1},
+		{name: "the first news", item: items[0], want: 1},
+		{name: "its escalation", item: escalation, want: 3},
+		{name: "to a substitute", item: substitute, want: 3},
 		{name: "a reminder names no others", item: reminder, want: 1},
 		{name: "the list can't be stored", item: items[1], refused: true, want: 1},
 	} {
-		h, lists := *host, 0
-		h.Running = c.running
-		o := Options{Now: decided.Add(time.Minute), Host: &h, Page: "https://monitor.example.com", Answer: func(all ...events.Notice) string {
+		lists := 0
+		o := Options{Now: decided.Add(time.Minute), Host: host, Page: "https://monitor.example.com", Answer: func(all ...events.Notice) string {
 			if len(all) > 1 {
 				if lists++; c.refused {
 					return ""
@@ -102,7 +104,7 @@ func TestAnswerForTheHost(t *testing.T) {
 		}
 		button, command := ">Acknowledge<", "dmonitor ack "+c.item.Outage.Check.String()+"\n"
 		if c.want > 1 {
-			button, command = ">Acknowledge all 3<", "dmonitor ack www.example.com\n"
+			button = ">Acknowledge all 3<"
 		}
 		l := WriteGroup([]Item{c.item}, o)
 		if !strings.Contains(l.Text, "/ack/for-"+strconv.Itoa(c.want)+"\n") || !strings.Contains(l.Text, command) || !strings.Contains(l.HTML, button) {

@@ -32,7 +32,7 @@ func (v *view) text() string {
 	if v.Ack != "" {
 		ask := "To acknowledge it and stop the reminders:"
 		if v.AckAll > 0 {
-			ask = askAll
+			ask = fmt.Sprintf("To acknowledge all %d outages (the command is only for this one):", v.AckAll)
 		}
 		put("", "", ask)
 		putPage(&b, v.AckPage)

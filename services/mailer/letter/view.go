@@ -43,7 +43,7 @@ type view struct {
 	HostNote   []string
 	Ack        string // the command that acknowledges the outage; empty: there is nothing to acknowledge
 	AckPage    string // the address that does so for the recipient; empty: none
-	AckAll     int    // for how many outages of the host these two are; 0: only for this one
+	AckAll     int    // for how many outages of the host that address is; 0: only for this one
 	Page       string // the check's page; empty: none
 	Commands   []string
 	ShowSite   bool

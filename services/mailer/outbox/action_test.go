@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
@@ -57,6 +58,21 @@ func TestOneActionForAHost(t *testing.T) {
 			w.wait(10 * minute)
 			w.wantActions(ann, c.ann...)
 			w.wantActions(boss, c.boss...)
+		})
+	}
+}
+
+// An outage that begins later is sent at once, but isn't the first news of its host. Some channels get each outage at once.
+func TestOneActionForALaterOutage(t *testing.T) {
+	for recipient, apart := range map[string]time.Duration{ann: 5 * minute, pager: second} {
+		t.Run(recipient, func(t *testing.T) {
+			w := newWorld(t, 3, to(recipient))
+			for _, name := range w.many(2, "h/%d") {
+				w.down(name)
+				w.wait(apart)
+			}
+			w.wait(minute)
+			w.wantActions(recipient, "1", "1+2")
 		})
 	}
 }

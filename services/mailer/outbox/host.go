@@ -119,8 +119,8 @@ func (s *State) hostOf(items []letter.Item) *letter.Host {
 	}
 	for _, x := range s.outagesOfHost(h.Name, first.Recipient) {
 		if x.Closed.IsZero() {
-			by := s.book.Standing(x.Check, x.Outage, s.now).Acknowledged
-			h.Down = append(h.Down, letter.HostOutage{Test: x.Check.Test, Outage: x.Outage, Opened: x.Opened, Acknowledged: by != nil})
+			acknowledged := s.book.IsAcknowledged(x.Check, x.Outage)
+			h.Down = append(h.Down, letter.HostOutage{Test: x.Check.Test, Outage: x.Outage, Opened: x.Opened, Acknowledged: acknowledged})
 		}
 	}
 	h.Running = first.Waited == nil && s.now.Sub(first.Outage.Time) < s.Timing.Host.Follow

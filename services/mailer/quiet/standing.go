@@ -85,6 +85,12 @@ func (b *Book) Acknowledged(c events.Check, outage string) bool {
 	return x != nil && x.acknowledge.ID != ""
 }
 
+// IsAcknowledged reports whether an outage is acknowledged now.
+func (b *Book) IsAcknowledged(c events.Check, outage string) bool {
+	x := b.checks[c][outage]
+	return x != nil && x.acknowledged()
+}
+
 // Episode is a time in which a check flaps. It is one problem, however many outages it has. It ends when the check has been up for
 // SteadyAfter, or with an outage that lasts so long.
 type Episode struct {
