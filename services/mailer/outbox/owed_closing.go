@@ -191,6 +191,8 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 	stray := r.doubt.open && (r.story.steps == 0 || end != nil && !o.follows(end, r)) && o.Traits(r.to).Incidents
 	return !slices.ContainsFunc(line, func(l *row) bool {
 		switch {
+		case stray && r.story.over() && !l.role().closes(): // A correction about the next outage doesn't end this incident.
+			return false
 		case l.corrects == id && l.role().closes() == o.t.last().over():
 			return true
 		case l.at.Equal(r.doubt.at) && (l == end && r.doubt.margin == 0 || l.corrects != "" && l.arrived() && inOrder(r, l) < 0): // They were one message.

@@ -335,3 +335,35 @@ func TestRemindersAfterAnEndThatWasNeverCommitted(t *testing.T) {
 		})
 	}
 }
+
+// A stale DOWN has opened an incident again during the next outage. Of its two corrections, that about the next outage doesn't stand for
+// the other.
+func TestOneOfTwoCorrectionsIsLost(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	slow := w.hold(checked, sendTo(pager)).once()
+	w.down(www)
+	w.a.freeze()
+	w.wait(8 * second)
+	w.a.deaf, w.noConsumer = true, true
+	w.up(www)
+	w.wait(8 * second)
+	w.down(www)
+	for _, e := range w.log[1:] {
+		d := sentBy("z", e.Outage, e.Outage.Time)
+		d.Recipient, d.Notice = pager, events.NoticeID(e.Outage.Outage, e.Outage.Event, pager)
+		w.record(d)
+	}
+	w.wait(8 * second)
+	lost := w.fail(func(a Action) bool {
+		q, ok := a.(Queue)
+		return ok && q.Notice.Corrects != "" && q.Notice.Outage.Event.Ends()
+	}).once()
+	w.a.thaw()
+	slow.end()
+	w.a.deaf, w.noConsumer = false, false
+	w.wait(5 * minute)
+	w.up(www)
+	w.wait(5 * minute)
+	w.expect(lost.hits == 1 && len(w.incidents()) == 0, "%d corrections were lost; open: %v", lost.hits, w.incidents())
+	w.want(pager, "DOWN www/ssh", "DOWN www/ssh (correction)", "UP www/ssh (correction)", "DOWN www/ssh (correction)", "UP www/ssh")
+}
