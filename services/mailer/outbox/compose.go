@@ -169,11 +169,28 @@ func (s *State) incident(r *row, ending bool) (key string, closes []string) {
 			}
 		}
 	}
-	if stale := s.rows[r.corrects]; stale != nil && (stale.story != t.last() || stale.story.over()) {
-		closes = append(closes, stale.story.id)
+	if stale := s.corrected(r); stale != nil && (stale != t.last() || stale.over()) {
+		closes = append(closes, stale.id)
 	}
 	slices.Sort(closes)
 	return key, slices.DeleteFunc(slices.Compact(closes), func(id string) bool { return id == cmp.Or(key, x.id) })
+}
+
+// corrected returns the story of the stale message that a row corrects; nil if there is none. If that message got no reply, only its
+// sender has a row of it.
+func (s *State) corrected(r *row) *story {
+	if r.corrects == "" {
+		return nil
+	}
+	if stale := s.rows[r.corrects]; stale != nil {
+		return stale.story
+	}
+	for _, x := range r.story.topic.stories {
+		if x.noticeID(1, r.to) == r.corrects {
+			return x
+		}
+	}
+	return nil
 }
 
 // references returns a channel's references for its first messages about the stories, and about the host of those that have none.

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -366,4 +367,21 @@ func TestOneOfTwoCorrectionsIsLost(t *testing.T) {
 	w.wait(5 * minute)
 	w.expect(lost.hits == 1 && len(w.incidents()) == 0, "%d corrections were lost; open: %v", lost.hits, w.incidents())
 	w.want(pager, "DOWN www/ssh", "DOWN www/ssh (correction)", "UP www/ssh (correction)", "DOWN www/ssh (correction)", "UP www/ssh")
+}
+
+// A DOWN by turn has got no reply, and its outage is never committed. Another mailer sends the correction, and has no row of that DOWN.
+func TestCorrectionEndsAnIncidentOfAnotherMailer(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	stray := w.decide(www, events.Opened)
+	w.announce(stray)
+	w.wait(second)
+	w.flap(www, 1, 10*second)
+	w.wait(minute)
+	end, stale := w.log[1].Outage, events.NoticeID(stray.Outage.Outage, events.Opened, pager)
+	w.enqueue(events.Notice{
+		ID: events.CorrectionNoticeID(events.NoticeID(end.Outage, end.Event, pager), stale), Recipient: pager, Outage: *end, Created: w.now, Corrects: stale,
+	})
+	w.wait(minute)
+	got := w.lastMail().letter()
+	w.expect(got.Correction && slices.Contains(got.Subjects[0].Closes, stray.Outage.Outage), "the last message is %+v", got.Subjects)
 }
