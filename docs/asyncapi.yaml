@@ -863,6 +863,7 @@ components:
         test: {$ref: '#/components/schemas/Test'}
         recipient: {type: string, maxLength: 254}
         time: {type: string, format: date-time}
+        after: {type: string, format: date-time, description: 'The time of a delivery just before, about the same check and recipient, that the mailer knew when it began this one. So the two arrived in this order, whatever the clocks say.'}
         attempts: {type: integer, minimum: 0}
         answer: {type: string, maxLength: 8192, description: 'The mail server''s reply, or the reason why the notification was given up.'}
         by: {type: string, maxLength: 256, description: The mailer.}

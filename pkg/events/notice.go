@@ -177,6 +177,7 @@ type Delivery struct {
 	Check
 	Recipient string    `json:"recipient"`
 	Time      time.Time `json:"time"`
+	After     time.Time `json:"after,omitzero"` // Time of a delivery just before, about the same check and recipient, that the mailer knew when it began
 	Attempts  int       `json:"attempts"`
 	Answer    string    `json:"answer,omitempty"` // the mail server's answer, or why the mailer gave up
 	By        string    `json:"by"`               // the mailer
@@ -212,6 +213,7 @@ func (d *Delivery) Validate() error {
 	}
 	return cmp.Or(
 		validateTime("time", d.Time),
+		validateTime("after", d.After),
 		validateText("answer", d.Answer, MaxOutput),
 		validateText("by", d.By, maxShortText),
 	)
@@ -240,7 +242,8 @@ func (d *Delivery) validateEvent() error {
 }
 
 func (d *Delivery) tidy() {
-	d.Answer, d.By, d.Time = CleanText(d.Answer, MaxOutput), CleanText(d.By, maxShortText), stamp(d.Time)
+	d.Answer, d.By = CleanText(d.Answer, MaxOutput), CleanText(d.By, maxShortText)
+	d.Time, d.After = stamp(d.Time), stamp(d.After)
 }
 
 func (d *Delivery) version() *int                 { return &d.V }

@@ -268,6 +268,8 @@ var failedOnce = []uint64{
 	5014147,
 	// The judge excused a turn whose server was silent only if that turn was the first to be completed.
 	3505505,
+	// A DOWN was slow, and its sender couldn't tell that the UP had waited for it. Its needless correction came after newer news.
+	7011136,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.
 	2202985, 2216279,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.

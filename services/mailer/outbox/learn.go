@@ -200,7 +200,7 @@ func (s *State) finish(r *row, d *events.Delivery) {
 	if r.state == sent || r.state == to {
 		return
 	}
-	r.at, r.by, r.answer, r.needless = d.Time, d.By, d.Answer, strings.HasPrefix(d.Answer, notSentSeparately)
+	r.at, r.after, r.by, r.answer, r.needless = d.Time, d.After, d.By, d.Answer, strings.HasPrefix(d.Answer, notSentSeparately)
 	if !isChannel(r.to) && !r.needless && !strings.HasPrefix(d.Answer, withoutMajority) {
 		r.answer = "" // Only a channel's reference is needed later.
 	}
@@ -246,7 +246,7 @@ func (s *State) deliveryOf(r *row, how events.Outcome, attempts int, answer stri
 	x := r.story
 	d := events.Delivery{
 		Notice: r.id, Recipient: r.to, Remark: r.remark, Corrects: r.corrects,
-		Outcome: how, Time: cmp.Or(r.at, s.now).UTC(), Attempts: attempts, Answer: answer, By: s.Node,
+		Outcome: how, Time: cmp.Or(r.at, s.now).UTC(), After: r.after, Attempts: attempts, Answer: answer, By: s.Node,
 	}
 	switch {
 	case x.topic.isCheck():

@@ -219,6 +219,8 @@ func (s *State) follows(l, r *row) bool {
 	d := r.doubt
 	margin := d.margin
 	switch {
+	case d.heard.IsZero() && l.after.Equal(d.at): // Its sender had heard of that very message.
+		return true
 	case !d.heard.IsZero() && !l.began.IsZero():
 		return !l.began.Before(sooner(d.heard, d.at.Add(skew)))
 	case l.by == s.Node && (r.by == s.Node || margin > 0):

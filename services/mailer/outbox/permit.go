@@ -20,6 +20,7 @@ type hand struct {
 	taken   time.Time
 	handed  time.Time // its last task
 	began   time.Time // its message
+	after   time.Time // see row.after
 	parcel  *parcel   // nil: its message has begun
 	sending bool      // it is under way, even if another mailer has sent the same
 	tried   bool

@@ -111,7 +111,7 @@ func (s *State) send(m *message) {
 	}
 	underWay(true)
 	for _, r := range slices.Concat(threads...) {
-		if r.hand.began = s.now; r.hand.turn != nil {
+		if r.hand.began, r.hand.after = s.now, s.justBefore(r); r.hand.turn != nil {
 			s.repeatClaim(r.hand.turn)
 		}
 	}
@@ -140,6 +140,15 @@ func (s *State) send(m *message) {
 		s.send(m)
 	})
 	s.sending[id] = m
+}
+
+// justBefore returns the time of the message that a row follows, if that is so recent that the clocks can't tell their order.
+func (s *State) justBefore(r *row) time.Time {
+	l := lastOf(r.story.topic.line(r.key), func(l *row) bool { return l.arrived() && l.role() != acknowledges && inOrder(l, r) < 0 })
+	if l == nil || s.now.Sub(l.seen) > 2*skew {
+		return time.Time{}
+	}
+	return l.at
 }
 
 // middle returns where a message can be split into halves, so that the threads about a check stay together and in order; 0: nowhere.

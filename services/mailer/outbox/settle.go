@@ -56,7 +56,7 @@ func (s *State) delivered(rows []*row, answer string) {
 	var told []events.Told
 	for _, r := range rows {
 		d := s.deliveryOf(r, events.Sent, h.attempt, answer)
-		d.Time = s.now.UTC()
+		d.Time, d.After = s.now.UTC(), h.after.UTC()
 		if h.turn != nil {
 			d.Answer = answerFor(s.Node, s.now)
 		}

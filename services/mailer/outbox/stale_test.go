@@ -385,3 +385,38 @@ func TestCorrectionEndsAnIncidentOfAnotherMailer(t *testing.T) {
 	got := w.lastMail().letter()
 	w.expect(got.Correction && slices.Contains(got.Subjects[0].Closes, stray.Outage.Outage), "the last message is %+v", got.Subjects)
 }
+
+// An UP that has waited for a slow DOWN has come after it, whatever the clocks say. A correction could only overtake newer messages.
+func TestEndThatHasWaitedNeedsNoCorrection(t *testing.T) {
+	for _, recipient := range []string{ann, pager} {
+		t.Run(recipient, func(t *testing.T) {
+			w := newWorld(t, 2, to(recipient))
+			w.taker = w.a
+			slow := w.hold(checked, sendTo(recipient)).once()
+			w.down(www)
+			w.wait(10 * second)
+			w.taker = w.b
+			w.up(www)
+			w.wait(23 * second)
+			slow.end()
+			w.wait(5 * minute)
+			w.want(recipient, "DOWN www/ssh", "UP www/ssh")
+		})
+	}
+}
+
+// An UP that has followed another mailer's copy of a DOWN says nothing about the slow one.
+func TestEndAfterAnotherCopyOfASlowDown(t *testing.T) {
+	w := newWorld(t, 2)
+	w.taker = w.a
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(www)
+	w.wait(20 * second)
+	w.record(sentBy("z", w.log[0].Outage, w.now))
+	w.taker = w.b
+	w.up(www)
+	w.wait(second)
+	slow.end()
+	w.wait(5 * minute)
+	w.want(ann, "UP www/ssh", "DOWN www/ssh", "UP www/ssh (correction)")
+}

@@ -166,6 +166,7 @@ type row struct {
 
 	at       time.Time // when it became final, by the clock of its sender
 	began    time.Time // when its message began, if this mailer has sent it
+	after    time.Time // at of the message just before, if its sender knew of that one when it began
 	by       string
 	answer   string
 	roughly  bool // at is the time of several recipients
