@@ -35,7 +35,7 @@ func (m *Mailer) answerToken(notices ...events.Notice) string {
 	ctx, cancel := context.WithTimeout(context.Background(), m.timing.Courtesy)
 	defer cancel()
 	if err := m.bus.Bundles().Put(ctx, bundle); err != nil {
-		m.log.Debug().Err(err).Msgf("the notification to %s has a link for each outage instead of one for all", a.Recipient)
+		m.log.Warn().Err(err).Msgf("the notification to %s has no link for all its outages, because their list can't be stored", a.Recipient)
 		return ""
 	}
 	a.Outage, a.Bundle = bundle.Name(), true

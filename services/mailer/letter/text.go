@@ -30,12 +30,14 @@ func (v *view) text() string {
 		put(indent, v.HostNote...)
 	}
 	if v.Ack != "" {
-		ask := "To acknowledge it and stop the reminders:"
-		if v.AckAll > 0 {
-			ask = fmt.Sprintf("To acknowledge all %d outages (the command is only for this one):", v.AckAll)
+		if v.AckAll > 0 && v.AckPage != "" {
+			put("", "", fmt.Sprintf("To acknowledge all %d outages and stop their reminders:", v.AckAll))
+			putPage(&b, v.AckPage)
+			put("", "For only this outage:")
+		} else {
+			put("", "", "To acknowledge it and stop the reminders:")
+			putPage(&b, v.AckPage)
 		}
-		put("", "", ask)
-		putPage(&b, v.AckPage)
 		put(indent, v.Ack)
 	}
 	put("", "", "For details:")
