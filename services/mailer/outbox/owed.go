@@ -106,7 +106,7 @@ func (o *owing) event(n *news) bool {
 	case n.Trouble != nil:
 		d.Notify = true
 	case n.Outage.Event == events.Removed:
-		if !o.book.Acknowledged(o.t.check, x.id) {
+		if !o.book.WasAcknowledged(o.t.check, x.id) {
 			d.Remark = noReminders(n.Outage)
 		}
 	case len(c.RecipientSettings(o.t.check)) > 0:

@@ -79,8 +79,8 @@ func (b *Book) freeSince(c events.Check, x *outage, now time.Time) time.Time {
 	return from
 }
 
-// Acknowledged reports whether there is a remark that acknowledges an outage, even one that was undone.
-func (b *Book) Acknowledged(c events.Check, outage string) bool {
+// WasAcknowledged reports whether there is a remark that acknowledges an outage, even one that was undone.
+func (b *Book) WasAcknowledged(c events.Check, outage string) bool {
 	x := b.checks[c][outage]
 	return x != nil && x.acknowledge.ID != ""
 }
