@@ -416,6 +416,7 @@ func TestEndAfterAnotherCopyOfASlowDown(t *testing.T) {
 	w.taker = w.b
 	w.up(www)
 	w.wait(second)
+	w.b.kill() // It would hear of both copies, and correct the second one.
 	slow.end()
 	w.wait(5 * minute)
 	w.want(ann, "UP www/ssh", "DOWN www/ssh", "UP www/ssh (correction)")
