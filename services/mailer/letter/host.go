@@ -54,10 +54,11 @@ func (h *Host) threadOf(lines []*outageLine, recipient string) string {
 	return messageID(events.NoticeID(h.Thread(first.outage, opened(first)), events.Opened, recipient))
 }
 
-// beginsWith reports whether a notice is the first news of the host: about its earliest outage, to somebody who is notified at once.
+// beginsWith reports whether a notice is the first news of the host: about its earliest outage, to somebody who is notified at once, and
+// no retry.
 func (h *Host) beginsWith(n events.Notice) bool {
 	earlier := func(x HostOutage) bool { return x.Outage != n.Outage.Outage && x.Opened.Before(n.Outage.Opened) }
-	return n.Due.IsZero() && n.Instead == "" && !slices.ContainsFunc(h.Down, earlier)
+	return n.Due.IsZero() && n.Instead == "" && n.Waited == nil && !slices.ContainsFunc(h.Down, earlier)
 }
 
 // others returns the tests that are DOWN, except one.

@@ -76,3 +76,16 @@ func TestOneActionForALaterOutage(t *testing.T) {
 		})
 	}
 }
+
+// A retry isn't the first news of its host either: other outages may have been sent meanwhile.
+func TestOneActionInARetry(t *testing.T) {
+	w := newWorld(t, 2)
+	away := w.serverAway()
+	for _, name := range w.many(2, "h/%d") {
+		w.down(name)
+		w.wait(minute)
+	}
+	away.end()
+	w.wait(2 * minute)
+	w.wantActions(ann, "1+2", "1+2")
+}
