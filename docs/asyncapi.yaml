@@ -756,6 +756,7 @@ components:
         due: {type: string, format: date-time, description: 'When it was time to notify this recipient, if that was later than the event.'}
         because: {type: string, maxLength: 1024, description: 'Why this recipient is notified, for example because of being on call.'}
         corrects: {$ref: '#/components/schemas/Id', description: 'A stale notice that may have arrived after the one about this event. This notice repeats the event, with version 5 and an id of its own.'}
+        stale: {$ref: '#/components/schemas/Id', description: 'The outage or trouble that the stale notice was about. If that is over or was never committed, the correction ends its incident.'}
         waited: {$ref: '#/components/schemas/Waited', description: The attempts so far, if the notification had to wait.}
     Bulletin:
       type: object

@@ -26,6 +26,7 @@ type Notice struct {
 	Due       time.Time `json:"due,omitzero"`        // when it was time to notify this recipient, if that was later than the event
 	Because   string    `json:"because,omitempty"`   // why this recipient is notified, for example because of being on call
 	Corrects  string    `json:"corrects,omitempty"`  // id of a stale notice that may have arrived after this event's; then ID is CorrectionNoticeID
+	Stale     string    `json:"stale,omitempty"`     // id of the outage or trouble that the stale notice was about
 	Waited    *Waited   `json:"waited,omitempty"`    // set if the notification couldn't be sent at once
 }
 
@@ -87,6 +88,11 @@ func (n *Notice) Validate() error {
 			return err
 		}
 		want = CorrectionNoticeID(want, n.Corrects)
+	}
+	if n.Stale != "" {
+		if err := validateID("stale", n.Stale); err != nil {
+			return err
+		}
 	}
 	if n.ID != want {
 		return fmt.Errorf("id %q: want %q", Excerpt(n.ID), want)

@@ -270,6 +270,10 @@ var failedOnce = []uint64{
 	3505505,
 	// A DOWN was slow, and its sender couldn't tell that the UP had waited for it. Its needless correction came after newer news.
 	7011136,
+	// A mailer that had missed a beginning waited only 2 s for the leaders, and its WAS DOWN overtook the DOWN.
+	9001850,
+	// Without a leader a copy that lagged passed for the whole log, and an old DOWN by turn for that of a new outage.
+	9110326,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.
 	2202985, 2216279,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.

@@ -24,6 +24,9 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 		if s.lacksHistory(r) && believesOpen(r) { // After an election, the copies have to catch up.
 			return 2 * s.Timing.Election
 		}
+		if r.role() == ends && saysAll(r) && s.rows[r.story.noticeID(1, r.to)] == nil { // Its beginning may be under way.
+			return s.Timing.Overtake
+		}
 		decided := letter.Decided(h.notice)
 		again := h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || h.noWait // It may have a record.
 		if again || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {

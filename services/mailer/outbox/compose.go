@@ -89,7 +89,7 @@ func (s *State) items(t thread) []letter.Item {
 	if x.topic.isCheck() && !x.over() && !r.role().closes() {
 		item.Acknowledged = s.book.Standing(x.topic.check, x.id, s.now).Acknowledged
 	}
-	item.Incident, item.Closes = s.incident(r, r.role().closes() || t.saysOver() || item.Removed)
+	item.Incident, item.Closes = s.incident(r, t, r.role().closes() || t.saysOver() || item.Removed)
 	if end := x.latest; t.saysOver() && x.topic.isCheck() && end != nil && end.ends() { // It has the Message-ID of the end.
 		closing := item
 		item.ID, item.Remark = x.noticeID(1, r.to), nil
@@ -138,8 +138,9 @@ func (s *State) missedBeginning(r *row) (e Event, ok bool) {
 }
 
 // incident returns the key under which a service keeps a row's problem, if that isn't the story's id. If the message ends the problem, it
-// also returns the other keys under which it may have been opened: by a mailer of an older version, or without a majority.
-func (s *State) incident(r *row, ending bool) (key string, closes []string) {
+// also returns the other keys under which it may have been opened: by a mailer of an older version, without a majority, or by
+// the stale messages that the rows of its thread correct.
+func (s *State) incident(r *row, with thread, ending bool) (key string, closes []string) {
 	x := r.story
 	t := x.topic
 	if t.bulletin != "" {
@@ -169,28 +170,13 @@ func (s *State) incident(r *row, ending bool) (key string, closes []string) {
 			}
 		}
 	}
-	if stale := s.corrected(r); stale != nil && (stale != t.last() || stale.over()) {
-		closes = append(closes, stale.id)
+	for _, l := range with {
+		if id, last := l.hand.notice.Stale, t.last(); id != "" && (last == nil || last.id != id || last.over()) {
+			closes = append(closes, id)
+		}
 	}
 	slices.Sort(closes)
 	return key, slices.DeleteFunc(slices.Compact(closes), func(id string) bool { return id == cmp.Or(key, x.id) })
-}
-
-// corrected returns the story of the stale message that a row corrects; nil if there is none. If that message got no reply, only its
-// sender has a row of it.
-func (s *State) corrected(r *row) *story {
-	if r.corrects == "" {
-		return nil
-	}
-	if stale := s.rows[r.corrects]; stale != nil {
-		return stale.story
-	}
-	for _, x := range r.story.topic.stories {
-		if x.noticeID(1, r.to) == r.corrects {
-			return x
-		}
-	}
-	return nil
 }
 
 // references returns a channel's references for its first messages about the stories, and about the host of those that have none.

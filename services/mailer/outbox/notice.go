@@ -11,7 +11,7 @@ var errNoEvent = errors.New("the history no longer has the event")
 // noticeOf writes a notice that is owed.
 func (s *State) noticeOf(w want) (events.Notice, error) {
 	n := events.Notice{
-		ID: w.id, Recipient: w.to, Created: s.now.UTC(), Remark: w.about, Instead: w.instead, Due: w.due, Corrects: w.corrects,
+		ID: w.id, Recipient: w.to, Created: s.now.UTC(), Remark: w.about, Instead: w.instead, Due: w.due, Corrects: w.corrects, Stale: w.stale,
 	}
 	if w.why != nil {
 		n.Because = w.why()

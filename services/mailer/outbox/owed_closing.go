@@ -210,7 +210,7 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 
 // endsToo reports whether the message of an end also ends the incident of another story, if its sender knows of that.
 func (s *State) endsToo(end *row, x *story) bool {
-	_, closes := s.incident(end, true)
+	_, closes := s.incident(end, nil, true)
 	return slices.Contains(closes, x.id)
 }
 
@@ -249,7 +249,7 @@ func uncorrected(stale *row) string {
 func (o *owing) correct(stale *row, x *story, step int) {
 	corrects := uncorrected(stale)
 	id := events.CorrectionNoticeID(x.noticeID(step, stale.to), corrects)
-	o.want(want{row: row{id: id, to: stale.to, story: x, step: step, corrects: corrects}, catalog: o.catalog}, false)
+	o.want(want{row: row{id: id, to: stale.to, story: x, step: step, corrects: corrects}, stale: stale.story.id, catalog: o.catalog}, false)
 }
 
 // closedBy returns the row by which the recipient has learned that what another row is about is over; nil if there is none.

@@ -197,7 +197,7 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 			return
 		}
 		t.deep = t.deep || deep
-		s.learnLog(t, got, isWhole(got.Events, since))
+		s.learnLog(t, got, t.isWhole(got.Events, since))
 		all := make(map[string]Found, len(ids))
 		for i, id := range ids {
 			all[id] = got.Found[i]
@@ -219,8 +219,12 @@ func (s *State) withEnds(ids []string) []string {
 }
 
 // isWhole reports whether the events of a Find are all since a moment. They aren't if the copy that has answered lacks the last one.
-func isWhole(all []Event, since time.Time) bool {
+// Without a leader the last one is from that copy too, so this mailer may know a later one.
+func (t *topic) isWhole(all []Event, since time.Time) bool {
 	n := len(all)
+	if x := t.last(); x != nil && x.seq > 0 && (n == 0 || all[n-1].Seq < x.seq) {
+		return false
+	}
 	return !since.IsZero() && (n == 0 || all[n-1].Stored.Before(since) || n > 1 && all[n-2].Seq >= all[n-1].Seq)
 }
 

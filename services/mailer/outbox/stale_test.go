@@ -1,7 +1,6 @@
 package outbox
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -369,21 +368,24 @@ func TestOneOfTwoCorrectionsIsLost(t *testing.T) {
 	w.want(pager, "DOWN www/ssh", "DOWN www/ssh (correction)", "UP www/ssh (correction)", "DOWN www/ssh (correction)", "UP www/ssh")
 }
 
-// A DOWN by turn has got no reply, and its outage is never committed. Another mailer sends the correction, and has no row of that DOWN.
+// A DOWN by turn has got no reply, and its outage is never committed. Another mailer sends the correction, and has never heard of that outage.
 func TestCorrectionEndsAnIncidentOfAnotherMailer(t *testing.T) {
-	w := newWorld(t, 1, to(pager))
+	w := newWorld(t, 2, to(pager))
+	w.lose(sendTo(pager)).once()
 	stray := w.decide(www, events.Opened)
-	w.announce(stray)
-	w.wait(second)
+	for len(w.inbox) == 0 {
+		w.tell(Uncommitted{events.Uncommitted{By: "a", Since: noon, Outage: stray.Outage}})
+		w.wait(second)
+	}
+	away := w.refuse(sendTo(pager), Failure{Waits: events.ForServer})
+	w.wait(2 * minute)
+	away.end()
+	w.b.restart()
+	w.wait(minute)
+	w.taker = w.b
 	w.flap(www, 1, 10*second)
-	w.wait(minute)
-	end, stale := w.log[1].Outage, events.NoticeID(stray.Outage.Outage, events.Opened, pager)
-	w.enqueue(events.Notice{
-		ID: events.CorrectionNoticeID(events.NoticeID(end.Outage, end.Event, pager), stale), Recipient: pager, Outage: *end, Created: w.now, Corrects: stale,
-	})
-	w.wait(minute)
-	got := w.lastMail().letter()
-	w.expect(got.Correction && slices.Contains(got.Subjects[0].Closes, stray.Outage.Outage), "the last message is %+v", got.Subjects)
+	w.wait(30 * minute)
+	w.expect(len(w.incidents()) == 0, "open: %v", w.incidents())
 }
 
 // An UP that has waited for a slow DOWN has come after it, whatever the clocks say. A correction could only overtake newer messages.
@@ -420,4 +422,46 @@ func TestEndAfterAnotherCopyOfASlowDown(t *testing.T) {
 	slow.end()
 	w.wait(5 * minute)
 	w.want(ann, "UP www/ssh", "DOWN www/ssh", "UP www/ssh (correction)")
+}
+
+// A mailer that has missed a beginning doesn't say WAS DOWN just because the leaders are slow to answer. The DOWN may be under way.
+func TestEndWaitsForTheLeadersAboutItsBeginning(t *testing.T) {
+	w := newWorld(t, 2)
+	w.b.kill()
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(www)
+	w.wait(second)
+	w.b.restart()
+	w.wait(15 * second)
+	away := w.fail(every[Find]).on(w.b)
+	w.taker = w.b
+	w.up(www)
+	w.wait(15 * second)
+	slow.end()
+	away.end()
+	w.wait(5 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+}
+
+// A copy of the log that lacks the current outage may lack more. So it doesn't show that an earlier DOWN by turn was about this outage.
+func TestLaggingCopyCoversNoOutage(t *testing.T) {
+	w := newWorld(t, 1)
+	e := w.uncommitted(www, events.Opened)
+	w.wait(33 * second)
+	w.want(ann, "DOWN www/ssh")
+	w.a.deaf, w.noConsumer, w.noMajority = true, true, false
+	unread := w.fail(every[ReadEvents])
+	w.commit(e)
+	w.wait(minute)
+	w.up(www)
+	w.wait(minute)
+	w.a.deaf = false
+	lags := w.answer(before, every[Find], Result{Outcome: Done, Found: make([]Found, 1)}).once()
+	w.down(www)
+	w.wait(second)
+	lags.end()
+	unread.end()
+	w.noConsumer = false
+	w.wait(5 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
 }
