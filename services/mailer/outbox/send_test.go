@@ -465,3 +465,16 @@ func TestQueuedAgainAfterRestart(t *testing.T) {
 	w.want(ann, "DOWN www/ssh")
 	w.wantSettled()
 }
+
+// An old notice has a long pause between its attempts. A new one for the same recipient doesn't wait for as long.
+func TestNewNoticeShortensThePauseOfAnOldOne(t *testing.T) {
+	w := newWorld(t, 2)
+	full := w.putOff(ann)
+	w.down(www)
+	w.wait(2 * hour)
+	w.down(db)
+	w.wait(30 * second)
+	full.end()
+	w.wait(minute)
+	w.wantEach(ann, []string{www, db}, "DOWN")
+}

@@ -141,7 +141,7 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 	for _, r := range slices.Concat(threads...) {
 		h := r.hand
 		h.tried = f.Fault != Withdrawn
-		switch why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.now.Sub(later(h.since, s.reached[r.key]))); {
+		switch why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.failingFor(r)); {
 		case s.settleIfNeedless(r):
 		case f.Fault == Withdrawn:
 			s.letGo(r, false, 0)
@@ -165,8 +165,17 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 	}
 }
 
+// failingFor returns for how long the newest notice that waits with a row in hand has failed, while the recipient has got nothing.
+func (s *State) failingFor(r *row) time.Duration {
+	since := later(r.hand.since, s.reached[r.key])
+	if g := s.blamed[r.key]; g != nil {
+		since = later(since, g.since)
+	}
+	return s.now.Sub(since)
+}
+
 // decide returns why a notice of this age is given up after a failed attempt, or else the time until the next one. The last attempt comes
-// when GiveUp is reached. failing is for how much of its age the recipient has got nothing.
+// when GiveUp is reached. failing is what failingFor returns.
 func (t Timing) decide(f *Failure, channel bool, attempt int, age, failing time.Duration) (giveUp string, again time.Duration) {
 	switch {
 	case f.Fault == BadAddress:

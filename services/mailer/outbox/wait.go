@@ -43,6 +43,7 @@ type group struct {
 	due   time.Time
 	tried time.Time // the last failed attempt
 	by    string    // the mailer that stored the record which made it due; empty: nobody goes first
+	since time.Time // when its newest notice was first queued
 	alarm alarm
 
 	open bool   // an attempt has succeeded since the last failure
@@ -84,7 +85,7 @@ func (s *State) wait(r *row, w *events.Waiting) {
 	}
 	g := s.groupOf(key)
 	first := g.rows.Len() == 0
-	r.group, r.element = g, g.rows.PushBack(r)
+	r.group, r.element, g.since = g, g.rows.PushBack(r), later(g.since, sooner(r.since, s.now))
 	s.waiting++
 	if !r.claimed {
 		r.waits = key
