@@ -274,6 +274,20 @@ var failedOnce = []uint64{
 	9001850,
 	// Without a leader a copy that lagged passed for the whole log, and an old DOWN by turn for that of a new outage.
 	9110326,
+	// The sender of a slow end learned of another incident meanwhile, and took that for ended.
+	21000775,
+	// A reminder followed an UP by a node that was cut off, whose clock was ahead.
+	21011866,
+	// An open outage was decided again, and became news when the end of the first was sent by turn.
+	21012511,
+	// An escalation repeated a first notification that the copies of the log lacked.
+	21015635,
+	// A reminder followed an UP whose commit was still being tried.
+	21021951,
+	// A notice waited for the long pause of an older one.
+	21029346,
+	// A turn's probe got no answer, and it sent what another mailer had announced from the queue.
+	21041935,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.
 	2202985, 2216279,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.

@@ -60,7 +60,7 @@ func (s *State) unclear(r *row) (ids []string) {
 		}
 	}
 	first := !slices.ContainsFunc(line, func(l *row) bool { return l != r && l.story == x && l.role().opens() })
-	if first && (r.role() == ends || r.role() == repeats && r.remark != "") {
+	if first && (r.role() == ends || r.role() == repeats && r.remark != "" || !r.hand.notice.Due.IsZero()) {
 		ids = append(ids, firstNotices(x, r.to)...)
 	}
 	for _, l := range line {

@@ -123,7 +123,7 @@ func (s *State) finishByTurn(r *row, t events.Told) {
 	if t.By == s.Node { // Other mailers also repeat what they have only heard.
 		d.By = t.By
 	}
-	r.doubtUnaware(&d)
+	s.doubtUnaware(r, &d)
 	s.finish(r, &d)
 }
 

@@ -163,7 +163,7 @@ func (in Delivered) apply(s *State) {
 		r.doubt = &doubt{at: d.Time, open: true}
 	}
 	if in.Read {
-		r.doubtUnaware(d)
+		s.doubtUnaware(r, d)
 	}
 	s.finish(r, d)
 	if in.Read {
@@ -229,13 +229,17 @@ func doubtOvertaken(line []*row) {
 }
 
 // doubtUnaware takes a delivery that this mailer hasn't heard at once, so that neither sender may have waited for the other. Its own earlier
-// messages that are dated after it may have arrived after it.
-func (r *row) doubtUnaware(d *events.Delivery) {
+// messages that are dated after it may have arrived after it. If it was a turn that was cut off, so may those just before.
+func (s *State) doubtUnaware(r *row, d *events.Delivery) {
 	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || strings.HasPrefix(d.Answer, notSentSeparately) {
 		return
 	}
+	earliest := d.Time
+	if strings.HasPrefix(d.Answer, withoutMajority) && s.now.Sub(d.Time) > skew {
+		earliest = d.Time.Add(-skew)
+	}
 	for _, own := range r.story.topic.line(r.key) {
-		if !own.began.IsZero() && own.doubt == nil && own.role() != acknowledges && inOrder(own, r) < 0 && own.at.After(d.Time) {
+		if !own.began.IsZero() && own.doubt == nil && own.role() != acknowledges && inOrder(own, r) < 0 && own.at.After(earliest) {
 			own.doubt = &doubt{at: own.at, open: own.role().opens()}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // A notice may have been overtaken by the time that it can be sent. Then it is recorded without a message of its own.
@@ -58,7 +59,7 @@ func (s *State) overtakenBy(r *row) *row {
 	x := r.story
 	line := x.topic.line(r.key)
 	end := closedBy(line, r)
-	if end != nil && !x.over() && r.role() > flaps && isTakenBack(line, end) {
+	if end != nil && !x.over() && r.role() > flaps && isTakenBack(line, end) && s.now.Sub(x.announced) > told.Fresh {
 		return nil
 	}
 	if end != nil && r.role() == flaps && end.role() == ends && end.story == x && !x.removed {

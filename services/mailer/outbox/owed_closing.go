@@ -198,7 +198,7 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 		case l.at.Equal(r.doubt.at) && (l == end && r.doubt.margin == 0 || l.corrects != "" && l.arrived() && inOrder(r, l) < 0): // They were one message.
 			return true
 		case stray:
-			knew := r.story.steps == 0 && r.arrived() && l.arrived() && l.role() == ends && l.at.After(r.seen.Add(skew))
+			knew := r.story.steps == 0 && r.arrived() && l.arrived() && l.role() == ends && l.beganAfter(r.seen)
 			return l.corrects == id || knew && o.endsToo(l, r.story)
 		case l.corrects == "" && l.story.over() && r.story.began.Sub(l.story.ended) > skew: // Old news may have come long before its reply.
 			return false

@@ -106,7 +106,7 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		h := r.hand
 		f, found := p.found[r.id]
 		switch {
-		case h.turn != nil && len(h.tasks) == 0 && !p.asked.IsZero() && !s.handsOut.Before(p.asked) && !r.final() && f.Place > 0:
+		case h.turn != nil && len(h.tasks) == 0 && !r.final() && f.Place > 0 && s.queueWorks(p, h.turn):
 			s.letGo(r, false, 0) // Another mailer may have that task.
 		case r.final() || h.seq != 0 || h.turn != nil:
 		case !h.claims():
@@ -131,6 +131,11 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		}
 	}
 	return time.Time{}, p.claims == 0
+}
+
+// queueWorks reports whether the queue seems to hand out the notices of a turn: the probe says so, or another mailer is sending one.
+func (s *State) queueWorks(p *parcel, t *turn) bool {
+	return !p.asked.IsZero() && (!s.handsOut.Before(p.asked) || s.told.ClaimedByOthers(t.About(), s.now))
 }
 
 // keepTask lets go of a row whose task may no longer be the only permit to send it.

@@ -211,6 +211,11 @@ func (r *row) pending() bool {
 // arrived reports whether the recipient got a message with this notice.
 func (r *row) arrived() bool { return r.state == sent && !r.needless }
 
+// beganAfter reports whether a row's message began after a moment. Only its sender knows that; the others go by when it arrived.
+func (r *row) beganAfter(at time.Time) bool {
+	return r.at.After(at.Add(skew)) && (r.began.IsZero() || r.began.After(at))
+}
+
 // byTurn reports whether a final row was sent without the queue, or its sender couldn't record it in time.
 func (r *row) byTurn() bool { return strings.HasPrefix(r.answer, withoutMajority) }
 

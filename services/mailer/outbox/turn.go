@@ -62,7 +62,7 @@ func (in Uncommitted) apply(s *State) {
 	if x.announced = s.now; e.ends() {
 		x.proposedEnd = e.decided()
 	}
-	if e.ends() || !x.over() { // Otherwise the turn of its end says both.
+	if e.ends() || !x.over() && !x.endedAsAnother() { // Otherwise the turn of its end says both.
 		s.told.Uncommitted(in.Uncommitted, s.now)
 	}
 	if s.tick.place == 0 {
@@ -175,10 +175,7 @@ func (s *State) unqueued(x *story) (people []string) {
 // others have decided, and go on announcing that after it has ended.
 func (s *State) isOldNews(x *story, key string) bool {
 	last := x.topic.last()
-	ended := slices.ContainsFunc(x.topic.stories, func(y *story) bool {
-		return y.ended.After(x.began) && (y.ended.Sub(x.began) > skew || y.began.Sub(x.began).Abs() < skew)
-	})
-	if x.steps > 0 || ended {
+	if x.steps > 0 || x.endedAsAnother() {
 		return x.steps == 0
 	}
 	line := x.topic.line(key)
@@ -190,6 +187,14 @@ func (s *State) isOldNews(x *story, key string) bool {
 		})
 	}
 	return r != nil && r.role().opens() && !r.story.over() && (r.story == last || s.now.Sub(r.at) < told.SameFor)
+}
+
+// endedAsAnother reports whether a story isn't in the log, and one that is has ended since it began. That end may not be committed yet.
+func (x *story) endedAsAnother() bool {
+	return x.steps == 0 && slices.ContainsFunc(x.topic.stories, func(y *story) bool {
+		end := cmp.Or(y.ended, y.proposedEnd)
+		return y.steps > 0 && end.After(x.began) && (end.Sub(x.began) > skew || y.began.Sub(x.began).Abs() < skew)
+	})
 }
 
 // claimOf returns the message that this mailer notifies people of an event. Nodes of the first release must be able to read it.

@@ -313,8 +313,13 @@ func (b *Book) IsIdle() bool { return len(b.uncommitted) == 0 }
 // Claimed reports whether a mailer is notifying people of this right now, as far as is known.
 func (b *Book) Claimed(about string, now time.Time) bool {
 	m := b.uncommitted[about]
+	return b.ClaimedByOthers(about, now) || m != nil && m.busy
+}
+
+// ClaimedByOthers is Claimed without this mailer.
+func (b *Book) ClaimedByOthers(about string, now time.Time) bool {
 	at, heard := b.claimed[about]
-	return heard && now.Sub(at) < Telling || m != nil && m.busy
+	return heard && now.Sub(at) < Telling
 }
 
 // OwnClaim returns when this mailer made or last renewed its claim; the zero time: it has none.

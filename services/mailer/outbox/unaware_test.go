@@ -1,0 +1,115 @@
+package outbox
+
+import (
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// In these stories a mailer or an arbiter acts without knowing what another one has done.
+
+// A mailer whose copy of the log lacks the first notification doesn't send it again as an escalation.
+func TestEscalationAsksForOtherFirstNotifications(t *testing.T) {
+	w := newWorld(t, 1, to(bob), after(minute, ann))
+	w.down(www)
+	w.wait(30 * second)
+	d := sentBy("z", w.log[0].Outage, w.now)
+	d.Remark = events.RemarkID(d.Outage, events.Reminded, 1)
+	d.Notice = events.RemarkNoticeID(d.Remark, ann)
+	w.delivered[d.Notice] = d // Only the leader has it.
+	w.wait(5 * minute)
+	w.want(ann)
+	w.wantSettled()
+}
+
+// toldBy returns the message that a node has sent an event by turn just now.
+func (w *world) toldBy(node string, e Event, to string) Told {
+	return Told{events.Told{By: node, About: e.told().About, Event: e.told().ID, Recipients: []string{to}, Decided: e.decided(), Time: w.now}}
+}
+
+// The sender of a slow UP learns of another incident while that is under way. The UP can't have ended it.
+func TestIncidentThatIsLearnedDuringASlowEnd(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	stray := w.decide(www, events.Opened)
+	told := w.toldBy("z", stray, pager)
+	w.down(www)
+	w.wait(minute)
+	slow := w.hold(checked, sendTo(pager)).once()
+	w.up(www)
+	w.wait(second)
+	w.tell(told)
+	w.wait(15 * second)
+	slow.end()
+	w.wait(10 * minute)
+	closes := w.lastMail().letter().Subjects[0].Closes
+	w.expect(len(closes) == 1 && closes[0] == stray.Outage.Outage, "the last message also ends %v", closes)
+}
+
+// A node that is cut off sends UP, and its clock is ahead. A reminder that is dated just before may have arrived after it.
+func TestReminderBesideAnUnheardEnd(t *testing.T) {
+	w := newWorld(t, 1)
+	w.remind(hour)
+	w.down(www)
+	for len(w.inbox) < 2 {
+		w.wait(second)
+	}
+	w.wait(2 * second)
+	end := w.decide(www, events.Closed)
+	told := w.toldBy("z", end, ann)
+	w.wait(25 * second)
+	w.tell(told)
+	w.majorityIsBack(end)
+	w.want(ann, "DOWN www/ssh", "STILL DOWN www/ssh", "UP www/ssh (correction)")
+}
+
+// An arbiter that can't read the log decides an open outage again. That is no news after the end, and doesn't hide the next outage.
+func TestOutageThatIsDecidedAgainEndsWithTheFirst(t *testing.T) {
+	w := newWorld(t, 2)
+	w.down(www)
+	w.wait(minute)
+	first := w.open[check(www)]
+	w.uncommitted(www, events.Opened)
+	w.wait(minute)
+	w.open[check(www)] = first
+	w.uncommitted(www, events.Closed)
+	w.wait(2 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+	w.uncommitted(www, events.Opened)
+	w.wait(2 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
+}
+
+// Whoever has got an UP by turn gets no reminder of that outage while an arbiter is still trying to commit its end.
+func TestNoReminderWhileTheEndIsAnnounced(t *testing.T) {
+	w := newWorld(t, 1)
+	w.remind(5 * minute)
+	w.down(www)
+	w.wait(minute)
+	w.uncommitted(www, events.Closed)
+	w.wait(2 * minute)
+	w.uncommitted(www, events.Opened)
+	w.wait(3 * minute)
+	w.noMajority = false
+	w.wait(minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
+}
+
+// A mailer's probes get no answer, but it finds the notice in the queue and hears that another mailer is sending it. Its turn sends nothing.
+func TestTurnLeavesAQueuedNoticeToItsSender(t *testing.T) {
+	w := newWorld(t, 2)
+	w.fail(every[Probe]).on(w.a)
+	w.fail(every[Find]).on(w.b)
+	w.taker, w.b.deaf = w.b, true
+	slow := w.hold(checked, sendTo(ann)).on(w.b)
+	refused := w.putOff(ann).on(w.a)
+	w.down(www)
+	for refused.hits == 0 {
+		w.wait(second)
+	}
+	refused.end()
+	w.b.deaf = false
+	w.wait(15 * second)
+	slow.end()
+	w.wait(5 * minute)
+	w.want(ann, "DOWN www/ssh")
+}
