@@ -146,7 +146,7 @@ func (s *State) keepTask(p *parcel, r *row, f Found) {
 	switch {
 	case f.Record != nil && roundOf(&f.Record.Notice) > round || f.Place > last.Place || r.state == waiting && r.round > round+1:
 		s.letGo(r, true, 0) // It has gone on as a record, and its mailer couldn't take it out of the queue.
-	case p.answered && p.silent.Sub(h.taken) > s.Timing.Claim/2 && len(h.tasks) == 1:
+	case !r.story.topic.led.Before(p.asked) && p.silent.Sub(h.taken) > s.Timing.Claim/2 && len(h.tasks) == 1:
 		s.letGo(r, false, s.Timing.First) // While the leaders were away, nobody could extend it.
 	case r.role() == alone && !h.notice.Bulletin.Ends && s.Traits(r.to).Incidents && s.isBlind(p) && s.now.Sub(h.since) < fresh:
 		s.letGo(r, false, s.Timing.First) // The warning may have ended, and nothing would end its incident again.

@@ -159,6 +159,7 @@ type search struct {
 	calls   int             // under way
 	found   map[string]bool // notices that the leaders had nowhere at foundAt
 	foundAt time.Time
+	led     time.Time // when the leaders last answered about its notices
 	logged  bool      // its earlier events were read since its latest one is known
 	deep    bool      // all of its remarks were read
 	reading bool      // its events are being read for a turn
@@ -196,7 +197,9 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 			then(nil)
 			return
 		}
-		t.deep = t.deep || deep
+		if t.deep = t.deep || deep; len(ids) > 0 {
+			t.led = s.now
+		}
 		s.learnLog(t, got, t.isWhole(got.Events, since))
 		all := make(map[string]Found, len(ids))
 		for i, id := range ids {
