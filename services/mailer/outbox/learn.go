@@ -133,6 +133,7 @@ func (w Waits) apply(s *State) {
 	case r.final(), r.hand != nil && w.By == s.Node && !w.Read: // Of its own record this mailer learns whether it is stored.
 	case roundOf(&w.Notice) > r.round || r.state == gone || !w.Read && isClaim(&w.Waiting) && roundOf(&w.Notice) == r.round:
 		s.wait(r, &w.Waiting)
+		r.late = !w.Read && s.isLate(&w.Waiting)
 		r.sure = w.Read || r.role() != alone // Only a mailer that had its task writes the first record.
 	}
 }

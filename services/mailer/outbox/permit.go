@@ -98,7 +98,12 @@ func (s *State) reach(r *row) {
 
 // free reports whether no mailer is sending a notice that waits, as far as is known. A claim ends by this mailer's own clock.
 func (s *State) free(r *row) bool {
-	return r.state == waiting && (!r.claimed || s.now.Sub(r.seen) >= s.Timing.Claim)
+	return r.state == waiting && (!r.claimed && !r.late || s.now.Sub(r.seen) >= s.Timing.Claim)
+}
+
+// isLate reports whether a record is written so long after the first attempt that the queue has handed the task to another mailer.
+func (s *State) isLate(w *events.Waiting) bool {
+	return s.others && roundOf(&w.Notice) == 1 && !w.Tried.IsZero() && s.now.Sub(w.Tried) >= s.Timing.Claim
 }
 
 // claim writes a record back with the next round, as one that isn't due, if nobody has changed it. It does so again and again, as long as

@@ -225,7 +225,7 @@ func (s *State) postponed(r *row, store Store, got Result) {
 		s.resolve(StoreProblem)
 		if !r.final() && r.round <= roundOf(&w.Notice) {
 			s.wait(r, w)
-			r.sure = true
+			r.sure, r.late = true, s.isLate(w)
 		}
 		h.tasks = slices.DeleteFunc(h.tasks, func(t Task) bool { return t.ID == store.Task })
 		s.letGo(r, true, 0)

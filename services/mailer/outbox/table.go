@@ -156,6 +156,7 @@ type row struct {
 
 	round   int   // of its record; 0: it never had one
 	claimed bool  // the record is a claim
+	late    bool  // the record counts as one: see isLate
 	stamp   int64 // Tried of the record. Records of one round differ in that, if an attempt to store one has failed.
 	group   *group
 	element *list.Element

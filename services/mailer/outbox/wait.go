@@ -66,7 +66,7 @@ func (s *State) wait(r *row, w *events.Waiting) {
 	s.leaveGroup(r)
 	s.move(r, waiting)
 	r.round, r.claimed, r.since, s.others = waited.Round, isClaim(w), waited.Since, s.others || w.By != s.Node
-	r.stamp = w.Tried.UnixMilli()
+	r.stamp, r.late = w.Tried.UnixMilli(), false
 	key, due, by := groupKey{notice: r.id}, w.Due, unique.Make(w.By).Value()
 	switch {
 	case r.claimed:
