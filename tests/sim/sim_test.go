@@ -288,6 +288,12 @@ var failedOnce = []uint64{
 	21029346,
 	// A turn's probe got no answer, and it sent what another mailer had announced from the queue.
 	21041935,
+	// A mailer thawed and made a record of a task that another one was sending. A third one claimed it at once.
+	21055217,
+	// A mailer kept a task from before the leaders were away, although they had answered another search of it since.
+	21056715, 22003275,
+	// A copy of the log lagged, and what two arbiters had decided together was sent twice by turn.
+	22001079, 22002165,
 	// The judge wanted a correction although all disks had failed, and all nodes had died.
 	2202985, 2216279,
 	// The judge took two outages for one: it had lost the committed end between them for an earlier one that was only announced.

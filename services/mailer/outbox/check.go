@@ -24,8 +24,8 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 		if s.lacksHistory(r) && believesOpen(r) { // After an election, the copies have to catch up.
 			return 2 * s.Timing.Election
 		}
-		if r.role() == ends && saysAll(r) && s.rows[r.story.noticeID(1, r.to)] == nil { // Its beginning may be under way.
-			return s.Timing.Overtake
+		if r.role() == ends && saysAll(r) && s.rows[r.story.noticeID(1, r.to)] == nil && r.story.topic.last().over() {
+			return s.Timing.Overtake // Its beginning may be under way, and no new outage waits behind it.
 		}
 		decided := letter.Decided(h.notice)
 		again := h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || h.noWait // It may have a record.

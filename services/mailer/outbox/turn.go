@@ -118,10 +118,16 @@ func (s *State) readBeforeTurn(u events.Uncommitted) {
 	if t := s.topicOf(e.key()); !t.reading && s.busy < 2*mostCalls {
 		t.reading, s.busy = true, s.busy+1
 		s.find(t, nil, s.historyFor(e), func(found map[string]Found) {
-			t.reading, t.logged, s.busy = false, found != nil, s.busy-1
+			t.reading, t.logged, s.busy = false, found != nil && (t.logged || s.hasTwin(e.told())), s.busy-1
 			s.told.Read(u.About(), t.log(), s.now)
 		})
 	}
+}
+
+// hasTwin reports whether people were notified by turn of something that was decided together with an event. Only then is a copy of the log
+// that lags good enough to take the two for one: otherwise it may lack an end between them.
+func (s *State) hasTwin(e told.Event) bool {
+	return slices.ContainsFunc(s.told.To(e.About, ""), func(m events.Told) bool { return m.Decided.Sub(e.Decided).Abs() < told.SameMoment })
 }
 
 // unnotified returns who is notified of an event by turn. Nobody can acknowledge it, so nobody waits for that; hours and rotas apply,

@@ -113,3 +113,57 @@ func TestTurnLeavesAQueuedNoticeToItsSender(t *testing.T) {
 	w.wait(5 * minute)
 	w.want(ann, "DOWN www/ssh")
 }
+
+// A copy of the log that lags keeps no turn from sending a new outage: it may lack the end of the one before.
+func TestLaggingCopyStopsNoTurn(t *testing.T) {
+	w := newWorld(t, 1)
+	e := w.uncommitted(www, events.Opened)
+	w.wait(33 * second)
+	w.a.deaf, w.noConsumer, w.noMajority = true, true, false
+	w.fail(every[ReadEvents])
+	w.commit(e)
+	w.wait(minute)
+	w.up(www)
+	w.wait(minute)
+	w.answer(before, func(a Action) bool { return every[Find](a) && !needsMajority(a) }, Result{Outcome: Done})
+	w.a.deaf, w.noMajority = false, true
+	w.down(www)
+	w.wait(2 * minute)
+	w.want(ann, "DOWN www/ssh", "DOWN www/ssh")
+}
+
+// An end whose mailer has missed the beginning stops waiting for the leaders when the check is down again.
+func TestUnclearEndDelaysNoNewOutage(t *testing.T) {
+	w := newWorld(t, 2)
+	w.b.deaf, w.noConsumer = true, true
+	w.down(www)
+	w.wait(5 * second)
+	w.fail(every[Find]).on(w.b)
+	w.fail(every[ReadRest]).on(w.b)
+	w.taker, w.b.deaf = w.b, false
+	w.up(www)
+	w.wait(3 * second)
+	w.taker = w.a
+	w.down(www)
+	w.wait(3 * minute)
+	w.want(ann, "DOWN www/ssh", "WAS DOWN www/ssh", "8s DOWN www/ssh")
+}
+
+// A mailer thaws, and stores its failed attempt while another one is sending the same DOWN. The UP doesn't take that record along at once.
+func TestLateRecordCountsAsAClaim(t *testing.T) {
+	w := newWorld(t, 2)
+	w.taker = w.a
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(www)
+	n := w.queue[events.NoticeID(w.log[0].Outage.Outage, events.Opened, ann)].Notice
+	n.Waited = &events.Waited{Round: 1, Attempts: 1, Since: noon, Server: "smtp", Failure: "refused"}
+	w.wait(21 * second)
+	w.taker = w.b
+	w.up(www)
+	w.store(Store{Waiting: events.Waiting{Notice: n, For: events.ForServer, Tried: noon, Due: noon.Add(5 * second), By: "z"}}, new(Result))
+	w.wait(8 * second)
+	slow.end()
+	w.wait(5 * minute)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+	w.wantSettled()
+}
