@@ -1,6 +1,7 @@
 package bus_test
 
 import (
+	"context"
 	"io"
 	"testing"
 
@@ -26,7 +27,7 @@ func TestGrowing(t *testing.T) {
 			Node: node, Data: data, Nodes: addr, Listen: listen, ClientListen: "127.0.0.1:0", Log: zerolog.New(io.Discard),
 		})
 		must(t, err)
-		t.Cleanup(func() { _ = b.Close(within(t)) })
+		t.Cleanup(func() { must(t, b.Close(context.WithoutCancel(t.Context()))) })
 		return b
 	}
 
