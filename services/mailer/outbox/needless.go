@@ -59,7 +59,8 @@ func (s *State) overtakenBy(r *row) *row {
 	x := r.story
 	line := x.topic.line(r.key)
 	end := closedBy(line, r)
-	if end != nil && !x.over() && r.role() > flaps && isTakenBack(line, end) && s.now.Sub(x.announced) > told.Fresh {
+	early := r.role() == repeats && s.now.Sub(x.announced) <= told.Fresh // That end may yet be committed.
+	if end != nil && !x.over() && r.role() > flaps && isTakenBack(line, end) && !early {
 		return nil
 	}
 	if end != nil && r.role() == flaps && end.role() == ends && end.story == x && !x.removed {

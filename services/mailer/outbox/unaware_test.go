@@ -94,6 +94,22 @@ func TestNoReminderWhileTheEndIsAnnounced(t *testing.T) {
 	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
 }
 
+// An incident that was ended and opened again by turn is acknowledged, although an arbiter is still trying to commit that end.
+func TestAcknowledgementWhileTheEndIsAnnounced(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	w.down(www)
+	logged := w.open[check(www)]
+	w.wait(minute)
+	w.uncommitted(www, events.Closed)
+	w.wait(2 * minute)
+	w.uncommitted(www, events.Opened)
+	w.wait(3 * minute)
+	w.noMajority, w.open[check(www)] = false, logged
+	w.acknowledge(www)
+	w.wait(minute)
+	w.want(pager, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "ACKNOWLEDGED www/ssh")
+}
+
 // A mailer's probes get no answer, but it finds the notice in the queue and hears that another mailer is sending it. Its turn sends nothing.
 func TestTurnLeavesAQueuedNoticeToItsSender(t *testing.T) {
 	w := newWorld(t, 2)
