@@ -21,7 +21,8 @@
 //   - A stale message gets no correction if its sender dies before it can queue one, or if it is a warning.
 //   - A mailer that has missed the first failed attempt counts an escalation from when the notice was queued, so it may come early.
 //   - A turn that gets no answer from the leaders may send what another mailer sends from the queue at the same time.
-//   - While the log of outages has no leader, the end of a later outage that was sent by turn may pass for an earlier end too.
+//   - While the log of outages has no leader, two outages of a check may be taken for one. Then one message ends both. If they began less
+//     than a minute apart, the second DOWN may wait for the majority.
 //   - Escalations about one host that are due more than 2 s apart may have a message each.
 //   - Each mailer combines what it holds. So in a storm n mailers may send n mails where one would send one.
 //   - Notifications and ends that are a day late are given up.
