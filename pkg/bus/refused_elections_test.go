@@ -38,7 +38,7 @@ func TestCredentialsAreReadAnew(t *testing.T) {
 		URL: c.Bus(0).ClientURL(), Creds: path, Plain: true, Node: "tokyo-1", Log: zerolog.New(&log),
 	})
 	must(t, err)
-	t.Cleanup(func() { must(t, b.Close(within(t))) })
+	t.Cleanup(func() { must(t, b.Close(context.WithoutCancel(t.Context()))) })
 	until := func(what string, holds func() bool) {
 		t.Helper()
 		for end := time.Now().Add(bustest.Patience); !holds(); time.Sleep(20 * time.Millisecond) {
@@ -95,7 +95,7 @@ func TestNeverConnectedSaysWhy(t *testing.T) {
 			}
 			b, err := bus.Open(within(t), o)
 			must(t, err)
-			t.Cleanup(func() { must(t, b.Close(within(t))) })
+			t.Cleanup(func() { must(t, b.Close(context.WithoutCancel(t.Context()))) })
 			ready := make(chan error, 1)
 			ctx, stop := context.WithCancel(within(t))
 			go func() { ready <- b.Ready(ctx) }()
