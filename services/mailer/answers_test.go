@@ -26,7 +26,7 @@ type ntfyServer struct {
 	buttons []string // the bodies that the buttons of each message send
 	answers []string
 	readers int
-	most    int // readers at the same time
+	streams int // all that were ever opened
 	broken  bool
 }
 
@@ -48,7 +48,7 @@ func newNtfyServer(t *testing.T) *ntfyServer {
 	mux.HandleFunc("GET /answers/json", func(w http.ResponseWriter, r *http.Request) {
 		s.mu.Lock()
 		s.readers++
-		s.most = max(s.most, s.readers)
+		s.streams++
 		broken := s.broken
 		s.mu.Unlock()
 		defer func() { s.mu.Lock(); defer s.mu.Unlock(); s.readers-- }()
@@ -76,6 +76,19 @@ func (s *ntfyServer) with(f func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	f()
+}
+
+// wantStreams checks that so many streams were opened, and that one stays. A server may see a new one before the end of the last.
+func (s *ntfyServer) wantStreams(t *testing.T, opened int) {
+	t.Helper()
+	var streams, readers int
+	testkit.Eventually(t, "one mailer reads the answers", func() bool {
+		s.with(func() { streams, readers = s.streams, s.readers })
+		return readers == 1
+	})
+	if streams != opened {
+		t.Errorf("%d streams of answers were opened, want %d", streams, opened)
+	}
 }
 
 // read makes a mailer read the answers of ntfy/oncall.
@@ -137,14 +150,11 @@ func TestButtonAcknowledges(t *testing.T) {
 			if err != nil || stop[holder] == nil {
 				t.Fatalf("%q reads the answers: %v", holder, err)
 			}
+			s.wantStreams(t, 1)
 			stop[holder]()
 		}
 	}
-	s.with(func() {
-		if s.most != 1 {
-			t.Errorf("%d mailers have read the answers at the same time", s.most)
-		}
-	})
+	s.wantStreams(t, 2)
 }
 
 // TestUnreadableAnswers: if the buttons of a recipient have no effect, the node reports that.
