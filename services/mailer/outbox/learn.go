@@ -46,8 +46,8 @@ func (c Committed) apply(s *State) {
 	x, isNew := s.learnEvent(c.Event)
 	if !c.Read {
 		s.told.Committed(c.told().About, s.now)
-		if x.topic.follow(x, c.Seq); c.step() == 1 && isNew {
-			x.heard = s.now
+		if x.topic.follow(x, c.Seq); x.steps == 1 {
+			x.heard = x.seen // One of its notices may have come first.
 		}
 	}
 	// If the log's leader failed during the commit, nobody has heard the event. Of one from before the start, people may have been notified.

@@ -623,3 +623,16 @@ func TestFlappingOvertakesItsRemark(t *testing.T) {
 	w.wait(minute)
 	w.expect(strings.Contains(w.lastMail().says(), "FLAPPING"), "the last mail: %s", w.lastMail().says())
 }
+
+// Nor does it if the notice overtakes the news of its commit: they come from different nodes.
+func TestNoticeOvertakesCommit(t *testing.T) {
+	w := newWorld(t, 3)
+	w.b.restart()
+	w.wait(2 * second)
+	w.taker = w.b
+	w.hold(before, every[Find])
+	e := w.decide(www, events.Opened)
+	w.b.give(Queued{events.Notice{ID: events.NoticeID(e.Outage.Outage, events.Opened, ann), Recipient: ann, Outage: *e.Outage}})
+	w.commit(e)
+	w.want(ann, "2s DOWN www/ssh")
+}

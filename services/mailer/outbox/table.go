@@ -70,7 +70,7 @@ type story struct {
 	began, ended time.Time
 	removed      bool      // it ended because its check was removed
 	seen         time.Time // when this mailer learned that it is committed; before that, when it learned of it at all
-	heard        time.Time // when this mailer heard its beginning being committed; zero: it has only read that
+	heard        time.Time // seen, if this mailer has heard its beginning being committed; zero: it has only read that
 	proposedEnd  time.Time // when an arbiter has decided an end that it can't commit
 	announced    time.Time // when an arbiter last said that it can't commit one of its events
 
