@@ -70,7 +70,8 @@ func BenchmarkTelling(b *testing.B) {
 		report(name, all[i])
 	}
 	for i, name := range names[1:] {
-		fmt.Printf("this tree takes %.2f times as long as %s in the median\n", median(all[0])/median(all[i+1]), name)
+		ratio := func(took func(outage) time.Duration) float64 { return median(all[0], took) / median(all[i+1], took) }
+		fmt.Printf("in the median, a mail takes %.2f times as long as with %s, and a webhook %.2f times\n", ratio(outage.agreed), name, ratio(outage.hooked))
 	}
 }
 
@@ -123,7 +124,9 @@ func (c *cluster) play(b *testing.B) {
 	c.hooks.await(b, to, "UP")
 }
 
-func median(all []outage) float64 { return float64(rig.Percentile(durations(all, outage.agreed), 50)) }
+func median(all []outage, took func(outage) time.Duration) float64 {
+	return float64(rig.Percentile(durations(all, took), 50))
+}
 
 func durations(all []outage, took func(outage) time.Duration) (ds []time.Duration) {
 	for _, o := range all {
@@ -292,10 +295,10 @@ func finished(b *testing.B, results *rig.TextClient, id string) (end time.Time) 
 func share(d time.Duration) float64 { return float64(d) / float64(interval) }
 
 func reportMetrics(b *testing.B, all []outage) {
-	b.ReportMetric(median(all)/float64(time.Millisecond), "agreed-p50-ms")
+	b.ReportMetric(median(all, outage.agreed)/float64(time.Millisecond), "agreed-p50-ms")
 	b.ReportMetric(float64(rig.Percentile(durations(all, outage.agreed), 99).Microseconds())/1000, "agreed-p99-ms")
 	b.ReportMetric(share(rig.Percentile(durations(all, outage.sinceDown), 99)), "down-p99-intervals")
-	b.ReportMetric(float64(rig.Percentile(durations(all, outage.hooked), 50))/median(all), "webhook/mail")
+	b.ReportMetric(median(all, outage.hooked)/median(all, outage.agreed), "webhook/mail")
 }
 
 func report(program string, all []outage) {
