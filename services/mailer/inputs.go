@@ -96,12 +96,19 @@ func (m *Mailer) handOutage(ctx context.Context, o bus.Committed) error {
 	return m.hand(ctx, ofOutage(o))
 }
 
-// secondHand is how long an outage waits that the second consumer hands out. That only repeats the work of the first, unless a mailer of an
-// older version has got it there, and must not slow down the first notification.
-const secondHand = 50 * time.Millisecond
+// handOutageFirst takes an event from the first consumer. Usually the node that has committed it is queueing its notices already.
+func (m *Mailer) handOutageFirst(ctx context.Context, o bus.Committed) error {
+	underWay := false
+	if m.ask(func(s *outbox.State, _ time.Time) { underWay = s.UnderWay(ofOutage(o)) }); underWay {
+		return m.handOutageAgain(ctx, o)
+	}
+	return m.handOutage(ctx, o)
+}
 
+// handOutageAgain takes an event that a mailer has handled before, perhaps with an older version or configuration. That mostly repeats its
+// work, so it lets the first notification go ahead.
 func (m *Mailer) handOutageAgain(ctx context.Context, o bus.Committed) error {
-	pause(ctx, secondHand)
+	pause(ctx, m.timing.secondHand)
 	return m.handOutage(ctx, o)
 }
 

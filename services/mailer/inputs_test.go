@@ -1,12 +1,16 @@
 package mailer
 
 import (
+	"context"
+	"io"
 	"testing"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
 // TestNoRecipientsIsSaidOnce: the mailer logs that there are no recipients once, not at each change, and not while there are no
@@ -48,5 +52,26 @@ func TestNothingIsFannedOutBlindly(t *testing.T) {
 	c.Stop(0)
 	if err := m.handOutage(t.Context(), bus.Committed{Outage: longAgo(events.Opened, "r1")}); err == nil || len(m.steps) > 0 {
 		t.Errorf("got %v, and %d steps", err, len(m.steps))
+	}
+}
+
+// TestOnlyRepeatedWorkWaits: an event is handled at once if no mailer has begun to, as when the node that commits it has none.
+func TestOnlyRepeatedWorkWaits(t *testing.T) {
+	t.Parallel()
+	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
+	addRecipients(t, b, "ops@example.com")
+	slow := quick()
+	slow.secondHand, slow.Stuck = time.Hour, time.Hour
+	m, _ := startMailer(t, slow, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+	now := time.Now()
+	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
+	in.Wait(t, 1)
+
+	begun := outageOf(events.Check{Host: "db.example.com", Test: "ssh"}, "r1", events.Opened, now, now)
+	m.input(outbox.Queued{Notice: noticeFor(begun, "ops@example.com")})
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	defer cancel()
+	if err := m.handOutageFirst(ctx, bus.Committed{Outage: begun}); err == nil {
+		t.Error("an event was handled at once, although another mailer is queueing its notices")
 	}
 }

@@ -78,6 +78,7 @@ type timing struct {
 	call    time.Duration // for one call on the bus, which may have to wait for an election
 	grace   time.Duration // for the reply to a mail when the mailer is stopped: less than proc.StopTimeout
 
+	secondHand time.Duration // how long an event waits before it is handled once more
 	due        time.Duration // between two readings of answers
 	answers    time.Duration // how often to check whose answers to read, and how soon to read again after a failure
 	lease      time.Duration // how long the mailer that reads them may be gone before another one does: a bot allows only one reader
@@ -91,7 +92,7 @@ type timing struct {
 var defaultTiming = timing{
 	Timing: outbox.DefaultTiming, attempt: 50 * time.Minute, call: 15 * time.Second, grace: proc.StopTimeout - time.Second,
 	due: time.Second, answers: 5 * time.Second, lease: time.Minute, unanswered: 2 * time.Minute, verify: time.Minute,
-	warning: 20 * time.Second, mention: 200 * time.Millisecond, bulletin: 15 * time.Second,
+	warning: 20 * time.Second, mention: 200 * time.Millisecond, bulletin: 15 * time.Second, secondHand: 50 * time.Millisecond,
 }
 
 // Mailer notifies people. Create it with New, and run it once.
@@ -186,7 +187,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	part("follow the configuration", func(ctx context.Context) error { return m.bus.FollowCatalog(ctx, m.takeCatalogs()) })
 	// Mailers of older versions use one consumer for mail addresses and another one for channels. This one does everything for both.
 	beside := func(events.Outage) bool { return true }
-	part("read outages", func(ctx context.Context) error { return m.bus.ConsumeOutages(ctx, beside, m.handOutage) })
+	part("read outages", func(ctx context.Context) error { return m.bus.ConsumeOutages(ctx, beside, m.handOutageFirst) })
 	part("read outages for channels", func(ctx context.Context) error {
 		return m.bus.ConsumeOutagesForChannels(ctx, beside, m.handOutageAgain)
 	})

@@ -70,6 +70,15 @@ func (h Handed) apply(s *State) {
 	x.topic.takeOn(n, s.now)
 }
 
+// UnderWay reports whether a mailer has begun to queue the notices of an event, and one of them is about to be sent.
+func (s *State) UnderWay(e Event) bool {
+	id, _ := e.story()
+	t := s.topics[e.key()]
+	return t != nil && slices.ContainsFunc(t.rows, func(r *row) bool {
+		return r.story.id == id && r.step == e.step() && r.pending() && r.state != waiting
+	})
+}
+
 // inform finds out what this mailer has to know before it decides about an event, and returns when to go on.
 func (s *State) inform(t *topic, n *news) (next time.Time) {
 	patience := s.Timing.Courtesy // In doubt people are notified.

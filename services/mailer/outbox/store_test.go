@@ -249,3 +249,19 @@ func TestWarningQueuedAfterItsEnd(t *testing.T) {
 	w.wait(minute)
 	w.want(pager, "BULLETIN w1-end")
 }
+
+// Only an event whose own notices are about to be sent is under way. Any other one must not wait.
+func TestUnderWay(t *testing.T) {
+	w := newWorld(t, 2)
+	w.noConsumer, w.taker = true, w.a
+	send := w.hold(before, every[Send])
+	opened := w.decide(www, events.Opened)
+	w.expect(!w.b.UnderWay(opened), "an unknown event is under way")
+	w.commit(opened)
+	w.expect(w.b.UnderWay(opened), "another mailer has queued a notice, but its event isn't under way")
+	w.expect(!w.b.UnderWay(w.decide(www, events.Closed)), "an end is under way because its beginning is")
+	w.expect(!w.b.UnderWay(w.decide(www, events.Opened)), "an outage is under way because the one before is")
+	send.end()
+	w.wait(second)
+	w.expect(!w.b.UnderWay(opened), "an event is under way after its notices were sent")
+}
