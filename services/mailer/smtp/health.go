@@ -63,12 +63,14 @@ func (h *Health) Mail(m Message, f *Failure, now time.Time) {
 		delete(h.people, m.address())
 		return
 	}
-	since := now
+	if h.unsent != nil && now.Sub(h.unsent.last) > urgentAfter {
+		h.unsent = nil
+	}
 	if !f.pastSender() {
-		if h.unsent != nil && now.Sub(h.unsent.last) > urgentAfter {
-			h.unsent = nil
-		}
 		h.unsent = h.unsent.add(m, f, now)
+	}
+	since := now
+	if h.unsent != nil { // At whichever step this mail has failed.
 		since = h.unsent.since
 	}
 	if f.Step == RcptTo || f.Step == EndOfData {

@@ -47,6 +47,8 @@ func TestHealth(t *testing.T) {
 		{"no connection", []step{{0, "", away, false}}, 30 * time.Second, "later No notification can be sent: the mail server mx can't be reached: connection refused"},
 		{"no connection for minutes", []step{{0, "", away, false}, {time.Minute, ann, away, false}}, 2 * time.Minute, "urgent No notification can be sent"},
 		{"every login works, and no mail", []step{{0, ann, away, false}, {10 * time.Second, "", nil, false}, {30 * time.Second, ann, away, false}}, 30 * time.Second, "later No notification can be sent"},
+		{"no connection, a login, and then no mail", []step{{0, ann, away, false}, {10 * time.Second, "", nil, false}, {30 * time.Second, ann, grey, false}}, 30 * time.Second, "later The mail server mx puts off"},
+		{"that was long ago", []step{{0, ann, away, false}, {10 * time.Second, "", nil, false}, {time.Hour, ann, grey, false}}, time.Hour, ""},
 		{"only 4xx for minutes", []step{{0, ann, reply(MailFrom, 451, "later"), false}, {time.Minute, bob, reply(Greeting, 421, "busy"), false}}, 2 * time.Minute, "urgent The mail server mx puts off all notifications. Its greeting: 421 busy"},
 		{"a refusal explains more than what follows", []step{{0, ann, sender, false}, {time.Minute, ann, away, false}}, 5 * time.Minute, "urgent The mail server mx refuses"},
 		{"greylisting", []step{{0, ann, grey, false}}, 5 * time.Minute, "later The mail server mx puts off notifications. Its reply to RCPT TO: 450 greylisted"},
