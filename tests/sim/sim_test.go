@@ -306,6 +306,10 @@ var failedOnce = []uint64{
 	300207, 507031, 600965, 601702, 602439, 602703, 602986, 605199, 609309, 706291, 721403, 721678, 728459, 731731, 736531, 739035,
 	739855, 741251, 742179, 742481, 745572, 757949, 759714, 762826, 767757, 771030, 772775, 801937, 808035, 815453, 822026, 828899,
 	832219, 834120, 839695, 839810, 841033, 842345, 850606, 851328, 859026, 883893, 7004356, 7017040,
+	// A login worked between mails that failed at different steps, and the problem counted as new.
+	25018360,
+	// A turn waited until the log had the end of its outage under another id, and still said DOWN.
+	25019011,
 }
 
 // The stories that once broke a rule break none.

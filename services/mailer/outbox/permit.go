@@ -161,8 +161,8 @@ func (s *State) permitted(r *row, now time.Time) bool {
 	switch {
 	case r.final() || s.whyNeedless(r) != "":
 		return false
-	case h.turn != nil:
-		return len(s.told.Mine([]string{h.turn.About()}, r.to, now)) > 0
+	case h.turn != nil: // It may have waited, while the log has come back.
+		return len(s.told.Mine([]string{h.turn.About()}, r.to, now)) > 0 && (r.closing || !r.story.endedAsAnother())
 	case h.claims():
 		return now.Before(h.until)
 	default:
