@@ -39,9 +39,14 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 	return d
 }
 
+// isUnanswered reports whether a parcel lacks an answer of the leaders. What it has heard since it asked may have made that needless.
+func (s *State) isUnanswered(p *parcel) bool {
+	return !p.asked.IsZero() && !p.answered && s.patience(p) > 0
+}
+
 // isBlind reports whether a parcel lacks an answer of the leaders that would be more than an improvement.
 func (s *State) isBlind(p *parcel) bool {
-	return !p.asked.IsZero() && !p.answered && s.patience(p) >= s.Timing.Election
+	return s.isUnanswered(p) && s.patience(p) >= s.Timing.Election
 }
 
 // witnessed reports whether a story has surely begun after the last Gap, whatever the clocks say. What had piled up in a pause comes at once.

@@ -28,7 +28,7 @@ func (s *State) holdForHost(p *parcel) bool {
 	h := r.hand
 	n := &h.notice
 	if len(p.rows) > 1 || p.byTurn || h.claims() || h.noWait || !r.story.topic.isCheck() || n.Waited != nil || n.Instead != "" ||
-		n.Corrects != "" || s.Traits(r.to).Apart || s.waiting > mostWaiting || !p.asked.IsZero() && !p.answered {
+		n.Corrects != "" || s.Traits(r.to).Apart || s.waiting > mostWaiting || s.isUnanswered(p) {
 		return false
 	}
 	var others []batch.Sibling

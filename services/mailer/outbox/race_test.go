@@ -636,3 +636,28 @@ func TestNoticeOvertakesCommit(t *testing.T) {
 	w.commit(e)
 	w.want(ann, "2s DOWN www/ssh")
 }
+
+// A search that is no longer needed is no sign that the leaders are away: the notice still waits for the other checks of its host.
+func TestNeedlessSearchKeepsHostTogether(t *testing.T) {
+	w := newWorld(t, 2)
+	names := w.checks("db/ssh", "db/http", "db/imap")
+	w.b.restart()
+	w.wait(2 * second)
+	w.taker, w.noConsumer = w.b, true
+	w.down(names[0])
+	w.wait(second)
+	search := w.hold(before, every[Find])
+	w.b.deaf = true
+	w.down(names[1])
+	w.expect(search.hits > 0, "the task has overtaken its commit, and there is no search")
+	w.b.deaf = false
+	w.b.give(Committed{Event: w.log[1]})
+	w.run()
+	search.end()
+	w.down(names[2])
+	w.wait(5 * second)
+	w.want(ann, "2s DOWN db/ssh")
+	w.wait(minute)
+	w.expect(len(w.inbox) == 2, "%d messages, want the first and one for the others", len(w.inbox))
+	w.wantSettled()
+}
