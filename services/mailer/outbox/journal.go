@@ -123,7 +123,8 @@ func (s *State) finishByTurn(r *row, t events.Told) {
 	if t.By == s.Node { // Other mailers also repeat what they have only heard.
 		d.By = t.By
 	}
-	s.doubtUnaware(r, &d)
+	fromQueue := r.story.topic.isCheck() && r.pending() && t.Time.Sub(t.Decided) < skew // No turn begins so soon: only its record was slow.
+	s.doubtUnaware(r, &d, !fromQueue)
 	s.finish(r, &d)
 }
 

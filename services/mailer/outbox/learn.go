@@ -164,7 +164,7 @@ func (in Delivered) apply(s *State) {
 		r.doubt = &doubt{at: d.Time, open: true}
 	}
 	if in.Read {
-		s.doubtUnaware(r, d)
+		s.doubtUnaware(r, d, byTurn)
 	}
 	s.finish(r, d)
 	if in.Read {
@@ -231,12 +231,12 @@ func doubtOvertaken(line []*row) {
 
 // doubtUnaware takes a delivery that this mailer hasn't heard at once, so that neither sender may have waited for the other. Its own earlier
 // messages that are dated after it may have arrived after it. If it was a turn that was cut off, so may those just before.
-func (s *State) doubtUnaware(r *row, d *events.Delivery) {
+func (s *State) doubtUnaware(r *row, d *events.Delivery, byTurn bool) {
 	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || strings.HasPrefix(d.Answer, notSentSeparately) {
 		return
 	}
 	earliest := d.Time
-	if strings.HasPrefix(d.Answer, withoutMajority) && s.now.Sub(d.Time) > skew {
+	if byTurn && s.now.Sub(d.Time) > skew {
 		earliest = d.Time.Add(-skew)
 	}
 	for _, own := range r.story.topic.line(r.key) {

@@ -183,3 +183,22 @@ func TestLateRecordCountsAsAClaim(t *testing.T) {
 	w.want(ann, "DOWN www/ssh", "UP www/ssh")
 	w.wantSettled()
 }
+
+// An UP from the queue is announced like a turn if its record is slow. A mailer that hears of it late has no reason to doubt its own DOWN.
+func TestLateNewsOfASlowRecord(t *testing.T) {
+	w := newWorld(t, 2)
+	w.taker = w.a
+	w.down(www)
+	w.wait(7 * second)
+	w.taker = w.b
+	send, record := w.hold(checked, sendTo(ann)).once(), w.hold(before, every[Record])
+	w.up(www)
+	w.a.freeze()
+	send.end()
+	w.wait(26 * second)
+	w.a.thaw()
+	w.wait(second)
+	record.end()
+	w.wait(10 * minute)
+	w.want(ann, "0s DOWN www/ssh", "7s UP www/ssh")
+}
