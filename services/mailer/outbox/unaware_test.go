@@ -196,8 +196,10 @@ func TestLateNewsOfASlowRecord(t *testing.T) {
 	w.a.freeze()
 	send.end()
 	w.wait(26 * second)
+	calls := w.hold(before, every[Action]).on(w.a) // No real answer comes in the very moment of the thaw.
 	w.a.thaw()
 	w.wait(second)
+	calls.end()
 	record.end()
 	w.wait(10 * minute)
 	w.want(ann, "0s DOWN www/ssh", "7s UP www/ssh")
