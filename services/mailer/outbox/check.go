@@ -41,7 +41,8 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 
 // isUnanswered reports whether a parcel lacks an answer of the leaders. What it has heard since it asked may have made that needless.
 func (s *State) isUnanswered(p *parcel) bool {
-	return !p.asked.IsZero() && !p.answered && s.patience(p) > 0
+	away := !s.silent.Before(p.since) || s.now.Sub(p.since) >= s.Timing.Courtesy // They have refused, or have had their time.
+	return !p.asked.IsZero() && !p.answered && (away || s.patience(p) > 0)
 }
 
 // isBlind reports whether a parcel lacks an answer of the leaders that would be more than an improvement.

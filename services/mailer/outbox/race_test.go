@@ -661,3 +661,22 @@ func TestNeedlessSearchKeepsHostTogether(t *testing.T) {
 	w.expect(len(w.inbox) == 2, "%d messages, want the first and one for the others", len(w.inbox))
 	w.wantSettled()
 }
+
+// An UP has waited behind its slow DOWN, and its searches have failed. It doesn't wait for its host, which takes a record.
+func TestFailedSearchEndsTheWaitForTheHost(t *testing.T) {
+	w := newWorld(t, 2)
+	names := w.checks("db/ssh", "db/http")
+	w.taker = w.a
+	slow := w.hold(checked, sendTo(ann)).once()
+	w.down(names[0])
+	w.down(names[1])
+	w.wait(second)
+	search := w.hold(before, every[Find])
+	w.up(names[0])
+	w.noMajority = true
+	search.end()
+	w.wait(3 * second)
+	slow.end()
+	w.wait(second)
+	w.want(ann, "DOWN db/ssh", "UP db/ssh")
+}
