@@ -124,7 +124,9 @@ func (s *State) finishByTurn(r *row, t events.Told) {
 		d.By = t.By
 	}
 	fromQueue := r.story.topic.isCheck() && r.pending() && t.Time.Sub(t.Decided) < skew // No turn begins so soon: only its record was slow.
-	s.doubtUnaware(r, &d, !fromQueue)
+	last := lastOf(r.story.topic.line(r.key), func(l *row) bool { return l.arrived() && l.role() != acknowledges })
+	awaited := last != nil && last.story == r.story && last.role() == begins && last.corrects == "" // Of the rest it may know nothing.
+	s.doubtUnaware(r, &d, !fromQueue || !awaited)
 	s.finish(r, &d)
 }
 

@@ -230,7 +230,8 @@ func doubtOvertaken(line []*row) {
 }
 
 // doubtUnaware takes a delivery that this mailer hasn't heard at once, so that neither sender may have waited for the other. Its own earlier
-// messages that are dated after it may have arrived after it. If it was a turn that was cut off, so may those just before.
+// messages that are dated after it may have arrived after it. If it was a turn that was cut off, so may those just before. And it may itself
+// have arrived after a later one that was waiting for its reply.
 func (s *State) doubtUnaware(r *row, d *events.Delivery, byTurn bool) {
 	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || strings.HasPrefix(d.Answer, notSentSeparately) {
 		return
@@ -240,8 +241,12 @@ func (s *State) doubtUnaware(r *row, d *events.Delivery, byTurn bool) {
 		earliest = d.Time.Add(-skew)
 	}
 	for _, own := range r.story.topic.line(r.key) {
-		if !own.began.IsZero() && own.doubt == nil && own.role() != acknowledges && inOrder(own, r) < 0 && own.at.After(earliest) {
+		switch {
+		case own.began.IsZero() || own.role() == acknowledges:
+		case inOrder(own, r) < 0 && own.doubt == nil && own.at.After(earliest):
 			own.doubt = &doubt{at: own.at, open: own.role().opens()}
+		case inOrder(r, own) < 0 && r.doubt == nil && d.Time.After(own.began) && !d.Time.After(own.at):
+			r.doubt = &doubt{at: own.at, margin: skew, open: r.role().opens()}
 		}
 	}
 }

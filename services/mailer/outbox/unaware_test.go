@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -203,4 +204,54 @@ func TestLateNewsOfASlowRecord(t *testing.T) {
 	record.end()
 	w.wait(10 * minute)
 	w.want(ann, "0s DOWN www/ssh", "7s UP www/ssh")
+}
+
+// A mailer has missed a reminder, and sends UP from the queue. The reminder arrives between that UP and the server's reply.
+func TestUnheardReminderBeforeTheReplyToAnEnd(t *testing.T) {
+	for name, c := range map[string]struct {
+		cutOff time.Duration
+		learns bool
+	}{
+		"the sender of the end learns of it":       {5 * second, true},
+		"the sender of the reminder hears it late": {15 * second, false},
+		"both": {15 * second, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 2)
+			w.remind(hour)
+			w.taker = w.a
+			w.down(www)
+			w.wait(59 * minute)
+			w.b.deaf = true
+			search := w.hold(before, func(a Action) bool { return every[Find](a) || every[RunCheck](a) }).on(w.b)
+			reminder := w.hold(checked, sendTo(ann)).on(w.a).once()
+			for reminder.hits == 0 {
+				w.wait(second)
+			}
+			w.taker = w.b
+			reply := w.hold(done, sendTo(ann)).on(w.b).once()
+			news, record := w.hold(before, every[Publish]).on(w.b), w.hold(before, every[Record]).on(w.b)
+			w.up(www)
+			for reply.hits == 0 {
+				w.wait(second)
+			}
+			w.wait(second)
+			reminder.end()
+			w.wait(second)
+			reply.end()
+			w.wait(c.cutOff)
+			news.end()
+			record.end()
+			if w.taker = w.a; c.learns {
+				w.b.deaf = false
+				w.b.give(Gap{})
+				w.wait(second)
+				search.end()
+			} else {
+				w.b.kill()
+			}
+			w.wait(20 * minute)
+			w.want(ann, "DOWN www/ssh", "UP www/ssh", "STILL DOWN www/ssh", "UP www/ssh (correction)")
+		})
+	}
 }
