@@ -310,6 +310,8 @@ var failedOnce = []uint64{
 	25018360,
 	// A turn waited until the log had the end of its outage under another id, and still said DOWN.
 	25019011,
+	// Nobody had got FLAPPING, and a mailer that had run all the time sent STEADY to everybody.
+	27011604,
 }
 
 // The stories that once broke a rule break none.

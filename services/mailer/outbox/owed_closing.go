@@ -40,7 +40,7 @@ func (o *owing) closing(late bool) {
 			began = x.began
 		}
 		for _, r := range untimed(o.catalog, o.t) {
-			if isNew := o.now.Sub(began) < keep && r.Edited.After(began); !isNew {
+			if mayKnow := o.now.Sub(began) >= keep || began.Before(o.started) && !r.Edited.After(began); mayKnow {
 				o.steady(nil, r.Address, late)
 			}
 		}
