@@ -312,6 +312,8 @@ var failedOnce = []uint64{
 	25019011,
 	// Nobody had got FLAPPING, and a mailer that had run all the time sent STEADY to everybody.
 	27011604,
+	// A turn whose probe got no answer sent what another mailer was sending from the queue, and that one had heard its claim.
+	28015085,
 }
 
 // The stories that once broke a rule break none.

@@ -55,6 +55,9 @@ func (s *State) tidyJournal() {
 }
 
 func (in Told) apply(s *State) {
+	if in.Claim && in.By != s.Node {
+		s.object(in.Told)
+	}
 	if in.By == s.Node && !in.Claim || !s.learnTold(in.Told) {
 		return // Mailers repeat what they know in every answer.
 	}
@@ -70,19 +73,7 @@ func (s *State) learnTold(t events.Told) bool {
 	if !s.told.Told(t, s.now) {
 		return false
 	}
-	var k topicKey
-	id, _ := cutLast(t.Event)
-	var closing bool
-	step := 1
-	if e, c, err := events.ParseOutageSubject(t.About); err == nil {
-		if k.check, closing = c, e.Ends(); closing {
-			step = 2
-		}
-	} else {
-		e, _, _ := events.ParseTroubleSubject(t.About)
-		k.trouble, id, step = parseTroubleEvent(t.Event)
-		closing = e == events.Ended
-	}
+	k, id, step, closing := parseTold(t)
 	if known := s.topics[k]; s.now.Sub(t.Time) > keep && (known == nil || known.story(id) == nil) {
 		return true
 	}
@@ -101,6 +92,22 @@ func (s *State) learnTold(t events.Told) bool {
 		}
 	}
 	return true
+}
+
+// parseTold returns which event of which story a Told is about.
+func parseTold(t events.Told) (k topicKey, id string, step int, closing bool) {
+	id, _ = cutLast(t.Event)
+	step = 1
+	if e, c, err := events.ParseOutageSubject(t.About); err == nil {
+		if k.check, closing = c, e.Ends(); closing {
+			step = 2
+		}
+	} else {
+		e, _, _ := events.ParseTroubleSubject(t.About)
+		k.trouble, id, step = parseTroubleEvent(t.Event)
+		closing = e == events.Ended
+	}
+	return k, id, step, closing
 }
 
 // adopt makes the row of an event's notice final if its recipient was notified without the queue, also as another arbiter had decided the

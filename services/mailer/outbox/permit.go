@@ -26,6 +26,7 @@ type hand struct {
 	tried   bool
 	blind   bool   // the leaders haven't said whether it is still true
 	noWait  bool   // it couldn't be stored to wait for its host
+	objects bool   // it has answered the claim of a turn
 	hurry   func() // shortens the wait for its record
 
 	tasks []Task // the queue may hand it out again

@@ -79,6 +79,27 @@ func (in Uncommitted) apply(s *State) {
 	}
 }
 
+// object answers another mailer's claim with its own, if it is sending the same with a permit from the bus. It does so once for each
+// attempt, or two mailers could answer each other without end.
+func (s *State) object(claim events.Told) {
+	k, id, step, _ := parseTold(claim)
+	t := s.topics[k]
+	if t == nil {
+		return
+	}
+	var held []string
+	for _, r := range t.rows {
+		named := isChannel(r.to) || slices.Contains(claim.Recipients, r.to) // A claim names no channels.
+		if h := r.hand; h != nil && h.turn == nil && h.sending && !h.objects && named && r.story.id == id && r.step == step && r.remark == "" {
+			h.objects, held = true, append(held, r.to)
+		}
+	}
+	if len(held) > 0 {
+		claim.By, claim.Time, claim.Recipients = s.Node, s.now.UTC(), slices.DeleteFunc(held, isChannel)
+		s.do(Publish{&claim})
+	}
+}
+
 // takeTurns does what package told says is due.
 func (s *State) takeTurns() {
 	s.told.ForgetEvents(s.now)
