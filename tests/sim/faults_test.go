@@ -39,7 +39,7 @@ var oldFaults = []oldFault{
 		`,
 	}}},
 	{"a notice that has waited doesn't ask whether its outage has ended", `promise 5: DOWN of \w+, which has ended`, []change{
-		{"compose.go", "return r.story.over() && (r.role() == begins || r.role() == repeats)", "return r == nil"},
+		{"compose.go", "return r.story.over() && (r.role() == begins || r.role() == repeats || r.role() == flaps && r.story.removed)", "return r == nil"},
 		{"compose.go", "if x.over() && r.role().opens() {", "if false {"},
 	}},
 	{"a record is sent although its notice was delivered", `promise 10: .* is doubled`, []change{

@@ -314,6 +314,10 @@ var failedOnce = []uint64{
 	27011604,
 	// A turn whose probe got no answer sent what another mailer was sending from the queue, and that one had heard its claim.
 	28015085,
+	// News of an earlier copy made a mailer forget its own later one, whose reply was lost. So that got no correction.
+	29000905,
+	// FLAPPING that had waited said that its check was removed, and another mailer said so again.
+	29013562,
 }
 
 // The stories that once broke a rule break none.

@@ -50,7 +50,7 @@ func (t thread) shown() *row {
 // saysOver reports whether the message says that the story is over, although it shows no notice of the end. Then it stands for that notice.
 func (t thread) saysOver() bool {
 	r := t.shown()
-	return r.story.over() && (r.role() == begins || r.role() == repeats)
+	return r.story.over() && (r.role() == begins || r.role() == repeats || r.role() == flaps && r.story.removed)
 }
 
 // compose writes the message about some threads.

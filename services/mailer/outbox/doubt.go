@@ -11,6 +11,14 @@ type doubt struct {
 	heard  time.Time     // when this mailer learned that it was sent once more; zero: it wasn't
 }
 
+// addDoubt takes the news of a copy of a row's message. The latest copy counts, whichever is heard of last.
+func (r *row) addDoubt(d doubt) {
+	if old := r.doubt; old != nil && old.at.After(d.at) {
+		d.at, d.open, d.margin = old.at, old.open || d.open, max(old.margin, d.margin)
+	}
+	r.doubt = &d
+}
+
 // mayFollow reports whether the doubtful message may have arrived after a correction. If its sender was cut off, the clocks decide nothing.
 func (d *doubt) mayFollow(correction *row) bool {
 	switch {

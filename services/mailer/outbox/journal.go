@@ -85,7 +85,8 @@ func (s *State) learnTold(t events.Told) bool {
 	})
 	for _, to := range t.Recipients {
 		if r := s.rowOf(row{id: x.noticeID(step, to), to: to, story: x, step: step}); !r.final() {
-			r.closing, r.doubt = closing, &doubt{at: t.Time, open: !closing}
+			r.closing = closing
+			r.addDoubt(doubt{at: t.Time, open: !closing})
 			s.finishByTurn(r, t)
 		} else if !known || t.Time.Sub(r.at) > skew {
 			s.sentAgain(r, t.Time, len(t.Recipients) == 1 && !r.byTurn(), !closing)

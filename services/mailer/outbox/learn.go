@@ -161,7 +161,7 @@ func (in Delivered) apply(s *State) {
 		r.doubt.queued = true
 	}
 	if byTurn && !r.final() && r.role().opens() { // Its record has overtaken its Told.
-		r.doubt = &doubt{at: d.Time, open: true}
+		r.addDoubt(doubt{at: d.Time, open: true})
 	}
 	if in.Read {
 		s.doubtUnaware(r, d, byTurn)
@@ -181,7 +181,7 @@ func (s *State) sentAgain(r *row, at time.Time, exact, open bool) {
 	late := s.now.Sub(at) > skew && r.seen.Sub(r.at) <= skew && r.seen.Before(s.now) // Unlike the first news: the two couldn't hear each other.
 	again := apart > skew || (exact && !r.roughly || late) && apart.Abs() > time.Second/10
 	if r.arrived() && again && (r.doubt == nil || r.doubt.margin == 0 || at.After(r.doubt.at)) {
-		r.doubt = &doubt{at: later(at, r.at), margin: skew, open: open, heard: s.now}
+		r.addDoubt(doubt{at: later(at, r.at), margin: skew, open: open, heard: s.now})
 		s.touch(r.story.topic)
 	}
 }
