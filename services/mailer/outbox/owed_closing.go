@@ -3,6 +3,7 @@ package outbox
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
@@ -40,7 +41,8 @@ func (o *owing) closing(late bool) {
 			began = x.began
 		}
 		for _, r := range untimed(o.catalog, o.t) {
-			if mayKnow := o.now.Sub(began) >= keep || began.Before(o.started) && !r.Edited.After(began); mayKnow {
+			isNew := began.Sub(r.Edited) < time.Minute // Its mailer may not have read that edit yet.
+			if o.now.Sub(began) >= keep || began.Before(o.gap) && !isNew {
 				o.steady(nil, r.Address, late)
 			}
 		}

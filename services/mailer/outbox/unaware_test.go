@@ -190,10 +190,27 @@ func TestLateNewsOfASlowRecord(t *testing.T) {
 	w := newWorld(t, 2)
 	w.taker = w.a
 	w.down(www)
+	w.hearLate(func() { w.up(www) })
+	w.want(ann, "0s DOWN www/ssh", "7s UP www/ssh")
+}
+
+// Nor has it a reason to doubt its UP of the outage before.
+func TestLateNewsOfTheNextOutage(t *testing.T) {
+	w := newWorld(t, 2)
+	w.taker = w.a
+	w.down(www)
+	w.wait(5 * minute)
+	w.up(www)
+	w.hearLate(func() { w.down(www) })
+	w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
+}
+
+// hearLate lets b send the next event with a slow record, while a is frozen.
+func (w *world) hearLate(event func()) {
 	w.wait(7 * second)
 	w.taker = w.b
 	send, record := w.hold(checked, sendTo(ann)).once(), w.hold(before, every[Record])
-	w.up(www)
+	event()
 	w.a.freeze()
 	send.end()
 	w.wait(26 * second)
@@ -203,7 +220,24 @@ func TestLateNewsOfASlowRecord(t *testing.T) {
 	calls.end()
 	record.end()
 	w.wait(10 * minute)
-	w.want(ann, "0s DOWN www/ssh", "7s UP www/ssh")
+}
+
+// The sender of FLAPPING dies without a record, and the other mailer has missed it. The incident is ended all the same.
+func TestSteadyAfterUnrecordedFlapping(t *testing.T) {
+	w := newWorld(t, 2, to(pager))
+	w.taker = w.a
+	w.flap(www, 3, minute)
+	w.inbox, w.b.deaf = nil, true
+	w.b.freeze()
+	w.fail(every[Record]).on(w.a)
+	w.flap(www, 1, minute)
+	w.wait(11 * minute)
+	w.a.kill()
+	w.b.deaf = false
+	w.b.thaw()
+	w.b.give(Gap{})
+	w.wait(hour)
+	w.want(pager, "FLAPPING www/ssh", "STEADY www/ssh")
 }
 
 // A mailer has missed a reminder, and sends UP from the queue. The reminder arrives between that UP and the server's reply.
