@@ -310,7 +310,7 @@ var failedOnce = []uint64{
 	25018360,
 	// A turn waited until the log had the end of its outage under another id, and still said DOWN.
 	25019011,
-	// Nobody had got FLAPPING, and a mailer that had run all the time sent STEADY to everybody.
+	// A recipient who was added seconds before a check began to flap got STEADY without FLAPPING.
 	27011604,
 	// A turn whose probe got no answer sent what another mailer was sending from the queue, and that one had heard its claim.
 	28015085,

@@ -133,7 +133,7 @@ func (s *State) finishByTurn(r *row, t events.Told) {
 	}
 	fromQueue := r.story.topic.isCheck() && r.pending() && t.Time.Sub(t.Decided) < skew // No turn begins so soon: only its record was slow.
 	last := lastOf(r.story.topic.line(r.key), func(l *row) bool { return l.arrived() && l.role() != acknowledges })
-	awaited := last != nil && last.remark == "" && last.corrects == "" // Of the rest it may know nothing.
+	awaited := last != nil && last.remark == "" && last.corrects == "" // The sender may have missed a reminder or a correction.
 	s.doubtUnaware(r, &d, !fromQueue || !awaited)
 	s.finish(r, &d)
 }

@@ -230,14 +230,14 @@ func doubtOvertaken(line []*row) {
 }
 
 // doubtUnaware takes a delivery that this mailer hasn't heard at once, so that neither sender may have waited for the other. Its own earlier
-// messages that are dated after it may have arrived after it. If it was a turn that was cut off, so may those just before. And it may itself
-// have arrived after a later one that was waiting for its reply.
-func (s *State) doubtUnaware(r *row, d *events.Delivery, byTurn bool) {
+// messages that are dated after it may have arrived after it. So may those just before, if the news is late and its sender may have been
+// unaware of them. And the delivery may itself have arrived after a later message that was waiting for its reply.
+func (s *State) doubtUnaware(r *row, d *events.Delivery, unaware bool) {
 	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || strings.HasPrefix(d.Answer, notSentSeparately) {
 		return
 	}
 	earliest := d.Time
-	if byTurn && s.now.Sub(d.Time) > skew {
+	if unaware && s.now.Sub(d.Time) > skew {
 		earliest = d.Time.Add(-skew)
 	}
 	for _, own := range r.story.topic.line(r.key) {

@@ -41,7 +41,7 @@ func (o *owing) closing(late bool) {
 			began = x.began
 		}
 		for _, r := range untimed(o.catalog, o.t) {
-			isNew := began.Sub(r.Edited) < time.Minute // Its mailer may not have read that edit yet.
+			isNew := began.Sub(r.Edited) < time.Minute // The sender of FLAPPING may not have read that edit yet.
 			if o.now.Sub(began) >= keep || began.Before(o.gap) && !isNew {
 				o.steady(nil, r.Address, late)
 			}

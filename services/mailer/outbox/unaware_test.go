@@ -289,3 +289,18 @@ func TestUnheardReminderBeforeTheReplyToAnEnd(t *testing.T) {
 		})
 	}
 }
+
+// A sender from the queue answers the claim of a turn, but only once: its answer is a claim, too.
+func TestClaimIsAnsweredOnce(t *testing.T) {
+	w := newWorld(t, 1)
+	w.hold(checked, sendTo(ann))
+	w.down(www)
+	answers := w.hold(before, every[Publish])
+	claim := w.toldBy("z", w.log[0], ann)
+	claim.Claim = true
+	for range 3 {
+		w.tell(claim)
+		w.wait(second)
+	}
+	w.expect(answers.hits == 1, "%d answers to three claims, want 1", answers.hits)
+}
