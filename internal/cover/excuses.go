@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -131,7 +132,7 @@ func (e *Excuses) maintained(host string, from, to time.Time) (all []beat.Excuse
 				if !ok {
 					break
 				}
-				all = append(all, beat.Excuse{Span: beat.Span{From: at, To: sooner(end, m.until)}, Why: "maintenance"})
+				all = append(all, beat.Excuse{Span: beat.Span{From: at, To: moment.Sooner(end, m.until)}, Why: "maintenance"})
 				at = w.Next(end)
 			}
 		}
@@ -153,7 +154,7 @@ func (e *Excuses) cutOff(c events.Check, now time.Time) (all []beat.Excuse) {
 				if down.From.Before(x.From) {
 					down.From = x.From
 				}
-				if down.To = sooner(down.To, x.To); down.From.Before(down.To) {
+				if down.To = moment.Sooner(down.To, x.To); down.From.Before(down.To) {
 					both = append(both, beat.Excuse{Span: down, Why: x.Why, CutOff: true})
 				}
 			}
@@ -192,12 +193,4 @@ func (e *Excuses) checksOf(host string) []events.Check {
 		e.checks[host] = all
 	}
 	return all
-}
-
-// sooner returns the earlier of two moments. As the first one, the zero time means never.
-func sooner(a, b time.Time) time.Time {
-	if a.IsZero() || b.Before(a) {
-		return b
-	}
-	return a
 }

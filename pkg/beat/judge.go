@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -46,14 +47,14 @@ func (t *trial) verdict() Verdict {
 	v := t.byBeats()
 	// A beat from before the outage may become known late. Otherwise only an edit of the file makes such a check OK.
 	if success, _ := t.last(Kind.succeeded); v.Status != events.Fail && success.Time.Before(t.down) &&
-		(v.Status != events.OK || len(t.overrun()) > 0 || later(t.edited, t.Since).After(t.down)) {
+		(v.Status != events.OK || len(t.overrun()) > 0 || moment.Later(t.edited, t.Since).After(t.down)) {
 		return Verdict{Status: events.Fail, Output: "no run has succeeded since the outage began; " + v.Output}
 	}
 	return v
 }
 
 func (t *trial) byBeats() Verdict {
-	if later(t.newest(), t.Since).After(t.now.Add(ahead)) {
+	if moment.Later(t.newest(), t.Since).After(t.now.Add(ahead)) {
 		return Verdict{Status: events.Unknown, Output: "what this node knows about the job is from the future: a clock is wrong, or was"}
 	}
 	if n := t.failures(); n >= t.Failures {
@@ -96,7 +97,7 @@ func (t *trial) bySchedule() Verdict {
 		case ok && !excused && !excuse.To.Before(t.now):
 			return t.say(events.Warning, "no beat, due %s, during %s; the first run after it decides", t.clock(due.At), excuse.Why)
 		case ok && !excused:
-			excused, gap.To = true, later(gap.To, excuse.To)
+			excused, gap.To = true, moment.Later(gap.To, excuse.To)
 			missed = append(missed, fmt.Sprintf("no beat, due %s, during %s that ended %s", t.clock(due.At), excuse.Why, t.clock(excuse.To)))
 		case deaf:
 			missed = append(missed, events.BeatGap+t.during(gap))
@@ -104,7 +105,7 @@ func (t *trial) bySchedule() Verdict {
 			return t.missing(by, "no beat within %s, due %s", events.Span(t.Grace), t.clock(due.At))
 		}
 		due = t.Expect.afterGap(due, gap.To)
-		waits = due.At.Sub(later(by, gap.To))
+		waits = due.At.Sub(moment.Later(by, gap.To))
 	}
 	switch {
 	case len(missed) > 1:

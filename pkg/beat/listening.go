@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -38,7 +39,7 @@ type Listening struct {
 func (l *Listening) tick(listens bool, now time.Time) {
 	switch last := len(l.Spans) - 1; {
 	case listens && l.goesOn(now):
-		l.Spans[last].To = later(l.Spans[last].To, now)
+		l.Spans[last].To = moment.Later(l.Spans[last].To, now)
 	case listens:
 		l.Spans = slices.DeleteFunc(l.Spans, func(s Span) bool { return s.From.After(now) })
 		if last = len(l.Spans) - 1; last >= 0 && l.Spans[last].To.After(now) {
@@ -46,7 +47,7 @@ func (l *Listening) tick(listens bool, now time.Time) {
 		}
 		l.Spans = append(l.Spans[max(0, len(l.Spans)-keptSpans+1):], Span{now, now})
 	case l.Now:
-		l.Spans[last].To = later(l.Spans[last].From, l.Spans[last].To.Add(-doubt))
+		l.Spans[last].To = moment.Later(l.Spans[last].From, l.Spans[last].To.Add(-doubt))
 	}
 	l.Now = listens
 }
@@ -72,7 +73,7 @@ func (l *Listening) cut(out Span) {
 			spans = append(spans, Span{s.From, slices.MinFunc([]time.Time{s.To, out.From}, time.Time.Compare)})
 		}
 		if s.To.After(out.To) || l.Now && i == len(l.Spans)-1 {
-			spans = append(spans, Span{later(s.From, out.To), later(s.To, out.To)})
+			spans = append(spans, Span{moment.Later(s.From, out.To), moment.Later(s.To, out.To)})
 		}
 	}
 	l.Spans = spans[max(0, len(spans)-keptSpans):]

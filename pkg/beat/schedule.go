@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -119,18 +120,18 @@ func (s *Schedule) afterRun(end Beat) Due {
 	if s.cal == nil {
 		return s.Next(end.Time)
 	}
-	return s.Next(later(end.Began().Add(s.early()), end.Time))
+	return s.Next(moment.Later(end.Began().Add(s.early()), end.Time))
 }
 
 // afterGap returns the first run after a missed one that can't have fallen into a gap with this end.
 func (s *Schedule) afterGap(missed Due, end time.Time) Due {
-	after := later(missed.At, end.Add(s.early()))
+	after := moment.Later(missed.At, end.Add(s.early()))
 	if s.cal != nil {
 		return s.Next(after)
 	}
 	// The job keeps its rhythm, or begins a new one when it reaches a node again.
 	at := missed.At.Add(after.Sub(missed.At).Truncate(s.period) + s.period)
-	return Due{at, later(at, end.Add(s.period))}
+	return Due{at, moment.Later(at, end.Add(s.period))}
 }
 
 // hoursOff returns by how many whole hours a run missed the nearest due time; 0 if it isn't a whole number.
@@ -155,11 +156,4 @@ func (s *Schedule) in(t, now time.Time) time.Time {
 		return t.In(now.Location())
 	}
 	return t.In(s.cal.loc)
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -117,7 +118,7 @@ type Deadline struct {
 
 // Deadlines returns the next runs that a record expects, n at most. The first may be overdue; the others are in the future.
 func (s Spec) Deadlines(r *Record, n int, now time.Time) (all []Deadline) {
-	for due := s.firstDue(r); !due.At.IsZero() && len(all) < n; due = s.Expect.Next(later(due.At, now)) {
+	for due := s.firstDue(r); !due.At.IsZero() && len(all) < n; due = s.Expect.Next(moment.Later(due.At, now)) {
 		_, by := s.window(r, due)
 		all = append(all, Deadline{s.Expect.in(due.At, now), s.Expect.in(by, now)})
 		if s.Expect.cal == nil {
@@ -144,7 +145,7 @@ func (s Spec) window(r *Record, due Due) (from, by time.Time) {
 	from, by = due.At.Add(-s.Expect.early()), latest
 	for _, b := range r.Beats {
 		if b.Kind == Start && !b.Time.After(latest) {
-			by = later(by, b.Time.Add(s.Runtime))
+			by = moment.Later(by, b.Time.Add(s.Runtime))
 		}
 	}
 	return from, by

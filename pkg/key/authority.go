@@ -11,6 +11,8 @@ import (
 	"math/big"
 	"net"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
 )
 
 var errNoKey = errors.New("no cluster key is in force")
@@ -83,7 +85,7 @@ func (a authority) sign(template *x509.Certificate, public ed25519.PublicKey, no
 	serial[0] &= 0x7f // RFC 5280 (4.1.2.2): positive, and at most 20 bytes
 	serial[15] |= 1
 	template.SerialNumber = new(big.Int).SetBytes(serial)
-	template.NotBefore = latest(now.Add(-leafBefore), authorityFrom)
+	template.NotBefore = moment.Later(now.Add(-leafBefore), authorityFrom)
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, public, a.key)
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate: %w", err)
@@ -91,17 +93,10 @@ func (a authority) sign(template *x509.Certificate, public ed25519.PublicKey, no
 	return x509.ParseCertificate(der)
 }
 
-func latest(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
-}
-
 // leaf returns a certificate for a node. Names may include addresses.
 func (a authority) leaf(node string, names []string, public ed25519.PublicKey, now time.Time) (*x509.Certificate, error) {
 	t := &x509.Certificate{
-		Subject: pkix.Name{CommonName: node}, NotAfter: latest(now, authorityFrom).Add(leafAfter),
+		Subject: pkix.Name{CommonName: node}, NotAfter: moment.Later(now, authorityFrom).Add(leafAfter),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 		BasicConstraintsValid: true,
 	}
@@ -121,6 +116,6 @@ func (a authority) leaf(node string, names []string, public ed25519.PublicKey, n
 // cross returns a short-lived certificate for another authority.
 func (a authority) cross(other authority, now time.Time) (*x509.Certificate, error) {
 	t := authorityTemplate(other.cert.Subject.CommonName, other.key, 0)
-	t.NotAfter = latest(now, authorityFrom).Add(crossAfter)
+	t.NotAfter = moment.Later(now, authorityFrom).Add(crossAfter)
 	return a.sign(t, other.key.Public().(ed25519.PublicKey), now)
 }

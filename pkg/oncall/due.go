@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -41,13 +42,13 @@ func DueNow(c events.Catalog, recipients []events.Recipient, start, now time.Tim
 		switch {
 		case !ok:
 			if at = overAt(recipients); at.After(now) {
-				next = earlier(next, at)
+				next = moment.Sooner(next, at)
 			}
 		case at.After(now):
-			next = earlier(next, at)
+			next = moment.Sooner(next, at)
 		default:
 			people, at = appendDue(people, c, r, start, now)
-			next = earlier(next, at)
+			next = moment.Sooner(next, at)
 		}
 	}
 	if len(people) > 1 {
@@ -73,7 +74,7 @@ func appendDue(people []Person, c events.Catalog, r *events.Recipient, start, no
 	for _, p := range Following(c, r.Address, first) {
 		wait += r.Next.Duration()
 		if at := first.Add(wait); at.After(now) {
-			return people, earlier(shift.Until, at)
+			return people, moment.Sooner(shift.Until, at)
 		}
 		people = append(people, Person{Address: p, Recipient: *r, Delay: r.After.Duration() + wait})
 	}
@@ -120,12 +121,4 @@ func overAt(recipients []events.Recipient) (last time.Time) {
 		}
 	}
 	return last
-}
-
-// earlier returns the earlier of two moments, where zero means never.
-func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
 }

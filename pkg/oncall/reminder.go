@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -47,7 +48,7 @@ func Reminders(c events.Catalog, now time.Time) (due []Reminder, next time.Time)
 					continue
 				}
 				if at := s.Since.Add(-r.TurnReminder.Duration()); at.After(now) {
-					next = earliest(next, at)
+					next = moment.Earlier(next, at)
 				} else {
 					due = append(due, remind(&rota, shifts[i-1], s, person, inHours(r, at, s.Since)))
 				}
@@ -82,13 +83,6 @@ func inHours(r events.Recipient, at, begins time.Time) time.Time {
 		return due
 	}
 	return at
-}
-
-func earliest(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
 }
 
 // remind writes the reminder of a turn that begins with a shift.

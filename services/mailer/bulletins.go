@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -40,7 +41,7 @@ func (m *Mailer) runBulletins(ctx context.Context) error {
 		for what, source := range m.bulletins {
 			now := time.Now()
 			if at := due[what]; c == nil || now.Before(at) {
-				first = sooner(first, at)
+				first = moment.Sooner(first, at)
 				continue
 			}
 			next, err := source(ctx, now, *c)
@@ -51,8 +52,8 @@ func (m *Mailer) runBulletins(ctx context.Context) error {
 			if next.IsZero() {
 				next = now.AddDate(1, 0, 0)
 			}
-			due[what] = later(next, now.Add(time.Second))
-			first = sooner(first, due[what])
+			due[what] = moment.Later(next, now.Add(time.Second))
+			first = moment.Sooner(first, due[what])
 		}
 		timer := time.NewTimer(time.Until(first))
 		select {
@@ -65,21 +66,6 @@ func (m *Mailer) runBulletins(ctx context.Context) error {
 		timer.Stop()
 	}
 	return nil
-}
-
-// sooner returns the earlier of two times, of which the second may be zero.
-func sooner(a, b time.Time) time.Time {
-	if !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 // putBulletin queues a bulletin for a recipient, unless that was done before. Outside the recipient's hours it waits. For a rota, it goes to

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -146,7 +147,7 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 		if next.IsZero() {
 			next = again
 		}
-		next = sooner(next, again)
+		next = moment.Sooner(next, again)
 	}
 	return next, errors.Join(errs...)
 }

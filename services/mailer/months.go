@@ -6,6 +6,7 @@ import (
 	"hash/fnv"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
 	"github.com/dmonitor/dmonitor/internal/view/report"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -43,9 +44,9 @@ func (s *months) run(ctx context.Context, now time.Time, c events.Catalog) (next
 			continue
 		}
 		// A mailer that has just started has more urgent things to do.
-		due := later(later(report.StoredFrom(month), s.m.began).Add(s.turn), s.after[month])
+		due := moment.Later(moment.Later(report.StoredFrom(month), s.m.began).Add(s.turn), s.after[month])
 		if now.Before(due) {
-			next = sooner(next, due)
+			next = moment.Sooner(next, due)
 			continue
 		}
 		stored, failed := monthly.Store(ctx, s.m.bus, c, month, s.m.node, now)
@@ -54,7 +55,7 @@ func (s *months) run(ctx context.Context, now time.Time, c events.Catalog) (next
 			s.stored[month] = true
 		} else {
 			s.after[month] = now.Add(monthAgain)
-			next = sooner(next, s.after[month])
+			next = moment.Sooner(next, s.after[month])
 		}
 	}
 	return s.send(ctx, last[0], now, c, next, err)
@@ -68,7 +69,7 @@ func (s *months) send(ctx context.Context, month string, now time.Time, c events
 		switch {
 		case r.Reports != events.ReportsMonthly || s.sent[month+" "+r.Address] || now.After(until):
 		case now.Before(from):
-			next = sooner(next, from)
+			next = moment.Sooner(next, from)
 		case !s.stored[month]: // run is called again soon, or has failed
 		default:
 			due = append(due, r)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	config "github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -22,7 +23,7 @@ func (m *Mailer) notifyOfOldSources(_ context.Context, now time.Time, c events.C
 			continue
 		}
 		if due := s.Since.Add(oldSourceWait); now.Before(due) {
-			next = sooner(due, next)
+			next = moment.Sooner(due, next)
 			continue
 		}
 		for _, operator := range c.Operators() {

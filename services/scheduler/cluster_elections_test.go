@@ -5,6 +5,8 @@ package scheduler
 import (
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
 )
 
 // TestLeaderIsAway: the nodes get their jobs without the node that leads.
@@ -49,7 +51,7 @@ func (r *rig) leaderStops() {
 		if d := j.Due.Sub(last); d > gap {
 			gap = d
 		}
-		last = maxTime(last, j.Due)
+		last = moment.Later(last, j.Due)
 	}
 	r.Logf("longest time without a job: %v", gap)
 	if limit := 10 * time.Second; gap > limit {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
@@ -46,26 +47,12 @@ func (r *rig) jobs() {
 			r.Errorf("%s is %v off the thirds of the interval", j.ID, off)
 		}
 		ids[j.ID] = true
-		first, last = minTime(first, j.Due), maxTime(last, j.Due)
+		first, last = moment.Earlier(first, j.Due), moment.Later(last, j.Due)
 	}
 	want := float64(last.Sub(first))/float64(interval)*3 + 1
 	if ratio := float64(len(ids)) / want; ratio < 0.8 || ratio > 1.05 {
 		r.Errorf("%d jobs in %v, want %.0f", len(ids), last.Sub(first), want)
 	}
-}
-
-func minTime(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func maxTime(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 // edit: an edited file changes the jobs.

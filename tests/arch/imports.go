@@ -16,6 +16,7 @@ type layer struct {
 // service: a service may import itself, but no other one.
 var house = []layer{
 	{"pkg/events", nil},
+	{everywhere, nil},
 	{"pkg/port", nil},
 	{"pkg/testkit", []string{"pkg/port"}},
 	{"pkg/ticker", nil},
@@ -35,6 +36,9 @@ var house = []layer{
 	{"tests", []string{"pkg", "internal", "services", "plugins", "demo", "cmd"}},
 }
 
+// everywhere is the one package that all layers may import. It would be in the standard library if package time had it.
+const everywhere = "internal/moment"
+
 // layers finds imports in a direction that is not allowed, and folders that are missing in house.
 func layers(t *Tree) []Finding {
 	var found []Finding
@@ -46,7 +50,7 @@ func layers(t *Tree) []Finding {
 		}
 		for _, i := range f.Imports {
 			dir, ours := own(i.Path)
-			if !ours || below(dir, home) || slices.ContainsFunc(may, func(m string) bool { return below(dir, m) }) {
+			if !ours || dir == everywhere || below(dir, home) || slices.ContainsFunc(may, func(m string) bool { return below(dir, m) }) {
 				continue
 			}
 			found = append(found, Finding{f.at(i.Line), fmt.Sprintf("%s may not import %s", home, dir)})

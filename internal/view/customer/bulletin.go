@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -15,7 +16,7 @@ const News = 6 * time.Hour
 // Bulletins returns what the recipients of the page are to get, the oldest first. They get nothing from before a time: editing the page's files
 // may turn old outages into incidents.
 func (p *Page) Bulletins(edited time.Time) (all []events.Bulletin) {
-	since := later(edited, p.Time.Add(-News))
+	since := moment.Later(edited, p.Time.Add(-News))
 	for _, i := range p.Incidents {
 		for _, e := range i.Entries {
 			if !e.Time.Before(since) {

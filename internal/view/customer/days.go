@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/view/report"
 )
 
@@ -68,7 +69,7 @@ func (m *maker) days(component string, now State, stories []*story, p *Page) []D
 	days := make([]Day, Days)
 	for n, u := range m.uptimes(component) {
 		from := m.firstDay().Add(time.Duration(n) * day)
-		d, whole := Day{From: from, State: Operational}, interval{from, earlier(from.Add(day), m.Now.Add(time.Nanosecond))}
+		d, whole := Day{From: from, State: Operational}, interval{from, moment.Earlier(from.Add(day), m.Now.Add(time.Nanosecond))}
 		for _, s := range stretches {
 			if !s.within(whole).empty() && worse(d.State, s.state) != d.State {
 				d.State, d.Link = s.state, s.link
@@ -76,7 +77,7 @@ func (m *maker) days(component string, now State, stories []*story, p *Page) []D
 		}
 		switch today := n == Days-1; {
 		case d.State.Down():
-			d.Lasted = length(down, interval{from, earlier(whole.until, p.Time)})
+			d.Lasted = length(down, interval{from, moment.Earlier(whole.until, p.Time)})
 		case today && now.Down(): // It is too young for an incident.
 			d.State, d.Link = now, ""
 		case d.Link == "" && u.Up+u.Down == 0 && (!today || now == Unknown):

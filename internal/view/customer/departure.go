@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -69,7 +70,7 @@ func (f *Facts) counts(o *Outage, c events.Component) (until time.Time) {
 	}
 	for _, d := range f.Departures[o.ID] {
 		if d.from(c, o.Check) {
-			until = later(until, cmp.Or(d.Ends, never))
+			until = moment.Later(until, cmp.Or(d.Ends, never))
 		}
 	}
 	return until

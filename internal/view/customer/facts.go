@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -76,7 +77,7 @@ func (i interval) has(t time.Time) bool { return !t.Before(i.from) && t.Before(i
 func (i interval) empty() bool { return !i.until.After(i.from) }
 
 func (i interval) within(o interval) interval {
-	return interval{later(i.from, o.from), earlier(i.until, o.until)}
+	return interval{moment.Later(i.from, o.from), moment.Earlier(i.until, o.until)}
 }
 
 // union sorts intervals, and joins those that touch.
@@ -90,7 +91,7 @@ func union(all []interval) (joined []interval) {
 // extended adds an interval to a union, none of whose parts begins later.
 func extended(all []interval, i interval) []interval {
 	if n := len(all) - 1; n >= 0 && !i.from.After(all[n].until) {
-		all[n].until = later(all[n].until, i.until)
+		all[n].until = moment.Later(all[n].until, i.until)
 		return all
 	}
 	return append(all, i)
@@ -98,18 +99,4 @@ func extended(all []interval, i interval) []interval {
 
 func anyHas(all []interval, t time.Time) bool {
 	return slices.ContainsFunc(all, func(i interval) bool { return i.has(t) })
-}
-
-func earlier(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return a
-	}
-	return b
-}
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
 }

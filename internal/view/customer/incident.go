@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -66,14 +67,14 @@ func (s *story) incident(now time.Time) Incident {
 		opened = s.measured[len(s.measured)-1].from
 	}
 	for _, u := range s.updates {
-		i.Title, i.Stage, latest = cmp.Or(u.Title, i.Title), u.Stage, later(latest, u.Time)
+		i.Title, i.Stage, latest = cmp.Or(u.Title, i.Title), u.Stage, moment.Later(latest, u.Time)
 		i.Entries = append(i.Entries, Entry{u.ID, u.Time, u.Stage, u.Text, u.By, u.Corrected})
 		if s.held(u.Time) {
-			opened = later(opened, u.Time)
+			opened = moment.Later(opened, u.Time)
 		}
 	}
 	if i.Down = len(s.spans) > 0 && anyHas(s.measured, latest); !s.open(latest) || len(s.spans) == 0 && !s.byHand {
-		i.Stage, i.Ended = Resolved, earlier(s.closes(opened), latest)
+		i.Stage, i.Ended = Resolved, moment.Earlier(s.closes(opened), latest)
 	} else if i.Stage == Resolved { // An outage was on its way while a person resolved it.
 		i.Stage = Investigating
 	}
@@ -131,7 +132,7 @@ func (s *story) measuredEntries(now time.Time) (all []Entry) {
 	until := map[string]time.Time{} // when each component is up again
 	for _, sp := range s.spans {
 		known := !sp.shown.After(until[sp.component]) || s.byHand && s.declares(sp.component, sp.shown)
-		if until[sp.component] = later(until[sp.component], sp.until); known {
+		if until[sp.component] = moment.Later(until[sp.component], sp.until); known {
 			continue
 		}
 		if len(all) == 0 || sp.shown.Sub(all[len(all)-1].Time) > sameEntry {

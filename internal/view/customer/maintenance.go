@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -45,13 +46,13 @@ func (m *maker) announced() map[string]*Planned {
 			return
 		}
 		id := ID(m.page.Name, text, fmt.Sprint(i.from.UnixMilli(), i.until.UnixMilli()))
-		from := later(i.from, earlier(known, m.Now)).UTC() // A line that is written late excuses nothing before it.
+		from := moment.Later(i.from, moment.Earlier(known, m.Now)).UTC() // A line that is written late excuses nothing before it.
 		p := all[id]
 		if p == nil {
 			p = &Planned{Maintenance: Maintenance{ID: id, Text: cmp.Or(text, "Planned maintenance"), From: from, Until: i.until.UTC()}, Page: m.page.Name}
 			all[id] = p
 		}
-		p.From, p.Components, p.Checks = earlier(p.From, from), slices.Compact(append(p.Components, component)), append(p.Checks, c)
+		p.From, p.Components, p.Checks = moment.Earlier(p.From, from), slices.Compact(append(p.Components, component)), append(p.Checks, c)
 	}
 	silences := slices.DeleteFunc(slices.Clone(m.Silences), func(s events.Silence) bool { return !s.Until.After(m.Now) })
 	times := map[string][]interval{} // All hosts of a group have the same windows.
@@ -106,7 +107,7 @@ func (m *maker) reconciled() (all, unstored []Planned) {
 			now, now.From = *p, stored.From
 			delete(announced, stored.ID)
 		} else if stored.Until.After(m.Now) { // It was ended early.
-			now.Until = later(m.Now.UTC(), stored.From)
+			now.Until = moment.Later(m.Now.UTC(), stored.From)
 		}
 		if all = append(all, now); !now.Until.Equal(stored.Until) || !slices.Equal(now.Checks, stored.Checks) || !slices.Equal(now.Components, stored.Components) {
 			unstored = append(unstored, now)

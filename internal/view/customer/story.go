@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -55,7 +56,7 @@ func (m *maker) spans() (all []span) {
 			continue
 		}
 		for _, c := range m.page.Components {
-			if i := (interval{i.from, earlier(i.until, m.counts(&o, c))}); i.has(shown) {
+			if i := (interval{i.from, moment.Earlier(i.until, m.counts(&o, c))}); i.has(shown) {
 				all = append(all, span{i, shown, o.ID, c.Name, o.Check})
 			}
 		}
@@ -176,9 +177,9 @@ func (s *story) stretch(checks map[string][]events.Check, now time.Time) {
 	}
 	for n, u := range s.updates {
 		for _, component := range u.Components {
-			i := interval{earlier(u.Time, now), s.closes(u.Time)} // The clock of its node may be ahead.
+			i := interval{moment.Earlier(u.Time, now), s.closes(u.Time)} // The clock of its node may be ahead.
 			if next := slices.IndexFunc(s.updates[n+1:], func(u Update) bool { return slices.Contains(u.Components, component) }); next >= 0 {
-				i.until = earlier(i.until, s.updates[n+1+next].Time)
+				i.until = moment.Earlier(i.until, s.updates[n+1+next].Time)
 			}
 			add(component, i, u.Impact)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -80,7 +81,7 @@ func (f *Facts) update(r Request, u Update) (Update, error) {
 		return u, err
 	}
 	u.Page, u.Incident, u.Stage = i.Page, i.ID, cmp.Or(u.Stage, i.Stage)
-	u.Time = later(u.Time, i.Entries[0].Time.Add(time.Millisecond))
+	u.Time = moment.Later(u.Time, i.Entries[0].Time.Add(time.Millisecond))
 	switch {
 	case len(i.Entries) >= maxUpdates && (u.Stage != Resolved || !i.Open()):
 		return u, RequestError{Invalid, fmt.Sprintf("the incident %s has too many updates: resolve it, and open another one", i.ID)}

@@ -3,6 +3,7 @@ package report
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -28,7 +29,7 @@ func SendBetween(month, zone string) (from, until time.Time) {
 	if err != nil {
 		loc = time.UTC
 	}
-	from = later(events.ClockTime(to.Year(), to.Month(), 1, sendAt, 0, loc), StoredFrom(month)).UTC()
+	from = moment.Later(events.ClockTime(to.Year(), to.Month(), 1, sendAt, 0, loc), StoredFrom(month)).UTC()
 	return from, from.Add(sendFor)
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -48,21 +49,7 @@ type interval struct {
 
 // missing returns the time of the period that doesn't count.
 func (i interval) missing(until time.Time) events.Millis {
-	return max(events.Millis(earlier(i.to, until).Sub(i.from))-i.counted, 0)
-}
-
-func earlier(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return a
-	}
-	return b
-}
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
+	return max(events.Millis(moment.Earlier(i.to, until).Sub(i.from))-i.counted, 0)
 }
 
 // NewLedger returns an empty ledger of a month, such as 2026-11.
@@ -72,7 +59,7 @@ func NewLedger(month string, now time.Time) (*Ledger, error) {
 		return nil, err
 	}
 	return &Ledger{
-		month: month, from: from, to: to, until: earlier(to, now.UTC()), periods: map[period]bool{},
+		month: month, from: from, to: to, until: moment.Earlier(to, now.UTC()), periods: map[period]bool{},
 		accounts: map[events.Check]*account{}, stored: map[events.Check]events.MonthTotal{}, outages: map[string]*outage{},
 		suppressed: map[events.Check][]interval{},
 	}, nil
@@ -146,7 +133,7 @@ func (l *Ledger) Gap(after time.Time) time.Time {
 	for p := range l.periods {
 		known[p.from] = known[p.from] || p.Period == events.Day
 	}
-	for day := later(l.from, after.UTC().Truncate(events.Day.Length())); day.Before(l.until); day = day.Add(events.Day.Length()) {
+	for day := moment.Later(l.from, after.UTC().Truncate(events.Day.Length())); day.Before(l.until); day = day.Add(events.Day.Length()) {
 		if !known[day] {
 			return day
 		}
@@ -214,7 +201,7 @@ func (l *Ledger) total(c events.Check, cat events.Catalog, outages int) events.M
 // unmonitored returns the time in which the check existed, but nothing was known about it. A check that is new began in its first
 // period, and one that was removed ended in its last.
 func (l *Ledger) unmonitored(a *account, configured bool) events.Millis {
-	from, to, known := a.first.from, earlier(a.last.to, l.until), events.Millis(0)
+	from, to, known := a.first.from, moment.Earlier(a.last.to, l.until), events.Millis(0)
 	switch {
 	case a.before:
 		from = l.from

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -124,7 +125,7 @@ func (l *Ledger) outagesByCheck() map[events.Check][]Outage {
 			continue
 		}
 		all[o.Check] = append(all[o.Check], o.Outage)
-		begins[begin{o.Check, later(o.Opened, l.from).Unix()}] = true
+		begins[begin{o.Check, moment.Later(o.Opened, l.from).Unix()}] = true
 	}
 	for c, t := range l.stored {
 		for _, o := range t.Longest {
@@ -146,7 +147,7 @@ func (l *Ledger) longest(all []Outage) (out []events.MonthOutage) {
 	length := func(o Outage) time.Duration { return l.during(&o).length() }
 	slices.SortStableFunc(all, func(a, b Outage) int { return cmp.Compare(length(b), length(a)) })
 	for _, o := range all[:min(len(all), events.MaxMonthOutages)] {
-		from := later(o.Opened, l.from)
+		from := moment.Later(o.Opened, l.from)
 		out = append(out, events.MonthOutage{From: from, Until: from.Add(length(o))})
 	}
 	slices.SortFunc(out, func(a, b events.MonthOutage) int { return a.From.Compare(b.From) })

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -31,13 +32,13 @@ func (l *Ledger) downtimes(c events.Check) []events.Downtime {
 // during returns the part of an outage that lay in the month.
 func (l *Ledger) during(o *Outage) interval {
 	if o.Ended.IsZero() {
-		return interval{from: later(o.Opened, l.from), to: l.until}
+		return interval{from: moment.Later(o.Opened, l.from), to: l.until}
 	}
-	return interval{from: later(o.Opened, l.from), to: earlier(o.Ended, l.until)}
+	return interval{from: moment.Later(o.Opened, l.from), to: moment.Earlier(o.Ended, l.until)}
 }
 
 func (i interval) within(from, to time.Time) interval {
-	return interval{from: later(i.from, from), to: earlier(i.to, to)}
+	return interval{from: moment.Later(i.from, from), to: moment.Earlier(i.to, to)}
 }
 
 func (i interval) length() time.Duration { return max(i.to.Sub(i.from), 0) }
@@ -138,7 +139,7 @@ func (l *Ledger) planned(c events.Check, in interval) (total time.Duration) {
 	slices.SortFunc(times, func(a, b interval) int { return a.from.Compare(b.from) })
 	for _, t := range times {
 		total += t.within(in.from, in.to).length()
-		in.from = later(in.from, t.to)
+		in.from = moment.Later(in.from, t.to)
 	}
 	return total
 }

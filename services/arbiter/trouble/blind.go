@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -75,14 +76,14 @@ func (s *State) dueBlind(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	c, open := &s.checks, m.open()
 	switch {
 	case open == nil && len(c.blind) > 0:
-		return later(c.first(nil), s.graceFrom).Add(s.rules.Blind), events.Began, true
+		return moment.Later(c.first(nil), s.graceFrom).Add(s.rules.Blind), events.Began, true
 	case open == nil:
 	case len(c.blind)+len(c.presumed) == 0:
 		return c.clear.Add(s.rules.Blind), events.Ended, true
 	default:
 		if first := c.first(open); !first.IsZero() {
-			at := later(first, s.graceFrom).Add(s.rules.Blind)
-			return later(at, open.Time.Add(s.rules.Again)), events.Grew, true
+			at := moment.Later(first, s.graceFrom).Add(s.rules.Blind)
+			return moment.Later(at, open.Time.Add(s.rules.Again)), events.Grew, true
 		}
 	}
 	return time.Time{}, "", false

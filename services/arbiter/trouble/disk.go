@@ -3,6 +3,7 @@ package trouble
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -52,15 +53,15 @@ func (s *State) dueDisk(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	d, n, open := s.disks[m.key.Node], s.nodes[m.key.Node], m.open()
 	switch {
 	case open != nil && n != nil && (n.forgotten || !n.retired.IsZero()):
-		return later(n.retired, m.learned).Add(s.rules.Back), events.Ended, true
+		return moment.Later(n.retired, m.learned).Add(s.rules.Back), events.Ended, true
 	case d == nil || n != nil && n.down:
 		return time.Time{}, "", false
 	case open == nil && d.Why != "":
-		return later(d.changed, s.graceFrom).Add(s.rules.Node), events.Began, true
+		return moment.Later(d.changed, s.graceFrom).Add(s.rules.Node), events.Began, true
 	case open != nil && d.Why == "":
-		return later(d.changed, m.learned).Add(s.rules.Back), events.Ended, true
+		return moment.Later(d.changed, m.learned).Add(s.rules.Back), events.Ended, true
 	case open != nil && !open.Urgent && !d.urgent.IsZero():
-		return later(d.urgent, s.graceFrom).Add(s.rules.Node), events.Grew, true
+		return moment.Later(d.urgent, s.graceFrom).Add(s.rules.Node), events.Grew, true
 	}
 	return time.Time{}, "", false
 }

@@ -3,6 +3,7 @@ package trouble
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -59,17 +60,17 @@ func (s *State) dueNode(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	switch {
 	case n == nil || n.forgotten:
 	case n.renamed:
-		return later(n.lastSeen, m.learned).Add(s.rules.Back), events.Ended, m.open() != nil
+		return moment.Later(n.lastSeen, m.learned).Add(s.rules.Back), events.Ended, m.open() != nil
 	case n.down && !n.retired.IsZero():
-		return later(n.retired, m.learned).Add(s.rules.Back), events.Ended, m.open() != nil
+		return moment.Later(n.retired, m.learned).Add(s.rules.Back), events.Ended, m.open() != nil
 	case m.open() == nil && n.down:
 		grace := s.rules.Node
 		if n.stopped {
 			grace = s.rules.Goodbye
 		}
-		return later(n.lastSeen, s.graceFrom).Add(grace), events.Began, true
+		return moment.Later(n.lastSeen, s.graceFrom).Add(grace), events.Began, true
 	case m.open() != nil && !n.down && n.lastSeen.After(m.learned): // Otherwise it may be about to be reported down here, too.
-		return later(n.since, m.learned).Add(s.rules.Back), events.Ended, true
+		return moment.Later(n.since, m.learned).Add(s.rules.Back), events.Ended, true
 	}
 	return time.Time{}, "", false
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,13 +33,13 @@ func (s *State) dueReach(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	switch {
 	case s.reach.changed.IsZero():
 	case open == nil && len(s.reach.all) > 0:
-		return later(s.reach.changed, s.graceFrom).Add(s.rules.Back), events.Began, true
+		return moment.Later(s.reach.changed, s.graceFrom).Add(s.rules.Back), events.Began, true
 	case open != nil && len(s.reach.all) == 0: // The nodes may have been restarted, and find out again whether it is true.
-		return later(s.reach.changed, m.learned).Add(s.rules.Again), events.Ended, true
+		return moment.Later(s.reach.changed, m.learned).Add(s.rules.Again), events.Ended, true
 	case open != nil && len(open.Recipients) < events.MaxList: // An event lists no more, so further ones would be news again and again.
 		for r := range s.reach.all {
 			if !slices.Contains(open.Recipients, r) {
-				return later(m.learned.Add(s.rules.Back), open.Time.Add(s.rules.Again)), events.Grew, true
+				return moment.Later(m.learned.Add(s.rules.Back), open.Time.Add(s.rules.Again)), events.Grew, true
 			}
 		}
 	}

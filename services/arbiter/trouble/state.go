@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -183,9 +184,9 @@ func (s *State) due(m *keyState) (at time.Time, event events.TroubleEvent, ok bo
 		at, event, ok = s.dueReach(m)
 	}
 	if event == events.Began {
-		at = later(at, m.quietUntil)
+		at = moment.Later(at, m.quietUntil)
 	}
-	return later(at, m.retry), event, ok
+	return moment.Later(at, m.retry), event, ok
 }
 
 func (s *State) propose(m *keyState, t *events.Trouble) {
@@ -288,11 +289,4 @@ func (s *State) sorted() []*keyState {
 		return cmp.Or(strings.Compare(string(a.key.Kind), string(b.key.Kind)), strings.Compare(a.key.Node, b.key.Node))
 	})
 	return all
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -45,7 +46,7 @@ func (w Waits) Until(o events.Outage, others []Sibling, now time.Time) time.Time
 	switch o.Event {
 	case events.Opened:
 		if before := w.Before(o, others); len(before) > 0 {
-			until = earlier(before[0].Opened.Add(w.Follow), now.Add(w.Follow))
+			until = moment.Earlier(before[0].Opened.Add(w.Follow), now.Add(w.Follow))
 		}
 	case events.Closed:
 		first, open, ended := o.Time, false, false
@@ -55,12 +56,12 @@ func (w Waits) Until(o events.Outage, others []Sibling, now time.Time) time.Time
 			case s.Closed.IsZero():
 				open = true
 			case o.Time.Sub(s.Closed).Abs() < w.Recover:
-				ended, first = true, earlier(first, s.Closed)
+				ended, first = true, moment.Earlier(first, s.Closed)
 			}
 		}
 		switch {
 		case open:
-			until = earlier(first.Add(w.Recover), now.Add(w.Recover))
+			until = moment.Earlier(first.Add(w.Recover), now.Add(w.Recover))
 		case ended && now.Sub(o.Time) < w.Recover:
 			until = now.Add(w.Settle)
 		}
@@ -77,7 +78,7 @@ func (w Waits) Late(others []Sibling, last, now time.Time) time.Time {
 	if !slices.ContainsFunc(others, func(s Sibling) bool { return s.Closed.IsZero() }) {
 		return time.Time{}
 	}
-	if until := earlier(last, now).Add(w.Follow); until.After(now.Add(w.Settle)) {
+	if until := moment.Earlier(last, now).Add(w.Follow); until.After(now.Add(w.Settle)) {
 		return until
 	}
 	return now.Add(w.Settle)
@@ -92,11 +93,4 @@ func (w Waits) Before(o events.Outage, others []Sibling) (before []Sibling) {
 	}
 	slices.SortStableFunc(before, func(a, b Sibling) int { return a.Opened.Compare(b.Opened) })
 	return before
-}
-
-func earlier(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
 }

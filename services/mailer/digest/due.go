@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -48,7 +49,7 @@ func (v *View) suppressed(f *Finding, waited bool) (is bool, again time.Time) {
 	case !f.Ended.IsZero(): // It may come back.
 		return waited || !f.CoveredUntil.IsZero(), time.Time{}
 	case !f.CoveredUntil.IsZero():
-		return true, earlier(f.CoveredUntil, v.Now.Add(rarely*v.Again))
+		return true, moment.Sooner(f.CoveredUntil, v.Now.Add(rarely*v.Again))
 	case waited && v.calm(f):
 		return true, v.Now.Add(rarely * v.Again)
 	}
@@ -67,7 +68,7 @@ func (v *View) Next(last events.Digest) (d events.Digest, due bool, next time.Ti
 			continue
 		}
 		is, again := v.suppressed(f, missed || f.BeganCovered)
-		switch next = earlier(next, again); {
+		switch next = moment.Sooner(next, again); {
 		case is:
 			waiting = append(waiting, f)
 		case missed && !f.Noted.After(last.Until):
@@ -77,11 +78,11 @@ func (v *View) Next(last events.Digest) (d events.Digest, due bool, next time.Ti
 		}
 	}
 	until, open, again := v.period(last, fresh)
-	next = earlier(next, again)
+	next = moment.Sooner(next, again)
 	if !open || len(d.Late) == 0 && !slices.ContainsFunc(fresh, func(f *Finding) bool { return !f.Noted.After(until) }) {
 		return last, false, next
 	}
-	d.Until = later(until, last.Until.Add(time.Millisecond)) // It names the bulletin, so it must differ.
+	d.Until = moment.Later(until, last.Until.Add(time.Millisecond)) // It names the bulletin, so it must differ.
 	for _, f := range waiting {
 		if !f.Noted.After(d.Until) && len(d.Suppressed) < events.MaxSuppressed { // Further ones are sent: too much, but never too little.
 			d.Suppressed = append(d.Suppressed, f.ID())
@@ -97,10 +98,10 @@ func (v *View) period(last events.Digest, fresh []*Finding) (until time.Time, op
 		return until, !until.IsZero(), next.Add(v.Collect)
 	}
 	for _, f := range fresh {
-		if due := later(f.Noted.Add(v.Collect), written(last).Add(Pause)); due.After(v.Now) {
-			next = earlier(next, due)
+		if due := moment.Later(f.Noted.Add(v.Collect), written(last).Add(Pause)); due.After(v.Now) {
+			next = moment.Sooner(next, due)
 		} else {
-			until = later(until, f.Noted)
+			until = moment.Later(until, f.Noted)
 		}
 	}
 	return until, true, next
@@ -143,7 +144,7 @@ func (v *View) withText(f Finding) Finding {
 }
 
 // written returns when the bulletin of a record was decided. After a silence, that is long after its news were noted.
-func written(d events.Digest) time.Time { return later(d.Until, d.Written) }
+func written(d events.Digest) time.Time { return moment.Later(d.Until, d.Written) }
 
 func set(ids []string) map[string]bool {
 	all := make(map[string]bool, len(ids))
@@ -151,19 +152,4 @@ func set(ids []string) map[string]bool {
 		all[id] = true
 	}
 	return all
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}
-
-// earlier returns the earlier of two moments, where zero means never.
-func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
 }

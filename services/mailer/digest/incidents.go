@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -82,13 +83,13 @@ func (v *View) Incidents(last events.Digest, log []Logged, fates map[string]Fate
 	p.Changed = !slices.EqualFunc(p.Record.Incidents, last.Incidents, func(a, b events.WarningIncident) bool {
 		return a.Key == b.Key && a.Sent == b.Sent && a.Ended.Equal(b.Ended)
 	})
-	p.Record.Until = later(last.Until, v.Now)
+	p.Record.Until = moment.Later(last.Until, v.Now)
 	p.Record.From = p.Record.Until // An older mailer finds nothing to send in this period.
 	return p
 }
 
 func (p *Plan) queue(v *View, b events.Bulletin) {
-	p.Bulletins, p.Next = append(p.Bulletins, b), earlier(p.Next, v.Now.Add(v.Again))
+	p.Bulletins, p.Next = append(p.Bulletins, b), moment.Sooner(p.Next, v.Now.Add(v.Again))
 }
 
 // follow takes an incident one step further, and reports whether the record has to keep it.
@@ -110,7 +111,7 @@ func (v *View) follow(p *Plan, in *events.WarningIncident, byID map[string]*Find
 	}
 	switch {
 	case fate == OnItsWay:
-		p.Next = earlier(p.Next, v.Now.Add(v.Again))
+		p.Next = moment.Sooner(p.Next, v.Now.Add(v.Again))
 	case ends && (fate != Absent || v.Now.Sub(in.Ended) > endFor), !ends && lasting == nil:
 		return false
 	case ends:
@@ -118,7 +119,7 @@ func (v *View) follow(p *Plan, in *events.WarningIncident, byID map[string]*Find
 	case !in.Sent && fate == Absent:
 		p.queue(v, v.beginning(in.Key, lasting))
 	default: // The check may go down.
-		p.Next = earlier(p.Next, v.Now.Add(rarely*v.Again))
+		p.Next = moment.Sooner(p.Next, v.Now.Add(rarely*v.Again))
 	}
 	return true
 }
@@ -139,7 +140,7 @@ func (v *View) opens(p *Plan, f *Finding) bool {
 	default:
 		wait, again = v.suppressed(f, true)
 	}
-	p.Next = earlier(p.Next, again)
+	p.Next = moment.Sooner(p.Next, again)
 	return !wait
 }
 

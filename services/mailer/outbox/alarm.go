@@ -3,6 +3,8 @@ package outbox
 import (
 	"container/heap"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
 )
 
 // alarm is something to do at a moment. Its zero value isn't set.
@@ -52,7 +54,7 @@ func (s *State) set(a *alarm, at time.Time, ring func()) {
 		return
 	}
 	s.count++
-	a.at, a.order, a.ring = later(at, s.now.Add(time.Millisecond)), s.count, ring
+	a.at, a.order, a.ring = moment.Later(at, s.now.Add(time.Millisecond)), s.count, ring
 	heap.Push(&s.alarms, a)
 }
 

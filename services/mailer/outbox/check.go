@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 )
@@ -118,7 +119,7 @@ func (s *State) check(p *parcel) (time.Time, bool) {
 	}
 	until := p.first.Add(patience)
 	if again := p.asked.Add(s.Timing.retry() / 4); p.finds == 0 && s.now.Before(again) {
-		until = sooner(until, again)
+		until = moment.Sooner(until, again)
 	} else if p.finds == 0 && (s.now.Before(until) || p.asked.IsZero()) {
 		s.askLeaders(p)
 	}
@@ -181,9 +182,9 @@ func (s *State) questions(p *parcel, t *topic) (ids []string, since time.Time) {
 			mine = append(mine, x.noticeID(max(x.steps, 2), r.to))
 		}
 		if x != t.last() || r.role() == ends && !gotBeginning(r) {
-			since = sooner(since, x.began.Add(-time.Hour))
+			since = moment.Sooner(since, x.began.Add(-time.Hour))
 		}
-		since = sooner(since, s.historyOf(r))
+		since = moment.Sooner(since, s.historyOf(r))
 	}
 	ids = append(slices.DeleteFunc(ids, func(id string) bool { return slices.Contains(mine, id) }), mine...)
 	var once []string

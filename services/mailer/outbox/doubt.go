@@ -1,6 +1,10 @@
 package outbox
 
-import "time"
+import (
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+)
 
 // doubt says that a message may have arrived after a later one.
 type doubt struct {
@@ -27,7 +31,7 @@ func (d *doubt) mayFollow(correction *row) bool {
 	case d.heard.Sub(d.at) > skew && d.heard.Sub(correction.seen) > skew:
 		return correction.at.Before(d.at.Add(skew))
 	case !d.heard.IsZero() && !correction.began.IsZero(): // Its server may have delivered it long before the reply.
-		return correction.began.Before(sooner(d.heard, d.at))
+		return correction.began.Before(moment.Sooner(d.heard, d.at))
 	case correction.seen.Sub(correction.at) > skew:
 		return correction.at.Before(d.at)
 	default:

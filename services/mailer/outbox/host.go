@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
@@ -94,7 +95,7 @@ func (s *State) lastAbout(others []batch.Sibling, key string) (at time.Time) {
 		if t := s.topics[topicKey{check: x.Check}]; t != nil {
 			for _, r := range t.rows {
 				if r.key == key && r.arrived() && r.role().opens() {
-					at = later(at, r.at)
+					at = moment.Later(at, r.at)
 				}
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
@@ -62,7 +63,7 @@ func (in Told) apply(s *State) {
 		return // Mailers repeat what they know in every answer.
 	}
 	if s.now.Before(s.answered) {
-		s.answered = later(s.answered, s.now.Add(s.Timing.Ask/4)) // More may follow.
+		s.answered = moment.Later(s.answered, s.now.Add(s.Timing.Ask/4)) // More may follow.
 	}
 	s.unwritten = append(s.unwritten, in.Told)
 	s.write()

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -37,7 +38,7 @@ func (s *State) learnReach(r *row) {
 	case r.state == failed:
 		s.lapses[r.key] = lapse{since: r.at, final: true}
 	case r.arrived():
-		s.reached[r.key] = later(s.reached[r.key], sooner(r.at, s.now))
+		s.reached[r.key] = moment.Later(s.reached[r.key], moment.Sooner(r.at, s.now))
 		if delete(s.lapses, r.key); !isChannel(r.key) {
 			delete(s.lapses, events.EverybodyByMail)
 		}
@@ -46,7 +47,7 @@ func (s *State) learnReach(r *row) {
 
 // forgetLapses drops the lapses that no notice has confirmed for a day: the next failure may be a short one.
 func (s *State) forgetLapses() {
-	maps.DeleteFunc(s.lapses, func(_ string, l lapse) bool { return s.now.Sub(later(l.since, l.last)) > keep })
+	maps.DeleteFunc(s.lapses, func(_ string, l lapse) bool { return s.now.Sub(moment.Later(l.since, l.last)) > keep })
 	maps.DeleteFunc(s.reached, func(_ string, at time.Time) bool { return s.now.Sub(at) > s.Timing.Longest })
 }
 
@@ -67,7 +68,7 @@ func (s *State) unreachableAt(r *row) time.Time {
 	case r.final() || r.tried.IsZero():
 		return time.Time{}
 	default:
-		return sooner(r.since.Add(s.Timing.Unreached), s.lastsAt(lapseKey(r)))
+		return moment.Sooner(r.since.Add(s.Timing.Unreached), s.lastsAt(lapseKey(r)))
 	}
 }
 

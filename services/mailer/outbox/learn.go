@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
@@ -96,7 +97,7 @@ func (s *State) rowOfNotice(n *events.Notice) *row {
 	e, ok := eventOf(n)
 	if !ok {
 		if k := (incident{n.Bulletin.Incident, fold(n.Recipient)}); n.Bulletin.Ends && k.key != "" {
-			s.ended[k] = later(s.ended[k], n.Created)
+			s.ended[k] = moment.Later(s.ended[k], n.Created)
 		}
 		return s.rowOf(row{id: n.ID, to: n.Recipient, story: s.storyOf(topicKey{bulletin: n.ID}, n.Bulletin.Key, s.now)})
 	}
@@ -181,7 +182,7 @@ func (s *State) sentAgain(r *row, at time.Time, exact, open bool) {
 	late := s.now.Sub(at) > skew && r.seen.Sub(r.at) <= skew && r.seen.Before(s.now) // Unlike the first news: the two couldn't hear each other.
 	again := apart > skew || (exact && !r.roughly || late) && apart.Abs() > time.Second/10
 	if r.arrived() && again && (r.doubt == nil || r.doubt.margin == 0 || at.After(r.doubt.at)) {
-		r.addDoubt(doubt{at: later(at, r.at), margin: skew, open: open, heard: s.now})
+		r.addDoubt(doubt{at: moment.Later(at, r.at), margin: skew, open: open, heard: s.now})
 		s.touch(r.story.topic)
 	}
 }
@@ -225,7 +226,7 @@ func doubtOvertaken(line []*row) {
 		if r.doubt == nil && !same && !first.IsZero() && r.at.Sub(first) > skew {
 			r.doubt = &doubt{at: r.at, open: r.role().opens()}
 		}
-		first, next = sooner(first, r.at), r
+		first, next = moment.Sooner(first, r.at), r
 	}
 }
 
@@ -289,11 +290,11 @@ func (s *State) forget(t *topic) (next time.Time) {
 		until := cmp.Or(x.ended, x.seen)
 		for _, r := range t.rows {
 			if r.story == x {
-				until = later(until, s.neededSince(r))
+				until = moment.Later(until, s.neededSince(r))
 			}
 		}
 		if until = until.Add(keep); until.After(s.now) {
-			next = sooner(next, until)
+			next = moment.Sooner(next, until)
 			return false
 		}
 		s.dropRows(x)

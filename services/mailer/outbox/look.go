@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
@@ -139,7 +140,7 @@ func (s *State) stillDown(t *topic, since time.Time) (down bool, again time.Time
 		l.contrary = s.now
 	}
 	until := l.contrary.Add(s.checkedWithin(t.check) + quiet.ParentTimeout)
-	return !s.now.Before(until), sooner(until, l.at.Add(2*s.Timing.Look))
+	return !s.now.Before(until), moment.Sooner(until, l.at.Add(2*s.Timing.Look))
 }
 
 // checkedWithin returns within what time a check surely runs by itself.

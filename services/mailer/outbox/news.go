@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -52,7 +53,7 @@ func (s *State) newsOf(x *story, e Event) *news {
 // takeOn makes an event this mailer's business, and those before it: what follows from an event depends on them.
 func (t *topic) takeOn(n *news, now time.Time) {
 	for _, o := range t.news[:slices.Index(t.news, n)+1] {
-		o.from = sooner(o.from, now)
+		o.from = moment.Sooner(o.from, now)
 	}
 }
 
@@ -115,7 +116,7 @@ func (s *State) inform(t *topic, n *news) (next time.Time) {
 // mayCorrect reports whether a message about a topic has just become doubtful. Its correction waits until all events are decided.
 func (s *State) mayCorrect(t *topic) bool {
 	return slices.ContainsFunc(t.rows, func(r *row) bool {
-		return r.doubt != nil && r.doubt.margin > 0 && s.now.Sub(later(r.doubt.at, s.thawed)) < s.Timing.stepIn()
+		return r.doubt != nil && r.doubt.margin > 0 && s.now.Sub(moment.Later(r.doubt.at, s.thawed)) < s.Timing.stepIn()
 	})
 }
 
@@ -132,7 +133,7 @@ func (s *State) readHistory(t *topic, n *news, since time.Time) (next time.Time)
 		}
 		s.find(t, ids, since, func(found map[string]Found) {
 			s.busy, n.asked, n.led = s.busy-1, s.now, found != nil
-			n.history = found == nil || t.logged || s.now.Sub(later(n.heard, s.gap)) >= s.Timing.Election
+			n.history = found == nil || t.logged || s.now.Sub(moment.Later(n.heard, s.gap)) >= s.Timing.Election
 		})
 	}
 	return next
@@ -157,7 +158,7 @@ func (s *State) watch(t *topic) (next time.Time) {
 			case n.done:
 				s.do(Handled{ID: h.id})
 			case s.now.Before(until):
-				next = sooner(next, until)
+				next = moment.Sooner(next, until)
 				return false
 			default: // Another mailer may do better.
 				s.do(Handled{ID: h.id, Error: "can't queue all notifications"})
@@ -165,14 +166,14 @@ func (s *State) watch(t *topic) (next time.Time) {
 			return true
 		})
 		unsent := slices.ContainsFunc(n.own(), func(r *row) bool { return r.pending() && r.state != waiting })
-		if n.done && !unsent || len(n.handed) == 0 && s.now.Sub(later(n.heard, n.urged)) > fresh {
+		if n.done && !unsent || len(n.handed) == 0 && s.now.Sub(moment.Later(n.heard, n.urged)) > fresh {
 			return true
 		}
-		if at := later(n.heard, s.gap).Add(s.Timing.stepIn()); s.now.Before(at) {
-			next = sooner(next, at)
+		if at := moment.Later(n.heard, s.gap).Add(s.Timing.stepIn()); s.now.Before(at) {
+			next = moment.Sooner(next, at)
 			return false
 		}
-		overdue, next = true, sooner(sooner(next, s.urge(t, n)), later(n.heard, n.urged).Add(fresh))
+		overdue, next = true, moment.Sooner(moment.Sooner(next, s.urge(t, n)), moment.Later(n.heard, n.urged).Add(fresh))
 		return false
 	})
 	s.setOverdue(t, overdue)

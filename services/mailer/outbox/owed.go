@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
@@ -67,7 +68,7 @@ func (s *State) owed(t *topic) debt {
 		return o.debt
 	}
 	late, until := s.caughtUp(t, s.Timing.Stuck)
-	o.next = sooner(o.next, until)
+	o.next = moment.Sooner(o.next, until)
 	if late {
 		o.lasting()
 	}
@@ -127,7 +128,7 @@ func (o *owing) event(n *news) bool {
 		for _, to := range atOnce(c, n.Event) {
 			w := want{row: row{id: x.noticeID(n.step(), to), to: to, story: x, step: n.step()}, event: &n.Event, catalog: c, certain: o.certain(n)}
 			w.why = func() string {
-				return oncall.Because(*c, recipientsOf(c, o.t), to, o.t.isCheck(), x.began, later(x.began, n.decided()))
+				return oncall.Because(*c, recipientsOf(c, o.t), to, o.t.isCheck(), x.began, moment.Later(x.began, n.decided()))
 			}
 			if d.Remark != nil {
 				w.id, w.remark, w.about = events.RemarkNoticeID(d.Remark.ID, to), d.Remark.ID, d.Remark
@@ -152,7 +153,7 @@ func (o *owing) doubtsSilence() bool {
 	if cover.Cause != events.BySilence || !cover.Until.After(until) {
 		return false
 	}
-	o.next = sooner(o.next, until)
+	o.next = moment.Sooner(o.next, until)
 	return true
 }
 
@@ -167,7 +168,7 @@ func (o *owing) hasHeard(to string, x *story) bool {
 // that an event is still owed: a mailer that steps in may merely have a newer configuration.
 func (o *owing) isNewcomer(to string, n *news) bool {
 	x, line := n.story, o.line(to)
-	if len(n.own()) == 0 && o.configured.Before(sooner(n.heard, n.decided().Add(skew))) {
+	if len(n.own()) == 0 && o.configured.Before(moment.Sooner(n.heard, n.decided().Add(skew))) {
 		return false // Nobody has queued anything, and this mailer has the configuration that it had then.
 	}
 	leftOut := slices.ContainsFunc(n.own(), func(r *row) bool { return r.sure || r.final() }) &&

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
@@ -173,12 +174,12 @@ func (o *owing) correctAfter(line []*row, r *row, last *story) {
 
 // abandoned reports whether the arbiters have stopped announcing an event of a story that they never committed.
 func (o *owing) abandoned(x *story) bool {
-	at := later(x.announced, o.gap).Add(told.ClaimFor)
+	at := moment.Later(x.announced, o.gap).Add(told.ClaimFor)
 	if last := o.t.last(); !last.ended.After(x.began) {
 		at = at.Add(o.checkedWithin(o.t.check)) // If it lasts, they commit it anew.
 	}
 	if o.now.Before(at) {
-		o.next = sooner(o.next, at)
+		o.next = moment.Sooner(o.next, at)
 	}
 	return !o.now.Before(at)
 }
@@ -224,7 +225,7 @@ func (s *State) follows(l, r *row) bool {
 	case d.heard.IsZero() && l.after.Equal(d.at): // Its sender had heard of that very message.
 		return true
 	case !d.heard.IsZero() && !l.began.IsZero():
-		return !l.began.Before(sooner(d.heard, d.at.Add(skew)))
+		return !l.began.Before(moment.Sooner(d.heard, d.at.Add(skew)))
 	case l.by == s.Node && (r.by == s.Node || margin > 0):
 		margin = 0
 	case r.by == s.Node && l.seen.Sub(l.at) > skew && (r.at.After(s.started) || l.byTurn()):

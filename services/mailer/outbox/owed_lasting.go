@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
@@ -40,7 +41,7 @@ func (o *owing) lasting() {
 		var next time.Time
 		d, next = o.book.Due(o.t.check, o.now)
 		st = o.book.Standing(o.t.check, x.id, o.now)
-		o.next = sooner(o.next, sooner(next, st.Until))
+		o.next = moment.Sooner(o.next, moment.Sooner(next, st.Until))
 	}
 	if d.Remark != nil && (!d.Notify || d.Remark.Kind == events.Steady) {
 		o.remarks, d.Remark = append(o.remarks, *d.Remark), nil
@@ -74,37 +75,37 @@ func (o *owing) escalationStart(x *story, recipients []events.Recipient, from ti
 	}
 	if first, _ := oncall.DueNow(*o.catalog, recipients, from, from); len(first) == 0 && o.t.isCheck() {
 		if from.Equal(x.began) {
-			return later(here(from, x.seen), from)
+			return moment.Later(here(from, x.seen), from)
 		}
 		return from
 	}
-	start := later(from, x.seen).Add(hanging)
+	start := moment.Later(from, x.seen).Add(hanging)
 	for _, r := range o.t.rows {
 		if r.story == x && r.role().opens() {
-			start = sooner(sooner(start, r.tried), here(r.at, r.seen))
+			start = moment.Sooner(moment.Sooner(start, r.tried), here(r.at, r.seen))
 		}
 	}
-	return later(start, from)
+	return moment.Later(start, from)
 }
 
 // due returns who is due now, and who stands in for those who can't be reached.
 func (o *owing) due(x *story, recipients []events.Recipient, start time.Time) (people []person) {
 	all, next := oncall.DueNow(*o.catalog, recipients, start, o.now)
-	o.next = sooner(o.next, next)
+	o.next = moment.Sooner(o.next, next)
 	var edited time.Time
 	if def := o.catalog.Checks[o.t.check]; len(def.Recipients) > 0 {
 		edited = def.Edited
 	}
 	for _, p := range all {
 		r := &p.Recipient
-		isNew := start.Add(p.Delay + tooOld).Before(later(r.Edited, edited)) // Nobody is notified of old outages because of a new file.
+		isNew := start.Add(p.Delay + tooOld).Before(moment.Later(r.Edited, edited)) // Nobody is notified of old outages because of a new file.
 		people = append(people, person{to: p.Address, timed: events.RotaOf(r.Address) != "" || oncall.Timed(*r) && !isNew})
 	}
 	var unreachable []*row
 	for _, line := range o.lines {
 		if r := lastOf(line, func(r *row) bool { return r.story == x && r.role().opens() }); r != nil {
 			if at := o.unreachableAt(r); at.After(o.now) {
-				o.next = sooner(o.next, at)
+				o.next = moment.Sooner(o.next, at)
 			} else if !at.IsZero() {
 				unreachable = append(unreachable, r)
 			}
@@ -141,7 +142,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 		// Otherwise its reminders would stop unexplained.
 	case heard != nil:
 		gap := min(time.Minute, cmp.Or(o.catalog.Checks[o.t.check].Remind.Duration()/2, time.Minute))
-		if word == nil || st.First || o.onItsWay(heard) || !later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {
+		if word == nil || st.First || o.onItsWay(heard) || !moment.Later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {
 			return
 		}
 	case st.Flapping, !p.timed && recent, p.timed && st.First && o.wasDue(p.to, recipients, start, word.Time):
@@ -167,7 +168,7 @@ func (o *owing) onItsWay(r *row) bool {
 	}
 	until := r.seen.Add(2 * o.Timing.Stuck)
 	if o.now.Before(until) {
-		o.next = sooner(o.next, until)
+		o.next = moment.Sooner(o.next, until)
 	}
 	return o.now.Before(until)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
@@ -175,7 +176,7 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		other := slices.ContainsFunc(otherSubjects(r.story.topic, about), claimed)
 		if p.byTurn || r.remark != "" {
 			if saysAll(r) && other && s.now.Sub(p.since) < s.Timing.Overtake {
-				until = sooner(until, s.now.Add(turnTick))
+				until = moment.Sooner(until, s.now.Add(turnTick))
 			}
 			continue
 		}
@@ -183,10 +184,10 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 			s.askAround(e)
 		}
 		if s.now.Sub(e.decided()) > s.Timing.Stale && s.now.Before(s.answered) && s.now.Sub(p.since) < s.Timing.Election {
-			until = sooner(until, s.answered)
+			until = moment.Sooner(until, s.answered)
 		}
 		if !s.adopt(e, *r) && (claimed(about) || other) && patient {
-			until = sooner(until, s.now.Add(turnTick))
+			until = moment.Sooner(until, s.now.Add(turnTick))
 		}
 	}
 	return until, until.IsZero()
@@ -232,12 +233,12 @@ func (s *State) isLeftToEnd(r *row) bool {
 func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 	var waits []*row
 	for _, r := range p.rows {
-		if at := later(p.since, s.gap).Add(s.Timing.Overtake); !p.byTurn && s.now.Before(at) && mayStillBegin(r) {
-			waits, until = append(waits, r), sooner(until, at)
+		if at := moment.Later(p.since, s.gap).Add(s.Timing.Overtake); !p.byTurn && s.now.Before(at) && mayStillBegin(r) {
+			waits, until = append(waits, r), moment.Sooner(until, at)
 			continue
 		}
 		if at := p.since.Add(s.Timing.Courtesy); !p.byTurn && s.now.Before(at) && lacksEarlierEnd(r) {
-			waits, until = append(waits, r), sooner(until, at)
+			waits, until = append(waits, r), moment.Sooner(until, at)
 			continue
 		}
 		before := s.ahead(p, r)
@@ -252,8 +253,8 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 		if (r.story.over() || r.role().closes() || inOrder(r, before) < 0) && (p.answered || before.hand != nil) {
 			bound *= 10 // Nobody is waiting for it, and the earlier message may say it all.
 		}
-		if at := later(p.since, s.gap).Add(bound); s.now.Before(at) {
-			waits, until = append(waits, r), sooner(until, at)
+		if at := moment.Later(p.since, s.gap).Add(bound); s.now.Before(at) {
+			waits, until = append(waits, r), moment.Sooner(until, at)
 		}
 	}
 	switch {
@@ -271,7 +272,7 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 	case s.now.Sub(p.asked) >= s.Timing.First:
 		s.askLeaders(p)
 	}
-	return sooner(until, p.asked.Add(s.Timing.First)), false
+	return moment.Sooner(until, p.asked.Add(s.Timing.First)), false
 }
 
 // ahead returns the last row before another one that is unsent and not in its parcel; nil if there is none. Without the bus, only what
@@ -317,7 +318,7 @@ func (s *State) lookFirst(p *parcel) (until time.Time, ok bool) {
 			continue
 		}
 		if down, again := s.stillDown(t, s.started); !down {
-			until = sooner(until, again)
+			until = moment.Sooner(until, again)
 		}
 	}
 	return until, until.IsZero()

@@ -3,6 +3,7 @@ package outbox
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -126,7 +127,7 @@ func (s *State) claim(r *row, expect uint64, then func(ok bool)) {
 		if then(got.Outcome == Done); h.then != nil {
 			h.then()
 		} else if r.hand == h && h.seq != 0 {
-			s.set(&h.renewal, later(asked.Add(s.Timing.Claim/4), s.now.Add(s.Timing.retry()/2)), func() { s.renew(r) })
+			s.set(&h.renewal, moment.Later(asked.Add(s.Timing.Claim/4), s.now.Add(s.Timing.retry()/2)), func() { s.renew(r) })
 		}
 	})
 }

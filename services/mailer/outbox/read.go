@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
@@ -124,7 +125,7 @@ func (s *State) awaitLeaders() {
 func (s *State) oldestOpen(since time.Time) time.Time {
 	for _, t := range s.topics {
 		if x := t.last(); x != nil && !x.over() {
-			since = sooner(since, x.began)
+			since = moment.Sooner(since, x.began)
 		}
 	}
 	return since
@@ -249,7 +250,7 @@ func (t *topic) log() told.Log {
 	log := told.Log{Known: t.logged, Over: map[string]time.Time{}}
 	for _, r := range t.rows {
 		if r.arrived() && r.role().closes() {
-			log.Over[r.key] = later(log.Over[r.key], r.at)
+			log.Over[r.key] = moment.Later(log.Over[r.key], r.at)
 		}
 	}
 	for _, x := range t.stories {
@@ -318,12 +319,12 @@ func (s *State) historyFor(e Event) time.Time {
 	since, _ := s.told.Since(e.told())
 	if e.ends() { // Whoever got a beginning gets the end, if it was this one's.
 		began, _ := s.told.Since(told.Event{About: told.Opposite(e.told().About)})
-		since = sooner(since, began)
+		since = moment.Sooner(since, began)
 	}
 	if since.IsZero() {
 		return since
 	}
-	return sooner(since, e.decided()).Add(-time.Hour) // The log's clock isn't the arbiter's.
+	return moment.Sooner(since, e.decided()).Add(-time.Hour) // The log's clock isn't the arbiter's.
 }
 
 // everything is what a question to the other mailers is about if it is about no event: their answers have all recent notifications.

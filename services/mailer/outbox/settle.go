@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 )
@@ -167,9 +168,9 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 
 // failingFor returns for how long the newest notice that waits with a row in hand has failed, while the recipient has got nothing.
 func (s *State) failingFor(r *row) time.Duration {
-	since := later(r.hand.since, s.reached[r.key])
+	since := moment.Later(r.hand.since, s.reached[r.key])
 	if g := s.blamed[r.key]; g != nil {
-		since = later(since, g.since)
+		since = moment.Later(since, g.since)
 	}
 	return s.now.Sub(since)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -26,10 +27,10 @@ func (s *State) refresh(t *topic) {
 	var next time.Time
 	if s.catalog != nil && s.stopped.IsZero() {
 		for _, n := range t.news {
-			next = sooner(next, s.inform(t, n))
+			next = moment.Sooner(next, s.inform(t, n))
 		}
-		next = sooner(next, s.pay(t, s.owed(t)))
-		next = sooner(next, s.watch(t))
+		next = moment.Sooner(next, s.pay(t, s.owed(t)))
+		next = moment.Sooner(next, s.watch(t))
 	}
 	hurryRecords(t)
 	for _, r := range slices.Clone(t.rows) {
@@ -37,7 +38,7 @@ func (s *State) refresh(t *topic) {
 			s.prepare(r.hand.parcel)
 		}
 	}
-	s.set(&t.alarm, sooner(next, s.forget(t)), func() { s.touch(t) })
+	s.set(&t.alarm, moment.Sooner(next, s.forget(t)), func() { s.touch(t) })
 }
 
 // nextTopic returns the next topic to refresh; nil if there is none.
@@ -69,10 +70,10 @@ func (s *State) pay(t *topic, d debt) (next time.Time) {
 	next = d.next
 	s.watchParents(t)
 	for _, p := range d.parents {
-		next = sooner(next, s.checkParents(t, p))
+		next = moment.Sooner(next, s.checkParents(t, p))
 	}
 	doubts, at := s.doubts(t)
-	next = sooner(next, at)
+	next = moment.Sooner(next, at)
 	deep := t.isCheck() && !t.deep && s.book.HasFlapped(t.check)
 	certain := slices.DeleteFunc(slices.Clone(d.wants), func(w want) bool { // None overtakes one that needs a search.
 		return slices.ContainsFunc(d.wants, func(v want) bool {
@@ -85,14 +86,14 @@ func (s *State) pay(t *topic, d debt) (next time.Time) {
 			s.paid(t, d.decided)
 		}
 	case s.now.Before(t.retry):
-		return sooner(next, t.retry)
+		return moment.Sooner(next, t.retry)
 	case len(certain) > 0:
 		if s.mayCall(t) {
 			s.store(t, certain)
 		}
 	case t.calls > 0 || !s.mayCall(t):
 	case len(d.wants)+len(doubts) > 0 || deep:
-		return sooner(next, s.confirm(t, d.wants, doubts))
+		return moment.Sooner(next, s.confirm(t, d.wants, doubts))
 	default:
 		s.storeRemark(t, d.remarks[0])
 	}
@@ -126,7 +127,7 @@ func (s *State) doubts(t *topic) (ids []string, next time.Time) {
 			continue
 		}
 		if at := r.seen.Add(s.Timing.Stuck); s.now.Before(at) {
-			next = sooner(next, at)
+			next = moment.Sooner(next, at)
 		} else {
 			ids = append(ids, r.id)
 		}
@@ -140,7 +141,7 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 	wants, ids = wants[:min(len(wants), mostAsked)], ids[:min(len(ids), mostAsked)]
 	if t.failing.IsZero() && slices.ContainsFunc(wants, func(w want) bool { return w.wakes }) {
 		t.waking = cmp.Or(t.waking, s.now)
-		if down, until := s.stillDown(t, later(t.waking, s.now.Add(-s.Timing.Election))); !down {
+		if down, until := s.stillDown(t, moment.Later(t.waking, s.now.Add(-s.Timing.Election))); !down {
 			return until
 		}
 	}
@@ -158,7 +159,7 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 	var since time.Time
 	for _, w := range wants {
 		if ids = append(ids, w.id); w.event == nil && t.bulletin == "" && (w.story != t.last() || w.step != w.story.steps) {
-			since = sooner(since, w.story.began.Add(-time.Hour))
+			since = moment.Sooner(since, w.story.began.Add(-time.Hour))
 		}
 	}
 	s.busy++
@@ -242,7 +243,7 @@ func (s *State) mayLag(t *topic) bool {
 	}
 	t.retry = s.now.Add(s.Timing.First)
 	s.touch(t)
-	return s.now.Sub(later(t.missing, s.gap)) < fresh
+	return s.now.Sub(moment.Later(t.missing, s.gap)) < fresh
 }
 
 // stored takes the result of storing a notice.

@@ -68,21 +68,6 @@ func (t Timing) stepIn() time.Duration { return t.Stuck * 2 / 3 }
 // retry is the pause before a call on the bus is made again.
 func (t Timing) retry() time.Duration { return t.First / 5 }
 
-// sooner returns the earlier of two moments. The zero time means never.
-func sooner(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}
-
 // here returns a moment of another node by this mailer's clock, if this mailer has heard of it at once.
 func here(at, heard time.Time) time.Time {
 	if heard.Sub(at).Abs() <= skew {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
@@ -246,7 +247,7 @@ func (s *State) beginTurn(o told.Order) {
 		h := &hand{notice: events.Notice{ID: r.id, Recipient: to, Created: s.now.UTC()}, attempt: 1, since: s.now, turn: t}
 		carry(&h.notice, e, s.catalog)
 		if !e.ends() {
-			h.notice.Because = oncall.Because(*s.catalog, recipientsOf(s.catalog, x.topic), to, e.Outage != nil, began, later(began, e.decided()))
+			h.notice.Because = oncall.Because(*s.catalog, recipientsOf(s.catalog, x.topic), to, e.Outage != nil, began, moment.Later(began, e.decided()))
 		}
 		s.take(r, h)
 		s.pack(r)
@@ -259,7 +260,7 @@ func (s *State) beginTurn(o told.Order) {
 
 // repeatClaim publishes a turn's claim again, with its old date. A mailer with a task waits only for claims that it has heard lately.
 func (s *State) repeatClaim(t *turn) {
-	if at := s.told.OwnClaim(t.About()); s.now.Sub(later(at, t.repeated)) > told.Turn {
+	if at := s.told.OwnClaim(t.About()); s.now.Sub(moment.Later(at, t.repeated)) > told.Turn {
 		again := s.claimOf(t.Order)
 		again.Time, t.repeated = at.UTC(), s.now
 		s.do(Publish{again})
@@ -300,16 +301,16 @@ func (Progress) apply(s *State) { s.told.Answered(s.now) }
 func (s *State) urge(t *topic, n *news) time.Time {
 	failing := s.failing
 	if !t.failing.Before(s.gap) {
-		failing = sooner(failing, t.failing)
+		failing = moment.Sooner(failing, t.failing)
 	}
 	if t.starved && !s.unstored.Before(s.gap) { // It hasn't had its own attempt yet.
-		failing = sooner(failing, s.unstored)
+		failing = moment.Sooner(failing, s.unstored)
 	}
 	if failing.IsZero() {
 		return time.Time{}
 	}
-	at := later(later(n.heard, s.gap).Add(s.Timing.Stuck), failing.Add(s.Timing.Stuck-s.Timing.stepIn()))
-	if at = later(at, n.urged.Add(told.Turn)); s.now.Before(at) {
+	at := moment.Later(moment.Later(n.heard, s.gap).Add(s.Timing.Stuck), failing.Add(s.Timing.Stuck-s.Timing.stepIn()))
+	if at = moment.Later(at, n.urged.Add(told.Turn)); s.now.Before(at) {
 		return at
 	}
 	// The date is after the commit: otherwise the mailers would ignore it, as the event is committed.

@@ -8,6 +8,7 @@ import (
 	"time"
 	"unique"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -75,17 +76,17 @@ func (s *State) wait(r *row, w *events.Waiting) {
 			s.plan(g, due, "")
 		}
 	case w.Host != "":
-		key, due = groupKey{recipient: r.key, host: unique.Make(w.Host).Value()}, sooner(due, s.now.Add(s.Timing.Host.Recover))
+		key, due = groupKey{recipient: r.key, host: unique.Make(w.Host).Value()}, moment.Sooner(due, s.now.Add(s.Timing.Host.Recover))
 	case w.For == events.ForServer:
-		key, due = groupKey{server: unique.Make(waited.Server).Value()}, sooner(due, s.now.Add(s.Timing.Longest))
+		key, due = groupKey{server: unique.Make(waited.Server).Value()}, moment.Sooner(due, s.now.Add(s.Timing.Longest))
 	case w.For == events.ForRecipient:
-		key, due = groupKey{recipient: r.key}, sooner(due, s.now.Add(s.Timing.Longest))
+		key, due = groupKey{recipient: r.key}, moment.Sooner(due, s.now.Add(s.Timing.Longest))
 	default:
 		by = ""
 	}
 	g := s.groupOf(key)
 	first := g.rows.Len() == 0
-	r.group, r.element, g.since = g, g.rows.PushBack(r), later(g.since, sooner(r.since, s.now))
+	r.group, r.element, g.since = g, g.rows.PushBack(r), moment.Later(g.since, moment.Sooner(r.since, s.now))
 	s.waiting++
 	if !r.claimed {
 		r.waits = key
@@ -94,9 +95,9 @@ func (s *State) wait(r *row, w *events.Waiting) {
 		if missed && waited.Attempts > 1 && r.tried.IsZero() { // This may not be the first attempt.
 			r.tried = waited.Since
 		}
-		r.tried = sooner(r.tried, here(cmp.Or(w.Tried, waited.Since), s.now))
+		r.tried = moment.Sooner(r.tried, here(cmp.Or(w.Tried, waited.Since), s.now))
 	}
-	switch tried := sooner(w.Tried, s.now); {
+	switch tried := moment.Sooner(w.Tried, s.now); {
 	case !w.Tried.IsZero() && !r.claimed:
 		s.learnLapse(r)
 		if first || !tried.Before(g.tried.Add(-skew)) {
@@ -187,7 +188,7 @@ func (s *State) handedBack(g *group, tried, answered bool) {
 		g.open = false
 		s.plan(g, s.now.Add(s.Timing.First), "")
 	case !tried && g.out == 0 && g.key.notice == "" && g.by == "":
-		s.plan(g, sooner(g.due, s.now.Add(s.Timing.First)), "")
+		s.plan(g, moment.Sooner(g.due, s.now.Add(s.Timing.First)), "")
 	}
 	s.drain(g)
 	s.dropIfEmpty(g)

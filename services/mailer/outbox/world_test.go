@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
@@ -226,15 +227,15 @@ func (w *world) wait(d time.Duration) {
 		w.run()
 		next := end.Add(1)
 		if len(w.agenda) > 0 {
-			next = sooner(next, w.agenda[0].at)
+			next = moment.Sooner(next, w.agenda[0].at)
 		}
 		for _, n := range w.nodes {
 			if n.runs() {
-				next = sooner(next, n.Next())
+				next = moment.Sooner(next, n.Next())
 			}
 		}
 		if next.After(w.now) {
-			w.now, still = sooner(next, end), 0
+			w.now, still = moment.Sooner(next, end), 0
 		} else if still > 1000+len(w.conf.Checks) {
 			w.t.Fatalf("%v: a mailer needs a Tick again and again", w.now.Sub(noon))
 		}

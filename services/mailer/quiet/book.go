@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -120,9 +121,9 @@ func (b *Book) Remark(r events.Remark) bool {
 			x.withheld = &r
 		}
 	case events.Reminded:
-		x.reminded, x.reminder = later(x.reminded, r.Time), &r
+		x.reminded, x.reminder = moment.Later(x.reminded, r.Time), &r
 	case events.Flapping:
-		x.flapped, x.flap = later(x.flapped, r.Time), &r
+		x.flapped, x.flap = moment.Later(x.flapped, r.Time), &r
 	case events.Steady:
 		x.steady = &r
 	case events.Acknowledged:
@@ -177,7 +178,7 @@ func (b *Book) checkedBy(c events.Check) time.Time {
 // changed returns when a check last went down or up.
 func (b *Book) changed(c events.Check) (at time.Time) {
 	for _, o := range b.checks[c] {
-		at = later(at, later(o.opened, o.closed))
+		at = moment.Later(at, moment.Later(o.opened, o.closed))
 	}
 	return at
 }
@@ -189,7 +190,7 @@ func (x *outage) acknowledged() bool {
 
 // informed returns when people were last notified that it is down; zero: they were not.
 func (x *outage) informed() time.Time {
-	at := cmp.Or(later(x.reminded, x.flapped), x.notified)
+	at := cmp.Or(moment.Later(x.reminded, x.flapped), x.notified)
 	if at.IsZero() && x.withheld.ID == "" {
 		return x.opened
 	}
@@ -208,8 +209,8 @@ func (b *Book) Forget(c events.Check, now time.Time) {
 		}
 	}
 	maps.DeleteFunc(all, func(id string, x *outage) bool {
-		at := later(later(later(x.opened, x.closed), x.notified), later(x.withheld.Time, later(x.reminded, x.flapped)))
-		return later(at, x.acknowledge.Time).Before(old) && !needed[id] && (x != last || !x.closed.IsZero())
+		at := moment.Later(moment.Later(moment.Later(x.opened, x.closed), x.notified), moment.Later(x.withheld.Time, moment.Later(x.reminded, x.flapped)))
+		return moment.Later(at, x.acknowledge.Time).Before(old) && !needed[id] && (x != last || !x.closed.IsZero())
 	})
 	if all != nil && len(all) == 0 {
 		delete(b.checks, c)
@@ -225,19 +226,4 @@ func (b *Book) Knows(c events.Check) bool { return b.checks[c] != nil }
 // ForgetSilences drops the silences that ended long ago. Call it now and then.
 func (b *Book) ForgetSilences(now time.Time) {
 	maps.DeleteFunc(b.silences, func(_ string, s events.Silence) bool { return now.Sub(s.Until) > KeepFor })
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}
-
-// sooner returns the earlier of two moments. The zero time means never.
-func sooner(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
 }

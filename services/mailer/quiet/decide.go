@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -27,7 +28,7 @@ func (b *Book) Judge(o events.Outage, looked bool, now time.Time) Decision {
 	case events.Removed:
 		return Decision{Check: o.Check, Notify: true} // for the people who were notified
 	}
-	if x.withheld.ID != "" || !later(x.reminded, x.flapped).IsZero() {
+	if x.withheld.ID != "" || !moment.Later(x.reminded, x.flapped).IsZero() {
 		return Decision{Check: o.Check} // It was delivered again, or so late that a reminder came first.
 	}
 	if !x.notified.IsZero() { // People who have not been notified yet are now, whatever covers the check since.
@@ -124,7 +125,7 @@ func (b *Book) flapping(c events.Check) (f *outage) {
 // steadyAt returns when a flapping check will count as steady, if it doesn't change again: SteadyAfter after its last change
 // or, if that was later, after people were notified that it is flapping.
 func (b *Book) steadyAt(c events.Check, flapping *outage) time.Time {
-	return later(b.changed(c), flapping.flapped).Add(SteadyAfter)
+	return moment.Later(b.changed(c), flapping.flapped).Add(SteadyAfter)
 }
 
 func (b *Book) withhold(c events.Check, x *outage, e events.Event, cov Cover, now time.Time) Decision {

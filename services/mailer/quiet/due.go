@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -72,9 +73,9 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 		return b.withhold(c, x, events.Opened, cov, now), cov.Until
 	case covered:
 		if noted := x.withheld.Until; noted.After(now) && (cov.Until.IsZero() || noted.Before(cov.Until)) {
-			return d, sooner(next, noted)
+			return d, moment.Sooner(next, noted)
 		}
-		return d, sooner(next, cov.Until)
+		return d, moment.Sooner(next, cov.Until)
 	case f != nil:
 		d = b.notify(c, x, events.Reminded, fmt.Sprintf("it was flapping before, and has now been DOWN for %s", inMinutes(now.Sub(x.opened))), now)
 		d.First = informed.IsZero()

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/cover"
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -50,7 +51,7 @@ func (b *Book) backSince(parents []events.Check) (back time.Time, down bool) {
 // downSince returns when the last of some checks went down. All of them are down.
 func (b *Book) downSince(parents []events.Check) (since time.Time) {
 	for _, c := range parents {
-		since = later(since, b.last(c).opened)
+		since = moment.Later(since, b.last(c).opened)
 	}
 	return since
 }

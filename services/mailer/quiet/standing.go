@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -64,7 +65,7 @@ func (b *Book) freeSince(c events.Check, x *outage, now time.Time) time.Time {
 	}
 	consider := func(end time.Time) {
 		if !end.After(now) {
-			from = later(from, end)
+			from = moment.Later(from, end)
 		}
 	}
 	consider(x.withheld.Until)

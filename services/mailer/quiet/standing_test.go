@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -71,7 +72,7 @@ func TestStanding(t *testing.T) {
 		w.restart(1)
 		for _, b := range w.books {
 			st := b.Standing(check("www/ssh"), w.opened[check("www/ssh")].Outage, w.now)
-			got := standing{st.Wakes, st.First, st.Suppressed, st.Acknowledged != nil, st.From.Sub(noon), later(st.Until, noon).Sub(noon), ""}
+			got := standing{st.Wakes, st.First, st.Suppressed, st.Acknowledged != nil, st.From.Sub(noon), moment.Later(st.Until, noon).Sub(noon), ""}
 			if st.Word != nil {
 				got.word = st.Word.Kind
 			}

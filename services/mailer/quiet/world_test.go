@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -256,7 +257,7 @@ func (w *world) due() (next time.Time) {
 		for _, b := range w.books {
 			for _, c := range slices.SortedFunc(maps.Keys(b.checks), events.Check.Compare) {
 				d, at := b.Due(c, w.now)
-				if next = sooner(next, at); d.Remark != nil {
+				if next = moment.Sooner(next, at); d.Remark != nil {
 					all = append(all, d)
 				}
 			}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -76,7 +77,7 @@ func (h *Health) Mail(m Message, f *Failure, now time.Time) {
 	if f.Step == RcptTo || f.Step == EndOfData {
 		h.refuse(m, f, now)
 		if h.server != nil && !h.server.pastSender() {
-			since, h.server = earliest(since, h.server.since), nil // It accepted the login and the sender.
+			since, h.server = moment.Earlier(since, h.server.since), nil // It accepted the login and the sender.
 		}
 	}
 	if f.Fault() != Recipient {
@@ -85,13 +86,6 @@ func (h *Health) Mail(m Message, f *Failure, now time.Time) {
 			h.server.since = since // It has accepted no mail in between.
 		}
 	}
-}
-
-func earliest(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
 }
 
 // result records when the last result came, and whether the server was too slow.

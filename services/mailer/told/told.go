@@ -21,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -97,7 +98,7 @@ func New(node string) *Book {
 // Resume records that the process has started, or has stood still for long. It has no claim any more, and it may take a while to reach the
 // others and learn what they have done. So no event is due before it has waited.
 func (b *Book) Resume(now time.Time, wait time.Duration) {
-	b.resumed, b.awake = now, later(b.awake, now.Add(wait))
+	b.resumed, b.awake = now, moment.Later(b.awake, now.Add(wait))
 }
 
 // Present records that a node is up, or stops.
@@ -156,7 +157,7 @@ func (b *Book) isOutdated(about, id string, since, now time.Time) bool {
 // due returns when people have to be notified. Even if the arbiter's clock is wrong, they don't wait longer than for an event
 // that was decided just now. The wait is at least long enough to hear the claim of a mailer that knew of the event earlier.
 func due(u events.Uncommitted, first time.Time) time.Time {
-	at := later(u.Since.Add(events.UncommittedAfter), first.Add(2*events.PresenceInterval))
+	at := moment.Later(u.Since.Add(events.UncommittedAfter), first.Add(2*events.PresenceInterval))
 	if latest := first.Add(events.UncommittedAfter); at.After(latest) {
 		return latest
 	}

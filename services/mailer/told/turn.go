@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -95,18 +96,18 @@ func eventOf(u events.Uncommitted) Event {
 // turn reports whether it is this mailer's turn, and whether it has to claim first. Turns begin when the event is due, and
 // begin again when a claim has run out.
 func (b *Book) turn(m *uncommitted, now time.Time) (claim, ok bool) {
-	if m.turn = later(m.turn, b.awake); m.claimed.Before(b.resumed) {
+	if m.turn = moment.Later(m.turn, b.awake); m.claimed.Before(b.resumed) {
 		m.claimed = time.Time{}
 	}
 	if !m.claimed.IsZero() && now.Sub(m.claimed) < ClaimFor {
 		return false, true
 	}
 	if !m.claimed.IsZero() { // The claim has run out: the others go first.
-		m.turn, m.claimed = later(m.turn, m.claimed.Add(ClaimFor)), time.Time{}
+		m.turn, m.claimed = moment.Later(m.turn, m.claimed.Add(ClaimFor)), time.Time{}
 		m.tries++
 	}
 	for _, c := range m.claims {
-		m.turn = later(m.turn, c.arrived.Add(ClaimFor))
+		m.turn = moment.Later(m.turn, c.arrived.Add(ClaimFor))
 	}
 	rank, others := b.rank(now)
 	return true, !now.Before(m.turn.Add(time.Duration(rank+min(m.tries, 2)*others) * Turn))
@@ -183,13 +184,6 @@ func (b *Book) Done(about string, refused []string, again time.Time) {
 	for _, r := range refused {
 		m.refused[r] = true
 	}
-}
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
 }
 
 // subjects returns the subjects of the events that this mailer has to consider now, sorted.
