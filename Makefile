@@ -86,7 +86,7 @@ test-elections: ## the tests that wait for elections and time-outs, which "make 
 	  -run "^($$(awk -F '[ (]' '/^func (Test|Fuzz)/ { print $$2 }' $(ELECTIONS) | paste -sd '|'))\$$" $(TESTFLAGS)
 
 # The tests about large numbers, which "make test" runs with few: their files and names.
-VOLUMES = $(shell grep -rl --include='*_test.go' testkit.Volume cmd pkg services plugins)
+VOLUMES = $(shell grep -rl --include='*_test.go' testkit.Volume cmd internal pkg services plugins)
 
 .PHONY: test-volume
 test-volume: ## the tests with thousands of notifications or random stories in full
