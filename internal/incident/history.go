@@ -1,33 +1,25 @@
 package incident
 
 import (
+	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-const (
-	day       = 24 * time.Hour
-	hoursKept = 7 * day
-)
+const day = 24 * time.Hour
 
 // History has the summaries of the checks on status pages. The zero value has read nothing yet. One goroutine uses it.
 type History struct {
 	checks  []events.Check
-	periods map[events.Check]map[period]events.Summary
+	series  map[events.Check]*past.Series
 	stored  time.Time                   // when the log was last read
 	awaited map[events.Period]time.Time // from when on the log gets the summaries that follow the newest ones read
-}
-
-// period names a day or an hour.
-type period struct {
-	events.Period
-	from int64
 }
 
 // Read reads what is new, and returns all summaries for Facts. After an error it returns what it has.
@@ -39,25 +31,21 @@ func (h *History) Read(ctx context.Context, b *bus.Bus, cat events.Catalog, now 
 		}
 	}
 	slices.SortFunc(checks, events.Check.Compare)
-	if checks = slices.Compact(checks); h.periods == nil || !slices.Equal(checks, h.checks) {
-		before := h.periods
-		*h = History{checks: checks, awaited: map[events.Period]time.Time{}, periods: map[events.Check]map[period]events.Summary{}}
+	if checks = slices.Compact(checks); h.series == nil || !slices.Equal(checks, h.checks) {
+		before := h.series
+		*h = History{checks: checks, awaited: map[events.Period]time.Time{}, series: map[events.Check]*past.Series{}}
 		for _, c := range checks {
-			h.periods[c] = map[period]events.Summary{}
-			maps.Copy(h.periods[c], before[c])
+			h.series[c] = cmp.Or(before[c], &past.Series{})
 		}
 	}
 	err := h.readLog(ctx, b, now)
 	if err == nil {
-		err = b.HoursNow(ctx, checks, h.add)
+		err = b.HoursNow(ctx, checks, func(s events.Summary) { h.add(s, (*past.Series).AddUnstored) })
 	}
 	all := make(map[events.Check][]events.Summary, len(checks))
-	for c, periods := range h.periods {
-		maps.DeleteFunc(periods, func(p period, s events.Summary) bool {
-			_, summed := periods[period{events.Day, s.From.Truncate(day).Unix()}]
-			return p.Period == events.Hour && summed || now.Sub(s.From) > kept
-		})
-		all[c] = slices.Collect(maps.Values(periods))
+	for c, s := range h.series {
+		s.Forget(now.Add(-kept))
+		all[c] = s.Counting()
 	}
 	return all, err
 }
@@ -89,9 +77,8 @@ func (h *History) readLog(ctx context.Context, b *bus.Bus, now time.Time) error 
 
 // firstGap returns the first day whose hours the log may have, and of which no check has a summary.
 func (h *History) firstGap(now time.Time) time.Time {
-	from := now.Add(-hoursKept).Truncate(day)
-	has := func(c events.Check) bool { _, ok := h.periods[c][period{events.Day, from.Unix()}]; return ok }
-	for slices.ContainsFunc(h.checks, has) {
+	from := past.HoursSince(now)
+	for slices.ContainsFunc(h.checks, func(c events.Check) bool { return h.series[c].Gap(from).After(from) }) {
 		from = from.Add(day)
 	}
 	return from
@@ -101,7 +88,7 @@ func (h *History) firstGap(now time.Time) time.Time {
 func (h *History) read(ctx context.Context, b *bus.Bus, p events.Period, since time.Time) error {
 	if p == events.Day && h.stored.IsZero() && len(h.checks) < events.SummaryParts {
 		for _, c := range h.checks {
-			if err := b.SummariesOf(ctx, c, p, since, func(s events.Summary) error { h.add(s); return nil }); err != nil {
+			if err := b.SummariesOf(ctx, c, p, since, func(s events.Summary) error { h.add(s, (*past.Series).Add); return nil }); err != nil {
 				return err
 			}
 		}
@@ -112,16 +99,15 @@ func (h *History) read(ctx context.Context, b *bus.Bus, p events.Period, since t
 			h.awaited[p] = next
 		}
 		for _, s := range all.Checks {
-			h.add(s)
+			h.add(s, (*past.Series).Add)
 		}
 		return nil
 	})
 }
 
-// add keeps the times of a summary. Of two about the same period, the one that has seen more of it counts.
-func (h *History) add(s events.Summary) {
-	periods, p := h.periods[s.Check], period{s.Period, s.From.Unix()}
-	if old, ok := periods[p]; periods != nil && (!ok || s.Up+s.Down+s.Silenced > old.Up+old.Down+old.Silenced) {
-		periods[p] = events.Summary{Period: s.Period, From: s.From, Up: s.Up, Down: s.Down, Silenced: s.Silenced, Downtimes: s.Downtimes}
+// add keeps the times of a summary, if its check is on a page.
+func (h *History) add(s events.Summary, add func(*past.Series, events.Summary)) {
+	if series := h.series[s.Check]; series != nil {
+		add(series, events.Summary{Period: s.Period, From: s.From, Up: s.Up, Down: s.Down, Silenced: s.Silenced, Blind: s.Blind, Downtimes: s.Downtimes})
 	}
 }

@@ -54,8 +54,8 @@ func (o *outages) again() { o.stored = time.Time{} }
 func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]customer.Outage, error) {
 	cat, now := f.Catalog, f.Now
 	add := func(e bus.Committed) error {
-		if (f.Departures[e.Outage.Outage] != nil || Shows(cat, e.Check)) && o.byID[e.Outage.Outage].Until.IsZero() {
-			o.byID[e.Outage.Outage] = outageOf(&e.Outage)
+		if id := e.Outage.Outage; f.Departures[id] != nil || Shows(cat, e.Check) {
+			o.byID[id], _ = o.byID[id].With(&e.Outage)
 		}
 		return nil
 	}
@@ -75,14 +75,6 @@ func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]cu
 	}
 	maps.DeleteFunc(o.byID, func(_ string, one customer.Outage) bool { return !one.Until.IsZero() && now.Sub(one.Until) > kept })
 	return slices.SortedFunc(maps.Values(o.byID), func(a, b customer.Outage) int { return cmp.Compare(a.ID, b.ID) }), nil
-}
-
-func outageOf(e *events.Outage) customer.Outage {
-	o := customer.Outage{ID: e.Outage, Check: e.Check, From: e.Opened}
-	if e.Event != events.Opened {
-		o.Until = e.Time
-	}
-	return o
 }
 
 // Shows reports whether a check is on a page.
@@ -142,10 +134,11 @@ func (d *Desk) undecided(ctx context.Context, c events.Check) bool {
 func AddUncommitted(f *customer.Facts, e *events.Outage) {
 	switch i := slices.IndexFunc(f.Outages, func(o customer.Outage) bool { return o.ID == e.Outage }); {
 	case i < 0 && e.Event == events.Opened && (f.States[e.Check] == events.StateBlind || f.States[e.Check] == events.StateSuspected):
-		f.Outages = append(slices.Clip(f.Outages), outageOf(e))
+		opened, _ := customer.Outage{}.With(e)
+		f.Outages = append(slices.Clip(f.Outages), opened)
 	case i >= 0 && e.Event != events.Opened && f.Outages[i].Until.IsZero():
 		f.Outages, f.States = slices.Clone(f.Outages), maps.Clone(f.States)
-		f.Outages[i] = outageOf(e)
+		f.Outages[i], _ = f.Outages[i].With(e)
 		delete(f.States, e.Check)
 	}
 }

@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
-	"github.com/dmonitor/dmonitor/internal/view/report"
+	"github.com/dmonitor/dmonitor/internal/view/past"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Day is a day of a component, in UTC.
@@ -17,19 +18,13 @@ type Day struct {
 }
 
 // firstDay returns the beginning of the first day that a page shows.
-func (m *maker) firstDay() time.Time { return m.Now.UTC().Truncate(day).Add(-(Days - 1) * day) }
+func (m *maker) firstDay() time.Time { return past.First(events.Day, Days, m.Now) }
 
 // uptimes returns the times of a component on each day.
-func (m *maker) uptimes(component string) (days [Days]report.Uptime) {
-	first := m.firstDay()
+func (m *maker) uptimes(component string) (days [Days]past.Times) {
 	for _, c := range m.checks[component] {
 		announced := func(from, until time.Time) time.Duration { return length(m.planned[c], interval{from, until}) }
-		for i := range m.Summaries[c] {
-			s := &m.Summaries[c][i]
-			if n := int(s.From.Sub(first) / day); !s.From.Before(first) && n < Days {
-				days[n].Add(s, announced)
-			}
-		}
+		past.AddUp(days[:], events.Day, m.firstDay(), m.Summaries[c], func(s *events.Summary) past.Times { return past.Public(s, announced) })
 	}
 	return days
 }
@@ -45,9 +40,9 @@ func length(all []interval, in interval) (sum time.Duration) {
 }
 
 func (m *maker) available(component string) *float64 {
-	var sum report.Uptime
+	var sum past.Times
 	for _, u := range m.uptimes(component) {
-		sum.Up, sum.Down = sum.Up+u.Up, sum.Down+u.Down
+		sum = sum.Plus(u)
 	}
 	return sum.Percent()
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -29,12 +30,7 @@ type Facts struct {
 }
 
 // Outage is the time in which a check was down.
-type Outage struct {
-	ID    string
-	Check events.Check
-	From  time.Time
-	Until time.Time // zero: it isn't over
-}
+type Outage = past.Outage
 
 // State is the state of a component.
 type State string

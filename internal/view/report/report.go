@@ -3,12 +3,11 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -141,29 +140,11 @@ func (r *Report) Verdict() (worst Verdict) {
 }
 
 func lineOf(t events.MonthTotal) Line {
-	digits := digitsOf(t.Target)
-	line := Line{MonthTotal: t, Available: percent(t.Up, t.Down, digits), WithSilenced: percent(t.Up, t.Down+t.Silenced, digits)}
-	line.Longest, line.Downtimes = nil, nil // The report has the outages themselves.
-	line.Missed = t.Target > 0 && line.Available != nil && *line.Available < t.Target-rounding
-	return line
-}
-
-// rounding is more than the error of a percentage as a float64.
-const rounding = 1e-9
-
-// percent returns the availability, rounded down to some digits: only a check that was never down has 100. It returns nil if both times
-// are 0.
-func percent(up, down events.Millis, digits int) *float64 {
-	if up+down <= 0 {
-		return nil
+	line := Line{
+		MonthTotal: t, Available: past.Times{Up: t.Up, Down: t.Down}.PercentFor(t.Target),
+		WithSilenced: past.Times{Up: t.Up, Down: t.Down + t.Silenced}.PercentFor(t.Target),
 	}
-	scale := math.Pow10(digits)
-	p := math.Floor(100*scale*(float64(up)/float64(up+down))+rounding) / scale
-	return &p
-}
-
-// digitsOf returns how many decimals a percentage needs next to a target: two, or as many as the target has.
-func digitsOf(target float64) int {
-	_, decimals, _ := strings.Cut(strconv.FormatFloat(target, 'f', -1, 64), ".")
-	return min(max(len(decimals), 2), 6)
+	line.Longest, line.Downtimes = nil, nil // The report has the outages themselves.
+	line.Missed = t.Target > 0 && line.Available != nil && *line.Available < t.Target-past.Rounding
+	return line
 }

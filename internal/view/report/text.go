@@ -7,6 +7,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -151,10 +152,10 @@ func (r *Report) outageList(b *strings.Builder, most int) {
 
 // HiddenMiss reports whether the check met its target only because silenced time doesn't count.
 func (l *Line) HiddenMiss() bool {
-	return l.Target > 0 && !l.Missed && l.WithSilenced != nil && *l.WithSilenced < l.Target-rounding
+	return l.Target > 0 && !l.Missed && l.WithSilenced != nil && *l.WithSilenced < l.Target-past.Rounding
 }
 
-func (l *Line) digits() int { return digitsOf(l.Target) }
+func (l *Line) digits() int { return past.Decimals(l.Target) }
 
 // TargetText returns the target for people, or a dash.
 func (l *Line) TargetText() string {
