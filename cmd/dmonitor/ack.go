@@ -69,7 +69,7 @@ func (c ackCmd) Run(a *app) error {
 	}
 	defer closeBus(b)
 	if c.Outages.one() {
-		check := spelled(a.ctx, b, c.Outages.check)
+		check := view.Spelled(a.ctx, b, c.Outages.check)
 		err := a.acknowledge(b, events.OrderAcknowledge, check, c.Because)
 		if errors.Is(err, bus.ErrNotFound) {
 			return hintError{fmt.Errorf("%s is not down", check), cmp.Or(whatIsDown(a.ctx, b), "no other check is down either")}
@@ -108,7 +108,7 @@ func (c unackCmd) Run(a *app) error {
 	}
 	defer closeBus(b)
 	if c.Outages.one() {
-		check := spelled(a.ctx, b, c.Outages.check)
+		check := view.Spelled(a.ctx, b, c.Outages.check)
 		err := a.acknowledge(b, events.OrderUnacknowledge, check, c.Because)
 		if errors.Is(err, bus.ErrNotFound) {
 			return notAcknowledged(check.String())

@@ -13,7 +13,10 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -66,7 +69,7 @@ func (c addCmd) Run(a *app) error {
 	if c.Beat != (beatFlags{}) {
 		return c.addBeat(a, &e)
 	}
-	runs, nodes := map[string]string{}, a.nodesUp(&e)
+	runs, nodes := map[string]string{}, a.nodesUp()
 	for _, test := range c.Tests {
 		if c.url != "" {
 			runs[test] = c.webRuns()
@@ -136,19 +139,13 @@ func inQuotes(s string) string {
 }
 
 // nodesUp returns the nodes that are up; none if the bus can't be reached.
-func (a *app) nodesUp(e *proc.Env) []events.Presence {
-	if e.BusURL == "" && !runsHere(e) { // A connection to the bus would be tried for longer.
-		return nil
-	}
-	b, _, err := a.connect()
-	if err != nil {
-		return nil
-	}
-	defer closeBus(b)
-	ctx, cancel := context.WithTimeout(a.ctx, connectTimeout)
-	defer cancel()
-	k, _ := view.Learn(ctx, b, events.StatesRequest{}) // After an error, this node's files decide.
-	return k.Nodes
+func (a *app) nodesUp() (nodes []events.Presence) {
+	_ = a.ask(func(ctx context.Context, b *bus.Bus) error { // After an error, this node's files decide.
+		k, err := view.Learn(ctx, b, events.StatesRequest{})
+		nodes = k.Nodes
+		return err
+	})
+	return nodes
 }
 
 // whatRuns says which plugin runs a test. It returns an error if no node can run the plugin, or if it doesn't work without arguments.
@@ -156,7 +153,7 @@ func whatRuns(e *proc.Env, nodes []events.Presence, host, test string) (string, 
 	if valid := events.ValidateTest(test) == nil; !valid { // Add explains that.
 		return "", nil
 	}
-	finder := plugin.Finder{Dirs: pluginOptions(e).Dirs}
+	finder := plugin.Finder{Dirs: machine.PluginOptions(e).Dirs}
 	file, notHere := finder.Find(test)
 	nowhere, own := confdir.NoPlugin(nodes, test), filepath.Join(e.Config, confdir.HostsDir, host, test)
 	withheld := slices.ContainsFunc(nodes, func(n events.Presence) bool {
@@ -175,7 +172,7 @@ func whatRuns(e *proc.Env, nodes []events.Presence, host, test string) (string, 
 			hint = "did you mean " + meant + "? If not, " + hint
 		}
 		return "", hintError{fmt.Errorf("nothing was created: %w", nowhere), hint}
-	case isIncluded(e, test):
+	case machine.IsIncluded(e, test):
 		if _, _, noPort := net.SplitHostPort(host); noPort != nil && !all[included].HostOnly {
 			return "", hintError{
 				fmt.Errorf("nothing was created: %s%s needs arguments: %s", plugin.Prefix, test, all[included].Arguments),
@@ -220,6 +217,6 @@ func (a *app) afterAdding(e *proc.Env, interval string, done confdir.Addition) {
 		fmt.Fprintf(a.stdout, "Every node runs %s within %s. To run %s now: dmonitor try %s\n", it, events.Span(within), it, target)
 	}
 	if len(recipientsIn(e.Config)) == 0 {
-		fmt.Fprintln(a.stdout, "note: "+a.noRecipients(*e, true))
+		fmt.Fprintln(a.stdout, "note: "+validate.NoRecipients(*e, a.ask))
 	}
 }

@@ -5,16 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/source/apply"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
-	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
 
 type applyCmd struct {
@@ -81,7 +78,7 @@ func (a *app) applyHere(ctx context.Context, r apply.Request) (result apply.Resu
 		return result, err
 	}
 	defer closeBus(b)
-	applier := apply.Applier{Bus: b, Vet: vetApplied, Now: time.Now}
+	applier := apply.Applier{Bus: b, Vet: validate.Applied, Now: time.Now}
 	if applier.Key, err = keySource(&e); err != nil {
 		return result, err
 	}
@@ -92,14 +89,4 @@ func (a *app) applyHere(ctx context.Context, r apply.Request) (result apply.Resu
 		return result, logGone(err)
 	}
 	return result, nil
-}
-
-// vetApplied makes those checks of validate that need the programs of a node, or the values of secrets.
-func vetApplied(node apply.Node, s confdir.Snapshot, after events.Catalog, ring *key.Ring) (confdir.Problems, []string) {
-	e, merged := &proc.Env{Node: node.Name, Config: node.Config, Plugins: node.Plugins}, &mergedFolder{next: after, ring: ring}
-	finder, secrets := plugin.Finder{Dirs: pluginOptions(e).Dirs}, namedSecrets(s, merged, e, e.Config)
-	return slices.Concat(checkChannels(s, e, secrets), checkMailServer(secrets)), slices.Concat(
-		notesOnBeats(s, merged), notesOnChannels(s, secrets), notesOnHosts(s, merged, time.Now()),
-		unusablePlugins(withRealPlugins(s), e, finder.Plugins(), nil), notesOnSecrets(s, e, nil),
-	)
 }

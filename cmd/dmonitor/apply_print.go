@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/source/apply"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -16,8 +17,8 @@ func (c applyCmd) print(a *app, r apply.Result) error {
 	say := func(w io.Writer, format string, args ...any) { // Names of files come from outside, and so may the result.
 		fmt.Fprintln(w, strings.ReplaceAll(events.CleanText(fmt.Sprintf(format, args...), events.MaxMessage), "\n", " "))
 	}
-	if n := len(r.Ignored); n > mostListed {
-		say(a.stdout, "ignored: %s, and others", strings.Join(r.Ignored[:mostListed], ", "))
+	if n := len(r.Ignored); n > validate.MostListed {
+		say(a.stdout, "ignored: %s, and others", strings.Join(r.Ignored[:validate.MostListed], ", "))
 	} else if n > 0 {
 		say(a.stdout, "ignored: %s", strings.Join(r.Ignored, ", "))
 	}
@@ -32,14 +33,14 @@ func (c applyCmd) print(a *app, r apply.Result) error {
 			say(a.stdout, "  %s", line)
 		}
 	}
-	for _, one := range r.Conflicts[:min(len(r.Conflicts), mostListed)] {
+	for _, one := range r.Conflicts[:min(len(r.Conflicts), validate.MostListed)] {
 		if one.Used == r.Source {
 			say(a.stdout, "conflict: %s wins against the other copy in %s; remove that one", one.File, one.Other)
 		} else {
 			say(a.stdout, "conflict: %s loses against the other copy in %s; remove that one, or change this file", one.File, one.Used)
 		}
 	}
-	if n := len(r.Conflicts) - mostListed; n > 0 {
+	if n := len(r.Conflicts) - validate.MostListed; n > 0 {
 		say(a.stdout, "and %s; --json lists all", events.Count(n, "more conflict"))
 	}
 	if r.Defaults != nil {

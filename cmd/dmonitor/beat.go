@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/beater"
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -130,7 +131,7 @@ func (c beatCmd) runPlugin(a *app) (plugin.Answer, error) {
 	if err != nil {
 		return plugin.Answer{}, err
 	}
-	o := pluginOptions(&e, further...)
+	o := machine.PluginOptions(&e, further...)
 	folder, name := filepath.Split(c.Plugin)
 	if name = strings.TrimPrefix(name, plugin.Prefix); folder != "" {
 		o.Dirs = []string{folder}

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/source/files"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -56,7 +57,7 @@ func (c configRestoreCmd) Run(a *app) error {
 			printFiles(a.stdout, "These files are in force, but this version lacks them or their last edit (try an earlier one: dmonitor config log "+e.Name+")",
 				source.Gaps(e.Published, all))
 		}
-		if sameFolder(c.To, s.dir) {
+		if validate.SameFolder(c.To, s.dir) {
 			printFiles(a.stdout, "Another source has a newer copy of these files, which wins; touch a file to put it in force",
 				source.Outdated(plan.Write, s.Published(e.Name)))
 		}

@@ -170,3 +170,29 @@ func dialable(listen string) string {
 	}
 	return net.JoinHostPort(host, port)
 }
+
+// runsHere reports whether something listens where clients connect to this host's node.
+func runsHere(e *proc.Env) bool {
+	conn, err := net.DialTimeout("tcp", dialable(e.ClientListen), time.Second)
+	if err != nil {
+		return false
+	}
+	conn.Close()
+	return true
+}
+
+// ask puts a question to the bus, for commands that also work without it. It fails at once if dmonitor should run here and doesn't, because a
+// connection would be tried for longer.
+func (a *app) ask(question func(context.Context, *bus.Bus) error) error {
+	if e, err := a.env(); err == nil && e.BusURL == "" && !runsHere(&e) {
+		return errors.New("dmonitor doesn't run here")
+	}
+	b, _, err := a.connect()
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	ctx, cancel := context.WithTimeout(a.ctx, connectTimeout)
+	defer cancel()
+	return question(ctx, b)
+}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
@@ -74,7 +75,7 @@ func (c addCmd) addBeat(a *app, e *proc.Env) error {
 		}
 	}
 	if len(recipientsIn(e.Config)) == 0 {
-		fmt.Fprintln(a.stdout, "note: "+a.noRecipients(*e, true))
+		fmt.Fprintln(a.stdout, "note: "+validate.NoRecipients(*e, a.ask))
 	}
 	return exitIf(len(done.Existing) > 0)
 }

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -126,7 +127,7 @@ func (c pluginCmd) user() (*user.User, error) {
 	if os.Geteuid() != 0 {
 		return nil, nil
 	}
-	return pluginUser(unitDirs), nil
+	return machine.PluginUser(machine.UnitDirs), nil
 }
 
 // run runs the plugin. It removes its temporary folder before anything is printed, because writing to a closed pipe (as with "| head -1")
@@ -138,7 +139,7 @@ func (c pluginCmd) run(a *app, e proc.Env, check events.Check, who *user.User) (
 	}
 	secrets := a.secrets(&e)
 	if who != nil {
-		err = asUser(a.ctx, who, pluginOptions(&e), a.stderr, func(r *runner.Client) error {
+		err = machine.AsUser(a.ctx, who, machine.PluginOptions(&e), a.stderr, func(r *runner.Client) error {
 			answer = prober.RunWithSecrets(a.ctx, r, run, secrets)
 			return nil
 		})
@@ -153,7 +154,7 @@ func (c pluginCmd) run(a *app, e proc.Env, check events.Check, who *user.User) (
 	if err != nil {
 		return plugin.Answer{}, err
 	}
-	r, err := plugin.NewRunner(pluginOptions(&e, further...))
+	r, err := plugin.NewRunner(machine.PluginOptions(&e, further...))
 	if err != nil {
 		return plugin.Answer{}, err
 	}
@@ -189,13 +190,6 @@ func (a *app) contributions() ([]events.Contribution, error) {
 	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 	defer cancel()
 	return b.Contributions(ctx)
-}
-
-// pluginOptions returns the prober's options for plugins.
-func pluginOptions(e *proc.Env, further ...string) plugin.Options {
-	return plugin.Options{
-		Dirs: child.Dirs(e.Config, slices.Concat(e.Plugins, further)...), Node: e.Node, Limits: prober.Limits(e, child.MachineMemory()),
-	}
 }
 
 // result returns the result that the prober would publish.

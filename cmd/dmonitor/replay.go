@@ -41,7 +41,7 @@ func (c replayCmd) Run(a *app) error {
 	}
 	defer closeBus(b)
 	if which.check != (events.Check{}) {
-		which.check = spelled(a.ctx, b, which.check)
+		which.check = view.Spelled(a.ctx, b, which.check)
 	}
 	ctx, cancel := context.WithTimeout(a.ctx, replayTimeout)
 	defer cancel()

@@ -12,9 +12,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
-// nextTurns is how many turns of each rota validate prints.
-const nextTurns = 4
-
 // onCall names the people on call.
 func onCall(people []string) string {
 	if len(people) == 0 {

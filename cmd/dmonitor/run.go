@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/services/api"
@@ -51,7 +52,7 @@ func (c runCmd) Run(a *app) error {
 	log := e.Logger(a.stderr)
 	log.Info().Msg(proc.VersionLine("dmonitor") + " starts")
 	return proc.Serve(ctx, e, log, []proc.Builder{
-		scheduler.Part, arbiter.Part, mailer.Part, api.PartWith(vetApplied), dashboard.PartWith(testsForPage()), statuspage.Part,
+		scheduler.Part, arbiter.Part, mailer.Part, api.PartWith(validate.Applied), dashboard.PartWith(testsForPage()), statuspage.Part,
 		withPlugins(prober.PartBesideArbiter),
 	})
 }

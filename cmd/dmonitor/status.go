@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 )
@@ -32,8 +33,8 @@ func (c statusCmd) Run(a *app) error {
 	if err != nil {
 		return logGone(err)
 	}
-	if sharesUser(unitDirs) {
-		s.Notes = append(s.Notes, noteOnUser)
+	if machine.SharesUser(machine.UnitDirs) {
+		s.Notes = append(s.Notes, machine.NoteOnUser)
 	}
 	unwell := exitIf(len(s.Down) > 0 || !s.Well)
 	if c.JSON {

@@ -57,7 +57,7 @@ func printTargetJSON[T any](w io.Writer, t *target, all []T, result error) error
 // checks returns the checks of the target, with the spelling that the bus uses.
 func (t *target) checks(ctx context.Context, b *bus.Bus) ([]events.Check, error) {
 	if !t.all() {
-		return []events.Check{spelled(ctx, b, t.check)}, nil
+		return []events.Check{view.Spelled(ctx, b, t.check)}, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -115,7 +115,7 @@ func (t *target) learn(ctx context.Context, b *bus.Bus) ([]events.Check, view.Kn
 	}
 	check, configured := k.Catalog.Spelled(t.check)
 	if !configured {
-		check = spelledBefore(t.check, k.Last)
+		check = view.SpelledBefore(t.check, k.Last)
 	}
 	return []events.Check{check}, k, nil
 }

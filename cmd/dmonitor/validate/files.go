@@ -1,4 +1,4 @@
-package main
+package validate
 
 import (
 	"fmt"
@@ -15,8 +15,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
-// mostListed is how many ignored files, or conflicts, validate prints.
-const mostListed = 10
+// MostListed is how many ignored files, or conflicts, validate prints.
+const MostListed = 10
 
 // ignoredFiles returns the names in the folder that nothing reads. Those of folders end in a slash. A file that a variable or the
 // arguments of a check name is read, such as a certificate or a login.
@@ -50,7 +50,7 @@ func notesOnIgnored(names []string) []string {
 		return nil
 	}
 	var shown []string
-	for _, name := range names[:min(len(names), mostListed)] {
+	for _, name := range names[:min(len(names), MostListed)] {
 		shown = append(shown, strings.Join(strings.Fields(events.CleanText(name, 255)), " "))
 	}
 	list := strings.Join(shown, ", ")
@@ -72,4 +72,11 @@ func notesOnRevocations(s confdir.Snapshot, fsys fs.FS) (notes []string) {
 			"it revokes newer credentials, too; add the line before: %s", file, r.Before.Add(time.Second-1).Truncate(time.Second).Format(time.RFC3339)))
 	}
 	return notes
+}
+
+// SameFolder reports whether two paths lead to the same folder.
+func SameFolder(a, b string) bool {
+	one, err := os.Stat(a)
+	other, otherErr := os.Stat(b)
+	return err == nil && otherErr == nil && os.SameFile(one, other)
 }

@@ -1,4 +1,4 @@
-package main
+package validate
 
 import (
 	"net"
@@ -18,7 +18,7 @@ import (
 // notesOnFlaws lists what can never work, judged by the merged configuration, or else by this folder alone. It is valid: other sources may
 // change, and remote probers stand in no list. What is among the problems already is left out. A folder without nodes.txt, such
 // as an import, is judged by the nodes of the installed one.
-func (a *app) notesOnFlaws(s confdir.Snapshot, m *mergedFolder, e *proc.Env, installed string, problems confdir.Problems) (notes []string) {
+func notesOnFlaws(ask Ask, s confdir.Snapshot, m *mergedFolder, e *proc.Env, installed string, problems confdir.Problems) (notes []string) {
 	nodes := s.Nodes
 	if len(e.Nodes) > 0 {
 		nodes = e.Nodes
@@ -31,7 +31,7 @@ func (a *app) notesOnFlaws(s confdir.Snapshot, m *mergedFolder, e *proc.Env, ins
 	names, sites := namesOfNodes(nodes, e.Node), max(1, len(nodes))
 	if m != nil {
 		if catalog = m.next; m.live && needsOthers(catalog, names, sites) {
-			known := a.knownNodes()
+			known := knownNodes(ask)
 			if sites = max(sites, len(known)); names != nil {
 				names = slices.Compact(slices.Sorted(slices.Values(append(names, known...))))
 			}

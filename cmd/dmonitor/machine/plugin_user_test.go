@@ -1,4 +1,4 @@
-package main
+package machine
 
 import (
 	"os"
@@ -28,7 +28,7 @@ func TestPluginUser(t *testing.T) {
 	want := func(when, name string) {
 		t.Helper()
 		got := ""
-		if u := pluginUser(dirs); u != nil {
+		if u := PluginUser(dirs); u != nil {
 			got = u.Username
 		}
 		if got != name {
@@ -39,7 +39,7 @@ func TestPluginUser(t *testing.T) {
 	write(vendor, "dmonitor.service", "[Service]\nUser=nobody\n")
 	write(vendor, runnerUnit, "[Service]\nUser=daemon\n")
 	want("after an upgrade", "")
-	text, err := os.ReadFile("../../packaging/runner.conf")
+	text, err := os.ReadFile("../../../packaging/runner.conf")
 	if err != nil {
 		t.Fatal(err)
 	}

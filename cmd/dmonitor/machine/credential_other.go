@@ -1,6 +1,6 @@
 //go:build !linux
 
-package main
+package machine
 
 import (
 	"os/user"
@@ -9,6 +9,6 @@ import (
 
 // credentialOf returns the attributes for a process of another user.
 func credentialOf(u *user.User) *syscall.SysProcAttr {
-	who := rightsOf(u)
+	who := RightsOf(u)
 	return &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: who.UID, Gid: who.Groups[0], Groups: who.Groups[1:]}}
 }

@@ -1,4 +1,4 @@
-package main
+package view
 
 import (
 	"context"
@@ -7,10 +7,10 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// spelled returns a check with the spelling that the bus uses, because host names ignore case. It searches the configuration, and then the
+// Spelled returns a check with the spelling that the bus uses, because host names ignore case. It searches the configuration, and then the
 // outages, which include removed checks. If it finds nothing, or can't search, it returns the check as typed.
-func spelled(ctx context.Context, b *bus.Bus, check events.Check) events.Check {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+func Spelled(ctx context.Context, b *bus.Bus, check events.Check) events.Check {
+	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	contributions, err := b.Contributions(ctx)
 	if err != nil {
@@ -23,11 +23,11 @@ func spelled(ctx context.Context, b *bus.Bus, check events.Check) events.Check {
 	if err != nil {
 		return check
 	}
-	return spelledBefore(check, last)
+	return SpelledBefore(check, last)
 }
 
-// spelledBefore returns a check as its outages spell it, or else as typed.
-func spelledBefore(check events.Check, last map[events.Check]bus.Committed) events.Check {
+// SpelledBefore returns a check as its outages spell it, or else as typed.
+func SpelledBefore(check events.Check, last map[events.Check]bus.Committed) events.Check {
 	past := events.Catalog{Checks: map[events.Check]events.Definition{}}
 	for c := range last {
 		past.Checks[c] = events.Definition{}

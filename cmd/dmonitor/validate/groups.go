@@ -1,6 +1,7 @@
-package main
+package validate
 
 import (
+	"context"
 	"fmt"
 	"path"
 
@@ -11,9 +12,9 @@ import (
 )
 
 // runHostPrograms runs the programs in a configuration folder that list the hosts of groups, and returns their output.
-func (a *app) runHostPrograms(dir string, e *proc.Env) confdir.Programs {
+func runHostPrograms(ctx context.Context, dir string, e *proc.Env) confdir.Programs {
 	programs := scheduler.NewHostPrograms(dir, e.Limits(child.DefaultLimits(child.MachineMemory(), 0)))
-	programs.RunAll(a.ctx)
+	programs.RunAll(ctx)
 	return programs
 }
 

@@ -1,8 +1,10 @@
-package main
+package validate
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"os/user"
@@ -10,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -24,7 +27,7 @@ func notesOnPluginUser(e *proc.Env, u *user.User) (notes []string) {
 	if u == nil {
 		return nil
 	}
-	who := rightsOf(u)
+	who := machine.RightsOf(u)
 	key, _ := e.KeyPath()
 	for _, secret := range []string{key, e.SMTPPassword, e.BusCreds, "/etc/default/dmonitor", e.Data} {
 		if secret != "" && who.CanRead(secret) == nil {
@@ -36,10 +39,10 @@ func notesOnPluginUser(e *proc.Env, u *user.User) (notes []string) {
 
 // installedPlugins lists the plugins on this machine: those that the service can run if plugins have a user of their own and this is
 // root, otherwise those that whoever runs this command could run.
-func (a *app) installedPlugins(e *proc.Env, u *user.User) (names, notes []string) {
-	o := pluginOptions(e)
+func installedPlugins(ctx context.Context, e *proc.Env, u *user.User, stderr io.Writer) (names, notes []string) {
+	o := machine.PluginOptions(e)
 	if u != nil && os.Geteuid() == 0 {
-		err := asUser(a.ctx, u, o, a.stderr, func(r *runner.Client) error {
+		err := machine.AsUser(ctx, u, o, stderr, func(r *runner.Client) error {
 			names = r.Plugins()
 			return nil
 		})
@@ -54,15 +57,15 @@ func (a *app) installedPlugins(e *proc.Env, u *user.User) (names, notes []string
 
 // notesOnPlugins lists missing plugins, each once, with the first check that needs it. That is valid, because other nodes may have them.
 // It may also be a typo in the name of a check's file, and then no node runs the check.
-func (a *app) notesOnPlugins(s confdir.Snapshot, e *proc.Env) (notes []string) {
-	u := pluginUser(unitDirs)
-	known, notes := a.installedPlugins(e, u)
+func notesOnPlugins(ctx context.Context, s confdir.Snapshot, e *proc.Env, stderr io.Writer) (notes []string) {
+	u := machine.PluginUser(machine.UnitDirs)
+	known, notes := installedPlugins(ctx, e, u, stderr)
 	return slices.Concat(notes, notesOnPluginUser(e, u), unusablePlugins(s, e, known, u))
 }
 
 // unusablePlugins is the part of notesOnPlugins that is about checks. Known are the installed plugins that u can run; nil: this process.
 func unusablePlugins(s confdir.Snapshot, e *proc.Env, known []string, u *user.User) (notes []string) {
-	finder := plugin.Finder{Dirs: pluginOptions(e).Dirs}
+	finder := plugin.Finder{Dirs: machine.PluginOptions(e).Dirs}
 	for _, name := range plugins.Names() { // They are in this program, whether they are installed or not.
 		known = append(known, strings.TrimPrefix(name, plugin.Prefix))
 	}
@@ -87,20 +90,6 @@ func unusablePlugins(s confdir.Snapshot, e *proc.Env, known []string, u *user.Us
 	return notes
 }
 
-// isIncluded reports whether an included plugin runs under this name, and not one of the user's own.
-func isIncluded(e *proc.Env, name string) bool {
-	own := plugin.Finder{Dirs: append([]string{filepath.Join(e.Config, "plugins")}, e.Plugins...)}
-	if plugin.Yields(name) {
-		own.Dirs = pluginOptions(e).Dirs
-	}
-	if file, err := own.Find(name); err == nil {
-		if to, _ := filepath.EvalSymlinks(file); !strings.HasPrefix(filepath.Base(to), "dmonitor") {
-			return false
-		}
-	}
-	return name == events.WebPlugin || slices.Contains(plugins.Names(), plugin.Prefix+name)
-}
-
 // refusedArguments lists the files whose arguments an included plugin refuses. Their checks never have a result.
 func refusedArguments(s confdir.Snapshot, e *proc.Env) (notes []string) {
 	catalog, seen := s.Catalog(e.Node), map[string]bool{}
@@ -110,7 +99,7 @@ func refusedArguments(s confdir.Snapshot, e *proc.Env) (notes []string) {
 			continue
 		}
 		seen[file] = true
-		if err := plugins.Validate(d.Plugin, d.Host, d.Args); err != nil && isIncluded(e, d.Plugin) {
+		if err := plugins.Validate(d.Plugin, d.Host, d.Args); err != nil && machine.IsIncluded(e, d.Plugin) {
 			lineOf, _ := confdir.Lines(os.DirFS(e.Config), file, d.Edited)
 			notes = append(notes, confdir.Problem{
 				File: file, Line: lineOf["args"], Message: fmt.Sprintf("%s%s refuses its arguments: %v", plugin.Prefix, d.Plugin, err),

@@ -1,4 +1,4 @@
-package main
+package validate
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/mailer"
@@ -14,7 +15,7 @@ import (
 
 // checkSettings lists what in the environment would keep dmonitor from starting, and what it would start without. A folder that is not
 // this host's own may be for another one: then only what doesn't depend on the host is checked.
-func checkSettings(e *proc.Env, who assumed, nodes []string, own bool) (problems confdir.Problems) {
+func checkSettings(e *proc.Env, who machine.User, nodes []string, own bool) (problems confdir.Problems) {
 	errs := e.PageMistakes()
 	errs = append(errs, mailer.CheckSettings(e), prober.CheckSettings(e))
 	files := []settingFile{{"SMTP_PASSWORD_FILE", e.SMTPPassword}, {"BUS_CREDS", e.BusCreds}}

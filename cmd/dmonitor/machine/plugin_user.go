@@ -1,4 +1,4 @@
-package main
+package machine
 
 import (
 	"context"
@@ -27,8 +27,8 @@ const (
 	startTimeout = 30 * time.Second
 )
 
-// pluginUser returns the user who runs the plugins of this machine's service; nil: the service's own user does.
-func pluginUser(units []string) *user.User {
+// PluginUser returns the user who runs the plugins of this machine's service; nil: the service's own user does.
+func PluginUser(units []string) *user.User {
 	separate := false
 	for _, line := range unitLines(units, "dmonitor.service") {
 		separate = separate || strings.HasPrefix(line.text, "Environment="+proc.Prefix+"PLUGIN_SOCKET=/")
@@ -44,19 +44,19 @@ func pluginUser(units []string) *user.User {
 	return u
 }
 
-// sharesUser reports whether the package's service runs plugins as the user who can read the cluster key, although it could use a separate
+// SharesUser reports whether the package's service runs plugins as the user who can read the cluster key, although it could use a separate
 // user.
-func sharesUser(units []string) bool {
+func SharesUser(units []string) bool {
 	_, err := os.Stat(separatePlugins)
-	return err == nil && len(unitLines(units, "dmonitor.service")) > 0 && pluginUser(units) == nil
+	return err == nil && len(unitLines(units, "dmonitor.service")) > 0 && PluginUser(units) == nil
 }
 
-// noteOnUser is the hint for people if sharesUser returns true.
-const noteOnUser = "on this machine plugins run as the user who can read the cluster key; to give them a user of their own: " +
+// NoteOnUser is the hint for people if SharesUser returns true.
+const NoteOnUser = "on this machine plugins run as the user who can read the cluster key; to give them a user of their own: " +
 	separatePlugins + " (see docs/operations/install.md)"
 
-// asUser calls do with a client that runs plugins as another user, in a process like the service's. It requires root.
-func asUser(ctx context.Context, u *user.User, o plugin.Options, stderr io.Writer, do func(*runner.Client) error) error {
+// AsUser calls do with a client that runs plugins as another user, in a process like the service's. It requires root.
+func AsUser(ctx context.Context, u *user.User, o plugin.Options, stderr io.Writer, do func(*runner.Client) error) error {
 	self, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("find my own binary: %w", err)

@@ -1,4 +1,4 @@
-package main
+package validate
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -46,7 +47,7 @@ func notesOnSecrets(s confdir.Snapshot, e *proc.Env, u *user.User) (notes []stri
 		if len(s.Values[name].Reveal()) < shortSecret && name != events.ClusterSecret {
 			notes = append(notes, file+": the secret is very short, so other text in results may be masked, too; use a longer one")
 		}
-		if u != nil && rightsOf(u).CanRead(filepath.Join(e.Config, file)) == nil {
+		if u != nil && machine.RightsOf(u).CanRead(filepath.Join(e.Config, file)) == nil {
 			notes = append(notes, fmt.Sprintf("%s: user %s, who runs the plugins, can read it; chown root:dmonitor, so that only the checks that name it get it", file, u.Username))
 		}
 	}
@@ -67,7 +68,7 @@ func secretsProblem(d events.Definition, e *proc.Env) (p confdir.Problem) {
 	if !masked && len(secrets) == 0 {
 		return p
 	}
-	included := isIncluded(e, run.Plugin)
+	included := machine.IsIncluded(e, run.Plugin)
 	login := included && confdir.TakesLogin(run.Plugin)
 	if !masked {
 		if included && run.Plugin != events.WebPlugin && len(confdir.Logins(run)) == 0 {

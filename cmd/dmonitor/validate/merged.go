@@ -1,10 +1,8 @@
-package main
+package validate
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"time"
@@ -30,13 +28,13 @@ type mergedFolder struct {
 }
 
 // mergeFolder merges a folder with the other sources: in the cluster, or as this node read them last. Installed is the folder in use.
-func (a *app) mergeFolder(e proc.Env, s confdir.Snapshot, installed string) (*mergedFolder, error) {
+func mergeFolder(ask Ask, e proc.Env, s confdir.Snapshot, installed string) (*mergedFolder, error) {
 	for _, g := range s.Groups {
 		if !g.Known { // Its hosts would seem to be removed.
 			return nil, fmt.Errorf("the hosts of group %s are not known without its program", g.Name)
 		}
 	}
-	all, node, err := a.contributionsNow(&e)
+	all, node, err := contributionsNow(ask, &e)
 	m := &mergedFolder{live: err == nil}
 	if err != nil && e.BusURL == "" {
 		copied, copyErr := bus.RememberedIn(e.Data)
@@ -86,46 +84,43 @@ func (m *mergedFolder) stillMissing(missing confdir.Problems) confdir.Problems {
 }
 
 // knownNodes returns the nodes and remote probers that are up, or whose absence is a problem. It listens for a moment.
-func (a *app) knownNodes() (names []string) {
-	b, _, err := a.connect()
-	if err != nil {
-		return nil
-	}
-	defer closeBus(b)
-	ctx, cancel := context.WithTimeout(a.ctx, connectTimeout)
-	defer cancel()
-	present, _ := view.ListenForNodes(ctx, b) // Without an answer, nodes.txt has to do.
-	for _, p := range present {
-		names = append(names, p.Node)
-	}
-	troubles, _ := b.LastTroubles(ctx)
-	for about, last := range troubles {
-		if about.Kind == events.TroubleNode && !last.Retired {
-			names = append(names, about.Node)
+func knownNodes(ask Ask) (names []string) {
+	_ = ask(func(ctx context.Context, b *bus.Bus) error { // Without answers, nodes.txt has to do.
+		present, _ := view.ListenForNodes(ctx, b)
+		for _, p := range present {
+			names = append(names, p.Node)
 		}
-	}
+		troubles, err := b.LastTroubles(ctx)
+		for about, last := range troubles {
+			if about.Kind == events.TroubleNode && !last.Retired {
+				names = append(names, about.Node)
+			}
+		}
+		return err
+	})
 	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
-// contributionsNow reads the configuration of all nodes from the bus, and finds out which of them gets the folder.
-func (a *app) contributionsNow(e *proc.Env) (all []events.Contribution, node string, err error) {
-	if e.BusURL == "" && !runsHere(e) { // A connection to the bus would be tried for longer.
-		return nil, "", errors.New("dmonitor doesn't run here")
-	}
-	b, _, err := a.connect()
+// contributions reads the configuration of all nodes from the bus. There is the node that answers.
+func contributions(ask Ask) (all []events.Contribution, there string, err error) {
+	err = ask(func(ctx context.Context, b *bus.Bus) (err error) {
+		all, err = b.Contributions(ctx)
+		there = b.Conn().ConnectedServerName()
+		return err
+	})
+	return all, there, err
+}
+
+// contributionsNow returns the configuration of all nodes, and finds out which of them gets the folder.
+func contributionsNow(ask Ask, e *proc.Env) (all []events.Contribution, node string, err error) {
+	all, there, err := contributions(ask)
 	if err != nil {
-		return nil, "", err
-	}
-	defer closeBus(b)
-	ctx, cancel := context.WithTimeout(a.ctx, connectTimeout)
-	defer cancel()
-	if all, err = b.Contributions(ctx); err != nil {
 		return nil, "", err
 	}
 	has := func(node string) bool {
 		return slices.ContainsFunc(all, func(c events.Contribution) bool { return c.Node == node })
 	}
-	switch there := b.Conn().ConnectedServerName(); {
+	switch {
 	case has(e.Node):
 		return all, e.Node, nil
 	case e.BusURL != "":
@@ -135,14 +130,4 @@ func (a *app) contributionsNow(e *proc.Env) (all []events.Contribution, node str
 	default:
 		return all, e.Node, nil
 	}
-}
-
-// runsHere reports whether something listens where clients connect to this host's node.
-func runsHere(e *proc.Env) bool {
-	conn, err := net.DialTimeout("tcp", dialable(e.ClientListen), time.Second)
-	if err != nil {
-		return false
-	}
-	conn.Close()
-	return true
 }

@@ -1,4 +1,4 @@
-package main
+package validate
 
 import (
 	"errors"
@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -15,7 +16,7 @@ import (
 // checkKey reads the cluster key as a process that starts does, which would refuse what is wrong with it. A key that this
 // user may not read is no mistake in it: that is a note. So is that several nodes have none, unless own says that the folder is this
 // host's, and dmonitor would refuse to start here.
-func checkKey(e *proc.Env, who assumed, nodes []string, own bool) (problem *confdir.Problem, note string) {
+func checkKey(e *proc.Env, who machine.User, nodes []string, own bool) (problem *confdir.Problem, note string) {
 	path, named := e.KeyPath()
 	ring, err := e.LoadKey()
 	if ring != nil {

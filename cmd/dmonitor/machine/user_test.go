@@ -1,4 +1,4 @@
-package main
+package machine
 
 import (
 	"os"
@@ -40,13 +40,13 @@ func TestServiceUser(t *testing.T) {
 		{"it never ran, and has a unit", "", empty + "/none", units, "daemon", unit},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			got, err := serviceUser(tc.named, tc.data, tc.units)
-			if err != nil || got.Name != tc.want || got.why != tc.why {
-				t.Errorf("%s (%s), want %s (%s): %v", got.Name, got.why, tc.want, tc.why, err)
+			got, err := ServiceUser(tc.named, tc.data, tc.units)
+			if err != nil || got.Name != tc.want || got.Why != tc.why {
+				t.Errorf("%s (%s), want %s (%s): %v", got.Name, got.Why, tc.want, tc.why, err)
 			}
 		})
 	}
-	if _, err := serviceUser("no such user", "", nil); err == nil {
+	if _, err := ServiceUser("no such user", "", nil); err == nil {
 		t.Error("a user that doesn't exist is accepted")
 	}
 	drop := file("strong/dmonitor.service.d/user.conf", "[Service]\nUser=nobody\n")

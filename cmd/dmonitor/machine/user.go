@@ -1,4 +1,4 @@
-package main
+package machine
 
 import (
 	"cmp"
@@ -21,26 +21,26 @@ import (
 // packageUser is the user that the package creates for the service.
 const packageUser = "dmonitor"
 
-// unitDirs are the folders in which systemd searches for units, the one with the highest priority first.
-var unitDirs = []string{
+// UnitDirs are the folders in which systemd searches for units, the one with the highest priority first.
+var UnitDirs = []string{
 	"/etc/systemd/system", "/run/systemd/system", "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system",
 }
 
-// assumed is the user that the service seems to run as, and how we know.
-type assumed struct {
+// User is the user that the service seems to run as, and how we know.
+type User struct {
 	confdir.User
-	why string
+	Why string
 }
 
-// serviceUser finds out as whom the service runs: whoever owns its data, since it has run before; else the user in its unit; else the
+// ServiceUser finds out as whom the service runs: whoever owns its data, since it has run before; else the user in its unit; else the
 // package's user; else whoever runs this command. Named is the user's own word and comes first.
-func serviceUser(named, data string, units []string) (assumed, error) {
+func ServiceUser(named, data string, units []string) (User, error) {
 	if named != "" {
 		u, err := user.Lookup(named)
 		if err != nil {
-			return assumed{}, fmt.Errorf("%w: --user %s: %w", proc.ErrUsage, named, err)
+			return User{}, fmt.Errorf("%w: --user %s: %w", proc.ErrUsage, named, err)
 		}
-		return assumed{rightsOf(u), "--user"}, nil
+		return User{RightsOf(u), "--user"}, nil
 	}
 	if info, err := os.Stat(data); err == nil && !isEmpty(data) {
 		if s, ok := info.Sys().(*syscall.Stat_t); ok {
@@ -49,22 +49,22 @@ func serviceUser(named, data string, units []string) (assumed, error) {
 			if err != nil { // a container's user, say
 				u = &user.User{Username: id, Uid: id, Gid: strconv.FormatUint(uint64(s.Gid), 10)}
 			}
-			return assumed{rightsOf(u), "the owner of " + data}, nil
+			return User{RightsOf(u), "the owner of " + data}, nil
 		}
 	}
 	if name, unit := unitUser(units, "dmonitor.service"); unit != "" {
 		if u, err := user.Lookup(name); err == nil {
-			return assumed{rightsOf(u), unit}, nil
+			return User{RightsOf(u), unit}, nil
 		}
 	}
 	if u, err := user.Lookup(packageUser); err == nil {
-		return assumed{rightsOf(u), "the user that the package created"}, nil
+		return User{RightsOf(u), "the user that the package created"}, nil
 	}
 	u, err := user.Current()
 	if err != nil {
 		u = &user.User{Username: strconv.Itoa(os.Geteuid()), Uid: strconv.Itoa(os.Geteuid()), Gid: strconv.Itoa(os.Getegid())}
 	}
-	return assumed{rightsOf(u), "you; if the service runs as somebody else: --user NAME"}, nil
+	return User{RightsOf(u), "you; if the service runs as somebody else: --user NAME"}, nil
 }
 
 // isEmpty reports whether a folder has nothing in it. One that can't be read has something to hide.
@@ -73,7 +73,7 @@ func isEmpty(dir string) bool {
 	return len(entries) == 0 && !errors.Is(err, fs.ErrPermission)
 }
 
-func rightsOf(u *user.User) confdir.User {
+func RightsOf(u *user.User) confdir.User {
 	number := func(s string) uint32 {
 		n, err := strconv.ParseUint(s, 10, 32)
 		if err != nil {

@@ -1,4 +1,4 @@
-package main
+package validate
 
 import (
 	"maps"
@@ -18,7 +18,7 @@ func namedSecrets(s confdir.Snapshot, m *mergedFolder, e *proc.Env, installed st
 		return named.Secrets{Catalog: &own, Config: e.Config}
 	}
 	own.Secrets = map[string]events.Secret{}
-	if !sameFolder(e.Config, installed) {
+	if !SameFolder(e.Config, installed) {
 		maps.Copy(own.Secrets, m.now.Secrets)
 	}
 	maps.Copy(own.Secrets, m.next.Secrets)

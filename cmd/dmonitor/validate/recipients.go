@@ -1,0 +1,39 @@
+package validate
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// NoRecipients returns the note on this node's folder if it has no recipients. Those of the other nodes count as well: if dmonitor runs
+// here, the note names them.
+func NoRecipients(e proc.Env, ask Ask) string {
+	if e.BusURL != "" {
+		return nobodyNotified(e.Config)
+	}
+	all, _, _ := contributions(ask) // Without the bus, only this folder counts.
+	var others []string
+	for _, c := range all {
+		if n := len(c.AllRecipients()); n > 0 && c.Node != e.Node {
+			others = append(others, fmt.Sprintf("%s has %d", c.Name(), n))
+		}
+	}
+	if len(others) == 0 {
+		return nobodyNotified(e.Config)
+	}
+	return "no recipients on this node; " + strings.Join(others, ", ")
+}
+
+// nobodyNotified says how a folder gets its first recipient.
+func nobodyNotified(config string) string {
+	dir, first := filepath.Join(config, confdir.AlertDir), ""
+	if _, err := os.Stat(dir); err != nil {
+		first = "mkdir " + dir + " && "
+	}
+	return fmt.Sprintf("nobody is notified: alert.d is empty (%stouch %s)", first, filepath.Join(dir, "you@example.com"))
+}
