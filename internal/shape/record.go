@@ -24,7 +24,7 @@ type Writer struct {
 // NewWriter returns an empty Writer.
 func NewWriter() *Writer { return &Writer{ResponseRecorder: httptest.NewRecorder()} }
 
-// Encodes is called by the functions that write JSON answers.
+// Encodes is called by the function that prints the JSON answers of commands.
 func (w *Writer) Encodes(v any) { w.Value = v }
 
 // Shape returns the shape of all answers like this one.

@@ -30,13 +30,10 @@ func PartWith(tests []Test) proc.Builder {
 
 // addData is the data of the page with the form for new checks.
 type addData struct {
-	Tests    []Test `json:"tests"`
-	Writable bool   `json:"writable"` // this node may add checks to its configuration folder
-
-	Allowed bool `json:"-"` // the reader may use the form
-
-	// The command that does the same, if this node may not.
-	Command string `json:"-"`
+	Tests    []Test
+	Writable bool   // this node may add checks to its configuration folder
+	Allowed  bool   // the reader may use the form
+	Command  string // does the same, if this node may not
 }
 
 // Title returns the title of the browser's tab.
@@ -60,12 +57,21 @@ func (a addData) More() []Test {
 	return slices.DeleteFunc(slices.Clone(a.Tests), func(t Test) bool { return slices.Contains(usualTests, t.Name) })
 }
 
-func (d *Dashboard) addForm(r *http.Request) (any, error) {
+func (d *Dashboard) addForm(r *http.Request) (addData, error) {
 	who := d.person(r)
 	return addData{
 		Allowed: who.Classic && who.Is(access.Operator),
 		Tests:   append([]Test{}, d.o.Tests...), Writable: len(d.o.Tests) > 0 && confdir.CanAdd(d.o.Config), Command: "dmonitor add www.example.com https",
 	}, nil
+}
+
+// addPage shows the form for files. An editor who may not use it gets the form for stored checks.
+func (d *Dashboard) addPage(w http.ResponseWriter, r *http.Request) {
+	if who := d.person(r); who.Is(access.Editor) && !who.Classic {
+		redirect(w, r, editPath)
+		return
+	}
+	page(d, "add", d.addForm)(w, r)
 }
 
 // addChecks creates the files of new checks in this node's configuration folder.

@@ -67,7 +67,7 @@ type Dashboard struct {
 	trials   trials
 	slow     slowReads
 	handler  http.Handler
-	patterns []string      // of all routes, so that a test finds the new ones
+	routes   []route
 	streams  chan struct{} // one token for each open stream of events
 	over     chan struct{} // closed when Run ends
 	log      zerolog.Logger
@@ -85,9 +85,13 @@ func New(o Options) (*Dashboard, error) {
 	if d.access = o.Access; d.access == nil {
 		d.access = access.New(access.Options{Bus: o.Bus, Node: o.Node, Key: o.Key, Log: o.Log})
 	}
+	if o.Editor == nil {
+		d.o.Editor = editor.New(editor.Options{Bus: o.Bus, Node: o.Node, Config: o.Config})
+	}
 	d.names = d.valid("DMONITOR_HTTP_NAMES", o.Names, events.ValidateHost, "Want names of hosts with a comma between them: monitor.example.com,tools.example.com")
 	d.shown = d.valid("DMONITOR_HTTP_PUBLIC", o.Public, events.ValidatePattern, "Want HOST/TEST or HOST with a comma between them: www.example.com,mail.*/smtp")
-	d.handler = d.guard(d.routes())
+	d.routes = d.table()
+	d.handler = d.guard(d.mux())
 	return d, nil
 }
 

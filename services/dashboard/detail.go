@@ -41,50 +41,31 @@ func (r *reads) read(ctx context.Context, what string, f func(context.Context) e
 	})
 }
 
-// hostData is the data of a host's page.
-type hostData struct {
-	events.HostFile
-	Quiet          *board.Quiet   `json:"quiet,omitempty"`
-	Matrix         board.Matrix   `json:"matrix"`
-	Unacknowledged []events.Check `json:"unacknowledged"` // checks that are DOWN
-}
-
-// Title returns the title of the browser's tab.
-func (h hostData) Title() string { return h.Host }
-
-func (d *Dashboard) host(r *http.Request) (any, error) {
+func (d *Dashboard) host(r *http.Request) (apiHost, error) {
 	name := r.PathValue("host")
-	var h hostData
+	var h apiHost
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		at := now()
-		h = hostData{b.Known().Hosts[name], b.Quiet(events.Check{Host: name}, at), b.OfHost(name, at), b.Unacknowledged(name)}
+		h = apiHost{b.Known().Hosts[name], b.Quiet(events.Check{Host: name}, at), b.OfHost(name, at), b.Unacknowledged(name)}
 	})
 	h.Host = name
 	if len(h.Matrix.Rows) == 0 {
-		return nil, problem{http.StatusNotFound, "No check of such a host is configured."}
+		return apiHost{}, problem{http.StatusNotFound, "No check of such a host is configured."}
 	}
 	return h, nil
 }
 
 // outageData is the data of an outage's page: its proof.
-type outageData struct {
-	board.Span
-	Opening *events.Outage  `json:"opening,omitempty"`
-	Closing *events.Outage  `json:"closing,omitempty"`
-	Story   []board.Step    `json:"story"` // all events, oldest first
-	File    events.HostFile `json:"host_file"`
-	Wanted  []string        `json:"recipients"` // of the check, by the present configuration
-	Lacks   []string        `json:"lacks,omitempty"`
-}
+type outageData struct{ apiOutage }
 
 // Title returns the title of the browser's tab.
 func (o outageData) Title() string { return o.Check.String() }
 
-func (d *Dashboard) outage(r *http.Request) (any, error) {
+func (d *Dashboard) outage(r *http.Request) (outageData, error) {
 	id := r.PathValue("outage")
 	c, opened, err := d.findOutage(r.Context(), id)
 	if err != nil {
-		return nil, err
+		return outageData{}, err
 	}
 	data := outageData{}
 	one := board.New()
@@ -114,7 +95,7 @@ func (d *Dashboard) outage(r *http.Request) (any, error) {
 	})
 	all.group.Wait()
 	if data.Opening == nil && data.Closing == nil { // otherwise the page would show it as down since the year 1
-		return nil, problem{http.StatusServiceUnavailable, "The history can't be read right now. Look again in a moment."}
+		return outageData{}, problem{http.StatusServiceUnavailable, "The history can't be read right now. Look again in a moment."}
 	}
 	data.Lacks = all.Lacks
 	d.watch.withBoard(r.Context(), func(b *board.Board) {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/summary"
-	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/graph"
 	"github.com/dmonitor/dmonitor/internal/view/why"
@@ -17,34 +16,23 @@ import (
 
 // checkData is the data of a check's page.
 type checkData struct {
-	events.Check
-	board.Detail
-	Beats     *views.Beats   `json:"beats,omitempty"` // of a heartbeat check
-	History   []board.Strip  `json:"history"`
-	Latency   board.Chart    `json:"latency"`                     // of the last day, hour by hour
-	Runs      board.Chart    `json:"latency_hour"`                // of the last hour, run by run
-	RunsSince time.Time      `json:"latency_hour_since,omitzero"` // the oldest stored run, if older ones of this hour are lost
-	Rounds    []events.Round `json:"rounds"`                      // of the last week, the newest first, without their tapes
-	Outages   []board.Span   `json:"outages"`                     // of 90 days, the newest first
-	Lacks     []string       `json:"lacks,omitempty"`
-	Paused    *events.Pause  `json:"paused,omitempty"`
-	Addresses string         `json:"addresses,omitempty"` // see why.OtherAddress
+	apiCheck
 
-	Steps         []board.WebStep `json:"-"`
-	Period        graph.Period    `json:"-"`
-	ResponseTimes graph.Plot      `json:"-"`
-	Values        []graph.Plot    `json:"-"`
+	Steps         []board.WebStep
+	Period        graph.Period
+	ResponseTimes graph.Plot
+	Values        []graph.Plot
 }
 
 // Title returns the title of the browser's tab.
 func (c checkData) Title() string { return c.Check.String() }
 
-func (d *Dashboard) check(r *http.Request) (any, error) {
+func (d *Dashboard) check(r *http.Request) (checkData, error) {
 	c := events.Check{Host: r.PathValue("host"), Test: r.PathValue("test")}
 	if err := c.Validate(); err != nil {
-		return nil, problem{http.StatusNotFound, "There can't be such a check: " + err.Error()}
+		return checkData{}, problem{http.StatusNotFound, "There can't be such a check: " + err.Error()}
 	}
-	data := checkData{Check: c, Rounds: []events.Round{}}
+	data := checkData{apiCheck: apiCheck{Check: c, Rounds: []events.Round{}}}
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		data.Detail = b.Detail(c, now())
 		if i := slices.IndexFunc(b.Known().Paused, func(p events.Pause) bool { return p.Check == c }); i >= 0 {
@@ -53,7 +41,7 @@ func (d *Dashboard) check(r *http.Request) (any, error) {
 	})
 	past := d.readLogsOf(r, &data)
 	if data.Definition == nil && data.Paused == nil && len(data.Rounds) == 0 && len(past.Outages) == 0 && len(data.Lacks) == 0 {
-		return nil, problem{http.StatusNotFound, "No such check is configured, and none was in the last 90 days."}
+		return checkData{}, problem{http.StatusNotFound, "No such check is configured, and none was in the last 90 days."}
 	}
 	data.Addresses, data.Steps = why.OtherAddress(data.Votes()), data.WebSteps()
 	data.addHistory(&past)

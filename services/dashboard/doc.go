@@ -1,5 +1,5 @@
 // Package dashboard serves the page: what is DOWN, who reports it, since when, who was notified and why; and what is wrong with dmonitor
-// itself. The same data comes as JSON below /api.
+// itself. Much of it also comes as JSON below /api. All addresses are in routes.go.
 //
 // Guarantees:
 //

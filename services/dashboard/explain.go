@@ -28,16 +28,16 @@ func (a whyData) Decided() bool { return why.Answer(a).Decided() }
 func (a whyData) Known() bool { return a.Ended != why.Configured || a.Outage != "" }
 
 // why explains why people were notified of a check around a given time, by default now, or why not.
-func (d *Dashboard) why(r *http.Request) (any, error) {
+func (d *Dashboard) why(r *http.Request) (whyData, error) {
 	c := events.Check{Host: r.PathValue("host"), Test: r.PathValue("test")}
 	if err := c.Validate(); err != nil {
-		return nil, problem{http.StatusNotFound, "There can't be such a check: " + err.Error()}
+		return whyData{}, problem{http.StatusNotFound, "There can't be such a check: " + err.Error()}
 	}
 	at := now()
 	if text := r.URL.Query().Get("at"); text != "" {
 		t, err := time.Parse(time.RFC3339, text)
 		if err != nil || t.After(at) {
-			return nil, problem{http.StatusBadRequest, "at: want a moment of the past such as 2026-12-17T03:00:00Z"}
+			return whyData{}, problem{http.StatusBadRequest, "at: want a moment of the past such as 2026-12-17T03:00:00Z"}
 		}
 		at = t.Local() // as for now: sentences give times in its zone
 	}
@@ -52,7 +52,7 @@ func (d *Dashboard) why(r *http.Request) (any, error) {
 	}
 	e, err := evidence.Gather(ctx, d.bus, c, at, now(), known.Nodes)
 	if err != nil {
-		return nil, err
+		return whyData{}, err
 	}
 	return whyData(why.Explain(e)), nil
 }

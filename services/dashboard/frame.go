@@ -102,7 +102,7 @@ type tab struct {
 // Tabs returns the navigation.
 func (f frame) Tabs() []tab {
 	is := func(views ...string) bool { return slices.Contains(views, f.View) }
-	return append([]tab{
+	return []tab{
 		{"Overview", "/", is("overview", "host", "check", "why", "add", "edit", "tried")},
 		{"Outages", "/outages", is("outages", "outage")},
 		{"Silences", "/silences", is("silences")},
@@ -110,5 +110,6 @@ func (f frame) Tabs() []tab {
 		{"Notifications", "/notices", is("notices", "trial")},
 		{"Reports", "/reports", is("reports")},
 		{"Nodes", "/nodes", is("nodes")},
-	}, statusTabs(f.View)...)
+		{"Status pages", incidentsPath, is("incidents")},
+	}
 }

@@ -43,7 +43,7 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 		}
 		busy := inside
 		asked := path.Clean("/" + r.URL.Path)
-		if slices.Contains([]string{"/login", "/status", "/api/status"}, asked) {
+		if slices.ContainsFunc(d.routes, func(rt route) bool { return rt.who == strangers && rt.pattern == asked }) {
 			busy = outside
 		} else if isAnswer(r) {
 			busy = answers

@@ -16,21 +16,10 @@ import (
 )
 
 // nodesData is the data of the page about the nodes.
-type nodesData struct {
-	Nodes     []board.Node        `json:"nodes"`
-	Members   []bus.Member        `json:"members"` // of the bus; only those that answer
-	Away      []string            `json:"away"`    // addresses in nodes.txt at which no member answers
-	Conflicts []events.Conflict   `json:"conflicts"`
-	Troubles  []board.OpenTrouble `json:"troubles"`
-	Problems  []board.Problem     `json:"problems"` // which the nodes report about themselves
-	Lacks     []string            `json:"lacks,omitempty"`
+type nodesData struct{ apiNodes }
 
-	FileConflicts []change.Conflict `json:"file_conflicts"` // about all but the definitions of checks
-	Sources       []source.Row      `json:"sources"`        // of the configuration in force
-}
-
-func (d *Dashboard) nodes(r *http.Request) (any, error) {
-	n := nodesData{Members: []bus.Member{}, Away: []string{}, Sources: []source.Row{}}
+func (d *Dashboard) nodes(r *http.Request) (nodesData, error) {
+	n := nodesData{apiNodes{Members: []bus.Member{}, Away: []string{}, Sources: []source.Row{}}}
 	var all reads
 	all.read(r.Context(), "sources", func(ctx context.Context) error {
 		sources, err := source.ReadInventory(ctx, d.bus)
@@ -74,34 +63,7 @@ func away(members []bus.Member) []string {
 }
 
 // noticesData is the data of the page about notifications.
-type noticesData struct {
-	Waiting    uint64             `json:"waiting"`
-	Queued     []queued           `json:"queued"`     // the first of them
-	Failed     []events.Delivery  `json:"failed"`     // of the last week, the newest first
-	Sent       []events.Delivery  `json:"sent"`       // the same
-	Suppressed []events.Remark    `json:"suppressed"` // notifications that were not sent on purpose
-	Silences   []silenced         `json:"silences"`   // in force
-	Recipients []events.Recipient `json:"recipients"`
-	OnCall     []oncall.Present   `json:"on_call"` // in each rota
-	Lacks      []string           `json:"lacks,omitempty"`
-}
-
-// queued is a notification that waits to be sent.
-type queued struct {
-	Recipient string       `json:"recipient"`
-	Created   time.Time    `json:"created"`
-	Event     events.Event `json:"event,omitempty"` // empty: it is about dmonitor itself, or a bulletin
-	Bulletin  string       `json:"bulletin,omitempty"`
-	events.Check
-}
-
-// silenced is a silence, and the checks that it matches now.
-type silenced struct {
-	events.Silence
-	Checks    []events.Check `json:"checks"`         // the first of them
-	More      int            `json:"more,omitempty"` // how many others
-	Unmatched bool           `json:"unmatched"`      // it matches no check: perhaps its pattern has a typo
-}
+type noticesData struct{ apiNotices }
 
 // mostMatching is how many checks of a silence are listed.
 const mostMatching = 8
@@ -115,11 +77,11 @@ func withChecks(s events.Silence, b *board.Board) silenced {
 
 const noticesSince = 7 * 24 * time.Hour
 
-func (d *Dashboard) notices(r *http.Request) (any, error) {
-	n := noticesData{
+func (d *Dashboard) notices(r *http.Request) (noticesData, error) {
+	n := noticesData{apiNotices{
 		Failed: []events.Delivery{}, Sent: []events.Delivery{}, Suppressed: []events.Remark{}, Queued: []queued{}, Silences: []silenced{},
 		Recipients: []events.Recipient{}, OnCall: []oncall.Present{},
-	}
+	}}
 	since := now().Add(-noticesSince)
 	var all reads
 	all.read(r.Context(), "waiting", func(ctx context.Context) (err error) {

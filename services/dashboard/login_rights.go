@@ -45,7 +45,7 @@ func (d *Dashboard) known(next http.HandlerFunc) http.HandlerFunc {
 }
 
 // allowed calls next only for people who have a role, and don't change too much. next must check their hosts: see refused.
-func (d *Dashboard) allowed(role access.Role, next func(http.ResponseWriter, *http.Request, access.Person)) http.HandlerFunc {
+func (d *Dashboard) allowed(role access.Role, next personal) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		who, err := d.access.Person(r)
 		if errors.Is(err, access.ErrNobody) {
@@ -58,21 +58,16 @@ func (d *Dashboard) allowed(role access.Role, next func(http.ResponseWriter, *ht
 	}
 }
 
-// operator is allowed for operators, and a handler that takes their name.
-func (d *Dashboard) operator(next func(w http.ResponseWriter, r *http.Request, name string)) http.HandlerFunc {
-	return d.allowed(access.Operator, func(w http.ResponseWriter, r *http.Request, who access.Person) { next(w, r, who.Name) })
-}
-
-// writesFiles is allowed for the form that writes to hosts.d. Its checks have none of the limits of an editor's, so it is only for
+// writesFiles guards the form that writes to hosts.d. Its checks have none of the limits of an editor's, so it is only for
 // operators' tokens.
-func (d *Dashboard) writesFiles(next func(w http.ResponseWriter, r *http.Request, name string)) http.HandlerFunc {
-	return d.allowed(access.Operator, func(w http.ResponseWriter, r *http.Request, who access.Person) {
+func (d *Dashboard) writesFiles(next named) personal {
+	return func(w http.ResponseWriter, r *http.Request, who access.Person) {
 		if !who.Classic {
 			d.fail(w, r, http.StatusForbidden, "Only an operator's token may write to hosts.d. An editor adds checks on the page /add.")
 		} else if !d.refused(w, r, who.May(access.Operator, strings.TrimSpace(r.PostFormValue("host")))) {
 			next(w, r, who.Name)
 		}
-	})
+	}
 }
 
 // refused answers with a refusal of package access and returns true, unless err is nil.
@@ -81,4 +76,35 @@ func (d *Dashboard) refused(w http.ResponseWriter, r *http.Request, err error) b
 		d.fail(w, r, pageStatus(w, err), err.Error())
 	}
 	return err != nil
+}
+
+// behindLogin serves a private status page to those who may see the operators' page.
+func (d *Dashboard) behindLogin(page http.Handler) http.Handler {
+	return d.guard(d.known(page.ServeHTTP))
+}
+
+// buttons returns a function that reports whether a request's reader gets a button: to "acknowledge", "silence", "try", "edit" or "add"
+// checks of a host (empty: of any host), to "notify" as a test, to write an "incident", or to read the "audit" trail.
+func (d *Dashboard) buttons(r *http.Request) func(what, host string) bool {
+	who := d.person(r)
+	return func(what, host string) bool {
+		var hosts []string
+		if host != "" {
+			hosts = []string{host}
+		}
+		switch what {
+		case "acknowledge", "silence", "try":
+			return who.Can(access.Operator, hosts...)
+		case "edit":
+			return who.Can(access.Editor, hosts...)
+		case "add":
+			return who.Can(access.Editor, hosts...) || who.Classic && who.Can(access.Operator, hosts...)
+		case "notify", "incident":
+			return who.Can(access.Operator, access.Everything)
+		case "audit":
+			return who.Can(access.Viewer)
+		default:
+			return false
+		}
+	}
 }

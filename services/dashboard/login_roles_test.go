@@ -153,3 +153,20 @@ func TestLoginLink(t *testing.T) {
 		}
 	}
 }
+
+// A stranger gets past no route but these, whatever the table says.
+func TestOpenRoutes(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, Options{Names: []string{"status.example.com"}})
+	open := strings.Fields("/status /api/status /login /logout /sso /ack/{token} /assets/ /status/{page} /api/ /api / /assets")
+	for _, rt := range s.d.routes {
+		if slices.Contains(open, rt.pattern) {
+			continue
+		}
+		w := httptest.NewRecorder()
+		s.d.ServeHTTP(w, httptest.NewRequest(rt.method, s.srv.URL+strings.NewReplacer("{$}", "", "{", "", "}", "").Replace(rt.pattern), nil))
+		if !strings.Contains(w.Header().Get("Location"), "login?to=") && !strings.Contains(w.Body.String(), "Log in first") {
+			t.Errorf("a stranger at %s %s: %d", rt.method, rt.pattern, w.Code)
+		}
+	}
+}

@@ -3,7 +3,6 @@ package dashboard
 import (
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -19,30 +18,34 @@ const (
 // overviewData is the data of the first page.
 type overviewData struct {
 	board.Overview
-	Matrix board.Matrix `json:"matrix"` // only as JSON
 
-	Cards      board.Cards      `json:"-"`
-	List       checkList        `json:"-"`
-	OnCall     []oncall.Present `json:"-"`
-	Recipients int              `json:"-"`
+	Cards      board.Cards
+	List       checkList
+	OnCall     []oncall.Present
+	Recipients int
 }
 
 // Title returns the title of the browser's tab.
 func (o overviewData) Title() string { return o.Summary }
 
-func (d *Dashboard) overview(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	search := board.Search{Find: events.Cut(q.Get("find"), maxFind), Flat: q.Get("by") == "host", Page: pageOf(r.URL)}
+func (d *Dashboard) overview(r *http.Request) (overviewData, error) {
 	var o overviewData
-	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		if at := now(); strings.HasPrefix(r.URL.Path, "/api/") {
-			o = overviewData{Overview: b.Overview(at), Matrix: b.Matrix(at, search.Find, search.Page)}
-		} else {
-			o = newOverview(b, search, at)
-		}
-	})
+	d.watch.withBoard(r.Context(), func(b *board.Board) { o = newOverview(b, searchOf(r), now()) })
 	d.complete(&o.List, r)
 	return o, nil
+}
+
+func (d *Dashboard) overviewJSON(r *http.Request) (o apiOverview, _ error) {
+	d.watch.withBoard(r.Context(), func(b *board.Board) {
+		at, s := now(), searchOf(r)
+		o = apiOverview{b.Overview(at), b.Matrix(at, s.Find, s.Page)}
+	})
+	return o, nil
+}
+
+func searchOf(r *http.Request) board.Search {
+	q := r.URL.Query()
+	return board.Search{Find: events.Cut(q.Get("find"), maxFind), Flat: q.Get("by") == "host", Page: pageOf(r.URL)}
 }
 
 func newOverview(b *board.Board, s board.Search, at time.Time) overviewData {
@@ -146,18 +149,20 @@ func (c hostCard) Pattern() string {
 
 // hostPage is the data of a host's page.
 type hostPage struct {
-	hostData
-	Cards board.Cards `json:"-"`
-	List  checkList   `json:"-"`
+	apiHost
+	Cards board.Cards
+	List  checkList
 }
 
-func (d *Dashboard) hostPage(r *http.Request) (any, error) {
+// Title returns the title of the browser's tab.
+func (h hostPage) Title() string { return h.Host }
+
+func (d *Dashboard) hostPage(r *http.Request) (hostPage, error) {
 	data, err := d.host(r)
 	if err != nil {
-		return nil, err
+		return hostPage{}, err
 	}
-	var h hostPage
-	h.hostData, _ = data.(hostData)
+	h := hostPage{apiHost: data}
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		at := now()
 		h.List.List = b.List(board.Search{Host: h.Host, Flat: true, Page: pageOf(r.URL)}, at)

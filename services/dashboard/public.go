@@ -22,21 +22,8 @@ const (
 	readAtOnce  = 8
 )
 
-// publicData is the data that everybody may see: no nodes, no plugin output, no addresses.
-type publicData struct {
-	Time    time.Time     `json:"time"`
-	Limited bool          `json:"limited"` // dmonitor has an urgent problem of its own
-	Checks  []publicCheck `json:"checks"`
-}
-
-type publicCheck struct {
-	Host  string      `json:"host"`
-	Test  string      `json:"test"`
-	Up    bool        `json:"up"`
-	Known bool        `json:"known"`          // there are results of the check
-	Since time.Time   `json:"since,omitzero"` // zero: for more than 90 days
-	Days  board.Strip `json:"days"`
-}
+// publicData is the data of the page that everybody may see.
+type publicData struct{ apiPublic }
 
 // Title returns the title of the browser's tab, which is also the first line of the page.
 func (p publicData) Title() string {
@@ -83,7 +70,7 @@ type publicPage struct {
 	today time.Time // when the history of today was read
 }
 
-func (d *Dashboard) status(r *http.Request) (any, error) {
+func (d *Dashboard) status(r *http.Request) (publicData, error) {
 	p := &d.public
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -91,7 +78,7 @@ func (d *Dashboard) status(r *http.Request) (any, error) {
 	if at.Sub(p.made.Time) < publicEvery {
 		return p.made, nil
 	}
-	made := publicData{Time: at, Checks: []publicCheck{}}
+	made := publicData{apiPublic{Time: at, Checks: []publicCheck{}}}
 	var shown []events.Check
 	details := map[events.Check]board.Detail{}
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {

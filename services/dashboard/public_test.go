@@ -31,8 +31,8 @@ func TestSameFigures(t *testing.T) {
 		t.Helper()
 		must(t, json.Unmarshal([]byte(s.get(path).body), into))
 	}
-	var public publicData
-	var inner checkData
+	var public apiPublic
+	var inner apiCheck
 	read("/api/status", &public)
 	read("/api/check/"+shop.String(), &inner)
 	days, same := public.Checks[0].Days, inner.History[2]

@@ -175,10 +175,13 @@ func TestEveryLink(t *testing.T) {
 		"/{$}": "/", "/host/{host}": "/host/" + gateway.Host, "/check/{host}/{test}": "/check/shop.example.com/https", "/why/{host}/{test}": "/why/mail.example.com/smtp?" + asked,
 		"/outage/{outage}": "/outage/" + open, "/nodes": "/nodes", "/notices": "/notices", "/notices/test": "/notices/test", "/add": "/add", "/status": "/status",
 		"/outages": "/outages", "/silences": "/silences", "/oncall": "/oncall", "/reports": "/reports", "/audit": "/audit", "/login": "/login",
+		"/incidents": "/incidents",
 	}
-	for path := range s.d.views() {
-		if every[path] == "" {
-			t.Errorf("no page of %s is tried", path)
+	noPages := []string{livePath, "/reports/download", editPath, editPath + "/{host}/{test}"} // for an operator
+	for _, rt := range s.d.routes {
+		isPage := rt.method == http.MethodGet && rt.who != anybody && !strings.HasPrefix(rt.pattern, "/api/") && !slices.Contains(noPages, rt.pattern)
+		if isPage && every[rt.pattern] == "" {
+			t.Errorf("no page of %s is tried", rt.pattern)
 		}
 	}
 	for _, c := range []events.Check{shop, mail, db, www, gateway} {

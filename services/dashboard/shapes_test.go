@@ -4,6 +4,7 @@ import (
 	"flag"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -21,33 +22,33 @@ func TestJSONShapes(t *testing.T) {
 	outage := s.open(shop, "FAIL").Outage
 	examples := strings.NewReplacer("{host}", shop.Host, "{test}", shop.Test, "{outage}", outage)
 
-	today := map[string]shape.Shape{}
-	ask := func(question, method, path string, code int) {
-		var w *shape.Writer
+	ask := func(method, path string, code int) (w *httptest.ResponseRecorder) {
 		testkit.Eventually(t, method+" "+path+" answers with "+http.StatusText(code), func() bool { // The board may not be complete yet.
-			w = shape.NewWriter()
+			w = httptest.NewRecorder()
 			r := httptest.NewRequestWithContext(t.Context(), method, s.srv.URL+path, nil)
 			r.RemoteAddr = "127.0.0.1:1"
 			s.d.ServeHTTP(w, r)
 			return w.Code == code
 		})
-		var err error
-		today[question], err = w.Shape()
-		must(t, err)
+		return w
 	}
-	for _, pattern := range s.d.patterns {
-		method, path, ok := strings.Cut(pattern, " ")
-		if !ok {
-			method, path = http.MethodGet, pattern
-		}
-		if !strings.HasPrefix(path, "/api/") || path == "/api/" {
+	refused, err := shape.OfJSON(ask(http.MethodGet, "/api/host/nowhere.example.com", http.StatusNotFound).Body.Bytes())
+	must(t, err)
+	today := map[string]shape.Shape{"an error": refused}
+	for _, rt := range s.d.routes {
+		if !strings.HasPrefix(rt.pattern, "/api/") || rt.pattern == "/api/" {
 			continue
 		}
-		if path = examples.Replace(path); strings.Contains(path, "{") {
-			t.Fatalf("%s: this test needs an example for each wildcard", pattern)
+		path, handler := examples.Replace(rt.pattern), reflect.TypeOf(rt.handler)
+		if strings.Contains(path, "{") {
+			t.Fatalf("%s: this test needs an example for each wildcard", rt.pattern)
 		}
-		ask(pattern, method, path, http.StatusOK)
+		if handler.NumOut() == 0 || !strings.HasPrefix(handler.Out(0).Name(), "api") {
+			t.Fatalf("%s: its answer needs a type of its own in api.go", rt.pattern)
+		}
+		ask(rt.method, path, http.StatusOK)
+		today[rt.method+" "+rt.pattern], err = shape.Of(reflect.Zero(handler.Out(0)).Interface())
+		must(t, err)
 	}
-	ask("an error", http.MethodGet, "/api/host/nowhere.example.com", http.StatusNotFound)
 	shape.Check(t, today, *update)
 }

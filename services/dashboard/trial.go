@@ -60,14 +60,7 @@ func (t *trials) begin(next *trial) bool {
 }
 
 // trialData is the data of the page about test notifications.
-type trialData struct {
-	By         string            `json:"by,omitempty"` // empty: nobody has asked this node for a test since it was started
-	Began      time.Time         `json:"began,omitzero"`
-	Running    bool              `json:"running"`
-	Failure    string            `json:"failure,omitempty"`
-	Results    []events.TrialRow `json:"results"`
-	Recipients []string          `json:"recipients"` // who can get a test
-}
+type trialData struct{ apiTrial }
 
 // Title returns the title of the browser's tab.
 func (trialData) Title() string { return "test notifications" }
@@ -82,8 +75,8 @@ func (t trialData) Undelivered() (n int) {
 	return n
 }
 
-func (d *Dashboard) trial(r *http.Request) (any, error) {
-	out := trialData{Results: []events.TrialRow{}, Recipients: []string{}}
+func (d *Dashboard) trial(r *http.Request) (trialData, error) {
+	out := trialData{apiTrial{Results: []events.TrialRow{}, Recipients: []string{}}}
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		out.Recipients = append(out.Recipients, b.Known().Everybody()...)
 	})

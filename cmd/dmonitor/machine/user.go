@@ -73,6 +73,7 @@ func isEmpty(dir string) bool {
 	return len(entries) == 0 && !errors.Is(err, fs.ErrPermission)
 }
 
+// RightsOf returns the ids that decide which files a user can read.
 func RightsOf(u *user.User) confdir.User {
 	number := func(s string) uint32 {
 		n, err := strconv.ParseUint(s, 10, 32)

@@ -11,14 +11,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// listRoutes adds the pages that list the past and the plans. Programs get the same from /api/v1.
-func (d *Dashboard) listRoutes(mux router) {
-	for _, v := range []view{{"outages", d.outages}, {"silences", d.silences}, {"oncall", d.onCall}, {"reports", d.reports}, {"audit", d.audit}} {
-		mux.HandleFunc("GET /"+v.name, d.known(d.page(v)))
-	}
-	mux.HandleFunc("GET /reports/download", d.known(d.downloadReport))
-}
-
 // slowReads has the answers that take long with many checks.
 type slowReads struct {
 	totals  slow[*totals]

@@ -1,0 +1,128 @@
+package dashboard
+
+import (
+	"net/http"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/incident"
+)
+
+// route is one address of the dashboard.
+type route struct {
+	method  string // empty: any
+	pattern string
+	who     audience
+	handler handler
+}
+
+// audience says who may use a route. A handler for operators or editors must still check their hosts.
+type audience int
+
+const (
+	readers   audience = iota // people who may see everything
+	strangers                 // everybody; these requests have a limit of their own, so they can't lock out the readers
+	anybody                   // everybody; the handler checks a secret, or shows nothing of the cluster
+	operators
+	editors
+)
+
+// table returns all routes.
+func (d *Dashboard) table() []route {
+	const get, post = http.MethodGet, http.MethodPost
+	desk := incidentDesk{d, incident.NewDesk(d.bus, now).WithLog(d.log)}
+	return []route{
+		{get, "/{$}", readers, page(d, "overview", d.overview)},
+		{get, "/host/{host}", readers, page(d, "host", d.hostPage)},
+		{get, "/check/{host}/{test}", readers, page(d, "check", d.check)},
+		{get, "/why/{host}/{test}", readers, page(d, "why", d.why)},
+		{get, "/outage/{outage}", readers, page(d, "outage", d.outage)},
+		{get, "/outages", readers, page(d, "outages", d.outages)},
+		{get, "/silences", readers, page(d, "silences", d.silences)},
+		{get, "/oncall", readers, page(d, "oncall", d.onCall)},
+		{get, "/notices", readers, page(d, "notices", d.notices)},
+		{get, trialsPath, readers, page(d, "trial", d.trial)},
+		{get, "/reports", readers, page(d, "reports", d.reports)},
+		{get, "/reports/download", readers, plain(d.downloadReport)},
+		{get, "/nodes", readers, page(d, "nodes", d.nodes)},
+		{get, "/audit", readers, page(d, "audit", d.audit)},
+		{get, incidentsPath, readers, page(d, "incidents", desk.list)},
+		{get, addPath, readers, plain(d.addPage)},
+		{get, editPath, readers, plain(d.editPage)},
+		{get, editPath + "/{host}/{test}", readers, plain(d.editPage)},
+		{get, livePath, readers, plain(d.live)},
+		{get, "/status", strangers, page(d, "status", d.status)},
+
+		{post, "/do/{order}", operators, named(d.do)},
+		{post, "/do/notify", operators, named(d.sendTrial)},
+		{post, "/do/incident", operators, personal(desk.write)},
+		{post, "/do/add", operators, d.writesFiles(d.addChecks)},
+		{post, editPath, editors, personal(d.edit)},
+		{post, editPath + "/{host}/{test}", editors, personal(d.edit)},
+
+		{get, "/login", strangers, plain(d.loginForm)},
+		{post, "/login", strangers, plain(d.login)},
+		{post, "/logout", anybody, plain(d.logout)},
+		{get, signOnPath, anybody, plain(d.signOn)},
+		{get, answerPath + "{token}", anybody, plain(d.answer)},
+		{post, answerPath + "{token}", anybody, plain(d.answer)},
+		{get, "/assets/", anybody, plain(asset)},
+
+		{get, "/api/overview", readers, api[apiOverview](d.overviewJSON)},
+		{get, "/api/host/{host}", readers, api[apiHost](d.host)},
+		{get, "/api/check/{host}/{test}", readers, released(d.check)},
+		{get, "/api/why/{host}/{test}", readers, released(d.why)},
+		{get, "/api/outage/{outage}", readers, released(d.outage)},
+		{get, "/api/notices", readers, released(d.notices)},
+		{get, "/api/notices/test", readers, released(d.trial)},
+		{get, "/api/nodes", readers, released(d.nodes)},
+		{get, "/api/incidents", readers, released(desk.list)},
+		{get, "/api/add", readers, released(d.addForm)},
+		{get, "/api/status", strangers, released(d.status)},
+
+		{get, "/status/{page}", anybody, plain(d.noStatusPage)},
+		{"", "/api/", anybody, plain(noAPI)},
+		{"", "/api", anybody, plain(noAPI)},
+		{"", "/", anybody, plain(d.noPage)},
+		{"", "/assets", anybody, plain(d.noPage)}, // Otherwise ServeMux redirects to the absolute path /assets/, which isn't ours behind another web server.
+	}
+}
+
+// mux returns the handler for all routes.
+func (d *Dashboard) mux() http.Handler {
+	mux := http.NewServeMux()
+	for _, rt := range d.routes {
+		mux.Handle(rt.method+" "+rt.pattern, d.admit(rt.who, rt.handler))
+	}
+	return tidy(mux)
+}
+
+// admit calls a handler only for its audience.
+func (d *Dashboard) admit(who audience, h handler) http.HandlerFunc {
+	open := func(w http.ResponseWriter, r *http.Request) { h.serve(w, r, access.Person{}) }
+	switch who {
+	case strangers, anybody:
+		return open
+	case operators:
+		return d.allowed(access.Operator, h.serve)
+	case editors:
+		return d.allowed(access.Editor, h.serve)
+	default:
+		return d.known(open)
+	}
+}
+
+// handler answers a request. Only those for operators and editors get the person who sent it.
+type handler interface {
+	serve(http.ResponseWriter, *http.Request, access.Person)
+}
+
+// Handlers that need nothing of that person, the name, or the rights too.
+type (
+	plain    func(http.ResponseWriter, *http.Request)
+	named    func(http.ResponseWriter, *http.Request, string)
+	personal func(http.ResponseWriter, *http.Request, access.Person)
+)
+
+func (h plain) serve(w http.ResponseWriter, r *http.Request, _ access.Person)      { h(w, r) }
+func (h named) serve(w http.ResponseWriter, r *http.Request, who access.Person)    { h(w, r, who.Name) }
+func (h personal) serve(w http.ResponseWriter, r *http.Request, who access.Person) { h(w, r, who) }
