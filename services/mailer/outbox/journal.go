@@ -1,7 +1,6 @@
 package outbox
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -128,7 +127,7 @@ func (s *State) adopt(e Event, n row) bool {
 
 func (s *State) finishByTurn(r *row, t events.Told) {
 	r.roughly = r.roughly || !r.final() && len(t.Recipients) > 1
-	d := events.Delivery{Outcome: events.Sent, Time: t.Time, Answer: answerFor(t.By, t.Time)}
+	d := events.Delivery{Outcome: events.Sent, Time: t.Time, Answer: answerByTurn(t.By, t.Time)}
 	if t.By == s.Node { // Other mailers also repeat what they have only heard.
 		d.By = t.By
 	}
@@ -137,11 +136,6 @@ func (s *State) finishByTurn(r *row, t events.Told) {
 	awaited := last != nil && last.remark == "" && last.corrects == "" // The sender may have missed a reminder or a correction.
 	s.doubtUnaware(r, &d, !fromQueue || !awaited)
 	s.finish(r, &d)
-}
-
-// answerFor returns what the record of a delivery says if a mailer notified people without a majority.
-func answerFor(by string, at time.Time) string {
-	return fmt.Sprintf(withoutMajority+" by %s at %s", by, at.UTC().Format(time.RFC3339))
 }
 
 // announce records this mailer's notifications first on disk, and then with the other mailers.

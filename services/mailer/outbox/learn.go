@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
@@ -154,18 +153,18 @@ func (in Delivered) apply(s *State) {
 		return
 	}
 	r := s.rowOf(row{id: d.Notice, to: d.Recipient, story: s.storyOf(k, id, d.Time), step: step, remark: d.Remark, corrects: d.Corrects})
-	byTurn := strings.HasPrefix(d.Answer, withoutMajority)
-	if d.Outcome == events.Sent && !strings.HasPrefix(d.Answer, notSentSeparately) && (r.role().opens() || r.role().closes()) {
-		s.sentAgain(r, d.Time, !byTurn, r.role().opens())
+	how := mannerOf(d)
+	if d.Outcome == events.Sent && !how.needless() && (r.role().opens() || r.role().closes()) {
+		s.sentAgain(r, d.Time, how != byTurn, r.role().opens())
 	}
-	if !byTurn && r.byTurn() && r.doubt != nil && r.doubt.margin == 0 && d.Time.Sub(r.at).Abs() < s.Timing.Courtesy {
+	if how != byTurn && r.byTurn() && r.doubt != nil && r.doubt.margin == 0 && d.Time.Sub(r.at).Abs() < s.Timing.Courtesy {
 		r.doubt.queued = true
 	}
-	if byTurn && !r.final() && r.role().opens() { // Its record has overtaken its Told.
+	if how == byTurn && !r.final() && r.role().opens() { // Its record has overtaken its Told.
 		r.addDoubt(doubt{at: d.Time, open: true})
 	}
 	if in.Read {
-		s.doubtUnaware(r, d, byTurn)
+		s.doubtUnaware(r, d, how == byTurn)
 	}
 	s.finish(r, d)
 	if in.Read {
@@ -187,12 +186,6 @@ func (s *State) sentAgain(r *row, at time.Time, exact, open bool) {
 	}
 }
 
-// The beginnings of the answers in deliveries that no server has given.
-const (
-	withoutMajority   = "notified without a majority"
-	notSentSeparately = "not sent separately"
-)
-
 // finish makes a row final.
 func (s *State) finish(r *row, d *events.Delivery) {
 	to := sent
@@ -202,8 +195,8 @@ func (s *State) finish(r *row, d *events.Delivery) {
 	if r.state == sent || r.state == to {
 		return
 	}
-	r.at, r.after, r.by, r.answer, r.needless = d.Time, d.After, d.By, d.Answer, strings.HasPrefix(d.Answer, notSentSeparately)
-	if !isChannel(r.to) && !r.needless && !strings.HasPrefix(d.Answer, withoutMajority) {
+	r.at, r.after, r.by, r.answer, r.manner = d.Time, d.After, d.By, d.Answer, mannerOf(d)
+	if !isChannel(r.to) && r.manner == byServer {
 		r.answer = "" // Only a channel's reference is needed later.
 	}
 	if r.corrects != "" && r.doubt == nil { // What it says may be undone by an event whose notice has been sent before.
@@ -234,7 +227,7 @@ func doubtOvertaken(line []*row) {
 // messages that are dated after it may have arrived after it. So may those just before, if the news is late and its sender may have been
 // unaware of them. And the delivery may itself have arrived after a later message that was waiting for its reply.
 func (s *State) doubtUnaware(r *row, d *events.Delivery, unaware bool) {
-	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || strings.HasPrefix(d.Answer, notSentSeparately) {
+	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || mannerOf(d).needless() {
 		return
 	}
 	earliest := d.Time

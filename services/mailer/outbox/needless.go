@@ -3,7 +3,6 @@ package outbox
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -50,7 +49,7 @@ func (s *State) goesOn(r *row) bool {
 	e, ok := s.book.Episode(x.topic.check, x.id) // Its remark is stored after the notices, unless their mailer dies.
 	last := lastOf(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
 	plain := s.rows[x.noticeID(1, r.to)]
-	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && ok && (plain == nil || plain.needless || last.pending())
+	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && ok && (plain == nil || plain.manner.needless() || last.pending())
 }
 
 // overtakenBy returns the message after which a row is no news; nil if there is none. That a check flaps is news even after the end of
@@ -82,27 +81,25 @@ func isTakenBack(line []*row, end *row) bool {
 	return last.role().opens()
 }
 
-const saidEnded = " said that it had ended"
-
-// whyNeedless returns why a row in hand needs no message any more; empty if it does.
+// whyNeedless returns the answer of a row in hand that needs no message any more; empty if it needs one.
 func (s *State) whyNeedless(r *row) string {
 	switch end, b := s.overtakenBy(r), r.hand.notice.Bulletin; {
 	case b != nil && !b.Ends && !s.ended[incident{cmp.Or(b.Incident, b.Key), r.key}].IsZero(): // No key is used twice.
-		return "it had ended by then"
+		return answerDropped("it had ended by then")
 	case end != nil && (r.corrects == "" || r.story.over()):
-		return "the notification at " + end.at.UTC().Format(time.RFC3339) + saidEnded
+		return answerOvertaken("the notification at " + end.at.UTC().Format(time.RFC3339))
 	case r.role() == ends && r.corrects == "" && slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
-		return l.story == r.story && l.role() == begins && strings.HasSuffix(l.answer, saidEnded)
+		return l.story == r.story && l.role() == begins && l.manner == overtaken
 	}): // A third mailer has heard of that message. Its sender may have died before it could record it.
-		return "another notification" + saidEnded
+		return answerOvertaken("another notification")
 	case r.story.over() && (r.role() == acknowledges || r.role() == repeats && gotBeginning(r)):
-		return "it had ended by then"
+		return answerDropped("it had ended by then")
 	case r.corrects != "" || !r.story.topic.isCheck():
 		return ""
 	case s.isRepeated(r):
-		return "another notification has just said the same"
+		return answerDropped("another notification has just said the same")
 	case r.role() == ends && s.goesOn(r):
-		return "the check is flapping"
+		return answerDropped("the check is flapping")
 	default:
 		return ""
 	}
@@ -115,7 +112,7 @@ func (s *State) settleIfNeedless(r *row) bool {
 		if why == "" {
 			return false
 		}
-		d := s.deliveryOf(r, events.Sent, r.hand.attempt, notSentSeparately+": "+why)
+		d := s.deliveryOf(r, events.Sent, r.hand.attempt, why)
 		s.finish(r, &d)
 	}
 	r.hand.parcel = nil

@@ -2,7 +2,6 @@ package outbox
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
@@ -19,7 +18,7 @@ func (o *owing) closing(late bool) {
 				continue
 			}
 			x := r.story
-			if r.role() == flaps && !r.needless {
+			if r.role() == flaps && !r.manner.needless() {
 				if e, ok := o.book.Episode(o.t.check, x.id); ok {
 					if x = o.t.story(e.Last); e.Last == "" {
 						o.steady(e.Steady, r.to, late)
@@ -258,7 +257,7 @@ func (o *owing) correct(stale *row, x *story, step int) {
 // closedBy returns the row by which the recipient has learned that what another row is about is over; nil if there is none.
 func closedBy(line []*row, r *row) *row {
 	return lastOf(line, func(l *row) bool {
-		said := l.arrived() || l.needless && strings.HasSuffix(l.answer, saidEnded)
+		said := l.arrived() || l.manner == overtaken
 		return said && l.role().closes() && !r.role().closes() && (l.story == r.story || r.role() == flaps && inOrder(r, l) < 0)
 	})
 }

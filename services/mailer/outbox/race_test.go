@@ -463,7 +463,7 @@ func TestUnknownDownJustBeforeTheEnd(t *testing.T) {
 		"from its sender": func(w *world, at time.Time) { w.sentElsewhere(w.log[0], at, ann) },
 		"from its record": func(w *world, at time.Time) {
 			d := sentBy("z", w.log[0].Outage, at)
-			d.Answer = answerFor("z", at)
+			d.Answer = answerByTurn("z", at)
 			w.tell(Delivered{Delivery: d})
 		},
 	} {

@@ -59,7 +59,7 @@ func (s *State) delivered(rows []*row, answer string) {
 		d := s.deliveryOf(r, events.Sent, h.attempt, answer)
 		d.Time, d.After = s.now.UTC(), h.after.UTC()
 		if h.turn != nil {
-			d.Answer = answerFor(s.Node, s.now)
+			d.Answer = answerByTurn(s.Node, s.now)
 		}
 		s.finish(r, &d)
 		r.began = h.began
@@ -85,7 +85,7 @@ func (s *State) doubt(threads []thread, over []bool) {
 	for i, t := range threads[:len(over)] {
 		r := t.shown()
 		d := &doubt{at: s.now, margin: skew, open: r.role().opens() && !over[i]}
-		overtaken := slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
+		passed := slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
 			waited := l.pending() && l.hand == nil && s.now.Sub(l.seen) >= s.Timing.Overtake*5/6
 			return inOrder(r, l) < 0 && (l.arrived() || waited) && !slices.Contains(rows, l)
 		})
@@ -94,7 +94,7 @@ func (s *State) doubt(threads []thread, over []bool) {
 		case r.role() == alone || r.role() == acknowledges:
 		case r.corrects != "":
 			r.doubt = d
-		case overtaken, s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
+		case passed, s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
 			r.doubt = d
 			s.dispel(r, d)
 		case r.hand.turn != nil, r.hand.blind:

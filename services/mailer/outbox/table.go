@@ -165,16 +165,16 @@ type row struct {
 	tried   time.Time // its first failed attempt that is known
 	expiry  alarm
 
-	at       time.Time // when it became final, by the clock of its sender
-	began    time.Time // when its message began, if this mailer has sent it
-	after    time.Time // at of the message just before, if its sender knew of that one when it began
-	by       string
-	answer   string
-	roughly  bool // at is the time of several recipients
-	needless bool // it is final without a message of its own
-	logged   bool // the log has its delivery, or this mailer is storing it
-	doubt    *doubt
-	heard    *events.Delivery // another mailer has offered it to the log, and it wasn't found there yet
+	at      time.Time // when it became final, by the clock of its sender
+	began   time.Time // when its message began, if this mailer has sent it
+	after   time.Time // at of the message just before, if its sender knew of that one when it began
+	by      string
+	answer  string // of its delivery: it is passed on, and decides nothing
+	manner  manner
+	roughly bool // at is the time of several recipients
+	logged  bool // the log has its delivery, or this mailer is storing it
+	doubt   *doubt
+	heard   *events.Delivery // another mailer has offered it to the log, and it wasn't found there yet
 }
 
 func (r *row) final() bool { return r.state >= sent }
@@ -185,7 +185,7 @@ func (r *row) pending() bool {
 }
 
 // arrived reports whether the recipient got a message with this notice.
-func (r *row) arrived() bool { return r.state == sent && !r.needless }
+func (r *row) arrived() bool { return r.state == sent && !r.manner.needless() }
 
 // beganAfter reports whether a row's message began after a moment. Only its sender knows that; the others go by when it arrived.
 func (r *row) beganAfter(at time.Time) bool {
@@ -193,7 +193,7 @@ func (r *row) beganAfter(at time.Time) bool {
 }
 
 // byTurn reports whether a final row was sent without the queue, or its sender couldn't record it in time.
-func (r *row) byTurn() bool { return strings.HasPrefix(r.answer, withoutMajority) }
+func (r *row) byTurn() bool { return r.manner == byTurn }
 
 func (r *row) role() role {
 	x := r.story
