@@ -153,36 +153,12 @@ func (in Delivered) apply(s *State) {
 		return
 	}
 	r := s.rowOf(row{id: d.Notice, to: d.Recipient, story: s.storyOf(k, id, d.Time), step: step, remark: d.Remark, corrects: d.Corrects})
-	how := mannerOf(d)
-	if d.Outcome == events.Sent && !how.needless() && (r.role().opens() || r.role().closes()) {
-		s.sentAgain(r, d.Time, how != byTurn, r.role().opens())
-	}
-	if how != byTurn && r.byTurn() && r.doubt != nil && r.doubt.margin == 0 && d.Time.Sub(r.at).Abs() < s.Timing.Courtesy {
-		r.doubt.queued = true
-	}
-	if how == byTurn && !r.final() && r.role().opens() { // Its record has overtaken its Told.
-		r.addDoubt(doubt{at: d.Time, open: true})
-	}
-	if in.Read {
-		s.doubtUnaware(r, d, how == byTurn)
-	}
+	s.doubtDelivered(r, d, in.Read)
 	s.finish(r, d)
 	if in.Read {
 		r.markLogged()
 	} else {
 		s.hearDelivery(r, d)
-	}
-}
-
-// sentAgain takes the news that a row was sent at some moment. If it had been sent before, that message may be a stale one. A Told has one
-// time for all its recipients, so a moment from there may not be exact.
-func (s *State) sentAgain(r *row, at time.Time, exact, open bool) {
-	apart := at.Sub(r.at)
-	late := s.now.Sub(at) > skew && r.seen.Sub(r.at) <= skew && r.seen.Before(s.now) // Unlike the first news: the two couldn't hear each other.
-	again := apart > skew || (exact && !r.roughly || late) && apart.Abs() > time.Second/10
-	if r.arrived() && again && (r.doubt == nil || r.doubt.margin == 0 || at.After(r.doubt.at)) {
-		r.addDoubt(doubt{at: moment.Later(at, r.at), margin: skew, open: open, heard: s.now})
-		s.touch(r.story.topic)
 	}
 }
 
@@ -199,50 +175,10 @@ func (s *State) finish(r *row, d *events.Delivery) {
 	if !isChannel(r.to) && r.manner == byServer {
 		r.answer = "" // Only a channel's reference is needed later.
 	}
-	if r.corrects != "" && r.doubt == nil { // What it says may be undone by an event whose notice has been sent before.
-		r.doubt = &doubt{at: d.Time, open: r.role().opens()}
-	}
+	r.doubtCorrection()
 	s.move(r, to)
 	s.learnReach(r)
 	doubtOvertaken(r.story.topic.line(r.key))
-}
-
-// doubtOvertaken marks the rows whose message has surely arrived after a later one. Its sender may not have known of that.
-func doubtOvertaken(line []*row) {
-	var first time.Time // of the later messages
-	var next *row
-	for _, r := range slices.Backward(line) {
-		if !r.arrived() || r.role() == acknowledges {
-			continue
-		}
-		same := next != nil && next.story == r.story && next.at.Sub(r.at).Abs() < time.Second // They were one message.
-		if r.doubt == nil && !same && !first.IsZero() && r.at.Sub(first) > skew {
-			r.doubt = &doubt{at: r.at, open: r.role().opens()}
-		}
-		first, next = moment.Sooner(first, r.at), r
-	}
-}
-
-// doubtUnaware takes a delivery that this mailer hasn't heard at once, so that neither sender may have waited for the other. Its own earlier
-// messages that are dated after it may have arrived after it. So may those just before, if the news is late and its sender may have been
-// unaware of them. And the delivery may itself have arrived after a later message that was waiting for its reply.
-func (s *State) doubtUnaware(r *row, d *events.Delivery, unaware bool) {
-	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || mannerOf(d).needless() {
-		return
-	}
-	earliest := d.Time
-	if unaware && s.now.Sub(d.Time) > skew {
-		earliest = d.Time.Add(-skew)
-	}
-	for _, own := range r.story.topic.line(r.key) {
-		switch {
-		case own.began.IsZero() || own.role() == acknowledges:
-		case inOrder(own, r) < 0 && own.doubt == nil && own.at.After(earliest):
-			own.doubt = &doubt{at: own.at, open: own.role().opens()}
-		case inOrder(r, own) < 0 && r.doubt == nil && d.Time.After(own.began) && !d.Time.After(own.at):
-			r.doubt = &doubt{at: own.at, margin: skew, open: r.role().opens()}
-		}
-	}
 }
 
 // deliveryOf returns the record of a row that becomes final now, or has.

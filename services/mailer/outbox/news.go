@@ -113,13 +113,6 @@ func (s *State) inform(t *topic, n *news) (next time.Time) {
 	return next
 }
 
-// mayCorrect reports whether a message about a topic has just become doubtful. Its correction waits until all events are decided.
-func (s *State) mayCorrect(t *topic) bool {
-	return slices.ContainsFunc(t.rows, func(r *row) bool {
-		return r.doubt != nil && r.doubt.margin > 0 && s.now.Sub(moment.Later(r.doubt.at, s.thawed)) < s.Timing.stepIn()
-	})
-}
-
 // readHistory reads the events before a new one, and returns when to try again. A copy that is behind catches up within seconds.
 func (s *State) readHistory(t *topic, n *news, since time.Time) (next time.Time) {
 	if again := n.asked.Add(s.Timing.retry() / 2); s.now.Before(again) {

@@ -79,58 +79,6 @@ func (s *State) delivered(rows []*row, answer string) {
 	}
 }
 
-// doubt marks the rows of a message that may have arrived after a later one about the same check.
-func (s *State) doubt(threads []thread, over []bool) {
-	rows := slices.Concat(threads...)
-	for i, t := range threads[:len(over)] {
-		r := t.shown()
-		d := &doubt{at: s.now, margin: skew, open: r.role().opens() && !over[i]}
-		passed := slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
-			waited := l.pending() && l.hand == nil && s.now.Sub(l.seen) >= s.Timing.Overtake*5/6
-			return inOrder(r, l) < 0 && (l.arrived() || waited) && !slices.Contains(rows, l)
-		})
-		s.doubtMeanwhile(r, rows)
-		switch {
-		case r.role() == alone || r.role() == acknowledges:
-		case r.corrects != "":
-			r.doubt = d
-		case passed, s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
-			r.doubt = d
-			s.dispel(r, d)
-		case r.hand.turn != nil, r.hand.blind:
-			r.doubt, d.margin, d.queued = d, 0, r.hand.turn == nil
-		default:
-			r.doubt = nil
-		}
-	}
-}
-
-// doubtMeanwhile marks the earlier rows that another mailer has sent while a message was under way. Either may have arrived first.
-func (s *State) doubtMeanwhile(r *row, own []*row) {
-	for _, l := range r.story.topic.line(r.key) {
-		meanwhile := l.arrived() && l.by != s.Node && l.seen.After(r.hand.began) && r.hand.began.Sub(l.at) < skew
-		if meanwhile && l.role() != acknowledges && inOrder(l, r) < 0 && !slices.Contains(own, l) {
-			l.doubt = &doubt{at: s.now, margin: skew, open: l.role().opens()}
-		}
-	}
-}
-
-// dispel asks the leaders whether a slow message is still true now that it has arrived. Then whatever follows comes after it.
-func (s *State) dispel(r *row, d *doubt) {
-	x := r.story
-	s.find(x.topic, []string{r.id}, time.Time{}, func(found map[string]Found) {
-		line := x.topic.line(r.key)
-		switch {
-		case r.doubt != d:
-		case found == nil && !r.byTurn() && s.now.Sub(d.at) < fresh: // Its copy of the log may lack what makes the message stale.
-			s.whenLed(func() { s.dispel(r, d) })
-		case r.state == absent: // Nothing else says that it may have arrived, and needs an end.
-		case found != nil && x == x.topic.last() && d.open != x.over() && len(line) > 0 && line[len(line)-1] == r:
-			r.doubt = nil
-		}
-	})
-}
-
 // notSent settles the rows of a message that wasn't accepted: they are given up, or wait for the next attempt.
 func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 	if f.Unclear {
