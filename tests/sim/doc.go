@@ -25,17 +25,6 @@
 // and knows the logs, the configuration and which faults happened when. It never looks at a mailer's state. "make sim-faults" puts
 // old faults back into the mailer, to see that the stories still find them.
 //
-// It knows these limits, which the promises don't name:
-//
-//   - If the server of a turn doesn't reply for 15 s, a mailer that gets the same notice from the queue sends it too. A turn that gets no
-//     answer from the leaders may send what is under way from the queue or has waited there for a minute, or an end to somebody who got
-//     the beginning of another outage.
-//   - A mailer that thaws completes its write of a record. Another one may be sending that notice by then.
-//   - No correction follows if a frozen mailer sends a warning after its end, or if nobody but a sender that has ended knew of a message.
-//     Nor does one follow a turn if all disks fail, and all nodes die before one works again.
-//   - A message whose reply was lost is sent again, also after a later one.
-//   - A mailer that has missed the first failed attempt counts an escalation from when the notice was queued.
-//   - A node that has missed the removal of a silence goes by that silence until it has caught up.
-//   - Escalations about one host may have a message each if their outages began over a second apart, or calls are slow. So may reminders
-//     if clocks differ.
+// The judge accepts the limits that the comment of package outbox names, and counts each (limits.go). The stories of the gate must not
+// need any of them more often than its ceiling says (limits_test.go). Other stories only print their counts.
 package sim

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // mergingKeeps judges promise 9: escalations and reminders are merged by host, and a merged message has everything.
@@ -18,33 +17,40 @@ func (j *judge) mergingKeeps() {
 		if j.detailed && len(l.Subjects) > 1 {
 			j.hasEverything(l, x)
 		}
-		if l.to == pager || !j.calm(x.from, l.arrived) || !j.reachable(l.to, x.from, l.arrived) || !j.isLater(l, x) {
+		if l.to == pager || !j.isLater(l, x) {
 			return
 		}
-		if l.state() == stateStillDown && slices.ContainsFunc(j.nodes, func(n *node) bool { return n.skew != 0 }) {
-			return // Each reminder counts from the last one, by any clock. So those of a host drift apart.
-		}
-		together := j.timing.Host.Settle / 2
-		if j.jitter > 0 { // Slow calls use up the time for which a notice waits.
-			together = 0
-		}
-		from := x.from // The message waits from its first outage on.
-		for i := range l.items {
-			from = earlier(from, j.byID[about(&l.items[i]).story].from)
-		}
 		for _, y := range j.stories {
-			if y.host == nil || y.host == x.host || y.host.check.Host != x.host.check.Host ||
-				max(y.from.Sub(from), x.from.Sub(y.from)) > together ||
-				!j.free(y, y.from, l.arrived) || !j.free(x, x.from, l.arrived) {
+			if y.host == nil || y.host == x.host || y.host.check.Host != x.host.check.Host || !j.free(y, y.from, l.arrived) || !j.free(x, x.from, l.arrived) {
 				continue
 			}
 			for _, k := range j.inbox[box{l.to, y.topic}] {
-				if d := k.began.Sub(l.began); k.story == y.id && !k.Ends && j.isLater(k, y) && k.state() == l.state() && d > 0 && d < sample {
+				d := k.began.Sub(l.began)
+				if k.story == y.id && !k.Ends && j.isLater(k, y) && k.state() == l.state() && d > 0 && d < sample && !j.excused(j.mayPart(l, x, y)) {
 					j.broken(9, l.to, l.topic, l.began, "%s and %s have a message each", x.topic, y.topic)
 				}
 			}
 		}
 	})
+}
+
+// mayPart returns what excuses that the message of a line about one outage lacks another outage of the host.
+func (j *judge) mayPart(l *line, x, y *story) limit {
+	if !j.calm(x.from, l.arrived) || !j.reachable(l.to, x.from, l.arrived) {
+		return apartInFault
+	}
+	if l.state() == stateStillDown && slices.ContainsFunc(j.nodes, func(n *node) bool { return n.skew != 0 }) {
+		return apartReminders // Each reminder counts from the last one, by any clock. So those of a host drift apart.
+	}
+	together := oneMessage
+	if j.jitter > 0 { // Slow calls use up the time for which a notice waits.
+		together = 0
+	}
+	from := x.from // The message waits from its first outage on.
+	for i := range l.items {
+		from = earlier(from, j.byID[about(&l.items[i]).story].from)
+	}
+	return when(max(y.from.Sub(from), x.from.Sub(y.from)) > together, apartOutages)
 }
 
 // isLater reports whether a line is a reminder or an escalation.
@@ -72,7 +78,7 @@ func (j *judge) nothingLostOrDoubled() {
 	j.report(10)
 	for _, x := range j.stories {
 		for _, to := range everybody {
-			if x.until.Equal(never) && j.owedAtOnce(x, to) && !slices.ContainsFunc(j.inbox[box{to, x.topic}], func(l *line) bool { return j.tells(l, x) }) {
+			if x.until.Equal(never) && j.neverTold(x, to) {
 				j.broken(10, to, x.topic, x.from, "no notification of %s", x.id)
 			}
 			j.needsNoMajority(x, to)
@@ -91,7 +97,8 @@ func (j *judge) nothingLostOrDoubled() {
 			for k, first := range slices.Backward(lines[:i]) {
 				if j.repeats(first, l, lines[k+1:i]) {
 					blind := first.story != l.story && (l.blind || l.by.offline.touch(l.began, l.began)) // Only the log says that two ids are one outage.
-					if excused = blind && (!l.turn || l.noLog) || j.mayDouble(first.message, l.message) || j.mayDouble(l.message, first.message); excused {
+					otherID := when(blind && (!l.turn || l.noLog), doubleOtherID)
+					if excused = j.excused(otherID, j.mayDouble(first.message, l.message), j.mayDouble(l.message, first.message)); excused {
 						j.count("excused doubles")
 						break
 					}
@@ -107,26 +114,27 @@ func (j *judge) nothingLostOrDoubled() {
 // needsNoMajority makes sure that somebody hears of a lasting outage in time, whether or not the logs can be written. The nodes that run must
 // have heard each other all the time.
 func (j *judge) needsNoMajority(x *story, to string) {
-	if x.host == nil || j.real || !j.owedAtOnce(x, to) {
+	owed, excuse := j.owedAtOnce(x, to)
+	if x.host == nil || j.real || !owed {
 		return
 	}
 	from, by := x.known[0], x.known[0].Add(byTurnWithin)
 	if t := j.team(from); t.read.IsZero() || t.read.After(from) {
 		before := t.from.Add(-time.Millisecond)
 		if place := slices.Index(inRota, to); !j.configured(to, before, from) || place >= 0 && j.team(before).onCall(from) != place {
-			return // The majority was lost before any node could read the edit that added this recipient, or put them on call.
+			excuse = unreadEdit // The majority was lost before any node could read the edit that added this recipient, or put them on call.
 		}
 	}
-	for by.Before(j.end) && !j.reachable(to, by.Add(-told.ClaimFor), by) {
+	for by.Before(j.end) && !j.reachable(to, by.Add(-forTurns), by) {
 		by = by.Add(sample)
+	}
+	if !x.host.downs.contain(x.decided.Add(unsure), by) || j.toldBy(x, to, by) {
+		return
 	}
 	waits := slices.ContainsFunc(j.bus.records, func(r *stored[events.Waiting]) bool { // A retry needs a majority.
 		return r.message.Notice.Recipient == to && r.message.Notice.Outage.Outage == x.id && r.at.Before(by)
 	})
-	if waits || !x.host.downs.contain(x.decided.Add(unsure), by) || !j.sameNodes(from.Add(-recovery), by) {
-		return
-	}
-	if !slices.ContainsFunc(j.inbox[box{to, x.topic}], func(l *line) bool { return j.tells(l, x) && l.arrived.Before(by) }) {
+	if !j.excused(excuse, when(waits, waitingRetry), when(!j.sameNodes(from.Add(-recovery), by), waitingSplit)) {
 		j.broken(10, to, x.topic, by, "no notification of %s without a majority", x.id)
 	}
 }
@@ -171,10 +179,10 @@ func (j *judge) sameTime(a, b *line) bool {
 	return between.until.Sub(between.from) < latest && !ended
 }
 
-// mayDouble reports whether promise 10 excuses that b was sent although a had passed its last check.
-func (j *judge) mayDouble(a, b *message) bool {
+// mayDouble returns what excuses that b was sent although a had passed its last check.
+func (j *judge) mayDouble(a, b *message) limit {
 	if a.checked.After(b.checked) {
-		return j.silentTurn(a, b)
+		return when(j.silentTurn(a, b), doubleSilent)
 	}
 	until := earlier(a.recorded, b.checked)
 	if a.turn { // Its record is the journal and a plain message.
@@ -184,33 +192,35 @@ func (j *judge) mayDouble(a, b *message) bool {
 	thaws := func(n *node) bool { return n.stood.touch(a.began, a.began) && !n.stood.contain(a.began, b.began) }
 	switch {
 	case a.unclear:
-		return true
+		return doubleLostReply
 	case !other:
-		return false
+		return noLimit
 	case a.by.killed.touch(a.checked, until), a.by.stood.touch(a.checked, until):
-		return true
+		return doubleStopped
 	case b.items[0].Waited != nil && b.began.Before(a.replied) && slices.ContainsFunc(j.nodes, thaws):
-		return true // It had the task when it froze, and has made a record of it since.
+		return doubleThawed // It had the task when it froze, and has made a record of it since.
 	case !a.turn && a.by.offline.touch(a.checked, until) && b.checked.Before(a.replied.Add(time.Second)):
-		return true // It was cut off, and couldn't keep its permit.
+		return doubleCutOff // It was cut off, and couldn't keep its permit.
 	case (a.unaware(b) || b.unaware(a)) && b.checked.Before(a.replied.Add(time.Second)):
-		return true // One couldn't hear the logs, and the other had nothing to tell it yet.
+		return doubleUnaware // One couldn't hear the logs, and the other had nothing to tell it yet.
+	case j.unheard(a, b):
+		return doubleSplit
 	default:
-		return j.unheard(a, b) || j.silentTurn(a, b)
+		return when(j.silentTurn(a, b), doubleSilent)
 	}
 }
 
 // unaware reports whether a message's sender couldn't learn of another one, because the leaders didn't answer. A turn is announced, so it
 // is excused only if the other message was from the queue, and was under way first or had waited for turns as long as it may.
 func (m *message) unaware(of *message) bool {
-	impatient := of.began.Sub(of.items[len(of.items)-1].Created) >= told.ClaimFor-unsure
+	impatient := of.began.Sub(of.items[len(of.items)-1].Created) >= forTurns-unsure
 	return m.blind && (!m.turn || !of.turn && (of.began.Before(m.began) || impatient))
 }
 
 // silentTurn reports whether b was sent because a turn seemed dead: its server hadn't replied for as long as others wait for that.
 // They count from its claim, which may be a turn older than the message.
 func (j *judge) silentTurn(a, b *message) bool {
-	return a.turn && a.by != b.by && b.began.Sub(a.began) >= told.Telling-told.Turn && b.began.Before(a.replied)
+	return a.turn && a.by != b.by && b.began.Sub(a.began) >= forSilent && b.began.Before(a.replied)
 }
 
 // unheard reports whether the sender of b could learn of a neither from its sender nor from the logs.
@@ -222,7 +232,30 @@ func (j *judge) unheard(a, b *message) bool {
 	if a.turn || b.turn { // A turn is claimed some time before.
 		from = from.Add(-latest)
 	}
-	asked := b.began.Add(-j.timing.Election - callWait)
+	asked := b.began.Add(-forLeaders - callWait)
 	logs := a.recorded.After(asked) || b.by.offline.touch(asked, b.began) || j.bus.shaky.touches(asked, b.began)
 	return logs && b.by.apart[a.by.number].touch(from, b.checked)
+}
+
+// needlessCorrections counts the corrections that change nothing: the message before them said the same, and they end no incident.
+func (j *judge) needlessCorrections() {
+	j.boxes(func(b box, lines []*line) {
+		lines = slices.DeleteFunc(slices.Clone(lines), func(l *line) bool { return l.state() == stateAcknowledged })
+		var open []*line // incidents
+		var before *line // the last line of the message before
+		ended := false   // an incident, by this message
+		for i, l := range lines {
+			if ended = ended || slices.ContainsFunc(open, l.closes); l.Ends {
+				open = slices.DeleteFunc(open, l.closes)
+			} else if b.to == pager {
+				open = append(open, l)
+			}
+			if i+1 < len(lines) && lines[i+1].message == l.message {
+				continue // The latest news of a message counts.
+			}
+			same := before != nil && before.Ends == l.Ends && (l.Ends || before.story == l.story)
+			j.excused(when(l.correction && same && !ended, needlessCorrection))
+			before, ended = l, false
+		}
+	})
 }

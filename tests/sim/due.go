@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -29,13 +30,35 @@ func (j *judge) report(promise int) {
 
 // free reports whether an outage was open, and surely neither covered nor acknowledged.
 func (j *judge) free(x *story, from, to time.Time) bool {
-	return x.contains(from, to) && !j.covers[x.host].touch(from, to) && !x.answered.touch(from, to)
+	return x.contains(from, to) && !j.covered(x.host, from, to) && !x.answered.touch(from, to)
 }
 
-// findGap follows an outage, and looks at somebody's inbox whenever that person has been due for long enough.
-func (j *judge) findGap(x *story, to string) {
-	if x.host == nil || x.place == 0 || j.team(x.from).entry(to) == nil {
+// judgeWait records a gap that nothing excuses. Nobody has to be notified in time while something fails, but those delays are counted.
+func (j *judge) judgeWait(x *story, to string) {
+	works := func(from, until time.Time) (nodes, server bool) {
+		return j.calm(from, until), j.reachable(to, from, until)
+	}
+	if g, excuse := j.findGap(x, to, works); g != nil {
+		if !j.excused(excuse) {
+			j.gaps = append(j.gaps, *g)
+		}
 		return
+	}
+	g, _ := j.findGap(x, to, func(_, _ time.Time) (nodes, server bool) { return true, true })
+	owed, _ := j.owedAtOnce(x, to)
+	j.excused(when(g != nil || owed && j.toldBy(x, to, never) && !j.toldBy(x, to, x.known[0].Add(patience)), lateNews))
+}
+
+// toldBy reports whether somebody has got a message about a story before a moment.
+func (j *judge) toldBy(x *story, to string, by time.Time) bool {
+	return slices.ContainsFunc(j.inbox[box{to, x.topic}], func(l *line) bool { return j.tells(l, x) && l.arrived.Before(by) })
+}
+
+// findGap follows an outage, and looks at somebody's inbox whenever that person has been due for long enough while everything worked. It
+// returns the first gap, if there is one, and what excuses it.
+func (j *judge) findGap(x *story, to string, works func(from, until time.Time) (nodes, server bool)) (g *gap, excuse limit) {
+	if x.host == nil || x.place == 0 || j.team(x.from).entry(to) == nil {
+		return nil, noLimit
 	}
 	b, remind := box{to, x.topic}, x.host.def.Remind.Duration()
 	overtook := func(l *line) func(*line) bool {
@@ -44,31 +67,34 @@ func (j *judge) findGap(x *story, to string) {
 	freeSince, dueSince := never, never
 	for t := x.from.Add(sample); t.Before(earlier(x.until, j.end)); t = t.Add(sample) {
 		before := t.Add(-sample)
-		if !j.free(x, before, t) || !j.calm(before, t) {
+		nodes, server := works(before, t)
+		if !j.free(x, before, t) || !nodes {
 			freeSince, dueSince = never, never
 			continue
 		}
-		if freeSince = earlier(freeSince, t); !j.due(x, to, t, freeSince) || !j.reachable(to, before, t) || j.flaps(b, t) {
+		if freeSince = earlier(freeSince, t); !j.due(x, to, t, freeSince) || !server || j.flaps(b, t) {
 			dueSince = never
 			continue
 		}
 		if dueSince = earlier(dueSince, t); t.Sub(dueSince) < patience {
 			continue
 		}
-		switch l := j.last(b, t); {
-		case l != nil && j.leftNoTrace(l):
-			return
-		case l != nil && l.Ends && l.by.stood.touch(l.checked, l.arrived) && j.uncorrectable(l) && slices.ContainsFunc(j.inbox[b], overtook(l)):
-			return // A limit: the sender of a stale message died before it could queue a correction.
+		l := j.last(b, t)
+		if l != nil && excuse == noLimit {
+			excuse = when(j.leftNoTrace(l), noDisks)
+			if l.Ends && l.by.stood.touch(l.checked, l.arrived) && slices.ContainsFunc(j.inbox[b], overtook(l)) {
+				excuse = cmp.Or(excuse, j.uncorrectable(l)) // The sender of a stale message died before it could queue a correction.
+			}
+		}
+		switch {
 		case l == nil || l.Ends || !j.tells(l, x):
 			promise, what := j.blame(x, to, t)
-			j.gaps = append(j.gaps, gap{promise, to, x, t, what})
-			return
-		case remind > 0 && t.Sub(later(l.arrived, dueSince)) > remind+patience+j.timing.Host.Follow: // One that follows a message closely is left out.
-			j.gaps = append(j.gaps, gap{3, to, x, t, "no reminder"})
-			return
+			return &gap{promise, to, x, t, what}, excuse
+		case remind > 0 && t.Sub(later(l.arrived, dueSince)) > remind+patience+closely:
+			return &gap{3, to, x, t, "no reminder"}, excuse
 		}
 	}
+	return nil, noLimit
 }
 
 // blame returns which promise is broken if somebody's last message isn't about an outage.
@@ -82,7 +108,7 @@ func (j *judge) blame(x *story, to string, at time.Time) (promise int, what stri
 		return 6, "no escalation"
 	case place >= 0 && j.team(x.from).onCall(x.from) != place:
 		return 7, "whoever came on call hasn't heard"
-	case j.covers[x.host].touch(x.from, at) || !hours(r).contain(x.from, at) || j.flapping > 0 && j.flapped(x):
+	case j.covered(x.host, x.from, at) || !hours(r).contain(x.from, at) || j.flapping > 0 && j.flapped(x):
 		return 3, "no late notification"
 	default:
 		return 10, "no notification"
@@ -166,22 +192,30 @@ func (j *judge) offered(to string, from time.Time) time.Time {
 	return j.settled(to, j.settled(to, from).Add(offerEvery))
 }
 
-// owedAtOnce reports whether somebody surely was owed the beginning of a story, however short that was and whatever failed.
-func (j *judge) owedAtOnce(x *story, to string) bool {
+// owedAtOnce reports whether somebody surely was owed the beginning of a story, however short that was and whatever failed. It also
+// returns what would excuse that nothing was sent.
+func (j *judge) owedAtOnce(x *story, to string) (owed bool, excuse limit) {
 	from, until := earlier(x.decided, x.known[0]).Add(-unsure), j.settled(to, x.from)
 	if x.place == 0 || !until.Before(j.end) || !j.configured(to, from.Add(-recovery), until) {
-		return false
+		return false, noLimit
 	}
 	if delay, _ := j.soonest(to, from, until); delay > 0 || !hours(j.team(from).entry(to)).contain(from, until) {
-		return false
+		return false, noLimit
 	}
 	for at := from; at.Before(until); at = at.Add(sample) {
 		if place := slices.Index(inRota, to); place >= 0 && j.team(at).onCall(at) != place {
-			return false
+			return false, noLimit
 		}
 	}
 	if x.host == nil {
-		return j.team(from).entry(to).Operator && j.team(until).entry(to).Operator
+		return j.team(from).entry(to).Operator && j.team(until).entry(to).Operator, noLimit
 	}
-	return !j.covers[x.host].touch(from, until) && !x.answered.touch(from, until) && !j.flapped(x)
+	owed = !j.covers[x.host].touch(from, until) && !x.answered.touch(from, until) && !j.flapped(x)
+	return owed, when(j.lapsed[x.host].touch(from, until), missedRemoval)
+}
+
+// neverTold reports whether somebody was owed the beginning of a story and got no message about it, and nothing excuses that.
+func (j *judge) neverTold(x *story, to string) bool {
+	owed, excuse := j.owedAtOnce(x, to)
+	return owed && !j.toldBy(x, to, never) && !j.excused(excuse)
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
-	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // States in a message.
@@ -77,7 +76,7 @@ func about(i *letter.Item) fact {
 func (w *World) newMessage(n *node, s outbox.Send) *message {
 	m := &message{
 		to: s.Items[0].Recipient, by: n, life: n.life, blind: n.unanswered || n.unfound[s.Items[len(s.Items)-1].ID], turn: s.Turn, items: s.Items, host: s.Host,
-		noLog: w.now.Sub(n.unread[about(&s.Items[0]).topic]) < told.ReadFor, began: w.now, checked: never, arrived: never, replied: never, recorded: never,
+		noLog: w.now.Sub(n.unread[about(&s.Items[0]).topic]) < readingLasts, began: w.now, checked: never, arrived: never, replied: never, recorded: never,
 	}
 	w.post = append(w.post, m)
 	if len(w.post) > 2000 {
@@ -170,6 +169,11 @@ func linesOf(m *message) (lines []*line) {
 }
 
 func (l *line) state() string { return l.Subject.State }
+
+// closes reports whether the line ends the incident of another.
+func (l *line) closes(k *line) bool {
+	return l.Ends && (k.Incident == l.Incident || slices.Contains(l.Closes, k.Incident))
+}
 
 // whole reports whether the line is both the beginning and the end.
 func (l *line) whole() bool {

@@ -7,10 +7,9 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
-	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
-// What the judge allows for.
+// What the judge allows for. It takes no time from the mailer's code: a longer wait there must not widen what is accepted here.
 const (
 	unsure   = 2*maxSkew + time.Second // by how much two clocks and a message may shift a moment
 	patience = 55 * time.Second        // how long a notification may take while nothing fails: parents, other checks of the host, clocks
@@ -19,6 +18,17 @@ const (
 	sample   = 5 * time.Second
 
 	byTurnWithin = 2 * time.Minute // how long a notification may take without a majority: the wait for the queue, and one claim that runs out
+
+	forLeaders   = 12 * time.Second // how long a notice waits for leaders that are away
+	forEarlier   = 30 * time.Second // and for an earlier one about the same check
+	forParents   = 20 * time.Second // and for the results of its parents
+	forTurns     = time.Minute      // and for the turns of other mailers
+	forSilent    = 15 * time.Second // and for a turn whose server doesn't reply, from when that message began
+	oneMessage   = time.Second      // escalations of outages that began so close together are merged
+	closely      = 15 * time.Second // a reminder that follows a message so closely is left out
+	readingLasts = 10 * time.Second // how long a turn goes by its attempt to read the log
+	steadyAfter  = 30 * time.Minute // a check that hasn't changed for so long has stopped flapping
+	unreached    = 2 * time.Minute  // after so long others are notified instead; the stories set that
 )
 
 // judge compares what recipients received with the truth: the logs, the configuration, and which faults happened when. It knows nothing
@@ -30,6 +40,7 @@ type judge struct {
 	topics  []string
 	inbox   map[box][]*line // in the order of arrival
 	covers  map[*host]spans // when something may have covered a check
+	lapsed  map[*host]spans // when a node may have gone by a silence whose removal it had missed
 	gaps    []gap
 }
 
@@ -51,7 +62,7 @@ type story struct {
 }
 
 func newJudge(w *World) *judge {
-	j := &judge{World: w, byID: map[string]*story{}, inbox: map[box][]*line{}, covers: map[*host]spans{}}
+	j := &judge{World: w, byID: map[string]*story{}, inbox: map[box][]*line{}, covers: map[*host]spans{}, lapsed: map[*host]spans{}}
 	for i, e := range w.bus.events {
 		x, ends := j.add(e.message, e.at)
 		if x.place == 0 {
@@ -71,11 +82,11 @@ func newJudge(w *World) *judge {
 	}
 	j.sortPost()
 	for _, h := range w.hosts {
-		j.covers[h] = j.coversOf(h)
+		j.covers[h], j.lapsed[h] = j.coversOf(h), j.lapsedOf(h)
 	}
 	for _, x := range j.stories {
 		for _, to := range everybody {
-			j.findGap(x, to)
+			j.judgeWait(x, to)
 		}
 	}
 	return j
@@ -133,7 +144,7 @@ func (j *judge) rank(l *line) int {
 func (j *judge) verdict() {
 	for _, promise := range []func(){
 		j.nothingInvented, j.lastIsTrue, j.openIsClosed, j.withheldIsSent, j.checksBeforeWaking, j.wordsAreCurrent, j.escalationCounts,
-		j.onCallHears, j.fallbackIsOther, j.mergingKeeps, j.nothingLostOrDoubled,
+		j.onCallHears, j.fallbackIsOther, j.mergingKeeps, j.nothingLostOrDoubled, j.needlessCorrections,
 	} {
 		promise()
 	}
@@ -229,7 +240,7 @@ func (j *judge) planned(h *host) (s spans) {
 
 // checkedIn returns how long it takes at most until a check has run again, and that is in the log.
 func checkedIn(h *host) time.Duration {
-	return h.def.Interval.Duration() + timeout + quiet.ParentTimeout
+	return h.def.Interval.Duration() + timeout + forParents
 }
 
 // coversOf returns when anything but flapping may have kept people from being notified of a check.
@@ -237,7 +248,20 @@ func (j *judge) coversOf(h *host) (s spans) {
 	for _, x := range j.planned(h) {
 		s = append(s, x.widened(unsure+2*maxSkew, unsure))
 	}
-	for _, x := range j.bus.silences { // A node that has missed its removal goes by the silence until it has caught up.
+	for _, x := range h.absences {
+		s = append(s, x.widened(unsure, checkedIn(h)))
+	}
+	for _, x := range j.stories {
+		if h.parent != nil && x.host == h.parent && x.place > 0 {
+			s = append(s, x.widened(forParents+unsure, h.def.Interval.Duration()+timeout+unsure))
+		}
+	}
+	return s
+}
+
+// lapsedOf returns when a node may have missed the removal of a silence. It goes by the silence until it has caught up.
+func (j *judge) lapsedOf(h *host) (s spans) {
+	for _, x := range j.bus.silences {
 		for _, n := range j.nodes {
 			at := x.at
 			for at.Before(j.end) && !x.message.Until.After(x.at.Add(unsure)) && n.offline.touch(at.Add(-2*catchUp), at) {
@@ -248,15 +272,12 @@ func (j *judge) coversOf(h *host) (s spans) {
 			}
 		}
 	}
-	for _, x := range h.absences {
-		s = append(s, x.widened(unsure, checkedIn(h)))
-	}
-	for _, x := range j.stories {
-		if h.parent != nil && x.host == h.parent && x.place > 0 {
-			s = append(s, x.widened(quiet.ParentTimeout+unsure, h.def.Interval.Duration()+timeout+unsure))
-		}
-	}
 	return s
+}
+
+// covered reports whether any node may have taken a check for covered from one moment until another.
+func (j *judge) covered(h *host, from, to time.Time) bool {
+	return j.covers[h].touch(from, to) || j.lapsed[h].touch(from, to)
 }
 
 // flaps reports whether a recipient was sent FLAPPING, and the check hasn't been steady since for long enough to say so.
@@ -269,12 +290,12 @@ func (j *judge) flaps(b box, at time.Time) bool {
 	}
 	for _, x := range j.stories {
 		for _, t := range []time.Time{x.from, x.until} {
-			if x.topic == b.topic && t.After(changed) && !t.After(at) && t.Sub(changed) < quiet.SteadyAfter+unsure {
+			if x.topic == b.topic && t.After(changed) && !t.After(at) && t.Sub(changed) < steadyAfter+unsure {
 				changed = t
 			}
 		}
 	}
-	return at.Sub(changed) < quiet.SteadyAfter+unsure
+	return at.Sub(changed) < steadyAfter+unsure
 }
 
 // firstAttempt returns the first attempt to send something about a story that was made for a reason, or nil.

@@ -25,7 +25,8 @@ type mailer struct {
 
 func (n *node) startMailer() {
 	w := n.w
-	o := outbox.Options{Node: n.name, Server: n.server(), Flapping: w.flapping, Timing: w.timing, Traits: traits}
+	o := outbox.Options{Node: n.name, Server: n.server(), Flapping: w.flapping, Timing: outbox.DefaultTiming, Traits: traits}
+	o.Timing.Unreached = unreached
 	o.Journal = append(o.Journal, n.journal...)
 	n.mailer = mailer{holds: map[uint64]*hold{}, alarm: never, health: new(smtp.Health), problems: map[string]bool{}}
 	n.outbox = outbox.New(o, n.clock())

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -13,19 +14,26 @@ func (j *judge) lastIsTrue() {
 	j.report(1)
 	j.boxes(func(b box, lines []*line) {
 		for _, up := range j.timesUp(b.topic) {
-			for _, at := range []time.Time{j.settled(b.to, up.from), up.until} {
+			untrue := func(at time.Time) *line {
 				l := j.last(b, at)
-				if l == nil || l.Ends || at.After(up.until) || !j.settled(b.to, at.Add(-patience)).Equal(at) || at.Sub(up.from) < patience {
+				if l == nil || l.Ends || at.After(up.until) || at.Sub(up.from) < patience || j.flaps(b, at.Add(-patience)) || j.flaps(b, at) {
+					return nil
+				}
+				return l
+			}
+			excuse := when(untrue(up.from.Add(patience)) != nil, lateEnd)
+			for _, at := range []time.Time{j.settled(b.to, up.from), up.until} {
+				l := untrue(at)
+				if l == nil || !j.settled(b.to, at.Add(-patience)).Equal(at) {
 					continue
 				}
-				if at.Before(j.settled(b.to, j.safeAgain(l.message))) {
-					continue // Only its sender knew of it.
-				}
-				if !j.flaps(b, at.Add(-patience)) && !j.flaps(b, at) && !j.uncorrectable(l) {
+				alone := at.Before(j.settled(b.to, j.safeAgain(l.message))) // Only its sender knew of it.
+				if excuse = cmp.Or(j.uncorrectable(l), when(alone, lateCorrection)); excuse == noLimit {
 					j.broken(1, b.to, b.topic, at, "the last message says %s of %s, and it is over", l.state(), l.story)
 					return
 				}
 			}
+			j.excused(excuse)
 		}
 		for i, l := range lines {
 			if i+1 < len(lines) && lines[i+1].message == l.message {
@@ -33,7 +41,7 @@ func (j *judge) lastIsTrue() {
 			}
 			newer := slices.IndexFunc(lines[:i], func(k *line) bool { return j.rank(k) > j.rank(l) && j.rank(l) > 0 })
 			again := func(k *line) bool { return k.event == l.event && !k.correction && !l.correction } // Promise 10 judges that.
-			if newer >= 0 && !slices.ContainsFunc(lines[:newer], again) && !j.mayOvertake(lines[newer], l) {
+			if newer >= 0 && !j.excused(when(slices.ContainsFunc(lines[:newer], again), orderDouble), j.mayOvertake(lines[newer], l)) {
 				j.broken(1, b.to, b.topic, l.arrived, "%s of %s arrives after %s of %s", l.state(), l.story, lines[newer].state(), lines[newer].story)
 			}
 		}
@@ -56,16 +64,19 @@ func (j *judge) timesUp(topic string) (up spans) {
 	return up
 }
 
-// uncorrectable reports whether nobody can know that a line has arrived: its sender died before it could say so.
-func (j *judge) uncorrectable(l *line) bool {
-	if l.turn && l.unclear && l.by.life != l.life {
-		return true // A limit: only its sender knows of an attempt by turn that got no reply.
+// uncorrectable returns why nobody can know that a line has arrived, if that is so: its sender died before it could say so.
+func (j *judge) uncorrectable(l *line) limit {
+	switch {
+	case l.turn && l.unclear && l.by.life != l.life: // Only its sender knows of an attempt by turn that got no reply.
+		return unansweredTurn
+	case l.noDisk && slices.ContainsFunc(l.by.starts, func(t time.Time) bool { return t.After(l.replied) && t.Before(j.safeAgain(l.message)) }):
+		return noJournal
+	case l.by.killed.touch(l.checked, earlier(l.replied, j.end).Add(time.Second)) && l.recorded.Equal(never),
+		l.by.killed.touch(l.checked, j.safeAgain(l.message)):
+		return deadSender
+	default:
+		return noLimit
 	}
-	if l.noDisk && slices.ContainsFunc(l.by.starts, func(t time.Time) bool { return t.After(l.replied) && t.Before(j.safeAgain(l.message)) }) {
-		return true
-	}
-	return l.by.killed.touch(l.checked, earlier(l.replied, j.end).Add(time.Second)) && l.recorded.Equal(never) ||
-		l.by.killed.touch(l.checked, j.safeAgain(l.message))
 }
 
 // leftNoTrace reports whether a line was sent by turn, and all nodes that could know of it died before any of them had a disk that works.
@@ -91,24 +102,28 @@ func (j *judge) safeAgain(m *message) time.Time {
 	return at.Add(2 * time.Second)
 }
 
-// mayOvertake reports whether something excuses that a newer line arrived before a stale one.
-func (j *judge) mayOvertake(newer, stale *line) bool {
+// mayOvertake returns what excuses that a newer line arrived before a stale one.
+func (j *judge) mayOvertake(newer, stale *line) limit {
 	x := j.byID[stale.story]
 	switch {
 	case stale.by.stood.touch(stale.checked, stale.arrived), stale.by.killed.touch(stale.checked, stale.arrived):
-		return true
+		return orderStopped
 	case !j.configured(stale.to, x.decided.Add(-unsure), newer.began): // The consumers have read different editions.
-		return true
+		return orderEdit
 	case stale.correction && newer.story == stale.story && newer.turn && x.until.After(stale.began): // That end isn't in the log.
-		return true
+		return orderUncommitted
 	case newer.unclear: // Nobody knows that it has arrived.
-		return true
-	case j.unheard(newer.message, stale.message) || j.unheard(stale.message, newer.message) || j.silentTurn(stale.message, newer.message):
-		return true
+		return orderLostReply
+	case j.unheard(newer.message, stale.message) || j.unheard(stale.message, newer.message):
+		return orderSplit
+	case j.silentTurn(stale.message, newer.message):
+		return orderSilent
 	case newer.story == stale.story: // An end waits for its beginning, but only for a while if the leaders are away.
-		return newer.by.offline.touch(newer.began.Add(-j.timing.Election), newer.began) && newer.began.Sub(x.known[1]) >= j.timing.Overtake-unsure
-	default: // A new beginning waits only for a while. So does what was lost with its sender.
-		return newer.began.Sub(j.byID[newer.story].known[0]) >= j.timing.Overtake-unsure || j.rough.touch(x.known[0], newer.began)
+		return when(newer.by.offline.touch(newer.began.Add(-forLeaders), newer.began) && newer.began.Sub(x.known[1]) >= forEarlier-unsure, orderEnd)
+	case newer.began.Sub(j.byID[newer.story].known[0]) >= forEarlier-unsure: // A new beginning waits only for a while.
+		return orderNext
+	default: // The earlier notice may have been lost with its sender.
+		return when(j.rough.touch(x.known[0], newer.began), orderFault)
 	}
 }
 
@@ -116,7 +131,7 @@ func (j *judge) mayOvertake(newer, stale *line) bool {
 func (j *judge) openIsClosed() {
 	for _, x := range j.stories {
 		for _, to := range everybody {
-			if x.until.Before(never) && j.owedAtOnce(x, to) && !slices.ContainsFunc(j.inbox[box{to, x.topic}], func(l *line) bool { return j.tells(l, x) }) {
+			if x.until.Before(never) && j.neverTold(x, to) {
 				j.broken(2, to, x.topic, x.until, "%s was owed, and is over: no message says so", x.id)
 			}
 		}
@@ -141,13 +156,14 @@ func (j *judge) pairs(b box, l *line, lines []*line) {
 	if slices.ContainsFunc(lines, func(k *line) bool { return j.tells(k, x) && (k.Ends != l.Ends || k.whole()) }) {
 		return
 	}
-	if !l.Ends && j.settled(b.to, x.until).Before(j.end) && !j.uncorrectable(l) {
+	if !l.Ends && j.settled(b.to, x.until).Before(j.end) && !j.excused(j.uncorrectable(l)) {
 		j.broken(2, b.to, b.topic, l.arrived, "%s of %s is never followed by its end", l.state(), l.story)
 	}
 	meanwhile := func(k *line) bool { // Only the log says later that this beginning was of another story.
 		return k.turn && !k.Ends && (k.began.After(x.since) && k.began.Before(x.until) || l.turn)
 	}
-	if l.Ends && !slices.ContainsFunc(lines, meanwhile) && j.firstAttempt(x, func(m *message) bool { return m.to == b.to && m.unclear }) == nil {
+	unclear := j.firstAttempt(x, func(m *message) bool { return m.to == b.to && m.unclear })
+	if l.Ends && !j.excused(when(slices.ContainsFunc(lines, meanwhile), bareEndByTurn), when(unclear != nil, bareEndLostReply)) {
 		j.broken(2, b.to, b.topic, l.arrived, "%s of %s goes to somebody who never got its beginning", l.state(), l.story)
 	}
 }
@@ -158,9 +174,9 @@ func (j *judge) incidents(b box, lines []*line) {
 	for _, l := range lines {
 		switch {
 		case l.Ends:
-			open = slices.DeleteFunc(open, func(k *line) bool { return k.Incident == l.Incident || slices.Contains(l.Closes, k.Incident) })
+			open = slices.DeleteFunc(open, l.closes)
 		case l.state() != stateAcknowledged && !slices.ContainsFunc(open, func(k *line) bool { return k.Incident == l.Incident }):
-			if i := slices.IndexFunc(open, isFlapping); i >= 0 && j.calm(open[i].began, l.arrived) {
+			if i := slices.IndexFunc(open, isFlapping); i >= 0 && !j.excused(when(!j.calm(open[i].began, l.arrived), secondIncident)) {
 				j.broken(2, b.to, b.topic, l.arrived, "a check that flaps has the incidents %s and %s", open[i].Incident, l.Incident)
 			}
 			open = append(open, l)
@@ -173,10 +189,8 @@ func (j *judge) incidents(b box, lines []*line) {
 		}
 	}
 	for _, l := range open {
-		if l.items[0].Bulletin != nil && l.by.stood.touch(l.checked, l.arrived) {
-			continue // A limit: warnings have no corrections.
-		}
-		if j.settled(b.to, over).Before(j.end) && !j.flaps(b, j.end.Add(-patience)) && !j.uncorrectable(l) {
+		stale := when(l.items[0].Bulletin != nil && l.by.stood.touch(l.checked, l.arrived), staleWarning)
+		if j.settled(b.to, over).Before(j.end) && !j.flaps(b, j.end.Add(-patience)) && !j.excused(stale, j.uncorrectable(l)) {
 			j.broken(2, b.to, b.topic, l.arrived, "the incident %s stays open", l.Incident)
 		}
 	}
@@ -193,7 +207,7 @@ func (j *judge) acknowledgements() {
 		}
 		by := j.settled(pager, x.answered[0].from)
 		heard := slices.ContainsFunc(j.inbox[box{pager, l.topic}], func(k *line) bool { return k.story == x.id && k.Acknowledged })
-		if !heard && x.answered[0].contains(by, by) && x.contains(by, by) && by.Before(j.end) && !j.uncorrectable(l) {
+		if !heard && x.answered[0].contains(by, by) && x.contains(by, by) && by.Before(j.end) && !j.excused(j.uncorrectable(l)) {
 			j.broken(2, l.to, l.topic, by, "the incident manager doesn't learn that %s is acknowledged", x.id)
 		}
 	})
@@ -204,7 +218,8 @@ func (j *judge) withheldIsSent() {
 	j.report(3)
 	j.lines(func(l *line, x *story, _ []*line) {
 		from := earlier(x.decided, x.known[0]).Add(-unsure)
-		if !l.Ends && !l.correction && j.planned(x.host).contain(from, l.began.Add(unsure)) && j.calm(from, l.began) && l.state() != stateAcknowledged {
+		covered := !l.Ends && !l.correction && l.state() != stateAcknowledged && j.planned(x.host).contain(from, l.began.Add(unsure))
+		if covered && !j.excused(when(!j.calm(from, l.began), missedSilence)) {
 			j.broken(3, l.to, l.topic, l.began, "%s of %s is sent during a silence or maintenance", l.state(), l.story)
 		}
 	})
@@ -221,11 +236,9 @@ func (j *judge) checksBeforeWaking() {
 			return
 		}
 		tried := j.firstAttempt(x, func(m *message) bool { return m.to == l.to && m.began.Before(ended.Add(-unsure)) })
-		if tried != nil && !j.calm(x.decided.Add(-unsure), tried.began) {
-			return // It is a retry: a mailer that couldn't know the reason hasn't held it back.
-		}
+		retry := tried != nil && !j.calm(x.decided.Add(-unsure), tried.began) // A mailer that couldn't know the reason hasn't held it back.
 		answers := j.calm(l.began, l.began) && !j.real && !slices.ContainsFunc(j.nodes, func(n *node) bool { return n.slowUntil.After(ended.Add(-unsure)) })
-		if answers && l.began.Sub(ended) < checkedIn(x.host)-unsure {
+		if !j.excused(when(retry, uncheckedRetry), when(!answers || l.began.Sub(ended) >= checkedIn(x.host)-unsure, uncheckedWaking)) {
 			j.broken(4, l.to, l.topic, l.began, "%s of %s was held back, and the check has been up since before that ended", l.state(), l.story)
 		}
 	})
@@ -250,7 +263,7 @@ func (j *judge) wordsAreCurrent() {
 	j.lines(func(l *line, x *story, _ []*line) {
 		knows := func(at time.Time) bool { // The sender has heard of it, or has had the time to read it.
 			since := later(at.Add(-heard), l.began.Add(-recovery))
-			return l.began.Sub(at) > heard && !l.by.offline.touch(since, l.began)
+			return l.began.Sub(at) > heard && !j.excused(when(l.by.offline.touch(since, l.began), oldWords))
 		}
 		switch {
 		case l.Ends && x.place > 0 && x.known[1].After(l.began):
@@ -272,29 +285,34 @@ func (j *judge) escalationCounts() {
 			return (y == x || y.place == 0 && y.topic == x.topic) && j.firstAttempt(y, func(m *message) bool { return m.turn }) != nil
 		})
 		instead := l.instead || l.whole() && j.substitutes[events.NoticeID(x.id, events.Opened, l.to)] // Its end has overtaken it.
-		if instead || l.correction || byTurn || l.Ends && !l.whole() || slices.ContainsFunc(before, func(k *line) bool { return j.tells(k, x) }) || j.flapped(x) {
+		if instead || l.correction || l.Ends && !l.whole() || slices.ContainsFunc(before, func(k *line) bool { return j.tells(k, x) }) || j.flapped(x) {
 			return
 		}
-		counts := x.decided
+		promised, counts := x.decided, x.decided
 		if first := j.firstAttempt(x, func(*message) bool { return true }); j.atOnce() {
 			missed := j.firstAttempt(x, func(m *message) bool { return m.began.Before(first.replied.Add(unsure)) && j.missedFailure(m) }) // Each recipient has one.
-			if counts = earlier(first.began, x.known[0].Add(latest)); missed != nil {
+			promised = earlier(first.began, x.known[0].Add(latest))
+			if counts = promised; missed != nil {
 				counts = earlier(counts, x.from)
 			}
 		}
-		switch delay, ok := j.soonest(l.to, x.decided.Add(-unsure), l.began.Add(unsure)); {
+		delay, ok := j.soonest(l.to, x.decided.Add(-unsure), l.began.Add(unsure))
+		early := func(from time.Time) bool { return delay > 0 && l.began.Add(unsure).Before(from.Add(delay)) }
+		answered := delay > 0 && x.answered.contain(counts.Add(delay-unsure), l.began)
+		switch {
+		case (!ok || early(promised) || answered) && j.excused(when(byTurn, earlyByTurn)):
 		case !ok:
 			j.broken(6, l.to, l.topic, l.began, "%s of %s goes to somebody who was never due", l.state(), l.story)
-		case delay > 0 && l.began.Add(unsure).Before(counts.Add(delay)):
+		case early(promised) && !j.excused(when(!early(counts), missedAttempt)):
 			j.broken(6, l.to, l.topic, l.began, "%s of %s comes %v after the first attempt, want %v", l.state(), l.story, l.began.Sub(counts), delay)
-		case delay > 0 && x.answered.contain(counts.Add(delay-unsure), l.began) && j.calm(x.answered[0].from, l.began):
+		case answered && !j.excused(when(!j.calm(x.answered[0].from, l.began), missedAck)):
 			j.broken(6, l.to, l.topic, l.began, "%s escalates although it is acknowledged", l.story)
 		}
 	})
 }
 
-// missedFailure reports whether an attempt has failed, and a mailer couldn't hear that or has started since. A limit: it counts from when
-// the notice was queued.
+// missedFailure reports whether an attempt has failed, and a mailer couldn't hear that or has started since. It counts from when the
+// notice was queued.
 func (j *judge) missedFailure(m *message) bool {
 	missed := func(n *node) bool {
 		until := m.replied.Add(time.Second)
@@ -310,7 +328,7 @@ func (j *judge) onCallHears() { j.report(7) }
 func (j *judge) fallbackIsOther() {
 	for _, x := range j.stories {
 		for _, f := range j.servers {
-			until := x.from.Add(2*j.timing.Unreached + patience)
+			until := x.from.Add(2*unreached + patience)
 			if f.refusal != nil && f.refusal.failure.Fault == outbox.BadAddress {
 				until = x.from.Add(2 * patience)
 			}

@@ -25,7 +25,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// failedOnce has every seed whose story has ever broken a rule. Add each new one, with the fault that it found.
+// failedOnce has every seed whose story has ever broken a rule. Add each new one, with the fault that it found, and add
+// the limits that its story needs to the ceilings.
 var failedOnce = []uint64{
 	31,     // An arbiter that had been frozen took results from half a minute for votes of one moment.
 	566,    // People were notified of an outage without a majority, and never of its end.
@@ -325,11 +326,16 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 	if *seed != 0 {
 		return // TestStories plays that story alone.
 	}
+	excuses := tally{}
 	for _, s := range failedOnce {
-		for _, f := range New(s).Run() {
+		w := New(s)
+		for _, f := range w.Run() {
 			t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
 		}
+		excuses.add(s, w)
 	}
+	fmt.Fprintf(os.Stderr, "limits in %d stories that failed once:\n%v", len(failedOnce), excuses)
+	excuses.check(t, "the stories that failed once", func(c ceiling) int { return c.failedOnce })
 }
 
 // No story breaks a rule.
@@ -337,17 +343,18 @@ func TestStories(t *testing.T) {
 	if *seed != 0 {
 		w := New(*seed).Traced()
 		failures := w.Run()
-		fmt.Print(w.Trace())
+		fmt.Printf("%slimits: %v\n", w.Trace(), w.excuses)
 		for _, f := range failures {
 			t.Error(f)
 		}
 		return
 	}
 	var (
-		mu   sync.Mutex
-		sum  = Stats{}
-		next = *first
-		all  sync.WaitGroup
+		mu             sync.Mutex
+		sum            = Stats{}
+		excuses, fixed = tally{}, tally{} // of all stories, and of those that the gate plays
+		next           = *first
+		all            sync.WaitGroup
 	)
 	take := func() (uint64, bool) {
 		mu.Lock()
@@ -367,6 +374,9 @@ func TestStories(t *testing.T) {
 				for what, n := range w.Stats {
 					sum[what] += n
 				}
+				if excuses.add(s, w); s >= 1 && s <= gateSeeds {
+					fixed.add(s, w)
+				}
 				for _, f := range failures {
 					t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
 				}
@@ -375,7 +385,8 @@ func TestStories(t *testing.T) {
 		})
 	}
 	all.Wait()
-	fmt.Fprintf(os.Stderr, "%d stories: %v\n", next-*first, sum)
+	fmt.Fprintf(os.Stderr, "%d stories: %v\nlimits:\n%v", next-*first, sum, excuses)
+	fixed.check(t, "the stories of the gate", func(c ceiling) int { return c.gate })
 	for _, what := range mustHappen {
 		if sum[what] == 0 && next-*first >= 300 {
 			t.Errorf("this never happened: %s", what)
@@ -399,7 +410,7 @@ func TestSameSeedSameStory(t *testing.T) {
 		a.Run()
 		b.Run()
 		unread.Run()
-		if a.Trace() != b.Trace() || len(a.Trace()) < 1000 || !maps.Equal(a.Stats, unread.Stats) {
+		if a.Trace() != b.Trace() || len(a.Trace()) < 1000 || !maps.Equal(a.Stats, unread.Stats) || !maps.Equal(a.excuses, unread.excuses) {
 			t.Errorf("two stories of seed %d differ, or there is none", s)
 		}
 	}

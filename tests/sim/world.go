@@ -40,7 +40,6 @@ type World struct {
 	detailed bool // messages have their whole text
 	jitter   float64
 	flapping int // see quiet.New
-	timing   outbox.Timing
 
 	nodes []*node
 	hosts []*host
@@ -65,6 +64,7 @@ type World struct {
 
 	trace    *bytes.Buffer // nil: nobody reads it
 	failures []string
+	excuses  map[limit]int // how often the judge has accepted each limit
 	Stats    Stats
 }
 
@@ -89,12 +89,12 @@ type seen struct {
 func New(seed uint64) *World {
 	w := &World{
 		rng: rand.New(rand.NewPCG(seed, 0x646d6f6e69746f72)), now: start, end: start.Add(faulty + epilogue),
-		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0, timing: outbox.DefaultTiming,
-		runs: map[string]run{}, saw: map[seen][]run{}, agree: 2, Stats: Stats{}, substitutes: map[string]bool{},
+		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0,
+		runs: map[string]run{}, saw: map[seen][]run{}, agree: 2, Stats: Stats{}, excuses: map[limit]int{}, substitutes: map[string]bool{},
 	}
-	w.net.w, w.timing.Unreached = w, 2*time.Minute
+	w.net.w = w
 	if w.chance(0.12) {
-		w.flapping, w.end = quiet.FlapsAfter, w.end.Add(quiet.SteadyAfter)
+		w.flapping, w.end = quiet.FlapsAfter, w.end.Add(steadyAfter)
 	}
 	members := pick(w, 3, 3, 3, 3, 4, 5)
 	for i := range members {

@@ -9,6 +9,7 @@
 //	parcel.go   asks the leaders once (check.go), takes along what waits, and keeps the order of the messages about a check
 //	compose.go  chooses the words, at the moment of sending (send.go)
 //	settle.go   records what happened (record.go), and then gives up the permit
+//	doubt.go    marks a message that may have arrived after a later one, and says which correction is owed
 //
 // The promises, for each recipient. tests/sim checks them from the inboxes alone.
 //
@@ -22,5 +23,69 @@
 //  8. A fallback is somebody else.
 //  9. Merging loses nothing.
 //  10. Nothing is lost. A message is doubled only if its sender died, froze or was cut off between its last check and the record, the
-//     server's reply was lost, the mailers can't hear each other or the logs, or a mailer of an older version takes part.
+//     server's reply was lost, or the mailers can't hear each other or the logs.
+//
+// # Limits
+//
+// The promises hold except for these limits. The judge in tests/sim accepts exactly these, under the same names, and counts each. Only a lost
+// notification or an untrue last message earns a new rule here. A rare double or a needless correction becomes one more limit.
+//
+// A message may arrive twice (promise 10):
+//
+//   - double after a lost reply: the server may have accepted the message, so it is sent again.
+//   - double after a crash or freeze: the sender died or froze between its last check and the record.
+//   - double after a thaw: a mailer that thaws completes its write of a record, while another one is sending that notice.
+//   - double of a cut-off sender: it couldn't keep its permit while its message was under way.
+//   - double without the leaders: they didn't answer one of two senders, whose messages were under way at the same time.
+//   - double across a split: the second sender could hear neither the first one nor the logs.
+//   - double of a silent turn: the server of a turn didn't reply for 15 s, and another mailer sent the same.
+//   - double under another id: two arbiters decided the same outage, and the sender couldn't read the log that says so.
+//
+// An older message may arrive after a newer one (promise 1):
+//
+//   - order of a double: the second copy of a message follows a later message.
+//   - order after a lost reply: nobody knew that the newer message had arrived.
+//   - order after a crash or freeze: the sender of the older message died or froze after its last check.
+//   - order across a split: one sender could hear neither the other one nor the logs.
+//   - order of a silent turn: the newer message stopped waiting for a turn whose server didn't reply for 15 s.
+//   - order after an edit: the recipient was added or removed meanwhile, and mailers read different configurations.
+//   - order after an uncommitted end: a correction takes back an end that was sent by turn, and isn't in the log.
+//   - order of an impatient end: while the leaders are away, an end waits only 30 s for its beginning.
+//   - order of an impatient outage: an outage waits only 30 s for the messages about the one before it.
+//   - order of outages in a fault: a node, a link or the bus failed between the beginning of one outage and the message about the next.
+//
+// The last message may stay untrue, or a beginning may get no end (promises 1 and 2):
+//
+//   - dead sender: it died before it could tell the others of its message, or queue the correction.
+//   - unanswered turn: a message by turn got no reply, and its sender has ended since. Nobody else knew of the attempt.
+//   - no journal: the sender's disk had failed, and it restarted before it could tell the others.
+//   - no disks: after a message by turn, all nodes died before any of them had a disk that works.
+//   - stale warning: a frozen mailer sent a warning after its end. Warnings have no corrections, so the incident stays open.
+//
+// A message may be late, or missing (promises 3, 6, 7, 8 and 10):
+//
+//   - late news: while a node, a link, the bus or the recipient's server fails, and for a while afterwards, news may take over 55 s.
+//   - late end: so may the message that a problem is over.
+//   - late correction: an untrue message stays the last one until its sender can reach the others again.
+//   - retry without a majority: a notice that waits as a record isn't sent by turn. It waits for the majority.
+//   - turn in a split: a turn may take over two minutes if nodes start, die or can't hear each other meanwhile.
+//   - unread edit: no turn notifies somebody who was added, or put on call, by an edit that no node has read.
+//   - missed removal: a node that has missed the removal of a silence goes by that silence. Nobody may hear of a short outage then.
+//
+// A message may be needless, early, or say too little:
+//
+//   - needless correction: the message before it said the same, but no mailer could tell which had arrived last (promise 1).
+//   - bare end after a turn: an end goes to somebody who got the beginning of another outage of the check by turn (promise 2).
+//   - bare end after a lost reply: an end goes to somebody whose beginning got no reply, and never arrived (promise 2).
+//   - second incident: after a fault, a check that flaps may have two incidents (promise 2).
+//   - missed silence: during or after a fault, a message may be sent in spite of a silence or maintenance (promise 3).
+//   - unchecked retry: a notice whose first attempt was made during a fault is retried without a new run of its check (promise 4).
+//   - unchecked waking: the check's new result, or the end of its outage, didn't come in time, so somebody is woken in doubt (promise 4).
+//   - old words: a sender that was cut off hasn't heard of an end or an acknowledgement (promise 5).
+//   - escalation by turn: without a majority, somebody may be notified before they are due (promise 6).
+//   - missed attempt: a mailer that has missed the first failed attempt counts from when the notice was queued (promise 6).
+//   - missed acknowledgement: during or after a fault, an acknowledged outage may escalate (promise 6).
+//   - unmerged escalations: those of one host have a message each if their outages began over 1 s apart, or calls are slow (promise 9).
+//   - unmerged reminders: those of one host drift apart if clocks differ (promise 9).
+//   - unmerged in a fault: escalations and reminders of one host may have a message each if anything has failed (promise 9).
 package outbox
