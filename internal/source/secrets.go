@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -24,12 +25,7 @@ func (s Secrets) Ring() *key.Ring {
 }
 
 // KeyID returns the fingerprint of the key in use, "" if there is none.
-func (s Secrets) KeyID() string {
-	if ids := s.Ring().IDs(); len(ids) > 0 {
-		return ids[0]
-	}
-	return ""
-}
+func (s Secrets) KeyID() string { return store.KeyID(s.Ring()) }
 
 // openOutdated decrypts a text if another key than that in use has encrypted it. It returns nil if that key isn't
 // accepted any more: then dmonitor status says who can't be notified.

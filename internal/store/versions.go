@@ -116,7 +116,7 @@ func (s Versions) Add(ctx context.Context, h History, d Draft, ring *key.Ring) (
 	}
 	others = slices.DeleteFunc(others, func(o History) bool { return o.Source == h.Source })
 	needed, taken := piecesOf(others...)
-	next := h.withKey(keyID(ring))
+	next := h.withKey(KeyID(ring))
 	next.Versions = append(slices.Clone(h.Versions), v)
 	next = next.pruned(v.Time, min(sourceBytes, allBytes-taken))
 	own, bytes := piecesOf(next)

@@ -35,7 +35,8 @@ var ErrLost = errors.New("its files can't be read")
 
 func pieceSubject(id string) string { return events.RecordSubject(pieceRecord, id) }
 
-func keyID(ring *key.Ring) string {
+// KeyID returns the fingerprint of the key in use, "" if there is none.
+func KeyID(ring *key.Ring) string {
 	if ids := ring.IDs(); len(ids) > 0 {
 		return ids[0]
 	}
@@ -181,12 +182,12 @@ func (s Versions) Reseal(ctx context.Context, ring, earlier *key.Ring) error {
 
 func (s Versions) reseal(ctx context.Context, h History, ring, earlier *key.Ring) (err error) {
 	outdated := func(id string) bool {
-		return id != keyID(ring) && (id == "" || ring.Accepts(id) || earlier.Accepts(id))
+		return id != KeyID(ring) && (id == "" || ring.Accepts(id) || earlier.Accepts(id))
 	}
 	if !slices.ContainsFunc(h.Keys, outdated) {
 		return nil
 	}
-	if h, err = s.Put(ctx, h.withKey(keyID(ring))); err != nil { // The list must be true if this process dies halfway.
+	if h, err = s.Put(ctx, h.withKey(KeyID(ring))); err != nil { // The list must be true if this process dies halfway.
 		return err
 	}
 	pieces, _ := piecesOf(h)
@@ -196,7 +197,7 @@ func (s Versions) reseal(ctx context.Context, h History, ring, earlier *key.Ring
 			return fmt.Errorf("read the files of %s: %w", h.Source, err)
 		}
 		plain, err := openPiece(e.Data, ring, earlier)
-		if err != nil || key.SealedBy(string(e.Data)) == keyID(ring) {
+		if err != nil || key.SealedBy(string(e.Data)) == KeyID(ring) {
 			continue
 		}
 		if e.Data, err = sealPiece(plain, ring); err == nil {

@@ -171,7 +171,7 @@ func TestNoVersionIsStrandedByANewKey(t *testing.T) {
 		}
 	}
 	for _, piece := range a.pieces() {
-		if key.SealedBy(string(piece)) != keyID(a.ring) {
+		if key.SealedBy(string(piece)) != KeyID(a.ring) {
 			t.Errorf("a piece begins with %.30q", piece)
 		}
 	}
