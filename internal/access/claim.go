@@ -19,7 +19,6 @@ import (
 const (
 	SessionLife  = 30 * 24 * time.Hour
 	ProviderLife = 12 * time.Hour // of a session by single sign-on; then the provider is asked again
-	LinkLife     = time.Hour      // the default
 	MaxLinkLife  = 7 * 24 * time.Hour
 )
 

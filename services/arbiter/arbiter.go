@@ -176,15 +176,6 @@ func (a *Arbiter) Run(ctx context.Context) error {
 	return nil
 }
 
-// Views returns the state of each check as this arbiter knows it, sorted by host, then test. If the arbiter isn't running, it
-// waits and returns an error when ctx ends.
-func (a *Arbiter) Views(ctx context.Context) (views []round.View, err error) {
-	if err := a.do(ctx, func() { views = round.Overview(a.state) }); err != nil {
-		return nil, fmt.Errorf("arbiter: read the state of the checks: %w", err)
-	}
-	return views, nil
-}
-
 // Alive returns nil when the loop that owns the state has answered, or the error of ctx if it doesn't.
 func (a *Arbiter) Alive(ctx context.Context) error { return a.do(ctx, func() {}) }
 

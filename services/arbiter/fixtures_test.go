@@ -73,16 +73,11 @@ func (a *runningArbiter) view(c events.Check) round.View {
 	a.t.Helper()
 	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
 	defer stop()
-	views, err := a.Views(ctx)
-	if err != nil {
+	var v round.View
+	if err := a.do(ctx, func() { v, _ = round.ViewOf(a.state, c) }); err != nil {
 		a.t.Fatal(err)
 	}
-	for _, v := range views {
-		if v.Check == c {
-			return v
-		}
-	}
-	return round.View{}
+	return v
 }
 
 func (a *runningArbiter) logged(part string) bool { return strings.Contains(a.logs.String(), part) }

@@ -106,9 +106,6 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 // Quiet returns why people are not notified of a check now; nil: they are. Without a test, it is about the host.
 func (b *Board) Quiet(c events.Check, now time.Time) *Quiet { return b.quiet(c, now) }
 
-// Empty reports whether the board has no outages.
-func (b *Board) Empty() bool { return len(b.spans) == 0 }
-
 // Spans lists all outages, the newest first.
 func (b *Board) Spans() []Span {
 	out := []Span{}

@@ -127,11 +127,6 @@ func (b *Board) stateAt(c events.Check, def *events.Definition, turn int64, down
 	return events.StateOf(down, blind, latest)
 }
 
-// Steady reports whether the check was OK all the time.
-func (r Recent) Steady() bool {
-	return !slices.ContainsFunc(r, func(s events.CheckState) bool { return s != events.StateOK })
-}
-
 // String counts the states, the worst first: "2 down, 18 ok".
 func (r Recent) String() string {
 	var parts []string

@@ -71,9 +71,6 @@ func TestRecent(t *testing.T) {
 			if got := marks(r); len(r) != board.RecentTurns || !strings.HasSuffix(got, c.want) {
 				t.Errorf("%s (backwards: %t): %s, want %s at its end", name, backwards, got, c.want)
 			}
-			if r.Steady() != (name == "always OK") {
-				t.Errorf("%s: steady %t", name, r.Steady())
-			}
 		}
 	}
 }

@@ -49,9 +49,6 @@ type Quiet struct {
 	Silence string       `json:"silence,omitempty"` // its id
 }
 
-// Witnesses lists the sites that reported DOWN, sorted.
-func (s Span) Witnesses() []string { return events.Sites(s.Votes, events.Down) }
-
 // SharedOutput is a plugin output that some nodes have in common.
 type SharedOutput struct {
 	Nodes  []string `json:"nodes"`

@@ -44,9 +44,6 @@ const (
 	Unreached State = "not reached"
 )
 
-// States lists every state.
-var States = []State{Passed, Stopped, Unclear, Unreached}
-
 // Gate is one gate, with its reason and its proof.
 type Gate struct {
 	Name       Name              `json:"gate"`

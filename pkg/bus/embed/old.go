@@ -12,7 +12,6 @@ import (
 // Old is the store of a cluster member from the time when it was alone, opened by a separate server that listens nowhere. It is
 // only read, so that its content can be carried over into the cluster.
 type Old struct {
-	o   Options
 	dir string
 	ns  *server.Server
 }
@@ -26,7 +25,7 @@ func (o Options) openOld(ctx context.Context, dir string) (*Old, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the history in %s: %w", dir, err)
 	}
-	old := &Old{o: o, dir: dir, ns: ns}
+	old := &Old{dir: dir, ns: ns}
 	failed := make(chan error, 1)
 	ns.SetLoggerV2(newServerLog(o.Log, func(err error) {
 		select {

@@ -132,17 +132,6 @@ func Overview(s *State) []View {
 	return views
 }
 
-// Wrong returns the views of the configured checks that are down, or that too few sites can run, sorted by host, then test.
-func Wrong(s *State) (views []View) {
-	for _, c := range s.checks {
-		if c.def != nil && (c.outage != nil || len(s.able(c)) < c.def.Agree) {
-			views = append(views, s.view(c))
-		}
-	}
-	slices.SortFunc(views, func(a, b View) int { return a.Check.Compare(b.Check) })
-	return views
-}
-
 func (s *State) view(c *check) View {
 	v := View{
 		Check: c.Check, Configured: c.def != nil, Blind: c.blind, Words: c.latestVotes(),

@@ -134,10 +134,7 @@ func days(text string) int {
 }
 
 // same is findings with the same cause: one line of the digest.
-type same struct {
-	key string
-	all []Finding
-}
+type same struct{ all []Finding }
 
 // group joins findings with the same reason, and if something expires, at the same time: a certificate on many hosts is one line.
 func group(all []Finding) (groups []*same) {
@@ -149,7 +146,7 @@ func group(all []Finding) (groups []*same) {
 		}
 		key := f.Test + "\n" + reason + "\n" + expiry.FindString(f.text())
 		if by[key] == nil {
-			by[key] = &same{key: key}
+			by[key] = &same{}
 			groups = append(groups, by[key])
 		}
 		by[key].all = append(by[key].all, f)

@@ -347,19 +347,3 @@ func Parse(t testing.TB, data []byte) Parsed {
 		}
 	}
 }
-
-// FailureAnswer is a reply whose enhanced status code is part of the text.
-type FailureAnswer struct { //nolint:errname // It is what a server says.
-	Code int
-	Text string
-}
-
-func (f *FailureAnswer) Error() string { return f.Text }
-
-// UnwrapAnswer converts a FailureAnswer to the error that the server sends.
-func UnwrapAnswer(err error) error {
-	if f, ok := errors.AsType[*FailureAnswer](err); ok {
-		return &smtp.SMTPError{Code: f.Code, EnhancedCode: smtp.NoEnhancedCode, Message: f.Text}
-	}
-	return err
-}
