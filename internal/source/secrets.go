@@ -89,7 +89,8 @@ func (s Secrets) sealFiles(files []events.Secret, values map[string]events.Secre
 	return out, nil
 }
 
-// addAddresses puts the addresses of hosts into their checks with secrets, for schedulers that don't do that. The hosts must be sorted.
+// addAddresses puts the addresses of hosts into their checks with secrets, as nodes of format 3 do. Otherwise their copy of such a check
+// would be in conflict with ours. The hosts must be sorted.
 func addAddresses(c *events.Contribution) {
 	for i := range c.Checks {
 		d := &c.Checks[i]

@@ -11,8 +11,7 @@ import (
 )
 
 // Host names are compared without case, but subjects, the log and the history keep it. So each node publishes its hosts in the
-// spelling that they already have on the bus. Then every reader of the configuration sees one check, also nodes of releases that
-// compare with case.
+// spelling that they already have on the bus. Then every reader of the configuration sees one check.
 
 // Spelling maps host names in lower case to their spelling on the bus.
 type Spelling map[string]string
@@ -148,43 +147,4 @@ func (s Spelling) problems(in confdir.Problems) confdir.Problems {
 		}
 	}
 	return out
-}
-
-// forOldNodes adds patterns to a recipient for mailers of older releases, which compare with case. For each host that
-// matches only without regard to case it adds the pattern in capitals or small letters, or else the host's name.
-func (s Spelling) forOldNodes(r events.Recipient) events.Recipient {
-	if len(r.Hosts) == 0 || slices.ContainsFunc(r.Hosts, func(p string) bool { return events.GroupOf(p) != "" }) {
-		return r // They notify it about every host.
-	}
-	matches := func(globs []string, host string) bool {
-		return slices.ContainsFunc(globs, func(g string) bool { ok, _ := path.Match(g, host); return ok })
-	}
-	globs := slices.Clone(r.Hosts)
-	for _, key := range sortedKeys(s) {
-		host := s[key]
-		if anyTest := (events.Recipient{Hosts: r.Hosts}); !anyTest.Wants(events.Check{Host: host}) || matches(globs, host) {
-			continue
-		}
-		more := host
-		for _, g := range r.Hosts {
-			for _, variant := range []string{strings.ToUpper(g), strings.ToLower(g)} {
-				if matches([]string{variant}, host) {
-					more = variant
-				}
-			}
-		}
-		if len(globs) < events.MaxList {
-			globs = append(globs, more)
-		}
-	}
-	r.Hosts = globs
-	return r
-}
-
-func sortedKeys(s Spelling) (keys []string) {
-	for k := range s {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
-	return keys
 }
