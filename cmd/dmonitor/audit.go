@@ -32,7 +32,7 @@ func (c auditCmd) Run(a *app) error {
 	defer cancel()
 	all, err := store.NewAudit(b).List(ctx, f)
 	if err != nil {
-		return hintError{fmt.Errorf("%w: %w", errBusGone, err), "is this node upgraded, and has it had a majority since? dmonitor status shows that"}
+		return hintError{fmt.Errorf("%w: %w", errBusGone, err), "has this node had a majority yet? dmonitor status shows that"}
 	}
 	if c.JSON {
 		return printJSON(a.stdout, all, nil)

@@ -7,8 +7,6 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
-
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // A client is a bus that embeds nothing and only connects to a member. It creates no stream.
@@ -59,9 +57,6 @@ func (client) setNodes([]string) error {
 
 func (c client) prepare(ctx context.Context) error {
 	for _, want := range streams(1) {
-		if want.Name == events.StreamBeats || want.Name == events.StreamAudit {
-			continue // Members of an older version lack them.
-		}
 		s, err := c.findStream(ctx, want.Name)
 		if err == nil {
 			err = checkLeader(want, s.CachedInfo().Cluster)
@@ -72,9 +67,6 @@ func (c client) prepare(ctx context.Context) error {
 	}
 	c.formed.Store(true)
 	for _, want := range consumers() {
-		if want.Durable == events.ConsumerChannels {
-			continue // Members of an older version lack it; then there is no such recipient yet.
-		}
 		if _, err := c.consumer(ctx, want); err != nil {
 			return err
 		}

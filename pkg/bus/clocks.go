@@ -57,7 +57,7 @@ func outvoted(members int, reports []memberReport) time.Duration {
 	for _, r := range reports {
 		agree := 0
 		for _, other := range reports {
-			if !other.Now.IsZero() && other.offset.Abs() > clockSlack && (other.offset-r.offset).Abs() <= clockSlack {
+			if other.offset.Abs() > clockSlack && (other.offset-r.offset).Abs() <= clockSlack {
 				agree++
 			}
 		}
@@ -88,7 +88,7 @@ func clockProblem(me string, reports []memberReport) (p *events.Problem, known b
 	var offsets []time.Duration
 	others := 0
 	for _, r := range reports {
-		if r.Name == me || r.Now.IsZero() {
+		if r.Name == me {
 			continue
 		}
 		if others++; r.offset.Abs() > clockSlack {

@@ -8,7 +8,6 @@ import (
 
 func TestClockProblem(t *testing.T) {
 	t.Parallel()
-	const old = time.Duration(-1) // a release that doesn't report its time
 	asked := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
 		theirs []time.Duration // the clocks of b, c and d, after the question
@@ -19,20 +18,16 @@ func TestClockProblem(t *testing.T) {
 		"all agree":              {[]time.Duration{time.Second, -time.Second}, 0, "", false},
 		"slow answers":           {[]time.Duration{20 * time.Second, 30 * time.Second}, time.Minute, "", false},
 		"another one is off":     {[]time.Duration{0, 5 * time.Minute}, 0, "", false},
-		"only older releases":    {[]time.Duration{old, old}, 0, "", false},
 		"behind":                 {[]time.Duration{5 * time.Minute, 5 * time.Minute}, time.Millisecond, "behind b, c,", true},
 		"ahead":                  {[]time.Duration{-5 * time.Second, -5 * time.Second}, time.Millisecond, "ahead of b, c,", true},
-		"one against one":        {[]time.Duration{old, time.Hour}, 0, "behind c,", false},
+		"one against one":        {[]time.Duration{time.Hour}, 0, "behind b,", false},
 		"two against two":        {[]time.Duration{0, time.Hour, time.Hour}, 0, "behind c, d,", false},
 		"all differ":             {[]time.Duration{-time.Hour, time.Hour}, 0, "b, c,", false},
 		"set while it was asked": {[]time.Duration{0, 0}, -time.Hour, "", false},
 	} {
 		reports := []memberReport{{Name: "a", Now: asked}}
 		for i, after := range c.theirs {
-			r := memberReport{Name: list("b", "c", "d")[i]}
-			if after != old {
-				r.Now = asked.Add(after)
-			}
+			r := memberReport{Name: list("b", "c", "d")[i], Now: asked.Add(after)}
 			r.offset = clockOffset(asked, r.Now, asked.Add(c.took))
 			reports = append(reports, r)
 		}

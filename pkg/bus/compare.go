@@ -14,7 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Questions on events.SubjectMembers. Members of older releases answer both with their ordinary report.
+// Questions on events.SubjectMembers.
 const (
 	askPositions = "positions" // the report has the positions of the member's copies
 	askRepair    = "repair "   // + <node>: only that member answers, with repaired
@@ -76,7 +76,7 @@ func Repair(ctx context.Context, b *Bus, node string) error {
 			return fmt.Errorf("repair node %s: %s", node, events.CleanText(r.Refusal, events.MaxReason))
 		}
 	}
-	return fmt.Errorf("repair node %s: no node with this name answers, or its version can't do this", node)
+	return fmt.Errorf("repair node %s: no node with this name answers", node)
 }
 
 // repair answers askRepair.

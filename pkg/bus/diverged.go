@@ -66,7 +66,7 @@ func (d *divergence) see(me string, reports []memberReport, now time.Time) (agai
 	return again
 }
 
-// positionsOf returns the copies of a member. It returns none if its disk fails, or its release doesn't report them.
+// positionsOf returns the copies of a member. It returns none if its disk fails.
 func positionsOf(name string, reports []memberReport) positions {
 	if i := slices.IndexFunc(reports, named(name)); i >= 0 && !reports[i].diskFails() {
 		return reports[i].Positions

@@ -69,7 +69,7 @@
 //     copies (diverged.go), and their clocks (clocks.go). Both rules use only evidence that delays can't produce.
 //   - A configuration above 4 MiB is cut into at most 16,384 pieces by a hash of the host's name, so one host's checks may have 4 MiB. An
 //     edit writes each changed piece under a new key, and then the root with the checksums (config_put.go): half an edit is never in force.
-//     Readers decode only what is newer. Older nodes can't read pieces, so they never conclude that such a check was removed.
+//     Readers decode only what is newer.
 //   - A backup is the server's snapshot of each stream on disk, so a new stream needs no code there. A restore makes it the store of a node
 //     that ran alone. Each notification that was owed gets a delivery, or mailers would send it again (restore_owed.go).
 //   - New kinds of records get a subject in RECORDS, because older members reset the settings of the streams that they know.

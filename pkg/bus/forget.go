@@ -181,7 +181,7 @@ func (m *member) forget(msg *nats.Msg, node string) {
 	case errors.Is(err, ErrNotFound):
 		f.Nothing = true
 	case errors.Is(err, ErrThere):
-		f.There, f.Error = true, err.Error() // older programs know only the text
+		f.There, f.Error = true, err.Error()
 		m.log.Warn().Msgf("an operator asked to remove the node %s. It is up, so nothing was changed", node)
 	case err != nil:
 		f.Error = err.Error()

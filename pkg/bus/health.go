@@ -14,8 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Processes report problems only when they are asked, so an idle cluster needs no messages for that. Nodes of older releases
-// don't answer.
+// Processes report problems only when they are asked, so an idle cluster needs no messages for that.
 
 const (
 	healthWait = 500 * time.Millisecond // how long the processes get to answer

@@ -47,7 +47,7 @@ type memberReport struct {
 
 	Positions positions `json:"positions,omitempty"` // of its copies, if the question was askPositions
 	Diverged  []string  `json:"diverged,omitempty"`  // the streams whose copies on this member differ from the others
-	Now       time.Time `json:"now,omitzero"`        // by its clock; zero if its release doesn't report it
+	Now       time.Time `json:"now,omitzero"`        // by its clock
 
 	offset time.Duration // see clockOffset; set by the member that asked
 }

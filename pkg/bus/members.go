@@ -93,7 +93,7 @@ type Member struct {
 	Dropped []string `json:"dropped,omitempty"`
 	// Former has its former names, and when it got another one.
 	Former map[string]time.Time `json:"former,omitempty"`
-	// Disk is what is wrong with its data folder; nil: nothing, or its release doesn't report it.
+	// Disk is what is wrong with its data folder; nil: nothing.
 	Disk *events.Problem `json:"disk,omitempty"`
 	// Behind are the members that don't keep up with the logs that this one leads, each with the name of such a log.
 	Behind map[string]string `json:"behind,omitempty"`

@@ -107,9 +107,6 @@ type Bus struct {
 	passed   sync.Map // slowLog by kind of stored message, see passOver
 	shares   sync.Map // *shares by stream
 
-	statesRefused context.Context // ends when a member refuses AskStates
-	refuseStates  context.CancelFunc
-
 	mu        sync.Mutex
 	reconnect map[int]func(missed)
 	nextID    int
@@ -136,7 +133,6 @@ func Open(ctx context.Context, o Options) (*Bus, error) {
 	}
 	b := &Bus{o: o, log: o.Log, process: rand.Text(), closed: make(chan struct{}), reconnect: map[int]func(missed){}, config: configCopy{turn: make(chan struct{}, 1)}}
 	b.closing, b.begin = context.WithCancel(context.Background())
-	b.statesRefused, b.refuseStates = context.WithCancel(b.closing)
 	open := b.openClient
 	if o.embeds() {
 		open = b.openMember
@@ -222,10 +218,6 @@ func (b *Bus) disconnected(_ *nats.Conn, err error) {
 func (b *Bus) asyncError(_ *nats.Conn, sub *nats.Subscription, err error) {
 	if b.closing.Err() == nil && trustError(err) {
 		b.refused(err)
-		return
-	}
-	if refusesStates(err) {
-		b.refuseStates()
 		return
 	}
 	if b.closing.Err() != nil || !b.slow.due(time.Now()) {

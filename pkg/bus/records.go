@@ -178,7 +178,7 @@ func (b *Bus) CountWaiting(ctx context.Context) (uint64, error) {
 const headerPending = "Nats-Num-Pending"
 
 // firstWaiting counts the notices that wait as records, and returns the one that was stored first. A stream that does not exist
-// holds none, nor does one that an operator may not read because the member is of an older version.
+// holds none.
 func (b *Bus) firstWaiting(ctx context.Context) (n uint64, first events.Waiting, err error) {
 	req := directReq{Seq: 1, Next: events.AllWaiting, Batch: 1}
 	ctx, stop := context.WithTimeout(ctx, pageWait)
@@ -195,7 +195,7 @@ func (b *Bus) firstWaiting(ctx context.Context) (n uint64, first events.Waiting,
 		}
 		return err
 	})
-	if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) || b.kind == events.CredentialOperator {
+	if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) {
 		return n, first, nil
 	}
 	if err != nil {

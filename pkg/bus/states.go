@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -27,7 +26,7 @@ const (
 	headerMore = "Dmonitor-More" // "true": another message follows
 )
 
-// ErrNoStates is returned by AskStates if no arbiter answers: none has been running for a second, or all have an older version.
+// ErrNoStates is returned by AskStates if no arbiter answers: none has been running for a second.
 var ErrNoStates = errors.New("no node knows the states of all checks")
 
 // AnswerStates answers each AskStates with the parts that states sends, if any. With thousands of checks that takes a while, so it should send
@@ -70,7 +69,6 @@ func (b *Bus) AskStates(ctx context.Context, r events.StatesRequest) (*events.St
 	defer stop()
 	late := time.AfterFunc(statesWait, stop)
 	defer late.Stop()
-	defer context.AfterFunc(b.statesRefused, stop)()
 	answers := map[string][]byte{}
 	for msg, err := range b.ask(ctx, events.SubjectStates, question) {
 		if err != nil || msg.Header.Get("Status") != "" {
@@ -93,9 +91,4 @@ func (b *Bus) AskStates(ctx context.Context, r events.StatesRequest) (*events.St
 		return s, nil
 	}
 	return nil, ErrNoStates
-}
-
-// refusesStates reports whether an error is the refusal of AskStates by a member whose version doesn't know it.
-func refusesStates(err error) bool {
-	return errors.Is(err, nats.ErrPermissionViolation) && strings.Contains(err.Error(), events.SubjectStates)
 }

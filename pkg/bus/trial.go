@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -18,7 +17,7 @@ import (
 const (
 	// TrialLimit is how long a mailer may take for all test notifications of one request.
 	TrialLimit = 90 * time.Second
-	// trialStart is how long the mailers have for their first answer. Nodes of older releases never answer.
+	// trialStart is how long the mailers have for their first answer.
 	trialStart = 3 * time.Second
 	trialGrace = 5 * time.Second
 )
@@ -93,13 +92,7 @@ func (b *Bus) TabulateTrial(ctx context.Context, t events.Trial, table *events.T
 	if err := b.RunTrial(ctx, t, table.Nodes(), table.Add); err != nil {
 		return nil, err
 	}
-	var healths []events.Health
-	if len(table.Silent()) > 0 {
-		healths, _ = b.AskHealth(ctx) // Without an answer, nobody knows better.
-	}
-	return table.Final(func(node string) bool {
-		return slices.ContainsFunc(healths, func(h events.Health) bool { return h.Node == node })
-	}), nil
+	return table.Final(nil), nil
 }
 
 // trialProgress is how far the nodes are with a Trial.

@@ -46,13 +46,10 @@ func TestOperatorAsksForTestNotifications(t *testing.T) {
 	}
 }
 
-// The table has a row for every node. Nodes of the last release don't report their health. One that does has a mailer that hangs.
+// The table has a row for every node. A node that stays silent has a mailer that hangs.
 func TestTabulateTrial(t *testing.T) {
 	t.Parallel()
 	b := bustest.New(t, 1).Bus(0)
-	health, err := b.AnswerHealth(func() events.Health { return events.Health{Node: "fra"} })
-	must(t, err)
-	t.Cleanup(health.Stop)
 	trials, err := b.AnswerTrials(func(about events.Trial, answer func(events.TrialResult)) {
 		answer(events.TrialResult{Node: "nyc", Left: 1})
 		answer(events.TrialResult{Node: "nyc", Recipient: about.Recipients[0]})
@@ -60,13 +57,13 @@ func TestTabulateTrial(t *testing.T) {
 	must(t, err)
 	t.Cleanup(trials.Stop)
 	to := []string{"ops@example.com"}
-	table := events.NewTrialTable(to, []string{"fra", "nyc", "old"})
+	table := events.NewTrialTable(to, []string{"fra", "nyc", "sgp"})
 	if rows := table.Rows(); len(rows) != 3 || !rows[0].Pending || !rows[2].Pending {
 		t.Errorf("at first %+v", rows)
 	}
 	rows, err := b.TabulateTrial(within(t), events.Trial{By: "ann", Recipients: to}, table)
 	must(t, err)
-	if len(rows) != 3 || !rows[0].Delivered || rows[1].Failure != "its mailer doesn't answer" || rows[2].Failure != "too old to be asked" {
+	if len(rows) != 3 || !rows[0].Delivered || rows[1].Failure != "its mailer doesn't answer" || rows[2].Failure != rows[1].Failure {
 		t.Errorf("rows %+v", rows)
 	}
 	if rows := table.Rows(); len(rows) != 3 || rows[1].Pending || !rows[0].Pending {

@@ -69,19 +69,14 @@ func (t *TrialTable) Rows() []TrialRow {
 	return t.with(t.missing(TrialRow{Pending: true}, t.nodes))
 }
 
-// Final returns all rows when no more results come. Healthy reports whether a node reports its health: nodes of the first release don't, and
-// don't know a Trial either.
-func (t *TrialTable) Final(healthy func(node string) bool) []TrialRow {
+// Final returns all rows when no more results come. It ignores its argument, which may be nil.
+func (t *TrialTable) Final(func(node string) bool) []TrialRow {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	began := slices.DeleteFunc(slices.Clone(t.nodes), func(n string) bool { return !t.began[n] })
 	more := t.missing(TrialRow{Failure: "no answer from this node in time", Remedy: "Try again"}, began)
 	for _, n := range t.silent() {
-		r := TrialRow{Node: n, Failure: "too old to be asked", Remedy: "Upgrade dmonitor on this node"}
-		if healthy(n) {
-			r.Failure, r.Remedy = "its mailer doesn't answer", "See the log of dmonitor on this node"
-		}
-		more = append(more, r)
+		more = append(more, TrialRow{Node: n, Failure: "its mailer doesn't answer", Remedy: "See the log of dmonitor on this node"})
 	}
 	return t.with(more)
 }
