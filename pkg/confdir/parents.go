@@ -12,7 +12,7 @@ import (
 
 // A file _host may name a group among the parents: "@routers", or "@routers/ping" for one test of each host. A snapshot has these names as
 // they are in the file, because the group's list may change without the file. On the bus, and for everybody who asks what is in force, each
-// host of the group is a parent: nodes of older releases understand that, too.
+// host of the group is a parent.
 
 // validateParent is events.ValidateParent for a file, where groups are allowed, too.
 func validateParent(host, parent string) error {

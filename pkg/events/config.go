@@ -98,9 +98,7 @@ func (d Definition) Joined() Definition {
 	return d
 }
 
-// splitRecipients separates mail addresses, recipients of other channels, and rotas. A node of the first release refuses the whole
-// contribution of a node if an old field has anything but mail addresses. One of the second release would look for a program
-// notify_rota. Both skip fields that they don't know.
+// splitRecipients separates mail addresses, recipients of other channels, and rotas. Each kind has a field of its own in the released messages.
 func splitRecipients[T any](all []T, name func(T) string) (mail, channels, rotas []T) {
 	for _, r := range all {
 		switch channel, _ := ChannelOf(name(r)); channel {
@@ -139,8 +137,7 @@ type Recipient struct {
 	Holder       string      `json:"holder,omitempty"`  // the node that didn't publish its ChannelSettings, because there is no cluster key
 	Secrets      []string    `json:"secrets,omitempty"` // the secrets that its ChannelSettings name as {{secret.NAME}}, sorted
 
-	// InGroups is Hosts in a message, if Hosts names a group. Merge puts it into Hosts. Nodes that don't know groups find no Hosts then,
-	// and notify the recipient about every host: too much, but never too little.
+	// InGroups is Hosts in a message, if Hosts names a group. Merge puts it into Hosts.
 	InGroups []string `json:"in_groups,omitempty"`
 	Groups   Groups   `json:"-"` // all groups, if Hosts names one; set by Merge
 	From     string   `json:"-"` // the source whose file is in force; set by Merge

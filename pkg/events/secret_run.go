@@ -45,8 +45,7 @@ func (r Run) Unwrap() (run Run, secrets []string) {
 	return r.At(address), secrets
 }
 
-// secretsAt is At for a run of SecretsPlugin. Nodes that don't know that plugin see an argument, and add no address. So the node that has
-// the file publishes the address that it knows, and Merge replaces it.
+// secretsAt is At for a run of SecretsPlugin. The node that has the file publishes the address that it knows, and Merge replaces it.
 func (r Run) secretsAt(address string) Run {
 	if len(r.Args) != 1 {
 		return r

@@ -82,7 +82,7 @@ const (
 	BucketLeases     = "LEASES"     // one key per lease, with a time to live
 
 	ConsumerFanOut = "fan-out" // on OUTAGES and on TROUBLES: turns committed events into notices for mail addresses
-	// ConsumerChannels does the same for all other recipients. Nodes of the first release know none, and would mark an event as handled.
+	// ConsumerChannels does the same for all other recipients.
 	ConsumerChannels = "fan-out-channels"
 	ConsumerSend     = "send" // on NOTICES: sends notices as mail
 

@@ -9,8 +9,7 @@ import (
 
 // Durations for steps that aren't done in time.
 const (
-	// Grace is how long to wait for the notifications to those who are due at the beginning: they are usually on their way. If a mailer of an
-	// older version has handled the event, it doesn't know rotas.
+	// Grace is how long to wait for the notifications to those who are due at the beginning: they are usually on their way.
 	Grace = 30 * time.Second
 	// late is how long after its time a step is done as if it were on time. After that, its hours may be over, or somebody else on call.
 	late = 10 * time.Minute

@@ -179,7 +179,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	}
 	part("decide", m.decide)
 	part("follow the configuration", func(ctx context.Context) error { return m.bus.FollowCatalog(ctx, m.takeCatalogs()) })
-	// Mailers of older versions use one consumer for mail addresses and another one for channels. This one does everything for both.
+	// Each log has two consumers, and a mailer does everything for both. Mailers of format 3 read both, too, so neither may fall behind.
 	beside := func(events.Outage) bool { return true }
 	part("read outages", func(ctx context.Context) error { return m.bus.ConsumeOutages(ctx, beside, m.handOutageFirst) })
 	part("read outages for channels", func(ctx context.Context) error {

@@ -9,7 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/why"
 )
 
-// auditWait is short, because a cluster of older nodes has no audit, and the answer doesn't depend on it.
+// auditWait is short, because the answer doesn't depend on the audit.
 const auditWait = time.Second
 
 // changes reads how the check was changed before its outages.

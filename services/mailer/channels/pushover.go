@@ -59,7 +59,7 @@ func sendPushover(ctx context.Context, c *call) (reference string, f *Failure) {
 	if f := c.run(ctx, 1, [][]step{chain}); f != nil {
 		return "", f
 	}
-	c.ended(ctx, func(ctx context.Context, c *call, receipt string) *Failure { // Older nodes set no tags.
+	c.ended(ctx, func(ctx context.Context, c *call, receipt string) *Failure { // A siren that an earlier release has started may have no tag.
 		_, f := c.do(ctx, request{url: c.at("1/receipts/" + receipt + "/cancel.json"), body: token})
 		return f
 	})

@@ -193,8 +193,8 @@ func (b *Book) Told(t events.Told, now time.Time) (news bool) {
 	return b.merge(t) && !t.Queued
 }
 
-// toChannels reports whether a record is about recipients that are no mail addresses. They are kept apart, because mailers of the first
-// release can't read such a record.
+// toChannels reports whether a record is about recipients that are no mail addresses. They are kept apart, because such a record
+// has another version.
 func toChannels(t events.Told) bool {
 	return slices.ContainsFunc(t.Recipients, func(r string) bool { channel, _ := events.ChannelOf(r); return channel != "" })
 }
