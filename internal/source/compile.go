@@ -35,6 +35,9 @@ func Compile(f Folder, names Spelling, secrets Secrets, now time.Time) (events.C
 	fresh := names.snapshot(f.Snapshot)
 	fresh.Groups = confdir.HoldLists(f.Before.Groups, fresh.Groups, f.Accepted, now)
 	s := confdir.Keep(f.Before, fresh, names.problems(f.Problems)).ExpandParents()
+	for i, r := range s.Recipients {
+		s.Recipients[i] = names.forOldNodes(r)
+	}
 	recipients, err := secrets.seal(s.Recipients, s.Settings)
 	if err != nil {
 		return events.Contribution{}, err

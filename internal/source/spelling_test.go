@@ -2,6 +2,7 @@ package source
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -26,5 +27,32 @@ func TestSpellingOfOneFolder(t *testing.T) {
 	}
 	if len(got.Hosts) != 1 || got.Hosts[0].Host != "DB1" || !slices.Equal(got.Hosts[0].Parents, []string{"GW", "GW/ping", "other"}) {
 		t.Errorf("hosts %+v", got.Hosts)
+	}
+}
+
+// A recipient gets the same patterns as on a node of format 3, so equal files are no conflict during an upgrade.
+func TestPatternsForOldNodes(t *testing.T) {
+	t.Parallel()
+	names := Spelling{}
+	for _, h := range []string{"DB1", "DB2", "web1", "Mail.Example.com"} {
+		names.Add(h)
+	}
+	for _, tc := range []struct{ name, hosts, want string }{
+		{"nothing to add", "web*", "web*"},
+		{"capitals", "db*", "db* DB*"},
+		{"small letters", "WEB?", "WEB? web?"},
+		{"neither", "mail.*", "mail.* Mail.Example.com"},
+		{"everything", "", ""},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			r := events.Recipient{Address: "ops@example.com", Hosts: strings.Fields(tc.hosts), Tests: []string{"ssh"}}
+			once := names.forOldNodes(r)
+			if got := strings.Join(once.Hosts, " "); got != tc.want {
+				t.Errorf("%q, want %q", got, tc.want)
+			}
+			if twice := names.forOldNodes(once); !slices.Equal(once.Hosts, twice.Hosts) {
+				t.Errorf("the second time: %q", twice.Hosts)
+			}
+		})
 	}
 }
