@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -118,7 +119,7 @@ func orDash(d events.Millis) string {
 // uncounted lists the time that counts neither as up nor as down, with the reason. unseen is the time without a result.
 func uncounted(s events.Summary, now time.Time) string {
 	length := min(s.Period.Length(), now.Sub(s.From))
-	unseen := events.Millis(length) - s.Up - s.Down - s.Silenced - s.Blind
+	unseen := events.Millis(length) - past.Of(&s).Monitored()
 	var parts []string
 	for _, p := range []struct {
 		why string

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -40,8 +41,8 @@ type Excuses struct {
 	parents  map[events.Check]bool     // whether a check is one, as far as that was needed
 	behind   map[string][]string       // the hosts that name a host as a parent; nil: not needed yet
 	silences map[string]events.Silence
-	outages  map[events.Check][]beat.Span // oldest first; an open one has no end
-	former   map[string][]maintenance     // by host
+	outages  map[events.Check][]past.Outage // oldest first; an open one has no end
+	former   map[string][]maintenance       // by host
 }
 
 // maintenance is the windows that a host had before its file was changed. People remove that file when their work is done.
@@ -54,7 +55,7 @@ type maintenance struct {
 func NewExcuses() *Excuses {
 	return &Excuses{
 		checks: map[string][]events.Check{}, parents: map[events.Check]bool{},
-		silences: map[string]events.Silence{}, outages: map[events.Check][]beat.Span{}, former: map[string][]maintenance{},
+		silences: map[string]events.Silence{}, outages: map[events.Check][]past.Outage{}, former: map[string][]maintenance{},
 	}
 }
 
@@ -83,14 +84,16 @@ func (e *Excuses) Silence(s events.Silence) {
 	}
 }
 
-// Outage adds the latest event of a check.
+// Outage adds an event. An outage whose end was missed is dropped when a newer one is known.
 func (e *Excuses) Outage(o *events.Outage) {
-	span := beat.Span{From: o.Opened}
-	if o.Event.Ends() {
-		span.To = o.Time
+	all := e.outages[o.Check]
+	i, known := slices.BinarySearchFunc(all, o.Opened, func(x past.Outage, t time.Time) int { return x.From.Compare(t) })
+	if !known {
+		all = slices.Insert(all, i, past.Outage{})
 	}
-	all := slices.DeleteFunc(e.outages[o.Check], func(s beat.Span) bool { return s.To.IsZero() || s.From.Equal(o.Opened) })
-	e.outages[o.Check] = last(append(all, span))
+	all[i], _ = all[i].With(o)
+	newest := all[len(all)-1].From
+	e.outages[o.Check] = last(slices.DeleteFunc(all, func(x past.Outage) bool { return x.Until.IsZero() && x.From.Before(newest) }))
 }
 
 // Find implements beat.Excuses. A parent has no excuse: only its outage suppresses the notifications about the hosts behind it.
@@ -150,11 +153,8 @@ func (e *Excuses) cutOff(c events.Check, now time.Time) (all []beat.Excuse) {
 	for _, p := range parents {
 		var both []beat.Excuse
 		for _, x := range all {
-			for _, down := range e.outages[p] {
-				if down.From.Before(x.From) {
-					down.From = x.From
-				}
-				if down.To = moment.Sooner(down.To, x.To); down.From.Before(down.To) {
+			for _, o := range e.outages[p] {
+				if down := (beat.Span{From: moment.Later(o.From, x.From), To: moment.Sooner(o.Until, x.To)}); down.From.Before(down.To) {
 					both = append(both, beat.Excuse{Span: down, Why: x.Why, CutOff: true})
 				}
 			}

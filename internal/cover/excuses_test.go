@@ -55,6 +55,9 @@ func TestFind(t *testing.T) {
 		}, 0},
 		{"one of two parents", behind, func(e *Excuses) { down(e, a, 1, 0) }, 0},
 		{"both, until the first is back", behind, func(e *Excuses) { down(e, a, 1, 0); down(e, b, 2, 5); down(e, b, 7, 8) }, 5},
+		{"a beginning that comes again after its end", behind, func(e *Excuses) { down(e, a, 1, 0); down(e, b, 2, 5); down(e, b, 2, 0) }, 5},
+		{"an old outage that comes late", behind, func(e *Excuses) { down(e, a, 1, 0); down(e, b, 2, 0); down(e, b, 0, 1) }, 40},
+		{"an outage whose end was missed", behind, func(e *Excuses) { down(e, a, 1, 0); down(e, b, 2, 0); down(e, b, 7, 8) }, 0},
 		{"both, and still", behind, func(e *Excuses) { down(e, a, 1, 0); down(e, b, 2, 0) }, 40},
 		{"parents of which a recipient doesn't hear", behind, func(e *Excuses) {
 			e.Catalog(catalog(behind, "ops@example.com"), hour(0))

@@ -3,10 +3,9 @@ package view
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/summary"
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -37,9 +36,11 @@ func History(ctx context.Context, b *bus.Bus, c events.Check, of events.Period, 
 	var all []events.Summary
 	var err error
 	if of == events.Day {
-		all, err = readDays(ctx, b, c, now)
+		var s past.Series
+		s, err = Days(ctx, b, c, now)
+		all = s.AllDays()
 	} else {
-		all, err = Summaries(ctx, b, c, events.Hour, now.Truncate(time.Hour).Add(-(pastHours-1)*time.Hour))
+		all, err = Summaries(ctx, b, c, events.Hour, past.First(events.Hour, pastHours, now))
 	}
 	if err != nil {
 		return Past{}, fmt.Errorf("read the history: %w", err)
@@ -56,60 +57,32 @@ func Summaries(ctx context.Context, b *bus.Bus, c events.Check, p events.Period,
 	return all, err
 }
 
-// readDays reads the daily summaries. A day without a summary, such as today, is the sum of its hours.
-func readDays(ctx context.Context, b *bus.Bus, c events.Check, now time.Time) ([]events.Summary, error) {
-	today := now.UTC().Truncate(events.Day.Length())
-	days, err := Summaries(ctx, b, c, events.Day, today.AddDate(0, 0, 1-pastDays))
-	if err != nil {
-		return nil, err
+// Days returns the last 90 days of a check, and its hours from the first day without a summary on.
+func Days(ctx context.Context, b *bus.Bus, c events.Check, now time.Time) (s past.Series, err error) {
+	if s.Days, err = Summaries(ctx, b, c, events.Day, past.First(events.Day, pastDays, now)); err == nil {
+		s.Hours, err = Summaries(ctx, b, c, events.Hour, s.Gap(past.HoursSince(now)))
 	}
-	hours, err := Summaries(ctx, b, c, events.Hour, today.AddDate(0, 0, -7))
-	return withHours(c, days, hours), err
+	return s, err
 }
 
-// withHours adds the days for which there are only hourly summaries.
-func withHours(c events.Check, days, hours []events.Summary) []events.Summary {
-	known := map[time.Time]bool{}
-	for _, d := range days {
-		known[d.From.UTC()] = true
+// DaysAgain brings an answer of Days up to date that is less than a day old. It reads only the hours since yesterday.
+func DaysAgain(ctx context.Context, b *bus.Bus, c events.Check, old past.Series, now time.Time) (past.Series, error) {
+	hours, err := Summaries(ctx, b, c, events.Hour, past.First(events.Day, 2, now))
+	s := past.Series{Hours: hours, Days: old.Days}
+	for _, h := range old.Hours {
+		s.Add(h)
 	}
-	sums := map[time.Time]*summary.Book{}
-	for _, h := range hours {
-		day := h.From.UTC().Truncate(events.Day.Length())
-		if known[day] {
-			continue
-		}
-		if sums[day] == nil {
-			sums[day] = summary.NewDay(day)
-		}
-		sums[day].Add(h)
-	}
-	for _, day := range sums {
-		if s, ok := day.Summary(c, ""); ok {
-			days = append(days, s)
-		}
-	}
-	slices.SortFunc(days, func(a, b events.Summary) int { return a.From.Compare(b.From) })
-	return days
+	return s, err
 }
 
 // PastOf returns the history with these periods.
 func PastOf(c events.Check, all []events.Summary) Past {
 	p := Past{Check: c}
-	var up, down events.Millis
+	var sum past.Times
 	for _, s := range all {
-		up, down = up+s.Up, down+s.Down
-		p.Periods = append(p.Periods, Interval{s, available(s.Up, s.Down)})
+		sum = sum.Plus(past.Of(&s))
+		p.Periods = append(p.Periods, Interval{s, past.Of(&s).Percent()})
 	}
-	p.Available = available(up, down)
+	p.Available = sum.Percent()
 	return p
-}
-
-// available returns events.Available for JSON: nil if no time counts.
-func available(up, down events.Millis) *float64 {
-	percent, ok := events.Available(up, down)
-	if !ok {
-		return nil
-	}
-	return &percent
 }

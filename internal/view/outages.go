@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -86,14 +87,14 @@ func OutagesIn(log []bus.Committed) []Outage {
 				ID: e.Outage.Outage, Check: e.Check, State: OutageOpen, Opened: e.Opened, Agree: e.Agree, Able: e.Able, Votes: []events.NodeVote{},
 			})
 		}
-		switch o := &all[i]; {
+		o := &all[i]
+		switch paired, ends := (past.Outage{Until: o.Ended, Removed: o.State == OutageRemoved}).With(&e.Outage); {
 		case e.Event == events.Opened:
-			o.Votes = list(e.Votes)
-		case !e.Event.Ends() || o.State != OutageOpen: // An older arbiter may also close an outage that ended with its check's removal.
-		case e.Event == events.Removed:
-			o.State, o.Ended = OutageRemoved, e.Time
-		default:
-			o.State, o.Ended = OutageRecovered, e.Time
+			o.Agree, o.Able, o.Votes = e.Agree, e.Able, list(e.Votes)
+		case ends && paired.Removed:
+			o.State, o.Ended = OutageRemoved, paired.Until
+		case ends:
+			o.State, o.Ended = OutageRecovered, paired.Until
 		}
 	}
 	return all

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -74,14 +75,16 @@ func (d *Dashboard) outage(r *http.Request) (outageData, error) {
 	since := opened.Add(-time.Minute)
 	var all reads
 	all.read(r.Context(), "votes", func(ctx context.Context) error {
+		var paired past.Outage
 		return d.bus.OutagesOf(ctx, c, since, func(o bus.Committed) error {
 			if o.Outage.Outage != id {
 				return nil
 			}
 			event := o.Outage
-			if event.Event == events.Opened {
+			var ends bool
+			if paired, ends = paired.With(&event); event.Event == events.Opened {
 				data.Opening = &event
-			} else if data.Closing == nil {
+			} else if ends {
 				data.Closing = &event
 			}
 			return update(func() { one.Outage(&event) })

@@ -13,8 +13,8 @@ import (
 
 // slowReads has the answers that take long with many checks.
 type slowReads struct {
-	totals  slow[*totals]
-	hours   slow[map[events.Check][]events.Summary]
+	totals  slow[*views.Totals]
+	hours   slow[views.Unstored]
 	outages slow[[]views.Outage]
 	months  slow[*month]
 	audit   slow[[]store.AuditEntry]

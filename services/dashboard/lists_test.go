@@ -74,27 +74,3 @@ func TestCalendar(t *testing.T) {
 		t.Errorf("now %v, next %v", c.Now, c.Next)
 	}
 }
-
-// Each hour counts once in the availability, wherever it comes from, and only if it lies in the last 30 days.
-func TestTotals(t *testing.T) {
-	t.Parallel()
-	today := time.Date(2026, 12, 15, 0, 0, 0, 0, time.UTC)
-	one := func(of events.Period, hours int, up, down time.Duration) events.Summary {
-		return events.Summary{Period: of, Check: shop, From: today.Add(time.Duration(hours) * time.Hour), Up: events.Millis(up), Down: events.Millis(down)}
-	}
-	all := newTotals(today.Add(150 * time.Minute))
-	for _, s := range []events.Summary{
-		one(events.Day, -30*24, 0, 24*time.Hour), // too old
-		one(events.Day, -24, 22*time.Hour, 0), one(events.Day, -24, 22*time.Hour, 0),
-		one(events.Hour, -3, 0, time.Hour), // its day is there
-		one(events.Hour, 0, time.Hour, 0), one(events.Hour, 1, 0, time.Hour),
-	} {
-		must(t, all.add(events.Summaries{Period: s.Period, From: s.From, Part: events.SummaryPart(shop), Checks: []events.Summary{s}}))
-	}
-	if got := all.percent(shop, []events.Summary{one(events.Hour, 1, 0, time.Hour), one(events.Hour, 2, time.Hour, 0)}); got != "96.00\u202f%" {
-		t.Errorf("24 of 25 hours are %q", got)
-	}
-	if got := all.percent(mail, nil); got != "" {
-		t.Errorf("a check without a history has %q", got)
-	}
-}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -154,21 +155,21 @@ func (d *Dashboard) readPast(ctx context.Context, before map[events.Check]board.
 }
 
 func (d *Dashboard) readOne(ctx context.Context, before board.Past, c events.Check, at time.Time, days bool) (board.Past, error) {
-	read := func(of events.Period, since time.Time) (all []events.Summary, err error) {
-		err = d.bus.SummariesOf(ctx, c, of, since, func(s events.Summary) error { s.Nodes = nil; all = append(all, s); return nil })
-		return all, err
-	}
 	spans, p := board.New(), before
 	err := d.bus.OutagesOf(ctx, c, at.AddDate(0, 0, -pastDays), func(o bus.Committed) error { spans.Outage(&o.Outage); return nil })
 	p.Outages = spans.Spans()
-	if err == nil {
-		p.Hours, err = read(events.Hour, at.UTC().Truncate(events.Day.Length()).Add(-events.Day.Length()))
-	}
 	if err == nil && days {
-		p.Days, err = read(events.Day, at.AddDate(0, 0, -pastDays))
+		p.Series, err = views.Days(ctx, d.bus, c, at)
+	} else if err == nil {
+		p.Series, err = views.DaysAgain(ctx, d.bus, c, before.Series, at)
 	}
 	if err != nil {
 		return before, err
+	}
+	for _, all := range [][]events.Summary{p.Hours, p.Days} {
+		for i := range all {
+			all[i].Nodes = nil // They take most of the memory.
+		}
 	}
 	return p, nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -287,8 +288,10 @@ func TestStrip(t *testing.T) {
 		return events.Summary{Period: p, From: noon.Truncate(p.Length()).Add(-time.Duration(back) * p.Length()), Up: events.Millis(up), Down: events.Millis(down)}
 	}
 	p := board.Past{
-		Hours:   []events.Summary{sum(events.Hour, 1, 45*time.Minute, 15*time.Minute), sum(events.Hour, 0, 10*time.Minute, 10*time.Minute)},
-		Days:    []events.Summary{sum(events.Day, 1, 23*time.Hour, time.Hour)},
+		Series: past.Series{
+			Hours: []events.Summary{sum(events.Hour, 1, 45*time.Minute, 15*time.Minute), sum(events.Hour, 0, 10*time.Minute, 10*time.Minute)},
+			Days:  []events.Summary{sum(events.Day, 1, 23*time.Hour, time.Hour)},
+		},
 		Outages: []board.Span{{Opened: noon.Add(-150 * time.Minute), Closed: noon.Add(-140 * time.Minute)}, {Opened: noon.Add(-10 * time.Minute)}},
 	}
 	s := p.Strip("4 hours", events.Hour, 4, noon)

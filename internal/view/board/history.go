@@ -1,9 +1,9 @@
 package board
 
 import (
-	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -17,20 +17,14 @@ type Strip struct {
 // Slot is one hour or one day. The durations don't add up to its length if no node ran the check for some time, or if the slot hasn't
 // ended yet.
 type Slot struct {
-	From     time.Time     `json:"from"`
-	Until    time.Time     `json:"until"`
-	Up       events.Millis `json:"up_ms"`
-	Down     events.Millis `json:"down_ms"`
-	Silenced events.Millis `json:"silenced_ms"`
-	Blind    events.Millis `json:"blind_ms"`
+	From  time.Time `json:"from"`
+	Until time.Time `json:"until"`
+	past.Times
 }
-
-// Seen reports whether there is any data for the slot.
-func (s Slot) Seen() bool { return s.Up+s.Down+s.Silenced+s.Blind > 0 }
 
 // Share returns the part of the slot's known time in which the check was down, from 0 to 1.
 func (s Slot) Share() float64 {
-	all := s.Up + s.Down + s.Silenced + s.Blind
+	all := s.Monitored()
 	if all == 0 {
 		return 0
 	}
@@ -39,43 +33,22 @@ func (s Slot) Share() float64 {
 
 // Past has the data of one check from the logs.
 type Past struct {
-	Hours, Days []events.Summary
-	Outages     []Span
+	past.Series
+	Outages []Span
 }
 
 // Strip returns a strip of n slots. The last one is the present period.
 func (p *Past) Strip(name string, of events.Period, n int, now time.Time) Strip {
-	s := Strip{Name: name}
-	last := now.UTC().Truncate(of.Length())
-	var up, down events.Millis
-	for i := range n {
-		slot := p.slot(of, last.Add(-time.Duration(n-1-i)*of.Length()))
-		s.Slots = append(s.Slots, slot)
-		up, down = up+slot.Up, down+slot.Down
-	}
-	if percent, ok := events.Available(up, down); ok {
-		s.Available = &percent
-	}
-	return s
-}
-
-// slot returns one hour or day. Time that no arbiter has counted is neither up nor down, because no node ran the check. A day without a
-// summary is the sum of its hours.
-func (p *Past) slot(of events.Period, from time.Time) Slot {
-	slot := Slot{From: from, Until: from.Add(of.Length())}
-	add := func(s events.Summary) {
-		slot.Up, slot.Down, slot.Silenced, slot.Blind = slot.Up+s.Up, slot.Down+s.Down, slot.Silenced+s.Silenced, slot.Blind+s.Blind
-	}
+	all, first, slots := p.Hours, past.First(of, n, now), make([]past.Times, n)
 	if of == events.Day {
-		if i := slices.IndexFunc(p.Days, func(s events.Summary) bool { return s.From.Equal(from) }); i >= 0 {
-			add(p.Days[i])
-			return slot
-		}
+		all = p.Counting()
 	}
-	for _, h := range p.Hours {
-		if !h.From.Before(from) && h.From.Before(slot.Until) {
-			add(h)
-		}
+	past.AddUp(slots, of, first, all, past.Of)
+	s, sum := Strip{Name: name}, past.Times{}
+	for i, t := range slots {
+		from := first.Add(time.Duration(i) * of.Length())
+		s.Slots, sum = append(s.Slots, Slot{from, from.Add(of.Length()), t}), sum.Plus(t)
 	}
-	return slot
+	s.Available = sum.Percent()
+	return s
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -141,15 +142,11 @@ func (b *Board) span(outage string) *Span {
 // event is unknown.
 func (b *Board) Outage(o *events.Outage) {
 	s := b.span(o.Outage)
-	s.Check, s.Opened = o.Check, o.Opened
-	switch o.Event {
-	case events.Opened:
+	paired, ends := past.Outage{Until: s.Closed, Removed: s.Removed}.With(o)
+	s.Check, s.Opened, s.Closed, s.Removed = paired.Check, paired.From, paired.Until, paired.Removed
+	if o.Event == events.Opened {
 		s.Agree, s.Able, s.Reason, s.Votes = o.Agree, o.Able, o.Reason, cutOutputs(o.Votes)
-	default: // every other event ends an outage: it recovered, or its check was removed
-		if s.Removed { // An arbiter of an older version may also close an outage that has ended.
-			return
-		}
-		s.Closed, s.Removed = o.Time, o.Event == events.Removed
+	} else if ends {
 		s.Reason = cmp.Or(s.Reason, o.Reason)
 		s.Agree, s.Able = cmp.Or(s.Agree, o.Agree), cmp.Or(s.Able, o.Able)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -265,7 +266,7 @@ func (g *gathering) idle(ctx context.Context) error {
 	}
 	g.Idle = true
 	err := g.bus.SummariesOf(ctx, g.Check, events.Hour, hour, func(s events.Summary) error {
-		g.Idle = !s.From.Equal(hour) || s.Up+s.Down+s.Silenced+s.Blind == 0
+		g.Idle = !s.From.Equal(hour) || past.Of(&s).Monitored() == 0
 		return errEnough
 	})
 	g.Idle = g.Idle && (err == nil || errors.Is(err, errEnough))

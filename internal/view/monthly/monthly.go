@@ -8,17 +8,17 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/internal/view/report"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
-	day       = 24 * time.Hour
-	hoursKept = 7 * day  // a day less than the log keeps hourly summaries
-	daysKept  = 91 * day // likewise for daily ones
-	hourWait  = 3 * time.Second
-	settled   = time.Hour // the last hour is stored some minutes after its end
+	day      = 24 * time.Hour
+	daysKept = 91 * day // a day less than the log keeps daily summaries
+	hourWait = 3 * time.Second
+	settled  = time.Hour // the last hour is stored some minutes after its end
 )
 
 // Logs is the part of the bus that is needed for a month.
@@ -113,7 +113,7 @@ func (r *reader) summaries(ctx context.Context, cat events.Catalog) error {
 	if kept := r.now.Add(-daysKept); from.Before(kept) {
 		r.ledger.AddNote(fmt.Sprintf("the days before %s: the history no longer has them", kept.UTC().Format(time.DateOnly)))
 	}
-	if gap := r.ledger.Gap(r.now.Add(-hoursKept)); gap.Before(until) {
+	if gap := r.ledger.Gap(past.HoursSince(r.now)); gap.Before(until) {
 		if err := r.Summaries(ctx, events.Hour, gap, add); err != nil && !errors.Is(err, errEnough) {
 			return err
 		}

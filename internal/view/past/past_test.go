@@ -119,3 +119,27 @@ func TestPercent(t *testing.T) {
 		t.Errorf("%v and %v %%", *nearly.Percent(), *nearly.PercentFor(99.999))
 	}
 }
+
+// A reader of all checks counts each part of a period once, and an hour only if that part of its day is missing.
+func TestParts(t *testing.T) {
+	p, n := Parts{}, events.SummaryPart(www)
+	for i, c := range []struct {
+		of         events.Period
+		from, part int
+		counts     bool
+	}{
+		{events.Day, -24, n, true},
+		{events.Day, -24, n, false},
+		{events.Hour, -1, n, false},
+		{events.Hour, -1, n + 1, true},
+		{events.Hour, 0, n, true},
+		{events.Hour, 0, n, false},
+	} {
+		if p.Take(&events.Summaries{Period: c.of, From: hour(c.from), Part: c.part}) != c.counts {
+			t.Errorf("message %d: want %v", i, c.counts)
+		}
+	}
+	if p.Lacks(new(sum(events.Hour, -2, 1))) || p.Lacks(new(sum(events.Hour, 0, 1))) || !p.Lacks(new(sum(events.Hour, 1, 1))) || !p.Gap(hour(-24)).Equal(today) {
+		t.Errorf("only the next hour and today are missing in %v", p)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -14,7 +15,7 @@ type Ledger struct {
 	month      string
 	from, to   time.Time
 	until      time.Time // to, or now if the month isn't over
-	periods    map[period]bool
+	parts      past.Parts
 	accounts   map[events.Check]*account
 	stored     map[events.Check]events.MonthTotal // from the totals of the month, if there are some
 	outages    map[string]*outage                 // by id
@@ -23,23 +24,14 @@ type Ledger struct {
 	extra      []string                    // further notes
 }
 
-// period is an hour or a day of one part of the checks.
-type period struct {
-	events.Period
-	from time.Time
-	part int
-}
-
 // account has the times of one check.
 type account struct {
-	up, down, silenced, blind events.Millis
-	before                    bool              // it existed before the month
-	first, last               interval          // the first and the last period in which it was seen
-	began                     time.Time         // the first moment that counted; zero if only its period is known
-	downtimes                 []events.Downtime // of all periods
+	past.Times
+	before      bool              // it existed before the month
+	first, last interval          // the first and the last period in which it was seen
+	began       time.Time         // the first moment that counted; zero if only its period is known
+	downtimes   []events.Downtime // of all periods
 }
-
-func (a *account) counted() events.Millis { return a.up + a.down + a.silenced + a.blind }
 
 // interval is a period in which a check was seen, and how much of it counts.
 type interval struct {
@@ -59,7 +51,7 @@ func NewLedger(month string, now time.Time) (*Ledger, error) {
 		return nil, err
 	}
 	return &Ledger{
-		month: month, from: from, to: to, until: moment.Earlier(to, now.UTC()), periods: map[period]bool{},
+		month: month, from: from, to: to, until: moment.Earlier(to, now.UTC()), parts: past.Parts{},
 		accounts: map[events.Check]*account{}, stored: map[events.Check]events.MonthTotal{}, outages: map[string]*outage{},
 		suppressed: map[events.Check][]interval{},
 	}, nil
@@ -67,12 +59,9 @@ func NewLedger(month string, now time.Time) (*Ledger, error) {
 
 // AddSummaries adds the summaries of a day, or of an hour whose day has none.
 func (l *Ledger) AddSummaries(s events.Summaries) {
-	p := period{s.Period, s.From.UTC(), s.Part}
-	day := period{events.Day, p.from.Truncate(events.Day.Length()), s.Part}
-	if l.periods[p] || l.periods[day] {
+	if !l.parts.Take(&s) {
 		return
 	}
-	l.periods[p] = true
 	for i := range s.Checks {
 		l.add(&s.Checks[i])
 	}
@@ -80,14 +69,13 @@ func (l *Ledger) AddSummaries(s events.Summaries) {
 
 // AddHour adds the summary of an hour that isn't stored yet. Call it after AddSummaries, once for each hour of a check.
 func (l *Ledger) AddHour(s events.Summary) {
-	hour := period{events.Hour, s.From.UTC(), events.SummaryPart(s.Check)}
-	if day := (period{events.Day, hour.from.Truncate(events.Day.Length()), hour.part}); !l.periods[hour] && !l.periods[day] {
+	if l.parts.Lacks(&s) {
 		l.add(&s)
 	}
 }
 
 func (l *Ledger) add(s *events.Summary) {
-	from, counted := s.From.UTC(), s.Up+s.Down+s.Silenced+s.Blind
+	from, counted := s.From.UTC(), past.Of(s).Monitored()
 	if !from.Before(l.to) || counted == 0 {
 		return
 	}
@@ -100,7 +88,7 @@ func (l *Ledger) add(s *events.Summary) {
 		a.before = true
 		return
 	}
-	a.up, a.down, a.silenced, a.blind = a.up+s.Up, a.down+s.Down, a.silenced+s.Silenced, a.blind+s.Blind
+	a.Times = a.Plus(past.Of(s))
 	for _, d := range s.AllDowntimes() {
 		a.downtimes = events.AddDowntime(a.downtimes, d)
 	}
@@ -129,16 +117,7 @@ func (l *Ledger) AddTotals(parts []events.Month) bool {
 
 // Gap returns the first day from a moment on of which the ledger has no daily summaries. After the last day it returns the end.
 func (l *Ledger) Gap(after time.Time) time.Time {
-	known := map[time.Time]bool{}
-	for p := range l.periods {
-		known[p.from] = known[p.from] || p.Period == events.Day
-	}
-	for day := moment.Later(l.from, after.UTC().Truncate(events.Day.Length())); day.Before(l.until); day = day.Add(events.Day.Length()) {
-		if !known[day] {
-			return day
-		}
-	}
-	return l.until
+	return moment.Earlier(l.parts.Gap(moment.Later(l.from, after.UTC().Truncate(events.Day.Length()))), l.until)
 }
 
 // Until returns the end of the time that the ledger is about.
@@ -157,7 +136,7 @@ func (l *Ledger) AddNote(note string) { l.extra = append(l.extra, note) }
 func (l *Ledger) Checks() []events.Check {
 	all := map[events.Check]bool{}
 	for c, a := range l.accounts {
-		all[c] = a.counted() > 0
+		all[c] = a.Monitored() > 0
 	}
 	for c := range l.stored {
 		all[c] = true
@@ -193,7 +172,7 @@ func (l *Ledger) total(c events.Check, cat events.Catalog, outages int) events.M
 	}
 	a := l.accounts[c]
 	return events.MonthTotal{
-		Check: c, Target: definition.Target, Up: a.up, Down: a.down, Silenced: a.silenced, Blind: a.blind,
+		Check: c, Target: definition.Target, Up: a.Up, Down: a.Down, Silenced: a.Silenced, Blind: a.Blind,
 		Unmonitored: l.unmonitored(a, configured), Outages: outages,
 	}
 }
@@ -216,5 +195,5 @@ func (l *Ledger) unmonitored(a *account, configured bool) events.Millis {
 	case a.before || a.first.from != a.last.from: // else it is the same period
 		known += a.last.missing(l.until)
 	}
-	return max(events.Millis(to.Sub(from))-a.counted()-known, 0)
+	return max(events.Millis(to.Sub(from))-a.Monitored()-known, 0)
 }

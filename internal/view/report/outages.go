@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -46,24 +47,18 @@ func (l *Ledger) AddOutage(o events.Outage) {
 		known = &outage{Outage: Outage{Check: o.Check, Opened: o.Opened}}
 		l.outages[o.Outage] = known
 	}
-	switch {
-	case o.Event == events.Opened:
-		known.prove(&o)
-	case known.Ended.IsZero(): // An arbiter of an older version may also close an outage that ended with its check's removal.
-		known.Ended, known.Removed, known.End = o.Time, o.Event == events.Removed, evidence(o.Votes)
+	if paired, ends := (past.Outage{Until: known.Ended, Removed: known.Removed}).With(&o); ends {
+		known.Ended, known.Removed, known.End = paired.Until, paired.Removed, evidence(o.Votes)
 	}
+	l.AddOpening(o)
 }
 
 // AddOpening adds the opening of an outage that the ledger knows from its end.
 func (l *Ledger) AddOpening(o events.Outage) {
 	if known := l.outages[o.Outage]; known != nil && o.Event == events.Opened {
-		known.prove(&o)
+		known.proven, known.Agree, known.Sites, known.Evidence = true, o.Agree, len(o.Witnesses(events.Down)), evidence(o.Votes)
+		known.HaveSites = events.HaveSites(o.Votes)
 	}
-}
-
-func (o *outage) prove(opened *events.Outage) {
-	o.proven, o.Agree, o.Sites, o.Evidence = true, opened.Agree, len(opened.Witnesses(events.Down)), evidence(opened.Votes)
-	o.HaveSites = events.HaveSites(opened.Votes)
 }
 
 // Unproven returns when the first of those outages began whose opening wasn't read. Zero: there are none.

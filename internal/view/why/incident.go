@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -49,7 +50,7 @@ func (m *incident) from(at time.Time) time.Duration {
 
 // outages returns an incident for each outage, with all its events.
 func (e *Evidence) outages() (all []*incident) {
-	byID := map[string]*incident{}
+	byID, paired := map[string]*incident{}, map[string]past.Outage{}
 	for i := range e.Outages {
 		o := &e.Outages[i]
 		m := byID[o.Outage]
@@ -57,13 +58,12 @@ func (e *Evidence) outages() (all []*incident) {
 			m = &incident{Evidence: e, began: o.Opened, end: e.Now}
 			byID[o.Outage], all = m, append(all, m)
 		}
-		if o.Event.Ends() {
-			if m.closed == nil { // An arbiter of an older version may also close an outage that ended with its check's removal.
-				m.closed, m.end = o, o.Time
-			}
-			continue
+		var ends bool
+		if paired[o.Outage], ends = paired[o.Outage].With(o); ends {
+			m.closed, m.end = o, o.Time
+		} else if o.Event == events.Opened {
+			m.opened, m.votes = o, o.Votes
 		}
-		m.opened, m.votes = o, o.Votes
 	}
 	for _, m := range all {
 		for i := range e.Rounds {
