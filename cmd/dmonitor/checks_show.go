@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -153,20 +154,18 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 	if about != "" {
 		host.lines, host.here = lines(about, h.Edited)
 	}
-	timeout := o.of("timeout", confdir.Duration(d.Timeout.Duration()), confdir.Duration(events.DefaultTimeout), "TIMEOUT")
-	if timeout.Line == 0 && timeout.Source != "default" && d.Timeout == d.Interval {
-		timeout.Source = "no longer than the interval"
-	}
-	all := []checkSetting{
-		o.of("plugin", d.Plugin, d.Test, ""),
-		argsOf(d, h, o, host),
-		o.of("interval", confdir.Duration(d.Interval.Duration()), confdir.Duration(events.DefaultInterval), "INTERVAL"),
-		timeout,
-		o.of("agree", strconv.Itoa(d.Agree), strconv.Itoa(events.DefaultAgree), "AGREE"),
-		o.of("nodes", cmp.Or(strings.Join(d.Nodes, ", "), "all"), "all", ""),
-		o.of("sites", cmp.Or(strings.TrimPrefix(strconv.Itoa(d.Sites), "0"), "all"), "all", ""),
-		o.of("recipients", cmp.Or(strings.Join(d.Recipients, ", "), "as alert.d says"), "as alert.d says", ""),
-		o.of("remind", cmp.Or(strings.TrimPrefix(confdir.Duration(d.Remind.Duration()), "0s"), confdir.Off), confdir.Duration(events.DefaultRemind), "REMIND"),
+	all := []checkSetting{o.of("plugin", d.Plugin, d.Test, ""), argsOf(d, h, o, host)}
+	var optional []checkSetting // have no default, and follow the secrets
+	for _, s := range setting.All {
+		one := o.of(s.Key, cmp.Or(strings.Join(s.Words(&d), ", "), s.Default), s.Default, s.Variable)
+		if s.Key == "timeout" && one.Line == 0 && one.Source != "default" && d.Timeout == d.Interval {
+			one.Source = "no longer than the interval"
+		}
+		if s.Default != "" {
+			all = append(all, one)
+		} else if one.Value != "" {
+			optional = append(optional, one)
+		}
 	}
 	if d.Plugin == events.BeatPlugin {
 		all = beatSettings(o, d, all[2:])
@@ -177,10 +176,7 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 		}
 	}
 	add(o, "secrets", strings.Join(secrets, ", "))
-	if d.Target > 0 {
-		add(o, "target", strconv.FormatFloat(d.Target, 'f', -1, 64)+"%")
-	}
-	add(o, "note", d.Note)
+	all = append(all, optional...)
 	add(host, "address", h.Address)
 	add(host, "parents", strings.Join(h.Parents, ", "))
 	if d.Note == "" {

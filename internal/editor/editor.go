@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -255,19 +256,17 @@ func (r Request) Matches(c store.Check) error {
 // differences names the settings that differ. It has no arguments, which may be secret.
 func differences(a, b events.Definition) string {
 	var all []string
-	add := func(differs bool, what string) {
-		if differs {
-			all = append(all, what)
+	if a.Plugin != b.Plugin || !slices.Equal(a.Args, b.Args) {
+		all = append(all, "what is tested")
+	}
+	for _, s := range setting.All {
+		switch {
+		case !s.Differs(&a, &b):
+		case s.Key == "interval", s.Key == "timeout":
+			all = append(all, s.Key+" "+s.Plain(&b))
+		default:
+			all = append(all, s.Key)
 		}
 	}
-	add(a.Plugin != b.Plugin || !slices.Equal(a.Args, b.Args), "what is tested")
-	add(a.Interval != b.Interval, "interval "+confdir.Duration(b.Interval.Duration()))
-	add(a.Timeout != b.Timeout, "timeout "+confdir.Duration(b.Timeout.Duration()))
-	add(a.Agree != b.Agree, "agree")
-	add(a.Sites != b.Sites || !slices.Equal(a.Nodes, b.Nodes), "nodes")
-	add(!slices.Equal(a.Recipients, b.Recipients), "recipients")
-	add(a.Remind != b.Remind, "remind")
-	add(a.Target != b.Target, "target")
-	add(a.Note != b.Note, "note")
 	return strings.Join(all, ", ")
 }

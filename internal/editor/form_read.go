@@ -3,9 +3,9 @@ package editor
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -88,12 +88,13 @@ func (f *File) Settings() string {
 		b.list("args", shown.Args)
 		b.list("secrets", secrets)
 	}
-	b.key("interval", confdir.Duration(d.Interval.Duration()))
-	b.key("timeout", confdir.Duration(d.Timeout.Duration()))
-	b.key("agree", strconv.Itoa(d.Agree))
-	b.list("nodes", d.Nodes)
-	b.list("recipients", d.Recipients)
-	b.key("note", d.Note)
+	for _, s := range setting.All {
+		if s.List {
+			b.list(s.Key, s.Words(d))
+		} else {
+			b.key(s.Key, strings.Join(s.Words(d), ""))
+		}
+	}
 	return b.String()
 }
 

@@ -91,3 +91,18 @@ func FuzzForm(f *testing.F) {
 		}
 	})
 }
+
+// The editor shows every setting of a file, and the audit names each one that an editor has changed.
+func TestEverySettingIsShownAndAudited(t *testing.T) {
+	t.Parallel()
+	const text = "plugin: ssh\ninterval: 30s\ntimeout: 5s\nagree: 1\nnodes: [b, a]\nsites: 2\nrecipients: [ann@example.com]\nremind: off\ntarget: 99.9%\nnote: n\n"
+	c := events.Check{Host: "db1", Test: "ssh"}
+	empty, _ := confdir.ParseCheckText(c, nil, confdir.Defaults{})
+	full, problems := confdir.ParseCheckText(c, []byte(text), confdir.Defaults{})
+	if got := (&File{Definition: &full.Definition}).Settings(); got != text || len(problems) > 0 {
+		t.Errorf("%v; shown as\n%s", problems, got)
+	}
+	if got := differences(empty.Definition, full.Definition); got != "interval 30s, timeout 5s, agree, nodes, sites, recipients, remind, target, note" {
+		t.Errorf("the audit says %q", got)
+	}
+}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/change"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -35,7 +34,7 @@ func checkFile(c *events.Catalog, check events.Check) change.File {
 	if !fromFile(&d) {
 		return change.File{}
 	}
-	return change.File{Settings: change.OfCheck(&d, c.Hosts[check.Host].Address, confdir.Duration), Source: d.From, Edited: d.Edited}
+	return change.File{Settings: change.OfCheck(&d, c.Hosts[check.Host].Address), Source: d.From, Edited: d.Edited}
 }
 
 func loginFiles(c events.Catalog) map[string]change.File {
@@ -63,9 +62,10 @@ func sumOf(target string, all []change.Setting) string {
 // stateOf returns a fingerprint of all checks and people. It is the same on every node that has the same configuration.
 func stateOf(c events.Catalog) string {
 	var sum uint64
-	for check := range c.Checks {
-		if f := checkFile(&c, check); f.Settings != nil {
-			sum += fingerprint(check.String(), f.Settings)
+	var d events.Definition // OfCheck puts it on the heap, so all checks share one.
+	for check, one := range c.Checks {
+		if d = one; fromFile(&d) {
+			sum += fingerprint(check.String(), change.OfCheck(&d, c.Hosts[check.Host].Address))
 		}
 	}
 	for name, f := range loginFiles(c) {

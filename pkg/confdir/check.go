@@ -2,17 +2,12 @@ package confdir
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-var checkKeys = slices.Concat([]string{
-	"interval", "timeout", "agree", "plugin", "args", "nodes", "sites", "recipients", "note", "remind", "target", "off", "secrets",
-}, webKeys, beatKeys)
 
 // parseCheck reads the file of one check. An empty file means the defaults. If there is a problem, the caller ignores the
 // definition. File is the name in the problems; edited is when the file was last changed.
@@ -49,59 +44,6 @@ type checkParser struct {
 	at  map[string]int // the line of every key that is there
 
 	secrets []string // the names of the secrets that a run needs
-}
-
-func (p *checkParser) set(f field) {
-	switch f.key {
-	case "interval":
-		p.def.Interval = p.duration(f, "30s or 5m", events.MinInterval, events.MaxInterval, p.def.Interval)
-	case "timeout":
-		p.def.Timeout = p.duration(f, "5s or 500ms", events.MinTimeout, events.MaxTimeout, p.def.Timeout)
-	case "agree":
-		p.agree(f)
-	case "plugin":
-		p.plugin(f)
-	case "args":
-		p.args(f)
-	case "nodes":
-		p.def.Nodes = p.names(f, events.MaxVotes, "every node runs the check", events.ValidateNode)
-	case "sites":
-		p.def.Sites = p.count(f, events.MaxVotes)
-	case "recipients":
-		p.def.Recipients = p.names(f, events.MaxList, "alert.d decides", events.ValidateRecipient)
-	case "note":
-		p.def.Note = p.note(f)
-	case "remind":
-		p.remind(f)
-	case "target":
-		p.target(f)
-	case "off":
-		p.off = p.boolean(f)
-	case "secrets":
-		p.secretsKey(f)
-	}
-}
-
-func (p *checkParser) remind(f field) {
-	if s, ok := p.one(f); ok && strings.EqualFold(s.text, Off) {
-		p.def.Remind = 0
-		return
-	}
-	p.def.Remind = p.duration(f, "4h or off", events.MinInterval, events.MaxRemind, p.def.Remind)
-}
-
-// target reads an availability, such as 99.9%.
-func (p *checkParser) target(f field) {
-	s, ok := p.one(f)
-	if !ok {
-		return
-	}
-	percent, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(s.text, "%")), 64)
-	if err != nil || !(percent > 1 && percent <= 100) { // 0.999 is meant as a fraction
-		p.report(s.line, fmt.Sprintf("target: %s is not an availability", quoted(s.text)), "write for example 99.9%")
-		return
-	}
-	p.def.Target = percent
 }
 
 // together checks rules about several values.
@@ -148,26 +90,6 @@ func (l *lines) duration(f field, example string, low, high time.Duration, old e
 func isNumber(s string) bool {
 	_, err := strconv.ParseFloat(s, 64)
 	return err == nil
-}
-
-func (p *checkParser) agree(f field) {
-	if n := p.count(f, events.MaxAgree); n > 0 {
-		p.def.Agree = n
-	}
-}
-
-// count reads a number of sites; 0 if it is wrong.
-func (p *checkParser) count(f field, most int) int {
-	s, ok := p.one(f)
-	if !ok {
-		return 0
-	}
-	n, err := strconv.Atoi(s.text)
-	if err != nil || n < 1 || n > most {
-		p.report(s.line, fmt.Sprintf("%s: %s is not a number of sites", f.key, quoted(s.text)), fmt.Sprintf("write 1 to %d", most))
-		return 0
-	}
-	return n
 }
 
 func (p *checkParser) plugin(f field) {
@@ -222,9 +144,9 @@ func (l *lines) note(f field) string {
 	text := strings.TrimRight(strings.ReplaceAll(s.text, "\r\n", "\n"), "\n")
 	switch {
 	case len(text) > events.MaxNote:
-		l.report(s.line, fmt.Sprintf("note: %d bytes", len(text)), fmt.Sprintf("at most %d are allowed", events.MaxNote))
+		l.report(s.line, fmt.Sprintf("%s: %d bytes", f.key, len(text)), fmt.Sprintf("at most %d are allowed", events.MaxNote))
 	case events.CleanText(text, events.MaxNote) != text:
-		l.report(s.line, "note: holds control characters, or marks that turn the direction of writing", "remove them")
+		l.report(s.line, f.key+": holds control characters, or marks that turn the direction of writing", "remove them")
 	}
 	return text
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -228,13 +229,4 @@ func recipientFile(address string) string { return AlertDir + "/" + address }
 func rotaFile(name string) string { return OnCallDir + "/" + name }
 
 // Duration formats a duration as people write it in a file: "1m" instead of "1m0s".
-func Duration(d time.Duration) string {
-	s := d.String()
-	if strings.HasSuffix(s, "m0s") {
-		s = strings.TrimSuffix(s, "0s")
-	}
-	if strings.HasSuffix(s, "h0m") {
-		s = strings.TrimSuffix(s, "0m")
-	}
-	return s
-}
+func Duration(d time.Duration) string { return setting.Duration(d) }

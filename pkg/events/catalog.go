@@ -198,10 +198,7 @@ func editTime(edited, read time.Time) time.Time {
 
 // sameAs reports whether two definitions mean the same. Origin, edit time, and the order of nodes and recipients don't count.
 func (d *Definition) sameAs(o *Definition) bool {
-	return d.Run.Check == o.Run.Check && d.Plugin == o.Plugin && slices.Equal(d.Args, o.Args) &&
-		d.Timeout == o.Timeout && d.Interval == o.Interval && d.Agree == o.Agree && d.Note == o.Note && d.Remind == o.Remind &&
-		d.Target == o.Target && d.Sites == o.Sites &&
-		sameSet(d.Nodes, o.Nodes) && sameSet(d.everybody(), o.everybody())
+	return d.sameValues(o) && sameSet(d.Nodes, o.Nodes) && sameSet(d.everybody(), o.everybody())
 }
 
 // everybody returns the recipients of all lists.

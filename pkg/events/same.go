@@ -4,6 +4,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 )
 
 // These comparisons are exact: they see whatever reflect.DeepEqual sees. It would take half a second for 100,000 checks.
@@ -41,10 +42,52 @@ func sameEntries[T any](a, b []T, same func(a, b *T) bool) bool {
 
 // Equal reports whether two definitions are equal in every field.
 func (d *Definition) Equal(o *Definition) bool {
-	return d.Check == o.Check && d.Plugin == o.Plugin && slices.Equal(d.Args, o.Args) && d.Timeout == o.Timeout &&
-		d.Interval == o.Interval && d.Agree == o.Agree && d.Sites == o.Sites && d.Remind == o.Remind && d.Target == o.Target &&
-		slices.Equal(d.Nodes, o.Nodes) && slices.Equal(d.Recipients, o.Recipients) && slices.Equal(d.Channels, o.Channels) &&
-		slices.Equal(d.OnCall, o.OnCall) && d.Note == o.Note && d.Group == o.Group && d.Edited.Equal(o.Edited) && d.From == o.From
+	return d.sameValues(o) && slices.Equal(d.Nodes, o.Nodes) && slices.Equal(d.Recipients, o.Recipients) &&
+		slices.Equal(d.Channels, o.Channels) && slices.Equal(d.OnCall, o.OnCall) && d.Group == o.Group && d.Edited.Equal(o.Edited) && d.From == o.From
+}
+
+// sameValues compares the fields that Equal and sameAs treat alike. A new field needs no line here: it is among laterFields.
+func (d *Definition) sameValues(o *Definition) bool {
+	return d.Check == o.Check && d.Plugin == o.Plugin && slices.Equal(d.Args, o.Args) && d.Timeout == o.Timeout && d.Interval == o.Interval &&
+		d.Agree == o.Agree && d.Sites == o.Sites && d.Remind == o.Remind && d.Target == o.Target && d.Note == o.Note &&
+		(len(laterFields) == 0 || sameFields(reflect.ValueOf(d).Elem(), reflect.ValueOf(o).Elem(), laterFields))
+}
+
+// laterFields are the fields of a definition that no comparison names. Reflection is quick enough for a few fields, but not for all.
+var laterFields = fieldsBut[Definition]("Host Test Plugin Args Timeout Interval Agree Sites Remind Target Note Nodes Recipients Channels OnCall Group Edited From")
+
+func fieldsBut[T any](names string) []reflect.StructField {
+	return slices.DeleteFunc(reflect.VisibleFields(reflect.TypeFor[T]()), func(f reflect.StructField) bool {
+		return f.Anonymous || slices.Contains(strings.Fields(names), f.Name)
+	})
+}
+
+func sameFields(a, b reflect.Value, fields []reflect.StructField) bool {
+	for i := range fields {
+		if !sameValue(a.FieldByIndex(fields[i].Index), b.FieldByIndex(fields[i].Index)) {
+			return false
+		}
+	}
+	return true
+}
+
+// sameValue compares texts, numbers, switches, and lists of them. Value.Equal would put every compared definition on the heap.
+func sameValue(a, b reflect.Value) bool {
+	switch {
+	case a.CanInt():
+		return a.Int() == b.Int()
+	case a.CanFloat():
+		return a.Float() == b.Float()
+	case a.Kind() == reflect.Bool:
+		return a.Bool() == b.Bool()
+	case a.Kind() == reflect.String:
+		return a.String() == b.String()
+	}
+	same := a.Len() == b.Len()
+	for i := 0; same && i < a.Len(); i++ {
+		same = sameValue(a.Index(i), b.Index(i))
+	}
+	return same
 }
 
 func (h *HostFile) equal(o *HostFile) bool {

@@ -24,7 +24,8 @@ var house = []layer{
 	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker"}},
 	{"pkg/oncall", []string{"pkg/events"}},
 	{"pkg/beat", []string{"pkg/events"}},
-	{"pkg/confdir", []string{"pkg/events", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
+	{"internal/setting", []string{"pkg/events"}},
+	{"pkg/confdir", []string{"pkg/events", "internal/setting", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
 	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker"}},
 	{"internal/editor", []string{"pkg", "internal", "plugins"}}, // It asks the included plugins whether they accept a check.
 	{"internal/feature", []string{"pkg", "internal", "plugins/webcheck"}},

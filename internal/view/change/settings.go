@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -41,6 +41,7 @@ func Compare(before, after []Setting) (action Action, changed []string) {
 	case after == nil:
 		return Removed, nil
 	}
+	before, after = padded(before, after), padded(after, before)
 	for i, s := range after {
 		switch old := before[i].Value; {
 		case s.Value == old, s.Shown == Encrypted && old != "" && s.Value != "" && keyOf(old) != keyOf(s.Value):
@@ -56,37 +57,54 @@ func Compare(before, after []Setting) (action Action, changed []string) {
 	return Changed, changed
 }
 
+// padded returns settings with those that only the others have, without values.
+func padded(all, others []Setting) []Setting {
+	for _, s := range others[min(len(all), len(others)):] {
+		all = append(slices.Clip(all), Setting{s.Name, "", s.Shown})
+	}
+	return all
+}
+
 // keyOf returns the part of an encrypted text that names its key. Texts of different keys can't be compared.
 func keyOf(sealed string) string { return sealed[:strings.LastIndexByte(sealed, '.')+1] }
 
-// OfCheck returns the settings of a check. The audit stores fingerprints of them, which nodes of every release must compute alike. So
-// their order and their form never change. Written writes a duration as a file has it.
-func OfCheck(d *events.Definition, address string, written func(time.Duration) string) []Setting {
-	run, secrets := d.Unwrap()
-	return []Setting{
-		{"plugin", run.Plugin, ByValue},
-		{"arguments", strings.Join(run.Args, "\x00"), ByName},
-		{"secrets", list(secrets), ByValue},
-		{"address", address, ByValue},
-		{"interval", written(d.Interval.Duration()), ByValue},
-		{"timeout", written(d.Timeout.Duration()), ByValue},
-		{"remind", written(d.Remind.Duration()), ByValue},
-		{"agree", strconv.Itoa(d.Agree), ByValue},
-		{"sites", strconv.Itoa(d.Sites), ByValue},
-		{"nodes", list(d.Nodes), ByValue},
-		{"recipients", list(d.Recipients), ByValue},
-		{"target", strconv.FormatFloat(d.Target, 'f', -1, 64), ByValue},
-		{"note", d.Note, ByName},
+// firstOfCheck are the rows of setting.All that the first audit had, in its order.
+var firstOfCheck = []string{"interval", "timeout", "remind", "agree", "sites", "nodes", "recipients", "target", "note"}
+
+var checkSettings = func() (all []setting.Setting) {
+	for _, key := range setting.Keys(firstOfCheck...) {
+		s, _ := setting.Named(key)
+		all = append(all, s)
 	}
+	return all
+}()
+
+// unset is a check that uses no setting.
+var unset events.Definition
+
+// OfCheck returns the settings of a check. The audit stores fingerprints of them, which nodes of every release must compute alike. So
+// their order and their form never change, and the list ends with the last of the later settings that the check uses.
+func OfCheck(d *events.Definition, address string) []Setting {
+	run, secrets := d.Unwrap()
+	all := append(make([]Setting, 0, 4+len(checkSettings)),
+		Setting{"plugin", run.Plugin, ByValue}, Setting{"arguments", strings.Join(run.Args, "\x00"), ByName},
+		Setting{"secrets", list(secrets), ByValue}, Setting{"address", address, ByValue})
+	used := len(all)
+	for i, s := range checkSettings {
+		one := Setting{s.Key, "", ByValue}
+		if s.ByName {
+			one.Shown = ByName
+		}
+		if i < len(firstOfCheck) || s.Differs(d, &unset) {
+			one.Value, used = s.Plain(d), len(all)+1
+		}
+		all = append(all, one)
+	}
+	return all[:used]
 }
 
 // list returns a list whose order doesn't count.
-func list(all []string) string {
-	if len(all) < 2 {
-		return strings.Join(all, "")
-	}
-	return strings.Join(slices.Sorted(slices.Values(all)), " ")
-}
+func list(all []string) string { return setting.Unordered(all) }
 
 // set is list for entries that mean the same if they are there twice.
 func set(all []string) string {

@@ -1,0 +1,28 @@
+package events
+
+import (
+	"reflect"
+	"testing"
+)
+
+// A field that no comparison names is compared all the same.
+func TestLaterFieldsAreCompared(t *testing.T) {
+	type later struct {
+		Check
+		Wait  Millis
+		Share float64
+		On    bool
+		Tags  []string
+	}
+	same := func(a, b later) bool {
+		return sameFields(reflect.ValueOf(a), reflect.ValueOf(b), fieldsBut[later]("Host"))
+	}
+	if !same(later{}, later{Check: Check{Host: "named"}, Tags: []string{}}) || same(later{Tags: []string{"a"}}, later{Tags: []string{"b"}}) {
+		t.Error("a named field or an empty list counts, or an entry of a list doesn't")
+	}
+	for _, l := range []later{{Check: Check{Test: "a"}}, {Wait: 1}, {Share: 1}, {On: true}, {Tags: []string{""}}} {
+		if same(l, later{}) || !same(l, l) {
+			t.Errorf("%#v is compared wrongly", l)
+		}
+	}
+}
