@@ -22,5 +22,6 @@ var Rules = []Rule{
 	{"modules", "the product is one module without replace lines; the tests are another", modules},
 	{"workspace", "go.work names both modules", workspace},
 	{"versions", "both modules ask for the same version of a dependency and of Go", versions},
+	{"skips", "CONTRIBUTING.md says which tests are skipped, and when", namedSkips},
 	{"size", "no file is longer than 400 lines without a reason", fileSize},
 }

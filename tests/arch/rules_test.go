@@ -114,6 +114,9 @@ var broken = []struct {
 	{name: "no go.work", rule: "workspace", gone: "go.work", want: "does not exist"},
 	{name: "two versions of one library", rule: "versions", edit: files{"tests/go.mod": testsMod + "\nrequire example.com/lib v1.3.0\n"}, want: "wants example.com/lib v1.3.0"},
 	{name: "two versions of Go", rule: "versions", edit: files{"tests/go.mod": strings.Replace(testsMod, "go 1.26", "go 1.25", 1)}, want: "wants go 1.25"},
+	{name: "a test skips in silence", rule: "skips", edit: files{
+		"services/arbiter/x_test.go": "package arbiter\n\nimport \"testing\"\n\nfunc TestX(t *testing.T) { t.Skip() }\n",
+	}, want: "x_test.go:5: skips a test"},
 	{name: "a long file", rule: "size", edit: files{"services/mailer/x.go": src("mailer") + strings.Repeat("// more\n", maxLines)}, want: "split it"},
 }
 
