@@ -26,5 +26,5 @@
 // old faults back into the mailer, to see that the stories still find them.
 //
 // The judge accepts the limits that the comment of package outbox names, and counts each (limits.go). The stories of the gate must not
-// need any of them more often than its ceiling says (limits_test.go). Other stories only print their counts.
+// need any of them more often than its ceiling says. Other stories only print their counts.
 package sim

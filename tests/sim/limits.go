@@ -3,74 +3,84 @@ package sim
 import "cmp"
 
 // limit names a way in which the mailers are known to fall short of a promise. The comment of package outbox explains each.
-type limit string
+//
+// Its ceilings say how often the judge may accept it. They are the counts that the stories had. Lower one if its count falls. If you raise
+// one, say in the commit why the mailer is no worse.
+type limit struct {
+	name       string
+	gate       int // the ceiling for the stories of the gate
+	failedOnce int // and for those that failed once
+}
+
+func (l limit) String() string { return l.name }
 
 // Doubles.
-const (
-	doubleLostReply limit = "double after a lost reply"
-	doubleStopped   limit = "double after a crash or freeze"
-	doubleThawed    limit = "double after a thaw"
-	doubleCutOff    limit = "double of a cut-off sender"
-	doubleUnaware   limit = "double without the leaders"
-	doubleSplit     limit = "double across a split"
-	doubleSilent    limit = "double of a silent turn"
-	doubleOtherID   limit = "double under another id"
+var (
+	doubleLostReply = limit{"double after a lost reply", 49, 138}
+	doubleStopped   = limit{"double after a crash or freeze", 24, 49}
+	doubleThawed    = limit{"double after a thaw", 0, 1}
+	doubleCutOff    = limit{"double of a cut-off sender", 0, 3}
+	doubleUnaware   = limit{"double without the leaders", 0, 2}
+	doubleSplit     = limit{"double across a split", 55, 173}
+	doubleSilent    = limit{"double of a silent turn", 0, 0}
+	doubleOtherID   = limit{"double under another id", 0, 4}
 )
 
 // Wrong order.
-const (
-	orderDouble      limit = "order of a double"
-	orderLostReply   limit = "order after a lost reply"
-	orderStopped     limit = "order after a crash or freeze"
-	orderSplit       limit = "order across a split"
-	orderSilent      limit = "order of a silent turn"
-	orderEdit        limit = "order after an edit"
-	orderUncommitted limit = "order after an uncommitted end"
-	orderEnd         limit = "order of an impatient end"
-	orderNext        limit = "order of an impatient outage"
-	orderFault       limit = "order of outages in a fault"
+var (
+	orderDouble      = limit{"order of a double", 5, 30}
+	orderLostReply   = limit{"order after a lost reply", 0, 0}
+	orderStopped     = limit{"order after a crash or freeze", 0, 3}
+	orderSplit       = limit{"order across a split", 3, 26}
+	orderSilent      = limit{"order of a silent turn", 0, 0}
+	orderEdit        = limit{"order after an edit", 0, 1}
+	orderUncommitted = limit{"order after an uncommitted end", 0, 0}
+	orderEnd         = limit{"order of an impatient end", 0, 0}
+	orderNext        = limit{"order of an impatient outage", 2, 7}
+	orderFault       = limit{"order of outages in a fault", 5, 17}
 )
 
 // An untrue last message, or no end.
-const (
-	deadSender     limit = "dead sender"
-	unansweredTurn limit = "unanswered turn"
-	noJournal      limit = "no journal"
-	noDisks        limit = "no disks"
-	staleWarning   limit = "stale warning"
+var (
+	deadSender     = limit{"dead sender", 0, 1}
+	unansweredTurn = limit{"unanswered turn", 0, 0}
+	noJournal      = limit{"no journal", 0, 2}
+	noDisks        = limit{"no disks", 0, 0}
+	staleWarning   = limit{"stale warning", 0, 1}
 )
 
 // Delays.
-const (
-	lateNews       limit = "late news"
-	lateEnd        limit = "late end"
-	lateCorrection limit = "late correction"
-	waitingRetry   limit = "retry without a majority"
-	waitingSplit   limit = "turn in a split"
-	unreadEdit     limit = "unread edit"
-	missedRemoval  limit = "missed removal"
+var (
+	lateNews       = limit{"late news", 165, 421}
+	lateEnd        = limit{"late end", 54, 165}
+	lateStandIn    = limit{"late fallback", 0, 0}
+	lateCorrection = limit{"late correction", 0, 1}
+	waitingRetry   = limit{"retry without a majority", 0, 0}
+	waitingSplit   = limit{"turn in a split", 0, 0}
+	unreadEdit     = limit{"unread edit", 0, 2}
+	missedRemoval  = limit{"missed removal", 0, 0}
 )
 
 // Messages that are too early, too many, or say too little.
-const (
-	needlessCorrection limit = "needless correction"
-	bareEndByTurn      limit = "bare end after a turn"
-	bareEndLostReply   limit = "bare end after a lost reply"
-	secondIncident     limit = "second incident"
-	oldWords           limit = "old words"
-	missedSilence      limit = "missed silence"
-	missedAck          limit = "missed acknowledgement"
-	missedAttempt      limit = "missed attempt"
-	earlyByTurn        limit = "escalation by turn"
-	uncheckedRetry     limit = "unchecked retry"
-	uncheckedWaking    limit = "unchecked waking"
-	apartOutages       limit = "unmerged escalations"
-	apartReminders     limit = "unmerged reminders"
-	apartInFault       limit = "unmerged in a fault"
+var (
+	needlessCorrection = limit{"needless correction", 20, 87}
+	bareEndByTurn      = limit{"bare end after a turn", 0, 0}
+	bareEndLostReply   = limit{"bare end after a lost reply", 0, 0}
+	secondIncident     = limit{"second incident", 0, 0}
+	oldWords           = limit{"old words", 7, 25}
+	missedSilence      = limit{"missed silence", 4, 9}
+	missedAck          = limit{"missed acknowledgement", 0, 0}
+	missedAttempt      = limit{"missed attempt", 0, 4}
+	earlyByTurn        = limit{"escalation by turn", 29, 125}
+	uncheckedRetry     = limit{"unchecked retry", 0, 1}
+	uncheckedWaking    = limit{"unchecked waking", 0, 1}
+	apartOutages       = limit{"unmerged escalations", 1, 2}
+	apartReminders     = limit{"unmerged reminders", 0, 0}
+	apartInFault       = limit{"unmerged in a fault", 1, 14}
 )
 
 // noLimit excuses nothing.
-const noLimit limit = ""
+var noLimit limit
 
 // when returns a limit if it applies.
 func when(applies bool, l limit) limit {

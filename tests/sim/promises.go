@@ -333,7 +333,7 @@ func (j *judge) fallbackIsOther() {
 				until = x.from.Add(2 * patience)
 			}
 			if x.host == nil || x.place == 0 || f.recipient == "" || f.refusal == nil || f.refusal.failure.Fault == outbox.BadText || f.share < 1 ||
-				!f.contains(x.from, until) || !j.free(x, x.from, until) || !j.calm(x.from, until) || j.flapped(x) || j.team(until).from.After(longAgo) {
+				!f.contains(x.from, until) || !j.free(x, x.from, until) || j.flapped(x) || j.team(until).from.After(longAgo) {
 				continue
 			}
 			if j.firstAttempt(x, func(m *message) bool { return m.to == f.recipient && m.began.Before(x.from.Add(patience/2)) }) != nil {
@@ -356,12 +356,14 @@ func (j *judge) standIn(x *story, absent string, by time.Time) {
 	if place := slices.Index(inRota, absent); place >= 0 && t.onCall(by) != place { // The else of a rota is for the person on call.
 		others = append(slices.Clone(others), inRota[t.onCall(by)])
 	}
+	fault := !j.calm(x.from, by)
 	for _, to := range others {
-		if l := j.last(box{to, x.topic}, by); l != nil && l.story == x.id || !j.reachable(to, x.from, by) {
+		if l := j.last(box{to, x.topic}, by); l != nil && l.story == x.id {
 			return
 		}
+		fault = fault || !j.reachable(to, x.from, by)
 	}
-	if len(others) > 0 {
+	if len(others) > 0 && !j.excused(when(fault, lateStandIn)) {
 		j.broken(8, absent, x.topic, by, "none of %v is notified of %s instead", others, x.id)
 	}
 }

@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 }
 
 // failedOnce has every seed whose story has ever broken a rule. Add each new one, with the fault that it found, and add
-// the limits that its story needs to the ceilings.
+// the limits that its story needs to the ceilings in limits.go.
 var failedOnce = []uint64{
 	31,     // An arbiter that had been frozen took results from half a minute for votes of one moment.
 	566,    // People were notified of an outage without a majority, and never of its end.
@@ -335,7 +335,7 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 		excuses.add(s, w)
 	}
 	fmt.Fprintf(os.Stderr, "limits in %d stories that failed once:\n%v", len(failedOnce), excuses)
-	excuses.check(t, "the stories that failed once", func(c ceiling) int { return c.failedOnce })
+	excuses.check(t, "the stories that failed once", func(l limit) int { return l.failedOnce })
 }
 
 // No story breaks a rule.
@@ -386,7 +386,7 @@ func TestStories(t *testing.T) {
 	}
 	all.Wait()
 	fmt.Fprintf(os.Stderr, "%d stories: %v\nlimits:\n%v", next-*first, sum, excuses)
-	fixed.check(t, "the stories of the gate", func(c ceiling) int { return c.gate })
+	fixed.check(t, "the stories of the gate", func(l limit) int { return l.gate })
 	for _, what := range mustHappen {
 		if sum[what] == 0 && next-*first >= 300 {
 			t.Errorf("this never happened: %s", what)

@@ -66,6 +66,7 @@
 //
 //   - late news: while a node, a link, the bus or the recipient's server fails, and for a while afterwards, news may take over 55 s.
 //   - late end: so may the message that a problem is over.
+//   - late fallback: while a node, a link, the bus or a substitute's server fails, and for a while afterwards, the fallback may be missing.
 //   - late correction: an untrue message stays the last one until its sender can reach the others again.
 //   - retry without a majority: a notice that waits as a record isn't sent by turn. It waits for the majority.
 //   - turn in a split: a turn may take over two minutes if nodes start, die or can't hear each other meanwhile.
