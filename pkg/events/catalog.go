@@ -198,7 +198,7 @@ func editTime(edited, read time.Time) time.Time {
 
 // sameAs reports whether two definitions mean the same. Origin, edit time, and the order of nodes and recipients don't count.
 func (d *Definition) sameAs(o *Definition) bool {
-	return d.sameValues(o) && sameSet(d.Nodes, o.Nodes) && sameSet(d.everybody(), o.everybody())
+	return d.sameValues(o, false) && sameSet(d.Nodes, o.Nodes) && sameSet(d.everybody(), o.everybody())
 }
 
 // everybody returns the recipients of all lists.

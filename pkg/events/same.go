@@ -42,15 +42,16 @@ func sameEntries[T any](a, b []T, same func(a, b *T) bool) bool {
 
 // Equal reports whether two definitions are equal in every field.
 func (d *Definition) Equal(o *Definition) bool {
-	return d.sameValues(o) && slices.Equal(d.Nodes, o.Nodes) && slices.Equal(d.Recipients, o.Recipients) &&
+	return d.sameValues(o, true) && slices.Equal(d.Nodes, o.Nodes) && slices.Equal(d.Recipients, o.Recipients) &&
 		slices.Equal(d.Channels, o.Channels) && slices.Equal(d.OnCall, o.OnCall) && d.Group == o.Group && d.Edited.Equal(o.Edited) && d.From == o.From
 }
 
-// sameValues compares the fields that Equal and sameAs treat alike. A new field needs no line here: it is among laterFields.
-func (d *Definition) sameValues(o *Definition) bool {
+// sameValues compares the fields that Equal and sameAs treat alike. A new field needs no line here: it is among laterFields. Unless the
+// comparison is exact, a later list of texts is a set, as the nodes and the recipients are.
+func (d *Definition) sameValues(o *Definition, exact bool) bool {
 	return d.Check == o.Check && d.Plugin == o.Plugin && slices.Equal(d.Args, o.Args) && d.Timeout == o.Timeout && d.Interval == o.Interval &&
 		d.Agree == o.Agree && d.Sites == o.Sites && d.Remind == o.Remind && d.Target == o.Target && d.Note == o.Note &&
-		(len(laterFields) == 0 || sameFields(reflect.ValueOf(d).Elem(), reflect.ValueOf(o).Elem(), laterFields))
+		(len(laterFields) == 0 || sameFields(reflect.ValueOf(d).Elem(), reflect.ValueOf(o).Elem(), laterFields, exact))
 }
 
 // laterFields are the fields of a definition that no comparison names. Reflection is quick enough for a few fields, but not for all.
@@ -62,13 +63,22 @@ func fieldsBut[T any](names string) []reflect.StructField {
 	})
 }
 
-func sameFields(a, b reflect.Value, fields []reflect.StructField) bool {
+func sameFields(a, b reflect.Value, fields []reflect.StructField, exact bool) bool {
 	for i := range fields {
-		if !sameValue(a.FieldByIndex(fields[i].Index), b.FieldByIndex(fields[i].Index)) {
+		x, y := a.FieldByIndex(fields[i].Index), b.FieldByIndex(fields[i].Index)
+		if !sameValue(x, y) && (exact || fields[i].Type != reflect.TypeFor[[]string]() || !sameSet(textsOf(x), textsOf(y))) {
 			return false
 		}
 	}
 	return true
+}
+
+func textsOf(list reflect.Value) []string {
+	all := make([]string, list.Len())
+	for i := range all {
+		all[i] = strings.Clone(list.Index(i).String()) // Without the copy, the definitions would escape to the heap.
+	}
+	return all
 }
 
 // sameValue compares texts, numbers, switches, and lists of them. Value.Equal would put every compared definition on the heap.

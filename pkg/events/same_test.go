@@ -14,8 +14,12 @@ func TestLaterFieldsAreCompared(t *testing.T) {
 		On    bool
 		Tags  []string
 	}
-	same := func(a, b later) bool {
-		return sameFields(reflect.ValueOf(a), reflect.ValueOf(b), fieldsBut[later]("Host"))
+	compare := func(a, b later, exact bool) bool {
+		return sameFields(reflect.ValueOf(a), reflect.ValueOf(b), fieldsBut[later]("Host"), exact)
+	}
+	same := func(a, b later) bool { return compare(a, b, false) }
+	if a, b := (later{Tags: []string{"a", "b"}}), (later{Tags: []string{"b", "a"}}); !same(a, b) || compare(a, b, true) {
+		t.Error("the order of a list must count only for an exact comparison")
 	}
 	if !same(later{}, later{Check: Check{Host: "named"}, Tags: []string{}}) || same(later{Tags: []string{"a"}}, later{Tags: []string{"b"}}) {
 		t.Error("a named field or an empty list counts, or an entry of a list doesn't")

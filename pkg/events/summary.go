@@ -118,7 +118,8 @@ func Available(up, down Millis) (percent float64, ok bool) {
 	if up+down == 0 {
 		return 0, false
 	}
-	return math.Floor(10_000*float64(up)/float64(up+down)) / 100, true
+	const rounding = 1e-9 // An exact percentage may come out a little too low.
+	return math.Floor(10_000*(float64(up)/float64(up+down))+rounding) / 100, true
 }
 
 // NodeSummary has the results of one node in a Summary. The response times are those of results that count as up.
