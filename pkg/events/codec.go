@@ -19,8 +19,8 @@ const Version = 1
 // this one as broken. A message of a newer version they leave to newer nodes.
 const remarkVersion = 2
 
-// channelVersion is the version of messages about notifying a recipient that is no mail address. Nodes of the first release would drop
-// them as broken. It is also the version of a Told about queued notifications, which those nodes would take for sent ones.
+// channelVersion is the version of messages about notifying a recipient that is no mail address, and of a Told about queued notifications.
+// Nodes of format 3 send it, stored messages have it, and Decode accepts it only where versionFor returns it.
 const channelVersion = 3
 
 // bulletinVersion is the version of messages about bulletins. Nodes that don't know them would drop a notice that has no event.

@@ -1,6 +1,8 @@
 package outbox
 
 import (
+	"os"
+	"regexp"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -20,5 +22,17 @@ func TestWordsOfAnswers(t *testing.T) {
 		if got := mannerOf(&events.Delivery{Answer: c.released}); got != c.want || c.written != c.released {
 			t.Errorf("%q is of manner %d, want %d; today it is written %q", c.released, got, c.want, c.written)
 		}
+	}
+}
+
+// A restore writes an answer of its own, because the bus can't import this package. Mailers must take that notice for dropped.
+func TestAnswerOfARestore(t *testing.T) {
+	code, err := os.ReadFile("../../../pkg/bus/restore_owed.go")
+	answer := regexp.MustCompile(`const droppedAnswer = "(.+)"`).FindSubmatch(code)
+	if answer == nil {
+		t.Fatalf("pkg/bus has no droppedAnswer (%v)", err)
+	}
+	if got := mannerOf(&events.Delivery{Answer: string(answer[1])}); got != dropped {
+		t.Errorf("%q is of manner %d, want %d", answer[1], got, dropped)
 	}
 }

@@ -207,8 +207,8 @@ func untimed(c *events.Catalog, t *topic) []events.Recipient {
 	return slices.DeleteFunc(slices.Clone(recipientsOf(c, t)), oncall.Timed)
 }
 
-// noReminders returns a remark for mailers of the first release. They don't know that a check can be removed while it is down, and would
-// send reminders of the outage as soon as the check is added again.
+// noReminders returns the remark that acknowledges an outage whose check was removed while it was down. Mailers of format 3 owe it, too,
+// until it is in the log. So a removal leaves the same history whichever mailer handles it.
 func noReminders(o *events.Outage) *events.Remark {
 	return &events.Remark{
 		ID: events.RemarkID(o.Outage, events.Acknowledged, 1), Outage: o.Outage, Check: o.Check, Kind: events.Acknowledged, Step: 1,

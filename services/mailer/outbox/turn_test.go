@@ -159,7 +159,7 @@ func TestLookAgain(t *testing.T) {
 	w.want(ann, "DOWN www/ssh")
 }
 
-// Mailers of the first release can read the claims: they name only mail addresses.
+// Claims name only mail addresses, as mailers of format 3 expect.
 func TestOlderMailersCanReadClaims(t *testing.T) {
 	w := newWorld(t, 1, to(ann), to(hook))
 	claims := 0

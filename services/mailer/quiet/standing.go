@@ -80,7 +80,8 @@ func (b *Book) freeSince(c events.Check, x *outage, now time.Time) time.Time {
 	return from
 }
 
-// WasAcknowledged reports whether there is a remark that acknowledges an outage, even one that was undone.
+// WasAcknowledged reports whether there is a remark that acknowledges an outage, even one that was undone. The remark for a
+// removed check has the id of the first acknowledgement, so no mailer can store it then.
 func (b *Book) WasAcknowledged(c events.Check, outage string) bool {
 	x := b.checks[c][outage]
 	return x != nil && x.acknowledge.ID != ""
