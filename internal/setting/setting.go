@@ -17,9 +17,13 @@ import (
 type Setting struct {
 	Key string
 	Kind
-	Default  string // what `dmonitor checks` shows if nothing sets it; empty: no line
-	Variable string // the environment variable that replaces the default, without its prefix
-	ByName   bool   // the audit leaves out the value, which is long or may be secret
+	// Default is what `dmonitor checks` shows if nothing sets the key; empty: no line. It sets nothing: an empty file gets its values
+	// from Defaults.definition in pkg/confdir/snapshot.go.
+	Default string
+	// Variable names the environment variable that replaces the default, without its prefix. It is only shown, too. The variable needs a
+	// field in proc.Env, in confdir.Defaults and in apply.Node. A test in internal/source/apply fails unless both fields tell the truth.
+	Variable string
+	ByName   bool // the audit leaves out the value, which is long or may be secret
 }
 
 type def = events.Definition

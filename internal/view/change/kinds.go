@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -119,7 +120,7 @@ func people(c *events.Catalog) map[string]File {
 	all := map[string]File{}
 	for _, p := range c.Logins.People {
 		all["people.d/"+p.Name] = File{"people.d/" + p.Name, []Setting{
-			{"role", string(p.Role), ByValue}, {"hosts", list(p.Hosts), ByValue}, {"login", p.Login, ByValue}, {"group", p.Group, ByValue},
+			{"role", string(p.Role), ByValue}, {"hosts", setting.Unordered(p.Hosts), ByValue}, {"login", p.Login, ByValue}, {"group", p.Group, ByValue},
 		}, p.From, p.Edited, p.Name}
 	}
 	if p := c.Logins.Provider; p != nil {
@@ -130,7 +131,7 @@ func people(c *events.Catalog) map[string]File {
 		all[loginFile] = File{loginFile, []Setting{
 			{"issuer", p.Issuer, ByValue},
 			{"client_id", p.ClientID, ByValue},
-			{"scopes", list(p.Scopes), ByValue},
+			{"scopes", setting.Unordered(p.Scopes), ByValue},
 			{"groups_claim", p.GroupsClaim, ByValue},
 			{"name", p.Name, ByValue},
 			{"client_secret", secret, Encrypted},

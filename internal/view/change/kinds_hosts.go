@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -55,7 +56,7 @@ func hosts(c *events.Catalog) map[string]File {
 		}
 	}
 	for path, names := range parents {
-		all[path].Settings[0].Value = list(names)
+		all[path].Settings[0].Value = setting.Unordered(names)
 	}
 	return all
 }

@@ -88,7 +88,7 @@ func OfCheck(d *events.Definition, address string) []Setting {
 	run, secrets := d.Unwrap()
 	all := append(make([]Setting, 0, 4+len(checkSettings)),
 		Setting{"plugin", run.Plugin, ByValue}, Setting{"arguments", strings.Join(run.Args, "\x00"), ByName},
-		Setting{"secrets", list(secrets), ByValue}, Setting{"address", address, ByValue})
+		Setting{"secrets", setting.Unordered(secrets), ByValue}, Setting{"address", address, ByValue})
 	used := len(all)
 	for i, s := range checkSettings {
 		one := Setting{s.Key, "", ByValue}
@@ -103,13 +103,10 @@ func OfCheck(d *events.Definition, address string) []Setting {
 	return all[:used]
 }
 
-// list returns a list whose order doesn't count.
-func list(all []string) string { return setting.Unordered(all) }
-
-// set is list for entries that mean the same if they are there twice.
+// set is setting.Unordered for entries that mean the same if they are there twice.
 func set(all []string) string {
 	if len(all) < 2 {
-		return list(all)
+		return setting.Unordered(all)
 	}
 	return strings.Join(slices.Compact(slices.Sorted(slices.Values(all))), " ")
 }
