@@ -18,7 +18,7 @@ type reply struct {
 	code   int
 	header http.Header
 	body   []byte
-	value  any // what the body encodes, if it is JSON; unlike the body, it also has the fields that are empty
+	value  any // what the body encodes, if it is JSON
 }
 
 // replyJSON returns a reply with a JSON body.
@@ -40,6 +40,9 @@ func (r reply) with(name, value string) reply {
 }
 
 func (r reply) write(w http.ResponseWriter) {
+	if test, ok := w.(interface{ Encodes(v any) }); ok { // The test of the shapes needs the value: the body lacks fields that are empty.
+		test.Encodes(r.value)
+	}
 	maps.Copy(w.Header(), r.header)
 	w.WriteHeader(r.code)
 	_, _ = w.Write(r.body) // It fails only if the client has gone away.

@@ -27,7 +27,8 @@ func TestJSONShapes(t *testing.T) {
 	// ask returns the answer to a request. The question is the name of its record.
 	ask := func(question, request, body string, refused bool) []byte {
 		method, target, _ := strings.Cut(request, " ")
-		w := New(s.options).record(s.request("admin", method, target, body))
+		w := shape.NewWriter()
+		New(s.options).ServeHTTP(w, s.request("admin", method, target, body))
 		got, err := w.Shape()
 		if err != nil || refused != (w.Code >= http.StatusBadRequest) {
 			t.Errorf("%s: %d %s(%v)", request, w.Code, w.Body, err)
@@ -72,27 +73,6 @@ func TestJSONShapes(t *testing.T) {
 	lists.Wait()
 	shape.Check(t, today, *update)
 	describesFields(t, today)
-}
-
-// record answers a request, and keeps the value that the reply encodes.
-func (s *Server) record(r *http.Request) *shape.Writer {
-	out, mux := shape.NewWriter(), http.NewServeMux()
-	serve := func(routes ...route) http.HandlerFunc {
-		return func(w http.ResponseWriter, r *http.Request) {
-			answer, err := s.answer(w, r, routes)
-			if err != nil {
-				answer = asFailure(err).reply()
-			}
-			out.Value = answer.value
-			answer.write(w)
-		}
-	}
-	for _, rt := range s.routes() {
-		mux.Handle(rt.method+" "+Prefix+rt.path, serve(rt))
-	}
-	mux.Handle("/", serve())
-	mux.ServeHTTP(out, r)
-	return out
 }
 
 // fill gives the stage what the examples of the description are about, and a node that is up.
