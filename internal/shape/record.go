@@ -24,7 +24,7 @@ type Writer struct {
 // NewWriter returns an empty Writer.
 func NewWriter() *Writer { return &Writer{ResponseRecorder: httptest.NewRecorder()} }
 
-// Encodes is called by the function that prints the JSON answers of commands.
+// Encodes is called by the functions that write JSON answers.
 func (w *Writer) Encodes(v any) { w.Value = v }
 
 // Shape returns the shape of all answers like this one.
@@ -47,6 +47,32 @@ func Check(t *testing.T, today map[string]Shape, update bool) {
 	for _, err := range compare(filepath.Join("testdata", "shapes"), today, update) {
 		t.Error(err)
 	}
+}
+
+// CheckAll is Check for answers whose types have other users, too. It also fails for each field that isn't recorded, so that none gets
+// into an answer by accident.
+func CheckAll(t *testing.T, today map[string]Shape, update bool) {
+	t.Helper()
+	Check(t, today, update)
+	for _, err := range unrecorded(filepath.Join("testdata", "shapes"), today) {
+		t.Error(err)
+	}
+}
+
+func unrecorded(dir string, today map[string]Shape) (problems []error) {
+	recorded, err := read(dir)
+	if err != nil {
+		return []error{err}
+	}
+	for _, question := range slices.Sorted(maps.Keys(recorded)) {
+		for _, path := range slices.Sorted(maps.Keys(today[question])) {
+			if _, ok := recorded[question][path]; !ok {
+				problems = append(problems, fmt.Errorf(`%s: %s isn't recorded; tag the field json:"-" if only a template needs it, `+
+					"or run this test with -update to promise it to people's programs", question, path))
+			}
+		}
+	}
+	return problems
 }
 
 func compare(dir string, today map[string]Shape, update bool) (problems []error) {

@@ -93,3 +93,14 @@ func TestOnlyAddingIsFine(t *testing.T) {
 		}
 	}
 }
+
+func TestUnrecordedFieldsAreNamed(t *testing.T) {
+	dir := t.TempDir()
+	if err := check(t, dir, "q", named{}, true); err != nil {
+		t.Fatal(err)
+	}
+	got := unrecorded(dir, map[string]Shape{"q": {".name": {Type: "string"}, ".age": {Type: "number"}}})
+	if len(got) != 1 || !strings.HasPrefix(got[0].Error(), "q: .age isn't recorded") {
+		t.Errorf("got %v, want only .age", got)
+	}
+}

@@ -26,17 +26,17 @@ type triedData struct {
 func (t triedData) Title() string { return "tried " + t.Check.String() }
 
 // do carries out an operator's order. The form has the fields of events.Order.
-func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, name string) {
+func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person) {
 	ofHost := map[events.OrderKind]func(http.ResponseWriter, *http.Request, string, string){
 		events.OrderAcknowledge: d.acknowledgeHost, events.OrderUnacknowledge: d.unacknowledgeHost,
 	}[events.OrderKind(r.PathValue("order"))]
 	if host := r.PostFormValue("host"); host != "" && ofHost != nil {
 		if !d.refused(w, r, d.person(r).MaySilence(host, "")) {
-			ofHost(w, r, name, host)
+			ofHost(w, r, who.Name, host)
 		}
 		return
 	}
-	o, err := d.order(r, name)
+	o, err := d.order(r, who.Name)
 	if err == nil {
 		err = o.Validate()
 	}
@@ -69,7 +69,7 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, name string) {
 		slices.SortFunc(tried.Answers, func(a, b events.Result) int { return strings.Compare(a.Node, b.Node) })
 		d.show(w, http.StatusOK, d.frame(r, "tried", tried))
 	default:
-		d.goBack(w, r, name, report(o, done))
+		d.goBack(w, r, who.Name, report(o, done))
 	}
 }
 

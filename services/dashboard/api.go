@@ -14,8 +14,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
-// These are the answers below /api. People's programs read them, so they may get fields, but never lose or change one. What only a
-// template needs belongs in the data of its page, which may embed the answer, and is never encoded.
+// These are the answers below /api. People's programs read them, so they may get fields, but never lose or change one. Templates use these
+// types too, and the types in them. A field that only a template needs has the tag json:"-", or is in the data of its page, which may embed
+// the answer. TestJSONShapes fails for every field that isn't recorded.
 
 type apiOverview struct {
 	board.Overview
@@ -60,8 +61,6 @@ type apiOutage struct {
 	Lacks   []string        `json:"lacks,omitempty"`
 }
 
-func (o outageData) released() apiOutage { return o.apiOutage }
-
 type apiNodes struct {
 	Nodes     []board.Node        `json:"nodes"`
 	Members   []bus.Member        `json:"members"` // of the bus; only those that answer
@@ -75,8 +74,6 @@ type apiNodes struct {
 	Sources       []source.Row      `json:"sources"`        // of the configuration in force
 }
 
-func (p nodesData) released() apiNodes { return p.apiNodes }
-
 type apiNotices struct {
 	Waiting    uint64             `json:"waiting"`
 	Queued     []queued           `json:"queued"`     // the first of them
@@ -88,8 +85,6 @@ type apiNotices struct {
 	OnCall     []oncall.Present   `json:"on_call"` // in each rota
 	Lacks      []string           `json:"lacks,omitempty"`
 }
-
-func (p noticesData) released() apiNotices { return p.apiNotices }
 
 // queued is a notification that waits to be sent.
 type queued struct {
@@ -117,8 +112,6 @@ type apiTrial struct {
 	Recipients []string          `json:"recipients"` // who can get a test
 }
 
-func (t trialData) released() apiTrial { return t.apiTrial }
-
 type apiAdd struct {
 	Tests    []Test `json:"tests"`
 	Writable bool   `json:"writable"`
@@ -138,8 +131,6 @@ type apiPublic struct {
 	Limited bool          `json:"limited"` // dmonitor has an urgent problem of its own
 	Checks  []publicCheck `json:"checks"`
 }
-
-func (p publicData) released() apiPublic { return p.apiPublic }
 
 type publicCheck struct {
 	Host  string      `json:"host"`

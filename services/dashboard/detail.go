@@ -56,19 +56,16 @@ func (d *Dashboard) host(r *http.Request) (apiHost, error) {
 	return h, nil
 }
 
-// outageData is the data of an outage's page: its proof.
-type outageData struct{ apiOutage }
-
 // Title returns the title of the browser's tab.
-func (o outageData) Title() string { return o.Check.String() }
+func (o apiOutage) Title() string { return o.Check.String() }
 
-func (d *Dashboard) outage(r *http.Request) (outageData, error) {
+func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 	id := r.PathValue("outage")
 	c, opened, err := d.findOutage(r.Context(), id)
 	if err != nil {
-		return outageData{}, err
+		return apiOutage{}, err
 	}
-	data := outageData{}
+	data := apiOutage{}
 	one := board.New()
 	var mu sync.Mutex // of one
 	update := func(f func()) error { mu.Lock(); defer mu.Unlock(); f(); return nil }
@@ -98,7 +95,7 @@ func (d *Dashboard) outage(r *http.Request) (outageData, error) {
 	})
 	all.group.Wait()
 	if data.Opening == nil && data.Closing == nil { // otherwise the page would show it as down since the year 1
-		return outageData{}, problem{http.StatusServiceUnavailable, "The history can't be read right now. Look again in a moment."}
+		return apiOutage{}, problem{http.StatusServiceUnavailable, "The history can't be read right now. Look again in a moment."}
 	}
 	data.Lacks = all.Lacks
 	d.watch.withBoard(r.Context(), func(b *board.Board) {

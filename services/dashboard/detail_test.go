@@ -34,3 +34,17 @@ func TestDetailsOfEachNode(t *testing.T) {
 	}
 	s.until("/why/"+c.String(), other)
 }
+
+// A check's page shows the settings for which its template has no words, too, and none twice.
+func TestPageOfACheckHasAllSettings(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, Options{})
+	must(t, s.bus.PutContribution(t.Context(), events.Contribution{Node: "n0", Time: time.Now(), Checks: []events.Definition{{
+		Run:      events.Run{Check: shop, Plugin: shop.Test, Timeout: events.Millis(time.Second)},
+		Interval: events.Millis(time.Minute), Agree: 2, Sites: 3, Target: 99.9, Edited: time.Now(),
+	}}}))
+	body := s.until("/check/"+shop.String(), "<dt>Sites</dt><dd>3</dd>", "<dt>Target</dt><dd>99.9%</dd>")
+	if n := strings.Count(body, "<dt>Interval</dt>"); n != 1 {
+		t.Errorf("the interval is shown %d times", n)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/graph"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -17,6 +18,22 @@ const listedAtOnce = 5
 
 // Periods returns the choices for the graphs.
 func (checkData) Periods() []graph.Period { return graph.Periods }
+
+// wordedSettings are those for which check.html has words of its own.
+var wordedSettings = []string{"interval", "timeout", "agree", "nodes", "recipients", "remind", "note"}
+
+// shownSetting is a line in the card of a check's configuration.
+type shownSetting struct{ Name, Value string }
+
+// OtherSettings returns the other rows of setting.All that a configured check uses, as its file has them.
+func (c checkData) OtherSettings() (all []shownSetting) {
+	for _, s := range setting.All {
+		if words := s.Words(c.Definition); len(words) > 0 && !slices.Contains(wordedSettings, s.Key) {
+			all = append(all, shownSetting{strings.ToUpper(s.Key[:1]) + s.Key[1:], strings.Join(words, ", ")})
+		}
+	}
+	return all
+}
 
 // Ballot returns the latest result of each node. One that is too old is no vote.
 func (c checkData) Ballot() ballot {

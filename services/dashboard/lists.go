@@ -15,11 +15,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
-// nodesData is the data of the page about the nodes.
-type nodesData struct{ apiNodes }
-
-func (d *Dashboard) nodes(r *http.Request) (nodesData, error) {
-	n := nodesData{apiNodes{Members: []bus.Member{}, Away: []string{}, Sources: []source.Row{}}}
+func (d *Dashboard) nodes(r *http.Request) (apiNodes, error) {
+	n := apiNodes{Members: []bus.Member{}, Away: []string{}, Sources: []source.Row{}}
 	var all reads
 	all.read(r.Context(), "sources", func(ctx context.Context) error {
 		sources, err := source.ReadInventory(ctx, d.bus)
@@ -62,9 +59,6 @@ func away(members []bus.Member) []string {
 	return out
 }
 
-// noticesData is the data of the page about notifications.
-type noticesData struct{ apiNotices }
-
 // mostMatching is how many checks of a silence are listed.
 const mostMatching = 8
 
@@ -77,11 +71,11 @@ func withChecks(s events.Silence, b *board.Board) silenced {
 
 const noticesSince = 7 * 24 * time.Hour
 
-func (d *Dashboard) notices(r *http.Request) (noticesData, error) {
-	n := noticesData{apiNotices{
+func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
+	n := apiNotices{
 		Failed: []events.Delivery{}, Sent: []events.Delivery{}, Suppressed: []events.Remark{}, Queued: []queued{}, Silences: []silenced{},
 		Recipients: []events.Recipient{}, OnCall: []oncall.Present{},
-	}}
+	}
 	since := now().Add(-noticesSince)
 	var all reads
 	all.read(r.Context(), "waiting", func(ctx context.Context) (err error) {

@@ -60,7 +60,7 @@ func (d *Dashboard) allowed(role access.Role, next personal) http.HandlerFunc {
 
 // writesFiles guards the form that writes to hosts.d. Its checks have none of the limits of an editor's, so it is only for
 // operators' tokens.
-func (d *Dashboard) writesFiles(next named) personal {
+func (d *Dashboard) writesFiles(next func(w http.ResponseWriter, r *http.Request, name string)) personal {
 	return func(w http.ResponseWriter, r *http.Request, who access.Person) {
 		if !who.Classic {
 			d.fail(w, r, http.StatusForbidden, "Only an operator's token may write to hosts.d. An editor adds checks on the page /add.")

@@ -23,11 +23,8 @@ const (
 	readAtOnce  = 8
 )
 
-// publicData is the data of the page that everybody may see.
-type publicData struct{ apiPublic }
-
 // Title returns the title of the browser's tab, which is also the first line of the page.
-func (p publicData) Title() string {
+func (p apiPublic) Title() string {
 	switch {
 	case p.Down() > 0:
 		return events.Count(p.Down(), "outage")
@@ -43,7 +40,7 @@ func (p publicData) Title() string {
 }
 
 // Down returns the number of checks that are down.
-func (p publicData) Down() (n int) {
+func (p apiPublic) Down() (n int) {
 	for _, c := range p.Checks {
 		if c.Known && !c.Up {
 			n++
@@ -53,7 +50,7 @@ func (p publicData) Down() (n int) {
 }
 
 // Unsure returns the number of checks without a recent result.
-func (p publicData) Unsure() (n int) {
+func (p apiPublic) Unsure() (n int) {
 	for _, c := range p.Checks {
 		if !c.Known {
 			n++
@@ -65,13 +62,13 @@ func (p publicData) Unsure() (n int) {
 // publicPage caches the latest data.
 type publicPage struct {
 	mu    sync.Mutex
-	made  publicData
+	made  apiPublic
 	past  map[events.Check]board.Past
 	days  time.Time // when the history of the days was read
 	today time.Time // when the history of today was read
 }
 
-func (d *Dashboard) status(r *http.Request) (publicData, error) {
+func (d *Dashboard) status(r *http.Request) (apiPublic, error) {
 	p := &d.public
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -79,7 +76,7 @@ func (d *Dashboard) status(r *http.Request) (publicData, error) {
 	if at.Sub(p.made.Time) < publicEvery {
 		return p.made, nil
 	}
-	made := publicData{apiPublic{Time: at, Checks: []publicCheck{}}}
+	made := apiPublic{Time: at, Checks: []publicCheck{}}
 	var shown []events.Check
 	details := map[events.Check]board.Detail{}
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {

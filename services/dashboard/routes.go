@@ -52,8 +52,8 @@ func (d *Dashboard) table() []route {
 		{get, livePath, readers, plain(d.live)},
 		{get, "/status", strangers, page(d, "status", d.status)},
 
-		{post, "/do/{order}", operators, named(d.do)},
-		{post, "/do/notify", operators, named(d.sendTrial)},
+		{post, "/do/{order}", operators, personal(d.do)},
+		{post, "/do/notify", operators, personal(d.sendTrial)},
 		{post, "/do/incident", operators, personal(desk.write)},
 		{post, "/do/add", operators, d.writesFiles(d.addChecks)},
 		{post, editPath, editors, personal(d.edit)},
@@ -71,13 +71,13 @@ func (d *Dashboard) table() []route {
 		{get, "/api/host/{host}", readers, api[apiHost](d.host)},
 		{get, "/api/check/{host}/{test}", readers, released(d.check)},
 		{get, "/api/why/{host}/{test}", readers, released(d.why)},
-		{get, "/api/outage/{outage}", readers, released(d.outage)},
-		{get, "/api/notices", readers, released(d.notices)},
-		{get, "/api/notices/test", readers, released(d.trial)},
-		{get, "/api/nodes", readers, released(d.nodes)},
+		{get, "/api/outage/{outage}", readers, api[apiOutage](d.outage)},
+		{get, "/api/notices", readers, api[apiNotices](d.notices)},
+		{get, "/api/notices/test", readers, api[apiTrial](d.trial)},
+		{get, "/api/nodes", readers, api[apiNodes](d.nodes)},
 		{get, "/api/incidents", readers, released(desk.list)},
 		{get, "/api/add", readers, released(d.addForm)},
-		{get, "/api/status", strangers, released(d.status)},
+		{get, "/api/status", strangers, api[apiPublic](d.status)},
 
 		{get, "/status/{page}", anybody, plain(d.noStatusPage)},
 		{"", "/api/", anybody, plain(noAPI)},
@@ -116,13 +116,11 @@ type handler interface {
 	serve(http.ResponseWriter, *http.Request, access.Person)
 }
 
-// Handlers that need nothing of that person, the name, or the rights too.
+// Handlers without that person, and with it.
 type (
 	plain    func(http.ResponseWriter, *http.Request)
-	named    func(http.ResponseWriter, *http.Request, string)
 	personal func(http.ResponseWriter, *http.Request, access.Person)
 )
 
 func (h plain) serve(w http.ResponseWriter, r *http.Request, _ access.Person)      { h(w, r) }
-func (h named) serve(w http.ResponseWriter, r *http.Request, who access.Person)    { h(w, r, who.Name) }
 func (h personal) serve(w http.ResponseWriter, r *http.Request, who access.Person) { h(w, r, who) }

@@ -14,7 +14,7 @@ import (
 
 var update = flag.Bool("update", false, "add new routes and fields to testdata/shapes")
 
-// The answers below /api keep all fields that are recorded in testdata/shapes, and every route there has a record.
+// The answers below /api have exactly the fields that are recorded in testdata/shapes, and every route there has a record.
 func TestJSONShapes(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, Options{Public: []string{"shop.*"}})
@@ -50,5 +50,5 @@ func TestJSONShapes(t *testing.T) {
 		today[rt.method+" "+rt.pattern], err = shape.Of(reflect.Zero(handler.Out(0)).Interface())
 		must(t, err)
 	}
-	shape.Check(t, today, *update)
+	shape.CheckAll(t, today, *update)
 }

@@ -59,14 +59,11 @@ func (t *trials) begin(next *trial) bool {
 	return true
 }
 
-// trialData is the data of the page about test notifications.
-type trialData struct{ apiTrial }
-
 // Title returns the title of the browser's tab.
-func (trialData) Title() string { return "test notifications" }
+func (apiTrial) Title() string { return "test notifications" }
 
 // Undelivered counts the results that are failures.
-func (t trialData) Undelivered() (n int) {
+func (t apiTrial) Undelivered() (n int) {
 	for _, r := range t.Results {
 		if !r.Delivered && !r.Pending {
 			n++
@@ -75,8 +72,8 @@ func (t trialData) Undelivered() (n int) {
 	return n
 }
 
-func (d *Dashboard) trial(r *http.Request) (trialData, error) {
-	out := trialData{apiTrial{Results: []events.TrialRow{}, Recipients: []string{}}}
+func (d *Dashboard) trial(r *http.Request) (apiTrial, error) {
+	out := apiTrial{Results: []events.TrialRow{}, Recipients: []string{}}
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		out.Recipients = append(out.Recipients, b.Known().Everybody()...)
 	})
@@ -96,7 +93,7 @@ func (d *Dashboard) trial(r *http.Request) (trialData, error) {
 }
 
 // sendTrial has every node send a test notification, and leads the operator to the results. These come later if they take long.
-func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, name string) {
+func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, who access.Person) {
 	if d.refused(w, r, d.person(r).May(access.Operator, access.Everything)) { // Recipients belong to no host.
 		return
 	}
@@ -131,9 +128,9 @@ func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, name strin
 	nodes := slices.DeleteFunc(present, func(n string) bool { // Remote probers notify nobody.
 		return !slices.ContainsFunc(members, func(m bus.Member) bool { return m.Name == n })
 	})
-	t := &trial{by: name, began: now(), table: events.NewTrialTable(recipients, nodes), done: make(chan struct{})}
+	t := &trial{by: who.Name, began: now(), table: events.NewTrialTable(recipients, nodes), done: make(chan struct{})}
 	if !d.trials.begin(t) {
-		d.goBack(w, r, name, "Nothing was sent: another test is under way. These are its results.")
+		d.goBack(w, r, who.Name, "Nothing was sent: another test is under way. These are its results.")
 		return
 	}
 	go d.runTrial(detached(r), t, recipients)
@@ -142,7 +139,7 @@ func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, name strin
 	case <-time.After(trialPatience):
 	case <-r.Context().Done():
 	}
-	d.goBack(w, r, name, "Asked for test notifications to "+events.Count(len(recipients), "recipient")+".")
+	d.goBack(w, r, who.Name, "Asked for test notifications to "+events.Count(len(recipients), "recipient")+".")
 }
 
 // runTrial collects the results. The bus limits how long that takes.
