@@ -1,4 +1,4 @@
-// Package incident reads from the bus what status pages are made of, and stores what people write about incidents. The service, the command
+// Package incident reads from the bus what status pages are made of, and stores their records and what people write about incidents. The service, the command
 // line, the operators' page and the API all go through a Desk. Package customer makes the decisions.
 //
 // Reading needs only an operator's rights, and no majority. Writing needs a node's rights and a majority.
@@ -36,11 +36,16 @@ type Desk struct {
 	mu      sync.Mutex
 	last    customer.Facts // what can't be read stays as it is here
 	outages outages
+	seqs    map[string]uint64 // of last.Records
+	read    uint64            // up to where the records were read
 }
 
 // NewDesk returns a desk that has read nothing yet.
 func NewDesk(b *bus.Bus, now func() time.Time) *Desk {
-	return &Desk{bus: b, store: store.NewIncidents(b), now: now, log: zerolog.Nop()}
+	return &Desk{
+		bus: b, store: store.NewIncidents(b), now: now, log: zerolog.Nop(), seqs: map[string]uint64{},
+		last: customer.Facts{Unread: true, Records: map[string]*customer.Record{}},
+	}
 }
 
 // WithLog gives a new desk a log. One that writes needs it.
@@ -49,7 +54,7 @@ func (d *Desk) WithLog(log zerolog.Logger) *Desk {
 	return d
 }
 
-// Pages returns all pages, without their availability.
+// Pages returns all pages for operators: without their availability, and with what a node is about to store.
 func (d *Desk) Pages(ctx context.Context) ([]customer.Page, error) {
 	ctx, stop := context.WithTimeout(ctx, readWait)
 	defer stop()
@@ -66,7 +71,7 @@ func (d *Desk) Pages(ctx context.Context) ([]customer.Page, error) {
 		return nil, err
 	}
 	_, _ = d.AddStates(ctx, &f) // Without them, the components are unknown.
-	return f.Pages(), nil
+	return f.Advanced().Pages(), nil
 }
 
 // Write carries out a person's request, and returns the incident after the change. A mistake in the request is a customer.RequestError.
@@ -88,7 +93,7 @@ func (d *Desk) Write(ctx context.Context, r customer.Request, by string) (custom
 		return customer.Incident{}, err
 	}
 	f.Updates = append(slices.DeleteFunc(slices.Clone(f.Updates), func(old customer.Update) bool { return old.ID == u.ID && old.Incident == u.Incident }), u)
-	i, err := customer.FindIncident(f.Pages(), u.Incident)
+	i, err := customer.FindIncident(f.Advanced().Pages(), u.Incident)
 	if err == nil {
 		d.audit(ctx, audited(r, &i, by))
 	}
@@ -99,6 +104,9 @@ func (d *Desk) decide(ctx context.Context, r customer.Request, by string) (f cus
 	cat, err := d.bus.Catalog(ctx)
 	if err == nil {
 		f, err = d.Logs(ctx, cat)
+	}
+	if err == nil && r.Stage == customer.Withdraw {
+		f.Older, err = d.Older(ctx)
 	}
 	if err == nil {
 		u, err = f.Write(r, by, rand.Text())
@@ -125,12 +133,14 @@ func (d *Desk) audit(ctx context.Context, e store.AuditEntry) {
 
 // audited returns the audit's entry for a request that was carried out.
 func audited(r customer.Request, i *customer.Incident, by string) store.AuditEntry {
-	e := store.AuditEntry{Kind: store.AuditIncident, By: by, Action: "updated", Target: "incident " + i.ID + " of " + i.Page, Detail: i.Stage.Words() + ": " + i.Title}
+	e := store.AuditEntry{Kind: store.AuditIncident, By: by, Action: "updated", Target: "incident " + i.ID + " of " + i.Page, Detail: i.Words() + ": " + i.Title}
 	switch {
 	case r.Incident == "":
 		e.Action = "opened"
 	case r.Corrects != "":
 		e.Action = "corrected"
+	case r.Stage == customer.Withdraw:
+		e.Action = "withdrew"
 	case r.Stage == customer.Resolved:
 		e.Action = "resolved"
 	}

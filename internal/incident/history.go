@@ -16,24 +16,21 @@ const day = 24 * time.Hour
 
 // History has the summaries of the checks on status pages. The zero value has read nothing yet. One goroutine uses it.
 type History struct {
+	// CatchUp, if it is set, waits until this node's copy of the log is complete. A day that is stored can't be corrected.
+	CatchUp func(context.Context) error
+
 	checks  []events.Check
 	series  map[events.Check]*past.Series
 	stored  time.Time                   // when the log was last read
 	awaited map[events.Period]time.Time // from when on the log gets the summaries that follow the newest ones read
 }
 
-// Read reads what is new, and returns all summaries for Facts. After an error it returns what it has.
-func (h *History) Read(ctx context.Context, b *bus.Bus, cat events.Catalog, now time.Time) (map[events.Check][]events.Summary, error) {
-	var checks []events.Check
-	for _, p := range cat.Pages {
-		for _, c := range p.Components {
-			checks = append(checks, customer.ChecksOf(cat, c)...)
-		}
-	}
-	slices.SortFunc(checks, events.Check.Compare)
-	if checks = slices.Compact(checks); h.series == nil || !slices.Equal(checks, h.checks) {
+// Read reads what is new, and returns all summaries for f. After an error it returns what it has.
+func (h *History) Read(ctx context.Context, b *bus.Bus, f *customer.Facts) (map[events.Check][]events.Summary, error) {
+	checks, now := f.Uncounted(), f.Now
+	if h.series == nil || !slices.Equal(checks, h.checks) {
 		before := h.series
-		*h = History{checks: checks, awaited: map[events.Period]time.Time{}, series: map[events.Check]*past.Series{}}
+		*h = History{CatchUp: h.CatchUp, checks: checks, awaited: map[events.Period]time.Time{}, series: map[events.Check]*past.Series{}}
 		for _, c := range checks {
 			h.series[c] = cmp.Or(before[c], &past.Series{})
 		}
@@ -56,6 +53,11 @@ const logEvery = 5 * time.Minute
 func (h *History) readLog(ctx context.Context, b *bus.Bus, now time.Time) error {
 	if now.Sub(h.stored).Abs() < logEvery {
 		return nil
+	}
+	if h.CatchUp != nil {
+		if err := h.CatchUp(ctx); err != nil {
+			return err
+		}
 	}
 	for _, p := range []events.Period{events.Day, events.Hour} {
 		since := h.stored.Add(-logEvery)
@@ -108,6 +110,8 @@ func (h *History) read(ctx context.Context, b *bus.Bus, p events.Period, since t
 // add keeps the times of a summary, if its check is on a page.
 func (h *History) add(s events.Summary, add func(*past.Series, events.Summary)) {
 	if series := h.series[s.Check]; series != nil {
-		add(series, events.Summary{Period: s.Period, From: s.From, Up: s.Up, Down: s.Down, Silenced: s.Silenced, Blind: s.Blind, Downtimes: s.Downtimes})
+		add(series, events.Summary{
+			Period: s.Period, From: s.From, First: s.First, Up: s.Up, Down: s.Down, Silenced: s.Silenced, Blind: s.Blind, Downtimes: s.Downtimes,
+		})
 	}
 }

@@ -23,13 +23,35 @@ func (d *Desk) Logs(ctx context.Context, cat events.Catalog) (customer.Facts, er
 	defer d.mu.Unlock()
 	f := &d.last
 	f.Now = d.now() // An outage is judged by its age, so the time must not be later than the reading.
-	err := d.readDepartures(ctx, cat)
 	f.Catalog = cat
-	err = errors.Join(err,
-		refill(ctx, &f.Outages, func(ctx context.Context) ([]customer.Outage, error) { return d.outages.read(ctx, d.bus, f) }),
-		refill(ctx, &f.Updates, d.store.Updates), refill(ctx, &f.Maintenance, d.store.Maintenance), refill(ctx, &f.Silences, d.bus.Silences),
-	)
+	err := d.readRecords(ctx) // first, so that the updates which they name are read
+	if err == nil && slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil }) {
+		err = d.readFormat3(ctx)
+	}
+	if err == nil {
+		err = errors.Join(
+			refill(ctx, &f.Outages, func(ctx context.Context) ([]customer.Outage, error) { return d.outages.read(ctx, d.bus, f) }),
+			refill(ctx, &f.Updates, d.store.Updates), refill(ctx, &f.Silences, d.bus.Silences),
+		)
+	}
+	f.Unread = f.Unread && err != nil
 	return *f, err
+}
+
+// readFormat3 reads what only the first record of a page needs.
+func (d *Desk) readFormat3(ctx context.Context) error {
+	stored, err := d.store.Departures(ctx)
+	if err != nil {
+		return err
+	}
+	all := map[string][]customer.Departure{}
+	for _, one := range stored {
+		if all[one.Outage] = append(all[one.Outage], one); d.last.Departures[one.Outage] == nil {
+			d.outages.again()
+		}
+	}
+	d.last.Departures = all
+	return refill(ctx, &d.last.Planned, d.store.Maintenance)
 }
 
 func refill[T any](ctx context.Context, list *[]T, read func(context.Context) ([]T, error)) error {

@@ -2,13 +2,10 @@ package store
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -17,8 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Incidents has what status pages store: people's updates, maintenance that has begun, and departures from groups. Each is a record of its
-// own.
+// Incidents has what status pages store: a record of what each page has said, and one for each update of a person.
 type Incidents struct {
 	raw  bus.Raw
 	conn *nats.Conn
@@ -37,33 +33,10 @@ func (s Incidents) PutUpdate(ctx context.Context, u customer.Update) error {
 	return nil
 }
 
-// PutMaintenance stores maintenance, in place of what was stored about it.
-func (s Incidents) PutMaintenance(ctx context.Context, p customer.Planned) error {
-	data, _ := json.Marshal(p) // as above
-	if err := s.raw.Store(ctx, events.RecordSubject(events.RecordMaintenance, p.Page+"-"+p.ID), data); err != nil {
-		return fmt.Errorf("store maintenance of the page %s: %w", p.Page, err)
-	}
-	return nil
-}
+// departureRecord is a kind of record that only format 3 writes.
+const departureRecord events.RecordKind = "departure"
 
-const (
-	departureRecord events.RecordKind = "departure"
-	departureLife                     = 366 * 24 * time.Hour // longer than the log keeps the outage
-)
-
-// PutDeparture stores a departure, unless another node was first.
-func (s Incidents) PutDeparture(ctx context.Context, d customer.Departure) error {
-	data, _ := json.Marshal(d) // as above
-	name := sha256.Sum256([]byte(d.Outage + "\n" + d.Group))
-	err := s.raw.Append(ctx, events.RecordSubject(departureRecord, hex.EncodeToString(name[:16])), data, 0, departureLife)
-	if err != nil && !errors.Is(err, bus.ErrConflict) {
-		return fmt.Errorf("store that %s has left the group %s: %w", d.Host, d.Group, err)
-	}
-	_ = s.raw.Send(events.SubjectUpdated, nil) // as above
-	return nil
-}
-
-// Departures returns all departures. It needs no majority.
+// Departures returns the departures that format 3 has stored. It needs no majority.
 func (s Incidents) Departures(ctx context.Context) ([]customer.Departure, error) {
 	return recordsOfPages[customer.Departure](ctx, s.raw, departureRecord)
 }
@@ -73,7 +46,7 @@ func (s Incidents) Updates(ctx context.Context) ([]customer.Update, error) {
 	return recordsOfPages[customer.Update](ctx, s.raw, events.RecordUpdate)
 }
 
-// Maintenance returns all maintenance that has begun. It needs no majority.
+// Maintenance returns the maintenance that format 3 has stored. It needs no majority.
 func (s Incidents) Maintenance(ctx context.Context) ([]customer.Planned, error) {
 	return recordsOfPages[customer.Planned](ctx, s.raw, events.RecordMaintenance)
 }
@@ -90,7 +63,7 @@ func recordsOfPages[T any, P interface {
 	return all, err
 }
 
-// Follow calls updated whenever a node has stored an update.
+// Follow calls updated whenever a node has stored an update or the record of a page.
 func (s Incidents) Follow(updated func()) (*bus.Subscription, error) {
 	return s.raw.Handle(events.SubjectUpdated, func([]byte, func([]byte) error) error { updated(); return nil })
 }

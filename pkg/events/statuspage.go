@@ -32,25 +32,29 @@ const (
 
 // StatusPage is a folder in status.d.
 type StatusPage struct {
-	Name       string      `json:"name"`
-	Title      string      `json:"title"`
-	URL        string      `json:"url,omitempty"`  // where customers find it, without a final slash
-	Home       string      `json:"home,omitempty"` // the site that it is about
-	After      Millis      `json:"after_ms"`       // shorter outages open no incident
-	Login      bool        `json:"login,omitempty"`
-	Components []Component `json:"components"`
-	Recipients []string    `json:"recipients,omitempty"`
-	LogoSVG    []byte      `json:"logo_svg,omitempty"`
-	LogoPNG    []byte      `json:"logo_png,omitempty"`
-	Style      string      `json:"style,omitempty"`
-	Edited     time.Time   `json:"edited"` // when one of its files was last changed
-	From       string      `json:"-"`      // the source whose folder is in force; set by Merge
+	Name       string            `json:"name"`
+	Title      string            `json:"title"`
+	URL        string            `json:"url,omitempty"`  // where customers find it, without a final slash
+	Home       string            `json:"home,omitempty"` // the site that it is about
+	After      Millis            `json:"after_ms"`       // shorter outages open no incident
+	Login      bool              `json:"login,omitempty"`
+	Components []Component       `json:"components"`
+	Recipients []string          `json:"recipients,omitempty"`
+	LogoSVG    []byte            `json:"logo_svg,omitempty"`
+	LogoPNG    []byte            `json:"logo_png,omitempty"`
+	Style      string            `json:"style,omitempty"`
+	Language   string            `json:"language,omitempty"`  // such as de; empty: English
+	Words      map[string]string `json:"words,omitempty"`     // the page's own texts, by key
+	Subscribe  string            `json:"subscribe,omitempty"` // where people subscribe to its updates
+	Edited     time.Time         `json:"edited"`              // when one of its files was last changed
+	From       string            `json:"-"`                   // the source whose folder is in force; set by Merge
 }
 
 // Component is a part of a service, as customers know it.
 type Component struct {
-	Name   string   `json:"name"`   // NAME or GROUP/NAME
-	Checks []string `json:"checks"` // see ValidatePattern
+	Name   string   `json:"name"`            // its key: NAME or GROUP/NAME
+	Title  string   `json:"title,omitempty"` // the name that customers see instead of NAME; it may have a slash
+	Checks []string `json:"checks"`          // see ValidatePattern; none: only people set its state
 }
 
 // ValidatePage returns nil for a valid name of a status page. The rule is that of a test's name.

@@ -1,10 +1,11 @@
-// Package statuspage serves the status pages for customers, stores their maintenance when it begins, and queues their updates for their
+// Package statuspage serves the status pages for customers, stores what they say, and queues their updates for their
 // recipients. Package customer decides what a page says, and package site makes its files.
 //
 // Guarantees:
 //
 //   - A request is answered from memory. It causes no work on the bus, and needs no majority.
 //   - A node that doesn't know the states of the checks says so. It never shows a component as operational then.
+//   - An update is shown and sent only when it is stored. A node that can't read what is stored says so.
 //   - Each recipient gets each update once, however many nodes queue it.
 //   - A page with login is served only behind the login of the operators' page, and never exported.
 //

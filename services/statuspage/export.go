@@ -54,12 +54,15 @@ func Current(ctx context.Context, b *bus.Bus, name string) (map[string]map[strin
 }
 
 func currentFacts(ctx context.Context, b *bus.Bus, cat events.Catalog) (customer.Facts, error) {
-	summaries, err := new(incident.History).Read(ctx, b, cat, time.Now()) // It takes longest, so it comes first.
-	if err != nil {
-		return customer.Facts{}, err
-	}
 	desk := incident.NewDesk(b, time.Now)
 	f, err := desk.Logs(ctx, cat)
+	if err != nil {
+		return f, err
+	}
+	summaries, err := new(incident.History).Read(ctx, b, &f)
+	if err == nil { // That may have taken long.
+		f, err = desk.Logs(ctx, cat)
+	}
 	if f.Summaries = summaries; err == nil {
 		_, err = desk.AddStates(ctx, &f)
 	}

@@ -53,6 +53,9 @@ type Service struct {
 	sites   atomic.Pointer[[]*servedSite] // nil: the configuration isn't known yet
 	changed chan struct{}
 
+	ask      chan struct{} // for watchUpgrade
+	upgraded atomic.Bool   // no node has format 3
+
 	mu          sync.Mutex
 	uncommitted map[events.Check]decision
 
@@ -60,6 +63,8 @@ type Service struct {
 	history   incident.History
 	summaries map[events.Check][]events.Summary
 	summed    time.Time // the minute in which they were read
+	whole     time.Time // when all of them were read; zero: some may be missing
+	seen      map[string]*customer.Record
 	states    map[events.Check]events.CheckState
 	asked     time.Time            // when they were known
 	queued    map[string]time.Time // notices, by id
@@ -100,7 +105,8 @@ func (s *Service) addUncommitted(f *customer.Facts) bool {
 func New(o Options) *Service {
 	return &Service{
 		o: o, desk: incident.NewDesk(o.Bus, o.Now).WithLog(o.Log), store: store.NewIncidents(o.Bus), changed: make(chan struct{}, 1),
-		uncommitted: map[events.Check]decision{}, queued: map[string]time.Time{},
+		uncommitted: map[events.Check]decision{}, queued: map[string]time.Time{}, ask: make(chan struct{}, 1),
+		history: incident.History{CatchUp: store.NewIncidents(o.Bus).CatchUpSummaries},
 	}
 }
 
@@ -130,6 +136,7 @@ func (s *Service) Run(ctx context.Context) error {
 	group.Go(func() error {
 		return s.o.Bus.FollowCatalog(run, func(c events.Catalog) { s.catalog.Store(&c); s.wake() })
 	})
+	group.Go(func() error { s.watchUpgrade(run); return nil })
 	group.Go(func() error { s.keepFresh(run); return nil })
 	if err := group.Wait(); ctx.Err() == nil {
 		return err
@@ -181,16 +188,25 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 	} else if f.States = nil; f.Now.Sub(s.asked) < statesLast {
 		f.States = s.states
 	}
-	f.Summaries = s.summaries
-	waits := s.addUncommitted(&f)
+	f.Summaries, f.Summed, f.Older = s.summaries, s.whole, !s.upgraded.Load()
+	sure := !s.addUncommitted(&f) && unread == nil && (committed || unknown != nil) // An outage that isn't committed may get another id.
+	if !sure || !slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil }) {
+		_, _ = s.show(&f) // Storing may take long. The last show returns the same error.
+	}
+	if sure {
+		err = errors.Join(err, step(func(ctx context.Context) error { return s.publish(ctx, &f) }))
+	}
 	pages, unmade := s.show(&f)
-	if unread == nil && !waits && (committed || unknown != nil) { // An outage that isn't committed may get another id.
-		err = errors.Join(err, step(func(ctx context.Context) error { return s.spread(ctx, &f, pages) }))
+	if unread == nil {
+		err = errors.Join(err, step(func(ctx context.Context) error { return s.spread(ctx, &f) }))
 	}
 	// The availability takes longest, and nobody waits for it.
-	if minute := f.Now.Truncate(time.Minute); !minute.Equal(s.summed) {
+	if minute := f.Now.Truncate(time.Minute); !minute.Equal(s.summed) && unread == nil {
 		err = errors.Join(err, step(func(ctx context.Context) (err error) {
-			s.summaries, err = s.history.Read(ctx, s.o.Bus, cat, f.Now)
+			s.whole = time.Time{}
+			if s.summaries, err = s.history.Read(ctx, s.o.Bus, &f); err == nil {
+				s.whole = f.Now
+			}
 			return err
 		}))
 		if f.Summaries = s.summaries; unknown == nil {
@@ -205,6 +221,33 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 		return f.NextChange(refreshEvery), errors.Join(err, unmade)
 	}
 	return f.NextChange(s.retry), errors.Join(err, unmade)
+}
+
+// publish stores what has happened. Whether the upgrade is over matters only while something happens, so it is asked then.
+func (s *Service) publish(ctx context.Context, f *customer.Facts) error {
+	err := s.desk.Publish(ctx, f)
+	if !maps.Equal(s.seen, f.Records) {
+		select {
+		case s.ask <- struct{}{}:
+		default:
+		}
+	}
+	s.seen = f.Records
+	return err
+}
+
+// watchUpgrade finds out on request whether a node of format 3 is left.
+func (s *Service) watchUpgrade(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.ask:
+		}
+		if older, err := s.desk.Older(ctx); err == nil {
+			s.upgraded.Store(!older)
+		}
+	}
 }
 
 // show makes the files of the pages that have changed, and serves them from now on.

@@ -6,40 +6,98 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // News is for how long an update is still sent if that wasn't possible before. The queue remembers longer what it has accepted.
 const News = 6 * time.Hour
 
-// Bulletins returns what the recipients of the page are to get, the oldest first. They get nothing from before a time: editing the page's files
-// may turn old outages into incidents.
-func (p *Page) Bulletins(edited time.Time) (all []events.Bulletin) {
-	since := moment.Later(edited, p.Time.Add(-News))
-	for _, i := range p.Incidents {
-		for _, e := range i.Entries {
-			if !e.Time.Before(since) {
-				all = append(all, events.Bulletin{
-					Key: "incident-" + i.ID + "-" + e.ID, Kind: events.BulletinIncident, Time: e.Time,
-					Title: fmt.Sprintf("[%s] %s: %s", p.Title, e.Stage.Words(), i.Title), Text: p.letter(&i, &e),
-				})
+// Notices returns what the recipients of the pages are to get, the oldest of each page first. That is only what is stored.
+func (f *Facts) Notices() (all []events.Notice) {
+	for i := range f.Catalog.Pages {
+		m := f.maker(&f.Catalog.Pages[i])
+		if m.first || len(m.page.Recipients) == 0 {
+			continue
+		}
+		for _, b := range m.bulletins(m.now.Add(-News)) {
+			for _, to := range m.page.Recipients {
+				if since, ok := m.Recipients[strings.ToLower(to)]; ok && !b.Time.Before(since) {
+					all = append(all, events.Notice{ID: events.BulletinNoticeID(b.Key, to), Recipient: to, Created: f.Now, Bulletin: &b})
+				}
 			}
 		}
 	}
+	return all
+}
+
+func (m *maker) bulletins(since time.Time) (all []events.Bulletin) {
+	add := func(key string, at time.Time, what words.Key, title string, lines ...string) {
+		if m.page.URL != "" {
+			lines = append(lines, "", m.words.Say(words.MailLink, "url", m.page.URL+"/"))
+		}
+		if label := m.words.Say(what); label != title {
+			title = label + ": " + title
+		}
+		all = append(all, events.Bulletin{
+			Key: key, Kind: events.BulletinIncident, Time: at, Title: fmt.Sprintf("[%s] %s", m.page.Title, title), Text: strings.Join(lines, "\n"),
+		})
+	}
+	affected := func(labels []string) string {
+		return m.words.Say(words.MailAffected, "components", m.words.List(labels))
+	}
+	for _, s := range m.Incidents {
+		if s.latest().Before(since) {
+			continue
+		}
+		i := m.shown(s, nil)
+		for _, e := range slices.Backward(i.Entries) {
+			lines := []string{e.Text, ""}
+			if len(i.Affected) > 0 {
+				lines = append(lines, affected(i.Labels()))
+			}
+			lines = append(lines, m.words.Say(words.MailBegan, "time", m.words.Moment(i.Began)), m.words.Say(words.MailUpdated, "time", m.words.Moment(e.Time)))
+			add("incident-"+i.ID+"-"+e.ID, e.Time, e.Key(), e.Title, lines...)
+		}
+	}
+	for _, one := range m.news(since) {
+		add("maintenance-"+one.key, one.Time, one.Step.Key(), one.Title, append(one.texts, "", affected(one.labels))...)
+	}
+	all = slices.DeleteFunc(all, func(b events.Bulletin) bool { return b.Time.Before(since) })
 	slices.SortStableFunc(all, func(a, b events.Bulletin) int { return a.Time.Compare(b.Time) })
 	return all
 }
 
-func (p *Page) letter(i *Incident, e *Entry) string {
-	const layout = "2 Jan 2006, 15:04 UTC"
-	lines := []string{e.Text, ""}
-	if len(i.Affected) > 0 {
-		lines = append(lines, "Affected: "+Listed(i.Components()))
+// news is notes about maintenance that make one message: a line that recurs every night is announced once, with all its nights.
+type news struct {
+	Note
+	key           string
+	texts, labels []string
+}
+
+// news returns the notes since a time. It leaves out those of the first Record, which say nothing new.
+func (m *maker) news(since time.Time) (all []*news) {
+	for _, w := range m.Record.Maintenance {
+		for _, n := range w.Notes {
+			if n.Quiet || n.Time.Before(since) || n.Step == Announced && !n.Time.After(m.Created) {
+				continue
+			}
+			i := slices.IndexFunc(all, func(o *news) bool { return o.Step == n.Step && o.Title == n.Title && o.Time.Equal(n.Time) })
+			if i < 0 {
+				i, all = len(all), append(all, &news{Note: n, key: w.ID + "-" + n.ID})
+			}
+			all[i].texts, all[i].labels = added(all[i].texts, n.Text), added(all[i].labels, labels(w.Components)...)
+		}
 	}
-	lines = append(lines, "Began: "+i.Began.UTC().Format(layout), "Updated: "+e.Time.UTC().Format(layout))
-	if p.URL != "" {
-		lines = append(lines, "", "Current status: "+p.URL+"/")
+	return all
+}
+
+// added adds those texts to a list that it lacks.
+func added(all []string, more ...string) []string {
+	for _, one := range more {
+		if !slices.Contains(all, one) {
+			all = append(all, one)
+		}
 	}
-	return strings.Join(lines, "\n")
+	return all
 }

@@ -1,11 +1,15 @@
-// Package customer works out what a status page says: the state of its components, its incidents and its maintenance. It is pure.
+// Package customer decides what a status page says: the state of its components, its incidents and its maintenance. It is pure.
+//
+// What a page has said is a stored fact: a Record. Facts.Advance adds to it what has happened since, and Facts.Pages shows it.
 //
 // Guarantees:
 //
 //   - A Page has no name of a host, test or node, and no output of a plugin.
+//   - An entry that is in a Record keeps its id, its time and its words. Only a person can correct her own text. Edits change the future.
+//   - dmonitor ends an incident once. It claims a recovery only if it has seen one. A person may open it again.
 //   - People can declare a worse state than the measured one, never a better one.
-//   - Incidents that open by themselves follow from the outages. All nodes give them the same id, which doesn't change as time passes.
-//   - Maintenance that has begun is stored (Facts.Begun). So a later edit of a file doesn't change the past.
+//   - The first Record of a page gets the past from the log of outages, with the ids that format 3 computed.
 //
-// What may go wrong: components are matched with today's patterns, so changing them changes their past incidents, too.
+// What may go wrong: an outage whose events are committed only after a later change of its component is in no incident. It still counts for the
+// availability.
 package customer

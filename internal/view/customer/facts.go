@@ -1,11 +1,13 @@
 package customer
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/view/past"
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,15 +20,20 @@ const (
 
 // Facts is what a node knows.
 type Facts struct {
-	Now         time.Time
-	Catalog     events.Catalog
-	States      map[events.Check]events.CheckState // of the checks that aren't OK; nil: the states aren't known
-	Outages     []Outage
-	Departures  map[string][]Departure // by outage
-	Silences    []events.Silence
-	Maintenance []Planned // as it is stored
-	Updates     []Update
-	Summaries   map[events.Check][]events.Summary // days, and the hours of days that have no summary
+	Now       time.Time
+	Catalog   events.Catalog
+	States    map[events.Check]events.CheckState // of the checks that aren't OK; nil: the states aren't known
+	Records   map[string]*Record                 // by page
+	Unread    bool                               // the logs have never been read
+	Outages   []Outage
+	Silences  []events.Silence
+	Updates   []Update
+	Summaries map[events.Check][]events.Summary // days, and the hours of days that have no summary
+	Summed    time.Time                         // when all of them were read; zero: some may be missing
+
+	Older      bool // a node may have format 3, and sends the incidents that it computes
+	Planned    []Planned
+	Departures map[string][]Departure // by outage
 }
 
 // Outage is the time in which a check was down.
@@ -39,6 +46,7 @@ type State string
 const (
 	Operational   State = "operational"
 	InMaintenance State = "maintenance"
+	InIncident    State = "incident" // only of a whole page: an incident is open, although no component is down
 	Unknown       State = "unknown"
 	Partial       State = "partial" // some checks are down
 	Major         State = "major"   // all are
@@ -57,10 +65,13 @@ func worse(a, b State) State {
 // Down reports whether the state is an outage.
 func (s State) Down() bool { return s == Partial || s == Major }
 
-// Words returns the state as customers read it.
-func (s State) Words() string {
-	return map[State]string{Operational: "Operational", InMaintenance: "Maintenance", Unknown: "Unknown", Partial: "Partial outage", Major: "Major outage"}[s]
+// Key returns the state as customers read it.
+func (s State) Key() words.Key {
+	return cmp.Or(map[State]words.Key{Partial: words.PartialOutage, Major: words.MajorOutage}[s], words.Key(s))
 }
+
+// Words returns Key for operators.
+func (s State) Words() string { return words.Words{}.Say(s.Key()) }
 
 // interval includes its beginning, but not its end.
 type interval struct{ from, until time.Time }
@@ -71,6 +82,8 @@ var never = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 func (i interval) has(t time.Time) bool { return !t.Before(i.from) && t.Before(i.until) }
 
 func (i interval) empty() bool { return !i.until.After(i.from) }
+
+func (i interval) length() time.Duration { return max(i.until.Sub(i.from), 0) }
 
 func (i interval) within(o interval) interval {
 	return interval{moment.Later(i.from, o.from), moment.Earlier(i.until, o.until)}

@@ -2,12 +2,10 @@ package customer
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
-	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/internal/words"
 )
 
 // Incident is a problem that customers are told about.
@@ -20,14 +18,32 @@ type Incident struct {
 	Down      bool       `json:"down"`      // one of its outages isn't over
 	Began     time.Time  `json:"began"`
 	Ended     time.Time  `json:"ended,omitzero"`
+	Ending    Ending     `json:"ending,omitempty"`
 	Affected  []Affected `json:"components"`
 	Entries   []Entry    `json:"updates"` // the newest first
 }
 
+// Ending says that an incident is over although nobody has seen a recovery. Its stage is Resolved all the same.
+type Ending string
+
+// The endings.
+const (
+	Closed    Ending = "closed"    // it has lost its checks
+	Withdrawn Ending = "withdrawn" // a person says that it was a mistake
+)
+
 // Open reports whether the incident isn't over.
 func (i Incident) Open() bool { return i.Ended.IsZero() }
 
-// Components returns the names of the affected components.
+// Labels returns the affected components as a sentence names them.
+func (i Incident) Labels() (all []string) {
+	for _, a := range i.Affected {
+		all = append(all, a.Label)
+	}
+	return all
+}
+
+// Components returns the keys of the affected components.
 func (i Incident) Components() (all []string) {
 	for _, a := range i.Affected {
 		all = append(all, a.Component)
@@ -42,7 +58,9 @@ func (i Incident) LastWord() string {
 
 // Affected is what an incident does to a component.
 type Affected struct {
-	Component string `json:"name"`
+	Component string `json:"name"` // its key
+	ID        string `json:"-"`    // see Component
+	Label     string `json:"-"`    // its name in a sentence
 	Now       State  `json:"state"`
 	Worst     State  `json:"worst"`
 }
@@ -55,100 +73,70 @@ type Entry struct {
 	Text      string    `json:"text"`
 	By        string    `json:"by,omitempty"` // not for customers; empty: dmonitor
 	Corrected time.Time `json:"corrected,omitzero"`
+	Ending    Ending    `json:"ending,omitempty"`
+	Title     string    `json:"-"` // of the incident at that time
+	States    []State   `json:"-"` // of the first components in Incident.Affected at that time
 }
 
-// sameEntry is how soon after a component another one must fail to be named in the same entry.
-const sameEntry = time.Minute
+// Key returns the heading of the entry.
+func (e Entry) Key() words.Key { return words.Key(cmp.Or(string(e.Ending), string(e.Stage))) }
 
-func (s *story) incident(now time.Time) Incident {
-	i := Incident{ID: s.id, Page: s.page, Automatic: !s.byHand, Began: s.began, Stage: Investigating, Affected: []Affected{}}
-	latest, opened := now, s.began // The clock of an update's node may be ahead.
-	if len(s.measured) > 0 {
-		opened = s.measured[len(s.measured)-1].from
+// Key returns how far the incident has got, as customers read it.
+func (i Incident) Key() words.Key { return Entry{Stage: i.Stage, Ending: i.Ending}.Key() }
+
+// Words returns Key for operators.
+func (e Entry) Words() string { return words.Words{}.Say(e.Key()) }
+
+// Words returns Key for operators.
+func (i Incident) Words() string { return words.Words{}.Say(i.Key()) }
+
+// shown returns an incident as it is shown. measured has the present states of the components, by their ids.
+func (m *maker) shown(s *story, measured map[string]State) Incident {
+	i := Incident{
+		ID: s.ID, Page: m.page.Name, Automatic: !s.ByHand, Down: s.down(), Began: s.Began, Ended: s.Ended, Ending: s.Ending, Stage: Investigating,
+		Affected: []Affected{},
 	}
-	for _, u := range s.updates {
-		i.Title, i.Stage, latest = cmp.Or(u.Title, i.Title), u.Stage, moment.Later(latest, u.Time)
-		i.Entries = append(i.Entries, Entry{u.ID, u.Time, u.Stage, u.Text, u.By, u.Corrected})
-		if s.held(u.Time) {
-			opened = moment.Later(opened, u.Time)
+	for _, e := range s.Entries {
+		one := Entry{ID: e.ID, Time: e.Time, Stage: e.Stage, Ending: e.Ending, Text: e.Text, States: e.States}
+		if e.Text == "" {
+			u, ok := m.update(s.ID, e.ID)
+			if !ok { // This node's copy of the log will have it in a moment.
+				continue
+			}
+			one.Text, one.By, one.Corrected, i.Title, i.Stage = u.Text, u.By, u.Corrected, cmp.Or(u.Title, i.Title), u.Stage
 		}
+		one.Title = cmp.Or(i.Title, e.Title)
+		i.Entries = append(i.Entries, one)
 	}
-	if i.Down = len(s.spans) > 0 && anyHas(s.measured, latest); !s.open(latest) || len(s.spans) == 0 && !s.byHand {
-		i.Stage, i.Ended = Resolved, moment.Earlier(s.closes(opened), latest)
-	} else if i.Stage == Resolved { // An outage was on its way while a person resolved it.
+	slices.Reverse(i.Entries)
+	switch i.Title = cmp.Or(i.Title, s.Title); {
+	case !s.open():
+		i.Stage = Resolved
+	case !s.Held && !i.Down:
+		i.Stage = Monitoring
+	case i.Stage == Resolved: // An outage was on its way while a person resolved it.
 		i.Stage = Investigating
 	}
-	for _, component := range s.named() {
-		a := Affected{component, Operational, Operational}
-		for _, one := range s.stretches[component] {
-			if a.Worst = worse(a.Worst, one.state); one.has(latest) {
-				a.Now = worse(a.Now, one.state)
-			}
+	for _, p := range s.Parts {
+		a := Affected{Component: p.Key, ID: p.ID, Label: p.Label, Now: worse(Operational, p.Declared), Worst: Operational}
+		if p.Measured != "" && s.open() && measured[p.ID].Down() {
+			a.Now = worse(a.Now, measured[p.ID])
 		}
+		for _, one := range p.Stretches {
+			a.Worst = worse(a.Worst, one.State)
+		}
+		a.Worst = worse(a.Worst, a.Now)
 		i.Affected = append(i.Affected, a)
 	}
-	i.Entries = append(s.measuredEntries(latest), i.Entries...)
-	slices.SortStableFunc(i.Entries, func(a, b Entry) int { return a.Time.Compare(b.Time) })
-	slices.Reverse(i.Entries)
-	i.Title = cmp.Or(i.Title, titleOf(i.Components()))
 	return i
 }
 
-// named returns the components of the incident, in the order in which they failed or were named.
-func (s *story) named() (all []string) {
-	add := func(component string) {
-		if !slices.Contains(all, component) {
-			all = append(all, component)
-		}
+// update returns what a person wrote.
+func (f *Facts) update(incident, id string) (Update, bool) {
+	if i := slices.IndexFunc(f.Updates, func(u Update) bool { return u.ID == id && u.Incident == incident }); i >= 0 {
+		return f.Updates[i], true
 	}
-	for _, sp := range s.spans {
-		add(sp.component)
-	}
-	for _, u := range s.updates {
-		for _, component := range u.Components {
-			add(component)
-		}
-	}
-	return all
-}
-
-func titleOf(components []string) string {
-	switch n := len(components); {
-	case n == 0:
-		return "Service disruption"
-	case n > 3:
-		return "Problem with " + events.Count(n, "service")
-	default:
-		return "Problem with " + Listed(components)
-	}
-}
-
-// measuredEntries returns an entry for each time that further components failed, and one for each end.
-func (s *story) measuredEntries(now time.Time) (all []Entry) {
-	entry := func(at time.Time, stage Stage, text string) Entry {
-		return Entry{ID: ID(s.id, string(stage), fmt.Sprint(at.UnixMilli())), Time: at, Stage: stage, Text: text}
-	}
-	var last []string
-	until := map[string]time.Time{} // when each component is up again
-	for _, sp := range s.spans {
-		known := !sp.shown.After(until[sp.component]) || s.byHand && s.declares(sp.component, sp.shown)
-		if until[sp.component] = moment.Later(until[sp.component], sp.until); known {
-			continue
-		}
-		if len(all) == 0 || sp.shown.Sub(all[len(all)-1].Time) > sameEntry {
-			all, last = append(all, entry(sp.shown, Detected, "")), nil
-		}
-		if !slices.Contains(last, sp.component) {
-			last = append(last, sp.component)
-		}
-		all[len(all)-1].Text = "Our monitoring found a problem with " + Listed(last) + "."
-	}
-	for _, i := range s.measured {
-		if len(s.spans) > 0 && !i.until.After(now) && !s.held(i.until) {
-			all = append(all, entry(i.until, Resolved, "Our monitoring shows that the problem is over."))
-		}
-	}
-	return all
+	return Update{}, false
 }
 
 // Incidents returns the open incidents of some pages, or all, the newest first.

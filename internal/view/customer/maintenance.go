@@ -3,12 +3,10 @@ package customer
 import (
 	"cmp"
 	"errors"
-	"fmt"
-	"maps"
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,12 +16,47 @@ type Maintenance struct {
 	Text       string    `json:"text"`
 	From       time.Time `json:"from"`
 	Until      time.Time `json:"until"`
-	Components []string  `json:"components"`
+	Components []string  `json:"components"` // their keys
+	Labels     []string  `json:"-"`          // their names in a sentence
+	IDs        []string  `json:"-"`          // see Component
 	Begun      bool      `json:"-"`
-	Over       bool      `json:"-"`
+	Over       bool      `json:"-"` // also if it was called off
+	CalledOff  bool      `json:"called_off,omitempty"`
+	Notes      []Note    `json:"-"` // the oldest first; the first one announces it
 }
 
-// Planned is maintenance with what customers don't see of it. It is stored once it has begun.
+// Note is what a page has said about maintenance.
+type Note struct {
+	ID    string    `json:"id"`
+	Time  time.Time `json:"time"`
+	Step  Step      `json:"step"`
+	Title string    `json:"title"` // Maintenance.Text at that time
+	Text  string    `json:"text"`
+	Quiet bool      `json:"quiet,omitempty"` // it is no news: neither the feed nor a mail has it
+}
+
+// Step is what has happened to maintenance. Three have the words of Statuspage's format.
+type Step string
+
+// The steps.
+const (
+	Announced Step = "scheduled"
+	Moved     Step = "moved"   // it has another time
+	Changed   Step = "changed" // it has other words or components
+	Begun     Step = "in_progress"
+	Completed Step = "completed"
+	CalledOff Step = "called_off"
+)
+
+var steps = map[Step]struct{ label, text words.Key }{
+	Announced: {words.Planned, words.PlannedText}, Moved: {words.Moved, words.MovedText}, Changed: {words.Changed, words.ChangedText},
+	Begun: {words.Begun, words.BegunText}, Completed: {words.Completed, words.CompletedText}, CalledOff: {words.CalledOff, words.CalledOffText},
+}
+
+// Key returns the step as customers read it.
+func (s Step) Key() words.Key { return steps[s].label }
+
+// Planned is maintenance that has begun, as format 3 stored it. Only the first Record of a page needs it.
 type Planned struct {
 	Maintenance
 	Page   string         `json:"page"`
@@ -38,112 +71,18 @@ func (p *Planned) Validate() error {
 	return cmp.Or(events.ValidatePage(p.Page), events.ValidateTest(p.ID), validText(p.Text))
 }
 
-// announced returns the maintenance that files and silences describe now, as far as it isn't over, by id.
-func (m *maker) announced() map[string]*Planned {
-	all := map[string]*Planned{}
-	add := func(component string, c events.Check, text string, i interval, known time.Time) {
-		if i.empty() || !i.until.After(m.Now) || i.from.After(m.Now.Add(Ahead)) {
-			return
-		}
-		id := ID(m.page.Name, text, fmt.Sprint(i.from.UnixMilli(), i.until.UnixMilli()))
-		from := moment.Later(i.from, moment.Earlier(known, m.Now)).UTC() // A line that is written late excuses nothing before it.
-		p := all[id]
-		if p == nil {
-			p = &Planned{Maintenance: Maintenance{ID: id, Text: cmp.Or(text, "Planned maintenance"), From: from, Until: i.until.UTC()}, Page: m.page.Name}
-			all[id] = p
-		}
-		p.From, p.Components, p.Checks = moment.Earlier(p.From, from), slices.Compact(append(p.Components, component)), append(p.Checks, c)
-	}
-	silences := slices.DeleteFunc(slices.Clone(m.Silences), func(s events.Silence) bool { return !s.Until.After(m.Now) })
-	times := map[string][]interval{} // All hosts of a group have the same windows.
-	for _, component := range m.page.Components {
-		for _, c := range m.checks[component.Name] {
-			for _, s := range silences {
-				if text, ok := events.PublicReason(s.Because); ok && m.Catalog.Groups.Match(s.Pattern, c) {
-					add(component.Name, c, text, interval{s.From, s.Until}, s.From)
-				}
-			}
-			host := m.Catalog.Hosts[c.Host]
-			for _, w := range host.Windows {
-				if text, ok := events.PublicReason(w.Because); ok {
-					for _, i := range occurrences(w, m.Now, times) {
-						add(component.Name, c, text, i, host.Planned)
-					}
-				}
-			}
-		}
-	}
-	return all
-}
-
-// occurrences returns the times of a window from the last one before now on, as far as they are announced.
-func occurrences(w events.Window, now time.Time, known map[string][]interval) []interval {
-	if len(w.Days) == 0 {
-		return []interval{{w.From, w.Until}}
-	}
-	key := fmt.Sprint(w)
-	if _, ok := known[key]; ok {
-		return known[key]
-	}
-	known[key] = nil
-	for from := w.Next(now.Add(-w.For.Duration() - 2*day)); !from.IsZero() && !from.After(now.Add(Ahead)); {
-		until, _ := w.Covers(from)
-		known[key] = append(known[key], interval{from, until})
-		from = w.Next(until)
-	}
-	return known[key]
-}
-
-// reconciled returns all maintenance of the page: the past as it is stored, and the future as it is announced. unstored is the part of it that
-// has begun, and isn't stored like this.
-func (m *maker) reconciled() (all, unstored []Planned) {
-	announced := m.announced()
-	for _, stored := range m.Maintenance {
-		if stored.Page != m.page.Name {
-			continue
-		}
-		now := stored
-		if p := announced[stored.ID]; p != nil {
-			now, now.From = *p, stored.From
-			delete(announced, stored.ID)
-		} else if stored.Until.After(m.Now) { // It was ended early.
-			now.Until = moment.Later(m.Now.UTC(), stored.From)
-		}
-		if all = append(all, now); !now.Until.Equal(stored.Until) || !slices.Equal(now.Checks, stored.Checks) || !slices.Equal(now.Components, stored.Components) {
-			unstored = append(unstored, now)
-		}
-	}
-	for _, id := range slices.Sorted(maps.Keys(announced)) {
-		if all = append(all, *announced[id]); !announced[id].From.After(m.Now) {
-			unstored = append(unstored, *announced[id])
-		}
-	}
-	return all, unstored
-}
-
-// Begun returns the maintenance that must be stored, because it has begun or has changed since.
-func (f *Facts) Begun() (all []Planned) {
-	for i := range f.Catalog.Pages {
-		_, unstored := f.maker(&f.Catalog.Pages[i]).reconciled()
-		all = append(all, unstored...)
-	}
-	return all
-}
-
-// maintenance returns the maintenance that the page shows, and fills planned.
+// maintenance returns the maintenance that the page shows. It begins and ends on time, even if that can't be stored.
 func (m *maker) maintenance() []Maintenance {
-	all, _ := m.reconciled()
 	shown := []Maintenance{}
-	for _, p := range all {
-		for _, c := range p.Checks {
-			m.planned[c] = append(m.planned[c], interval{p.From, p.Until})
+	for _, w := range m.Record.Maintenance {
+		one := Maintenance{
+			ID: w.ID, Text: w.Notes[len(w.Notes)-1].Title, From: w.From, Until: w.Until, Labels: labels(w.Components), Notes: w.Notes, CalledOff: w.has(CalledOff),
 		}
-		if p.Begun, p.Over = !p.From.After(m.Now), !p.Until.After(m.Now); p.Until.After(m.firstDay()) {
-			shown = append(shown, p.Maintenance)
+		one.Begun, one.Over = w.has(Begun) || !one.CalledOff && !w.From.After(m.now), !w.ended().IsZero() || !w.Until.After(m.now)
+		for _, c := range w.Components {
+			one.Components, one.IDs = append(one.Components, c.Key), append(one.IDs, c.ID)
 		}
-	}
-	for c, times := range m.planned {
-		m.planned[c] = union(times)
+		shown = append(shown, one)
 	}
 	slices.SortFunc(shown, func(a, b Maintenance) int { return cmp.Or(a.From.Compare(b.From), cmp.Compare(a.ID, b.ID)) })
 	return shown

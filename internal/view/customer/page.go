@@ -1,12 +1,15 @@
 package customer
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base32"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -16,132 +19,78 @@ type Page struct {
 	Title       string        `json:"title"`
 	URL         string        `json:"url,omitempty"`
 	Login       bool          `json:"login"`
-	Time        time.Time     `json:"time"` // the present minute, so that all nodes make the same files
-	State       State         `json:"state"`
+	Time        time.Time     `json:"time"`  // the present minute, so that all nodes make the same files
+	State       State         `json:"state"` // the one state for all readers
 	Components  []Component   `json:"components"`
 	Incidents   []Incident    `json:"incidents"`   // the newest first
 	Maintenance []Maintenance `json:"maintenance"` // the earliest first
+	Unread      bool          `json:"-"`           // this node couldn't read the incidents and the maintenance, so there may be some
+	Words       words.Words   `json:"-"`
 }
 
 // Component is a part of the service.
 type Component struct {
-	Name      string   `json:"name"` // NAME or GROUP/NAME
-	State     State    `json:"state"`
-	Available *float64 `json:"-"` // in percent; nil: nothing is known
-	Days      []Day    `json:"-"` // today is the last
+	Name      string    `json:"name"` // its key in the page's file: NAME or GROUP/NAME
+	State     State     `json:"state"`
+	ID        string    `json:"-"` // its first key, which stays when it is renamed
+	Group     string    `json:"-"` // may be empty
+	Title     string    `json:"-"` // its own name for customers, without the group
+	Added     time.Time `json:"-"`
+	Changed   time.Time `json:"-"` // since when it has its state, as far as that is known
+	Available *float64  `json:"-"` // in percent; nil: nothing is known
+	Days      []Day     `json:"-"` // today is the last
 }
 
-// Split returns the group of a component, which may be empty, and its own name.
-func Split(component string) (group, name string) {
-	if group, name, ok := strings.Cut(component, "/"); ok {
-		return group, name
-	}
-	return "", component
-}
-
-// Label returns the name of a component in a sentence: "Cards (Payments)".
-func Label(component string) string {
-	if group, name := Split(component); group != "" {
-		return name + " (" + group + ")"
-	}
-	return component
-}
-
-// Listed returns the names of components in a sentence.
-func Listed(components []string) string {
-	var all []string
-	for _, c := range components {
-		all = append(all, Label(c))
-	}
-	if n := len(all) - 1; n > 0 {
-		return strings.Join(all[:n], ", ") + " and " + all[n]
-	}
-	return strings.Join(all, "")
-}
-
-// maker has what the parts of one page are made of.
-type maker struct {
-	*Facts
-	page    *events.StatusPage
-	checks  map[string][]events.Check   // by component
-	planned map[events.Check][]interval // public maintenance
-}
-
-func (f *Facts) maker(page *events.StatusPage) *maker {
-	m := &maker{Facts: f, page: page, checks: map[string][]events.Check{}, planned: map[events.Check][]interval{}}
-	for _, c := range page.Components {
-		m.checks[c.Name] = ChecksOf(f.Catalog, c)
-	}
-	return m
-}
-
-// ChecksOf returns the checks of a component, sorted.
-func ChecksOf(cat events.Catalog, c events.Component) (all []events.Check) {
-	for _, pattern := range c.Checks {
-		one, err := events.ParseCheck(pattern)
-		if _, ok := cat.Checks[one]; ok && err == nil { // Most patterns are one check, and there may be 100,000 others.
-			all = append(all, one)
-		} else {
-			all = append(all, cat.Matching(pattern)...)
-		}
-	}
-	slices.SortFunc(all, events.Check.Compare)
-	return slices.Compact(all)
-}
-
-// Has reports whether a component has a check, or had it before the check was removed.
-func Has(cat events.Catalog, c events.Component, check events.Check) bool {
-	return slices.ContainsFunc(c.Checks, func(pattern string) bool { return cat.Groups.Match(pattern, check) })
-}
-
-// Pages returns all pages, in the order of the catalog.
+// Pages returns all pages as they are stored, in the order of the catalog. A page without a Record has what its first one will have.
 func (f *Facts) Pages() []Page {
 	all := make([]Page, len(f.Catalog.Pages))
 	for i := range all {
-		all[i] = f.maker(&f.Catalog.Pages[i]).make()
+		m := f.maker(&f.Catalog.Pages[i])
+		if m.first && !f.Unread {
+			m.advance()
+		}
+		all[i] = m.show()
 	}
 	return all
 }
 
-// NextChange returns how soon an outage becomes an incident, or a public silence begins or ends; at most a given time.
-func (f *Facts) NextChange(most time.Duration) time.Duration {
-	at := func(t time.Time) {
-		if t.After(f.Now) {
-			most = min(most, t.Sub(f.Now))
-		}
-	}
-	for _, o := range f.Outages {
-		for i := range f.Catalog.Pages {
-			if o.Until.IsZero() {
-				at(o.From.Add(f.Catalog.Pages[i].After.Duration()))
-			}
-		}
-	}
-	for _, s := range f.Silences {
-		if _, ok := events.PublicReason(s.Because); ok {
-			at(s.From)
-			at(s.Until)
-		}
-	}
-	return max(most, time.Second) // In a storm, thousands are due within a moment.
-}
-
-func (m *maker) make() Page {
+func (m *maker) show() Page {
 	p := Page{
-		Name: m.page.Name, Title: m.page.Title, URL: m.page.URL, Login: m.page.Login, Time: m.Now.UTC().Truncate(time.Minute),
+		Name: m.page.Name, Title: m.page.Title, URL: m.page.URL, Login: m.page.Login, Time: m.now.Truncate(time.Minute), Words: m.words, Unread: m.Unread,
 		Incidents: []Incident{}, Maintenance: m.maintenance(),
 	}
-	stories := m.stories()
-	for _, s := range slices.Backward(stories) {
-		if i := s.incident(m.Now); i.Open() || i.Ended.After(m.Now.Add(-Days*day)) {
+	measured := map[string]State{}
+	for _, c := range m.Components {
+		measured[c.ID] = m.state(c)
+	}
+	for _, s := range slices.Backward(m.Incidents) {
+		if i := m.shown(s, measured); len(i.Entries) > 0 {
 			p.Incidents = append(p.Incidents, i)
 		}
 	}
-	for _, c := range m.page.Components {
-		state := m.state(c.Name, &p)
-		p.Components = append(p.Components, Component{Name: c.Name, State: state, Available: m.available(c.Name), Days: m.days(c.Name, state, stories, &p)})
+	slices.SortStableFunc(p.Incidents, func(a, b Incident) int { return b.Began.Compare(a.Began) })
+	states, worst := map[string]State{}, Operational
+	for _, i := range p.Incidents {
+		for _, a := range i.Affected {
+			states[a.ID], worst = worse(states[a.ID], a.Now), worse(worst, a.Now)
+		}
 	}
-	p.State = Overall(p.Components)
+	for _, c := range m.Components {
+		if !c.Gone.IsZero() && !states[c.ID].Down() { // An open incident keeps a component on the page.
+			continue
+		}
+		one := Component{Name: c.Key, ID: c.ID, State: worse(measured[c.ID], states[c.ID]), Added: cmp.Or(c.Added, m.Created), Changed: m.changed(c)}
+		one.Group, one.Title = c.names()
+		one.Days, one.Available = m.days(c, one.State)
+		p.Components = append(p.Components, one)
+	}
+	switch p.State = Overall(p.Components); {
+	case p.State.Down():
+	case worst.Down(): // Format 3 has let a person name a component that the Record has never had.
+		p.State = Partial
+	case p.State != Unknown && slices.ContainsFunc(p.Incidents, Incident.Open):
+		p.State = InIncident
+	}
 	return p
 }
 
@@ -157,43 +106,60 @@ func Overall(components []Component) State {
 	return state
 }
 
-// state returns the present state of a component.
-func (m *maker) state(component string, p *Page) State {
+// state returns the present state of a component, without what people have declared.
+func (m *maker) state(c *tracked) State {
+	if m.Unread {
+		return Unknown
+	}
 	open := map[events.Check]bool{}
-	for _, o := range m.Outages {
+	for _, o := range m.outages[c.ID] {
 		if o.Until.IsZero() {
 			open[o.Check] = true
 		}
 	}
-	checks, state, down, pending := m.checks[component], Operational, 0, 0
-	for _, c := range checks {
+	checks, state, down, pending := m.checks[c.ID], Operational, 0, 0
+	for _, check := range checks {
 		switch {
-		case anyHas(m.planned[c], m.Now):
+		case anyHas(m.planned(c, check), m.now):
 			state = worse(state, InMaintenance)
-		case open[c] || m.States[c] == events.StateDown:
+		case open[check] || m.States[check] == events.StateDown:
 			down++
-		case m.States == nil || m.States[c] == events.StateBlind:
+		case m.States == nil || m.States[check] == events.StateBlind:
 			state = Unknown
-		case m.States[c] == events.StatePending:
+		case m.States[check] == events.StatePending:
 			pending++
 		}
 	}
 	switch {
-	case down > 0 && down == len(checks):
-		state = Major
 	case down > 0:
-		state = Partial
-	case pending == len(checks):
+		state = stateOf(down, down == len(checks))
+	case pending == len(checks) && c.Patterns != "" && c.Gone.IsZero():
 		state = Unknown
 	}
-	for _, i := range p.Incidents {
-		for _, a := range i.Affected {
-			if a.Component == component {
-				state = worse(state, a.Now)
+	// An incident stays as it is through maintenance, and while nothing else is known.
+	if _, p := m.openWith(c); p != nil && p.Measured.Down() && (len(open) > down || state == Unknown) {
+		state = worse(state, p.Measured)
+	}
+	return state
+}
+
+// changed returns when the state of a component has last changed.
+func (m *maker) changed(c *tracked) time.Time {
+	last := cmp.Or(c.Added, m.Created)
+	at := func(i interval) {
+		for _, t := range []time.Time{i.from, i.until} {
+			if !t.After(m.now) {
+				last = moment.Later(last, stamp(t))
 			}
 		}
 	}
-	return state
+	for _, one := range m.colours(c) {
+		at(one.interval)
+	}
+	for _, sp := range m.spans(c) {
+		at(sp.interval)
+	}
+	return last
 }
 
 // ids has no letters that look like digits.

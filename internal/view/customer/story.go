@@ -2,206 +2,179 @@ package customer
 
 import (
 	"cmp"
-	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
-	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/internal/words"
 )
 
-// together is how soon after the beginning of an incident the outage of another component still belongs to it.
-const together = 10 * time.Minute
+// story is an incident in a Record.
+type story struct {
+	ID        string    `json:"id"`
+	ByHand    bool      `json:"by_hand,omitempty"` // a person opened it
+	Held      bool      `json:"held,omitempty"`    // it stays open until a person resolves it
+	Began     time.Time `json:"began"`
+	Recovered time.Time `json:"recovered,omitzero"` // when its last outage ended
+	Ended     time.Time `json:"ended,omitzero"`
+	Ending    Ending    `json:"ending,omitempty"`
+	Title     string    `json:"title"` // unless a person has given one
+	Parts     []*part   `json:"parts,omitempty"`
+	Entries   []told    `json:"entries"` // the oldest first
 
-// span is an outage of one check of a component that lasted long enough to be shown.
-type span struct {
-	interval            // without the maintenance at its beginning
-	shown     time.Time // when it had lasted long enough
-	outage    string
-	component string
-	check     events.Check
+	lastOutage string // the one that has joined it last
+}
+
+// part is what an incident does to a component.
+type part struct {
+	named
+	Measured  State     `json:"measured,omitempty"` // empty: none of its outages is in the incident
+	Declared  State     `json:"declared,omitempty"`
+	Lost      bool      `json:"lost,omitempty"` // its last outage ended without a recovery
+	Stretches []stretch `json:"stretches,omitempty"`
 }
 
 // stretch is a time in which a component wasn't operational.
 type stretch struct {
-	interval
-	state State
-	link  string // the id of the incident or the maintenance
+	From  time.Time `json:"from"`
+	Until time.Time `json:"until,omitzero"`
+	State State     `json:"state"`
 }
 
-// story is the outages and updates that belong to one incident.
-type story struct {
-	id, page   string
-	began      time.Time
-	byHand     bool // a person opened it
-	spans      []span
-	measured   []interval // the union of the times in which its spans are shown
-	updates    []Update   // the oldest first
-	components map[string]bool
-	stretches  map[string][]stretch // by component
+func (s stretch) interval() interval { return interval{s.From, cmp.Or(s.Until, never)} }
+
+// mostStretches limits those of one part. Beyond it, the oldest two become one.
+const mostStretches = 200
+
+// told is an entry of an incident.
+type told struct {
+	ID     string    `json:"id"`
+	Time   time.Time `json:"time"`
+	Stage  Stage     `json:"status"`
+	Ending Ending    `json:"ending,omitempty"`
+	Text   string    `json:"text,omitempty"` // empty: the Update with this id has it
+	Title  string    `json:"title"`          // story.Title at that time
+	States []State   `json:"states"`         // of the parts
+
+	found []string // the labels that Text names; nil once the entry is stored
 }
 
-// spans returns the outages of the page that are shown, in the order in which they appeared.
-func (m *maker) spans() (all []span) {
-	after := m.page.After.Duration()
-	for _, o := range m.Outages {
-		i := interval{o.From, cmp.Or(o.Until, never)}
-		for _, planned := range m.planned[o.Check] { // Maintenance that begins later doesn't end an incident.
-			if planned.until.After(i.from) && !planned.from.After(i.from.Add(after)) {
-				i.from = planned.until
-			}
+func (s *story) open() bool { return s.Ended.IsZero() }
+
+func (s *story) down() bool {
+	return slices.ContainsFunc(s.Parts, func(p *part) bool { return p.Measured.Down() })
+}
+
+// latest returns the time of the last entry.
+func (s *story) latest() time.Time {
+	if len(s.Entries) == 0 {
+		return time.Time{}
+	}
+	return s.Entries[len(s.Entries)-1].Time
+}
+
+func (s *story) part(id string) *part {
+	if i := slices.IndexFunc(s.Parts, func(p *part) bool { return p.ID == id }); i >= 0 {
+		return s.Parts[i]
+	}
+	return nil
+}
+
+// affect returns the part of a component, and adds it if it is new.
+func (s *story) affect(c named, w words.Words) *part {
+	if p := s.part(c.ID); p != nil {
+		return p
+	}
+	s.Parts = append(s.Parts, &part{named: c})
+	var labels []string
+	for _, p := range s.Parts {
+		labels = append(labels, p.Label)
+	}
+	if s.Title = w.Say(words.TitleSome, "components", w.List(labels)); len(labels) > 3 {
+		s.Title = w.Say(words.TitleMany, "number", strconv.Itoa(len(labels)))
+	}
+	return s.Parts[len(s.Parts)-1]
+}
+
+// say adds an entry, with the title and the states as they are now.
+func (s *story) say(e told) {
+	e.Title, e.States = s.Title, []State{}
+	for _, p := range s.Parts {
+		e.States = append(e.States, p.state())
+	}
+	at := len(s.Entries)
+	for at > 0 && s.Entries[at-1].Time.After(e.Time) { // A person's update may arrive late.
+		at--
+	}
+	s.Entries = slices.Insert(s.Entries, at, e)
+}
+
+// sayMeasured adds an entry of dmonitor's own. Its id follows from when the event happened.
+func (s *story) sayMeasured(e told, happened time.Time) {
+	e.ID = unused(ID(s.ID, string(e.Stage), strconv.FormatInt(happened.UnixMilli(), 10)), s.has)
+	e.Time = moment.Later(e.Time, s.latest())
+	s.say(e)
+}
+
+func (s *story) has(entry string) bool {
+	return slices.ContainsFunc(s.Entries, func(e told) bool { return e.ID == entry })
+}
+
+// end ends the incident, and with it all that people have declared.
+func (s *story) end(at time.Time, how Ending) {
+	s.Ended, s.Ending, s.Held = moment.Later(at, s.Began), how, false
+	for _, p := range s.Parts {
+		if p.Declared = ""; p.Measured.Down() {
+			p.Measured = Operational
 		}
-		shown := i.from.Add(after)
-		if !i.has(shown) || shown.After(m.Now) {
+		p.settle(at)
+	}
+}
+
+func (p *part) state() State { return worse(worse(Operational, p.Measured), p.Declared) }
+
+// settle notes that the part has had its present state since a time.
+func (p *part) settle(at time.Time) {
+	if n := len(p.Stretches); n > 0 {
+		last := &p.Stretches[n-1]
+		if last.Until.IsZero() && last.State == p.state() {
+			return
+		}
+		at = moment.Later(at, cmp.Or(last.Until, last.From))
+		last.Until = cmp.Or(last.Until, at)
+	}
+	if p.state().Down() {
+		p.Stretches = append(p.Stretches, stretch{From: at, State: p.state()})
+	}
+	if all := p.Stretches; len(all) > mostStretches {
+		all[1].From, all[1].State = all[0].From, worse(all[0].State, all[1].State)
+		p.Stretches = all[1:]
+	}
+}
+
+// incident returns an incident by its id; nil if there is none.
+func (r *Record) incident(id string) *story {
+	if i := slices.IndexFunc(r.Incidents, func(s *story) bool { return s.ID == id }); i >= 0 {
+		return r.Incidents[i]
+	}
+	return nil
+}
+
+// openWith returns the open incident that an outage of a component belongs to, and the component's part in it; nil if there is none. That is
+// the one that has its outages now, or else a person's, or else the oldest.
+func (r *Record) openWith(c *tracked) (found *story, its *part) {
+	for _, s := range r.Incidents {
+		if !s.open() {
 			continue
 		}
-		for _, c := range m.page.Components {
-			if i := (interval{i.from, moment.Earlier(i.until, m.counts(&o, c))}); i.has(shown) {
-				all = append(all, span{i, shown, o.ID, c.Name, o.Check})
-			}
+		switch p := s.part(c.ID); {
+		case p == nil:
+		case p.Measured.Down():
+			return s, p
+		case found == nil || s.ByHand && !found.ByHand:
+			found, its = s, p
 		}
 	}
-	slices.SortStableFunc(all, func(a, b span) int { return cmp.Or(a.shown.Compare(b.shown), cmp.Compare(a.outage, b.outage)) })
-	return all
-}
-
-// stories returns the incidents of the page, the oldest first. A span joins the incident that was open for its component when the span
-// appeared. Later spans can't change that, so ids last.
-func (m *maker) stories() (all []*story) {
-	updates := map[string][]Update{}
-	for _, u := range slices.SortedFunc(slices.Values(m.Updates), func(a, b Update) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.ID, b.ID)) }) {
-		if u.Page == m.page.Name {
-			updates[u.Incident] = append(updates[u.Incident], u)
-		}
-	}
-	begin := func(id string, at time.Time) *story {
-		s := &story{id: id, page: m.page.Name, began: at, updates: updates[id], components: map[string]bool{}}
-		s.byHand = len(s.updates) > 0 && s.updates[0].Opens
-		delete(updates, id)
-		all = append(all, s)
-		return s
-	}
-	for _, id := range slices.Sorted(maps.Keys(updates)) {
-		if updates[id][0].Opens {
-			begin(id, updates[id][0].Time)
-		}
-	}
-	for _, sp := range m.spans() {
-		s := storyOf(all, sp)
-		if s == nil {
-			s = begin(ID(m.page.Name, sp.outage), sp.from)
-		}
-		s.spans, s.measured, s.components[sp.component] = append(s.spans, sp), extended(s.measured, interval{sp.shown, sp.until}), true
-	}
-	for _, id := range slices.Sorted(maps.Keys(updates)) { // The page's file has changed, and the outages are no longer its own.
-		s := begin(id, updates[id][0].Time)
-		s.measured = []interval{{s.began, s.updates[len(s.updates)-1].Time.Add(time.Nanosecond)}}
-	}
-	for _, s := range all {
-		s.stretch(m.checks, m.Now)
-	}
-	slices.SortStableFunc(all, func(a, b *story) int { return a.began.Compare(b.began) })
-	return all
-}
-
-// storyOf returns the story that a span belongs to; nil if it begins a new one.
-func storyOf(all []*story, sp span) (found *story) {
-	for _, s := range all {
-		switch {
-		case !s.open(sp.shown):
-		case s.components[sp.component] || s.declares(sp.component, sp.shown):
-			return s
-		case !s.byHand && (sp.from.Sub(s.began) < together || s.spans[len(s.spans)-1].outage == sp.outage):
-			found = s
-		}
-	}
-	return found
-}
-
-// declares reports whether a person had named a component by a time.
-func (s *story) declares(component string, at time.Time) bool {
-	return slices.ContainsFunc(s.updates, func(u Update) bool { return !u.Time.After(at) && slices.Contains(u.Components, component) })
-}
-
-func (s *story) open(at time.Time) bool { return anyHas(s.measured, at) || s.held(at) }
-
-// held reports whether a person keeps the incident open: by opening it, or by an update after its outages had ended.
-func (s *story) held(at time.Time) bool {
-	for _, u := range slices.Backward(s.updates) {
-		if !u.Time.After(at) {
-			return u.Stage != Resolved && (s.byHand || !anyHas(s.measured, u.Time))
-		}
-	}
-	return false
-}
-
-// closes returns the first moment after a time at which the incident isn't open; never if there is none.
-func (s *story) closes(after time.Time) time.Time {
-	first := never
-	try := func(t time.Time) {
-		if t.After(after) && t.Before(first) && !s.open(t) {
-			first = t
-		}
-	}
-	for _, i := range s.measured {
-		try(i.until)
-	}
-	for _, u := range s.updates {
-		try(u.Time)
-	}
-	return first
-}
-
-// stretch fills stretches with what was measured, and what people declared.
-func (s *story) stretch(checks map[string][]events.Check, now time.Time) {
-	s.stretches = map[string][]stretch{}
-	add := func(component string, i interval, state State) {
-		if !i.empty() && state.Down() {
-			s.stretches[component] = append(s.stretches[component], stretch{i, state, s.id})
-		}
-	}
-	down := map[string]map[events.Check][]interval{}
-	for _, sp := range s.spans {
-		if down[sp.component] == nil {
-			down[sp.component] = map[events.Check][]interval{}
-		}
-		down[sp.component][sp.check] = append(down[sp.component][sp.check], sp.interval)
-	}
-	for component, byCheck := range down {
-		for _, i := range union(slices.Concat(slices.Collect(maps.Values(byCheck))...)) {
-			add(component, i, Partial)
-		}
-		for _, i := range allDown(byCheck, checks[component]) {
-			add(component, i, Major)
-		}
-	}
-	for n, u := range s.updates {
-		for _, component := range u.Components {
-			i := interval{moment.Earlier(u.Time, now), s.closes(u.Time)} // The clock of its node may be ahead.
-			if next := slices.IndexFunc(s.updates[n+1:], func(u Update) bool { return slices.Contains(u.Components, component) }); next >= 0 {
-				i.until = moment.Earlier(i.until, s.updates[n+1+next].Time)
-			}
-			add(component, i, u.Impact)
-		}
-	}
-}
-
-// allDown returns the times in which all checks were down.
-func allDown(down map[events.Check][]interval, checks []events.Check) []interval {
-	if len(checks) == 0 { // They were removed.
-		checks = slices.Collect(maps.Keys(down))
-	}
-	common := []interval{{until: never}}
-	for _, c := range checks {
-		var next []interval
-		for _, a := range common {
-			for _, b := range union(down[c]) {
-				if both := a.within(b); !both.empty() {
-					next = append(next, both)
-				}
-			}
-		}
-		common = next
-	}
-	return common
+	return found, its
 }

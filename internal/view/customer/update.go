@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -26,8 +25,11 @@ const (
 // Stages lists those that people write.
 var Stages = []Stage{Investigating, Identified, Monitoring, Resolved}
 
-// Words returns the stage as customers read it.
-func (s Stage) Words() string { return strings.ToUpper(string(s[:1])) + string(s[1:]) }
+// Withdraw is the stage of a Request that withdraws an incident. A node of format 3 refuses it.
+const Withdraw Stage = "withdrawn"
+
+// Words returns the stage for operators.
+func (s Stage) Words() string { return Entry{Stage: s}.Words() }
 
 // Limits of what people write.
 const (
@@ -42,6 +44,7 @@ type Update struct {
 	Incident   string    `json:"incident"`
 	Page       string    `json:"page"`
 	Opens      bool      `json:"opens,omitempty"`
+	Withdraws  bool      `json:"withdraws,omitempty"` // its stage is Resolved
 	Time       time.Time `json:"time"`
 	By         string    `json:"by"`
 	Stage      Stage     `json:"status"`

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -51,7 +52,7 @@ func (f *Facts) Write(r Request, by, random string) (u Update, err error) {
 	case r.Corrects != "":
 		u, err = f.correct(r)
 	default:
-		u, err = f.update(r, u)
+		u, err = f.add(r, u)
 	}
 	if err != nil {
 		return Update{}, err
@@ -68,37 +69,46 @@ func (f *Facts) open(r Request, u Update) (_ Update, err error) {
 		return u, err
 	}
 	u.Opens, u.Page, u.Incident = true, page.Name, ID(page.Name, u.ID)
-	u.Stage, u.Text = cmp.Or(u.Stage, Investigating), cmp.Or(u.Text, "We are looking into it.")
+	u.Stage, u.Text = cmp.Or(u.Stage, Investigating), cmp.Or(u.Text, WordsOf(&page).Say(words.OpenedText))
 	if u.Stage == Resolved {
 		return u, RequestError{Invalid, "a new incident can't be resolved already: open it, then resolve it"}
 	}
 	return declared(u, page, r.Components)
 }
 
-func (f *Facts) update(r Request, u Update) (Update, error) {
-	i, err := FindIncident(f.Pages(), r.Incident)
+func (f *Facts) add(r Request, u Update) (Update, error) {
+	i, err := FindIncident(f.Advanced().Pages(), r.Incident)
 	if err != nil {
 		return u, err
+	}
+	page, err := FindPage(f.Catalog, i.Page)
+	if err != nil {
+		return u, err
+	}
+	if u.Withdraws = u.Stage == Withdraw; u.Withdraws {
+		u.Stage, u.Text = Resolved, cmp.Or(u.Text, WordsOf(&page).Say(words.WithdrawnText))
 	}
 	u.Page, u.Incident, u.Stage = i.Page, i.ID, cmp.Or(u.Stage, i.Stage)
 	u.Time = moment.Later(u.Time, i.Entries[0].Time.Add(time.Millisecond))
 	switch {
-	case len(i.Entries) >= maxUpdates && (u.Stage != Resolved || !i.Open()):
+	case i.Ending == Withdrawn:
+		return u, RequestError{Invalid, fmt.Sprintf("the incident %s was withdrawn: open another one", i.ID)}
+	case u.Withdraws && f.Older:
+		return u, RequestError{Invalid, "withdrawing an incident needs a newer dmonitor on all nodes: finish the upgrade"}
+	case u.Withdraws && i.Down:
+		return u, RequestError{StillDown, fmt.Sprintf("the incident %s can't be withdrawn while its checks are down: correct them, or take them off the page", i.ID)}
+	case len(i.Entries) >= maxUpdates && !u.Withdraws && (u.Stage != Resolved || !i.Open()):
 		return u, RequestError{Invalid, fmt.Sprintf("the incident %s has too many updates: resolve it, and open another one", i.ID)}
 	case u.Stage == Resolved && i.Down:
 		return u, RequestError{StillDown, fmt.Sprintf("the incident %s can't be resolved while its checks are down: write an update with the status monitoring", i.ID)}
 	case u.Stage == Resolved && (u.Impact != "" || len(r.Components) > 0):
 		return u, RequestError{Invalid, "a resolved incident affects no components"}
 	case u.Stage == Resolved:
-		u.Text = cmp.Or(u.Text, "This incident is resolved.")
+		u.Text = cmp.Or(u.Text, WordsOf(&page).Say(words.ResolvedText))
 	case u.Impact != "" && len(r.Components) == 0:
 		r.Components = i.Components()
 	}
-	page, err := FindPage(f.Catalog, i.Page)
-	if err != nil {
-		return u, err
-	}
-	return declared(u, page, r.Components)
+	return declared(u, page, r.Components, i.Components()...)
 }
 
 func (f *Facts) correct(r Request) (Update, error) {
@@ -112,14 +122,19 @@ func (f *Facts) correct(r Request) (Update, error) {
 		events.Excerpt(r.Incident), events.Excerpt(r.Corrects))}
 }
 
-// declared adds components to an update, as the page spells them.
-func declared(u Update, page events.StatusPage, components []string) (Update, error) {
+// declared adds components to an update, by their keys. People may also use the name in the long form, and the components that the incident
+// has already, even if the page has lost them.
+func declared(u Update, page events.StatusPage, components []string, affected ...string) (Update, error) {
 	var known []string
 	for _, c := range page.Components {
 		known = append(known, c.Name)
 	}
+	known = added(known, affected...)
 	for _, name := range components {
 		i := slices.IndexFunc(known, func(k string) bool { return strings.EqualFold(k, name) })
+		if i < 0 {
+			i = slices.IndexFunc(page.Components, func(c events.Component) bool { return c.Title != "" && strings.EqualFold(c.Title, name) })
+		}
 		if i < 0 {
 			return u, RequestError{Invalid, fmt.Sprintf("the page %s has no component %q; it has %s", page.Name, events.Excerpt(name), strings.Join(known, ", "))}
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -70,7 +71,7 @@ func feed(p *customer.Page) []byte {
 	return slices.Concat([]byte(xml.Header), data, []byte("\n"))
 }
 
-func affects(m *customer.Maintenance) string { return "Affects " + customer.Listed(m.Components) + "." }
+func affects(m *customer.Maintenance) string { return "Affects " + words.Words{}.List(m.Labels) + "." }
 
 // calendar returns the maintenance as iCalendar (RFC 5545).
 func calendar(p *customer.Page) []byte {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -20,8 +21,7 @@ var pageHTML string
 
 var pages = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
-		"stamp": stamp, "class": class, "listed": customer.Listed, "label": customer.Label, "bars": bars, "lasted": lasted, "percent": percent,
-		"own":  func(component string) string { _, name := customer.Split(component); return name },
+		"stamp": stamp, "class": class, "listed": words.Words{}.List, "bars": bars, "lasted": lasted, "percent": percent,
 		"when": when, "between": between,
 	}).Parse(pageHTML))
 })
@@ -117,7 +117,7 @@ func (v view) Groups() []group { return groups(v.Page) }
 // groups returns the groups in the order of their first components.
 func groups(p *customer.Page) (all []group) {
 	for _, c := range p.Components {
-		name, _ := customer.Split(c.Name)
+		name := c.Group
 		i := slices.IndexFunc(all, func(g group) bool { return g.Name == name })
 		if i < 0 {
 			i, all = len(all), append(all, group{Name: name})
@@ -130,7 +130,7 @@ func groups(p *customer.Page) (all []group) {
 // class returns the class of a state, which is also the id of its sign.
 func class(s customer.State) string {
 	return map[customer.State]string{
-		customer.Operational: "ok", customer.InMaintenance: "plan", customer.Unknown: "off", customer.Partial: "warn", customer.Major: "down",
+		customer.Operational: "ok", customer.InMaintenance: "plan", customer.Unknown: "off", customer.Partial: "warn", customer.InIncident: "warn", customer.Major: "down",
 	}[s]
 }
 

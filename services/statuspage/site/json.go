@@ -149,8 +149,7 @@ func apiComponents(p *customer.Page) []apiComponent {
 			}
 		}
 		for _, c := range g.Components {
-			_, name := customer.Split(c.Name)
-			add(componentID(p, c.Name), name, c.State, id).Showcase = true
+			add(componentID(p, c.Name), c.Title, c.State, id).Showcase = true
 		}
 	}
 	return all

@@ -46,7 +46,7 @@ func Files(p *customer.Page, settings *events.StatusPage) (map[string][]byte, er
 		"badge.svg": badge(p.Title, p.State, p.Time),
 	}
 	for i, slug := range slugs(p) {
-		_, name := customer.Split(p.Components[i].Name)
+		name := p.Components[i].Title
 		files[path.Join(BadgeDir, slug+".svg")] = badge(name, p.Components[i].State, p.Time)
 	}
 	maps.Copy(files, statuspageJSON(p))
@@ -106,6 +106,8 @@ func headline(p *customer.Page) string {
 		return "Some services are down"
 	case customer.Unknown:
 		return "The current status is not known"
+	case customer.InIncident:
+		return "We are working on an incident"
 	case customer.InMaintenance:
 		return "Maintenance is in progress"
 	default:
@@ -124,7 +126,7 @@ func edited(e *customer.Entry) time.Time {
 }
 
 // announced returns a time for maintenance that isn't in the future, and doesn't change: when it could first be shown.
-func announced(m *customer.Maintenance) time.Time { return m.From.Add(-customer.Ahead) }
+func announced(m *customer.Maintenance) time.Time { return m.Notes[0].Time }
 
 // IsPage reports whether a file is the first page of a status page.
 func IsPage(data []byte) bool { return strings.Contains(string(data), `<main data-time="`) }

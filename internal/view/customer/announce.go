@@ -1,0 +1,205 @@
+package customer
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/words"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// work is maintenance in a Record.
+type work struct {
+	ID         string    `json:"id"`
+	Text       string    `json:"text"` // the public part of the reason; it may be empty
+	From       time.Time `json:"from"`
+	Until      time.Time `json:"until"`
+	Components []named   `json:"components"`
+	Notes      []Note    `json:"notes"` // the oldest first
+
+	known time.Time // see occurrence
+}
+
+func (w *work) has(s Step) bool {
+	return slices.ContainsFunc(w.Notes, func(n Note) bool { return n.Step == s })
+}
+
+// ended returns the time of the last note; the zero time if more will follow.
+func (w *work) ended() time.Time {
+	if w.has(Completed) || w.has(CalledOff) {
+		return w.Notes[len(w.Notes)-1].Time
+	}
+	return time.Time{}
+}
+
+func (w *work) touches(o *work) bool { return !w.From.After(o.Until) && !o.From.After(w.Until) }
+
+func (w *work) affectsSame(o *work) bool {
+	return len(w.Components) == len(o.Components) && !slices.ContainsFunc(w.Components, func(c named) bool { return !o.affects(c.ID) })
+}
+
+func (w *work) affects(component string) bool {
+	return slices.ContainsFunc(w.Components, func(c named) bool { return c.ID == component })
+}
+
+// successors says, in this order, what an announcement has become after an edit.
+var successors = []func(was, now *work) bool{
+	func(was, now *work) bool { return was.Text == now.Text && was.touches(now) && was.affectsSame(now) },
+	func(was, now *work) bool { return was.Text == now.Text && was.touches(now) },
+	func(was, now *work) bool { return was.Until.Equal(now.Until) && was.affectsSame(now) },
+	func(was, now *work) bool { return was.Text == now.Text && !was.has(Begun) && was.affectsSame(now) },
+}
+
+// announce adds to the Record what is announced, moved, begun and over.
+func (m *maker) announce() {
+	if m.first {
+		m.adopt()
+	}
+	described := m.described()
+	m.cover(described)
+	wanted := m.wanted(described)
+	next := map[*work]*work{}
+	for n, follows := range successors {
+		for _, was := range m.Record.Maintenance {
+			if next[was] != nil || !was.ended().IsZero() || n > 1 && !was.Until.After(m.now) {
+				continue
+			}
+			if i := slices.IndexFunc(wanted, func(now *work) bool { return follows(was, now) }); i >= 0 {
+				next[was], wanted = wanted[i], slices.Delete(wanted, i, i+1)
+			}
+		}
+	}
+	for _, was := range m.Record.Maintenance {
+		if was.ended().IsZero() {
+			m.revise(was, next[was])
+		}
+	}
+	for _, w := range wanted {
+		if !w.From.After(m.now.Add(Ahead)) {
+			m.introduce(w)
+		}
+	}
+}
+
+// wanted returns the maintenance that is described now. Times that touch are one, if their words and components are the same.
+func (m *maker) wanted(described []coverage) (joined []*work) {
+	var all []*work
+	byID := map[string]*work{}
+	for _, c := range described {
+		w := byID[c.ID]
+		if w == nil {
+			w = &work{ID: c.ID, Text: c.occurrence.text, From: c.From, Until: c.Until, known: c.occurrence.known}
+			all, byID[c.ID] = append(all, w), w
+		}
+		w.Components = append(w.Components, m.component(c.Component).named())
+	}
+	for _, w := range all {
+		i := slices.IndexFunc(joined, func(o *work) bool { return successors[0](o, w) })
+		// A window that recurs without a pause would get a later end every day.
+		if i < 0 || w.From.Equal(joined[i].Until) && w.known.Before(w.From) {
+			joined = append(joined, w)
+		} else {
+			joined[i].Until = moment.Later(joined[i].Until, w.Until)
+		}
+	}
+	return joined
+}
+
+// soon is how soon maintenance must begin to get only the message that it has begun. The clock of its author may be ahead.
+const soon = 10 * time.Second
+
+// introduce announces maintenance.
+func (m *maker) introduce(w *work) {
+	w.ID = unused(w.ID, func(id string) bool {
+		return slices.ContainsFunc(m.Record.Maintenance, func(o *work) bool { return o.ID == id })
+	})
+	m.Record.Maintenance = append(m.Record.Maintenance, w)
+	at := m.now
+	if m.first { // Format 3 didn't store that time. It wasn't before the files were written.
+		at = moment.Later(w.From.Add(-Ahead), m.page.Edited)
+		if w.known.Before(w.From) {
+			at = moment.Later(at, w.known)
+		}
+	}
+	m.note(w, Announced, stamp(moment.Earlier(at, moment.Earlier(w.From, m.now))))
+	w.Notes[0].Quiet = !m.first && w.From.Sub(m.now) < soon
+	m.revise(w, w)
+}
+
+// revise makes maintenance what is described now, which is nil if nothing is.
+func (m *maker) revise(w, now *work) {
+	if now != nil {
+		begun := w.has(Begun) || !w.From.After(m.now) && !now.From.After(m.now)
+		if begun {
+			now.From = w.From
+		}
+		moved, changed := !now.From.Equal(w.From) || !now.Until.Equal(w.Until), now.Text != w.Text || !w.affectsSame(now)
+		if begun && !w.has(Begun) {
+			m.note(w, Begun, w.From)
+		}
+		w.Text, w.From, w.Until, w.Components = now.Text, now.From, now.Until, now.Components
+		if changed {
+			m.note(w, Changed, m.now)
+		} else if moved {
+			m.note(w, Moved, m.now)
+		}
+	}
+	if !w.From.After(m.now) && !w.has(Begun) {
+		m.note(w, Begun, w.From)
+	}
+	switch {
+	case now != nil:
+	case w.has(Begun):
+		w.Until = moment.Later(w.From, moment.Earlier(w.Until, m.now))
+		m.note(w, Completed, w.Until)
+	default:
+		m.note(w, CalledOff, m.now)
+	}
+}
+
+// note adds a note.
+func (m *maker) note(w *work, s Step, at time.Time) {
+	id := unused(ID(w.ID, string(s)), func(id string) bool { return slices.ContainsFunc(w.Notes, func(n Note) bool { return n.ID == id }) })
+	if len(w.Notes) > 0 {
+		at = moment.Later(at, w.Notes[len(w.Notes)-1].Time)
+	}
+	w.Notes = append(w.Notes, Note{
+		ID: id, Time: at, Step: s, Title: m.titleOf(w), Quiet: m.first && s != Announced,
+		Text: m.words.Say(steps[s].text, "from", m.words.Moment(w.From), "until", m.words.Moment(w.Until), "components", m.words.List(labels(w.Components))),
+	})
+}
+
+func (m *maker) titleOf(w *work) string { return cmp.Or(w.Text, m.words.Say(words.PlannedTitle)) }
+
+func labels(components []named) (all []string) {
+	for _, c := range components {
+		all = append(all, c.Label)
+	}
+	return all
+}
+
+// adopt puts the maintenance that format 3 has stored into the first Record.
+func (m *maker) adopt() {
+	for _, p := range m.Planned {
+		if p.Page != m.page.Name {
+			continue
+		}
+		w := &work{ID: p.ID, Text: p.Text, From: stamp(p.From), Until: stamp(p.Until)}
+		if w.Text == (words.Words{}).Say(words.PlannedTitle) {
+			w.Text = ""
+		}
+		for _, key := range p.Components {
+			w.Components = append(w.Components, m.byKey(key))
+		}
+		checks := slices.Compact(slices.SortedFunc(slices.Values(p.Checks), events.Check.Compare))
+		for _, c := range m.Components { // It covered its checks in every component.
+			if slices.ContainsFunc(m.checks[c.ID], func(one events.Check) bool { return slices.Contains(checks, one) }) || w.affects(c.ID) {
+				m.Covers = append(m.Covers, coverage{ID: p.ID, Component: c.ID, Checks: checks, From: w.From, Until: w.Until})
+			}
+		}
+		m.note(w, Announced, w.From.Add(-Ahead))
+		m.Record.Maintenance = append(m.Record.Maintenance, w)
+	}
+}

@@ -1,0 +1,159 @@
+package customer
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// span is an outage of one check of a component.
+type span struct {
+	interval           // without the maintenance at its beginning
+	shown    time.Time // when it has lasted long enough for an incident; it may end before
+	outage   Outage
+}
+
+// spans returns the outages of a component that the Record doesn't have in full yet.
+func (m *maker) spans(c *tracked) (all []span) {
+	after := m.page.After.Duration()
+	_, p := m.openWith(c)
+	for _, o := range m.outages[c.ID] {
+		i := interval{stamp(o.From), cmp.Or(stamp(o.Until), never)}
+		if !i.until.After(c.Since) {
+			continue
+		}
+		for _, planned := range m.planned(c, o.Check) { // Maintenance that begins later doesn't end an incident.
+			if planned.until.After(i.from) && !planned.from.After(i.from.Add(after)) {
+				i.from = planned.until
+			}
+		}
+		shown := i.from.Add(after)
+		if p != nil && p.Measured.Down() && !m.plain && i.has(c.Since) { // A longer after doesn't end it either.
+			shown = c.Since
+		}
+		for _, one := range c.Members {
+			if one.Check == o.Check && one.Until.IsZero() {
+				i.from = moment.Later(i.from, one.From)
+			}
+		}
+		if i.from = moment.Later(i.from, c.Added); !i.empty() {
+			all = append(all, span{i, moment.Later(shown, c.Since), o})
+		}
+	}
+	return all
+}
+
+// mark is a moment at which an outage of a component appears or ends.
+type mark struct {
+	at        time.Time
+	component *tracked
+	state     State     // from then on
+	from      time.Time // when the outage began; zero if it ends
+	outage    string
+	lost      bool // it ends without a recovery
+}
+
+// compare sorts by time, and ends before beginnings.
+func (a mark) compare(b mark) int {
+	return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.step(), b.step()))
+}
+
+// step is how the mark changes the number of outages.
+func (a mark) step() int {
+	if a.from.IsZero() {
+		return -1
+	}
+	return 1
+}
+
+// marks returns what was measured about a component since its last change in the Record, the oldest first.
+func (m *maker) marks(c *tracked) (all []mark) {
+	checks := map[string]events.Check{} // by outage
+	for _, sp := range m.spans(c) {
+		if !sp.has(sp.shown) || sp.shown.After(m.now) {
+			continue
+		}
+		all, checks[sp.outage.ID] = append(all, mark{at: sp.shown, component: c, from: sp.from, outage: sp.outage.ID}), sp.outage.Check
+		if !sp.until.After(m.now) {
+			all = append(all, mark{at: sp.until, component: c, outage: sp.outage.ID, lost: sp.outage.Removed})
+		}
+	}
+	slices.SortStableFunc(all, mark.compare)
+	open, present := 0, 0 // outages, and those of them whose checks still exist
+	for i := range all {
+		open += all[i].step()
+		if _, ok := slices.BinarySearchFunc(m.checks[c.ID], checks[all[i].outage], events.Check.Compare); ok {
+			present += all[i].step()
+		}
+		all[i].state = stateOf(open, present >= len(m.checks[c.ID]))
+	}
+	for i := len(all) - 2; i >= 0; i-- { // What happens at one moment is one change.
+		if all[i].compare(all[i+1]) == 0 {
+			all[i].state = all[i+1].state
+		}
+	}
+	if _, p := m.openWith(c); p != nil && p.Measured.Down() && (len(all) == 0 || all[0].at.After(c.Since)) {
+		all = slices.Insert(all, 0, mark{at: c.Since, component: c, state: Operational, lost: !m.recovered(c, p)})
+	}
+	return all
+}
+
+// recovered reports whether a component that has no outage left has recovered, just before an edit or by a clock that is behind.
+func (m *maker) recovered(c *tracked, p *part) bool {
+	return !c.edited && slices.ContainsFunc(m.outages[c.ID], func(o Outage) bool {
+		return !o.Removed && o.Until.After(p.Stretches[len(p.Stretches)-1].From) && !o.Until.After(c.Since)
+	})
+}
+
+func stateOf(outages int, all bool) State {
+	switch {
+	case outages == 0:
+		return Operational
+	case all:
+		return Major
+	default:
+		return Partial
+	}
+}
+
+// How long the checks of an incident must stay up until it is over: as long as an outage must last to open one, within these limits. That time
+// triples whenever a component fails again within longestCalm. So a component that flaps stays in one incident.
+const (
+	shortestCalm = 5 * time.Second
+	longestCalm  = 30 * time.Minute
+)
+
+// steady returns when an incident is over if its checks stay up; the zero time if it doesn't end by itself now.
+func (m *maker) steady(s *story) time.Time {
+	if !s.open() || s.Held || s.down() {
+		return time.Time{}
+	}
+	if m.plain {
+		return s.Recovered
+	}
+	calm, relapses := max(m.page.After.Duration(), shortestCalm), 0
+	var blips []interval // too short or too young to be shown
+	for _, p := range s.Parts {
+		if c := m.component(p.ID); c != nil && p.Measured != "" {
+			relapses = max(relapses, c.Relapses)
+			for _, sp := range m.spans(c) {
+				blips = append(blips, sp.interval)
+			}
+		}
+	}
+	for ; relapses > 0 && calm < longestCalm; relapses-- {
+		calm *= 3
+	}
+	calm = min(calm, longestCalm)
+	up := s.Recovered
+	for _, i := range union(blips) {
+		if i.until.After(up) && i.from.Before(up.Add(calm)) {
+			up = i.until
+		}
+	}
+	// Among a thousand checks, one is always down for a moment.
+	return moment.Earlier(up, s.Recovered.Add(longestCalm)).Add(calm)
+}

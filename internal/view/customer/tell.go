@@ -1,0 +1,171 @@
+package customer
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/words"
+)
+
+const (
+	together  = 10 * time.Minute // how soon after the beginning of an incident the outage of another component still belongs to it
+	sameEntry = time.Minute      // how soon after a component another one must fail to get no entry of its own
+)
+
+// tell adds to the incidents what was measured and what people wrote, in the order in which it happened.
+func (m *maker) tell() {
+	var marks []mark
+	for _, c := range m.Components {
+		marks = append(marks, m.marks(c)...)
+	}
+	slices.SortStableFunc(marks, func(a, b mark) int { return cmp.Or(a.compare(b), cmp.Compare(a.outage, b.outage)) })
+	for updates := m.untold(); len(marks)+len(updates) > 0; {
+		if len(updates) == 0 || len(marks) > 0 && !marks[0].at.After(updates[0].Time) {
+			if marks[0].step() > 0 {
+				m.calm(marks[0].at)
+			}
+			m.measured(marks[0])
+			marks = marks[1:]
+		} else {
+			m.calm(moment.Earlier(updates[0].Time, m.now))
+			m.written(updates[0])
+			updates = updates[1:]
+		}
+	}
+	m.calm(m.now)
+}
+
+// untold returns the updates that aren't in the Record yet, the oldest first.
+func (m *maker) untold() (all []Update) {
+	for _, u := range m.Updates {
+		if u.Page != m.page.Name {
+			continue
+		}
+		if s := m.incident(u.Incident); s == nil && u.Time.After(m.Forgotten) || s != nil && !s.has(u.ID) {
+			all = append(all, u)
+		}
+	}
+	slices.SortFunc(all, func(a, b Update) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.ID, b.ID)) })
+	return all
+}
+
+func (m *maker) begin(id string, at time.Time) *story {
+	s := &story{ID: id, Began: at, Title: m.words.Say(words.TitleNone)}
+	m.Incidents = append(m.Incidents, s)
+	return s
+}
+
+// measured applies a mark. One that changes nothing may come again.
+func (m *maker) measured(k mark) {
+	c := k.component
+	s, p := m.openWith(c)
+	wasDown := p != nil && p.Measured.Down()
+	if !wasDown && !k.state.Down() {
+		return
+	}
+	if s == nil {
+		s = m.incidentFor(k)
+	}
+	if k.step() > 0 {
+		s.lastOutage = k.outage
+	}
+	if wasDown && p.Measured == k.state {
+		return
+	}
+	known := p != nil && (s.ByHand || p.Measured != "" && !m.plain && !s.Held) // A component that flaps is no news.
+	p = s.affect(c.named(), m.words)
+	p.Measured, p.Lost, c.Since = k.state, k.lost && !k.state.Down(), k.at
+	p.settle(cmp.Or(k.from, k.at))
+	switch {
+	case !k.state.Down():
+		c.Recovered, s.Recovered = k.at, moment.Later(s.Recovered, k.at)
+	case !wasDown:
+		if c.Relapses++; cmp.Or(k.from, k.at).Sub(c.Recovered) > longestCalm {
+			c.Relapses = 0
+		}
+		if !known {
+			m.detected(s, p, k.at)
+		}
+	}
+}
+
+// incidentFor returns the incident for the outage of a component that is in none.
+func (m *maker) incidentFor(k mark) *story {
+	from := cmp.Or(k.from, k.at)
+	for _, s := range slices.Backward(m.Incidents) {
+		if s.open() && !s.ByHand && (from.Sub(s.Began) < together || s.lastOutage == k.outage) {
+			return s
+		}
+	}
+	return m.begin(unused(ID(m.page.Name, k.outage), func(id string) bool { return m.incident(id) != nil }), from)
+}
+
+// detected says that a component has failed. Soon after another one, it joins that one's entry, whose words stay if they are stored.
+func (m *maker) detected(s *story, p *part, at time.Time) {
+	found := []string{p.Label}
+	for i, e := range slices.Backward(s.Entries) {
+		switch {
+		case e.Stage != Detected || at.Sub(e.Time) > sameEntry:
+			continue
+		case e.found == nil || slices.Contains(e.found, p.Label):
+			return
+		}
+		e.found = append(e.found, p.Label)
+		e.Text = m.words.Say(words.DetectedText, "components", m.words.List(e.found))
+		s.Entries = slices.Delete(s.Entries, i, i+1)
+		s.say(e)
+		return
+	}
+	s.sayMeasured(told{Time: at, Stage: Detected, Text: m.words.Say(words.DetectedText, "components", p.Label), found: found}, at)
+}
+
+// calm ends the incidents whose checks have been up for long enough by a time.
+func (m *maker) calm(by time.Time) {
+	for _, s := range m.Incidents {
+		at := m.steady(s)
+		if at.IsZero() || at.After(by) {
+			continue
+		}
+		e := told{Time: at, Stage: Resolved, Text: m.words.Say(words.RecoveredText)}
+		if slices.ContainsFunc(s.Parts, func(p *part) bool { return p.Lost }) {
+			e.Ending, e.Text = Closed, m.words.Say(words.ClosedText)
+		}
+		s.end(s.Recovered, e.Ending)
+		s.sayMeasured(e, s.Recovered)
+	}
+}
+
+// written applies what a person wrote.
+func (m *maker) written(u Update) {
+	s := m.incident(u.Incident)
+	if s == nil { // Without Opens, format 3 has computed the incident from outages that aren't the page's any more.
+		s = m.begin(u.Incident, u.Time)
+		if s.ByHand, s.Held = u.Opens, u.Opens; !u.Opens {
+			s.Ended = u.Time
+		}
+	}
+	e, orphan := told{ID: u.ID, Time: u.Time, Stage: u.Stage}, !s.ByHand && s.Recovered.IsZero() && !s.down()
+	switch {
+	case s.Ending == Withdrawn:
+	case u.Withdraws:
+		e.Ending = Withdrawn
+		s.end(cmp.Or(s.Ended, u.Time), Withdrawn)
+	case orphan:
+		s.Ended = moment.Later(s.Ended, u.Time)
+	case u.Stage == Resolved && s.down(): // An outage was on its way while a person resolved it.
+		s.Held = false
+	case u.Stage == Resolved && s.open():
+		s.end(u.Time, "")
+	case u.Stage != Resolved && !s.open() && u.Time.After(s.latest()):
+		s.Ended, s.Ending, s.Held = time.Time{}, "", true
+	}
+	for _, key := range u.Components {
+		if p := s.affect(m.byKey(key), m.words); s.open() {
+			p.Declared = u.Impact
+			p.settle(u.Time)
+		}
+	}
+	s.say(e)
+}
