@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -27,7 +28,7 @@ func TestHistory(t *testing.T) {
 	var h History
 	want := func(later, up time.Duration) {
 		t.Helper()
-		all, err := h.Read(t.Context(), b, cat, now.Add(later))
+		all, err := h.Read(t.Context(), b, &customer.Facts{Catalog: cat, Now: now.Add(later)})
 		for _, s := range all[c] {
 			up -= s.Up.Duration()
 		}

@@ -124,7 +124,7 @@ func TestExport(t *testing.T) {
 	}
 }
 
-// Without a majority, the page shows what the arbiters have decided.
+// Without a majority, a page without a record shows what the arbiters have decided.
 func TestUncommittedEvents(t *testing.T) {
 	t.Parallel()
 	c, now := events.Check{Host: "pay", Test: "https"}, time.Now()

@@ -67,7 +67,8 @@ func (m *maker) announce() {
 				continue
 			}
 			if i := slices.IndexFunc(wanted, func(now *work) bool { return follows(was, now) }); i >= 0 {
-				next[was], wanted = wanted[i], slices.Delete(wanted, i, i+1)
+				next[was] = wanted[i]
+				wanted = slices.Delete(wanted, i, i+1)
 			}
 		}
 	}

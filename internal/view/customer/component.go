@@ -23,6 +23,7 @@ type tracked struct {
 	Gone     time.Time `json:"gone,omitzero"`
 
 	Since     time.Time `json:"since,omitzero"`     // its outages up to then are in the incidents
+	Carried   time.Time `json:"carried,omitzero"`   // when it was last edited during an incident
 	Recovered time.Time `json:"recovered,omitzero"` // when its last outage ended
 	Relapses  int       `json:"relapses,omitempty"` // how often in a row it has failed again soon after that
 
@@ -86,9 +87,14 @@ func (m *maker) track() {
 		}
 	}
 	m.Components = found
+	m.rename()
+}
+
+// rename gives the components of open incidents their present names.
+func (m *maker) rename() {
 	for _, s := range m.Incidents {
 		for _, p := range s.Parts {
-			if c := m.component(p.ID); c != nil && s.open() {
+			if c := m.component(p.ID); s.open() && c != nil {
 				p.named = c.named()
 			}
 		}
@@ -134,6 +140,9 @@ func (m *maker) mean(c *tracked, meaning string) {
 	var from time.Time
 	if c.Meaning = meaning; !m.first {
 		c.Since, c.edited = moment.Later(c.Since, m.now), true
+	}
+	if _, p := m.openWith(c); p != nil && p.Measured.Down() {
+		c.Carried = c.Since
 	}
 	if len(c.Members) > 0 {
 		from = m.now

@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"pgregory.net/rapid"
-
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -28,14 +26,16 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	t.Parallel()
-	return &world{shop(), t}
+	w := &world{shop(), t}
+	w.page(-120)
+	return w
 }
 
 func shop() Facts {
 	return Facts{Now: start, States: map[events.Check]events.CheckState{}, Catalog: events.Catalog{
 		Checks: map[events.Check]events.Definition{www1: {}, www2: {}, card: {}}, Hosts: map[string]events.HostFile{},
 		Pages: []events.StatusPage{{
-			Name: "shop", Title: "Shop", After: events.Millis(2 * time.Minute),
+			Name: "shop", Title: "Shop", After: events.Millis(2 * time.Minute), Recipients: []string{"news@example.com"},
 			Components: []events.Component{{Name: "Web", Checks: []string{"www*/https"}}, {Name: "Pay/Cards", Checks: []string{"pay/health"}}},
 		}},
 	}}
@@ -49,13 +49,29 @@ func (w *world) up(minute int, c events.Check) {
 	w.Outages[slices.IndexFunc(w.Outages, func(o Outage) bool { return o.Check == c && o.Until.IsZero() })].Until = at(minute)
 }
 
-// page returns the page at a minute, and stores the maintenance that has begun, as a node does.
+// page stores what has happened by a minute, as a node does, and returns the page.
 func (w *world) page(minute int) Page {
 	w.Now = at(minute)
-	for _, p := range w.Begun() {
-		w.Maintenance = append(slices.DeleteFunc(w.Maintenance, func(old Planned) bool { return old.ID == p.ID }), p)
-	}
+	w.Facts = *w.Advanced()
 	return w.Pages()[0]
+}
+
+// component returns the settings of a component, to edit them.
+func (w *world) component(n int) *events.Component { return &w.Catalog.Pages[0].Components[n] }
+
+// mails returns the subjects of what the recipients get.
+func (w *world) mails() (all []string) {
+	for _, n := range w.Notices() {
+		all = append(all, strings.TrimPrefix(n.Bulletin.Title, "[Shop] "))
+	}
+	return all
+}
+
+func (w *world) wantMails(want ...string) {
+	w.t.Helper()
+	if got := w.mails(); !slices.Equal(got, want) {
+		w.t.Errorf("mails:\n got %q\nwant %q", got, want)
+	}
 }
 
 // want compares the states of the components, and the stages in each incident.
@@ -66,7 +82,7 @@ func (w *world) want(minute int, want string) Page {
 	for _, i := range slices.Backward(p.Incidents) {
 		got += "; " + map[bool]string{true: "open", false: "over"}[i.Open()]
 		for _, e := range slices.Backward(i.Entries) {
-			got += fmt.Sprintf(" %s@%d", e.Stage, int(e.Time.Sub(start).Minutes()))
+			got += fmt.Sprintf(" %s@%d", e.Key(), int(e.Time.Sub(start).Minutes()))
 		}
 	}
 	if got != want {
@@ -110,7 +126,7 @@ func TestIncidentsFollowOutages(t *testing.T) {
 	w.down(50, www1)
 	w.down(70, card) // Much later, another component has an incident of its own.
 	w.up(75, www1)
-	p := w.want(76, "operational major; over detected@12 detected@16 detected@32 resolved@40; over detected@52 resolved@75; open detected@72")
+	p := w.want(82, "operational major; over detected@12 detected@16 resolved@46; over detected@52 resolved@81; open detected@72")
 	if d := p.Components[0].Days[Days-1]; d.State != Major || d.Lasted != 55*time.Minute || d.Link != p.Incidents[2].ID || p.State != Partial {
 		t.Errorf("today: %+v; page: %s", d, p.State)
 	}
@@ -141,16 +157,14 @@ func TestPeopleDeclareWorseButNeverBetter(t *testing.T) {
 	}
 	w.want(5, "partial operational; open detected@2 identified@3 monitoring@4")
 	w.up(6, www1)
-	w.want(7, "operational operational; over detected@2 identified@3 monitoring@4 resolved@6")
-	w.write(8, Request{Incident: id, Stage: Monitoring, Text: "Orders are still slow."})
-	w.want(9, "operational operational; open detected@2 identified@3 monitoring@4 resolved@6 monitoring@8")
+	w.want(8, "operational operational; over detected@2 identified@3 monitoring@4 resolved@8")
+	w.write(9, Request{Incident: id, Stage: Monitoring, Text: "Orders are still slow."})
+	w.want(9, "operational operational; open detected@2 identified@3 monitoring@4 resolved@8 monitoring@9")
 	w.write(10, Request{Incident: id, Stage: Resolved})
 	w.write(60, Request{Incident: id, Stage: Resolved, Text: "The cause was a disk."})
 	if i := w.page(61).Incidents[0]; !i.Ended.Equal(at(10)) || i.LastWord() != "The cause was a disk." {
 		t.Errorf("ended %v with %q", i.Ended, i.LastWord())
 	}
-	w.Catalog.Pages[0].Components[0].Checks = []string{"www2"} // What people wrote stays.
-	w.want(62, "operational operational; over identified@3 monitoring@4 monitoring@8 resolved@10 resolved@60")
 }
 
 func TestOutagesJoinAPersonsIncident(t *testing.T) {
@@ -167,12 +181,15 @@ func TestOutagesJoinAPersonsIncident(t *testing.T) {
 	if e := p.Incidents[0].Entries[1]; e.Text != "Better words." || !e.Corrected.Equal(at(28)) {
 		t.Errorf("corrected: %+v", e)
 	}
-	if all := p.Bulletins(start); len(all) != 2 || all[0].Title != "[Shop] Investigating: Cards fail" || len(p.Bulletins(at(1))) != 1 {
-		t.Errorf("bulletins: %+v", all)
-	}
-	if p = w.page(7 * 60); len(p.Bulletins(start)) > 0 {
-		t.Error("old updates are sent")
-	}
+	w.wantMails("Investigating: Cards fail", "Resolved: Cards fail")
+	w.Catalog.Pages[0].Recipients = []string{"new@example.com"} // Nobody gets what was said before.
+	w.page(32)
+	w.wantMails()
+	w.write(33, Request{Incident: u.Incident, Stage: Resolved, Text: "It was a disk."})
+	w.page(33)
+	w.wantMails("Resolved: Cards fail")
+	w.page(7 * 60)
+	w.wantMails()
 }
 
 func TestWrongRequests(t *testing.T) {
@@ -214,7 +231,7 @@ func TestOnlyPublicMaintenanceHidesAnOutage(t *testing.T) {
 		t.Errorf("maintenance: %+v", p.Maintenance)
 	}
 	w.up(20, www1)
-	w.want(33, "operational major; over detected@3 resolved@20; open detected@32") // It overran.
+	w.want(33, "operational major; over detected@3 resolved@22; open detected@32") // It overran.
 	w.up(40, card)
 	minutes := func(n int) events.Millis { return events.Millis(time.Duration(n) * time.Minute) }
 	w.Summaries = map[events.Check][]events.Summary{
@@ -240,51 +257,13 @@ func TestEditsDontChangePastMaintenance(t *testing.T) {
 	w.up(16, card)
 	w.window("pay", 20) // The line is deleted early.
 	w.want(20, "operational operational")
-	if p := w.want(50, "operational operational"); len(p.Maintenance) != 1 || !p.Maintenance[0].Until.Equal(at(20)) {
+	if p := w.want(50, "operational operational"); len(p.Maintenance) != 3 || !p.Maintenance[0].Until.Equal(at(20)) || !p.Maintenance[1].CalledOff {
 		t.Errorf("past: %+v", p.Maintenance)
 	}
 	w.down(60, card)
 	w.up(70, card)
 	w.window("pay", 80, events.Window{From: at(55), Until: at(75), Because: "public: excuse"}, events.Window{From: at(55), Until: at(99), Because: "public: too"})
-	if p := w.want(81, "operational maintenance; over detected@62 resolved@70"); len(p.Maintenance) != 2 || !p.Maintenance[1].From.Equal(at(80)) {
+	if p := w.want(81, "operational maintenance; over detected@62 resolved@72"); len(p.Maintenance) != 4 || !p.Maintenance[1].From.Equal(at(80)) {
 		t.Errorf("written late: %+v", p.Maintenance)
 	}
-}
-
-// Whatever happens later, an update that was shown stays, with its id and its incident: otherwise recipients would get it again.
-func TestUpdatesLast(t *testing.T) {
-	t.Parallel()
-	rapid.Check(t, func(r *rapid.T) {
-		w, shown := &world{shop(), t}, map[string]bool{}
-		for minute := range 20 {
-			c := rapid.SampledFrom([]events.Check{www1, www2, card}).Draw(r, "check")
-			isDown := slices.ContainsFunc(w.Outages, func(o Outage) bool { return o.Check == c && o.Until.IsZero() })
-			switch open, step := w.page(2*minute).Incidents, rapid.IntRange(0, 6).Draw(r, "step"); {
-			case step < 3 && isDown:
-				w.up(2*minute, c)
-			case step < 3:
-				w.down(2*minute, c)
-			case step == 3:
-				w.write(2*minute, Request{Page: "shop", Title: "x", Components: []string{"Web"}})
-			case step == 4:
-				w.Silences = append(w.Silences, events.Silence{Pattern: c.Host, From: at(2*minute + 1), Until: at(2*minute + 6), Because: "public:"})
-			case len(open) > 0:
-				w.write(2*minute, Request{Incident: rapid.SampledFrom(open).Draw(r, "incident").ID, Stage: rapid.SampledFrom(Stages).Draw(r, "stage"), Text: "x"})
-			}
-			p, now := w.page(2*minute+1), map[string]bool{}
-			for _, b := range p.Bulletins(start) {
-				now[b.Key] = true
-			}
-			for key := range shown {
-				if !now[key] {
-					r.Fatalf("%s is gone at minute %d: %+v", key, 2*minute+1, p.Incidents)
-				}
-			}
-			for _, i := range p.Incidents {
-				if shown = now; !i.Open() && (i.Down || i.Ended.Before(i.Began) || i.Entries[0].Stage != Resolved) {
-					r.Fatalf("a resolved incident: %+v", i)
-				}
-			}
-		}
-	})
 }

@@ -19,7 +19,6 @@ type span struct {
 // spans returns the outages of a component that the Record doesn't have in full yet.
 func (m *maker) spans(c *tracked) (all []span) {
 	after := m.page.After.Duration()
-	_, p := m.openWith(c)
 	for _, o := range m.outages[c.ID] {
 		i := interval{stamp(o.From), cmp.Or(stamp(o.Until), never)}
 		if !i.until.After(c.Since) {
@@ -31,8 +30,8 @@ func (m *maker) spans(c *tracked) (all []span) {
 			}
 		}
 		shown := i.from.Add(after)
-		if p != nil && p.Measured.Down() && !m.plain && i.has(c.Since) { // A longer after doesn't end it either.
-			shown = c.Since
+		if i.has(c.Carried) { // A longer after doesn't end it either.
+			shown = c.Carried
 		}
 		for _, one := range c.Members {
 			if one.Check == o.Check && one.Until.IsZero() {

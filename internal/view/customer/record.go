@@ -116,7 +116,10 @@ func (m *maker) follow() {
 		since = moment.Earlier(since, stamp(m.page.Edited))
 	}
 	for _, to := range m.page.Recipients {
-		all[strings.ToLower(to)] = cmp.Or(m.Recipients[strings.ToLower(to)], since)
+		all[strings.ToLower(to)] = since
+		if known, ok := m.Recipients[strings.ToLower(to)]; ok {
+			all[strings.ToLower(to)] = known
+		}
 	}
 	m.Recipients = all
 }

@@ -172,7 +172,7 @@ func (r *Record) openWith(c *tracked) (found *story, its *part) {
 		case p == nil:
 		case p.Measured.Down():
 			return s, p
-		case found == nil || s.ByHand && !found.ByHand:
+		case found == nil || s.ByHand && (!found.ByHand || s.ID < found.ID):
 			found, its = s, p
 		}
 	}

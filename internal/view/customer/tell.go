@@ -29,12 +29,15 @@ func (m *maker) tell() {
 			m.measured(marks[0])
 			marks = marks[1:]
 		} else {
-			m.calm(moment.Earlier(updates[0].Time, m.now))
+			if !updates[0].During {
+				m.calm(moment.Earlier(updates[0].Time, m.now))
+			}
 			m.written(updates[0])
 			updates = updates[1:]
 		}
 	}
 	m.calm(m.now)
+	m.rename() // A person may have opened one again.
 }
 
 // untold returns the updates that aren't in the Record yet, the oldest first.
@@ -154,11 +157,12 @@ func (m *maker) written(u Update) {
 		s.end(cmp.Or(s.Ended, u.Time), Withdrawn)
 	case orphan:
 		s.Ended = moment.Later(s.Ended, u.Time)
-	case u.Stage == Resolved && s.down(): // An outage was on its way while a person resolved it.
+	// An outage was on its way while a person resolved it. For format 3, any update during an outage lets it end by itself.
+	case s.down() && (u.Stage == Resolved || m.plain && !s.ByHand):
 		s.Held = false
 	case u.Stage == Resolved && s.open():
 		s.end(u.Time, "")
-	case u.Stage != Resolved && !s.open() && u.Time.After(s.latest()):
+	case u.Stage != Resolved && !s.open() && !u.During && u.Time.After(s.latest()):
 		s.Ended, s.Ending, s.Held = time.Time{}, "", true
 	}
 	for _, key := range u.Components {

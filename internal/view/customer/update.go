@@ -45,6 +45,7 @@ type Update struct {
 	Page       string    `json:"page"`
 	Opens      bool      `json:"opens,omitempty"`
 	Withdraws  bool      `json:"withdraws,omitempty"` // its stage is Resolved
+	During     bool      `json:"during,omitempty"`    // the incident was open, so the update doesn't open it again
 	Time       time.Time `json:"time"`
 	By         string    `json:"by"`
 	Stage      Stage     `json:"status"`

@@ -88,7 +88,7 @@ func (f *Facts) add(r Request, u Update) (Update, error) {
 	if u.Withdraws = u.Stage == Withdraw; u.Withdraws {
 		u.Stage, u.Text = Resolved, cmp.Or(u.Text, WordsOf(&page).Say(words.WithdrawnText))
 	}
-	u.Page, u.Incident, u.Stage = i.Page, i.ID, cmp.Or(u.Stage, i.Stage)
+	u.Page, u.Incident, u.Stage, u.During = i.Page, i.ID, cmp.Or(u.Stage, i.Stage), i.Open()
 	u.Time = moment.Later(u.Time, i.Entries[0].Time.Add(time.Millisecond))
 	switch {
 	case i.Ending == Withdrawn:

@@ -1,0 +1,216 @@
+package customer
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func (w *world) remove(minute int, c events.Check) {
+	w.Catalog.Checks = maps.Clone(w.Catalog.Checks)
+	delete(w.Catalog.Checks, c)
+	w.page(minute)
+	if i := slices.IndexFunc(w.Outages, func(o Outage) bool { return o.Check == c && o.Until.IsZero() }); i >= 0 {
+		w.Outages[i].Until, w.Outages[i].Removed = at(minute+1), true
+	}
+}
+
+// However an incident loses its checks, it stays on the page, and its end claims no recovery.
+func TestIncidentLosesItsChecks(t *testing.T) {
+	t.Parallel()
+	for name, edit := range map[string]func(*world){
+		"the standby takes over":    func(w *world) { w.component(1).Checks = []string{"www2"} },
+		"the check is removed":      func(w *world) { w.remove(9, card) },
+		"the host leaves its group": func(w *world) { w.Catalog.Groups = events.Groups{"pay": {"www2": true}} },
+		"only people set its state": func(w *world) { w.component(1).Checks = nil },
+		"the component is replaced": func(w *world) { *w.component(1) = events.Component{Name: "Search", Checks: []string{"www2"}} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			if strings.Contains(name, "group") {
+				w.Catalog.Groups, w.component(1).Checks = events.Groups{"pay": {"pay": true}}, []string{"@pay"}
+				w.page(-1)
+			}
+			w.down(0, card)
+			before := w.page(5).Incidents[0]
+			edit(w)
+			w.page(10)
+			i := w.page(20).Incidents[0]
+			if i.ID != before.ID || i.Ending != Closed || !i.Ended.Equal(at(10)) || i.Affected[0].Worst != Major || strings.Contains(i.Entries[0].Text, "over") {
+				t.Errorf("%+v", i)
+			}
+			w.wantMails("Detected: Problem with Cards (Pay)", "Closed: Problem with Cards (Pay)")
+		})
+	}
+}
+
+func TestEditsKeepAnIncidentWhoseChecksAreDown(t *testing.T) {
+	t.Parallel()
+	for name, edit := range map[string]func(*world){
+		"another key":    func(w *world) { w.component(1).Name = "Checkout" },
+		"another name":   func(w *world) { w.component(1).Title = "Visa/Mastercard" },
+		"a longer after": func(w *world) { w.Catalog.Pages[0].After = events.Millis(time.Hour) },
+		"another group, and another pattern": func(w *world) {
+			*w.component(1) = events.Component{Name: "Money/Cards", Checks: []string{"pay"}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.down(0, card)
+			id := w.page(5).Components[1].ID
+			edit(w)
+			if p := w.want(6, "operational major; open detected@2"); len(p.Components) != 2 || p.Components[1].ID != id {
+				t.Errorf("components: %+v", p.Components)
+			}
+			w.up(8, card)
+			w.page(60)
+			w.wantMails("Detected: Problem with Cards (Pay)", "Resolved: Problem with Cards (Pay)")
+		})
+	}
+}
+
+// An edit brings no past onto the page. An outage that goes on appears from the edit on.
+func TestEditsChangeOnlyTheFuture(t *testing.T) {
+	w := newWorld(t)
+	db := events.Check{Host: "db", Test: "sql"}
+	w.Catalog.Checks[db] = events.Definition{}
+	w.down(0, db)
+	w.up(10, db)
+	w.down(20, card)
+	w.up(21, card)
+	w.down(30, db)
+	w.page(39)
+	w.Catalog.Pages[0].After, w.component(0).Checks = 0, []string{"db"}
+	if p := w.want(40, "major operational; open detected@40"); !p.Incidents[0].Began.Equal(at(40)) {
+		t.Errorf("it began at %v", p.Incidents[0].Began)
+	}
+}
+
+// What a person has declared stays on the page until she ends it, even if its component is gone.
+func TestDeclaredStateOutlastsItsComponent(t *testing.T) {
+	w := newWorld(t)
+	u, _ := w.write(0, Request{Page: "shop", Title: "Cards fail", Components: []string{"Pay/Cards"}, Impact: Major})
+	w.page(0)
+	w.Catalog.Pages[0].Components = w.Catalog.Pages[0].Components[:1]
+	if p := w.want(1, "operational major; open investigating@0"); p.State != Partial {
+		t.Errorf("page: %s", p.State)
+	}
+	w.write(2, Request{Incident: u.Incident, Text: "Better.", Impact: Operational})
+	if p := w.page(2); len(p.Components) != 1 || p.State != InIncident {
+		t.Errorf("page: %s with %+v", p.State, p.Components)
+	}
+}
+
+func TestComponentWithoutACheck(t *testing.T) {
+	w := newWorld(t)
+	*w.component(1), w.States = events.Component{Name: "Phone", Title: "Support/Sales"}, nil
+	if c := w.want(0, "unknown operational").Components[1]; c.Available != nil || c.Days[Days-1].State != Operational || c.Days[0].State != Unknown {
+		t.Errorf("%+v", c)
+	}
+	w.write(1, Request{Page: "shop", Title: "No calls", Components: []string{"support/sales"}})
+	w.want(1, "unknown partial; open investigating@1")
+}
+
+func TestFlappingIsOneIncident(t *testing.T) {
+	w := newWorld(t)
+	minute := 0
+	for _, up := range []int{1, 5, 15, 25, 25} { // After each relapse, it must stay up for longer.
+		w.down(minute, card)
+		w.page(minute + 3)
+		w.up(minute+4, card)
+		if p := w.page(minute + 4); p.State != InIncident || p.Incidents[0].Stage != Monitoring {
+			t.Errorf("at minute %d: %s, %s", minute+4, p.State, p.Incidents[0].Stage)
+		}
+		minute += 4 + up
+	}
+	if p := w.want(minute+5, "operational operational; over detected@2 resolved@96"); !p.Incidents[0].Ended.Equal(at(66)) {
+		t.Errorf("it ended at %v", p.Incidents[0].Ended)
+	}
+	w.down(200, card) // That is forgotten.
+	w.up(205, card)
+	w.want(207, "operational operational; over detected@2 resolved@96; over detected@202 resolved@207")
+}
+
+// Beside a node of format 3, the same entries must get the same ids. That node ends an incident at once.
+func TestBesideFormat3(t *testing.T) {
+	w := newWorld(t)
+	w.Older = true
+	w.down(0, card)
+	w.up(4, card)
+	w.down(5, card)
+	p := w.want(8, "operational major; over detected@2 resolved@4; open detected@7")
+	if _, why := w.write(9, Request{Incident: p.Incidents[1].ID, Stage: Withdraw}); why != Invalid {
+		t.Errorf("withdrawing: %q", why)
+	}
+}
+
+func (w *world) sum(c events.Check, day time.Time, down ...interval) {
+	s := events.Summary{Period: events.Day, From: day, Up: events.Millis(24 * time.Hour)}
+	for _, i := range down {
+		d := events.Millis(i.length())
+		s.Up, s.Down, s.Downtimes = s.Up-d, s.Down+d, append(s.Downtimes, events.Downtime{From: i.from, Until: i.until, Down: d})
+	}
+	if w.Summaries == nil {
+		w.Summaries = map[events.Check][]events.Summary{www1: nil, www2: nil, card: nil}
+	}
+	w.Summaries[c] = append(w.Summaries[c], s)
+}
+
+// A day counts with the checks that the component had at each moment. Once it is stored, only a withdrawal changes it.
+func TestAvailabilityIsStored(t *testing.T) {
+	w := newWorld(t)
+	const next = 22 * 60 // one o'clock on the next day
+	w.down(0, card)
+	w.up(144, card)
+	id := w.page(170).Incidents[0].ID
+	w.down(180, card)
+	w.up(181, card)
+	w.component(1).Checks = []string{"www2"}
+	w.page(9 * 60)
+	w.sum(card, start.Truncate(day), interval{at(0), at(144)}, interval{at(180), at(181)}, interval{at(600), at(700)})
+	w.sum(www2, start.Truncate(day), interval{at(300), at(400)})
+	want := func(minute int, percent float64, state State) {
+		t.Helper()
+		if c := w.page(minute).Components[1]; *c.Available != percent || c.Days[Days-2].State != state {
+			t.Errorf("at minute %d: %v %%, %+v", minute, *c.Available, c.Days[Days-2])
+		}
+	}
+	want(next-1, 89.93, Major)
+	w.Summed = at(next)
+	want(next, 89.93, Major)
+	w.Summaries, w.Outages, w.component(1).Checks = nil, nil, []string{"www1"}
+	want(next+1, 89.93, Major)
+	w.write(next+2, Request{Incident: id, Stage: Withdraw})
+	want(next+2, 99.92, Operational)
+	if _, why := w.write(next+3, Request{Incident: id, Stage: Monitoring, Text: "x"}); why != Invalid || w.page(next + 3).Incidents[0].Ending != Withdrawn {
+		t.Errorf("an update after the withdrawal: %q", why)
+	}
+	w.wantMails("Withdrawn: Problem with Cards (Pay)")
+	if p := w.page(next + 91*24*60); len(p.Incidents) > 0 { // Its updates are still stored.
+		t.Errorf("after 90 days: %+v", p.Incidents)
+	}
+	w.want(next+92*24*60, "operational operational")
+}
+
+// Without a majority nothing is stored. The page shows the states, but no entry that may not last.
+func TestOnlyStoredEntriesAreShown(t *testing.T) {
+	w := newWorld(t)
+	w.down(0, card)
+	w.Now = at(5)
+	if p := w.Pages()[0]; p.Components[1].State != Major || len(p.Incidents)+len(w.Notices()) > 0 {
+		t.Errorf("%+v", p)
+	}
+	w.page(5)
+	w.Outages, w.States = nil, nil
+	if p := w.Pages()[0]; p.Components[1].State != Major || p.Incidents[0].Affected[0].Now != Major {
+		t.Errorf("when nothing else is known: %+v", p)
+	}
+	w.Records, w.Unread = nil, true
+	if p := w.Pages()[0]; p.State != Unknown || !p.Unread {
+		t.Errorf("when nothing could be read: %+v", p)
+	}
+}
