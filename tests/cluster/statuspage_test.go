@@ -28,16 +28,18 @@ func TestStatusPageOutlastsNodes(t *testing.T) {
 	}
 	run(t, last, "silence", "db1.example.com", "--for", "1h", "--because", "Public: New disks")
 	s.Shows(second, "", "Maintenance in progress: New disks")
-	run(t, last, "unsilence", "db1.example.com")
-	s.Down("api.example.com")
 	mailed(1)
+	run(t, last, "unsilence", "db1.example.com")
+	mailed(2)
+	s.Down("api.example.com")
+	mailed(3)
 	id := strings.Fields(strings.Split(run(t, last, "incident"), "\n")[1])[0]
 	run(t, second, "incident", "update", id, "identified", "We know why.")
-	mailed(2)
+	mailed(4)
 
 	first.Kill()
 	s.Up("api.example.com")
-	mailed(3)
+	mailed(5)
 	s.Shows(last, "", "All services are operational", "We know why.")
 	backup := filepath.Join(t.TempDir(), "backup")
 	rig.Until(t, "the elections are over, and a backup is written", func() bool { _, code := last.Run("backup", "-o", backup); return code == 0 })
@@ -66,9 +68,9 @@ func TestStatusPageOutlastsNodes(t *testing.T) {
 	s.Start()
 	s.Shows(last, "history/", `id="`+id, "We know why.", "New disks", "Completed")
 	run(t, first, "incident", "resolve", id, "It was a disk.")
-	mailed(4)
+	mailed(6)
 	s.Down("www.example.com") // By its mail, one that is sent twice has arrived.
-	mailed(5)
+	mailed(7)
 	var got []string
 	for _, l := range s.Mails("announce@example.com") {
 		got = append(got, strings.Fields(l.Subject)[2])
@@ -78,7 +80,7 @@ func TestStatusPageOutlastsNodes(t *testing.T) {
 			}
 		}
 	}
-	if want := []string{"Detected:", "Identified:", "Resolved:", "Resolved:", "Detected:"}; !slices.Equal(got, want) {
+	if want := []string{"Maintenance", "Maintenance", "Detected:", "Identified:", "Resolved:", "Resolved:", "Detected:"}; !slices.Equal(got, want) {
 		t.Errorf("mails: %q, want %q", got, want)
 	}
 }

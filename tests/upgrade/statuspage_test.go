@@ -3,10 +3,14 @@
 package upgrade
 
 import (
+	"encoding/xml"
+	"fmt"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/tests/rig"
@@ -42,5 +46,88 @@ func TestStatusPageNextToTheLastRelease(t *testing.T) {
 	s.finished(1)
 	if len(mails()) != 3 || s.mails(name, events.Opened, "late@example.com") != 1 {
 		t.Errorf("mails: %+v", s.post.Letters())
+	}
+}
+
+// feed returns the ids of the entries in a node's feed. Those of incidents come with their dates.
+func feed(t *testing.T, n *rig.Node) (all []string) {
+	t.Helper()
+	var f struct {
+		Entries []struct {
+			ID        string `xml:"id"`
+			Title     string `xml:"title"`
+			Published string `xml:"published"`
+		} `xml:"entry"`
+	}
+	if code, body := rig.Get("http://"+n.Addr+":8080/status/shop/feed.atom", ""); code == http.StatusOK {
+		must(t, xml.Unmarshal([]byte(body), &f))
+	}
+	for _, e := range f.Entries {
+		if strings.Contains(e.Title, "disks") { // The release dated it two weeks before it was announced.
+			e.Published = ""
+		}
+		all = append(all, e.ID+" "+e.Published)
+	}
+	slices.Sort(all)
+	return all
+}
+
+// A page of the last release has past incidents, an open one and maintenance. After the upgrade its feed is the same, and nobody is mailed
+// again. Then an edit no longer takes the open incident away.
+func TestStatusPageKeepsItsPast(t *testing.T) {
+	t.Parallel()
+	const name, news = "web.example", "news@example.com"
+	c := quick(t, lastRelease)
+	c.keyed = true
+	s := c.start(t, name)
+	first := s.nodes[0]
+	page := func(pattern string) {
+		write(t, first, "status.d/shop/page", "after: 0s\ncomponents: {Web: "+pattern+"}\nrecipients: "+news+"\n", 0o644)
+	}
+	mails := func(n int) []rig.Letter {
+		var all []rig.Letter
+		rig.Until(t, fmt.Sprint(n, " mails to customers"), func() bool {
+			all = slices.DeleteFunc(s.post.Letters(), func(l rig.Letter) bool { return !slices.Contains(l.To, news) })
+			return len(all) >= n
+		})
+		return all
+	}
+	page(name)
+	shows(t, first, "All services are operational")
+	s.mustRun("silence", name, "--for", "1h", "--because", "public: New disks")
+	shows(t, first, "Maintenance in progress")
+	s.mustRun("incident", "open", "shop", "Slow search") // By its mail, the maintenance is stored.
+	mails(1)
+	s.mustRun("unsilence", name)
+	shows(t, first, "We are working on an incident")
+	s.mustRun("silence", name, "--from", time.Now().UTC().Add(48*time.Hour).Format("2006-01-02 15:04 UTC"), "--for", "1h", "--because", "public: More disks")
+	s.down(name, 1)
+	mails(2)
+	s.up(name, 1)
+	mails(3)
+	s.down(name, 2)
+	mails(4)
+	var before []string
+	rig.Until(t, "the feed has all of that", func() bool { before = feed(t, first); return len(before) == 6 })
+
+	for i, n := range s.nodes {
+		s.replace(i, "")
+		shows(t, n, "Problem with Web")
+		if now := feed(t, n); !slices.Equal(now, before) {
+			t.Errorf("the feed of node %d:\n%q\nbefore:\n%q", i+1, now, before)
+		}
+	}
+	page("other.example")
+	var subjects []string
+	for _, l := range mails(6)[4:] {
+		subjects = append(subjects, l.Subject)
+	}
+	slices.Sort(subjects)
+	if want := []string{"[shop] Closed: Problem with Web", "[shop] Maintenance cancelled: More disks"}; !slices.Equal(subjects, want) {
+		t.Errorf("mails after the upgrade: %q, want %q", subjects, want)
+	}
+	now := feed(t, first)
+	if lost := slices.DeleteFunc(before, func(entry string) bool { return slices.Contains(now, entry) }); len(lost) > 0 {
+		t.Errorf("the edit has taken %q from the feed", lost)
 	}
 }
