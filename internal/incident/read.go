@@ -23,7 +23,7 @@ func (d *Desk) Logs(ctx context.Context, cat events.Catalog) (customer.Facts, er
 	defer d.mu.Unlock()
 	f := &d.last
 	f.Now = d.now() // An outage is judged by its age, so the time must not be later than the reading.
-	f.Catalog = cat
+	f.SetCatalog(cat)
 	err := d.readRecords(ctx) // first, so that the updates which they name are read
 	if err == nil && slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil }) {
 		err = d.readFormat3(ctx)

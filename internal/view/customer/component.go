@@ -72,13 +72,20 @@ func (m *maker) track() {
 		}
 		c := found[i]
 		c.Key, c.Title, c.Patterns, c.Gone = now.Name, now.Title, patternsOf(now), time.Time{}
-		m.checks[c.ID] = ChecksOf(m.Catalog, now)
+		r, ok := m.resolved[resolvedKey{m.page.Name, now.Name}]
+		if !ok {
+			r = m.resolve(m.page, now)
+		}
+		m.checks[c.ID] = r.checks
 		for _, o := range m.Outages {
+			if !o.Until.IsZero() && o.Until.Before(c.Since.Add(-day)) { // The Record has all that it needs of it.
+				continue
+			}
 			if o, ok := m.within(o, now); ok {
 				m.outages[c.ID] = append(m.outages[c.ID], o)
 			}
 		}
-		m.mean(c, digest(append(slices.Clone(now.Checks), fmt.Sprint(m.page.After, m.checks[c.ID]))))
+		m.mean(c, r.meaning)
 	}
 	for _, c := range m.Components {
 		if !slices.Contains(found, c) {
@@ -213,6 +220,33 @@ func patternsOf(c events.Component) string {
 
 func digest(texts []string) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(strings.Join(slices.Sorted(slices.Values(texts)), "\n"))))
+}
+
+// resolved is what the catalog makes of a component.
+type resolved struct {
+	checks  []events.Check
+	meaning string
+}
+
+type resolvedKey struct{ page, component string }
+
+// SetCatalog sets Catalog, and looks up the checks of its components once: there may be 100,000 to search.
+func (f *Facts) SetCatalog(cat events.Catalog) {
+	f.Catalog, f.resolved = cat, map[resolvedKey]resolved{}
+	for i, p := range cat.Pages {
+		for _, c := range p.Components {
+			f.resolved[resolvedKey{p.Name, c.Name}] = f.resolve(&cat.Pages[i], c)
+		}
+	}
+}
+
+func (f *Facts) resolve(page *events.StatusPage, c events.Component) resolved {
+	checks := ChecksOf(f.Catalog, c)
+	texts := append(slices.Clone(c.Checks), page.After.Duration().String())
+	for _, one := range checks {
+		texts = append(texts, one.String())
+	}
+	return resolved{checks, digest(texts)}
 }
 
 // ChecksOf returns the checks of a component, sorted.

@@ -77,8 +77,9 @@ func (m *maker) tallies(c *tracked) map[string]tally {
 			}
 		}
 	}
+	plannedFor := m.planned(c)
 	for _, one := range m.members(c) {
-		planned := m.planned(c, one.Check)
+		planned := plannedFor(one.Check)
 		announced := func(from, until time.Time) time.Duration { return length(planned, interval{from, until}) }
 		for i := range m.Summaries[one.Check] {
 			s := &m.Summaries[one.Check][i]

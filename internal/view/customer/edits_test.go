@@ -44,6 +44,10 @@ func TestIncidentLosesItsChecks(t *testing.T) {
 				t.Errorf("%+v", i)
 			}
 			w.wantMails("Detected: Problem with Cards (Pay)", "Closed: Problem with Cards (Pay)")
+			w.write(21, Request{Incident: i.ID, Stage: Resolved})
+			if i = w.page(21).Incidents[0]; i.Ending != "" || !i.Ended.Equal(at(10)) {
+				t.Errorf("after a person has resolved it: %+v", i)
+			}
 		})
 	}
 }

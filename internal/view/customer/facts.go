@@ -34,6 +34,8 @@ type Facts struct {
 	Older      bool // a node may have format 3, and sends the incidents that it computes
 	Planned    []Planned
 	Departures map[string][]Departure // by outage
+
+	resolved map[resolvedKey]resolved
 }
 
 // Outage is the time in which a check was down.

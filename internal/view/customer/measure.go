@@ -18,13 +18,13 @@ type span struct {
 
 // spans returns the outages of a component that the Record doesn't have in full yet.
 func (m *maker) spans(c *tracked) (all []span) {
-	after := m.page.After.Duration()
+	after, announced := m.page.After.Duration(), m.planned(c)
 	for _, o := range m.outages[c.ID] {
 		i := interval{stamp(o.From), cmp.Or(stamp(o.Until), never)}
 		if !i.until.After(c.Since) {
 			continue
 		}
-		for _, planned := range m.planned(c, o.Check) { // Maintenance that begins later doesn't end an incident.
+		for _, planned := range announced(o.Check) { // Maintenance that begins later doesn't end an incident.
 			if planned.until.After(i.from) && !planned.from.After(i.from.Add(after)) {
 				i.from = planned.until
 			}

@@ -179,14 +179,15 @@ func (m *maker) cover(described []coverage) {
 	}
 }
 
-// planned returns the times in which outages of a check are announced for a component, as a union.
-func (m *maker) planned(c *tracked, check events.Check) (all []interval) {
-	for i := range m.Covers {
-		if one := &m.Covers[i]; one.Component == c.ID {
-			if _, has := slices.BinarySearchFunc(one.Checks, check, events.Check.Compare); has || len(one.Checks) == 0 {
-				all = append(all, interval{one.From, one.Until})
+// planned returns a function that returns the times in which outages of a check are announced for a component, as a union.
+func (m *maker) planned(c *tracked) func(events.Check) []interval {
+	its := slices.DeleteFunc(slices.Clone(m.Covers), func(one coverage) bool { return one.Component != c.ID })
+	return func(check events.Check) (all []interval) {
+		for i := range its {
+			if _, has := slices.BinarySearchFunc(its[i].Checks, check, events.Check.Compare); has || len(its[i].Checks) == 0 {
+				all = append(all, interval{its[i].From, its[i].Until})
 			}
 		}
+		return union(all)
 	}
-	return union(all)
 }

@@ -117,10 +117,10 @@ func (m *maker) state(c *tracked) State {
 			open[o.Check] = true
 		}
 	}
-	checks, state, down, pending := m.checks[c.ID], Operational, 0, 0
+	checks, planned, state, down, pending := m.checks[c.ID], m.planned(c), Operational, 0, 0
 	for _, check := range checks {
 		switch {
-		case anyHas(m.planned(c, check), m.now):
+		case anyHas(planned(check), m.now):
 			state = worse(state, InMaintenance)
 		case open[check] || m.States[check] == events.StateDown:
 			down++

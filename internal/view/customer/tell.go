@@ -162,6 +162,8 @@ func (m *maker) written(u Update) {
 		s.Held = false
 	case u.Stage == Resolved && s.open():
 		s.end(u.Time, "")
+	case u.Stage == Resolved: // A person knows how it ended, even if dmonitor doesn't.
+		s.Ending = ""
 	case u.Stage != Resolved && !s.open() && !u.During && u.Time.After(s.latest()):
 		s.Ended, s.Ending, s.Held = time.Time{}, "", true
 	}
