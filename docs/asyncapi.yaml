@@ -918,14 +918,18 @@ components:
         logo_svg: {type: string, format: byte}
         logo_png: {type: string, format: byte}
         style: {type: string, description: The file style.css.}
+        language: {type: string, description: 'Such as de or pt-BR. Without the field: English.'}
+        words: {type: object, additionalProperties: {type: string}, description: 'The file words: the page''s own texts, by key. Newer versions may add keys.'}
+        subscribe: {type: string, description: 'Where people subscribe to its updates: an https, http or mailto address.'}
         edited: {type: string, format: date-time}
     Component:
       type: object
       description: A part of a service, as customers know it.
       required: [name, checks]
       properties:
-        name: {type: string, description: NAME or GROUP/NAME.}
-        checks: {type: array, items: {type: string}, description: Patterns of checks.}
+        name: {type: string, description: 'Its key: NAME or GROUP/NAME.'}
+        title: {type: string, description: The name that customers see instead of NAME. It may have slashes.}
+        checks: {type: array, items: {type: string}, description: 'Patterns of checks. If there are none, only people set its state.'}
     Logins:
       type: object
       description: Who may log in, and how.

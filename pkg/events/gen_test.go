@@ -224,6 +224,7 @@ func (g gen) messages() []sample {
 			Secrets: some(g, 3, func() events.Secret { return events.Secret{Name: g.node(), Sealed: g.node(), Edited: g.time()} }),
 			Hosts:   some(g, 3, g.hostFile),
 			Lists:   some(g, 3, g.groupList),
+			Pages:   some(g, 2, g.statusPage),
 			Off:     some(g, 3, func() events.OffCheck { return events.OffCheck{Check: g.check(), Edited: g.time()} }),
 		}, decoder[events.Contribution]},
 		{"root", &events.Contribution{Node: "root", Time: g.time(), Pieces: []events.Piece{

@@ -52,6 +52,9 @@ func (c Cluster) meaning() Cluster {
 func (p StatusPage) meaning() StatusPage {
 	p.Recipients, p.Edited, p.From, p.Components = asSet(p.Recipients), time.Time{}, "", omitEmpty(slices.Clone(p.Components))
 	p.LogoSVG, p.LogoPNG = omitEmpty(p.LogoSVG), omitEmpty(p.LogoPNG)
+	if len(p.Words) == 0 {
+		p.Words = nil
+	}
 	for i := range p.Components {
 		p.Components[i].Checks = asSet(p.Components[i].Checks)
 	}

@@ -3,13 +3,15 @@ package events
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 )
 
-// Limits of status pages. With them, the pages of one node take half a message at most.
+// Limits of status pages. With them, the pages of one node fit into a message.
 const (
 	MaxPages      = 16       // of one node
 	MaxComponents = 100      // of one page
@@ -17,6 +19,9 @@ const (
 	MaxLogo       = 64 << 10 // bytes
 	MaxStyle      = 16 << 10 // bytes
 	MaxPageAfter  = 24 * time.Hour
+
+	maxOwnText  = 1000     // bytes of one text in Words
+	maxOwnWords = 24 << 10 // bytes of all its keys and texts
 )
 
 // What status pages have on the bus besides their configuration. Package internal/store has the messages.
@@ -88,15 +93,57 @@ func ValidatePageURL(s string) error {
 	return nil
 }
 
+// languageTag is the form of a language in HTML and in mails.
+var languageTag = regexp.MustCompile(`^[a-z]{2,3}(-[A-Za-z0-9]{2,8}){0,3}$`)
+
+func validateLanguage(s string) error {
+	if s != "" && !languageTag.MatchString(s) {
+		return fmt.Errorf("language: %q: want a tag such as en, de or pt-BR", Excerpt(s))
+	}
+	return nil
+}
+
+func validateSubscribe(s string) error {
+	if s == "" {
+		return nil
+	}
+	if u, err := url.Parse(s); err == nil && !strings.ContainsAny(s, " \"<>") && ValidateLine("subscribe", s, maxRunbook) == nil {
+		local, domain, _ := strings.Cut(u.Opaque, "@")
+		if u.Scheme == "mailto" && local != "" && domain != "" || ValidateRunbook(s) == nil && u.Hostname() != "" && u.User == nil {
+			return nil
+		}
+	}
+	return fmt.Errorf("subscribe: %q: want an address such as https://lists.example.com/shop or mailto:join@example.com, without a login or spaces", Excerpt(s))
+}
+
+// validateWords accepts any key and any placeholder, because later releases add some.
+func validateWords(all map[string]string) error {
+	size := 0
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		if err := cmp.Or(ValidateLine("the key of a text", key, MaxPageText), ValidateLine(key, all[key], maxOwnText)); err != nil {
+			return err
+		}
+		size += len(key) + len(all[key])
+	}
+	if size > maxOwnWords {
+		return fmt.Errorf("the keys and texts have more than %d KiB", maxOwnWords>>10)
+	}
+	return nil
+}
+
 // Validate returns an error if a field breaks the rules.
 func (p *StatusPage) Validate() error {
 	if len(p.Components) > MaxComponents || len(p.Recipients) > MaxList || len(p.LogoSVG)+len(p.LogoPNG) > MaxLogo {
 		return fmt.Errorf("more than %d components, %d recipients or %d bytes of a logo", MaxComponents, MaxList, MaxLogo)
 	}
 	err := cmp.Or(ValidatePage(p.Name), ValidateLine("title", p.Title, MaxPageText), ValidatePageURL(p.URL), ValidatePageURL(p.Home),
-		inRange("after", p.After, 0, MaxPageAfter), validateText("style", p.Style, MaxStyle), validateTime("edited", p.Edited))
+		inRange("after", p.After, 0, MaxPageAfter), validateText("style", p.Style, MaxStyle), validateTime("edited", p.Edited),
+		validateLanguage(p.Language), validateSubscribe(p.Subscribe), validateWords(p.Words))
 	for _, c := range p.Components {
 		err = cmp.Or(err, ValidateComponent(c.Name))
+		if c.Title != "" {
+			err = cmp.Or(err, ValidateLine("the name of a component", c.Title, MaxPageText))
+		}
 		for _, pattern := range c.Checks {
 			err = cmp.Or(err, ValidatePattern(pattern))
 		}
@@ -118,8 +165,14 @@ func validatePages(all []StatusPage) error {
 
 func tidyPages(all []StatusPage) (out []StatusPage) {
 	for _, p := range all {
-		p.After, p.Edited, p.Components, p.From = p.After.round(), stamp(p.Edited), neverNull(p.Components), ""
+		p.After, p.Edited, p.Components, p.From = p.After.round(), stamp(p.Edited), neverNull(slices.Clone(p.Components)), ""
 		p.Recipients, p.LogoSVG, p.LogoPNG = omitEmpty(p.Recipients), omitEmpty(p.LogoSVG), omitEmpty(p.LogoPNG)
+		for i := range p.Components {
+			p.Components[i].Checks = neverNull(p.Components[i].Checks)
+		}
+		if len(p.Words) == 0 {
+			p.Words = nil
+		}
 		out = append(out, p)
 	}
 	return out
