@@ -56,6 +56,9 @@ var All = []Feature{
 		}
 		return []string{confdir.ClusterFile}
 	}},
+	{Name: "a status page's own language or words", Format: 4, Files: ownWords},
+	{Name: "a status page's subscribe link", Format: 4, Files: subscribeLinks},
+	{Name: "a component with a name or without checks", Format: 4, Files: newComponents},
 }
 
 // namingSecrets returns the files in which an older node would take {{secret.NAME}} for the secret itself.

@@ -15,7 +15,7 @@ func TestManualHasEveryKey(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, key := range slices.Concat(checkKeys, hostKeys, channelKeys) {
+		for _, key := range slices.Concat(checkKeys, hostKeys, channelKeys, pageKeys, componentKeys) {
 			if !strings.Contains(string(text), mark+key+mark) && !strings.Contains(string(text), mark+key+": ") {
 				t.Errorf("%s lacks %s", page, key)
 			}

@@ -84,6 +84,9 @@ func (s *Snapshot) overlayOthers(was, copied Snapshot) {
 		if p.Style = cmp.Or(p.Style, old.Style); len(p.LogoPNG)+len(p.LogoSVG) == 0 {
 			p.LogoPNG, p.LogoSVG = old.LogoPNG, old.LogoSVG
 		}
+		if p.Words == nil {
+			p.Words = old.Words
+		}
 	}
 }
 

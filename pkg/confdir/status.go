@@ -8,8 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/goccy/go-yaml/ast"
-
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -22,7 +21,7 @@ const (
 // defaultPageAfter is how long an outage must last to become an incident.
 const defaultPageAfter = 2 * time.Minute
 
-var pageKeys = []string{"title", "url", "home", "after", "login", "components", "recipients"}
+var pageKeys = []string{"title", "url", "home", "after", "login", "components", "recipients", "language", "subscribe"}
 
 func (r *reader) pages() {
 	if !r.isDir(StatusDir, true) {
@@ -48,11 +47,12 @@ func (r *reader) page(name, dir string) {
 	before, files := len(r.problems), r.list(dir)
 	var strays Problems
 	page := events.StatusPage{Name: name, Title: name, After: events.Millis(defaultPageAfter)}
+	parsers := pageParsers(slices.Contains(files, words.File))
 	for _, name := range files {
 		file := path.Join(dir, name)
-		parse, known := pageParsers[name]
+		parse, known := parsers[name]
 		if !known {
-			strays = append(strays, Problem{File: file, Message: "not read", Remedy: otherPageFile(name)})
+			strays = append(strays, Problem{File: file, Message: "not read", Remedy: otherPageFile(name, slices.Sorted(maps.Keys(parsers)))})
 			continue
 		}
 		if data, edited, ok := r.read(file); ok {
@@ -80,24 +80,26 @@ func (r *reader) page(name, dir string) {
 	r.problems = append(r.problems, strays...)
 }
 
-// pageParsers has the files in the folder of a page.
-var pageParsers = map[string]func(*lines, []byte, *events.StatusPage){
-	PageFile: (*lines).page, "logo.svg": (*lines).logoSVG, "logo.png": (*lines).logoPNG, "style.css": (*lines).style,
+// pageParsers returns a function for each file in the folder of a page.
+func pageParsers(hasWords bool) map[string]func(*lines, []byte, *events.StatusPage) {
+	return map[string]func(*lines, []byte, *events.StatusPage){
+		PageFile:   func(l *lines, data []byte, p *events.StatusPage) { l.page(data, p, hasWords) },
+		words.File: (*lines).words, "logo.svg": (*lines).logoSVG, "logo.png": (*lines).logoPNG, "style.css": (*lines).style,
+	}
 }
 
-func otherPageFile(name string) string {
-	known := slices.Sorted(maps.Keys(pageParsers))
+func otherPageFile(name string, known []string) string {
 	if meant := Nearest(name, known); meant != "" {
 		return "did you mean " + meant + "?"
 	}
 	return "the files of a page are " + strings.Join(known, ", ")
 }
 
-func (l *lines) page(data []byte, p *events.StatusPage) {
+func (l *lines) page(data []byte, p *events.StatusPage, hasWords bool) {
 	for _, f := range l.fields(data, pageKeys) {
 		switch f.key {
 		case "title":
-			p.Title = l.checked(f, func(s string) error { return events.ValidateLine("the text", s, events.MaxPageText) })
+			p.Title = l.checked(f, validatePageText)
 		case "url":
 			p.URL = strings.TrimRight(l.checked(f, events.ValidatePageURL), "/")
 		case "home":
@@ -110,6 +112,12 @@ func (l *lines) page(data []byte, p *events.StatusPage) {
 			p.Components = l.components(f)
 		case "recipients":
 			p.Recipients = l.names(f, events.MaxList, "nobody is notified of incidents", validatePageRecipient)
+		case "language":
+			p.Language = l.language(f, hasWords)
+		case "subscribe":
+			if s, ok := l.one(f); ok && l.fitsPage(s.line, "", events.StatusPage{Subscribe: s.text}) {
+				p.Subscribe = s.text
+			}
 		}
 	}
 	if len(p.Components) == 0 && len(l.problems) == 0 {
@@ -129,6 +137,8 @@ func (l *lines) checked(f field, valid func(string) error) string {
 	return s.text
 }
 
+func validatePageText(s string) error { return events.ValidateLine("the text", s, events.MaxPageText) }
+
 func validatePageRecipient(s string) error {
 	if events.RotaOf(s) != "" {
 		return fmt.Errorf("%s is a rota: want a mail address or a channel", quoted(s))
@@ -136,43 +146,17 @@ func validatePageRecipient(s string) error {
 	return events.ValidateRecipient(s)
 }
 
-func (l *lines) components(f field) (all []events.Component) {
-	m, ok := f.node.(*ast.MappingNode)
-	switch {
-	case !ok:
-		l.report(f.line, "components: want a name and its checks on each line below", `write for example "  Web shop: www.example.com/https"`)
-		return nil
-	case len(m.Values) > events.MaxComponents:
-		l.report(f.line, fmt.Sprintf("components: %d of them", len(m.Values)), fmt.Sprintf("at most %d are allowed", events.MaxComponents))
-		return nil
-	}
-	first := map[string]int{}
-	for _, kv := range m.Values {
-		name, line := keyText(kv.Key), lineOf(kv.Key)
-		checks := field{key: "component " + quoted(name), line: line}
-		_, nested := kv.Value.(*ast.MappingNode)
-		switch err := events.ValidateComponent(name); {
-		case err != nil:
-			l.report(line, err.Error(), "")
-		case first[strings.ToLower(name)] > 0:
-			l.report(line, fmt.Sprintf("%s stands on line %d already", checks.key, first[strings.ToLower(name)]), "keep one of the two")
-		case nested:
-			l.report(line, checks.key+": want checks, not further keys", "write a group as GROUP/NAME: HOST/TEST")
-		case l.value(&checks, kv.Value):
-			first[strings.ToLower(name)] = line
-			all = append(all, events.Component{Name: name, Checks: l.names(checks, events.MaxList, "the page doesn't show it", events.ValidatePattern)})
-		}
-	}
-	return all
+// coverPage reports whether the folder of a page, or a file in it, has a problem.
+func (ps Problems) coverPage(name string) bool {
+	dir := path.Join(StatusDir, name)
+	return ps.Cover(dir) || slices.ContainsFunc(ps, func(p Problem) bool { return path.Dir(p.File) == dir })
 }
 
 // keepPages is Keep for status pages.
 func keepPages(old, fresh []events.StatusPage, problems Problems) []events.StatusPage {
 	kept := slices.Clone(fresh)
 	for _, was := range old {
-		dir := path.Join(StatusDir, was.Name)
-		bad := problems.Cover(dir) || slices.ContainsFunc(problems, func(p Problem) bool { return path.Dir(p.File) == dir })
-		if bad && !slices.ContainsFunc(fresh, func(p events.StatusPage) bool { return p.Name == was.Name }) {
+		if problems.coverPage(was.Name) && !slices.ContainsFunc(fresh, func(p events.StatusPage) bool { return p.Name == was.Name }) {
 			kept = append(kept, was)
 		}
 	}

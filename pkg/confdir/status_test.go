@@ -1,11 +1,13 @@
 package confdir
 
 import (
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
 	"testing/fstest"
 
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -34,6 +36,37 @@ func TestStatusPage(t *testing.T) {
 	}
 }
 
+func allWords(text string) string {
+	var b strings.Builder
+	for _, key := range words.Keys() {
+		fmt.Fprintf(&b, "%s: %s\n", key, text)
+	}
+	return b.String()
+}
+
+const (
+	longPage = "language: PT-BR\nsubscribe: https://lists.example.com/?list=shop#join\ncomponents:\n  Phone: []\n" +
+		"  Pipelines: {name: CI/CD, checks: [ci/https]}\n  Tools/Pipelines:\n    name: CI/CD\n    checks: []\n"
+	ownWords = "\ufeff# ours\r\nand:\t'{first} e {last}'\r\nunknown: 404\r\ntitle_some: >\r\n  {components}\r\n  falha\u00a0!\r\nmajor_outage: «\u202fFalha\u202f» total\r\n"
+)
+
+func TestStatusPageInOwnWords(t *testing.T) {
+	t.Parallel()
+	s, problems := Read(fstest.MapFS{"status.d/shop/page": {Data: []byte(longPage)}, "status.d/shop/words": {Data: []byte(ownWords)}}, Defaults{})
+	want := []events.StatusPage{{
+		Name: "shop", Title: "shop", After: events.Millis(defaultPageAfter), Language: "pt-BR", Subscribe: "https://lists.example.com/?list=shop#join",
+		Components: []events.Component{{Name: "Phone"}, {Name: "Pipelines", Title: "CI/CD", Checks: []string{"ci/https"}}, {Name: "Tools/Pipelines", Title: "CI/CD"}},
+		Words:      map[string]string{"and": "{first} e {last}", "unknown": "404", "title_some": "{components} falha\u00a0!", "major_outage": "«\u202fFalha\u202f» total"},
+	}}
+	if len(problems) > 0 || !reflect.DeepEqual(s.Pages, want) {
+		t.Fatalf("%+v\n%v", s.Pages, problems.Err())
+	}
+	copied, problems := readShop("page", shopPage+"language: de-CH\n")
+	if got := s.With(copied).Pages[0]; len(problems) > 0 || got.Language != "de-CH" || !reflect.DeepEqual(got.Words, want[0].Words) {
+		t.Errorf("with a copied page: %+v, %v", got, problems.Err())
+	}
+}
+
 // Each mistake is reported with its file and line, and the last good page stays in force.
 func TestMistakesInStatusPages(t *testing.T) {
 	t.Parallel()
@@ -45,11 +78,50 @@ func TestMistakesInStatusPages(t *testing.T) {
 		{"page", shopPage + "home: javascript:alert(1)\n", `page:6: home: "javascript:alert(1)": want an address`},
 		{"page", shopPage + "recipients: [rota/ops]\n", `page:6: recipients: "rota/ops" is a rota`},
 		{"page", shopPage + "  web Shop: a\n", `page:6: component "web Shop" stands on line 4 already`},
-		{"page", shopPage + "  A/B/C: a\n", `page:6: component "A/B/C": want NAME or GROUP/NAME`},
+		{"page", shopPage + "  A/B/C: a\n", `page:6: component "A/B/C": want NAME or GROUP/NAME, without spaces around the slash; for a name with a slash, write KEY: {name:`},
 		{"page", shopPage + "  Mail: a/b/c\n", `page:6: component "Mail": pattern "a/b/c"`},
 		{"page", shopPage + "  Mail: @mail\n", `page:6: a value that starts with @ needs quotes`},
-		{"page", shopPage + "  Mail:\n", `page:6: component "Mail": has no value`},
-		{"page", shopPage + "  Mail: []\n", `page:6: component "Mail": the list is empty`},
+		{"page", shopPage + "  Mail:\n", `page:6: component "Mail": has no value; write its checks, or [] if`},
+		{"page", shopPage + "  Mail:\n    name: a\n    checks:\n", `page:8: component "Mail": has no value; write its checks, or [] if`},
+		{"page", shopPage + "  Mail: {name: a}\n", `page:6: component "Mail": the key checks is missing`},
+		{"page", shopPage + "  Mail: {name: a, check: b}\n", `page:6: unknown key "check"; did you mean checks?`},
+		{"page", shopPage + "  Mail: {title: a, checks: b}\n", `page:6: unknown key "title"; keys are name, checks`},
+		{"page", shopPage + "  Mail: {checks: a, checks: b}\n", `page:6: "checks" stands on line 6 already`},
+		{"page", shopPage + "  Mail: {checks: a/b/c}\n", `page:6: component "Mail": pattern "a/b/c"`},
+		{"page", shopPage + "  Mail: {name: ' ', checks: a}\n", `page:6: name: the text: want one line`},
+		{"page", shopPage + "  Mail: {name: [a], checks: a}\n", `page:6: name: want one value`},
+		{"page", shopPage + "  Mail: {name: web shop, checks: a}\n", `page:6: component "Mail": customers see the name "web shop" for line 4 already`},
+		{"page", shopPage + "  Payments/B: {name: Cards, checks: []}\n", `page:6: component "Payments/B": customers see the name "Cards" for line 5`},
+		{"page", shopPage + "language: fr\n", `page:6: language: dmonitor has no texts in "fr"; write en or de, or put your texts into the file words`},
+		{"page", shopPage + "language: German\n", `page:6: language: "german": want a tag such as en, de or pt-BR`},
+		{"page", shopPage + "language: de_DE\n", `page:6: language: "de_de": want a tag`},
+		{"page", shopPage + "language: [de, en]\n", `page:6: language: want one value`},
+		{"page", shopPage + "subscribe: join@example.com\n", `page:6: subscribe: "join@example.com": want an address such as`},
+		{"page", shopPage + "subscribe: mailto:join\n", `page:6: subscribe: "mailto:join": want`},
+		{"page", shopPage + "subscribe: javascript:a@b\n", `page:6: subscribe: "javascript:a@b": want`},
+		{"page", shopPage + "subscribe: https://ann@example.com\n", `page:6: subscribe: "https://ann@example.com": want`},
+		{"page", shopPage + "subscribe: https://example.com/a b\n", `page:6: subscribe: "https://example.com/a b": want`},
+		{"words", "# ours\noperationl: a\n", `words:2: unknown key "operationl"; did you mean operational?; until then, edits of the page are not in force`},
+		{"words", "xyzzy: {}", `words:1: YAML takes the {`},
+		{"words", "xyzzy: a", `words:1: unknown key "xyzzy"; keys are `},
+		{"words", "and: a\nand: b\n", `words:2: "and" stands on line 1 already`},
+		{"words", "title_some: a {component}", `words:1: title_some: "{component}" is no placeholder; this text may have {components};`},
+		{"words", "title_some: a {{components}}", `words:1: title_some: "{{components}}" is no placeholder`},
+		{"words", "title_some: a {components", `words:1: title_some: "{components" is no placeholder`},
+		{"words", "operational: a {components}", `words:1: operational: "{components}" is no placeholder; this text has none`},
+		{"words", "and: a\r\ntitle_some:\t{components} fails\r\n", `words:2: YAML takes the { at the start of this text for a bracket; put the whole text in quotes: title_some: "{`},
+		{"words", "title_some:\n  {components}\n", `words:1: YAML takes the {`},
+		{"words", "mail_affected: Touché : {components}", `words:1: not YAML`},
+		{"words", "and: “{first} et {last}”", `words:1: and: a value is in typographic quotes`},
+		{"words", "and: [a]", `words:1: and: want a text, not a list`},
+		{"words", "and:\n  fr: a", `words:2: and: want a text, not further keys`},
+		{"words", "and:", `words:1: and: has no value`},
+		{"words", "and: ''", `words:1: and: want one line of text`},
+		{"words", "and: |\n  a\n  b\n", `words:1: and: want one line of text`},
+		{"words", "and: " + strings.Repeat("a", 1001), `words:1: and: 1001 bytes, at most 1000`},
+		{"words", "and = a\n", `words:1: want lines of the form key: value; write for example`},
+		{"words", "and: \xe9\n", `words:1: contains bytes that are not text`},
+		{"words", allWords(strings.Repeat("a", 24<<10/len(words.Keys()))), `words: the keys and texts have more than 24 KiB; shorten them`},
 		{"page", shopPage + "  Mail:\n    In: a\n", `page:6: component "Mail": want checks, not further keys; write a group as GROUP/NAME`},
 		{"page", "components: [a, b]\n", `page:1: components: want a name and its checks on each line below`},
 		{"page", "", `page: the page has no components`},
@@ -96,11 +168,17 @@ func FuzzStatusPage(f *testing.F) {
 	f.Add(uint8(0), shopPage+"after: 0s\nlogin: true\nrecipients: a@example.com\n")
 	f.Add(uint8(1), svgStart+"</svg>")
 	f.Add(uint8(2), "a { color: red }")
+	f.Add(uint8(0), strings.Replace(longPage, "PT-BR", "de", 1))
+	f.Add(uint8(3), ownWords)
+	f.Add(uint8(3), "and: {first}\ntitle_some:\n  {components}\nunknown: [a]\nclosed: *a\n")
 	f.Fuzz(func(t *testing.T, file uint8, text string) {
-		s, problems := readShop([]string{"page", "logo.svg", "style.css"}[file%3], text)
+		s, problems := readShop([]string{"page", "logo.svg", "style.css", words.File}[file%4], text)
 		c := events.Contribution{Node: "a", Pages: s.Pages}
 		if err := c.Normalize(); err != nil || (len(problems) == 0) != (len(s.Pages) == 1) {
 			t.Errorf("%v; %d pages with %v", err, len(s.Pages), problems.Err())
+		}
+		if strings.ContainsAny(fmt.Sprint(problems), "\n\x00\x1b") {
+			t.Errorf("%q can garble a terminal", problems)
 		}
 	})
 }

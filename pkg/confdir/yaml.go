@@ -74,6 +74,15 @@ type scalar struct {
 // fields reads a file of "key: value" lines, where a value is a scalar or a list of scalars. It reports everything else, and
 // keys that are unknown or repeated. The returned fields are valid as far as this function can check.
 func (l *lines) fields(data []byte, known []string) []field {
+	m := l.root(data, "keys are "+strings.Join(known, ", "))
+	if m == nil {
+		return nil
+	}
+	return l.mapping(m, known)
+}
+
+// root returns the "key: value" lines of a file; nil if it has none. Remedy is for a file that has something else.
+func (l *lines) root(data []byte, remedy string) *ast.MappingNode {
 	data = events.PlainText(data) // With CRLF the library miscounts lines after a comment.
 	l.data, l.yaml = data, true
 	if line := notText(data); line > 0 {
@@ -90,10 +99,9 @@ func (l *lines) fields(data []byte, known []string) []field {
 	}
 	m, isMap := root.(*ast.MappingNode)
 	if !isMap {
-		l.report(lineOf(root), "want lines of the form key: value", "keys are "+strings.Join(known, ", "))
-		return nil
+		l.report(lineOf(root), "want lines of the form key: value", remedy)
 	}
-	return l.mapping(m, known)
+	return m
 }
 
 // mapping returns the fields of a file, or of one of its steps.

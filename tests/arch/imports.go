@@ -17,6 +17,7 @@ type layer struct {
 var house = []layer{
 	{"pkg/events", nil},
 	{everywhere, nil},
+	{"internal/words", nil}, // A leaf, so that pkg/confdir can check a page's own texts.
 	{"pkg/port", nil},
 	{"pkg/testkit", []string{"pkg/port"}},
 	{"pkg/ticker", nil},
@@ -25,7 +26,7 @@ var house = []layer{
 	{"pkg/oncall", []string{"pkg/events"}},
 	{"pkg/beat", []string{"pkg/events"}},
 	{"internal/setting", []string{"pkg/events"}},
-	{"pkg/confdir", []string{"pkg/events", "internal/setting", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
+	{"pkg/confdir", []string{"pkg/events", "internal/setting", "internal/words", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
 	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker"}},
 	{"internal/editor", []string{"pkg", "internal", "plugins"}}, // It asks the included plugins whether they accept a check.
 	{"internal/feature", []string{"pkg", "internal", "plugins/webcheck"}},
