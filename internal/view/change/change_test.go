@@ -80,14 +80,22 @@ func TestLines(t *testing.T) {
 	for want, edit := range map[string]func(*events.Contribution){
 		"oncall.d/ops: changed; on call today: eve@example.com instead of ann@example.com":                     swap(edited),
 		"oncall.d/ops: changed; on call from 2026-11-10 12:00 UTC: eve@example.com instead of bob@example.com": swap(now.AddDate(0, 0, 7)),
-		"oncall.d/ops: changed; turns":                                                         swap(now.AddDate(0, 0, -1)),
-		"people.d/ann: changed; role from operator to editor":                                  func(c *events.Contribution) { c.Logins.People[0].Role = events.Editor },
-		"login.yaml: changed; trust_claim from none to email":                                  func(c *events.Contribution) { c.Logins.Provider.TrustClaim = "email" },
-		"login.yaml: changed; client_secret":                                                   func(c *events.Contribution) { c.Secrets[1].Sealed += "2" },
-		"secrets.d/db: changed; value; it is used by 1 check":                                  func(c *events.Contribution) { c.Secrets[0].Sealed += "2" },
-		"secrets.d/db: removed; 1 check can't work without it":                                 func(c *events.Contribution) { c.Secrets = c.Secrets[1:] },
-		"alert.d/slack/ops: changed; the channel's settings":                                   func(c *events.Contribution) { c.Recipients[1].Sealed += "2" },
-		"status.d/shop: changed; components; 1 new component (API); 1 component removed (Web)": func(c *events.Contribution) { c.Pages[0].Components[0].Name = "API" },
+		"oncall.d/ops: changed; turns":                         swap(now.AddDate(0, 0, -1)),
+		"people.d/ann: changed; role from operator to editor":  func(c *events.Contribution) { c.Logins.People[0].Role = events.Editor },
+		"login.yaml: changed; trust_claim from none to email":  func(c *events.Contribution) { c.Logins.Provider.TrustClaim = "email" },
+		"login.yaml: changed; client_secret":                   func(c *events.Contribution) { c.Secrets[1].Sealed += "2" },
+		"secrets.d/db: changed; value; it is used by 1 check":  func(c *events.Contribution) { c.Secrets[0].Sealed += "2" },
+		"secrets.d/db: removed; 1 check can't work without it": func(c *events.Contribution) { c.Secrets = c.Secrets[1:] },
+		"alert.d/slack/ops: changed; the channel's settings":   func(c *events.Contribution) { c.Recipients[1].Sealed += "2" },
+		"status.d/shop: changed; components; 1 new component (API); 1 component removed (Web); past incidents stay as they are": func(c *events.Contribution) {
+			c.Pages[0].Components[0] = events.Component{Name: "API", Checks: []string{"db"}}
+		},
+		"status.d/shop: changed; components; 1 component renamed (Web to API); past incidents stay as they are": func(c *events.Contribution) {
+			c.Pages[0].Components[0].Name = "API"
+		},
+		"status.d/shop: changed; language from en to de, words, subscribe from none to mailto:a@example.com": func(c *events.Contribution) {
+			c.Pages[0].Language, c.Pages[0].Words, c.Pages[0].Subscribe = "de", map[string]string{"and": "hush"}, "mailto:a@example.com"
+		},
 		"alert.d/ann@example.com: removed; ann@example.com is notified only where another file names it": func(c *events.Contribution) {
 			c.Recipients = c.Recipients[:2]
 		},
@@ -115,6 +123,18 @@ func TestLines(t *testing.T) {
 		}
 		if data, err := json.Marshal(c); err != nil || strings.Contains(string(data), "hush") || strings.Contains(string(data), "null") {
 			t.Errorf("as JSON: %s, %v", data, err)
+		}
+	}
+}
+
+func TestRecipientsLoseAPage(t *testing.T) {
+	with := func(recipients ...string) events.Catalog {
+		return merged(events.Contribution{Node: "fra", Pages: []events.StatusPage{{Name: "shop", Recipients: recipients}}})
+	}
+	for gone, after := range map[string]events.Catalog{"a@example.com, slack/news": merged(), "slack/news": with("A@example.com", "b@example.com")} {
+		got := strings.Join(Between(with("a@example.com", "slack/news"), after, now).Lines(), "\n")
+		if want := "; no more updates reach " + gone + ", not even the end of an open incident"; !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want %q at its end", got, want)
 		}
 	}
 }

@@ -94,6 +94,8 @@ func alter(t *testing.T, v reflect.Value) {
 	case v.Kind() == reflect.Slice:
 		v.Set(reflect.Append(v, reflect.Zero(v.Type().Elem())))
 		alter(t, v.Index(v.Len()-1))
+	case v.Type() == reflect.TypeFor[map[string]string]():
+		v.Set(reflect.ValueOf(map[string]string{"x": "x"}))
 	case v.Kind() == reflect.Struct:
 		alter(t, v.Field(0))
 	default:

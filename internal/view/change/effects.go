@@ -157,25 +157,6 @@ func (p pair) cluster(string, Action) []string {
 	return nil
 }
 
-func (p pair) page(name string, action Action) []string {
-	components := func(c *events.Catalog) (names []string) {
-		for _, page := range c.Pages {
-			for i := 0; page.Name == name && i < len(page.Components); i++ {
-				names = append(names, page.Components[i].Name)
-			}
-		}
-		return names
-	}
-	switch action {
-	case Added:
-		return nil
-	case Removed:
-		return []string{"the status page " + name + " is not served any more"}
-	default:
-		return comeAndGo("component", components(p.before), components(p.after))
-	}
-}
-
 func (p pair) revocation(name string, action Action) []string {
 	c := p.after
 	if action == Removed {

@@ -157,7 +157,7 @@ func pages(c *events.Catalog) map[string]File {
 	for _, p := range c.Pages {
 		var components strings.Builder
 		for _, part := range p.Components {
-			fmt.Fprintf(&components, "%q %q\n", part.Name, set(part.Checks))
+			fmt.Fprintf(&components, "%q %q %q\n", part.Name, part.Title, set(part.Checks))
 		}
 		all["status.d/"+p.Name] = File{"status.d/" + p.Name, []Setting{
 			{"title", p.Title, ByValue},
@@ -169,6 +169,9 @@ func pages(c *events.Catalog) map[string]File {
 			{"recipients", set(p.Recipients), ByValue},
 			{"logo", string(p.LogoSVG) + "\x00" + string(p.LogoPNG), ByName},
 			{"style", p.Style, ByName},
+			{"language", cmp.Or(p.Language, "en"), ByValue},
+			{"words", fmt.Sprintf("%q", p.Words), ByName},
+			{"subscribe", p.Subscribe, ByValue},
 		}, p.From, p.Edited, p.Name}
 	}
 	return all
