@@ -1,0 +1,52 @@
+package validate
+
+import (
+	"fmt"
+	"path"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/words"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// notesOnPages lists where customers would read something else than the author of a status page expects.
+func notesOnPages(s confdir.Snapshot) (notes []string) {
+	for _, p := range s.Pages {
+		dir := path.Join(confdir.StatusDir, p.Name)
+		for _, c := range aloneInGroup(p.Components) {
+			group, name, _ := strings.Cut(c.Name, "/")
+			notes = append(notes, fmt.Sprintf("%s/%s: the slash in %q makes a group: customers see %q under the heading %q; "+
+				"if that is one name, write %q: {name: %[3]q, checks: [...]}", dir, confdir.PageFile, c.Name, name, group, group+"-"+name))
+		}
+		if keys := (words.Words{Language: p.Language, Own: p.Words}).Untranslated(); len(keys) > 0 {
+			notes = append(notes, fmt.Sprintf("%s/%s: the page's language is %s, but customers get %d of %d texts in English; add %s",
+				dir, words.File, p.Language, len(keys), len(words.Keys()), firstKeys(keys)))
+		}
+	}
+	return notes
+}
+
+// aloneInGroup returns the components whose group may be an accident. Who writes a second one, or a name, knows about groups.
+func aloneInGroup(all []events.Component) (alone []events.Component) {
+	size := map[string]int{}
+	for _, c := range all {
+		if group, _, ok := strings.Cut(c.Name, "/"); ok {
+			size[group]++
+		}
+	}
+	for _, c := range all {
+		if group, _, ok := strings.Cut(c.Name, "/"); ok && size[group] == 1 && c.Title == "" {
+			alone = append(alone, c)
+		}
+	}
+	return alone
+}
+
+func firstKeys(keys []string) string {
+	const most = 10
+	if len(keys) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(keys[:most], ", "), len(keys)-most)
+	}
+	return strings.Join(keys, ", ")
+}
