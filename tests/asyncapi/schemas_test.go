@@ -147,6 +147,8 @@ func (w walker) kindOf(t reflect.Type) string {
 		return "number"
 	case t == reflect.TypeFor[[]byte]():
 		return "string byte"
+	case t == reflect.TypeFor[map[string]string]():
+		return "object"
 	case t.Kind() == reflect.Pointer:
 		return w.kindOf(t.Elem())
 	case t.Kind() == reflect.Slice:
