@@ -103,7 +103,7 @@ func TestMistakesInStatusPages(t *testing.T) {
 		{"page", shopPage + "subscribe: https://example.com/a b\n", `page:6: subscribe: "https://example.com/a b": want`},
 		{"words", "# ours\noperationl: a\n", `words:2: unknown key "operationl"; did you mean operational?; until then, edits of the page are not in force`},
 		{"words", "xyzzy: {}", `words:1: YAML takes the {`},
-		{"words", "xyzzy: a", `words:1: unknown key "xyzzy"; keys are `},
+		{"words", "xyzzy: a", `words:1: unknown key "xyzzy"; docs/reference/status-words.md lists the keys`},
 		{"words", "and: a\nand: b\n", `words:2: "and" stands on line 1 already`},
 		{"words", "title_some: a {component}", `words:1: title_some: "{component}" is no placeholder; this text may have {components};`},
 		{"words", "title_some: a {{components}}", `words:1: title_some: "{{components}}" is no placeholder`},

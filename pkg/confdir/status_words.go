@@ -61,7 +61,6 @@ func (l *lines) words(data []byte, p *events.StatusPage) {
 		return
 	}
 	known, first, own := words.Keys(), map[string]int{}, map[string]string{}
-	otherKey := "keys are " + strings.Join(known, ", ")
 	for _, kv := range m.Values {
 		f := field{key: keyText(kv.Key), line: lineOf(kv.Key)}
 		switch {
@@ -72,8 +71,7 @@ func (l *lines) words(data []byte, p *events.StatusPage) {
 		case Nearest(f.key, known) != "":
 			l.report(f.line, "unknown key "+quoted(f.key), "did you mean "+Nearest(f.key, known)+"?")
 		default:
-			l.report(f.line, "unknown key "+quoted(f.key), otherKey)
-			otherKey = "correct or remove it" // The list is long.
+			l.report(f.line, "unknown key "+quoted(f.key), "docs/reference/status-words.md lists the keys")
 		}
 	}
 	if len(own) > 0 && len(l.problems) == 0 && l.fitsPage(0, "shorten them", events.StatusPage{Words: own}) {
