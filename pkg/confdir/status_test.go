@@ -67,6 +67,20 @@ func TestStatusPageInOwnWords(t *testing.T) {
 	}
 }
 
+// Who translates begins with the included texts. They leave room for a script with three bytes a letter.
+func TestIncludedTextsAreValidWords(t *testing.T) {
+	t.Parallel()
+	for _, language := range []string{"en", "de"} {
+		var file strings.Builder
+		for _, key := range words.Keys() {
+			fmt.Fprintf(&file, "%s: %q\n", key, strings.Repeat(words.Words{Language: language}.Say(words.Key(key)), 3))
+		}
+		if _, problems := readShop(words.File, file.String()); len(problems) > 0 {
+			t.Error(problems.Err())
+		}
+	}
+}
+
 // Each mistake is reported with its file and line, and the last good page stays in force.
 func TestMistakesInStatusPages(t *testing.T) {
 	t.Parallel()
