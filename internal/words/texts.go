@@ -1,6 +1,6 @@
 package words
 
-// The keys.
+// The keys that Go code names. The template of the pages names the others.
 const (
 	And Key = "and"
 
@@ -47,6 +47,16 @@ const (
 	MailBegan    Key = "mail_began"
 	MailUpdated  Key = "mail_updated"
 	MailLink     Key = "mail_link"
+
+	PageTitle     Key = "page_title"
+	CalendarTitle Key = "calendar_title"
+	UnknownText   Key = "unknown_text"
+	Unread        Key = "unread"
+	Starting      Key = "starting"
+	Corrected     Key = "corrected"
+	Affects       Key = "affects"
+	NoData        Key = "no_data"
+	Interruptions Key = "interruptions"
 )
 
 // text is a text in each included language.
@@ -101,4 +111,98 @@ var texts = map[Key]text{
 	MailBegan:    {"Began: {time}", "Beginn: {time}"},
 	MailUpdated:  {"Updated: {time}", "Stand: {time}"},
 	MailLink:     {"Current status: {url}", "Aktueller Status: {url}"},
+
+	"headline_operational":    {"All services are operational", "Alle Dienste sind in Betrieb"},
+	"headline_maintenance":    {"Maintenance is in progress", "Eine Wartung läuft"},
+	"headline_incident":       {"We are working on an incident", "Wir arbeiten an einer Störung"},
+	"headline_unknown":        {"The current status is not known", "Der aktuelle Status ist nicht bekannt"},
+	"headline_partial_outage": {"Some services are down", "Einige Dienste sind gestört"},
+	"headline_major_outage":   {"All services are down", "Alle Dienste sind ausgefallen"},
+	"one_operational":         {"{number} of {all} services is operational.", "{number} von {all} Diensten ist in Betrieb."},
+	"some_operational":        {"{number} of {all} services are operational.", "{number} von {all} Diensten sind in Betrieb."},
+	"updated":                 {"Updated {time}.", "Stand: {time}."},
+	"outdated":                {"This page is out of date", "Diese Seite ist nicht aktuell"},
+	"outdated_text": {
+		"It was last updated on {time}. The current status may be different.", "Ihr letzter Stand ist vom {time}. Der Status kann sich inzwischen geändert haben.",
+	},
+	UnknownText: {"The current status is not known.", "Der aktuelle Status ist nicht bekannt."},
+	Unread: {
+		"Incidents and maintenance can't be read right now. Try again in a moment.",
+		"Störungen und Wartungen lassen sich gerade nicht abrufen. Bitte versuchen Sie es gleich noch einmal.",
+	},
+	Starting: {"This server has just started. Try again in a moment.", "Dieser Server ist gerade gestartet. Bitte versuchen Sie es gleich noch einmal."},
+
+	PageTitle:       {"{title} status", "Status von {title}"},
+	"history_title": {"{title} status: history", "Status von {title}: Verlauf"},
+	CalendarTitle:   {"{title} maintenance", "Wartungen bei {title}"},
+	"website":       {"Go to the website", "Zur Website"},
+	"times_utc":     {"All times are UTC.", "Alle Zeiten sind in UTC."},
+	"times_local":   {"Times are in your time zone, {zone}.", "Die Zeiten gelten für Ihre Zeitzone, {zone}."},
+	"monitored_by":  {"Monitored by dmonitor.", "Überwacht mit dmonitor."},
+
+	"services":       {"Services", "Dienste"},
+	"availability":   {"Availability over 90 days", "Verfügbarkeit über 90 Tage"},
+	"component_days": {"{component}, last 90 days", "{component}, letzte 90 Tage"},
+	"first_day":      {"90 days ago", "Vor 90 Tagen"},
+	"today":          {"Today (UTC)", "Heute (UTC)"},
+	NoData:           {"No data", "Keine Daten"},
+	Interruptions:    {"with brief interruptions", "mit kurzen Unterbrechungen"},
+
+	"since":             {"Since {time}", "Seit {time}"},
+	"began_resolved":    {"{time}, resolved after {duration}", "{time}, behoben, Dauer: {duration}"},
+	"resolved_after":    {"Resolved after {duration}", "Behoben, Dauer: {duration}"},
+	Corrected:           {"corrected", "korrigiert"},
+	"past_incidents":    {"Past incidents", "Frühere Störungen"},
+	"no_past_incidents": {"No past incidents in the last 90 days.", "Keine früheren Störungen in den letzten 90 Tagen."},
+	"full_history":      {"Full history", "Ganzer Verlauf"},
+	"all_incidents":     {"Incidents of the last 90 days", "Störungen der letzten 90 Tage"},
+	"no_incidents":      {"No incidents.", "Keine Störungen."},
+	"current_status":    {"Current status", "Aktueller Status"},
+
+	"upcoming":         {"Upcoming maintenance", "Anstehende Wartung"},
+	Affects:            {"Affects {components}.", "Betrifft {components}."},
+	"more_maintenance": {"More planned maintenance: {number}", "Weitere geplante Wartungen: {number}"},
+	"add_to_calendar":  {"Add to calendar", "In den Kalender"},
+	"calendar_link":    {"Calendar", "Kalender"},
+	"is_planned":       {"Planned", "Geplant"},
+	"is_begun":         {"In progress", "Läuft"},
+	"is_completed":     {"Completed", "Beendet"},
+	"is_called_off":    {"Cancelled", "Abgesagt"},
+
+	"get_updates":    {"Get updates", "Abonnieren"},
+	"subscribe":      {"Subscribe", "Benachrichtigungen"},
+	"subscribe_text": {"Sign up, and we send you each update.", "Melden Sie sich an, dann schicken wir Ihnen jede neue Meldung."},
+	"feed":           {"Atom feed", "Atom-Feed"},
+	"feed_text": {
+		"Copy this address into a feed reader or a chat program to get each update.",
+		"Kopieren Sie diese Adresse in einen Feedreader oder ein Chatprogramm, um jede neue Meldung zu bekommen.",
+	},
+	"calendar": {"Maintenance calendar", "Wartungskalender"},
+	"calendar_text": {
+		"Subscribe to this address in your calendar to see planned maintenance there.",
+		"Abonnieren Sie diese Adresse in Ihrem Kalender, um geplante Wartungen dort zu sehen.",
+	},
+	"json":      {"JSON", "JSON"},
+	"json_text": {"Programs read the current status here, in Statuspage's format.", "Programme lesen hier den aktuellen Status, im Format von Statuspage."},
+	"badges":    {"Badges", "Statusbilder"},
+	"badges_text": {
+		"These small pictures show the status of all services, or of one, in a README or on a website.",
+		"Diese kleinen Bilder zeigen den Status aller Dienste oder eines einzelnen, etwa auf einer Website.",
+	},
+	"dots_text": {"Replace the dots with the address of the status page.", "Ersetzen Sie die Punkte durch die Adresse der Statusseite."},
+
+	months: {
+		"Jan, Feb, Mar, Apr, May, Jun, Jul, Aug, Sep, Oct, Nov, Dec", "Jan., Feb., März, Apr., Mai, Juni, Juli, Aug., Sept., Okt., Nov., Dez.",
+	},
+	weekdays:    {"Mon, Tue, Wed, Thu, Fri, Sat, Sun", "Mo., Di., Mi., Do., Fr., Sa., So."},
+	date:        {"{day} {month}", "{day}. {month}"},
+	dateYear:    {"{day} {month} {year}", "{day}. {month} {year}"},
+	dateWeekday: {"{weekday} {day} {month}", "{weekday}, {day}. {month}"},
+	dateTime:    {"{date}, {time}", "{date}, {time}"},
+	between:     {"{from} to {until}", "{from} bis {until}"},
+	underMinute: {"less than a minute", "weniger als eine Minute"},
+	minutes:     {"{minutes} min", "{minutes} Min."},
+	hours:       {"{hours} h {minutes} min", "{hours} Std. {minutes} Min."},
+	days:        {"{days} days", "{days} Tage"},
+	decimalMark: {".", ","},
 }

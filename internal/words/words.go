@@ -5,7 +5,6 @@ package words
 import (
 	"cmp"
 	"strings"
-	"time"
 )
 
 // Key names a text. Pages use it in their file words, so a released key never changes.
@@ -18,6 +17,7 @@ type Words struct {
 }
 
 // Say returns a text. values has the name of each placeholder, and then its value: Say(Affects, "components", "Web").
+// The other placeholders stay as they are.
 func (w Words) Say(k Key, values ...string) string {
 	text := texts[k].en
 	if base, _, _ := strings.Cut(w.Language, "-"); base == "de" {
@@ -39,6 +39,3 @@ func (w Words) List(all []string) string {
 	}
 	return strings.Join(all, "")
 }
-
-// Moment returns a time with its date, in UTC.
-func (w Words) Moment(t time.Time) string { return t.UTC().Format("2 Jan 2006, 15:04 UTC") }
