@@ -66,13 +66,14 @@ func (t tone) Sign() string {
 type banner struct {
 	Tone               tone
 	State, Title, Lead string
+	AnyLanguage        bool // the mail may not be in English
 }
 
 // Parts splits the title after each dot, where a phone may break the name of a host.
 func (b banner) Parts() []string { return strings.SplitAfter(b.Title, ".") }
 
 // render writes the HTML part. html/template escapes everything. If the template fails, the mail has no HTML part; the text says the same.
-func render[T view | sheet | bulletin](name string, data *T) string {
+func render[T view | sheet | bulletin | update](name string, data *T) string {
 	var b strings.Builder
 	if err := templates().ExecuteTemplate(&b, name, data); err != nil {
 		return ""

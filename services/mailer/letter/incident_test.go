@@ -29,3 +29,18 @@ func TestCustomersGetOnlyTheUpdate(t *testing.T) {
 		}
 	}
 }
+
+// A mail to customers has no words of its own, which would be English, and its https addresses are links.
+func TestCustomersGetTheirLanguageAndLinks(t *testing.T) {
+	t.Parallel()
+	n := events.Notice{ID: "1", Recipient: "news@example.com", Bulletin: &events.Bulletin{
+		Key: "k", Kind: events.BulletinIncident, Title: "[Laden] Behoben: Karten", Text: "Mehr (https://example.com/a?b&c).", Time: time.Unix(1, 0),
+	}}
+	const link = `(<a href="https://example.com/a?b&amp;c" rel="nofollow noopener noreferrer">https://example.com/a?b&amp;c</a>).`
+	if l := Write(n, Options{}); !strings.Contains(l.HTML, link) || strings.Contains(l.HTML, "lang=") {
+		t.Errorf("HTML:\n%s", l.HTML)
+	}
+	if l := Write(n, Options{Detail: Bare}); l.Text != n.Bulletin.Title+"\n" {
+		t.Errorf("the bare mail: %q", l.Text)
+	}
+}
