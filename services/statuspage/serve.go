@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/statuspage/site"
 )
@@ -28,7 +29,7 @@ type servedSite struct {
 
 type file struct {
 	kind, etag string
-	plain      []byte
+	plain      []byte        // nil: this node can't read what the file lists
 	packed     func() []byte // is made for the first visitor
 }
 
@@ -134,14 +135,33 @@ func (s *Service) handler(login func(http.Handler) http.Handler) http.Handler {
 		one, rest := s.locate(r)
 		switch {
 		case s.sites.Load() == nil:
-			w.Header().Set("Retry-After", "5")
-			http.Error(w, "This server has just started. Try again in a moment.", http.StatusServiceUnavailable)
+			notYet(w, s.wordsFor(r).Say(words.Starting))
 		case one != nil && one.page.Login:
 			private.ServeHTTP(w, r)
 		default:
 			one.serve(w, r, rest)
 		}
 	})
+}
+
+// wordsFor returns the texts of the public page that a request asks for, before its files are made. They are English if it isn't known.
+func (s *Service) wordsFor(r *http.Request) words.Words {
+	if cat := s.catalog.Load(); cat != nil {
+		name, _ := split(r)
+		for i := range cat.Pages {
+			if p := &cat.Pages[i]; !p.Login && (p.Name == name || !strings.HasPrefix(r.URL.Path, Path) && ownName(p) == hostOf(r)) {
+				return customer.WordsOf(p)
+			}
+		}
+	}
+	return words.Words{}
+}
+
+// notYet answers that the visitor should ask again.
+func notYet(w http.ResponseWriter, why string) {
+	w.Header().Set("Retry-After", "5")
+	w.Header().Set("Cache-Control", "no-store")
+	http.Error(w, why, http.StatusServiceUnavailable)
 }
 
 // serve answers a request for an address below the page. A nil site has no files.
@@ -163,11 +183,15 @@ func (s *servedSite) serve(w http.ResponseWriter, r *http.Request, address strin
 	h.Set("Content-Security-Policy", site.Policy)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Vary", "Accept-Encoding")
-	h.Set("ETag", "W/"+f.etag)
 	if !s.page.Login {
 		h.Set("Access-Control-Allow-Origin", "*")
 		h.Set("Cache-Control", "public, max-age=5")
 	}
+	if f.plain == nil {
+		notYet(w, s.page.Words.Say(words.Unread))
+		return
+	}
+	h.Set("ETag", "W/"+f.etag)
 	if strings.Contains(r.Header.Get("If-None-Match"), f.etag) {
 		w.WriteHeader(http.StatusNotModified)
 		return

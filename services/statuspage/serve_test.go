@@ -47,7 +47,9 @@ func TestAddresses(t *testing.T) {
 		"http://status.example.com.:8081/": "200 text/html", "http://status.example.com/history/": "200 text/html",
 		"http://status.example.com/feed.atom": "200 application/atom+xml", "http://status.example.com/api/v2/status.json": "200 application/json",
 		"http://node/status/shop/badge/payments-cards.svg": "200 image/svg+xml", "http://node/status/shop/badge/Payments/Cards.svg": "200 image/svg+xml",
-		"http://node/": "404", "http://node/status/": "404", "http://status.example.com/login": "404", "http://node/status/shop/logo.svg": "404",
+		"http://status.example.com/history.atom": "200 application/atom+xml", "http://status.example.com/history.rss": "200 application/rss+xml",
+		"http://status.example.com/updates/": "200 text/html",
+		"http://node/":                       "404", "http://node/status/": "404", "http://status.example.com/login": "404", "http://node/status/shop/logo.svg": "404",
 		"http://node/status/staff/": "404", "http://node/status/staff": "404", "http://staff.example.com/": "404", "http://status.example.com/status/staff/": "404",
 	} {
 		w := ask(s.Public(), http.MethodGet, url)
@@ -67,6 +69,41 @@ func TestAddresses(t *testing.T) {
 	w := ask(s.handler(func(h http.Handler) http.Handler { return h }), http.MethodGet, "/status/staff/")
 	if w.Code != http.StatusOK || w.Header().Get("Cache-Control")+w.Header().Get("Access-Control-Allow-Origin") != "" {
 		t.Errorf("a private page, after the login: %d %v", w.Code, w.Header())
+	}
+}
+
+// A node that can't read the incidents says so, in the page's language. It gives programs no empty list.
+func TestUnreadIncidents(t *testing.T) {
+	t.Parallel()
+	s, cat := &Service{}, events.Catalog{Pages: []events.StatusPage{{
+		Name: "shop", Title: "Shop", URL: "https://status.example.com", Language: "de", Components: []events.Component{{Name: "Cards", Checks: []string{"pay"}}},
+	}}}
+	want := func(file string, code int, text string) {
+		t.Helper()
+		for _, url := range []string{"http://node/status/shop/" + file, "http://status.example.com/" + file} {
+			w := ask(s.Public(), http.MethodGet, url)
+			if body := w.Body.String(); w.Code != code || (w.Header().Get("Retry-After") == "") != (code == http.StatusOK) ||
+				!strings.Contains(body, text) || strings.Contains(body, "Keine Störungen") || strings.Contains(body, "Keine früheren") {
+				t.Errorf("%s: %d %v %s", url, w.Code, w.Header(), body)
+			}
+			if s.sites.Load() != nil && !s.isPublic(httptest.NewRequest(http.MethodGet, url, nil)) {
+				t.Errorf("the public listener lacks %s", url)
+			}
+		}
+	}
+	s.catalog.Store(&cat)
+	want("", http.StatusServiceUnavailable, "gerade gestartet")
+	if _, err := s.show(&customer.Facts{Now: time.Unix(1e9, 0), Catalog: cat, Unread: true}); err != nil {
+		t.Fatal(err)
+	}
+	for file := range strings.FieldsSeq(`feed.atom history.atom history.rss maintenance.ics api/v2/summary.json api/v2/incidents.json
+		api/v2/incidents/unresolved.json api/v2/scheduled-maintenances.json api/v2/scheduled-maintenances/upcoming.json api/v2/scheduled-maintenances/active.json`) {
+		want(file, http.StatusServiceUnavailable, "gerade nicht abrufen")
+	}
+	for file, text := range map[string]string{
+		"": "gerade nicht abrufen", "history/": "gerade nicht abrufen", "api/v2/status.json": "nicht bekannt", "api/v2/components.json": "nicht bekannt", "badge.svg": "Unbekannt",
+	} {
+		want(file, http.StatusOK, text)
 	}
 }
 

@@ -170,6 +170,9 @@ func (m *maker) note(w *work, s Step, at time.Time) {
 		ID: id, Time: at, Step: s, Title: m.titleOf(w), Quiet: m.first && s != Announced,
 		Text: m.words.Say(steps[s].text, "from", m.words.Moment(w.From), "until", m.words.Moment(w.Until), "components", m.words.List(labels(w.Components))),
 	})
+	if s == Announced {
+		w.Notes[0].Labels = labels(w.Components)
+	}
 }
 
 func (m *maker) titleOf(w *work) string { return cmp.Or(w.Text, m.words.Say(words.PlannedTitle)) }

@@ -33,6 +33,8 @@ type Note struct {
 	Title string    `json:"title"` // Maintenance.Text at that time
 	Text  string    `json:"text"`
 	Quiet bool      `json:"quiet,omitempty"` // it is no news: neither the feed nor a mail has it
+
+	Labels []string `json:"labels,omitempty"` // Maintenance.Labels at that time; only the first note has them
 }
 
 // Step is what has happened to maintenance. Three have the words of Statuspage's format.

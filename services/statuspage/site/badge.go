@@ -3,25 +3,58 @@ package site
 import (
 	"fmt"
 	"html"
+	"path"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 )
 
+// badges returns the badge of the page and those of its components. One that was renamed also keeps its first address, which may be in READMEs,
+// unless another component has that name now.
+func badges(p *customer.Page) map[string][]byte {
+	files := map[string][]byte{"badge.svg": badge(p, p.Title, p.State)}
+	for _, name := range []func(customer.Component) string{firstKey, presentKey} {
+		for i, file := range badgeFiles(p, name) {
+			files[file] = badge(p, p.Components[i].Title, p.Components[i].State)
+		}
+	}
+	return files
+}
+
+func firstKey(c customer.Component) string   { return c.ID }
+func presentKey(c customer.Component) string { return c.Name }
+
+// badgeFiles returns a different path for each component.
+func badgeFiles(p *customer.Page, name func(customer.Component) string) (all []string) {
+	taken := map[string]bool{"": true}
+	for _, c := range p.Components {
+		slug := Slug(name(c))
+		if taken[slug] {
+			slug = Slug(name(c) + " " + customer.ID(name(c)))
+		}
+		taken[slug], all = true, append(all, path.Join(BadgeDir, slug+".svg"))
+	}
+	return all
+}
+
 // badge draws a name and its state.
-func badge(name string, state customer.State, at time.Time) []byte {
+func badge(p *customer.Page, name string, state customer.State) []byte {
 	colour := map[customer.State]string{
 		customer.Operational: "#157347", customer.InMaintenance: "#3059c4", customer.Unknown: "#6b7683", customer.Partial: "#9a6200", customer.Major: "#cd2b20",
+		customer.InIncident: "#9a6200",
 	}[state]
-	words := strings.ToLower(state.Words())
-	left, right := textWidth(name)+2*badgeMargin, textWidth(words)+2*badgeMargin
+	says := p.Words.Say(state.Key())
+	if says == state.Words() { // Lower case is the custom of English badges. In other languages it may be a mistake.
+		says = strings.ToLower(says)
+	}
+	escaped := func(s string) string { return html.EscapeString(strings.Map(xmlRune, s)) }
+	left, right := textWidth(name)+2*badgeMargin, textWidth(says)+2*badgeMargin
 	return fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]d" height="20" role="img"><title>%[4]s: %[5]s (%[6]s)</title>`+
 		`<clipPath id="r"><rect width="%[1]d" height="20" rx="4"/></clipPath>`+
 		`<g clip-path="url(#r)"><rect width="%[2]d" height="20" fill="#3a414b"/><rect x="%[2]d" width="%[3]d" height="20" fill="%[7]s"/></g>`+
 		`<g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11" text-anchor="middle">`+
 		`<text x="%[8]d" y="14">%[4]s</text><text x="%[9]d" y="14">%[5]s</text></g></svg>`+"\n",
-		left+right, left, right, html.EscapeString(strings.Map(xmlRune, name)), words, stamp(at), colour, left/2, left+right/2)
+		left+right, left, right, escaped(name), escaped(says), stamp(p.Time), colour, left/2, left+right/2)
 }
 
 const badgeMargin = 6

@@ -1,26 +1,80 @@
 package site
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/xml"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/internal/words"
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// maxEntries limits the feed.
+// maxEntries limits the feeds.
 const maxEntries = 100
+
+// feedEntry is an update of an incident, or a note about maintenance. Each is an entry of its own, because many readers announce only new entries.
+type feedEntry struct {
+	id, title, link, text string
+	published, updated    time.Time
+}
+
+func feedID(p *customer.Page) string { return "urn:dmonitor:status:" + p.Name }
+
+// feedEntries returns the newest entries, the newest first.
+func feedEntries(p *customer.Page) (all []feedEntry) {
+	for _, i := range p.Incidents {
+		for _, e := range i.Entries {
+			text := e.Text
+			if !e.Corrected.IsZero() {
+				text += "\n\n(" + p.Words.Say(words.Corrected) + ")"
+			}
+			all = append(all, feedEntry{feedID(p) + ":" + i.ID + ":" + e.ID, p.Words.Say(e.Key()) + ": " + e.Title, link(p, i.ID), text, e.Time, edited(&e)})
+		}
+	}
+	for _, m := range p.Maintenance {
+		news := slices.DeleteFunc(slices.Clone(m.Notes), func(n customer.Note) bool { return n.Quiet })
+		for at, n := range slices.Backward(news) {
+			id, label, text := feedID(p)+":"+m.ID, n.Step.Key(), n.Text
+			if at > 0 {
+				id += ":" + n.ID
+			} else {
+				text += " " + affects(p.Words, m.Notes[0].Labels)
+			}
+			if n.Step == customer.Announced {
+				label = words.Maintenance
+			}
+			all = append(all, feedEntry{id, p.Words.Say(label) + ": " + n.Title, link(p, m.ID), text, n.Time, n.Time})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b feedEntry) int { return b.published.Compare(a.published) })
+	return all[:min(len(all), maxEntries)]
+}
+
+func affects(w words.Words, labels []string) string {
+	return w.Say(words.Affects, "components", w.List(labels))
+}
+
+// feedUpdated returns when an entry was last added or corrected; without any, a time that doesn't tick either.
+func feedUpdated(p *customer.Page, entries []feedEntry) (last time.Time) {
+	for _, e := range entries {
+		last = moment.Later(last, e.updated)
+	}
+	if len(p.Components) > 0 {
+		last = cmp.Or(last, p.Components[0].Added)
+	}
+	return cmp.Or(last, p.Time)
+}
 
 type atomFeed struct {
 	XMLName  xml.Name    `xml:"http://www.w3.org/2005/Atom feed"`
+	Language string      `xml:"http://www.w3.org/XML/1998/namespace lang,attr,omitempty"`
 	ID       string      `xml:"id"`
 	Title    string      `xml:"title"`
 	Subtitle string      `xml:"subtitle"`
+	Time     string      `xml:",comment"` // of the state in Subtitle
 	Updated  string      `xml:"updated"`
 	Author   string      `xml:"author>name"`
 	Links    []atomLink  `xml:"link"`
@@ -41,63 +95,60 @@ type atomEntry struct {
 	Content   string   `xml:"content"` // Without a type it is text.
 }
 
-// feed returns the Atom feed. Each update is an entry of its own, because many readers announce only new entries.
-func feed(p *customer.Page) []byte {
-	id := "urn:dmonitor:status:" + p.Name
+func atom(p *customer.Page, entries []feedEntry) []byte {
 	f := atomFeed{
-		ID: id, Title: p.Title + " status", Subtitle: headline(p), Updated: stamp(p.Time), Author: p.Title,
-		Links: []atomLink{{"alternate", home(p)}, {"self", home(p) + "feed.atom"}},
+		Language: p.Words.Language, ID: feedID(p), Title: p.Words.Say(words.PageTitle, "title", p.Title), Subtitle: headline(p), Time: stamp(p.Time),
+		Updated: stamp(feedUpdated(p, entries)), Author: p.Title, Links: []atomLink{{"alternate", home(p)}, {"self", home(p) + "feed.atom"}},
 	}
-	for _, i := range p.Incidents {
-		for _, e := range i.Entries {
-			text := e.Text
-			if !e.Corrected.IsZero() {
-				text += "\n\n(corrected)"
-			}
-			f.Entries = append(f.Entries, atomEntry{
-				id + ":" + i.ID + ":" + e.ID, e.Stage.Words() + ": " + i.Title, stamp(e.Time), stamp(edited(&e)), atomLink{"alternate", link(p, i.ID)}, text,
-			})
-		}
+	for _, e := range entries {
+		f.Entries = append(f.Entries, atomEntry{e.id, e.title, stamp(e.published), stamp(e.updated), atomLink{"alternate", e.link}, e.text})
 	}
-	for _, m := range p.Maintenance {
-		const layout = "Mon 2 Jan 2006, 15:04 UTC"
-		text := "From " + m.From.UTC().Format(layout) + " to " + m.Until.UTC().Format(layout) + ". " + affects(&m)
-		at := stamp(announced(&m))
-		f.Entries = append(f.Entries, atomEntry{id + ":" + m.ID, "Maintenance: " + m.Text, at, at, atomLink{"alternate", link(p, m.ID)}, text})
-	}
-	slices.SortStableFunc(f.Entries, func(a, b atomEntry) int { return cmp.Compare(b.Published, a.Published) })
-	f.Entries = f.Entries[:min(len(f.Entries), maxEntries)]
-	data, _ := xml.MarshalIndent(f, "", " ") // only strings
-	return slices.Concat([]byte(xml.Header), data, []byte("\n"))
+	return xmlFile(f)
 }
 
-func affects(m *customer.Maintenance) string { return "Affects " + words.Words{}.List(m.Labels) + "." }
+type rssFeed struct {
+	XMLName xml.Name   `xml:"rss"`
+	Version string     `xml:"version,attr"`
+	Channel rssChannel `xml:"channel"`
+}
 
-// calendar returns the maintenance as iCalendar (RFC 5545).
-func calendar(p *customer.Page) []byte {
-	moment := func(t time.Time) string { return t.UTC().Format("20060102T150405Z") }
-	text := strings.NewReplacer(`\`, `\\`, ";", `\;`, ",", `\,`, "\n", `\n`).Replace
-	lines := []string{
-		"BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//dmonitor//status page//EN", "X-WR-CALNAME:" + text(p.Title+" maintenance"),
-		"LAST-MODIFIED:" + moment(p.Time), "REFRESH-INTERVAL;VALUE=DURATION:PT1H",
+type rssChannel struct {
+	Title       string    `xml:"title"`
+	Link        string    `xml:"link"`
+	Description string    `xml:"description"`
+	Time        string    `xml:",comment"` // of the state in Description
+	Language    string    `xml:"language"`
+	Published   string    `xml:"pubDate"`
+	Items       []rssItem `xml:"item"`
+}
+
+type rssItem struct {
+	Title       string `xml:"title"`
+	Description string `xml:"description"` // is HTML
+	Published   string `xml:"pubDate"`
+	Link        string `xml:"link"`
+	ID          rssID  `xml:"guid"`
+}
+
+type rssID struct {
+	IsLink bool   `xml:"isPermaLink,attr"`
+	ID     string `xml:",chardata"`
+}
+
+// rss returns the same feed as RSS 2.0. Many scripts for Statuspage read only that.
+func rss(p *customer.Page, entries []feedEntry) []byte {
+	date := func(t time.Time) string { return t.UTC().Format(time.RFC1123Z) }
+	c := rssChannel{
+		Title: p.Words.Say(words.PageTitle, "title", p.Title), Link: home(p), Description: headline(p), Time: stamp(p.Time), Language: language(p),
+		Published: date(feedUpdated(p, entries)),
 	}
-	for _, m := range p.Maintenance {
-		lines = append(lines, "BEGIN:VEVENT", "UID:"+m.ID+"-"+p.Name+"@dmonitor.invalid", "DTSTAMP:"+moment(p.Time), "DTSTART:"+moment(m.From),
-			"DTEND:"+moment(m.Until), "SUMMARY:"+text(p.Title+": "+m.Text), "DESCRIPTION:"+text(affects(&m)), "TRANSP:TRANSPARENT")
-		if p.URL != "" {
-			lines = append(lines, "URL:"+link(p, m.ID))
-		}
-		lines = append(lines, "END:VEVENT")
+	for _, e := range entries {
+		c.Items = append(c.Items, rssItem{e.title, strings.ReplaceAll(words.HTML(e.text), "\n", "<br>"), date(e.published), e.link, rssID{ID: e.id}})
 	}
-	var out bytes.Buffer
-	for _, line := range append(lines, "END:VCALENDAR") {
-		const most = 74 // bytes of a line, without the space that continues it
-		for len(line) > most {
-			part := events.Cut(line, most)
-			out.WriteString(part + "\r\n ")
-			line = line[len(part):]
-		}
-		out.WriteString(line + "\r\n")
-	}
-	return out.Bytes()
+	return xmlFile(rssFeed{Version: "2.0", Channel: c})
+}
+
+func xmlFile[T atomFeed | rssFeed](feed T) []byte {
+	data, _ := xml.MarshalIndent(feed, "", " ") // All of its fields can be encoded.
+	return slices.Concat([]byte(xml.Header), data, []byte("\n"))
 }

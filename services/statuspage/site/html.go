@@ -7,9 +7,7 @@ import (
 	"fmt"
 	"html/template"
 	"slices"
-	"strconv"
 	"sync"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/internal/words"
@@ -20,50 +18,51 @@ import (
 var pageHTML string
 
 var pages = sync.OnceValue(func() *template.Template {
-	return template.Must(template.New("").Funcs(template.FuncMap{
-		"stamp": stamp, "class": class, "listed": words.Words{}.List, "bars": bars, "lasted": lasted, "percent": percent,
-		"when": when, "between": between,
-	}).Parse(pageHTML))
+	return template.Must(template.New("").Funcs(template.FuncMap{"stamp": stamp, "class": class, "linked": linked}).Parse(pageHTML))
 })
 
 // How much the first page shows. The history has everything.
 const (
 	recentIncidents = 5
-	nextMaintenance = 3
+	nextMaintenance = 5 // cards; maintenance in progress always has one
+	nextNights      = 7 // on one card
 )
 
 // view is the data of a template.
 type view struct {
 	*customer.Page
+	voice
+	Settings *events.StatusPage
+	Template string
 	Root     string // the way to the first page
-	Home     string
 	Logo     template.URL
 	Version  string // of the style sheet and the script, which browsers may keep
 	Policy   string
+	Language string
 	Headline string
+
+	anchors map[string]bool // in the history
 }
 
 func render(name string, p *customer.Page, settings *events.StatusPage, root string) ([]byte, error) {
-	v := view{Page: p, Root: root, Home: settings.Home, Version: customer.ID(style, settings.Style, script), Policy: Policy, Headline: headline(p)}
+	v := view{
+		Page: p, voice: voice{p.Words}, Settings: settings, Template: name, Root: root, Version: customer.ID(style, settings.Style, script), Policy: Policy,
+		Language: language(p), Headline: headline(p), anchors: map[string]bool{},
+	}
 	for kind, logo := range map[string][]byte{"svg+xml": settings.LogoSVG, "png": settings.LogoPNG} {
 		if len(logo) > 0 {
 			v.Logo = template.URL("data:image/" + kind + ";base64," + base64.StdEncoding.EncodeToString(logo)) //nolint:gosec // An image runs nothing.
 		}
 	}
-	if p.State == customer.Operational && len(v.Open()) > 0 {
-		v.Headline = "We are working on an incident"
+	for _, i := range p.Incidents {
+		v.anchors[i.ID] = true
+	}
+	for _, m := range p.Maintenance {
+		v.anchors[m.ID] = true
 	}
 	var out bytes.Buffer
 	err := pages().ExecuteTemplate(&out, name, v)
 	return out.Bytes(), err
-}
-
-// Class returns the look of the headline.
-func (v view) Class() string {
-	if v.State == customer.Operational && len(v.Open()) > 0 {
-		return class(customer.Partial)
-	}
-	return class(v.State)
 }
 
 // Operational counts the components that are.
@@ -76,26 +75,72 @@ func (v view) Operational() (n int) {
 	return n
 }
 
+// incident is the data of the template with that name.
+type incident struct {
+	customer.Incident
+	voice
+	components []customer.Component
+}
+
+// All returns all incidents.
+func (v view) All() (all []incident) {
+	for _, i := range v.Incidents {
+		all = append(all, incident{i, v.voice, v.Components})
+	}
+	return all
+}
+
 // Open returns the incidents that aren't over.
-func (v view) Open() []customer.Incident {
-	return slices.DeleteFunc(slices.Clone(v.Incidents), func(i customer.Incident) bool { return !i.Open() })
+func (v view) Open() []incident {
+	return slices.DeleteFunc(v.All(), func(i incident) bool { return !i.Open() })
 }
 
 // Recent returns the last incidents that are over.
-func (v view) Recent() []customer.Incident {
-	over := slices.DeleteFunc(slices.Clone(v.Incidents), customer.Incident.Open)
+func (v view) Recent() []incident {
+	over := slices.DeleteFunc(v.All(), incident.Open)
 	return over[:min(len(over), recentIncidents)]
 }
 
-// Next returns the maintenance that is in progress, and the next ones; of one that recurs, only the first.
-func (v view) Next() (all []customer.Maintenance) {
+// Lasted returns how long an incident has lasted that is over.
+func (i incident) Lasted() string { return i.w.Duration(i.Ended.Sub(i.Began)) }
+
+// Tag returns the state on the tag of a component. While the incident is open, that is the state in the component's row.
+func (i incident) Tag(a customer.Affected) customer.State {
+	switch row := slices.IndexFunc(i.components, func(c customer.Component) bool { return c.ID == a.ID }); {
+	case i.Ending == customer.Withdrawn:
+		return customer.Operational
+	case !i.Open():
+		return a.Worst
+	case row < 0:
+		return a.Now
+	default:
+		return i.components[row].State
+	}
+}
+
+// ahead is the maintenance on the first page.
+type ahead struct {
+	Cards [][]customer.Maintenance // nights with the same words and components share one
+	More  int                      // how many nights don't fit
+}
+
+// Next returns the maintenance that is in progress, and the next ones.
+func (v view) Next() (next ahead) {
 	for _, m := range v.Maintenance {
-		again := slices.ContainsFunc(all, func(o customer.Maintenance) bool { return o.Text == m.Text && slices.Equal(o.Components, m.Components) })
-		if !m.Over && (m.Begun || !again && len(all) < nextMaintenance) {
-			all = append(all, m)
+		card := slices.IndexFunc(next.Cards, func(c []customer.Maintenance) bool {
+			return !c[0].Begun && c[0].Text == m.Text && slices.Equal(c[0].IDs, m.IDs)
+		})
+		switch {
+		case m.Over:
+		case m.Begun || card < 0 && len(next.Cards) < nextMaintenance:
+			next.Cards = append(next.Cards, []customer.Maintenance{m})
+		case card >= 0 && len(next.Cards[card]) < nextNights:
+			next.Cards[card] = append(next.Cards[card], m)
+		default:
+			next.More++
 		}
 	}
-	return all
+	return next
 }
 
 // Planned returns all maintenance, the latest first.
@@ -105,6 +150,23 @@ func (v view) Planned() []customer.Maintenance {
 	return all
 }
 
+// way is a way to follow a page.
+type way struct {
+	Name, Text words.Key
+	Files      []string
+}
+
+// Ways returns those that every page has.
+func (v view) Ways() []way {
+	examples := badgeFiles(v.Page, presentKey)
+	return []way{
+		{"feed", "feed_text", []string{"feed.atom"}},
+		{"calendar", "calendar_text", []string{"maintenance.ics"}},
+		{"json", "json_text", []string{"api/v2/summary.json"}},
+		{"badges", "badges_text", append([]string{"badge.svg"}, examples[:min(len(examples), 1)]...)},
+	}
+}
+
 // group is some components under one heading.
 type group struct {
 	Name       string
@@ -112,19 +174,26 @@ type group struct {
 }
 
 // Groups returns the groups.
-func (v view) Groups() []group { return groups(v.Page) }
+func (v view) Groups() []group { return groups(v.Components) }
 
 // groups returns the groups in the order of their first components.
-func groups(p *customer.Page) (all []group) {
-	for _, c := range p.Components {
-		name := c.Group
-		i := slices.IndexFunc(all, func(g group) bool { return g.Name == name })
+func groups(components []customer.Component) (all []group) {
+	for _, c := range components {
+		i := slices.IndexFunc(all, func(g group) bool { return g.Name == c.Group })
 		if i < 0 {
-			i, all = len(all), append(all, group{Name: name})
+			i, all = len(all), append(all, group{Name: c.Group})
 		}
 		all[i].Components = append(all[i].Components, c)
 	}
 	return all
+}
+
+// Percent returns the availability of a component. One without checks has none, even if it once had checks.
+func (v view) Percent(c customer.Component) string {
+	if c.Available == nil || slices.ContainsFunc(v.Settings.Components, func(o events.Component) bool { return o.Name == c.Name && len(o.Checks) == 0 }) {
+		return ""
+	}
+	return v.w.Percent(*c.Available)
 }
 
 // class returns the class of a state, which is also the id of its sign.
@@ -140,66 +209,27 @@ type bar struct {
 	Y, Height             int
 }
 
-func bars(days []customer.Day) (all []bar) {
+// Bars returns the days of a component.
+func (v view) Bars(days []customer.Day) (all []bar) {
 	const full = 32
 	for n, d := range days {
-		b := bar{X: fmt.Sprintf("%.2f%%", 100*float64(n)/float64(len(days))), Class: class(d.State), Link: d.Link, Height: 20, Title: d.State.Words()}
+		b := bar{X: fmt.Sprintf("%.2f%%", 100*float64(n)/float64(len(days))), Class: class(d.State), Height: 20, Title: v.Say(d.State.Key())}
+		if v.anchors[d.Link] { // This node may still lack the only update of an incident.
+			b.Link = d.Link
+		}
 		if d.State == customer.Unknown {
-			b.Title = "No data"
+			b.Title = v.Say(words.NoData)
 		}
 		if d.State.Down() {
 			b.Height = map[customer.State]int{customer.Partial: 26, customer.Major: full}[d.State]
 		}
 		if d.Lasted > 0 && d.State.Down() {
-			b.Title += ", " + length(d.Lasted)
+			b.Title += ", " + v.w.Duration(d.Lasted)
 		} else if d.Lasted > 0 {
-			b.Title += ", with brief interruptions"
+			b.Title += ", " + v.Say(words.Interruptions)
 		}
-		b.Y, b.Title = full-b.Height, d.From.Format("2 Jan: ")+b.Title
+		b.Y, b.Title = full-b.Height, v.w.Date(d.From)+": "+b.Title
 		all = append(all, b)
 	}
 	return all
-}
-
-func lasted(i customer.Incident) string { return length(i.Ended.Sub(i.Began)) }
-
-func length(d time.Duration) string {
-	switch minutes := int(d.Round(time.Minute).Minutes()); {
-	case d < time.Minute:
-		return "less than a minute"
-	case minutes < 60:
-		return fmt.Sprintf("%d min", minutes)
-	case minutes < 48*60:
-		return fmt.Sprintf("%d h %d min", minutes/60, minutes%60)
-	default:
-		return fmt.Sprintf("%d days", minutes/(24*60))
-	}
-}
-
-func percent(p *float64) string {
-	switch {
-	case p == nil:
-		return ""
-	case *p == 100:
-		return "100\u2009%"
-	default:
-		return strconv.FormatFloat(*p, 'f', 2, 64) + "\u2009%"
-	}
-}
-
-// when returns an element with a time in UTC. The script writes it again, in the visitor's zone, and knows the same forms.
-func when(form string, t time.Time) template.HTML {
-	layout := map[string]string{"moment": "2 Jan, 15:04 UTC", "date": "2 Jan", "month": "Jan", "day": "2"}[form]
-	return template.HTML(fmt.Sprintf(`<time datetime="%s" data-form="%s">%s</time>`, stamp(t), form, t.UTC().Format(layout))) //nolint:gosec // only our own words
-}
-
-// between is when for two times.
-func between(from, until time.Time) template.HTML {
-	const layout = "Mon 2 Jan, 15:04"
-	end := until.UTC().Format(layout)
-	if from.Truncate(24 * time.Hour).Equal(until.Truncate(24 * time.Hour)) {
-		end = until.UTC().Format("15:04")
-	}
-	return template.HTML(fmt.Sprintf(`<time datetime="%s" data-until="%s" data-form="weekday">%s to %s UTC</time>`, //nolint:gosec // as above
-		stamp(from), stamp(until), from.UTC().Format(layout), end))
 }

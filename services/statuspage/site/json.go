@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/internal/words"
 )
 
 // The types in this file have the format of Statuspage's public API, version 2.
@@ -40,6 +42,7 @@ type apiComponent struct {
 	Updated     string   `json:"updated_at"`
 	Position    int      `json:"position"`
 	Showcase    bool     `json:"showcase"`
+	StartDate   *string  `json:"start_date"`
 	GroupID     *string  `json:"group_id"`
 	PageID      string   `json:"page_id"`
 	Group       bool     `json:"group"`
@@ -61,6 +64,8 @@ type apiIncident struct {
 	PageID     string         `json:"page_id"`
 	Updates    []apiUpdate    `json:"incident_updates"`
 	Components []apiComponent `json:"components"`
+	Reminders  *string        `json:"reminder_intervals"`
+	Ending     string         `json:"ending,omitempty"` // our own addition: the format has only resolved and completed
 	For        string         `json:"scheduled_for,omitempty"`
 	Until      string         `json:"scheduled_until,omitempty"`
 }
@@ -73,6 +78,18 @@ type apiUpdate struct {
 	Created  string `json:"created_at"`
 	Updated  string `json:"updated_at"`
 	Display  string `json:"display_at"`
+
+	Affected []apiChange `json:"affected_components"`
+	Notifies bool        `json:"deliver_notifications"`
+	Tweet    *string     `json:"custom_tweet"`
+	TweetID  *int64      `json:"tweet_id"`
+}
+
+type apiChange struct {
+	Code string `json:"code"`
+	Name string `json:"name"`
+	Old  string `json:"old_status"`
+	New  string `json:"new_status"`
 }
 
 // apiState returns the format's words for a component and a page in a state. It has none for unknown, which must not look operational.
@@ -84,6 +101,8 @@ func apiState(s customer.State) (component, page string) {
 		return "partial_outage", "major"
 	case customer.Unknown:
 		return "degraded_performance", "minor"
+	case customer.InIncident:
+		return "operational", "minor"
 	case customer.InMaintenance:
 		return "under_maintenance", "maintenance"
 	default:
@@ -120,94 +139,45 @@ func statuspageJSON(p *customer.Page) map[string][]byte {
 		"scheduled-maintenances/upcoming": {Maintenance: only(maintenance, "scheduled")},
 		"scheduled-maintenances/active":   {Maintenance: only(maintenance, "in_progress")},
 	} {
-		f.Page = page
-		files["api/v2/"+name+".json"], _ = json.Marshal(f) // All of its fields can be encoded.
+		var data []byte
+		if f.Page = page; !p.Unread || f.Incidents == nil && f.Maintenance == nil {
+			data, _ = json.Marshal(f) // All of its fields can be encoded.
+		}
+		files["api/v2/"+name+".json"] = data
 	}
 	return files
 }
 
-func componentID(p *customer.Page, name string) string { return customer.ID(p.Name, "component", name) }
+// componentID returns the format's id for the ID of a component.
+func componentID(p *customer.Page, id string) string { return customer.ID(p.Name, "component", id) }
 
 // apiComponents returns the components, each group before its own.
 func apiComponents(p *customer.Page) []apiComponent {
 	all := []apiComponent{}
-	add := func(id, name string, state customer.State, group *string) *apiComponent {
-		c := apiComponent{ID: id, Name: name, Created: stamp(p.Time), Updated: stamp(p.Time), Position: len(all) + 1, GroupID: group, PageID: p.Name}
-		if c.Status, _ = apiState(state); state == customer.Unknown {
-			c.Description = new("The current status is not known.")
+	add := func(id string, of customer.Component, group *string) *apiComponent {
+		c := apiComponent{ID: id, Name: of.Title, Created: stamp(of.Added), Updated: stamp(of.Changed), Position: len(all) + 1, GroupID: group, PageID: p.Name}
+		if c.Status, _ = apiState(of.State); of.State == customer.Unknown {
+			c.Description = new(p.Words.Say(words.UnknownText))
 		}
 		all = append(all, c)
 		return &all[len(all)-1]
 	}
-	for _, g := range groups(p) {
+	for _, g := range groups(p.Components) {
 		var id *string
 		if g.Name != "" {
-			id = new(customer.ID(p.Name, "group", g.Name))
-			group := add(*id, g.Name, customer.Overall(g.Components), nil)
+			whole, members := customer.Component{Title: g.Name, State: customer.Overall(g.Components), Added: g.Components[0].Added}, []string{}
 			for _, c := range g.Components {
-				group.Group, group.Components = true, append(group.Components, componentID(p, c.Name))
+				whole.Added, whole.Changed = moment.Earlier(whole.Added, c.Added), moment.Later(whole.Changed, c.Changed)
+				members = append(members, componentID(p, c.ID))
 			}
+			id = new(customer.ID(p.Name, "group", g.Name))
+			group := add(*id, whole, nil)
+			group.Group, group.Components = true, members
 		}
 		for _, c := range g.Components {
-			add(componentID(p, c.Name), c.Title, c.State, id).Showcase = true
+			one := add(componentID(p, c.ID), c, id)
+			one.Showcase, one.StartDate = true, new(c.Added.UTC().Format(time.DateOnly))
 		}
 	}
 	return all
-}
-
-func apiSome(p *customer.Page, all []apiComponent, names []string) []apiComponent {
-	ids := map[string]bool{}
-	for _, name := range names {
-		ids[componentID(p, name)] = true
-	}
-	return slices.DeleteFunc(slices.Clone(all), func(c apiComponent) bool { return !ids[c.ID] })
-}
-
-func apiIncidentOf(p *customer.Page, i *customer.Incident, components []apiComponent) apiIncident {
-	out := apiIncident{
-		ID: i.ID, Name: i.Title, Status: string(i.Stage), Impact: "none", Created: stamp(i.Began), Started: stamp(i.Began), Link: link(p, i.ID),
-		PageID: p.Name, Components: apiSome(p, components, i.Components()),
-	}
-	for _, a := range i.Affected {
-		if a.Worst == customer.Major {
-			out.Impact = "major"
-		} else if a.Worst == customer.Partial && out.Impact == "none" {
-			out.Impact = "minor"
-		}
-	}
-	if !i.Open() {
-		out.Resolved = new(stamp(i.Ended))
-	}
-	for _, e := range i.Entries {
-		stage := e.Stage
-		if stage == customer.Detected {
-			stage = customer.Investigating
-		}
-		if stage == customer.Monitoring {
-			out.Monitoring = new(stamp(e.Time))
-		}
-		out.Updated = max(out.Updated, stamp(edited(&e)))
-		out.Updates = append(out.Updates, apiUpdate{e.ID, string(stage), e.Text, i.ID, stamp(e.Time), stamp(edited(&e)), stamp(e.Time)})
-	}
-	return out
-}
-
-func apiMaintenance(p *customer.Page, m *customer.Maintenance, components []apiComponent) apiIncident {
-	out := apiIncident{
-		ID: m.ID, Name: m.Text, Impact: "maintenance", Created: stamp(announced(m)), Started: stamp(m.From), Link: link(p, m.ID), PageID: p.Name,
-		Components: apiSome(p, components, m.Components), For: stamp(m.From), Until: stamp(m.Until),
-	}
-	update := func(status string, at time.Time, body string) {
-		out.Status, out.Updated = status, stamp(at)
-		out.Updates = slices.Insert(out.Updates, 0, apiUpdate{customer.ID(m.ID, status), status, body, m.ID, stamp(at), stamp(at), stamp(at)})
-	}
-	update("scheduled", announced(m), m.Text)
-	if m.Begun {
-		update("in_progress", m.From, "The maintenance has begun.")
-	}
-	if m.Over {
-		update("completed", m.Until, "The maintenance is over.")
-		out.Resolved = new(stamp(m.Until))
-	}
-	return out
 }

@@ -1,11 +1,19 @@
-// Writes times in the visitor's zone, fetches the page again every minute, and turns it grey if it is older than ten minutes.
+// Writes times in the visitor's zone, completes addresses, fetches the page again every minute, and turns it grey if it is older than ten minutes.
 "use strict";
 {
   const minute = 60e3, oldest = 10 * minute;
   const date = { day: "numeric", month: "short" };
   const moment = { ...date, hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZoneName: "short" };
   const forms = { moment, weekday: { ...moment, weekday: "short" }, date, month: { month: "short" }, day: { day: "numeric" } };
-  const language = navigator.languages.find(l => l.startsWith("en")) || "en-GB";
+  // Dates are in the page's language, as the visitor's country writes it.
+  const lang = document.documentElement.lang;
+  const language = [navigator.languages.find(l => l.startsWith(lang + "-")), lang === "en" ? "en-GB" : lang, "en-GB"].find(l => {
+    try {
+      return l && Intl.DateTimeFormat.supportedLocalesOf(l).length > 0;
+    } catch {
+      return false; // The browser finds the tag malformed.
+    }
+  });
   let ahead = 0; // how far the server's clock is ahead of the visitor's
   let fetched = "";
 
@@ -14,7 +22,10 @@
       const form = new Intl.DateTimeFormat(language, forms[t.dataset.form]), from = new Date(t.dateTime);
       t.textContent = t.dataset.until ? form.formatRange(from, new Date(t.dataset.until)) : form.format(from);
     }
-    document.getElementById("zone").textContent = `Times are in your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`;
+    const zone = document.getElementById("zone");
+    zone.textContent = zone.dataset.local.replaceAll("{zone}", Intl.DateTimeFormat().resolvedOptions().timeZone);
+    for (const e of document.querySelectorAll("code[data-address]")) e.textContent = new URL(e.dataset.address, location.href);
+    document.getElementById("dots")?.remove();
   };
 
   const judge = () => {

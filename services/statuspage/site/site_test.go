@@ -7,11 +7,13 @@ import (
 	"errors"
 	"io"
 	"path"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -20,11 +22,18 @@ var now = time.Date(2026, 12, 15, 3, 14, 20, 0, time.UTC)
 // filesWith returns the files of a page that has a text wherever people write, and the word "planted" in all that is private.
 func filesWith(t *testing.T, text string) map[string][]byte {
 	t.Helper()
+	own := map[string]string{} // for the page's own words, which are text, too
+	if strings.HasPrefix(text, "own") {
+		for _, k := range allKeys(t) {
+			own[k] = text + words.Words{}.Say(words.Key(k))
+		}
+	}
 	c, name := events.Check{Host: "planted-host", Test: "planted-test"}, strings.ReplaceAll(text, "/", "")
 	f := customer.Facts{
 		Now: now, States: map[events.Check]events.CheckState{}, Outages: []customer.Outage{{ID: "planted-outage", Check: c, From: now.Add(-time.Hour)}},
 		Catalog: events.Catalog{Checks: map[events.Check]events.Definition{c: {Note: "planted-note"}}, Pages: []events.StatusPage{{
-			Name: "shop", Title: text, Recipients: []string{"planted@example.com"}, LogoSVG: []byte("<svg><script>alert(1)</script></svg>"),
+			Name: "shop", Title: text, Words: own, Subscribe: "https://lists.example.com/" + text,
+			Recipients: []string{"planted@example.com"}, LogoSVG: []byte("<svg><script>alert(1)</script></svg>"),
 			Components: []events.Component{{Name: name + "/" + name, Checks: []string{"planted-host"}}, {Name: "..", Checks: []string{"planted-*"}}},
 		}}},
 		Silences: []events.Silence{
@@ -43,6 +52,10 @@ func filesWith(t *testing.T, text string) map[string][]byte {
 // No file names anything private, people's text is text in every format, and every file about the state has its time.
 func FuzzFiles(f *testing.F) {
 	for _, s := range []string{`<script>alert("x")</script>`, `"><img src=x onerror=alert(1)>]]>&amp;`, "a\nEND:VEVENT\nb;c,d\\", strings.Repeat("äö€", 60), "\uffff"} {
+		f.Add(s)
+		f.Add("own" + s)
+	}
+	for _, s := range []string{`https://a.example/"onclick="x`, "(https://a.example/?a=1&b='2'), http://b.example javascript:alert(1)", `<a href="https://a.example">`} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -64,11 +77,22 @@ func FuzzFiles(f *testing.F) {
 	})
 }
 
+var (
+	anchor      = regexp.MustCompile(`<a\b[^>]*>[^<]*`)
+	ourLink     = regexp.MustCompile(`^<a( class="\w+")? href="((\.\.?/)?((history|updates)/(#\w+)?|maintenance.ics|api/v2/summary.json)?"|https://lists[^"]*" rel="noopener")>`)
+	peoplesLink = regexp.MustCompile(`^<a href="(https://[^"\s]+)" rel="nofollow noopener noreferrer">(.*)$`)
+)
+
 func wellFormed(ext string, data []byte) error {
 	switch s := string(data); ext {
 	case ".html":
 		if strings.Count(s, "<script") != 1 || strings.Count(s, "<img") != 1 {
 			return errors.New("want only our script, and the logo")
+		}
+		for _, m := range anchor.FindAllStringSubmatch(s, -1) {
+			if p := peoplesLink.FindStringSubmatch(m[0]); !ourLink.MatchString(m[0]) && (p == nil || p[1] != p[2]) {
+				return errors.New("want only our links, and https addresses that show where they lead: " + m[0])
+			}
 		}
 	case ".json":
 		return json.Unmarshal(data, new(apiFile))
@@ -81,7 +105,7 @@ func wellFormed(ext string, data []byte) error {
 		if strings.Count(s, "\nEND:VEVENT") != 1 {
 			return errors.New("want one event")
 		}
-	case ".svg", ".atom":
+	case ".svg", ".atom", ".rss":
 		for d := xml.NewDecoder(bytes.NewReader(data)); ; {
 			token, err := d.Token()
 			if e, ok := token.(xml.StartElement); ok && (e.Name.Local == "script" || e.Name.Local == "img") {
