@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -17,74 +18,13 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
-	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/statuspage"
 	"github.com/dmonitor/dmonitor/services/statuspage/site"
 )
 
-const shopLogo = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 34 34"><rect width="34" height="34" rx="10" fill="#fff"/>` +
-	`<path d="M10.5 13h13l1 12h-15zM13.5 16v-4a3.5 3.5 0 0 1 7 0v4" fill="none" stroke="#3b2a7a" stroke-width="2" stroke-linejoin="round"/></svg>`
-
-// shopStory returns the facts about a shop that is 90 days old, and has an incident now.
-func shopStory(t *testing.T, now time.Time) *customer.Facts {
-	const day = 24 * time.Hour
-	page := events.StatusPage{
-		Name: "shop", Title: "Example Shop", Home: "https://www.example.com/", After: events.Millis(2 * time.Minute),
-		LogoSVG: []byte(shopLogo), Style: ":root { --brand: #3b2a7a; }",
-	}
-	f := &customer.Facts{States: map[events.Check]events.CheckState{}, Summaries: map[events.Check][]events.Summary{}}
-	f.Catalog.Checks = map[events.Check]events.Definition{}
-	check := func(component, n int) events.Check {
-		return events.Check{Host: fmt.Sprint("h", component), Test: fmt.Sprint("t", n)}
-	}
-	for i, name := range []string{"Shopping/Web shop", "Shopping/Search", "Shopping/Checkout", "Payments/Cards", "Payments/Invoices"} {
-		page.Components = append(page.Components, events.Component{Name: name, Checks: []string{check(i, 0).Host}})
-		for n := range 2 {
-			f.Catalog.Checks[check(i, n)] = events.Definition{}
-			for back := range map[bool]int{true: 60, false: 90}[i == 4] {
-				f.Summaries[check(i, n)] = append(f.Summaries[check(i, n)], events.Summary{From: now.Add(-time.Duration(back) * day).Truncate(day), Up: events.Millis(day)})
-			}
-		}
-	}
-	f.Catalog.Pages = []events.StatusPage{page}
-	say := func(at time.Time, stage customer.Stage, title, text string) {
-		f.Now = at
-		u, err := f.Write(customer.Request{Incident: f.Pages()[0].Incidents[0].ID, Stage: stage, Title: title, Text: text}, "ann", text)
-		if f.Updates = append(f.Updates, u); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, o := range []struct {
-		back, component, checks, minutes int
-		title, text                      string
-	}{
-		{54, 0, 1, 19, "Slow pages in some regions", "A network provider fixed a routing fault."},
-		{9, 3, 2, 41, "Card payments were declined", "Our payment provider had an outage. Invoices were not affected."},
-		{2, 2, 1, 26, "Errors at checkout", "A database ran out of connections. We raised the limit."},
-	} {
-		from, lasted := now.Add(-time.Duration(o.back)*day), time.Duration(o.minutes)*time.Minute
-		for n := range o.checks {
-			f.Outages = append(f.Outages, customer.Outage{ID: fmt.Sprint(o.back, n), Check: check(o.component, n), From: from, Until: from.Add(lasted)})
-			f.Summaries[check(o.component, n)][o.back].Down = events.Millis(lasted)
-		}
-		say(from.Add(time.Hour), customer.Resolved, o.title, o.text)
-	}
-	past := now.Add(-26 * day).Truncate(day)
-	f.Maintenance = []customer.Planned{{Page: "shop", Maintenance: customer.Maintenance{
-		ID: "m", Text: "Faster search", From: past, Until: past.Add(time.Hour), Components: []string{"Shopping/Search"},
-	}}}
-	next := now.Add(7 * day).Truncate(day).Add(4 * time.Hour)
-	f.Silences = []events.Silence{{Pattern: "h3", From: next, Until: next.Add(time.Hour), Because: "public: payment system upgrade"}}
-	f.Outages = append(f.Outages, customer.Outage{ID: "now", Check: check(2, 0), From: now.Add(-23 * time.Minute)})
-	say(now.Add(-16*time.Minute), customer.Investigating, "Some orders fail at checkout", "Some customers see an error when they place an order. We are looking into it.")
-	say(now.Add(-5*time.Minute), customer.Identified, "", "A database is not accepting connections, and we are switching to its standby. If your order failed, you were not charged.")
-	f.Now = now
-	return f
-}
-
-// exported serves the files of the story as any web server would, and returns their address.
-func exported(t *testing.T, now time.Time) string {
-	f, dir := shopStory(t, now), t.TempDir()
+// exported serves the files of a story as any web server would, and returns their address.
+func exported(t *testing.T, f *customer.Facts) string {
+	dir := t.TempDir()
 	files, err := site.Files(&f.Pages()[0], &f.Catalog.Pages[0])
 	if err == nil {
 		err = statuspage.Export(dir, files)
@@ -100,7 +40,7 @@ func exported(t *testing.T, now time.Time) string {
 // The page fits a desk and a phone, shows times in the visitor's zone, and turns grey when nobody exports it any more.
 func TestStatusPagePictures(t *testing.T) {
 	now := time.Now().UTC()
-	url, b := exported(t, now), newTab(t, 1280, 900)
+	url, b := exported(t, shopStory(t, now, "")), newTab(t, 1280, 900)
 	if *pictures != "" {
 		b.visit(url)
 		b.save(filepath.Join(*pictures, "status-page.png"))
@@ -128,7 +68,7 @@ func TestStatusPagePictures(t *testing.T) {
 		t.Errorf("in Tokyo it says: %s", text)
 	}
 	for age, stale := range map[time.Duration]bool{5 * time.Minute: false, 11 * time.Minute: true} {
-		b.visit(exported(t, time.Now().Add(-age)))
+		b.visit(exported(t, shopStory(t, time.Now().Add(-age), "")))
 		b.until("the script", `document.querySelector(".foot").innerText.includes("Asia/Tokyo")`)
 		text := b.text(".now") + b.text(".components")
 		if strings.Contains(text, "out of date") != stale || strings.Contains(text, "Operational") == stale ||
@@ -137,6 +77,46 @@ func TestStatusPagePictures(t *testing.T) {
 		}
 		b.picture(fmt.Sprint("after", age))
 	}
+	b.wantNoErrors()
+}
+
+// A German page fits, with a withdrawn incident and two nights of maintenance. "Get updates" needs no script, and leads to no XML.
+func TestStatusPageInGerman(t *testing.T) {
+	url, b := exported(t, shopStory(t, time.Now().UTC(), "de")), newTab(t, 1280, 900)
+	for _, width := range []int{1280, 390} {
+		b.resize(width, 900)
+		for page, texts := range map[string][]string{
+			"":         {"Einige Dienste sind gestört", "Zurückgezogen", "Anstehende Wartung", "99,9"},
+			"history/": {"Zurückgezogen", "Geplant", "Abgesagt"},
+			"updates/": {"https://lists.example.com/shop", url + "feed.atom", url + "badge/einkaufen-webshop.svg"},
+		} {
+			b.visit(url + page)
+			b.until("the visitor's zone", `document.querySelector(".foot").innerText.includes("Ihre Zeitzone")`)
+			for _, text := range texts {
+				if !strings.Contains(b.text("main"), text) {
+					t.Errorf("%q lacks %q: %s", page, text, b.text("main"))
+				}
+			}
+			if eval[int](b, "document.documentElement.scrollWidth") > width {
+				t.Errorf("%q is wider than %d pixels", page, width)
+			}
+			b.picture(fmt.Sprint(strings.TrimSuffix(page, "/"), width))
+		}
+	}
+	b.visit(url)
+	nights := eval[[]string](b, `[...document.querySelectorAll(".planned time[data-until]")].map(t => t.innerText)`)
+	if len(nights) != 2 || !regexp.MustCompile(`^\w\w\., \d+\. `).MatchString(nights[0]) {
+		t.Errorf("the nights: %q", nights)
+	}
+	b.withoutScripts()
+	b.visit(url)
+	b.do("get updates", chromedp.Click(".brand .btn"))
+	b.until("the ways to follow", `!!document.querySelector(".ways")`)
+	links := eval[[]string](b, `[...document.querySelectorAll(".ways a")].map(a => a.href)`)
+	if text := b.text("main"); len(links) != 1 || !strings.Contains(text, "…/feed.atom") || !strings.Contains(text, "Ersetzen Sie die Punkte") {
+		t.Errorf("without a script it has the links %q, and says: %s", links, text)
+	}
+	b.picture("updates-without-script")
 	b.wantNoErrors()
 }
 
