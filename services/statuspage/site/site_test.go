@@ -24,7 +24,7 @@ func filesWith(t *testing.T, text string) map[string][]byte {
 	t.Helper()
 	own := map[string]string{} // for the page's own words, which are text, too
 	if strings.HasPrefix(text, "own") {
-		for _, k := range allKeys(t) {
+		for _, k := range words.Keys() {
 			own[k] = text + words.Words{}.Say(words.Key(k))
 		}
 	}

@@ -2,7 +2,6 @@ package site
 
 import (
 	"html"
-	"os"
 	"path"
 	"regexp"
 	"strings"
@@ -13,19 +12,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-// allKeys returns the keys that the manual promises. A test of internal/words keeps that table complete.
-func allKeys(t *testing.T) (all []string) {
-	t.Helper()
-	manual, err := os.ReadFile("../../../docs/reference/status-words.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, row := range regexp.MustCompile("\n\\| `(\\w+)`").FindAllSubmatch(manual, -1) {
-		all = append(all, string(row[1]))
-	}
-	return all
-}
 
 // readable finds what people read in a file, by its extension.
 var readable = map[string]*regexp.Regexp{
@@ -95,7 +81,7 @@ func allSaid(t *testing.T, language string, own map[string]string) map[string]bo
 func TestAllWordsHaveKeys(t *testing.T) {
 	t.Parallel()
 	own, placeholders := map[string]string{}, regexp.MustCompile(`\{\w+\}`)
-	for _, k := range allKeys(t) {
+	for _, k := range words.Keys() {
 		own[k] = "⟦" + k + "⟧" + strings.Join(placeholders.FindAllString(words.Words{}.Say(words.Key(k)), -1), " ")
 	}
 	own["months"], own["weekdays"] = strings.Repeat("⟦months⟧,", 11)+"⟦months⟧", strings.Repeat("⟦weekdays⟧,", 6)+"⟦weekdays⟧"
@@ -125,7 +111,7 @@ func TestGermanHasNoEnglish(t *testing.T) {
 	}
 	english := map[string]bool{}
 	for _, language := range []string{"en", "de"} {
-		for _, k := range allKeys(t) {
+		for _, k := range words.Keys() {
 			for _, w := range wordsIn(words.Words{Language: language}.Say(words.Key(k))) {
 				english[w] = language == "en"
 			}
