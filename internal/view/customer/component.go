@@ -201,14 +201,16 @@ type named struct {
 
 func (c *tracked) named() named { return named{c.ID, c.Key, c.label()} }
 
-// byKey returns the component that somebody has named, even if the page has never had it.
-func (r *Record) byKey(key string) named {
+// byKey returns the component that somebody has named. One that the Record has never had is added as gone.
+func (m *maker) byKey(key string) named {
 	for _, is := range []func(*tracked) bool{func(c *tracked) bool { return c.Key == key }, func(c *tracked) bool { return c.ID == key }} {
-		if i := slices.IndexFunc(r.Components, is); i >= 0 {
-			return r.Components[i].named()
+		if i := slices.IndexFunc(m.Components, is); i >= 0 {
+			return m.Components[i].named()
 		}
 	}
-	return (&tracked{ID: key, Key: key}).named()
+	c := m.add(key)
+	c.Key, c.Gone = key, m.now
+	return c.named()
 }
 
 func patternsOf(c events.Component) string {

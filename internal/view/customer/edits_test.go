@@ -218,3 +218,13 @@ func TestOnlyStoredEntriesAreShown(t *testing.T) {
 		t.Errorf("when nothing could be read: %+v", p)
 	}
 }
+
+// A person writes about an incident that no node has stored yet, and an edit takes its check away at once.
+func TestUpdateOfAnIncidentThatWasNeverStored(t *testing.T) {
+	w := newWorld(t)
+	w.down(0, card)
+	w.Now = at(3)
+	w.write(3, Request{Incident: w.Advanced().Pages()[0].Incidents[0].ID, Stage: Identified, Text: "We switch to the standby."})
+	w.component(1).Checks = []string{"www2"}
+	w.want(10, "operational operational; over identified@3 closed@5")
+}

@@ -69,10 +69,10 @@ func (m *maker) show() Page {
 		}
 	}
 	slices.SortStableFunc(p.Incidents, func(a, b Incident) int { return b.Began.Compare(a.Began) })
-	states, worst := map[string]State{}, Operational
+	states := map[string]State{}
 	for _, i := range p.Incidents {
 		for _, a := range i.Affected {
-			states[a.ID], worst = worse(states[a.ID], a.Now), worse(worst, a.Now)
+			states[a.ID] = worse(states[a.ID], a.Now)
 		}
 	}
 	for _, c := range m.Components {
@@ -84,11 +84,7 @@ func (m *maker) show() Page {
 		one.Days, one.Available = m.days(c, one.State)
 		p.Components = append(p.Components, one)
 	}
-	switch p.State = Overall(p.Components); {
-	case p.State.Down():
-	case worst.Down(): // Format 3 has let a person name a component that the Record has never had.
-		p.State = Partial
-	case p.State != Unknown && slices.ContainsFunc(p.Incidents, Incident.Open):
+	if p.State = Overall(p.Components); worse(p.State, InMaintenance) == InMaintenance && slices.ContainsFunc(p.Incidents, Incident.Open) {
 		p.State = InIncident
 	}
 	return p

@@ -149,7 +149,7 @@ func (r *reader) judge(p *Page, i *Incident) {
 	}
 	for _, a := range i.Affected {
 		if a.Now.Down() && !slices.ContainsFunc(p.Components, func(c Component) bool { return c.ID == a.ID && worse(c.State, a.Now) == c.State }) {
-			r.Fatalf("%+v is better than in %+v", p.Components, i)
+			r.Fatalf("the row of %s is better than its state in %+v", a.Component, i)
 		}
 	}
 	recovery := func(o Outage) bool { return o.Until.Equal(i.Ended) && !o.Removed }

@@ -66,6 +66,11 @@ func (s *story) down() bool {
 	return slices.ContainsFunc(s.Parts, func(p *part) bool { return p.Measured.Down() })
 }
 
+// measured reports whether it has had an outage.
+func (s *story) measured() bool {
+	return slices.ContainsFunc(s.Parts, func(p *part) bool { return p.Measured != "" })
+}
+
 // latest returns the time of the last entry.
 func (s *story) latest() time.Time {
 	if len(s.Entries) == 0 {

@@ -132,7 +132,7 @@ func (m *maker) calm(by time.Time) {
 			continue
 		}
 		e := told{Time: at, Stage: Resolved, Text: m.words.Say(words.RecoveredText)}
-		if slices.ContainsFunc(s.Parts, func(p *part) bool { return p.Lost }) {
+		if !s.measured() || slices.ContainsFunc(s.Parts, func(p *part) bool { return p.Lost }) {
 			e.Ending, e.Text = Closed, m.words.Say(words.ClosedText)
 		}
 		s.end(s.Recovered, e.Ending)
@@ -143,20 +143,20 @@ func (m *maker) calm(by time.Time) {
 // written applies what a person wrote.
 func (m *maker) written(u Update) {
 	s := m.incident(u.Incident)
-	if s == nil { // Without Opens, format 3 has computed the incident from outages that aren't the page's any more.
+	if s == nil {
 		s = m.begin(u.Incident, u.Time)
-		if s.ByHand, s.Held = u.Opens, u.Opens; !u.Opens {
-			s.Ended = u.Time
+		if s.ByHand, s.Held = u.Opens, u.Opens; !u.Opens { // It lost its checks before it was stored.
+			s.Recovered = u.Time
 		}
 	}
-	e, orphan := told{ID: u.ID, Time: u.Time, Stage: u.Stage}, !s.ByHand && s.Recovered.IsZero() && !s.down()
+	e := told{ID: u.ID, Time: u.Time, Stage: u.Stage}
 	switch {
 	case s.Ending == Withdrawn:
 	case u.Withdraws:
 		e.Ending = Withdrawn
 		s.end(cmp.Or(s.Ended, u.Time), Withdrawn)
-	case orphan:
-		s.Ended = moment.Later(s.Ended, u.Time)
+	case m.first && !s.ByHand && !s.measured(): // Format 3 has shown it as over, and nobody is to get a late end.
+		s.Ended = u.Time
 	// An outage was on its way while a person resolved it. For format 3, any update during an outage lets it end by itself.
 	case s.down() && (u.Stage == Resolved || m.plain && !s.ByHand):
 		s.Held = false
