@@ -140,7 +140,7 @@ func audited(r customer.Request, i *customer.Incident, by string) store.AuditEnt
 	case r.Corrects != "":
 		e.Action = "corrected"
 	case r.Stage == customer.Withdraw:
-		e.Action = "withdrew"
+		e.Action, e.Detail = "withdrew", i.Title
 	case r.Stage == customer.Resolved:
 		e.Action = "resolved"
 	}
