@@ -15,11 +15,12 @@ import (
 )
 
 type incidentCmd struct {
-	List    incidentListCmd    `cmd:"" default:"withargs" help:"List the open incidents, or show one with its updates."`
-	Open    incidentOpenCmd    `cmd:"" help:"Open an incident on a status page."`
-	Update  incidentUpdateCmd  `cmd:"" help:"Add an update to an incident."`
-	Resolve incidentResolveCmd `cmd:"" help:"Add the last update to an incident."`
-	Correct incidentCorrectCmd `cmd:"" help:"Correct the text of an update. The page marks it as corrected."`
+	List     incidentListCmd     `cmd:"" default:"withargs" help:"List the open incidents, or show one with its updates."`
+	Open     incidentOpenCmd     `cmd:"" help:"Open an incident on a status page."`
+	Update   incidentUpdateCmd   `cmd:"" help:"Add an update to an incident."`
+	Resolve  incidentResolveCmd  `cmd:"" help:"Add the last update to an incident."`
+	Withdraw incidentWithdrawCmd `cmd:"" help:"Mark an incident as a mistake. It stays on the page, but no longer counts for its availability."`
+	Correct  incidentCorrectCmd  `cmd:"" help:"Correct the text of an update. The page marks it as corrected."`
 }
 
 // affects has the flags with which people declare the state of components.
@@ -62,6 +63,16 @@ type incidentResolveCmd struct {
 // Run resolves an incident.
 func (c incidentResolveCmd) Run(a *app) error {
 	return a.writeIncident(customer.Request{Incident: c.ID, Stage: customer.Resolved, Text: c.Text})
+}
+
+type incidentWithdrawCmd struct {
+	ID   string `arg:"" help:"The incident, as dmonitor incident list --all shows it."`
+	Text string `arg:"" optional:"" help:"What customers should know (default: We reported this incident by mistake.)"`
+}
+
+// Run withdraws an incident.
+func (c incidentWithdrawCmd) Run(a *app) error {
+	return a.writeIncident(customer.Request{Incident: c.ID, Stage: customer.Withdraw, Text: c.Text})
 }
 
 type incidentCorrectCmd struct {
@@ -108,9 +119,9 @@ func (a *app) writeIncident(r customer.Request) error {
 }
 
 func (a *app) printIncident(i *customer.Incident) {
-	fmt.Fprintf(a.stdout, "Incident %s on %s, %s: %s\n", i.ID, i.Page, i.Stage, i.Title)
+	fmt.Fprintf(a.stdout, "Incident %s on %s, %s: %s\n", i.ID, i.Page, strings.ToLower(i.Words()), i.Title)
 	for _, c := range i.Affected {
-		fmt.Fprintf(a.stdout, "  %s: %s\n", c.Component, strings.ToLower(c.Now.Words()))
+		fmt.Fprintf(a.stdout, "  %s: %s\n", c.Named(), strings.ToLower(c.Now.Words()))
 	}
 	for _, e := range slices.Backward(i.Entries) {
 		by := "measured"
@@ -120,13 +131,13 @@ func (a *app) printIncident(i *customer.Incident) {
 		if !e.Corrected.IsZero() {
 			by += ", corrected"
 		}
-		fmt.Fprintf(a.stdout, "  %s  %s (%s)\n    %s\n", moment(e.Time), e.Stage, by, strings.ReplaceAll(e.Text, "\n", "\n    "))
+		fmt.Fprintf(a.stdout, "  %s  %s (%s)\n    %s\n", moment(e.Time), strings.ToLower(e.Words()), by, strings.ReplaceAll(e.Text, "\n", "\n    "))
 	}
 }
 
 type incidentListCmd struct {
 	ID   string `arg:"" optional:"" help:"Show this incident with its updates."`
-	All  bool   `help:"Also the resolved ones of the last 90 days."`
+	All  bool   `help:"Also those of the last 90 days that are over."`
 	JSON bool   `name:"json" help:"Print as JSON."`
 }
 
@@ -161,7 +172,7 @@ func (c incidentListCmd) Run(a *app) error {
 	default:
 		var rows [][]string
 		for _, i := range all {
-			rows = append(rows, []string{i.ID, i.Page, string(i.Stage), moment(i.Began), i.Title})
+			rows = append(rows, []string{i.ID, i.Page, strings.ToLower(i.Words()), moment(i.Began), i.Title})
 		}
 		table(a.stdout, []string{"ID", "PAGE", "STATUS", "BEGAN", "TITLE"}, rows)
 	}

@@ -9,7 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/incident"
 	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -18,7 +20,8 @@ type silenceCmd struct {
 	Pattern string `arg:"" help:"HOST/TEST, or HOST for all its checks. Both may have the wildcards * and ?, in quotes: 'www.*/http'. @GROUP stands for the hosts of a group."`
 	For     string `required:"" placeholder:"TIME" help:"Duration, such as 30m, 2h or 3d; at most 90 days."`
 	From    string `placeholder:"TIME" help:"Begin later: \"tue 22:00\", \"2026-12-24 18:00\", \"tomorrow 09:00\", or 2h for in two hours."`
-	Because string `placeholder:"TEXT" help:"The reason, for the others."`
+	Because string `placeholder:"TEXT" help:"The reason, for the others. If it begins with public:, status pages announce the rest as maintenance."`
+	DryRun  bool   `help:"Print what would be silenced, and what customers would see. Store nothing, and run no command."`
 
 	command []string // what follows --
 }
@@ -26,6 +29,7 @@ type silenceCmd struct {
 // Help is shown under the command's flags.
 func (silenceCmd) Help() string {
 	return "The checks still run, but their outages cause no notifications. If a check is still down when the silence ends, people are notified then.\n" +
+		"A silence hides nothing on status pages: the command says what customers will see.\n" +
 		"For regular maintenance, use the file _maintenance in the host's folder.\n\n" +
 		"A command may follow after --. The silence then ends when the command ends. Input, output, signals and the exit code pass through.\n" +
 		"If the silence can't be stored, the command doesn't run.\n\n" +
@@ -39,13 +43,10 @@ func (c silenceCmd) Run(a *app) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	}
-	if len(c.command) > 0 {
+	if len(c.command) > 0 && !c.DryRun {
 		return c.around(a, o)
 	}
-	s, err := a.silence(a.stdout, o)
-	if err == nil {
-		fmt.Fprintf(a.stdout, "To remove it: dmonitor unsilence %s\n", s.ID)
-	}
+	_, err = c.silence(a, a.stdout, o)
 	return err
 }
 
@@ -66,34 +67,56 @@ func (c silenceCmd) order(now time.Time) (events.Order, error) {
 	return o, nil
 }
 
-// silence stores a silence, and prints which checks it covers.
-func (a *app) silence(w io.Writer, o events.Order) (*events.Silence, error) {
+// silence stores a silence, unless it is a dry run. It prints which checks it covers, and what customers see.
+func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silence, error) {
 	b, _, err := a.connect()
 	if err != nil {
 		return nil, err
 	}
 	defer closeBus(b)
-	done, err := a.do(b, o, nil)
-	if err != nil {
-		return nil, err
+	done := bus.Done{Silence: new(incident.SilenceOf(o, time.Now()))}
+	if !c.DryRun {
+		if done, err = a.do(b, o, nil); err != nil {
+			return nil, err
+		}
 	}
 	s := done.Silence
-	if o.Kind == events.OrderPlan {
+	switch {
+	case c.DryRun:
+		fmt.Fprintf(w, "Would silence %s from %s until %s. Nothing was stored.\n", s.Pattern, moment(s.From), moment(s.Until))
+	case o.Kind == events.OrderPlan:
 		fmt.Fprintf(w, "Planned a silence of %s from %s until %s.\n", s.Pattern, moment(s.From), moment(s.Until))
-	} else {
+	default:
 		fmt.Fprintf(w, "Silenced %s until %s.\n", s.Pattern, moment(s.Until))
 	}
-	switch meant, err := view.Matching(a.ctx, b, s.Pattern); {
+	a.printMatching(w, b, s.Pattern)
+	if !c.DryRun && len(c.command) == 0 {
+		fmt.Fprintf(w, "To remove it: dmonitor unsilence %s\n", s.ID)
+	}
+	outlook, err := incident.Foresee(a.ctx, b, *s, time.Now(), true)
+	switch {
+	case err != nil && c.DryRun:
+		return nil, logGone(err)
+	case err != nil:
+		fmt.Fprintln(w, incident.Unforeseen)
+	}
+	for _, one := range outlook {
+		fmt.Fprintln(w, strings.Join(one.Sentences, "\n  "))
+	}
+	return s, nil
+}
+
+func (a *app) printMatching(w io.Writer, b *bus.Bus, pattern string) {
+	switch meant, err := view.Matching(a.ctx, b, pattern); {
 	case err != nil:
 		fmt.Fprintln(w, "  The list of these checks can't be read now.")
-	case len(meant) == 0 && strings.HasPrefix(s.Pattern, events.GroupPrefix):
+	case len(meant) == 0 && strings.HasPrefix(pattern, events.GroupPrefix):
 		fmt.Fprintln(w, "  WARNING  no check matches; dmonitor groups lists the groups")
 	case len(meant) == 0:
 		fmt.Fprintln(w, "  WARNING  no check matches; write HOST/TEST or HOST, with the names in hosts.d")
 	default:
 		fmt.Fprintf(w, "  %s: %s\n", events.Count(len(meant), "check"), someOf(meant))
 	}
-	return s, nil
 }
 
 // someOf names the first few checks.

@@ -33,7 +33,7 @@ func (c silenceCmd) around(a *app, o events.Order) error {
 	defer stop()
 	steady := *a // A signal must not leave a silence behind.
 	steady.ctx = context.WithoutCancel(a.ctx)
-	s, err := steady.silence(a.stderr, o)
+	s, err := c.silence(&steady, a.stderr, o)
 	if err != nil {
 		return fmt.Errorf("%s was not run: %w", c.command[0], err)
 	}
