@@ -101,6 +101,24 @@ func (e IncidentUpdatesStatus) Valid() bool {
 	}
 }
 
+// Defines values for IncidentEnding.
+const (
+	IncidentEndingClosed    IncidentEnding = "closed"
+	IncidentEndingWithdrawn IncidentEnding = "withdrawn"
+)
+
+// Valid indicates whether the value is a known member of the IncidentEnding enum.
+func (e IncidentEnding) Valid() bool {
+	switch e {
+	case IncidentEndingClosed:
+		return true
+	case IncidentEndingWithdrawn:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for IncidentImpact.
 const (
 	Major       IncidentImpact = "major"
@@ -143,6 +161,27 @@ func (e OutageState) Valid() bool {
 	}
 }
 
+// Defines values for OutlookSees.
+const (
+	OutlookSeesIncident    OutlookSees = "incident"
+	OutlookSeesMaintenance OutlookSees = "maintenance"
+	OutlookSeesNothing     OutlookSees = "nothing"
+)
+
+// Valid indicates whether the value is a known member of the OutlookSees enum.
+func (e OutlookSees) Valid() bool {
+	switch e {
+	case OutlookSeesIncident:
+		return true
+	case OutlookSeesMaintenance:
+		return true
+	case OutlookSeesNothing:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for OpenIncidentJSONBodyStatus.
 const (
 	OpenIncidentJSONBodyStatusIdentified    OpenIncidentJSONBodyStatus = "identified"
@@ -170,6 +209,7 @@ const (
 	UpdateIncidentJSONBodyStatusInvestigating UpdateIncidentJSONBodyStatus = "investigating"
 	UpdateIncidentJSONBodyStatusMonitoring    UpdateIncidentJSONBodyStatus = "monitoring"
 	UpdateIncidentJSONBodyStatusResolved      UpdateIncidentJSONBodyStatus = "resolved"
+	UpdateIncidentJSONBodyStatusWithdrawn     UpdateIncidentJSONBodyStatus = "withdrawn"
 )
 
 // Valid indicates whether the value is a known member of the UpdateIncidentJSONBodyStatus enum.
@@ -182,6 +222,8 @@ func (e UpdateIncidentJSONBodyStatus) Valid() bool {
 	case UpdateIncidentJSONBodyStatusMonitoring:
 		return true
 	case UpdateIncidentJSONBodyStatusResolved:
+		return true
+	case UpdateIncidentJSONBodyStatusWithdrawn:
 		return true
 	default:
 		return false
@@ -523,6 +565,7 @@ type Incident struct {
 	Automatic  bool      `json:"automatic"`
 	Began      time.Time `json:"began"`
 	Components []struct {
+		// Name Its key in the page's file.
 		Name string `json:"name"`
 
 		// State The state of components. One that a person declares is partial by default, and never shows as better than the measured one.
@@ -533,30 +576,41 @@ type Incident struct {
 	} `json:"components"`
 
 	// Down One of its outages isn't over.
-	Down   bool           `json:"down"`
-	Ended  *time.Time     `json:"ended,omitempty"`
-	Id     string         `json:"id"`
-	Page   string         `json:"page"`
+	Down  bool       `json:"down"`
+	Ended *time.Time `json:"ended,omitempty"`
+
+	// Ending The incident is over although nobody has seen a recovery; the status is resolved. closed: it has lost its checks. withdrawn: it was a mistake.
+	Ending *IncidentEnding `json:"ending,omitempty"`
+	Id     string          `json:"id"`
+	Page   string          `json:"page"`
+
+	// Status After its checks are up, an automatic incident is monitoring for the page's `after`; at least 5 s, and longer if they flap.
 	Status IncidentStatus `json:"status"`
 	Title  string         `json:"title"`
 
 	// Updates The newest first.
 	Updates []struct {
 		// By Absent: it follows from the outages.
-		By        *string               `json:"by,omitempty"`
-		Corrected *time.Time            `json:"corrected,omitempty"`
-		Id        string                `json:"id"`
-		Status    IncidentUpdatesStatus `json:"status"`
-		Text      string                `json:"text"`
-		Time      time.Time             `json:"time"`
+		By        *string    `json:"by,omitempty"`
+		Corrected *time.Time `json:"corrected,omitempty"`
+
+		// Ending The incident is over although nobody has seen a recovery; the status is resolved. closed: it has lost its checks. withdrawn: it was a mistake.
+		Ending *IncidentEnding       `json:"ending,omitempty"`
+		Id     string                `json:"id"`
+		Status IncidentUpdatesStatus `json:"status"`
+		Text   string                `json:"text"`
+		Time   time.Time             `json:"time"`
 	} `json:"updates"`
 }
 
-// IncidentStatus defines model for Incident.Status.
+// IncidentStatus After its checks are up, an automatic incident is monitoring for the page's `after`; at least 5 s, and longer if they flap.
 type IncidentStatus string
 
 // IncidentUpdatesStatus defines model for Incident.Updates.Status.
 type IncidentUpdatesStatus string
+
+// IncidentEnding The incident is over although nobody has seen a recovery; the status is resolved. closed: it has lost its checks. withdrawn: it was a mistake.
+type IncidentEnding string
 
 // IncidentImpact The state of components. One that a person declares is partial by default, and never shows as better than the measured one.
 type IncidentImpact string
@@ -588,6 +642,24 @@ type Outage struct {
 // OutageState removed: it ended because its check was removed.
 type OutageState string
 
+// Outlook defines model for Outlook.
+type Outlook struct {
+	// Components Their keys in the page's file.
+	Components *[]string `json:"components,omitempty"`
+
+	// Page The page's folder in status.d.
+	Page *string `json:"page,omitempty"`
+
+	// Sees maintenance: the silence announces it. incident: an outage during the silence opens one.
+	Sees OutlookSees `json:"sees"`
+
+	// Sentences The same for people. The wording may change.
+	Sentences []string `json:"sentences"`
+}
+
+// OutlookSees maintenance: the silence announces it. incident: an outage during the silence opens one.
+type OutlookSees string
+
 // Rota defines model for Rota.
 type Rota struct {
 	Rota string `json:"rota"`
@@ -616,10 +688,13 @@ type Silence struct {
 	By      string  `json:"by"`
 
 	// Checks Only in the reply to a new silence: how many checks match now. 0 usually means a typing error.
-	Checks  *int      `json:"checks,omitempty"`
-	From    time.Time `json:"from"`
-	Id      string    `json:"id"`
-	Pattern string    `json:"pattern"`
+	Checks *int `json:"checks,omitempty"`
+
+	// Customers Only in the reply to a new silence: what customers see on status pages. It is absent if there is no status page and the reason isn't public, or if the node can't read that now.
+	Customers *[]Outlook `json:"customers,omitempty"`
+	From      time.Time  `json:"from"`
+	Id        string     `json:"id"`
+	Pattern   string     `json:"pattern"`
 
 	// Planned It begins later.
 	Planned *bool `json:"planned,omitempty"`
@@ -634,6 +709,7 @@ type Silence struct {
 
 // SilenceRequest defines model for SilenceRequest.
 type SilenceRequest struct {
+	// Because If it begins with `public:`, status pages announce the rest as maintenance.
 	Because *string `json:"because,omitempty"`
 
 	// For The length, from 1s to 90d.
@@ -1110,7 +1186,7 @@ type UpdateIncidentJSONBody struct {
 	// Status Without it the status stays.
 	Status *UpdateIncidentJSONBodyStatus `json:"status,omitempty"`
 
-	// Text Only the status resolved may do without it.
+	// Text Only the statuses resolved and withdrawn may do without it.
 	Text *string `json:"text,omitempty"`
 
 	// Title A new title.
@@ -1378,14 +1454,18 @@ type ClientInterface interface {
 	// Corresponds with GET /incidents/{id} (the `GetIncident` operationId).
 	GetIncident(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// UpdateIncidentWithBody Add an update. The status resolved is refused with 409 while the incident's checks are down.
+	// UpdateIncidentWithBody Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
+	//
+	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /incidents/{id}/updates (the `UpdateIncident` operationId).
 	UpdateIncidentWithBody(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// UpdateIncident Add an update. The status resolved is refused with 409 while the incident's checks are down.
+	// UpdateIncident Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
+	//
+	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -1740,7 +1820,9 @@ func (c *Client) GetIncident(ctx context.Context, id string, reqEditors ...Reque
 	return c.Client.Do(req)
 }
 
-// UpdateIncidentWithBody Add an update. The status resolved is refused with 409 while the incident's checks are down.
+// UpdateIncidentWithBody Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
+//
+// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
 //
 // Takes any type of body and a specified content type.
 //
@@ -1757,7 +1839,9 @@ func (c *Client) UpdateIncidentWithBody(ctx context.Context, id string, contentT
 	return c.Client.Do(req)
 }
 
-// UpdateIncident Add an update. The status resolved is refused with 409 while the incident's checks are down.
+// UpdateIncident Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
+//
+// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -3644,14 +3728,18 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /incidents/{id} (the `GetIncident` operationId).
 	GetIncidentWithResponse(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*GetIncidentResponse, error)
 
-	// UpdateIncidentWithBodyWithResponse Add an update. The status resolved is refused with 409 while the incident's checks are down.
+	// UpdateIncidentWithBodyWithResponse Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
+	//
+	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /incidents/{id}/updates (the `UpdateIncident` operationId).
 	UpdateIncidentWithBodyWithResponse(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*UpdateIncidentResponse, error)
 
-	// UpdateIncidentWithResponse Add an update. The status resolved is refused with 409 while the incident's checks are down.
+	// UpdateIncidentWithResponse Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
+	//
+	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -5239,7 +5327,9 @@ func (c *ClientWithResponses) GetIncidentWithResponse(ctx context.Context, id st
 	return ParseGetIncidentResponse(rsp)
 }
 
-// UpdateIncidentWithBodyWithResponse Add an update. The status resolved is refused with 409 while the incident's checks are down.
+// UpdateIncidentWithBodyWithResponse Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
+//
+// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -5252,7 +5342,9 @@ func (c *ClientWithResponses) UpdateIncidentWithBodyWithResponse(ctx context.Con
 	return ParseUpdateIncidentResponse(rsp)
 }
 
-// UpdateIncidentWithResponse Add an update. The status resolved is refused with 409 while the incident's checks are down.
+// UpdateIncidentWithResponse Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
+//
+// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

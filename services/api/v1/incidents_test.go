@@ -2,6 +2,7 @@ package v1
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,7 +31,29 @@ func TestIncidents(t *testing.T) {
 	var open page[customer.Incident]
 	s.must(json.Unmarshal([]byte(s.expect("viewer", "GET /incidents", "", 200, `"total":1`, "Problem with Cards")), &open))
 	s.expect("operator", "POST /incidents/"+open.Items[0].ID+"/updates", `{"status":"resolved"}`, 409)
-	if all, err := store.NewAudit(s.bus).List(t.Context(), store.AuditFilter{Kind: store.AuditIncident, By: "operator"}); err != nil || len(all) != 3 {
+	s.expect("operator", "POST /incidents/"+open.Items[0].ID+"/updates", `{"status":"withdrawn"}`, 409)
+	s.expect("web", "POST "+one+"/updates", `{"status":"withdrawn"}`, 403)
+	s.expect("operator", "POST "+one+"/updates", `{"status":"withdrawn"}`, 201, `"status":"resolved"`, `"ending":"withdrawn"`, "by mistake")
+	s.expect("operator", "POST "+one+"/updates", `{"text":"More"}`, 422, "was withdrawn")
+	if all, err := store.NewAudit(s.bus).List(t.Context(), store.AuditFilter{Kind: store.AuditIncident, By: "operator"}); err != nil || len(all) != 4 {
 		t.Errorf("the audit has %+v (%v)", all, err)
 	}
+}
+
+// The reply to a silence says what customers see, and names no recipient.
+func TestSilenceSaysWhatCustomersSee(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	if body := s.expect("operator", "POST /silences", `{"pattern":"db1","for":"1h"}`, 201); strings.Contains(body, "customers") {
+		t.Errorf("without a status page: %s", body)
+	}
+	s.must(s.bus.PutContribution(t.Context(), events.Contribution{Node: "pages", Time: time.Now(), Pages: []events.StatusPage{{
+		Name: "shop", Title: "Shop", Recipients: []string{"list@example.com"}, Components: []events.Component{{Name: "Web", Checks: []string{"web2", "shop"}}},
+	}}}))
+	s.expect("operator", "POST /silences", `{"pattern":"db1","for":"1h"}`, 201, `"customers":[{"sees":"nothing"`)
+	body := s.expect("web", "POST /silences", `{"pattern":"web2","for":"1h"}`, 201, `{"sees":"incident","page":"shop","components":["Web"]`, "ask an operator")
+	if strings.Contains(body, "list@") {
+		t.Errorf("it names a recipient: %s", body)
+	}
+	s.expect("operator", "POST /silences", `{"pattern":"web1","for":"1h","because":"public: New router"}`, 201, `"sees":"maintenance"`, "New router")
 }

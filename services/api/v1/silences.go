@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/incident"
 	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -52,6 +54,8 @@ type silenceRequest struct {
 type newSilence struct {
 	view.Silence
 	Checks *int `json:"checks,omitempty"` // that it covers now; nil: they can't be counted
+
+	Customers []customer.Outlook `json:"customers,omitempty"` // none: there is no status page, or that can't be read
 }
 
 func (s *Server) addSilence(ctx context.Context, c *call) (reply, error) {
@@ -74,6 +78,8 @@ func (s *Server) addSilence(ctx context.Context, c *call) (reply, error) {
 	if checks, err := view.Matching(ctx, s.o.Bus, o.Pattern); err == nil {
 		added.Checks = new(len(checks))
 	}
+	// The silence is stored, so an error must not make a script repeat it.
+	added.Customers, _ = incident.Foresee(ctx, s.o.Bus, *done.Silence, s.o.Now(), c.who.Can(access.Operator, access.Everything))
 	return replyJSON(http.StatusCreated, added)
 }
 

@@ -64,7 +64,10 @@ paths:
   /incidents/{id}/updates:
     post:
       operationId: updateIncident
-      summary: Add an update. The status resolved is refused with 409 while the incident's checks are down.
+      summary: Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
+      description: >-
+        The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no
+        further updates. That is refused with 422 until all nodes have a version that knows it.
       x-role: operator
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}, example: 7k2m4x}
@@ -75,8 +78,8 @@ paths:
             schema:
               type: object
               properties:
-                status: {type: string, enum: [investigating, identified, monitoring, resolved], description: Without it the status stays.}
-                text: {type: string, maxLength: 4000, description: Only the status resolved may do without it.}
+                status: {type: string, enum: [investigating, identified, monitoring, resolved, withdrawn], description: Without it the status stays.}
+                text: {type: string, maxLength: 4000, description: Only the statuses resolved and withdrawn may do without it.}
                 title: {type: string, maxLength: 150, description: A new title.}
                 components: {type: array, items: {type: string}}
                 impact: {$ref: "#/components/schemas/IncidentImpact"}
@@ -119,6 +122,10 @@ schemas:
     type: string
     enum: [operational, partial, major]
     description: The state of components. One that a person declares is partial by default, and never shows as better than the measured one.
+  IncidentEnding:
+    type: string
+    enum: [closed, withdrawn]
+    description: "The incident is over although nobody has seen a recovery; the status is resolved. closed: it has lost its checks. withdrawn: it was a mistake."
   Incident:
     type: object
     required: [id, page, title, status, automatic, down, began, components, updates]
@@ -126,7 +133,11 @@ schemas:
       id: {type: string}
       page: {type: string}
       title: {type: string}
-      status: {type: string, enum: [investigating, identified, monitoring, resolved]}
+      status:
+        type: string
+        enum: [investigating, identified, monitoring, resolved]
+        description: After its checks are up, an automatic incident is monitoring for the page's `after`; at least 5 s, and longer if they flap.
+      ending: {$ref: "#/components/schemas/IncidentEnding"}
       automatic: {type: boolean, description: An outage opened it.}
       down: {type: boolean, description: One of its outages isn't over.}
       began: {type: string, format: date-time}
@@ -137,7 +148,7 @@ schemas:
           type: object
           required: [name, state, worst]
           properties:
-            name: {type: string}
+            name: {type: string, description: Its key in the page's file.}
             state: {$ref: "#/components/schemas/IncidentImpact"}
             worst: {$ref: "#/components/schemas/IncidentImpact"}
       updates:
@@ -150,6 +161,7 @@ schemas:
             id: {type: string}
             time: {type: string, format: date-time}
             status: {type: string, enum: [detected, investigating, identified, monitoring, resolved]}
+            ending: {$ref: "#/components/schemas/IncidentEnding"}
             text: {type: string}
             by: {type: string, description: "Absent: it follows from the outages."}
             corrected: {type: string, format: date-time}

@@ -63,7 +63,7 @@ schemas:
       from:
         type: string
         description: "A later start, at most 180 days ahead: 2026-12-24T18:00:00Z, or `tue 22:00 Europe/Berlin`. Without a zone it is UTC."
-      because: {type: string, maxLength: 1024}
+      because: {type: string, maxLength: 1024, description: "If it begins with `public:`, status pages announce the rest as maintenance."}
   Silence:
     type: object
     required: [id, pattern, from, until, by, active]
@@ -78,4 +78,21 @@ schemas:
       active: {type: boolean}
       planned: {type: boolean, description: It begins later.}
       checks: {type: integer, description: "Only in the reply to a new silence: how many checks match now. 0 usually means a typing error."}
+      customers:
+        type: array
+        description: >-
+          Only in the reply to a new silence: what customers see on status pages. It is absent if there is no status page and the reason isn't
+          public, or if the node can't read that now.
+        items: {$ref: "#/components/schemas/Outlook"}
       v: {type: integer, description: The version of the message.}
+  Outlook:
+    type: object
+    required: [sees, sentences]
+    properties:
+      sees:
+        type: string
+        enum: [maintenance, incident, nothing]
+        description: "maintenance: the silence announces it. incident: an outage during the silence opens one."
+      page: {type: string, description: The page's folder in status.d.}
+      components: {type: array, items: {type: string}, description: Their keys in the page's file.}
+      sentences: {type: array, items: {type: string}, description: The same for people. The wording may change.}
