@@ -47,6 +47,10 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 	if !d.mayOrder(w, r, o) {
 		return
 	}
+	customers, asked := d.foresee(w, r, o)
+	if asked {
+		return
+	}
 	var tried triedData
 	if o.Kind == events.OrderTry { // it may take as long as the plugin's timeout
 		if d.watch.withBoard(r.Context(), func(b *board.Board) { o.Nodes = b.NodesFor(*o.Check, now()) }); len(o.Nodes) == 0 {
@@ -69,7 +73,7 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 		slices.SortFunc(tried.Answers, func(a, b events.Result) int { return strings.Compare(a.Node, b.Node) })
 		d.show(w, http.StatusOK, d.frame(r, "tried", tried))
 	default:
-		d.goBack(w, r, who.Name, report(o, done))
+		d.goBack(w, r, who.Name, strings.Join(append([]string{report(o, done)}, customers...), " "))
 	}
 }
 

@@ -105,7 +105,7 @@ func (f frame) Tabs() []tab {
 	return []tab{
 		{"Overview", "/", is("overview", "host", "check", "why", "add", "edit", "tried")},
 		{"Outages", "/outages", is("outages", "outage")},
-		{"Silences", "/silences", is("silences")},
+		{"Silences", "/silences", is("silences", "confirm")},
 		{"On call", "/oncall", is("oncall")},
 		{"Notifications", "/notices", is("notices", "trial")},
 		{"Reports", "/reports", is("reports")},

@@ -83,7 +83,11 @@ func (d incidentDesk) write(w http.ResponseWriter, r *http.Request, who access.P
 	}
 	i, err := d.desk.Write(detached(r), sent, who.Name)
 	if err == nil {
-		d.goBack(w, r, who.Name, "Published on the page "+i.Page+": "+i.Title)
+		did := "Published"
+		if sent.Stage == customer.Withdraw {
+			did = "Withdrawn"
+		}
+		d.goBack(w, r, who.Name, did+" on the page "+i.Page+": "+i.Title)
 		return
 	}
 	data, unread := d.list(r)

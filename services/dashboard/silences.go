@@ -8,6 +8,7 @@ import (
 
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -16,7 +17,9 @@ const mostEnded = 10
 
 // silencesData is the data of the page about silences and maintenance.
 type silencesData struct {
-	Pattern     string     // for the form
+	Pattern     string  // for the form
+	Private     outlook // of the pattern, with a reason that isn't public
+	Public      outlook
 	Current     []silenced // active ones first, then planned ones
 	Pager       pager
 	Ended       []events.Silence
@@ -60,12 +63,14 @@ func (d *Dashboard) silences(r *http.Request) (any, error) {
 	data.Ended = data.Ended[:min(len(data.Ended), mostEnded)]
 	var current []events.Silence
 	current, data.Pager = paged(r.URL, append(active, planned...))
+	facts := customer.Facts{Now: at, Silences: slices.Concat(active, planned)}
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {
 		for _, s := range current {
 			data.Current = append(data.Current, withChecks(s, b))
 		}
-		data.Maintenance = maintenanceOf(b.Known(), at)
+		facts.Catalog, data.Maintenance = b.Known(), maintenanceOf(b.Known(), at)
 	})
+	data.Private, data.Public = preview(&facts, d.person(r), data.Pattern)
 	for i := range data.Current {
 		data.Current[i].Unmatched = data.Current[i].Unmatched && ready // until then, some checks may be unknown
 	}

@@ -66,6 +66,8 @@ func TestOrders(t *testing.T) {
 		h.use(api + " .menu summary")
 		h.write(api+" [name=because]", "new pool")
 		h.use(api + ` [value="4h"]`)
+		says("#customers", "an incident for Checkout")
+		h.use(".narrow .btn.main")
 		says(api+".acked", "by ann: new pool")
 		h.use(`.top a[href$="silences"]`)
 		h.use(`button[aria-label="Remove the silence of api.example.com"]`)
@@ -83,5 +85,41 @@ func TestOrders(t *testing.T) {
 	b.until("the silence is planned", fmt.Sprintf(`[...document.querySelectorAll("[data-silence]")].some((li) => {
 		const [from, until] = [...li.querySelectorAll("time")].map((el) => Date.parse(el.dateTime));
 		return li.innerText.includes("@mail") && li.innerText.includes("planned") && from === Date.parse(%q) && until - from === 9e6; })`, start))
+	b.wantNoErrors()
+}
+
+// On a phone, an operator reads what customers will see before she plans a silence. Then she withdraws an incident.
+func TestCustomersOnAPhone(t *testing.T) {
+	s := newScene(t, "fra")
+	s.configure()
+	b := newTab(t, 390, 800)
+	b.enter(s)
+	h := b.mouseHand()
+	look := func(name, element, text string) {
+		t.Helper()
+		b.says(element, text)
+		if wide := eval[int](b, `document.documentElement.scrollWidth`); wide > 390 {
+			t.Errorf("%s is %d pixels wide", name, wide)
+		}
+		b.picture(name)
+	}
+	b.open(s.url + "/silences?pattern=api.example.com")
+	look("form", "#customers", "an incident for Checkout")
+	eval[string](b, `document.getElementById("new").from.value = new Date(Date.now() + 2 * 864e5).toISOString().slice(0, 16)`)
+	h.write("#new [name=because]", "public: We replace disks.")
+	h.use("#new button")
+	look("question", ".narrow #customers", `the maintenance "We replace disks." for Checkout`)
+	h.use(".narrow .btn.main")
+	b.says(".done", "Planned a silence")
+	look("done", ".done", "the maintenance")
+
+	b.open(s.url + "/incidents")
+	h.use("#page-shop summary")
+	h.write("#page-shop [name=title]", "Card payments fail")
+	h.use("#page-shop .btn.main")
+	h.use(".withdraw summary")
+	look("withdraw", ".withdraw", "no longer counts")
+	h.use(".withdraw button")
+	look("withdrawn", ".incident-card .tag", "Withdrawn")
 	b.wantNoErrors()
 }
