@@ -25,7 +25,7 @@ func (d *Desk) Logs(ctx context.Context, cat events.Catalog) (customer.Facts, er
 	f.Now = d.now() // An outage is judged by its age, so the time must not be later than the reading.
 	f.SetCatalog(cat)
 	err := d.readRecords(ctx) // first, so that the updates which they name are read
-	if err == nil && slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil }) {
+	if err == nil && (f.Unread || slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil })) {
 		err = d.readFormat3(ctx)
 	}
 	if err == nil {
@@ -38,7 +38,7 @@ func (d *Desk) Logs(ctx context.Context, cat events.Catalog) (customer.Facts, er
 	return *f, err
 }
 
-// readFormat3 reads what only the first record of a page needs.
+// readFormat3 reads what a record needs after an upgrade.
 func (d *Desk) readFormat3(ctx context.Context) error {
 	stored, err := d.store.Departures(ctx)
 	if err != nil {

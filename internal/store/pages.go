@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -31,15 +32,9 @@ type StoredPage struct {
 
 // Pages returns the records that were stored after a sequence, the oldest first. It needs no majority.
 func (s Incidents) Pages(ctx context.Context, after uint64) (all []StoredPage, err error) {
-	var entries []bus.Entry
-	err = s.raw.Entries(ctx, events.StreamRecords, events.RecordSubject(pageRecord, "*"), after, time.Time{}, func(e bus.Entry) { entries = append(entries, e) })
-	for _, e := range entries {
-		p, err := unpackPage(strings.TrimPrefix(e.Subject, events.RecordSubject(pageRecord, "")), e)
-		if err != nil {
-			return all, err
-		}
-		all = append(all, p)
-	}
+	err = s.raw.Entries(ctx, events.StreamRecords, events.RecordSubject(pageRecord, "*"), after, time.Time{}, func(e bus.Entry) {
+		all = append(all, unpackPage(strings.TrimPrefix(e.Subject, events.RecordSubject(pageRecord, "")), e))
+	})
 	return all, err
 }
 
@@ -49,23 +44,16 @@ func (s Incidents) Page(ctx context.Context, name string) (StoredPage, error) {
 	if err != nil || e.Seq == 0 {
 		return StoredPage{Name: name}, err
 	}
-	return unpackPage(name, e)
+	return unpackPage(name, e), nil
 }
 
-func unpackPage(name string, e bus.Entry) (StoredPage, error) {
-	var data []byte
+// unpackPage returns an empty Record for one that it can't decode, so that the other pages go on. Facts.Unreadable reports it.
+func unpackPage(name string, e bus.Entry) StoredPage {
 	var r customer.Record
-	in, err := gzip.NewReader(bytes.NewReader(e.Data))
-	if err == nil {
-		data, err = io.ReadAll(io.LimitReader(in, mostPage))
+	if in, err := gzip.NewReader(bytes.NewReader(e.Data)); err != nil || json.NewDecoder(io.LimitReader(in, mostPage)).Decode(&r) != nil {
+		r = customer.Record{}
 	}
-	if err == nil {
-		r, err = decode[customer.Record](data)
-	}
-	if err != nil {
-		return StoredPage{}, fmt.Errorf("read the record of the status page %s: %w", name, err)
-	}
-	return StoredPage{name, &r, e.Seq}, nil
+	return StoredPage{name, &r, e.Seq}
 }
 
 // CatchUp waits until this node's copies of the logs have all that a record is made of. It needs a majority.

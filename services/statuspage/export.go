@@ -1,6 +1,7 @@
 package statuspage
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,7 +64,7 @@ func currentFacts(ctx context.Context, b *bus.Bus, cat events.Catalog) (customer
 	if err == nil { // That may have taken long.
 		f, err = desk.Logs(ctx, cat)
 	}
-	if f.Summaries = summaries; err == nil {
+	if f.Summaries, err = summaries, cmp.Or(err, f.Unreadable()); err == nil {
 		_, err = desk.AddStates(ctx, &f)
 	}
 	return f, err

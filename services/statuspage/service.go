@@ -53,8 +53,8 @@ type Service struct {
 	sites   atomic.Pointer[[]*servedSite] // nil: the configuration isn't known yet
 	changed chan struct{}
 
-	ask      chan struct{} // for watchUpgrade
-	upgraded atomic.Bool   // no node has format 3
+	ask   chan struct{}        // for watchUpgrade
+	older atomic.Pointer[bool] // a node has format 3; nil: not asked yet
 
 	mu          sync.Mutex
 	uncommitted map[events.Check]decision
@@ -188,7 +188,7 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 	} else if f.States = nil; f.Now.Sub(s.asked) < statesLast {
 		f.States = s.states
 	}
-	f.Summaries, f.Summed, f.Older = s.summaries, s.whole, !s.upgraded.Load()
+	f.Summaries, f.Summed, err = s.summaries, s.whole, errors.Join(err, f.Unreadable())
 	sure := !s.addUncommitted(&f) && unread == nil && (committed || unknown != nil) // An outage that isn't committed may get another id.
 	if !sure || !slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil }) {
 		_, _ = s.show(&f) // Storing may take long. The last show returns the same error.
@@ -225,6 +225,14 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 
 // publish stores what has happened. Whether the upgrade is over matters only while something happens, so it is asked then.
 func (s *Service) publish(ctx context.Context, f *customer.Facts) error {
+	if s.older.Load() == nil && len(f.Records) > 0 { // A first record doesn't depend on the answer.
+		if err := s.askFormats(ctx); err != nil {
+			return err
+		}
+	}
+	if older := s.older.Load(); older != nil {
+		f.Older = *older
+	}
 	err := s.desk.Publish(ctx, f)
 	if !maps.Equal(s.seen, f.Records) {
 		select {
@@ -244,10 +252,16 @@ func (s *Service) watchUpgrade(ctx context.Context) {
 			return
 		case <-s.ask:
 		}
-		if older, err := s.desk.Older(ctx); err == nil {
-			s.upgraded.Store(!older)
-		}
+		_ = s.askFormats(ctx) // The last answer stays.
 	}
+}
+
+func (s *Service) askFormats(ctx context.Context) error {
+	older, err := s.desk.Older(ctx)
+	if err == nil {
+		s.older.Store(&older)
+	}
+	return err
 }
 
 // show makes the files of the pages that have changed, and serves them from now on.
@@ -280,9 +294,13 @@ func (s *Service) report(err error) {
 		s.failing = time.Now()
 		s.o.Log.Debug().Err(err).Msg("can't update the status pages; trying again")
 	case time.Since(s.failing) > problemAfter:
+		remedy := "are more than half of the nodes up? The node tries again by itself"
+		if errors.Is(err, customer.ErrUnreadable) {
+			remedy = "upgrade this node, or rename the page's folder in status.d: it then gets its past from the history"
+		}
 		s.o.Problems.Report(key, events.Problem{
 			Kind: "status-page", Text: "this node can't update its status pages, or notify their recipients: " + err.Error(),
-			Remedy: "are more than half of the nodes up? The node tries again by itself",
+			Remedy: remedy,
 		})
 	}
 }

@@ -20,6 +20,7 @@ type work struct {
 	Notes      []Note    `json:"notes"` // the oldest first
 
 	known time.Time // see occurrence
+	ahead bool      // it hasn't begun
 }
 
 func (w *work) has(s Step) bool {
@@ -44,26 +45,30 @@ func (w *work) affects(component string) bool {
 	return slices.ContainsFunc(w.Components, func(c named) bool { return c.ID == component })
 }
 
+func (w *work) goesOnAs(o *work) bool { return w.Text == o.Text && w.touches(o) && w.affectsSame(o) }
+
 // successors says, in this order, what an announcement has become after an edit.
 var successors = []func(was, now *work) bool{
-	func(was, now *work) bool { return was.Text == now.Text && was.touches(now) && was.affectsSame(now) },
+	func(was, now *work) bool { return was.goesOnAs(now) && was.Until.Equal(now.Until) },
+	(*work).goesOnAs,
 	func(was, now *work) bool { return was.Text == now.Text && was.touches(now) },
 	func(was, now *work) bool { return was.Until.Equal(now.Until) && was.affectsSame(now) },
-	func(was, now *work) bool { return was.Text == now.Text && !was.has(Begun) && was.affectsSame(now) },
+	func(was, now *work) bool { return was.Text == now.Text && was.ahead && was.affectsSame(now) },
 }
 
 // announce adds to the Record what is announced, moved, begun and over.
 func (m *maker) announce() {
-	if m.first {
-		m.adopt()
-	}
+	m.adopt()
 	described := m.described()
 	m.cover(described)
 	wanted := m.wanted(described)
 	next := map[*work]*work{}
-	for n, follows := range successors {
+	for _, was := range m.Record.Maintenance {
+		was.ahead = was.From.After(m.now)
+	}
+	for _, follows := range successors {
 		for _, was := range m.Record.Maintenance {
-			if next[was] != nil || !was.ended().IsZero() || n > 1 && !was.Until.After(m.now) {
+			if next[was] != nil || !was.ended().IsZero() {
 				continue
 			}
 			if i := slices.IndexFunc(wanted, func(now *work) bool { return follows(was, now) }); i >= 0 {
@@ -78,7 +83,9 @@ func (m *maker) announce() {
 		}
 	}
 	for _, w := range wanted {
-		if !w.From.After(m.now.Add(Ahead)) {
+		// A node whose clock is ahead may have completed it.
+		over := func(o *work) bool { return o.goesOnAs(w) && o.has(Completed) && o.Until.Equal(w.Until) }
+		if !w.From.After(m.now.Add(Ahead)) && !slices.ContainsFunc(m.Record.Maintenance, over) {
 			m.introduce(w)
 		}
 	}
@@ -97,7 +104,7 @@ func (m *maker) wanted(described []coverage) (joined []*work) {
 		w.Components = append(w.Components, m.component(c.Component).named())
 	}
 	for _, w := range all {
-		i := slices.IndexFunc(joined, func(o *work) bool { return successors[0](o, w) })
+		i := slices.IndexFunc(joined, func(o *work) bool { return o.goesOnAs(w) })
 		// A window that recurs without a pause would get a later end every day.
 		if i < 0 || w.From.Equal(joined[i].Until) && w.known.Before(w.From) {
 			joined = append(joined, w)
@@ -125,8 +132,15 @@ func (m *maker) introduce(w *work) {
 		}
 	}
 	m.note(w, Announced, stamp(moment.Earlier(at, moment.Earlier(w.From, m.now))))
-	w.Notes[0].Quiet = !m.first && w.From.Sub(m.now) < soon
+	w.Notes[0].Quiet = !m.first && (w.From.Sub(m.now) < soon || m.nextNight(w))
 	m.revise(w, w)
+}
+
+// nextNight reports whether maintenance is only one more night of a line that was announced before, and has come into range.
+func (m *maker) nextNight(w *work) bool {
+	return w.From.After(m.now.Add(Ahead-day)) && slices.ContainsFunc(m.Record.Maintenance, func(o *work) bool {
+		return o.ahead && o.Text == w.Text && o.affectsSame(w) && o.ended().IsZero() && w.From.Sub(o.From).Abs() < 2*day
+	})
 }
 
 // revise makes maintenance what is described now, which is nil if nothing is.
@@ -184,10 +198,13 @@ func labels(components []named) (all []string) {
 	return all
 }
 
-// adopt puts the maintenance that format 3 has stored into the first Record.
+// adopt adds the maintenance that format 3 has stored: to the first Record, and after a time in which only such nodes ran.
 func (m *maker) adopt() {
 	for _, p := range m.Planned {
-		if p.Page != m.page.Name {
+		missed := p.Until.After(m.Changed) && !p.Until.After(m.now) && !slices.ContainsFunc(m.Record.Maintenance, func(w *work) bool {
+			return w.ID == p.ID || w.Text == p.Text && w.touches(&work{From: p.From, Until: p.Until})
+		})
+		if p.Page != m.page.Name || !m.first && !missed {
 			continue
 		}
 		w := &work{ID: p.ID, Text: p.Text, From: stamp(p.From), Until: stamp(p.Until)}

@@ -55,6 +55,10 @@ func TestNightlyWindowIsAnnouncedInOneMail(t *testing.T) {
 		t.Errorf("%d nights; %s", len(p.Maintenance), w.Notices()[1].Bulletin.Text)
 	}
 	w.wantMails("Planned maintenance: backup", "Maintenance moved: backup")
+	w.page(12 * 60) // One more night has come into range.
+	if w.wantMails(); len(w.Pages()[0].Maintenance) != 15 || len(w.Records["shop"].Sets) != 1 {
+		t.Errorf("%s", w.Records["shop"].Encode())
+	}
 }
 
 // All nodes were off for the maintenance.
@@ -112,4 +116,74 @@ func TestFirstRecord(t *testing.T) {
 	w.wantMails("Resolved: Problem with Web")
 	w.page(100)
 	w.wantMails("Resolved: Problem with Web", "Maintenance in progress: more disks")
+}
+
+// What was announced for a check stays announced, whatever happens to the maintenance later.
+func TestPastOfMaintenanceStays(t *testing.T) {
+	w := newWorld(t)
+	line := events.Window{From: at(0), Until: at(120), Because: "public: upgrade"}
+	w.window("www1", -60, line)
+	w.window("www2", -60, line)
+	w.silence("pay", 0, 240, "public: move")
+	w.page(0)
+	w.down(5, www1)
+	w.down(5, card)
+	w.up(30, www1)
+	w.window("www1", 40)
+	w.want(40, "maintenance maintenance")
+	w.silence("pay", 200, 9*24*60, "public: move")
+	w.page(200)
+	for minute := 24 * 60; minute < 9*24*60; minute += 24 * 60 {
+		w.Summaries, w.Summed = map[events.Check][]events.Summary{www1: nil, www2: nil, card: nil}, at(minute)
+		w.want(minute, "operational maintenance")
+	}
+}
+
+func TestOneHostAfterTheOther(t *testing.T) {
+	w := newWorld(t)
+	w.window("www1", -60, events.Window{From: at(0), Until: at(60), Because: "public: upgrade"})
+	w.window("www2", -60, events.Window{From: at(60), Until: at(120), Because: "public: upgrade"})
+	for _, minute := range []int{-60, 0, 60, 120} {
+		w.page(minute)
+	}
+	w.wantMails("Planned maintenance: upgrade", "Maintenance in progress: upgrade", "Maintenance completed: upgrade", "Maintenance in progress: upgrade",
+		"Maintenance completed: upgrade")
+}
+
+// An outage that customers know of stays in its incident.
+func TestLateMaintenanceEndsNoIncident(t *testing.T) {
+	w := newWorld(t)
+	w.down(0, card)
+	w.page(2)
+	w.window("pay", 1, events.Window{From: at(0), Until: at(60), Because: "public: x"})
+	w.want(10, "operational major; open detected@2")
+	w.want(70, "operational major; open detected@2")
+}
+
+func TestClockThatWasAhead(t *testing.T) {
+	w := newWorld(t)
+	w.silence("pay", 0, 60, "public: disks")
+	for _, minute := range []int{0, 25 * 60, 1, 25 * 60, 2} {
+		w.page(minute)
+	}
+	if p := w.want(3, "operational maintenance"); len(p.Maintenance) != 1 {
+		t.Errorf("%+v", p.Maintenance)
+	}
+	w.Summaries, w.Summed = map[events.Check][]events.Summary{www1: nil, www2: nil, card: nil}, at(120*24*60)
+	w.page(120 * 24 * 60)
+	w.page(100)
+	w.down(101, card)
+	w.want(105, "operational major; open detected@103")
+}
+
+// Only nodes of format 3 ran for a while.
+func TestBackAndForth(t *testing.T) {
+	w := newWorld(t)
+	w.Planned = []Planned{{Maintenance{ID: "m", Text: "disks", From: at(30), Until: at(50), Components: []string{"Pay/Cards"}}, "shop", []events.Check{card}}}
+	w.down(31, card)
+	w.up(45, card)
+	w.page(100)
+	if p := w.want(101, "operational operational"); len(p.Maintenance) != 1 {
+		t.Errorf("%+v", p.Maintenance)
+	}
 }

@@ -52,6 +52,9 @@ func (m *maker) bulletins(since time.Time) (all []events.Bulletin) {
 		}
 		i := m.shown(s, nil)
 		for _, e := range slices.Backward(i.Entries) {
+			if slices.ContainsFunc(s.Entries, func(t told) bool { return t.ID == e.ID && t.Quiet }) {
+				continue
+			}
 			lines := []string{e.Text, ""}
 			if len(i.Affected) > 0 {
 				lines = append(lines, affected(i.Labels()))

@@ -23,15 +23,12 @@ type tracked struct {
 	Gone     time.Time `json:"gone,omitzero"`
 
 	Since     time.Time `json:"since,omitzero"`     // its outages up to then are in the incidents
-	Carried   time.Time `json:"carried,omitzero"`   // when it was last edited during an incident
 	Recovered time.Time `json:"recovered,omitzero"` // when its last outage ended
 	Relapses  int       `json:"relapses,omitempty"` // how often in a row it has failed again soon after that
 
 	Members []member         `json:"members,omitempty"` // none: always the checks that it has now
 	Counted time.Time        `json:"counted"`           // the days before are in Days
 	Days    map[string]tally `json:"days,omitempty"`    // by date
-
-	edited bool // its Meaning has changed just now
 }
 
 // member is the time in which a component had a check. The zero time is an open end.
@@ -146,10 +143,7 @@ func (m *maker) mean(c *tracked, meaning string) {
 	}
 	var from time.Time
 	if c.Meaning = meaning; !m.first {
-		c.Since, c.edited = moment.Later(c.Since, m.now), true
-	}
-	if _, p := m.openWith(c); p != nil && p.Measured.Down() {
-		c.Carried = c.Since
+		c.Since = moment.Later(c.Since, m.now)
 	}
 	if len(c.Members) > 0 {
 		from = m.now

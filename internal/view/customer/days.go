@@ -57,11 +57,13 @@ func (m *maker) count() {
 		}
 		c.Days, c.Counted = m.tallies(c), until
 		maps.DeleteFunc(c.Days, func(d string, _ tally) bool { return d < date(m.firstDay()) || d >= date(until) })
-		c.Since = moment.Later(c.Since, until) // No outage before is looked at again, so its maintenance can go.
 		c.Members = slices.DeleteFunc(c.Members, func(one member) bool { return !one.Until.IsZero() && one.Until.Before(until) })
-		m.Covers = slices.DeleteFunc(m.Covers, func(one coverage) bool {
-			return one.Component == c.ID && one.Until.Before(until.Add(-events.MaxPageAfter))
-		})
+		c.Since = moment.Later(c.Since, until.Add(-wrongClock)) // No outage that ended before is looked at again.
+		needed := until.Add(-wrongClock)
+		for _, sp := range m.spans(c) {
+			needed = moment.Earlier(needed, sp.outage.From)
+		}
+		m.Covers = slices.DeleteFunc(m.Covers, func(one coverage) bool { return one.Component == c.ID && one.Until.Before(needed) })
 	}
 }
 

@@ -11,5 +11,5 @@
 //   - The first Record of a page gets the past from the log of outages, with the ids that format 3 computed.
 //
 // What may go wrong: an outage whose events are committed only after a later change of its component is in no incident. It still counts for the
-// availability.
+// availability. A clock that is months ahead makes a page drop its past, as it does the logs.
 package customer

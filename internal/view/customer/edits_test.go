@@ -228,3 +228,49 @@ func TestUpdateOfAnIncidentThatWasNeverStored(t *testing.T) {
 	w.component(1).Checks = []string{"www2"}
 	w.want(10, "operational operational; over identified@3 closed@5")
 }
+
+// The end follows from the outages that were in the incident, whatever else the edit changes.
+func TestWhichEnding(t *testing.T) {
+	w := newWorld(t)
+	w.down(0, www1)
+	w.page(3)
+	w.up(10, www1)
+	w.Catalog.Checks[events.Check{Host: "www3", Test: "https"}] = events.Definition{}
+	w.page(11)
+	w.down(100, www1)
+	w.down(100, www2)
+	w.page(103)
+	w.component(0).Checks = []string{"www2"}
+	w.page(104)
+	w.up(105, www2)
+	w.want(120, "operational operational; over detected@2 resolved@12; over detected@102 closed@107")
+}
+
+// Outages that are too short for an incident still keep one open.
+func TestNoEndWhileChecksFail(t *testing.T) {
+	w := newWorld(t)
+	w.down(0, card)
+	for minute := 4; minute < 100; minute += 2 {
+		w.up(minute, card)
+		w.page(minute)
+		w.down(minute+1, card)
+	}
+	w.want(100, "operational major; open detected@2")
+}
+
+func TestSecondComponentSoonAfterTheFirst(t *testing.T) {
+	w := newWorld(t)
+	w.down(0, www1)
+	w.down(1, card)
+	w.page(2)
+	w.want(3, "partial major; open detected@2 detected@3")
+	w.wantMails("Detected: Problem with Web")
+}
+
+func TestRecordOfANewerRelease(t *testing.T) {
+	w := newWorld(t)
+	w.Records["shop"].V++
+	if p := w.page(0); !p.Unread || p.State != Unknown || len(w.Advance()) > 0 || w.Unreadable() == nil {
+		t.Errorf("%+v", p)
+	}
+}

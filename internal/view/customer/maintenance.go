@@ -58,7 +58,7 @@ var steps = map[Step]struct{ label, text words.Key }{
 // Key returns the step as customers read it.
 func (s Step) Key() words.Key { return steps[s].label }
 
-// Planned is maintenance that has begun, as format 3 stored it. Only the first Record of a page needs it.
+// Planned is maintenance that has begun, as format 3 stored it.
 type Planned struct {
 	Maintenance
 	Page   string         `json:"page"`

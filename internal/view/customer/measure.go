@@ -19,20 +19,22 @@ type span struct {
 // spans returns the outages of a component that the Record doesn't have in full yet.
 func (m *maker) spans(c *tracked) (all []span) {
 	after, announced := m.page.After.Duration(), m.planned(c)
+	_, p := m.openWith(c)
 	for _, o := range m.outages[c.ID] {
 		i := interval{stamp(o.From), cmp.Or(stamp(o.Until), never)}
 		if !i.until.After(c.Since) {
 			continue
 		}
-		for _, planned := range announced(o.Check) { // Maintenance that begins later doesn't end an incident.
+		if p != nil && slices.Contains(p.Outages, o.ID) { // Neither maintenance nor a longer after takes it out of its incident.
+			all = append(all, span{i, c.Since, o})
+			continue
+		}
+		for _, planned := range announced(o.Check) {
 			if planned.until.After(i.from) && !planned.from.After(i.from.Add(after)) {
 				i.from = planned.until
 			}
 		}
 		shown := i.from.Add(after)
-		if i.has(c.Carried) { // A longer after doesn't end it either.
-			shown = c.Carried
-		}
 		for _, one := range c.Members {
 			if one.Check == o.Check && one.Until.IsZero() {
 				i.from = moment.Later(i.from, one.From)
@@ -94,17 +96,29 @@ func (m *maker) marks(c *tracked) (all []mark) {
 			all[i].state = all[i+1].state
 		}
 	}
-	if _, p := m.openWith(c); p != nil && p.Measured.Down() && (len(all) == 0 || all[0].at.After(c.Since)) {
-		all = slices.Insert(all, 0, mark{at: c.Since, component: c, state: Operational, lost: !m.recovered(c, p)})
+	if _, p := m.openWith(c); p != nil && p.Measured.Down() {
+		if last := m.dropEnded(c, p); len(all) == 0 || all[0].at.After(c.Since) {
+			all = slices.Insert(all, 0, mark{at: last, component: c, state: Operational})
+		}
 	}
 	return all
 }
 
-// recovered reports whether a component that has no outage left has recovered, just before an edit or by a clock that is behind.
-func (m *maker) recovered(c *tracked, p *part) bool {
-	return !c.edited && slices.ContainsFunc(m.outages[c.ID], func(o Outage) bool {
-		return !o.Removed && o.Until.After(p.Stretches[len(p.Stretches)-1].From) && !o.Until.After(c.Since)
+// dropEnded takes the outages from a part that get no mark: those that an edit has taken from the component, and those that have ended just
+// before an edit or by a clock that is behind. It returns when the last one ended.
+func (m *maker) dropEnded(c *tracked, p *part) (last time.Time) {
+	p.Outages = slices.DeleteFunc(p.Outages, func(id string) bool {
+		o := Outage{Until: c.Since, Removed: true}
+		if i := slices.IndexFunc(m.outages[c.ID], func(o Outage) bool { return o.ID == id }); i >= 0 {
+			o = m.outages[c.ID][i]
+		}
+		ended := !o.Until.IsZero() && !stamp(o.Until).After(c.Since)
+		if ended {
+			p.Lost, last = p.Lost || o.Removed, moment.Later(last, stamp(o.Until))
+		}
+		return ended
 	})
+	return cmp.Or(last, c.Since)
 }
 
 func stateOf(outages int, all bool) State {
@@ -133,7 +147,7 @@ func (m *maker) steady(s *story) time.Time {
 	if m.plain {
 		return s.Recovered
 	}
-	calm, relapses := max(m.page.After.Duration(), shortestCalm), 0
+	calm, relapses := min(max(m.page.After.Duration(), shortestCalm), longestCalm), 0
 	var blips []interval // too short or too young to be shown
 	for _, p := range s.Parts {
 		if c := m.component(p.ID); c != nil && p.Measured != "" {
@@ -143,16 +157,15 @@ func (m *maker) steady(s *story) time.Time {
 			}
 		}
 	}
-	for ; relapses > 0 && calm < longestCalm; relapses-- {
-		calm *= 3
+	longer := calm
+	for ; relapses > 0 && longer < longestCalm; relapses-- {
+		longer *= 3
 	}
-	calm = min(calm, longestCalm)
-	up := s.Recovered
-	for _, i := range union(blips) {
-		if i.until.After(up) && i.from.Before(up.Add(calm)) {
-			up = i.until
+	end := s.Recovered.Add(min(longer, longestCalm))
+	for _, i := range union(blips) { // They get no longer time: among a thousand checks, one is often down for a moment.
+		if i.from.Before(end) {
+			end = moment.Later(end, i.until.Add(calm))
 		}
 	}
-	// Among a thousand checks, one is always down for a moment.
-	return moment.Earlier(up, s.Recovered.Add(longestCalm)).Add(calm)
+	return end
 }

@@ -116,7 +116,8 @@ func (c *calendar) window(w events.Window) []interval {
 type coverage struct {
 	ID        string         `json:"id"` // of the occurrence
 	Component string         `json:"component"`
-	Checks    []events.Check `json:"checks,omitempty"` // sorted; none: all
+	Checks    []events.Check `json:"-"`   // sorted; none: all
+	Set       int            `json:"set"` // where Record.Sets has them: every night has the same
 	From      time.Time      `json:"from"`
 	Until     time.Time      `json:"until"`
 
@@ -134,7 +135,7 @@ func (m *maker) described() (all []coverage) {
 				same := occurrence{interval: interval{stamp(o.from), stamp(o.until)}, text: o.text}
 				if _, ok := at[same]; !ok {
 					id := ID(m.page.Name, o.text, fmt.Sprint(o.from.UnixMilli(), o.until.UnixMilli()))
-					at[same], all = len(all), append(all, coverage{id, c.ID, nil, from, same.until, o})
+					at[same], all = len(all), append(all, coverage{ID: id, Component: c.ID, From: from, Until: same.until, occurrence: o})
 				}
 				one := &all[at[same]]
 				if one.From = moment.Earlier(one.From, from); len(one.Checks) == 0 || one.Checks[len(one.Checks)-1] != check {
@@ -161,11 +162,13 @@ func (m *maker) cover(described []coverage) {
 	}
 	var past []coverage
 	for _, c := range m.Covers {
-		if one := now[key{c.ID, c.Component}]; one != nil && c.Until.After(m.now) {
+		one := now[key{c.ID, c.Component}]
+		if one != nil && c.Until.After(m.now) && (c.From.After(m.now) || slices.Equal(c.Checks, one.Checks)) {
 			one.From = c.From
 			continue
-		} else if one != nil { // It was ended, and is back.
-			one.From = moment.Later(one.From, c.Until)
+		}
+		if one != nil { // It was ended and is back, or it has other checks from now on.
+			one.From = moment.Later(one.From, moment.Earlier(c.Until, m.now))
 		}
 		if c.Until = moment.Earlier(c.Until, m.now); c.Until.After(c.From) {
 			past = append(past, c)
@@ -175,6 +178,16 @@ func (m *maker) cover(described []coverage) {
 	for _, c := range described {
 		if c.Until.After(c.From) && !c.From.After(m.now.Add(Ahead)) {
 			m.Covers = append(m.Covers, c)
+		}
+	}
+}
+
+// shareSets fills Sets from Covers.
+func (r *Record) shareSets() {
+	r.Sets = nil
+	for i, c := range r.Covers {
+		if r.Covers[i].Set = slices.IndexFunc(r.Sets, func(set []events.Check) bool { return slices.Equal(set, c.Checks) }); r.Covers[i].Set < 0 {
+			r.Covers[i].Set, r.Sets = len(r.Sets), append(r.Sets, c.Checks)
 		}
 	}
 }

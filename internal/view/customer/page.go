@@ -46,7 +46,7 @@ func (f *Facts) Pages() []Page {
 	all := make([]Page, len(f.Catalog.Pages))
 	for i := range all {
 		m := f.maker(&f.Catalog.Pages[i])
-		if m.first && !f.Unread {
+		if m.first && !m.unread {
 			m.advance()
 		}
 		all[i] = m.show()
@@ -56,7 +56,7 @@ func (f *Facts) Pages() []Page {
 
 func (m *maker) show() Page {
 	p := Page{
-		Name: m.page.Name, Title: m.page.Title, URL: m.page.URL, Login: m.page.Login, Time: m.now.Truncate(time.Minute), Words: m.words, Unread: m.Unread,
+		Name: m.page.Name, Title: m.page.Title, URL: m.page.URL, Login: m.page.Login, Time: m.now.Truncate(time.Minute), Words: m.words, Unread: m.unread,
 		Incidents: []Incident{}, Maintenance: m.maintenance(),
 	}
 	measured := map[string]State{}
@@ -104,7 +104,7 @@ func Overall(components []Component) State {
 
 // state returns the present state of a component, without what people have declared.
 func (m *maker) state(c *tracked) State {
-	if m.Unread {
+	if m.unread {
 		return Unknown
 	}
 	open := map[events.Check]bool{}

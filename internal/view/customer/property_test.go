@@ -22,6 +22,7 @@ type reader struct {
 	*rapid.T
 	*world
 	minute   int
+	last     time.Time         // when she last read the page
 	told     map[string]string // entries and mails, by their ids
 	reopened map[string]bool   // incidents that a person has updated after their end
 }
@@ -72,8 +73,18 @@ func (r *reader) quiet() {
 		r.Silences[rapid.IntRange(0, n-1).Draw(r.T, "silence")].RemovedBy = "planted"
 		return
 	}
-	from := r.minute + rapid.IntRange(0, 10).Draw(r.T, "from")
-	r.silence(r.check().Host, from, from+rapid.IntRange(1, 20).Draw(r.T, "for"), rapid.SampledFrom([]string{"public:", "public: disks", "planted"}).Draw(r.T, "why"))
+	from, why := r.minute+rapid.IntRange(0, 10).Draw(r.T, "from"), rapid.SampledFrom([]string{"public:", "public: disks", "planted"}).Draw(r.T, "why")
+	until := from + rapid.SampledFrom([]int{1, 5, 20, 6000}).Draw(r.T, "for")
+	switch host := r.check().Host; rapid.IntRange(0, 5).Draw(r.T, "how") {
+	case 0:
+		r.window(host, r.minute, events.Window{From: at(from - 5), Until: at(until), Because: why})
+	case 1:
+		r.window(host, r.minute)
+	case 2:
+		r.Catalog.Hosts["www1"] = events.HostFile{Parents: []string{host}}
+	default:
+		r.silence(rapid.SampledFrom([]string{host, "www*", "@group"}).Draw(r.T, "pattern"), from, until, why)
+	}
 }
 
 func (r *reader) writes() {
@@ -112,6 +123,9 @@ func (r *reader) read() Page {
 	for _, i := range p.Incidents {
 		tell(i.ID, i.Began)
 		for _, e := range i.Entries {
+			if r.told[i.ID+e.ID] == "" && e.Time.Before(r.last) {
+				r.Fatalf("an entry has appeared in the past: %+v", i)
+			}
 			tell(i.ID+e.ID, e.Time, e.Key(), e.Title, e.Text, e.States)
 		}
 		r.judge(&p, &i)
@@ -130,6 +144,7 @@ func (r *reader) read() Page {
 		tell("mail"+n.ID, n.Bulletin.Title, n.Bulletin.Text)
 	}
 	maps.Copy(r.told, now)
+	r.last = r.Now
 	all, _ := json.Marshal(p)
 	if text := fmt.Sprint(now) + string(all); private.MatchString(text) {
 		r.Fatalf("customers read %q in %s", private.FindString(text), text)
@@ -179,7 +194,7 @@ func TestNothingIsRewritten(t *testing.T) {
 			}
 		}
 		r.read()
-		r.minute += 61
+		r.minute += 6020
 		p := r.read()
 		for _, i := range Incidents([]Page{p}, false) {
 			if i.Automatic && !r.reopened[i.ID] {

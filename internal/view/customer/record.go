@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,16 +30,30 @@ type Record struct {
 	Incidents   []*story             `json:"incidents,omitempty"`
 	Maintenance []*work              `json:"maintenance,omitempty"`
 	Covers      []coverage           `json:"covers,omitempty"`
+	Sets        [][]events.Check     `json:"sets,omitempty"`
 	Recipients  map[string]time.Time `json:"recipients,omitempty"` // in lower case: since when each follows the page
 	Forgotten   time.Time            `json:"forgotten,omitzero"`   // the last entry of the incidents that were dropped
 }
 
-// Validate returns an error if this release can't use the record.
-func (r *Record) Validate() error {
-	if r.V != recordVersion {
-		return fmt.Errorf("it has version %d, and this dmonitor knows version %d", r.V, recordVersion)
+// validate returns an error if this release can't use the record.
+func (r *Record) validate() error {
+	if r.V != recordVersion || slices.ContainsFunc(r.Covers, func(c coverage) bool { return c.Set < 0 || c.Set >= len(r.Sets) }) {
+		return errors.New("it is damaged, or a newer dmonitor has written it")
 	}
 	return nil
+}
+
+// ErrUnreadable marks the error of Unreadable.
+var ErrUnreadable = errors.New("can't read the record of a page")
+
+// Unreadable returns an error that names the pages whose Record this release can't use. They say that they don't know their incidents.
+func (f *Facts) Unreadable() (err error) {
+	for _, p := range f.Catalog.Pages {
+		if r := f.Records[p.Name]; r != nil && r.validate() != nil {
+			err = errors.Join(err, fmt.Errorf("%w, %s: %w", ErrUnreadable, p.Name, r.validate()))
+		}
+	}
+	return err
 }
 
 // Encode returns the record as JSON.
@@ -51,11 +66,12 @@ func (r *Record) Encode() []byte {
 type maker struct {
 	*Facts
 	*Record
-	page  *events.StatusPage
-	words words.Words
-	now   time.Time // as it is stored
-	first bool      // the page had no Record
-	plain bool      // incidents must be those that format 3 computes: one for each outage, however soon it follows another
+	page   *events.StatusPage
+	words  words.Words
+	now    time.Time // as it is stored
+	first  bool      // the page had no Record
+	unread bool      // its Record isn't known
+	plain  bool      // incidents must be those that format 3 computes: one for each outage, however soon it follows another
 
 	checks  map[string][]events.Check // by the id of a component
 	outages map[string][]Outage       // the same
@@ -64,14 +80,35 @@ type maker struct {
 func (f *Facts) maker(page *events.StatusPage) *maker {
 	m := &maker{Facts: f, page: page, words: WordsOf(page), now: stamp(f.Now), first: f.Records[page.Name] == nil}
 	m.Record, m.plain = &Record{V: recordVersion, Created: m.now}, m.first || f.Older
-	if !m.first {
+	m.unread = f.Unread || !m.first && f.Records[page.Name].validate() != nil
+	if !m.first && !m.unread {
 		_ = json.Unmarshal(f.Records[page.Name].Encode(), m.Record) // It decodes what it has encoded.
+		for i, c := range m.Covers {
+			m.Covers[i].Checks = m.Sets[c.Set]
+		}
 	}
-	if m.Changed.Sub(m.now) < day { // A node whose clock is behind must not undo what another one has done.
-		m.now = moment.Later(m.now, m.Changed)
-	}
+	m.allowForClocks()
 	m.track()
 	return m
+}
+
+// By how much the last writer's clock may have been ahead.
+const (
+	usualClock = 10 * time.Minute
+	wrongClock = 2 * day
+)
+
+// allowForClocks keeps this node from undoing what one with a faster clock has done. After a clock was wrong by days, the page goes on from now.
+func (m *maker) allowForClocks() {
+	switch ahead := m.Changed.Sub(m.now); {
+	case ahead > wrongClock:
+		for _, c := range m.Components {
+			c.Since, c.Counted = moment.Earlier(c.Since, m.now), moment.Earlier(c.Counted, m.now.Truncate(day))
+		}
+		m.Forgotten = moment.Earlier(m.Forgotten, m.now)
+	case ahead > 0 && ahead < usualClock:
+		m.now = m.Changed
+	}
 }
 
 // WordsOf returns the texts of a page.
@@ -84,6 +121,9 @@ func (f *Facts) Advance() map[string]*Record {
 	changed := map[string]*Record{}
 	for i := range f.Catalog.Pages {
 		m := f.maker(&f.Catalog.Pages[i])
+		if m.unread {
+			continue
+		}
 		if m.advance(); m.first || !bytes.Equal(m.Encode(), f.Records[m.page.Name].Encode()) {
 			m.Changed, changed[m.page.Name] = m.now, m.Record
 		}
@@ -107,6 +147,7 @@ func (m *maker) advance() {
 	m.tell()
 	m.count()
 	m.forget()
+	m.shareSets()
 }
 
 // follow notes since when each recipient follows the page. Nobody gets what was said before.

@@ -31,7 +31,8 @@ type part struct {
 	named
 	Measured  State     `json:"measured,omitempty"` // empty: none of its outages is in the incident
 	Declared  State     `json:"declared,omitempty"`
-	Lost      bool      `json:"lost,omitempty"` // its last outage ended without a recovery
+	Lost      bool      `json:"lost,omitempty"`    // since its last outage appeared, one has gone without a recovery
+	Outages   []string  `json:"outages,omitempty"` // the ids of the first ones that aren't over
 	Stretches []stretch `json:"stretches,omitempty"`
 }
 
@@ -44,8 +45,11 @@ type stretch struct {
 
 func (s stretch) interval() interval { return interval{s.From, cmp.Or(s.Until, never)} }
 
-// mostStretches limits those of one part. Beyond it, the oldest two become one.
-const mostStretches = 200
+// Limits of one part.
+const (
+	mostStretches = 200 // beyond it, the oldest two become one
+	mostOutages   = 200
+)
 
 // told is an entry of an incident.
 type told struct {
@@ -53,9 +57,10 @@ type told struct {
 	Time   time.Time `json:"time"`
 	Stage  Stage     `json:"status"`
 	Ending Ending    `json:"ending,omitempty"`
-	Text   string    `json:"text,omitempty"` // empty: the Update with this id has it
-	Title  string    `json:"title"`          // story.Title at that time
-	States []State   `json:"states"`         // of the parts
+	Text   string    `json:"text,omitempty"`  // empty: the Update with this id has it
+	Title  string    `json:"title"`           // story.Title at that time
+	Quiet  bool      `json:"quiet,omitempty"` // nobody is mailed
+	States []State   `json:"states"`          // of the parts
 
 	found []string // the labels that Text names; nil once the entry is stored
 }
@@ -131,13 +136,23 @@ func (s *story) end(at time.Time, how Ending) {
 	s.Ended, s.Ending, s.Held = moment.Later(at, s.Began), how, false
 	for _, p := range s.Parts {
 		if p.Declared = ""; p.Measured.Down() {
-			p.Measured = Operational
+			p.Measured, p.Outages = Operational, nil
 		}
 		p.settle(at)
 	}
 }
 
 func (p *part) state() State { return worse(worse(Operational, p.Measured), p.Declared) }
+
+// follow notes that an outage has appeared or ended.
+func (p *part) follow(k mark) {
+	switch known := slices.Contains(p.Outages, k.outage); {
+	case k.step() < 0:
+		p.Outages, p.Lost = slices.DeleteFunc(p.Outages, func(id string) bool { return id == k.outage }), p.Lost || k.lost
+	case !known && len(p.Outages) < mostOutages:
+		p.Outages, p.Lost = append(p.Outages, k.outage), false
+	}
+}
 
 // settle notes that the part has had its present state since a time.
 func (p *part) settle(at time.Time) {
@@ -166,19 +181,26 @@ func (r *Record) incident(id string) *story {
 	return nil
 }
 
-// openWith returns the open incident that an outage of a component belongs to, and the component's part in it; nil if there is none. That is
-// the one that has its outages now, or else a person's, or else the oldest.
-func (r *Record) openWith(c *tracked) (found *story, its *part) {
-	for _, s := range r.Incidents {
+// openWith returns the open incident that an outage of a component belongs to, and the component's part in it; nil if there is none.
+func (m *maker) openWith(c *tracked) (found *story, its *part) {
+	best := 0
+	for _, s := range m.Incidents {
 		if !s.open() {
 			continue
 		}
-		switch p := s.part(c.ID); {
+		p, rank := s.part(c.ID), 1
+		switch {
 		case p == nil:
+			continue
 		case p.Measured.Down():
 			return s, p
-		case found == nil || s.ByHand && (!found.ByHand || s.ID < found.ID):
-			found, its = s, p
+		case p.Measured != "" && !s.Held && !m.plain: // It waits for the component to stay up.
+			rank = 3
+		case s.ByHand:
+			rank = 2
+		}
+		if rank > best || rank == best && s.ByHand && s.ID < found.ID {
+			found, its, best = s, p, rank
 		}
 	}
 	return found, its

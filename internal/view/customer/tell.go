@@ -65,7 +65,10 @@ func (m *maker) measured(k mark) {
 	c := k.component
 	s, p := m.openWith(c)
 	wasDown := p != nil && p.Measured.Down()
-	if !wasDown && !k.state.Down() {
+	if !wasDown && !k.state.Down() { // Several outages have ended at once.
+		if p != nil {
+			p.follow(k)
+		}
 		return
 	}
 	if s == nil {
@@ -74,12 +77,10 @@ func (m *maker) measured(k mark) {
 	if k.step() > 0 {
 		s.lastOutage = k.outage
 	}
-	if wasDown && p.Measured == k.state {
-		return
-	}
 	known := p != nil && (s.ByHand || p.Measured != "" && !m.plain && !s.Held) // A component that flaps is no news.
 	p = s.affect(c.named(), m.words)
-	p.Measured, p.Lost, c.Since = k.state, k.lost && !k.state.Down(), k.at
+	p.Measured, c.Since = k.state, moment.Later(c.Since, k.at)
+	p.follow(k)
 	p.settle(cmp.Or(k.from, k.at))
 	switch {
 	case !k.state.Down():
@@ -105,23 +106,20 @@ func (m *maker) incidentFor(k mark) *story {
 	return m.begin(unused(ID(m.page.Name, k.outage), func(id string) bool { return m.incident(id) != nil }), from)
 }
 
-// detected says that a component has failed. Soon after another one, it joins that one's entry, whose words stay if they are stored.
+// detected says that a component has failed. Soon after another one, it joins that one's entry. If that is stored already, it gets its own,
+// but no further mail.
 func (m *maker) detected(s *story, p *part, at time.Time) {
-	found := []string{p.Label}
-	for i, e := range slices.Backward(s.Entries) {
-		switch {
-		case e.Stage != Detected || at.Sub(e.Time) > sameEntry:
-			continue
-		case e.found == nil || slices.Contains(e.found, p.Label):
-			return
-		}
-		e.found = append(e.found, p.Label)
-		e.Text = m.words.Say(words.DetectedText, "components", m.words.List(e.found))
-		s.Entries = slices.Delete(s.Entries, i, i+1)
-		s.say(e)
-		return
+	soon := func(e told) bool { return e.Stage == Detected && at.Sub(e.Time) <= sameEntry }
+	e := told{Time: at, Stage: Detected, Quiet: slices.ContainsFunc(s.Entries, func(e told) bool { return soon(e) && !e.Quiet })}
+	if i := slices.IndexFunc(s.Entries, func(o told) bool { return e.Quiet && soon(o) && o.found != nil }); i >= 0 {
+		e, s.Entries = s.Entries[i], slices.Concat(s.Entries[:i], s.Entries[i+1:])
 	}
-	s.sayMeasured(told{Time: at, Stage: Detected, Text: m.words.Say(words.DetectedText, "components", p.Label), found: found}, at)
+	e.found = added(e.found, p.Label)
+	if e.Text = m.words.Say(words.DetectedText, "components", m.words.List(e.found)); e.ID == "" {
+		s.sayMeasured(e, at)
+	} else {
+		s.say(e)
+	}
 }
 
 // calm ends the incidents whose checks have been up for long enough by a time.
@@ -130,6 +128,13 @@ func (m *maker) calm(by time.Time) {
 		at := m.steady(s)
 		if at.IsZero() || at.After(by) {
 			continue
+		}
+		if !m.plain { // An edit may have shortened the wait.
+			for _, p := range s.Parts {
+				if c := m.component(p.ID); c != nil {
+					at = moment.Later(at, moment.Earlier(c.Since, by))
+				}
+			}
 		}
 		e := told{Time: at, Stage: Resolved, Text: m.words.Say(words.RecoveredText)}
 		if !s.measured() || slices.ContainsFunc(s.Parts, func(p *part) bool { return p.Lost }) {
@@ -164,7 +169,7 @@ func (m *maker) written(u Update) {
 		s.end(u.Time, "")
 	case u.Stage == Resolved: // A person knows how it ended, even if dmonitor doesn't.
 		s.Ending = ""
-	case u.Stage != Resolved && !s.open() && !u.During && u.Time.After(s.latest()):
+	case u.Stage != Resolved && !s.open() && !u.During && !u.Time.Before(s.latest()):
 		s.Ended, s.Ending, s.Held = time.Time{}, "", true
 	}
 	for _, key := range u.Components {
