@@ -39,7 +39,7 @@ func (d *Desk) Publish(ctx context.Context, f *customer.Facts) error {
 	if err != nil {
 		return err
 	}
-	sure.Summaries, sure.Summed, sure.Older, sure.Records = f.Summaries, f.Summed, f.Older, maps.Clone(sure.Records)
+	sure.Summaries, sure.Summed, sure.Older, sure.NewPages, sure.Records = f.Summaries, f.Summed, f.Older, f.NewPages, maps.Clone(sure.Records)
 	for name, p := range stored {
 		sure.Records[name] = p.Record
 	}

@@ -37,8 +37,12 @@ var (
 	braces = regexp.MustCompile(`\{+[^{}]*\}+|\{+\w*|\w*\}+`)
 )
 
-// Check returns an error if a page's own text has a placeholder that Say wouldn't fill. The text may leave some out.
+// Check returns an error if a page's own text has a placeholder that Say wouldn't fill. The text may leave some out. A list of
+// names must be complete.
 func Check(k Key, own string) error {
+	if want := strings.Count(texts[k].en, ",") + 1; (k == months || k == weekdays) && strings.Count(own, ",")+1 != want {
+		return fmt.Errorf("want %d names with commas between them, such as %s", want, texts[k].en)
+	}
 	allowed := placeholder.FindAllString(texts[k].en+texts[k].de, -1)
 	slices.Sort(allowed)
 	allowed = slices.Compact(allowed)

@@ -31,6 +31,7 @@ const (
 
 	Planned       Key = "planned"
 	Moved         Key = "moved"
+	NewEnd        Key = "new_end"
 	Changed       Key = "changed"
 	Begun         Key = "begun"
 	Completed     Key = "completed"
@@ -38,6 +39,7 @@ const (
 	PlannedTitle  Key = "planned_title"
 	PlannedText   Key = "planned_text"
 	MovedText     Key = "moved_text"
+	NewEndText    Key = "new_end_text"
 	ChangedText   Key = "changed_text"
 	BegunText     Key = "begun_text"
 	CompletedText Key = "completed_text"
@@ -81,7 +83,7 @@ var texts = map[Key]text{
 	Withdrawn:     {"Withdrawn", "Zurückgezogen"},
 
 	TitleNone:     {"Service disruption", "Störung"},
-	TitleSome:     {"Problem with {components}", "Störung: {components}"},
+	TitleSome:     {"Problem with {components}", "Störung bei {components}"},
 	TitleMany:     {"Problem with {number} services", "Störung bei {number} Diensten"},
 	DetectedText:  {"Our monitoring found a problem with {components}.", "Unsere Überwachung hat eine Störung erkannt: {components}."},
 	RecoveredText: {"Our monitoring shows that the problem is over.", "Unsere Überwachung zeigt, dass die Störung vorbei ist."},
@@ -93,15 +95,19 @@ var texts = map[Key]text{
 	ResolvedText:  {"This incident is resolved.", "Die Störung ist behoben."},
 	WithdrawnText: {"We reported this incident by mistake.", "Wir haben diese Störung irrtümlich gemeldet."},
 
-	Planned:       {"Planned maintenance", "Geplante Wartung"},
-	Moved:         {"Maintenance moved", "Wartung verschoben"},
-	Changed:       {"Maintenance changed", "Wartung geändert"},
-	Begun:         {"Maintenance in progress", "Wartung läuft"},
-	Completed:     {"Maintenance completed", "Wartung beendet"},
-	CalledOff:     {"Maintenance cancelled", "Wartung abgesagt"},
-	PlannedTitle:  {"Planned maintenance", "Geplante Wartung"},
-	PlannedText:   {"From {from} to {until}.", "Von {from} bis {until}."},
-	MovedText:     {"The new time is from {from} to {until}.", "Der neue Termin ist von {from} bis {until}."},
+	Planned:      {"Planned maintenance", "Geplante Wartung"},
+	Moved:        {"Maintenance moved", "Wartung verschoben"},
+	NewEnd:       {"Maintenance has a new end", "Wartung hat ein neues Ende"},
+	Changed:      {"Maintenance changed", "Wartung geändert"},
+	Begun:        {"Maintenance in progress", "Wartung läuft"},
+	Completed:    {"Maintenance completed", "Wartung beendet"},
+	CalledOff:    {"Maintenance cancelled", "Wartung abgesagt"},
+	PlannedTitle: {"Planned maintenance", "Geplante Wartung"},
+	PlannedText:  {"From {from} to {until}.", "Von {from} bis {until}."},
+	MovedText: {
+		"The maintenance that was planned for {old_from} is now from {from} to {until}.", "Die Wartung, die für {old_from} geplant war, ist jetzt von {from} bis {until}.",
+	},
+	NewEndText:    {"It is now planned until {until}.", "Sie ist jetzt bis {until} geplant."},
 	ChangedText:   {"It now affects {components}, from {from} to {until}.", "Sie betrifft jetzt {components}, von {from} bis {until}."},
 	BegunText:     {"The maintenance has begun. It is planned until {until}.", "Die Wartung hat begonnen. Sie ist bis {until} geplant."},
 	CompletedText: {"The maintenance is over.", "Die Wartung ist beendet."},

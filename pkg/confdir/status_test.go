@@ -39,7 +39,7 @@ func TestStatusPage(t *testing.T) {
 func allWords(text string) string {
 	var b strings.Builder
 	for _, key := range words.Keys() {
-		fmt.Fprintf(&b, "%s: %s\n", key, text)
+		fmt.Fprintf(&b, "%s: %s%s\n", key, text, strings.Repeat(",a", map[string]int{"months": 11, "weekdays": 6}[key]))
 	}
 	return b.String()
 }
@@ -73,7 +73,8 @@ func TestIncludedTextsAreValidWords(t *testing.T) {
 	for _, language := range []string{"en", "de"} {
 		var file strings.Builder
 		for _, key := range words.Keys() {
-			fmt.Fprintf(&file, "%s: %q\n", key, strings.Repeat(words.Words{Language: language}.Say(words.Key(key)), 3))
+			text := words.Words{Language: language}.Say(words.Key(key))
+			fmt.Fprintf(&file, "%s: %q\n", key, text+strings.Repeat("a", 2*len(text)))
 		}
 		if _, problems := readShop(words.File, file.String()); len(problems) > 0 {
 			t.Error(problems.Err())
@@ -127,6 +128,7 @@ func TestMistakesInStatusPages(t *testing.T) {
 		{"words", "title_some:\n  {components}\n", `words:1: YAML takes the {`},
 		{"words", "mail_affected: Touché : {components}", `words:1: not YAML`},
 		{"words", "and: “{first} et {last}”", `words:1: and: a value is in typographic quotes`},
+		{"words", "months: a, b", `words:1: months: want 12 names`},
 		{"words", "and: [a]", `words:1: and: want a text, not a list`},
 		{"words", "and:\n  fr: a", `words:2: and: want a text, not further keys`},
 		{"words", "and:", `words:1: and: has no value`},

@@ -50,7 +50,8 @@ type Service struct {
 	desk    *incident.Desk
 	store   store.Incidents
 	catalog atomic.Pointer[events.Catalog]
-	sites   atomic.Pointer[[]*servedSite] // nil: the configuration isn't known yet
+	initial atomic.Pointer[[]events.StatusPage] // those that there were at the start
+	sites   atomic.Pointer[[]*servedSite]       // nil: the configuration isn't known yet
 	changed chan struct{}
 
 	ask   chan struct{}        // for watchUpgrade
@@ -134,7 +135,11 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 	defer func() { updates.Stop(); silences.Stop(); outages.Stop(); decisions.Stop(); stop() }()
 	group.Go(func() error {
-		return s.o.Bus.FollowCatalog(run, func(c events.Catalog) { s.catalog.Store(&c); s.wake() })
+		return s.o.Bus.FollowCatalog(run, func(c events.Catalog) {
+			s.initial.CompareAndSwap(nil, new(c.Pages))
+			s.catalog.Store(&c)
+			s.wake()
+		})
 	})
 	group.Go(func() error { s.watchUpgrade(run); return nil })
 	group.Go(func() error { s.keepFresh(run); return nil })
@@ -232,6 +237,11 @@ func (s *Service) publish(ctx context.Context, f *customer.Facts) error {
 	}
 	if older := s.older.Load(); older != nil {
 		f.Older = *older
+	}
+	for _, p := range f.Catalog.Pages {
+		if !slices.ContainsFunc(*s.initial.Load(), func(o events.StatusPage) bool { return o.Name == p.Name }) {
+			f.NewPages = append(f.NewPages, p.Name)
+		}
 	}
 	err := s.desk.Publish(ctx, f)
 	if !maps.Equal(s.seen, f.Records) {

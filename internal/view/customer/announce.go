@@ -17,7 +17,8 @@ type work struct {
 	From       time.Time `json:"from"`
 	Until      time.Time `json:"until"`
 	Components []named   `json:"components"`
-	Notes      []Note    `json:"notes"` // the oldest first
+	Adrift     bool      `json:"adrift,omitempty"` // the page has lost its checks after it began, so it ends as planned
+	Notes      []Note    `json:"notes"`            // the oldest first
 
 	known time.Time // see occurrence
 	ahead bool      // it hasn't begun
@@ -125,16 +126,19 @@ func (m *maker) introduce(w *work) {
 	})
 	m.Record.Maintenance = append(m.Record.Maintenance, w)
 	at := m.now
-	if m.first { // Format 3 didn't store that time. It wasn't before the files were written.
+	if m.imports() { // Format 3 didn't store that time. It wasn't before the files were written.
 		at = moment.Later(w.From.Add(-Ahead), m.page.Edited)
 		if w.known.Before(w.From) {
 			at = moment.Later(at, w.known)
 		}
 	}
 	m.note(w, Announced, stamp(moment.Earlier(at, moment.Earlier(w.From, m.now))))
-	w.Notes[0].Quiet = !m.first && (w.From.Sub(m.now) < soon || m.nextNight(w))
+	w.Notes[0].Quiet = !m.imports() && (w.From.Sub(m.now) < soon || m.nextNight(w))
 	m.revise(w, w)
 }
+
+// imports reports whether the maintenance that is described now was on the page before it had a Record.
+func (m *maker) imports() bool { return m.first && !m.New }
 
 // nextNight reports whether maintenance is only one more night of a line that was announced before, and has come into range.
 func (m *maker) nextNight(w *work) bool {
@@ -150,22 +154,29 @@ func (m *maker) revise(w, now *work) {
 		if begun {
 			now.From = w.From
 		}
-		moved, changed := !now.From.Equal(w.From) || !now.Until.Equal(w.Until), now.Text != w.Text || !w.affectsSame(now)
 		if begun && !w.has(Begun) {
 			m.note(w, Begun, w.From)
 		}
+		was := *w
 		w.Text, w.From, w.Until, w.Components = now.Text, now.From, now.Until, now.Components
-		if changed {
+		switch moved := !w.From.Equal(was.From) || !w.Until.Equal(was.Until); {
+		case !w.affectsSame(&was):
 			m.note(w, Changed, m.now)
-		} else if moved {
-			m.note(w, Moved, m.now)
+		case moved && begun:
+			m.note(w, NewEnd, m.now)
+		case moved:
+			m.note(w, Moved, m.now, "old_from", m.words.Moment(was.From))
+		case w.Text != was.Text: // Like a correction, that is no news.
+			m.note(w, Changed, m.now)
+			w.Notes[len(w.Notes)-1].Quiet = true
 		}
 	}
 	if !w.From.After(m.now) && !w.has(Begun) {
 		m.note(w, Begun, w.From)
 	}
-	switch {
-	case now != nil:
+	edited := func(n named) bool { c := m.component(n.ID); return c != nil && c.edited }
+	switch w.Adrift = now == nil && w.has(Begun) && (w.Adrift || slices.ContainsFunc(w.Components, edited)); {
+	case now != nil || w.Adrift && w.Until.After(m.now):
 	case w.has(Begun):
 		w.Until = moment.Later(w.From, moment.Earlier(w.Until, m.now))
 		m.note(w, Completed, w.Until)
@@ -174,19 +185,18 @@ func (m *maker) revise(w, now *work) {
 	}
 }
 
-// note adds a note.
-func (m *maker) note(w *work, s Step, at time.Time) {
+// note adds a note. values has more placeholders for its text.
+func (m *maker) note(w *work, s Step, at time.Time, values ...string) {
 	id := unused(ID(w.ID, string(s)), func(id string) bool { return slices.ContainsFunc(w.Notes, func(n Note) bool { return n.ID == id }) })
 	if len(w.Notes) > 0 {
 		at = moment.Later(at, w.Notes[len(w.Notes)-1].Time)
 	}
-	w.Notes = append(w.Notes, Note{
-		ID: id, Time: at, Step: s, Title: m.titleOf(w), Quiet: m.first && s != Announced,
-		Text: m.words.Say(steps[s].text, "from", m.words.Moment(w.From), "until", m.words.Moment(w.Until), "components", m.words.List(labels(w.Components))),
-	})
+	values = append(values, "from", m.words.Moment(w.From), "until", m.words.Moment(w.Until), "components", m.words.List(labels(w.Components)))
+	n := Note{ID: id, Time: at, Step: s, Heading: m.words.Say(s.Key()), Title: m.titleOf(w), Text: m.words.Say(steps[s].text, values...), Quiet: m.imports()}
 	if s == Announced {
-		w.Notes[0].Labels = labels(w.Components)
+		n.Labels, n.Heading, n.Quiet = labels(w.Components), m.words.Say(words.Maintenance), false
 	}
+	w.Notes = append(w.Notes, n)
 }
 
 func (m *maker) titleOf(w *work) string { return cmp.Or(w.Text, m.words.Say(words.PlannedTitle)) }

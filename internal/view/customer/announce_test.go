@@ -28,8 +28,8 @@ func TestRecipientsHearOfMaintenance(t *testing.T) {
 	if m := p.Maintenance[0]; len(p.Maintenance) != 1 || m.ID != first.ID || !m.From.Equal(at(120)) || !m.Until.Equal(at(200)) || !m.Notes[0].Time.Equal(at(0)) {
 		t.Errorf("%+v", p.Maintenance)
 	}
-	w.wantMails("Planned maintenance: disks", "Maintenance moved: disks", "Maintenance changed: new disks", "Maintenance in progress: new disks",
-		"Maintenance moved: new disks", "Maintenance completed: new disks")
+	w.wantMails("Planned maintenance: disks", "Maintenance moved: disks", "Maintenance in progress: new disks",
+		"Maintenance has a new end: new disks", "Maintenance completed: new disks")
 }
 
 func TestMaintenanceThatBeginsAtOnceOrNever(t *testing.T) {
@@ -51,7 +51,7 @@ func TestNightlyWindowIsAnnouncedInOneMail(t *testing.T) {
 	w.page(0)
 	nightly.At = "06:00"
 	w.window("pay", 1, nightly)
-	if p := w.page(1); len(p.Maintenance) != 14 || strings.Count(w.Notices()[1].Bulletin.Text, "06:00 UTC") != 14 {
+	if p := w.page(1); len(p.Maintenance) != 14 || strings.Count(w.Notices()[1].Bulletin.Text, "04:00 UTC") != 14 {
 		t.Errorf("%d nights; %s", len(p.Maintenance), w.Notices()[1].Bulletin.Text)
 	}
 	w.wantMails("Planned maintenance: backup", "Maintenance moved: backup")
@@ -186,4 +186,25 @@ func TestBackAndForth(t *testing.T) {
 	if p := w.want(101, "operational operational"); len(p.Maintenance) != 1 {
 		t.Errorf("%+v", p.Maintenance)
 	}
+}
+
+func TestNewPageAnnouncesWhatIsPlanned(t *testing.T) {
+	t.Parallel()
+	w := &world{shop(), t}
+	w.NewPages = []string{"shop"}
+	w.silence("pay", 100, 110, "public: disks")
+	w.page(0)
+	w.wantMails("Planned maintenance: disks")
+}
+
+func TestMaintenanceOutlastsItsComponent(t *testing.T) {
+	w := newWorld(t)
+	w.silence("pay", 0, 60, "public: disks")
+	w.page(0)
+	w.Catalog.Pages[0].Components = w.Catalog.Pages[0].Components[:1]
+	w.page(5)
+	w.page(59)
+	w.wantMails("Maintenance in progress: disks")
+	w.page(60)
+	w.wantMails("Maintenance in progress: disks", "Maintenance completed: disks")
 }

@@ -78,11 +78,11 @@ type news struct {
 	texts, labels []string
 }
 
-// news returns the notes since a time. It leaves out those of the first Record, which say nothing new.
+// news returns the notes since a time. It leaves out what an older release has announced.
 func (m *maker) news(since time.Time) (all []*news) {
 	for _, w := range m.Record.Maintenance {
 		for _, n := range w.Notes {
-			if n.Quiet || n.Time.Before(since) || n.Step == Announced && !n.Time.After(m.Created) {
+			if n.Quiet || n.Time.Before(since) || n.Step == Announced && !m.New && !n.Time.After(m.Created) {
 				continue
 			}
 			i := slices.IndexFunc(all, func(o *news) bool { return o.Step == n.Step && o.Title == n.Title && o.Time.Equal(n.Time) })

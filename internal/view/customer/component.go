@@ -29,6 +29,8 @@ type tracked struct {
 	Members []member         `json:"members,omitempty"` // none: always the checks that it has now
 	Counted time.Time        `json:"counted"`           // the days before are in Days
 	Days    map[string]tally `json:"days,omitempty"`    // by date
+
+	edited bool // its Meaning has changed just now
 }
 
 // member is the time in which a component had a check. The zero time is an open end.
@@ -143,7 +145,7 @@ func (m *maker) mean(c *tracked, meaning string) {
 	}
 	var from time.Time
 	if c.Meaning = meaning; !m.first {
-		c.Since = moment.Later(c.Since, m.now)
+		c.Since, c.edited = moment.Later(c.Since, m.now), true
 	}
 	if len(c.Members) > 0 {
 		from = m.now

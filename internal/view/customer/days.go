@@ -71,12 +71,11 @@ func (m *maker) count() {
 func (m *maker) tallies(c *tracked) map[string]tally {
 	all := map[string]tally{}
 	maps.Copy(all, c.Days)
-	incidents := map[string][]interval{}
+	incidents := map[string]interval{}
 	for _, s := range m.Incidents {
-		if p := s.part(c.ID); p != nil && (s.open() || s.Ended.After(c.Counted)) {
-			for _, one := range p.Stretches {
-				incidents[s.ID] = append(incidents[s.ID], one.interval())
-			}
+		if p := s.part(c.ID); p != nil && p.Measured != "" && (s.open() || s.Ended.After(c.Counted)) {
+			const slack = 2 * time.Second // Each arbiter counts from when it hears of an event.
+			incidents[s.ID] = interval{p.Stretches[0].From.Add(-slack), p.Stretches[len(p.Stretches)-1].interval().until.Add(slack)}
 		}
 	}
 	plannedFor := m.planned(c)
@@ -92,11 +91,9 @@ func (m *maker) tallies(c *tracked) map[string]tally {
 			had, t := interval{one.From, one.Until}, all[date(s.From)]
 			sum := times(had)
 			t.Up, t.Down = t.Up+sum.Up, t.Down+sum.Down
-			for id, stretches := range incidents {
-				for _, in := range stretches {
-					if sum.Down > 0 {
-						t.blame(id, times(in.within(had)).Down)
-					}
+			for id, in := range incidents {
+				if sum.Down > 0 {
+					t.blame(id, times(in.within(had)).Down)
 				}
 			}
 			all[date(s.From)] = t

@@ -175,7 +175,7 @@ func TestAvailabilityIsStored(t *testing.T) {
 	w.up(181, card)
 	w.component(1).Checks = []string{"www2"}
 	w.page(9 * 60)
-	w.sum(card, start.Truncate(day), interval{at(0), at(144)}, interval{at(180), at(181)}, interval{at(600), at(700)})
+	w.sum(card, start.Truncate(day), interval{at(0).Add(time.Second), at(144).Add(time.Second)}, interval{at(180), at(181)}, interval{at(600), at(700)})
 	w.sum(www2, start.Truncate(day), interval{at(300), at(400)})
 	want := func(minute int, percent float64, state State) {
 		t.Helper()
@@ -264,7 +264,19 @@ func TestSecondComponentSoonAfterTheFirst(t *testing.T) {
 	w.down(1, card)
 	w.page(2)
 	w.want(3, "partial major; open detected@2 detected@3")
-	w.wantMails("Detected: Problem with Web")
+	w.wantMails("Detected: Problem with Web", "Detected: Problem with Web and Cards (Pay)")
+}
+
+func TestSplittingAComponentKeepsItsIncident(t *testing.T) {
+	w := newWorld(t)
+	w.down(0, www1)
+	w.down(0, www2)
+	w.page(3)
+	w.Catalog.Pages[0].Components = []events.Component{{Name: "One", Checks: []string{"www1"}}, {Name: "Two", Checks: []string{"www2"}}}
+	w.want(30, "major major; open detected@2 detected@30")
+	w.up(40, www1)
+	w.up(40, www2)
+	w.want(50, "operational operational; over detected@2 detected@30 resolved@42")
 }
 
 func TestRecordOfANewerRelease(t *testing.T) {

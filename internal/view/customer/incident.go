@@ -75,6 +75,7 @@ type Entry struct {
 	Corrected time.Time `json:"corrected,omitzero"`
 	Ending    Ending    `json:"ending,omitempty"`
 	Title     string    `json:"-"` // of the incident at that time
+	Heading   string    `json:"-"` // Key in the words of that time
 	States    []State   `json:"-"` // of the first components in Incident.Affected at that time
 }
 
@@ -97,7 +98,7 @@ func (m *maker) shown(s *story, measured map[string]State) Incident {
 		Affected: []Affected{},
 	}
 	for _, e := range s.Entries {
-		one := Entry{ID: e.ID, Time: e.Time, Stage: e.Stage, Ending: e.Ending, Text: e.Text, States: e.States}
+		one := Entry{ID: e.ID, Time: e.Time, Stage: e.Stage, Ending: e.Ending, Text: e.Text, Heading: e.Heading, States: e.States}
 		if e.Text == "" {
 			u, ok := m.update(s.ID, e.ID)
 			if !ok { // This node's copy of the log will have it in a moment.

@@ -27,12 +27,13 @@ type Maintenance struct {
 
 // Note is what a page has said about maintenance.
 type Note struct {
-	ID    string    `json:"id"`
-	Time  time.Time `json:"time"`
-	Step  Step      `json:"step"`
-	Title string    `json:"title"` // Maintenance.Text at that time
-	Text  string    `json:"text"`
-	Quiet bool      `json:"quiet,omitempty"` // it is no news: neither the feed nor a mail has it
+	ID      string    `json:"id"`
+	Time    time.Time `json:"time"`
+	Step    Step      `json:"step"`
+	Heading string    `json:"heading"` // for the feed, in the words of that time
+	Title   string    `json:"title"`   // Maintenance.Text at that time
+	Text    string    `json:"text"`
+	Quiet   bool      `json:"quiet,omitempty"` // it is no news: neither the feed nor a mail has it
 
 	Labels []string `json:"labels,omitempty"` // Maintenance.Labels at that time; only the first note has them
 }
@@ -44,6 +45,7 @@ type Step string
 const (
 	Announced Step = "scheduled"
 	Moved     Step = "moved"   // it has another time
+	NewEnd    Step = "new_end" // the same after it has begun
 	Changed   Step = "changed" // it has other words or components
 	Begun     Step = "in_progress"
 	Completed Step = "completed"
@@ -53,6 +55,7 @@ const (
 var steps = map[Step]struct{ label, text words.Key }{
 	Announced: {words.Planned, words.PlannedText}, Moved: {words.Moved, words.MovedText}, Changed: {words.Changed, words.ChangedText},
 	Begun: {words.Begun, words.BegunText}, Completed: {words.Completed, words.CompletedText}, CalledOff: {words.CalledOff, words.CalledOffText},
+	NewEnd: {words.NewEnd, words.NewEndText},
 }
 
 // Key returns the step as customers read it.

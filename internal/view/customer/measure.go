@@ -25,7 +25,7 @@ func (m *maker) spans(c *tracked) (all []span) {
 		if !i.until.After(c.Since) {
 			continue
 		}
-		if p != nil && slices.Contains(p.Outages, o.ID) { // Neither maintenance nor a longer after takes it out of its incident.
+		if p != nil && slices.Contains(p.Outages, o.ID) || m.handed[handover{c, o.ID}] != nil { // Neither maintenance nor a longer after takes it out of its incident.
 			all = append(all, span{i, c.Since, o})
 			continue
 		}
@@ -70,8 +70,8 @@ func (a mark) step() int {
 	return 1
 }
 
-// marks returns what was measured about a component since its last change in the Record, the oldest first.
-func (m *maker) marks(c *tracked) (all []mark) {
+// marks returns what was measured about a component since its last change in the Record, the oldest first. ended is from dropEnded.
+func (m *maker) marks(c *tracked, ended time.Time) (all []mark) {
 	checks := map[string]events.Check{} // by outage
 	for _, sp := range m.spans(c) {
 		if !sp.has(sp.shown) || sp.shown.After(m.now) {
@@ -96,21 +96,23 @@ func (m *maker) marks(c *tracked) (all []mark) {
 			all[i].state = all[i+1].state
 		}
 	}
-	if _, p := m.openWith(c); p != nil && p.Measured.Down() {
-		if last := m.dropEnded(c, p); len(all) == 0 || all[0].at.After(c.Since) {
-			all = slices.Insert(all, 0, mark{at: last, component: c, state: Operational})
-		}
+	if _, p := m.openWith(c); p != nil && p.Measured.Down() && (len(all) == 0 || all[0].at.After(c.Since)) {
+		all = slices.Insert(all, 0, mark{at: ended, component: c, state: Operational})
 	}
 	return all
 }
 
-// dropEnded takes the outages from a part that get no mark: those that an edit has taken from the component, and those that have ended just
-// before an edit or by a clock that is behind. It returns when the last one ended.
-func (m *maker) dropEnded(c *tracked, p *part) (last time.Time) {
+// dropEnded takes the outages from a component's incident that get no mark: those that an edit has taken from the component, and those that
+// have ended just before an edit or by a clock that is behind. It returns when the last one ended.
+func (m *maker) dropEnded(c *tracked) (last time.Time) {
+	s, p := m.openWith(c)
+	if p == nil {
+		return c.Since
+	}
 	p.Outages = slices.DeleteFunc(p.Outages, func(id string) bool {
-		o := Outage{Until: c.Since, Removed: true}
-		if i := slices.IndexFunc(m.outages[c.ID], func(o Outage) bool { return o.ID == id }); i >= 0 {
-			o = m.outages[c.ID][i]
+		o, ok := m.outage(c, id)
+		if !ok {
+			o = Outage{Until: c.Since, Removed: !m.handOver(s, id)}
 		}
 		ended := !o.Until.IsZero() && !stamp(o.Until).After(c.Since)
 		if ended {
@@ -119,6 +121,31 @@ func (m *maker) dropEnded(c *tracked, p *part) (last time.Time) {
 		return ended
 	})
 	return cmp.Or(last, c.Since)
+}
+
+func (m *maker) outage(c *tracked, id string) (Outage, bool) {
+	if i := slices.IndexFunc(m.outages[c.ID], func(o Outage) bool { return o.ID == id }); i >= 0 {
+		return m.outages[c.ID][i], true
+	}
+	return Outage{}, false
+}
+
+// handover is an outage that an edit has moved to a component.
+type handover struct {
+	to     *tracked
+	outage string
+}
+
+// handOver keeps an outage in its incident if another component has it now, and reports whether one has. People split and merge components.
+func (m *maker) handOver(s *story, outage string) (kept bool) {
+	for _, c := range m.Components {
+		if o, ok := m.outage(c, outage); ok && o.Until.IsZero() {
+			if its, _ := m.openWith(c); its == nil || its == s {
+				m.handed[handover{c, outage}], kept = s, true
+			}
+		}
+	}
+	return kept
 }
 
 func stateOf(outages int, all bool) State {

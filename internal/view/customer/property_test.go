@@ -126,7 +126,7 @@ func (r *reader) read() Page {
 			if r.told[i.ID+e.ID] == "" && e.Time.Before(r.last) {
 				r.Fatalf("an entry has appeared in the past: %+v", i)
 			}
-			tell(i.ID+e.ID, e.Time, e.Key(), e.Title, e.Text, e.States)
+			tell(i.ID+e.ID, e.Time, e.Key(), e.Heading, e.Title, e.Text, e.States)
 		}
 		r.judge(&p, &i)
 	}

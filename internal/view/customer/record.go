@@ -25,6 +25,7 @@ const mostPast = 2000
 type Record struct {
 	V           int                  `json:"v"`
 	Created     time.Time            `json:"created"`
+	New         bool                 `json:"new,omitempty"` // no older release has had the page
 	Changed     time.Time            `json:"changed"`
 	Components  []*tracked           `json:"components"`
 	Incidents   []*story             `json:"incidents,omitempty"`
@@ -74,12 +75,13 @@ type maker struct {
 	plain  bool      // incidents must be those that format 3 computes: one for each outage, however soon it follows another
 
 	checks  map[string][]events.Check // by the id of a component
-	outages map[string][]Outage       // the same
+	handed  map[handover]*story
+	outages map[string][]Outage // the same
 }
 
 func (f *Facts) maker(page *events.StatusPage) *maker {
-	m := &maker{Facts: f, page: page, words: WordsOf(page), now: stamp(f.Now), first: f.Records[page.Name] == nil}
-	m.Record, m.plain = &Record{V: recordVersion, Created: m.now}, m.first || f.Older
+	m := &maker{Facts: f, page: page, words: WordsOf(page), now: stamp(f.Now), first: f.Records[page.Name] == nil, handed: map[handover]*story{}}
+	m.Record, m.plain = &Record{V: recordVersion, Created: m.now, New: m.first && slices.Contains(f.NewPages, page.Name)}, m.first || f.Older
 	m.unread = f.Unread || !m.first && f.Records[page.Name].validate() != nil
 	if !m.first && !m.unread {
 		_ = json.Unmarshal(f.Records[page.Name].Encode(), m.Record) // It decodes what it has encoded.
@@ -222,6 +224,9 @@ func (f *Facts) NextChange(most time.Duration) time.Duration {
 		}
 		for _, s := range m.Incidents {
 			at(m.steady(s))
+		}
+		for _, w := range m.Record.Maintenance {
+			at(w.Until)
 		}
 		for _, c := range m.Covers {
 			at(c.From)

@@ -53,14 +53,15 @@ const (
 
 // told is an entry of an incident.
 type told struct {
-	ID     string    `json:"id"`
-	Time   time.Time `json:"time"`
-	Stage  Stage     `json:"status"`
-	Ending Ending    `json:"ending,omitempty"`
-	Text   string    `json:"text,omitempty"`  // empty: the Update with this id has it
-	Title  string    `json:"title"`           // story.Title at that time
-	Quiet  bool      `json:"quiet,omitempty"` // nobody is mailed
-	States []State   `json:"states"`          // of the parts
+	ID      string    `json:"id"`
+	Time    time.Time `json:"time"`
+	Stage   Stage     `json:"status"`
+	Ending  Ending    `json:"ending,omitempty"`
+	Text    string    `json:"text,omitempty"`  // empty: the Update with this id has it
+	Title   string    `json:"title"`           // story.Title at that time
+	Heading string    `json:"heading"`         // its stage in the words of that time
+	Quiet   bool      `json:"quiet,omitempty"` // nobody is mailed
+	States  []State   `json:"states"`          // of the parts
 
 	found []string // the labels that Text names; nil once the entry is stored
 }

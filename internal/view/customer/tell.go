@@ -17,8 +17,12 @@ const (
 // tell adds to the incidents what was measured and what people wrote, in the order in which it happened.
 func (m *maker) tell() {
 	var marks []mark
+	ended := map[*tracked]time.Time{}
 	for _, c := range m.Components {
-		marks = append(marks, m.marks(c)...)
+		ended[c] = m.dropEnded(c)
+	}
+	for _, c := range m.Components {
+		marks = append(marks, m.marks(c, ended[c])...)
 	}
 	slices.SortStableFunc(marks, func(a, b mark) int { return cmp.Or(a.compare(b), cmp.Compare(a.outage, b.outage)) })
 	for updates := m.untold(); len(marks)+len(updates) > 0; {
@@ -37,6 +41,13 @@ func (m *maker) tell() {
 		}
 	}
 	m.calm(m.now)
+	for _, s := range m.Incidents {
+		for i, e := range s.Entries {
+			if e.Heading == "" {
+				s.Entries[i].Heading = m.words.Say(Entry{Stage: e.Stage, Ending: e.Ending}.Key())
+			}
+		}
+	}
 	m.rename() // A person may have opened one again.
 }
 
@@ -71,7 +82,7 @@ func (m *maker) measured(k mark) {
 		}
 		return
 	}
-	if s == nil {
+	if s = cmp.Or(s, m.handed[handover{c, k.outage}]); s == nil {
 		s = m.incidentFor(k)
 	}
 	if k.step() > 0 {
@@ -106,13 +117,21 @@ func (m *maker) incidentFor(k mark) *story {
 	return m.begin(unused(ID(m.page.Name, k.outage), func(id string) bool { return m.incident(id) != nil }), from)
 }
 
-// detected says that a component has failed. Soon after another one, it joins that one's entry. If that is stored already, it gets its own,
-// but no further mail.
+// detected says that a component has failed. Soon after another one, it joins that one's entry, unless that is stored already. If many fail
+// one after the other, recipients get two mails a minute at most; format 3 sends one.
 func (m *maker) detected(s *story, p *part, at time.Time) {
-	soon := func(e told) bool { return e.Stage == Detected && at.Sub(e.Time) <= sameEntry }
-	e := told{Time: at, Stage: Detected, Quiet: slices.ContainsFunc(s.Entries, func(e told) bool { return soon(e) && !e.Quiet })}
-	if i := slices.IndexFunc(s.Entries, func(o told) bool { return e.Quiet && soon(o) && o.found != nil }); i >= 0 {
-		e, s.Entries = s.Entries[i], slices.Concat(s.Entries[:i], s.Entries[i+1:])
+	e, mailed := told{Time: at, Stage: Detected}, 0
+	for i, o := range slices.Backward(s.Entries) {
+		switch {
+		case o.Stage != Detected || at.Sub(o.Time) > sameEntry:
+		case o.found != nil && e.ID == "":
+			e, s.Entries = o, slices.Concat(s.Entries[:i], s.Entries[i+1:])
+		case !o.Quiet:
+			mailed++
+		}
+	}
+	if e.ID == "" {
+		e.Quiet = mailed > 1 || mailed > 0 && m.plain
 	}
 	e.found = added(e.found, p.Label)
 	if e.Text = m.words.Say(words.DetectedText, "components", m.words.List(e.found)); e.ID == "" {

@@ -49,7 +49,7 @@ func calendar(p *customer.Page) []byte {
 // revisions counts how often maintenance has changed. A calendar that has imported an event replaces it only by one with a higher number.
 func revisions(notes []customer.Note) (n int) {
 	for _, note := range notes {
-		if note.Step == customer.Moved || note.Step == customer.Changed || note.Step == customer.CalledOff {
+		if note.Step == customer.Moved || note.Step == customer.NewEnd || note.Step == customer.Changed || note.Step == customer.CalledOff {
 			n++
 		}
 	}

@@ -31,22 +31,19 @@ func feedEntries(p *customer.Page) (all []feedEntry) {
 			if !e.Corrected.IsZero() {
 				text += "\n\n(" + p.Words.Say(words.Corrected) + ")"
 			}
-			all = append(all, feedEntry{feedID(p) + ":" + i.ID + ":" + e.ID, p.Words.Say(e.Key()) + ": " + e.Title, link(p, i.ID), text, e.Time, edited(&e)})
+			all = append(all, feedEntry{feedID(p) + ":" + i.ID + ":" + e.ID, e.Heading + ": " + e.Title, link(p, i.ID), text, e.Time, edited(&e)})
 		}
 	}
 	for _, m := range p.Maintenance {
 		news := slices.DeleteFunc(slices.Clone(m.Notes), func(n customer.Note) bool { return n.Quiet })
 		for at, n := range slices.Backward(news) {
-			id, label, text := feedID(p)+":"+m.ID, n.Step.Key(), n.Text
+			id, text := feedID(p)+":"+m.ID, n.Text
 			if at > 0 {
 				id += ":" + n.ID
 			} else {
 				text += " " + affects(p.Words, m.Notes[0].Labels)
 			}
-			if n.Step == customer.Announced {
-				label = words.Maintenance
-			}
-			all = append(all, feedEntry{id, p.Words.Say(label) + ": " + n.Title, link(p, m.ID), text, n.Time, n.Time})
+			all = append(all, feedEntry{id, n.Heading + ": " + n.Title, link(p, m.ID), text, n.Time, n.Time})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b feedEntry) int { return b.published.Compare(a.published) })
@@ -143,7 +140,7 @@ func rss(p *customer.Page, entries []feedEntry) []byte {
 		Published: date(feedUpdated(p, entries)),
 	}
 	for _, e := range entries {
-		c.Items = append(c.Items, rssItem{e.title, strings.ReplaceAll(words.HTML(e.text), "\n", "<br>"), date(e.published), e.link, rssID{ID: e.id}})
+		c.Items = append(c.Items, rssItem{e.title, strings.ReplaceAll(words.HTML(e.text), "\n", "<br>\n"), date(e.published), e.link, rssID{ID: e.id}})
 	}
 	return xmlFile(rssFeed{Version: "2.0", Channel: c})
 }

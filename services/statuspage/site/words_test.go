@@ -68,6 +68,11 @@ func allSaid(t *testing.T, language string, own map[string]string) map[string]bo
 	s.Silences[nextNights+2].Because, s.Silences = "public: 9", s.Silences[1:]
 	s.after(time.Hour)
 	look()
+	s.Silences[nextNights+1].Until = s.Now.Add(time.Hour)
+	s.after(time.Minute)
+	s.Silences[nextNights+1].Pattern = "*"
+	s.after(time.Minute)
+	look()
 	s.after(3 * time.Hour)
 	s.Updates = append(s.Updates, customer.Update{ID: "u", Incident: "i", Page: "shop", Time: s.Now, Stage: customer.Resolved, Text: "0"}) // from format 3
 	s.after(time.Minute)
