@@ -159,7 +159,7 @@ func (e effect) outlook(p *events.StatusPage, components []events.Component, lat
 		say(e.partly, "It lasts only while the other parents have maintenance, too.")
 		say(later, "The page announces it %d days before it begins.", Ahead/day)
 		say(notifies, "The page's recipients are notified when it is announced, begins and ends.")
-		say(true, "An outage that begins during it opens no incident.")
+		say(true, "An outage that begins during it opens no incident. An incident that is open already goes on.")
 	case exposed:
 		o.Sees = SeesIncident
 		say(true, "Customers may see an incident for %s: a silence hides nothing from them.", where)
