@@ -39,6 +39,8 @@ func (e *Env) ownURL(name func(listened string) string) (base string, local bool
 	switch {
 	case err != nil:
 		return "", false
+	case e.behindProxy():
+		return cmp.Or(e.HTTPURL, "https://"+e.proxyName()), false
 	case e.HTTPURL != "" && (e.PublicListen == "" || loopback(host)): // A proxy may be in front.
 		return e.HTTPURL, false
 	case loopback(host):

@@ -5,9 +5,7 @@ import (
 	"context"
 	"maps"
 	"net"
-	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -82,16 +80,4 @@ func (h *health) page() string {
 		return ""
 	}
 	return h.env().PageURL()
-}
-
-// byPageName reports whether a request asks for the name in the page's address, and so has probably come through a proxy.
-func (h *health) byPageName(r *http.Request) bool {
-	host, _, err := net.SplitHostPort(r.Host)
-	if err != nil {
-		host = r.Host
-	}
-	if h.env == nil || r.TLS != nil || loopback(host) || net.ParseIP(host) != nil {
-		return false
-	}
-	return strings.EqualFold(strings.TrimSuffix(host, "."), hostOf(h.env().HTTPURL))
 }

@@ -14,7 +14,7 @@
 //   - The cluster key (DMONITOR_KEY_FILE) is watched too. A changed file applies to new connections, and connections made
 //     with a removed key are closed. An invalid or missing file changes nothing. The first key makes parts and bus start
 //     again, inside the same process.
-//   - Every process serves /metrics, /healthz and /readyz on DMONITOR_HTTP_LISTEN. If that address is in use, the process
+//   - Every process serves /metrics, /healthz, /servingz and /readyz on DMONITOR_HTTP_LISTEN. If that address is in use, the process
 //     logs it and works without: monitoring must go on.
 //   - With DMONITOR_HEARTBEAT_URL the process requests that address each minute while it is ready, and not otherwise. The
 //     secret part of the address is never logged.

@@ -37,7 +37,7 @@ func FuzzLoad(f *testing.F) {
 				t.Errorf("member %q: %q, %v", n, again, err)
 			}
 		}
-		if at := e.HTTPListen; !e.Insecure && at != HTTPOff && !strings.HasPrefix(at, "127.") && !strings.HasPrefix(at, "localhost:") && !strings.HasPrefix(at, "[") {
+		if at := e.HTTPListen; !e.Insecure && len(e.HTTPNames) == 0 && at != HTTPOff && !strings.HasPrefix(at, "127.") && !strings.HasPrefix(at, "localhost:") && !strings.HasPrefix(at, "[") {
 			t.Errorf("pages are served on %s", at)
 		}
 	})

@@ -29,7 +29,7 @@ type health struct {
 	notes func() []events.Problem // of the process; nil: none
 	noted func() string           // further lines; nil: none
 
-	proxied bool // DMONITOR_HTTP_NAMES is set, so any request may be from a stranger
+	names []string // DMONITOR_HTTP_NAMES; with them, any request may be from a stranger
 
 	env func() *Env // see FollowEnv; nil: the process has no page
 }
@@ -58,8 +58,26 @@ func (h *health) check(ctx context.Context) error {
 
 // ServeHTTP serves /readyz. The reasons name recipients and servers, so whoever may have come through a proxy gets none.
 func (h *health) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	forwarded := r.Header.Get("X-Forwarded-For")+r.Header.Get("Forwarded")+r.Header.Get("X-Real-Ip") != ""
-	h.answer(w, r, !h.proxied && !forwarded && !h.byPageName(r))
+	h.answer(w, r, len(h.names) == 0 && !h.viaProxy(r))
+}
+
+// probesFirst answers /healthz and /servingz at every address and under every name, because load balancers ask by address, and take a
+// redirect for a success. A node serves once it has had a majority, so a rolling restart waits for it. It goes on when it loses that majority
+// or can't notify: it still takes beats and shows its pages, and all other nodes may be in the same state.
+func (e *entrance) probesFirst(pages http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/healthz" && r.URL.Path != "/servingz" || r.Method != http.MethodGet && r.Method != http.MethodHead {
+			pages.ServeHTTP(w, r)
+			return
+		}
+		w.Header().Set("Cache-Control", "no-store")
+		if r.URL.Path == "/servingz" && !e.formed.Load() {
+			http.Error(w, "starting", http.StatusServiceUnavailable)
+			return
+		}
+		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+		_, _ = io.WriteString(w, "ok\n") // the client may have disconnected
+	})
 }
 
 // answer reports whether this process is ready, with or without the reasons.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -50,15 +49,11 @@ func newRegistry() *prometheus.Registry {
 	return r
 }
 
-// newPages returns the pages /metrics, /healthz and /readyz. /healthz reports that this process responds, /readyz that it is
-// ready, and no more: `dmonitor status` shows the state of all nodes.
+// newPages returns the pages /metrics and /readyz. /readyz reports that this process is ready, and no more: `dmonitor status` shows the
+// state of all nodes.
 func newPages(r *prometheus.Registry, h *health) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.Handle(metricsPage, newScraper(r, promhttp.HandlerFor(r, promhttp.HandlerOpts{MaxRequestsInFlight: maxScrapes})))
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-		_, _ = io.WriteString(w, "ok\n") // the client may have disconnected
-	})
 	mux.Handle(readyPage, h)
 	return mux
 }
@@ -80,13 +75,13 @@ func (e *Env) checkHTTP() error {
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
 		return fmt.Errorf("%q: the port is not a number from 0 to 65535", e.HTTPListen)
 	}
-	if e.Insecure || e.HasCertificate() || loopback(host) {
+	if e.Insecure || e.HasCertificate() || loopback(host) || e.behindProxy() {
 		return nil
 	}
 	return fmt.Errorf("%q: nothing is encrypted there, and anybody who reaches this address could read what is served, "+
-		"so only loopback addresses are allowed without a certificate (%sHTTP_CERT, %sHTTP_KEY); set it, or set %sHTTP_LISTEN=%s and put a proxy with TLS in front (docs/guides/page.md), "+
-		"or %sINSECURE=true on a network you trust",
-		e.HTTPListen, Prefix, Prefix, Prefix, net.JoinHostPort("127.0.0.1", port), Prefix)
+		"so only loopback addresses are allowed without a certificate (%sHTTP_CERT, %sHTTP_KEY); set it, or set %sHTTP_NAMES to the name of a proxy that ends TLS, "+
+		"or set %sHTTP_LISTEN=%s and put a proxy with TLS in front (docs/guides/page.md), or %sINSECURE=true on a network you trust",
+		e.HTTPListen, Prefix, Prefix, Prefix, Prefix, net.JoinHostPort("127.0.0.1", port), Prefix)
 }
 
 // loopback reports whether only processes of this host can connect to an address with this host part.
@@ -122,9 +117,9 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 			p.logAddress(l)
 			open.Store(true)
 			if cert != nil {
-				err = p.serveSecure(ctx, l, cert, toHTTPS(cert, p.withSites(p.HTTP)), p.withSites(p.forOthers()))
+				err = p.serveSecure(ctx, l, cert, toHTTPS(cert, p.plainPages()), p.withSites(p.forOthers()))
 			} else {
-				srv := p.newServer(p.withSites(p.HTTP))
+				srv := p.newServer(p.plainPages())
 				err = serveUntil(ctx, srv, func() error { return srv.Serve(p.entrance.limit(l)) })
 			}
 			open.Store(false)
@@ -146,7 +141,9 @@ func (p *Process) logAddress(l net.Listener) {
 		p.Log.Info().Msgf("the page is on %s://%s", p.Env.scheme(), l.Addr())
 	}
 	p.Log.Info().Msgf("metrics are on http://%s/metrics", l.Addr())
-	if host, _, err := net.SplitHostPort(p.Env.HTTPListen); err == nil && !loopback(host) && !p.Env.HasCertificate() {
+	if p.Env.behindProxy() {
+		p.Log.Info().Msgf("a proxy must end TLS for %s; other machines have to log in, and get no metrics", p.Env.proxyName())
+	} else if host, _, err := net.SplitHostPort(p.Env.HTTPListen); err == nil && !loopback(host) && !p.Env.HasCertificate() {
 		p.Log.Warn().Msgf("INSECURE: %sHTTP_LISTEN=%s is open to other hosts, without encryption or passwords "+
 			"(%sINSECURE=true): whoever reaches it can read what is served there", Prefix, p.Env.HTTPListen, Prefix)
 	}
@@ -162,7 +159,8 @@ func remedyHTTP(err error) string {
 
 func (p *Process) newServer(h http.Handler) *http.Server {
 	return &http.Server{
-		Handler: p.entrance.thinned(p.entrance.beatsFirst(h)), MaxHeaderBytes: maxHTTPHeader, ReadHeaderTimeout: httpHeaderWait,
+		Handler:        p.entrance.thinned(p.entrance.probesFirst(p.entrance.beatsFirst(h))),
+		MaxHeaderBytes: maxHTTPHeader, ReadHeaderTimeout: httpHeaderWait,
 		ReadTimeout: httpReadWait, WriteTimeout: httpWriteWait, IdleTimeout: httpIdleWait,
 		ErrorLog: slog.NewLogLogger(zerolog.NewSlogHandler(p.Log), slog.LevelDebug), // mostly errors of clients
 	}

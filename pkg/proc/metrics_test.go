@@ -40,6 +40,7 @@ func serveEnv(t *testing.T, e Env) *served {
 	r := newRegistry()
 	s.p = &Process{
 		Env: e, Problems: newProblems(r), Log: zerolog.New(s.log).Level(zerolog.InfoLevel), Metrics: r, HTTP: newPages(r, &health{}),
+		health: &health{},
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	s.stop = cancel

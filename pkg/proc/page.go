@@ -32,10 +32,6 @@ func (e *Env) mendPage() {
 	fail := func(name string, err error) {
 		e.pageMistakes = append(e.pageMistakes, fmt.Errorf("%s%s: %w", Prefix, name, err))
 	}
-	if err := e.checkHTTP(); err != nil {
-		fail("HTTP_LISTEN", err)
-		e.HTTPListen = HTTPOff
-	}
 	if e.PublicListen == HTTPOff {
 		e.PublicListen = ""
 	}
@@ -60,6 +56,10 @@ func (e *Env) mendPage() {
 		names = append(names, host)
 	}
 	e.HTTPPublic, e.HTTPNames = public, names
+	if err := e.checkHTTP(); err != nil {
+		fail("HTTP_LISTEN", err)
+		e.HTTPListen = HTTPOff
+	}
 	if u, err := confdir.PageURL(e.HTTPURL); err != nil {
 		fail("HTTP_URL", err)
 		e.HTTPURL = ""

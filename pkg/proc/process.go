@@ -138,7 +138,7 @@ func Start(ctx context.Context, e Env, log zerolog.Logger, options ...Option) (*
 func (p *Process) open(ctx context.Context, nodes []string) (*Process, error) {
 	e, log := p.Env, p.Log
 	keyPath, _ := e.KeyPath()
-	metrics, h := newRegistry(), &health{proxied: len(e.HTTPNames) > 0}
+	metrics, h := newRegistry(), &health{names: e.HTTPNames}
 	problems, clock := newProblems(metrics), &bus.Clock{}
 	h.notes, h.noted = problems.List, problems.noted
 	b, err := bus.Open(ctx, bus.Options{
@@ -216,6 +216,7 @@ func (p *Process) runAll(ctx context.Context, parts []Part, super *supervisor) e
 		if err := p.Bus.Ready(ctx); err != nil {
 			return stopped(ctx, fmt.Errorf("wait for the bus: %w", err))
 		}
+		p.entrance.formed.Store(true)
 		close(ready)
 		if waited := time.Since(started); waited > p.patience {
 			p.Log.Info().Msgf("the log of outages can be written after %v", waited.Round(time.Second))

@@ -19,6 +19,8 @@ type entrance struct {
 	cert atomic.Pointer[pageCert]
 	crowd
 
+	formed atomic.Bool // this process has had a majority
+
 	sites    func(*http.Request) http.Handler // see ServeSites
 	login    func(http.Handler) http.Handler  // see SetLogin
 	isPublic func(*http.Request) bool         // see ServePublic

@@ -128,12 +128,12 @@ func isLoopback(addr string) bool {
 	return err == nil && from.Addr().Unmap().IsLoopback()
 }
 
-// forOthers hides from other machines what needs no login and isn't for everybody.
+// forOthers hides from other machines, and from proxies, what needs no login and isn't for everybody.
 func (p *Process) forOthers() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, page := p.HTTP.Handler(r)
 		switch {
-		case IsLocal(r) || p.Env.Insecure:
+		case p.Env.Insecure || IsLocal(r) && !p.health.viaProxy(r):
 			p.HTTP.ServeHTTP(w, r)
 		case page == metricsPage:
 			http.Error(w, "metrics are for this machine only, or with "+Prefix+"INSECURE=true for everybody", http.StatusForbidden)
