@@ -29,7 +29,7 @@ export GOFLAGS := $(filter-out $(RELEASED),$(shell $(GO) env GOFLAGS)) $(RELEASE
 TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -parallel 32)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := bench,browser,cluster,compose,deb,elections,install,metrics,mta,netns,plugins,upgrade
+TAGS := bench,browser,cluster,compose,deb,elections,install,metrics,mta,netns,plugins,setup,upgrade
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -161,6 +161,11 @@ FOR_DEB := debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-contai
 test-deb: $(NFPM) $(MD2MAN) ## the package on a real Debian, and under its systemd; needs root (5 minutes)
 	@.ci/need $(FOR_DEB)
 	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags deb -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/deb
+
+.PHONY: test-setup
+test-setup: $(NFPM) $(MD2MAN) ## "dmonitor setup" on containers with real systemd and sshd; needs Docker and "make images"
+	@.ci/need git=git ssh=openssh-client
+	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags setup -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/setup
 
 .PHONY: images
 images: ## the Debian and the Docker images that test-deb and test-compose keep on this machine; needs root
