@@ -71,10 +71,11 @@ func Help(w io.Writer) {
 }
 
 // Signals returns a context that ends on SIGINT or SIGTERM. After the first signal the default handling is back, so
-// that a second one ends the process at once.
+// that a second one ends the process at once. The first process of a container also reaps orphans until then.
 func Signals(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, cancel)
+	go reapOrphans(ctx)
 	return ctx, cancel
 }
 
