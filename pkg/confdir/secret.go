@@ -55,7 +55,8 @@ func (r *reader) secret(name string) (value events.SecretValue) {
 	case problem != nil:
 		r.report(file, problem.Message, problem.Remedy)
 	case mode&tooOpen != 0:
-		r.report(file, fmt.Sprintf("mode %#o is too open for a secret", mode), "chmod 0640, and chgrp dmonitor so that the service can read it")
+		r.report(file, fmt.Sprintf("mode %#o is too open for a secret", mode), "chmod 0640, and chgrp dmonitor so that the service can read it; "+
+			"for a Kubernetes Secret, set defaultMode: 0440 and the pod's fsGroup")
 	default:
 		if r.snapshot.Values == nil {
 			r.snapshot.Values = map[string]events.SecretValue{}

@@ -62,7 +62,8 @@ func read(path string, most int, check func(os.FileInfo) error) ([]byte, error) 
 // safe returns an error if the owner or the mode of a key file is wrong for a process of user uid.
 func safe(info os.FileInfo, uid int) error {
 	if mode := info.Mode().Perm(); mode&0o037 != 0 {
-		return fmt.Errorf("mode %#o is too open: chmod 0600 (or 0640 for a group that may read it)", mode)
+		return fmt.Errorf("mode %#o is too open: chmod 0600 (or 0640 for a group that may read it); "+
+			"for a Kubernetes Secret, set defaultMode: 0440 and the pod's fsGroup", mode)
 	}
 	if s, ok := info.Sys().(*syscall.Stat_t); ok && uid != 0 && s.Uid != 0 && s.Uid != uint32(uid) { //nolint:gosec // user ids are never negative
 		return fmt.Errorf("it belongs to user %d, who could change it: chown it to root, or to user %d, who runs dmonitor", s.Uid, uid)

@@ -31,7 +31,7 @@ func TestLoad(t *testing.T) {
 		if (err == nil) != private || (r != nil) != private {
 			t.Errorf("mode %#o: %v", mode, err)
 		}
-		if !private && !strings.Contains(err.Error(), "chmod 0600") {
+		if !private && (!strings.Contains(err.Error(), "chmod 0600") || !strings.Contains(err.Error(), "defaultMode: 0440")) {
 			t.Errorf("mode %#o: %v: what is to be done?", mode, err)
 		}
 	}
