@@ -58,6 +58,7 @@ type commands struct {
 	Prober   proberCmd     `cmd:"" help:"Run a remote prober: checks from a place without a node."`
 	Runner   runnerCmd     `cmd:"" hidden:"" help:"Run plugins for a node, as another user."`
 	Demo     demoCmd       `cmd:"" help:"Show three nodes, a host that goes down, and the mails."`
+	Setup    setupCmd      `cmd:"" help:"Set up, add, replace, remove and upgrade nodes, through ssh."`
 	Add      addCmd        `cmd:"" help:"Add checks of a host."`
 	Remove   removeCmd     `cmd:"" help:"Remove a check, or all checks of a host."`
 	Export   exportCmd     `cmd:"" help:"Write the checks that were made on the page or by the API as files."`

@@ -34,7 +34,8 @@ var house = []layer{
 	{"services/", []string{"pkg", "internal", "plugins/frames"}},
 	{"plugins", nil},
 	{"demo", nil},
-	{"cmd", []string{"pkg", "internal", "services", "plugins", "demo"}},
+	{"packaging", nil},
+	{"cmd", []string{"pkg", "internal", "services", "plugins", "demo", "packaging"}},
 	{"tests", []string{"pkg", "internal", "services", "plugins", "demo", "cmd"}},
 }
 

@@ -1,0 +1,262 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+type setupCmd struct {
+	Nodes        []string `arg:"" name:"node" help:"The machines that should be nodes, as [USER@]HOST[:PORT][=ADDRESS]."`
+	Notify       []string `placeholder:"ADDRESS" help:"Add this recipient, and send a test mail."`
+	SMTP         string   `name:"smtp" placeholder:"URL" help:"The mail server, as smtp://HOST or smtp://USER@HOST:587, without the password."`
+	PasswordFile string   `name:"smtp-password-file" placeholder:"FILE" help:"Read its password from this file, or with - from the standard input (default: ask)."`
+	MailFrom     string   `placeholder:"ADDRESS" help:"The sender of the mails."`
+	Package      []string `sep:"none" placeholder:"FILE" help:"Install this Debian package; one for each architecture (default: this program)."`
+	Prober       []string `placeholder:"MACHINE" help:"A machine that should be a remote prober."`
+	Remove       []string `placeholder:"NAME" help:"Remove this node or remote prober. Its configuration files move to another node."`
+	Upgrade      bool     `help:"Also install where dmonitor is installed already, on one machine after the other."`
+	DryRun       bool     `help:"Print the plan, and change nothing."`
+	Yes          bool     `short:"y" help:"Don't ask."`
+	RiskMajority bool     `help:"With --yes: go on even if the cluster loses its majority because nodes are down."`
+}
+
+// Help is shown under the command's flags.
+func (setupCmd) Help() string {
+	return "It logs in with ssh, uses sudo where needed, prints a plan, and asks:\n\n" +
+		"    dmonitor setup root@tokyo.example.com root@fra.example.com ann@nyc.example.com \\\n" +
+		"      --notify you@example.com --smtp smtp://mail.example.com\n\n" +
+		"It changes only what is missing, so you can always run it again: with a longer list to add a node, or with an empty machine\n" +
+		"under an old name to replace one. A node that is only missing in the list is never removed.\n" +
+		"PORT is that of ssh. ADDRESS is the line for nodes.txt, if the other nodes reach the machine by another name than you do."
+}
+
+// Run looks at the machines, prints a plan, asks, and carries it out.
+func (c setupCmd) Run(a *app) error {
+	s, err := c.setup(a)
+	if err != nil {
+		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
+	}
+	defer s.Close()
+	err = c.run(a, s)
+	if r, ok := errors.AsType[plan.Refusal](err); ok {
+		return hintError{err, r.Remedy}
+	}
+	return err
+}
+
+func (c setupCmd) setup(a *app) (*setup.Setup, error) {
+	o := setup.Options{
+		Nodes: c.Nodes, Probers: c.Prober, Remove: c.Remove, Packages: c.Package, Upgrade: c.Upgrade, Notify: c.Notify, SMTP: c.SMTP,
+		MailFrom: c.MailFrom, Environ: a.environ, Progress: func(line string) { fmt.Fprintln(a.stdout, line) },
+	}
+	if isTerminal(a.stdin) {
+		o.Ask = a.askPassword
+	}
+	var err error
+	switch {
+	case c.PasswordFile == "-" && o.Ask != nil:
+		o.Password, err = o.Ask("Password of the mail server:")
+	case c.PasswordFile == "-":
+		o.Password = firstLineOf(a.stdin)
+	case c.PasswordFile != "":
+		var text []byte
+		text, err = os.ReadFile(c.PasswordFile)
+		o.Password = firstLineOf(strings.NewReader(string(text)))
+	}
+	if err == nil && c.PasswordFile != "" && o.Password == "" {
+		err = errors.New("its first line is empty")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("--smtp-password-file: %w", err)
+	}
+	return setup.New(o)
+}
+
+func (c setupCmd) run(a *app, s *setup.Setup) error {
+	p, err := s.Plan(a.ctx)
+	if err != nil {
+		return err
+	}
+	network, err := s.Network(a.ctx, p)
+	if err != nil {
+		return err
+	}
+	printSetupPlan(a.stdout, p, network)
+	if len(network.Blocked) > 0 {
+		return hintError{errors.New(strings.Join(network.Blocked, "\n")), "nothing was changed; correct that, and run the command again"}
+	}
+	if c.DryRun {
+		return nil
+	}
+	if err := c.confirm(a, p); err != nil {
+		return err
+	}
+	if err := s.Prepare(p); err != nil {
+		return err
+	}
+	if err := s.Do(a.ctx, p); err != nil {
+		return setupFailed(a, s, p, err)
+	}
+	return c.finish(a, s, p)
+}
+
+// confirm asks. A script that says --yes knows what one or two nodes cost, but it can't know that a node is down today.
+func (c setupCmd) confirm(a *app, p *plan.Plan) error {
+	question := "Go on?"
+	if len(p.Risks()) > 0 {
+		question = "Go on, despite the warning?"
+	}
+	switch {
+	case len(p.Steps) == 0, c.Yes && (!p.Weakened || c.RiskMajority):
+		return nil
+	case isTerminal(a.stdin) && a.agrees(question):
+		return nil
+	case isTerminal(a.stdin):
+		return errors.New("nothing was changed")
+	case p.Weakened:
+		return hintError{errors.New("nothing was changed, because the cluster would lose its majority"), "bring the other nodes back first, or add --yes --risk-majority"}
+	default:
+		return hintError{errors.New("nothing was changed, because there is no terminal to ask at"), "add --yes"}
+	}
+}
+
+// setupFailed adds the state of the cluster to an error, and what to do.
+func setupFailed(a *app, s *setup.Setup, p *plan.Plan, err error) error {
+	const again = "run the same command again: it does only what is missing"
+	if a.ctx.Err() != nil {
+		return hintError{errors.New("interrupted"), again}
+	}
+	hint := "correct that, and " + again
+	if f, ok := errors.AsType[setup.Failure](err); ok {
+		err = fmt.Errorf("%w\n%d of %s are done, and no further one was begun", err, f.Done, events.Count(f.All, "step"))
+		if f.Step.Do == plan.Upgrade {
+			hint += ". To go back, run it with " + f.Step.On.Version
+		}
+	}
+	return hintError{fmt.Errorf("%w\n%s", err, s.State(a.ctx, p)), hint}
+}
+
+func (c setupCmd) finish(a *app, s *setup.Setup, p *plan.Plan) error {
+	var mail error
+	if len(c.Notify) > 0 {
+		rows, err := s.TestMail(a.ctx, p)
+		switch {
+		case len(rows) > 0:
+			printNotified(a.stdout, rows)
+		case err == nil:
+			fmt.Fprintln(a.stdout, "None was sent: each node has tried that less than a minute ago.")
+		}
+		if err == nil && slices.ContainsFunc(rows, func(r events.TrialRow) bool { return !r.Delivered }) {
+			err = errors.New("it was not delivered from every node")
+		}
+		if err != nil {
+			mail = hintError{fmt.Errorf("the cluster runs, but the test mail failed: %w", err), "correct the mail server or --smtp, and run the command again in a minute"}
+		}
+	}
+	var names []string
+	for _, m := range slices.Concat(p.Nodes, p.Probers) {
+		names = append(names, m.Name)
+	}
+	fmt.Fprintf(a.stdout, "\ndmonitor runs on %s.\n", strings.Join(names, ", "))
+	switch link, tunnel, err := s.Login(a.ctx, p); {
+	case err != nil:
+		fmt.Fprintf(a.stdout, "For a link to the page, run \"dmonitor login NAME\" on a node. Here it said:\n%v\n", err)
+	case tunnel != "":
+		fmt.Fprintf(a.stdout, "To open the page, run\n  %s\nand use this link, which logs you in once, within an hour:\n  %s\n", tunnel, link)
+	default:
+		fmt.Fprintf(a.stdout, "This link to the page logs you in once, within an hour:\n  %s\n", link)
+	}
+	return mail
+}
+
+func printSetupPlan(w io.Writer, p *plan.Plan, network setup.Network) {
+	var rows [][]string
+	for _, m := range slices.Concat(p.Nodes, p.Probers) {
+		rows = append(rows, []string{m.Name, m.Target, listedAs(m), foundOn(m)})
+	}
+	fmt.Fprintln(w)
+	table(w, []string{"NODE", "SSH", "IN NODES.TXT", "FOUND"}, rows)
+	if network.RoundTrip > 0 && len(network.Blocked) == 0 {
+		fmt.Fprintf(w, "The machines reach each other. The longest round trip takes %d ms.\n", max(network.RoundTrip.Milliseconds(), 1))
+	}
+	fmt.Fprintln(w)
+	if len(p.Steps) == 0 {
+		fmt.Fprintln(w, "Nothing has to be changed.")
+	} else {
+		fmt.Fprintln(w, "The plan:")
+	}
+	if p.NewKey {
+		fmt.Fprintln(w, "  create a cluster key")
+	}
+	for _, name := range p.Leaving {
+		fmt.Fprintln(w, "  remove "+name)
+	}
+	for _, s := range p.Steps {
+		fmt.Fprintf(w, "  %s: %s\n", s.On.Name, s)
+	}
+	for _, note := range p.Notes {
+		fmt.Fprintln(w, "note: "+note)
+	}
+	for _, warning := range slices.Concat(network.Warnings, p.Risks()) {
+		fmt.Fprintln(w, "WARNING: "+warning)
+	}
+	fmt.Fprintln(w)
+}
+
+func listedAs(m *plan.Place) string {
+	if m.Role == plan.Prober {
+		return "no: a remote prober"
+	}
+	return plan.Line(m.Listed)
+}
+
+func foundOn(m *plan.Place) string {
+	switch {
+	case m.Replaces:
+		return "an empty machine, which replaces the node"
+	case m.Version == "":
+		return "no dmonitor"
+	case m.Active:
+		return m.Version + ", running"
+	default:
+		return m.Version + ", stopped"
+	}
+}
+
+func firstLineOf(r io.Reader) string {
+	line, _ := bufio.NewReader(r).ReadString('\n') // The last line needs no end.
+	return strings.TrimRight(line, "\r\n")
+}
+
+// askPassword asks at the terminal, and doesn't show the answer.
+func (a *app) askPassword(question string) (string, error) {
+	stty := func(mode string) error {
+		cmd := exec.Command("stty", mode)
+		cmd.Stdin = a.stdin
+		return cmd.Run()
+	}
+	if err := stty("-echo"); err != nil {
+		return "", fmt.Errorf("hide the password: stty: %w", err)
+	}
+	defer fmt.Fprintln(a.stderr)
+	fmt.Fprint(a.stderr, question+" ")
+	answer := make(chan string, 1)
+	go func() { answer <- firstLineOf(a.stdin) }()
+	select {
+	case line := <-answer:
+		return line, stty("echo")
+	case <-a.ctx.Done():
+		return "", errors.Join(a.ctx.Err(), stty("echo"))
+	}
+}

@@ -1,0 +1,95 @@
+package setup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// pager returns a node that has a page and a mailer.
+func pager(p *plan.Plan) *plan.Place {
+	return p.Nodes[max(slices.IndexFunc(p.Nodes, func(n *plan.Place) bool { return n.Service == plan.NodeUnit }), 0)]
+}
+
+// TestMail lets every node send a test to the recipients of the command line, since any node may have to notify them.
+func (s *Setup) TestMail(ctx context.Context, p *plan.Plan) (rows []events.TrialRow, err error) {
+	err = s.showing("Sending a test mail from each node", func() error {
+		if p.Has(plan.WriteMail, plan.AddRecipient, plan.Restore) {
+			// A node tries only once a minute, so it must have the new files by then.
+			if err := s.awaitFiles(ctx, p); err != nil {
+				return err
+			}
+		}
+		a, err := s.at(pager(p)).run(ctx, `{ dmonitor notify --test --json -- "$@" 2>&1 || true; } | say rows`, s.o.Notify...)
+		if err == nil && json.Unmarshal([]byte(a["rows"]), &rows) != nil {
+			return errors.New(printable(a["rows"]))
+		}
+		return err
+	})
+	// An earlier run has just sent these.
+	return slices.DeleteFunc(rows, func(r events.TrialRow) bool { return strings.HasPrefix(r.Failure, "not tried: this node sends") }), err
+}
+
+// awaitFiles gives the nodes the time to read and share a change. They say nothing when they have.
+func (s *Setup) awaitFiles(ctx context.Context, p *plan.Plan) error {
+	return await(ctx, 5*time.Second, func() error {
+		_, err := s.state(ctx, pager(p))
+		return err
+	})
+}
+
+// Login returns a link that logs in, and the command that makes it work from here if the page is on the node's loopback address.
+func (s *Setup) Login(ctx context.Context, p *plan.Plan) (link, tunnel string, err error) {
+	m := s.at(pager(p))
+	name := "admin"
+	if m.login != "" && m.login != "root" {
+		name = m.login
+	} else if len(s.o.Notify) > 0 {
+		name, _, _ = strings.Cut(s.o.Notify[0], "@")
+	}
+	a, err := m.run(ctx, `link=$(dmonitor login -- "$1"); printf %s "$link" | say link`, proc.NodeName(name))
+	if err != nil {
+		return "", "", err
+	}
+	link = printable(a["link"])
+	u, err := url.Parse(link)
+	if err != nil {
+		return "", "", errors.New("dmonitor login printed no link")
+	}
+	if ip, _ := netip.ParseAddr(u.Hostname()); ip.IsLoopback() || u.Hostname() == "localhost" {
+		tunnel = fmt.Sprintf("ssh -N -L %s:%s ", u.Port(), u.Host)
+		if m.port != "" {
+			tunnel += "-p " + m.port + " "
+		}
+		tunnel += m.user() + m.host
+	}
+	return link, tunnel, nil
+}
+
+// State says how the cluster does after a failure.
+func (s *Setup) State(ctx context.Context, p *plan.Plan) string {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	states := make([]state, len(p.Nodes))
+	errs := make([]error, len(p.Nodes))
+	each(p.Nodes, func(n *plan.Place) {
+		i := slices.Index(p.Nodes, n)
+		states[i], errs[i] = s.state(ctx, n)
+	})
+	for i, now := range states {
+		if up := now.up(p.List); errs[i] == nil {
+			return fmt.Sprintf("dmonitor works, with %d of %s: %s", len(up), events.Count(len(p.List), "node"), strings.Join(up, ", "))
+		}
+	}
+	return "no node has a majority now, so nothing is stored; two nodes that reach each other still notify people"
+}

@@ -1,0 +1,202 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// socketPath is what ssh takes as the path of a socket, without expanding or refusing it.
+var socketPath = regexp.MustCompile(`^[\w/.-]{1,80}$`)
+
+// look looks at all machines at once. Where ssh or sudo has a question, it looks again, at one machine after the other.
+func (s *Setup) look(ctx context.Context, machines []*machine) error {
+	if s.dir == "" {
+		s.dir, _ = os.MkdirTemp("", "dmonitor-setup") // Without it, each script has its own connection.
+	}
+	type result struct {
+		*machine
+		actual string
+		said   answer
+		err    error
+	}
+	var results []*result
+	for _, m := range machines {
+		if socketPath.MatchString(s.dir) {
+			m.socket = filepath.Join(s.dir, strconv.Itoa(slices.Index(s.machines, m)))
+		}
+		results = append(results, &result{machine: m})
+	}
+	try := func(r *result) { r.said, r.err = r.run(ctx, script("look"), r.host) }
+	each(results, func(r *result) { r.actual = r.actualHost(ctx); try(r) })
+	for _, r := range results {
+		asks := s.o.Ask != nil && !r.optional
+		if asks && errors.Is(r.err, errSSH) && wantsAnswer.MatchString(r.err.Error()) {
+			r.prompts = true
+			try(r)
+		}
+		if asks && errors.Is(r.err, errSudo) {
+			var err error
+			if r.sudo, err = s.o.Ask("Password for sudo on " + r.Target + ":"); err != nil {
+				return err
+			}
+			try(r)
+		}
+		if r.err != nil {
+			r.Unreachable = explain(r.err)
+		} else if err := r.read(r.said, s.o.Password); err != nil {
+			return plan.Refusal{Why: r.Target + ": " + err.Error(), Remedy: "repair or remove the file; nothing was changed"}
+		}
+		if err := cmp.Or(ctx.Err(), r.address(r.actual, r.said.line("resolved") != "")); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var wantsAnswer = regexp.MustCompile(`Host key verification failed|Permission denied`)
+
+func explain(err error) string {
+	switch text := err.Error(); {
+	case errors.Is(err, errSudo):
+		return text + ", and setup can't ask for it. Run setup at a terminal, log in as root, or allow sudo without a password"
+	case strings.Contains(text, "HAS CHANGED"):
+		return text + "\nIf you have replaced the machine, remove its old host key with ssh-keygen -R"
+	case strings.Contains(text, "Host key verification failed"):
+		return text + "\nLog in once with ssh, and compare the host key"
+	default:
+		return text
+	}
+}
+
+// address decides by which address the other nodes reach a machine. A full name that it can resolve stays, because it outlives an IP address.
+// Anything else may be an alias that only ssh knows. The port of ssh plays no part.
+func (m *machine) address(actual string, resolves bool) error {
+	if m.Fixed {
+		return nil
+	}
+	hosts := []string{actual, m.host}
+	if resolves && strings.Contains(m.host, ".") {
+		slices.Reverse(hosts)
+	}
+	port := cmp.Or(plan.Port(m.Env["DMONITOR_LISTEN"]), strconv.Itoa(confdir.DefaultPort))
+	for _, host := range hosts {
+		if a, err := confdir.ParseNode(bracketed(host) + ":" + port); err == nil {
+			m.Aliases = append(m.Aliases, a)
+		}
+	}
+	if len(m.Aliases) == 0 {
+		return plan.Refusal{Why: fmt.Sprintf("%s: nodes.txt can't list %q", m.Target, actual), Remedy: "give its address: " + m.Target + "=ADDRESS"}
+	}
+	m.Address = m.Aliases[0]
+	return nil
+}
+
+// architectures has Debian's names for those of the kernel.
+var architectures = map[string]string{"x86_64": "amd64", "aarch64": "arm64"}
+
+// read turns the answer of look.sh into facts.
+func (m *machine) read(a answer, password string) error {
+	m.Hostname, m.Systemd, m.Dpkg = proc.NodeName(a.line("hostname")), a.line("systemd") != "", a.line("dpkg") != ""
+	m.Arch = printable(cmp.Or(a.line("dpkg"), architectures[a.line("arch")], a.line("arch")))
+	switch status, version, _ := strings.Cut(a.line("package"), " "); status {
+	case "installed", "triggers-awaited", "triggers-pending":
+		m.Version, m.Packaged = printable(version), true
+	case "", "not-installed", "config-files":
+		if f := strings.Fields(a["version"]); len(f) > 1 {
+			m.Version = printable(f[1])
+			m.Sum, _, _ = strings.Cut(a["sum"], " ")
+		}
+	}
+	for _, state := range []string{"enabled", "active"} {
+		for _, unit := range []string{plan.NodeUnit, plan.BusUnit, plan.ProberUnit} {
+			if a.line(state+"."+unit) == state {
+				m.Unit, m.Active, m.Enabled = unit, state == "active", a.line("enabled."+unit) == "enabled"
+			}
+		}
+	}
+	m.Env, m.Running = variables(a["default"]), variables(strings.ReplaceAll(a["environ"], "\x00", "\n"))
+	m.Stale, m.Member, m.HasFiles, m.HasPlugins = a["stale"] != "", a["member"] != "", a["files"] != "", a["plugins"] != ""
+	m.Recipients = strings.Fields(a["recipients"])
+	for name := range strings.FieldsSeq(a["revoked"]) {
+		if prober, ok := strings.CutPrefix(name, "prober."); ok {
+			m.Revoked = append(m.Revoked, prober)
+		}
+	}
+	if c, err := key.ParseCreds("", []byte(a["creds"])); err == nil && (c.Expires.IsZero() || time.Now().Before(c.Expires)) {
+		m.Creds = &plan.Creds{Name: c.Name, Key: c.KeyID}
+	}
+	m.View = readView(a)
+	return m.readFiles(a, password)
+}
+
+func (m *machine) readFiles(a answer, password string) error {
+	if text, ok := a["key"]; ok {
+		ring, err := key.Parse("/etc/dmonitor/cluster.key", []byte(text))
+		if err != nil {
+			return err
+		}
+		m.key, m.Keys = text, ring.IDs()
+	}
+	var problems confdir.Problems
+	if m.List, problems = confdir.ParseNodes("/etc/dmonitor/nodes.txt", []byte(a["list"])); len(problems) > 0 {
+		return problems.Err()
+	}
+	if text, ok := a["cluster"]; ok {
+		var c struct {
+			URL      string `yaml:"smtp_url"`
+			Password string `yaml:"smtp_password"`
+			From     string `yaml:"mail_from"`
+		}
+		if yaml.Unmarshal([]byte(text), &c) != nil { // The error may quote a password.
+			return errors.New("/etc/dmonitor/cluster.yaml has a mistake; dmonitor validate shows it")
+		}
+		if c.Password == passwordByName {
+			c.Password = strings.TrimRight(a["password"], "\r\n")
+		}
+		m.Mail = &plan.Mail{URL: c.URL, From: c.From, Password: c.Password != "" && (password == "" || password == c.Password)}
+	}
+	return nil
+}
+
+// readView returns nil if the node hasn't answered.
+func readView(a answer) *plan.View {
+	var nodes view.Nodes
+	if json.Unmarshal([]byte(a["nodes"]), &nodes) != nil {
+		return nil
+	}
+	v := &plan.View{Trouble: printable(nodes.Trouble)}
+	for _, n := range nodes.Nodes {
+		v.Nodes = append(v.Nodes, plan.Peer{Name: printable(n.Node), Address: n.Address, Up: n.Up, Member: n.Member})
+	}
+	_ = json.Unmarshal([]byte(a["sources"]), &v.Sources) // Without a majority, and before format 4, they aren't known.
+	return v
+}
+
+// variables reads dmonitor's variables from lines such as NAME=VALUE.
+func variables(text string) map[string]string {
+	vars := map[string]string{}
+	for line := range strings.Lines(text) {
+		if name, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok && strings.HasPrefix(name, proc.Prefix) {
+			vars[name] = strings.Trim(value, `"'`)
+		}
+	}
+	return vars
+}

@@ -1,0 +1,270 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// A Place is a machine with what it is in the cluster.
+type Place struct {
+	*Machine
+	Name     string
+	Listed   string // its address in nodes.txt; of a remote prober: none
+	Service  string // the unit that it should run
+	Replaces bool   // it is empty, and the cluster knows a node at its address
+}
+
+// A leaver is a node or a remote prober that Want.Remove names.
+type leaver struct {
+	Peer
+	place *Place // nil: ssh doesn't reach it
+}
+
+// cluster puts together what the machines have shown.
+type cluster struct {
+	Want
+	nodes, probers []*Place
+	leavers        []leaver
+	before, after  []string // the list of nodes
+	peers          []Peer
+	sources        []Source
+	notes          []string
+}
+
+func (c *cluster) note(format string, args ...any) {
+	c.notes = append(c.notes, fmt.Sprintf(format, args...))
+}
+
+func survey(machines []Machine, w Want) (*cluster, error) {
+	c := &cluster{Want: w}
+	c.hear(machines)
+	var places []*Place
+	for i := range machines {
+		places = append(places, c.place(&machines[i]))
+	}
+	for _, name := range w.Remove {
+		c.leave(name, places)
+	}
+	for _, p := range places {
+		switch {
+		case p.Role == Leaving || slices.ContainsFunc(c.leavers, func(l leaver) bool { return l.is(p) }):
+		case p.Unreachable != "":
+			return nil, refuse("correct that; if the machine is gone for good, leave it out and use --remove", "%s: %s", p.Target, p.Unreachable)
+		case p.Role == Prober:
+			c.probers = append(c.probers, p)
+		default:
+			c.nodes = append(c.nodes, p)
+		}
+	}
+	if len(c.nodes) == 0 {
+		return nil, refuse("name the nodes that stay", "no node would be left")
+	}
+	c.after = slices.DeleteFunc(slices.Clone(c.before), func(a string) bool {
+		return slices.ContainsFunc(c.leavers, func(l leaver) bool { return l.Address == a })
+	})
+	for _, p := range c.nodes {
+		if !slices.Contains(c.after, p.Listed) {
+			c.after = append(c.after, p.Listed)
+		}
+	}
+	c.nameTheNew()
+	return c, nil
+}
+
+// hear collects the lists and the views. A node that is stopped may have missed a removal, so its list counts only if none runs.
+func (c *cluster) hear(machines []Machine) {
+	running := slices.ContainsFunc(machines, func(m Machine) bool { return m.Active && m.clustered() && !c.named(&m) })
+	for _, m := range machines {
+		if m.Role != Node || c.named(&m) {
+			continue
+		}
+		for _, a := range m.List {
+			if m.clustered() && (m.Active || !running) && !slices.Contains(c.before, a) {
+				c.before = append(c.before, a)
+			}
+		}
+		if m.View == nil || running && !m.clustered() {
+			continue
+		}
+		for _, p := range m.View.Nodes {
+			i := slices.IndexFunc(c.peers, func(q Peer) bool { return q.Name == p.Name })
+			switch {
+			case p.Name == "":
+			case i < 0:
+				c.peers = append(c.peers, p)
+			default:
+				q := c.peers[i]
+				c.peers[i] = Peer{p.Name, cmp.Or(q.Address, p.Address), p.Up || q.Up, p.Member || q.Member}
+			}
+		}
+		c.sources = append(c.sources, m.View.Sources...)
+	}
+}
+
+// named reports whether Want.Remove names a machine.
+func (c *cluster) named(m *Machine) bool {
+	return slices.ContainsFunc(c.Remove, func(name string) bool { return m.answersTo(name) })
+}
+
+func (m *Machine) answersTo(name string) bool {
+	if m.Creds != nil && m.Unit == ProberUnit && name == m.Creds.Name {
+		return true
+	}
+	return name == m.Target || m.Version != "" && name == m.name() ||
+		slices.ContainsFunc(append([]string{m.Address}, m.Aliases...), func(a string) bool { return name == Line(a) })
+}
+
+func (c *cluster) peer(is func(Peer) bool) (Peer, bool) {
+	if i := slices.IndexFunc(c.peers, is); i >= 0 {
+		return c.peers[i], true
+	}
+	return Peer{}, false
+}
+
+func (c *cluster) source(name string) (Source, bool) {
+	if i := slices.IndexFunc(c.sources, func(s Source) bool { return s.Name == name }); i >= 0 {
+		return c.sources[i], true
+	}
+	return Source{}, false
+}
+
+// place finds a machine in the cluster. The address that is in nodes.txt stays, by whichever name ssh reaches the machine.
+func (c *cluster) place(m *Machine) *Place {
+	p := &Place{Machine: m, Name: m.name(), Listed: m.Address, Service: NodeUnit}
+	if m.Role == Prober || m.Role == Leaving && m.Unit == ProberUnit {
+		p.Listed, p.Service = "", ProberUnit
+		if m.Creds != nil {
+			p.Name = m.Creds.Name
+		}
+		return p
+	}
+	if m.Unit == BusUnit {
+		p.Service = BusUnit
+	}
+	self, known := c.peer(func(q Peer) bool { return q.Name == p.Name && slices.Contains(c.before, q.Address) })
+	i := slices.IndexFunc(m.Aliases, func(a string) bool { return slices.Contains(c.before, a) })
+	switch {
+	case m.Fixed || slices.Contains(c.before, m.Address):
+	case i >= 0:
+		p.Listed = m.Aliases[i]
+	case known && (m.Member || m.clustered()):
+		p.Listed = self.Address
+	}
+	if old, ok := c.peer(func(q Peer) bool { return q.Address == p.Listed }); ok && !m.Member && !m.clustered() && m.Unreachable == "" {
+		p.Replaces, p.Name = m.fresh(), old.Name
+		if !p.Replaces {
+			p.Name = m.name()
+		}
+	}
+	return p
+}
+
+func (l leaver) is(p *Place) bool {
+	return l.place == p || l.Address != "" && l.Address == p.Listed || p.Unreachable != "" && p.answersTo(l.Name)
+}
+
+// leave finds what --remove names: a machine, a node's name, or a line of nodes.txt.
+func (c *cluster) leave(name string, places []*Place) {
+	l, address := leaver{Peer: Peer{Name: name}}, ""
+	if i := slices.IndexFunc(c.before, func(a string) bool { return Line(a) == name || a == name }); i >= 0 {
+		address = c.before[i]
+	}
+	if i := slices.IndexFunc(places, func(p *Place) bool { return p.answersTo(name) }); i >= 0 {
+		address = places[i].Listed
+		if places[i].Unreachable == "" {
+			l.place, l.Name = places[i], places[i].Name
+		}
+	}
+	host := name[strings.LastIndex(name, "@")+1:]
+	peer, ok := c.peer(func(p Peer) bool { return address != "" && p.Address == address })
+	for _, guess := range []string{l.Name, nodeName(host), strings.ReplaceAll(host, ".", "-")} {
+		// The name may follow from the host only if the node has lost its line in an earlier run.
+		if !ok {
+			peer, ok = c.peer(func(p Peer) bool { return p.Name == guess && (guess == l.Name || p.Address == "" && p.Member) })
+		}
+		if s, has := c.source(guess); !ok && has && s.Kind == "node" && !slices.ContainsFunc(c.peers, func(p Peer) bool { return p.Name == guess }) {
+			peer, ok = Peer{Name: guess, Member: true}, true
+		}
+	}
+	switch listed := slices.Contains(c.before, address); {
+	case ok:
+		l.Peer = peer
+	case listed:
+		l.Address, l.Member = address, true
+	case l.place != nil && l.place.Unit != "" && c.ours(l.place, places):
+		l.Member = l.place.Service != ProberUnit
+	default:
+		c.note("%s is no node and no remote prober of this cluster, so there is nothing to remove", name)
+		if l.place == nil {
+			return
+		}
+		l = leaver{place: l.place}
+	}
+	c.leavers = append(c.leavers, l)
+}
+
+// ours reports whether a machine has the cluster's key, or credentials from it. Setup stops no other machine.
+func (c *cluster) ours(p *Place, places []*Place) bool {
+	keys := p.Keys
+	if p.Creds != nil {
+		keys = []string{p.Creds.Key}
+	}
+	return len(keys) > 0 && slices.ContainsFunc(places, func(q *Place) bool { return q != p && slices.Contains(q.Keys, keys[0]) })
+}
+
+// nameTheNew gives a new machine a name from its address, if its host name is taken or says nothing. Providers call many machines "debian".
+func (c *cluster) nameTheNew() {
+	all := slices.Concat(c.nodes, c.probers)
+	taken := func(p *Place, name string) bool {
+		_, peer := c.peer(func(q Peer) bool {
+			return q.Name == name && q.Address != p.Listed && (q.Address != "" || q.Member == (p.Role == Prober) && len(c.before) > 0)
+		})
+		return peer || name == "localhost" || slices.ContainsFunc(all, func(q *Place) bool { return q != p && (q.Name == name || q.name() == name) })
+	}
+	for _, p := range all {
+		if !p.fresh() || p.clustered() || p.Replaces || p.Creds != nil || p.Env[NodeVar] != "" || !taken(p, p.Name) {
+			continue
+		}
+		name := nodeName(Host(p.Address))
+		if taken(p, name) {
+			name = dashes(Host(p.Address))
+		}
+		p.Name = name
+	}
+}
+
+// nodeName returns the first label of a host name, or a whole IP address, as a node's name.
+func nodeName(host string) string {
+	if _, err := netip.ParseAddr(host); err != nil {
+		host, _, _ = strings.Cut(host, ".")
+	}
+	return dashes(host)
+}
+
+func dashes(host string) string {
+	name := strings.Trim(strings.NewReplacer(".", "-", ":", "-", "_", "-").Replace(strings.ToLower(host)), "-")
+	return name[:min(len(name), 63)]
+}
+
+// up reports whether the node at an address is in the cluster now.
+func (c *cluster) up(address string) bool {
+	_, ok := c.peer(func(p Peer) bool { return p.Address == address && p.Up })
+	return ok
+}
+
+// Elsewhere returns the hosts of the nodes that are to be removed and still run, but are none of the machines. Somebody has to stop them.
+func Elsewhere(machines []Machine, w Want) (hosts []string) {
+	c, err := survey(machines, w)
+	if err != nil {
+		return nil
+	}
+	for _, l := range c.leavers {
+		if l.place == nil && l.Up && l.Member {
+			hosts = append(hosts, cmp.Or(Host(l.Address), l.Name))
+		}
+	}
+	return hosts
+}

@@ -1,0 +1,357 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// maker builds a plan. The order of its methods' calls is the order of the steps.
+type maker struct {
+	*cluster
+	Plan
+}
+
+// Make returns the plan, or a Refusal.
+func Make(machines []Machine, w Want) (*Plan, error) {
+	c, err := survey(machines, w)
+	if err == nil {
+		err = c.check()
+	}
+	if err != nil {
+		return nil, err
+	}
+	m := &maker{c, Plan{Nodes: c.nodes, Probers: c.probers, List: c.after}}
+	m.NewKey = !c.keyless() && !slices.ContainsFunc(c.nodes, func(p *Place) bool { return len(p.Keys) > 0 })
+	m.keepFiles()
+	for _, p := range m.nodes {
+		m.prepare(p)
+	}
+	m.join()
+	m.remove()
+	m.restarts()
+	m.configure()
+	for _, p := range m.probers {
+		m.prober(p)
+	}
+	m.remark()
+	m.Notes = c.notes
+	return &m.Plan, nil
+}
+
+func (m *maker) add(do Do, on *Place, values ...string) *Step {
+	s := Step{Do: do, On: on, Values: values}
+	if do == Install || do == Upgrade {
+		s.Program, _ = m.program(on)
+	}
+	m.Steps = append(m.Steps, s)
+	return &m.Steps[len(m.Steps)-1]
+}
+
+// home returns the node that gets new files: the one that has the configuration, if any has.
+func (m *maker) home() *Place {
+	for _, has := range []func(*Place) bool{
+		func(p *Place) bool { return p.Mail != nil },
+		func(p *Place) bool { return m.lostFiles(p) != "" },
+		func(p *Place) bool { return p.HasFiles },
+		func(p *Place) bool { return p.Member },
+		func(*Place) bool { return true },
+	} {
+		if i := slices.IndexFunc(m.nodes, func(p *Place) bool { return p.Service == NodeUnit && has(p) }); i >= 0 {
+			return m.nodes[i]
+		}
+	}
+	return m.nodes[0]
+}
+
+// hasFiles reports whether a source has more than nodes.txt.
+func (s Source) hasFiles() bool { return s.Files > 1 }
+
+// lostFiles returns the source with the files that a replaced node had; empty if there is none.
+func (m *maker) lostFiles(p *Place) (name string) {
+	if p.HasFiles {
+		return ""
+	}
+	if s, _ := m.source(p.Name); s.hasFiles() && !p.Member && !m.up(p.Listed) {
+		return p.Name + ".old" // It gets that name when the node starts.
+	}
+	for _, s := range m.sources {
+		if s.Kind == "old" && s.hasFiles() && strings.HasPrefix(s.Name, p.Name+".old") {
+			name = max(name, s.Name)
+		}
+	}
+	return name
+}
+
+// heir returns the node that gets the files of a removed one. It must be able to ask the cluster for them.
+func (m *maker) heir() *Place {
+	if home := m.home(); home.View != nil && home.Member {
+		return home
+	}
+	i := slices.IndexFunc(m.nodes, func(p *Place) bool { return p.Service == NodeUnit && p.View != nil && p.Member })
+	return m.nodes[max(i, 0)]
+}
+
+// keepFiles comes first, because it fails if two nodes have different files of one name. Then nothing has changed yet.
+func (m *maker) keepFiles() {
+	for _, l := range m.leavers {
+		if s, _ := m.source(l.Name); s.Kind == "node" && s.hasFiles() {
+			m.add(Restore, m.heir(), l.Name)
+		}
+	}
+}
+
+// variables returns what a machine needs in /etc/default/dmonitor, if it has something else in have.
+func (m *maker) variables(p *Place, have map[string]string) map[string]string {
+	vars := map[string]string{}
+	if p.Role == Prober {
+		var urls []string
+		for _, address := range m.after {
+			urls = append(urls, "nats://"+m.ClientAddress(address))
+		}
+		if !sameSet(strings.Split(have[URLVar], ","), urls) {
+			vars[URLVar] = strings.Join(urls, ",")
+		}
+		if have[CredsVar] == "" {
+			vars[CredsVar] = CredsFile
+		}
+		return vars
+	}
+	if cmp.Or(have[NodeVar], p.Hostname) != p.Name {
+		vars[NodeVar] = p.Name
+	}
+	_, hasProber := m.peer(func(q Peer) bool { return !q.Member && q.Address == "" })
+	listen := cmp.Or(have[ClientVar], "127.0.0.1:4222")
+	ip, _ := netip.ParseAddr(Host(listen))
+	if (len(m.probers) > 0 || hasProber && !p.Member && !p.Active) && (ip.IsLoopback() || Host(listen) == "localhost") {
+		vars[ClientVar] = ":" + Port(listen)
+	}
+	return vars
+}
+
+// ClientAddress returns where remote probers reach the node with an address in nodes.txt.
+func (p *Plan) ClientAddress(address string) string {
+	port := "4222"
+	if i := slices.IndexFunc(p.Nodes, func(n *Place) bool { return n.Listed == address }); i >= 0 {
+		port = cmp.Or(Port(p.Nodes[i].Env[ClientVar]), port)
+	}
+	return strings.TrimSuffix(address, Port(address)) + port
+}
+
+// installs reports whether a machine gets the program before it starts. So --upgrade can repair a node whose program doesn't start.
+func (m *maker) installs(p *Place) bool {
+	return p.Version == "" || m.Upgrade && m.outdated(p) && !p.Active
+}
+
+// prepare has the steps that a running node doesn't mind.
+func (m *maker) prepare(p *Place) {
+	if m.installs(p) {
+		m.add(Install, p)
+	}
+	if len(p.Keys) == 0 && !m.keyless() {
+		m.add(WriteKey, p)
+	}
+	if vars := m.variables(p, p.Env); len(vars) > 0 {
+		m.add(SetVariables, p, assignments(vars)...)
+	}
+}
+
+// joins reports whether Start makes a node a member: it is stopped, or it runs alone and gets company.
+func (m *maker) joins(p *Place) bool {
+	return !p.Active || len(m.after) > 1 && (!p.clustered() || !p.Member && p.View == nil)
+}
+
+// join starts the nodes that the cluster knows, then the new ones. Only then do the others get the new list.
+func (m *maker) join() {
+	list := func(p *Place) {
+		if !sameSet(p.List, m.after) && (len(m.after) > 1 || p.clustered()) {
+			m.add(WriteList, p, m.after...)
+		}
+	}
+	// A node with data of its own comes last, so that it waits least for the first start of its cluster.
+	rank := func(p *Place) int {
+		return slices.Index([]bool{p.Member, !p.Active || p.fresh(), true}, true)
+	}
+	for _, p := range slices.SortedStableFunc(slices.Values(m.nodes), func(a, b *Place) int { return rank(a) - rank(b) }) {
+		if !m.joins(p) {
+			continue
+		}
+		list(p)
+		s := m.add(Start, p)
+		if p.Active && p.HasFiles && !p.clustered() {
+			s.Risk = p.Name + " runs alone now. It starts again, and stores nothing until all listed nodes are up"
+		}
+		if empty := count(m.nodes, func(p *Place) bool { return p.Replaces }); p.Replaces && !Majority(len(m.before)-empty, len(m.before)) && empty > 1 {
+			s.Risk, m.Weakened = "the nodes that still have the history are no majority, so it may be lost. Make a backup first: dmonitor backup", true
+		}
+	}
+	for _, p := range m.nodes {
+		if !m.joins(p) {
+			list(p)
+		}
+		if !m.joins(p) && !p.Enabled {
+			m.add(Start, p)
+		}
+	}
+}
+
+func count[T any](all []T, is func(T) bool) (n int) {
+	for _, one := range all {
+		if is(one) {
+			n++
+		}
+	}
+	return n
+}
+
+func (m *maker) remove() {
+	for _, l := range m.leavers {
+		if l.Name == "" {
+			continue
+		}
+		m.Leaving = append(m.Leaving, l.Name)
+		node := l.Member || l.Address != ""
+		if !node && (l.Up || !slices.ContainsFunc(m.nodes, func(p *Place) bool { return slices.Contains(p.Revoked, l.Name) })) {
+			m.add(Revoke, m.heir(), l.Name)
+		}
+		switch {
+		case l.place == nil:
+			m.note("ssh doesn't reach %s. If that machine still exists, run \"apt purge dmonitor\" there", l.Name)
+		case l.place.Unit != "":
+			m.add(Stop, l.place)
+			if node {
+				m.note("%s keeps its data and the cluster key. \"apt purge dmonitor\" deletes them", l.Name)
+			}
+		}
+		if _, known := m.source(l.Name); known || !node {
+			m.add(Forget, m.heir(), l.Name)
+		} else if len(m.sources) == 0 {
+			m.note("the cluster doesn't say which files %s has, so they stay in force. Run this command again afterwards", l.Name)
+		}
+	}
+}
+
+// outdated reports whether --upgrade has something to install on a machine.
+func (m *maker) outdated(p *Place) bool {
+	f, ok := m.program(p)
+	return ok && p.Version != "" && (f.Package && f.Version != p.Version || !f.Package && f.Sum != p.Sum)
+}
+
+// restarts takes one node after the other. The nodes with files come first, because only upgraded nodes store them in the cluster.
+func (m *maker) restarts() {
+	down := slices.DeleteFunc(m.absent(), m.up)
+	for _, p := range m.nodes {
+		if !m.joins(p) && p.Member && len(m.after) > 1 && !m.up(p.Listed) {
+			down = append(down, p.Listed)
+		}
+	}
+	// A node that runs and isn't in the cluster comes before all: it costs nothing, and its upgrade may be the repair.
+	rank := func(p *Place) int {
+		return slices.Index([]bool{slices.Contains(down, p.Listed), p.Stale, p.HasFiles, true}, true)
+	}
+	for _, p := range slices.SortedStableFunc(slices.Values(m.nodes), func(a, b *Place) int { return rank(a) - rank(b) }) {
+		var s *Step
+		switch {
+		case m.Upgrade && m.outdated(p) && p.Active:
+			s = m.add(Upgrade, p)
+		case !m.joins(p) && (m.Upgrade && p.Stale || len(m.variables(p, p.Running)) > 0):
+			s = m.add(Restart, p)
+		default:
+			continue
+		}
+		all := len(m.after)
+		switch up := all - len(down); {
+		case slices.Contains(down, p.Listed): // If it doesn't come back, nothing after it happens.
+			s.Down, down = true, slices.DeleteFunc(down, func(a string) bool { return a == p.Listed })
+		case all == 1:
+			s.Risk = "nothing is monitored while " + p.Name + " restarts, because it is the only node"
+		case Majority(up-1, all):
+		case len(down) == 0:
+			s.Risk = "the cluster has no majority while a node restarts, because it has only two"
+		default:
+			s.Risk, m.Weakened = fmt.Sprintf("the cluster has no majority while a node restarts, because these are down: %s", lines(down)), true
+		}
+	}
+}
+
+func (m *maker) configure() {
+	for _, p := range m.nodes {
+		if source := m.lostFiles(p); source != "" {
+			m.add(Restore, p, source)
+		}
+	}
+	home, want := m.home(), m.Mail
+	have := cmp.Or(home.Mail, &Mail{})
+	if want.URL != "" && (want.URL != have.URL || want.Login && !have.Password) || want.From != "" && want.From != have.From {
+		m.add(WriteMail, home)
+		// A password is for one server and one user. It is never sent to another.
+		m.NeedsPassword = want.Login && !want.Password && (want.URL != have.URL || !have.Password)
+		if home.Mail == nil && (len(m.absent()) > 0 || slices.ContainsFunc(m.sources, func(s Source) bool { return s.Kind == "applied" })) {
+			m.note("if another source has a cluster.yaml, the new one on %s wins over it as a whole", home.Name)
+		}
+	}
+	for _, address := range m.Notify {
+		if !slices.ContainsFunc(m.nodes, func(p *Place) bool {
+			return slices.ContainsFunc(p.Recipients, func(r string) bool { return strings.EqualFold(r, address) })
+		}) {
+			m.add(AddRecipient, home, address)
+		}
+	}
+}
+
+func (m *maker) prober(p *Place) {
+	if m.installs(p) {
+		m.add(Install, p)
+	}
+	_, up := m.peer(func(q Peer) bool { return q.Name == p.Name && q.Up })
+	creds := p.Creds == nil || !up && p.Active && slices.ContainsFunc(m.nodes, func(n *Place) bool { return slices.Contains(n.Revoked, p.Name) })
+	if creds {
+		m.add(WriteCreds, p)
+	}
+	if vars := m.variables(p, p.Env); len(vars) > 0 {
+		m.add(SetVariables, p, assignments(vars)...)
+	}
+	runs := p.Unit == ProberUnit && p.Active
+	if !runs || !p.Enabled {
+		m.add(Start, p)
+	}
+	switch {
+	case m.Upgrade && m.outdated(p) && p.Active:
+		m.add(Upgrade, p)
+	case runs && (m.Upgrade && p.Stale || len(m.variables(p, p.Running)) > 0):
+		m.add(Restart, p)
+	}
+}
+
+// remark notes what the plan leaves as it is, and people may not expect.
+func (m *maker) remark() {
+	grows := slices.ContainsFunc(m.nodes, func(p *Place) bool { return !p.Member })
+	for _, p := range slices.Concat(m.nodes, m.probers) {
+		if f, _ := m.program(p); !m.Upgrade && m.outdated(p) && f.Package == p.Packaged {
+			m.note("%s has %s, not %s. --upgrade changes that", p.Name, p.Version, f.Version)
+		}
+		if p.Replaces {
+			m.note("%s doesn't get the variables that the old machine had in /etc/default/dmonitor", p.Name)
+		}
+		if p.HasPlugins && grows && len(m.after) > 1 {
+			m.note("%s has plugins in /etc/dmonitor/plugins. Copy them to the new nodes yourself", p.Name)
+		}
+		if p.Env["DMONITOR_SMTP_URL"] != "" && m.Mail.URL != "" {
+			m.note("%s ignores --smtp, because it has DMONITOR_SMTP_URL in /etc/default/dmonitor", p.Name)
+		}
+		if p.Env["DMONITOR_AGREE"] == "1" && grows && len(m.after) > 1 {
+			m.note("%s has DMONITOR_AGREE=1 in /etc/default/dmonitor, so one node decides about its checks. Remove that line", p.Name)
+		}
+	}
+	if singles := count(m.nodes, func(p *Place) bool { return p.HasFiles && !p.Member }); singles > 1 {
+		m.note("%d nodes have run alone. The cluster gets all their files, but only the history with the newest outage", singles)
+	}
+	switch {
+	case len(m.after) == 1 && len(m.probers) == 0 && m.nodes[0].Env["DMONITOR_AGREE"] != "1":
+		m.note("one node alone is blind, because two must agree on an outage. Add nodes, or set DMONITOR_AGREE=1 in /etc/default/dmonitor")
+	case len(m.after) == 2:
+		m.note("neither of two nodes may fail, because the history needs a majority. Add a third one")
+	}
+}

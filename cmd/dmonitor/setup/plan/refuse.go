@@ -1,0 +1,156 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// A Refusal says why there is no plan, and what to do.
+type Refusal struct{ Why, Remedy string } //nolint:errname // It reads better as what it is.
+
+func (r Refusal) Error() string { return r.Why }
+
+func refuse(remedy, format string, args ...any) error {
+	return Refusal{fmt.Sprintf(format, args...), remedy}
+}
+
+const byHand = "change this machine by hand: docs/operations/install.md"
+
+// check returns the first reason why the machines can't become one cluster.
+func (c *cluster) check() error {
+	all := slices.Concat(c.nodes, c.probers)
+	for i, p := range all {
+		if err := cmp.Or(c.checkMachine(p), c.checkRole(p)); err != nil {
+			return err
+		}
+		for _, q := range all[:i] {
+			if err := checkPair(q, p); err != nil {
+				return err
+			}
+		}
+	}
+	for _, l := range c.leavers {
+		if l.place == nil && l.Up && l.Member {
+			return refuse("say how ssh reaches it, as in --remove root@"+cmp.Or(Host(l.Address), l.Name)+"; or stop dmonitor there first",
+				"%s still runs, and ssh doesn't reach it to stop it", l.Name)
+		}
+	}
+	return c.checkList()
+}
+
+// program returns what can be installed on a machine.
+func (c *cluster) program(p *Place) (Program, bool) {
+	if i := slices.IndexFunc(c.Programs, func(f Program) bool { return f.Arch == p.Arch }); i >= 0 {
+		return c.Programs[i], true
+	}
+	return Program{}, false
+}
+
+func (c *cluster) checkMachine(p *Place) error {
+	if !p.Systemd {
+		return refuse("use Docker there, or start \"dmonitor run\" yourself: docs/operations/install.md", "%s doesn't run systemd", p.Target)
+	}
+	for _, name := range []string{"DMONITOR_NODES", "DMONITOR_CONFIG", "DMONITOR_KEY_FILE"} {
+		if p.Env[name] != "" {
+			return refuse("remove the variable, or "+byHand, "%s has %s in /etc/default/dmonitor, so it wouldn't read the files that setup writes", p.Target, name)
+		}
+	}
+	if p.Version != "" && !c.Upgrade {
+		return nil
+	}
+	f, ok := c.program(p)
+	switch {
+	case !ok:
+		return refuse("add a package for it: --package dmonitor_VERSION_"+p.Arch+".deb", "%s has the architecture %s, and there is no program for that", p.Target, p.Arch)
+	case f.Package && !p.Dpkg:
+		return refuse("leave --package out: then setup installs its own program", "%s can't install Debian packages", p.Target)
+	case p.Version != "" && p.Packaged && !f.Package:
+		return refuse("name the new package with --package", "%s has dmonitor from a package", p.Target)
+	case p.Version != "" && !p.Packaged && f.Package:
+		return refuse("leave --package out, and run setup with the new program", "%s has dmonitor without a package", p.Target)
+	}
+	return nil
+}
+
+func (c *cluster) checkRole(p *Place) error {
+	if p.Role == Prober {
+		if p.Member || p.clustered() || len(p.Keys) > 0 || p.HasFiles && p.Unit == NodeUnit {
+			return refuse("remove it with --remove, and then run \"apt purge dmonitor\" there", "%s is or was a node, so it can't be a remote prober", p.Target)
+		}
+		if p.Creds != nil && !slices.ContainsFunc(c.nodes, func(n *Place) bool { return slices.Contains(n.Keys, p.Creds.Key) }) {
+			return refuse("if it should work for this cluster, remove "+CredsFile+" there", "%s has credentials from another cluster key (%s)", p.Target, p.Creds.Key)
+		}
+		return nil
+	}
+	host := Host(p.Listed)
+	ip, _ := netip.ParseAddr(host)
+	self, listed := c.peer(func(q Peer) bool { return q.Name == p.Name && q.Address != "" })
+	switch {
+	case p.Unit == ProberUnit || p.Env[URLVar] != "":
+		return refuse("name it with --prober; or remove it with --remove first", "%s is a remote prober", p.Target)
+	case len(c.after) > 1 && !slices.Contains(c.before, p.Listed) && (host == "localhost" || ip.IsLoopback()):
+		return refuse("give its address for nodes.txt: "+p.Target+"=ADDRESS", "the other nodes can't reach %s as %s", p.Target, host)
+	case listed && self.Address != p.Listed && slices.Contains(c.after, self.Address):
+		return refuse("if it is that node or replaces it, write "+bare(p.Target)+"="+Line(self.Address)+"; otherwise give it another "+NodeVar,
+			"%s has the name %s, and nodes.txt lists that node as %s", p.Target, p.Name, Line(self.Address))
+	case p.Member && !slices.Contains(c.before, p.Listed) && p.Active && p.clustered():
+		return refuse("say which line is its own: "+bare(p.Target)+"=ADDRESS", "%s is a node, but nodes.txt doesn't list it as %s", p.Target, Line(p.Listed))
+	case !p.Member && !p.clustered() && len(c.before) > 0 && c.up(p.Listed):
+		return refuse("stop dmonitor on the old machine first", "%s would replace the node at %s, which is still up", p.Target, Line(p.Listed))
+	}
+	return nil
+}
+
+func bare(target string) string {
+	target, _, _ = strings.Cut(target, "=")
+	return target
+}
+
+func checkPair(p, q *Place) error {
+	accepts := func(a, b *Place) bool { return slices.Contains(a.Keys, b.Keys[0]) }
+	switch {
+	case p.Listed != "" && p.Listed == q.Listed:
+		return refuse("name each machine once; to give one its address, write "+bare(q.Target)+"=ADDRESS", "%s and %s both have the address %s", p.Target, q.Target, Line(p.Listed))
+	case len(p.Keys) > 0 && len(q.Keys) > 0 && !(accepts(p, q) && accepts(q, p)):
+		return refuse("they belong to different clusters, and setup joins none. To use one as a new node, run \"apt purge dmonitor\" there, which deletes its data",
+			"%s and %s have different cluster keys (%s and %s)", p.Target, q.Target, p.Keys[0], q.Keys[0])
+	case p.Name == q.Name:
+		return refuse("name each machine once, or set another "+NodeVar+" in /etc/default/dmonitor on one", "%s and %s both have the name %s", p.Target, q.Target, p.Name)
+	case p.Member && q.Member && p.clustered() && q.clustered() && !slices.Contains(p.List, q.Listed) && !slices.Contains(q.List, p.Listed) &&
+		!slices.ContainsFunc(p.List, func(a string) bool { return slices.Contains(q.List, a) }):
+		return refuse("setup joins no clusters. To use one as a new node, run \"apt purge dmonitor\" there, which deletes its data",
+			"%s and %s are nodes of different clusters", p.Target, q.Target)
+	}
+	return nil
+}
+
+// absent returns the nodes that stay, and that the command line doesn't name.
+func (c *cluster) absent() []string {
+	return slices.DeleteFunc(slices.Clone(c.after), func(a string) bool {
+		return slices.ContainsFunc(c.nodes, func(p *Place) bool { return p.Listed == a })
+	})
+}
+
+// keyless reports whether the cluster runs without a key. A node that got one would lose the others.
+func (c *cluster) keyless() bool {
+	return !slices.ContainsFunc(c.nodes, func(p *Place) bool { return len(p.Keys) > 0 }) &&
+		slices.ContainsFunc(c.nodes, func(p *Place) bool { return p.Member && p.clustered() })
+}
+
+func (c *cluster) checkList() error {
+	absent := c.absent()
+	changes := len(c.before) > 0 && !sameSet(c.before, c.after)
+	switch {
+	case changes && len(absent) > 0:
+		return refuse("name all nodes; only --remove takes one out", "nodes.txt has to change on %s, too", lines(absent))
+	case c.keyless() && (len(c.probers) > 0 || slices.ContainsFunc(c.nodes, func(p *Place) bool { return !p.Member })):
+		return refuse("give all nodes a key first: docs/operations/credentials.md", "the cluster has no key, and setup adds nothing to such a cluster")
+	}
+	if len(absent) > 0 {
+		c.note("nodes.txt also lists %s. That stays so; --remove takes a node out", lines(absent))
+	}
+	return nil
+}

@@ -1,0 +1,154 @@
+// Package plan decides what "dmonitor setup" does. It is pure: what was seen on the machines and what is wanted go in, steps come out.
+//
+//   - A step is in the plan only if its result is missing. So a run can be repeated after any step, and a second run has no steps.
+//   - A node leaves the list only if Want.Remove names it.
+//   - A step that costs a running cluster its majority has a Risk.
+//   - It sees the names of keys, but no key and no password.
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// The systemd units, of which a machine runs one.
+const (
+	NodeUnit   = "dmonitor"
+	BusUnit    = "dmonitor-bus"
+	ProberUnit = "dmonitor-prober"
+)
+
+// The variables that setup writes to /etc/default/dmonitor.
+const (
+	NodeVar   = "DMONITOR_NODE"
+	ClientVar = "DMONITOR_CLIENT_LISTEN"
+	URLVar    = "DMONITOR_BUS_URL"
+	CredsVar  = "DMONITOR_BUS_CREDS"
+)
+
+// CredsFile is where a remote prober gets its credentials.
+const CredsFile = "/etc/dmonitor/prober.creds"
+
+// Role is what the command line says about a machine.
+type Role int
+
+// The roles.
+const (
+	Node    Role = iota
+	Prober       // --prober
+	Leaving      // only --remove names it
+)
+
+// Machine is what one look at a machine has shown.
+type Machine struct {
+	Target      string // as it was typed
+	Role        Role
+	Unreachable string   // why ssh failed; then only the fields up to Aliases count
+	Address     string   // as "host:port", for nodes.txt
+	Fixed       bool     // the command line gave Address
+	Aliases     []string // other addresses by which nodes.txt may list it
+
+	Hostname      string // as a node's name
+	Arch          string // as Debian writes it
+	Systemd, Dpkg bool
+	Version       string // of the package, or else of the program; empty: not installed
+	Packaged      bool
+	Sum           string // of the program, if it is from no package
+
+	Unit            string // the one that runs or is enabled; empty: none
+	Active, Enabled bool
+	Stale           bool              // the process runs a program that has been replaced
+	Env, Running    map[string]string // in /etc/default/dmonitor, and in the process
+
+	Keys       []string // the names of its cluster keys, the one in use first
+	List       []string // nodes.txt
+	Member     bool     // it has a copy of a cluster's history
+	HasFiles   bool     // checks, recipients or the like
+	HasPlugins bool
+	Recipients []string
+	Revoked    []string // remote probers
+	Mail       *Mail    // cluster.yaml; nil: it has none
+	Creds      *Creds   // nil: it has none that can be used
+	View       *View    // nil: it doesn't answer
+}
+
+// Mail is what setup writes to cluster.yaml.
+type Mail struct {
+	URL, From string
+	Login     bool // the server needs a password
+	Password  bool // wanted: one was given; seen: it has one, and no other than the given one
+}
+
+// Creds are a remote prober's credentials.
+type Creds struct{ Name, Key string }
+
+// View is what a node says about its cluster.
+type View struct {
+	Nodes   []Peer
+	Sources []Source // nil: not known
+	Trouble string   // why it has no majority
+}
+
+// Peer is a row of "dmonitor nodes".
+type Peer struct {
+	Name, Address string
+	Up, Member    bool
+}
+
+// Source is a row of "dmonitor config list".
+type Source struct {
+	Name, Kind string
+	Files      int
+}
+
+// Program is something that can be installed.
+type Program struct {
+	File          string
+	Package       bool
+	Arch, Version string
+	Sum           string // of File
+}
+
+// Want is the rest of the command line.
+type Want struct {
+	Programs []Program // the packages, or else setup's own program
+	Upgrade  bool
+	Remove   []string
+	Notify   []string
+	Mail     Mail
+}
+
+func (m *Machine) clustered() bool { return len(m.List) > 1 }
+
+// fresh reports whether the machine has nothing of a node's past. A package that started by itself doesn't change that.
+func (m *Machine) fresh() bool { return !m.Member && !m.HasFiles }
+
+// name returns the name under which the machine starts today.
+func (m *Machine) name() string { return cmp.Or(m.Env[NodeVar], m.Hostname) }
+
+// Host returns an address without its port.
+func Host(address string) string {
+	return strings.Trim(address[:max(strings.LastIndex(address, ":"), 0)], "[]")
+}
+
+// Port returns the port of an address.
+func Port(address string) string { return address[strings.LastIndex(address, ":")+1:] }
+
+// Line returns an address as people write it in nodes.txt.
+func Line(address string) string { return strings.TrimSuffix(address, ":2929") }
+
+func lines(addresses []string) string {
+	var all []string
+	for _, a := range addresses {
+		all = append(all, Line(a))
+	}
+	return strings.Join(all, ", ")
+}
+
+func sameSet(a, b []string) bool {
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+}
+
+// Majority reports whether so many nodes are more than half of all.
+func Majority(up, all int) bool { return up > all/2 }

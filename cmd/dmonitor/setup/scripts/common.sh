@@ -1,0 +1,64 @@
+# The beginning of every script that setup runs on a machine, as root. It writes what docs/operations/install.md writes by hand.
+set -eu
+umask 022
+export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin
+cd /
+etc=/etc/dmonitor
+units="dmonitor dmonitor-bus dmonitor-prober"
+
+# The commands get the variables of the service. The file is systemd's, and no shell script.
+if [ -r /etc/default/dmonitor ]; then
+    while IFS='=' read -r name value || [ -n "$name" ]; do
+        case $name in
+            DMONITOR_*[!A-Z0-9_]*) ;;
+            DMONITOR_*)
+                value=${value#[\"\']}
+                export "$name=${value%[\"\']}"
+                ;;
+        esac
+    done </etc/default/dmonitor
+fi
+
+# say NAME prints its input as one line of the answer.
+say() { printf '\ndmonitor-setup %s %s\n' "$1" "$(base64 | tr -d '\n')"; }
+
+# tell NAME COMMAND... says what a command prints, whatever its exit code.
+tell() {
+    name=$1
+    shift
+    { "$@" 2>/dev/null </dev/null || true; } | say "$name"
+}
+
+# file NAME PATH says the content of a file, if it exists.
+file() { if [ -e "$2" ]; then say "$1" <"$2"; fi; }
+
+# put PATH OWNER:GROUP MODE CONTENT replaces a file at once. Only root can read it until it has its owner and mode. With an empty
+# owner, an existing file keeps both. printf is part of the shell, so the content is in no command line.
+put() {
+    path=$(readlink -m "$1")
+    new=$(mktemp "${path%/*}/.setup.XXXXXX")
+    trap 'rm -f "$new"' EXIT
+    printf %s "$4" >"$new"
+    if [ -z "$2" ] && [ -e "$path" ]; then
+        chown "$(stat -c %u:%g "$path")" "$new"
+        chmod "$(stat -c %a "$path")" "$new"
+    else
+        chown "${2:-root:root}" "$new"
+        chmod "$3" "$new"
+    fi
+    sync "$new"
+    mv -f "$new" "$path"
+}
+
+property() { systemctl show -p "$2" "$1.service" | cut -d= -f2-; }
+
+# stale reports whether a unit runs a program that has been replaced.
+stale() {
+    case $(readlink "/proc/$(property "$1" MainPID)/exe" 2>/dev/null) in
+        *' (deleted)') return 0 ;;
+    esac
+    return 1
+}
+
+# view says what the node knows about its cluster.
+view() { tell nodes timeout 30 dmonitor nodes --json; }

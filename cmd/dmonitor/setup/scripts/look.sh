@@ -1,0 +1,35 @@
+# usage: look HOST. It changes nothing.
+tell resolved timeout 5 getent ahosts "$1"
+tell hostname uname -n
+tell arch uname -m
+tell dpkg dpkg --print-architecture
+tell package dpkg-query -W -f '${db:Status-Status} ${Version}' dmonitor
+# An installation without a package puts the program in place last.
+if [ -x /usr/bin/dmonitor ]; then
+    tell version dmonitor version
+    tell sum sha256sum /usr/bin/dmonitor
+fi
+file default /etc/default/dmonitor
+file key $etc/cluster.key
+file list $etc/nodes.txt
+file cluster $etc/cluster.yaml
+file password $etc/secrets.d/smtp
+file creds "${DMONITOR_BUS_CREDS:-$etc/prober.creds}"
+tell member ls -d "${DMONITOR_DATA:-/var/lib/dmonitor}/bus-cluster"
+tell recipients ls $etc/alert.d
+tell revoked ls $etc/revoked.d
+tell plugins ls $etc/plugins
+tell files find $etc/ ! -type d ! -name '.*' ! -name nodes.txt ! -name cluster.key ! -name '*.creds' ! -path "$etc/plugins/*" -print -quit
+[ -d /run/systemd/system ] || exit 0
+echo yes | say systemd
+for unit in $units; do
+    tell "enabled.$unit" systemctl is-enabled "$unit.service"
+    tell "active.$unit" systemctl is-active "$unit.service"
+    systemctl is-active -q "$unit.service" || continue
+    tell environ cat "/proc/$(property "$unit" MainPID)/environ"
+    if stale "$unit"; then echo yes | say stale; fi
+    if [ "$unit" != dmonitor-prober ]; then
+        view
+        tell sources timeout 30 dmonitor config list --json
+    fi
+done

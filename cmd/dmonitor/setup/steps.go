@@ -1,0 +1,203 @@
+package setup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
+)
+
+// A Failure is a step that didn't work. No step after it was begun.
+type Failure struct { //nolint:errname // It reads better as what it is.
+	Step      plan.Step
+	Done, All int
+	Err       error
+}
+
+func (f Failure) Error() string { return fmt.Sprintf("%s: %s: %v", f.Step.On.Name, f.Step, f.Err) }
+func (f Failure) Unwrap() error { return f.Err }
+
+// Prepare asks for the password of the mail server, if the plan needs it.
+func (s *Setup) Prepare(p *plan.Plan) (err error) {
+	if !p.NeedsPassword {
+		return nil
+	}
+	if s.o.Ask != nil {
+		s.o.Password, err = s.o.Ask("Password for " + s.o.SMTP + ":")
+	}
+	if s.want.Mail.Password = s.o.Password != ""; err == nil && !s.want.Mail.Password {
+		return plan.Refusal{Why: "the mail server needs a password; nothing was changed", Remedy: "add --smtp-password-file FILE; with - it reads the standard input"}
+	}
+	return err
+}
+
+// Do carries out the steps, and waits until the cluster is as planned. The error is a Failure if a step has failed.
+func (s *Setup) Do(ctx context.Context, p *plan.Plan) error {
+	if p.NewKey {
+		s.key = key.New() + "\n"
+	}
+	changing := false // the cluster has yet to follow a start or a new list
+	for i, step := range p.Steps {
+		if changing && step.Do != plan.Start && step.Do != plan.WriteList {
+			if err := s.awaitCluster(ctx, p); err != nil {
+				return err
+			}
+			changing = false
+		}
+		what := fmt.Sprintf("[%d/%d] %s: %s", i+1, len(p.Steps), step.On.Name, step)
+		if err := s.showing(what, func() error { return s.step(ctx, p, step) }); err != nil {
+			return Failure{step, i, len(p.Steps), err}
+		}
+		changing = changing || (step.Do == plan.Start || step.Do == plan.WriteList) && step.On.Role == plan.Node
+	}
+	// An earlier run may have ended just before this, so it waits also if there was no step.
+	if err := s.awaitCluster(ctx, p); err != nil {
+		return err
+	}
+	return s.awaitProbers(ctx, p)
+}
+
+func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err error) {
+	m, unit := s.at(step.On), step.On.Service
+	switch step.Do {
+	case plan.Install:
+		return m.install(ctx, step.Program, "")
+	case plan.WriteKey:
+		_, err = m.run(ctx, `if [ -e $etc/cluster.key ]; then echo "it has got a key meanwhile" >&2; exit 1; fi
+			put $etc/cluster.key root:dmonitor 0640 "$1"`, s.key)
+	case plan.WriteCreds:
+		return s.writeCreds(ctx, m, step.On.Name)
+	case plan.SetVariables:
+		return m.edit(ctx, "/etc/default/dmonitor", func(text string) string { return withVariables(text, step.Values) })
+	case plan.WriteList:
+		return m.edit(ctx, "/etc/dmonitor/nodes.txt", func(text string) string { return withNodes(text, step.Values) })
+	case plan.Start:
+		how := "restart"
+		if step.On.Active && step.On.Unit == unit && (unit == plan.ProberUnit || step.On.Member || len(p.List) == 1) {
+			how = "start" // It only has to be enabled.
+		}
+		if _, err = m.run(ctx, script("start"), unit, how); err != nil {
+			return m.withLog(ctx, unit, err)
+		}
+	case plan.Restart, plan.Upgrade:
+		return s.restart(ctx, p, step)
+	case plan.Restore:
+		return s.restore(ctx, m, step.Values[0])
+	case plan.WriteMail:
+		return s.writeMail(ctx, m)
+	case plan.AddRecipient:
+		_, err = m.run(ctx, `mkdir -p $etc/alert.d; [ -e "$etc/alert.d/$1" ] || : >"$etc/alert.d/$1"`, step.Values[0])
+	case plan.Revoke:
+		_, err = m.run(ctx, `dmonitor creds revoke --because "removed by dmonitor setup" prober "$1"`, step.Values[0])
+	case plan.Stop:
+		return s.stop(ctx, p, step.On)
+	case plan.Forget:
+		return s.forget(ctx, m, step.Values[0])
+	}
+	return err
+}
+
+// install installs a program. With a unit, that one starts again.
+func (m *machine) install(ctx context.Context, p plan.Program, unit string) error {
+	file, err := os.Open(p.File)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	kind, files := "package", ""
+	if !p.Package {
+		kind = "program"
+		if files, err = unpack(); err != nil {
+			return err
+		}
+	}
+	_, err = m.send(ctx, file, files+script("install"), kind, p.Sum, unit)
+	return err
+}
+
+// edit reads a file again before it changes it, because an earlier step may have written it.
+func (m *machine) edit(ctx context.Context, path string, change func(string) string) error {
+	a, err := m.run(ctx, `file text "$1"`, path)
+	if err != nil {
+		return err
+	}
+	if text := change(a["text"]); text != a["text"] {
+		_, err = m.run(ctx, `put "$1" "" 0644 "$2"`, path, text)
+	}
+	return err
+}
+
+func (s *Setup) writeCreds(ctx context.Context, m *machine, name string) error {
+	ring, err := key.Parse("cluster.key", []byte(s.key))
+	if err != nil {
+		return err
+	}
+	creds, _, err := ring.Mint(events.CredentialProber, name, time.Now(), time.Time{})
+	if err != nil {
+		return err
+	}
+	_, err = m.run(ctx, `put "${DMONITOR_BUS_CREDS:-$1}" dmonitor:dmonitor 0600 "$2"`, plan.CredsFile, string(creds))
+	return err
+}
+
+// writeMail writes both files in one script, so that no server gets the password of another.
+func (s *Setup) writeMail(ctx context.Context, m *machine) error {
+	a, err := m.run(ctx, `file text $etc/cluster.yaml`)
+	if err != nil {
+		return err
+	}
+	_, err = m.run(ctx, `if [ -n "$2" ]; then
+			[ -e $etc/secrets.d ] || install -d -g dmonitor -m 2750 $etc/secrets.d
+			put $etc/secrets.d/smtp root:dmonitor 0640 "$2"
+		fi
+		put $etc/cluster.yaml "" 0644 "$1"`, withMail(a["text"], s.want.Mail), s.o.Password+strings.Repeat("\n", min(len(s.o.Password), 1)))
+	return err
+}
+
+// restore waits for the source first: a replaced node publishes its old files under a new name when it has joined.
+func (s *Setup) restore(ctx context.Context, m *machine, source string) error {
+	err := await(ctx, 0, func() error {
+		a, err := m.run(ctx, `echo '{}' | say nodes; tell sources dmonitor config list --json`)
+		if err == nil && !slices.ContainsFunc(readView(a).Sources, func(s plan.Source) bool { return s.Name == source }) {
+			return errors.New("dmonitor config list doesn't show " + source)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	a, err := m.run(ctx, `out=$(dmonitor config restore --to $etc -- "$1"); printf %s "$out" | say out`, source)
+	for line := range strings.Lines(printable(a["out"])) {
+		if !strings.Contains(line, "another nodes.txt") {
+			s.o.Progress("  " + strings.TrimRight(line, "\n"))
+		}
+	}
+	return err
+}
+
+// forget has no --yes, so the node refuses if no check or no recipient would be left.
+func (s *Setup) forget(ctx context.Context, m *machine, name string) error {
+	return await(ctx, 0, func() error {
+		_, err := m.run(ctx, `dmonitor nodes forget -- "$1" >&2`, name)
+		if err != nil && strings.Contains(err.Error(), "it has no stored configuration") {
+			return nil
+		}
+		return err
+	})
+}
+
+// withLog adds the end of a unit's log to an error.
+func (m *machine) withLog(ctx context.Context, unit string, err error) error {
+	a, _ := m.run(ctx, `tell log journalctl -q -o cat -n 8 -u "$1.service"`, unit) // The first error is the one that counts.
+	if a.line("log") == "" {
+		return err
+	}
+	return fmt.Errorf("%w\nthe end of its log:\n  %s", err, strings.ReplaceAll(printable(a["log"]), "\n", "\n  "))
+}
