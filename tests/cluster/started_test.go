@@ -30,6 +30,9 @@ var prompt = regexp.MustCompile(`^(\w+)# (.*)`)
 func session(t *testing.T, page string) (all []typed) {
 	t.Helper()
 	for _, e := range rig.Examples(t, page) {
+		if !prompt.MatchString(e.Text) {
+			continue
+		}
 		for line := range strings.Lines(e.Text) {
 			if m := prompt.FindStringSubmatch(line); m != nil {
 				all = append(all, typed{on: m[1], command: m[2]})
@@ -77,7 +80,8 @@ func TestGettingStarted(t *testing.T) {
 		names = append(names, name+".example.com:/etc/dmonitor", n.Etc(), name+".example.com", n.Addr)
 	}
 	key := "KEY"
-	for _, c := range session(t, "../../docs/getting-started.md") {
+	// The steps by hand stand in for "dmonitor setup", whose output on the page tests/setup compares.
+	for _, c := range slices.Concat(session(t, "../../docs/operations/install.md"), session(t, "../../docs/getting-started.md")) {
 		for name, n := range nodes {
 			if c.on != name && c.on != "all" && (c.on != "db" || name != "tokyo") {
 				continue
@@ -130,7 +134,9 @@ func standIn(t *testing.T, n *rig.Node, command string) {
 	t.Helper()
 	if command == "systemctl restart dmonitor" {
 		settings, err := os.ReadFile(n.Etc() + ".default")
-		if err != nil {
+		if err == nil { // The first start has no settings.
+			n.Stop()
+		} else if !os.IsNotExist(err) {
 			t.Fatal(err)
 		}
 		for line := range strings.FieldsSeq(string(settings)) {

@@ -45,7 +45,7 @@ func (s *Setup) look(ctx context.Context, machines []*machine) error {
 		results = append(results, &result{machine: m})
 	}
 	try := func(r *result) { r.said, r.err = r.run(ctx, script("look"), r.host) }
-	each(results, func(r *result) { r.actual = r.actualHost(ctx); try(r) })
+	each(results, func(r *result) { r.actual = r.realHost(ctx); try(r) })
 	for _, r := range results {
 		asks := s.o.Ask != nil && !r.optional
 		if asks && errors.Is(r.err, errSSH) && wantsAnswer.MatchString(r.err.Error()) {

@@ -1,0 +1,226 @@
+package plan
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+)
+
+// brief has a word for each step, such as "install:a", with "!" for a risk.
+func brief(p *Plan) string {
+	names := []string{"install", "key", "creds", "set", "list", "start", "restart", "upgrade", "restore", "mail", "recipient", "revoke", "stop", "forget"}
+	var words []string
+	for _, s := range p.Steps {
+		words = append(words, names[s.Do]+":"+s.On.Name+strings.Repeat("!", min(len(s.Risk), 1)))
+	}
+	if p.Weakened {
+		words = append(words, "weakened")
+	}
+	return strings.Join(words, " ")
+}
+
+func TestMake(t *testing.T) {
+	t.Parallel()
+	upgrade := Want{Programs: debs("2"), Upgrade: true}
+	login := Mail{URL: "smtp://ann@mail.test", Login: true}
+	stop := func(name string) func(*world) { return func(w *world) { w.at(name).Active = false } }
+	empty := func(names ...string) func(*world) {
+		return func(w *world) {
+			for _, name := range names {
+				delete(w.machines, name)
+			}
+		}
+	}
+	for _, c := range []struct {
+		rule, before string
+		change       func(*world)
+		line         string
+		want         Want
+		steps        string // or else:
+		refusal      string
+		says         string // in a note or a step
+	}{
+		{rule: "empty machines become a cluster", line: "a b", want: Want{Notify: []string{"x@y.z"}, Mail: Mail{URL: "smtp://m"}},
+			steps: "install:a key:a install:b key:b list:a start:a list:b start:b mail:a recipient:a", says: "neither of two"},
+		{rule: "a second run changes nothing", before: "a b c", line: "c b a", want: Want{Notify: []string{"You@example.com"}}},
+		{rule: "a new node starts before the others list it", before: "a b c", line: "a b c d", steps: "install:d key:d list:d start:d list:a list:b list:c"},
+		{rule: "a single node joins last, and the plan says what that costs", before: "a", line: "a b", steps: "install:b key:b list:b start:b list:a start:a!"},
+		{rule: "a node that is only missing stays", before: "a b c", line: "a b", says: "also lists c.test"},
+		{rule: "a new list must reach all nodes", before: "a b c", line: "a b d", refusal: "has to change on c.test"},
+		{rule: "a stopped node starts", before: "a b c", change: stop("b"), line: "a b c", steps: "start:b"},
+		{rule: "a replacement gets the old name and files", before: "a b c", line: "a b c", steps: "install:a key:a set:a list:a start:a restore:a",
+			change: func(w *world) { empty("a")(w); w.at("a").Hostname = "ip-10" }, says: "set DMONITOR_NODE=a"},
+		{rule: "replacing a majority risks the history", before: "a b c", change: empty("b", "c"), line: "a b c",
+			steps: "install:b key:b install:c key:c list:b start:b! list:c start:c! weakened"},
+		{rule: "machines with one host name get names from their addresses", line: "a b",
+			change: func(w *world) { w.at("a").Hostname, w.at("b").Hostname = "debian", "debian" },
+			steps:  "install:a key:a set:a install:b key:b set:b list:a start:a list:b start:b"},
+		{rule: "the files of a removed node move first", before: "a b c d", line: "a b c d", want: Want{Remove: []string{"a"}},
+			steps: "restore:b list:b list:c list:d stop:a forget:b"},
+		{rule: "a dead node is removed by its line", before: "a b c", change: stop("c"), line: "a b", want: Want{Remove: []string{"c.test"}},
+			steps: "list:a list:b forget:a", says: "ssh doesn't reach c"},
+		{rule: "a node that runs must be stopped", before: "a b c", line: "a b", want: Want{Remove: []string{"c"}}, refusal: "c still runs"},
+		{rule: "the last node can't be removed", before: "a", line: "a", want: Want{Remove: []string{"a"}}, refusal: "no node would be left"},
+		{rule: "a stranger isn't stopped", before: "a b c", line: "a b c -x", want: Want{Remove: []string{"x"}}, says: "nothing to remove",
+			change: func(w *world) { x := w.at("x"); x.Version, x.Unit, x.Active, x.Keys = "1", NodeUnit, true, []string{"other"} }},
+		{rule: "for a prober, the nodes restart one by one", before: "a b c", line: "a b c +p",
+			steps: "set:a set:b set:c restart:a restart:b restart:c install:p creds:p set:p start:p", says: "nats://a.test:4222,nats://b.test:4222"},
+		{rule: "a node is no prober", before: "a b c", line: "a b +c", refusal: "is or was a node"},
+		{rule: "another version is only noted", before: "a b c", line: "a b c", want: Want{Programs: debs("2")}, says: "--upgrade changes that"},
+		{rule: "the node with the files is upgraded first", before: "a b c", line: "c b a", want: upgrade, steps: "upgrade:a upgrade:c upgrade:b"},
+		{rule: "two nodes lose their majority in an upgrade", before: "a b", line: "a b", want: upgrade, steps: "upgrade:a! upgrade:b!"},
+		{rule: "so do three if one is down", before: "a b c", change: stop("c"), line: "a b", want: upgrade, steps: "upgrade:a! upgrade:b! weakened"},
+		{rule: "a stopped node gets the program, and starts first", before: "a b c", change: stop("c"), line: "a b c", want: upgrade,
+			steps: "install:c start:c upgrade:a upgrade:b"},
+		{rule: "an installed program that doesn't run yet is restarted", before: "a b c", change: func(w *world) { w.at("b").Stale = true }, line: "a b c",
+			want: Want{Programs: debs("1"), Upgrade: true}, steps: "restart:b"},
+		{rule: "a package isn't overwritten", before: "a", line: "a", want: Want{Programs: []Program{{Arch: "amd64"}}, Upgrade: true}, refusal: "from a package"},
+		{rule: "a stored password stays", before: "a", line: "a", want: Want{Mail: login}, change: func(w *world) { w.at("a").Mail = &Mail{URL: login.URL, Password: true} }},
+		{rule: "different keys", before: "a b", change: func(w *world) { w.at("c").Keys = []string{"other"} }, line: "a b c", refusal: "different cluster keys"},
+		{rule: "keys in the middle of a change are the same", before: "a b", line: "a b",
+			change: func(w *world) { w.at("a").Keys, w.at("b").Keys = []string{"old", "new"}, []string{"new", "old"} }},
+		{rule: "two clusters with one key", before: "a b", line: "a b c d", refusal: "different clusters",
+			change: func(w *world) { other := running("c", "d"); w.machines["c"], w.machines["d"] = other.at("c"), other.at("d") }},
+		{rule: "a key would split a cluster that has none", before: "a b", line: "a b c", refusal: "has no key",
+			change: func(w *world) { w.at("a").Keys, w.at("b").Keys = nil, nil }},
+		{rule: "another architecture", change: func(w *world) { w.at("a").Arch = "arm64" }, line: "a", refusal: "architecture arm64"},
+		{rule: "no systemd", change: func(w *world) { w.at("a").Systemd = false }, line: "a", refusal: "doesn't run systemd"},
+		{rule: "an unreachable machine", change: func(w *world) { w.at("b").Unreachable = "timed out" }, line: "a b", refusal: "b: timed out"},
+		{rule: "a forwarded port is no address", change: func(w *world) { w.at("a").Address = "127.0.0.1:2929" }, line: "a b", refusal: "can't reach a as 127.0.0.1"},
+		{rule: "a machine twice", line: "a a", refusal: "both have the address"},
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			w := running(strings.Fields(c.before)...)
+			if c.change != nil {
+				c.change(w)
+			}
+			if c.want.Programs == nil {
+				c.want.Programs = debs("1")
+			}
+			p, err := Make(w.look(c.line), c.want)
+			if r, _ := errors.AsType[Refusal](err); err != nil || c.refusal != "" {
+				if c.refusal == "" || !strings.Contains(r.Why, c.refusal) || r.Remedy == "" {
+					t.Fatalf("got the refusal %v, want %q and a remedy", err, c.refusal)
+				}
+				return
+			}
+			says := strings.Join(p.Notes, "\n")
+			for _, s := range p.Steps {
+				says += "\n" + s.String()
+			}
+			if brief(p) != c.steps || !strings.Contains(says, c.says) {
+				t.Errorf("got  %s\nwant %s\nand %q in\n%s", brief(p), c.steps, c.says, says)
+			}
+		})
+	}
+}
+
+// The address in nodes.txt stays, by whichever name ssh reaches the machine.
+func TestOtherAddress(t *testing.T) {
+	t.Parallel()
+	machines := running("a", "b", "c").look("a b c")
+	machines[0].Address = "10.0.0.1:2929"
+	if p, err := Make(machines, Want{}); err != nil || len(p.Steps) > 0 || p.Nodes[0].Listed != address("a") {
+		t.Errorf("%+v, %v", p, err)
+	}
+}
+
+// The password of one server is never used for another.
+func TestPasswordIsForOneServer(t *testing.T) {
+	t.Parallel()
+	w := running("a")
+	w.at("a").Mail = &Mail{URL: "smtp://ann@old.test", Password: true}
+	if p, err := Make(w.look("a"), Want{Mail: Mail{URL: "smtp://ann@new.test", Login: true}}); err != nil || !p.NeedsPassword {
+		t.Errorf("%+v, %v", p, err)
+	}
+}
+
+// However often a run is interrupted, it ends as one that wasn't, and no step costs the majority unless the plan says so.
+func TestInterruptions(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		names := []string{"a", "b", "c", "d", "e", "f", "g"}
+		had := rapid.IntRange(0, 5).Draw(t, "nodes")
+		line := slices.Clone(names[:max(had+rapid.IntRange(0, 2).Draw(t, "new"), 1)])
+		want := Want{Programs: debs("1"), Notify: []string{"you@example.com"}}
+		if want.Upgrade = rapid.Bool().Draw(t, "upgrade"); want.Upgrade {
+			want.Programs = debs("2")
+		}
+		fate, one := "", ""
+		if had > 1 {
+			fate = rapid.SampledFrom([]string{"", "stopped", "replaced", "removed", "dead and removed", "dead"}).Draw(t, "fate")
+			one = rapid.SampledFrom(names[:had]).Draw(t, "of")
+		}
+		if fate == "dead" { // The list can't change then.
+			line = line[:had]
+		}
+		if strings.HasSuffix(fate, "removed") {
+			want.Remove = []string{one}
+		}
+		if strings.HasPrefix(fate, "dead") {
+			line = slices.DeleteFunc(line, func(name string) bool { return name == one })
+		}
+		if rapid.Bool().Draw(t, "prober") {
+			line = append(line, "+p")
+		}
+		run := func(w *world, steps int) *Plan {
+			p, err := w.carryOut(strings.Join(line, " "), want, steps)
+			if err != nil {
+				t.Fatalf("%v\n%s", err, w)
+			}
+			return p
+		}
+		straight, broken := running(names[:had]...), running(names[:had]...)
+		for _, w := range []*world{straight, broken} {
+			if fate == "replaced" {
+				delete(w.machines, one)
+			} else if fate == "stopped" || strings.HasPrefix(fate, "dead") {
+				w.at(one).Active = false
+			}
+		}
+		whole := run(straight, -1)
+		for _, steps := range rapid.SliceOfN(rapid.IntRange(0, len(whole.Steps)), 1, 4).Draw(t, "interrupted after") {
+			run(broken, steps)
+		}
+		run(broken, -1)
+		if straight.String() != broken.String() {
+			t.Fatalf("without interruptions:\n%s\nwith them:\n%s", straight, broken)
+		}
+		if again := run(broken, -1); len(again.Steps) > 0 {
+			t.Fatalf("one more run has the steps %s\n%s", brief(again), broken)
+		}
+		for _, name := range names[:had] {
+			if len(whole.List) > 1 && slices.Contains(whole.List, address(name)) == slices.Contains(want.Remove, name) {
+				t.Fatalf("the list is %v after --remove %v", whole.List, want.Remove)
+			}
+		}
+	})
+}
+
+func TestNetwork(t *testing.T) {
+	t.Parallel()
+	p, _ := Make(running("a", "b").look("a b c"), Want{Programs: debs("1")})
+	paths := p.Paths() // ab ac ba bc ca cb
+	for i := range paths {
+		paths[i].Answer, paths[i].IP, paths[i].RoundTrip = Open, "ip-"+paths[i].To.Name, time.Duration(i+1)*120*time.Millisecond
+	}
+	paths[1].Answer, paths[3].Answer, paths[4].Answer = Refused, Silent, Refused
+	before := Blocked(paths, false)
+	if len(before) != 2 || !strings.Contains(before[0], "on c: ufw allow proto tcp from ip-b to any port 2929") || !strings.HasPrefix(before[1], "c can't reach a") {
+		t.Errorf("only a node that runs must accept: %q", before)
+	}
+	if after := Blocked(paths, true); len(after) != 3 {
+		t.Errorf("in the end all must accept: %q", after)
+	}
+	if longest, slow := Slow(paths); longest != 480*time.Millisecond || len(slow) != 1 {
+		t.Errorf("the shorter direction counts: %s, %q", longest, slow)
+	}
+	skewed := Skewed([]Clock{{"a", 0, time.Second}, {"slow line", -time.Minute, time.Minute}, {"b", 9 * time.Second, 10 * time.Second}})
+	if len(skewed) != 1 || !strings.HasPrefix(skewed[0], "the clock of b is 8s ahead of a") {
+		t.Errorf("only a certain difference counts: %q", skewed)
+	}
+}

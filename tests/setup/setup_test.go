@@ -1,0 +1,288 @@
+//go:build setup
+
+package setup
+
+import (
+	"encoding/json"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/tests/rig"
+)
+
+// setup runs "dmonitor setup", and wants an exit code and some texts in its output.
+func (w *world) setup(code int, args []string, texts ...string) string {
+	w.t.Helper()
+	began := time.Now()
+	out, got := w.dmonitor(append([]string{"setup"}, args...)...)
+	w.t.Logf("$ dmonitor setup %s   (%s)\n%s", strings.Join(args, " "), time.Since(began).Round(time.Second), out)
+	if got != code {
+		w.t.Fatalf("exit code %d, want %d", got, code)
+	}
+	contains(w.t, out, texts...)
+	return out
+}
+
+func contains(t *testing.T, out string, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(out, text) {
+			t.Fatalf("want %q in\n%s", text, out)
+		}
+	}
+}
+
+func with(args []string, more ...string) []string { return slices.Concat(args, more) }
+
+// mails counts the mails whose subjects begin like this.
+func (w *world) mails(subject string) (n int) {
+	for _, m := range w.Inbox.Mails() {
+		if strings.HasPrefix(m.Subject, subject) {
+			n++
+		}
+	}
+	return n
+}
+
+func (w *world) awaitMails(subject string, n int) {
+	w.t.Helper()
+	w.eventually("the mail "+subject, func() bool { return w.mails(subject) >= n })
+}
+
+// watch lets a node check the world's host often.
+func (m *machine) watch() {
+	m.run("dmonitor add " + m.w.HostURL + " web --interval 5s")
+	m.w.eventually("the check to be OK", func() bool {
+		out, _ := m.try("dmonitor status")
+		return strings.Contains(out, "1 OK")
+	})
+}
+
+// wantNodes waits until a node shows exactly these nodes, and all as up.
+func (m *machine) wantNodes(names ...string) {
+	m.w.t.Helper()
+	m.w.eventually(m.Name+" to show the nodes "+strings.Join(names, ", "), func() bool {
+		out, code := m.try("dmonitor nodes --json")
+		var v struct {
+			Nodes   []struct{ Node string }
+			Retired []string
+		}
+		var got []string
+		if json.Unmarshal([]byte(out), &v) == nil {
+			for _, n := range v.Nodes {
+				got = append(got, n.Node)
+			}
+		}
+		return code == 0 && slices.Equal(got, names) && len(v.Retired) == 0
+	})
+}
+
+// fingerprint changes if a file of dmonitor is written, or a service starts again.
+func fingerprint(machines ...*machine) (all string) {
+	for _, m := range machines {
+		out, _ := m.try(`find /etc/dmonitor /etc/default/dmonitor /usr/bin/dmonitor -printf '%p %C@\n'; systemctl show -p InvocationID dmonitor dmonitor-prober`)
+		all += out
+	}
+	return all
+}
+
+// wantAsInGettingStarted wants the lines that the page shows for "dmonitor setup", in their order. The width of columns doesn't count.
+func wantAsInGettingStarted(t *testing.T, out string) {
+	t.Helper()
+	_, shown, _ := strings.Cut(rig.Examples(t, "../../docs/getting-started.md")[1].Text, "\n")
+	out = strings.ReplaceAll(out, ".test", ".example.com")
+	for line := range strings.Lines(strings.Replace(shown, "Go on? [y/N] y\n", "", 1)) {
+		at := regexp.MustCompile(strings.ReplaceAll(strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +"), "…", ".*")).FindStringIndex(out)
+		if at == nil {
+			t.Fatalf("Getting started shows %q, which is not in\n%s", line, out)
+		}
+		out = out[at[1]:]
+	}
+}
+
+// TestLifeOfACluster: one command makes three nodes, and the same command adds, replaces and removes machines.
+func TestLifeOfACluster(t *testing.T) {
+	w := newWorld(t)
+	all := w.add("tokyo.test", "fra.test", "nyc.test", "oslo.test", "office.test")
+	tokyo, fra, nyc, oslo, office := all[0], all[1], all[2], all[3], all[4]
+	flags := []string{"--package", todaysPackage(t), "--yes"}
+	three := with(flags, "root@tokyo.test", "root@fra.test", "ann@nyc.test")
+	first := with(three, "--notify", "you@example.com", "--smtp", w.SMTPURL)
+
+	t.Log("Three nodes, and the first mail about an outage.")
+	wantAsInGettingStarted(t, w.setup(0, first))
+	if n := len(w.Inbox.Mails()); n != 3 {
+		t.Fatalf("%d mails, want a test from each node", n)
+	}
+	contains(t, nyc.run("stat -c '%U:%G %a' /etc/dmonitor/cluster.key; cat /etc/dmonitor/nodes.txt"), "root:dmonitor 640\ntokyo.test\nfra.test\nnyc.test\n")
+	tokyo.watch()
+	w.Host.Down()
+	w.awaitMails("DOWN web", 1)
+
+	t.Log("A second run changes nothing, and its link logs in.")
+	before := fingerprint(all...)
+	out := w.setup(0, first, "Nothing has to be changed")
+	w.setup(0, with(flags, "root@tokyo.test", "root@fra.test"), "Nothing has to be changed", "also lists nyc.test")
+	w.setup(1, with(flags, "root@tokyo.test", "root@fra.test", "root@oslo.test"), "has to change on nyc.test, too")
+	if after := fingerprint(all...); after != before {
+		t.Fatalf("the machines have changed:\n%s\nnow:\n%s", before, after)
+	}
+	path := regexp.MustCompile(`http://[^/]+(/\S+)`).FindStringSubmatch(out)[1]
+	contains(t, tokyo.run(`exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET %s HTTP/1.0\r\nHost: localhost:8080\r\n\r\n' '`+path+`' >&3; cat <&3`), " 200 ", "you")
+
+	t.Log("A fourth node.")
+	four := with(three, "root@oslo.test")
+	w.setup(0, four, "oslo: install")
+	fra.wantNodes("fra", "nyc", "oslo", "tokyo")
+
+	t.Log("An empty machine replaces the node that has the files.")
+	tokyo.replace()
+	w.setup(0, four, "replaces the node", "files of tokyo.old")
+	tokyo.run("test -e /etc/dmonitor/alert.d/you@example.com && grep smtp_url /etc/dmonitor/cluster.yaml && ls /etc/dmonitor/hosts.d/*/web")
+	fra.wantNodes("fra", "nyc", "oslo", "tokyo")
+
+	t.Log("That node leaves, and its files stay.")
+	rest := with(flags, "root@fra.test", "ann@nyc.test", "root@oslo.test")
+	w.setup(0, with(rest, "--remove", "tokyo"), "fra: copy the configuration files of tokyo", "tokyo: stop")
+	oslo.wantNodes("fra", "nyc", "oslo")
+	fra.run("ls /etc/dmonitor/hosts.d/*/web")
+	w.setup(0, with(rest, "--remove", "tokyo"), "Nothing has to be changed")
+
+	t.Log("A remote prober comes and goes.")
+	w.setup(0, with(rest, "--prober", "ann@office.test"), "office: start dmonitor-prober")
+	fra.wantNodes("fra", "nyc", "office", "oslo")
+	contains(t, office.run("stat -c '%U %a' /etc/dmonitor/prober.creds; test ! -e /etc/dmonitor/cluster.key"), "dmonitor 600")
+	w.setup(0, with(rest, "--prober", "ann@office.test"), "Nothing has to be changed")
+	w.setup(0, with(rest, "--remove", "ann@office.test"), "revoke the credentials of office", "office: stop")
+	fra.wantNodes("fra", "nyc", "oslo")
+
+	w.Host.Up()
+	w.awaitMails("UP web", 1)
+	if down, up := w.mails("DOWN web"), w.mails("UP web"); down != 1 || up != 1 {
+		t.Errorf("%d DOWN and %d UP, want one of each", down, up)
+	}
+}
+
+// TestUpgrade: the last release is upgraded during an outage, and each mail comes once. A node that doesn't come back stops the upgrade.
+func TestUpgrade(t *testing.T) {
+	w := newWorld(t)
+	all := w.add("tokyo.test", "fra.test", "nyc.test")
+	tokyo, fra, nyc := all[0], all[1], all[2]
+	nodes := []string{"root@tokyo.test", "root@fra.test", "ann@nyc.test", "--yes"}
+	w.setup(0, with(nodes, "--package", releasedPackage(t)))
+	for _, m := range all { // That release has no cluster.yaml.
+		m.run("echo DMONITOR_SMTP_URL=" + w.SMTPURL + " >>/etc/default/dmonitor; systemctl restart dmonitor")
+		m.wantNodes("fra", "nyc", "tokyo")
+	}
+	tokyo.run("touch /etc/dmonitor/alert.d/you@example.com")
+	tokyo.watch()
+	w.Host.Down()
+	w.awaitMails("DOWN web", 1)
+
+	today := with(nodes, "--package", todaysPackage(t))
+	w.setup(0, today, "Nothing has to be changed", "--upgrade changes that")
+	nyc.run("systemctl stop dmonitor")
+	w.setup(1, []string{"root@tokyo.test", "root@fra.test", "--yes", "--upgrade", "--package", todaysPackage(t)}, "WARNING", "would lose its majority")
+	nyc.run("systemctl start dmonitor")
+	nyc.wantNodes("fra", "nyc", "tokyo")
+
+	fra.run("echo DMONITOR_NO_SUCH=1 >>/etc/default/dmonitor")
+	w.setup(1, with(today, "--upgrade"), "fra: upgrade from", "DMONITOR_NO_SUCH", "dmonitor works, with 2 of 3 nodes")
+	contains(t, nyc.run("dmonitor version"), releasedVersion)
+	fra.run("sed -i /NO_SUCH/d /etc/default/dmonitor")
+	w.setup(0, with(today, "--upgrade"), "nyc: upgrade from")
+	for _, m := range all {
+		contains(t, m.run(`/proc/$(systemctl show -p MainPID --value dmonitor)/exe version`), todaysVersion)
+	}
+	w.setup(0, with(today, "--upgrade"), "Nothing has to be changed")
+
+	w.Host.Up()
+	w.awaitMails("UP web", 1)
+	if down, up := w.mails("DOWN web"), w.mails("UP web"); down != 1 || up != 1 {
+		t.Errorf("%d DOWN and %d UP, want one of each", down, up)
+	}
+}
+
+// TestOwnProgram: without a package, setup installs itself. One node grows to two and three, and shrinks again, with its data.
+func TestOwnProgram(t *testing.T) {
+	w := newWorld(t)
+	all := w.add("tokyo.test", "fra.test", "nyc.test")
+	tokyo, fra := all[0], all[1]
+	const password = `it's "$secret" \n`
+	must(t, os.WriteFile(w.file("password"), []byte(password+"\n"), 0o600))
+	one := []string{"--yes", "ann@tokyo.test"}
+	login := with(one, "--smtp", "smtp://ann@mail.test:587")
+	w.setup(1, login, "needs a password; nothing was changed")
+	w.setup(0, with(login, "--smtp-password-file", "password"), "install this program", "blind")
+	contains(t, tokyo.run("cd /etc/dmonitor; stat -c '%U:%G %a' secrets.d/smtp; cat secrets.d/smtp; dmonitor validate"), "root:dmonitor 640\n"+password+"\n")
+	if log := tokyo.run("journalctl -o cat"); !strings.Contains(log, "COMMAND=") || strings.Contains(log, "$secret") {
+		t.Errorf("sudo must log its commands, and they must not have the password:\n%s", log)
+	}
+	w.setup(0, login, "Nothing has to be changed")
+	tokyo.run("dmonitor add www.test ping")
+	w.eventually("a silence", func() bool {
+		_, code := tokyo.try("dmonitor silence www.test --for 2h --because from-the-first-day")
+		return code == 0
+	})
+
+	w.setup(0, with(one, "root@fra.test"), "WARNING: tokyo runs alone now", "neither of two nodes may fail")
+	w.setup(0, with(one, "root@fra.test", "root@nyc.test"))
+	contains(t, all[2].run("dmonitor silences"), "from-the-first-day")
+	contains(t, fra.run("systemctl is-enabled dmonitor; ps -o user= -C dmonitor"), "enabled", "dmonitor")
+
+	all[2].stop()
+	w.setup(0, with(one, "root@fra.test", "--remove", "nyc.test"), "ssh doesn't reach nyc")
+	fra.wantNodes("fra", "tokyo")
+	w.setup(0, []string{"--yes", "root@fra.test", "--remove", "ann@tokyo.test"})
+	fra.wantNodes("fra")
+	contains(t, fra.run("dmonitor silences; dmonitor checks"), "from-the-first-day", "www.test/ping")
+}
+
+// TestRefusals: setup says what is in the way, and changes nothing until that is gone.
+func TestRefusals(t *testing.T) {
+	w := newWorld(t)
+	all := w.add("tokyo.test", "fra.test")
+	tokyo, fra := all[0], all[1]
+	ask := []string{"root@tokyo.test", "ann@fra.test", "--package", todaysPackage(t)}
+	both := with(ask, "--yes")
+	wall := func(verdict string) {
+		fra.run("nft add table inet wall; nft add chain inet wall in '{ type filter hook input priority 0; }'; nft flush chain inet wall in;" +
+			"nft add rule inet wall in tcp dport 2929 " + verdict)
+	}
+	rule := "tokyo can't reach fra on port 2929. Allow TCP from " + tokyo.Addr + " to " + fra.Addr
+	before := fingerprint(all...)
+
+	w.setup(0, with(ask, "--dry-run"), "fra: install")
+	w.setup(1, ask, "no terminal", "--yes")
+	wall("drop")
+	w.setup(1, both, rule, "nothing was changed")
+	fra.run("mv /etc/sudoers.d/ann /root/; echo 'ann ALL=(ALL) ALL' >/etc/sudoers.d/ann")
+	w.setup(1, both, "sudo wants a password")
+	fra.run("mv /root/ann /etc/sudoers.d/")
+	fra.distrust()
+	w.setup(1, both, "Host key verification failed")
+	fra.trust()
+	if after := fingerprint(all...); after != before {
+		t.Fatalf("the machines have changed:\n%s\nnow:\n%s", before, after)
+	}
+
+	for _, m := range all {
+		key, _ := w.dmonitor("keygen")
+		m.run("mkdir /etc/dmonitor; echo " + strings.TrimSpace(key) + " >/etc/dmonitor/cluster.key")
+	}
+	w.setup(1, both, "different cluster keys")
+	for _, m := range all {
+		m.run("rm -r /etc/dmonitor")
+	}
+
+	t.Log("A firewall that refuses looks like a machine without dmonitor, until the node runs.")
+	wall("reject")
+	w.setup(1, both, rule, "run the same command again")
+	wall("accept")
+	w.setup(0, both, "Nothing has to be changed")
+	fra.wantNodes("fra", "tokyo")
+}
