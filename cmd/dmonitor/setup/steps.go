@@ -43,13 +43,15 @@ func (s *Setup) Do(ctx context.Context, p *plan.Plan) error {
 	if p.NewKey {
 		s.key = key.New() + "\n"
 	}
-	changing := false // the cluster has yet to follow a start or a new list
+	// The cluster has yet to follow a start or a new list. An earlier run may have ended before it did, so every run waits at least once.
+	changing, waited := false, false
 	for i, step := range p.Steps {
-		if changing && step.Do != plan.Start && step.Do != plan.WriteList {
+		// A node is stopped only when all that stay have the new list, also if an earlier run has written it.
+		if changing && step.Do != plan.Start && step.Do != plan.WriteList || !waited && step.Do == plan.Stop {
 			if err := s.awaitCluster(ctx, p); err != nil {
 				return err
 			}
-			changing = false
+			changing, waited = false, true
 		}
 		what := fmt.Sprintf("[%d/%d] %s: %s", i+1, len(p.Steps), step.On.Name, step)
 		if err := s.showing(what, func() error { return s.step(ctx, p, step) }); err != nil {
@@ -57,9 +59,10 @@ func (s *Setup) Do(ctx context.Context, p *plan.Plan) error {
 		}
 		changing = changing || (step.Do == plan.Start || step.Do == plan.WriteList) && step.On.Role == plan.Node
 	}
-	// An earlier run may have ended just before this, so it waits also if there was no step.
-	if err := s.awaitCluster(ctx, p); err != nil {
-		return err
+	if changing || !waited || p.Has(plan.Stop) {
+		if err := s.awaitCluster(ctx, p); err != nil {
+			return err
+		}
 	}
 	return s.awaitProbers(ctx, p)
 }
@@ -95,11 +98,11 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 	case plan.AddRecipient:
 		_, err = m.run(ctx, `mkdir -p $etc/alert.d; [ -e "$etc/alert.d/$1" ] || : >"$etc/alert.d/$1"`, step.Values[0])
 	case plan.Revoke:
-		_, err = m.run(ctx, `dmonitor creds revoke --because "removed by dmonitor setup" prober "$1"`, step.Values[0])
+		return s.revoke(ctx, step.On, step.Values[0])
 	case plan.Stop:
 		return s.stop(ctx, p, step.On)
-	case plan.Forget:
-		return s.forget(ctx, m, step.Values[0])
+	case plan.Forget, plan.ForgetProber:
+		return m.forget(ctx, step.Values[0], step.Do == plan.ForgetProber)
 	}
 	return err
 }
@@ -182,11 +185,25 @@ func (s *Setup) restore(ctx context.Context, m *machine, source string) error {
 	return err
 }
 
+// revoke waits until the nodes have disconnected the prober. If it stopped properly before, they would report it only after ten minutes.
+func (s *Setup) revoke(ctx context.Context, on *plan.Place, name string) error {
+	if _, err := s.at(on).run(ctx, `dmonitor creds revoke --because "removed by dmonitor setup" prober "$1"`, name); err != nil {
+		return err
+	}
+	return await(ctx, 0, func() error {
+		now, err := s.state(ctx, on)
+		if err == nil && slices.ContainsFunc(now.Nodes, func(n plan.Peer) bool { return n.Name == name && n.Up }) {
+			return errors.New(name + " is still connected")
+		}
+		return err
+	})
+}
+
 // forget has no --yes, so the node refuses if no check or no recipient would be left.
-func (s *Setup) forget(ctx context.Context, m *machine, name string) error {
+func (m *machine) forget(ctx context.Context, name string, prober bool) error {
 	return await(ctx, 0, func() error {
 		_, err := m.run(ctx, `dmonitor nodes forget -- "$1" >&2`, name)
-		if err != nil && strings.Contains(err.Error(), "it has no stored configuration") {
+		if err != nil && !prober && strings.Contains(err.Error(), "it has no stored configuration") {
 			return nil
 		}
 		return err

@@ -180,7 +180,7 @@ func (m *maker) join() {
 		}
 		list(p)
 		s := m.add(Start, p)
-		if p.Active && p.HasFiles && !p.clustered() {
+		if p.Active && !p.fresh() && !p.clustered() {
 			s.Risk = p.Name + " runs alone now. It starts again, and stores nothing until all listed nodes are up"
 		}
 		if empty := count(m.nodes, func(p *Place) bool { return p.Replaces }); p.Replaces && !Majority(len(m.before)-empty, len(m.before)) && empty > 1 {
@@ -225,9 +225,13 @@ func (m *maker) remove() {
 				m.note("%s keeps its data and the cluster key. \"apt purge dmonitor\" deletes them", l.Name)
 			}
 		}
-		if _, known := m.source(l.Name); known || !node {
+		_, seen := m.peer(func(p Peer) bool { return p.Name == l.Name })
+		switch _, known := m.source(l.Name); {
+		case known:
 			m.add(Forget, m.heir(), l.Name)
-		} else if len(m.sources) == 0 {
+		case !node && seen:
+			m.add(ForgetProber, m.heir(), l.Name)
+		case node && len(m.sources) == 0:
 			m.note("the cluster doesn't say which files %s has, so they stay in force. Run this command again afterwards", l.Name)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 
 // brief has a word for each step, such as "install:a", with "!" for a risk.
 func brief(p *Plan) string {
-	names := []string{"install", "key", "creds", "set", "list", "start", "restart", "upgrade", "restore", "mail", "recipient", "revoke", "stop", "forget"}
+	names := []string{"install", "key", "creds", "set", "list", "start", "restart", "upgrade", "restore", "mail", "recipient", "revoke", "stop", "forget", "forget"}
 	var words []string
 	for _, s := range p.Steps {
 		words = append(words, names[s.Do]+":"+s.On.Name+strings.Repeat("!", min(len(s.Risk), 1)))
@@ -66,9 +66,13 @@ func TestMake(t *testing.T) {
 		{rule: "a node that runs must be stopped", before: "a b c", line: "a b", want: Want{Remove: []string{"c"}}, refusal: "c still runs"},
 		{rule: "the last node can't be removed", before: "a", line: "a", want: Want{Remove: []string{"a"}}, refusal: "no node would be left"},
 		{rule: "a stranger isn't stopped", before: "a b c", line: "a b c -x", want: Want{Remove: []string{"x"}}, says: "nothing to remove",
-			change: func(w *world) { x := w.at("x"); x.Version, x.Unit, x.Active, x.Keys = "1", NodeUnit, true, []string{"other"} }},
+			change: func(w *world) {
+				x := w.at("x")
+				x.Version, x.Unit, x.Active, x.Keys = "1", NodeUnit, true, []string{"other"}
+			}},
 		{rule: "for a prober, the nodes restart one by one", before: "a b c", line: "a b c +p",
 			steps: "set:a set:b set:c restart:a restart:b restart:c install:p creds:p set:p start:p", says: "nats://a.test:4222,nats://b.test:4222"},
+		{rule: "a prober is removed without ssh", before: "a b c +p", line: "a b c", want: Want{Remove: []string{"p"}}, steps: "revoke:a forget:a"},
 		{rule: "a node is no prober", before: "a b c", line: "a b +c", refusal: "is or was a node"},
 		{rule: "another version is only noted", before: "a b c", line: "a b c", want: Want{Programs: debs("2")}, says: "--upgrade changes that"},
 		{rule: "the node with the files is upgraded first", before: "a b c", line: "c b a", want: upgrade, steps: "upgrade:a upgrade:c upgrade:b"},
@@ -84,7 +88,10 @@ func TestMake(t *testing.T) {
 		{rule: "keys in the middle of a change are the same", before: "a b", line: "a b",
 			change: func(w *world) { w.at("a").Keys, w.at("b").Keys = []string{"old", "new"}, []string{"new", "old"} }},
 		{rule: "two clusters with one key", before: "a b", line: "a b c d", refusal: "different clusters",
-			change: func(w *world) { other := running("c", "d"); w.machines["c"], w.machines["d"] = other.at("c"), other.at("d") }},
+			change: func(w *world) {
+				other := running("c", "d")
+				w.machines["c"], w.machines["d"] = other.at("c"), other.at("d")
+			}},
 		{rule: "a key would split a cluster that has none", before: "a b", line: "a b c", refusal: "has no key",
 			change: func(w *world) { w.at("a").Keys, w.at("b").Keys = nil, nil }},
 		{rule: "another architecture", change: func(w *world) { w.at("a").Arch = "arm64" }, line: "a", refusal: "architecture arm64"},

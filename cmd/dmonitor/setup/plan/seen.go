@@ -122,7 +122,9 @@ type Want struct {
 func (m *Machine) clustered() bool { return len(m.List) > 1 }
 
 // fresh reports whether the machine has nothing of a node's past. A package that started by itself doesn't change that.
-func (m *Machine) fresh() bool { return !m.Member && !m.HasFiles }
+func (m *Machine) fresh() bool {
+	return !m.Member && !m.HasFiles && !slices.ContainsFunc(cmp.Or(m.View, &View{}).Sources, func(s Source) bool { return s.Kind == "applied" || s.Kind == "page" })
+}
 
 // name returns the name under which the machine starts today.
 func (m *Machine) name() string { return cmp.Or(m.Env[NodeVar], m.Hostname) }

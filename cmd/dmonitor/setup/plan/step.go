@@ -26,6 +26,7 @@ const (
 	Revoke                 // [remote prober]
 	Stop                   // and disable
 	Forget                 // [node]
+	ForgetProber           // [remote prober], which works only when it has been reported as gone
 )
 
 // A Step changes one machine.
@@ -71,6 +72,8 @@ func (s Step) String() string {
 		return "revoke the credentials of " + values
 	case Stop:
 		return "stop and disable " + s.On.Service
+	case ForgetProber:
+		return "wait for the notification that " + values + " is gone, about a minute, and forget it"
 	default:
 		return "forget " + values
 	}

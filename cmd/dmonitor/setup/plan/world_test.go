@@ -29,7 +29,9 @@ func (w *world) at(name string) *Machine {
 	return w.machines[name]
 }
 
-func debs(version string) []Program { return []Program{{Package: true, Arch: "amd64", Version: version}} }
+func debs(version string) []Program {
+	return []Program{{Package: true, Arch: "amd64", Version: version}}
+}
 
 // running returns a world with a cluster of version 1. Its first node has the files.
 func running(names ...string) *world {
