@@ -29,7 +29,7 @@ export GOFLAGS := $(filter-out $(RELEASED),$(shell $(GO) env GOFLAGS)) $(RELEASE
 TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -parallel 32)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := bench,browser,cluster,compose,deb,elections,install,metrics,mta,netns,plugins,setup,upgrade
+TAGS := acme,bench,browser,cluster,compose,deb,elections,install,metrics,mta,netns,plugins,setup,upgrade
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -110,6 +110,10 @@ test-compose: ## the containers: an outage, its mail, and the same with one node
 .PHONY: test-mta
 test-mta: ## mail through a real mail server (Exim), and MQTT through a real broker (Mosquitto); downloaded, not installed
 	$(GO) test -tags mta -count=1 -v -timeout 9m $(TESTFLAGS) ./tests/mta ./tests/channels
+
+.PHONY: test-acme
+test-acme: ## https: auto on three nodes, with a real ACME authority (Pebble); downloaded, not installed
+	$(GO) test -tags acme -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/acme
 
 .PHONY: test-browser
 test-browser: ## the page in a real browser (Chromium), while nodes are killed; pictures in tests/browser/artefacts

@@ -174,7 +174,7 @@ channels:
         enum: [began, grew, ended]
         description: What happened. New values may be added; ignore those that you don't know.
       kind:
-        enum: [blind, node, majority, disk, reach]
+        enum: [blind, node, majority, disk, reach, certificate]
         description: The kind of problem.
       about:
         description: The node that has the problem; "all" if it isn't about one node.
@@ -498,7 +498,7 @@ components:
         A problem of dmonitor itself. blind: too few nodes can run some checks. node: a node is gone. majority: there is
         none, so nothing can be committed. disk: a node's disk is almost full, or can't be written.
         reach: some recipients can't be notified.
-      enum: [blind, node, majority, disk, reach]
+      enum: [blind, node, majority, disk, reach, certificate]
     TroubleEvent:
       type: string
       description: What happened to a trouble.
@@ -936,6 +936,16 @@ components:
       properties:
         people: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/Person'}, description: The files in people.d.}
         provider: {$ref: '#/components/schemas/Provider'}
+    HTTPS:
+      type: object
+      description: 'The settings of https: auto. A missing field has its default.'
+      properties:
+        acme_url: {type: string, description: The address of the authority's ACME directory.}
+        acme_root: {type: string, description: 'Further certificates to trust for that address, in PEM.'}
+        acme_email: {type: string}
+        acme_skip: {type: array, maxItems: 256, items: {type: string}, description: Names that get no certificate.}
+        http_port: {type: integer}
+        https_port: {type: integer}
     Cluster:
       type: object
       description: The file cluster.yaml. Of several copies, the newest is in force as a whole.
@@ -945,6 +955,7 @@ components:
         password_secret: {type: string, description: 'The secret that has the password. It is cluster.yaml if the password stands in the file.'}
         mail_from: {type: string}
         url: {type: string, description: The address of the page.}
+        https: {$ref: '#/components/schemas/HTTPS'}
         secrets: {type: array, maxItems: 256, items: {type: string}, description: The secrets that the file names.}
         edited: {type: string, format: date-time}
     Person:

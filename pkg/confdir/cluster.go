@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/mail"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 // ClusterFile has the settings that are the same on all nodes. It may be in any one source.
 const ClusterFile = "cluster.yaml"
 
-var clusterKeys = []string{"smtp_url", "smtp_password", "mail_from", "url"}
+var clusterKeys = append([]string{"smtp_url", "smtp_password", "mail_from", "url"}, httpsKeys...)
 
 // ReadCluster reads only ClusterFile. The snapshot has Cluster, unless the file is missing, empty or bad, and the password in the file.
 func ReadCluster(fsys fs.FS) (Snapshot, Problems) {
@@ -36,7 +37,7 @@ func (r *reader) cluster() {
 	if r.problems = append(r.problems, problems...); len(problems) > 0 {
 		return
 	}
-	if c.SMTPURL+c.MailFrom+c.URL == "" { // An empty file on a new node must not take the settings from all others.
+	if c.SMTPURL+c.MailFrom+c.URL == "" && c.HTTPS == nil { // An empty file on a new node must not take the settings from all others.
 		return
 	}
 	if c.Password != events.ClusterSecret || r.ownSecret(ClusterFile, password, edited) {
@@ -49,7 +50,11 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 	l := &lines{file: ClusterFile, secret: true}
 	c := events.Cluster{Edited: edited}
 	var server, password scalar
-	for _, f := range l.fields(data, clusterKeys) {
+	fields := l.fields(data, clusterKeys)
+	for _, f := range fields {
+		if slices.Contains(httpsKeys, f.key) {
+			continue
+		}
 		text := strings.TrimSpace(l.word(f))
 		switch {
 		case text == "":
@@ -71,7 +76,7 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 			}
 		}
 	}
-	if len(l.problems) > 0 { // What follows would miss the lines that are wrong.
+	if c.HTTPS = l.https(fields, c.URL); len(l.problems) > 0 { // What follows would miss the lines that are wrong.
 		return c, events.SecretValue{}, l.problems
 	}
 	c.SMTPURL, password = l.mailServer(server, password)

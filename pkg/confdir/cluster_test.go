@@ -40,6 +40,12 @@ func TestClusterFile(t *testing.T) {
 			events.Cluster{SMTPURL: "smtp://{{secret.user}}@mail", Password: "smtp", Secrets: []string{"smtp", "user"}},
 			"",
 		},
+		{
+			"https: auto\nacme_url: https://ca.test/dir\nacme_email: a@b.test\nacme_skip: [B.test, a.test]\nhttps_port: 8443", 0o644,
+			events.Cluster{HTTPS: &events.HTTPS{Authority: "https://ca.test/dir", Contact: "a@b.test", Skip: []string{"a.test", "b.test"}, HTTPSPort: 8443}},
+			"",
+		},
+		{"url: https://a.test\nhttps: off\nacme_url: https://ca.test/dir", 0o644, events.Cluster{URL: "https://a.test"}, ""},
 		{`smtp_url: "{{secret.all}}"`, 0o644, events.Cluster{SMTPURL: "{{secret.all}}", Secrets: []string{"all"}}, ""},
 	} {
 		s, problems := Read(oneFile(ClusterFile, c.text, c.mode), Defaults{})
@@ -56,7 +62,16 @@ func TestMistakesWithSecretsByName(t *testing.T) {
 	t.Parallel()
 	const hook, provider = "alert.d/webhook/ops", "issuer: https://id.example.com\nclient_id: a\n"
 	for _, c := range []struct{ file, text, want string }{
-		{ClusterFile, "url: https://a.example.com\nhttps: auto", `:2: unknown key "https"; this version gets no certificates`},
+		{ClusterFile, "url: https://a.example.com\nhttps: yes", ":2: https: want auto or off"},
+		{ClusterFile, "url: http://a.example.com\nhttps: auto", ":2: https: auto needs a url with https"},
+		{ClusterFile, "url: https://192.0.2.1\nhttps: auto", ":2: https: auto needs a url with https"},
+		{ClusterFile, "url: https://a.example.com/monitor\nhttps: auto", ":2: https: auto needs a url with https"},
+		{ClusterFile, "acme_url: http://ca.example.com", ":1: acme_url: not the address"},
+		{ClusterFile, "acme_root: /etc/ssl/root.pem", ":1: acme_root: want certificates in PEM"},
+		{ClusterFile, "acme_email: ops", ":1: acme_email: want one mail address"},
+		{ClusterFile, "acme_skip: [https://a/]", ":1: acme_skip: want a short list"},
+		{ClusterFile, "https_port: 0", ":1: https_port: want a port"},
+		{ClusterFile, "https_port: 80", ":1: http_port and https_port are the same"},
 		{ClusterFile, "smtp_uri: smtp://a", "did you mean smtp_url?"},
 		{ClusterFile, "smtp_url: mail.example.com:25", ":1: smtp_url: not the address of a mail server; write smtp://"},
 		{ClusterFile, "smtp_url: smtp://a:hunter2/x@mail", ":1: smtp_url: not the address"},
@@ -157,7 +172,7 @@ func TestBadClusterFileIsKept(t *testing.T) {
 	old := Stored(events.Contribution{
 		Cluster: &events.Cluster{SMTPURL: "smtp://a@old", Password: events.ClusterSecret}, Secrets: []events.Secret{{Name: events.ClusterSecret, Sealed: "x"}},
 	})
-	bad, problems := Read(oneFile(ClusterFile, "smtp_url: smtp://a@new\nsmtp_password: other\nhttps: auto", 0o600), Defaults{})
+	bad, problems := Read(oneFile(ClusterFile, "smtp_url: smtp://a@new\nsmtp_password: other\nhttps: yes", 0o600), Defaults{})
 	good, _ := Read(oneFile(ClusterFile, "smtp_url: smtp://a@new\nsmtp_password: other", 0o600), Defaults{})
 	for _, fresh := range []Snapshot{bad, good.Without(problems)} {
 		if s := Keep(old, fresh, problems); !reflect.DeepEqual(s.Cluster, old.Cluster) || !reflect.DeepEqual(s.Secrets, old.Secrets) || len(s.Values) > 0 {
@@ -174,6 +189,7 @@ func FuzzClusterFile(f *testing.F) {
 	for _, s := range []string{
 		"smtp_url: smtp://a:%s@mail?tls=required\nurl: https://a.example.com/x", "smtp_url: smtps://a@mail\nsmtp_password: %s{{secret.a}}\nmail_from: a@b",
 		"smtp_url: \"smtp://{{secret.u}}:%s@[::1]:25\"", "smtp_password: [%s",
+		"https: auto\nacme_url: https://ca.test\nacme_skip: [a.test]\nacme_email: a@b\nhttp_port: 81",
 	} {
 		f.Add(s)
 	}

@@ -119,8 +119,6 @@ func (l *lines) mapping(m *ast.MappingNode, known []string) []field {
 			remedy := "keys are " + strings.Join(known, ", ")
 			if meant := Nearest(f.key, known); meant != "" {
 				remedy = "did you mean " + meant + "?"
-			} else if l.file == ClusterFile && f.key == "https" {
-				remedy = "this version gets no certificates by itself; remove the line, and set DMONITOR_HTTP_CERT or put a proxy in front"
 			} else if l.secret && l.file != LoginFile && l.file != ClusterFile {
 				remedy += "; what the channel needs belongs below settings"
 			}

@@ -16,6 +16,7 @@ type Cluster struct {
 	Password string    `json:"password_secret,omitempty"` // the name of the secret that has the mail server's password; see ClusterSecret
 	MailFrom string    `json:"mail_from,omitempty"`
 	URL      string    `json:"url,omitempty"`     // of the page
+	HTTPS    *HTTPS    `json:"https,omitempty"`   // nil unless https is auto
 	Secrets  []string  `json:"secrets,omitempty"` // those that the file names, sorted
 	Edited   time.Time `json:"edited"`
 
@@ -23,12 +24,37 @@ type Cluster struct {
 	Sealed string `json:"-"` // ClusterSecret of that source, so that no server gets the password in another copy of the file; set by Merge
 }
 
+// HTTPS has the settings of https: auto. An empty field has its default.
+type HTTPS struct {
+	Authority string   `json:"acme_url,omitempty"`  // the address of its ACME directory
+	Root      string   `json:"acme_root,omitempty"` // further certificates to trust for that address, in PEM
+	Contact   string   `json:"acme_email,omitempty"`
+	Skip      []string `json:"acme_skip,omitempty"` // names that get no certificate, sorted
+	HTTPPort  int      `json:"http_port,omitempty"`
+	HTTPSPort int      `json:"https_port,omitempty"`
+}
+
+func (h *HTTPS) validate() error {
+	const maxRoot, maxPort = 16 << 10, 65535
+	if h == nil {
+		return nil
+	}
+	if len(h.Skip) > MaxList || min(h.HTTPPort, h.HTTPSPort) < 0 || max(h.HTTPPort, h.HTTPSPort) > maxPort {
+		return fmt.Errorf("https: want at most %d names in acme_skip, and ports up to %d", MaxList, maxPort)
+	}
+	err := cmp.Or(validateText("acme_url", h.Authority, maxGlob), validateText("acme_root", h.Root, maxRoot), validateText("acme_email", h.Contact, maxGlob))
+	for _, name := range h.Skip {
+		err = cmp.Or(err, ValidateHost(name))
+	}
+	return err
+}
+
 func (c *Cluster) validate() error {
 	if c == nil {
 		return nil
 	}
 	err := cmp.Or(validateText("smtp_url", c.SMTPURL, maxGlob), validateText("mail_from", c.MailFrom, maxGlob), validateText("url", c.URL, maxGlob),
-		validateNamed(c.Secrets), validateTime("edited", c.Edited))
+		validateNamed(c.Secrets), validateTime("edited", c.Edited), c.HTTPS.validate())
 	if err == nil && c.Password != "" {
 		err = ValidateSecret(c.Password)
 	}
@@ -58,6 +84,10 @@ func (c *Cluster) tidied() *Cluster {
 	}
 	out := *c
 	out.Secrets, out.Edited, out.From, out.Sealed = omitEmpty(c.Secrets), stamp(c.Edited), "", ""
+	if c.HTTPS != nil {
+		out.HTTPS = new(*c.HTTPS)
+		out.HTTPS.Skip = omitEmpty(c.HTTPS.Skip)
+	}
 	return &out
 }
 

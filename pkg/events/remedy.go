@@ -22,6 +22,8 @@ func (k TroubleKey) Remedy(role Role) string {
 		return "free space under the data folder (DMONITOR_DATA) on " + k.Node + ", or repair its disk; dmonitor then continues without a restart"
 	case k.Kind == TroubleReach:
 		return "check what the reason names: the mail server, the channel's service, or the file in alert.d; then try: dmonitor notify --test"
+	case k.Kind == TroubleCertificate:
+		return "repair what the reason names, usually the name's DNS record or the ports 80 and 443; an edit of cluster.yaml starts the next attempt"
 	case k.Kind != TroubleNode:
 		return ""
 	case role == RoleMember:

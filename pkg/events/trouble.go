@@ -26,10 +26,12 @@ const (
 	TroubleMajority TroubleKind = "majority" // the members have no majority: nothing can be committed
 	TroubleDisk     TroubleKind = "disk"     // the disk of a node is almost full, or the node doesn't store what the other nodes store
 	TroubleReach    TroubleKind = "reach"    // some recipients can't be notified
+	// TroubleCertificate: a certificate of https: auto can't be ordered or renewed. It is also the kind of the nodes' problems about that.
+	TroubleCertificate TroubleKind = "certificate"
 )
 
 // TroubleKinds lists every kind.
-var TroubleKinds = []TroubleKind{TroubleBlind, TroubleNode, TroubleMajority, TroubleDisk, TroubleReach}
+var TroubleKinds = []TroubleKind{TroubleBlind, TroubleNode, TroubleMajority, TroubleDisk, TroubleReach, TroubleCertificate}
 
 // hasNode reports whether a trouble of this kind is about one node.
 func (k TroubleKind) hasNode() bool { return k == TroubleNode || k == TroubleDisk }
@@ -47,7 +49,7 @@ type TroubleEvent string
 // The events of a trouble.
 const (
 	Began TroubleEvent = "began"
-	Grew  TroubleEvent = "grew" // blind: more checks are affected; disk: it has become urgent; reach: more recipients are affected
+	Grew  TroubleEvent = "grew" // blind: more checks are affected; disk: it has become urgent; reach: more recipients are affected; certificate: another name, or the end is near
 	Ended TroubleEvent = "ended"
 )
 
@@ -154,8 +156,8 @@ func (t *Trouble) Validate() error {
 	if want := TroubleEventID(t.Trouble, t.Step); t.ID != want {
 		return fmt.Errorf("id %q: want %q", Excerpt(t.ID), want)
 	}
-	if t.Event == Grew && t.Kind != TroubleBlind && t.Kind != TroubleDisk && t.Kind != TroubleReach {
-		return fmt.Errorf("event %s: only %s, %s and %s grow", t.Event, TroubleBlind, TroubleDisk, TroubleReach)
+	if t.Event == Grew && t.Kind != TroubleBlind && t.Kind != TroubleDisk && t.Kind != TroubleReach && t.Kind != TroubleCertificate {
+		return fmt.Errorf("event %s: only %s, %s, %s and %s grow", t.Event, TroubleBlind, TroubleDisk, TroubleReach, TroubleCertificate)
 	}
 	if t.Time.IsZero() || t.Began.IsZero() {
 		return fmt.Errorf("time or began is missing")

@@ -92,7 +92,7 @@ func (h *health) answer(w http.ResponseWriter, r *http.Request, reasons bool) {
 	}
 	if reasons && h.notes != nil {
 		for _, p := range h.notes() {
-			if p.Kind == pageProblem && !p.Urgent { // These concern whoever opens this address.
+			if (p.Kind == pageProblem || p.Kind == string(events.TroubleCertificate)) && !p.Urgent { // These concern whoever opens this address.
 				text += "problem: " + oneLine(p.Text) + "\n"
 			}
 		}

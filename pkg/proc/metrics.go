@@ -159,7 +159,7 @@ func remedyHTTP(err error) string {
 
 func (p *Process) newServer(h http.Handler) *http.Server {
 	return &http.Server{
-		Handler:        p.entrance.thinned(p.entrance.probesFirst(p.entrance.beatsFirst(h))),
+		Handler:        p.entrance.thinned(p.entrance.probesFirst(p.entrance.challengesFirst(p.entrance.beatsFirst(h)))),
 		MaxHeaderBytes: maxHTTPHeader, ReadHeaderTimeout: httpHeaderWait,
 		ReadTimeout: httpReadWait, WriteTimeout: httpWriteWait, IdleTimeout: httpIdleWait,
 		ErrorLog: slog.NewLogLogger(zerolog.NewSlogHandler(p.Log), slog.LevelDebug), // mostly errors of clients

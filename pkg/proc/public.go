@@ -17,6 +17,7 @@ import (
 type entrance struct {
 	open atomic.Bool // the public address accepts connections; without one, that of the page
 	cert atomic.Pointer[pageCert]
+	auto atomic.Pointer[automatic] // see ServeHTTPS
 	crowd
 
 	formed atomic.Bool // this process has had a majority
@@ -89,7 +90,7 @@ func (p *Process) BehindLogin(h http.Handler) http.Handler {
 // the page.
 func (p *Process) Accepts() bool {
 	cert := p.entrance.cert.Load()
-	return !p.entrance.refused.Swap(false) && p.entrance.open.Load() && (cert == nil || cert.used.Load() != nil)
+	return !p.entrance.refused.Swap(false) && p.entrance.open.Load() && (cert == nil || cert.used.Load() != nil) && !p.shutsOutJobs()
 }
 
 // checkPublic returns an error for an invalid public address. Any host is allowed: what is served there needs no login.

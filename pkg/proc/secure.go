@@ -130,10 +130,15 @@ func isLoopback(addr string) bool {
 
 // forOthers hides from other machines, and from proxies, what needs no login and isn't for everybody.
 func (p *Process) forOthers() http.Handler {
+	return p.hiding(func(r *http.Request) bool { return p.Env.Insecure || IsLocal(r) && !p.health.viaProxy(r) })
+}
+
+// hiding is Process.HTTP without the metrics and the reasons of /readyz, unless a request is trusted.
+func (p *Process) hiding(trusted func(*http.Request) bool) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, page := p.HTTP.Handler(r)
 		switch {
-		case p.Env.Insecure || IsLocal(r) && !p.health.viaProxy(r):
+		case trusted(r):
 			p.HTTP.ServeHTTP(w, r)
 		case page == metricsPage:
 			http.Error(w, "metrics are for this machine only, or with "+Prefix+"INSECURE=true for everybody", http.StatusForbidden)

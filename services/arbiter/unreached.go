@@ -2,6 +2,7 @@ package arbiter
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -15,12 +16,13 @@ const (
 	unreachedAfter = 5 * time.Minute
 )
 
-// watchRecipients reports to the state machine who can't be notified.
+// watchRecipients reports to the state machine who can't be notified, and which certificates fail.
 func (a *Arbiter) watchRecipients(ctx context.Context) {
 	for pause(ctx, unreachedEvery) {
 		all, err := a.bus.AskHealth(ctx)
 		if err == nil && len(all) > 0 {
 			a.putTrouble(ctx, trouble.Unreached{Recipients: unreached(all, time.Now())})
+			a.putTrouble(ctx, trouble.Uncertified{Problems: uncertified(all)})
 		}
 	}
 }
@@ -32,6 +34,18 @@ func unreached(all []events.Health, now time.Time) map[string]string {
 		for _, p := range h.Problems {
 			if _, known := out[p.Recipient]; p.Recipient != "" && !known && now.Sub(p.Since) >= unreachedAfter {
 				out[p.Recipient] = "node " + h.Node + " reports: " + p.Text
+			}
+		}
+	}
+	return out
+}
+
+// uncertified returns the problems with certificates. All nodes report the same ones.
+func uncertified(all []events.Health) (out []events.Problem) {
+	for _, h := range all {
+		for _, p := range h.Problems {
+			if p.Kind == string(events.TroubleCertificate) && !slices.ContainsFunc(out, func(q events.Problem) bool { return q.Text == p.Text }) {
+				out = append(out, p)
 			}
 		}
 	}

@@ -30,6 +30,8 @@ type Options struct {
 	Page func() string
 	// LoginFromAfar requires people on other machines to log in before they see more than /status.
 	LoginFromAfar bool
+	// LoginWithTLS requires that of everybody who uses TLS, even on this machine.
+	LoginWithTLS bool
 	// Public are patterns (events.ValidatePattern) of the checks that /status shows to everybody.
 	Public []string
 	// Config is the configuration folder, to which operators can add Tests; no tests: they can't.

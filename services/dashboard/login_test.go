@@ -268,6 +268,19 @@ func TestNoKey(t *testing.T) {
 	}
 }
 
+// The port of https: auto asks even this machine for a login, because a proxy may pass TLS on.
+func TestLoginWithTLS(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, Options{LoginWithTLS: true})
+	for address, want := range map[string]int{"https://monitor.example.com/nodes": http.StatusSeeOther, "http://localhost/nodes": http.StatusOK} {
+		r, w := httptest.NewRequest(http.MethodGet, address, nil), httptest.NewRecorder()
+		r.RemoteAddr = "127.0.0.1:9"
+		if s.d.ServeHTTP(w, r); w.Code != want {
+			t.Errorf("%s: %d, want %d", address, w.Code, want)
+		}
+	}
+}
+
 // With a certificate, other machines can reach the page by any name. They see /status, and must log in for the rest.
 func TestLoginFromAfar(t *testing.T) {
 	t.Parallel()

@@ -16,6 +16,7 @@ func part(p *proc.Process, tests []Test) (proc.Part, error) {
 		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems, Access: access.Of(p),
 		Config: p.Env.Config, Tests: tests, Editor: editor.Of(p), BeatAddress: beatAddress(p),
 		LoginFromAfar: p.Env.HasCertificate() && !p.Env.Insecure, Page: func() string { return env().HTTPURL },
+		LoginWithTLS: !p.Env.HasCertificate(), // Then TLS is that of https: auto.
 	})
 	if err != nil {
 		return proc.Part{}, err

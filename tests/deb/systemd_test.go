@@ -115,7 +115,7 @@ func TestService(t *testing.T) {
 
 	pid := strings.TrimSpace(r.run("systemctl show --value -p MainPID dmonitor"))
 	r.wantOutput("ps -o user=,comm= -p "+pid, "dmonitor dmonitor")
-	r.wantOutput("grep -E '^(NoNewPrivs|CapAmb):' /proc/"+pid+"/status | tr '\\t' ' '", "CapAmb: 0000000000000000\nNoNewPrivs: 1")
+	r.wantOutput("grep -E '^(NoNewPrivs|CapEff):' /proc/"+pid+"/status | tr '\\t' ' '", "CapEff: 0000000000000400\nNoNewPrivs: 1")
 	seen := r.reported("/var/lib/dmonitor-runner")
 	r.wantAll(seen, append(mayPing, "user dmonitor-runner")...)
 	if strings.Contains(seen, "reads ") {

@@ -172,6 +172,9 @@ func (n *Node) program() string {
 // Write writes a file and the folders above it.
 func Write(t testing.TB, path, text string) {
 	t.Helper()
+	if filepath.Base(path) == "cluster.yaml" && strings.Contains(text, "auto") && !strings.Contains(text, "acme_url: https://127.") {
+		t.Fatal("a test with https: auto needs its own authority on loopback, in acme_url")
+	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		t.Fatal(err)
 	}

@@ -52,5 +52,8 @@ func notesOnCluster(c *events.Cluster, e *proc.Env) (notes []string) {
 			notes = append(notes, confdir.ClusterFile+": "+proc.Prefix+s.variable+" is set here, and wins over "+s.key+" on this node")
 		}
 	}
+	if c.HTTPS != nil && e.HasCertificate() {
+		notes = append(notes, confdir.ClusterFile+": "+proc.Prefix+"HTTP_CERT is set here, and wins over https: auto on this node")
+	}
 	return notes
 }

@@ -44,7 +44,7 @@ func folder() events.Contribution {
 			{Name: events.ProviderSecret, Sealed: "sealed.key1.hush", Edited: edited},
 			{Name: events.ClusterSecret, Sealed: "sealed.key1.hush", Edited: edited},
 		},
-		Cluster: &events.Cluster{SMTPURL: "smtp://hush@mail.example.com", Password: events.ClusterSecret, Edited: edited},
+		Cluster: &events.Cluster{SMTPURL: "smtp://hush@mail.example.com", Password: events.ClusterSecret, HTTPS: &events.HTTPS{}, Edited: edited},
 		Pages:   []events.StatusPage{{Name: "shop", Title: "Shop", Components: []events.Component{{Name: "Web", Checks: []string{"www"}}}, Edited: edited}},
 		Revoked: []events.Revocation{{Kind: events.CredentialOperator, Name: "bob", Before: edited}},
 		Hosts: []events.HostFile{

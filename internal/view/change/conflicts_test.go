@@ -46,6 +46,7 @@ func TestEveryFieldCountsOrIsKnownNotTo(t *testing.T) {
 		{"login.yaml", "", "", func(c *events.Contribution) any { return c.Logins.Provider }},
 		{"login.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[1] }},
 		{"cluster.yaml", "Sealed", "", func(c *events.Contribution) any { return c.Cluster }},
+		{"cluster.yaml", "", "", func(c *events.Contribution) any { return c.Cluster.HTTPS }},
 		{"cluster.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[2] }},
 		{"secrets.d/db", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[0] }},
 		{"status.d/shop", "Name", "", func(c *events.Contribution) any { return &c.Pages[0] }},
@@ -96,6 +97,8 @@ func alter(t *testing.T, v reflect.Value) {
 		alter(t, v.Index(v.Len()-1))
 	case v.Type() == reflect.TypeFor[map[string]string]():
 		v.Set(reflect.ValueOf(map[string]string{"x": "x"}))
+	case v.Kind() == reflect.Pointer:
+		alter(t, v.Elem())
 	case v.Kind() == reflect.Struct:
 		alter(t, v.Field(0))
 	default:

@@ -186,14 +186,31 @@ func cluster(c *events.Catalog) map[string]File {
 	if f.Password == events.ClusterSecret {
 		sealed = cmp.Or(f.Sealed, unpublished)
 	}
-	return map[string]File{clusterFile: {clusterFile, []Setting{
+	return map[string]File{clusterFile: {clusterFile, append([]Setting{
 		{"smtp_url", f.SMTPURL, ByName}, // At some providers the user's name is the token.
 		{"the secret of smtp_password", f.Password, ByValue},
 		{"smtp_password", sealed, Encrypted},
 		{"mail_from", f.MailFrom, ByValue},
 		{"url", f.URL, ByValue},
 		{"secrets", set(f.Secrets), ByValue},
-	}, f.From, f.Edited, ""}}
+	}, https(f.HTTPS)...), f.From, f.Edited, ""}}
+}
+
+func https(h *events.HTTPS) []Setting {
+	auto := "auto"
+	if h == nil {
+		h, auto = &events.HTTPS{}, ""
+	}
+	port := func(n int) string { return strings.TrimPrefix(strconv.Itoa(n), "0") } // 0 isn't set.
+	return []Setting{
+		{"https", auto, ByValue},
+		{"acme_url", h.Authority, ByValue},
+		{"acme_root", h.Root, ByName},
+		{"acme_email", h.Contact, ByValue},
+		{"acme_skip", set(h.Skip), ByValue},
+		{"http_port", port(h.HTTPPort), ByValue},
+		{"https_port", port(h.HTTPSPort), ByValue},
+	}
 }
 
 func revocations(c *events.Catalog) map[string]File {

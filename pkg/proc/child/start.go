@@ -33,7 +33,7 @@ func Starts() uint64 { return starts.Load() }
 func Start(ctx context.Context, start func() error) (s Started, err error) {
 	starts.Add(1)
 	err = retryBusy(ctx, func() (err error) {
-		s.mark, err = family().start(start)
+		s.mark, err = family().start(func() error { return withoutLowPorts(start) })
 		return err
 	})
 	return s, err

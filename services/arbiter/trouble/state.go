@@ -45,6 +45,8 @@ type State struct {
 	checks   blindChecks
 	majority majority
 	reach    reach
+
+	certificates certificates
 }
 
 // keyState is the last event of a key in the log, and the event that is being written.
@@ -64,7 +66,7 @@ type keyState struct {
 func New(by string, r Rules) *State {
 	s := &State{by: by, rules: r, keys: map[events.TroubleKey]*keyState{}, nodes: map[string]*node{}, disks: map[string]*disk{}}
 	s.checks.blind, s.checks.presumed = map[events.Check]*blindCheck{}, map[events.Check]bool{}
-	for _, kind := range []events.TroubleKind{events.TroubleBlind, events.TroubleMajority, events.TroubleReach} {
+	for _, kind := range []events.TroubleKind{events.TroubleBlind, events.TroubleMajority, events.TroubleReach, events.TroubleCertificate} {
 		s.keyState(events.TroubleKey{Kind: kind})
 	}
 	return s
@@ -113,6 +115,8 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.setMajority(in, now)
 	case Unreached:
 		s.setUnreached(in, now)
+	case Uncertified:
+		s.setUncertified(in, now)
 	case Remembered:
 		s.remember(in.Trouble, now)
 	case Committed:
@@ -182,6 +186,8 @@ func (s *State) due(m *keyState) (at time.Time, event events.TroubleEvent, ok bo
 		at, event, ok = s.dueDisk(m)
 	case events.TroubleReach:
 		at, event, ok = s.dueReach(m)
+	case events.TroubleCertificate:
+		at, event, ok = s.dueCertificates(m)
 	}
 	if event == events.Began {
 		at = moment.Later(at, m.quietUntil)
@@ -216,6 +222,8 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 		s.describeDisk(t, now)
 	case events.TroubleReach:
 		s.describeReach(t, m.open(), now)
+	case events.TroubleCertificate:
+		s.describeCertificates(t, now)
 	case events.TroubleMajority:
 		t.Reason = "there is a majority again, after " + events.Span(now.Sub(t.Began))
 	}

@@ -48,6 +48,8 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 		s = describeDisk(t, over)
 	case events.TroubleReach:
 		s = describeReach(t, over)
+	case events.TroubleCertificate:
+		s = describeCertificate(t, over)
 	default:
 		s.Title = "TROUBLE " + events.Cut(line(t.TroubleKey.String()), maxSubject/2) + " (dmonitor)"
 		s.Sentences = []string{"A newer version of dmonitor reports a problem that this version does not know."}
@@ -59,7 +61,7 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 	case !o.Closed.IsZero():
 		s.Title = "OVER: " + s.Title
 		s.Sentences = append(s.Sentences, fmt.Sprintf("The problem ended at %s, before this %s was sent.", stamp(o.Closed), o.message()))
-	case t.Kind == events.TroubleDisk && !t.Urgent:
+	case t.Kind == events.TroubleDisk && !t.Urgent, t.Kind == events.TroubleCertificate:
 		s.tone = toneWarn
 	default:
 		s.tone = toneDown
@@ -220,6 +222,23 @@ func describeReach(t events.Trouble, ended bool) sheet {
 		s.Facts = append([]fact{{"Who", events.Cut(strings.Join(all, ", "), maxReason)}}, s.Facts...)
 	}
 	return s
+}
+
+func describeCertificate(t events.Trouble, ended bool) sheet {
+	if ended {
+		return sheet{
+			Title:     "CERTIFICATES are OK again (dmonitor)",
+			Sentences: []string{fmt.Sprintf("No certificate fails any more, as of %s.", stamp(t.Time))},
+		}
+	}
+	return sheet{
+		Title:     "CERTIFICATE can't be ordered or renewed (dmonitor)",
+		Sentences: []string{fmt.Sprintf("dmonitor can't get a certificate for one of its own names. The problem began at %s.", stamp(t.Began))},
+		Facts: []fact{
+			{"Means", "checks and notifications go on; without a valid certificate, browsers refuse the pages under that name, and jobs can't report there"},
+			{"Do", t.Remedy(events.RoleUnknown)},
+		},
+	}
 }
 
 func isAre(n int) string {

@@ -72,6 +72,7 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 	unreached.Recipients = []string{"slack/ops"}
 	noMail := troubleOf(reach, events.Grew, 2, "node fra reports: The mail server refuses the login")
 	noMail.Recipients = []string{"mail", "slack/ops"}
+	certificate := events.TroubleKey{Kind: events.TroubleCertificate}
 	removedProber := removed
 	removedProber.Prober = true
 	return map[string]func() (events.Notice, Options){
@@ -96,13 +97,15 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 		"trouble-majority": plain(troubleOf(majority, events.Began, 1, "fra and nyc are gone; 2 of 4 members are here"), func(o *Options) {
 			o.Now, o.Uncommitted = decided.Add(33*time.Second), "tokyo-1"
 		}),
-		"trouble-disk":           plain(troubleOf(disk, events.Began, 1, "node fra: the disk under the data folder /var/lib/dmonitor is almost full (0.2 of 20 GB free)"), nil),
-		"trouble-disk-urgent":    plain(urgent, nil),
-		"trouble-disk-ended":     plain(troubleOf(disk, events.Ended, 3, "the disk of node fra is OK again, after 10m0s"), nil),
-		"trouble-reach":          plain(unreached, nil),
-		"trouble-reach-mail":     plain(noMail, nil),
-		"trouble-reach-ended":    plain(troubleOf(reach, events.Ended, 3, "all recipients can be reached again, after 10m0s"), nil),
-		"trouble-majority-ended": plain(troubleOf(majority, events.Ended, 2, "3 of 4 members are here"), nil),
+		"trouble-certificate":       plain(troubleOf(certificate, events.Began, 1, "monitor.example.com has no certificate: the authority says: no valid A records found"), nil),
+		"trouble-certificate-ended": plain(troubleOf(certificate, events.Ended, 2, "no certificate fails any more, after 2 h"), nil),
+		"trouble-disk":              plain(troubleOf(disk, events.Began, 1, "node fra: the disk under the data folder /var/lib/dmonitor is almost full (0.2 of 20 GB free)"), nil),
+		"trouble-disk-urgent":       plain(urgent, nil),
+		"trouble-disk-ended":        plain(troubleOf(disk, events.Ended, 3, "the disk of node fra is OK again, after 10m0s"), nil),
+		"trouble-reach":             plain(unreached, nil),
+		"trouble-reach-mail":        plain(noMail, nil),
+		"trouble-reach-ended":       plain(troubleOf(reach, events.Ended, 3, "all recipients can be reached again, after 10m0s"), nil),
+		"trouble-majority-ended":    plain(troubleOf(majority, events.Ended, 2, "3 of 4 members are here"), nil),
 	}
 }
 

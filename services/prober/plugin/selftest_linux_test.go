@@ -189,14 +189,16 @@ func TestStrippedRights(t *testing.T) {
 	}
 }
 
-// TestAmbientCapabilities: a capability that the service manager grants the prober reaches plugins that are not setuid.
+// TestAmbientCapabilities: a capability that the service manager grants the prober reaches plugins that are not setuid. That for the
+// ports of https: auto doesn't.
 func TestAmbientCapabilities(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can grant a capability")
 	}
 	dir := asSomebody(t)
 	put(t, dir, "x", "#!/bin/sh\ngrep CapEff: /proc/self/status\n", 0o755)
-	cmd := exec.Command("setpriv", "--reuid=54321", "--regid=54321", "--clear-groups", "--inh-caps=+net_raw", "--ambient-caps=+net_raw",
+	cmd := exec.Command("setpriv", "--reuid=54321", "--regid=54321", "--clear-groups", "--inh-caps=+net_raw,+net_bind_service",
+		"--ambient-caps=+net_raw,+net_bind_service",
 		filepath.Join(dir, "check_prober"), dir)
 	out, err := cmd.Output()
 	if got := strings.TrimSpace(string(out)); err != nil || !strings.HasSuffix(got, "0000000000002000") { // 1<<13, capability(7)

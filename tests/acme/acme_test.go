@@ -1,0 +1,112 @@
+//go:build acme
+
+package acme
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/tests/rig"
+)
+
+// Three nodes get one certificate for each name, although the node that orders dies, and each challenge goes to another node. They keep it
+// through a change of the key, and a start without a majority.
+func TestIssue(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 90*24*time.Hour)
+	killed := make(chan *rig.Node, 1)
+	first := true
+	w.letPass(func(port string, orderer *rig.Node) bool {
+		if first {
+			first = false
+			orderer.Kill()
+			killed <- orderer
+			return false
+		}
+		return port == httpPort
+	})
+	for _, n := range w.Nodes {
+		n.Start()
+	}
+	rig.Until(t, "the node that orders is killed", func() bool { return len(killed) > 0 })
+	rig.Until(t, "another node gets the certificate", func() bool { return w.serial(w.Nodes[0], page)+w.serial(w.Nodes[1], page) != "" })
+	(<-killed).Start()
+	serial := w.shared(page, "")
+	w.wantIssued(1)
+
+	// Status pages are added. Port 80 is closed now, and one name leads nowhere.
+	w.letPass(func(port string, _ *rig.Node) bool { return port == tlsPort })
+	w.resolve(shop, true)
+	for name, host := range map[string]string{"shop": shop, "absent": absent} {
+		rig.Write(t, filepath.Join(w.Nodes[0].Etc(), "status.d", name, "page"), "url: https://"+host+":"+tlsPort+"\ncomponents:\n  Web: 127.0.0.1/tcp\n")
+	}
+	w.shared(shop, "")
+	w.statusSays("CERTIFICATE", absent+" has no certificate: the authority says:")
+	secure, plain := "https://"+page+":"+tlsPort, "http://"+page+":"+httpPort
+	for address, want := range map[string]int{
+		secure + "/nodes": 303, secure + "/metrics": 403, secure + "/servingz": 200, plain + "/pnig/id": 400, plain + "/ping/unknown": 404,
+		"https://" + shop + ":" + tlsPort + "/": 200, "https://" + shop + ":" + tlsPort + "/nodes": 404, "http://" + shop + ":" + httpPort + "/": 307,
+		"https://other.example.test:" + tlsPort + "/": 0,
+	} {
+		if code, body := get(w.client(w.Nodes[1]), address); code != want {
+			t.Errorf("%s: %d, want %d: %.200s", address, code, want, body)
+		}
+	}
+
+	next := key.New()
+	for i, keys := range []string{rig.Key() + "\n" + next, next + "\n" + rig.Key(), next} {
+		for _, n := range w.Nodes {
+			n.WriteKey(keys + "\n")
+		}
+		for _, n := range w.Nodes {
+			rig.Until(t, "the node has the keys", func() bool { return strings.Count(n.Log(), "the cluster key has changed") > i })
+		}
+	}
+	for _, n := range w.Nodes {
+		n.Stop()
+	}
+	w.Nodes[2].Start()
+	rig.Until(t, "a node without a majority has the certificate", func() bool { return w.serial(w.Nodes[2], page) == serial })
+	w.must(os.RemoveAll(filepath.Join(w.Nodes[1].Data(), "certificates")))
+	w.Nodes[1].Start()
+	rig.Until(t, "a node without a copy gets the certificate", func() bool { return w.serial(w.Nodes[1], page) == serial })
+	w.wantIssued(2)
+}
+
+// A certificate that lasts a minute is renewed in time. When that fails, status, the page and the metrics say so, and the operators are
+// notified.
+func TestRenew(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, time.Minute)
+	for _, n := range w.Nodes {
+		n.Start()
+	}
+	serial := w.shared(page, w.shared(page, ""))
+	w.resolve(page, false)
+	w.wantIssued(2)
+	w.statusSays("CERTIFICATE", "the certificate for "+page, "the authority says:", "let all addresses of "+page)
+	for path, texts := range map[string][]string{
+		"/nodes": {"the authority says:"}, "/readyz": {"problem: the certificate for " + page},
+		"/metrics": {`dmonitor_problems{kind="certificate",urgent="false"} 1`, "\ndmonitor_certificate_expiry_timestamp_seconds 1."},
+	} {
+		rig.Until(t, path+" shows the problem", func() bool {
+			_, body := rig.Get("http://"+w.Nodes[1].Addr+":8080"+path, "")
+			return hasAll(body, texts...)
+		})
+	}
+	mailed := func(texts ...string) {
+		rig.Until(t, "a mail says "+texts[0], func() bool {
+			all, _ := json.Marshal(w.Inbox.Mails())
+			return hasAll(string(all), texts...)
+		})
+	}
+	mailed("CERTIFICATE can't be ordered or renewed", page)
+	w.resolve(page, true)
+	w.shared(page, serial)
+	mailed("CERTIFICATES are OK again")
+}
