@@ -139,9 +139,9 @@ func setupFailed(a *app, s *setup.Setup, p *plan.Plan, err error) error {
 	}
 	hint := "correct that, and " + again
 	if f, ok := errors.AsType[setup.Failure](err); ok {
-		err = fmt.Errorf("%w\n%d of %s are done, and no further one was begun", err, f.Done, events.Count(f.All, "step"))
+		err = fmt.Errorf("%w\nthat was step %d of %d, and no further one was begun", err, f.Done+1, f.All)
 		if f.Step.Do == plan.Upgrade {
-			hint += ". To go back, run it with " + f.Step.On.Version
+			hint += ". To go back, run it with the package or program of " + f.Step.On.Version
 		}
 	}
 	return hintError{fmt.Errorf("%w\n%s", err, s.State(a.ctx, p)), hint}

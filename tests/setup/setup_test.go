@@ -4,6 +4,7 @@ package setup
 
 import (
 	"encoding/json"
+	"io"
 	"os"
 	"regexp"
 	"slices"
@@ -191,7 +192,7 @@ func TestUpgrade(t *testing.T) {
 	nyc.wantNodes("fra", "nyc", "tokyo")
 
 	fra.run("echo DMONITOR_NO_SUCH=1 >>/etc/default/dmonitor")
-	w.setup(1, with(today, "--upgrade"), "fra: upgrade from", "DMONITOR_NO_SUCH", "dmonitor works, with 2 of 3 nodes")
+	w.setup(1, with(today, "--upgrade"), "fra: upgrade from", "DMONITOR_NO_SUCH", "the cluster works, with 2 of 3 nodes")
 	contains(t, nyc.run("dmonitor version"), releasedVersion)
 	fra.run("sed -i /NO_SUCH/d /etc/default/dmonitor")
 	w.setup(0, with(today, "--upgrade"), "nyc: upgrade from")
@@ -262,6 +263,14 @@ func TestRefusals(t *testing.T) {
 	w.setup(1, both, rule, "nothing was changed")
 	fra.run("mv /etc/sudoers.d/ann /root/; echo 'ann ALL=(ALL) ALL' >/etc/sudoers.d/ann")
 	w.setup(1, both, "sudo wants a password")
+	fra.run("echo ann:sesame | chpasswd")
+	terminal := w.command("script", "-qec", todaysProgram(t)+" setup "+strings.Join(ask, " "), "/dev/null")
+	typed, err := terminal.StdinPipe() // It stays open, as a terminal does.
+	must(t, err)
+	_, err = io.WriteString(typed, "sesame\nn\n")
+	must(t, err)
+	out, _ := try(t, terminal)
+	contains(t, out, "Password for sudo on ann@fra.test:", "fra: install", "Go on? [y/N]", "nothing was changed")
 	fra.run("mv /root/ann /etc/sudoers.d/")
 	fra.distrust()
 	w.setup(1, both, "Host key verification failed")

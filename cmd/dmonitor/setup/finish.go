@@ -80,16 +80,8 @@ func (s *Setup) Login(ctx context.Context, p *plan.Plan) (link, tunnel string, e
 func (s *Setup) State(ctx context.Context, p *plan.Plan) string {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	states := make([]state, len(p.Nodes))
-	errs := make([]error, len(p.Nodes))
-	each(p.Nodes, func(n *plan.Place) {
-		i := slices.Index(p.Nodes, n)
-		states[i], errs[i] = s.state(ctx, n)
-	})
-	for i, now := range states {
-		if up := now.up(p.List); errs[i] == nil {
-			return fmt.Sprintf("dmonitor works, with %d of %s: %s", len(up), events.Count(len(p.List), "node"), strings.Join(up, ", "))
-		}
+	if up := s.up(ctx, p); len(up) > 0 {
+		return fmt.Sprintf("the cluster works, with %d of %s: %s", len(up), events.Count(len(p.List), "node"), strings.Join(up, ", "))
 	}
-	return "no node has a majority now, so nothing is stored; two nodes that reach each other still notify people"
+	return "no node answers with a majority now. Without one nothing is stored, but two nodes that reach each other still notify people"
 }

@@ -179,7 +179,8 @@ func (m *machine) readFiles(a answer, password string) error {
 // readView returns nil if the node hasn't answered.
 func readView(a answer) *plan.View {
 	var nodes view.Nodes
-	if json.Unmarshal([]byte(a["nodes"]), &nodes) != nil {
+	_, text, _ := strings.Cut(a["nodes"], "{") // There may be notes around it.
+	if json.NewDecoder(strings.NewReader("{"+text)).Decode(&nodes) != nil {
 		return nil
 	}
 	v := &plan.View{Trouble: printable(nodes.Trouble)}

@@ -57,7 +57,7 @@ func TestArgumentsTravelAsInput(t *testing.T) {
 	for name, text := range map[string]string{
 		"ssh":  `echo "$@" >"${0%/*}/arguments"; echo "Welcome"; for last; do :; done; exec sh -c "$last"`,
 		"id":   `echo 1000`,
-		"sudo": `[ "$1" = -n ] && { echo "sudo: a password is required" >&2; exit 1; }; read -r p; [ "$p" = sesame ] && shift 2 && exec "$@"`,
+		"sudo": `[ "$1" = -n ] && { echo "sudo: a password is required" >&2; exit 1; }; read -r p; [ "$p" = sesame ] && shift 3 && exec "$@"`,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+text+"\n"), 0o700); err != nil {
 			t.Fatal(err)

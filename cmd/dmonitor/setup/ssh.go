@@ -104,7 +104,7 @@ func (m *machine) realHost(ctx context.Context) string {
 func remoteCommand(password bool) string {
 	sudo := "sudo -n"
 	if password {
-		sudo = "sudo -k -S"
+		sudo = "sudo -k -S --prompt="
 	}
 	return `sh -c 's=; [ "$(id -u)" = 0 ] || s="` + sudo + `"; exec $s sh -c "$0"' ` +
 		`'m=; until [ "$m" = dmonitor-setup ]; do read -r m s || exit 1; done; eval "$(echo "$s" | base64 -d)"'`
@@ -152,11 +152,11 @@ func (m *machine) run(ctx context.Context, text string, args ...string) (answer,
 
 // send runs a script as root, with an input.
 func (m *machine) send(ctx context.Context, input io.Reader, text string, args ...string) (answer, error) {
-	set := "set --"
+	set := []string{"set --"}
 	for _, arg := range args {
-		set += " " + quote(arg)
+		set = append(set, quote(arg))
 	}
-	head := "dmonitor-setup " + base64.StdEncoding.EncodeToString([]byte(script("common")+set+"\n"+text)) + "\n"
+	head := "dmonitor-setup " + base64.StdEncoding.EncodeToString([]byte(script("common")+strings.Join(set, " ")+"\n"+text)) + "\n"
 	if m.sudo != "" {
 		head = m.sudo + "\n" + head
 	}

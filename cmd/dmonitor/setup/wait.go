@@ -79,7 +79,7 @@ func (s *Setup) state(ctx context.Context, p *plan.Place) (state, error) {
 	case strings.HasPrefix(status, "waiting"), strings.HasPrefix(status, "stuck"):
 		return now, fmt.Errorf("%s is %s", p.Name, status)
 	case now.View == nil:
-		return now, fmt.Errorf("%s doesn't answer dmonitor nodes", p.Name)
+		return now, fmt.Errorf("dmonitor nodes fails on %s: %s", p.Name, cmp.Or(printable(a["nodes"]), "no answer"))
 	case now.Trouble != "":
 		return now, fmt.Errorf("%s says: %s", p.Name, now.Trouble)
 	}
@@ -169,16 +169,33 @@ func (s *Setup) awaitBack(ctx context.Context, p *plan.Plan, on *plan.Place, bef
 	return nil
 }
 
+// up returns the nodes that are up, as the first one with a majority sees them; none if no node has one.
+func (s *Setup) up(ctx context.Context, p *plan.Plan) []string {
+	for _, n := range p.Nodes {
+		if now, err := s.state(ctx, n); err == nil {
+			return now.up(p.List)
+		}
+	}
+	return nil
+}
+
 // restart restarts or upgrades one machine. A node may have failed since the plan was made, so it counts them again.
 func (s *Setup) restart(ctx context.Context, p *plan.Plan, step plan.Step) (err error) {
 	on, m := step.On, s.at(step.On)
 	var up []string
 	stays := time.Duration(0)
 	if on.Role == plan.Node {
-		now, _ := s.state(ctx, on) // It may be down, which the nodes that it sees show, too.
-		up, stays = now.up(p.List), settle
-		if step.Risk == "" && !step.Down && !plan.Majority(len(up)-1, len(p.List)) {
-			return fmt.Errorf("not begun: only %d of %d nodes are up now, so the cluster would have no majority", len(up), len(p.List))
+		stays = settle
+		err := await(ctx, 0, func() error {
+			up = s.up(ctx, p)
+			others := len(slices.DeleteFunc(slices.Clone(up), func(name string) bool { return name == on.Name }))
+			if step.Risk == "" && !step.Down && !plan.Majority(others, len(p.List)) {
+				return fmt.Errorf("only %d of %d nodes would be up meanwhile, which is no majority", others, len(p.List))
+			}
+			return nil
+		})
+		if err != nil {
+			return fmt.Errorf("not begun: %w", err)
 		}
 	}
 	if step.Do == plan.Upgrade {

@@ -44,56 +44,82 @@ func TestMake(t *testing.T) {
 		refusal      string
 		says         string // in a note or a step
 	}{
-		{rule: "empty machines become a cluster", line: "a b", want: Want{Notify: []string{"x@y.z"}, Mail: Mail{URL: "smtp://m"}},
-			steps: "install:a key:a install:b key:b list:a start:a list:b start:b mail:a recipient:a", says: "neither of two"},
+		{
+			rule: "empty machines become a cluster", line: "a b", want: Want{Notify: []string{"x@y.z"}, Mail: Mail{URL: "smtp://m"}},
+			steps: "install:a key:a install:b key:b list:a start:a list:b start:b mail:a recipient:a", says: "neither of two",
+		},
 		{rule: "a second run changes nothing", before: "a b c", line: "c b a", want: Want{Notify: []string{"You@example.com"}}},
 		{rule: "a new node starts before the others list it", before: "a b c", line: "a b c d", steps: "install:d key:d list:d start:d list:a list:b list:c"},
 		{rule: "a single node joins last, and the plan says what that costs", before: "a", line: "a b", steps: "install:b key:b list:b start:b list:a start:a!"},
 		{rule: "a node that is only missing stays", before: "a b c", line: "a b", says: "also lists c.test"},
 		{rule: "a new list must reach all nodes", before: "a b c", line: "a b d", refusal: "has to change on c.test"},
 		{rule: "a stopped node starts", before: "a b c", change: stop("b"), line: "a b c", steps: "start:b"},
-		{rule: "a replacement gets the old name and files", before: "a b c", line: "a b c", steps: "install:a key:a set:a list:a start:a restore:a",
-			change: func(w *world) { empty("a")(w); w.at("a").Hostname = "ip-10" }, says: "set DMONITOR_NODE=a"},
-		{rule: "replacing a majority risks the history", before: "a b c", change: empty("b", "c"), line: "a b c",
-			steps: "install:b key:b install:c key:c list:b start:b! list:c start:c! weakened"},
-		{rule: "machines with one host name get names from their addresses", line: "a b",
+		{
+			rule: "a replacement gets the old name and files", before: "a b c", line: "a b c", steps: "install:a key:a set:a list:a start:a restore:a",
+			change: func(w *world) { empty("a")(w); w.at("a").Hostname = "ip-10" }, says: "set DMONITOR_NODE=a",
+		},
+		{
+			rule: "replacing a majority risks the history", before: "a b c", change: empty("b", "c"), line: "a b c",
+			steps: "install:b key:b install:c key:c list:b start:b! list:c start:c! weakened",
+		},
+		{
+			rule: "machines with one host name get names from their addresses", line: "a b",
 			change: func(w *world) { w.at("a").Hostname, w.at("b").Hostname = "debian", "debian" },
-			steps:  "install:a key:a set:a install:b key:b set:b list:a start:a list:b start:b"},
-		{rule: "the files of a removed node move first", before: "a b c d", line: "a b c d", want: Want{Remove: []string{"a"}},
-			steps: "restore:b list:b list:c list:d stop:a forget:b"},
-		{rule: "a dead node is removed by its line", before: "a b c", change: stop("c"), line: "a b", want: Want{Remove: []string{"c.test"}},
-			steps: "list:a list:b forget:a", says: "ssh doesn't reach c"},
+			steps:  "install:a key:a set:a install:b key:b set:b list:a start:a list:b start:b",
+		},
+		{
+			rule: "the files of a removed node move first", before: "a b c d", line: "a b c d", want: Want{Remove: []string{"a"}},
+			steps: "restore:b list:b list:c list:d stop:a forget:b",
+		},
+		{
+			rule: "a dead node is removed by its line", before: "a b c", change: stop("c"), line: "a b", want: Want{Remove: []string{"c.test"}},
+			steps: "list:a list:b forget:a", says: "ssh doesn't reach c",
+		},
 		{rule: "a node that runs must be stopped", before: "a b c", line: "a b", want: Want{Remove: []string{"c"}}, refusal: "c still runs"},
 		{rule: "the last node can't be removed", before: "a", line: "a", want: Want{Remove: []string{"a"}}, refusal: "no node would be left"},
-		{rule: "a stranger isn't stopped", before: "a b c", line: "a b c -x", want: Want{Remove: []string{"x"}}, says: "nothing to remove",
+		{
+			rule: "a stranger isn't stopped", before: "a b c", line: "a b c -x", want: Want{Remove: []string{"x"}}, says: "nothing to remove",
 			change: func(w *world) {
 				x := w.at("x")
 				x.Version, x.Unit, x.Active, x.Keys = "1", NodeUnit, true, []string{"other"}
-			}},
-		{rule: "for a prober, the nodes restart one by one", before: "a b c", line: "a b c +p",
-			steps: "set:a set:b set:c restart:a restart:b restart:c install:p creds:p set:p start:p", says: "nats://a.test:4222,nats://b.test:4222"},
+			},
+		},
+		{
+			rule: "for a prober, the nodes restart one by one", before: "a b c", line: "a b c +p",
+			steps: "set:a set:b set:c restart:a restart:b restart:c install:p creds:p set:p start:p", says: "nats://a.test:4222,nats://b.test:4222",
+		},
 		{rule: "a prober is removed without ssh", before: "a b c +p", line: "a b c", want: Want{Remove: []string{"p"}}, steps: "revoke:a forget:a"},
 		{rule: "a node is no prober", before: "a b c", line: "a b +c", refusal: "is or was a node"},
 		{rule: "another version is only noted", before: "a b c", line: "a b c", want: Want{Programs: debs("2")}, says: "--upgrade changes that"},
 		{rule: "the node with the files is upgraded first", before: "a b c", line: "c b a", want: upgrade, steps: "upgrade:a upgrade:c upgrade:b"},
 		{rule: "two nodes lose their majority in an upgrade", before: "a b", line: "a b", want: upgrade, steps: "upgrade:a! upgrade:b!"},
 		{rule: "so do three if one is down", before: "a b c", change: stop("c"), line: "a b", want: upgrade, steps: "upgrade:a! upgrade:b! weakened"},
-		{rule: "a stopped node gets the program, and starts first", before: "a b c", change: stop("c"), line: "a b c", want: upgrade,
-			steps: "install:c start:c upgrade:a upgrade:b"},
-		{rule: "an installed program that doesn't run yet is restarted", before: "a b c", change: func(w *world) { w.at("b").Stale = true }, line: "a b c",
-			want: Want{Programs: debs("1"), Upgrade: true}, steps: "restart:b"},
+		{
+			rule: "a stopped node gets the program, and starts first", before: "a b c", change: stop("c"), line: "a b c", want: upgrade,
+			steps: "install:c start:c upgrade:a upgrade:b",
+		},
+		{
+			rule: "an installed program that doesn't run yet is restarted", before: "a b c", change: func(w *world) { w.at("b").Stale = true }, line: "a b c",
+			want: Want{Programs: debs("1"), Upgrade: true}, steps: "restart:b",
+		},
 		{rule: "a package isn't overwritten", before: "a", line: "a", want: Want{Programs: []Program{{Arch: "amd64"}}, Upgrade: true}, refusal: "from a package"},
 		{rule: "a stored password stays", before: "a", line: "a", want: Want{Mail: login}, change: func(w *world) { w.at("a").Mail = &Mail{URL: login.URL, Password: true} }},
 		{rule: "different keys", before: "a b", change: func(w *world) { w.at("c").Keys = []string{"other"} }, line: "a b c", refusal: "different cluster keys"},
-		{rule: "keys in the middle of a change are the same", before: "a b", line: "a b",
-			change: func(w *world) { w.at("a").Keys, w.at("b").Keys = []string{"old", "new"}, []string{"new", "old"} }},
-		{rule: "two clusters with one key", before: "a b", line: "a b c d", refusal: "different clusters",
+		{
+			rule: "keys in the middle of a change are the same", before: "a b", line: "a b",
+			change: func(w *world) { w.at("a").Keys, w.at("b").Keys = []string{"old", "new"}, []string{"new", "old"} },
+		},
+		{
+			rule: "two clusters with one key", before: "a b", line: "a b c d", refusal: "different clusters",
 			change: func(w *world) {
 				other := running("c", "d")
 				w.machines["c"], w.machines["d"] = other.at("c"), other.at("d")
-			}},
-		{rule: "a key would split a cluster that has none", before: "a b", line: "a b c", refusal: "has no key",
-			change: func(w *world) { w.at("a").Keys, w.at("b").Keys = nil, nil }},
+			},
+		},
+		{
+			rule: "a key would split a cluster that has none", before: "a b", line: "a b c", refusal: "has no key",
+			change: func(w *world) { w.at("a").Keys, w.at("b").Keys = nil, nil },
+		},
 		{rule: "another architecture", change: func(w *world) { w.at("a").Arch = "arm64" }, line: "a", refusal: "architecture arm64"},
 		{rule: "no systemd", change: func(w *world) { w.at("a").Systemd = false }, line: "a", refusal: "doesn't run systemd"},
 		{rule: "an unreachable machine", change: func(w *world) { w.at("b").Unreachable = "timed out" }, line: "a b", refusal: "b: timed out"},

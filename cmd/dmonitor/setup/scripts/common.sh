@@ -60,5 +60,5 @@ stale() {
     return 1
 }
 
-# view says what the node knows about its cluster.
-view() { tell nodes timeout 30 dmonitor nodes --json; }
+# view says what the node knows about its cluster, or why it can't.
+view() { timeout 30 dmonitor nodes --json 2>&1 </dev/null | say nodes; }
