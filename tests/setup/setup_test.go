@@ -108,8 +108,8 @@ func wantAsInGettingStarted(t *testing.T, out string) {
 // TestLifeOfACluster: one command makes three nodes, and the same command adds, replaces and removes machines.
 func TestLifeOfACluster(t *testing.T) {
 	w := newWorld(t)
-	all := w.add("tokyo.test", "fra.test", "nyc.test", "oslo.test", "office.test")
-	tokyo, fra, nyc, oslo, office := all[0], all[1], all[2], all[3], all[4]
+	all := w.add("tokyo.test", "fra.test", "nyc.test", "oslo.test")
+	tokyo, fra, nyc, oslo := all[0], all[1], all[2], all[3]
 	flags := []string{"--package", todaysPackage(t), "--yes"}
 	three := with(flags, "root@tokyo.test", "root@fra.test", "ann@nyc.test")
 	first := with(three, "--notify", "you@example.com", "--smtp", w.SMTPURL)
@@ -153,19 +153,28 @@ func TestLifeOfACluster(t *testing.T) {
 	fra.run("ls /etc/dmonitor/hosts.d/*/web")
 	w.setup(0, with(rest, "--remove", "tokyo"), "Nothing has to be changed")
 
-	t.Log("A remote prober comes and goes.")
-	w.setup(0, with(rest, "--prober", "ann@office.test"), "office: start dmonitor-prober")
-	fra.wantNodes("fra", "nyc", "office", "oslo")
-	contains(t, office.run("stat -c '%U %a' /etc/dmonitor/prober.creds; test ! -e /etc/dmonitor/cluster.key"), "dmonitor 600")
-	w.setup(0, with(rest, "--prober", "ann@office.test"), "Nothing has to be changed")
-	w.setup(0, with(rest, "--remove", "ann@office.test"), "revoke the credentials of office", "office: stop")
-	fra.wantNodes("fra", "nyc", "oslo")
-
 	w.Host.Up()
 	w.awaitMails("UP web", 1)
 	if down, up := w.mails("DOWN web"), w.mails("UP web"); down != 1 || up != 1 {
 		t.Errorf("%d DOWN and %d UP, want one of each", down, up)
 	}
+}
+
+// TestProber: a remote prober joins a node that runs, is its second witness, and is removed again.
+func TestProber(t *testing.T) {
+	w := newWorld(t)
+	all := w.add("tokyo.test", "office.test")
+	tokyo, office := all[0], all[1]
+	node := []string{"--package", todaysPackage(t), "--yes", "root@tokyo.test"}
+	w.setup(0, node)
+	w.setup(0, with(node, "--prober", "ann@office.test"), "tokyo: restart", "WARNING: nothing is monitored", "office: start dmonitor-prober")
+	tokyo.wantNodes("office", "tokyo")
+	tokyo.watch()
+	contains(t, office.run("stat -c '%U %a' /etc/dmonitor/prober.creds; test ! -e /etc/dmonitor/cluster.key"), "dmonitor 600")
+	w.setup(0, with(node, "--prober", "ann@office.test"), "Nothing has to be changed")
+	w.setup(0, with(node, "--remove", "ann@office.test"), "revoke the credentials of office", "office: stop")
+	tokyo.wantNodes("tokyo")
+	w.setup(0, with(node, "--remove", "ann@office.test"), "Nothing has to be changed")
 }
 
 // TestUpgrade: the last release is upgraded during an outage, and each mail comes once. A node that doesn't come back stops the upgrade.
