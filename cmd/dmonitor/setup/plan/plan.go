@@ -75,7 +75,12 @@ func (m *maker) lostFiles(p *Place) (name string) {
 		return ""
 	}
 	if s, _ := m.source(p.Name); s.hasFiles() && !p.Member && !m.up(p.Listed) {
-		return p.Name + ".old" // It gets that name when the node starts.
+		// The source gets the first free one of these names when the node starts.
+		name = p.Name + ".old"
+		for n := 2; slices.ContainsFunc(m.sources, func(s Source) bool { return s.Name == name }); n++ {
+			name = fmt.Sprint(p.Name, ".old", n)
+		}
+		return name
 	}
 	for _, s := range m.sources {
 		if s.Kind == "old" && s.hasFiles() && strings.HasPrefix(s.Name, p.Name+".old") {

@@ -59,6 +59,10 @@ func TestMake(t *testing.T) {
 			change: func(w *world) { empty("a")(w); w.at("a").Hostname = "ip-10" }, says: "set DMONITOR_NODE=a",
 		},
 		{
+			rule: "it gets the latest files, not those of an earlier machine", before: "a b c", line: "a b c", steps: "install:a key:a list:a start:a restore:a",
+			change: func(w *world) { empty("a")(w); w.sources["a.old"] = Source{"a.old", "old", 5} }, says: "a.old2",
+		},
+		{
 			rule: "replacing a majority risks the history", before: "a b c", change: empty("b", "c"), line: "a b c",
 			steps: "install:b key:b install:c key:c list:b start:b! list:c start:c! weakened",
 		},
