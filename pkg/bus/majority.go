@@ -74,7 +74,7 @@ func (m *member) majority(ctx context.Context, answer error) error {
 	case m.alone():
 		return answer
 	}
-	if away := m.srv.Away(ctx); len(away) > 0 {
+	if away := m.away(ctx); len(away) > 0 {
 		return fmt.Errorf("%d of %d nodes away: %s (%w)", len(away), len(m.srv.Nodes()), strings.Join(away, ", "), answer)
 	}
 	return answer

@@ -27,6 +27,42 @@ type memberList struct {
 	now     []embed.Listed
 	names   map[string]string // by address, of those in the list; a node that doesn't answer keeps its name
 	dropped []string          // in the list earlier, and no longer
+	own     []string          // the addresses at which the others reach this member
+}
+
+// hear learns from the other members which lines are this one's: behind NAT, it may not reach its own address. What it has learnt stays
+// while no other member with that line answers.
+func (l *memberList) hear(me string, reports []memberReport) {
+	mine := map[string]bool{}
+	for _, addr := range l.own {
+		mine[addr] = true
+	}
+	heard := map[string]bool{}
+	for _, r := range reports {
+		for _, n := range r.Listed {
+			if r.Name != me {
+				heard[n.Addr] = heard[n.Addr] || n.Name == me
+			}
+		}
+	}
+	maps.Copy(mine, heard)
+	maps.DeleteFunc(mine, func(_ string, is bool) bool { return !is })
+	l.own = slices.Sorted(maps.Keys(mine))
+}
+
+// withOwn gives this member's name to its own lines, unless somebody else has answered there.
+func (l *memberList) withOwn(me string, now []embed.Listed) []embed.Listed {
+	for i, n := range now {
+		if n.Name == "" && n.Why == "" && slices.Contains(l.own, n.Addr) {
+			now[i].Name = me
+		}
+	}
+	return now
+}
+
+// lacks reports whether other members answer at all lines.
+func (l *memberList) lacks(me string) bool {
+	return len(l.now) > 0 && !slices.ContainsFunc(l.now, func(n embed.Listed) bool { return n.Name == "" || n.Name == me })
 }
 
 // learn stores who is in the list now. It also remembers who was in it before.
@@ -82,6 +118,9 @@ func (m *member) maintainMembers() {
 		}
 		reports, now := m.allReports(m.closing, askPositions), time.Now()
 		k.agreed = ""
+		m.mu.Lock()
+		m.memberList.hear(m.o.Node, reports)
+		m.mu.Unlock()
 		again := m.compare(reports, now)
 		if by := unlisted(m.o.Node, reports); len(by) > 0 {
 			m.leave(by, &k, now)
@@ -160,7 +199,20 @@ func (m *member) learnNames() {
 	now := m.srv.Listed(ctx)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.memberList.learn(now)
+	before := m.memberList.lacks(m.o.Node)
+	m.memberList.learn(m.memberList.withOwn(m.o.Node, now))
+	if !before && m.memberList.lacks(m.o.Node) {
+		m.log.Warn().Msgf("this node is not among the members (%s), because another node answers at each of these addresses: "+
+			"add it to nodes.txt on every host", strings.Join(m.srv.Nodes(), ", "))
+	}
+}
+
+// away returns the addresses of the other members that don't answer, with the reason if one is known.
+func (m *member) away(ctx context.Context) []string {
+	all := m.srv.Away(ctx)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.DeleteFunc(all, func(addr string) bool { return slices.Contains(m.memberList.own, addr) })
 }
 
 // retire removes servers that are no longer members from the majority, if this member leads it.

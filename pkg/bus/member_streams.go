@@ -176,7 +176,7 @@ func (m *member) waitsFor(ctx context.Context) string {
 		return "it is starting"
 	}
 	all := len(m.srv.Nodes())
-	if away := m.srv.Away(ctx); len(away) > 0 {
+	if away := m.away(ctx); len(away) > 0 {
 		return fmt.Sprintf("no answer from %s (a first start needs all %d members, later ones more than half)",
 			strings.Join(away, ", "), all)
 	}

@@ -21,12 +21,15 @@ func (s *Server) Nodes() []string {
 func (s *Server) SetNodes(nodes []string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	next := s.o
-	next.Nodes = slices.Clone(nodes)
-	if !s.o.clustered() || !next.clustered() {
+	if !s.o.clustered() || len(nodes) < 2 {
 		return errNotClustered
 	}
-	routes, err := next.routes()
+	return s.dialNodes(slices.Clone(nodes))
+}
+
+// dialNodes gives the server the addresses to dial. The caller holds the lock.
+func (s *Server) dialNodes(nodes []string) error {
+	routes, err := routesTo(nodes, s.dialled)
 	if err != nil {
 		return err
 	}
@@ -36,7 +39,7 @@ func (s *Server) SetNodes(nodes []string) error {
 		return fmt.Errorf("give the embedded bus its new members: %w", err)
 	}
 	s.conf = conf
-	s.nodes = next.Nodes
+	s.nodes = nodes
 	return nil
 }
 
@@ -110,7 +113,7 @@ type answered struct {
 }
 
 // Listed returns the members in the list with their names. It asks those that it isn't connected to, and the others now and then.
-// It takes up to a second. A node that is alone knows its own name.
+// It takes up to a second. A node that is alone knows its own name. A member that answers and stays unconnected is dialled again.
 func (s *Server) Listed(ctx context.Context) (out []Listed) {
 	nodes := s.Nodes()
 	if !s.Clustered() {
@@ -143,17 +146,22 @@ func (s *Server) Listed(ctx context.Context) (out []Listed) {
 			out = append(out, Listed{Addr: addr, Name: known[addr].name})
 		}
 	}
+	s.redial(out, time.Now())
 	return out
 }
 
-// connectedNames returns, by address, the names that members sent lately and under which they are still connected.
+// connectedNames returns, by address, the names that members sent lately and under which they are still connected. It leaves out a
+// name at two addresses: one of them has probably moved.
 func (s *Server) connectedNames(now time.Time) map[string]answered {
 	here := append(s.Here(), s.o.Name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	known := map[string]answered{}
+	known, lines := map[string]answered{}, map[string]int{}
+	for _, a := range s.names {
+		lines[a.name]++
+	}
 	for addr, a := range s.names {
-		if now.Sub(a.at) < nameLasts && slices.Contains(here, a.name) {
+		if lines[a.name] == 1 && now.Sub(a.at) < nameLasts && slices.Contains(here, a.name) {
 			known[addr] = a
 		}
 	}

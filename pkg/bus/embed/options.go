@@ -171,16 +171,20 @@ func (o Options) listeners() (client, cluster listener, err error) {
 	return client, cluster, nil
 }
 
-// routes returns the URLs that the server dials. They are sorted, because a reload sorts the URLs in use, in place, while the
-// server dials them.
-func (o Options) routes() ([]*url.URL, error) {
+// routesTo returns the URLs that the server dials. They are sorted, because a reload sorts the URLs in use, in place, while the
+// server dials them. A node that was dialled anew has the count in its URL: the server then gives up the old URL, and dials the new one.
+func routesTo(nodes []string, dialled map[string]int) ([]*url.URL, error) {
 	var out []*url.URL
-	for _, n := range o.Nodes {
+	for _, n := range nodes {
 		host, port, err := net.SplitHostPort(n)
 		if err != nil || host == "" || port == "" || strings.ContainsAny(n, "/@ ") {
 			return nil, fmt.Errorf("node %q: want host:port, such as mon1.example.com:2929", n)
 		}
-		out = append(out, &url.URL{Scheme: "nats-route", Host: n})
+		u := &url.URL{Scheme: "nats-route", Host: n}
+		if dialled[n] > 0 {
+			u.Fragment = strconv.Itoa(dialled[n])
+		}
+		out = append(out, u)
 	}
 	slices.SortFunc(out, func(a, b *url.URL) int { return strings.Compare(a.String(), b.String()) })
 	return out, nil

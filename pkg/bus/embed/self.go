@@ -14,8 +14,8 @@ import (
 const selfWait = time.Second
 
 // warnStranger warns if certainly none of the members' addresses belongs to this node. Then the others never dial it, and don't
-// count it in the majority that they need. It is no error, because a node behind a router that translates addresses may not
-// know its own one.
+// count it in the majority that they need. But a node that other hosts can reach may be behind NAT, where its address is on no
+// interface. Only the other members can tell, so it gets no warning yet.
 func (o Options) warnStranger(ctx context.Context, cluster listener) {
 	if cluster.port == -1 || slices.Contains(o.Nodes, o.Listen) || slices.Contains(o.Nodes, o.Advertise) {
 		return // the port is chosen at the start, so no list can have it
@@ -31,6 +31,11 @@ func (o Options) warnStranger(ctx context.Context, cluster listener) {
 		if <-maybe {
 			return
 		}
+	}
+	if !cluster.local() {
+		o.Log.Info().Msgf("no line of nodes.txt (%s) is an address of this host. Behind NAT that is right, and the other nodes "+
+			"tell this one which line is its own", strings.Join(o.Nodes, ", "))
+		return
 	}
 	o.Log.Warn().Msgf("this node (%s) is not among the members (%s): add it to nodes.txt on every host, "+
 		"else a first start may form without it", o.Listen, strings.Join(o.Nodes, ", "))

@@ -42,21 +42,21 @@ func TestReaches(t *testing.T) {
 	}
 }
 
-// Only a node that is certainly not among the members is warned.
+// Only a node that is certainly not among the members is warned. One that may be behind NAT is not.
 func TestStrangerIsWarned(t *testing.T) {
 	for _, c := range []struct {
 		listen, advertise, nodes string
-		want                     bool
+		want                     string
 	}{
-		{"127.0.0.7:2929", "", "127.0.0.1:2929 127.0.0.2:2929", true},
-		{"127.0.0.1:2930", "", "127.0.0.1:2929 127.0.0.2:2929", true},
-		{"127.0.0.2:2929", "", "127.0.0.1:2929 127.0.0.2:2929", false},
-		{":2929", "", "127.0.0.1:2929 203.0.113.2:2929", false},
-		{":2929", "", "203.0.113.1:2929 203.0.113.2:2929", true},
-		{":2929", "203.0.113.1:2929", "203.0.113.1:2929 203.0.113.2:2929", false},
-		{"127.0.0.1:0", "", "127.0.0.1:2929 127.0.0.2:2929", false},
-		{":2929", "", "mon..invalid:2929 203.0.113.2:2929", false},
-		{":2929", "", "mon..invalid:2930 203.0.113.2:2929", true},
+		{"127.0.0.7:2929", "", "127.0.0.1:2929 127.0.0.2:2929", "warn"},
+		{"127.0.0.1:2930", "", "127.0.0.1:2929 127.0.0.2:2929", "warn"},
+		{"127.0.0.2:2929", "", "127.0.0.1:2929 127.0.0.2:2929", ""},
+		{":2929", "", "127.0.0.1:2929 203.0.113.2:2929", ""},
+		{":2929", "", "203.0.113.1:2929 203.0.113.2:2929", "info"},
+		{":2929", "203.0.113.1:2929", "203.0.113.1:2929 203.0.113.2:2929", ""},
+		{"127.0.0.1:0", "", "127.0.0.1:2929 127.0.0.2:2929", ""},
+		{":2929", "", "mon..invalid:2929 203.0.113.2:2929", ""},
+		{":2929", "", "mon..invalid:2930 203.0.113.2:2929", "info"},
 	} {
 		var out bytes.Buffer
 		o := Options{Nodes: strings.Fields(c.nodes), Listen: c.listen, Advertise: c.advertise, Log: zerolog.New(&out)}
@@ -67,7 +67,10 @@ func TestStrangerIsWarned(t *testing.T) {
 		o.warnStranger(within(t), l)
 		want := "this node (" + c.listen + ") is not among the members (" + strings.Join(o.Nodes, ", ") +
 			"): add it to nodes.txt on every host, else a first start may form without it"
-		if c.want != strings.Contains(out.String(), want) || !c.want && out.Len() > 0 {
+		if c.want == "info" {
+			want = "Behind NAT that is right"
+		}
+		if c.want == "" && out.Len() > 0 || c.want != "" && (!strings.Contains(out.String(), want) || !strings.Contains(out.String(), `"level":"`+c.want)) {
 			t.Errorf("%+v: said %q", c, &out)
 		}
 	}

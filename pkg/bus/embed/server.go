@@ -71,6 +71,9 @@ type Server struct {
 	nodes []string            // the members, as they are known now
 	names map[string]answered // by address, from Listed
 	conf  *server.Options     // the options in use
+
+	redials redials
+	dialled map[string]int // how often redial has dialled each address
 }
 
 // Start starts the member and returns when it accepts connections. It waits for no other member. The caller must call Stop,
@@ -197,7 +200,7 @@ func (o Options) config(client, cluster listener) (*server.Options, error) {
 		return conf, nil
 	}
 	// A clustered server must listen for clients: with DontListen it never opens the port of the cluster.
-	routes, err := o.routes()
+	routes, err := routesTo(o.Nodes, nil)
 	if err != nil {
 		return nil, err
 	}
