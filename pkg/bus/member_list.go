@@ -89,11 +89,14 @@ func (l *memberList) learn(now []embed.Listed) {
 	l.now, l.names = now, names
 }
 
-// known returns the names of the nodes in the list, as they last answered.
+// known returns the names of the nodes in the list, as they last answered. A node that answers at another line has moved, and
+// must not hide that nobody answers at its old one.
 func (l *memberList) known() known {
 	out := known{}
 	for _, n := range l.now {
-		if name := l.names[n.Addr]; name != "" {
+		name := l.names[n.Addr]
+		moved := n.Name == "" && slices.ContainsFunc(l.now, func(o embed.Listed) bool { return o.Name == name })
+		if name != "" && !moved {
 			out[n.Addr] = name
 		}
 	}

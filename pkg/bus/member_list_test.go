@@ -66,3 +66,13 @@ func TestListLacksMember(t *testing.T) {
 		}
 	}
 }
+
+// After two nodes have swapped their lines, the one that is down isn't taken for the one that is up.
+func TestKnownAfterASwap(t *testing.T) {
+	var l memberList
+	l.learn(lines("x=b y=a z=c"))
+	l.learn(lines("x=a y= z="))
+	if got := l.known(); got["x"] != "a" || got["y"] != "" || got["z"] != "c" {
+		t.Errorf("known: %v", got)
+	}
+}
