@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -22,6 +23,11 @@ func goodStatus() status {
 	}}
 }
 
+// oneCopy describes a stream that lacks its second copy.
+func oneCopy() *copies.Count {
+	return copies.Of([]bus.Member{{Name: "a", Holders: map[string]embed.Holders{"OUTAGES": {Want: 2, On: []string{"a"}}}}})
+}
+
 // One line says whether dmonitor is OK. Then come the problems, the urgent ones first, each with a hint.
 func TestItself(t *testing.T) {
 	noon := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
@@ -33,6 +39,23 @@ func TestItself(t *testing.T) {
 		want string // the part between the outages and the nodes
 	}{
 		{"well", func(*status) {}, true, "dmonitor itself: OK (2 of 2 nodes up, a is the scheduler)\n"},
+		{
+			"a copy is being added", func(s *status) { s.Copies = oneCopy() }, true,
+			"dmonitor itself: adding copies (2 of 2 nodes up, a is the scheduler)\n  COPIES  adding copies: 1 of 2 copies of OUTAGES are complete",
+		},
+		{
+			"it is missing for long", func(s *status) {
+				s.Copies = oneCopy()
+				s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: copies.Kind, Text: "older", Since: *ago(time.Hour)}}}})
+			}, false,
+			"NOT OK (2 of 2 nodes up, a is the scheduler)\n  COPIES  too few copies: 1 of 2 copies of OUTAGES are complete; the nodes are copying the data\n" +
+				"  hint:  wait; if it lasts, the logs of the nodes say why\nno node may fail (copies of the data: 1 of 2)\n",
+		},
+		{
+			"a node behind NAT that has started alone", func(s *status) {
+				s.Members = view.MergeNodes([]bus.Member{member("a", embed.Listed{Addr: "x:2929"}, embed.Listed{Addr: "y:2929"})}, nil, "a")
+			}, false, "NOT OK (1 of 2 nodes up",
+		},
 		{"a notice that has just been queued", func(s *status) { s.Pending, s.Waiting = 1, ago(30*time.Second) }, true, "dmonitor itself: OK (2"},
 		{
 			"one that waits for longer than the mailer gathers", func(s *status) { s.Pending, s.Waiting = 1, ago(2*time.Minute) }, true,

@@ -64,6 +64,8 @@ func (s *status) printItself(w io.Writer) {
 	switch {
 	case !s.Well:
 		verdict = "NOT OK"
+	case s.AddingCopies:
+		verdict = "adding copies"
 	case len(s.Itself) > 0:
 		verdict = "OK, with problems that can wait"
 	}
@@ -74,13 +76,22 @@ func (s *status) printItself(w io.Writer) {
 			fmt.Fprintln(w, "  hint:  "+f.Remedy)
 		}
 	}
+	if s.Copies != nil {
+		fmt.Fprintln(w, s.Copies.Sentence())
+	}
 }
 
 // attendance reports how many members are up, and which node is the scheduler.
 func (s *status) attendance() string {
 	var facts []string
-	here, members := 0, 0
+	here, members, unplaced, unnamed := 0, 0, 0, 0
 	for _, r := range s.Members.Nodes {
+		if r.Member && r.Address == "" {
+			unplaced++
+		}
+		if r.Node == "" {
+			unnamed++
+		}
 		if r.Member || r.Address != "" {
 			members++
 			if r.Up {
@@ -88,6 +99,7 @@ func (s *status) attendance() string {
 			}
 		}
 	}
+	members -= min(unplaced, unnamed) // Behind NAT, a node that starts alone doesn't know which line is its own.
 	if members > 0 {
 		facts = append(facts, fmt.Sprintf("%d of %s up", here, events.Count(members, "node")))
 	}

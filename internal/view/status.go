@@ -8,6 +8,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/change"
+	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -42,6 +43,9 @@ type Status struct {
 	OnCall     []oncall.Present     `json:"on_call"`  // in each rota
 
 	FileConflicts []change.Conflict `json:"file_conflicts"` // about all but the definitions of checks
+
+	Copies       *copies.Count `json:"copies,omitempty"`        // nil: no node reports them
+	AddingCopies bool          `json:"adding_copies,omitempty"` // copies are missing, and nobody has to act yet
 
 	Members   Nodes                         `json:"-"`
 	MoreBlind int                           `json:"-"` // checks that are blind and not in Blind
@@ -84,7 +88,7 @@ func StatusOf(f *Facts, now time.Time) Status {
 		Conflicts: list(f.Catalog.Conflicts), Overload: list(f.Overload), Troubles: list(f.Troubles), Problems: ProblemsOf(f.Health), Members: f.Members,
 		Recipients: len(f.Catalog.Recipients), Operators: len(f.Catalog.Operators()), OnCall: oncall.OnCall(f.Catalog, now),
 		Quiet: quietOf(f.Catalog, now), Failed: []events.Delivery{}, Notes: []string{}, Behind: map[events.Check]events.Check{},
-		FileConflicts: change.FileConflicts(f.Catalog),
+		FileConflicts: change.FileConflicts(f.Catalog), Copies: copies.Of(f.Members.members),
 	}
 	for _, g := range o.Groups() {
 		for _, child := range g.Children {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -46,6 +47,9 @@ func (s *Status) findProblems(time.Time) (found []Finding) {
 	}
 	seen := map[alike]int{}
 	for _, p := range s.Problems {
+		if p.Kind == copies.Kind && s.Copies != nil {
+			continue // findCopies has newer facts.
+		}
 		key := alike{p.Node, p.Kind, p.Urgent}
 		f := Finding{What: strings.ToUpper(p.Kind), Later: !p.Urgent}
 		switch seen[key]++; {

@@ -46,6 +46,7 @@ type memberReport struct {
 	diskReport
 
 	Positions positions `json:"positions,omitempty"` // of its copies, if the question was askPositions
+	Holders   holders   `json:"holders,omitempty"`   // of the streams, if the question was askHolders
 	Diverged  []string  `json:"diverged,omitempty"`  // the streams whose copies on this member differ from the others
 	Now       time.Time `json:"now,omitzero"`        // by its clock
 
@@ -76,6 +77,11 @@ func (m *member) answerMembers() error {
 		case question == askPositions && !r.diskFails():
 			go func() { // A disk that begins to hang must not block the next report, which says so.
 				r.Positions = m.srv.Positions()
+				m.answer(msg, r)
+			}()
+		case question == askHolders && !r.diskFails():
+			go func() {
+				r.Holders = m.holders(r.Listed)
 				m.answer(msg, r)
 			}()
 		case question == askCopies:

@@ -97,6 +97,8 @@ type Member struct {
 	Disk *events.Problem `json:"disk,omitempty"`
 	// Behind are the members that don't keep up with the logs that this one leads, each with the name of such a log.
 	Behind map[string]string `json:"behind,omitempty"`
+	// Holders says who has the copies of each stream. It is nil if the member is of an older release, or its disk fails.
+	Holders map[string]embed.Holders `json:"-"`
 }
 
 // AskMembers returns the members that answer within half a second, sorted by name. Any connected process may call it.
@@ -105,10 +107,10 @@ func (b *Bus) AskMembers(ctx context.Context) ([]Member, error) {
 		return nil, fmt.Errorf("ask the members: %w", ErrNotConnected)
 	}
 	var out []Member
-	for _, r := range b.reports(ctx) {
+	for _, r := range b.requestReports(ctx, askHolders, maxMembers) {
 		out = append(out, Member{
 			Name: r.Name, Site: r.Site, Version: r.Version, Listed: r.Listed, Known: r.Known, Dropped: r.Dropped, Former: r.Former,
-			Format: r.Format, Disk: r.Disk, Behind: r.Behind,
+			Format: r.Format, Disk: r.Disk, Behind: r.Behind, Holders: r.Holders,
 		})
 	}
 	return out, nil

@@ -92,7 +92,8 @@ func (h *health) answer(w http.ResponseWriter, r *http.Request, reasons bool) {
 	}
 	if reasons && h.notes != nil {
 		for _, p := range h.notes() {
-			if (p.Kind == pageProblem || p.Kind == string(events.TroubleCertificate)) && !p.Urgent { // These concern whoever opens this address.
+			// These concern whoever opens this address, or stops the next node.
+			if (p.Kind == pageProblem || p.Kind == string(events.TroubleCertificate) || p.Kind == "copies") && !p.Urgent {
 				text += "problem: " + oneLine(p.Text) + "\n"
 			}
 		}

@@ -27,11 +27,13 @@ const (
 
 // watchMembers reports to the state machine which nodes run a member of the bus.
 func (a *Arbiter) watchMembers(ctx context.Context) {
+	var short time.Time // since when copies are missing
 	for pause(ctx, ticker.Until(membersEvery)) {
 		members, err := a.bus.AskMembers(ctx)
 		if err != nil {
 			continue // There is no connection, and the bus logs that.
 		}
+		short = a.reportCopies(members, short, time.Now())
 		in := trouble.Members{Here: map[string]string{}, Former: map[string]time.Time{}, Disks: disks(members)}
 		for _, m := range members {
 			in.Here[m.Name] = ""

@@ -18,7 +18,7 @@ var confirmBuckets = []float64{0.1, 0.5, 1, 2.5, 5, 10, 20, 60}
 
 // metrics are an arbiter's gauges, updated every second, and its counters.
 type metrics struct {
-	checks, open, blind, uncommitted, nodes, majority prometheus.Gauge
+	checks, open, blind, uncommitted, nodes, majority, mayFail prometheus.Gauge
 
 	troubles *prometheus.GaugeVec // by kind
 	warnings *prometheus.GaugeVec // likewise
@@ -42,6 +42,7 @@ func newMetrics(r prometheus.Registerer) metrics {
 		uncommitted: gauge("dmonitor_decisions_uncommitted", "Decisions that wait to be committed."),
 		nodes:       gauge("dmonitor_nodes_present", "Nodes that are up, as this arbiter sees them."),
 		majority:    gauge("dmonitor_majority", "1 if a decision could be committed, 0 if too many nodes are away for it."),
+		mayFail:     gauge("dmonitor_nodes_may_fail", "Nodes that may fail while the others can still store everything, by the copies that exist."),
 		troubles: auto.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "dmonitor_troubles_open", Help: "What is wrong with dmonitor itself, as this arbiter reads the log, by kind: " +
 				"checks are blind, a node is away, there is no majority.",

@@ -7,6 +7,7 @@ import (
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/change"
+	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -70,8 +71,9 @@ type apiNodes struct {
 	Problems  []board.Problem     `json:"problems"` // which the nodes report about themselves
 	Lacks     []string            `json:"lacks,omitempty"`
 
-	FileConflicts []change.Conflict `json:"file_conflicts"` // about all but the definitions of checks
-	Sources       []source.Row      `json:"sources"`        // of the configuration in force
+	FileConflicts []change.Conflict `json:"file_conflicts"`   // about all but the definitions of checks
+	Sources       []source.Row      `json:"sources"`          // of the configuration in force
+	Copies        *copies.Count     `json:"copies,omitempty"` // nil: no node reports them
 }
 
 type apiNotices struct {

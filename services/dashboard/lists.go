@@ -10,6 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/change"
+	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -38,7 +39,7 @@ func (d *Dashboard) nodes(r *http.Request) (apiNodes, error) {
 		n.Troubles, n.Problems = o.Troubles, o.Problems
 	})
 	all.group.Wait()
-	n.Lacks, n.Away = all.Lacks, away(n.Members)
+	n.Lacks, n.Away, n.Copies = all.Lacks, away(n.Members), copies.Of(n.Members)
 	return n, nil
 }
 

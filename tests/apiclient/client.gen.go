@@ -726,6 +726,9 @@ type SilenceRequest struct {
 type Status struct {
 	Acknowledged []Acknowledgement `json:"acknowledged"`
 
+	// AddingCopies Copies are missing for a short time, as after a node has joined.
+	AddingCopies *bool `json:"adding_copies,omitempty"`
+
 	// Blind Checks that too few nodes can run. `/checks?state=blind` lists them if they are more than 1,000.
 	Blind []struct {
 		Able  int      `json:"able"`
@@ -744,6 +747,18 @@ type Status struct {
 		// Used The source whose definition is in force.
 		Used *string `json:"used,omitempty"`
 	} `json:"conflicts,omitempty"`
+
+	// Copies The copies of the stored data. It is missing if no node reports them.
+	Copies *struct {
+		// Have Complete copies on nodes that are up, of the stream that lacks the most.
+		Have int `json:"have"`
+
+		// MayFail How many more nodes may fail while the others can still store everything.
+		MayFail int `json:"may_fail"`
+
+		// Want How many copies that stream should have.
+		Want int `json:"want"`
+	} `json:"copies,omitempty"`
 
 	// Down The open outages, the oldest first.
 	Down []struct {

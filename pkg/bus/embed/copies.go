@@ -1,6 +1,7 @@
 package embed
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -46,3 +47,41 @@ func (s *Server) Had() []string { return slices.Clone(s.had) }
 
 // Discard makes Stop set this member's copies aside. At its next start it gets new ones from the others.
 func (s *Server) Discard() { s.discard.Store(true) }
+
+// Holders says which members have the copies of a stream, as one member sees it.
+type Holders struct {
+	Want    int      `json:"want"`              // how many copies the member's list of nodes calls for
+	Cache   bool     `json:"cache,omitempty"`   // nothing waits for this stream
+	On      []string `json:"on,omitempty"`      // the members that have a copy or are getting one; empty: this member has none
+	Leads   bool     `json:"leads,omitempty"`   // this member leads the stream
+	Lacking []string `json:"lacking,omitempty"` // those of On whose copy is not complete; only the leader knows them
+}
+
+// farBehind is how many entries a copy may lack and still count as complete. A distant copy of a busy log always lacks a few.
+const farBehind = 1000
+
+// Holders returns who has the streams of which this member has a copy, without Want and Cache. On a disk that hangs, it may not return.
+func (s *Server) Holders() map[string]Holders {
+	out := map[string]Holders{}
+	z, err := s.ns.Jsz(&server.JSzOptions{Account: server.DEFAULT_GLOBAL_ACCOUNT, Streams: true})
+	if err != nil {
+		return out // It stores nothing, or is stopping.
+	}
+	for _, a := range z.AccountDetails {
+		for _, d := range a.Streams {
+			c := cmp.Or(d.Cluster, &server.ClusterInfo{})
+			h := Holders{On: []string{s.o.Name}, Leads: c.Leader == s.o.Name}
+			for _, r := range c.Replicas {
+				if r.Name == s.o.Name {
+					continue
+				}
+				h.On = append(h.On, r.Name)
+				if h.Leads && !r.Current && (r.Active == 0 || r.Active > heardWithin || r.Lag > farBehind) {
+					h.Lacking = append(h.Lacking, r.Name)
+				}
+			}
+			out[d.Name] = h
+		}
+	}
+	return out
+}

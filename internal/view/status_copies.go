@@ -1,0 +1,23 @@
+package view
+
+import (
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/view/copies"
+)
+
+// findCopies reports the copies that are missing now. The arbiters know since when.
+func (s *Status) findCopies(now time.Time) []Finding {
+	since := now
+	for _, p := range s.Problems {
+		if p.Kind == copies.Kind {
+			since = moment.Earlier(since, p.Since)
+		}
+	}
+	p, adding := s.Copies.Problem(since, now)
+	if s.AddingCopies = adding; p == nil {
+		return nil
+	}
+	return []Finding{{What: "COPIES", Text: p.Text, Remedy: p.Remedy, Later: adding}}
+}

@@ -1,0 +1,29 @@
+package arbiter
+
+import (
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/copies"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+)
+
+// reportCopies reports missing copies as a problem of this process. It gets and returns since when they are missing; zero: they aren't.
+func (a *Arbiter) reportCopies(members []bus.Member, since, now time.Time) time.Time {
+	c := copies.Of(members)
+	if c == nil {
+		return since
+	}
+	a.metrics.mayFail.Set(float64(c.MayFail))
+	if since.IsZero() {
+		since = now
+	}
+	switch p, _ := c.Problem(since, now); {
+	case a.problems == nil:
+	case p == nil:
+		a.problems.Resolve(copies.Kind)
+	default:
+		a.problems.Report(copies.Kind, *p)
+		return since
+	}
+	return time.Time{}
+}
