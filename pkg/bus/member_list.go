@@ -28,6 +28,7 @@ type memberList struct {
 	names   map[string]string // by address, of those in the list; a node that doesn't answer keeps its name
 	dropped []string          // in the list earlier, and no longer
 	own     []string          // the addresses at which the others reach this member
+	told    map[string]bool   // those of own that another member has confirmed in the last round
 }
 
 // hear learns from the other members which lines are this one's: behind NAT, it may not reach its own address. What it has learnt stays
@@ -47,13 +48,15 @@ func (l *memberList) hear(me string, reports []memberReport) {
 	}
 	maps.Copy(mine, heard)
 	maps.DeleteFunc(mine, func(_ string, is bool) bool { return !is })
-	l.own = slices.Sorted(maps.Keys(mine))
+	l.own, l.told = slices.Sorted(maps.Keys(mine)), heard
 }
 
-// withOwn gives this member's name to its own lines, unless somebody else has answered there.
+// withOwn gives this member's name to its own lines, unless somebody else has answered there. A line that it only remembers must be
+// its only one: otherwise the addresses may have changed, and that line may be of a node that is down.
 func (l *memberList) withOwn(me string, now []embed.Listed) []embed.Listed {
+	only := len(l.own) == 1 && !slices.ContainsFunc(now, func(n embed.Listed) bool { return n.Name == me })
 	for i, n := range now {
-		if n.Name == "" && n.Why == "" && slices.Contains(l.own, n.Addr) {
+		if n.Name == "" && n.Why == "" && slices.Contains(l.own, n.Addr) && (only || l.told[n.Addr]) {
 			now[i].Name = me
 		}
 	}
@@ -148,7 +151,7 @@ func (m *member) maintainMembers() {
 // first does it for all. It checks again now and then, because a stream may have been created while members were away.
 func (m *member) scale(reports []memberReport, k *maintenance, now time.Time) bool {
 	members, ok := agreed(m.o.Node, reports)
-	if !ok {
+	if !ok || len(members) < 2 { // For a moment, DNS may lead all lines to this member.
 		k.scaled = ""
 		return false
 	}
@@ -215,7 +218,9 @@ func (m *member) away(ctx context.Context) []string {
 	all := m.srv.Away(ctx)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return slices.DeleteFunc(all, func(addr string) bool { return slices.Contains(m.memberList.own, addr) })
+	return slices.DeleteFunc(all, func(addr string) bool {
+		return slices.Contains(m.memberList.now, embed.Listed{Addr: addr, Name: m.o.Node})
+	})
 }
 
 // retire removes servers that are no longer members from the majority, if this member leads it.
