@@ -9,6 +9,7 @@ GOVULNCHECK   := $(TOOLS)/govulncheck-v1.9.0
 # The newest nfpm whose own dependencies are available from the module proxy.
 NFPM          := $(TOOLS)/nfpm-v2.45.2
 MD2MAN        := $(TOOLS)/go-md2man-v2.0.7
+HELM          := $(TOOLS)/helm-v4.3.2
 
 # The product is one module. What only the tests need is in another one, so that users who install dmonitor don't get it.
 MODULES  := . ./tests
@@ -29,7 +30,7 @@ export GOFLAGS := $(filter-out $(RELEASED),$(shell $(GO) env GOFLAGS)) $(RELEASE
 TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -parallel 32)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := acme,bench,browser,cluster,compose,deb,elections,install,metrics,mta,netns,plugins,setup,upgrade
+TAGS := acme,bench,browser,cluster,compose,deb,elections,helm,install,metrics,mta,netns,plugins,setup,upgrade
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -171,6 +172,10 @@ test-setup: $(NFPM) $(MD2MAN) ## "dmonitor setup" on containers with real system
 	@.ci/need git=git ssh=openssh-client
 	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags setup -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/setup
 
+.PHONY: test-helm
+test-helm: $(HELM) ## the Helm chart: rendered by Helm, and its containers run in Docker; needs root and "make images"
+	HELM=$(HELM) $(GO) test -tags helm -count=1 -v -timeout 19m $(TESTFLAGS) ./tests/helm
+
 .PHONY: images
 images: ## the Debian and the Docker images that test-deb and test-compose keep on this machine; needs root
 	@.ci/need $(FOR_DEB)
@@ -274,6 +279,10 @@ $(NFPM):
 $(MD2MAN):
 	GOBIN=$(TOOLS) .ci/retry $(GO) install github.com/cpuguy83/go-md2man/v2@v2.0.7
 	mv $(TOOLS)/go-md2man $@
+
+$(HELM):
+	GOBIN=$(TOOLS) .ci/retry $(GO) install helm.sh/helm/v4/cmd/helm@v4.3.2
+	mv $(TOOLS)/helm $@
 
 $(GOVULNCHECK):
 	GOBIN=$(TOOLS) .ci/retry $(GO) install golang.org/x/vuln/cmd/govulncheck@v1.9.0

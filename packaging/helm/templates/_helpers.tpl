@@ -1,0 +1,47 @@
+{{/* The name of the pods, without their numbers. It leaves room for the longest ending, and is a valid name of a node. */}}
+{{- define "dmonitor.name" -}}
+{{ ternary .Release.Name (print .Release.Name "-dmonitor") (contains "dmonitor" .Release.Name) | replace "." "-" | trunc 45 | trimSuffix "-" }}
+{{- end }}
+
+{{/* The labels of the nodes. They have no version, because a new chart alone shall restart no pod. */}}
+{{- define "dmonitor.labels" -}}
+{app.kubernetes.io/name: dmonitor, app.kubernetes.io/instance: {{ quote .Release.Name }}}
+{{- end }}
+
+{{/* The names at which the nodes are reached, one a line. */}}
+{{- define "dmonitor.nodes" -}}
+{{- $name := include "dmonitor.name" . -}}
+{{- range until (int .Values.replicas) -}}
+{{ $name }}-{{ . }}.{{ $name }}-nodes.{{ $.Release.Namespace }}.svc
+{{ end -}}
+{{- end }}
+
+{{/* The cluster key, as a source of a projected volume. */}}
+{{- define "dmonitor.key" -}}
+secret: {name: {{ .Values.existingSecret | default (print (include "dmonitor.name" .) "-key") | quote }}, items: [{key: cluster.key, path: cluster.key}]}
+{{- end }}
+
+{{/* What the nodes' pods and the job's pod have in common. */}}
+{{- define "dmonitor.pod" -}}
+enableServiceLinks: false
+imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 12929
+  runAsGroup: 12929
+  fsGroup: 12929
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+  # Ping needs this. The capability NET_RAW wouldn't help a user other than root.
+  sysctls: [{name: net.ipv4.ping_group_range, value: "12929 12929"}]
+{{- end }}
+
+{{- define "dmonitor.container" -}}
+image: {{ required "image is not set: build one with docker build --target dmonitor, and push it to your registry" .Values.image | quote }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end }}

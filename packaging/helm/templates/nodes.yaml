@@ -1,0 +1,105 @@
+{{- $name := include "dmonitor.name" . }}
+{{- $labels := include "dmonitor.labels" . }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-nodes
+  labels: {{ $labels }}
+data:
+  nodes.txt: {{ include "dmonitor.nodes" . | quote }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+  labels: {{ $labels }}
+spec:
+  maxUnavailable: 1
+  selector: {matchLabels: {{ $labels }}}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{ $labels }}
+spec:
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ $name }}-nodes
+  # The first pod isn't ready before the others run. Upgrades still replace one pod at a time.
+  podManagementPolicy: Parallel
+  selector: {matchLabels: {{ $labels }}}
+  template:
+    metadata:
+      labels: {{ $labels }}
+    spec:
+      {{- include "dmonitor.pod" . | nindent 6 }}
+      automountServiceAccountToken: {{ not (empty .Values.serviceAccountName) }}
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      {{- if .Values.oneMachineEach }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {{ $labels }}}}
+      {{- end }}
+      topologySpreadConstraints:
+        {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
+        - {topologyKey: {{ . }}, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {{ $labels }}}}
+        {{- end }}
+      containers:
+        - name: dmonitor
+          {{- include "dmonitor.container" . | nindent 10 }}
+          args: [run]
+          env:
+            {{- $env := dict "DMONITOR_CLIENT_LISTEN" ":4222" "DMONITOR_HTTP_LISTEN" ":8080" "DMONITOR_PUBLIC_LISTEN" ":8081" }}
+            {{- /* With a name, the page may listen beyond loopback, and asks everybody for a login. */}}
+            {{- $_ := set $env "DMONITOR_HTTP_NAMES" (.Values.ingress.host | default "localhost") }}
+            {{- with .Values.ingress.host }}
+            {{- $_ := set $env "DMONITOR_HTTP_URL" (print "https://" .) }}
+            {{- end }}
+            {{- range $variable, $value := mergeOverwrite $env .Values.env }}
+            - {name: {{ quote $variable }}, value: {{ quote $value }}}
+            {{- end }}
+          ports:
+            - {name: cluster, containerPort: 2929}
+            - {name: clients, containerPort: 4222}
+            - {name: page, containerPort: 8080}
+            - {name: public, containerPort: 8081}
+          # Strict: an upgrade goes on only when this node has its copies. A restart wouldn't help a node that waits, so it has a day.
+          startupProbe: {httpGet: {path: /readyz, port: page}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 17280}
+          # Lenient: the page and the beats of jobs are needed most when something else fails, such as the mail server.
+          readinessProbe: {httpGet: {path: /servingz, port: public}, periodSeconds: 5, timeoutSeconds: 5}
+          livenessProbe: {httpGet: {path: /healthz, port: public}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
+          resources: {{ toJson .Values.resources }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/dmonitor}
+            - {name: tmp, mountPath: /tmp}
+            - {name: node, mountPath: /etc/dmonitor, readOnly: true}
+            - {name: secrets, mountPath: /etc/dmonitor/secrets.d, readOnly: true}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
+      volumes:
+        - {name: tmp, emptyDir: {}}
+        - name: node
+          projected:
+            defaultMode: 288 # 0440
+            sources:
+              - configMap: {name: {{ $name }}-nodes}
+              - {{ include "dmonitor.key" . }}
+        - name: secrets
+          secret: {secretName: {{ .Values.secretsFrom | default (print $name "-secrets") | quote }}, optional: true, defaultMode: 288}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: {{ quote .Values.storage.size }}}}
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}

@@ -1,0 +1,59 @@
+# docs/guides/kubernetes.md explains these values.
+
+# The image that you have built with "docker build --target dmonitor", such as registry.example.com/dmonitor:1.
+image: ""
+imagePullSecrets: []
+
+# The files of the configuration: each path with its text. An edit restarts no pod.
+config: {}
+#  hosts.d/www.example.com/https: ""
+#  alert.d/ops@example.com: ""
+
+apply:
+  # false: the chart applies nothing, because the configuration comes from elsewhere.
+  enabled: true
+  # true: this upgrade may remove more than a quarter of the checks, or the last recipient. Give it with --set, so that it counts once.
+  removeMuch: false
+
+# A Secret of yours with the entry cluster.key. Without one, Helm creates a key. With "helm template" or Argo CD you need one.
+existingSecret: ""
+
+# A Secret of yours whose entries are the files of secrets.d. The default is the name of the pods and "-secrets". It may come later.
+secretsFrom: ""
+
+replicas: 3
+# false: pods may share a machine if they have to, such as in a trial.
+oneMachineEach: true
+
+storage:
+  size: 5Gi
+  className: ""
+
+ingress:
+  # The name of the page. Without one, no Ingress leads to the page. A change restarts the pods.
+  host: ""
+  # Another name, with only what needs no login: status pages, and the addresses for jobs.
+  publicHost: ""
+  # The Secret with the certificate for these names. Without one, the Ingress controller uses its default certificate.
+  tlsSecret: ""
+  className: ""
+  annotations: {}
+
+probers:
+  # LoadBalancer or NodePort: the type of a Service at which remote probers reach port 4222.
+  serviceType: ""
+  annotations: {}
+
+# A change of the following values restarts the pods, one at a time.
+
+# More variables, such as DMONITOR_SITE.
+env: {}
+resources:
+  requests: {cpu: 100m, memory: 256Mi}
+nodeSelector: {}
+tolerations: []
+# The pods get a token for Kubernetes' API only if you name an account.
+serviceAccountName: ""
+# For what an applied folder must not have: plugins, and programs that list hosts.
+extraVolumes: []
+extraVolumeMounts: []
