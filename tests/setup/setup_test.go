@@ -205,9 +205,10 @@ func TestUpgrade(t *testing.T) {
 	contains(t, nyc.run("dmonitor version"), releasedVersion)
 	fra.run("sed -i /NO_SUCH/d /etc/default/dmonitor")
 	w.setup(0, with(today, "--upgrade"), "nyc: upgrade from")
-	for _, m := range all {
-		contains(t, m.run(`/proc/$(systemctl show -p MainPID --value dmonitor)/exe version`), todaysVersion)
-	}
+	w.eventually("all nodes to run today's program", func() bool {
+		out, _ := tokyo.try("dmonitor nodes")
+		return strings.Count(out, todaysVersion) == len(all)
+	})
 	w.setup(0, with(today, "--upgrade"), "Nothing has to be changed")
 
 	w.Host.Up()
@@ -233,6 +234,11 @@ func TestOwnProgram(t *testing.T) {
 		t.Errorf("sudo must log its commands, and they must not have the password:\n%s", log)
 	}
 	w.setup(0, login, "Nothing has to be changed")
+	tokyo.run("cp /usr/bin/dmonitor /usr/bin/other; mv /usr/bin/other /usr/bin/dmonitor")
+	w.setup(0, with(one, "--upgrade"), "tokyo: restart")
+	tokyo.run("cp /usr/bin/dmonitor /usr/bin/other; echo >>/usr/bin/other; mv /usr/bin/other /usr/bin/dmonitor")
+	w.setup(0, with(one, "--upgrade"), "tokyo: upgrade")
+	w.setup(0, with(one, "--upgrade"), "Nothing has to be changed")
 	tokyo.run("dmonitor add www.test ping")
 	w.eventually("a silence", func() bool {
 		_, code := tokyo.try("dmonitor silence www.test --for 2h --because from-the-first-day")
@@ -270,6 +276,7 @@ func TestRefusals(t *testing.T) {
 	w.setup(1, ask, "no terminal", "--yes")
 	wall("drop")
 	w.setup(1, both, rule, "nothing was changed")
+	wall("accept")
 	fra.run("mv /etc/sudoers.d/ann /root/; echo 'ann ALL=(ALL) ALL' >/etc/sudoers.d/ann")
 	w.setup(1, both, "sudo wants a password")
 	fra.run("echo ann:sesame | chpasswd")

@@ -80,7 +80,7 @@ func (s *Setup) Login(ctx context.Context, p *plan.Plan) (link, tunnel string, e
 func (s *Setup) State(ctx context.Context, p *plan.Plan) string {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	if up := s.up(ctx, p); len(up) > 0 {
+	if up := s.up(ctx, p, nil); len(up) > 0 {
 		return fmt.Sprintf("the cluster works, with %d of %s: %s", len(up), events.Count(len(p.List), "node"), strings.Join(up, ", "))
 	}
 	return "no node answers with a majority now. Without one nothing is stored, but two nodes that reach each other still notify people"

@@ -89,7 +89,7 @@ func (s *Setup) state(ctx context.Context, p *plan.Place) (state, error) {
 // up returns the names of the nodes that are up and listed. A node that is alone lists none.
 func (s state) up(list []string) (names []string) {
 	for _, n := range cmp.Or(s.View, &plan.View{}).Nodes {
-		if n.Up && n.Member && (len(list) == 1 || slices.Contains(list, n.Address)) {
+		if n.Up && n.Member && (len(list) < 2 || slices.Contains(list, n.Address)) {
 			names = append(names, n.Name)
 		}
 	}
@@ -169,11 +169,11 @@ func (s *Setup) awaitBack(ctx context.Context, p *plan.Plan, on *plan.Place, bef
 	return nil
 }
 
-// up returns the nodes that are up, as the first one with a majority sees them; none if no node has one.
-func (s *Setup) up(ctx context.Context, p *plan.Plan) []string {
+// up returns the nodes that are up, as the first one with a majority sees them; none if no node has one. Without a list, all count.
+func (s *Setup) up(ctx context.Context, p *plan.Plan, list []string) []string {
 	for _, n := range p.Nodes {
 		if now, err := s.state(ctx, n); err == nil {
-			return now.up(p.List)
+			return now.up(list)
 		}
 	}
 	return nil
@@ -187,7 +187,7 @@ func (s *Setup) restart(ctx context.Context, p *plan.Plan, step plan.Step) (err 
 	if on.Role == plan.Node {
 		stays = settle
 		err := await(ctx, 0, func() error {
-			up = s.up(ctx, p)
+			up = s.up(ctx, p, p.List)
 			others := len(slices.DeleteFunc(slices.Clone(up), func(name string) bool { return name == on.Name }))
 			if step.Risk == "" && !step.Down && !plan.Majority(others, len(p.List)) {
 				return fmt.Errorf("only %d of %d nodes would be up meanwhile, which is no majority", others, len(p.List))

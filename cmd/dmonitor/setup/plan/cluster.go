@@ -31,6 +31,7 @@ type cluster struct {
 	before, after  []string // the list of nodes
 	peers          []Peer
 	sources        []Source
+	knowsSources   bool
 	notes          []string
 }
 
@@ -100,7 +101,7 @@ func (c *cluster) hear(machines []Machine) {
 				c.peers[i] = Peer{p.Name, cmp.Or(q.Address, p.Address), p.Up || q.Up, p.Member || q.Member}
 			}
 		}
-		c.sources = append(c.sources, m.View.Sources...)
+		c.sources, c.knowsSources = append(c.sources, m.View.Sources...), c.knowsSources || m.View.Sources != nil
 	}
 }
 

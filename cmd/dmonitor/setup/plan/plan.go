@@ -211,6 +211,7 @@ func count[T any](all []T, is func(T) bool) (n int) {
 	return n
 }
 
+// remove forgets no node whose files it couldn't copy.
 func (m *maker) remove() {
 	for _, l := range m.leavers {
 		if l.Name == "" {
@@ -232,11 +233,11 @@ func (m *maker) remove() {
 		}
 		_, seen := m.peer(func(p Peer) bool { return p.Name == l.Name })
 		switch _, known := m.source(l.Name); {
-		case known:
+		case known, node && seen && m.knowsSources:
 			m.add(Forget, m.heir(), l.Name)
 		case !node && seen:
 			m.add(ForgetProber, m.heir(), l.Name)
-		case node && len(m.sources) == 0:
+		case node && !m.knowsSources:
 			m.note("the cluster doesn't say which files %s has, so they stay in force. Run this command again afterwards", l.Name)
 		}
 	}

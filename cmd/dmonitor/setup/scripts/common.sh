@@ -53,12 +53,8 @@ put() {
 property() { systemctl show -p "$2" "$1.service" | cut -d= -f2-; }
 
 # stale reports whether a unit runs a program that has been replaced.
-stale() {
-    case $(readlink "/proc/$(property "$1" MainPID)/exe" 2>/dev/null) in
-        *' (deleted)') return 0 ;;
-    esac
-    return 1
-}
+# It reads the maps, because in some containers not even root may read the link "exe" of another user's process.
+stale() { grep -qs '/usr/bin/dmonitor.* (deleted)$' "/proc/$(property "$1" MainPID)/maps"; }
 
 # view says what the node knows about its cluster, or why it can't.
 view() { timeout 30 dmonitor nodes --json 2>&1 </dev/null | say nodes; }

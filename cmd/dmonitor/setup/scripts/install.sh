@@ -63,6 +63,7 @@ else
     mv -f /usr/bin/.dmonitor.new /usr/bin/dmonitor
     systemctl daemon-reload
 fi
-if [ -n "$unit" ] && stale "$unit"; then
+# The package restarts the service itself, unless the machine's policy forbids that.
+if [ -n "$unit" ] && { [ "$kind" = program ] || stale "$unit"; }; then
     systemctl restart "$unit.service"
 fi
