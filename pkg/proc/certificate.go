@@ -57,7 +57,8 @@ func (e *Env) loadCertificate() (*tls.Certificate, error) {
 		return nil, unreadable(keyVar, err)
 	}
 	if mode := info.Mode().Perm(); mode&0o037 != 0 {
-		return nil, fmt.Errorf("%s: %s: mode %#o is too open: chmod 0600 (or 0640 for a group that may read it)", keyVar, e.HTTPKey, mode)
+		return nil, fmt.Errorf("%s: %s: mode %#o is too open: chmod 0600 (or 0640 for a group that may read it); "+
+			"for a Kubernetes Secret, set defaultMode: 0440 and the pod's fsGroup", keyVar, e.HTTPKey, mode)
 	}
 	secret, err := os.ReadFile(e.HTTPKey)
 	if err != nil {

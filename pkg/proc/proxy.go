@@ -32,6 +32,9 @@ func (h *health) viaProxy(r *http.Request) bool {
 	if slices.ContainsFunc([]string{"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "Forwarded", "X-Real-Ip"}, said) {
 		return true
 	}
+	if len(h.names) > 0 && !r.ProtoAtLeast(1, 1) { // nginx, with nothing but proxy_pass
+		return true
+	}
 	host, _, err := net.SplitHostPort(r.Host)
 	if err != nil {
 		host = r.Host

@@ -55,6 +55,11 @@ func TestWhatAProxyGets(t *testing.T) {
 			t.Errorf("%s: %d %.80q", c.what, w.Code, w.Body)
 		}
 	}
+	r, w := httptest.NewRequest(http.MethodGet, "http://127.0.0.1:8080/metrics", nil), httptest.NewRecorder()
+	r.RemoteAddr, r.ProtoMinor = here, 0
+	if p.plainPages().ServeHTTP(w, r); w.Code != http.StatusForbidden {
+		t.Errorf("metrics through an nginx that sets no header: %d", w.Code)
+	}
 }
 
 // Probes are answered before any name, redirect or login counts, and /servingz only once the cluster has formed.

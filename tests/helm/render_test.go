@@ -5,6 +5,7 @@ package helm
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -31,6 +32,14 @@ func TestGuide(t *testing.T) {
 	}
 	if s, problems := confdir.Read(folder, confdir.Defaults{}); len(problems) > 0 || len(s.Checks) == 0 {
 		t.Errorf("%d checks, problems: %v", len(s.Checks), problems)
+	}
+}
+
+// Under the name localhost, a node wouldn't listen where the probes ask.
+func TestPageHasANameWithoutAnIngress(t *testing.T) {
+	all := render(t, "image: x")
+	if text := all["StatefulSet/dmonitor"].Text; !regexp.MustCompile(`"DMONITOR_HTTP_NAMES", value: "dmonitor\.[\w-]+\.svc"`).MatchString(text) {
+		t.Error(text)
 	}
 }
 

@@ -27,6 +27,7 @@ spec:
   serviceName: {{ $name }}-nodes
   # The first pod isn't ready before the others run. Upgrades still replace one pod at a time.
   podManagementPolicy: Parallel
+  minReadySeconds: 30 # A pod that has lost its volume is ready before it has its copies.
   selector: {matchLabels: {{ $labels }}}
   template:
     metadata:
@@ -53,8 +54,8 @@ spec:
           args: [run]
           env:
             {{- $env := dict "DMONITOR_CLIENT_LISTEN" ":4222" "DMONITOR_HTTP_LISTEN" ":8080" "DMONITOR_PUBLIC_LISTEN" ":8081" }}
-            {{- /* With a name, the page may listen beyond loopback, and asks everybody for a login. */}}
-            {{- $_ := set $env "DMONITOR_HTTP_NAMES" (.Values.ingress.host | default "localhost") }}
+            {{- /* With a name other than localhost, the page may listen beyond loopback, and asks everybody for a login. */}}
+            {{- $_ := set $env "DMONITOR_HTTP_NAMES" (.Values.ingress.host | default (printf "%s.%s.svc" $name .Release.Namespace)) }}
             {{- with .Values.ingress.host }}
             {{- $_ := set $env "DMONITOR_HTTP_URL" (print "https://" .) }}
             {{- end }}
@@ -66,7 +67,7 @@ spec:
             - {name: clients, containerPort: 4222}
             - {name: page, containerPort: 8080}
             - {name: public, containerPort: 8081}
-          # Strict: an upgrade goes on only when this node has its copies. A restart wouldn't help a node that waits, so it has a day.
+          # Strict: an upgrade goes on only when this node can store and notify. A restart wouldn't help a node that waits, so it has a day.
           startupProbe: {httpGet: {path: /readyz, port: page}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 17280}
           # Lenient: the page and the beats of jobs are needed most when something else fails, such as the mail server.
           readinessProbe: {httpGet: {path: /servingz, port: public}, periodSeconds: 5, timeoutSeconds: 5}
