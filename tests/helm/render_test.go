@@ -37,7 +37,7 @@ func TestGuide(t *testing.T) {
 
 // Under the name localhost, a node wouldn't listen where the probes ask.
 func TestPageHasANameWithoutAnIngress(t *testing.T) {
-	all := render(t, "image: x")
+	all := render(t, "{image: x, apply: {enabled: false}}")
 	if text := all["StatefulSet/dmonitor"].Text; !regexp.MustCompile(`"DMONITOR_HTTP_NAMES", value: "dmonitor\.[\w-]+\.svc"`).MatchString(text) {
 		t.Error(text)
 	}
