@@ -188,7 +188,22 @@ func readView(a answer) *plan.View {
 		v.Nodes = append(v.Nodes, plan.Peer{Name: printable(n.Node), Address: n.Address, Up: n.Up, Member: n.Member})
 	}
 	_ = json.Unmarshal([]byte(a["sources"]), &v.Sources) // Without a majority, and before format 4, they aren't known.
+	for i := range v.Sources {
+		v.Sources[i].NoFiles = printable(v.Sources[i].NoFiles)
+	}
+	v.Copies, _ = readCopies(a)
 	return v
+}
+
+// readCopies returns nil if the node's release doesn't count them, and an error if it hasn't answered.
+func readCopies(a answer) (*plan.Copies, error) {
+	var status struct {
+		Copies *plan.Copies `json:"copies"`
+	}
+	if json.Unmarshal([]byte(a["copies"]), &status) != nil {
+		return nil, errors.New("dmonitor status gives no answer")
+	}
+	return status.Copies, nil
 }
 
 // variables reads dmonitor's variables from lines such as NAME=VALUE.

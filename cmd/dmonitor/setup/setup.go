@@ -45,6 +45,7 @@ type Setup struct {
 	dir      string // for the sockets of ssh
 	machines []*machine
 	key      string // the content of cluster.key
+	mayFail  string // what the nodes have last said about the copies
 }
 
 // New checks the options, and reads the packages.

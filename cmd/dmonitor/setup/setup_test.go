@@ -36,6 +36,23 @@ func TestAddress(t *testing.T) {
 	}
 }
 
+func TestReadView(t *testing.T) {
+	t.Parallel()
+	v := readView(answer{
+		"nodes": "{}", "copies": `{"well": true, "copies": {"may_fail": 1, "have": 2, "want": 3}}`,
+		"sources": `[{"name": "a", "kind": "node", "checks": 2, "recipients": 1, "files": 0, "no_files": "why"}]`,
+	})
+	if *v.Copies != (plan.Copies{MayFail: 1, Have: 2, Want: 3}) || v.Sources[0] != (plan.Source{Name: "a", Kind: "node", Checks: 2, Recipients: 1, NoFiles: "why"}) {
+		t.Errorf("%+v, %+v", v.Copies, v.Sources)
+	}
+	if c, err := readCopies(answer{"copies": `{"well": true}`}); c != nil || err != nil {
+		t.Errorf("an older release reports no copies: %v, %v", c, err)
+	}
+	if _, err := readCopies(answer{}); err == nil {
+		t.Error("no answer must not look like an older release")
+	}
+}
+
 func TestEditsKeepOtherLines(t *testing.T) {
 	t.Parallel()
 	for got, want := range map[string]string{

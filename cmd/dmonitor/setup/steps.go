@@ -64,7 +64,10 @@ func (s *Setup) Do(ctx context.Context, p *plan.Plan) error {
 			return err
 		}
 	}
-	return s.awaitProbers(ctx, p)
+	if err := s.awaitProbers(ctx, p); err != nil {
+		return err
+	}
+	return s.showing("Waiting until the copies of the data are complete", func() error { return s.awaitCopies(ctx, p, true) })
 }
 
 func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err error) {
@@ -102,7 +105,7 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 	case plan.Stop:
 		return s.stop(ctx, p, step.On)
 	case plan.Forget, plan.ForgetProber:
-		return m.forget(ctx, step.Values[0], step.Do == plan.ForgetProber)
+		return s.forget(ctx, m, step.Values[0], step.Do == plan.ForgetProber)
 	}
 	return err
 }
@@ -200,9 +203,13 @@ func (s *Setup) revoke(ctx context.Context, on *plan.Place, name string) error {
 }
 
 // forget has no --yes, so the node refuses if no check or no recipient would be left.
-func (m *machine) forget(ctx context.Context, name string, prober bool) error {
+func (s *Setup) forget(ctx context.Context, m *machine, name string, prober bool) error {
 	return await(ctx, 0, func() error {
-		_, err := m.run(ctx, `dmonitor nodes forget -- "$1" >&2`, name)
+		a, err := m.run(ctx, `out=$(dmonitor nodes forget -- "$1" 2>&1) || { printf '%s\n' "$out" >&2; exit 1; }
+			printf %s "$out" | say out`, name)
+		for line := range strings.Lines(printable(a["out"])) {
+			s.o.Progress("  " + strings.TrimRight(line, "\n"))
+		}
 		if err != nil && !prober && strings.Contains(err.Error(), "it has no stored configuration") {
 			return nil
 		}

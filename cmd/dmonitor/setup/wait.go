@@ -16,7 +16,7 @@ import (
 const (
 	// patience is how long the cluster may take to follow a step.
 	patience = 3 * time.Minute
-	// settle is how long a node must stay well after a restart. By then its copies of the logs are complete.
+	// settle is how long a node must stay well after a restart.
 	settle = 10 * time.Second
 	// remind is how often a long step shows that it goes on.
 	remind = 10 * time.Second
@@ -179,7 +179,7 @@ func (s *Setup) up(ctx context.Context, p *plan.Plan, list []string) []string {
 	return nil
 }
 
-// restart restarts or upgrades one machine. A node may have failed since the plan was made, so it counts them again.
+// restart restarts or upgrades one machine. A node may have failed since the plan was made, so it counts them and the copies again.
 func (s *Setup) restart(ctx context.Context, p *plan.Plan, step plan.Step) (err error) {
 	on, m := step.On, s.at(step.On)
 	var up []string
@@ -189,10 +189,14 @@ func (s *Setup) restart(ctx context.Context, p *plan.Plan, step plan.Step) (err 
 		err := await(ctx, 0, func() error {
 			up = s.up(ctx, p, p.List)
 			others := len(slices.DeleteFunc(slices.Clone(up), func(name string) bool { return name == on.Name }))
-			if step.Risk == "" && !step.Down && !plan.Majority(others, len(p.List)) {
+			switch {
+			case step.Down, step.Risk != "" && p.Weakened:
+				return nil
+			case step.Risk == "" && !plan.Majority(others, len(p.List)):
 				return fmt.Errorf("only %d of %d nodes would be up meanwhile, which is no majority", others, len(p.List))
+			default:
+				return s.copies(ctx, p, up)
 			}
-			return nil
 		})
 		if err != nil {
 			return fmt.Errorf("not begun: %w", err)
@@ -226,6 +230,11 @@ func (s *Setup) stop(ctx context.Context, p *plan.Plan, on *plan.Place) error {
 		})
 		if err != nil {
 			return err
+		}
+	}
+	if on.Service != plan.ProberUnit && on.Active {
+		if err := s.awaitCopies(ctx, p, false); err != nil {
+			return fmt.Errorf("not begun: %w", err)
 		}
 	}
 	// A remote prober's credentials are revoked. Without them, the machine can get new ones, or become a node.

@@ -32,6 +32,7 @@ type cluster struct {
 	peers          []Peer
 	sources        []Source
 	knowsSources   bool
+	copies         *Copies // nil: no node reports them
 	notes          []string
 }
 
@@ -101,6 +102,7 @@ func (c *cluster) hear(machines []Machine) {
 				c.peers[i] = Peer{p.Name, cmp.Or(q.Address, p.Address), p.Up || q.Up, p.Member || q.Member}
 			}
 		}
+		c.copies = cmp.Or(c.copies, m.View.Copies)
 		c.sources, c.knowsSources = append(c.sources, m.View.Sources...), c.knowsSources || m.View.Sources != nil
 	}
 }

@@ -50,64 +50,6 @@ func (m *maker) add(do Do, on *Place, values ...string) *Step {
 	return &m.Steps[len(m.Steps)-1]
 }
 
-// home returns the node that gets new files: the one that has the configuration, if any has.
-func (m *maker) home() *Place {
-	for _, has := range []func(*Place) bool{
-		func(p *Place) bool { return p.Mail != nil },
-		func(p *Place) bool { return m.lostFiles(p) != "" },
-		func(p *Place) bool { return p.HasFiles },
-		func(p *Place) bool { return p.Member },
-		func(*Place) bool { return true },
-	} {
-		if i := slices.IndexFunc(m.nodes, func(p *Place) bool { return p.Service == NodeUnit && has(p) }); i >= 0 {
-			return m.nodes[i]
-		}
-	}
-	return m.nodes[0]
-}
-
-// hasFiles reports whether a source has more than nodes.txt.
-func (s Source) hasFiles() bool { return s.Files > 1 }
-
-// lostFiles returns the source with the files that a replaced node had; empty if there is none.
-func (m *maker) lostFiles(p *Place) (name string) {
-	if p.HasFiles {
-		return ""
-	}
-	if s, _ := m.source(p.Name); s.hasFiles() && !p.Member && !m.up(p.Listed) {
-		// The source gets the first free one of these names when the node starts.
-		name = p.Name + ".old"
-		for n := 2; slices.ContainsFunc(m.sources, func(s Source) bool { return s.Name == name }); n++ {
-			name = fmt.Sprint(p.Name, ".old", n)
-		}
-		return name
-	}
-	for _, s := range m.sources {
-		if s.Kind == "old" && s.hasFiles() && strings.HasPrefix(s.Name, p.Name+".old") {
-			name = max(name, s.Name)
-		}
-	}
-	return name
-}
-
-// heir returns the node that gets the files of a removed one. It must be able to ask the cluster for them.
-func (m *maker) heir() *Place {
-	if home := m.home(); home.View != nil && home.Member {
-		return home
-	}
-	i := slices.IndexFunc(m.nodes, func(p *Place) bool { return p.Service == NodeUnit && p.View != nil && p.Member })
-	return m.nodes[max(i, 0)]
-}
-
-// keepFiles comes first, because it fails if two nodes have different files of one name. Then nothing has changed yet.
-func (m *maker) keepFiles() {
-	for _, l := range m.leavers {
-		if s, _ := m.source(l.Name); s.Kind == "node" && s.hasFiles() {
-			m.add(Restore, m.heir(), l.Name)
-		}
-	}
-}
-
 // variables returns what a machine needs in /etc/default/dmonitor, if it has something else in have.
 func (m *maker) variables(p *Place, have map[string]string) map[string]string {
 	vars := map[string]string{}
@@ -188,8 +130,9 @@ func (m *maker) join() {
 		if p.Active && !p.fresh() && !p.clustered() {
 			s.Risk = p.Name + " runs alone now. It starts again, and stores nothing until all listed nodes are up"
 		}
-		if empty := count(m.nodes, func(p *Place) bool { return p.Replaces }); p.Replaces && !Majority(len(m.before)-empty, len(m.before)) && empty > 1 {
-			s.Risk, m.Weakened = "the nodes that still have the history are no majority, so it may be lost. Make a backup first: dmonitor backup", true
+		if p.Replaces && !Majority(count(m.before, m.hasHistory), len(m.before)) {
+			s.Risk = "the nodes that are up and still have the history are no majority, so it may be lost. Make a backup first: dmonitor backup"
+			m.Weakened = len(m.before) > 2
 		}
 	}
 	for _, p := range m.nodes {
@@ -200,6 +143,14 @@ func (m *maker) join() {
 			m.add(Start, p)
 		}
 	}
+}
+
+// hasHistory reports whether the node at an address has the history, and is up or about to start.
+func (m *maker) hasHistory(address string) bool {
+	if i := slices.IndexFunc(m.nodes, func(p *Place) bool { return p.Listed == address }); i >= 0 {
+		return m.nodes[i].Member && (m.joins(m.nodes[i]) || m.up(address))
+	}
+	return m.up(address)
 }
 
 func count[T any](all []T, is func(T) bool) (n int) {
@@ -231,8 +182,14 @@ func (m *maker) remove() {
 				m.note("%s keeps its data and the cluster key. \"apt purge dmonitor\" deletes them", l.Name)
 			}
 		}
+		if l.place != nil && l.place.HasPlugins {
+			m.note("%s has plugins in /etc/dmonitor/plugins, and they don't move. Copy them to the nodes that stay yourself", l.Name)
+		}
 		_, seen := m.peer(func(p Peer) bool { return p.Name == l.Name })
-		switch _, known := m.source(l.Name); {
+		switch s, known := m.source(l.Name); {
+		case !s.hasFiles() && s.Checks+s.Recipients > 0, s.NoFiles != "" && l.place != nil && l.place.HasFiles:
+			m.note("%s isn't forgotten, and its configuration stays in force, because the cluster doesn't have its files%s. "+
+				"Copy them to another node yourself, and then run \"dmonitor nodes forget %[1]s\"", l.Name, s.why())
 		case known, node && seen && m.knowsSources:
 			m.add(Forget, m.heir(), l.Name)
 		case !node && seen:
@@ -277,36 +234,11 @@ func (m *maker) restarts() {
 			s.Down, down = true, slices.DeleteFunc(down, func(a string) bool { return a == p.Listed })
 		case all == 1:
 			s.Risk = "nothing is monitored while " + p.Name + " restarts, because it is the only node"
-		case Majority(up-1, all):
+		case Majority(up-1, all) && (len(down) == 0 || m.copies == nil || m.copies.MayFail > 0):
 		case len(down) == 0:
 			s.Risk = "the cluster has no majority while a node restarts, because it has only two"
 		default:
 			s.Risk, m.Weakened = fmt.Sprintf("the cluster has no majority while a node restarts, because these are down: %s", lines(down)), true
-		}
-	}
-}
-
-func (m *maker) configure() {
-	for _, p := range m.nodes {
-		if source := m.lostFiles(p); source != "" {
-			m.add(Restore, p, source)
-		}
-	}
-	home, want := m.home(), m.Mail
-	have := cmp.Or(home.Mail, &Mail{})
-	if want.URL != "" && (want.URL != have.URL || want.Login && !have.Password) || want.From != "" && want.From != have.From {
-		m.add(WriteMail, home)
-		// A password is for one server and one user. It is never sent to another.
-		m.NeedsPassword = want.Login && !want.Password && (want.URL != have.URL || !have.Password)
-		if home.Mail == nil && (len(m.absent()) > 0 || slices.ContainsFunc(m.sources, func(s Source) bool { return s.Kind == "applied" })) {
-			m.note("if another source has a cluster.yaml, the new one on %s wins over it as a whole", home.Name)
-		}
-	}
-	for _, address := range m.Notify {
-		if !slices.ContainsFunc(m.nodes, func(p *Place) bool {
-			return slices.ContainsFunc(p.Recipients, func(r string) bool { return strings.EqualFold(r, address) })
-		}) {
-			m.add(AddRecipient, home, address)
 		}
 	}
 }
@@ -357,6 +289,11 @@ func (m *maker) remark() {
 	}
 	if singles := count(m.nodes, func(p *Place) bool { return p.HasFiles && !p.Member }); singles > 1 {
 		m.note("%d nodes have run alone. The cluster gets all their files, but only the history with the newest outage", singles)
+	}
+	if m.copies == nil && len(m.before) > 1 && slices.ContainsFunc(m.Steps, func(s Step) bool {
+		return s.On.Service != ProberUnit && (s.Do == Restart || s.Do == Upgrade || s.Do == Stop)
+	}) {
+		m.note("no node says whether the copies of the data are complete. Until one does, setup only counts the nodes that are up")
 	}
 	switch {
 	case len(m.after) == 1 && len(m.probers) == 0 && m.nodes[0].Env["DMONITOR_AGREE"] != "1":

@@ -35,6 +35,15 @@ func TestMake(t *testing.T) {
 			}
 		}
 	}
+	unstored := func(w *world) { w.sources["a"] = Source{Name: "a", Kind: "node", Checks: 2, NoFiles: "too old"} }
+	// namesake is a machine x with the host name c.
+	namesake := func(keys ...string) func(*world) {
+		return func(w *world) {
+			x := w.at("x")
+			x.Hostname, x.Version, x.Unit, x.Active, x.Keys = "c", "1", NodeUnit, true, keys
+		}
+	}
+	remove := func(names ...string) Want { return Want{Remove: names} }
 	for _, c := range []struct {
 		rule, before string
 		change       func(*world)
@@ -60,7 +69,7 @@ func TestMake(t *testing.T) {
 		},
 		{
 			rule: "it gets the latest files, not those of an earlier machine", before: "a b c", line: "a b c", steps: "install:a key:a list:a start:a restore:a",
-			change: func(w *world) { empty("a")(w); w.sources["a.old"] = Source{"a.old", "old", 5} }, says: "a.old2",
+			change: func(w *world) { empty("a")(w); w.sources["a.old"] = Source{Name: "a.old", Kind: "old", Files: 5} }, says: "a.old2",
 		},
 		{
 			rule: "replacing a majority risks the history", before: "a b c", change: empty("b", "c"), line: "a b c",
@@ -85,8 +94,48 @@ func TestMake(t *testing.T) {
 			rule: "a stranger isn't stopped", before: "a b c", line: "a b c -x", want: Want{Remove: []string{"x"}}, says: "nothing to remove",
 			change: func(w *world) {
 				x := w.at("x")
-				x.Version, x.Unit, x.Active, x.Keys = "1", NodeUnit, true, []string{"other"}
+				x.Version, x.Unit, x.Active = "1", NodeUnit, true
 			},
+		},
+		{rule: "a node of another cluster isn't taken for ours", before: "a b c", change: namesake("other"), line: "a b -x", want: remove("x"), refusal: "another cluster key"},
+		{rule: "nor is a machine without a key", before: "a b c", change: namesake(), line: "a b -x", want: remove("x"), refusal: "isn't the node c"},
+		{
+			rule: "nor is a prober of another cluster", before: "a b c +p", change: func(w *world) { w.at("p").Creds.Key = "other" },
+			line: "a b c -p", want: remove("p"), refusal: "credentials from another",
+		},
+		{rule: "a cluster doesn't move to empty machines in one run", before: "a b c", line: "a b c d", want: remove("a", "b", "c"), refusal: "has the history of a"},
+		{rule: "nor does a single node", before: "a", line: "a d", want: remove("a"), refusal: "has the history of a"},
+		{rule: "a stopped node doesn't take over from running ones", before: "a b c", change: stop("c"), line: "a b c", want: remove("a", "b"), refusal: "may be old"},
+		{rule: "a running one does", before: "a b c", line: "a b c", want: remove("a", "b"), steps: "restore:c list:c stop:a forget:c stop:b forget:c"},
+		{
+			rule: "a node whose files aren't stored isn't forgotten", before: "a b c d", change: unstored, line: "b c d -a", want: remove("a"),
+			steps: "list:b list:c list:d stop:a", says: "a isn't forgotten",
+		},
+		{
+			rule: "plugins don't move", before: "a b c d", change: func(w *world) { w.at("d").HasPlugins = true }, line: "a b c d", want: remove("d"),
+			steps: "list:a list:b list:c stop:d forget:a", says: "they don't move",
+		},
+		{
+			rule: "a replacement while another node is down risks the history", before: "a b c", change: func(w *world) { empty("b")(w); stop("c")(w) },
+			line: "a b", steps: "install:b key:b list:b start:b! weakened",
+		},
+		{
+			rule: "it doesn't if that node starts first", before: "a b c", change: func(w *world) { empty("b")(w); stop("c")(w) },
+			line: "a b c", steps: "install:b key:b start:c list:b start:b",
+		},
+		{rule: "one of two nodes is never a majority", before: "a b", change: empty("b"), line: "a b", steps: "install:b key:b list:b start:b!"},
+		{
+			rule: "no cluster.yaml is written while a replaced node's files are unknown", before: "a b c", change: func(w *world) { empty("a")(w); w.noSources = true },
+			line: "a b c", want: Want{Mail: login}, steps: "install:a key:a list:a start:a", says: "a gets no files",
+		},
+		{
+			rule: "or not stored", before: "a b c", change: func(w *world) { empty("a")(w); unstored(w) },
+			line: "a b c", want: Want{Mail: login}, steps: "install:a key:a list:a start:a", says: "(too old)",
+		},
+		{rule: "unknown copies are only noted", before: "a b c", line: "a b c", want: upgrade, steps: "upgrade:a upgrade:b upgrade:c", says: "only counts the nodes"},
+		{
+			rule: "a node that is down may have one of too few copies", before: "a b c d e", change: func(w *world) { stop("e")(w); w.copies = &Copies{Have: 2, Want: 3} },
+			line: "a b c d", want: upgrade, steps: "upgrade:a! upgrade:b! upgrade:c! upgrade:d! weakened",
 		},
 		{
 			rule: "for a prober, the nodes restart one by one", before: "a b c", line: "a b c +p",
@@ -153,6 +202,26 @@ func TestMake(t *testing.T) {
 				t.Errorf("got  %s\nwant %s\nand %q in\n%s", brief(p), c.steps, c.says, says)
 			}
 		})
+	}
+}
+
+func TestCopiesComplete(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		rule    string
+		copies  Copies
+		up, all int
+		want    bool
+	}{
+		{"all are there", Copies{1, 3, 3}, 3, 3, true},
+		{"all nodes are up, and one is being added", Copies{1, 4, 5}, 5, 5, false},
+		{"a node that is down can't have its copy", Copies{1, 4, 5}, 4, 5, true},
+		{"of three nodes, one must be free to fail", Copies{0, 2, 3}, 2, 3, false},
+		{"of two, none ever is", Copies{0, 2, 2}, 2, 2, true},
+	} {
+		if got := c.copies.Complete(c.up, c.all); got != c.want {
+			t.Errorf("%s: got %v", c.rule, got)
+		}
 	}
 }
 

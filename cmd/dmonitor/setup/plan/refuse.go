@@ -33,12 +33,53 @@ func (c *cluster) check() error {
 		}
 	}
 	for _, l := range c.leavers {
-		if l.place == nil && l.Up && l.Member {
+		if l.place != nil {
+			if err := cmp.Or(c.checkOurs(l), c.checkHeirs(l.place)); err != nil {
+				return err
+			}
+		} else if l.Up && l.Member {
 			return refuse("say how ssh reaches it, as in --remove root@"+cmp.Or(Host(l.Address), l.Name)+"; or stop dmonitor there first",
 				"%s still runs, and ssh doesn't reach it to stop it", l.Name)
 		}
 	}
 	return c.checkList()
+}
+
+// checkOurs refuses to remove a machine of another cluster. It may have the name of one of ours.
+func (c *cluster) checkOurs(l leaver) error {
+	const remedy = "name the right machine, or the line of nodes.txt that should go"
+	var ours []string
+	for _, n := range c.nodes {
+		ours = append(ours, n.Keys...)
+	}
+	switch p := l.place; {
+	case p.Creds != nil && !slices.Contains(ours, p.Creds.Key):
+		return refuse(remedy, "%s has credentials from another cluster key (%s)", p.Target, p.Creds.Key)
+	case len(p.Keys) > 0 && !slices.Contains(ours, p.Keys[0]) && (len(ours) > 0 || c.keyless()):
+		return refuse(remedy, "%s has another cluster key (%s) than the nodes that stay", p.Target, p.Keys[0])
+	case len(p.Keys) == 0 && len(ours) > 0 && l.Up && l.Member:
+		return refuse(remedy, "%s has no cluster key, so it isn't the node %s that is up", p.Target, l.Name)
+	}
+	return nil
+}
+
+// checkHeirs refuses to remove a node unless one that stays has the history, and has it as new as the leaving one.
+func (c *cluster) checkHeirs(l *Place) error {
+	// An earlier run has left a node with only its own line. It has gone on alone, with its copy.
+	alone := func(p *Place) bool { return len(p.List) == 1 && slices.Contains(l.List, p.List[0]) }
+	current := func(p *Place) bool {
+		return p.Member && p.Active && (p.View != nil && p.View.Trouble == "" ||
+			l.View != nil && slices.ContainsFunc(l.View.Nodes, func(q Peer) bool { return q.Name == p.Name && q.Up }))
+	}
+	switch {
+	case !l.Member && len(l.Keys) == 0, slices.ContainsFunc(c.nodes, alone):
+	case !slices.ContainsFunc(c.nodes, func(p *Place) bool { return p.Member }):
+		return refuse("add the new nodes first: run the command without --remove, and then with it", "none of the nodes that stay has the history of %s", l.Target)
+	case l.Active && !slices.ContainsFunc(c.nodes, current):
+		return refuse("bring them back first: run the command without --remove, and then with it",
+			"%s runs, and none of the nodes that stay is up in the cluster, so their history may be old", l.Target)
+	}
+	return nil
 }
 
 // program returns what can be installed on a machine.

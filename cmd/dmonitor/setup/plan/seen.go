@@ -88,6 +88,19 @@ type View struct {
 	Nodes   []Peer
 	Sources []Source // nil: not known
 	Trouble string   // why it has no majority
+	Copies  *Copies  // nil: not known
+}
+
+// Copies is what "dmonitor status" says about the copies of the data.
+type Copies struct {
+	MayFail int `json:"may_fail"`
+	Have    int `json:"have"`
+	Want    int `json:"want"`
+}
+
+// Complete reports whether only the nodes that are down lack their copies, and one more may fail if there are three nodes or more.
+func (c Copies) Complete(up, all int) bool {
+	return c.Have+max(all-up, 0) >= c.Want && (all < 3 || c.MayFail > 0)
 }
 
 // Peer is a row of "dmonitor nodes".
@@ -98,8 +111,10 @@ type Peer struct {
 
 // Source is a row of "dmonitor config list".
 type Source struct {
-	Name, Kind string
-	Files      int
+	Name, Kind         string
+	Files              int // that are stored
+	Checks, Recipients int
+	NoFiles            string `json:"no_files"` // why none are stored
 }
 
 // Program is something that can be installed.

@@ -10,15 +10,17 @@ import (
 
 // world is a model of machines and their cluster, on which steps take effect at once.
 type world struct {
-	machines map[string]*Machine
-	names    map[string]string // the last node at each address
-	sources  map[string]Source
+	machines  map[string]*Machine
+	names     map[string]string // the last node at each address
+	sources   map[string]Source
+	copies    *Copies
+	noSources bool // the nodes don't list them
 }
 
 func address(name string) string { return name + ".test:2929" }
 
 func newWorld() *world {
-	return &world{map[string]*Machine{}, map[string]string{}, map[string]Source{}}
+	return &world{machines: map[string]*Machine{}, names: map[string]string{}, sources: map[string]Source{}}
 }
 
 // at returns a machine, which is empty at first.
@@ -61,6 +63,9 @@ func (w *world) view(from *Machine) *View {
 		return nil
 	}
 	v := &View{Sources: slices.SortedFunc(maps.Values(w.sources), func(a, b Source) int { return cmp.Compare(a.Name, b.Name) })}
+	if v.Copies = w.copies; w.noSources {
+		v.Sources = nil
+	}
 	if !from.clustered() {
 		v.Nodes = []Peer{{Name: from.name(), Up: true, Member: true}}
 	}
@@ -169,10 +174,10 @@ func (w *world) take(m *Machine, s Step, want Want) {
 func (w *world) publish(m *Machine) {
 	name := m.name()
 	if old := w.sources[name]; old.hasFiles() && !m.HasFiles {
-		w.sources[name+".old"] = Source{name + ".old", "old", old.Files}
+		w.sources[name+".old"] = Source{Name: name + ".old", Kind: "old", Files: old.Files}
 	}
 	m.Member, w.names[m.Address] = m.clustered(), name
-	w.sources[name] = Source{name, "node", 1 + len(m.Recipients)}
+	w.sources[name] = Source{Name: name, Kind: "node", Files: 1 + len(m.Recipients), Recipients: len(m.Recipients)}
 }
 
 func (w *world) String() string {

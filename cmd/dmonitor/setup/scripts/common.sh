@@ -58,3 +58,6 @@ stale() { grep -qs '/usr/bin/dmonitor.* (deleted)$' "/proc/$(property "$1" MainP
 
 # view says what the node knows about its cluster, or why it can't.
 view() { timeout 30 dmonitor nodes --json 2>&1 </dev/null | say nodes; }
+
+# copies says the node's status, which has the copies of the data.
+copies() { tell copies timeout 30 dmonitor status --json; }

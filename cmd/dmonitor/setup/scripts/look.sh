@@ -31,5 +31,6 @@ for unit in $units; do
     if [ "$unit" != dmonitor-prober ]; then
         view
         tell sources timeout 30 dmonitor config list --json
+        copies
     fi
 done

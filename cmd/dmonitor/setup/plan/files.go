@@ -1,0 +1,111 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// home returns the node that gets new files: the one that has the configuration, if any has.
+func (m *maker) home() *Place {
+	for _, has := range []func(*Place) bool{
+		func(p *Place) bool { return p.Mail != nil },
+		func(p *Place) bool { return m.lostFiles(p) != "" },
+		func(p *Place) bool { return p.HasFiles },
+		func(p *Place) bool { return p.Member },
+		func(*Place) bool { return true },
+	} {
+		if i := slices.IndexFunc(m.nodes, func(p *Place) bool { return p.Service == NodeUnit && has(p) }); i >= 0 {
+			return m.nodes[i]
+		}
+	}
+	return m.nodes[0]
+}
+
+// hasFiles reports whether a source has more than nodes.txt.
+func (s Source) hasFiles() bool { return s.Files > 1 }
+
+// why returns the reason why a source has no stored files, as the end of a sentence.
+func (s Source) why() string {
+	if s.NoFiles == "" {
+		return ""
+	}
+	return " (" + s.NoFiles + ")"
+}
+
+// lostFiles returns the source with the files that a replaced node had; empty if there is none.
+func (m *maker) lostFiles(p *Place) (name string) {
+	if p.HasFiles {
+		return ""
+	}
+	if s, _ := m.source(p.Name); s.hasFiles() && !p.Member && !m.up(p.Listed) {
+		// The source gets the first free one of these names when the node starts.
+		name = p.Name + ".old"
+		for n := 2; slices.ContainsFunc(m.sources, func(s Source) bool { return s.Name == name }); n++ {
+			name = fmt.Sprint(p.Name, ".old", n)
+		}
+		return name
+	}
+	for _, s := range m.sources {
+		if s.Kind == "old" && s.hasFiles() && strings.HasPrefix(s.Name, p.Name+".old") {
+			name = max(name, s.Name)
+		}
+	}
+	return name
+}
+
+// heir returns the node that gets the files of a removed one. It must be able to ask the cluster for them.
+func (m *maker) heir() *Place {
+	if home := m.home(); home.View != nil && home.Member {
+		return home
+	}
+	i := slices.IndexFunc(m.nodes, func(p *Place) bool { return p.Service == NodeUnit && p.View != nil && p.Member })
+	return m.nodes[max(i, 0)]
+}
+
+// keepFiles comes first, because it fails if two nodes have different files of one name. Then nothing has changed yet.
+func (m *maker) keepFiles() {
+	for _, l := range m.leavers {
+		if s, _ := m.source(l.Name); s.Kind == "node" && s.hasFiles() {
+			m.add(Restore, m.heir(), l.Name)
+		}
+	}
+}
+
+func (m *maker) configure() {
+	lacking := ""
+	for _, p := range m.nodes {
+		s, _ := m.source(p.Name)
+		switch {
+		case p.Replaces && !m.knowsSources:
+			lacking = p.Name
+			m.note("%s gets no files, because the cluster doesn't say which the old machine had. Run this command again afterwards, or copy them yourself", p.Name)
+		case p.Replaces && s.NoFiles != "":
+			lacking = p.Name
+			m.note("%s gets no files, because the cluster doesn't have those of the old machine%s. Copy them from a backup", p.Name, s.why())
+		case m.lostFiles(p) != "":
+			m.add(Restore, p, m.lostFiles(p))
+		}
+	}
+	home, want := m.home(), m.Mail
+	have := cmp.Or(home.Mail, &Mail{})
+	switch differs := want.URL != "" && (want.URL != have.URL || want.Login && !have.Password) || want.From != "" && want.From != have.From; {
+	case differs && lacking != "":
+		m.note("the mail settings aren't written, because a newer cluster.yaml would win as a whole over one that %s had", lacking)
+	case differs:
+		m.add(WriteMail, home)
+		// A password is for one server and one user. It is never sent to another.
+		m.NeedsPassword = want.Login && !want.Password && (want.URL != have.URL || !have.Password)
+		if home.Mail == nil && (len(m.absent()) > 0 || slices.ContainsFunc(m.sources, func(s Source) bool { return s.Kind == "applied" })) {
+			m.note("if another source has a cluster.yaml, the new one on %s wins over it as a whole", home.Name)
+		}
+	}
+	for _, address := range m.Notify {
+		if !slices.ContainsFunc(m.nodes, func(p *Place) bool {
+			return slices.ContainsFunc(p.Recipients, func(r string) bool { return strings.EqualFold(r, address) })
+		}) {
+			m.add(AddRecipient, home, address)
+		}
+	}
+}
