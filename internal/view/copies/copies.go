@@ -29,6 +29,7 @@ type Count struct {
 	Have int `json:"have"`
 	Want int `json:"want"`
 
+	cuts          []string // see nodes.cuts
 	short         []string // the streams that lack more copies than those on nodes that are down
 	cause, remedy string
 	stuck         bool // waiting doesn't help
@@ -68,6 +69,8 @@ func Of(members []bus.Member) *Count {
 			c.short = append(c.short, name)
 		}
 	}
+	c.cuts = n.cuts()
+	c.MayFail = max(0, c.MayFail-len(c.cuts))
 	if len(c.short) > 0 {
 		c.cause, c.remedy, c.stuck = n.why()
 	}
@@ -100,5 +103,9 @@ func (c *Count) Sentence() string {
 	if c.MayFail > 0 {
 		who = events.Count(c.MayFail, "node")
 	}
-	return fmt.Sprintf("%s may fail (copies of the data: %d of %d)", who, c.Have, c.Want)
+	text := fmt.Sprintf("%s may fail (copies of the data: %d of %d)", who, c.Have, c.Want)
+	if len(c.cuts) > 0 {
+		text += "; " + c.cuts[0] + " can't reach each other: open port 2929 between them"
+	}
+	return text
 }

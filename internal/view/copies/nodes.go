@@ -64,6 +64,21 @@ func (n *nodes) member(name string) *bus.Member {
 	return nil
 }
 
+// cuts returns the pairs of nodes that are up, and of which neither reaches the other. They make no majority together.
+func (n *nodes) cuts() (pairs []string) {
+	misses := func(m bus.Member, other string) bool {
+		return slices.ContainsFunc(m.Listed, func(l embed.Listed) bool { return l.Name == "" && n.names[l.Addr] == other })
+	}
+	for i, a := range n.up {
+		for _, b := range n.up[i+1:] {
+			if misses(a, b.Name) && misses(b, a.Name) {
+				pairs = append(pairs, a.Name+" and "+b.Name)
+			}
+		}
+	}
+	return pairs
+}
+
 // count returns how many copies of a stream are complete and on nodes that are up, and how many are on other nodes.
 func (n *nodes) count(stream string, h embed.Holders) (have, down int) {
 	for _, name := range h.On {
