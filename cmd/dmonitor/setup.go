@@ -145,7 +145,10 @@ func setupFailed(a *app, s *setup.Setup, p *plan.Plan, err error) error {
 			hint += ". To go back, run it with the package or program of " + f.Step.On.Version
 		}
 	}
-	return hintError{fmt.Errorf("%w\n%s", err, s.State(a.ctx, p)), hint}
+	if state := s.State(a.ctx, p); state != "" {
+		err = fmt.Errorf("%w\n%s", err, state)
+	}
+	return hintError{err, hint}
 }
 
 func (c setupCmd) finish(a *app, s *setup.Setup, p *plan.Plan) error {
@@ -193,10 +196,13 @@ func printSetupPlan(w io.Writer, p *plan.Plan, network setup.Network) {
 		fmt.Fprintf(w, "The machines reach each other. The longest round trip takes %d ms.\n", max(network.RoundTrip.Milliseconds(), 1))
 	}
 	fmt.Fprintln(w)
-	if len(p.Steps) == 0 {
-		fmt.Fprintln(w, "Nothing has to be changed.")
-	} else {
+	switch {
+	case len(p.Steps) > 0:
 		fmt.Fprintln(w, "The plan:")
+	case p.Outdated:
+		fmt.Fprintln(w, "Nothing has to be changed. To install the other version, add --upgrade.")
+	default:
+		fmt.Fprintln(w, "Nothing has to be changed.")
 	}
 	if p.NewKey {
 		fmt.Fprintln(w, "  create a cluster key")

@@ -152,6 +152,8 @@ func TestLifeOfACluster(t *testing.T) {
 	oslo.wantNodes("fra", "nyc", "oslo")
 	fra.run("ls /etc/dmonitor/hosts.d/*/web")
 	w.setup(0, with(rest, "--remove", "tokyo"), "Nothing has to be changed")
+	w.setup(1, with(rest, "--remove", "nyx"), "did you mean nyc?")
+	w.setup(0, with(four, "--dry-run"), "WARNING: tokyo was a node before", "alert.d/you@example.com")
 
 	w.Host.Up()
 	w.awaitMails("UP web", 1)
@@ -194,14 +196,16 @@ func TestUpgrade(t *testing.T) {
 	w.awaitMails("DOWN web", 1)
 
 	today := with(nodes, "--package", todaysPackage(t))
-	w.setup(0, today, "Nothing has to be changed", "--upgrade changes that")
+	w.setup(0, today, "Nothing has to be changed", "add --upgrade", "--upgrade changes that")
 	nyc.run("systemctl stop dmonitor")
 	w.setup(1, []string{"root@tokyo.test", "root@fra.test", "--yes", "--upgrade", "--package", todaysPackage(t)}, "WARNING", "would lose its majority")
 	nyc.run("systemctl start dmonitor")
 	nyc.wantNodes("fra", "nyc", "tokyo")
 
 	fra.run("echo DMONITOR_NO_SUCH=1 >>/etc/default/dmonitor")
-	w.setup(1, with(today, "--upgrade"), "fra: upgrade from", "DMONITOR_NO_SUCH", "the cluster works, with 2 of 3 nodes")
+	plan, failure, _ := strings.Cut(w.setup(1, with(today, "--upgrade"), "fra: upgrade from"), "[1/")
+	contains(t, plan, "tokyo lacks DMONITOR_NO_SUCH")
+	contains(t, failure, "DMONITOR_NO_SUCH", "the cluster works, with 2 of 3 nodes")
 	contains(t, nyc.run("dmonitor version"), releasedVersion)
 	fra.run("sed -i /NO_SUCH/d /etc/default/dmonitor")
 	w.setup(0, with(today, "--upgrade"), "nyc: upgrade from")
@@ -273,6 +277,7 @@ func TestRefusals(t *testing.T) {
 	before := fingerprint(all...)
 
 	w.setup(0, with(ask, "--dry-run"), "fra: install")
+	w.setup(1, with([]string{"ann@tokyo.test=" + tokyo.Addr}, both...), "are the same machine")
 	w.setup(1, ask, "no terminal", "--yes")
 	wall("drop")
 	w.setup(1, both, rule, "nothing was changed")

@@ -75,3 +75,24 @@ func withNodes(text string, list []string) string {
 	}
 	return out.String()
 }
+
+// removedMark begins a comment in nodes.txt. It tells the repeat of a removal from a mistyped name.
+const removedMark = "# removed by dmonitor setup:"
+
+// withRemoved adds names to that comment.
+func withRemoved(text string, names []string) string {
+	if len(names) == 0 {
+		return text
+	}
+	all := slices.Compact(slices.Sorted(slices.Values(append(removedIn(text), names...))))
+	return withLine(text, removedMark, removedMark+" "+strings.Join(all, " ")+"\n")
+}
+
+func removedIn(text string) (names []string) {
+	for line := range strings.Lines(text) {
+		if rest, ok := strings.CutPrefix(line, removedMark); ok {
+			names = append(names, strings.Fields(rest)...)
+		}
+	}
+	return names
+}

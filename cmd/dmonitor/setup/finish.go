@@ -76,12 +76,37 @@ func (s *Setup) Login(ctx context.Context, p *plan.Plan) (link, tunnel string, e
 	return link, tunnel, nil
 }
 
-// State says how the cluster does after a failure.
+// State says how the cluster does after a failure; nothing if it works neither now nor did before.
 func (s *Setup) State(ctx context.Context, p *plan.Plan) string {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	if up := s.up(ctx, p, nil); len(up) > 0 {
-		return fmt.Sprintf("the cluster works, with %d of %s: %s", len(up), events.Count(len(p.List), "node"), strings.Join(up, ", "))
+	states := make([]state, len(p.Nodes))
+	each(p.Nodes, func(n *plan.Place) { // All at once, so that a lost machine doesn't use up the time of the others.
+		now, err := s.state(ctx, n)
+		if err != nil {
+			now.View = nil
+		}
+		states[slices.Index(p.Nodes, n)] = now
+	})
+	return verdict(p, states)
+}
+
+func verdict(p *plan.Plan, states []state) string {
+	out := 0
+	for _, now := range states {
+		if up := now.up(nil); len(up) > 0 {
+			return fmt.Sprintf("the cluster works, with %d of %s: %s", len(up), events.Count(len(p.List), "node"), strings.Join(up, ", "))
+		}
+		if now.out {
+			out++
+		}
 	}
-	return "no node answers with a majority now. Without one nothing is stored, but two nodes that reach each other still notify people"
+	switch {
+	case !slices.ContainsFunc(p.Nodes, func(n *plan.Place) bool { return n.View != nil && n.View.Trouble == "" }):
+		return ""
+	case out < len(p.List)+len(p.Leaving):
+		return "setup can't tell whether the cluster works; \"dmonitor status\" on a node says it"
+	default:
+		return "no node answers with a majority now. Without one nothing is stored, but two nodes that reach each other still notify people"
+	}
 }

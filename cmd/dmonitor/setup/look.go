@@ -57,10 +57,12 @@ func (s *Setup) look(ctx context.Context, machines []*machine) error {
 			if r.sudo, err = s.o.Ask("Password for sudo on " + r.Target + ":"); err != nil {
 				return err
 			}
-			try(r)
+			if r.err = r.trySudo(ctx); r.err == nil {
+				try(r)
+			}
 		}
 		if r.err != nil {
-			r.Unreachable = explain(r.err)
+			r.Unreachable, r.Silent = explain(r.err), errors.Is(r.err, errSSH) && !wantsAnswer.MatchString(r.err.Error())
 		} else if err := r.read(r.said, s.o.Password); err != nil {
 			return plan.Refusal{Why: r.Target + ": " + err.Error(), Remedy: "repair or remove the file; nothing was changed"}
 		}
@@ -115,6 +117,10 @@ var architectures = map[string]string{"x86_64": "amd64", "aarch64": "arm64"}
 // read turns the answer of look.sh into facts.
 func (m *machine) read(a answer, password string) error {
 	m.Hostname, m.Systemd, m.Dpkg = proc.NodeName(a.line("hostname")), a.line("systemd") != "", a.line("dpkg") != ""
+	// Clones share /etc/machine-id, and containers share the boot.
+	if a.line("boot") != "" && a.line("namespace") != "" {
+		m.Identity = a.line("boot") + " " + a.line("namespace") + " " + a.line("hostname")
+	}
 	m.Arch = printable(cmp.Or(a.line("dpkg"), architectures[a.line("arch")], a.line("arch")))
 	switch status, version, _ := strings.Cut(a.line("package"), " "); status {
 	case "installed", "triggers-awaited", "triggers-pending":
@@ -134,7 +140,11 @@ func (m *machine) read(a answer, password string) error {
 	}
 	m.Env, m.Running = variables(a["default"]), variables(strings.ReplaceAll(a["environ"], "\x00", "\n"))
 	m.Stale, m.Member, m.HasFiles, m.HasPlugins = a["stale"] != "", a["member"] != "", a["files"] != "", a["plugins"] != ""
-	m.Recipients = strings.Fields(a["recipients"])
+	m.Recipients, m.Removed = strings.Fields(a["recipients"]), removedIn(a["list"])
+	for path := range strings.Lines(a["files"]) {
+		m.Files = append(m.Files, strings.TrimPrefix(printable(path), "/etc/dmonitor/"))
+	}
+	slices.Sort(m.Files)
 	for name := range strings.FieldsSeq(a["revoked"]) {
 		if prober, ok := strings.CutPrefix(name, "prober."); ok {
 			m.Revoked = append(m.Revoked, prober)
@@ -211,7 +221,7 @@ func variables(text string) map[string]string {
 	vars := map[string]string{}
 	for line := range strings.Lines(text) {
 		if name, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok && strings.HasPrefix(name, proc.Prefix) {
-			vars[name] = strings.Trim(value, `"'`)
+			vars[printable(name)] = strings.Trim(value, `"'`)
 		}
 	}
 	return vars

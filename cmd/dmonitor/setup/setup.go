@@ -1,7 +1,7 @@
 // Package setup makes a cluster of machines that ssh reaches. It looks at them, lets package plan decide, and carries that out.
 //
 //   - It writes only the files that people write by hand, each at once and with its owner and mode.
-//   - Scripts, their arguments and all secrets travel as the input of ssh. The remote command line is always the same.
+//   - Scripts, their arguments and all secrets travel as the input of ssh. The remote command line has none of them.
 //   - It leaves the check of host keys to ssh and the user's configuration.
 //   - It keeps no state. What is missing follows from the next look.
 package setup
@@ -50,7 +50,7 @@ type Setup struct {
 
 // New checks the options, and reads the packages.
 func New(o Options) (*Setup, error) {
-	s := &Setup{o: o, want: plan.Want{Upgrade: o.Upgrade, Remove: o.Remove, Notify: o.Notify}}
+	s := &Setup{o: o, want: plan.Want{Upgrade: o.Upgrade, Remove: o.Remove, Notify: o.Notify, Nearest: confdir.Nearest}}
 	var err error
 	if s.want.Mail, err = checkMail(o); err != nil {
 		return nil, err

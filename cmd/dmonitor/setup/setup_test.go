@@ -56,6 +56,7 @@ func TestReadView(t *testing.T) {
 func TestEditsKeepOtherLines(t *testing.T) {
 	t.Parallel()
 	for got, want := range map[string]string{
+		withRemoved(withRemoved("a.test", []string{"c"}), []string{"b", "c"}):                             "a.test\n" + removedMark + " b c\n",
 		withNodes("# ours\nA.test # rack 1\nb.test", []string{"a.test:2929", "c.test:3000"}):              "# ours\nA.test # rack 1\nc.test:3000\n",
 		withVariables("#X=0\nX=1\nY=2\nX=3", []string{"X=4", "Z=5"}):                                      "#X=0\nX=4\nY=2\nZ=5\n",
 		withMail("url: https://a\nsmtp_url: smtp://u@b\nsmtp_password: x\n", plan.Mail{URL: "smtp://c"}):  "url: https://a\nsmtp_url: \"smtp://c\"\n",
@@ -85,7 +86,17 @@ func TestArgumentsTravelAsInput(t *testing.T) {
 	if _, err := m.run(t.Context(), "true"); err == nil || !strings.Contains(explain(err), "can't ask") {
 		t.Errorf("without the password of sudo: %v", err)
 	}
+	m.sudo = "wrong"
+	if err := m.trySudo(t.Context()); err == nil {
+		t.Error("a wrong password was accepted")
+	}
 	m.sudo = "sesame"
+	if err := m.trySudo(t.Context()); err != nil {
+		t.Error(err)
+	}
+	if _, err := m.run(t.Context(), "exit 255"); err == nil || !strings.Contains(err.Error(), "connection to tokyo was lost") {
+		t.Errorf("ssh ends without a word: %v", err)
+	}
 	const odd = "it's \"$HOME\" `a` $(b) \\n;\n*"
 	a, err := m.send(t.Context(), strings.NewReader("a\x00file"), `printf %s "$1" | say argument; say input`, odd)
 	if err != nil || a["argument"] != odd || a["input"] != "a\x00file" {
@@ -94,5 +105,25 @@ func TestArgumentsTravelAsInput(t *testing.T) {
 	line, _ := os.ReadFile(filepath.Join(dir, "arguments"))
 	if text := string(line); !strings.HasSuffix(text, " -- ann@tokyo "+remoteCommand(true)+"\n") || strings.Contains(text, "sesame") || strings.Contains(text, "Host") {
 		t.Errorf("ssh got %s", text)
+	}
+}
+
+func TestVerdict(t *testing.T) {
+	t.Parallel()
+	works := &plan.View{Nodes: []plan.Peer{{Name: "a", Up: true, Member: true}}}
+	for _, c := range []struct {
+		before *plan.View
+		now    []state
+		want   string
+	}{
+		{works, []state{{}, {View: works}}, "the cluster works"},
+		{works, []state{{}, {out: true}}, "setup can't tell"},
+		{works, []state{{out: true}, {out: true}}, "no node answers"},
+		{nil, []state{{out: true}, {out: true}}, ""},
+	} {
+		p := &plan.Plan{List: []string{"a", "b"}, Nodes: []*plan.Place{{Machine: &plan.Machine{View: c.before}}}}
+		if got := verdict(p, c.now); !strings.HasPrefix(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
 	}
 }

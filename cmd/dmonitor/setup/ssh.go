@@ -143,6 +143,19 @@ var (
 	errSudo = errors.New("sudo wants a password")
 )
 
+// trySudo gives sudo only the password. If a script followed a wrong one, sudo would take its lines for further tries.
+func (m *machine) trySudo(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	cmd := m.ssh(ctx, nil, "sudo -k -S --prompt= sh -c :")
+	cmd.Stdin = strings.NewReader(m.sudo + "\n")
+	out, err := cmd.CombinedOutput()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 1 {
+		return errors.New(strings.TrimSpace("sudo didn't accept the password\n" + printable(string(out))))
+	}
+	return nil // The script meets any other trouble, too, and explains it.
+}
+
 // run runs a script as root.
 func (m *machine) run(ctx context.Context, text string, args ...string) (answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*patience)
@@ -170,6 +183,8 @@ func (m *machine) send(ctx context.Context, input io.Reader, text string, args .
 		return parseAnswer(stdout.String()), nil
 	case ctx.Err() != nil:
 		return nil, context.Cause(ctx)
+	case exit != nil && exit.ExitCode() == 255 && said == "":
+		return nil, fmt.Errorf("%w: the connection to %s was lost", errSSH, m.host)
 	case exit == nil || exit.ExitCode() == 255:
 		return nil, fmt.Errorf("%w: %s", errSSH, cmp.Or(said, err.Error()))
 	case m.sudo == "" && strings.Contains(said, "sudo") && strings.Contains(strings.ToLower(said), "passw"):

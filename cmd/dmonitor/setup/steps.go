@@ -83,7 +83,7 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 	case plan.SetVariables:
 		return m.edit(ctx, "/etc/default/dmonitor", func(text string) string { return withVariables(text, step.Values) })
 	case plan.WriteList:
-		return m.edit(ctx, "/etc/dmonitor/nodes.txt", func(text string) string { return withNodes(text, step.Values) })
+		return m.edit(ctx, "/etc/dmonitor/nodes.txt", func(text string) string { return withRemoved(withNodes(text, step.Values), step.Removed) })
 	case plan.Start:
 		how := "restart"
 		if step.On.Active && step.On.Unit == unit && (unit == plan.ProberUnit || step.On.Member || len(p.List) == 1) {

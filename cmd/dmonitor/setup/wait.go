@@ -64,25 +64,28 @@ func await(ctx context.Context, stays time.Duration, is func() error) error {
 type state struct {
 	*plan.View
 	pid string
+	out bool // the machine has said that it is in no majority
 }
 
 // state returns an error unless the service runs and, if it is a node, has a majority.
 func (s *Setup) state(ctx context.Context, p *plan.Place) (state, error) {
 	a, err := s.at(p).run(ctx, script("state"), p.Service)
-	now := state{readView(a), a.line("pid")}
+	now := state{readView(a), a.line("pid"), true}
 	switch status := printable(a["status"]); {
 	case err != nil:
-		return now, fmt.Errorf("%s: %w", p.Name, err)
+		return state{}, fmt.Errorf("%s: %w", p.Name, err)
 	case a.line("active") != "active":
 		return now, fmt.Errorf("%s.service on %s is %s", p.Service, p.Name, printable(a["active"]))
 	case p.Service == plan.ProberUnit:
 	case strings.HasPrefix(status, "waiting"), strings.HasPrefix(status, "stuck"):
 		return now, fmt.Errorf("%s is %s", p.Name, status)
 	case now.View == nil:
+		now.out = false
 		return now, fmt.Errorf("dmonitor nodes fails on %s: %s", p.Name, cmp.Or(printable(a["nodes"]), "no answer"))
 	case now.Trouble != "":
 		return now, fmt.Errorf("%s says: %s", p.Name, now.Trouble)
 	}
+	now.out = false
 	return now, nil
 }
 

@@ -28,6 +28,7 @@ type cluster struct {
 	Want
 	nodes, probers []*Place
 	leavers        []leaver
+	unknown        []string // what Want.Remove names, and the cluster shows no sign of
 	before, after  []string // the list of nodes
 	peers          []Peer
 	sources        []Source
@@ -53,6 +54,8 @@ func survey(machines []Machine, w Want) (*cluster, error) {
 	for _, p := range places {
 		switch {
 		case p.Role == Leaving || slices.ContainsFunc(c.leavers, func(l leaver) bool { return l.is(p) }):
+		case p.Unreachable != "" && (!p.Silent || len(c.before)+len(c.peers) == 0):
+			return nil, refuse("nothing was changed; correct that, and run the command again", "%s: %s", p.Target, p.Unreachable)
 		case p.Unreachable != "":
 			return nil, refuse("correct that; if the machine is gone for good, leave it out and use --remove", "%s: %s", p.Target, p.Unreachable)
 		case p.Role == Prober:
@@ -200,13 +203,23 @@ func (c *cluster) leave(name string, places []*Place) {
 	case l.place != nil && l.place.Unit != "" && c.ours(l.place, places):
 		l.Member = l.place.Service != ProberUnit
 	default:
-		c.note("%s is no node and no remote prober of this cluster, so there is nothing to remove", name)
+		if !c.removed(l, places, name, host, Line(address)) {
+			c.unknown = append(c.unknown, name)
+		}
+		c.note("%s has been removed already", name)
 		if l.place == nil {
 			return
 		}
 		l = leaver{place: l.place}
 	}
 	c.leavers = append(c.leavers, l)
+}
+
+// removed reports whether a machine shows that a removal has happened: by a comment in nodes.txt, by revoked credentials, or by the key that stayed.
+func (c *cluster) removed(l leaver, places []*Place, names ...string) bool {
+	is := func(name string) bool { return name == l.Name || slices.Contains(names, Line(name)) }
+	return l.place != nil && c.ours(l.place, places) ||
+		slices.ContainsFunc(places, func(p *Place) bool { return slices.ContainsFunc(slices.Concat(p.Removed, p.Revoked), is) })
 }
 
 // ours reports whether a machine has the cluster's key, or credentials from it. Setup stops no other machine.

@@ -73,6 +73,22 @@ func (m *maker) keepFiles() {
 	}
 }
 
+// warnOfOldFiles warns if a node comes back that the cluster has forgotten. People may have changed or deleted the copies of its files.
+func (m *maker) warnOfOldFiles(p *Place) {
+	const most = 20
+	_, known := m.source(p.Name)
+	if !p.Member || !m.joins(p) || p.Service != NodeUnit || len(p.Files) == 0 || known ||
+		!m.knowsSources && (len(m.before) == 0 || slices.Contains(m.before, p.Listed)) {
+		return
+	}
+	files := strings.Join(p.Files[:min(len(p.Files), most)], ", ")
+	if len(p.Files) > most {
+		files += fmt.Sprintf(" and %d more", len(p.Files)-most)
+	}
+	m.Warnings = append(m.Warnings, fmt.Sprintf("%s was a node before, and its old files come into force again, even if their copies were changed or deleted: %s. "+
+		"To avoid that, first move all files out of /etc/dmonitor there, except nodes.txt, cluster.key and the plugins", p.Name, files))
+}
+
 func (m *maker) configure() {
 	lacking := ""
 	for _, p := range m.nodes {

@@ -36,6 +36,10 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 	for _, p := range m.probers {
 		m.prober(p)
 	}
+	for _, p := range m.nodes {
+		m.warnOfOldFiles(p)
+		m.noteVariables(p)
+	}
 	m.remark()
 	m.Notes = c.notes
 	return &m.Plan, nil
@@ -114,7 +118,12 @@ func (m *maker) joins(p *Place) bool {
 func (m *maker) join() {
 	list := func(p *Place) {
 		if !sameSet(p.List, m.after) && (len(m.after) > 1 || p.clustered()) {
-			m.add(WriteList, p, m.after...)
+			s := m.add(WriteList, p, m.after...)
+			for _, l := range m.leavers {
+				if l.Member || l.Address != "" {
+					s.Removed = append(s.Removed, strings.Fields(l.Name+" "+Line(l.Address))...)
+				}
+			}
 		}
 	}
 	// A node with data of its own comes last, so that it waits least for the first start of its cluster.
@@ -175,11 +184,11 @@ func (m *maker) remove() {
 		}
 		switch {
 		case l.place == nil:
-			m.note("ssh doesn't reach %s. If that machine still exists, run \"apt purge dmonitor\" there", l.Name)
+			m.note("ssh doesn't reach %s. If that machine still exists, uninstall dmonitor there: %s", l.Name, uninstall)
 		case l.place.Unit != "":
 			m.add(Stop, l.place)
 			if node {
-				m.note("%s keeps its data and the cluster key. \"apt purge dmonitor\" deletes them", l.Name)
+				m.note("%s keeps its data and the cluster key until you uninstall dmonitor there: %s", l.Name, uninstall)
 			}
 		}
 		if l.place != nil && l.place.HasPlugins {
@@ -267,11 +276,33 @@ func (m *maker) prober(p *Place) {
 	}
 }
 
+// noteVariables names the variables that only other nodes have. Their values may be secret, or right for one machine only.
+func (m *maker) noteVariables(p *Place) {
+	var names []string
+	planned := m.variables(p, p.Env)
+	for _, other := range m.nodes {
+		for name, value := range other.Env {
+			if _, has := p.Env[name]; !has && value != "" && name != NodeVar && planned[name] == "" && other.Service == p.Service {
+				names = append(names, name)
+			}
+		}
+	}
+	if slices.Sort(names); len(names) > 0 {
+		m.note("%s lacks %s, which other nodes have in /etc/default/dmonitor. Setup copies no variables: add those that it needs, and restart it",
+			p.Name, strings.Join(slices.Compact(names), ", "))
+	}
+}
+
 // remark notes what the plan leaves as it is, and people may not expect.
 func (m *maker) remark() {
 	grows := slices.ContainsFunc(m.nodes, func(p *Place) bool { return !p.Member })
 	for _, p := range slices.Concat(m.nodes, m.probers) {
-		if f, _ := m.program(p); !m.Upgrade && m.outdated(p) && f.Package == p.Packaged {
+		switch f, _ := m.program(p); {
+		case m.Upgrade || !m.outdated(p):
+		case f.Package && !p.Packaged:
+			m.note("%s has dmonitor without a package. To upgrade it, run the new program's setup with --upgrade, and without --package", p.Name)
+		case f.Package == p.Packaged:
+			m.Outdated = true
 			m.note("%s has %s, not %s. --upgrade changes that", p.Name, p.Version, f.Version)
 		}
 		if p.Replaces {

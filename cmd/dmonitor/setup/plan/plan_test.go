@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
 // brief has a word for each step, such as "install:a", with "!" for a risk.
@@ -44,6 +46,10 @@ func TestMake(t *testing.T) {
 		}
 	}
 	remove := func(names ...string) Want { return Want{Remove: names} }
+	withoutA := func(w *world) {
+		w.at("a").Files = []string{"hosts.d/www/ping"}
+		_, _ = w.carryOut("a b c d", remove("a"), -1) // Another case has its steps.
+	}
 	for _, c := range []struct {
 		rule, before string
 		change       func(*world)
@@ -91,7 +97,7 @@ func TestMake(t *testing.T) {
 		{rule: "a node that runs must be stopped", before: "a b c", line: "a b", want: Want{Remove: []string{"c"}}, refusal: "c still runs"},
 		{rule: "the last node can't be removed", before: "a", line: "a", want: Want{Remove: []string{"a"}}, refusal: "no node would be left"},
 		{
-			rule: "a stranger isn't stopped", before: "a b c", line: "a b c -x", want: Want{Remove: []string{"x"}}, says: "nothing to remove",
+			rule: "a stranger isn't stopped", before: "a b c", line: "a b c -x", want: Want{Remove: []string{"x"}}, refusal: "no such node",
 			change: func(w *world) {
 				x := w.at("x")
 				x.Version, x.Unit, x.Active = "1", NodeUnit, true
@@ -177,6 +183,22 @@ func TestMake(t *testing.T) {
 		{rule: "no systemd", change: func(w *world) { w.at("a").Systemd = false }, line: "a", refusal: "doesn't run systemd"},
 		{rule: "an unreachable machine", change: func(w *world) { w.at("b").Unreachable = "timed out" }, line: "a b", refusal: "b: timed out"},
 		{rule: "a forwarded port is no address", change: func(w *world) { w.at("a").Address = "127.0.0.1:2929" }, line: "a b", refusal: "can't reach a as 127.0.0.1"},
+		{
+			rule: "a removed node brings its old files back", before: "a b c d", change: withoutA, line: "a b c d",
+			steps: "start:a list:b list:c list:d", says: "deleted: hosts.d/www/ping. To avoid",
+		},
+		{rule: "a removal can be repeated", before: "a b c d", change: withoutA, line: "b c d", want: remove("a", "a.test"), says: "removed already"},
+		{rule: "a mistyped name is an error", before: "fra nyc", line: "fra nyc", want: remove("nyx"), refusal: "did you mean nyc?"},
+		{rule: "a machine under two names", change: func(w *world) { w.at("a").Identity, w.at("b").Identity = "1", "1" }, line: "a b", refusal: "the same machine"},
+		{
+			rule: "missing variables are named on every run", before: "a b c", line: "a b c", says: "a lacks DMONITOR_PUBLIC_LISTEN, which",
+			change: func(w *world) {
+				w.at("b").Env["DMONITOR_PUBLIC_LISTEN"], w.at("c").Env["DMONITOR_PUBLIC_LISTEN"] = ":1", ":1"
+			},
+		},
+		{rule: "the advice fits any installation", before: "a b c", line: "a b +c", refusal: "#how-do-i-uninstall-it"},
+		{rule: "a silent node may be gone", before: "a b c", change: func(w *world) { w.at("b").Unreachable, w.at("b").Silent = "x", true }, line: "a b c", refusal: "--remove"},
+		{rule: "one that answers isn't", before: "a b c", change: func(w *world) { w.at("b").Unreachable = "sudo" }, line: "a b c", refusal: "sudo; nothing was"},
 		{rule: "a machine twice", line: "a a", refusal: "both have the address"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
@@ -187,14 +209,15 @@ func TestMake(t *testing.T) {
 			if c.want.Programs == nil {
 				c.want.Programs = debs("1")
 			}
+			c.want.Nearest = confdir.Nearest
 			p, err := Make(w.look(c.line), c.want)
 			if r, _ := errors.AsType[Refusal](err); err != nil || c.refusal != "" {
-				if c.refusal == "" || !strings.Contains(r.Why, c.refusal) || r.Remedy == "" {
+				if c.refusal == "" || !strings.Contains(r.Why+"; "+r.Remedy, c.refusal) || r.Remedy == "" {
 					t.Fatalf("got the refusal %v, want %q and a remedy", err, c.refusal)
 				}
 				return
 			}
-			says := strings.Join(p.Notes, "\n")
+			says := strings.Join(slices.Concat(p.Notes, p.Warnings), "\n")
 			for _, s := range p.Steps {
 				says += "\n" + s.String()
 			}

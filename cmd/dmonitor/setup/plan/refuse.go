@@ -17,7 +17,10 @@ func refuse(remedy, format string, args ...any) error {
 	return Refusal{fmt.Sprintf(format, args...), remedy}
 }
 
-const byHand = "change this machine by hand: docs/operations/install.md"
+const (
+	byHand    = "change this machine by hand: docs/operations/install.md"
+	uninstall = "docs/operations/install.md#how-do-i-uninstall-it"
+)
 
 // check returns the first reason why the machines can't become one cluster.
 func (c *cluster) check() error {
@@ -42,7 +45,25 @@ func (c *cluster) check() error {
 				"%s still runs, and ssh doesn't reach it to stop it", l.Name)
 		}
 	}
+	if len(c.unknown) > 0 {
+		return c.refuseUnknown(c.unknown[0])
+	}
 	return c.checkList()
+}
+
+func (c *cluster) refuseUnknown(name string) error {
+	var known []string
+	for _, p := range c.peers {
+		known = append(known, p.Name)
+	}
+	for _, address := range c.before {
+		known = append(known, Line(address))
+	}
+	remedy := "\"dmonitor nodes\" shows the names. If it is gone already, leave it out"
+	if meant := c.Nearest(name[strings.LastIndex(name, "@")+1:], known); meant != "" {
+		remedy = "did you mean " + meant + "? " + remedy
+	}
+	return refuse(remedy, "--remove %s: setup finds no such node or remote prober, and can't tell whether there ever was one", name)
 }
 
 // checkOurs refuses to remove a machine of another cluster. It may have the name of one of ours.
@@ -119,7 +140,7 @@ func (c *cluster) checkMachine(p *Place) error {
 func (c *cluster) checkRole(p *Place) error {
 	if p.Role == Prober {
 		if p.Member || p.clustered() || len(p.Keys) > 0 || p.HasFiles && p.Unit == NodeUnit {
-			return refuse("remove it with --remove, and then run \"apt purge dmonitor\" there", "%s is or was a node, so it can't be a remote prober", p.Target)
+			return refuse("remove it with --remove, and then uninstall dmonitor there: "+uninstall, "%s is or was a node, so it can't be a remote prober", p.Target)
 		}
 		if p.Creds != nil && !slices.ContainsFunc(c.nodes, func(n *Place) bool { return slices.Contains(n.Keys, p.Creds.Key) }) {
 			return refuse("if it should work for this cluster, remove "+CredsFile+" there", "%s has credentials from another cluster key (%s)", p.Target, p.Creds.Key)
@@ -153,16 +174,18 @@ func bare(target string) string {
 func checkPair(p, q *Place) error {
 	accepts := func(a, b *Place) bool { return slices.Contains(a.Keys, b.Keys[0]) }
 	switch {
+	case p.Identity != "" && p.Identity == q.Identity:
+		return refuse("name each machine once", "%s and %s are the same machine", p.Target, q.Target)
 	case p.Listed != "" && p.Listed == q.Listed:
 		return refuse("name each machine once; to give one its address, write "+bare(q.Target)+"=ADDRESS", "%s and %s both have the address %s", p.Target, q.Target, Line(p.Listed))
 	case len(p.Keys) > 0 && len(q.Keys) > 0 && !(accepts(p, q) && accepts(q, p)):
-		return refuse("they belong to different clusters, and setup joins none. To use one as a new node, run \"apt purge dmonitor\" there, which deletes its data",
+		return refuse("they belong to different clusters, and setup joins none. To use one as a new node, uninstall dmonitor there, which deletes its data: "+uninstall,
 			"%s and %s have different cluster keys (%s and %s)", p.Target, q.Target, p.Keys[0], q.Keys[0])
 	case p.Name == q.Name:
 		return refuse("name each machine once, or set another "+NodeVar+" in /etc/default/dmonitor on one", "%s and %s both have the name %s", p.Target, q.Target, p.Name)
 	case p.Member && q.Member && p.clustered() && q.clustered() && !slices.Contains(p.List, q.Listed) && !slices.Contains(q.List, p.Listed) &&
 		!slices.ContainsFunc(p.List, func(a string) bool { return slices.Contains(q.List, a) }):
-		return refuse("setup joins no clusters. To use one as a new node, run \"apt purge dmonitor\" there, which deletes its data",
+		return refuse("setup joins no clusters. To use one as a new node, uninstall dmonitor there, which deletes its data: "+uninstall,
 			"%s and %s are nodes of different clusters", p.Target, q.Target)
 	}
 	return nil

@@ -45,10 +45,12 @@ type Machine struct {
 	Target      string // as it was typed
 	Role        Role
 	Unreachable string   // why ssh failed; then only the fields up to Aliases count
+	Silent      bool     // nothing answers there; sudo and host keys are not the reason
 	Address     string   // as "host:port", for nodes.txt
 	Fixed       bool     // the command line gave Address
 	Aliases     []string // other addresses by which nodes.txt may list it
 
+	Identity      string // the same only for one running machine; empty: not known
 	Hostname      string // as a node's name
 	Arch          string // as Debian writes it
 	Systemd, Dpkg bool
@@ -63,8 +65,10 @@ type Machine struct {
 
 	Keys       []string // the names of its cluster keys, the one in use first
 	List       []string // nodes.txt
+	Removed    []string // the names and lines of the nodes that setup has taken out of it
 	Member     bool     // it has a copy of a cluster's history
 	HasFiles   bool     // checks, recipients or the like
+	Files      []string // their paths in /etc/dmonitor
 	HasPlugins bool
 	Recipients []string
 	Revoked    []string // remote probers
@@ -132,6 +136,7 @@ type Want struct {
 	Remove   []string
 	Notify   []string
 	Mail     Mail
+	Nearest  func(name string, known []string) string // guesses what a mistyped name in Remove means
 }
 
 func (m *Machine) clustered() bool { return len(m.List) > 1 }

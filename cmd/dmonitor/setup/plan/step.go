@@ -34,9 +34,10 @@ type Step struct {
 	Do      Do
 	On      *Place
 	Values  []string
-	Program Program // for Install and Upgrade
-	Down    bool    // the node isn't in the cluster, so its restart costs nothing
-	Risk    string  // how it costs the cluster its majority
+	Removed []string // for WriteList: the names and lines of the nodes that leave
+	Program Program  // for Install and Upgrade
+	Down    bool     // the node isn't in the cluster, so its restart costs nothing
+	Risk    string   // how it costs the cluster its majority
 }
 
 // String says what the step does.
@@ -87,6 +88,9 @@ type Plan struct {
 	NewKey         bool
 	Steps          []Step
 	Notes          []string
+	Warnings       []string // about other things than the majority
+	// Outdated is true if --upgrade would install something.
+	Outdated bool
 	// Weakened is true if a Risk comes from nodes that are down or empty. Other risks come with having one or two nodes.
 	Weakened bool
 	// NeedsPassword is true if WriteMail has no password for the mail server.
@@ -98,8 +102,9 @@ func (p *Plan) Has(kinds ...Do) bool {
 	return slices.ContainsFunc(p.Steps, func(s Step) bool { return slices.Contains(kinds, s.Do) })
 }
 
-// Risks returns the risks of all steps.
-func (p *Plan) Risks() (all []string) {
+// Risks returns the warnings, and the risks of all steps.
+func (p *Plan) Risks() []string {
+	all := slices.Clone(p.Warnings)
 	for _, s := range p.Steps {
 		if s.Risk != "" && !slices.Contains(all, s.Risk) {
 			all = append(all, s.Risk)

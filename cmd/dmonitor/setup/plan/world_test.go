@@ -143,7 +143,7 @@ func (w *world) take(m *Machine, s Step, want Want) {
 			m.Env[name] = value
 		}
 	case WriteList:
-		m.List = s.Values
+		m.List, m.Removed = s.Values, slices.Concat(m.Removed, s.Removed)
 	case Start:
 		m.Unit, m.Active, m.Enabled = s.On.Service, true, true
 	case Restore:

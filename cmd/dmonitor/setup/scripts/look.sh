@@ -1,6 +1,8 @@
 # usage: look HOST. It changes nothing.
 tell resolved timeout 5 getent ahosts "$1"
 tell hostname uname -n
+tell boot cat /proc/sys/kernel/random/boot_id
+tell namespace readlink /proc/self/ns/uts
 tell arch uname -m
 tell dpkg dpkg --print-architecture
 tell package dpkg-query -W -f '${db:Status-Status} ${Version}' dmonitor
@@ -19,7 +21,7 @@ tell member ls -d "${DMONITOR_DATA:-/var/lib/dmonitor}/bus-cluster"
 tell recipients ls $etc/alert.d
 tell revoked ls $etc/revoked.d
 tell plugins ls $etc/plugins
-tell files find $etc/ ! -type d ! -name '.*' ! -name nodes.txt ! -name cluster.key ! -name '*.creds' ! -path "$etc/plugins/*" -print -quit
+tell files find $etc/ ! -type d ! -name '.*' ! -name nodes.txt ! -name cluster.key ! -name '*.creds' ! -path "$etc/plugins/*" -print
 [ -d /run/systemd/system ] || exit 0
 echo yes | say systemd
 for unit in $units; do
