@@ -72,10 +72,11 @@ func (n *nodes) cuts() (pairs []string) {
 	for i, a := range n.up {
 		for _, b := range n.up[i+1:] {
 			if misses(a, b.Name) && misses(b, a.Name) {
-				pairs = append(pairs, a.Name+" and "+b.Name)
+				pairs = append(pairs, min(a.Name, b.Name)+" and "+max(a.Name, b.Name))
 			}
 		}
 	}
+	slices.Sort(pairs)
 	return pairs
 }
 
