@@ -107,6 +107,7 @@ func wantAsInGettingStarted(t *testing.T, out string) {
 
 // TestLifeOfACluster: one command makes three nodes, and the same command adds, replaces and removes machines.
 func TestLifeOfACluster(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	all := w.add("tokyo.test", "fra.test", "nyc.test", "oslo.test")
 	tokyo, fra, nyc, oslo := all[0], all[1], all[2], all[3]
@@ -164,6 +165,7 @@ func TestLifeOfACluster(t *testing.T) {
 
 // TestProber: a remote prober joins a node that runs, is its second witness, and is removed again.
 func TestProber(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	all := w.add("tokyo.test", "office.test")
 	tokyo, office := all[0], all[1]
@@ -181,6 +183,7 @@ func TestProber(t *testing.T) {
 
 // TestUpgrade: the last release is upgraded during an outage, and each mail comes once. A node that doesn't come back stops the upgrade.
 func TestUpgrade(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	all := w.add("tokyo.test", "fra.test", "nyc.test")
 	tokyo, fra, nyc := all[0], all[1], all[2]
@@ -224,6 +227,7 @@ func TestUpgrade(t *testing.T) {
 
 // TestOwnProgram: without a package, setup installs itself. One node grows to two and three, and shrinks again, with its data.
 func TestOwnProgram(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	all := w.add("tokyo.test", "fra.test", "nyc.test")
 	tokyo, fra := all[0], all[1]
@@ -264,6 +268,7 @@ func TestOwnProgram(t *testing.T) {
 
 // TestRefusals: setup says what is in the way, and changes nothing until that is gone.
 func TestRefusals(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	all := w.add("tokyo.test", "fra.test")
 	tokyo, fra := all[0], all[1]

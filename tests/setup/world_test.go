@@ -10,6 +10,7 @@ import (
 
 // TestMachines: the machines are what the other tests take them for.
 func TestMachines(t *testing.T) {
+	t.Parallel()
 	today, released := todaysPackage(t), releasedPackage(t)
 	w := newWorld(t)
 	all := w.add("tokyo.test", "fra.test")
