@@ -173,7 +173,7 @@ func (c setupCmd) finish(a *app, s *setup.Setup, p *plan.Plan) error {
 		names = append(names, m.Name)
 	}
 	fmt.Fprintf(a.stdout, "\ndmonitor runs on %s.\n", strings.Join(names, ", "))
-	fmt.Fprintln(a.stdout, cmp.Or(s.MayFail(), "no node says how many nodes may fail")+".")
+	fmt.Fprintln(a.stdout, cmp.Or(s.MayFail(), "This release doesn't say how many nodes may fail")+".")
 	switch link, tunnel, err := s.Login(a.ctx, p); {
 	case err != nil:
 		fmt.Fprintf(a.stdout, "For a link to the page, run \"dmonitor login NAME\" on a node. Here it said:\n%v\n", err)

@@ -205,12 +205,15 @@ func TestUpgrade(t *testing.T) {
 	nyc.run("systemctl start dmonitor")
 	nyc.wantNodes("fra", "nyc", "tokyo")
 
-	fra.run("echo DMONITOR_NO_SUCH=1 >>/etc/default/dmonitor")
+	// Only the next start fails. With that variable in its file, commands would fail there too, and setup wouldn't even begin.
+	const dropIns = "/etc/systemd/system/dmonitor.service.d"
+	fra.run("mkdir -p " + dropIns + "; printf '[Service]\\nEnvironment=DMONITOR_NO_SUCH=1\\n' >" + dropIns + "/wrong.conf; systemctl daemon-reload")
+	fra.run("echo DMONITOR_LOG_LEVEL=info >>/etc/default/dmonitor")
 	plan, failure, _ := strings.Cut(w.setup(1, with(today, "--upgrade"), "fra: upgrade from"), "[1/")
-	contains(t, plan, "tokyo lacks DMONITOR_NO_SUCH")
+	contains(t, plan, "tokyo lacks DMONITOR_LOG_LEVEL")
 	contains(t, failure, "DMONITOR_NO_SUCH", "the cluster works, with 2 of 3 nodes")
 	contains(t, nyc.run("dmonitor version"), releasedVersion)
-	fra.run("sed -i /NO_SUCH/d /etc/default/dmonitor")
+	fra.run("rm " + dropIns + "/wrong.conf; systemctl daemon-reload")
 	w.setup(0, with(today, "--upgrade"), "nyc: upgrade from")
 	w.eventually("all nodes to run today's program", func() bool {
 		out, _ := tokyo.try("dmonitor nodes")

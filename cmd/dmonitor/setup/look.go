@@ -211,7 +211,7 @@ func readCopies(a answer) (*plan.Copies, error) {
 		Copies *plan.Copies `json:"copies"`
 	}
 	if json.Unmarshal([]byte(a["copies"]), &status) != nil {
-		return nil, errors.New("dmonitor status gives no answer")
+		return nil, errors.New("dmonitor status gives no answer; run it there to see why")
 	}
 	return status.Copies, nil
 }
