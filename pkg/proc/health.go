@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -66,7 +67,7 @@ func (h *health) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // or can't notify: it still takes beats and shows its pages, and all other nodes may be in the same state.
 func (e *entrance) probesFirst(pages http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/healthz" && r.URL.Path != "/servingz" || r.Method != http.MethodGet && r.Method != http.MethodHead {
+		if !slices.Contains([]string{"GET /healthz", "HEAD /healthz", "GET /servingz", "HEAD /servingz"}, r.Method+" "+r.URL.Path) {
 			pages.ServeHTTP(w, r)
 			return
 		}

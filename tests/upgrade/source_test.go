@@ -85,6 +85,9 @@ func promises(t *testing.T, tree string) map[string]bool {
 // literals adds the promises that a file makes in its strings and in the tags of its fields.
 func literals(file *ast.File, found map[string]bool) {
 	ast.Inspect(file, func(n ast.Node) bool {
+		if row, ok := n.(*ast.CompositeLit); ok && len(row.Elts) > 2 {
+			routesOf(row, found)
+		}
 		lit, ok := n.(*ast.BasicLit)
 		if !ok || lit.Kind != token.STRING {
 			return true
@@ -103,6 +106,15 @@ func literals(file *ast.File, found map[string]bool) {
 		}
 		return true
 	})
+}
+
+// routesOf adds the routes of a row in the dashboard's table, such as {get, "/nodes", …}. An empty method is any.
+func routesOf(row *ast.CompositeLit, found map[string]bool) {
+	if path, ok := row.Elts[1].(*ast.BasicLit); ok && strings.HasPrefix(path.Value, `"/`) {
+		for _, method := range map[string][]string{"get": {"GET"}, "post": {"POST"}, `""`: {"GET", "POST"}}[types.ExprString(row.Elts[0])] {
+			found["route "+method+" "+strings.Trim(path.Value, `"`)] = true
+		}
+	}
 }
 
 // exported calls add for each exported name of a file. Functions, methods and fields come with their types.
