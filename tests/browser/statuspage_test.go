@@ -91,7 +91,7 @@ func runGuide(t *testing.T, s *rig.Shop, export string) {
 			_, _ = fmt.Sscanf(string(out), "Incident %s", &id) // Other commands leave it as it is.
 		}
 	}
-	rig.Until(t, "a mail for each update", func() bool { return ran > 0 && len(s.Mails("announce@example.com")) == 3 })
+	rig.Until(t, "a mail for each update, and one for the maintenance", func() bool { return ran > 0 && len(s.Mails("announce@example.com")) == 4 })
 }
 
 // writeOnThePage logs in on the operators' page, adds an update to the open incident, and opens the private page.
