@@ -27,6 +27,10 @@ type Catalog struct {
 	Sources     []Source // the old and the applied ones; nil if there are none
 	Cluster     *Cluster // cluster.yaml; nil if no source has it
 
+	Inbound  map[string]Inbound // by name; nil if there are none
+	Swaps    []Swap             // in the order in which they were made
+	Absences []Absence          // from people's files and from the cluster, the earliest first
+
 	FileConflicts []FileConflict // about all but the definitions of checks; sorted by file
 
 	definitions *definitions // shared by all copies of the catalog; nil: the caller made the catalog
@@ -56,7 +60,8 @@ func Merge(contributions []Contribution) Catalog {
 	hosts, disputed := mergeHosts(sorted)
 	cat := Catalog{Sources: sources, Hosts: hosts, Lists: mergeLists(sorted), Rotas: mergeRotas(sorted), definitions: &definitions{}}
 	cat.Groups, cat.Secrets, cat.Logins = groupsOf(cat.Hosts), mergeSecrets(sorted), mergeLogins(sorted)
-	cat.Cluster = mergeCluster(sorted)
+	cat.Cluster, cat.Inbound = mergeCluster(sorted), mergeInbound(sorted)
+	cat.mergeChanges(sorted)
 	recipients, newest := map[string]Recipient{}, map[string]time.Time{}
 	for _, c := range sorted {
 		cat.Revocations = append(cat.Revocations, c.Revoked...)

@@ -269,15 +269,18 @@ type Contribution struct {
 	Rotas      []Rota       `json:"rotas,omitempty"`
 	Revoked    []Revocation `json:"revoked,omitempty"`
 	Hosts      []HostFile   `json:"hosts,omitempty"`
-	Off        []OffCheck   `json:"off,omitempty"`     // checks that hosts have from their groups, and that their own folders switch off
-	Paused     []Pause      `json:"paused,omitempty"`  // only StoreName has them
-	Pieces     []Piece      `json:"pieces,omitempty"`  // where checks, hosts and off are, if they don't fit into this message
-	Lists      []GroupList  `json:"lists,omitempty"`   // the node's groups
-	Secrets    []Secret     `json:"secrets,omitempty"` // the files in secrets.d
-	Pages      []StatusPage `json:"pages,omitempty"`   // the folders in status.d
-	Logins     Logins       `json:"logins,omitzero"`   // people.d and login.yaml
-	Cluster    *Cluster     `json:"cluster,omitempty"` // cluster.yaml
-	Time       time.Time    `json:"time"`              // when the node read its folder
+	Off        []OffCheck   `json:"off,omitempty"`      // checks that hosts have from their groups, and that their own folders switch off
+	Paused     []Pause      `json:"paused,omitempty"`   // only StoreName has them
+	Pieces     []Piece      `json:"pieces,omitempty"`   // where checks, hosts and off are, if they don't fit into this message
+	Lists      []GroupList  `json:"lists,omitempty"`    // the node's groups
+	Secrets    []Secret     `json:"secrets,omitempty"`  // the files in secrets.d
+	Pages      []StatusPage `json:"pages,omitempty"`    // the folders in status.d
+	Logins     Logins       `json:"logins,omitzero"`    // people.d and login.yaml
+	Cluster    *Cluster     `json:"cluster,omitempty"`  // cluster.yaml
+	Inbound    []Inbound    `json:"inbound,omitempty"`  // the files in inbound.d
+	Swaps      []Swap       `json:"swaps,omitempty"`    // in the order in which they were made; only StoreName has them
+	Absences   []Absence    `json:"absences,omitempty"` // only StoreName has them
+	Time       time.Time    `json:"time"`               // when the node read its folder
 }
 
 // Subject returns the key in BucketConfig.
@@ -324,7 +327,7 @@ func (c *Contribution) Validate() error {
 	if err := cmp.Or(validateRevocations(c.Revoked), validateSecrets(c.Secrets), c.Logins.validate(), c.Cluster.validate()); err != nil {
 		return err
 	}
-	if err := cmp.Or(validatePieces(c.Node, c.Pieces), validatePages(c.Pages)); err != nil {
+	if err := cmp.Or(validatePieces(c.Node, c.Pieces), validatePages(c.Pages), validateInbound(c.Inbound), validateChanges(c.Swaps, c.Absences)); err != nil {
 		return err
 	}
 	return validateTime("time", c.Time)
@@ -380,7 +383,7 @@ func (c *Contribution) tidy() {
 	}
 	c.Source.Since = stamp(c.Source.Since)
 	c.Pieces, c.Pages, c.Logins = omitEmpty(c.Pieces), tidyPages(c.Pages), c.Logins.tidied()
-	c.Cluster = c.Cluster.tidied()
+	c.Cluster, c.Inbound, c.Swaps, c.Absences = c.Cluster.tidied(), tidyInbound(c.Inbound), tidySwaps(c.Swaps), tidyAbsences(c.Absences)
 }
 
 func (c *Contribution) version() *int             { return &c.V }

@@ -37,6 +37,9 @@ type Finding struct {
 	Texts  []string   `json:"texts,omitempty"` // the reasons so far, without what changes at each check run
 	Votes  []NodeVote `json:"votes"`           // the latest result of each node when it was noted
 	By     string     `json:"by"`
+
+	ReportedBy string `json:"reported_by,omitempty"` // of an alert: the file in inbound.d, or the person
+	Alert      *Alert `json:"alert,omitempty"`       // what was reported; nil if nodes run the check
 }
 
 // FindingName returns the name of the record about a check.
@@ -74,7 +77,7 @@ func (f *Finding) Validate() error {
 	}
 	return cmp.Or(
 		validateTime("since", f.Since), validateTime("noted", f.Noted), validateTime("ended", f.Ended),
-		validateText("output", f.Output, MaxVoteOutput), validateText("by", f.By, maxShortText),
+		validateText("output", f.Output, MaxVoteOutput), validateText("by", f.By, maxShortText), validateReport(f.ReportedBy, f.Alert),
 	)
 }
 
@@ -85,7 +88,7 @@ func (f *Finding) tidy() {
 	for i, t := range f.Texts {
 		f.Texts[i] = CleanText(t, MaxReason)
 	}
-	f.Votes = tidyVotes(f.Votes)
+	f.Votes, f.Alert = tidyVotes(f.Votes), f.Alert.Tidied()
 }
 
 func (f *Finding) version() *int                 { return &f.V }

@@ -29,6 +29,9 @@ type Outage struct {
 	By     string     `json:"by"`             // the arbiter whose proposal was committed
 	Note   string     `json:"note,omitempty"` // the check's note
 	Gap    *Gap       `json:"gap,omitempty"`  // in a closed event: when the check may have recovered unseen
+
+	ReportedBy string `json:"reported_by,omitempty"` // of an alert: the file in inbound.d, or the person
+	Alert      *Alert `json:"alert,omitempty"`       // what was reported; nil if nodes run the check
 }
 
 // Gap is a time in which no node ran the check, because dmonitor was not running on the node that decided.
@@ -102,6 +105,7 @@ func (o *Outage) Validate() error {
 		validateText("by", o.By, maxShortText),
 		validateText("note", o.Note, MaxNote),
 		o.Gap.validate(),
+		validateReport(o.ReportedBy, o.Alert),
 	)
 }
 
@@ -139,7 +143,7 @@ func (o *Outage) tidy() {
 	if o.Gap != nil {
 		o.Gap = &Gap{From: stamp(o.Gap.From), To: stamp(o.Gap.To)}
 	}
-	o.Votes = tidyVotes(o.Votes)
+	o.Votes, o.Alert = tidyVotes(o.Votes), o.Alert.Tidied()
 }
 
 func (o *Outage) version() *int { return &o.V }

@@ -40,6 +40,10 @@ type Person struct {
 	Group  string     `json:"group,omitempty"` // everybody in this group of the identity provider has these rights
 	Edited time.Time  `json:"edited"`
 	From   string     `json:"-"` // the node whose file is in force; set by Merge
+
+	Steps []PersonStep `json:"notify,omitempty"` // how she is notified, the earliest first
+	Away  []Absence    `json:"away,omitempty"`
+	Zone  string       `json:"zone,omitempty"` // in which her days and nights count; empty: UTC
 }
 
 // Validate returns an error if a field breaks the rules.
@@ -53,7 +57,8 @@ func (p *Person) Validate() error {
 		}
 	}
 	return cmp.Or(ValidateCredential(CredentialOperator, p.Name), validateWord("role", string(p.Role), MaxNodeLen, false),
-		validateText("login", p.Login, maxShortText), validateText("group", p.Group, maxShortText), validateTime("edited", p.Edited))
+		validateText("login", p.Login, maxShortText), validateText("group", p.Group, maxShortText), validateTime("edited", p.Edited),
+		validateSteps(p.Steps), validateChanges(nil, p.Away), validateText("zone", p.Zone, MaxNodeLen))
 }
 
 // ProviderSecret is the name under which the client secret of login.yaml is among a node's secrets. No check may use it.
@@ -119,6 +124,7 @@ func (l Logins) tidied() Logins {
 	for i := range l.People {
 		p := &l.People[i]
 		p.Hosts, p.Edited, p.From = omitEmpty(p.Hosts), stamp(p.Edited), ""
+		p.Steps, p.Away = tidySteps(p.Steps), tidyAbsences(p.Away)
 	}
 	if l.Provider != nil {
 		p := *l.Provider

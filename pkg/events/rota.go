@@ -33,6 +33,9 @@ type Rota struct {
 	Zone   string    `json:"zone,omitempty"` // time zone in which people read its times; empty: UTC
 	Edited time.Time `json:"edited"`         // when the file was last changed; the newest edit wins
 	From   string    `json:"from,omitempty"` // the node it comes from; set by Merge
+
+	Swaps []Swap    `json:"swaps,omitempty"` // those of this rota, in the order in which they were made; set by Merge
+	Away  []Absence `json:"away,omitempty"`  // those of its people; set by Merge
 }
 
 // Turn is one line of a rota. Either everybody in it is on call during a window, or they take turns of some days each.
@@ -119,6 +122,7 @@ func (t *Turn) Validate() error {
 
 func (r *Rota) tidy() {
 	r.Edited, r.Turns = stamp(r.Edited), neverNull(slices.Clone(r.Turns))
+	r.Swaps, r.Away = tidySwaps(r.Swaps), tidyAbsences(r.Away)
 	for i := range r.Turns {
 		r.Turns[i].Because = CleanText(r.Turns[i].Because, MaxBecause)
 		r.Turns[i].Window.tidy()

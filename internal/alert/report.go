@@ -1,0 +1,51 @@
+package alert
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Action is what a report says about an alert.
+type Action string
+
+// The actions.
+const (
+	Fire        Action = "fire"        // it has begun, or it goes on
+	Resolve     Action = "resolve"     // its sender says that it is over
+	Acknowledge Action = "acknowledge" // somebody has acknowledged it at its sender
+	Close       Action = "close"       // a person ends it
+)
+
+// Report is one thing that a sender or a person says about one alert, whatever format it came in.
+type Report struct {
+	Sender string `json:"sender"` // the file in inbound.d; with Alert.Manual the person
+	Key    string `json:"key"`    // the sender's identity of the alert: a fingerprint, a dedup_key, an alias or an id
+	Action Action `json:"action"`
+
+	Host    string       `json:"host,omitempty"` // of Fire: a valid host
+	Name    string       `json:"name,omitempty"` // of Fire: the alert's name as the sender writes it, which begins the name of its test
+	Alert   events.Alert `json:"alert,omitzero"` // of Fire
+	Warning bool         `json:"warning,omitempty"`
+
+	Starts time.Time     `json:"starts,omitzero"`  // by the sender's clock; zero: it didn't say
+	Ends   time.Time     `json:"ends,omitzero"`    // of Resolve, by the sender's clock; zero: it didn't say
+	Expire time.Duration `json:"expire,omitempty"` // of Fire: the alert ends unless it is repeated within this time; 0: never
+
+	Check  events.Check `json:"check,omitzero"`   // of Close, which has no key
+	By     string       `json:"by,omitempty"`     // of Acknowledge and Close: who did it
+	Reason string       `json:"reason,omitempty"` // of Close
+
+	Node     string    `json:"node"`     // that received it
+	Received time.Time `json:"received"` // by that node's clock
+}
+
+// ErrUnsafe is returned if reports can't be kept on two nodes. The sender has to try again.
+var ErrUnsafe = errors.New("this node can't keep the alert safely now")
+
+// Intake takes reports. If Accept returns nil, none of them is lost, also if this node dies at once.
+type Intake interface {
+	Accept(ctx context.Context, reports []Report) error
+}

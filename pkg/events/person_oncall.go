@@ -1,0 +1,166 @@
+package events
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// PersonChannel is the first part of a recipient person/NAME: the steps in the file people.d/NAME.
+const PersonChannel = "person"
+
+// Limits of what says who is on call.
+const (
+	MaxPersonSteps = 10
+	MaxSwaps       = 2000 // in the cluster; as many absences are allowed, too
+)
+
+// PersonStep is one way in which a person is notified.
+type PersonStep struct {
+	To    string `json:"to"`                 // a mail address or CHANNEL/NAME
+	After Millis `json:"after_ms,omitempty"` // counts from when an outage reaches the person
+	Line  int    `json:"line,omitempty"`     // in the file
+}
+
+// Swap puts a person on call in a rota for some time. It wins over the lines of the rota's file, and over earlier swaps.
+type Swap struct {
+	ID     string    `json:"id"`
+	Rota   string    `json:"rota"`
+	Person string    `json:"person"` // the name of a file in people.d
+	From   time.Time `json:"from"`
+	Until  time.Time `json:"until"`
+	By     string    `json:"by"`   // who made it
+	Time   time.Time `json:"time"` // and when
+}
+
+// Absence is a time in which a person is skipped.
+type Absence struct {
+	ID     string    `json:"id,omitempty"` // empty: it is in the person's file
+	Person string    `json:"person"`       // the name of a file in people.d
+	From   time.Time `json:"from"`
+	Until  time.Time `json:"until"`
+	By     string    `json:"by,omitempty"`
+}
+
+// Covers reports whether the swap applies at a moment.
+func (s *Swap) Covers(at time.Time) bool { return !at.Before(s.From) && at.Before(s.Until) }
+
+// Covers reports whether the person is away at a moment.
+func (a *Absence) Covers(at time.Time) bool { return !at.Before(a.From) && at.Before(a.Until) }
+
+// PersonRecipient returns the recipient that stands for a person.
+func PersonRecipient(name string) string { return PersonChannel + "/" + name }
+
+// PersonOf returns the person for whom a recipient stands. Only a file with steps makes person/NAME a person, so a program named person
+// stays a channel.
+func (c Catalog) PersonOf(recipient string) (Person, bool) {
+	channel, name := ChannelOf(recipient)
+	if channel != PersonChannel {
+		return Person{}, false
+	}
+	p, ok := c.Logins.Person(strings.ToLower(name))
+	return p, ok && len(p.Steps) > 0
+}
+
+// Validate returns an error if a field breaks the rules.
+func (s *Swap) Validate() error {
+	return cmp.Or(validateID("swap", s.ID), validateChannelRecipient(RotaChannel, s.Rota), ValidateCredential(CredentialOperator, s.Person),
+		validateSpan(s.From, s.Until), validateText("by", s.By, maxShortText), validateTime("time", s.Time))
+}
+
+// Validate returns an error if a field breaks the rules.
+func (a *Absence) Validate() error {
+	return cmp.Or(validateID("absence", cmp.Or(a.ID, "-")), ValidateCredential(CredentialOperator, a.Person),
+		validateSpan(a.From, a.Until), validateText("by", a.By, maxShortText))
+}
+
+func validateSpan(from, until time.Time) error {
+	if from.IsZero() || !until.After(from) {
+		return errors.New("from and until: want two moments, the earlier first")
+	}
+	return cmp.Or(validateTime("from", from), validateTime("until", until))
+}
+
+func validateSteps(steps []PersonStep) error {
+	if len(steps) > MaxPersonSteps {
+		return fmt.Errorf("notify: %d steps, at most %d are allowed", len(steps), MaxPersonSteps)
+	}
+	for _, s := range steps {
+		if err := cmp.Or(validateStoredRecipient(s.To), inRange("after", s.After, 0, MaxAfter)); err != nil {
+			return fmt.Errorf("notify: %w", err)
+		}
+	}
+	return nil
+}
+
+func validateChanges(swaps []Swap, absences []Absence) error {
+	if n := max(len(swaps), len(absences)); n > MaxSwaps {
+		return fmt.Errorf("swaps or absences: %d of them, at most %d are allowed", n, MaxSwaps)
+	}
+	for i := range swaps {
+		if err := swaps[i].Validate(); err != nil {
+			return fmt.Errorf("swaps: %w", err)
+		}
+	}
+	for i := range absences {
+		if err := absences[i].Validate(); err != nil {
+			return fmt.Errorf("absences: %w", err)
+		}
+	}
+	return nil
+}
+
+func tidySteps(steps []PersonStep) []PersonStep {
+	steps = omitEmpty(slices.Clone(steps))
+	for i := range steps {
+		steps[i].After = steps[i].After.round()
+	}
+	return steps
+}
+
+func tidySwaps(all []Swap) []Swap {
+	all = omitEmpty(slices.Clone(all))
+	for i := range all {
+		s := &all[i]
+		s.From, s.Until, s.Time, s.By = stamp(s.From), stamp(s.Until), stamp(s.Time), CleanText(s.By, maxShortText)
+	}
+	return all
+}
+
+func tidyAbsences(all []Absence) []Absence {
+	all = omitEmpty(slices.Clone(all))
+	for i := range all {
+		a := &all[i]
+		a.From, a.Until, a.By = stamp(a.From), stamp(a.Until), CleanText(a.By, maxShortText)
+	}
+	return all
+}
+
+// mergeChanges fills Swaps and Absences, and gives each rota those that concern it. Rotas and Logins must be there.
+func (c *Catalog) mergeChanges(sorted []Contribution) {
+	for i := range sorted {
+		c.Swaps, c.Absences = append(c.Swaps, sorted[i].Swaps...), append(c.Absences, sorted[i].Absences...)
+	}
+	for _, p := range c.Logins.People {
+		c.Absences = append(c.Absences, p.Away...)
+	}
+	slices.SortStableFunc(c.Absences, func(a, b Absence) int { return a.From.Compare(b.From) })
+	for name, r := range c.Rotas {
+		r.Swaps, r.Away = nil, nil
+		people := r.Everybody()
+		for _, s := range c.Swaps {
+			if strings.EqualFold(s.Rota, name) {
+				r.Swaps, people = append(r.Swaps, s), append(people, PersonRecipient(s.Person))
+			}
+		}
+		for _, a := range c.Absences {
+			if slices.ContainsFunc(people, func(p string) bool { return SameRecipient(p, PersonRecipient(a.Person)) }) {
+				r.Away = append(r.Away, a)
+			}
+		}
+		c.Rotas[name] = r
+	}
+}
