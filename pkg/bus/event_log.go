@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"time"
@@ -44,16 +45,11 @@ func (l *eventLog[K, C]) propose(ctx context.Context, b *Bus, e event, key K, la
 	}
 	seq, err := b.store(ctx, msg, jetstream.WithExpectLastSequenceForSubject(last, l.of(key)))
 	if errors.Is(err, ErrConflict) {
-		if m, err := b.lastFromLeader(ctx, l.stream, l.of(key)); err == nil && m.seq > last && sameEvent(m.header, msg.Header) {
+		if m, err := b.lastFromLeader(ctx, l.stream, l.of(key)); err == nil && m.seq > last && bytes.Equal(m.data, data) {
 			return m.seq, nil
 		}
 	}
 	return seq, err
-}
-
-// sameEvent reports whether two messages are the same event, proposed by the same node.
-func sameEvent(a, b nats.Header) bool {
-	return a.Get(events.HeaderID) == b.Get(events.HeaderID) && a.Get(events.HeaderSource) == b.Get(events.HeaderSource)
 }
 
 // decode returns an event. known is false if only newer versions know such events.

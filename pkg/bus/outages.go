@@ -37,7 +37,7 @@ var outageLog = eventLog[events.Check, Committed]{
 // leader may answer before the real one. Then an event that "lost" may be in the log after all, or the log may have nothing new.
 // Whatever Propose returns, at most one event follows each event.
 //
-// If the event was already committed (same id, same By), Propose returns the same as the first time. It takes 10 s at most.
+// If the event was already committed (byte for byte), Propose returns the same as the first time. It takes 10 s at most.
 func (b *Bus) Propose(ctx context.Context, o events.Outage, last uint64) (uint64, error) {
 	seq, err := outageLog.propose(ctx, b, &o, o.Check, last)
 	if err != nil {
