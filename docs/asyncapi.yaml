@@ -1149,6 +1149,7 @@ components:
         event: {$ref: '#/components/schemas/Event', description: 'For the kind suppressed: the event that people were not notified of.'}
         cause: {$ref: '#/components/schemas/Cause', description: 'For the kind suppressed: the reason.'}
         until: {type: string, format: date-time, description: 'For the kind suppressed: when the reason ends, if that is known.'}
+        ends: {type: string, format: date-time, description: 'For the kind acknowledged: when it ends by itself. A mailer then stores an unacknowledged with the same ends.'}
         time: {type: string, format: date-time}
         by: {type: string, maxLength: 256, description: "The operator, the recipient who was notified, or the mailer."}
         reason: {type: string, maxLength: 1024, description: One sentence for people.}

@@ -8,7 +8,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// acknowledge acknowledges the open outage of a check, or undoes that. If outage isn't empty, it must be the open one.
+// acknowledge acknowledges the open outage of a check, for good or for some time, or undoes that. If outage isn't empty, it must be the open one.
 func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage string, now time.Time) (Done, error) {
 	undo := o.Kind == events.OrderUnacknowledge
 	fail := func(err error) (Done, error) {
@@ -26,6 +26,9 @@ func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage string, no
 	}
 	r := events.Remark{
 		Outage: last.Outage.Outage, Check: *o.Check, Kind: events.Acknowledged, Step: 1, Time: now, By: o.By, Reason: o.Because,
+	}
+	if o.Kind == events.OrderRemind {
+		r.Ends = now.Add(o.For.Duration())
 	}
 	var all []events.Remark
 	err = b.RemarksOf(ctx, r.Check, last.Opened.Add(-time.Minute), func(old events.Remark) error { // clocks differ

@@ -13,14 +13,15 @@ type Answer struct {
 	Outage  string
 	By      string // the recipient who was notified; needn't be an operator
 	Because string
-	Time    time.Time // when it was given
+	Time    time.Time     // when it was given
+	For     time.Duration // "remind me": the acknowledgement ends after this time; 0: it doesn't
 }
 
 // Answered is what is known of an outage that an answer is about.
 type Answered struct {
 	Committed                // the last event of the outage
 	By        *events.Remark // how it is acknowledged; nil: it isn't
-	undone    time.Time      // when somebody last undid an acknowledgement
+	undone    time.Time      // when somebody last asked for reminders: undid an acknowledgement, or gave one that ends
 }
 
 // FindOutage returns an outage by its id. It returns ErrNotFound if there is none, or a newer one of the same check.
@@ -56,7 +57,8 @@ func (b *Bus) withRemarks(ctx context.Context, o Committed) (a Answered, err err
 	id := o.Outage.Outage
 	var all []events.Remark
 	err = b.RemarksOf(ctx, a.Check, a.Opened.Add(-time.Minute), func(r events.Remark) error { // clocks differ
-		if r.Outage == id && r.Kind == events.Unacknowledged && r.Time.After(a.undone) {
+		asks := r.Kind == events.Unacknowledged && r.Ends.IsZero() || r.Kind == events.Acknowledged && !r.Ends.IsZero()
+		if r.Outage == id && asks && r.Time.After(a.undone) {
 			a.undone = r.Time
 		}
 		all = append(all, r)
@@ -67,7 +69,8 @@ func (b *Bus) withRemarks(ctx context.Context, o Committed) (a Answered, err err
 }
 
 // Answer acknowledges an outage for somebody who was notified of it. The caller has checked that. It changes nothing if the outage is
-// acknowledged already. It returns ErrNotFound if the outage has ended, or if somebody undid an acknowledgement after the answer.
+// acknowledged already, but replaces an earlier acknowledgement that ends by itself. It returns ErrNotFound if the outage has ended, or
+// if somebody undid an acknowledgement after the answer.
 func (b *Bus) Answer(ctx context.Context, a Answer) (Answered, error) {
 	is, err := b.FindOutage(ctx, a.Outage)
 	if err != nil {
@@ -80,12 +83,15 @@ func (b *Bus) answer(ctx context.Context, is Answered, a Answer) (Answered, erro
 	switch {
 	case is.Event != events.Opened:
 		return is, fmt.Errorf("acknowledge the outage %s, which has ended: %w", a.Outage, ErrNotFound)
-	case is.By != nil:
+	case is.By != nil && (is.By.Ends.IsZero() || !a.Time.After(is.undone)):
 		return is, nil
 	case !a.Time.After(is.undone):
 		return is, fmt.Errorf("acknowledge the outage %s: somebody has undone that since: %w", a.Outage, ErrNotFound)
 	}
 	o := events.Order{By: a.By, Kind: events.OrderAcknowledge, Check: &is.Check, Because: events.CleanText(a.Because, events.MaxBecause)}
+	if a.For != 0 {
+		o.Kind, o.For = events.OrderRemind, events.Millis(a.For)
+	}
 	done, err := b.acknowledge(ctx, o, a.Outage, time.Now())
 	is.By = done.Remark
 	return is, err

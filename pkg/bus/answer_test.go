@@ -50,3 +50,35 @@ func TestAnswer(t *testing.T) {
 		t.Errorf("after the end: got %v", err)
 	}
 }
+
+// A later answer moves the end of an acknowledgement or takes it away. An old one that a service repeats changes nothing.
+func TestAnswerForSomeTime(t *testing.T) {
+	t.Parallel()
+	ctx, b, c := within(t), bustest.New(t, 1).Bus(0), check("a.example.com")
+	o := opened(c, "n0")
+	_, err := b.Propose(ctx, o, 0)
+	must(t, err)
+	before, later := time.Now().Add(-time.Minute), time.Now().Add(time.Minute)
+	for _, step := range []struct {
+		name         string
+		at           time.Time
+		length, want time.Duration
+	}{
+		{"remind me", later, time.Hour, time.Hour},
+		{"an old answer", before, 0, time.Hour},
+		{"remind me later", later, 2 * time.Hour, 2 * time.Hour},
+		{"acknowledge", later, 0, 0},
+		{"what is acknowledged for good stays so", later, time.Hour, 0},
+	} {
+		_, err := b.Answer(ctx, bus.Answer{Outage: o.Outage, By: "ann@example.com", Time: step.at, For: step.length})
+		must(t, err)
+		is, err := b.FindOutage(ctx, o.Outage)
+		must(t, err)
+		if is.By == nil || max(is.By.Ends.Sub(is.By.Time), 0) != step.want {
+			t.Fatalf("%s: got %+v, want it to last %v", step.name, is.By, step.want)
+		}
+	}
+	if _, err := b.Do(ctx, events.Order{By: "ann", Kind: events.OrderRemind, Check: &c}, nil); err == nil {
+		t.Error("an order to remind, without a time, was carried out")
+	}
+}

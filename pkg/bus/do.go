@@ -24,7 +24,7 @@ var ErrOldMember = errors.New("the node that answered has an older version, whic
 
 // Done is the result of an order.
 type Done struct {
-	Remark  *events.Remark  // of OrderAcknowledge and OrderUnacknowledge
+	Remark  *events.Remark  // of OrderAcknowledge, OrderRemind and OrderUnacknowledge
 	Silence *events.Silence // of OrderSilence, OrderPlan and OrderLift, after the change
 }
 
@@ -53,7 +53,7 @@ func (b *Bus) Do(ctx context.Context, o events.Order, answer func(events.Result)
 	}
 	now := b.o.Clock.Now()
 	switch o.Kind {
-	case events.OrderAcknowledge, events.OrderUnacknowledge:
+	case events.OrderAcknowledge, events.OrderRemind, events.OrderUnacknowledge:
 		return b.acknowledge(ctx, o, "", now)
 	case events.OrderSilence, events.OrderPlan:
 		from := cmp.Or(o.From, now)

@@ -283,6 +283,9 @@ func (g gen) remark() *events.Remark {
 	if r.Kind == events.Suppressed {
 		r.Event, r.Cause, r.Until = pick(g, events.Events), pick(g, events.Causes), g.time()
 	}
+	if r.Kind == events.Acknowledged && r.Step%2 == 0 {
+		r.Ends = r.Time
+	}
 	r.ID = events.RemarkID(r.Outage, r.Kind, r.Step)
 	return r
 }

@@ -12,6 +12,7 @@ type OrderKind string
 // The kinds of orders.
 const (
 	OrderAcknowledge   OrderKind = "acknowledge"   // acknowledge the open outage of Check
+	OrderRemind        OrderKind = "remind"        // the same for the time For; a kind of its own, because older members ignore For
 	OrderUnacknowledge OrderKind = "unacknowledge" // undo the acknowledgement of the open outage of Check
 	OrderSilence       OrderKind = "silence"       // silence Pattern for the time For
 	OrderPlan          OrderKind = "plan"          // the same from the time From on; a kind of its own, because older members ignore From
@@ -20,7 +21,7 @@ const (
 )
 
 // OrderKinds lists every kind.
-var OrderKinds = []OrderKind{OrderAcknowledge, OrderUnacknowledge, OrderSilence, OrderPlan, OrderLift, OrderTry}
+var OrderKinds = []OrderKind{OrderAcknowledge, OrderUnacknowledge, OrderSilence, OrderPlan, OrderLift, OrderTry, OrderRemind}
 
 func (k OrderKind) validate() error { return oneOf("order", k, OrderKinds) }
 
@@ -57,6 +58,11 @@ func (o *Order) Validate() error {
 		return cmp.Or(ValidatePattern(o.Pattern), validateTime("from", o.From))
 	case OrderLift:
 		return validateWord("silence", o.Silence, MaxTestLen, true)
+	case OrderRemind:
+		if o.For.Duration() < time.Minute || o.For.Duration() > MaxSilence { // Nobody is reminded within a minute of a notification.
+			return fmt.Errorf("acknowledge for %v: want 1 minute to %d days", o.For, MaxSilence/(24*time.Hour))
+		}
+		fallthrough
 	default:
 		if o.Check == nil {
 			return fmt.Errorf("%s: no check", o.Kind)

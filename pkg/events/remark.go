@@ -13,7 +13,7 @@ type RemarkKind string
 // The kinds of remarks.
 const (
 	Acknowledged   RemarkKind = "acknowledged"   // an operator acknowledged the outage: no more reminders
-	Unacknowledged RemarkKind = "unacknowledged" // an operator undid that: reminders again
+	Unacknowledged RemarkKind = "unacknowledged" // an operator undid that, or its time was over: reminders again
 	Suppressed     RemarkKind = "suppressed"     // nobody is notified of an event, on purpose; see Cause
 	Reminded       RemarkKind = "reminded"       // people are reminded that it is still down, or notified late of an outage that was suppressed
 	Flapping       RemarkKind = "flapping"       // it goes down and up: people are notified once, then not until it is steady
@@ -58,6 +58,7 @@ type Remark struct {
 	Event  Event      `json:"event,omitempty"` // only in Suppressed: the event that nobody was notified of
 	Cause  Cause      `json:"cause,omitempty"` // only in Suppressed: why
 	Until  time.Time  `json:"until,omitzero"`  // only in Suppressed: when the cause ends, if known
+	Ends   time.Time  `json:"ends,omitzero"`   // in Acknowledged: when it ends by itself; in Unacknowledged: that it has, and when
 	Time   time.Time  `json:"time"`
 	By     string     `json:"by"`     // the operator, the recipient who was notified, or the mailer
 	Reason string     `json:"reason"` // one sentence for people
@@ -70,6 +71,7 @@ func RemarkID(outage string, k RemarkKind, step int) string {
 
 // AcknowledgedBy returns the remark by which an outage is acknowledged now; nil if it isn't. remarks are those about the outage, in any
 // order; others among them are ignored. Unacknowledged has the Step of the latest acknowledgement that it undoes, so clocks don't matter.
+// An acknowledgement with Ends counts until a mailer has undone it.
 func AcknowledgedBy(outage string, remarks []Remark) (by *Remark) {
 	undone := 0
 	for i := range remarks {
@@ -114,19 +116,23 @@ func (r *Remark) Validate() error {
 	} else if r.Event != "" || r.Cause != "" || !r.Until.IsZero() {
 		return fmt.Errorf("event, cause and until: only allowed in %s", Suppressed)
 	}
+	if !r.Ends.IsZero() && r.Kind != Acknowledged && r.Kind != Unacknowledged {
+		return fmt.Errorf("ends: only allowed in %s and %s", Acknowledged, Unacknowledged)
+	}
 	if r.Time.IsZero() {
 		return fmt.Errorf("time is missing")
 	}
 	return cmp.Or(
 		validateTime("time", r.Time),
 		validateTime("until", r.Until),
+		validateTime("ends", r.Ends),
 		validateText("by", r.By, maxShortText),
 		validateText("reason", r.Reason, MaxReason),
 	)
 }
 
 func (r *Remark) tidy() {
-	r.Time, r.Until = stamp(r.Time), stamp(r.Until)
+	r.Time, r.Until, r.Ends = stamp(r.Time), stamp(r.Until), stamp(r.Ends)
 	r.By, r.Reason = CleanText(r.By, maxShortText), CleanText(r.Reason, MaxReason)
 }
 

@@ -78,7 +78,11 @@ func (i *Item) isAcknowledgement() bool {
 
 // acknowledgement says who acknowledged an outage and when: "acknowledged by ann at 2026-03-01 12:04:00 UTC".
 func acknowledgement(r *events.Remark) string {
-	return fmt.Sprintf("acknowledged by %s at %s", events.Cut(line(r.By), maxFirstLine), stamp(r.Time))
+	text := fmt.Sprintf("acknowledged by %s at %s", events.Cut(line(r.By), maxFirstLine), stamp(r.Time))
+	if !r.Ends.IsZero() {
+		text += ", until " + stamp(r.Ends)
+	}
+	return text
 }
 
 // corrects says why a letter repeats what people may know, if it does.

@@ -121,7 +121,8 @@ func outageSubject(x *outageLine, o Options, several bool) events.Subject {
 	last, own := cmp.Or(x.closed, x.opened), WriteGroup(x.items, o)
 	s := events.Subject{
 		Kind: string(last.Event), Outage: x.outage, Host: cleanName(last.Host), Test: cleanName(last.Test),
-		State: x.state(), Title: own.Subject, Since: last.Opened, Ends: x.hasEnded(), Acknowledged: x.acknowledged != nil, Answer: x.answer(o),
+		State: x.state(), Title: own.Subject, Since: last.Opened, Ends: x.hasEnded(), Answer: x.answer(o),
+		Acknowledged: x.acknowledged != nil && x.acknowledged.Ends.IsZero(), // An incident manager can't take it back.
 	}
 	s.Acknowledge = o.answerPage(s.Answer)
 	if x.remark != nil {

@@ -49,7 +49,7 @@ func (o *owing) lasting() {
 	if x.over() {
 		return
 	}
-	o.acknowledgement(x, st.Acknowledged)
+	o.acknowledgement(x, st.ForGood)
 	if !st.Wakes {
 		return
 	}

@@ -37,6 +37,7 @@ type outage struct {
 	reminder       *events.Remark // the last reminder
 	flap           *events.Remark // the last notification that it is flapping
 	acknowledge    *events.Remark // the last acknowledgement
+	remindAt       time.Time      // when the acknowledgement that was undone last had ended by itself; zero: a person undid it
 	steady         *events.Remark // that the flapping has ended of which people were notified with this outage
 	reminded       time.Time      // when they were last reminded
 	flapped        time.Time      // when they were last notified that it is flapping
@@ -128,6 +129,8 @@ func (b *Book) Remark(r events.Remark) bool {
 		x.steady = &r
 	case events.Acknowledged:
 		x.acknowledge = &r
+	case events.Unacknowledged:
+		x.remindAt = r.Ends
 	}
 	return true
 }

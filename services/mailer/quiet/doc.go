@@ -16,6 +16,7 @@
 //     parents has none.
 //   - While a check is down people get reminders at the interval in its definition, but not under a cover. If it keeps
 //     flapping, the reminders say so.
+//   - An acknowledgement with an end is undone then, by an ordinary remark. One reminder follows, also if the check has none.
 //   - Standing says whether people who become due later may be woken, and from when on their delays count.
 //
 // A cover may begin after somebody has got the usual notice of an outage. The caller reports each such notice with Notified, and the

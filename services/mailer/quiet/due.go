@@ -1,6 +1,7 @@
 package quiet
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -15,6 +16,8 @@ func (b *Book) Due(c events.Check, now time.Time) (d Decision, next time.Time) {
 	switch x := b.last(c); {
 	case x == nil:
 		return d, next
+	case x.closed.IsZero() && x.acknowledged():
+		return b.dueAcknowledged(c, x, now)
 	case x.closed.IsZero():
 		return b.dueDown(c, x, now)
 	default:
@@ -44,6 +47,28 @@ func (b *Book) dueUp(c events.Check, _ *outage, now time.Time) (d Decision, next
 	return b.notify(c, f, events.Steady, why, now), next
 }
 
+// dueAcknowledged undoes an acknowledgement whose time is over. The remark has the step of that acknowledgement, so a later one stays.
+func (b *Book) dueAcknowledged(c events.Check, x *outage, now time.Time) (d Decision, next time.Time) {
+	by := x.acknowledge
+	if by.Ends.IsZero() || now.Before(by.Ends) {
+		return d, by.Ends
+	}
+	d = b.remark(c, x, events.Unacknowledged, by.By+" asked to be reminded", now)
+	d.Remark.ID, d.Remark.Step, d.Remark.Ends = events.RemarkID(x.id, events.Unacknowledged, by.Step), by.Step, by.Ends
+	return d, next
+}
+
+// reminderAt returns when the next reminder of an outage is due, and why; zero: never.
+func (b *Book) reminderAt(c events.Check, x *outage) (at time.Time, why string) {
+	if moment.Later(x.reminded, x.flapped).Before(x.remindAt) {
+		return x.remindAt, "it is still down, and " + cmp.Or(x.acknowledge.By, "somebody") + " asked to be reminded"
+	}
+	if remind := b.catalog.Checks[c].Remind.Duration(); remind > 0 {
+		at = x.informed().Add(remind)
+	}
+	return at, "it is still down, and nobody has acknowledged it"
+}
+
 // dueDown decides when people get a reminder of an open outage, or a first notification after a cover has ended.
 func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, next time.Time) {
 	if !b.concerns(c, x) {
@@ -53,14 +78,9 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 		return d, at
 	}
 	informed, f := x.informed(), b.flapping(c)
-	if !informed.IsZero() && f == nil {
-		remind := b.catalog.Checks[c].Remind.Duration()
-		if remind == 0 {
-			return d, next
-		}
-		if at := informed.Add(remind); now.Before(at) {
-			return d, at
-		}
+	at, why := b.reminderAt(c, x)
+	if !informed.IsZero() && f == nil && (at.IsZero() || now.Before(at)) {
+		return d, at
 	}
 	cov, covered := b.cover(c, x, now, informed.IsZero())
 	if covered && cov.Cause == events.ByFlapping {
@@ -85,7 +105,7 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 		d.First = true
 		return d, next
 	default:
-		return b.notify(c, x, events.Reminded, "it is still down, and nobody has acknowledged it", now), next
+		return b.notify(c, x, events.Reminded, why, now), next
 	}
 }
 

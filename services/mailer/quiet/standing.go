@@ -21,6 +21,7 @@ type Standing struct {
 	Suppressed bool           // its usual notice was suppressed, but somebody has got it all the same
 
 	Acknowledged *events.Remark // nil: it isn't
+	ForGood      *events.Remark // the same, unless it ends by itself: incident managers can't take an acknowledgement back
 }
 
 // Standing returns the standing of an open outage.
@@ -30,7 +31,9 @@ func (b *Book) Standing(c events.Check, outage string, now time.Time) (st Standi
 		return st
 	}
 	if st.From = b.freeSince(c, x, now); x.acknowledged() {
-		st.Acknowledged = x.acknowledge
+		if st.Acknowledged = x.acknowledge; x.acknowledge.Ends.IsZero() {
+			st.ForGood = x.acknowledge
+		}
 	}
 	if !b.concerns(c, x) {
 		return st
