@@ -115,7 +115,7 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 		file = path.Join(confdir.AlertDir, s.Recipient.Address)
 	case s.Shift == nil:
 		reasons = append(reasons, fmt.Sprintf("there is no rota %s, so the operators are notified", rota))
-	case s.Shift.Turn == nil:
+	case len(s.Shift.People) == 0:
 		reasons = append(reasons, fmt.Sprintf("nobody is on call (%s), so everybody in the rota is notified", rota))
 		file = path.Join(confdir.OnCallDir, rota)
 	default:
@@ -127,8 +127,10 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 		if until := r.Shifts(s.Due, 1)[0].Until; !until.IsZero() {
 			text += " until " + Nearby(until, at)
 		}
-		reasons = append(reasons, text+Reason(s.Shift.Turn.Because))
-		file, line = path.Join(confdir.OnCallDir, r.Name), s.Shift.Turn.Line
+		if file = path.Join(confdir.OnCallDir, r.Name); s.Shift.Turn != nil {
+			text, line = text+Reason(s.Shift.Turn.Because), s.Shift.Turn.Line
+		}
+		reasons = append(reasons, text)
 	}
 	if s.Delay > 0 && !s.HandOver {
 		reasons = append(reasons, fmt.Sprintf("after %s, unless somebody acknowledges the outage", events.Span(s.Delay)))

@@ -13,7 +13,7 @@ import (
 
 const (
 	turnExample  = "write for example weekly from 2026-11-02 09:00 Europe/Berlin  ann@example.com, bob@example.com"
-	peopleRemedy = "write mail addresses or CHANNEL/NAME, with commas between them"
+	peopleRemedy = "write names of people, mail addresses or CHANNEL/NAME, with commas between them"
 )
 
 // rotas reads the files in oncall.d.
@@ -49,7 +49,7 @@ func (r *reader) rotas() {
 // the time zone of lines that name none. If there is a problem, the caller ignores the rota.
 //
 //	2026-12-24 18:00 to 2026-12-26 09:00 Europe/Berlin  dave@example.com         # swapped with bob
-//	weekly from 2026-11-02 09:00 Europe/Berlin          ntfy/ann, ntfy/bob, ntfy/carol
+//	weekly from 2026-11-02 09:00 Europe/Berlin          ann, bob, ntfy/carol
 func parseRota(file string, data []byte, name, zone string, edited time.Time) (events.Rota, Problems) {
 	l := &lines{file: file}
 	rota := events.Rota{Name: name, Turns: []events.Turn{}, Edited: edited}
@@ -163,6 +163,9 @@ func (p *windowParser) people() (all []string) {
 	}
 	for one := range strings.SplitSeq(rest, ",") {
 		one = strings.TrimSpace(one)
+		if name := strings.ToLower(one); events.ValidateCredential(events.CredentialOperator, name) == nil {
+			one = events.PersonRecipient(name)
+		}
 		err := events.ValidateRecipient(one)
 		switch {
 		case one == "":

@@ -12,7 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var personKeys = []string{"role", "hosts", "login", "group"}
+var personKeys = []string{"role", "hosts", "login", "group", "notify", "away", "zone"}
 
 // PersonFile returns the file of a person.
 func PersonFile(name string) string { return PeopleDir + "/" + name }
@@ -42,19 +42,20 @@ func (r *reader) people() {
 		if !ok {
 			continue
 		}
-		p, problems := parsePerson(data, name, edited)
+		p, problems := parsePerson(data, name, r.defaults.Zone, edited)
 		if r.problems = append(r.problems, problems...); len(problems) == 0 {
 			r.snapshot.Logins.People = append(r.snapshot.Logins.People, p)
 		}
 	}
 }
 
-// parsePerson reads a file in people.d. An empty file is a viewer. If there is a problem, the caller ignores the file.
-func parsePerson(data []byte, name string, edited time.Time) (events.Person, Problems) {
-	l := &lines{file: PersonFile(name)}
+// parsePerson reads a file in people.d. An empty file is a viewer. If there is a problem, the caller ignores the file. Zone is the
+// node's time zone.
+func parsePerson(data []byte, name, zone string, edited time.Time) (events.Person, Problems) {
+	l := &lines{file: PersonFile(name), zone: zone}
 	p := events.Person{Name: name, Role: events.Viewer, Edited: edited}
-	hostsAt := 0
-	for _, f := range l.fields(data, personKeys) {
+	hostsAt, fields := 0, l.fields(data, personKeys)
+	for _, f := range fields {
 		switch f.key {
 		case "role":
 			p.Role = oneWord(l, f, events.PersonRoles)
@@ -81,6 +82,7 @@ func parsePerson(data []byte, name string, edited time.Time) (events.Person, Pro
 			l.report(f.line, "login and group in one file", "keep one of the two; a group gets a file of its own")
 		}
 	}
+	l.onCall(&p, fields)
 	if p.Role == events.Admin && len(p.Hosts) > 0 {
 		l.report(hostsAt, "hosts: an admin can't be limited, because she can apply any file", "remove hosts, or write role: editor")
 	}

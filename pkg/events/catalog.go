@@ -315,8 +315,8 @@ func (c Catalog) InsteadOf(recipient string) []string {
 	return slices.DeleteFunc(others, func(o string) bool { return SameRecipient(o, recipient) })
 }
 
-// Everybody returns all people and channels that may be notified: the recipients in alert.d and those of checks, and instead of each rota
-// those in it. They are sorted, each once whatever its case.
+// Everybody returns all addresses and channels that may be notified: the recipients in alert.d and those of checks, instead of each rota
+// those in it, and instead of people their steps. They are sorted, each once whatever its case.
 func (c Catalog) Everybody() (all []string) {
 	add := func(recipients ...string) {
 		for _, r := range recipients {
@@ -334,6 +334,12 @@ func (c Catalog) Everybody() (all []string) {
 	}
 	for _, d := range c.Checks {
 		add(d.Recipients...)
+	}
+	all = slices.DeleteFunc(all, func(r string) bool { _, is := c.PersonOf(r); return is })
+	for _, p := range c.Logins.People { // Anybody who has steps may take a turn.
+		for _, s := range p.Steps {
+			all = append(all, s.To)
+		}
 	}
 	slices.SortStableFunc(all, func(a, b string) int { return cmp.Compare(fold(a), fold(b)) })
 	return slices.CompactFunc(all, SameRecipient)

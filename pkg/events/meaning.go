@@ -27,6 +27,7 @@ func (r Recipient) meaning() Recipient {
 
 func (r Rota) meaning() Rota {
 	r.Name, r.Zone, r.Edited, r.From, r.Turns = "", "", time.Time{}, "", omitEmpty(slices.Clone(r.Turns))
+	r.Swaps, r.Away = nil, nil
 	for i := range r.Turns {
 		t := &r.Turns[i]
 		t.Window, t.Zone, t.Line = t.Window.meaning(), cmp.Or(t.Zone, "UTC"), 0
@@ -36,6 +37,10 @@ func (r Rota) meaning() Rota {
 
 func (p Person) meaning() Person {
 	p.Hosts, p.Edited, p.From = asSet(p.Hosts), time.Time{}, ""
+	p.Steps, p.Away, p.Zone = tidySteps(p.Steps), tidyAbsences(p.Away), ""
+	for i := range p.Steps {
+		p.Steps[i].Line = 0
+	}
 	return p
 }
 

@@ -25,6 +25,14 @@ type PersonStep struct {
 	Line  int    `json:"line,omitempty"`     // in the file
 }
 
+// String returns the step as a person's file has it.
+func (s PersonStep) String() string {
+	if s.After == 0 {
+		return s.To
+	}
+	return s.To + " after " + Span(s.After.Duration())
+}
+
 // Swap puts a person on call in a rota for some time. It wins over the lines of the rota's file, and over earlier swaps.
 type Swap struct {
 	ID     string    `json:"id"`
@@ -57,11 +65,11 @@ func PersonRecipient(name string) string { return PersonChannel + "/" + name }
 // PersonOf returns the person for whom a recipient stands. Only a file with steps makes person/NAME a person, so a program named person
 // stays a channel.
 func (c Catalog) PersonOf(recipient string) (Person, bool) {
-	channel, name := ChannelOf(recipient)
-	if channel != PersonChannel {
+	name := PersonName(recipient)
+	if name == "" {
 		return Person{}, false
 	}
-	p, ok := c.Logins.Person(strings.ToLower(name))
+	p, ok := c.Logins.Person(name)
 	return p, ok && len(p.Steps) > 0
 }
 
@@ -149,18 +157,44 @@ func (c *Catalog) mergeChanges(sorted []Contribution) {
 	}
 	slices.SortStableFunc(c.Absences, func(a, b Absence) int { return a.From.Compare(b.From) })
 	for name, r := range c.Rotas {
-		r.Swaps, r.Away = nil, nil
-		people := r.Everybody()
-		for _, s := range c.Swaps {
-			if strings.EqualFold(s.Rota, name) {
-				r.Swaps, people = append(r.Swaps, s), append(people, PersonRecipient(s.Person))
-			}
-		}
-		for _, a := range c.Absences {
-			if slices.ContainsFunc(people, func(p string) bool { return SameRecipient(p, PersonRecipient(a.Person)) }) {
-				r.Away = append(r.Away, a)
-			}
-		}
-		c.Rotas[name] = r
+		c.Rotas[name] = r.With(c.Swaps, c.Absences)
 	}
+}
+
+// With returns the rota with those of the swaps and absences that concern it, instead of its own.
+func (r Rota) With(swaps []Swap, absences []Absence) Rota {
+	r.Swaps, r.Away = nil, nil
+	for _, s := range swaps {
+		if strings.EqualFold(s.Rota, r.Name) {
+			r.Swaps = append(r.Swaps, s)
+		}
+	}
+	people := r.Everybody()
+	for _, a := range absences {
+		if slices.ContainsFunc(people, a.isOf) {
+			r.Away = append(r.Away, a)
+		}
+	}
+	return r
+}
+
+func (a *Absence) isOf(recipient string) bool { return strings.EqualFold(PersonName(recipient), a.Person) }
+
+// PersonName returns the NAME of a recipient person/NAME in lower case; empty for any other recipient.
+func PersonName(recipient string) string {
+	channel, name := ChannelOf(recipient)
+	if channel != PersonChannel {
+		return ""
+	}
+	return strings.ToLower(name)
+}
+
+// Away reports whether a recipient is a person who is away at a moment, and when that may change; zero: never.
+func Away(absences []Absence, recipient string, at time.Time) (away bool, next time.Time) {
+	for i := range absences {
+		if a := &absences[i]; a.isOf(recipient) {
+			away, next = away || a.Covers(at), sooner(next, nextEdge(a.From, a.Until, at))
+		}
+	}
+	return away, next
 }

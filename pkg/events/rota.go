@@ -52,8 +52,10 @@ type Turn struct {
 
 // Shift is a time in which the same people are on call.
 type Shift struct {
-	People []string  // nobody: it is a gap
-	Turn   *Turn     // the line that applies; nil in a gap
+	People []string  // nobody: it is a gap, or everybody is away
+	Turn   *Turn     // the line that applies; nil if nobody is on call, or a swap applies
+	Swap   *Swap     // the swap that applies; nil if none does
+	Away   []string  // who would be on call, but is away
 	Since  time.Time // set by Shifts
 	Until  time.Time // when somebody else may be on call; zero: never
 }
@@ -129,30 +131,16 @@ func (r *Rota) tidy() {
 	}
 }
 
-// Everybody returns all people in the rota, sorted, each once whatever the case.
+// Everybody returns all people in the rota's lines and swaps, sorted, each once whatever the case.
 func (r *Rota) Everybody() (all []string) {
 	for _, t := range r.Turns {
 		all = append(all, t.People...)
 	}
+	for i := range r.Swaps {
+		all = append(all, PersonRecipient(r.Swaps[i].Person))
+	}
 	slices.SortStableFunc(all, func(a, b string) int { return cmp.Compare(fold(a), fold(b)) })
 	return slices.CompactFunc(all, SameRecipient)
-}
-
-// On returns who is on call at a moment, without Since.
-func (r *Rota) On(at time.Time) Shift {
-	var s Shift
-	for i := range r.Turns {
-		t := &r.Turns[i]
-		people, next, covers := t.on(at)
-		if s.Until.IsZero() || !next.IsZero() && next.Before(s.Until) {
-			s.Until = next
-		}
-		if covers {
-			s.People, s.Turn = people, t
-			return s
-		}
-	}
-	return s
 }
 
 // Location returns the time zone in which people read the rota's times. A node that doesn't know it uses UTC.
@@ -167,7 +155,8 @@ func (r *Rota) Location() *time.Location {
 // maxMerged limits how often the lines of a rota may alternate before Shifts takes a shift as one that never ends.
 const maxMerged = 200
 
-// Shifts returns the shifts from a moment on, at most so many. Neighbours with the same people are one. Since of the first one is from.
+// Shifts returns the shifts from a moment on, at most so many. Since of the first one is from. Neighbours with the same people
+// are one, which has the Turn, Swap and Away of its beginning; On tells them apart.
 func (r *Rota) Shifts(from time.Time, most int) (all []Shift) {
 	steps := 0
 	for at := from; ; steps++ {
@@ -192,7 +181,8 @@ func (r *Rota) Shifts(from time.Time, most int) (all []Shift) {
 	}
 }
 
-// on returns who is on call according to this line alone, and when that may change.
+// on returns who is on call according to this line alone, and when that may change. Of people who take turns, it returns all in the order of
+// their turns, and only the first one is on call.
 func (t *Turn) on(at time.Time) (people []string, next time.Time, covers bool) {
 	if t.Days == 0 {
 		if until, ok := t.Window.Covers(at); ok {
@@ -211,13 +201,13 @@ func (t *Turn) on(at time.Time) (people []string, next time.Time, covers bool) {
 	for t.handOver(n).After(at) { // or 25.
 		n--
 	}
-	now := t.People[n%len(t.People)]
-	for i := 1; i < len(t.People); i++ {
-		if !SameRecipient(now, t.People[(n+i)%len(t.People)]) {
-			return []string{now}, t.handOver(n + i), true
+	people = slices.Concat(t.People[n%len(t.People):], t.People[:n%len(t.People)])
+	for i, p := range people {
+		if !SameRecipient(people[0], p) {
+			return people, t.handOver(n + i), true
 		}
 	}
-	return []string{now}, time.Time{}, true // Nobody else takes turns.
+	return people, time.Time{}, true // Nobody else takes turns.
 }
 
 // handOver returns when turn n begins, counted from 0.

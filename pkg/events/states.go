@@ -39,6 +39,10 @@ type States struct {
 	Dropped    []DroppedRuns      `json:"dropped,omitempty"`
 
 	FileConflicts []FileConflict `json:"file_conflicts,omitempty"`
+
+	People   []Person  `json:"people,omitempty"` // those who have steps, without their rights and logins
+	Swaps    []Swap    `json:"swaps,omitempty"`  // Rotas are without them
+	Absences []Absence `json:"absences,omitempty"`
 }
 
 // DescribedCheck is the definition of a check, and what is known about its state.
@@ -81,6 +85,7 @@ func (s *States) Add(part *States) {
 	s.Hosts, s.Off, s.Recipients = append(s.Hosts, part.Hosts...), append(s.Off, part.Off...), append(s.Recipients, part.Recipients...)
 	s.Rotas, s.Conflicts, s.Dropped = append(s.Rotas, part.Rotas...), append(s.Conflicts, part.Conflicts...), append(s.Dropped, part.Dropped...)
 	s.FileConflicts = append(s.FileConflicts, part.FileConflicts...)
+	s.People, s.Swaps, s.Absences = append(s.People, part.People...), append(s.Swaps, part.Swaps...), append(s.Absences, part.Absences...)
 	for state, n := range part.Others {
 		if s.Others == nil {
 			s.Others = map[CheckState]int{}
@@ -117,8 +122,9 @@ func (s *States) Catalog() Catalog {
 		if c.Rotas == nil {
 			c.Rotas = map[string]Rota{}
 		}
-		c.Rotas[strings.ToLower(r.Name)] = r
+		c.Rotas[strings.ToLower(r.Name)] = r.With(s.Swaps, s.Absences)
 	}
+	c.Logins.People, c.Swaps, c.Absences = s.People, s.Swaps, s.Absences
 	return c
 }
 
@@ -127,7 +133,13 @@ func (s *States) Catalog() Catalog {
 func (s *States) Configure(c *Catalog, described []Check, at time.Time, listed bool) {
 	s.Recipients, s.Conflicts, s.FileConflicts, s.Paused = c.Recipients, c.Conflicts, c.FileConflicts, c.Paused
 	for _, r := range c.Rotas {
-		s.Rotas = append(s.Rotas, r)
+		s.Rotas = append(s.Rotas, r.With(nil, nil))
+	}
+	s.Swaps, s.Absences = c.Swaps, c.Absences
+	for _, p := range c.Logins.People {
+		if len(p.Steps) > 0 {
+			s.People = append(s.People, Person{Name: p.Name, Steps: p.Steps, Zone: p.Zone, Edited: p.Edited})
+		}
 	}
 	added := map[string]bool{}
 	var add func(host string)

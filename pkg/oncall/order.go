@@ -23,7 +23,7 @@ func Following(c events.Catalog, recipient string, at time.Time) []string {
 // over is probably away, and comes last.
 func order(rota *events.Rota, at time.Time, after []string) (all []string) {
 	var inTurns, inFile, away []string
-	applies := rota.On(at).Turn
+	shift := rota.On(at)
 	for i := range rota.Turns {
 		t := &rota.Turns[i]
 		inFile = append(inFile, t.People...)
@@ -34,7 +34,7 @@ func order(rota *events.Rota, at time.Time, after []string) (all []string) {
 		if now := alone.On(at).People; len(now) > 0 {
 			first := slices.Index(t.People, now[0])
 			inTurns = behind(slices.Concat(t.People[first:], t.People[:first]), after)
-			if !applies.Window.From.IsZero() {
+			if shift.Swap != nil || shift.Turn != nil && !shift.Turn.Window.From.IsZero() {
 				away = now
 			}
 		}

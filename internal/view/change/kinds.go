@@ -119,9 +119,9 @@ func rotas(c *events.Catalog) map[string]File {
 func people(c *events.Catalog) map[string]File {
 	all := map[string]File{}
 	for _, p := range c.Logins.People {
-		all["people.d/"+p.Name] = File{"people.d/" + p.Name, []Setting{
+		all["people.d/"+p.Name] = File{"people.d/" + p.Name, append([]Setting{
 			{"role", string(p.Role), ByValue}, {"hosts", setting.Unordered(p.Hosts), ByValue}, {"login", p.Login, ByValue}, {"group", p.Group, ByValue},
-		}, p.From, p.Edited, p.Name}
+		}, onCall(&p)...), p.From, p.Edited, p.Name}
 	}
 	if p := c.Logins.Provider; p != nil {
 		secret := ""
@@ -140,6 +140,21 @@ func people(c *events.Catalog) map[string]File {
 		}, p.From, p.Edited, ""}
 	}
 	return all
+}
+
+// onCall returns nothing for a person without these keys, so that her file has the fingerprint that nodes of format 4 compute.
+func onCall(p *events.Person) []Setting {
+	if len(p.Steps)+len(p.Away) == 0 && p.Zone == "" {
+		return nil
+	}
+	var steps, away []string
+	for _, s := range p.Steps {
+		steps = append(steps, s.String())
+	}
+	for _, a := range p.Away {
+		away = append(away, a.From.UTC().Format(time.RFC3339)+"/"+a.Until.UTC().Format(time.RFC3339))
+	}
+	return []Setting{{"notify", strings.Join(steps, ", "), ByValue}, {"away", set(away), ByName}, {"zone", p.Zone, ByValue}}
 }
 
 func secrets(c *events.Catalog) map[string]File {
