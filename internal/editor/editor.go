@@ -228,7 +228,7 @@ func (e *Editor) change(ctx context.Context, r Request, apply edit) (Outcome, er
 		if errors.Is(err, bus.ErrConflict) {
 			continue
 		}
-		if err != nil || e.publish(ctx) != nil {
+		if err != nil || e.Publish(ctx) != nil {
 			e.again() // It may be stored, and then counts. Run finishes the work.
 		}
 		return Outcome{c, action}, err

@@ -34,7 +34,7 @@ type Problems interface {
 	Resolve(key string)
 }
 
-// Run keeps the published checks equal to the stored ones. It returns nil when ctx ends.
+// Run keeps what is published equal to what is stored. It returns nil when ctx ends.
 func (e *Editor) Run(ctx context.Context) error {
 	group, run := errgroup.WithContext(ctx)
 	group.Go(func() error {
@@ -49,7 +49,7 @@ func (e *Editor) Run(ctx context.Context) error {
 			case <-time.After(wait):
 			}
 			attempt, stop := context.WithTimeout(run, publishWait)
-			err := e.publish(attempt)
+			err := errors.Join(e.publish(attempt))
 			if wait = retryAfter; err == nil {
 				wait, worked = compareEvery, time.Now()
 			}
@@ -79,30 +79,44 @@ func (e *Editor) report(ctx context.Context, err error, lasts time.Duration) {
 		e.o.Problems.Resolve(problemKind)
 	case lasts > reportAfter && e.o.Bus.Majority(ctx) == nil:
 		e.o.Problems.Report(problemKind, events.Problem{
-			Kind: problemKind, Text: "changes of checks on the page or by the API may not be in force: " + err.Error(),
+			Kind: problemKind, Text: "changes on the page or by the API, of checks or of who is on call, may not be in force: " + err.Error(),
 			Remedy: "It is tried again. If nodes have different versions, finish the upgrade.",
 		})
 	}
 }
 
-// publish makes the published checks equal to the stored ones, and completes the audit. If another node publishes an older state
-// meanwhile, the configuration changes, and all nodes compare again.
-func (e *Editor) publish(ctx context.Context) error {
+// Publish puts what is stored in force: the checks, and the swaps and absences. After an error, Run goes on trying.
+func (e *Editor) Publish(ctx context.Context) error {
+	err, unaudited := e.publish(ctx)
+	if err != nil || unaudited != nil {
+		e.again()
+	}
+	return err
+}
+
+// publish makes what is published equal to what is stored, and completes the audit. If another node publishes an older state meanwhile, the
+// configuration changes, and all nodes compare again.
+func (e *Editor) publish(ctx context.Context) (err, unaudited error) {
 	e.publishing.Lock()
 	defer e.publishing.Unlock()
+	cat, err := e.o.Bus.Catalog(ctx) // first, so that it has nothing newer than what is read from the store
+	if err != nil {
+		return err, nil
+	}
 	all, err := e.store.All(ctx)
 	if err != nil {
-		return err
+		return err, nil
 	}
-	cat, err := e.o.Bus.Catalog(ctx)
+	duties := store.NewDuties(e.o.Bus)
+	book, seq, err := duties.Get(ctx)
 	if err != nil {
-		return err
+		return err, nil
 	}
 	want := contribution(all, cat)
-	want.Time = e.o.Now()
+	want.Swaps, want.Absences, want.Time = book.Swaps, book.Absences, e.o.Now()
 	switch {
 	case isPublished(want, cat):
-	case len(want.Checks)+len(want.Paused) > 0:
+	case len(want.Checks)+len(want.Paused)+len(want.Swaps)+len(want.Absences) > 0:
 		err = e.o.Bus.PutContribution(ctx, want)
 	default:
 		if _, err = e.o.Bus.DropContribution(ctx, events.StoreName); errors.Is(err, bus.ErrNotFound) {
@@ -111,10 +125,10 @@ func (e *Editor) publish(ctx context.Context) error {
 	}
 	for _, c := range all {
 		if failed := e.store.Audit(ctx, c); failed != nil {
-			return errors.Join(err, failed)
+			return err, failed
 		}
 	}
-	return err
+	return err, duties.Tidy(ctx, book, seq, want.Time)
 }
 
 // contribution returns what is to be published: the stored checks that no file defines. Released nodes would call the others conflicts.
@@ -175,7 +189,8 @@ func isPublished(want events.Contribution, cat events.Catalog) bool {
 			}
 		}
 	}
-	return has == len(wanted.Checks) &&
+	absences := slices.DeleteFunc(slices.Clone(cat.Absences), func(a events.Absence) bool { return a.ID == "" }) // Those are in files.
+	return has == len(wanted.Checks) && slices.Equal(cat.Swaps, wanted.Swaps) && slices.Equal(absences, wanted.Absences) &&
 		slices.EqualFunc(cat.Paused, wanted.Paused, func(a, b events.Pause) bool { return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) }) &&
 		!slices.ContainsFunc(cat.Conflicts, func(c events.Conflict) bool { return c.Other == events.StoreName })
 }

@@ -1,0 +1,137 @@
+package roster
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// mostLines is how many effects or warnings are listed; the others are counted.
+const mostLines = 8
+
+// with returns a rota as it is with the swaps and absences of a book.
+func (f Facts) with(b Book, r events.Rota) events.Rota {
+	r.Swaps = slices.DeleteFunc(slices.Clone(b.Swaps), func(s events.Swap) bool {
+		_, isPerson := f.Catalog.PersonOf(events.PersonRecipient(s.Person))
+		return !isPerson || !strings.EqualFold(s.Rota, r.Name)
+	})
+	r.Away = slices.Clone(b.Absences)
+	for _, p := range f.Catalog.Logins.People {
+		r.Away = append(r.Away, p.Away...)
+	}
+	return r
+}
+
+// present returns who is on call at a moment and not away, and until when that stays so, at the latest until end.
+func present(r *events.Rota, at, end time.Time) (people []string, until time.Time) {
+	s := r.On(at)
+	people, until = slices.Clone(s.People), moment.Sooner(end, s.Until)
+	for _, a := range r.Away {
+		switch {
+		case a.Covers(at):
+			people = slices.DeleteFunc(people, func(p string) bool { return events.SameRecipient(p, events.PersonRecipient(a.Person)) })
+			until = moment.Earlier(until, a.Until)
+		case a.From.After(at):
+			until = moment.Earlier(until, a.From)
+		}
+	}
+	return people, until
+}
+
+// firstWithout returns the first shift between two moments that a person doesn't have alone; nil if there is none.
+func firstWithout(r *events.Rota, person string, from, to time.Time) *events.Shift {
+	for at := from; at.Before(to); {
+		people, until := present(r, at, to)
+		if len(people) != 1 || !events.SameRecipient(people[0], events.PersonRecipient(person)) {
+			return &events.Shift{People: people, Since: at, Until: until}
+		}
+		at = until
+	}
+	return nil
+}
+
+// difference is a time in which other people are on call after a change.
+type difference struct {
+	from, until time.Time
+	was, is     []string
+}
+
+func differences(before, after *events.Rota, from, to time.Time) (all []difference) {
+	same := func(a, b []string) bool { return slices.EqualFunc(a, b, events.SameRecipient) }
+	for at := from; at.Before(to); {
+		was, until := present(before, at, to)
+		is, until := present(after, at, until)
+		switch last := len(all) - 1; {
+		case same(was, is):
+		case last >= 0 && all[last].until.Equal(at) && same(all[last].was, was) && same(all[last].is, is):
+			all[last].until = until
+		default:
+			all = append(all, difference{at, until, was, is})
+		}
+		at = until
+	}
+	return all
+}
+
+// addEffects compares all rotas before and after a step. Whoever gets or loses time on call is notified, and the person whom the step names.
+func (f Facts) addEffects(s *step) {
+	if s.Swap != nil {
+		s.notify(f.Catalog, s.Swap.Person)
+	} else {
+		s.notify(f.Catalog, s.Absence.Person)
+	}
+	for _, name := range slices.Sorted(maps.Keys(f.Catalog.Rotas)) {
+		if s.Swap != nil && !strings.EqualFold(s.Swap.Rota, name) {
+			continue
+		}
+		before, after := f.with(f.Book, f.Catalog.Rotas[name]), f.with(s.after, f.Catalog.Rotas[name])
+		for _, d := range differences(&before, &after, s.from, s.until) {
+			when := between(d.from, d.until, before.Location())
+			s.Effects = append(s.Effects, fmt.Sprintf("%s, %s: %s instead of %s", before.Name, when, names(d.is), names(d.was)))
+			if len(d.is) == 0 {
+				s.Warnings = append(s.Warnings, fmt.Sprintf("nobody would be on call (%s) from %s, so everybody in the rota would be notified", before.Name, when))
+			}
+			for _, p := range slices.Concat(d.was, d.is) {
+				if has(d.was, p) != has(d.is, p) && !has(s.Notified, p) {
+					s.Notified = append(s.Notified, p)
+				}
+			}
+		}
+	}
+	s.Effects, s.Warnings = shortened(s.Effects), shortened(s.Warnings)
+}
+
+// notify adds a person to those who are notified, unless her file is gone.
+func (s *step) notify(cat events.Catalog, person string) {
+	if _, ok := cat.PersonOf(events.PersonRecipient(person)); ok {
+		s.Notified = append(s.Notified, events.PersonRecipient(person))
+	}
+}
+
+func has(all []string, recipient string) bool {
+	return slices.ContainsFunc(all, func(p string) bool { return events.SameRecipient(p, recipient) })
+}
+
+func shortened(lines []string) []string {
+	if more := len(lines) - mostLines; more > 1 {
+		return append(lines[:mostLines], fmt.Sprintf("and %d more times", more))
+	}
+	return lines
+}
+
+// names returns recipients as a rota's file has them.
+func names(recipients []string) string {
+	if len(recipients) == 0 {
+		return "nobody"
+	}
+	all := make([]string, len(recipients))
+	for i, r := range recipients {
+		all[i] = strings.TrimPrefix(r, events.PersonChannel+"/")
+	}
+	return strings.Join(all, ", ")
+}
