@@ -65,6 +65,12 @@ var All = []Feature{
 		}
 		return []string{"."}
 	}},
+	{Name: confdir.InboundDir, Format: 5, Files: func(c *events.Contribution) (files []string) {
+		for _, in := range c.Inbound {
+			files = append(files, confdir.InboundDir+"/"+in.Name)
+		}
+		return files
+	}},
 }
 
 // namingSecrets returns the files in which an older node would take {{secret.NAME}} for the secret itself.

@@ -48,7 +48,7 @@ func Compile(f Folder, names Spelling, secrets Secrets, now time.Time) (events.C
 	}
 	next := events.Contribution{
 		Node: f.Name, Source: f.Source, Checks: s.Checks, Hosts: s.Hosts, Off: s.Off, Lists: s.Lists(), Pages: s.Pages,
-		Recipients: recipients, Rotas: s.Rotas, Revoked: s.Revoked, Secrets: sealed, Logins: s.Logins, Cluster: s.Cluster, Time: now,
+		Recipients: recipients, Rotas: s.Rotas, Revoked: s.Revoked, Secrets: sealed, Logins: s.Logins, Cluster: s.Cluster, Inbound: s.Inbound, Time: now,
 	}
 	if err := next.Normalize(); err != nil {
 		return next, fmt.Errorf("%w: %w", ErrNotPublishable, err)

@@ -34,6 +34,7 @@ func correctDates(next, stored *events.Contribution, now time.Time) {
 		next.Cluster = &one[0]
 	}
 	correct(next.Rotas, stored.Rotas, now, func(r *events.Rota) (any, []*time.Time) { return r.Name, []*time.Time{&r.Edited} })
+	correct(next.Inbound, stored.Inbound, now, func(in *events.Inbound) (any, []*time.Time) { return in.Name, []*time.Time{&in.Edited} })
 	correct(next.Pages, stored.Pages, now, func(p *events.StatusPage) (any, []*time.Time) { return p.Name, []*time.Time{&p.Edited} })
 	correct(next.Hosts, stored.Hosts, now, func(h *events.HostFile) (any, []*time.Time) { return h.Host, []*time.Time{&h.Edited, &h.Planned} })
 }

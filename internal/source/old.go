@@ -78,6 +78,7 @@ func trimmed(old events.Contribution, live []events.Contribution) (_ events.Cont
 	recipient := func(r events.Recipient) bool { return taken(c{Recipients: []events.Recipient{r}}) }
 	old.Recipients, old.Channels, old.OnCall = without(old.Recipients, recipient), without(old.Channels, recipient), without(old.OnCall, recipient)
 	old.Rotas = without(old.Rotas, func(r events.Rota) bool { return taken(c{Rotas: []events.Rota{r}}) })
+	old.Inbound = without(old.Inbound, func(in events.Inbound) bool { return taken(c{Inbound: []events.Inbound{in}}) })
 	old.Pages = without(old.Pages, func(p events.StatusPage) bool { return taken(c{Pages: []events.StatusPage{p}}) })
 	old.Logins.People = without(old.Logins.People, func(p events.Person) bool { return taken(c{Logins: events.Logins{People: []events.Person{p}}}) })
 	old.Checks = without(old.Checks, func(d events.Definition) bool { return d.Group == "" && taken(c{Checks: []events.Definition{d}}) })

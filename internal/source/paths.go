@@ -34,6 +34,9 @@ func Paths(c *events.Contribution) iter.Seq2[string, time.Time] {
 		for _, p := range c.Logins.People {
 			add(confdir.PersonFile(p.Name), p.Edited)
 		}
+		for _, in := range c.Inbound {
+			add(path.Join(confdir.InboundDir, in.Name), in.Edited)
+		}
 		if p := c.Logins.Provider; p != nil {
 			add(confdir.LoginFile, p.Edited)
 		}
@@ -83,7 +86,7 @@ func (x index) edited(file string) (time.Time, bool) {
 func entriesOf(s confdir.Snapshot) *events.Contribution {
 	return &events.Contribution{
 		Checks: s.Checks, Hosts: s.Hosts, Off: s.Off, Lists: s.Lists(), Pages: s.Pages,
-		Recipients: s.Recipients, Rotas: s.Rotas, Revoked: s.Revoked, Secrets: s.Secrets, Logins: s.Logins, Cluster: s.Cluster,
+		Recipients: s.Recipients, Rotas: s.Rotas, Revoked: s.Revoked, Secrets: s.Secrets, Logins: s.Logins, Cluster: s.Cluster, Inbound: s.Inbound,
 	}
 }
 

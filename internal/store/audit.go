@@ -32,6 +32,7 @@ const (
 	AuditPage      AuditKind = "page"      // target: the folder in status.d
 	AuditSecret    AuditKind = "secret"    // target: the file in secrets.d
 	AuditCluster   AuditKind = "cluster"   // target: cluster.yaml
+	AuditSender    AuditKind = "sender"    // target: the file in inbound.d
 	AuditSource    AuditKind = "source"    // target: the source that somebody has applied or dropped
 )
 
@@ -41,7 +42,7 @@ const AuditAsFile = "as a file"
 // AuditKinds lists every kind.
 var AuditKinds = []AuditKind{
 	AuditLogin, AuditSilence, AuditAck, AuditCheck, AuditPerson, AuditIncident, AuditRecipient, AuditRota, AuditPage, AuditSecret, AuditCluster,
-	AuditSource, AuditOnCall,
+	AuditSender, AuditSource, AuditOnCall,
 }
 
 // AuditEntry is one thing that somebody did. "By Action Target: Detail" reads as a sentence.

@@ -15,7 +15,7 @@ import (
 const subjectAuditOthers = "dmonitor.audit.config"
 
 // otherKinds are these kinds of files. Each is an AuditKind, too. Of people, only what comes after firstSettings counts here.
-var otherKinds = []change.Kind{change.Recipient, change.Rota, change.Page, change.Secret, change.Cluster, change.Person}
+var otherKinds = []change.Kind{change.Recipient, change.Rota, change.Page, change.Secret, change.Cluster, change.Person, change.Sender}
 
 // followed returns the settings of a file that count here; nil if there are none.
 func followed(kind change.Kind, f change.File) []change.Setting {

@@ -9,6 +9,7 @@
 //	alert.d/foo@example.com      a recipient; empty, or YAML: hosts, tests, operator
 //	alert.d/slack/ops            a recipient of another channel than mail; the same, and url and settings, which are secret
 //	oncall.d/ops                 who is on call when, one turn a line; the recipient rota/ops stands for them
+//	inbound.d/prometheus         a tool that sends alerts; empty, or YAML: recipients, key, expire
 //	secrets.d/shop               a password or a token for checks, and nothing else
 //	revoked.d/prober.tokyo-1     revoked credentials; empty, or YAML: before, because
 //

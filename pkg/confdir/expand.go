@@ -156,7 +156,7 @@ func (s Snapshot) Catalog(node string) events.Catalog {
 	s = s.ExpandParents()
 	return events.Merge([]events.Contribution{{
 		Node: node, Checks: s.Checks, Hosts: s.Hosts, Off: s.Off, Lists: s.Lists(), Recipients: s.Recipients, Rotas: s.Rotas, Revoked: s.Revoked,
-		Pages: s.Pages, Secrets: s.Secrets, Logins: s.Logins, Cluster: s.Cluster,
+		Pages: s.Pages, Secrets: s.Secrets, Logins: s.Logins, Cluster: s.Cluster, Inbound: s.Inbound,
 	}})
 }
 
@@ -176,7 +176,7 @@ func isAbout(d events.Definition, hosts []events.HostFile) bool {
 // their groups.
 func Stored(c events.Contribution) Snapshot {
 	s := Snapshot{Checks: c.Checks, Hosts: c.Hosts, Off: c.Off, Recipients: c.AllRecipients(), Rotas: c.Rotas, Revoked: c.Revoked, Secrets: c.Secrets}
-	s.Pages, s.Logins, s.Cluster = c.Pages, c.Logins, c.Cluster
+	s.Pages, s.Logins, s.Cluster, s.Inbound = c.Pages, c.Logins, c.Cluster, c.Inbound
 	at := map[string]int{}
 	group := func(name string) *Group {
 		i, ok := at[name]

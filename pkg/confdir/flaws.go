@@ -30,6 +30,7 @@ func Flaws(c events.Catalog, nodes []string, sites int) Problems {
 	f.groups()
 	f.pages()
 	f.people()
+	f.inbound()
 	f.copies()
 	f.secretCopies()
 	f.secretsByName()
@@ -97,11 +98,11 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 	if message, remedy := missing(f.catalog, r.Address); message != "" {
 		f.report(file, message, remedy)
 	}
-	standsIn := f.standsIn(r.Address) || f.followsPage(r.Address)
+	standsIn := f.standsIn(r.Address) || f.followsPage(r.Address) || f.getsAlerts(r.Address) || f.anyHostMayCome() && !slices.Contains(r.Hosts, Off)
 	empty := f.emptyGroup(r.Hosts)
 	matched := func(key string, patterns []string, match func(pattern string, c events.Check) bool) {
 		for _, p := range patterns {
-			if p == Off {
+			if p == Off || f.anyHostMayCome() && events.GroupOf(p) == "" && invisibleIn(p) == "" {
 				continue
 			}
 			found := false

@@ -76,6 +76,9 @@ func usedRotas(c events.Catalog) map[string]bool {
 	for _, d := range c.Checks {
 		add(d.Recipients)
 	}
+	for _, in := range c.Inbound {
+		add(in.Recipients)
+	}
 	return used
 }
 

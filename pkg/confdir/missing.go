@@ -48,6 +48,14 @@ func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 			problems = append(problems, Problem{File: recipientFile(r.Address), Message: message, Remedy: remedy})
 		}
 	}
+	for _, in := range s.Inbound {
+		for _, r := range in.Recipients {
+			if message, remedy := missing(catalog, r); message != "" {
+				file := inboundFile(in.Name)
+				problems = append(problems, Problem{File: file, Line: lineWith(fsys, file, r), Message: "recipients: " + message, Remedy: remedy})
+			}
+		}
+	}
 	for _, r := range s.Rotas {
 		for _, p := range r.Everybody() {
 			if message, remedy := missing(catalog, p); message != "" {

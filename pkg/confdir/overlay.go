@@ -64,6 +64,7 @@ func (s Snapshot) With(copied Snapshot) Snapshot {
 func (s *Snapshot) overlayOthers(was, copied Snapshot) {
 	s.Recipients = overlaid(was.Recipients, copied.Recipients, func(r events.Recipient) string { return strings.ToLower(r.Address) })
 	s.Rotas = overlaid(was.Rotas, copied.Rotas, func(r events.Rota) string { return strings.ToLower(r.Name) })
+	s.Inbound = overlaid(was.Inbound, copied.Inbound, inboundName)
 	s.Revoked = overlaid(was.Revoked, copied.Revoked, events.Revocation.String)
 	s.Logins.People = overlaid(was.Logins.People, copied.Logins.People, func(p events.Person) string { return p.Name })
 	s.Logins.Provider, s.Cluster = cmp.Or(copied.Logins.Provider, was.Logins.Provider), cmp.Or(copied.Cluster, was.Cluster)

@@ -36,6 +36,7 @@ func Read(fsys fs.FS, d Defaults) (Snapshot, Problems) {
 		r.people()
 		r.provider()
 		r.cluster()
+		r.inbound()
 		r.hosts()
 		r.groups()
 		r.pages()

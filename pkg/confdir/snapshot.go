@@ -26,7 +26,7 @@ const (
 )
 
 // topNames are all of them.
-var topNames = []string{HostsDir, GroupsDir, StatusDir, AlertDir, OnCallDir, RevokedDir, SecretsDir, PeopleDir, LoginFile, ClusterFile, EditorsFile, NodesFile}
+var topNames = []string{HostsDir, GroupsDir, StatusDir, AlertDir, OnCallDir, RevokedDir, SecretsDir, PeopleDir, InboundDir, LoginFile, ClusterFile, EditorsFile, NodesFile}
 
 // Snapshot is the content of the directory.
 type Snapshot struct {
@@ -43,6 +43,7 @@ type Snapshot struct {
 	Values     map[string]events.SecretValue     // of Secrets; nil if there are none
 	Logins     events.Logins                     // people.d and login.yaml, whose client secret is among Secrets
 	Cluster    *events.Cluster                   // cluster.yaml, whose password is among Secrets; nil if there is none
+	Inbound    []events.Inbound                  // by name
 	Nodes      []string                          // "host:port" as net.JoinHostPort writes it, in the order of the file
 	Blank      []string                          // the empty ones of ".", hosts.d, groups.d, alert.d, the folders of both, oncall.d, secrets.d and nodes.txt; see Vanished
 }
@@ -50,7 +51,7 @@ type Snapshot struct {
 // Empty reports whether the directory has no checks, groups, recipients, rotas, revocations, secrets and files about hosts.
 func (s Snapshot) Empty() bool {
 	return len(s.Checks)+len(s.Hosts)+len(s.Off)+len(s.Groups)+len(s.Pages)+len(s.Recipients)+len(s.Rotas)+len(s.Revoked)+len(s.Secrets) == 0 &&
-		s.Logins.Empty() && s.Cluster == nil
+		s.Logins.Empty() && s.Cluster == nil && len(s.Inbound) == 0
 }
 
 func (s *Snapshot) sort() {
@@ -122,6 +123,7 @@ func Keep(old, fresh Snapshot, problems Problems) Snapshot {
 		Off:        slices.Clone(fresh.Off),
 		Groups:     keepGroups(old.Groups, fresh.Groups, problems),
 		Pages:      keepPages(old.Pages, fresh.Pages, problems),
+		Inbound:    keepInbound(old.Inbound, fresh.Inbound, problems),
 		Recipients: slices.Clone(fresh.Recipients),
 		Settings:   maps.Clone(fresh.Settings),
 		Rotas:      slices.Clone(fresh.Rotas),

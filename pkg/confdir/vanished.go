@@ -51,7 +51,10 @@ func Vanished(old, fresh Snapshot) (problems Problems) {
 	if slices.Contains(fresh.Blank, StatusDir) && len(old.Pages) > 1 {
 		report(StatusDir, events.Count(len(old.Pages), "status page"))
 	}
-	used := usedRotas(events.Merge([]events.Contribution{{Checks: fresh.Checks, Recipients: fresh.Recipients}}))
+	if slices.Contains(fresh.Blank, InboundDir) && len(old.Inbound) > 1 {
+		report(InboundDir, events.Count(len(old.Inbound), "sender"))
+	}
+	used := usedRotas(events.Merge([]events.Contribution{{Checks: fresh.Checks, Recipients: fresh.Recipients, Inbound: fresh.Inbound}}))
 	inUse := func(r events.Rota) bool { return used[strings.ToLower(r.Name)] }
 	if slices.Contains(fresh.Blank, OnCallDir) && (len(old.Rotas) > 1 || slices.ContainsFunc(old.Rotas, inUse)) {
 		report(OnCallDir, events.Count(len(old.Rotas), "rota"))

@@ -19,6 +19,7 @@ func (s Snapshot) Without(problems Problems) Snapshot {
 	maps.DeleteFunc(s.Values, func(name string, _ events.SecretValue) bool { return problems.Cover(SecretFile(name)) })
 	s.Logins.People = slices.DeleteFunc(slices.Clone(s.Logins.People), func(p events.Person) bool { return problems.Cover(PersonFile(p.Name)) })
 	s.Pages = slices.DeleteFunc(slices.Clone(s.Pages), func(p events.StatusPage) bool { return problems.coverPage(p.Name) })
+	s.Inbound = slices.DeleteFunc(slices.Clone(s.Inbound), func(in events.Inbound) bool { return problems.Cover(inboundFile(in.Name)) })
 	if problems.Cover(LoginFile) {
 		s.Logins.Provider = nil
 	}

@@ -119,7 +119,7 @@ func (l *lines) mapping(m *ast.MappingNode, known []string) []field {
 			remedy := "keys are " + strings.Join(known, ", ")
 			if meant := Nearest(f.key, known); meant != "" {
 				remedy = "did you mean " + meant + "?"
-			} else if l.secret && l.file != LoginFile && l.file != ClusterFile {
+			} else if l.secret && slices.Contains(known, "settings") {
 				remedy += "; what the channel needs belongs below settings"
 			}
 			l.report(f.line, "unknown key "+l.quoted(f.key), remedy)

@@ -102,7 +102,8 @@ const MaxInbound = 100
 type Inbound struct {
 	Name       string    `json:"name"`
 	Recipients []string  `json:"recipients,omitempty"` // empty: as alert.d says for the alert's host
-	Secret     string    `json:"secret,omitempty"`     // the name of the secret that is its key; empty: the key is derived
+	Secret     string    `json:"secret,omitempty"`     // the name of the secret that is its key
+	KeyHash    string    `json:"key_hash,omitempty"`   // of a key that stands in the file itself; without this and Secret, the key is derived
 	Expire     Millis    `json:"expire_ms,omitempty"`  // an alert that isn't repeated for so long ends; 0: the default of its format
 	Forever    bool      `json:"forever,omitempty"`    // no alert expires
 	Edited     time.Time `json:"edited"`
@@ -114,11 +115,18 @@ func (i *Inbound) Validate() error {
 	if len(i.Recipients) > MaxList {
 		return fmt.Errorf("recipients: %d of them, at most %d are allowed", len(i.Recipients), MaxList)
 	}
-	err := cmp.Or(ValidateTest(i.Name), validateText("secret", i.Secret, maxShortText), inRange("expire", i.Expire, 0, MaxRemind), validateTime("edited", i.Edited))
+	err := cmp.Or(ValidateTest(i.Name), validateText("secret", i.Secret, maxShortText), validateText("key_hash", i.KeyHash, maxShortText),
+		inRange("expire", i.Expire, 0, MaxRemind), validateTime("edited", i.Edited))
 	for _, r := range i.Recipients {
 		err = cmp.Or(err, validateStoredRecipient(r))
 	}
 	return err
+}
+
+// meaning returns what two copies of the file must agree on.
+func (i Inbound) meaning() Inbound {
+	i.Recipients, i.Edited, i.From = slices.Sorted(slices.Values(i.Recipients)), time.Time{}, ""
+	return i
 }
 
 func validateInbound(all []Inbound) error {

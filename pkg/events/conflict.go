@@ -38,6 +38,9 @@ func (c *Catalog) findConflicts(sorted []Contribution, recipients map[string]Rec
 		for _, p := range source.Logins.People {
 			c.conflictIf(!reflect.DeepEqual(people[p.Name].meaning(), p.meaning()), "people.d/"+p.Name, people[p.Name].From, source)
 		}
+		for _, in := range source.Inbound {
+			c.conflictIf(!reflect.DeepEqual(c.Inbound[in.Name].meaning(), in.meaning()), "inbound.d/"+in.Name, c.Inbound[in.Name].From, source)
+		}
 		if p, used := source.Logins.Provider, c.Logins.Provider; p != nil {
 			c.conflictIf(!reflect.DeepEqual(used.meaning(), p.meaning()), ProviderSecret, used.From, source)
 		}

@@ -47,6 +47,8 @@ const (
 
 	SubjectBeatsTell = "_dmonitor.beats.tell" // what a node knows about a heartbeat check; with a reply subject, each other node answers with what it knows
 	SubjectBeatsAsk  = "_dmonitor.beats.ask"  // a Check; each node answers with what it knows
+
+	SubjectInboundAsk = "_dmonitor.inbound.ask" // each node answers with its address, and with when it last heard each sender of alerts
 )
 
 // JetStream's API has two prefixes: JetStreamAPI for members and nodes, and OperatorAPI for the calls that operators may make. Operators
@@ -96,6 +98,7 @@ func operatorRequests() []string {
 		SubjectHealth,
 		SubjectStates,
 		SubjectBeatsAsk,
+		SubjectInboundAsk,
 		OperatorAPI + "DIRECT.GET." + StreamOutages,
 		OperatorAPI + "DIRECT.GET." + StreamTroubles,
 		OperatorAPI + "DIRECT.GET." + StreamDeliveries,

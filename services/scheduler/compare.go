@@ -69,6 +69,11 @@ func reflects(cat events.Catalog, c events.Contribution) bool {
 	if c.Logins.Provider != nil && cat.Logins.Provider == nil || c.Cluster != nil && cat.Cluster == nil {
 		return false
 	}
+	for _, in := range c.Inbound {
+		if _, ok := cat.Inbound[in.Name]; !ok {
+			return false
+		}
+	}
 	for _, s := range c.Secrets {
 		if _, ok := cat.Secrets[s.Name]; !ok {
 			return false

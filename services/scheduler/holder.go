@@ -56,6 +56,8 @@ func sourceOf(file string, c *events.Catalog) string {
 		if c.Cluster != nil {
 			return c.Cluster.From
 		}
+	case confdir.InboundDir:
+		return c.Inbound[name].From
 	case confdir.SecretsDir:
 		return c.Secrets[name].From
 	case confdir.PeopleDir:

@@ -111,6 +111,8 @@ func problemOf(dir string, p confdir.Problem, inForce events.Catalog) events.Pro
 		effect = "; nobody is notified of outages"
 	case top == confdir.HostsDir && err == nil && !runs:
 		effect = "; " + check.String() + " is not monitored"
+	case top == confdir.InboundDir && name != "" && inForce.Inbound[name].Name == "":
+		effect = "; its alerts are refused"
 	case top == confdir.PeopleDir && fallsToGroup(name, inForce.Logins):
 		effect = "; until it is corrected, a file with group may admit this person, perhaps with more rights"
 	}

@@ -418,7 +418,7 @@ type AuditEntry struct {
 	Detail *string `json:"detail,omitempty"`
 	Id     string  `json:"id"`
 
-	// Kind login, silence, ack, check, person, incident, recipient, rota, page, secret, cluster or source. Later versions may add kinds.
+	// Kind login, silence, ack, check, person, incident, recipient, rota, page, secret, cluster, sender or source. Later versions may add kinds.
 	Kind string  `json:"kind"`
 	Node *string `json:"node,omitempty"`
 
@@ -1086,7 +1086,7 @@ type ListAuditParams struct {
 	// By Only what this person did.
 	By *string `form:"by,omitempty" json:"by,omitempty"`
 
-	// Kind Only one kind: login, silence, ack, check, person, incident, recipient, rota, page, secret, cluster or source.
+	// Kind Only one kind: login, silence, ack, check, person, incident, recipient, rota, page, secret, cluster, sender or source.
 	Kind *string `form:"kind,omitempty" json:"kind,omitempty"`
 
 	// Since Only entries from this time on.

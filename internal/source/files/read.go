@@ -174,6 +174,8 @@ func HasSecret(name string, data []byte) bool {
 		return false
 	case confdir.GroupsDir:
 		return isHostList(name) && bytes.HasPrefix(data, []byte("#!")) // A script may log in somewhere.
+	case confdir.InboundDir: // Here the file has mode 0, so a key in it is no mistake.
+		return confdir.InboundKey(fstest.MapFS{name: {Data: data}}, rest).Reveal() != "" || len(data) > 0 && hasMistake(name, data)
 	case confdir.AlertDir:
 		channel, _, ofChannel := strings.Cut(rest, "/")
 		return len(data) > 0 && (ofChannel && channel != events.RotaChannel || hasMistake(name, data))

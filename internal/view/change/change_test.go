@@ -46,6 +46,7 @@ func folder() events.Contribution {
 		},
 		Cluster: &events.Cluster{SMTPURL: "smtp://hush@mail.example.com", Password: events.ClusterSecret, HTTPS: &events.HTTPS{}, Edited: edited},
 		Pages:   []events.StatusPage{{Name: "shop", Title: "Shop", Components: []events.Component{{Name: "Web", Checks: []string{"www"}}}, Edited: edited}},
+		Inbound: []events.Inbound{{Name: "prom", KeyHash: "hush", Edited: edited}},
 		Revoked: []events.Revocation{{Kind: events.CredentialOperator, Name: "bob", Before: edited}},
 		Hosts: []events.HostFile{
 			{Host: "mail", Address: "192.0.2.7", Edited: edited, Planned: edited, Windows: []events.Window{{From: edited, Until: now.Add(time.Hour)}}},
@@ -147,6 +148,7 @@ alert.d/slack/ops: removed; slack/ops is not notified any more
 oncall.d/ops: removed; rota/ops notifies nobody any more; on call today was ann@example.com
 login.yaml: removed; nobody can log in by single sign-on any more
 people.d/ann: removed; ann can't log in any more
+inbound.d/prom: removed; the alerts of prom are refused
 secrets.d/db: removed
 status.d/shop: removed; the status page shop is not served any more
 cluster.yaml: removed; nodes without DMONITOR_SMTP_URL lose their mail server

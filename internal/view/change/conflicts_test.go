@@ -48,6 +48,7 @@ func TestEveryFieldCountsOrIsKnownNotTo(t *testing.T) {
 		{"cluster.yaml", "Sealed", "", func(c *events.Contribution) any { return c.Cluster }},
 		{"cluster.yaml", "", "", func(c *events.Contribution) any { return c.Cluster.HTTPS }},
 		{"cluster.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[2] }},
+		{"inbound.d/prom", "Name", "", func(c *events.Contribution) any { return &c.Inbound[0] }},
 		{"secrets.d/db", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[0] }},
 		{"status.d/shop", "Name", "", func(c *events.Contribution) any { return &c.Pages[0] }},
 		{"status.d/shop", "", "", func(c *events.Contribution) any { return &c.Pages[0].Components[0] }},

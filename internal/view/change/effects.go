@@ -56,10 +56,15 @@ func checksOf(c *events.Catalog, r *events.Recipient) (n int) {
 	return n
 }
 
-// isNamed reports whether a check, a rota, a status page or another recipient names a recipient.
+// isNamed reports whether a check, a sender, a rota, a status page or another recipient names a recipient.
 func isNamed(c *events.Catalog, address string) bool {
 	for _, d := range c.Checks {
 		if has(d.Recipients, address) {
+			return true
+		}
+	}
+	for _, in := range c.Inbound {
+		if has(in.Recipients, address) {
 			return true
 		}
 	}
@@ -115,6 +120,8 @@ func StillAdmitted(l events.Logins, who string) string {
 
 func (p pair) secret(name string, action Action) []string {
 	switch {
+	case name == events.BeatSecret && len(sendersWith(p.after, "")) > 0:
+		return []string{"the addresses of heartbeat checks change", "the key changes for " + few(sendersWith(p.after, ""))}
 	case name == events.BeatSecret:
 		return []string{"the addresses of heartbeat checks change"}
 	case action == Added:
@@ -126,7 +133,7 @@ func (p pair) secret(name string, action Action) []string {
 			n++
 		}
 	}
-	var users []string
+	users := sendersWith(p.after, name)
 	if n > 0 {
 		users = append(users, events.Count(n, "check"))
 	}

@@ -19,6 +19,7 @@ const (
 	Recipient   Kind = "recipient"
 	Rota        Kind = "rota"
 	Person      Kind = "person" // also login.yaml
+	Sender      Kind = "sender"
 	Secret      Kind = "secret"
 	Page        Kind = "page"
 	Cluster     Kind = "cluster"
@@ -42,6 +43,7 @@ var kinds = []row{
 	{Recipient, []string{"Recipients"}, recipients, pair.recipient},
 	{Rota, []string{"Rotas"}, rotas, pair.rota},
 	{Person, []string{"Logins"}, people, pair.person},
+	{Sender, []string{"Inbound"}, senders, pair.sender},
 	{Secret, []string{"Secrets"}, secrets, pair.secret},
 	{Page, []string{"Pages"}, pages, pair.page},
 	{Cluster, []string{"Cluster"}, cluster, pair.cluster},
