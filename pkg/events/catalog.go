@@ -31,6 +31,9 @@ type Catalog struct {
 	Swaps    []Swap             // in the order in which they were made
 	Absences []Absence          // from people's files and from the cluster, the earliest first
 
+	// Alerts has checks that other tools or people report on. Merge leaves it nil: whoever reads events adds those that matter to them.
+	Alerts map[Check]Reported
+
 	FileConflicts []FileConflict // about all but the definitions of checks; sorted by file
 
 	definitions *definitions // shared by all copies of the catalog; nil: the caller made the catalog
@@ -234,21 +237,26 @@ func (c Catalog) Spelled(check Check) (spelled Check, ok bool) {
 	return spelled, ok
 }
 
-// Matching returns the checks that match a pattern (Groups.Match), sorted.
+// Matching returns the checks and the alerts that match a pattern (Groups.Match), sorted.
 func (c Catalog) Matching(pattern string) (all []Check) {
 	for check := range c.Checks {
 		if c.Groups.Match(pattern, check) {
 			all = append(all, check)
 		}
 	}
+	for check := range c.Alerts {
+		if c.Groups.Match(pattern, check) {
+			all = append(all, check)
+		}
+	}
 	slices.SortFunc(all, Check.Compare)
-	return all
+	return slices.Compact(all)
 }
 
 // RecipientsOf returns the recipients notified about a check, sorted, each once whatever its case. If the check names its own
 // recipients, only they are notified. Otherwise, and for a check that is no longer configured, alert.d decides.
 func (c Catalog) RecipientsOf(check Check) []string {
-	if d, ok := c.Checks[check]; ok && len(d.Recipients) > 0 {
+	if d, ok := c.Definition(check); ok && len(d.Recipients) > 0 {
 		seen := map[string]bool{}
 		return slices.DeleteFunc(slices.Sorted(slices.Values(d.Recipients)), func(r string) bool {
 			twice := seen[fold(r)]
@@ -268,7 +276,7 @@ func (c Catalog) RecipientsOf(check Check) []string {
 // RecipientSettings returns what the files in alert.d say about the recipients of a check, in the order of RecipientsOf. One without a file
 // has only its address.
 func (c Catalog) RecipientSettings(check Check) (all []Recipient) {
-	if d, ok := c.Checks[check]; !ok || len(d.Recipients) == 0 {
+	if d, ok := c.Definition(check); !ok || len(d.Recipients) == 0 {
 		for _, r := range c.Recipients {
 			if r.Wants(check) {
 				all = append(all, r)
@@ -315,7 +323,7 @@ func (c Catalog) InsteadOf(recipient string) []string {
 	return slices.DeleteFunc(others, func(o string) bool { return SameRecipient(o, recipient) })
 }
 
-// Everybody returns all addresses and channels that may be notified: the recipients in alert.d and those of checks, instead of each rota
+// Everybody returns all addresses and channels that may be notified: the recipients in alert.d and those of checks and alerts, instead of each rota
 // those in it, and instead of people their steps. They are sorted, each once whatever its case.
 func (c Catalog) Everybody() (all []string) {
 	add := func(recipients ...string) {
@@ -334,6 +342,12 @@ func (c Catalog) Everybody() (all []string) {
 	}
 	for _, d := range c.Checks {
 		add(d.Recipients...)
+	}
+	for _, a := range c.Alerts {
+		add(a.Recipients...)
+	}
+	for _, i := range c.Inbound {
+		add(i.Recipients...)
 	}
 	all = slices.DeleteFunc(all, func(r string) bool { _, is := c.PersonOf(r); return is })
 	for _, p := range c.Logins.People { // Anybody who has steps may take a turn.
@@ -374,14 +388,6 @@ func (c Catalog) Sorted() []Definition {
 	}
 	return all
 }
-
-// Defaults for a check whose file doesn't set the value.
-const (
-	DefaultInterval = time.Minute
-	DefaultTimeout  = 10 * time.Second
-	DefaultAgree    = 2
-	DefaultRemind   = 4 * time.Hour
-)
 
 func sortedKeys[V any](m map[string]V, keep func(V) bool) []string {
 	var out []string

@@ -20,7 +20,7 @@ type Notification struct {
 	Text      string            `json:"text"`  // the whole message, as plain text
 	Since     time.Time         `json:"since,omitzero"`
 	Votes     []NodeVote        `json:"votes,omitempty"`
-	Links     map[string]string `json:"links,omitempty"`    // by name: "page" is the outage on dmonitor's page, "runbook" the host's
+	Links     map[string]string `json:"links,omitempty"`    // by name: "page" is the outage on dmonitor's page, "runbook" the alert's or the host's, "graph" and "link" the alert's
 	Previous  string            `json:"previous,omitempty"` // the channel's reference for its first message about the outage
 	Recipient string            `json:"recipient"`          // CHANNEL/NAME
 	Subjects  []Subject         `json:"subjects"`
@@ -31,6 +31,9 @@ type Notification struct {
 	Acknowledge string `json:"acknowledge,omitempty"`
 	Answer      string `json:"-"`
 	Answered    int    `json:"-"`
+	// ReportedBy and Alert are those of the subject, if there is only one.
+	ReportedBy string `json:"reported_by,omitempty"`
+	Alert      *Alert `json:"alert,omitempty"`
 }
 
 // Subject is one outage, or one trouble of dmonitor itself, that a notification is about. A test notification has one subject, of the kind
@@ -56,4 +59,7 @@ type Subject struct {
 	// it, with which a channel's own buttons can do the same.
 	Acknowledge string `json:"acknowledge,omitempty"`
 	Answer      string `json:"-"`
+	// ReportedBy and Alert are set if another tool or a person has reported the outage.
+	ReportedBy string `json:"reported_by,omitempty"`
+	Alert      *Alert `json:"alert,omitempty"`
 }

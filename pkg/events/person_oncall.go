@@ -178,7 +178,9 @@ func (r Rota) With(swaps []Swap, absences []Absence) Rota {
 	return r
 }
 
-func (a *Absence) isOf(recipient string) bool { return strings.EqualFold(PersonName(recipient), a.Person) }
+func (a *Absence) isOf(recipient string) bool {
+	return strings.EqualFold(PersonName(recipient), a.Person)
+}
 
 // PersonName returns the NAME of a recipient person/NAME in lower case; empty for any other recipient.
 func PersonName(recipient string) string {

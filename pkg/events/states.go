@@ -43,6 +43,7 @@ type States struct {
 	People   []Person  `json:"people,omitempty"` // those who have steps, without their rights and logins
 	Swaps    []Swap    `json:"swaps,omitempty"`  // Rotas are without them
 	Absences []Absence `json:"absences,omitempty"`
+	Inbound  []Inbound `json:"inbound,omitempty"`
 }
 
 // DescribedCheck is the definition of a check, and what is known about its state.
@@ -84,7 +85,7 @@ func (s *States) Add(part *States) {
 	s.Present, s.Described, s.Listed = append(s.Present, part.Present...), append(s.Described, part.Described...), append(s.Listed, part.Listed...)
 	s.Hosts, s.Off, s.Recipients = append(s.Hosts, part.Hosts...), append(s.Off, part.Off...), append(s.Recipients, part.Recipients...)
 	s.Rotas, s.Conflicts, s.Dropped = append(s.Rotas, part.Rotas...), append(s.Conflicts, part.Conflicts...), append(s.Dropped, part.Dropped...)
-	s.FileConflicts = append(s.FileConflicts, part.FileConflicts...)
+	s.FileConflicts, s.Inbound = append(s.FileConflicts, part.FileConflicts...), append(s.Inbound, part.Inbound...)
 	s.People, s.Swaps, s.Absences = append(s.People, part.People...), append(s.Swaps, part.Swaps...), append(s.Absences, part.Absences...)
 	for state, n := range part.Others {
 		if s.Others == nil {
@@ -98,7 +99,17 @@ func (s *States) Add(part *States) {
 func (s *States) Catalog() Catalog {
 	c := Catalog{Checks: make(map[Check]Definition, len(s.Described)), Conflicts: s.Conflicts, FileConflicts: s.FileConflicts, Paused: s.Paused}
 	for i := range s.Described {
-		c.Checks[s.Described[i].Check] = s.Described[i].Definition
+		if d := &s.Described[i]; d.Outage != nil && d.Outage.Alert != nil {
+			c.AddAlert(d.Check, d.Outage.ReportedBy, d.Outage.Alert)
+		} else {
+			c.Checks[d.Check] = d.Definition
+		}
+	}
+	for _, i := range s.Inbound {
+		if c.Inbound == nil {
+			c.Inbound = map[string]Inbound{}
+		}
+		c.Inbound[i.Name] = i
 	}
 	for _, h := range s.Hosts {
 		if c.Hosts == nil {
@@ -140,6 +151,9 @@ func (s *States) Configure(c *Catalog, described []Check, at time.Time, listed b
 		if len(p.Steps) > 0 {
 			s.People = append(s.People, Person{Name: p.Name, Steps: p.Steps, Zone: p.Zone, Edited: p.Edited})
 		}
+	}
+	for _, i := range c.Inbound {
+		s.Inbound = append(s.Inbound, i)
 	}
 	added := map[string]bool{}
 	var add func(host string)

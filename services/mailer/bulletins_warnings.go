@@ -122,6 +122,9 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	if err != nil {
 		return time.Time{}, err
 	}
+	for i := range all {
+		c.AddAlert(all[i].Check, all[i].ReportedBy, all[i].Alert)
+	}
 	latest := sync.OnceValue(func() map[events.Check]string { return m.latestWarnings(ctx, all) })
 	var errs []error
 	for _, r := range recipients {

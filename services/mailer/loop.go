@@ -71,7 +71,8 @@ func (m *Mailer) decide(ctx context.Context) error {
 	defer close(m.ended)
 	m.running.Store(true)
 	s := outbox.New(outbox.Options{
-		Node: m.node, Server: m.mailRoute().server(m.node), Flapping: m.flapping, Timing: m.timing.Timing, Journal: m.journal.atStart, Traits: traits,
+		Node: m.node, Server: m.mailRoute().server(m.node), Flapping: m.flapping, Remind: m.remind,
+		Timing: m.timing.Timing, Journal: m.journal.atStart, Traits: traits,
 	}, time.Now())
 	tick, next := proc.NewTicker(time.Second), time.NewTimer(0)
 	defer tick.Stop()

@@ -56,6 +56,8 @@ type Options struct {
 	// Flapping is how many outages of one check within quiet.FlapsWithin count as flapping; 0: people are notified of each
 	// outage.
 	Flapping int
+	// Remind is how often people are reminded of an alert; 0: the default; negative: never.
+	Remind time.Duration
 	// Programs are the programs that notify people through other channels than mail.
 	Programs program.Options
 	// Settings returns what a channel needs to reach a recipient; nil: no recipient has any settings.
@@ -105,6 +107,7 @@ type Mailer struct {
 	config   string // Options.Config
 	key      key.Source
 	flapping int
+	remind   time.Duration
 	routes   *mailRoutes
 	timing   timing
 	log      zerolog.Logger
@@ -145,7 +148,8 @@ func New(o Options) (*Mailer, error) {
 
 func newMailer(b *bus.Bus, o Options, post *smtp.Client, t timing) *Mailer {
 	m := &Mailer{
-		bus: b, node: o.Node, config: o.Config, key: o.Key, flapping: o.Flapping, routes: newMailRoutes(o, post), timing: t, log: o.Log, began: time.Now(),
+		bus: b, node: o.Node, config: o.Config, key: o.Key, flapping: o.Flapping, remind: o.Remind,
+		routes: newMailRoutes(o, post), timing: t, log: o.Log, began: time.Now(),
 		loop: newLoop(), configured: make(chan struct{}, 1), warned: warned{complete: make(chan struct{})},
 		problems: o.Problems, metrics: newMetrics(o.Metrics),
 	}

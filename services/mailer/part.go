@@ -20,6 +20,7 @@ func Part(p *proc.Process) (proc.Part, error) {
 		SMTPURL: p.Env.SMTPURL, PasswordFile: p.Env.SMTPPassword, From: p.Env.MailFrom, Page: p.Env.HTTPURL, Key: p.Ring, Data: p.Env.Data, Metrics: p.Metrics,
 		Problems: p.Problems, Config: p.Env.Config,
 		Flapping: p.Env.Flapping,
+		Remind:   p.Env.Defaults().Remind,
 		Settings: p.ChannelSettings,
 		Programs: program.Options{
 			Dirs: child.Dirs(p.Env.Config, p.Env.Plugins...), Limits: p.Env.Limits(child.DefaultLimits(child.MachineMemory(), 0)),

@@ -25,8 +25,12 @@ func (m *Mailer) remindOfTurns(ctx context.Context, now time.Time, c events.Cata
 	if last, err := m.bus.LastOutages(ctx); err == nil {
 		var open []string
 		for check, o := range last {
-			if _, configured := c.Checks[check]; configured && o.Event == events.Opened {
+			switch _, configured := c.Checks[check]; {
+			case o.Event != events.Opened:
+			case configured:
 				open = append(open, check.String())
+			case o.Alert != nil:
+				open = append(open, check.Host+": "+strings.Join(strings.Fields(o.Alert.TitleOr(check.Test)), " "))
 			}
 		}
 		down = "\n" + listDown(open)

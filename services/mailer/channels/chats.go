@@ -20,8 +20,15 @@ var mattermost = service{
 var rocketchat = service{
 	example: "https://chat.example.com/hooks/...",
 	success: []string{"success=true"},
-	send:    textWebhook(markdown("*~`", inCharacters, 4900)), // It accepts 5000, unless Message_MaxAllowedSize says otherwise.
+	send:    textWebhook(rocketMarkup),
 }
+
+var rocketMarkup = func() markup {
+	m := markdown("*~`", inCharacters, 4900) // It accepts 5000, unless Message_MaxAllowedSize says otherwise.
+	escape := m.escape
+	m.escape = func(s string) string { return unlinked.Replace(escape(s)) }
+	return m
+}()
 
 // textWebhook sends an object that has only a text.
 func textWebhook(m markup) func(context.Context, *call) (string, *Failure) {

@@ -119,7 +119,7 @@ var pagerduty = service{
 			if change == trigger {
 				event["payload"], event["client"] = c.pagerdutyPayload(i.Subject), "dmonitor"
 				links := []object{}
-				for _, name := range []string{"page", "runbook"} {
+				for _, name := range linkNames {
 					if to := c.Links[name]; to != "" {
 						links = append(links, object{"href": to, "text": name})
 					}

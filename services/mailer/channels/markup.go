@@ -22,6 +22,9 @@ const (
 	minCode  = 80 // less isn't worth showing
 )
 
+// linkNames are the links that a notification may have, in the order in which they are shown.
+var linkNames = []string{"page", "runbook", "graph", "link"}
+
 // write formats the message. If brief, it is only the title.
 func (m markup) write(c *call, brief bool) string {
 	title := m.title(c)
@@ -56,7 +59,7 @@ func (m markup) body(c *call, most int) string {
 		details = a.removeFrom(details) // Nobody can click it there.
 	}
 	var links []string
-	for _, name := range []string{"page", "runbook"} {
+	for _, name := range linkNames {
 		if to := c.Links[name]; to != "" {
 			links = append(links, m.link(safeURL.Replace(to), name))
 		}
@@ -102,6 +105,9 @@ var safeURL = strings.NewReplacer(" ", "%20", "<", "%3C", ">", "%3E", "(", "%28"
 
 // fence escapes text between ``` and ```.
 var fence = strings.NewReplacer("`", "`"+invisible)
+
+// unlinked keeps a text from becoming a link under another name, where a backslash doesn't.
+var unlinked = strings.NewReplacer("]", "]"+invisible, "<", "<"+invisible)
 
 // markdown is for services that understand it with a backslash before special characters. Those that matter only at the beginning of
 // a line, or in pairs around a word, stay as they are: phones show the backslashes in their list of notifications.

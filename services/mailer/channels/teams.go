@@ -22,7 +22,8 @@ var teams = service{
 const (
 	teamsText    = 10000
 	teamsLines   = 100
-	teamsButtons = 4 // that acknowledge; Teams shows six, and two are for the page and the runbook
+	teamsActions = 6 // that Teams shows
+	teamsButtons = 4 // that acknowledge; two more are for the page and the runbook
 )
 
 func sendTeams(ctx context.Context, c *call) (string, *Failure) {
@@ -45,8 +46,8 @@ func sendTeams(ctx context.Context, c *call) (string, *Failure) {
 			body = append(body, line(text, object{}))
 		}
 	}
-	for _, name := range []string{"page", "runbook"} {
-		if to := c.Links[name]; to != "" {
+	for _, name := range linkNames {
+		if to := c.Links[name]; to != "" && len(actions) < teamsActions {
 			actions = append(actions, object{"type": "Action.OpenUrl", "title": name, "url": to})
 		}
 	}

@@ -25,7 +25,7 @@ var zulip = service{
 // Zulip accepts 10000 characters, and 60 for a topic. A backslash escapes nothing.
 var zulipMarkup = func() markup {
 	m := markdown("", inCharacters, 9900)
-	m.escape = fence.Replace
+	m.escape = func(s string) string { return unlinked.Replace(fence.Replace(s)) }
 	return m
 }()
 
@@ -34,7 +34,7 @@ func sendZulip(ctx context.Context, c *call) (string, *Failure) {
 	if topic == "" {
 		topic = "dmonitor"
 		if c.Host != "" {
-			topic = c.Test + " on " + c.Host
+			topic = oneLine(c.Alert.TitleOr(c.Test)) + " on " + c.Host
 		}
 	}
 	_, f := c.do(ctx, request{url: c.at("api/v1/messages"), header: basic(c.values["email"], c.values["key"]), body: form(

@@ -94,7 +94,7 @@ func Write(all []Finding, from, until time.Time, zone *time.Location, onlyNew bo
 	}
 	title = "Warnings: " + strings.Join(counts, ", ")
 	if len(news) == 1 && len(counts) == 1 {
-		title = "Warning: " + news[0].Check.String()
+		title = "Warning: " + news[0].name()
 	}
 	var b strings.Builder
 	b.WriteString("Nobody has to get up for these, but somebody should look at them.\n")
@@ -107,13 +107,47 @@ func Write(all []Finding, from, until time.Time, zone *time.Location, onlyNew bo
 
 // text returns the first line of what is reported.
 func (f *Finding) text() string {
+	if f.Alert != nil {
+		about, _, _ := strings.Cut(strings.TrimSpace(f.Alert.Description), "\n")
+		return strings.TrimSuffix("reported by "+oneLine(f.ReportedBy)+": "+oneLine(about), ": ")
+	}
 	first, _, _ := strings.Cut(strings.TrimSpace(cmp.Or(f.Now, f.Output)), "\n")
-	return events.Cut(strings.Join(strings.Fields(first), " "), mostText)
+	return oneLine(first)
+}
+
+func oneLine(s string) string { return events.Cut(strings.Join(strings.Fields(s), " "), mostText) }
+
+// name returns the check, or the host and the title of an alert.
+func (f *Finding) name() string {
+	if f.Alert != nil {
+		return f.Host + ": " + oneLine(f.Alert.TitleOr(f.Test))
+	}
+	return f.Check.String()
+}
+
+// writeLinks writes the labels and the links of an alert.
+func (f *Finding) writeLinks(b *strings.Builder) {
+	if f.Alert == nil {
+		return
+	}
+	var labels []string
+	for _, l := range f.Alert.Labels {
+		labels = append(labels, l.Name+"="+l.Value)
+	}
+	if len(labels) > 0 {
+		fmt.Fprintf(b, "      %s\n", oneLine(strings.Join(labels, ", ")))
+	}
+	for _, l := range f.Alert.Links {
+		if len(l.URL) <= mostLink {
+			fmt.Fprintf(b, "      %s: %s\n", oneLine(l.Text), l.URL)
+		}
+	}
 }
 
 // Bounds of a digest, so that it stays a short text.
 const (
 	mostText  = 160 // bytes of an output
+	mostLink  = 300 // bytes of an address
 	mostNames = 5   // checks with the same warning
 	mostLines = 100 // different warnings in a section
 )
@@ -144,7 +178,7 @@ func group(all []Finding) (groups []*same) {
 		if len(f.Texts) > 0 {
 			reason = f.Texts[len(f.Texts)-1]
 		}
-		key := f.Test + "\n" + reason + "\n" + expiry.FindString(f.text())
+		key := f.Alert.TitleOr(f.Test) + "\n" + reason + "\n" + expiry.FindString(f.text())
 		if by[key] == nil {
 			by[key] = &same{}
 			groups = append(groups, by[key])
@@ -180,10 +214,11 @@ func section(b *strings.Builder, heading string, all []Finding, zone *time.Locat
 		first := s.all[0]
 		since := slices.MinFunc(s.all, func(a, b Finding) int { return a.Since.Compare(b.Since) }).Since
 		if len(s.all) == 1 {
-			fmt.Fprintf(b, "  %s  %s\n      since %s\n", first.Check, first.text(), Day(since, zone))
+			fmt.Fprintf(b, "  %s  %s\n      since %s\n", first.name(), first.text(), Day(since, zone))
+			first.writeLinks(b)
 			continue
 		}
-		fmt.Fprintf(b, "  The same %s warning on %d hosts: %s\n      %s; since %s\n", first.Test, len(s.all), first.text(), names(s.all), Day(since, zone))
+		fmt.Fprintf(b, "  The same %s warning on %d hosts: %s\n      %s; since %s\n", oneLine(first.Alert.TitleOr(first.Test)), len(s.all), first.text(), names(s.all), Day(since, zone))
 	}
 }
 

@@ -156,7 +156,7 @@ func (f *Finding) title() string {
 	if f.Kind == events.FindingPartial {
 		return "Down for one node only: " + f.Check.String()
 	}
-	return "Warning: " + f.Check.String()
+	return "Warning: " + f.name()
 }
 
 func ending(in *events.WarningIncident, byID map[string]*Finding) events.Bulletin {
@@ -169,8 +169,11 @@ func ending(in *events.WarningIncident, byID map[string]*Finding) events.Bulleti
 	}
 	f := byID[in.Findings[0]]
 	b.Title, b.Text = f.title()+" has ended", fmt.Sprintf("The nodes no longer report this about %s.\n", f.Check)
+	if f.Alert != nil {
+		b.Text = fmt.Sprintf("The alert of %s has ended.\n", oneLine(f.ReportedBy))
+	}
 	if f.Down {
-		b.Text = fmt.Sprintf("%s is DOWN now. The outage takes the place of this incident.\n", f.Check)
+		b.Text = fmt.Sprintf("%s is DOWN now. The outage takes the place of this incident.\n", f.name())
 	}
 	return b
 }

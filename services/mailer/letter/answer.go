@@ -73,7 +73,7 @@ func answers(lines []*outageLine, o Options) (ask string, out []fact) {
 	}
 	for _, x := range lines {
 		if to := o.answerPage(x.answer(o)); to != "" && len(out) < maxAnswers {
-			out = append(out, fact{x.check, to})
+			out = append(out, fact{x.name, to})
 		}
 	}
 	return "To acknowledge an outage and stop its reminders:", out

@@ -37,6 +37,9 @@ func withoutOutput(n events.Notice) events.Notice {
 	for i := range n.Outage.Votes {
 		n.Outage.Votes[i].Output = ""
 	}
+	if a := n.Outage.Alert; a != nil {
+		n.Outage.Alert = &events.Alert{Title: a.Title, Manual: a.Manual}
+	}
 	if n.Trouble != nil {
 		t := *n.Trouble
 		t.Reason, t.Checks = "", slices.Clone(t.Checks)

@@ -13,7 +13,7 @@ import (
 // delivered after all: the mailer that sent it may have died before it could record that.
 func writeEnded(opened, closed Item, o Options) Letter {
 	o.Attempt, o.Failure, o.Closed, o.Removed = opened.Attempt, opened.Failure, closed.Outage.Time, closed.Outage.Event == events.Removed
-	opened.Outage.Gap = closed.Outage.Gap
+	opened.Outage.Gap, o.whyRemoved = closed.Outage.Gap, closed.Outage.Reason
 	if o.Failure == "" {
 		o.Failure = closed.Failure
 	}
@@ -43,7 +43,7 @@ func (v *view) describeEnded(n events.Notice, o Options) {
 		v.InBrief = "late: " + why
 	}
 	by := ""
-	if len(ev.Votes) > 0 { // Otherwise only its end could be read.
+	if len(ev.Votes) > 0 || ev.Alert != nil { // Otherwise only its end could be read.
 		by = ", reported by " + v.reporters(ev, events.Down)
 	}
 	v.Sentences = []string{

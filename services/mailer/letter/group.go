@@ -94,10 +94,13 @@ func WriteGroup(items []Item, o Options) Letter {
 		Title: title, tone: toneOfAll(lines), Heading: "Each outage, with the output of a node that reports DOWN:",
 		Sentences: []string{news},
 		Asides:    slices.Concat(corrects(o), because(notices...), uncommitted(o), cutShort(o), instead(notices...), lateGroup(items, o)),
-		Notes:     notes(items),
+		Notes:     append(notes(items), alertNotes(lines)...),
 		Page:      pageOfAll(o.Page, lines),
 		Commands:  []string{"dmonitor status", "dmonitor outages"},
 		Foot:      "dmonitor; notifications that come within seconds are sent in one " + o.message(),
+	}
+	if slices.ContainsFunc(lines, func(x *outageLine) bool { return x.alert }) {
+		s.Heading = "Each outage, and who reports it:"
 	}
 	s.Ask, s.Answers = answers(lines, o)
 	if o.Host != nil && o.Host.ack(lines) != "" {
@@ -147,14 +150,16 @@ func groupNews(lines []*outageLine) string {
 		}
 	}
 	if down == 0 {
-		return "None of these checks is DOWN any more."
+		return "None of these " + strings.TrimSuffix(kinds(checks), "s") + "s is DOWN any more."
 	}
-	return fmt.Sprintf("%s: %d of %d %s; the first outage began at %s.", state, down, len(checks), events.Plural(len(checks), "check"), stamp(since))
+	return fmt.Sprintf("%s: %d of %d %s; the first outage began at %s.", state, down, len(checks), kinds(checks), stamp(since))
 }
 
 // outageLine is what a letter says about one outage of several.
 type outageLine struct {
 	check, outage  string
+	name           string // for people
+	alert          bool
 	at             time.Time // of the first event
 	opened, closed *events.Outage
 	ended          time.Time // when the outage ended, if no notice in the letter says so
@@ -173,7 +178,7 @@ func fold(items []Item) []*outageLine {
 		ev := &items[i].Outage
 		x := by[ev.Outage]
 		if x == nil {
-			x = &outageLine{check: cleanName(ev.Check.String()), outage: ev.Outage, at: ev.Time}
+			x = &outageLine{check: cleanName(ev.Check.String()), outage: ev.Outage, name: nameOf(ev), alert: ev.Alert != nil, at: ev.Time}
 			by[ev.Outage] = x
 			all = append(all, x)
 		}
@@ -244,7 +249,7 @@ func (x *outageLine) row() []string {
 }
 
 func (x *outageLine) news() []string {
-	r := []string{x.check, x.state()}
+	r := []string{x.name, x.state()}
 	switch x.state() {
 	case "STEADY":
 		return append(r, "up since "+stamp(x.closed.Time), events.Cut(line(x.remark.Reason), maxFirstLine))
@@ -252,7 +257,12 @@ func (x *outageLine) news() []string {
 		return append(r, "for "+events.Span(x.remark.Time.Sub(x.opened.Opened)), "since "+stamp(x.opened.Opened), events.Cut(line(x.remark.Reason), maxFirstLine)+outputOf(x.opened))
 	}
 	up := ", up since "
-	if x.removed {
+	switch {
+	case x.removed && x.alert && x.closed != nil:
+		up = "; " + unresolved(x.closed.Reason) + ", at "
+	case x.removed && x.alert:
+		up = "; " + unresolved("") + ", at "
+	case x.removed:
 		up = ", removed from the configuration at "
 	}
 	switch {
@@ -267,7 +277,11 @@ func (x *outageLine) news() []string {
 		return append(r, "was down for "+events.Span(x.ended.Sub(x.opened.Opened)), "since "+stamp(x.opened.Time)+up+stamp(x.ended)+outputOf(x.opened))
 	}
 	v := view{ShowSite: events.HaveSites(x.opened.Votes)}
-	return append(r, v.reporters(*x.opened, events.Down), "since "+stamp(x.opened.Time)+outputOf(x.opened))
+	who := v.reporters(*x.opened, events.Down)
+	if x.alert {
+		who = "reported by " + who
+	}
+	return append(r, who, "since "+stamp(x.opened.Time)+outputOf(x.opened))
 }
 
 func gapOf(o *events.Outage) string {
@@ -285,8 +299,11 @@ func outputOf(o *events.Outage) string {
 	return ""
 }
 
-// firstOutput returns the first line of output of a node that reports DOWN; empty if there is none.
+// firstOutput returns the first line of output of a node that reports DOWN, or of an alert's description; empty if there is none.
 func firstOutput(o events.Outage) string {
+	if o.Alert != nil {
+		return firstLineOf(o.Alert.Description)
+	}
 	for _, v := range o.Votes {
 		if v.Vote != events.Down {
 			continue
@@ -307,11 +324,11 @@ func firstLineOf(output string) string {
 // more".
 func groupTitle(lines []*outageLine, end string) string {
 	checks := latest(lines)
-	front, back := fmt.Sprintf("%s %s: ", countStates(checks), events.Plural(len(checks), "check")), end
+	front, back := fmt.Sprintf("%s %s: ", countStates(checks), kinds(checks)), end
 	if more := len(checks) - 1; more > 0 {
 		back = fmt.Sprintf(" and %d more", more) + end
 	}
-	return events.Cut(front+shorten(checks[0].check, max(maxSubject-len(front)-len(back), 10))+back, maxSubject)
+	return events.Cut(front+shorten(checks[0].name, max(maxSubject-len(front)-len(back), 10))+back, maxSubject)
 }
 
 // countStates returns how many checks are in each state: "DOWN 3, UP 1".

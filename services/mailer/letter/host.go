@@ -2,6 +2,7 @@ package letter
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -13,13 +14,14 @@ import (
 type Host struct {
 	Name    string
 	Checks  int          // of which the recipient is notified
-	Down    []HostOutage // the open outages of these checks, also those of which the letter says nothing else
+	Down    []HostOutage // the open outages of these checks and of alerts, also those of which the letter says nothing else
 	Running bool         // the other checks are being run, because this is the first outage
 }
 
 // HostOutage is an open outage of one of the host's checks.
 type HostOutage struct {
 	Test, Outage string
+	Title        string // of an alert; empty: it is a check
 	Opened       time.Time
 	Acknowledged bool
 }
@@ -61,14 +63,41 @@ func (h *Host) beginsWith(n events.Notice) bool {
 	return n.Due.IsZero() && n.Instead == "" && n.Waited == nil && !slices.ContainsFunc(h.Down, earlier)
 }
 
-// others returns the tests that are DOWN, except one.
-func (h *Host) others(test string) (tests []string) {
-	for _, x := range h.Down {
-		if x.Test != test {
-			tests = append(tests, cleanName(x.Test))
+// name returns the test, or the title of an alert in quotes.
+func (x HostOutage) name() string {
+	if x.Title != "" {
+		return `"` + brief(x.Title) + `"`
+	}
+	return cleanName(x.Test)
+}
+
+// namesOf returns the names of outages, the checks first, and how many are checks.
+func namesOf(down []HostOutage) (names []string, checks int) {
+	var alerts []string
+	for _, x := range down {
+		if x.Title == "" {
+			names = append(names, x.name())
+		} else {
+			alerts = append(alerts, x.name())
 		}
 	}
-	return tests
+	return append(names, alerts...), len(names)
+}
+
+// count says how much is down: "5 of 7 checks", "2 alerts", or both.
+func (h *Host) count(down []HostOutage) string {
+	_, checks := namesOf(down)
+	own, alerts := fmt.Sprintf("%d of %d checks", checks, max(h.Checks, checks)), events.Count(len(down)-checks, "alert")
+	switch {
+	case checks == len(down):
+		return own
+	case checks == 0:
+		return alerts
+	case h.Checks < 2:
+		return events.Count(checks, "check") + " and " + alerts
+	default:
+		return own + " and " + alerts
+	}
 }
 
 // describe says how the host's other checks are, in a letter about one of them.
@@ -76,9 +105,9 @@ func (h *Host) describe(n events.Notice, ended bool) []string {
 	if h == nil || n.Remark != nil {
 		return nil
 	}
-	others := h.others(n.Outage.Test)
+	others, checks := namesOf(slices.DeleteFunc(slices.Clone(h.Down), func(x HostOutage) bool { return x.Test == n.Outage.Test }))
 	also := fmt.Sprintf("Also DOWN on %s: %s.", cleanName(h.Name), list(others))
-	running := h.Checks - len(others) - 1
+	running := h.Checks - checks - 1
 	switch {
 	case ended && len(others) > 0:
 		return []string{fmt.Sprintf("Still DOWN on %s: %s.", cleanName(h.Name), list(others))}
@@ -110,35 +139,39 @@ func isOrAre(n int) string {
 	return "are"
 }
 
-// down returns the tests of the host that are DOWN, as the lines of a letter and what else is known say, and whether the letter says
+// down returns what is DOWN on the host, as the lines of a letter and what else is known say, and whether the letter says
 // so of one for the first time.
-func (h *Host) down(lines []*outageLine) (tests []string, news bool) {
-	at := map[string]bool{}
+func (h *Host) down(lines []*outageLine) (all []HostOutage, news bool) {
+	at := map[string]HostOutage{}
 	for _, x := range h.Down {
-		at[cleanName(x.Test)] = true
+		at[cleanName(x.Test)] = x
 	}
 	for _, x := range latest(lines) {
 		_, test, _ := strings.Cut(x.check, "/")
 		again := func(o HostOutage) bool { return cleanName(o.Test) == test && o.Outage != x.outage }
-		at[test] = !x.hasEnded() || slices.ContainsFunc(h.Down, again)
+		switch {
+		case !x.hasEnded() && x.alert:
+			at[test] = HostOutage{Test: test, Title: x.opened.Alert.TitleOr(test)}
+		case !x.hasEnded():
+			at[test] = HostOutage{Test: test}
+		case !slices.ContainsFunc(h.Down, again):
+			delete(at, test)
+		}
 		news = news || !x.hasEnded()
 	}
-	for test, down := range at {
-		if down {
-			tests = append(tests, test)
-		}
+	for _, test := range slices.Sorted(maps.Keys(at)) {
+		all = append(all, at[test])
 	}
-	slices.Sort(tests)
-	return tests, news
+	return all, news
 }
 
 // title returns the subject of a letter about several checks of the host: "DOWN 5 of 7 checks on www.example.com".
 func (h *Host) title(lines []*outageLine, end string) string {
 	down, news := h.down(lines)
-	front := countStates(latest(lines)) + " " + events.Plural(len(latest(lines)), "check") + " on "
+	front := countStates(latest(lines)) + " " + kinds(latest(lines)) + " on "
 	switch {
 	case news:
-		front = fmt.Sprintf("DOWN %d of %d checks on ", len(down), max(h.Checks, len(down)))
+		front = "DOWN " + h.count(down) + " on "
 	case len(down) > 0:
 		end = fmt.Sprintf(", %d still DOWN", len(down)) + end
 	}
@@ -155,7 +188,8 @@ func (h *Host) news(lines []*outageLine) string {
 	if len(down) == 0 {
 		return fmt.Sprintf("No check of %s is DOWN any more.", cleanName(h.Name))
 	}
-	return fmt.Sprintf("%s: %d of %d checks %s %sDOWN (%s).", cleanName(h.Name), len(down), max(h.Checks, len(down)), isOrAre(len(down)), still, list(down))
+	names, _ := namesOf(down)
+	return fmt.Sprintf("%s: %s %s %sDOWN (%s).", cleanName(h.Name), h.count(down), isOrAre(len(down)), still, list(names))
 }
 
 // ack returns the command that acknowledges all outages of the host; empty if there are none, or for an odd name.

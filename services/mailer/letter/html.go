@@ -88,6 +88,9 @@ func (b *bulletin) html() string { return render("bulletin.html", b) }
 // Banner says what happened to which check.
 func (v *view) Banner() banner {
 	b := banner{Tone: toneOf(v.State), State: v.State, Title: v.Test + " on " + v.Host, Lead: v.InBrief}
+	if v.Alert != nil {
+		b.Title = v.Alert.Title + " on " + v.Host
+	}
 	if v.When != "" {
 		b.Lead = strings.TrimSpace(v.When) + ", " + b.Lead
 	}
@@ -105,6 +108,8 @@ func (v *view) Cells() []row {
 // Button returns the one thing to click: it acknowledges the outage, or else opens the page. Its Value is empty if there is neither.
 func (v *view) Button() fact {
 	switch {
+	case v.AckPage == "" && v.Alert != nil:
+		return fact{"Open the alert", v.Page}
 	case v.AckPage == "":
 		return fact{"Open the check", v.Page}
 	case v.AckAll > 0:

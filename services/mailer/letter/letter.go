@@ -4,7 +4,7 @@
 // Guarantees, whatever a plugin, a note or a mail server has said:
 //
 //   - The first 80 bytes of the subject say what happened, where, and how many nodes report it. The subject is shortened to
-//     them; the body has the full names.
+//     them; the body has the full names. Only the title of an alert may make it longer.
 //   - No value of a header holds a line break or another control character. Everything is valid UTF-8.
 //   - Control characters and those that reorder or hide text are shown as marks and have no effect.
 //   - No line of the text is longer than 998 bytes (RFC 5322, section 2.1.1), and text from outside is indented, so that
@@ -50,6 +50,7 @@ type Options struct {
 
 	acknowledged *events.Remark // as in Item
 	correction   bool           // likewise
+	whyRemoved   string         // the reason in the event that ended the outage; empty if that isn't known
 }
 
 // message is what the letter calls itself.
@@ -106,9 +107,12 @@ func Write(n events.Notice, o Options) Letter {
 		l.InReplyTo = messageID(events.NoticeID(n.Remark.Outage, events.Opened, n.Recipient))
 	}
 	l.Extra = append(l.Extra, Header{headerCheck, line(n.Outage.Check.String())}, Header{headerEvent, line(event)})
+	if n.Outage.Alert != nil {
+		l.Extra = append(l.Extra, Header{headerSender, sender(&n.Outage)})
+	}
 	v := newView(n, o)
 	if o.Detail == Bare {
-		news := v.State + " " + v.Test + " on " + v.Host
+		news := v.State + " " + cleanName(n.Outage.Test) + " on " + v.Host
 		return l.bare(news, news)
 	}
 	l.Subject = v.subject()
@@ -121,6 +125,7 @@ func Write(n events.Notice, o Options) Letter {
 const (
 	headerCheck   = "X-Dmonitor-Check"
 	headerEvent   = "X-Dmonitor-Event"
+	headerSender  = "X-Dmonitor-Reported-By"
 	headerTrouble = "X-Dmonitor-Trouble"
 )
 

@@ -12,6 +12,7 @@ type note struct {
 	Heading string
 	Lines   []string
 	Link    string // of a runbook, instead of lines
+	Links   []fact // of an alert
 }
 
 // notes returns all runbooks, then the notes of the checks, then those of the hosts. One that several have appears once, with their names.

@@ -61,8 +61,8 @@ func Notify(items []Item, o Options, previous map[string]string) events.Notifica
 	}
 	n.Outage, n.Host, n.Test, n.Since, n.Previous = first.Outage, first.Host, first.Test, first.Since, first.Previous
 	if about := items[0]; about.Trouble == nil && about.Bulletin == nil { // If the outage has ended, too, people want to know why it began.
-		n.Votes = about.Outage.Votes
-		n.Links = links(PageOf(o.Page, about.Outage.Check), line(about.Runbook))
+		n.Votes, n.Links = about.Outage.Votes, linksOf(o.Page, &about.Notice)
+		n.ReportedBy, n.Alert = first.ReportedBy, first.Alert
 	}
 	return n
 }
@@ -123,6 +123,7 @@ func outageSubject(x *outageLine, o Options, several bool) events.Subject {
 		Kind: string(last.Event), Outage: x.outage, Host: cleanName(last.Host), Test: cleanName(last.Test),
 		State: x.state(), Title: own.Subject, Since: last.Opened, Ends: x.hasEnded(), Answer: x.answer(o),
 		Acknowledged: x.acknowledged != nil && x.acknowledged.Ends.IsZero(), // An incident manager can't take it back.
+		ReportedBy:   last.ReportedBy, Alert: last.Alert,
 	}
 	s.Acknowledge = o.answerPage(s.Answer)
 	if x.remark != nil {
@@ -131,7 +132,7 @@ func outageSubject(x *outageLine, o Options, several bool) events.Subject {
 		s.Kind = string(events.Acknowledged)
 	}
 	if several {
-		s.Text, s.Links = own.Text, links(PageOf(o.Page, last.Check), line(x.items[len(x.items)-1].Runbook))
+		s.Text, s.Links = own.Text, linksOf(o.Page, &x.items[len(x.items)-1].Notice)
 	}
 	return s
 }

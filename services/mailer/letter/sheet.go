@@ -57,6 +57,9 @@ func (s *sheet) text() string {
 		put("", wrap(n.Heading, width)...)
 		putPage(&b, n.Link)
 		put(indent, n.Lines...)
+		for _, l := range n.Links {
+			put(indent, l.Name+":", inText(l.Value))
+		}
 	}
 	if len(s.Commands) > 0 {
 		put("", "", "For details:")

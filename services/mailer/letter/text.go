@@ -17,6 +17,9 @@ func (v *view) text() string {
 	put := func(prefix string, lines ...string) { putLines(&b, prefix, lines) }
 	put("", wrap(strings.Join(v.Sentences, " "), width)...)
 	putAsides(&b, v.Asides)
+	if v.Alert != nil {
+		v.Alert.write(put)
+	}
 	if len(v.Facts)+len(v.Note)+len(v.HostNote) > 0 {
 		put("", "")
 	}
@@ -43,7 +46,7 @@ func (v *view) text() string {
 	put("", "", "For details:")
 	putPage(&b, v.Page)
 	put(indent, v.Commands...)
-	if v.State != stateRemoved { // Nobody voted.
+	if v.State != stateRemoved && v.Alert == nil { // Nobody voted.
 		put("", "", "Result of each node:", "")
 		v.table(put)
 	}

@@ -37,8 +37,9 @@ type view struct {
 	When       string // of an outage that has ended: " 02:10–03:05"
 	InBrief    string // how many nodes report it, or how long it was down
 	Sentences  []string
-	Asides     []string // what is odd about this letter, such as that it is late
-	Facts      []fact   // why it happened, and the runbook
+	Asides     []string   // what is odd about this letter, such as that it is late
+	Facts      []fact     // why it happened, and the runbook
+	Alert      *alertView // nil: nodes run the check
 	Note       []string
 	HostNote   []string
 	Ack        string // the command that acknowledges the outage; empty: there is nothing to acknowledge
@@ -65,6 +66,9 @@ type row struct {
 func newView(n events.Notice, o Options) view {
 	ev := n.Outage
 	v := view{Test: cleanName(ev.Test), Host: cleanName(ev.Host), ShowSite: events.HaveSites(ev.Votes), removed: o.Removed}
+	if v.Alert = newAlertView(&ev); v.Alert != nil {
+		v.Test = `"` + v.Alert.Title + `"`
+	}
 	switch {
 	case n.Remark == nil && ev.Event == events.Opened && !o.Closed.IsZero() && !o.Removed:
 		v.describeEnded(n, o)
@@ -89,7 +93,7 @@ func newView(n events.Notice, o Options) view {
 	if o.Uncommitted != "" {
 		v.InBrief += ", " + withoutMajority
 	}
-	if output := firstOutput(ev); ev.Event == events.Opened && output != "" { // After the end, such output explains nothing.
+	if output := firstOutput(ev); ev.Event == events.Opened && output != "" && v.Alert == nil { // After the end, such output explains nothing.
 		v.Facts = append(v.Facts, fact{"Why", output})
 	}
 	if w := o.Warned; ev.Event == events.Opened && !w.Since.IsZero() {
@@ -103,8 +107,10 @@ func newView(n events.Notice, o Options) view {
 		v.Facts = append(v.Facts, fact{"Runbook", r})
 	}
 	v.Note, v.HostNote = paragraph(ev.Note, maxNoteLines, maxNote), paragraph(n.HostNote, maxNoteLines, maxNote)
-	v.Rows, v.MoreRows = rows(ev)
-	v.Evidence = v.evidence(ev)
+	if v.Alert == nil {
+		v.Rows, v.MoreRows = rows(ev)
+		v.Evidence = v.evidence(ev)
+	}
 	v.Page = PageOf(o.Page, ev.Check)
 	if why := command("why", ev); why != "" {
 		v.Commands = append(v.Commands, why)
@@ -121,6 +127,9 @@ func (v *view) describeEvent(ev events.Outage, o Options) {
 	case ev.Event == events.Closed:
 		v.State = "UP"
 		v.describeRecovery(ev, o)
+	case ev.Event == events.Removed && v.Alert != nil:
+		v.State, v.InBrief = stateRemoved, events.Cut(unresolved(ev.Reason), maxSubject)
+		v.describeUnresolved(ev)
 	case ev.Event == events.Removed:
 		v.State, v.InBrief = stateRemoved, "was down for "+events.Span(ev.Time.Sub(ev.Opened))
 		v.Sentences = []string{
@@ -145,7 +154,9 @@ func (v *view) downSince(ev events.Outage) string {
 // howEnded says how an outage ended that was over before this mail was sent.
 func (v *view) howEnded(o Options) string {
 	if o.Removed {
-		v.InBrief = "removed"
+		if v.InBrief = "removed"; v.Alert != nil {
+			return "The alert has ended: " + unresolved(o.whyRemoved) + "."
+		}
 		return "The outage ended because the check was removed from the configuration."
 	}
 	v.InBrief = "up again"
@@ -178,6 +189,9 @@ func (v *view) describeRecovery(ev events.Outage, o Options) {
 
 // share says how many of those who could judge vote so: "2 of 3 nodes".
 func (v *view) share(ev events.Outage, vote events.Vote) string {
+	if ev.Alert != nil {
+		return "reported by " + sender(&ev)
+	}
 	n := len(ev.Witnesses(vote))
 	able := max(ev.Able, n)
 	return fmt.Sprintf("%d of %d %s", n, able, events.Plural(able, events.Voter(v.ShowSite)))
@@ -185,6 +199,9 @@ func (v *view) share(ev events.Outage, vote events.Vote) string {
 
 // reporters is share with names: "2 of 3 nodes (fra, nyc)".
 func (v *view) reporters(ev events.Outage, vote events.Vote) string {
+	if ev.Alert != nil {
+		return sender(&ev)
+	}
 	return v.share(ev, vote) + names(ev.Witnesses(vote))
 }
 
@@ -333,6 +350,9 @@ func whyLate(n events.Notice, o Options) string {
 
 // subject says what, where and who reports it in at most maxSubject bytes.
 func (v *view) subject() string {
+	if v.Alert != nil {
+		return fmt.Sprintf("%s %s on %s%s (%s)", v.State, brief(v.Alert.Title), shorten(v.Host, maxSubject/2), v.When, events.Cut(v.InBrief, maxSubject))
+	}
 	s := fmt.Sprintf("%s %s on %s%s (%s)", v.State, v.Test, v.Host, v.When, v.InBrief)
 	over := len(s) - maxSubject
 	if over <= 0 {

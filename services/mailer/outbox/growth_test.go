@@ -45,6 +45,7 @@ func TestNothingGrowsForEver(t *testing.T) {
 	w.commit(w.trouble(events.Began, 1))
 	w.flap(www, 5, minute)
 	w.flap(db, 5, minute)
+	w.flap(w.alert("www/disk-1"), 2, minute)
 	w.down(db)
 	w.acknowledge("h/1")
 	w.wait(2 * hour)

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -43,8 +44,8 @@ func (s *State) holdForHost(p *parcel) bool {
 	switch {
 	case r.role().opens() && (!n.Due.IsZero() || r.role() == repeats):
 		until = s.Timing.Host.Late(others, s.lastAbout(others, r.key), s.now)
-	case r.role() == ends || r.role() == begins && s.knowsHostIsDown(r, others):
-		until = s.Timing.Host.Until(n.Outage, others, s.now)
+	case r.role() == ends || r.role() == begins && s.knowsHostIsDown(r, s.peers(n, others)):
+		until = s.Timing.Host.Until(n.Outage, s.peers(n, others), s.now)
 	}
 	if until.IsZero() {
 		return false
@@ -52,6 +53,14 @@ func (s *State) holdForHost(p *parcel) bool {
 	h.attempt--
 	s.postpone(r, events.Waiting{For: events.ForTime, Due: until, Host: n.Outage.Host}, "")
 	return true
+}
+
+// peers returns the outages for which the notice of an event may wait. Alerts never delay the news about a check.
+func (s *State) peers(n *events.Notice, others []batch.Sibling) []batch.Sibling {
+	if n.Outage.Alert != nil {
+		return others
+	}
+	return slices.DeleteFunc(slices.Clone(others), func(x batch.Sibling) bool { _, alert := s.alerts[x.Check]; return alert })
 }
 
 // outagesOfHost returns the latest outages of a host's checks of which a recipient is notified.
@@ -66,8 +75,8 @@ func (s *State) outagesOfHost(host, recipient string) []quiet.HostOutage {
 // the whole list of RecipientsOf.
 func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
 	is := func(r string) bool { return strings.EqualFold(r, recipient) || oncall.MayBeOnCall(c, r, recipient) }
-	if own := c.Checks[check].Recipients; len(own) > 0 {
-		return slices.ContainsFunc(own, is)
+	if def, _ := c.Definition(check); len(def.Recipients) > 0 {
+		return slices.ContainsFunc(def.Recipients, is)
 	}
 	for i := range c.Recipients {
 		if r := &c.Recipients[i]; is(r.Address) && r.Wants(check) {
@@ -103,7 +112,7 @@ func (s *State) lastAbout(others []batch.Sibling, key string) (at time.Time) {
 	return at
 }
 
-// hostOf returns how the host of these notices is, for their letter; nil if they are about several hosts, or it has only one check.
+// hostOf returns how the host of these notices is, for their letter; nil if they are about several hosts, or it has only one check or alert.
 func (s *State) hostOf(items []letter.Item) *letter.Host {
 	first := &items[0]
 	if s.catalog == nil || slices.ContainsFunc(items, func(i letter.Item) bool { return i.Outage.Host == "" || i.Outage.Host != first.Outage.Host }) {
@@ -115,15 +124,19 @@ func (s *State) hostOf(items []letter.Item) *letter.Host {
 			h.Checks++
 		}
 	}
-	if h.Checks < 2 {
-		return nil
-	}
+	known := h.Checks
 	for _, x := range s.outagesOfHost(h.Name, first.Recipient) {
 		if x.Closed.IsZero() {
-			acknowledged := s.book.IsAcknowledged(x.Check, x.Outage)
-			h.Down = append(h.Down, letter.HostOutage{Test: x.Check.Test, Outage: x.Outage, Opened: x.Opened, Acknowledged: acknowledged})
+			acknowledged, title := s.book.IsAcknowledged(x.Check, x.Outage), ""
+			if a, ok := s.alerts[x.Check]; ok {
+				title, known = cmp.Or(a.Title, x.Check.Test), known+1
+			}
+			h.Down = append(h.Down, letter.HostOutage{Test: x.Check.Test, Title: title, Outage: x.Outage, Opened: x.Opened, Acknowledged: acknowledged})
 		}
 	}
-	h.Running = first.Waited == nil && s.now.Sub(first.Outage.Time) < s.Timing.Host.Follow
+	if known < 2 {
+		return nil
+	}
+	h.Running = first.Outage.Alert == nil && first.Waited == nil && s.now.Sub(first.Outage.Time) < s.Timing.Host.Follow
 	return h
 }

@@ -14,6 +14,7 @@ import (
 // What other mailers and the logs say goes into the table. Nothing is decided here.
 
 func (c Configured) apply(s *State) {
+	c.Catalog.Alerts = s.alerts
 	s.catalog, s.configured = &c.Catalog, s.now
 	s.book.Catalog(c.Catalog, s.now)
 	clear(s.noRoute)
@@ -74,6 +75,7 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 	if e.step() >= x.steps && (!x.removed || x.latest == nil) {
 		x.latest = &e
 	}
+	s.learnAlert(x, e)
 	s.touch(t)
 	if e.step() <= x.steps {
 		return x, false
@@ -89,6 +91,22 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 		s.wakeChildren(t.check)
 	}
 	return x, true
+}
+
+// learnAlert makes the check of an alert known to the catalogs, for as long as its topic is. Its latest outage counts.
+func (s *State) learnAlert(x *story, e Event) {
+	if e.Outage == nil || e.Outage.Alert == nil {
+		return
+	}
+	t := x.topic
+	if _, known := s.alerts[t.check]; known && t.last() != nil && x.began.Before(t.last().began) {
+		return
+	}
+	r := events.ReportedOf(e.Outage.ReportedBy, e.Outage.Alert)
+	if s.Remind != 0 {
+		r.Remind = events.Millis(max(s.Remind, 0))
+	}
+	s.alerts[t.check] = r
 }
 
 // rowOfNotice returns the row of a notice that is or was on the bus.
@@ -241,6 +259,7 @@ func (s *State) forget(t *topic) (next time.Time) {
 		next = s.now.Add(keep)
 	case !t.dirty:
 		delete(s.topics, t.topicKey)
+		delete(s.alerts, t.check)
 	}
 	return next
 }

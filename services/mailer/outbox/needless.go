@@ -27,7 +27,7 @@ func (s *State) isRepeated(r *row) bool {
 	}
 	word, st := r.hand.notice.Remark, s.book.Standing(r.story.topic.check, r.story.id, s.now)
 	first := st.First && st.Word.ID == r.remark || word != nil && quiet.SaysFirst(*word)
-	def, _ := s.book.Definition(r.story.topic.check)
+	remind := s.book.Remind(r.story.topic.check)
 	return slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
 		switch {
 		case l.story != r.story:
@@ -35,7 +35,7 @@ func (s *State) isRepeated(r *row) bool {
 		case !l.arrived():
 			return r.role() == begins && l.role() == flaps && l.pending() && l.sure && l.hand == nil
 		case r.role() == repeats && l.role() == begins && word != nil: // After a minute it serves as a reminder.
-			return l.at.After(word.Time) || first && (def.Remind == 0 || word.Time.Sub(l.at) < time.Minute)
+			return l.at.After(word.Time) || first && (remind == 0 || word.Time.Sub(l.at) < time.Minute)
 		default:
 			return r.role() == begins && l.role().opens() && l != r
 		}

@@ -67,6 +67,7 @@ func (h Handed) apply(s *State) {
 	}
 	x, _ := s.learnEvent(h.Event)
 	n := s.newsOf(x, h.Event)
+	h.Catalog.Alerts = s.alerts
 	n.catalog, n.done, n.handed = &h.Catalog, false, append(n.handed, handed{h.ID, s.now})
 	x.topic.takeOn(n, s.now)
 }

@@ -93,7 +93,7 @@ func (o *owing) due(x *story, recipients []events.Recipient, start time.Time) (p
 	all, next := oncall.DueNow(*o.catalog, recipients, start, o.now)
 	o.next = moment.Sooner(o.next, next)
 	var edited time.Time
-	if def := o.catalog.Checks[o.t.check]; len(def.Recipients) > 0 {
+	if def, _ := o.catalog.Definition(o.t.check); len(def.Recipients) > 0 {
 		edited = def.Edited
 	}
 	for _, p := range all {
@@ -141,7 +141,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	case heard != nil && st.Flapping && heard.role() == begins && heard.arrived() && !slices.ContainsFunc(known, saysFlapping):
 		// Otherwise its reminders would stop unexplained.
 	case heard != nil:
-		gap := min(time.Minute, cmp.Or(o.catalog.Checks[o.t.check].Remind.Duration()/2, time.Minute))
+		gap := min(time.Minute, cmp.Or(o.book.Remind(o.t.check)/2, time.Minute))
 		if word == nil || st.First || o.onItsWay(heard) || !moment.Later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {
 			return
 		}

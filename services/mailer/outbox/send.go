@@ -36,7 +36,7 @@ type message struct {
 	rejected int
 }
 
-// enter puts a parcel into its lane. Retries must not delay new notices, and each trouble and each bulletin has messages of its own.
+// enter puts a parcel into its lane. Retries and alerts must not delay new notices about checks. Each trouble and each bulletin has messages of its own.
 func (s *State) enter(p *parcel) {
 	r := p.rows[0]
 	t := r.story.topic
@@ -53,6 +53,8 @@ func (s *State) enter(p *parcel) {
 		group += " " + about
 	case r.hand.attempt > 1:
 		group += " again"
+	case !slices.ContainsFunc(p.rows, func(r *row) bool { return r.hand.notice.Outage.Alert == nil }):
+		group += " alerts"
 	}
 	if p.byTurn {
 		group += " by turn"

@@ -11,8 +11,9 @@ import (
 // Options set up a State.
 type Options struct {
 	Node     string
-	Server   string // the name of this node's mail server
-	Flapping int    // see quiet.New
+	Server   string        // the name of this node's mail server
+	Flapping int           // see quiet.New
+	Remind   time.Duration // of alerts; 0: the default; negative: never
 	Timing   Timing
 	Journal  []events.Told // what the journal had at the start
 	// Traits returns what is special about a recipient's channel. It must always return the same; nil: nothing is special.
@@ -41,6 +42,7 @@ type State struct {
 	catalog    *events.Catalog // nil: it isn't known yet
 	configured time.Time       // when that came
 	book       *quiet.Book
+	alerts     map[events.Check]events.Reported // of the topics that are alerts; it is Alerts in every catalog here
 	table
 	reader
 	waitingRoom
@@ -61,6 +63,7 @@ func New(o Options, now time.Time) *State {
 	s := &State{
 		Options: o, now: now, started: now, calls: map[uint64]func(Result){}, reported: map[string]*alarm{}, book: quiet.New(o.Node, o.Flapping),
 		table: newTable(), waitingRoom: newWaitingRoom(), sender: newSender(), turns: newTurns(o.Node), lookout: newLookout(),
+		alerts: map[events.Check]events.Reported{},
 	}
 	s.told.Resume(now, s.Timing.Stuck)
 	s.recall(o.Journal)

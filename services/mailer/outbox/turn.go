@@ -60,6 +60,7 @@ func (in Uncommitted) apply(s *State) {
 	}
 	id, began := e.story()
 	x := s.storyOf(e.key(), id, began)
+	s.learnAlert(x, e)
 	if x.announced = s.now; e.ends() {
 		x.proposedEnd = e.decided()
 	}

@@ -42,6 +42,7 @@ type world struct {
 	faults  []*fault
 	broken  map[events.Check]bool // what a run of a check finds
 	open    map[events.Check]events.Outage
+	alerts  map[events.Check]*events.Alert // checks that prometheus reports on
 	present time.Time
 	bus
 
@@ -267,6 +268,9 @@ func (w *world) decide(name string, e events.Event) Event {
 	if w.broken[c] = e == events.Opened; e == events.Opened {
 		w.count++
 		o = events.Outage{V: events.Version, Outage: events.OutageID(c, fmt.Sprint("r", w.count)), Check: c, Opened: w.now, Agree: 1, Able: 1, By: "a"}
+		if o.Alert = w.alerts[c]; o.Alert != nil {
+			o.ReportedBy = "prometheus"
+		}
 		vote.Vote, vote.Status, o.Note = events.Down, events.Fail, w.catalog.Checks[c].Note
 	}
 	if o.ID, o.Event, o.Time, o.Votes = events.EventID(o.Outage, e), e, w.now, nil; e != events.Removed {

@@ -77,7 +77,7 @@ func (b *Book) byParents(c events.Check, x *outage, at time.Time, withheld bool)
 			return Cover{}, false
 		}
 	}
-	def := b.catalog.Checks[c]
+	def, _ := b.catalog.Definition(c)
 	next := def.Interval.Duration() + def.Timeout.Duration() // until it has surely been checked
 	back, down := b.backSince(parents)
 	if down {
@@ -90,7 +90,7 @@ func (b *Book) byParents(c events.Check, x *outage, at time.Time, withheld bool)
 		}
 		return Cover{events.ByParent, until, fmt.Sprintf("%s is behind %s, which %s down", c.Host, names(parents), are)}, true
 	}
-	if !withheld || back.IsZero() {
+	if _, runs := b.catalog.Checks[c]; !withheld || back.IsZero() || !runs { // No node can check an alert once more.
 		return Cover{}, false
 	}
 	if x.opened.Before(back) {

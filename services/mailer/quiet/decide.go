@@ -84,7 +84,7 @@ func (b *Book) judgeClosed(o events.Outage, x *outage, now time.Time) Decision {
 
 // concerns reports whether people may still be notified of an open outage.
 func (b *Book) concerns(c events.Check, x *outage) bool {
-	_, configured := b.catalog.Checks[c]
+	_, configured := b.catalog.Definition(c)
 	return configured && !x.acknowledged()
 }
 

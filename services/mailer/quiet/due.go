@@ -41,7 +41,7 @@ func (b *Book) dueUp(c events.Check, _ *outage, now time.Time) (d Decision, next
 		}
 	}
 	why := fmt.Sprintf("no outage for %s, after %d since %s", inMinutes(now.Sub(b.changed(c))), n, stamp(f.flapped))
-	if _, configured := b.catalog.Checks[c]; !configured {
+	if _, configured := b.catalog.Definition(c); !configured {
 		why += "; it was removed from the configuration"
 	}
 	return b.notify(c, f, events.Steady, why, now), next
@@ -63,7 +63,7 @@ func (b *Book) reminderAt(c events.Check, x *outage) (at time.Time, why string) 
 	if moment.Later(x.reminded, x.flapped).Before(x.remindAt) {
 		return x.remindAt, "it is still down, and " + cmp.Or(x.acknowledge.By, "somebody") + " asked to be reminded"
 	}
-	if remind := b.catalog.Checks[c].Remind.Duration(); remind > 0 {
+	if remind := b.Remind(c); remind > 0 {
 		at = x.informed().Add(remind)
 	}
 	return at, "it is still down, and nobody has acknowledged it"
@@ -109,6 +109,12 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 	}
 }
 
+// Remind returns how often people are reminded of a check or an alert; 0: never.
+func (b *Book) Remind(c events.Check) time.Duration {
+	def, _ := b.catalog.Definition(c)
+	return def.Remind.Duration()
+}
+
 const nobodyBefore = "nobody was notified before: "
 
 // SaysFirst reports whether a reminder is meant as the first notification of its outage.
@@ -116,7 +122,7 @@ func SaysFirst(r events.Remark) bool { return strings.HasPrefix(r.Reason, nobody
 
 // flapsAgainAt returns when people are reminded that a check is flapping; zero: it has no reminders, or hasn't changed since they were notified.
 func (b *Book) flapsAgainAt(c events.Check, f *outage) time.Time {
-	if remind := b.catalog.Checks[c].Remind.Duration(); remind > 0 && b.changed(c).After(f.flapped) {
+	if remind := b.Remind(c); remind > 0 && b.changed(c).After(f.flapped) {
 		return f.flapped.Add(remind)
 	}
 	return time.Time{}

@@ -63,7 +63,9 @@ func (b *Book) mayCover(c events.Check) []events.Check {
 	all, known := b.sameRecipients[c]
 	if !known && len(parents) > 0 {
 		all = cover.HaveRecipientsOf(&b.catalog, c, parents)
-		b.sameRecipients[c] = all
+		if _, configured := b.catalog.Checks[c]; configured { // Alerts have ever new names, and change without the configuration.
+			b.sameRecipients[c] = all
+		}
 	}
 	if !all {
 		return nil

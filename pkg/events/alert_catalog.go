@@ -1,0 +1,62 @@
+package events
+
+import (
+	"slices"
+	"time"
+)
+
+// Reported is what a catalog knows of an alert: enough to treat it like a configured check.
+type Reported struct {
+	By         string // as Outage.ReportedBy
+	Title      string
+	Manual     bool
+	Recipients []string
+	Remind     Millis // 0: never
+}
+
+// ReportedOf returns what a catalog needs of the alert in an event.
+func ReportedOf(by string, a *Alert) Reported {
+	return Reported{By: by, Title: a.Title, Manual: a.Manual, Recipients: a.Recipients, Remind: Millis(DefaultRemind)}
+}
+
+// alertLag is how long after a fault other tools usually report it. It stands for the interval of an alert's check.
+const alertLag = 10 * time.Minute
+
+// AddAlert makes the catalog know the check of an event, if that has an alert. Copies of the catalog may share the change.
+func (c *Catalog) AddAlert(check Check, by string, a *Alert) {
+	if a == nil {
+		return
+	}
+	if c.Alerts == nil {
+		c.Alerts = map[Check]Reported{}
+	}
+	c.Alerts[check] = ReportedOf(by, a)
+}
+
+// Definition returns the definition of a configured check, or the one that follows from an alert in Alerts. No node can run the latter.
+func (c Catalog) Definition(check Check) (Definition, bool) {
+	if d, ok := c.Checks[check]; ok {
+		return d, true
+	}
+	r, ok := c.Alerts[check]
+	if !ok {
+		return Definition{}, false
+	}
+	var d Definition
+	d.Check, d.Agree, d.Interval, d.Remind, d.Recipients = check, 1, Millis(alertLag), r.Remind, r.Recipients
+	if file := c.Inbound[r.By]; len(d.Recipients) == 0 && !r.Manual {
+		d.Recipients, d.Edited = file.Recipients, file.Edited
+	}
+	if len(d.Recipients) == 0 && !slices.ContainsFunc(c.Recipients, func(to Recipient) bool { return to.Wants(check) }) {
+		d.Recipients = c.Operators()
+	}
+	return d, true
+}
+
+// TitleOr returns the title of an alert. Without an alert or a title, it returns the name of the test.
+func (a *Alert) TitleOr(test string) string {
+	if a == nil || a.Title == "" {
+		return test
+	}
+	return a.Title
+}
