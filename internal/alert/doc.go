@@ -1,2 +1,14 @@
 // Package alert decides what reports of other tools and of people mean. It is pure.
+//
+// Each alert has one Record: its latest reports, in the order in which nodes received them. Records can be merged in any order and any
+// number of times, so duplicates, journals and late messages need no rules of their own. The last event in the log says how far the record
+// has been carried out, and the first report after it that changes the state is the next event. All arbiters compute the same events, and
+// the log accepts each once.
+//
+// A Book is what one arbiter knows. Reports, records, events and the time go in, and jobs come out. For each alert it first has the record
+// stored by compare-and-swap, and only then proposes what follows from it. So an arbiter that has missed a report decides nothing wrong.
+//
+//	record.go   merges records          judge.go    says which reports count      events.go   words the events
+//	book.go     takes the inputs        jobs.go     says what to write next       chores.go   expiry, removed files, no majority
+//	limits.go   keeps floods apart      prune.go    bounds the history of alerts
 package alert

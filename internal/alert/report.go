@@ -17,6 +17,8 @@ const (
 	Resolve     Action = "resolve"     // its sender says that it is over
 	Acknowledge Action = "acknowledge" // somebody has acknowledged it at its sender
 	Close       Action = "close"       // a person ends it
+
+	expire Action = "expire" // only in records: it wasn't repeated in time
 )
 
 // Report is one thing that a sender or a person says about one alert, whatever format it came in.
@@ -38,7 +40,7 @@ type Report struct {
 	By     string       `json:"by,omitempty"`     // of Acknowledge and Close: who did it
 	Reason string       `json:"reason,omitempty"` // of Close
 
-	Node     string    `json:"node"`     // that received it
+	Node     string    `json:"node"`     // that received it; the Intake sets it, and Received
 	Received time.Time `json:"received"` // by that node's clock
 }
 

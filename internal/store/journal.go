@@ -36,8 +36,14 @@ func (l *Line) Validate() error {
 	return l.Note.Validate()
 }
 
-// Journal is a node's own file of beats, and of the times in which it listened. It is not safe for concurrent use.
-type Journal struct {
+// Journal is a node's own file of beats, and of the times in which it listened.
+type Journal = JournalOf[Line, *Line]
+
+// JournalOf is a file in a node's data folder with lines of one type. It is not safe for concurrent use.
+type JournalOf[L any, P interface {
+	*L
+	Validate() error
+}] struct {
 	name        string
 	file        *os.File // nil: it must be rewritten before anything can be added
 	size, limit int64
@@ -46,12 +52,12 @@ type Journal struct {
 // NewJournal returns the journal in a data folder. The file is created by the first Rewrite.
 func NewJournal(data string) *Journal { return &Journal{name: filepath.Join(data, journalFile)} }
 
-// ErrDamaged means that lines in the middle of the journal can't be read, so beats may be lost.
+// ErrDamaged means that lines in the middle of the journal can't be read, so something may be lost.
 var ErrDamaged = errors.New("some lines can't be read")
 
 // Read calls handle for each line that it can read. The error is os.ErrNotExist without a file. An incomplete last line is no error:
 // nobody got a reply for it.
-func (j *Journal) Read(handle func(Line)) error {
+func (j *JournalOf[L, P]) Read(handle func(L)) error {
 	f, err := os.Open(j.name)
 	if err != nil {
 		return err
@@ -66,7 +72,7 @@ func (j *Journal) Read(handle func(Line)) error {
 		if err != nil {
 			return err
 		}
-		if l, err := decode[Line](data); err == nil {
+		if l, err := decode[L, P](data); err == nil {
 			handle(l)
 		} else {
 			damage = fmt.Errorf("read %s: %w", j.name, ErrDamaged)
@@ -75,10 +81,10 @@ func (j *Journal) Read(handle func(Line)) error {
 }
 
 // Due reports whether the journal needs a Rewrite: at the start, after an error, and when it has grown.
-func (j *Journal) Due() bool { return j.file == nil || j.size > j.limit }
+func (j *JournalOf[L, P]) Due() bool { return j.file == nil || j.size > j.limit }
 
 // Rewrite replaces the file by one with these lines.
-func (j *Journal) Rewrite(lines []Line) error {
+func (j *JournalOf[L, P]) Rewrite(lines []L) error {
 	j.Close()
 	var data bytes.Buffer
 	err := errors.Join(encode(&data, lines), os.MkdirAll(filepath.Dir(j.name), 0o700))
@@ -94,7 +100,7 @@ func (j *Journal) Rewrite(lines []Line) error {
 }
 
 // Append adds lines. With sync they survive a power cut. After an error the journal is Due.
-func (j *Journal) Append(lines []Line, sync bool) error {
+func (j *JournalOf[L, P]) Append(lines []L, sync bool) error {
 	var data bytes.Buffer
 	err := encode(&data, lines)
 	if err == nil {
@@ -111,14 +117,14 @@ func (j *Journal) Append(lines []Line, sync bool) error {
 }
 
 // Close closes the file.
-func (j *Journal) Close() {
+func (j *JournalOf[L, P]) Close() {
 	if j.file != nil {
 		_ = j.file.Close() // All that matters was synced.
 		j.file = nil
 	}
 }
 
-func encode(w io.Writer, lines []Line) error {
+func encode[L any](w io.Writer, lines []L) error {
 	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
 	for _, l := range lines {

@@ -45,6 +45,8 @@ const (
 	SubjectTrial   = "_dmonitor.trial."  // + <operator>: a Trial; every mailer answers with a TrialResult for each recipient
 	SubjectAccept  = "_dmonitor.accept." // + <operator>: an Acceptance; every scheduler answers with an AcceptanceResult
 
+	SubjectAlerts = "_dmonitor.alerts" // reports about alerts; each arbiter answers when it has stored them
+
 	SubjectBeatsTell = "_dmonitor.beats.tell" // what a node knows about a heartbeat check; with a reply subject, each other node answers with what it knows
 	SubjectBeatsAsk  = "_dmonitor.beats.ask"  // a Check; each node answers with what it knows
 

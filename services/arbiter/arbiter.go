@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/services/arbiter/alerts"
 	"github.com/dmonitor/dmonitor/services/arbiter/findings"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
@@ -77,6 +78,7 @@ type Arbiter struct {
 	writing chan struct{} // one token per proposal that is being written
 	tasks   sync.WaitGroup
 	stored  storedConfig
+	alerts  *alerts.Keeper                 // has all that is about alerts; the state machines never hear of them
 	catalog atomic.Pointer[events.Catalog] // the merged configuration, for commands
 
 	rounds    chan endedRound           // to be stored
@@ -135,6 +137,9 @@ func New(o Options) (*Arbiter, error) {
 	}
 	a.dismissals = rate.NewLimiter(rate.Every(dismissedEvery), dismissedAtOnce)
 	a.metrics = newMetrics(o.Metrics)
+	a.alerts = alerts.New(alerts.Options{
+		Bus: o.Bus, Node: o.Node, Data: o.Data, Clock: o.Clock, Problems: o.Problems, Log: o.Log, Metrics: o.Metrics,
+	})
 	a.findings.book = findings.New(o.Node)
 	return a, nil
 }
@@ -149,6 +154,9 @@ func (a *Arbiter) Run(ctx context.Context) error {
 	defer cancel()
 	stop, err := a.subscribe(ctx)
 	defer stop()
+	if err == nil {
+		err = a.alerts.Start(ctx, &a.tasks)
+	}
 	if err != nil {
 		return fmt.Errorf("arbiter: %w", err)
 	}

@@ -34,7 +34,11 @@ func (a *Arbiter) subscribe(ctx context.Context) (stop func(), err error) {
 		}
 		return err
 	}
-	if err := keep(a.bus.SubscribeOutages(func(c bus.Committed) { a.put(ctx, committed(c)) })); err != nil {
+	if err := keep(a.bus.SubscribeOutages(func(c bus.Committed) {
+		if c.AlertID() == "" {
+			a.put(ctx, committed(c))
+		}
+	})); err != nil {
 		return stop, err
 	}
 	if err := keep(bus.Subscribe(a.bus, events.AllPresence, func(p events.Presence) {
@@ -107,6 +111,7 @@ func (a *Arbiter) followCatalog(ctx context.Context, gap round.Slept) {
 	err := a.bus.FollowCatalog(ctx, func(c events.Catalog) {
 		a.statistics.planned.configure(&c)
 		a.catalog.Store(&c)
+		a.alerts.Configure(c.Inbound)
 		a.put(ctx, round.CatalogChanged{Checks: c.Definitions()})
 		if first {
 			first = false

@@ -3,6 +3,7 @@ package arbiter
 import (
 	"context"
 	"errors"
+	"maps"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -50,12 +51,14 @@ func (a *Arbiter) adoptLog(ctx context.Context) {
 	}
 }
 
-// readLogs reads the last event of each check and of each trouble.
+// readLogs reads the last event of each check and of each trouble. It passes on those of alerts itself.
 func (a *Arbiter) readLogs(ctx context.Context) (map[events.Check]bus.Committed, []trouble.Input, error) {
 	last, err := a.bus.LastOutages(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
+	a.alerts.Read(last)
+	maps.DeleteFunc(last, func(c events.Check, _ bus.Committed) bool { return c.AlertID() != "" })
 	troubles, err := a.readTroubles(ctx)
 	return last, troubles, err // Use what could be read.
 }

@@ -124,6 +124,7 @@ func (a *Arbiter) present(ctx context.Context, p *events.Presence, at time.Time)
 	if a.there.record(p, at) {
 		a.log.Info().Str("site", p.Site).Msgf("node %s is up", p.Node)
 	}
+	a.alerts.Peer(p.Node, p.Arbiter)
 	a.claims.record(p.Node, p.Site, a.key != nil && a.key().ProvesSite(p.Node, p.Site, p.SiteProof))
 	a.apply(ctx, round.NodePresent{Presence: p}, at)
 	a.applyTrouble(ctx, trouble.NodePresent{Node: p.Node})
@@ -132,6 +133,7 @@ func (a *Arbiter) present(ctx context.Context, p *events.Presence, at time.Time)
 func (a *Arbiter) gone(ctx context.Context, node string, goodbye bool, at time.Time) {
 	a.there.gone(node)
 	a.claims.gone(node)
+	a.alerts.Peer(node, false)
 	a.apply(ctx, round.NodeGone{Node: node}, at)
 	a.applyTrouble(ctx, trouble.NodeGone{Node: node, Goodbye: goodbye})
 }

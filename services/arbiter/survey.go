@@ -49,6 +49,9 @@ func (a *Arbiter) answerStates(ctx context.Context, r events.StatesRequest, send
 		return err
 	}
 	s := newSurvey(a.node, catalog, r)
+	s.alerts = slices.DeleteFunc(a.alerts.Outages(), func(o *events.Outage) bool {
+		return !r.Unusual && !r.List && (r.Pattern == "" || !catalog.Groups.Match(r.Pattern, o.Check))
+	})
 	if err := do(func() { s.run(a.state, a.findings.book, time.Now()) }); err != nil {
 		return err
 	}
@@ -59,6 +62,11 @@ func (a *Arbiter) answerStates(ctx context.Context, r events.StatesRequest, send
 			return err
 		}
 		if err := send(&part, true); err != nil {
+			return err
+		}
+	}
+	for outages := range slices.Chunk(s.alerts, describedAtOnce) {
+		if err := send(&events.States{Node: a.node, Described: s.describeAlerts(outages)}, true); err != nil {
 			return err
 		}
 	}
@@ -80,6 +88,7 @@ type survey struct {
 	runs    map[string]*events.DroppedRuns // by node
 	listed  []listedCheck
 
+	alerts    []*events.Outage // those of alerts that are described
 	described []events.Check
 	blind     []events.Check // if no node can run them, these may be all
 	pending   bool           // there is no result of one of the checks
@@ -164,6 +173,15 @@ func (s *survey) describe(state *round.State, checks []events.Check) (all []even
 	return all
 }
 
+func (s *survey) describeAlerts(outages []*events.Outage) (all []events.DescribedCheck) {
+	for _, o := range outages {
+		d := events.DescribedCheck{Votes: o.Votes, Outage: o}
+		d.Check, d.Agree = o.Check, o.Agree
+		all, s.described = append(all, d), append(s.described, o.Check)
+	}
+	return all
+}
+
 // parentsOfDown returns the hosts through which hosts are reached that have a check that is DOWN. With all of their checks, a command can find
 // out whether that is the cause.
 func (s *survey) parentsOfDown(state *round.State) map[string]bool {
@@ -174,13 +192,19 @@ func (s *survey) parentsOfDown(state *round.State) map[string]bool {
 	if !some {
 		return parents
 	}
+	add := func(child string) {
+		for _, p := range s.catalog.Hosts[child].Parents {
+			host, _, _ := strings.Cut(p, "/")
+			parents[host] = true
+		}
+	}
 	for c := range round.Standings(state, s.now) {
 		if c.Outage() != nil {
-			for _, p := range s.catalog.Hosts[c.Host].Parents {
-				host, _, _ := strings.Cut(p, "/")
-				parents[host] = true
-			}
+			add(c.Host)
 		}
+	}
+	for _, o := range s.alerts {
+		add(o.Host)
 	}
 	return parents
 }

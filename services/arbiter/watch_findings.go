@@ -76,7 +76,9 @@ func (a *Arbiter) readFindings(ctx context.Context) {
 	_ = a.do(ctx, func() { // It fails only when the arbiter stops.
 		a.findings.busy, a.findings.read = false, err == nil
 		for _, f := range all {
-			a.findings.book.Know(f.Finding, f.Seq)
+			if f.AlertID() == "" {
+				a.findings.book.Know(f.Finding, f.Seq)
+			}
 		}
 	})
 }

@@ -1,0 +1,205 @@
+package alert
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Book is what one arbiter knows about alerts. It is not safe for concurrent use.
+type Book struct {
+	node    string
+	limits  Limits
+	entries map[string]*entry
+	waiting map[string]*entry // those that have a job
+	sources map[string]*source
+	peers   map[string]peer
+	files   map[string]events.Inbound // nil: the configuration isn't known
+	awake   time.Time                 // since when this arbiter runs with a majority
+	ticked  time.Time                 // when it last did
+	refused uint64
+}
+
+// peer is another node.
+type peer struct {
+	arbiter bool      // it is up, and has an arbiter
+	changed time.Time // when it last came or went
+}
+
+// NewBook returns the empty book of a node's arbiter.
+func NewBook(node string, limits Limits) *Book {
+	return &Book{
+		node: node, limits: limits, entries: map[string]*entry{}, waiting: map[string]*entry{}, sources: map[string]*source{},
+		peers: map[string]peer{},
+	}
+}
+
+// Peer records that a node has an arbiter that is up, or that it no longer has.
+func (b *Book) Peer(node string, arbiter bool, now time.Time) {
+	if b.peers[node].arbiter != arbiter {
+		b.peers[node] = peer{arbiter, now}
+	}
+}
+
+// Configure sets the files in inbound.d.
+func (b *Book) Configure(files map[string]events.Inbound) {
+	if b.files = files; files == nil {
+		b.files = map[string]events.Inbound{}
+	}
+}
+
+// Behind returns, by id, the alerts of which the book has a contrary report that seems newer than one of these, with its time. The clock of
+// one of the two nodes is wrong then, and the reports need a later time.
+func (b *Book) Behind(reports []Report) map[string]time.Time {
+	behind := map[string]time.Time{}
+	for i := range reports {
+		r, id := &reports[i], reports[i].ID()
+		e := b.entries[id]
+		if e == nil || len(e.state.steps) == 0 {
+			continue
+		}
+		if last := e.state.last; !last.At.Before(r.Received) && last.Node != r.Node && (last.Action != r.Action || last.Warning != r.Warning) {
+			behind[id] = e.view.Latest
+		}
+	}
+	return behind
+}
+
+// Take adds valid reports. It returns the records that must be on the disk before the reports count as kept by this node. With hurry,
+// repetitions are stored at once too.
+func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Record) {
+	changed := map[string]bool{}
+	for i := range reports {
+		r, ok := b.admit(reports[i], now)
+		if !ok {
+			continue
+		}
+		record := r.record()
+		e := b.entry(record.ID)
+		e.view = e.view.merged(record)
+		// The arbiter of the node that received it goes first. The overflow waits, so that it can count a whole burst.
+		first := (r.Node == b.node || !b.peers[r.Node].arbiter) && r.Key != overflowKey
+		if b.touch(e, first, now); hurry && e.unsaved() && r.Key != overflowKey {
+			b.plan(e, now, now)
+		}
+		changed[record.ID] = true
+	}
+	for _, id := range slices.Sorted(maps.Keys(changed)) {
+		if e := b.entries[id]; e.unsaved() {
+			journal = append(journal, e.view)
+		}
+	}
+	return journal
+}
+
+// Recall adds a record from this node's journal.
+func (b *Book) Recall(r Record, now time.Time) {
+	e := b.entry(r.ID)
+	e.view = e.view.merged(r)
+	b.touch(e, true, now)
+}
+
+// Unsaved returns the records that the journal must keep.
+func (b *Book) Unsaved() (all []Record) {
+	for _, id := range slices.Sorted(maps.Keys(b.waiting)) {
+		if e := b.waiting[id]; e.unsaved() {
+			all = append(all, e.view)
+		}
+	}
+	return all
+}
+
+// IsStored reports whether the bus has all that a report that was taken has changed.
+func (b *Book) IsStored(r *Report) bool {
+	e := b.entries[r.ID()]
+	return e == nil || !e.unsaved() || slices.ContainsFunc(e.stored.Marks, func(m Mark) bool { return m.At.Equal(r.Received) && m.Node == r.Node })
+}
+
+// Stored adds a record that the bus has. One with an old sequence is ignored.
+func (b *Book) Stored(r Record, seq uint64, now time.Time) {
+	if e := b.entry(r.ID); seq > e.seq {
+		e.store(r, seq)
+		b.touch(e, false, now)
+	}
+}
+
+func (e *entry) store(r Record, seq uint64) {
+	if e.unsaved() || seq == 0 && !e.view.Over() {
+		e.view = r.merged(e.view)
+	} else {
+		e.view = r
+	}
+	e.stored, e.seq, e.chore = r, seq, nil
+}
+
+// Logged adds an event that the log has, if it is about an alert.
+func (b *Book) Logged(o *events.Outage, seq uint64, now time.Time) {
+	b.learn(outageSlot(o, seq), o.ReportedBy, o.Alert, now)
+}
+
+// Found adds a finding that the bus has, if it is about an alert.
+func (b *Book) Found(f *events.Finding, seq uint64, now time.Time) {
+	b.learn(findingSlot(f, seq), f.ReportedBy, f.Alert, now)
+}
+
+func (b *Book) learn(s slot, sender string, a *events.Alert, now time.Time) {
+	id := s.check.AlertID()
+	if id == "" || b.entries[id] == nil && !s.open && now.Sub(s.at) > Memory {
+		return
+	}
+	if e := b.entry(id); s.seq > e.slot(s.check, s.warning).seq {
+		if e.put(s); a != nil && e.view.Sender == "" { // Its record is lost, or hasn't been read yet.
+			e.view.Sender, e.view.Manual = sender, a.Manual
+		}
+		b.touch(e, false, now)
+	}
+}
+
+func (b *Book) entry(id string) *entry {
+	e := b.entries[id]
+	if e == nil {
+		e = &entry{view: Record{ID: id}, state: &judgement{}}
+		b.entries[id] = e
+	}
+	return e
+}
+
+// Summary describes a book for metrics and problems.
+type Summary struct {
+	Known   int       // alerts in memory
+	Open    int       // that fire, as outages or as warnings
+	Waiting int       // with something that isn't written yet
+	Late    int       // whose events have waited for longer than an election
+	Since   time.Time // since when the first of them waits
+	Refused uint64    // firings beyond a limit, since the start
+}
+
+// Summary counts the alerts.
+func (b *Book) Summary(now time.Time) Summary {
+	s := Summary{Known: len(b.entries), Waiting: len(b.waiting), Refused: b.refused}
+	for _, from := range b.sources {
+		s.Open += from.open
+	}
+	for _, e := range b.waiting {
+		if e.late(now) {
+			s.Late, s.Since = s.Late+1, moment.Sooner(s.Since, e.since)
+		}
+	}
+	return s
+}
+
+// Outages returns the events that opened the present outages of alerts, sorted by check. Nobody may change them.
+func (b *Book) Outages() (all []*events.Outage) {
+	for _, e := range b.entries {
+		for _, s := range e.slots {
+			if s.outage != nil {
+				all = append(all, s.outage)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b *events.Outage) int { return a.Check.Compare(b.Check) })
+	return all
+}

@@ -1,0 +1,100 @@
+package alert
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// RemovedAfter is how long a file must be missing from inbound.d before its alerts end. That leaves time to move it to another source.
+	RemovedAfter = time.Minute
+	// asleep is how long an arbiter may stand still or lack a majority before it assumes that senders couldn't reach the cluster.
+	asleep        = 10 * time.Second
+	announceEvery = 5 * time.Second
+)
+
+// Tick does what depends on time. Call it each second while the book knows alerts. It returns the events that can't be committed, for the
+// mailers.
+func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommitted) {
+	if majority {
+		if now.Sub(b.ticked) > asleep {
+			b.awake = now
+		}
+		b.ticked = now
+	}
+	for _, name := range slices.Sorted(maps.Keys(b.sources)) {
+		b.tendSource(b.sources[name], now)
+	}
+	var ending []string
+	for id, e := range b.entries {
+		switch {
+		case e.working || b.waiting[id] != nil:
+		case e.open():
+			if e.chore = b.chore(e, majority, now); e.chore != nil {
+				ending = append(ending, id)
+			}
+		case now.Sub(moment.Later(e.view.Latest, e.lastEvent())) > Memory && !slices.ContainsFunc(e.slots, func(s slot) bool { return s.open }):
+			e.owner.known--
+			delete(b.entries, id)
+		}
+	}
+	slices.Sort(ending)
+	for _, id := range ending {
+		b.touch(b.entries[id], true, now)
+	}
+	for _, id := range slices.Sorted(maps.Keys(b.waiting)) {
+		e := b.waiting[id]
+		if b.plan(e, e.due, now); !e.late(now) || now.Sub(e.announced) < announceEvery {
+			continue
+		}
+		if o := e.lastPending(b.node, now); o != nil && o.Event != events.Removed {
+			e.announced, uncommitted = now, append(uncommitted, events.Uncommitted{By: b.node, Since: o.Time, Outage: o})
+		}
+	}
+	return uncommitted
+}
+
+func (e *entry) late(now time.Time) bool {
+	return !e.since.IsZero() && now.Sub(e.since) >= events.UncommittedAfter
+}
+
+// lastPending returns the newest of the events that wait to be committed.
+func (e entry) lastPending(by string, now time.Time) (last *events.Outage) {
+	for range 2 * maxMarks {
+		job, ok := e.event(false, by, now)
+		if !ok {
+			break
+		}
+		last = job.Outage
+		e.put(outageSlot(last, 0))
+	}
+	return last
+}
+
+// chore returns what dmonitor itself has to say about an open alert, or nil.
+func (b *Book) chore(e *entry, majority bool, now time.Time) *Mark {
+	last, from := e.state.last, e.owner
+	m := Mark{Node: b.node, At: moment.Later(now.UTC().Truncate(Tick), moment.Later(e.view.Latest, e.lastEvent()).Add(Tick))}
+	// A sender may have failed to repeat it while the cluster, or the node that it sends to, was away.
+	heard := moment.Later(last.At, moment.Later(b.awake, b.peers[last.Node].changed))
+	switch s := e.slot(last.Check, last.Warning); {
+	case !majority:
+		return nil
+	case !from.missing.IsZero() && now.Sub(from.missing) >= RemovedAfter:
+		m.Action, m.Reason = Close, "its file inbound.d/"+from.name+" was removed"
+	case last.Expire > 0 && now.Sub(heard) >= last.Expire:
+		m.Action, m.Said = expire, last.At
+		m.Reason = fmt.Sprintf("expired: %s has not repeated it for %s", e.view.Sender, events.Span(last.Expire))
+	case e.state.on() && s.foreign && s.at.After(last.At) && now.Sub(s.at) >= foreignPause:
+		last.At = m.At
+		m = last
+	default:
+		return nil
+	}
+	return &m
+}

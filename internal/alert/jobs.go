@@ -1,0 +1,175 @@
+package alert
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// lead is how long the other arbiters leave an alert to the one that goes first.
+	lead = 3 * time.Second
+	// lazy is how long a repetition may stay in the journals only, so that many of them share one write.
+	lazy     = time.Minute
+	maxRetry = 4 * time.Second
+	// maxLost is how many writes in a row an arbiter may lose before it lets the others go first.
+	maxLost = 4
+)
+
+// Job is one write. It has a Record, an Outage or a Finding, to be stored if the last one has the sequence Last, or a Remark, to be stored
+// unless the outage is acknowledged already.
+type Job struct {
+	ID      string
+	Record  *Record
+	Outage  *events.Outage
+	Finding *events.Finding
+	Remark  *events.Remark
+	Last    uint64
+	// Lacks is a file in inbound.d. The job fails unless the stored configuration certainly doesn't have it.
+	Lacks string
+}
+
+// touch follows each change of an entry: it counts it, and plans its next job.
+func (b *Book) touch(e *entry, first bool, now time.Time) {
+	began := e.state.began
+	e.state = judge(e.view.Marks)
+	b.count(e, began, now)
+	at := now
+	_, noticed := e.change(b.node, now)
+	if !noticed {
+		e.since = time.Time{}
+	} else if e.since.IsZero() {
+		e.since = now
+	}
+	switch {
+	case noticed || e.chore != nil || e.settles() || e.unsaved() && (e.seq == 0 || !e.view.Acked.Equal(e.stored.Acked)):
+	case e.unsaved():
+		at = now.Add(lazy)
+		if last := judge(e.stored.Marks).last; last.Expire > 0 { // An arbiter that has missed the repetition must learn it in time.
+			at = moment.Later(now, moment.Earlier(at, last.At.Add(last.Expire/2)))
+		}
+	default:
+		e.due, e.tries = time.Time{}, 0
+		delete(b.waiting, e.view.ID)
+		return
+	}
+	if !first {
+		at = at.Add(lead)
+	}
+	b.plan(e, at, now)
+}
+
+// settles reports whether all is over, and the record doesn't say so yet.
+func (e *entry) settles() bool {
+	return !e.state.on() && e.view.Alert != nil && !slices.ContainsFunc(e.slots, func(s slot) bool { return s.open })
+}
+
+// plan has an entry's next job done at a time, or earlier.
+func (b *Book) plan(e *entry, at, now time.Time) {
+	e.due, b.waiting[e.view.ID] = moment.Sooner(e.due, at), e
+	if !e.working && !e.due.After(now) {
+		e.working, e.owner.queue = true, append(e.owner.queue, e)
+	}
+}
+
+// Next returns a job that is due. The caller does it, and then calls Done, Lost or Failed. Each alert has one job at a time. The source with
+// the fewest jobs goes first, so that a flood delays no other one.
+func (b *Book) Next(now time.Time) (Job, bool) {
+	for {
+		var from *source
+		for _, s := range b.sources {
+			if n := len(s.queue); n > 0 && (from == nil || n < len(from.queue) || n == len(from.queue) && s.name < from.name) {
+				from = s
+			}
+		}
+		if from == nil {
+			return Job{}, false
+		}
+		e := from.queue[0]
+		from.queue[0], from.queue = nil, from.queue[1:]
+		if job, ok := e.job(b.node, now); ok {
+			job.ID = e.view.ID
+			return job, true
+		}
+		e.working, e.due = false, time.Time{}
+		b.touch(e, true, now)
+	}
+}
+
+func (e *entry) job(by string, now time.Time) (Job, bool) {
+	if e.unsaved() {
+		if saved := *e; e.proven { // Repetitions that never pause must not keep the events waiting.
+			e.proven, saved.view, saved.state = false, e.stored, judge(e.stored.Marks)
+			if job, ok := saved.event(false, by, now); ok {
+				return job, true
+			}
+		}
+		return Job{Record: new(e.view), Last: e.seq}, true
+	}
+	e.proven = false
+	if job, ok := e.change(by, now); ok {
+		return job, true
+	}
+	switch {
+	case e.chore != nil:
+		job := Job{Record: new(e.view.merged(Record{Marks: []Mark{*e.chore}})), Last: e.seq}
+		if e.chore.Action == Close {
+			job.Lacks = e.view.Sender
+		}
+		return job, true
+	case e.settles():
+		return Job{Record: new(e.view.merged(Record{Done: moment.Later(e.lastEvent(), e.view.Worded)})), Last: e.seq}, true
+	}
+	return Job{}, false
+}
+
+// Done records that a job has been written with a sequence.
+func (b *Book) Done(job Job, seq uint64, now time.Time) {
+	job.Last = seq
+	b.finish(job, true, now)
+}
+
+// Lost records that another write was first. The job has what the leader has instead, with its sequence in Last: an Outage or a Finding with
+// only its check, or a Record with only its id, if there is nothing.
+func (b *Book) Lost(job Job, now time.Time) { b.finish(job, false, now) }
+
+func (b *Book) finish(job Job, won bool, now time.Time) {
+	e := b.entries[job.ID]
+	switch {
+	case job.Record != nil:
+		if !won || job.Last > e.seq {
+			e.store(*job.Record, job.Last)
+		}
+		e.proven = true
+	case job.Outage != nil:
+		e.adopt(outageSlot(job.Outage, job.Last), won)
+	case job.Finding != nil:
+		e.adopt(findingSlot(job.Finding, job.Last), won)
+	default:
+		e.view = e.view.merged(Record{Acked: job.Remark.Time})
+	}
+	if e.working, e.due = false, (time.Time{}); won {
+		e.tries = 0
+	} else {
+		e.tries++
+	}
+	b.touch(e, won || e.tries < maxLost, now)
+	e.proven = e.proven && e.working
+}
+
+// adopt follows the leader even if it has less than this arbiter knew: logs forget.
+func (e *entry) adopt(s slot, won bool) {
+	if !won || s.seq > e.slot(s.check, s.warning).seq {
+		e.put(s)
+	}
+}
+
+// Failed records that a job has failed, or that its outcome is unknown.
+func (b *Book) Failed(job Job, now time.Time) {
+	e := b.entries[job.ID]
+	e.working, e.chore = false, nil
+	e.due, b.waiting[job.ID] = now.Add(min(time.Second<<min(e.tries, 8), maxRetry)), e
+	e.tries++
+}

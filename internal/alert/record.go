@@ -1,0 +1,152 @@
+package alert
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// Memory is how long an alert is remembered after its end, so that late messages about it change nothing.
+	Memory = 24 * time.Hour
+	// maxMarks bounds a record. If an alert flaps more often while nothing can be committed, its earliest outages are left out.
+	maxMarks = 32
+)
+
+// Mark is a report in a record, without its text.
+type Mark struct {
+	Action Action    `json:"action"`
+	At     time.Time `json:"at"` // when it was received
+	Node   string    `json:"node"`
+	// Said is by the sender's clock: when a firing began, or up to when a resolve holds. An expiry has the At of the last repetition.
+	Said     time.Time     `json:"said,omitzero"`
+	Check    events.Check  `json:"check,omitzero"`
+	Warning  bool          `json:"warning,omitempty"`
+	Severity string        `json:"severity,omitempty"`
+	Expire   time.Duration `json:"expire,omitempty"`
+	By       string        `json:"by,omitempty"`
+	Reason   string        `json:"reason,omitempty"`
+}
+
+func (m Mark) compare(o Mark) int {
+	return cmp.Or(m.At.Compare(o.At), cmp.Compare(m.Node, o.Node), cmp.Compare(m.Action, o.Action))
+}
+
+// Record is what was reported about one alert. Nobody changes one in place.
+type Record struct {
+	ID     string        `json:"id"`
+	Sender string        `json:"sender,omitempty"` // empty if all that is known is that a person has closed it
+	Manual bool          `json:"manual,omitempty"`
+	Marks  []Mark        `json:"marks,omitempty"` // the oldest first
+	Alert  *events.Alert `json:"alert,omitempty"` // the latest text, until all is over
+	Worded time.Time     `json:"worded,omitzero"` // when that text was received
+	Latest time.Time     `json:"latest,omitzero"` // of all marks that it has had
+	Done   time.Time     `json:"done,omitzero"`   // all that began up to this time has its events, and has ended
+	Acked  time.Time     `json:"acked,omitzero"`  // the acknowledgements up to this time are carried out
+}
+
+// record returns a record of only this report.
+func (r *Report) record() Record {
+	m := Mark{Action: r.Action, At: r.Received.UTC(), Node: r.Node}
+	record := Record{ID: r.ID(), Sender: r.Sender, Manual: r.Alert.Manual, Latest: m.At}
+	switch r.Action {
+	case Fire:
+		m.Said, m.Check, m.Warning, m.Severity, m.Expire = r.Starts, CheckOf(*r), r.Warning, r.Alert.Severity, r.Expire
+		if record.Alert, record.Worded = new(r.Alert), m.At; r.Alert.Manual {
+			m.Expire = 0
+		}
+	case Resolve:
+		if m.Said = r.Ends; !r.Starts.IsZero() { // It ends the firing that it names, also one that took no time.
+			m.Said = moment.Later(r.Ends, r.Starts.Add(1))
+		}
+	case Acknowledge:
+		m.By = r.By
+	case Close, expire:
+		record.Sender, record.Manual = "", false
+		if m.Reason = "closed by " + cmp.Or(r.By, r.Sender, "a person"); r.Reason != "" {
+			m.Reason += ": " + r.Reason
+		}
+	}
+	record.Marks = []Mark{m}
+	return record
+}
+
+// Validate returns an error unless the record can become events.
+func (r *Record) Validate() error {
+	if (events.Check{Test: events.AlertMark + r.ID}).AlertID() == "" || len(r.ID) != events.AlertDigits || len(r.Marks) > maxMarks {
+		return fmt.Errorf("alert %q: want %d digits, and at most %d reports", events.Excerpt(r.ID), events.AlertDigits, maxMarks)
+	}
+	for _, m := range r.Marks {
+		if err := events.ValidateNode(m.Node); err != nil {
+			return err
+		}
+		if m.Action != Fire {
+			continue
+		}
+		if err := r.opened(m, m.Node).Validate(); err != nil {
+			return err
+		}
+		if m.Check.AlertID() != r.ID {
+			return fmt.Errorf("%s is not the alert %s", m.Check, r.ID)
+		}
+	}
+	return nil
+}
+
+// Over reports whether nothing follows from the record any more. It only has to be kept for Memory then.
+func (r *Record) Over() bool { return r.Alert == nil && !judge(r.Marks).on() }
+
+// merged returns the record with the reports of another one.
+func (r Record) merged(o Record) Record {
+	all := slices.Concat(r.Marks, o.Marks)
+	slices.SortStableFunc(all, Mark.compare)
+	r.Marks = thinned(slices.CompactFunc(all, func(a, b Mark) bool { return a.compare(b) == 0 }))
+	r.ID, r.Sender, r.Manual = cmp.Or(r.ID, o.ID), cmp.Or(r.Sender, o.Sender), r.Manual || o.Manual
+	r.Done, r.Acked = moment.Later(r.Done, o.Done), moment.Later(r.Acked, o.Acked)
+	if n := len(r.Marks); n > 0 {
+		r.Latest = moment.Later(r.Latest, r.Marks[n-1].At)
+	}
+	counts := slices.ContainsFunc(r.Marks, func(m Mark) bool { return m.Action == Fire && m.At.Equal(o.Worded) })
+	if o.Alert != nil && counts && o.Worded.After(r.Worded) {
+		r.Alert, r.Worded = o.Alert, o.Worded
+	}
+	if !r.Worded.After(r.Done) {
+		r.Alert, r.Worded = nil, time.Time{}
+	}
+	return r
+}
+
+// same reports whether two records say the same.
+func (r *Record) same(o *Record) bool {
+	return r.Worded.Equal(o.Worded) && r.Done.Equal(o.Done) && r.Acked.Equal(o.Acked) &&
+		slices.EqualFunc(r.Marks, o.Marks, func(a, b Mark) bool { return a.compare(b) == 0 })
+}
+
+// thinned leaves out the marks that can't matter: repetitions of what is resolved, and all but the first and the last of a row of the same.
+func thinned(marks []Mark) (kept []Mark) {
+	var j judgement
+	for _, m := range marks {
+		if !j.add(m) && m.Action == Fire {
+			continue
+		}
+		if n := len(kept); n > 1 && alike(kept[n-2], m) && alike(kept[n-1], m) && !kept[n-1].Said.After(moment.Later(kept[n-2].Said, m.Said)) {
+			kept = kept[:n-1]
+		}
+		kept = append(kept, m)
+	}
+	for len(kept) > maxMarks {
+		if kept[0].compare(j.last) == 0 { // The state must stay.
+			kept[1] = kept[0]
+		}
+		kept = kept[1:]
+	}
+	return kept
+}
+
+func alike(a, b Mark) bool {
+	return a.Action == b.Action && a.Warning == b.Warning && (a.Action == Fire || a.Said.IsZero() == b.Said.IsZero())
+}

@@ -1,0 +1,119 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	alertRecord  events.RecordKind = "alert"        // an alert.Record
+	alertJournal                   = "alerts.jsonl" // in the data folder
+)
+
+// AlertJournal has the records of alerts that the bus may not have yet.
+type AlertJournal = JournalOf[alert.Record, *alert.Record]
+
+// NewAlertJournal returns the journal in a data folder. The file is created by the first Rewrite.
+func NewAlertJournal(data string) *AlertJournal {
+	return &AlertJournal{name: filepath.Join(data, alertJournal)}
+}
+
+// Alerts has the records of alerts.
+type Alerts struct{ raw bus.Raw }
+
+// NewAlerts returns the records on a bus.
+func NewAlerts(b *bus.Bus) Alerts { return Alerts{bus.RawOf(b)} }
+
+// Put replaces the record that has the sequence last. It returns bus.ErrConflict if another node was first.
+func (s Alerts) Put(ctx context.Context, r *alert.Record, last uint64) (uint64, error) {
+	var life time.Duration
+	if r.Over() {
+		life = alert.Memory
+	}
+	var data bytes.Buffer
+	if err := encode(&data, []*alert.Record{r}); err != nil {
+		return 0, err
+	}
+	seq, err := s.raw.Swap(ctx, events.RecordSubject(alertRecord, r.ID), data.Bytes(), last, life)
+	if err != nil {
+		return 0, fmt.Errorf("store the record of an alert: %w", err)
+	}
+	return seq, nil
+}
+
+// Newest returns the record of an alert from the leader. If there is none that it can read, the record has only the id.
+func (s Alerts) Newest(ctx context.Context, id string) (alert.Record, uint64, error) {
+	e, err := s.raw.Newest(ctx, events.StreamRecords, events.RecordSubject(alertRecord, id))
+	if r, unreadable := decode[alert.Record](e.Data); unreadable == nil && r.ID == id {
+		return r, e.Seq, err
+	}
+	return alert.Record{ID: id}, e.Seq, err
+}
+
+// Records calls handle for the records that were stored after a sequence, and returns the sequence of the last. It needs no majority.
+func (s Alerts) Records(ctx context.Context, after uint64, handle func(alert.Record, uint64)) (uint64, error) {
+	err := s.raw.Entries(ctx, events.StreamRecords, events.RecordSubject(alertRecord, "*"), after, time.Time{}, func(e bus.Entry) {
+		if r, err := decode[alert.Record](e.Data); err == nil {
+			handle(r, e.Seq)
+		}
+		after = e.Seq
+	})
+	return after, err
+}
+
+// Warnings is Records for the findings of alerts.
+func (s Alerts) Warnings(ctx context.Context, after uint64, handle func(*events.Finding, uint64)) (uint64, error) {
+	err := s.raw.Entries(ctx, events.StreamRecords, events.AllFindings, after, time.Time{}, func(e bus.Entry) {
+		if f, err := events.Decode[events.Finding](e.Subject, e.Data); err == nil && f.AlertID() != "" {
+			handle(&f, e.Seq)
+		}
+		after = e.Seq
+	})
+	return after, err
+}
+
+// OpenAlerts counts the open outages and warnings of each file in inbound.d. It needs no majority, and operators may call it.
+func OpenAlerts(ctx context.Context, b *bus.Bus) (map[string]int, error) {
+	last, err := b.LastOutages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	open := map[string]int{}
+	for _, o := range last {
+		if o.Event == events.Opened && o.Alert != nil && !o.Alert.Manual {
+			open[o.ReportedBy]++
+		}
+	}
+	findings, err := b.Findings(ctx)
+	for _, f := range findings {
+		if f.Ended.IsZero() && f.Alert != nil && !f.Alert.Manual {
+			open[f.ReportedBy]++
+		}
+	}
+	return open, err
+}
+
+// Serve calls take for the reports that intakes send, one batch at a time. answer may be called later, and more than once.
+func (s Alerts) Serve(take func(b AlertBatch, answer func(AlertReceipt))) (*bus.Subscription, error) {
+	return s.raw.Handle(events.SubjectAlerts, func(data []byte, reply func([]byte) error) error {
+		batch, err := decode[AlertBatch](data)
+		if err != nil || reply == nil {
+			return err
+		}
+		take(batch, func(r AlertReceipt) {
+			if data, err := json.Marshal(r); err == nil {
+				_ = reply(data) // Without it, the sender tries again.
+			}
+		})
+		return nil
+	})
+}
