@@ -118,7 +118,7 @@ test-acme: ## https: auto on three nodes, with a real ACME authority (Pebble); d
 
 .PHONY: test-browser
 test-browser: ## the page in a real browser (Chromium), while nodes are killed; pictures in tests/browser/artefacts
-	@.ci/need /usr/bin/python3=python3 chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
+	@.ci/need /usr/bin/python3=python3 /usr/lib/python3/dist-packages/icalendar=python3-icalendar chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
 	$(GO) test -tags browser -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/browser
 
 .PHONY: pictures

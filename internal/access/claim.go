@@ -51,7 +51,7 @@ func (c claim) person(cat events.Catalog) (Person, error) {
 	if len(files) == 0 || revoked(name) || revoked(c.Name) {
 		return Person{}, unauthorized(fmt.Sprintf("The access of %s is revoked.", name))
 	}
-	p := Person{Name: name, Classic: c.Classic, files: files, catalog: &cat}
+	p := Person{Name: name, Classic: c.Classic, Since: c.Began, files: files, catalog: &cat}
 	for _, f := range files {
 		if f.Role.Includes(Viewer) && !p.Is(f.Role) {
 			p.Role = f.Role

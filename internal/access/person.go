@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -31,6 +32,8 @@ type Person struct {
 	Hosts []string // what the person may change with that role; empty: everything
 	// Classic says that the person came with an operator's token. Only such a person may use the form that writes to hosts.d.
 	Classic bool
+	// Since is when the person logged in; zero without a session.
+	Since time.Time
 
 	files   []events.Person // whose rights add up; nil: Role and Hosts say all
 	catalog *events.Catalog // nil: it has no groups and no parents

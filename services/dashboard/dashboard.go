@@ -67,6 +67,7 @@ type Dashboard struct {
 	sessions sessions
 	public   publicPage
 	trials   trials
+	own      ownTrials
 	slow     slowReads
 	handler  http.Handler
 	routes   []route

@@ -25,6 +25,7 @@ type frame struct {
 	Done    string // the result of the operator's last order
 	Ready   bool   // all logs have been read
 	Who     string // the operator who has logged in; empty: nobody
+	Welcome bool   // that person has steps, and has just logged in
 	Keyed   bool   // there is a cluster key, so people can log in
 	Node    string
 	Version string
@@ -38,9 +39,10 @@ type frame struct {
 
 // frame returns the data for a page's template.
 func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
+	who := d.person(r)
 	f := frame{
 		View: name, Title: name, Now: now(), Asked: now(), Node: d.o.Node, Version: d.o.Version, Data: data, Here: r.URL.RequestURI(), Root: root(r),
-		Who: d.who(r), Keyed: d.ring() != nil, may: d.buttons(r), posted: r.Method == http.MethodPost,
+		Who: who.Name, Keyed: d.ring() != nil, may: d.buttons(r), posted: r.Method == http.MethodPost,
 	}
 	if f.posted || name == "login" {
 		f.Here = "/" // nobody can return to the address of a form's action
@@ -51,7 +53,8 @@ func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
 	if name == "status" || name == "login" || d.isStranger(r) {
 		return f
 	}
-	f.Done = d.done(r)
+	file, _ := who.File()
+	f.Done, f.Welcome = d.done(r), name == "overview" && len(file.Steps) > 0 && f.Now.Sub(who.Since) < doneFor
 	f.Ready = d.watch.withBoard(r.Context(), func(b *board.Board) {
 		o, ok := data.(overviewData) // counting many checks again would take a while
 		if !ok {
@@ -93,6 +96,9 @@ func (f frame) Reloads() bool {
 // Zone returns the zone of the page's times. The page's script changes both to the reader's.
 func (f frame) Zone() string { return f.Now.Local().Format("MST") }
 
+// OwnZone reports whether the page says itself in which zone its times are.
+func (f frame) OwnZone() bool { return slices.Contains([]string{"oncall", "turn", "me"}, f.View) }
+
 // tab is an entry of the navigation.
 type tab struct {
 	Name, Path string
@@ -106,7 +112,7 @@ func (f frame) Tabs() []tab {
 		{"Overview", "/", is("overview", "host", "check", "why", "add", "edit", "tried")},
 		{"Outages", "/outages", is("outages", "outage")},
 		{"Silences", "/silences", is("silences", "confirm")},
-		{"On call", "/oncall", is("oncall")},
+		{"On call", "/oncall", is("oncall", "turn", "warning", "me")},
 		{"Notifications", "/notices", is("notices", "trial")},
 		{"Reports", "/reports", is("reports")},
 		{"Nodes", "/nodes", is("nodes")},

@@ -37,6 +37,7 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 	// Strangers have a limit of their own, so they can't lock out people who have logged in, or who answer a notification.
 	inside, outside, answers := make(chan struct{}, mostRequests), make(chan struct{}, mostRequests), make(chan struct{}, mostRequests)
 	signOns := make(chan struct{}, mostRequests) // A provider that hangs must not keep out people with a token.
+	feeds := make(chan struct{}, mostRequests)   // Each asks the bus.
 	limited := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !receiveBody(w, r) {
 			return
@@ -49,6 +50,8 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 			busy = answers
 		} else if asked == signOnPath {
 			busy = signOns
+		} else if isFeed(r) {
+			busy = feeds
 		}
 		if asked != livePath { // streams have their own limit
 			select {

@@ -66,11 +66,15 @@ func TestCalendar(t *testing.T) {
 		6: "Sun 25 Oct 00:00 false [{ann@example.com   1}]",
 		7: "Mon 26 Oct 00:00 false [{ann@example.com   1} {bob@example.com 09:00  2}]",
 	} {
-		if day := c.Days[i]; fmt.Sprint(day.Date.Format("Mon 2 Jan 15:04 "), day.Today, day.Duties) != want {
+		day, duties := c.Days[i], []string{}
+		for _, d := range day.Duties {
+			duties = append(duties, fmt.Sprintf("{%s %s %s %d}", d.People, d.From, d.Because, d.Colour))
+		}
+		if fmt.Sprint(day.Date.Format("Mon 2 Jan 15:04 "), day.Today, duties) != want {
 			t.Errorf("day %d is %+v: want %s", i, day, want)
 		}
 	}
-	if c.Now.People[0] != "bob@example.com" || c.Next.People[0] != "ann@example.com" {
+	if c.Now != "bob@example.com" || c.Next != "ann@example.com" {
 		t.Errorf("now %v, next %v", c.Now, c.Next)
 	}
 }

@@ -48,7 +48,10 @@ func (d *Dashboard) known(next http.HandlerFunc) http.HandlerFunc {
 func (d *Dashboard) allowed(role access.Role, next personal) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		who, err := d.access.Person(r)
-		if errors.Is(err, access.ErrNobody) {
+		if errors.Is(err, access.ErrNobody) && role == access.Viewer {
+			d.fail(w, r, http.StatusForbidden, "Log in first.")
+			return
+		} else if errors.Is(err, access.ErrNobody) {
 			d.fail(w, r, http.StatusForbidden, "Log in first: only "+string(role)+"s may do that.")
 			return
 		}

@@ -22,6 +22,7 @@ const (
 	readers   audience = iota // people who may see everything
 	strangers                 // everybody; these requests have a limit of their own, so they can't lock out the readers
 	anybody                   // everybody; the handler checks a secret, or shows nothing of the cluster
+	people                    // who have logged in, with any role
 	operators
 	editors
 )
@@ -39,6 +40,8 @@ func (d *Dashboard) table() []route {
 		{get, "/outages", readers, page(d, "outages", d.outages)},
 		{get, "/silences", readers, page(d, "silences", d.silences)},
 		{get, "/oncall", readers, page(d, "oncall", d.onCall)},
+		{get, turnPath, readers, page(d, "turn", d.turn)},
+		{get, mePath, readers, page(d, "me", d.me)},
 		{get, "/notices", readers, page(d, "notices", d.notices)},
 		{get, trialsPath, readers, page(d, "trial", d.trial)},
 		{get, "/reports", readers, page(d, "reports", d.reports)},
@@ -54,6 +57,11 @@ func (d *Dashboard) table() []route {
 
 		{post, "/do/{order}", operators, personal(d.do)},
 		{post, "/do/notify", operators, personal(d.sendTrial)},
+		{post, "/do/swap", operators, d.changesDuty(swapIn)},
+		{post, "/do/away", operators, d.changesDuty(absenceIn)},
+		{post, "/do/undo", operators, d.changesDuty(undoIn)},
+		{post, "/do/steps", people, personal(d.testSteps)},
+		{post, "/do/feed", people, personal(d.setFeed)},
 		{post, "/do/incident", operators, personal(desk.write)},
 		{post, "/do/add", operators, d.writesFiles(d.addChecks)},
 		{post, editPath, editors, personal(d.edit)},
@@ -65,6 +73,7 @@ func (d *Dashboard) table() []route {
 		{get, signOnPath, anybody, plain(d.signOn)},
 		{get, answerPath + "{token}", anybody, plain(d.answer)},
 		{post, answerPath + "{token}", anybody, plain(d.answer)},
+		{get, feedPath + "{person}/{secret}", anybody, plain(d.feed)},
 		{get, "/assets/", anybody, plain(asset)},
 
 		{get, "/api/overview", readers, api[apiOverview](d.overviewJSON)},
@@ -102,6 +111,8 @@ func (d *Dashboard) admit(who audience, h handler) http.HandlerFunc {
 	switch who {
 	case strangers, anybody:
 		return open
+	case people:
+		return d.allowed(access.Viewer, h.serve)
 	case operators:
 		return d.allowed(access.Operator, h.serve)
 	case editors:
@@ -111,7 +122,7 @@ func (d *Dashboard) admit(who audience, h handler) http.HandlerFunc {
 	}
 }
 
-// handler answers a request. Only those for operators and editors get the person who sent it.
+// handler answers a request. Only those for people, operators and editors get the person who sent it.
 type handler interface {
 	serve(http.ResponseWriter, *http.Request, access.Person)
 }

@@ -73,23 +73,29 @@ func (t apiTrial) Undelivered() (n int) {
 }
 
 func (d *Dashboard) trial(r *http.Request) (apiTrial, error) {
-	out := apiTrial{Results: []events.TrialRow{}, Recipients: []string{}}
+	out := d.trials.results()
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		out.Recipients = append(out.Recipients, b.Known().Everybody()...)
 	})
-	d.trials.mu.Lock()
-	t := d.trials.latest
-	d.trials.mu.Unlock()
-	if t == nil {
-		return out, nil
-	}
-	out.By, out.Began, out.Running = t.by, t.began, !t.over()
-	if out.Running {
-		out.Results = t.table.Rows()
-	} else {
-		out.Results, out.Failure = append(out.Results, t.rows...), t.why
-	}
 	return out, nil
+}
+
+// results returns those of the latest request.
+func (t *trials) results() apiTrial {
+	out := apiTrial{Results: []events.TrialRow{}, Recipients: []string{}}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	last := t.latest
+	if last == nil {
+		return out
+	}
+	out.By, out.Began, out.Running = last.by, last.began, !last.over()
+	if out.Running {
+		out.Results = last.table.Rows()
+	} else {
+		out.Results, out.Failure = append(out.Results, last.rows...), last.why
+	}
+	return out
 }
 
 // sendTrial has every node send a test notification, and leads the operator to the results. These come later if they take long.
@@ -98,15 +104,12 @@ func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, who access
 		return
 	}
 	to := r.PostFormValue("recipient")
-	var recipients, present []string
+	var recipients []string
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {
 		if to == everybody { // A test names nodes, so customers get one only on request.
 			recipients = oncall.Staff(b.Known())
 		} else {
 			recipients = slices.DeleteFunc(b.Known().Everybody(), func(known string) bool { return !events.SameRecipient(known, to) })
-		}
-		for _, p := range b.Present(now()) {
-			present = append(present, p.Node)
 		}
 	})
 	switch {
@@ -120,30 +123,44 @@ func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, who access
 		d.fail(w, r, http.StatusBadRequest, fmt.Sprintf("Nothing was sent: there are more than %d recipients. Choose one.", events.MaxTrialRecipients))
 		return
 	}
-	members, err := d.bus.AskMembers(r.Context())
+	nodes, err := d.senders(r.Context())
 	if err != nil {
 		d.failWith(w, r, err)
 		return
 	}
-	nodes := slices.DeleteFunc(present, func(n string) bool { // Remote probers notify nobody.
-		return !slices.ContainsFunc(members, func(m bus.Member) bool { return m.Name == n })
+	d.goBack(w, r, who.Name, d.beginTrial(r, &d.trials, events.Trial{By: who.Name, Recipients: recipients}, nodes))
+}
+
+// senders returns the nodes that are up and can notify people. Remote probers notify nobody.
+func (d *Dashboard) senders(ctx context.Context) (nodes []string, err error) {
+	members, err := d.bus.AskMembers(ctx)
+	d.watch.withBoard(ctx, func(b *board.Board) {
+		for _, p := range b.Present(now()) {
+			if slices.ContainsFunc(members, func(m bus.Member) bool { return m.Name == p.Node }) {
+				nodes = append(nodes, p.Node)
+			}
+		}
 	})
-	t := &trial{by: who.Name, began: now(), table: events.NewTrialTable(recipients, nodes), done: make(chan struct{})}
-	if !d.trials.begin(t) {
-		d.goBack(w, r, who.Name, "Nothing was sent: another test is under way. These are its results.")
-		return
+	return nodes, err
+}
+
+// beginTrial asks nodes for test notifications, waits a little for the results, and says what it has done.
+func (d *Dashboard) beginTrial(r *http.Request, all *trials, ask events.Trial, nodes []string) (done string) {
+	t := &trial{by: ask.By, began: now(), table: events.NewTrialTable(ask.Recipients, nodes), done: make(chan struct{})}
+	if !all.begin(t) {
+		return "Nothing was sent: another test is under way. These are its results."
 	}
-	go d.runTrial(detached(r), t, recipients)
+	go d.runTrial(detached(r), t, ask)
 	select {
 	case <-t.done:
 	case <-time.After(trialPatience):
 	case <-r.Context().Done():
 	}
-	d.goBack(w, r, who.Name, "Asked for test notifications to "+events.Count(len(recipients), "recipient")+".")
+	return "Asked for test notifications to " + events.Count(len(ask.Recipients), "recipient") + "."
 }
 
 // runTrial collects the results. The bus limits how long that takes.
-func (d *Dashboard) runTrial(ctx context.Context, t *trial, recipients []string) {
+func (d *Dashboard) runTrial(ctx context.Context, t *trial, ask events.Trial) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go func() {
@@ -153,7 +170,7 @@ func (d *Dashboard) runTrial(ctx context.Context, t *trial, recipients []string)
 		case <-ctx.Done():
 		}
 	}()
-	rows, err := d.bus.TabulateTrial(ctx, events.Trial{By: t.by, Recipients: recipients}, t.table)
+	rows, err := d.bus.TabulateTrial(ctx, ask, t.table)
 	if err != nil {
 		t.why = err.Error()
 	}

@@ -1,0 +1,112 @@
+package access
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
+)
+
+// The secret of a calendar feed is a claim that stays in the cluster. So it ends as a token does, and no login accepts it.
+
+const (
+	forFeed purpose = "calendar feed"
+	// An address ends if nobody has used it for feedLife. Otherwise it would be valid again when the nodes forget that its owner was removed.
+	feedLife    = key.MaxTokenLife
+	feedRenewal = 24 * time.Hour
+)
+
+var (
+	errNoFeed     = &Refusal{Status: http.StatusNotFound, Text: "There is no calendar at this address. Log in, and copy the present address from your page."}
+	errFeedUnread = &Refusal{Status: http.StatusServiceUnavailable, Text: "The addresses of calendars can't be read or changed right now, because too few nodes are up or reachable. Try again later."}
+)
+
+// File returns the person's own file in people.d. Somebody who came by a group's file, or with an operator's token alone, has none.
+func (p Person) File() (events.Person, bool) {
+	if len(p.files) != 1 || p.files[0].Name != p.Name || p.files[0].Group != "" {
+		return events.Person{}, false
+	}
+	return p.files[0], true
+}
+
+// Feed is the state of a person's calendar feed.
+type Feed struct {
+	Secret  string // empty: she has no valid address
+	Made    time.Time
+	Version uint64 // changes with the secret
+}
+
+// Feed returns the state of a person's feed. It needs a majority.
+func (g *Guard) Feed(ctx context.Context, name string) (Feed, error) {
+	f, _, err := g.feed(ctx, name)
+	return f, err
+}
+
+func (g *Guard) feed(ctx context.Context, name string) (Feed, bus.Entry, error) {
+	if _, err := g.configuration(ctx); err != nil {
+		return Feed{}, bus.Entry{}, err
+	}
+	ask, stop := context.WithTimeout(ctx, storeWait)
+	defer stop()
+	e, err := store.NewFeeds(g.o.Bus).Get(ask, name)
+	if err != nil {
+		return Feed{}, e, errFeedUnread
+	}
+	c, err := open[claim](g.o.Key(), forFeed, string(e.Data))
+	if err != nil || c.Name != name {
+		return Feed{}, e, nil //nolint:nilerr // She has none, has turned it off, or its cluster key was removed.
+	}
+	if _, err := g.rights(ctx, c); err != nil {
+		return Feed{}, e, nil //nolint:nilerr // It has ended.
+	}
+	return Feed{c.ID, c.Issued, uint64(c.Issued.UnixNano())}, e, nil //nolint:gosec // after 1970
+}
+
+// SetFeed ends the address that a person has seen, and gives her a new one if on is true. It does nothing if she has another address by now,
+// so a form that is sent twice counts once.
+func (g *Guard) SetFeed(ctx context.Context, p Person, seen uint64, on bool) error {
+	old, e, err := g.feed(ctx, p.Name)
+	if err != nil || old.Version != seen || !on && old.Secret == "" {
+		return err
+	}
+	sealed, action := "off", "turned off the calendar feed of"
+	if on {
+		action = "made a new address for the calendar feed of"
+		if sealed, err = seal(g.o.Key(), forFeed, claim{ID: rand.Text(), Name: p.Name, Issued: g.o.Now().UTC()}); err != nil {
+			return err
+		}
+	}
+	switch err := store.NewFeeds(g.o.Bus).Put(ctx, p.Name, sealed, e.Seq, feedLife); {
+	case errors.Is(err, bus.ErrConflict):
+		return &Refusal{Status: http.StatusConflict, Text: "The address of your calendar was changed at the same moment. Open your page again."}
+	case err != nil:
+		return errFeedUnread
+	}
+	g.Record(store.AuditEntry{Kind: store.AuditPerson, By: p.Name, Action: action, Target: p.Name})
+	return nil
+}
+
+// OpenFeed returns the configuration if a secret is that of a person's feed. The error is a Refusal: 404, or 503 if this node can't know.
+func (g *Guard) OpenFeed(ctx context.Context, name, secret string) (events.Catalog, error) {
+	if events.ValidateCredential(events.CredentialOperator, name) != nil {
+		return events.Catalog{}, errNoFeed
+	}
+	f, e, err := g.feed(ctx, name)
+	if err != nil {
+		return events.Catalog{}, err
+	}
+	if f.Secret == "" || subtle.ConstantTimeCompare([]byte(f.Secret), []byte(secret)) != 1 {
+		return events.Catalog{}, errNoFeed
+	}
+	if g.o.Now().Sub(e.Time) > feedRenewal {
+		_ = store.NewFeeds(g.o.Bus).Put(ctx, name, string(e.Data), e.Seq, feedLife) // The next request tries again.
+	}
+	return g.configuration(ctx)
+}
