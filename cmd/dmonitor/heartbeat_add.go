@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -51,7 +52,7 @@ func (c addCmd) addBeat(a *app, e *proc.Env) error {
 	if len(done.Created) == 0 {
 		return exitIf(true)
 	}
-	if err := secret.create(a, e); err != nil {
+	if err := secret.create(a.stdout, e); err != nil {
 		return err
 	}
 	var at []beat.Entrance
@@ -158,7 +159,7 @@ func (a *app) beatSecretOrNew(e *proc.Env) (s pingSecret, err error) {
 }
 
 // create writes the file of a new secret.
-func (s pingSecret) create(a *app, e *proc.Env) error {
+func (s pingSecret) create(w io.Writer, e *proc.Env) error {
 	if !s.isNew {
 		return nil
 	}
@@ -172,8 +173,8 @@ func (s pingSecret) create(a *app, e *proc.Env) error {
 		err = folder.Create(file, []byte(s.value.Reveal()+"\n"), 0o600)
 	}
 	if err != nil {
-		return hintError{fmt.Errorf("the check has no address yet: %w", err), "write a random line of 32 characters into " + file + ", with mode 0640"}
+		return hintError{fmt.Errorf("no address can be derived yet: %w", err), "write a random line of 32 characters into " + file + ", with mode 0640"}
 	}
-	fmt.Fprintf(a.stdout, "Created %s%s\n  the addresses of all jobs are derived from it, so keep a copy\n", file, letGroupRead(file))
+	fmt.Fprintf(w, "Created %s%s\n  the addresses of all jobs and the keys of senders of alerts are derived from it, so keep a copy\n", file, letGroupRead(file))
 	return nil
 }

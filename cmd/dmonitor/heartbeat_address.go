@@ -17,8 +17,12 @@ import (
 
 // entrances asks the nodes where jobs report to them, because a command lacks the settings of the service. The node that the command is
 // connected to comes first, unless only others can be reached from elsewhere.
-func entrances(ctx context.Context, b *bus.Bus, c events.Check) (all []beat.Entrance) {
-	answers, here := store.NewBeats(b).Ask(ctx, c, nil), b.Conn().ConnectedServerName()
+func entrances(ctx context.Context, b *bus.Bus, c events.Check) []beat.Entrance {
+	return entrancesIn(store.NewBeats(b).Ask(ctx, c, nil), b)
+}
+
+func entrancesIn(answers []beat.Answer, b *bus.Bus) (all []beat.Entrance) {
+	here := b.Conn().ConnectedServerName()
 	rank := func(a beat.Answer) (n int) {
 		if a.Entrance.Local {
 			n += 2
@@ -46,21 +50,30 @@ func beatAddresses(e *proc.Env, at []beat.Entrance, secret events.SecretValue, u
 	if unknown != nil {
 		return nil, "its address can't be shown here: " + unknown.Error()
 	}
+	addresses, note = addressesFor("jobs", e, at)
+	for i := range addresses {
+		addresses[i] += beat.Path([]byte(secret.Reveal()), c)
+	}
+	return addresses, note
+}
+
+// addressesFor returns at least one address of a node, without a path, and what people must know about it. who reports there.
+func addressesFor(who string, e *proc.Env, at []beat.Entrance) (addresses []string, note string) {
 	if len(at) == 0 {
 		e = new(withPageInFiles(*e))
 	}
 	switch base, local := e.BeatsURL(); {
 	case len(at) > 0:
 	case base == "" || e.BusURL != "" && e.HTTPURL == "":
-		at, note = []beat.Entrance{{URL: "https://NODE"}}, "replace NODE by the address of a node; DMONITOR_PUBLIC_LISTEN opens one for jobs"
+		at, note = []beat.Entrance{{URL: "https://NODE"}}, "replace NODE by the address of a node; DMONITOR_PUBLIC_LISTEN opens one for "+who
 	default:
 		at = []beat.Entrance{{URL: base, Local: local}}
 	}
 	if at[0].Local {
-		note = "only this machine reaches that address; for jobs on other hosts set DMONITOR_PUBLIC_LISTEN=:8081 and restart dmonitor"
+		note = "only this machine reaches that address; for " + who + " on other hosts set DMONITOR_PUBLIC_LISTEN=:8081 and restart dmonitor"
 	}
 	for _, one := range at {
-		addresses = append(addresses, one.URL+beat.Path([]byte(secret.Reveal()), c))
+		addresses = append(addresses, one.URL)
 	}
 	return addresses, note
 }

@@ -70,6 +70,7 @@ type commands struct {
 	Status   statusCmd     `cmd:"" help:"Show what is down, and whether dmonitor itself is OK."`
 	Nodes    nodesCmd      `cmd:"" help:"List the nodes; forget one that is gone for good."`
 	Groups   groupsCmd     `cmd:"" help:"List the groups of hosts; accept a list that lacks many hosts."`
+	Inbound  inboundCmd    `cmd:"" help:"List the tools that send alerts, with their keys and addresses."`
 	Outages  outagesCmd    `cmd:"" help:"List outages, or follow them live."`
 	History  historyCmd    `cmd:"" help:"Show availability and response times, by hour or day."`
 	Report   reportCmd     `cmd:"" help:"Report how available checks were in a month, next to their targets."`

@@ -71,7 +71,7 @@ func (k *Keeper) readAlerts(d *door, b *beat.Beat, body []byte) {
 			k.report("alerts "+d.check.String(),
 				fmt.Sprintf("%s got the alert %q from Alertmanager, and nobody is notified of it: a heartbeat check takes an alert for a sign of life",
 					d.check, events.Excerpt(ordinary[0].Labels["alertname"])),
-				"send only an alert that always fires to this address; if this is one, give it the label severity: none")
+				"send ordinary alerts to a file in inbound.d (dmonitor inbound); if this one always fires, give it the label severity: none")
 		})
 	}
 }

@@ -1,16 +1,23 @@
 package api
 
 import (
+	"context"
+	"net/http"
+
+	"golang.org/x/sync/errgroup"
+
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/editor"
 	"github.com/dmonitor/dmonitor/internal/source/apply"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/services/api/alerts"
 	v1 "github.com/dmonitor/dmonitor/services/api/v1"
 )
 
-// PartWith returns the receiver of beats as a part of a process, and adds the API to its page. Build it before the prober, which runs its
+// PartWith returns the receiver of beats and alerts as a part of a process, and adds the API to its page. Build it before the prober, which runs its
 // plugin. Vet checks the folders that people apply.
 func PartWith(vet apply.Vet) proc.Builder {
 	return func(p *proc.Process) (proc.Part, error) { return part(p, vet) }
@@ -22,8 +29,9 @@ func part(p *proc.Process, vet apply.Vet) (proc.Part, error) {
 		return proc.Part{}, err
 	}
 	env := p.FollowEnv()
+	entrance := func() (e beat.Entrance) { e.URL, e.Local = env().BeatsURL(); return e }
 	k := New(Options{
-		Entrance: func() (e beat.Entrance) { e.URL, e.Local = env().BeatsURL(); return e },
+		Entrance: entrance,
 		Bus:      p.Bus, Node: p.Env.Node, Data: p.Env.Data, Log: p.Log, Metrics: p.Metrics, Problems: p.Problems, Now: p.Clock.Now,
 		Off:    p.Env.HTTPListen == proc.HTTPOff && p.Env.PublicListen == "",
 		Secret: func(c events.Catalog) (events.SecretValue, error) { return p.Secret(c, events.BeatSecret) },
@@ -32,11 +40,26 @@ func part(p *proc.Process, vet apply.Vet) (proc.Part, error) {
 			return p.Accepts() && p.Bus.Conn().IsConnected() && (p.Env.BusURL != "" || p.Bus.Alone() || len(p.Bus.Members()) > 0)
 		},
 	})
-	p.ServeBeats(k.claims, k)
+	door := alerts.New(alerts.Options{
+		Bus: p.Bus, Node: p.Env.Node, Data: p.Env.Data, Log: p.Log, Metrics: p.Metrics, Problems: p.Problems, Now: p.Clock.Now,
+		Entrance: entrance, Secret: p.Secret, Intake: store.NewIntake(p.Bus, p.Env.Node, p.Clock.Now),
+	})
+	p.ServeBeats(func(r *http.Request) bool { return k.claims(r) || alerts.Claims(r) }, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if alerts.Claims(r) {
+			door.ServeHTTP(w, r)
+		} else {
+			k.ServeHTTP(w, r)
+		}
+	}))
 	p.Beats = k.Judge
 	p.HTTP.Handle(v1.Prefix+"/", v1.New(v1.Options{
 		Bus: p.Bus, Node: p.Env.Node, Guard: access.Of(p), Key: p.Ring, Editor: editor.Of(p), Now: p.Clock.Now, Log: p.Log, Metrics: p.Metrics,
 		Apply: apply.Applier{Node: node, Vet: vet},
 	}))
-	return proc.Part{Name: "beats", Run: k.Run}, nil
+	return proc.Part{Name: "beats", Run: func(ctx context.Context) error {
+		both, ctx := errgroup.WithContext(ctx)
+		both.Go(func() error { return k.Run(ctx) })
+		both.Go(func() error { return door.Run(ctx) })
+		return both.Wait()
+	}}, nil
 }

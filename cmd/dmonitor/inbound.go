@@ -1,0 +1,179 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/inbound"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+type inboundCmd struct {
+	Name string `arg:"" optional:"" help:"A file in inbound.d: also print the lines to paste into the sender's configuration."`
+	JSON bool   `name:"json" help:"Print as JSON."`
+}
+
+// inboundView is the output of `dmonitor inbound --json`.
+type inboundView struct {
+	Senders    []senderView  `json:"senders"`
+	Addresses  []string      `json:"addresses"`            // of the nodes, without a path
+	Nodes      []string      `json:"nodes"`                // that have said what they have heard
+	UnknownKey store.Request `json:"unknown_key,omitzero"` // the last request that no sender's key was found in
+	note       string        // about the addresses
+}
+
+// senderView is one file in inbound.d.
+type senderView struct {
+	Name       string   `json:"name"`
+	Source     string   `json:"source"`
+	Key        string   `json:"key,omitempty"`
+	NoKey      string   `json:"no_key,omitempty"` // why it isn't shown, or doesn't work
+	Recipients []string `json:"recipients"`       // empty: as alert.d says
+	Expire     string   `json:"expire,omitempty"` // as in the file
+	store.Heard
+}
+
+// Run lists the senders of alerts. Whoever can read the secrets of the keys could change the files, too.
+func (c inboundCmd) Run(a *app) error {
+	b, e, err := a.connect()
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	catalog, err := c.catalog(a, b, &e)
+	if err != nil {
+		return err
+	}
+	receptions := store.AskReceptions(a.ctx, b)
+	v := viewReceptions(b, &e, receptions)
+	ring, _ := e.LoadKey() // Without it, the files on this host count.
+	for _, s := range inbound.Senders(catalog.Inbound, func(name string) (events.SecretValue, error) {
+		return proc.OpenSecret(catalog, name, ring, e.Config)
+	}) {
+		if c.Name == "" || c.Name == s.Name {
+			v.Senders = append(v.Senders, viewSender(s, &e, receptions))
+		}
+	}
+	switch {
+	case c.JSON:
+		return printJSON(a.stdout, v, nil)
+	case c.Name == "":
+		v.printAll(a.stdout)
+	default:
+		v.printOne(a.stdout, v.Senders[0])
+	}
+	return nil
+}
+
+// newFileWait is how long a node may take to put a new file in force.
+const newFileWait = 3 * time.Second
+
+// catalog returns a configuration that has the sender. If the key of a file on this host must be derived, and the cluster has no secret
+// for that, it creates one, as `dmonitor add` does for the first heartbeat check.
+func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (catalog events.Catalog, _ error) {
+	isHere := func(name string) bool {
+		_, err := os.Stat(filepath.Join(e.Config, confdir.InboundDir, name))
+		return err == nil && events.ValidateTest(name) == nil
+	}
+	for began := time.Now(); ; time.Sleep(newFileWait / 20) {
+		ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
+		all, err := b.Contributions(ctx)
+		if cancel(); err != nil {
+			return catalog, err
+		}
+		if catalog = events.Merge(all); c.Name == "" || catalog.Inbound[c.Name].Name != "" {
+			break
+		}
+		if !isHere(c.Name) || time.Since(began) > newFileWait {
+			return catalog, unknownSender(c.Name, catalog, e, isHere(c.Name))
+		}
+	}
+	derived := slices.ContainsFunc(slices.Collect(maps.Values(catalog.Inbound)), func(in events.Inbound) bool { return in.Secret+in.KeyHash == "" && isHere(in.Name) })
+	if derived && catalog.Secrets[events.BeatSecret].Name == "" {
+		secret, err := a.beatSecretOrNew(e)
+		if err == nil {
+			err = secret.create(a.stderr, e)
+		}
+		if err != nil {
+			fmt.Fprintf(a.stderr, "note: %v\n", err)
+		}
+	}
+	return catalog, nil
+}
+
+func unknownSender(name string, c events.Catalog, e *proc.Env, isHere bool) error {
+	hint := "create the file " + filepath.Join(e.Config, confdir.InboundDir, events.Excerpt(name)) + "; it may be empty"
+	if isHere {
+		hint = "its file is not in force; dmonitor status says why"
+	} else if meant := confdir.Nearest(name, slices.Sorted(maps.Keys(c.Inbound))); meant != "" {
+		hint = "did you mean " + meant + "?"
+	}
+	return hintError{fmt.Errorf("there is no sender %q", events.Excerpt(name)), hint}
+}
+
+func viewReceptions(b *bus.Bus, e *proc.Env, all []store.Reception) inboundView {
+	v := inboundView{Senders: []senderView{}, Nodes: []string{}}
+	var answers []beat.Answer
+	for _, r := range all {
+		answers, v.Nodes = append(answers, beat.Answer{Node: r.Node, Entrance: r.Entrance}), append(v.Nodes, r.Node)
+		v.UnknownKey = v.UnknownKey.Later(r.Stranger)
+	}
+	slices.Sort(v.Nodes)
+	v.Addresses, v.note = addressesFor("senders", e, entrancesIn(answers, b))
+	return v
+}
+
+func viewSender(s inbound.Sender, e *proc.Env, receptions []store.Reception) senderView {
+	v := senderView{Name: s.Name, Source: s.From, Key: s.Key.Reveal(), Recipients: list(s.Recipients)}
+	if own := confdir.InboundKey(os.DirFS(e.Config), s.Name).Reveal(); beat.HashID(own) == s.KeyHash {
+		v.Key = own
+	}
+	switch {
+	case s.Err != nil:
+		v.NoKey = s.Err.Error()
+	case s.SameAs != "":
+		v.Key, v.NoKey = "", s.SameAs+" has the same key, and gets the alerts"
+	case v.Key == "":
+		v.NoKey = "it stands in the file on " + s.From
+	}
+	if s.Forever {
+		v.Expire = "never"
+	} else if s.Expire > 0 {
+		v.Expire = confdir.Duration(s.Expire.Duration())
+	}
+	for _, r := range receptions {
+		v.Accepted, v.Refused = v.Accepted.Later(r.Senders[s.Name].Accepted), v.Refused.Later(r.Senders[s.Name].Refused)
+	}
+	return v
+}
+
+func (v *inboundView) printAll(w io.Writer) {
+	if len(v.Senders) == 0 {
+		fmt.Fprintln(w, "no senders; a tool that sends alerts needs a file in "+confdir.InboundDir+", which may be empty")
+		v.printUnknownKey(w)
+		return
+	}
+	var rows [][]string
+	for _, s := range v.Senders {
+		rows = append(rows, []string{s.Name, s.key(), s.recipients(), requestText(s.Accepted)})
+	}
+	table(w, []string{"SENDER", "KEY", "RECIPIENTS", "LAST REPORT"}, rows)
+	for _, s := range v.Senders {
+		if s.Refused.Reason != "" {
+			fmt.Fprintf(w, "last refused of %s: %s\n", s.Name, requestText(s.Refused))
+		}
+	}
+	v.printUnknownKey(w)
+	fmt.Fprintln(w, "\nLines to paste into a sender's configuration: dmonitor inbound "+v.Senders[0].Name)
+}

@@ -1,0 +1,117 @@
+package inbound
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"maps"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+)
+
+// pagerDutyEvent is a message of PagerDuty's Events API v2.
+type pagerDutyEvent struct {
+	Action    text            `json:"event_action"`
+	DedupKey  text            `json:"dedup_key"`
+	Client    text            `json:"client"`
+	ClientURL text            `json:"client_url"`
+	Links     json.RawMessage `json:"links"`
+	Payload   struct {
+		Summary   text   `json:"summary"`
+		Source    text   `json:"source"`
+		Severity  text   `json:"severity"`
+		Component text   `json:"component"`
+		Group     text   `json:"group"`
+		Class     text   `json:"class"`
+		Details   fields `json:"custom_details"`
+	} `json:"payload"`
+}
+
+// RoutingKey returns the key in an event of PagerDuty.
+func RoutingKey(body []byte) (string, error) {
+	e, err := decode[struct {
+		Key text `json:"routing_key"`
+	}](body)
+	return string(e.Key), err
+}
+
+// PagerDuty reads an event of PagerDuty's Events API v2. A trigger without a dedup_key gets newID. Its timestamp is left out: for many
+// senders it is when they first saw the alert, so a trigger after a resolve would look like a late one.
+func PagerDuty(body []byte, newID string) (Message, error) {
+	e, err := decode[pagerDutyEvent](body)
+	r := alert.Report{Key: string(e.DedupKey), Action: map[text]alert.Action{"acknowledge": alert.Acknowledge, "resolve": alert.Resolve}[e.Action]}
+	switch {
+	case err != nil:
+		return Message{}, err
+	case e.Action == "trigger" && e.Payload.Summary == "":
+		return Message{}, errors.New("payload.summary is missing")
+	case e.Action == "trigger":
+		r = e.firing(cmp.Or(r.Key, newID)).report()
+	case r.Action == "":
+		return Message{}, errors.New("event_action: want trigger, acknowledge or resolve")
+	case r.Key == "":
+		return Message{}, errors.New("dedup_key is missing")
+	}
+	return Message{ID: r.Key, reports: []alert.Report{r}}, nil
+}
+
+func (e *pagerDutyEvent) firing(key string) firing {
+	p := e.Payload
+	f := firing{key: key, title: string(p.Summary), severity: string(p.Severity), labels: fields{}}
+	maps.Copy(f.labels, p.Details)
+	if group, ok := f.labels["firing"]; ok { // Alertmanager and Grafana list the alerts of the group.
+		for _, name := range []string{"firing", "resolved", "num_firing", "num_resolved"} {
+			delete(f.labels, name)
+		}
+		common, description := readGroup(group)
+		maps.Copy(common, f.labels)
+		f.description, f.labels = description, common
+	}
+	if p.Source != e.Client { // Alertmanager names itself.
+		host, _, _ := strings.Cut(string(p.Source), " : ") // Zabbix adds the address.
+		if f.hosts = []string{host}; hostIn(host) != string(p.Source) {
+			f.labels["source"] = cmp.Or(f.labels["source"], string(p.Source))
+		}
+	}
+	for name, value := range map[string]text{"component": p.Component, "group": p.Group, "class": p.Class} {
+		f.labels[name] = cmp.Or(f.labels[name], string(value))
+	}
+	each(e.Links, func(entry json.RawMessage) bool {
+		l, _ := decode[struct{ Href, Text text }](entry) // A bad link has no address.
+		f.link(string(l.Text), string(l.Href))
+		return true
+	})
+	f.link(string(e.Client), string(e.ClientURL))
+	return f
+}
+
+// readGroup reads a list of alerts as the templates of Alertmanager and Grafana write it: JSON, or text. It returns the labels that all
+// of them have, and the list for people.
+func readGroup(list string) (common fields, description string) {
+	var all []fields
+	var lines []string
+	each(json.RawMessage(list), func(entry json.RawMessage) bool {
+		a, _ := decode[member](entry) // A bad one has no labels.
+		one := a.report("").Alert
+		all, lines = append(all, a.Labels), append(lines, strings.TrimSpace(one.Title+"\n"+one.Description))
+		return len(all) < MaxGroup
+	})
+	inLabels := false
+	for line := range strings.SplitSeq(list, "\n") {
+		pair, isPair := strings.CutPrefix(line, " - ")
+		if name, value, _ := strings.Cut(pair, " = "); isPair && inLabels {
+			all[len(all)-1][name] = value
+		} else if inLabels = line == "Labels:"; inLabels {
+			all = append(all, fields{})
+		}
+	}
+	common = fields{}
+	for i, labels := range all {
+		if i == 0 {
+			maps.Copy(common, labels)
+		}
+		maps.DeleteFunc(common, func(name, value string) bool { return labels[name] != value })
+	}
+	return common, cmp.Or(strings.Join(lines, "\n\n"), list)
+}

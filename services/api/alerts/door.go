@@ -1,0 +1,207 @@
+package alerts
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/inbound"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// tendEvery is how often a node with senders stores what it has heard, and tries again to read their keys.
+	tendEvery = 5 * time.Second
+	// refusalShownFor is how long it is a problem that a sender's last request was refused.
+	refusalShownFor = time.Hour
+	problemKind     = "inbound"
+)
+
+// Problems collects the problems that a part of a process has.
+type Problems interface {
+	Report(key string, p events.Problem)
+	Resolve(key string)
+}
+
+// Options of a Door. All but Log and Metrics are needed.
+type Options struct {
+	Bus      *bus.Bus
+	Node     string
+	Data     string
+	Intake   alert.Intake
+	Entrance func() beat.Entrance
+	Secret   func(c events.Catalog, name string) (events.SecretValue, error)
+	Now      func() time.Time
+	Problems Problems
+	Log      zerolog.Logger
+	Metrics  prometheus.Registerer
+}
+
+// Door receives alerts. It runs once.
+type Door struct {
+	o       Options
+	metrics metrics
+	keys    atomic.Pointer[keys] // nil: the configuration isn't known yet
+
+	mu       sync.Mutex // guards what follows
+	heard    map[string]store.Heard
+	unsaved  bool
+	stranger store.Request
+}
+
+// keys is what follows from one configuration.
+type keys struct {
+	byHash   map[string]sender
+	limits   map[string]*limits // by name; they outlast an edit
+	problems map[string]events.Problem
+	deaf     bool // some sender may have a key that this node doesn't know
+}
+
+type sender struct {
+	events.Inbound
+	*limits
+}
+
+// New returns a Door.
+func New(o Options) *Door {
+	d := &Door{o: o, metrics: newMetrics(o.Metrics), heard: map[string]store.Heard{}}
+	heard, err := store.LoadHeard(o.Data)
+	if err != nil {
+		o.Log.Warn().Err(err).Msg("ignored when the senders of alerts last reported")
+	}
+	maps.Copy(d.heard, heard)
+	return d
+}
+
+// Run follows the configuration until ctx ends.
+func (d *Door) Run(ctx context.Context) error {
+	asked, err := store.ServeReception(d.o.Bus, d.reception)
+	if err != nil {
+		return err
+	}
+	defer asked.Stop()
+	catalogs, done := make(chan events.Catalog), make(chan error)
+	go func() { done <- d.o.Bus.FollowCatalog(ctx, func(c events.Catalog) { catalogs <- c }) }()
+	var catalog events.Catalog
+	var tick <-chan time.Time
+	for shown := map[string]events.Problem{}; ; {
+		select {
+		case catalog = <-catalogs:
+			d.configure(catalog)
+		case <-tick:
+			if d.keys.Load().deaf { // A new cluster key may open the secret.
+				d.configure(catalog)
+			}
+			d.save()
+		case err := <-done:
+			if d.save(); ctx.Err() != nil {
+				return nil
+			}
+			return err
+		}
+		if shown, tick = d.report(shown), nil; len(catalog.Inbound) > 0 {
+			tick = time.After(tendEvery)
+		}
+	}
+}
+
+func (d *Door) configure(c events.Catalog) {
+	before := d.keys.Load()
+	k := &keys{byHash: map[string]sender{}, limits: map[string]*limits{}, problems: map[string]events.Problem{}}
+	for _, s := range inbound.Senders(c.Inbound, func(name string) (events.SecretValue, error) { return d.o.Secret(c, name) }) {
+		if k.limits[s.Name] = newLimits(); before != nil && before.limits[s.Name] != nil {
+			k.limits[s.Name] = before.limits[s.Name]
+		}
+		d.metrics.add(s.Name)
+		_, published := c.Secrets[s.SecretName()]
+		switch other := c.Inbound[s.SameAs]; {
+		case s.Err != nil:
+			k.deaf = k.deaf || published || s.Secret != ""
+			if published || s.Secret == "" { // The scheduler reports a missing secret that a file names.
+				k.problems["key "+s.Name] = problem(s.Name, "has no key on this node, so its alerts are refused: "+s.Err.Error(), "run as root: dmonitor inbound "+s.Name)
+			}
+		case s.SameAs == "":
+			k.byHash[s.Hash] = sender{s.Inbound, k.limits[s.Name]}
+		case other.Secret != s.Secret || other.KeyHash != s.KeyHash: // It also reports what it can see without the secrets.
+			k.problems["key "+s.Name] = problem(s.Name, "has the same key as "+s.SameAs+", which gets the alerts of both", "give each file its own key")
+		}
+	}
+	d.keys.Store(k)
+}
+
+func problem(name, text, remedy string) events.Problem {
+	return events.Problem{Kind: problemKind, Text: fmt.Sprintf("%s/%s %s", confdir.InboundDir, name, text), Remedy: remedy}
+}
+
+// report replaces the problems that are shown, and returns the new ones.
+func (d *Door) report(shown map[string]events.Problem) map[string]events.Problem {
+	k := d.keys.Load()
+	now := maps.Clone(k.problems)
+	for name, h := range d.reception().Senders {
+		if r := h.Refused; k.limits[name] != nil && !r.Time.Before(h.Accepted.Time) && d.o.Now().Sub(r.Time) < refusalShownFor {
+			now["refused "+name] = problem(name, "sent a request that was refused: "+r.Reason, "see: dmonitor inbound "+name)
+		}
+	}
+	for key := range shown {
+		if _, still := now[key]; !still {
+			d.o.Problems.Resolve(problemKind + " " + key)
+		}
+	}
+	for key, p := range now {
+		d.o.Problems.Report(problemKind+" "+key, p)
+	}
+	return now
+}
+
+// hear notes a request of a sender; without a name, one with an unknown key. A request may be accepted and have a reason, if a part is lost.
+func (d *Door) hear(name string, r store.Request, accepted bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if name == "" {
+		d.stranger = r
+		return
+	}
+	h := d.heard[name]
+	if r.Reason != "" {
+		h.Refused = r
+	}
+	if r.Reason = ""; accepted {
+		h.Accepted = r
+	}
+	d.heard[name], d.unsaved = h, true
+}
+
+func (d *Door) reception() store.Reception {
+	entrance := d.o.Entrance()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return store.Reception{Node: d.o.Node, Entrance: entrance, Senders: maps.Clone(d.heard), Stranger: d.stranger}
+}
+
+// save stores what was heard of the senders that still have a file.
+func (d *Door) save() {
+	k := d.keys.Load()
+	d.mu.Lock()
+	due := d.unsaved && k != nil
+	if d.unsaved = false; due {
+		maps.DeleteFunc(d.heard, func(name string, _ store.Heard) bool { return k.limits[name] == nil })
+	}
+	d.mu.Unlock()
+	if !due {
+		return
+	}
+	if err := store.SaveHeard(d.o.Data, d.reception().Senders); err != nil {
+		d.o.Log.Warn().Err(err).Msg("can't store when the senders of alerts last reported")
+	}
+}

@@ -1,0 +1,160 @@
+package alerts
+
+import (
+	"crypto/rand"
+	"encoding/base64"
+	"errors"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/inbound"
+)
+
+// format is how the requests of one vendor look, and its replies.
+type format interface {
+	key(r *http.Request, body []byte) (string, error)
+	limit() int64 // of the body
+	parse(r *http.Request, body []byte) (inbound.Message, *refusal)
+	unknownKey() (code int)
+	accepted(inbound.Message) (code int, _ reply)
+	refused(why string) reply
+}
+
+// reply has the fields of all formats.
+type reply struct {
+	Status    string         `json:"status,omitempty"`
+	Message   string         `json:"message,omitempty"`
+	Errors    []string       `json:"errors,omitempty"`
+	ID        string         `json:"id,omitempty"`
+	DedupKey  string         `json:"dedup_key,omitempty"`
+	Result    string         `json:"result,omitempty"`
+	Data      *requestStatus `json:"data,omitempty"`
+	Took      *float64       `json:"took,omitempty"`
+	RequestID string         `json:"requestId,omitempty"`
+}
+
+// formatOf returns the format of a request; nil if it is not for a Door. People add slashes, or leave an empty variable for the key.
+func formatOf(r *http.Request) format {
+	clean := path.Clean("/"+r.URL.EscapedPath()) + "/"
+	if key, ok := strings.CutPrefix(clean, inbound.WebhookPath); ok && (key != "" || r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/")) {
+		return webhook{strings.TrimSuffix(key, "/")}
+	}
+	if rest, ok := strings.CutPrefix(clean, inbound.OpsgeniePath+"/"); ok {
+		first, second, _ := strings.Cut(strings.TrimSuffix(rest, "/"), "/")
+		first, _ = url.PathUnescape(first) // The server has refused a bad escape.
+		return opsgenie{first, second, r.Method == http.MethodGet && first == "requests"}
+	}
+	if clean == inbound.PagerDutyPath+"/" {
+		return &pagerDuty{}
+	}
+	return nil
+}
+
+// posted returns what a parser found in a request, which must have a body.
+func posted(r *http.Request, m inbound.Message, err error) (inbound.Message, *refusal) {
+	switch {
+	case errors.Is(err, inbound.ErrNoAction):
+		return inbound.Message{}, &refusal{http.StatusNotFound, err.Error()}
+	case r.Method != http.MethodPost && r.Method != http.MethodPut:
+		return inbound.Message{}, &refusal{http.StatusMethodNotAllowed, "use POST"}
+	case err != nil:
+		return inbound.Message{}, &refusal{http.StatusBadRequest, err.Error()}
+	}
+	return m, nil
+}
+
+type webhook struct{ inPath string }
+
+func (w webhook) key(*http.Request, []byte) (string, error) { return w.inPath, nil }
+func (webhook) limit() int64                                { return maxGroup }
+func (webhook) unknownKey() int                             { return http.StatusNotFound }
+func (webhook) refused(why string) reply                    { return reply{Status: "error", Message: why} }
+
+func (webhook) parse(r *http.Request, body []byte) (inbound.Message, *refusal) {
+	m, err := inbound.Webhook(body)
+	return posted(r, m, err)
+}
+
+func (webhook) accepted(m inbound.Message) (int, reply) {
+	return http.StatusOK, reply{Status: "success", ID: m.ID, Message: m.Lost}
+}
+
+type pagerDuty struct{ routingKey string }
+
+func (*pagerDuty) limit() int64    { return maxEvent }
+func (*pagerDuty) unknownKey() int { return http.StatusBadRequest }
+
+func (p *pagerDuty) key(_ *http.Request, body []byte) (_ string, err error) {
+	if p.routingKey == "" && body != nil {
+		p.routingKey, err = inbound.RoutingKey(body)
+	}
+	return p.routingKey, err
+}
+
+func (*pagerDuty) parse(r *http.Request, body []byte) (inbound.Message, *refusal) {
+	m, err := inbound.PagerDuty(body, rand.Text())
+	return posted(r, m, err)
+}
+
+func (*pagerDuty) accepted(m inbound.Message) (int, reply) {
+	return http.StatusAccepted, reply{Status: "success", Message: "Event processed", DedupKey: m.ID}
+}
+
+func (*pagerDuty) refused(why string) reply {
+	return reply{Status: "invalid event", Message: why, Errors: []string{why}}
+}
+
+// opsgenie is a request to /v2/alerts, /v2/alerts/ALIAS/ACTION or /v2/alerts/requests/ID.
+type opsgenie struct {
+	first, second string
+	isPoll        bool
+}
+
+// requestStatus says what has become of a request. Only an accepted request gets an id, and the id contains the alias, so any node knows.
+type requestStatus struct {
+	Success   bool   `json:"success"`
+	IsSuccess bool   `json:"isSuccess"`
+	Status    string `json:"status"`
+	AlertID   string `json:"alertId"`
+	Alias     string `json:"alias"`
+}
+
+func (opsgenie) limit() int64             { return maxEvent }
+func (opsgenie) unknownKey() int          { return http.StatusUnauthorized }
+func (opsgenie) refused(why string) reply { return reply{Message: why, Took: new(float64)} }
+
+func (opsgenie) key(r *http.Request, _ []byte) (string, error) {
+	_, key, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	return strings.TrimSpace(key), nil
+}
+
+func (o opsgenie) parse(r *http.Request, body []byte) (m inbound.Message, _ *refusal) {
+	var err error
+	switch by := r.URL.Query().Get("identifierType"); {
+	case o.isPoll:
+		alias, err := base64.RawURLEncoding.DecodeString(o.second)
+		if err != nil || len(alias) == 0 {
+			return m, &refusal{http.StatusNotFound, "no request has this id"}
+		}
+		return inbound.Message{ID: string(alias)}, nil
+	case o.first == "":
+		m, err = inbound.Opsgenie(body, rand.Text())
+	case by != "" && by != "alias" && by != "id":
+		err = errors.New("identifierType: want alias or id")
+	default:
+		m, err = inbound.OpsgenieAction(o.first, o.second, body)
+	}
+	return posted(r, m, err)
+}
+
+func (o opsgenie) accepted(m inbound.Message) (int, reply) {
+	answer := reply{Took: new(float64), RequestID: base64.RawURLEncoding.EncodeToString([]byte(m.ID))}
+	if o.isPoll {
+		answer.Data = &requestStatus{Success: true, IsSuccess: true, Status: "Processed", AlertID: m.ID, Alias: m.ID}
+		return http.StatusOK, answer
+	}
+	answer.Result = "Request will be processed"
+	return http.StatusAccepted, answer
+}

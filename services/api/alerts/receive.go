@@ -1,0 +1,140 @@
+package alerts
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/inbound"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// acceptWait is how long the intake may take. Alertmanager waits at least 10 s for a reply.
+const acceptWait = 8 * time.Second
+
+// refusal is a reply other than 2xx.
+type refusal struct {
+	code int
+	why  string
+}
+
+// exchange is one request, and what is known about it so far.
+type exchange struct {
+	*http.Request
+	format
+	body    []byte // nil: it isn't read yet
+	sender  sender // without a name: the key is unknown
+	message inbound.Message
+}
+
+// Claims reports whether a request is meant for a Door.
+func Claims(r *http.Request) bool { return formatOf(r) != nil }
+
+// ServeHTTP receives alerts, and answers as the sender expects it of the vendor.
+func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	x := &exchange{Request: r, format: formatOf(r)}
+	no := d.identify(x)
+	if no == nil {
+		no = d.take(x)
+	}
+	heard := store.Request{Time: d.o.Now(), Node: d.o.Node, Reason: x.message.Lost}
+	heard.From, _, _ = net.SplitHostPort(r.RemoteAddr)
+	h := w.Header()
+	code, answer := x.accepted(x.message)
+	if no != nil {
+		code, answer, heard.Reason = no.code, x.refused(no.why), no.why
+		h.Set("Connection", "close") // Otherwise the server would wait for the rest of the body.
+	}
+	if code == http.StatusServiceUnavailable {
+		h.Set("Retry-After", "1")
+	}
+	d.hear(x.sender.Name, heard, no == nil)
+	d.metrics.requests.WithLabelValues(x.sender.Name, strconv.Itoa(code)).Inc()
+	h.Set("Content-Type", "application/json")
+	h.Set("Cache-Control", "no-store")
+	h.Set("X-Content-Type-Options", "nosniff")
+	w.WriteHeader(code)
+	_ = json.NewEncoder(w).Encode(answer) // The client may have disconnected.
+}
+
+// identify finds the sender of a request.
+func (d *Door) identify(x *exchange) (no *refusal) {
+	k := d.keys.Load()
+	if k == nil {
+		return &refusal{http.StatusServiceUnavailable, "this node hasn't read the configuration yet"}
+	}
+	if _, inBody := x.format.(*pagerDuty); inBody && len(k.byHash) > 0 {
+		if x.body, no = readBody(x.Body, x.ContentLength, x.limit()); no != nil {
+			return no
+		}
+	}
+	key, err := x.key(x.Request, x.body)
+	if err != nil {
+		return &refusal{http.StatusBadRequest, err.Error()}
+	}
+	switch x.sender = k.byHash[beat.HashID(key)]; {
+	case x.sender.Name != "":
+		return nil
+	case k.deaf:
+		return &refusal{http.StatusServiceUnavailable, "this node doesn't know all keys now"}
+	}
+	return &refusal{x.unknownKey(), "no file in inbound.d has this key"}
+}
+
+// take reads the request of a known sender, and returns when its reports are safe.
+func (d *Door) take(x *exchange) *refusal {
+	s := x.sender
+	defer s.unanswered.Add(-1)
+	if s.unanswered.Add(1) > maxUnanswered || !s.alerts.Allow() {
+		return overload
+	}
+	if no := x.read(); no != nil {
+		return no
+	}
+	reports := x.message.Reports(s.Inbound)
+	if len(reports) == 0 {
+		return nil
+	}
+	if !s.alerts.AllowN(time.Now(), len(reports)-1) {
+		return overload
+	}
+	ctx, stop := context.WithTimeout(x.Context(), acceptWait)
+	defer stop()
+	if err := d.o.Intake.Accept(ctx, reports); errors.Is(err, alert.ErrUnsafe) {
+		return &refusal{http.StatusServiceUnavailable, alert.ErrUnsafe.Error()}
+	} else if err != nil {
+		return &refusal{http.StatusServiceUnavailable, "this node can't keep the alert now: " + events.CleanText(err.Error(), events.MaxAlertLabel)}
+	}
+	d.metrics.reports.WithLabelValues(s.Name).Add(float64(len(reports)))
+	return nil
+}
+
+// read fills in the message.
+func (x *exchange) read() *refusal {
+	key, _ := x.key(x.Request, x.body) // It has worked before.
+	from := io.Reader(x.Body)
+	if x.body != nil {
+		from = bytes.NewReader(x.body)
+	}
+	body, no := readBody(metered{from, x.sender.bytes}, x.ContentLength, x.limit())
+	if no != nil {
+		return no
+	}
+	// A script may quote its own command, and more people read an alert than may know the key.
+	if x.message, no = x.parse(x.Request, bytes.ReplaceAll(body, []byte(key), []byte(events.Masked))); no != nil {
+		return no
+	}
+	// These two repeat in every format. An alert that ends while it is silenced there is never resolved.
+	x.message.Repeats = x.message.Repeats || strings.HasPrefix(x.UserAgent(), "Alertmanager/") || strings.HasPrefix(x.UserAgent(), "Grafana")
+	return nil
+}
