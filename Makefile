@@ -116,6 +116,11 @@ test-mta: ## mail through a real mail server (Exim), and MQTT through a real bro
 test-acme: ## https: auto on three nodes, with a real ACME authority (Pebble); downloaded, not installed
 	$(GO) test -tags acme -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/acme
 
+.PHONY: test-alertmanager
+test-alertmanager: ## alerts of a real Alertmanager in three formats, on three nodes; downloaded, not installed
+	@.ci/need curl=curl
+	$(GO) test -tags alertmanager -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/alertmanager
+
 .PHONY: test-browser
 test-browser: ## the page in a real browser (Chromium), while nodes are killed; pictures in tests/browser/artefacts
 	@.ci/need /usr/bin/python3=python3 /usr/lib/python3/dist-packages/icalendar=python3-icalendar chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
@@ -217,6 +222,7 @@ bench: ## measure: running a plugin, dmonitor beside similar programs, from a FA
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(ROUNDS)),-short) -benchtime $(ROUNDS)x -timeout 30m ./tests/bench/runner
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(TENS)),-short) -benchtime $(TENS)x -timeout 60m ./tests/bench/pipeline
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 60m ./tests/bench/telling
+	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 30m ./tests/bench/alerts
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x ./services/mailer/outbox
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x -timeout 60m ./tests/bench/size $(if $(filter 1,$(TENS)),-sizes 500 -window 2s,-sizes 2000$(COMMA)20000$(COMMA)100000)
 

@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) {
 	// Under a name that is missing here, the binary would run all tests once more.
-	commands := map[string]func(){"dmonitor": main, frames.Program: main}
+	commands := map[string]func(){"dmonitor": main, frames.Program: main, "send-alert": sendAlert}
 	for _, name := range plugins.Names() {
 		commands[name] = main // like a plugin, through a link
 	}

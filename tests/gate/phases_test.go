@@ -12,7 +12,7 @@ import (
 // TestPhasesDoNotOverlap: only stages that mostly wait run beside another one, and only after their programs are linked.
 func TestPhasesDoNotOverlap(t *testing.T) {
 	t.Parallel()
-	waiting := strings.Fields("cluster upgrade demo netns elections browser plugins mta acme metrics")
+	waiting := strings.Fields("cluster upgrade demo netns elections browser plugins mta acme alertmanager metrics")
 	for _, line := range []string{".ci/run", ".ci/long"} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
