@@ -57,11 +57,8 @@ func (b *Book) Behind(reports []Report) map[string]time.Time {
 	behind := map[string]time.Time{}
 	for i := range reports {
 		r, id := &reports[i], reports[i].ID()
-		e := b.entries[id]
-		if e == nil || len(e.state.steps) == 0 {
-			continue
-		}
-		if last := e.state.last; !last.At.Before(r.Received) && last.Node != r.Node && (last.Action != r.Action || last.Warning != r.Warning) {
+		contrary := func(m Mark) bool { return !m.At.Before(r.Received) && (m.Action != r.Action || m.Warning != r.Warning) }
+		if e := b.entries[id]; e != nil && slices.ContainsFunc(e.view.Marks, contrary) {
 			behind[id] = e.view.Latest
 		}
 	}

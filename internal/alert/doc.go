@@ -6,9 +6,17 @@
 // the log accepts each once.
 //
 // A Book is what one arbiter knows. Reports, records, events and the time go in, and jobs come out. For each alert it first has the record
-// stored by compare-and-swap, and only then proposes what follows from it. So an arbiter that has missed a report decides nothing wrong.
+// stored by compare-and-swap, and only then proposes what follows from it. So an arbiter knows all reports that were stored.
 //
 //	record.go   merges records          judge.go    says which reports count      events.go   words the events
 //	book.go     takes the inputs        jobs.go     says what to write next       chores.go   expiry, removed files, no majority
 //	limits.go   keeps floods apart      prune.go    bounds the history of alerts
+//
+// # Limits
+//
+// A report is in two journals at once, and in the record a moment later, or when the majority is back. An arbiter that has missed it may
+// decide about a later report in between. The state is right as soon as the record has both, but:
+//
+//   - two outages of one alert that follow each other may become one;
+//   - a late repetition may open an outage, which ends at once.
 package alert

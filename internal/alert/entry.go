@@ -81,7 +81,7 @@ func (e *entry) open() bool {
 
 // event returns the job that writes the next event of the outage, or of the warning.
 func (e *entry) event(warning bool, by string, now time.Time) (Job, bool) {
-	since, blocked := e.view.Done, false
+	since, blocked := e.view.ended(warning), false
 	for _, s := range e.slots {
 		if s.warning != warning {
 			continue

@@ -1,7 +1,6 @@
 package alert
 
 import (
-	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
@@ -38,13 +37,14 @@ func (b *Book) touch(e *entry, first bool, now time.Time) {
 	b.count(e, began, now)
 	at := now
 	_, noticed := e.change(b.node, now)
+	_, settles := e.settled()
 	if !noticed {
 		e.since = time.Time{}
 	} else if e.since.IsZero() {
 		e.since = now
 	}
 	switch {
-	case noticed || e.chore != nil || e.settles() || e.unsaved() && (e.seq == 0 || !e.view.Acked.Equal(e.stored.Acked)):
+	case noticed || e.chore != nil || settles || e.unsaved() && (e.seq == 0 || !e.view.Acked.Equal(e.stored.Acked)):
 	case e.unsaved():
 		at = now.Add(lazy)
 		if last := judge(e.stored.Marks).last; last.Expire > 0 { // An arbiter that has missed the repetition must learn it in time.
@@ -61,9 +61,18 @@ func (b *Book) touch(e *entry, first bool, now time.Time) {
 	b.plan(e, at, now)
 }
 
-// settles reports whether all is over, and the record doesn't say so yet.
-func (e *entry) settles() bool {
-	return !e.state.on() && e.view.Alert != nil && !slices.ContainsFunc(e.slots, func(s slot) bool { return s.open })
+// settled returns the ends that the record doesn't know yet.
+func (e *entry) settled() (ends Record, some bool) {
+	for _, s := range e.slots {
+		switch {
+		case s.open || s.foreign && e.state.on() || !s.at.After(e.view.ended(s.warning)):
+		case s.warning:
+			ends.Calmed, some = moment.Later(ends.Calmed, s.at), true
+		default:
+			ends.Done, some = moment.Later(ends.Done, s.at), true
+		}
+	}
+	return ends, some
 }
 
 // plan has an entry's next job done at a time, or earlier.
@@ -112,15 +121,15 @@ func (e *entry) job(by string, now time.Time) (Job, bool) {
 	if job, ok := e.change(by, now); ok {
 		return job, true
 	}
-	switch {
+	switch ends, settles := e.settled(); {
 	case e.chore != nil:
 		job := Job{Record: new(e.view.merged(Record{Marks: []Mark{*e.chore}})), Last: e.seq}
 		if e.chore.Action == Close {
 			job.Lacks = e.view.Sender
 		}
 		return job, true
-	case e.settles():
-		return Job{Record: new(e.view.merged(Record{Done: moment.Later(e.lastEvent(), e.view.Worded)})), Last: e.seq}, true
+	case settles:
+		return Job{Record: new(e.view.merged(ends)), Last: e.seq}, true
 	}
 	return Job{}, false
 }

@@ -45,8 +45,10 @@ type Record struct {
 	Alert  *events.Alert `json:"alert,omitempty"` // the latest text, until all is over
 	Worded time.Time     `json:"worded,omitzero"` // when that text was received
 	Latest time.Time     `json:"latest,omitzero"` // of all marks that it has had
-	Done   time.Time     `json:"done,omitzero"`   // all that began up to this time has its events, and has ended
-	Acked  time.Time     `json:"acked,omitzero"`  // the acknowledgements up to this time are carried out
+	// The end of its last outage, and of its last warning. The log may forget them, and must not get them again.
+	Done   time.Time `json:"done,omitzero"`
+	Calmed time.Time `json:"calmed,omitzero"`
+	Acked  time.Time `json:"acked,omitzero"` // the acknowledgements up to this time are carried out
 }
 
 // record returns a record of only this report.
@@ -106,7 +108,7 @@ func (r Record) merged(o Record) Record {
 	slices.SortStableFunc(all, Mark.compare)
 	r.Marks = thinned(slices.CompactFunc(all, func(a, b Mark) bool { return a.compare(b) == 0 }))
 	r.ID, r.Sender, r.Manual = cmp.Or(r.ID, o.ID), cmp.Or(r.Sender, o.Sender), r.Manual || o.Manual
-	r.Done, r.Acked = moment.Later(r.Done, o.Done), moment.Later(r.Acked, o.Acked)
+	r.Done, r.Calmed, r.Acked = moment.Later(r.Done, o.Done), moment.Later(r.Calmed, o.Calmed), moment.Later(r.Acked, o.Acked)
 	if n := len(r.Marks); n > 0 {
 		r.Latest = moment.Later(r.Latest, r.Marks[n-1].At)
 	}
@@ -114,15 +116,23 @@ func (r Record) merged(o Record) Record {
 	if o.Alert != nil && counts && o.Worded.After(r.Worded) {
 		r.Alert, r.Worded = o.Alert, o.Worded
 	}
-	if !r.Worded.After(r.Done) {
+	if !slices.ContainsFunc(r.Marks, func(m Mark) bool { return m.Action == Fire && m.At.After(r.ended(m.Warning)) }) && !judge(r.Marks).on() {
 		r.Alert, r.Worded = nil, time.Time{}
 	}
 	return r
 }
 
+// ended returns when the last outage or warning ended, as far as the record knows.
+func (r *Record) ended(warning bool) time.Time {
+	if warning {
+		return r.Calmed
+	}
+	return r.Done
+}
+
 // same reports whether two records say the same.
 func (r *Record) same(o *Record) bool {
-	return r.Worded.Equal(o.Worded) && r.Done.Equal(o.Done) && r.Acked.Equal(o.Acked) &&
+	return r.Worded.Equal(o.Worded) && r.Done.Equal(o.Done) && r.Calmed.Equal(o.Calmed) && r.Acked.Equal(o.Acked) &&
 		slices.EqualFunc(r.Marks, o.Marks, func(a, b Mark) bool { return a.compare(b) == 0 })
 }
 

@@ -88,10 +88,17 @@ func (b *Bus) WaitingNotice(ctx context.Context, notice string) (WaitingRecord, 
 
 // DeleteRecord deletes the record with this sequence, if it still exists. If the record was replaced, the new one stays.
 func (b *Bus) DeleteRecord(ctx context.Context, seq uint64) error {
-	record := map[string]any{"seq": seq, "no_erase": true}
-	err := callAPI(ctx, b.stores, b.api()+"STREAM.MSG.DELETE."+events.StreamRecords, record, nil)
-	if err != nil && !isGone(err) {
+	if err := RawOf(b).Delete(ctx, events.StreamRecords, seq); err != nil {
 		return fmt.Errorf("delete a record: %w", err)
+	}
+	return nil
+}
+
+// Delete deletes the message with this sequence from a stream, if it still exists.
+func (r Raw) Delete(ctx context.Context, stream string, seq uint64) error {
+	message := map[string]any{"seq": seq, "no_erase": true}
+	if err := callAPI(ctx, r.b.stores, r.b.api()+"STREAM.MSG.DELETE."+stream, message, nil); !isGone(err) {
+		return err
 	}
 	return nil
 }

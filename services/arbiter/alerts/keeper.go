@@ -52,6 +52,7 @@ type Keeper struct {
 	trim     chan struct{} // the journal may have lines that nobody needs
 	prune    chan struct{}
 	majority atomic.Bool
+	open     atomic.Int64 // alerts, as of the last tick
 	written  atomic.Int64 // events that this arbiter has committed since it last pruned the history
 
 	peersMu sync.Mutex

@@ -55,6 +55,7 @@ func (k *Keeper) tick(ctx context.Context) {
 				signal(k.reread)
 			}
 			signal(k.trim)
+			k.open.Store(int64(s.Open))
 			signal(k.prune)
 			k.show(s)
 			known = s.Known > 0
@@ -103,5 +104,3 @@ func (k *Keeper) follow(ctx context.Context) {
 		}
 	}
 }
-
-func (k *Keeper) pruneHistory(context.Context) {}

@@ -1,0 +1,296 @@
+package alert_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func (w *world) wantReason(part string) {
+	w.t.Helper()
+	if got := w.log[len(w.log)-1].Reason; !strings.Contains(got, part) {
+		w.t.Fatalf("reason %q lacks %q", got, part)
+	}
+}
+
+func (w *world) restart() {
+	for _, n := range w.nodes {
+		w.start(n)
+	}
+}
+
+func TestExpiry(t *testing.T) {
+	t.Parallel()
+	const step = 5 * time.Second
+	r, manual := fire("a"), fire("m")
+	r.Expire, manual.Expire, manual.Alert.Manual, manual.Sender = 10*time.Minute, time.Minute, true, "ann"
+	for name, meanwhile := range map[string]func(w *world){
+		"a repetition that one node misses": func(w *world) {
+			w.pass(9*time.Minute+50*time.Second, step)
+			w.nodes[2].cut = true
+			w.send(w.nodes[0], r)
+			w.nodes[2].cut = false
+		},
+		"all nodes are down":   func(w *world) { w.now = w.now.Add(time.Hour); w.restart() },
+		"all nodes are frozen": func(w *world) { w.now = w.now.Add(time.Hour) },
+		"no majority":          func(w *world) { w.lost = true; w.pass(20*time.Minute, step); w.lost = false },
+		"the sender's node is down": func(w *world) {
+			w.nodes[0].book = nil
+			w.pass(8*time.Minute, step)
+			w.start(w.nodes[0])
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1, alert.DefaultLimits)
+			w.accept(r, manual)
+			meanwhile(w)
+			w.pass(9*time.Minute, step)
+			w.want(r, "opened")
+			w.pass(2*time.Minute, step)
+			w.want(r, "opened removed")
+			w.wantReason("expired: prom has not repeated it for 10 min")
+			w.accept(r)
+			w.want(r, "opened removed opened")
+			w.want(manual, "opened")
+		})
+	}
+}
+
+func TestAlertsEndWithTheirFile(t *testing.T) {
+	t.Parallel()
+	w, r, warning, other := newWorld(t, 1, alert.DefaultLimits), fire("a"), fire("w"), fire("a")
+	warning.Warning, other.Sender = true, "zabbix"
+	w.accept(r, warning, other)
+	delete(w.files, "prom")
+	w.pass(50*time.Second, time.Second)
+	w.files["prom"] = events.Inbound{} // It was only moved.
+	w.pass(50*time.Second, time.Second)
+	w.want(r, "opened")
+	delete(w.files, "prom")
+	w.pass(70*time.Second, time.Second)
+	w.want(r, "opened removed")
+	w.wantReason("inbound.d/prom was removed")
+	if w.want(other, "opened"); w.findings[alert.CheckOf(warning)].is.Ended.IsZero() {
+		t.Error("the warning goes on")
+	}
+}
+
+func TestWithoutAMajorityTheMailersHearTheNewestEvent(t *testing.T) {
+	t.Parallel()
+	w, r := newWorld(t, 1, alert.DefaultLimits), fire("a")
+	w.lost, w.nodes[2].book = true, nil
+	w.accept(r)
+	if w.pass(25*time.Second, time.Second); len(w.announced) > 0 {
+		t.Fatal("announced during what may be an election")
+	}
+	w.pass(10*time.Second, time.Second)
+	if s := w.nodes[0].book.Summary(w.now); s.Late != 1 || len(w.announced) < 2 {
+		t.Fatalf("summary %+v, announced %+v", s, w.announced)
+	}
+	opened := w.announced
+	w.accept(resolve("a"))
+	w.pass(6*time.Second, time.Second)
+	w.restart()
+	w.lost = false
+	w.pass(10*time.Second, time.Second)
+	w.want(r, "opened closed")
+	for _, o := range opened {
+		if o.ID != w.log[0].ID {
+			t.Errorf("announced %s, committed %s", o.ID, w.log[0].ID)
+		}
+	}
+	if last := w.announced[len(w.announced)-1]; last.ID != w.log[1].ID {
+		t.Errorf("announced %s last, committed %s", last.ID, w.log[1].ID)
+	}
+}
+
+func TestRepetitionsShareOneWrite(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.accept(fire("a"))
+	w.pass(10*time.Second, time.Second)
+	before := w.writes
+	for range 300 {
+		w.accept(fire("a"))
+	}
+	if n := w.writes - before; n > 15 {
+		t.Errorf("%d writes for 300 repetitions in 5 minutes", n)
+	}
+}
+
+func TestEndedAlertsAreForgotten(t *testing.T) {
+	t.Parallel()
+	w, warning := newWorld(t, 1, alert.DefaultLimits), fire("w")
+	warning.Warning = true
+	w.accept(fire("a"), resolve("a"), resolve("never"), warning, resolve("w"))
+	w.pass(25*time.Hour, 10*time.Minute)
+	w.start(w.nodes[1])
+	w.pass(time.Minute, time.Second)
+	for _, n := range w.nodes {
+		if s := n.book.Summary(w.now); s.Known > 0 || len(w.records) > 0 {
+			t.Errorf("%s: %+v; %d records", n.name, s, len(w.records))
+		}
+	}
+	w.accept(fire("a"))
+	w.want(fire("a"), "opened closed opened")
+}
+
+func TestWhatWasPrunedDoesNotComeBack(t *testing.T) {
+	t.Parallel()
+	w, calmer := newWorld(t, 1, alert.DefaultLimits), fire("b")
+	calmer.Warning = true
+	w.accept(fire("a"), resolve("a"), fire("b"), calmer)
+	clear(w.last)
+	w.log = nil
+	w.restart()
+	if w.pass(time.Minute, time.Second); len(w.log) > 0 {
+		t.Errorf("events: %+v", w.log)
+	}
+}
+
+func TestAnOutageWithoutItsRecordCanEnd(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.accept(fire("a"))
+	w.pass(5*time.Second, time.Second)
+	clear(w.records)
+	w.restart()
+	w.pass(time.Minute, time.Second)
+	w.accept(resolve("a"))
+	w.want(fire("a"), "opened closed")
+}
+
+func TestAnAlertOutlivesANodeThatKnowsNone(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.accept(fire("a"), fire("b"))
+	for _, o := range w.log {
+		o.Event, o.Time, o.Votes, o.Round, o.Alert, o.ReportedBy = events.Removed, w.now, nil, "", nil, ""
+		o.ID = events.EventID(o.Outage, o.Event)
+		w.commit(o)
+	}
+	w.accept(resolve("b"))
+	w.pass(62*time.Minute, 5*time.Second)
+	w.want(fire("a"), "opened removed opened")
+	w.want(fire("b"), "opened removed")
+}
+
+func flood(sender string, from, to int, report func(string) alert.Report) (all []alert.Report) {
+	for i := from; i < to; i++ {
+		all = append(all, report(fmt.Sprint(i)))
+		all[i-from].Sender = sender
+	}
+	return all
+}
+
+// open returns the titles of a sender's open outages, and how often each is there.
+func (w *world) open(sender string) string {
+	titles := map[string]int{}
+	for _, o := range w.last {
+		if o.is.Event == events.Opened && o.is.ReportedBy == sender {
+			titles[o.is.Alert.Title]++
+		}
+	}
+	return fmt.Sprint(titles)
+}
+
+func (w *world) wantOpen(sender, titles string) {
+	w.t.Helper()
+	if got := w.open(sender); got != "map["+titles+"]" {
+		w.t.Fatalf("open outages of %s: got %s, want %s", sender, got, titles)
+	}
+}
+
+var small = alert.Limits{Each: alert.Count{Open: 10, Daily: 30}, All: alert.Count{Open: 12, Daily: 100}, Sure: alert.Count{Open: 4, Daily: 5}}
+
+func TestAFloodHarmsOnlyItsSource(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, small)
+	w.accept(flood("prom", 0, 20, fire)...)
+	w.accept(flood("prom", 0, 25, fire)...)
+	w.accept(flood("zabbix", 0, 5, fire)...) // The cluster is full, but some always have room.
+	w.pass(2*time.Hour, time.Minute)
+	w.wantOpen("prom", "15 more alerts from prom:1 The disk is full:10")
+	w.wantOpen("zabbix", "1 more alert from zabbix:1 The disk is full:4")
+
+	w.accept(flood("prom", 0, 24, resolve)...)
+	w.accept(flood("prom", 24, 25, fire)...)
+	w.pass(20*time.Second, time.Second)
+	w.wantOpen("prom", "The disk is full:1")
+	w.restart()
+	w.pass(time.Hour, time.Minute)
+	w.wantOpen("zabbix", "The disk is full:4")
+}
+
+func TestFlappingHasADailyLimit(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, small)
+	for range 100 {
+		w.accept(fire("a"), resolve("a"))
+	}
+	w.pass(20*time.Hour, 10*time.Minute)
+	if w.wantOpen("prom", "1 more alert from prom:1"); len(w.log) != 2*small.Each.Daily+1 {
+		t.Errorf("%d events", len(w.log))
+	}
+	w.pass(5*time.Hour, 10*time.Minute)
+	w.wantOpen("prom", "")
+}
+
+func TestResolvesOfNothingAreBounded(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, small)
+	w.accept(flood("prom", 0, 500, resolve)...)
+	w.accept(fire("a"), resolve("a"))
+	if w.want(fire("a"), "opened closed"); len(w.records) > 50 || len(w.log) != 2 {
+		t.Errorf("%d records, %d events", len(w.records), len(w.log))
+	}
+}
+
+func TestTheSourceWithFewerJobsGoesFirst(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.send(w.nodes[0], append(flood("prom", 0, 100, fire), flood("zabbix", 0, 1, fire)...)...)
+	if job, _ := w.nodes[0].book.Next(w.now); job.Record.Sender != "zabbix" {
+		t.Errorf("first: %+v", job.Record)
+	}
+}
+
+// Whatever an intake or a journal says, a valid report gives valid events of a bounded size, under a name that no check can have.
+func FuzzReport(f *testing.F) {
+	big := fire("a")
+	big.Name = strings.Repeat("ä_ Z", 80)
+	for i := range 40 {
+		big.Alert.Labels = append(big.Alert.Labels, events.AlertLabel{Name: fmt.Sprint(i), Value: strings.Repeat("v", 300)})
+		big.Alert.Links = append(big.Alert.Links, events.AlertLink{URL: "https://example.com/" + strings.Repeat("x", 2000)})
+	}
+	for _, r := range []alert.Report{fire(""), resolve("a"), big} {
+		data, _ := json.Marshal(r)
+		f.Add(data)
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		var r alert.Report
+		var record alert.Record
+		w := newWorld(t, 1, alert.DefaultLimits)
+		if json.Unmarshal(data, &record) == nil && record.Validate() == nil {
+			w.nodes[1].book.Recall(record, w.now)
+		}
+		if json.Unmarshal(data, &r) != nil {
+			return
+		}
+		r.Node, r.Received = "a", w.now
+		if r = r.Tidied(); r.Validate() != nil {
+			return
+		}
+		w.accept(r)
+		for _, o := range w.log {
+			if data, err := events.Encode(&o); err != nil || o.AlertID() == "" || len(o.Alert.Recipients) == 0 && len(data) > 2*alert.MaxText+2048 {
+				t.Errorf("%d bytes, %v: %+v", len(data), err, o)
+			}
+		}
+	})
+}

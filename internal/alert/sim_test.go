@@ -1,0 +1,210 @@
+package alert_test
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+var seeds = flag.Uint64("seeds", 60, "how many stories the simulator runs")
+
+// told is a report, and the number of the firing that its sender means; 0 if it has no times.
+type told struct {
+	alert.Report
+	firing int
+}
+
+// referee follows the manual for one alert. It hears each accepted report once, in order, and knows nothing of clocks.
+type referee struct {
+	level            string // "", "down" or "warning"
+	firing, resolved int
+	events           []string
+	warnings         int
+}
+
+func (j *referee) hear(r told) {
+	level, end := "", "removed"
+	switch r.Action {
+	case alert.Fire:
+		if r.firing > 0 && r.firing <= j.resolved {
+			return // a repetition from before the resolve
+		}
+		if j.level == "" {
+			j.firing = 0
+		}
+		if j.firing, level = max(j.firing, r.firing), "down"; r.Warning {
+			level = "warning"
+		}
+	case alert.Resolve:
+		if j.resolved, end = max(j.resolved, r.firing), "closed"; r.firing < j.firing {
+			return // the resolve of an earlier firing
+		}
+	case alert.Acknowledge:
+		return
+	case alert.Close:
+	}
+	switch {
+	case level == j.level:
+		return
+	case j.level == "down":
+		j.events = append(j.events, end)
+	case level == "down":
+		j.events = append(j.events, "opened")
+	}
+	if j.level = level; level == "warning" {
+		j.warnings++
+	}
+}
+
+// sender invents the reports about one alert.
+type sender struct {
+	key    string
+	timed  bool
+	firing int
+	starts time.Time
+	over   bool
+	sent   []told
+	fired  time.Time // when the last outage was due
+	referee
+}
+
+func (s *sender) next(w *world) told {
+	r, clock := told{Report: fire(s.key)}, w.now.Add(-time.Hour) // Its clock is wrong.
+	switch dice := w.rand.IntN(12); {
+	case dice < 3 && len(s.sent) > 0:
+		return s.sent[w.rand.IntN(len(s.sent))] // a duplicate, however late
+	case dice == 3:
+		return told{Report: alert.Report{Action: alert.Close, Check: alert.CheckOf(r.Report), By: "ann"}}
+	case dice == 4:
+		r.Action = alert.Acknowledge
+		return r
+	case dice < 8 && s.firing > 0 && !s.over:
+		if r.Report, s.over = resolve(s.key), true; s.timed {
+			r.Ends = clock
+		}
+	case s.over || s.firing == 0 || dice == 8: // With 8, the resolve was never sent.
+		s.firing, s.starts, s.over = s.firing+1, clock, false
+		fallthrough
+	default:
+		r.Warning = w.rand.IntN(5) == 0
+		r.Name += strings.Repeat("x", w.rand.IntN(2)) // The key is what counts.
+	}
+	if s.timed {
+		r.firing, r.Starts = s.firing, s.starts
+	}
+	if s.sent = append(s.sent, r); s.timed && w.rand.IntN(8) == 0 { // The next one overtakes it.
+		w.now = w.now.Add(time.Millisecond)
+		return s.next(w)
+	}
+	return r
+}
+
+func (w *world) disturb() {
+	switch n := w.nodes[w.rand.IntN(len(w.nodes))]; w.rand.IntN(14) {
+	case 0:
+		if w.gaps {
+			n.book = nil
+		}
+	case 1:
+		n.cut = w.gaps
+	case 2:
+		w.lost = !w.lost
+	case 3, 4, 5, 6:
+		if n.cut = false; n.book == nil {
+			w.start(n)
+		}
+	case 7:
+		w.start(n)
+	}
+}
+
+// Whatever happens to the nodes, the log gets exactly the events that one perfect node would have made of the accepted reports. If nodes
+// miss reports, the limits in the package comment apply; but no firing goes without an outage, and the last event is true.
+func TestSimulation(t *testing.T) {
+	t.Parallel()
+	for seed := range *seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { simulate(t, seed) })
+	}
+}
+
+func simulate(t *testing.T, seed uint64) {
+	w := newWorld(t, seed, alert.DefaultLimits)
+	if w.faulty, w.gaps = seed%4 > 0, seed%4 > 1; !w.faulty { // A node that misses a report can't know that its clock is behind.
+		w.nodes[0].ahead, w.nodes[1].ahead = 5*time.Second, -3*time.Second
+	}
+	senders := []*sender{{key: "timed", timed: true}, {key: "timeless"}}
+	for range 24 {
+		s := senders[w.rand.IntN(len(senders))]
+		w.now = w.now.Add(time.Millisecond)
+		r := s.next(w)
+		for !w.send(w.nodes[w.rand.IntN(len(w.nodes))], r.Report) {
+			w.disturb()
+			w.pass(time.Second, time.Second)
+		}
+		before := s.level
+		if s.hear(r); s.level == "down" && before != "down" {
+			s.fired = w.now
+		}
+		for w.rand.IntN(3) == 0 {
+			w.send(w.nodes[w.rand.IntN(len(w.nodes))], r.Report)
+		}
+		if w.faulty {
+			w.disturb()
+		}
+		w.pass([]time.Duration{0, 0, 1, 2, 5, 40}[w.rand.IntN(6)]*time.Second, time.Second)
+	}
+	w.faulty, w.lost = false, false
+	for _, n := range w.nodes {
+		if n.cut = false; n.book == nil {
+			w.start(n)
+		}
+	}
+	w.nodes[seed%3].book = nil // for good, with its disk
+	w.pass(3*time.Minute, 2*time.Second)
+	for _, s := range senders {
+		if w.wantLastOutage(s); !w.gaps {
+			w.want(fire(s.key), strings.Join(s.events, " "))
+		}
+		w.wantWarnings(s)
+	}
+	for _, n := range w.nodes {
+		if n.book != nil && (n.book.Summary(w.now).Waiting > 0 || len(n.journal) > 0) {
+			t.Errorf("%s doesn't come to rest: %+v", n.name, n.book.Summary(w.now))
+		}
+	}
+}
+
+func (w *world) wantLastOutage(s *sender) {
+	id, n, open := new(fire(s.key)).ID(), 0, 0
+	var last time.Time
+	for _, o := range w.log {
+		if o.AlertID() != id {
+			continue
+		}
+		if n, last, open = n+1, moment.Later(last, o.Time), open-1; o.Event == events.Opened {
+			open += 2
+		}
+	}
+	if n > len(s.events)+4 || open != len(s.events)%2 || w.gaps && open == 0 && last.Before(s.fired) {
+		w.t.Errorf("%s: got %s, the last at %v; want %v, the last opened at %v", s.key, w.story(fire(s.key)), last, s.events, s.fired)
+	}
+}
+
+func (w *world) wantWarnings(s *sender) {
+	id := new(fire(s.key)).ID()
+	began := len(slices.DeleteFunc(slices.Clone(w.warned), func(f events.Finding) bool { return f.AlertID() != id || !f.Ended.IsZero() }))
+	open := false
+	for c, f := range w.findings {
+		open = open || c.AlertID() == id && f.is.Ended.IsZero()
+	}
+	if began != s.warnings && !w.gaps || began > s.warnings+2 || open != (s.level == "warning") {
+		w.t.Errorf("%s: %d warnings, open: %t; want %d, and the level %q", s.key, began, open, s.warnings, s.level)
+	}
+}

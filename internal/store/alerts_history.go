@@ -1,0 +1,53 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"errors"
+
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// PruneAlerts removes what alerts have beyond their shares of the streams, as of now, and returns the number of messages. more reports
+// whether some are too new to go.
+func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share, now time.Time) (removed int, more bool, err error) {
+	var h alert.History
+	err = errors.Join(
+		readAbout(ctx, b, events.StreamOutages, events.AllPropose, h.Event),
+		readAbout(ctx, b, events.StreamRemarks, events.AllRemarks, h.Remark),
+		readAbout(ctx, b, events.StreamDeliveries, events.AllDeliveries, h.Delivery),
+	)
+	if err != nil {
+		return 0, false, err
+	}
+	excess, more := h.Excess(shares, now)
+	for _, m := range excess { // One by one: the end of an outage must not go before its beginning.
+		if err := bus.RawOf(b).Delete(ctx, m.Stream, m.Seq); err != nil {
+			return removed, more, err
+		}
+		removed++
+	}
+	return removed, more, nil
+}
+
+// readAbout calls add for the messages of a stream that are about alerts.
+func readAbout[T any, P interface {
+	*T
+	events.Message
+	AlertID() string
+}](ctx context.Context, b *bus.Bus, stream, pattern string, add func(P, alert.Message),
+) error {
+	const overhead = 40 // bytes that a stream needs for a message besides its subject and data
+	return bus.RawOf(b).Entries(ctx, stream, pattern, 0, time.Time{}, func(e bus.Entry) {
+		if !bytes.Contains(e.Data, []byte(events.AlertMark)) {
+			return
+		}
+		if m, err := events.Decode[T, P](e.Subject, e.Data); err == nil && P(&m).AlertID() != "" {
+			add(&m, alert.Message{Stream: stream, Seq: e.Seq, Size: len(e.Data) + len(e.Subject) + overhead, Stored: e.Time})
+		}
+	})
+}
