@@ -569,6 +569,45 @@ components:
         by: {type: string, maxLength: 256, description: The arbiter whose proposal was committed.}
         note: {type: string, maxLength: 8192, description: 'The check''s note.'}
         gap: {$ref: '#/components/schemas/Gap', description: 'Only in a closed event: the check may have recovered in this time.'}
+        reported_by: {type: string, maxLength: 256, description: 'Only of an alert: the file in inbound.d, or the person.'}
+        alert: {$ref: '#/components/schemas/Alert'}
+    Alert:
+      type: object
+      description: What another tool or a person has reported. No node runs such a check.
+      required: [title]
+      properties:
+        title: {type: string, maxLength: 256}
+        description: {type: string, maxLength: 2048}
+        severity: {type: string, maxLength: 256, description: 'In the sender''s words, such as critical or P2.'}
+        labels: {type: array, maxItems: 32, items: {$ref: '#/components/schemas/AlertLabel'}, description: Sorted by name.}
+        links: {type: array, maxItems: 5, items: {$ref: '#/components/schemas/AlertLink'}}
+        manual: {type: boolean, description: A person has reported it.}
+        recipients: {type: array, maxItems: 256, items: {type: string}, description: Whom that person has named.}
+    AlertLabel:
+      type: object
+      required: [name, value]
+      properties:
+        name: {type: string, maxLength: 256}
+        value: {type: string, maxLength: 256}
+    AlertLink:
+      type: object
+      required: [text, url]
+      properties:
+        text: {type: string, maxLength: 256}
+        url: {type: string, maxLength: 2048, description: Always http or https.}
+    Inbound:
+      type: object
+      description: A file in inbound.d.
+      required: [name, edited]
+      properties:
+        name: {type: string}
+        recipients: {type: array, maxItems: 256, items: {type: string}, description: 'Without them, alert.d decides.'}
+        secret: {type: string, maxLength: 256, description: The name of the secret that is its key.}
+        key_hash: {type: string, maxLength: 256, description: 'Of a key in the file itself. Without this and secret, the key is derived.'}
+        expire_ms: {$ref: '#/components/schemas/Millis', description: An alert that isn't repeated for so long ends.}
+        forever: {type: boolean, description: No alert expires.}
+        edited: {type: string, format: date-time}
+        from: {type: string, description: 'The source whose file is in force. Never in a contribution.'}
     Gap:
       type: object
       description: A time in which no node ran the check, because dmonitor was not running on the node that decided this.
@@ -815,6 +854,8 @@ components:
         texts: {type: array, maxItems: 4, items: {type: string, maxLength: 1024}, description: The reasons so far, without numbers.}
         votes: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/NodeVote'}, description: The latest result of each node when it was noted.}
         by: {type: string, maxLength: 256, description: The arbiter.}
+        reported_by: {type: string, maxLength: 256, description: 'Only of an alert: the file in inbound.d, or the person.'}
+        alert: {$ref: '#/components/schemas/Alert'}
     Digest:
       type: object
       required: [v, recipient, until]
@@ -890,6 +931,7 @@ components:
         off: {type: array, items: {$ref: '#/components/schemas/OffCheck'}, description: 'Checks that hosts have from their groups, and that their own folders switch off.'}
         paused: {type: array, items: {$ref: '#/components/schemas/Pause'}, description: 'Stored checks that don''t run. Only dmonitor-api has them.'}
         pieces: {type: array, maxItems: 16384, items: {$ref: '#/components/schemas/Piece'}, description: 'Where checks, hosts and off are, if they don''t fit into this message.'}
+        inbound: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/Inbound'}, description: The files in inbound.d.}
         lists: {type: array, items: {$ref: '#/components/schemas/GroupList'}, description: 'The groups of hosts whose files the node has.'}
         pages: {type: array, items: {$ref: '#/components/schemas/StatusPage'}, description: The folders in status.d.}
         time: {type: string, format: date-time, description: When the node read its configuration folder.}
