@@ -61,10 +61,10 @@ func (g *Guard) feed(ctx context.Context, name string) (Feed, bus.Entry, error) 
 	}
 	c, err := open[claim](g.o.Key(), forFeed, string(e.Data))
 	if err != nil || c.Name != name {
-		return Feed{}, e, nil //nolint:nilerr // She has none, has turned it off, or its cluster key was removed.
+		return Feed{}, e, nil // She has none, has turned it off, or its cluster key was removed.
 	}
 	if _, err := g.rights(ctx, c); err != nil {
-		return Feed{}, e, nil //nolint:nilerr // It has ended.
+		return Feed{}, e, nil // It has ended.
 	}
 	return Feed{c.ID, c.Issued, uint64(c.Issued.UnixNano())}, e, nil //nolint:gosec // after 1970
 }

@@ -54,9 +54,11 @@ func TestFeedEnds(t *testing.T) {
 			t.Errorf("%s logs somebody in", text)
 		}
 	}
-	if start(t, b, bustest.NewRing(t), "").feedStatus("ann", first.Secret) != 404 {
+	rekeyed := start(t, b, bustest.NewRing(t), "")
+	if rekeyed.feedStatus("ann", first.Secret) != 404 {
 		t.Error("the address outlasts its cluster key")
 	}
+	rekeyed.stop()
 
 	second := here.newFeed()
 	want("a replaced address", "ann", first.Secret, 404)
@@ -80,7 +82,9 @@ func TestFeedEnds(t *testing.T) {
 	testkit.Eventually(t, "the removal of her file ends it", func() bool { return there.feedStatus("ann", third.Secret) == 404 })
 	configure(t, b, events.Person{Name: "ann", Role: Viewer}, bob)
 	testkit.Eventually(t, "another ann has the name", func() bool {
-		return len(there.catalog.Load().Logins.People) == 2 && here.catalog.Load().Logins.People[0].Role == Viewer && len(here.catalog.Load().Logins.People) == 2
+		a, _ := here.catalog.Load().Logins.Person("ann")
+		b, _ := there.catalog.Load().Logins.Person("ann")
+		return a.Role == Viewer && b.Role == Viewer
 	})
 	want("with a new file of that name", "ann", third.Secret, 404)
 

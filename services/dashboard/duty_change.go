@@ -40,7 +40,6 @@ func (d *Dashboard) changesDuty(read func(form url.Values, now time.Time) (roste
 			return
 		}
 		ask.Confirmed = confirmed
-		r.PostForm.Del("confirmed") // The warning has its own.
 		out, err := duty.NewDesk(d.bus, d.o.Editor, d.o.Node, now).Do(detached(r), who, ask)
 		refused, isRefusal := errors.AsType[*roster.RefusedError](err)
 		switch status := duty.HTTPStatus(err); {
@@ -50,7 +49,7 @@ func (d *Dashboard) changesDuty(read func(form url.Values, now time.Time) (roste
 		case isRefusal && refused.Why == roster.Unconfirmed:
 			d.show(w, status, d.frame(r, "warning", warningData{out, r.URL.Path, local(r.PostFormValue("back")), r.PostForm}))
 		case status == http.StatusServiceUnavailable:
-			d.fail(w, r, status, "Too few nodes are up or reachable, so this change may not be in force: "+strings.TrimSuffix(err.Error(), ".")+".")
+			d.fail(w, r, status, "This change may not be in force. Perhaps too few nodes are up or reachable: "+strings.TrimSuffix(err.Error(), ".")+".")
 		default:
 			d.fail(w, r, status, "Nothing was changed: "+strings.TrimSuffix(err.Error(), ".")+".")
 		}

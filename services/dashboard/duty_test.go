@@ -27,9 +27,13 @@ func newTeam(t *testing.T) *team {
 	ring, now := bustest.NewRing(t), time.Now()
 	s := &team{newStage(t, Options{Key: func() *key.Ring { return ring }}), ring, map[string]*http.Cookie{}}
 	people := []events.Person{
-		{Name: "ann", Role: access.Operator, Zone: "Asia/Tokyo"}, {Name: "bob", Role: access.Operator}, {Name: "boss", Role: access.Admin},
-		{Name: "limited", Role: access.Operator, Hosts: []string{"db*"}}, {Name: "viewer", Role: access.Viewer},
-		{Name: "new", Role: access.Operator}, {Name: "group", Role: access.Operator, Group: "staff"},
+		{Name: "ann", Role: access.Operator, Zone: "Asia/Tokyo"},
+		{Name: "bob", Role: access.Operator},
+		{Name: "boss", Role: access.Admin},
+		{Name: "limited", Role: access.Operator, Hosts: []string{"db*"}},
+		{Name: "viewer", Role: access.Viewer},
+		{Name: "new", Role: access.Operator},
+		{Name: "group", Role: access.Operator, Group: "staff"},
 	}
 	for i := range people[:5] {
 		people[i].Steps = []events.PersonStep{{To: people[i].Name + "@example.com"}, {To: "call/" + people[i].Name, After: events.Millis(5 * time.Minute)}}

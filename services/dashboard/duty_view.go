@@ -104,5 +104,8 @@ func dayAndTime(t time.Time, loc *time.Location, now time.Time) string {
 }
 
 func fromTo(from, until time.Time, loc *time.Location, now time.Time) string {
+	if from.In(loc).Format(time.DateOnly) == until.In(loc).Format(time.DateOnly) {
+		return dayAndTime(from, loc, now) + until.In(loc).Format(" to 15:04")
+	}
 	return dayAndTime(from, loc, now) + " to " + dayAndTime(until, loc, now)
 }

@@ -97,7 +97,9 @@ func (f frame) Reloads() bool {
 func (f frame) Zone() string { return f.Now.Local().Format("MST") }
 
 // OwnZone reports whether the page says itself in which zone its times are.
-func (f frame) OwnZone() bool { return slices.Contains([]string{"oncall", "turn", "me"}, f.View) }
+func (f frame) OwnZone() bool {
+	return slices.Contains([]string{"oncall", "turn", "warning", "me"}, f.View)
+}
 
 // tab is an entry of the navigation.
 type tab struct {

@@ -21,6 +21,7 @@ const (
 type onCallData struct {
 	Calendars      []calendar
 	Changes        changes
+	Unknown        bool   // the configuration hasn't been read
 	HasPeople      bool   // somebody has steps, so turns can be swapped
 	Earlier, Later string // the values of "from" for other weeks; Earlier is empty for the present ones
 }
@@ -71,7 +72,8 @@ func (d *Dashboard) onCall(r *http.Request) (onCallData, error) {
 	for _, name := range slices.Sorted(maps.Keys(v.Catalog.Rotas)) {
 		data.Calendars = append(data.Calendars, calendarOf(v.Catalog.Rotas[name], at, ahead))
 	}
-	data.Changes, data.HasPeople = v.changes(nil, func(events.Swap) bool { return true }, func(events.Absence) bool { return true }), len(v.people()) > 0
+	data.Changes = v.changes(nil, func(events.Swap) bool { return true }, func(events.Absence) bool { return true })
+	data.Unknown, data.HasPeople = !v.known, len(v.people()) > 0
 	return data, nil
 }
 
