@@ -138,7 +138,9 @@ func openTables(file *os.File, size int64, log *os.File) (*sqlite.DB, error) {
 func readOurs(ctx context.Context, b *bus.Bus, since time.Time, flaps int) (ours history.Ours, failed *error, err error) {
 	var log []bus.Committed
 	err = b.Outages(ctx, since.Add(-history.Before), func(o bus.Committed) error {
-		log = append(log, o)
+		if o.Alert == nil {
+			log = append(log, o)
+		}
 		return nil
 	})
 	if err != nil {

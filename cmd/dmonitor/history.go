@@ -43,6 +43,9 @@ func (c historyCmd) Run(a *app) error {
 		}
 	}
 	if len(all) == 0 {
+		if err := view.RefuseAlert(a.ctx, b, checks[0], "it has no availability"); err != nil {
+			return hintError{err, "dmonitor outages " + checks[0].String() + " says when it was open"}
+		}
 		return hintError{
 			fmt.Errorf("there is no history of %s for this period", someOf(checks)),
 			"is it configured, and has dmonitor been running for more than a few seconds?",

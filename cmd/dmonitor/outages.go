@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -97,6 +98,9 @@ func (c outagesCmd) printEvent(w io.Writer, o bus.Committed) {
 
 // eventLine formats an event as one line.
 func eventLine(o events.Outage) string {
+	if o.Alert != nil {
+		return fmt.Sprintf("%s  %-4s  %s  %s  %s", moment(o.Time), strings.ToUpper(board.Happened(o.Event)), o.Check, board.ReportOf(&o).Called(o.Test), oneLine(o.Reason))
+	}
 	switch o.Event {
 	case events.Opened:
 		return fmt.Sprintf("%s  DOWN  %s  %s  %s", moment(o.Time), o.Check, howSure(o), seen(o.Votes, events.Down))
@@ -111,6 +115,9 @@ func eventLine(o events.Outage) string {
 
 // howSure returns the number of nodes or sites that reported DOWN, and of those that were able to judge.
 func howSure(o events.Outage) string {
+	if o.Alert != nil {
+		return "reported by " + oneLine(o.ReportedBy)
+	}
 	return fmt.Sprintf("%d of %s", len(o.Witnesses(events.Down)), events.Count(o.Able, events.Voter(events.HaveSites(o.Votes))))
 }
 
@@ -145,11 +152,13 @@ func printOutages(w io.Writer, all []view.Outage, now time.Time, since time.Dura
 		if o.State == view.OutageOpen {
 			state, end = "DOWN", now
 		}
-		sure := "-"
-		if len(o.Votes) > 0 {
+		sure, output := "-", seen(o.Votes, events.Down)
+		if o.Alert != nil {
+			sure, output = o.Sender(), o.Called(o.Test)
+		} else if len(o.Votes) > 0 {
 			sure = howSure(events.Outage{Votes: o.Votes, Able: o.Able})
 		}
-		rows = append(rows, []string{state, o.Check.String(), moment(o.Opened), events.Span(end.Sub(o.Opened)), sure, seen(o.Votes, events.Down)})
+		rows = append(rows, []string{state, o.Check.String(), moment(o.Opened), events.Span(end.Sub(o.Opened)), sure, output})
 	}
 	table(w, []string{"STATE", "CHECK", "DOWN SINCE", "DURATION", "REPORTED BY", "OUTPUT"}, rows)
 }

@@ -42,6 +42,9 @@ func (c replayCmd) Run(a *app) error {
 	defer closeBus(b)
 	if which.check != (events.Check{}) {
 		which.check = view.Spelled(a.ctx, b, which.check)
+		if err := view.RefuseAlert(a.ctx, b, which.check, "it has no votes to replay"); err != nil {
+			return err
+		}
 	}
 	ctx, cancel := context.WithTimeout(a.ctx, replayTimeout)
 	defer cancel()
@@ -88,7 +91,7 @@ func (s selection) replay(ctx context.Context, b *bus.Bus) (*replayView, error) 
 	since := s.from.Add(-time.Hour) // The log uses the clock of its leader, which may differ.
 	err := b.OutageMessages(ctx, since, func(c bus.Committed, data []byte) error {
 		switch {
-		case !s.wants(c.Check, c.Time):
+		case !s.wants(c.Check, c.Time), c.Alert != nil:
 		case c.Event == events.Removed: // The configuration ended this outage, not a round.
 			v.Removed++
 		default:

@@ -15,14 +15,28 @@ import (
 // print shows the status on one screen: what is down, whether dmonitor itself is OK, and which nodes are up.
 func (s *status) print(w io.Writer, now time.Time) {
 	fmt.Fprintln(w, s.Summary)
+	alerts := 0
 	for _, o := range s.causesFirst() {
 		behind := ""
 		if cause, ok := s.Behind[o.Check]; ok {
 			behind = fmt.Sprintf(", behind %s, which is down", cause)
 		}
-		fmt.Fprintf(w, "  DOWN   %s  for %s, since %s (%s)%s\n         %s\n", o.Check, events.Span(now.Sub(o.Opened)),
-			moment(o.Opened), howSure(o), behind, seen(o.Votes, events.Down))
+		if o.Alert != nil {
+			if alerts++; alerts > mostAlerts {
+				continue
+			}
+		}
+		fmt.Fprintf(w, "  DOWN   %s  for %s, since %s (%s)%s\n", nameFor(o.Check, board.ReportOf(&o)), events.Span(now.Sub(o.Opened)), moment(o.Opened), howSure(o), behind)
+		if o.Alert == nil {
+			fmt.Fprintf(w, "         %s\n", seen(o.Votes, events.Down))
+		} else {
+			printAlert(w, "         ", firstLine(o.Alert.Description), o.Alert)
+			fmt.Fprintf(w, "         in commands: %s\n", o.Check)
+		}
 		s.printAcknowledged(w, o)
+	}
+	if alerts > mostAlerts {
+		fmt.Fprintf(w, "  DOWN   and %s; dmonitor outages lists them\n", events.Count(alerts-mostAlerts, "more alert"))
 	}
 	s.printSuspected(w)
 	s.printWarnings(w)

@@ -107,9 +107,14 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 }
 
 func (a *app) printMatching(w io.Writer, b *bus.Bus, pattern string) {
-	switch meant, err := view.Matching(a.ctx, b, pattern); {
+	meant, alerts, err := view.Matching(a.ctx, b, pattern)
+	if len(alerts) > 0 {
+		fmt.Fprintf(w, "  %s: %s\n", events.Count(len(alerts), "open alert"), someNames(alerts))
+	}
+	switch {
 	case err != nil:
 		fmt.Fprintln(w, "  The list of these checks can't be read now.")
+	case len(meant) == 0 && len(alerts) > 0:
 	case len(meant) == 0 && strings.HasPrefix(pattern, events.GroupPrefix):
 		fmt.Fprintln(w, "  WARNING  no check matches; dmonitor groups lists the groups")
 	case len(meant) == 0:
@@ -121,11 +126,16 @@ func (a *app) printMatching(w io.Writer, b *bus.Bus, pattern string) {
 
 // someOf names the first few checks.
 func someOf(checks []events.Check) string {
-	const most = 8
 	var names []string
 	for _, c := range checks {
 		names = append(names, c.String())
 	}
+	return someNames(names)
+}
+
+// someNames returns the first few of some names. It changes the list.
+func someNames(names []string) string {
+	const most = 8
 	slices.Sort(names)
 	if more := len(names) - most; more > 0 {
 		names = append(names[:most], fmt.Sprintf("and %d more", more))

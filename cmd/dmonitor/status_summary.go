@@ -24,6 +24,10 @@ func (s *status) printWarnings(w io.Writer) {
 		if !one.Since.IsZero() {
 			since = "  (since " + moment(one.Since) + ")"
 		}
+		if one.Alert != nil {
+			fmt.Fprintf(w, "  WARNING  %s  reported by %s%s\n", nameFor(one.Check, one.Report), one.Sender(), since)
+			continue
+		}
 		fmt.Fprintf(w, "  WARNING  %s  %s: %s%s\n", one.Check, one.Node, strings.TrimPrefix(firstLine(one.Output), "WARNING "), since)
 	}
 }

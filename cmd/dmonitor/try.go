@@ -136,6 +136,9 @@ func runners(ctx context.Context, b *bus.Bus, check events.Check, present func()
 		return nil, err
 	}
 	if !ok {
+		if err := view.RefuseAlert(asking, b, check, "no node can run it"); err != nil {
+			return nil, err
+		}
 		hint := fmt.Sprintf("to run it on this host: dmonitor plugin %s %s", check.Test, check.Host)
 		if known := catalog.Matching(check.Host); len(known) > 0 {
 			hint = "this host has " + someOf(known)

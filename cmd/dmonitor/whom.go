@@ -86,7 +86,9 @@ func (a *app) inForce() (events.Catalog, []events.Silence, error) {
 	if err != nil {
 		return events.Catalog{}, nil, logGone(err)
 	}
-	return events.Merge(contributions), silences, nil
+	catalog := events.Merge(contributions)
+	view.AddAlerts(ctx, b, &catalog)
+	return catalog, silences, nil
 }
 
 // inFolder returns what the configuration folder says, if the bus of this host can't be reached, and prints a note about it. Besides names

@@ -17,18 +17,18 @@ import (
 func printWhom(w io.Writer, answers []view.Escalation) {
 	for i := 0; len(answers) > 0; i++ {
 		first := answers[0]
-		var alike []events.Check
+		var alike []string
 		answers = slices.DeleteFunc(slices.Clone(answers), func(a view.Escalation) bool {
 			same := sameEscalation(a, first)
 			if same {
-				alike = append(alike, a.Check)
+				alike = append(alike, a.Name())
 			}
 			return same
 		})
 		if i > 0 {
 			fmt.Fprintln(w)
 		}
-		fmt.Fprintf(w, "%s, if down from %s:\n", someOf(alike), first.At.Format("Mon 2006-01-02 15:04 MST"))
+		fmt.Fprintf(w, "%s, if down from %s:\n", someNames(alike), first.At.Format("Mon 2006-01-02 15:04 MST"))
 		printEscalation(w, first)
 	}
 }
@@ -42,7 +42,7 @@ func sameEscalation(a, b view.Escalation) bool {
 				one.Steps[i].File = confdir.HostsDir
 			}
 		}
-		one.Check = events.Check{}
+		one.Check, one.Title = events.Check{}, ""
 	}
 	return reflect.DeepEqual(a, b)
 }

@@ -68,7 +68,7 @@ func (c whyCmd) Run(a *app) error {
 func printAnswers(w io.Writer, answers []why.Answer) {
 	var rows [][]string
 	for _, a := range answers {
-		rows = append(rows, []string{a.Check.String(), a.Answer})
+		rows = append(rows, []string{nameFor(a.Check, a.Report), a.Answer})
 	}
 	columns(w, rows)
 	fmt.Fprintf(w, "\nfor the details: dmonitor why %s\n", answers[0].Check)
@@ -76,9 +76,17 @@ func printAnswers(w io.Writer, answers []why.Answer) {
 
 func printWhy(w io.Writer, a why.Answer) {
 	fmt.Fprintf(w, "%s\n\n", a.Answer)
+	if a.Alert != nil {
+		fmt.Fprintln(w, "  "+nameFor(a.Check, a.Report))
+		printAlert(w, "    ", a.Alert.Description, a.Alert)
+		fmt.Fprintln(w)
+	}
 	var rows [][]string
 	var beyond []string
 	for _, g := range a.Gates {
+		if g.Needless {
+			continue
+		}
 		switch g.State {
 		case why.Unreached:
 			beyond = append(beyond, g.Name.Label())

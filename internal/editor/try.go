@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -45,6 +46,9 @@ func (e *Editor) Try(ctx context.Context, who access.Person, c events.Check) (Tr
 	}
 	if paused := cat.PausedMatching(c.String()); len(paused) > 0 {
 		return Tried{}, refuse(http.StatusConflict, "%s paused %s; resume it first", paused[0].By, c)
+	}
+	if err := view.RefuseAlert(ctx, e.o.Bus, c, "no node can run it"); err != nil {
+		return Tried{}, refuse(http.StatusConflict, "%v", err)
 	}
 	return Tried{}, missing(cat, c)
 }

@@ -54,6 +54,14 @@ func TestNodesPublishOneRecord(t *testing.T) {
 	if _, err := b.Propose(t.Context(), opened, 0); err != nil {
 		t.Fatal(err)
 	}
+	alert := opened // The pattern matches it, but customers see no alerts.
+	alert.ID, alert.Outage, alert.Test, alert.ReportedBy, alert.Alert = "a2-opened", "a2", "disk-1", "prometheus", &events.Alert{Title: "Disk"}
+	if _, err := b.Propose(t.Context(), alert, 0); err != nil {
+		t.Fatal(err)
+	}
+	if f, err := NewDesk(b, clock).Logs(t.Context(), before); err != nil || len(f.Outages) != 1 {
+		t.Errorf("outages: %+v (%v)", f.Outages, err)
+	}
 	publish(before, before, before)
 	after := configure("www2")
 	publish(after, after)

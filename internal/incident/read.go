@@ -76,7 +76,7 @@ func (o *outages) again() { o.stored = time.Time{} }
 func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]customer.Outage, error) {
 	cat, now := f.Catalog, f.Now
 	add := func(e bus.Committed) error {
-		if id := e.Outage.Outage; f.Departures[id] != nil || Shows(cat, e.Check) {
+		if id := e.Outage.Outage; e.Alert == nil && (f.Departures[id] != nil || Shows(cat, e.Check)) { // Customers see no alerts.
 			o.byID[id], _ = o.byID[id].With(&e.Outage)
 		}
 		return nil

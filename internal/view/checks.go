@@ -182,18 +182,29 @@ func (i *Inventory) Count(rows []CheckRow, now time.Time) string {
 	return all + ": " + states
 }
 
-// Matching lists the checks that match a pattern.
-func Matching(ctx context.Context, b *bus.Bus, pattern string) ([]events.Check, error) {
+// Matching lists the checks that match a pattern, and the hosts and titles of the open alerts that do.
+func Matching(ctx context.Context, b *bus.Bus, pattern string) (checks []events.Check, alerts []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	request := events.StatesRequest{Pattern: pattern}
 	if strings.ContainsAny(pattern, "*?[@") { // They may be many, and names are enough.
 		request = events.StatesRequest{List: true}
 	}
+	var c events.Catalog
 	if s, err := b.AskStates(ctx, request); err == nil {
-		i := Inventory{Catalog: s.Catalog(), listed: s.Listed}
-		return i.Named().Matching(pattern), nil
+		c = (&Inventory{Catalog: s.Catalog(), listed: s.Listed}).Named()
+	} else if all, err := b.Contributions(ctx); err == nil {
+		c = events.Merge(all)
+	} else {
+		return nil, nil, err
 	}
-	all, err := b.Contributions(ctx)
-	return events.Merge(all).Matching(pattern), err
+	AddAlerts(ctx, b, &c)
+	for _, check := range c.Matching(pattern) {
+		if a, ok := c.Alerts[check]; ok {
+			alerts = append(alerts, check.Host+": "+strings.Join(strings.Fields(a.Title), " "))
+		} else {
+			checks = append(checks, check)
+		}
+	}
+	return checks, alerts, nil
 }

@@ -104,6 +104,11 @@ func ReadLogs(ctx context.Context, b *bus.Bus) (k Known, err error) {
 		return k, fmt.Errorf("read the outages: %w", lastErr)
 	}
 	k.Catalog, k.Several = events.Merge(k.Contributions), len(k.Contributions) > 1
+	for c, o := range k.Last {
+		if o.Event == events.Opened {
+			k.Catalog.AddAlert(c, o.ReportedBy, o.Alert)
+		}
+	}
 	return k, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -19,7 +20,7 @@ type OutageState string
 const (
 	OutageOpen      OutageState = "open"
 	OutageRecovered OutageState = "recovered"
-	OutageRemoved   OutageState = "removed" // its check was removed
+	OutageRemoved   OutageState = "removed" // its check was removed; an alert has expired, or somebody has closed it
 	OutageEnded     OutageState = "ended"   // only in a filter: recovered or removed
 )
 
@@ -34,6 +35,7 @@ type Outage struct {
 	Able         int               `json:"able"`
 	Votes        []events.NodeVote `json:"votes"`                  // at its beginning; none if that is before the period
 	Acknowledged *events.Remark    `json:"acknowledged,omitempty"` // only while it is open
+	board.Report
 }
 
 // OutageFilter selects outages. The zero value selects all that are stored.
@@ -85,6 +87,7 @@ func OutagesIn(log []bus.Committed) []Outage {
 			i, byID[e.Outage.Outage] = len(all), len(all)
 			all = append(all, Outage{
 				ID: e.Outage.Outage, Check: e.Check, State: OutageOpen, Opened: e.Opened, Agree: e.Agree, Able: e.Able, Votes: []events.NodeVote{},
+				Report: board.ReportOf(&e.Outage),
 			})
 		}
 		o := &all[i]

@@ -16,6 +16,7 @@ type Warning struct {
 	Nodes  []string `json:"nodes"`  // all that report a warning
 
 	Since time.Time `json:"since,omitzero"` // if two nodes report it
+	board.Report
 }
 
 // SuspectedCheck is a check that some nodes report DOWN, too few for an outage.
@@ -58,7 +59,12 @@ func (s *Status) listDoubts(o *board.Overview, b *board.Board, results []bus.Arr
 		}
 	}
 	for _, w := range o.Warnings {
-		one := Warning{Check: w.Check, Since: w.Since}
+		one := Warning{Check: w.Check, Since: w.Since, Report: w.Report}
+		if w.Alert != nil {
+			one.Output, one.Nodes = w.Called(w.Test), []string{}
+			s.Warnings = append(s.Warnings, one)
+			continue
+		}
 		for _, v := range b.Latest(w.Check, now) {
 			if v.Status == events.Warning {
 				one.Nodes = append(one.Nodes, v.Node)

@@ -16,12 +16,21 @@ import (
 // Escalation says who would be notified if a check went down at a moment.
 type Escalation struct {
 	events.Check
+	Title    string     `json:"title,omitempty"` // of an alert
 	At       time.Time  `json:"at"`
 	Steps    []Step     `json:"steps"`    // in their order; empty: nobody is notified
 	Never    []string   `json:"never"`    // recipients whose hours are over
 	Withheld []Withheld `json:"withheld"` // what keeps people from being notified then
 	Behind   []string   `json:"behind"`   // if one of these is down, too, people are only notified of that
 	Rules    []string   `json:"rules"`    // what else decides who is notified when, for people
+}
+
+// Name returns the check, or the host and the title of an alert.
+func (e Escalation) Name() string {
+	if e.Title == "" {
+		return e.Check.String()
+	}
+	return e.Host + ": " + strings.Join(strings.Fields(e.Title), " ")
 }
 
 // Step is a step in which people are notified, if the check is still down.
@@ -52,7 +61,9 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 	windows := c.Hosts[check.Host].Windows
 	start := oncall.Uncovered(c, silences, windows, check, at).In(at.Location())
 	planned := oncall.Escalation(c, c.RecipientSettings(check), start, start)
-	a.Rules = whomRules(c.Checks[check], planned, start)
+	def, _ := c.Definition(check)
+	alert, isAlert := c.Alerts[check]
+	a.Title, a.Rules = alert.Title, whomRules(def, isAlert, planned, start)
 	for _, s := range oncall.Postponed(c, silences, windows, check, planned) {
 		step := Step{Due: s.Due, Recipient: s.Recipient.Address}
 		step.Why, step.File, step.Line = whyStep(c, check, at, start, s)
@@ -81,7 +92,7 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 }
 
 // whomRules returns the rules that matter for these steps, and that their times don't show.
-func whomRules(d events.Definition, steps []oncall.Step, start time.Time) []string {
+func whomRules(d events.Definition, isAlert bool, steps []oncall.Step, start time.Time) []string {
 	rules := []string{}
 	add := func(rule string, applies func(oncall.Step) bool) {
 		if slices.ContainsFunc(steps, applies) {
@@ -91,7 +102,9 @@ func whomRules(d events.Definition, steps []oncall.Step, start time.Time) []stri
 	add("delays count from the first notification, or from its first failed attempt", func(s oncall.Step) bool {
 		return s.Delay > 0 && steps[0].Due.Equal(start)
 	})
-	add("before a later notification the check is run once more; checks of one host share a message", func(s oncall.Step) bool { return s.Due.After(start) })
+	add("before a later notification the check is run once more; checks of one host share a message", func(s oncall.Step) bool {
+		return !isAlert && s.Due.After(start)
+	})
 	add("whoever comes on call is notified, too, until somebody acknowledges the outage", func(s oncall.Step) bool {
 		return s.Shift != nil && !s.Shift.Until.IsZero()
 	})
@@ -106,6 +119,11 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 	file = path.Join(confdir.AlertDir, s.Recipient.Address)
 	if len(c.Checks[check].Recipients) > 0 {
 		file = confdir.FileOf(c.Checks[check])
+	}
+	if a, ok := c.Alerts[check]; ok && len(a.Recipients) > 0 {
+		file = "named by " + a.By
+	} else if ok && !a.Manual && len(c.Inbound[a.By].Recipients) > 0 {
+		file = path.Join(confdir.InboundDir, a.By)
 	}
 	rota := events.RotaOf(s.Recipient.Address)
 	switch {

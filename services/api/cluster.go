@@ -29,7 +29,11 @@ func (k *Keeper) followCluster(ctx context.Context) error {
 			k.book.SetDown(o.Check, o.Opened)
 		}
 	}
-	outages, err := k.o.Bus.SubscribeOutages(func(o bus.Committed) { k.locked(func() { newer[o.Check] = true; set(&o.Outage) }) })
+	outages, err := k.o.Bus.SubscribeOutages(func(o bus.Committed) {
+		if o.Alert == nil {
+			k.locked(func() { newer[o.Check] = true; set(&o.Outage) })
+		}
+	})
 	if err != nil {
 		return err
 	}
@@ -48,7 +52,7 @@ func (k *Keeper) followCluster(ctx context.Context) error {
 		k.locked(func() {
 			k.outages = k.outages || err == nil
 			for c, o := range last {
-				if !newer[c] {
+				if !newer[c] && o.Alert == nil { // An alert is no job, and no parent.
 					set(&o.Outage)
 				}
 			}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -43,10 +44,16 @@ func (a answerData) Title() string {
 		return "Nothing was acknowledged"
 	case a.Several && a.Open == 0:
 		return "These outages have ended"
+	case a.Several && slices.ContainsFunc(a.Bundle, func(o bus.Answered) bool { return o.Alert != nil }):
+		return events.Count(a.Open, "open outage")
 	case a.Several && a.Open == 1:
 		return "1 check is DOWN"
 	case a.Several:
 		return events.Count(a.Open, "check") + " are DOWN"
+	case a.Outage.Alert != nil && a.Outage.Event.Ends():
+		return a.Outage.Host + ": " + a.Outage.Alert.Title + " has ended"
+	case a.Outage.Alert != nil:
+		return a.Outage.Host + ": " + a.Outage.Alert.Title
 	case a.Outage.Event == events.Closed:
 		return a.Outage.Check.String() + " is UP again"
 	case a.Outage.Event == events.Removed:
@@ -79,7 +86,7 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 	fail := func(code int, why string) (int, answerData) { return code, answerData{Problem: why} }
 	var everybody []string
 	known := false
-	d.watch.withBoard(r.Context(), func(b *board.Board) { known, everybody = b.Known().Checks != nil, b.Known().Everybody() })
+	d.watch.withBoard(r.Context(), func(b *board.Board) { known, everybody = b.Known().Checks != nil, b.WithAlerts().Everybody() })
 	a, err := d.ring().CheckAnswer(r.PathValue("token"), everybody, now())
 	switch {
 	case errors.Is(err, key.ErrExpired):

@@ -45,19 +45,21 @@ func (r *reads) read(ctx context.Context, what string, f func(context.Context) e
 func (d *Dashboard) host(r *http.Request) (apiHost, error) {
 	name := r.PathValue("host")
 	var h apiHost
+	alerts := false
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		at := now()
+		alerts = b.HasAlerts(name)
 		h = apiHost{b.Known().Hosts[name], b.Quiet(events.Check{Host: name}, at), b.OfHost(name, at), b.Unacknowledged(name)}
 	})
 	h.Host = name
-	if len(h.Matrix.Rows) == 0 {
+	if len(h.Matrix.Rows) == 0 && !alerts {
 		return apiHost{}, problem{http.StatusNotFound, "No check of such a host is configured."}
 	}
 	return h, nil
 }
 
 // Title returns the title of the browser's tab.
-func (o apiOutage) Title() string { return o.Check.String() }
+func (o apiOutage) Title() string { return o.Host + "/" + o.Name() }
 
 func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 	id := r.PathValue("outage")
@@ -99,8 +101,8 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 	}
 	data.Lacks = all.Lacks
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		data.File, data.Wanted = b.Known().Hosts[c.Host], append([]string{}, b.Known().RecipientsOf(c)...)
 		data.Span = one.Outages(id)
+		data.File, data.Wanted = b.Known().Hosts[c.Host], append([]string{}, data.In(b.Known(), c).RecipientsOf(c)...)
 		if data.Note = b.Known().Checks[c].Note; data.Closed.IsZero() {
 			data.Quiet, data.Together = b.Quiet(c, now()), b.Together(c.Host)
 		}

@@ -26,7 +26,7 @@ type checkData struct {
 }
 
 // Title returns the title of the browser's tab.
-func (c checkData) Title() string { return c.Check.String() }
+func (c checkData) Title() string { return c.Host + "/" + c.Called(c.Test) }
 
 func (d *Dashboard) check(r *http.Request) (checkData, error) {
 	c := events.Check{Host: r.PathValue("host"), Test: r.PathValue("test")}
@@ -41,7 +41,11 @@ func (d *Dashboard) check(r *http.Request) (checkData, error) {
 		}
 	})
 	known := d.readLogsOf(r, &data)
-	if data.Definition == nil && data.Paused == nil && len(data.Rounds) == 0 && len(known.Outages) == 0 && len(data.Lacks) == 0 {
+	if data.Definition == nil && data.Alert == nil && len(known.Outages) > 0 && known.Outages[0].Alert != nil { // It has ended.
+		data.Report = known.Outages[0].Report
+		d.watch.withBoard(r.Context(), func(b *board.Board) { data.Recipients = append([]string{}, data.In(b.Known(), c).RecipientsOf(c)...) })
+	}
+	if data.Definition == nil && data.Alert == nil && data.Paused == nil && len(data.Rounds) == 0 && len(known.Outages) == 0 && len(data.Lacks) == 0 {
 		return checkData{}, problem{http.StatusNotFound, "No such check is configured, and none was in the last 90 days."}
 	}
 	data.Addresses, data.Steps = why.OtherAddress(data.Votes()), data.WebSteps()

@@ -31,6 +31,9 @@ type pastOutage struct {
 
 // Output returns what a node said when the outage began.
 func (o pastOutage) Output() string {
+	if o.Alert != nil {
+		return events.CleanText(o.Alert.Description, 240)
+	}
 	for _, v := range o.Votes {
 		if v.Vote == events.Down {
 			return v.Output

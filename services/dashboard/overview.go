@@ -3,6 +3,7 @@ package dashboard
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -59,6 +60,11 @@ func (d *Dashboard) complete(l *checkList, r *http.Request) {
 	l.Available, l.Pager = d.available(l.List), pager{l.Page, l.Pages, r.URL}
 }
 
+// MoreReported returns the warnings of other tools beyond the first ten warnings. The list of checks doesn't have them.
+func (o overviewData) MoreReported() []board.Warned {
+	return slices.DeleteFunc(slices.Clone(o.Warnings[min(len(o.Warnings), 10):]), func(w board.Warned) bool { return w.Alert == nil })
+}
+
 // headline is the first line of the overview: the news, and an aside.
 type headline struct{ News, Aside string }
 
@@ -70,7 +76,7 @@ func (o overviewData) Headline(ready bool) headline {
 		return o.outages()
 	case !ready:
 		return headline{News: "Loading"}
-	case o.List.All.Checks == 0:
+	case o.List.All.Checks == 0 && len(o.Warnings) == 0:
 		return headline{News: "Welcome to dmonitor"}
 	case o.NodesUp == 0:
 		return headline{"No node is up", ", so nothing is monitored"}
@@ -120,6 +126,9 @@ func (c hostCard) Ballot() ballot {
 
 // Agreement says how many nodes report down now: "all 3 nodes agree".
 func (c hostCard) Agreement() string {
+	if c.Alert != nil {
+		return "reported by " + c.ReportedBy
+	}
 	sites := map[string]bool{}
 	for _, v := range c.Now {
 		sites[v.Site] = true
@@ -150,8 +159,9 @@ func (c hostCard) Pattern() string {
 // hostPage is the data of a host's page.
 type hostPage struct {
 	apiHost
-	Cards board.Cards
-	List  checkList
+	Cards    board.Cards
+	List     checkList
+	Warnings []board.Warned // of other tools
 }
 
 // Title returns the title of the browser's tab.
@@ -166,7 +176,7 @@ func (d *Dashboard) hostPage(r *http.Request) (hostPage, error) {
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		at := now()
 		h.List.List = b.List(board.Search{Host: h.Host, Flat: true, Page: pageOf(r.URL)}, at)
-		h.Cards = b.Cards(b.OpenOf(h.Host, at), 1)
+		h.Cards, h.Warnings = b.Cards(b.OpenOf(h.Host, at), 1), b.AlertWarnings(h.Host)
 	})
 	d.complete(&h.List, r)
 	return h, nil

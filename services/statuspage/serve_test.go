@@ -179,6 +179,10 @@ func TestUncommittedEvents(t *testing.T) {
 			t.Errorf("%s while %s: %s with %d incidents", event, check, p.State, len(p.Incidents))
 		}
 	}
+	s.hear(events.Uncommitted{Outage: &events.Outage{Event: events.Opened, Check: events.Check{Host: "pay", Test: "disk-1"}, Alert: &events.Alert{}}})
+	if len(s.uncommitted) > 0 {
+		t.Error("the page has taken an alert")
+	}
 	want(events.Opened, events.StateSuspected, nil, customer.Major, 1)
 	want(events.Opened, events.StateOK, nil, customer.Operational, 0)
 	want(events.Closed, events.StateDown, []customer.Outage{{ID: "o", Check: c, From: now.Add(-time.Minute)}}, customer.Operational, 1)

@@ -81,7 +81,7 @@ type decision struct {
 
 // hear notes what an arbiter can't commit. It repeats that every few seconds.
 func (s *Service) hear(u events.Uncommitted) {
-	if cat := s.catalog.Load(); u.Outage != nil && cat != nil && incident.Shows(*cat, u.Outage.Check) {
+	if cat := s.catalog.Load(); u.Outage != nil && u.Outage.Alert == nil && cat != nil && incident.Shows(*cat, u.Outage.Check) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if s.uncommitted[u.Outage.Check].event == nil {
@@ -124,7 +124,7 @@ func (s *Service) Run(ctx context.Context) error {
 	updates, e1 := s.store.Follow(s.wake)
 	silences, e2 := s.o.Bus.SubscribeSilences(func(events.Silence) { s.wake() })
 	outages, e3 := s.o.Bus.SubscribeOutages(func(o bus.Committed) {
-		if cat := s.catalog.Load(); cat != nil && incident.Shows(*cat, o.Check) {
+		if cat := s.catalog.Load(); cat != nil && o.Alert == nil && incident.Shows(*cat, o.Check) {
 			s.wake()
 		}
 	})

@@ -319,6 +319,29 @@ type Acknowledgement struct {
 	V *int `json:"v,omitempty"`
 }
 
+// Alert What another tool or a person has reported.
+type Alert struct {
+	Description *string `json:"description,omitempty"`
+	Labels      *[]struct {
+		Name  string `json:"name"`
+		Value string `json:"value"`
+	} `json:"labels,omitempty"`
+	Links *[]struct {
+		Text string `json:"text"`
+		Url  string `json:"url"`
+	} `json:"links,omitempty"`
+
+	// Manual A person has reported it.
+	Manual *bool `json:"manual,omitempty"`
+
+	// Recipients Whom that person has named.
+	Recipients *[]string `json:"recipients,omitempty"`
+
+	// Severity In the words of the sender.
+	Severity *string `json:"severity,omitempty"`
+	Title    string  `json:"title"`
+}
+
 // Applied defines model for Applied.
 type Applied struct {
 	// Changes What changes in the configuration of all sources together.
@@ -516,16 +539,21 @@ type Delivery struct {
 
 // Doubt defines model for Doubt.
 type Doubt struct {
-	Host string `json:"host"`
+	// Alert What another tool or a person has reported.
+	Alert *Alert `json:"alert,omitempty"`
+	Host  string `json:"host"`
 
 	// Node Only in warnings: the node whose output this is.
 	Node *string `json:"node,omitempty"`
 
 	// Nodes Only in warnings: all nodes that report one.
-	Nodes  *[]string  `json:"nodes,omitempty"`
-	Output string     `json:"output"`
-	Since  *time.Time `json:"since,omitempty"`
-	Test   string     `json:"test"`
+	Nodes  *[]string `json:"nodes,omitempty"`
+	Output string    `json:"output"`
+
+	// ReportedBy Only of an alert: the file in inbound.d, or the person.
+	ReportedBy *string    `json:"reported_by,omitempty"`
+	Since      *time.Time `json:"since,omitempty"`
+	Test       string     `json:"test"`
 
 	// Votes Not in warnings.
 	Votes *[]Vote `json:"votes,omitempty"`
@@ -625,13 +653,19 @@ type Outage struct {
 	Acknowledged *Acknowledgement `json:"acknowledged,omitempty"`
 
 	// Agree How many sites had to agree.
-	Agree  int        `json:"agree"`
+	Agree int `json:"agree"`
+
+	// Alert What another tool or a person has reported.
+	Alert  *Alert     `json:"alert,omitempty"`
 	Ended  *time.Time `json:"ended,omitempty"`
 	Host   string     `json:"host"`
 	Id     string     `json:"id"`
 	Opened time.Time  `json:"opened"`
 
-	// State removed: it ended because its check was removed.
+	// ReportedBy Only of an alert: the file in inbound.d, or the person.
+	ReportedBy *string `json:"reported_by,omitempty"`
+
+	// State removed: it ended because its check was removed, or because the alert expired or somebody closed it.
 	State OutageState `json:"state"`
 	Test  string      `json:"test"`
 
@@ -639,7 +673,7 @@ type Outage struct {
 	Votes []Vote `json:"votes"`
 }
 
-// OutageState removed: it ended because its check was removed.
+// OutageState removed: it ended because its check was removed, or because the alert expired or somebody closed it.
 type OutageState string
 
 // Outlook defines model for Outlook.
@@ -768,6 +802,9 @@ type Status struct {
 		// Agree How many sites had to agree.
 		Agree *int `json:"agree,omitempty"`
 
+		// Alert What another tool or a person has reported.
+		Alert *Alert `json:"alert,omitempty"`
+
 		// By The node that stored the event.
 		By *string `json:"by,omitempty"`
 
@@ -793,6 +830,9 @@ type Status struct {
 
 		// Reason One sentence for people.
 		Reason *string `json:"reason,omitempty"`
+
+		// ReportedBy Only of an alert: the file in inbound.d, or the person.
+		ReportedBy *string `json:"reported_by,omitempty"`
 
 		// Round The id of the result that started the round.
 		Round *string `json:"round,omitempty"`

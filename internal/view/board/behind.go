@@ -19,10 +19,10 @@ const (
 // behind returns the outages that follow from other ones, which are the values: a host can't be reached while all checks of its parents
 // are DOWN. As for the mailers, this applies only if the outages began at about the same time.
 func (b *Board) behind() map[events.Check][]events.Check {
-	open := map[events.Check]time.Time{}
+	open, spans := map[events.Check]time.Time{}, map[events.Check]*Span{}
 	for _, s := range b.spans {
 		if s.Closed.IsZero() && !s.Opened.IsZero() {
-			open[s.Check] = s.Opened
+			open[s.Check], spans[s.Check] = s.Opened, s
 		}
 	}
 	var tests map[string][]events.Check // by host; computed for the first child
@@ -39,7 +39,7 @@ func (b *Board) behind() map[events.Check][]events.Check {
 			all = b.parents(c.Host, tests)
 			parents[c.Host] = all
 		}
-		def := b.catalog.Checks[c]
+		def, _ := b.definition(spans[c])
 		if apart := def.Interval.Duration() + def.Timeout.Duration() + together; len(all) > 0 && allOpen(all, open, opened, apart) {
 			out[c] = all
 		}

@@ -199,7 +199,9 @@ func (b *Board) Trim(now time.Time) {
 		}
 	}
 	trimTo(b.rounds, maxRounds, func(r events.Round) time.Time { return r.Ended }, func(events.Round) bool { return true })
-	trimTo(b.spans, maxSpans, func(s *Span) time.Time { return s.Closed }, func(s *Span) bool { return !s.Closed.IsZero() })
+	for _, alerts := range []bool{false, true} { // Many alerts don't displace the checks.
+		trimTo(b.spans, maxSpans, func(s *Span) time.Time { return s.Closed }, func(s *Span) bool { return !s.Closed.IsZero() && (s.Alert != nil) == alerts })
+	}
 }
 
 // trimTo deletes the oldest entries for which mayGo is true, until at most that many of them are left.

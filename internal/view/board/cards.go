@@ -43,6 +43,9 @@ func (c Card) Unacknowledged() (n int) {
 
 // Output returns what a node that reports down says now, or else what it said at the beginning.
 func (c Card) Output() string {
+	if c.Alert != nil {
+		return c.Alert.Description
+	}
 	if v := worst(c.Now); v.Vote == events.Down {
 		return v.Output
 	}
@@ -97,7 +100,7 @@ func (b *Board) Cards(o Overview, most int) (out Cards) {
 }
 
 func (b *Board) complete(c *Card, nodes []string, state func(events.Check) Shown, now time.Time) {
-	slices.SortFunc(c.Down, func(x, y Span) int { return Natural(x.Test, y.Test) })
+	slices.SortFunc(c.Down, checksFirst)
 	slices.SortFunc(c.Children, func(x, y Span) int { return cmp.Or(Natural(x.Host, y.Host), Natural(x.Test, y.Test)) })
 	for _, test := range b.testsOf(c.Host) {
 		if !slices.ContainsFunc(c.Down, func(s Span) bool { return s.Test == test }) {
@@ -108,7 +111,7 @@ func (b *Board) complete(c *Card, nodes []string, state func(events.Check) Shown
 	if c.Calm() || slices.ContainsFunc(c.Remarks, func(r events.Remark) bool { return r.Kind != events.Reminded }) {
 		return // Other remarks may move the escalation.
 	}
-	for _, step := range oncall.Escalation(b.catalog, b.catalog.RecipientSettings(c.Check), c.Opened, now) {
+	for _, step := range oncall.Escalation(b.catalog, c.In(b.catalog, c.Check).RecipientSettings(c.Check), c.Opened, now) {
 		if step.Due.After(now) && len(step.To) > 0 {
 			c.Next = &step
 			return

@@ -23,6 +23,7 @@ type Detail struct {
 	Nodes      []NodeResult       `json:"nodes"` // sorted
 	Conflicts  []events.Conflict  `json:"conflicts"`
 	Voter      string             `json:"-"` // see events.Voter
+	Report
 }
 
 // Sign returns the name of the sign in front of the check's name.
@@ -70,7 +71,6 @@ func (d *Detail) Votes() (votes []events.NodeVote) {
 // Detail returns the present state of a check.
 func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	d := Detail{Quiet: b.quiet(c, now), HostFile: b.catalog.Hosts[c.Host], Nodes: []NodeResult{}, Conflicts: []events.Conflict{}}
-	d.Recipients = append([]string{}, b.catalog.RecipientsOf(c)...)
 	haveSites := false
 	for _, p := range b.nodes { // also those that are away: the word must not change with them
 		haveSites = haveSites || p.Site != p.Node
@@ -85,11 +85,15 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 		if s.Check == c && s.Closed.IsZero() && !s.Opened.IsZero() {
 			one := *s
 			one.Quiet, one.Together = d.Quiet, b.Together(c.Host)
-			d.Open = &one
+			d.Open, d.Report = &one, s.Report
 		}
 	}
 	state, up := b.states(now)(c), b.up(now)
 	d.State, d.Warn = stateOf[state], state == events.StateWarning
+	if f := b.findings[found{events.FindingWarning, c}]; f.Alert != nil && d.Open == nil {
+		d.State, d.Warn, d.Report = OK, true, Report{f.ReportedBy, f.Alert}
+	}
+	d.Recipients = append([]string{}, d.In(b.catalog, c).RecipientsOf(c)...)
 	for _, s := range b.results[c] {
 		old := def.Stale(now.Sub(s.at)) || len(up) > 0 && !up[s.node]
 		d.Nodes = append(d.Nodes, NodeResult{Node: s.node, Cell: Cell{Status: s.status, Time: s.at, Old: old, Elapsed: s.elapsed}, Output: s.output, short: s.output})

@@ -21,6 +21,9 @@ func (b *Board) Finding(f events.Finding) {
 		b.findings = map[found]events.Finding{}
 	}
 	b.findings[found{f.Kind, f.Check}] = f
+	if f.Alert != nil && !f.Ended.IsZero() { // Alerts have ever new names.
+		delete(b.findings, found{f.Kind, f.Check})
+	}
 }
 
 // warnedSince returns since when a check has a warning; zero: nobody knows, or only one node reports it.

@@ -94,15 +94,19 @@ func (b *Board) eachMatching(pattern string, handle func(events.Check)) {
 	}
 }
 
-// Matching returns the first checks that a pattern matches, and how many others it matches.
+// Matching returns the first checks and open alerts that a pattern matches, and how many others it matches.
 func (b *Board) Matching(pattern string, most int) (first []events.Check, more int) {
 	first = []events.Check{}
-	b.eachMatching(pattern, func(c events.Check) {
+	add := func(c events.Check) {
 		if len(first) < most {
 			first = append(first, c)
 		} else {
 			more++
 		}
-	})
+	}
+	b.eachMatching(pattern, add)
+	for _, c := range (events.Catalog{Groups: b.catalog.Groups, Alerts: b.WithAlerts().Alerts}).Matching(pattern) {
+		add(c)
+	}
 	return first, more
 }

@@ -51,6 +51,7 @@ type Warned struct {
 	events.Check
 	Outputs []SharedOutput `json:"voices"`
 	Since   time.Time      `json:"since,omitzero"` // if two nodes report it
+	Report
 }
 
 // Overview returns the present state of everything.
@@ -88,7 +89,7 @@ func (b *Board) Overview(now time.Time) Overview {
 
 // described returns an open outage with what the configuration says about it, and reports whether its check is still configured.
 func (b *Board) described(s *Span, now time.Time) (Span, bool) {
-	def, still := b.catalog.Checks[s.Check]
+	def, still := b.definition(s)
 	one, file := *s, b.catalog.Hosts[s.Host]
 	one.Quiet, one.Note, one.Runbook = b.quiet(s.Check, now), cmp.Or(def.Note, file.Note), file.Runbook
 	return one, still
@@ -117,7 +118,7 @@ func (b *Board) count(o *Overview, now time.Time) {
 		s := state(c)
 		tally.Add(s)
 		if s == events.StateWarning {
-			o.Warnings = append(o.Warnings, Warned{c, b.warnings(c, now), b.warnedSince(c)})
+			o.Warnings = append(o.Warnings, Warned{Check: c, Outputs: b.warnings(c, now), Since: b.warnedSince(c)})
 		}
 		if s == events.StateSuspected {
 			o.Suspected = append(o.Suspected, b.suspected(c, now))
@@ -136,6 +137,7 @@ func (b *Board) count(o *Overview, now time.Time) {
 	o.Up = o.Checks - o.Blind - o.Unseen - tally.Checks[events.StateDown]
 	urgent := len(b.Urgent())
 	o.State, o.Summary = OK, tally.String()
+	b.addAlerts(o)
 	if len(o.Troubles) > 0 || o.Blind > 0 || o.NodesUp < o.Nodes || o.NodesUp == 0 || urgent > 0 {
 		o.State = Trouble
 	}

@@ -26,6 +26,7 @@ type Span struct {
 	Note          string            `json:"note,omitempty"`  // what to do about it, from the check's file
 	Runbook       string            `json:"runbook,omitempty"`
 	Behind        []events.Check    `json:"behind,omitempty"` // checks that are down and without which the host can't be reached
+	Report
 
 	Together int `json:"-"` // how many outages of the host a button acknowledges; 0: there is no such button
 }
@@ -144,6 +145,9 @@ func (b *Board) Outage(o *events.Outage) {
 	s := b.span(o.Outage)
 	paired, ends := past.Outage{Until: s.Closed, Removed: s.Removed}.With(o)
 	s.Check, s.Opened, s.Closed, s.Removed = paired.Check, paired.From, paired.Until, paired.Removed
+	if o.Event == events.Opened || s.Alert == nil {
+		s.Report = ReportOf(o)
+	}
 	if o.Event == events.Opened {
 		s.Agree, s.Able, s.Reason, s.Votes = o.Agree, o.Able, o.Reason, cutOutputs(o.Votes)
 	} else if ends {

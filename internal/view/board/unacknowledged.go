@@ -10,7 +10,10 @@ import (
 func (b *Board) Unacknowledged(host string) []events.Check {
 	out := []events.Check{}
 	for _, s := range b.spans {
-		if _, configured := b.catalog.Checks[s.Check]; configured && events.SameHost(s.Host, host) && s.unacknowledged() {
+		if !events.SameHost(s.Host, host) || !s.unacknowledged() {
+			continue
+		}
+		if _, defined := b.definition(s); defined {
 			out = append(out, s.Check)
 		}
 	}

@@ -57,6 +57,7 @@ type Known struct {
 // GatherMore is Gather for callers that know some of it already.
 func GatherMore(ctx context.Context, b *bus.Bus, k Known, c events.Check, at, now time.Time) why.Evidence {
 	e := why.Evidence{Check: c, At: at, Now: now, Nodes: k.Nodes}
+	k.Catalog.Alerts = nil // The events say what the alert was at that time.
 	configured(&e, k.Catalog)
 	g := gathering{&e, b, k.Latest}
 	for _, part := range []struct {
@@ -78,11 +79,12 @@ func GatherMore(ctx context.Context, b *bus.Bus, k Known, c events.Check, at, no
 		}
 	}
 	g.changes(ctx)
+	g.alert(ctx)
 	return e
 }
 
 func configured(e *why.Evidence, cat events.Catalog) {
-	if d, ok := cat.Checks[e.Check]; ok {
+	if d, ok := cat.Definition(e.Check); ok {
 		e.Definition = &d
 	} else {
 		e.Suggestions = suggest(e.Check, cat)

@@ -39,7 +39,7 @@ type outage struct {
 
 // AddOutage adds an event. For an outage that began before the month, the last event of its check is enough.
 func (l *Ledger) AddOutage(o events.Outage) {
-	if !o.Opened.Before(l.until) {
+	if !o.Opened.Before(l.until) || o.Alert != nil { // Alerts have no availability.
 		return
 	}
 	known := l.outages[o.Outage]

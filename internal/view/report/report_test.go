@@ -307,3 +307,12 @@ func TestTargets(t *testing.T) {
 		t.Errorf("it doesn't say that the target of g was met only because of a silence:\n%s", text)
 	}
 }
+
+func TestAlertsAreInNoReport(t *testing.T) {
+	l, o := open(t, at(20, 0, 0)), opened(events.Check{Host: "www", Test: "disk-1"}, at(2, 0, 0))
+	o.ReportedBy, o.Alert = "prometheus", &events.Alert{Title: "Disk"}
+	l.AddOutage(o)
+	if r := l.Report(catalog(nil), every); len(r.Checks) > 0 {
+		t.Errorf("the report has %+v", r.Checks)
+	}
+}

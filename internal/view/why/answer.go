@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -53,6 +54,7 @@ type Gate struct {
 	Remarks    []events.Remark   `json:"remarks,omitempty"`
 	Silence    *events.Silence   `json:"silence,omitempty"`
 	Deliveries []events.Delivery `json:"deliveries,omitempty"`
+	Needless   bool              `json:"-"` // the gate means nothing for this outage
 
 	lead string   // start of the answer if this is the last gate reached; empty: "not notified"
 	more []string // further parts of Why, which the answer leaves out
@@ -73,6 +75,7 @@ type Answer struct {
 
 	Addresses string `json:"addresses,omitempty"` // see OtherAddress
 	Changed   string `json:"changed,omitempty"`   // how the check was changed shortly before the outage
+	board.Report
 }
 
 // Explain checks the evidence at each gate, up to the first one that stops the notification.
@@ -84,7 +87,12 @@ func Explain(e Evidence) Answer {
 		a.Round = m.round.ID
 	}
 	var ended, unclear *Gate
-	for i, judge := range []func() Gate{m.configured, m.checked, m.seen, m.judged, m.agreed, m.committed, m.wanted, m.sent} {
+	gates := []func() Gate{m.configured, m.checked, m.seen, m.judged, m.agreed, m.committed, m.wanted, m.sent}
+	if a.Report = e.Report; a.Alert != nil {
+		a.Votes = a.Votes[:0]
+		m.alertGates(gates)
+	}
+	for i, judge := range gates {
 		g := Gate{State: Unreached}
 		if ended == nil && (m.happened() || i <= slices.Index(Names, Able)) { // The later gates only make sense if a node reported DOWN.
 			g = judge()

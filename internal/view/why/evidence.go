@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -19,12 +20,14 @@ type Evidence struct {
 	At    time.Time // the time in question; sentences give times in its zone
 	Now   time.Time // when the evidence was gathered; the same as At if the question is about now
 
-	Definition  *events.Definition // nil: the check isn't configured
-	Suggestions []string           // similar names, if the check isn't configured
-	Windows     []events.Window    // the host's maintenance windows
-	Recipients  []string           // of the check
-	Catalog     events.Catalog     // says when each of them is notified; empty: at once
-	Nodes       []events.Presence  // that are up now
+	Definition   *events.Definition // nil: the check isn't configured
+	board.Report                    // if the check is that of an alert
+	Warning      bool               // that alert is a warning now
+	Suggestions  []string           // similar names, if the check isn't configured
+	Windows      []events.Window    // the host's maintenance windows
+	Recipients   []string           // of the check
+	Catalog      events.Catalog     // says when each of them is notified; empty: at once
+	Nodes        []events.Presence  // that are up now
 
 	Results      []events.NodeVote // with the time of their arrival
 	Idle         bool              // there is no other data about that time, and by the history, no node ran the check in that hour

@@ -21,7 +21,11 @@ func (m *incident) afterCover(flapping bool) (parts []string) {
 	}
 	start, known := m.start()
 	if !known || start.After(m.Now) {
-		parts = append(parts, "when that ends, the check is run once more, and people are notified if it is still DOWN")
+		runs := "the check is run once more, and "
+		if m.Alert != nil {
+			runs = ""
+		}
+		parts = append(parts, "when that ends, "+runs+"people are notified if it is still DOWN")
 		if slices.ContainsFunc(m.Catalog.RecipientSettings(m.Check), func(r events.Recipient) bool { return r.After > 0 || r.Next > 0 }) {
 			parts = append(parts, "delays count from then")
 		}
@@ -49,7 +53,7 @@ func (m *incident) ahead() (parts []string) {
 	if start, _ := m.start(); delayed {
 		parts = append(parts, "delays count from "+m.clock(start)+", "+m.startsWith())
 	}
-	if pending {
+	if pending && m.Alert == nil {
 		parts = append(parts, "the check is run once more before a later notification, which may wait up to 17 s for other checks of the host")
 	}
 	if rota {

@@ -132,6 +132,9 @@ func (m *incident) agreed() Gate {
 
 // whySure names the sites that agreed.
 func (m *incident) whySure() string {
+	if m.Alert != nil {
+		return "reported by " + m.Sender()
+	}
 	witnesses := events.Sites(m.votes, events.Down)
 	switch len(witnesses) {
 	case 0: // the log no longer has the beginning of the outage

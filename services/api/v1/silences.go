@@ -75,8 +75,8 @@ func (s *Server) addSilence(ctx context.Context, c *call) (reply, error) {
 		return reply{}, err
 	}
 	added := newSilence{Silence: asStored(*done.Silence, s.o.Now())}
-	if checks, err := view.Matching(ctx, s.o.Bus, o.Pattern); err == nil {
-		added.Checks = new(len(checks))
+	if checks, alerts, err := view.Matching(ctx, s.o.Bus, o.Pattern); err == nil {
+		added.Checks = new(len(checks) + len(alerts))
 	}
 	// The silence is stored, so an error must not make a script repeat it.
 	added.Customers, _ = incident.Foresee(ctx, s.o.Bus, *done.Silence, s.o.Now(), c.who.Can(access.Operator, access.Everything))

@@ -143,13 +143,31 @@ schemas:
       id: {type: string}
       host: {type: string}
       test: {type: string}
-      state: {type: string, enum: [open, recovered, removed], description: "removed: it ended because its check was removed."}
+      state: {type: string, enum: [open, recovered, removed], description: "removed: it ended because its check was removed, or because the alert expired or somebody closed it."}
       opened: {type: string, format: date-time}
       ended: {type: string, format: date-time}
       agree: {type: integer, description: How many sites had to agree.}
       able: {type: integer, description: How many sites could run the check.}
       votes: {type: array, description: At the beginning; none if the outage began before `since` and has ended., items: {$ref: "#/components/schemas/Vote"}}
       acknowledged: {$ref: "#/components/schemas/Acknowledgement"}
+      reported_by: {type: string, description: "Only of an alert: the file in inbound.d, or the person."}
+      alert: {$ref: "#/components/schemas/Alert"}
+  Alert:
+    type: object
+    description: What another tool or a person has reported.
+    required: [title]
+    properties:
+      title: {type: string}
+      description: {type: string}
+      severity: {type: string, description: In the words of the sender.}
+      labels:
+        type: array
+        items: {type: object, required: [name, value], properties: {name: {type: string}, value: {type: string}}}
+      links:
+        type: array
+        items: {type: object, required: [text, url], properties: {text: {type: string}, url: {type: string}}}
+      manual: {type: boolean, description: A person has reported it.}
+      recipients: {type: array, items: {type: string}, description: Whom that person has named.}
   Rota:
     type: object
     required: [rota, zone, turns]

@@ -48,6 +48,8 @@ schemas:
             able: {type: integer, description: How many sites could run the check.}
             reason: {type: string, description: One sentence for people.}
             note: {type: string, description: The check's note.}
+            reported_by: {type: string, description: "Only of an alert: the file in inbound.d, or the person."}
+            alert: {$ref: "#/components/schemas/Alert"}
             id: {type: string, description: The id of the event that opened the outage.}
             event: {type: string, description: Always `opened` here.}
             time: {type: string, format: date-time, description: When that was decided.}
@@ -251,3 +253,5 @@ schemas:
       votes: {type: array, description: Not in warnings., items: {$ref: "#/components/schemas/Vote"}}
       node: {type: string, description: "Only in warnings: the node whose output this is."}
       nodes: {type: array, description: "Only in warnings: all nodes that report one.", items: {type: string}}
+      reported_by: {type: string, description: "Only of an alert: the file in inbound.d, or the person."}
+      alert: {$ref: "#/components/schemas/Alert"}

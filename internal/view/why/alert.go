@@ -1,0 +1,28 @@
+package why
+
+import "slices"
+
+// The gates of an alert: no node runs it, and nobody votes.
+
+// alertGates replaces the gates before the commit.
+func (m *incident) alertGates(gates []func() Gate) {
+	for i := range slices.Index(Names, Committed) {
+		gates[i] = func() Gate { return Gate{State: Passed, Why: "not needed for an alert", Needless: true} }
+	}
+	gates[slices.Index(Names, Seen)] = m.reported
+}
+
+func (m *incident) reported() Gate {
+	switch {
+	case m.happened():
+		why := "by " + m.Sender() + " at " + m.clock(m.began)
+		if m.removed() {
+			why += "; " + firstLine(m.closed.Reason)
+		}
+		return Gate{State: Passed, Why: why}
+	case m.Warning:
+		return Gate{State: Stopped, Why: m.Sender() + " reports it as a warning, which wakes nobody; it goes to the recipients who get warnings"}
+	default:
+		return Gate{State: Stopped, Why: "this alert of " + m.Sender() + " was not open around " + m.clock(m.At) + "; dmonitor outages says when it was"}
+	}
+}

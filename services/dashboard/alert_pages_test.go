@@ -1,0 +1,49 @@
+package dashboard
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// An alert about a host without checks is on every page with its title, stays text, and nothing offers to run or to edit it.
+func TestPagesOfAnAlert(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, Options{})
+	s.configure(events.Check{Host: "www", Test: "ssh"})
+	o := opening(events.Check{Host: "db", Test: "disk-1a2b"}, "")
+	o.Agree, o.Able, o.Votes, o.Reason, o.ReportedBy = 1, 1, o.Votes[:1], "reported by prometheus", "prometheus"
+	o.Alert = &events.Alert{
+		Title: "Disk is full " + nasty, Description: nasty, Labels: []events.AlertLabel{{Name: "job", Value: "node " + nasty}},
+		Links: []events.AlertLink{{Text: nasty, URL: "https://graphs.example.com/disk"}},
+	}
+	seq, err := s.bus.Propose(t.Context(), o, 0)
+	must(t, err)
+	_, err = s.bus.PutFinding(t.Context(), events.Finding{
+		Kind: events.FindingWarning, Check: events.Check{Host: "db", Test: "load-3c4d"}, Since: o.Time, Noted: o.Time, By: "n0",
+		ReportedBy: "grafana", Alert: &events.Alert{Title: "Load is high"},
+	}, 0)
+	must(t, err)
+	details := []string{"Disk is full", "prometheus", "job=node", `href="https://graphs.example.com/disk"`}
+	for path, want := range map[string][]string{
+		"/": append(details, "Load is high", "1 alert, 1 reported warning; "), "/host/db": append(details, "Load is high", "has no checks"),
+		"/check/db/disk-1a2b": append(details, "It is for ops@example.com"), "/outage/" + o.Outage: details, "/why/db/disk-1a2b": details,
+		"/outages": details[:2], "/check/db/load-3c4d": {"Load is high", "wakes nobody"}, "/why/db/load-3c4d": {"as a warning"},
+		"/api/overview": {`"checks":1,`, `"reported_by":"prometheus"`},
+	} {
+		body := s.until(path, want...)
+		for _, wrong := range []string{"<script>alert", "<img src=x", "/do/try", "/edit/db", "not configured", "1 of 1 nodes", "Availability"} {
+			if strings.Contains(body, wrong) {
+				t.Errorf("%s has %q", path, wrong)
+			}
+		}
+	}
+	o.ID, o.Event, o.Time, o.Votes, o.Round, o.Reason = events.EventID(o.Outage, events.Removed), events.Removed, time.Now(), nil, "", "closed by ann"
+	_, err = s.bus.Propose(t.Context(), o, seq)
+	must(t, err)
+	s.until("/", "expired or closed")
+	s.until("/outage/"+o.Outage, "Closed by ann", "Disk is full")
+	s.until("/check/db/disk-1a2b", "This alert has ended", "Disk is full")
+}
