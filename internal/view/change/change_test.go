@@ -179,6 +179,7 @@ func TestTheTableKnowsEveryField(t *testing.T) {
 		"Checks",                     // counted, not listed
 		"Paused",                     // no file; the check is removed
 		"Conflicts", "FileConflicts", // about copies that aren't in force
+		"Alerts",  // from events, not from files
 		"Sources", // where the files are
 	}
 	for _, k := range kinds {

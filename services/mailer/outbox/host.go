@@ -20,6 +20,7 @@ import (
 
 const (
 	mostWaiting = 1000 // records; with more, nothing waits for its host: people need the news
+	mostOfHost  = 200  // checks and alerts of one host with recent outages; with more, comparing each alert with all would delay other news
 	// beingSent is how long a notification of the host may be on its way. After that, its mailer or the mail server probably hangs.
 	beingSent = 5 * time.Second
 )
@@ -30,7 +31,7 @@ func (s *State) holdForHost(p *parcel) bool {
 	h := r.hand
 	n := &h.notice
 	if len(p.rows) > 1 || p.byTurn || h.claims() || h.noWait || !r.story.topic.isCheck() || n.Waited != nil || n.Instead != "" ||
-		n.Corrects != "" || s.Traits(r.to).Apart || s.waiting > mostWaiting || s.isUnanswered(p) {
+		n.Corrects != "" || s.Traits(r.to).Apart || s.waiting > mostWaiting || s.isUnanswered(p) || s.isFlood(n) {
 		return false
 	}
 	var others []batch.Sibling
@@ -53,6 +54,11 @@ func (s *State) holdForHost(p *parcel) bool {
 	h.attempt--
 	s.postpone(r, events.Waiting{For: events.ForTime, Due: until, Host: n.Outage.Host}, "")
 	return true
+}
+
+// isFlood reports whether a notice is about one of very many alerts of its host.
+func (s *State) isFlood(n *events.Notice) bool {
+	return n.Outage.Alert != nil && s.book.CountOf(n.Outage.Host) > mostOfHost
 }
 
 // peers returns the outages for which the notice of an event may wait. Alerts never delay the news about a check.

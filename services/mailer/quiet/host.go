@@ -26,6 +26,9 @@ func (b *Book) OfHost(host string) (all []HostOutage) {
 	return all
 }
 
+// CountOf returns of how many checks of a host the book has outages.
+func (b *Book) CountOf(host string) int { return len(b.hosts[host]) }
+
 // ChecksOf returns the configured checks of a host, sorted. The caller must not change the list.
 func (b *Book) ChecksOf(host string) []events.Check {
 	if b.configured == nil {
