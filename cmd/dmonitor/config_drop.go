@@ -78,7 +78,8 @@ func (c configDropCmd) droppable(a *app, b *bus.Bus) (all source.Inventory, e so
 	}
 	switch e.Published.About().Kind {
 	case events.SourcePage:
-		err = refuse("it has the checks that were made on the page or by the API", "delete them there, or with dmonitor remove")
+		err = refuse("it has the checks that were made on the page or by the API, and the swaps and absences",
+			"delete them there, or with dmonitor remove and dmonitor oncall undo")
 	case events.SourceRevoked:
 		err = refuse("revoked credentials never become valid again", "create new credentials: dmonitor creds")
 	case events.SourceNode:

@@ -77,6 +77,7 @@ type commands struct {
 	Compare  compareCmd    `cmd:"" help:"Compare the reports of another monitoring tool with dmonitor's."`
 	Why      whyCmd        `cmd:"" help:"Explain why people were notified, or why not."`
 	Whom     whomCmd       `cmd:"" help:"Show who would be notified of an outage, and when."`
+	OnCall   onCallCmd     `cmd:"" name:"oncall" help:"Show who is on call; swap turns, and set absences."`
 	Ack      ackCmd        `cmd:"" help:"Acknowledge outages: no more reminders."`
 	Unack    unackCmd      `cmd:"" help:"Undo an acknowledgement: reminders again."`
 	Silence  silenceCmd    `cmd:"" help:"Silence checks: no notifications for a while."`

@@ -33,12 +33,23 @@ func printRota(w io.Writer, r view.Rota, source string) {
 		if i > 0 {
 			from = oncall.Moment(t.From, r.Location)
 		}
-		rows = append(rows, []string{"  " + from, onCall(t.People) + reason(t.Because)})
+		rows = append(rows, []string{"  " + from, onCall(t.People) + reason(t.Because) + changed(t)})
 	}
 	if last := r.Turns[len(r.Turns)-1]; last.Until != nil {
 		rows = append(rows, []string{"  " + oncall.Moment(*last.Until, r.Location), "..."})
 	}
 	columns(w, rows)
+}
+
+// changed says why a turn isn't as the file has it.
+func changed(t view.Turn) (text string) {
+	if t.Swap != "" {
+		text = " (swap " + t.Swap + ")"
+	}
+	if len(t.Away) > 0 {
+		text += " (away: " + strings.Join(t.Away, ", ") + ")"
+	}
+	return text
 }
 
 // printOnCall prints who is on call now, in the output of status.

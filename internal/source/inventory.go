@@ -79,6 +79,8 @@ func (e Entry) WhyNoFiles() string {
 		return ""
 	}
 	switch s := e.Published.About(); {
+	case s.Kind == events.SourcePage && len(e.Published.Checks)+len(e.Published.Paused) == 0:
+		return "it has only swaps and absences; dmonitor oncall lists them"
 	case s.Kind == events.SourcePage:
 		return "these checks were made on the page or by the API; dmonitor export writes them as files"
 	case s.Kind == events.SourceRevoked:

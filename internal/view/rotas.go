@@ -22,6 +22,8 @@ type Turn struct {
 	Until   *time.Time `json:"until"` // null: it doesn't end
 	Line    int        `json:"line,omitempty"`
 	Because string     `json:"because,omitempty"`
+	Swap    string     `json:"swap,omitempty"` // the id of the swap with which it begins
+	Away    []string   `json:"away,omitempty"` // whose turn it would be then
 }
 
 // Rotas returns the present turn of each rota, and the next ones.
@@ -43,6 +45,9 @@ func turnOf(s events.Shift) Turn {
 	if !s.Until.IsZero() {
 		until := s.Until.UTC()
 		t.Until = &until
+	}
+	if t.Away = s.Away; s.Swap != nil {
+		t.Swap = s.Swap.ID
 	}
 	if s.Turn != nil {
 		t.Line, t.Because = s.Turn.Line, s.Turn.Because

@@ -156,8 +156,15 @@ func (c *Catalog) mergeChanges(sorted []Contribution) {
 		c.Absences = append(c.Absences, p.Away...)
 	}
 	slices.SortStableFunc(c.Absences, func(a, b Absence) int { return a.From.Compare(b.From) })
+	c.changeRotas()
+}
+
+// changeRotas gives each rota its swaps and absences. A swap to somebody who has lost her file or her steps would notify nobody, so it has
+// no effect.
+func (c *Catalog) changeRotas() {
+	swaps := slices.DeleteFunc(slices.Clone(c.Swaps), func(s Swap) bool { _, is := c.PersonOf(PersonRecipient(s.Person)); return !is })
 	for name, r := range c.Rotas {
-		c.Rotas[name] = r.With(c.Swaps, c.Absences)
+		c.Rotas[name] = r.With(swaps, c.Absences)
 	}
 }
 

@@ -44,6 +44,7 @@ const (
 	SubjectStates  = "_dmonitor.states"  // the present state of all checks: a StatesRequest; arbiters answer with States
 	SubjectTrial   = "_dmonitor.trial."  // + <operator>: a Trial; every mailer answers with a TrialResult for each recipient
 	SubjectAccept  = "_dmonitor.accept." // + <operator>: an Acceptance; every scheduler answers with an AcceptanceResult
+	SubjectOnCall  = "_dmonitor.oncall." // + <operator>: a request for a swap or an absence; one node answers
 
 	SubjectAlerts = "_dmonitor.alerts" // reports about alerts; each arbiter answers when it has stored them
 
@@ -82,7 +83,7 @@ func Rights(kind CredentialKind, name string) (publish, subscribe []string) {
 	case CredentialReader:
 		return nil, []string{AllOutages}
 	case CredentialOperator:
-		return append(operatorRequests(), SubjectDo+name, SubjectTrial+name, SubjectAccept+name, SubjectIncident+name),
+		return append(operatorRequests(), SubjectDo+name, SubjectTrial+name, SubjectAccept+name, SubjectIncident+name, SubjectOnCall+name),
 			[]string{AllOutages, AllPresence, InboxPrefix(kind, name) + ".>"}
 	default:
 		return nil, nil

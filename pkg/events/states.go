@@ -133,9 +133,10 @@ func (s *States) Catalog() Catalog {
 		if c.Rotas == nil {
 			c.Rotas = map[string]Rota{}
 		}
-		c.Rotas[strings.ToLower(r.Name)] = r.With(s.Swaps, s.Absences)
+		c.Rotas[strings.ToLower(r.Name)] = r
 	}
 	c.Logins.People, c.Swaps, c.Absences = s.People, s.Swaps, s.Absences
+	c.changeRotas()
 	return c
 }
 

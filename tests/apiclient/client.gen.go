@@ -272,6 +272,32 @@ func (e ListSilencesParamsState) Valid() bool {
 	}
 }
 
+// Absence defines model for Absence.
+type Absence struct {
+	// By Who set it.
+	By   *string   `json:"by,omitempty"`
+	From time.Time `json:"from"`
+
+	// Id An absence in the person's file has none.
+	Id     *string `json:"id,omitempty"`
+	Person string  `json:"person"`
+
+	// Until The end of the last day.
+	Until time.Time `json:"until"`
+}
+
+// AbsenceRequest defines model for AbsenceRequest.
+type AbsenceRequest struct {
+	// From The first day in the person's zone, such as 2027-01-04. The default is today.
+	From *string `json:"from,omitempty"`
+
+	// Person A file in people.d that has steps. The default is you.
+	Person *string `json:"person,omitempty"`
+
+	// Until The last day. The default is the first one.
+	Until *string `json:"until,omitempty"`
+}
+
 // AckRequest defines model for AckRequest.
 type AckRequest struct {
 	Because *string `json:"because,omitempty"`
@@ -441,7 +467,7 @@ type AuditEntry struct {
 	Detail *string `json:"detail,omitempty"`
 	Id     string  `json:"id"`
 
-	// Kind login, silence, ack, check, person, incident, recipient, rota, page, secret, cluster, sender or source. Later versions may add kinds.
+	// Kind login, silence, ack, check, person, incident, oncall, recipient, rota, page, secret, cluster, sender or source. Later versions may add kinds.
 	Kind string  `json:"kind"`
 	Node *string `json:"node,omitempty"`
 
@@ -574,6 +600,9 @@ type Error struct {
 		Message string  `json:"message"`
 		Remedy  *string `json:"remedy,omitempty"`
 	} `json:"problems,omitempty"`
+
+	// Warnings When a swap or an absence would leave nobody on call.
+	Warnings *[]string `json:"warnings,omitempty"`
 }
 
 // FileConflict defines model for FileConflict.
@@ -646,6 +675,27 @@ type IncidentImpact string
 // Next The parameter `after` for the next page. The last page has none.
 type Next = string
 
+// OnCallChange defines model for OnCallChange.
+type OnCallChange struct {
+	Absence *Absence `json:"absence,omitempty"`
+
+	// Changed It is false if an earlier request has done the same.
+	Changed bool `json:"changed"`
+
+	// Effects For people: who is on call instead of whom, and when.
+	Effects []string `json:"effects"`
+
+	// Notified The recipients who are notified of the change.
+	Notified []string `json:"notified"`
+
+	// Summary For people. The wording may change.
+	Summary string `json:"summary"`
+	Swap    *Swap  `json:"swap,omitempty"`
+
+	// Warnings For people: when the change leaves nobody on call.
+	Warnings []string `json:"warnings"`
+}
+
 // Outage defines model for Outage.
 type Outage struct {
 	// Able How many sites could run the check.
@@ -700,6 +750,8 @@ type Rota struct {
 
 	// Turns The first one is the present one.
 	Turns []struct {
+		// Away Whose turn it would be when it begins, but who is away.
+		Away    *[]string `json:"away,omitempty"`
 		Because *string   `json:"because,omitempty"`
 		From    time.Time `json:"from"`
 
@@ -707,8 +759,11 @@ type Rota struct {
 		Line *int `json:"line,omitempty"`
 
 		// People If it is empty, everybody in the rota is notified.
-		People []string   `json:"people"`
-		Until  *time.Time `json:"until"`
+		People []string `json:"people"`
+
+		// Swap The id of the swap with which the turn begins.
+		Swap  *string    `json:"swap,omitempty"`
+		Until *time.Time `json:"until"`
 	} `json:"turns"`
 
 	// Zone The time zone of its file.
@@ -1004,6 +1059,39 @@ type StoredCheck struct {
 	Test     string  `json:"test"`
 }
 
+// Swap defines model for Swap.
+type Swap struct {
+	// By Who made it.
+	By     string    `json:"by"`
+	From   time.Time `json:"from"`
+	Id     string    `json:"id"`
+	Person string    `json:"person"`
+	Rota   string    `json:"rota"`
+
+	// Time When it was made. Of two swaps for the same time, the later one wins.
+	Time  time.Time `json:"time"`
+	Until time.Time `json:"until"`
+
+	// Void Only in the list: why it has no effect, because its rota or its person was removed.
+	Void *string `json:"void,omitempty"`
+}
+
+// SwapRequest defines model for SwapRequest.
+type SwapRequest struct {
+	// For The length, up to 366d.
+	For *string `json:"for,omitempty"`
+
+	// From 2026-12-24T18:00:00Z, or `fri 18:00 Europe/Berlin`. Without a zone it is UTC. The default is now.
+	From *string `json:"from,omitempty"`
+
+	// Person Who is to be on call: a file in people.d that has steps. The default is you.
+	Person *string `json:"person,omitempty"`
+	Rota   string  `json:"rota"`
+
+	// Until The end, in the same forms. Without until and for, the swap ends with the turn in which it begins.
+	Until *string `json:"until,omitempty"`
+}
+
 // Total The number of items in all pages.
 type Total = int
 
@@ -1112,6 +1200,12 @@ type Host = string
 // Limit defines model for Limit.
 type Limit = int
 
+// OnCallDryRun defines model for OnCallDryRun.
+type OnCallDryRun = bool
+
+// OnCallYes defines model for OnCallYes.
+type OnCallYes = bool
+
 // Pattern defines model for Pattern.
 type Pattern = string
 
@@ -1126,7 +1220,7 @@ type ListAuditParams struct {
 	// By Only what this person did.
 	By *string `form:"by,omitempty" json:"by,omitempty"`
 
-	// Kind Only one kind: login, silence, ack, check, person, incident, recipient, rota, page, secret, cluster, sender or source.
+	// Kind Only one kind: login, silence, ack, check, person, incident, oncall, recipient, rota, page, secret, cluster, sender or source.
 	Kind *string `form:"kind,omitempty" json:"kind,omitempty"`
 
 	// Since Only entries from this time on.
@@ -1271,6 +1365,60 @@ type ListRotasParams struct {
 	After *After `form:"after,omitempty" json:"after,omitempty"`
 }
 
+// ListAbsencesParams defines parameters for ListAbsences.
+type ListAbsencesParams struct {
+	// Limit The most items in one page.
+	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The field `next` of the page before.
+	After *After `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// AddAbsenceParams defines parameters for AddAbsence.
+type AddAbsenceParams struct {
+	// DryRun Say what would happen, with the warnings, and store nothing.
+	DryRun *OnCallDryRun `form:"dry_run,omitempty" json:"dry_run,omitempty"`
+
+	// Yes Make the change also if it leaves nobody on call.
+	Yes *OnCallYes `form:"yes,omitempty" json:"yes,omitempty"`
+}
+
+// UndoAbsenceParams defines parameters for UndoAbsence.
+type UndoAbsenceParams struct {
+	// DryRun Say what would happen, with the warnings, and store nothing.
+	DryRun *OnCallDryRun `form:"dry_run,omitempty" json:"dry_run,omitempty"`
+
+	// Yes Make the change also if it leaves nobody on call.
+	Yes *OnCallYes `form:"yes,omitempty" json:"yes,omitempty"`
+}
+
+// ListSwapsParams defines parameters for ListSwaps.
+type ListSwapsParams struct {
+	// Limit The most items in one page.
+	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The field `next` of the page before.
+	After *After `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// AddSwapParams defines parameters for AddSwap.
+type AddSwapParams struct {
+	// DryRun Say what would happen, with the warnings, and store nothing.
+	DryRun *OnCallDryRun `form:"dry_run,omitempty" json:"dry_run,omitempty"`
+
+	// Yes Make the change also if it leaves nobody on call.
+	Yes *OnCallYes `form:"yes,omitempty" json:"yes,omitempty"`
+}
+
+// UndoSwapParams defines parameters for UndoSwap.
+type UndoSwapParams struct {
+	// DryRun Say what would happen, with the warnings, and store nothing.
+	DryRun *OnCallDryRun `form:"dry_run,omitempty" json:"dry_run,omitempty"`
+
+	// Yes Make the change also if it leaves nobody on call.
+	Yes *OnCallYes `form:"yes,omitempty" json:"yes,omitempty"`
+}
+
 // ListOutagesParams defines parameters for ListOutages.
 type ListOutagesParams struct {
 	// Pattern Only these checks. HOST or HOST/TEST, with the wildcards `*` and `?`; `@GROUP` stands for the hosts of a group.
@@ -1324,6 +1472,12 @@ type UpdateIncidentJSONRequestBody UpdateIncidentJSONBody
 
 // CorrectUpdateJSONRequestBody defines body for CorrectUpdate for application/json ContentType.
 type CorrectUpdateJSONRequestBody CorrectUpdateJSONBody
+
+// AddAbsenceJSONRequestBody defines body for AddAbsence for application/json ContentType.
+type AddAbsenceJSONRequestBody = AbsenceRequest
+
+// AddSwapJSONRequestBody defines body for AddSwap for application/json ContentType.
+type AddSwapJSONRequestBody = SwapRequest
 
 // AddSilenceJSONRequestBody defines body for AddSilence for application/json ContentType.
 type AddSilenceJSONRequestBody = SilenceRequest
@@ -1545,6 +1699,54 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /oncall (the `ListRotas` operationId).
 	ListRotas(ctx context.Context, params *ListRotasParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListAbsences Absences that haven't ended, the earliest first, also those in people's files.
+	//
+	// Corresponds with GET /oncall/absences (the `ListAbsences` operationId).
+	ListAbsences(ctx context.Context, params *ListAbsencesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AddAbsenceWithBody Set your own absence. An admin may do that for others.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /oncall/absences (the `AddAbsence` operationId).
+	AddAbsenceWithBody(ctx context.Context, params *AddAbsenceParams, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AddAbsence Set your own absence. An admin may do that for others.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /oncall/absences (the `AddAbsence` operationId).
+	AddAbsence(ctx context.Context, params *AddAbsenceParams, body AddAbsenceJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// UndoAbsence Cancel an absence, or end it now.
+	//
+	// Corresponds with DELETE /oncall/absences/{id} (the `UndoAbsence` operationId).
+	UndoAbsence(ctx context.Context, id string, params *UndoAbsenceParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListSwaps Swaps that haven't ended, the earliest first.
+	//
+	// Corresponds with GET /oncall/swaps (the `ListSwaps` operationId).
+	ListSwaps(ctx context.Context, params *ListSwapsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AddSwapWithBody Take a turn, or give your own to somebody. An admin may do that for others.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /oncall/swaps (the `AddSwap` operationId).
+	AddSwapWithBody(ctx context.Context, params *AddSwapParams, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AddSwap Take a turn, or give your own to somebody. An admin may do that for others.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /oncall/swaps (the `AddSwap` operationId).
+	AddSwap(ctx context.Context, params *AddSwapParams, body AddSwapJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// UndoSwap Cancel a swap, or end it now.
+	//
+	// Corresponds with DELETE /oncall/swaps/{id} (the `UndoSwap` operationId).
+	UndoSwap(ctx context.Context, id string, params *UndoSwapParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetDescription This description.
 	//
@@ -1952,6 +2154,134 @@ func (c *Client) CorrectUpdate(ctx context.Context, id string, update string, bo
 // Corresponds with GET /oncall (the `ListRotas` operationId).
 func (c *Client) ListRotas(ctx context.Context, params *ListRotasParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewListRotasRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListAbsences Absences that haven't ended, the earliest first, also those in people's files.
+//
+// Corresponds with GET /oncall/absences (the `ListAbsences` operationId).
+func (c *Client) ListAbsences(ctx context.Context, params *ListAbsencesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListAbsencesRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AddAbsenceWithBody Set your own absence. An admin may do that for others.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /oncall/absences (the `AddAbsence` operationId).
+func (c *Client) AddAbsenceWithBody(ctx context.Context, params *AddAbsenceParams, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAddAbsenceRequestWithBody(c.Server, params, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AddAbsence Set your own absence. An admin may do that for others.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /oncall/absences (the `AddAbsence` operationId).
+func (c *Client) AddAbsence(ctx context.Context, params *AddAbsenceParams, body AddAbsenceJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAddAbsenceRequest(c.Server, params, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// UndoAbsence Cancel an absence, or end it now.
+//
+// Corresponds with DELETE /oncall/absences/{id} (the `UndoAbsence` operationId).
+func (c *Client) UndoAbsence(ctx context.Context, id string, params *UndoAbsenceParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewUndoAbsenceRequest(c.Server, id, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListSwaps Swaps that haven't ended, the earliest first.
+//
+// Corresponds with GET /oncall/swaps (the `ListSwaps` operationId).
+func (c *Client) ListSwaps(ctx context.Context, params *ListSwapsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListSwapsRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AddSwapWithBody Take a turn, or give your own to somebody. An admin may do that for others.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /oncall/swaps (the `AddSwap` operationId).
+func (c *Client) AddSwapWithBody(ctx context.Context, params *AddSwapParams, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAddSwapRequestWithBody(c.Server, params, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AddSwap Take a turn, or give your own to somebody. An admin may do that for others.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /oncall/swaps (the `AddSwap` operationId).
+func (c *Client) AddSwap(ctx context.Context, params *AddSwapParams, body AddSwapJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAddSwapRequest(c.Server, params, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// UndoSwap Cancel a swap, or end it now.
+//
+// Corresponds with DELETE /oncall/swaps/{id} (the `UndoSwap` operationId).
+func (c *Client) UndoSwap(ctx context.Context, id string, params *UndoSwapParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewUndoSwapRequest(c.Server, id, params)
 	if err != nil {
 		return nil, err
 	}
@@ -3208,6 +3538,442 @@ func NewListRotasRequest(server string, params *ListRotasParams) (*http.Request,
 	return req, nil
 }
 
+// NewListAbsencesRequest constructs an http.Request for the ListAbsences method
+func NewListAbsencesRequest(server string, params *ListAbsencesParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/oncall/absences"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewAddAbsenceRequest calls the generic AddAbsence builder with application/json body
+func NewAddAbsenceRequest(server string, params *AddAbsenceParams, body AddAbsenceJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewAddAbsenceRequestWithBody(server, params, "application/json", bodyReader)
+}
+
+// NewAddAbsenceRequestWithBody constructs an http.Request for the AddAbsence method, with any body, and a specified content type
+func NewAddAbsenceRequestWithBody(server string, params *AddAbsenceParams, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/oncall/absences"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.DryRun != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "dry_run", *params.DryRun, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Yes != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "yes", *params.Yes, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewUndoAbsenceRequest constructs an http.Request for the UndoAbsence method
+func NewUndoAbsenceRequest(server string, id string, params *UndoAbsenceParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "id", id, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/oncall/absences/" + pathParam0
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.DryRun != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "dry_run", *params.DryRun, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Yes != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "yes", *params.Yes, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodDelete, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListSwapsRequest constructs an http.Request for the ListSwaps method
+func NewListSwapsRequest(server string, params *ListSwapsParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/oncall/swaps"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewAddSwapRequest calls the generic AddSwap builder with application/json body
+func NewAddSwapRequest(server string, params *AddSwapParams, body AddSwapJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewAddSwapRequestWithBody(server, params, "application/json", bodyReader)
+}
+
+// NewAddSwapRequestWithBody constructs an http.Request for the AddSwap method, with any body, and a specified content type
+func NewAddSwapRequestWithBody(server string, params *AddSwapParams, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/oncall/swaps"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.DryRun != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "dry_run", *params.DryRun, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Yes != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "yes", *params.Yes, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewUndoSwapRequest constructs an http.Request for the UndoSwap method
+func NewUndoSwapRequest(server string, id string, params *UndoSwapParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "id", id, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/oncall/swaps/" + pathParam0
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.DryRun != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "dry_run", *params.DryRun, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Yes != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "yes", *params.Yes, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodDelete, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewGetDescriptionRequest constructs an http.Request for the GetDescription method
 func NewGetDescriptionRequest(server string) (*http.Request, error) {
 	var err error
@@ -3821,6 +4587,62 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /oncall (the `ListRotas` operationId).
 	ListRotasWithResponse(ctx context.Context, params *ListRotasParams, reqEditors ...RequestEditorFn) (*ListRotasResponse, error)
+
+	// ListAbsencesWithResponse Absences that haven't ended, the earliest first, also those in people's files.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /oncall/absences (the `ListAbsences` operationId).
+	ListAbsencesWithResponse(ctx context.Context, params *ListAbsencesParams, reqEditors ...RequestEditorFn) (*ListAbsencesResponse, error)
+
+	// AddAbsenceWithBodyWithResponse Set your own absence. An admin may do that for others.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /oncall/absences (the `AddAbsence` operationId).
+	AddAbsenceWithBodyWithResponse(ctx context.Context, params *AddAbsenceParams, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AddAbsenceResponse, error)
+
+	// AddAbsenceWithResponse Set your own absence. An admin may do that for others.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /oncall/absences (the `AddAbsence` operationId).
+	AddAbsenceWithResponse(ctx context.Context, params *AddAbsenceParams, body AddAbsenceJSONRequestBody, reqEditors ...RequestEditorFn) (*AddAbsenceResponse, error)
+
+	// UndoAbsenceWithResponse Cancel an absence, or end it now.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with DELETE /oncall/absences/{id} (the `UndoAbsence` operationId).
+	UndoAbsenceWithResponse(ctx context.Context, id string, params *UndoAbsenceParams, reqEditors ...RequestEditorFn) (*UndoAbsenceResponse, error)
+
+	// ListSwapsWithResponse Swaps that haven't ended, the earliest first.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /oncall/swaps (the `ListSwaps` operationId).
+	ListSwapsWithResponse(ctx context.Context, params *ListSwapsParams, reqEditors ...RequestEditorFn) (*ListSwapsResponse, error)
+
+	// AddSwapWithBodyWithResponse Take a turn, or give your own to somebody. An admin may do that for others.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /oncall/swaps (the `AddSwap` operationId).
+	AddSwapWithBodyWithResponse(ctx context.Context, params *AddSwapParams, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AddSwapResponse, error)
+
+	// AddSwapWithResponse Take a turn, or give your own to somebody. An admin may do that for others.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /oncall/swaps (the `AddSwap` operationId).
+	AddSwapWithResponse(ctx context.Context, params *AddSwapParams, body AddSwapJSONRequestBody, reqEditors ...RequestEditorFn) (*AddSwapResponse, error)
+
+	// UndoSwapWithResponse Cancel a swap, or end it now.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with DELETE /oncall/swaps/{id} (the `UndoSwap` operationId).
+	UndoSwapWithResponse(ctx context.Context, id string, params *UndoSwapParams, reqEditors ...RequestEditorFn) (*UndoSwapResponse, error)
 
 	// GetDescriptionWithResponse This description.
 	//
@@ -4766,6 +5588,340 @@ func (r ListRotasResponse) ContentType() string {
 	return ""
 }
 
+type ListAbsencesResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *struct {
+		Items []Absence `json:"items"`
+
+		// Next The parameter `after` for the next page. The last page has none.
+		Next *Next `json:"next,omitempty"`
+
+		// Total The number of items in all pages.
+		Total Total `json:"total"`
+	}
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListAbsencesResponse) GetJSON200() *struct {
+	Items []Absence `json:"items"`
+
+	// Next The parameter `after` for the next page. The last page has none.
+	Next *Next `json:"next,omitempty"`
+
+	// Total The number of items in all pages.
+	Total Total `json:"total"`
+} {
+	return r.JSON200
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r ListAbsencesResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ListAbsencesResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListAbsencesResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListAbsencesResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListAbsencesResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+type AddAbsenceResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *OnCallChange
+	// JSON201 the response for an HTTP 201 `application/json` response
+	JSON201 *OnCallChange
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r AddAbsenceResponse) GetJSON200() *OnCallChange {
+	return r.JSON200
+}
+
+// GetJSON201 returns the response for an HTTP 201 `application/json` response
+func (r AddAbsenceResponse) GetJSON201() *OnCallChange {
+	return r.JSON201
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r AddAbsenceResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r AddAbsenceResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r AddAbsenceResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r AddAbsenceResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r AddAbsenceResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+type UndoAbsenceResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *OnCallChange
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r UndoAbsenceResponse) GetJSON200() *OnCallChange {
+	return r.JSON200
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r UndoAbsenceResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r UndoAbsenceResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r UndoAbsenceResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r UndoAbsenceResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r UndoAbsenceResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+type ListSwapsResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *struct {
+		Items []Swap `json:"items"`
+
+		// Next The parameter `after` for the next page. The last page has none.
+		Next *Next `json:"next,omitempty"`
+
+		// Total The number of items in all pages.
+		Total Total `json:"total"`
+	}
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListSwapsResponse) GetJSON200() *struct {
+	Items []Swap `json:"items"`
+
+	// Next The parameter `after` for the next page. The last page has none.
+	Next *Next `json:"next,omitempty"`
+
+	// Total The number of items in all pages.
+	Total Total `json:"total"`
+} {
+	return r.JSON200
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r ListSwapsResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ListSwapsResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListSwapsResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListSwapsResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListSwapsResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+type AddSwapResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *OnCallChange
+	// JSON201 the response for an HTTP 201 `application/json` response
+	JSON201 *OnCallChange
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r AddSwapResponse) GetJSON200() *OnCallChange {
+	return r.JSON200
+}
+
+// GetJSON201 returns the response for an HTTP 201 `application/json` response
+func (r AddSwapResponse) GetJSON201() *OnCallChange {
+	return r.JSON201
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r AddSwapResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r AddSwapResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r AddSwapResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r AddSwapResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r AddSwapResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+type UndoSwapResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *OnCallChange
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r UndoSwapResponse) GetJSON200() *OnCallChange {
+	return r.JSON200
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r UndoSwapResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r UndoSwapResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r UndoSwapResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r UndoSwapResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r UndoSwapResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 type GetDescriptionResponse struct {
 	Body         []byte
 	HTTPResponse *http.Response
@@ -5449,6 +6605,110 @@ func (c *ClientWithResponses) ListRotasWithResponse(ctx context.Context, params 
 		return nil, err
 	}
 	return ParseListRotasResponse(rsp)
+}
+
+// ListAbsencesWithResponse Absences that haven't ended, the earliest first, also those in people's files.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /oncall/absences (the `ListAbsences` operationId).
+func (c *ClientWithResponses) ListAbsencesWithResponse(ctx context.Context, params *ListAbsencesParams, reqEditors ...RequestEditorFn) (*ListAbsencesResponse, error) {
+	rsp, err := c.ListAbsences(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListAbsencesResponse(rsp)
+}
+
+// AddAbsenceWithBodyWithResponse Set your own absence. An admin may do that for others.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /oncall/absences (the `AddAbsence` operationId).
+func (c *ClientWithResponses) AddAbsenceWithBodyWithResponse(ctx context.Context, params *AddAbsenceParams, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AddAbsenceResponse, error) {
+	rsp, err := c.AddAbsenceWithBody(ctx, params, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAddAbsenceResponse(rsp)
+}
+
+// AddAbsenceWithResponse Set your own absence. An admin may do that for others.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /oncall/absences (the `AddAbsence` operationId).
+func (c *ClientWithResponses) AddAbsenceWithResponse(ctx context.Context, params *AddAbsenceParams, body AddAbsenceJSONRequestBody, reqEditors ...RequestEditorFn) (*AddAbsenceResponse, error) {
+	rsp, err := c.AddAbsence(ctx, params, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAddAbsenceResponse(rsp)
+}
+
+// UndoAbsenceWithResponse Cancel an absence, or end it now.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with DELETE /oncall/absences/{id} (the `UndoAbsence` operationId).
+func (c *ClientWithResponses) UndoAbsenceWithResponse(ctx context.Context, id string, params *UndoAbsenceParams, reqEditors ...RequestEditorFn) (*UndoAbsenceResponse, error) {
+	rsp, err := c.UndoAbsence(ctx, id, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseUndoAbsenceResponse(rsp)
+}
+
+// ListSwapsWithResponse Swaps that haven't ended, the earliest first.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /oncall/swaps (the `ListSwaps` operationId).
+func (c *ClientWithResponses) ListSwapsWithResponse(ctx context.Context, params *ListSwapsParams, reqEditors ...RequestEditorFn) (*ListSwapsResponse, error) {
+	rsp, err := c.ListSwaps(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListSwapsResponse(rsp)
+}
+
+// AddSwapWithBodyWithResponse Take a turn, or give your own to somebody. An admin may do that for others.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /oncall/swaps (the `AddSwap` operationId).
+func (c *ClientWithResponses) AddSwapWithBodyWithResponse(ctx context.Context, params *AddSwapParams, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AddSwapResponse, error) {
+	rsp, err := c.AddSwapWithBody(ctx, params, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAddSwapResponse(rsp)
+}
+
+// AddSwapWithResponse Take a turn, or give your own to somebody. An admin may do that for others.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /oncall/swaps (the `AddSwap` operationId).
+func (c *ClientWithResponses) AddSwapWithResponse(ctx context.Context, params *AddSwapParams, body AddSwapJSONRequestBody, reqEditors ...RequestEditorFn) (*AddSwapResponse, error) {
+	rsp, err := c.AddSwap(ctx, params, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAddSwapResponse(rsp)
+}
+
+// UndoSwapWithResponse Cancel a swap, or end it now.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with DELETE /oncall/swaps/{id} (the `UndoSwap` operationId).
+func (c *ClientWithResponses) UndoSwapWithResponse(ctx context.Context, id string, params *UndoSwapParams, reqEditors ...RequestEditorFn) (*UndoSwapResponse, error) {
+	rsp, err := c.UndoSwap(ctx, id, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseUndoSwapResponse(rsp)
 }
 
 // GetDescriptionWithResponse This description.
@@ -6225,6 +7485,234 @@ func ParseListRotasResponse(rsp *http.Response) (*ListRotasResponse, error) {
 			// Total The number of items in all pages.
 			Total Total `json:"total"`
 		}
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseListAbsencesResponse parses an HTTP response from a ListAbsencesWithResponse call
+func ParseListAbsencesResponse(rsp *http.Response) (*ListAbsencesResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListAbsencesResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest struct {
+			Items []Absence `json:"items"`
+
+			// Next The parameter `after` for the next page. The last page has none.
+			Next *Next `json:"next,omitempty"`
+
+			// Total The number of items in all pages.
+			Total Total `json:"total"`
+		}
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseAddAbsenceResponse parses an HTTP response from a AddAbsenceWithResponse call
+func ParseAddAbsenceResponse(rsp *http.Response) (*AddAbsenceResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &AddAbsenceResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest OnCallChange
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 201:
+		var dest OnCallChange
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON201 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseUndoAbsenceResponse parses an HTTP response from a UndoAbsenceWithResponse call
+func ParseUndoAbsenceResponse(rsp *http.Response) (*UndoAbsenceResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &UndoAbsenceResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest OnCallChange
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseListSwapsResponse parses an HTTP response from a ListSwapsWithResponse call
+func ParseListSwapsResponse(rsp *http.Response) (*ListSwapsResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListSwapsResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest struct {
+			Items []Swap `json:"items"`
+
+			// Next The parameter `after` for the next page. The last page has none.
+			Next *Next `json:"next,omitempty"`
+
+			// Total The number of items in all pages.
+			Total Total `json:"total"`
+		}
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseAddSwapResponse parses an HTTP response from a AddSwapWithResponse call
+func ParseAddSwapResponse(rsp *http.Response) (*AddSwapResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &AddSwapResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest OnCallChange
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 201:
+		var dest OnCallChange
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON201 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseUndoSwapResponse parses an HTTP response from a UndoSwapWithResponse call
+func ParseUndoSwapResponse(rsp *http.Response) (*UndoSwapResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &UndoSwapResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest OnCallChange
 		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
 			return nil, err
 		}

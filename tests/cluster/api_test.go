@@ -16,6 +16,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/key"
 	api "github.com/dmonitor/dmonitor/tests/apiclient"
@@ -39,7 +40,7 @@ func TestAPI(t *testing.T) {
 	for _, n := range s.Nodes {
 		n.WriteKey(apiKey())
 		for name, text := range map[string]string{
-			"people.d/ann": "role: admin\n", "people.d/bob": "role: editor\nhosts: [db1]\n", "editors.yaml": "networks: [127.0.0.0/8]\n",
+			"people.d/ann": "role: admin\nnotify: [ann@example.com]\n", "people.d/bob": "role: editor\nhosts: [db1]\n", "editors.yaml": "networks: [127.0.0.0/8]\n",
 			"oncall.d/ops": "weekly from 2020-01-06 09:00 UTC ops@example.com\n", "status.d/shop/page": "title: Shop\ncomponents:\n  Web: 127.0.0.1/tcp\n",
 		} {
 			rig.Write(t, filepath.Join(n.Etc(), name), text)
@@ -54,6 +55,7 @@ func TestAPI(t *testing.T) {
 	s.editTogether(t)
 	s.outage(t)
 	s.incident(t)
+	s.swap(t)
 	s.removeCheck(t)
 	s.applyFolder(t)
 	for path, item := range doc.Paths.Map() {
@@ -218,6 +220,23 @@ func (s *apiStory) incident(t *testing.T) {
 		return bytes.Contains(replied(s.bob.ListIncidentsWithResponse(ctx, nil))(t, 200).Body, []byte(id)) &&
 			bytes.Contains(replied(s.bob.GetIncidentWithResponse(ctx, id))(t, 200, 404).Body, []byte("A disk."))
 	})
+}
+
+func (s *apiStory) swap(t *testing.T) {
+	t.Helper()
+	ctx := t.Context()
+	turn := api.SwapRequest{Rota: "ops", For: new("1h")}
+	replied(s.bob.AddSwapWithResponse(ctx, nil, turn))(t, 403)
+	swap := replied(s.ann.AddSwapWithResponse(ctx, nil, turn))(t, 200, 201)
+	id := cmp.Or(swap.JSON201, swap.JSON200).Swap.Id
+	rig.Until(t, "ann is on call, and the swap is listed", func() bool {
+		now := replied(s.bob.ListRotasWithResponse(ctx, nil))(t, 200).JSON200.Items[0].Turns[0]
+		return now.Swap != nil && *now.Swap == id && replied(s.bob.ListSwapsWithResponse(ctx, nil))(t, 200).JSON200.Total == 1
+	})
+	replied(s.ann.UndoSwapWithResponse(ctx, id, nil))(t, 200)
+	away := replied(s.ann.AddAbsenceWithResponse(ctx, nil, api.AbsenceRequest{From: new(time.Now().AddDate(0, 0, 7).Format(time.DateOnly))}))(t, 200, 201)
+	rig.Until(t, "the absence is listed", func() bool { return replied(s.bob.ListAbsencesWithResponse(ctx, nil))(t, 200).JSON200.Total == 1 })
+	replied(s.ann.UndoAbsenceWithResponse(ctx, *cmp.Or(away.JSON201, away.JSON200).Absence.Id, nil))(t, 200)
 }
 
 func (s *apiStory) removeCheck(t *testing.T) {

@@ -126,7 +126,8 @@ func (f Facts) span(from, until time.Time) error {
 	return nil
 }
 
-func rotaOf(cat events.Catalog, name string) (events.Rota, error) {
+// RotaOf returns the rota with a name, which may begin with rota/.
+func RotaOf(cat events.Catalog, name string) (events.Rota, error) {
 	r, ok := cat.Rotas[strings.ToLower(cmp.Or(events.RotaOf(name), name))]
 	if !ok {
 		return r, refuse(Invalid, "there is no rota %q in oncall.d", events.Excerpt(name))

@@ -16,31 +16,21 @@ const mostLines = 8
 
 // with returns a rota as it is with the swaps and absences of a book.
 func (f Facts) with(b Book, r events.Rota) events.Rota {
-	r.Swaps = slices.DeleteFunc(slices.Clone(b.Swaps), func(s events.Swap) bool {
+	r = r.With(slices.DeleteFunc(slices.Clone(b.Swaps), func(s events.Swap) bool {
 		_, isPerson := f.Catalog.PersonOf(events.PersonRecipient(s.Person))
-		return !isPerson || !strings.EqualFold(s.Rota, r.Name)
-	})
-	r.Away = slices.Clone(b.Absences)
+		return !isPerson
+	}), nil)
+	r.Away = slices.Clone(b.Absences) // also those of people who aren't in the rota yet
 	for _, p := range f.Catalog.Logins.People {
 		r.Away = append(r.Away, p.Away...)
 	}
 	return r
 }
 
-// present returns who is on call at a moment and not away, and until when that stays so, at the latest until end.
+// present returns who is on call at a moment, and until when that stays so, at the latest until end.
 func present(r *events.Rota, at, end time.Time) (people []string, until time.Time) {
 	s := r.On(at)
-	people, until = slices.Clone(s.People), moment.Sooner(end, s.Until)
-	for _, a := range r.Away {
-		switch {
-		case a.Covers(at):
-			people = slices.DeleteFunc(people, func(p string) bool { return events.SameRecipient(p, events.PersonRecipient(a.Person)) })
-			until = moment.Earlier(until, a.Until)
-		case a.From.After(at):
-			until = moment.Earlier(until, a.From)
-		}
-	}
-	return people, until
+	return s.People, moment.Sooner(end, s.Until)
 }
 
 // firstWithout returns the first shift between two moments that a person doesn't have alone; nil if there is none.
@@ -92,7 +82,7 @@ func (f Facts) addEffects(s *step) {
 		before, after := f.with(f.Book, f.Catalog.Rotas[name]), f.with(s.after, f.Catalog.Rotas[name])
 		for _, d := range differences(&before, &after, s.from, s.until) {
 			when := between(d.from, d.until, before.Location())
-			s.Effects = append(s.Effects, fmt.Sprintf("%s, %s: %s instead of %s", before.Name, when, names(d.is), names(d.was)))
+			s.Effects = append(s.Effects, fmt.Sprintf("%s, %s: %s instead of %s", before.Name, when, Names(d.is), Names(d.was)))
 			if len(d.is) == 0 {
 				s.Warnings = append(s.Warnings, fmt.Sprintf("nobody would be on call (%s) from %s, so everybody in the rota would be notified", before.Name, when))
 			}
@@ -124,8 +114,8 @@ func shortened(lines []string) []string {
 	return lines
 }
 
-// names returns recipients as a rota's file has them.
-func names(recipients []string) string {
+// Names returns recipients as a rota's file has them.
+func Names(recipients []string) string {
 	if len(recipients) == 0 {
 		return "nobody"
 	}

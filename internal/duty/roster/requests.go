@@ -13,7 +13,7 @@ import (
 )
 
 func (f Facts) take(who Actor, r Request) (step, error) {
-	rota, noRota := rotaOf(f.Catalog, r.Rota)
+	rota, noRota := RotaOf(f.Catalog, r.Rota)
 	p, noPerson := personOf(f.Catalog, cmp.Or(r.Person, who.Name))
 	if err := cmp.Or(noRota, noPerson); err != nil {
 		return step{}, err
@@ -70,7 +70,7 @@ func fits(rota *events.Rota, who Actor, s events.Swap) error {
 	if !who.Admin && !strings.EqualFold(who.Name, s.Person) {
 		if other := firstWithout(rota, who.Name, s.From, s.Until); other != nil {
 			return refuse(Forbidden, "%s may give away only a turn that is hers or his alone. On call on %s: %s. An admin can make this swap",
-				who.Name, oncall.Moment(other.Since, loc), names(other.People))
+				who.Name, oncall.Moment(other.Since, loc), Names(other.People))
 		}
 	}
 	for _, a := range rota.Away {

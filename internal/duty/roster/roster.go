@@ -147,7 +147,7 @@ func List(cat events.Catalog, now time.Time) Listing {
 		if !s.Until.After(now) {
 			continue
 		}
-		_, noRota := rotaOf(cat, s.Rota)
+		_, noRota := RotaOf(cat, s.Rota)
 		_, noPerson := personOf(cat, s.Person)
 		listed := ListedSwap{Swap: s}
 		if err := cmp.Or(noRota, noPerson); err != nil {

@@ -53,6 +53,7 @@ type failure struct {
 	Text     string           `json:"error"`
 	Line     int              `json:"line,omitempty"`     // of the request's body
 	Problems confdir.Problems `json:"problems,omitempty"` // all mistakes in a check's file
+	Warnings []string         `json:"warnings,omitempty"` // when a change would leave nobody on call
 
 	code   int
 	header http.Header

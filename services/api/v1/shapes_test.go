@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/duty/roster"
 	"github.com/dmonitor/dmonitor/internal/shape"
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -56,6 +57,11 @@ func TestJSONShapes(t *testing.T) {
 	} {
 		ask(r[0], examples.Replace(r[0]), r[1], false)
 	}
+	var made roster.Outcome
+	s.must(json.Unmarshal(ask("POST /oncall/swaps", "POST /oncall/swaps", `{"rota":"ops","person":"operator","for":"1h"}`, false), &made))
+	ask("DELETE /oncall/swaps/{id}", "DELETE /oncall/swaps/"+made.Swap.ID, "", false)
+	s.must(json.Unmarshal(ask("POST /oncall/absences", "POST /oncall/absences", `{"person":"operator"}`, false), &made))
+	ask("DELETE /oncall/absences/{id}", "DELETE /oncall/absences/"+made.Absence.ID, "", false)
 	ask("an error", "GET /nowhere", "", true)
 	ask("a check that a file defines", "PUT /checks/db1/ssh", "timeout: 2s", true)
 
@@ -85,7 +91,7 @@ func (s *stage) fill() {
 	}}}))
 	go func() {
 		for tick := time.Tick(200 * time.Millisecond); ctx.Err() == nil; <-tick {
-			_ = s.bus.Publish(&events.Presence{Node: "a", Site: "a", Version: "1", Instance: "i", Plugins: []string{"ssh"}}) // The bus closes at the end.
+			_ = s.bus.Publish(&events.Presence{Node: "a", Site: "a", Version: "1", Instance: "i", Format: events.Format, Plugins: []string{"ssh"}}) // The bus closes at the end.
 		}
 	}()
 }

@@ -51,7 +51,7 @@ func newStage(t *testing.T) *stage {
 		{Name: "admin", Role: access.Admin},
 		{Name: "editor", Role: access.Editor},
 		{Name: "limited-admin", Role: access.Admin, Hosts: []string{"web*"}},
-		{Name: "operator", Role: access.Operator},
+		{Name: "operator", Role: access.Operator, Steps: []events.PersonStep{{To: "operator@example.com"}}},
 		{Name: "revoked", Role: access.Editor},
 		{Name: "viewer", Role: access.Viewer},
 		{Name: "web", Role: access.Editor, Hosts: []string{"web*"}},

@@ -52,7 +52,7 @@ func bulletinName(k events.BulletinKind) string {
 	case events.BulletinGroup:
 		return "problem of a group of hosts; the line operator: in your file in alert.d decides whether you get it"
 	case events.BulletinTurn:
-		return "reminder of your turn on call"
+		return "notification about your turns on call"
 	default:
 		return line(string(k))
 	}

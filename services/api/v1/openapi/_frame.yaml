@@ -31,11 +31,13 @@ components:
       in: query
       description: Only these checks. HOST or HOST/TEST, with the wildcards `*` and `?`; `@GROUP` stands for the hosts of a group.
       schema: {type: string}
+    OnCallDryRun: {name: dry_run, in: query, description: "Say what would happen, with the warnings, and store nothing.", schema: {type: boolean}}
+    OnCallYes: {name: "yes", in: query, description: Make the change also if it leaves nobody on call., schema: {type: boolean}}
   responses:
     Error:
       description: |
         400: the request can't be read. 401: no valid token. 403: the role is too low, or the host is outside the person's limit.
-        404: it doesn't exist. 409: a file defines it. 412: somebody else has changed it. 413: the body is too large.
+        404: it doesn't exist. 409: a file defines it, or it conflicts with who is on call. 412: somebody else has changed it. 413: the body is too large.
         422: a value is wrong. 429: too many requests. 503: no majority of the nodes; try again, or ask another node.
       content:
         application/json:
@@ -47,6 +49,7 @@ components:
       properties:
         error: {type: string, description: What is wrong and what to do. The text is for people and may change.}
         line: {type: integer, description: The line of the mistake in the request's body.}
+        warnings: {type: array, items: {type: string}, description: When a swap or an absence would leave nobody on call.}
         problems:
           type: array
           description: All mistakes in a check's file, or in a folder.

@@ -185,4 +185,6 @@ schemas:
             from: {type: string, format: date-time}
             until: {type: string, format: date-time, nullable: true}
             line: {type: integer, description: The line in the rota's file.}
+            swap: {type: string, description: The id of the swap with which the turn begins.}
+            away: {type: array, items: {type: string}, description: "Whose turn it would be when it begins, but who is away."}
             because: {type: string}

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/duty/roster"
+	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+type onCallCmd struct {
+	List onCallListCmd `cmd:"" default:"withargs" help:"Show who is on call and who follows, with the swaps and absences."`
+	Take onCallTakeCmd `cmd:"" help:"Take a turn, or give it to somebody."`
+	Away onCallAwayCmd `cmd:"" help:"Set an absence: the person is skipped on these days."`
+	Undo onCallUndoCmd `cmd:"" help:"Cancel a swap or an absence, or end it now."`
+}
+
+type onCallListCmd struct {
+	Rota string `arg:"" optional:"" help:"Only this file in oncall.d."`
+	JSON bool   `name:"json" help:"Print as JSON."`
+}
+
+// onCallAnswer is who is on call, and why.
+type onCallAnswer struct {
+	Rotas []view.Rota `json:"rotas"`
+	roster.Listing
+}
+
+// Run shows the rotas.
+func (c onCallListCmd) Run(a *app) error {
+	const turns = 6
+	b, _, err := a.connect()
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	cat, err := a.rotas(b)
+	if err != nil {
+		return err
+	}
+	if c.Rota != "" {
+		r, err := roster.RotaOf(cat, c.Rota)
+		if err != nil {
+			return hintError{err, "dmonitor oncall lists the rotas"}
+		}
+		cat.Rotas, cat.Absences = map[string]events.Rota{strings.ToLower(r.Name): r}, r.Away
+		cat.Swaps = slices.DeleteFunc(cat.Swaps, func(s events.Swap) bool { return !strings.EqualFold(s.Rota, r.Name) })
+	}
+	rotas := slices.SortedFunc(maps.Values(cat.Rotas), func(a, b events.Rota) int { return strings.Compare(a.Name, b.Name) })
+	answer := onCallAnswer{view.Rotas(rotas, time.Now(), turns), roster.List(cat, time.Now())}
+	if c.JSON {
+		return printJSON(a.stdout, answer, nil)
+	}
+	if len(rotas) == 0 {
+		fmt.Fprintln(a.stdout, "no rotas; describe one in oncall.d/NAME")
+	}
+	for _, r := range answer.Rotas {
+		printRota(a.stdout, r, "")
+	}
+	a.printChanges(cat, answer.Listing)
+	return nil
+}
+
+// rotas reads the configuration. That needs no majority.
+func (a *app) rotas(b *bus.Bus) (events.Catalog, error) {
+	ctx, cancel := context.WithTimeout(a.ctx, 3*askTimeout)
+	defer cancel()
+	all, err := b.Contributions(ctx)
+	if err != nil {
+		return events.Catalog{}, logGone(err)
+	}
+	return events.Merge(all), nil
+}
+
+func (a *app) printChanges(cat events.Catalog, l roster.Listing) {
+	var swaps, absences [][]string
+	var void []string
+	for _, s := range l.Swaps {
+		rota := cat.Rotas[strings.ToLower(s.Rota)]
+		loc := rota.Location()
+		swaps = append(swaps, []string{s.ID, s.Rota, s.Person, oncall.Moment(s.From, loc), oncall.Moment(s.Until, loc), s.By})
+		if s.Void != "" {
+			void = append(void, fmt.Sprintf("WARNING  the swap %s has no effect: %s\n", s.ID, s.Void))
+		}
+	}
+	for _, one := range l.Absences {
+		absences = append(absences, []string{cmp.Or(one.ID, "-"), one.Person, roster.Days(one, roster.Zone(cat, one.Person)), cmp.Or(one.By, "people.d/"+one.Person)})
+	}
+	if len(swaps) > 0 {
+		fmt.Fprintln(a.stdout)
+		table(a.stdout, []string{"SWAP", "ROTA", "ON CALL", "FROM", "UNTIL", "BY"}, swaps)
+		fmt.Fprint(a.stdout, strings.Join(void, ""))
+	}
+	if len(absences) > 0 {
+		fmt.Fprintln(a.stdout)
+		table(a.stdout, []string{"ABSENCE", "PERSON", "AWAY", "BY"}, absences)
+	}
+}

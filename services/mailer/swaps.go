@@ -1,0 +1,30 @@
+package mailer
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+)
+
+// notifyOfSwaps queues a notification for everybody whom a recent swap or absence concerns. It is a bulletinSource: each such change is a
+// change of the configuration, too.
+func (m *Mailer) notifyOfSwaps(ctx context.Context, _ time.Time, c events.Catalog) (time.Time, error) {
+	if !slices.ContainsFunc(c.Logins.People, func(p events.Person) bool { return len(p.Steps) > 0 }) {
+		return time.Time{}, nil
+	}
+	book, _, err := store.NewDuties(m.bus).Get(ctx)
+	for _, change := range book.Changes {
+		b := events.Bulletin{Key: "swap-" + change.ID, Kind: events.BulletinTurn, Title: change.Summary, Text: change.Text, Time: change.Time}
+		for _, to := range change.Notify {
+			if to = oncall.Plain(c, to); events.PersonName(to) == "" { // Otherwise her file is gone.
+				m.input(outbox.Bulletin{Bulletin: b, To: to, Due: change.Time})
+			}
+		}
+	}
+	return time.Time{}, err
+}
