@@ -20,7 +20,7 @@ import (
 
 type notifyCmd struct {
 	Test       bool     `required:"" help:"Send a test notification."`
-	Recipients []string `arg:"" optional:"" name:"recipient" help:"Whom to notify, such as ops@example.com, slack/ops, or rota/ops for those on call now. Default: everybody in alert.d and in the checks."`
+	Recipients []string `arg:"" optional:"" name:"recipient" help:"Whom to notify, such as ops@example.com, slack/ops, person/ann for all her steps, or rota/ops for those on call now. Default: everybody in alert.d and in the checks."`
 	From       []string `placeholder:"NODE" help:"Only this node sends them."`
 	JSON       bool     `name:"json" help:"Print as JSON."`
 }
@@ -99,6 +99,9 @@ func (c notifyCmd) recipients(ctx context.Context, b *bus.Bus) (out []string, er
 	}
 	for _, name := range withoutRotas(catalog, c.Recipients) {
 		i := slices.IndexFunc(all, func(r string) bool { return events.SameRecipient(r, name) })
+		if person := events.PersonName(name); i < 0 && person != "" {
+			return nil, hintError{fmt.Errorf("%s has no steps on any node", name), "write notify: into " + confdir.PersonFile(person)}
+		}
 		if i < 0 {
 			return nil, hintError{fmt.Errorf("no recipient %s is configured on any node", name), suggest(name, all)}
 		}
@@ -109,14 +112,14 @@ func (c notifyCmd) recipients(ctx context.Context, b *bus.Bus) (out []string, er
 	return out, nil
 }
 
-// withoutRotas replaces each rota by those who are on call now. One that doesn't exist stays.
+// withoutRotas replaces each rota by those who are on call now, and each person by all her steps. A rota that doesn't exist stays.
 func withoutRotas(c events.Catalog, names []string) (all []string) {
 	for _, name := range names {
 		people := []string{name}
 		if _, exists := c.Rotas[strings.ToLower(events.RotaOf(name))]; exists {
 			people, _ = oncall.People(c, name, time.Now())
 		}
-		all = append(all, people...)
+		all = append(all, oncall.Addresses(c, people...)...)
 	}
 	return all
 }

@@ -130,6 +130,11 @@ func (v *vetting) recipients() {
 	for name := range v.catalog.Rotas {
 		known = append(known, events.RotaChannel+"/"+name)
 	}
+	for _, p := range v.catalog.Logins.People {
+		if len(p.Steps) > 0 {
+			known = append(known, events.PersonRecipient(p.Name))
+		}
+	}
 	for _, r := range v.Recipients {
 		switch file := v.catalog.Recipient(r); {
 		case slices.ContainsFunc(known, func(k string) bool { return events.SameRecipient(k, r) }):

@@ -22,8 +22,14 @@ func Because(c events.Catalog, recipients []events.Recipient, person string, out
 	var parts []string
 	if events.RotaOf(p.Recipient.Address) != "" {
 		parts = append(parts, inRota(c, p, began, at))
+	} else if !events.SameRecipient(p.Recipient.Address, p.who()) {
+		parts = append(parts, events.PersonName(p.Recipient.Address)+" is away, so this goes to you.")
 	}
 	switch {
+	case p.Wait > 0 && outage:
+		parts = append(parts, fmt.Sprintf("Nobody has acknowledged it within %s after your first step.", events.Span(p.Wait)))
+	case p.Wait > 0:
+		parts = append(parts, fmt.Sprintf("It still lasts %s after your first step.", events.Span(p.Wait)))
 	case p.Delay > 0 && outage:
 		parts = append(parts, fmt.Sprintf("It is still DOWN, and nobody has acknowledged it within %s.", events.Span(p.Delay)))
 	case p.Delay > 0:
@@ -31,7 +37,18 @@ func Because(c events.Catalog, recipients []events.Recipient, person string, out
 	case len(parts) == 0 && firstDue(&p.Recipient, began).After(began):
 		parts = append(parts, "It began outside the hours in which you are notified.")
 	}
+	if p.Name != "" {
+		parts = append(parts, fmt.Sprintf("This is step %d of %s.", p.Number, p.Name))
+	}
 	return strings.Join(parts, " ")
+}
+
+// who returns the person whose step it is, or else the address.
+func (p *Person) who() string {
+	if p.Name == "" {
+		return p.Address
+	}
+	return events.PersonRecipient(p.Name)
 }
 
 // inRota explains why a rota stands for a person.
@@ -42,9 +59,13 @@ func inRota(c events.Catalog, p *Person, began, at time.Time) string {
 		return fmt.Sprintf("You are next in the rota (%s).", name)
 	}
 	_, shift := People(c, r.Address, at)
-	text := describe(name, shift, Until(c, r.Address, at), at)
+	rota, _ := rotaOf(c, r.Address)
+	text := describe(&rota, name, shift, Until(c, r.Address, at), at)
+	if shift != nil && len(shift.Away) > 0 {
+		text += " " + Absent(shift.Away) + "."
+	}
 	if first := firstDue(r, began); first.Before(at) && shift != nil && len(shift.People) > 0 {
-		if before, _ := People(c, r.Address, first); !has(before, p.Address) {
+		if before, _ := People(c, r.Address, first); !has(before, p.who()) {
 			text += " It began before your turn."
 		}
 	}
@@ -52,7 +73,7 @@ func inRota(c events.Catalog, p *Person, began, at time.Time) string {
 }
 
 // describe says who is on call, to somebody who is notified because of that.
-func describe(rota string, shift *events.Shift, until, at time.Time) string {
+func describe(r *events.Rota, rota string, shift *events.Shift, until, at time.Time) string {
 	switch {
 	case shift == nil:
 		return fmt.Sprintf("There is no rota %s, so the operators are notified.", rota)
@@ -61,7 +82,7 @@ func describe(rota string, shift *events.Shift, until, at time.Time) string {
 	case until.IsZero():
 		return fmt.Sprintf("You are on call (%s).", rota)
 	default:
-		return fmt.Sprintf("You are on call (%s) until %s.", rota, Clock(until, zoneOf(shift), at))
+		return fmt.Sprintf("You are on call (%s) until %s.", rota, Clock(until, zoneOf(r, shift), at))
 	}
 }
 
@@ -75,10 +96,10 @@ func Until(c events.Catalog, recipient string, at time.Time) time.Time {
 }
 
 // zoneOf returns the time zone in which the line of a shift is written.
-func zoneOf(s *events.Shift) string {
+func zoneOf(r *events.Rota, s *events.Shift) string {
 	switch {
 	case s.Turn == nil:
-		return ""
+		return r.Zone
 	case s.Turn.Zone != "":
 		return s.Turn.Zone
 	default:

@@ -12,9 +12,10 @@ import (
 
 // Person is somebody who is due to be notified.
 type Person struct {
-	Address   string           // a mail address or CHANNEL/NAME, never a rota
+	Address   string           // a mail address or CHANNEL/NAME, never a rota or a person
 	Recipient events.Recipient // the entry through which the person is due
 	Delay     time.Duration    // the entry's After, plus its Next for each step along the rota
+	Own                        // if the address is the step of a person; its Wait comes on top of Delay
 }
 
 // DueNow returns everybody who is due at now for something open and unacknowledged whose escalation counts from start, each once and sorted.
@@ -23,6 +24,18 @@ type Person struct {
 //
 // next is the earliest later moment at which somebody else may become due; zero: never.
 func DueNow(c events.Catalog, recipients []events.Recipient, start, now time.Time) (people []Person, next time.Time) {
+	due := func(at time.Time) ([]Person, time.Time) { return dueAt(c, recipients, start, at) }
+	people, next = due(now)
+	people, step := withSteps(c, people, start, now, due)
+	if len(people) > 1 {
+		slices.SortStableFunc(people, comparePeople)
+		people = slices.CompactFunc(people, func(a, b Person) bool { return events.SameRecipient(a.Address, b.Address) })
+	}
+	return people, moment.Sooner(next, step)
+}
+
+// dueAt is DueNow with people instead of their steps, and once for each entry that names them.
+func dueAt(c events.Catalog, recipients []events.Recipient, start, now time.Time) (people []Person, next time.Time) {
 	people = make([]Person, 0, len(recipients))
 	over := slices.ContainsFunc(recipients, Timed) && Over(recipients, now)
 	for i := range recipients {
@@ -51,34 +64,31 @@ func DueNow(c events.Catalog, recipients []events.Recipient, start, now time.Tim
 			next = moment.Sooner(next, at)
 		}
 	}
-	if len(people) > 1 {
-		slices.SortStableFunc(people, comparePeople)
-		people = slices.CompactFunc(people, func(a, b Person) bool { return events.SameRecipient(a.Address, b.Address) })
-	}
 	return people, next
 }
 
 // appendDue appends the people for whom a recipient stands that is due now, and returns when they may change.
 func appendDue(people []Person, c events.Catalog, r *events.Recipient, start, now time.Time) (_ []Person, next time.Time) {
-	to, shift := People(c, r.Address, now)
+	to, shift, next := standsFor(c, r.Address, now)
 	for _, p := range to {
 		people = append(people, Person{Address: p, Recipient: *r, Delay: r.After.Duration()})
 	}
-	if shift == nil {
-		return people, time.Time{}
-	}
-	if r.Next <= 0 {
-		return people, shift.Until
+	if shift == nil || r.Next <= 0 {
+		return people, next
 	}
 	first, wait := firstDue(r, start), time.Duration(0)
-	for _, p := range Following(c, r.Address, first) {
+	for _, p := range following(c, r.Address, first) {
+		away, changes := events.Away(c.Absences, p, now)
+		if next = moment.Sooner(next, changes); away {
+			continue
+		}
 		wait += r.Next.Duration()
 		if at := first.Add(wait); at.After(now) {
-			return people, moment.Sooner(shift.Until, at)
+			return people, moment.Sooner(next, at)
 		}
 		people = append(people, Person{Address: p, Recipient: *r, Delay: r.After.Duration() + wait})
 	}
-	return people, shift.Until
+	return people, next
 }
 
 // comparePeople sorts by address, and puts first the entry that counts.
@@ -88,7 +98,7 @@ func comparePeople(a, b Person) int {
 	}
 	switch timedA, timedB := Timed(a.Recipient), Timed(b.Recipient); {
 	case timedA == timedB:
-		return cmp.Compare(a.Delay, b.Delay)
+		return cmp.Compare(a.Delay+a.Wait, b.Delay+b.Wait)
 	case timedA:
 		return 1
 	default:

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -13,20 +14,28 @@ import (
 const maxMoments = 5000
 
 // Escalation returns the steps in which DueNow reaches people if nobody acknowledges an outage, the earliest first. Hand-overs go on
-// for ever, so it has only those up to until, or up to the last of the other steps if that is later.
+// for ever, so it has only those up to until, or up to the last of the other steps if that is later. Whoever is reached by then has all her steps.
 func Escalation(c events.Catalog, recipients []events.Recipient, start, until time.Time) (all []Step) {
-	until = lastStep(c, recipients, start, until)
+	reached := lastStep(c, recipients, start, until)
+	until = reached
 	seen := map[string]bool{}
 	place := func(p Person) int {
 		return slices.IndexFunc(recipients, func(r events.Recipient) bool { return r.Address == p.Recipient.Address })
 	}
 	for at, n := start, 0; !at.IsZero() && !at.After(until) && n < maxMoments; n++ {
 		people, next := DueNow(c, recipients, start, at)
+		for _, p := range people {
+			if p.Name != "" && !at.After(reached) && !seen[strings.ToLower(p.Address)] {
+				until = moment.Later(until, at.Add(lastWait(c, events.PersonRecipient(p.Name))-p.Wait))
+			}
+		}
 		people = slices.DeleteFunc(people, func(p Person) bool { return seen[strings.ToLower(p.Address)] })
-		slices.SortStableFunc(people, func(a, b Person) int { return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a.Delay, b.Delay)) })
+		slices.SortStableFunc(people, func(a, b Person) int {
+			return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a.Delay, b.Delay), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Number, b.Number))
+		})
 		for i, p := range people {
 			seen[strings.ToLower(p.Address)] = true
-			if i == 0 || people[i-1].Recipient.Address != p.Recipient.Address || people[i-1].Delay != p.Delay {
+			if i == 0 || people[i-1].Recipient.Address != p.Recipient.Address || people[i-1].Delay != p.Delay || people[i-1].Own != p.Own {
 				all = append(all, stepOf(c, &p, start, at))
 			}
 			all[len(all)-1].To = append(all[len(all)-1].To, p.Address)
@@ -38,7 +47,8 @@ func Escalation(c events.Catalog, recipients []events.Recipient, start, until ti
 
 // stepOf returns a step without people, for somebody who becomes due at a moment.
 func stepOf(c events.Catalog, p *Person, start, at time.Time) Step {
-	s := Step{Recipient: p.Recipient, Due: at, Delay: p.Delay}
+	s := Step{Recipient: p.Recipient, Due: at, Delay: p.Delay, Own: p.Own}
+	at = at.Add(-p.Wait)
 	_, s.Shift = People(c, p.Recipient.Address, at)
 	s.HandOver = s.Shift != nil && !s.Follows() && at.After(firstDue(&p.Recipient, start))
 	return s

@@ -73,7 +73,7 @@ func (s *Step) Missing(c events.Catalog, began, now time.Time, notified func(per
 		return nil, time.Time{} // Whoever was on call then knows of it.
 	}
 	people, _ := People(c, r.Address, now)
-	return left(people), time.Time{}
+	return left(within(c, people, 0)), time.Time{}
 }
 
 // Next returns the first moment from now on at which somebody is notified of something that began earlier; ok is false if there is none.

@@ -9,6 +9,8 @@
 //     the operators.
 //   - Whoever comes on call is due from then on. With Next, one more person of the rota is due at each step, in the order of Following.
 //   - Somebody who is on call is notified whatever the hours and the delay in their own file: those are for what they get as themselves.
+//   - A person stands for her own steps. Their delays count from when she became due, in whichever way.
+//   - Whoever is away is skipped. If a file names her directly, her else or the operators are notified, or she herself if they are away, too.
 //   - If the hours of all recipients are over for good, they don't count.
 //   - Nobody gets two steps of one outage: the earliest counts.
 package oncall
@@ -18,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -31,9 +34,11 @@ type Step struct {
 	// Set by Escalation.
 	Delay    time.Duration // as of a Person
 	HandOver bool          // the people come on call after the rota first became due
+	Own                    // if To is the step of a person
 }
 
-// Steps returns the steps for an outage of a check that began at a moment, the earliest first.
+// Steps returns the steps for an outage of a check that began at a moment, the earliest first. Of a person, they have only her steps
+// without a delay; Escalation has all.
 func Steps(c events.Catalog, check events.Check, began time.Time) []Step {
 	return StepsFor(c, c.RecipientSettings(check), began)
 }
@@ -49,7 +54,7 @@ func StepsFor(c events.Catalog, recipients []events.Recipient, began time.Time) 
 		}
 		if ok || over {
 			to, shift := People(c, r.Address, due)
-			all = append(all, Step{Recipient: r, Due: due, To: to, Shift: shift})
+			all = append(all, Step{Recipient: r, Due: due, To: within(c, to, 0), Shift: shift})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Step) int { return a.Due.Compare(b.Due) })
@@ -88,25 +93,44 @@ func Over(recipients []events.Recipient, at time.Time) bool {
 	return !slices.ContainsFunc(recipients, func(r events.Recipient) bool { _, ok := Due(r, at); return ok })
 }
 
-// People returns the people for whom a recipient stands at a moment, and the shift if it is a rota.
+// People returns the people for whom a recipient stands at a moment, and the shift if it is a rota. A person is person/NAME; see Addresses
+// and Plain.
 func People(c events.Catalog, recipient string, at time.Time) (to []string, shift *events.Shift) {
+	to, shift, _ = standsFor(c, recipient, at)
+	return to, shift
+}
+
+// standsFor is People, and also returns when they may change; zero: never.
+func standsFor(c events.Catalog, recipient string, at time.Time) (to []string, shift *events.Shift, next time.Time) {
+	if events.RotaOf(recipient) != "" {
+		return members(c, recipient, at)
+	}
+	to, next = named(c, recipient, at)
+	return to, nil, next
+}
+
+// members is standsFor, except that a person stands for herself even while she is away.
+func members(c events.Catalog, recipient string, at time.Time) (to []string, shift *events.Shift, next time.Time) {
 	if events.RotaOf(recipient) == "" {
-		return []string{recipient}, nil
+		return []string{recipient}, nil, next
 	}
 	rota, ok := rotaOf(c, recipient)
 	if ok {
 		s := rota.On(at)
 		shift = &s
 		if to = slices.Clone(s.People); len(to) == 0 {
-			to = rota.Everybody()
+			to, next = rota.Available(at)
 		}
-	} else {
-		to = slices.DeleteFunc(c.Operators(), func(o string) bool { return events.RotaOf(o) != "" })
+		next = moment.Sooner(next, s.Until)
+	} else { // The operators are like a rota in which nobody is on call.
+		rota.Turns = []events.Turn{{People: slices.DeleteFunc(c.Operators(), func(o string) bool { return events.RotaOf(o) != "" })}}
+		rota.Away = c.Absences
+		to, next = rota.Available(at)
 	}
 	if len(to) == 0 {
 		to = nobodyLeft(c)
 	}
-	return to, shift
+	return to, shift, next
 }
 
 // Now returns who is notified at a moment of something that goes on since began, such as with a reminder: the people whose delay is over, in
@@ -114,13 +138,14 @@ func People(c events.Catalog, recipient string, at time.Time) (to []string, shif
 func Now(c events.Catalog, recipients []events.Recipient, began, now time.Time) (to []string) {
 	over := Over(recipients, now)
 	for _, r := range recipients {
-		if now.Before(began.Add(r.After.Duration())) {
+		passed := now.Sub(began.Add(r.After.Duration()))
+		if passed < 0 {
 			continue
 		}
 		r.After = 0
 		if due, ok := Due(r, now); over || ok && due.Equal(now) {
 			people, _ := People(c, r.Address, now)
-			to = append(to, people...)
+			to = append(to, within(c, people, passed)...)
 		}
 	}
 	return Once(to)

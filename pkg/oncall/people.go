@@ -8,9 +8,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Timed reports whether it depends on the time whether, or whom, a recipient notifies: it has hours or a delay, or is a rota.
+// Timed reports whether it depends on the time whether, or whom, a recipient notifies: it has hours or a delay, or is a rota or a person.
 func Timed(r events.Recipient) bool {
-	return len(r.When) > 0 || r.After > 0 || events.RotaOf(r.Address) != ""
+	return len(r.When) > 0 || r.After > 0 || events.RotaOf(r.Address) != "" || events.PersonName(r.Address) != ""
 }
 
 // AtOnce returns who is notified as soon as an outage of a check begins.
@@ -30,19 +30,23 @@ func Undelayed(c events.Catalog, recipients []events.Recipient, at time.Time) []
 	for i := range now {
 		now[i].After = 0
 	}
-	if to := Now(c, now, at, at); len(to) > 0 {
+	if to := Now(c, now, at.Add(-events.MaxAfter), at); len(to) > 0 {
 		return to
 	}
 	return All(c, recipients, at)
 }
 
-// All returns the people for whom recipients stand at a moment, whatever their hours and delays.
-func All(c events.Catalog, recipients []events.Recipient, at time.Time) (to []string) {
+// All returns the addresses for which recipients stand at a moment, whatever their hours and delays.
+func All(c events.Catalog, recipients []events.Recipient, at time.Time) []string {
+	return Addresses(c, peopleOf(c, recipients, at)...)
+}
+
+func peopleOf(c events.Catalog, recipients []events.Recipient, at time.Time) (to []string) {
 	for _, r := range recipients {
 		people, _ := People(c, r.Address, at)
 		to = append(to, people...)
 	}
-	return Once(to)
+	return to
 }
 
 // OperatorSettings returns what the files of the operators say.
@@ -57,7 +61,7 @@ func Operators(c events.Catalog, began, now time.Time) []string {
 	if to := Now(c, all, began, now); len(to) > 0 {
 		return to
 	}
-	return All(c, all, now)
+	return Once(within(c, peopleOf(c, all, now), 0))
 }
 
 // Instead returns who is notified if somebody can't be reached: those whom the person's own file names as else, or the file of the rota
@@ -86,7 +90,7 @@ func Instead(c events.Catalog, check *events.Check, person string, at time.Time)
 		people, _ := People(c, n, at)
 		to = append(to, people...)
 	}
-	return slices.DeleteFunc(Once(to), func(o string) bool { return events.SameRecipient(o, person) })
+	return slices.DeleteFunc(Addresses(c, to...), func(o string) bool { return events.SameRecipient(o, person) })
 }
 
 // MayStandIn returns everybody who may have been notified instead of these people.
@@ -106,7 +110,9 @@ func MayBeOnCall(c events.Catalog, recipient, person string) bool {
 		return false
 	}
 	rota, _ := rotaOf(c, recipient)
-	return has(rota.Everybody(), person)
+	name := events.PersonName(person)
+	return slices.ContainsFunc(rota.Turns, func(t events.Turn) bool { return has(t.People, person) }) ||
+		slices.ContainsFunc(rota.Swaps, func(s events.Swap) bool { return s.Person == name })
 }
 
 func has(people []string, person string) bool {

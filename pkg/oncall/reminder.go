@@ -50,7 +50,9 @@ func Reminders(c events.Catalog, now time.Time) (due []Reminder, next time.Time)
 				if at := s.Since.Add(-r.TurnReminder.Duration()); at.After(now) {
 					next = moment.Earlier(next, at)
 				} else {
-					due = append(due, remind(&rota, shifts[i-1], s, person, inHours(r, at, s.Since)))
+					reminder := remind(&rota, shifts[i-1], s, person, inHours(r, at, s.Since))
+					reminder.Recipient = Plain(c, person)
+					due = append(due, reminder)
 				}
 			}
 		}
@@ -123,7 +125,7 @@ func remind(r *events.Rota, before, s events.Shift, person string, due time.Time
 		text += "After you: " + names(after) + "\n"
 	}
 	return Reminder{
-		Recipient: person, Key: fmt.Sprintf("turn-%s-%d", strings.ToLower(r.Name), s.Since.Unix()), Due: due,
+		Key: fmt.Sprintf("turn-%s-%d", strings.ToLower(r.Name), s.Since.Unix()), Due: due,
 		Title: fmt.Sprintf("On call (%s) from %s (%s)", r.Name, begins, loc), Text: text,
 	}
 }
@@ -139,5 +141,5 @@ func names(s events.Shift) string {
 	if len(s.People) == 0 {
 		return "nobody"
 	}
-	return strings.Join(s.People, ", ")
+	return Names(s.People)
 }

@@ -1,12 +1,30 @@
 package oncall
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
+
+// Names writes people as a rota's file has them: ann, ntfy/bob.
+func Names(people []string) string {
+	all := make([]string, len(people))
+	for i, p := range people {
+		all[i] = cmp.Or(events.PersonName(p), p)
+	}
+	return strings.Join(all, ", ")
+}
+
+// Absent says that some people are away.
+func Absent(people []string) string {
+	if len(people) == 1 {
+		return Names(people) + " is away"
+	}
+	return Names(people) + " are away"
+}
 
 // Hours writes the hours of a recipient as its file has them, such as "mon-fri 08:00 to 18:00".
 func Hours(all []events.Window) string {

@@ -84,13 +84,16 @@ func (m *Mailer) putBulletin(b events.Bulletin, recipient string) error {
 	if !ok {
 		return nil // The recipient has no hours left, so nothing is sent to it any more.
 	}
-	people, _ := oncall.People(*c, recipient, due)
+	people := []string{recipient} // A bulletin wakes nobody, so nobody stands in for a person who is away.
+	if events.RotaOf(recipient) != "" {
+		people, _ = oncall.People(*c, recipient, due)
+	}
 	now := time.Now()
 	if due.Before(now) { // It is late, so the hours may be over.
 		due, _ = oncall.Due(settings, now)
 	}
 	for _, to := range people {
-		m.input(outbox.Bulletin{Bulletin: b, To: to, Due: due})
+		m.input(outbox.Bulletin{Bulletin: b, To: oncall.Plain(*c, to), Due: due})
 	}
 	return nil
 }

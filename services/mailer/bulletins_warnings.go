@@ -132,8 +132,12 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 		if zone, err := events.Location(r.Zone); err == nil {
 			v.Zone = zone
 		}
+		own := c
+		if r.Warnings == "" { // To be somebody's step is no wish for warnings: she would get them on every channel.
+			own.Logins = events.Logins{}
+		}
 		for _, f := range all {
-			f.Unwanted = !outbox.IsNotified(c, f.Check, r.Address)
+			f.Unwanted = !outbox.IsNotified(own, f.Check, r.Address)
 			v.Findings = append(v.Findings, f)
 		}
 		notify := m.notifyPerson

@@ -53,11 +53,17 @@ type route struct {
 	settings events.ChannelSettings
 }
 
+// errNoSteps is the error for person/NAME if that is neither a person with steps, nor the channel of a program.
+var errNoSteps = errors.New("this person has no steps in people.d")
+
 // route returns how this node reaches a recipient. After an error another node may be able to.
 func (c *channelSender) route(recipient string) (r route, err error) {
 	r.channel, _ = events.ChannelOf(recipient)
 	if r.program, err = c.programs.Find(r.channel); err != nil {
 		return r, err
+	}
+	if r.program == "" && r.channel == events.PersonChannel && c.configured(recipient).Sealed == "" {
+		return r, errNoSteps
 	}
 	if r.program == "" && !slices.Contains(channels.Names(), r.channel) {
 		return r, fmt.Errorf("there is no channel %q: neither an included one, nor a program %s%s in a plugin folder of this node",
@@ -88,6 +94,9 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 		return "", &outbox.Failure{Text: fmt.Sprintf("the service asked to wait for another %s", events.Span(left)), Waits: events.ForRecipient, After: left}
 	}
 	r, err := c.route(recipient)
+	if errors.Is(err, errNoSteps) { // No other node knows better, so the fallback doesn't wait.
+		return "", &outbox.Failure{Fault: outbox.BadAddress, Text: err.Error()}
+	}
 	if err != nil {
 		f := &outbox.Failure{Fault: outbox.BadSettings, Text: err.Error(), Waits: events.ForRecipient, Hint: "another node may be able to send it", NoRoute: true}
 		c.failed(recipient, f, time.Now())

@@ -138,8 +138,8 @@ func (c *channelSender) problem(recipient string, now time.Time) (p events.Probl
 		s = c.refusal(strings.ToLower(recipient))
 	}
 	way, err := c.route(recipient)
-	if secret, ok := errors.AsType[*named.Error](err); ok && secret.Missing {
-		return events.Problem{Urgent: true, Text: fmt.Sprintf("%s can't be notified: %v", recipient, err), Remedy: secret.Remedy()}, true
+	if secret, ok := errors.AsType[*named.Error](err); ok && secret.Missing || errors.Is(err, errNoSteps) {
+		return events.Problem{Urgent: true, Text: fmt.Sprintf("%s can't be notified: %v", recipient, err), Remedy: way.remedy(recipient, err, outbox.Temporary)}, true
 	}
 	if err != nil { // It is urgent only if a notification waits for this: another node may be able to send it.
 		return events.Problem{
@@ -167,6 +167,8 @@ func (r *route) remedy(recipient string, err error, f outbox.Fault) string {
 	switch {
 	case lacksSecret:
 		return secret.Remedy()
+	case errors.Is(err, errNoSteps):
+		return fmt.Sprintf("Write notify: into people.d/%s, or correct the name; dmonitor validate says where it is", events.PersonName(recipient))
 	case errors.Is(err, events.ErrNoSettings):
 		return "Give all nodes the same cluster key (dmonitor keygen), or this node its own copy of alert.d/" + recipient
 	case err != nil:

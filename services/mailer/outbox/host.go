@@ -3,7 +3,6 @@ package outbox
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
@@ -80,7 +79,7 @@ func (s *State) outagesOfHost(host, recipient string) []quiet.HostOutage {
 // IsNotified reports whether a recipient may be notified of a check. It is asked for each recipient and check of a host, so it doesn't make
 // the whole list of RecipientsOf.
 func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
-	is := func(r string) bool { return strings.EqualFold(r, recipient) || oncall.MayBeOnCall(c, r, recipient) }
+	is := func(r string) bool { return oncall.MayReach(c, r, recipient) }
 	if def, _ := c.Definition(check); len(def.Recipients) > 0 {
 		return slices.ContainsFunc(def.Recipients, is)
 	}

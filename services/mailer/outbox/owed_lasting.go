@@ -101,31 +101,38 @@ func (o *owing) due(x *story, recipients []events.Recipient, start time.Time) (p
 		isNew := start.Add(p.Delay + tooOld).Before(moment.Later(r.Edited, edited)) // Nobody is notified of old outages because of a new file.
 		people = append(people, person{to: p.Address, timed: events.RotaOf(r.Address) != "" || oncall.Timed(*r) && !isNew})
 	}
-	var unreachable []*row
-	for _, line := range o.lines {
-		if r := lastOf(line, func(r *row) bool { return r.story == x && r.role().opens() }); r != nil {
-			if at := o.unreachableAt(r); at.After(o.now) {
-				o.next = moment.Sooner(o.next, at)
-			} else if !at.IsZero() {
-				unreachable = append(unreachable, r)
-			}
-		}
+	check := &o.t.check
+	if o.t.isTrouble() {
+		check = nil
 	}
-	for _, r := range unreachable {
-		useless := func(to string) bool {
-			return !isChannel(to) && o.mailIsDown(r) || slices.ContainsFunc(unreachable, func(u *row) bool { return u.key == fold(to) })
-		}
-		check := &o.t.check
-		if o.t.isTrouble() {
-			check = nil
-		}
-		for _, to := range oncall.Fallback(*o.catalog, check, r.to, o.now, useless) {
-			if !slices.ContainsFunc(people, func(p person) bool { return events.SameRecipient(p.to, to) }) {
-				people = append(people, person{to: to, timed: true, instead: r.to})
-			}
+	standIns, next := oncall.StandIns(*o.catalog, check, start, o.now, o.unreached(x, start))
+	o.next = moment.Sooner(o.next, next)
+	for _, s := range standIns {
+		if !slices.ContainsFunc(people, func(p person) bool { return events.SameRecipient(p.to, s.Address) }) {
+			people = append(people, person{to: s.Address, timed: true, instead: s.Instead})
 		}
 	}
 	return people
+}
+
+// unreached returns who can't be notified of a story.
+func (o *owing) unreached(x *story, start time.Time) (all []oncall.Unreached) {
+	for _, line := range o.lines {
+		r := lastOf(line, func(r *row) bool { return r.story == x && r.role().opens() })
+		if r == nil {
+			continue
+		}
+		at := o.unreachableAt(r)
+		if at.After(o.now) {
+			o.next = moment.Sooner(o.next, at)
+		} else if !at.IsZero() {
+			since := moment.Later(moment.Sooner(at, here(r.at, r.seen)), moment.Later(r.tried, start))
+			all = append(all, oncall.Unreached{Address: r.to, Since: since, Useless: func(to string) bool {
+				return !isChannel(to) && o.mailIsDown(r) || slices.ContainsFunc(all, func(u oncall.Unreached) bool { return events.SameRecipient(u.Address, to) })
+			}})
+		}
+	}
+	return all
 }
 
 // latestWord adds the notice that somebody lacks about a story that lasts. Which one that is doesn't depend on the moment at which a mailer

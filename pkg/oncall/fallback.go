@@ -1,0 +1,175 @@
+package oncall
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Unreached is an address that can't be reached.
+type Unreached struct {
+	Address string
+	Since   time.Time         // from then on others stand in; the delays of their own steps count from it
+	Useless func(string) bool // reports whether another address can't be reached either; may be nil
+}
+
+// StandIn is an address that is notified instead of another one.
+type StandIn struct{ Address, Instead string }
+
+// StandIns returns who is notified at now instead of addresses that can't be reached, and when more may be. check is nil for a problem of
+// dmonitor itself, and delays count from start.
+//
+// The fallback of a person's step is her next step. That of her last step, and of any other address, is the first of these that has somebody
+// who is neither useless, nor away, nor the same person: the else of the address; the else of the person; the else of the rotas in which she
+// is on call, or is reached by next; the operators; the next person in each rota that has her. Only if that leaves nobody at all who can be
+// reached, those who are away count, too.
+func StandIns(c events.Catalog, check *events.Check, start, now time.Time, failed []Unreached) (all []StandIn, next time.Time) {
+	if len(failed) == 0 {
+		return nil, time.Time{}
+	}
+	r := relief{c: c, now: now, recipients: OperatorSettings(c)}
+	if check != nil {
+		r.recipients = c.RecipientSettings(*check)
+	}
+	due, _ := dueAt(c, r.recipients, start, now)
+	for _, p := range due {
+		r.reached = append(r.reached, p.Address)
+	}
+	r.relieve(failed)
+	works := func(to string) bool {
+		return !slices.ContainsFunc(failed, func(u Unreached) bool { return events.SameRecipient(u.Address, to) })
+	}
+	if len(r.standIns) == 0 && len(c.Absences) > 0 && !slices.ContainsFunc(Addresses(c, r.reached...), works) {
+		r.lastResort = true
+		r.relieve(failed)
+	}
+	for _, a := range c.Absences {
+		_, changes := events.Away([]events.Absence{a}, events.PersonRecipient(a.Person), now)
+		r.next = moment.Sooner(r.next, changes)
+	}
+	return r.standIns, r.next
+}
+
+// Fallback returns who is notified at once if an address can't be reached, as StandIns decides. useless may be nil.
+func Fallback(c events.Catalog, check *events.Check, person string, at time.Time, useless func(string) bool) (to []string) {
+	all, _ := StandIns(c, check, at, at, []Unreached{{Address: person, Since: at, Useless: useless}})
+	for _, s := range all {
+		to = append(to, s.Address)
+	}
+	return Once(to)
+}
+
+// relief works out stand-ins.
+type relief struct {
+	c          events.Catalog
+	recipients []events.Recipient
+	now        time.Time
+	lastResort bool // absences don't count
+
+	reached  []string // the people and addresses that are due, or stand in
+	standIns []StandIn
+	next     time.Time
+}
+
+// relieve finds the stand-ins for each part that an address plays: as itself, and as the step of everybody who is reached. So a shared channel
+// that fails wakes nobody who has nothing to do with the outage.
+func (r *relief) relieve(failed []Unreached) {
+	done := make([][]string, len(failed))
+	play := func(i int, parts []string) (more bool) {
+		for _, who := range parts {
+			if !has(done[i], who) {
+				done[i], more = append(done[i], who), true
+				r.instead(&failed[i], who)
+			}
+		}
+		return more
+	}
+	pass := func(parts func(i int, all []string) []string) (more bool) {
+		for i := range failed {
+			more = play(i, parts(i, append(Owners(r.c, failed[i].Address), failed[i].Address))) || more
+		}
+		return more
+	}
+	reached := func(_ int, all []string) []string {
+		return slices.DeleteFunc(all, func(who string) bool { return len(all) > 1 && !has(r.reached, who) })
+	}
+	earlier := func(i int, all []string) []string { // It was due before, such as in a turn that is over.
+		return slices.DeleteFunc(all, func(who string) bool { return len(done[i]) > 0 || !r.names(who) || r.skips(who) })
+	}
+	for more := true; more; {
+		more = pass(reached) || pass(earlier)
+	}
+}
+
+// names reports whether a recipient is somebody, or a rota that has them.
+func (r *relief) names(who string) bool {
+	return slices.ContainsFunc(r.recipients, func(e events.Recipient) bool {
+		return events.SameRecipient(e.Address, who) || MayBeOnCall(r.c, e.Address, who)
+	})
+}
+
+func (r *relief) skips(who string) bool { return !r.lastResort && isAway(r.c, who, r.now) }
+
+// instead adds the stand-ins for an address that was notified as itself, or as the step of a person.
+func (r *relief) instead(u *Unreached, who string) {
+	useless := func(to string) bool { return events.SameRecipient(to, u.Address) || u.Useless != nil && u.Useless(to) }
+	if file, isPerson := r.c.PersonOf(who); isPerson {
+		for _, s := range file.Steps[stepAt(&file, u.Address)+1:] {
+			if !useless(s.To) {
+				r.standIns = append(r.standIns, StandIn{s.To, u.Address})
+				return
+			}
+		}
+	}
+	own := Addresses(r.c, who)
+	skip := func(other string) bool {
+		return r.skips(other) || !slices.ContainsFunc(Addresses(r.c, other), func(to string) bool { return !useless(to) && !has(own, to) })
+	}
+	for _, other := range r.others(u.Address, who, skip) {
+		r.reached = append(r.reached, other)
+		file, isPerson := r.c.PersonOf(other)
+		if !isPerson {
+			r.standIns = append(r.standIns, StandIn{other, u.Address})
+		}
+		follows := false // a step that is due and useless
+		for _, s := range file.Steps {
+			if at := u.Since.Add(s.After.Duration()); s.After > 0 && !follows && at.After(r.now) {
+				r.next = moment.Sooner(r.next, at)
+			} else if follows = useless(s.To); !follows {
+				r.standIns = append(r.standIns, StandIn{s.To, u.Address})
+			}
+		}
+	}
+}
+
+// others returns the people and addresses that stand in for somebody, whose last address has failed.
+func (r *relief) others(address, who string, skip func(string) bool) (to []string) {
+	var ofRotas []string
+	for _, e := range r.recipients {
+		if events.RotaOf(e.Address) == "" {
+			continue
+		}
+		if people, _ := People(r.c, e.Address, r.now); has(people, who) || e.Next > 0 && MayBeOnCall(r.c, e.Address, who) {
+			ofRotas = append(ofRotas, e.Else...)
+		}
+	}
+	for _, names := range [][]string{r.c.Recipient(address).Else, r.c.Recipient(who).Else, ofRotas, r.c.Operators()} {
+		for _, name := range names {
+			people, _, _ := members(r.c, name, r.now)
+			to = append(to, people...)
+		}
+		if to = slices.DeleteFunc(to, skip); len(to) > 0 {
+			return Once(to)
+		}
+	}
+	for _, e := range r.recipients {
+		if rota, _ := rotaOf(r.c, e.Address); MayBeOnCall(r.c, e.Address, who) {
+			if others := slices.DeleteFunc(order(&rota, r.now, []string{who}), skip); len(others) > 0 {
+				to = append(to, others[0])
+			}
+		}
+	}
+	return Once(to)
+}
