@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"path"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view"
@@ -17,7 +16,7 @@ func onCall(people []string) string {
 	if len(people) == 0 {
 		return "nobody (everybody in the rota is notified)"
 	}
-	return strings.Join(people, ", ")
+	return oncall.Names(people)
 }
 
 // printRota prints the next turns. Source has them, if it is not the folder that is validated.

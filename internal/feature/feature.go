@@ -59,6 +59,7 @@ var All = []Feature{
 	{Name: "a status page's own language or words", Format: 4, Files: ownWords},
 	{Name: "a status page's subscribe link", Format: 4, Files: subscribeLinks},
 	{Name: "a component with a name or without checks", Format: 4, Files: newComponents},
+	{Name: "a person with steps or absences", Format: 5, Files: peopleOnCall},
 	{Name: "a swap or an absence", Format: 5, Files: func(c *events.Contribution) []string {
 		if len(c.Swaps)+len(c.Absences) == 0 {
 			return nil

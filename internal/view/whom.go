@@ -47,6 +47,9 @@ type Step struct {
 type Person struct {
 	Recipient string   `json:"recipient"`
 	Instead   []string `json:"else"` // who is notified if this one can't be reached
+
+	Name string `json:"person,omitempty"` // of the person whose step it is
+	Step int    `json:"step,omitempty"`   // which of her steps, from 1
 }
 
 // Withheld is a reason why nobody is notified for a while.
@@ -71,7 +74,7 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 			step.Why += "; later because of a silence or maintenance"
 		}
 		for _, p := range s.To {
-			step.People = append(step.People, Person{p, list(oncall.Fallback(c, &check, p, s.Due, nil))})
+			step.People = append(step.People, Person{p, instead(c, check, p, start, s.Due), s.Name, s.Number})
 		}
 		a.Steps = append(a.Steps, step)
 	}
@@ -91,6 +94,15 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 	return a
 }
 
+// instead returns who is notified at once if an address can't be reached at the moment of its step.
+func instead(c events.Catalog, check events.Check, address string, start, due time.Time) (to []string) {
+	all, _ := oncall.StandIns(c, &check, start, due, []oncall.Unreached{{Address: address, Since: due}})
+	for _, s := range all {
+		to = append(to, s.Address)
+	}
+	return list(oncall.Once(to))
+}
+
 // whomRules returns the rules that matter for these steps, and that their times don't show.
 func whomRules(d events.Definition, isAlert bool, steps []oncall.Step, start time.Time) []string {
 	rules := []string{}
@@ -100,7 +112,7 @@ func whomRules(d events.Definition, isAlert bool, steps []oncall.Step, start tim
 		}
 	}
 	add("delays count from the first notification, or from its first failed attempt", func(s oncall.Step) bool {
-		return s.Delay > 0 && steps[0].Due.Equal(start)
+		return s.Delay+s.Wait > 0 && steps[0].Due.Equal(start)
 	})
 	add("before a later notification the check is run once more; checks of one host share a message", func(s oncall.Step) bool {
 		return !isAlert && s.Due.After(start)
@@ -115,6 +127,11 @@ func whomRules(d events.Definition, isAlert bool, steps []oncall.Step, start tim
 // whyStep returns why people are notified in a step, and the file and line that say so. The check goes down at at, and nothing suppresses
 // that from start on.
 func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall.Step) (why, file string, line int) {
+	if s.Wait > 0 {
+		p, _ := c.Logins.Person(s.Name)
+		why = fmt.Sprintf("%s after the first step, unless somebody acknowledges the outage", events.Span(s.Wait))
+		return why, confdir.PersonFile(s.Name), p.Steps[s.Number-1].Line
+	}
 	var reasons []string
 	file = path.Join(confdir.AlertDir, s.Recipient.Address)
 	if len(c.Checks[check].Recipients) > 0 {
@@ -127,6 +144,8 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 	}
 	rota := events.RotaOf(s.Recipient.Address)
 	switch {
+	case s.Replaces():
+		reasons = append(reasons, oncall.Absent([]string{s.Recipient.Address}))
 	case rota == "":
 	case s.Follows():
 		reasons = append(reasons, fmt.Sprintf("next in the rota (%s)", rota))
@@ -149,6 +168,9 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 			text, line = text+Reason(s.Shift.Turn.Because), s.Shift.Turn.Line
 		}
 		reasons = append(reasons, text)
+	}
+	if s.Shift != nil && !s.Follows() {
+		reasons = append(reasons, oncall.Changes(s.Shift)...)
 	}
 	if s.Delay > 0 && !s.HandOver {
 		reasons = append(reasons, fmt.Sprintf("after %s, unless somebody acknowledges the outage", events.Span(s.Delay)))

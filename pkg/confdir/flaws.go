@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // Flaws lists what is valid in a configuration and can never work: checks of whose outages nobody is notified, patterns that
@@ -146,8 +147,11 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 	}
 }
 
-// standsIn reports whether somebody names this recipient as else, or it is in a rota.
+// standsIn reports whether somebody names this recipient as else, or it is in a rota, or somebody's step.
 func (f *flaws) standsIn(recipient string) bool {
+	if len(oncall.Owners(f.catalog, recipient)) > 0 {
+		return true
+	}
 	for _, r := range f.catalog.Rotas {
 		if slices.ContainsFunc(r.Everybody(), func(p string) bool { return events.SameRecipient(p, recipient) }) {
 			return true

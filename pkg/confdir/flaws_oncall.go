@@ -24,6 +24,7 @@ func FlawsOnCall(c events.Catalog, now time.Time) (problems Problems) {
 		for _, p := range r.Everybody() {
 			members[strings.ToLower(p)] = true
 		}
+		problems = append(problems, strangersInSwaps(c, &r, now)...)
 		if !used[name] {
 			problems = append(problems, Problem{
 				File: rotaFile(r.Name), Message: "nothing uses this rota", Remedy: fmt.Sprintf("create the file %s/%s/%s, or name the rota in recipients or else", AlertDir, events.RotaChannel, r.Name),
@@ -56,10 +57,10 @@ func FlawsOnCall(c events.Catalog, now time.Time) (problems Problems) {
 		if r.TurnReminder > 0 && events.RotaOf(r.Address) != "" {
 			problems = append(problems, Problem{File: file, Message: "turn_reminder: has no effect for a rota", Remedy: "write it into the file of each person who wants it" + example(rota.Everybody())})
 		} else if r.TurnReminder > 0 && !members[strings.ToLower(r.Address)] {
-			problems = append(problems, Problem{File: file, Message: "turn_reminder: " + r.Address + " is in no rota", Remedy: "add this name to a file in " + OnCallDir})
+			problems = append(problems, Problem{File: file, Message: "turn_reminder: " + r.Address + " is in no rota", Remedy: intoRota(c, r.Address)})
 		}
 	}
-	return problems
+	return slices.Concat(problems, missingSteps(c), eagerSteps(c))
 }
 
 // usedRotas returns the rotas that a file in alert.d or a check names, in lower case.
@@ -80,6 +81,27 @@ func usedRotas(c events.Catalog) map[string]bool {
 		add(in.Recipients)
 	}
 	return used
+}
+
+// intoRota is the remedy for somebody who wants reminders of turns, and is in no rota.
+func intoRota(c events.Catalog, address string) string {
+	if owners := oncall.Owners(c, address); len(owners) > 0 {
+		return "move the line to " + recipientFile(owners[0]) + `, beside "hosts: off"`
+	}
+	return "add this name to a file in " + OnCallDir
+}
+
+// strangersInSwaps lists the people who have taken a turn that isn't over, and have no steps any more.
+func strangersInSwaps(c events.Catalog, r *events.Rota, now time.Time) (problems Problems) {
+	for _, s := range r.Swaps {
+		if message, _ := missingPerson(c, events.PersonRecipient(s.Person)); message != "" && s.Until.After(now) {
+			problems = append(problems, Problem{
+				File: rotaFile(r.Name), Message: fmt.Sprintf("%s has taken a turn from %s, but %s", s.Person, oncall.Moment(s.From, r.Location()), message),
+				Remedy: "dmonitor oncall undo " + s.ID,
+			})
+		}
+	}
+	return problems
 }
 
 func example(people []string) string {

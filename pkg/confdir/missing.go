@@ -11,7 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// MissingRecipients lists the recipients of channels, and the rotas, that a check, a rota or another recipient names and that have no
+// MissingRecipients lists the recipients of channels, the people and the rotas that a check, a rota, a person or another recipient names and that have no
 // file. Another node may have the file. A mail address needs none.
 func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 	catalog := s.Catalog("")
@@ -19,6 +19,9 @@ func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 		problems = slices.DeleteFunc(problems, func(p Problem) bool {
 			_, file, _ := strings.Cut(p.Message, "there is no ")
 			_, err := fs.Stat(fsys, file)
+			if name, isPerson := strings.CutPrefix(file, PeopleDir+"/"); isPerson && err != nil { // It may be for a program named person.
+				_, err = fs.Stat(fsys, recipientFile(events.PersonRecipient(name)))
+			}
 			return err == nil
 		})
 	}()
@@ -59,12 +62,11 @@ func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 	for _, r := range s.Rotas {
 		for _, p := range r.Everybody() {
 			if message, remedy := missing(catalog, p); message != "" {
-				file := rotaFile(r.Name)
-				problems = append(problems, Problem{File: file, Line: lineWith(fsys, file, p), Message: message, Remedy: remedy})
+				problems = append(problems, Problem{File: rotaFile(r.Name), Line: lineNaming(&r, p), Message: message, Remedy: remedy})
 			}
 		}
 	}
-	return problems
+	return append(problems, missingSteps(catalog)...)
 }
 
 // missingElse is missing for the recipient of last resort, and for people in a rota. Nobody notices a typo there before it matters, so a mail address that is almost
@@ -96,6 +98,9 @@ func missingElse(c events.Catalog, recipient string, others ...string) (message,
 // missing returns what is wrong with a recipient that another file names; empty if nothing is.
 func missing(c events.Catalog, recipient string) (message, remedy string) {
 	channel, rota := events.ChannelOf(recipient)
+	if channel == events.PersonChannel {
+		return missingPerson(c, recipient)
+	}
 	if channel == events.RotaChannel {
 		if _, ok := c.Rotas[strings.ToLower(rota)]; ok {
 			return "", ""

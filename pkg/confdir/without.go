@@ -12,6 +12,7 @@ import (
 func (s Snapshot) Without(problems Problems) Snapshot {
 	s.dropChecks(problems)
 	s.Recipients = slices.DeleteFunc(slices.Clone(s.Recipients), func(r events.Recipient) bool { return problems.Cover(recipientFile(r.Address)) })
+	s.Rotas = slices.DeleteFunc(slices.Clone(s.Rotas), func(r events.Rota) bool { return problems.Cover(rotaFile(r.Name)) })
 	s.Settings = maps.Clone(s.Settings)
 	maps.DeleteFunc(s.Settings, func(address string, _ events.ChannelSettings) bool { return problems.Cover(recipientFile(address)) })
 	s.Secrets = slices.DeleteFunc(slices.Clone(s.Secrets), func(one events.Secret) bool { return problems.Cover(SecretFile(one.Name)) })

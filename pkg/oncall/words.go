@@ -2,6 +2,7 @@ package oncall
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +26,28 @@ func Absent(people []string) string {
 	}
 	return Names(people) + " are away"
 }
+
+// Changes says why other people are on call in a shift than the rota's file says.
+func Changes(s *events.Shift) (all []string) {
+	if s.Swap != nil {
+		all = append(all, "swapped by "+s.Swap.By)
+	}
+	if len(s.Away) > 0 {
+		all = append(all, Absent(s.Away))
+	}
+	return all
+}
+
+// Label names an address, with the person whose step it is: ntfy/ann (ann, step 1).
+func (o Own) Label(address string) string {
+	if o.Name == "" {
+		return address
+	}
+	return fmt.Sprintf("%s (%s, step %d)", address, o.Name, o.Number)
+}
+
+// Who names the people of a step.
+func (s *Step) Who() string { return s.Label(strings.Join(s.To, ", ")) }
 
 // Hours writes the hours of a recipient as its file has them, such as "mon-fri 08:00 to 18:00".
 func Hours(all []events.Window) string {

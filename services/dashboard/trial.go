@@ -76,6 +76,11 @@ func (d *Dashboard) trial(r *http.Request) (apiTrial, error) {
 	out := d.trials.results()
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		out.Recipients = append(out.Recipients, b.Known().Everybody()...)
+		for _, p := range b.Known().Logins.People {
+			if len(p.Steps) > 0 {
+				out.People = append(out.People, p.Name)
+			}
+		}
 	})
 	return out, nil
 }
@@ -108,6 +113,8 @@ func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, who access
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {
 		if to == everybody { // A test names nodes, so customers get one only on request.
 			recipients = oncall.Staff(b.Known())
+		} else if _, isPerson := b.Known().PersonOf(to); isPerson {
+			recipients = oncall.Addresses(b.Known(), to)
 		} else {
 			recipients = slices.DeleteFunc(b.Known().Everybody(), func(known string) bool { return !events.SameRecipient(known, to) })
 		}

@@ -140,7 +140,7 @@ func same(stored, next events.Contribution) bool {
 
 // missingRecipients returns the recipients that the folder names, and that no source has.
 func missingRecipients(read confdir.Snapshot, t tree, after events.Catalog) confdir.Problems {
-	read.Recipients, read.Rotas = after.Recipients, slices.Collect(maps.Values(after.Rotas))
+	read.Recipients, read.Rotas, read.Logins = after.Recipients, slices.Collect(maps.Values(after.Rotas)), after.Logins
 	problems := slices.DeleteFunc(confdir.MissingRecipients(t, read), func(p confdir.Problem) bool { return t[p.File] == nil })
 	slices.SortStableFunc(problems, func(a, b confdir.Problem) int { return strings.Compare(a.File, b.File) })
 	return problems

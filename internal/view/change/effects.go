@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // pair is two configurations. Its methods say what an edit of one file means, in sentences for people.
@@ -34,7 +35,7 @@ func (p pair) recipient(address string, action Action) []string {
 		return []string{fmt.Sprintf("%s is notified of %s", address, events.Count(checksOf(p.after, &next), "check"))}
 	case Removed:
 		channel, _ := events.ChannelOf(address)
-		if needsFile := channel != "" && channel != events.RotaChannel; !needsFile && isNamed(p.after, address) {
+		if needsFile := channel != "" && channel != events.RotaChannel && channel != events.PersonChannel; !needsFile && isNamed(p.after, address) {
 			return []string{address + " is notified only where another file names it"}
 		}
 		return []string{address + " is not notified any more"}
@@ -68,6 +69,9 @@ func isNamed(c *events.Catalog, address string) bool {
 			return true
 		}
 	}
+	if len(oncall.Owners(*c, address)) > 0 {
+		return true
+	}
 	for _, r := range c.Rotas {
 		if has(r.Everybody(), address) {
 			return true
@@ -85,6 +89,21 @@ func (p pair) person(name string, action Action) []string {
 	if name == "" { // login.yaml
 		return map[Action][]string{Added: {"people can log in by single sign-on"}, Removed: {"nobody can log in by single sign-on any more"}}[action]
 	}
+	return append(p.rights(name, action), p.steps(name)...)
+}
+
+// steps warns if somebody who is still named loses her steps.
+func (p pair) steps(name string) []string {
+	recipient := events.PersonRecipient(name)
+	_, had := p.before.PersonOf(recipient)
+	_, has := p.after.PersonOf(recipient)
+	if had && !has && (isNamed(p.after, recipient) || !p.after.Recipient(recipient).Edited.IsZero()) {
+		return []string{name + " can't be notified any more, although other files or swaps name her"}
+	}
+	return nil
+}
+
+func (p pair) rights(name string, action Action) []string {
 	old, _ := p.before.Logins.Person(name)
 	next, _ := p.after.Logins.Person(name)
 	switch {

@@ -2,10 +2,10 @@ package change
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // mostShifts is how many hand-overs are compared.
@@ -55,5 +55,5 @@ func names(people []string) string {
 	if len(people) == 0 {
 		return "nobody"
 	}
-	return strings.Join(people, ", ")
+	return oncall.Names(people)
 }

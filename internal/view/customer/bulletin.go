@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // News is for how long an update is still sent if that wasn't possible before. The queue remembers longer what it has accepted.
@@ -23,7 +24,8 @@ func (f *Facts) Notices() (all []events.Notice) {
 		for _, b := range m.bulletins(m.now.Add(-News)) {
 			for _, to := range m.page.Recipients {
 				if since, ok := m.Recipients[strings.ToLower(to)]; ok && !b.Time.Before(since) {
-					all = append(all, events.Notice{ID: events.BulletinNoticeID(b.Key, to), Recipient: to, Created: f.Now, Bulletin: &b})
+					address := oncall.Plain(f.Catalog, to)
+					all = append(all, events.Notice{ID: events.BulletinNoticeID(b.Key, address), Recipient: address, Created: f.Now, Bulletin: &b})
 				}
 			}
 		}

@@ -103,22 +103,28 @@ func (m *incident) reasons() string {
 			continue
 		}
 		ends := oncall.Until(m.Catalog, s.Recipient.Address, s.Due)
+		who := s.Label(few(s.To))
 		switch {
-		case rota == "" && s.Due.After(start):
-			parts = append(parts, s.Recipient.Address+" "+conditions(s))
+		case s.Wait > 0, rota == "" && s.Due.After(start):
+			parts = append(parts, nameOf(s)+" "+conditions(s))
+		case s.Replaces():
+			parts = append(parts, nameOf(s)+" is notified")
 		case rota == "":
 		case s.Follows():
 			parts = append(parts, nameOf(s)+" "+conditions(s))
 		case s.HandOver && len(s.Shift.People) > 0:
-			parts = append(parts, fmt.Sprintf("%s came on call in rota %s at %s", few(s.To), rota, m.moment(s.Due)))
+			parts = append(parts, fmt.Sprintf("%s came on call in rota %s at %s", who, rota, m.moment(s.Due)))
 		case s.Shift == nil:
-			parts = append(parts, fmt.Sprintf("there is no rota %s, so %s %s notified", rota, few(s.To), verb(s.To, "is", "are")))
+			parts = append(parts, fmt.Sprintf("there is no rota %s, so %s %s notified", rota, who, verb(s.To, "is", "are")))
 		case len(s.Shift.People) == 0:
 			parts = append(parts, fmt.Sprintf("nobody was on call in rota %s, so everybody in it is notified", rota))
 		case ends.IsZero():
-			parts = append(parts, fmt.Sprintf("%s %s on call in rota %s", few(s.To), verb(s.To, "is", "are"), rota))
+			parts = append(parts, fmt.Sprintf("%s %s on call in rota %s", who, verb(s.To, "is", "are"), rota))
 		default:
-			parts = append(parts, fmt.Sprintf("%s on call in rota %s until %s", few(s.To), rota, m.moment(ends)))
+			parts = append(parts, fmt.Sprintf("%s on call in rota %s until %s", who, rota, m.moment(ends)))
+		}
+		if s.Shift != nil && s.Wait == 0 && s.Number <= 1 && !s.Follows() {
+			parts = append(parts, oncall.Changes(s.Shift)...)
 		}
 	}
 	return strings.Join(parts, "; ")
@@ -126,10 +132,14 @@ func (m *incident) reasons() string {
 
 func nameOf(s oncall.Step) string {
 	switch rota := events.RotaOf(s.Recipient.Address); {
+	case s.Replaces():
+		return fmt.Sprintf("%s, because %s,", s.Label(few(s.To)), oncall.Absent([]string{s.Recipient.Address}))
+	case s.Wait > 0, rota == "" && s.Name != "":
+		return s.Who()
 	case rota == "":
 		return s.Recipient.Address
 	case s.Follows():
-		return fmt.Sprintf("%s, next in rota %s,", few(s.To), rota)
+		return fmt.Sprintf("%s, next in rota %s,", s.Label(few(s.To)), rota)
 	default:
 		return "whoever is on call in rota " + rota
 	}
@@ -137,6 +147,9 @@ func nameOf(s oncall.Step) string {
 
 // conditions says when a recipient is notified: "after 15 min", "mon-fri 08:00 to 18:00", or both.
 func conditions(s oncall.Step) string {
+	if s.Wait > 0 {
+		return events.Span(s.Wait) + " after the first step"
+	}
 	if s.HandOver {
 		return "at the hand-over"
 	}

@@ -29,7 +29,7 @@ func (m *incident) start() (at time.Time, known bool) {
 	if !known {
 		people, _ := oncall.DueNow(m.Catalog, settings, at, first.Time)
 		if i := slices.IndexFunc(people, func(p oncall.Person) bool { return events.SameRecipient(p.Address, first.Recipient) }); i >= 0 {
-			return first.Time.Add(-people[i].Delay), true
+			return first.Time.Add(-people[i].Delay - people[i].Wait), true
 		}
 		return first.Time, true
 	}
