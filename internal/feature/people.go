@@ -30,6 +30,9 @@ func peopleOnCall(c *events.Contribution) (files []string) {
 	for _, r := range c.AllRecipients() {
 		add(confdir.AlertDir+"/"+r.Address, append([]string{r.Address}, r.Else...))
 	}
+	for _, in := range c.Inbound {
+		add(confdir.InboundDir+"/"+in.Name, in.Recipients)
+	}
 	for i := range c.Checks {
 		if d := &c.Checks[i]; len(d.Recipients)+len(d.Channels) > 0 {
 			add(confdir.FileOf(*d), slices.Concat(d.Recipients, d.Channels))

@@ -48,14 +48,3 @@ func TestMistakesInStepsAndAbsences(t *testing.T) {
 		}
 	}
 }
-
-func FuzzPerson(f *testing.F) {
-	f.Add("role: operator\nnotify: [ntfy/ann, call/ann after 5m]\naway: [2027-01-04 to 2027-01-10]\nzone: Europe/Berlin\n")
-	f.Add("away: [0001-01-01 to 9999-12-31]\n")
-	f.Fuzz(func(t *testing.T, text string) {
-		p, problems := parsePerson([]byte(text), "ann", "UTC", time.Unix(1, 0))
-		if len(problems) == 0 && (p.Validate() != nil || len(p.Steps) > 0 && p.Steps[0].After > 0) {
-			t.Errorf("accepted: %+v", p)
-		}
-	})
-}

@@ -90,6 +90,8 @@ func TestMistakesWithPeople(t *testing.T) {
 // What is read without a problem can be published.
 func FuzzPeopleFiles(f *testing.F) {
 	f.Add("role: editor\nhosts: [\"@web\", db*]\ngroup: ops\n")
+	f.Add("notify: [ntfy/ann, call/ann after 5m]\naway: [2027-01-04 to 2027-01-10]\nzone: Europe/Berlin\n")
+	f.Add("away: [0001-01-01 to 9999-12-31]\n")
 	f.Add(goodLogin + "scopes: [groups]\nname: Example\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		s, problems := peopleFolder(0o600, "people.d/ann", text, LoginFile, text)

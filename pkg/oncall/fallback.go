@@ -33,15 +33,17 @@ func StandIns(c events.Catalog, check *events.Check, start, now time.Time, faile
 	if check != nil {
 		r.recipients = c.RecipientSettings(*check)
 	}
-	due, _ := dueAt(c, r.recipients, start, now)
-	for _, p := range due {
-		r.reached = append(r.reached, p.Address)
+	due := func(at time.Time) ([]Person, time.Time) { return dueAt(c, r.recipients, start, at) }
+	people, _ := due(now)
+	people, _ = withSteps(c, people, start, now, due)
+	for i := range people {
+		r.reached = append(r.reached, part{who: people[i].who(), address: people[i].Address})
 	}
 	r.relieve(failed)
-	works := func(to string) bool {
-		return !slices.ContainsFunc(failed, func(u Unreached) bool { return events.SameRecipient(u.Address, to) })
+	works := func(p part) bool {
+		return !p.useless && !slices.ContainsFunc(failed, func(u Unreached) bool { return events.SameRecipient(u.Address, p.address) })
 	}
-	if len(r.standIns) == 0 && len(c.Absences) > 0 && !slices.ContainsFunc(Addresses(c, r.reached...), works) {
+	if len(c.Absences) > 0 && !slices.ContainsFunc(r.reached, works) {
 		r.lastResort = true
 		r.relieve(failed)
 	}
@@ -61,6 +63,12 @@ func Fallback(c events.Catalog, check *events.Check, person string, at time.Time
 	return Once(to)
 }
 
+// part is what an address is notified as: as the step of a person, or as itself.
+type part struct {
+	who, address string
+	useless      bool
+}
+
 // relief works out stand-ins.
 type relief struct {
 	c          events.Catalog
@@ -68,38 +76,37 @@ type relief struct {
 	now        time.Time
 	lastResort bool // absences don't count
 
-	reached  []string // the people and addresses that are due, or stand in
+	reached  []part // what is due, or stands in
 	standIns []StandIn
 	next     time.Time
 }
 
-// relieve finds the stand-ins for each part that an address plays: as itself, and as the step of everybody who is reached. So a shared channel
-// that fails wakes nobody who has nothing to do with the outage.
+// relieve finds the stand-ins for each part that an address plays. So a shared channel that fails wakes nobody whom the outage hasn't reached.
 func (r *relief) relieve(failed []Unreached) {
 	done := make([][]string, len(failed))
-	play := func(i int, parts []string) (more bool) {
-		for _, who := range parts {
-			if !has(done[i], who) {
+	pass := func(plays func(i int, who string, owners int) bool) (more bool) {
+		for i := range failed {
+			owners := Owners(r.c, failed[i].Address)
+			for _, who := range slices.DeleteFunc(append(owners, failed[i].Address), func(who string) bool { return has(done[i], who) || !plays(i, who, len(owners)) }) {
 				done[i], more = append(done[i], who), true
 				r.instead(&failed[i], who)
 			}
 		}
 		return more
 	}
-	pass := func(parts func(i int, all []string) []string) (more bool) {
-		for i := range failed {
-			more = play(i, parts(i, append(Owners(r.c, failed[i].Address), failed[i].Address))) || more
-		}
-		return more
+	due := func(i int, who string, owners int) bool {
+		return owners == 0 || slices.ContainsFunc(r.reached, func(p part) bool {
+			return events.SameRecipient(p.who, who) && events.SameRecipient(p.address, failed[i].Address)
+		})
 	}
-	reached := func(_ int, all []string) []string {
-		return slices.DeleteFunc(all, func(who string) bool { return len(all) > 1 && !has(r.reached, who) })
+	early := func(i int, who string, _ int) bool { // It was notified before its time, such as without a majority.
+		return len(done[i]) == 0 && slices.ContainsFunc(r.reached, func(p part) bool { return events.SameRecipient(p.who, who) })
 	}
-	earlier := func(i int, all []string) []string { // It was due before, such as in a turn that is over.
-		return slices.DeleteFunc(all, func(who string) bool { return len(done[i]) > 0 || !r.names(who) || r.skips(who) })
+	over := func(i int, who string, _ int) bool { // It was due before, such as in a turn that is over.
+		return len(done[i]) == 0 && r.names(who) && !r.skips(who)
 	}
 	for more := true; more; {
-		more = pass(reached) || pass(earlier)
+		more = pass(due) || pass(early) || pass(over)
 	}
 }
 
@@ -115,10 +122,15 @@ func (r *relief) skips(who string) bool { return !r.lastResort && isAway(r.c, wh
 // instead adds the stand-ins for an address that was notified as itself, or as the step of a person.
 func (r *relief) instead(u *Unreached, who string) {
 	useless := func(to string) bool { return events.SameRecipient(to, u.Address) || u.Useless != nil && u.Useless(to) }
+	add := func(who, to string) bool {
+		if r.reached = append(r.reached, part{who, to, useless(to)}); !useless(to) {
+			r.standIns = append(r.standIns, StandIn{to, u.Address})
+		}
+		return !useless(to)
+	}
 	if file, isPerson := r.c.PersonOf(who); isPerson {
 		for _, s := range file.Steps[stepAt(&file, u.Address)+1:] {
-			if !useless(s.To) {
-				r.standIns = append(r.standIns, StandIn{s.To, u.Address})
+			if add(who, s.To) {
 				return
 			}
 		}
@@ -128,17 +140,16 @@ func (r *relief) instead(u *Unreached, who string) {
 		return r.skips(other) || !slices.ContainsFunc(Addresses(r.c, other), func(to string) bool { return !useless(to) && !has(own, to) })
 	}
 	for _, other := range r.others(u.Address, who, skip) {
-		r.reached = append(r.reached, other)
 		file, isPerson := r.c.PersonOf(other)
 		if !isPerson {
-			r.standIns = append(r.standIns, StandIn{other, u.Address})
+			add(other, other)
 		}
 		follows := false // a step that is due and useless
 		for _, s := range file.Steps {
 			if at := u.Since.Add(s.After.Duration()); s.After > 0 && !follows && at.After(r.now) {
 				r.next = moment.Sooner(r.next, at)
-			} else if follows = useless(s.To); !follows {
-				r.standIns = append(r.standIns, StandIn{s.To, u.Address})
+			} else {
+				follows = !add(other, s.To)
 			}
 		}
 	}

@@ -117,7 +117,8 @@ func TestAStepThatFailsStartsTheNext(t *testing.T) {
 		"the others are away":        {all{rota}, away("bob", "cy"), "call/ann", 1, ""},
 		"and nothing reaches her":    {all{rota}, away("bob", "cy"), "ntfy/ann slack/ab call/ann", 1, "ntfy/bob"},
 		"a channel as itself":        {all{{Address: "slack/ab", Else: []string{"x@x"}}}, nil, "slack/ab", 1, "x@x"},
-		"as itself and as her step":  {all{rota, {Address: "slack/ab", Else: []string{"x@x"}}}, nil, "slack/ab", 1, "call/ann x@x"},
+		"as itself and as her step":  {all{rota, {Address: "slack/ab", Else: []string{"x@x"}}}, nil, "slack/ab", 2, "call/ann x@x"},
+		"and that step isn't due":    {all{rota, {Address: "slack/ab", Else: []string{"x@x"}}}, nil, "slack/ab", 1, "x@x"},
 		"no such person":             {all{{Address: "person/zed"}, {Address: "x@x", Operator: true}}, nil, "person/zed", 1, "x@x"},
 	} {
 		var failed []Unreached

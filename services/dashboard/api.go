@@ -112,6 +112,7 @@ type apiTrial struct {
 	Failure    string            `json:"failure,omitempty"`
 	Results    []events.TrialRow `json:"results"`
 	Recipients []string          `json:"recipients"` // who can get a test
+	People     []string          `json:"-"`          // who has steps
 }
 
 type apiAdd struct {

@@ -79,7 +79,10 @@ type Rota struct {
 
 // rotasOf returns the next turns of a folder's rotas. Where the copy of another source wins, they are those of that copy.
 func rotasOf(s confdir.Snapshot, m *mergedFolder) []Rota {
-	all := []Rota{}
+	all, changes := []Rota{}, events.Merge([]events.Contribution{{Logins: s.Logins}})
+	if m != nil {
+		changes = m.next
+	}
 	for _, r := range s.Rotas {
 		from := ""
 		if m != nil {
@@ -88,7 +91,7 @@ func rotasOf(s confdir.Snapshot, m *mergedFolder) []Rota {
 				r, from = used, used.From
 			}
 		}
-		all = append(all, Rota{view.Rotas([]events.Rota{r}, time.Now(), nextTurns)[0], from})
+		all = append(all, Rota{view.Rotas([]events.Rota{r.With(changes.Swaps, changes.Absences)}, time.Now(), nextTurns)[0], from})
 	}
 	return all
 }
