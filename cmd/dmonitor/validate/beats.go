@@ -9,7 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// notesOnBeats lists heartbeat checks to which no job can report.
+// notesOnBeats lists heartbeat checks to which no job can report, and senders of alerts without a key.
 func notesOnBeats(s confdir.Snapshot, m *mergedFolder) (notes []string) {
 	specs, ids, needsSecret := beat.Specs{}, map[string]string{}, ""
 	for _, d := range s.Checks {
@@ -31,6 +31,11 @@ func notesOnBeats(s confdir.Snapshot, m *mergedFolder) (notes []string) {
 		notes = append(notes, fmt.Sprintf("%s: %v", file, err))
 	} else if needsSecret != "" && !here && (m == nil || m.next.Secrets[events.BeatSecret].Name == "") {
 		notes = append(notes, fmt.Sprintf("%s: the check has no address unless another node has %s; if none has, write a random line into it, with mode 0640", needsSecret, file))
+	}
+	for _, in := range s.Inbound {
+		if in.Secret+in.KeyHash == "" && !here && (m == nil || m.next.Secrets[events.BeatSecret].Name == "") {
+			notes = append(notes, fmt.Sprintf("%s/%s: the sender has no key unless another node has %s; dmonitor inbound creates it", confdir.InboundDir, in.Name, file))
+		}
 	}
 	return notes
 }

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os/user"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -166,6 +167,9 @@ func isKey(name string, data []byte) bool {
 	return err == nil
 }
 
+// keyInText matches the key of a sender, also in a comment.
+var keyInText = regexp.MustCompile(`key: *["']?\w`)
+
 // HasSecret reports whether a file is of a kind that has secrets. A recipient's file with a mistake may be that of a channel.
 func HasSecret(name string, data []byte) bool {
 	top, rest, _ := strings.Cut(name, "/")
@@ -175,7 +179,7 @@ func HasSecret(name string, data []byte) bool {
 	case confdir.GroupsDir:
 		return isHostList(name) && bytes.HasPrefix(data, []byte("#!")) // A script may log in somewhere.
 	case confdir.InboundDir: // Here the file has mode 0, so a key in it is no mistake.
-		return confdir.InboundKey(fstest.MapFS{name: {Data: data}}, rest).Reveal() != "" || len(data) > 0 && hasMistake(name, data)
+		return keyInText.Match(data) || confdir.InboundKey(fstest.MapFS{name: {Data: data}}, rest).Reveal() != "" || len(data) > 0 && hasMistake(name, data)
 	case confdir.AlertDir:
 		channel, _, ofChannel := strings.Cut(rest, "/")
 		return len(data) > 0 && (ofChannel && channel != events.RotaChannel || hasMistake(name, data))

@@ -148,7 +148,7 @@ alert.d/slack/ops: removed; slack/ops is not notified any more
 oncall.d/ops: removed; rota/ops notifies nobody any more; on call today was ann@example.com
 login.yaml: removed; nobody can log in by single sign-on any more
 people.d/ann: removed; ann can't log in any more
-inbound.d/prom: removed; the alerts of prom are refused
+inbound.d/prom: removed; the alerts of prom are refused, and its open ones end
 secrets.d/db: removed
 status.d/shop: removed; the status page shop is not served any more
 cluster.yaml: removed; nodes without DMONITOR_SMTP_URL lose their mail server

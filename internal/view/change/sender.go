@@ -28,7 +28,7 @@ func (p pair) sender(name string, action Action) []string {
 	case action == Added:
 		return []string{name + " can send alerts"}
 	case action == Removed:
-		return []string{"the alerts of " + name + " are refused"}
+		return []string{"the alerts of " + name + " are refused, and its open ones end"}
 	case old.Secret != next.Secret || old.KeyHash != next.KeyHash:
 		return []string{"alerts with another key than the new one are refused"}
 	}
