@@ -24,7 +24,7 @@ var everyKind = map[string]string{
 	"groups.d/web/hosts": "www\ndb", "groups.d/web/ping": "", "alert.d/ops@example.com": "", "alert.d/slack/ops": "url: https://example.com/hook",
 	"alert.d/rota/ops": "", "oncall.d/ops": "weekly from 2026-01-05 09:00 UTC ann@example.com", "revoked.d/prober.x": "", "secrets.d/shop": "x",
 	"people.d/ann": "", "login.yaml": "issuer: https://id.example.com\nclient_id: x", "cluster.yaml": "mail_from: a@example.com",
-	"status.d/shop/page": "components:\n  Shop: www/ssh",
+	"status.d/shop/page": "components:\n  Shop: www/ssh", "inbound.d/prometheus": "",
 }
 
 func folderOf(texts map[string]string, edited time.Time) fstest.MapFS {

@@ -56,7 +56,7 @@ func TestExamples(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems.Err())
 	}
-	if s.Cluster == nil || len(s.Nodes)+len(s.Checks)+2*len(s.Hosts)+len(s.Recipients)+len(s.Rotas)+len(s.Revoked)+2*len(s.Pages) != 4+len(dir)-2 {
+	if s.Cluster == nil || len(s.Nodes)+len(s.Checks)+2*len(s.Hosts)+len(s.Recipients)+len(s.Rotas)+len(s.Inbound)+len(s.Revoked)+2*len(s.Pages) != 4+len(dir)-2 {
 		t.Errorf("%d nodes, %d checks, %d hosts and %d recipients from %d files", len(s.Nodes), len(s.Checks), len(s.Hosts), len(s.Recipients), len(dir))
 	}
 	if h := s.Hosts[0]; h.Address == "" || h.Parents == nil || h.Note == "" || h.Runbook == "" || len(h.Windows) != 6 {
@@ -216,7 +216,8 @@ func TestKeys(t *testing.T) {
 	for file, section := range map[string][2]string{
 		"hosts.d/a/ssh":      {"\n### hosts.d", "\n### _host"},
 		"hosts.d/a/_host":    {"\n### _host", "\n### _maintenance"},
-		"alert.d/slack/a":    {"\n### alert.d", "\n### status.d"},
+		"alert.d/slack/a":    {"\n### alert.d", "\n### inbound.d"},
+		"inbound.d/a":        {"\n### inbound.d", "\n### status.d"},
 		"status.d/a/page":    {"\n### status.d", "\n| a component"},
 		"cluster.yaml":       {"\n### cluster.yaml", "\n### cluster.key"},
 		"revoked.d/prober.a": {"\n### revoked.d", "\n### plugins"},
