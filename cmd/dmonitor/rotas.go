@@ -46,7 +46,7 @@ func changed(t view.Turn) (text string) {
 		text = " (swap " + t.Swap + ")"
 	}
 	if len(t.Away) > 0 {
-		text += " (away: " + strings.Join(t.Away, ", ") + ")"
+		text += " (away: " + oncall.Names(t.Away) + ")"
 	}
 	return text
 }
