@@ -23,6 +23,8 @@ type Feature struct {
 	Probers bool   // remote probers need it, too
 	// Files returns the files of a source that use the feature; "." if the source as a whole does.
 	Files func(*events.Contribution) []string
+
+	call bool // the team's own program for the channel call replaces it
 }
 
 // All lists the features.
@@ -60,6 +62,7 @@ var All = []Feature{
 	{Name: "a status page's subscribe link", Format: 4, Files: subscribeLinks},
 	{Name: "a component with a name or without checks", Format: 4, Files: newComponents},
 	{Name: "a person with steps or absences", Format: 5, Files: peopleOnCall},
+	{Name: "the channel call", Format: 5, Files: calling, call: true},
 	{Name: "a swap or an absence", Format: 5, Files: func(c *events.Contribution) []string {
 		if len(c.Swaps)+len(c.Absences) == 0 {
 			return nil
@@ -96,10 +99,14 @@ type Node struct {
 	Format int
 	Prober bool // it only runs checks
 	Down   bool
+
+	ownCall bool // see WithPrograms
 }
 
 // lacks reports whether the node needs a feature and doesn't have it.
-func (n Node) lacks(f Feature) bool { return n.Format < f.Format && (f.Probers || !n.Prober) }
+func (n Node) lacks(f Feature) bool {
+	return n.Format < f.Format && (f.Probers || !n.Prober) && (!f.call || !n.ownCall)
+}
 
 func (f Feature) isUsed(sources []events.Contribution) bool {
 	for i := range sources {

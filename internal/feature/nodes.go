@@ -17,7 +17,7 @@ import (
 )
 
 // Check is Refused for the nodes on a bus. It takes two seconds if next begins to use a feature, and no time otherwise.
-func Check(ctx context.Context, b *bus.Bus, next *events.Contribution, inForce []events.Contribution) (confdir.Problems, error) {
+func Check(ctx context.Context, b *bus.Bus, next *events.Contribution, inForce []events.Contribution, programs ...string) (confdir.Problems, error) {
 	if !Begins(next, inForce...) {
 		return nil, nil
 	}
@@ -25,7 +25,7 @@ func Check(ctx context.Context, b *bus.Bus, next *events.Contribution, inForce [
 	if err != nil {
 		return nil, err
 	}
-	return Refused(next, inForce, nodes), nil
+	return Refused(next, inForce, WithPrograms(nodes, programs)), nil
 }
 
 // Nodes returns the nodes and probers that are up, and those that may come back, sorted. It takes two seconds.

@@ -28,6 +28,7 @@ type Problems interface {
 type Watch struct {
 	bus      *bus.Bus
 	problems Problems
+	programs []string // see WithPrograms
 	due      chan struct{}
 	changed  chan struct{}
 	reported map[string]events.Problem // by node
@@ -38,9 +39,9 @@ type Watch struct {
 	nodes []Node
 }
 
-// NewWatch returns a watch. Problems may be nil.
-func NewWatch(b *bus.Bus, problems Problems) *Watch {
-	return &Watch{bus: b, problems: problems, due: make(chan struct{}, 1), changed: make(chan struct{}, 1), heard: map[string]int{}}
+// NewWatch returns a watch. Problems may be nil. programs are the folders with this node's programs.
+func NewWatch(b *bus.Bus, problems Problems, programs ...string) *Watch {
+	return &Watch{bus: b, problems: problems, programs: programs, due: make(chan struct{}, 1), changed: make(chan struct{}, 1), heard: map[string]int{}}
 }
 
 // HandlePresence makes the watch look again if a node is new, or has another format.
@@ -101,7 +102,7 @@ func (w *Watch) look(ctx context.Context) (calm bool) {
 	if err != nil {
 		return false
 	}
-	all := s.nodes()
+	all := WithPrograms(s.nodes(), w.programs)
 	w.mu.Lock()
 	if !w.told || !slices.Equal(all, w.nodes) {
 		w.nodes, w.told = all, true

@@ -45,6 +45,8 @@ type Options struct {
 	Editor *editor.Editor
 	// BeatAddress returns the address of a heartbeat check, or "" if it can't; nil: it isn't shown.
 	BeatAddress func(events.Catalog, events.Check) string
+	// Settings returns the settings of a recipient, with their secrets; nil: no key that is pressed during a call counts.
+	Settings func(c *events.Catalog, recipient string) (events.ChannelSettings, error)
 	// Problems receives the problems of the page itself; nil: they are only logged.
 	Problems Problems
 	Log      zerolog.Logger

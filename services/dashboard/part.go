@@ -1,8 +1,12 @@
 package dashboard
 
 import (
+	"slices"
+
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/editor"
+	secrets "github.com/dmonitor/dmonitor/internal/named"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -14,7 +18,7 @@ func part(p *proc.Process, tests []Test) (proc.Part, error) {
 	d, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Version: proc.Version(), Log: p.Log,
 		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems, Access: access.Of(p),
-		Config: p.Env.Config, Tests: tests, Editor: editor.Of(p), BeatAddress: beatAddress(p),
+		Config: p.Env.Config, Tests: tests, Editor: editor.Of(p), BeatAddress: beatAddress(p), Settings: channelSettings(p),
 		LoginFromAfar: p.Env.HasCertificate() && !p.Env.Insecure, Page: func() string { return env().HTTPURL },
 		LoginWithTLS: !p.Env.HasCertificate(), // Then TLS is that of https: auto.
 	})
@@ -24,4 +28,18 @@ func part(p *proc.Process, tests []Test) (proc.Part, error) {
 	p.HTTP.Handle("/", d)
 	p.SetLogin(d.behindLogin)
 	return proc.Part{Name: "dashboard", Run: d.Run}, nil
+}
+
+func channelSettings(p *proc.Process) func(*events.Catalog, string) (events.ChannelSettings, error) {
+	return func(c *events.Catalog, recipient string) (events.ChannelSettings, error) {
+		i := slices.IndexFunc(c.Recipients, func(r events.Recipient) bool { return events.SameRecipient(r.Address, recipient) })
+		if i < 0 {
+			return events.ChannelSettings{}, events.ErrNoSettings
+		}
+		written, err := p.ChannelSettings(c.Recipients[i])
+		if err != nil {
+			return written, err
+		}
+		return secrets.Secrets{Catalog: c, Ring: p.Ring(), Config: p.Env.Config}.Channel(written)
+	}
 }

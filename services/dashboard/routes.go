@@ -5,6 +5,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/incident"
+	"github.com/dmonitor/dmonitor/internal/phone"
 )
 
 // route is one address of the dashboard.
@@ -74,6 +75,7 @@ func (d *Dashboard) table() []route {
 		{get, answerPath + "{token}", anybody, plain(d.answer)},
 		{post, answerPath + "{token}", anybody, plain(d.answer)},
 		{get, feedPath + "{person}/{secret}", anybody, plain(d.feed)},
+		{post, phone.KeyPath + "{token}", anybody, plain(d.pressed)},
 		{get, "/assets/", anybody, plain(asset)},
 
 		{get, "/api/overview", readers, api[apiOverview](d.overviewJSON)},

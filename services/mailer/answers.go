@@ -58,7 +58,7 @@ func (a *answers) sources() map[string]source {
 		if err != nil || way.program != "" {
 			continue // It is reported, or the program has buttons of its own.
 		}
-		if r := channels.NewReader(way.channel, to, channels.Settings(way.settings)); r != nil {
+		if r := channels.NewReader(way.channel, to, channels.Settings(way.settings)); r != nil && (!r.SMS || a.m.awaitsReply(to)) {
 			a.add(by, r, to)
 		}
 	}
@@ -155,6 +155,9 @@ func (a *answers) follow(ctx context.Context, id string, s source) {
 	defer a.works(id)
 	s.Works = func() { a.works(id) }
 	s.Handle = func(ctx context.Context, got channels.Answer) (string, error) {
+		if s.SMS {
+			return "", a.handleReply(ctx, s.recipients, got)
+		}
 		return a.handle(ctx, s.recipients, got)
 	}
 	for again := a.m.timing.answers; ctx.Err() == nil; {
@@ -164,6 +167,9 @@ func (a *answers) follow(ctx context.Context, id string, s source) {
 			again = a.m.timing.answers
 		}
 		wait := a.m.timing.due // Services wait with their replies, so this is seldom.
+		if s.SMS {
+			wait = a.m.timing.answers
+		}
 		if f != nil && ctx.Err() == nil {
 			wait, again = max(again, f.After), min(2*again, longestPause*a.m.timing.answers)
 			if f.RefusedLogin() {
@@ -210,13 +216,18 @@ func (a *answers) handle(ctx context.Context, recipients []string, got channels.
 		a.m.log.Debug().Err(err).Msgf("an answer in the channel of %s has no effect: it was not made for them", strings.Join(recipients, ", "))
 		return notValid, nil
 	}
-	answer := bus.Answer{Outage: proved.Outage, By: proved.Recipient, Time: got.Time}
+	answer := bus.Answer{Time: got.Time}
 	if got.By != "" {
 		answer.Because = events.CleanText(got.By, 100) + " pressed the button"
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.m.timing.call)
 	defer cancel()
-	if proved.Bundle {
+	return a.acknowledge(ctx, proved, answer)
+}
+
+// acknowledge acknowledges an outage or a bundle in the name of the recipient.
+func (a *answers) acknowledge(ctx context.Context, proved key.Answer, answer bus.Answer) (reply string, err error) {
+	if answer.Outage, answer.By = proved.Outage, proved.Recipient; proved.Bundle {
 		return a.handleBundle(ctx, answer)
 	}
 	is, err := a.m.bus.Answer(ctx, answer)
@@ -258,6 +269,10 @@ func (a *answers) failed(id string, s source, f *channels.Failure, now time.Time
 	if f.RefusedLogin() {
 		remedy = "Correct the token in alert.d/" + s.recipients[0] + ", or allow it to read the answers"
 	}
+	what := "The buttons in the messages to"
+	if s.SMS {
+		what = "Replies by SMS from"
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.failing[id].IsZero() {
@@ -269,12 +284,12 @@ func (a *answers) failed(id string, s source, f *channels.Failure, now time.Time
 		return
 	}
 	if a.reported[id] == "" {
-		a.m.log.Warn().Err(f).Msgf("the answers of %s can't be read, so its buttons have no effect", recipient)
+		a.m.log.Warn().Err(f).Msgf("the answers of %s can't be read, so they have no effect", recipient)
 	}
 	a.reported[id] = "answers " + strings.ToLower(s.recipients[0])
 	if a.m.problems != nil {
 		a.m.problems.Report(a.reported[id], events.Problem{
-			Kind: "channel", Since: since, Text: fmt.Sprintf("The buttons in the messages to %s have no effect, because the answers can't be read: %v", recipient, f),
+			Kind: "channel", Since: since, Text: fmt.Sprintf("%s %s have no effect, because the answers can't be read: %v", what, recipient, f),
 			Remedy: remedy + ". Until then, acknowledge with `dmonitor ack`",
 		})
 	}
@@ -293,7 +308,10 @@ func (a *answers) works(id string) {
 
 // noButtons returns a problem if a recipient's settings ask for buttons, and there is no cluster key that proves who has pressed them.
 func (c *channelSender) noButtons(recipient string, way route) (p events.Problem, found bool) {
-	if c.m.ring() != nil || way.program != "" || channels.NewReader(way.channel, recipient, channels.Settings(way.settings)) == nil {
+	if c.m.ring() != nil || way.program != "" {
+		return p, false
+	}
+	if r := channels.NewReader(way.channel, recipient, channels.Settings(way.settings)); r == nil || r.SMS && way.settings.Values["answers"] == "" {
 		return p, false
 	}
 	return events.Problem{

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"sync"
 	"time"
@@ -32,6 +33,8 @@ type channelSender struct {
 	m        *Mailer
 	programs *program.Programs
 	settings func(events.Recipient) (events.ChannelSettings, error)
+	logs     callLogs
+	resolver *net.Resolver // says whether the name of the page is a private one; nil: nobody is asked
 
 	mu      sync.Mutex
 	states  map[string]*channelState // by recipient, in lower case: those whose last attempt failed
@@ -40,6 +43,7 @@ type channelSender struct {
 
 func newChannelSender(m *Mailer, o Options) *channelSender {
 	c := &channelSender{m: m, programs: program.New(o.Programs), settings: o.Settings, states: map[string]*channelState{}}
+	c.logs.m, c.logs.all = m, map[string]*callCopy{}
 	if c.settings == nil {
 		c.settings = func(events.Recipient) (events.ChannelSettings, error) { return events.ChannelSettings{}, nil }
 	}
@@ -102,12 +106,18 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 		c.failed(recipient, f, time.Now())
 		return "", f
 	}
+	if r.calls() {
+		return c.call(ctx, message, r, o, h)
+	}
 	for outage, first := range message.Thread { // A chat shows the outages of a host in one thread.
 		if r.program == "" && message.Previous[outage] == "" {
 			message.Previous[outage] = channels.InThread(r.channel, first)
 		}
 	}
 	n := letter.Notify(message.Items, o, message.Previous)
+	if r.program == "" && channels.ReadsReplies(r.channel, channels.Settings(r.settings)) {
+		n = c.m.withCode(n)
+	}
 	if !h.still() {
 		return "", &outbox.Failure{Fault: outbox.Withdrawn, Text: "another mailer sends it"}
 	}

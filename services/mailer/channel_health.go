@@ -77,6 +77,7 @@ func (c *channelSender) watch(ctx context.Context) {
 	tick := proc.NewTicker(channelWatch)
 	defer tick.Stop()
 	for {
+		c.logs.refresh(ctx)
 		found := c.problems(time.Now())
 		for key, p := range found {
 			if reported[key] != p {
@@ -151,6 +152,11 @@ func (c *channelSender) problem(recipient string, now time.Time) (p events.Probl
 			return events.Problem{
 				Urgent: true, Text: fmt.Sprintf("%s can't be notified: %v", recipient, err), Remedy: "Correct alert.d/" + recipient,
 			}, true
+		}
+	}
+	if way.calls() {
+		if p, found := c.logs.limitReached(recipient, way, now); found {
+			return p, true
 		}
 	}
 	if s == nil || s.why.Fault == outbox.Temporary && now.Sub(s.since) < channelReportAfter {

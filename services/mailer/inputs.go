@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
@@ -37,7 +38,7 @@ func (m *Mailer) hear() (stop func(), err error) {
 		Stored: func(w events.Waiting) { m.input(outbox.Waits{Waiting: w}) },
 		Queued: func(n events.Notice) { m.input(outbox.Queued{Notice: n}) },
 		Delivered: func(d events.Delivery) {
-			if m.input(outbox.Delivered{Delivery: d}); d.Outcome == events.Sent {
+			if m.input(outbox.Delivered{Delivery: d}); d.Outcome == events.Sent && d.Answer != phone.NoCall {
 				m.channels.delivered(d.Recipient, d.Time)
 			}
 		},

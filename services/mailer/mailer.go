@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/mail"
 	"sync/atomic"
 	"time"
@@ -84,7 +85,8 @@ type timing struct {
 
 	configured time.Duration // how long a message waits for the first configuration
 	secondHand time.Duration // how long an event waits before it is handled once more
-	due        time.Duration // between two readings of answers
+	due        time.Duration // between two readings of answers, and two steps of a call
+	gather     time.Duration // how long a call waits for more outages
 	answers    time.Duration // how often to check whose answers to read, and how soon to read again after a failure
 	lease      time.Duration // how long the mailer that reads them may be gone before another one does: a bot allows only one reader
 	unanswered time.Duration // how long answers can't be read before that is reported
@@ -97,7 +99,7 @@ type timing struct {
 var defaultTiming = timing{
 	Timing: outbox.DefaultTiming, attempt: 50 * time.Minute, call: 15 * time.Second, grace: proc.StopTimeout - time.Second,
 	configured: 5 * time.Second, due: time.Second, answers: 5 * time.Second, lease: time.Minute, unanswered: 2 * time.Minute, verify: time.Minute,
-	warning: 20 * time.Second, mention: 200 * time.Millisecond, bulletin: 15 * time.Second, secondHand: 50 * time.Millisecond,
+	warning: 20 * time.Second, mention: 200 * time.Millisecond, bulletin: 15 * time.Second, secondHand: 50 * time.Millisecond, gather: 5 * time.Second,
 }
 
 // Mailer notifies people. Create it with New, and run it once.
@@ -143,7 +145,9 @@ func New(o Options) (*Mailer, error) {
 	if o.Bus == nil {
 		return nil, errNoBus
 	}
-	return newMailer(o.Bus, o, post, defaultTiming), nil
+	m := newMailer(o.Bus, o, post, defaultTiming)
+	m.channels.resolver = net.DefaultResolver
+	return m, nil
 }
 
 func newMailer(b *bus.Bus, o Options, post *smtp.Client, t timing) *Mailer {

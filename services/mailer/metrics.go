@@ -19,6 +19,7 @@ const countEvery = 15 * time.Second
 // metrics holds a mailer's metrics. pending is the same on all mailers; the rest is this one's.
 type metrics struct {
 	sent, failed, uncommitted prometheus.Counter
+	calls, callsRefused       prometheus.Counter
 	suppressed                *prometheus.CounterVec
 	pending                   prometheus.Gauge
 }
@@ -37,9 +38,11 @@ func makeMetrics(auto promauto.Factory) metrics {
 		return auto.NewCounter(prometheus.CounterOpts{Name: name, Help: help})
 	}
 	return metrics{
-		sent:        count("dmonitor_notices_sent_total", "Notifications that this mailer's mail server has taken."),
-		failed:      count("dmonitor_notices_failed_total", "Notifications that this mailer has given up: refused for good, or tried for a day."),
-		uncommitted: count("dmonitor_notices_uncommitted_total", "Notifications that this mailer has sent without a majority."),
+		sent:         count("dmonitor_notices_sent_total", "Notifications that this mailer's mail server has taken."),
+		failed:       count("dmonitor_notices_failed_total", "Notifications that this mailer has given up: refused for good, or tried for a day."),
+		uncommitted:  count("dmonitor_notices_uncommitted_total", "Notifications that this mailer has sent without a majority."),
+		calls:        count("dmonitor_calls_total", "Phone calls that this mailer has placed."),
+		callsRefused: count("dmonitor_calls_refused_total", "Phone calls that this mailer has not placed, because the limit for an hour was reached."),
 		suppressed: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "dmonitor_notices_suppressed_total", Help: "Notifications that this mailer has not queued, on purpose.",
 		}, []string{"cause"}),

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
@@ -159,6 +160,9 @@ func (t *trials) send(ctx context.Context, recipient, by string) (f *outbox.Fail
 	if err != nil {
 		return &outbox.Failure{Text: err.Error()}, way.remedy(recipient, err, outbox.Temporary)
 	}
+	if way.calls() {
+		return t.call(ctx, recipient, way)
+	}
 	_, refusal := way.send(ctx, c.programs, letter.NotifyTrial(about, o))
 	if refusal == nil {
 		c.delivered(recipient, time.Now())
@@ -166,6 +170,17 @@ func (t *trials) send(ctx context.Context, recipient, by string) (f *outbox.Fail
 	}
 	f = channelFailure(refusal) // It isn't reported as a problem of this node: no notification waits.
 	return f, way.remedy(recipient, nil, f.Fault)
+}
+
+func (t *trials) call(ctx context.Context, recipient string, way route) (f *outbox.Failure, remedy string) {
+	switch _, f = t.m.channels.ring(ctx, recipient, way, phone.Need{Test: true}, hold{still: func() bool { return true }}); {
+	case f == nil:
+		return nil, ""
+	case f.Fault == outbox.BadAddress, f.Fault == outbox.Withdrawn, f.Text == errBusy.Text:
+		return f, "Try again later, and answer the call; if the phone didn't ring, check to in alert.d/" + recipient
+	default:
+		return f, way.remedy(recipient, nil, f.Fault)
+	}
 }
 
 func (t *trials) mail(ctx context.Context, l letter.Letter) (f *outbox.Failure, remedy string) {

@@ -27,7 +27,8 @@ type contributionStore interface {
 type busStore struct {
 	*bus.Bus
 	source.Shelf
-	formats *feature.Watch
+	formats  *feature.Watch
+	programs []string
 }
 
 func (s busStore) TooNew(ctx context.Context, c *events.Contribution) (confdir.Problems, error) {
@@ -41,7 +42,7 @@ func (s busStore) TooNew(ctx context.Context, c *events.Contribution) (confdir.P
 	if problems := feature.Refused(c, inForce, s.formats.Nodes()); len(problems) > 0 {
 		return problems, nil // To ask the nodes would delay every edit during an upgrade.
 	}
-	problems, err := feature.Check(ctx, s.Bus, c, inForce)
+	problems, err := feature.Check(ctx, s.Bus, c, inForce, s.programs...)
 	if len(problems) > 0 {
 		s.formats.Again()
 	}

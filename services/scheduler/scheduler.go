@@ -42,6 +42,7 @@ type Options struct {
 	Metrics  prometheus.Registerer // for dmonitor_scheduler_leader; nil: nowhere
 	Problems Problems              // where it reports problems of the directory; nil: nowhere
 	Limits   child.Limits          // of the programs that list the hosts of groups
+	Programs []string              // the folders with this node's programs, such as its own channels
 	Identity source.Identity       // of the directory; the zero value: whatever the bus has under Node without an identity is from it
 }
 
@@ -75,11 +76,11 @@ func New(o Options) (*Scheduler, error) {
 	if err := o.Defaults.Validate(); err != nil {
 		return nil, fmt.Errorf("scheduler: %w", err)
 	}
-	formats := feature.NewWatch(o.Bus, o.Problems)
+	formats := feature.NewWatch(o.Bus, o.Problems, o.Programs...)
 	s := &Scheduler{
 		o: o, log: o.Log, state: newState(), dropped: make(chan struct{}), merged: make(chan struct{}, 1),
 		versions: store.NewVersions(bus.RawOf(o.Bus)), formats: formats,
-		contrib: newContributor(busStore{o.Bus, source.NewShelf(o.Bus), formats}, o.Node, o.Dir, o.Log, o.Problems),
+		contrib: newContributor(busStore{o.Bus, source.NewShelf(o.Bus), formats, o.Programs}, o.Node, o.Dir, o.Log, o.Problems),
 		leads: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
 			Name: "dmonitor_scheduler_leader", Help: "1 if this node is the scheduler, which publishes the jobs of all nodes, else 0.",
 		}),

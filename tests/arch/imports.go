@@ -115,7 +115,7 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 }
 
 // testHelpers are packages that only tests may import. They may import each other.
-var testHelpers = []string{"pkg/testkit", "internal/shape", "pkg/bus/bustest", "services/mailer/smtp/smtptest"}
+var testHelpers = []string{"pkg/testkit", "internal/shape", "pkg/bus/bustest", "services/mailer/smtp/smtptest", "internal/phone/twiliotest"}
 
 func testHelpersOnlyInTests(t *Tree) []Finding {
 	var found []Finding

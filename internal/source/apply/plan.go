@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/change"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc/child"
 )
 
 // state is what the cluster has before an apply.
@@ -57,7 +58,8 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 	}
 	others := slices.DeleteFunc(slices.Clone(s.sources), func(c events.Contribution) bool { return c.Node == r.Name })
 	after := events.Merge(append(others, next))
-	problems = slices.Concat(problems, feature.Refused(&next, s.sources, s.nodes), missingRecipients(read, t, after))
+	nodes := feature.WithPrograms(s.nodes, child.Dirs(a.Node.Config, a.Node.Plugins...))
+	problems = slices.Concat(problems, feature.Refused(&next, s.sources, nodes), missingRecipients(read, t, after))
 	var notes []string
 	if a.Vet != nil {
 		more, vetted := a.Vet(a.Node, read.ExpandParents(), after, a.ring())

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -164,6 +165,8 @@ func (s Span) Story(closing *events.Outage) []Step {
 		text := fmt.Sprintf("notified %s: %s", t.Recipient, Happened(t.Event))
 		if t.Outcome == events.Failed {
 			text = fmt.Sprintf("could not notify %s: %s", t.Recipient, t.Answer)
+		} else if t.Answer == phone.NoCall {
+			text = fmt.Sprintf("did not call %s: %s", t.Recipient, Happened(t.Event))
 		}
 		if step := (Step{t.Time, string(t.Outcome), text, ""}); t.Event.Ends() {
 			ends = append(ends, step)

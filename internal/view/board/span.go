@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -106,7 +107,7 @@ func (s Span) last(k events.RemarkKind) *events.Remark {
 func (s Span) Notified() (sent, failed []string) {
 	for _, t := range s.Notifications {
 		switch {
-		case t.Event != events.Opened:
+		case t.Event != events.Opened, t.Answer == phone.NoCall:
 		case t.Outcome == events.Sent:
 			sent = append(sent, t.Recipient)
 		default:

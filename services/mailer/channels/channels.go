@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -38,11 +39,11 @@ type service struct {
 	address func(string) string // corrects the url; may be nil
 	agent   string              // the User-Agent that it wants; empty: any
 
-	failed  *regexp.Regexp // matches a reply that is no JSON and reports an error, although its status is 2xx; may be nil
-	success []string       // what a reply has if the service accepted the message: see answer.has; empty: any 2xx will do
-	replies []saying       // what its errors mean, if the HTTP status doesn't say it
-	send    func(context.Context, *call) (string, *Failure)
-	answers func(context.Context, *call, *Reader) *Failure // reads answers, see Reader.Read; nil: the service has none
+	failed  *regexp.Regexp                                  // matches a reply that is no JSON and reports an error, although its status is 2xx; may be nil
+	success []string                                        // what a reply has if the service accepted the message: see answer.has; empty: any 2xx will do
+	replies []saying                                        // what its errors mean, if the HTTP status doesn't say it
+	send    func(context.Context, *call) (string, *Failure) // nil: see Phone
+	answers func(context.Context, *call, *Reader) *Failure  // reads answers, see Reader.Read; nil: the service has none
 }
 
 // key is one of the settings of a channel.
@@ -62,7 +63,7 @@ type saying struct {
 // services returns all channels by name.
 func services() map[string]service {
 	return map[string]service{
-		"discord": discord, "goalert": goalert, "googlechat": googlechat, "gotify": gotify, "matrix": matrix, "mattermost": mattermost,
+		phone.Channel: twilioCall, "discord": discord, "goalert": goalert, "googlechat": googlechat, "gotify": gotify, "matrix": matrix, "mattermost": mattermost,
 		"mqtt": mqtt, "ntfy": ntfy, "pagerduty": pagerduty, "pushbullet": pushbullet, "pushover": pushover, "rocketchat": rocketchat, "signal": signal,
 		"slack": slack, "teams": teams, "telegram": telegram, "twilio": twilio, "webhook": webhook, "zulip": zulip,
 	}
@@ -170,6 +171,9 @@ func Send(ctx context.Context, channel string, s Settings, n events.Notification
 		return "", &Failure{Fault: Misconfigured, Text: err.Error() + "; correct " + file(n)}
 	}
 	v := services()[channel]
+	if v.send == nil {
+		return "", &Failure{Fault: Refused, Text: "channel " + channel + " sends no texts"}
+	}
 	c := newCall(&v, trimmed(s), n)
 	defer c.client.CloseIdleConnections()
 	reference, f := v.send(ctx, c)

@@ -38,7 +38,8 @@ type Failure struct { //nolint:errname // It is a result, with its evidence.
 	Text  string        // what happened and, if somebody must correct something, what; one line without secrets
 
 	verdict verdict
-	status  int // of the reply; 0: there was none, or not by HTTP
+	unsent  bool // no connection was made, so the service has not got the request
+	status  int  // of the reply; 0: there was none, or not by HTTP
 }
 
 // Error returns the text.
@@ -190,7 +191,7 @@ func (c *call) unanswered(ctx context.Context, err error) *Failure {
 		op      *net.OpError
 		proxy   proxyError
 	)
-	f := &Failure{verdict: later}
+	f := &Failure{verdict: later, unsent: errors.As(err, &op) && op.Op != "read" && op.Op != "write" || errors.As(err, &proxy) || errors.As(err, &cert)}
 	wrong := func(text string) {
 		f.Text = text
 		if c.ownURL {

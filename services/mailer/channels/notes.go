@@ -17,7 +17,7 @@ func Notes(channel string, s Settings) (notes []string) {
 	if channel == "teams" && slices.ContainsFunc([]string{"webhook.office.com", "outlook.office.com", "logic.azure.com"}, retired) {
 		notes = append(notes, "url: Microsoft has retired such addresses for Teams; create a workflow, or copy the new address of yours")
 	}
-	if u.User != nil && s.Values["token"] != "" && slices.Contains([]string{"matrix", "ntfy", "slack", "twilio", "webhook"}, channel) {
+	if u.User != nil && s.Values["token"] != "" && slices.Contains([]string{"call", "matrix", "ntfy", "slack", "twilio", "webhook"}, channel) {
 		notes = append(notes, "the user and password in url are not sent, because token uses the same header; remove one of them")
 	}
 	return notes

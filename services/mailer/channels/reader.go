@@ -28,6 +28,8 @@ type Reader struct {
 	Source string
 	// Login is like Source, but the same for readers that can be joined: they differ at most in their topic.
 	Login string
+	// SMS is set if the answers are replies by SMS. Then Answer.Token is their text, and Read returns at once.
+	SMS bool
 	// Works is called whenever the service can be read.
 	Works func()
 	// Handle is called for each answer. It returns what the person shall read, if the service can show it, or an error if the answer must be
@@ -37,14 +39,18 @@ type Reader struct {
 	channel, recipient string
 	settings           Settings
 	topics             []string // the values of keyAnswers, sorted
-	next               string   // where to continue
+	next               string   // where to continue, or which replies are handled
 }
 
 // NewReader returns a reader for a recipient; nil if its settings don't ask for one, or are wrong.
 func NewReader(channel, recipient string, s Settings) *Reader {
 	v, ok := services()[channel]
 	s = trimmed(s)
-	if to := s.Values[keyAnswers]; !ok || v.answers == nil || to == "" || to == "no" || Validate(channel, s) != nil {
+	if ReadsReplies(channel, s) && Validate(channel, s) == nil { // A person's calls and SMS share a reader.
+		login := strings.Join([]string{"twilio", s.URL, s.Values["account"], s.Values["token"], s.Values["from"], number(s.Values["to"])}, " ")
+		return &Reader{Source: login, Login: login, SMS: true, channel: channel, recipient: recipient, settings: s}
+	}
+	if to := s.Values[keyAnswers]; !ok || v.answers == nil || to == "" || to == "no" || channel == "twilio" || Validate(channel, s) != nil {
 		return nil
 	}
 	server := s.URL

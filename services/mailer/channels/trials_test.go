@@ -28,6 +28,7 @@ type trial struct {
 
 // trials has every channel; TestEveryChannelIsTried checks that.
 var trials = map[string]trial{
+	"call":       {settings: Settings{URL: "BASE", Values: map[string]string{"account": "AC0123", "token": secret, "from": "+15005550006", "to": "+4915112345678"}}}, // see the mailer's calls_test.go
 	"discord":    {settings: Settings{URL: "BASE/api/webhooks/42/" + secret + "?thread_id=7"}, mock: mockDiscord, edits: true},
 	"goalert":    {settings: Settings{URL: "BASE/api/v2/generic/incoming?token=" + secret}, mock: mockGoAlert, each: true},
 	"googlechat": {settings: Settings{URL: "BASE/v1/spaces/AAA/messages?key=k" + secret + "&token=t" + secret}, mock: mockGoogleChat},

@@ -6,27 +6,47 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 )
 
+const twilioURL = "https://api.twilio.com"
+
+var twilioLogin = []key{
+	{"account", true, "the account SID (AC...), from the console"},
+	{"token", true, "the auth token, from the console"},
+}
+
+// toTwilio returns a request for a resource of the account: a POST with a form, or else a GET.
+func (c *call) toTwilio(resource string, body url.Values, query ...string) request {
+	r := request{url: c.at("2010-04-01/Accounts/"+c.values["account"]+"/"+resource+".json", query...), header: basic(c.values["account"], c.values["token"])}
+	if r.method = http.MethodGet; body != nil {
+		r.method, r.body = http.MethodPost, body
+	}
+	return r
+}
+
 // twilio sends the title alone, because every further part of an SMS costs as much as the first.
 var twilio = service{
-	url:     "https://api.twilio.com",
-	example: "https://api.twilio.com",
-	keys: []key{
-		{"account", true, "the account SID (AC...), from the console"},
-		{"token", true, "the auth token, from the console"},
+	url:     twilioURL,
+	example: twilioURL,
+	keys: slices.Concat(twilioLogin, []key{
 		{"from", true, "your Twilio number, such as +15005550006, or the SID of a messaging service (MG...)"},
 		{"to", true, "the number that gets the SMS, such as +491701234567"},
-	},
+		{keyAnswers, false, "no, if the number in from can't receive SMS"},
+	}),
 	check: func(s Settings) error {
+		if !slices.Contains([]string{"", "sms", "no"}, s.Values[keyAnswers]) {
+			return errors.New("settings: answers is not sms or no; write no if the number in from can't receive SMS")
+		}
 		if f := s.Values["from"]; !strings.HasPrefix(f, "MG") && f != "" && strings.Trim(f, "0123456789") == "" && len(f) > 6 {
 			return errors.New("settings: from lacks the + and the country")
 		}
 		return startsWith(s, "to", "+", "a number with the country, such as +491701234567")
 	},
-	success: []string{"sid"},
+	success: []string{"sid", "messages"},
+	answers: readReplies,
 	replies: []saying{
 		{`"code":20003`, badLogin, ""},
 		{`"code":21211`, badSetting, "the number in to is not valid: correct it"},
@@ -41,10 +61,9 @@ var twilio = service{
 		if strings.HasPrefix(c.values["from"], "MG") {
 			from = "MessagingServiceSid"
 		}
-		to := c.at("2010-04-01/Accounts/" + c.values["account"] + "/Messages.json")
-		a, f := c.do(ctx, request{url: to, header: basic(c.values["account"], c.values["token"]), body: form(
+		a, f := c.do(ctx, c.toTwilio("Messages", form(
 			"To", c.values["to"], from, c.values["from"], "Body", fit(cheap.Replace(c.Title), 300, inCharacters, asIs),
-		)})
+		)))
 		if f == nil && c.Kind == "test" {
 			f = c.awaitSMS(ctx, a)
 		}
@@ -70,9 +89,9 @@ func (c *call) awaitSMS(ctx context.Context, created answer) *Failure {
 		Code        int `json:"error_code"`
 	}
 	created.read(&sms)
-	to := c.at("2010-04-01/Accounts/" + c.values["account"] + "/Messages/" + url.PathEscape(sms.SID) + ".json")
+	ask := c.toTwilio("Messages/"+url.PathEscape(sms.SID), nil)
 	for ctx.Err() == nil {
-		a, f := c.do(ctx, request{method: http.MethodGet, url: to, header: basic(c.values["account"], c.values["token"])})
+		a, f := c.do(ctx, ask)
 		if f == nil {
 			a.read(&sms)
 		} else if f.Fault != Temporary {

@@ -13,7 +13,7 @@ func TestValidate(t *testing.T) {
 		s             Settings
 		want          string
 	}{
-		{"unknown channel", "slak", Settings{}, "want one of discord, goalert"},
+		{"unknown channel", "slak", Settings{}, "want one of call, discord, goalert"},
 		{"no url", "webhook", Settings{}, "url is missing; want something like https://"},
 		{"no address", "webhook", Settings{URL: value}, "url is not an address that begins with https:// or http://"},
 		{"another protocol", "discord", Settings{URL: "ftp://example.com/" + value}, "begins with https:// or http://"},
@@ -27,6 +27,8 @@ func TestValidate(t *testing.T) {
 		{"no token", "telegram", Settings{Values: map[string]string{"chat": value}}, "token is missing: the token of the bot, from @BotFather"},
 		{"half a token", "telegram", Settings{Values: map[string]string{"token": value, "chat": "1"}}, "token is incomplete"},
 		{"a room's alias", "matrix", Settings{URL: "https://m.example.com", Values: map[string]string{"token": value, "room": "#ops:example.com"}}, "room does not begin with !"},
+		{"a call from a name", "call", Settings{Values: map[string]string{"account": "AC1", "token": value, "from": "Monitor", "to": "+49"}}, "from does not begin with +"},
+		{"no calls", "call", Settings{Values: map[string]string{"account": "AC1", "token": value, "from": "+1", "to": "+49", "per_hour": "0"}}, "from 1 to 60"},
 		{"a number without a country", "twilio", Settings{Values: map[string]string{"account": "AC1", "token": value, "from": "+1", "to": "0170"}}, "to does not begin with +"},
 		{"a severity", "pagerduty", Settings{Values: map[string]string{"key": value, "severity": "bad"}}, "severity is not one of critical, error"},
 		{"a header", "webhook", Settings{URL: "https://example.com", Values: map[string]string{"header": value}}, "header is not a name and a value"},

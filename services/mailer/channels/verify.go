@@ -21,6 +21,9 @@ func verifications() map[string]verification {
 	get := func(address string, header map[string]string) request {
 		return request{method: http.MethodGet, url: address, header: header}
 	}
+	account := verification{success: "sid", request: func(c *call) request {
+		return get(c.at("2010-04-01/Accounts/"+c.values["account"]+".json"), basic(c.values["account"], c.values["token"]))
+	}}
 	return map[string]verification{
 		"discord": {success: "id", request: func(c *call) request {
 			u, _ := url.Parse(c.url) // Validate has parsed it.
@@ -50,9 +53,7 @@ func verifications() map[string]verification {
 		"telegram": {success: "ok=true", request: func(c *call) request {
 			return get(c.at("bot"+c.values["token"]+"/getMe"), nil)
 		}},
-		"twilio": {success: "sid", request: func(c *call) request {
-			return get(c.at("2010-04-01/Accounts/"+c.values["account"]+".json"), basic(c.values["account"], c.values["token"]))
-		}},
+		"twilio": account, "call": account,
 	}
 }
 

@@ -1,0 +1,45 @@
+//go:build elections
+
+package mailer
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/phone/twiliotest"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+)
+
+// TestCallWithoutMajority: two mailers that can't store anything ring the phone once. When the majority is back, the cluster counts that call.
+func TestCallWithoutMajority(t *testing.T) {
+	t.Parallel()
+	c, twilio, log := bustest.New(t, 3), twiliotest.New(t), &testkit.Log{}
+	addRecipients(t, c.Bus(0), "call/ann")
+	in := quick()
+	in.gather = 0
+	for name, b := range map[string]*bus.Bus{"n0": c.Bus(0), "n1": c.Client(t)} {
+		startIn(t, in, b, name, transportTo(t, "smtp://localhost", "127.0.0.1:1"), log, func(o *Options) {
+			o.Settings = func(events.Recipient) (events.ChannelSettings, error) { return twilio.Settings(), nil }
+		})
+	}
+	testkit.Eventually(t, "both mailers know the recipient", func() bool { return log.Count("recipients configured") == 2 })
+	c.Stop(1)
+	c.Stop(2)
+	stop := sayAll(t, c.Bus(0), undecided(longAgo(events.Opened, "r1")), "n0", "n1")
+	defer stop()
+	testkit.Eventually(t, "she is notified", func() bool { return log.Count("notified call/ann without a majority") > 0 })
+	stop()
+	c.Start(1)
+	c.Start(2)
+	testkit.Eventually(t, "the cluster has the call", func() bool {
+		calls, _, err := store.NewCalls(c.Bus(0)).Get(t.Context(), "call/ann")
+		return err == nil && len(calls.Calls) == 1
+	})
+	if calls := twilio.Now().Calls; len(calls) != 1 || !strings.Contains(calls[0].TwiML, "is down") {
+		t.Errorf("the calls are %+v", calls)
+	}
+}

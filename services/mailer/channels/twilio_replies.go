@@ -1,0 +1,67 @@
+package channels
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/phone"
+)
+
+// ReadsReplies reports whether a recipient of the channels call and twilio can acknowledge by SMS. A name as the sender can't receive any.
+func ReadsReplies(channel string, s Settings) bool {
+	v := trimmed(s).Values
+	receives := strings.HasPrefix(v["from"], "+") || isMessagingService(v["from"]) || strings.Trim(v["from"], "0123456789") == ""
+	return (channel == "twilio" || channel == phone.Channel) && v[keyAnswers] != "no" && receives
+}
+
+// isMessagingService tells the SID of a messaging service from a sender's name, which has 11 characters at most.
+func isMessagingService(from string) bool { return strings.HasPrefix(from, "MG") && len(from) > 11 }
+
+// number returns a phone number as Twilio writes it.
+func number(s string) string {
+	return strings.Map(func(r rune) rune {
+		if r == '+' || '0' <= r && r <= '9' {
+			return r
+		}
+		return -1
+	}, s)
+}
+
+// sms is a message in Twilio's list.
+type sms struct {
+	SID, From, Body, Direction string
+	Created                    string `json:"date_created"`
+}
+
+// readReplies reads the newest messages that the recipient's own number has sent, once.
+func readReplies(ctx context.Context, c *call, r *Reader) *Failure {
+	own := number(c.values["to"])
+	query := []string{"From", own, "DateSent>", time.Now().Add(-phone.RepliesFor).UTC().Format(time.RFC3339), "PageSize", "50"}
+	if from := c.values["from"]; !isMessagingService(from) {
+		query = append(query, "To", number(from))
+	}
+	list := c.toTwilio("Messages", nil, query...)
+	list.most = maxLine
+	a, f := c.do(ctx, list)
+	if f != nil {
+		return f
+	}
+	var page struct{ Messages []sms }
+	if !a.read(&page) {
+		return &Failure{verdict: later, Text: "the list of messages is not as Twilio writes it"}
+	}
+	for _, m := range slices.Backward(page.Messages) {
+		at, err := time.Parse(time.RFC1123Z, m.Created)
+		if err != nil || m.Direction != "inbound" || m.From != own || strings.Contains(r.next, m.SID+" ") {
+			continue
+		}
+		if _, err := r.Handle(ctx, Answer{Token: m.Body, Time: at}); err != nil {
+			return &Failure{verdict: later, Text: "a reply can't be stored: " + c.clean(err.Error())}
+		}
+		r.next += m.SID + " "
+	}
+	r.Works()
+	return nil
+}
