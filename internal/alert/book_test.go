@@ -36,6 +36,11 @@ func TestExpiry(t *testing.T) {
 			w.send(w.nodes[0], r)
 			w.nodes[2].cut = false
 		},
+		"the file says never": func(w *world) {
+			w.files["prom"] = events.Inbound{Forever: true}
+			w.pass(20*time.Minute, step)
+			w.files["prom"] = events.Inbound{Expire: events.Millis(30 * time.Minute)}
+		},
 		"all nodes are down":   func(w *world) { w.now = w.now.Add(time.Hour); w.restart() },
 		"all nodes are frozen": func(w *world) { w.now = w.now.Add(time.Hour) },
 		"no majority":          func(w *world) { w.lost = true; w.pass(20*time.Minute, step); w.lost = false },
@@ -53,7 +58,7 @@ func TestExpiry(t *testing.T) {
 			w.want(r, "opened")
 			w.pass(2*time.Minute, step)
 			w.want(r, "opened removed")
-			w.wantReason("expired: prom has not repeated it for 10 min")
+			w.wantReason("expired: prom has not repeated it for ")
 			w.accept(r)
 			w.want(r, "opened removed opened")
 			w.want(manual, "opened")

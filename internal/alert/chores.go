@@ -82,14 +82,16 @@ func (b *Book) chore(e *entry, majority bool, now time.Time) *Mark {
 	m := Mark{Node: b.node, At: moment.Later(now.UTC().Truncate(Tick), moment.Later(e.view.Latest, e.lastEvent()).Add(Tick))}
 	// A sender may have failed to repeat it while the cluster, or the node that it sends to, was away.
 	heard := moment.Later(last.At, moment.Later(b.awake, b.peers[last.Node].changed))
+	file := b.files[from.name] // If it was given more time since, that counts.
+	after := max(last.Expire, file.Expire.Duration())
 	switch s := e.slot(last.Check, last.Warning); {
 	case !majority:
 		return nil
 	case !from.missing.IsZero() && now.Sub(from.missing) >= RemovedAfter:
 		m.Action, m.Reason = Close, "its file inbound.d/"+from.name+" was removed"
-	case last.Expire > 0 && now.Sub(heard) >= last.Expire:
+	case last.Expire > 0 && !file.Forever && now.Sub(heard) >= after:
 		m.Action, m.Said = expire, last.At
-		m.Reason = fmt.Sprintf("expired: %s has not repeated it for %s", e.view.Sender, events.Span(last.Expire))
+		m.Reason = fmt.Sprintf("expired: %s has not repeated it for %s", e.view.Sender, events.Span(after))
 	case e.state.on() && s.foreign && s.at.After(last.At) && now.Sub(s.at) >= foreignPause:
 		last.At = m.At
 		m = last

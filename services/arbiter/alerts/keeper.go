@@ -60,7 +60,7 @@ type Keeper struct {
 
 	mu      sync.Mutex // guards what follows
 	book    *alert.Book
-	waiters []request // until the bus has their reports
+	waiters map[string][]request // by the id of an alert whose report the bus doesn't have yet
 }
 
 // New returns a Keeper.
@@ -71,7 +71,7 @@ func New(o Options) *Keeper {
 	one := func() chan struct{} { return make(chan struct{}, 1) }
 	return &Keeper{
 		o: o, records: store.NewAlerts(o.Bus), metrics: newMetrics(o.Metrics), book: alert.NewBook(o.Node, o.Limits), peers: map[string]bool{},
-		requests: make(chan request, mostRequests), wake: one(), known: one(), reread: one(), trim: one(), prune: one(),
+		waiters: map[string][]request{}, requests: make(chan request, mostRequests), wake: one(), known: one(), reread: one(), trim: one(), prune: one(),
 	}
 }
 

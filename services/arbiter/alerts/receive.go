@@ -97,27 +97,33 @@ func (k *Keeper) take(all []request, noJournal bool) (lines []alert.Record) {
 				r.Reports = slices.DeleteFunc(r.Reports, func(one alert.Report) bool { return !r.receipt.Behind[one.ID()].IsZero() })
 			}
 			lines = append(lines, k.book.Take(r.Reports, hurry, now)...)
-			k.waiters = append(k.waiters, *r)
+			k.answerStored(*r)
 		}
-		k.answerStored()
 	})
 	return lines
 }
 
-// answerStored answers the requests whose reports the bus has, and drops those whose intakes have given up. The caller holds the lock.
-func (k *Keeper) answerStored() {
-	waiting := k.waiters[:0]
-	for _, r := range k.waiters {
-		for len(r.Reports) > 0 && k.book.IsStored(&r.Reports[0]) {
-			r.Reports = r.Reports[1:]
-		}
-		if len(r.Reports) == 0 {
-			r.receipt.Enough = true
-			r.answer(r.receipt)
-		} else if time.Since(r.at) < store.AlertWait {
-			waiting = append(waiting, r)
+// answerStored answers a request if the bus has its reports. Otherwise the request waits for the first one that the bus lacks. The caller
+// holds the lock.
+func (k *Keeper) answerStored(r request) {
+	for ; len(r.Reports) > 0; r.Reports = r.Reports[1:] {
+		if first := &r.Reports[0]; !k.book.IsStored(first) {
+			id := first.ID()
+			k.waiters[id] = append(k.waiters[id], r)
+			return
 		}
 	}
-	clear(k.waiters[len(waiting):])
-	k.waiters = waiting
+	r.receipt.Enough = true
+	r.answer(r.receipt)
+}
+
+// stored goes on with the requests that wait for an alert, unless their intakes have given up. The caller holds the lock.
+func (k *Keeper) stored(id string) {
+	waiting := k.waiters[id]
+	delete(k.waiters, id)
+	for _, r := range waiting {
+		if time.Since(r.at) < store.AlertWait {
+			k.answerStored(r)
+		}
+	}
 }

@@ -3,6 +3,8 @@ package alerts
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -45,7 +47,9 @@ func (k *Keeper) tick(ctx context.Context) {
 			k.locked(func(now time.Time) {
 				k.meetPeers(now)
 				uncommitted, s = k.book.Tick(k.majority.Load(), now), k.book.Summary(now)
-				k.answerStored()
+				for _, id := range slices.Collect(maps.Keys(k.waiters)) {
+					k.stored(id)
+				}
 			})
 			for i := range uncommitted {
 				_ = k.o.Bus.Publish(&uncommitted[i]) // It is repeated.

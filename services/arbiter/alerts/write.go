@@ -30,11 +30,7 @@ func (k *Keeper) work(ctx context.Context) {
 	for await(ctx, free) {
 		var job alert.Job
 		for due := false; !due; {
-			k.locked(func(now time.Time) {
-				if job, due = k.book.Next(now); !due {
-					k.answerStored()
-				}
-			})
+			k.locked(func(now time.Time) { job, due = k.book.Next(now) })
 			if !due && !await(ctx, k.wake) {
 				return
 			}
@@ -49,13 +45,13 @@ func (k *Keeper) do(ctx context.Context, job alert.Job) {
 	defer stop()
 	seq, err := k.write(ctx, job)
 	if err == nil {
-		k.change(func(now time.Time) { k.book.Done(job, seq, now) })
+		k.change(func(now time.Time) { k.book.Done(job, seq, now); k.stored(job.ID) })
 		return
 	}
 	if errors.Is(err, bus.ErrConflict) {
 		var first alert.Job
 		if first, err = k.newest(ctx, job); err == nil {
-			k.change(func(now time.Time) { k.book.Lost(first, now) })
+			k.change(func(now time.Time) { k.book.Lost(first, now); k.stored(job.ID) })
 			return
 		}
 	}
