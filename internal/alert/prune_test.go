@@ -13,18 +13,18 @@ func TestExcess(t *testing.T) {
 	t.Parallel()
 	var h alert.History
 	now, names := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), []string{}
-	message := func(stream, name string, age time.Duration) alert.Message {
+	message := func(stream, name string, hours int) alert.Message {
 		names = append(names, name)
-		return alert.Message{Stream: stream, Seq: uint64(len(names) - 1), Size: 1, Stored: now.Add(-age * time.Hour)}
+		return alert.Message{Stream: stream, Seq: uint64(len(names) - 1), Size: 1, Stored: now.Add(-time.Duration(hours) * time.Hour)}
 	}
-	event := func(sender, id string, age time.Duration, all ...events.Event) {
+	event := func(sender, id string, hours int, all ...events.Event) {
 		for _, e := range all {
-			h.Event(&events.Outage{Outage: id, Event: e, ReportedBy: sender, Alert: &events.Alert{}}, message("O", id+" "+string(e), age))
+			h.Event(&events.Outage{Outage: id, Event: e, ReportedBy: sender, Alert: &events.Alert{}}, message("O", id+" "+string(e), hours))
 		}
 	}
 	event("quiet", "q", 99, events.Opened, events.Closed)
 	event("loud", "open", 98, events.Opened)
-	for i, age := range []time.Duration{9, 8, 0, 0} {
+	for i, age := range []int{9, 8, 0, 0} {
 		event("loud", fmt.Sprint("l", i), age, events.Opened, events.Closed)
 	}
 	h.Delivery(&events.Delivery{Outage: "l0", Recipient: "ann"}, message("D", "l0 to ann", 9))

@@ -158,7 +158,7 @@ func simulate(t *testing.T, seed uint64) {
 		if w.faulty {
 			w.disturb()
 		}
-		w.pass([]time.Duration{0, 0, 1, 2, 5, 40}[w.rand.IntN(6)]*time.Second, time.Second)
+		w.pass(time.Duration([]int{0, 0, 1, 2, 5, 40}[w.rand.IntN(6)])*time.Second, time.Second)
 	}
 	w.faulty, w.lost = false, false
 	for _, n := range w.nodes {

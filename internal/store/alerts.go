@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
-
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
@@ -16,7 +15,7 @@ import (
 
 const (
 	alertRecord  events.RecordKind = "alert"        // an alert.Record
-	alertJournal                   = "alerts.jsonl" // in the data folder
+	alertJournal string            = "alerts.jsonl" // in the data folder
 )
 
 // AlertJournal has the records of alerts that the bus may not have yet.

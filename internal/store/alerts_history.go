@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
