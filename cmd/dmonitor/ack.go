@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // outagesArg selects open outages: that of one check, or those of a host, or those that match a pattern.
@@ -53,24 +55,36 @@ func (o *outagesArg) down(ctx context.Context, b *bus.Bus) ([]view.Outage, error
 type ackCmd struct {
 	Outages outagesArg `arg:"" name:"host[/test]" help:"The check that is down, such as www.example.com/ssh, or a host for all its outages. Both may have the wildcards * and ?, in quotes: 'www.*/http'."`
 	Because string     `placeholder:"TEXT" help:"A comment for the others, such as what you are doing about it."`
+	For     string     `placeholder:"TIME" help:"End the acknowledgement after this time, such as 30m or 1h, and send a reminder then."`
 }
 
 // Help is shown under the command's flags.
 func (ackCmd) Help() string {
 	return "Everybody sees who acknowledged the outage. There are no more reminders; the notification that it has recovered is sent as usual.\n" +
-		"With a host or a pattern, outages that somebody has acknowledged before stay as they are. To undo it: dmonitor unack"
+		"With a host or a pattern, outages that somebody has acknowledged before stay as they are, unless that was with --for.\nTo undo it: dmonitor unack"
 }
 
 // Run acknowledges outages.
 func (c ackCmd) Run(a *app) error {
+	order, err := c.order()
+	if err != nil {
+		return err
+	}
 	b, _, err := a.connect()
 	if err != nil {
 		return err
 	}
 	defer closeBus(b)
+	if order.Kind == events.OrderRemind {
+		if err := feature.MayRemind(a.ctx, b); errors.Is(err, feature.ErrOlder) {
+			return hintError{err, "finish the upgrade, or leave out --for; if a node is gone for good: dmonitor nodes forget NAME"}
+		} else if err != nil {
+			return err
+		}
+	}
 	if c.Outages.one() {
 		check := view.Spelled(a.ctx, b, c.Outages.check)
-		err := a.acknowledge(b, events.OrderAcknowledge, check, c.Because)
+		err := a.acknowledge(b, order, check)
 		if errors.Is(err, bus.ErrNotFound) {
 			return hintError{fmt.Errorf("%s is not down", check), cmp.Or(whatIsDown(a.ctx, b), "no other check is down either")}
 		}
@@ -81,13 +95,24 @@ func (c ackCmd) Run(a *app) error {
 		return err
 	}
 	for _, o := range down {
-		if r := o.Acknowledged; r != nil {
+		if r := o.Acknowledged; view.ForGood(r) {
 			fmt.Fprintf(a.stdout, "%s was acknowledged before, by %s%s\n", o.Check, r.By, reason(r.Reason))
-		} else if err := a.acknowledgeIfDown(b, events.OrderAcknowledge, o.Check, c.Because); err != nil {
+		} else if err := a.acknowledgeIfDown(b, order, o.Check); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// order returns the order, without its check.
+func (c ackCmd) order() (o events.Order, err error) {
+	if o.Kind = events.OrderAcknowledge; c.For != "" {
+		if o, err = view.RemindOrder(c.For); err != nil {
+			return o, fmt.Errorf("%w: --%w", proc.ErrUsage, err)
+		}
+	}
+	o.Because = c.Because
+	return o, nil
 }
 
 type unackCmd struct {
@@ -107,9 +132,10 @@ func (c unackCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
+	order := events.Order{Kind: events.OrderUnacknowledge, Because: c.Because}
 	if c.Outages.one() {
 		check := view.Spelled(a.ctx, b, c.Outages.check)
-		err := a.acknowledge(b, events.OrderUnacknowledge, check, c.Because)
+		err := a.acknowledge(b, order, check)
 		if errors.Is(err, bus.ErrNotFound) {
 			return notAcknowledged(check.String())
 		}
@@ -123,7 +149,7 @@ func (c unackCmd) Run(a *app) error {
 		return notAcknowledged(c.Outages.pattern)
 	}
 	for _, o := range down {
-		if err := a.acknowledgeIfDown(b, events.OrderUnacknowledge, o.Check, c.Because); err != nil {
+		if err := a.acknowledgeIfDown(b, order, o.Check); err != nil {
 			return err
 		}
 	}
@@ -135,21 +161,24 @@ func notAcknowledged(what string) error {
 }
 
 // acknowledge acknowledges the outage of one check, or undoes that, and prints it.
-func (a *app) acknowledge(b *bus.Bus, k events.OrderKind, c events.Check, because string) error {
-	if _, err := a.do(b, events.Order{Kind: k, Check: &c, Because: because}, nil); err != nil {
+func (a *app) acknowledge(b *bus.Bus, o events.Order, c events.Check) error {
+	o.Check = &c
+	switch done, err := a.do(b, o, nil); {
+	case err != nil:
 		return err
-	}
-	if k == events.OrderUnacknowledge {
+	case o.Kind == events.OrderUnacknowledge:
 		fmt.Fprintf(a.stdout, "%s is no longer acknowledged. Reminders start again.\n", c)
-	} else {
+	case o.Kind == events.OrderRemind && done.Remark != nil:
+		fmt.Fprintf(a.stdout, "Acknowledged %s until %s. If it is still down then, people are reminded.\n", c, moment(done.Remark.Ends))
+	default:
 		fmt.Fprintf(a.stdout, "Acknowledged %s. No more reminders for this outage.\n", c)
 	}
 	return nil
 }
 
 // acknowledgeIfDown does the same for one of several outages. It is no error if that outage has ended in the meantime.
-func (a *app) acknowledgeIfDown(b *bus.Bus, k events.OrderKind, c events.Check, because string) error {
-	err := a.acknowledge(b, k, c, because)
+func (a *app) acknowledgeIfDown(b *bus.Bus, o events.Order, c events.Check) error {
+	err := a.acknowledge(b, o, c)
 	if errors.Is(err, bus.ErrNotFound) {
 		fmt.Fprintf(a.stdout, "%s has just recovered.\n", c)
 		return nil

@@ -14,7 +14,11 @@ func (s *status) printAcknowledged(w io.Writer, o events.Outage) {
 		if r.Outage != o.Outage {
 			continue
 		}
-		fmt.Fprintf(w, "         acknowledged by %s, %s%s\n", r.By, moment(r.Time), reason(r.Reason))
+		when := moment(r.Time)
+		if !r.Ends.IsZero() {
+			when += ", until " + moment(r.Ends)
+		}
+		fmt.Fprintf(w, "         acknowledged by %s, %s%s\n", r.By, when, reason(r.Reason))
 	}
 }
 

@@ -41,7 +41,17 @@ func (a Audit) acknowledgements(ctx context.Context, since time.Time, keep func(
 	pass := func(kind events.RemarkKind, action string) error {
 		return a.raw.Entries(ctx, events.StreamRemarks, events.SubjectRemarks+string(kind)+".>", 0, since, func(m bus.Entry) {
 			if r, err := events.Decode[events.Remark](m.Subject, m.Data); err == nil {
-				keep(AuditEntry{ID: r.ID, Time: r.Time, Kind: AuditAck, By: r.By, Action: action, Target: r.Check.String(), Detail: r.Reason})
+				e := AuditEntry{ID: r.ID, Time: r.Time, Kind: AuditAck, By: r.By, Action: action, Target: r.Check.String(), Detail: r.Reason}
+				switch {
+				case r.Ends.IsZero():
+				case kind == events.Unacknowledged:
+					e.By, e.Action = "dmonitor", "ended the acknowledgement of"
+				default:
+					if e.Detail = "for " + confdir.Duration(r.Ends.Sub(r.Time).Round(time.Second)); r.Reason != "" {
+						e.Detail += fmt.Sprintf(" (%s)", r.Reason)
+					}
+				}
+				keep(e)
 			}
 		})
 	}

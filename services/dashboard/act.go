@@ -28,8 +28,14 @@ func (t triedData) Title() string { return "tried " + t.Check.String() }
 // do carries out an operator's order. The form has the fields of events.Order.
 func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person) {
 	ofHost := map[events.OrderKind]func(http.ResponseWriter, *http.Request, string, string){
-		events.OrderAcknowledge: d.acknowledgeHost, events.OrderUnacknowledge: d.unacknowledgeHost,
+		events.OrderAcknowledge: d.acknowledgeHost, events.OrderRemind: d.acknowledgeHost, events.OrderUnacknowledge: d.unacknowledgeHost,
 	}[events.OrderKind(r.PathValue("order"))]
+	if events.OrderKind(r.PathValue("order")) == events.OrderRemind {
+		if code, why := d.mayRemind(r); why != "" {
+			d.fail(w, r, code, why)
+			return
+		}
+	}
 	if host := r.PostFormValue("host"); host != "" && ofHost != nil {
 		if !d.refused(w, r, d.person(r).MaySilence(host, "")) {
 			ofHost(w, r, who.Name, host)
@@ -112,30 +118,40 @@ func (d *Dashboard) goBack(w http.ResponseWriter, r *http.Request, name, done st
 	redirect(w, r, local(r.PostFormValue("back")))
 }
 
-// acknowledgeHost acknowledges all outages of a host that nobody has acknowledged yet.
+// acknowledgeHost acknowledges all outages of a host that nobody has acknowledged yet. If there are none, it replaces the
+// acknowledgements that end by themselves.
 func (d *Dashboard) acknowledgeHost(w http.ResponseWriter, r *http.Request, name, host string) {
+	o, err := formOrder(r, name)
+	if err != nil {
+		d.fail(w, r, http.StatusBadRequest, "This order is not valid: "+err.Error())
+		return
+	}
 	var checks []events.Check
-	if !d.watch.withBoard(r.Context(), func(b *board.Board) { checks = b.Unacknowledged(host) }) {
+	if !d.watch.withBoard(r.Context(), func(b *board.Board) {
+		if checks = b.Unacknowledged(host); len(checks) == 0 {
+			checks = b.Postponed(host)
+		}
+	}) {
 		d.fail(w, r, http.StatusServiceUnavailable, "The page is still reading what is DOWN, so nothing was acknowledged. Try again in a moment.")
 		return
 	}
-	done := 0
+	var by []*events.Remark
 	for _, c := range checks {
-		o := events.Order{By: name, Kind: events.OrderAcknowledge, Check: &c, Because: events.CleanText(r.PostFormValue("because"), events.MaxBecause)}
-		_, err := d.bus.Do(detached(r), o, nil)
+		o.Check = &c
+		done, err := d.bus.Do(detached(r), o, nil)
 		if err != nil && !errors.Is(err, bus.ErrNotFound) {
 			d.failWith(w, r, err)
 			return
 		}
 		if err == nil { // otherwise it has recovered in the meantime
-			done++
+			by = append(by, done.Remark)
 		}
 	}
-	if done == 0 {
+	if len(by) == 0 {
 		d.fail(w, r, http.StatusNotFound, "Nothing is DOWN there that nobody has acknowledged.")
 		return
 	}
-	d.goBack(w, r, name, fmt.Sprintf("Acknowledged %s of %s. No more reminders for %s.", events.Count(done, "outage"), host, itThem(done)))
+	d.goBack(w, r, name, fmt.Sprintf("Acknowledged %s of %s. %s", events.Count(len(by), "outage"), host, aboutReminders(by[0], itThem(len(by)))))
 }
 
 // unacknowledgeHost undoes the acknowledgements of all open outages of a host.
@@ -173,8 +189,8 @@ func itThem(n int) string {
 // report describes what was done.
 func report(o events.Order, done bus.Done) string {
 	switch {
-	case o.Kind == events.OrderAcknowledge:
-		return "Acknowledged " + o.Check.String() + ". No more reminders for this outage."
+	case o.Kind == events.OrderAcknowledge, o.Kind == events.OrderRemind:
+		return "Acknowledged " + o.Check.String() + ". " + aboutReminders(done.Remark, "this outage")
 	case o.Kind == events.OrderUnacknowledge:
 		return o.Check.String() + " is no longer acknowledged. Reminders start again."
 	case done.Silence != nil && o.Kind == events.OrderLift:
@@ -188,9 +204,21 @@ func report(o events.Order, done bus.Done) string {
 	}
 }
 
+// formOrder returns the order in a form, without what it is about.
+func formOrder(r *http.Request, name string) (o events.Order, err error) {
+	if o.Kind = events.OrderKind(r.PathValue("order")); o.Kind == events.OrderRemind {
+		o, err = views.RemindOrder(r.PostFormValue("for"))
+	}
+	o.By, o.Because = name, events.CleanText(r.PostFormValue("because"), events.MaxBecause)
+	return o, err
+}
+
 // order returns the order in a form.
 func (d *Dashboard) order(r *http.Request, name string) (events.Order, error) {
-	o := events.Order{By: name, Kind: events.OrderKind(r.PathValue("order")), Because: events.CleanText(r.PostFormValue("because"), events.MaxBecause)}
+	o, err := formOrder(r, name)
+	if err != nil {
+		return o, err
+	}
 	switch o.Kind {
 	case events.OrderSilence:
 		silence, err := views.SilenceOrder(r.PostFormValue("pattern"), r.PostFormValue("for"), r.PostFormValue("from"), o.Because, now())

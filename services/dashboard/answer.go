@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -20,6 +21,9 @@ import (
 // answerPath begins the addresses in notifications. Package letter writes them.
 const answerPath = "/ack/"
 
+// remindPath follows the token, to acknowledge for an hour.
+const remindPath = "/remind"
+
 const cantStore = "Nothing can be stored right now, because too few nodes are up or reachable. Try again later."
 
 // isAnswer reports whether a request is for such an address.
@@ -28,13 +32,15 @@ func isAnswer(r *http.Request) bool { return strings.HasPrefix(path.Clean("/"+r.
 // answerData is the data of the page that such an address shows.
 type answerData struct {
 	Problem string // why nothing can be acknowledged; empty: Outage is known
+	Token   string
 	Outage  events.Outage
 	As      string         // the recipient
 	By      *events.Remark // how it is acknowledged
 
 	Several    bool           // the address is for a bundle
 	Bundle     []bus.Answered // its outages, instead of Outage and By
-	Open, Left int            // how many of them are open, and how many of those nobody has acknowledged
+	Open, Left int            // how many of them are open, and how many of those nobody has acknowledged for good
+	Ends       time.Time      // when the first acknowledgement of an open one ends; zero: none does
 }
 
 // Title returns the page's first line.
@@ -76,9 +82,15 @@ func (a answerData) Output() string {
 // UTC formats a time for readers without a script, whose zone nobody knows.
 func (answerData) UTC(t time.Time) string { return t.UTC().Format("2 Jan 15:04 UTC") }
 
+// In returns the time until a moment, in whole minutes.
+func (answerData) In(t time.Time) string {
+	return events.Span(max(t.Sub(now()).Round(time.Minute), time.Minute))
+}
+
 // answer shows an outage to somebody who was notified of it and, after a POST, acknowledges it.
 func (d *Dashboard) answer(w http.ResponseWriter, r *http.Request) {
 	code, data := d.answered(r)
+	data.Token = r.PathValue("token")
 	d.show(w, code, frame{View: "answer", Title: data.Title(), Now: now(), Root: root(r), Data: data})
 }
 
@@ -96,12 +108,19 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 	case err != nil:
 		return fail(http.StatusForbidden, "This link is not valid: it is incomplete, or was made for somebody who is no longer notified, or with another cluster key.")
 	}
+	given := bus.Answer{Outage: a.Outage, By: a.Recipient, Time: now()}
+	if r.Method == http.MethodPost && strings.HasSuffix(r.Pattern, remindPath) {
+		if code, why := d.mayRemind(r); why != "" {
+			return fail(code, why)
+		}
+		given.For = time.Hour
+	}
 	if a.Bundle {
-		return d.answeredBundle(r, a)
+		return d.answeredBundle(r, given)
 	}
 	var is bus.Answered
 	if r.Method == http.MethodPost {
-		is, err = d.bus.Answer(detached(r), bus.Answer{Outage: a.Outage, By: a.Recipient, Time: now()})
+		is, err = d.bus.Answer(detached(r), given)
 	} else {
 		is, err = d.bus.FindOutage(r.Context(), a.Outage)
 	}
@@ -123,11 +142,11 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 }
 
 // answeredBundle is answered for the valid token of a bundle.
-func (d *Dashboard) answeredBundle(r *http.Request, a key.Answer) (code int, data answerData) {
+func (d *Dashboard) answeredBundle(r *http.Request, a bus.Answer) (code int, data answerData) {
 	var all []bus.Answered
 	var err error
 	if r.Method == http.MethodPost {
-		all, err = d.bus.Bundles().Answer(detached(r), bus.Answer{Outage: a.Outage, By: a.Recipient, Time: now()})
+		all, err = d.bus.Bundles().Answer(detached(r), a)
 	} else {
 		all, err = d.bus.Bundles().Find(r.Context(), a.Outage)
 	}
@@ -135,17 +154,22 @@ func (d *Dashboard) answeredBundle(r *http.Request, a key.Answer) (code int, dat
 	case errors.Is(err, bus.ErrNotFound):
 		return http.StatusGone, answerData{Problem: "The nodes no longer know which outages this link is for. If they last, the next reminder has a new one."}
 	case err != nil:
-		d.log.Warn().Err(err).Msgf("%s can't acknowledge outages now", a.Recipient)
+		d.log.Warn().Err(err).Msgf("%s can't acknowledge outages now", a.By)
 		return http.StatusServiceUnavailable, answerData{Problem: cantStore}
 	}
 	open, acknowledged := bus.CountAnswered(all)
-	data = answerData{As: a.Recipient, Several: true, Bundle: all, Open: open, Left: open - acknowledged}
+	data = answerData{As: a.By, Several: true, Bundle: all, Open: open, Left: open - acknowledged}
+	for _, is := range all {
+		if is.Event == events.Opened && is.By != nil && !is.By.Ends.IsZero() {
+			data.Left, data.Ends = data.Left+1, moment.Sooner(data.Ends, is.By.Ends)
+		}
+	}
 	if r.Method != http.MethodPost {
 		return http.StatusOK, data
 	}
 	if open == 0 {
 		return http.StatusGone, data
 	}
-	d.log.Info().Msgf("%s acknowledged %s, through the link in a notification", a.Recipient, events.Count(acknowledged, "outage"))
+	d.log.Info().Msgf("%s acknowledged %s, through the link in a notification", a.By, events.Count(acknowledged, "outage"))
 	return http.StatusOK, data
 }

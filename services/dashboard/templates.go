@@ -80,6 +80,7 @@ var functions = template.FuncMap{
 	"operate": func(check string, f frame) any { return operate{f, check} },
 	"keys":    ballotKey,
 	"silence": func(pattern, back string) any { return silence{pattern, back} },
+	"remind":  func(pattern string, ofHost bool, back string) remindForm { return remindForm{pattern, ofHost, back} },
 	"window":  window,
 	"percent": percent,
 	"slot":    slotText,

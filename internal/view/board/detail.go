@@ -158,7 +158,7 @@ func (s Span) Story(closing *events.Outage) []Step {
 		out = append(out, Step{closing.Time, string(closing.Event), closing.Reason, closing.By})
 	}
 	for _, r := range s.Remarks {
-		out = append(out, Step{r.Time, string(r.Kind), r.Reason, r.By})
+		out = append(out, stepOf(r))
 	}
 	var ends []Step // Of one message about both, the end is recorded before the beginning.
 	for _, t := range s.Notifications {

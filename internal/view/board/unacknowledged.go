@@ -2,6 +2,7 @@ package board
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -49,4 +50,37 @@ func countTogether(open []Span) {
 			open[first[host]].Together = n
 		}
 	}
+}
+
+// Postponed lists the checks of a host that are DOWN and whose acknowledgement ends by itself, sorted.
+func (b *Board) Postponed(host string) (out []events.Check) {
+	for _, s := range b.spans {
+		if events.SameHost(s.Host, host) && s.Postponed() {
+			out = append(out, s.Check)
+		}
+	}
+	slices.SortFunc(out, events.Check.Compare)
+	return out
+}
+
+// Postponed reports whether the outage is open, and its acknowledgement ends by itself.
+func (s Span) Postponed() bool {
+	by := s.Acknowledged()
+	return by != nil && !by.Ends.IsZero() && !s.Opened.IsZero() && s.Closed.IsZero()
+}
+
+// AnyPostponed reports whether one of the host's outages is Postponed.
+func (c Card) AnyPostponed() bool { return slices.ContainsFunc(c.Down, Span.Postponed) }
+
+// stepOf returns a remark as a step in the story of its outage.
+func stepOf(r events.Remark) Step {
+	s := Step{r.Time, string(r.Kind), r.Reason, r.By}
+	switch {
+	case r.Ends.IsZero():
+	case r.Kind == events.Unacknowledged:
+		s.Text, s.By = "the acknowledgement ended: "+r.Reason, ""
+	default:
+		s.Text = strings.TrimSuffix("for "+events.Span(r.Ends.Sub(r.Time))+": "+r.Reason, ": ")
+	}
+	return s
 }

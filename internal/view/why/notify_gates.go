@@ -133,10 +133,15 @@ func (m *incident) acknowledgement(remarks []events.Remark) string {
 	if m.removed() { // The removal acknowledges it, for mailers of older versions.
 		return ""
 	}
-	if r := events.AcknowledgedBy(m.outage(), remarks); r != nil {
+	if r := events.AcknowledgedBy(m.outage(), remarks); r != nil && !r.Ends.IsZero() && m.closed == nil {
+		return fmt.Sprintf("; no reminders since %s, when %s acknowledged it until %s%s", m.clock(r.Time), r.By, m.until(r.Ends), aside(r.Reason))
+	} else if r != nil {
 		return fmt.Sprintf("; no reminders since %s, when %s acknowledged it%s", m.clock(r.Time), r.By, aside(r.Reason))
 	}
 	for _, r := range slices.Backward(remarks) {
+		if r.Kind == events.Unacknowledged && !r.Ends.IsZero() {
+			return fmt.Sprintf("; the acknowledgement ended at %s%s", m.clock(r.Time), aside(r.Reason))
+		}
 		if r.Kind == events.Unacknowledged {
 			return fmt.Sprintf("; reminders again since %s, when %s undid the acknowledgement%s", m.clock(r.Time), r.By, aside(r.Reason))
 		}

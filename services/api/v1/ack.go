@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -30,6 +31,26 @@ func (s *Server) ackRoutes() []route {
 type ackRequest struct {
 	Pattern string `json:"pattern"`
 	Because string `json:"because"`
+	For     string `json:"for"` // the acknowledgement ends after this time
+}
+
+// order returns the order of a request to the route of a kind, without its check.
+func (r ackRequest) order(kind events.OrderKind) (o events.Order, err error) {
+	if err := events.ValidatePattern(r.Pattern); err != nil {
+		return o, err
+	}
+	switch o.Kind = kind; {
+	case r.For != "" && kind == events.OrderUnacknowledge:
+		return o, errors.New("for: only an acknowledgement can have it")
+	case r.For != "":
+		if o, err = view.RemindOrder(r.For); err != nil {
+			return o, err
+		}
+	}
+	if o.Because = events.CleanText(r.Because, 2*events.MaxBecause); len(o.Because) > events.MaxBecause {
+		return o, fmt.Errorf("because: write at most %d bytes", events.MaxBecause)
+	}
+	return o, nil
 }
 
 // ackReply lists the checks that are down and match.
@@ -43,17 +64,22 @@ func (s *Server) acknowledge(ctx context.Context, c *call, kind events.OrderKind
 	if err != nil {
 		return reply{}, err
 	}
-	if err := events.ValidatePattern(r.Pattern); err != nil {
+	order, err := r.order(kind)
+	if err != nil {
 		return reply{}, c.invalid(err)
-	}
-	if r.Because = events.CleanText(r.Because, 2*events.MaxBecause); len(r.Because) > events.MaxBecause {
-		return reply{}, c.invalid(fmt.Errorf("because: write at most %d bytes", events.MaxBecause))
 	}
 	if err := c.who.MaySilence(r.Pattern, ""); err != nil {
 		return reply{}, err
 	}
 	if err := s.o.Bus.Majority(ctx); err != nil { // Otherwise "nothing is down" might be old news.
 		return reply{}, err
+	}
+	if order.Kind == events.OrderRemind {
+		if err := feature.MayRemind(ctx, s.o.Bus); errors.Is(err, feature.ErrOlder) {
+			return reply{}, fail(http.StatusConflict, "%v", err)
+		} else if err != nil {
+			return reply{}, err
+		}
 	}
 	down, err := view.Outages(ctx, s.o.Bus, view.OutageFilter{Pattern: r.Pattern, State: view.OutageOpen})
 	if err != nil {
@@ -62,11 +88,12 @@ func (s *Server) acknowledge(ctx context.Context, c *call, kind events.OrderKind
 	slices.SortFunc(down, func(a, b view.Outage) int { return a.Compare(b.Check) })
 	done := ackReply{Changed: []events.Check{}, Unchanged: []events.Check{}}
 	for _, o := range down {
-		if (o.Acknowledged != nil) == (kind == events.OrderAcknowledge) {
+		if undo := kind == events.OrderUnacknowledge; undo && o.Acknowledged == nil || !undo && view.ForGood(o.Acknowledged) {
 			done.Unchanged = append(done.Unchanged, o.Check)
 			continue
 		}
-		switch _, err := s.do(ctx, c, events.Order{Kind: kind, Check: &o.Check, Because: r.Because}); {
+		order.Check = &o.Check
+		switch _, err := s.do(ctx, c, order); {
 		case err == nil:
 			done.Changed = append(done.Changed, o.Check)
 		case !errors.Is(err, bus.ErrNotFound): // Otherwise it has just recovered.

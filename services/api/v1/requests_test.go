@@ -66,6 +66,8 @@ func TestMistakes(t *testing.T) {
 		{"POST /silences", strings.Repeat(" ", defaultBody+1), 413, "too large"},
 		{"DELETE /silences/nothing", "", 404, "no silence"},
 		{"POST /ack", `{"pattern":"db1"}`, 404, "nothing is DOWN"},
+		{"POST /ack", `{"pattern":"db1","for":"soon"}`, 422, "from 1m to 90d"},
+		{"POST /unack", `{"pattern":"db1","for":"1h"}`, 422, "only an acknowledgement"},
 		{"POST /ack", `{}`, 422, "want HOST/TEST"},
 	} {
 		s.expect("operator", c.request, c.body, c.code, c.want)
@@ -124,6 +126,8 @@ func TestLists(t *testing.T) {
 	s := newStage(t)
 	s.open("db1/ssh", time.Now().AddDate(0, 0, -30))
 	s.open("web2/ping", time.Now())
+	s.expect("operator", "POST /ack", `{"pattern":"db1","for":"1h"}`, 200, `{"changed":[{"host":"db1","test":"ssh"}],"unchanged":[]}`)
+	s.expect("viewer", "GET /status", "", 200, `"ends":"2`)
 	s.expect("operator", "POST /ack", `{"pattern":"db1","because":"<on it>"}`, 200, `{"changed":[{"host":"db1","test":"ssh"}],"unchanged":[]}`)
 	s.expect("editor", "POST /ack", `{"pattern":"db1"}`, 200, `{"changed":[],"unchanged":[{"host":"db1","test":"ssh"}]}`)
 	var all sync.WaitGroup

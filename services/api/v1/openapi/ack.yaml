@@ -45,6 +45,7 @@ schemas:
     properties:
       pattern: {type: string, description: "HOST, HOST/TEST or @GROUP, perhaps with the wildcards * and ?."}
       because: {type: string, maxLength: 1024}
+      for: {type: string, description: "Only for /ack: the acknowledgement ends after this time, from 1m to 90d, and people are reminded then."}
   AckResult:
     type: object
     required: [changed, unchanged]
