@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -17,6 +18,7 @@ type reportCmd struct {
 	Month        string   `placeholder:"2026-11" help:"The month, in UTC. The default is the last one that is over."`
 	Format       string   `enum:"text,html,csv" default:"text" help:"text, html or csv (default: ${default})."`
 	ForCustomers bool     `help:"Leave out the names of nodes and the output of plugins."`
+	OnCall       bool     `name:"oncall" help:"Report on people instead: their hours on call, outages by day and by night, and the time until the acknowledgement."`
 	JSON         bool     `name:"json" help:"Print as JSON."`
 }
 
@@ -43,6 +45,9 @@ func (c reportCmd) Run(a *app) error {
 	defer closeBus(b)
 	ctx, cancel := context.WithTimeout(a.ctx, reportTimeout)
 	defer cancel()
+	if c.OnCall {
+		return c.onCall(ctx, a, b, now)
+	}
 	contributions, err := b.Contributions(ctx)
 	if err != nil {
 		return logGone(err)
@@ -88,6 +93,8 @@ func (c *reportCmd) complete(now time.Time) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("--month: %w", err)
+	case c.OnCall && (len(c.Patterns) > 0 || c.ForCustomers || c.Format == "html"):
+		return errors.New("--oncall is about people: it takes no pattern, no --for-customers, and only the formats text and csv")
 	case from.After(now):
 		return fmt.Errorf("--month: %s is in the future", c.Month)
 	}

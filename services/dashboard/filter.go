@@ -8,6 +8,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/shifts"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -17,6 +18,7 @@ type slowReads struct {
 	hours   slow[views.Unstored]
 	outages slow[[]views.Outage]
 	months  slow[*month]
+	served  slow[*shifts.Report]
 	audit   slow[[]store.AuditEntry]
 }
 

@@ -55,8 +55,9 @@ func TestRemindMe(t *testing.T) {
 	s.post("/do/remind", url.Values{"host": {"b"}, "for": {"1h"}}, ann)
 	want("on the page", time.Hour, down[:3]...)
 	for _, c := range all[:3] {
-		s.until("/check/"+c.String(), "acknowledged by ann until", "acknowledged by ann: for 1 h")
+		s.until("/check/"+c.String(), "acknowledged by ann: for 1 h")
 	}
+	s.until("/outage/"+down[0].Outage, "acknowledged by ann until")
 	if body := s.with("/", ann).body; strings.Count(body, "Acknowledge for good</button>") != 2 || !strings.Contains(body, "A reminder comes at") {
 		t.Errorf("the overview:\n%s", body)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
 	reports "github.com/dmonitor/dmonitor/internal/view/report"
+	"github.com/dmonitor/dmonitor/internal/view/shifts"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -34,6 +35,9 @@ type reportsData struct {
 	Checks, Outages int
 	Missed, Targets int
 	Down            time.Duration
+
+	Served       *shifts.Report // who was on call; nil: it is being read, or can't be
+	ServedFailed bool
 }
 
 // Title returns the title of the browser's tab.
@@ -57,8 +61,8 @@ func (data reportsData) Download(format string) string {
 	return "/reports/download?" + url.Values{"month": {data.Month}, "pattern": {data.Pattern}, "format": {format}}.Encode()
 }
 
-// month returns the form of a request, and the month that it asks for; nil: the form is wrong, or the month is still being read.
-func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
+// reportsForm returns the form of a request.
+func (d *Dashboard) reportsForm(r *http.Request) reportsData {
 	data := reportsData{filter: d.filterOf(r), Month: r.URL.Query().Get("month")}
 	if data.Month == "" {
 		data.Month = events.MonthOf(now())
@@ -66,6 +70,12 @@ func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
 	if from, _, err := events.MonthBounds(data.Month); err != nil || from.After(now()) {
 		data.Problem = "Choose one of the months in the list."
 	}
+	return data
+}
+
+// month returns the form of a request, and the month that it asks for; nil: the form is wrong, or the month is still being read.
+func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
+	data := d.reportsForm(r)
 	if data.Problem != "" {
 		return data, nil, nil
 	}
@@ -94,6 +104,8 @@ func (d *Dashboard) reports(r *http.Request) (any, error) {
 	if m == nil || err != nil {
 		return data, err
 	}
+	data.Served, err = d.served(data.Month)
+	data.ServedFailed = err != nil
 	data.choose(&m.all)
 	data.Lines, data.Pager = paged(r.URL, data.Lines)
 	return data, nil

@@ -47,6 +47,7 @@ func (d *Dashboard) table() []route {
 		{get, trialsPath, readers, page(d, "trial", d.trial)},
 		{get, "/reports", readers, page(d, "reports", d.reports)},
 		{get, "/reports/download", readers, plain(d.downloadReport)},
+		{get, "/reports/oncall", readers, plain(d.downloadOnCall)},
 		{get, "/nodes", readers, page(d, "nodes", d.nodes)},
 		{get, "/audit", readers, page(d, "audit", d.audit)},
 		{get, incidentsPath, readers, page(d, "incidents", desk.list)},

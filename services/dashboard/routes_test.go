@@ -177,7 +177,7 @@ func TestEveryLink(t *testing.T) {
 		"/outages": "/outages", "/silences": "/silences", "/oncall": "/oncall", "/reports": "/reports", "/audit": "/audit", "/login": "/login",
 		"/incidents": "/incidents", mePath: mePath, turnPath: turnPath + "?rota=ops",
 	}
-	noPages := []string{livePath, "/reports/download", editPath, editPath + "/{host}/{test}"} // for an operator
+	noPages := []string{livePath, "/reports/download", "/reports/oncall", editPath, editPath + "/{host}/{test}"} // for an operator
 	for _, rt := range s.d.routes {
 		isPage := rt.method == http.MethodGet && rt.who != anybody && !strings.HasPrefix(rt.pattern, "/api/") && !slices.Contains(noPages, rt.pattern)
 		if isPage && every[rt.pattern] == "" {

@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/shifts"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -59,7 +60,8 @@ type Scheduler struct {
 	leading     atomic.Bool   // this node holds the lease
 	versions    store.Versions
 	formats     *feature.Watch
-	merged      chan struct{} // the merged configuration has changed
+	merged      chan struct{}               // the merged configuration has changed
+	plans       chan map[string]shifts.Plan // its rotas
 }
 
 // New returns a Scheduler, or an error if the options are invalid.
@@ -79,7 +81,7 @@ func New(o Options) (*Scheduler, error) {
 	formats := feature.NewWatch(o.Bus, o.Problems, o.Programs...)
 	s := &Scheduler{
 		o: o, log: o.Log, state: newState(), dropped: make(chan struct{}), merged: make(chan struct{}, 1),
-		versions: store.NewVersions(bus.RawOf(o.Bus)), formats: formats,
+		versions: store.NewVersions(bus.RawOf(o.Bus)), formats: formats, plans: make(chan map[string]shifts.Plan, 1),
 		contrib: newContributor(busStore{o.Bus, source.NewShelf(o.Bus), formats, o.Programs}, o.Node, o.Dir, o.Log, o.Problems),
 		leads: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
 			Name: "dmonitor_scheduler_leader", Help: "1 if this node is the scheduler, which publishes the jobs of all nodes, else 0.",
@@ -141,6 +143,8 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	group.Go(func() error { return s.follow(ctx) })
 	group.Go(func() error { return s.formats.Run(ctx) })
 	group.Go(func() error { return s.runFirst(ctx) })
+	group.Go(func() error { return s.recordShifts(ctx) })
+	group.Go(func() error { return s.storeMonths(ctx) })
 	group.Go(func() error {
 		return s.o.Bus.HoldLease(ctx, events.LeaseScheduler, s.o.Node, LeaseTTL, func(ctx context.Context, _ uint64) error {
 			s.leads.Set(1)
@@ -205,6 +209,7 @@ func (s *Scheduler) follow(ctx context.Context) error {
 		replaceLatest(s.merged, struct{}{})
 		cat = s.withoutFormer(ctx, cat)
 		s.state.setChecks(cat.Definitions())
+		replaceLatest(s.plans, shifts.PlansOf(&cat, time.Now()))
 		s.log.Info().Int("checks", len(cat.Checks)).Int("recipients", len(cat.Recipients)).Msg("using the merged configuration of all nodes")
 		s.logConflicts(&conflicts, cat.Conflicts)
 	})

@@ -12,7 +12,7 @@ var purePackages = []string{
 	"pkg/oncall", "pkg/beat", "internal/cover", "internal/phone", "internal/moment", "internal/words",
 	"services/scheduler/plan", "services/arbiter/round", "services/arbiter/trouble", "internal/summary", "services/arbiter/findings",
 	"services/mailer/outbox", "services/mailer/batch", "services/mailer/told", "services/mailer/letter", "services/mailer/quiet",
-	"internal/view/past", "internal/view/report", "services/mailer/digest",
+	"internal/view/past", "internal/view/report", "internal/view/shifts", "services/mailer/digest",
 	"internal/view/board", "internal/view/graph", "internal/view/why", "internal/view/customer", "services/statuspage/site",
 	"internal/view/change", "internal/view/turns", "internal/setting", "cmd/dmonitor/setup/plan",
 	"internal/alert", "internal/inbound", "internal/duty/roster",

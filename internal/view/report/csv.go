@@ -18,7 +18,6 @@ var csvHeader = []string{
 
 // CSV writes the report as a table for programs and spreadsheets: first a row for each check, then one for each outage.
 func (r *Report) CSV(w io.Writer) error {
-	out := csv.NewWriter(w)
 	rows := [][]string{csvHeader}
 	for i := range r.Checks {
 		l := &r.Checks[i]
@@ -38,6 +37,12 @@ func (r *Report) CSV(w io.Writer) error {
 			strings.Join(o.Proof(), "; "),
 		})
 	}
+	return WriteCSV(w, rows)
+}
+
+// WriteCSV writes a table whose texts stay texts in a spreadsheet.
+func WriteCSV(w io.Writer, rows [][]string) error {
+	out := csv.NewWriter(w)
 	for _, row := range rows {
 		for i := range row {
 			row[i] = harmless(row[i])

@@ -132,6 +132,7 @@ schemas:
       id: {type: string}
       kind: {type: string, description: Always `acknowledged` here.}
       step: {type: integer, description: Counts the acknowledgements of the outage from 1.}
+      ends: {type: string, format: date-time, description: "When it ends by itself, and people are reminded."}
       event: {type: string, description: Never in an acknowledgement. The event whose notification was suppressed.}
       cause: {type: string, description: Never in an acknowledgement. Why a notification was suppressed.}
       until: {type: string, format: date-time, description: Never in an acknowledgement. When that cause ends.}

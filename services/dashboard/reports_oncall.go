@@ -1,0 +1,43 @@
+package dashboard
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/monthly"
+	"github.com/dmonitor/dmonitor/internal/view/shifts"
+)
+
+// served returns who was on call in a valid month; nil while that is being read.
+func (d *Dashboard) served(month string) (*shifts.Report, error) {
+	r, _, err := d.slow.served.get(d.over, question[*shifts.Report]{month, 20 * time.Second, func(ctx context.Context) (*shifts.Report, error) {
+		r, err := monthly.OnCall(ctx, d.bus, month, now())
+		if err != nil {
+			return nil, err
+		}
+		return &r, nil
+	}})
+	return r, err
+}
+
+// downloadOnCall answers with the file that `dmonitor report --oncall --format csv` prints.
+func (d *Dashboard) downloadOnCall(w http.ResponseWriter, r *http.Request) {
+	data := d.reportsForm(r)
+	if data.Problem != "" {
+		d.fail(w, r, http.StatusBadRequest, data.Problem)
+		return
+	}
+	switch served, err := d.served(data.Month); {
+	case err != nil:
+		d.failWith(w, r, err)
+	case served == nil:
+		d.fail(w, r, http.StatusServiceUnavailable, "The history is still being read. Try again in a moment.")
+	case len(served.People) == 0:
+		d.fail(w, r, http.StatusNotFound, "Who was on call in this month is not recorded.")
+	default:
+		w.Header().Set("Content-Type", "text/csv; charset=utf-8")
+		w.Header().Set("Content-Disposition", `attachment; filename="oncall-`+served.Month+`.csv"`)
+		_ = served.CSV(w) // fails only if the reader has gone away
+	}
+}

@@ -1,0 +1,38 @@
+//go:build browser
+
+package browser
+
+import "testing"
+
+// An operator asks to be reminded of a host's outages, and then acknowledges them for good: at a desk, and on a phone.
+func TestRemindMe(t *testing.T) {
+	s := newScene(t, "fra", "nyc", "tokyo")
+	s.outage()
+	const api = `#open [data-host="api.example.com"]`
+	for name, width := range map[string]int{"desk": 1280, "phone": 390} {
+		b := newTab(t, width, 900)
+		b.enter(s)
+		b.awaitOutage(s)
+		h := b.mouseHand()
+		look := func(what, element, text string) {
+			t.Helper()
+			b.says(element, text)
+			if wide := eval[int](b, `document.documentElement.scrollWidth`); wide > width {
+				t.Errorf("%s: %s is %d pixels wide", name, what, wide)
+			}
+			b.picture(name + "-" + what)
+		}
+		h.use(api + ` [action$="remind"] .btn`)
+		look("overview", api+".acked", "Acknowledge for good")
+		b.open(s.url + "/check/api.example.com/health")
+		look("check", ".actions .by", "Acknowledged until")
+		b.open(s.url)
+		h.use(api + ` [action$="/acknowledge"] .btn`)
+		b.says(".done", "No more reminders for them.")
+		h.use(api + ".acked .btn.bare")
+		b.says(api+" .btn.main", "Acknowledge all 3")
+		b.open(s.url + "/check/api.example.com/health")
+		look("down", ".actions", "Remind me in an hour")
+		b.wantNoErrors()
+	}
+}
