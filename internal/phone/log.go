@@ -124,7 +124,7 @@ func (l Log) Merge(own Log) Log {
 func (l Log) FullUntil(limit int, test bool, now time.Time) time.Time {
 	var ends []time.Time
 	for _, c := range l.Calls {
-		if end := c.Dialed.Add(time.Hour); c.Test == test && end.After(now) {
+		if end := c.Dialed.Add(time.Hour); c.Test == test && c.SID != "" && end.After(now) {
 			ends = append(ends, end)
 		}
 	}
@@ -166,9 +166,10 @@ func (l Log) tidied(now time.Time) (out Log) {
 
 func (c *Call) ended() bool { return c.Status.Missed() || c.Status == "completed" }
 
-// underWay reports whether the phone may be busy with the call.
+// underWay reports whether the phone may be busy with the call. One that Twilio may or may not have accepted holds up the next until that is
+// known. So attempts that get no reply neither use up the limit nor exceed it.
 func (c *Call) underWay(now time.Time) bool {
-	return c.Dialed.IsZero() || !c.ended() && now.Sub(c.Dialed) < longest
+	return c.SID == "" || !c.ended() && now.Sub(c.Dialed) < longest
 }
 
 // Bundle returns the first n outages of the call, without what nobody can acknowledge.

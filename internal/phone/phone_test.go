@@ -40,6 +40,7 @@ func TestNext(t *testing.T) {
 		"a dead node's call is forgotten":     {gathering, later, time.Minute, Wait, "new"},
 		"another node is dialing":             {call("", ""), first, time.Second, Wait, "old"},
 		"it has died meanwhile":               {call("", ""), first, time.Minute, Search, "old"},
+		"Twilio has been silent since":        {call("", ""), later, 30 * time.Minute, Search, "old"},
 		"the phone rings":                     {call("CA", "ringing"), first, time.Minute, Ask, "old"},
 		"the same storm":                      {call("CA", "completed"), soon, time.Minute, Done, "old"},
 		"the same storm, and nobody answered": {call("CA", "no-answer"), soon, time.Minute, Done, "old"},
@@ -128,7 +129,7 @@ func FuzzReadReply(f *testing.F) {
 }
 
 func TestIsPublic(t *testing.T) {
-	for _, page := range strings.Fields("https://monitor.example.com/tools/ http://203.0.113.7:8080 https://[2001:db8::1]") {
+	for page := range strings.FieldsSeq("https://monitor.example.com/tools/ http://203.0.113.7:8080 https://[2001:db8::1]") {
 		if !IsPublic(page, nil) {
 			t.Errorf("%s is public", page)
 		}

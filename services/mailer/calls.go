@@ -169,7 +169,7 @@ func (a *attempt) take(ctx context.Context) (f *channels.Failure) {
 		pause(ctx, a.m.timing.due)
 		late := time.Since(c.Dialed) > phone.Dialing // Before that, the request may still be on its way.
 		placed, f = a.phone.Search(ctx, c.Dialed)
-		never = late && f == nil && placed.SID == ""
+		never = late && placed.SID == "" && (f == nil || f.Fault != channels.Temporary)
 	case phone.Ask:
 		pause(ctx, a.m.timing.due)
 		var unknown *channels.Failure

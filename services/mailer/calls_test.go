@@ -53,7 +53,7 @@ func newNight(t *testing.T, recipient string, settings ...string) *night {
 func (n *night) options(o *Options) {
 	o.Key, o.Problems = func() *key.Ring { return n.ring }, n.found
 	o.Settings = func(r events.Recipient) (events.ChannelSettings, error) {
-		if r.Address == "webhook/bob" {
+		if channelOf(r.Address) == "webhook" {
 			return events.ChannelSettings{URL: n.fallback.URL}, nil
 		}
 		return n.Settings(n.settings...), nil
@@ -165,9 +165,10 @@ func TestStormIsOneCall(t *testing.T) {
 	n.start("mailer-2")
 	var all []events.Outage
 	for i := range 30 {
-		if i == 20 {
+		switch i {
+		case 20:
 			n.wantCalls(1)
-		} else if i == 25 {
+		case 25:
 			n.With(func(s *twiliotest.State) { s.Outcome = "completed" })
 			n.recorded(all[0], events.Opened)
 		}
@@ -200,6 +201,26 @@ func TestMissedCall(t *testing.T) {
 			n.wantCalls(1)
 		})
 	}
+}
+
+// TestMissedCallStartsTheNextStep: a person's next step doesn't wait for its time.
+func TestMissedCallStartsTheNextStep(t *testing.T) {
+	n := newNight(t, "person/ann")
+	n.With(func(s *twiliotest.State) { s.Outcome = "no-answer" })
+	off, edited := []string{"off"}, time.Now().Add(-time.Hour)
+	ann := events.Person{Name: "ann", Role: events.Operator, Edited: edited, Steps: []events.PersonStep{{To: "call/ann"}, {To: "webhook/ann", After: events.Millis(time.Hour)}}}
+	if err := n.bus.PutContribution(t.Context(), events.Contribution{
+		Node: "tokyo-1", Time: time.Now(), Logins: events.Logins{People: []events.Person{ann}},
+		Recipients: []events.Recipient{{Address: "call/ann", Hosts: off, Edited: edited}, {Address: "webhook/ann", Hosts: off, Edited: edited}},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	n.start("mailer-1")
+	n.down("www.example.com", 0)
+	if n.fallback.wait(t, 1); n.fallback.all()[0].Recipient != "webhook/ann" {
+		t.Errorf("got %+v", n.fallback.all())
+	}
+	n.wantCalls(1)
 }
 
 // TestCallIsPlacedOnce: Twilio's reply is lost, and the mailer stops while the phone rings.
