@@ -121,7 +121,7 @@ func (j *judge) needsNoMajority(x *story, to string) {
 	from, by := x.known[0], x.known[0].Add(byTurnWithin)
 	if t := j.team(from); t.read.IsZero() || t.read.After(from) {
 		before := t.from.Add(-time.Millisecond)
-		if place := slices.Index(inRota, to); !j.configured(to, before, from) || place >= 0 && j.team(before).onCall(from) != place {
+		if !j.configured(to, before, from) || j.team(before).offDuty(to, from) {
 			excuse = unreadEdit // The majority was lost before any node could read the edit that added this recipient, or put them on call.
 		}
 	}

@@ -104,7 +104,7 @@ func (j *judge) blame(x *story, to string, at time.Time) (promise int, what stri
 	switch {
 	case slices.ContainsFunc(lines, func(l *line) bool { return l.story == x.id && l.arrived.Before(at) }):
 		return 1, "the last message is not that"
-	case r.After > 0 || place >= 0 && t.onCall(at) != place:
+	case r.After > 0 || slices.Contains(crewSteps, to) || place >= 0 && t.onCall(at) != place:
 		return 6, "no escalation"
 	case place >= 0 && j.team(x.from).onCall(x.from) != place:
 		return 7, "whoever came on call hasn't heard"
@@ -132,6 +132,9 @@ func (j *judge) due(x *story, to string, at, free time.Time) bool {
 	if !j.configured(to, x.decided.Add(-recovery), at) || t.from.After(at.Add(-sample)) || !hours(r).contain(at.Add(-unsure), at.Add(unsure)) {
 		return false
 	}
+	if slices.Contains(crewSteps, to) {
+		return j.stepIsDue(x, to, at, free)
+	}
 	delay := r.After.Duration()
 	if place := slices.Index(inRota, to); place >= 0 && (t.onCall(at.Add(-unsure)) != place || t.onCall(at.Add(unsure)) != place) {
 		first := t.onCall(x.decided.Add(-unsure))
@@ -140,6 +143,11 @@ func (j *judge) due(x *story, to string, at, free time.Time) bool {
 		}
 		delay = r.Next.Duration() * time.Duration((place-first+len(inRota))%len(inRota))
 	}
+	return j.waited(x, delay, at, free)
+}
+
+// waited reports whether a delay is surely over at a moment, for an outage that has been free since another.
+func (j *judge) waited(x *story, delay time.Duration, at, free time.Time) bool {
 	if delay == 0 {
 		return true
 	}
@@ -150,12 +158,22 @@ func (j *judge) due(x *story, to string, at, free time.Time) bool {
 	return at.After(counts.Add(delay))
 }
 
+// editions returns those by which any mailer may go from one moment until another.
+func (j *judge) editions(from, until time.Time) []*team {
+	return slices.DeleteFunc(slices.Clone(j.teams), func(t *team) bool { return t.from.After(until) || t.until.Before(from) && j.calm(t.until, until) })
+}
+
 // soonest returns the shortest delay with which any edition may make somebody due from one moment until another; ok is false if none does.
 func (j *judge) soonest(to string, from, until time.Time) (delay time.Duration, ok bool) {
 	delay = never.Sub(start)
-	for _, t := range j.teams {
+	for _, t := range j.editions(from, until) {
 		r, place := t.entry(to), slices.Index(inRota, to)
-		if r == nil || t.from.After(until) || !hours(r).touch(from, until) || t.until.Before(from) && j.calm(t.until, until) {
+		if r == nil || !hours(r).touch(from, until) {
+			continue
+		}
+		if slices.Contains(crewSteps, to) {
+			d, some := t.soonestStep(to, from, until)
+			delay, ok = min(delay, d), ok || some
 			continue
 		}
 		if place < 0 {
@@ -203,7 +221,7 @@ func (j *judge) owedAtOnce(x *story, to string) (owed bool, excuse limit) {
 		return false, noLimit
 	}
 	for at := from; at.Before(until); at = at.Add(sample) {
-		if place := slices.Index(inRota, to); place >= 0 && j.team(at).onCall(at) != place {
+		if j.team(at).offDuty(to, at) {
 			return false, noLimit
 		}
 	}

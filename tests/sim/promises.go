@@ -281,9 +281,6 @@ func (j *judge) wordsAreCurrent() {
 func (j *judge) escalationCounts() {
 	j.report(6)
 	j.lines(func(l *line, x *story, before []*line) {
-		byTurn := slices.ContainsFunc(j.stories, func(y *story) bool { // Without a majority nobody waits.
-			return (y == x || y.place == 0 && y.topic == x.topic) && j.firstAttempt(y, func(m *message) bool { return m.turn }) != nil
-		})
 		instead := l.instead || l.whole() && j.substitutes[events.NoticeID(x.id, events.Opened, l.to)] // Its end has overtaken it.
 		if instead || l.correction || l.Ends && !l.whole() || slices.ContainsFunc(before, func(k *line) bool { return j.tells(k, x) }) || j.flapped(x) {
 			return
@@ -300,7 +297,7 @@ func (j *judge) escalationCounts() {
 		early := func(from time.Time) bool { return delay > 0 && l.began.Add(unsure).Before(from.Add(delay)) }
 		answered := delay > 0 && x.answered.contain(counts.Add(delay-unsure), l.began)
 		switch {
-		case (!ok || early(promised) || answered) && j.excused(when(byTurn, earlyByTurn)):
+		case (!ok || early(promised) || answered) && j.excused(when(j.byTurn(x), earlyByTurn)):
 		case !ok:
 			j.broken(6, l.to, l.topic, l.began, "%s of %s goes to somebody who was never due", l.state(), l.story)
 		case early(promised) && !j.excused(when(!early(counts), missedAttempt)):
@@ -308,6 +305,13 @@ func (j *judge) escalationCounts() {
 		case answered && !j.excused(when(!j.calm(x.answered[0].from, l.began), missedAck)):
 			j.broken(6, l.to, l.topic, l.began, "%s escalates although it is acknowledged", l.story)
 		}
+	})
+}
+
+// byTurn reports whether anything about a story was sent without a majority. Nobody waits then.
+func (j *judge) byTurn(x *story) bool {
+	return slices.ContainsFunc(j.stories, func(y *story) bool {
+		return (y == x || y.place == 0 && y.topic == x.topic) && j.firstAttempt(y, func(m *message) bool { return m.turn }) != nil
 	})
 }
 
@@ -355,6 +359,11 @@ func (j *judge) standIn(x *story, absent string, by time.Time) {
 	}
 	if place := slices.Index(inRota, absent); place >= 0 && t.onCall(by) != place { // The else of a rota is for the person on call.
 		others = append(slices.Clone(others), inRota[t.onCall(by)])
+	}
+	if slices.Contains(crewSteps, absent) {
+		others = t.afterStep(absent, x.from, by)
+	} else if t.crew != nil {
+		others = append(addressesOf(others), t.present(-1, by)...)
 	}
 	fault := !j.calm(x.from, by)
 	for _, to := range others {

@@ -92,6 +92,9 @@ func (w *World) anybody() string {
 	if to := pick(w, w.teams[0].entries...).Address; to != rota {
 		return to
 	}
+	if c := w.teams[0].crew; c != nil {
+		return pick(w, members[c.turnOf(start.Add(w.upTo(faulty)))].steps...).To
+	}
 	return inRota[w.teams[0].onCall(start.Add(w.upTo(faulty)))]
 }
 

@@ -338,6 +338,9 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 	excuses.check(t, "the stories that failed once", func(l limit) int { return l.failedOnce })
 }
 
+// crewEvery says how many stories are played for each one more whose rota has people with steps.
+const crewEvery = 4
+
 // No story breaks a rule.
 func TestStories(t *testing.T) {
 	if *seed != 0 {
@@ -365,22 +368,27 @@ func TestStories(t *testing.T) {
 		next++
 		return next - 1, true
 	}
+	play := func(s uint64) {
+		w := New(s)
+		failures := w.Run()
+		mu.Lock()
+		for what, n := range w.Stats {
+			sum[what] += n
+		}
+		if excuses.add(s, w); s >= 1 && s <= gateSeeds {
+			fixed.add(s, w)
+		}
+		for _, f := range failures {
+			t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
+		}
+		mu.Unlock()
+	}
 	for range runtime.GOMAXPROCS(0) {
 		all.Go(func() {
 			for s, ok := take(); ok; s, ok = take() {
-				w := New(s)
-				failures := w.Run()
-				mu.Lock()
-				for what, n := range w.Stats {
-					sum[what] += n
+				if play(s); s%crewEvery == 0 && s < 10_000_000 {
+					play(crewSeeds + s/crewEvery)
 				}
-				if excuses.add(s, w); s >= 1 && s <= gateSeeds {
-					fixed.add(s, w)
-				}
-				for _, f := range failures {
-					t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
-				}
-				mu.Unlock()
 			}
 		})
 	}
@@ -400,6 +408,7 @@ var mustHappen = []string{
 	"crashes", "freezes", "stops", "cuts", "disks", "traps", "unknown outcomes", "redeliveries", "lost replies",
 	"edits", "silences", "acknowledgements", "failed attempts", "records", "refused claims", "withdrawn", "checks before waking",
 	"messages by turn", "excused doubles", "reported problems",
+	"swaps", "absences", "later steps", "steps after a failure", "people who stand in",
 	stateDown, stateStillDown, stateWasDown, stateFlapping, stateSteady, stateAcknowledged, "UP", "REMOVED", "TROUBLE", "OVER", "WARNING",
 }
 

@@ -23,7 +23,7 @@ const (
 
 var (
 	inRota    = []string{"ann@example.com", "ntfy/bob", "carol@example.com"}
-	everybody = append([]string{all, boss, desk, spare, chat, pager}, inRota...)
+	everybody = slices.Concat([]string{all, boss, desk, spare, chat, pager}, inRota, crewSteps)
 	longAgo   = start.Add(-48 * time.Hour)
 )
 
@@ -40,6 +40,7 @@ type team struct {
 	shift   time.Duration // each in the rota is on call for so long
 	first   int           // who begins
 	edited  time.Time     // of the rota
+	crew    *crew         // if the rota has people with steps, instead of addresses
 	catalog events.Catalog
 	read    time.Time // when the first node could read it
 }
@@ -114,7 +115,10 @@ func (w *World) whenLed(s *stream, at time.Time, do func()) {
 // publishTeam stores a new edition, with the checks that are configured now. The mailers learn of it one after the other.
 func (w *World) publishTeam(t team) {
 	c := events.Contribution{Node: "n0", Recipients: t.entries, Hosts: w.hostFiles, Rotas: []events.Rota{{Name: "ops", Edited: t.edited}}}
-	for at := start.Add(-t.shift); at.Before(w.end.Add(2 * t.shift)); at = at.Add(t.shift) {
+	if t.crew != nil {
+		t.crew.configure(&c)
+	}
+	for at := start.Add(-t.shift); t.crew == nil && at.Before(w.end.Add(2*t.shift)); at = at.Add(t.shift) {
 		turn := events.Turn{Window: events.Window{From: at, Until: at.Add(t.shift)}, People: []string{inRota[t.onCall(at)]}}
 		c.Rotas[0].Turns = append(c.Rotas[0].Turns, turn)
 	}
@@ -161,9 +165,18 @@ func (t *team) onCall(at time.Time) int {
 	return (int((at.Sub(start)+t.shift)/t.shift) + t.first) % len(inRota)
 }
 
+// offDuty reports whether somebody is in the rota, and not on call at a moment.
+func (t *team) offDuty(to string, at time.Time) bool {
+	if mine := owners(to); len(mine) > 0 {
+		return !t.crew.onCall(mine[0].who, at)
+	}
+	place := slices.Index(inRota, to)
+	return place >= 0 && t.onCall(at) != place
+}
+
 // entry returns the file through which a person is notified; nil if there is none.
 func (t *team) entry(person string) *events.Recipient {
-	if slices.Contains(inRota, person) {
+	if t.crew == nil && slices.Contains(inRota, person) || t.crew != nil && slices.Contains(crewSteps, person) {
 		person = rota
 	}
 	for i := range t.entries {

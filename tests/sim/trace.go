@@ -33,6 +33,16 @@ func (w *World) describeTeam() {
 	for _, r := range t.entries {
 		w.logf("%s: operator %v, after %v, next %v, else %v, hours %v", r.Address, r.Operator, r.After.Duration(), r.Next.Duration(), r.Else, windows(r.When))
 	}
+	if c := t.crew; c != nil {
+		w.logf("%s is on call until %.0f", members[c.first].name, second(c.handOver))
+		for _, s := range c.swaps {
+			w.logf("%s takes over %v", s.Person, span{s.From, s.Until})
+		}
+		for _, a := range c.absences {
+			w.logf("%s is away %v", a.Person, span{a.From, a.Until})
+		}
+		return
+	}
 	w.logf("turns last %v; %s is on call", t.shift, inRota[t.onCall(w.now)])
 }
 

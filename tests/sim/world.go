@@ -112,7 +112,11 @@ func New(seed uint64) *World {
 	if seed%40 == 13 {
 		w.planSlowHost()
 	}
-	w.planTeam()
+	if hasCrew(seed) {
+		w.planCrew()
+	} else {
+		w.planTeam()
+	}
 	if w.people.w = w; seed%40 != 19 { // Some relapses come alone, because everything else excuses something.
 		w.planPeople()
 		w.planServers()

@@ -1,0 +1,147 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/letter"
+)
+
+// stepIsDue is due for the step of a member: she has been on call, or next, for as long as the step waits.
+func (j *judge) stepIsDue(x *story, to string, at, free time.Time) bool {
+	t := j.team(at)
+	c, next := t.crew, t.entry(to).Next.Duration()
+	return slices.ContainsFunc(owners(to), func(o owned) bool {
+		if c.throughout(o.who, at.Add(-o.wait-unsure), at.Add(unsure)) {
+			return j.waited(x, o.wait, at, free)
+		}
+		people, swapped := c.order(at)
+		place := slices.Index(people, o.who)
+		steady := len(c.moments(x.decided.Add(-unsure), at.Add(unsure))) == 1
+		return next > 0 && place > 0 && !swapped && steady && j.waited(x, next*time.Duration(place)+o.wait, at, free)
+	})
+}
+
+// reaches returns the first moment at which an outage may reach a member in an edition, and the shortest delay with which it may.
+func (t *team) reaches(who int, from, until time.Time) (first time.Time, delay time.Duration) {
+	first, delay = never, never.Sub(start)
+	next := t.entries[0].Next.Duration()
+	for _, at := range t.crew.moments(from, until) {
+		switch {
+		case t.crew.onCall(who, at):
+			return earlier(first, at), 0
+		case next > 0 && who < takeTurns && !t.crew.away(who, at):
+			first, delay = earlier(first, at), next
+		}
+	}
+	return first, delay
+}
+
+// soonestStep is soonest for the step of a member, in one edition.
+func (t *team) soonestStep(to string, from, until time.Time) (delay time.Duration, ok bool) {
+	delay = never.Sub(start)
+	for _, o := range owners(to) {
+		if first, d := t.reaches(o.who, from, until); first.Before(never) {
+			delay, ok = min(delay, d+o.wait), true
+		}
+	}
+	return delay, ok
+}
+
+// stepsKeepTheirTime judges what promise 6 means for people: a step waits from when the outage reaches her, also if she stands in for somebody.
+// And nobody stands in while she is away.
+func (j *judge) stepsKeepTheirTime() {
+	j.lines(func(l *line, x *story, before []*line) {
+		mine := owners(l.to)
+		if len(mine) == 0 || l.Ends || l.correction || slices.ContainsFunc(before, func(k *line) bool { return j.tells(k, x) }) || j.flapped(x) {
+			return
+		}
+		if l.instead {
+			j.standsInRightly(l, x, mine)
+			return
+		}
+		if mine[0].wait > 0 {
+			j.count("later steps")
+		}
+		onTime := func(o owned) bool {
+			return slices.ContainsFunc(j.teams, func(t *team) bool {
+				first, _ := t.reaches(o.who, x.decided.Add(-unsure), l.began.Add(unsure))
+				return !first.Add(o.wait).After(l.began.Add(unsure))
+			})
+		}
+		if !slices.ContainsFunc(mine, onTime) && !j.excused(when(j.byTurn(x), earlyByTurn)) {
+			j.broken(6, l.to, l.topic, l.began, "%s of %s comes before its step is due", l.state(), l.story)
+		}
+	})
+}
+
+func (j *judge) standsInRightly(l *line, x *story, mine []owned) {
+	i := slices.IndexFunc(l.items, func(item letter.Item) bool { return item.Outage.Outage == x.id && item.Instead != "" })
+	if i < 0 || len(mine) > 1 {
+		return
+	}
+	o, failed := mine[0], l.items[i].Instead
+	if slices.ContainsFunc(owners(failed), func(f owned) bool { return f.who == o.who }) {
+		j.count("steps after a failure")
+		return
+	}
+	j.count("people who stand in")
+	if len(j.servers) > 1 { // Her earlier steps may fail, too. Or nobody else may be left.
+		return
+	}
+	if first := j.firstAttempt(x, func(m *message) bool { return m.to == failed }); first != nil && l.began.Add(unsure).Before(first.began.Add(o.wait)) &&
+		!j.servers[0].concerns(members[o.who].steps[0].To) && !j.servers[0].concerns(members[o.who].steps[max(o.step-1, 0)].To) && j.calm(x.from, l.began) {
+		j.broken(8, l.to, l.topic, l.began, "a later step stands in for %s at once", failed)
+	}
+	present := func(t *team) bool {
+		return slices.ContainsFunc(t.crew.moments(x.decided.Add(-unsure), l.began.Add(unsure)), func(at time.Time) bool { return !t.crew.away(o.who, at) })
+	}
+	if mayRead := j.editions(x.decided.Add(-unsure), l.began.Add(unsure)); !slices.ContainsFunc(mayRead, present) && !j.team(x.from).crew.onCall(o.who, x.from) {
+		j.broken(8, l.to, l.topic, l.began, "somebody who is away stands in for %s", failed)
+	}
+}
+
+// afterStep returns who may stand in for the step of a member: her next step. After her last one it is any address of somebody else who
+// isn't away.
+func (t *team) afterStep(failed string, from, until time.Time) (others []string) {
+	for _, o := range owners(failed) {
+		if slices.ContainsFunc(t.crew.moments(from, until), func(at time.Time) bool { return t.crew.away(o.who, at) }) {
+			return nil // Others are due instead of her.
+		}
+		if steps := members[o.who].steps; o.step+1 < len(steps) {
+			others = append(others, steps[o.step+1].To)
+			continue
+		}
+		others = append(others, t.present(o.who, until)...)
+	}
+	return others
+}
+
+// present returns the first steps of the members who take turns and aren't away, except one, and everybody else who may stand in.
+func (t *team) present(except int, at time.Time) (others []string) {
+	for who, m := range members[:takeTurns] {
+		if who != except && !t.crew.away(who, at) {
+			others = append(others, m.steps[0].To)
+		}
+	}
+	if len(others) == 0 {
+		return nil
+	}
+	others = append(others, members[takeTurns].steps[0].To, spare)
+	for _, r := range t.entries[1:] {
+		others = append(others, r.Address)
+	}
+	return others
+}
+
+// addressesOf returns the first step of each person among some recipients, and the others as they are.
+func addressesOf(recipients []string) (all []string) {
+	for _, r := range recipients {
+		if i := slices.IndexFunc(members, func(m member) bool { return events.PersonRecipient(m.name) == r }); i >= 0 {
+			r = members[i].steps[0].To
+		}
+		all = append(all, r)
+	}
+	return all
+}
