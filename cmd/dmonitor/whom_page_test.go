@@ -29,7 +29,7 @@ func TestPageAboutRotas(t *testing.T) {
 		dir[m[1]] = &fstest.MapFile{Data: []byte(m[2]), Mode: 0o640}
 	}
 	s, problems := confdir.Read(dir, confdir.Defaults{})
-	catalog := events.Merge([]events.Contribution{{Checks: s.Checks, Recipients: s.Recipients, Rotas: s.Rotas}})
+	catalog := events.Merge([]events.Contribution{{Checks: s.Checks, Recipients: s.Recipients, Rotas: s.Rotas, Logins: s.Logins}})
 	berlin, err := time.LoadLocation("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 )
 
 // ringing are the channels that ring a phone, or open an incident that does.
-var ringing = []string{"call", "pagerduty", "opsgenie"}
+var ringing = []string{"call", "pagerduty", "goalert"}
 
 // Plain returns where a message to a recipient goes that is about no outage, such as a digest or the news of a swap. For a person, that is
 // her first step that rings no phone, or her first step if all do. Any other recipient is returned as it is.
