@@ -1010,6 +1010,16 @@ components:
         login: {type: string, description: The mail address at the identity provider.}
         group: {type: string, description: A group at the identity provider.}
         edited: {type: string, format: date-time}
+        notify: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/PersonStep'}, description: 'Her steps, the earliest first.'}
+        away: {type: array, items: {$ref: '#/components/schemas/Absence'}}
+        zone: {type: string, description: 'The time zone of her days. Missing: UTC.'}
+    PersonStep:
+      type: object
+      required: [to]
+      properties:
+        to: {type: string, description: A mail address or CHANNEL/NAME.}
+        after_ms: {$ref: '#/components/schemas/Millis', description: Counts from when an outage reaches the person.}
+        line: {type: integer, description: In the file.}
     Provider:
       type: object
       description: The file login.yaml.

@@ -24,7 +24,6 @@ func FlawsOnCall(c events.Catalog, now time.Time) (problems Problems) {
 		for _, p := range r.Everybody() {
 			members[strings.ToLower(p)] = true
 		}
-		problems = append(problems, strangersInSwaps(c, &r, now)...)
 		if !used[name] {
 			problems = append(problems, Problem{
 				File: rotaFile(r.Name), Message: "nothing uses this rota", Remedy: fmt.Sprintf("create the file %s/%s/%s, or name the rota in recipients or else", AlertDir, events.RotaChannel, r.Name),
@@ -89,19 +88,6 @@ func intoRota(c events.Catalog, address string) string {
 		return "move the line to " + recipientFile(owners[0]) + `, beside "hosts: off"`
 	}
 	return "add this name to a file in " + OnCallDir
-}
-
-// strangersInSwaps lists the people who have taken a turn that isn't over, and have no steps any more.
-func strangersInSwaps(c events.Catalog, r *events.Rota, now time.Time) (problems Problems) {
-	for _, s := range r.Swaps {
-		if message, _ := missingPerson(c, events.PersonRecipient(s.Person)); message != "" && s.Until.After(now) {
-			problems = append(problems, Problem{
-				File: rotaFile(r.Name), Message: fmt.Sprintf("%s has taken a turn from %s, but %s", s.Person, oncall.Moment(s.From, r.Location()), message),
-				Remedy: "dmonitor oncall undo " + s.ID,
-			})
-		}
-	}
-	return problems
 }
 
 func example(people []string) string {

@@ -98,7 +98,7 @@ func (p pair) steps(name string) []string {
 	_, had := p.before.PersonOf(recipient)
 	_, has := p.after.PersonOf(recipient)
 	if had && !has && (isNamed(p.after, recipient) || !p.after.Recipient(recipient).Edited.IsZero()) {
-		return []string{name + " can't be notified any more, although other files or swaps name her"}
+		return []string{name + " can't be notified any more, although other files name her"}
 	}
 	return nil
 }
