@@ -923,6 +923,8 @@ components:
         channels: {type: array, items: {$ref: '#/components/schemas/Recipient'}, description: Recipients of other channels.}
         on_call: {type: array, items: {$ref: '#/components/schemas/Recipient'}, description: 'Rotas as recipients, as rota/NAME.'}
         rotas: {type: array, items: {$ref: '#/components/schemas/Rota'}, description: Who is on call when.}
+        swaps: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/Swap'}, description: In the order in which they were made.}
+        absences: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/Absence'}, description: Those that are in no person's file.}
         revoked: {type: array, maxItems: 1000, items: {$ref: '#/components/schemas/Revocation'}, description: Revoked credentials.}
         secrets: {type: array, maxItems: 4096, items: {$ref: '#/components/schemas/Secret'}, description: The files in secrets.d.}
         logins: {$ref: '#/components/schemas/Logins'}
@@ -1013,6 +1015,28 @@ components:
         notify: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/PersonStep'}, description: 'Her steps, the earliest first.'}
         away: {type: array, items: {$ref: '#/components/schemas/Absence'}}
         zone: {type: string, description: 'The time zone of her days. Missing: UTC.'}
+    Swap:
+      type: object
+      description: Puts a person on call in a rota. It wins over the rota's turns, and over earlier swaps.
+      required: [id, rota, person, from, until, by, time]
+      properties:
+        id: {type: string}
+        rota: {type: string}
+        person: {type: string, description: The name of a file in people.d.}
+        from: {type: string, format: date-time}
+        until: {type: string, format: date-time}
+        by: {type: string, description: Who made it.}
+        time: {type: string, format: date-time, description: When it was made.}
+    Absence:
+      type: object
+      description: A time in which a person is skipped.
+      required: [person, from, until]
+      properties:
+        id: {type: string, description: 'Missing: it is in her file.'}
+        person: {type: string, description: The name of a file in people.d.}
+        from: {type: string, format: date-time}
+        until: {type: string, format: date-time}
+        by: {type: string, description: Who made it.}
     PersonStep:
       type: object
       required: [to]
@@ -1162,6 +1186,8 @@ components:
         zone: {type: string, description: 'The time zone in which people read its times. Missing: UTC.'}
         edited: {type: string, format: date-time, description: When the file was last changed; the newest edit wins.}
         from: {$ref: '#/components/schemas/Node', description: The node it comes from; not on the bus.}
+        swaps: {type: array, items: {$ref: '#/components/schemas/Swap'}, description: Those of this rota; not on the bus.}
+        away: {type: array, items: {$ref: '#/components/schemas/Absence'}, description: The absences of its people; not on the bus.}
     Turn:
       type: object
       description: Everybody is on call in the window, or they take turns of some days.

@@ -6,6 +6,7 @@ import (
 	"testing/fstest"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // A rota that came into force without its people would notify nobody. A program named person is no new feature.
@@ -22,8 +23,8 @@ func TestPeopleWaitWithTheFilesThatNameThem(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	next, older := s.Contribution("tokyo"), []Node{{Name: "fra", Format: 4}}
-	refused := Refused(&next, nil, older)
+	next := events.Contribution{Checks: s.Checks, Recipients: s.Recipients, Rotas: s.Rotas, Logins: s.Logins}
+	refused := Refused(&next, nil, []Node{{Name: "fra", Format: 4}})
 	var files []string
 	for _, p := range refused {
 		files = append(files, p.File)

@@ -65,6 +65,7 @@ func (w *World) planCrew() {
 			t := *w.team(w.now)
 			t.crew = &crew{t.crew.handOver, t.crew.first, slices.Clone(t.crew.swaps), slices.Clone(t.crew.absences)}
 			w.count(change(t.crew, who, w.now, span{w.now.Add(ahead), w.now.Add(ahead + lasts)}))
+			w.count("edits")
 			w.publishTeam(t)
 			w.describeTeam()
 		})
