@@ -32,7 +32,7 @@ func TestWarningsTakeOneStep(t *testing.T) {
 	runWith(t, b, "fra", in, h, (*Mailer).bulletinSources)
 	in.Wait(t, 2)
 	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
-	if all := got(t, in); !slices.Equal(all, []string{"WARNING first", "WARNING wants"}) {
+	if all := got(t, in); !slices.Equal(all, []string{"Warning: first", "Warning: wants"}) {
 		t.Errorf("%q", all)
 	}
 }
