@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // Whoever was notified of an outage can acknowledge it without a login, through the address in the notification. It contains a token for
@@ -34,7 +35,7 @@ type answerData struct {
 	Problem string // why nothing can be acknowledged; empty: Outage is known
 	Token   string
 	Outage  events.Outage
-	As      string         // the recipient
+	As      string         // the recipient, or the person whose step it is
 	By      *events.Remark // how it is acknowledged
 
 	Several    bool           // the address is for a bundle
@@ -97,18 +98,18 @@ func (d *Dashboard) answer(w http.ResponseWriter, r *http.Request) {
 func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 	fail := func(code int, why string) (int, answerData) { return code, answerData{Problem: why} }
 	var everybody []string
-	known := false
-	d.watch.withBoard(r.Context(), func(b *board.Board) { known, everybody = b.Known().Checks != nil, b.WithAlerts().Everybody() })
+	var catalog events.Catalog
+	d.watch.withBoard(r.Context(), func(b *board.Board) { catalog, everybody = b.Known(), b.WithAlerts().Everybody() })
 	a, err := d.ring().CheckAnswer(r.PathValue("token"), everybody, now())
 	switch {
 	case errors.Is(err, key.ErrExpired):
 		return fail(http.StatusGone, "This link has expired. If the outage lasts, the next reminder has a new one.")
-	case err != nil && !known && d.ring() != nil:
+	case err != nil && catalog.Checks == nil && d.ring() != nil:
 		return fail(http.StatusServiceUnavailable, "This node is still reading its configuration. Try again in a moment.")
 	case err != nil:
 		return fail(http.StatusForbidden, "This link is not valid: it is incomplete, or was made for somebody who is no longer notified, or with another cluster key.")
 	}
-	given := bus.Answer{Outage: a.Outage, By: a.Recipient, Time: now()}
+	given := bus.Answer{Outage: a.Outage, By: oncall.Reader(catalog, a.Recipient), Time: now()}
 	if r.Method == http.MethodPost && strings.HasSuffix(r.Pattern, remindPath) {
 		if code, why := d.mayRemind(r); why != "" {
 			return fail(code, why)
@@ -124,7 +125,7 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 	} else {
 		is, err = d.bus.FindOutage(r.Context(), a.Outage)
 	}
-	data = answerData{Outage: is.Outage, As: a.Recipient, By: is.By}
+	data = answerData{Outage: is.Outage, As: given.By, By: is.By}
 	switch {
 	case err == nil && r.Method == http.MethodPost:
 		d.log.Info().Msgf("%s is acknowledged by %s, through the link in a notification", is.Check, is.By.By)

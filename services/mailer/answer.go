@@ -6,6 +6,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 )
 
@@ -15,6 +16,14 @@ func (m *Mailer) ring() *key.Ring {
 		return nil
 	}
 	return m.key()
+}
+
+// reader returns in whose name a recipient acknowledges: see oncall.Reader.
+func (m *Mailer) reader(recipient string) string {
+	if c := m.catalog.Load(); c != nil {
+		return oncall.Reader(*c, recipient)
+	}
+	return recipient
 }
 
 // answerToken returns the token with which the recipient of some notices can acknowledge their outages; empty without a cluster key.

@@ -69,7 +69,7 @@ func (a *answers) answerCall(ctx context.Context, recipient string, at time.Time
 	if err != nil || c == nil {
 		return err
 	}
-	_, acknowledged, err := calls.Acknowledge(ctx, c, c.Named, recipient, bySMS)
+	_, acknowledged, err := calls.Acknowledge(ctx, c, c.Named, a.m.reader(recipient), bySMS)
 	if acknowledged > 0 {
 		a.m.log.Info().Msgf("%s %s: %s acknowledged", recipient, bySMS, events.Count(acknowledged, "outage"))
 	}

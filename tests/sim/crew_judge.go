@@ -76,30 +76,39 @@ func (j *judge) stepsKeepTheirTime() {
 	})
 }
 
+// standsInRightly judges the first message to a step that stands in for an address.
 func (j *judge) standsInRightly(l *line, x *story, mine []owned) {
 	i := slices.IndexFunc(l.items, func(item letter.Item) bool { return item.Outage.Outage == x.id && item.Instead != "" })
 	if i < 0 || len(mine) > 1 {
 		return
 	}
 	o, failed := mine[0], l.items[i].Instead
-	if slices.ContainsFunc(owners(failed), func(f owned) bool { return f.who == o.who }) {
+	theirs := owners(failed)
+	if slices.ContainsFunc(theirs, func(f owned) bool { return f.who == o.who }) {
 		j.count("steps after a failure")
 		return
 	}
 	j.count("people who stand in")
-	if len(j.servers) > 1 { // Her earlier steps may fail, too. Or nobody else may be left.
-		return
+	if len(theirs) == 1 && j.anyWorks(members[theirs[0].who].steps[theirs[0].step+1:]) {
+		j.broken(8, l.to, l.topic, l.began, "somebody else stands in for %s, which has a next step", failed)
 	}
-	if first := j.firstAttempt(x, func(m *message) bool { return m.to == failed }); first != nil && l.began.Add(unsure).Before(first.began.Add(o.wait)) &&
-		!j.servers[0].concerns(members[o.who].steps[0].To) && !j.servers[0].concerns(members[o.who].steps[max(o.step-1, 0)].To) && j.calm(x.from, l.began) {
+	first := j.firstAttempt(x, func(m *message) bool { return m.to == failed })
+	if first != nil && l.began.Add(unsure).Before(first.began.Add(o.wait)) && j.anyWorks(members[o.who].steps[max(o.step-1, 0):o.step]) && j.calm(x.from, l.began) {
 		j.broken(8, l.to, l.topic, l.began, "a later step stands in for %s at once", failed)
 	}
+	from, until := x.decided.Add(-unsure), l.began.Add(unsure)
 	present := func(t *team) bool {
-		return slices.ContainsFunc(t.crew.moments(x.decided.Add(-unsure), l.began.Add(unsure)), func(at time.Time) bool { return !t.crew.away(o.who, at) })
+		return slices.ContainsFunc(t.crew.moments(from, until), func(at time.Time) bool { return !t.crew.away(o.who, at) })
 	}
-	if mayRead := j.editions(x.decided.Add(-unsure), l.began.Add(unsure)); !slices.ContainsFunc(mayRead, present) && !j.team(x.from).crew.onCall(o.who, x.from) {
+	lastResort := slices.ContainsFunc(members, func(m member) bool { return !j.anyWorks(m.steps) })
+	if !lastResort && !slices.ContainsFunc(j.editions(from, until), present) {
 		j.broken(8, l.to, l.topic, l.began, "somebody who is away stands in for %s", failed)
 	}
+}
+
+// anyWorks reports whether the server of any of some steps never fails.
+func (j *judge) anyWorks(steps []events.PersonStep) bool {
+	return slices.ContainsFunc(steps, func(s events.PersonStep) bool { return j.reachable(s.To, start, j.end) })
 }
 
 // afterStep returns who may stand in for the step of a member: her next step. After her last one it is any address of somebody else who
