@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // mostLines is how many effects or warnings are listed; the others are counted.
@@ -115,13 +117,4 @@ func shortened(lines []string) []string {
 }
 
 // Names returns recipients as a rota's file has them.
-func Names(recipients []string) string {
-	if len(recipients) == 0 {
-		return "nobody"
-	}
-	all := make([]string, len(recipients))
-	for i, r := range recipients {
-		all[i] = strings.TrimPrefix(r, events.PersonChannel+"/")
-	}
-	return strings.Join(all, ", ")
-}
+func Names(recipients []string) string { return cmp.Or(oncall.Names(recipients), "nobody") }
