@@ -66,7 +66,7 @@ func (f Facts) Decide(who Actor, r Request) (Outcome, Book, error) {
 
 func (f Facts) change(who Actor, r Request, o Outcome) Change {
 	c := Change{ID: f.NewID, Time: f.Now, By: who.Name, Node: f.Node, Summary: o.Summary, Notify: o.Notified}
-	id := ""
+	var id string
 	if o.Swap != nil {
 		c.Of, c.Target, id = Take, events.RotaChannel+"/"+o.Swap.Rota, o.Swap.ID
 	} else {
