@@ -22,8 +22,8 @@ import (
 // answerPath begins the addresses in notifications. Package letter writes them.
 const answerPath = "/ack/"
 
-// remindPath follows the token, to acknowledge for an hour.
-const remindPath = "/remind"
+// remindPath takes its place to acknowledge for an hour.
+const remindPath = answerPath + "remind/"
 
 const cantStore = "Nothing can be stored right now, because too few nodes are up or reachable. Try again later."
 
@@ -110,7 +110,7 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 		return fail(http.StatusForbidden, "This link is not valid: it is incomplete, or was made for somebody who is no longer notified, or with another cluster key.")
 	}
 	given := bus.Answer{Outage: a.Outage, By: oncall.Reader(catalog, a.Recipient), Time: now()}
-	if r.Method == http.MethodPost && strings.HasSuffix(r.Pattern, remindPath) {
+	if r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, remindPath) {
 		if code, why := d.mayRemind(r); why != "" {
 			return fail(code, why)
 		}

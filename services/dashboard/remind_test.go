@@ -68,10 +68,10 @@ func TestRemindMe(t *testing.T) {
 	must(t, s.bus.Bundles().Put(t.Context(), bundle))
 	for i, a := range []key.Answer{{Outage: down[3].Outage}, {Outage: bundle.Name(), Bundle: true}} {
 		a.Recipient, a.Expires = "ops@example.com", time.Now().Add(time.Hour)
-		link := answerPath + ring.AnswerToken(a)
-		s.until(link+remindPath, `action="../..`+link+remindPath+`"`)
+		link, remind := answerPath+ring.AnswerToken(a), remindPath+ring.AnswerToken(a)
+		s.until(remind, `action="../..`+remind+`"`)
 		want("opening the link", -1, down[3+i])
-		if got := s.send(http.MethodPost, link+remindPath, nil); !strings.Contains(got.body, "A reminder comes in 1 h") || !strings.Contains(got.body, `action="../..`+link+`"`) {
+		if got := s.send(http.MethodPost, remind, nil); !strings.Contains(got.body, "A reminder comes in 1 h") || !strings.Contains(got.body, `action="../..`+link+`"`) {
 			t.Errorf("got %d\n%s", got.code, got.body)
 		}
 		want("behind the link", time.Hour, down[3+i])
@@ -94,8 +94,8 @@ func TestRemindMeWaitsForTheLastNode(t *testing.T) {
 	gone.ID = events.TroubleEventID(gone.Trouble, gone.Step)
 	_, err := s.bus.ProposeTrouble(t.Context(), gone, 0)
 	must(t, err)
-	link := answerPath + ring.AnswerToken(key.Answer{Recipient: "ops@example.com", Outage: o.Outage, Expires: time.Now().Add(time.Hour)})
-	if got := s.send(http.MethodPost, link+remindPath, nil); got.code != http.StatusConflict || !strings.Contains(got.body, "needs a newer dmonitor on") {
+	remind := remindPath + ring.AnswerToken(key.Answer{Recipient: "ops@example.com", Outage: o.Outage, Expires: time.Now().Add(time.Hour)})
+	if got := s.send(http.MethodPost, remind, nil); got.code != http.StatusConflict || !strings.Contains(got.body, "needs a newer dmonitor on") {
 		t.Errorf("got %d\n%s", got.code, got.body)
 	}
 	if res := s.post("/do/remind", url.Values{"check": {"a/ssh"}, "for": {"1h"}}, s.logIn(token(t, ring, "ann", time.Now()))); res.code != http.StatusConflict || s.lasts(o) != -1 {

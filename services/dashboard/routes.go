@@ -77,8 +77,8 @@ func (d *Dashboard) table() []route {
 		{post, answerPath + "{token}", anybody, plain(d.answer)},
 		{get, feedPath + "{person}/{secret}", anybody, plain(d.feed)},
 		{post, phone.KeyPath + "{token}", anybody, plain(d.pressed)},
-		{get, answerPath + "{token}" + remindPath, anybody, plain(d.answer)},
-		{post, answerPath + "{token}" + remindPath, anybody, plain(d.answer)},
+		{get, remindPath + "{token}", anybody, plain(d.answer)},
+		{post, remindPath + "{token}", anybody, plain(d.answer)},
 		{get, "/assets/", anybody, plain(asset)},
 
 		{get, "/api/overview", readers, api[apiOverview](d.overviewJSON)},
