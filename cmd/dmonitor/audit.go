@@ -13,7 +13,7 @@ type auditCmd struct {
 	Pattern string        `arg:"" optional:"" help:"Only about these checks: HOST/TEST or HOST, both perhaps with the wildcards * and ?, or a group: @web."`
 	Since   time.Duration `default:"30d" help:"Period to list; a year is stored (default: ${default})."`
 	By      string        `placeholder:"NAME" help:"Only what this person did."`
-	Kind    string        `placeholder:"KIND" help:"Only one kind: login, silence, ack, check, person, incident, oncall, recipient, rota, page, secret, cluster, sender or source."`
+	Kind    string        `placeholder:"KIND" help:"Only one kind: login, silence, ack, check, person, incident, oncall, alert, recipient, rota, page, secret, cluster, sender or source."`
 	JSON    bool          `name:"json" help:"Print as JSON."`
 }
 

@@ -80,6 +80,8 @@ type commands struct {
 	OnCall   onCallCmd     `cmd:"" name:"oncall" help:"Show who is on call; swap turns, and set absences."`
 	Ack      ackCmd        `cmd:"" help:"Acknowledge outages: no more reminders."`
 	Unack    unackCmd      `cmd:"" help:"Undo an acknowledgement: reminders again."`
+	Alert    alertCmd      `cmd:"" help:"Raise an alert: notify whoever is on call."`
+	Resolve  resolveCmd    `cmd:"" help:"Close alerts."`
 	Silence  silenceCmd    `cmd:"" help:"Silence checks: no notifications for a while."`
 	Silences silencesCmd   `cmd:"" help:"List silences."`
 	Lift     liftCmd       `cmd:"" name:"unsilence" help:"Remove a silence."`

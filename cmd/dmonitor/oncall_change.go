@@ -11,7 +11,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/editor"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -107,14 +106,11 @@ func (a *app) changeDuty(yes bool, request func(*bus.Bus) (roster.Request, error
 
 // doDuty asks a node for somebody who has an operator's credentials. Whoever has the cluster key is an admin.
 func (a *app) doDuty(b *bus.Bus, env proc.Env, r roster.Request) (roster.Outcome, error) {
-	if env.BusCreds != "" {
-		creds, err := key.OpenCreds(env.BusCreds)
-		if err != nil {
-			return roster.Outcome{}, err
-		}
-		if creds.Kind != events.CredentialNode {
-			return duty.Ask(a.ctx, b, creds.Name, r)
-		}
+	switch operator, err := operatorOf(env); {
+	case err != nil:
+		return roster.Outcome{}, err
+	case operator != "":
+		return duty.Ask(a.ctx, b, operator, r)
 	}
 	desk := duty.NewDesk(b, editor.New(editor.Options{Bus: b, Node: env.Node}), env.Node, time.Now)
 	return desk.Do(a.ctx, access.Person{Name: a.person(), Role: access.Admin}, r)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -23,6 +24,18 @@ func (a *app) person() string {
 		return proc.NodeName(a.host)
 	}
 	return proc.NodeName(u.Username)
+}
+
+// operatorOf returns the name in the credentials of somebody who must ask a node to change anything; empty for whoever may do it herself.
+func operatorOf(env proc.Env) (string, error) {
+	if env.BusCreds == "" {
+		return "", nil
+	}
+	creds, err := key.OpenCreds(env.BusCreds)
+	if err != nil || creds.Kind == events.CredentialNode {
+		return "", err
+	}
+	return creds.Name, nil
 }
 
 // do sends an order in the name of the person.

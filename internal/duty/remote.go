@@ -2,16 +2,12 @@ package duty
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
-	"strings"
 	"time"
-
-	"github.com/nats-io/nats.go"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/duty/roster"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -30,55 +26,45 @@ type answer struct {
 func Ask(ctx context.Context, b *bus.Bus, operator string, r roster.Request) (roster.Outcome, error) {
 	ctx, stop := context.WithTimeout(ctx, changeWait+5*time.Second)
 	defer stop()
-	question, err := json.Marshal(r)
-	if err != nil {
-		return roster.Outcome{}, err
+	a, ok := requests(b).Ask(ctx, operator, r)
+	switch {
+	case !ok:
+		return a.Outcome, ErrNoDesk
+	case a.Refusal != nil:
+		return a.Outcome, a.Refusal
+	case a.Error != "":
+		return a.Outcome, errors.New(events.CleanText(a.Error, events.MaxReason))
 	}
-	for data := range bus.RawOf(b).Ask(ctx, events.SubjectOnCall+operator, question) {
-		var a answer
-		switch err := json.Unmarshal(data, &a); {
-		case err != nil:
-			return a.Outcome, ErrNoDesk
-		case a.Refusal != nil:
-			return a.Outcome, a.Refusal
-		case a.Error != "":
-			return a.Outcome, errors.New(events.CleanText(a.Error, events.MaxReason))
-		}
-		return a.Outcome, nil
-	}
-	return roster.Outcome{}, ErrNoDesk
+	return a.Outcome, nil
 }
 
-// Run carries out the requests of operators, one at a time, until ctx ends. Each request goes to one node. The bus lets an operator publish
-// only under her own name.
+func requests(b *bus.Bus) store.Requests[roster.Request, answer] {
+	return store.Requests[roster.Request, answer]{Bus: b, Prefix: events.SubjectOnCall}
+}
+
+// Run carries out the requests of operators until ctx ends.
 func (d *Desk) Run(ctx context.Context) error {
-	sub, err := d.bus.Conn().QueueSubscribe(events.SubjectOnCall+"*", "desks", func(msg *nats.Msg) {
-		var a answer
+	stop, err := requests(d.bus).Serve(func(operator string, request roster.Request) (a answer) {
 		var err error
-		a.Outcome, err = d.doFor(ctx, strings.TrimPrefix(msg.Subject, events.SubjectOnCall), msg.Data)
+		a.Outcome, err = d.doFor(ctx, operator, request)
 		if r, ok := errors.AsType[*access.Refusal](err); ok {
 			a.Refusal = &roster.RefusedError{Why: roster.Forbidden, Text: r.Text}
 		} else if !errors.As(err, &a.Refusal) && err != nil {
 			a.Error = err.Error()
 		}
-		data, _ := json.Marshal(a) // All of its fields can be encoded.
-		_ = msg.Respond(data)      // The operator may have gone.
+		return a
 	})
 	if err != nil {
-		return fmt.Errorf("take requests about swaps: %w", err)
+		return err
 	}
+	defer stop()
 	<-ctx.Done()
-	_ = sub.Unsubscribe() // fails only if the connection is closed
 	return nil
 }
 
-func (d *Desk) doFor(ctx context.Context, operator string, question []byte) (roster.Outcome, error) {
+func (d *Desk) doFor(ctx context.Context, operator string, r roster.Request) (roster.Outcome, error) {
 	ctx, stop := context.WithTimeout(ctx, changeWait)
 	defer stop()
-	var r roster.Request
-	if err := json.Unmarshal(question, &r); err != nil {
-		return roster.Outcome{}, err
-	}
 	cat, err := d.bus.Catalog(ctx)
 	if err != nil {
 		return roster.Outcome{}, err

@@ -113,28 +113,34 @@ func (v *vetting) limits() {
 	}
 }
 
+// Recipients returns those that an admin has written down, sorted. Only they may get text that an editor or an operator chooses.
+func Recipients(c events.Catalog) []string {
+	files := c // without the stored checks: they may still name somebody whose file was removed
+	files.Checks = maps.Clone(files.Checks)
+	maps.DeleteFunc(files.Checks, func(_ events.Check, d events.Definition) bool { return d.Stored() })
+	known := oncall.Staff(files)
+	for _, r := range c.Recipients {
+		if !oncall.ForCustomers(c, &r) {
+			known = append(known, r.Address)
+		}
+	}
+	for name := range c.Rotas {
+		known = append(known, events.RotaChannel+"/"+name)
+	}
+	for _, p := range c.Logins.People {
+		if len(p.Steps) > 0 {
+			known = append(known, events.PersonRecipient(p.Name))
+		}
+	}
+	return oncall.Once(known)
+}
+
 // recipients refuses addresses that no admin has written down: dmonitor would send them text of the editor's choice.
 func (v *vetting) recipients() {
 	if len(v.Recipients) == 0 {
 		return
 	}
-	files := v.catalog // without the stored checks: they may still name somebody whose file was removed
-	files.Checks = maps.Clone(files.Checks)
-	maps.DeleteFunc(files.Checks, func(_ events.Check, d events.Definition) bool { return d.Stored() })
-	known := oncall.Staff(files)
-	for _, r := range v.catalog.Recipients {
-		if !oncall.ForCustomers(v.catalog, &r) {
-			known = append(known, r.Address)
-		}
-	}
-	for name := range v.catalog.Rotas {
-		known = append(known, events.RotaChannel+"/"+name)
-	}
-	for _, p := range v.catalog.Logins.People {
-		if len(p.Steps) > 0 {
-			known = append(known, events.PersonRecipient(p.Name))
-		}
-	}
+	known := Recipients(v.catalog)
 	for _, r := range v.Recipients {
 		switch file := v.catalog.Recipient(r); {
 		case slices.ContainsFunc(known, func(k string) bool { return events.SameRecipient(k, r) }):

@@ -69,7 +69,7 @@ var All = []Feature{
 		}
 		return []string{"."}
 	}},
-	{Name: confdir.InboundDir, Format: 5, Files: func(c *events.Contribution) (files []string) {
+	{Name: "receiving alerts", Format: 5, Files: func(c *events.Contribution) (files []string) {
 		for _, in := range c.Inbound {
 			files = append(files, confdir.InboundDir+"/"+in.Name)
 		}

@@ -25,6 +25,7 @@ const (
 	AuditCheck    AuditKind = "check"    // target: the check; empty for a summary of many
 	AuditPerson   AuditKind = "person"   // target: the file in people.d, or login.yaml
 	AuditIncident AuditKind = "incident" // target: the status page
+	AuditAlert    AuditKind = "alert"    // target: the alert that a person has raised or closed
 	AuditOnCall   AuditKind = "oncall"   // target: rota/NAME of a swap, or person/NAME of an absence
 
 	AuditRecipient AuditKind = "recipient" // target: the file in alert.d
@@ -42,7 +43,7 @@ const AuditAsFile = "as a file"
 // AuditKinds lists every kind.
 var AuditKinds = []AuditKind{
 	AuditLogin, AuditSilence, AuditAck, AuditCheck, AuditPerson, AuditIncident, AuditRecipient, AuditRota, AuditPage, AuditSecret, AuditCluster,
-	AuditSender, AuditSource, AuditOnCall,
+	AuditSender, AuditSource, AuditOnCall, AuditAlert,
 }
 
 // AuditEntry is one thing that somebody did. "By Action Target: Detail" reads as a sentence.

@@ -5,9 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
-
-	"github.com/nats-io/nats.go"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -16,12 +13,14 @@ import (
 
 // Incidents has what status pages store: a record of what each page has said, and one for each update of a person.
 type Incidents struct {
-	raw  bus.Raw
-	conn *nats.Conn
+	raw      bus.Raw
+	requests Requests[customer.Request, written]
 }
 
 // NewIncidents returns the incidents on a bus.
-func NewIncidents(b *bus.Bus) Incidents { return Incidents{bus.RawOf(b), b.Conn()} }
+func NewIncidents(b *bus.Bus) Incidents {
+	return Incidents{bus.RawOf(b), Requests[customer.Request, written]{b, events.SubjectIncident}}
+}
 
 // PutUpdate stores an update, or its correction, and notifies the nodes.
 func (s Incidents) PutUpdate(ctx context.Context, u customer.Update) error {
@@ -80,41 +79,28 @@ var ErrNoDesk = errors.New("no node that serves status pages answers")
 
 // Ask makes a node carry out a request, because operators may not write to the bus. It returns the incident after the change.
 func (s Incidents) Ask(ctx context.Context, r customer.Request, operator string) (customer.Incident, error) {
-	question, _ := json.Marshal(r) // only strings
-	for data := range s.raw.Ask(ctx, events.SubjectIncident+operator, question) {
-		var w written
-		switch err := json.Unmarshal(data, &w); {
-		case err != nil:
-			return w.Incident, ErrNoDesk
-		case w.Refusal != nil:
-			return w.Incident, *w.Refusal
-		case w.Error != "":
-			return w.Incident, errors.New(events.CleanText(w.Error, events.MaxReason))
-		}
-		return w.Incident, nil
+	w, ok := s.requests.Ask(ctx, operator, r)
+	switch {
+	case !ok:
+		return w.Incident, ErrNoDesk
+	case w.Refusal != nil:
+		return w.Incident, *w.Refusal
+	case w.Error != "":
+		return w.Incident, errors.New(events.CleanText(w.Error, events.MaxReason))
 	}
-	return customer.Incident{}, ErrNoDesk
+	return w.Incident, nil
 }
 
-// Serve passes requests to write, one at a time. Each request goes to one node. The bus lets an operator publish only under their own name.
+// Serve passes the requests of operators to write, one at a time.
 func (s Incidents) Serve(write func(r customer.Request, operator string) (customer.Incident, error)) (stop func(), err error) {
-	sub, err := s.conn.QueueSubscribe(events.SubjectIncident+"*", "desks", func(msg *nats.Msg) {
-		var r customer.Request
-		var w written
-		err := json.Unmarshal(msg.Data, &r)
-		if err == nil {
-			w.Incident, err = write(r, strings.TrimPrefix(msg.Subject, events.SubjectIncident))
-		}
+	return s.requests.Serve(func(operator string, r customer.Request) (w written) {
+		var err error
+		w.Incident, err = write(r, operator)
 		if refusal, ok := errors.AsType[customer.RequestError](err); ok {
 			w.Refusal = &refusal
 		} else if err != nil {
 			w.Error = err.Error()
 		}
-		data, _ := json.Marshal(w) // All of its fields can be encoded.
-		_ = msg.Respond(data)      // The operator may have gone.
+		return w
 	})
-	if err != nil {
-		return nil, fmt.Errorf("take requests about incidents: %w", err)
-	}
-	return func() { _ = sub.Unsubscribe() }, nil // fails only if the connection is closed
 }

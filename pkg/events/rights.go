@@ -46,7 +46,8 @@ const (
 	SubjectAccept  = "_dmonitor.accept." // + <operator>: an Acceptance; every scheduler answers with an AcceptanceResult
 	SubjectOnCall  = "_dmonitor.oncall." // + <operator>: a request for a swap or an absence; one node answers
 
-	SubjectAlerts = "_dmonitor.alerts" // reports about alerts; each arbiter answers when it has stored them
+	SubjectAlertDesk = "_dmonitor.alert." // + <operator>: a request to raise or close an alert; one node answers
+	SubjectAlerts    = "_dmonitor.alerts" // reports about alerts; each arbiter answers when it has stored them
 
 	SubjectBeatsTell = "_dmonitor.beats.tell" // what a node knows about a heartbeat check; with a reply subject, each other node answers with what it knows
 	SubjectBeatsAsk  = "_dmonitor.beats.ask"  // a Check; each node answers with what it knows
@@ -83,7 +84,7 @@ func Rights(kind CredentialKind, name string) (publish, subscribe []string) {
 	case CredentialReader:
 		return nil, []string{AllOutages}
 	case CredentialOperator:
-		return append(operatorRequests(), SubjectDo+name, SubjectTrial+name, SubjectAccept+name, SubjectIncident+name, SubjectOnCall+name),
+		return append(operatorRequests(), SubjectDo+name, SubjectTrial+name, SubjectAccept+name, SubjectIncident+name, SubjectOnCall+name, SubjectAlertDesk+name),
 			[]string{AllOutages, AllPresence, InboxPrefix(kind, name) + ".>"}
 	default:
 		return nil, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/alertdesk"
 	"github.com/dmonitor/dmonitor/internal/editor"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -65,6 +66,7 @@ type Dashboard struct {
 	access   *access.Guard
 	names    []string // the valid ones of Options.Names
 	shown    []string // the valid ones of Options.Public
+	alerts   *alertdesk.Desk
 	watch    *watcher
 	sessions sessions
 	public   publicPage
@@ -84,7 +86,7 @@ func New(o Options) (*Dashboard, error) {
 		return nil, errors.New("a dashboard needs a bus")
 	}
 	d := &Dashboard{
-		o: o, bus: o.Bus, watch: newWatcher(o.Bus, o.Log), log: o.Log,
+		o: o, bus: o.Bus, watch: newWatcher(o.Bus, o.Log), log: o.Log, alerts: alertdesk.New(o.Bus, o.Node, now, o.Log),
 		streams: make(chan struct{}, mostStreams), over: make(chan struct{}),
 	}
 	if d.access = o.Access; d.access == nil {

@@ -112,7 +112,7 @@ func (f frame) Tabs() []tab {
 	is := func(views ...string) bool { return slices.Contains(views, f.View) }
 	return []tab{
 		{"Overview", "/", is("overview", "host", "check", "why", "add", "edit", "tried")},
-		{"Outages", "/outages", is("outages", "outage")},
+		{"Outages", "/outages", is("outages", "outage", "raise")},
 		{"Silences", "/silences", is("silences", "confirm")},
 		{"On call", "/oncall", is("oncall", "turn", "warning", "me")},
 		{"Notifications", "/notices", is("notices", "trial")},

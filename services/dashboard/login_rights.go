@@ -86,7 +86,7 @@ func (d *Dashboard) behindLogin(page http.Handler) http.Handler {
 	return d.guard(d.known(page.ServeHTTP))
 }
 
-// buttons returns a function that reports whether a request's reader gets a button: to "acknowledge", "silence", "try", "edit" or "add"
+// buttons returns a function that reports whether a request's reader gets a button: to "acknowledge", "silence", "try", "alert", "edit" or "add"
 // checks of a host (empty: of any host), to "notify" as a test, to write an "incident", or to read the "audit" trail.
 func (d *Dashboard) buttons(r *http.Request) func(what, host string) bool {
 	who := d.person(r)
@@ -96,7 +96,7 @@ func (d *Dashboard) buttons(r *http.Request) func(what, host string) bool {
 			hosts = []string{host}
 		}
 		switch what {
-		case "acknowledge", "silence", "try":
+		case "acknowledge", "silence", "try", "alert":
 			return who.Can(access.Operator, hosts...)
 		case "edit":
 			return who.Can(access.Editor, hosts...)

@@ -39,6 +39,7 @@ func (d *Dashboard) table() []route {
 		{get, "/why/{host}/{test}", readers, page(d, "why", d.why)},
 		{get, "/outage/{outage}", readers, page(d, "outage", d.outage)},
 		{get, "/outages", readers, page(d, "outages", d.outages)},
+		{get, "/alert", readers, page(d, "raise", d.raiseForm)},
 		{get, "/silences", readers, page(d, "silences", d.silences)},
 		{get, "/oncall", readers, page(d, "oncall", d.onCall)},
 		{get, turnPath, readers, page(d, "turn", d.turn)},
@@ -58,6 +59,8 @@ func (d *Dashboard) table() []route {
 		{get, "/status", strangers, page(d, "status", d.status)},
 
 		{post, "/do/{order}", operators, personal(d.do)},
+		{post, "/do/alert", operators, personal(d.raise)},
+		{post, "/do/resolve", operators, personal(d.closeAlert)},
 		{post, "/do/notify", operators, personal(d.sendTrial)},
 		{post, "/do/swap", operators, d.changesDuty(swapIn)},
 		{post, "/do/away", operators, d.changesDuty(absenceIn)},

@@ -302,6 +302,9 @@ type AbsenceRequest struct {
 type AckRequest struct {
 	Because *string `json:"because,omitempty"`
 
+	// For Only for /ack: the acknowledgement ends after this time, from 1m to 90d, and people are reminded then.
+	For *string `json:"for,omitempty"`
+
 	// Pattern HOST, HOST/TEST or @GROUP, perhaps with the wildcards * and ?.
 	Pattern string `json:"pattern"`
 }
@@ -320,6 +323,9 @@ type Acknowledgement struct {
 
 	// Cause Never in an acknowledgement. Why a notification was suppressed.
 	Cause *string `json:"cause,omitempty"`
+
+	// Ends When it ends by itself, and people are reminded.
+	Ends *time.Time `json:"ends,omitempty"`
 
 	// Event Never in an acknowledgement. The event whose notification was suppressed.
 	Event *string `json:"event,omitempty"`
@@ -366,6 +372,18 @@ type Alert struct {
 	// Severity In the words of the sender.
 	Severity *string `json:"severity,omitempty"`
 	Title    string  `json:"title"`
+}
+
+// AlertRequest defines model for AlertRequest.
+type AlertRequest struct {
+	Description *string `json:"description,omitempty"`
+
+	// Host It needs no check.
+	Host  string `json:"host"`
+	Title string `json:"title"`
+
+	// To Rotas, people or files in alert.d. Without it, as alert.d says for the host.
+	To *[]string `json:"to,omitempty"`
 }
 
 // Applied defines model for Applied.
@@ -467,7 +485,7 @@ type AuditEntry struct {
 	Detail *string `json:"detail,omitempty"`
 	Id     string  `json:"id"`
 
-	// Kind login, silence, ack, check, person, incident, oncall, recipient, rota, page, secret, cluster, sender or source. Later versions may add kinds.
+	// Kind login, silence, ack, check, person, incident, oncall, alert, recipient, rota, page, secret, cluster, sender or source. Later versions may add kinds.
 	Kind string  `json:"kind"`
 	Node *string `json:"node,omitempty"`
 
@@ -743,6 +761,43 @@ type Outlook struct {
 
 // OutlookSees maintenance: the silence announces it. incident: an outage during the silence opens one.
 type OutlookSees string
+
+// RaisedAlert defines model for RaisedAlert.
+type RaisedAlert struct {
+	// Again It was open already, so nobody is notified again.
+	Again bool `json:"again"`
+
+	// AtOnce The addresses and channels that are notified without a delay.
+	AtOnce     []string `json:"at_once"`
+	Host       string   `json:"host"`
+	Recipients []string `json:"recipients"`
+
+	// SilencedUntil A silence or maintenance suppresses its notifications until then.
+	SilencedUntil *time.Time `json:"silenced_until,omitempty"`
+	Test          string     `json:"test"`
+	Title         string     `json:"title"`
+}
+
+// ResolveRequest defines model for ResolveRequest.
+type ResolveRequest struct {
+	Because *string `json:"because,omitempty"`
+
+	// Pattern HOST, HOST/TEST or @GROUP, perhaps with the wildcards * and ?.
+	Pattern string `json:"pattern"`
+}
+
+// ResolveResult defines model for ResolveResult.
+type ResolveResult struct {
+	Closed []struct {
+		Host string `json:"host"`
+
+		// Manual A person has raised it. Otherwise it opens again if its sender repeats it.
+		Manual     bool   `json:"manual"`
+		ReportedBy string `json:"reported_by"`
+		Test       string `json:"test"`
+		Title      string `json:"title"`
+	} `json:"closed"`
+}
 
 // Rota defines model for Rota.
 type Rota struct {
@@ -1220,7 +1275,7 @@ type ListAuditParams struct {
 	// By Only what this person did.
 	By *string `form:"by,omitempty" json:"by,omitempty"`
 
-	// Kind Only one kind: login, silence, ack, check, person, incident, oncall, recipient, rota, page, secret, cluster, sender or source.
+	// Kind Only one kind: login, silence, ack, check, person, incident, oncall, alert, recipient, rota, page, secret, cluster, sender or source.
 	Kind *string `form:"kind,omitempty" json:"kind,omitempty"`
 
 	// Since Only entries from this time on.
@@ -1461,6 +1516,9 @@ type ListSilencesParamsState string
 // AcknowledgeJSONRequestBody defines body for Acknowledge for application/json ContentType.
 type AcknowledgeJSONRequestBody = AckRequest
 
+// RaiseAlertJSONRequestBody defines body for RaiseAlert for application/json ContentType.
+type RaiseAlertJSONRequestBody = AlertRequest
+
 // PutCheckJSONRequestBody defines body for PutCheck for application/json ContentType.
 type PutCheckJSONRequestBody = CheckFile
 
@@ -1478,6 +1536,9 @@ type AddAbsenceJSONRequestBody = AbsenceRequest
 
 // AddSwapJSONRequestBody defines body for AddSwap for application/json ContentType.
 type AddSwapJSONRequestBody = SwapRequest
+
+// ResolveAlertsJSONRequestBody defines body for ResolveAlerts for application/json ContentType.
+type ResolveAlertsJSONRequestBody = ResolveRequest
 
 // AddSilenceJSONRequestBody defines body for AddSilence for application/json ContentType.
 type AddSilenceJSONRequestBody = SilenceRequest
@@ -1579,6 +1640,24 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /ack (the `Acknowledge` operationId).
 	Acknowledge(ctx context.Context, body AcknowledgeJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RaiseAlertWithBody Raise an alert, which notifies people as an outage does.
+	//
+	// The same host, title and recipients of one person are one alert while it is open.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /alerts (the `RaiseAlert` operationId).
+	RaiseAlertWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RaiseAlert Raise an alert, which notifies people as an outage does.
+	//
+	// The same host, title and recipients of one person are one alert while it is open.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /alerts (the `RaiseAlert` operationId).
+	RaiseAlert(ctx context.Context, body RaiseAlertJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListAudit List who logged in and who changed what, the newest first. Entries are kept for a year.
 	//
@@ -1758,6 +1837,24 @@ type ClientInterface interface {
 	// Corresponds with GET /outages (the `ListOutages` operationId).
 	ListOutages(ctx context.Context, params *ListOutagesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ResolveAlertsWithBody Close alerts of other tools and of people.
+	//
+	// The reply is 404 if no open alert matches. The outage of a check can't be closed.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /resolve (the `ResolveAlerts` operationId).
+	ResolveAlertsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ResolveAlerts Close alerts of other tools and of people.
+	//
+	// The reply is 404 if no open alert matches. The outage of a check can't be closed.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /resolve (the `ResolveAlerts` operationId).
+	ResolveAlerts(ctx context.Context, body ResolveAlertsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ListSilences Silences, the latest start first.
 	//
 	// Corresponds with GET /silences (the `ListSilences` operationId).
@@ -1854,6 +1951,44 @@ func (c *Client) AcknowledgeWithBody(ctx context.Context, contentType string, bo
 // Corresponds with POST /ack (the `Acknowledge` operationId).
 func (c *Client) Acknowledge(ctx context.Context, body AcknowledgeJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewAcknowledgeRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RaiseAlertWithBody Raise an alert, which notifies people as an outage does.
+//
+// The same host, title and recipients of one person are one alert while it is open.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /alerts (the `RaiseAlert` operationId).
+func (c *Client) RaiseAlertWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRaiseAlertRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RaiseAlert Raise an alert, which notifies people as an outage does.
+//
+// The same host, title and recipients of one person are one alert while it is open.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /alerts (the `RaiseAlert` operationId).
+func (c *Client) RaiseAlert(ctx context.Context, body RaiseAlertJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRaiseAlertRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -2322,6 +2457,44 @@ func (c *Client) ListOutages(ctx context.Context, params *ListOutagesParams, req
 	return c.Client.Do(req)
 }
 
+// ResolveAlertsWithBody Close alerts of other tools and of people.
+//
+// The reply is 404 if no open alert matches. The outage of a check can't be closed.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /resolve (the `ResolveAlerts` operationId).
+func (c *Client) ResolveAlertsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewResolveAlertsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ResolveAlerts Close alerts of other tools and of people.
+//
+// The reply is 404 if no open alert matches. The outage of a check can't be closed.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /resolve (the `ResolveAlerts` operationId).
+func (c *Client) ResolveAlerts(ctx context.Context, body ResolveAlertsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewResolveAlertsRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ListSilences Silences, the latest start first.
 //
 // Corresponds with GET /silences (the `ListSilences` operationId).
@@ -2500,6 +2673,46 @@ func NewAcknowledgeRequestWithBody(server string, contentType string, body io.Re
 	}
 
 	operationPath := "/ack"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewRaiseAlertRequest calls the generic RaiseAlert builder with application/json body
+func NewRaiseAlertRequest(server string, body RaiseAlertJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewRaiseAlertRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewRaiseAlertRequestWithBody constructs an http.Request for the RaiseAlert method, with any body, and a specified content type
+func NewRaiseAlertRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/alerts"
 	if operationPath[0] == '/' {
 		operationPath = "." + operationPath
 	}
@@ -4103,6 +4316,46 @@ func NewListOutagesRequest(server string, params *ListOutagesParams) (*http.Requ
 	return req, nil
 }
 
+// NewResolveAlertsRequest calls the generic ResolveAlerts builder with application/json body
+func NewResolveAlertsRequest(server string, body ResolveAlertsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewResolveAlertsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewResolveAlertsRequestWithBody constructs an http.Request for the ResolveAlerts method, with any body, and a specified content type
+func NewResolveAlertsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/resolve"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewListSilencesRequest constructs an http.Request for the ListSilences method
 func NewListSilencesRequest(server string, params *ListSilencesParams) (*http.Request, error) {
 	var err error
@@ -4450,6 +4703,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /ack (the `Acknowledge` operationId).
 	AcknowledgeWithResponse(ctx context.Context, body AcknowledgeJSONRequestBody, reqEditors ...RequestEditorFn) (*AcknowledgeResponse, error)
 
+	// RaiseAlertWithBodyWithResponse Raise an alert, which notifies people as an outage does.
+	//
+	// The same host, title and recipients of one person are one alert while it is open.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /alerts (the `RaiseAlert` operationId).
+	RaiseAlertWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RaiseAlertResponse, error)
+
+	// RaiseAlertWithResponse Raise an alert, which notifies people as an outage does.
+	//
+	// The same host, title and recipients of one person are one alert while it is open.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /alerts (the `RaiseAlert` operationId).
+	RaiseAlertWithResponse(ctx context.Context, body RaiseAlertJSONRequestBody, reqEditors ...RequestEditorFn) (*RaiseAlertResponse, error)
+
 	// ListAuditWithResponse List who logged in and who changed what, the newest first. Entries are kept for a year.
 	//
 	// Returns a wrapper object for the known response body format(s).
@@ -4658,6 +4929,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /outages (the `ListOutages` operationId).
 	ListOutagesWithResponse(ctx context.Context, params *ListOutagesParams, reqEditors ...RequestEditorFn) (*ListOutagesResponse, error)
 
+	// ResolveAlertsWithBodyWithResponse Close alerts of other tools and of people.
+	//
+	// The reply is 404 if no open alert matches. The outage of a check can't be closed.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /resolve (the `ResolveAlerts` operationId).
+	ResolveAlertsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ResolveAlertsResponse, error)
+
+	// ResolveAlertsWithResponse Close alerts of other tools and of people.
+	//
+	// The reply is 404 if no open alert matches. The outage of a check can't be closed.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /resolve (the `ResolveAlerts` operationId).
+	ResolveAlertsWithResponse(ctx context.Context, body ResolveAlertsJSONRequestBody, reqEditors ...RequestEditorFn) (*ResolveAlertsResponse, error)
+
 	// ListSilencesWithResponse Silences, the latest start first.
 	//
 	// Returns a wrapper object for the known response body format(s).
@@ -4774,6 +5063,61 @@ func (r AcknowledgeResponse) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r AcknowledgeResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+type RaiseAlertResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *RaisedAlert
+	// JSON201 the response for an HTTP 201 `application/json` response
+	JSON201 *RaisedAlert
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r RaiseAlertResponse) GetJSON200() *RaisedAlert {
+	return r.JSON200
+}
+
+// GetJSON201 returns the response for an HTTP 201 `application/json` response
+func (r RaiseAlertResponse) GetJSON201() *RaisedAlert {
+	return r.JSON201
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r RaiseAlertResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r RaiseAlertResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r RaiseAlertResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r RaiseAlertResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r RaiseAlertResponse) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -6034,6 +6378,54 @@ func (r ListOutagesResponse) ContentType() string {
 	return ""
 }
 
+type ResolveAlertsResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *ResolveResult
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ResolveAlertsResponse) GetJSON200() *ResolveResult {
+	return r.JSON200
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r ResolveAlertsResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ResolveAlertsResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ResolveAlertsResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ResolveAlertsResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ResolveAlertsResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 type ListSilencesResponse struct {
 	Body         []byte
 	HTTPResponse *http.Response
@@ -6359,6 +6751,36 @@ func (c *ClientWithResponses) AcknowledgeWithResponse(ctx context.Context, body 
 		return nil, err
 	}
 	return ParseAcknowledgeResponse(rsp)
+}
+
+// RaiseAlertWithBodyWithResponse Raise an alert, which notifies people as an outage does.
+//
+// The same host, title and recipients of one person are one alert while it is open.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /alerts (the `RaiseAlert` operationId).
+func (c *ClientWithResponses) RaiseAlertWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RaiseAlertResponse, error) {
+	rsp, err := c.RaiseAlertWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRaiseAlertResponse(rsp)
+}
+
+// RaiseAlertWithResponse Raise an alert, which notifies people as an outage does.
+//
+// The same host, title and recipients of one person are one alert while it is open.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /alerts (the `RaiseAlert` operationId).
+func (c *ClientWithResponses) RaiseAlertWithResponse(ctx context.Context, body RaiseAlertJSONRequestBody, reqEditors ...RequestEditorFn) (*RaiseAlertResponse, error) {
+	rsp, err := c.RaiseAlert(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRaiseAlertResponse(rsp)
 }
 
 // ListAuditWithResponse List who logged in and who changed what, the newest first. Entries are kept for a year.
@@ -6737,6 +7159,36 @@ func (c *ClientWithResponses) ListOutagesWithResponse(ctx context.Context, param
 	return ParseListOutagesResponse(rsp)
 }
 
+// ResolveAlertsWithBodyWithResponse Close alerts of other tools and of people.
+//
+// The reply is 404 if no open alert matches. The outage of a check can't be closed.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /resolve (the `ResolveAlerts` operationId).
+func (c *ClientWithResponses) ResolveAlertsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ResolveAlertsResponse, error) {
+	rsp, err := c.ResolveAlertsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseResolveAlertsResponse(rsp)
+}
+
+// ResolveAlertsWithResponse Close alerts of other tools and of people.
+//
+// The reply is 404 if no open alert matches. The outage of a check can't be closed.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /resolve (the `ResolveAlerts` operationId).
+func (c *ClientWithResponses) ResolveAlertsWithResponse(ctx context.Context, body ResolveAlertsJSONRequestBody, reqEditors ...RequestEditorFn) (*ResolveAlertsResponse, error) {
+	rsp, err := c.ResolveAlerts(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseResolveAlertsResponse(rsp)
+}
+
 // ListSilencesWithResponse Silences, the latest start first.
 //
 // Returns a wrapper object for the known response body format(s).
@@ -6884,6 +7336,46 @@ func ParseAcknowledgeResponse(rsp *http.Response) (*AcknowledgeResponse, error) 
 			return nil, err
 		}
 		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseRaiseAlertResponse parses an HTTP response from a RaiseAlertWithResponse call
+func ParseRaiseAlertResponse(rsp *http.Response) (*RaiseAlertResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &RaiseAlertResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest RaisedAlert
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 201:
+		var dest RaisedAlert
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON201 = &dest
 
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
 		var dest Error
@@ -7787,6 +8279,39 @@ func ParseListOutagesResponse(rsp *http.Response) (*ListOutagesResponse, error) 
 			// Total The number of items in all pages.
 			Total Total `json:"total"`
 		}
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseResolveAlertsResponse parses an HTTP response from a ResolveAlertsWithResponse call
+func ParseResolveAlertsResponse(rsp *http.Response) (*ResolveAlertsResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ResolveAlertsResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest ResolveResult
 		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
 			return nil, err
 		}

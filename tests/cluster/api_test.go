@@ -56,6 +56,7 @@ func TestAPI(t *testing.T) {
 	s.outage(t)
 	s.incident(t)
 	s.swap(t)
+	s.alert(t)
 	s.removeCheck(t)
 	s.applyFolder(t)
 	for path, item := range doc.Paths.Map() {
@@ -237,6 +238,15 @@ func (s *apiStory) swap(t *testing.T) {
 	away := replied(s.ann.AddAbsenceWithResponse(ctx, nil, api.AbsenceRequest{From: new(time.Now().AddDate(0, 0, 7).Format(time.DateOnly))}))(t, 200, 201)
 	rig.Until(t, "the absence is listed", func() bool { return replied(s.bob.ListAbsencesWithResponse(ctx, nil))(t, 200).JSON200.Total == 1 })
 	replied(s.ann.UndoAbsenceWithResponse(ctx, *cmp.Or(away.JSON201, away.JSON200).Absence.Id, nil))(t, 200)
+}
+
+func (s *apiStory) alert(t *testing.T) {
+	t.Helper()
+	raised := replied(s.ann.RaiseAlertWithResponse(t.Context(), api.AlertRequest{Host: "shop", Title: "No orders", To: &[]string{"rota/ops"}}))(t, 200, 201)
+	check := cmp.Or(raised.JSON201, raised.JSON200)
+	rig.Until(t, "the alert is closed", func() bool {
+		return replied(s.ann.ResolveAlertsWithResponse(t.Context(), api.ResolveRequest{Pattern: check.Host + "/" + check.Test}))(t, 200, 404).JSON200 != nil
+	})
 }
 
 func (s *apiStory) removeCheck(t *testing.T) {

@@ -81,7 +81,7 @@ func accounts() string {
 	var exports, imports []string
 	for _, s := range publish {
 		replies := ""
-		for _, own := range []string{events.SubjectDo, events.SubjectTrial, events.SubjectAccept, events.SubjectIncident, events.SubjectOnCall} {
+		for _, own := range []string{events.SubjectDo, events.SubjectTrial, events.SubjectAccept, events.SubjectIncident, events.SubjectOnCall, events.SubjectAlertDesk} {
 			if strings.HasPrefix(s, own) {
 				s = own + "*" // each operator has their own name here, which the gate enforces
 				replies = fmt.Sprintf(", threshold: %q", orderReplies)

@@ -74,7 +74,7 @@ type route struct {
 func (s *Server) routes() []route {
 	return slices.Concat(
 		s.descriptionRoutes(), s.listRoutes(), s.silenceRoutes(), s.ackRoutes(), s.checkRoutes(), s.incidentRoutes(), s.auditRoutes(),
-		s.configRoutes(), s.dutyRoutes(),
+		s.configRoutes(), s.alertRoutes(), s.dutyRoutes(),
 	)
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	keepers "github.com/dmonitor/dmonitor/services/arbiter/alerts"
 )
 
 // stage is a bus with some checks and people, and the API in front of it. No node runs the checks.
@@ -61,6 +62,9 @@ func newStage(t *testing.T) *stage {
 	guard := access.New(access.Options{Bus: s.bus, Node: "a", Key: func() *key.Ring { return s.ring }})
 	var running sync.WaitGroup
 	running.Go(func() { _ = guard.Run(t.Context()) })
+	keeper := keepers.New(keepers.Options{Bus: s.bus, Node: "a", Data: t.TempDir()})
+	keeper.Majority(true)
+	s.must(keeper.Start(t.Context(), &running))
 	t.Cleanup(running.Wait)
 	s.options = Options{Bus: s.bus, Node: "a", Guard: guard, Now: time.Now}
 	return s

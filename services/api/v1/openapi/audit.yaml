@@ -7,7 +7,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Pattern"
         - {name: by, in: query, description: Only what this person did., schema: {type: string}}
-        - {name: kind, in: query, description: "Only one kind: login, silence, ack, check, person, incident, oncall, recipient, rota, page, secret, cluster, sender or source.", schema: {type: string}}
+        - {name: kind, in: query, description: "Only one kind: login, silence, ack, check, person, incident, oncall, alert, recipient, rota, page, secret, cluster, sender or source.", schema: {type: string}}
         - {name: since, in: query, description: Only entries from this time on., schema: {type: string, format: date-time}}
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/After"
@@ -31,7 +31,7 @@ schemas:
     properties:
       id: {type: string}
       time: {type: string, format: date-time}
-      kind: {type: string, description: "login, silence, ack, check, person, incident, oncall, recipient, rota, page, secret, cluster, sender or source. Later versions may add kinds."}
+      kind: {type: string, description: "login, silence, ack, check, person, incident, oncall, alert, recipient, rota, page, secret, cluster, sender or source. Later versions may add kinds."}
       by: {type: string, description: "A person, or the recipient of a notification. Absent if somebody edited a file on `node`, or if it is not known who changed `source`."}
       action: {type: string, description: "What was done, such as `added`, `changed`, `removed` or `silenced`."}
       target: {type: string, description: "The check, pattern, person, status page or file."}

@@ -1,0 +1,180 @@
+// Package alertdesk raises and closes alerts for people. The command line, the API and the page all go through a Desk.
+//
+// A request succeeds when its report is as safe as that of any sender. It may be repeated after an error. A refusal is an access.Refusal.
+package alertdesk
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// Wait is the time limit for a request.
+	Wait = 20 * time.Second
+	// sideWait is the time limit for what an alert can do without, so that one is raised without a majority, too.
+	sideWait = 3 * time.Second
+	askAgain = 20 * time.Millisecond
+)
+
+// Desk is the way to people's alerts. Everybody who has the cluster key may make one.
+type Desk struct {
+	bus    *bus.Bus
+	intake alert.Intake
+	node   string
+	now    func() time.Time
+	log    zerolog.Logger
+}
+
+// New returns a desk on a node.
+func New(b *bus.Bus, node string, now func() time.Time, log zerolog.Logger) *Desk {
+	return &Desk{bus: b, intake: store.NewIntake(b, node, now), node: node, now: now, log: log}
+}
+
+// Raise raises an alert.
+func (d *Desk) Raise(ctx context.Context, who access.Person, r Raising) (Raised, error) {
+	ctx, stop := context.WithTimeout(ctx, Wait)
+	defer stop()
+	sources, err := d.bus.Contributions(ctx)
+	if err != nil {
+		return Raised{}, err
+	}
+	catalog := events.Merge(sources)
+	report, err := r.report(catalog, who)
+	if err != nil {
+		return Raised{}, err
+	}
+	side, cancel := context.WithTimeout(ctx, sideWait)
+	defer cancel()
+	silences, _ := d.bus.Silences(side) // They only change the answer's text.
+	out, err := foresee(catalog, silences, report, d.now())
+	if err != nil {
+		return Raised{}, err
+	}
+	out.Again = d.isOpen(side, out.Check)
+	if err := d.upgraded(ctx, sources); err != nil {
+		return Raised{}, err
+	}
+	if err := d.intake.Accept(ctx, []alert.Report{report}); err != nil {
+		return Raised{}, err
+	}
+	if !out.Again {
+		d.finish(ctx, who, "raised the alert", true, []Closed{{Check: out.Check, Title: out.Title}}, "")
+	}
+	return out, nil
+}
+
+// upgraded refuses while a node would end the alert at once. If that can't be found out, the alert matters more.
+func (d *Desk) upgraded(ctx context.Context, sources []events.Contribution) error {
+	ctx, stop := context.WithTimeout(ctx, 2*sideWait)
+	defer stop()
+	if problems, _ := feature.Check(ctx, d.bus, &events.Contribution{Inbound: []events.Inbound{{}}}, sources); len(problems) > 0 {
+		return &access.Refusal{Status: http.StatusConflict, Text: problems[0].Message + "; " + problems[0].Remedy}
+	}
+	return nil
+}
+
+// Close closes the open alerts that match, whoever has reported them. Warnings are among them, outages of checks never.
+func (d *Desk) Close(ctx context.Context, who access.Person, r Closing) ([]Closed, error) {
+	ctx, stop := context.WithTimeout(ctx, Wait)
+	defer stop()
+	if err := r.validate(who); err != nil {
+		return nil, err
+	}
+	open, err := d.matching(ctx, r.Pattern)
+	if err != nil {
+		return nil, err
+	}
+	because := strings.Join(strings.Fields(r.Because), " ")
+	reports := make([]alert.Report, len(open))
+	for i, a := range open {
+		reports[i] = alert.Report{Action: alert.Close, Check: a.Check, By: who.Name, Reason: because}
+	}
+	if err := d.intake.Accept(ctx, reports); err != nil {
+		return nil, err
+	}
+	d.finish(ctx, who, "closed the alert", false, open, because)
+	return open, nil
+}
+
+// matching returns the open alerts that match a pattern, sorted. It refuses if there is none.
+func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ error) {
+	if err := d.bus.Majority(ctx); err != nil { // Otherwise "nothing is open" might be old news.
+		return nil, err
+	}
+	matches, err := view.Matcher(ctx, d.bus, pattern)
+	if err != nil {
+		return nil, err
+	}
+	last, err := d.bus.LastOutages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	warnings, err := d.bus.Findings(ctx)
+	if err != nil {
+		return nil, err
+	}
+	none := "No open alert matches " + pattern + "."
+	for c, o := range last {
+		switch {
+		case o.Event != events.Opened || !matches(c):
+		case o.Alert != nil:
+			open = append(open, Closed{c, o.Alert.Title, o.ReportedBy, o.Alert.Manual})
+		default:
+			none = "No open alert matches " + pattern + ". The outage of a check ends when the check recovers; until then you can acknowledge or silence it."
+		}
+	}
+	for _, w := range warnings {
+		if w.Alert != nil && w.Ended.IsZero() && matches(w.Check) {
+			open = append(open, Closed{w.Check, w.Alert.Title, w.ReportedBy, w.Alert.Manual})
+		}
+	}
+	if len(open) == 0 {
+		return nil, &access.Refusal{Status: http.StatusNotFound, Text: none}
+	}
+	slices.SortFunc(open, func(a, b Closed) int { return a.Compare(b.Check) })
+	return slices.CompactFunc(open, func(a, b Closed) bool { return a.Check == b.Check }), nil
+}
+
+// mostAudited is how many alerts of one request get an entry of their own in the audit. Their events name the person in any case.
+const mostAudited = 20
+
+// finish writes the audit, and waits a moment until the history has the change: the next command or page should show it.
+func (d *Desk) finish(ctx context.Context, who access.Person, action string, open bool, alerts []Closed, because string) {
+	ctx, stop := context.WithTimeout(ctx, sideWait)
+	defer stop()
+	for i, a := range alerts[:min(len(alerts), mostAudited)] {
+		e := store.AuditEntry{
+			Time: d.now(), Kind: store.AuditAlert, By: who.Name, Node: d.node, Action: action, Target: a.Check.String(), Detail: a.Title + view.Reason(because),
+		}
+		if more := len(alerts) - mostAudited; i == mostAudited-1 && more > 0 {
+			e.Detail += fmt.Sprintf(" (and %d more)", more)
+		}
+		if err := store.NewAudit(d.bus).Record(ctx, e); err != nil {
+			d.log.Warn().Err(err).Msgf("the audit lacks that %s %s", who.Name, e.What())
+		}
+	}
+	for _, a := range alerts {
+		for d.isOpen(ctx, a.Check) != open && ctx.Err() == nil {
+			time.Sleep(askAgain)
+		}
+	}
+}
+
+func (d *Desk) isOpen(ctx context.Context, c events.Check) bool {
+	last, err := d.bus.LastOutage(ctx, c)
+	return err == nil && last.Event == events.Opened
+}
