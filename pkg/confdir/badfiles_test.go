@@ -82,13 +82,13 @@ unknown-key:3: unknown key "foo"; keys are ` + strings.Join(checkKeys, ", "),
 unknown-key:2: unknown key "parent"; did you mean parents?
 unknown-key:3: unknown key "foo"; keys are address, parents, note, runbook`,
 	"oncall/empty": `empty: nobody is ever on call; write for example weekly from 2026-11-02 09:00 Europe/Berlin  ann@example.com, bob@example.com`,
-	"oncall/mistakes": `mistakes:1: names nobody; write mail addresses or CHANNEL/NAME, with commas between them
+	"oncall/mistakes": `mistakes:1: names nobody; write names of people, mail addresses or CHANNEL/NAME, with commas between them
 mistakes:2: doesn't say when the first turn begins; write for example weekly from 2026-11-02 09:00 Europe/Berlin  ann@example.com, bob@example.com
 mistakes:3: doesn't say when the first turn begins; write for example weekly from 2026-11-02 09:00 Europe/Berlin  ann@example.com, bob@example.com
 mistakes:4: "every 2 months" is not the length of a turn; write for example every 2 weeks from 2026-11-02 09:00
-mistakes:5: "ann@example.com bob@example.com" is not one name; write mail addresses or CHANNEL/NAME, with commas between them
-mistakes:6: recipient "ann": want an address such as ops@example.com, or CHANNEL/NAME such as slack/ops
-mistakes:7: has a comma without a name; write mail addresses or CHANNEL/NAME, with commas between them
+mistakes:5: "ann@example.com bob@example.com" is not one name; write names of people, mail addresses or CHANNEL/NAME, with commas between them
+mistakes:6: recipient "ann.example.com": want an address such as ops@example.com, or CHANNEL/NAME such as slack/ops
+mistakes:7: has a comma without a name; write names of people, mail addresses or CHANNEL/NAME, with commas between them
 mistakes:8: "rota/others" is a rota; name the people in it
 mistakes:9: doesn't say when the window ends; write for example 02:00 to 04:00, or 02:00 for 2h
 mistakes:10: "Berlin" is not the whole name of a time zone; write Europe/Berlin

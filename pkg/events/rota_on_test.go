@@ -106,7 +106,7 @@ func TestStatesHaveStepsAndChangesButNoLogins(t *testing.T) {
 	one := events.Contribution{Node: "a", Rotas: []events.Rota{{Name: "ops", Turns: []events.Turn{dailyTurns("ann bob")}}}, Logins: events.Logins{People: []events.Person{ann}}}
 	two := one
 	ann.Steps, ann.Zone = []events.PersonStep{{To: "ntfy/ann", Line: 7}}, "Asia/Tokyo"
-	two.Node, two.Logins.People = "b", []events.Person{ann}
+	two.Node, two.Logins.People = "b", []events.Person{ann, {Name: "cy", Steps: []events.PersonStep{{To: "ntfy/cy"}}}}
 	merged := events.Merge([]events.Contribution{one, two, {Node: events.StoreName, Swaps: []events.Swap{swapped("cy", 5, 6)}}})
 	if len(merged.FileConflicts) > 0 {
 		t.Errorf("copies that mean the same are in conflict: %v", merged.FileConflicts)

@@ -216,7 +216,7 @@ func TestKeys(t *testing.T) {
 	for file, section := range map[string][2]string{
 		"hosts.d/a/ssh":      {"\n### hosts.d", "\n### _host"},
 		"hosts.d/a/_host":    {"\n### _host", "\n### _maintenance"},
-		"alert.d/slack/a":    {"\n### alert.d", "\n### inbound.d"},
+		"alert.d/slack/a":    {"\n### alert.d", "\n### people.d"},
 		"inbound.d/a":        {"\n### inbound.d", "\n### status.d"},
 		"status.d/a/page":    {"\n### status.d", "\n| a component"},
 		"cluster.yaml":       {"\n### cluster.yaml", "\n### cluster.key"},

@@ -179,7 +179,8 @@ func TestTheTableKnowsEveryField(t *testing.T) {
 		"Checks",                     // counted, not listed
 		"Paused",                     // no file; the check is removed
 		"Conflicts", "FileConflicts", // about copies that aren't in force
-		"Alerts",  // from events, not from files
+		"Alerts",            // from events, not from files
+		"Swaps", "Absences", // stored in the cluster, or part of a person's file
 		"Sources", // where the files are
 	}
 	for _, k := range kinds {

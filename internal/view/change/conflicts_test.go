@@ -39,10 +39,10 @@ func TestEveryFieldCountsOrIsKnownNotTo(t *testing.T) {
 		of                  func(*events.Contribution) any
 	}{
 		{"alert.d/slack/ops", "Address InGroups Groups", "Zone Holder", func(c *events.Contribution) any { return &c.Recipients[1] }},
-		{"oncall.d/ops", "Name", "Zone", func(c *events.Contribution) any { return &c.Rotas[0] }},
+		{"oncall.d/ops", "Name", "Zone Swaps Away", func(c *events.Contribution) any { return &c.Rotas[0] }},
 		{"oncall.d/ops", "", "Line", func(c *events.Contribution) any { return &c.Rotas[0].Turns[0] }},
 		{"oncall.d/ops", "", "", func(c *events.Contribution) any { return &c.Rotas[0].Turns[0].Window }},
-		{"people.d/ann", "Name", "", func(c *events.Contribution) any { return &c.Logins.People[0] }},
+		{"people.d/ann", "Name Zone", "", func(c *events.Contribution) any { return &c.Logins.People[0] }}, // Zone may be the node's: no conflict.
 		{"login.yaml", "", "", func(c *events.Contribution) any { return c.Logins.Provider }},
 		{"login.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[1] }},
 		{"cluster.yaml", "Sealed", "", func(c *events.Contribution) any { return c.Cluster }},
