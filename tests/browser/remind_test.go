@@ -4,15 +4,16 @@ package browser
 
 import "testing"
 
-// An operator asks to be reminded of a host's outages, and then acknowledges them for good: at a desk, and on a phone.
+// An operator asks to be reminded of a host's outages, and then acknowledges them for good: on a tablet, and on a phone.
 func TestRemindMe(t *testing.T) {
 	s := newScene(t, "fra", "nyc", "tokyo")
 	s.outage()
 	const api = `#open [data-host="api.example.com"]`
-	for name, width := range map[string]int{"desk": 1280, "phone": 390} {
-		b := newTab(t, width, 900)
-		b.enter(s)
+	b := newTab(t, 1280, 900)
+	b.enter(s)
+	for name, width := range map[string]int{"tablet": 820, "phone": 390} {
 		b.awaitOutage(s)
+		b.resize(width, 900)
 		h := b.mouseHand()
 		look := func(what, element, text string) {
 			t.Helper()
