@@ -86,7 +86,7 @@ func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (catalog events.Cat
 		_, err := os.Stat(filepath.Join(e.Config, confdir.InboundDir, name))
 		return err == nil && events.ValidateTest(name) == nil
 	}
-	for began := time.Now(); ; time.Sleep(newFileWait / 20) {
+	for began, again := time.Now(), time.Tick(newFileWait/20); ; <-again {
 		ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 		all, err := b.Contributions(ctx)
 		if cancel(); err != nil {

@@ -43,20 +43,28 @@ var cases = []struct {
 	parse      func([]byte) (Message, error)
 	body, want string
 }{
-	{"a group of Alertmanager", Webhook, `{"version":"4","status":"firing","groupKey":"g","truncatedAlerts":0,"alerts":[
+	{
+		"a group of Alertmanager", Webhook, `{"version":"4","status":"firing","groupKey":"g","truncatedAlerts":0,"alerts":[
 		{"status":"firing","fingerprint":"f1","labels":{"alertname":"Disk","instance":"db:9100","severity":"Warning"},"startsAt":"2026-11-03T12:30:00+01:00",
 		 "endsAt":"0001-01-01T00:00:00Z","generatorURL":"http://prom/g","annotations":{"summary":"Disk\nfull","description":"95 %","runbook_url":"https://wiki/d","team":"db"}},
 		{"status":"resolved","fingerprint":"f2","labels":{"alertname":"Load"},"startsAt":"2026-11-03T10:00:00Z","endsAt":"2026-11-03T11:00:00Z"}]}`,
 		`fire f1 db/Disk "Disk full" "95 %\nteam: db" warning=true [{alertname Disk} {instance db:9100} {severity Warning}] [{Runbook https://wiki/d} {Graph http://prom/g}] expire=24h0m0s 11:30` +
-			"\nresolve f2 10:00 11:00"},
-	{"Grafana", Webhook, `{"version":"1","title":"[FIRING:1] x","alerts":[{"status":"firing","fingerprint":"f","labels":{"alertname":"Slow","__alert_rule_uid__":"u"},
+			"\nresolve f2 10:00 11:00",
+	},
+	{
+		"Grafana", Webhook, `{"version":"1","title":"[FIRING:1] x","alerts":[{"status":"firing","fingerprint":"f","labels":{"alertname":"Slow","__alert_rule_uid__":"u"},
 		"annotations":{"__orgId__":"1"},"values":{"A":1},"panelURL":"https://g/p","dashboardURL":"javascript:alert(1)"}]}`,
-		`fire f tool/Slow "Slow" "" warning=false [{alertname Slow}] [{Panel https://g/p}] expire=24h0m0s`},
-	{"bad alerts in a group", Webhook, `{"alerts":[7,{"fingerprint":"f","labels":{"alertname":"A","port":80,"host":"a b"},"startsAt":12,"annotations":[]},{}]}`,
+		`fire f tool/Slow "Slow" "" warning=false [{alertname Slow}] [{Panel https://g/p}] expire=24h0m0s`,
+	},
+	{
+		"bad alerts in a group", Webhook, `{"alerts":[7,{"fingerprint":"f","labels":{"alertname":"A","port":80,"host":"a b"},"startsAt":12,"annotations":[]},{}]}`,
 		`fire f tool/A "A" "" warning=false [{alertname A} {host a b} {port 80}] [] expire=24h0m0s` + "\n" +
-			`fire missing tool/missing "2 alerts of a group didn't arrive: an alert has no labels" "Look at the sender for the other alerts." warning=false [] [] expire=24h0m0s`},
-	{"a list that was cut", Webhook, `{"status":"firing","groupKey":"g","truncatedAlerts":3,"commonLabels":{"host":"db"},"alerts":[{"status":"resolved","fingerprint":"f"}]}`,
-		"resolve f\n" + `fire missing db/missing "3 alerts of a group didn't arrive: the sender has cut the list (max_alerts)" "Look at the sender for the other alerts." warning=false [{host db}] [] expire=24h0m0s`},
+			`fire missing tool/missing "2 alerts of a group didn't arrive: an alert has no labels" "Look at the sender for the other alerts." warning=false [] [] expire=24h0m0s`,
+	},
+	{
+		"a list that was cut", Webhook, `{"status":"firing","groupKey":"g","truncatedAlerts":3,"commonLabels":{"host":"db"},"alerts":[{"status":"resolved","fingerprint":"f"}]}`,
+		"resolve f\n" + `fire missing db/missing "3 alerts of a group didn't arrive: the sender has cut the list (max_alerts)" "Look at the sender for the other alerts." warning=false [{host db}] [] expire=24h0m0s`,
+	},
 	{"the end of a group", Webhook, `{"status":"resolved","groupKey":"g","alerts":[{"fingerprint":"f"}]}`, "resolve f\nresolve missing"},
 	{"no alerts", Webhook, `{"alerts":[]}`, "error: alerts: want a list of alerts, each with labels"},
 	{"plain", Webhook, "\ufeff" + `{"id":17,"host":"shop","title":"No orders","url":"https://x/y"}`, `fire 17 shop/17 "No orders" "" warning=false [] [{Link https://x/y}] expire=0s`},
@@ -64,24 +72,34 @@ var cases = []struct {
 	{"plain, with a typo", Webhook, `{"id":"17","status":"ok"}`, "error: status: want firing, acknowledged or resolved"},
 	{"a form", Webhook, `title=x`, "error: the body is not JSON: a mistake at byte 2"},
 
-	{"Alertmanager as PagerDuty", pagerDuty, `{"event_action":"trigger","dedup_key":"d","client":"Alertmanager","client_url":"http://am","payload":{"summary":"[FIRING:2] Disk",
+	{
+		"Alertmanager as PagerDuty", pagerDuty, `{"event_action":"trigger","dedup_key":"d","client":"Alertmanager","client_url":"http://am","payload":{"summary":"[FIRING:2] Disk",
 		"source":"Alertmanager","severity":"error","custom_details":{"num_firing":"2","resolved":"","firing":"Labels:\n - instance = db:1\n - m = a\nAnnotations:\n - x = y\nLabels:\n - instance = db:1\n - m = b\n"}}}`,
-		`fire d db/Disk "Disk" "Labels:\n - instance = db:1\n - m = a\nAnnotations:\n - x = y\nLabels:\n - instance = db:1\n - m = b" warning=false [{instance db:1}] [{Alertmanager http://am}] expire=0s`},
+		`fire d db/Disk "Disk" "Labels:\n - instance = db:1\n - m = a\nAnnotations:\n - x = y\nLabels:\n - instance = db:1\n - m = b" warning=false [{instance db:1}] [{Alertmanager http://am}] expire=0s`,
+	},
 	{"a newer Alertmanager as PagerDuty", pagerDuty, `{"event_action":"trigger","dedup_key":"d","client":"Alertmanager","payload":{"summary":"[FIRING:1] Disk","source":"Alertmanager",
 		"custom_details":{"firing":[{"labels":{"host":"db"},"annotations":{"summary":"full"}}]}}}`, `fire d db/Disk "Disk" "full" warning=false [{host db}] [] expire=0s`},
-	{"Kuma", pagerDuty, `{"event_action":"trigger","dedup_key":"Uptime Kuma/3","payload":{"summary":"down","severity":"warning","source":"https://www.test:8443/x"}}`,
-		`fire Uptime www.test/down "down" "" warning=true [{source https://www.test:8443/x}] [] expire=0s`},
-	{"Zabbix as PagerDuty", pagerDuty, `{"event_action":"trigger","payload":{"summary":"Problem: Load","source":"db : 192.0.2.1","custom_details":"x"},"links":[{"href":"http://z/e","text":"Event"},1]}`,
-		`fire new db/Load "Load" "" warning=false [{details x} {source db : 192.0.2.1}] [{Event http://z/e}] expire=0s`},
+	{
+		"Kuma", pagerDuty, `{"event_action":"trigger","dedup_key":"Uptime Kuma/3","payload":{"summary":"down","severity":"warning","source":"https://www.test:8443/x"}}`,
+		`fire Uptime www.test/down "down" "" warning=true [{source https://www.test:8443/x}] [] expire=0s`,
+	},
+	{
+		"Zabbix as PagerDuty", pagerDuty, `{"event_action":"trigger","payload":{"summary":"Problem: Load","source":"db : 192.0.2.1","custom_details":"x"},"links":[{"href":"http://z/e","text":"Event"},1]}`,
+		`fire new db/Load "Load" "" warning=false [{details x} {source db : 192.0.2.1}] [{Event http://z/e}] expire=0s`,
+	},
 	{"acknowledged at PagerDuty", pagerDuty, `{"event_action":"acknowledge","dedup_key":"d","payload":null}`, "acknowledge d tool"},
 	{"a resolve of nothing", pagerDuty, `{"event_action":"resolve"}`, "error: dedup_key is missing"},
 	{"a trigger of nothing", pagerDuty, `{"event_action":"trigger"}`, "error: payload.summary is missing"},
 
-	{"Zabbix as Opsgenie", opsgenie, `{"message":"Problem: Load","alias":"41","description":"Severity: Warning\r\nHost: db\r\n","priority":"P4","source":"Zabbix",
+	{
+		"Zabbix as Opsgenie", opsgenie, `{"message":"Problem: Load","alias":"41","description":"Severity: Warning\r\nHost: db\r\n","priority":"P4","source":"Zabbix",
 		"details":{"Problem":"https://z/e"},"tags":["scope:cpu","linux",""]}`,
-		`fire 41 db/Load "Load" "Severity: Warning\nHost: db" warning=true [{scope cpu} {tags linux}] [{Problem https://z/e}] expire=0s`},
-	{"Alertmanager as Opsgenie", opsgenie, `{"message":"[FIRING:1] Web (x)","source":"http://am","details":{"alertname":"Web","instance":"https://www.test"}}`,
-		`fire new www.test/Web "Web (x)" "" warning=false [{alertname Web} {instance https://www.test}] [{Source http://am}] expire=0s`},
+		`fire 41 db/Load "Load" "Severity: Warning\nHost: db" warning=true [{scope cpu} {tags linux}] [{Problem https://z/e}] expire=0s`,
+	},
+	{
+		"Alertmanager as Opsgenie", opsgenie, `{"message":"[FIRING:1] Web (x)","source":"http://am","details":{"alertname":"Web","instance":"https://www.test"}}`,
+		`fire new www.test/Web "Web (x)" "" warning=false [{alertname Web} {instance https://www.test}] [{Source http://am}] expire=0s`,
+	},
 	{"no message", opsgenie, `{"alias":"41"}`, "error: message is missing"},
 }
 
@@ -136,7 +154,10 @@ func TestExpire(t *testing.T) {
 func TestKeys(t *testing.T) {
 	files := map[string]events.Inbound{}
 	for _, in := range []events.Inbound{
-		{Name: "a-copy", Secret: "pd", Edited: now}, {Name: "derived"}, {Name: "lacking", Secret: "none"}, {Name: "original", KeyHash: beat.HashID("0123456789ab")},
+		{Name: "a-copy", Secret: "pd", Edited: now},
+		{Name: "derived"},
+		{Name: "lacking", Secret: "none"},
+		{Name: "original", KeyHash: beat.HashID("0123456789ab")},
 		{Name: "weak", Secret: "weak"},
 	} {
 		files[in.Name] = in
@@ -169,6 +190,10 @@ func fuzz(f *testing.F, parse func([]byte) (Message, error)) {
 			t.Fatalf("%d reports, and %v", len(reports), err)
 		}
 		for _, r := range reports {
+			r.Node, r.Received = "a", now
+			if tidied := r.Tidied(); tidied.Validate() != nil { // The intake would refuse the whole request.
+				t.Errorf("%+v: %v", r, tidied.Validate())
+			}
 			if r.Key == "" || len(r.Key) > longestKey || r.Action == "" {
 				t.Errorf("no identity: %+v", r)
 			}

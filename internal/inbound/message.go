@@ -46,7 +46,8 @@ func (m Message) Reports(from events.Inbound) []alert.Report {
 		}
 		if r.Action == alert.Fire {
 			r.Host, r.Expire = cmp.Or(r.Host, from.Name), expire
-		} else if r.Action == alert.Acknowledge {
+		}
+		if r.Action == alert.Acknowledge {
 			r.By = cmp.Or(oneLine(r.By, longestKey), from.Name)
 		}
 	}
