@@ -105,6 +105,7 @@ func (t *target) learn(ctx context.Context, b *bus.Bus) ([]events.Check, view.Kn
 		nodes := k.Nodes
 		k, err = view.ReadLogs(ctx, b)
 		k.Nodes = nodes
+		view.AddAlerts(ctx, b, &k.Catalog) // A host may have only warnings of other tools.
 	}
 	if err != nil {
 		return nil, k, logGone(err)

@@ -1,6 +1,8 @@
 package dashboard
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -46,4 +48,25 @@ func TestPagesOfAnAlert(t *testing.T) {
 	s.until("/", "expired or closed")
 	s.until("/outage/"+o.Outage, "Closed by ann", "Disk is full")
 	s.until("/check/db/disk-1a2b", "This alert has ended", "Disk is full")
+}
+
+func TestHostsLimitAlerts(t *testing.T) {
+	t.Parallel()
+	s, _, tokens := peopleStage(t)
+	o := opening(events.Check{Host: "db1", Test: "disk-1a2b"}, "")
+	o.ReportedBy, o.Alert = "prometheus", &events.Alert{Title: "Disk is full"}
+	_, err := s.bus.Propose(t.Context(), o, 0)
+	must(t, err)
+	for _, who := range []struct {
+		name string
+		may  bool
+	}{{"outside", false}, {"inside", true}} {
+		r := httptest.NewRequest(http.MethodPost, s.srv.URL+"/do/acknowledge", strings.NewReader("check="+o.Check.String()))
+		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+		r.Header.Set("Authorization", "Bearer "+tokens[who.name])
+		code := s.ask(r).code
+		if is, err := s.bus.FindOutage(t.Context(), o.Outage); err != nil || (is.By != nil) != who.may {
+			t.Errorf("%s: status %d, acknowledged by %v (%v)", who.name, code, is.By, err)
+		}
+	}
 }

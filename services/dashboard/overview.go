@@ -24,6 +24,7 @@ type overviewData struct {
 	List       checkList
 	OnCall     []oncall.Present
 	Recipients int
+	Senders    int // of alerts
 }
 
 // Title returns the title of the browser's tab.
@@ -51,7 +52,7 @@ func searchOf(r *http.Request) board.Search {
 
 func newOverview(b *board.Board, s board.Search, at time.Time) overviewData {
 	o := overviewData{Overview: b.Overview(at), List: checkList{List: b.List(s, at)}, OnCall: oncall.OnCall(b.Known(), at), Recipients: len(b.Known().Recipients)}
-	o.Cards = b.Cards(o.Overview, mostCards)
+	o.Cards, o.Senders = b.Cards(o.Overview, mostCards), len(b.Known().Inbound)
 	return o
 }
 
@@ -76,7 +77,7 @@ func (o overviewData) Headline(ready bool) headline {
 		return o.outages()
 	case !ready:
 		return headline{News: "Loading"}
-	case o.List.All.Checks == 0 && len(o.Warnings) == 0:
+	case o.List.All.Checks == 0 && len(o.Warnings)+o.Senders == 0:
 		return headline{News: "Welcome to dmonitor"}
 	case o.NodesUp == 0:
 		return headline{"No node is up", ", so nothing is monitored"}
@@ -86,7 +87,7 @@ func (o overviewData) Headline(ready bool) headline {
 		return headline{"No outages", ", but dmonitor has a problem"}
 	case len(o.Warnings) > 0:
 		return headline{"No outages", ", " + events.Count(len(o.Warnings), "warning")}
-	case states[board.Shown(events.StateOK)] < o.List.All.Checks:
+	case states[board.Shown(events.StateOK)] < o.List.All.Checks, o.Checks == 0:
 		return headline{News: "No outages"}
 	case o.Checks == 1:
 		return headline{News: "The check is OK"}

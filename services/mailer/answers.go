@@ -239,6 +239,9 @@ func (a *answers) acknowledge(ctx context.Context, proved key.Answer, answer bus
 		return "", err
 	}
 	a.m.log.Info().Msgf("%s is acknowledged by %s, in the channel", is.Check, is.By.By)
+	if is.Alert != nil { // The reply follows the message with its title.
+		return "Acknowledged the alert about " + is.Host + ". No more reminders for it.", nil
+	}
 	return "Acknowledged " + is.Check.String() + ". No more reminders for this outage.", nil
 }
 

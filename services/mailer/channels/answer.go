@@ -17,6 +17,9 @@ func (c *call) actions() (out []action) {
 	usable := func(a action) bool { return a.address != "" || a.token != "" && c.answersHere() }
 	for _, s := range c.Subjects {
 		a := action{"Acknowledge " + s.Host + "/" + s.Test, s.Acknowledge, s.Answer}
+		if s.Alert != nil {
+			a.label = "Acknowledge " + s.Host + ": " + fit(oneLine(calm(s.Alert.TitleOr(s.Test))), maxLabel, inCharacters, asIs)
+		}
 		if len(c.Subjects) == 1 {
 			a.label = "Acknowledge"
 		}
@@ -79,3 +82,6 @@ func (c *call) fitWithLinks(text string, most int, size func(string) int) string
 	}
 	return fit(text, most-size(end), size, asIs) + end
 }
+
+// maxLabel is how many characters of an alert's title a button has.
+const maxLabel = 30
