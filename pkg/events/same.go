@@ -18,7 +18,8 @@ func (c Catalog) Equal(o Catalog) bool {
 		reflect.DeepEqual(c.Groups, o.Groups) && reflect.DeepEqual(c.Lists, o.Lists) && reflect.DeepEqual(c.Pages, o.Pages) &&
 		reflect.DeepEqual(c.Recipients, o.Recipients) && reflect.DeepEqual(c.Secrets, o.Secrets) && reflect.DeepEqual(c.Logins, o.Logins) &&
 		reflect.DeepEqual(c.Rotas, o.Rotas) && reflect.DeepEqual(c.Revocations, o.Revocations) && slices.Equal(c.Sources, o.Sources) &&
-		reflect.DeepEqual(c.Cluster, o.Cluster) && reflect.DeepEqual(c.Inbound, o.Inbound) && slices.Equal(c.Swaps, o.Swaps) && slices.Equal(c.Absences, o.Absences)
+		reflect.DeepEqual(c.Cluster, o.Cluster) && reflect.DeepEqual(c.Inbound, o.Inbound) && slices.Equal(c.Swaps, o.Swaps) && slices.Equal(c.Absences, o.Absences) &&
+		reflect.DeepEqual(c.Alerts, o.Alerts)
 }
 
 // SameEntries reports whether two contributions have the same checks, hosts and switched-off checks, in the same order.

@@ -19,6 +19,20 @@ func alerted(test, title string) events.Outage {
 	return o
 }
 
+func goldenAlerts() map[string]Letter {
+	alert, ssh, ping := alerted("disk-1a2b", "Disk is full"), opened(osakaDown, tokyoDown), opened(osakaDown, tokyoDown)
+	alert.Host, ssh.Host, ping.Host, ping.Test, ping.Outage = "db1", "db1", "db1", "ping", "0123456789abcdef"
+	ended := removed(alert, time.Hour)
+	ended.Reason = "closed by ann"
+	one, end := noticeOf(alert), noticeOf(ended)
+	o := optionsFor(one)
+	o.Host = &Host{Name: "db1", Checks: 7}
+	return map[string]Letter{
+		"alert": Write(one, optionsFor(one)), "alert-removed": Write(end, optionsFor(end)),
+		"alert-host": WriteGroup([]Item{{Notice: one}, {Notice: noticeOf(ssh)}, {Notice: noticeOf(ping)}}, o),
+	}
+}
+
 func TestAlert(t *testing.T) {
 	o := alerted("disk-1a2b", "Disk is full")
 	expired := removed(o, time.Hour)

@@ -157,12 +157,14 @@ func golden() map[string]func() (events.Notice, Options) {
 // difference.
 func TestGolden(t *testing.T) {
 	letters := goldenGroups()
+	maps.Copy(letters, goldenAlerts())
 	for name, make := range golden() {
 		letters[name] = Write(make())
 	}
 	for name, l := range letters {
 		t.Run(name, func(t *testing.T) {
 			switch {
+			case strings.HasPrefix(name, "alert"): // They have links from outside; see TestAlertStaysText.
 			case strings.HasSuffix(name, "bare"), strings.HasPrefix(name, "bulletin-"):
 				checkAny(t, l)
 			case strings.HasPrefix(name, "trouble-"), strings.HasPrefix(name, "group-"), name == "trial":
