@@ -217,6 +217,7 @@ func TestGoldenFilesAreUsed(t *testing.T) {
 		t.Fatal(err)
 	}
 	cases, groups := golden(), goldenGroups()
+	maps.Copy(groups, goldenAlerts())
 	for _, f := range files {
 		name := strings.TrimSuffix(filepath.Base(f), ".txt")
 		_, ok := cases[name]
