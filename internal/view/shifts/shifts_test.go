@@ -226,8 +226,13 @@ func TestOutages(t *testing.T) {
 		tally.AddDelivery(d)
 	}
 	for _, r := range []struct{ outage, when, by string }{
-		{"a", "10-01 21:00", "ann"}, {"a", "10-01 20:01", "ann"}, {"b", "10-01 20:04", "ann"}, {"c", "10-02 05:19", "bob"}, {"d", "10-06 16:00", "dmonitor"},
-		{"e", "11-03 00:00", "ann"}, {"f", "11-01 00:05", "bob"},
+		{"a", "10-01 21:00", "ann"},
+		{"a", "10-01 20:01", "ann"},
+		{"b", "10-01 20:04", "ann"},
+		{"c", "10-02 05:19", "bob"},
+		{"d", "10-06 16:00", "dmonitor"},
+		{"e", "11-03 00:00", "ann"},
+		{"f", "11-01 00:05", "bob"},
 	} {
 		tally.AddRemark(&events.Remark{Outage: r.outage, Kind: events.Acknowledged, Time: at(r.when), By: r.by})
 	}
