@@ -59,7 +59,7 @@ func FlawsOnCall(c events.Catalog, now time.Time) (problems Problems) {
 			problems = append(problems, Problem{File: file, Message: "turn_reminder: " + r.Address + " is in no rota", Remedy: intoRota(c, r.Address)})
 		}
 	}
-	return slices.Concat(problems, missingSteps(c), eagerSteps(c))
+	return slices.Concat(problems, missingSteps(c), eagerSteps(c), loudSteps(c))
 }
 
 // usedRotas returns the rotas that a file in alert.d or a check names, in lower case.

@@ -44,6 +44,20 @@ func missingSteps(c events.Catalog) (problems Problems) {
 	return problems
 }
 
+// loudSteps lists the people who have no step for a message that is about no outage.
+func loudSteps(c events.Catalog) (problems Problems) {
+	for _, p := range c.Logins.People {
+		if len(p.Steps) > 0 && oncall.Rings(oncall.Plain(c, events.PersonRecipient(p.Name))) {
+			problems = append(problems, Problem{
+				File: PersonFile(p.Name), Line: p.Steps[0].Line,
+				Message: "notify: no step is quiet, so swaps, warnings and reminders of turns open an incident or, with calls alone, reach nobody",
+				Remedy:  "add a step such as a mail address",
+			})
+		}
+	}
+	return problems
+}
+
 // eagerSteps lists the files in alert.d of somebody's steps that ask for every outage, so that neither her turns nor her delays count.
 func eagerSteps(c events.Catalog) (problems Problems) {
 	for _, r := range c.Recipients {

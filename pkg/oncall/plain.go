@@ -6,19 +6,29 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// ringing are the channels that ring a phone, or open an incident that does.
-var ringing = []string{"call", "pagerduty", "goalert"}
+// callChannel rings a phone for outages, and says nothing else.
+const callChannel = "call"
+
+// Rings reports whether a recipient's channel rings a phone, or opens an incident that does. A test of the channels compares this list with
+// their table.
+func Rings(recipient string) bool {
+	channel, _ := events.ChannelOf(recipient)
+	return slices.Contains([]string{callChannel, "pagerduty", "goalert"}, channel)
+}
 
 // Plain returns where a message to a recipient goes that is about no outage, such as a digest or the news of a swap. For a person, that is
-// her first step that rings no phone, or her first step if all do. Any other recipient is returned as it is.
+// her first step that rings no phone; if all do, the first that isn't a call; or else her first step. Any other recipient is returned as it is.
 func Plain(c events.Catalog, recipient string) string {
 	p, ok := c.PersonOf(recipient)
 	if !ok {
 		return recipient
 	}
-	quiet := slices.IndexFunc(p.Steps, func(s events.PersonStep) bool {
-		channel, _ := events.ChannelOf(s.To)
-		return !slices.Contains(ringing, channel)
-	})
-	return p.Steps[max(quiet, 0)].To
+	i := slices.IndexFunc(p.Steps, func(s events.PersonStep) bool { return !Rings(s.To) })
+	if i < 0 {
+		i = slices.IndexFunc(p.Steps, func(s events.PersonStep) bool {
+			channel, _ := events.ChannelOf(s.To)
+			return channel != callChannel
+		})
+	}
+	return p.Steps[max(i, 0)].To
 }

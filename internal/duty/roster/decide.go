@@ -57,10 +57,13 @@ func (f Facts) Decide(who Actor, r Request) (Outcome, Book, error) {
 		return s.Outcome, f.Book, err
 	}
 	f.addEffects(&s)
+	called := f.withoutCalls(&s.Outcome)
 	if len(s.Warnings) > 0 && !r.Confirmed {
 		return s.Outcome, f.Book, &RefusedError{Why: Unconfirmed, Text: strings.Join(s.Warnings, "; "), Warnings: s.Warnings}
 	}
-	s.after.Changes = append(slices.Clone(f.Book.Changes), f.change(who, r, s.Outcome))
+	c := f.change(who, r, s.Outcome)
+	c.Notify = slices.Concat(c.Notify, called) // A team's own program for calls may say it.
+	s.after.Changes = append(slices.Clone(f.Book.Changes), c)
 	return s.Outcome, s.after, nil
 }
 
