@@ -5,7 +5,6 @@ package alertdesk
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -24,7 +23,7 @@ import (
 
 const (
 	// Wait is the time limit for a request.
-	Wait = 20 * time.Second
+	Wait = 25 * time.Second
 	// sideWait is the time limit for what an alert can do without, so that one is raised without a majority, too.
 	sideWait = 3 * time.Second
 	askAgain = 20 * time.Millisecond
@@ -72,7 +71,8 @@ func (d *Desk) Raise(ctx context.Context, who access.Person, r Raising) (Raised,
 		return Raised{}, err
 	}
 	if !out.Again {
-		d.finish(ctx, who, "raised the alert", true, []Closed{{Check: out.Check, Title: out.Title}}, "")
+		out.Waits = !d.shows(ctx, true, out.Check)
+		d.audit(ctx, store.AuditEntry{By: who.Name, Action: "raised the alert", Target: out.Check.String(), Detail: out.Title})
 	}
 	return out, nil
 }
@@ -106,7 +106,12 @@ func (d *Desk) Close(ctx context.Context, who access.Person, r Closing) ([]Close
 	if err := d.intake.Accept(ctx, reports); err != nil {
 		return nil, err
 	}
-	d.finish(ctx, who, "closed the alert", false, open, because)
+	d.shows(ctx, false, open[len(open)-1].Check)
+	entry := store.AuditEntry{By: who.Name, Action: "closed the alert", Target: open[0].Check.String(), Detail: open[0].Title + view.Reason(because)}
+	if len(open) > 1 { // The event of each one names the person, too.
+		entry.Action, entry.Target, entry.Detail = "closed "+events.Count(len(open), "alert")+" of", r.Pattern, because
+	}
+	d.audit(ctx, entry)
 	return open, nil
 }
 
@@ -149,29 +154,23 @@ func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ e
 	return slices.CompactFunc(open, func(a, b Closed) bool { return a.Check == b.Check }), nil
 }
 
-// mostAudited is how many alerts of one request get an entry of their own in the audit. Their events name the person in any case.
-const mostAudited = 20
-
-// finish writes the audit, and waits a moment until the history has the change: the next command or page should show it.
-func (d *Desk) finish(ctx context.Context, who access.Person, action string, open bool, alerts []Closed, because string) {
+func (d *Desk) audit(ctx context.Context, e store.AuditEntry) {
 	ctx, stop := context.WithTimeout(ctx, sideWait)
 	defer stop()
-	for i, a := range alerts[:min(len(alerts), mostAudited)] {
-		e := store.AuditEntry{
-			Time: d.now(), Kind: store.AuditAlert, By: who.Name, Node: d.node, Action: action, Target: a.Check.String(), Detail: a.Title + view.Reason(because),
-		}
-		if more := len(alerts) - mostAudited; i == mostAudited-1 && more > 0 {
-			e.Detail += fmt.Sprintf(" (and %d more)", more)
-		}
-		if err := store.NewAudit(d.bus).Record(ctx, e); err != nil {
-			d.log.Warn().Err(err).Msgf("the audit lacks that %s %s", who.Name, e.What())
-		}
+	e.Time, e.Kind, e.Node = d.now(), store.AuditAlert, d.node
+	if err := store.NewAudit(d.bus).Record(ctx, e); err != nil {
+		d.log.Warn().Err(err).Msgf("the audit lacks that %s %s", e.By, e.What())
 	}
-	for _, a := range alerts {
-		for d.isOpen(ctx, a.Check) != open && ctx.Err() == nil {
-			time.Sleep(askAgain)
-		}
+}
+
+// shows waits a moment until the history has an alert open or not, so that the next command or page shows it. It reports whether it has.
+func (d *Desk) shows(ctx context.Context, open bool, c events.Check) bool {
+	ctx, stop := context.WithTimeout(ctx, sideWait)
+	defer stop()
+	for d.isOpen(ctx, c) != open && ctx.Err() == nil {
+		time.Sleep(askAgain)
 	}
+	return ctx.Err() == nil
 }
 
 func (d *Desk) isOpen(ctx context.Context, c events.Check) bool {

@@ -31,6 +31,7 @@ type Raised struct {
 	AtOnce     []string  `json:"at_once"`                 // whom they stand for now, without those who are notified later
 	Silenced   time.Time `json:"silenced_until,omitzero"` // a silence or maintenance suppresses its notifications until then
 	Again      bool      `json:"again"`                   // it was open already, so nobody is notified again
+	Waits      bool      `json:"waits"`                   // it is stored, but its outage hasn't begun yet
 }
 
 // Text says who is notified.
@@ -38,6 +39,8 @@ func (r Raised) Text() string {
 	switch {
 	case r.Again:
 		return "This alert is open already, so nobody is notified again."
+	case r.Waits:
+		return "The alert is stored, but its outage hasn't begun yet: the nodes lack a majority, or people have raised too many alerts. See dmonitor status."
 	case !r.Silenced.IsZero():
 		return fmt.Sprintf("The alert is open, but a silence or maintenance suppresses it until %s. Nobody is notified before then.",
 			r.Silenced.UTC().Format("2006-01-02 15:04 MST"))

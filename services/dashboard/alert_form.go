@@ -64,7 +64,9 @@ func (d *Dashboard) raise(w http.ResponseWriter, r *http.Request, who access.Per
 		d.show(w, code, d.frame(r, "raise", f))
 		return
 	}
-	r.PostForm.Set("back", "/check/"+raised.Check.String())
+	if !raised.Waits { // Otherwise it has no page yet.
+		r.PostForm.Set("back", "/check/"+raised.Check.String())
+	}
 	d.goBack(w, r, who.Name, raised.Text())
 }
 
@@ -81,6 +83,9 @@ func (d *Dashboard) closeAlert(w http.ResponseWriter, r *http.Request, who acces
 
 func alertFailure(err error) (code int, text string) {
 	if refusal, ok := errors.AsType[*access.Refusal](err); ok {
+		if refusal.Status == http.StatusUnprocessableEntity {
+			return http.StatusBadRequest, refusal.Text // as for all forms
+		}
 		return refusal.Status, refusal.Text
 	}
 	return http.StatusServiceUnavailable, "Too few nodes are up or reachable, so this may not have worked. Trying again does no harm. (" + err.Error() + ")"

@@ -776,6 +776,9 @@ type RaisedAlert struct {
 	SilencedUntil *time.Time `json:"silenced_until,omitempty"`
 	Test          string     `json:"test"`
 	Title         string     `json:"title"`
+
+	// Waits It is stored, but its outage hasn't begun yet, for lack of a majority or because of a limit.
+	Waits bool `json:"waits"`
 }
 
 // ResolveRequest defines model for ResolveRequest.

@@ -13,13 +13,13 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	keepers "github.com/dmonitor/dmonitor/services/arbiter/alerts"
 )
 
 // stage is a bus with some checks and people, and the API in front of it. No node runs the checks.
@@ -62,9 +62,10 @@ func newStage(t *testing.T) *stage {
 	guard := access.New(access.Options{Bus: s.bus, Node: "a", Key: func() *key.Ring { return s.ring }})
 	var running sync.WaitGroup
 	running.Go(func() { _ = guard.Run(t.Context()) })
-	keeper := keepers.New(keepers.Options{Bus: s.bus, Node: "a", Data: t.TempDir()})
-	keeper.Majority(true)
-	s.must(keeper.Start(t.Context(), &running))
+	_, err := store.NewAlerts(s.bus).Serve(func(_ store.AlertBatch, answer func(store.AlertReceipt)) { // No arbiter carries them out.
+		answer(store.AlertReceipt{Node: "a", Enough: true})
+	})
+	s.must(err)
 	t.Cleanup(running.Wait)
 	s.options = Options{Bus: s.bus, Node: "a", Guard: guard, Now: time.Now}
 	return s
@@ -123,6 +124,9 @@ func (s *stage) open(check string, at time.Time) {
 	o := events.Outage{ID: id + "-opened", Outage: id, Event: events.Opened, Check: c, Time: at, Opened: at, By: "a", Agree: 2, Able: 2, Reason: "two sites agree"}
 	for _, node := range []string{"a", "b"} {
 		o.Votes = append(o.Votes, events.NodeVote{Node: node, Site: node, Vote: events.Down, Status: events.Fail, Time: at})
+	}
+	if c.AlertID() != "" {
+		o.ReportedBy, o.Alert = "prometheus", &events.Alert{Title: "The disk is full"}
 	}
 	_, err = s.bus.Propose(s.t.Context(), o, 0)
 	s.must(err)

@@ -54,7 +54,7 @@ schemas:
       to: {type: array, description: "Rotas, people or files in alert.d. Without it, as alert.d says for the host.", items: {type: string}}
   RaisedAlert:
     type: object
-    required: [host, test, title, recipients, at_once, again]
+    required: [host, test, title, recipients, at_once, again, waits]
     properties:
       host: {type: string}
       test: {type: string}
@@ -63,6 +63,7 @@ schemas:
       at_once: {type: array, description: The addresses and channels that are notified without a delay., items: {type: string}}
       silenced_until: {type: string, format: date-time, description: A silence or maintenance suppresses its notifications until then.}
       again: {type: boolean, description: "It was open already, so nobody is notified again."}
+      waits: {type: boolean, description: "It is stored, but its outage hasn't begun yet, for lack of a majority or because of a limit."}
   ResolveRequest:
     type: object
     required: [pattern]
