@@ -6,6 +6,7 @@ import (
 	"path"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -16,7 +17,7 @@ func onCall(people []string) string {
 	if len(people) == 0 {
 		return "nobody (everybody in the rota is notified)"
 	}
-	return oncall.Names(people)
+	return rotatext.Names(people)
 }
 
 // printRota prints the next turns. Source has them, if it is not the folder that is validated.
@@ -46,7 +47,7 @@ func changed(t view.Turn) (text string) {
 		text = " (swap " + t.Swap + ")"
 	}
 	if len(t.Away) > 0 {
-		text += " (away: " + oncall.Names(t.Away) + ")"
+		text += " (away: " + rotatext.Names(t.Away) + ")"
 	}
 	return text
 }

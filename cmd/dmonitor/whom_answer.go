@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // printWhom prints the answers. Checks with the same answer share it.
@@ -56,7 +56,7 @@ func printEscalation(w io.Writer, a view.Escalation) {
 			file = fmt.Sprintf("%s:%d", file, s.Line)
 		}
 		for _, p := range s.People {
-			rows = append(rows, []string{"  " + view.Nearby(s.Due, a.At), oncall.Own{Name: p.Name, Number: p.Step}.Label(p.Recipient), s.Why, file})
+			rows = append(rows, []string{"  " + view.Nearby(s.Due, a.At), rotatext.Step(p.Recipient, p.Name, p.Step), s.Why, file})
 		}
 	}
 	columns(w, rows)

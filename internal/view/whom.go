@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -144,8 +146,8 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 	}
 	rota := events.RotaOf(s.Recipient.Address)
 	switch {
-	case s.Replaces():
-		reasons = append(reasons, oncall.Absent([]string{s.Recipient.Address}))
+	case reach.Replaces(&s):
+		reasons = append(reasons, rotatext.Absent([]string{s.Recipient.Address}))
 	case rota == "":
 	case s.Follows():
 		reasons = append(reasons, fmt.Sprintf("next in the rota (%s)", rota))
@@ -170,7 +172,7 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 		reasons = append(reasons, text)
 	}
 	if s.Shift != nil && !s.Follows() {
-		reasons = append(reasons, oncall.Changes(s.Shift)...)
+		reasons = append(reasons, rotatext.Changes(s.Shift)...)
 	}
 	if s.Delay > 0 && !s.HandOver {
 		reasons = append(reasons, fmt.Sprintf("after %s, unless somebody acknowledges the outage", events.Span(s.Delay)))

@@ -16,7 +16,7 @@ const (
 	MaxAlertLabels      = 32
 	MaxAlertLabel       = 256 // of a name, and of a value
 	MaxAlertLinks       = 5
-	MaxAlertLink        = 2048
+	maxAlertLink        = 2048
 )
 
 // Alert is what another tool or a person has reported. An outage or a warning with an Alert has no configured check.
@@ -45,7 +45,7 @@ type AlertLink struct {
 func (l AlertLink) isWeb() bool {
 	u, err := url.Parse(l.URL)
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && !strings.ContainsAny(l.URL, " \n\t") &&
-		validateText("link", l.URL, MaxAlertLink) == nil
+		validateText("link", l.URL, maxAlertLink) == nil
 }
 
 // Tidied returns a copy within the limits, as a reader gets it. It has only links that are http or https.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
 )
 
 // PersonChannel is the first part of a recipient person/NAME: the steps in the file people.d/NAME.
@@ -202,7 +204,7 @@ func PersonName(recipient string) string {
 func Away(absences []Absence, recipient string, at time.Time) (away bool, next time.Time) {
 	for i := range absences {
 		if a := &absences[i]; a.isOf(recipient) {
-			away, next = away || a.Covers(at), sooner(next, nextEdge(a.From, a.Until, at))
+			away, next = away || a.Covers(at), moment.Sooner(next, nextEdge(a.From, a.Until, at))
 		}
 	}
 	return away, next

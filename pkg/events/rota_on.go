@@ -3,6 +3,8 @@ package events
 import (
 	"slices"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
 )
 
 // On returns who is on call at a moment, without Since. The latest swap wins, then the first line. Whoever is away is skipped: her swap
@@ -16,16 +18,6 @@ func (r *Rota) On(at time.Time) Shift {
 	return f.Shift
 }
 
-// Available returns who is notified if nobody is on call: the people in the rota's lines who aren't away, or all of them if all are. next is
-// when that may change; zero: never.
-func (r *Rota) Available(at time.Time) (people []string, next time.Time) {
-	f, all := shiftFinder{rota: r, at: at}, (&Rota{Turns: r.Turns}).Everybody()
-	if people = slices.DeleteFunc(slices.Clone(all), f.isAway); len(people) == 0 {
-		people = all
-	}
-	return people, f.Until
-}
-
 // shiftFinder works out a shift. Whatever it looks at limits Until.
 type shiftFinder struct {
 	Shift
@@ -36,7 +28,7 @@ type shiftFinder struct {
 
 func (f *shiftFinder) isAway(person string) bool {
 	away, next := Away(f.rota.Away, person, f.at)
-	f.Until = sooner(f.Until, next)
+	f.Until = moment.Sooner(f.Until, next)
 	return away
 }
 
@@ -52,7 +44,7 @@ func (f *shiftFinder) skips(person string) bool {
 func (f *shiftFinder) bySwap() bool {
 	for i := len(f.rota.Swaps) - 1; i >= 0; i-- {
 		s := &f.rota.Swaps[i]
-		f.Until = sooner(f.Until, nextEdge(s.From, s.Until, f.at))
+		f.Until = moment.Sooner(f.Until, nextEdge(s.From, s.Until, f.at))
 		if s.Covers(f.at) && !f.skips(PersonRecipient(s.Person)) {
 			f.People, f.Swap = []string{PersonRecipient(s.Person)}, s
 			return true
@@ -65,7 +57,7 @@ func (f *shiftFinder) byLine() bool {
 	for i := range f.rota.Turns {
 		t := &f.rota.Turns[i]
 		people, next, covers := t.on(f.at)
-		if f.Until = sooner(f.Until, next); !covers {
+		if f.Until = moment.Sooner(f.Until, next); !covers {
 			continue
 		}
 		for _, p := range people {
@@ -110,12 +102,4 @@ func nextEdge(from, until, at time.Time) time.Time {
 		return until
 	}
 	return time.Time{}
-}
-
-// sooner returns the earlier of two moments, of which zero means never.
-func sooner(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
 }

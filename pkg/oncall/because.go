@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -62,7 +63,7 @@ func inRota(c events.Catalog, p *Person, began, at time.Time) string {
 	rota, _ := rotaOf(c, r.Address)
 	text := describe(&rota, name, shift, Until(c, r.Address, at), at)
 	if shift != nil && len(shift.Away) > 0 {
-		text += " " + Absent(shift.Away) + "."
+		text += " " + rotatext.Absent(shift.Away) + "."
 	}
 	if first := firstDue(r, began); first.Before(at) && shift != nil && len(shift.People) > 0 {
 		if before, _ := People(c, r.Address, first); !has(before, p.who()) {

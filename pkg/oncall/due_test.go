@@ -97,7 +97,11 @@ func TestFallback(t *testing.T) {
 	for _, check := range []*events.Check{&ssh, nil} {
 		var useless []string
 		for _, want := range []string{"own@x", "second@x", "root@x", "b@x", "c@x", ""} {
-			got := Fallback(c, check, "A@x", now, func(p string) bool { return slices.Contains(useless, p) })
+			standIns, _ := StandIns(c, check, now, now, []Unreached{{"A@x", now, func(p string) bool { return slices.Contains(useless, p) }}})
+			var got []string
+			for _, s := range standIns {
+				got = append(got, s.Address)
+			}
 			if strings.Join(got, " ") != want {
 				t.Errorf("without %q: %q, want %q", useless, got, want)
 			}

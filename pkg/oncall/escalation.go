@@ -57,12 +57,6 @@ func stepOf(c events.Catalog, p *Person, start, at time.Time) Step {
 // Follows reports whether the people of a step are notified because they are next in a rota.
 func (s *Step) Follows() bool { return s.Delay > s.Recipient.After.Duration() }
 
-// Replaces reports whether the people of a step are notified because its recipient is a person who is away.
-func (s *Step) Replaces() bool {
-	name := events.PersonName(s.Recipient.Address)
-	return name != "" && name != s.Name && !has(s.To, s.Recipient.Address)
-}
-
 // lastStep returns when the last person becomes due without a hand-over, or least if that is later.
 func lastStep(c events.Catalog, recipients []events.Recipient, start, least time.Time) time.Time {
 	all := []time.Time{start, least}

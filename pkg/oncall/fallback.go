@@ -54,15 +54,6 @@ func StandIns(c events.Catalog, check *events.Check, start, now time.Time, faile
 	return r.standIns, r.next
 }
 
-// Fallback returns who is notified at once if an address can't be reached, as StandIns decides. useless may be nil.
-func Fallback(c events.Catalog, check *events.Check, person string, at time.Time, useless func(string) bool) (to []string) {
-	all, _ := StandIns(c, check, at, at, []Unreached{{Address: person, Since: at, Useless: useless}})
-	for _, s := range all {
-		to = append(to, s.Address)
-	}
-	return Once(to)
-}
-
 // part is what an address is notified as: as the step of a person, or as itself.
 type part struct {
 	who, address string

@@ -119,18 +119,34 @@ func members(c events.Catalog, recipient string, at time.Time) (to []string, shi
 		s := rota.On(at)
 		shift = &s
 		if to = slices.Clone(s.People); len(to) == 0 {
-			to, next = rota.Available(at)
+			to, next = available(&rota, at)
 		}
 		next = moment.Sooner(next, s.Until)
 	} else { // The operators are like a rota in which nobody is on call.
 		rota.Turns = []events.Turn{{People: slices.DeleteFunc(c.Operators(), func(o string) bool { return events.RotaOf(o) != "" })}}
 		rota.Away = c.Absences
-		to, next = rota.Available(at)
+		to, next = available(&rota, at)
 	}
 	if len(to) == 0 {
 		to = nobodyLeft(c)
 	}
 	return to, shift, next
+}
+
+// available returns who is notified if nobody is on call: the people in the rota's lines who aren't away, or all of them if all are. next is
+// when that may change; zero: never.
+func available(r *events.Rota, at time.Time) (people []string, next time.Time) {
+	all := (&events.Rota{Turns: r.Turns}).Everybody()
+	for _, p := range all {
+		away, changes := events.Away(r.Away, p, at)
+		if next = moment.Sooner(next, changes); !away {
+			people = append(people, p)
+		}
+	}
+	if len(people) == 0 {
+		return all, next
+	}
+	return people, next
 }
 
 // Now returns who is notified at a moment of something that goes on since began, such as with a reminder: the people whose delay is over, in

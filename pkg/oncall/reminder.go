@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -141,5 +142,5 @@ func names(s events.Shift) string {
 	if len(s.People) == 0 {
 		return "nobody"
 	}
-	return Names(s.People)
+	return rotatext.Names(s.People)
 }

@@ -145,9 +145,6 @@ func TestNotificationsNameThePersonAndTheStep(t *testing.T) {
 	if want := "You are on call (ops) until Tue 04:00 CET. ann is away. Nobody has acknowledged it within 5 min after your first step. This is step 3 of bob."; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
-	if got := []string{Reader(c, "call/bob"), Reader(c, "slack/ab"), Reader(c, "x@x")}; !slices.Equal(got, []string{"bob", "slack/ab", "x@x"}) {
-		t.Errorf("readers: %v", got)
-	}
 }
 
 func TestAPlainMessageRingsNoPhone(t *testing.T) {

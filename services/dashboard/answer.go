@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // Whoever was notified of an outage can acknowledge it without a login, through the address in the notification. It contains a token for
@@ -109,7 +109,7 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 	case err != nil:
 		return fail(http.StatusForbidden, "This link is not valid: it is incomplete, or was made for somebody who is no longer notified, or with another cluster key.")
 	}
-	given := bus.Answer{Outage: a.Outage, By: oncall.Reader(catalog, a.Recipient), Time: now()}
+	given := bus.Answer{Outage: a.Outage, By: reach.Reader(catalog, a.Recipient), Time: now()}
 	if r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, remindPath) {
 		if code, why := d.mayRemind(r); why != "" {
 			return fail(code, why)

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // Twilio sends the key that somebody presses during a call to an address with a token for this call, and speaks the reply. It speaks only
@@ -71,7 +71,7 @@ func (d *Dashboard) press(ctx context.Context, r *http.Request) (text, next stri
 	}
 	heard, _ := strconv.Atoi(r.URL.Query().Get("heard"))
 	heard = min(max(heard, c.Named), len(c.Outages))
-	open, acknowledged, err := calls.Acknowledge(ctx, c, heard, oncall.Reader(catalog, a.Recipient), "pressed 1 during the call")
+	open, acknowledged, err := calls.Acknowledge(ctx, c, heard, reach.Reader(catalog, a.Recipient), "pressed 1 during the call")
 	if err != nil {
 		d.log.Warn().Err(err).Msgf("%s can't acknowledge a call now", a.Recipient)
 		return keyFailed, "", true

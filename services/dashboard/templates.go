@@ -11,10 +11,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 //go:embed html/*.html assets/*
@@ -48,7 +48,7 @@ var functions = template.FuncMap{
 	"took":     took,
 	"long":     events.Span,
 	"plural":   func(n any, noun string) string { return strings.TrimSuffix(fmt.Sprint(n, " ", noun, "s"), one(n)) },
-	"people":   oncall.Names,
+	"people":   rotatext.Names,
 	"join":     func(s []string, sep string) string { return strings.Join(s, sep) },
 	"add":      func(a, b int) int { return a + b },
 	"mod":      func(a, b int) int { return a % b },

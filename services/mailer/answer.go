@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 )
 
@@ -18,10 +18,10 @@ func (m *Mailer) ring() *key.Ring {
 	return m.key()
 }
 
-// reader returns in whose name a recipient acknowledges: see oncall.Reader.
+// reader returns in whose name a recipient acknowledges: see reach.Reader.
 func (m *Mailer) reader(recipient string) string {
 	if c := m.catalog.Load(); c != nil {
-		return oncall.Reader(*c, recipient)
+		return reach.Reader(*c, recipient)
 	}
 	return recipient
 }

@@ -23,10 +23,11 @@ var house = []layer{
 	{"pkg/ticker", nil},
 	{"pkg/key", []string{"pkg/events"}},
 	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker"}},
-	{"pkg/oncall", []string{"pkg/events"}},
+	{"internal/rotatext", []string{"pkg/events"}},
+	{"pkg/oncall", []string{"pkg/events", "internal/rotatext"}},
 	{"pkg/beat", []string{"pkg/events"}},
 	{"internal/setting", []string{"pkg/events"}},
-	{"pkg/confdir", []string{"pkg/events", "internal/setting", "internal/words", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
+	{"pkg/confdir", []string{"pkg/events", "internal/setting", "internal/words", "internal/rotatext", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
 	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker"}},
 	{"internal/editor", []string{"pkg", "internal", "plugins"}}, // It asks the included plugins whether they accept a check.
 	{"internal/feature", []string{"pkg", "internal", "plugins/webcheck"}},

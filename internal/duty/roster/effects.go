@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // mostLines is how many effects or warnings are listed; the others are counted.
@@ -117,4 +117,4 @@ func shortened(lines []string) []string {
 }
 
 // Names returns recipients as a rota's file has them.
-func Names(recipients []string) string { return cmp.Or(oncall.Names(recipients), "nobody") }
+func Names(recipients []string) string { return cmp.Or(rotatext.Names(recipients), "nobody") }

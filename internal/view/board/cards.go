@@ -3,8 +3,10 @@ package board
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -16,7 +18,13 @@ type Card struct {
 	Children []Span     // the outages that follow from these
 	Others   []HostTest // the host's other checks
 	Now      []events.NodeVote
-	Next     *oncall.Step // who is notified next if nobody acknowledges; nil: nobody, or it isn't sure
+	Next     *NextStep // who is notified next if nobody acknowledges; nil: nobody, or it isn't sure
+}
+
+// NextStep is the next step of an escalation.
+type NextStep struct {
+	Who string
+	Due time.Time
 }
 
 // HostTest is a check of a known host.
@@ -113,7 +121,7 @@ func (b *Board) complete(c *Card, nodes []string, state func(events.Check) Shown
 	}
 	for _, step := range oncall.Escalation(b.catalog, c.In(b.catalog, c.Check).RecipientSettings(c.Check), c.Opened, now) {
 		if step.Due.After(now) && len(step.To) > 0 {
-			c.Next = &step
+			c.Next = &NextStep{rotatext.Step(strings.Join(step.To, ", "), step.Name, step.Number), step.Due}
 			return
 		}
 	}

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // mostShifts is how many hand-overs are compared.
@@ -55,5 +55,5 @@ func names(people []string) string {
 	if len(people) == 0 {
 		return "nobody"
 	}
-	return oncall.Names(people)
+	return rotatext.Names(people)
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -103,11 +105,11 @@ func (m *incident) reasons() string {
 			continue
 		}
 		ends := oncall.Until(m.Catalog, s.Recipient.Address, s.Due)
-		who := s.Label(few(s.To))
+		who := rotatext.Step(few(s.To), s.Name, s.Number)
 		switch {
 		case s.Wait > 0, rota == "" && s.Due.After(start):
 			parts = append(parts, nameOf(s)+" "+conditions(s))
-		case s.Replaces():
+		case reach.Replaces(&s):
 			parts = append(parts, nameOf(s)+" is notified")
 		case rota == "":
 		case s.Follows():
@@ -124,7 +126,7 @@ func (m *incident) reasons() string {
 			parts = append(parts, fmt.Sprintf("%s on call in rota %s until %s", who, rota, m.moment(ends)))
 		}
 		if s.Shift != nil && s.Wait == 0 && s.Number <= 1 && !s.Follows() {
-			parts = append(parts, oncall.Changes(s.Shift)...)
+			parts = append(parts, rotatext.Changes(s.Shift)...)
 		}
 	}
 	return strings.Join(parts, "; ")
@@ -132,14 +134,14 @@ func (m *incident) reasons() string {
 
 func nameOf(s oncall.Step) string {
 	switch rota := events.RotaOf(s.Recipient.Address); {
-	case s.Replaces():
-		return fmt.Sprintf("%s, because %s,", s.Label(few(s.To)), oncall.Absent([]string{s.Recipient.Address}))
+	case reach.Replaces(&s):
+		return fmt.Sprintf("%s, because %s,", rotatext.Step(few(s.To), s.Name, s.Number), rotatext.Absent([]string{s.Recipient.Address}))
 	case s.Wait > 0, rota == "" && s.Name != "":
-		return s.Who()
+		return rotatext.Step(strings.Join(s.To, ", "), s.Name, s.Number)
 	case rota == "":
 		return s.Recipient.Address
 	case s.Follows():
-		return fmt.Sprintf("%s, next in rota %s,", s.Label(few(s.To)), rota)
+		return fmt.Sprintf("%s, next in rota %s,", rotatext.Step(few(s.To), s.Name, s.Number), rota)
 	default:
 		return "whoever is on call in rota " + rota
 	}

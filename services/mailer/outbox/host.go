@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
@@ -79,7 +79,7 @@ func (s *State) outagesOfHost(host, recipient string) []quiet.HostOutage {
 // IsNotified reports whether a recipient may be notified of a check. It is asked for each recipient and check of a host, so it doesn't make
 // the whole list of RecipientsOf.
 func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
-	is := func(r string) bool { return oncall.MayReach(c, r, recipient) }
+	is := func(r string) bool { return reach.MayReach(c, r, recipient) }
 	if def, _ := c.Definition(check); len(def.Recipients) > 0 {
 		return slices.ContainsFunc(def.Recipients, is)
 	}

@@ -1,0 +1,48 @@
+// Package reach answers what only our own services and views ask about whom an outage reaches. It builds on pkg/oncall, and is pure.
+package reach
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// Reader returns who reads what goes to an address: the name of the person whose step it is. If it is the step of nobody or of several
+// people, or is also notified as itself, others may read it, and Reader returns the address.
+func Reader(c events.Catalog, address string) string {
+	owners, file := oncall.Owners(c, address), c.Recipient(address)
+	if len(owners) != 1 || !file.Edited.IsZero() && !slices.Contains(file.Hosts, "off") {
+		return address
+	}
+	return events.PersonName(owners[0])
+}
+
+// MayReach reports whether a recipient may stand for an address or a person: it is the same, a rota that has it, or a person whose step
+// it is, also in a rota.
+func MayReach(c events.Catalog, recipient, address string) bool {
+	names := func(one string) bool {
+		return events.SameRecipient(recipient, one) || oncall.MayBeOnCall(c, recipient, one)
+	}
+	if names(address) {
+		return true
+	}
+	return events.RotaOf(recipient)+events.PersonName(recipient) != "" && slices.ContainsFunc(oncall.Owners(c, address), names)
+}
+
+// Fallback returns who is notified at once if an address can't be reached, as oncall.StandIns decides. useless may be nil.
+func Fallback(c events.Catalog, check *events.Check, person string, at time.Time, useless func(string) bool) (to []string) {
+	all, _ := oncall.StandIns(c, check, at, at, []oncall.Unreached{{Address: person, Since: at, Useless: useless}})
+	for _, s := range all {
+		to = append(to, s.Address)
+	}
+	return oncall.Once(to)
+}
+
+// Replaces reports whether the people of a step are notified because its recipient is a person who is away.
+func Replaces(s *oncall.Step) bool {
+	name := events.PersonName(s.Recipient.Address)
+	itself := func(to string) bool { return events.SameRecipient(to, s.Recipient.Address) }
+	return name != "" && name != s.Name && !slices.ContainsFunc(s.To, itself)
+}
