@@ -25,11 +25,14 @@ type StandIn struct{ Address, Instead string }
 // who is neither useless, nor away, nor the same person: the else of the address; the else of the person; the else of the rotas in which she
 // is on call, or is reached by next; the operators; the next person in each rota that has her. Only if that leaves nobody at all who can be
 // reached, those who are away count, too.
+//
+// A push message may be slept through. So the search goes on past a person whose last step has failed, and the delays of those behind her
+// count from that failure. For a person it also goes on past those who were due anyway. Whoever it passes stands in, too, and gets reminders.
 func StandIns(c events.Catalog, check *events.Check, start, now time.Time, failed []Unreached) (all []StandIn, next time.Time) {
 	if len(failed) == 0 {
 		return nil, time.Time{}
 	}
-	r := relief{c: c, now: now, recipients: OperatorSettings(c)}
+	r := relief{c: c, start: start, now: now, failed: failed, recipients: OperatorSettings(c)}
 	if check != nil {
 		r.recipients = c.RecipientSettings(*check)
 	}
@@ -39,13 +42,13 @@ func StandIns(c events.Catalog, check *events.Check, start, now time.Time, faile
 	for i := range people {
 		r.reached = append(r.reached, part{who: people[i].who(), address: people[i].Address})
 	}
-	r.relieve(failed)
+	r.relieve()
 	works := func(p part) bool {
 		return !p.useless && !slices.ContainsFunc(failed, func(u Unreached) bool { return events.SameRecipient(u.Address, p.address) })
 	}
 	if len(c.Absences) > 0 && !slices.ContainsFunc(r.reached, works) {
 		r.lastResort = true
-		r.relieve(failed)
+		r.relieve()
 	}
 	for _, a := range c.Absences {
 		_, changes := events.Away([]events.Absence{a}, events.PersonRecipient(a.Person), now)
@@ -64,7 +67,8 @@ type part struct {
 type relief struct {
 	c          events.Catalog
 	recipients []events.Recipient
-	now        time.Time
+	start, now time.Time
+	failed     []Unreached
 	lastResort bool // absences don't count
 
 	reached  []part // what is due, or stands in
@@ -73,7 +77,8 @@ type relief struct {
 }
 
 // relieve finds the stand-ins for each part that an address plays. So a shared channel that fails wakes nobody whom the outage hasn't reached.
-func (r *relief) relieve(failed []Unreached) {
+func (r *relief) relieve() {
+	failed := r.failed
 	done := make([][]string, len(failed))
 	pass := func(plays func(i int, who string, owners int) bool) (more bool) {
 		for i := range failed {
@@ -130,48 +135,19 @@ func (r *relief) instead(u *Unreached, who string) {
 	skip := func(other string) bool {
 		return r.skips(other) || !slices.ContainsFunc(Addresses(r.c, other), func(to string) bool { return !useless(to) && !has(own, to) })
 	}
-	for _, other := range r.others(u.Address, who, skip) {
+	for _, h := range r.helpers(u, who, skip) {
+		other := h.who
 		file, isPerson := r.c.PersonOf(other)
 		if !isPerson {
 			add(other, other)
 		}
 		follows := false // a step that is due and useless
 		for _, s := range file.Steps {
-			if at := u.Since.Add(s.After.Duration()); s.After > 0 && !follows && at.After(r.now) {
+			if at := h.since.Add(s.After.Duration()); s.After > 0 && !follows && at.After(r.now) {
 				r.next = moment.Sooner(r.next, at)
 			} else {
 				follows = !add(other, s.To)
 			}
 		}
 	}
-}
-
-// others returns the people and addresses that stand in for somebody, whose last address has failed.
-func (r *relief) others(address, who string, skip func(string) bool) (to []string) {
-	var ofRotas []string
-	for _, e := range r.recipients {
-		if events.RotaOf(e.Address) == "" {
-			continue
-		}
-		if people, _ := People(r.c, e.Address, r.now); has(people, who) || e.Next > 0 && MayBeOnCall(r.c, e.Address, who) {
-			ofRotas = append(ofRotas, e.Else...)
-		}
-	}
-	for _, names := range [][]string{r.c.Recipient(address).Else, r.c.Recipient(who).Else, ofRotas, r.c.Operators()} {
-		for _, name := range names {
-			people, _, _ := members(r.c, name, r.now)
-			to = append(to, people...)
-		}
-		if to = slices.DeleteFunc(to, skip); len(to) > 0 {
-			return Once(to)
-		}
-	}
-	for _, e := range r.recipients {
-		if rota, _ := rotaOf(r.c, e.Address); MayBeOnCall(r.c, e.Address, who) {
-			if others := slices.DeleteFunc(order(&rota, r.now, []string{who}), skip); len(others) > 0 {
-				to = append(to, others[0])
-			}
-		}
-	}
-	return Once(to)
 }
