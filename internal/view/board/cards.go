@@ -2,13 +2,14 @@ package board
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // Card is a host with outages.
@@ -116,10 +117,15 @@ func (b *Board) complete(c *Card, nodes []string, state func(events.Check) Shown
 		}
 	}
 	c.Now = b.VotesNow(c.Check, nodes, now)
-	if c.Calm() || slices.ContainsFunc(c.Remarks, func(r events.Remark) bool { return r.Kind != events.Reminded }) {
+	if c.Calm() {
+		return
+	}
+	resumed := reach.Resumed(b.catalog, slices.Collect(maps.Values(b.silences)), b.catalog.Hosts[c.Host].Windows, c.Check, reach.Undoing(c.Outage, c.Remarks))
+	if resumed.IsZero() && slices.ContainsFunc(c.Remarks, func(r events.Remark) bool { return r.Kind != events.Reminded }) {
 		return // Other remarks may move the escalation.
 	}
-	for _, step := range oncall.Escalation(b.catalog, c.In(b.catalog, c.Check).RecipientSettings(c.Check), c.Opened, now) {
+	sent, failed := c.Notified()
+	for _, step := range reach.Escalation(b.catalog, c.In(b.catalog, c.Check).RecipientSettings(c.Check), c.Opened, resumed, now, slices.Concat(sent, failed)) {
 		if step.Due.After(now) && len(step.To) > 0 {
 			c.Next = &NextStep{rotatext.Step(strings.Join(step.To, ", "), step.Name, step.Number), step.Due}
 			return

@@ -23,7 +23,14 @@ func (m *incident) steps() []oncall.Step {
 	if m.escalation == nil {
 		start, _ := m.start()
 		until, _ := m.lasted()
-		all := oncall.Escalation(m.Catalog, m.Catalog.RecipientSettings(m.Check), start, until)
+		resumed := m.resumed()
+		var before []string
+		for _, d := range m.sendings("") {
+			if d.Time.Before(resumed) {
+				before = append(before, d.Recipient)
+			}
+		}
+		all := reach.Escalation(m.Catalog, m.Catalog.RecipientSettings(m.Check), start, resumed, until, before)
 		m.escalation = oncall.Postponed(m.Catalog, m.Silences, m.Windows, m.Check, all)
 	}
 	return m.escalation

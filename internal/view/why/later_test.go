@@ -43,6 +43,12 @@ func TestLater(t *testing.T) {
 	toAnn.Deliveries[0].Recipient = "ann@example.com"
 	toBoth := toAnn
 	toBoth.Deliveries = append(slices.Clone(toAnn.Deliveries), delivery(events.Sent, "boss@example.com", "250 queued", 908), delivery(events.Sent, "ann@example.com", "250 queued", 1700))
+	resumed := func(e why.Evidence) why.Evidence { // at 03:25
+		e = acknowledged(e, 1000)
+		e.Remarks = append(e.Remarks, events.Remark{Outage: "o1", Check: www, Kind: events.Unacknowledged, Step: 1, Time: at(1500), Ends: at(1500)})
+		return e
+	}
+	chief := events.Recipient{Address: "chief@example.com", After: late.After}
 	for _, s := range []struct {
 		name string
 		e    why.Evidence
@@ -52,6 +58,7 @@ func TestLater(t *testing.T) {
 		{"recovered in the night", with(recovered, desk), "not notified: desk@example.com was due mon-fri 08:00 to 18:00, but it recovered before that"},
 		{"a delay", with(declared(), late), "not notified so far: boss@example.com is notified after 1 h: due 04:00"},
 		{"acknowledged in time", acknowledged(with(toAnn, rota, boss), 300), "boss@example.com was due after 15 min, but somebody had acknowledged it by then"},
+		{"after a reminder that she asked for", resumed(with(toBoth, rota, boss, chief)), "boss@example.com after 15 min); chief@example.com is notified after 1 h: due 04:25"},
 		{"an escalation", with(toBoth, rota, boss), "notified ann@example.com at 03:00:08, and boss@example.com at 03:15:08: "},
 		{"why there was an escalation", with(toBoth, rota, boss), "to ann@example.com and boss@example.com (ann@example.com on call in rota ops until 09:00; boss@example.com after 15 min)"},
 		{"on call", with(toAnn, rota, late), "to ann@example.com (ann@example.com on call in rota ops until 09:00); boss@example.com is notified after 1 h: due 04:00"},

@@ -50,7 +50,9 @@ func (m *incident) ahead() (parts []string) {
 			hours = append(hours, s.To...)
 		}
 	}
-	if start, _ := m.start(); delayed {
+	if start, _ := m.start(); delayed && m.resumed().After(start) {
+		parts = append(parts, "delays count from "+m.clock(m.resumed())+", when the reminder that somebody had asked for was due")
+	} else if delayed {
 		parts = append(parts, "delays count from "+m.clock(start)+", "+m.startsWith())
 	}
 	if pending && m.Alert == nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -41,6 +42,11 @@ func (m *incident) start() (at time.Time, known bool) {
 		return at.Add(firstAttempt), true
 	}
 	return first.Time, true
+}
+
+// resumed returns when the escalation went on after "Remind me"; zero: it hasn't.
+func (m *incident) resumed() time.Time {
+	return reach.Resumed(m.Catalog, m.Silences, m.Windows, m.Check, reach.Undoing(m.outage(), m.Remarks))
 }
 
 // free returns from when on somebody could have been notified.

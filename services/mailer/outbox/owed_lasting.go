@@ -58,13 +58,24 @@ func (o *owing) lasting() {
 	if !st.Flapping { // Otherwise there is no first notification to wait for.
 		start = o.escalationStart(x, recipients, st.From)
 	}
-	people := o.due(x, recipients, start)
+	people := o.due(x, recipients, moment.Later(start, st.Resumed))
+	if st.Resumed.After(start) {
+		people = append(people, o.reachedBefore(x, o.due(x, recipients, start), people)...)
+	}
 	if d.Remark != nil && d.Remark.Outage == x.id && len(people) > 0 { // Otherwise it stays due until somebody is.
 		o.remarks, st.Word, st.First = append(o.remarks, *d.Remark), d.Remark, d.First
 	}
 	for _, p := range people {
 		o.latestWord(x, p, &st, recipients, start)
 	}
+}
+
+// reachedBefore returns those of some people whom a story has reached already, except those who are listed. They don't wait a second time.
+func (o *owing) reachedBefore(x *story, people, listed []person) []person {
+	return slices.DeleteFunc(people, func(p person) bool {
+		reached := lastOf(o.line(p.to), func(r *row) bool { return r.story == x && r.role().opens() && r.state != absent })
+		return reached == nil || slices.ContainsFunc(listed, func(l person) bool { return events.SameRecipient(l.to, p.to) })
+	})
 }
 
 // escalationStart returns from when on delays count: from the first notification, or its first failed attempt. If nobody was due at once,

@@ -20,27 +20,27 @@ func (w *world) acknowledgeFor(step int, d time.Duration) {
 
 // Five minutes into an outage ann asks to be reminded in an hour. The check has no reminders, and the boss is due after 15 minutes.
 func TestRemindMe(t *testing.T) {
-	const down, reminded, escalated = "0s DOWN www/ssh", "1h5m0s STILL DOWN www/ssh", "1h5m0s DOWN www/ssh"
+	const down, reminded, escalated = "0s DOWN www/ssh", "1h5m0s STILL DOWN www/ssh", "1h20m0s DOWN www/ssh"
 	for _, c := range []struct {
 		name      string
 		halfway   func(w *world)
 		ann, boss []string
 	}{
-		{"she is reminded once, and the escalation goes on", func(*world) {}, []string{down, reminded}, []string{escalated}},
+		{"she is reminded once, and delays count from then", func(*world) {}, []string{down, reminded}, []string{escalated}},
 		{"two mailers die", func(w *world) { w.a.kill(); w.b.kill() }, []string{down, reminded}, []string{escalated}},
 		{"all restart", func(w *world) { w.a.restart(); w.b.restart(); w.c.restart() }, []string{down, reminded}, []string{escalated}},
 		{"she acknowledges it for good", func(w *world) { w.acknowledgeFor(2, 0) }, []string{down}, nil},
 		{
 			"she asks again", func(w *world) { w.acknowledgeFor(2, hour) },
 			[]string{down, "1h35m0s STILL DOWN www/ssh"},
-			[]string{"1h35m0s DOWN www/ssh"},
+			[]string{"1h50m0s DOWN www/ssh"},
 		},
 		{"she undoes it", func(w *world) { w.remark(www, events.Unacknowledged) }, []string{down}, []string{"35m0s DOWN www/ssh"}},
 		{"it recovers", func(w *world) { w.up(www) }, []string{down, "UP www/ssh"}, nil},
 		{
 			"a silence outlasts the hour", func(w *world) { w.silence("www", 35*minute, 2*hour) },
 			[]string{down, "2h0m0s STILL DOWN www/ssh"},
-			[]string{"2h0m0s DOWN www/ssh"},
+			[]string{"2h15m0s DOWN www/ssh"},
 		},
 		{
 			"there is no majority at the end", func(w *world) { w.noMajority = true; w.wait(hour); w.majorityIsBack() },

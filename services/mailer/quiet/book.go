@@ -37,7 +37,7 @@ type outage struct {
 	reminder       *events.Remark // the last reminder
 	flap           *events.Remark // the last notification that it is flapping
 	acknowledge    *events.Remark // the last acknowledgement
-	remindAt       time.Time      // when the acknowledgement that was undone last had ended by itself; zero: a person undid it
+	undoing        *events.Remark // the last remark that undid one; if it has Ends, that one had ended by itself
 	steady         *events.Remark // that the flapping has ended of which people were notified with this outage
 	reminded       time.Time      // when they were last reminded
 	flapped        time.Time      // when they were last notified that it is flapping
@@ -97,7 +97,7 @@ func (b *Book) outage(c events.Check, id string) *outage {
 	x := b.checks[c][id]
 	if x == nil {
 		none := &b.none
-		x = &outage{id: id, withheld: none, reminder: none, flap: none, acknowledge: none, steady: none}
+		x = &outage{id: id, withheld: none, reminder: none, flap: none, acknowledge: none, undoing: none, steady: none}
 		b.checks[c][id] = x
 	}
 	return x
@@ -130,7 +130,7 @@ func (b *Book) Remark(r events.Remark) bool {
 	case events.Acknowledged:
 		x.acknowledge = &r
 	case events.Unacknowledged:
-		x.remindAt = r.Ends
+		x.undoing = &r
 	}
 	return true
 }

@@ -60,8 +60,8 @@ func (b *Book) dueAcknowledged(c events.Check, x *outage, now time.Time) (d Deci
 
 // reminderAt returns when the next reminder of an outage is due, and why; zero: never.
 func (b *Book) reminderAt(c events.Check, x *outage) (at time.Time, why string) {
-	if moment.Later(x.reminded, x.flapped).Before(x.remindAt) {
-		return x.remindAt, "it is still down, and " + cmp.Or(x.acknowledge.By, "somebody") + " asked to be reminded"
+	if moment.Later(x.reminded, x.flapped).Before(x.undoing.Ends) {
+		return x.undoing.Ends, "it is still down, and " + cmp.Or(x.acknowledge.By, "somebody") + " asked to be reminded"
 	}
 	if remind := b.Remind(c); remind > 0 {
 		at = x.informed().Add(remind)

@@ -2,10 +2,12 @@ package quiet
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -14,6 +16,8 @@ type Standing struct {
 	Wakes bool      // people who are due are notified: nobody has acknowledged it, and nothing but flapping covers it
 	Until time.Time // when that may change by itself; zero: it doesn't
 	From  time.Time // since when people could be notified of it: its beginning, or the end of what suppressed it
+
+	Resumed time.Time // see reach.Resumed: the delays of those who haven't been notified count from then
 
 	Word       *events.Remark // the latest reminder, or notification that the check is flapping; nil: there is none
 	First      bool           // Word was the first notification of the outage
@@ -37,6 +41,9 @@ func (b *Book) Standing(c events.Check, outage string, now time.Time) (st Standi
 	}
 	if !b.concerns(c, x) {
 		return st
+	}
+	if !x.undoing.Ends.IsZero() {
+		st.Resumed = reach.Resumed(b.catalog, slices.Collect(maps.Values(b.silences)), b.catalog.Hosts[c.Host].Windows, c, x.undoing)
 	}
 	if at := b.checkedBy(c); now.Before(at) && x.opened.Before(b.added[c]) {
 		st.Until = at

@@ -1,0 +1,25 @@
+package board_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// ann has asked to be reminded after an hour. The boss was notified before that, the chief wasn't.
+func TestNextCountsFromTheEndOfRemindMe(t *testing.T) {
+	t.Parallel()
+	b, c, end := known(ssh), catalog(ssh), noon.Add(80*time.Minute)
+	c.Recipients = []events.Recipient{
+		{Address: "ann@x"}, {Address: "boss@x", After: events.Millis(15 * time.Minute)}, {Address: "chief@x", After: events.Millis(30 * time.Minute)},
+	}
+	b.Catalog(c)
+	b.Outage(opened(ssh, "o", noon))
+	b.Delivery(&events.Delivery{Outage: "o", Check: ssh, Event: events.Opened, Recipient: "boss@x", Outcome: events.Sent, Time: noon.Add(15 * time.Minute)})
+	b.Remark(events.Remark{ID: "a", Outage: "o", Check: ssh, Kind: events.Acknowledged, Step: 1, Time: end.Add(-time.Hour), Ends: end})
+	b.Remark(events.Remark{ID: "u", Outage: "o", Check: ssh, Kind: events.Unacknowledged, Step: 1, Time: end, Ends: end})
+	if next := b.Cards(b.Overview(end), 1).First[0].Next; next == nil || next.Who != "chief@x" || !next.Due.Equal(end.Add(30*time.Minute)) {
+		t.Errorf("next: %+v", next)
+	}
+}
