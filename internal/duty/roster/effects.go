@@ -53,11 +53,18 @@ type difference struct {
 	was, is     []string
 }
 
-func differences(before, after *events.Rota, from, to time.Time) (all []difference) {
+// duty returns who is notified at a moment, and until when that stays so, at the latest until end.
+type duty func(at, end time.Time) (people []string, until time.Time)
+
+func onCall(r *events.Rota) duty {
+	return func(at, end time.Time) ([]string, time.Time) { return present(r, at, end) }
+}
+
+func differences(before, after duty, from, to time.Time) (all []difference) {
 	same := func(a, b []string) bool { return slices.EqualFunc(a, b, events.SameRecipient) }
 	for at := from; at.Before(to); {
-		was, until := present(before, at, to)
-		is, until := present(after, at, until)
+		was, until := before(at, to)
+		is, until := after(at, until)
 		switch last := len(all) - 1; {
 		case same(was, is):
 		case last >= 0 && all[last].until.Equal(at) && same(all[last].was, was) && same(all[last].is, is):
@@ -82,20 +89,28 @@ func (f Facts) addEffects(s *step) {
 			continue
 		}
 		before, after := f.with(f.Book, f.Catalog.Rotas[name]), f.with(s.after, f.Catalog.Rotas[name])
-		for _, d := range differences(&before, &after, s.from, s.until) {
+		for _, d := range differences(onCall(&before), onCall(&after), s.from, s.until) {
 			when := between(d.from, d.until, before.Location())
 			s.Effects = append(s.Effects, fmt.Sprintf("%s, %s: %s instead of %s", before.Name, when, Names(d.is), Names(d.was)))
 			if len(d.is) == 0 {
 				s.Warnings = append(s.Warnings, fmt.Sprintf("nobody would be on call (%s) from %s, so everybody in the rota would be notified", before.Name, when))
 			}
-			for _, p := range slices.Concat(d.was, d.is) {
-				if has(d.was, p) != has(d.is, p) && !has(s.Notified, p) {
-					s.Notified = append(s.Notified, p)
-				}
-			}
+			s.notifyOf(d)
 		}
 	}
+	if s.Swap == nil {
+		f.addNamed(s)
+	}
 	s.Effects, s.Warnings = shortened(s.Effects), shortened(s.Warnings)
+}
+
+// notifyOf adds those who get or lose some time to those who are notified.
+func (s *step) notifyOf(d difference) {
+	for _, p := range slices.Concat(d.was, d.is) {
+		if has(d.was, p) != has(d.is, p) && !has(s.Notified, p) {
+			s.Notified = append(s.Notified, p)
+		}
+	}
 }
 
 // notify adds a person to those who are notified, unless her file is gone.

@@ -246,3 +246,36 @@ func TestLimitsAndPruning(t *testing.T) {
 	s.Book.Swaps = slices.Repeat(s.Book.Swaps[:1], events.MaxSwaps)
 	s.refused(ann, minute(501), TooMany, "2000 swaps")
 }
+
+// dave is in no rota, but a file names him. Whoever gets his outages has to know.
+func TestTheAbsenceOfSomebodyWhoIsNamed(t *testing.T) {
+	t.Parallel()
+	ops, off := events.Recipient{Address: "ops@example.com", Operator: true}, []string{"off"}
+	for name, c := range map[string]struct {
+		file   events.Recipient
+		check  []string
+		others string
+	}{
+		"by his file":            {events.Recipient{}, nil, "ops@example.com"},
+		"by a check":             {events.Recipient{Hosts: off, Else: []string{"person/bob"}}, []string{"person/dave"}, "bob"},
+		"only for his reminders": {events.Recipient{Hosts: off}, nil, ""},
+	} {
+		s := newStory(t)
+		c.file.Address = "person/dave"
+		s.files.Recipients = []events.Recipient{ops, c.file}
+		s.files.Checks = []events.Definition{{Recipients: c.check}}
+		s.files.Checks[0].Host, s.files.Checks[0].Test = "db", "pg"
+		s.publish()
+		made := s.do(dave, away("", "2027-01-06", "2027-01-07"))
+		undone := s.do(dave, undo(made.Absence.ID))
+		for change, out := range map[string]Outcome{c.others + " instead of dave": made, "dave instead of " + c.others: undone} {
+			effects, notified := "outages for dave, Wed 6 Jan 00:00 to Fri 8 Jan 00:00 (UTC): "+change, "dave, "+c.others
+			if c.others == "" {
+				effects, notified = "", "dave"
+			}
+			if strings.Join(out.Effects, "; ") != effects || Names(out.Notified) != notified {
+				t.Errorf("%s: %q, notifying %q; want %q, notifying %s", name, out.Effects, out.Notified, effects, notified)
+			}
+		}
+	}
+}
