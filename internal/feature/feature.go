@@ -24,7 +24,7 @@ type Feature struct {
 	// Files returns the files of a source that use the feature; "." if the source as a whole does.
 	Files func(*events.Contribution) []string
 
-	call bool // the team's own program for the channel call replaces it
+	replacedBy programs // the team's own program for that channel replaces it
 }
 
 // All lists the features.
@@ -62,7 +62,8 @@ var All = []Feature{
 	{Name: "a status page's subscribe link", Format: 4, Files: subscribeLinks},
 	{Name: "a component with a name or without checks", Format: 4, Files: newComponents},
 	{Name: "a person with steps or absences", Format: 5, Files: peopleOnCall},
-	{Name: "the channel call", Format: 5, Files: calling, call: true},
+	{Name: "a person as a recipient", Format: 5, Files: namingOthers, replacedBy: ownPerson},
+	{Name: "the channel call", Format: 5, Files: calling, replacedBy: ownCall},
 	{Name: "a swap or an absence", Format: 5, Files: func(c *events.Contribution) []string {
 		if len(c.Swaps)+len(c.Absences) == 0 {
 			return nil
@@ -100,12 +101,12 @@ type Node struct {
 	Prober bool // it only runs checks
 	Down   bool
 
-	ownCall bool // see WithPrograms
+	own programs // see WithPrograms
 }
 
 // lacks reports whether the node needs a feature and doesn't have it.
 func (n Node) lacks(f Feature) bool {
-	return n.Format < f.Format && (f.Probers || !n.Prober) && (!f.call || !n.ownCall)
+	return n.Format < f.Format && (f.Probers || !n.Prober) && f.replacedBy&n.own == 0
 }
 
 func (f Feature) isUsed(sources []events.Contribution) bool {

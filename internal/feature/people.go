@@ -19,8 +19,21 @@ func peopleOnCall(c *events.Contribution) (files []string) {
 	if len(names) == 0 {
 		return nil
 	}
+	files = append(files, naming(c, func(name string) bool { return slices.Contains(names, name) })...)
+	slices.Sort(files)
+	return files
+}
+
+// namingOthers returns the other files that name a person. Her file may be in another source, and wait there.
+func namingOthers(c *events.Contribution) []string {
+	waiting := peopleOnCall(c)
+	return slices.DeleteFunc(naming(c, func(name string) bool { return name != "" }), func(file string) bool { return slices.Contains(waiting, file) })
+}
+
+// naming returns the files that name some people, sorted.
+func naming(c *events.Contribution, counts func(name string) bool) (files []string) {
 	add := func(file string, recipients []string) {
-		if slices.ContainsFunc(recipients, func(r string) bool { return slices.Contains(names, events.PersonName(r)) }) {
+		if slices.ContainsFunc(recipients, func(r string) bool { return counts(events.PersonName(r)) }) {
 			files = append(files, file)
 		}
 	}

@@ -1,6 +1,8 @@
 package feature
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"testing/fstest"
@@ -24,7 +26,11 @@ func TestPeopleWaitWithTheFilesThatNameThem(t *testing.T) {
 		t.Fatal(problems)
 	}
 	next := events.Contribution{Checks: s.Checks, Recipients: s.Recipients, Rotas: s.Rotas, Logins: s.Logins}
-	refused := Refused(&next, nil, []Node{{Name: "fra", Format: 4}})
+	programs := t.TempDir()
+	if err := os.WriteFile(filepath.Join(programs, "notify_person"), []byte("#!/bin/sh\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	refused := Refused(&next, nil, WithPrograms([]Node{{Name: "fra", Format: 4}}, []string{programs}))
 	var files []string
 	for _, p := range refused {
 		files = append(files, p.File)
@@ -34,5 +40,21 @@ func TestPeopleWaitWithTheFilesThatNameThem(t *testing.T) {
 	}
 	if rest := s.Without(refused); len(rest.Rotas) != 1 || len(rest.Recipients) != 1 || len(rest.Logins.People) != 1 || len(rest.Checks) > 0 {
 		t.Errorf("left: %+v", rest)
+	}
+}
+
+// Her file may be on another node, where it waits.
+func TestAFileThatNamesAPersonWaitsInAnySource(t *testing.T) {
+	t.Parallel()
+	next := events.Contribution{Rotas: []events.Rota{{Name: "ops", Turns: []events.Turn{{People: []string{"person/ann"}}}}}}
+	if refused := Refused(&next, nil, []Node{{Name: "fra", Format: 4}}); len(refused) != 1 || refused[0].File != "oncall.d/ops" {
+		t.Errorf("with an older node: %v", refused)
+	}
+	if refused := Refused(&next, nil, []Node{{Name: "fra", Format: 5}}); len(refused) > 0 {
+		t.Errorf("after the upgrade: %v", refused)
+	}
+	steps := events.Contribution{Logins: events.Logins{People: []events.Person{{Name: "ann", Steps: []events.PersonStep{{To: "ann@example.com"}}}}}}
+	if refused := Refused(&steps, []events.Contribution{next}, []Node{{Name: "fra", Format: 4}}); len(refused) != 1 {
+		t.Errorf("steps, while such a rota is in force from before: %v", refused)
 	}
 }
