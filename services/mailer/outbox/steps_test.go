@@ -82,5 +82,5 @@ func TestALostMajorityRingsWhoeverIsOnCall(t *testing.T) {
 	w.noMajority = true
 	w.announce(w.trouble(events.Began, 1))
 	w.wait(hour)
-	w.want("call/ann", "BEGAN")
+	w.want("call/ann", "2m31s BEGAN x")
 }
