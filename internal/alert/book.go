@@ -78,10 +78,11 @@ func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Reco
 		e := b.entry(record.ID)
 		e.view = e.view.merged(record)
 		// The arbiter of the node that received it goes first. The overflow waits, so that it can count a whole burst.
-		first := (r.Node == b.node || !b.peers[r.Node].arbiter) && r.Key != overflowKey
+		first := b.leads(r.Node) && r.Key != overflowKey
 		if b.touch(e, first, now); hurry && e.unsaved() && r.Key != overflowKey {
 			b.plan(e, now, now)
 		}
+		e.hurried, e.paid = hurry, e.paid || r.Action == Close // A person waits for no flood.
 		changed[record.ID] = true
 	}
 	for _, id := range slices.Sorted(maps.Keys(changed)) {

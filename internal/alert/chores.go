@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -47,8 +48,8 @@ func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommit
 	for _, id := range ending {
 		b.touch(b.entries[id], true, now)
 	}
-	for _, id := range slices.Sorted(maps.Keys(b.waiting)) {
-		e := b.waiting[id]
+	longest := func(x, y *entry) int { return cmp.Or(x.due.Compare(y.due), cmp.Compare(x.view.ID, y.view.ID)) }
+	for _, e := range slices.SortedFunc(maps.Values(b.waiting), longest) {
 		if b.plan(e, e.due, now); !e.late(now) || now.Sub(e.announced) < announceEvery {
 			continue
 		}

@@ -10,7 +10,7 @@
 //
 //	record.go   merges records          judge.go    says which reports count      events.go   words the events
 //	book.go     takes the inputs        jobs.go     says what to write next       chores.go   expiry, removed files, no majority
-//	limits.go   keeps floods apart      prune.go    bounds the history of alerts
+//	limits.go   keeps floods apart      pace.go     lets checks overtake them     prune.go    bounds the history of alerts
 //
 // # Limits
 //

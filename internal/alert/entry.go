@@ -25,6 +25,11 @@ type entry struct {
 	chore     *Mark   // ends it, if the stored record proves to be the newest
 	counted   *source // among whose open alerts
 	owner     *source
+
+	news        bool      // it has an event to commit
+	paid        bool      // the pace of its source has let that one pass
+	hurried     bool      // an intake may wait for its record
+	lastCounted time.Time // its last event, as the pace knows it
 }
 
 // slot is the last event of a check, or its finding.

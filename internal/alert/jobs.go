@@ -36,7 +36,8 @@ func (b *Book) touch(e *entry, first bool, now time.Time) {
 	e.state = judge(e.view.Marks)
 	b.count(e, began, now)
 	at := now
-	_, noticed := e.change(b.node, now)
+	next, noticed := e.change(b.node, now)
+	e.countEvent(noticed && next.Remark == nil, now)
 	_, settles := e.settled()
 	if !noticed {
 		e.since = time.Time{}
@@ -98,6 +99,10 @@ func (b *Book) Next(now time.Time) (Job, bool) {
 		}
 		e := from.queue[0]
 		from.queue[0], from.queue = nil, from.queue[1:]
+		if b.holds(e) {
+			e.working = false
+			continue
+		}
 		if job, ok := e.job(b.node, now); ok {
 			job.ID = e.view.ID
 			return job, true
@@ -178,7 +183,7 @@ func (e *entry) adopt(s slot, won bool) {
 // Failed records that a job has failed, or that its outcome is unknown.
 func (b *Book) Failed(job Job, now time.Time) {
 	e := b.entries[job.ID]
-	e.working, e.chore = false, nil
+	e.working, e.paid, e.chore = false, false, nil
 	e.due, b.waiting[job.ID] = now.Add(min(time.Second<<min(e.tries, 8), maxRetry)), e
 	e.tries++
 }

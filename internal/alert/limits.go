@@ -38,6 +38,7 @@ const (
 
 // source is what an arbiter knows about a file, or about people.
 type source struct {
+	pace
 	name        string
 	overflowID  string
 	open, known int
@@ -163,8 +164,9 @@ func (s *source) overflow(a Action, node string, at time.Time) Report {
 	return r
 }
 
-// tendSource notes whether a source's file is missing, and ends its overflow when that is over.
+// tendSource lets more events pass, notes whether a source's file is missing, and ends its overflow when that is over.
 func (b *Book) tendSource(s *source, now time.Time) {
+	s.spent = max(s.spent-PerSecond, 0)
 	if _, has := b.files[s.name]; has || b.files == nil || s.name == people {
 		s.missing = time.Time{}
 	} else {

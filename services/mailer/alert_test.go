@@ -23,7 +23,8 @@ func alertOf(c events.Check) events.Outage {
 	return o
 }
 
-// A check fails after a flood of alerts to the same recipient. Its mail waits for none of them, also if they are about its host.
+// A check fails after a flood of alerts to the same recipient. It gets a mail of its own, also if they are about its host. The arbiters
+// commit a flood more slowly than this test, because the mailer works in order.
 func TestFloodOfAlerts(t *testing.T) {
 	for name, host := range map[string]func(int) string{
 		"one host":   func(int) string { return ssh.Host },

@@ -1,0 +1,114 @@
+package alert_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// drain lets time pass until the log has so many events. It fails if they come faster or much slower than the pace, or seem late.
+func (w *world) drain(total int) {
+	w.t.Helper()
+	from := len(w.log)
+	for seconds := 1; len(w.log) < total; seconds++ {
+		w.pass(time.Second, time.Second)
+		if n := len(w.log) - from; n > len(w.nodes)*alert.AtOnce+seconds*alert.PerSecond || n < (seconds-5)*alert.PerSecond {
+			w.t.Fatalf("%d events in %d s", n, seconds)
+		}
+		for _, n := range w.nodes {
+			if n.there() && n.book.Summary(w.now).Late > 0 {
+				w.t.Fatalf("after %d s, %s has %+v", seconds, n.name, n.book.Summary(w.now))
+			}
+		}
+	}
+}
+
+func TestAFloodAndItsEndArePaced(t *testing.T) {
+	t.Parallel()
+	const many = 900
+	for name, send := range map[string]func(*world, []alert.Report){
+		"to one node": func(w *world, all []alert.Report) { w.send(w.nodes[0], all...) },
+		"to all nodes": func(w *world, all []alert.Report) {
+			for _, n := range w.nodes {
+				w.send(n, all...)
+			}
+		},
+		"to each node a part": func(w *world, all []alert.Report) {
+			for i, n := range w.nodes {
+				w.send(n, all[i*many/3:(i+1)*many/3]...)
+			}
+		},
+		"to a node that dies": func(w *world, all []alert.Report) {
+			w.start(w.nodes[0])
+			w.send(w.nodes[0], all...)
+			w.nodes[0].book = nil
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, 1, alert.DefaultLimits)
+			for i, report := range []func(string) alert.Report{fire, resolve} {
+				send(w, flood("prom", 0, many, report))
+				w.drain((i + 1) * many)
+				w.pass(10*time.Second, time.Second)
+			}
+			if len(w.log) != 2*many || len(w.announced) > 0 {
+				t.Errorf("%d events, and %d were announced", len(w.log), len(w.announced))
+			}
+		})
+	}
+}
+
+func TestOthersOvertakeAFlood(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	if w.accept(flood("prom", 0, alert.AtOnce, fire)...); len(w.log) != alert.AtOnce {
+		t.Fatalf("of a usual burst, %d are committed at once", len(w.log))
+	}
+	w.accept(flood("prom", 0, 2500, fire)...)
+	w.pass(5*time.Second, time.Second)
+	manual := fire("m")
+	manual.Sender, manual.Alert.Manual = "ann", true
+	w.accept(flood("zabbix", 0, 1, fire)[0], manual, alert.Report{Action: alert.Close, Check: w.log[0].Check, By: "bob"})
+	for _, reason := range []string{"reported by zabbix", "reported by ann", "closed by bob"} {
+		if !slices.ContainsFunc(w.log, func(o events.Outage) bool { return o.Reason == reason }) {
+			t.Errorf("not among %d events: %s", len(w.log), reason)
+		}
+	}
+	if !slices.ContainsFunc(w.log, func(o events.Outage) bool { return o.Alert.Title == "500 more alerts from prom" }) {
+		t.Error("the overflow waits")
+	}
+}
+
+// What waits for its pace is announced like any other event if nothing can be committed. Afterwards it is paced again.
+func TestAFloodWithoutAMajority(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.lost = true
+	w.accept(flood("prom", 0, 300, fire)...)
+	w.pass(events.UncommittedAfter+time.Second, time.Second)
+	if s := w.nodes[0].book.Summary(w.now); s.Late != 300 || len(w.announced) < 300 {
+		t.Errorf("%+v, and %d were announced", s, len(w.announced))
+	}
+	w.lost = false
+	if w.pass(2*time.Second, time.Second); len(w.log) == 0 || len(w.log) > 150 {
+		t.Errorf("%d events", len(w.log))
+	}
+	w.pass(20*time.Second, time.Second)
+	w.wantOpen("prom", "The disk is full:300")
+}
+
+func TestAnIntakeThatNeedsTheRecordsWaitsForNoPace(t *testing.T) {
+	t.Parallel()
+	w, all := newWorld(t, 1, alert.DefaultLimits), flood("prom", 0, 300, fire)
+	for i := range all {
+		all[i].Node, all[i].Received = "a", w.now
+	}
+	w.nodes[0].book.Take(all, true, w.now)
+	if w.pass(time.Second, time.Second); len(w.records) != len(all) || len(w.log) != alert.AtOnce {
+		t.Errorf("%d records, %d events", len(w.records), len(w.log))
+	}
+}
