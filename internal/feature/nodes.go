@@ -46,9 +46,19 @@ type signs struct {
 }
 
 func look(ctx context.Context, b *bus.Bus) (s signs, err error) {
+	var present []events.Presence
+	var group errgroup.Group
+	group.Go(func() (err error) { present, err = view.ListenForNodes(ctx, b); return err })
+	group.Go(func() (err error) { s, err = glance(ctx, b); return err })
+	err = group.Wait()
+	s.present = present
+	return s, cmp.Or(err, ctx.Err()) // Whoever listens too briefly misses nodes.
+}
+
+// glance is look without the presences. It takes half a second.
+func glance(ctx context.Context, b *bus.Bus) (s signs, err error) {
 	var group errgroup.Group
 	group.Go(func() (err error) { s.members, err = b.AskMembers(ctx); return err })
-	group.Go(func() (err error) { s.present, err = view.ListenForNodes(ctx, b); return err })
 	group.Go(func() (err error) { s.formats, err = store.NewFormats(b).All(ctx); return err })
 	group.Go(func() error {
 		last, err := b.LastTroubles(ctx)
@@ -61,7 +71,7 @@ func look(ctx context.Context, b *bus.Bus) (s signs, err error) {
 		return err
 	})
 	err = group.Wait()
-	return s, cmp.Or(err, ctx.Err()) // Whoever listens too briefly misses nodes.
+	return s, cmp.Or(err, ctx.Err())
 }
 
 // nodes returns the nodes that are up, and those that may come back, sorted.

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
@@ -18,11 +17,12 @@ var remindMe = Feature{Name: "an acknowledgement that ends by itself", Format: 5
 // ErrOlder is returned if a feature waits for an older node.
 var ErrOlder = errors.New("needs a newer dmonitor")
 
-// MayRemind returns ErrOlder while acknowledgements must not have an end. Somebody is waiting, so it looks for the nodes only if the
-// stored formats leave a doubt. That takes two seconds.
+// MayRemind returns ErrOlder while acknowledgements must not have an end. Somebody is waiting, so it listens for the nodes only if the
+// members and the stored formats leave a doubt. That takes two seconds.
 func MayRemind(ctx context.Context, b *bus.Bus) error {
-	formats, err := store.NewFormats(b).All(ctx)
-	if err == nil && len(formats) > 0 && slices.Min(slices.Collect(maps.Values(formats))) >= remindMe.Format {
+	s, err := glance(ctx, b)
+	if err == nil && len(s.formats) > 0 && slices.Min(slices.Collect(maps.Values(s.formats))) >= remindMe.Format &&
+		!slices.ContainsFunc(s.nodes(), func(n Node) bool { return n.lacks(remindMe) }) { // A node that was never seen up has no stored format.
 		return nil
 	}
 	nodes, err := Nodes(ctx, b)

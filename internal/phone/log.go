@@ -2,6 +2,8 @@
 //
 // Each recipient has one Log, which all nodes change by compare-and-swap. A call has no owner: whoever needs it takes its next step. So a
 // storm is one call on any number of nodes, and a node that takes over goes on with the call instead of placing it again.
+//
+// An answered call covers only what its voice has named. One more call follows for the rest of the storm.
 package phone
 
 import (
@@ -25,8 +27,11 @@ const (
 	longest     = Ring + Talk + Dialing // after that a call is over, whatever Twilio has said
 	abandoned   = 30 * time.Second      // a call that nobody has dialed by then has lost its node
 	searchAfter = 2 * time.Second       // by then Twilio has usually accepted a call
-	storm       = time.Minute           // an outage that begins so soon after those of a call belongs to that call
+	storm       = time.Minute           // an outage that begins so soon after those of a call is of the same storm
 )
+
+// restGathers is how many times longer than others a call waits that follows for the rest of a storm: a minute, so that the storm is over.
+const restGathers = 12
 
 // Status is what Twilio says about a call.
 type Status string
@@ -46,6 +51,7 @@ type Outage struct {
 	Title string       `json:"title,omitempty"` // of an alert or a problem
 	State string       `json:"state,omitempty"` // in lower case; empty: down
 	Since time.Time    `json:"-"`
+	Again time.Time    `json:"-"` // when a reminder or an escalation came due
 }
 
 // Call is one call, from the moment at which somebody needs it.
@@ -53,6 +59,7 @@ type Call struct {
 	ID       string    `json:"id"` // has the form of an outage's id
 	Test     bool      `json:"test,omitempty"`
 	Begun    time.Time `json:"begun"`
+	Due      time.Time `json:"due,omitzero"`      // set if it follows for the rest of a storm: it isn't dialed before
 	Dialed   time.Time `json:"dialed,omitzero"`   // zero: it still waits for more outages
 	Answered time.Time `json:"answered,omitzero"` // when a node learned that
 	SID      string    `json:"sid,omitempty"`     // Twilio's name for it; empty: it isn't known whether Twilio has accepted it
@@ -152,7 +159,7 @@ func (l Log) Heard(by time.Time) *Call {
 func (l Log) tidied(now time.Time) (out Log) {
 	heard := l.Heard(now)
 	for _, c := range l.Calls {
-		switch age := now.Sub(moment.Later(c.Begun, c.Dialed)); {
+		switch age := now.Sub(moment.Later(moment.Later(c.Begun, c.Due), c.Dialed)); {
 		case heard != nil && c.ID == heard.ID:
 		case age > time.Hour, c.Dialed.IsZero() && age > abandoned:
 			continue

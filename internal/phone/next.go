@@ -2,6 +2,7 @@ package phone
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
@@ -31,27 +32,35 @@ const (
 	Ask                  // ask Twilio for the call's status
 	Done                 // the call was answered or missed, or nobody will find out
 	Refuse               // the limit is reached
+	Later                // the call for the rest of a storm isn't due; ask again with what is still down and not acknowledged
 )
 
 // Step is an action, and the call that it is about.
 type Step struct {
 	Action Action
 	Call   Call
-	Other  bool // the call is about something else, and has to end first
+	Other  bool // the call doesn't name the need's outages, and has to end first
 }
 
 // Next returns the next step for a need, and the log as it must be stored before that step.
 func (l Log) Next(n Need, now time.Time) (Log, Step) {
 	l = l.tidied(now)
-	for _, c := range slices.Backward(l.Calls) {
-		if c.ID == n.Call || c.takes(n, now) {
-			c.add(n.Outages)
-			step := c.next(now)
-			if c.Dialed.IsZero() && now.Sub(c.Begun) >= n.Gather {
-				c.Dialed, c.Page, step = now, n.Page, Dial
+	for _, c := range l.Calls {
+		if !n.Test && c.Status.Answered() && (c.ID == n.Call || now.Sub(c.Dialed) < longest) {
+			if n.Outages = c.unnamed(n.Outages); len(n.Outages) == 0 {
+				return l, Step{Action: Done, Call: c}
 			}
-			return l.With(c), Step{Action: step, Call: c}
 		}
+	}
+	var due time.Time
+	for _, c := range slices.Backward(l.Calls) {
+		if c.ID != n.Call && !c.takes(n, now) {
+			continue
+		}
+		if step, ok := c.join(n, now); ok {
+			return l.With(step.Call), step
+		}
+		due = now.Add(restGathers * n.Gather)
 	}
 	if !l.FullUntil(n.Limit, n.Test, now).IsZero() {
 		return l, Step{Action: Refuse}
@@ -65,12 +74,32 @@ func (l Log) Next(n Need, now time.Time) (Log, Step) {
 			return l, Step{step, c, true}
 		}
 	}
-	c := Call{ID: n.NewID, Test: n.Test, Begun: now}
+	c := Call{ID: n.NewID, Test: n.Test, Begun: now, Due: due}
 	c.add(n.Outages)
-	return l.With(c), Step{Action: Wait, Call: c}
+	return l.With(c), Step{Action: c.next(now), Call: c}
 }
 
-// takes reports whether a need gets no call of its own, because of this one. Each node sends a test, and one call is enough.
+// join adds a need to the call, and returns the next step. It fails if the call is over, wasn't missed, and hasn't named all outages.
+func (c Call) join(n Need, now time.Time) (step Step, ok bool) {
+	c.add(n.Outages)
+	action := c.next(now)
+	switch {
+	case c.Dialed.IsZero() && action == Wait && now.Sub(c.Begun) >= n.Gather:
+		c.Dialed, c.Page, action = now, n.Page, Dial
+	case action == Done && !c.Status.Missed() && len(c.unnamed(n.Outages)) > 0:
+		return Step{Ask, c, true}, c.underWay(now) // Until it ends, a key makes the voice offer them.
+	}
+	return Step{Action: action, Call: c}, true
+}
+
+// unnamed returns the outages that the voice doesn't name, or that have come due again since.
+func (c *Call) unnamed(of []Outage) []Outage {
+	return slices.DeleteFunc(slices.Clone(of), func(o Outage) bool {
+		return o.Again.Sub(c.Dialed) <= storm && slices.ContainsFunc(c.Outages[:c.Named], func(has Outage) bool { return has.ID == o.ID })
+	})
+}
+
+// takes reports whether a need belongs to the storm of this call. Each node sends a test, and one call is enough.
 func (c *Call) takes(n Need, now time.Time) bool {
 	switch {
 	case c.Test != n.Test:
@@ -97,6 +126,8 @@ func (c *Call) add(outages []Outage) {
 
 func (c *Call) next(now time.Time) Action {
 	switch age := now.Sub(c.Dialed); {
+	case c.Dialed.IsZero() && now.Before(c.Due):
+		return Later
 	case c.Dialed.IsZero(), c.SID == "" && age < searchAfter:
 		return Wait
 	case c.SID == "":
@@ -115,21 +146,29 @@ func (c *Call) Outcome(of []Outage) string {
 	case c.Status.Answered():
 		text += " was answered, perhaps by a mailbox"
 	case c.Status == "no-answer":
-		text = "nobody answered " + text
+		text = unanswered + text
 	case c.Status == "busy":
-		text += " was declined, or the line was busy"
+		text += declined
 	case c.Status.Missed():
 		text += " did not get through; Twilio's console has the reason"
 	default:
 		text += " was placed; Twilio has not said whether it was answered"
 	}
-	named := func(o Outage) bool {
-		return slices.ContainsFunc(c.Outages[:c.Named], func(has Outage) bool { return has.ID == o.ID })
-	}
-	if len(of) > 0 && !slices.ContainsFunc(of, named) {
+	if c.Status.Missed() && len(of) > 0 && len(c.unnamed(of)) == len(of) {
 		return "no second call for the same storm: " + text
 	}
 	return text
+}
+
+// These words are stored with deliveries. They must not change.
+const (
+	unanswered = "nobody answered "
+	declined   = " was declined, or the line was busy"
+)
+
+// RangInVain reports whether an Outcome says that the phone rang, and nobody took the call.
+func RangInVain(outcome string) bool {
+	return strings.Contains(outcome, unanswered+"the call") || strings.HasSuffix(outcome, declined)
 }
 
 // NoCall is the reply that is stored for a notification for which no phone rings.

@@ -3,6 +3,7 @@ package phone
 import (
 	"encoding/xml"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net/netip"
 	"net/url"
@@ -26,6 +27,8 @@ func TestNext(t *testing.T) {
 	call := func(sid string, s Status) Log {
 		return Log{[]Call{{ID: "old", Begun: night, Dialed: night, SID: sid, Status: s, Newest: night, Outages: []Outage{first}, Named: 1}}}
 	}
+	again := first
+	again.Again = night.Add(2 * time.Minute)
 	gathering := Log{[]Call{{ID: "old", Begun: night}}}
 	soon, later := down("b", "ssh", time.Minute), down("b", "ssh", time.Minute+time.Second)
 	for name, c := range map[string]struct {
@@ -42,7 +45,10 @@ func TestNext(t *testing.T) {
 		"it has died meanwhile":               {call("", ""), first, time.Minute, Search, "old"},
 		"Twilio has been silent since":        {call("", ""), later, 30 * time.Minute, Search, "old"},
 		"the phone rings":                     {call("CA", "ringing"), first, time.Minute, Ask, "old"},
-		"the same storm":                      {call("CA", "completed"), soon, time.Minute, Done, "old"},
+		"the same storm":                      {call("CA", "completed"), soon, time.Minute, Later, "new"},
+		"an older outage":                     {call("CA", "completed"), down("b", "ssh", -3*time.Hour), time.Minute, Later, "new"},
+		"what the voice has named":            {call("CA", "completed"), first, time.Minute, Done, "old"},
+		"its acknowledgement has ended":       {call("CA", "completed"), again, 2 * time.Minute, Later, "new"},
 		"the same storm, and nobody answered": {call("CA", "no-answer"), soon, time.Minute, Done, "old"},
 		"a later outage":                      {call("CA", "completed"), later, 62 * time.Second, Wait, "new"},
 		"a later outage during the call":      {call("CA", "in-progress"), later, 62 * time.Second, Ask, "old"},
@@ -52,6 +58,48 @@ func TestNext(t *testing.T) {
 		_, got := c.log.Next(Need{Outages: []Outage{c.need}, NewID: "new", Limit: 2, Gather: 5 * time.Second}, night.Add(c.after))
 		if got.Action != c.want || got.Call.ID != c.call || got.Other != (c.need == later && c.call == "old") {
 			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
+// TestStorm: an outage begins each second for a minute, and each asks again at its own pace. However long she talks, the phone rings twice,
+// and the voice names each outage once.
+func TestStorm(t *testing.T) {
+	for _, talks := range []int{1, 20, 100} {
+		l, done, needs := Log{}, map[int]bool{}, map[int]*Need{}
+		var named []int
+		for second := 0; second < 400; second++ {
+			now := night.Add(time.Duration(second) * time.Second)
+			for _, c := range l.Calls {
+				if age := int(now.Sub(c.Dialed).Seconds()); age == 10 {
+					l = l.Learn(c.ID, "CA", "in-progress", now)
+				} else if age == 10+talks {
+					l = l.Learn(c.ID, "CA", "completed", now)
+				}
+			}
+			for i := range min(second+1, 60) {
+				if needs[i] == nil && (second-i)%20 == 0 {
+					needs[i] = &Need{Outages: []Outage{down(fmt.Sprint(i), "ssh", time.Duration(i)*time.Second)}, Limit: 10, Gather: 5 * time.Second}
+				}
+				n := needs[i]
+				if n == nil || done[i] {
+					continue
+				}
+				var step Step
+				n.NewID = fmt.Sprint(second, "-", i)
+				l, step = l.Next(*n, now)
+				switch n.Call = step.Call.ID; {
+				case step.Action == Dial:
+					l, named = l.Learn(n.Call, "CA", "ringing", now), append(named, step.Call.Named)
+				case step.Action == Done:
+					done[i] = len(step.Call.unnamed(n.Outages)) == 0
+				case step.Action == Later, step.Other:
+					needs[i] = nil
+				}
+			}
+		}
+		if len(named) != 2 || named[0]+named[1] != 60 || len(done) != 60 || slices.Contains(slices.Collect(maps.Values(done)), false) {
+			t.Errorf("she talks for %d s: the calls name %v; heard: %v", talks, named, done)
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/change"
@@ -95,6 +97,9 @@ func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 	})
 	all.read(r.Context(), "deliveries", func(ctx context.Context) error {
 		return d.bus.Deliveries(ctx, since, func(s events.Delivery) error {
+			if delivery.NoCall(&s) {
+				s.Answer = phone.NoCall
+			}
 			if s.Outcome == events.Failed {
 				n.Failed = append(n.Failed, s)
 			} else {

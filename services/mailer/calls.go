@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -22,9 +23,18 @@ import (
 // calls reports whether the route is the included channel that calls.
 func (r *route) calls() bool { return r.program == "" && r.channel == phone.Channel }
 
+// forSleepers returns a notification for a channel that wakes people. There, an acknowledgement counts also if it ends by itself.
+func forSleepers(items []letter.Item, n events.Notification) events.Notification {
+	n.Subjects = slices.Clone(n.Subjects)
+	for i, s := range n.Subjects {
+		n.Subjects[i].Acknowledged = slices.ContainsFunc(items, func(i letter.Item) bool { return i.Outage.Outage == s.Outage && i.Acknowledged != nil })
+	}
+	return n
+}
+
 // ringsFor returns what in a notification is a reason to wake somebody.
 func ringsFor(items []letter.Item, n events.Notification) (all []phone.Outage) {
-	for _, s := range n.Subjects {
+	for _, s := range forSleepers(items, n).Subjects {
 		if s.Ends || s.Acknowledged {
 			continue
 		}
@@ -35,6 +45,11 @@ func ringsFor(items []letter.Item, n events.Notification) (all []phone.Outage) {
 			continue
 		} else if o.Check = items[i].Outage.Check; items[i].Outage.Alert != nil {
 			o.Title = items[i].Outage.Alert.Title
+		}
+		for _, i := range items {
+			if i.Outage.Outage == s.Outage && i.Remark != nil {
+				o.Again = moment.Later(o.Again, i.Remark.Time)
+			}
 		}
 		if s.State != "DOWN" {
 			o.State = strings.ToLower(s.State)
@@ -142,8 +157,13 @@ func (a *attempt) run(ctx context.Context) *channels.Failure {
 		switch {
 		case a.step.Action == phone.Done, a.step.Action == phone.Refuse:
 			return nil
-		case a.step.Other && waited: // The outbox tries again, with the words that are true then.
+		case a.step.Other && waited && a.need.Test:
 			return errBusy
+		case a.step.Other && waited, a.step.Action == phone.Later:
+			// The outbox tries again, with the words that are true then. To wait here would hold up the rest of the storm, and after a
+			// failure the outbox would try only one of its notifications.
+			pause(ctx, max(a.need.Gather, a.m.timing.due))
+			return errWithdrawn
 		case !a.step.Other:
 			a.need.Call = a.step.Call.ID
 		}

@@ -3,14 +3,18 @@ package mailer
 import (
 	"fmt"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/internal/phone/twiliotest"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -156,31 +160,94 @@ func TestCallAndReply(t *testing.T) {
 	testkit.Eventually(t, "no replies are read any more", func() bool { return len(newAnswers(m).sources()) == 0 })
 }
 
-// TestStormIsOneCall: two mailers and many hosts. The outages come while the phone rings, and after the call.
-func TestStormIsOneCall(t *testing.T) {
+// TestStormIsTwoCalls: two mailers and many hosts. The outages come before the call, while the phone rings, while she listens, and after
+// that. One more call names all that the first didn't, except what is acknowledged by then.
+func TestStormIsTwoCalls(t *testing.T) {
 	n := newNight(t, "call/ann")
-	n.gather = 300 * time.Millisecond
+	n.gather = 700 * time.Millisecond
 	n.With(func(s *twiliotest.State) { s.Outcome = "ringing" })
 	n.start("mailer-1")
 	n.start("mailer-2")
 	var all []events.Outage
 	for i := range 30 {
 		switch i {
-		case 20:
+		case 15:
 			n.wantCalls(1)
+		case 20:
+			n.With(func(s *twiliotest.State) { s.Outcome = "in-progress" })
+			testkit.Eventually(t, "she listens", func() bool { return len(deliveries(t, n.bus)) > 0 })
 		case 25:
 			n.With(func(s *twiliotest.State) { s.Outcome = "completed" })
-			n.recorded(all[0], events.Opened)
 		}
 		o, _ := n.down(fmt.Sprintf("h%d.example.com", i), 0)
 		all = append(all, o)
 	}
-	for i, o := range all {
-		if d := n.recorded(o, events.Opened); d.Outcome != events.Sent || i >= 25 && !strings.HasPrefix(d.Answer, "no second call") {
+	for _, o := range all {
+		if d := n.recorded(o, events.Opened); d.Outcome != events.Sent || !strings.Contains(d.Answer, "was answered") {
 			t.Errorf("recorded %+v", d)
 		}
 	}
+	n.wantCalls(2)
+	log, _, err := store.NewCalls(n.bus).Get(t.Context(), "call/ann")
+	if err != nil || len(log.Calls) != 2 || log.Calls[0].Named+log.Calls[1].Named != len(all) {
+		t.Errorf("%v: %+v", err, log)
+	}
+}
+
+// TestNoSecondCallForWhatIsAcknowledged: she has heard of the rest of the storm in another way, and has asked for a reminder.
+func TestNoSecondCallForWhatIsAcknowledged(t *testing.T) {
+	n := newNight(t, "call/ann")
+	n.With(func(s *twiliotest.State) { s.Outcome = "in-progress" })
+	n.start("mailer-1")
+	first, _ := n.down("www.example.com", 0)
+	n.recorded(first, events.Opened)
+	rest, _ := n.down("db.example.com", 0)
+	testkit.Eventually(t, "a key would offer it", func() bool {
+		log, _, _ := store.NewCalls(n.bus).Get(t.Context(), "call/ann")
+		return len(log.Calls) == 1 && len(log.Calls[0].Outages) == 2
+	})
+	answered(t, func() (bool, error) {
+		_, err := n.bus.Answer(t.Context(), bus.Answer{Outage: rest.Outage, By: "ann", Time: time.Now(), For: time.Hour})
+		return true, err
+	})
+	if d := n.recorded(rest, events.Opened); delivery.Reached(&d) {
+		t.Errorf("recorded %+v", d)
+	}
 	n.wantCalls(1)
+}
+
+// TestRemindMeStartsNoSiren: the message waits for Pushover while she asks for a reminder.
+func TestRemindMeStartsNoSiren(t *testing.T) {
+	t.Parallel()
+	got := make(chan string, 1)
+	pushover := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		got <- r.FormValue("priority")
+		_, _ = io.WriteString(w, `{"status": 1}`)
+	}))
+	defer pushover.Close()
+	m, _ := idle(t, bustest.New(t, 1).Bus(0), "127.0.0.1:1", func(o *Options) {
+		o.Settings = func(events.Recipient) (events.ChannelSettings, error) {
+			return events.ChannelSettings{URL: pushover.URL, Values: map[string]string{"token": "a", "user": "u", "priority": "2"}}, nil
+		}
+	})
+	item := letter.Item{Notice: freshNotice("pushover/ann"), Acknowledged: &events.Remark{Kind: events.Acknowledged, By: "ann", Ends: time.Now().Add(time.Hour)}}
+	if _, f := m.channels.send(t.Context(), &outbox.Send{Items: []letter.Item{item}}, m.letterOptions(), hold{still: func() bool { return true }}); f != nil {
+		t.Fatal(f)
+	}
+	if priority := <-got; priority != "1" {
+		t.Errorf("the priority is %s", priority)
+	}
+}
+
+// TestNoCodeBesideAnOlderMailer: it may be the one that reads answers.
+func TestNoCodeBesideAnOlderMailer(t *testing.T) {
+	n := newNight(t, "twilio/ann", "answers", "sms")
+	m, _ := startMailer(t, func() timing { in := quick(); in.lease = time.Hour; return in }(), n.bus, "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, n.options)
+	m.noteFormat(events.Presence{Node: "old", Arbiter: true, Format: 4})
+	o, _ := n.down("www.example.com", 0)
+	if code := n.codeFor(o); code != "" || len(n.Now().Messages) != 1 {
+		t.Errorf("got %+v", n.Now().Messages)
+	}
 }
 
 // TestMissedCall: the fallback is notified at once, and the phone doesn't ring again.
@@ -319,8 +386,10 @@ func TestWhatRings(t *testing.T) {
 	alert.Outage.ReportedBy, alert.Outage.Alert = "prometheus", &events.Alert{Title: "Disk full"}
 	acknowledged.Acknowledged, over.Closed = &events.Remark{Kind: events.Acknowledged, By: "bob"}, time.Now()
 	warning.Outage, warning.Bulletin = events.Outage{}, &events.Bulletin{Kind: events.BulletinWarning, Key: "k"}
-	for i, want := range []string{"is down.", ": Disk full.", "", "", ""} {
-		items := []letter.Item{[]letter.Item{down, alert, acknowledged, over, warning}[i]}
+	snoozed := down
+	snoozed.Acknowledged = &events.Remark{Kind: events.Acknowledged, By: "bob", Ends: time.Now().Add(time.Hour)}
+	for i, want := range []string{"is down.", ": Disk full.", "", "", "", ""} {
+		items := []letter.Item{[]letter.Item{down, alert, acknowledged, over, warning, snoozed}[i]}
 		if got := phone.Summary(ringsFor(items, letter.Notify(items, letter.Options{Now: time.Now()}, nil))); !strings.HasSuffix(got, want) || want == "" && got != "" {
 			t.Errorf("%d: got %q, want %q", i, got, want)
 		}
@@ -353,7 +422,7 @@ func (n *night) codeFor(o events.Outage) (code string) {
 
 // TestCodeOfAnSMS: another node checks it. It counts only from the person's number, not for a later outage, and not again after an undo.
 func TestCodeOfAnSMS(t *testing.T) {
-	n := newNight(t, "twilio/ann")
+	n := newNight(t, "twilio/ann", "answers", "sms")
 	_, stop := n.start("mailer-1")
 	other, _ := n.down("db.example.com", 0)
 	n.recorded(other, events.Opened)
@@ -390,7 +459,7 @@ func TestCodeOfAnSMS(t *testing.T) {
 
 // TestCodeForSeveral: the code of an SMS about several outages acknowledges exactly these.
 func TestCodeForSeveral(t *testing.T) {
-	n := newNight(t, "twilio/ann")
+	n := newNight(t, "twilio/ann", "answers", "sms")
 	m, _ := idle(t, n.bus, "127.0.0.1:1", n.options)
 	m.timing.Courtesy, m.timing.call = patience, patience
 	var all []events.Notice
@@ -412,8 +481,8 @@ func TestCodeForSeveral(t *testing.T) {
 // TestSMSThatNobodyCanAnswer: it is sent as it always was, and no replies are read.
 func TestSMSThatNobodyCanAnswer(t *testing.T) {
 	t.Parallel()
-	for _, setting := range [][]string{{"from", "Monitor"}, {"answers", "no"}} {
-		t.Run(setting[0], func(t *testing.T) {
+	for _, setting := range [][]string{{"from", "Monitor", "answers", "sms"}, {"answers", "no"}, nil} {
+		t.Run(strings.Join(setting, " "), func(t *testing.T) {
 			n := newNight(t, "twilio/ann", setting...)
 			m, _ := n.start("mailer-1")
 			o, _ := n.down("www.example.com", 0)

@@ -115,7 +115,10 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 		}
 	}
 	n := letter.Notify(message.Items, o, message.Previous)
-	if r.program == "" && channels.ReadsReplies(r.channel, channels.Settings(r.settings)) {
+	if r.program == "" && channels.Sounds(r.channel) {
+		n = forSleepers(message.Items, n)
+	}
+	if r.program == "" && channels.ReadsReplies(r.channel, channels.Settings(r.settings)) && c.m.allReadReplies() {
 		n = c.m.withCode(n)
 	}
 	if !h.still() {

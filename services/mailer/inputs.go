@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
@@ -15,7 +15,7 @@ import (
 // hear subscribes to everything that concerns notifications. stop ends that.
 func (m *Mailer) hear() (stop func(), err error) {
 	stopNews, err := m.bus.Hear(bus.Hearing{
-		Presence:    func(p events.Presence) { m.input(outbox.Present{Presence: p}) },
+		Presence:    func(p events.Presence) { m.noteFormat(p); m.input(outbox.Present{Presence: p}) },
 		Uncommitted: func(u events.Uncommitted) { m.input(outbox.Uncommitted{Uncommitted: u}) },
 		Told:        func(t events.Told) { m.input(outbox.Told{Told: t}) },
 		ToldAsk:     func(a events.ToldAsk) { m.input(outbox.Asked{ToldAsk: a}) },
@@ -38,7 +38,7 @@ func (m *Mailer) hear() (stop func(), err error) {
 		Stored: func(w events.Waiting) { m.input(outbox.Waits{Waiting: w}) },
 		Queued: func(n events.Notice) { m.input(outbox.Queued{Notice: n}) },
 		Delivered: func(d events.Delivery) {
-			if m.input(outbox.Delivered{Delivery: d}); d.Outcome == events.Sent && d.Answer != phone.NoCall {
+			if m.input(outbox.Delivered{Delivery: d}); d.Outcome == events.Sent && !delivery.NoCall(&d) {
 				m.channels.delivered(d.Recipient, d.Time)
 			}
 		},

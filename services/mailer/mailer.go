@@ -118,6 +118,7 @@ type Mailer struct {
 	loop
 	journal   *journal
 	catalog   atomic.Pointer[events.Catalog] // as this node's copy has it
+	older     atomic.Pointer[time.Time]      // see noteFormat
 	everybody atomic.Pointer[everybody]
 
 	configured chan struct{}             // something has changed that concerns bulletins

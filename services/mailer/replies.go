@@ -27,6 +27,22 @@ func (m *Mailer) code(a key.Answer) string {
 	return phone.Code(m.ring().AnswerToken(a))
 }
 
+// repliesFormat is the first format whose mailers read replies. An older one may have the lease for answers.
+const repliesFormat = 5
+
+// noteFormat remembers when a node was last up whose mailer reads no replies.
+func (m *Mailer) noteFormat(p events.Presence) {
+	if p.Arbiter && p.Format < repliesFormat {
+		m.older.Store(new(time.Now()))
+	}
+}
+
+// allReadReplies reports whether an SMS may promise that a reply has an effect.
+func (m *Mailer) allReadReplies() bool {
+	last := m.older.Load()
+	return last == nil || time.Since(*last) > m.timing.lease
+}
+
 // withCode returns an SMS with the code that acknowledges its outages, if there is one.
 func (m *Mailer) withCode(n events.Notification) events.Notification {
 	token := n.Answer

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -174,6 +175,9 @@ func (b *Board) Delivery(d *events.Delivery) {
 	}
 	s := b.span(d.Outage)
 	t := Notification{Recipient: d.Recipient, Event: d.Event, Remark: d.Remark, Outcome: d.Outcome, Time: d.Time, Attempts: d.Attempts, Answer: cutOutput(d.Answer)}
+	if delivery.NoCall(d) {
+		t.Answer = phone.NoCall
+	}
 	same := func(old Notification) bool {
 		return old.Recipient == t.Recipient && old.Event == t.Event && old.Remark == t.Remark
 	}

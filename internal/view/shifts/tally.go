@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -129,10 +130,9 @@ func (t *Tally) AddDelivery(d *events.Delivery) {
 	}
 }
 
-// saysDown reports whether somebody got a message that a check is or was down.
+// saysDown reports whether somebody got a message that a check is or was down, or her phone rang for that.
 func saysDown(d *events.Delivery) bool {
-	dropped := strings.HasPrefix(d.Answer, "not sent separately") && !strings.HasSuffix(d.Answer, "said that it had ended")
-	return d.Outcome == events.Sent && d.Event == events.Opened && !dropped && !strings.HasPrefix(d.Remark, d.Outage+"-"+string(events.Acknowledged))
+	return delivery.Reached(d) && d.Event == events.Opened && !strings.HasPrefix(d.Remark, d.Outage+"-"+string(events.Acknowledged))
 }
 
 // reachedBy returns whose address a delivery went to. Of several people who share it, only those count who were on call, if any was.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -154,7 +154,7 @@ func (m *incident) acknowledgement(remarks []events.Remark) string {
 func (m *incident) sendings(o events.Outcome) (out []events.Delivery) {
 	for _, d := range m.Deliveries {
 		if d.Outage == m.outage() && d.Event == events.Opened && d.Corrects == "" && !isAbout(&d, events.Acknowledged) &&
-			d.Answer != phone.NoCall && (o == "" || d.Outcome == o) {
+			!delivery.NoCall(&d) && (o == "" || d.Outcome == o) {
 			out = append(out, d)
 		}
 	}
@@ -198,7 +198,7 @@ func (m *incident) firstNotified(sent []events.Delivery) string {
 func (m *incident) notifiedOfEnd() string {
 	for _, d := range m.Deliveries {
 		switch {
-		case d.Outage != m.outage() || d.Outcome != events.Sent || d.Corrects != "" || d.Answer == phone.NoCall:
+		case d.Outage != m.outage() || d.Outcome != events.Sent || d.Corrects != "" || delivery.NoCall(&d):
 		case d.Event == events.Closed:
 			return "; and of the recovery at " + m.clock(d.Time)
 		case d.Event == events.Removed:

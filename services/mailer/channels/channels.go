@@ -75,6 +75,9 @@ func Names() []string { return slices.Sorted(maps.Keys(services())) }
 // KeepsApart reports whether each outage should have a message of its own in a channel, so that notifications don't wait for others.
 func KeepsApart(channel string) bool { return services()[channel].apart }
 
+// Sounds reports whether a channel may make a sound that goes on until somebody reacts.
+func Sounds(channel string) bool { return KeepsApart(channel) && !ManagesIncidents(channel) }
+
 // ManagesIncidents reports whether a channel is an included incident manager. Only these get acknowledgements and the ends of warnings.
 func ManagesIncidents(channel string) bool { return services()[channel].manages }
 

@@ -34,11 +34,11 @@ var twilio = service{
 	keys: slices.Concat(twilioLogin, []key{
 		{"from", true, "your Twilio number, such as +15005550006, or the SID of a messaging service (MG...)"},
 		{"to", true, "the number that gets the SMS, such as +491701234567"},
-		{keyAnswers, false, "no, if the number in from can't receive SMS"},
+		{keyAnswers, false, "sms, if a reply with a code shall acknowledge"},
 	}),
 	check: func(s Settings) error {
 		if !slices.Contains([]string{"", "sms", "no"}, s.Values[keyAnswers]) {
-			return errors.New("settings: answers is not sms or no; write no if the number in from can't receive SMS")
+			return errors.New("settings: answers is not sms or no; write sms if a reply with a code shall acknowledge")
 		}
 		if f := s.Values["from"]; !strings.HasPrefix(f, "MG") && f != "" && strings.Trim(f, "0123456789") == "" && len(f) > 6 {
 			return errors.New("settings: from lacks the + and the country")

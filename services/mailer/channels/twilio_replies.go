@@ -10,10 +10,11 @@ import (
 )
 
 // ReadsReplies reports whether a recipient of the channels call and twilio can acknowledge by SMS. A name as the sender can't receive any.
+// An SMS must ask for it: many numbers can't receive either, and a reply that is lost looks like one that has worked.
 func ReadsReplies(channel string, s Settings) bool {
 	v := trimmed(s).Values
 	receives := strings.HasPrefix(v["from"], "+") || isMessagingService(v["from"]) || strings.Trim(v["from"], "0123456789") == ""
-	return (channel == "twilio" || channel == phone.Channel) && v[keyAnswers] != "no" && receives
+	return receives && (channel == "twilio" && v[keyAnswers] == "sms" || channel == phone.Channel && v[keyAnswers] != "no")
 }
 
 // isMessagingService tells the SID of a messaging service from a sender's name, which has 11 characters at most.

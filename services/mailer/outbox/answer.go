@@ -2,13 +2,13 @@ package outbox
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// manner is how a notice became final. A delivery says that only in the words of its answer, so mannerOf reads them, and nothing else does.
+// manner is how a notice became final. A delivery says that only in the words of its answer, which package delivery reads.
 type manner uint8
 
 const (
@@ -18,20 +18,13 @@ const (
 	overtaken               // likewise, because another message has said that its story is over
 )
 
-// These words are stored, and mailers of other versions read them. They must not change.
-const (
-	withoutMajority   = "notified without a majority"
-	notSentSeparately = "not sent separately"
-	saidEnded         = " said that it had ended"
-)
-
 func mannerOf(d *events.Delivery) manner {
 	switch {
-	case strings.HasPrefix(d.Answer, withoutMajority):
+	case delivery.ByTurn(d):
 		return byTurn
-	case !strings.HasPrefix(d.Answer, notSentSeparately):
+	case !delivery.Needless(d):
 		return byServer
-	case strings.HasSuffix(d.Answer, saidEnded):
+	case delivery.Overtaken(d):
 		return overtaken
 	default:
 		return dropped
@@ -43,11 +36,11 @@ func (m manner) needless() bool { return m == dropped || m == overtaken }
 
 // answerByTurn returns the answer of a notice that a mailer has sent without a majority.
 func answerByTurn(by string, at time.Time) string {
-	return fmt.Sprintf(withoutMajority+" by %s at %s", by, at.UTC().Format(time.RFC3339))
+	return fmt.Sprintf(delivery.WithoutMajority+" by %s at %s", by, at.UTC().Format(time.RFC3339))
 }
 
 // answerDropped returns the answer of a notice that needs no message of its own.
-func answerDropped(why string) string { return notSentSeparately + ": " + why }
+func answerDropped(why string) string { return delivery.NotSentSeparately + ": " + why }
 
 // answerOvertaken returns the answer of a notice whose story is over, as some other notification has said.
-func answerOvertaken(by string) string { return answerDropped(by + saidEnded) }
+func answerOvertaken(by string) string { return answerDropped(by + delivery.SaidEnded) }

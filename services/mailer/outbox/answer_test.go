@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -17,7 +18,7 @@ func TestWordsOfAnswers(t *testing.T) {
 		{answerByTurn("a", noon), "notified without a majority by a at " + noon.UTC().Format("2006-01-02T15:04:05Z"), byTurn},
 		{answerDropped("it had ended by then"), "not sent separately: it had ended by then", dropped},
 		{answerOvertaken("another notification"), "not sent separately: another notification said that it had ended", overtaken},
-		{"250 OK" + saidEnded, "250 OK said that it had ended", byServer},
+		{"250 OK" + delivery.SaidEnded, "250 OK said that it had ended", byServer},
 	} {
 		if got := mannerOf(&events.Delivery{Answer: c.released}); got != c.want || c.written != c.released {
 			t.Errorf("%q is of manner %d, want %d; today it is written %q", c.released, got, c.want, c.written)

@@ -1,0 +1,43 @@
+// Package delivery reads from a delivery what really reached somebody. A delivery says that only in the words of its answer. It is pure.
+package delivery
+
+import (
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// These words are stored, and mailers of other versions read them. They must not change.
+const (
+	WithoutMajority   = "notified without a majority"
+	NotSentSeparately = "not sent separately"
+	SaidEnded         = " said that it had ended"
+)
+
+// ByTurn reports whether a notification was sent without the queue. Then the channel's own answer is lost.
+func ByTurn(d *events.Delivery) bool { return strings.HasPrefix(d.Answer, WithoutMajority) }
+
+// Needless reports whether a notice needed no message of its own.
+func Needless(d *events.Delivery) bool { return strings.HasPrefix(d.Answer, NotSentSeparately) }
+
+// Overtaken reports whether it was needless because another message has said that the outage is over.
+func Overtaken(d *events.Delivery) bool { return Needless(d) && strings.HasSuffix(d.Answer, SaidEnded) }
+
+// NoCall reports whether the channel call has accepted a notification for which no phone rings.
+func NoCall(d *events.Delivery) bool {
+	return d.Answer == phone.NoCall || isCall(d) && (ByTurn(d) && d.Event.Ends() || Overtaken(d))
+}
+
+// Reached reports whether a message went out, or a phone rang, even in vain.
+func Reached(d *events.Delivery) bool {
+	if d.Outcome != events.Sent {
+		return isCall(d) && phone.RangInVain(d.Answer)
+	}
+	return !NoCall(d) && (!Needless(d) || Overtaken(d))
+}
+
+func isCall(d *events.Delivery) bool {
+	channel, _ := events.ChannelOf(d.Recipient)
+	return channel == phone.Channel
+}

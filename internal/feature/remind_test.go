@@ -1,0 +1,34 @@
+package feature
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+)
+
+// A node that was down during the whole upgrade has no stored format.
+func TestRemindMeWaitsForANodeThatWasNeverSeen(t *testing.T) {
+	t.Parallel()
+	c := bustest.New(t, 3)
+	b := c.Bus(0)
+	put := func(i int) {
+		testkit.Eventually(t, "the format is stored", func() bool { return store.NewFormats(b).Put(t.Context(), c.Name(i), events.Format) == nil })
+	}
+	put(0)
+	put(1)
+	c.Stop(2)
+	testkit.Eventually(t, "it is refused", func() bool {
+		err := MayRemind(t.Context(), b)
+		if err == nil {
+			t.Fatal("it is allowed")
+		}
+		return errors.Is(err, ErrOlder) && strings.HasSuffix(err.Error(), " on "+c.Name(2))
+	})
+	put(2)
+	testkit.Eventually(t, "it is allowed", func() bool { return MayRemind(t.Context(), b) == nil })
+}

@@ -1,0 +1,17 @@
+package channels
+
+import (
+	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// Package oncall can't import the table of channels, so a new incident manager must be added to its list.
+func TestOnCallKnowsWhatRings(t *testing.T) {
+	for _, channel := range Names() {
+		if want := ManagesIncidents(channel) || channel == phone.Channel; oncall.Rings(channel+"/ann") != want {
+			t.Errorf("oncall.Rings is not %v for %s", want, channel)
+		}
+	}
+}
