@@ -68,7 +68,7 @@ func TestStorm(t *testing.T) {
 	for _, talks := range []int{1, 20, 100} {
 		l, done, needs := Log{}, map[int]bool{}, map[int]*Need{}
 		var named []int
-		for second := 0; second < 400; second++ {
+		for second := range 400 {
 			now := night.Add(time.Duration(second) * time.Second)
 			for _, c := range l.Calls {
 				if age := int(now.Sub(c.Dialed).Seconds()); age == 10 {
