@@ -15,12 +15,14 @@ type Book struct {
 	limits  Limits
 	entries map[string]*entry
 	waiting map[string]*entry // those that have a job
-	sources map[string]*source
+	sources map[lane]*source
 	peers   map[string]peer
-	files   map[string]events.Inbound // nil: the configuration isn't known
-	awake   time.Time                 // since when this arbiter runs with a majority
-	ticked  time.Time                 // when it last did
+	catalog events.Catalog // without Inbound, it isn't known yet
+	full    []string       // the sources that hold too much of the history
+	awake   time.Time      // since when this arbiter runs with a majority
+	ticked  time.Time      // when it last did
 	refused uint64
+	stale   uint64
 }
 
 // peer is another node.
@@ -32,7 +34,7 @@ type peer struct {
 // NewBook returns the empty book of a node's arbiter.
 func NewBook(node string, limits Limits) *Book {
 	return &Book{
-		node: node, limits: limits, entries: map[string]*entry{}, waiting: map[string]*entry{}, sources: map[string]*source{},
+		node: node, limits: limits, entries: map[string]*entry{}, waiting: map[string]*entry{}, sources: map[lane]*source{},
 		peers: map[string]peer{},
 	}
 }
@@ -44,10 +46,10 @@ func (b *Book) Peer(node string, arbiter bool, now time.Time) {
 	}
 }
 
-// Configure sets the files in inbound.d.
-func (b *Book) Configure(files map[string]events.Inbound) {
-	if b.files = files; files == nil {
-		b.files = map[string]events.Inbound{}
+// Configure sets the files in inbound.d and alert.d.
+func (b *Book) Configure(c events.Catalog) {
+	if b.catalog = (events.Catalog{Inbound: c.Inbound, Recipients: c.Recipients}); c.Inbound == nil {
+		b.catalog.Inbound = map[string]events.Inbound{}
 	}
 }
 
@@ -57,7 +59,9 @@ func (b *Book) Behind(reports []Report) map[string]time.Time {
 	behind := map[string]time.Time{}
 	for i := range reports {
 		r, id := &reports[i], reports[i].ID()
-		contrary := func(m Mark) bool { return !m.At.Before(r.Received) && (m.Action != r.Action || m.Warning != r.Warning) }
+		contrary := func(m Mark) bool {
+			return !m.At.Before(r.Received) && (m.Action != r.Action || m.Warning != r.Warning || m.Action == Fire && !m.Said.Equal(r.Starts))
+		}
 		if e := b.entries[id]; e != nil && slices.ContainsFunc(e.view.Marks, contrary) {
 			behind[id] = e.view.Latest
 		}
@@ -68,22 +72,31 @@ func (b *Book) Behind(reports []Report) map[string]time.Time {
 // Take adds valid reports. It returns the records that must be on the disk before the reports count as kept by this node. With hurry,
 // repetitions are stored at once too.
 func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Record) {
-	changed := map[string]bool{}
-	for i := range reports {
-		r, ok := b.admit(reports[i], now)
-		if !ok {
-			continue
+	changed, overflows := map[string]bool{}, map[lane]refusal{}
+	add := func(record Record) {
+		e, m := b.entry(record.ID), record.Marks[0]
+		if e.state.stale(m) {
+			b.stale++
 		}
-		record := r.record()
-		e := b.entry(record.ID)
-		e.view = e.view.merged(record)
-		// The arbiter of the node that received it goes first. The overflow waits, so that it can count a whole burst.
-		first := b.leads(r.Node) && r.Key != overflowKey
-		if b.touch(e, first, now); hurry && e.unsaved() && r.Key != overflowKey {
+		e.view, changed[record.ID] = e.view.merged(record), true
+		if b.touch(e, b.leads(m.Node), now); hurry && e.unsaved() {
 			b.plan(e, now, now)
 		}
-		e.hurried, e.paid = hurry, e.paid || r.Action == Close // A person waits for no flood.
-		changed[record.ID] = true
+		e.hurried, e.paid = hurry, e.paid || m.Action == Close // A person waits for no flood.
+	}
+	for i := range reports {
+		r := &reports[i]
+		s := b.source(r.Sender, r.Alert.Manual || r.Action == Close, r.Warning)
+		if b.admits(s, r, now) {
+			add(r.record())
+		} else if r.Action == Fire {
+			overflows[s.lane] = refusal{r, b.refuse(s, r) || overflows[s.lane].news}
+			continue
+		}
+		b.forget(s.name, r, now)
+	}
+	for _, l := range slices.SortedFunc(maps.Keys(overflows), lane.compare) { // once, so that it counts a whole burst
+		add(b.overflow(b.sources[l], overflows[l]))
 	}
 	for _, id := range slices.Sorted(maps.Keys(changed)) {
 		if e := b.entries[id]; e.unsaved() {
@@ -149,6 +162,7 @@ func (b *Book) learn(s slot, sender string, a *events.Alert, now time.Time) {
 		return
 	}
 	if e := b.entry(id); s.seq > e.slot(s.check, s.warning).seq {
+		e.proven = false
 		if e.put(s); a != nil && e.view.Sender == "" { // Its record is lost, or hasn't been read yet.
 			e.view.Sender, e.view.Manual = sender, a.Manual
 		}
@@ -173,11 +187,12 @@ type Summary struct {
 	Late    int       // whose events have waited for longer than an election
 	Since   time.Time // since when the first of them waits
 	Refused uint64    // firings beyond a limit, since the start
+	Stale   uint64    // repetitions that came just after their resolve, since the start
 }
 
 // Summary counts the alerts.
 func (b *Book) Summary(now time.Time) Summary {
-	s := Summary{Known: len(b.entries), Waiting: len(b.waiting), Refused: b.refused}
+	s := Summary{Known: len(b.entries), Waiting: len(b.waiting), Refused: b.refused, Stale: b.stale}
 	for _, from := range b.sources {
 		s.Open += from.open
 	}

@@ -185,83 +185,102 @@ func TestAnAlertOutlivesANodeThatKnowsNone(t *testing.T) {
 	w.want(fire("b"), "opened removed")
 }
 
-func flood(sender string, from, to int, report func(string) alert.Report) (all []alert.Report) {
-	for i := from; i < to; i++ {
-		all = append(all, report(fmt.Sprint(i)))
-		all[i-from].Sender = sender
+func TestARepetitionAfterItsResolve(t *testing.T) {
+	t.Parallel()
+	w, r, end := newWorld(t, 1, alert.DefaultLimits), fire("a"), resolve("a")
+	r.Starts = w.now
+	w.accept(r)
+	w.pass(10*time.Minute, time.Minute)
+	end.Starts, end.Ends = r.Starts, w.now
+	w.accept(end)
+	w.pass(230*time.Second, 10*time.Second)
+	w.accept(r) // a duplicate
+	w.pass(time.Hour, time.Minute)
+	if w.want(r, "opened closed"); w.nodes[0].book.Summary(w.now).Stale != 1 {
+		t.Errorf("summary: %+v", w.nodes[0].book.Summary(w.now))
 	}
-	return all
+	w.accept(r) // Prometheus reaches Alertmanager again.
+	w.want(r, "opened closed opened")
+	end.Ends = w.now
+	w.accept(end, r)
+	w.pass(4*time.Minute, 10*time.Second)
+	w.want(r, "opened closed opened closed")
+	w.accept(r)
+	w.want(r, "opened closed opened closed opened")
 }
 
-// open returns the titles of a sender's open outages, and how often each is there.
-func (w *world) open(sender string) string {
-	titles := map[string]int{}
-	for _, o := range w.last {
-		if o.is.Event == events.Opened && o.is.ReportedBy == sender {
-			titles[o.is.Alert.Title]++
+func TestAFiringThatBeginsAnewIsANewOutage(t *testing.T) {
+	t.Parallel()
+	for _, ahead := range []time.Duration{-time.Hour, 0, time.Hour} { // the sender's clock
+		w, r, twin := newWorld(t, 1, alert.DefaultLimits), fire("a"), fire("a")
+		r.Starts, twin.Starts = w.now.Add(ahead), w.now.Add(ahead+50*time.Second)
+		w.accept(r, alert.Report{Sender: "prom", Key: "a", Action: alert.Acknowledge})
+		for range 3 {
+			w.pass(4*time.Hour, 10*time.Minute)
+			w.accept(twin, r)
+		}
+		r.Starts = w.now.Add(-2 * time.Hour) // It was heard of since then.
+		w.accept(r, r)
+		w.pass(14*time.Hour, 10*time.Minute)
+		w.want(r, "opened")
+		r.Starts = w.now.Add(ahead)
+		w.accept(r, r, r)
+		if w.want(r, "opened removed opened"); len(w.remarks) != 1 || w.remarks[0].Outage == w.log[2].Outage {
+			t.Errorf("remarks: %+v", w.remarks)
 		}
 	}
-	return fmt.Sprint(titles)
 }
 
-func (w *world) wantOpen(sender, titles string) {
-	w.t.Helper()
-	if got := w.open(sender); got != "map["+titles+"]" {
-		w.t.Fatalf("open outages of %s: got %s, want %s", sender, got, titles)
+func TestExpireCountsForOpenAlerts(t *testing.T) {
+	t.Parallel()
+	w, never, daily := newWorld(t, 1, small), fire("never"), fire("daily")
+	daily.Expire = 24 * time.Hour
+	w.accept(append([]alert.Report{never, daily}, flood("prom", 0, 9, fire)...)...)
+	w.pass(20*time.Minute, 5*time.Second)
+	w.want(daily, "opened")
+	w.files["prom"] = events.Inbound{Expire: events.Millis(10 * time.Minute)}
+	w.pass(10*time.Second, time.Second)
+	w.wantOpen("prom", "At least 1 more alert from prom:1")
+	w.wantReason("expired: prom has not repeated it for 10 min")
+}
+
+// A node has missed the first report, which names the alert differently.
+func TestAnAlertHasOneCheckAtATime(t *testing.T) {
+	t.Parallel()
+	w, first, second := newWorld(t, 1, alert.DefaultLimits), fire("a"), fire("a")
+	second.Name, second.Host = "Disk 91 %", "db2"
+	first.Node, first.Received = "c", w.now
+	w.nodes[2].cut = true
+	w.accept(second)
+	w.nodes[2].book.Take([]alert.Report{first}, false, w.now)
+	w.nodes[2].cut, w.nodes[2].read = false, w.now
+	w.pass(2*time.Minute, time.Second)
+	w.accept(resolve("a"))
+	w.pass(2*time.Minute, time.Second)
+	w.accept(first) // After its end, it may have another.
+	if w.want(first, "opened closed opened"); w.log[0].Host != "db2" || w.log[2].Host != "db1" {
+		t.Errorf("events: %+v", w.log)
 	}
 }
 
-var small = alert.Limits{Each: alert.Count{Open: 10, Daily: 30}, All: alert.Count{Open: 12, Daily: 100}, Sure: alert.Count{Open: 4, Daily: 5}}
-
-func TestAFloodHarmsOnlyItsSource(t *testing.T) {
+// An arbiter hears of a correction before it has read the record from which that follows.
+func TestOnlyTheNewestRecordCorrectsTheLog(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, 1, small)
-	w.accept(flood("prom", 0, 20, fire)...)
-	w.accept(flood("prom", 0, 25, fire)...)
-	w.accept(flood("zabbix", 0, 5, fire)...) // The cluster is full, but some always have room.
-	w.pass(2*time.Hour, time.Minute)
-	w.wantOpen("prom", "15 more alerts from prom:1 The disk is full:10")
-	w.wantOpen("zabbix", "1 more alert from zabbix:1 The disk is full:4")
-
-	w.accept(flood("prom", 0, 24, resolve)...)
-	w.accept(flood("prom", 24, 25, fire)...)
-	w.pass(20*time.Second, time.Second)
-	w.wantOpen("prom", "The disk is full:1")
-	w.restart()
-	w.pass(time.Hour, time.Minute)
-	w.wantOpen("zabbix", "The disk is full:4")
-}
-
-func TestFlappingHasADailyLimit(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, 1, small)
-	for range 100 {
-		w.accept(fire("a"), resolve("a"))
+	w, r := newWorld(t, 1, alert.DefaultLimits), fire("a")
+	w.accept(r)
+	w.pass(time.Minute, time.Second)
+	o, book := w.log[0], w.nodes[1].book
+	o.Event, o.Time = events.Closed, o.Time.Add(1)
+	book.Logged(&o, w.seq+1, w.now)
+	w.now = w.now.Add(5 * time.Second)
+	book.Tick(true, w.now)
+	job, _ := book.Next(w.now)
+	if job.Record == nil {
+		t.Fatalf("it proposes %+v", job.Outage)
 	}
-	w.pass(20*time.Hour, 10*time.Minute)
-	if w.wantOpen("prom", "1 more alert from prom:1"); len(w.log) != 2*small.Each.Daily+1 {
-		t.Errorf("%d events", len(w.log))
-	}
-	w.pass(5*time.Hour, 10*time.Minute)
-	w.wantOpen("prom", "")
-}
-
-func TestResolvesOfNothingAreBounded(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, 1, small)
-	w.accept(flood("prom", 0, 500, resolve)...)
-	w.accept(fire("a"), resolve("a"))
-	if w.want(fire("a"), "opened closed"); len(w.records) > 50 || len(w.log) != 2 {
-		t.Errorf("%d records, %d events", len(w.records), len(w.log))
-	}
-}
-
-func TestTheSourceWithFewerJobsGoesFirst(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, 1, alert.DefaultLimits)
-	w.send(w.nodes[0], append(flood("prom", 0, 100, fire), flood("zabbix", 0, 1, fire)...)...)
-	if job, _ := w.nodes[0].book.Next(w.now); job.Record.Sender != "zabbix" {
-		t.Errorf("first: %+v", job.Record)
+	book.Done(job, w.seq+2, w.now)
+	if job, _ = book.Next(w.now); job.Outage == nil || job.Outage.Event != events.Opened {
+		t.Errorf("with the newest record: %+v", job)
 	}
 }
 

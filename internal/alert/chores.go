@@ -28,8 +28,8 @@ func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommit
 		}
 		b.ticked = now
 	}
-	for _, name := range slices.Sorted(maps.Keys(b.sources)) {
-		b.tendSource(b.sources[name], now)
+	for _, l := range slices.SortedFunc(maps.Keys(b.sources), lane.compare) {
+		b.tendSource(b.sources[l], now)
 	}
 	var ending []string
 	for id, e := range b.entries {
@@ -77,20 +77,28 @@ func (e entry) lastPending(by string, now time.Time) (last *events.Outage) {
 	return last
 }
 
+// expiry returns how long a firing lasts without a repetition; 0: for ever. What its file says now counts, also if it said otherwise then.
+func (b *Book) expiry(e *entry, firing Mark) time.Duration {
+	file := b.catalog.Inbound[e.owner.name]
+	if file.Forever || firing.Action != Fire || e.view.ID == e.owner.overflowID {
+		return 0
+	}
+	return cmp.Or(file.Expire.Duration(), firing.Expire)
+}
+
 // chore returns what dmonitor itself has to say about an open alert, or nil.
 func (b *Book) chore(e *entry, majority bool, now time.Time) *Mark {
 	last, from := e.state.last, e.owner
 	m := Mark{Node: b.node, At: moment.Later(now.UTC().Truncate(Tick), moment.Later(e.view.Latest, e.lastEvent()).Add(Tick))}
 	// A sender may have failed to repeat it while the cluster, or the node that it sends to, was away.
 	heard := moment.Later(last.At, moment.Later(b.awake, b.peers[last.Node].changed))
-	file := b.files[from.name] // If it was given more time since, that counts.
-	after := max(last.Expire, file.Expire.Duration())
-	switch s := e.slot(last.Check, last.Warning); {
+	after := b.expiry(e, last)
+	switch s := e.slot(e.view.check(last), last.Warning); {
 	case !majority:
 		return nil
 	case !from.missing.IsZero() && now.Sub(from.missing) >= RemovedAfter:
 		m.Action, m.Reason = Close, "its file inbound.d/"+from.name+" was removed"
-	case last.Expire > 0 && !file.Forever && now.Sub(heard) >= after:
+	case after > 0 && now.Sub(heard) >= after:
 		m.Action, m.Said = expire, last.At
 		m.Reason = fmt.Sprintf("expired: %s has not repeated it for %s", e.view.Sender, events.Span(after))
 	case e.state.on() && s.foreign && s.at.After(last.At) && now.Sub(s.at) >= foreignPause:

@@ -11,6 +11,7 @@
 //	record.go   merges records          judge.go    says which reports count      events.go   words the events
 //	book.go     takes the inputs        jobs.go     says what to write next       chores.go   expiry, removed files, no majority
 //	limits.go   keeps floods apart      pace.go     lets checks overtake them     prune.go    bounds the history of alerts
+//	overflow.go stands for the rest
 //
 // # Limits
 //
@@ -18,5 +19,11 @@
 // decide about a later report in between. The state is right as soon as the record has both, but:
 //
 //   - two outages of one alert that follow each other may become one;
-//   - a late repetition may open an outage, which ends at once.
+//   - a late repetition may open an outage, which ends then;
+//   - a firing with a later start may count as a new outage, although it was repeated in between.
+//
+// The simulator counts the last two: 4 outages too many in 1,200 stories, half of which have missed reports.
+//
+// An alert that is open can't be refused any more, and the mailers need its first and last deliveries. If these take more than their
+// share, its source gets no more room, but they stay.
 package alert

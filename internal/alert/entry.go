@@ -21,10 +21,11 @@ type entry struct {
 	announced time.Time
 	tries     int
 	working   bool    // it is queued, or its job is being done
-	proven    bool    // the last job has just shown that stored is the newest record
+	proven    bool    // the last job has just shown that stored is the newest record, and no slot is newer than that
 	chore     *Mark   // ends it, if the stored record proves to be the newest
 	counted   *source // among whose open alerts
 	owner     *source
+	begins    []time.Time // the last times at which it began
 
 	news        bool      // it has an event to commit
 	paid        bool      // the pace of its source has let that one pass
@@ -93,20 +94,20 @@ func (e *entry) event(warning bool, by string, now time.Time) (Job, bool) {
 		}
 		since, blocked = moment.Later(since, s.at), blocked || s.open
 		if m, ok := e.state.next(warning, true, s.at, e.view.Latest); ok && s.open && warning {
-			return Job{Finding: calmed(*s.finding, m, by), Last: s.seq}, true
+			return Job{Finding: calmed(*s.finding, m, by), Last: s.seq, corrects: m.corrects}, true
 		} else if ok && s.open {
-			return Job{Outage: ended(s.outage, m, by), Last: s.seq}, true
+			return Job{Outage: ended(s.outage, m, by), Last: s.seq, corrects: m.corrects}, true
 		}
 	}
 	m, ok := e.state.next(warning, false, since, e.view.Latest)
 	if !ok || blocked {
 		return Job{}, false
 	}
-	s := e.slot(m.Check, warning)
+	s := e.slot(e.view.check(m), warning)
 	if warning {
-		return Job{Finding: e.view.warning(m, s.finding, by, now), Last: s.seq}, true
+		return Job{Finding: e.view.warning(m, s.finding, by, now), Last: s.seq, corrects: m.corrects}, true
 	}
-	return Job{Outage: e.view.opened(m, by), Last: s.seq}, true
+	return Job{Outage: e.view.opened(m, by), Last: s.seq, corrects: m.corrects}, true
 }
 
 // change returns the next job that people notice.

@@ -2,6 +2,7 @@ package alert
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -15,7 +16,9 @@ func (r *Record) text(m Mark) *events.Alert {
 	if r.Alert != nil {
 		a = *r.Alert
 	}
-	a.Severity = m.Severity
+	if a.Severity = m.Severity; m.More > 0 {
+		a.Title = fmt.Sprintf("At least %s from %s", events.Count(m.More, "more "+kind(m.Warning)), r.Sender)
+	}
 	return &a
 }
 
@@ -26,9 +29,9 @@ func vote(m Mark, status events.Status, output string) []events.NodeVote {
 func roundOf(m Mark) string { return "alert-" + strconv.FormatInt(m.At.UnixNano(), 36) }
 
 func (r *Record) opened(m Mark, by string) *events.Outage {
-	id, a := events.OutageID(m.Check, roundOf(m)), r.text(m)
+	id, a := events.OutageID(r.check(m), roundOf(m)), r.text(m)
 	return &events.Outage{
-		ID: events.EventID(id, events.Opened), Outage: id, Event: events.Opened, Check: m.Check, Time: m.At, Opened: m.At, Agree: 1, Able: 1,
+		ID: events.EventID(id, events.Opened), Outage: id, Event: events.Opened, Check: r.check(m), Time: m.At, Opened: m.At, Agree: 1, Able: 1,
 		Votes: vote(m, events.Fail, a.Title), Round: roundOf(m), Reason: "reported by " + r.Sender, By: by, ReportedBy: r.Sender, Alert: a,
 	}
 }
@@ -52,7 +55,7 @@ func ended(open *events.Outage, m Mark, by string) *events.Outage {
 func (r *Record) warning(m Mark, before *events.Finding, by string, now time.Time) *events.Finding {
 	a := r.text(m)
 	f := &events.Finding{
-		Kind: events.FindingWarning, Check: m.Check, Since: m.At, Noted: now, Output: a.Title, Votes: vote(m, events.Warning, a.Title),
+		Kind: events.FindingWarning, Check: r.check(m), Since: m.At, Noted: now, Output: a.Title, Votes: vote(m, events.Warning, a.Title),
 		By: by, ReportedBy: r.Sender, Alert: a,
 	}
 	if before != nil && m.At.Sub(before.Ended) < Memory {

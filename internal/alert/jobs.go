@@ -28,11 +28,13 @@ type Job struct {
 	Last    uint64
 	// Lacks is a file in inbound.d. The job fails unless the stored configuration certainly doesn't have it.
 	Lacks string
+
+	corrects bool // it follows from no report, so only from the newest record
 }
 
 // touch follows each change of an entry: it counts it, and plans its next job.
 func (b *Book) touch(e *entry, first bool, now time.Time) {
-	began := e.state.began
+	began := e.state.first.At
 	e.state = judge(e.view.Marks)
 	b.count(e, began, now)
 	at := now
@@ -48,8 +50,8 @@ func (b *Book) touch(e *entry, first bool, now time.Time) {
 	case noticed || e.chore != nil || settles || e.unsaved() && (e.seq == 0 || !e.view.Acked.Equal(e.stored.Acked)):
 	case e.unsaved():
 		at = now.Add(lazy)
-		if last := judge(e.stored.Marks).last; last.Expire > 0 { // An arbiter that has missed the repetition must learn it in time.
-			at = moment.Later(now, moment.Earlier(at, last.At.Add(last.Expire/2)))
+		if last := judge(e.stored.Marks).last; b.expiry(e, last) > 0 { // An arbiter that has missed the repetition must learn it in time.
+			at = moment.Later(now, moment.Earlier(at, last.At.Add(b.expiry(e, last)/2)))
 		}
 	default:
 		e.due, e.tries = time.Time{}, 0
@@ -90,7 +92,7 @@ func (b *Book) Next(now time.Time) (Job, bool) {
 	for {
 		var from *source
 		for _, s := range b.sources {
-			if n := len(s.queue); n > 0 && (from == nil || n < len(from.queue) || n == len(from.queue) && s.name < from.name) {
+			if n := len(s.queue); n > 0 && (from == nil || n < len(from.queue) || n == len(from.queue) && s.compare(from.lane) < 0) {
 				from = s
 			}
 		}
@@ -100,14 +102,14 @@ func (b *Book) Next(now time.Time) (Job, bool) {
 		e := from.queue[0]
 		from.queue[0], from.queue = nil, from.queue[1:]
 		if b.holds(e) {
-			e.working = false
+			e.working, e.proven = false, false
 			continue
 		}
 		if job, ok := e.job(b.node, now); ok {
-			job.ID = e.view.ID
+			job.ID, e.proven = e.view.ID, job.Record != nil // unless it fails, or an event comes first
 			return job, true
 		}
-		e.working, e.due = false, time.Time{}
+		e.working, e.proven, e.due = false, false, time.Time{}
 		b.touch(e, true, now)
 	}
 }
@@ -115,15 +117,16 @@ func (b *Book) Next(now time.Time) (Job, bool) {
 func (e *entry) job(by string, now time.Time) (Job, bool) {
 	if e.unsaved() {
 		if saved := *e; e.proven { // Repetitions that never pause must not keep the events waiting.
-			e.proven, saved.view, saved.state = false, e.stored, judge(e.stored.Marks)
+			saved.view, saved.state = e.stored, judge(e.stored.Marks)
 			if job, ok := saved.event(false, by, now); ok {
 				return job, true
 			}
 		}
 		return Job{Record: new(e.view), Last: e.seq}, true
 	}
-	e.proven = false
-	if job, ok := e.change(by, now); ok {
+	if job, ok := e.change(by, now); ok && job.corrects && !e.proven {
+		return Job{Record: new(e.view), Last: e.seq}, true
+	} else if ok {
 		return job, true
 	}
 	switch ends, settles := e.settled(); {
@@ -156,7 +159,6 @@ func (b *Book) finish(job Job, won bool, now time.Time) {
 		if !won || job.Last > e.seq {
 			e.store(*job.Record, job.Last)
 		}
-		e.proven = true
 	case job.Outage != nil:
 		e.adopt(outageSlot(job.Outage, job.Last), won)
 	case job.Finding != nil:
@@ -183,7 +185,7 @@ func (e *entry) adopt(s slot, won bool) {
 // Failed records that a job has failed, or that its outcome is unknown.
 func (b *Book) Failed(job Job, now time.Time) {
 	e := b.entries[job.ID]
-	e.working, e.paid, e.chore = false, false, nil
+	e.working, e.proven, e.paid, e.chore = false, false, false, nil
 	e.due, b.waiting[job.ID] = now.Add(min(time.Second<<min(e.tries, 8), maxRetry)), e
 	e.tries++
 }

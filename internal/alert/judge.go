@@ -7,8 +7,10 @@ import (
 )
 
 const (
-	// senderSkew is how far a sender's clock may be behind without harm, if its resolves have no time.
+	// senderSkew is how far a sender's clock may be wrong without harm, and how far the clocks of a pair of senders may differ.
 	senderSkew = time.Minute
+	// lateAtMost is how long after a resolve a copy of an earlier repetition may arrive. After that, the sender means it.
+	lateAtMost = 4 * time.Minute
 	// Tick is the least time between two reports of one node. Corrections take the nanoseconds in between.
 	Tick = time.Microsecond
 )
@@ -17,17 +19,20 @@ const (
 type judgement struct {
 	steps  []Mark    // the firings and ends that count
 	last   Mark      // of them
-	began  time.Time // when the alert last began, or changed between outage and warning
 	ack    Mark      // the last acknowledgement of the present firing
 	starts time.Time // of the present firing, by the sender's clock
+	first  Mark      // with which the alert last began, or changed between outage and warning
 
 	resolved   time.Time // what began before this is over, by the sender's clock
-	resolvedAt time.Time // when that was received
+	resolvedAt time.Time // when the last resolve was received
 }
 
 func judge(marks []Mark) *judgement {
 	j := &judgement{}
 	for _, m := range marks {
+		if why := j.replacedBy(m); why != "" {
+			j.steps = append(j.steps, Mark{Action: Close, At: m.At.Add(-Tick / 2), Node: m.Node, Reason: why})
+		}
 		if j.add(m) {
 			j.steps = append(j.steps, m)
 		}
@@ -37,18 +42,36 @@ func judge(marks []Mark) *judgement {
 
 func (j *judgement) on() bool { return j.last.Action == Fire }
 
+// stale reports whether a mark is a late copy of a firing that is resolved.
+func (j *judgement) stale(m Mark) bool {
+	return m.Action == Fire && !m.Said.IsZero() && m.Said.Before(j.resolved) && m.At.Sub(j.resolvedAt) < lateAtMost
+}
+
+// replacedBy says why the next mark ends the present firing and begins another one, which notifies again; or nothing.
+func (j *judgement) replacedBy(m Mark) string {
+	switch {
+	case m.Action != Fire || !j.on() || j.stale(m):
+	case m.Said.After(moment.Later(j.last.At, j.starts).Add(senderSkew)):
+		return "it had ended without a resolve, and has begun again"
+	case m.News && (j.ack.Action != "" || m.More >= 10*j.first.More):
+		return "there are even more now"
+	}
+	return ""
+}
+
 // add reports whether the next mark counts as a firing or an end.
 func (j *judgement) add(m Mark) (counts bool) {
 	switch m.Action {
 	case Fire:
-		if !m.Said.IsZero() && m.Said.Before(j.resolved) && m.At.Sub(j.resolvedAt) < Memory {
+		if j.stale(m) {
 			return false
 		}
-		if !j.on() {
+		begins := !j.on() || j.replacedBy(m) != ""
+		if begins {
 			j.starts = time.Time{}
 		}
-		if !j.on() || j.last.Warning != m.Warning {
-			j.began, j.ack = m.At, Mark{}
+		if begins || j.last.Warning != m.Warning {
+			j.first, j.ack = m, Mark{}
 		}
 		j.starts, counts = moment.Later(j.starts, m.Said), true
 	case Resolve:
@@ -58,9 +81,7 @@ func (j *judgement) add(m Mark) (counts bool) {
 		}
 		// If the firing has no time, only a resolve that was heard before is known to be about an earlier one.
 		counts = m.Said.IsZero() || until.After(j.starts) && (until.After(j.resolved) || !j.starts.IsZero())
-		if until.After(j.resolved) {
-			j.resolved, j.resolvedAt = until, m.At
-		}
+		j.resolved, j.resolvedAt = moment.Later(j.resolved, until), m.At
 	case Acknowledge:
 		j.ack = m
 	case Close:
@@ -87,6 +108,6 @@ func (j *judgement) next(warning, open bool, since, latest time.Time) (Mark, boo
 		}
 	}
 	m := j.last
-	m.At = since.Add(1)
+	m.At, m.corrects = since.Add(1), true
 	return m, len(j.steps) > 0 && changes(m) && since.Sub(latest) < Tick/10
 }

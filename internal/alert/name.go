@@ -102,7 +102,7 @@ func (r *Report) Validate() error {
 		return fmt.Errorf("%s is no alert", r.Check)
 	case r.Action != Close && r.Sender == "":
 		return errors.New("the sender is missing")
-	case r.Received.IsZero() || r.Expire < 0 || r.Key == overflowKey:
+	case r.Received.IsZero() || r.Expire < 0 || strings.HasPrefix(r.Key, overflowKey):
 		return errors.New("the time is missing, expire is negative, or the key is reserved")
 	}
 	record := r.record()

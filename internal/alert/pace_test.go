@@ -78,7 +78,7 @@ func TestOthersOvertakeAFlood(t *testing.T) {
 			t.Errorf("not among %d events: %s", len(w.log), reason)
 		}
 	}
-	if !slices.ContainsFunc(w.log, func(o events.Outage) bool { return o.Alert.Title == "500 more alerts from prom" }) {
+	if !slices.ContainsFunc(w.log, func(o events.Outage) bool { return o.Alert.Title == "At least 500 more alerts from prom" }) {
 		t.Error("the overflow waits")
 	}
 }

@@ -15,7 +15,8 @@ import (
 type Share struct{ Messages, Bytes int }
 
 // DefaultShares leave the checks 15/16 of OUTAGES, and 3/4 of DELIVERIES and REMARKS. Many processes read the last event of each check at
-// their start, so the number of events is bounded, too. The events of open alerts come on top: 135 MiB at most.
+// their start, so the number of events is bounded, too. The events of open alerts come on top: 135 MiB at most. Their
+// deliveries count, but can't be removed: see the package comment.
 var DefaultShares = map[string]Share{
 	events.StreamOutages:    {Messages: 10_000, Bytes: 64 << 20},
 	events.StreamDeliveries: {Messages: 40_000, Bytes: 16 << 20},
@@ -90,10 +91,11 @@ func (h *History) Delivery(d *events.Delivery, m Message) {
 type part struct {
 	messages []Message
 	newest   time.Time
+	held     bool // an open outage needs it
 }
 
 // parts returns all of an outage that has ended. Of an open one it returns the reminders that no mailer needs: all but the first, the last,
-// and each recipient's first and last.
+// and each recipient's first and last. The rest, without its event, is one part that it holds.
 func (s *story) parts() (all []part) {
 	add := func(messages []Message) {
 		p := part{messages: messages}
@@ -107,15 +109,22 @@ func (s *story) parts() (all []part) {
 		return all
 	}
 	needed := slices.AppendSeq(slices.Collect(maps.Values(s.first)), maps.Values(s.last))
+	spare := map[Message]bool{s.all[0]: true}
 	for i, id := range s.reminders {
 		if i > 0 && i < len(s.reminders)-1 && !slices.Contains(needed, id) {
 			add(s.about[id])
+			for _, m := range s.about[id] {
+				spare[m] = true
+			}
 		}
+	}
+	if rest := slices.DeleteFunc(slices.Clone(s.all), func(m Message) bool { return spare[m] }); len(rest) > 0 {
+		all = append(all, part{messages: rest, held: true})
 	}
 	return all
 }
 
-// load is how much a source, or all of them, can spare in each stream.
+// load is how much a source, or all of them, has in each stream.
 type load map[string]Share
 
 func (l load) add(p part, sign int) {
@@ -132,15 +141,18 @@ func (l load) fullness(shares map[string]Share) (most float64) {
 	return most
 }
 
-// Excess returns what to remove, in this order: the oldest of the source that has most, until the shares are kept. more reports whether that
-// leaves too much, because it is too new.
-func (h *History) Excess(shares map[string]Share, now time.Time) (remove []Message, more bool) {
+// Excess returns what to remove, in this order: the oldest of the source that has most, until the shares are kept. full has the sources that
+// keep too much all the same, because it is too new or their open alerts hold it.
+func (h *History) Excess(shares map[string]Share, now time.Time) (remove []Message, full []string) {
 	total, loads, parts := load{}, map[string]load{}, map[string][]part{}
 	for _, s := range h.outages {
-		if loads[s.source] == nil {
+		if s.source = cmp.Or(s.source, people); loads[s.source] == nil {
 			loads[s.source] = load{}
 		}
 		for _, p := range s.parts() {
+			if p.held {
+				p.newest = now
+			}
 			total.add(p, 1)
 			loads[s.source].add(p, 1)
 			parts[s.source] = append(parts[s.source], p)
@@ -156,12 +168,13 @@ func (h *History) Excess(shares map[string]Share, now time.Time) (remove []Messa
 		most := slices.MaxFunc(sources, func(a, b string) int { return cmp.Compare(loads[a].fullness(shares), loads[b].fullness(shares)) })
 		p := parts[most][0]
 		if total.add(p, -1); now.Sub(p.newest) < keepAtLeast { // It goes later, and the other sources don't pay for that.
-			more = true
+			full = append(full, most)
 		} else {
 			remove = append(remove, p.messages...)
 		}
 		loads[most].add(p, -1)
 		parts[most] = parts[most][1:]
 	}
-	return remove, more
+	slices.Sort(full)
+	return remove, slices.Compact(full)
 }

@@ -30,6 +30,11 @@ type Mark struct {
 	Expire   time.Duration `json:"expire,omitempty"`
 	By       string        `json:"by,omitempty"`
 	Reason   string        `json:"reason,omitempty"`
+	// Of an overflow: for how many alerts it stands, and whether one of them was refused for the first time.
+	More int  `json:"more,omitempty"`
+	News bool `json:"news,omitempty"`
+
+	corrects bool // it is no report, but puts the log right
 }
 
 func (m Mark) compare(o Mark) int {
@@ -43,6 +48,7 @@ type Record struct {
 	Manual bool          `json:"manual,omitempty"`
 	Marks  []Mark        `json:"marks,omitempty"` // the oldest first
 	Alert  *events.Alert `json:"alert,omitempty"` // the latest text, until all is over
+	Check  events.Check  `json:"check,omitzero"`  // of all its events until then; the arbiter that stores it first has chosen it
 	Worded time.Time     `json:"worded,omitzero"` // when that text was received
 	Latest time.Time     `json:"latest,omitzero"` // of all marks that it has had
 	// The end of its last outage, and of its last warning. The log may forget them, and must not get them again.
@@ -92,8 +98,8 @@ func (r *Record) Validate() error {
 		if err := r.opened(m, m.Node).Validate(); err != nil {
 			return err
 		}
-		if m.Check.AlertID() != r.ID {
-			return fmt.Errorf("%s is not the alert %s", m.Check, r.ID)
+		if m.Check.AlertID() != r.ID || r.check(m).AlertID() != r.ID {
+			return fmt.Errorf("%s is not the alert %s", r.check(m), r.ID)
 		}
 	}
 	return nil
@@ -116,11 +122,18 @@ func (r Record) merged(o Record) Record {
 	if o.Alert != nil && counts && o.Worded.After(r.Worded) {
 		r.Alert, r.Worded = o.Alert, o.Worded
 	}
-	if !slices.ContainsFunc(r.Marks, func(m Mark) bool { return m.Action == Fire && m.At.After(r.ended(m.Warning)) }) && !judge(r.Marks).on() {
-		r.Alert, r.Worded = nil, time.Time{}
+	if i := slices.IndexFunc(r.Marks, func(m Mark) bool { return m.Action == Fire && m.At.After(r.ended(m.Warning)) }); i >= 0 {
+		r.Check = r.check(r.Marks[i])
+	} else if j := judge(r.Marks); j.on() {
+		r.Check = r.check(j.last)
+	} else {
+		r.Alert, r.Check, r.Worded = nil, events.Check{}, time.Time{}
 	}
 	return r
 }
+
+// check returns the check of a firing. The log keeps only the events of one check in order, so there must never be two at once.
+func (r *Record) check(m Mark) events.Check { return cmp.Or(r.Check, m.Check) }
 
 // ended returns when the last outage or warning ended, as far as the record knows.
 func (r *Record) ended(warning bool) time.Time {
@@ -136,17 +149,22 @@ func (r *Record) same(o *Record) bool {
 		slices.EqualFunc(r.Marks, o.Marks, func(a, b Mark) bool { return a.compare(b) == 0 })
 }
 
-// thinned leaves out the marks that can't matter: repetitions of what is resolved, and all but the first and the last of a row of the same.
+// thinned leaves out the marks that can't matter: repetitions of what is resolved, and those in the middle of a row of the same.
 func thinned(marks []Mark) (kept []Mark) {
-	var j judgement
+	var j, before judgement // of kept, with and without its last
 	for _, m := range marks {
-		if !j.add(m) && m.Action == Fire {
+		if j.stale(m) {
 			continue
 		}
-		if n := len(kept); n > 1 && alike(kept[n-2], m) && alike(kept[n-1], m) && !kept[n-1].Said.After(moment.Later(kept[n-2].Said, m.Said)) {
-			kept = kept[:n-1]
+		with, without := j, before
+		with.add(m)
+		without.add(m)
+		if n := len(kept); n > 1 && alike(kept[n-2], m) && alike(kept[n-1], m) && without.first.At.Equal(with.first.At) &&
+			!kept[n-1].Said.After(moment.Later(kept[n-2].Said, m.Said)) {
+			kept, j = kept[:n-1], before
 		}
-		kept = append(kept, m)
+		kept, before = append(kept, m), j
+		j.add(m)
 	}
 	for len(kept) > maxMarks {
 		if kept[0].compare(j.last) == 0 { // The state must stay.

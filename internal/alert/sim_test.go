@@ -21,42 +21,53 @@ type told struct {
 	firing int
 }
 
-// referee follows the manual for one alert. It hears each accepted report once, in order, and knows nothing of clocks.
+// referee follows the manual for one alert. It hears each accepted report once, in order, with the time of its receipt.
 type referee struct {
 	level            string // "", "down" or "warning"
 	firing, resolved int
+	starts, heard    time.Time // of the present firing: when it began by the sender's clock, and when it was last received
+	ended            time.Time // when the last resolve was received
+	fired            time.Time // when the last outage was due
 	events           []string
 	warnings         int
 }
 
-func (j *referee) hear(r told) {
+func (j *referee) hear(r told, at time.Time) {
 	level, end := "", "removed"
 	switch r.Action {
 	case alert.Fire:
-		if r.firing > 0 && r.firing <= j.resolved {
+		if r.firing > 0 && r.firing <= j.resolved && at.Sub(j.ended) < 4*time.Minute {
 			return // a repetition from before the resolve
 		}
-		if j.level == "" {
-			j.firing = 0
+		if r.Starts.Sub(j.heard) > time.Minute && r.Starts.Sub(j.starts) > time.Minute {
+			j.become("", end, at) // It has begun anew.
 		}
+		if j.level == "" {
+			j.firing, j.starts = 0, time.Time{}
+		}
+		j.starts, j.heard = moment.Later(j.starts, r.Starts), moment.Later(j.heard, at)
 		if j.firing, level = max(j.firing, r.firing), "down"; r.Warning {
 			level = "warning"
 		}
 	case alert.Resolve:
-		if j.resolved, end = max(j.resolved, r.firing), "closed"; r.firing < j.firing {
+		if j.resolved, j.ended, end = max(j.resolved, r.firing), moment.Later(j.ended, at), "closed"; r.firing < j.firing {
 			return // the resolve of an earlier firing
 		}
 	case alert.Acknowledge:
 		return
 	case alert.Close:
 	}
+	j.become(level, end, at)
+}
+
+func (j *referee) become(level, end string, at time.Time) {
 	switch {
 	case level == j.level:
 		return
 	case j.level == "down":
 		j.events = append(j.events, end)
 	case level == "down":
-		j.events = append(j.events, "opened")
+		j.events, j.fired = append(j.events, "opened"), at
 	}
 	if j.level = level; level == "warning" {
 		j.warnings++
@@ -71,12 +82,12 @@ type sender struct {
 	starts time.Time
 	over   bool
 	sent   []told
-	fired  time.Time // when the last outage was due
+	ahead  time.Duration // its clock
 	referee
 }
 
 func (s *sender) next(w *world) told {
-	r, clock := told{Report: fire(s.key)}, w.now.Add(-time.Hour) // Its clock is wrong.
+	r, clock := told{Report: fire(s.key)}, w.now.Add(s.ahead)
 	switch dice := w.rand.IntN(12); {
 	case dice < 3 && len(s.sent) > 0:
 		return s.sent[w.rand.IntN(len(s.sent))] // a duplicate, however late
@@ -126,20 +137,26 @@ func (w *world) disturb() {
 }
 
 // Whatever happens to the nodes, the log gets exactly the events that one perfect node would have made of the accepted reports. If nodes
-// miss reports, the limits in the package comment apply; but no firing goes without an outage, and the last event is true.
+// miss reports, the limits in the package comment apply; but the last firing has an outage, and the last event is true. The log
+// never has two open outages of one alert: see commit.
 func TestSimulation(t *testing.T) {
 	t.Parallel()
+	var extra uint64
 	for seed := range *seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { simulate(t, seed) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { extra += simulate(t, seed) })
+	}
+	if t.Logf("%d outages too many in %d stories", extra, *seeds); extra > *seeds/200 {
+		t.Error("that is more than the package comment says")
 	}
 }
 
-func simulate(t *testing.T, seed uint64) {
+// simulate returns how many outages were too many.
+func simulate(t *testing.T, seed uint64) (extra uint64) {
 	w := newWorld(t, seed, alert.DefaultLimits)
 	if w.faulty, w.gaps = seed%4 > 0, seed%4 > 1; !w.faulty { // A node that misses a report can't know that its clock is behind.
 		w.nodes[0].ahead, w.nodes[1].ahead = 5*time.Second, -3*time.Second
 	}
-	senders := []*sender{{key: "timed", timed: true}, {key: "timeless"}}
+	senders := []*sender{{key: "timed", timed: true, ahead: time.Duration(seed/4%3)*time.Hour - time.Hour}, {key: "timeless"}}
 	for range 24 {
 		s := senders[w.rand.IntN(len(senders))]
 		w.now = w.now.Add(time.Millisecond)
@@ -148,17 +165,15 @@ func simulate(t *testing.T, seed uint64) {
 			w.disturb()
 			w.pass(time.Second, time.Second)
 		}
-		before := s.level
-		if s.hear(r); s.level == "down" && before != "down" {
-			s.fired = w.now
-		}
-		for w.rand.IntN(3) == 0 {
-			w.send(w.nodes[w.rand.IntN(len(w.nodes))], r.Report)
+		for s.hear(r, w.received); w.rand.IntN(3) == 0; {
+			if w.send(w.nodes[w.rand.IntN(len(w.nodes))], r.Report) {
+				s.hear(r, w.received)
+			}
 		}
 		if w.faulty {
 			w.disturb()
 		}
-		w.pass(time.Duration([]int{0, 0, 1, 2, 5, 40}[w.rand.IntN(6)])*time.Second, time.Second)
+		w.pass(time.Duration([]int{0, 0, 1, 2, 5, 40, 130}[w.rand.IntN(7)])*time.Second, time.Second)
 	}
 	w.faulty, w.lost = false, false
 	for _, n := range w.nodes {
@@ -169,7 +184,7 @@ func simulate(t *testing.T, seed uint64) {
 	w.nodes[seed%3].book = nil // for good, with its disk
 	w.pass(3*time.Minute, 2*time.Second)
 	for _, s := range senders {
-		if w.wantLastOutage(s); !w.gaps {
+		if extra += w.wantLastOutage(s); !w.gaps {
 			w.want(fire(s.key), strings.Join(s.events, " "))
 		}
 		w.wantWarnings(s)
@@ -179,9 +194,10 @@ func simulate(t *testing.T, seed uint64) {
 			t.Errorf("%s doesn't come to rest: %+v", n.name, n.book.Summary(w.now))
 		}
 	}
+	return extra
 }
 
-func (w *world) wantLastOutage(s *sender) {
+func (w *world) wantLastOutage(s *sender) (extra uint64) {
 	id, n, open := new(fire(s.key)).ID(), 0, 0
 	var last time.Time
 	for _, o := range w.log {
@@ -192,9 +208,10 @@ func (w *world) wantLastOutage(s *sender) {
 			open += 2
 		}
 	}
-	if n > len(s.events)+4 || open != len(s.events)%2 || w.gaps && open == 0 && last.Before(s.fired) {
+	if open != len(s.events)%2 || w.gaps && open == 0 && last.Before(s.fired) {
 		w.t.Errorf("%s: got %s, the last at %v; want %v, the last opened at %v", s.key, w.story(fire(s.key)), last, s.events, s.fired)
 	}
+	return uint64(max(n-len(s.events), 0) / 2)
 }
 
 func (w *world) wantWarnings(s *sender) {
@@ -204,7 +221,7 @@ func (w *world) wantWarnings(s *sender) {
 	for c, f := range w.findings {
 		open = open || c.AlertID() == id && f.is.Ended.IsZero()
 	}
-	if began != s.warnings && !w.gaps || began > s.warnings+2 || open != (s.level == "warning") {
+	if began != s.warnings && !w.gaps || began > s.warnings || open != (s.level == "warning") {
 		w.t.Errorf("%s: %d warnings, open: %t; want %d, and the level %q", s.key, began, open, s.warnings, s.level)
 	}
 }

@@ -20,6 +20,7 @@ type world struct {
 	now    time.Time
 	limits alert.Limits
 	files  map[string]events.Inbound
+	people []events.Recipient
 	nodes  []*node
 	faulty bool // writes are slow, fail, or lose their reply; events get lost on the way
 	gaps   bool // nodes may miss reports
@@ -34,6 +35,7 @@ type world struct {
 	remarks   []events.Remark
 	announced []events.Outage
 	writes    int
+	received  time.Time // the time that the last report got
 }
 
 type stored[T any] struct {
@@ -107,7 +109,7 @@ func (w *world) send(to *node, reports ...alert.Report) bool {
 	}
 	copies, behind := 0, map[string]time.Time{}
 	for again := false; len(reports) > 0; again = true {
-		copies = 0
+		copies, w.received = 0, reports[len(reports)-1].Received
 		for _, n := range w.nodes {
 			if !n.there() || w.gaps && n != to && w.rand.IntN(8) == 0 {
 				continue
@@ -159,7 +161,7 @@ func (w *world) tick(n *node) {
 	for _, other := range w.nodes {
 		n.book.Peer(other.name, other != n && other.there() && !n.cut, now)
 	}
-	n.book.Configure(maps.Clone(w.files))
+	n.book.Configure(events.Catalog{Inbound: maps.Clone(w.files), Recipients: w.people})
 	if slow := now.Sub(n.read) >= 30*time.Second; !n.cut && (slow || n.book.Summary(now).Waiting > 0) && (!w.faulty || w.rand.IntN(3) == 0) {
 		w.read(n, slow)
 	}
@@ -250,6 +252,11 @@ func (w *world) write(job alert.Job) (first alert.Job, won bool) {
 
 func (w *world) commit(o events.Outage) {
 	w.must(o.Validate())
+	for c, other := range w.last {
+		if o.Event == events.Opened && other.is.Event == events.Opened && c.AlertID() == o.AlertID() {
+			w.t.Errorf("%s opens while %s is open", o.Check, c)
+		}
+	}
 	w.seq++
 	w.last[o.Check], w.log = stored[events.Outage]{copied(o), w.seq, w.now}, append(w.log, o)
 	for _, n := range w.nodes {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
@@ -11,9 +12,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// PruneAlerts removes what alerts have beyond their shares of the streams, as of now, and returns the number of messages. more reports
-// whether some are too new to go.
-func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share, now time.Time) (removed int, more bool, err error) {
+// PruneAlerts removes what alerts have beyond their shares of the streams, as of now, and returns the number of messages. full is as
+// alert.History.Excess says.
+func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share, now time.Time) (removed int, full []string, err error) {
 	var h alert.History
 	err = errors.Join(
 		readAbout(ctx, b, events.StreamOutages, events.AllPropose, h.Event),
@@ -21,16 +22,30 @@ func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share,
 		readAbout(ctx, b, events.StreamDeliveries, events.AllDeliveries, h.Delivery),
 	)
 	if err != nil {
-		return 0, false, err
+		return 0, nil, err
 	}
-	excess, more := h.Excess(shares, now)
+	excess, full := h.Excess(shares, now)
 	for _, m := range excess { // One by one: the end of an outage must not go before its beginning.
 		if err := bus.RawOf(b).Delete(ctx, m.Stream, m.Seq); err != nil {
-			return removed, more, err
+			return removed, full, err
 		}
 		removed++
 	}
-	return removed, more, nil
+	return removed, full, nil
+}
+
+// StreamLevels returns how full the streams are in which alerts have a share.
+func StreamLevels(ctx context.Context, b *bus.Bus, shares map[string]alert.Share) (map[string]alert.Level, error) {
+	levels := map[string]alert.Level{}
+	for name := range shares {
+		s, err := b.JetStream().Stream(ctx, name)
+		if err != nil {
+			return nil, fmt.Errorf("ask how full %s is: %w", name, err)
+		}
+		state := s.CachedInfo().State
+		levels[name] = alert.Level{Share: alert.Share{Messages: int(state.Msgs), Bytes: int(state.Bytes)}, Last: state.LastSeq}
+	}
+	return levels, nil
 }
 
 // readAbout calls add for the messages of a stream that are about alerts.

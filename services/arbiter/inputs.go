@@ -111,7 +111,7 @@ func (a *Arbiter) followCatalog(ctx context.Context, gap round.Slept) {
 	err := a.bus.FollowCatalog(ctx, func(c events.Catalog) {
 		a.statistics.planned.configure(&c)
 		a.catalog.Store(&c)
-		a.alerts.Configure(c.Inbound)
+		a.alerts.Configure(c)
 		a.put(ctx, round.CatalogChanged{Checks: c.Definitions()})
 		if first {
 			first = false

@@ -32,8 +32,9 @@ type Problems interface {
 type Options struct {
 	Bus      *bus.Bus
 	Node     string
-	Data     string       // the folder of the journal; empty: reports are kept only when the bus has them
-	Limits   alert.Limits // zero: alert.DefaultLimits
+	Data     string                 // the folder of the journal; empty: reports are kept only when the bus has them
+	Limits   alert.Limits           // zero: alert.DefaultLimits
+	Shares   map[string]alert.Share // nil: alert.DefaultShares
 	Clock    *bus.Clock
 	Problems Problems
 	Log      zerolog.Logger
@@ -52,8 +53,6 @@ type Keeper struct {
 	trim     chan struct{} // the journal may have lines that nobody needs
 	prune    chan struct{}
 	majority atomic.Bool
-	open     atomic.Int64 // alerts, as of the last tick
-	written  atomic.Int64 // events that this arbiter has committed since it last pruned the history
 
 	peersMu sync.Mutex
 	peers   map[string]bool // the other nodes that are up: whether they have an arbiter
@@ -67,6 +66,9 @@ type Keeper struct {
 func New(o Options) *Keeper {
 	if o.Limits == (alert.Limits{}) {
 		o.Limits = alert.DefaultLimits
+	}
+	if o.Shares == nil {
+		o.Shares = alert.DefaultShares
 	}
 	one := func() chan struct{} { return make(chan struct{}, 1) }
 	return &Keeper{
@@ -87,6 +89,15 @@ func (k *Keeper) Start(ctx context.Context, tasks *sync.WaitGroup) error {
 	if err != nil {
 		return fmt.Errorf("alerts: %w", err)
 	}
+	remarks, err := k.o.Bus.SubscribeRemarks(func(r events.Remark) {
+		if r.AlertID() != "" {
+			k.change(func(now time.Time) { k.book.Remarked(&r, now) })
+		}
+	})
+	if err != nil {
+		outages.Stop()
+		return fmt.Errorf("alerts: %w", err)
+	}
 	reports, err := k.records.Serve(func(b store.AlertBatch, answer func(store.AlertReceipt)) {
 		select {
 		case k.requests <- request{AlertBatch: b, answer: answer, at: time.Now()}:
@@ -95,10 +106,12 @@ func (k *Keeper) Start(ctx context.Context, tasks *sync.WaitGroup) error {
 	})
 	if err != nil {
 		outages.Stop()
+		remarks.Stop()
 		return fmt.Errorf("alerts: %w", err)
 	}
 	tasks.Go(func() {
 		defer outages.Stop()
+		defer remarks.Stop()
 		defer reports.Stop()
 		defer journal.Close()
 		k.receive(ctx, journal, recalled)
@@ -119,9 +132,9 @@ func (k *Keeper) Read(last map[events.Check]bus.Committed) {
 	signal(k.reread)
 }
 
-// Configure takes the files in inbound.d.
-func (k *Keeper) Configure(files map[string]events.Inbound) {
-	k.locked(func(time.Time) { k.book.Configure(files) })
+// Configure takes the files in inbound.d and alert.d.
+func (k *Keeper) Configure(c events.Catalog) {
+	k.locked(func(time.Time) { k.book.Configure(c) })
 }
 
 // Majority records whether there is one.

@@ -18,10 +18,10 @@ import (
 const problemKey = "alerts"
 
 type metrics struct {
-	open, late prometheus.Gauge
-	beyond     prometheus.Counter
-	counted    uint64
-	failure    *atomic.Pointer[string] // why the last job failed
+	open, late    prometheus.Gauge
+	beyond, stale prometheus.Counter
+	counted       alert.Summary
+	failure       *atomic.Pointer[string] // why the last job failed
 }
 
 func newMetrics(r prometheus.Registerer) metrics {
@@ -33,6 +33,9 @@ func newMetrics(r prometheus.Registerer) metrics {
 		}),
 		beyond: auto.NewCounter(prometheus.CounterOpts{
 			Name: "dmonitor_alerts_beyond_limit_total", Help: "Reports of alerts that were only counted, because their sender has too many.",
+		}),
+		stale: auto.NewCounter(prometheus.CounterOpts{
+			Name: "dmonitor_alerts_stale_total", Help: "Repetitions of alerts that were dropped, because they came just after their resolve.",
 		}),
 		failure: &atomic.Pointer[string]{},
 	}
@@ -59,7 +62,6 @@ func (k *Keeper) tick(ctx context.Context) {
 				signal(k.reread)
 			}
 			signal(k.trim)
-			k.open.Store(int64(s.Open))
 			signal(k.prune)
 			k.show(s)
 			known = s.Known > 0
@@ -72,8 +74,9 @@ func (k *Keeper) show(s alert.Summary) {
 	m := &k.metrics
 	m.open.Set(float64(s.Open))
 	m.late.Set(float64(s.Late))
-	m.beyond.Add(float64(s.Refused - m.counted))
-	m.counted = s.Refused
+	m.beyond.Add(float64(s.Refused - m.counted.Refused))
+	m.stale.Add(float64(s.Stale - m.counted.Stale))
+	m.counted = s
 	switch why := m.failure.Load(); {
 	case k.o.Problems == nil:
 	case s.Late == 0:

@@ -69,7 +69,6 @@ func (k *Keeper) write(ctx context.Context, job alert.Job) (seq uint64, err erro
 		return k.records.Put(ctx, job.Record, job.Last)
 	case job.Outage != nil:
 		if seq, err = k.o.Bus.Propose(ctx, *job.Outage, job.Last); err == nil {
-			k.written.Add(1)
 			o := job.Outage
 			k.o.Log.Info().Str("host", o.Host).Str("test", o.Test).Str("outage", o.Outage).Msgf("outage %s: %s", o.Event, o.Reason)
 		}

@@ -1,0 +1,145 @@
+package alert
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// An overflow is the alert that stands for those beyond a limit. Its record decides when it notifies again: see judgement.replacedBy.
+
+const (
+	overflowKey = "\x00overflow" // begins its key; Report.Validate refuses that
+	maxCounted  = 20_000         // alerts beyond a limit that are told apart
+	// An overflow ends when its source has room again, and nothing was refused for calmAfter, or for allClear if nothing is left.
+	calmAfter = time.Hour
+	allClear  = 10 * time.Second
+)
+
+// beyond is what an arbiter has refused during an overflow.
+type beyond struct {
+	ids        map[string]bool // whether each still fires; one that flaps stays when it is resolved
+	firing     int
+	whole      bool     // there are no others: this arbiter saw the overflow begin, and could count all
+	recipients []string // unless the file names them
+}
+
+// refusal is the last firing of a batch that a source had no room for.
+type refusal struct {
+	*Report
+	news bool // one of them was refused for the first time
+}
+
+// refuse counts a firing, and reports whether it is a new one.
+func (b *Book) refuse(s *source, r *Report) (news bool) {
+	if b.refused++; s.beyond == nil {
+		e := b.entries[s.overflowID]
+		s.beyond = &beyond{ids: map[string]bool{}, whole: e == nil || !e.state.on()}
+	}
+	o, id := s.beyond, r.ID()
+	fires, known := o.ids[id]
+	if !known && len(o.ids) >= maxCounted {
+		o.whole = false
+	} else if !fires {
+		o.ids[id], o.firing = true, o.firing+1
+	}
+	if !known && len(b.catalog.Inbound[s.name].Recipients) == 0 {
+		for _, to := range slices.Concat(b.catalog.Operators(), b.recipients(r)) {
+			if len(o.recipients) < events.MaxList && !slices.Contains(o.recipients, to) {
+				o.recipients = append(o.recipients, to)
+			}
+		}
+	}
+	return !known
+}
+
+// recipients returns whom a firing would have reached, if its file names nobody.
+func (b *Book) recipients(r *Report) (all []string) {
+	if len(r.Alert.Recipients) > 0 {
+		return r.Alert.Recipients
+	}
+	check := CheckOf(*r)
+	for i := range b.catalog.Recipients {
+		if to := &b.catalog.Recipients[i]; to.Wants(check) {
+			all = append(all, to.Address)
+		}
+	}
+	return all
+}
+
+// forget takes an alert out of its source's overflows, if a report that wasn't refused shows or resolves it.
+func (b *Book) forget(name string, r *Report, now time.Time) {
+	for _, warning := range []bool{false, true} {
+		s := b.sources[lane{name, warning}]
+		if s == nil || s.beyond == nil || r.Action != Fire && r.Action != Resolve {
+			continue
+		}
+		id := r.ID()
+		if s.beyond.ids[id] {
+			s.beyond.ids[id], s.beyond.firing = false, s.beyond.firing-1
+		}
+		if !b.flaps(b.entries[id], now) {
+			delete(s.beyond.ids, id)
+		}
+	}
+}
+
+// overflow returns the firing of a lane's overflow, without its text and time.
+func (l lane) overflow() Report {
+	r := Report{Sender: l.name, Key: overflowKey + kind(l.warning), Action: Fire, Host: l.name, Name: "too many", Warning: l.warning}
+	if l.name == people {
+		r.Sender, r.Host, r.Alert.Manual = "people", "people", true
+	}
+	if events.ValidateHost(r.Host) != nil {
+		r.Host = "alerts"
+	}
+	return r
+}
+
+// overflow returns the record that stands in the place of what a source has refused.
+func (b *Book) overflow(s *source, r refusal) Record {
+	o, l := s.overflow(), b.limits
+	o.Node, o.Received, o.Alert.Recipients = r.Node, r.Received, slices.Clone(s.beyond.recipients)
+	o.Alert.Description = fmt.Sprintf("There are too many %ss from %s to show each one. Look for the others at the sender. The limits are %d "+
+		"open ones and %d new ones in 24 hours, or fewer during a flood; the same one may begin %d times. The last one was on %s: %s",
+		kind(s.warning), o.Sender, l.Each.Open, l.Each.Daily, l.Flaps, r.Host, r.Alert.Title)
+	record := o.record()
+	record.Marks[0].More, record.Marks[0].News = max(s.beyond.firing, 1), r.news
+	return record
+}
+
+// Remarked adds a remark that the bus has. If it acknowledges an overflow, the next alert that is refused notifies again.
+func (b *Book) Remarked(r *events.Remark, now time.Time) {
+	e := b.entries[r.AlertID()]
+	if e == nil || r.Kind != events.Acknowledged || e.view.ID != e.owner.overflowID {
+		return
+	}
+	if o := e.slot(r.Check, false).outage; o != nil && o.Outage == r.Outage {
+		m := Mark{Action: Acknowledge, At: moment.Later(r.Time, o.Time.Add(Tick)), Node: o.By} // All arbiters make the same.
+		e.view = e.view.merged(Record{Marks: []Mark{m}, Acked: m.At})
+		b.touch(e, true, now)
+	}
+}
+
+// tendOverflow ends an open overflow when it is over. Its sender hasn't resolved it, so the reason says what became of the alerts.
+func (b *Book) tendOverflow(s *source, e *entry, now time.Time) {
+	o, wait := s.beyond, calmAfter
+	m := Mark{Action: expire, Node: b.node, Said: e.state.last.At, At: moment.Later(now.UTC().Truncate(Tick), e.view.Latest.Add(Tick))}
+	switch {
+	case o == nil || !o.whole: // An arbiter that knows goes first.
+		m.Reason, wait = "there is room again, but some may never have been shown; look for them at the sender", wait+lazy
+	case o.firing > 0:
+		m.Reason = fmt.Sprintf("there is room again, but %s never got through; look at the sender", events.Count(o.firing, kind(s.warning)))
+	default:
+		if m.Reason = "each of them is resolved, or is shown now"; len(o.ids) == 0 {
+			wait = allClear
+		}
+	}
+	if now.Sub(e.state.last.At) >= wait && b.hasRoom(s, now) {
+		e.view = e.view.merged(Record{Marks: []Mark{m}})
+		b.touch(e, true, now)
+	}
+}
