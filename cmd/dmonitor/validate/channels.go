@@ -32,6 +32,7 @@ func checkChannels(s confdir.Snapshot, e *proc.Env, secrets named.Secrets) (prob
 			unknown[channel] = true
 			problems = append(problems, confdir.Problem{File: path.Join(confdir.AlertDir, channel), Message: err.Error(), Remedy: "correct or remove the program"})
 		case file != "": // Only the program knows its settings.
+		case channel == events.PersonChannel && s.Settings[r.Address].URL == "" && len(s.Settings[r.Address].Values) == 0: // She has steps instead.
 		case !slices.Contains(channels.Names(), channel):
 			unknown[channel] = true
 			problems = append(problems, unknownChannel(channel, slices.Concat(channels.Names(), installedChannels(dirs))))
