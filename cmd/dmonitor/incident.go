@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -90,14 +91,18 @@ func (c incidentCorrectCmd) Run(a *app) error {
 const incidentWait = 15 * time.Second
 
 func (a *app) writeIncident(r customer.Request) error {
-	b, _, err := a.connect()
+	b, env, err := a.connect()
 	if err != nil {
 		return err
 	}
 	defer closeBus(b)
+	operator, err := operatorOf(env)
+	if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(a.ctx, incidentWait)
 	defer cancel()
-	i, err := store.NewIncidents(b).Ask(ctx, r, a.person())
+	i, err := store.NewIncidents(b).Ask(ctx, r, cmp.Or(operator, a.person()))
 	switch refusal, refused := errors.AsType[customer.RequestError](err); {
 	case err == nil:
 		a.printIncident(&i)
