@@ -7,7 +7,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
@@ -21,9 +20,7 @@ func (m *Mailer) notifyOfSwaps(ctx context.Context, _ time.Time, c events.Catalo
 	for _, change := range book.Changes {
 		b := events.Bulletin{Key: "swap-" + change.ID, Kind: events.BulletinTurn, Title: change.Summary, Text: change.Text, Time: change.Time}
 		for _, to := range change.Notify {
-			if to = oncall.Plain(c, to); events.PersonName(to) == "" { // Otherwise her file is gone.
-				m.input(outbox.Bulletin{Bulletin: b, To: to, Due: change.Time})
-			}
+			m.input(outbox.Bulletin{Bulletin: b, To: to, Due: change.Time})
 		}
 	}
 	return time.Time{}, err

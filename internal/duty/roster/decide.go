@@ -62,13 +62,13 @@ func (f Facts) Decide(who Actor, r Request) (Outcome, Book, error) {
 		return s.Outcome, f.Book, &RefusedError{Why: Unconfirmed, Text: strings.Join(s.Warnings, "; "), Warnings: s.Warnings}
 	}
 	c := f.change(who, r, s.Outcome)
-	c.Notify = slices.Concat(c.Notify, called) // A team's own program for calls may say it.
+	c.Notify = f.addresses(slices.Concat(s.Notified, called)) // A team's own program for calls may say it.
 	s.after.Changes = append(slices.Clone(f.Book.Changes), c)
 	return s.Outcome, s.after, nil
 }
 
 func (f Facts) change(who Actor, r Request, o Outcome) Change {
-	c := Change{ID: f.NewID, Time: f.Now, By: who.Name, Node: f.Node, Summary: o.Summary, Notify: o.Notified}
+	c := Change{ID: f.NewID, Time: f.Now, By: who.Name, Node: f.Node, Summary: o.Summary}
 	var id string
 	if o.Swap != nil {
 		c.Of, c.Target, id = Take, events.RotaChannel+"/"+o.Swap.Rota, o.Swap.ID
@@ -80,7 +80,7 @@ func (f Facts) change(who Actor, r Request, o Outcome) Change {
 		c.Undoes, last = id, who.Name+" made this change."
 	}
 	const mostText = 2 << 10
-	c.Text = events.CleanText(strings.TrimSpace(o.Summary+".\n\n"+strings.Join(o.Effects, "\n")), mostText) + "\n\n" + last + "\n"
+	c.Text = events.CleanText(strings.TrimSpace(o.Summary+".\n\n"+strings.Join(slices.Concat(f.ownTimes(o), o.Effects), "\n")), mostText) + "\n\n" + last + "\n"
 	return c
 }
 

@@ -36,7 +36,8 @@ func (f Facts) take(who Actor, r Request) (step, error) {
 	}
 	switch {
 	case !r.From.IsZero() && f.Now.Sub(r.From) > lately:
-		return step{}, refuse(Invalid, "%s is in the past, which can't be changed; without a start, the swap begins now", oncall.Moment(r.From, rota.Location()))
+		return step{}, refuse(Invalid, "%s (%s) is in the past, which can't be changed; without a start, the swap begins now",
+			oncall.Moment(r.From, rota.Location()), rota.Location())
 	case s.Until.IsZero():
 		return step{}, refuse(Invalid, "that turn has no end; say how long the swap lasts")
 	}
@@ -69,8 +70,8 @@ func fits(rota *events.Rota, who Actor, s events.Swap) error {
 	loc := rota.Location()
 	if !who.Admin && !strings.EqualFold(who.Name, s.Person) {
 		if other := firstWithout(rota, who.Name, s.From, s.Until); other != nil {
-			return refuse(Forbidden, "%s may give away only a turn that is hers or his alone. On call on %s: %s. An admin can make this swap",
-				who.Name, oncall.Moment(other.Since, loc), Names(other.People))
+			return refuse(Forbidden, "%s may give away only a turn that is hers or his alone. On call on %s (%s): %s. An admin can make this swap",
+				who.Name, oncall.Moment(other.Since, loc), loc, Names(other.People))
 		}
 	}
 	for _, a := range rota.Away {

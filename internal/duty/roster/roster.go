@@ -37,7 +37,7 @@ type Change struct {
 	Target  string    `json:"target"` // rota/NAME or person/NAME
 	Summary string    `json:"summary"`
 	Text    string    `json:"text"`
-	Notify  []string  `json:"notify,omitempty"` // recipients
+	Notify  []string  `json:"notify,omitempty"` // addresses; for a person, the step that she had then
 	Audited bool      `json:"audited,omitempty"`
 }
 
