@@ -35,7 +35,11 @@ func (notifyCmd) Help() string {
 func (c notifyCmd) Run(a *app) error {
 	for _, r := range c.Recipients {
 		if err := events.ValidateRecipient(r); err != nil {
-			return fmt.Errorf("%w: %w", proc.ErrUsage, err)
+			err = fmt.Errorf("%w: %w", proc.ErrUsage, err)
+			if person := events.PersonRecipient(r); events.ValidateRecipient(person) == nil {
+				return hintError{err, "for a person, write " + person}
+			}
+			return err
 		}
 	}
 	b, _, err := a.connect()

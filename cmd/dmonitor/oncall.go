@@ -12,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/duty/roster"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -65,8 +66,23 @@ func (c onCallListCmd) Run(a *app) error {
 	for _, r := range answer.Rotas {
 		printRota(a.stdout, r, "")
 	}
+	a.printGaps(withoutSteps(cat, rotas))
 	a.printChanges(cat, answer.Listing)
 	return nil
+}
+
+// withoutSteps warns about the people in rotas who can't be notified. A file in alert.d that has settings is for a program named person.
+func withoutSteps(cat events.Catalog, rotas []events.Rota) (warnings []string) {
+	for _, r := range rotas {
+		for _, recipient := range r.Everybody() {
+			name, file := events.PersonName(recipient), cat.Recipient(recipient)
+			if _, ok := cat.PersonOf(recipient); !ok && name != "" && file.Sealed == "" && file.Holder == "" {
+				warnings = append(warnings, fmt.Sprintf("%s can't be notified, because %s is missing or has no steps", name, confdir.PersonFile(name)))
+			}
+		}
+	}
+	slices.Sort(warnings)
+	return slices.Compact(warnings)
 }
 
 // rotas reads the configuration. That needs no majority.
@@ -86,7 +102,7 @@ func (a *app) printChanges(cat events.Catalog, l roster.Listing) {
 	for _, s := range l.Swaps {
 		rota := cat.Rotas[strings.ToLower(s.Rota)]
 		loc := rota.Location()
-		swaps = append(swaps, []string{s.ID, s.Rota, s.Person, oncall.Moment(s.From, loc), oncall.Moment(s.Until, loc), s.By})
+		swaps = append(swaps, []string{s.ID, s.Rota, s.Person, oncall.Moment(s.From, loc), oncall.Moment(s.Until, loc) + " (" + loc.String() + ")", s.By})
 		if s.Void != "" {
 			void = append(void, fmt.Sprintf("WARNING  the swap %s has no effect: %s\n", s.ID, s.Void))
 		}

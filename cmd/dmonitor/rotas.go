@@ -56,7 +56,7 @@ func changed(t view.Turn) (text string) {
 func printOnCall(w io.Writer, o oncall.Present, now time.Time) {
 	until := ""
 	if o.Until != nil {
-		until = " until " + view.Nearby(*o.Until, now)
+		until = " until " + view.Nearby(*o.Until, now) + o.Until.In(now.Location()).Format(" MST")
 	}
 	fmt.Fprintf(w, "on call (%s): %s%s\n", o.Rota, onCall(o.People), until)
 }

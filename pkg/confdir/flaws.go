@@ -141,7 +141,11 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 			remedy = "the group " + empty + " has no hosts"
 		}
 		if slices.Contains(r.Hosts, Off) {
-			remedy = "it has \"hosts: off\"; name it in a file in " + OnCallDir + ", or as else in another file"
+			remedy = "name it in a file in " + OnCallDir + " or as else in another file"
+			if channel, _ := events.ChannelOf(r.Address); channel != events.PersonChannel && channel != events.RotaChannel {
+				remedy = "add it to notify in a file in " + PeopleDir + ", or " + remedy
+			}
+			remedy = `it has "hosts: off"; ` + remedy
 		}
 		f.report(file, r.Address+" is never notified", remedy)
 	}

@@ -99,7 +99,7 @@ oncall.d/soon: nobody is on call from Fri 6 Nov 08:00 UTC on; everybody in the r
 		{
 			"somebody who is notified only instead of others, and nobody names",
 			map[string]string{"hosts.d/db/ping": "", "alert.d/root@example.com": "", "alert.d/bob@example.com": "hosts: off"},
-			`alert.d/bob@example.com: bob@example.com is never notified; it has "hosts: off"; name it in a file in oncall.d, or as else in another file`,
+			`alert.d/bob@example.com: bob@example.com is never notified; it has "hosts: off"; add it to notify in a file in people.d, or name it in a file in oncall.d or as else in another file`,
 		},
 		{
 			"lines without effect, and a typing error in a swap",

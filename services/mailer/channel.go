@@ -58,7 +58,7 @@ type route struct {
 }
 
 // errNoSteps is the error for person/NAME if that is neither a person with steps, nor the channel of a program.
-var errNoSteps = errors.New("this person has no steps in people.d")
+var errNoSteps = errors.New("this person has no file in people.d, or no steps in it")
 
 // route returns how this node reaches a recipient. After an error another node may be able to.
 func (c *channelSender) route(recipient string) (r route, err error) {

@@ -1,13 +1,17 @@
 package mailer
 
 import (
+	"cmp"
 	"context"
+	"path"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
@@ -46,7 +50,12 @@ func (m *Mailer) watchRoute(ctx context.Context, r *mailRoute) {
 	defer stop()
 	if r.client != nil {
 		watching.Go(func() {
-			r.client.Reword(r.words)
+			r.client.Reword(func(p events.Problem) string {
+				if p.Recipient != "" && p.Recipient != events.EverybodyByMail {
+					return m.badAddress(p.Recipient)
+				}
+				return r.words(p.Remedy)
+			})
 			r.client.Watch(ctx, r.from, m.mailRecipients, func(recipient string) { m.input(outbox.Recovered{Recipient: recipient}) })
 			if r.client != m.routes.own {
 				r.client.Close()
@@ -70,6 +79,29 @@ func (m *Mailer) watchRoute(ctx context.Context, r *mailRoute) {
 		case <-tick.C:
 		}
 	}
+}
+
+// badAddress returns what to do about an address that the mail server refuses. It names the files in which the address is.
+func (m *Mailer) badAddress(address string) string {
+	var files []string
+	if c := m.catalog.Load(); c != nil {
+		is := func(other string) bool { return events.SameRecipient(other, address) }
+		for _, owner := range oncall.Owners(*c, address) {
+			files = append(files, confdir.PersonFile(events.PersonName(owner)))
+		}
+		for _, r := range c.Rotas {
+			if slices.ContainsFunc(r.Everybody(), is) {
+				files = append(files, path.Join(confdir.OnCallDir, r.Name))
+			}
+		}
+		for _, r := range c.Recipients {
+			if is(r.Address) || slices.ContainsFunc(r.Else, is) {
+				files = append(files, path.Join(confdir.AlertDir, r.Address))
+			}
+		}
+	}
+	slices.Sort(files)
+	return "Correct or remove the address (see " + cmp.Or(strings.Join(files, ", "), "recipients in the checks and in inbound.d") + "), or free the mailbox"
 }
 
 // server returns the name of the mail server. For localhost it includes the node, as each has its own.

@@ -197,7 +197,7 @@ func (t *trials) mail(ctx context.Context, l letter.Letter) (f *outbox.Failure, 
 		return nil, ""
 	}
 	if f = mailFailure(refusal); f.Fault == outbox.BadAddress {
-		return f, fmt.Sprintf("Correct or remove alert.d/%s, or free the mailbox", l.To)
+		return f, t.m.badAddress(l.To)
 	}
 	return f, way.words(refusal.Remedy())
 }

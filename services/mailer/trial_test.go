@@ -60,6 +60,9 @@ func TestTrialFromEachMailer(t *testing.T) {
 			}
 		}
 	}
+	if r := got["fra gone@example.com"]; !strings.Contains(r.Remedy, "(see alert.d/gone@example.com)") {
+		t.Errorf("the remedy names no file: %+v", r)
+	}
 	var subjects, titles []string
 	for _, m := range in.Wait(t, 2) {
 		subjects = append(subjects, smtptest.Parse(t, m.Data).Get(t, "Subject"))

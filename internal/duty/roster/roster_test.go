@@ -100,7 +100,7 @@ func undo(id string) Request { return Request{Kind: Undo, ID: id} }
 func TestRefusals(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)
-	s.refused(ann, take("dave", jan(10, 0), jan(11, 10)), Forbidden, "On call on Mon 11 Jan 09:00 (Europe/Berlin): bob") // One hour isn't hers.
+	s.refused(ann, take("dave", jan(10, 0), jan(11, 10)), Forbidden, "On call on Mon 11 Jan 09:00 (UTC): bob") // One hour isn't hers.
 	s.refused(bob, take("dave", jan(6, 0), jan(7, 0)), Forbidden, "")
 	s.refused(ann, Request{Kind: Take, Rota: "pair", Person: "dave"}, Forbidden, "ann, bob")
 	s.refused(bob, away("ann", "2027-01-06", ""), Forbidden, "only ann or an admin")

@@ -201,7 +201,7 @@ func describeReach(t events.Trouble, ended bool) sheet {
 	if len(t.Recipients) == 1 {
 		who = events.Cut(cleanName(t.Recipients[0]), maxSubject/2)
 	}
-	means := "they don't learn of outages; others are notified instead: those in the else of their file in alert.d, or the operators"
+	means := "they don't learn of outages; dmonitor notifies the person's next step instead, or the else in alert.d, or the operators"
 	if slices.Contains(t.Recipients, events.EverybodyByMail) { // Other nodes may use another mail server, or reach it.
 		who = "anybody by mail from some nodes"
 		means = "other nodes send the mails; if none can, others are notified instead, through another channel"

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // maxMails is how many mails go through one connection; many servers end one after a hundred.
@@ -61,7 +63,7 @@ type Client struct {
 	pool     pool
 	health   Health
 	problems Reporter
-	words    func(string) string // see Reword
+	words    func(events.Problem) string // see Reword
 	probes   sync.WaitGroup
 }
 
@@ -72,7 +74,7 @@ func New(o Options) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{server: s, hostname: o.Hostname, limits: o.Limits, dial: o.Dial, roots: o.Roots, problems: o.Problems}
-	c.words = func(remedy string) string { return remedy }
+	c.words = func(p events.Problem) string { return p.Remedy }
 	if c.limits == (Limits{}) {
 		c.limits = DefaultLimits
 	}

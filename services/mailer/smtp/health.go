@@ -216,7 +216,7 @@ func (h *Health) Problems(server string, recipients []string, now time.Time) map
 		refused++
 		out["mail to "+to] = events.Problem{
 			Kind: "mail", Recipient: to, Since: t.since, Text: fmt.Sprintf("%s can't be notified. The mail server's reply to %v", to, t.Failure),
-			Remedy: fmt.Sprintf("Correct or remove alert.d/%s, or free the mailbox", to),
+			Remedy: "Correct or remove the address, or free the mailbox",
 		}
 	}
 	for key, p := range out {

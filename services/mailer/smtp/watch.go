@@ -57,7 +57,7 @@ func (c *Client) Watch(ctx context.Context, from string, recipients func() []str
 		}
 		for key, p := range found {
 			if reported[key] != p && c.problems != nil {
-				p.Remedy = c.words(p.Remedy)
+				p.Remedy = c.words(p)
 				c.problems.Report(key, p)
 			}
 		}
@@ -76,8 +76,8 @@ func (c *Client) Watch(ctx context.Context, from string, recipients func() []str
 	}
 }
 
-// Reword makes the next call of Watch pass its remedies, which name variables, through a function.
-func (c *Client) Reword(words func(string) string) { c.words = words }
+// Reword makes the next call of Watch take the remedy of each problem from a function. Its own remedies name variables, and no files.
+func (c *Client) Reword(words func(events.Problem) string) { c.words = words }
 
 // badSender describes a sender without a domain that other mail servers know. It matters if there is a recipient elsewhere.
 func badSender(from string, recipients []string) (events.Problem, bool) {
