@@ -158,7 +158,7 @@ func (b *Book) Found(f *events.Finding, seq uint64, now time.Time) {
 
 func (b *Book) learn(s slot, sender string, a *events.Alert, now time.Time) {
 	id := s.check.AlertID()
-	if id == "" || b.entries[id] == nil && !s.open && now.Sub(s.at) > Memory {
+	if id == "" || b.entries[id] == nil && (a == nil || !s.open && now.Sub(s.at) > Memory) { // A configured check may have such a name.
 		return
 	}
 	if e := b.entry(id); s.seq > e.slot(s.check, s.warning).seq {

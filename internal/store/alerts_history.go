@@ -16,10 +16,17 @@ import (
 // alert.History.Excess says.
 func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share, now time.Time) (removed int, full []string, err error) {
 	var h alert.History
+	configured := map[string]bool{} // by AlertID: checks that only have a name like an alert
 	err = errors.Join(
-		readAbout(ctx, b, events.StreamOutages, events.AllPropose, h.Event),
-		readAbout(ctx, b, events.StreamRemarks, events.AllRemarks, h.Remark),
-		readAbout(ctx, b, events.StreamDeliveries, events.AllDeliveries, h.Delivery),
+		readAbout(ctx, b, events.StreamOutages, events.AllPropose, configured, func(o *events.Outage, m alert.Message) {
+			if o.Event == events.Opened && o.Alert == nil {
+				configured[o.AlertID()] = true
+			} else {
+				h.Event(o, m)
+			}
+		}),
+		readAbout(ctx, b, events.StreamRemarks, events.AllRemarks, configured, h.Remark),
+		readAbout(ctx, b, events.StreamDeliveries, events.AllDeliveries, configured, h.Delivery),
 	)
 	if err != nil {
 		return 0, nil, err
@@ -53,14 +60,14 @@ func readAbout[T any, P interface {
 	*T
 	events.Message
 	AlertID() string
-}](ctx context.Context, b *bus.Bus, stream, pattern string, add func(P, alert.Message),
+}](ctx context.Context, b *bus.Bus, stream, pattern string, but map[string]bool, add func(P, alert.Message),
 ) error {
 	const overhead = 40 // bytes that a stream needs for a message besides its subject and data
 	return bus.RawOf(b).Entries(ctx, stream, pattern, 0, time.Time{}, func(e bus.Entry) {
 		if !bytes.Contains(e.Data, []byte(events.AlertMark)) {
 			return
 		}
-		if m, err := events.Decode[T, P](e.Subject, e.Data); err == nil && P(&m).AlertID() != "" {
+		if m, err := events.Decode[T, P](e.Subject, e.Data); err == nil && P(&m).AlertID() != "" && !but[P(&m).AlertID()] {
 			add(&m, alert.Message{Stream: stream, Seq: e.Seq, Size: len(e.Data) + len(e.Subject) + overhead, Stored: e.Time})
 		}
 	})

@@ -48,8 +48,5 @@ func testNameProblem(file, test string) *Problem {
 		}
 		return &Problem{File: file, Message: err.Error(), Remedy: remedy}
 	}
-	if (events.Check{Test: test}).AlertID() != "" {
-		return &Problem{File: file, Message: fmt.Sprintf("%q is a name that only alerts can have", test), Remedy: "rename it"}
-	}
 	return nil
 }

@@ -122,7 +122,6 @@ func TestReadReports(t *testing.T) {
 		"hosts.d/www.example.com/http":        strings.Repeat("# a long story\n", MaxFile/15+1),
 		"hosts.d/www.example.com/_hosts":      "",
 		"hosts.d/www.example.com/_other":      "",
-		"hosts.d/db/a-alert-0123456789ab":     "",
 		"hosts.d/www.example.com/SSH":         "",
 		"hosts.d/www.example.com/ssh.bak":     "",
 		"hosts.d/www.example.com/dir/deep":    "",
@@ -154,7 +153,6 @@ alerts.d: not read; did you mean alert.d?
 host.d: not read; did you mean hosts.d?
 hosts.d/-rf: host name "-rf": must not start with '-'
 hosts.d/README: is a file; want a directory here
-hosts.d/db/a-alert-0123456789ab: "a-alert-0123456789ab" is a name that only alerts can have; rename it
 "hosts.d/evil\nhosts.d: all fine": host name "evil\nhosts.d: all fine": '\n' is not allowed; use letters, digits and . - : _
 hosts.d/www.example.com/SSH: test name "SSH": 'S' is not allowed; use lower-case letters, digits and - _
 hosts.d/www.example.com/_hosts: "_hosts" is a reserved name; did you mean _host?

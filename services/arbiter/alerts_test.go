@@ -44,3 +44,26 @@ func TestAlertsBypassTheRounds(t *testing.T) {
 		a.stop()
 	}
 }
+
+// Such a name was allowed before there were alerts.
+func TestCheckNamedLikeAnAlert(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, bustest.New(t, 1), 1)
+	b, c := l.cluster.Bus(0), l.configureCheck(events.Check{Host: "db1", Test: "backup-alert-202612290300"}, 1)
+	a := startArbiter(t, b, "n0")
+	l.all(c, events.Fail)
+	testkit.Eventually(t, "it is down", lastIs(b, c, events.Opened))
+	a.stop()
+	a = startArbiter(t, b, "n0")
+	testkit.Eventually(t, "the rounds have read its outage", func() bool { return a.view(c).Seq != 0 })
+	if open := a.alerts.Outages(); len(open) > 0 {
+		t.Errorf("it counts as an alert: %+v", open[0])
+	}
+	l.all(c, events.OK)
+	testkit.Eventually(t, "it is up", lastIs(b, c, events.Closed))
+	none := map[string]alert.Share{events.StreamOutages: {}, events.StreamDeliveries: {}, events.StreamRemarks: {}}
+	if removed, _, err := store.PruneAlerts(t.Context(), b, none, time.Now().Add(2*time.Hour)); err != nil || removed > 0 {
+		t.Errorf("%d of its events were pruned, %v", removed, err)
+	}
+	wantEvents(t, b, c, events.Opened, events.Closed)
+}

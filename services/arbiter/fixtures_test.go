@@ -101,7 +101,11 @@ func newLab(t *testing.T, c *bustest.Cluster, n int) *lab {
 // configure adds a check to the configuration, and makes all stand-ins report it up.
 func (l *lab) configure(host string, agree int) events.Check {
 	l.t.Helper()
-	c := events.Check{Host: host, Test: "ssh"}
+	return l.configureCheck(events.Check{Host: host, Test: "ssh"}, agree)
+}
+
+func (l *lab) configureCheck(c events.Check, agree int) events.Check {
+	l.t.Helper()
 	d := events.Definition{
 		Run:      events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(2 * time.Second)},
 		Interval: events.Millis(time.Second), Agree: agree, Edited: time.Now(),

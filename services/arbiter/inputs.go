@@ -35,7 +35,7 @@ func (a *Arbiter) subscribe(ctx context.Context) (stop func(), err error) {
 		return err
 	}
 	if err := keep(a.bus.SubscribeOutages(func(c bus.Committed) {
-		if c.AlertID() == "" {
+		if c.Alert == nil {
 			a.put(ctx, committed(c))
 		}
 	})); err != nil {

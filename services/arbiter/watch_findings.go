@@ -76,7 +76,7 @@ func (a *Arbiter) readFindings(ctx context.Context) {
 	_ = a.do(ctx, func() { // It fails only when the arbiter stops.
 		a.findings.busy, a.findings.read = false, err == nil
 		for _, f := range all {
-			if f.AlertID() == "" {
+			if f.Alert == nil {
 				a.findings.book.Know(f.Finding, f.Seq)
 			}
 		}
