@@ -49,12 +49,20 @@ var cases = []struct {
 		 "endsAt":"0001-01-01T00:00:00Z","generatorURL":"http://prom/g","annotations":{"summary":"Disk\nfull","description":"95 %","runbook_url":"https://wiki/d","team":"db"}},
 		{"status":"resolved","fingerprint":"f2","labels":{"alertname":"Load"},"startsAt":"2026-11-03T10:00:00Z","endsAt":"2026-11-03T11:00:00Z"}]}`,
 		`fire f1 db/Disk "Disk full" "95 %\nteam: db" warning=true [{alertname Disk} {instance db:9100} {severity Warning}] [{Runbook https://wiki/d} {Graph http://prom/g}] expire=24h0m0s 11:30` +
-			"\nresolve f2 10:00 11:00",
+			"\nresolve f2 10:00 11:00\nresolve missing", // The group may have been too large before.
 	},
 	{
 		"Grafana", Webhook, `{"version":"1","title":"[FIRING:1] x","alerts":[{"status":"firing","fingerprint":"f","labels":{"alertname":"Slow","__alert_rule_uid__":"u"},
-		"annotations":{"__orgId__":"1"},"values":{"A":1},"panelURL":"https://g/p","dashboardURL":"javascript:alert(1)"}]}`,
+		"annotations":{"__orgId__":"1"},"values":null,"panelURL":"https://g/p","dashboardURL":"javascript:alert(1)"}]}`,
 		`fire f tool/Slow "Slow" "" warning=false [{alertname Slow}] [{Panel https://g/p}] expire=24h0m0s`,
+	},
+	{
+		"Grafana with all its fields", Webhook, `{"receiver":"d","status":"firing","orgId":1,"version":"1","state":"alerting","title":"[FIRING:1] Slow","message":"**Firing**",
+		"groupKey":"g","truncatedAlerts":0,"groupLabels":{},"commonLabels":{},"commonAnnotations":null,"externalURL":"https://g/","alerts":[{"status":"firing",
+		"labels":{"alertname":"Slow","grafana_folder":"Shop"},"annotations":{},"startsAt":"2026-11-03T12:30:00Z","endsAt":"0001-01-01T00:00:00Z","fingerprint":"f","orgId":1,
+		"generatorURL":"https://g/r","silenceURL":"https://g/s","dashboardURL":"","panelURL":"","imageURL":"https://g/i","values":{"C":1,"B":97.5},"valueString":"[ var='B' ]"}]}`,
+		`fire f tool/Slow "Slow" "values: B=97.5, C=1" warning=false [{alertname Slow} {grafana_folder Shop}] [{Graph https://g/r} {Image https://g/i}] expire=24h0m0s 12:30` +
+			"\nresolve missing",
 	},
 	{
 		"bad alerts in a group", Webhook, `{"alerts":[7,{"fingerprint":"f","labels":{"alertname":"A","port":80,"host":"a b"},"startsAt":12,"annotations":[]},{}]}`,
@@ -75,10 +83,10 @@ var cases = []struct {
 	{
 		"Alertmanager as PagerDuty", pagerDuty, `{"event_action":"trigger","dedup_key":"d","client":"Alertmanager","client_url":"http://am","payload":{"summary":"[FIRING:2] Disk",
 		"source":"Alertmanager","severity":"error","custom_details":{"num_firing":"2","resolved":"","firing":"Labels:\n - instance = db:1\n - m = a\nAnnotations:\n - x = y\nLabels:\n - instance = db:1\n - m = b\n"}}}`,
-		`fire d db/Disk "Disk" "Labels:\n - instance = db:1\n - m = a\nAnnotations:\n - x = y\nLabels:\n - instance = db:1\n - m = b" warning=false [{instance db:1}] [{Alertmanager http://am}] expire=0s`,
+		`fire d db/Disk "Disk" "m: a\nx: y\n\nm: b" warning=false [{instance db:1}] [{Alertmanager http://am}] expire=0s`,
 	},
 	{"a newer Alertmanager as PagerDuty", pagerDuty, `{"event_action":"trigger","dedup_key":"d","client":"Alertmanager","payload":{"summary":"[FIRING:1] Disk","source":"Alertmanager",
-		"custom_details":{"firing":[{"labels":{"host":"db"},"annotations":{"summary":"full"}}]}}}`, `fire d db/Disk "Disk" "full" warning=false [{host db}] [] expire=0s`},
+		"custom_details":{"firing":[{"labels":{"host":"db"},"annotations":{"summary":"full"}}]}}}`, `fire d db/full "full" "full" warning=false [{host db}] [] expire=0s`},
 	{
 		"Kuma", pagerDuty, `{"event_action":"trigger","dedup_key":"Uptime Kuma/3","payload":{"summary":"down","severity":"warning","source":"https://www.test:8443/x"}}`,
 		`fire Uptime www.test/down "down" "" warning=true [{source https://www.test:8443/x}] [] expire=0s`,
@@ -99,6 +107,11 @@ var cases = []struct {
 	{
 		"Alertmanager as Opsgenie", opsgenie, `{"message":"[FIRING:1] Web (x)","source":"http://am","details":{"alertname":"Web","instance":"https://www.test"}}`,
 		`fire new www.test/Web "Web (x)" "" warning=false [{alertname Web} {instance https://www.test}] [{Source http://am}] expire=0s`,
+	},
+	{
+		"a group as Opsgenie", opsgenie, `{"message":"[FIRING:1] Web (x)","details":{"alertname":"Web"},
+		"description":"Slow\nAlerts Firing:\nLabels:\n - alertname = Web\nAnnotations:\n - summary = Slow\nSource: \n"}`,
+		`fire new tool/Web "Slow" "Slow\n\nsummary: Slow" warning=false [{alertname Web}] [] expire=0s`,
 	},
 	{"no message", opsgenie, `{"alias":"41"}`, "error: message is missing"},
 }

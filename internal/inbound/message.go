@@ -27,6 +27,7 @@ type Message struct {
 	ID      string // the identity of its only alert, for the reply
 	Repeats bool   // the sender repeats what still fires
 	Lost    string // what is missing of it, and why; empty: nothing
+	Ignored string // a hint for the reply about fields that have no meaning
 
 	reports []alert.Report
 }

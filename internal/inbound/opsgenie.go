@@ -55,6 +55,9 @@ func Opsgenie(body []byte, newID string) (Message, error) {
 	})
 	f.labels["tags"] = strings.Join(words, ", ")
 	maps.Copy(f.labels, o.Details)
+	if strings.Contains(f.description, "\nLabels:\n") {
+		f.readGroup(f.description)
+	}
 	f.linksAmongLabels()
 	f.link("Source", string(o.Source))
 	return Message{ID: f.key, reports: []alert.Report{f.report()}}, nil

@@ -32,7 +32,11 @@ type pagerDutyEvent struct {
 func RoutingKey(body []byte) (string, error) {
 	e, err := decode[struct {
 		Key text `json:"routing_key"`
+		Old text `json:"service_key"`
 	}](body)
+	if e.Key == "" && e.Old != "" {
+		return "", errors.New("service_key belongs to the Events API v1, which dmonitor doesn't have; use v2, with routing_key")
+	}
 	return string(e.Key), err
 }
 
@@ -64,9 +68,7 @@ func (e *pagerDutyEvent) firing(key string) firing {
 		for _, name := range []string{"firing", "resolved", "num_firing", "num_resolved"} {
 			delete(f.labels, name)
 		}
-		common, description := readGroup(group)
-		maps.Copy(common, f.labels)
-		f.description, f.labels = description, common
+		f.readGroup(group)
 	}
 	if p.Source != e.Client { // Alertmanager names itself.
 		host, _, _ := strings.Cut(string(p.Source), " : ") // Zabbix adds the address.
@@ -84,34 +86,4 @@ func (e *pagerDutyEvent) firing(key string) firing {
 	})
 	f.link(string(e.Client), string(e.ClientURL))
 	return f
-}
-
-// readGroup reads a list of alerts as the templates of Alertmanager and Grafana write it: JSON, or text. It returns the labels that all
-// of them have, and the list for people.
-func readGroup(list string) (common fields, description string) {
-	var all []fields
-	var lines []string
-	each(json.RawMessage(list), func(entry json.RawMessage) bool {
-		a, _ := decode[member](entry) // A bad one has no labels.
-		one := a.report("").Alert
-		all, lines = append(all, a.Labels), append(lines, strings.TrimSpace(one.Title+"\n"+one.Description))
-		return len(all) < MaxGroup
-	})
-	inLabels := false
-	for line := range strings.SplitSeq(list, "\n") {
-		pair, isPair := strings.CutPrefix(line, " - ")
-		if name, value, _ := strings.Cut(pair, " = "); isPair && inLabels {
-			all[len(all)-1][name] = value
-		} else if inLabels = line == "Labels:"; inLabels {
-			all = append(all, fields{})
-		}
-	}
-	common = fields{}
-	for i, labels := range all {
-		if i == 0 {
-			maps.Copy(common, labels)
-		}
-		maps.DeleteFunc(common, func(name, value string) bool { return labels[name] != value })
-	}
-	return common, cmp.Or(strings.Join(lines, "\n\n"), list)
 }

@@ -46,6 +46,8 @@ type member struct {
 	Generator   text   `json:"generatorURL"`
 	Dashboard   text   `json:"dashboardURL"`
 	Panel       text   `json:"panelURL"`
+	Image       text   `json:"imageURL"`
+	Values      fields `json:"values"` // of Grafana's queries and expressions
 }
 
 // Webhook reads a message of Alertmanager or Grafana, or one plain alert.
@@ -55,7 +57,9 @@ func Webhook(body []byte) (Message, error) {
 	case err != nil:
 		return Message{}, err
 	case w.Alerts == nil:
-		return w.plain()
+		m, err := w.plain()
+		m.Ignored = unknownFields(body)
+		return m, err
 	}
 	m, bad, unread := Message{Repeats: true}, 0, 0
 	each(w.Alerts, func(entry json.RawMessage) bool {
@@ -87,13 +91,14 @@ func Webhook(body []byte) (Message, error) {
 	return m, nil
 }
 
-// rest returns the alert that stands for those of a group that are missing. It ends with the group.
+// rest returns the alert that stands for those of a group that are missing. It ends when none is missing, or with the group.
 func (w *webhook) rest(m Message) []alert.Report {
 	key := "missing " + hash(string(w.GroupKey))
 	switch {
-	case w.Status == "resolved" && w.GroupKey != "":
+	case m.Lost != "" && w.Status != "resolved":
+	case w.GroupKey != "":
 		return []alert.Report{{Key: key, Action: alert.Resolve}}
-	case m.Lost == "" || w.Status == "resolved":
+	default:
 		return nil
 	}
 	f := firing{key: key, name: "missing", title: m.Lost, description: "Look at the sender for the other alerts.", severity: w.Common["severity"], labels: w.Common}
@@ -124,6 +129,14 @@ func (a member) report(ofGroup text) (r alert.Report) {
 	f.link("Graph", string(a.Generator))
 	f.link("Panel", string(a.Panel))
 	f.link("Dashboard", string(a.Dashboard))
+	f.link("Image", string(a.Image))
+	var values []string
+	for _, name := range slices.Sorted(maps.Keys(a.Values)) {
+		values = append(values, name+"="+a.Values[name])
+	}
+	if len(values) > 0 {
+		lines = append(lines, "values: "+strings.Join(values, ", "))
+	}
 	for _, name := range slices.Sorted(maps.Keys(a.Annotations)) {
 		switch value := a.Annotations[name]; {
 		case value == "" || strings.HasPrefix(name, "__"):
@@ -139,6 +152,17 @@ func (a member) report(ofGroup text) (r alert.Report) {
 	r = f.report()
 	r.Starts = a.Starts.time()
 	return r
+}
+
+// unknownFields names the fields that a plain alert doesn't have. A mistyped host or severity would otherwise go unnoticed.
+func unknownFields(body []byte) string {
+	known := []string{"id", "status", "host", "title", "description", "severity", "labels", "url"}
+	all, _ := decode[fields](body) // It was read before.
+	maps.DeleteFunc(all, func(name, _ string) bool { return slices.Contains(known, strings.ToLower(name)) })
+	if len(all) == 0 {
+		return ""
+	}
+	return "ignored " + events.Excerpt(strings.Join(slices.Sorted(maps.Keys(all)), ", ")) + "; the fields are " + strings.Join(known, ", ")
 }
 
 // plain reads one alert as a script sends it. Without an id, host and title are its identity.

@@ -56,11 +56,24 @@ func SpellingIn(inForce events.Catalog) Spelling {
 	return names
 }
 
-// Complete adds the hosts of checks that s lacks: as they are spelled in their outages, or else as in the checks.
+// AlertHosts returns a function that spells the host of an alert: as the configuration does, so that maintenance, parents and the shared
+// message apply; otherwise in lower case. Keep it for as long as the configuration lasts.
+func AlertHosts(inForce events.Catalog) func(host string) string {
+	names, withoutChecks := SpellingIn(inForce), Spelling{}
+	for host := range inForce.Hosts {
+		withoutChecks.Add(host)
+	}
+	names.fill(withoutChecks)
+	return func(host string) string { return names.host(strings.ToLower(host)) }
+}
+
+// Complete adds the hosts of checks that s lacks: as they are spelled in their outages, or else as in the checks. Alerts don't count.
 func (s Spelling) Complete(checks []events.Definition, withOutages iter.Seq[events.Check]) {
 	past, own := Spelling{}, Spelling{}
 	for check := range withOutages {
-		past.Add(check.Host)
+		if check.AlertID() == "" {
+			past.Add(check.Host)
+		}
 	}
 	for i := range checks {
 		own.Add(checks[i].Host)

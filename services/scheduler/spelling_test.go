@@ -23,9 +23,9 @@ func TestSpelling(t *testing.T) {
 		b.wants("and was removed", "web", 1)
 
 		b = contributing(t)
-		b.outages = map[events.Check]bus.Committed{{Host: "Old", Test: "ssh"}: {}}
+		b.outages = map[events.Check]bus.Committed{{Host: "Old", Test: "ssh"}: {}, {Host: "NEW", Test: "a-alert-0123456789ab"}: {}}
 		b.setContent("old new")
-		b.wants("only the log knows it", "Old new", 1)
+		b.wants("only the log knows it, where alerts don't count", "Old new", 1)
 
 		b = contributing(t)
 		b.setContent("db1")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/alert"
 	"github.com/dmonitor/dmonitor/internal/inbound"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -71,6 +72,7 @@ type keys struct {
 type sender struct {
 	events.Inbound
 	*limits
+	hosts func() func(host string) string // spells them; the first request makes it
 }
 
 // New returns a Door.
@@ -119,6 +121,7 @@ func (d *Door) Run(ctx context.Context) error {
 func (d *Door) configure(c events.Catalog) {
 	before := d.keys.Load()
 	k := &keys{byHash: map[string]sender{}, limits: map[string]*limits{}, problems: map[string]events.Problem{}}
+	hosts := sync.OnceValue(func() func(string) string { return source.AlertHosts(c) })
 	for _, s := range inbound.Senders(c.Inbound, func(name string) (events.SecretValue, error) { return d.o.Secret(c, name) }) {
 		if k.limits[s.Name] = newLimits(); before != nil && before.limits[s.Name] != nil {
 			k.limits[s.Name] = before.limits[s.Name]
@@ -132,7 +135,7 @@ func (d *Door) configure(c events.Catalog) {
 				k.problems["key "+s.Name] = problem(s.Name, "has no key on this node, so its alerts are refused: "+s.Err.Error(), "run as root: dmonitor inbound "+s.Name)
 			}
 		case s.SameAs == "":
-			k.byHash[s.Hash] = sender{s.Inbound, k.limits[s.Name]}
+			k.byHash[s.Hash] = sender{s.Inbound, k.limits[s.Name], hosts}
 		case other.Secret != s.Secret || other.KeyHash != s.KeyHash: // It also reports what it can see without the secrets.
 			k.problems["key "+s.Name] = problem(s.Name, "has the same key as "+s.SameAs+", which gets the alerts of both", "give each file its own key")
 		}

@@ -99,6 +99,8 @@ func TestRequests(t *testing.T) {
 	}{
 		{"POST /alerts/" + key, `{"id":"a","title":"curl /alerts/` + key + `"}`, 200, `"id":"a"`, "tool fire a curl /alerts/***"},
 		{"PUT //alerts/" + otherKey + "/", plain, 200, "success", "other fire a x"},
+		{"POST /alerts/" + key, `{"id":"a","title":"x","hots":"db"}`, 200, `"message":"ignored hots; the fields are`, "tool fire a x"},
+		{"POST /v2/enqueue", `{"service_key":"` + key + `","event_type":"trigger"}`, 400, "Events API v1", ""},
 		{"GET /alerts/" + key, "", 405, "use POST", ""},
 		{"POST /alerts/", plain, 404, "no file in inbound.d", ""},
 		{"POST /alerts/" + key, "{", 400, "not JSON", ""},
@@ -234,4 +236,35 @@ func TestRefusalIsShown(t *testing.T) {
 			t.Errorf("a problem before a good request: %t, after it: %t", before, after)
 		}
 	})
+}
+
+// Maintenance, parents and the shared message look a host up as the configuration spells it.
+func TestHostsAreSpelledAsConfigured(t *testing.T) {
+	w, c := newWorld(Options{Data: t.TempDir()}), files()
+	c.Checks = []events.Definition{{Run: events.Run{Check: events.Check{Host: "db1.test", Test: "ssh"}}}}
+	c.Hosts = []events.HostFile{{Host: "NoChecks"}}
+	w.configure(events.Merge([]events.Contribution{c}))
+	for sent, want := range map[string]string{"DB1.Test:9182": "db1.test", "nochecks": "NoChecks", "OTHER": "other"} {
+		w.reports = nil
+		if w.post(key, `{"alerts":[{"labels":{"instance":"`+sent+`"}}]}`); len(w.reports) != 1 || w.reports[0].Host != want {
+			t.Errorf("%s: %+v", sent, w.reports)
+		}
+	}
+}
+
+func TestKeyIsMaskedOnlyInTexts(t *testing.T) {
+	w := configured(t, events.Inbound{Name: "chosen", KeyHash: beat.HashID("prometheus")})
+	long := strings.Repeat("x", events.MaxAlertTitle-20) + key // It is cut within the key.
+	w.send("POST /v2/alerts", strings.NewReader(strings.ReplaceAll(
+		`{"alias":"a-KEY","message":"`+long+`","description":"KEY","priority":"KEY","details":{"KEY":"KEY","l-KEY":"https://x/KEY"}}`, "KEY", key)))
+	w.send("POST /v2/alerts/a-"+key+"/acknowledge", strings.NewReader(`{"user":"`+key+`"}`))
+	w.send("POST /v2/alerts/a-"+key+"/close", nil)
+	if all, _ := json.Marshal(w.reports); len(w.reports) != 3 || w.reports[0].ID() != w.reports[2].ID() || strings.Contains(string(all), key[:10]) {
+		t.Errorf("reported %s", all)
+	}
+	w.reports = nil
+	w.post("prometheus", `{"id":"prometheus-1","host":"prometheus.test","title":"x"}`)
+	if w.post("prometheus", `{"id":"***-1","title":"x"}`); w.reports[0].Host != "prometheus.test" || w.reports[0].ID() == w.reports[1].ID() {
+		t.Errorf("with a word as the key: %+v", w.reports)
+	}
 }

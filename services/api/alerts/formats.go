@@ -78,7 +78,7 @@ func (webhook) parse(r *http.Request, body []byte) (inbound.Message, *refusal) {
 }
 
 func (webhook) accepted(m inbound.Message) (int, reply) {
-	return http.StatusOK, reply{Status: "success", ID: m.ID, Message: m.Lost}
+	return http.StatusOK, reply{Status: "success", ID: m.ID, Message: m.Lost + m.Ignored}
 }
 
 type pagerDuty struct{ routingKey string }

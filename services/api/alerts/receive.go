@@ -108,6 +108,9 @@ func (d *Door) take(x *exchange) *refusal {
 	if !s.alerts.AllowN(time.Now(), len(reports)-1) {
 		return overload
 	}
+	for i := range reports {
+		reports[i].Host = s.hosts()(reports[i].Host)
+	}
 	ctx, stop := context.WithTimeout(x.Context(), acceptWait)
 	defer stop()
 	if err := d.o.Intake.Accept(ctx, reports); errors.Is(err, alert.ErrUnsafe) {
@@ -130,10 +133,10 @@ func (x *exchange) read() *refusal {
 	if no != nil {
 		return no
 	}
-	// A script may quote its own command, and more people read an alert than may know the key.
-	if x.message, no = x.parse(x.Request, bytes.ReplaceAll(body, []byte(key), []byte(events.Masked))); no != nil {
+	if x.message, no = x.parse(x.Request, body); no != nil {
 		return no
 	}
+	x.message.Mask(key)
 	// These two repeat in every format. An alert that ends while it is silenced there is never resolved.
 	x.message.Repeats = x.message.Repeats || strings.HasPrefix(x.UserAgent(), "Alertmanager/") || strings.HasPrefix(x.UserAgent(), "Grafana")
 	return nil
