@@ -96,7 +96,7 @@ func (c ackCmd) Run(a *app) error {
 	}
 	for _, o := range down {
 		if r := o.Acknowledged; view.ForGood(r) {
-			fmt.Fprintf(a.stdout, "%s was acknowledged before, by %s%s\n", o.Check, r.By, reason(r.Reason))
+			fmt.Fprintf(a.stdout, "%s was acknowledged before, by %s%s\n", view.Called(a.ctx, b, o.Check), r.By, reason(r.Reason))
 		} else if err := a.acknowledgeIfDown(b, order, o.Check); err != nil {
 			return err
 		}
@@ -163,15 +163,16 @@ func notAcknowledged(what string) error {
 // acknowledge acknowledges the outage of one check, or undoes that, and prints it.
 func (a *app) acknowledge(b *bus.Bus, o events.Order, c events.Check) error {
 	o.Check = &c
+	name := view.Called(a.ctx, b, c)
 	switch done, err := a.do(b, o, nil); {
 	case err != nil:
 		return err
 	case o.Kind == events.OrderUnacknowledge:
-		fmt.Fprintf(a.stdout, "%s is no longer acknowledged. Reminders start again.\n", c)
+		fmt.Fprintf(a.stdout, "%s is no longer acknowledged. Reminders start again.\n", name)
 	case o.Kind == events.OrderRemind && done.Remark != nil:
-		fmt.Fprintf(a.stdout, "Acknowledged %s until %s. If it is still down then, people are reminded.\n", c, moment(done.Remark.Ends))
+		fmt.Fprintf(a.stdout, "Acknowledged %s until %s. If it is still down then, people are reminded.\n", name, moment(done.Remark.Ends))
 	default:
-		fmt.Fprintf(a.stdout, "Acknowledged %s. No more reminders for this outage.\n", c)
+		fmt.Fprintf(a.stdout, "Acknowledged %s. No more reminders for this outage.\n", name)
 	}
 	return nil
 }
@@ -180,7 +181,7 @@ func (a *app) acknowledge(b *bus.Bus, o events.Order, c events.Check) error {
 func (a *app) acknowledgeIfDown(b *bus.Bus, o events.Order, c events.Check) error {
 	err := a.acknowledge(b, o, c)
 	if errors.Is(err, bus.ErrNotFound) {
-		fmt.Fprintf(a.stdout, "%s has just recovered.\n", c)
+		fmt.Fprintf(a.stdout, "%s has just recovered.\n", view.Called(a.ctx, b, c))
 		return nil
 	}
 	return err

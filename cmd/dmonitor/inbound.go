@@ -41,6 +41,7 @@ type senderView struct {
 	NoKey      string   `json:"no_key,omitempty"` // why it isn't shown, or doesn't work
 	Recipients []string `json:"recipients"`       // empty: as alert.d says
 	Expire     string   `json:"expire,omitempty"` // as in the file
+	Problems   []string `json:"problems"`         // of its file that validate reports, too
 	store.Heard
 }
 
@@ -62,7 +63,9 @@ func (c inboundCmd) Run(a *app) error {
 		return proc.OpenSecret(catalog, name, ring, e.Config)
 	}) {
 		if c.Name == "" || c.Name == s.Name {
-			v.Senders = append(v.Senders, viewSender(s, &e, receptions))
+			one := viewSender(s, &e, receptions)
+			one.Problems = flawsOfSender(catalog, s.Inbound)
+			v.Senders = append(v.Senders, one)
 		}
 	}
 	switch {
@@ -90,7 +93,7 @@ func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (catalog events.Cat
 		ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 		all, err := b.Contributions(ctx)
 		if cancel(); err != nil {
-			return catalog, err
+			return catalog, logGone(err)
 		}
 		if catalog = events.Merge(all); c.Name == "" || catalog.Inbound[c.Name].Name != "" {
 			break
@@ -158,6 +161,18 @@ func viewSender(s inbound.Sender, e *proc.Env, receptions []store.Reception) sen
 	return v
 }
 
+// flawsOfSender returns what can never work in one file. Flaws would name only the first of several files with the same flaw.
+func flawsOfSender(c events.Catalog, in events.Inbound) []string {
+	all := []string{}
+	c.Checks, c.Inbound = nil, map[string]events.Inbound{in.Name: in}
+	for _, p := range confdir.Flaws(c, nil, 0) {
+		if p.File == confdir.InboundDir+"/"+in.Name {
+			all = append(all, p.Message+"; "+p.Remedy)
+		}
+	}
+	return all
+}
+
 func (v *inboundView) printAll(w io.Writer) {
 	if len(v.Senders) == 0 {
 		fmt.Fprintln(w, "no senders; a tool that sends alerts needs a file in "+confdir.InboundDir+", which may be empty")
@@ -170,7 +185,7 @@ func (v *inboundView) printAll(w io.Writer) {
 	}
 	table(w, []string{"SENDER", "KEY", "RECIPIENTS", "LAST REPORT"}, rows)
 	for _, s := range v.Senders {
-		if s.Refused.Reason != "" {
+		if s.printProblems(w); s.Refused.Reason != "" {
 			fmt.Fprintf(w, "last refused of %s: %s\n", s.Name, requestText(s.Refused))
 		}
 	}

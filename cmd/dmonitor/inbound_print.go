@@ -18,6 +18,12 @@ func (s senderView) recipients() string {
 	return cmp.Or(strings.Join(s.Recipients, ", "), "as "+confdir.AlertDir+" says")
 }
 
+func (s senderView) printProblems(w io.Writer) {
+	for _, p := range s.Problems {
+		fmt.Fprintf(w, "problem of %s: %s\n", s.Name, p)
+	}
+}
+
 func requestText(r store.Request) string {
 	if r.Time.IsZero() {
 		return "none"
@@ -41,6 +47,7 @@ func (v *inboundView) printOne(w io.Writer, s senderView) {
 		{"last report", requestText(s.Accepted)},
 		{"last refused", requestText(s.Refused)},
 	})
+	s.printProblems(w)
 	v.printUnknownKey(w)
 	key := cmp.Or(s.Key, "KEY")
 	each := func(form, path string) {

@@ -118,7 +118,7 @@ func (a *app) printMatching(w io.Writer, b *bus.Bus, pattern string) {
 	case len(meant) == 0 && strings.HasPrefix(pattern, events.GroupPrefix):
 		fmt.Fprintln(w, "  WARNING  no check matches; dmonitor groups lists the groups")
 	case len(meant) == 0:
-		fmt.Fprintln(w, "  WARNING  no check matches; write HOST/TEST or HOST, with the names in hosts.d")
+		fmt.Fprintln(w, "  WARNING  no check matches; write HOST/TEST or HOST, with the names in hosts.d. It applies to future alerts, too")
 	default:
 		fmt.Fprintf(w, "  %s: %s\n", events.Count(len(meant), "check"), someOf(meant))
 	}

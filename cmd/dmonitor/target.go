@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -96,8 +97,8 @@ func (t *target) pattern() string {
 }
 
 // learn returns the checks of the target, and what is known about them and the nodes. If none of them is configured, that is the whole
-// configuration.
-func (t *target) learn(ctx context.Context, b *bus.Bus) ([]events.Check, view.Known, error) {
+// configuration. The alerts of a host count as its checks, also those that have ended after a time.
+func (t *target) learn(ctx context.Context, b *bus.Bus, since time.Time) ([]events.Check, view.Known, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	k, err := view.Learn(ctx, b, events.StatesRequest{Pattern: t.pattern()})
@@ -105,12 +106,12 @@ func (t *target) learn(ctx context.Context, b *bus.Bus) ([]events.Check, view.Kn
 		nodes := k.Nodes
 		k, err = view.ReadLogs(ctx, b)
 		k.Nodes = nodes
-		view.AddAlerts(ctx, b, &k.Catalog) // A host may have only warnings of other tools.
 	}
 	if err != nil {
 		return nil, k, logGone(err)
 	}
 	if t.all() {
+		view.AddAlertsSince(ctx, b, &k.Catalog, since)
 		checks, err := t.allIn(k.Catalog)
 		return checks, k, err
 	}

@@ -47,6 +47,13 @@ func (c whomCmd) Run(a *app) error {
 		return err
 	}
 	checks := catalog.Matching(c.Pattern)
+	if len(checks) == 0 && events.ValidateHost(c.Pattern) == nil { // Senders may report on any host.
+		catalog.Alerts = map[events.Check]events.Reported{}
+		for name := range catalog.Inbound {
+			catalog.Alerts[events.Check{Host: c.Pattern, Test: name}] = events.Reported{Alert: events.Alert{Title: "an alert from " + name}, By: name}
+		}
+		checks = catalog.Matching(c.Pattern)
+	}
 	if len(checks) == 0 && strings.HasPrefix(c.Pattern, events.GroupPrefix) {
 		return noGroup(c.Pattern)
 	}

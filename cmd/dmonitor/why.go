@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -35,7 +36,7 @@ func (c whyCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	checks, k, err := c.Target.learn(a.ctx, b)
+	checks, k, err := c.Target.learn(a.ctx, b, cmp.Or(at, time.Now()).Add(-24*time.Hour))
 	if err != nil {
 		return err
 	}

@@ -141,7 +141,7 @@ func TestAnOverflowReachesThoseWhoMissAlerts(t *testing.T) {
 	w.accept(append(flood("prom", 0, 11, fire), flood("zabbix", 0, 5, fire)...)...)
 	for sender, want := range map[string]string{"prom": "[ops@example.com db@example.com]", "zabbix": "[rota/ops]"} {
 		o, c := w.overflows(sender)[0], events.Catalog{Inbound: w.files, Recipients: w.people}
-		c.Alerts = map[events.Check]events.Reported{o.Check: events.ReportedOf(o.ReportedBy, o.Alert)}
+		c.Alerts = map[events.Check]events.Reported{o.Check: {Alert: *o.Alert, By: o.ReportedBy}}
 		if d, _ := c.Definition(o.Check); fmt.Sprint(d.Recipients) != want {
 			t.Errorf("%s: got %v, want %s", sender, d.Recipients, want)
 		}

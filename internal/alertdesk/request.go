@@ -10,6 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/alert"
 	"github.com/dmonitor/dmonitor/internal/editor"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -96,21 +97,11 @@ func (r Raising) report(c events.Catalog, who access.Person) (alert.Report, erro
 		return alert.Report{}, invalid("The description has %d bytes, at most %d are allowed.", len(description), events.MaxAlertDescription)
 	}
 	to, err := recipients(c, r.To)
-	host := spelled(c, r.Host)
+	host := source.AlertHosts(c)(r.Host)
 	return alert.Report{
 		Action: alert.Fire, Sender: who.Name, Key: strings.ToLower(host+"\n"+strings.Join(to, " ")) + "\n" + title, Host: host, Name: title,
 		Alert: events.Alert{Title: title, Description: description, Manual: true, Recipients: to},
 	}, err
-}
-
-// spelled returns a host as its checks spell it, so that the alert shares their message; without checks, in lower case.
-func spelled(c events.Catalog, host string) string {
-	for check := range c.Checks {
-		if events.SameHost(check.Host, host) {
-			return check.Host
-		}
-	}
-	return strings.ToLower(host)
 }
 
 // recipients refuses those that no admin has written down: dmonitor would send them text of the person's choice. A bare name is a person.
@@ -141,8 +132,7 @@ func recipients(c events.Catalog, names []string) (all []string, _ error) {
 // foresee returns who will be notified of a report. It refuses an alert that can reach nobody.
 func foresee(c events.Catalog, silences []events.Silence, r alert.Report, now time.Time) (Raised, error) {
 	check := alert.CheckOf(r)
-	c.Alerts = nil // Other copies of the catalog may share the map.
-	c.AddAlert(check, r.Sender, &r.Alert)
+	c.Alerts = map[events.Check]events.Reported{check: {Alert: r.Alert, By: r.Sender}}
 	out := Raised{Check: check, Title: r.Alert.Title, Recipients: c.RecipientsOf(check), AtOnce: append([]string{}, oncall.AtOnce(c, check, now)...)}
 	if len(out.Recipients) == 0 {
 		return out, invalid("Nobody would be notified: no file in %s matches %s, and there are no operators. Name a recipient.", confdir.AlertDir, r.Host)

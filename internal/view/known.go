@@ -104,11 +104,7 @@ func ReadLogs(ctx context.Context, b *bus.Bus) (k Known, err error) {
 		return k, fmt.Errorf("read the outages: %w", lastErr)
 	}
 	k.Catalog, k.Several = events.Merge(k.Contributions), len(k.Contributions) > 1
-	for c, o := range k.Last {
-		if o.Event == events.Opened {
-			k.Catalog.AddAlert(c, o.ReportedBy, o.Alert)
-		}
-	}
+	k.Catalog = openAlerts(k.Last).In(k.Catalog)
 	return k, nil
 }
 

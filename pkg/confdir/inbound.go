@@ -117,9 +117,7 @@ func (f *flaws) inbound() {
 				f.report(file, "recipients: "+message, remedy)
 			}
 		}
-		if len(in.Recipients)+len(f.catalog.Recipients) == 0 {
-			f.report(file, "nobody is notified of its alerts", "write recipients into it, or create a file in "+AlertDir)
-		}
+		f.unheard(in)
 		if in.Secret != "" {
 			f.secrets(file, []string{in.Secret}, "its alerts are refused")
 		}
@@ -128,6 +126,22 @@ func (f *flaws) inbound() {
 		} else if in.Secret+in.KeyHash != "" {
 			owners[key] = file
 		}
+	}
+}
+
+// unheard reports a sender whose alerts or warnings may reach nobody. The operators get what no other file takes.
+func (f *flaws) unheard(in events.Inbound) {
+	all, file := f.catalog.Recipients, inboundFile(in.Name)
+	every := func(patterns []string) bool { return len(patterns) == 0 || slices.Contains(patterns, "*") }
+	switch {
+	case len(f.catalog.Operators()) > 0:
+	case len(in.Recipients)+len(all) == 0:
+		f.report(file, "nobody is notified of its alerts", "write recipients into it, or create a file in "+AlertDir)
+	case len(in.Recipients) == 0 && !slices.ContainsFunc(all, func(r events.Recipient) bool { return every(r.Hosts) && every(r.Tests) }):
+		f.report(file, "nobody is notified of its alerts about other hosts and tests than "+AlertDir+" names, because there are no operators",
+			"write recipients into it, or \"operator: true\" into a file in "+AlertDir)
+	case !slices.ContainsFunc(all, func(r events.Recipient) bool { return r.Warnings != "" }):
+		f.report(file, "nobody is notified of its warnings, because there are no operators", "create an empty file in "+AlertDir+", or write \"warnings: daily\" into its recipient's")
 	}
 }
 

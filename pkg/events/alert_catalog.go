@@ -1,37 +1,20 @@
 package events
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
 
 // Reported is what a catalog knows of an alert: enough to treat it like a configured check.
 type Reported struct {
-	By         string // as Outage.ReportedBy
-	Title      string
-	Manual     bool
-	Recipients []string
-	Remind     Millis // 0: never
-}
-
-// ReportedOf returns what a catalog needs of the alert in an event.
-func ReportedOf(by string, a *Alert) Reported {
-	return Reported{By: by, Title: a.Title, Manual: a.Manual, Recipients: a.Recipients, Remind: Millis(DefaultRemind)}
+	Alert
+	By     string // as Outage.ReportedBy
+	Remind Millis // 0: DefaultRemind; negative: never
 }
 
 // alertLag is how long after a fault other tools usually report it. It stands for the interval of an alert's check.
 const alertLag = 10 * time.Minute
-
-// AddAlert makes the catalog know the check of an event, if that has an alert. Copies of the catalog may share the change.
-func (c *Catalog) AddAlert(check Check, by string, a *Alert) {
-	if a == nil {
-		return
-	}
-	if c.Alerts == nil {
-		c.Alerts = map[Check]Reported{}
-	}
-	c.Alerts[check] = ReportedOf(by, a)
-}
 
 // Definition returns the definition of a configured check, or the one that follows from an alert in Alerts. No node can run the latter.
 func (c Catalog) Definition(check Check) (Definition, bool) {
@@ -43,7 +26,7 @@ func (c Catalog) Definition(check Check) (Definition, bool) {
 		return Definition{}, false
 	}
 	var d Definition
-	d.Check, d.Agree, d.Interval, d.Remind, d.Recipients = check, 1, Millis(alertLag), r.Remind, r.Recipients
+	d.Check, d.Agree, d.Interval, d.Remind, d.Recipients = check, 1, Millis(alertLag), max(cmp.Or(r.Remind, Millis(DefaultRemind)), 0), r.Recipients
 	if file := c.Inbound[r.By]; len(d.Recipients) == 0 && !r.Manual {
 		d.Recipients, d.Edited = file.Recipients, file.Edited
 	}

@@ -31,7 +31,8 @@ type Catalog struct {
 	Swaps    []Swap             // in the order in which they were made
 	Absences []Absence          // from people's files and from the cluster, the earliest first
 
-	// Alerts has checks that other tools or people report on. Merge leaves it nil: whoever reads events adds those that matter to them.
+	// Alerts has checks that other tools or people report on. Merge leaves it nil. Whoever reads events gives their copy of the catalog
+	// a new map with those that matter to them.
 	Alerts map[Check]Reported
 
 	FileConflicts []FileConflict // about all but the definitions of checks; sorted by file

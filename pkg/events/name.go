@@ -28,13 +28,14 @@ func (c Check) Compare(o Check) int {
 	return cmp.Or(strings.Compare(c.Host, o.Host), strings.Compare(c.Test, o.Test))
 }
 
-// The name of an alert's test ends with AlertMark and AlertDigits hexadecimal digits. No configured check may have such a name.
+// The name of an alert's test ends with AlertMark and AlertDigits hexadecimal digits. A configured check may have such a name, too;
+// its events have no Alert.
 const (
 	AlertMark   = "-alert-"
 	AlertDigits = 12
 )
 
-// AlertID returns the digits that identify an alert, or "" if the name isn't that of an alert.
+// AlertID returns the digits that identify an alert, or "" if the name can't be that of an alert.
 func (c Check) AlertID() string {
 	at := len(c.Test) - AlertDigits
 	if at < 0 || !strings.HasSuffix(c.Test[:at], AlertMark) || strings.Trim(c.Test[at:], "0123456789abcdef") != "" {

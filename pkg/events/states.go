@@ -100,7 +100,10 @@ func (s *States) Catalog() Catalog {
 	c := Catalog{Checks: make(map[Check]Definition, len(s.Described)), Conflicts: s.Conflicts, FileConflicts: s.FileConflicts, Paused: s.Paused}
 	for i := range s.Described {
 		if d := &s.Described[i]; d.Outage != nil && d.Outage.Alert != nil {
-			c.AddAlert(d.Check, d.Outage.ReportedBy, d.Outage.Alert)
+			if c.Alerts == nil {
+				c.Alerts = map[Check]Reported{}
+			}
+			c.Alerts[d.Check] = Reported{Alert: *d.Outage.Alert, By: d.Outage.ReportedBy}
 		} else {
 			c.Checks[d.Check] = d.Definition
 		}

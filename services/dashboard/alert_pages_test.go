@@ -28,12 +28,16 @@ func TestPagesOfAnAlert(t *testing.T) {
 		ReportedBy: "grafana", Alert: &events.Alert{Title: "Load is high"},
 	}, 0)
 	must(t, err)
+	must(t, s.bus.PutDelivery(t.Context(), events.Delivery{
+		Notice: events.NoticeID(o.Outage, o.Event, "a@example.com"), Outage: o.Outage, Event: o.Event, Check: o.Check, Recipient: "a@example.com",
+		Outcome: events.Sent, Time: o.Time, Attempts: 1, By: "n0",
+	}))
 	details := []string{"Disk is full", "prometheus", "job=node", `href="https://graphs.example.com/disk"`}
 	for path, want := range map[string][]string{
 		"/": append(details, "Load is high", "1 alert, 1 reported warning; "), "/host/db": append(details, "Load is high", "has no checks"),
 		"/check/db/disk-1a2b": append(details, "It is for ops@example.com"), "/outage/" + o.Outage: details, "/why/db/disk-1a2b": details,
 		"/outages": details[:2], "/check/db/load-3c4d": {"Load is high", "wakes nobody"}, "/why/db/load-3c4d": {"as a warning"},
-		"/api/overview": {`"checks":1,`, `"reported_by":"prometheus"`},
+		"/notices": {"db <b>Disk is full"}, "/api/overview": {`"checks":1,`, `"reported_by":"prometheus"`},
 	} {
 		body := s.until(path, want...)
 		for _, wrong := range []string{"<script>alert", "<img src=x", "/do/try", "/edit/db", "not configured", "1 of 1 nodes", "Availability"} {

@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/source"
@@ -86,6 +87,27 @@ type apiNotices struct {
 	Recipients []events.Recipient `json:"recipients"`
 	OnCall     []oncall.Present   `json:"on_call"` // in each rota
 	Lacks      []string           `json:"lacks,omitempty"`
+
+	titles map[events.Check]string // of alerts
+}
+
+// titled is something about a check, and what people call its test.
+type titled[T any] struct {
+	It   T
+	Name string
+}
+
+// Called returns a check with the name of its test, or the title of its alert.
+func (n apiNotices) Called(c events.Check) titled[events.Check] {
+	return titled[events.Check]{c, cmp.Or(n.titles[c], c.Test)}
+}
+
+// Named is Called for deliveries.
+func (n apiNotices) Named(list []events.Delivery) (all []titled[events.Delivery]) {
+	for _, d := range list {
+		all = append(all, titled[events.Delivery]{d, n.Called(d.Check).Name})
+	}
+	return all
 }
 
 // queued is a notification that waits to be sent.

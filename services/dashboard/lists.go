@@ -121,7 +121,7 @@ func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 			r.Sealed = "" // it is encrypted, but still nobody needs it
 			n.Recipients = append(n.Recipients, r)
 		}
-		n.OnCall = oncall.OnCall(b.Known(), now())
+		n.OnCall, n.titles = oncall.OnCall(b.Known(), now()), b.Titles()
 		for _, s := range b.InForce(now()) {
 			n.Silences = append(n.Silences, withChecks(s, b))
 		}

@@ -92,3 +92,83 @@ func TestWarningOfAnAlert(t *testing.T) {
 		t.Errorf("%s\n%s", got, mail.Text)
 	}
 }
+
+// The operators get a sender's warning only if nobody else does.
+func TestWarningOfAnAlertThatNobodyWants(t *testing.T) {
+	t.Parallel()
+	b, in, now := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), time.Now()
+	team(t, b, func(c *events.Contribution) {
+		c.Inbound = []events.Inbound{{Name: "rota", Recipients: []string{"rota/ops"}, Edited: now}, {Name: "db", Recipients: []string{"db@example.com"}, Edited: now}}
+	}, events.Recipient{Address: "db@example.com", Hosts: []string{"db*"}, Warnings: events.WarningsNow},
+		events.Recipient{Address: "operator@example.com", Operator: true, Warnings: events.WarningsNow})
+	for _, sender := range []string{"rota", "db"} {
+		f := events.Finding{
+			Kind: events.FindingWarning, Check: events.Check{Host: "www", Test: sender}, Since: now, Noted: time.Now(), By: "osaka-1",
+			ReportedBy: sender, Alert: &events.Alert{Title: "from " + sender},
+		}
+		if _, err := b.PutFinding(t.Context(), f, 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	runWith(t, b, "fra", in, newHook(t), (*Mailer).bulletinSources)
+	for _, m := range in.Wait(t, 2) {
+		mail := smtptest.Parse(t, m.Data)
+		if to, subject := mail.Get(t, "To"), mail.Get(t, "Subject"); subject != "Warning: www: from "+map[bool]string{true: "rota", false: "db"}[strings.Contains(to, "operator")] {
+			t.Errorf("%s got %q", to, subject)
+		}
+	}
+}
+
+// An alert goes through the steps of whoever is on call. If she can't be reached, it goes to her fallback.
+func TestAlertReachesStepsAndFallback(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		steps []events.PersonStep
+		want  []string
+	}{
+		"steps":    {[]events.PersonStep{{To: "first@example.com"}, {To: "second@example.com", After: events.Millis(time.Second)}}, []string{"DOWN first", "DOWN second"}},
+		"fallback": {[]events.PersonStep{{To: "gone@example.com"}}, []string{"DOWN deputy"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{OnRcpt: func(to string) error {
+				if strings.HasPrefix(to, "gone") {
+					return smtptest.Says(550, "no such user")
+				}
+				return nil
+			}}).Serve(t)
+			off := []string{"off"}
+			team(t, b, func(all *events.Contribution) {
+				all.Rotas[0].Turns[1].People = []string{"person/ann"}
+				all.Logins.People = []events.Person{{Name: "ann", Role: events.Viewer, Edited: all.Time, Steps: c.steps}}
+				all.Inbound = []events.Inbound{{Name: "prometheus", Recipients: []string{"rota/ops"}, Edited: all.Time}}
+			}, events.Recipient{Address: "person/ann", Hosts: off, Else: []string{"deputy@example.com"}}, events.Recipient{Address: "others@example.com"})
+			mailers(t, b, in, 2, "mailer")
+			commit(t, b, alertOf(events.Check{Host: "db1", Test: "disk-1a2b"}), 0)
+			in.Wait(t, len(c.want))
+			if all := got(t, in); !slices.Equal(all, c.want) {
+				t.Errorf("%q", all)
+			}
+		})
+	}
+}
+
+// Maintenance suppresses the alerts of a host, also if it has no checks, until it is over.
+func TestAlertInMaintenance(t *testing.T) {
+	t.Parallel()
+	b, in, c := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), events.Check{Host: "db1", Test: "disk-1a2b"}
+	ops, now := events.Recipient{Address: "ops@example.com"}, time.Now()
+	team(t, b, func(all *events.Contribution) {
+		all.Hosts = []events.HostFile{{Host: c.Host, Planned: now, Windows: []events.Window{{From: now.Add(-time.Hour), Until: now.Add(time.Hour)}}}}
+	}, ops)
+	mailers(t, b, in, 1, "mailer")
+	commit(t, b, alertOf(c), 0)
+	testkit.Eventually(t, "it is suppressed", hasRemark(t, b, events.Suppressed, c))
+	if r := remarks(t, b)[0]; r.Cause != events.ByMaintenance || len(in.All()) > 0 {
+		t.Errorf("%+v, and %d mails", r, len(in.All()))
+	}
+	team(t, b, nil, ops)
+	if subject := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.Contains(subject, "DOWN Disk is full on db1") {
+		t.Errorf("afterwards: %q", subject)
+	}
+}

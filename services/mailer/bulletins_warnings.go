@@ -122,9 +122,8 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	if err != nil {
 		return time.Time{}, err
 	}
-	for i := range all {
-		c.AddAlert(all[i].Check, all[i].ReportedBy, all[i].Alert)
-	}
+	c.Alerts = alertsAmong(all)
+	left := leftToOperators(c, recipients)
 	latest := sync.OnceValue(func() map[events.Check]string { return m.latestWarnings(ctx, all) })
 	var errs []error
 	for _, r := range recipients {
@@ -132,12 +131,8 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 		if zone, err := events.Location(r.Zone); err == nil {
 			v.Zone = zone
 		}
-		own := c
-		if r.Warnings == "" { // To be somebody's step is no wish for warnings: she would get them on every channel.
-			own.Logins = events.Logins{}
-		}
 		for _, f := range all {
-			f.Unwanted = !outbox.IsNotified(own, f.Check, r.Address)
+			f.Unwanted = !getsWarnings(c, r, f.Check) && (!r.Operator || !left[f.Check])
 			v.Findings = append(v.Findings, f)
 		}
 		notify := m.notifyPerson
@@ -157,6 +152,36 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 		next = moment.Sooner(next, again)
 	}
 	return next, errors.Join(errs...)
+}
+
+func alertsAmong(all []digest.Finding) map[events.Check]events.Reported {
+	alerts := map[events.Check]events.Reported{}
+	for i := range all {
+		if f := &all[i]; f.Alert != nil {
+			alerts[f.Check] = events.Reported{Alert: *f.Alert, By: f.ReportedBy}
+		}
+	}
+	return alerts
+}
+
+// getsWarnings reports whether the warnings of a check are for a recipient, if that takes any.
+func getsWarnings(c events.Catalog, r events.Recipient, check events.Check) bool {
+	if r.Warnings == "" { // To be somebody's step is no wish for warnings: she would get them on every channel.
+		c.Logins = events.Logins{}
+	}
+	return outbox.IsNotified(c, check, r.Address)
+}
+
+// leftToOperators returns the alerts in a catalog whose warnings no recipient takes. Their senders think that somebody gets them.
+func leftToOperators(c events.Catalog, recipients []events.Recipient) map[events.Check]bool {
+	left := map[events.Check]bool{}
+	for check := range c.Alerts {
+		left[check] = !slices.ContainsFunc(recipients, func(r events.Recipient) bool {
+			mode := warningMode(r)
+			return (mode == events.WarningsNow || mode != events.WarningsOff && !managesIncidents(r.Address)) && getsWarnings(c, r, check)
+		})
+	}
+	return left
 }
 
 // warningMode returns how a recipient is notified of warnings. Where they would open an incident, that has to be asked for.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -28,8 +29,24 @@ func (r Report) Sender() string { return strings.Join(strings.Fields(r.ReportedB
 
 // In returns a copy of a catalog in which the alert has a definition, and no other alert.
 func (r Report) In(c events.Catalog, check events.Check) events.Catalog {
+	return Reports{check: r}.In(c)
+}
+
+// Reports has the reports of some checks.
+type Reports map[events.Check]Report
+
+// In returns a copy of a catalog in which these alerts have definitions, and no others.
+func (all Reports) In(c events.Catalog) events.Catalog {
 	c.Alerts = nil
-	c.AddAlert(check, r.ReportedBy, r.Alert)
+	for check, r := range all {
+		if r.Alert == nil {
+			continue
+		}
+		if c.Alerts == nil {
+			c.Alerts = map[events.Check]events.Reported{}
+		}
+		c.Alerts[check] = events.Reported{Alert: *r.Alert, By: r.ReportedBy}
+	}
 	return c
 }
 
@@ -45,17 +62,16 @@ func (b *Board) definition(s *Span) (events.Definition, bool) {
 
 // WithAlerts returns the present catalog with the alerts that are open, warnings included.
 func (b *Board) WithAlerts() events.Catalog {
-	c := b.catalog
-	c.Alerts = nil
+	all := Reports{}
 	for _, w := range b.AlertWarnings("") {
-		c.AddAlert(w.Check, w.ReportedBy, w.Alert)
+		all[w.Check] = w.Report
 	}
 	for _, s := range b.spans {
-		if s.isOpen() {
-			c.AddAlert(s.Check, s.ReportedBy, s.Alert)
+		if s.isOpen() && s.Alert != nil {
+			all[s.Check] = s.Report
 		}
 	}
-	return c
+	return all.In(b.catalog)
 }
 
 // AlertWarnings lists the alerts of a host that are warnings, by name. Without a host, it lists all.
@@ -67,6 +83,17 @@ func (b *Board) AlertWarnings(host string) (all []Warned) {
 	}
 	slices.SortFunc(all, func(x, y Warned) int { return x.Check.Compare(y.Check) })
 	return all
+}
+
+// Titles returns the title of each alert's latest outage.
+func (b *Board) Titles() map[events.Check]string {
+	titles, opened := map[events.Check]string{}, map[events.Check]time.Time{}
+	for _, s := range b.spans {
+		if s.Alert != nil && s.Opened.After(opened[s.Check]) {
+			titles[s.Check], opened[s.Check] = s.Name(), s.Opened
+		}
+	}
+	return titles
 }
 
 // HasAlerts reports whether the board knows an alert of a host, also one that has ended.

@@ -21,7 +21,7 @@ func (m *incident) reported() Gate {
 		}
 		return Gate{State: Passed, Why: why}
 	case m.Warning:
-		return Gate{State: Stopped, Why: m.Sender() + " reports it as a warning, which wakes nobody; it goes to the recipients who get warnings"}
+		return Gate{State: Stopped, Why: m.Sender() + " reports it as a warning, which wakes nobody; it goes to its recipients who get warnings, or else to the operators"}
 	default:
 		return Gate{State: Stopped, Why: "this alert of " + m.Sender() + " was not open around " + m.clock(m.At) + "; dmonitor outages says when it was"}
 	}

@@ -102,11 +102,10 @@ func (s *State) learnAlert(x *story, e Event) {
 	if _, known := s.alerts[t.check]; known && t.last() != nil && x.began.Before(t.last().began) {
 		return
 	}
-	r := events.ReportedOf(e.Outage.ReportedBy, e.Outage.Alert)
-	if s.Remind != 0 {
-		r.Remind = events.Millis(max(s.Remind, 0))
+	a := e.Outage.Alert // Its texts would stay in memory for a day.
+	s.alerts[t.check] = events.Reported{
+		Alert: events.Alert{Title: a.Title, Manual: a.Manual, Recipients: a.Recipients}, By: e.Outage.ReportedBy, Remind: events.Millis(s.Remind),
 	}
-	s.alerts[t.check] = r
 }
 
 // rowOfNotice returns the row of a notice that is or was on the bus.
