@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
@@ -19,6 +20,7 @@ const (
 	AlertWait = 3 * time.Second
 	// batchBytes is the size from which reports are sent in several messages.
 	batchBytes = 1 << 20
+	linkedFor  = 100 * time.Millisecond
 )
 
 // AlertBatch is what an intake sends to all arbiters.
@@ -53,6 +55,8 @@ type Intake struct {
 	node string
 	now  func() time.Time
 
+	linked atomic.Pointer[time.Time] // when it last saw another node
+
 	mu   sync.Mutex
 	last time.Time // of the latest report
 }
@@ -75,7 +79,7 @@ func (in *Intake) Accept(ctx context.Context, reports []alert.Report) error {
 	if err := all.Validate(); err != nil || len(reports) == 0 {
 		return err
 	}
-	if in.bus.ClusterAddr() != "" && !in.bus.Alone() && len(in.bus.Members()) == 0 {
+	if in.cutOff() {
 		return fmt.Errorf("%w: it reaches no other node", alert.ErrUnsafe)
 	}
 	behind, err := in.send(ctx, all)
@@ -90,6 +94,18 @@ func (in *Intake) Accept(ctx context.Context, reports []alert.Report) error {
 		_, err = in.send(ctx, again)
 	}
 	return err
+}
+
+// cutOff reports whether this node reaches no other one. The server copies the state of all its connections for that, so a burst asks seldom.
+func (in *Intake) cutOff() bool {
+	if at := in.linked.Load(); in.bus.ClusterAddr() == "" || in.bus.Alone() || at != nil && time.Since(*at) < linkedFor {
+		return false
+	}
+	if len(in.bus.Members()) == 0 {
+		return true
+	}
+	in.linked.Store(new(time.Now()))
+	return false
 }
 
 // stamp returns the first of n times that no other report of this intake has.

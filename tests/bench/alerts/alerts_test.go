@@ -124,9 +124,13 @@ func BenchmarkAlerts(b *testing.B) {
 	outages := rig.Subscribe(b, nodes[0].Addr+":4222", "dmonitor.outages.>")
 	inOne := accepting(b, nodes[1], "group", burst)
 	rig.Until(b, "the burst is committed", func() bool { return len(outages.Events()) >= burst })
+	pids := []int{nodes[0].PID(), nodes[1].PID(), nodes[2].PID()}
+	before := rig.CPU(b, pids...)
 	inMany := accepting(b, nodes[2], "many", 1)
+	work := rig.CPU(b, pids...) - before
 	b.ReportMetric(took[len(took)/2].Seconds()*1000, "ms-to-mail")
 	b.ReportMetric(inOne.Seconds(), "s-per-burst")
 	fmt.Printf("from the request to the mail: %v in the median, %v at most in %d alerts; the goal is %v\n", took[len(took)/2], took[len(took)-1], len(took), goalMail)
 	fmt.Printf("%d alerts are accepted in %v as one request, and in %v as one request each; the goal is %v\n", burst, inOne, inMany, goalBurst)
+	fmt.Printf("meanwhile, the three nodes used %v of processor time for those requests and all else\n", work)
 }
