@@ -18,7 +18,7 @@ import (
 // A flood is accepted at once and committed at its pace. So a check that fails afterwards is mailed to the same recipient before most of it.
 func TestCheckOvertakesAFloodOfAlerts(t *testing.T) {
 	t.Parallel()
-	const key, flood = "prometheus-0123456789", 1000
+	const key, flood = "prometheus-0123456789", 1900
 	post, down := rig.NewPost(t, 1), filepath.Join(t.TempDir(), "down")
 	nodes := rig.NewNodes(t, 3, map[string]string{"hosts.d/www/planted": "interval: 1s\nrecipients: ops@example.com\n"},
 		"DMONITOR_SMTP_URL="+post.URL(0), "DMONITOR_MAIL_FROM=dmonitor@example.com")
@@ -49,7 +49,7 @@ func TestCheckOvertakesAFloodOfAlerts(t *testing.T) {
 	deliveries := rig.Subscribe(t, nodes[0].Addr+":4222", "dmonitor.deliveries.>")
 	began := time.Now()
 	send(1, 1+flood)
-	rig.Until(t, "the flood is under way", func() bool { return outages.Count() > alert.AtOnce })
+	rig.Until(t, "the flood is under way", func() bool { return outages.Count() >= 300 })
 	rig.Write(t, down, "")
 	var event, sent rig.TextEvent
 	var committed, delivered int
