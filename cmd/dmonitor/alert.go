@@ -90,6 +90,6 @@ func (a *app) atAlertDesk(do func(alertDesk, access.Person) error) error {
 	case err == nil || refused:
 		return err
 	default:
-		return hintError{err, "are more than half of the nodes up, and do they run this version? Repeating the command does no harm"}
+		return hintError{err, "are more than half of the nodes up, and do they run this version? It may have worked all the same, and repeating the command does no harm"}
 	}
 }

@@ -5,6 +5,7 @@ package alertdesk
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -64,7 +65,7 @@ func (d *Desk) Raise(ctx context.Context, who access.Person, r Raising) (Raised,
 		return Raised{}, err
 	}
 	out.Again = d.isOpen(side, out.Check)
-	if err := d.upgraded(ctx, sources); err != nil {
+	if err := d.upgraded(ctx); err != nil {
 		return Raised{}, err
 	}
 	if err := d.intake.Accept(ctx, []alert.Report{report}); err != nil {
@@ -78,11 +79,11 @@ func (d *Desk) Raise(ctx context.Context, who access.Person, r Raising) (Raised,
 }
 
 // upgraded refuses while a node would end the alert at once. If that can't be found out, the alert matters more.
-func (d *Desk) upgraded(ctx context.Context, sources []events.Contribution) error {
+func (d *Desk) upgraded(ctx context.Context) error {
 	ctx, stop := context.WithTimeout(ctx, 2*sideWait)
 	defer stop()
-	if problems, _ := feature.Check(ctx, d.bus, &events.Contribution{Inbound: []events.Inbound{{}}}, sources); len(problems) > 0 {
-		return &access.Refusal{Status: http.StatusConflict, Text: problems[0].Message + "; " + problems[0].Remedy}
+	if err := feature.MayAlert(ctx, d.bus); errors.Is(err, feature.ErrOlder) {
+		return &access.Refusal{Status: http.StatusConflict, Text: err.Error() + "; finish the upgrade"}
 	}
 	return nil
 }

@@ -457,6 +457,19 @@ func TestCodeOfAnSMS(t *testing.T) {
 	})
 }
 
+// TestSMSOfAPerson: a step has a code without any setting.
+func TestSMSOfAPerson(t *testing.T) {
+	n := newNight(t, "twilio/ann")
+	ann := events.Person{Name: "ann", Role: events.Operator, Edited: time.Now().Add(-time.Hour), Steps: []events.PersonStep{{To: "twilio/ann"}}}
+	if err := n.bus.PutContribution(t.Context(), events.Contribution{Node: "people", Time: time.Now(), Logins: events.Logins{People: []events.Person{ann}}}); err != nil {
+		t.Fatal(err)
+	}
+	n.start("mailer-1")
+	o, _ := n.down("www.example.com", 0)
+	n.Receive(twiliotest.To, n.codeFor(o), time.Now())
+	n.acknowledged(o, "twilio/ann")
+}
+
 // TestCodeForSeveral: the code of an SMS about several outages acknowledges exactly these.
 func TestCodeForSeveral(t *testing.T) {
 	n := newNight(t, "twilio/ann", "answers", "sms")

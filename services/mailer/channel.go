@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -75,6 +76,9 @@ func (c *channelSender) route(recipient string) (r route, err error) {
 	}
 	if r.settings, err = c.settings(c.configured(recipient)); err == nil {
 		r.settings, err = c.m.secrets().Channel(r.settings)
+	}
+	if catalog := c.m.catalog.Load(); r.program == "" && catalog != nil && len(oncall.Owners(*catalog, recipient)) > 0 {
+		r.settings.Values = channels.AsStep(r.channel, r.settings.Values)
 	}
 	return r, err
 }

@@ -2,6 +2,7 @@ package channels
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,11 +11,22 @@ import (
 )
 
 // ReadsReplies reports whether a recipient of the channels call and twilio can acknowledge by SMS. A name as the sender can't receive any.
-// An SMS must ask for it: many numbers can't receive either, and a reply that is lost looks like one that has worked.
+// An SMS must ask for it, or be somebody's step: many numbers can't receive either, and a reply that is lost looks like one that has worked.
 func ReadsReplies(channel string, s Settings) bool {
 	v := trimmed(s).Values
 	receives := strings.HasPrefix(v["from"], "+") || isMessagingService(v["from"]) || strings.Trim(v["from"], "0123456789") == ""
 	return receives && (channel == "twilio" && v[keyAnswers] == "sms" || channel == phone.Channel && v[keyAnswers] != "no")
+}
+
+// AsStep returns the settings of a recipient that is somebody's step. Its SMS has a code unless its file says no: a reply stops her next steps.
+func AsStep(channel string, values map[string]string) map[string]string {
+	if channel != "twilio" || values[keyAnswers] != "" {
+		return values
+	}
+	with := map[string]string{}
+	maps.Copy(with, values)
+	with[keyAnswers] = "sms"
+	return with
 }
 
 // isMessagingService tells the SID of a messaging service from a sender's name, which has 11 characters at most.
