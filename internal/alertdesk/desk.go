@@ -169,7 +169,10 @@ func (d *Desk) shows(ctx context.Context, open bool, c events.Check) bool {
 	ctx, stop := context.WithTimeout(ctx, sideWait)
 	defer stop()
 	for d.isOpen(ctx, c) != open && ctx.Err() == nil {
-		time.Sleep(askAgain)
+		select {
+		case <-ctx.Done():
+		case <-time.After(askAgain):
+		}
 	}
 	return ctx.Err() == nil
 }
