@@ -45,7 +45,7 @@ var subjects = map[string]string{
 	"SubjectAuditActions": events.SubjectAuditActions, "SubjectAuditFiles": events.SubjectAuditFiles,
 	"SubjectSpent": events.SubjectSpent, "SubjectSpentTell": events.SubjectSpentTell,
 	"SubjectIncident": events.SubjectIncident, "SubjectUpdated": events.SubjectUpdated, "SubjectOnCall": events.SubjectOnCall,
-	"SubjectAlertDesk": events.SubjectAlertDesk,
+	"SubjectAlertDesk": events.SubjectAlertDesk, "SubjectAlerts": events.SubjectAlerts,
 }
 
 // may has the rights of each kind of credential, written independently of the code: first what it may publish, then what it
