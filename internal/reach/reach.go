@@ -3,7 +3,6 @@ package reach
 
 import (
 	"slices"
-	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -29,15 +28,6 @@ func MayReach(c events.Catalog, recipient, address string) bool {
 		return true
 	}
 	return events.RotaOf(recipient)+events.PersonName(recipient) != "" && slices.ContainsFunc(oncall.Owners(c, address), names)
-}
-
-// Fallback returns who is notified at once if an address can't be reached, as oncall.StandIns decides. useless may be nil.
-func Fallback(c events.Catalog, check *events.Check, person string, at time.Time, useless func(string) bool) (to []string) {
-	all, _ := oncall.StandIns(c, check, at, at, []oncall.Unreached{{Address: person, Since: at, Useless: useless}})
-	for _, s := range all {
-		to = append(to, s.Address)
-	}
-	return oncall.Once(to)
 }
 
 // Replaces reports whether the people of a step are notified because its recipient is a person who is away.

@@ -151,3 +151,13 @@ func (r *relief) instead(u *Unreached, who string) {
 		}
 	}
 }
+
+// Fallback returns who is notified at once if an address can't be reached, as StandIns decides. check is nil for a problem of dmonitor
+// itself. useless may be nil.
+func Fallback(c events.Catalog, check *events.Check, person string, at time.Time, useless func(string) bool) (to []string) {
+	all, _ := StandIns(c, check, at, at, []Unreached{{Address: person, Since: at, Useless: useless}})
+	for _, s := range all {
+		to = append(to, s.Address)
+	}
+	return Once(to)
+}

@@ -21,7 +21,7 @@ func TestRemindMe(t *testing.T) {
 			if wide := eval[int](b, `document.documentElement.scrollWidth`); wide > width {
 				t.Errorf("%s: %s is %d pixels wide", name, what, wide)
 			}
-			if cut := eval[[]string](b, `[...document.querySelectorAll("main .btn")].filter((el) => el.scrollWidth > el.clientWidth).map((el) => el.innerText)`); len(cut) > 0 {
+			if cut := eval[[]string](b, `[...document.querySelectorAll("main .btn")].filter((el) => el.checkVisibility() && el.scrollWidth > el.clientWidth).map((el) => el.innerText)`); len(cut) > 0 {
 				t.Errorf("%s: %s cuts off the buttons %q", name, what, cut)
 			}
 			b.picture(name + "-" + what)

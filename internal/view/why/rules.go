@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // What the last two gates say besides the answer: the rules that decide what happens next, and notifications other than DOWN and UP.
@@ -82,7 +82,7 @@ func (m *incident) startsWith() string {
 // besides lists fallbacks, acknowledgements that were passed on, corrections, and who gets the end if the files name other people by now.
 func (m *incident) besides(notified, refused []string) (parts []string) {
 	for _, d := range m.sendings(events.Failed) {
-		others := reach.Fallback(m.Catalog, &m.Check, d.Recipient, d.Time, func(p string) bool { return has(refused, p) })
+		others := oncall.Fallback(m.Catalog, &m.Check, d.Recipient, d.Time, func(p string) bool { return has(refused, p) })
 		if text := fmt.Sprintf("the fallback for %s is %s", d.Recipient, few(others)); len(others) > 0 && !slices.Contains(parts, text) {
 			parts = append(parts, text)
 		}
