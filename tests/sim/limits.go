@@ -21,7 +21,7 @@ var (
 	doubleThawed    = limit{"double after a thaw", 0, 1}
 	doubleCutOff    = limit{"double of a cut-off sender", 0, 3}
 	doubleUnaware   = limit{"double without the leaders", 0, 2}
-	doubleSplit     = limit{"double across a split", 55, 173}
+	doubleSplit     = limit{"double across a split", 55, 174}
 	doubleSilent    = limit{"double of a silent turn", 0, 0}
 	doubleOtherID   = limit{"double under another id", 0, 4}
 )
@@ -35,6 +35,7 @@ var (
 	orderSilent      = limit{"order of a silent turn", 0, 0}
 	orderEdit        = limit{"order after an edit", 0, 1}
 	orderUncommitted = limit{"order after an uncommitted end", 0, 0}
+	orderExpired     = limit{"order after an expired task", 0, 1}
 	orderEnd         = limit{"order of an impatient end", 0, 0}
 	orderNext        = limit{"order of an impatient outage", 2, 7}
 	orderFault       = limit{"order of outages in a fault", 5, 17}

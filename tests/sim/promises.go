@@ -118,6 +118,8 @@ func (j *judge) mayOvertake(newer, stale *line) limit {
 		return orderSplit
 	case j.silentTurn(stale.message, newer.message):
 		return orderSilent
+	case newer.story == stale.story && newer.began.Sub(stale.began) >= ackWait && stale.by.offline.touch(stale.began, newer.began):
+		return orderExpired
 	case newer.story == stale.story: // An end waits for its beginning, but only for a while if the leaders are away.
 		return when(newer.by.offline.touch(newer.began.Add(-forLeaders), newer.began) && newer.began.Sub(x.known[1]) >= forEarlier-unsure, orderEnd)
 	case newer.began.Sub(j.byID[newer.story].known[0]) >= forEarlier-unsure: // A new beginning waits only for a while.

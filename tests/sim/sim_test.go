@@ -319,6 +319,8 @@ var failedOnce = []uint64{
 	29000905,
 	// FLAPPING that had waited said that its check was removed, and another mailer said so again.
 	29013562,
+	// A slow DOWN lost its task while the leaders were away, and arrived after the WAS DOWN of another mailer. A correction followed.
+	1952,
 }
 
 // The stories that once broke a rule break none.

@@ -50,6 +50,7 @@
 //   - order of a silent turn: the newer message stopped waiting for a turn whose server didn't reply for 15 s.
 //   - order after an edit: the recipient was added or removed meanwhile, and mailers read different configurations.
 //   - order after an uncommitted end: a correction takes back an end that was sent by turn, and isn't in the log.
+//   - order after an expired task: a slow message was under way while the leaders were away, so another mailer got its task.
 //   - order of an impatient end: while the leaders are away, an end waits only 30 s for its beginning.
 //   - order of an impatient outage: an outage waits only 30 s for the messages about the one before it.
 //   - order of outages in a fault: a node, a link or the bus failed between the beginning of one outage and the message about the next.
