@@ -41,6 +41,9 @@ func (t *trial) isLate(start Beat) bool { return t.now.Sub(start.Time) > t.Runti
 // because one of them may have the end.
 func (t *trial) findHung(e *entry) {
 	if t.absent() != "" || len(t.vanished) > 0 {
+		if !t.down.IsZero() { // The open outage covers these runs. Found after its end, they would open another one.
+			e.running = slices.DeleteFunc(slices.Clone(e.running), t.isLate)
+		}
 		return
 	}
 	var running []Beat

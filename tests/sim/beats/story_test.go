@@ -277,3 +277,10 @@ func TestLostFailureIsNotCounted(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Runs hung during an outage, while a node was away. They were found long after that outage had ended, and opened another one.
+func TestRunsThatHungDuringAnOutage(t *testing.T) {
+	if err := newStory(173, &tally{}).play(); err != nil {
+		t.Error(err)
+	}
+}
