@@ -80,27 +80,6 @@ func (s Alerts) Warnings(ctx context.Context, after uint64, handle func(*events.
 	return after, err
 }
 
-// OpenAlerts counts the open outages and warnings of each file in inbound.d. It needs no majority, and operators may call it.
-func OpenAlerts(ctx context.Context, b *bus.Bus) (map[string]int, error) {
-	last, err := b.LastOutages(ctx)
-	if err != nil {
-		return nil, err
-	}
-	open := map[string]int{}
-	for _, o := range last {
-		if o.Event == events.Opened && o.Alert != nil && !o.Alert.Manual {
-			open[o.ReportedBy]++
-		}
-	}
-	findings, err := b.Findings(ctx)
-	for _, f := range findings {
-		if f.Ended.IsZero() && f.Alert != nil && !f.Alert.Manual {
-			open[f.ReportedBy]++
-		}
-	}
-	return open, err
-}
-
 // Serve calls take for the reports that intakes send, one batch at a time. answer may be called later, and more than once.
 func (s Alerts) Serve(take func(b AlertBatch, answer func(AlertReceipt))) (*bus.Subscription, error) {
 	return s.raw.Handle(events.SubjectAlerts, func(data []byte, reply func([]byte) error) error {

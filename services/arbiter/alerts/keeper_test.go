@@ -114,7 +114,7 @@ func TestReportsBecomeEventsAndWarnings(t *testing.T) {
 	if f, err := b.LastFinding(t.Context(), events.FindingWarning, o.Check); err != nil || !f.Ended.IsZero() || f.ReportedBy != "prom" {
 		t.Errorf("warning: %+v, %v", f, err)
 	}
-	if open, err := store.OpenAlerts(t.Context(), b); err != nil || open["prom"] != 1 {
+	if open, err := openAlerts(t.Context(), b); err != nil || open["prom"] != 1 {
 		t.Errorf("open alerts: %v, %v", open, err)
 	}
 
@@ -125,7 +125,28 @@ func TestReportsBecomeEventsAndWarnings(t *testing.T) {
 	if got := all[5].Reason; got != "closed by bob: known" {
 		t.Errorf("reason: %q", got)
 	}
-	if open, err := store.OpenAlerts(t.Context(), b); err != nil || len(open) != 0 {
+	if open, err := openAlerts(t.Context(), b); err != nil || len(open) != 0 {
 		t.Errorf("open alerts: %v, %v", open, err)
 	}
+}
+
+// openAlerts counts the open outages and warnings of each file in inbound.d.
+func openAlerts(ctx context.Context, b *bus.Bus) (map[string]int, error) {
+	last, err := b.LastOutages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	open := map[string]int{}
+	for _, o := range last {
+		if o.Event == events.Opened && o.Alert != nil && !o.Alert.Manual {
+			open[o.ReportedBy]++
+		}
+	}
+	findings, err := b.Findings(ctx)
+	for _, f := range findings {
+		if f.Ended.IsZero() && f.Alert != nil && !f.Alert.Manual {
+			open[f.ReportedBy]++
+		}
+	}
+	return open, err
 }
