@@ -2,10 +2,13 @@ package feature
 
 import (
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -21,6 +24,12 @@ func TestRemindMeWaitsForANodeThatWasNeverSeen(t *testing.T) {
 	}
 	put(0)
 	put(1)
+	testkit.Eventually(t, "the others know the node's name", func() bool { // They learn it from its first report.
+		members, _ := b.AskMembers(t.Context())
+		return slices.ContainsFunc(members, func(m bus.Member) bool {
+			return m.Name == c.Name(0) && slices.Contains(slices.Collect(maps.Values(m.Known)), c.Name(2))
+		})
+	})
 	c.Stop(2)
 	testkit.Eventually(t, "it is refused", func() bool {
 		err := MayRemind(t.Context(), b)
