@@ -61,7 +61,7 @@ linters:
             - "**/internal/view/why/**"
             - "!$test"
           list-mode: strict
-          allow: [$gostd, github.com/dmonitor/dmonitor/pkg/events, github.com/dmonitor/dmonitor/pkg/oncall, github.com/dmonitor/dmonitor/internal/cover, github.com/dmonitor/dmonitor/internal/moment, github.com/dmonitor/dmonitor/internal/words, github.com/dmonitor/dmonitor/internal/view/past, github.com/dmonitor/dmonitor/internal/view/board, github.com/dmonitor/dmonitor/internal/phone, github.com/dmonitor/dmonitor/internal/reach, github.com/dmonitor/dmonitor/internal/rotatext, github.com/dmonitor/dmonitor/internal/delivery]
+          allow: [$gostd, github.com/dmonitor/dmonitor/pkg/events, github.com/dmonitor/dmonitor/pkg/oncall, github.com/dmonitor/dmonitor/internal/cover, github.com/dmonitor/dmonitor/internal/moment, github.com/dmonitor/dmonitor/internal/words, github.com/dmonitor/dmonitor/internal/view/past, github.com/dmonitor/dmonitor/internal/view/board, github.com/dmonitor/dmonitor/internal/phone, github.com/dmonitor/dmonitor/internal/reach, github.com/dmonitor/dmonitor/internal/rotatext, github.com/dmonitor/dmonitor/internal/delivery, github.com/dmonitor/dmonitor/internal/view/cause]
           deny:
             - {pkg: os, desc: a pure package touches no files}
             - {pkg: net$, desc: a pure package touches no network}

@@ -120,8 +120,9 @@ func (j *Job) belongsOn(subject string) bool { return subject == j.Subject() }
 // Confirmation asks nodes to run a check now, because a node reported that its state changed.
 type Confirmation struct {
 	V     int      `json:"v"`
-	ID    string   `json:"id"`    // id of the result that caused it; the requests of several arbiters have the same id, so a node runs the check once
-	Nodes []string `json:"nodes"` // the nodes that should answer
+	ID    string   `json:"id"`              // id of the result that caused it; the requests of several arbiters have the same id, so a node runs the check once
+	Nodes []string `json:"nodes"`           // the nodes that should answer
+	Trace bool     `json:"trace,omitempty"` // a node didn't reach the host, so all nodes trace their paths
 	Run
 }
 

@@ -19,16 +19,17 @@ type Outage struct {
 	Outage string `json:"outage"` // id of the outage, the same in all its events
 	Event  Event  `json:"event"`
 	Check
-	Time   time.Time  `json:"time"`           // when the arbiter decided, by its clock
-	Opened time.Time  `json:"opened"`         // when the outage was opened; equals Time on an opened event
-	Agree  int        `json:"agree"`          // sites needed
-	Able   int        `json:"able"`           // sites that could run the check at that moment
-	Votes  []NodeVote `json:"votes"`          // votes in the round that decided, one per node, sorted by node
-	Round  string     `json:"round"`          // id of the result that started the round; empty in a removed event
-	Reason string     `json:"reason"`         // one sentence for people
-	By     string     `json:"by"`             // the arbiter whose proposal was committed
-	Note   string     `json:"note,omitempty"` // the check's note
-	Gap    *Gap       `json:"gap,omitempty"`  // in a closed event: when the check may have recovered unseen
+	Time   time.Time  `json:"time"`            // when the arbiter decided, by its clock
+	Opened time.Time  `json:"opened"`          // when the outage was opened; equals Time on an opened event
+	Agree  int        `json:"agree"`           // sites needed
+	Able   int        `json:"able"`            // sites that could run the check at that moment
+	Votes  []NodeVote `json:"votes"`           // votes in the round that decided, one per node, sorted by node
+	Round  string     `json:"round"`           // id of the result that started the round; empty in a removed event
+	Reason string     `json:"reason"`          // one sentence for people
+	By     string     `json:"by"`              // the arbiter whose proposal was committed
+	Note   string     `json:"note,omitempty"`  // the check's note
+	Gap    *Gap       `json:"gap,omitempty"`   // in a closed event: when the check may have recovered unseen
+	Where  *Where     `json:"where,omitempty"` // in an opened event: where the check breaks, as far as it was known then
 
 	ReportedBy string `json:"reported_by,omitempty"` // of an alert: the file in inbound.d, or the person
 	Alert      *Alert `json:"alert,omitempty"`       // what was reported; nil if nodes run the check

@@ -28,6 +28,9 @@ type Result struct {
 	Due     time.Time `json:"due,omitzero"` // when the job was due; zero for a confirmation
 	Started time.Time `json:"started"`      // by the node's clock
 	Elapsed Millis    `json:"elapsed_ms"`
+
+	Response Millis `json:"response_ms,omitempty"` // how long the host took, if the plugin measures that itself
+	Probe    *Probe `json:"probe,omitempty"`       // only from the included plugins
 }
 
 // ConfirmedID returns the id of a node's answer to a confirmation. That answer can cause the next confirmation, so ids grow. An id that

@@ -16,9 +16,12 @@ type NodeVote struct {
 	Status  Status    `json:"status,omitempty"`  // empty: no answer yet
 	Output  string    `json:"output,omitempty"`  // output of the plugin
 	Time    time.Time `json:"time,omitzero"`     // when the result arrived, by the arbiter's clock
-	Elapsed Millis    `json:"elapsed_ms"`        // response time
+	Elapsed Millis    `json:"elapsed_ms"`        // the time of the whole run
 	Result  string    `json:"result,omitempty"`  // id of the result
 	Address string    `json:"address,omitempty"` // see Result.Address
+
+	Response Millis `json:"response_ms,omitempty"` // see Result.Response
+	Probe    *Probe `json:"probe,omitempty"`       // see Result.Probe
 }
 
 func (v NodeVote) validate() error {
