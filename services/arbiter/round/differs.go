@@ -33,6 +33,9 @@ func (o Outcome) Differs(stored events.Round, event []byte) string {
 		return ""
 	}
 	proposed := *o.Outage
+	if then, err := events.Decode[events.Outage](proposed.Subject(), event); err == nil {
+		proposed.Where = then.Where // It is no part of the decision, and follows from other checks too.
+	}
 	if is, err = events.Encode(&proposed); err != nil {
 		return err.Error()
 	}

@@ -23,6 +23,7 @@ type lastResult struct {
 	status     events.Status
 	output     string
 	elapsed    events.Millis
+	measured   measured
 	arrived    time.Time // when the result arrived, by this arbiter's clock
 	live       bool      // it arrived since this arbiter started
 
@@ -146,11 +147,13 @@ func (w *lastResult) adoptVote(v events.NodeVote) {
 		return
 	}
 	w.site, w.id, w.status, w.output, w.elapsed, w.arrived = v.Site, v.Result, v.Status, shortOutput(v.Output), v.Elapsed, v.Time
+	w.measured.set(v.Vote, v.Response, v.Probe, v.Time)
 	w.vote, w.voted, w.sinceOpened = v.Vote, v.Time, true
 }
 
 func (w *lastResult) set(r *events.Result, at time.Time) {
 	w.site, w.id, w.status, w.output, w.elapsed, w.arrived = r.Site, r.ID, r.Status, shortOutput(r.Output), r.Elapsed, at
+	w.measured.set(r.Status.Vote(), r.Response, r.Probe, at)
 }
 
 // undecided reports whether the node can't tell whether the check is up.
@@ -162,7 +165,7 @@ func (w *lastResult) resetQuiet() { w.misses, w.quietUntil = 0, time.Time{} }
 func (w *lastResult) asVote() events.NodeVote {
 	return events.NodeVote{
 		Node: w.node, Site: w.site, Vote: w.status.Vote(), Status: w.status, Output: w.output,
-		Time: w.arrived, Elapsed: w.elapsed, Result: w.id,
+		Time: w.arrived, Elapsed: w.elapsed, Result: w.id, Response: w.measured.response.millis(), Probe: w.measured.whole(),
 	}
 }
 

@@ -97,7 +97,7 @@ func (s *State) startRound(c *check, r *events.Result, closing bool, now time.Ti
 	}
 	s.emit(Decision{
 		Kind: Ask, Check: c.Check, Round: rd.id, Reason: rd.whyAsk(r, names), Votes: rd.allVotes(),
-		Confirmation: &events.Confirmation{ID: rd.id, Nodes: names, Run: rd.def.Run},
+		Confirmation: &events.Confirmation{ID: rd.id, Nodes: names, Trace: r.Probe.Unreached(), Run: rd.def.Run},
 	})
 	s.schedule(c)
 }
@@ -109,7 +109,7 @@ func (r *round) record(res *events.Result, now time.Time) {
 	v := events.NodeVote{
 		Node: res.Node, Site: res.Site, Vote: res.Status.Vote(), Status: res.Status,
 		Output: events.CleanText(res.Output, events.MaxVoteOutput),
-		Time:   now, Elapsed: res.Elapsed, Result: res.ID, Address: res.Address(),
+		Time:   now, Elapsed: res.Elapsed, Result: res.ID, Address: res.Address(), Response: res.Response, Probe: res.Probe,
 	}
 	i, ok := slices.BinarySearchFunc(r.votes, v.Node, compareVote)
 	switch {

@@ -114,6 +114,9 @@ func (t *tape) add(in tapeInput, now time.Time) {
 		if *r != nil {
 			*r = leanResult(*r)
 			t.size += len((*r).Output) + len((*r).Detail)
+			if p := (*r).Probe; p != nil {
+				t.size += inputSize * (1 + len(p.Others))
+			}
 		}
 	}
 	if t.size += inputSize; t.size > maxSize {
@@ -182,6 +185,6 @@ func leanResult(r *events.Result) *events.Result {
 	}
 	return &events.Result{
 		V: events.Version, ID: r.ID, Confirms: r.Confirms, Node: r.Node, Site: r.Site, Check: r.Check, Status: r.Status,
-		Output: events.CleanText(r.Output, events.MaxVoteOutput), Elapsed: r.Elapsed, Detail: detail,
+		Output: events.CleanText(r.Output, events.MaxVoteOutput), Elapsed: r.Elapsed, Detail: detail, Response: r.Response, Probe: r.Probe,
 	}
 }
