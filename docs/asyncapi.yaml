@@ -78,6 +78,16 @@ channels:
       result:
         $ref: '#/components/messages/result'
     x-stream: RESULTS
+  traces:
+    address: dmonitor.traces.{node}.{test}.{host}
+    title: The path from a node to a host that some node doesn't reach
+    parameters:
+      node: *nodeParameter
+      test: *testParameter
+      host: *hostParameter
+    messages:
+      trace:
+        $ref: '#/components/messages/trace'
   presence:
     address: dmonitor.presence.{node}
     title: Which nodes are up, every second
@@ -349,6 +359,10 @@ operations:
     action: send
     channel: {$ref: '#/channels/results'}
     summary: A prober publishes the result of a plugin.
+  reportTrace:
+    action: send
+    channel: {$ref: '#/channels/traces'}
+    summary: A prober publishes the path that its packets took.
   sayPresent:
     action: send
     channel: {$ref: '#/channels/presence'}
@@ -421,6 +435,9 @@ components:
     result:
       title: Result
       payload: {$ref: '#/components/schemas/Result'}
+    trace:
+      title: Trace
+      payload: {$ref: '#/components/schemas/Trace'}
     presence:
       title: Presence
       payload: {$ref: '#/components/schemas/Presence'}
@@ -710,6 +727,34 @@ components:
         timeout_ms: &timeout {$ref: '#/components/schemas/Millis'}
         interval_ms: {$ref: '#/components/schemas/Millis', description: A job that waited longer is dropped.}
         due: {type: string, format: date-time, description: 'The scheduler''s clock.'}
+    Trace:
+      type: object
+      required: [v, node, host, test, time, address, hops, end]
+      properties:
+        v: {$ref: '#/components/schemas/Version'}
+        node: {$ref: '#/components/schemas/Node'}
+        host: {$ref: '#/components/schemas/Host'}
+        test: {$ref: '#/components/schemas/Test'}
+        time: {type: string, format: date-time, description: 'When it began, by the node''s clock.'}
+        address: {type: string, description: The IP address of the host.}
+        port: {type: integer}
+        transport: {type: string, description: 'udp or icmp. Missing for TCP.'}
+        hops: {type: array, maxItems: 30, items: {$ref: '#/components/schemas/Hop'}, description: 'The routers, up to the last one that answered.'}
+        end: {type: string, description: 'connected, refused, unreachable, prohibited or silent. Expect further ends.'}
+        echo: {type: string, description: 'answered or silent. Missing if the node can''t ping.'}
+        usual: {$ref: '#/components/schemas/Usual'}
+    Hop:
+      type: object
+      properties:
+        address: {type: string, description: 'The IP address of the router. Missing if it didn''t answer.'}
+        took_ms: {$ref: '#/components/schemas/Millis'}
+    Usual:
+      type: object
+      description: The path of the node's last trace that reached the host.
+      required: [time, hops]
+      properties:
+        time: {type: string, format: date-time}
+        hops: {type: array, maxItems: 30, items: {$ref: '#/components/schemas/Hop'}}
     Confirmation:
       type: object
       required: [v, id, nodes, host, test, plugin, timeout_ms]

@@ -63,6 +63,7 @@ func fuzzDecode[T any, P interface {
 }
 
 func FuzzDecodeJob(f *testing.F)          { fuzzDecode[events.Job](f, "job") }
+func FuzzDecodeTrace(f *testing.F)        { fuzzDecode[events.Trace](f, "trace") }
 func FuzzDecodeConfirmation(f *testing.F) { fuzzDecode[events.Confirmation](f, "confirmation") }
 func FuzzDecodeResult(f *testing.F)       { fuzzDecode[events.Result](f, "result") }
 func FuzzDecodePresence(f *testing.F)     { fuzzDecode[events.Presence](f, "presence") }

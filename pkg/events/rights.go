@@ -10,7 +10,7 @@ const (
 	// CredentialNode is for a process that has the cluster key and connects to a member. It may do everything, and creates its
 	// credential itself.
 	CredentialNode CredentialKind = "node"
-	// CredentialProber is for a remote prober. It gets jobs and publishes results, only under its own name.
+	// CredentialProber is for a remote prober. It gets jobs and publishes results and traces, only under its own name.
 	CredentialProber CredentialKind = "prober"
 	// CredentialReader is for a tool that subscribes to outages.
 	CredentialReader CredentialKind = "reader"
@@ -79,7 +79,7 @@ func Rights(kind CredentialKind, name string) (publish, subscribe []string) {
 	case CredentialNode:
 		return []string{">"}, []string{">"}
 	case CredentialProber:
-		return []string{NodeResults(name), PresenceSubject(name)},
+		return []string{NodeResults(name), SubjectTraces + name + ".>", PresenceSubject(name)},
 			[]string{JobsSubject(name), AllConfirm, PresenceSubject(name)}
 	case CredentialReader:
 		return nil, []string{AllOutages}

@@ -40,6 +40,7 @@ func samples() []sample {
 		{"job", sampleJob(), decoder[events.Job]},
 		{"confirmation", sampleConfirmation(), decoder[events.Confirmation]},
 		{"result", sampleResult(), decoder[events.Result]},
+		{"trace", sampleTrace(), decoder[events.Trace]},
 		{"presence", samplePresence(), decoder[events.Presence]},
 		{"contribution", sampleContribution(), decoder[events.Contribution]},
 		{"contribution-pieces", sampleRoot(), decoder[events.Contribution]},

@@ -11,6 +11,7 @@ const (
 	SubjectJobs       = "dmonitor.jobs."       // + <node>
 	SubjectConfirm    = "dmonitor.confirm."    // + <test>.<host>
 	SubjectResults    = "dmonitor.results."    // + <node>.<test>.<host>
+	SubjectTraces     = "dmonitor.traces."     // + <node>.<test>.<host>
 	SubjectPresence   = "dmonitor.presence."   // + <node>
 	SubjectPropose    = "dmonitor.propose."    // + <event>.<test>.<host>
 	SubjectOutages    = "dmonitor.outages."    // + <event>.<test>.<host>; the public contract
@@ -35,6 +36,7 @@ const (
 
 	AllConfirm    = SubjectConfirm + ">"
 	AllResults    = SubjectResults + ">"
+	AllTraces     = SubjectTraces + ">"
 	AllPresence   = SubjectPresence + "*"
 	AllPropose    = SubjectPropose + ">"
 	AllOutages    = SubjectOutages + ">"
@@ -106,6 +108,9 @@ func NodeResults(node string) string { return SubjectResults + node + ".>" }
 
 // ResultFilter returns the pattern for all results of one check.
 func ResultFilter(c Check) string { return SubjectResults + "*." + c.tail() }
+
+// TraceSubject returns the subject for one node's traces towards a check.
+func TraceSubject(node string, c Check) string { return SubjectTraces + node + "." + c.tail() }
 
 // PresenceSubject returns the subject for the presence of a node.
 func PresenceSubject(node string) string { return SubjectPresence + node }

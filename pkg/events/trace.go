@@ -1,16 +1,23 @@
 package events
 
 import (
+	"cmp"
+	"errors"
+	"fmt"
 	"net/netip"
+	"slices"
 	"time"
 )
 
-// TraceEnd is how a trace ended.
+// MaxHops is the largest number of routers in a trace.
+const MaxHops = 30
+
+// TraceEnd is how a trace ended. A later release may add ends, so readers ignore a trace whose end they don't know.
 type TraceEnd string
 
 // The ends of a trace.
 const (
-	TraceConnected   TraceEnd = "connected"   // the host accepted the connection
+	TraceConnected   TraceEnd = "connected"   // the host accepted the connection, or answered the UDP packet or the ping
 	TraceRefused     TraceEnd = "refused"     // the host refused the connection
 	TraceUnreachable TraceEnd = "unreachable" // the last hop said that it can't deliver the packet; without hops, the node's own network did
 	TraceProhibited  TraceEnd = "prohibited"  // the last hop said that a filter forbids the packet
@@ -31,13 +38,14 @@ type Trace struct {
 	V    int    `json:"v"`
 	Node string `json:"node"`
 	Check
-	Time    time.Time  `json:"time"` // when it began, by the node's clock
-	Address netip.Addr `json:"address"`
-	Port    uint16     `json:"port,omitempty"`
-	Hops    []Hop      `json:"hops"` // the routers in their order, up to the last one that answered; never the host
-	End     TraceEnd   `json:"end"`
-	Echo    Echo       `json:"echo,omitempty"`
-	Usual   *Usual     `json:"usual,omitempty"` // nil if no trace of this node has reached the address
+	Time      time.Time  `json:"time"` // when it began, by the node's clock
+	Address   netip.Addr `json:"address"`
+	Port      uint16     `json:"port,omitempty"`
+	Transport Transport  `json:"transport,omitempty"` // of the check, and so of the trace
+	Hops      []Hop      `json:"hops"`                // the routers in their order, up to the last one that answered; never the host
+	End       TraceEnd   `json:"end"`
+	Echo      Echo       `json:"echo,omitempty"`
+	Usual     *Usual     `json:"usual,omitempty"` // nil if no trace of this node has reached the address
 }
 
 // Hop is one router of a trace.
@@ -51,3 +59,62 @@ type Usual struct {
 	Time time.Time `json:"time"`
 	Hops []Hop     `json:"hops"` // all routers before the host, including silent ones
 }
+
+// Reached reports whether the host itself answered.
+func (e TraceEnd) Reached() bool { return e == TraceConnected || e == TraceRefused }
+
+// Subject returns the subject on which the trace is published.
+func (t *Trace) Subject() string { return TraceSubject(t.Node, t.Check) }
+
+// Validate returns an error if a field breaks the rules.
+func (t *Trace) Validate() error {
+	err := cmp.Or(ValidateNode(t.Node), t.Check.Validate(), validateTime("time", t.Time), validateHops(t.Hops),
+		validateWord("end", string(t.End), MaxTestLen, true))
+	if t.Echo != "" {
+		err = cmp.Or(err, validateWord("echo", string(t.Echo), MaxTestLen, true))
+	}
+	if t.Transport != "" {
+		err = cmp.Or(err, validateWord("transport", string(t.Transport), MaxTestLen, true))
+	}
+	if t.Usual != nil {
+		err = cmp.Or(err, validateTime("time of the usual path", t.Usual.Time), validateHops(t.Usual.Hops))
+	}
+	if !t.Address.IsValid() || t.Address.Zone() != "" {
+		return cmp.Or(err, errors.New("address: want an IP address without a zone"))
+	}
+	return err
+}
+
+// validateHops refuses zones, because a zone can be any text.
+func validateHops(hops []Hop) error {
+	if len(hops) > MaxHops {
+		return fmt.Errorf("hops: %d of them, at most %d are allowed", len(hops), MaxHops)
+	}
+	for i, h := range hops {
+		if h.Address.Zone() != "" {
+			return fmt.Errorf("hop %d: want an IP address without a zone", i+1)
+		}
+		if err := validateElapsed(h.Took); err != nil {
+			return fmt.Errorf("hop %d: %w", i+1, err)
+		}
+	}
+	return nil
+}
+
+func (t *Trace) tidy() {
+	t.Time, t.Address, t.Hops = stamp(t.Time), t.Address.WithZone("").Unmap(), tidyHops(t.Hops)
+	if t.Usual != nil {
+		t.Usual = &Usual{Time: stamp(t.Usual.Time), Hops: tidyHops(t.Usual.Hops)}
+	}
+}
+
+func tidyHops(hops []Hop) []Hop {
+	hops = slices.Clone(hops[:min(len(hops), MaxHops)])
+	for i, h := range hops {
+		hops[i] = Hop{Address: h.Address.WithZone("").Unmap(), Took: h.Took.round()}
+	}
+	return neverNull(hops)
+}
+
+func (t *Trace) version() *int                 { return &t.V }
+func (t *Trace) belongsOn(subject string) bool { return subject == t.Subject() }

@@ -3,6 +3,7 @@ package asyncapi
 import (
 	"fmt"
 	"maps"
+	"net/netip"
 	"reflect"
 	"regexp"
 	"slices"
@@ -24,7 +25,7 @@ var messages = []reflect.Type{
 	reflect.TypeFor[events.Trouble](), reflect.TypeFor[events.Uncommitted](), reflect.TypeFor[events.Told](), reflect.TypeFor[events.ToldAsk](),
 	reflect.TypeFor[events.Remark](), reflect.TypeFor[events.Silence](), reflect.TypeFor[events.Round](), reflect.TypeFor[events.Summaries](),
 	reflect.TypeFor[events.Month](), reflect.TypeFor[events.Finding](), reflect.TypeFor[events.Digest](), reflect.TypeFor[events.Bundle](),
-	reflect.TypeFor[beat.Note](),
+	reflect.TypeFor[beat.Note](), reflect.TypeFor[events.Trace](),
 }
 
 var enums = map[string][]string{
@@ -143,6 +144,8 @@ func (w walker) kindOf(t reflect.Type) string {
 	switch {
 	case t == reflect.TypeFor[time.Time]():
 		return "string date-time"
+	case t == reflect.TypeFor[netip.Addr]():
+		return "string"
 	case t == reflect.TypeFor[events.Millis]():
 		return "number"
 	case t == reflect.TypeFor[[]byte]():

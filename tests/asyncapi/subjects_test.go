@@ -74,6 +74,7 @@ func TestAddresses(t *testing.T) {
 		"jobs":               events.JobsSubject("{node}"),
 		"confirmations":      events.ConfirmSubject(check),
 		"results":            events.ResultSubject("{node}", check),
+		"traces":             events.TraceSubject("{node}", check),
 		"presence":           events.PresenceSubject("{node}"),
 		"notices":            events.NoticeSubject("{notice}"),
 		"deliveries":         events.DeliverySubject("{outcome}", "{notice}"),

@@ -41,6 +41,7 @@ var subjects = map[string]string{
 	"SubjectStoredRemarks": events.SubjectStoredRemarks, "SubjectStoredSilences": events.SubjectStoredSilences,
 	"SubjectRounds": events.SubjectRounds, "SubjectSummaries": events.SubjectSummaries,
 	"SubjectBeats": events.SubjectBeats, "SubjectBeatsAsk": events.SubjectBeatsAsk, "SubjectBeatsTell": events.SubjectBeatsTell,
+	"SubjectTraces":       events.SubjectTraces,
 	"SubjectInboundAsk":   events.SubjectInboundAsk,
 	"SubjectAuditActions": events.SubjectAuditActions, "SubjectAuditFiles": events.SubjectAuditFiles,
 	"SubjectSpent": events.SubjectSpent, "SubjectSpentTell": events.SubjectSpentTell,
@@ -53,7 +54,7 @@ var subjects = map[string]string{
 var may = map[events.CredentialKind][2][]string{
 	events.CredentialNode: {{">"}, {">"}},
 	events.CredentialProber: {
-		{"dmonitor.results.tokyo-1.>", "dmonitor.presence.tokyo-1"},
+		{"dmonitor.results.tokyo-1.>", "dmonitor.traces.tokyo-1.>", "dmonitor.presence.tokyo-1"},
 		{"dmonitor.jobs.tokyo-1", "dmonitor.confirm.>", "dmonitor.presence.tokyo-1"},
 	},
 	events.CredentialReader: {{}, {"dmonitor.outages.>"}},
