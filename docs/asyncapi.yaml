@@ -588,6 +588,24 @@ components:
         gap: {$ref: '#/components/schemas/Gap', description: 'Only in a closed event: the check may have recovered in this time.'}
         reported_by: {type: string, maxLength: 256, description: 'Only of an alert: the file in inbound.d, or the person.'}
         alert: {$ref: '#/components/schemas/Alert'}
+        where: {$ref: '#/components/schemas/Where'}
+    Where:
+      type: object
+      description: Where the check breaks. Missing if the evidence allows no conclusion.
+      required: [kind, text]
+      properties:
+        kind: {type: string, description: 'name, address, path, host, port, tls or application. Ignore a kind that you don''t know.'}
+        text: {type: string, description: For people.}
+        shared: {$ref: '#/components/schemas/Shared'}
+        evidence: {type: array, items: {type: string}, description: 'For people: the facts from which it follows.'}
+    Shared:
+      type: object
+      description: What several hosts that failed together have in common.
+      required: [hosts]
+      properties:
+        hosts: {type: integer, description: Including this one.}
+        address: {type: string, description: The address that they all have.}
+        router: {type: string, description: The last router that answers for all of them.}
     Alert:
       type: object
       description: What another tool or a person has reported. No node runs such a check.
@@ -708,6 +726,8 @@ components:
         elapsed_ms: {$ref: '#/components/schemas/Millis', description: How long the plugin ran.}
         result: {$ref: '#/components/schemas/Id', description: Id of the result.}
         address: {type: string, maxLength: 256, description: 'The IP address that the plugin reached, or those that it tried, separated by ", ".'}
+        response_ms: {$ref: '#/components/schemas/Millis', description: 'How long the host took, by the plugin''s own measurement.'}
+        probe: {$ref: '#/components/schemas/Probe'}
 
     Job:
       type: object
@@ -767,6 +787,7 @@ components:
         plugin: {$ref: '#/components/schemas/Test'}
         args: *args
         timeout_ms: *timeout
+        trace: {type: boolean, description: The nodes also trace their path to the host.}
     Result:
       type: object
       required: [v, id, node, site, host, test, status, output, started, elapsed_ms]
@@ -784,7 +805,36 @@ components:
         perf: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Perf'}}
         due: {type: string, format: date-time, description: When the job was due. Missing for a confirmation.}
         started: {type: string, format: date-time, description: 'The node''s clock.'}
-        elapsed_ms: {$ref: '#/components/schemas/Millis'}
+        elapsed_ms: {$ref: '#/components/schemas/Millis', description: How long the plugin ran.}
+        response_ms: {$ref: '#/components/schemas/Millis', description: 'How long the host took, by the plugin''s own measurement.'}
+        probe: {$ref: '#/components/schemas/Probe'}
+    Probe:
+      type: object
+      description: What an included plugin measured. It never decides a vote. Ignore a phase or a fault that you don't know.
+      properties:
+        name_ms: {$ref: '#/components/schemas/Millis', description: The lookup of the name.}
+        connect_ms: {$ref: '#/components/schemas/Millis', description: 'Until the host accepted the connection; with UDP and ICMP, until its packet.'}
+        tls_ms: {$ref: '#/components/schemas/Millis', description: The TLS handshake.}
+        answer_ms: {$ref: '#/components/schemas/Millis', description: The wait for everything else.}
+        address: {type: string, description: 'The IP address that answered; if none did, the first that was tried.'}
+        port: {type: integer, minimum: 1, maximum: 65535}
+        transport: {type: string, maxLength: 32, description: 'udp or icmp. Missing for TCP.'}
+        failed: &phase {type: string, maxLength: 32, description: 'The phase that failed: name, connect, tls or answer.'}
+        fault: &fault
+          type: string
+          maxLength: 32
+          description: 'How it failed: no_name, no_address, timeout, refused, unreachable, closed, expired, wrong_name, untrusted or wrong.'
+        expired: {type: string, format: date-time, description: When the certificate expired.}
+        elsewhere: {type: boolean, description: 'Address and phase are about another server than the check''s, such as a proxy or the target of a redirect.'}
+        others: {type: array, maxItems: 16, items: {$ref: '#/components/schemas/Attempt'}, description: The host's other addresses that were tried to the end.}
+    Attempt:
+      type: object
+      description: One more address of a host. It worked if no phase failed.
+      required: [address]
+      properties:
+        address: {type: string}
+        failed: *phase
+        fault: *fault
     Perf:
       type: object
       description: One entry of a plugin's performance data.

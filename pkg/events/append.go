@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"math"
+	"net/netip"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -13,7 +14,7 @@ import (
 // encoding/json. Every other message is rare and uses encoding/json itself.
 
 // usualSize is the capacity with which a message begins: more than jobs and results usually need.
-const usualSize = 512
+const usualSize = 640
 
 // jsonAppender is a message that writes its own JSON. It has been tidied and validated.
 type jsonAppender interface {
@@ -57,7 +58,56 @@ func (r *Result) appendJSON(b []byte) []byte {
 		b = appendTime(b, `,"due":`, r.Due)
 	}
 	b = appendTime(b, `,"started":`, r.Started)
-	return append(appendMillis(b, `,"elapsed_ms":`, r.Elapsed), '}')
+	b = appendMillis(b, `,"elapsed_ms":`, r.Elapsed)
+	if r.Response != 0 {
+		b = appendMillis(b, `,"response_ms":`, r.Response)
+	}
+	if r.Probe != nil {
+		b = r.Probe.appendJSON(append(b, `,"probe":`...))
+	}
+	return append(b, '}')
+}
+
+// appendJSON writes each field after a comma, and then makes the first comma a brace. A probe that has been tidied isn't empty.
+func (p *Probe) appendJSON(b []byte) []byte {
+	start := len(b)
+	for i, took := range p.times() {
+		if *took != 0 {
+			b = appendMillis(append(b, ','), timeKeys[i], *took)
+		}
+	}
+	if p.Address.IsValid() {
+		b = appendAddress(b, `,"address":`, p.Address)
+	}
+	if p.Port != 0 {
+		b = appendInt(b, `,"port":`, int(p.Port))
+	}
+	b = appendNonEmpty(b, `,"transport":`, string(p.Transport))
+	b = appendFailure(b, p.Failed, p.Fault)
+	if !p.Expired.IsZero() {
+		b = appendTime(b, `,"expired":`, p.Expired)
+	}
+	if p.Elsewhere {
+		b = append(b, `,"elsewhere":true`...)
+	}
+	for i, a := range p.Others {
+		b = appendAddress(append(b, listMark(i, `,"others":[`)...), `{"address":`, a.Address)
+		b = append(appendFailure(b, a.Failed, a.Fault), '}')
+	}
+	if len(p.Others) > 0 {
+		b = append(b, ']')
+	}
+	b = append(b, '}')
+	b[start] = '{'
+	return b
+}
+
+func appendAddress(b []byte, key string, a netip.Addr) []byte {
+	return append(a.AppendTo(append(append(b, key...), '"')), '"')
+}
+
+func appendFailure(b []byte, p Phase, f Fault) []byte {
+	return appendNonEmpty(appendNonEmpty(b, `,"failed":`, string(p)), `,"fault":`, string(f))
 }
 
 func (p *Perf) appendJSON(b []byte) []byte {

@@ -3,6 +3,7 @@ package events
 import (
 	"bytes"
 	"math"
+	"net/netip"
 	"strconv"
 	"time"
 )
@@ -59,7 +60,77 @@ func (r *Result) parseJSON(data []byte) bool {
 	}
 	r.Started = s.time(`,"started":`)
 	r.Elapsed = s.millis(`,"elapsed_ms":`)
+	if s.has(`,"response_ms":`) {
+		r.Response = s.millis(``)
+	}
+	if s.has(`,"probe":`) {
+		r.Probe = new(s.probe())
+	}
 	return s.end()
+}
+
+// probe returns a probe within its limits.
+func (s *scanner) probe() (p Probe) {
+	mark := byte('{')
+	next := func(key string) bool { // Any field may be the first.
+		if len(s.rest) <= len(key) || s.rest[0] != mark || string(s.rest[1:1+len(key)]) != key {
+			return false
+		}
+		s.rest, mark = s.rest[1+len(key):], ','
+		return true
+	}
+	for i, took := range p.times() {
+		if next(timeKeys[i]) {
+			*took = s.millis(``)
+		}
+	}
+	if next(`"address":`) {
+		p.Address = s.address(``)
+	}
+	if next(`"port":`) {
+		port, err := strconv.ParseUint(string(s.digits(``)), 10, 16)
+		p.Port, s.ok = uint16(port), s.ok && err == nil
+	}
+	if next(`"transport":`) {
+		p.Transport = Transport(s.shared(``, string(TransportICMP)))
+	}
+	if next(`"failed":`) {
+		p.Failed = Phase(s.text(``))
+	}
+	if next(`"fault":`) {
+		p.Fault = Fault(s.text(``))
+	}
+	if next(`"expired":`) {
+		p.Expired = s.time(``)
+	}
+	p.Elsewhere = next(`"elsewhere":true`)
+	if next(`"others":[`) {
+		for more := true; more; more = s.has(`,`) {
+			p.Others = append(p.Others, s.attempt())
+		}
+		s.skip(`]`)
+	}
+	s.ok = s.ok && mark == ','
+	s.skip(`}`)
+	return p.limited()
+}
+
+func (s *scanner) attempt() (a Attempt) {
+	a.Address = s.address(`{"address":`)
+	if s.has(`,"failed":`) {
+		a.Failed = Phase(s.text(``))
+	}
+	if s.has(`,"fault":`) {
+		a.Fault = Fault(s.text(``))
+	}
+	s.skip(`}`)
+	return a
+}
+
+func (s *scanner) address(key string) netip.Addr {
+	a, err := netip.ParseAddr(s.text(key))
+	s.ok = s.ok && err == nil
+	return a
 }
 
 // scanner reads JSON from its start. After the first surprise it isn't ok any more, and returns nothing useful.

@@ -2,7 +2,10 @@ package events
 
 import (
 	"cmp"
+	"encoding/json"
 	"net/netip"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -57,7 +60,7 @@ type Probe struct {
 	Failed    Phase     `json:"failed,omitempty"`    // empty if the run didn't fail, or the plugin can't tell in which phase
 	Fault     Fault     `json:"fault,omitempty"`     // empty if the plugin can't tell
 	Expired   time.Time `json:"expired,omitzero"`    // with FaultExpired
-	Elsewhere bool      `json:"elsewhere,omitempty"` // Address and Failed are about a proxy or the target of a redirect, not the check's host
+	Elsewhere bool      `json:"elsewhere,omitempty"` // Address and Failed are about another server than the check's, such as a proxy or the target of a redirect
 	Others    []Attempt `json:"others,omitempty"`    // the host's other addresses that were tried to the end
 }
 
@@ -74,7 +77,84 @@ func (p *Probe) Unreached() bool {
 }
 
 // ResponseTime returns how long the host took: the plugin's own measurement, or else the time of the whole run.
-func (r *Result) ResponseTime() Millis { return cmp.Or(r.Response, r.Elapsed) }
+func (r *Result) ResponseTime() Millis { return cmp.Or(measured(r.Response), r.Elapsed) }
 
 // ResponseTime is Result.ResponseTime for a vote.
-func (v NodeVote) ResponseTime() Millis { return cmp.Or(v.Response, v.Elapsed) }
+func (v NodeVote) ResponseTime() Millis { return cmp.Or(measured(v.Response), v.Elapsed) }
+
+// Limits of a probe.
+const (
+	maxOthers = 16
+	maxWord   = 32 // bytes of a phase, a fault or a transport
+)
+
+// timeKeys are the keys of a probe's times in JSON.
+var timeKeys = [...]string{`"name_ms":`, `"connect_ms":`, `"tls_ms":`, `"answer_ms":`}
+
+func (p *Probe) times() [len(timeKeys)]*Millis {
+	return [...]*Millis{&p.Name, &p.Connect, &p.TLS, &p.Answer}
+}
+
+// UnmarshalJSON reads a probe and cuts it to its limits. Evidence never makes a message invalid, so a probe that can't be read is empty.
+func (p *Probe) UnmarshalJSON(data []byte) error {
+	s := scanner{rest: data, ok: true}
+	if *p = s.probe(); s.ok && len(s.rest) == 0 {
+		return nil
+	}
+	type plain Probe
+	var read plain
+	if json.Unmarshal(data, &read) != nil {
+		read = plain{}
+	}
+	*p = Probe(read).limited()
+	return nil
+}
+
+// tidyProbe returns a copy within the limits, or nil if nothing is left. It copies because others may be reading the probe.
+func tidyProbe(p *Probe) *Probe {
+	if p == nil {
+		return nil
+	}
+	q := p.limited()
+	if cmp.Or(q.Name, q.Connect, q.TLS, q.Answer) == 0 && !q.Address.IsValid() && q.Failed == "" && q.Others == nil {
+		return nil
+	}
+	return &q
+}
+
+// limited returns the probe without what breaks the rules. If it is unclear which phase failed, the rest would look like a success,
+// so nothing is left.
+func (p Probe) limited() Probe {
+	if !isWord(p.Transport) || !isWord(p.Failed) || !isWord(p.Fault) {
+		return Probe{}
+	}
+	for _, took := range p.times() {
+		*took = measured(*took)
+	}
+	if p.Address.Zone() != "" { // A zone can be any text, and means nothing on another node.
+		p.Address = netip.Addr{}
+	}
+	if p.Expired = stamp(p.Expired); validateTime("expired", p.Expired) != nil {
+		p.Expired = time.Time{}
+	}
+	p.Others = slices.DeleteFunc(slices.Clone(p.Others[:min(len(p.Others), maxOthers)]), func(a Attempt) bool {
+		return !a.Address.IsValid() || a.Address.Zone() != "" || !isWord(a.Failed) || !isWord(a.Fault)
+	})
+	if len(p.Others) == 0 {
+		p.Others = nil
+	}
+	return p
+}
+
+// isWord reports whether a phase, a fault or a transport could be one of a later release.
+func isWord[T ~string](word T) bool {
+	return word == "" || len(word) <= maxWord && strings.Trim(string(word), "abcdefghijklmnopqrstuvwxyz0123456789_") == ""
+}
+
+// measured returns a plugin's measurement as a reader gets it, or 0 if it is absurd.
+func measured(d Millis) Millis {
+	if d < 0 || d > maxMillis {
+		return 0
+	}
+	return d.round()
+}

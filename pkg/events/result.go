@@ -82,6 +82,7 @@ func (r *Result) tidy() {
 	r.Output, r.Detail = CleanText(r.Output, maxOutput), CleanText(r.Detail, maxDetail)
 	r.Perf = tidyPerf(r.Perf)
 	r.Due, r.Started, r.Elapsed = stamp(r.Due), stamp(r.Started), r.Elapsed.round()
+	r.Response, r.Probe = measured(r.Response), tidyProbe(r.Probe)
 }
 
 // CleanText can triple the length: each invalid byte becomes U+FFFD, which has three bytes. Detail also has standard error.

@@ -69,6 +69,7 @@ func tidyVotes(votes []NodeVote) []NodeVote {
 		v := &votes[i]
 		v.Output, v.Time, v.Elapsed = CleanText(v.Output, MaxVoteOutput), stamp(v.Time), v.Elapsed.round()
 		v.Address = CleanText(v.Address, maxVoteAddress)
+		v.Response, v.Probe = measured(v.Response), tidyProbe(v.Probe)
 	}
 	slices.SortStableFunc(votes, func(a, b NodeVote) int { return strings.Compare(a.Node, b.Node) })
 	return votes

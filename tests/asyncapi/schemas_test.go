@@ -152,6 +152,8 @@ func (w walker) kindOf(t reflect.Type) string {
 		return "string byte"
 	case t == reflect.TypeFor[map[string]string]():
 		return "object"
+	case t == reflect.TypeFor[netip.Addr]():
+		return "string"
 	case t.Kind() == reflect.Pointer:
 		return w.kindOf(t.Elem())
 	case t.Kind() == reflect.Slice:
