@@ -70,6 +70,9 @@ func printAnswers(w io.Writer, answers []why.Answer) {
 	var rows [][]string
 	for _, a := range answers {
 		rows = append(rows, []string{nameFor(a.Check, a.Report), a.Answer})
+		if where := whereLine(a); where != "" {
+			rows = append(rows, []string{"", where})
+		}
 	}
 	columns(w, rows)
 	fmt.Fprintf(w, "\nfor the details: dmonitor why %s\n", answers[0].Check)
@@ -77,6 +80,7 @@ func printAnswers(w io.Writer, answers []why.Answer) {
 
 func printWhy(w io.Writer, a why.Answer) {
 	fmt.Fprintf(w, "%s\n\n", a.Answer)
+	printWhere(w, a)
 	if a.Alert != nil {
 		fmt.Fprintln(w, "  "+nameFor(a.Check, a.Report))
 		printAlert(w, "    ", a.Alert.Description, a.Alert)
@@ -106,14 +110,51 @@ func printWhy(w io.Writer, a why.Answer) {
 		fmt.Fprintln(w)
 		table(w, []string{"NODE", "RESULT", "TIME", "DURATION"}, voteRows(a.Votes, why.MissingResult(a.Decided())))
 	}
-	if a.Addresses != "" {
-		fmt.Fprintf(w, "\n%s\n", a.Addresses)
+	if hint := a.AddressHint(); hint != "" {
+		fmt.Fprintf(w, "\n%s\n", hint)
 	}
 	if a.Changed != "" {
 		fmt.Fprintf(w, "\n%s\n", a.Changed)
 	}
 	if len(a.Unread) > 0 {
 		fmt.Fprintf(w, "\ncould not be read: %s\n", strings.Join(texts(a.Unread), ", "))
+	}
+}
+
+// whereLine says where the check breaks; empty if the evidence allows no conclusion.
+func whereLine(a why.Answer) string {
+	label, unread := "where it breaks: ", slices.Contains(a.Unread, why.Diagnoses)
+	if a.Over {
+		label = "where it broke, as seen during the outage: "
+	}
+	switch {
+	case a.Where == nil && unread:
+		return label + "unknown, because the diagnoses can't be read"
+	case a.Where == nil:
+		return ""
+	case unread:
+		return label + oneLine(a.Where.Text) + " (That was known at the beginning; later diagnoses can't be read.)"
+	}
+	return label + oneLine(a.Where.Text)
+}
+
+// printWhere writes where the check breaks, from what that follows, and the path of each node.
+func printWhere(w io.Writer, a why.Answer) {
+	if where := whereLine(a); where != "" {
+		fmt.Fprintln(w, where)
+		if a.Where != nil {
+			for _, fact := range a.Where.Evidence {
+				fmt.Fprintln(w, "  - "+oneLine(fact))
+			}
+		}
+		fmt.Fprintln(w)
+	}
+	var rows [][]string
+	for _, t := range a.Traces {
+		rows = append(rows, []string{"  path from " + oneLine(t.Node) + ":", why.Path(t)})
+	}
+	if columns(w, rows); len(rows) > 0 {
+		fmt.Fprintln(w)
 	}
 }
 
@@ -140,7 +181,7 @@ func voteRows(votes []events.NodeVote, missing string) (rows [][]string) {
 			rows = append(rows, []string{v.Node, missing, "-", "-"})
 			continue
 		}
-		rows = append(rows, []string{v.Node, output, when, shortDuration(v.Elapsed.Duration())})
+		rows = append(rows, []string{v.Node, output, when, shortDuration(v.ResponseTime().Duration())})
 	}
 	return rows
 }

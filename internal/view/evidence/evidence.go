@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -72,6 +73,7 @@ func GatherMore(ctx context.Context, b *bus.Bus, k Known, c events.Check, at, no
 		{why.Silences, g.silences},
 		{why.Deliveries, g.deliveries},
 		{why.History, g.idle},
+		{why.Diagnoses, g.diagnosis},
 		{why.Notices, g.waiting},
 	} {
 		if err := part.read(ctx); err != nil && !errors.Is(err, errEnough) {
@@ -125,7 +127,7 @@ func (g *gathering) storedResults(ctx context.Context, reach time.Duration) erro
 		}
 		g.Results = append(g.Results, events.NodeVote{
 			Node: r.Node, Site: r.Site, Vote: r.Status.Vote(), Status: r.Status, Output: r.Output, Time: r.Time, Elapsed: r.Elapsed, Result: r.ID,
-			Address: r.Address(),
+			Address: r.Address(), Response: r.Response, Probe: r.Probe,
 		})
 		return nil
 	})
@@ -272,6 +274,18 @@ func (g *gathering) idle(ctx context.Context) error {
 		return errEnough
 	})
 	g.Idle = g.Idle && (err == nil || errors.Is(err, errEnough))
+	return err
+}
+
+// diagnosis reads where the check breaks.
+func (g *gathering) diagnosis(ctx context.Context) (err error) {
+	outage, needed := g.Diagnosed()
+	if !needed {
+		return nil
+	}
+	ctx, stop := context.WithTimeout(ctx, leaderWait)
+	defer stop()
+	g.Diagnosis, err = store.NewDiagnoses(g.bus).Read(ctx, g.Check, outage)
 	return err
 }
 

@@ -73,6 +73,10 @@ type Answer struct {
 	Outage   string            `json:"outage,omitempty"` // its id
 	Unread   []Source          `json:"unread,omitempty"` // sources that could not be read
 
+	Where  *events.Where  `json:"where,omitempty"`  // nil: the evidence allows no conclusion, or Unread has Diagnoses
+	Traces []events.Trace `json:"traces,omitempty"` // sorted by node
+	Over   bool           `json:"-"`                // the outage has ended, so Where is about the past
+
 	Addresses string `json:"addresses,omitempty"` // see OtherAddress
 	Changed   string `json:"changed,omitempty"`   // how the check was changed shortly before the outage
 	board.Report
@@ -83,6 +87,8 @@ func Explain(e Evidence) Answer {
 	m := choose(&e)
 	a := Answer{Check: e.Check, At: e.At, Votes: append([]events.NodeVote{}, m.votes...), Outage: m.outage(), Unread: e.Unread}
 	a.Addresses, a.Changed = m.otherAddress(), m.changedBefore()
+	a.Where, a.Traces = m.where()
+	a.Over = m.closed != nil
 	if m.round != nil {
 		a.Round = m.round.ID
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -40,6 +41,7 @@ type Evidence struct {
 	Silences   []events.Silence
 	Deliveries []events.Delivery // of the outages above
 	Changes    []Change          // of the check, before those outages
+	Diagnosis  *cause.Diagnosis  // the one that Diagnosed names; nil: none is stored
 	Waiting    uint64            // all notifications in the queue
 
 	Unread []Source // sources that could not be read
@@ -58,11 +60,12 @@ const (
 	Silences   Source = "silences"
 	Deliveries Source = "deliveries"
 	History    Source = "history"
+	Diagnoses  Source = "diagnoses"
 	Notices    Source = "notices" // only members with a majority know the length of the queue
 )
 
 // Sources lists every source.
-var Sources = []Source{Results, Rounds, Outages, Troubles, Remarks, Silences, Deliveries, History, Notices}
+var Sources = []Source{Results, Rounds, Outages, Troubles, Remarks, Silences, Deliveries, History, Diagnoses, Notices}
 
 func (e *Evidence) lacks(s Source) bool { return slices.Contains(e.Unread, s) }
 
