@@ -24,13 +24,16 @@ func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 	if to, ok := errors.AsType[redirectError](err); ok {
 		return fail("%s: %v", at, to)
 	}
+	stage := *w.stage.Load()
+	if stage != connection {
+		w.call.course.note(err)
+	}
 	if why := w.trust.explain(err, host); why != nil {
 		return broken(why)
 	}
 	if half, ok := errors.AsType[*tlsHalfError](err); ok {
 		return halfOf(at, half)
 	}
-	stage := *w.stage.Load()
 	var record tls.RecordHeaderError
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
@@ -59,6 +62,7 @@ func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 
 // cutOff returns the outcome of a page that ended before everything required was found.
 func (w *httpCheck) cutOff(ctx context.Context, answered string, page pageSeen) outcome {
+	w.call.course.note(page.err)
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
 		return unknown("interrupted while reading the page")
@@ -76,7 +80,7 @@ func (w *httpCheck) expiry(state *tls.ConnectionState, o outcome) outcome {
 	left := time.Until(state.PeerCertificates[0].NotAfter)
 	o.perf = append(o.perf, w.certDays.perf(left))
 	if exit := w.certDays.judge(left); exit != exitOK {
-		o.exit = max(o.exit, exit)
+		o.limit(exit)
 		o.text += ", its certificate expires in " + days(left.Round(time.Hour))
 	}
 	return o

@@ -9,7 +9,6 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -47,9 +46,11 @@ type call struct {
 	each    bool          // run the plugin for each address
 	budget  time.Duration // how long the run may take
 
-	target func() string         // returns the name to connect to, if an option replaces the host; may be nil
-	pinned netip.Addr            // if set, the target has only this address
-	reach  atomic.Pointer[reach] // nil until the run has tried to reach its target
+	target    func() string // returns the name to connect to, if an option replaces the host; may be nil
+	pinned    netip.Addr    // if set, the target has only this address
+	elsewhere bool          // the target is not the host, but a server that is asked about it
+	aside     bool          // the run says nothing about the way to its host, so it has no evidence
+	course    course
 
 	limits *limits // nil: the check is from a file, and may do everything
 
@@ -172,8 +173,9 @@ func validHost(s string) error {
 	return nil
 }
 
-// elapsed returns the time since the start of the run, and its perfdata with the time limit.
+// elapsed returns the time since the start of the run, and its perfdata with the time limit. It ends the recording of the course.
 func (c *call) elapsed() (time.Duration, string) {
+	c.course.stop()
 	d := time.Since(c.start)
 	return d, fmt.Sprintf("time=%.6fs;;;0;%.3f", d.Seconds(), c.budget.Seconds())
 }

@@ -59,15 +59,19 @@ func (k *certCheck) run(ctx context.Context) outcome {
 			return k.call.broke(ctx, conn, connected, "before it agreed to TLS", lastLine, err)
 		}
 	}
+	k.call.course.begin(phaseTLS)
 	certs, odd, err := k.handshake(ctx, conn)
 	if len(certs) == 0 {
+		k.call.course.note(err)
 		return k.noCertificate(ctx, conn, connected, err)
 	}
 	f, now := inspect(certs, k.name, roots, time.Now())
 	o := k.judge(f, now, ownClock())
-	if !k.trust.insecure {
-		odd = append(odd, f.odd...)
+	if k.trust.insecure {
+		f.name, f.trust, f.odd = nil, nil, nil
 	}
+	o.overLimit = !k.call.course.noteCertificate(f, now)
+	odd = append(odd, f.odd...)
 	if len(odd) > 0 && o.exit <= exitWarning {
 		o.exit = exitWarning
 		o.text += "; " + strings.Join(odd, "; ")
@@ -119,7 +123,7 @@ func (k *certCheck) handshake(ctx context.Context, conn net.Conn) (shown []*x509
 		return shown, nil, err
 	}
 	peer, err := k.call.secondTry(ctx, conf, err, func() (net.Conn, error) {
-		return redial(ctx, conn.RemoteAddr(), starttlsOf(k.start).talk)
+		return k.call.redial(ctx, conn.RemoteAddr(), starttlsOf(k.start).talk)
 	})
 	if half, ok := errors.AsType[*tlsHalfError](err); ok {
 		return half.certs, []string{half.why}, err

@@ -25,9 +25,10 @@ type understanding[T any] func(datagram []byte) (answer T, ours bool, err error)
 // firstOf queries the addresses of a host, dialStagger apart, and returns the first response and its sender. The error
 // explains why there is none. It is the node's own only if no address could be queried.
 func firstOf[T any](ctx context.Context, c *call, host string, port uint16, ask asking[T]) (T, netip.Addr, error) {
-	won, failed, err := tryHost(ctx, c, host, trial[T]{stagger: dialStagger, limit: maxAddrs, try: func(ctx context.Context, a netip.Addr) (T, error) {
-		return ask(ctx, netip.AddrPortFrom(a, port))
-	}})
+	won, failed, err := tryHost(ctx, c, host, trial[T]{
+		service: service{udpTransport, port}, stagger: dialStagger, limit: maxAddrs,
+		try: func(ctx context.Context, a netip.Addr) (T, error) { return ask(ctx, netip.AddrPortFrom(a, port)) },
+	})
 	if err == nil && won == nil {
 		err = unanswered(ctx, c, host, port, failed)
 	}

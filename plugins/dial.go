@@ -19,10 +19,14 @@ type attempt[T any] struct {
 	addr netip.Addr
 	got  T
 	err  error
+
+	began time.Time
+	took  time.Duration
 }
 
 // trial describes how to try the addresses of a host.
 type trial[T any] struct {
+	service
 	stagger time.Duration // the head start of each
 	limit   int           // addresses
 	try     func(context.Context, netip.Addr) (T, error)
@@ -35,7 +39,7 @@ type trial[T any] struct {
 func tryHost[T any](ctx context.Context, c *call, host string, t trial[T]) (won *attempt[T], failed []attempt[T], err error) {
 	s, stop := c.search(ctx, host, t.limit)
 	defer stop()
-	defer func() { noteReach(c, host, won, failed) }()
+	defer func() { noteAttempts(s, t.service, won, failed, err) }()
 	if only, ok := s.only(ctx); ok {
 		a := t.attempt(ctx, c, only)
 		if a.err == nil {
@@ -93,8 +97,9 @@ func tryHost[T any](ctx context.Context, c *call, host string, t trial[T]) (won 
 
 // attempt tries one address.
 func (t trial[T]) attempt(ctx context.Context, c *call, addr netip.Addr) (a attempt[T]) {
-	a.addr = addr
+	a.addr, a.began = addr, time.Now()
 	defer func() {
+		a.took = time.Since(a.began)
 		if p := recover(); p != nil { // uncaught it would end the process with what reads as "the host is down"
 			a.err = own("%s crashed: %v", c.plugin.name, p)
 		}
@@ -109,7 +114,7 @@ func (t trial[T]) attempt(ctx context.Context, c *call, addr netip.Addr) (a atte
 // is the node's own only if no address could be tried.
 func (c *call) dial(ctx context.Context, host string, port uint16) (net.Conn, error) {
 	won, failed, err := tryHost(ctx, c, host, trial[net.Conn]{
-		stagger: dialStagger, limit: maxAddrs,
+		service: service{port: port}, stagger: dialStagger, limit: maxAddrs,
 		try: func(ctx context.Context, a netip.Addr) (net.Conn, error) {
 			d := net.Dialer{KeepAlive: -1} // a check has a deadline
 			return d.DialContext(ctx, "tcp", netip.AddrPortFrom(a, port).String())
@@ -120,7 +125,7 @@ func (c *call) dial(ctx context.Context, host string, port uint16) (net.Conn, er
 	case err != nil:
 		return nil, err
 	case won != nil:
-		return won.got, nil
+		return c.course.watch(won.got, won.took), nil
 	}
 	return nil, refused(ctx, c, host, port, failed)
 }

@@ -93,6 +93,7 @@ func (d *dnsCheck) check() error {
 			return fmt.Errorf("--server: %w", err)
 		}
 		d.query = orElse(d.query, d.call.host)
+		d.call.elsewhere = !d.call.isTarget(d.call.host)
 	}
 	switch {
 	case d.none && len(d.expect) > 0:

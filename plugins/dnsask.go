@@ -84,9 +84,11 @@ func (d *dnsCheck) askTCP(ctx context.Context, host string, question []byte, und
 	}
 	defer bound(ctx, conn)()
 	r, err := overTCP(conn, question, understand)
-	switch {
-	case err == nil || isOwn(err):
+	if err == nil || isOwn(err) {
 		return r, err
+	}
+	d.call.course.note(err)
+	switch {
 	case timedOut(err):
 		return r, fmt.Errorf("connected to %s, but no answer about %s within %s", portOf(conn), d.asked(), fineSpan(d.call.budget))
 	case errors.Is(err, io.EOF):

@@ -104,6 +104,7 @@ func registered(name string) (string, error) {
 }
 
 func (d *domainCheck) run(ctx context.Context) outcome {
+	d.call.aside = true
 	r, err := d.registry.lookUp(ctx, d.name)
 	if err != nil {
 		return unknown("can't tell when %s expires: %v", d.name, err)

@@ -16,8 +16,9 @@ const maxEach = 16
 
 // survey is the result of trying all addresses of a name.
 type survey[T any] struct {
-	tried  []attempt[T] // sorted by address
-	missed []string     // why the name may have addresses that weren't tried; always this node's fault
+	tried  []attempt[T]  // sorted by address
+	missed []string      // why the name may have addresses that weren't tried; always this node's fault
+	lookup time.Duration // until the first address was known
 }
 
 // tryAll tries all addresses of a host at once, each as soon as it is known. It returns an error if there is none to try, or if there
@@ -44,10 +45,13 @@ func tryAll[T any](ctx context.Context, c *call, host string, try func(context.C
 	}
 	running.Wait()
 	if len(tried) == 0 {
-		return survey[T]{}, s.nothing()
+		err := s.nothing()
+		noteAttempts[T](s, service{}, nil, nil, err)
+		return survey[T]{}, err
 	}
+	lookup := s.took(tried[0].began)
 	slices.SortFunc(tried, func(a, b attempt[T]) int { return a.addr.Compare(b.addr) })
-	all := survey[T]{tried: tried}
+	all := survey[T]{tried: tried, lookup: lookup}
 	for _, a := range s.seen {
 		if !slices.ContainsFunc(tried, func(t attempt[T]) bool { return t.addr == a }) {
 			all.missed = append(all.missed, fmt.Sprintf("%s: this node has no route to it", a))
@@ -99,7 +103,8 @@ func (c *call) eachAddress(ctx context.Context, args []string) outcome {
 		one.pinned, one.budget = addr, c.budget-one.start.Sub(c.start)
 		defer one.end()
 		v := verdictAt{outcome: check(ctx), addr: addr, took: time.Since(one.start)}
-		if r := one.reach.Load(); r == nil || !r.answered {
+		v.evidence = one.course.evidence(v.outcome)
+		if _, answered := one.course.reach(); !answered {
 			if v.exit == exitFail && lacksIPv6(addr) {
 				v.outcome = unknown(noIPv6)
 			}
@@ -108,7 +113,9 @@ func (c *call) eachAddress(ctx context.Context, args []string) outcome {
 		return v, nil
 	})
 	if err != nil {
-		return broken(err)
+		o := broken(err)
+		o.evidence = c.course.evidence(o)
+		return o
 	}
 	var verdicts []verdictAt
 	for _, a := range all.tried {
@@ -117,7 +124,36 @@ func (c *call) eachAddress(ctx context.Context, args []string) outcome {
 		}
 		verdicts = append(verdicts, a.got)
 	}
-	return combine(verdicts, all.missed)
+	o := combine(verdicts, all.missed)
+	if o.evidence = combineEvidence(verdicts, o.exit); o.evidence != nil {
+		o.evidence.took[phaseName] += all.lookup
+	}
+	return o
+}
+
+// combineEvidence returns the evidence of the slowest address that works, or else of the first one that failed in a known phase. The
+// other addresses are its others, unless it is unclear how they ended.
+func combineEvidence(all []verdictAt, exit int) *evidence {
+	var main verdictAt
+	var endings []ending
+	for _, v := range all {
+		e, works := v.evidence, v.exit <= exitWarning
+		if e == nil {
+			continue
+		}
+		if main.evidence == nil || works && (main.exit > exitWarning || v.took > main.took) || main.exit > exitWarning && e.failed && !main.evidence.failed {
+			main = v
+		}
+		if works || e.failed && !e.elsewhere {
+			endings = append(endings, ending{addr: v.addr, phase: e.phase, fault: e.fault, works: works})
+		}
+	}
+	if main.evidence == nil || exit == exitUnknown {
+		return nil
+	}
+	e := *main.evidence
+	e.others = slices.DeleteFunc(endings, func(other ending) bool { return other.addr == main.addr })
+	return &e
 }
 
 // combine returns one outcome for those of all addresses. Addresses that this node couldn't try don't count. The text, the perfdata and

@@ -115,10 +115,14 @@ func (d *dialogue) broke(err error) error {
 		after = ", after " + quote(text)
 	}
 	other := speaks(text)
+	foreign := d.stage == aGreeting && other != "" && other != d.proto
+	if !foreign {
+		d.call.course.note(err)
+	}
 	switch {
 	case isOwn(err):
 		return own("%s: no sign of %s: %s", at, d.stage, reason(err))
-	case d.stage == aGreeting && other != "" && other != d.proto:
+	case foreign:
 		return d.foreign(text)
 	case timedOut(err) && text == "":
 		return fmt.Errorf("%s: connected, but no sign of %s within %s%s", at, d.stage, fineSpan(d.call.budget), d.hint)

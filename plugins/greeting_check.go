@@ -47,7 +47,7 @@ func (g *greeter) run(ctx context.Context, talk func(*dialogue) error) outcome {
 		if g.enc.wrapped {
 			start = nil
 		}
-		return redial(ctx, conn.RemoteAddr(), start)
+		return g.call.redial(ctx, conn.RemoteAddr(), start)
 	}
 	d.on(conn)
 	err = g.converse(d, talk)
@@ -84,6 +84,7 @@ func (g *greeter) half(d *dialogue, half *tlsHalfError) outcome {
 	case err != nil:
 		return broken(err)
 	case len(wrong) > 0 && (g.enc.must || g.enc.wrapped):
+		g.call.course.noteCertificate(f, now)
 		return fail("%s", strings.Join(wrong, "; "))
 	case len(wrong) > 0:
 		o.text += "; " + strings.Join(wrong, "; ")

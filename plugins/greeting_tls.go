@@ -99,6 +99,7 @@ func (d *dialogue) encrypt() error {
 	d.warn = append(d.warn, peer.odd...)
 	if len(peer.certs) == 0 {
 		if !e.trust.insecure && (e.must || e.wrapped) {
+			d.call.course.begin(phaseTLS)
 			return fmt.Errorf("%s shows no certificate", portOf(d.conn))
 		}
 		return nil
@@ -117,6 +118,7 @@ func (d *dialogue) encrypt() error {
 	case err != nil || len(wrong) == 0:
 		return err
 	case e.must || e.wrapped:
+		d.call.course.noteCertificate(f, now)
 		return errors.New(strings.Join(wrong, "; "))
 	}
 	d.warn = append(d.warn, wrong...)
@@ -177,7 +179,7 @@ func (d *dialogue) expiring(o outcome) outcome {
 	bounds := &d.enc.certDays
 	o.perf = append(o.perf, bounds.perf(d.left))
 	if exit := bounds.judge(d.left); exit != exitOK {
-		o.exit = max(o.exit, exit)
+		o.limit(exit)
 		if d.left > 0 || d.enc.trust.insecure { // otherwise the text names it already
 			o.text += ", its certificate " + d.shown.life(d.left)
 		}

@@ -49,12 +49,14 @@ func (p *proxy) address(req *http.Request) {
 func (x *exchange) dial(ctx context.Context, scheme, addr string) (net.Conn, error) {
 	p := x.proxy
 	if p == nil {
-		return x.times.dial(ctx, addr, x.web.dial)
+		return x.web.dial(ctx, addr)
 	}
 	if err := x.web.call.allowsBehindProxy(ctx, addr); err != nil {
 		return nil, err
 	}
-	conn, err := x.times.dial(ctx, p.addr(), x.web.dial)
+	conn, err := x.web.dial(ctx, p.addr())
+	// Until the tunnel stands, a failure may be in any phase of the proxy's way to the host.
+	x.web.call.course.change(func(l *leg) { l.phase, l.elsewhere, l.unplaced = phaseConnect, true, true })
 	if err != nil {
 		return nil, own("the proxy can't be reached: %w", err)
 	}
@@ -75,6 +77,7 @@ func (x *exchange) dial(ctx context.Context, scheme, addr string) (net.Conn, err
 	if timedOut(err) {
 		err = fmt.Errorf("the proxy %s got no connection to %s within %s", p.addr(), addr, fineSpan(x.web.call.budget))
 	}
+	x.web.call.course.change(func(l *leg) { l.unplaced = err != nil })
 	return conn, err
 }
 

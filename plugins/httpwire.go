@@ -23,9 +23,8 @@ type exchange struct {
 	cookies web.Cookies
 	plain   bool // use HTTP/1.1, because the server asked for it
 
-	proxy  *proxy  // may be nil
-	times  *timing // may be nil
-	secret bool    // the request has a password that isn't in its header Authorization
+	proxy  *proxy // may be nil
+	secret bool   // the request has a password that isn't in its header Authorization
 
 	odd []string // properties of the server that some clients refuse: a warning
 }
@@ -56,7 +55,6 @@ func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
 
 func (x *exchange) once(req *http.Request) (*http.Response, error) {
 	w := x.web
-	defer x.times.end()
 	peer, err := x.connect(req.Context(), req.URL)
 	if err != nil {
 		return nil, err
@@ -66,12 +64,15 @@ func (x *exchange) once(req *http.Request) (*http.Response, error) {
 		return nil, peer.withoutLogin()
 	}
 	w.waitFor(anAnswer)
-	x.times.begin(phaseFirstByte)
+	w.call.course.begin(phaseAnswer)
 	var resp *http.Response
 	if peer.next == "h2" {
 		resp, err = x.askHTTP2(peer, req)
 	} else {
 		resp, err = x.ask(peer.Conn, req)
+	}
+	if err == nil {
+		w.call.course.begin(phaseBody)
 	}
 	if resp != nil && len(peer.certs) > 0 {
 		resp.TLS = &tls.ConnectionState{PeerCertificates: peer.certs}
@@ -93,7 +94,6 @@ func (x *exchange) connect(ctx context.Context, to *url.URL) (*tlsPeer, error) {
 		return &tlsPeer{Conn: conn}, nil
 	}
 	x.web.waitFor("the TLS handshake")
-	x.times.begin(phaseTLS)
 	return x.secure(ctx, conn, addr, to.Hostname())
 }
 
@@ -106,7 +106,7 @@ func (x *exchange) secure(ctx context.Context, conn net.Conn, addr, host string)
 		conf.NextProtos = []string{"h2", "http/1.1"}
 	}
 	peer, err := x.web.call.handshake(ctx, conn, conf, func() (net.Conn, error) {
-		defer x.times.begin(phaseTLS)
+		defer x.web.call.course.begin(phaseTLS)
 		return x.dial(ctx, "https", addr)
 	})
 	if err != nil {

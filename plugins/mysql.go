@@ -215,6 +215,9 @@ func (m *mysql) refused(ctx context.Context, when string, err error) outcome {
 
 // broke returns the outcome of an error that doesn't come from the server.
 func (m *mysql) broke(ctx context.Context, when, version string, err error) outcome {
+	if version != "" && m.tls.asked() && m.tls.ends.IsZero() && !errors.Is(err, driverof.ErrNoTLS) {
+		m.call.course.begin(phaseTLS) // The driver makes the handshake itself, and has seen no certificate.
+	}
 	switch {
 	case version == "":
 	case errors.Is(err, driverof.ErrNoTLS):
@@ -244,8 +247,9 @@ func (m *mysql) secondTry(ctx context.Context, err error) outcome {
 	if cerr != nil {
 		return broken(cerr)
 	}
-	peer, err := m.call.secondTry(ctx, conf, err, func() (net.Conn, error) { return redial(ctx, m.conn.RemoteAddr(), startMySQL) })
+	peer, err := m.call.secondTry(ctx, conf, err, func() (net.Conn, error) { return m.call.redial(ctx, m.conn.RemoteAddr(), startMySQL) })
 	if err != nil {
+		m.call.course.note(err)
 		return m.call.insecure(ctx, m.conn, &m.tls, err)
 	}
 	return halfOf(portOf(m.conn), peer.withoutLogin())

@@ -31,6 +31,15 @@ type outcome struct {
 	text   string   // one line, without the status and without perfdata
 	perf   []string // label=value;warn;crit;min;max
 	detail []string // further lines
+
+	overLimit bool      // it fails only because of a limit in the options, such as that of the response time
+	evidence  *evidence // may be nil
+}
+
+// limit worsens an outcome to the exit code that a limit in the options gives.
+func (o *outcome) limit(exit int) {
+	o.overLimit = o.overLimit || exit == exitFail && o.exit != exitFail
+	o.exit = max(o.exit, exit)
 }
 
 func good(format string, a ...any) outcome {
@@ -69,7 +78,11 @@ func (o outcome) String() string {
 }
 
 func (o outcome) print(w io.Writer) int {
-	if _, err := io.WriteString(w, o.String()); err != nil {
+	b := make([]byte, 0, 512)
+	if o.evidence != nil {
+		b = o.evidence.appendLine(b)
+	}
+	if _, err := w.Write(append(b, o.String()...)); err != nil {
 		return exitUnknown
 	}
 	return o.exit

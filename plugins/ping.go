@@ -1,12 +1,14 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/netip"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -59,6 +61,7 @@ func (p *pinger) run(ctx context.Context) outcome {
 	}
 	switch {
 	case len(best.rtts) > 0:
+		p.call.course.noteReplies(best.to, best.rta())
 		return p.judge(best)
 	case errors.Is(ctx.Err(), context.Canceled):
 		return unknown("interrupted while waiting for a reply")
@@ -71,14 +74,7 @@ var errIncomplete = errors.New("not every packet was answered")
 
 // pingAll pings all addresses as soon as they are known, each on its own socket, until one has answered every packet.
 func (p *pinger) pingAll(ctx context.Context) ([]*echo, error) {
-	won, failed, err := tryHost(ctx, p.call, p.call.host, trial[*echo]{limit: maxPinged, try: func(ctx context.Context, a netip.Addr) (*echo, error) {
-		e := newEcho(a, int(p.packets))
-		e.run(ctx, time.Duration(p.spacing), time.Duration(p.wait))
-		if len(e.rtts) < e.count {
-			return e, errIncomplete
-		}
-		return e, nil
-	}})
+	won, failed, err := tryHost(ctx, p.call, p.call.host, trial[*echo]{service: service{transport: icmpTransport}, limit: maxPinged, try: p.pingOne})
 	if err != nil {
 		return nil, err
 	}
@@ -93,6 +89,23 @@ func (p *pinger) pingAll(ctx context.Context) ([]*echo, error) {
 		echoes = append(echoes, a.got)
 	}
 	return echoes, nil
+}
+
+// pingOne pings one address. The error says why not every packet was answered.
+func (p *pinger) pingOne(ctx context.Context, a netip.Addr) (*echo, error) {
+	e := newEcho(a, int(p.packets))
+	e.run(ctx, time.Duration(p.spacing), time.Duration(p.wait))
+	switch {
+	case len(e.rtts) == e.count:
+		return e, nil
+	case len(e.rtts) > 0:
+		return e, errIncomplete
+	case e.err != nil:
+		return e, ownError{e.err}
+	case e.routerError != "":
+		return e, syscall.EHOSTUNREACH
+	}
+	return e, cmp.Or(ctx.Err(), context.DeadlineExceeded)
 }
 
 func (p *pinger) judge(e *echo) outcome {

@@ -6,6 +6,8 @@ import (
 	"io"
 	"net"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 
 // prefix is what the name of every plugin's executable starts with.
@@ -104,9 +106,15 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 	defer cancel()
 	defer c.end()
 	if c.each {
-		return c.eachAddress(ctx, args)
+		o = c.eachAddress(ctx, args)
+	} else {
+		o = c.withAddress(check(ctx))
+		o.evidence = c.course.evidence(o)
 	}
-	return c.withAddress(check(ctx))
+	if c.aside || env(frames.EvidenceVariable) == "" {
+		o.evidence = nil
+	}
+	return o
 }
 
 func find(name string) (plugin, bool) {

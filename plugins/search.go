@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -28,6 +29,7 @@ type search struct {
 	host    string
 	answers chan found // closed after the last one
 
+	began   time.Time  // of the queries; zero if there is none
 	literal netip.Addr // set if the host is one address, or has one in /etc/hosts
 
 	open  int          // families that may still answer
@@ -36,6 +38,8 @@ type search struct {
 	seen  []netip.Addr
 	noWay error   // why an address can't be reached from here
 	wrong []error // failed lookups; "not found" is no failure
+
+	exists, missing atomic.Bool // a name server has said so about the name
 }
 
 // found is the answer to one lookup.
@@ -62,6 +66,7 @@ func (c *call) search(ctx context.Context, host string, limit int) (s *search, s
 		close(s.answers)
 		return s, func() {}
 	}
+	s.began = time.Now()
 	ctx, cancel := context.WithTimeout(ctx, c.budget/2)
 	s.answers = make(chan found, 2*maxFullNames) // has room for all answers, as the reader may stop early
 	go func() {
@@ -69,12 +74,20 @@ func (c *call) search(ctx context.Context, host string, limit int) (s *search, s
 		config, _ := os.ReadFile(resolverConfig) // without it the defaults count
 		hostname, _ := os.Hostname()
 		for _, name := range fullNames(host, string(config), hostname) {
-			if c.lookUp(ctx, name, s.answers) {
+			if s.lookUp(ctx, name) {
 				return
 			}
 		}
 	}()
 	return s, cancel
+}
+
+// took returns how long the name servers took, if the first address was tried at the given time.
+func (s *search) took(until time.Time) time.Duration {
+	if s.began.IsZero() {
+		return 1
+	}
+	return max(until.Sub(s.began), 1)
 }
 
 // only returns the address of a host that has just one, which needs no query. Then nothing has to happen at the same time, and
@@ -101,8 +114,9 @@ func (c *call) families() []string {
 }
 
 // lookUp queries all families for one name in parallel, and reports whether the name has an address.
-func (c *call) lookUp(ctx context.Context, name string, answers chan<- found) (any bool) {
-	networks := c.families()
+func (s *search) lookUp(ctx context.Context, name string) (any bool) {
+	c := s.call
+	networks, names := c.families(), s.listening(name)
 	each := make(chan found, len(networks))
 	for _, network := range networks {
 		go func() {
@@ -113,13 +127,13 @@ func (c *call) lookUp(ctx context.Context, name string, answers chan<- found) (a
 				}
 				each <- f
 			}()
-			f.addrs, f.err = c.names.LookupNetIP(ctx, network, name)
+			f.addrs, f.err = names.LookupNetIP(ctx, network, name)
 		}()
 	}
 	for range networks {
 		f := <-each
 		any = any || len(f.addrs) > 0
-		answers <- f
+		s.answers <- f
 	}
 	return any
 }
@@ -191,7 +205,7 @@ func (s *search) addAddresses(ctx context.Context, f found) time.Duration {
 		a = a.Unmap()
 		if slices.Contains(s.seen, a) || s.call.v4 && !a.Is4() || s.call.v6 && a.Is4() {
 			if !slices.Contains(s.seen, a) {
-				s.noWay = orFirst(s.noWay, fmt.Errorf("%s has no %s address, only %s", s.host, s.call.family(), a))
+				s.noWay = orFirst(s.noWay, nameError{fmt.Errorf("%s has no %s address, only %s", s.host, s.call.family(), a), faultNoAddress})
 			}
 			continue
 		}
@@ -244,9 +258,9 @@ func (s *search) nothing() error {
 	case len(s.wrong) == 0 && (strings.Contains(s.host+".", "-.") || strings.Contains("."+s.host, ".-")):
 		return own("a name with a hyphen at an end of a part, as in %s, can't be looked up here; give its address", s.host)
 	case len(s.wrong) == 0 && (s.call.v4 || s.call.v6):
-		return fmt.Errorf("host name %s not found: DNS has no such name, or it has no %s address", s.host, s.call.family())
+		return nameError{fmt.Errorf("host name %s not found: DNS has no such name, or it has no %s address", s.host, s.call.family()), s.lacks()}
 	case len(s.wrong) == 0:
-		return fmt.Errorf("host name %s not found: DNS has no such name, or no address for it", s.host)
+		return nameError{fmt.Errorf("host name %s not found: DNS has no such name, or no address for it", s.host), s.lacks()}
 	}
 	err := s.wrong[0]
 	switch {

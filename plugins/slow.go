@@ -19,6 +19,7 @@ func slowness(c *call) *slow {
 func (s *slow) judge(elapsed time.Duration, o outcome) outcome {
 	switch crit, warn := time.Duration(s.crit), time.Duration(s.warn); {
 	case crit > 0 && elapsed > crit:
+		o.overLimit = o.overLimit || o.exit != exitFail
 		o.exit = exitFail
 		o.text += ", slower than " + fineSpan(crit)
 	case warn > 0 && elapsed > warn && o.exit == exitOK:

@@ -172,7 +172,7 @@ func (c *call) secure(ctx context.Context, h *talk, e *encryption, start func(io
 	if err != nil {
 		return nil, broken(err)
 	}
-	peer, err := c.handshake(ctx, h, conf, func() (net.Conn, error) { return redial(ctx, h.RemoteAddr(), start) })
+	peer, err := c.handshake(ctx, h, conf, func() (net.Conn, error) { return c.redial(ctx, h.RemoteAddr(), start) })
 	if err != nil {
 		return nil, c.insecure(ctx, h, e, err)
 	}
@@ -234,7 +234,7 @@ func (c *call) answered(s *slow, e *encryption, o outcome) outcome {
 		left := time.Until(e.ends)
 		o.perf = append(o.perf, e.days.perf(left))
 		if exit := e.days.judge(left); exit != exitOK {
-			o.exit = max(o.exit, exit)
+			o.limit(exit)
 			o.text += ", its certificate expires in " + days(left)
 		}
 	}

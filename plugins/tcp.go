@@ -51,7 +51,11 @@ func tcp(c *call) func(context.Context) outcome {
 		if *expect != "" {
 			got, err := readUntil(conn, []byte(unescape(*expect)), maxExpect)
 			if err != nil {
-				return c.broke(ctx, conn, connected, "before it said "+quote(*expect), string(got), err)
+				o := c.broke(ctx, conn, connected, "before it said "+quote(*expect), string(got), err)
+				if len(got) > 0 { // It did answer.
+					c.course.note(errStrange)
+				}
+				return o
 			}
 			answered = " and said " + quote(*expect)
 		}
@@ -85,6 +89,7 @@ func (c *call) broke(ctx context.Context, conn net.Conn, connected time.Duration
 	if received != "" {
 		received = ", after " + quote(received)
 	}
+	c.course.note(err)
 	where := "connected to " + portOf(conn) + " in " + fineSpan(connected)
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):

@@ -25,6 +25,7 @@ func (c *call) closedRule() error {
 
 // closed implements check_tcp --closed. It is not the opposite of check_tcp: a name that doesn't exist proves nothing about the port.
 func (c *call) closed(ctx context.Context, port uint16) outcome {
+	c.aside = true
 	ctx, enough := context.WithCancel(ctx)
 	defer enough()
 	all, err := tryAll(ctx, c, c.host, func(ctx context.Context, a netip.Addr) (struct{}, error) {
@@ -42,12 +43,15 @@ func (c *call) closed(ctx context.Context, port uint16) outcome {
 		return unknown("can't tell whether port %d is closed: %v", port, err)
 	}
 	o := judgeClosed(c.host, port, all, "no answer within "+fineSpan(c.budget))
+	l := &leg{}
 	for _, a := range all.tried {
 		if a.err == nil {
-			noteReach(c, c.host, &a, nil)
+			l.addrs = []netip.Addr{a.addr}
+			break
 		}
+		l.addrs = append(l.addrs, a.addr)
 	}
-	noteReach(c, c.host, nil, all.tried)
+	c.addLeg(c.host, l, times{})
 	return o
 }
 

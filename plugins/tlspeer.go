@@ -57,10 +57,17 @@ func usualCurves() []tls.CurveID {
 // handshake starts TLS. If crypto/tls fails, the reason may be a limit of crypto/tls. Then again opens another connection, up to
 // the point where TLS starts, and oldtls tries the same server.
 func (c *call) handshake(ctx context.Context, conn net.Conn, conf *tls.Config, again func() (net.Conn, error)) (*tlsPeer, error) {
+	c.course.begin(phaseTLS)
 	p, err := newPeer(ctx, conn, conf)
 	if err != nil {
-		return c.secondTry(ctx, conf, err, again)
+		_, first := c.course.now()
+		if p, err = c.secondTry(ctx, conf, err, again); err != nil {
+			c.course.resume(first) // The error is about the first connection.
+			c.course.note(err)
+			return nil, err
+		}
 	}
+	c.course.begin(phaseAnswer)
 	return p, nil
 }
 
@@ -184,10 +191,13 @@ func (c *call) secondTry(ctx context.Context, conf *tls.Config, first error, aga
 }
 
 // redial opens another connection to the same address. start, if not nil, talks to the server until TLS can start.
-func redial(ctx context.Context, to net.Addr, start func(io.ReadWriter) (string, error)) (net.Conn, error) {
+func (c *call) redial(ctx context.Context, to net.Addr, start func(io.ReadWriter) (string, error)) (net.Conn, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", to.String())
-	if err != nil || start == nil {
-		return conn, err
+	if err != nil {
+		return nil, err
+	}
+	if conn = c.course.watch(conn, 0); start == nil {
+		return conn, nil
 	}
 	if end, ok := ctx.Deadline(); ok {
 		_ = conn.SetDeadline(end) // fails only on a closed connection, and then the next read says so

@@ -72,6 +72,19 @@ func (s *stepResult) exit() int {
 	return s.decisive().exit
 }
 
+// overLimit reports whether the step has its answer, and fails only by conditions that aren't about that answer, such as the time.
+func (s *stepResult) overLimit() bool {
+	if s.trouble.exit != exitOK || s.badStatus() {
+		return false
+	}
+	for i, v := range s.verdicts() {
+		if v.exit == exitFail && (i >= len(s.conditions) || s.step.Conditions[i].OnAnswer()) {
+			return false
+		}
+	}
+	return true
+}
+
 // problem says why the step isn't OK.
 func (s *stepResult) problem(values *webcheck.Values) (text string) {
 	switch v := s.decisive(); {
@@ -110,13 +123,15 @@ func (r *webRun) report(results []*stepResult) (o outcome) {
 	switch {
 	case decisive != nil:
 		o.text = "step " + strconv.Itoa(decisive.number) + ": " + decisive.problem(&r.values)
+		o.overLimit = decisive.overLimit()
+		r.call.course.resume(decisive.leg)
 	case len(results) == 1:
 		o.text = clean(last.step.Where(&r.values), 2*maxQuoted) + " answered " + quote(r.values.Hide(last.status)) + " in " + fineSpan(elapsed) + holding(results)
 	default:
 		o.text = fmt.Sprintf("%d steps on %s passed in %s%s", len(results), where(r.check.Origin(&r.values)), fineSpan(elapsed), holding(results))
 	}
-	if address := last.times.address(); address != "" {
-		o.detail = append(o.detail, "address: "+address)
+	if last.address != "" {
+		o.detail = append(o.detail, addressPrefix+last.address)
 	}
 	o.perf = append([]string{perf}, timesOf(results)...)
 	for _, s := range results {
@@ -153,7 +168,12 @@ func (s *stepResult) details(values *webcheck.Values) []string {
 	default:
 		line += "status " + strconv.Itoa(s.answer.Status)
 	}
-	lines := []string{line + s.times.String()}
+	for p, name := range [...]string{"; DNS ", ", connection ", ", TLS ", ", first byte "} {
+		if s.took[p] > 0 {
+			line += name + fineSpan(s.took[p])
+		}
+	}
+	lines := []string{line}
 	if s.trouble.exit != exitOK && s.step.Always { // The first line of the result may be about an earlier step.
 		lines = append(lines, detailLabels[s.trouble.exit]+values.Hide(s.trouble.text))
 	}
@@ -172,10 +192,10 @@ func (s *stepResult) details(values *webcheck.Values) []string {
 
 // timesOf returns the times of all requests together, and the days of the certificate that expires first.
 func timesOf(results []*stepResult) []string {
-	var sum [phases]time.Duration
+	var sum times
 	var expires time.Time
 	for _, s := range results {
-		for i, d := range s.times.took {
+		for i, d := range s.took {
 			sum[i] += d
 		}
 		if at := s.expires; !at.IsZero() && (expires.IsZero() || at.Before(expires)) {
@@ -183,7 +203,7 @@ func timesOf(results []*stepResult) []string {
 		}
 	}
 	perf := make([]string, 0, phases+1)
-	for i, label := range [phases]string{"dns=", "connect=", "tls=", "first_byte="} {
+	for i, label := range [...]string{"dns=", "connect=", "tls=", "first_byte="} {
 		if sum[i] > 0 {
 			perf = append(perf, label+strconv.FormatFloat(sum[i].Seconds(), 'f', 6, 64)+"s")
 		}

@@ -32,7 +32,9 @@ type stepResult struct {
 	status   string // "200 OK"
 	redirect string // what became of redirects
 	odd      []string
-	times    timing
+	took     times
+	leg      *leg   // the run's last one when the step ended
+	address  string // that accepted its last connection, or else all that didn't
 
 	expires   time.Time // of the certificate that expires first, chains and redirects included
 	expiring  string    // the server that has it
@@ -49,7 +51,8 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	asking, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
 	r.call.budget = max(end.Sub(began), 0) // Messages name it, and name servers get half of it.
-	r.x.times = &s.times
+	before, earlier := r.call.course.now()
+	defer func() { s.noteCourse(&r.call.course, before, earlier) }()
 	req, err := r.request(s.step)
 	if err != nil {
 		s.trouble = fail("%v", err)
@@ -62,7 +65,8 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	}
 	defer resp.Body.Close()
 	s.status, s.odd = resp.Status, r.x.odd
-	s.answer = webcheck.Answer{Status: resp.StatusCode, Header: resp.Header, IP: s.times.address(), URL: req.URL}
+	s.noteCourse(&r.call.course, before, earlier)
+	s.answer = webcheck.Answer{Status: resp.StatusCode, Header: resp.Header, IP: s.address, URL: req.URL}
 	if !s.leftTLS {
 		s.answer.Expires, s.answer.Authority = s.expires, s.authority
 	}
@@ -80,6 +84,17 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	r.judge(ctx, s)
 	if code := resp.StatusCode; req.Secret && (code == http.StatusUnauthorized || code == http.StatusForbidden) && !s.wantsStatus() {
 		s.trouble = unknown("%s answered %s to a request with a secret: is the secret still valid?", where(req.URL), quote(resp.Status))
+	}
+}
+
+// noteCourse stores what has happened since the step began, when the course had the given times and last leg.
+func (s *stepResult) noteCourse(k *course, before times, earlier *leg) {
+	s.took, s.leg = k.now()
+	for p, d := range before {
+		s.took[p] -= d
+	}
+	if s.leg != earlier {
+		s.address = addressList(s.leg.addrs)
 	}
 }
 

@@ -48,6 +48,11 @@ func (s *subject) placeholders() template {
 // OnStatus reports whether the subject is the status.
 func (s *subject) OnStatus() bool { return s.kind == ofStatus }
 
+// OnAnswer reports whether the subject is something that the server sent as its answer.
+func (s *subject) OnAnswer() bool {
+	return s.kind != ofTime && s.kind != ofCertificate && s.kind != ofIP
+}
+
 // cutSubject parses the subject at the start of a text.
 func cutSubject(text string) (s subject, rest string, m *Mistake) {
 	word, rest := cutWord(text)

@@ -319,7 +319,7 @@ func (p *Prober) runCheck(ctx context.Context, o request) {
 	p.publish(events.Result{
 		ID: o.id, Confirms: o.confirms, Node: p.o.Node, Site: p.o.Site, Check: o.Check,
 		Status: a.Status, Output: a.Output, Detail: a.Detail, Perf: a.Perf,
-		Due: o.due, Started: a.Started.UTC(), Elapsed: events.Millis(a.Elapsed),
+		Due: o.due, Started: a.Started.UTC(), Elapsed: events.Millis(a.Elapsed), Response: a.Response(), Probe: a.Probe,
 	})
 }
 

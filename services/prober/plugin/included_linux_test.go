@@ -51,7 +51,7 @@ func TestNoFolderOverridesReservedPlugins(t *testing.T) {
 		if resident {
 			testkit.Eventually(t, "a worker runs web checks", func() bool {
 				c := r.command(filepath.Join(shipped, "dmonitor-plugins"), order(events.WebPlugin, long, "--help"))
-				_, done := r.resident.run(t.Context(), &c)
+				_, done := r.resident.run(t.Context(), &c, r.programs.at(c.path))
 				return done
 			})
 		}

@@ -40,6 +40,7 @@ type Verdict struct {
 	Output string // the first line without perfdata, or why there is none; one line
 	Detail string // further lines, and what the plugin wrote to standard error
 	Perf   []events.Perf
+	Probe  *events.Probe // only from an included plugin
 }
 
 // Judge returns the result of a run. The first matching row decides:

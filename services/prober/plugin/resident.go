@@ -24,8 +24,7 @@ const (
 
 // resident runs the included plugins in a worker. All other plugins, and these while no worker is ready, run as programs.
 type resident struct {
-	workers  *worker.Supervisor
-	programs *programs
+	workers *worker.Supervisor
 }
 
 // WorkerState returns how often the process that runs the included plugins was started, and how often it failed.
@@ -37,11 +36,10 @@ func (r *Runner) WorkerState() worker.State {
 }
 
 // run runs a command in a worker. It returns false if the command must run as a program. For an included plugin, NotRun is the reason.
-func (r *resident) run(ctx context.Context, c *command) (o outcome, ok bool) {
+func (r *resident) run(ctx context.Context, c *command, file knownFile) (o outcome, ok bool) {
 	if r == nil || ctx.Err() != nil {
 		return outcome{}, false
 	}
-	file := r.programs.at(c.path)
 	switch {
 	case file.program == "":
 		return outcome{}, false

@@ -15,6 +15,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/plugins/frames"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 )
 
@@ -90,7 +91,7 @@ func NewRunner(o Options) (*Runner, error) {
 	r.buffers.New = func() any { return new(buffers) }
 	r.portable.Store(!fastPath())
 	if o.Resident {
-		r.resident = &resident{workers: worker.New(r.startWorker), programs: &r.programs}
+		r.resident = &resident{workers: worker.New(r.startWorker)}
 	}
 	return r, nil
 }
@@ -124,6 +125,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 	a := Answer{Started: started}
 	buf, _ := r.buffers.Get().(*buffers)
 	var o outcome
+	file := r.programs.at(path)
 	if r.Stuck() >= MaxStuck {
 		o = notRun(fmt.Errorf("%d killed plugins are stuck in the kernel; not starting more", r.Stuck()))
 	} else {
@@ -132,8 +134,11 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 		for _, s := range secrets {
 			c.env = append(c.env, events.SecretVariable(s.Name)+"="+s.Value.Reveal())
 		}
+		if file.program != "" { // A script must not pass it on to an included plugin that it calls.
+			c.env = append(c.env, frames.EvidenceVariable+"=1")
+		}
 		var done bool
-		if o, done = r.resident.run(ctx, &c); !done {
+		if o, done = r.resident.run(ctx, &c, file); !done {
 			started = time.Now() // without the time in a worker that failed
 			a.Started = started
 			included := o.NotRun != nil
@@ -143,7 +148,13 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 		}
 	}
 	a.Elapsed, a.Stopped = o.ended.Sub(started), o.stopped
-	a.Verdict = judgeMasked(o.Seen, append(sent(run), secrets...))
+	var evidence []byte
+	if file.program != "" {
+		evidence, o.Stdout = frames.CutEvidence(o.Stdout)
+	}
+	secrets = append(sent(run), secrets...)
+	a.Verdict = judgeMasked(o.Seen, secrets)
+	a.Probe = readProbe(evidence, secrets)
 	r.buffers.Put(buf) // Judge has copied what it needs
 	return a
 }

@@ -282,5 +282,5 @@ func (c *Client) resolve() {
 
 // setup returns what the other process needs to know.
 func (c *Client) setup() setup {
-	return setup{Options: c.o.Plugin, Path: os.Getenv("PATH"), Authorities: child.Authorities()}
+	return setup{Options: c.o.Plugin, Path: os.Getenv("PATH"), Authorities: child.Authorities(), Probes: true}
 }

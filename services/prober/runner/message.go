@@ -2,6 +2,7 @@ package runner
 
 import (
 	"encoding/binary"
+	"encoding/json"
 	"math"
 	"slices"
 	"time"
@@ -17,6 +18,8 @@ type setup struct {
 	Path    string // PATH, which plugins inherit
 
 	Authorities []string // child.Authorities, which they inherit, too
+
+	Probes bool // the prober accepts answers that end with a probe
 }
 
 // state is what a prober reads without a request of its own.
@@ -88,6 +91,10 @@ func appendAnswer(b []byte, a *plugin.Answer) []byte {
 	for i := range a.Perf {
 		b = appendPerf(b, &a.Perf[i])
 	}
+	if a.Probe != nil {
+		probe, _ := json.Marshal(a.Probe) // It is within its limits. Without it the answer is still valid.
+		b = append(b, probe...)
+	}
 	return b
 }
 
@@ -122,6 +129,10 @@ func parseAnswer(body []byte) (a plugin.Answer, ok bool) {
 		for i := range a.Perf {
 			a.Perf[i] = f.perf()
 		}
+	}
+	if len(f.rest) > 0 && f.rest[0] == '{' {
+		a.Probe = new(events.Probe)
+		f.bad = a.Probe.UnmarshalJSON(f.next(uint64(len(f.rest)))) != nil || f.bad
 	}
 	return a, f.done() && slices.Contains(events.Statuses, a.Status)
 }

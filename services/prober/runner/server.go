@@ -34,11 +34,12 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
 		_ = conn.SetWriteDeadline(time.Now().Add(time.Second))
 	})()
 	to := newStream(conn)
-	r, err := s.newRunner(to)
+	var want setup
+	r, err := s.newRunner(to, &want)
 	if err != nil {
 		return ended(ctx, err)
 	}
-	w := &work{runner: r, to: to, stops: map[uint32]context.CancelFunc{}}
+	w := &work{runner: r, to: to, probes: want.Probes, stops: map[uint32]context.CancelFunc{}}
 	err = w.receive(ctx, s.Alive)
 	cancel()
 	w.running.Wait()
@@ -46,16 +47,15 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
 }
 
 // newRunner receives the prober's options.
-func (s *Server) newRunner(from *stream) (*plugin.Runner, error) {
+func (s *Server) newRunner(from *stream, want *setup) (*plugin.Runner, error) {
 	k, _, body, err := from.receive()
 	if err != nil {
 		return nil, err
 	}
-	var want setup
 	if k != kindSetup {
 		return nil, errors.New("the other end of the connection is no prober")
 	}
-	if err := json.Unmarshal(body, &want); err != nil {
+	if err := json.Unmarshal(body, want); err != nil {
 		return nil, fmt.Errorf("read the prober's options: %w", err)
 	}
 	if s.Prepare != nil {
@@ -76,6 +76,7 @@ func (s *Server) newRunner(from *stream) (*plugin.Runner, error) {
 type work struct {
 	runner  *plugin.Runner
 	to      *stream
+	probes  bool // see setup
 	running sync.WaitGroup
 
 	mu    sync.Mutex
@@ -109,6 +110,9 @@ func (w *work) receive(ctx context.Context, alive func()) error {
 			}
 			w.start(ctx, id, func(ctx context.Context) {
 				a := w.runner.Run(ctx, run, secrets...)
+				if !w.probes {
+					a.Probe = nil
+				}
 				_ = w.to.send(kindAnswer, id, func(b []byte) []byte { return appendAnswer(b, &a) })
 			})
 		case kindTest:

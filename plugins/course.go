@@ -1,0 +1,208 @@
+package plugins
+
+import (
+	"errors"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+)
+
+// phase is a part of a run.
+type phase int
+
+// The phases, in their order.
+const (
+	phaseName phase = iota
+	phaseConnect
+	phaseTLS
+	phaseAnswer
+	phaseBody // the part of a web server's answer that follows its headers
+	phases
+)
+
+// times is how long the host took in each phase. A phase that began has at least a nanosecond.
+type times [phases]time.Duration
+
+// course records how a run went: where it connected, how long the host took, and what broke. tryHost and handshake fill it, and so
+// does each connection from dial. A plugin only adds the error that ends a conversation, with note.
+type course struct {
+	mu      sync.Mutex // libraries connect and read from goroutines of their own
+	took    times
+	first   *leg // the first one to the target; nil until there is one
+	last    *leg
+	stopped bool // the result is known, so what follows is a goodbye
+}
+
+// leg is the part of a run from one lookup of a name to the next. A redirect begins a new one.
+type leg struct {
+	service
+	elsewhere bool         // it leads to another server than the check's
+	addrs     []netip.Addr // the one that answered, or all that were tried in vain; sorted
+	answered  bool
+
+	ending             // at the address that answered, or else at the first that was tried
+	expired  time.Time // with faultExpired
+	others   []ending  // the other addresses that were tried to the end
+	unplaced bool      // if the run fails here, no phase is to blame
+}
+
+// service is what a plugin talks to on a host.
+type service struct {
+	transport string // empty: TCP
+	port      uint16
+}
+
+// The transports besides TCP.
+const (
+	udpTransport  = "udp"
+	icmpTransport = "icmp"
+)
+
+// ending is how far a run got at one address.
+type ending struct {
+	addr  netip.Addr
+	phase phase
+	fault fault // empty if nothing broke, or if it is unclear how
+	works bool  // only for other addresses: the run succeeded there
+}
+
+// noteAttempts begins a leg with the result of a search and of its attempts. The error says why there was no address to try.
+func noteAttempts[T any](s *search, to service, won *attempt[T], failed []attempt[T], err error) {
+	l := &leg{service: to, answered: won != nil}
+	all := slices.Clone(failed)
+	slices.SortFunc(all, func(a, b attempt[T]) int { return a.began.Compare(b.began) })
+	for _, a := range all {
+		l.addrs = append(l.addrs, a.addr)
+		if e, theirs := attemptEnding(a.addr, to, a.err); theirs {
+			l.others = append(l.others, e)
+		}
+	}
+	slices.SortFunc(l.addrs, netip.Addr.Compare)
+	began, ended := time.Now(), time.Now()
+	if len(all) > 0 {
+		began = all[0].began
+	}
+	switch name, noName := errors.AsType[nameError](err); {
+	case won != nil:
+		l.addrs, l.ending, ended = []netip.Addr{won.addr}, ending{addr: won.addr, phase: phaseAnswer}, won.began.Add(won.took)
+		if won.began.Before(began) {
+			began = won.began
+		}
+	case noName:
+		l.fault = name.fault
+	case len(l.others) > 0:
+		l.ending, l.others = l.others[0], l.others[1:]
+	default:
+		l.unplaced = true
+	}
+	took := times{phaseName: s.took(began)}
+	if len(l.addrs) > 0 {
+		took[phaseConnect] = max(ended.Sub(began), 1)
+	}
+	s.call.addLeg(s.host, l, took)
+}
+
+// addLeg begins a leg to a host.
+func (c *call) addLeg(host string, l *leg, took times) {
+	k := &c.course
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	target := c.isTarget(host)
+	l.elsewhere = c.elsewhere || !target && (k.first == nil || host != k.first.addr.String())
+	if k.last = l; k.first == nil && target {
+		k.first = l
+	}
+	for p, d := range took {
+		k.took[p] += d
+	}
+}
+
+// change calls do with the last leg, if there is one.
+func (k *course) change(do func(*leg)) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.last != nil {
+		do(k.last)
+	}
+}
+
+// begin begins a phase of the last leg.
+func (k *course) begin(p phase) {
+	k.change(func(l *leg) {
+		l.phase, l.fault = p, ""
+		k.took[p]++
+	})
+}
+
+// note stores the error with which the current phase failed.
+func (k *course) note(err error) {
+	k.change(func(l *leg) {
+		if k.stopped {
+			return
+		}
+		if l.fault, l.expired = faultOf(err); aboutTLS(err) { // With TLS 1.3, a server refuses a client only after the handshake.
+			l.phase = phaseTLS
+		}
+	})
+}
+
+// noteCertificate stores what is wrong with a certificate that was checked after the handshake, and reports whether anything is.
+func (k *course) noteCertificate(f findings, now time.Time) bool {
+	how, expired := f.fault(now)
+	wrong := how != "" || f.trust != nil || now.Before(f.begins)
+	if wrong {
+		k.change(func(l *leg) { l.phase, l.fault, l.expired = phaseTLS, how, expired })
+	}
+	return wrong
+}
+
+// noteReplies stores that an address answered some pings, and their round trip. A limit may still fail the run, but no phase has failed.
+func (k *course) noteReplies(from netip.Addr, trip time.Duration) {
+	k.change(func(l *leg) {
+		if l.fault != "" { // That address answered none.
+			l.others = slices.Insert(l.others, 0, l.ending)
+		}
+		l.ending, l.unplaced, k.took[phaseConnect] = ending{addr: from}, true, trip
+	})
+}
+
+// add adds time to the current phase of a leg, unless the run has left that leg.
+func (k *course) add(l *leg, d time.Duration) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if l == k.last && !k.stopped {
+		k.took[l.phase] += d
+	}
+}
+
+// stop ends the recording.
+func (k *course) stop() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.stopped = true
+}
+
+// now returns the times so far, and the last leg.
+func (k *course) now() (times, *leg) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.took, k.last
+}
+
+// resume makes an earlier leg the last one again, because it decides the result.
+func (k *course) resume(l *leg) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.last = l
+}
+
+// reach returns the addresses of the first leg to the target, and whether one of them answered.
+func (k *course) reach() (addrs []netip.Addr, answered bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.first == nil {
+		return nil, false
+	}
+	return k.first.addrs, k.first.answered
+}

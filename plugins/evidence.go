@@ -1,0 +1,138 @@
+package plugins
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/plugins/frames"
+)
+
+// evidence is what a run tells a prober besides its text.
+type evidence struct {
+	leg
+	took   times
+	failed bool // in the leg's phase
+}
+
+// evidence returns the evidence for an outcome, or nil if the run has none. For a failure it is about the last leg, and otherwise about
+// the target.
+func (k *course) evidence(o outcome) *evidence {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.last == nil {
+		return nil
+	}
+	e := &evidence{leg: *cmp.Or(k.first, k.last), took: k.took}
+	if o.exit == exitFail && !o.overLimit {
+		e.leg, e.failed = *k.last, !k.last.unplaced
+		if e.phase >= phaseAnswer && e.fault == "" {
+			e.fault = faultWrong
+		}
+	}
+	if o.exit == exitUnknown && !e.answered {
+		return nil
+	}
+	return e
+}
+
+// appendLine appends the line for the prober: see frames.EvidenceMark. It has numbers, addresses and fixed words, and no text of a server.
+func (e *evidence) appendLine(b []byte) []byte {
+	b = append(b, frames.EvidenceMark)
+	start, took := len(b), e.took
+	took[phaseAnswer] += took[phaseBody]
+	for p, key := range [...]string{`,"name_ms":`, `,"connect_ms":`, `,"tls_ms":`, `,"answer_ms":`} {
+		if us := significant(took[p].Microseconds()); us > 0 {
+			b = strconv.AppendFloat(append(b, key...), float64(us)/1000, 'f', -1, 64)
+		}
+	}
+	if e.addr.IsValid() && e.addr.Zone() == "" {
+		b = append(e.addr.AppendTo(append(b, `,"address":"`...)), '"')
+	}
+	if e.port != 0 {
+		b = strconv.AppendUint(append(b, `,"port":`...), uint64(e.port), 10)
+	}
+	b = appendWord(b, "transport", e.transport)
+	if e.failed {
+		if b = e.appendFailure(b); e.fault == faultExpired {
+			b = appendWord(b, "expired", e.expired.UTC().Format(time.RFC3339))
+		}
+	}
+	if e.elsewhere {
+		b = append(b, `,"elsewhere":true`...)
+	}
+	if b = appendOthers(b, e.others); len(b) == start {
+		return b[:start-1]
+	}
+	b[start] = '{'
+	return append(b, '}', '\n')
+}
+
+func appendOthers(b []byte, others []ending) []byte {
+	mark := `,"others":[`
+	for _, other := range others {
+		if other.addr.Zone() != "" {
+			continue
+		}
+		b = append(other.addr.AppendTo(append(append(b, mark...), `{"address":"`...)), '"')
+		if !other.works {
+			b = other.appendFailure(b)
+		}
+		b, mark = append(b, '}'), ","
+	}
+	if mark == "," {
+		b = append(b, ']')
+	}
+	return b
+}
+
+func (e ending) appendFailure(b []byte) []byte {
+	b = appendWord(b, "failed", [phases]string{"name", "connect", "tls", "answer", "answer"}[e.phase])
+	return appendWord(b, "fault", string(e.fault))
+}
+
+func appendWord(b []byte, key, word string) []byte {
+	if word == "" {
+		return b
+	}
+	return append(b, `,"`+key+`":"`+word+`"`...)
+}
+
+// significant rounds a number to three digits. Every node receives and stores every result.
+func significant(n int64) int64 {
+	unit := int64(1)
+	for n/unit >= 1000 {
+		unit *= 10
+	}
+	return (n + unit/2) / unit * unit
+}
+
+// addressPrefix begins the line of detail from which dmonitor learns which address a node used.
+const addressPrefix = "address: "
+
+// withAddress adds the address that the run used to its details, unless the target is an address, which is the same for all nodes.
+func (c *call) withAddress(o outcome) outcome {
+	addrs, _ := c.course.reach()
+	if len(addrs) == 0 || slices.ContainsFunc(o.detail, isAddressLine) {
+		return o
+	}
+	if _, err := netip.ParseAddr(c.targetName()); err != nil {
+		o.detail = append([]string{addressLine(addrs)}, o.detail...)
+	}
+	return o
+}
+
+func addressLine(addrs []netip.Addr) string { return addressPrefix + addressList(addrs) }
+
+func addressList(addrs []netip.Addr) string {
+	var all []string
+	for _, a := range addrs {
+		all = append(all, a.String())
+	}
+	return strings.Join(all, ", ")
+}
+
+func isAddressLine(line string) bool { return strings.HasPrefix(line, addressPrefix) }

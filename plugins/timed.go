@@ -1,0 +1,63 @@
+package plugins
+
+import (
+	"net"
+	"sync"
+	"time"
+)
+
+// askKernelAfter is the shortest wait of which the kernel is asked whether it was the host's. The kernel counts in ticks of up to 10 ms.
+const askKernelAfter = 10 * time.Millisecond
+
+// timedConn is a connection that adds the time in which the run waits for the host to the course. A wait begins when the run has sent or
+// received something, and ends when the kernel has the host's data. So it has neither the run's own work, nor the time that a busy
+// node takes to read the data.
+type timedConn struct {
+	net.Conn
+	course *course
+	leg    *leg
+
+	mu    sync.Mutex // libraries read from goroutines of their own
+	since time.Time  // when the current wait began
+}
+
+// watch makes a connection a part of the last leg. Connecting took the given time.
+func (k *course) watch(conn net.Conn, took time.Duration) net.Conn {
+	w := &timedConn{Conn: conn, course: k, since: time.Now()}
+	var late time.Duration
+	if took > askKernelAfter {
+		if trip, ok := roundTrip(conn); ok {
+			late = max(took-trip, 0)
+		}
+	}
+	k.change(func(l *leg) { w.leg, k.took[phaseConnect] = l, k.took[phaseConnect]-late })
+	return w
+}
+
+// Write implements io.Writer.
+func (w *timedConn) Write(p []byte) (int, error) {
+	w.mu.Lock()
+	w.since = time.Now()
+	w.mu.Unlock()
+	return w.Conn.Write(p)
+}
+
+// Read implements io.Reader.
+func (w *timedConn) Read(p []byte) (int, error) {
+	began := time.Now()
+	n, err := w.Conn.Read(p)
+	end := time.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case n == 0 && began.After(w.since): // The kernel has no time for the end of a connection.
+		w.since = began
+	case n > 0 && end.Sub(w.since) > askKernelAfter:
+		end = end.Add(-unread(w.Conn))
+	}
+	if end.After(w.since) {
+		w.course.add(w.leg, end.Sub(w.since))
+		w.since = end
+	}
+	return n, err
+}

@@ -1,0 +1,62 @@
+package plugin
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// readProbe returns the evidence of an included plugin, or nil if there is none. It leaves out addresses that show a secret.
+func readProbe(evidence []byte, secrets []Secret) *events.Probe {
+	var p events.Probe
+	if len(evidence) == 0 || p.UnmarshalJSON(evidence) != nil {
+		return nil
+	}
+	if len(secrets) > 0 {
+		m := newMasker(secrets)
+		shows := func(a netip.Addr) bool { return m.mask(a.String(), false) != a.String() }
+		if shows(p.Address) {
+			p.Address, p.Port = netip.Addr{}, 0
+		}
+		p.Others = slices.DeleteFunc(p.Others, func(a events.Attempt) bool { return shows(a.Address) })
+	}
+	return &p
+}
+
+// Response returns how long the host took by the plugin's own measurement, or 0 if it has none. For an included plugin that is the
+// sum of the phases, or the round trip of a ping. Other plugins have it in their perfdata, as time or rta.
+func (v *Verdict) Response() events.Millis {
+	switch p := v.Probe; {
+	case p == nil:
+		return responseIn(v.Perf)
+	case p.Transport != events.TransportICMP:
+		return p.Name + p.Connect + p.TLS + p.Answer
+	case p.Failed == "":
+		return p.Connect
+	}
+	return 0
+}
+
+// responseIn returns the first entry of perfdata that is a response time. A value of more than an hour is none: no run takes so long.
+func responseIn(perf []events.Perf) events.Millis {
+	for _, p := range perf {
+		if p.Label != "time" && p.Label != "rta" {
+			continue
+		}
+		var unit time.Duration
+		switch p.Unit {
+		case "s":
+			unit = time.Second
+		case "ms":
+			unit = time.Millisecond
+		case "us":
+			unit = time.Microsecond
+		}
+		if d := p.Value * float64(unit); d > 0 && d <= float64(time.Hour) {
+			return events.Millis(time.Duration(d).Round(time.Microsecond))
+		}
+	}
+	return 0
+}
