@@ -2,6 +2,7 @@ package runner
 
 import (
 	"bytes"
+	"net/netip"
 	"reflect"
 	"testing"
 	"time"
@@ -17,7 +18,9 @@ func fill(t *testing.T, v reflect.Value) {
 	case reflect.String:
 		v.SetString("text")
 	case reflect.Int64, reflect.Int:
-		v.SetInt(7)
+		v.SetInt(7000)
+	case reflect.Uint16:
+		v.SetUint(7)
 	case reflect.Float64:
 		v.SetFloat(1.5)
 	case reflect.Bool:
@@ -32,6 +35,10 @@ func fill(t *testing.T, v reflect.Value) {
 		}
 	case reflect.Struct:
 		if v.Type() == reflect.TypeFor[time.Time]() {
+			return
+		}
+		if v.Type() == reflect.TypeFor[netip.Addr]() {
+			v.Set(reflect.ValueOf(netip.MustParseAddr("192.0.2.7")))
 			return
 		}
 		for _, field := range v.Fields() {
@@ -63,6 +70,7 @@ func FuzzAnswer(f *testing.F) {
 	one := 1.0
 	f.Add(appendAnswer(nil, &plugin.Answer{Verdict: plugin.Verdict{
 		Status: events.OK, Output: "fine", Detail: "more", Perf: []events.Perf{{Label: "time", Value: 0.5, Unit: "s", Min: &one}},
+		Probe: &events.Probe{Port: 443, Failed: events.PhaseTLS},
 	}, Path: "/p/check_x", Elapsed: time.Second}))
 	f.Add([]byte("\x02ok\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
 	f.Fuzz(func(t *testing.T, body []byte) {
