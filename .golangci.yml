@@ -53,6 +53,7 @@ linters:
           files:
             - "**/pkg/oncall/**"
             - "**/services/scheduler/plan/**"
+            - "**/services/prober/admit/**"
             - "**/services/arbiter/round/**"
             - "**/internal/summary/**"
             - "**/services/arbiter/findings/**"

@@ -747,6 +747,10 @@ components:
         timeout_ms: &timeout {$ref: '#/components/schemas/Millis'}
         interval_ms: {$ref: '#/components/schemas/Millis', description: A job that waited longer is dropped.}
         due: {type: string, format: date-time, description: 'The scheduler''s clock.'}
+        owner: &owner
+          type: string
+          maxLength: 263
+          description: 'The check''s source, or "editor:" and a name. A prober shares its time between owners. A job has none if one folder has all checks.'
     Trace:
       type: object
       required: [v, node, host, test, time, address, hops, end]
@@ -782,6 +786,7 @@ components:
         v: {$ref: '#/components/schemas/Version'}
         id: {$ref: '#/components/schemas/Id', description: The id of the result that caused it.}
         nodes: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/Node'}, description: The nodes that are asked.}
+        owner: *owner
         host: {$ref: '#/components/schemas/Host'}
         test: {$ref: '#/components/schemas/Test'}
         plugin: {$ref: '#/components/schemas/Test'}
@@ -1199,6 +1204,7 @@ components:
         group: {$ref: '#/components/schemas/Test', description: 'The group whose file defines the check. Missing: a file of the host''s own.'}
         edited: {type: string, format: date-time, description: When the file was last changed; the newest edit wins.}
         from: {$ref: '#/components/schemas/Node', description: The node it comes from; not on the bus.}
+        editor: {type: string, maxLength: 256, description: Who last changed a check that was made on the page or by the API.}
     GroupList:
       type: object
       required: [group, hosts, tests]

@@ -161,6 +161,7 @@ func contribution(all []store.Check, cat events.Catalog) events.Contribution {
 		case c.Pause != nil:
 			want.Paused = append(want.Paused, *c.Pause)
 		default:
+			c.Definition.Editor = c.By
 			want.Checks = append(want.Checks, restricted(c.Definition, cat))
 		}
 	}

@@ -158,10 +158,14 @@ func (s *Status) findScheduler(time.Time) []Finding {
 // findUnfit lists plugins that don't work on a node, and nodes with more checks than they can run.
 func (s *Status) findUnfit(time.Time) (found []Finding) {
 	for _, o := range s.Overload {
-		found = append(found, Finding{
+		f := Finding{
 			What: "OVERLOAD", Later: true, Remedy: "a higher DMONITOR_CONCURRENCY there, longer intervals or fewer checks",
 			Text: fmt.Sprintf("%s has more checks than it can run: it dropped the latest run of %d of its %s", o.Node, o.Dropped, events.Count(o.Checks, "check")),
-		})
+		}
+		if i := slices.IndexFunc(s.Problems, func(p NodeProblem) bool { return p.Node == o.Node && p.Kind == events.ProblemOverload }); i >= 0 {
+			f.Text, f.Remedy = f.Text+"; it is "+s.Problems[i].Text, s.Problems[i].Remedy
+		}
+		found = append(found, f)
 	}
 	for _, n := range s.Nodes {
 		for _, p := range n.Withheld {

@@ -50,6 +50,9 @@ func (s *Status) findProblems(time.Time) (found []Finding) {
 		if p.Kind == copies.Kind && s.Copies != nil {
 			continue // findCopies has newer facts.
 		}
+		if p.Kind == events.ProblemOverload && slices.ContainsFunc(s.Overload, func(o events.DroppedRuns) bool { return o.Node == p.Node }) {
+			continue // findUnfit says it, with the number of checks.
+		}
 		key := alike{p.Node, p.Kind, p.Urgent}
 		f := Finding{What: strings.ToUpper(p.Kind), Later: !p.Urgent}
 		switch seen[key]++; {

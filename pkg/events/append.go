@@ -35,7 +35,8 @@ func (j *Job) appendJSON(b []byte) []byte {
 	}
 	b = appendMillis(b, `,"timeout_ms":`, j.Timeout)
 	b = appendMillis(b, `,"interval_ms":`, j.Interval)
-	return append(appendTime(b, `,"due":`, j.Due), '}')
+	b = appendTime(b, `,"due":`, j.Due)
+	return append(appendNonEmpty(b, `,"owner":`, j.Owner), '}')
 }
 
 func (r *Result) appendJSON(b []byte) []byte {

@@ -37,11 +37,12 @@ type Definition struct {
 	Group      string    `json:"group,omitempty"`      // the group whose file defines it; empty: a file of the host's own
 	Edited     time.Time `json:"edited"`               // when the file was last changed; the newest edit wins
 	From       string    `json:"from,omitempty"`       // the node it comes from; filled in by Merge
+	Editor     string    `json:"editor,omitempty"`     // of a stored check: who changed it last
 }
 
 // Validate returns an error if a field breaks the rules.
 func (d *Definition) Validate() error {
-	if err := d.Run.validate(); err != nil {
+	if err := cmp.Or(d.Run.validate(), validateText("editor", d.Editor, maxShortText)); err != nil {
 		return err
 	}
 	if err := inRange("interval", d.Interval, MinInterval, MaxInterval); err != nil {
@@ -85,7 +86,7 @@ func (d *Definition) Validate() error {
 
 func (d *Definition) tidy() {
 	d.Run.tidy()
-	d.Nodes = omitEmpty(d.Nodes)
+	d.Nodes, d.Editor = omitEmpty(d.Nodes), CleanText(d.Editor, maxShortText)
 	d.Recipients, d.Channels, d.OnCall = splitRecipients(slices.Concat(d.Recipients, d.Channels, d.OnCall), func(r string) string { return r })
 	d.Interval, d.Remind, d.Edited = d.Interval.round(), d.Remind.round(), stamp(d.Edited)
 }

@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -79,6 +80,8 @@ type Job struct {
 	Run
 	Interval Millis    `json:"interval_ms"` // a job that waited longer is dropped
 	Due      time.Time `json:"due"`         // by the scheduler's clock
+	// Owner is whose check it is (Definition.Owner); a prober shares its time between owners. It is empty if one folder has all checks.
+	Owner string `json:"owner,omitempty"`
 }
 
 // JobID returns the id of a job. All schedulers use the same id for the same check, node and due time.
@@ -106,7 +109,7 @@ func (j *Job) Validate() error {
 	if err := validateTime("due", j.Due); err != nil {
 		return err
 	}
-	return j.Run.validate()
+	return cmp.Or(j.Run.validate(), validateText("owner", j.Owner, maxOwner))
 }
 
 func (j *Job) tidy() {
@@ -123,6 +126,7 @@ type Confirmation struct {
 	ID    string   `json:"id"`              // id of the result that caused it; the requests of several arbiters have the same id, so a node runs the check once
 	Nodes []string `json:"nodes"`           // the nodes that should answer
 	Trace bool     `json:"trace,omitempty"` // a node didn't reach the host, so all nodes trace their paths
+	Owner string   `json:"owner,omitempty"` // see Job
 	Run
 }
 
@@ -137,7 +141,7 @@ func (c *Confirmation) Validate() error {
 	if err := validateNodes(c.Nodes); err != nil {
 		return err
 	}
-	return c.Run.validate()
+	return cmp.Or(c.Run.validate(), validateText("owner", c.Owner, maxOwner))
 }
 
 func (c *Confirmation) tidy() {

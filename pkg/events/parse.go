@@ -31,6 +31,9 @@ func (j *Job) parseJSON(data []byte) bool {
 	j.Timeout = s.millis(`,"timeout_ms":`)
 	j.Interval = s.millis(`,"interval_ms":`)
 	j.Due = s.time(`,"due":`)
+	if s.has(`,"owner":`) {
+		j.Owner = s.text(``)
+	}
 	return s.end()
 }
 

@@ -44,7 +44,8 @@ func sameEntries[T any](a, b []T, same func(a, b *T) bool) bool {
 // Equal reports whether two definitions are equal in every field.
 func (d *Definition) Equal(o *Definition) bool {
 	return d.sameValues(o, true) && slices.Equal(d.Nodes, o.Nodes) && slices.Equal(d.Recipients, o.Recipients) &&
-		slices.Equal(d.Channels, o.Channels) && slices.Equal(d.OnCall, o.OnCall) && d.Group == o.Group && d.Edited.Equal(o.Edited) && d.From == o.From
+		slices.Equal(d.Channels, o.Channels) && slices.Equal(d.OnCall, o.OnCall) && d.Group == o.Group && d.Edited.Equal(o.Edited) &&
+		d.From == o.From && d.Editor == o.Editor
 }
 
 // sameValues compares the fields that Equal and sameAs treat alike. A new field needs no line here: it is among laterFields. Unless the
@@ -56,7 +57,7 @@ func (d *Definition) sameValues(o *Definition, exact bool) bool {
 }
 
 // laterFields are the fields of a definition that no comparison names. Reflection is quick enough for a few fields, but not for all.
-var laterFields = fieldsBut[Definition]("Host Test Plugin Args Timeout Interval Agree Sites Remind Target Note Nodes Recipients Channels OnCall Group Edited From")
+var laterFields = fieldsBut[Definition]("Host Test Plugin Args Timeout Interval Agree Sites Remind Target Note Nodes Recipients Channels OnCall Group Edited From Editor")
 
 func fieldsBut[T any](names string) []reflect.StructField {
 	return slices.DeleteFunc(reflect.VisibleFields(reflect.TypeFor[T]()), func(f reflect.StructField) bool {

@@ -76,6 +76,9 @@ type DroppedRuns struct {
 	Checks  int    `json:"checks"`  // that it runs
 }
 
+// ProblemOverload is the kind of the Problem in which a node says what overloads it.
+const ProblemOverload = "overload"
+
 // OutputDropped begins the output of a result whose check was not run because the node is overloaded. Other versions compare it.
 const OutputDropped = "dropped: this node has more to do than it can run"
 

@@ -14,6 +14,19 @@ const StoreName = "dmonitor-api"
 // Stored reports whether a definition of a catalog was made by the API or the page, not by a file.
 func (d *Definition) Stored() bool { return d.From == StoreName }
 
+// EditorOwner begins the owner of a stored check. The editor's name follows, if it is known.
+const EditorOwner = "editor:"
+
+const maxOwner = len(EditorOwner) + maxShortText
+
+// Owner returns whose check a definition of a catalog is: its source's or its editor's.
+func (d *Definition) Owner() string {
+	if d.Stored() {
+		return EditorOwner + d.Editor
+	}
+	return d.From
+}
+
 // Pause says that a stored check doesn't run until somebody resumes it.
 type Pause struct {
 	Check

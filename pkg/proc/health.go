@@ -93,8 +93,8 @@ func (h *health) answer(w http.ResponseWriter, r *http.Request, reasons bool) {
 	}
 	if reasons && h.notes != nil {
 		for _, p := range h.notes() {
-			// These concern whoever opens this address, or stops the next node.
-			if (p.Kind == pageProblem || p.Kind == string(events.TroubleCertificate) || p.Kind == "copies") && !p.Urgent {
+			// These concern whoever opens this address, or stops the next node, or they leave checks unwatched.
+			if (p.Kind == pageProblem || p.Kind == string(events.TroubleCertificate) || p.Kind == "copies" || p.Kind == events.ProblemOverload) && !p.Urgent {
 				text += "problem: " + oneLine(p.Text) + "\n"
 			}
 		}

@@ -26,7 +26,6 @@ type lastVotes struct {
 
 type lastVote struct {
 	status events.Status // empty: no result yet
-	pace   pace          // of its last run here
 	until  time.Time     // the next job arrives before that
 }
 
@@ -65,23 +64,6 @@ func (l *lastVotes) recordStatus(c events.Check, s events.Status) (same bool) {
 	last.status = s
 	l.checks[c] = last
 	return false
-}
-
-// recordRun records how long a run took.
-func (l *lastVotes) recordRun(c events.Check, elapsed time.Duration) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if last, known := l.checks[c]; known {
-		last.pace = paceOf(elapsed)
-		l.checks[c] = last
-	}
-}
-
-// paceOf returns the pace of a check's last run.
-func (l *lastVotes) paceOf(c events.Check) pace {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.checks[c].pace
 }
 
 // removeStale removes the checks that are no longer scheduled.

@@ -1,52 +1,64 @@
 package prober
 
 import (
+	"context"
 	"fmt"
 	"time"
 
+	"github.com/rs/zerolog"
+
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/prober/admit"
 )
 
 // Dropped begins the output of a result whose check was not run because the node is overloaded.
 const Dropped = events.OutputDropped
 
-// expire drops requests that waited too long for a slot, and removes the checks that are no longer scheduled.
-func (p *Prober) expire(now time.Time) {
-	p.last.removeStale(now)
-	p.mu.Lock()
-	dropped := p.queue.expire(now)
-	p.mu.Unlock()
-	p.abstain(dropped)
-}
-
-// abstain publishes a result for each request that waited too long.
-func (p *Prober) abstain(dropped []request) {
-	for _, o := range dropped {
-		p.reportDropped(o, "waited "+time.Since(o.arrived).Round(100*time.Millisecond).String())
+// expire drops requests that waited too long, removes the checks that are no longer scheduled, and reports an overload.
+func (p *Prober) expire(ctx context.Context) {
+	p.last.removeStale(time.Now())
+	p.dispatch(ctx, p.queue.Expire)
+	if p.o.Problems == nil {
+		return
+	}
+	// It isn't urgent: that would take the node out of service and stop its heartbeat, although it runs all the other checks.
+	if o, ok := p.overload(); ok {
+		p.o.Problems.Report(events.ProblemOverload, events.Problem{Kind: events.ProblemOverload, Text: o.Text(), Remedy: o.Remedy()})
+	} else {
+		p.o.Problems.Resolve(events.ProblemOverload)
 	}
 }
 
-// reportDropped publishes a result of status unknown for a request that is not run, and logs that from time to time. So an
-// arbiter stops waiting for this node, and a check that too few nodes can run becomes blind, of which people are notified.
+func (p *Prober) overload() (admit.Overload, bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.queue.Overload(time.Now())
+}
+
+// abstain publishes a result of status unknown for each request that is not run. So an arbiter stops waiting for this node, and a check
+// that too few nodes can run becomes blind, of which people are notified.
 //
 // This doesn't turn an overload into a flood: each request gets one result, run or not, so the bus carries no more than if
 // the node kept up.
-func (p *Prober) reportDropped(o request, why string) {
-	p.mu.Lock()
-	late, waiting, running := p.queue.late, p.queue.waiting(), p.queue.running
-	p.mu.Unlock()
-	p.sampled.late.Warn().Str("check", o.Check.String()).Uint64("late", late).Int("waiting", waiting).Int("running", running).
-		Msgf("this node is overloaded and drops check runs (the latest one: %s); raise DMONITOR_CONCURRENCY, lengthen intervals "+
-			"or remove checks", why)
-	p.publish(p.unknownResult(o, fmt.Sprintf("%s (%s)", Dropped, why)))
+func (p *Prober) abstain(dropped []admit.Drop) {
+	for _, d := range dropped {
+		why := "too many others wait"
+		if !d.Full {
+			why = "waited " + time.Since(d.Arrived).Round(100*time.Millisecond).String()
+		}
+		a := noAnswer(p.droppedOutput(d.Request, why))
+		p.publish(p.result(d.Request, &a))
+	}
 }
 
-// unknownResult returns the result of a request that is not run.
-func (p *Prober) unknownResult(o request, why string) events.Result {
-	return events.Result{
-		ID: o.id, Confirms: o.confirms, Node: p.o.Node, Site: p.o.Site, Check: o.Check,
-		Status: events.Unknown, Output: why, Due: o.due, Started: time.Now().UTC(),
+// droppedOutput returns the output of a request that the overload has cost its result, and logs that from time to time.
+func (p *Prober) droppedOutput(r *admit.Request, why string) string {
+	if o, ok := p.overload(); ok {
+		p.sampled.late.Warn().Str("check", r.Check.String()).Func(func(e *zerolog.Event) { e.Str("cause", o.Text()).Str("remedy", o.Remedy()) }).
+			Msgf("this node is overloaded and drops check runs (the latest one: %s)", why)
+		why += "; " + o.Cause()
 	}
+	return fmt.Sprintf("%s (%s)", Dropped, why)
 }
 
 // stallSlack is how long after the timeout the end of a run may be noticed. The kernel wakes the waiting thread at the

@@ -27,7 +27,7 @@ func (p *Prober) publishPresence(ctx context.Context) {
 	tick := proc.NewTicker(events.PresenceInterval)
 	defer tick.Stop()
 	for {
-		p.expire(time.Now())
+		p.expire(ctx)
 		p.reportWorker(time.Now())
 		pr := p.presence()
 		if err := p.o.Bus.Publish(&pr); err != nil {
@@ -79,7 +79,7 @@ func (p *Prober) presence() events.Presence {
 	p.lastPresence = time.Now()
 	return events.Presence{
 		Node: p.o.Node, Site: p.o.Site, Version: p.o.Version, Instance: p.conflict.instance,
-		Plugins: p.withBuiltIn(workingPlugins(slices.Clone(p.plugins), p.withheld)), Withheld: p.withheld, Running: p.queue.running, Late: p.queue.late,
+		Plugins: p.withBuiltIn(workingPlugins(slices.Clone(p.plugins), p.withheld)), Withheld: p.withheld, Running: p.queue.Running(), Late: p.queue.Late(),
 		SiteProof: p.proof, Format: events.Format, Arbiter: p.o.Arbiter != nil && p.o.Arbiter.Beats(arbiterPatience),
 	}
 }

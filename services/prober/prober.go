@@ -4,7 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"os"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/services/prober/admit"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 	"github.com/dmonitor/dmonitor/services/prober/runner"
@@ -29,10 +31,8 @@ const (
 	DefaultConcurrency = 64
 	// maxConcurrency bounds the setting: each run needs a thread, and Go gives up at 10,000 of them.
 	maxConcurrency = 4096
-	// maxWaiting and maxWaitingBytes bound each of the two queues. Only a flood reaches them, because what waits too long is
-	// dropped before. A request usually takes some 300 bytes, so both queues need 5 MB when full.
-	maxWaiting      = 8192
-	maxWaitingBytes = 8 << 20
+	// maxWaiting bounds the requests that wait, at 1 KiB each. Only a flood reaches it, because what waits too long is dropped before.
+	maxWaiting = 8192
 	// confirmSlack is how much longer than the check's timeout a confirmation may wait. The arbiter's round lasts two seconds
 	// longer than the timeout, and a request that waited too long is found within one (PresenceInterval). So the arbiter
 	// learns before the end of the round that it was not run.
@@ -99,10 +99,13 @@ type Prober struct {
 	workerFaults atomic.Uint64 // as of the latest presence
 	runs         sync.WaitGroup
 	mu           sync.Mutex // guards what follows
-	queue        queue
-	closed       bool              // no more requests are accepted
-	withheld     []events.Withheld // plugins that don't work here
-	lastPresence time.Time         // when presence last read this state
+	queue        *admit.Queue
+	recent       recentIDs
+	stops        map[*admit.Request]context.CancelFunc // of the runs
+	looking      bool                                  // a timer will call dispatch
+	closed       bool                                  // no more requests are accepted
+	withheld     []events.Withheld                     // plugins that don't work here
+	lastPresence time.Time                             // when presence last read this state
 }
 
 // sampledLogs are for problems that may occur many times a second. Each writes at most one line in logEvery; counters in the
@@ -143,11 +146,10 @@ func New(o Options) (*Prober, error) {
 		log:      o.Log,
 		sampled:  newSampledLogs(o.Log),
 		conflict: nameConflict{instance: first.Instance}, retestAfter: retestInterval, retest: make(chan struct{}, 1),
-		queue: queue{
-			slots: o.Concurrency, reserve: reserve(o.Concurrency),
-			limit: maxWaiting, byteLimit: maxWaitingBytes, recent: newRecentIDs(),
-		},
+		recent: newRecentIDs(), stops: map[*admit.Request]context.CancelFunc{},
 	}
+	cores, memory := machine(os.DirFS("/"), float64(runtime.NumCPU()), child.MachineMemory())
+	p.queue = admit.New(admit.Limits{Slots: o.Concurrency, Reserve: reserve(o.Concurrency), Cores: cores, Memory: memory / 2, Room: maxWaiting << 10})
 	p.outbox.send = p.send
 	p.metrics = p.newMetrics(o.Metrics)
 	return p, nil
@@ -232,128 +234,6 @@ func (p *Prober) subscribe(ctx context.Context, giveUp context.CancelCauseFunc) 
 	add(bus.Subscribe(p.o.Bus, events.AllConfirm, func(c events.Confirmation) { p.handleConfirmation(ctx, c) }))
 	add(bus.Subscribe(p.o.Bus, events.JobsSubject(p.o.Node), func(j events.Job) { p.handleJob(ctx, j) }))
 	return subs, err
-}
-
-func (p *Prober) handleJob(ctx context.Context, j events.Job) {
-	now := time.Now()
-	p.last.recordRequest(j.Check, j.Interval.Duration(), now)
-	p.enqueue(ctx, request{Run: j.Run, id: j.ID, due: j.Due, arrived: now, maxWait: j.Interval.Duration(), pace: p.last.paceOf(j.Check)})
-}
-
-func (p *Prober) handleConfirmation(ctx context.Context, c events.Confirmation) {
-	if !slices.Contains(c.Nodes, p.o.Node) {
-		return
-	}
-	p.outbox.confirm(c.Check)
-	p.enqueue(ctx, request{
-		Run: c.Run, id: events.ConfirmedID(c.ID, p.o.Node), confirms: c.ID,
-		arrived: time.Now(), maxWait: c.Timeout.Duration() + confirmSlack,
-	})
-}
-
-// enqueue queues a request and starts whatever has a free slot.
-func (p *Prober) enqueue(ctx context.Context, o request) {
-	p.mu.Lock()
-	if p.closed {
-		p.mu.Unlock()
-		return
-	}
-	full := p.queue.add(o) == full
-	var dropped []request
-	for ok := true; ok; {
-		var o request
-		if o, ok = p.next(&dropped); ok {
-			p.runs.Go(func() { p.runQueue(ctx, o) })
-		}
-	}
-	p.mu.Unlock()
-	p.abstain(dropped)
-	if full {
-		p.reportDropped(o, "too many others wait")
-	}
-}
-
-// next removes the next request from the queue, and adds those that waited too long to dropped. The caller holds the lock,
-// and calls abstain for the dropped ones after releasing it.
-func (p *Prober) next(dropped *[]request) (request, bool) {
-	if p.closed {
-		return request{}, false
-	}
-	o, ok, late := p.queue.next(time.Now())
-	*dropped = append(*dropped, late...)
-	return o, ok
-}
-
-// runQueue runs a request and then others from the queue, until none is left.
-func (p *Prober) runQueue(ctx context.Context, o request) {
-	for ok := true; ok; {
-		p.runCheck(ctx, o)
-		var dropped []request
-		p.mu.Lock()
-		p.queue.done()
-		o, ok = p.next(&dropped)
-		p.mu.Unlock()
-		p.abstain(dropped)
-	}
-}
-
-// runCheck runs one request and publishes the result.
-func (p *Prober) runCheck(ctx context.Context, o request) {
-	inner, _ := o.Unwrap()
-	inner, _ = inner.Unrestricted()
-	if why := p.withheldReason(inner.Plugin); why != "" {
-		p.publish(p.unknownResult(o, Withheld+" ("+why+")"))
-		return
-	}
-	a, yielded := p.runPlugin(ctx, o)
-	if yielded || a.Stopped {
-		return
-	}
-	p.last.recordRun(o.Check, a.Elapsed)
-	if why := stallReason(a.Elapsed, o.Timeout.Duration()); why != "" {
-		p.sampled.stalled.Warn().Str("check", o.Check.String()).Msg(why)
-		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: why, Detail: a.Output}
-	} else if a.Path != "" { // Only plugins that exist are counted, so that made-up names can't add metrics without end.
-		p.metrics.runs.WithLabelValues(inner.Plugin).Observe(a.Elapsed.Seconds())
-	}
-	p.publish(events.Result{
-		ID: o.id, Confirms: o.confirms, Node: p.o.Node, Site: p.o.Site, Check: o.Check,
-		Status: a.Status, Output: a.Output, Detail: a.Detail, Perf: a.Perf,
-		Due: o.due, Started: a.Started.UTC(), Elapsed: events.Millis(a.Elapsed), Response: a.Response(), Probe: a.Probe,
-	})
-}
-
-// runPlugin runs a request's plugin. If the run yields its slot to others, it is stopped and queued again.
-func (p *Prober) runPlugin(ctx context.Context, o request) (a plugin.Answer, yielded bool) {
-	if o.confirms != "" || o.pace == slow {
-		return p.run(ctx, o.Run), false
-	}
-	own, stop := context.WithCancel(ctx)
-	defer stop()
-	started := time.Now()
-	var timer *time.Timer
-	armed := make(chan struct{})
-	timer = time.AfterFunc(quickRun, func() {
-		<-armed
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		if p.queue.yields(&o, time.Since(started)) {
-			stop()
-		} else if own.Err() == nil {
-			timer.Reset(quickRun / 10)
-		}
-	})
-	close(armed)
-	defer timer.Stop()
-	a = p.run(own, o.Run)
-	if !a.Stopped || ctx.Err() != nil {
-		return a, false
-	}
-	p.last.recordRun(o.Check, a.Elapsed)
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.queue.requeue(o)
-	return a, true
 }
 
 // publish publishes a result. It may wait a moment if it only repeats that a check is up.

@@ -284,8 +284,12 @@ func TestLateJobIsDroppedCountedAndAnswered(t *testing.T) {
 	s.job("late", "web", events.MinInterval)
 	s.job("patient", "web", time.Hour)
 	r := s.result("late")
-	if r.Status != events.Unknown || !strings.HasPrefix(r.Output, Dropped+" (waited ") || !r.Due.Equal(noon) || r.Started.IsZero() {
+	if r.Status != events.Unknown || !strings.HasPrefix(r.Output, Dropped+" (waited ") || !r.Due.Equal(noon) || r.Started.IsZero() ||
+		!strings.HasSuffix(r.Output, "; short of slots because of check_slow)") {
 		t.Errorf("result %+v", r)
+	}
+	if ratio := value(t, s.metrics, "dmonitor_overload_ratio", ""); ratio != 1 {
+		t.Errorf("the ratio is %v, want 1", ratio)
 	}
 	s.awaitPresence("one was late", func(p events.Presence) bool { return p.Late == 1 && p.Running == 1 })
 	s.job("late", "web", time.Hour) // it has a result already

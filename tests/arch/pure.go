@@ -10,7 +10,7 @@ import (
 // purePackages only make decisions: state, input and now go in, new state and decisions come out.
 var purePackages = []string{
 	"pkg/oncall", "pkg/beat", "internal/cover", "internal/phone", "internal/delivery", "internal/moment", "internal/words",
-	"services/scheduler/plan", "services/arbiter/round", "services/arbiter/trouble", "internal/summary", "services/arbiter/findings",
+	"services/scheduler/plan", "services/prober/admit", "services/arbiter/round", "services/arbiter/trouble", "internal/summary", "services/arbiter/findings",
 	"services/mailer/outbox", "services/mailer/batch", "services/mailer/told", "services/mailer/letter", "services/mailer/quiet",
 	"internal/view/past", "internal/view/report", "internal/view/shifts", "services/mailer/digest",
 	"internal/view/board", "internal/view/graph", "internal/view/why", "internal/view/customer", "services/statuspage/site",

@@ -97,7 +97,7 @@ func (s *State) startRound(c *check, r *events.Result, closing bool, now time.Ti
 	}
 	s.emit(Decision{
 		Kind: Ask, Check: c.Check, Round: rd.id, Reason: rd.whyAsk(r, names), Votes: rd.allVotes(),
-		Confirmation: &events.Confirmation{ID: rd.id, Nodes: names, Trace: r.Probe.Unreached(), Run: rd.def.Run},
+		Confirmation: &events.Confirmation{ID: rd.id, Nodes: names, Trace: r.Probe.Unreached(), Owner: rd.def.Owner(), Run: rd.def.Run},
 	})
 	s.schedule(c)
 }

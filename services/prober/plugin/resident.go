@@ -46,6 +46,7 @@ func (r *resident) run(ctx context.Context, c *command, file knownFile) (o outco
 	case hasZone(c.argv):
 		return notRun(worker.ErrNone), false
 	}
+	defer unobserved(ctx)()
 	started := time.Now()
 	reply, late, err := r.workers.Run(ctx, worker.Program{Path: c.path, ID: file.id}, frames.Call{Timeout: c.timeout, Argv: c.argv, Env: c.env})
 	o.ended = time.Now()

@@ -70,6 +70,7 @@ type Answer struct {
 	Elapsed time.Duration // until the plugin ended or was given up
 	// Stopped is set if the context ended before the plugin did: the plugin was killed, and the verdict is invalid.
 	Stopped bool
+	Usage   Usage
 }
 
 // NewRunner returns a Runner. The caller closes it when no Run is in progress.
@@ -147,7 +148,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 			}
 		}
 	}
-	a.Elapsed, a.Stopped = o.ended.Sub(started), o.stopped
+	a.Elapsed, a.Stopped, a.Usage = o.ended.Sub(started), o.stopped, o.usage
 	var evidence []byte
 	if file.program != "" {
 		evidence, o.Stdout = frames.CutEvidence(o.Stdout)
@@ -193,6 +194,7 @@ type outcome struct {
 	Seen
 	ended   time.Time // when the plugin ended, not when the last of its output was read
 	stopped bool      // the context ended first
+	usage   Usage
 }
 
 // leastTimeout is the shortest timeout for which errStarved is true: starting a plugin may take longer than a shorter one leaves.

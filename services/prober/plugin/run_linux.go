@@ -15,10 +15,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 )
 
-// outputDelay is how long await waits for the plugin's end alone, and not for its output. Most plugins write a line and end:
-// they cost one wake-up instead of three. One that fills its pipe waits this long before it is read.
-const outputDelay = 50 * time.Millisecond
-
 // fastPath reports whether the kernel has process descriptors that can be polled (Linux 5.3, or a sandbox that has them).
 func fastPath() bool {
 	fd, err := unix.PidfdOpen(os.Getpid(), 0)
@@ -44,14 +40,20 @@ func (r *Runner) runFast(ctx context.Context, c command, buf *buffers) (outcome,
 	}
 	p.out.buf, p.err.buf = buf.out[:0], buf.err[:0]
 	unhook := context.AfterFunc(ctx, p.stop)
-	ended := p.await(time.Now().Add(c.timeout))
+	began := time.Now()
+	p.seen = observer{watcher: Watcher(ctx), began: began}
+	ended := p.await(began.Add(c.timeout))
 	o := outcome{ended: time.Now()}
+	if o.ended.Sub(began) > firstLook {
+		p.seen.read(p.pid)
+	}
 	if !ended {
 		o.TimedOut = c.timeout
 	}
 	ws, gone := p.finish(ended)
 	unhook()
 	o.setEnd(ws, &p.usage)
+	o.usage = p.seen.complete(o.usage, o.ended.Sub(began))
 	o.Crowded = p.crowded
 	o.stopped = p.isStopped()
 	o.Stdout, o.Stderr, o.Cut, o.Limits = p.out.buf, p.err.buf, p.out.cut, r.limiter.Limits()
@@ -70,6 +72,7 @@ type process struct {
 	started  child.Started
 	crowded  bool           // see Seen
 	usage    syscall.Rusage // when it was reaped
+	seen     observer
 
 	mu      sync.Mutex
 	reaped  bool // its process id may belong to another process now
@@ -113,10 +116,11 @@ func (r *Runner) start(ctx context.Context, c command) (*process, error) {
 }
 
 // await reads the plugin's output until the plugin has ended. It returns false if the deadline came first, or if the context
-// has ended and the plugin still exists a second later.
+// has ended and the plugin still exists a moment later. At first it waits for the end alone: most plugins write a line and end,
+// and so cost one wake-up instead of three.
 func (p *process) await(deadline time.Time) bool {
 	now := time.Now()
-	early := now.Add(outputDelay)
+	early := now.Add(firstLook)
 	if early.After(deadline) {
 		early = deadline
 	}
@@ -126,7 +130,10 @@ func (p *process) await(deadline time.Time) bool {
 	for {
 		set := [3]unix.PollFd{p.out.wanted(), p.err.wanted(), {Fd: int32(p.fd), Events: unix.POLLIN}}
 		stopped := p.isStopped()
-		n := poll(set[:], min(time.Until(deadline), time.Second))
+		if now = time.Now(); !now.Before(p.seen.next) {
+			p.seen.look(p.pid, now)
+		}
+		n := poll(set[:], min(time.Until(deadline), time.Until(p.seen.next)))
 		p.out.read(set[0].Revents)
 		p.err.read(set[1].Revents)
 		switch {
@@ -164,6 +171,7 @@ func (p *process) finish(ended bool) (syscall.WaitStatus, bool) {
 		p.kill()
 		now := time.Now()
 		if ended = p.ended(now, now.Add(child.KillTimeout)); ended {
+			p.seen.read(p.pid) // A wait counts only when it is over.
 			p.drain(now)
 		}
 	}

@@ -40,6 +40,7 @@ func (r *Runner) runPortable(ctx context.Context, c command, buf *buffers) outco
 		return notRun(child.StartError(c.path, err))
 	}
 	r.limiter.Apply(cmd.Process.Pid)
+	defer unobserved(ctx)()
 	_ = cmd.Wait() // ProcessState has the result; a broken pipe or a late grandchild doesn't matter
 	outputs.Finish(outputGrace)
 	ended := time.Now()
@@ -67,18 +68,21 @@ func (r *Runner) runPortable(ctx context.Context, c command, buf *buffers) outco
 // muchMemory is the least memory that setEnd examines, in KiB: few plugins use so much, and all others save a system call.
 const muchMemory = 32 << 10
 
-// setEnd stores how a process ended, and how much memory it used. On Linux a process starts with the memory of the one that
+// setEnd stores how a process ended, and what it used. On Linux a process starts with the memory of the one that
 // started it, so less than the maximum of this process proves nothing.
-func (s *Seen) setEnd(ws syscall.WaitStatus, usage *syscall.Rusage) {
+func (o *outcome) setEnd(ws syscall.WaitStatus, usage *syscall.Rusage) {
 	var own syscall.Rusage
 	if usage != nil && usage.Maxrss > muchMemory && syscall.Getrusage(syscall.RUSAGE_SELF, &own) == nil && usage.Maxrss > own.Maxrss {
-		s.Resident = uint64(usage.Maxrss) << 10 // in KiB, by getrusage(2) of Linux
+		o.Resident = uint64(usage.Maxrss) << 10 // in KiB, by getrusage(2) of Linux
+	}
+	if usage != nil {
+		o.usage = Usage{CPU: max(time.Duration(usage.Utime.Nano()+usage.Stime.Nano()), 1), Memory: o.Resident}
 	}
 	if ws.Signaled() {
-		s.Signal = ws.Signal()
+		o.Signal = ws.Signal()
 		return
 	}
-	s.Exit = ws.ExitStatus()
+	o.Exit = ws.ExitStatus()
 }
 
 // headBuffer stores the first bytes written to it, as many as fit, and discards the rest.

@@ -13,15 +13,17 @@ import (
 type kind byte
 
 const (
-	kindSetup   kind = iota + 1 // from the prober, first: setup
-	kindRun                     // from the prober: events.Run
-	kindStop                    // from the prober: end that run
-	kindTest                    // from the prober: test the plugins
-	kindPing                    // from the prober, each second
-	kindAnswer                  // to kindRun: plugin.Answer
-	kindTested                  // to kindTest: []events.Withheld
-	kindState                   // to kindSetup and kindPing: state
-	kindRunWith                 // from the prober: secrets, and then as kindRun; a process that doesn't know it runs nothing
+	kindSetup    kind = iota + 1 // from the prober, first: setup
+	kindRun                      // from the prober: events.Run
+	kindStop                     // from the prober: end that run
+	kindTest                     // from the prober: test the plugins
+	kindPing                     // from the prober, each second
+	kindAnswer                   // to kindRun: plugin.Answer
+	kindTested                   // to kindTest: []events.Withheld
+	kindState                    // to kindSetup and kindPing: state
+	kindRunWith                  // from the prober: secrets, and then as kindRun; a process that doesn't know it runs nothing
+	kindComputes                 // before kindAnswer: whether the plugin computes or sleeps
+	kindUsage                    // before kindAnswer, unless it is zero: plugin.Usage
 )
 
 // stream sends and receives frames. Send is safe for concurrent use; receive isn't.

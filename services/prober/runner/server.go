@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
 
@@ -109,7 +110,7 @@ func (w *work) receive(ctx context.Context, alive func()) error {
 				return errors.New("the prober sent an invalid run")
 			}
 			w.start(ctx, id, func(ctx context.Context) {
-				a := w.runner.Run(ctx, run, secrets...)
+				a := w.run(ctx, id, run, secrets)
 				if !w.probes {
 					a.Probe = nil
 				}
@@ -125,6 +126,17 @@ func (w *work) receive(ctx context.Context, alive func()) error {
 			return err
 		}
 	}
+}
+
+// run runs a plugin, and sends what it takes of the node.
+func (w *work) run(ctx context.Context, id uint32, run events.Run, secrets []plugin.Secret) plugin.Answer {
+	a := w.runner.Run(plugin.WithWatcher(ctx, func(computes bool) {
+		_ = w.to.send(kindComputes, id, func(b []byte) []byte { return appendFlag(b, computes) })
+	}), run, secrets...)
+	if a.Usage != (plugin.Usage{}) {
+		_ = w.to.send(kindUsage, id, func(b []byte) []byte { return appendUsage(b, a.Usage) })
+	}
+	return a
 }
 
 func (w *work) sendState() error {

@@ -24,8 +24,15 @@ type session struct {
 
 	mu      sync.Mutex // guards what follows
 	last    uint32     // the number of the latest request
-	waiting map[uint32]chan reply
+	waiting map[uint32]*pending
 	err     error // why it has ended
+}
+
+// pending is a request without a reply yet.
+type pending struct {
+	replies chan reply
+	watcher func(computes bool) // may be nil
+	usage   plugin.Usage
 }
 
 // reply is what ends a request: one of these.
@@ -41,7 +48,7 @@ func (c *Client) connect(ctx context.Context, ready func(*session)) error {
 	if err != nil {
 		return err
 	}
-	s := &session{stream: newStream(conn), waiting: map[uint32]chan reply{}}
+	s := &session{stream: newStream(conn), waiting: map[uint32]*pending{}}
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	ended := make(chan struct{})
 	var pinging sync.WaitGroup
@@ -101,6 +108,8 @@ func (s *session) serve(c *Client, ready func(*session)) error {
 				return errors.New("an answer is invalid")
 			}
 			s.end(id, reply{answer: a})
+		case kindComputes, kindUsage:
+			s.observe(k, id, body)
 		case kindTested:
 			var found []events.Withheld
 			if err := json.Unmarshal(body, &found); err != nil {
@@ -112,8 +121,21 @@ func (s *session) serve(c *Client, ready func(*session)) error {
 	}
 }
 
+// observe handles what the other process says about a run before its answer.
+func (s *session) observe(k kind, id uint32, body []byte) {
+	s.mu.Lock()
+	to := s.waiting[id]
+	if to != nil && k == kindUsage {
+		to.usage = parseUsage(body)
+	}
+	s.mu.Unlock()
+	if to != nil && k == kindComputes && to.watcher != nil {
+		to.watcher((&fields{rest: body}).flag())
+	}
+}
+
 // begin returns a number for a request, and where its reply arrives.
-func (s *session) begin() (uint32, chan reply, error) {
+func (s *session) begin(watcher func(bool)) (uint32, chan reply, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.err != nil {
@@ -121,7 +143,7 @@ func (s *session) begin() (uint32, chan reply, error) {
 	}
 	s.last++
 	replies := make(chan reply, 1)
-	s.waiting[s.last] = replies
+	s.waiting[s.last] = &pending{replies: replies, watcher: watcher}
 	return s.last, replies, nil
 }
 
@@ -131,7 +153,8 @@ func (s *session) end(id uint32, r reply) {
 	defer s.mu.Unlock()
 	if to, ok := s.waiting[id]; ok {
 		delete(s.waiting, id)
-		to <- r
+		r.answer.Usage = to.usage
+		to.replies <- r
 	}
 }
 
@@ -141,14 +164,14 @@ func (s *session) fail(err error) {
 	defer s.mu.Unlock()
 	s.err = err
 	for _, to := range s.waiting {
-		to <- reply{err: err}
+		to.replies <- reply{err: err}
 	}
 	clear(s.waiting)
 }
 
 // run runs a plugin. When ctx ends, it waits until the plugin has ended, too.
 func (s *session) run(ctx context.Context, run *events.Run, secrets []plugin.Secret, slack time.Duration) (plugin.Answer, error) {
-	id, replies, err := s.begin()
+	id, replies, err := s.begin(plugin.Watcher(ctx))
 	if err != nil {
 		return plugin.Answer{}, err
 	}
@@ -182,7 +205,7 @@ func (s *session) run(ctx context.Context, run *events.Run, secrets []plugin.Sec
 
 // test tests the plugins.
 func (s *session) test(ctx context.Context) ([]events.Withheld, error) {
-	id, replies, err := s.begin()
+	id, replies, err := s.begin(nil)
 	if err != nil {
 		return nil, err
 	}

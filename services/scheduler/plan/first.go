@@ -37,7 +37,7 @@ func (f *First) Jobs(p *Plan, now time.Time) (jobs []events.Job) {
 		ran := f.ran[d.Check]
 		for _, n := range d.Chosen(p.nodes, nil) {
 			if node := p.nodes[n].Node; !slices.Contains(ran.nodes, node) {
-				ran.nodes, jobs = append(ran.nodes, node), append(jobs, job(d, node, now.Truncate(time.Millisecond).UTC()))
+				ran.nodes, jobs = append(ran.nodes, node), append(jobs, p.job(d, node, now.Truncate(time.Millisecond).UTC()))
 			}
 		}
 	}

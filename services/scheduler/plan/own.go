@@ -165,7 +165,7 @@ func (o *Own) missing(w *overdue) (j events.Job, missing bool) {
 		due = due.Add(time.Millisecond) // still on the Grid, with a new id
 	}
 	l.record(due)
-	return job(l.def, o.node, due), true
+	return o.plan.job(l.def, o.node, due), true
 }
 
 // covers reports whether a job is not needed: another scheduler has published it or a later one, or one that was due less

@@ -256,7 +256,7 @@ func TestOwnForgets(t *testing.T) {
 	if len(jobs) == 0 {
 		t.Error("nothing is missing")
 	}
-	stray := job(&b, "paris", now)
+	stray := new(Plan).job(&b, "paris", now)
 	own.Record(stray, now, now)
 	for _, j := range own.plan.Take(now, now.Add(Grace)) {
 		j.Node = "oslo" // a job of another node

@@ -19,6 +19,7 @@ type Plan struct {
 	nodes  []events.Presence   // that are up, sorted by name
 	wheels []wheel
 	window time.Duration // see Wake
+	shared bool          // the checks have several sources, or editors, so each job names its owner
 }
 
 // wheel holds all runs with the same interval. Their exact moments follow by repeating the wheel along the time since 1970,
@@ -49,6 +50,7 @@ func New(checks []events.Definition, up []events.Presence) *Plan {
 	var chosen []int
 	for i := range p.checks {
 		c := &p.checks[i]
+		p.shared = p.shared || c.Stored() || c.From != p.checks[0].From
 		chosen = c.Chosen(p.nodes, chosen)
 		interval := c.Interval.Duration()
 		for share, n := range chosen {
@@ -66,7 +68,7 @@ func New(checks []events.Definition, up []events.Presence) *Plan {
 
 // Of returns the part of the plan for one node.
 func (p *Plan) Of(node string) *Plan {
-	own := &Plan{checks: p.checks, nodes: p.nodes, window: p.window}
+	own := &Plan{checks: p.checks, nodes: p.nodes, window: p.window, shared: p.shared}
 	n, ok := slices.BinarySearchFunc(p.nodes, node, func(p events.Presence, name string) int { return strings.Compare(p.Node, name) })
 	if !ok {
 		return own
@@ -116,7 +118,7 @@ func (p *Plan) Take(from, to time.Time) []events.Job { return p.jobs(p.due(from,
 func (p *Plan) jobs(runs []dueRun) []events.Job {
 	jobs := make([]events.Job, len(runs))
 	for i, h := range runs {
-		jobs[i] = job(&p.checks[h.check], p.nodes[h.node].Node, moment(h.due))
+		jobs[i] = p.job(&p.checks[h.check], p.nodes[h.node].Node, moment(h.due))
 	}
 	return jobs
 }
@@ -155,10 +157,12 @@ func (w *wheel) seek(from int64) (turn int64, i int) {
 	return turn, i
 }
 
-func job(d *events.Definition, node string, due time.Time) events.Job {
-	return events.Job{
-		ID: events.JobID(d.Check, node, due), Node: node, Run: d.Run, Interval: d.Interval, Due: due,
+func (p *Plan) job(d *events.Definition, node string, due time.Time) events.Job {
+	j := events.Job{ID: events.JobID(d.Check, node, due), Node: node, Run: d.Run, Interval: d.Interval, Due: due}
+	if p.shared {
+		j.Owner = d.Owner()
 	}
+	return j
 }
 
 // gridAfter returns the first moment of the grid after t. An exact moment at or after it is due after t, because due moments

@@ -51,7 +51,7 @@ func (s *Siblings) Jobs(p *Plan, o *events.Outage, now time.Time) (jobs []events
 		}
 		s.spent++
 		for _, n := range d.Chosen(p.nodes, nil) {
-			jobs = append(jobs, job(d, p.nodes[n].Node, now.Truncate(time.Millisecond).UTC()))
+			jobs = append(jobs, p.job(d, p.nodes[n].Node, now.Truncate(time.Millisecond).UTC()))
 		}
 	}
 	if len(jobs) > 0 {

@@ -1,0 +1,19 @@
+// Package admit decides which checks a node runs now, which it stops or drops, and whether it starved a plugin. It is pure: time is an
+// argument, and the prober has the lock.
+//
+// Requests wait in lines. A line has one owner (a source or an editor), one plugin and one pace. Three things can be short:
+//
+//   - Slots (slots.go). The owner that holds the fewest goes first, and then its line that holds the fewest for its weight. If all slots are
+//     taken, the youngest run of whoever holds the most is stopped, and waits again.
+//   - The processor (processor.go). Two plugins for each core may compute at once. A plugin that sleeps doesn't count, nor does an included
+//     one. Nothing estimates the machine's speed: if a quota or other processes slow the plugins, they compute for longer, and fewer start.
+//   - Memory. Plugins that are known to need much get half of the machine's.
+//
+// # Decisions
+//
+//   - Plugins keep their priority. With a lower one, any other busy process on the machine would starve them.
+//   - The order in a line depends only on the check and the job's due time. So overloaded nodes choose the same checks without talking,
+//     and a new name or a restart gains nothing.
+//   - The newest confirmation goes first. If the oldest did, all of them would end after their rounds.
+//   - One run can't tell a plugin that spins from one that is starved. So the job after a starved timeout gets more time.
+package admit

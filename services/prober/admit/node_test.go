@@ -1,0 +1,188 @@
+package admit
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	step    = 20 * time.Millisecond
+	forever = time.Hour
+)
+
+var noon = time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
+
+// kind is a number of checks that behave alike, and what became of their runs.
+type kind struct {
+	owner, plugin     string
+	checks            int
+	interval, timeout time.Duration
+	cpu, wait         time.Duration // what a run does, in this order; without processor time it is an included plugin
+	sleepsFirst       bool
+	hangsFrom         time.Duration // 0: never
+	renamed           bool          // each job has a new name
+	confirmed         bool          // each job comes with a confirmation of another check
+	memory            uint64
+
+	jobs, ok, down, lost int
+	delays               []time.Duration // from arrival to the start that led to a result
+	good                 map[string]bool // the ids of the results that were OK
+	seen                 map[events.Check]bool
+}
+
+// run is a plugin on a simulated node.
+type run struct {
+	*Request
+	of              *kind
+	cpu, wait, used time.Duration
+	waited          time.Duration
+	awake           bool
+}
+
+func (r *run) runnable() bool { return r.cpu > 0 && (!r.of.sleepsFirst || r.wait <= 0) }
+
+// node simulates a processor that all runnable plugins and some other processes share equally.
+type node struct {
+	*Queue
+	kinds  []*kind
+	others int           // busy processes
+	phase  time.Duration // of its jobs
+	warm   time.Duration // jobs before that are not counted
+
+	of                       map[*Request]*kind
+	runs                     []*run
+	now                      time.Time
+	mostRunnable, mostMemory int
+}
+
+func newNode(cores float64, kinds ...*kind) *node {
+	for _, k := range kinds {
+		k.good, k.seen = map[string]bool{}, map[events.Check]bool{}
+		k.interval = cmp.Or(k.interval, 20*time.Second)
+		k.timeout = cmp.Or(k.timeout, 10*time.Second)
+	}
+	return &node{Queue: New(Limits{Slots: 64, Reserve: 16, Cores: cores, Memory: 1000, Room: 8 << 20}), kinds: kinds, of: map[*Request]*kind{}}
+}
+
+func (n *node) simulate(d time.Duration) *node {
+	for at := time.Duration(0); at < d; at += step {
+		n.now = noon.Add(at)
+		n.work()
+		n.schedule(at)
+		if at%time.Second == 0 {
+			n.Expire(n.now)
+		}
+		n.dispatch()
+	}
+	return n
+}
+
+func (n *node) schedule(at time.Duration) {
+	for ki, k := range n.kinds {
+		due := func(t time.Duration) int { return int((t + n.phase) * time.Duration(k.checks) / k.interval) }
+		for i := due(at); i < due(at+step); i++ {
+			host := fmt.Sprint("h", i%k.checks)
+			if k.renamed {
+				host = fmt.Sprint("h", i)
+			}
+			r := Request{ID: fmt.Sprint(i), Owner: k.owner, Due: n.now.Add(n.phase), Arrived: n.now, MaxWait: k.interval}
+			r.Run = events.Run{Check: events.Check{Host: host, Test: fmt.Sprint("t", ki)}, Plugin: k.plugin, Timeout: events.Millis(k.timeout)}
+			n.add(k, r)
+			if k.confirmed {
+				r.Host, r.Confirms, r.MaxWait = "other-"+host, "round", k.timeout
+				n.add(k, r)
+			}
+		}
+	}
+}
+
+func (n *node) add(k *kind, r Request) {
+	if n.now.Sub(noon) >= n.warm {
+		n.of[&r] = k
+		k.jobs++
+	} else {
+		uncounted := *k
+		uncounted.good, uncounted.seen, uncounted.delays = map[string]bool{}, map[events.Check]bool{}, nil
+		n.of[&r] = &uncounted
+	}
+	n.Add(&r)
+}
+
+func (n *node) dispatch() {
+	for start, stop := n.Next(n.now); start != nil || stop != nil; start, stop = n.Next(n.now) {
+		if stop != nil {
+			i := slices.IndexFunc(n.runs, func(r *run) bool { return r.Request == stop })
+			n.Stopped(stop, n.runs[i].used)
+			n.runs = slices.Delete(n.runs, i, i+1)
+			continue
+		}
+		k := n.of[start]
+		r := &run{Request: start, of: k, cpu: k.cpu, wait: k.wait, awake: true}
+		if k.hangsFrom > 0 && n.now.Sub(noon) >= k.hangsFrom {
+			r.wait = forever
+		}
+		n.runs = append(n.runs, r)
+	}
+	for _, d := range n.Dropped() {
+		n.of[d.Request].lost++
+	}
+}
+
+func (n *node) work() {
+	runnable, memory := 0, 0
+	for _, r := range n.runs {
+		if memory += int(r.of.memory); r.runnable() {
+			runnable++
+		}
+	}
+	n.mostRunnable, n.mostMemory = max(n.mostRunnable, runnable), max(n.mostMemory, memory)
+	slice := time.Duration(float64(step) * min(1, n.limits.Cores/float64(max(1, runnable+n.others))))
+	n.runs = slices.DeleteFunc(n.runs, func(r *run) bool {
+		if r.runnable() {
+			used := min(r.cpu, slice)
+			r.cpu, r.used, r.waited = r.cpu-used, r.used+used, r.waited+step-slice
+		} else {
+			r.wait -= step
+		}
+		if r.awake != r.runnable() {
+			r.awake = !r.awake
+			n.Computes(r.Request, r.awake, n.now)
+		}
+		return n.ends(r)
+	})
+}
+
+func (n *node) ends(r *run) bool {
+	o := Outcome{Status: events.OK, Elapsed: n.now.Sub(r.started), CPU: r.used, Waited: r.waited, Memory: r.of.memory}
+	if r.cpu > 0 || r.wait > 0 {
+		if o.Status = events.Timeout; o.Elapsed < r.Limit {
+			return false
+		}
+	}
+	k := r.of
+	switch starved := n.Done(r.Request, o, n.now); {
+	case starved:
+		k.lost++
+		return true
+	case o.Status == events.OK:
+		k.ok++
+		k.good[r.ID], k.seen[r.Check] = true, true
+	default:
+		k.down++
+	}
+	k.delays = append(k.delays, r.started.Sub(r.Arrived))
+	return true
+}
+
+// within returns the percentage of the jobs that started so soon, and had a result. Those that were under way at the end don't count.
+func (k *kind) within(d time.Duration) int {
+	return 100 * len(slices.DeleteFunc(slices.Clone(k.delays), func(delay time.Duration) bool { return delay > d })) / max(1, k.ok+k.down+k.lost)
+}
+
+func (k *kind) String() string {
+	return fmt.Sprintf("%s of %q: %d jobs, %d OK, %d DOWN, %d lost, %d %% within a second", k.plugin, k.owner, k.jobs, k.ok, k.down, k.lost, k.within(time.Second))
+}

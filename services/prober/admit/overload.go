@@ -1,0 +1,141 @@
+package admit
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// overloadLasts is how long after the latest lost run a node counts as overloaded.
+const overloadLasts = time.Minute
+
+// overload is the state behind Queue.Overload.
+type overload struct {
+	lost  [Memory + 1]float64 // runs, by what they lacked; the latest count most
+	last  time.Time
+	found Overload
+	at    time.Time // when found was computed
+}
+
+// note records a run that was dropped or starved.
+func (o *overload) note(s Short, now time.Time) {
+	if now.Sub(o.last) > overloadLasts {
+		*o = overload{}
+	}
+	for i := range o.lost {
+		o.lost[i] *= 0.95
+	}
+	o.lost[s]++
+	if now.After(o.last) {
+		o.last = now
+	}
+}
+
+// Overload says what a node lacks, and which checks ask for the most of it.
+type Overload struct {
+	Short         Short
+	Owner, Plugin string
+	Checks        int
+	Each          float64 // what one run takes: seconds, or bytes of memory
+	Need, Has     float64 // of these checks, and of the node: slots, cores or bytes
+}
+
+// Overload returns the node's overload, if it has lost a run in the last minute. The figures are up to a second old.
+func (q *Queue) Overload(now time.Time) (found Overload, ok bool) {
+	o := &q.overload
+	if o.last.IsZero() || now.Sub(o.last) > overloadLasts {
+		return Overload{}, false
+	}
+	if now.Sub(o.at) >= time.Second {
+		short := Slots
+		for s := range o.lost {
+			if o.lost[s] > o.lost[short] {
+				short = Short(s)
+			}
+		}
+		o.found, o.at = q.greediest(short), now
+	}
+	return o.found, true
+}
+
+// greediest returns the group that asks for the most of something. Checks that haven't ended a run count like the others of their group,
+// and if none has, as what the group holds.
+func (q *Queue) greediest(short Short) Overload {
+	type sum struct {
+		checks, known     int
+		rate, each, needs float64
+	}
+	sums := map[groupKey]sum{}
+	for _, h := range q.checks {
+		s, rate := sums[h.groupKey], 1/cmp.Or(h.interval, time.Minute).Seconds()
+		if s.checks++; h.known {
+			each := [...]float64{h.elapsed.Seconds(), h.cpu.Seconds(), float64(h.memory)}[short]
+			s.known, s.each, s.needs = s.known+1, s.each+each, s.needs+rate*[...]float64{each, each, each * h.elapsed.Seconds()}[short]
+		} else {
+			s.rate += rate
+		}
+		sums[h.groupKey] = s
+	}
+	most := Overload{Short: short, Need: -1, Has: [...]float64{float64(q.limits.Slots), q.limits.Cores, float64(q.limits.Memory)}[short]}
+	for key, s := range sums {
+		each := s.each / float64(max(s.known, 1))
+		need := s.needs + s.rate*each
+		if g := q.groups[key]; g != nil {
+			need = max(need, [...]float64{float64(g.slots), float64(g.tickets) / ticketsPerCore, float64(g.memory)}[short])
+		}
+		if cmp.Or(cmp.Compare(need, most.Need), cmp.Compare(key.owner, most.Owner), cmp.Compare(key.plugin, most.Plugin)) > 0 {
+			most.Owner, most.Plugin, most.Checks, most.Each, most.Need = key.owner, key.plugin, s.checks, each, need
+		}
+	}
+	return most
+}
+
+// Cause says what the node lacks, and who takes it.
+func (o Overload) Cause() string {
+	who := "check_" + o.Plugin
+	switch o.Plugin {
+	case events.WebPlugin:
+		who = "web checks"
+	case events.BeatPlugin:
+		who = "heartbeat checks"
+	}
+	switch name, editor := strings.CutPrefix(o.Owner, events.EditorOwner); {
+	case editor && name == "":
+		who += " of editors"
+	case editor:
+		who += " of the editor " + name
+	case name != "":
+		who += " of the source " + name
+	}
+	return fmt.Sprintf("short of %s because of %s", o.Short, who)
+}
+
+// Text is Cause with figures.
+func (o Overload) Text() string {
+	each := time.Duration(o.Each * float64(time.Second)).Round(time.Millisecond).String()
+	var figures string
+	switch o.Short {
+	case Slots:
+		figures = fmt.Sprintf("%.0f slots, and the node has %.0f", o.Need, o.Has)
+	case Processor:
+		figures = fmt.Sprintf("%.2f cores, and the node shares %.3g with all other processes", o.Need, o.Has)
+	case Memory:
+		figures, each = fmt.Sprintf("%.0f MiB, and plugins get %.0f MiB", o.Need/(1<<20), o.Has/(1<<20)), fmt.Sprintf("%.0f MiB", o.Each/(1<<20))
+	}
+	if o.Each > 0 {
+		figures += "; one run takes " + each
+	}
+	return fmt.Sprintf("%s: %s would need %s", o.Cause(), events.Count(o.Checks, "check"), figures)
+}
+
+// Remedy says what to do.
+func (o Overload) Remedy() string {
+	return "give these checks longer intervals, or " + [...]string{
+		Slots:     "shorter timeouts; repair or remove those that hang; or raise DMONITOR_CONCURRENCY there",
+		Processor: "a cheaper plugin; or give the node more processor time; a higher DMONITOR_CONCURRENCY doesn't help",
+		Memory:    "a smaller plugin; or give the node more memory",
+	}[o.Short]
+}

@@ -1,0 +1,100 @@
+package admit
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// ticketsPerCore is how many plugins compute on one core at once. With one, the core would idle between two of them.
+	ticketsPerCore = 2
+	// lightRun is the most processor time of a light run. A shell script takes 2 ms, and Python needs 20 ms to start.
+	lightRun = 15 * time.Millisecond
+	// lightPerTicket is how many light runs of one group compute at once, for each ticket of the node. They need none, so they never wait for heavy ones.
+	lightPerTicket = 4
+)
+
+// need is what a run is expected to take, apart from its slot. An included plugin takes nothing.
+type need struct {
+	cost
+	light   bool
+	tickets int
+}
+
+func (q *Queue) needOf(r *Request) need {
+	n := need{cost: r.history.cost}
+	if !n.known {
+		n.cost = q.plugins[r.history.plugin]
+	}
+	switch {
+	case events.IsReserved(r.history.plugin), n.known && n.cpu == 0:
+	case n.known && n.cpu <= lightRun:
+		n.light = true
+	case n.known && (r.Confirms != "" || n.tight):
+		n.tickets = min(ticketsPerCore, q.tickets()) // It gets a core of its own: it decides an outage, or it has no time to spare.
+	default:
+		n.tickets = 1
+	}
+	return n
+}
+
+// byProcessor orders lines: the first gets the next ticket.
+func byProcessor(a, b *line) int {
+	of := func(a, b *share) int { return cmp.Or(cmp.Compare(a.tickets, b.tickets), cmp.Compare(a.cpu, b.cpu)) }
+	return cmp.Or(of(a.ofOwner, b.ofOwner), of(a.ofGroup, b.ofGroup), cmp.Compare(a.used(), b.used()), confirmationsFirst(a, b), cmp.Compare(a.turn, b.turn))
+}
+
+// used returns the processor time that counts against a line within its group. A check's pace says little here, but confirmations are urgent.
+func (l *line) used() time.Duration {
+	if l.pace == confirming {
+		return l.cpu / 16
+	}
+	return l.cpu
+}
+
+// tickets returns how many tickets the node has.
+func (q *Queue) tickets() int { return max(1, int(ticketsPerCore*q.limits.Cores)) }
+
+// hasTickets reports whether the first request of a line may compute now. Whoever has no ticket gets one beyond the limit, because
+// others may keep theirs until a timeout.
+func (q *Queue) hasTickets(l *line) bool {
+	limit := q.tickets()
+	return q.all.tickets+q.needOf(l.requests[0]).tickets <= limit || l.ofOwner.tickets == 0 || l.ofGroup.tickets == 0 && q.computing < 2*limit
+}
+
+// Computes records whether the plugin of a run computes or sleeps. It ignores a run that has ended.
+func (q *Queue) Computes(r *Request, awake bool, now time.Time) {
+	for _, running := range q.running {
+		if running == r {
+			r.awake = awake
+			q.countComputing(r, r.computes(now))
+		}
+	}
+}
+
+// Watched reports whether Computes has any effect on a run.
+func (r *Request) Watched() bool { return r.need.light || r.need.tickets > 0 }
+
+// computes reports whether a run counts as computing. One that sleeps still counts for as long as its work usually takes: it may
+// sleep first and compute later, and many of those would wake together.
+func (r *Request) computes(now time.Time) bool {
+	return r.awake || r.need.tickets > 0 && now.Sub(r.started) < r.need.cpu*ticketsPerCore/time.Duration(r.need.tickets)
+}
+
+func (q *Queue) countComputing(r *Request, computes bool) {
+	if r.counted == computes {
+		return
+	}
+	n, before := -1, min(r.line.ofGroup.tickets, 1)
+	if r.counted = computes; computes {
+		n = 1
+	}
+	for _, s := range q.shares(r.line) {
+		if s.tickets += n * r.need.tickets; r.need.light {
+			s.light += n
+		}
+	}
+	q.computing += min(r.line.ofGroup.tickets, 1) - before
+}

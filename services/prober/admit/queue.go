@@ -1,0 +1,320 @@
+package admit
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Limits are what a node has.
+type Limits struct {
+	Slots   int     // plugins that may run at once
+	Reserve int     // additional ones, for confirmations, quick checks, and whoever has less than a fair share
+	Cores   float64 // that the node may use; a quota may allow a part of one
+	Memory  uint64  // bytes for all plugins; 0: unknown
+	Room    int     // bytes of requests that may wait; each counts for 1 KiB at least
+}
+
+// Queue has the requests that wait or run, and what the node has learned about their checks.
+type Queue struct {
+	limits  Limits
+	all     share
+	owners  map[string]*share
+	groups  map[groupKey]*share
+	lines   map[lineKey]*line
+	active  []*line // the lines in which requests wait
+	running []*Request
+	waiting int
+	late    uint64 // dropped requests
+	starts  uint64
+	dropped []Drop
+
+	checks  map[events.Check]*history
+	plugins map[string]cost // of each one's latest run
+
+	computing int       // groups that have tickets
+	stopping  time.Time // since when the latest run that was stopped is ending; zero: it has ended
+	aged      time.Time
+	swept     time.Time
+	overload  overload
+}
+
+// share is what an owner, a group, a line or the whole node holds.
+type share struct {
+	slots   int
+	tickets int // for the processor
+	light   int // light runs that compute
+	memory  uint64
+	bytes   int           // of the requests that wait
+	cpu     time.Duration // used lately
+	turn    uint64        // the number of its latest start
+}
+
+func (s *share) idle() bool { return s.slots == 0 && s.bytes == 0 && s.cpu < time.Millisecond }
+
+// groupKey names the checks of one owner that have the same plugin.
+type groupKey struct{ owner, plugin string }
+
+type lineKey struct {
+	groupKey
+	pace  pace
+	heavy bool // so that no light check waits behind one that needs a ticket
+}
+
+// line has the requests of one kind that wait, sorted by rank.
+type line struct {
+	lineKey
+	share
+	ofOwner, ofGroup *share
+	requests         []*Request
+	short            Short // what its first request lacked last
+}
+
+// New returns an empty Queue.
+func New(l Limits) *Queue {
+	return &Queue{
+		limits: l, owners: map[string]*share{}, groups: map[groupKey]*share{}, lines: map[lineKey]*line{},
+		checks: map[events.Check]*history{}, plugins: map[string]cost{},
+	}
+}
+
+// Running returns how many requests run.
+func (q *Queue) Running() int { return len(q.running) }
+
+// Waiting returns how many requests wait.
+func (q *Queue) Waiting() int { return q.waiting }
+
+// Late returns how many requests were dropped.
+func (q *Queue) Late() uint64 { return q.late }
+
+// Dropped returns the requests that were dropped since the last call.
+func (q *Queue) Dropped() (all []Drop) {
+	all, q.dropped = q.dropped, nil
+	return all
+}
+
+// Add queues a request. If there is no room, whoever has the most waiting loses one. A confirmation replaces the waiting jobs of its check.
+// Those don't count as dropped: an abstention in the middle of a round would revoke the confirmation's vote.
+func (q *Queue) Add(r *Request) {
+	r.history, r.rank = q.historyOf(r), rankOf(r)
+	if r.Confirms != "" {
+		for _, l := range slices.Clone(q.active) {
+			if l.pace != confirming && l.groupKey == r.history.groupKey {
+				q.remove(l, func(job *Request) bool { return job.Check == r.Check })
+			}
+		}
+	}
+	q.push(r)
+}
+
+func (q *Queue) push(r *Request) {
+	key := lineKey{r.history.groupKey, r.history.pace, q.needOf(r).tickets > 0}
+	if r.Confirms != "" {
+		key.pace = confirming
+	}
+	l := q.lineOf(key)
+	if r.line = l; len(l.requests) == 0 {
+		q.active = append(q.active, l)
+	}
+	l.requests = slices.Insert(l.requests, sort.Search(len(l.requests), func(i int) bool { return l.requests[i].rank > r.rank }), r)
+	q.countWaiting(r, 1)
+	for q.all.bytes > q.limits.Room {
+		longest := slices.MaxFunc(q.active, func(a, b *line) int {
+			return cmp.Or(cmp.Compare(a.ofOwner.bytes, b.ofOwner.bytes), cmp.Compare(a.bytes, b.bytes))
+		})
+		q.drop(Drop{q.take(longest, len(longest.requests)-1), true}, r.Arrived)
+	}
+}
+
+func (q *Queue) lineOf(key lineKey) *line {
+	l := q.lines[key]
+	if l == nil {
+		l = &line{lineKey: key, ofOwner: shareOf(q.owners, key.owner), ofGroup: shareOf(q.groups, key.groupKey)}
+		q.lines[key] = l
+	}
+	return l
+}
+
+func shareOf[K comparable](all map[K]*share, key K) *share {
+	if all[key] == nil {
+		all[key] = &share{}
+	}
+	return all[key]
+}
+
+// shares returns all that a line's requests count for.
+func (q *Queue) shares(l *line) [4]*share { return [...]*share{&l.share, l.ofGroup, l.ofOwner, &q.all} }
+
+// countWaiting counts a request that begins (1) or ends (-1) to wait.
+func (q *Queue) countWaiting(r *Request, n int) {
+	q.waiting += n
+	size := r.size()
+	for _, s := range q.shares(r.line) {
+		s.bytes += n * size
+	}
+	if r.line.bytes == 0 {
+		q.active = slices.DeleteFunc(q.active, func(l *line) bool { return l == r.line })
+	}
+}
+
+// take removes a request from a line.
+func (q *Queue) take(l *line, i int) *Request {
+	r := l.requests[i]
+	l.requests = slices.Delete(l.requests, i, i+1)
+	q.countWaiting(r, -1)
+	return r
+}
+
+// remove removes and returns the requests of a line that match.
+func (q *Queue) remove(l *line, match func(*Request) bool) (removed []*Request) {
+	l.requests = slices.DeleteFunc(l.requests, func(r *Request) bool {
+		if !match(r) {
+			return false
+		}
+		removed = append(removed, r)
+		q.countWaiting(r, -1)
+		return true
+	})
+	return removed
+}
+
+func (q *Queue) drop(d Drop, now time.Time) {
+	q.late++
+	q.dropped = append(q.dropped, d)
+	q.overload.note(d.line.short, now)
+}
+
+// sweepEvery is how often unused entries are removed, and the processor time of each share is halved.
+const sweepEvery = 15 * time.Second
+
+// Expire drops the requests that waited too long, whether or not a slot is free: an arbiter may wait for the answer. The caller calls it
+// each second.
+func (q *Queue) Expire(now time.Time) {
+	for _, l := range slices.Clone(q.active) {
+		for _, r := range q.remove(l, func(r *Request) bool { return r.late(now) }) {
+			q.drop(Drop{Request: r}, now)
+		}
+	}
+	if now.Sub(q.swept) < sweepEvery {
+		return
+	}
+	q.swept = now
+	// A share holds at least what each of its lines holds, so no line outlives its shares.
+	maps.DeleteFunc(q.lines, func(_ lineKey, l *line) bool { l.cpu /= 2; return l.idle() })
+	maps.DeleteFunc(q.groups, func(_ groupKey, s *share) bool { s.cpu /= 2; return s.idle() })
+	maps.DeleteFunc(q.owners, func(_ string, s *share) bool { s.cpu /= 2; return s.idle() })
+	maps.DeleteFunc(q.checks, func(_ events.Check, h *history) bool { return now.After(h.until) })
+}
+
+// Next returns a request to start or a run to stop, or neither. The caller calls it until it returns neither: after every other call, and
+// every LookEvery while requests wait. Each start is followed by Done or Stopped.
+func (q *Queue) Next(now time.Time) (start, stop *Request) {
+	for len(q.active) > 0 {
+		q.age(now)
+		l, victim := q.choose(now)
+		switch {
+		case l == nil:
+			return nil, nil
+		case l.requests[0].late(now):
+			q.drop(Drop{Request: q.take(l, 0)}, now)
+		case victim != nil:
+			victim.stopped, q.stopping = true, now
+			return nil, victim
+		default:
+			return q.start(q.take(l, 0), now), nil
+		}
+	}
+	return nil, nil
+}
+
+// choose returns the line whose turn it is, and the run that must end first, if all slots are taken.
+func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
+	var heavy *line
+	consider := func(l *line) {
+		if best == nil || bySlots(l, best) < 0 {
+			best = l
+		}
+	}
+	for _, l := range q.active {
+		switch n := q.needOf(l.requests[0]); {
+		case !q.hasSlot(l, now):
+			l.short = Slots
+		case n.memory > 0 && q.limits.Memory > 0 && l.ofGroup.memory > 0 && q.all.memory+n.memory > q.limits.Memory:
+			l.short = Memory
+		case n.tickets > 0:
+			if l.short = Processor; heavy == nil || byProcessor(l, heavy) < 0 {
+				heavy = l
+			}
+		case n.light && l.ofGroup.light >= lightPerTicket*q.tickets():
+			l.short = Processor
+		default:
+			consider(l)
+		}
+	}
+	if heavy != nil && q.hasTickets(heavy) {
+		consider(heavy)
+	}
+	if best != nil && len(q.running) >= q.limits.Slots+q.limits.Reserve {
+		victim = q.victimOf(best)
+	}
+	return best, victim
+}
+
+func (q *Queue) start(r *Request, now time.Time) *Request {
+	r.started, r.need, r.awake, r.stopped, r.Limit = now, q.needOf(r), true, false, r.history.limit(r)
+	q.running = append(q.running, r)
+	q.starts++
+	for _, s := range q.shares(r.line) {
+		s.slots, s.memory, s.turn = s.slots+1, s.memory+r.need.memory, q.starts
+	}
+	q.countComputing(r, true)
+	return r
+}
+
+// end frees what a run holds.
+func (q *Queue) end(r *Request, cpu time.Duration) {
+	q.countComputing(r, false)
+	i := slices.Index(q.running, r)
+	q.running = slices.Delete(q.running, i, i+1)
+	for _, s := range q.shares(r.line) {
+		s.slots, s.memory, s.cpu = s.slots-1, s.memory-r.need.memory, s.cpu+cpu
+	}
+	if r.stopped {
+		q.stopping = time.Time{}
+	}
+}
+
+// Stopped ends a run that was stopped, and queues it again.
+func (q *Queue) Stopped(r *Request, cpu time.Duration) {
+	q.end(r, cpu)
+	if r.line.pace == overdue {
+		r.history.pace = overdue
+	}
+	q.push(r)
+}
+
+// LookEvery is how often time alone may change what Next returns.
+const LookEvery = 25 * time.Millisecond
+
+// age brings the runs up to date: whether they count as computing, and whether they take longer than expected.
+func (q *Queue) age(now time.Time) {
+	if now.Sub(q.aged) < LookEvery/2 {
+		return
+	}
+	q.aged = now
+	for _, r := range q.running {
+		q.countComputing(r, r.computes(now))
+		if old := r.line; old.pace.expectsEnd() && now.Sub(r.started) >= max(quickRun, 2*r.history.elapsed) {
+			counted := r.counted
+			q.countComputing(r, false)
+			r.line = q.lineOf(lineKey{old.groupKey, overdue, old.heavy})
+			old.slots, old.memory = old.slots-1, old.memory-r.need.memory
+			r.line.slots, r.line.memory = r.line.slots+1, r.line.memory+r.need.memory
+			q.countComputing(r, counted)
+		}
+	}
+}

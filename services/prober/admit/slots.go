@@ -1,0 +1,71 @@
+package admit
+
+import (
+	"cmp"
+	"time"
+)
+
+// pace is how a check's latest run went, which predicts the next one.
+type pace int
+
+const (
+	fresh      pace = iota // no run on this node yet
+	quick                  // it took less than quickRun
+	slow                   // it took longer, and ended in time
+	overdue                // it takes longer than expected, and hasn't ended yet
+	hanging                // it took about all of its timeout
+	confirming             // not a check's pace: the line has confirmations
+)
+
+// quickRun is the longest run that counts as quick. Most plugins take milliseconds, and a ping 0.4 s.
+const quickRun = time.Second
+
+// weight is how many slots a line gets for each one of its owner's hanging checks.
+func (p pace) weight() int {
+	return [...]int{fresh: 8, quick: 16, slow: 4, overdue: 2, hanging: 1, confirming: 16}[p]
+}
+
+// expectsEnd reports whether such a run becomes overdue.
+func (p pace) expectsEnd() bool { return p <= slow }
+
+// bySlots orders lines: the first gets the next slot.
+func bySlots(a, b *line) int {
+	if a.ofOwner != b.ofOwner {
+		return cmp.Or(cmp.Compare(a.ofOwner.slots, b.ofOwner.slots), cmp.Compare(a.ofOwner.turn, b.ofOwner.turn))
+	}
+	return cmp.Or(cmp.Compare(a.slots*b.pace.weight(), b.slots*a.pace.weight()), confirmationsFirst(a, b), cmp.Compare(a.turn, b.turn))
+}
+
+func confirmationsFirst(a, b *line) int { return cmp.Compare(b.pace/confirming, a.pace/confirming) }
+
+// stopPatience is how long one stopped run may take to end before another one is stopped.
+const stopPatience = 100 * time.Millisecond
+
+// hasSlot reports whether a line may take a slot now, if need be from another one. Confirmations leave half of the reserve, so that a quick
+// check rarely has to stop a run.
+func (q *Queue) hasSlot(l *line, now time.Time) bool {
+	running, all, room := len(q.running), q.limits.Slots+q.limits.Reserve, q.limits.Slots
+	switch {
+	case l.pace == confirming:
+		room = all - q.limits.Reserve/2
+	case l.pace == quick && all >= 4:
+		room = all
+	}
+	return running < room || (running < all || now.Sub(q.stopping) >= stopPatience) && q.victimOf(l) != nil
+}
+
+// victimOf returns the run whose slot a line may claim: the youngest one of whoever holds the most, and would still hold no less than that
+// line. So two lines never take a slot back and forth. Runs that will end within a second are left alone.
+func (q *Queue) victimOf(l *line) (victim *Request) {
+	for _, r := range q.running { // the oldest first
+		of := r.line
+		switch {
+		case r.stopped, of.pace == fresh, of.pace == quick:
+		case of.ofOwner != l.ofOwner && of.ofOwner.slots < l.ofOwner.slots+2:
+		case of.ofOwner == l.ofOwner && (of.slots-1)*l.pace.weight() < (l.slots+1)*of.pace.weight():
+		case victim == nil || bySlots(of, victim.line) >= 0:
+			victim = r
+		}
+	}
+	return victim
+}

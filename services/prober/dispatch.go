@@ -1,0 +1,128 @@
+package prober
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/prober/admit"
+	"github.com/dmonitor/dmonitor/services/prober/plugin"
+)
+
+func (p *Prober) handleJob(ctx context.Context, j events.Job) {
+	now := time.Now()
+	p.last.recordRequest(j.Check, j.Interval.Duration(), now)
+	p.enqueue(ctx, &admit.Request{Run: j.Run, ID: j.ID, Owner: j.Owner, Due: j.Due, Arrived: now, MaxWait: j.Interval.Duration()})
+}
+
+func (p *Prober) handleConfirmation(ctx context.Context, c events.Confirmation) {
+	if !slices.Contains(c.Nodes, p.o.Node) {
+		return
+	}
+	p.outbox.confirm(c.Check)
+	p.enqueue(ctx, &admit.Request{
+		Run: c.Run, ID: events.ConfirmedID(c.ID, p.o.Node), Confirms: c.ID, Owner: c.Owner,
+		Arrived: time.Now(), MaxWait: c.Timeout.Duration() + confirmSlack,
+	})
+}
+
+// enqueue queues a request, unless its id has arrived before.
+func (p *Prober) enqueue(ctx context.Context, o *admit.Request) {
+	p.dispatch(ctx, func(time.Time) {
+		if !p.closed && !p.recent.has(o.ID, o.Arrived) {
+			p.recent.add(o.ID, o.Arrived)
+			p.queue.Add(o)
+		}
+	})
+}
+
+// dispatch calls change under the lock. Then it starts, stops and drops what the queue says.
+func (p *Prober) dispatch(ctx context.Context, change func(now time.Time)) {
+	p.mu.Lock()
+	now := time.Now()
+	change(now)
+	for !p.closed && ctx.Err() == nil {
+		o, victim := p.queue.Next(now)
+		if victim != nil {
+			p.stops[victim]()
+			continue
+		}
+		if o == nil {
+			break
+		}
+		own, stop := context.WithCancel(ctx)
+		p.stops[o] = stop
+		p.runs.Go(func() {
+			defer stop()
+			p.runCheck(ctx, own, o)
+		})
+	}
+	if p.queue.Waiting() > 0 && !p.closed && !p.looking {
+		p.looking = true
+		time.AfterFunc(admit.LookEvery, func() { p.dispatch(ctx, func(time.Time) { p.looking = false }) })
+	}
+	dropped := p.queue.Dropped()
+	p.mu.Unlock()
+	p.abstain(dropped)
+}
+
+// runCheck runs one request until own ends, and publishes the result. If the run is stopped for others, the request waits again.
+func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
+	a := p.answer(ctx, own, o)
+	var outcome admit.Outcome
+	if why := stallReason(a.Elapsed, o.Limit); why != "" && !a.Stopped {
+		p.sampled.stalled.Warn().Str("check", o.Check.String()).Msg(why)
+		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: why, Detail: a.Output}
+	} else if a.Path != "" || o.Plugin == events.BeatPlugin {
+		outcome = admit.Outcome{Status: a.Status, Output: a.Output, Elapsed: a.Elapsed, CPU: a.Usage.CPU, Waited: a.Usage.Waited, Memory: a.Usage.Memory}
+	}
+	var starved bool
+	p.dispatch(ctx, func(now time.Time) {
+		if delete(p.stops, o); a.Stopped {
+			p.queue.Stopped(o, a.Usage.CPU)
+		} else {
+			starved = p.queue.Done(o, outcome, now)
+		}
+	})
+	if a.Stopped {
+		return
+	}
+	if outcome.Status != "" && a.Path != "" { // Only plugins that exist are counted, so that made-up names can't add metrics without end.
+		p.metrics.observe(admit.Program(o.Run), &a)
+	}
+	if starved {
+		why := "the plugin waited " + a.Usage.Waited.Round(10*time.Millisecond).String() + " for a processor"
+		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: p.droppedOutput(o, why), Detail: a.Output}
+	}
+	p.publish(p.result(o, &a))
+}
+
+// answer runs a request's plugin.
+func (p *Prober) answer(ctx, own context.Context, o *admit.Request) plugin.Answer {
+	if why := p.withheldReason(admit.Program(o.Run)); why != "" {
+		return noAnswer(Withheld + " (" + why + ")")
+	}
+	if o.Watched() {
+		own = plugin.WithWatcher(own, func(computes bool) {
+			p.dispatch(ctx, func(now time.Time) { p.queue.Computes(o, computes, now) })
+		})
+	}
+	run := o.Run
+	run.Timeout = events.Millis(o.Limit)
+	return p.run(own, run)
+}
+
+// noAnswer stands for a plugin that is not run.
+func noAnswer(why string) plugin.Answer {
+	return plugin.Answer{Verdict: plugin.Verdict{Status: events.Unknown, Output: why}, Started: time.Now()}
+}
+
+// result returns the result of a request.
+func (p *Prober) result(o *admit.Request, a *plugin.Answer) events.Result {
+	return events.Result{
+		ID: o.ID, Confirms: o.Confirms, Node: p.o.Node, Site: p.o.Site, Check: o.Check,
+		Status: a.Status, Output: a.Output, Detail: a.Detail, Perf: a.Perf,
+		Due: o.Due, Started: a.Started.UTC(), Elapsed: events.Millis(a.Elapsed), Response: a.Response(), Probe: a.Probe,
+	}
+}

@@ -1,0 +1,44 @@
+package prober
+
+import (
+	"io/fs"
+	"math"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// machine returns the cores and the bytes of memory that this process may use, given those of the machine and the root folder. A control
+// group may allow less, and so may each one above it.
+func machine(root fs.FS, cores float64, memory uint64) (float64, uint64) {
+	numbers := func(name string) (all []float64) {
+		text, _ := fs.ReadFile(root, name) // Without the file, there is no limit.
+		for word := range strings.FieldsSeq(string(text)) {
+			if n, err := strconv.ParseUint(word, 10, 62); err == nil && n > 0 {
+				all = append(all, float64(n))
+			}
+		}
+		return all
+	}
+	groups, _ := fs.ReadFile(root, "proc/self/cgroup")
+	for line := range strings.Lines(string(groups)) {
+		fields := strings.SplitN(strings.TrimSpace(line), ":", 3) // number, controllers (none in version 2), path
+		if len(fields) < 3 {
+			continue
+		}
+		for group := path.Clean("/" + fields[2]); ; group = path.Dir(group) {
+			dir := path.Join("sys/fs/cgroup", fields[1], group) + "/"
+			if quota := slices.Concat(numbers(dir+"cpu.max"), numbers(dir+"cpu.cfs_quota_us"), numbers(dir+"cpu.cfs_period_us")); len(quota) == 2 {
+				cores = math.Min(cores, quota[0]/quota[1])
+			}
+			for _, most := range slices.Concat(numbers(dir+"memory.max"), numbers(dir+"memory.limit_in_bytes")) {
+				memory = min(memory, uint64(most))
+			}
+			if group == "/" {
+				break
+			}
+		}
+	}
+	return cores, memory
+}

@@ -1,0 +1,96 @@
+package plugin
+
+import (
+	"bytes"
+	"os"
+	"strconv"
+	"time"
+)
+
+const (
+	// The time between two looks at a plugin grows up to these, while it computes and while it sleeps.
+	lookAwake, lookAsleep = 100 * time.Millisecond, 500 * time.Millisecond
+	// maxThreads bounds the threads of a plugin and its children that one look reads.
+	maxThreads = 64
+)
+
+// observer follows how a plugin and its children use the processor, in /proc. It has to look while they run, because the kernel doesn't
+// add up how long children waited.
+type observer struct {
+	watcher func(computes bool) // may be nil
+	asleep  bool
+	began   time.Time
+	next    time.Time        // when to look again
+	threads map[string]Usage // as last seen, by id
+}
+
+// look reads the threads of a process and of its children, and tells the watcher if they have begun to sleep or to compute.
+func (o *observer) look(pid int, now time.Time) {
+	asleep := !o.read(pid)
+	if asleep != o.asleep && o.watcher != nil {
+		o.watcher(!asleep)
+	}
+	pause := min(now.Sub(o.began)/2, lookAwake)
+	if o.asleep = asleep; asleep {
+		pause = min(now.Sub(o.began), lookAsleep)
+	}
+	o.next = now.Add(max(pause, firstLook))
+}
+
+// read records the times of all threads, and reports whether one of them runs or waits for a processor.
+func (o *observer) read(pid int) (computes bool) {
+	if o.threads == nil {
+		o.threads = map[string]Usage{}
+	}
+	seen := 0
+	for todo := []string{strconv.Itoa(pid)}; len(todo) > 0 && seen < maxThreads; todo = todo[1:] {
+		dir := "/proc/" + todo[0] + "/task/"
+		threads, _ := os.ReadDir(dir) // It may have ended, or be hidden.
+		for _, t := range threads[:min(len(threads), maxThreads-seen)] {
+			seen++
+			file := func(name string) []byte {
+				text, _ := os.ReadFile(dir + t.Name() + "/" + name)
+				return text
+			}
+			computes = computes || isRunnable(file("stat"))
+			if u, ok := parseSchedstat(file("schedstat")); ok {
+				o.threads[t.Name()] = u
+			}
+			for child := range bytes.FieldsSeq(file("children")) {
+				todo = append(todo, string(child))
+			}
+		}
+	}
+	return computes
+}
+
+// isRunnable reads the state in a thread's stat. It follows the name, which is in brackets and may contain anything.
+func isRunnable(stat []byte) bool {
+	return bytes.HasPrefix(stat[bytes.LastIndexByte(stat, ')')+1:], []byte(" R"))
+}
+
+// parseSchedstat reads the nanoseconds that a thread has run, and has waited to run.
+func parseSchedstat(text []byte) (u Usage, ok bool) {
+	words := bytes.Fields(text)
+	if len(words) < 2 {
+		return Usage{}, false
+	}
+	cpu, err1 := strconv.ParseUint(string(words[0]), 10, 56)
+	waited, err2 := strconv.ParseUint(string(words[1]), 10, 56)
+	return Usage{CPU: time.Duration(cpu), Waited: time.Duration(waited)}, err1 == nil && err2 == nil //nolint:gosec // 56 bits
+}
+
+// complete adds what was observed to the usage that the kernel reported. Children that came and went between two looks are assumed to
+// have waited as the others did. Threads wait side by side, so no more counts than what the run took beyond its processor time.
+func (o *observer) complete(u Usage, elapsed time.Duration) Usage {
+	var seen Usage
+	for _, t := range o.threads {
+		seen.CPU, seen.Waited = seen.CPU+t.CPU, seen.Waited+t.Waited
+	}
+	if seen.CPU > 0 {
+		u.CPU = max(u.CPU, seen.CPU) // The kernel leaves out children that were killed.
+		waited := float64(seen.Waited) * float64(u.CPU) / float64(seen.CPU)
+		u.Waited = time.Duration(max(0, min(waited, float64(elapsed-u.CPU))))
+	}
+	return u
+}
