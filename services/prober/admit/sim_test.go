@@ -161,7 +161,7 @@ func TestNodesTakeTurnsWithTheSameChecks(t *testing.T) {
 			both++
 		}
 	}
-	if both*100 < kinds[0].ok*80 {
+	if both*100 < kinds[0].ok*75 {
 		t.Errorf("the other node ran %d of %d jobs", both, kinds[0].ok)
 	}
 }

@@ -2,6 +2,7 @@ package admit
 
 import (
 	"cmp"
+	"slices"
 	"time"
 )
 
@@ -51,19 +52,28 @@ func (q *Queue) hasSlot(l *line, now time.Time) bool {
 	case l.pace == quick && all >= 4:
 		room = all
 	}
-	return running < room || (running < all || now.Sub(q.stopping) >= stopPatience) && q.victimOf(l) != nil
+	if running < room {
+		return true
+	}
+	if running < all {
+		return slices.ContainsFunc(q.running, func(r *Request) bool { return l.mayClaim(r.line) })
+	}
+	return now.Sub(q.stopping) >= stopPatience && q.victimOf(l) != nil
 }
 
-// victimOf returns the run whose slot a line may claim: the youngest one of whoever holds the most, and would still hold no less than that
-// line. So two lines never take a slot back and forth. Runs that will end within a second are left alone.
+// mayClaim reports whether another line would still hold no less than this one if it lost a slot to it. So two lines never take a slot
+// back and forth.
+func (l *line) mayClaim(other *line) bool {
+	if other.ofOwner != l.ofOwner {
+		return other.ofOwner.slots >= l.ofOwner.slots+2
+	}
+	return (other.slots-1)*l.pace.weight() >= (l.slots+1)*other.pace.weight()
+}
+
+// victimOf returns the run to stop for a line: the youngest one of whoever holds the most. Runs that will end within a second are left alone.
 func (q *Queue) victimOf(l *line) (victim *Request) {
 	for _, r := range q.running { // the oldest first
-		of := r.line
-		switch {
-		case r.stopped, of.pace == fresh, of.pace == quick:
-		case of.ofOwner != l.ofOwner && of.ofOwner.slots < l.ofOwner.slots+2:
-		case of.ofOwner == l.ofOwner && (of.slots-1)*l.pace.weight() < (l.slots+1)*of.pace.weight():
-		case victim == nil || bySlots(of, victim.line) >= 0:
+		if of := r.line; !r.stopped && of.pace > quick && l.mayClaim(of) && (victim == nil || bySlots(of, victim.line) >= 0) {
 			victim = r
 		}
 	}
