@@ -40,4 +40,10 @@ func TestOverloads(t *testing.T) {
 		"  hint:  a higher DMONITOR_CONCURRENCY there, longer intervals or fewer checks\n"; !strings.Contains(out, want) {
 		t.Errorf("no\n%sin\n%s", want, out)
 	}
+	s := view.Status{Overload: got[1:], Problems: []view.NodeProblem{
+		{Node: "tokyo", Problem: events.Problem{Kind: events.ProblemOverload, Text: "short of slots", Remedy: "repair them"}},
+	}}
+	if out = screen(status{s}); !strings.Contains(out, "2 checks; it is short of slots\n  hint:  repair them\n") || strings.Count(out, "OVERLOAD") != 1 {
+		t.Errorf("want one line with the node's own reason:\n%s", out)
+	}
 }

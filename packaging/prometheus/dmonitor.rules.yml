@@ -96,7 +96,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: dmonitor on {{ $labels.instance }} has more checks than it can run
-          description: The node drops checks that are too late, and abstains from them. A higher DMONITOR_CONCURRENCY, longer intervals or fewer checks help.
+          description: The node drops checks that are too late, and abstains from them. dmonitor status names the cause, and what to do.
 
       - alert: DmonitorVersionsDiffer
         expr: count by (job) (count by (job, version) (dmonitor_build_info{job="dmonitor"})) > 1

@@ -4,17 +4,17 @@
 //
 //   - A job or confirmation whose id arrived in the last ten minutes is not run again. A node that runs more than 50 checks a
 //     second remembers the last 32,768 ids, which are those of the last eleven seconds at 3,000 checks a second.
-//   - At most Options.Concurrency plugins run at once, and a quarter more, which is reserved for confirmations and quick
-//     checks. Confirmations go before jobs.
+//   - At most Options.Concurrency plugins run at once, and a quarter more, which is reserved for confirmations, quick checks, and
+//     whoever has less than a fair share. Of plugins that run as programs, about two for each core compute at once.
+//   - Slots and processor time are shared equally between owners (sources and editors), and then between an owner's plugins. Among
+//     those, confirmations and quick checks get the most slots, and hanging checks the fewest. Package admit decides all that.
+//   - However many hosts hang, 99 % of the checks that take less than a second start within a tenth of their interval. For that, a
+//     run that holds more than its share may be stopped; it runs again later. This needs four slots in all.
 //   - What can't run in time is dropped: a job after its interval, a confirmation half a second after its timeout (the
-//     arbiter's round is almost over then), and whatever arrives while 8,192 others or 8 MiB of them wait. Presence.Late
-//     counts it. Within about a second the prober publishes a result of status unknown with the reason: this node abstains.
-//     Every request gets one result at most, run or not, so an overload puts no more on the bus than normal work.
-//   - However many hosts hang, 99 % of the checks of hosts that respond start within a tenth of their interval. Checks that
-//     took less than a second last time go before new ones, and those before slow ones; an eighth of all slots is for quick
-//     checks alone. A check that isn't known to be slow and has run for a second is stopped if others wait; it runs again
-//     among the slow ones, until its timeout. This needs four slots in all, and quick checks that fit into an eighth of the
-//     slots. Slow checks that don't fit into the others are dropped as described above.
+//     arbiter's round is almost over then), and, while 8,192 requests or 8 MiB of them wait, one of the owner that has the most.
+//     Presence.Late counts it. Within about a second the prober publishes a result of status unknown with the reason: this node
+//     abstains. Every request gets one result at most, run or not, so an overload puts no more on the bus than normal work.
+//   - If a plugin times out or fails because it waited for a processor, its result is unknown, too. That needs Linux.
 //   - A job names secrets, and never has their values. They go to the plugin alone, and are masked in its result. Without them
 //     the plugin doesn't run, and the result is unknown.
 //   - If a run ends more than a second after its timeout, its result is unknown: this node was suspended or frozen meanwhile.

@@ -19,7 +19,7 @@ func fill(t *testing.T, v reflect.Value) {
 		v.SetString("text")
 	case reflect.Int64, reflect.Int:
 		v.SetInt(7000)
-	case reflect.Uint16:
+	case reflect.Uint16, reflect.Uint64:
 		v.SetUint(7)
 	case reflect.Float64:
 		v.SetFloat(1.5)
@@ -60,7 +60,8 @@ func TestEveryFieldIsSent(t *testing.T) {
 	var a plugin.Answer
 	fill(t, reflect.ValueOf(&a).Elem())
 	a.Status = events.Warning
-	if got, ok := parseAnswer(appendAnswer(nil, &a)); !ok || !reflect.DeepEqual(got, a) {
+	got, ok := parseAnswer(appendAnswer(nil, &a))
+	if got.Usage = parseUsage(appendUsage(nil, a.Usage)); !ok || !reflect.DeepEqual(got, a) {
 		t.Errorf("%+v, want %+v", got, a)
 	}
 }
@@ -74,6 +75,9 @@ func FuzzAnswer(f *testing.F) {
 	}, Path: "/p/check_x", Elapsed: time.Second}))
 	f.Add([]byte("\x02ok\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
 	f.Fuzz(func(t *testing.T, body []byte) {
+		if u := parseUsage(body); u.CPU < 0 || u.Waited < 0 || parseUsage(appendUsage(nil, u)) != u {
+			t.Errorf("usage %+v", u)
+		}
 		a, ok := parseAnswer(body)
 		if !ok {
 			return
