@@ -217,10 +217,11 @@ chaos: ## ROUNDS (30) outages in which real nodes are killed, frozen or stopped;
 	$(GO) test -tags cluster ./tests/cluster -run 'TestKillRounds$$' -count=1 -v -timeout 24h -rounds $(ROUNDS) -seed $(SEED)
 
 .PHONY: bench
-bench: ## measure: running a plugin, dmonitor beside similar programs, from a FAIL to the mail (45 minutes)
-	@.ci/need cc=gcc dig=bind9-dnsutils
+bench: ## measure: running a plugin, dmonitor beside similar programs, idle nodes, from a FAIL to the mail (50 minutes)
+	@.ci/need cc=gcc dig=bind9-dnsutils ss=iproute2
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(ROUNDS)),-short) -benchtime $(ROUNDS)x -timeout 30m ./tests/bench/runner
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(TENS)),-short) -benchtime $(TENS)x -timeout 60m ./tests/bench/pipeline
+	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(ROUNDS)),-short) -benchtime 1x -timeout 60m ./tests/bench/idle
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 60m ./tests/bench/telling
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 30m ./tests/bench/alerts
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x ./services/mailer/outbox

@@ -61,16 +61,16 @@ func Memory(t testing.TB, pids ...int) int64 {
 		if err != nil {
 			continue // it has just ended
 		}
-		own += kilobytes(string(status), "RssAnon:") + kilobytes(string(status), "RssShmem:")
-		files = max(files, kilobytes(string(status), "RssFile:"))
+		own += numberAfter(string(status), "RssAnon:") + numberAfter(string(status), "RssShmem:")
+		files = max(files, numberAfter(string(status), "RssFile:"))
 	}
 	return (own + files) << 10
 }
 
-func kilobytes(status, name string) (kb int64) {
-	_, rest, _ := strings.Cut(status, name)
-	_, _ = fmt.Sscan(rest, &kb)
-	return kb
+func numberAfter(text, name string) (n int64) {
+	_, rest, _ := strings.Cut(text, name)
+	_, _ = fmt.Sscan(rest, &n)
+	return n
 }
 
 // process is a process that is alive.

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"embed"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 //go:embed testdata/loop.c testdata/ok.c
@@ -60,4 +63,39 @@ func Run(t testing.TB, loop, plugin string, width, runs int) (cpu, wall time.Dur
 func Median[T cmp.Ordered](all []T) T {
 	sorted := slices.Sorted(slices.Values(all))
 	return sorted[len(sorted)/2]
+}
+
+// Start starts a program that ends when stop is called, when the benchmark ends, or when this process does, however that ends.
+func Start(b *testing.B, path string, args ...string) (pid int, stop func()) {
+	b.Helper()
+	const keeper = `"$@" </dev/null & cat >/dev/null; kill $! 2>/dev/null; wait`
+	cmd := exec.Command("sh", append([]string{"-c", keeper, "sh", path}, args...)...)
+	cmd.Stderr = os.Stderr
+	stdin, err := cmd.StdinPipe()
+	if err != nil {
+		b.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		b.Fatal(err)
+	}
+	ended := false
+	stop = func() {
+		if !ended {
+			ended = true
+			stdin.Close()
+			_ = cmd.Wait() // it was killed
+		}
+	}
+	b.Cleanup(stop)
+	return cmd.Process.Pid, stop
+}
+
+// Build builds a Go program and returns its path.
+func Build(b *testing.B, pkg string) string {
+	b.Helper()
+	out := b.TempDir() + "/program"
+	if err := testkit.Build(out, ".", pkg); err != nil {
+		b.Fatal(err)
+	}
+	return out
 }

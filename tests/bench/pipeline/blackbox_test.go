@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/tests/bench/floor"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -47,7 +48,7 @@ func blackbox(b *testing.B, path string, all []kind) contender {
 	}
 	rig.Write(b, config, text)
 	address := testkit.FreeAddr(b)
-	pid, _ := run(b, path, "--config.file="+config, "--web.listen-address="+address, "--log.level=error")
+	pid, _ := floor.Start(b, path, "--config.file="+config, "--web.listen-address="+address, "--log.level=error")
 	scraper := &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: 100}}
 	var good atomic.Int64
 	probe := func(k kind) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/tests/bench/floor"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -31,7 +32,7 @@ type single struct {
 
 func measureCapacity(b *testing.B, web kind, loop string, window time.Duration, steps int) (c capacity) {
 	b.Helper()
-	_, stop := run(b, loop, web.name, web.target.address(), "0")
+	_, stop := floor.Start(b, loop, web.name, web.target.address(), "0")
 	time.Sleep(time.Second)
 	n, start := web.target.served(), time.Now()
 	time.Sleep(window)
@@ -57,7 +58,7 @@ func measureCapacity(b *testing.B, web kind, loop string, window time.Duration, 
 	c.sustained = highest(lowest, c.plain, steps, func(rate float64) bool { return s.sustains(b, rate) })
 	half := c.sustained / 2
 	c.late, c.cpu = s.lateness(b, half)
-	pid, stop := run(b, loop, web.name, web.target.address(), fmt.Sprint(int(half)))
+	pid, stop := floor.Start(b, loop, web.name, web.target.address(), fmt.Sprint(int(half)))
 	time.Sleep(time.Second)
 	n, before := web.target.served(), rig.CPU(b, pid)
 	time.Sleep(window)

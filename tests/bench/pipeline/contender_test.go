@@ -2,12 +2,10 @@ package pipeline
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/tests/bench/floor"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -108,41 +106,6 @@ func (c contender) measure(b *testing.B, k kind, window time.Duration) (cost, bo
 	return cost{cpu / time.Duration(ran), float64(ran) / took.Seconds()}, true
 }
 
-// run starts a program that ends when stop is called, when the benchmark ends, or when this process does, however that ends.
-func run(b *testing.B, path string, args ...string) (pid int, stop func()) {
-	b.Helper()
-	const keeper = `"$@" </dev/null & cat >/dev/null; kill $! 2>/dev/null; wait`
-	cmd := exec.Command("sh", append([]string{"-c", keeper, "sh", path}, args...)...)
-	cmd.Stderr = os.Stderr
-	stdin, err := cmd.StdinPipe()
-	if err != nil {
-		b.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		b.Fatal(err)
-	}
-	ended := false
-	stop = func() {
-		if !ended {
-			ended = true
-			stdin.Close()
-			_ = cmd.Wait() // it was killed
-		}
-	}
-	b.Cleanup(stop)
-	return cmd.Process.Pid, stop
-}
-
-// build builds a Go program and returns its path.
-func build(b *testing.B, pkg string) string {
-	b.Helper()
-	out := b.TempDir() + "/program"
-	if err := testkit.Build(out, ".", pkg); err != nil {
-		b.Fatal(err)
-	}
-	return out
-}
-
 // plain is the floor: a loop in Go that sends the same requests.
 func plain(b *testing.B, loop string) contender {
 	b.Helper()
@@ -154,7 +117,7 @@ func plain(b *testing.B, loop string) contender {
 			if k.name == "ping" {
 				address = k.target.host
 			}
-			pid, stop = run(b, loop, k.name, address, fmt.Sprint(rate))
+			pid, stop = floor.Start(b, loop, k.name, address, fmt.Sprint(rate))
 			return stop
 		},
 	}

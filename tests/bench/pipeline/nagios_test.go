@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/tests/bench/floor"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -70,7 +71,7 @@ func nagios(b *testing.B, tree string, all []kind) contender {
 	rig.Write(b, filepath.Join(dir, "nagios.cfg"), config)
 	rig.Write(b, filepath.Join(dir, "objects.cfg"), nagiosObjects(tree, all))
 	rig.Write(b, filepath.Join(dir, "results/README"), "")
-	pid, _ := run(b, filepath.Join(tree, "usr/sbin/nagios4"), filepath.Join(dir, "nagios.cfg"))
+	pid, _ := floor.Start(b, filepath.Join(tree, "usr/sbin/nagios4"), filepath.Join(dir, "nagios.cfg"))
 	pipe := filepath.Join(dir, "command")
 	rig.Until(b, "Nagios takes commands", func() bool { _, err := os.Stat(pipe); return err == nil })
 	toggle := func(command string, k kind) {

@@ -1,5 +1,5 @@
 // Package pipeline measures what monitoring costs, from the schedule to the arbiters: dmonitor beside other programs that check
-// the same servers at the same rate, the highest rate of one node, its memory, and what it takes when it hardly works.
+// the same servers at the same rate, the highest rate of one node, and its memory.
 //
 // One iteration is one round, in which all take turns. What counts is the median of the rounds. The processor time of a program
 // is that of all its processes, user and system, also of those that have ended. Nobody's is that of the servers being checked.
@@ -37,9 +37,8 @@ func BenchmarkPipeline(b *testing.B) {
 		names, window, steps, rate, checks = []string{"http", program}, 2*time.Second, 1, 24, 400
 	}
 	all := kinds(startTargets(b), names...)
-	loop := build(b, "../floor/plain")
+	loop := floor.Build(b, "../floor/plain")
 	f := figures{costs: costs{}}
-	f.idle = measureIdle(b, all[0], 6*window)
 	nodes := startCluster(b)
 	contenders := f.contenders(b, nodes, all, loop)
 	rounds := 0
@@ -72,7 +71,7 @@ func (f *figures) add(b *testing.B, c contender, k kind, window time.Duration) {
 // contenders starts all that can be had here.
 func (f *figures) contenders(b *testing.B, nodes cluster, all []kind, loop string) []contender {
 	b.Helper()
-	own := build(b, "github.com/dmonitor/dmonitor/plugins/cmd/dmonitor-plugins")
+	own := floor.Build(b, "github.com/dmonitor/dmonitor/plugins/cmd/dmonitor-plugins")
 	contenders := []contender{
 		nodes.contender(ours, isAny, func(k kind) ([]string, string) { return k.ours, "" }),
 		nodes.contender("dmonitor, plugins as executables", isRequest, func(k kind) ([]string, string) { return k.ours, own }),

@@ -58,7 +58,6 @@ func upTo(figure string, value, target float64, measured bool, format string) ro
 type figures struct {
 	costs    costs
 	capacity capacity
-	idle     share
 	missing  []string // contenders that weren't measured, and why
 }
 
@@ -79,8 +78,6 @@ func (f *figures) rows() []row {
 		upTo("delay of check starts at half that rate, 99th percentile", ms(c.late), 5, true, "%.1f ms"),
 		upTo("CPU of an http check at that rate on one node, relative to the plain Go loop", float64(c.cpu)/float64(c.leastCPU), 1.5, true, "%.2f ×"),
 		upTo(fmt.Sprintf("memory of a node with %d http checks", checks), float64(c.memory)/(1<<20), 64, true, "%.0f MiB"),
-		upTo(fmt.Sprintf("idle node with %d http checks, alone", few), 100*f.idle.alone, 0.5, true, "%.2f %% of a core"),
-		upTo("the same in a cluster, more than a bare NATS server", 100*(f.idle.member-f.idle.bare), 0.5, true, "%.2f points"),
 	}
 }
 
