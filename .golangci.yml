@@ -59,6 +59,7 @@ linters:
             - "**/services/arbiter/findings/**"
             - "**/services/mailer/letter/**"
             - "**/services/mailer/quiet/**"
+            - "**/services/prober/trace/when/**"
             - "**/internal/view/why/**"
             - "!$test"
           list-mode: strict

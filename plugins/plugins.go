@@ -118,7 +118,7 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 }
 
 func find(name string) (plugin, bool) {
-	for _, p := range append(append(list(), reserved()...), plugin{name: prefix + restrictedName}) {
+	for _, p := range append(append(list(), reserved()...), tracer(), plugin{name: prefix + restrictedName}) {
 		if name == p.name || prefix+name == p.name {
 			return p, true
 		}

@@ -56,6 +56,7 @@ type Env struct {
 	PluginMemory *int          `env:"PLUGIN_MEMORY" help:"MiB of memory for each process of a plugin; 0: no limit (default: a 16th of the machine's, but 1024 at least)"`
 	PluginProcs  *int          `env:"PLUGIN_PROCESSES" help:"processes and threads of all plugins together; 0: no limit (default: 32 for each that may run at once, but 1024 at least)"`
 	PluginSocket string        `env:"PLUGIN_SOCKET" help:"socket of the process that runs the plugins as another user (default: this process runs them itself)"`
+	Traces       string        `env:"TRACES" envDefault:"on" help:"on: this node traces the path to a host that some node doesn't reach, and each usual path daily; off: never"`
 	HTTPListen   string        `env:"HTTP_LISTEN" envDefault:"127.0.0.1:8080" help:"address of the page, /metrics, /healthz, /servingz and /readyz; off: none"`
 	HTTPNames    []string      `env:"HTTP_NAMES" help:"host names of the page behind a proxy that ends TLS; with them, users see no more than /status until they log in, and the proxy may be on another machine"`
 	HTTPPublic   []string      `env:"HTTP_PUBLIC" help:"checks that /status shows to everyone, as www.example.com,mail.*/smtp (default: none)"`
@@ -150,6 +151,9 @@ func (e *Env) validate(unread []string) []error {
 	}
 	if e.Grace < minGrace || e.Grace > maxGrace {
 		fail("GRACE", "%v: want %v to %v", e.Grace, minGrace, maxGrace)
+	}
+	if e.Traces != "on" && e.Traces != "off" {
+		fail("TRACES", "%q: want on or off", e.Traces)
 	}
 	if e.Concurrency < 0 {
 		fail("CONCURRENCY", "%d: want 1 or more", e.Concurrency)

@@ -73,6 +73,7 @@ func TestLoadRefuses(t *testing.T) {
 		{"an unknown setting", "DMONITOR_SHOESIZE=1", "DMONITOR_SHOESIZE: no such setting; see --help for those there are"},
 		{"no number", "DMONITOR_AGREE=two", `DMONITOR_AGREE: "two": want a whole number`},
 		{"no duration", "DMONITOR_INTERVAL=5 parsecs", `DMONITOR_INTERVAL: "5 parsecs": want a duration such as 30s or 5m`},
+		{"neither on nor off", "DMONITOR_TRACES=no", `DMONITOR_TRACES: "no": want on or off`},
 		{"no bool", "DMONITOR_INSECURE=perhaps", `DMONITOR_INSECURE: "perhaps": want true or false`},
 		{"agree of nobody", "DMONITOR_AGREE=0", "DMONITOR_AGREE: 0: want 1 to 64"},
 		{"a node's name", "DMONITOR_NODE=a.b", `DMONITOR_NODE: node name "a.b": '.' is not allowed; use lower-case letters, digits and -`},

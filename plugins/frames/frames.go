@@ -24,6 +24,9 @@ import (
 const (
 	// Program is the name by which dmonitor's programs are called to be a worker.
 	Program = "check_worker"
+	// Trace is the name of the tracer, which the prober runs as it runs an included plugin. The dot is not allowed in a plugin's name, so no
+	// check and no job can name it.
+	Trace = "dmonitor.trace"
 	// Version is the body of the first frame, which a worker sends when it is ready.
 	Version = "dmonitor worker 1"
 

@@ -22,6 +22,7 @@ import (
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 	"github.com/dmonitor/dmonitor/services/prober/runner"
+	"github.com/dmonitor/dmonitor/services/prober/trace"
 )
 
 const (
@@ -69,6 +70,7 @@ type Options struct {
 	Secrets     Secrets                  // nil: there are none
 	Address     func(host string) string // returns the address in a host's _host; nil: only jobs say it
 	Editors     func() confdir.Editors   // returns what editors.yaml allows; nil: nothing more
+	Traces bool // trace the paths to hosts
 	Problems    runner.Problems
 	Version     string      // of dmonitor
 	Arbiter     *proc.Pulse // of the arbiter in the same process; nil: there is none
@@ -87,6 +89,7 @@ type Prober struct {
 	metrics  metrics
 	last     lastVotes
 	outbox   outbox
+	traces *trace.Tracer // nil without Options.Traces
 	conflict nameConflict // used by one goroutine
 	plugins  []string     // that are installed; used by the goroutine of Run, like listed
 	listed   time.Time    // when plugins was read
@@ -152,6 +155,9 @@ func New(o Options) (*Prober, error) {
 	p.queue = admit.New(admit.Limits{Slots: o.Concurrency, Reserve: reserve(o.Concurrency), Cores: cores, Memory: memory / 2, Room: maxWaiting << 10})
 	p.outbox.send = p.send
 	p.metrics = p.newMetrics(o.Metrics)
+	if o.Traces {
+		p.traces = trace.New(trace.Options{Bus: o.Bus, Node: o.Node, Run: p.run, Log: o.Log, Metrics: o.Metrics})
+	}
 	return p, nil
 }
 
@@ -183,6 +189,7 @@ func (p *Prober) Run(ctx context.Context) (err error) {
 	p.closed = true
 	p.mu.Unlock()
 	p.runs.Wait()
+	p.traces.Close()
 	p.outbox.close()
 	if !errors.Is(err, ErrNameTaken) {
 		p.publishLeaving()
@@ -231,7 +238,10 @@ func (p *Prober) subscribe(ctx context.Context, giveUp context.CancelCauseFunc) 
 		subs = append(subs, s)
 	}
 	add(bus.Subscribe(p.o.Bus, events.PresenceSubject(p.o.Node), func(pr events.Presence) { p.handlePresence(pr, giveUp) }))
-	add(bus.Subscribe(p.o.Bus, events.AllConfirm, func(c events.Confirmation) { p.handleConfirmation(ctx, c) }))
+	add(bus.Subscribe(p.o.Bus, events.AllConfirm, func(c events.Confirmation) {
+		p.traces.Confirm(ctx, c)
+		p.handleConfirmation(ctx, c)
+	}))
 	add(bus.Subscribe(p.o.Bus, events.JobsSubject(p.o.Node), func(j events.Job) { p.handleJob(ctx, j) }))
 	return subs, err
 }

@@ -14,6 +14,7 @@ var purePackages = []string{
 	"services/mailer/outbox", "services/mailer/batch", "services/mailer/told", "services/mailer/letter", "services/mailer/quiet",
 	"internal/view/past", "internal/view/report", "internal/view/shifts", "services/mailer/digest",
 	"internal/view/board", "internal/view/graph", "internal/view/why", "internal/view/customer", "services/statuspage/site",
+	"services/prober/trace/when",
 	"internal/reach", "internal/rotatext", "internal/view/change", "internal/view/turns", "internal/setting", "cmd/dmonitor/setup/plan",
 	"internal/alert", "internal/inbound", "internal/duty/roster", "internal/view/cause",
 }

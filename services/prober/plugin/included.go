@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/plugins/frames"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 )
 
@@ -48,7 +49,7 @@ func (p *programs) at(path string) knownFile {
 
 // find returns the file to run for a plugin.
 func (r *Runner) find(name string) (string, error) {
-	if name == events.WebPlugin || name == events.RestrictedPlugin {
+	if name == events.WebPlugin || name == events.RestrictedPlugin || name == frames.Trace {
 		return r.includedProgram()
 	}
 	return r.Find(name)

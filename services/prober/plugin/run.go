@@ -171,7 +171,7 @@ type command struct {
 func (r *Runner) command(path string, run events.Run) command {
 	argv := make([]string, 0, 2+len(run.Args))
 	argv = append(argv, path)
-	if events.IsReserved(run.Plugin) { // It has no link, so only this tells the program which plugin to be.
+	if events.IsReserved(run.Plugin) || run.Plugin == frames.Trace { // It has no link, so only this tells the program which plugin to be.
 		argv[0] = Prefix + run.Plugin
 	}
 	if len(run.Args) == 0 {

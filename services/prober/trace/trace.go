@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -67,9 +68,9 @@ func (t *Tracer) Result(ctx context.Context, run events.Run, p *events.Probe) {
 	}
 }
 
-// Confirm traces if the confirmation asks for that.
+// Confirm traces if the confirmation asks this node for that. Call it before the confirmation's run begins.
 func (t *Tracer) Confirm(ctx context.Context, c events.Confirmation) {
-	if c.Trace {
+	if t != nil && c.Trace && slices.Contains(c.Nodes, t.o.Node) {
 		t.decide(ctx, func(now time.Time) when.Step { return t.state.Ask(c.Run, now) })
 	}
 }

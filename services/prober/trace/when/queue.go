@@ -16,7 +16,7 @@ const (
 	maxJobs    = 64
 	maxSharing = 256              // checks of one job
 	staleAfter = 30 * time.Second // of waiting
-	freshFor   = 15 * time.Second // after its start, a trace serves further checks
+	freshFor   = 10 * time.Second // after its start, a trace serves further checks
 )
 
 // Job is one trace.
@@ -111,7 +111,7 @@ func (s *State) Done(j *Job, found *events.Trace, now time.Time) Step {
 		j.trace.Transport = events.TransportICMP
 	}
 	if found.End.Reached() {
-		s.storePath(j, found.Hops)
+		s.storePath(j, found)
 	}
 	for _, name := range j.checks {
 		s.publish(name, j)

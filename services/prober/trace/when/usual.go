@@ -28,6 +28,7 @@ func (t Target) key() pathKey { return pathKey{t.Address, t.Port == 0} }
 // path is the usual path to an address.
 type path struct {
 	routers   []byte    // of each: the length of its address, and the address
+	echo events.Echo
 	time      time.Time // zero: no trace has reached the address
 	due, seen time.Time
 }
@@ -75,13 +76,13 @@ func (s *State) newJob(c *check) *Job {
 	return j
 }
 
-func (s *State) storePath(j *Job, hops []events.Hop) {
+func (s *State) storePath(j *Job, found *events.Trace) {
 	p := s.paths[j.key()]
 	if p == nil {
 		return
 	}
-	p.routers, p.time, p.due = nil, j.began, j.began.Add(renewAfter)
-	for _, h := range hops {
+	p.routers, p.echo, p.time, p.due = nil, found.Echo, j.began, j.began.Add(renewAfter)
+	for _, h := range found.Hops {
 		address := h.Address.AsSlice()
 		p.routers = append(append(p.routers, byte(len(address))), address...)
 	}
@@ -93,7 +94,7 @@ func (s *State) usual(t Target) *events.Usual {
 	if p == nil || p.time.IsZero() {
 		return nil
 	}
-	u := &events.Usual{Time: p.time}
+	u := &events.Usual{Time: p.time, Echo: p.echo}
 	for rest := p.routers; len(rest) > 0; rest = rest[1+rest[0]:] {
 		address, _ := netip.AddrFromSlice(rest[1 : 1+rest[0]])
 		u.Hops = append(u.Hops, events.Hop{Address: address})
