@@ -779,6 +779,7 @@ components:
       properties:
         time: {type: string, format: date-time}
         hops: {type: array, maxItems: 30, items: {$ref: '#/components/schemas/Hop'}}
+        echo: {type: string}
     Confirmation:
       type: object
       required: [v, id, nodes, host, test, plugin, timeout_ms]

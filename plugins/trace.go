@@ -24,7 +24,7 @@ func openTrace(c *call) func(context.Context) outcome {
 	var to netip.Addr
 	c.require(func() (err error) {
 		to, err = netip.ParseAddr(c.host)
-		if to = to.Unmap(); err != nil || to.Zone() != "" || !to.IsGlobalUnicast() && !to.IsLinkLocalUnicast() {
+		if to = to.Unmap(); err != nil || to.Zone() != "" || !to.IsGlobalUnicast() {
 			return errors.New("want the IP address of another machine")
 		}
 		return c.limits.allows(to)
@@ -54,7 +54,7 @@ func openTrace(c *call) func(context.Context) outcome {
 func pingOnce(ctx context.Context, to netip.Addr) string {
 	for range 2 {
 		e := newEcho(to, 1)
-		e.run(ctx, 0, resendAfter)
+		e.run(ctx, 0, repeatAfter)
 		switch {
 		case len(e.rtts) > 0:
 			return " answered"

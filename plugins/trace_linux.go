@@ -82,7 +82,7 @@ func (w *walk) receive(open []*hopSocket, wait time.Duration) error {
 			continue
 		}
 		if fds[i].Events = unix.POLLIN; time.Now().After(s.resend) {
-			s.resend = s.resend.Add(resendAfter)
+			s.resend = s.resend.Add(repeatAfter)
 			_, _ = unix.Write(s.fd, s.ping) // If it fails, the router counts as silent.
 		}
 	}
@@ -110,7 +110,7 @@ func openHop(to netip.AddrPort, limit int) (*hopSocket, error) {
 		request.Type = ipv6.ICMPTypeEchoRequest
 	}
 	const flags = unix.SOCK_NONBLOCK | unix.SOCK_CLOEXEC
-	s := &hopSocket{limit: limit, host: to.Addr(), resend: time.Now().Add(resendAfter)}
+	s := &hopSocket{limit: limit, host: to.Addr(), resend: time.Now().Add(repeatAfter)}
 	var err error
 	if to.Port() != 0 {
 		s.fd, err = unix.Socket(family, unix.SOCK_STREAM|flags, 0)

@@ -11,13 +11,13 @@ const (
 	maxSilent = 8  // routers in a row, after which only that last packet is sent
 	leastStep = 50 * time.Millisecond
 
-	// resendAfter is when a packet without an answer is sent again. It is Linux's time for TCP. A Linux router that limits its ICMP
+	// repeatAfter is when a packet without an answer is sent again. It is Linux's time for TCP. A Linux router that limits its ICMP
 	// messages sends one in this time.
-	resendAfter = time.Second
+	repeatAfter = time.Second
 	// A packet is given up after its first repetition. If the trace would end before a router that usually answers, it waits for
 	// more, because people will look for the fault there.
-	patience     = resendAfter + 500*time.Millisecond
-	longPatience = 3*resendAfter + 300*time.Millisecond
+	patience     = repeatAfter + 500*time.Millisecond
+	longPatience = 3*repeatAfter + 300*time.Millisecond
 )
 
 // walk decides which packets a trace sends, and what their answers mean. It sends the next packet when the last one is answered, or after
@@ -33,7 +33,7 @@ type walk struct {
 
 // record stores an answer. One to a repeated packet has no time, because it is unclear which packet it answers.
 func (w *walk) record(limit int, a hopAnswer, now time.Time) {
-	if took := now.Sub(w.sent[limit]); took < resendAfter {
+	if took := now.Sub(w.sent[limit]); took < repeatAfter {
 		a.took = took
 	}
 	w.answers[limit] = a

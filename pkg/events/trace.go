@@ -58,6 +58,7 @@ type Hop struct {
 type Usual struct {
 	Time time.Time `json:"time"`
 	Hops []Hop     `json:"hops"` // all routers before the host, including silent ones
+	Echo Echo      `json:"echo,omitempty"`
 }
 
 // Reached reports whether the host itself answered.
@@ -69,20 +70,24 @@ func (t *Trace) Subject() string { return TraceSubject(t.Node, t.Check) }
 // Validate returns an error if a field breaks the rules.
 func (t *Trace) Validate() error {
 	err := cmp.Or(ValidateNode(t.Node), t.Check.Validate(), validateTime("time", t.Time), validateHops(t.Hops),
-		validateWord("end", string(t.End), MaxTestLen, true))
-	if t.Echo != "" {
-		err = cmp.Or(err, validateWord("echo", string(t.Echo), MaxTestLen, true))
-	}
+		validateWord("end", string(t.End), MaxTestLen, true), t.Echo.validate())
 	if t.Transport != "" {
 		err = cmp.Or(err, validateWord("transport", string(t.Transport), MaxTestLen, true))
 	}
 	if t.Usual != nil {
-		err = cmp.Or(err, validateTime("time of the usual path", t.Usual.Time), validateHops(t.Usual.Hops))
+		err = cmp.Or(err, validateTime("time of the usual path", t.Usual.Time), validateHops(t.Usual.Hops), t.Usual.Echo.validate())
 	}
 	if !t.Address.IsValid() || t.Address.Zone() != "" {
 		return cmp.Or(err, errors.New("address: want an IP address without a zone"))
 	}
 	return err
+}
+
+func (e Echo) validate() error {
+	if e == "" {
+		return nil
+	}
+	return validateWord("echo", string(e), MaxTestLen, true)
 }
 
 // validateHops refuses zones, because a zone can be any text.
@@ -104,7 +109,7 @@ func validateHops(hops []Hop) error {
 func (t *Trace) tidy() {
 	t.Time, t.Address, t.Hops = stamp(t.Time), t.Address.WithZone("").Unmap(), tidyHops(t.Hops)
 	if t.Usual != nil {
-		t.Usual = &Usual{Time: stamp(t.Usual.Time), Hops: tidyHops(t.Usual.Hops)}
+		t.Usual = &Usual{Time: stamp(t.Usual.Time), Echo: t.Usual.Echo, Hops: tidyHops(t.Usual.Hops)}
 	}
 }
 

@@ -70,7 +70,7 @@ type Options struct {
 	Secrets     Secrets                  // nil: there are none
 	Address     func(host string) string // returns the address in a host's _host; nil: only jobs say it
 	Editors     func() confdir.Editors   // returns what editors.yaml allows; nil: nothing more
-	Traces bool // trace the paths to hosts
+	Traces      bool                     // trace the paths to hosts
 	Problems    runner.Problems
 	Version     string      // of dmonitor
 	Arbiter     *proc.Pulse // of the arbiter in the same process; nil: there is none
@@ -89,12 +89,12 @@ type Prober struct {
 	metrics  metrics
 	last     lastVotes
 	outbox   outbox
-	traces *trace.Tracer // nil without Options.Traces
-	conflict nameConflict // used by one goroutine
-	plugins  []string     // that are installed; used by the goroutine of Run, like listed
-	listed   time.Time    // when plugins was read
-	proof    string       // that this node is at its site; used by the same goroutine, like proved
-	proved   time.Time    // when proof was read
+	traces   *trace.Tracer // nil without Options.Traces
+	conflict nameConflict  // used by one goroutine
+	plugins  []string      // that are installed; used by the goroutine of Run, like listed
+	listed   time.Time     // when plugins was read
+	proof    string        // that this node is at its site; used by the same goroutine, like proved
+	proved   time.Time     // when proof was read
 
 	retestAfter  time.Duration // retestInterval
 	retest       chan struct{} // the plugins may work differently now

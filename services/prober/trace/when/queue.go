@@ -75,7 +75,7 @@ func (s *State) Tick(now time.Time) Step {
 		if i < 0 {
 			break
 		}
-		if wait := s.paid.Sub(now) - (burst-1)*pace; wait > 0 {
+		if wait := s.paid.Sub(now.Add((burst - 1) * pace)); wait > 0 {
 			s.step.Wake = wait
 			break
 		}

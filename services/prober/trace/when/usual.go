@@ -27,8 +27,8 @@ func (t Target) key() pathKey { return pathKey{t.Address, t.Port == 0} }
 
 // path is the usual path to an address.
 type path struct {
-	routers   []byte    // of each: the length of its address, and the address
-	echo events.Echo
+	routers   []byte // of each: the length of its address, and the address
+	echo      events.Echo
 	time      time.Time // zero: no trace has reached the address
 	due, seen time.Time
 }
