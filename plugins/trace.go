@@ -38,6 +38,9 @@ func openTrace(c *call) func(context.Context) outcome {
 			return unknown("no trace: %v", err)
 		}
 		end, hops := w.path()
+		if end == endUnreachable && len(hops) == 0 { // The ping has not left this node either.
+			pinged = ""
+		}
 		o := good("%s%s", end, pinged)
 		for _, h := range hops {
 			if h.from.IsValid() {

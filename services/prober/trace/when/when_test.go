@@ -228,8 +228,9 @@ func TestAStormIsLimited(t *testing.T) {
 		w.result(runOf(n), down(n))
 	}
 	w.wait(time.Hour)
+	w.do(w.Tick(w.now))
 	const want = burst + int(staleAfter/pace)
-	if n := len(w.started); n > want || n < want-2 || len(w.published) != n || w.dropped != 1000-n || w.most > maxRunning || len(w.jobs) > burst {
+	if n := len(w.started); n > want || n < want-2 || len(w.published) != n || w.dropped != 1000-n || w.most > maxRunning || len(w.jobs) > 0 {
 		t.Errorf("%d started, %d published, %d dropped, %d at once, %d left", n, len(w.published), w.dropped, w.most, len(w.jobs))
 	}
 }
