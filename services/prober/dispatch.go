@@ -21,6 +21,7 @@ func (p *Prober) handleConfirmation(ctx context.Context, c events.Confirmation) 
 		return
 	}
 	p.outbox.confirm(c.Check)
+	p.traces.Confirm(ctx, c)
 	p.enqueue(ctx, &admit.Request{
 		Run: c.Run, ID: events.ConfirmedID(c.ID, p.o.Node), Confirms: c.ID, Owner: c.Owner,
 		Arrived: time.Now(), MaxWait: c.Timeout.Duration() + confirmSlack,
@@ -96,6 +97,7 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: p.droppedOutput(o, why), Detail: a.Output}
 	}
 	p.publish(p.result(o, &a))
+	p.traces.Result(ctx, o.Run, a.Probe)
 }
 
 // answer runs a request's plugin.

@@ -238,10 +238,7 @@ func (p *Prober) subscribe(ctx context.Context, giveUp context.CancelCauseFunc) 
 		subs = append(subs, s)
 	}
 	add(bus.Subscribe(p.o.Bus, events.PresenceSubject(p.o.Node), func(pr events.Presence) { p.handlePresence(pr, giveUp) }))
-	add(bus.Subscribe(p.o.Bus, events.AllConfirm, func(c events.Confirmation) {
-		p.traces.Confirm(ctx, c)
-		p.handleConfirmation(ctx, c)
-	}))
+	add(bus.Subscribe(p.o.Bus, events.AllConfirm, func(c events.Confirmation) { p.handleConfirmation(ctx, c) }))
 	add(bus.Subscribe(p.o.Bus, events.JobsSubject(p.o.Node), func(j events.Job) { p.handleJob(ctx, j) }))
 	return subs, err
 }

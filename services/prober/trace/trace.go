@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -68,9 +67,9 @@ func (t *Tracer) Result(ctx context.Context, run events.Run, p *events.Probe) {
 	}
 }
 
-// Confirm traces if the confirmation asks this node for that. Call it before the confirmation's run begins.
+// Confirm traces if the confirmation asks for that. Call it before the confirmation's run begins.
 func (t *Tracer) Confirm(ctx context.Context, c events.Confirmation) {
-	if t != nil && c.Trace && slices.Contains(c.Nodes, t.o.Node) {
+	if c.Trace {
 		t.decide(ctx, func(now time.Time) when.Step { return t.state.Ask(c.Run, now) })
 	}
 }
