@@ -74,7 +74,7 @@ func TestExamples(t *testing.T) {
 	}
 	d := checks["www.example.com/ssh-backup"]
 	v := reflect.ValueOf(d)
-	elsewhere := []string{"From", "Channels", "OnCall", "Group"} // only messages and groups have these
+	elsewhere := []string{"From", "Channels", "OnCall", "Group", "Editor"} // only messages, groups and stored checks have these
 	for i := range v.NumField() {
 		if name := v.Type().Field(i).Name; v.Field(i).IsZero() && !slices.Contains(elsewhere, name) {
 			t.Errorf("the example with everything leaves out %s", name)
