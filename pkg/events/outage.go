@@ -144,7 +144,7 @@ func (o *Outage) tidy() {
 	if o.Gap != nil {
 		o.Gap = &Gap{From: stamp(o.Gap.From), To: stamp(o.Gap.To)}
 	}
-	o.Votes, o.Alert = tidyVotes(o.Votes), o.Alert.Tidied()
+	o.Votes, o.Alert, o.Where = tidyVotes(o.Votes), o.Alert.Tidied(), tidyWhere(o.Where)
 }
 
 func (o *Outage) version() *int { return &o.V }

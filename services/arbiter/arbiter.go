@@ -11,11 +11,13 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/time/rate"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/arbiter/alerts"
+	"github.com/dmonitor/dmonitor/services/arbiter/causes"
 	"github.com/dmonitor/dmonitor/services/arbiter/findings"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
@@ -111,6 +113,7 @@ type Arbiter struct {
 	remembered  bool // the uncommitted events from before the start were given to the state machines
 	statistics  *statistics
 	findings    findingWatch
+	causes      *causes.Book
 }
 
 // New checks the options.
@@ -140,7 +143,7 @@ func New(o Options) (*Arbiter, error) {
 	a.alerts = alerts.New(alerts.Options{
 		Bus: o.Bus, Node: o.Node, Data: o.Data, Clock: o.Clock, Problems: o.Problems, Log: o.Log, Metrics: o.Metrics,
 	})
-	a.findings.book = findings.New(o.Node)
+	a.findings.book, a.causes = findings.New(o.Node), causes.New(a.state)
 	return a, nil
 }
 
@@ -180,6 +183,7 @@ func (a *Arbiter) Run(ctx context.Context) error {
 	a.tasks.Go(func() { a.watchRecipients(ctx) })
 	a.tasks.Go(func() { a.statistics.run(ctx) })
 	a.tasks.Go(func() { a.statistics.adoptRestored(ctx, a.do) })
+	a.tasks.Go(func() { a.causes.Run(ctx, store.NewDiagnoses(a.bus), a.do, a.log) })
 	a.loop(ctx)
 	return nil
 }

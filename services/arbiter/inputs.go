@@ -14,6 +14,7 @@ import (
 type input struct {
 	in      round.Input
 	trouble trouble.Input // if in is nil; if both are nil, the log has been read and all of its events were queued
+	trace   *events.Trace // instead of all that
 	at      time.Time
 }
 
@@ -49,6 +50,9 @@ func (a *Arbiter) subscribe(ctx context.Context) (stop func(), err error) {
 	if a.results, err = a.subscribeResults(ctx); err != nil {
 		return stop, err
 	}
+	if err := keep(bus.Subscribe(a.bus, events.AllTraces, func(t events.Trace) { a.putTrace(&t) })); err != nil {
+		return stop, err
+	}
 	if err := keep(a.bus.SubscribeTroubles(func(c bus.CommittedTrouble) { a.putTrouble(ctx, committedTrouble(c)) })); err != nil {
 		return stop, err
 	}
@@ -80,6 +84,17 @@ func (a *Arbiter) put(ctx context.Context, in round.Input) {
 
 func (a *Arbiter) putTrouble(ctx context.Context, in trouble.Input) {
 	a.enqueue(ctx, input{trouble: in, at: time.Now()})
+}
+
+// putTrace queues a trace behind the result that caused it. It drops the trace if results need the room.
+func (a *Arbiter) putTrace(t *events.Trace) {
+	if len(a.inputs) > queue/2 {
+		return
+	}
+	select {
+	case a.inputs <- input{trace: t, at: time.Now()}:
+	default:
+	}
 }
 
 func (a *Arbiter) enqueue(ctx context.Context, i input) {

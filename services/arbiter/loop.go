@@ -64,6 +64,10 @@ func (a *Arbiter) handleInput(ctx context.Context, i input) {
 	if i.at.After(a.now) {
 		a.now = i.at
 	}
+	if i.trace != nil {
+		a.causes.Trace(*i.trace, a.now)
+		return
+	}
 	vote, at := a.door.Votes(i.at, a.now)
 	switch in := i.in.(type) {
 	case nil:
@@ -144,7 +148,11 @@ func (a *Arbiter) apply(ctx context.Context, in round.Input, at time.Time) {
 		a.now = at
 	}
 	decisions := round.Apply(a.state, in, a.now)
+	if in, ok := in.(round.Arrived); ok {
+		a.causes.Result(in.Result, a.now)
+	}
 	for _, d := range decisions {
+		a.causes.Decided(d)
 		if d.Ended != nil {
 			a.storeRound(d)
 		}
@@ -209,6 +217,7 @@ func (a *Arbiter) everySecond(ctx context.Context) {
 		a.updateFindings(ctx, now)
 		a.reportNotBlind(ctx)
 	}
+	a.causes.Sweep(now)
 	a.reportSites()
 	a.rememberNodes()
 	a.save()

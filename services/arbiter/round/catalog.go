@@ -7,7 +7,7 @@ import (
 )
 
 func (s *State) catalog(checks []events.Definition, now time.Time) {
-	s.configured = true
+	s.configured, s.defs = true, checks
 	for _, c := range s.sorted() {
 		ok := events.FindDefinition(checks, c.Check) != nil
 		if !ok && c.def != nil {

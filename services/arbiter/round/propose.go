@@ -60,6 +60,9 @@ func (s *State) decide(c *check, o *events.Outage, now time.Time) {
 	o.Agree, o.Able, o.Votes = r.def.Agree, s.countAble(c, r), r.allVotes()
 	o.By, o.Note = s.by, r.def.Note
 	o.Reason = events.CleanText(o.Reason, events.MaxReason)
+	if o.Event == events.Opened && s.locate != nil {
+		o.Where = s.locate(o)
+	}
 	c.pending = &proposal{outage: o, since: now, publishAt: now.Add(events.UncommittedAfter)}
 	s.propose(c)
 	s.schedule(c)

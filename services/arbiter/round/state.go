@@ -16,6 +16,8 @@ type State struct {
 	nodes      map[string]*node  // that are up
 	up         []events.Presence // the same, sorted by name; nil: not computed yet
 	checks     map[events.Check]*check
+	defs       []events.Definition                // sorted by host and test
+	locate     func(*events.Outage) *events.Where // see Locate
 	timers     timers
 	slept      Slept
 	rounds     Rounds

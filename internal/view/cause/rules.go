@@ -1,0 +1,304 @@
+package cause
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// rules is read from the top, and the first row that returns a sentence counts.
+var rules = []struct {
+	kind events.WhereKind
+	says func(*facts) string
+}{
+	{events.WhereName, nameFails},            // the failing nodes can't look up the name
+	{events.WhereAddress, otherAddressWorks}, // some addresses fail, and others work
+	{events.WherePath, othersGetThrough},     // the same address works for other nodes
+	{events.WherePath, tracesEndEarly},       // all traces end before the host's last router
+	{events.WhereHost, nothingAnswers},       // the last router misses the host, or more than this check has fallen silent
+	{events.WherePort, portRefused},          // the host refuses the port
+	{events.WherePort, portSilent},           // the host answers the failing nodes, but not on this port
+	{events.WhereTLS, handshakeFails},        // the nodes connect, and TLS fails
+	{events.WhereApplication, answerFails},   // the nodes connect, and get no answer or a wrong one
+}
+
+// Finding is what follows from the evidence.
+type Finding struct {
+	Where   *events.Where // nil if the evidence allows no conclusion
+	Symptom string        // how the nodes fail, and which of them work, in a form to compare; empty if that isn't known now
+	Since   time.Time     // since when
+	Partial bool          // a vote is pending
+	Mending bool          // the host has answered since the last failure, or a trace has reached it
+	Keep    []Result      // to be added to the next evidence about the check
+
+	Address netip.Addr // at which all nodes fail, if there is a conclusion
+	Router  netip.Addr // behind which the host is out of reach, if there is a conclusion
+}
+
+// Locate says where a check breaks.
+func Locate(e Evidence) Finding {
+	f := sift(e)
+	found := Finding{
+		Symptom: f.symptom(), Since: f.Since, Partial: len(f.pending) > 0, Keep: f.worthKeeping(),
+		Mending: f.anyPath(reached) || len(f.signsThat(func(s sign) bool { return s.late })) > 0,
+	}
+	if len(f.failing) == 0 || f.unclear {
+		return found
+	}
+	for _, r := range rules {
+		text := r.says(f)
+		if text == "" {
+			continue
+		}
+		found.Where = &events.Where{Kind: r.kind, Text: text, Evidence: f.lines()}
+		if first := f.failing[0].Probe.Address; f.all(func(p *events.Probe) bool { return p.Address == first }) {
+			found.Address = first
+		}
+		if r.kind == events.WherePath || r.kind == events.WhereHost {
+			found.Router = f.router()
+		}
+		break
+	}
+	return found
+}
+
+func (f *facts) symptom() string {
+	var all []string
+	for _, v := range f.Votes {
+		switch s := Symptom(v); {
+		case slices.Contains(f.pending, v.Node):
+		case v.Vote == events.Up && !slices.Contains(f.up, v.Node):
+			return "" // It may be the recovery.
+		case s != "":
+			all = append(all, s)
+		}
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	slices.Sort(all)
+	return strings.Join(append(slices.Compact(all), f.up...), " ")
+}
+
+// nowhere reports whether the check works for no node. Otherwise the fault may be that of the failing nodes, or of one server among many.
+func (f *facts) nowhere() bool { return len(f.workingAddresses()) == 0 && !f.doubt }
+
+func nameFails(f *facts) string {
+	if !f.failIn(events.PhaseName) {
+		return ""
+	}
+	var text string
+	switch fault, everywhere := f.fault(), len(f.failing) == len(f.Votes); {
+	case fault == events.FaultNoName && everywhere:
+		text = "The name doesn't exist in the DNS"
+	case fault == events.FaultNoAddress && everywhere:
+		text = "The name has no address in the DNS"
+	case fault == events.FaultNoName:
+		text = f.who("doesn't", "don't") + " find the name in the DNS"
+	case fault == events.FaultNoAddress:
+		text = f.who("finds", "find") + " no address for the name"
+	default:
+		text = f.who("fails", "fail") + " to look up the name"
+	}
+	if len(f.working) > 0 {
+		text += "; " + subject(nodesOf(f.working), "finds", "find") + " " + list(texts(f.workingAddresses()))
+	}
+	return text + "." + f.lastAddress()
+}
+
+// lastAddress returns a sentence about where the name led, or nothing if that is unknown.
+func (f *facts) lastAddress() string {
+	var last Result
+	for _, r := range f.Results {
+		if r.Test == f.Test && f.fails(r.Node) && r.Worked.IsValid() && r.WorkedAt.After(last.WorkedAt) {
+			last = r
+		}
+	}
+	if !last.Worked.IsValid() || len(f.working) > 0 {
+		return ""
+	}
+	text := fmt.Sprintf(" Until %s it led to %s", clock(last.WorkedAt), last.Worked)
+	if slices.ContainsFunc(f.signs, func(s sign) bool { return s.answered && s.address == last.Worked }) {
+		text += ", which still answers"
+	}
+	return text + "."
+}
+
+func (f *facts) workingAddresses() (all []netip.Addr) {
+	for _, v := range slices.Concat(f.failing, f.working) {
+		all = append(all, addresses(v, false)...)
+	}
+	return distinct(all)
+}
+
+func otherAddressWorks(f *facts) string {
+	good := f.workingAddresses()
+	both := slices.ContainsFunc(good, func(a netip.Addr) bool { return slices.Contains(f.addresses, a) })
+	if f.doubt || both || len(good) == 0 || !f.all(func(p *events.Probe) bool { return p.Address.IsValid() }) {
+		return ""
+	}
+	fail, answer := subject(texts(f.addresses), "fails", "fail"), subject(texts(good), "answers", "answer")
+	if slices.ContainsFunc(f.failing, func(v events.NodeVote) bool { return len(addresses(v, false)) > 0 }) {
+		return fmt.Sprintf("Only %s; %s.", fail, answer)
+	}
+	return fmt.Sprintf("%s for %s; %s %s.", fail, list(nodesOf(f.failing)), answer, list(nodesOf(f.working)))
+}
+
+func othersGetThrough(f *facts) string {
+	var through []string
+	for _, v := range f.working {
+		if slices.Contains(f.addresses, v.Probe.Address) {
+			through = append(through, v.Node)
+		}
+	}
+	good := f.workingAddresses()
+	if f.doubt || len(through) == 0 || !f.all(func(p *events.Probe) bool { return slices.Contains(good, p.Address) }) {
+		return ""
+	}
+	others := "; " + subject(through, "gets", "get") + " through."
+	switch {
+	case f.fault() == events.FaultRefused:
+		return f.who("is", "are") + " refused on " + f.door().String() + others
+	case !f.unreached() || f.contradicted():
+		return ""
+	case len(f.answering()) > 0:
+		return f.who("gets", "get") + " no answer " + f.door().at() + others
+	default:
+		return ends(f.pathsThat(func(p path) bool { return f.fails(p.Node) }), nodesOf(f.failing)) + others
+	}
+}
+
+// contradicted reports whether a node that seems unable to reach the port has reached it after all: the host is back, packets are lost
+// now and then, or the node was too busy.
+func (f *facts) contradicted() bool {
+	return f.anyPath(reached) || len(f.signsThat(func(s sign) bool { return s.answered && f.fails(s.node) && s.door == f.door() })) > 0
+}
+
+// answering returns the signs that the host answers a failing node.
+func (f *facts) answering() []sign {
+	return f.signsThat(func(s sign) bool { return s.answered && !s.late && f.fails(s.node) })
+}
+
+func tracesEndEarly(f *facts) string {
+	alive := f.signsThat(func(s sign) bool { return s.answered && f.fails(s.node) })
+	if !f.nowhere() || !f.unreached() || f.contradicted() || f.anyPath(atLast) || len(alive) > 0 {
+		return ""
+	}
+	// Routers limit how often they answer, so one that is silent once proves nothing.
+	early, proof := f.pathsThat(func(p path) bool { return p.reach == short }), 0
+	var nodes []string
+	for _, p := range early {
+		if proof += p.missing; p.End != events.TraceSilent {
+			proof += 2
+		}
+		nodes = append(nodes, p.Node)
+	}
+	if proof < 2 {
+		return ""
+	}
+	return ends(early, nodes) + "."
+}
+
+func nothingAnswers(f *facts) string {
+	untraced := slices.ContainsFunc(f.pending, func(node string) bool {
+		return !slices.ContainsFunc(f.paths, func(p path) bool { return p.Node == node })
+	})
+	if !f.nowhere() || !f.unreached() || f.contradicted() || untraced || len(f.signsThat(func(s sign) bool { return s.answered })) > 0 {
+		return ""
+	}
+	// A node can't tell a host that has left its own network from the failure of its own interface, but two nodes can.
+	missed := f.pathsThat(func(p path) bool {
+		return p.reach == atLast && p.End == events.TraceUnreachable && (p.last.IsValid() || len(f.failing) > 1)
+	})
+	refusals := f.pathsThat(func(p path) bool {
+		return p.End != events.TraceSilent && (p.reach != atLast || p.End == events.TraceProhibited)
+	})
+	silent := f.signsThat(func(s sign) bool { return s.door != f.door() })
+	switch {
+	case len(refusals) > 0:
+		return ""
+	case len(missed) > 0:
+	case f.anyPath(short), f.fault() != events.FaultTimeout && !f.anyPath(atLast): // Any router can say "unreachable".
+		return ""
+	case len(silent) == 0: // It may be a filter for this port.
+		return ""
+	}
+	pinged := len(f.pathsThat(func(p path) bool { return p.Echo == events.EchoSilent })) > 0
+	if pinged || f.door() == ping || slices.ContainsFunc(silent, func(s sign) bool { return s.door == ping }) {
+		return "Nothing on this host answers, not even ping."
+	}
+	return "Nothing on this host answers."
+}
+
+func portRefused(f *facts) string {
+	if !f.nowhere() || !f.failIn(events.PhaseConnect) || f.fault() != events.FaultRefused || f.door().port == 0 {
+		return ""
+	}
+	return "The host is up, but nothing listens on " + f.door().String() + "."
+}
+
+func portSilent(f *facts) string {
+	if !f.nowhere() || !f.unreached() || f.contradicted() || len(f.answering()) == 0 {
+		return ""
+	}
+	if f.door() == ping {
+		return "The host is up, but doesn't answer pings."
+	}
+	return "The host is up, but doesn't answer " + f.door().at() + "."
+}
+
+func handshakeFails(f *facts) string {
+	if !f.nowhere() || !f.failIn(events.PhaseTLS) {
+		return ""
+	}
+	switch first := f.failing[0]; f.fault() {
+	case events.FaultExpired:
+		at := first.Probe.Expired
+		if at.After(first.Time) {
+			return "" // One of the clocks is wrong.
+		}
+		if at.IsZero() || !f.all(func(p *events.Probe) bool { return p.Expired.Equal(at) }) {
+			return "The certificate has expired."
+		}
+		return "The certificate expired at " + clock(at) + "."
+	case events.FaultWrongName:
+		return "The certificate is for another name."
+	case events.FaultUntrusted:
+		return "No authority that the nodes know has signed the certificate."
+	case events.FaultTimeout:
+		return f.connect() + ", but the server doesn't finish the TLS handshake."
+	default:
+		return f.connect() + ", but TLS fails."
+	}
+}
+
+func answerFails(f *facts) string {
+	if !f.nowhere() || !f.failIn(events.PhaseAnswer) || f.door() == ping { // Lost pings say nothing about a server.
+		return ""
+	}
+	switch fault := f.fault(); {
+	case fault == events.FaultWrong:
+		return "The server answers, but not as expected."
+	case f.door().transport != "": // There is no connection, and a packet may be lost anywhere.
+		return ""
+	case fault == events.FaultTimeout:
+		return f.connect() + ", but the server doesn't answer."
+	case fault == events.FaultClosed:
+		return f.connect() + ", but the server closes the connection."
+	default:
+		return ""
+	}
+}
+
+// connect returns "All nodes connect in 20 ms", with the time of the slowest.
+func (f *facts) connect() string {
+	took := time.Millisecond
+	for _, v := range f.failing {
+		took = max(took, v.Probe.Connect.Duration())
+	}
+	return fmt.Sprintf("%s in %d ms", f.who("connects", "connect"), took.Round(time.Millisecond).Milliseconds())
+}

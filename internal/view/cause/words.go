@@ -1,0 +1,201 @@
+package cause
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// maxListed is how many nodes or addresses a sentence names.
+const maxListed = 4
+
+// clock names day and zone, because the sentence is stored, and read anywhere.
+func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
+
+func list(names []string) string {
+	if len(names) > maxListed {
+		names = append(slices.Clone(names[:maxListed-1]), fmt.Sprintf("%d more", len(names)-maxListed+1))
+	}
+	if len(names) < 2 {
+		return strings.Join(names, "")
+	}
+	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
+}
+
+// subject returns "fra gets" or "fra and nyc get".
+func subject(names []string, one, many string) string {
+	if len(names) == 1 {
+		return names[0] + " " + one
+	}
+	return list(names) + " " + many
+}
+
+// who is subject for the failing nodes.
+func (f *facts) who(one, many string) string {
+	if len(f.failing) == len(f.Votes) && len(f.failing) > 1 {
+		return "All nodes " + many
+	}
+	return subject(nodesOf(f.failing), one, many)
+}
+
+func nodesOf(votes []events.NodeVote) (nodes []string) {
+	for _, v := range votes {
+		nodes = append(nodes, v.Node)
+	}
+	return nodes
+}
+
+func texts(addresses []netip.Addr) (all []string) {
+	for _, a := range addresses {
+		all = append(all, a.String())
+	}
+	return all
+}
+
+func (d door) String() string {
+	switch {
+	case d == ping:
+		return "ping"
+	case d.transport == events.TransportUDP:
+		return fmt.Sprintf("UDP port %d", d.port)
+	default:
+		return fmt.Sprintf("port %d", d.port)
+	}
+}
+
+// at returns "on port 443" or "to ping".
+func (d door) at() string {
+	if d == ping {
+		return "to ping"
+	}
+	return "on " + d.String()
+}
+
+// groups collects the nodes of which the same is said, in the order of their first mention.
+type groups struct {
+	said  []string
+	nodes map[string][]string
+}
+
+// add adds what is said of a node. It begins with both forms of the verb: "gets|get no answer".
+func (g *groups) add(node, said string) {
+	if g.nodes == nil {
+		g.nodes = map[string][]string{}
+	}
+	if g.nodes[said] == nil {
+		g.said = append(g.said, said)
+	}
+	if !slices.Contains(g.nodes[said], node) {
+		g.nodes[said] = append(g.nodes[said], node)
+	}
+}
+
+func (g *groups) clauses() (all []string) {
+	for _, said := range g.said {
+		verbs, rest, _ := strings.Cut(said, " ")
+		one, many, _ := strings.Cut(verbs, "|")
+		all = append(all, subject(g.nodes[said], one, many)+" "+rest)
+	}
+	return all
+}
+
+// ends says how far some nodes get.
+func ends(paths []path, nodes []string) string {
+	var g groups
+	for _, node := range nodes {
+		said := "doesn't|don't reach the host"
+		if i := slices.IndexFunc(paths, func(p path) bool { return p.Node == node }); i >= 0 {
+			switch p := paths[i]; {
+			case p.last.IsValid() && (p.reach != unknown || p.End != events.TraceSilent):
+				said = "gets|get no further than " + p.last.String()
+			case p.last.IsValid(): // The routers behind it may never answer.
+				said = "gets|get no answer beyond " + p.last.String()
+			case p.reach == short && p.End == events.TraceSilent:
+				said = "gets|get no answer from any router"
+			case p.reach == short:
+				said = "has|have no route to the host"
+			}
+		}
+		g.add(node, said)
+	}
+	if len(g.said) > maxListed {
+		return subject(nodes, "doesn't", "don't") + " reach the host"
+	}
+	return strings.Join(g.clauses(), "; ")
+}
+
+// lines returns the facts as sentences. They have no times, so they change only when the facts do.
+func (f *facts) lines() []string {
+	var g groups
+	for _, v := range f.failing {
+		p := v.Probe
+		g.add(v.Node, outcome(doorOf(p), events.Attempt{Address: p.Address, Failed: p.Failed, Fault: p.Fault}))
+		for _, a := range p.Others {
+			g.add(v.Node, outcome(doorOf(p), a))
+		}
+	}
+	for _, v := range f.working {
+		g.add(v.Node, outcome(doorOf(v.Probe), events.Attempt{Address: v.Probe.Address}))
+	}
+	for _, p := range f.paths {
+		g.add(p.Node, p.said())
+	}
+	for _, s := range f.signsThat(func(s sign) bool { return !s.late }) {
+		if s.answered {
+			g.add(s.node, fmt.Sprintf("gets|get an answer from %s %s", s.address, s.door.at()))
+		} else {
+			g.add(s.node, outcome(s.door, events.Attempt{Address: s.address, Failed: events.PhaseConnect, Fault: events.FaultTimeout}))
+		}
+	}
+	lines := g.clauses()
+	for i := range lines {
+		lines[i] += "."
+	}
+	return lines[:min(len(lines), events.MaxEvidence)]
+}
+
+// outcome says how one address did in a run.
+func outcome(d door, a events.Attempt) string {
+	switch {
+	case a.Failed == "":
+		return fmt.Sprintf("gets|get the expected answer from %s", a.Address)
+	case a.Failed == events.PhaseName || !a.Address.IsValid():
+		return "gets|get no address for the name"
+	case a.Failed == events.PhaseTLS:
+		return fmt.Sprintf("connects|connect to %s %s, and TLS fails", a.Address, d.at())
+	case a.Failed != events.PhaseConnect && a.Fault == events.FaultWrong:
+		return fmt.Sprintf("gets|get a wrong answer from %s %s", a.Address, d.at())
+	case a.Failed != events.PhaseConnect:
+		return fmt.Sprintf("gets|get through to %s %s, but no complete answer comes", a.Address, d.at())
+	case a.Fault == events.FaultRefused:
+		return fmt.Sprintf("is|are refused by %s %s", a.Address, d.at())
+	default:
+		return fmt.Sprintf("gets|get no answer from %s %s", a.Address, d.at())
+	}
+}
+
+func (p path) said() string {
+	if !p.last.IsValid() {
+		return "traces|trace the path, and no router answers"
+	}
+	said := "traces|trace the path as far as " + p.last.String()
+	switch p.reach {
+	case atLast:
+		said += ", the host's last router"
+	case short:
+		said += ", short of the host's last router"
+	case unknown, reached:
+	}
+	switch p.End {
+	case events.TraceUnreachable:
+		return said + "; it reports that the host is unreachable"
+	case events.TraceProhibited:
+		return said + "; it reports that a filter forbids the packets"
+	default:
+		return said
+	}
+}

@@ -1,0 +1,237 @@
+// Package causes keeps track of where the failing checks break; internal/view/cause has the rules. It fills in the opened event from what is
+// known then, and stores what turns up later. It changes no vote and delays no event. While nothing fails, it has no state and does nothing.
+//
+// Every arbiter that judges results keeps a Book, and any of them may write. One writes only if what it knows has changed, and only after it
+// has read the record, so two that disagree don't take turns for ever.
+package causes
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/cause"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/arbiter/round"
+)
+
+const (
+	// maxTraced is how many checks have traces in memory. A trace takes 1 KB or so.
+	maxTraced = 2048
+	// traceAge is the longest time from the start of a trace to its arrival. If it seems longer, the node's clock is wrong.
+	traceAge = 30 * time.Second
+	// maxEnded is how long the queue may be for an outage that has ended to keep its place.
+	maxEnded = 10_000
+	// works is the symptom of a node that has reported UP since the failure began.
+	works = "up"
+)
+
+// Book has the checks that fail. Only the goroutine that owns the round.State may call its methods, except for Run.
+type Book struct {
+	state  *round.State
+	files  map[events.Check]*file
+	crowds cause.Crowds
+	swept  time.Time
+	traced int           // files with traces
+	queue  []*file       // that may have news
+	wake   chan struct{} // the queue is no longer empty
+}
+
+// file is what is known about one check that fails.
+type file struct {
+	events.Check
+	outage   *events.Outage    // committed; nil: too few nodes fail so far
+	since    time.Time         // since when it fails as it does now
+	symptoms map[string]string // of each node's latest vote
+	failures int               // results that this arbiter got itself
+	kept     []cause.Result
+	traces   []events.Trace
+
+	queued bool
+	ended  bool            // it is no longer in the book
+	stored cause.Diagnosis // as far as this arbiter knows
+	read   bool            // that is from the store
+	writes int
+	due    time.Time // of the next write
+}
+
+// New returns a book, and has it fill in the events that the state opens.
+func New(s *round.State) *Book {
+	b := &Book{state: s, wake: make(chan struct{}, 1)}
+	round.Locate(s, b.opening)
+	return b
+}
+
+// Result notes a result that the state has just got.
+func (b *Book) Result(r *events.Result, now time.Time) {
+	vote := r.Status.Vote()
+	if (vote == events.Down || b.files[r.Check] != nil) && round.Runs(b.state, r.Check, r.Node) {
+		b.note(r.Check, events.NodeVote{Node: r.Node, Vote: vote, Status: r.Status, Time: now, Elapsed: r.Elapsed, Probe: r.Probe})
+	}
+	if f := b.files[r.Check]; f != nil && vote == events.Down {
+		f.failures++
+	}
+}
+
+// note opens the file of a check at its first failure, and notices when the failure changes. Then what was known before proves nothing.
+func (b *Book) note(c events.Check, v events.NodeVote) {
+	f, symptom := b.files[c], cause.Symptom(v)
+	if f == nil && symptom != "" {
+		if b.files == nil {
+			b.files = map[events.Check]*file{}
+		}
+		f = &file{Check: c, since: cause.FailedAt(v), symptoms: map[string]string{}, stored: cause.Diagnosis{Check: c}}
+		b.files[c] = f
+		if t, ok := round.StandingOf(b.state, c, v.Time); ok {
+			f.adopt(t.Outage())
+		}
+	}
+	switch {
+	case f == nil:
+	case symptom != "":
+		if was := f.symptoms[v.Node]; was != "" && was != symptom && cause.FailedAt(v).After(f.since) {
+			f.since, f.symptoms = cause.FailedAt(v), map[string]string{}
+		}
+		f.symptoms[v.Node] = symptom
+		b.enqueue(f)
+	case v.Vote == events.Up && !v.Time.Add(-v.Elapsed.Duration()).Before(f.since):
+		f.symptoms[v.Node] = works
+		if f.outage == nil && !f.fails() {
+			b.drop(f)
+		}
+	}
+}
+
+func (f *file) fails() bool {
+	for _, symptom := range f.symptoms {
+		if symptom != works {
+			return true
+		}
+	}
+	return false
+}
+
+// Trace notes a trace. It counts only for a check that fails, and from a node that runs the check.
+func (b *Book) Trace(t events.Trace, now time.Time) {
+	f := b.files[t.Check]
+	if f == nil || !round.Runs(b.state, t.Check, t.Node) || !round.IsPresent(b.state, t.Node) {
+		return
+	}
+	if t.Time.After(now) || now.Sub(t.Time) > traceAge {
+		t.Time = now.Round(0).UTC()
+	}
+	b.addTrace(f, t)
+	b.enqueue(f)
+}
+
+func (b *Book) addTrace(f *file, t events.Trace) {
+	if f.traces == nil {
+		if b.traced == maxTraced {
+			return
+		}
+		b.traced++
+	}
+	f.traces = cause.AddTrace(f.traces, t, f.since)
+}
+
+// opening returns where a check breaks whose outage this arbiter proposes.
+func (b *Book) opening(o *events.Outage) *events.Where {
+	for _, v := range o.Votes {
+		if f := b.files[o.Check]; v.Vote == events.Down && (f == nil || v.Time.Equal(o.Time)) { // The last one isn't noted yet.
+			b.note(o.Check, v)
+		}
+	}
+	f := b.files[o.Check]
+	t, configured := round.StandingOf(b.state, o.Check, o.Time)
+	if f == nil || !configured {
+		return nil
+	}
+	e := t.Evidence(f.since)
+	e.Votes = o.Votes
+	return b.locate(f, e, o).Where
+}
+
+// locate applies the rules. o is nil if the check is down for too few nodes.
+func (b *Book) locate(f *file, e cause.Evidence, o *events.Outage) cause.Finding {
+	e.Results, e.Traces = append(e.Results, f.kept...), f.traces
+	found := cause.Locate(e)
+	if f.kept = found.Keep; o != nil {
+		found.Where = cause.WithShared(found.Where, b.crowds.Place(f.Check, o.Opened, found))
+	}
+	return found
+}
+
+// Decided notes a decision of the state.
+func (b *Book) Decided(d round.Decision) {
+	if d.Kind != round.Adopted && d.Kind != round.Lost {
+		return
+	}
+	opened := d.Kind == round.Adopted && d.Outage.Event == events.Opened
+	if f := b.files[d.Check]; f != nil && f.outage != nil && (!opened || f.outage.Outage != d.Outage.Outage) {
+		b.drop(f)
+	}
+	if !opened {
+		return
+	}
+	if b.files[d.Check] == nil { // This arbiter didn't see the round.
+		for _, v := range slices.SortedFunc(slices.Values(d.Votes), func(a, b events.NodeVote) int { return a.Time.Compare(b.Time) }) {
+			if v.Vote == events.Down {
+				b.note(d.Check, v)
+			}
+		}
+	}
+	if f := b.files[d.Check]; f != nil {
+		f.adopt(d.Outage)
+		b.enqueue(f)
+	}
+}
+
+func (f *file) adopt(o *events.Outage) {
+	if o != nil && f.outage == nil {
+		f.outage, f.stored, f.read, f.writes, f.due = o, cause.Opened(o), false, 0, time.Time{}
+	}
+}
+
+// Sweep drops the files that no result will close: of checks that were removed, or whose failing node is gone. It looks once a minute.
+func (b *Book) Sweep(now time.Time) {
+	if now.Sub(b.swept) < time.Minute {
+		return
+	}
+	b.swept = now
+	for _, f := range b.files {
+		t, configured := round.StandingOf(b.state, f.Check, now)
+		if f.outage != nil || configured && t.Deciding() {
+			continue
+		}
+		if !configured || !slices.ContainsFunc(t.Evidence(now).Votes, func(v events.NodeVote) bool { return v.Vote == events.Down }) {
+			b.drop(f)
+		}
+	}
+}
+
+func (b *Book) drop(f *file) {
+	b.crowds.End(f.Check)
+	if delete(b.files, f.Check); len(b.files) == 0 {
+		b.files = nil // Maps don't shrink.
+	}
+	if f.ended, f.kept = true, nil; !f.queued || f.outage == nil || len(b.queue) > maxEnded {
+		b.dropTraces(f)
+	}
+}
+
+func (b *Book) dropTraces(f *file) {
+	if f.traces != nil {
+		f.traces = nil
+		b.traced--
+	}
+}
+
+func (b *Book) enqueue(f *file) {
+	if f.queued {
+		return
+	}
+	f.queued, b.queue = true, append(b.queue, f)
+	select {
+	case b.wake <- struct{}{}:
+	default:
+	}
+}

@@ -1,0 +1,56 @@
+package round
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/cause"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// maxSiblings is how many checks of a host are evidence for one of them: so many before it, and so many after it, by name. A host may have
+// thousands, which may all fail at once.
+const maxSiblings = 16
+
+// Locate sets the function that says where a check breaks when its outage is opened. It may read the state, and must not wait.
+func Locate(s *State, where func(*events.Outage) *events.Where) { s.locate = where }
+
+// Evidence returns the latest results of a check, and those of its host's other checks that arrived since a time. Nodes that are down
+// don't count, nor do stale results.
+func (t Standing) Evidence(since time.Time) cause.Evidence {
+	s, c := t.state, t.check
+	e := cause.Evidence{Test: c.Test, Since: since}
+	for name := range s.nodes {
+		i, ok := c.find(name)
+		switch {
+		case s.obstacle(c, name) != "":
+		case ok && !c.def.Stale(t.now.Sub(c.results[i].arrived)):
+			e.Votes = append(e.Votes, c.results[i].asVote())
+		case c.def.Sites == 0:
+			e.Votes = append(e.Votes, events.NodeVote{Node: name, Vote: events.None})
+		}
+	}
+	slices.SortFunc(e.Votes, func(a, b events.NodeVote) int { return compareNames(a.Node, b.Node) })
+	at, _ := slices.BinarySearchFunc(s.defs, c.Check, func(d events.Definition, c events.Check) int { return d.Check.Compare(c) })
+	for i := max(at-maxSiblings, 0); i < min(at+maxSiblings+1, len(s.defs)); i++ {
+		if d := &s.defs[i]; d.Host == c.Host {
+			e.Results = s.checks[d.Check].appendResults(e.Results, since)
+		}
+	}
+	return e
+}
+
+func (c *check) appendResults(all []cause.Result, since time.Time) []cause.Result {
+	for _, w := range c.results {
+		if m := &w.measured; !w.arrived.Before(since) && (m.apart || m.probe != nil) {
+			all = append(all, cause.Result{Test: c.Test, NodeVote: w.asVote(), Worked: m.address, WorkedAt: time.UnixMilli(m.worked)})
+		}
+	}
+	return all
+}
+
+// Deciding reports whether the check has a current round, or an event that is not committed yet.
+func (t Standing) Deciding() bool { return t.check.round != nil || t.check.pending != nil }
+
+// IsPresent reports whether a node is up.
+func IsPresent(s *State, node string) bool { return s.nodes[node] != nil }
