@@ -29,7 +29,11 @@ type path struct {
 // findPaths returns the traces to a failing address since the failure began, of the nodes that fail or are pending.
 func (f *facts) findPaths() (paths []path) {
 	for _, t := range f.Traces {
-		if t.Time.Before(f.Since) || !slices.Contains(f.addresses, t.Address) || t.Port != f.door().port {
+		if t.Time.Before(f.Since) || !slices.Contains(f.addresses, t.Address) {
+			continue
+		}
+		// The path to a UDP port is traced with pings, and their answer says nothing about the port.
+		if udp := f.door().transport == events.TransportUDP; udp && t.End.Reached() || !udp && t.Port != f.door().port {
 			continue
 		}
 		if !f.fails(t.Node) && !slices.Contains(f.pending, t.Node) {

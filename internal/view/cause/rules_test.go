@@ -166,6 +166,8 @@ func TestHost(t *testing.T) {
 }
 
 func TestPort(t *testing.T) {
+	byPing := traced(events.TraceConnected, gateway).echo(yes, yes)
+	byPing.Port, byPing.Transport = 0, events.TransportICMP
 	pinged := func(start float64, c ...change) results {
 		return results{sibling("ping", ok("fra", start, append(c, icmp)...))}
 	}
@@ -173,6 +175,7 @@ func TestPort(t *testing.T) {
 		{name: "refused", votes: both(connect, refused).and(pending("tokyo")), want: "port: The host is up, but nothing listens on port 443."},
 		{name: "UDP", votes: both(connect, refused, udp), want: "port: The host is up, but nothing listens on UDP port 53."},
 		{name: "the server is back for the third node", votes: both(connect, refused).and(ok("tokyo", 10.5))},
+		{name: "UDP is silent", votes: timeouts(udp), traces: byPing.by("fra"), want: "port: The host is up, but doesn't answer on UDP port 53."},
 		{name: "ping answers", votes: timeouts(), results: pinged(5), want: filtered},
 		{name: "a firewall in the middle", votes: timeouts(), traces: traced(fades, gateway).known().echo(yes, yes).by("fra", "nyc"), want: filtered},
 		{name: "another port is refused", votes: timeouts(), results: results{sibling("ssh", run("fra", 5, connect, refused, port(22)))}, want: filtered},
