@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -42,11 +44,30 @@ func (c outagesCmd) Run(a *app) error {
 	if err != nil {
 		return unmatched(c.Pattern, err)
 	}
+	view.AddDiagnoses(ctx, b, all)
 	printOutages(a.stdout, all, time.Now(), c.Since)
+	if slices.ContainsFunc(all, func(o view.Outage) bool { return o.WhereUnread }) {
+		fmt.Fprintln(a.stderr, diagnosesUnread)
+	}
 	return nil
 }
 
-// printEvents prints the log as it is, and follows it if that is wanted.
+const diagnosesUnread = "the diagnoses can't be read; where a check breaks is only shown if that was known when its outage began"
+
+// refreshWhere gives the events that match what the arbiters found out after them.
+func refreshWhere(ctx context.Context, b *bus.Bus, history []bus.Committed, matches func(events.Check) bool) error {
+	var shown []*events.Outage
+	for i := range history {
+		if matches(history[i].Check) {
+			shown = append(shown, &history[i].Outage)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, view.DiagnosesWait)
+	defer cancel()
+	return store.NewDiagnoses(b).Refresh(ctx, shown)
+}
+
+// printEvents prints the log, and follows it if that is wanted.
 func (c outagesCmd) printEvents(ctx context.Context, a *app, b *bus.Bus) error {
 	matches, err := view.Matcher(ctx, b, c.Pattern)
 	if err != nil {
@@ -65,6 +86,9 @@ func (c outagesCmd) printEvents(ctx context.Context, a *app, b *bus.Bus) error {
 	})
 	if err != nil {
 		return fmt.Errorf("%w: read the outages: %w", errBusGone, err)
+	}
+	if refreshWhere(ctx, b, history, matches) != nil {
+		fmt.Fprintln(a.stderr, diagnosesUnread)
 	}
 	show := func(o bus.Committed) {
 		if matches(o.Check) {
@@ -103,7 +127,7 @@ func eventLine(o events.Outage) string {
 	}
 	switch o.Event {
 	case events.Opened:
-		return fmt.Sprintf("%s  DOWN  %s  %s  %s", moment(o.Time), o.Check, howSure(o), seen(o.Votes, events.Down))
+		return fmt.Sprintf("%s  DOWN  %s  %s  %s", moment(o.Time), o.Check, howSure(o), seen(o.Votes, events.Down)) + diagnosis(o.Where)
 	case events.Closed:
 		return fmt.Sprintf("%s  UP    %s  after %s  %s", moment(o.Time), o.Check, events.Span(o.Time.Sub(o.Opened)), seen(o.Votes, events.Up))
 	case events.Removed:
@@ -111,6 +135,14 @@ func eventLine(o events.Outage) string {
 	default:
 		return fmt.Sprintf("%s  %s  %s", moment(o.Time), o.Event, o.Check)
 	}
+}
+
+// diagnosis returns where a check breaks, for the end of its outage's line.
+func diagnosis(w *events.Where) string {
+	if w == nil {
+		return ""
+	}
+	return "  [" + sentenceLine(w.Text) + "]"
 }
 
 // howSure returns the number of nodes or sites that reported DOWN, and of those that were able to judge.
@@ -152,7 +184,7 @@ func printOutages(w io.Writer, all []view.Outage, now time.Time, since time.Dura
 		if o.State == view.OutageOpen {
 			state, end = "DOWN", now
 		}
-		sure, output := "-", seen(o.Votes, events.Down)
+		sure, output := "-", strings.TrimSpace(seen(o.Votes, events.Down)+diagnosis(o.Where))
 		if o.Alert != nil {
 			sure, output = o.Sender(), o.Called(o.Test)
 		} else if len(o.Votes) > 0 {

@@ -121,6 +121,9 @@ func printWhy(w io.Writer, a why.Answer) {
 	}
 }
 
+// sentenceLine returns a text of a diagnosis as one line that can't control a terminal.
+func sentenceLine(text string) string { return oneLine(events.CleanText(text, events.MaxReason)) }
+
 // whereLine says where the check breaks; empty if the evidence allows no conclusion.
 func whereLine(a why.Answer) string {
 	label, unread := "where it breaks: ", slices.Contains(a.Unread, why.Diagnoses)
@@ -133,9 +136,9 @@ func whereLine(a why.Answer) string {
 	case a.Where == nil:
 		return ""
 	case unread:
-		return label + oneLine(a.Where.Text) + " (That was known at the beginning; later diagnoses can't be read.)"
+		return label + sentenceLine(a.Where.Text) + " (That was known at the beginning; later diagnoses can't be read.)"
 	}
-	return label + oneLine(a.Where.Text)
+	return label + sentenceLine(a.Where.Text)
 }
 
 // printWhere writes where the check breaks, from what that follows, and the path of each node.
@@ -144,14 +147,14 @@ func printWhere(w io.Writer, a why.Answer) {
 		fmt.Fprintln(w, where)
 		if a.Where != nil {
 			for _, fact := range a.Where.Evidence {
-				fmt.Fprintln(w, "  - "+oneLine(fact))
+				fmt.Fprintln(w, "  - "+sentenceLine(fact))
 			}
 		}
 		fmt.Fprintln(w)
 	}
 	var rows [][]string
 	for _, t := range a.Traces {
-		rows = append(rows, []string{"  path from " + oneLine(t.Node) + ":", why.Path(t)})
+		rows = append(rows, []string{"  path from " + sentenceLine(t.Node) + ":", why.Path(t)})
 	}
 	if columns(w, rows); len(rows) > 0 {
 		fmt.Fprintln(w)

@@ -50,6 +50,7 @@ type Outage struct {
 	Check events.Check `json:"check,omitzero"`
 	Title string       `json:"title,omitempty"` // of an alert or a problem
 	State string       `json:"state,omitempty"` // in lower case; empty: down
+	Where string       `json:"where,omitempty"` // where the check breaks, in at most MostWhere bytes
 	Since time.Time    `json:"-"`
 	Again time.Time    `json:"-"` // when a reminder or an escalation came due
 }

@@ -17,6 +17,9 @@ const (
 	mostSpoken    = 160 // bytes of a name or a title
 )
 
+// MostWhere is how long a sentence about where a check breaks may be, in bytes. Nobody who was just woken follows a longer one.
+const MostWhere = 120
+
 // Way is how the person who is called can acknowledge.
 type Way struct {
 	Key string // the address to which Twilio sends the key; empty: there is none
@@ -66,9 +69,11 @@ func escape(s string) string {
 	return b.String()
 }
 
-// Summary says what is down: a sentence for each of the first hosts, alerts and problems, and the number of the other outages.
+// Summary says what is down: a sentence for each of the first hosts, alerts and problems, and the number of the other outages. If all
+// break in the same place, it says where.
 func Summary(all []Outage) string {
 	var sentences []string
+	where := commonWhere(all)
 	for all = slices.Clone(all); len(all) > 0 && len(sentences) < mostSentences; {
 		o, before := all[0], len(all)
 		all = slices.DeleteFunc(all[1:], func(x Outage) bool {
@@ -79,7 +84,14 @@ func Summary(all []Outage) string {
 	if len(all) > 0 {
 		sentences = append(sentences, "And "+events.Count(len(all), "more outage")+".")
 	}
-	return strings.Join(sentences, " ")
+	return strings.Join(sentences, " ") + where
+}
+
+func commonWhere(all []Outage) string {
+	if len(all) == 0 || slices.ContainsFunc(all, func(o Outage) bool { return o.Where == "" || o.Where != all[0].Where }) {
+		return ""
+	}
+	return " " + title(strings.ReplaceAll(all[0].Where, ";", ",")) + "."
 }
 
 // sentence says the outage, which stands for so many of its host.

@@ -35,6 +35,9 @@ type Outage struct {
 	Able         int               `json:"able"`
 	Votes        []events.NodeVote `json:"votes"`                  // at its beginning; none if that is before the period
 	Acknowledged *events.Remark    `json:"acknowledged,omitempty"` // only while it is open
+	Where        *events.Where     `json:"where,omitempty"`        // of its first event, until AddDiagnoses replaces it
+	WhereUnread  bool              `json:"where_unread,omitempty"` // a later diagnosis may exist, but can't be read
+	Traces       []events.Trace    `json:"traces,omitempty"`       // only from FindOutage
 	board.Report
 }
 
@@ -93,7 +96,7 @@ func OutagesIn(log []bus.Committed) []Outage {
 		o := &all[i]
 		switch paired, ends := (past.Outage{Until: o.Ended, Removed: o.State == OutageRemoved}).With(&e.Outage); {
 		case e.Event == events.Opened:
-			o.Agree, o.Able, o.Votes = e.Agree, e.Able, list(e.Votes)
+			o.Agree, o.Able, o.Votes, o.Where = e.Agree, e.Able, list(e.Votes), e.Where
 		case ends && paired.Removed:
 			o.State, o.Ended = OutageRemoved, paired.Until
 		case ends:

@@ -34,6 +34,8 @@ type Notification struct {
 	// ReportedBy and Alert are those of the subject, if there is only one.
 	ReportedBy string `json:"reported_by,omitempty"`
 	Alert      *Alert `json:"alert,omitempty"`
+	// Where is that of the subjects, if they all have the same.
+	Where *Where `json:"where,omitempty"`
 }
 
 // Subject is one outage, or one trouble of dmonitor itself, that a notification is about. A test notification has one subject, of the kind
@@ -59,6 +61,8 @@ type Subject struct {
 	// it, with which a channel's own buttons can do the same.
 	Acknowledge string `json:"acknowledge,omitempty"`
 	Answer      string `json:"-"`
+	// Where is set if it is known where the check breaks, and the notification is about more than the end of the outage.
+	Where *Where `json:"where,omitempty"`
 	// ReportedBy and Alert are set if another tool or a person has reported the outage.
 	ReportedBy string `json:"reported_by,omitempty"`
 	Alert      *Alert `json:"alert,omitempty"`

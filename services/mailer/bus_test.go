@@ -29,6 +29,7 @@ func quick() timing {
 	t.Present, t.due = 100*time.Millisecond, 20*time.Millisecond
 	t.answers, t.lease, t.unanswered = 50*time.Millisecond, 4*time.Second, 200*time.Millisecond
 	t.bulletin, t.warning, t.mention = 50*time.Millisecond, 200*time.Millisecond, patience
+	t.diagnosis = patience
 	return t
 }
 

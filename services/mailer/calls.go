@@ -51,6 +51,9 @@ func ringsFor(items []letter.Item, n events.Notification) (all []phone.Outage) {
 				o.Again = moment.Later(o.Again, i.Remark.Time)
 			}
 		}
+		if s.Where != nil && len(s.Where.Text) <= phone.MostWhere {
+			o.Where = s.Where.Text
+		}
 		if s.State != "DOWN" {
 			o.State = strings.ToLower(s.State)
 		}

@@ -634,6 +634,13 @@ type FileConflict struct {
 	Node string `json:"node"`
 }
 
+// Hop defines model for Hop.
+type Hop struct {
+	// Address None if the router didn't answer.
+	Address *string  `json:"address,omitempty"`
+	TookMs  *float32 `json:"took_ms,omitempty"`
+}
+
 // Incident defines model for Incident.
 type Incident struct {
 	// Automatic An outage opened it.
@@ -737,8 +744,17 @@ type Outage struct {
 	State OutageState `json:"state"`
 	Test  string      `json:"test"`
 
+	// Traces Only of a single outage, not in the list.
+	Traces *[]Trace `json:"traces,omitempty"`
+
 	// Votes At the beginning; none if the outage began before `since` and has ended.
 	Votes []Vote `json:"votes"`
+
+	// Where Where a check breaks. There is one only if the evidence allows a conclusion.
+	Where *Where `json:"where,omitempty"`
+
+	// WhereUnread Later diagnoses can't be read, so `where` is only what was known at the beginning.
+	WhereUnread *bool `json:"where_unread,omitempty"`
 }
 
 // OutageState removed: it ended because its check was removed, or because the alert expired or somebody closed it.
@@ -761,6 +777,38 @@ type Outlook struct {
 
 // OutlookSees maintenance: the silence announces it. incident: an outage during the silence opens one.
 type OutlookSees string
+
+// Probe What an included plugin measured.
+type Probe struct {
+	Address   *string  `json:"address,omitempty"`
+	AnswerMs  *float32 `json:"answer_ms,omitempty"`
+	ConnectMs *float32 `json:"connect_ms,omitempty"`
+
+	// Elsewhere The address and the failure are those of a proxy or of the target of a redirect.
+	Elsewhere *bool `json:"elsewhere,omitempty"`
+
+	// Expired When the certificate expired.
+	Expired *time.Time `json:"expired,omitempty"`
+
+	// Failed The phase that failed: name, connect, tls or answer.
+	Failed *string `json:"failed,omitempty"`
+
+	// Fault How it failed, such as timeout or refused.
+	Fault  *string  `json:"fault,omitempty"`
+	NameMs *float32 `json:"name_ms,omitempty"`
+
+	// Others The other addresses of the host that were tried.
+	Others *[]struct {
+		Address string  `json:"address"`
+		Failed  *string `json:"failed,omitempty"`
+		Fault   *string `json:"fault,omitempty"`
+	} `json:"others,omitempty"`
+	Port  *int     `json:"port,omitempty"`
+	TlsMs *float32 `json:"tls_ms,omitempty"`
+
+	// Transport udp or icmp; none for TCP.
+	Transport *string `json:"transport,omitempty"`
+}
 
 // RaisedAlert defines model for RaisedAlert.
 type RaisedAlert struct {
@@ -1153,6 +1201,34 @@ type SwapRequest struct {
 // Total The number of items in all pages.
 type Total = int
 
+// Trace The path of one node's packets.
+type Trace struct {
+	Address string `json:"address"`
+
+	// Echo What a ping got: answered or silent.
+	Echo *string `json:"echo,omitempty"`
+
+	// End connected, refused, unreachable, prohibited or silent.
+	End string `json:"end"`
+
+	// Hops The routers up to the last one that answered.
+	Hops *[]Hop    `json:"hops"`
+	Host string    `json:"host"`
+	Node string    `json:"node"`
+	Port *int      `json:"port,omitempty"`
+	Test string    `json:"test"`
+	Time time.Time `json:"time"`
+
+	// Usual The node's last path that reached the host.
+	Usual *struct {
+		Hops *[]Hop    `json:"hops"`
+		Time time.Time `json:"time"`
+	} `json:"usual,omitempty"`
+
+	// V The version of the message.
+	V *int `json:"v,omitempty"`
+}
+
 // Tried defines model for Tried.
 type Tried struct {
 	Host    string        `json:"host"`
@@ -1237,6 +1313,12 @@ type Vote struct {
 	Node      string   `json:"node"`
 	Output    *string  `json:"output,omitempty"`
 
+	// Probe What an included plugin measured.
+	Probe *Probe `json:"probe,omitempty"`
+
+	// ResponseMs How long the host took, if the plugin measures that.
+	ResponseMs *float32 `json:"response_ms,omitempty"`
+
 	// Result The id of the result.
 	Result *string `json:"result,omitempty"`
 	Site   string  `json:"site"`
@@ -1247,6 +1329,25 @@ type Vote struct {
 
 	// Vote up, down, or why the node has no vote.
 	Vote string `json:"vote"`
+}
+
+// Where Where a check breaks. There is one only if the evidence allows a conclusion.
+type Where struct {
+	// Evidence The facts from which it follows.
+	Evidence *[]string `json:"evidence,omitempty"`
+
+	// Kind name, address, path, host, port, tls or application. A later release may add kinds.
+	Kind string `json:"kind"`
+
+	// Shared What several hosts that failed together have in common.
+	Shared *struct {
+		Address *string `json:"address,omitempty"`
+		Hosts   int     `json:"hosts"`
+		Router  *string `json:"router,omitempty"`
+	} `json:"shared,omitempty"`
+
+	// Text For people. It is in the present tense, also if the outage has ended.
+	Text string `json:"text"`
 }
 
 // After defines model for After.
@@ -1839,6 +1940,11 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /outages (the `ListOutages` operationId).
 	ListOutages(ctx context.Context, params *ListOutagesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetOutage One outage, with the paths of the nodes.
+	//
+	// Corresponds with GET /outages/{id} (the `GetOutage` operationId).
+	GetOutage(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ResolveAlertsWithBody Close alerts of other tools and of people.
 	//
@@ -2450,6 +2556,21 @@ func (c *Client) GetDescription(ctx context.Context, reqEditors ...RequestEditor
 // Corresponds with GET /outages (the `ListOutages` operationId).
 func (c *Client) ListOutages(ctx context.Context, params *ListOutagesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewListOutagesRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetOutage One outage, with the paths of the nodes.
+//
+// Corresponds with GET /outages/{id} (the `GetOutage` operationId).
+func (c *Client) GetOutage(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetOutageRequest(c.Server, id)
 	if err != nil {
 		return nil, err
 	}
@@ -4319,6 +4440,40 @@ func NewListOutagesRequest(server string, params *ListOutagesParams) (*http.Requ
 	return req, nil
 }
 
+// NewGetOutageRequest constructs an http.Request for the GetOutage method
+func NewGetOutageRequest(server string, id string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "id", id, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/outages/" + pathParam0
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewResolveAlertsRequest calls the generic ResolveAlerts builder with application/json body
 func NewResolveAlertsRequest(server string, body ResolveAlertsJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -4931,6 +5086,13 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /outages (the `ListOutages` operationId).
 	ListOutagesWithResponse(ctx context.Context, params *ListOutagesParams, reqEditors ...RequestEditorFn) (*ListOutagesResponse, error)
+
+	// GetOutageWithResponse One outage, with the paths of the nodes.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /outages/{id} (the `GetOutage` operationId).
+	GetOutageWithResponse(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*GetOutageResponse, error)
 
 	// ResolveAlertsWithBodyWithResponse Close alerts of other tools and of people.
 	//
@@ -6381,6 +6543,54 @@ func (r ListOutagesResponse) ContentType() string {
 	return ""
 }
 
+type GetOutageResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Outage
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetOutageResponse) GetJSON200() *Outage {
+	return r.JSON200
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r GetOutageResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r GetOutageResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetOutageResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetOutageResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetOutageResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 type ResolveAlertsResponse struct {
 	Body         []byte
 	HTTPResponse *http.Response
@@ -7160,6 +7370,19 @@ func (c *ClientWithResponses) ListOutagesWithResponse(ctx context.Context, param
 		return nil, err
 	}
 	return ParseListOutagesResponse(rsp)
+}
+
+// GetOutageWithResponse One outage, with the paths of the nodes.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /outages/{id} (the `GetOutage` operationId).
+func (c *ClientWithResponses) GetOutageWithResponse(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*GetOutageResponse, error) {
+	rsp, err := c.GetOutage(ctx, id, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetOutageResponse(rsp)
 }
 
 // ResolveAlertsWithBodyWithResponse Close alerts of other tools and of people.
@@ -8282,6 +8505,39 @@ func ParseListOutagesResponse(rsp *http.Response) (*ListOutagesResponse, error) 
 			// Total The number of items in all pages.
 			Total Total `json:"total"`
 		}
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseGetOutageResponse parses an HTTP response from a GetOutageWithResponse call
+func ParseGetOutageResponse(rsp *http.Response) (*GetOutageResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetOutageResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Outage
 		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
 			return nil, err
 		}

@@ -3,6 +3,7 @@ package v1
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"net/http"
 	"slices"
@@ -27,6 +28,7 @@ func (s *Server) listRoutes() []route {
 		{method: http.MethodGet, path: "/status", role: access.Viewer, handle: s.getStatus, large: true},
 		{method: http.MethodGet, path: "/checks", role: access.Viewer, handle: s.listChecks, large: true, query: paged("pattern", "state")},
 		{method: http.MethodGet, path: "/outages", role: access.Viewer, handle: s.listOutages, large: true, query: paged("pattern", "state", "since")},
+		{method: http.MethodGet, path: "/outages/{id}", role: access.Viewer, handle: s.getOutage, large: true},
 		{method: http.MethodGet, path: "/oncall", role: access.Viewer, handle: s.listRotas, query: paged("at", "turns")},
 	}
 }
@@ -72,7 +74,23 @@ func (s *Server) listOutages(ctx context.Context, c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	return replyPage(c, all, func(o view.Outage) string { return newestFirst(o.Opened, o.ID) })
+	p, err := pageOf(c, all, func(o view.Outage) string { return newestFirst(o.Opened, o.ID) })
+	if err != nil {
+		return reply{}, err
+	}
+	view.AddDiagnoses(ctx, s.o.Bus, p.Items)
+	return replyJSON(http.StatusOK, p)
+}
+
+func (s *Server) getOutage(ctx context.Context, c *call) (reply, error) {
+	o, err := view.FindOutage(ctx, s.o.Bus, c.PathValue("id"))
+	if errors.Is(err, view.ErrNoOutage) {
+		return reply{}, fail(http.StatusNotFound, "no such outage; GET /outages lists their ids")
+	}
+	if err != nil {
+		return reply{}, err
+	}
+	return replyJSON(http.StatusOK, o)
 }
 
 func (s *Server) listRotas(ctx context.Context, c *call) (reply, error) {

@@ -27,7 +27,7 @@ func (c *call) toTwilio(resource string, body url.Values, query ...string) reque
 	return r
 }
 
-// twilio sends the title alone, because every further part of an SMS costs as much as the first.
+// twilio sends little more than the title, because every further part of an SMS costs as much as the first.
 var twilio = service{
 	url:     twilioURL,
 	example: twilioURL,
@@ -62,13 +62,27 @@ var twilio = service{
 			from = "MessagingServiceSid"
 		}
 		a, f := c.do(ctx, c.toTwilio("Messages", form(
-			"To", c.values["to"], from, c.values["from"], "Body", fit(cheap.Replace(c.Title), 300, inCharacters, asIs),
+			"To", c.values["to"], from, c.values["from"], "Body", c.sms(),
 		)))
 		if f == nil && c.Kind == "test" {
 			f = c.awaitSMS(ctx, a)
 		}
 		return "", f
 	},
+}
+
+// sms returns the title, which ends with the code that acknowledges. Where the check breaks follows only if all that is one SMS.
+func (c *call) sms() string {
+	title := fit(cheap.Replace(c.Title), 300, inCharacters, asIs)
+	if c.Where == nil || c.over() || c.titleOnly {
+		return title
+	}
+	const onePart = 160
+	costly := func(r rune) bool { return r < ' ' || r > 'z' || strings.ContainsRune("[\\]^`", r) } // It may take more than one place.
+	if whole := title + ". " + cheap.Replace(oneLine(c.Where.Text)); len(whole) <= onePart && !strings.ContainsFunc(whole, costly) {
+		return whole
+	}
+	return title
 }
 
 // cheap replaces characters that more than halve how much fits into one SMS.

@@ -109,7 +109,7 @@ func shorten(s string, n int) string {
 // stamp formats a time for people.
 func stamp(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05") + " UTC" }
 
-// responseTime formats how long a plugin ran.
+// responseTime formats how long a host took.
 func responseTime(d time.Duration) string {
 	switch {
 	case d < 0:

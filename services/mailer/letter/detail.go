@@ -33,7 +33,7 @@ func withoutOutput(n events.Notice) events.Notice {
 	if n.Bulletin != nil {
 		return n
 	}
-	n.Outage.Votes = slices.Clone(n.Outage.Votes)
+	n.Outage.Votes, n.Outage.Where = slices.Clone(n.Outage.Votes), nil
 	for i := range n.Outage.Votes {
 		n.Outage.Votes[i].Output = ""
 	}

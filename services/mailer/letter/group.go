@@ -106,8 +106,8 @@ func WriteGroup(items []Item, o Options) Letter {
 	if o.Host != nil && o.Host.ack(lines) != "" {
 		s.Commands = append(s.Commands, o.Host.ack(lines))
 	}
+	s.Wheres, s.Rows = wheresAndRows(lines)
 	for _, x := range lines {
-		s.Rows = append(s.Rows, x.row())
 		if x.state() == stillDown && x.acknowledged == nil && ackCommand(*x.opened) != "" && len(s.Commands) == 2 { // One is enough as an example.
 			s.Commands = append(s.Commands, ackCommand(*x.opened))
 		}

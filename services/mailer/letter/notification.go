@@ -48,7 +48,7 @@ func Notify(items []Item, o Options, previous map[string]string) events.Notifica
 		for _, x := range lines {
 			n.Subjects = append(n.Subjects, withIncident(outageSubject(x, o, len(lines) > 1), x.items))
 		}
-		n.Links = links(pageOfAll(o.Page, lines), commonRunbook(items))
+		n.Links, n.Where = links(pageOfAll(o.Page, lines), commonRunbook(items)), commonWhere(lines)
 	}
 	for i := range n.Subjects {
 		s := &n.Subjects[i]
@@ -123,7 +123,7 @@ func outageSubject(x *outageLine, o Options, several bool) events.Subject {
 		Kind: string(last.Event), Outage: x.outage, Host: cleanName(last.Host), Test: cleanName(last.Test),
 		State: x.state(), Title: own.Subject, Since: last.Opened, Ends: x.hasEnded(), Answer: x.answer(o),
 		Acknowledged: x.acknowledged != nil && x.acknowledged.Ends.IsZero(), // An incident manager can't take it back.
-		ReportedBy:   last.ReportedBy, Alert: last.Alert,
+		ReportedBy:   last.ReportedBy, Alert: last.Alert, Where: whereOf(x.opened),
 	}
 	s.Acknowledge = o.answerPage(s.Answer)
 	if x.remark != nil {

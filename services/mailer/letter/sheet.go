@@ -13,6 +13,7 @@ const maxLine = 500
 type sheet struct {
 	Title     string // the subject
 	Sentences []string
+	Wheres    []fact   // where it breaks
 	Asides    []string // what is odd about this letter, such as that it is late
 	Facts     []fact
 	Heading   string // of the list
@@ -32,6 +33,7 @@ func (s *sheet) text() string {
 	var b strings.Builder
 	put := func(prefix string, lines ...string) { putLines(&b, prefix, lines) }
 	put("", wrap(strings.Join(s.Sentences, " "), width)...)
+	putWheres(&b, s.Wheres)
 	putAsides(&b, s.Asides)
 	if len(s.Facts) > 0 {
 		put("", "")

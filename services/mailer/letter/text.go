@@ -16,6 +16,7 @@ func (v *view) text() string {
 	var b strings.Builder
 	put := func(prefix string, lines ...string) { putLines(&b, prefix, lines) }
 	put("", wrap(strings.Join(v.Sentences, " "), width)...)
+	putWheres(&b, v.Wheres)
 	putAsides(&b, v.Asides)
 	if v.Alert != nil {
 		v.Alert.write(put)
@@ -57,6 +58,13 @@ func (v *view) text() string {
 	put("", "")
 	put("", wrap(v.Foot, width)...)
 	return b.String()
+}
+
+// putWheres writes where it breaks. That is part of the first paragraph, which channels show as ordinary text.
+func putWheres(b *strings.Builder, wheres []fact) {
+	for _, w := range wheres {
+		putAsides(b, []string{w.sentence()})
+	}
 }
 
 // putAsides writes each aside with its later lines indented.

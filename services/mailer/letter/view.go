@@ -37,6 +37,7 @@ type view struct {
 	When       string // of an outage that has ended: " 02:10–03:05"
 	InBrief    string // how many nodes report it, or how long it was down
 	Sentences  []string
+	Wheres     []fact     // where it breaks
 	Asides     []string   // what is odd about this letter, such as that it is late
 	Facts      []fact     // why it happened, and the runbook
 	Alert      *alertView // nil: nodes run the check
@@ -78,6 +79,9 @@ func newView(n events.Notice, o Options) view {
 		v.describeRemark(ev, *n.Remark, o)
 	}
 	v.Sentences = append(v.Sentences, o.Host.describe(n, ev.Event.Ends() || !o.Closed.IsZero())...)
+	if w := whereOf(&ev); w != nil {
+		v.Wheres = []fact{sayWhere(w.Text, "", !o.Closed.IsZero())}
+	}
 	if r := o.acknowledged; r != nil {
 		v.Sentences = append(v.Sentences, "The outage was "+acknowledgement(r)+".")
 		if why := events.Cut(line(r.Reason), maxReason); why != "" && o.Detail == Full {
@@ -263,7 +267,7 @@ func newRow(nv events.NodeVote) row {
 		r.Vote, r.Status = "-", "pending"
 		return r
 	}
-	r.ResponseTime = responseTime(nv.Elapsed.Duration())
+	r.ResponseTime = responseTime(nv.ResponseTime().Duration())
 	if !nv.Time.IsZero() {
 		r.At = nv.Time.UTC().Format(time.TimeOnly)
 	}

@@ -49,6 +49,20 @@ paths:
                   total: {$ref: "#/components/schemas/Total"}
                   next: {$ref: "#/components/schemas/Next"}
         default: {$ref: "#/components/responses/Error"}
+  /outages/{id}:
+    get:
+      operationId: getOutage
+      summary: One outage, with the paths of the nodes.
+      x-role: viewer
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}, example: 5f1c9a0e7b3d2c48}
+      responses:
+        "200":
+          description: The outage.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Outage"}
+        default: {$ref: "#/components/responses/Error"}
   /oncall:
     get:
       operationId: listRotas
@@ -119,6 +133,70 @@ schemas:
       elapsed_ms: {type: number}
       address: {type: string, description: The address that the node used.}
       result: {type: string, description: The id of the result.}
+      response_ms: {type: number, description: "How long the host took, if the plugin measures that."}
+      probe: {$ref: "#/components/schemas/Probe"}
+  Probe:
+    type: object
+    description: What an included plugin measured.
+    properties:
+      name_ms: {type: number}
+      connect_ms: {type: number}
+      tls_ms: {type: number}
+      answer_ms: {type: number}
+      address: {type: string}
+      port: {type: integer}
+      transport: {type: string, description: udp or icmp; none for TCP.}
+      failed: {type: string, description: "The phase that failed: name, connect, tls or answer."}
+      fault: {type: string, description: "How it failed, such as timeout or refused."}
+      expired: {type: string, format: date-time, description: When the certificate expired.}
+      elsewhere: {type: boolean, description: The address and the failure are those of a proxy or of the target of a redirect.}
+      others:
+        type: array
+        description: The other addresses of the host that were tried.
+        items: {type: object, required: [address], properties: {address: {type: string}, failed: {type: string}, fault: {type: string}}}
+  Where:
+    type: object
+    description: Where a check breaks. There is one only if the evidence allows a conclusion.
+    required: [kind, text]
+    properties:
+      kind: {type: string, description: "name, address, path, host, port, tls or application. A later release may add kinds."}
+      text: {type: string, description: "For people. It is in the present tense, also if the outage has ended."}
+      evidence: {type: array, items: {type: string}, description: The facts from which it follows.}
+      shared:
+        type: object
+        description: What several hosts that failed together have in common.
+        required: [hosts]
+        properties:
+          hosts: {type: integer}
+          address: {type: string}
+          router: {type: string}
+  Trace:
+    type: object
+    description: The path of one node's packets.
+    required: [node, host, test, time, address, hops, end]
+    properties:
+      node: {type: string}
+      host: {type: string}
+      test: {type: string}
+      time: {type: string, format: date-time}
+      address: {type: string}
+      port: {type: integer}
+      hops: {type: array, nullable: true, items: {$ref: "#/components/schemas/Hop"}, description: The routers up to the last one that answered.}
+      end: {type: string, description: "connected, refused, unreachable, prohibited or silent."}
+      echo: {type: string, description: "What a ping got: answered or silent."}
+      usual:
+        type: object
+        description: The node's last path that reached the host.
+        required: [time, hops]
+        properties:
+          time: {type: string, format: date-time}
+          hops: {type: array, nullable: true, items: {$ref: "#/components/schemas/Hop"}}
+      v: {type: integer, description: The version of the message.}
+  Hop:
+    type: object
+    properties:
+      address: {type: string, description: None if the router didn't answer.}
+      took_ms: {type: number}
   Acknowledgement:
     type: object
     required: [outage, host, test, by, time]
@@ -151,6 +229,9 @@ schemas:
       able: {type: integer, description: How many sites could run the check.}
       votes: {type: array, description: At the beginning; none if the outage began before `since` and has ended., items: {$ref: "#/components/schemas/Vote"}}
       acknowledged: {$ref: "#/components/schemas/Acknowledgement"}
+      where: {$ref: "#/components/schemas/Where"}
+      where_unread: {type: boolean, description: "Later diagnoses can't be read, so `where` is only what was known at the beginning."}
+      traces: {type: array, description: "Only of a single outage, not in the list.", items: {$ref: "#/components/schemas/Trace"}}
       reported_by: {type: string, description: "Only of an alert: the file in inbound.d, or the person."}
       alert: {$ref: "#/components/schemas/Alert"}
   Alert:
