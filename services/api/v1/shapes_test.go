@@ -85,6 +85,7 @@ func TestJSONShapes(t *testing.T) {
 func (s *stage) fill() {
 	ctx, now := s.t.Context(), time.Now()
 	s.open("db1/ssh", now)
+	s.diagnose()
 	s.open("db1/disk-alert-0123456789ab", now)
 	s.must(s.bus.PutSilence(ctx, events.Silence{ID: "k7q2m4xa", Pattern: "db1", From: now, Until: now.Add(time.Hour), By: "ann"}))
 	s.must(s.bus.PutContribution(ctx, events.Contribution{Node: "pages", Time: now, Pages: []events.StatusPage{{

@@ -55,7 +55,7 @@ paths:
       summary: One outage, with the paths of the nodes.
       x-role: viewer
       parameters:
-        - {name: id, in: path, required: true, schema: {type: string}, example: 5f1c9a0e7b3d2c48}
+        - {name: id, in: path, required: true, schema: {type: string}, example: db1-ssh}
       responses:
         "200":
           description: The outage.

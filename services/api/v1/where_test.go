@@ -1,0 +1,37 @@
+package v1
+
+import (
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/cause"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// diagnose stores where the outage of db1/ssh breaks.
+func (s *stage) diagnose() {
+	c, now := events.Check{Host: "db1", Test: "ssh"}, time.Now()
+	s.must(store.NewDiagnoses(s.bus).Put(s.t.Context(), cause.Diagnosis{
+		Check: c, Outage: "db1-ssh", Time: now, Where: &events.Where{Kind: events.WhereHost, Text: "Nothing answers."},
+		Traces: []events.Trace{{V: events.Version, Node: "a", Check: c, Time: now, Address: netip.MustParseAddr("192.0.2.7"), Hops: []events.Hop{{}}, End: events.TraceSilent}},
+	}, 0, time.Hour))
+}
+
+func TestOutagesSayWhere(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	began := time.Now().AddDate(0, 0, -30)
+	s.open("db1/ssh", began)
+	s.diagnose()
+	const where = `"where":{"kind":"host","text":"Nothing answers."}`
+	s.expect("viewer", "GET /outages", "", 200, where+"}")
+	s.expect("viewer", "GET /outages/db1-ssh", "", 200, `"state":"open"`, where+`,"traces":[{`)
+	s.expect("viewer", "GET /outages/nope", "", 404, "no such outage")
+	_, err := s.bus.Propose(t.Context(), events.Outage{
+		ID: "db1-ssh-removed", Outage: "db1-ssh", Event: events.Removed, Check: events.Check{Host: "db1", Test: "ssh"}, Time: time.Now(), Opened: began, Agree: 2,
+	}, 1)
+	s.must(err)
+	s.expect("viewer", "GET /outages/db1-ssh", "", 200, `"state":"removed"`, where)
+}
