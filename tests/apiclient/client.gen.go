@@ -1005,6 +1005,9 @@ type Status struct {
 		// V The version of the message.
 		V     *int   `json:"v,omitempty"`
 		Votes []Vote `json:"votes"`
+
+		// Where Where a check breaks. There is one only if the evidence allows a conclusion.
+		Where *Where `json:"where,omitempty"`
 	} `json:"down"`
 
 	// FileConflicts Other files about which two sources differ.
@@ -1218,6 +1221,9 @@ type Trace struct {
 	Port *int      `json:"port,omitempty"`
 	Test string    `json:"test"`
 	Time time.Time `json:"time"`
+
+	// Transport udp or icmp; none for TCP.
+	Transport *string `json:"transport,omitempty"`
 
 	// Usual The node's last path that reached the host.
 	Usual *struct {

@@ -61,7 +61,7 @@ func groupWheres(lines []*outageLine) (all []*sameWhere) {
 		}
 		k := key{text: w.Text, ended: x.closed != nil || !x.ended.IsZero()}
 		if s := w.Shared; s != nil {
-			k.text, k.shared = withoutCount(w), events.Shared{Address: s.Address, Router: s.Router}
+			k.text, k.shared = ownPart(w), events.Shared{Address: s.Address, Router: s.Router}
 		}
 		g := by[k]
 		if g == nil {
@@ -77,9 +77,10 @@ func groupWheres(lines []*outageLine) (all []*sameWhere) {
 	return all
 }
 
-// withoutCount returns the text of a shared cause without the number of its hosts.
-func withoutCount(w *events.Where) string {
-	return strings.Replace(" "+w.Text, " "+events.Count(w.Shared.Hosts, "host")+" ", " ", 1)
+// ownPart returns the text of a shared cause up to the number of its hosts.
+func ownPart(w *events.Where) string {
+	own, _, _ := strings.Cut(w.Text, " "+events.Count(w.Shared.Hosts, "host")+" ")
+	return own
 }
 
 // wheresAndRows returns the sentences for the top of a letter about many outages, and its rows.

@@ -182,6 +182,7 @@ schemas:
       address: {type: string}
       port: {type: integer}
       hops: {type: array, nullable: true, items: {$ref: "#/components/schemas/Hop"}, description: The routers up to the last one that answered.}
+      transport: {type: string, description: udp or icmp; none for TCP.}
       end: {type: string, description: "connected, refused, unreachable, prohibited or silent."}
       echo: {type: string, description: "What a ping got: answered or silent."}
       usual:

@@ -55,6 +55,7 @@ schemas:
             time: {type: string, format: date-time, description: When that was decided.}
             round: {type: string, description: The id of the result that started the round.}
             by: {type: string, description: The node that stored the event.}
+            where: {$ref: "#/components/schemas/Where"}
             gap:
               type: object
               description: "Only when an outage ends: the time in which the check was not monitored."
