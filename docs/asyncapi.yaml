@@ -1430,6 +1430,7 @@ components:
         first: {type: string, format: date-time, description: 'The first moment that counted, if it is later than from.'}
         downtimes: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Downtime'}, description: 'The intervals that down_ms and silenced_ms are the sums of. Older versions stored none.'}
         values: {type: array, maxItems: 8, items: {$ref: '#/components/schemas/ValueSummary'}, description: 'The first values of the performance data.'}
+        phases: {$ref: '#/components/schemas/PhaseSummary'}
     ValueSummary:
       type: object
       description: One value of the performance data, from the results of all nodes.
@@ -1483,9 +1484,19 @@ components:
       properties:
         node: {$ref: '#/components/schemas/Node'}
         time: {type: string, format: date-time}
+    PhaseSummary:
+      type: object
+      description: The mean time of each phase, of the results of all nodes that count as up and have a probe.
+      required: [count]
+      properties:
+        count: {type: integer, minimum: 1}
+        name_ms: {$ref: '#/components/schemas/Millis'}
+        connect_ms: {$ref: '#/components/schemas/Millis'}
+        tls_ms: {$ref: '#/components/schemas/Millis'}
+        answer_ms: {$ref: '#/components/schemas/Millis'}
     NodeSummary:
       type: object
-      description: One node's results of a check. The run times are those of results that count as up.
+      description: One node's results of a check. The response times are those of results that count as up.
       required: [node, up, down, none]
       properties:
         node: {$ref: '#/components/schemas/Node'}
@@ -1496,5 +1507,5 @@ components:
         p50_ms: {$ref: '#/components/schemas/Millis'}
         p95_ms: {$ref: '#/components/schemas/Millis'}
         max_ms: {$ref: '#/components/schemas/Millis'}
-        slots: {type: array, maxItems: 256, items: {type: integer}, description: 'Slots of the distribution of run times. Slot 0 is half a millisecond; each further slot ends 6 % later than the one before.'}
-        counts: {type: array, maxItems: 256, items: {type: integer}, description: How many run times are in each slot.}
+        slots: {type: array, maxItems: 256, items: {type: integer}, description: 'Slots of the distribution of response times. Slot 0 is half a millisecond; each further slot ends 6 % later than the one before.'}
+        counts: {type: array, maxItems: 256, items: {type: integer}, description: How many response times are in each slot.}

@@ -48,6 +48,8 @@ type page struct {
 	nodes  []tally           // in the order of their first results
 	values []value           // of the performance data
 
+	phases phases
+
 	downtimes *[]events.Downtime // nil for most checks, to save memory
 	first     uint32             // one more than the milliseconds before the first moment that counted; 0: there is none
 
@@ -179,7 +181,10 @@ func (b *Book) AddResult(r *events.Result) {
 		return
 	}
 	if t := p.node(r.Node); t != nil {
-		t.addResult(r.Status.Vote(), r.Elapsed.Duration())
+		t.addResult(r.Status.Vote(), r.ResponseTime().Duration())
+	}
+	if r.Status.Vote() == events.Up {
+		p.phases.add(r.Probe.Phases())
 	}
 	b.addPerf(p, r.Perf)
 }
@@ -205,6 +210,7 @@ func (b *Book) Add(s events.Summary) {
 	}
 	b.addMoments(p, &s)
 	b.addValues(p, s.Values)
+	p.phases.add(s.Phases)
 	for i := range s.Nodes {
 		if t := p.node(s.Nodes[i].Node); t != nil {
 			t.add(&s.Nodes[i])
@@ -285,7 +291,7 @@ func (b *Book) summary(c events.Check, p *page, by string) events.Summary {
 	// While the check was not configured, its time was not counted.
 	s.Unseen += max(events.Millis(b.Seen())-s.Up-s.Down-s.Silenced-s.Blind-s.Unseen, 0)
 	s.First, s.Downtimes = b.moments(p)
-	s.Values = b.values(p)
+	s.Values, s.Phases = b.values(p), p.phases.summary()
 	for i := range p.nodes {
 		n := p.nodes[i].summary()
 		if b.period == events.Day { // Nobody adds up days.

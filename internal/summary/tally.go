@@ -17,7 +17,7 @@ type tally struct {
 	slots      []slot // sorted, each once
 }
 
-// slot counts run times of about the same length. The upper eight bits are the number of the slot, the others the count. The
+// slot counts response times of about the same length. The upper eight bits are the number of the slot, the others the count. The
 // quickest possible check has 36,000 results in an hour.
 type slot uint32
 
@@ -30,7 +30,7 @@ func newSlot(at, count int) slot { return slot(at<<countBits | min(count, maxCou
 func (s slot) at() int           { return int(s >> countBits) }
 func (s slot) count() int        { return int(s & maxCount) }
 
-// The first slot is for run times up to half a millisecond. Each other slot reaches 6 % further than the one before it. The
+// The first slot is for response times up to half a millisecond. Each other slot reaches 6 % further than the one before it. The
 // last one begins at 20 min: no run takes longer than 10.
 const (
 	firstSlot = 500 * time.Microsecond
@@ -40,7 +40,7 @@ const (
 
 var logWidth = math.Log(widthSlot)
 
-// slotOf returns the slot of a run time.
+// slotOf returns the slot of a response time.
 func slotOf(d time.Duration) int {
 	if d <= firstSlot {
 		return 0
@@ -48,7 +48,7 @@ func slotOf(d time.Duration) int {
 	return min(int(math.Ceil(math.Log(float64(d)/float64(firstSlot))/logWidth)), lastSlot)
 }
 
-// middle returns the run time that stands for a slot. It is off by half the slot's width at most.
+// middle returns the response time that stands for a slot. It is off by half the slot's width at most.
 func middle(at int) time.Duration {
 	return time.Duration(float64(firstSlot) * math.Pow(widthSlot, float64(at)-0.5))
 }
@@ -79,7 +79,7 @@ func (t *tally) addResult(v events.Vote, took time.Duration) {
 	}
 }
 
-// took records the shortest and the longest of some run times. Call it before they are put into slots.
+// took records the shortest and the longest of some response times. Call it before they are put into slots.
 func (t *tally) took(shortest, longest uint32) {
 	if len(t.slots) == 0 {
 		t.min, t.max = shortest, longest
@@ -125,7 +125,7 @@ func (t *tally) summary() events.NodeSummary {
 	return n
 }
 
-// rank returns the n-th shortest run time.
+// rank returns the n-th shortest response time.
 func (t *tally) rank(n int) events.Millis {
 	for _, s := range t.slots {
 		if n -= s.count(); n <= 0 {
@@ -136,7 +136,7 @@ func (t *tally) rank(n int) events.Millis {
 	return millis(t.max)
 }
 
-// micros returns a run time in microseconds, of at most 71 min.
+// micros returns a response time in microseconds, of at most 71 min.
 func micros(d time.Duration) uint32 {
 	return uint32(min(max(d.Round(time.Microsecond)/time.Microsecond, 0), math.MaxUint32))
 }

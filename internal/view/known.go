@@ -75,7 +75,7 @@ func KnownFrom(s *events.States) Known {
 		}
 		for _, v := range d.Votes {
 			k.Results = append(k.Results, bus.Arrived{Time: v.Time, Result: events.Result{
-				ID: v.Result, Node: v.Node, Site: v.Site, Check: d.Check, Status: v.Status, Output: v.Output, Elapsed: v.Elapsed,
+				ID: v.Result, Node: v.Node, Site: v.Site, Check: d.Check, Status: v.Status, Output: v.Output, Elapsed: v.Elapsed, Response: v.Response,
 			}})
 		}
 	}
@@ -114,7 +114,8 @@ func (k *Known) About(c events.Check) evidence.Known {
 	for _, r := range k.Results {
 		if r.Check == c {
 			e.Latest = append(e.Latest, events.NodeVote{
-				Node: r.Node, Site: r.Site, Vote: r.Status.Vote(), Status: r.Status, Output: r.Output, Time: r.Time, Elapsed: r.Elapsed, Result: r.ID,
+				Node: r.Node, Site: r.Site, Vote: r.Status.Vote(), Status: r.Status, Output: r.Output, Time: r.Time, Result: r.ID,
+				Elapsed: r.Elapsed, Response: r.Response,
 			})
 		}
 	}

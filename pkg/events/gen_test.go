@@ -327,6 +327,9 @@ func (g gen) summaries() *events.Summaries {
 	s.Values = some(g, events.MaxValues, func() events.ValueSummary {
 		return events.ValueSummary{Label: g.text(300), Unit: g.text(5), Warn: g.text(9), Count: 1 + g.IntN(180), Min: -g.Float64(), Mean: g.Float64(), Max: 1e9}
 	})
+	if g.IntN(2) == 0 {
+		s.Phases = events.PhaseSummary{Count: 1 + g.IntN(180), Connect: events.Millis(g.IntN(1e9)), Answer: events.Millis(g.IntN(1e9))}
+	}
 	return &events.Summaries{Period: p, Part: events.SummaryPart(s.Check), From: s.From, Checks: []events.Summary{s}}
 }
 

@@ -110,6 +110,7 @@ type Summary struct {
 	Downtimes []Downtime `json:"downtimes,omitempty"` // when it was down or silenced, the oldest first; see AllDowntimes
 
 	Values []ValueSummary `json:"values,omitempty"` // of the performance data, in the plugin's order
+	Phases PhaseSummary   `json:"phases,omitzero"`
 }
 
 // Available returns the availability in percent, or false if both times are 0. It is rounded down, so only a check that was never down
@@ -165,7 +166,8 @@ func (s *Summary) Validate() error {
 	if !s.First.IsZero() && (s.First.Before(s.From) || s.First.After(until)) {
 		return fmt.Errorf("first %v: want a moment in the %s", s.First, s.Period)
 	}
-	return cmp.Or(validateDowntimes(s.Downtimes, s.From, until), validateValues(s.Values), validateTime("from", s.From), validateText("by", s.By, maxShortText))
+	return cmp.Or(validateDowntimes(s.Downtimes, s.From, until), validateValues(s.Values), s.Phases.validate(),
+		validateTime("from", s.From), validateText("by", s.By, maxShortText))
 }
 
 func (n *NodeSummary) validate() error {
@@ -195,6 +197,7 @@ func (s *Summary) tidy() {
 		*d = d.round()
 	}
 	s.First, s.Downtimes, s.Values = stamp(s.First), tidyDowntimes(s.Downtimes), tidyValues(s.Values)
+	s.Phases.tidy()
 	s.Nodes = neverNull(slices.Clone(s.Nodes))
 	slices.SortFunc(s.Nodes, func(a, b NodeSummary) int { return strings.Compare(a.Node, b.Node) })
 	for i := range s.Nodes {

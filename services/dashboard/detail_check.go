@@ -22,6 +22,7 @@ type checkData struct {
 	Steps         []board.WebStep
 	Period        graph.Period
 	ResponseTimes graph.Plot
+	Phases        graph.Plot
 	Values        []graph.Plot
 }
 
@@ -80,7 +81,9 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 				return nil
 			}
 			// Not r.Started: the node's clock may differ from this one's, and the run would be outside of the chart.
-			known.Runs = append(known.Runs, board.Measured{Node: r.Node, At: r.Time, Up: r.Status.Vote() == events.Up, Elapsed: r.Elapsed, Perf: r.Perf})
+			known.Runs = append(known.Runs, board.Measured{
+				Node: r.Node, At: r.Time, Up: r.Status.Vote() == events.Up, Response: r.ResponseTime(), Probe: r.Probe, Perf: r.Perf,
+			})
 			return nil
 		})
 	})
@@ -120,5 +123,5 @@ func (c *checkData) addGraphs(known *graph.Past, period string) {
 	for _, n := range c.Nodes {
 		known.Nodes = append(known.Nodes, n.Node)
 	}
-	c.Period, c.ResponseTimes, c.Values = known.Period, known.ResponseTimes(), known.Values(c.Steps)
+	c.Period, c.ResponseTimes, c.Phases, c.Values = known.Period, known.ResponseTimes(), known.Phases(), known.Values(c.Steps)
 }

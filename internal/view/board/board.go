@@ -42,12 +42,13 @@ type Board struct {
 
 // lastResult is the latest result of one check on one node.
 type lastResult struct {
-	node    string
-	status  events.Status
-	output  string
-	at      time.Time
-	elapsed events.Millis
-	turns   turns
+	node     string
+	status   events.Status
+	output   string
+	at       time.Time
+	elapsed  events.Millis
+	response events.Millis
+	turns    turns
 }
 
 // LastPresence is the latest message that a node sent about itself, with the time of its arrival.
@@ -95,7 +96,7 @@ func (b *Board) Result(r *events.Result, at time.Time) (turned bool) {
 	if !ok {
 		return false
 	}
-	now := lastResult{node: b.name(r.Node), status: known(r.Status), output: cutOutput(r.Output), at: at, elapsed: r.Elapsed}
+	now := lastResult{node: b.name(r.Node), status: known(r.Status), output: cutOutput(r.Output), at: at, elapsed: r.Elapsed, response: r.Response}
 	all := b.results[r.Check]
 	i := slices.IndexFunc(all, func(s lastResult) bool { return s.node == r.Node })
 	if i < 0 {

@@ -350,10 +350,10 @@ func TestLatencyOfRuns(t *testing.T) {
 		for i, ms := range c.took {
 			if ms != 0 {
 				at := noon.Add(-time.Duration(len(c.took)-i) * c.every)
-				runs = append(runs, board.Measured{Node: "fra", At: at, Up: ms != none, Elapsed: events.Millis(time.Duration(ms) * time.Millisecond)})
+				runs = append(runs, board.Measured{Node: "fra", At: at, Up: ms != none, Response: events.Millis(time.Duration(ms) * time.Millisecond)})
 			}
 		}
-		runs = append(runs, board.Measured{Node: "nyc", At: noon.Add(-2 * time.Hour), Up: true, Elapsed: events.Millis(time.Hour)}) // before the chart
+		runs = append(runs, board.Measured{Node: "nyc", At: noon.Add(-2 * time.Hour), Up: true, Response: events.Millis(time.Hour)}) // before the chart
 		chart := board.LatencyOfRuns(runs, c.every, noon.Add(-time.Hour), noon)
 		if c.points == 0 {
 			if len(chart.Lines) > 0 {

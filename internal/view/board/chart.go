@@ -56,11 +56,12 @@ const mostPoints = 240
 
 // Measured is the result of one run of a check.
 type Measured struct {
-	Node    string
-	At      time.Time
-	Up      bool
-	Elapsed events.Millis
-	Perf    []events.Perf
+	Node     string
+	At       time.Time
+	Up       bool
+	Response events.Millis
+	Probe    *events.Probe
+	Perf     []events.Perf
 }
 
 // LatencyOfRuns returns the runs of a check between two times. It combines runs that are too close together into one point, their
@@ -81,16 +82,16 @@ func LatencyOfRuns(runs []Measured, interval time.Duration, from, until time.Tim
 		}
 		line := lines[r.Node]
 		if n := len(line); n > 0 && !apart[r.Node] && r.At.Sub(line[n-1].From) < step*3/4 {
-			near = append(near, r.Elapsed)
+			near = append(near, r.Response)
 			slices.Sort(near)
 			line[n-1].P50, line[n-1].P95 = near[len(near)/2], near[len(near)*95/100]
 			continue
 		}
-		p := Point{From: r.At, P50: r.Elapsed, P95: r.Elapsed, Apart: apart[r.Node]}
+		p := Point{From: r.At, P50: r.Response, P95: r.Response, Apart: apart[r.Node]}
 		if n := len(line); n > 0 && r.At.Sub(line[n-1].From) > 5*step/2 {
 			p.Apart = true
 		}
-		lines[r.Node], apart[r.Node], near = append(line, p), false, append(near[:0], r.Elapsed)
+		lines[r.Node], apart[r.Node], near = append(line, p), false, append(near[:0], r.Response)
 	}
 	return newChart(lines)
 }

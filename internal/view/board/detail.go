@@ -54,7 +54,7 @@ func (n NodeResult) Folded() bool {
 func (d *Detail) AddDetails(r *events.Result) {
 	for i := range d.Nodes {
 		if n := &d.Nodes[i]; n.Node == r.Node && n.Status == r.Status && n.short == cutOutput(r.Output) {
-			n.Output, n.Detail, n.Address, n.Perf, n.Elapsed = r.Output, r.Detail, r.Address(), r.Perf, r.Elapsed
+			n.Output, n.Detail, n.Address, n.Perf, n.Elapsed, n.Response = r.Output, r.Detail, r.Address(), r.Perf, r.Elapsed, r.Response
 		}
 	}
 }
@@ -97,7 +97,8 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	d.Recipients = append([]string{}, d.In(b.catalog, c).RecipientsOf(c)...)
 	for _, s := range b.results[c] {
 		old := def.Stale(now.Sub(s.at)) || len(up) > 0 && !up[s.node]
-		d.Nodes = append(d.Nodes, NodeResult{Node: s.node, Cell: Cell{Status: s.status, Time: s.at, Old: old, Elapsed: s.elapsed}, Output: s.output, short: s.output})
+		cell := Cell{Status: s.status, Time: s.at, Old: old, Elapsed: s.elapsed, Response: s.response}
+		d.Nodes = append(d.Nodes, NodeResult{Node: s.node, Cell: cell, Output: s.output, short: s.output})
 	}
 	slices.SortFunc(d.Nodes, func(a, b NodeResult) int { return strings.Compare(a.Node, b.Node) })
 	for _, conflict := range b.catalog.Conflicts {

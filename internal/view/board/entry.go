@@ -80,7 +80,7 @@ func (l Entry) Response() events.Millis {
 	var all []events.Millis
 	for _, v := range l.Votes {
 		if v.Vote == events.Up {
-			all = append(all, max(v.Elapsed, 1))
+			all = append(all, max(v.ResponseTime(), 1))
 		}
 	}
 	if len(all) == 0 || l.Heartbeat {

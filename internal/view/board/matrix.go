@@ -47,7 +47,12 @@ type Cell struct {
 	Output  string        `json:"output,omitempty"` // empty if the status is OK
 	Elapsed events.Millis `json:"elapsed_ms,omitempty"`
 	Test    string        `json:"test,omitempty"` // the one with this status; empty if it is OK
+
+	Response events.Millis `json:"response_ms,omitempty"` // see events.Result.Response
 }
+
+// ResponseTime is events.Result.ResponseTime for a cell.
+func (c Cell) ResponseTime() events.Millis { return cmp.Or(c.Response, c.Elapsed) }
 
 // Matrix lists the checks whose names contain find, on pages of RowsPerPage rows.
 func (b *Board) Matrix(now time.Time, find string, page int) Matrix {
@@ -189,7 +194,7 @@ func (b *Board) fill(l line, nodes []string, recent func(events.Check) Recent, n
 			}
 			cell.Old = cell.Old || def.Stale(now.Sub(s.at)) || len(up) > 0 && !up[s.node]
 			if severity[s.status] > severity[cell.Status] {
-				cell.Status, cell.Elapsed, cell.Output, cell.Test = s.status, s.elapsed, "", ""
+				cell.Status, cell.Elapsed, cell.Response, cell.Output, cell.Test = s.status, s.elapsed, s.response, "", ""
 				if s.status != events.OK {
 					cell.Output, cell.Test = s.output, c.Test
 				}

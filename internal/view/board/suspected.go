@@ -26,7 +26,9 @@ func (b *Board) Latest(c events.Check, now time.Time) []events.NodeVote {
 		if n, known := b.nodes[r.node]; known {
 			site = n.Site
 		}
-		votes = append(votes, events.NodeVote{Node: r.node, Site: site, Vote: r.status.Vote(), Status: r.status, Output: r.output, Time: r.at, Elapsed: r.elapsed})
+		votes = append(votes, events.NodeVote{
+			Node: r.node, Site: site, Vote: r.status.Vote(), Status: r.status, Output: r.output, Time: r.at, Elapsed: r.elapsed, Response: r.response,
+		})
 	}
 	slices.SortFunc(votes, func(a, b events.NodeVote) int { return strings.Compare(a.Node, b.Node) })
 	return votes

@@ -15,7 +15,7 @@ var noon = time.Date(2026, 3, 10, 12, 30, 0, 0, time.UTC)
 
 // lastRun returns the past of a check whose only run was just now.
 func lastRun(took time.Duration, perf ...events.Perf) *Past {
-	run := board.Measured{Node: "fra", At: noon.Add(-time.Second), Up: true, Elapsed: events.Millis(took), Perf: perf}
+	run := board.Measured{Node: "fra", At: noon.Add(-time.Second), Up: true, Response: events.Millis(took), Perf: perf}
 	return &Past{Period: Periods[0], Now: noon, Interval: time.Minute, Runs: []board.Measured{run}}
 }
 

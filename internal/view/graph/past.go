@@ -75,7 +75,7 @@ func (p *Past) ResponseTimes() Plot {
 	plot, _ := p.draw(all, "s", nil, tallSteps)
 	var words []string
 	for _, l := range plot.Lines {
-		words = append(words, fmt.Sprintf("%s %s to %s, now %s", l.Name, l.Least, l.Most, l.Last))
+		words = append(words, l.words())
 	}
 	plot.Title, plot.Words = "Response time", "Response times: "+strings.Join(words, "; ")
 	return plot
@@ -85,9 +85,9 @@ func (p *Past) ResponseTimes() Plot {
 // their thresholds.
 func (p *Past) Values(steps []board.WebStep) (all []Plot) {
 	for _, v := range p.kinds() {
-		s := series{points: p.pointsOfRuns(v)}
+		s := series{points: p.pointsOfRuns(func(r board.Measured) (float64, bool) { return numberIn(r, v) })}
 		if p.Period.Of != "" {
-			s.points = p.pointsOfSummaries(v)
+			s.points = p.pointsOfSummaries(func(s *events.Summary) (point, bool) { return valueIn(s, v) })
 		}
 		if len(s.points) == 0 {
 			continue
@@ -149,11 +149,11 @@ func (p *Past) latest(kind events.ValueSummary) (float64, bool) {
 }
 
 // pointsOfRuns returns one point for each turn of the nodes, or for several if they are too close together.
-func (p *Past) pointsOfRuns(kind events.ValueSummary) (points []point) {
+func (p *Past) pointsOfRuns(number func(board.Measured) (float64, bool)) (points []point) {
 	const mostPoints = 240
 	step, n := max(p.Interval, p.Period.Length/mostPoints), 0.0
 	for _, r := range p.Runs {
-		v, ok := numberIn(r, kind)
+		v, ok := number(r)
 		if !ok {
 			continue
 		}
@@ -172,14 +172,22 @@ func (p *Past) pointsOfRuns(kind events.ValueSummary) (points []point) {
 	return points
 }
 
-func (p *Past) pointsOfSummaries(kind events.ValueSummary) (points []point) {
+func valueIn(s *events.Summary, kind events.ValueSummary) (point, bool) {
+	for _, v := range s.Values {
+		if v.Label == kind.Label && v.Unit == kind.Unit && drawable(v.Min) && drawable(v.Max) {
+			return point{least: v.Min, mean: v.Mean, most: v.Max}, true
+		}
+	}
+	return point{}, false
+}
+
+// pointsOfSummaries returns one point for each hour or day that has the numbers.
+func (p *Past) pointsOfSummaries(numbers func(*events.Summary) (point, bool)) (points []point) {
 	var before time.Time
 	for _, s := range p.summaries() {
-		for _, v := range s.Values {
-			if v.Label == kind.Label && v.Unit == kind.Unit && drawable(v.Min) && drawable(v.Max) {
-				apart := s.From.Sub(before) > max(s.Period.Length(), 2*p.Interval)
-				points, before = append(points, point{p.middle(s.From), v.Min, v.Mean, v.Max, apart}), s.From
-			}
+		if v, ok := numbers(&s); ok {
+			v.at, v.apart = p.middle(s.From), s.From.Sub(before) > max(s.Period.Length(), 2*p.Interval)
+			points, before = append(points, v), s.From
 		}
 	}
 	return points

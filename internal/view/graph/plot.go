@@ -49,8 +49,13 @@ type Plot struct {
 type Line struct {
 	Name, Class, Path string
 	Dots              string // the path of the points without neighbours
+	Area              string // of a phase: the path of the area between the phase before and this one
 	Last, Least, Most string
 	End               Mark // the name beside the curve; without a text if there is no room
+}
+
+func (l *Line) words() string {
+	return fmt.Sprintf("%s %s to %s, now %s", l.Name, l.Least, l.Most, l.Last)
 }
 
 // Mark is a label on an axis.
@@ -74,6 +79,7 @@ type point struct {
 type series struct {
 	name, class string
 	points      []point
+	filled      bool // the range of its points is an area in its own colour, not a part of the band
 }
 
 // draw returns the graph of some series. The description and the title are up to the caller.
@@ -114,7 +120,11 @@ func (p *Past) draw(all []series, unitName string, limits []limit, steps int) (P
 			Name: s.name, Class: s.class, Path: p.path(s.points, y), Dots: p.path(lonely(s.points), y),
 			Last: u.text(last), Least: u.text(slices.MinFunc(s.points, byMean).mean), Most: u.text(slices.MaxFunc(s.points, byMean).mean),
 		}), append(ends, 100*y(last))
-		plot.Band += p.band(s.points, y)
+		if area := p.band(s.points, y); s.filled {
+			plot.Lines[len(plot.Lines)-1].Area = area
+		} else {
+			plot.Band += area
+		}
 	}
 	nameEnds(plot.Lines, ends)
 	return plot, u

@@ -154,6 +154,8 @@ type triedResult struct {
 	Output  string        `json:"output"`
 	Detail  string        `json:"detail,omitempty"`
 	Elapsed events.Millis `json:"elapsed_ms"`
+
+	Response events.Millis `json:"response_ms,omitempty"`
 }
 
 func (s *Server) tryCheck(ctx context.Context, c *call) (reply, error) {
@@ -176,7 +178,7 @@ func (s *Server) tryCheck(ctx context.Context, c *call) (reply, error) {
 	}
 	out := triedCheck{Check: t.Check, Results: []triedResult{}, Silent: t.Silent}
 	for _, r := range t.Results {
-		out.Results = append(out.Results, triedResult{r.Node, r.Status, r.Output, r.Detail, r.Elapsed})
+		out.Results = append(out.Results, triedResult{r.Node, r.Status, r.Output, r.Detail, r.Elapsed, r.Response})
 	}
 	return replyJSON(http.StatusOK, out)
 }

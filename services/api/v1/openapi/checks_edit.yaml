@@ -199,3 +199,4 @@ schemas:
       output: {type: string}
       detail: {type: string}
       elapsed_ms: {type: number}
+      response_ms: {type: number, description: "How long the host took, if the plugin measures that itself."}
