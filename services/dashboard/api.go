@@ -45,6 +45,10 @@ type apiCheck struct {
 	Lacks     []string       `json:"lacks,omitempty"`
 	Paused    *events.Pause  `json:"paused,omitempty"`
 	Addresses string         `json:"addresses,omitempty"` // see why.OtherAddress
+
+	// Only while the check is down for too few nodes. An outage has its own.
+	Where  *events.Where  `json:"where,omitempty"`
+	Traces []events.Trace `json:"traces,omitempty"`
 }
 
 func (c checkData) released() apiCheck { return c.apiCheck }
@@ -60,6 +64,7 @@ type apiOutage struct {
 	Story   []board.Step    `json:"story"` // all events, oldest first
 	File    events.HostFile `json:"host_file"`
 	Wanted  []string        `json:"recipients"` // of the check, by the present configuration
+	Traces  []events.Trace  `json:"traces,omitempty"`
 	Lacks   []string        `json:"lacks,omitempty"`
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -94,6 +95,13 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 	})
 	all.read(r.Context(), "notices", func(ctx context.Context) error {
 		return d.bus.Deliveries(ctx, since, func(s events.Delivery) error { return update(func() { one.Delivery(&s) }) })
+	})
+	all.read(r.Context(), "diagnosis", func(ctx context.Context) error {
+		found, err := store.NewDiagnoses(d.bus).Read(ctx, c, id)
+		if found == nil {
+			return err
+		}
+		return update(func() { data.Traces = found.Traces; one.Diagnosis(id, found.Where, now()) })
 	})
 	all.group.Wait()
 	if data.Opening == nil && data.Closing == nil { // otherwise the page would show it as down since the year 1

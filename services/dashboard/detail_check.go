@@ -6,10 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/internal/view/graph"
 	"github.com/dmonitor/dmonitor/internal/view/past"
+	"github.com/dmonitor/dmonitor/internal/view/paths"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -58,13 +61,14 @@ func (d *Dashboard) check(r *http.Request) (checkData, error) {
 	return data, nil
 }
 
-// readLogsOf reads all logs at once. It adds the beats, the rounds and the details of the latest results to data.
+// readLogsOf reads all logs at once. It adds the beats, the rounds, the details of the latest results and their diagnosis to data.
 func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 	c, at, outages := data.Check, now(), board.New()
 	known := graph.Past{Now: at}
 	if data.Definition != nil {
 		known.Interval = data.Definition.Interval.Duration()
 	}
+	failing := data.Open == nil && slices.ContainsFunc(data.Votes(), func(v events.NodeVote) bool { return v.Vote == events.Down })
 	var all reads
 	all.group.Go(func() { data.Beats = d.heartbeat(r, data.Definition) })
 	all.read(r.Context(), "days", func(ctx context.Context) (err error) {
@@ -97,7 +101,17 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 	all.read(r.Context(), "outages", func(ctx context.Context) error {
 		return d.bus.OutagesOf(ctx, c, at.AddDate(0, 0, -pastDays), func(o bus.Committed) error { outages.Outage(&o.Outage); return nil })
 	})
+	var found *cause.Diagnosis
+	if failing {
+		all.read(r.Context(), "diagnosis", func(ctx context.Context) (err error) {
+			found, err = store.NewDiagnoses(d.bus).Read(ctx, c, "")
+			return err
+		})
+	}
 	all.group.Wait()
+	if found != nil && paths.StillHolds(found, &data.Detail, known.Runs) {
+		data.Where, data.Traces = found.Where, found.Traces
+	}
 	data.Lacks, known.Outages = all.Lacks, outages.Spans()
 	return known
 }

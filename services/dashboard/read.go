@@ -123,6 +123,7 @@ func (w *watcher) read(ctx context.Context) {
 		})
 		return err
 	})
+	try("the diagnoses", func(ctx context.Context) error { return w.readDiagnoses(ctx, 0, oldest) })
 	if lacks {
 		time.AfterFunc(leaseEvery, func() { poke(w.missed) })
 	}

@@ -121,6 +121,7 @@ func asSpan(s any) board.Span {
 var sources = map[string]string{
 	"days": "the last 90 days", "hours": "the last 7 days", "results": "the response times of the last hour", "rounds": "votes", "remarks": "what was acknowledged or suppressed",
 	"deliveries": "what was sent", "notices": "what was sent", "waiting": "what is queued", "members": "the nodes that store the history",
+	"diagnosis": "the latest findings on where it breaks",
 }
 
 // lacking describes the data that a page lacks.

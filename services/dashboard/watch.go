@@ -3,6 +3,7 @@ package dashboard
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -28,7 +29,8 @@ type watcher struct {
 	wanted chan struct{}
 	missed chan struct{} // the logs must be read again
 
-	patience time.Duration // firstWait
+	patience  time.Duration // firstWait
+	diagnosed atomic.Uint64 // the sequence of the last diagnosis that was read
 
 	mu    sync.Mutex
 	nodes map[string]board.LastPresence // always up to date, so that the first page knows which nodes are up
@@ -179,6 +181,7 @@ func (w *watcher) follow(ctx context.Context) error {
 	asked := make(chan struct{})
 	busy.Go(func() { w.askNodes(ctx, asked) })
 	w.read(ctx)
+	busy.Go(func() { w.followDiagnoses(ctx) })
 	<-asked // The first page must show urgent problems, too.
 	w.mu.Lock()
 	close(w.full)

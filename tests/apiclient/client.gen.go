@@ -1252,6 +1252,9 @@ type TriedResult struct {
 	Node      string  `json:"node"`
 	Output    string  `json:"output"`
 
+	// ResponseMs How long the host took, if the plugin measures that itself.
+	ResponseMs *float32 `json:"response_ms,omitempty"`
+
 	// Status ok, warning, fail, timeout or unknown.
 	Status string `json:"status"`
 }

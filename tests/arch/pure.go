@@ -13,8 +13,8 @@ var purePackages = []string{
 	"services/scheduler/plan", "services/prober/admit", "services/arbiter/round", "services/arbiter/trouble", "internal/summary", "services/arbiter/findings",
 	"services/mailer/outbox", "services/mailer/batch", "services/mailer/told", "services/mailer/letter", "services/mailer/quiet",
 	"internal/view/past", "internal/view/report", "internal/view/shifts", "services/mailer/digest",
-	"internal/view/board", "internal/view/graph", "internal/view/why", "internal/view/customer", "services/statuspage/site",
 	"services/prober/trace/when",
+	"internal/view/board", "internal/view/graph", "internal/view/paths", "internal/view/why", "internal/view/customer", "services/statuspage/site",
 	"internal/reach", "internal/rotatext", "internal/view/change", "internal/view/turns", "internal/setting", "cmd/dmonitor/setup/plan",
 	"internal/alert", "internal/inbound", "internal/duty/roster", "internal/view/cause",
 }

@@ -17,6 +17,7 @@ var pictures = flag.String("pictures", "", "where the pictures of the documentat
 func TestPictures(t *testing.T) {
 	s := newScene(t, "fra", "nyc", "tokyo")
 	ids := s.outage()
+	s.breakPath("gw/ping", ids["gw/ping"])
 	b := newTab(t, 1280, 900)
 	b.enter(s)
 	b.awaitOutage(s)
@@ -35,6 +36,7 @@ func TestPictures(t *testing.T) {
 		{"phone", "/", 390, 800, "light"},
 		{"check", "/check/api.example.com/health", 1280, 1000, "light"},
 		{"outage", "/outage/" + ids["api/health"], 1280, 680, "light"},
+		{"paths", "/outage/" + ids["gw/ping"], 1280, 720, "light"},
 		{"oncall", "/oncall", 1280, 720, "light"},
 		{"notices", "/notices", 1280, 700, "light"},
 		{"nodes", "/nodes", 1280, 620, "light"},

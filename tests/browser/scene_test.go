@@ -301,6 +301,7 @@ func (s *scene) summary(chance *rand.Rand, p events.Period, from time.Time, c ev
 		sum.Nodes = append(sum.Nodes, events.NodeSummary{Node: node, Up: int(p.Length() / time.Minute), Min: median * 8 / 10, P50: median, P95: median * 14 / 10, Max: median * 2})
 	}
 	if c.Test == "health" {
+		sum.Phases = events.PhaseSummary{Count: 60, Name: sum.Nodes[0].P50 / 6, Connect: sum.Nodes[0].P50 / 2, TLS: sum.Nodes[0].P50 * 2 / 3, Answer: sum.Nodes[0].P95}
 		mean := float64(20 + chance.IntN(30))
 		sum.Values = []events.ValueSummary{{Label: "queue", Warn: "100", Count: 60, Min: mean / 2, Mean: mean, Max: mean * 1.5}}
 	}

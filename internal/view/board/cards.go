@@ -61,6 +61,17 @@ func (c Card) Output() string {
 	return worst(c.Votes).Output
 }
 
+// Diagnosed returns the outage whose sentence the card shows: the one that stands for all, or else the first that has one; nil: none has.
+func (c Card) Diagnosed() *Span {
+	if c.Where != nil {
+		return &c.Span
+	}
+	if i := slices.IndexFunc(c.Down, func(s Span) bool { return s.Where != nil }); i >= 0 {
+		return &c.Down[i]
+	}
+	return nil
+}
+
 // HostsBehind lists the hosts of the children.
 func (c Card) HostsBehind() []string { return Group{Children: c.Children}.Hosts() }
 

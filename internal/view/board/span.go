@@ -28,9 +28,12 @@ type Span struct {
 	Note          string            `json:"note,omitempty"`  // what to do about it, from the check's file
 	Runbook       string            `json:"runbook,omitempty"`
 	Behind        []events.Check    `json:"behind,omitempty"` // checks that are down and without which the host can't be reached
+	Where         *events.Where     `json:"where,omitempty"`  // of its diagnosis, or else of the event that opened it
 	Report
 
 	Together int `json:"-"` // how many outages of the host a button acknowledges; 0: there is no such button
+
+	diagnosed time.Time // when the diagnosis was stored; zero: none is known
 }
 
 // Notification is one notification about an outage, and its result.
@@ -152,10 +155,23 @@ func (b *Board) Outage(o *events.Outage) {
 	}
 	if o.Event == events.Opened {
 		s.Agree, s.Able, s.Reason, s.Votes = o.Agree, o.Able, o.Reason, cutOutputs(o.Votes)
+		if s.diagnosed.IsZero() {
+			s.Where = o.Where
+		}
 	} else if ends {
 		s.Reason = cmp.Or(s.Reason, o.Reason)
 		s.Agree, s.Able = cmp.Or(s.Agree, o.Agree), cmp.Or(s.Able, o.Able)
 	}
+}
+
+// Diagnosis sets where an outage breaks, by a diagnosis that was stored at a time; nil: it allows no conclusion. It reports whether that
+// diagnosis is newer than the known one.
+func (b *Board) Diagnosis(outage string, where *events.Where, stored time.Time) (news bool) {
+	s := b.span(outage)
+	if news = stored.After(s.diagnosed); news {
+		s.Where, s.diagnosed = where, stored
+	}
+	return news
 }
 
 // Remark adds a remark.

@@ -1,0 +1,155 @@
+package paths
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/cause"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// hops reads "1 * 10.0.0.1": a number is the end of a public address, and a star is a silent router.
+func hops(text string) (all []events.Hop) {
+	for word := range strings.FieldsSeq(text) {
+		if !strings.Contains(word, ".") {
+			word = "198.51.100." + word
+		}
+		a, _ := netip.ParseAddr(word)
+		all = append(all, events.Hop{Address: a})
+	}
+	return all
+}
+
+func trace(node string, end events.TraceEnd, path, usual string) events.Trace {
+	t := events.Trace{Node: node, Address: netip.MustParseAddr("192.0.2.7"), Hops: hops(path), End: end}
+	if usual != "" {
+		t.Usual = &events.Usual{Hops: hops(usual)}
+	}
+	return t
+}
+
+// sketch writes a column as a line. What the packets didn't reach is in parentheses.
+func sketch(c Column) string {
+	words := []string{c.Node + " " + c.Outcome + ":"}
+	for _, s := range c.Steps {
+		word := map[Kind]string{Gap: "|", Break: "X", Host: "host", Silent: strings.Split(s.Text, " ")[0] + "*"}[s.Kind]
+		if s.Kind == Router {
+			word = s.Letter + strings.TrimPrefix(s.Address.String(), "198.51.100.")
+		}
+		if s.Beyond {
+			word = "(" + word + ")"
+		}
+		words = append(words, word)
+	}
+	return strings.Join(words, " ")
+}
+
+func TestDraw(t *testing.T) {
+	const silent, connected = events.TraceSilent, events.TraceConnected
+	inside := func(t events.Trace) events.Trace { t.Address = netip.MustParseAddr("10.9.0.1"); return t }
+	for name, c := range map[string]struct {
+		traces []events.Trace
+		want   string
+	}{
+		"shared routers are in one row, and the usual rest follows the end": {
+			[]events.Trace{trace("ams", connected, "3 * * 9", ""), trace("fra", silent, "1 7", "1 7 * 9"), trace("nyc", events.TraceProhibited, "2 4 7", "")},
+			"fra no answer: 1 | A7 X (1*) (B9) (host)\nnyc filtered: 2 4 A7 X (|) (|) (host)\nams reached: 3 2* | | | B9 host",
+		},
+		"the rest begins after the last usual router of a detour": {
+			[]events.Trace{trace("fra", events.TraceUnreachable, "1 * 5", "1 * 2")}, "fra unreachable: 1 1* 5 X (1*) (2) (host)",
+		},
+		"no router answers":                         {[]events.Trace{trace("fra", silent, "", "1")}, "fra no answer: X (1) (host)"},
+		"a refused connection has reached the host": {[]events.Trace{trace("fra", events.TraceRefused, "1", "1 2")}, "fra refused: 1 host"},
+		"each site has its own private network, and the host's is shared": {
+			[]events.Trace{trace("fra", connected, "10.0.0.1 1 10.5.0.1", ""), trace("nyc", connected, "10.0.0.1 2 10.5.0.1", "")},
+			"fra reached: 10.0.0.1 1 A10.5.0.1 host\nnyc reached: 10.0.0.1 2 A10.5.0.1 host",
+		},
+		"in a private network, private routers are shared": {
+			[]events.Trace{inside(trace("fra", connected, "10.0.0.1", "")), inside(trace("nyc", connected, "10.0.0.1", ""))},
+			"fra reached: A10.0.0.1 host\nnyc reached: A10.0.0.1 host",
+		},
+		"routers in opposite orders, and a loop": {
+			[]events.Trace{trace("fra", silent, "1 2 1 2", ""), trace("nyc", connected, "2 1", "")},
+			"fra no answer: A1 B2 A1 B2 X (host)\nnyc reached: | B2 A1 | | host",
+		},
+		"an unknown end": {[]events.Trace{trace("fra", "later", "1", "")}, ""},
+	} {
+		var lines []string
+		for _, column := range Draw(c.traces).Columns {
+			lines = append(lines, sketch(column))
+		}
+		if got := strings.Join(lines, "\n"); got != c.want {
+			t.Errorf("%s:\n%s\nwant\n%s", name, got, c.want)
+		}
+	}
+}
+
+// However the paths cross, each column has its routers in their order, and all have the same number of rows.
+func TestDrawKeepsEachPath(t *testing.T) {
+	for seed := range uint64(40) {
+		chance := rand.New(rand.NewPCG(seed, 0))
+		path := func() (text string) {
+			for range chance.IntN(events.MaxHops + 1) {
+				text += fmt.Sprint(1+chance.IntN(60), " ")
+			}
+			return text
+		}
+		var traces []events.Trace
+		for node := range 1 + chance.IntN(20) {
+			traces = append(traces, trace(fmt.Sprint(node), events.TraceSilent, path(), path()))
+		}
+		columns := Draw(traces).Columns
+		for _, c := range columns {
+			var got []events.Hop
+			for _, s := range c.Steps {
+				if s.Kind == Router && !s.Beyond {
+					got = append(got, events.Hop{Address: s.Address})
+				}
+			}
+			want := traces[slices.IndexFunc(traces, func(t events.Trace) bool { return t.Node == c.Node })].Hops
+			if !slices.Equal(got, want) || len(c.Steps) != len(columns[0].Steps) || len(c.Steps) > MaxRows {
+				t.Fatalf("seed %d: %d rows: %s\nwant %v", seed, len(c.Steps), sketch(c), want)
+			}
+		}
+	}
+}
+
+func TestStillHolds(t *testing.T) {
+	at := time.Date(2026, 3, 10, 12, 0, 0, 0, time.UTC)
+	timeout := &events.Probe{Failed: events.PhaseConnect, Fault: events.FaultTimeout}
+	for name, c := range map[string]struct {
+		change func(*board.Detail, []board.Measured)
+		want   bool
+	}{
+		"the node has failed ever since": {func(*board.Detail, []board.Measured) {}, true},
+		"it is up again":                 {func(d *board.Detail, _ []board.Measured) { d.Nodes[0].Status = events.OK }, false},
+		"it is gone":                     {func(d *board.Detail, _ []board.Measured) { d.Nodes[0].Old = true }, false},
+		"another node fails too":         {func(d *board.Detail, _ []board.Measured) { d.Nodes[1].Status = events.Fail }, false},
+		"it was up in between":           {func(_ *board.Detail, r []board.Measured) { r[1].Up = true }, false},
+		"it fails in another way":        {func(_ *board.Detail, r []board.Measured) { r[1].Probe = &events.Probe{Failed: events.PhaseTLS} }, false},
+		"an outage is open":              {func(d *board.Detail, _ []board.Measured) { d.Open = &board.Span{} }, false},
+		"the check was edited":           {func(d *board.Detail, _ []board.Measured) { d.Definition.Edited = at.Add(time.Second) }, false},
+		"the host was edited":            {func(d *board.Detail, _ []board.Measured) { d.HostFile.Edited = at.Add(time.Second) }, false},
+		"the check was removed":          {func(d *board.Detail, _ []board.Measured) { d.Definition = nil }, false},
+		"the runs don't reach back":      {func(_ *board.Detail, r []board.Measured) { r[0].Node = "other" }, false},
+		"but a partial outage does":      {func(d *board.Detail, r []board.Measured) { r[0].Node, d.PartialSince = "other", at }, true},
+		"a later partial outage doesn't": {func(d *board.Detail, r []board.Measured) { r[0].Node, d.PartialSince = "other", r[1].At }, false},
+	} {
+		d := cause.Diagnosis{Time: at, Traces: []events.Trace{trace("fra", events.TraceSilent, "1", ""), trace("nyc", events.TraceConnected, "2", "")}}
+		now := board.Detail{Definition: &events.Definition{}, Nodes: []board.NodeResult{
+			{Node: "fra", Cell: board.Cell{Status: events.Fail}}, {Node: "nyc", Cell: board.Cell{Status: events.OK}},
+		}}
+		runs := []board.Measured{
+			{Node: "fra", At: at.Add(-time.Minute), Up: true}, {Node: "fra", At: at.Add(time.Hour), Probe: timeout}, {Node: "nyc", At: at.Add(time.Hour), Up: true},
+		}
+		if c.change(&now, runs); StillHolds(&d, &now, runs) != c.want {
+			t.Errorf("%s: want %v", name, c.want)
+		}
+	}
+}
