@@ -79,7 +79,7 @@ func TestWhereAnOutageBreaks(t *testing.T) {
 	}
 
 	s.diagnose(shop, o.Outage, "Last words.")
-	o.ID, o.Event, o.Time, o.Votes, o.Where = events.EventID(o.Outage, events.Removed), events.Removed, time.Now(), nil, nil
+	o.ID, o.Event, o.Time, o.Round, o.Votes, o.Where = events.EventID(o.Outage, events.Removed), events.Removed, time.Now(), "", nil, nil
 	_, err = s.bus.Propose(t.Context(), o, seq)
 	must(t, err)
 	s.until(outage, "Where it broke", "<q>Last words.</q>", `data-end="silent"`)

@@ -238,7 +238,7 @@ func (s *scene) outage() map[string]string {
 	return ids
 }
 
-// commit stores an event of an outage on which all nodes agree.
+// commit stores an event of an outage on which all nodes agree, except on the gateway's.
 func (s *scene) commit(c events.Check, event events.Event, opened, at time.Time, output string) events.Outage {
 	s.t.Helper()
 	id, vote, status, word := events.OutageID(c, "round"), events.Down, events.Fail, "DOWN"
@@ -251,6 +251,9 @@ func (s *scene) commit(c events.Check, event events.Event, opened, at time.Time,
 	}
 	for _, n := range s.nodes {
 		o.Votes = append(o.Votes, events.NodeVote{Node: n, Site: n, Vote: vote, Status: status, Output: output, Time: at, Result: "r", Elapsed: events.Millis(48 * time.Millisecond)})
+	}
+	if n := len(s.nodes) - 1; n > 1 && short(c) == "gw/ping" { // as in result
+		o.Votes[n].Vote, o.Votes[n].Status, o.Votes[n].Output, o.Reason = events.Up, events.OK, "OK", events.Count(n, "node")+" report DOWN"
 	}
 	last, _ := s.bus.LastOutage(s.t.Context(), c) // there may be none
 	_, err := s.bus.Propose(s.t.Context(), o, last.Seq)
