@@ -12,7 +12,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/internal/view/graph"
 	"github.com/dmonitor/dmonitor/internal/view/past"
-	"github.com/dmonitor/dmonitor/internal/view/paths"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -69,6 +68,7 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 		known.Interval = data.Definition.Interval.Duration()
 	}
 	failing := data.Open == nil && slices.ContainsFunc(data.Votes(), func(v events.NodeVote) bool { return v.Vote == events.Down })
+	var votes []events.NodeVote
 	var all reads
 	all.group.Go(func() { data.Beats = d.heartbeat(r, data.Definition) })
 	all.read(r.Context(), "days", func(ctx context.Context) (err error) {
@@ -81,6 +81,9 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 	})
 	all.read(r.Context(), "results", func(ctx context.Context) error {
 		return d.bus.ResultsOf(ctx, c, at.Add(-max(time.Hour, why.Reach(data.Definition))), func(r bus.Arrived) error {
+			if failing {
+				votes = append(votes, events.NodeVote{Node: r.Node, Vote: r.Status.Vote(), Time: r.Time, Probe: r.Probe})
+			}
 			if data.AddDetails(&r.Result); r.Time.Before(at.Add(-time.Hour)) {
 				return nil
 			}
@@ -109,7 +112,7 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 		})
 	}
 	all.group.Wait()
-	if found != nil && paths.StillHolds(found, &data.Detail, known.Runs) {
+	if found != nil && why.StillFails(votes, found.Time, now()) {
 		data.Where, data.Traces = found.Where, found.Traces
 	}
 	data.Lacks, known.Outages = all.Lacks, outages.Spans()

@@ -24,6 +24,9 @@ func (a whyData) Title() string { return "why: " + a.Check.String() }
 // of why.Answer.
 func (a whyData) Decided() bool { return why.Answer(a).Decided() }
 
+// AddressHint is that of why.Answer.
+func (a whyData) AddressHint() string { return why.Answer(a).AddressHint() }
+
 // Known reports whether the check has a page of its own.
 func (a whyData) Known() bool { return a.Ended != why.Configured || a.Outage != "" }
 

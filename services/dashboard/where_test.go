@@ -18,7 +18,7 @@ import (
 func (s *stage) diagnose(c events.Check, outage, text string) {
 	s.t.Helper()
 	host, hops := netip.MustParseAddr("192.0.2.7"), []events.Hop{{Address: netip.MustParseAddr("198.51.100.1")}}
-	d := cause.Diagnosis{Check: c, Outage: outage, Time: time.Now(), Traces: []events.Trace{
+	d := cause.Diagnosis{Check: c, Outage: outage, Time: time.Now().Add(-time.Minute), Traces: []events.Trace{
 		{Node: "fra", Check: c, Address: host, Hops: hops, End: events.TraceSilent}, {Node: "nyc", Check: c, Address: host, Hops: hops, End: events.TraceConnected},
 	}}
 	if text != "" {
@@ -46,7 +46,7 @@ func TestWhereAnOutageBreaks(t *testing.T) {
 	seq, err := s.bus.Propose(t.Context(), o, 0)
 	must(t, err)
 	check, outage := "/check/"+shop.String(), "/outage/"+o.Outage
-	pages := []string{"/", "/host/" + shop.Host, check, outage, "/api/overview", "/api" + check, "/api" + outage}
+	pages := []string{"/", "/host/" + shop.Host, check, outage, "/api/overview", "/api" + check, "/api" + outage, "/why/" + shop.String()}
 	for _, page := range pages {
 		s.until(page, "Nothing answers.")
 	}
@@ -86,11 +86,12 @@ func TestWhereAnOutageBreaks(t *testing.T) {
 	s.untilGone(check, "Last words.")
 }
 
-// A check that is down for one node shows that node's path only as long as the node fails without a break.
+// A check that is down for one node shows that node's path only as long as the node fails, without a break and in the same way.
 func TestWhereOneNodeBreaks(t *testing.T) {
 	t.Parallel()
 	s, page := newStage(t, Options{}), "/check/"+shop.String()
-	s.configure(shop)
+	other := events.Check{Host: shop.Host, Test: "imaps"}
+	s.configure(shop, other)
 	s.until(page, "Configuration")
 	s.result(shop, "nyc", events.OK, "fine")
 	s.result(shop, "fra", events.Fail, "first timeout")
@@ -101,6 +102,17 @@ func TestWhereOneNodeBreaks(t *testing.T) {
 	s.result(shop, "fra", events.OK, "fine")
 	s.result(shop, "fra", events.Fail, "second timeout")
 	s.until(page, "second timeout")
+	s.untilGone(page, "no further")
+
+	page = "/check/" + other.String()
+	fail := func(p events.Probe) {
+		at := time.Now()
+		must(t, s.bus.Publish(&events.Result{ID: events.JobID(other, "fra", at), Node: "fra", Site: "fra", Check: other, Status: events.Fail, Started: at, Probe: &p}))
+	}
+	fail(events.Probe{Failed: events.PhaseConnect, Fault: events.FaultTimeout})
+	s.diagnose(other, "", "fra gets no further.")
+	s.until(page, "fra gets no further.")
+	fail(events.Probe{Failed: events.PhaseTLS, Fault: events.FaultExpired})
 	s.untilGone(page, "no further")
 }
 

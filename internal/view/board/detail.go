@@ -25,8 +25,6 @@ type Detail struct {
 	Conflicts  []events.Conflict  `json:"conflicts"`
 	Voter      string             `json:"-"` // see events.Voter
 	Report
-
-	PartialSince time.Time `json:"-"` // since when it has been down for some nodes only; zero: it isn't, or not for long
 }
 
 // Sign returns the name of the sign in front of the check's name.
@@ -95,9 +93,6 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	d.State, d.Warn = stateOf[state], state == events.StateWarning
 	if f := b.findings[found{events.FindingWarning, c}]; f.Alert != nil && d.Open == nil {
 		d.State, d.Warn, d.Report = OK, true, Report{f.ReportedBy, f.Alert}
-	}
-	if f := b.findings[found{events.FindingPartial, c}]; f.Ended.IsZero() {
-		d.PartialSince = f.Since
 	}
 	d.Recipients = append([]string{}, d.In(b.catalog, c).RecipientsOf(c)...)
 	for _, s := range b.results[c] {

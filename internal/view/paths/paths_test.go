@@ -7,10 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/dmonitor/dmonitor/internal/view/board"
-	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -116,40 +113,6 @@ func TestDrawKeepsEachPath(t *testing.T) {
 			if !slices.Equal(got, want) || len(c.Steps) != len(columns[0].Steps) || len(c.Steps) > MaxRows {
 				t.Fatalf("seed %d: %d rows: %s\nwant %v", seed, len(c.Steps), sketch(c), want)
 			}
-		}
-	}
-}
-
-func TestStillHolds(t *testing.T) {
-	at := time.Date(2026, 3, 10, 12, 0, 0, 0, time.UTC)
-	timeout := &events.Probe{Failed: events.PhaseConnect, Fault: events.FaultTimeout}
-	for name, c := range map[string]struct {
-		change func(*board.Detail, []board.Measured)
-		want   bool
-	}{
-		"the node has failed ever since": {func(*board.Detail, []board.Measured) {}, true},
-		"it is up again":                 {func(d *board.Detail, _ []board.Measured) { d.Nodes[0].Status = events.OK }, false},
-		"it is gone":                     {func(d *board.Detail, _ []board.Measured) { d.Nodes[0].Old = true }, false},
-		"another node fails too":         {func(d *board.Detail, _ []board.Measured) { d.Nodes[1].Status = events.Fail }, false},
-		"it was up in between":           {func(_ *board.Detail, r []board.Measured) { r[1].Up = true }, false},
-		"it fails in another way":        {func(_ *board.Detail, r []board.Measured) { r[1].Probe = &events.Probe{Failed: events.PhaseTLS} }, false},
-		"an outage is open":              {func(d *board.Detail, _ []board.Measured) { d.Open = &board.Span{} }, false},
-		"the check was edited":           {func(d *board.Detail, _ []board.Measured) { d.Definition.Edited = at.Add(time.Second) }, false},
-		"the host was edited":            {func(d *board.Detail, _ []board.Measured) { d.HostFile.Edited = at.Add(time.Second) }, false},
-		"the check was removed":          {func(d *board.Detail, _ []board.Measured) { d.Definition = nil }, false},
-		"the runs don't reach back":      {func(_ *board.Detail, r []board.Measured) { r[0].Node = "other" }, false},
-		"but a partial outage does":      {func(d *board.Detail, r []board.Measured) { r[0].Node, d.PartialSince = "other", at }, true},
-		"a later partial outage doesn't": {func(d *board.Detail, r []board.Measured) { r[0].Node, d.PartialSince = "other", r[1].At }, false},
-	} {
-		d := cause.Diagnosis{Time: at, Traces: []events.Trace{trace("fra", events.TraceSilent, "1", ""), trace("nyc", events.TraceConnected, "2", "")}}
-		now := board.Detail{Definition: &events.Definition{}, Nodes: []board.NodeResult{
-			{Node: "fra", Cell: board.Cell{Status: events.Fail}}, {Node: "nyc", Cell: board.Cell{Status: events.OK}},
-		}}
-		runs := []board.Measured{
-			{Node: "fra", At: at.Add(-time.Minute), Up: true}, {Node: "fra", At: at.Add(time.Hour), Probe: timeout}, {Node: "nyc", At: at.Add(time.Hour), Up: true},
-		}
-		if c.change(&now, runs); StillHolds(&d, &now, runs) != c.want {
-			t.Errorf("%s: want %v", name, c.want)
 		}
 	}
 }

@@ -43,12 +43,33 @@ func (m *incident) where() (*events.Where, []events.Trace) {
 	switch d := m.Diagnosis; {
 	case !needed:
 		return nil, nil
-	case d != nil && d.Outage == outage && (outage != "" || m.unchangedSince(d.Time)):
+	case d != nil && d.Outage == outage && (outage != "" || StillFails(m.Results, d.Time, m.Now)):
 		return d.Where, d.Traces
 	case m.opened != nil:
 		return m.opened.Where, nil
 	}
 	return nil, nil
+}
+
+// StillFails reports whether a diagnosis of a time, without an outage, is about the present. results are the check's, oldest first.
+func StillFails(results []events.NodeVote, diagnosed, now time.Time) bool {
+	e := Evidence{Results: results, Now: now}
+	return len(e.failing(now)) > 0 && e.unchangedSince(diagnosed) && !failsAnew(results, diagnosed)
+}
+
+// failsAnew reports whether a node has begun to fail in another phase or way after a time.
+func failsAnew(results []events.NodeVote, t time.Time) bool {
+	last := map[string]*events.Probe{}
+	for _, v := range results {
+		if v.Vote != events.Down || v.Probe == nil {
+			continue
+		}
+		if was := last[v.Node]; was != nil && v.Time.After(t.Add(grace)) && (was.Failed != v.Probe.Failed || was.Fault != v.Probe.Fault) {
+			return true
+		}
+		last[v.Node] = v.Probe
+	}
+	return false
 }
 
 // unchangedSince reports whether the nodes that fail now have failed since a time, and no others. Otherwise a diagnosis of that time is
