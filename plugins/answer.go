@@ -80,7 +80,7 @@ func (w *httpCheck) expiry(state *tls.ConnectionState, o outcome) outcome {
 	left := time.Until(state.PeerCertificates[0].NotAfter)
 	o.perf = append(o.perf, w.certDays.perf(left))
 	if exit := w.certDays.judge(left); exit != exitOK {
-		o.limit(exit)
+		w.call.expiring(&o, exit, state.PeerCertificates[0].NotAfter)
 		o.text += ", its certificate expires in " + days(left.Round(time.Hour))
 	}
 	return o

@@ -27,6 +27,14 @@ func (b *dayBounds) judge(left time.Duration) int {
 	return exitOK
 }
 
+// expiring worsens an outcome to the exit code for a certificate's remaining time. TLS has only failed if no time is left.
+func (c *call) expiring(o *outcome, exit int, ends time.Time) {
+	if exit == exitFail && o.exit != exitFail {
+		o.overLimit = !c.course.noteCertificate(findings{ends: ends}, time.Now())
+	}
+	o.exit = max(o.exit, exit)
+}
+
 // perf returns the remaining time as perfdata.
 func (b *dayBounds) perf(left time.Duration) string {
 	s := fmt.Sprintf("cert_days=%.1f;%s:", left.Hours()/24, plain(b.warn))

@@ -13,6 +13,9 @@
 // A name may have several addresses, of both families. A plugin tries at most maxAddrs of them, and one that answers
 // is enough. With --each-address it runs once for each address (each.go). The line "address: …" in the details says which one it used.
 //
+// A run records its course: the time of each phase, and where it broke (course.go). Faults come from typed errors (fault.go). A wrong phase
+// is worse than none, so a run that fails only by a limit in its options has none. A prober asks for that evidence: see package frames.
+//
 // # Whose fault
 //
 // All nodes run the same plugins. If a plugin lacks a feature, it fails on every node, the nodes agree, and people are woken for

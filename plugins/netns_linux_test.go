@@ -21,10 +21,11 @@ const insideEnv = "DMONITOR_TEST_INSIDE"
 
 // inside describes the namespace in which a plugin runs, and its arguments.
 type inside struct {
-	Groups string   // net.ipv4.ping_group_range
-	Raw    bool     // keep CAP_NET_RAW
-	Args   []string // plugin and arguments
-	Second bool     // the namespace is set up: run the plugin
+	Groups string            // net.ipv4.ping_group_range
+	Raw    bool              // keep CAP_NET_RAW
+	Args   []string          // plugin and arguments
+	Env    map[string]string // of the plugin
+	Second bool              // the namespace is set up: run the plugin
 }
 
 func TestMain(m *testing.M) {
@@ -113,7 +114,7 @@ func runInside(s string) int {
 	var in inside
 	err := json.Unmarshal([]byte(s), &in)
 	if err == nil && in.Second {
-		return Run(context.Background(), in.Args[0], in.Args[1:], func(string) string { return "" }, os.Stdout)
+		return Run(context.Background(), in.Args[0], in.Args[1:], func(name string) string { return in.Env[name] }, os.Stdout)
 	}
 	if err == nil {
 		err = setUp(in)

@@ -36,12 +36,6 @@ type outcome struct {
 	evidence  *evidence // may be nil
 }
 
-// limit worsens an outcome to the exit code that a limit in the options gives.
-func (o *outcome) limit(exit int) {
-	o.overLimit = o.overLimit || exit == exitFail && o.exit != exitFail
-	o.exit = max(o.exit, exit)
-}
-
 func good(format string, a ...any) outcome {
 	return outcome{exit: exitOK, text: fmt.Sprintf(format, a...)}
 }

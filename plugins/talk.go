@@ -234,7 +234,7 @@ func (c *call) answered(s *slow, e *encryption, o outcome) outcome {
 		left := time.Until(e.ends)
 		o.perf = append(o.perf, e.days.perf(left))
 		if exit := e.days.judge(left); exit != exitOK {
-			o.limit(exit)
+			c.expiring(&o, exit, e.ends)
 			o.text += ", its certificate expires in " + days(left)
 		}
 	}

@@ -53,7 +53,9 @@ func (w *timedConn) Read(p []byte) (int, error) {
 	case n == 0 && began.After(w.since): // The kernel has no time for the end of a connection.
 		w.since = began
 	case n > 0 && end.Sub(w.since) > askKernelAfter:
-		end = end.Add(-unread(w.Conn))
+		if ago := unread(w.Conn); ago > 0 {
+			end = time.Now().Add(-ago)
+		}
 	}
 	if end.After(w.since) {
 		w.course.add(w.leg, end.Sub(w.since))

@@ -156,7 +156,7 @@ func (g gen) votes(event events.Event, agree int) []events.NodeVote {
 		status := pick(g, slices.DeleteFunc(slices.Clone(events.Statuses), func(s events.Status) bool { return s.Vote() != want }))
 		out = append(out, events.NodeVote{
 			Node: fmt.Sprintf("n%d", i), Site: fmt.Sprintf("s%d", i), Vote: want, Status: status, Output: g.text(9000),
-			Time: g.time(), Elapsed: g.between(0, time.Hour), Result: g.id(), Address: g.text(300),
+			Time: g.time(), Elapsed: g.between(0, time.Hour), Result: g.id(), Address: g.text(300), Response: g.response(), Probe: g.probe(),
 		})
 	}
 	for i := range g.IntN(4) {
@@ -202,7 +202,7 @@ func (g gen) messages() []sample {
 		{"result", &events.Result{
 			ID: g.id(), Confirms: g.id(), Node: g.node(), Site: g.node(), Check: g.check(), Status: pick(g, events.Statuses),
 			Output: g.text(30_000), Detail: g.text(60_000), Perf: some(g, 70, g.perf), Due: g.time(), Started: g.time(),
-			Elapsed: g.between(0, time.Hour),
+			Elapsed: g.between(0, time.Hour), Response: g.response(), Probe: g.probe(),
 		}, decoder[events.Result]},
 		{"presence", &events.Presence{
 			Node: g.node(), Site: g.node(), Version: g.text(300), Instance: g.id(), Plugins: some(g, 30, func() string { return g.text(9) }),

@@ -10,7 +10,7 @@
 //   - Whatever a plugin writes, the Answer keeps the limits of package events: valid UTF-8, no control characters except
 //     newline and tab, at most events.MaxOutput bytes read. Excess output never blocks the plugin.
 //   - A plugin gets PATH, LANG and four DMONITOR_ variables, an empty standard input and the root folder, and nothing else
-//     of the prober's environment.
+//     of the prober's environment. Only dmonitor's own programs get frames.EvidenceVariable, and only their evidence is read.
 //   - Judge is a pure function: the same end and the same output always give the same status. A plugin that is missing, has
 //     crashed or writes nonsense is unknown, never fail.
 //

@@ -1,0 +1,83 @@
+package events_test
+
+import (
+	"bytes"
+	"net/netip"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func (g gen) response() events.Millis {
+	return pick(g, []events.Millis{0, 0, 1, -1e6, 1 << 62, g.between(0, time.Hour), g.between(0, time.Second)})
+}
+
+func (g gen) ip() netip.Addr {
+	a, _ := netip.ParseAddr(pick(g, []string{"", "192.0.2.7", "2001:db8::1", "::ffff:192.0.2.7", "fe80::1%\"\n"}))
+	return a
+}
+
+func (g gen) probe() *events.Probe {
+	if g.IntN(5) == 0 {
+		return nil
+	}
+	word := func() string {
+		return pick(g, []string{"", "", "", "tls", "wrong_name", "later", "icmp", "udp", g.text(40)})
+	}
+	attempt := func() events.Attempt {
+		return events.Attempt{Address: g.ip(), Failed: events.Phase(word()), Fault: events.Fault(word())}
+	}
+	return &events.Probe{
+		Name: g.response(), Connect: g.response(), TLS: g.response(), Answer: g.response(), Address: g.ip(), Port: pick(g, []uint16{0, 443, 65535}),
+		Transport: events.Transport(word()), Failed: events.Phase(word()), Fault: events.Fault(word()),
+		Expired: pick(g, []time.Time{{}, g.time(), time.Unix(1<<40, 0)}), Elsewhere: g.IntN(2) == 0, Others: some(g, pick(g, []int{1, 30}), attempt),
+	}
+}
+
+func withProbe(t *testing.T, probe string) (subject string, data []byte) {
+	t.Helper()
+	r := sampleResult()
+	r.Response, r.Probe = 0, nil
+	data, err := events.Encode(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r.Subject(), append(bytes.TrimSuffix(data, []byte("}")), `,"response_ms":1.5,"probe":`+probe+"}"...)
+}
+
+func TestEvidenceMakesNoResultInvalid(t *testing.T) {
+	for probe, want := range map[string]events.Probe{
+		`{"failed":"quic","fault":"new_one","later":[1]}`:  {Failed: "quic", Fault: "new_one"},
+		`{"tls_ms":-1,"address":"fe80::1%<b>","port":443}`: {Port: 443},
+		`{"port":443,"others":[{"failed":"connect"}]}`:     {Port: 443},
+		`{"port":443,"failed":"<b>"}`:                      {},
+		`{"address":"www.example.com"}`:                    {},
+		`{"port":70000}`:                                   {},
+		`"text"`:                                           {},
+	} {
+		got, err := events.Decode[events.Result](withProbe(t, probe))
+		if err != nil || got.Probe == nil || !reflect.DeepEqual(*got.Probe, want) {
+			t.Errorf("%s: %+v, %v; want %+v", probe, got.Probe, err, want)
+		}
+	}
+}
+
+// Every arbiter reads every result, so no probe of the included plugins may need encoding/json.
+func TestProbesAreCheap(t *testing.T) {
+	allocations := func(probe string) float64 {
+		subject, data := withProbe(t, probe)
+		return testing.AllocsPerRun(100, func() {
+			if _, err := events.Decode[events.Result](subject, data); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+	least := allocations(`{"connect_ms":1}`)
+	all := allocations(`{"name_ms":1,"connect_ms":2,"tls_ms":3,"answer_ms":4,"address":"::1","port":53,"transport":"udp","failed":"tls",` +
+		`"fault":"expired","expired":"2026-01-02T03:00:00Z","elsewhere":true,"others":[{"address":"::2","failed":"connect","fault":"refused"}]}`)
+	if slow := allocations(`{ "connect_ms":1}`); all > least+9 || slow <= least {
+		t.Errorf("%v allocations with all fields, %v with one, %v with a blank", all, least, slow)
+	}
+}

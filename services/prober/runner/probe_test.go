@@ -1,0 +1,59 @@
+package runner
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+)
+
+// A prober that doesn't ask for probes would take an answer with one for invalid.
+func TestProbesOnlyOnRequest(t *testing.T) {
+	s := newStage(t)
+	if err := testkit.Build(filepath.Join(s.dir, "dmonitor-plugins"), "../../../plugins", "./cmd/dmonitor-plugins"); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Symlink("dmonitor-plugins", filepath.Join(s.dir, "check_tcp")); err != nil {
+		t.Fatal(err)
+	}
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	port := l.Addr().(*net.TCPAddr).Port
+	tcp, c := run("tcp", "127.0.0.1", "-p", strconv.Itoa(port)), s.client(usual)
+	if a := c.Run(t.Context(), tcp); a.Probe == nil || int(a.Probe.Port) != port {
+		t.Errorf("%+v", a)
+	}
+
+	conn, err := net.Dial("unix", s.socket)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	old, want := newStream(conn), c.setup()
+	want.Probes = false
+	if err := old.sendJSON(kindSetup, 0, want); err != nil {
+		t.Fatal(err)
+	}
+	if err := old.send(kindRun, 1, func(b []byte) []byte { return appendRun(b, &tcp) }); err != nil {
+		t.Fatal(err)
+	}
+	for {
+		k, _, body, err := old.receive()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if k == kindAnswer {
+			if a, ok := parseAnswer(body); !ok || a.Status != events.OK || a.Probe != nil {
+				t.Errorf("%+v", a)
+			}
+			return
+		}
+	}
+}
