@@ -164,8 +164,8 @@ func TestEvidenceOfAnswers(t *testing.T) {
 		{"a condition", at + "/health --assert=$.up_==_false", "fail 127.0.0.1 answer wrong"},
 		{"a condition on the time", at + "/health --assert=time_>_1h", "fail 127.0.0.1"},
 		{"a redirect to no name", at + to("http://gone.example/"), "fail name elsewhere"},
-		{"a later step", at + " --step=1 --url=/logout --step=2 --url=" + other, "fail 127.0.0.2 connect refused elsewhere"},
-		{"a step that cleans up", at + " --step=1 --url=/status/500 --step=2 --always=true --url=" + other, "fail 127.0.0.1 answer wrong"},
+		{"a later step", at + " --step=/logout --step=" + other, "fail 127.0.0.2 connect refused elsewhere"},
+		{"a step that cleans up", at + " --step=/status/500 --step=" + other + " --always=true", "fail 127.0.0.1 answer wrong"},
 		{"a proxy that can't get there", "dmonitor-web --url=https://other.example/ --proxy=http://127.0.0.1:" + proxy, "fail 127.0.0.1 elsewhere"},
 		{"a relayed answer", "dmonitor-web --url=http://other.example/ --proxy=http://127.0.0.1:" + proxy, "fail 127.0.0.1 answer wrong elsewhere"},
 		{"other words", "tcp 127.0.0.1 -e hello -p " + serve(t, quits("bye")), "fail 127.0.0.1 answer wrong"},
@@ -239,7 +239,7 @@ func TestEvidenceOfCertificates(t *testing.T) {
 		{"after the handshake", "https" + site + " -u /500", "fail 127.0.0.1 answer wrong"},
 		{"it wants a certificate", "https 127.0.0.1 --insecure -p " + wantsClient, "fail 127.0.0.1 tls wrong"},
 		{"STARTTLS is required", mail + " --starttls", "fail 127.0.0.1 tls expired"},
-		{"STARTTLS is only offered", mail, "fail 127.0.0.1 tls expired"},
+		{"STARTTLS is only offered", mail + " -D 1", "fail 127.0.0.1 tls expired"},
 		{"MySQL stalls in the handshake", "mysql 127.0.0.1 --tls -t 0.2 -p " + serve(t, says(strings.Replace(mysqlGreeting("8.0.1"), "\xff\xf7", "\xff\xff", 1))), "fail 127.0.0.1 tls timeout"},
 	}...))
 }
