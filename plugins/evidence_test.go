@@ -49,12 +49,12 @@ func readEvidence(t *testing.T, exit int, output string) (p probe, short string)
 	return p, strings.Join(strings.Fields(strings.Join(words, " ")), " ")
 }
 
-// expectEvidence runs a plugin for a prober. An underscore in the line is a space in an argument.
+// expectEvidence runs a plugin for a prober. In a condition or a step, an underscore is a space.
 func expectEvidence(t *testing.T, names resolver, line, want string) (p probe) {
 	t.Helper()
 	args := strings.Fields(line)
 	for i := range args {
-		if strings.HasPrefix(args[i], "--assert") {
+		if strings.HasPrefix(args[i], "--assert") || strings.HasPrefix(args[i], "--step") {
 			args[i] = strings.ReplaceAll(args[i], "_", " ")
 		}
 	}
@@ -164,8 +164,8 @@ func TestEvidenceOfAnswers(t *testing.T) {
 		{"a condition", at + "/health --assert=$.up_==_false", "fail 127.0.0.1 answer wrong"},
 		{"a condition on the time", at + "/health --assert=time_>_1h", "fail 127.0.0.1"},
 		{"a redirect to no name", at + to("http://gone.example/"), "fail name elsewhere"},
-		{"a later step", at + " --step=/logout --step=" + other, "fail 127.0.0.2 connect refused elsewhere"},
-		{"a step that cleans up", at + " --step=/status/500 --step=" + other + " --always=true", "fail 127.0.0.1 answer wrong"},
+		{"a later step", at + " --step=GET_/logout --step=GET_" + other, "fail 127.0.0.2 connect refused elsewhere"},
+		{"a step that cleans up", at + " --step=GET_/status/500 --step=GET_" + other + " --always=true", "fail 127.0.0.1 answer wrong"},
 		{"a proxy that can't get there", "dmonitor-web --url=https://other.example/ --proxy=http://127.0.0.1:" + proxy, "fail 127.0.0.1 elsewhere"},
 		{"a relayed answer", "dmonitor-web --url=http://other.example/ --proxy=http://127.0.0.1:" + proxy, "fail 127.0.0.1 answer wrong elsewhere"},
 		{"other words", "tcp 127.0.0.1 -e hello -p " + serve(t, quits("bye")), "fail 127.0.0.1 answer wrong"},

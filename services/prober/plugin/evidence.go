@@ -3,20 +3,20 @@ package plugin
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// readProbe returns the evidence of an included plugin, or nil if there is none. It leaves out addresses that show a secret.
+// readProbe returns the evidence of an included plugin, or nil if there is none. It leaves out addresses that are part of a secret.
 func readProbe(evidence []byte, secrets []Secret) *events.Probe {
 	var p events.Probe
 	if len(evidence) == 0 || p.UnmarshalJSON(evidence) != nil {
 		return nil
 	}
-	if len(secrets) > 0 {
-		m := newMasker(secrets)
-		shows := func(a netip.Addr) bool { return m.mask(a.String(), false) != a.String() }
+	for _, s := range secrets {
+		shows := func(a netip.Addr) bool { return strings.Contains(strings.ToLower(s.Value.Reveal()), a.String()) }
 		if shows(p.Address) {
 			p.Address, p.Port = netip.Addr{}, 0
 		}
