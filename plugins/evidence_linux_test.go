@@ -30,9 +30,6 @@ func TestBusyNodeIsNotTheHost(t *testing.T) {
 	_, _ = io.WriteString(conn, "ping")
 	hosts := (<-answered).Sub(began)
 	<-time.After(busy)
-	if unread(plain) == 0 {
-		t.Skip("this kernel doesn't say when data arrived")
-	}
 	late := time.Now()
 	readOnce(conn)
 	if took, _ := k.now(); took[phaseAnswer] > hosts+slack+time.Since(late) || took[phaseConnect] >= time.Hour {
