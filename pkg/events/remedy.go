@@ -1,5 +1,7 @@
 package events
 
+import "strings"
+
 // Role is what a node does on the bus.
 type Role uint8
 
@@ -9,6 +11,14 @@ const (
 	RoleMember              // it runs a member of the bus and is listed in nodes.txt
 	RoleProber              // it only runs plugins, and connects to the members as a client
 )
+
+// Remedy is that of the trouble's key, unless checks are blind because of an overload. Further nodes would be overloaded, too.
+func (t Trouble) Remedy(role Role) string {
+	if t.Kind == TroubleBlind && strings.Contains(t.Reason, OutputDropped) {
+		return "the OVERLOAD lines of dmonitor status say which checks take too much, and what to do"
+	}
+	return t.TroubleKey.Remedy(role)
+}
 
 // Remedy returns what to do about a trouble. Role is the role of the node that the trouble is about.
 func (k TroubleKey) Remedy(role Role) string {

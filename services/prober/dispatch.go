@@ -93,7 +93,7 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 		p.metrics.observe(admit.Program(o.Run), &a)
 	}
 	if starved {
-		why := "the plugin waited " + a.Usage.Waited.Round(10*time.Millisecond).String() + " for a processor"
+		why := "waited " + a.Usage.Waited.Round(100*time.Millisecond).String() + " for a core"
 		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: p.droppedOutput(o, why), Detail: a.Output}
 	}
 	p.publish(p.result(o, &a))

@@ -12,7 +12,7 @@ const (
 	maxChecks = 1 << 16
 	// keepHistory is how long after two missing jobs a check's history is removed.
 	keepHistory = time.Minute
-	// mostPatience is how many times its timeout a run gets at most after a starved one.
+	// mostPatience is how many times its timeout a run gets at most after a starved one, unless that is less than a minute.
 	mostPatience = 8
 )
 
@@ -87,7 +87,7 @@ func (q *Queue) Done(r *Request, o Outcome, now time.Time) (starved bool) {
 		q.overload.note(Processor, now)
 	}
 	if starved && o.Status == events.Timeout {
-		h.patience = min(1.25*float32(o.Elapsed)/float32(h.elapsed), mostPatience)
+		h.patience = min(1.25*float32(o.Elapsed)/float32(h.elapsed), max(mostPatience, float32(time.Minute)/float32(timeout)))
 		o.CPU = max(o.CPU, h.cpu, lightRun+1) // It didn't get all that it needs.
 	}
 	h.cost = cost{cpu: o.CPU, memory: o.Memory, tight: starved || o.CPU+o.Waited > timeout/4, known: true}
