@@ -174,6 +174,9 @@ func Decode[T any, P interface {
 	if err := p.Validate(); err != nil {
 		return zero, fmt.Errorf("decode %T: %w", m, err)
 	}
+	if o, ok := Message(p).(*Outage); ok && o.Where != nil && o.Where.Text == "" {
+		o.Where = nil // It couldn't be read.
+	}
 	if !p.belongsOn(subject) {
 		return zero, fmt.Errorf("decode %T: on subject %q instead of %q: %w", m, Excerpt(subject), p.Subject(), ErrSubject)
 	}

@@ -189,7 +189,8 @@ type standIn struct {
 	name string
 	stop func()
 
-	routine atomic.Bool // it runs checks without being asked
+	routine atomic.Bool                  // it runs checks without being asked
+	probe   atomic.Pointer[events.Probe] // of its results that fail
 
 	mu   sync.Mutex
 	sees map[events.Check]events.Status
@@ -267,6 +268,9 @@ func (p *standIn) publish(c events.Check, confirms string) {
 		Check: c, Status: s, Output: "seen by " + p.name, Started: time.Now(),
 	}
 	p.mu.Unlock()
+	if s == events.Fail {
+		r.Probe = p.probe.Load()
+	}
 	if confirms != "" {
 		r.ID = events.ConfirmedID(confirms, p.name)
 	}
