@@ -11,7 +11,7 @@ import (
 // Whatever an event says about where it breaks, the event is valid and the text is within its limits.
 func TestWhereNeverInvalidatesAnEvent(t *testing.T) {
 	t.Parallel()
-	o := o := ()opened
+	o := new(openedOutage())
 	o.Where = nil
 	data, err := events.Encode(o)
 	if err != nil {
