@@ -16,17 +16,13 @@ const (
 	clocksApart  = time.Hour // how far the clock of the stream may be behind that of an arbiter
 )
 
-// Read is Get for readers: operators may call it, and it needs no majority. It returns nil if there is no diagnosis.
-func (s Diagnoses) Read(ctx context.Context, c events.Check, outage string) (found *cause.Diagnosis, err error) {
-	err = s.raw.Read(ctx, events.StreamRecords, diagnosisSubject(c, outage), func(data []byte) {
-		if d, err := decode[cause.Diagnosis](data); err == nil {
-			found = &d
-		}
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read where %s breaks: %w", c, err)
+// Read is Get for readers. It returns nil if there is no diagnosis.
+func (s Diagnoses) Read(ctx context.Context, c events.Check, outage string) (*cause.Diagnosis, error) {
+	d, seq, err := s.Get(ctx, c, outage)
+	if seq == 0 {
+		return nil, err
 	}
-	return found, nil
+	return &d, err
 }
 
 // Refresh replaces the Where of opened events by that of their stored diagnoses, as Read would find them. An event without one keeps its

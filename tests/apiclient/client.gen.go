@@ -1227,6 +1227,8 @@ type Trace struct {
 
 	// Usual The node's last path that reached the host.
 	Usual *struct {
+		// Echo What a ping got then.
+		Echo *string   `json:"echo,omitempty"`
 		Hops *[]Hop    `json:"hops"`
 		Time time.Time `json:"time"`
 	} `json:"usual,omitempty"`

@@ -192,6 +192,7 @@ schemas:
         properties:
           time: {type: string, format: date-time}
           hops: {type: array, nullable: true, items: {$ref: "#/components/schemas/Hop"}}
+          echo: {type: string, description: What a ping got then.}
       v: {type: integer, description: The version of the message.}
   Hop:
     type: object
