@@ -29,8 +29,8 @@
 //
 // # Decisions
 //
-//   - A result that only repeats that a check is up waits up to half a second for others, if there are many (outbox.go). Each message on
-//     its own wakes every member several times.
+//   - A result that only repeats that a check is up waits up to half a second for others, if there are many; at intervals of
+//     10 s or more, it waits for the next presence (outbox.go). Each message on its own wakes every member several times.
 //   - The parent sets a plugin's limits just after its start. A wrapper would cost half as much again as the plugin.
 //   - A node doesn't offer a plugin that can't work there (plugin.SelfTest). If every node lacked the same right, all would agree on an
 //     outage of everything.

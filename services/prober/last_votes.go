@@ -26,6 +26,7 @@ type lastVotes struct {
 
 type lastVote struct {
 	status events.Status // empty: no result yet
+	seldom bool          // see seldom
 	until  time.Time     // the next job arrives before that
 }
 
@@ -49,21 +50,26 @@ func (l *lastVotes) recordRequest(c events.Check, interval time.Duration, now ti
 	if !known && len(l.checks) >= maxLastVotes {
 		return
 	}
-	last.until = now.Add(2*interval + schedulerGrace)
+	last.until, last.seldom = now.Add(2*interval+schedulerGrace), interval >= seldom
 	l.checks[c] = last
 }
 
-// recordStatus records the status of a result, and reports whether the one before it had the same.
-func (l *lastVotes) recordStatus(c events.Check, s events.Status) (same bool) {
+// recordStatus records the status of a result, and returns its urgency: that of news, unless the one before it had the same.
+func (l *lastVotes) recordStatus(c events.Check, s events.Status) urgency {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	last, known := l.checks[c]
-	if !known || last.status == s {
-		return known
+	switch {
+	case !known:
+		return news
+	case last.status != s:
+		last.status = s
+		l.checks[c] = last
+		return news
+	case last.seldom:
+		return unhurried
 	}
-	last.status = s
-	l.checks[c] = last
-	return false
+	return repeated
 }
 
 // removeStale removes the checks that are no longer scheduled.

@@ -13,6 +13,18 @@ import (
 // costs more than all that happens to the message. Messages that come together wake them once. All nodes send at the same moments.
 const gather = 500 * time.Millisecond
 
+// seldom is the interval from which the results of a check can wait for the next presence, a second at most. They travel in its packet.
+const seldom = 10 * time.Second
+
+// urgency is how long a result may wait.
+type urgency int
+
+const (
+	news      urgency = iota // not at all
+	repeated                 // for others, if there are many
+	unhurried                // for flush, which is called with each presence
+)
+
 // together is how many results wait at most. Checks that become due while hundreds are sent start late.
 const together = 64
 
@@ -24,17 +36,19 @@ type outbox struct {
 	mu      sync.Mutex // guards what follows
 	waiting []events.Result
 	latest  time.Time // when the latest result came
+	timed   bool      // a timer will send what waits
 	closed  bool      // nothing may wait any more
 }
 
-// put sends a result. repeats says that it can wait.
-func (b *outbox) put(r events.Result, repeats bool, now time.Time) {
+// put sends a result, now or later.
+func (b *outbox) put(r events.Result, u urgency, now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock() // also while sending, because of the order
 	many := now.Sub(b.latest) < gather
 	b.latest = now
-	if repeats && many && !b.closed {
-		if b.waiting = append(b.waiting, r); len(b.waiting) == 1 {
+	if (u == unhurried || u == repeated && many) && !b.closed {
+		if b.waiting = append(b.waiting, r); u == repeated && !b.timed {
+			b.timed = true
 			time.AfterFunc(ticker.Until(gather), b.flush)
 		}
 		if len(b.waiting) >= together {
@@ -74,7 +88,7 @@ func (b *outbox) sendWaiting() {
 		b.send(r)
 	}
 	clear(b.waiting)
-	b.waiting = b.waiting[:0]
+	b.waiting, b.timed = b.waiting[:0], false
 }
 
 // close sends what waits. From now on nothing does.

@@ -30,6 +30,7 @@ func (p *Prober) publishPresence(ctx context.Context) {
 		p.expire(ctx)
 		p.reportWorker(time.Now())
 		pr := p.presence()
+		p.outbox.flush()
 		if err := p.o.Bus.Publish(&pr); err != nil {
 			p.sampled.silent.WithLevel(busErrorLevel(err)).Err(err).Msg("can't publish that this node is up")
 		}

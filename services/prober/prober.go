@@ -245,8 +245,11 @@ func (p *Prober) subscribe(ctx context.Context, giveUp context.CancelCauseFunc) 
 
 // publish publishes a result. It may wait a moment if it only repeats that a check is up.
 func (p *Prober) publish(r events.Result) {
-	same := p.last.recordStatus(r.Check, r.Status)
-	p.outbox.put(r, same && r.Confirms == "" && r.Status.Vote() == events.Up, time.Now())
+	u := p.last.recordStatus(r.Check, r.Status)
+	if r.Confirms != "" || r.Status.Vote() != events.Up {
+		u = news
+	}
+	p.outbox.put(r, u, time.Now())
 }
 
 func (p *Prober) send(r events.Result) {
