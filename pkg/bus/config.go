@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/ticker"
 )
 
 const (
@@ -84,19 +85,19 @@ func (b *Bus) FollowCatalog(ctx context.Context, handle func(events.Catalog)) er
 	defer b.onReconnect(func(missed) { notify(0) })()
 
 	f := follower{b: b, handle: handle, began: time.Now()}
-	for want := uint64(0); ; {
-		pause := rereadEvery
-		if done := f.read(ctx, want); done {
-			want = 0
-		} else {
-			pause = time.Second // There is something newer.
+	for want, current := uint64(0), false; ; {
+		done := current || f.read(ctx, want)
+		pause := time.Second // There is something newer.
+		if done {
+			want, pause = 0, ticker.Until(rereadEvery)
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case seq := <-changes:
-			want = max(want, seq)
+			want, current = max(want, seq), false
 		case <-time.After(pause):
+			current = done && f.isCurrent(ctx)
 		}
 	}
 }
@@ -132,6 +133,19 @@ func (f *follower) read(ctx context.Context, want uint64) (done bool) {
 		}
 	}
 	return err == nil
+}
+
+// isCurrent reports whether the leader still has what handle got last. A node has a dozen followers. All ask at the same moment, and share
+// one request.
+func (f *follower) isCurrent(ctx context.Context) bool {
+	answer := f.b.polls.DoChan("", func() (any, error) { return f.b.configVersion(f.b.closing) })
+	select {
+	case <-ctx.Done():
+		return false
+	case a := <-answer:
+		version, _ := a.Val.(configVersion) // It is unknown after an error.
+		return f.last != nil && f.last == f.b.sharedCatalog(version, 0)
+	}
 }
 
 // deliver calls handle with a shared catalog, unless it is the same as before.

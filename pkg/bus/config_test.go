@@ -120,3 +120,23 @@ func TestCatalogIsReadOncePerChange(t *testing.T) {
 	}
 	want("after it was created again, with as many changes", "new.example.com")
 }
+
+// A follower that has missed the news of a change finds it with its regular question, even if another follower has read it already.
+func TestFollowerFindsMissedChange(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	must(t, b.PutContribution(within(t), contribution("n1", hostN(1))))
+	var isCurrent func(context.Context) bool
+	eventually(t, "a follower that is current", func() bool {
+		isCurrent = bus.DeafFollower(within(t), b)
+		return isCurrent(within(t))
+	})
+	must(t, b.PutContribution(within(t), contribution("n1", hostN(2))))
+	if isCurrent(within(t)) {
+		t.Error("it is current after a change")
+	}
+	until(t, follow(t, b), hostN(2))
+	if isCurrent(within(t)) {
+		t.Error("it is current after another follower has read the change")
+	}
+}

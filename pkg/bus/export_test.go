@@ -73,3 +73,10 @@ func (m watchedMember) write(ctx context.Context, msg *nats.Msg, opts ...jetstre
 func Reporting(ctx context.Context, b *Bus) string {
 	return names(b.membership.(*member).allReports(ctx, ""))
 }
+
+// DeafFollower reads the configuration like a follower that hears of no change. It returns the follower's regular question.
+func DeafFollower(ctx context.Context, b *Bus) (isCurrent func(context.Context) bool) {
+	f := follower{b: b, handle: func(events.Catalog) {}, remembered: true}
+	f.read(ctx, 0)
+	return f.isCurrent
+}

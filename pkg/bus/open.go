@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -115,11 +116,12 @@ type Bus struct {
 	names  nameList
 
 	config  configCopy
-	merging sync.Mutex      // held while contributions are merged
-	catalog *events.Catalog // what followers of the configuration share; nil: nothing was read yet
-	edits   int64           // editsOf(catalog)
-	version configVersion   // of the catalog; zero: unknown
-	edition uint64          // of the contributions that the catalog was merged from; 0: unknown
+	polls   singleflight.Group // see follower.isCurrent
+	merging sync.Mutex         // held while contributions are merged
+	catalog *events.Catalog    // what followers of the configuration share; nil: nothing was read yet
+	edits   int64              // editsOf(catalog)
+	version configVersion      // of the catalog; zero: unknown
+	edition uint64             // of the contributions that the catalog was merged from; 0: unknown
 }
 
 // Open starts the member, or connects. It waits neither for other members nor, with URL, for a connection; Ready does. The

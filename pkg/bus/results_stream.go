@@ -3,12 +3,14 @@ package bus
 import (
 	"context"
 	"errors"
+	"maps"
 	"math/rand/v2"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/ticker"
 )
 
 // resultsEvery is how often a member checks the stream of results, and leaderless how long the stream may have no leader: longer
@@ -18,6 +20,23 @@ const (
 	leaderless     = 15 * time.Second
 	leaderlessMore = 10 * time.Second
 )
+
+// resultsCalmEvery replaces resultsEvery when, for that long, the stream has had a leader and no member has come or gone.
+const resultsCalmEvery = 30 * time.Second
+
+// resultLooks decides when to ask for the leader of the stream of results.
+type resultLooks struct {
+	links map[string]uint64 // see embed.Server.Links
+	upset time.Time         // when they last changed, or no leader answered
+	last  time.Time         // when it was last asked
+}
+
+func (l *resultLooks) due(links map[string]uint64, now time.Time) bool {
+	if !maps.Equal(links, l.links) {
+		l.links, l.upset = links, now
+	}
+	return now.Sub(l.upset) < resultsCalmEvery || now.Sub(l.last) >= resultsCalmEvery
+}
 
 // isCache reports whether a stream may be deleted at any time. Nothing waits until such a stream is ready.
 func isCache(s jetstream.StreamConfig) bool { return s.Storage == jetstream.MemoryStorage }
@@ -33,16 +52,24 @@ func (m *member) maintainResults() {
 			cache = s
 		}
 	}
-	tick := time.NewTicker(resultsEvery)
+	tick := ticker.New(resultsEvery)
 	defer tick.Stop()
 	patience := leaderless + rand.N(leaderlessMore)
 	var lost time.Time // since when there is no leader; zero: there is one, or that is unknown
+	looks := resultLooks{upset: time.Now()}
 	for {
 		select {
 		case <-m.closing.Done():
 			return
 		case now := <-tick.C:
-			switch has, err := m.hasLeader(cache); {
+			if !looks.due(m.srv.Links(), now) {
+				continue
+			}
+			has, err := m.hasLeader(cache)
+			if looks.last = now; !has {
+				looks.upset = now
+			}
+			switch {
 			case err != nil || has:
 				lost = time.Time{}
 			case lost.IsZero():

@@ -3,6 +3,7 @@ package embed
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -104,12 +105,21 @@ type Listed struct {
 
 // nameLasts is how long a member's name is known without asking again, if it stays connected. A TLS handshake with each member
 // every few seconds would be a tenth of what an idle node does.
-const nameLasts = 30 * time.Second
+// The longer no member has come or gone, the less likely an address is to lead elsewhere, so a name lasts up to nameLastsMost.
+const (
+	nameLasts     = 30 * time.Second
+	nameLastsMost = 5 * time.Minute
+)
 
 // answered is the name that a member sent when it was asked.
 type answered struct {
 	name string
 	at   time.Time
+}
+
+// lasts reports whether the name is still known, if the connections to the members last changed at that time.
+func (a answered) lasts(changed, now time.Time) bool {
+	return now.Sub(a.at) < min(max(a.at.Sub(changed), nameLasts), nameLastsMost)
 }
 
 // Listed returns the members in the list with their names. It asks those that it isn't connected to, and the others now and then.
@@ -153,15 +163,19 @@ func (s *Server) Listed(ctx context.Context) (out []Listed) {
 // connectedNames returns, by address, the names that members sent lately and under which they are still connected. It leaves out a
 // name at two addresses: one of them has probably moved.
 func (s *Server) connectedNames(now time.Time) map[string]answered {
-	here := append(s.Here(), s.o.Name)
+	links := s.Links()
+	here := append(slices.Collect(maps.Keys(links)), s.o.Name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.linked.IsZero() || !maps.Equal(links, s.links) {
+		s.links, s.linked = links, now
+	}
 	known, lines := map[string]answered{}, map[string]int{}
 	for _, a := range s.names {
 		lines[a.name]++
 	}
 	for addr, a := range s.names {
-		if lines[a.name] == 1 && now.Sub(a.at) < nameLasts && slices.Contains(here, a.name) {
+		if lines[a.name] == 1 && a.lasts(s.linked, now) && slices.Contains(here, a.name) {
 			known[addr] = a
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rs/zerolog"
 
@@ -78,5 +79,19 @@ func TestConnectionsAreThoseOfOlderMembers(t *testing.T) {
 	}
 	if conf.Cluster.PoolSize != 3 {
 		t.Errorf("%d connections, want 3 as in the first release", conf.Cluster.PoolSize)
+	}
+}
+
+// TestNameLasts: a member is asked for its name less often while nobody comes or goes, and soon again when somebody does.
+func TestNameLasts(t *testing.T) {
+	t.Parallel()
+	asked := time.Now()
+	for _, c := range []struct{ changed, lasts time.Duration }{
+		{-time.Second, nameLasts}, {-2 * time.Minute, 2 * time.Minute}, {-time.Hour, nameLastsMost}, {time.Second, nameLasts},
+	} {
+		a, changed, end := answered{"a", asked}, asked.Add(c.changed), asked.Add(c.lasts)
+		if !a.lasts(changed, end.Add(-1)) || a.lasts(changed, end) {
+			t.Errorf("with a change at %v the name doesn't last for %v", c.changed, c.lasts)
+		}
 	}
 }

@@ -72,6 +72,9 @@ type Server struct {
 	names map[string]answered // by address, from Listed
 	conf  *server.Options     // the options in use
 
+	links  map[string]uint64 // what Links returned for Listed
+	linked time.Time         // when that last changed
+
 	redials redials
 	dialled map[string]int // how often redial has dialled each address
 }
