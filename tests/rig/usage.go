@@ -10,6 +10,7 @@ import (
 
 // Usage is what the kernel says about a process with all its descendants. Reading it doesn't wake them.
 type Usage struct {
+	PIDs     []int
 	CPU      time.Duration // so far
 	Wakeups  int64         // how often a thread has waited so far
 	Written  int64         // bytes for the disk so far, in whole pages, without the file system's journal
@@ -27,6 +28,7 @@ func Used(t testing.TB, pid int) Usage {
 		return numberAfter(string(text), "\n"+name+":")
 	}
 	for _, p := range descendants(t, []int{pid}) {
+		u.PIDs = append(u.PIDs, p.pid)
 		dir := fmt.Sprintf("/proc/%d/", p.pid)
 		u.Written += number(dir+"io", "write_bytes")
 		u.Own += (number(dir+"status", "RssAnon") + number(dir+"status", "RssShmem")) << 10

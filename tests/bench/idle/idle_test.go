@@ -21,7 +21,7 @@ import (
 
 var (
 	window = flag.Duration("window", 2*time.Minute, "how long to measure; whole minutes count each check equally often")
-	settle = flag.Duration("settle", time.Minute, "how long to wait before that")
+	settle = flag.Duration("settle", 90*time.Second, "how long to wait before that; each check should have run once")
 	given  = flag.String("program", "", "path of the dmonitor to measure; default: it is built")
 	other  = flag.String("other", "", "path of another dmonitor, to measure beside this one")
 	only   = flag.String("only", "^(one|hundred|features|split|nats|nats-streams|alone)$", "which setups to measure: a regular expression; . is all")
@@ -108,7 +108,11 @@ func samples(b *testing.B, pids []int) (all []sample) {
 	b.Helper()
 	sent := sentByProcess(b)
 	for _, pid := range pids {
-		all = append(all, sample{rig.Used(b, pid), sent[pid]})
+		s := sample{Usage: rig.Used(b, pid)}
+		for _, each := range s.PIDs {
+			s.sent = s.sent.plus(sent[each])
+		}
+		all = append(all, s)
 	}
 	return all
 }

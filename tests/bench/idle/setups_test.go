@@ -99,8 +99,9 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 	var served atomic.Int64
 	env := []string{"DMONITOR_SMTP_URL=" + rig.NewPost(b, 1).URL(0), "DMONITOR_MAIL_FROM=dmonitor@example.com"}
 	if s.nodes == 1 {
-		env, path = append(env, "DMONITOR_AGREE=1"), ownCopy(b, path)
+		env = append(env, "DMONITOR_AGREE=1")
 	}
+	path = ownCopy(b, path)
 	nodes := rig.NewNodes(b, s.nodes, s.files(startTarget(b, &served)), env...)
 	for _, n := range nodes {
 		n.Use(path)
@@ -133,7 +134,8 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 	return r, nodes
 }
 
-// ownCopy copies a program, so that a node shares its pages with no other setup.
+// ownCopy copies a program, so that a setup shares its pages with no other. Under another name than dmonitor, it would start
+// a process for each check.
 func ownCopy(b *testing.B, program string) string {
 	b.Helper()
 	data, err := os.ReadFile(program)
