@@ -31,7 +31,7 @@ func Used(t testing.TB, pid int) Usage {
 		u.PIDs = append(u.PIDs, p.pid)
 		dir := fmt.Sprintf("/proc/%d/", p.pid)
 		u.Written += number(dir+"io", "write_bytes")
-		u.Own += (number(dir+"status", "RssAnon") + number(dir+"status", "RssShmem")) << 10
+		u.Own += number(dir+"status", "RssAnon") << 10
 		u.PSS += number(dir+"smaps_rollup", "Pss") << 10
 		threads, _ := filepath.Glob(dir + "task/*/status") // The pattern is valid.
 		for _, status := range threads {
