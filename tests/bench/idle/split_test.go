@@ -199,7 +199,7 @@ func (s *split) watchFiles(b *testing.B) {
 		watch(filepath.Dir(n.Data()))
 	}
 	go func() {
-		for range w.Errors { //nolint:revive // They are about folders that are gone, and block the watcher unless they are read.
+		for range w.Errors { // They are about folders that are gone, and block the watcher unless they are read.
 		}
 	}()
 	go func() {
