@@ -42,6 +42,7 @@ func (client) clientURL() string             { return "" }
 func (client) clusterAddr() string           { return "" }
 func (client) failed() <-chan error          { return nil }
 func (client) keyChanged()                   {}
+func (client) complete() bool                { return false }
 func (client) here() []string                { return nil }
 func (client) alone() bool                   { return false }
 func (client) reopened() context.Context     { return context.Background() }

@@ -57,6 +57,8 @@ const (
 // While nothing can be written to the bus, the lease expires and nobody holds it. ttl must be MinLease or more. With 3 s,
 // another competitor replaces a dead holder within 4 s, or within 9 s if an election is needed first. For a holder in the process of a
 // lone member, ttl is 30 s or more. It is also longer for a holder whose writes take long; see lifeFor.
+//
+// events.LeaseScheduler is an exception: when its holder is cut off, it may have two for a few seconds. See lease_quiet.go.
 func (b *Bus) HoldLease(ctx context.Context, name, holder string, ttl time.Duration, lead func(ctx context.Context, fence uint64) error) error {
 	if ttl < MinLease {
 		return fmt.Errorf("hold lease %s: ttl %v: want %v or more", name, ttl, MinLease)
@@ -69,6 +71,14 @@ func (b *Bus) HoldLease(ctx context.Context, name, holder string, ttl time.Durat
 		l.process, l.least = b.process, max(ttl, aloneTTL)
 	}
 	l.life = l.least
+	if name == events.LeaseScheduler {
+		l.quiet = &quiet{}
+		stop, err := l.listen()
+		if err != nil {
+			return fmt.Errorf("hold lease %s: %w", name, err)
+		}
+		defer stop()
+	}
 	defer l.ignoreRenewals()
 	for {
 		since, err := l.acquire(ctx)
@@ -117,6 +127,7 @@ type lease struct {
 	life         time.Duration // for how long the next write gives us the lease: least or more; see lifeFor
 	rev          uint64        // of our last write
 	trouble      episode
+	quiet        *quiet                    // nil if this lease is never quiet
 	renewals     *Subscription             // while somebody else holds the lease
 	freed        chan struct{}             // has room for one; filled when the holder gives the lease up
 	renewal      atomic.Pointer[time.Time] // when the latest one arrived; nil: none did, or the lease was given up since
@@ -189,6 +200,9 @@ type tenancy struct {
 	rev  uint64 // of the latest message, 0 if there is none; a take-over expects it
 	held bool   // neither given up nor lapsed
 	ours bool   // held, and written by this competitor
+
+	tenant string // who wrote it
+	quiet  bool   // see headerQuiet
 }
 
 func (l *lease) readHolder(ctx context.Context) (tenancy, error) {
@@ -196,8 +210,8 @@ func (l *lease) readHolder(ctx context.Context) (tenancy, error) {
 	if errors.Is(err, ErrNotFound) {
 		return tenancy{}, nil
 	}
-	held := !m.deleted() && !l.isOrphaned(m)
-	return tenancy{rev: m.seq, held: held, ours: held && m.header.Get(headerTenant) == l.tenant}, err
+	held, tenant := !m.deleted() && !l.isOrphaned(m), m.header.Get(headerTenant)
+	return tenancy{rev: m.seq, held: held, ours: held && tenant == l.tenant, tenant: tenant, quiet: m.header.Get(headerQuiet) != ""}, err
 }
 
 // isOrphaned reports whether the holder was in a former process of this lone member.
@@ -213,14 +227,14 @@ func (l *lease) acquire(ctx context.Context) (since time.Time, err error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	if t.held && !t.ours { // ours: the reply to our take-over or release was lost
+	if t.held && !t.ours && !l.isAbandoned(ctx, t) { // ours: the reply to our take-over or release was lost
 		return time.Time{}, ErrConflict
 	}
 	since = time.Now()
-	l.rev, err = l.write(ctx, t.rev)
+	l.rev, err = l.write(ctx, t.rev, false)
 	if life := lifeFor(l.least, time.Since(since)); err == nil && life > l.life { // It would end too soon to be renewed.
 		l.life, since = life, time.Now()
-		l.rev, err = l.write(ctx, l.rev)
+		l.rev, err = l.write(ctx, l.rev, false)
 	}
 	return since, err
 }
@@ -244,7 +258,7 @@ func (l *lease) adapt(took time.Duration) {
 }
 
 // write stores that we hold the lease, if nobody else wrote since rev.
-func (l *lease) write(ctx context.Context, rev uint64) (uint64, error) {
+func (l *lease) write(ctx context.Context, rev uint64, isQuiet bool) (uint64, error) {
 	msg := &nats.Msg{
 		Subject: kvKey(events.BucketLeases, l.name), Data: []byte(l.holder),
 		Header: nats.Header{headerTenant: {l.tenant}},
@@ -253,124 +267,10 @@ func (l *lease) write(ctx context.Context, rev uint64) (uint64, error) {
 		msg.Header.Set(headerProcess, l.process)
 	}
 	seconds := math.Ceil(l.life.Seconds())
+	if isQuiet {
+		msg.Header.Set(headerQuiet, "1")
+		seconds = max(seconds, quietLife.Seconds())
+	}
 	return l.b.store(ctx, msg, jetstream.WithExpectLastSequencePerSubject(rev),
 		jetstream.WithMsgTTL(time.Duration(seconds)*time.Second))
-}
-
-// hold runs lead while we hold the lease, and gives the lease up afterwards.
-func (l *lease) hold(ctx context.Context, since time.Time, lead func(context.Context, uint64) error) {
-	fence, log := l.rev, &l.b.log
-	level := zerolog.InfoLevel
-	if l.name == events.LeaseApply { // Commands take it, and say themselves what they have done.
-		level = zerolog.DebugLevel
-	}
-	log.WithLevel(level).Uint64("fence", fence).Msgf("took the lease %q", l.name)
-	held, lose := context.WithCancel(ctx)
-	defer lose()
-	// A separate timer, so that a slow call to the bus can't delay it.
-	until := since.Add(l.trust())
-	end := time.AfterFunc(time.Until(until), lose)
-	defer end.Stop()
-
-	done := make(chan error, 1)
-	go func() { done <- lead(held, fence) }()
-	l.adapt(time.Since(since))
-	pause := ticker.Until(l.least / renewPart)
-	for {
-		select {
-		case err := <-done:
-			l.letGo()
-			if err != nil && held.Err() == nil {
-				log.Error().Err(err).Msgf("gave up the lease %q: what it is for has failed", l.name)
-			}
-			return
-		case <-held.Done():
-			if ctx.Err() == nil {
-				log.Warn().Uint64("fence", fence).Msgf("lost the lease %q: it could not be renewed in time", l.name)
-			}
-			if err := <-done; err != nil {
-				log.Debug().Err(err).Msgf("the work that needs the lease %q has ended, as requested", l.name)
-			}
-			l.letGo()
-			return
-		case <-time.After(pause):
-		}
-		start := time.Now()
-		next := start.Add(l.trust())
-		if next.Before(until) { // This write counts even if we never hear of it.
-			until = next
-			end.Reset(time.Until(until))
-		}
-		switch l.renew(held) {
-		case renewed:
-			if !end.Stop() {
-				continue // too late: lead's context has ended
-			}
-			until = next
-			end.Reset(time.Until(until))
-			l.adapt(time.Since(start))
-			pause = ticker.Until(l.least / renewPart)
-		case again:
-			l.life = max(l.life, lifeFor(l.least, time.Since(start)))
-			pause = l.least / retryPart
-		case gone:
-			lose()
-		}
-	}
-}
-
-// renewal is how an attempt to renew the lease ended.
-type renewal int
-
-const (
-	renewed renewal = iota
-	again           // unknown, or not possible now
-	gone            // somebody else has the lease
-)
-
-func (l *lease) renew(ctx context.Context) renewal {
-	ctx, stop := context.WithTimeout(ctx, l.life/renewPart)
-	defer stop()
-	rev, err := l.write(ctx, l.rev)
-	if err == nil {
-		l.rev = rev
-		return renewed
-	}
-	if !errors.Is(err, ErrConflict) {
-		return again
-	}
-	// Somebody wrote: a successor, or this process in a call whose reply was lost.
-	t, err := l.readHolder(ctx)
-	switch {
-	case err != nil:
-		return again
-	case t.ours:
-		l.rev = t.rev
-		return again
-	default:
-		return gone
-	}
-}
-
-// letGo gives the lease up if we still hold it, so that a successor needn't wait. If that fails, the lease expires. A renewal may still
-// be on its way, and change the lease in between.
-func (l *lease) letGo() {
-	ctx, stop := context.WithTimeout(context.Background(), letGoWait)
-	defer stop()
-	for {
-		t, err := l.readHolder(ctx)
-		if err != nil || !t.ours {
-			return
-		}
-		msg := &nats.Msg{
-			Subject: kvKey(events.BucketLeases, l.name), Header: nats.Header{headerOperation: {"DEL"}},
-		}
-		_, err = l.b.store(ctx, msg, jetstream.WithExpectLastSequencePerSubject(t.rev))
-		if !errors.Is(err, ErrConflict) {
-			if err != nil {
-				l.b.log.Debug().Err(err).Msgf("could not give up the lease %q; it lapses", l.name)
-			}
-			return
-		}
-	}
 }

@@ -25,6 +25,7 @@ type membership interface {
 	keyChanged()
 	here() []string // the other members that this one is connected to
 	alone() bool
+	complete() bool // this is a member of a cluster, and is connected to all others
 	growing() *past
 	reader(stream string) *nats.Conn
 	setNodes(nodes []string) error
@@ -128,6 +129,8 @@ func (m *member) failed() <-chan error { return m.srv.Failed() }
 func (m *member) keyChanged()          { m.srv.KeyChanged() }
 func (m *member) here() []string       { return m.srv.Here() }
 func (m *member) alone() bool          { return !m.srv.Clustered() }
+
+func (m *member) complete() bool { return !m.alone() && len(m.here())+1 >= len(m.srv.Nodes()) }
 
 func (m *member) reopened() context.Context { return m.disk.generation() }
 

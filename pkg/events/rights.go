@@ -52,6 +52,8 @@ const (
 	SubjectBeatsTell = "_dmonitor.beats.tell" // what a node knows about a heartbeat check; with a reply subject, each other node answers with what it knows
 	SubjectBeatsAsk  = "_dmonitor.beats.ask"  // a Check; each node answers with what it knows
 
+	SubjectLeases = "_dmonitor.leases." // + <lease>: its holder renews it without a write; + <lease>.<tenant>: competitors speak to that holder
+
 	SubjectInboundAsk = "_dmonitor.inbound.ask" // each node answers with its address, and with when it last heard each sender of alerts
 )
 
