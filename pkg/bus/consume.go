@@ -13,14 +13,14 @@ import (
 
 // How long a pull waits for a message. The servers replicate each pull, and write it to disk when it begins and when it ends, so a
 // short wait is the largest expense of an idle cluster. A pull for notices is short, because a mailer may own a notice only for a
-// limited time after its request. When another server leads the consumer, it ends all pulls at once. If that message is lost, a pull
-// ends after two heartbeats were missed. That is longer than the way of an answer on a slow line, but shorter than an election.
+// limited time after its request; see rest.go. When another server leads the consumer, it ends all pulls at once. If that message is lost,
+// a pull ends after two heartbeats were missed. That is longer than the way of an answer on a slow line, but shorter than an election.
 const (
 	pullWait       = 5 * time.Second // for notices
-	eventWait      = time.Minute
+	eventWait      = 30 * time.Minute
 	heartbeat      = 2200 * time.Millisecond
-	aloneHeartbeat = eventWait / 4 // a lone member's server can't die without this process
-	pullPause      = time.Second   // the longest pause after an error: an election takes several, and then every second counts
+	aloneHeartbeat = 15 * time.Second // a lone member's server can't die without this process
+	pullPause      = time.Second      // the longest pause after an error: an election takes several, and then every second counts
 )
 
 // patient limits how long a server may answer a pull, but not how long we listen. On a slow line, the last answer comes later than

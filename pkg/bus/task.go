@@ -114,7 +114,14 @@ const pullMost = 100
 // after a growing delay. ConsumeNotices blocks until ctx ends and the last handle has returned; handle's context ends with it.
 func (b *Bus) ConsumeNotices(ctx context.Context, parallel int, handle func(context.Context, *Task)) error {
 	h := slots{free: make(chan struct{}, max(parallel, 1))}
-	err := b.keepPulling(ctx, consumerOf(events.StreamNotices, events.ConsumerSend), func(ctx context.Context, cons jetstream.Consumer) error {
+	idle := rest{b: b}
+	stop, err := idle.listen()
+	if err != nil {
+		return err
+	}
+	defer stop()
+	err = b.keepPulling(ctx, consumerOf(events.StreamNotices, events.ConsumerSend), func(ctx context.Context, cons jetstream.Consumer) error {
+		idle.wait(ctx)
 		return b.pullNotices(ctx, cons, &h, handle)
 	})
 	h.busy.Wait()
