@@ -22,9 +22,9 @@ import (
 const (
 	diskEvery      = 5 * time.Second // how often the folder is checked
 	diskFaultEvery = time.Second     // the same, while something is wrong
-	// probeEvery is how often a small file is written there while nothing is wrong. The server's own write errors are found
-	// with the next check.
-	probeEvery = 30 * time.Second
+	// probeEvery is the least time between two writes of a small file there, while nothing is wrong: every second check makes one. An idle
+	// node writes hardly anything else that could fail. The server's own write errors, and a full disk, are found with the next check.
+	probeEvery = diskEvery * 3 / 2
 	// handOverEvery is how often a member whose disk fails hands over its leadership: another member may have made it the
 	// leader again.
 	handOverEvery = 20 * time.Second
@@ -223,12 +223,12 @@ func (m *member) seeDisk(now time.Time, suspect bool) diskSeen {
 		go func() {
 			defer close(done)
 			seen := diskSeen{clustered: !m.alone(), store: m.srv.WriteError()}
-			if suspect || seen.store != nil || now.Sub(m.disk.probed) >= probeEvery {
+			seen.space, seen.counted = folder.SpaceOf(m.o.Data)
+			if suspect || seen.store != nil || seen.lacksRoom() || now.Sub(m.disk.probed) >= probeEvery {
 				if seen.probe, m.disk.probed = folder.Probe(m.o.Data), now; seen.probe != nil {
 					m.disk.probed = time.Time{} // The next check tries again.
 				}
 			}
-			seen.space, seen.counted = folder.SpaceOf(m.o.Data)
 			behind := m.srv.Behind()
 			m.disk.mu.Lock()
 			m.disk.seen, m.disk.behind = seen, behind

@@ -38,6 +38,9 @@ type diskSeen struct {
 	counted   bool // space is known
 }
 
+// lacksRoom reports whether the disk is as good as full.
+func (s diskSeen) lacksRoom() bool { return s.counted && s.space.Free < reopenBytes }
+
 // diskState is what is known of the data folder.
 type diskState struct {
 	dir    string
@@ -68,7 +71,7 @@ func (d *diskState) see(s diskSeen, now time.Time) (reopen bool) {
 		}
 		return false
 	}
-	if s.probe != nil || s.probing > 0 || s.counted && s.space.Free < reopenBytes || now.Before(d.reopen) {
+	if s.probe != nil || s.probing > 0 || s.lacksRoom() || now.Before(d.reopen) {
 		return false
 	}
 	d.pause = min(max(2*d.pause, reopenFirst), reopenMost)

@@ -13,11 +13,13 @@ type Space struct {
 	FreeFiles, TotalFiles uint64 // inodes; 0 of 0 where the file system doesn't count them
 }
 
-// probeName is the file that Probe writes. probeBytes is more than one block of any usual file system, so that a full one
-// refuses it.
+// probeName is the file that Probe writes. It has one block, because it is written all day. Where less than probeRoom may be free, it
+// has probeBytes: more than one block of any usual file system, so that a full one refuses it.
 const (
 	probeName  = "write-check"
+	probeBlock = 4 << 10
 	probeBytes = 64 << 10
+	probeRoom  = 16 << 20
 )
 
 // Probe reports whether a folder can be written: it writes a small file, syncs it to the disk, and removes it. On a disk that
@@ -28,7 +30,11 @@ func Probe(dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(make([]byte, probeBytes))
+	size := probeBytes
+	if s, ok := SpaceOf(dir); ok && s.Free >= probeRoom {
+		size = probeBlock
+	}
+	_, err = f.Write(make([]byte, size))
 	if err == nil {
 		err = f.Sync()
 	}
