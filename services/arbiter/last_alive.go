@@ -23,6 +23,10 @@ const (
 	// less.
 	aliveEvery = 10 * time.Second
 	aliveGap   = 30 * time.Second
+	// aliveSync is how many writes share one sync. Only after a power cut does a gap seem to begin that much earlier.
+	aliveSync = 3
+	// aliveLayout is RFC 3339 with a fixed length, so that each time overwrites the last one completely.
+	aliveLayout = "2006-01-02T15:04:05.000000000Z\n"
 )
 
 // slept returns the time in which no arbiter ran here; the zero value if that is no gap, or unknown.
@@ -49,9 +53,23 @@ func slept(data string, now time.Time) (round.Slept, error) {
 
 // markAlive stores that an arbiter runs now.
 func markAlive(data string, now time.Time) error {
-	text := now.UTC().Format(time.RFC3339Nano) + "\n"
-	if err := folder.Replace(filepath.Join(data, aliveFile), []byte(text)); err != nil {
+	if err := folder.Replace(filepath.Join(data, aliveFile), []byte(now.UTC().Format(aliveLayout))); err != nil {
 		return fmt.Errorf("store that dmonitor is running: %w", err)
+	}
+	return nil
+}
+
+// markAliveAgain overwrites what markAlive has written, which costs the disk much less. A disk writes so few bytes all or not at all.
+func markAliveAgain(data string, now time.Time, sync bool) error {
+	f, err := os.OpenFile(filepath.Join(data, aliveFile), os.O_WRONLY, 0)
+	if err != nil {
+		return markAlive(data, now)
+	}
+	if _, err = f.WriteString(now.UTC().Format(aliveLayout)); err == nil && sync {
+		err = f.Sync()
+	}
+	if errors.Join(err, f.Close()) != nil {
+		return markAlive(data, now)
 	}
 	return nil
 }
@@ -73,8 +91,13 @@ func (a *Arbiter) wakeUp(ctx context.Context) round.Slept {
 // stayAlive writes aliveFile until ctx ends, and once more then. It logs the first failure of several.
 func (a *Arbiter) stayAlive(ctx context.Context) {
 	reported := false
-	for a.data != "" {
-		err := markAlive(a.data, time.Now())
+	for n := 0; a.data != ""; n++ {
+		var err error
+		if n == 0 || reported {
+			err = markAlive(a.data, time.Now())
+		} else {
+			err = markAliveAgain(a.data, time.Now(), n%aliveSync == 0)
+		}
 		switch {
 		case errors.Is(err, os.ErrNotExist): // A process without a member of the bus may have no such folder.
 			a.log.Debug().Err(err).Msg("no data folder: recoveries while dmonitor is down won't be reported as late")

@@ -149,6 +149,26 @@ func TestMark(t *testing.T) {
 	}
 }
 
+// TestMarkAgain: a later time replaces the earlier one in the same file, whatever their digits. A file that was removed comes back.
+func TestMarkAgain(t *testing.T) {
+	data := t.TempDir()
+	first := time.Date(2026, 3, 1, 12, 0, 0, 123456789, time.UTC)
+	var file os.FileInfo
+	for i, at := range []time.Time{first, first.Add(time.Minute).Truncate(time.Second), first.Add(2 * time.Minute)} {
+		if err := markAliveAgain(data, at, i == 2); err != nil {
+			t.Fatal(err)
+		}
+		if gap, err := slept(data, first.Add(time.Hour)); err != nil || !gap.From.Equal(at) {
+			t.Errorf("gap %+v (%v), want one from %v", gap, err, at)
+		}
+		now, err := os.Stat(filepath.Join(data, aliveFile))
+		if err != nil || file != nil && !os.SameFile(file, now) {
+			t.Fatalf("another file (%v)", err)
+		}
+		file = now
+	}
+}
+
 // TestLastRuns: a node that ran one check in the gap has also run its others.
 func TestLastRuns(t *testing.T) {
 	start := time.Now()
