@@ -28,7 +28,7 @@
 //     member has the id. If a member restarts and then leads the queue, the queue accepts the same id again. So call
 //     FindNotice before you send a notice that may have been sent earlier.
 //   - A lease has one holder at a time, provided that lead returns when its context ends. The fencing number protects against
-//     what a late holder still writes.
+//     what a late holder still writes. The scheduler's lease may have two holders for a few seconds (lease_quiet.go).
 //   - After any error but ErrConflict and ErrNotFound, the operation may still have succeeded.
 //
 // # From one member to many, and back
@@ -72,6 +72,7 @@
 //     Readers decode only what is newer.
 //   - A backup is the server's snapshot of each stream on disk, so a new stream needs no code there. A restore makes it the store of a node
 //     that ran alone. Each notification that was owed gets a delivery, or mailers would send it again (restore_owed.go).
+//   - Streams and consumers exist even if nothing uses them, although each is a Raft group. Older nodes wait for them, or create them again.
 //   - New kinds of records get a subject in RECORDS, because older members reset the settings of the streams that they know.
 //   - TLS between members costs 1.2 times the processor time per message, and 5 % more round-trip time (BenchmarkRoutes).
 package bus
