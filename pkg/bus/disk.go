@@ -22,9 +22,6 @@ import (
 const (
 	diskEvery      = 5 * time.Second // how often the folder is checked
 	diskFaultEvery = time.Second     // the same, while something is wrong
-	// probeEvery is the least time between two writes of a small file there, while nothing is wrong: every second check makes one. An idle
-	// node writes hardly anything else that could fail. The server's own write errors, and a full disk, are found with the next check.
-	probeEvery = diskEvery * 3 / 2
 	// handOverEvery is how often a member whose disk fails hands over its leadership: another member may have made it the
 	// leader again.
 	handOverEvery = 20 * time.Second
@@ -43,7 +40,7 @@ type diskWatch struct {
 	writes  answers
 	suspect chan struct{} // a write got no reply: check now
 	probing atomic.Int64  // when the current check of the disk began, in Unix nanoseconds; 0 if none is running
-	probed  time.Time     // when the folder was last written successfully; only the current check uses it
+	probe   diskProbe     // only the current check uses it
 	handing atomic.Bool   // leadership is being handed over
 	handed  time.Time     // when that last began; only watchDisk uses it
 
@@ -224,11 +221,7 @@ func (m *member) seeDisk(now time.Time, suspect bool) diskSeen {
 			defer close(done)
 			seen := diskSeen{clustered: !m.alone(), store: m.srv.WriteError()}
 			seen.space, seen.counted = folder.SpaceOf(m.o.Data)
-			if suspect || seen.store != nil || seen.lacksRoom() || now.Sub(m.disk.probed) >= probeEvery {
-				if seen.probe, m.disk.probed = folder.Probe(m.o.Data), now; seen.probe != nil {
-					m.disk.probed = time.Time{} // The next check tries again.
-				}
-			}
+			seen.probe = m.disk.probe.run(m.o.Data, suspect || seen.store != nil || seen.lacksRoom(), now)
 			behind := m.srv.Behind()
 			m.disk.mu.Lock()
 			m.disk.seen, m.disk.behind = seen, behind

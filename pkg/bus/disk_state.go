@@ -39,7 +39,9 @@ type diskSeen struct {
 }
 
 // lacksRoom reports whether the disk is as good as full.
-func (s diskSeen) lacksRoom() bool { return s.counted && s.space.Free < reopenBytes }
+func (s diskSeen) lacksRoom() bool {
+	return s.counted && (s.space.Free < reopenBytes || s.space.TotalFiles > 0 && s.space.FreeFiles == 0)
+}
 
 // diskState is what is known of the data folder.
 type diskState struct {

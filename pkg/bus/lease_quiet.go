@@ -20,9 +20,9 @@ import (
 // it stores each renewal. So members that can't hear each other don't take the lease in turns, and a holder without a majority loses it.
 // Older versions would wait for the minutes to pass, but they never confirm: somebody else is there to take over.
 const (
-	quietLife  = 5 * time.Minute // the time to live of a quiet lease in its bucket
-	quietRenew = 4 * time.Minute // how often it is stored again
-	askPart    = 6               // of the ttl: how long a competitor waits for the holder's answer
+	quietLife  = 15 * time.Minute // the time to live of a quiet lease in its bucket
+	quietRenew = 14 * time.Minute // how often it is stored again
+	askPart    = 6                // of the ttl: how long a competitor waits for the holder's answer
 
 	// headerQuiet marks a lease that is stored for longer than its holder relies on it.
 	headerQuiet = "Dmonitor-Quiet"
