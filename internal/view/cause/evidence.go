@@ -41,7 +41,7 @@ type facts struct {
 	working []events.NodeVote // between two failures
 	up      []string          // their names, and those of such nodes whose address is unknown
 	pending []string
-	doubt   bool // a node works, but maybe only since the recovery, or with an unknown address
+	doubt   bool // a node works, but maybe only since the recovery, or with an unknown address; or it may work with another one
 	unclear bool // a node fails in an unknown phase, or not at the host
 
 	addresses []netip.Addr // that fail, sorted
@@ -76,8 +76,15 @@ func sift(e Evidence) *facts {
 			f.addWorking(v)
 		}
 	}
+	f.doubt = f.doubt || slices.ContainsFunc(e.Results, f.awaitsOtherAddress)
 	f.signs, f.paths = f.findSigns(), f.findPaths()
 	return f
+}
+
+// awaitsOtherAddress reports whether a result is that of a pending node which uses another address than the failing ones. That one may work.
+func (f *facts) awaitsOtherAddress(r Result) bool {
+	return r.Test == f.Test && slices.Contains(f.pending, r.Node) && r.Worked.IsValid() && len(f.addresses) > 0 &&
+		!slices.Contains(f.addresses, r.Worked)
 }
 
 // failureFirst returns a DOWN vote whose probe is about an address that failed. The probe of a check that needs all of a host's addresses is

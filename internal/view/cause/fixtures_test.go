@@ -75,6 +75,9 @@ func (v votes) and(more ...vote) votes { return append(v, more...) }
 
 func timeouts(c ...change) votes { return both(events.PhaseConnect, events.FaultTimeout, c...) }
 
+// lasting returns timeouts of a failure that has lasted for a minute.
+func lasting() votes { return votes{silent("fra", 0), silent("nyc", 60)} }
+
 func without(v vote) vote { v.Probe = nil; return v }
 
 // sibling returns a result of another check that has worked before.

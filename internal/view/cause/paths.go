@@ -3,6 +3,7 @@ package cause
 import (
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -116,6 +117,17 @@ func (f *facts) pathsThat(fit func(path) bool) []path {
 
 func (f *facts) anyPath(r reach) bool {
 	return slices.ContainsFunc(f.paths, func(p path) bool { return p.reach == r })
+}
+
+// traceWait is how long a failure lasts before a trace is no longer expected: they may be switched off, or dropped in a storm.
+const traceWait = 45 * time.Second
+
+// pathUnseen reports whether a silence may just as well begin at the nodes' own cable: the traces are yet to come, or no router answers them.
+func (f *facts) pathUnseen() bool {
+	if len(f.paths) == 0 {
+		return f.until.Sub(f.Since) < traceWait
+	}
+	return !slices.ContainsFunc(f.paths, func(p path) bool { return p.last.IsValid() || p.reach == atLast })
 }
 
 // router returns the router behind which the host is out of reach for all traces whose end is known; zero if there is none.

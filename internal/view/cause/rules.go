@@ -226,6 +226,8 @@ func nothingAnswers(f *facts) string {
 		return ""
 	case len(silent) == 0: // It may be a filter for this port.
 		return ""
+	case f.pathUnseen():
+		return ""
 	}
 	pinged := len(f.pathsThat(func(p path) bool { return p.Echo == events.EchoSilent })) > 0
 	if pinged || f.door() == ping || slices.ContainsFunc(silent, func(s sign) bool { return s.door == ping }) {

@@ -114,7 +114,10 @@ func TestTheFaultChanges(t *testing.T) {
 		w.want("", 0)
 		w.runs(ping, timeout, nodes...)
 		w.runs(web, timeout, nodes...)
-		w.want(hostGone, 0)
+		w.want("", 0) // It may be the path.
+		w.trace(web, events.TraceSilent, 2, nodes...)
+		w.wait(5 * time.Second)
+		w.want(hostGone, 3)
 	})
 }
 
@@ -261,6 +264,17 @@ func TestAStorm(t *testing.T) {
 		w.want(closed+" 3000 hosts failed in the same minute. All have the address 192.0.2.7.", 1)
 		if writes, prunes := w.count(&w.writes), w.count(&w.prunes); writes > hosts || prunes < 2 || prunes > 10 {
 			t.Errorf("%d writes and %d prunes", writes, prunes)
+		}
+	})
+}
+
+func TestThePendingNodeHasAnotherAddress(t *testing.T) {
+	play(t, www, func(w *world) {
+		w.apart = nodes[2]
+		w.runs(web, "", nodes...)
+		w.runs(web, refused, nodes[:2]...)
+		if len(w.log) != 1 || w.log[0].Outage.Where != nil {
+			w.t.Errorf("%+v, want an outage without a conclusion", w.log)
 		}
 	})
 }

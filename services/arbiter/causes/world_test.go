@@ -28,6 +28,7 @@ var (
 
 // world has arbiters that get the same inputs, and share a log and a store. Its time is that of synctest.
 type world struct {
+	apart    string // the node for which the name has another address
 	t        *testing.T
 	defs     []events.Definition
 	arbiters []*arbiter
@@ -151,6 +152,9 @@ func (w *world) report(c events.Check, fault events.Fault, from ...string) {
 			p.Failed = events.PhaseAnswer
 		default:
 			p.Failed = events.PhaseConnect
+		}
+		if node == w.apart {
+			p.Address = host.Next()
 		}
 		if c == ping {
 			p.Port, p.Transport = 0, events.TransportICMP

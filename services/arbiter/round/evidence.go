@@ -33,7 +33,9 @@ func (t Standing) Evidence(since time.Time) cause.Evidence {
 	slices.SortFunc(e.Votes, func(a, b events.NodeVote) int { return compareNames(a.Node, b.Node) })
 	at, _ := slices.BinarySearchFunc(s.defs, c.Check, func(d events.Definition, c events.Check) int { return d.Check.Compare(c) })
 	for i := max(at-maxSiblings, 0); i < min(at+maxSiblings+1, len(s.defs)); i++ {
-		if d := &s.defs[i]; d.Host == c.Host {
+		if d := &s.defs[i]; d.Check == c.Check { // Its earlier results say which address a pending node uses.
+			e.Results = c.appendResults(e.Results, time.Time{})
+		} else if d.Host == c.Host {
 			e.Results = s.checks[d.Check].appendResults(e.Results, since)
 		}
 	}
