@@ -39,12 +39,19 @@ func (p *programs) at(path string) knownFile {
 	file, _ := known.(knownFile)
 	if !ok || file.id != id {
 		file = knownFile{id: id}
-		if isOurs(path) && isBuiltByUs(path) {
+		if (isOurs(path) || isSelf(path)) && isBuiltByUs(path) {
 			file.program, _ = filepath.EvalSymlinks(path)
 		}
 		p.files.Store(path, file)
 	}
 	return file
+}
+
+// isSelf reports whether a plugin is a link to this program, which may have been renamed.
+func isSelf(path string) bool {
+	self, _ := os.Executable() // An empty name is no file's.
+	file, err := filepath.EvalSymlinks(path)
+	return err == nil && file == self
 }
 
 // find returns the file to run for a plugin.
