@@ -1,12 +1,12 @@
-// Package host is the demo's monitored host: services that go down and up, and a path to them for each node that can be cut.
+// Package host is the demo's monitored host: services that go down and up, and can be cut off from one node.
 //
 // Guarantees:
 //
 //   - A Host that is down refuses connections on all its ports and has reset those that were open; its ports stay its
 //     own.
-//   - A Path that is cut does the same for one way to the host, and leaves the others alone: that is how one node's
+//   - Cut ends the requests of one node without an answer, and leaves the others alone: that is how one node's
 //     view is broken while the host is up.
-//   - Down, Up, Cut and Restore have taken effect when they return.
+//   - Down, Up and Cut have taken effect when they return.
 package host
 
 import (
@@ -38,6 +38,7 @@ type Host struct {
 	mu      sync.Mutex
 	up      bool
 	since   time.Time
+	cut     string        // the node that gets no answer
 	changed chan struct{} // closed, and made anew, with every change
 }
 
@@ -120,6 +121,19 @@ func (h *Host) Down() {
 	}
 	h.shutAll()
 	h.change(false)
+}
+
+// Cut makes the page hang up on a node, whose requests have its name in the query, as in /?from=nyc. An empty name ends that.
+func (h *Host) Cut(node string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.cut = node
+}
+
+func (h *Host) isCut(node string) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return node != "" && node == h.cut
 }
 
 func (h *Host) change(up bool) {

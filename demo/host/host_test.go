@@ -234,3 +234,20 @@ func TestControl(t *testing.T) {
 		t.Errorf("GET /down: %d", code)
 	}
 }
+
+func TestCutIsForOneNode(t *testing.T) {
+	h := start(t, Options{HTTPListen: anyPort})
+	client := &http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}}
+	for _, cut := range []string{"nyc", ""} {
+		h.Cut(cut)
+		for _, node := range []string{"nyc", "fra", ""} {
+			resp, err := client.Get("http://" + h.HTTPAddr() + "/?from=" + node)
+			if err == nil {
+				resp.Body.Close()
+			}
+			if want := cut != "" && node == cut; (err != nil) != want {
+				t.Errorf("%q is cut, and %q gets the error %v", cut, node, err)
+			}
+		}
+	}
+}

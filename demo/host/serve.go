@@ -44,6 +44,9 @@ func newPage(h *Host) *page {
 }
 
 func (p *page) serve(w http.ResponseWriter, r *http.Request) {
+	if p.host.isCut(r.URL.Query().Get("from")) {
+		panic(http.ErrAbortHandler) // That is how a handler hangs up.
+	}
 	if r.URL.Path == "/health" { // Its numbers move, so that graphs have something to show.
 		wave := func(period int64) float64 {
 			return math.Sin(2 * math.Pi * float64(time.Now().Unix()%period) / float64(period))

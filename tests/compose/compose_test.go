@@ -183,6 +183,10 @@ func checkMails(t *testing.T, mails []mail, nodes ...string) []string {
 			t.Errorf("%s can't have seen anything:\n%s", w, down.text())
 		}
 	}
+	// The witnesses may see different moments of the failure, and then the mail says nothing.
+	if text := down.text(); strings.Contains(text, "Where it breaks") && !strings.Contains(text, "nothing listens on port 8080") {
+		t.Errorf("the mail is wrong about where it breaks:\n%s", text)
+	}
 	if down.MessageID == "" || up.InReplyTo != down.MessageID {
 		t.Errorf("the closing mail answers %q, want it to answer %q", up.InReplyTo, down.MessageID)
 	}

@@ -5,30 +5,24 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/demo/host"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
-const (
-	keyFile = "cluster.key"
-	ownPath = "http-own-path" // the plugin; as check_http it would run for the shop, too
-)
+const keyFile = "cluster.key"
 
-// node is one `dmonitor run` process with its own folders and its own path to the host.
+// node is one `dmonitor run` process with its own folders.
 type node struct {
 	name, dir, binary string
 	listen, client    string // its addresses on the bus
 	http              string // address of its page
 	members, smtp     string // the members of its bus, and its mail server
 	page              string // where its mails link to
-	path              *host.Path
 
 	cmd    *exec.Cmd
 	stdin  io.Closer
@@ -36,23 +30,14 @@ type node struct {
 	killed bool          // by the story
 }
 
-// configure writes the node's configuration folder. All nodes have the same check, but each plugin uses another path to the host, as if
-// the nodes had different networks.
-func (n *node) configure(clusterKey string, shop map[string]string) error {
+// configure writes the node's configuration folder. The check names its node, so that the host can be cut off from one of them.
+func (n *node) configure(clusterKey, host string, shop map[string]string) error {
 	etc := filepath.Join(n.dir, "etc")
-	_, port, err := net.SplitHostPort(n.path.Addr())
-	if err != nil {
-		return fmt.Errorf("path of %s: %w", n.name, err)
-	}
 	files := map[string]string{
-		// On a busy machine, a plugin takes long to start.
-		filepath.Join("hosts.d", hostName, testName): fmt.Sprintf("plugin: %s\ninterval: %s\ntimeout: %[2]s\n", ownPath, interval),
+		filepath.Join("hosts.d", hostName, testName): fmt.Sprintf("url: http://%s/?from={{node}}\ninterval: %s\ntimeout: %[2]s\n", host, interval),
 		filepath.Join("alert.d", recipient):          "warnings: off\n",         // The story counts the mails.
 		confdir.EditorsFile:                          "networks: [127.0.0.1]\n", // All that the demo has is there.
 		keyFile:                                      clusterKey,
-		filepath.Join("plugins", "check_"+ownPath): fmt.Sprintf(
-			"#!/bin/sh\n# This node's path to the host is a port of its own, which the demo can cut.\nexec %s -H 127.0.0.1 -p %s\n",
-			shellQuote(filepath.Join(n.dir, "var", "plugins", "check_http")), port),
 	}
 	maps.Copy(files, shop)
 	for name, text := range files {
@@ -60,11 +45,7 @@ func (n *node) configure(clusterKey string, shop map[string]string) error {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			return fmt.Errorf("configure %s: %w", n.name, err)
 		}
-		mode := os.FileMode(0o600)
-		if strings.HasPrefix(name, "plugins") {
-			mode = 0o700
-		}
-		if err := os.WriteFile(path, []byte(text), mode); err != nil {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			return fmt.Errorf("configure %s: %w", n.name, err)
 		}
 	}
@@ -155,5 +136,3 @@ func withoutSettings(environ []string) []string {
 	}
 	return out
 }
-
-func shellQuote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }

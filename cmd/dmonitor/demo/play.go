@@ -72,7 +72,7 @@ func (s *stage) improvise(ctx context.Context, out *Timeline, keys <-chan string
 }
 
 func (s *stage) obey(key string, out *Timeline) error {
-	nyc, fra := s.node("nyc"), s.node("fra")
+	fra := s.node("fra")
 	switch key {
 	case "d":
 		if up, _ := s.host.IsUp(); !up {
@@ -80,13 +80,14 @@ func (s *stage) obey(key string, out *Timeline) error {
 			return s.host.Up()
 		}
 		s.host.Down()
-		out.logf("the host stops answering")
+		out.logf("the host's web server stops")
 	case "c":
 		if s.nycIsCut = !s.nycIsCut; !s.nycIsCut {
 			out.logf("nyc's network is back")
-			return nyc.path.Restore()
+			s.host.Cut("")
+			return nil
 		}
-		nyc.path.Cut()
+		s.host.Cut("nyc")
 		out.logf("nyc is cut off from the host")
 	case "k":
 		if fra.gone() {
@@ -127,6 +128,7 @@ func (t *reporter) printNew(seen snapshot) {
 	}
 	for _, o := range seen.outages[t.outages:] {
 		t.out.logf("outage of %s %s: %s", o.Check, o.Event, o.Reason)
+		t.out.where(o.Where)
 	}
 	for _, m := range seen.mails[t.mails:] {
 		t.out.logf("mail: %s", m.Subject)

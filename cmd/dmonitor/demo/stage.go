@@ -155,11 +155,7 @@ func (s *stage) startNodes(binary string) error {
 			listen: ports[each*i], client: ports[each*i+1], http: ports[each*i+2],
 			members: strings.Join(members, ","), smtp: s.inbox.SMTPAddr(), page: s.page,
 		}
-		if n.path, err = host.NewPath(s.host.HTTPAddr()); err != nil {
-			return fmt.Errorf("make the way from %s to the host: %w", name, err)
-		}
-		s.onStop(n.path.Close)
-		if err := n.configure(clusterKey, shop.Files(s.shop)); err != nil {
+		if err := n.configure(clusterKey, s.host.HTTPAddr(), shop.Files(s.shop)); err != nil {
 			return err
 		}
 		if err := n.start(); err != nil {

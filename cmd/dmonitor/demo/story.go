@@ -52,7 +52,20 @@ func (s *story) play(ctx context.Context) error {
 			return fmt.Errorf("%d. %s: %w", i+1, act.title, s.explain(err))
 		}
 	}
+	if err := s.checkWhere(); err != nil {
+		return err
+	}
 	s.summary()
+	return nil
+}
+
+// checkWhere returns an error unless a mail says where it breaks. Not every mail must: none waits for that, and on a busy machine the first
+// two witnesses may see different moments of the failure.
+func (s *story) checkWhere() error {
+	const want = "The host is up, but nothing listens on port"
+	if !slices.ContainsFunc(s.watch.now().mails, func(m inbox.Mail) bool { return strings.Contains(m.Text(), want) }) {
+		return fmt.Errorf("no mail says %q", want)
+	}
 	return nil
 }
 
@@ -86,7 +99,7 @@ func (s *story) allNodesUp(seen snapshot, since time.Time, names []string) bool 
 func (s *story) oneNodeFails(ctx context.Context) error {
 	cut := time.Now()
 	n := s.node("nyc")
-	n.path.Cut()
+	s.host.Cut(n.name)
 	s.out.logf("nyc is cut off from the host (the host itself is up)")
 	var suspicion seenResult
 	err := s.watch.until(ctx, "nyc's FAIL, answered OK by the two others", patience, func(seen snapshot) bool {
@@ -108,9 +121,7 @@ func (s *story) oneNodeFails(ctx context.Context) error {
 	}
 	s.out.logf("nobody is notified")
 	restored := time.Now()
-	if err := n.path.Restore(); err != nil {
-		return fmt.Errorf("restore nyc's way to the host: %w", err)
-	}
+	s.host.Cut("")
 	s.out.logf("nyc's network is back")
 	return s.watch.until(ctx, "an OK from nyc", patience, func(seen snapshot) bool {
 		return s.allNodesUp(seen, restored, []string{n.name})
@@ -131,7 +142,7 @@ func confirmers(seen snapshot, suspicion string, v events.Vote) []string {
 func (s *story) hostDown(ctx context.Context, nodes []string) error {
 	s.downAt = time.Now()
 	s.host.Down()
-	s.out.logf("the host stops answering")
+	s.out.logf("the host's web server stops")
 	opened, mail, err := s.awaitEvent(ctx, events.Opened)
 	if err != nil {
 		return err
@@ -191,6 +202,7 @@ func (s *story) printVotes(o events.Outage) {
 	}
 	what := map[events.Event]string{events.Opened: "outage opened", events.Closed: "outage closed"}[o.Event]
 	s.out.logf("%s: %s (declared by %s)", what, strings.Join(statuses, ", "), o.By)
+	s.out.where(o.Where)
 }
 
 func (s *story) checkOpening(o bus.Committed, m inbox.Mail, nodes []string) error {

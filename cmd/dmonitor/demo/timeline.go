@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Timeline writes one line per event, with the seconds since the start.
@@ -22,6 +24,12 @@ func (t *Timeline) logf(format string, args ...any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	fmt.Fprintf(t.w, "%7.2fs  %s\n", time.Since(t.start).Seconds(), fmt.Sprintf(format, args...))
+}
+
+func (t *Timeline) where(w *events.Where) {
+	if w != nil {
+		t.logf("where it breaks: %s", w.Text)
+	}
 }
 
 func (t *Timeline) act(n int, title string) {
