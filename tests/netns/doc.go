@@ -10,6 +10,9 @@
 // The bridge's nftables rules drop packets. Delay does not need netem, which many kernels lack: the cable of a slow node is
 // a pair of TAP devices, and this process copies the frames from one to the other, later.
 //
+// A lab has two routers between the nodes and the hosts, and shows that dmonitor says where a check breaks, and never says it wrong. Its
+// faults are rules of the routers and the hosts, or are played by the servers.
+//
 // The tests have the build tag "netns", so that they run only on request: make test-netns. They need root, ip, nft and
 // nsenter, and fail if one is missing.
 package netns

@@ -11,14 +11,14 @@ import (
 
 // serveNames answers DNS queries on a socket until it is closed: A records for the names in the list, "no such name" for
 // others.
-func serveNames(t testing.TB, conn net.PacketConn, names map[string][4]byte) {
+func serveNames(t testing.TB, conn net.PacketConn, names func(asker net.Addr) map[string][4]byte) {
 	buf := make([]byte, 1500)
 	for {
 		n, from, err := conn.ReadFrom(buf)
 		if err != nil {
 			return // the test has ended
 		}
-		answer, err := answerName(buf[:n], names)
+		answer, err := answerName(buf[:n], names(from))
 		if err != nil {
 			t.Errorf("the name server was asked something odd: %v", err)
 			continue

@@ -33,7 +33,7 @@ func (s *stage) startNames() {
 			s.t.Fatal(err)
 		}
 		done := make(chan struct{})
-		go func() { defer close(done); serveNames(s.t, conn, known) }()
+		go func() { defer close(done); serveNames(s.t, conn, func(net.Addr) map[string][4]byte { return known }) }()
 		s.t.Cleanup(func() { conn.Close(); <-done })
 	}
 }

@@ -56,6 +56,7 @@ type node struct {
 	*space
 	dir     string
 	env     []string
+	program []string        // the command that stands for dmonitor; empty: the binary, as root
 	outages *rig.TextClient // committed events
 	results *rig.TextClient // of all nodes, if they reach this one
 	missed  []int           // the committed events that could not reach it because it was cut off, counted from 0
@@ -147,7 +148,10 @@ func (n *node) logged() string {
 
 func (n *node) start() {
 	n.t.Helper()
-	cmd := n.spawn(n, n.env, rig.Binary(n.t), "run", "--until-eof")
+	if n.program == nil {
+		n.program = []string{rig.Binary(n.t)}
+	}
+	cmd := n.spawn(n, n.env, append(n.program, "run", "--until-eof")...)
 	n.t.Cleanup(func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()

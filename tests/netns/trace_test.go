@@ -183,8 +183,7 @@ func TestNodePublishesATraceWithTheUsualPath(t *testing.T) {
 	}
 	traces := rig.SubscribeVia(t, dial, one, events.AllTraces)
 	rig.Until(t, "the usual path is known", func() bool {
-		page, _ := n.command("bash", "-c", `exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET /metrics HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; cat <&3`).Output()
-		return strings.Contains(string(page), `dmonitor_traces_total{outcome="done"} 1`)
+		return strings.Contains(n.metrics(), `dmonitor_traces_total{outcome="done"} 1`)
 	})
 	c.sh(2, chainFilter("forward", "drop"))
 	rig.Until(t, "a trace is published", func() bool { return len(traces.Events()) > 0 })
