@@ -822,14 +822,14 @@ components:
         connect_ms: {$ref: '#/components/schemas/Millis', description: 'Until the host accepted the connection; with UDP and ICMP, until its packet.'}
         tls_ms: {$ref: '#/components/schemas/Millis', description: The TLS handshake.}
         answer_ms: {$ref: '#/components/schemas/Millis', description: The wait for everything else.}
-        address: {type: string, description: 'The IP address that answered; if none did, the first that was tried.'}
+        address: {type: string, description: 'The IP address that answered; if none did, the first of those that got furthest.'}
         port: {type: integer, minimum: 1, maximum: 65535}
         transport: {type: string, maxLength: 32, description: 'udp or icmp. Missing for TCP.'}
         failed: &phase {type: string, maxLength: 32, description: 'The phase that failed: name, connect, tls or answer.'}
         fault: &fault
           type: string
           maxLength: 32
-          description: 'How it failed: no_name, no_address, timeout, refused, unreachable, closed, expired, wrong_name, untrusted or wrong.'
+          description: 'How it failed: no_name, no_address, timeout, stalled (some bytes came, but no complete answer), refused, unreachable, closed, expired, wrong_name, untrusted or wrong.'
         expired: {type: string, format: date-time, description: When the certificate expired.}
         elsewhere: {type: boolean, description: 'Address and phase are about another server than the check''s, such as a proxy or the target of a redirect.'}
         others: {type: array, maxItems: 16, items: {$ref: '#/components/schemas/Attempt'}, description: The host's other addresses that were tried to the end.}

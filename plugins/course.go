@@ -31,6 +31,7 @@ type course struct {
 	took    times
 	first   *leg // the first one to the target; nil until there is one
 	last    *leg
+	spoken  bool // the server has sent something in the phase of an answer
 	stopped bool // the result is known, so what follows is a goodbye
 }
 
@@ -41,9 +42,10 @@ type leg struct {
 	addrs     []netip.Addr // the one that answered, or all that were tried in vain; sorted
 	answered  bool
 
-	ending             // at the address that answered, or else at the first that was tried
+	ending             // at the address that answered, or else at the first of those that got furthest
 	expired  time.Time // with faultExpired
 	others   []ending  // the other addresses that were tried to the end
+	noted    bool      // an error has ended the phase, even if it shows no fault
 	unplaced bool      // if the run fails here, no phase is to blame
 }
 
@@ -66,6 +68,9 @@ type ending struct {
 	fault fault // empty if nothing broke, or if it is unclear how
 	works bool  // only for other addresses: the run succeeded there
 }
+
+// heard reports whether the address gave any answer, even if only a refusal.
+func (e ending) heard() bool { return e.phase > phaseConnect || e.fault == faultRefused }
 
 // noteAttempts begins a leg with the result of a search and of its attempts. The error says why there was no address to try.
 func noteAttempts[T any](s *search, to service, won *attempt[T], failed []attempt[T], err error) {
@@ -92,7 +97,9 @@ func noteAttempts[T any](s *search, to service, won *attempt[T], failed []attemp
 	case noName:
 		l.fault = name.fault
 	case len(l.others) > 0:
-		l.ending, l.others = l.others[0], l.others[1:]
+		i := max(slices.IndexFunc(l.others, ending.heard), 0) // Dead IPv6 must not hide what IPv4 says.
+		l.ending = l.others[i]
+		l.others = slices.Delete(l.others, i, i+1)
 	default:
 		l.unplaced = true
 	}
@@ -130,7 +137,7 @@ func (k *course) change(do func(*leg)) {
 // begin begins a phase of the last leg.
 func (k *course) begin(p phase) {
 	k.change(func(l *leg) {
-		l.phase, l.fault = p, ""
+		l.phase, l.fault, l.noted = p, "", false
 		k.took[p]++
 	})
 }
@@ -141,6 +148,7 @@ func (k *course) note(err error) {
 		if k.stopped {
 			return
 		}
+		l.noted = true
 		if l.fault, l.expired = faultOf(err); aboutTLS(err) { // With TLS 1.3, a server refuses a client only after the handshake.
 			l.phase = phaseTLS
 		}
@@ -174,6 +182,11 @@ func (k *course) add(l *leg, d time.Duration) {
 	if l == k.last && !k.stopped {
 		k.took[l.phase] += d
 	}
+}
+
+// hear notes that bytes have arrived.
+func (k *course) hear() {
+	k.change(func(l *leg) { k.spoken = k.spoken || l.phase >= phaseAnswer && !k.stopped })
 }
 
 // stop ends the recording.

@@ -29,8 +29,12 @@ func (k *course) evidence(o outcome) *evidence {
 	e := &evidence{leg: *cmp.Or(k.first, k.last), took: k.took}
 	if o.exit == exitFail && !o.overLimit {
 		e.leg, e.failed = *k.last, !k.last.unplaced
-		if e.phase >= phaseAnswer && e.fault == "" {
+		switch {
+		case e.phase < phaseAnswer:
+		case e.fault == "" && !e.noted:
 			e.fault = faultWrong
+		case e.fault == faultTimeout && k.spoken:
+			e.fault = faultStalled
 		}
 	}
 	if o.exit == exitUnknown && !e.answered {

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"net/url"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -144,6 +146,27 @@ func TestEvidenceOfAddresses(t *testing.T) {
 	})
 }
 
+func TestARefusalCountsMoreThanTheSilenceOfAnEarlierAddress(t *testing.T) {
+	t.Parallel()
+	dead, alive, now := netip.MustParseAddr("192.0.2.8"), netip.MustParseAddr("192.0.2.7"), time.Now()
+	c := &call{}
+	noteAttempts(&search{call: c}, service{port: 443}, nil, []attempt[net.Conn]{
+		{addr: dead, err: syscall.ETIMEDOUT, began: now}, {addr: alive, err: syscall.ECONNREFUSED, began: now.Add(time.Second)},
+	}, nil)
+	if e := c.course.evidence(outcome{exit: exitFail}); e.addr != alive || e.fault != faultRefused || len(e.others) != 1 || e.others[0].addr != dead {
+		t.Errorf("%+v", e)
+	}
+}
+
+func TestAnUnclearErrorIsNoWrongAnswer(t *testing.T) {
+	t.Parallel()
+	k := &course{last: &leg{ending: ending{phase: phaseAnswer}}}
+	k.note(syscall.ENETDOWN)
+	if e := k.evidence(outcome{exit: exitFail}); e.fault != "" {
+		t.Errorf("the fault is %q", e.fault)
+	}
+}
+
 func TestEvidenceOfAnswers(t *testing.T) {
 	t.Parallel()
 	const cutPage = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx"
@@ -156,7 +179,8 @@ func TestEvidenceOfAnswers(t *testing.T) {
 		{"a missing text", "http 127.0.0.1 -u /logout -s hello -p " + port, "fail 127.0.0.1 answer wrong"},
 		{"too slow", "http 127.0.0.1 -u /logout -c 1ns -p " + port, "fail 127.0.0.1"},
 		{"wrong and slow", "http 127.0.0.1 -u /status/500 -c 1ns -p " + port, "fail 127.0.0.1 answer wrong"},
-		{"a page that stalls", "http 127.0.0.1 -s end -t 0.2 -p " + serve(t, says(cutPage)), "fail 127.0.0.1 answer timeout"},
+		{"a page that stalls", "http 127.0.0.1 -s end -t 0.2 -p " + serve(t, says(cutPage)), "fail 127.0.0.1 answer stalled"},
+		{"a dialog that stalls", "smtp 127.0.0.1 -t 0.2 -p " + serve(t, says("220 mail ESMTP\r\n")), "fail 127.0.0.1 answer stalled"},
 		{"a page that breaks off", "http 127.0.0.1 -s end -p " + serve(t, readSays(cutPage)), "fail 127.0.0.1 answer closed"},
 		{"a redirect fails elsewhere", "http 127.0.0.1 -f -u " + to(other) + " -p " + port, "fail 127.0.0.2 connect refused elsewhere"},
 		{"or on the same host", "http 127.0.0.1 -f -u " + to("http://127.0.0.1:"+refuses) + " -p " + port, "fail 127.0.0.1 connect refused"},

@@ -18,6 +18,7 @@ const (
 	faultNoName      fault = "no_name"
 	faultNoAddress   fault = "no_address"
 	faultTimeout     fault = "timeout"
+	faultStalled     fault = "stalled"
 	faultRefused     fault = "refused"
 	faultUnreachable fault = "unreachable"
 	faultClosed      fault = "closed"

@@ -47,6 +47,9 @@ func (w *timedConn) Read(p []byte) (int, error) {
 	began := time.Now()
 	n, err := w.Conn.Read(p)
 	end := time.Now()
+	if n > 0 {
+		w.course.hear()
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {

@@ -20,7 +20,7 @@ func openTrace(c *call) func(context.Context) outcome {
 	w := walk{}
 	port := c.flags.Uint16P("port", "p", 0, "TCP port; without it, the trace uses pings")
 	c.flags.DurationVar(&w.step, "wait", leastStep, "how long a router may be silent before the next one is asked")
-	c.flags.IntVar(&w.expected, "expect", 0, "how many routers usually answer")
+	c.flags.IntVar(&w.expected, "expect", 0, "how many routers the path usually has")
 	var to netip.Addr
 	c.require(func() (err error) {
 		to, err = netip.ParseAddr(c.host)

@@ -3,6 +3,7 @@ package plugins
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +12,7 @@ import (
 )
 
 // walkThrough traces a path on which each answer takes 10 ms. The path has one letter for each hop limit, and its last letter stands for
-// all higher ones: r is a router, * is silence, H is the host, and F is the filter of the router before it.
+// all higher ones: r is a router, * is silence, H is the host, and F is the filter of the router before it. L is a loop of the routers 2 and 3.
 func walkThrough(w *walk, path string) (result string, atHost int, took time.Duration) {
 	began := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	for now := began; ; {
@@ -32,6 +33,8 @@ func walkThrough(w *walk, path string) (result string, atHost int, took time.Dur
 			continue
 		case 'H':
 			a, atHost = hopAnswer{kind: endConnected}, atHost+1
+		case 'L':
+			a.from = netip.AddrFrom4([4]byte{10, 0, 0, byte(2 + limit%2)})
 		case 'F':
 			a = hopAnswer{kind: endProhibited, from: a.from.Prev()}
 		}
@@ -54,18 +57,32 @@ func TestWalk(t *testing.T) {
 	}{
 		{"H", 0, "connected", 10},
 		{"rrrH", 3, "connected 1 2 3", 40},
-		{"r*r*H", 3, "connected 1 * 3 *", 1570},
+		{"r*r*H", 4, "connected 1 * 3 *", 1570},
 		{"r************H", 0, "connected 1 * * * * * * * *", 1860},
-		{"rr*", 2, "silent 1 2", 1920},
+		{"rr*", 2, "silent 1 2", 1570},
 		{"rr*", 3, "silent 1 2", 3320},
 		{"*", 0, "silent", 1900},
 		{"rrF", 0, "prohibited 1 2", 30},
 		{"r", 0, loop, 310},
+		{"rL", 3, "silent 1 2 3 2 3 2", 70},
 	} {
 		got, atHost, took := walkThrough(&walk{step: leastStep, expected: c.expected}, c.path)
 		if got != c.want || atHost > 1 || took.Milliseconds() != int64(c.took) {
 			t.Errorf("%s: %q after %v and %d packets at the host, want %q after %d ms", c.path, got, took, atHost, c.want, c.took)
 		}
+	}
+}
+
+// The last router reports each packet for a host that is off, and may send only one report a second.
+func TestFewPacketsGoBeyondTheUsualPath(t *testing.T) {
+	t.Parallel()
+	w := &walk{step: leastStep, expected: 2}
+	walkThrough(w, "rr*")
+	if beyond := slices.DeleteFunc(w.sent[3:], time.Time.IsZero); len(beyond) != 2 {
+		t.Errorf("%d packets, want one for the next router and the last one", len(beyond))
+	}
+	if got, _, _ := walkThrough(&walk{step: leastStep, expected: 2}, "rr*rH"); got != "connected 1 2 * 4" {
+		t.Errorf("a path that has become longer: %q", got)
 	}
 }
 

@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 )
@@ -14,7 +15,7 @@ const (
 	// repeatAfter is when a packet without an answer is sent again. It is Linux's time for TCP. A Linux router that limits its ICMP
 	// messages sends one in this time.
 	repeatAfter = time.Second
-	// A packet is given up after its first repetition. If the trace would end before a router that usually answers, it waits for
+	// A packet is given up after its first repetition. If the trace would end before a router of the usual path, it waits for
 	// more, because people will look for the fault there.
 	patience     = repeatAfter + 500*time.Millisecond
 	longPatience = 3*repeatAfter + 300*time.Millisecond
@@ -24,7 +25,7 @@ const (
 // a step. So if the step is longer than the way to the host and back, only one packet arrives there: firewalls count them.
 type walk struct {
 	step     time.Duration
-	expected int // the hop limit at which the last router usually answers
+	expected int // routers on the usual path; 0: unknown
 
 	sent    [farLimit + 1]time.Time // by hop limit, like answers
 	answers [farLimit + 1]hopAnswer
@@ -59,11 +60,37 @@ func (w *walk) awaits(limit int) bool {
 	return !w.sent[limit].IsZero() && w.answers[limit].kind == "" && (end == 0 || limit < end)
 }
 
+// horizon returns the highest hop limit that is worth a packet, besides the last one. A router answers each packet that it can't deliver, and
+// then has no answers left for other traces.
+func (w *walk) horizon(passed, end int) int {
+	switch kind := w.answers[end].kind; {
+	case kind == endConnected, kind == endRefused:
+	case w.circles():
+		return 0
+	case w.expected > 0:
+		return min(max(passed, w.expected)+1, maxHops)
+	}
+	return min(passed+maxSilent, maxHops)
+}
+
+// circles reports whether the packets have come back to a router twice. Once may be due to two routes of different lengths.
+func (w *walk) circles() bool {
+	visits := map[netip.Addr]int{}
+	for limit := 1; limit <= maxHops; limit++ {
+		if from := w.answers[limit].from; from.IsValid() && from != w.answers[limit-1].from {
+			if visits[from]++; visits[from] == 3 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // next returns the hop limit of the packet to send now. If that is 0, it returns how long to wait for answers; 0 if the trace is over.
 func (w *walk) next(now time.Time) (limit int, wait time.Duration) {
 	passed, end := w.reach()
 	limit = 1 + slices.IndexFunc(w.sent[1:], time.Time.IsZero)
-	if limit > min(passed+maxSilent, maxHops) {
+	if limit > w.horizon(passed, end) {
 		limit = farLimit
 	}
 	if w.sent[limit].IsZero() && (end == 0 || limit < end) {

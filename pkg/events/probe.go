@@ -28,7 +28,8 @@ const (
 	FaultNoName      Fault = "no_name"     // the name doesn't exist
 	FaultNoAddress   Fault = "no_address"  // the name exists, and has no address
 	FaultTimeout     Fault = "timeout"     // nothing came
-	FaultRefused     Fault = "refused"     // nothing listens on the port
+	FaultStalled     Fault = "stalled"     // some bytes came after the connection was ready, but no complete answer in time
+	FaultRefused     Fault = "refused"     // nothing listens on the port, or a firewall rejects it
 	FaultUnreachable Fault = "unreachable" // a router, or this node's own network, can't deliver the packets
 	FaultClosed      Fault = "closed"      // the server closed or reset the connection
 	FaultExpired     Fault = "expired"     // the certificate has expired
@@ -53,7 +54,7 @@ type Probe struct {
 	TLS     Millis `json:"tls_ms,omitempty"`
 	Answer  Millis `json:"answer_ms,omitempty"`
 
-	Address   netip.Addr `json:"address,omitzero"` // the one that answered; if none did, the first that was tried
+	Address   netip.Addr `json:"address,omitzero"` // the one that answered; if none did, the first of those that got furthest
 	Port      uint16     `json:"port,omitempty"`
 	Transport Transport  `json:"transport,omitempty"`
 

@@ -17,8 +17,8 @@ type TraceEnd string
 
 // The ends of a trace.
 const (
-	TraceConnected   TraceEnd = "connected"   // the host accepted the connection, or answered the UDP packet or the ping
-	TraceRefused     TraceEnd = "refused"     // the host refused the connection
+	TraceConnected   TraceEnd = "connected"   // the host accepted the connection, or answered the ping
+	TraceRefused     TraceEnd = "refused"     // the host, or a firewall in its name, refused the connection
 	TraceUnreachable TraceEnd = "unreachable" // the last hop said that it can't deliver the packet; without hops, the node's own network did
 	TraceProhibited  TraceEnd = "prohibited"  // the last hop said that a filter forbids the packet
 	TraceSilent      TraceEnd = "silent"      // nothing answered after the last hop; many routers never answer
@@ -41,7 +41,7 @@ type Trace struct {
 	Time      time.Time  `json:"time"` // when it began, by the node's clock
 	Address   netip.Addr `json:"address"`
 	Port      uint16     `json:"port,omitempty"`
-	Transport Transport  `json:"transport,omitempty"` // of the check, and so of the trace
+	Transport Transport  `json:"transport,omitempty"` // of the trace: TCP, or ICMP for a check that uses UDP or ICMP
 	Hops      []Hop      `json:"hops"`                // the routers in their order, up to the last one that answered; never the host
 	End       TraceEnd   `json:"end"`
 	Echo      Echo       `json:"echo,omitempty"`

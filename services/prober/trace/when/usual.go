@@ -54,6 +54,9 @@ func (s *State) notePath(c *check, recovered bool, now time.Time) bool {
 
 // startUsual starts the trace of a usual path, unless that would use the room for the traces of a fault. Then a later result does.
 func (s *State) startUsual(c *check, now time.Time) {
+	if s.alone != nil || s.nextJob() != nil {
+		return
+	}
 	if s.running >= maxRunning-1 || s.paid.Sub(now) > (burst-2)*pace || s.usualPaid.Sub(now) > 2*burst*usualPace {
 		return
 	}
@@ -71,7 +74,7 @@ func (s *State) newJob(c *check) *Job {
 		j.RoundTrip = c.roundTrip
 	}
 	if u := s.usual(c.target); u != nil {
-		j.Routers = answering(u.Hops)
+		j.Routers = len(u.Hops)
 	}
 	return j
 }

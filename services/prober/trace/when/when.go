@@ -5,6 +5,7 @@
 //   - A trace goes only to the address and port that this node's own plugin last reported for the check as it is defined now.
 //   - A check that stays unreached, or for which arbiters keep asking, is traced at growing intervals.
 //   - At most four traces run at once, and after a burst one starts each second. Checks with the same target share a trace.
+//   - A router of the usual path is reported as silent only if a trace that ran alone has missed it, too.
 //   - While nothing fails, nothing waits: only a result starts the trace of a usual path.
 package when
 
@@ -12,6 +13,7 @@ import (
 	"hash/fnv"
 	"maps"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -20,6 +22,7 @@ import (
 const (
 	firstPause = 20 * time.Second // between two traces for a check; each pause is three times as long as the last
 	maxPause   = time.Hour
+	alivePause = 3 * time.Minute // at most, while the host answers the trace: nothing else may show that it is still up
 	calmAfter  = 5 * time.Minute // without a request from an arbiter, after which the next one is about a new fault
 
 	maxChecks   = 1 << 16
@@ -71,6 +74,9 @@ func (s *State) Result(run events.Run, p *events.Probe, now time.Time) Step {
 		return Step{}
 	}
 	unreached := p.Unreached()
+	if unreached && slices.ContainsFunc(p.Others, func(a events.Attempt) bool { return a.Address.Unmap() == c.target.Address }) {
+		target.Address = c.target.Address // That one worked last. The first may have been dead for months.
+	}
 	recovered := c.unreached && !unreached
 	if c.covered = c.covered && unreached && target == c.target; recovered || unreached && !c.unreached && !c.covered {
 		c.pause = 0

@@ -15,7 +15,8 @@ var (
 	noon    = time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	routers = []events.Hop{{Address: netip.MustParseAddr("203.0.113.1")}, {}, {Address: netip.MustParseAddr("2001:db8::1")}, {}}
 	whole   = &events.Trace{End: events.TraceConnected, Echo: events.EchoAnswered, Hops: routers}
-	broken  = &events.Trace{End: events.TraceSilent, Hops: routers[:1]}
+	broken  = &events.Trace{End: events.TraceSilent, Hops: routers[:3]}
+	cut     = &events.Trace{End: events.TraceSilent, Hops: routers[:1]}
 )
 
 func runOf(n int) events.Run {
@@ -115,8 +116,8 @@ func TestAnUnreachedHostIsTracedAtGrowingIntervals(t *testing.T) {
 		Check: runOf(0).Check, Time: began, Address: up(0).Address, Port: 443, Hops: broken.Hops, End: events.TraceSilent,
 		Usual: &events.Usual{Time: noon, Hops: routers, Echo: events.EchoAnswered},
 	}
-	if !reflect.DeepEqual(w.published[0], want) || w.started[0].Routers != 3 {
-		t.Errorf("%+v with %d usual routers, want %+v with 3", w.published[0], w.started[0].Routers, want)
+	if !reflect.DeepEqual(w.published[0], want) || w.started[0].Routers != 4 {
+		t.Errorf("%+v with %d usual routers, want %+v with 4", w.published[0], w.started[0].Routers, want)
 	}
 	w.started, w.published, w.network = nil, nil, whole
 	w.result(runOf(0), up(0))
@@ -124,6 +125,63 @@ func TestAnUnreachedHostIsTracedAtGrowingIntervals(t *testing.T) {
 	w.expect(t, 1, 0) // the usual path, after the recovery
 	w.result(runOf(0), down(0))
 	w.expect(t, 2, 0) // a new fault
+}
+
+// failing returns a world in which some checks that know their usual paths have just failed.
+func failing(checks int, network *events.Trace) *world {
+	w := newWorld()
+	for n := range checks {
+		w.result(runOf(n), up(n))
+		w.wait(time.Minute)
+	}
+	w.started, w.network = nil, network
+	for n := range checks {
+		w.result(runOf(n), down(n))
+	}
+	return w
+}
+
+func TestARouterThatWasOutOfAnswersIsNotReported(t *testing.T) {
+	w := failing(3, cut)
+	began := w.now
+	w.network = broken
+	w.wait(time.Minute)
+	w.expect(t, 6, 3)
+	if got, want := fmt.Sprint(w.starts(began)[3:]), "[4s 8s 12s]"; got != want {
+		t.Errorf("repetitions after %s, want each alone and after a rest: %s", got, want)
+	}
+	for _, got := range w.published {
+		if len(got.Hops) != 3 {
+			t.Errorf("published %+v", got)
+		}
+	}
+}
+
+func TestOneRepetitionServesAllHostsBehindARouter(t *testing.T) {
+	w := failing(20, cut)
+	w.wait(time.Minute)
+	if len(w.published) != 20 || len(w.started) > 20+maxRunning || len(w.published[0].Hops) != 1 {
+		t.Errorf("%d traces started and %d were published", len(w.started), len(w.published))
+	}
+}
+
+func TestAHostThatAnswersPingsIsAskedEveryFewMinutes(t *testing.T) {
+	w := failing(1, &events.Trace{End: events.TraceSilent, Echo: events.EchoAnswered, Hops: broken.Hops})
+	for range 60 {
+		w.wait(time.Minute)
+		w.result(runOf(0), down(0))
+	}
+	if len(w.published) < 20 {
+		t.Errorf("%d traces in an hour", len(w.published))
+	}
+}
+
+func TestTheAddressThatWorkedLastIsTraced(t *testing.T) {
+	w, p := healthy(), down(1)
+	p.Others = []events.Attempt{{Address: up(0).Address, Failed: p.Failed, Fault: p.Fault}}
+	if w.result(runOf(0), p); w.started[0].Address != up(0).Address {
+		t.Errorf("traced %v", w.started[0].Address)
+	}
 }
 
 func TestWhatIsNeverTraced(t *testing.T) {
