@@ -227,8 +227,19 @@ func (k *Keeper) runNow(c events.Check) {
 	if d, ok := s.catalog.Checks[c]; ok && d.LooksFrom(k.o.Node) {
 		now := time.Now()
 		id := fmt.Sprintf("%s@beat%d", events.JobID(c, k.o.Node, now), now.Nanosecond())
-		_ = k.o.Bus.Publish(&events.Job{ID: id, Node: k.o.Node, Run: d.Run, Interval: d.Interval, Due: now}) // The next regular job follows.
+		job := events.Job{ID: id, Node: k.o.Node, Run: d.Run, Interval: d.Interval, Due: now, Owner: jobOwner(s.catalog.Checks, &d)}
+		_ = k.o.Bus.Publish(&job) // The next regular job follows.
 	}
+}
+
+// jobOwner returns the owner that the scheduler's jobs name for a check: none if one folder has all checks.
+func jobOwner(all map[events.Check]events.Definition, d *events.Definition) string {
+	for _, other := range all {
+		if other.Stored() || other.From != d.From {
+			return d.Owner()
+		}
+	}
+	return ""
 }
 
 // Judge is the plugin of heartbeat checks. It sets the status, the output and the performance data.
