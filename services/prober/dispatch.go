@@ -76,7 +76,9 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 		p.sampled.stalled.Warn().Str("check", o.Check.String()).Msg(why)
 		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: why, Detail: a.Output}
 	} else if a.Path != "" || o.Plugin == events.BeatPlugin {
-		outcome = admit.Outcome{Status: a.Status, Output: a.Output, Elapsed: a.Elapsed, CPU: a.Usage.CPU, Waited: a.Usage.Waited, Memory: a.Usage.Memory}
+		outcome = admit.Outcome{
+			Status: a.Status, Elapsed: a.Elapsed, CPU: a.Usage.CPU, Waited: a.Usage.Waited, Memory: a.Usage.Memory, Worker: admit.Load(a.Usage.Worker),
+		}
 	}
 	var starved bool
 	p.dispatch(ctx, func(now time.Time) {

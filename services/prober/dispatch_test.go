@@ -7,19 +7,26 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-// TestHangingPluginsMakeRoom: more plugins hang than there are slots. A new check runs all the same. Those that hang run again,
-// and each gets one result.
+// TestHangingPluginsMakeRoom: plugins hang in all slots. A new check runs all the same, because one of them is stopped. That one runs
+// again, and each gets one result.
 func TestHangingPluginsMakeRoom(t *testing.T) {
 	s := setStage(t, 4)
-	free := filepath.Join(t.TempDir(), "free")
-	s.plugin("hang", "while ! [ -e "+free+" ]; do sleep 0.1; done; echo OK")
+	dir := t.TempDir()
+	free, starts := filepath.Join(dir, "free"), filepath.Join(dir, "starts")
+	s.plugin("hang", "echo >>"+starts+"; while ! [ -e "+free+" ]; do sleep 0.1; done; echo OK")
 	s.plugin("web", "echo OK")
+	started := func() int { text, _ := os.ReadFile(starts); return len(text) }
 	got := collect(s)
 	for i := range 8 {
 		s.jobOn(fmt.Sprint("hang", i), fmt.Sprint("dead", i), "hang", events.MaxInterval)
 	}
+	testkit.Eventually(t, "the slots are taken", func() bool { return started() >= 4 })
+	s.confirmation("c", "hang", "tokyo")
+	s.awaitPresence("the reserve is taken", func(p events.Presence) bool { return p.Running == 5 })
+	testkit.Eventually(t, "all five have started", func() bool { return started() >= 5 })
 	s.jobOn("web", "alive", "web", events.MaxInterval)
 	if r := got.wait(t, "web"); r.Status != events.OK || got.len() != 1 {
 		t.Errorf("%s %q, %d answers", r.Status, r.Output, got.len())
@@ -32,8 +39,8 @@ func TestHangingPluginsMakeRoom(t *testing.T) {
 			t.Errorf("%s %q", r.Status, r.Output)
 		}
 	}
-	if got.doubles() > 0 {
-		t.Errorf("%d jobs were answered twice", got.doubles())
+	if got.wait(t, "c~tokyo"); got.doubles() > 0 || started() <= 9 {
+		t.Errorf("9 requests had %d starts, and %d were answered twice", started(), got.doubles())
 	}
 }
 

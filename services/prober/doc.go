@@ -5,7 +5,8 @@
 //   - A job or confirmation whose id arrived in the last ten minutes is not run again. A node that runs more than 50 checks a
 //     second remembers the last 32,768 ids, which are those of the last eleven seconds at 3,000 checks a second.
 //   - At most Options.Concurrency plugins run at once, and a quarter more, which is reserved for confirmations, quick checks, and
-//     whoever has less than a fair share. Of plugins that run as programs, about two for each core compute at once.
+//     whoever has less than a fair share. Of plugins that run as programs, about two for each core compute at once. Fewer included
+//     plugins begin at once while their worker is short of processor time (on Linux); there, owners get equal numbers of runs.
 //   - Slots and processor time are shared equally between owners (sources and editors), and then between an owner's plugins. Among
 //     those, confirmations and quick checks get the most slots, and hanging checks the fewest. Package admit decides all that.
 //   - However many hosts hang, 99 % of the checks that take less than a second start within a tenth of their interval. For that, a
@@ -14,7 +15,8 @@
 //     arbiter's round is almost over then), and, while 8,192 requests or 8 MiB of them wait, one of the owner that has the most.
 //     Presence.Late counts it. Within about a second the prober publishes a result of status unknown with the reason: this node
 //     abstains. Every request gets one result at most, run or not, so an overload puts no more on the bus than normal work.
-//   - If a plugin times out or fails because it waited for a processor, its result is unknown, too. That needs Linux.
+//   - If a plugin times out or fails because it waited for a processor, its result is unknown, too, and the next job gets more time, up to
+//     ten minutes. So a host that really fails or hangs is DOWN after a few runs. That needs Linux.
 //   - A job names secrets, and never has their values. They go to the plugin alone, and are masked in its result. Without them
 //     the plugin doesn't run, and the result is unknown.
 //   - If a run ends more than a second after its timeout, its result is unknown: this node was suspended or frozen meanwhile.

@@ -1,12 +1,14 @@
 // Package admit decides which checks a node runs now, which it stops or drops, and whether it starved a plugin. It is pure: time is an
 // argument, and the prober has the lock.
 //
-// Requests wait in lines. A line has one owner (a source or an editor), one plugin and one pace. Three things can be short:
+// Requests wait in lines. A line has one owner (a source or an editor), one plugin and one pace. Four things can be short:
 //
 //   - Slots (slots.go). The owner that holds the fewest goes first, and then its line that holds the fewest for its weight. If all slots are
 //     taken, the youngest run of whoever holds the most is stopped, and waits again.
 //   - The processor (processor.go). Two plugins for each core may compute at once. A plugin that sleeps doesn't count, nor does an included
 //     one. Nothing estimates the machine's speed: if a quota or other processes slow the plugins, they compute for longer, and fewer start.
+//   - The worker's core (worker.go). While the process that runs the included plugins is short of processor time, fewer of them may begin
+//     at once, and the owner that has had the fewest runs goes first.
 //   - Memory. Plugins that are known to need much get half of the machine's.
 //
 // # Decisions
@@ -15,5 +17,7 @@
 //   - The order in a line depends only on the check and the job's due time. So overloaded nodes choose the same checks without talking,
 //     and a new name or a restart gains nothing.
 //   - The newest confirmation goes first. If the oldest did, all of them would end after their rounds.
-//   - One run can't tell a plugin that spins from one that is starved. So the job after a starved timeout gets more time.
+//   - One run can't tell a plugin that spins from one that is starved. So the job after a starved run gets more time (blame.go).
+//   - No measurement tells a real FAIL from that of a plugin with a short limit of its own, and its words don't either. If other processes
+//     push it over that limit twice in a row, the second FAIL counts. The alternative is a busy node that never reports an outage.
 package admit

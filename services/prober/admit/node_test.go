@@ -24,6 +24,11 @@ type kind struct {
 	cpu, wait         time.Duration // what a run does, in this order; without processor time it is an included plugin
 	sleepsFirst       bool
 	hangsFrom         time.Duration // 0: never
+	hangsUntil        time.Duration // 0: for ever
+	fails             bool          // its host answers with an error
+	givesUp           bool          // it fails a little before the limit of its run
+	stopwatch         time.Duration // it fails if it took longer; 0: never
+	inWorker          time.Duration // the processor time of an included plugin
 	renamed           bool          // each job has a new name
 	confirmed         bool          // each job comes with a confirmation of another check
 	memory            uint64
@@ -32,6 +37,8 @@ type kind struct {
 	delays               []time.Duration // from arrival to the start that led to a result
 	good                 map[string]bool // the ids of the results that were OK
 	seen                 map[events.Check]bool
+	votes                []byte        // a letter for each run: u, d, or - for a starved one
+	longest              time.Duration // of its runs
 }
 
 // run is a plugin on a simulated node.
@@ -57,6 +64,11 @@ type node struct {
 	runs                     []*run
 	now                      time.Time
 	mostRunnable, mostMemory int
+	worker                   struct {
+		busy, cpu time.Duration
+		runs      int
+		since     time.Time
+	}
 }
 
 func newNode(cores float64, kinds ...*kind) *node {
@@ -65,7 +77,7 @@ func newNode(cores float64, kinds ...*kind) *node {
 		k.interval = cmp.Or(k.interval, 20*time.Second)
 		k.timeout = cmp.Or(k.timeout, 10*time.Second)
 	}
-	return &node{Queue: New(Limits{Slots: 64, Reserve: 16, Cores: cores, Memory: 1000, Room: 8 << 20}), kinds: kinds, of: map[*Request]*kind{}}
+	return &node{Queue: New(Limits{Slots: 64, Reserve: 16, Cores: cores, Memory: 1000, Room: 8 << 20}), kinds: kinds, now: noon, of: map[*Request]*kind{}}
 }
 
 func (n *node) simulate(d time.Duration) *node {
@@ -106,7 +118,7 @@ func (n *node) add(k *kind, r Request) {
 		k.jobs++
 	} else {
 		uncounted := *k
-		uncounted.good, uncounted.seen, uncounted.delays = map[string]bool{}, map[events.Check]bool{}, nil
+		uncounted.good, uncounted.seen, uncounted.delays, uncounted.votes = map[string]bool{}, map[events.Check]bool{}, nil, nil
 		n.of[&r] = &uncounted
 	}
 	n.Add(&r)
@@ -121,8 +133,8 @@ func (n *node) dispatch() {
 			continue
 		}
 		k := n.of[start]
-		r := &run{Request: start, of: k, cpu: k.cpu, wait: k.wait, awake: true}
-		if k.hangsFrom > 0 && n.now.Sub(noon) >= k.hangsFrom {
+		r := &run{Request: start, of: k, cpu: k.cpu + k.inWorker, wait: k.wait, awake: true}
+		if k.hangsFrom > 0 && n.now.Sub(noon) >= k.hangsFrom && n.now.Sub(noon) < cmp.Or(k.hangsUntil, forever) {
 			r.wait = forever
 		}
 		n.runs = append(n.runs, r)
@@ -134,21 +146,30 @@ func (n *node) dispatch() {
 
 func (n *node) work() {
 	runnable, memory := 0, 0
+	var inWorker []*run
 	for _, r := range n.runs {
-		if memory += int(r.of.memory); r.runnable() {
+		if memory += int(r.of.memory); r.runnable() && r.of.inWorker > 0 {
+			inWorker = append(inWorker, r)
+		} else if r.runnable() {
 			runnable++
 		}
 	}
 	n.mostRunnable, n.mostMemory = max(n.mostRunnable, runnable), max(n.mostMemory, memory)
-	slice := time.Duration(float64(step) * min(1, n.limits.Cores/float64(max(1, runnable+n.others))))
+	slice := time.Duration(float64(step) * min(1, n.limits.Cores/float64(max(1, runnable+n.others+min(len(inWorker), 1)))))
+	left := slice
+	for _, r := range inWorker { // The worker is one process, and takes its runs in turn.
+		used := min(r.cpu, left)
+		r.cpu, left = r.cpu-used, left-used
+	}
+	n.worker.cpu, n.worker.busy = n.worker.cpu+slice-left, n.worker.busy+step*(slice-left)/slice
 	n.runs = slices.DeleteFunc(n.runs, func(r *run) bool {
-		if r.runnable() {
+		if !r.runnable() {
+			r.wait -= step
+		} else if r.of.inWorker == 0 {
 			used := min(r.cpu, slice)
 			r.cpu, r.used, r.waited = r.cpu-used, r.used+used, r.waited+step-slice
-		} else {
-			r.wait -= step
 		}
-		if r.awake != r.runnable() {
+		if r.awake != r.runnable() && r.Watched() {
 			r.awake = !r.awake
 			n.Computes(r.Request, r.awake, n.now)
 		}
@@ -156,23 +177,47 @@ func (n *node) work() {
 	})
 }
 
-func (n *node) ends(r *run) bool {
-	o := Outcome{Status: events.OK, Elapsed: n.now.Sub(r.started), CPU: r.used, Waited: r.waited, Memory: r.of.memory}
-	if r.cpu > 0 || r.wait > 0 {
-		if o.Status = events.Timeout; o.Elapsed < r.Limit {
-			return false
-		}
+// load counts a run of the worker, and measures as the real one is measured.
+func (n *node) load() (l Load) {
+	w := &n.worker
+	if w.runs++; w.runs >= 16 && n.now.Sub(w.since) >= 250*ms {
+		l = Load{Busy: float64(w.busy) / float64(n.now.Sub(w.since)), Each: w.cpu / time.Duration(w.runs)}
+		w.busy, w.cpu, w.runs, w.since = 0, 0, 0, n.now
 	}
-	k := r.of
+	return l
+}
+
+// status returns how a run ends now; empty if it doesn't.
+func (r *run) status(elapsed time.Duration) events.Status {
+	switch k, done := r.of, r.cpu <= 0 && r.wait <= 0; {
+	case done && (k.fails || k.stopwatch > 0 && elapsed > k.stopwatch), !done && k.givesUp && elapsed >= r.Limit*9/10:
+		return events.Fail
+	case done:
+		return events.OK
+	case elapsed >= r.Limit:
+		return events.Timeout
+	}
+	return ""
+}
+
+func (n *node) ends(r *run) bool {
+	k, elapsed := r.of, n.now.Sub(r.started)
+	o := Outcome{Status: r.status(elapsed), Elapsed: elapsed, CPU: r.used, Waited: r.waited, Memory: k.memory}
+	if o.Status == "" {
+		return false
+	}
+	if k.longest = max(k.longest, elapsed); k.cpu == 0 {
+		o.Worker = n.load()
+	}
 	switch starved := n.Done(r.Request, o, n.now); {
 	case starved:
-		k.lost++
+		k.lost, k.votes = k.lost+1, append(k.votes, '-')
 		return true
 	case o.Status == events.OK:
-		k.ok++
+		k.ok, k.votes = k.ok+1, append(k.votes, 'u')
 		k.good[r.ID], k.seen[r.Check] = true, true
 	default:
-		k.down++
+		k.down, k.votes = k.down+1, append(k.votes, 'd')
 	}
 	k.delays = append(k.delays, r.started.Sub(r.Arrived))
 	return true

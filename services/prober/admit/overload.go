@@ -14,7 +14,7 @@ const overloadLasts = time.Minute
 
 // overload is the state behind Queue.Overload.
 type overload struct {
-	lost  [Memory + 1]float64 // runs, by what they lacked; the latest count most
+	lost  [Worker + 1]float64 // runs, by what they lacked; the latest count most
 	last  time.Time
 	found Overload
 	at    time.Time // when found was computed
@@ -43,13 +43,14 @@ type Overload struct {
 	Need, Has     float64 // of these checks, and of the node: slots, cores or bytes
 }
 
-// Overload returns the node's overload, if it has lost a run in the last minute. The figures are up to a second old.
+// Overload returns the node's overload, if it has lost a run in the last minute. The figures are up to a second old, and one
+// more for each 4,000 checks: everything else waits while they are computed.
 func (q *Queue) Overload(now time.Time) (found Overload, ok bool) {
 	o := &q.overload
 	if o.last.IsZero() || now.Sub(o.last) > overloadLasts {
 		return Overload{}, false
 	}
-	if now.Sub(o.at) >= time.Second {
+	if now.Sub(o.at) >= time.Second*time.Duration(1+len(q.checks)/4000) {
 		short := Slots
 		for s := range o.lost {
 			if o.lost[s] > o.lost[short] {
@@ -72,19 +73,23 @@ func (q *Queue) greediest(short Short) Overload {
 	for _, h := range q.checks {
 		s, rate := sums[h.groupKey], 1/cmp.Or(h.interval, time.Minute).Seconds()
 		if s.checks++; h.known {
-			each := [...]float64{h.elapsed.Seconds(), h.cpu.Seconds(), float64(h.memory)}[short]
-			s.known, s.each, s.needs = s.known+1, s.each+each, s.needs+rate*[...]float64{each, each, each * h.elapsed.Seconds()}[short]
+			each := [...]float64{h.elapsed.Seconds(), h.cpu.Seconds(), float64(h.memory), 0}[short]
+			if short == Worker && h.cpu == 0 && h.plugin != events.BeatPlugin {
+				each = q.load.Each.Seconds()
+			}
+			s.known, s.each, s.needs = s.known+1, s.each+each, s.needs+rate*[...]float64{each, each, each * h.elapsed.Seconds(), each}[short]
 		} else {
 			s.rate += rate
 		}
 		sums[h.groupKey] = s
 	}
-	most := Overload{Short: short, Need: -1, Has: [...]float64{float64(q.limits.Slots), q.limits.Cores, float64(q.limits.Memory)}[short]}
+	has := [...]float64{float64(q.limits.Slots), q.limits.Cores, float64(q.limits.Memory), min(q.limits.Cores, 1)}
+	most := Overload{Short: short, Need: -1, Has: has[short]}
 	for key, s := range sums {
 		each := s.each / float64(max(s.known, 1))
 		need := s.needs + s.rate*each
 		if g := q.groups[key]; g != nil {
-			need = max(need, [...]float64{float64(g.slots), float64(g.tickets) / ticketsPerCore, float64(g.memory)}[short])
+			need = max(need, [...]float64{float64(g.slots), float64(g.tickets) / ticketsPerCore, float64(g.memory), 0}[short])
 		}
 		if cmp.Or(cmp.Compare(need, most.Need), cmp.Compare(key.owner, most.Owner), cmp.Compare(key.plugin, most.Plugin)) > 0 {
 			most.Owner, most.Plugin, most.Checks, most.Each, most.Need = key.owner, key.plugin, s.checks, each, need
@@ -122,6 +127,9 @@ func (o Overload) Text() string {
 		figures = fmt.Sprintf("%.0f slots, and the node has %.0f", o.Need, o.Has)
 	case Processor:
 		figures = fmt.Sprintf("%.2f cores, and the node shares %.3g with all other processes", o.Need, o.Has)
+	case Worker:
+		figures = fmt.Sprintf("%.2f cores, and the included plugins share %.3g with all other processes", o.Need, o.Has)
+		each = time.Duration(o.Each * float64(time.Second)).Round(10 * time.Microsecond).String()
 	case Memory:
 		figures, each = fmt.Sprintf("%.0f MiB, and plugins get %.0f MiB", o.Need/(1<<20), o.Has/(1<<20)), fmt.Sprintf("%.0f MiB", o.Each/(1<<20))
 	}
@@ -137,5 +145,6 @@ func (o Overload) Remedy() string {
 		Slots:     "shorter timeouts; repair or remove those that hang; or raise DMONITOR_CONCURRENCY there",
 		Processor: "a cheaper plugin; or give the node more processor time; a higher DMONITOR_CONCURRENCY doesn't help",
 		Memory:    "a smaller plugin; or give the node more memory",
+		Worker:    "fewer nodes (sites: 3); or give the node a faster or less busy core; a higher DMONITOR_CONCURRENCY doesn't help",
 	}[o.Short]
 }

@@ -2,6 +2,7 @@ package admit
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -12,15 +13,18 @@ const (
 	ticketsPerCore = 2
 	// lightRun is the most processor time of a light run. A shell script takes 2 ms, and Python needs 20 ms to start.
 	lightRun = 15 * time.Millisecond
+	// longRun is how long a run may compute before others of its group pass it.
+	longRun = 3 * time.Second
 	// lightPerTicket is how many light runs of one group compute at once, for each ticket of the node. They need none, so they never wait for heavy ones.
 	lightPerTicket = 4
 )
 
-// need is what a run is expected to take, apart from its slot. An included plugin takes nothing.
+// need is what a run is expected to take, apart from its slot.
 type need struct {
 	cost
-	light   bool
-	tickets int
+	included bool // it runs in the worker
+	light    bool
+	tickets  int
 }
 
 func (q *Queue) needOf(r *Request) need {
@@ -30,9 +34,10 @@ func (q *Queue) needOf(r *Request) need {
 	}
 	switch {
 	case events.IsReserved(r.history.plugin), n.known && n.cpu == 0:
+		n.included = r.history.plugin != events.BeatPlugin
 	case n.known && n.cpu <= lightRun:
 		n.light = true
-	case n.known && (r.Confirms != "" || n.tight):
+	case n.known && (r.Confirms != "" || r.history.failed || n.tight):
 		n.tickets = min(ticketsPerCore, q.tickets()) // It gets a core of its own: it decides an outage, or it has no time to spare.
 	default:
 		n.tickets = 1
@@ -60,8 +65,23 @@ func (q *Queue) tickets() int { return max(1, int(ticketsPerCore*q.limits.Cores)
 // hasTickets reports whether the first request of a line may compute now. Whoever has no ticket gets one beyond the limit, because
 // others may keep theirs until a timeout.
 func (q *Queue) hasTickets(l *line) bool {
-	limit := q.tickets()
-	return q.all.tickets+q.needOf(l.requests[0]).tickets <= limit || l.ofOwner.tickets == 0 || l.ofGroup.tickets == 0 && q.computing < 2*limit
+	return q.hasRoom(l) || l.ofOwner.tickets == 0 || l.ofGroup.tickets == 0 && q.computing < 2*q.tickets()
+}
+
+// hasRoom reports whether the tickets for the first request of a line are free.
+func (q *Queue) hasRoom(l *line) bool {
+	return q.all.tickets+q.needOf(l.requests[0]).tickets <= q.tickets()
+}
+
+// mayPass reports whether the first request of a line gets tickets beyond the limit: its check computes briefly, and only long runs hold
+// the tickets of its group. Otherwise one plugin that spins would block all checks with that plugin until its timeout.
+func (q *Queue) mayPass(l *line, now time.Time) bool {
+	if h := l.requests[0].history; !h.known || h.cpu >= quickRun || l.ofGroup.tickets == 0 || l.ofGroup.tickets >= q.tickets()+2*ticketsPerCore {
+		return false
+	}
+	return !slices.ContainsFunc(q.running, func(r *Request) bool {
+		return r.line.ofGroup == l.ofGroup && r.counted && r.need.tickets > 0 && max(r.need.cpu, now.Sub(r.started)) < longRun
+	})
 }
 
 // Computes records whether the plugin of a run computes or sleeps. It ignores a run that has ended.
@@ -80,6 +100,9 @@ func (r *Request) Watched() bool { return r.need.light || r.need.tickets > 0 }
 // computes reports whether a run counts as computing. One that sleeps still counts for as long as its work usually takes: it may
 // sleep first and compute later, and many of those would wake together.
 func (r *Request) computes(now time.Time) bool {
+	if r.need.included {
+		return now.Sub(r.started) < quickRun
+	}
 	return r.awake || r.need.tickets > 0 && now.Sub(r.started) < r.need.cpu*ticketsPerCore/time.Duration(r.need.tickets)
 }
 
@@ -94,6 +117,8 @@ func (q *Queue) countComputing(r *Request, computes bool) {
 	for _, s := range q.shares(r.line) {
 		if s.tickets += n * r.need.tickets; r.need.light {
 			s.light += n
+		} else if r.need.included {
+			s.included += n
 		}
 	}
 	q.computing += min(r.line.ofGroup.tickets, 1) - before

@@ -36,6 +36,8 @@ type Queue struct {
 	checks  map[events.Check]*history
 	plugins map[string]cost // of each one's latest run
 
+	window    int       // how many included plugins may be in their first second
+	load      Load      // the latest one
 	computing int       // groups that have tickets
 	stopping  time.Time // since when the latest run that was stopped is ending; zero: it has ended
 	aged      time.Time
@@ -45,16 +47,22 @@ type Queue struct {
 
 // share is what an owner, a group, a line or the whole node holds.
 type share struct {
-	slots   int
-	tickets int // for the processor
-	light   int // light runs that compute
-	memory  uint64
-	bytes   int           // of the requests that wait
-	cpu     time.Duration // used lately
-	turn    uint64        // the number of its latest start
+	slots    int
+	tickets  int // for the processor
+	light    int // light runs that compute
+	included int // runs in the window
+	served   int // included plugins that were started lately
+	memory   uint64
+	bytes    int           // of the requests that wait
+	cpu      time.Duration // used lately
+	turn     uint64        // the number of its latest start
 }
 
-func (s *share) idle() bool { return s.slots == 0 && s.bytes == 0 && s.cpu < time.Millisecond }
+// fade halves what a share has used lately, and reports whether nothing is left of it.
+func (s *share) fade() bool {
+	s.cpu, s.served = s.cpu/2, s.served/2
+	return s.slots == 0 && s.bytes == 0 && s.cpu < time.Millisecond && s.served == 0
+}
 
 // groupKey names the checks of one owner that have the same plugin.
 type groupKey struct{ owner, plugin string }
@@ -78,7 +86,7 @@ type line struct {
 func New(l Limits) *Queue {
 	return &Queue{
 		limits: l, owners: map[string]*share{}, groups: map[groupKey]*share{}, lines: map[lineKey]*line{},
-		checks: map[events.Check]*history{}, plugins: map[string]cost{},
+		checks: map[events.Check]*history{}, plugins: map[string]cost{}, window: max(l.Slots+l.Reserve, leastWindow),
 	}
 }
 
@@ -103,7 +111,7 @@ func (q *Queue) Add(r *Request) {
 	r.history, r.rank = q.historyOf(r), rankOf(r)
 	if r.Confirms != "" {
 		for _, l := range slices.Clone(q.active) {
-			if l.pace != confirming && l.groupKey == r.history.groupKey {
+			if l.pace != confirming && l.plugin == r.history.plugin {
 				q.remove(l, func(job *Request) bool { return job.Check == r.Check })
 			}
 		}
@@ -204,9 +212,9 @@ func (q *Queue) Expire(now time.Time) {
 	}
 	q.swept = now
 	// A share holds at least what each of its lines holds, so no line outlives its shares.
-	maps.DeleteFunc(q.lines, func(_ lineKey, l *line) bool { l.cpu /= 2; return l.idle() })
-	maps.DeleteFunc(q.groups, func(_ groupKey, s *share) bool { s.cpu /= 2; return s.idle() })
-	maps.DeleteFunc(q.owners, func(_ string, s *share) bool { s.cpu /= 2; return s.idle() })
+	maps.DeleteFunc(q.lines, func(_ lineKey, l *line) bool { return l.fade() })
+	maps.DeleteFunc(q.groups, func(_ groupKey, s *share) bool { return s.fade() })
+	maps.DeleteFunc(q.owners, func(_ string, s *share) bool { return s.fade() })
 	maps.DeleteFunc(q.checks, func(_ events.Check, h *history) bool { return now.After(h.until) })
 }
 
@@ -233,7 +241,7 @@ func (q *Queue) Next(now time.Time) (start, stop *Request) {
 
 // choose returns the line whose turn it is, and the run that must end first, if all slots are taken.
 func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
-	var heavy *line
+	var heavy, included *line
 	consider := func(l *line) {
 		if best == nil || bySlots(l, best) < 0 {
 			best = l
@@ -246,8 +254,14 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 		case n.memory > 0 && q.limits.Memory > 0 && l.ofGroup.memory > 0 && q.all.memory+n.memory > q.limits.Memory:
 			l.short = Memory
 		case n.tickets > 0:
-			if l.short = Processor; heavy == nil || byProcessor(l, heavy) < 0 {
+			if l.short = Processor; !q.hasRoom(l) && q.mayPass(l, now) {
+				consider(l)
+			} else if heavy == nil || byProcessor(l, heavy) < 0 {
 				heavy = l
+			}
+		case n.included && q.narrowed():
+			if l.short = Worker; included == nil || byWorker(l, included) < 0 {
+				included = l
 			}
 		case n.light && l.ofGroup.light >= lightPerTicket*q.tickets():
 			l.short = Processor
@@ -258,6 +272,9 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	if heavy != nil && q.hasTickets(heavy) {
 		consider(heavy)
 	}
+	if included != nil && q.all.included < q.window {
+		consider(included)
+	}
 	if best != nil && len(q.running) >= q.limits.Slots+q.limits.Reserve {
 		victim = q.victimOf(best)
 	}
@@ -266,10 +283,14 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 
 func (q *Queue) start(r *Request, now time.Time) *Request {
 	r.started, r.need, r.awake, r.stopped, r.Limit = now, q.needOf(r), true, false, r.history.limit(r)
+	r.again = r.history.failed
 	q.running = append(q.running, r)
 	q.starts++
 	for _, s := range q.shares(r.line) {
 		s.slots, s.memory, s.turn = s.slots+1, s.memory+r.need.memory, q.starts
+		if r.need.included {
+			s.served++
+		}
 	}
 	q.countComputing(r, true)
 	return r

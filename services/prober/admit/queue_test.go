@@ -3,6 +3,7 @@ package admit
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -110,28 +111,39 @@ func TestOwnerWithoutAName(t *testing.T) {
 	}
 }
 
-func TestStarved(t *testing.T) {
-	const s = time.Second
-	for name, c := range map[string]struct {
-		before  history
-		outcome Outcome
-		want    bool
-	}{
-		"a hanging host":       {history{}, Outcome{Status: events.Timeout, Elapsed: 10 * s, Waited: 2 * s}, false},
-		"a starved timeout":    {history{}, Outcome{Status: events.Timeout, Elapsed: 10 * s, Waited: 3 * s}, true},
-		"it timed out before":  {history{timesOut: true}, Outcome{Status: events.Timeout, Elapsed: 10 * s, Waited: 9 * s}, false},
-		"with more time":       {history{}, Outcome{Status: events.Timeout, Elapsed: 40 * s, Waited: 30 * s}, false},
-		"refused":              {history{}, Outcome{Status: events.Fail, Output: "FAIL refused", Elapsed: s, Waited: 800 * ms}, false},
-		"slow":                 {history{}, Outcome{Status: events.Fail, Output: "FAIL 1.0s > 0.5s", Elapsed: s, Waited: 800 * ms}, true},
-		"the host is slow":     {history{}, Outcome{Status: events.Fail, Output: "FAIL too slow", Elapsed: 4 * s, Waited: 800 * ms}, false},
-		"it was up so slowly":  {history{passed: s}, Outcome{Status: events.Fail, Output: "FAIL too slow", Elapsed: s, Waited: 800 * ms}, false},
-		"a long wait":          {history{}, Outcome{Status: events.Fail, Output: "FAIL", Elapsed: 5 * s, Waited: 4 * s}, true},
-		"up in spite of it":    {history{}, Outcome{Status: events.Warning, Output: "slow", Elapsed: 5 * s, Waited: 4 * s}, false},
-		"nothing was measured": {history{}, Outcome{Status: events.Timeout, Elapsed: 10 * s}, false},
-	} {
-		if got := c.before.starved(c.outcome, 10*s); got != c.want {
-			t.Errorf("%s: %v", name, got)
+// fill gives a queue as many histories as it keeps.
+func fill(q *Queue) *Queue {
+	for i := range maxChecks {
+		q.checks[events.Check{Host: strconv.Itoa(i)}] = &history{until: noon.Add(time.Hour)}
+	}
+	return q
+}
+
+func TestChecksWithoutAHistory(t *testing.T) {
+	q, c := fill(newQueue(4, 1, 10)), confirmation("c", 0)
+	c.Check, c.Owner = job("a").Check, "n1"
+	q.Add(job("a"))
+	q.Add(c)
+	wantNext(t, q, "c")
+	q.Done(c, Outcome{Status: events.Timeout, Elapsed: 10 * time.Second, CPU: time.Second, Waited: 9 * time.Second}, noon)
+	next := job("a")
+	q.Add(next)
+	if wantNext(t, q, "a"); next.Limit <= next.Timeout.Duration() {
+		t.Errorf("after a starved run, the job gets %v", next.Limit)
+	}
+}
+
+func TestManyChecksAreAddedUpRarely(t *testing.T) {
+	q := fill(newQueue(0, 0, 10))
+	q.overload.note(Slots, noon)
+	for _, after := range []time.Duration{0, 10 * time.Second} {
+		if o, _ := q.Overload(noon.Add(after)); o.Checks != maxChecks {
+			t.Errorf("%d checks after %v", o.Checks, after)
 		}
+		delete(q.checks, events.Check{Host: "0"})
+	}
+	if o, _ := q.Overload(noon.Add(20 * time.Second)); o.Checks != maxChecks-1 {
+		t.Errorf("%d checks in the end", o.Checks)
 	}
 }
 
@@ -195,7 +207,7 @@ func FuzzQueue(f *testing.F) {
 			now = now.Add(time.Minute)
 			q.Expire(now)
 		}
-		q.all.cpu, q.all.turn = 0, 0
+		q.all.cpu, q.all.turn, q.all.served = 0, 0, 0
 		if q.all != (share{}) || q.computing != 0 || len(q.lines)+len(q.groups)+len(q.owners)+len(q.checks)+len(q.active) > 0 {
 			t.Fatalf("something is left: %+v", q)
 		}

@@ -28,6 +28,7 @@ type Request struct {
 	awake   bool // its plugin computes, or hasn't been seen to sleep yet
 	counted bool // it counts as computing
 	stopped bool
+	again   bool // its check had failed when it started
 }
 
 // Program returns the plugin that a run starts in the end.
@@ -78,9 +79,12 @@ const (
 	Slots Short = iota
 	Processor
 	Memory
+	Worker // processor time for the included plugins
 )
 
-func (s Short) String() string { return [...]string{"slots", "processor time", "memory"}[s] }
+func (s Short) String() string {
+	return [...]string{"slots", "processor time", "memory", "processor time"}[s]
+}
 
 // Drop is a request that is not run.
 type Drop struct {

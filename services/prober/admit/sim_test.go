@@ -185,3 +185,60 @@ func TestHungryPluginsFitIntoMemory(t *testing.T) {
 		t.Errorf("%v; %d bytes at once; %s", java, n.mostMemory, o.Text())
 	}
 }
+
+func TestSpinningCheckLeavesRoomForThoseWithItsPlugin(t *testing.T) {
+	for _, spins := range []kind{
+		{checks: 1, timeout: time.Minute}, {checks: 1, timeout: 30 * time.Second}, {checks: 3}, {checks: 20},
+		{checks: 1, timeout: time.Minute, confirmed: true},
+	} {
+		spins.plugin, spins.interval, spins.cpu = "python", time.Minute, forever
+		healthy := &kind{plugin: "python", checks: 10, cpu: 30 * ms, wait: 40 * ms}
+		n := newNode(1, healthy, &spins)
+		n.warm = 10 * time.Minute // New checks take turns, and nobody knows yet which ones spin.
+		if n.simulate(20 * time.Minute); healthy.lost > 0 || healthy.within(2*time.Second) < 99 || spins.down == 0 {
+			t.Errorf("%v\n%v", healthy, &spins)
+		}
+	}
+}
+
+func TestSlowChecksThatAreUpDontCountAsHanging(t *testing.T) {
+	healthy := &kind{plugin: "http", checks: 20, interval: time.Minute, wait: 8 * time.Second}
+	n := newNode(1, healthy, &kind{plugin: "http", checks: 1000, interval: time.Minute, wait: forever})
+	n.warm = 5 * time.Minute
+	if n.simulate(8 * time.Minute); healthy.lost > 0 || healthy.ok < 50 {
+		t.Error(healthy)
+	}
+}
+
+// Two editors each ask for more handshakes than the worker can compute, one of them for five times as many.
+func TestWorkerIsShared(t *testing.T) {
+	for _, others := range []int{0, 2} {
+		ann := &kind{owner: "editor:ann", plugin: "https", checks: 1000, interval: time.Second, inWorker: 10 * ms, wait: 40 * ms}
+		bob := &kind{owner: "editor:bob", plugin: "https", checks: 200, interval: time.Second, inWorker: 10 * ms, wait: 100 * ms}
+		shop := &kind{owner: "n1", plugin: "https", checks: 50, inWorker: 10 * ms, wait: 40 * ms}
+		rest := append(bystanders("n1", "http"), shop)
+		n := newNode(1, append(rest, ann, bob)...)
+		n.others, n.warm = others, 15*time.Second
+		n.simulate(75 * time.Second)
+		wantUnharmed(t, rest)
+		slowdown := time.Duration(1 + others)
+		used := time.Duration(ann.ok+bob.ok+shop.ok) * 10 * ms * slowdown
+		if used < 50*time.Second || min(ann.ok, bob.ok)*10 < max(ann.ok, bob.ok)*9 || shop.longest > 300*ms*slowdown {
+			t.Errorf("%v\n%v\nthe worker computed for %v; a run of the shop took %v", ann, bob, used, shop.longest)
+		}
+		o, _ := n.Overload(n.now)
+		if o.Cause() != "short of processor time because of check_https of the editor ann" || strings.Contains(o.Remedy(), "raise") || o.Need < 2 {
+			t.Errorf("%s; %s", o.Text(), o.Remedy())
+		}
+	}
+}
+
+func TestWorkerWithEnoughTimeIsNotLimited(t *testing.T) {
+	k := &kind{plugin: "https", checks: 8000, inWorker: 2 * ms, wait: 80 * ms} // 80 % of a core, and about 45 slots
+	n := newNode(1, k)
+	n.window = leastWindow // after an overload
+	n.warm = 20 * time.Second
+	if n.simulate(time.Minute); k.lost > 0 || k.within(step) < 99 || n.narrowed() {
+		t.Errorf("%v; the window is %d", k, n.window)
+	}
+}

@@ -14,7 +14,7 @@ const (
 	quick                  // it took less than quickRun
 	slow                   // it took longer, and ended in time
 	overdue                // it takes longer than expected, and hasn't ended yet
-	hanging                // it took about all of its timeout
+	hanging                // it took about all of its timeout, and wasn't up
 	confirming             // not a check's pace: the line has confirmations
 )
 

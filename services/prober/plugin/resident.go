@@ -25,6 +25,7 @@ const (
 // resident runs the included plugins in a worker. All other plugins, and these while no worker is ready, run as programs.
 type resident struct {
 	workers *worker.Supervisor
+	meter   meter
 }
 
 // WorkerState returns how often the process that runs the included plugins was started, and how often it failed.
@@ -50,6 +51,7 @@ func (r *resident) run(ctx context.Context, c *command, file knownFile) (o outco
 	started := time.Now()
 	reply, late, err := r.workers.Run(ctx, worker.Program{Path: c.path, ID: file.id}, frames.Call{Timeout: c.timeout, Argv: c.argv, Env: c.env})
 	o.ended = time.Now()
+	o.usage.Worker = r.meter.ended(o.ended)
 	if err == nil && (late || reply.Exit == 2) && stoodStill(reply.Pause, o.ended.Sub(started), c.timeout) {
 		err = &worker.FaultError{Why: fmt.Sprintf("stood still for %v", reply.Pause.Round(time.Millisecond))}
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/plugins/frames"
@@ -54,6 +55,7 @@ func (r *Runner) startWorker(program string, requests, replies *os.File) (worker
 		})
 		if err == nil {
 			child.NewLimiter(limits).Apply(p.cmd.Process.Pid)
+			r.resident.meter.follow(os.DirFS("/proc/"+strconv.Itoa(p.cmd.Process.Pid)+"/task"), time.Now())
 		}
 		started <- err
 		if err != nil {

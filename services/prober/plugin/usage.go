@@ -5,11 +5,12 @@ import (
 	"time"
 )
 
-// Usage is what a plugin and its children took of the node. It is zero for a plugin that ran in the worker.
+// Usage is what a plugin and its children took of the node. A plugin that ran in the worker has only Worker.
 type Usage struct {
 	CPU    time.Duration
 	Waited time.Duration // for a processor; 0 if the system doesn't say
 	Memory uint64        // see Seen.Resident
+	Worker Load          // zero after most runs
 }
 
 // firstLook is how long a plugin counts as computing before anybody looks at it. Most have ended by then.

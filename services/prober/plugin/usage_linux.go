@@ -69,17 +69,6 @@ func isRunnable(stat []byte) bool {
 	return bytes.HasPrefix(stat[bytes.LastIndexByte(stat, ')')+1:], []byte(" R"))
 }
 
-// parseSchedstat reads the nanoseconds that a thread has run, and has waited to run.
-func parseSchedstat(text []byte) (u Usage, ok bool) {
-	words := bytes.Fields(text)
-	if len(words) < 2 {
-		return Usage{}, false
-	}
-	cpu, err1 := strconv.ParseUint(string(words[0]), 10, 56)
-	waited, err2 := strconv.ParseUint(string(words[1]), 10, 56)
-	return Usage{CPU: time.Duration(cpu), Waited: time.Duration(waited)}, err1 == nil && err2 == nil //nolint:gosec // 56 bits
-}
-
 // complete adds what was observed to the usage that the kernel reported. Children that came and went between two looks are assumed to
 // have waited as the others did. Threads wait side by side, so no more counts than what the run took beyond its processor time.
 func (o *observer) complete(u Usage, elapsed time.Duration) Usage {

@@ -137,15 +137,21 @@ func parseAnswer(body []byte) (a plugin.Answer, ok bool) {
 	return a, f.done() && slices.Contains(events.Statuses, a.Status)
 }
 
+// busySteps is how finely plugin.Load.Busy is sent.
+const busySteps = 1 << 20
+
 func appendUsage(b []byte, u plugin.Usage) []byte {
-	return binary.AppendUvarint(binary.AppendVarint(binary.AppendVarint(b, int64(u.CPU)), int64(u.Waited)), u.Memory)
+	b = binary.AppendUvarint(binary.AppendVarint(binary.AppendVarint(b, int64(u.CPU)), int64(u.Waited)), u.Memory)
+	return binary.AppendVarint(binary.AppendVarint(b, int64(u.Worker.Busy*busySteps)), int64(u.Worker.Each))
 }
 
 // parseUsage returns a usage whose numbers are small enough to be added up.
 func parseUsage(body []byte) plugin.Usage {
 	f := fields{rest: body}
 	span := func() time.Duration { return min(max(time.Duration(f.number()), 0), 24*time.Hour) }
-	return plugin.Usage{CPU: span(), Waited: span(), Memory: min(f.size(), 1<<48)}
+	u := plugin.Usage{CPU: span(), Waited: span(), Memory: min(f.size(), 1<<48)}
+	u.Worker = plugin.Load{Busy: float64(min(max(f.number(), 0), busySteps)) / busySteps, Each: span()}
+	return u
 }
 
 // fields reads the fields of a body. After a mistake it returns zeros, and done returns false.

@@ -59,7 +59,7 @@ func TestEveryFieldIsSent(t *testing.T) {
 	}
 	var a plugin.Answer
 	fill(t, reflect.ValueOf(&a).Elem())
-	a.Status = events.Warning
+	a.Status, a.Usage.Worker.Busy = events.Warning, 0.75
 	got, ok := parseAnswer(appendAnswer(nil, &a))
 	if got.Usage = parseUsage(appendUsage(nil, a.Usage)); !ok || !reflect.DeepEqual(got, a) {
 		t.Errorf("%+v, want %+v", got, a)

@@ -1,0 +1,70 @@
+package admit
+
+import (
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// leastWait is a wait for a processor that explains no DOWN.
+	leastWait = 100 * time.Millisecond
+	// mostGrowth is how many times as long as the previous one a job may run, unless that is less than a minute.
+	mostGrowth = 8
+)
+
+// blame is what a node needs to tell whether a DOWN of a check is its own fault.
+type blame struct {
+	extra     time.Duration // what the next job gets on top of its timeout
+	passed    time.Duration // about the longest recent run that was up
+	failed    bool          // a run has failed since the latest one that was up
+	downUntil time.Time     // until then, the latest DOWN that counted stands in for a starved confirmation
+}
+
+// limit returns the timeout of a run. A confirmation never gets more time, because its round doesn't.
+func (b *blame) limit(r *Request) time.Duration {
+	if r.Confirms != "" {
+		return r.Timeout.Duration()
+	}
+	return min(r.Timeout.Duration()+b.extra, events.MaxTimeout)
+}
+
+// judge reports whether a run's DOWN is the node's fault: the plugin may have run out of time, and the wait for a processor made that time
+// worth less than three quarters of its timeout. The next job gets the wait on top, so the same wait is no excuse twice.
+//
+// A plugin may also have a short limit of its own, which nobody can see or extend. So the first FAIL is excused, too, if the wait made
+// the run longer than those that were up. The next runs get a core of their own, and count.
+func (h *history) judge(r *Request, o Outcome, now time.Time) (starved bool) {
+	down := o.Status.Vote() == events.Down
+	worth := float64(r.Limit) * float64(o.own()) / float64(max(o.Elapsed, 1))
+	short := down && o.Waited > leastWait && o.Elapsed > r.Limit/4 && worth < float64(r.Timeout)*3/4
+	doubt := o.Status == events.Fail && !r.again && o.Waited > max(o.Elapsed/4, leastWait) && o.Elapsed > h.passed
+	h.extend(r.Timeout.Duration(), o, short)
+	h.failed = h.failed || o.Status == events.Fail
+	switch {
+	case short || doubt:
+		return r.Confirms == "" || now.After(h.downUntil)
+	case down:
+		h.downUntil = now.Add(h.interval + r.Limit)
+	case o.Status.Vote() == events.Up:
+		h.passed, h.failed, h.downUntil = max(o.Elapsed, h.passed*7/8), false, time.Time{}
+	}
+	return false
+}
+
+// extend sets the extra time to a little more than the wait that the next job can expect.
+func (b *blame) extend(timeout time.Duration, o Outcome, short bool) {
+	wait := float64(o.Waited) * float64(timeout)
+	switch {
+	case short: // It would have waited for longer if it had had all its time.
+		wait /= float64(o.own())
+	case o.Status == events.Fail && o.Waited > leastWait: // With less, every other FAIL might be excused.
+		return
+	case o.Waited > max(timeout/4, leastWait):
+		wait /= float64(max(o.CPU, timeout))
+	default:
+		wait = 0
+	}
+	most := max(mostGrowth*(timeout+b.extra), time.Minute) - timeout
+	b.extra = time.Duration(min(1.25*wait, float64(min(most, events.MaxTimeout)))).Round(10 * time.Millisecond)
+}

@@ -1,0 +1,40 @@
+package admit
+
+import (
+	"cmp"
+	"time"
+)
+
+const (
+	// leastWindow is how many included plugins may always begin at once. With fewer, the processes would wake for each run.
+	leastWindow = 16
+	// fullLoad is the Load.Busy from which the worker is short of processor time.
+	fullLoad = 0.9
+)
+
+// Load is how the worker, the process that runs the included plugins, has lately used its one core.
+type Load struct {
+	Busy float64       // the part of the time in which it computed or waited for a processor
+	Each time.Duration // its processor time for one run, on average
+}
+
+// adjustWindow narrows the window while the worker is short of processor time, and widens it otherwise. So it limits no node that has enough.
+func (q *Queue) adjustWindow(l Load) {
+	switch {
+	case l.Busy <= 0:
+		return
+	case l.Busy > fullLoad:
+		q.window = max(q.window*3/4, leastWindow)
+	default:
+		q.window = min(int(float64(q.window)*min(fullLoad/l.Busy, 2))+1, q.limits.Slots+q.limits.Reserve)
+	}
+	q.load = l
+}
+
+// narrowed reports whether the window limits anything. A run leaves it after quickRun, because it then waits for its host.
+func (q *Queue) narrowed() bool { return q.window < q.limits.Slots+q.limits.Reserve }
+
+// byWorker orders lines: the first gets the next place in a narrowed window. The worker can't say what each run costs, so runs are counted.
+func byWorker(a, b *line) int {
+	return cmp.Or(cmp.Compare(a.ofOwner.served, b.ofOwner.served), cmp.Compare(a.ofGroup.served, b.ofGroup.served), bySlots(a, b))
+}
