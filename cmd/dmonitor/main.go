@@ -30,6 +30,7 @@ import (
 )
 
 func main() {
+	stopProfiling()
 	if os.Args[0] == frames.Program {
 		os.Exit(plugins.Worker())
 	}
@@ -142,7 +143,16 @@ func (a *app) main(args []string) int {
 		fmt.Fprintf(a.stderr, "dmonitor: %v\nhint: %s --help\n", err, called(err))
 		return proc.ExitUsage
 	}
+	if run := c.lasting(k.Command()); run != nil {
+		return a.exitCode(run(a))
+	}
 	return a.exitCode(k.Run(a))
+}
+
+// lasting returns the command of that name if it runs for months, or nil. Run by kong, it would keep 1.4 MB in use: the model of all
+// commands.
+func (c *commands) lasting(name string) func(*app) error {
+	return map[string]func(*app) error{"run": c.Run.Run, "bus": c.Bus.Run, "prober": c.Prober.Run, "runner": c.Runner.Run}[name]
 }
 
 // durationFlag reads the value of a flag that is a duration.

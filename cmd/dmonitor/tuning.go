@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"strings"
 	"syscall"
 	"time"
 
@@ -83,6 +84,14 @@ func tuneRuntime(ctx context.Context) {
 				runtime.SetDefaultGOMAXPROCS()
 			}
 		}
+	}
+}
+
+// stopProfiling ends the samples of allocations, unless GODEBUG asks for them. Go takes them because NATS links the profiler, and never
+// frees their table.
+func stopProfiling() {
+	if !strings.Contains(os.Getenv("GODEBUG"), "memprofilerate=") {
+		runtime.MemProfileRate = 0
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -105,6 +106,9 @@ func Count(all []File) (n int) {
 // MaxSlot limits the files of one slot together, in bytes as Pack encodes them.
 const MaxSlot = 256 << 20
 
+// packers has idle gzip writers. Each takes 800 KB, and a folder is packed in many pieces.
+var packers sync.Pool
+
 // Pack returns sorted files as bytes. The same files give the same bytes.
 func Pack(all []File) ([]byte, error) {
 	text, err := json.Marshal(all)
@@ -115,7 +119,12 @@ func Pack(all []File) ([]byte, error) {
 		return nil, fmt.Errorf("pack files: %s and others take more than %d MiB", all[0].Path, MaxSlot>>20)
 	}
 	var out bytes.Buffer
-	w := gzip.NewWriter(&out)
+	w, ok := packers.Get().(*gzip.Writer)
+	if !ok {
+		w = gzip.NewWriter(nil)
+	}
+	defer packers.Put(w)
+	w.Reset(&out)
 	_, _ = w.Write(text) // A buffer takes everything.
 	_ = w.Close()
 	return out.Bytes(), nil

@@ -27,9 +27,8 @@ type workerProcess struct {
 	gone bool
 }
 
-// workerTuning makes Go's runtime cheap for a process that mostly waits: with one processor it doesn't look for work on
-// others, and with 8 MB of garbage instead of 4 it collects half as often.
-var workerTuning = []string{"GOMAXPROCS=1", "GOGC=200", "GOTRACEBACK=none"}
+// workerTuning makes Go's runtime cheap for a process that mostly waits: with one processor it doesn't look for work on others.
+var workerTuning = []string{"GOMAXPROCS=1", "GOTRACEBACK=none"}
 
 // startWorker starts a program as a worker. It has the environment, the folder and the limits of a plugin, but may open as many
 // files as this process, because it runs many plugins.

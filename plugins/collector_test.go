@@ -1,0 +1,29 @@
+package plugins
+
+import (
+	"runtime"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+// TestCollectorFollowsTheWork: a worker begins with a small heap, gets a large one while it collects often, and a small one afterwards.
+func TestCollectorFollowsTheWork(t *testing.T) {
+	t.Parallel()
+	var first, latest atomic.Int64
+	tuneCollector(func(percent int) int {
+		first.CompareAndSwap(0, int64(percent))
+		return int(latest.Swap(int64(percent)))
+	}, time.Time{})
+	if got := first.Load(); got != calmPercent {
+		t.Errorf("at the start: %d %%", got)
+	}
+	for end := time.Now().Add(time.Minute); latest.Load() != busyPercent; runtime.GC() {
+		if time.Now().After(end) {
+			t.Fatal("a worker that collects without a pause keeps the small heap")
+		}
+	}
+	if got := percentAfter(time.Minute); got != calmPercent {
+		t.Errorf("after a calm minute: %d %%", got)
+	}
+}
