@@ -75,7 +75,7 @@ func expectRun(t *testing.T, env map[string]string, name string, args []string, 
 //
 // A test of a timeout has a short -t, and a busy machine can use that up before the step that is meant to hang. So a run that was
 // out of time with another result is repeated with a longer -t, which then replaces the time in want. The resolver is out of time
-// after half of -t.
+// after half of -t, and the next address is tried after 250 ms.
 func withTime(t *testing.T, args []string, wantExit int, want string, run func(args []string) (int, string)) string {
 	t.Helper()
 	const enough = 10 * time.Second
@@ -89,7 +89,7 @@ func withTime(t *testing.T, args []string, wantExit int, want string, run func(a
 	for {
 		began := time.Now()
 		exit, out := run(args)
-		if exit == wantExit && strings.Contains(out, want) || limit >= enough || time.Since(began) < limit/2 {
+		if exit == wantExit && strings.Contains(out, want) || limit >= enough || time.Since(began) < min(limit/2, 200*time.Millisecond) {
 			expect(t, exit, out, wantExit, want)
 			return out
 		}

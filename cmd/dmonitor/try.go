@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -81,7 +80,7 @@ func (c tryCmd) run(a *app, b *bus.Bus, check events.Check, nodes []string) (tri
 		t.Results = append(t.Results, r)
 		t.Silent = slices.DeleteFunc(t.Silent, func(n string) bool { return n == r.Node })
 		if !c.JSON {
-			fmt.Fprintf(a.stdout, "%-*s  %-7s  %8s  %s\n", width, r.Node, triedVotes[r.Status.Vote()], r.ResponseTime().Duration().Round(time.Millisecond), outputLine(r))
+			fmt.Fprintf(a.stdout, "%-*s  %-7s  %8s  %s\n", width, r.Node, triedVotes[r.Status.Vote()], shortDuration(r.ResponseTime().Duration()), outputLine(r))
 		}
 	})
 	if err != nil {

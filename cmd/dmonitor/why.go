@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/evidence"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -154,7 +155,7 @@ func printWhere(w io.Writer, a why.Answer) {
 	}
 	var rows [][]string
 	for _, t := range a.Traces {
-		rows = append(rows, []string{"  path from " + sentenceLine(t.Node) + ":", why.Path(t)})
+		rows = append(rows, []string{"  path from " + sentenceLine(t.Node) + ":", moment(t.Time), why.Path(t)})
 	}
 	if columns(w, rows); len(rows) > 0 {
 		fmt.Fprintln(w)
@@ -191,11 +192,8 @@ func voteRows(votes []events.NodeVote, missing string) (rows [][]string) {
 
 // shortDuration formats a duration of milliseconds: votes differ by so much.
 func shortDuration(d time.Duration) string {
-	if d < time.Second {
-		return fmt.Sprintf("%d ms", d.Milliseconds())
-	}
 	if d < time.Minute {
-		return fmt.Sprintf("%.1f s", d.Seconds())
+		return board.Took(d)
 	}
 	return events.Span(d)
 }

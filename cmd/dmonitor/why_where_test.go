@@ -16,18 +16,18 @@ import (
 func TestPrintWhere(t *testing.T) {
 	t.Parallel()
 	hop := func(address string) events.Hop { return events.Hop{Address: netip.MustParseAddr(address)} }
-	host := netip.MustParseAddr("192.0.2.7")
+	host, at := netip.MustParseAddr("192.0.2.7"), time.Date(2026, 12, 17, 3, 0, 5, 0, time.UTC)
 	a := why.Answer{
 		Where: &events.Where{Kind: events.WherePath, Text: "fra gets no further than 198.51.100.1; nyc gets through."},
 		Traces: []events.Trace{
-			{Node: "fra", Address: host, Port: 443, Hops: []events.Hop{hop("10.0.0.1"), {}, hop("198.51.100.1")}, End: events.TraceSilent, Echo: events.EchoSilent},
-			{Node: "nyc", Address: host, Port: 443, Hops: []events.Hop{hop("10.1.0.1"), hop("203.0.113.9")}, End: events.TraceConnected},
+			{Node: "fra", Time: at, Address: host, Port: 443, Hops: []events.Hop{hop("10.0.0.1"), {}, hop("198.51.100.1")}, End: events.TraceSilent, Echo: events.EchoSilent},
+			{Node: "nyc", Time: at, Address: host, Port: 443, Hops: []events.Hop{hop("10.1.0.1"), hop("203.0.113.9")}, End: events.TraceConnected},
 		},
 	}
 	printed := func() string {
 		var out bytes.Buffer
 		printWhy(&out, a)
-		return out.String()
+		return strings.ReplaceAll(out.String(), moment(at), "2026-12-17 03:00:05 UTC") // in any zone
 	}
 	doc, err := os.ReadFile("../../docs/guides/questions.md")
 	if err != nil || !strings.Contains(string(doc), "```\n"+strings.TrimSpace(printed())+"\n```") {

@@ -91,7 +91,11 @@ func commonWhere(all []Outage) string {
 	if len(all) == 0 || slices.ContainsFunc(all, func(o Outage) bool { return o.Where == "" || o.Where != all[0].Where }) {
 		return ""
 	}
-	return " " + title(strings.ReplaceAll(all[0].Where, ";", ",")) + "."
+	label := " "
+	if slices.ContainsFunc(all, func(o Outage) bool { return o.Check.Host != all[0].Check.Host }) {
+		label = " For each of them: "
+	}
+	return label + title(strings.ReplaceAll(all[0].Where, ";", ",")) + "."
 }
 
 // sentence says the outage, which stands for so many of its host.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -21,9 +22,10 @@ var diagnosed = events.Check{Host: "www.example.com", Test: "https"}
 func putDiagnosis(t *testing.T, s Diagnoses, outage string) {
 	t.Helper()
 	d := cause.Diagnosis{Check: diagnosed, Outage: outage, Where: &events.Where{Kind: events.WhereHost, Text: strings.Repeat("x", 500)}}
-	if err := s.Put(t.Context(), d, 0, time.Hour); err != nil {
-		t.Fatal(err)
-	}
+	testkit.Eventually(t, "the diagnosis is stored", func() bool { // An attempt that timed out may have stored it.
+		err := s.Put(t.Context(), d, 0, time.Hour)
+		return err == nil || errors.Is(err, bus.ErrConflict)
+	})
 }
 
 func hasDiagnosis(t *testing.T, b *bus.Bus, outage string) bool {
@@ -81,4 +83,62 @@ func TestDiagnosesAreReadWithoutAMajority(t *testing.T) {
 	c.Stop(1)
 	c.Stop(2)
 	testkit.Eventually(t, "the last member answers", func() bool { return hasDiagnosis(t, c.Bus(0), "a") })
+}
+
+func TestDiagnosesOfOpenOutagesArePrunedLast(t *testing.T) {
+	t.Parallel()
+	b, now := bustest.New(t, 1).Bus(0), time.Now()
+	o := events.Outage{ID: "open-opened", Outage: "open", Event: events.Opened, Check: diagnosed, Time: now, Opened: now, Agree: 1, Able: 1}
+	o.Votes = []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Time: now}}
+	if _, err := b.Propose(t.Context(), o, 0); err != nil {
+		t.Fatal(err)
+	}
+	s := NewDiagnoses(b)
+	putDiagnosis(t, s, "open")
+	putDiagnosis(t, s, "ended")
+	for _, records := range []int{1, 0} {
+		if err := s.prune(t.Context(), records, 1<<20); err != nil || hasDiagnosis(t, b, "ended") || hasDiagnosis(t, b, "open") != (records == 1) {
+			t.Errorf("with room for %d, the wrong ones are left: %v", records, err)
+		}
+	}
+}
+
+func TestReadersAgreeAboutABadDiagnosis(t *testing.T) {
+	t.Parallel()
+	s := NewDiagnoses(bustest.New(t, 1).Bus(0))
+	for outage, data := range map[string]string{"a": "{", "b": `{"host":"www.example.com","test":"https","outage":"b","where":{}}`} {
+		if err := s.raw.Store(t.Context(), diagnosisSubject(diagnosed, outage), []byte(data)); err != nil {
+			t.Fatal(err)
+		}
+		o := &events.Outage{Event: events.Opened, Check: diagnosed, Outage: outage, Where: &events.Where{Text: "Refuted."}}
+		if err := s.Refresh(t.Context(), []*events.Outage{o}); err != nil || o.Where != nil {
+			t.Errorf("%s: %+v, %v", data, o.Where, err)
+		}
+	}
+	var seen []cause.Diagnosis
+	_, err := s.After(t.Context(), 0, time.Time{}, func(d cause.Diagnosis, _ uint64) { seen = append(seen, d) })
+	if err != nil || len(seen) != 1 || seen[0].Where != nil {
+		t.Errorf("%+v, %v", seen, err)
+	}
+}
+
+func TestReadersGetNoTracesOfAnEarlierFault(t *testing.T) {
+	t.Parallel()
+	s, now := NewDiagnoses(bustest.New(t, 1).Bus(0)), time.Now()
+	for fault, want := range map[events.Fault]int{events.FaultRefused: 1, events.FaultTimeout: 2} {
+		host := netip.MustParseAddr("192.0.2.7")
+		d := cause.Opened(&events.Outage{Check: diagnosed, Outage: string(fault), Votes: []events.NodeVote{{
+			Node: "fra", Vote: events.Down, Status: events.Fail, Time: now, Elapsed: events.Millis(10 * time.Second),
+			Probe: &events.Probe{Address: host, Connect: events.Millis(10 * time.Second), Failed: events.PhaseConnect, Fault: fault},
+		}}})
+		for _, at := range []time.Time{now.Add(-time.Hour), now} {
+			d.Traces = append(d.Traces, events.Trace{Node: "fra", Check: diagnosed, Time: at, Address: host, End: events.TraceSilent})
+		}
+		if err := s.Put(t.Context(), d, 0, time.Hour); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := s.Read(t.Context(), diagnosed, d.Outage); got == nil || len(got.Traces) != want {
+			t.Errorf("%s: want %d traces in %+v: %v", fault, want, got, err)
+		}
+	}
 }

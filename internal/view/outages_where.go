@@ -3,6 +3,7 @@ package view
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -31,18 +32,71 @@ func AddDiagnoses(ctx context.Context, b *bus.Bus, all []Outage) {
 	}
 }
 
-// FindOutage returns one outage, with its diagnosis and the nodes' paths.
-func FindOutage(ctx context.Context, b *bus.Bus, id string) (Outage, error) {
-	for _, state := range []OutageState{OutageOpen, OutageEnded} { // An open one is found without reading the whole log.
-		all, err := Outages(ctx, b, OutageFilter{State: state})
-		if err != nil {
-			return Outage{}, err
+// addDiagnoses replaces the Where of the oldest outages by what the arbiters found out later. Status is asked often, also in a storm, so
+// the others have none. After an error none has.
+func (s *Status) addDiagnoses(ctx context.Context, b *bus.Bus) {
+	const most = 100
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	var read []*events.Outage
+	for i := range s.Down[:min(len(s.Down), most)] {
+		read = append(read, &s.Down[i])
+	}
+	if store.NewDiagnoses(b).Refresh(ctx, read) != nil {
+		read = nil
+	}
+	for i := len(read); i < len(s.Down); i++ {
+		s.Down[i].Where = nil
+	}
+}
+
+// SearchOutage returns an event of an outage, or ErrNoOutage. It looks at recent events first, and stops at the first one that it finds.
+func SearchOutage(ctx context.Context, b *bus.Bus, id string) (found bus.Committed, err error) {
+	now, done := time.Now(), errors.New("found")
+	for _, since := range []time.Time{now.AddDate(0, 0, -1), now.AddDate(0, -1, 0), {}} {
+		err := b.Outages(ctx, since, func(o bus.Committed) error {
+			if o.Outage.Outage != id {
+				return nil
+			}
+			found = o
+			return done
+		})
+		if found.Seq > 0 {
+			return found, nil
 		}
-		if i := slices.IndexFunc(all, func(o Outage) bool { return o.ID == id }); i >= 0 {
-			return withTraces(ctx, b, all[i]), nil
+		if err != nil {
+			return found, fmt.Errorf("read the outages: %w", err)
 		}
 	}
-	return Outage{}, ErrNoOutage
+	return found, ErrNoOutage
+}
+
+// FindOutage returns one outage, with its diagnosis and the nodes' paths.
+func FindOutage(ctx context.Context, b *bus.Bus, id string) (Outage, error) {
+	open, err := Outages(ctx, b, OutageFilter{State: OutageOpen})
+	if err != nil {
+		return Outage{}, err
+	}
+	if i := slices.IndexFunc(open, func(o Outage) bool { return o.ID == id }); i >= 0 {
+		return withTraces(ctx, b, open[i]), nil
+	}
+	found, err := SearchOutage(ctx, b, id)
+	if err != nil {
+		return Outage{}, err
+	}
+	var log []bus.Committed
+	if err := b.OutagesOf(ctx, found.Check, time.Time{}, func(o bus.Committed) error {
+		if o.Outage.Outage == id {
+			log = append(log, o)
+		}
+		return nil
+	}); err != nil {
+		return Outage{}, fmt.Errorf("read the outages: %w", err)
+	}
+	if len(log) == 0 { // It has just expired.
+		return Outage{}, ErrNoOutage
+	}
+	return withTraces(ctx, b, OutagesIn(log)[0]), nil
 }
 
 func withTraces(ctx context.Context, b *bus.Bus, o Outage) Outage {

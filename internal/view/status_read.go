@@ -52,6 +52,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int) (Stat
 	}
 	s.addSilences(silences)
 	s.addAcknowledgements(ctx, b)
+	s.addDiagnoses(ctx, b)
 	s.recipients, s.ring = channelRecipients(f.Contributions, f.Catalog), ring
 	if len(ring.IDs()) > 1 {
 		s.histories, _ = store.NewVersions(bus.RawOf(b)).AtHand(ctx) // The rest of the status is still useful.

@@ -2,12 +2,14 @@ package dashboard
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/store"
+	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -101,7 +103,7 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 		if found == nil {
 			return err
 		}
-		return update(func() { data.Traces = found.Traces; one.Diagnosis(id, found.Where, now()) })
+		return update(func() { data.Traces = found.Traces; one.Diagnosis(id, found.Where, 1) })
 	})
 	all.group.Wait()
 	if data.Opening == nil && data.Closing == nil { // otherwise the page would show it as down since the year 1
@@ -130,14 +132,9 @@ func (d *Dashboard) findOutage(ctx context.Context, id string) (c events.Check, 
 	}
 	ctx, stop := context.WithTimeout(ctx, detailWait)
 	defer stop()
-	err = d.bus.Outages(ctx, time.Time{}, func(o bus.Committed) error {
-		if o.Outage.Outage == id {
-			c, opened = o.Check, o.Opened
-		}
-		return nil
-	})
-	if err == nil && opened.IsZero() {
+	o, err := views.SearchOutage(ctx, d.bus, id)
+	if errors.Is(err, views.ErrNoOutage) {
 		err = problem{http.StatusNotFound, "No such outage is in the history, which keeps them for a year."}
 	}
-	return c, opened, err
+	return o.Check, o.Opened, err
 }

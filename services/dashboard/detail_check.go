@@ -82,7 +82,7 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 	all.read(r.Context(), "results", func(ctx context.Context) error {
 		return d.bus.ResultsOf(ctx, c, at.Add(-max(time.Hour, why.Reach(data.Definition))), func(r bus.Arrived) error {
 			if failing {
-				votes = append(votes, events.NodeVote{Node: r.Node, Vote: r.Status.Vote(), Time: r.Time, Probe: r.Probe})
+				votes = append(votes, events.NodeVote{Node: r.Node, Vote: r.Status.Vote(), Status: r.Status, Time: r.Time, Elapsed: r.Elapsed, Probe: r.Probe})
 			}
 			if data.AddDetails(&r.Result); r.Time.Before(at.Add(-time.Hour)) {
 				return nil

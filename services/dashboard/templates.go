@@ -205,12 +205,7 @@ func inOneUnit(d time.Duration) string {
 	}
 }
 
-func took(m events.Millis) string {
-	if d := m.Duration(); d >= time.Second {
-		return fmt.Sprintf("%.1f s", d.Seconds())
-	}
-	return fmt.Sprintf("%d ms", m.Duration().Milliseconds())
-}
+func took(m events.Millis) string { return board.Took(m.Duration()) }
 
 // clock formats a time in this host's zone. The page's script converts it to the reader's.
 func clock(t, now time.Time) string {

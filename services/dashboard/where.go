@@ -20,8 +20,14 @@ const (
 
 // readDiagnoses passes to the board the diagnoses after a sequence or, if that is 0, since a time. The board keeps no traces.
 func (w *watcher) readDiagnoses(ctx context.Context, seq uint64, since time.Time) error {
-	last, err := store.NewDiagnoses(w.bus).After(ctx, seq, since, func(d cause.Diagnosis, stored time.Time) {
-		w.update(func(b *board.Board) bool { return d.Outage == "" || b.Diagnosis(d.Outage, d.Where, stored) })
+	known := w.diagnosed.Load()
+	last, err := store.NewDiagnoses(w.bus).After(ctx, seq, since, func(d cause.Diagnosis, seq uint64) {
+		w.update(func(b *board.Board) bool {
+			if d.Outage == "" { // Only the page of its check reads it.
+				return seq > known
+			}
+			return b.Diagnosis(d.Outage, d.Where, seq)
+		})
 	})
 	w.diagnosed.Store(last)
 	return err

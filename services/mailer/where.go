@@ -10,27 +10,39 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 )
 
-// isFresh reports whether a notice goes out straight after its event.
-func isFresh(i *letter.Item, now time.Time) bool {
+// freshFor is how long after its event an outage has no diagnosis that is worth reading: the arbiters let their news settle first.
+const freshFor = 2 * time.Second
+
+// isFirst reports whether a notice is the first word about its event, and in time.
+func isFirst(i *letter.Item, now time.Time) bool {
 	return i.Remark == nil && i.Waited == nil && i.Attempt <= 1 && !i.Correction && i.Instead == "" && !i.Due.After(i.Outage.Time) &&
 		!letter.IsLate(i.Notice, now)
 }
 
-// withNewestWhere returns the items with what the arbiters have found out since their events. A message of fresh notices reads nothing, so
-// the first notification never waits. If the diagnoses can't be read in time, the events' sentences stay.
+// withNewestWhere returns the items with what the arbiters have found out since their events. A message with the fresh notice of an outage
+// reads nothing, so that notification never waits. If the diagnoses aren't read, only first notices keep their events' sentences: a later
+// one could repeat what has been refuted.
 func (m *Mailer) withNewestWhere(ctx context.Context, items []letter.Item, now time.Time) []letter.Item {
-	if !slices.ContainsFunc(items, func(i letter.Item) bool { return i.Outage.Event == events.Opened && !isFresh(&i, now) }) {
-		return items
+	refreshed, fresh := slices.Clone(items), false
+	var opened []*events.Outage
+	for n := range refreshed {
+		if i := &refreshed[n]; i.Outage.Event == events.Opened {
+			opened, fresh = append(opened, &i.Outage), fresh || isFirst(i, now) && now.Sub(i.Outage.Time) < freshFor
+		}
 	}
-	items = slices.Clone(items)
-	all := make([]*events.Outage, len(items))
-	for i := range items {
-		all[i] = &items[i].Outage
+	if len(opened) > 0 && !fresh {
+		ctx, cancel := context.WithTimeout(ctx, m.timing.diagnosis)
+		defer cancel()
+		err := store.NewDiagnoses(m.bus).Refresh(ctx, opened)
+		if err == nil {
+			return refreshed
+		}
+		m.log.Debug().Err(err).Msgf("the notification to %s may not say where its checks break", items[0].Recipient)
 	}
-	ctx, cancel := context.WithTimeout(ctx, m.timing.diagnosis)
-	defer cancel()
-	if err := store.NewDiagnoses(m.bus).Refresh(ctx, all); err != nil {
-		m.log.Debug().Err(err).Msgf("the notification to %s says only what was known when its outages began", items[0].Recipient)
+	for n := range refreshed {
+		if i := &refreshed[n]; !isFirst(i, now) && i.Outage.Where == items[n].Outage.Where {
+			i.Outage.Where = nil
+		}
 	}
-	return items
+	return refreshed
 }

@@ -54,12 +54,25 @@ func TestWhichWhereCounts(t *testing.T) {
 		if got := m.withNewestWhere(t.Context(), items, now)[0].Outage.Where; got.Text != laterWhere.Text || items[0].Outage.Where != firstWhere {
 			t.Errorf("%s has %+v, and the outbox %+v", name, got, items[0].Outage.Where)
 		}
-		if got := m.withNewestWhere(gone, items, now)[0].Outage.Where; got != firstWhere {
+		if got := m.withNewestWhere(gone, items, now)[0].Outage.Where; got != nil {
 			t.Errorf("%s has %+v while the store can't be read", name, got)
 		}
 	}
 
-	var storm []letter.Item // so many that they are read in one pass
+	held := now.Add(freshFor)
+	if got := m.withNewestWhere(t.Context(), []letter.Item{fresh}, held)[0].Outage.Where; got.Text != laterWhere.Text {
+		t.Errorf("a first notice that was held has %+v", got)
+	}
+	if got := m.withNewestWhere(gone, []letter.Item{fresh}, held)[0].Outage.Where; got != firstWhere {
+		t.Errorf("while the store can't be read, it has %+v", got)
+	}
+	retry := fresh
+	retry.Attempt = 2
+	if got := (&Mailer{}).withNewestWhere(t.Context(), []letter.Item{retry, fresh}, now); got[0].Outage.Where != nil || got[1].Outage.Where != firstWhere {
+		t.Errorf("a retry has %+v, and a fresh notice beside it %+v", got[0].Outage.Where, got[1].Outage.Where)
+	}
+
+	var storm []letter.Item // more than are read at once
 	for i := range 20 {
 		storm = append(storm, letter.Item{Notice: noticeFor(hostDown(i, now), "ops@example.com"), Attempt: 2})
 		storm[i].Outage.Where = firstWhere
@@ -94,9 +107,9 @@ func TestVoiceSaysWhere(t *testing.T) {
 	now := time.Now()
 	for want, texts := range map[string][]string{
 		"is down. Only 192.0.2.7 fails, 192.0.2.8 answers.": {"Only 192.0.2.7 fails; 192.0.2.8 answers."},
-		"com is down. Nothing answers.":                     {"Nothing answers.", "Nothing answers."},
-		"com is down.":                                      {"Nothing answers.", "The certificate has expired."},
-		" is down.":                                         {strings.Repeat("Too long. ", 13)},
+		"com is down. For each of them: Nothing answers.":   {"Nothing answers.", "Nothing answers."},
+		"com is down.": {"Nothing answers.", "The certificate has expired."},
+		" is down.":    {strings.Repeat("Too long. ", 13)},
 	} {
 		var items []letter.Item
 		for i, text := range texts {

@@ -80,6 +80,6 @@ func (overloadCollector) Describe(ch chan<- *prometheus.Desc) { ch <- overloadRa
 // Collect implements prometheus.Collector.
 func (c overloadCollector) Collect(ch chan<- prometheus.Metric) {
 	if o, ok := c.prober.overload(); ok {
-		ch <- prometheus.MustNewConstMetric(overloadRatio, prometheus.GaugeValue, o.Need/o.Has, o.Short.String(), o.Owner, o.Plugin)
+		ch <- prometheus.MustNewConstMetric(overloadRatio, prometheus.GaugeValue, o.Need/o.Has, o.Short.String(), o.Anonymous().Owner, o.Plugin)
 	}
 }

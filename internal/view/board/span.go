@@ -33,7 +33,7 @@ type Span struct {
 
 	Together int `json:"-"` // how many outages of the host a button acknowledges; 0: there is no such button
 
-	diagnosed time.Time // when the diagnosis was stored; zero: none is known
+	diagnosed uint64 // the sequence of the diagnosis; 0: none is known
 }
 
 // Notification is one notification about an outage, and its result.
@@ -155,7 +155,7 @@ func (b *Board) Outage(o *events.Outage) {
 	}
 	if o.Event == events.Opened {
 		s.Agree, s.Able, s.Reason, s.Votes = o.Agree, o.Able, o.Reason, cutOutputs(o.Votes)
-		if s.diagnosed.IsZero() {
+		if s.diagnosed == 0 {
 			s.Where = o.Where
 		}
 	} else if ends {
@@ -164,12 +164,12 @@ func (b *Board) Outage(o *events.Outage) {
 	}
 }
 
-// Diagnosis sets where an outage breaks, by a diagnosis that was stored at a time; nil: it allows no conclusion. It reports whether that
+// Diagnosis sets where an outage breaks, by a diagnosis with a sequence; nil: it allows no conclusion. It reports whether that
 // diagnosis is newer than the known one.
-func (b *Board) Diagnosis(outage string, where *events.Where, stored time.Time) (news bool) {
+func (b *Board) Diagnosis(outage string, where *events.Where, seq uint64) (news bool) {
 	s := b.span(outage)
-	if news = stored.After(s.diagnosed); news {
-		s.Where, s.diagnosed = where, stored
+	if news = seq > s.diagnosed; news {
+		s.Where, s.diagnosed = where, seq
 	}
 	return news
 }

@@ -30,22 +30,24 @@ func TestOperatorsReadDiagnoses(t *testing.T) {
 	must(t, member.Publish(&events.Result{
 		ID: "x", Node: "sgp", Site: "sgp", Check: www, Status: events.Fail, Started: now, Response: events.Millis(time.Second), Probe: probe,
 	}))
-	testkit.Eventually(t, "the result is stored", func() bool { return len(gather(ctx).Results) == 1 })
-	e := gather(ctx)
-	if a, v := why.Explain(e), e.Results[0]; a.Where == nil || a.Where.Text != "one node" || v.Response == 0 || v.Probe == nil {
-		t.Errorf("%+v from %+v", a.Where, v)
-	}
+	testkit.Eventually(t, "the result and its diagnosis are read", func() bool {
+		e := gather(ctx)
+		w := why.Explain(e).Where
+		return len(e.Results) == 1 && e.Results[0].Response != 0 && e.Results[0].Probe != nil && w != nil && w.Text == "one node"
+	})
 
 	_, err := member.Propose(ctx, outage(events.Opened, "o1", now, now), 0)
 	must(t, err)
-	if a := why.Explain(gather(ctx)); a.Where == nil || a.Where.Text != "all nodes" {
-		t.Errorf("%+v", a)
-	}
+	testkit.Eventually(t, "the outage's diagnosis is read", func() bool {
+		w := why.Explain(gather(ctx)).Where
+		return w != nil && w.Text == "all nodes"
+	})
 	all, err := view.Outages(ctx, operator, view.OutageFilter{})
 	must(t, err)
-	if view.AddDiagnoses(ctx, operator, all); all[0].Where == nil || all[0].WhereUnread {
-		t.Errorf("%+v", all)
-	}
+	testkit.Eventually(t, "the list has it", func() bool {
+		view.AddDiagnoses(ctx, operator, all)
+		return all[0].Where != nil && !all[0].WhereUnread
+	})
 
 	over, cancel := context.WithCancel(ctx)
 	cancel()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -59,15 +60,16 @@ func StillFails(results []events.NodeVote, diagnosed, now time.Time) bool {
 
 // failsAnew reports whether a node has begun to fail in another phase or way after a time.
 func failsAnew(results []events.NodeVote, t time.Time) bool {
-	last := map[string]*events.Probe{}
+	last := map[string]string{}
 	for _, v := range results {
-		if v.Vote != events.Down || v.Probe == nil {
+		symptom := cause.Symptom(v)
+		if symptom == "" {
 			continue
 		}
-		if was := last[v.Node]; was != nil && v.Time.After(t.Add(grace)) && (was.Failed != v.Probe.Failed || was.Fault != v.Probe.Fault) {
+		if was := last[v.Node]; was != "" && was != symptom && v.Time.After(t.Add(grace)) {
 			return true
 		}
-		last[v.Node] = v.Probe
+		last[v.Node] = symptom
 	}
 	return false
 }

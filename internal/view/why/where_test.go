@@ -2,6 +2,7 @@ package why_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/internal/view/why"
@@ -47,6 +48,23 @@ func TestWhereForOneNode(t *testing.T) {
 		}
 		if e.At = at(-600); why.Explain(e).Where != nil {
 			t.Errorf("%s: the diagnosis of now explains the past", name)
+		}
+	}
+}
+
+// A host that is off causes timeouts and "unreachable" in turns.
+func TestStillFailsInTurns(t *testing.T) {
+	t.Parallel()
+	failed := func(fault events.Fault, second int) events.NodeVote {
+		const took = events.Millis(10 * time.Second)
+		v := vote("fra", events.Fail, 0)
+		v.Time, v.Elapsed = v.Time.Add(time.Duration(second)*time.Second), took
+		v.Probe = &events.Probe{Connect: took, Failed: events.PhaseConnect, Fault: fault}
+		return v
+	}
+	for fault, want := range map[events.Fault]bool{events.FaultUnreachable: true, events.FaultRefused: false} {
+		if got := why.StillFails([]events.NodeVote{failed(events.FaultTimeout, 0), failed(fault, 60)}, at(7), at(70)); got != want {
+			t.Errorf("a timeout and then %s: %t", fault, got)
 		}
 	}
 }

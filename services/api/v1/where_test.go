@@ -2,12 +2,15 @@ package v1
 
 import (
 	"net/netip"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // diagnose stores where the outage of db1/ssh breaks.
@@ -26,12 +29,19 @@ func TestOutagesSayWhere(t *testing.T) {
 	s.open("db1/ssh", began)
 	s.diagnose()
 	const where = `"where":{"kind":"host","text":"Nothing answers."}`
-	s.expect("viewer", "GET /outages", "", 200, where+"}")
-	s.expect("viewer", "GET /outages/db1-ssh", "", 200, `"state":"open"`, where+`,"traces":[{`)
+	until := func(target string, parts ...string) { // After a stall, a reply lacks the diagnosis.
+		testkit.Eventually(t, target+" has "+strings.Join(parts, " and "), func() bool {
+			body := s.expect("viewer", "GET "+target, "", 200)
+			return !slices.ContainsFunc(parts, func(p string) bool { return !strings.Contains(body, p) })
+		})
+	}
+	until("/outages", where+"}")
+	until("/status", where)
+	until("/outages/db1-ssh", `"state":"open"`, where+`,"traces":[{`)
 	s.expect("viewer", "GET /outages/nope", "", 404, "no such outage")
 	_, err := s.bus.Propose(t.Context(), events.Outage{
 		ID: "db1-ssh-removed", Outage: "db1-ssh", Event: events.Removed, Check: events.Check{Host: "db1", Test: "ssh"}, Time: time.Now(), Opened: began, Agree: 2,
 	}, 1)
 	s.must(err)
-	s.expect("viewer", "GET /outages/db1-ssh", "", 200, `"state":"removed"`, where)
+	until("/outages/db1-ssh", `"state":"removed"`, `"node":"b"`, where)
 }

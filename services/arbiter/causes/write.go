@@ -111,11 +111,8 @@ func (w *writer) prune(ctx context.Context, d cause.Diagnosis) error {
 	}
 	ctx, stop := context.WithTimeout(ctx, time.Minute)
 	defer stop()
-	err := w.store.Prune(ctx)
-	if err == nil {
-		w.written = 0
-	}
-	return err
+	w.written = 0 // Also if it fails: each attempt reads all records.
+	return w.store.Prune(ctx)
 }
 
 func pause(ctx context.Context, d time.Duration) bool {

@@ -45,6 +45,14 @@ type sameWhere struct {
 	lines []*outageLine
 }
 
+// eachHost returns the words for the checks of a sentence that is about one host, but stands for several; else it is empty.
+func (g *sameWhere) eachHost() string {
+	if g.where.Shared == nil && slices.ContainsFunc(g.lines, func(x *outageLine) bool { return x.opened.Host != g.lines[0].opened.Host }) {
+		return "each of them"
+	}
+	return ""
+}
+
 // groupWheres returns the outages by their sentences: first what is still down, and of that the largest group. While hosts fail one after
 // the other, each sentence counts more of them. Those are one group, with the highest number.
 func groupWheres(lines []*outageLine) (all []*sameWhere) {
@@ -93,7 +101,7 @@ func wheresAndRows(lines []*outageLine) (top []fact, rows [][]string) {
 		}
 		switch {
 		case len(g.lines) == len(lines):
-			top = append(top, sayWhere(g.where.Text, "", g.ended))
+			top = append(top, sayWhere(g.where.Text, g.eachHost(), g.ended))
 		case i < maxWheres:
 			top = append(top, sayWhere(g.where.Text, list(names), g.ended))
 		default:

@@ -48,7 +48,8 @@ func TestWhereInEachState(t *testing.T) {
 		"steady":                {remark(events.Steady, time.Time{}), ""},
 		"without a conclusion":  {storm(1), ""},
 		"with an empty one":     {breaking(storm(1), " "), ""},
-		"several that are over": {slices.Concat(breaking(storm(2), noListener), ends(storm(2), time.Minute)), past},
+		"several that are over": {slices.Concat(breaking(storm(2), noListener), ends(storm(2), time.Minute)), strings.Replace(past, ",", " for each of them,", 1)},
+		"several hosts":         {breaking(storm(2), noListener), "Where it breaks for each of them: " + noListener},
 	} {
 		o := Options{Now: decided}
 		l, n := WriteGroup(c.items, o), Notify(c.items, o, nil)

@@ -118,7 +118,15 @@ func (o Overload) Cause() string {
 	return fmt.Sprintf("short of %s because of %s", o.Short, who)
 }
 
-// Text is Cause with figures.
+// Anonymous returns the overload without the name of an editor.
+func (o Overload) Anonymous() Overload {
+	if strings.HasPrefix(o.Owner, events.EditorOwner) {
+		o.Owner = events.EditorOwner
+	}
+	return o
+}
+
+// Text is Cause with figures. It names no person, because /readyz shows it without a login.
 func (o Overload) Text() string {
 	each := time.Duration(o.Each * float64(time.Second)).Round(time.Millisecond).String()
 	var figures string
@@ -136,12 +144,16 @@ func (o Overload) Text() string {
 	if o.Each > 0 {
 		figures += "; one run takes " + each
 	}
-	return fmt.Sprintf("%s: %s would need %s", o.Cause(), events.Count(o.Checks, "check"), figures)
+	return fmt.Sprintf("%s: %s would need %s", o.Anonymous().Cause(), events.Count(o.Checks, "check"), figures)
 }
 
-// Remedy says what to do.
+// Remedy says what to do, and names the editor.
 func (o Overload) Remedy() string {
-	return "give these checks longer intervals, or " + [...]string{
+	checks := "these checks"
+	if name, editor := strings.CutPrefix(o.Owner, events.EditorOwner); editor && name != "" {
+		checks += " of the editor " + name
+	}
+	return "give " + checks + " longer intervals, or " + [...]string{
 		Slots:     "shorter timeouts; repair or remove those that hang; or raise DMONITOR_CONCURRENCY there",
 		Processor: "a cheaper plugin; or give the node more processor time; a higher DMONITOR_CONCURRENCY doesn't help",
 		Memory:    "a smaller plugin; or give the node more memory",

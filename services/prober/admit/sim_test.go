@@ -242,3 +242,10 @@ func TestWorkerWithEnoughTimeIsNotLimited(t *testing.T) {
 		t.Errorf("%v; the window is %d", k, n.window)
 	}
 }
+
+func TestOnlyTheRemedyNamesTheEditor(t *testing.T) {
+	o := Overload{Short: Slots, Owner: "editor:ann", Plugin: "http"}
+	if strings.Contains(o.Text()+o.Anonymous().Owner, "ann") || !strings.Contains(o.Remedy(), "of the editor ann") {
+		t.Errorf("%s; %s", o.Text(), o.Remedy())
+	}
+}

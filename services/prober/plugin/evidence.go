@@ -27,10 +27,10 @@ func readProbe(evidence []byte, secrets []Secret) *events.Probe {
 
 // Response returns how long the host took by the plugin's own measurement, or 0 if it has none. For an included plugin that is the
 // sum of the phases, or the round trip of a ping. Other plugins have it in their perfdata, as time or rta.
-func (v *Verdict) Response() events.Millis {
-	switch p := v.Probe; {
+func (a *Answer) Response() events.Millis {
+	switch p := a.Probe; {
 	case p == nil:
-		return responseIn(v.Perf)
+		return responseIn(a.Perf, a.Elapsed)
 	case p.Transport != events.TransportICMP:
 		return p.Name + p.Connect + p.TLS + p.Answer
 	case p.Failed == "":
@@ -39,8 +39,8 @@ func (v *Verdict) Response() events.Millis {
 	return 0
 }
 
-// responseIn returns the first entry of perfdata that is a response time. A value of more than an hour is none: no run takes so long.
-func responseIn(perf []events.Perf) events.Millis {
+// responseIn returns the first entry of perfdata that is a response time. A value above the time of the run is none, such as a backup's time.
+func responseIn(perf []events.Perf, run time.Duration) events.Millis {
 	for _, p := range perf {
 		if p.Label != "time" && p.Label != "rta" {
 			continue
@@ -54,7 +54,7 @@ func responseIn(perf []events.Perf) events.Millis {
 		case "us":
 			unit = time.Microsecond
 		}
-		if d := p.Value * float64(unit); d > 0 && d <= float64(time.Hour) {
+		if d := p.Value * float64(unit); d > 0 && d <= float64(run) {
 			return events.Millis(time.Duration(d).Round(time.Microsecond))
 		}
 	}

@@ -23,9 +23,10 @@ func TestResponse(t *testing.T) {
 		{"no unit", "", "time=5", 0},
 		{"another label", "", "uptime=5s", 0},
 		{"negative", "", "time=-5s", 0},
+		{"longer than the run", "", "time=3000s", 0},
 		{"a time of day", "", "time=1798562748s", 0},
 	} {
-		v := Judge(Seen{Stdout: []byte("fine | " + c.perf)})
+		v := Answer{Verdict: Judge(Seen{Stdout: []byte("fine | " + c.perf)}), Elapsed: time.Second}
 		v.Probe = readProbe([]byte(c.evidence), nil)
 		if got := v.Response().Duration(); got != c.want {
 			t.Errorf("%s: %v, want %v", c.rule, got, c.want)
@@ -40,7 +41,7 @@ func FuzzEvidence(f *testing.F) {
 	f.Add([]byte("\x1e" + `{"tls_ms":-1,"address":"fe80::1%\n","others":[{}]}`))
 	f.Fuzz(func(t *testing.T, output []byte) {
 		evidence, _ := frames.CutEvidence(output)
-		v := Verdict{Probe: readProbe(evidence, nil)}
+		v := Answer{Verdict: Verdict{Probe: readProbe(evidence, nil)}}
 		r := events.Result{
 			ID: "1", Node: "here", Site: "here", Check: events.Check{Host: "www.example.com", Test: "web"}, Status: events.OK,
 			Started: time.Unix(1e9, 0), Response: v.Response(), Probe: v.Probe,
