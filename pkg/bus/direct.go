@@ -112,18 +112,13 @@ func (b *Bus) readPage(ctx context.Context, stream string, req *directReq, handl
 	if err != nil {
 		return 0, false, err
 	}
-	nc := b.membership.reader(stream)
-	inbox := nc.NewInbox()
-	sub, err := nc.SubscribeSync(inbox)
+	in, err := b.inboxes.ask(b.membership.reader(stream), &nats.Msg{Subject: b.api() + "DIRECT.GET." + stream, Data: body})
 	if err != nil {
 		return 0, false, err
 	}
-	defer func() { _ = sub.Unsubscribe() }()
-	if err := nc.PublishRequest(b.api()+"DIRECT.GET."+stream, inbox, body); err != nil {
-		return 0, false, err
-	}
+	defer func() { b.inboxes.release(in, err == nil) }()
 	for {
-		msg, err := next(ctx, sub)
+		msg, err := next(ctx, in)
 		if err != nil {
 			return last, false, err
 		}
@@ -151,10 +146,10 @@ func follows(msg *nats.Msg, seq uint64) bool {
 	return len(before) == 0 || before[len(before)-1] == strconv.FormatUint(seq, 10)
 }
 
-func next(ctx context.Context, sub *nats.Subscription) (*nats.Msg, error) {
+func next(ctx context.Context, in *replyInbox) (*nats.Msg, error) {
 	ctx, stop := context.WithTimeout(ctx, pageWait)
 	defer stop()
-	return sub.NextMsgWithContext(ctx)
+	return in.next(ctx)
 }
 
 // endOfPage reads the message that ends a page.

@@ -15,11 +15,12 @@ import (
 // maintainEvery is how often a member checks who counts in the majority. A peer that no member lists stops counting after it
 // has been away for retireAfter. That is long enough for a few restarts of a host that will be listed soon.
 const (
-	maintainEvery = 3 * time.Second
-	retireAfter   = time.Minute
-	sayUnlisted   = 5 * time.Minute
-	scaleAgain    = 15 * time.Second
-	askAgain      = 10 * time.Second // while nothing changes
+	maintainEvery  = 3 * time.Second
+	retireAfter    = time.Minute
+	sayUnlisted    = 5 * time.Minute
+	scaleAgain     = 15 * time.Second
+	scaleAgainMost = 5 * time.Minute
+	askAgain       = 10 * time.Second // while nothing changes
 )
 
 // memberList has the names of the nodes in a member's list of addresses.
@@ -155,7 +156,7 @@ func (m *member) scale(reports []memberReport, k *maintenance, now time.Time) bo
 		k.scaled = ""
 		return false
 	}
-	if list := names(members); list != k.scaled || now.Sub(k.looked) > scaleAgain {
+	if list := names(members); k.lookDue(m.srv.Links(), now) || list != k.scaled {
 		k.looked, k.scaled = now, list
 		if members[0].Name == m.o.Node && !m.changed(len(members)) {
 			k.scaled = ""
@@ -184,9 +185,20 @@ type maintenance struct {
 	away   map[string]time.Time // since when peers that nobody lists don't answer
 	scaled string               // the members when the number of copies was last set
 	looked time.Time            // when the copies were last checked
+	links  map[string]uint64    // see embed.Server.Links
+	linked time.Time            // when they last changed
 	said   time.Time            // when it was logged that this one is no member
 	agreed string               // the connections when the members were last asked and nothing was left to do; empty: something was
 	asked  time.Time            // when that was
+}
+
+// lookDue reports whether the streams should be checked again. They get too few copies or other settings only when a member comes or goes.
+// The longer ago that is, the longer the pause.
+func (k *maintenance) lookDue(links map[string]uint64, now time.Time) bool {
+	if !maps.Equal(links, k.links) {
+		k.links, k.linked = links, now
+	}
+	return now.Sub(k.looked) > min(max(k.looked.Sub(k.linked), scaleAgain), scaleAgainMost)
 }
 
 // calm reports whether the members needn't be asked now: a moment ago nothing was left to do, and nothing has changed here since.

@@ -2,7 +2,8 @@ package bus
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -49,6 +50,7 @@ type memberReport struct {
 	Holders   holders   `json:"holders,omitempty"`   // of the streams, if the question was askHolders
 	Diverged  []string  `json:"diverged,omitempty"`  // the streams whose copies on this member differ from the others
 	Now       time.Time `json:"now,omitzero"`        // by its clock
+	Sum       string    `json:"sum,omitempty"`       // see headerHave
 
 	offset time.Duration // see clockOffset; set by the member that asked
 }
@@ -77,18 +79,18 @@ func (m *member) answerMembers() error {
 		case question == askPositions && !r.diskFails():
 			go func() { // A disk that begins to hang must not block the next report, which says so.
 				r.Positions = m.srv.Positions()
-				m.answer(msg, r)
+				m.answerWith(msg, r)
 			}()
 		case question == askHolders && !r.diskFails():
 			go func() {
 				r.Holders = m.holders(r.Listed)
-				m.answer(msg, r)
+				m.answerWith(msg, r)
 			}()
 		case question == askCopies:
 			r.Copies = m.srv.Copies()
 			fallthrough
 		default:
-			m.answer(msg, r)
+			m.answerWith(msg, r)
 		}
 	})
 	return err
@@ -124,21 +126,34 @@ func (m *member) allReports(ctx context.Context, question string) []memberReport
 func (b *Bus) requestReports(ctx context.Context, question string, enough int) []memberReport {
 	ctx, stop := context.WithTimeout(ctx, reportWait)
 	defer stop()
-	var all []memberReport
+	latest, _ := b.reported.Load(question)
+	have, _ := latest.(heardReports)
+	request := &nats.Msg{Subject: events.SubjectMembers, Data: []byte(question)}
+	if len(have) > 0 {
+		request.Header = nats.Header{headerHave: {strings.Join(slices.Collect(maps.Keys(have)), " ")}}
+	}
 	asked := time.Now()
-	for msg, err := range b.ask(ctx, events.SubjectMembers, []byte(question)) {
-		if err != nil {
+	in, err := b.inboxes.ask(b.nc, request)
+	if err != nil {
+		return nil
+	}
+	var all []memberReport
+	heard := heardReports{}
+	for len(all) < enough {
+		var msg *nats.Msg
+		if msg, err = in.next(ctx); err != nil {
 			break
 		}
-		var r memberReport
-		if json.Unmarshal(msg.Data, &r) == nil && r.Name != "" && !slices.ContainsFunc(all, named(r.Name)) {
+		if r, text, ok := have.read(msg.Data); ok && !slices.ContainsFunc(all, named(r.Name)) {
 			r.offset = clockOffset(asked, r.Now, time.Now())
 			all = append(all, r)
-		}
-		if len(all) >= enough {
-			break
+			if r.Sum != "" {
+				heard[r.Sum] = text
+			}
 		}
 	}
+	b.inboxes.release(in, err == nil || errors.Is(err, ctx.Err()))
+	b.reported.Store(question, heard)
 	slices.SortFunc(all, func(a, b memberReport) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

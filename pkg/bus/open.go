@@ -107,6 +107,8 @@ type Bus struct {
 	distrust distrust
 	passed   sync.Map // slowLog by kind of stored message, see passOver
 	shares   sync.Map // *shares by stream
+	reported sync.Map // the latest heardReports by question
+	inboxes  inboxes
 
 	mu        sync.Mutex
 	reconnect map[int]func(missed)
