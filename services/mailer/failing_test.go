@@ -220,13 +220,12 @@ func TestDownForADay(t *testing.T) {
 func TestPendingIsCounted(t *testing.T) {
 	t.Parallel()
 	c, r := bustest.New(t, 1), prometheus.NewRegistry()
-	m, _ := idle(t, c.Bus(0), "127.0.0.1:1", func(o *Options) { o.Metrics = r })
+	idle(t, c.Bus(0), "127.0.0.1:1", func(o *Options) { o.Metrics = r })
 	for _, to := range []string{"ops@example.com", "web@example.com"} {
 		if err := c.Bus(0).PutNotice(t.Context(), freshNotice(to)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	background(t, m.countPending)
 	testkit.Eventually(t, "two wait", func() bool { return metric(t, r, "dmonitor_notices_pending") == 2 })
 	c.Stop(0)
 	testkit.Eventually(t, "nobody knows", func() bool { return math.IsNaN(metric(t, r, "dmonitor_notices_pending")) })

@@ -160,6 +160,7 @@ func newMailer(b *bus.Bus, o Options, post *smtp.Client, t timing) *Mailer {
 		loop: newLoop(), configured: make(chan struct{}, 1), warned: warned{complete: make(chan struct{})},
 		problems: o.Problems, metrics: newMetrics(o.Metrics),
 	}
+	countPending(o.Metrics, b)
 	var err error
 	if m.journal, err = openJournal(o.Data); err != nil {
 		m.log.Error().Err(err).Msg("can't use the journal of notifications without a majority; after a restart people may be notified twice")
@@ -201,7 +202,6 @@ func (m *Mailer) Run(ctx context.Context) error {
 	part("take notices", m.takeNotices)
 	part("watch the mail server", m.watchMail)
 	part("watch the channels", func(ctx context.Context) error { m.channels.watch(ctx); return nil })
-	part("count notices", m.countPending)
 	part("read answers to notifications", newAnswers(m).run)
 	part("verify settings of channels", (&verifier{m: m}).run)
 	part("follow warnings", m.followWarnings)

@@ -7,21 +7,21 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+	"golang.org/x/sync/singleflight"
 
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
-// countEvery is how often the notices in the queue are counted.
-const countEvery = 15 * time.Second
+// countWait is how long counting the notices may delay the other metrics.
+const countWait = 2 * time.Second
 
-// metrics holds a mailer's metrics. pending is the same on all mailers; the rest is this one's.
+// metrics holds a mailer's metrics.
 type metrics struct {
 	sent, failed, uncommitted prometheus.Counter
 	calls, callsRefused       prometheus.Counter
 	suppressed                *prometheus.CounterVec
-	pending                   prometheus.Gauge
 }
 
 // newMetrics registers the metrics with r, or nowhere if r is nil.
@@ -46,9 +46,6 @@ func makeMetrics(auto promauto.Factory) metrics {
 		suppressed: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "dmonitor_notices_suppressed_total", Help: "Notifications that this mailer has not queued, on purpose.",
 		}, []string{"cause"}),
-		pending: auto.NewGauge(prometheus.GaugeOpts{
-			Name: "dmonitor_notices_pending", Help: "Notifications in the queue that are not sent yet, the same on all mailers; NaN while that can't be known.",
-		}),
 	}
 }
 
@@ -66,21 +63,29 @@ func (m metrics) count(n outbox.Note) {
 	}
 }
 
-// countPending counts the notices in the queue at intervals until ctx ends.
-func (m *Mailer) countPending(ctx context.Context) error {
-	tick := proc.NewTicker(countEvery)
-	defer tick.Stop()
-	for {
-		n, err := m.bus.PendingNotices(ctx)
+// countPending registers the number of notices in the queue as a metric. They are counted when it is read, so it costs nothing if nobody does.
+func countPending(r prometheus.Registerer, b *bus.Bus) {
+	promauto.With(r).NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "dmonitor_notices_pending", Help: "Notifications in the queue that are not sent yet, the same on all mailers; NaN while that can't be known.",
+	}, bounded(countWait, func() float64 {
+		n, err := b.PendingNotices(context.Background())
 		if err != nil {
-			m.metrics.pending.Set(math.NaN())
-		} else {
-			m.metrics.pending.Set(float64(n))
+			return math.NaN()
 		}
+		return float64(n)
+	}))
+}
+
+// bounded returns a function that waits for count only so long, and then returns NaN. While a disk hangs, the bus may not keep a deadline.
+func bounded(wait time.Duration, count func() float64) func() float64 {
+	var calls singleflight.Group
+	return func() float64 {
 		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
+		case r := <-calls.DoChan("", func() (any, error) { return count(), nil }):
+			n, _ := r.Val.(float64)
+			return n
+		case <-time.After(wait):
+			return math.NaN()
 		}
 	}
 }
