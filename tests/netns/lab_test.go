@@ -23,7 +23,7 @@ import (
 //
 //	nodes ─ 10.77.0.0/24 ─ near ─ 10.79.1.0/24 ─ far ─ 10.79.2.0/24 ─ hosts
 //
-// The routers keep the kernel's limits for ICMP messages. The last machine has an address for each watched host.
+// The routers have Linux's default limit for ICMP messages. The last machine has an address for each watched host.
 const near, far, hosts = "near", "far", "hosts"
 
 // The routers' addresses, as the nodes see them.
@@ -83,7 +83,8 @@ func (l *lab) wire() {
 	l.t.Helper()
 	l.machines[far], l.machines[hosts] = newSpace(l.t, far), newSpace(l.t, hosts)
 	for _, m := range []string{near, far, hosts} {
-		l.sh(m, "cd /proc/sys/net; echo 0 >ipv6/conf/default/accept_dad; echo 1 >ipv4/ip_forward; echo 1 >ipv6/conf/all/forwarding")
+		l.sh(m, "cd /proc/sys/net; echo 0 >ipv6/conf/default/accept_dad; echo 1 >ipv4/ip_forward; echo 1 >ipv6/conf/all/forwarding; "+
+			"echo 1000 >ipv4/icmp_ratelimit; echo 0 >ipv4/conf/all/rp_filter; echo 0 >ipv4/conf/default/rp_filter")
 	}
 	l.sh(near, "ip address add %s/64 dev eth0 nodad", near6)
 	for i, name := range nodes {

@@ -4,10 +4,15 @@ package netns
 
 import (
 	"net"
+	"net/netip"
+	"strings"
 	"testing"
 
 	"golang.org/x/net/dns/dnsmessage"
 )
+
+// deadIPv6 begins a name that also has an IPv6 address, which no machine has.
+const deadIPv6 = "dead-ipv6"
 
 // serveNames answers DNS queries on a socket until it is closed: A records for the names in the list, "no such name" for
 // others.
@@ -47,6 +52,11 @@ func answerName(question []byte, names map[string][4]byte) ([]byte, error) {
 		msg.RCode = dnsmessage.RCodeNameError
 	case a == [4]byte{}:
 		msg.RCode = dnsmessage.RCodeServerFailure
+	case q.Type == dnsmessage.TypeAAAA && strings.HasPrefix(q.Name.String(), deadIPv6):
+		msg.Answers = []dnsmessage.Resource{{
+			Header: dnsmessage.ResourceHeader{Name: q.Name, Type: q.Type, Class: q.Class, TTL: 1},
+			Body:   &dnsmessage.AAAAResource{AAAA: netip.MustParseAddr("fd79:2::dead").As16()},
+		}}
 	case q.Type == dnsmessage.TypeA:
 		msg.Answers = []dnsmessage.Resource{{
 			Header: dnsmessage.ResourceHeader{Name: q.Name, Type: q.Type, Class: q.Class, TTL: 1},

@@ -183,14 +183,19 @@ func TestNodePublishesATraceWithTheUsualPath(t *testing.T) {
 	}
 	traces := rig.SubscribeVia(t, dial, one, events.AllTraces)
 	rig.Until(t, "the usual path is known", func() bool {
-		return strings.Contains(n.metrics(), `dmonitor_traces_total{outcome="done"} 1`)
+		m := tracesDone.FindStringSubmatch(n.metrics())
+		return m != nil && m[1] != "0"
 	})
 	c.sh(2, chainFilter("forward", "drop"))
-	rig.Until(t, "a trace is published", func() bool { return len(traces.Events()) > 0 })
 	var got events.Trace
-	if err := json.Unmarshal(traces.Events()[0].Data, &got); err != nil || got.Usual == nil {
-		t.Fatalf("%+v: %v", got, err)
-	}
+	rig.Until(t, "a trace of the fault is published", func() bool { // On a busy machine a run may time out before it.
+		for _, e := range traces.Events() {
+			if got = (events.Trace{}); json.Unmarshal(e.Data, &got) == nil && got.End == events.TraceSilent && got.Usual != nil {
+				return true
+			}
+		}
+		return false
+	})
 	routers := func(hops []events.Hop) (all []string) {
 		for _, h := range hops {
 			all = append(all, h.Address.String())

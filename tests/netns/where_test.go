@@ -51,19 +51,20 @@ const reset = "tcp dport 80 reject with tcp reset"
 func TestWhereServersBreak(t *testing.T) {
 	const twins = "10.79.2.100"
 	newLab(t, []*fault{
-		{name: "no-name", play: noName, kind: events.WhereName, says: `the DNS\. Until .* it led to 10\.79\.2\.10\.`, atOnce: true},
+		{name: "no-name", play: noName, kind: events.WhereName, says: `the DNS[^.]*\. Until .* it led to 10\.79\.2\.10\.`, atOnce: true},
 		{
 			name: "one-address", play: otherAddress, at: hosts, rule: reset,
 			kind: events.WhereAddress, says: `10\.79\.2\.11 fails for node-1 and node-2; 10\.79\.2\.2 answers node-3\.`,
 		},
 		{name: "refused", v6: true, at: hosts, rule: reset, kind: events.WherePort, says: "nothing listens on port 80", atOnce: true},
-		{name: "expired", plugin: "https", play: expired, kind: events.WhereTLS, says: "The certificate expired at", atOnce: true},
-		{name: "wrong-name", plugin: "https", v6: true, play: wrongName, kind: events.WhereTLS, says: "is for another name", atOnce: true},
-		{name: "no-handshake", plugin: "https", play: noHandshake, kind: events.WhereTLS, says: "doesn't finish the TLS handshake"},
+		{name: "expired", plugin: "https", play: expired, kind: events.WhereTLS, says: "certificate (that )?expired at", atOnce: true},
+		{name: "wrong-name", plugin: "https", v6: true, play: wrongName, kind: events.WhereTLS, says: "certificate (is )?for another name", atOnce: true},
+		{name: "no-handshake", plugin: "https", play: noHandshake, kind: events.WhereTLS, says: "the TLS handshake doesn't finish"},
 		{name: "no-answer", play: noAnswer, kind: events.WhereApplication, says: `connect in \d+ ms, but the server doesn't answer`},
-		{name: "status-500", play: status500, kind: events.WhereApplication, says: "answers, but not as expected", atOnce: true},
+		{name: "status-500", play: status500, kind: events.WhereApplication, says: "but not (as|the) expected", atOnce: true},
 		{name: "twin-1", address: twins, at: hosts, rule: reset, kind: events.WherePort, says: "nothing listens", shares: twins, crowd: 2},
 		{name: "twin-2", address: twins, kind: events.WherePort, says: "nothing listens", shares: twins, crowd: 2},
+		{name: deadIPv6, at: hosts, rule: reset, kind: events.WherePort, says: "nothing listens on port 80"},
 		{name: "each-its-own", play: eachItsOwn},
 		{name: "own-plugin", plugin: "own", at: hosts, rule: reset},
 	}).run()
@@ -82,7 +83,7 @@ func TestWherePacketsVanish(t *testing.T) {
 			says: "node-2 gets no further than " + near6 + "; node-1 and node-3 get through", first: "gets? through",
 		},
 		{name: "silent", at: hosts, rule: "drop", kind: events.WhereHost, says: "Nothing on this host answers, not even ping"},
-		{name: "filtered", at: hosts, rule: "tcp dport 80 drop", kind: events.WherePort, says: "The host is up, but doesn't answer on port 80"},
+		{name: "filtered", at: hosts, rule: "tcp dport 80 drop", kind: events.WherePort, says: "The host is up, but .* answer on port 80"},
 		{name: "deaf-routers", deaf: true, at: near, rule: "drop"},
 		{name: "never-reached", neverUp: true, at: near, rule: "drop"},
 	})
@@ -107,6 +108,22 @@ func TestWhereRoutersReportErrors(t *testing.T) {
 			kind: events.WhereHost, says: "Nothing on this host answers",
 		},
 		{name: "silent", v6: true, at: hosts, rule: "drop", kind: events.WhereHost, says: "Nothing on this host answers, not even ping"},
+	})
+	l.awaitUsualPaths()
+	l.run()
+}
+
+func TestWherePacketsCircleOrAreForbidden(t *testing.T) {
+	l := newLab(t, []*fault{
+		{
+			name: "loop", at: far, start: "ip route add %s via 10.79.1.1", end: "ip route del %s",
+			kind: events.WherePath, says: "into a routing loop at " + near4 + " and " + far4,
+		},
+		{
+			name: "prohibited", at: hosts, rule: "tcp dport 80 reject with icmp type host-prohibited",
+			kind: events.WherePort, says: "a firewall rejects it", first: "port 80",
+		},
+		{name: "silent", pinged: true, at: hosts, rule: "drop", kind: events.WhereHost, says: "Nothing on this host answers, not even ping"},
 	})
 	l.awaitUsualPaths()
 	l.run()

@@ -37,19 +37,23 @@ func Opened(o *events.Outage) Diagnosis {
 // evidence against it.
 func (d Diagnosis) Revise(found Finding, traces []events.Trace, now time.Time) (next Diagnosis, changed bool) {
 	next = d
+	if found.Symptom != "" && found.Symptom != d.Symptom && (!found.Partial || d.Where == nil) {
+		next.Where, next.Symptom, next.Since = found.Where, found.Symptom, found.Since
+	}
 	for _, t := range traces {
 		next.Traces = AddTrace(next.Traces, t, found.Since)
 	}
+	// The paths of an earlier fault would contradict the sentence.
+	if earlier := func(t events.Trace) bool { return t.Time.Before(next.Since) }; slices.ContainsFunc(next.Traces, earlier) {
+		next.Traces = append([]events.Trace(nil), slices.DeleteFunc(slices.Clone(next.Traces), earlier)...)
+	}
 	moved := !slices.EqualFunc(d.Traces, next.Traces, samePath)
 	switch {
-	case found.Symptom == "":
-	case found.Symptom != d.Symptom:
-		if !found.Partial || d.Where == nil {
-			next.Where, next.Symptom, next.Since = found.Where, found.Symptom, found.Since
-		}
+	case found.Symptom == "" || found.Symptom != d.Symptom:
 	case found.Where != nil:
 		next.Where = better(d.Where, found)
-	case d.Where != nil && moved && !found.Partial && !found.Mending:
+	case d.Where == nil || found.Partial || found.Mending:
+	case slices.Contains(found.Refuted, d.Where.Kind), moved && slices.Contains(traceBound, d.Where.Kind):
 		next.Where = nil
 	}
 	if changed = moved || gist(d.Where) != gist(next.Where); changed {
@@ -58,6 +62,9 @@ func (d Diagnosis) Revise(found Finding, traces []events.Trace, now time.Time) (
 	return next, changed
 }
 
+// traceBound are the kinds that may rest on a trace as it was. The traces to a host that is off end silent and "unreachable" in turns.
+var traceBound = []events.WhereKind{events.WhereAddress, events.WherePath, events.WherePort}
+
 // better returns the better of two conclusions from the same symptom.
 func better(old *events.Where, found Finding) *events.Where {
 	w := found.Where
@@ -65,10 +72,11 @@ func better(old *events.Where, found Finding) *events.Where {
 		return w
 	}
 	shared := w.Shared
-	if old.Shared != nil && (shared == nil || shared.Hosts <= old.Shared.Hosts) { // Some hosts are back, but they did fail together.
-		shared = old.Shared
+	if s := old.Shared; s != nil && (shared == nil || shared.Hosts <= s.Hosts) &&
+		(s.Address == found.Address.String() || s.Router == found.Router.String()) {
+		shared = s // Some hosts are back, but they did fail together.
 	}
-	if was, is := sentence(old), sentence(w); found.Partial || len(was) > len(is) && strings.HasPrefix(was, is) {
+	if was, is := sentence(old), sentence(w); found.Partial && w.Kind != events.WherePath || len(was) > len(is) && strings.HasPrefix(was, is) {
 		w = old
 	}
 	return WithShared(w, shared)
@@ -90,20 +98,29 @@ func samePath(a, b events.Trace) bool {
 		(a.Usual == nil) == (b.Usual == nil)
 }
 
-// AddTrace returns a list of traces, sorted by node, with t in place of its node's older one. A trace that reaches the host doesn't replace one
-// since the failure began that didn't, because people want to see the break and not the recovery.
+// AddTrace returns a list of traces, sorted by node, with t in place of its node's older one, unless that one says more.
 func AddTrace(all []events.Trace, t events.Trace, since time.Time) []events.Trace {
 	i, ok := slices.BinarySearchFunc(all, t.Node, func(t events.Trace, node string) int { return cmp.Compare(t.Node, node) })
 	switch {
 	case !ok && len(all) < MaxTraces:
 		return slices.Insert(slices.Clone(all), i, t)
-	case !ok || !t.Time.After(all[i].Time) || t.End.Reached() && !all[i].End.Reached() && !all[i].Time.Before(since):
+	case !ok:
 		return all
 	}
-	if t.Usual == nil && t.Address == all[i].Address { // The node has restarted.
-		t.Usual = all[i].Usual
+	kept, other := all[i], t
+	if t.Time.After(kept.Time) && (kept.Time.Before(since) || !saysMore(kept, t)) {
+		kept, other = t, kept
+	}
+	if kept.Usual == nil && kept.Address == other.Address { // The node has restarted.
+		kept.Usual = other.Usual
 	}
 	all = slices.Clone(all)
-	all[i] = t
+	all[i] = kept
 	return all
+}
+
+// saysMore reports whether a node's trace of a failure is worth more than its next one. People want to see the break and not the recovery,
+// and a router that the node has just passed is not to blame.
+func saysMore(t, next events.Trace) bool {
+	return !t.End.Reached() && (next.End.Reached() || t.Echo == next.Echo && overtakes(t, next))
 }

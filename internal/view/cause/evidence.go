@@ -2,7 +2,8 @@
 // rather than guess. The rules are the table in rules.go.
 //
 // Results of different moments prove little. An OK from before the failure says nothing about now, and an OK after the last failure may be
-// the recovery. So something that works counts only if the check failed both before and after it.
+// the recovery. So something that works counts only if the check failed both before and after it. And it shows that the host is up
+// only while it is recent, and nothing else has fallen silent since.
 package cause
 
 import (
@@ -15,6 +16,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
+// recent is how long an observation stands for the present. Nodes repeat the ping of a trace more often, if it is answered.
+const recent = 10 * time.Minute
+
 // Evidence is what is known about a check that fails. All its times are by one clock.
 type Evidence struct {
 	Test    string
@@ -22,6 +26,7 @@ type Evidence struct {
 	Since   time.Time         // since when the check fails as it does now; zero: since the first of the votes
 	Results []Result          // of all checks of the host, including this one, in any order; also earlier ones
 	Traces  []events.Trace    // the latest of each node
+	Watched time.Time         // since when the caller has collected results; zero: all the time
 }
 
 // Result is a node's result of one of the host's checks.
@@ -87,16 +92,22 @@ func (f *facts) awaitsOtherAddress(r Result) bool {
 		!slices.Contains(f.addresses, r.Worked)
 }
 
-// failureFirst returns a DOWN vote whose probe is about an address that failed. The probe of a check that needs all of a host's addresses is
-// about one that works, if there is one.
+// failureFirst returns a DOWN vote whose probe is about an address that failed, and if possible about one that was reached. The probe of a
+// check that needs all of a host's addresses may be about any of them.
 func failureFirst(v events.NodeVote) events.NodeVote {
-	if v.Vote != events.Down || v.Probe == nil || v.Probe.Failed != "" {
+	if v.Vote != events.Down || v.Probe == nil || v.Probe.Failed != "" && !v.Probe.Unreached() {
 		return v
 	}
-	if i := slices.IndexFunc(v.Probe.Others, func(a events.Attempt) bool { return a.Failed != "" }); i >= 0 {
+	i := slices.IndexFunc(v.Probe.Others, func(a events.Attempt) bool {
+		return a.Failed != "" && !(&events.Probe{Failed: a.Failed, Fault: a.Fault}).Unreached()
+	})
+	if i < 0 && v.Probe.Failed == "" {
+		i = slices.IndexFunc(v.Probe.Others, func(a events.Attempt) bool { return a.Failed != "" })
+	}
+	if i >= 0 {
 		p, failed := *v.Probe, v.Probe.Others[i]
 		p.Others = slices.Clone(p.Others)
-		p.Others[i] = events.Attempt{Address: p.Address}
+		p.Others[i] = events.Attempt{Address: p.Address, Failed: p.Failed, Fault: p.Fault}
 		p.Address, p.Failed, p.Fault = failed.Address, failed.Failed, failed.Fault
 		p.Connect, p.TLS, p.Answer = v.Elapsed, v.Elapsed, v.Elapsed // It may have taken the whole run.
 		v.Probe = &p
@@ -124,6 +135,9 @@ func (f *facts) addWorking(v events.NodeVote) {
 // during reports whether the check failed both before and after a moment.
 func (f *facts) during(t time.Time) bool { return !t.Before(f.Since) && !t.After(f.until) }
 
+// outdated reports whether the check has gone on failing for long after a moment.
+func (f *facts) outdated(t time.Time) bool { return f.until.Sub(t) > recent }
+
 func started(v events.NodeVote) time.Time { return v.Time.Add(-v.Elapsed.Duration()) }
 
 // FailedAt returns the first moment at which a DOWN vote proves that the check failed.
@@ -147,7 +161,8 @@ func lastTried(v events.NodeVote) time.Time {
 func hurried(v events.NodeVote) bool {
 	p := v.Probe
 	i := slices.Index([]events.Phase{events.PhaseName, events.PhaseConnect, events.PhaseTLS, events.PhaseAnswer}, p.Failed)
-	return p.Fault == events.FaultTimeout && i >= 0 && [...]events.Millis{p.Name, p.Connect, p.TLS, p.Answer}[i] < v.Elapsed/3
+	late := p.Fault == events.FaultTimeout || p.Fault == events.FaultStalled
+	return late && i >= 0 && [...]events.Millis{p.Name, p.Connect, p.TLS, p.Answer}[i] < v.Elapsed/3
 }
 
 // addresses returns those that failed in a run, or those that worked.

@@ -12,10 +12,12 @@ import (
 type reach int
 
 const (
-	unknown reach = iota // nothing shows how far it is from there to the host
-	short                // it ends before the host's last router
-	atLast               // it ends at the host's last router, or the host is in the node's own network
-	reached              // the host answered
+	unknown  reach = iota // nothing shows how far it is from there to the host
+	short                 // it ends before the host's last router
+	atLast                // it ends at the host's last router, or the host is in the node's own network
+	circling              // it is in a routing loop
+	rejected              // the host refused the trace while the check found it unreachable: that is how some firewalls reject
+	reached               // the host answered
 )
 
 // path is a trace, compared with a path that reached the host.
@@ -24,7 +26,6 @@ type path struct {
 	reach   reach
 	last    netip.Addr // the last router that answered; zero: none did
 	missing int        // routers behind it that answer on the whole path
-	final   netip.Addr // the host's last router, if it is known
 }
 
 // findPaths returns the traces to a failing address since the failure began, of the nodes that fail or are pending.
@@ -42,10 +43,17 @@ func (f *facts) findPaths() (paths []path) {
 		}
 		p := path{Trace: t, last: lastRouter(t.Hops)}
 		switch {
+		case t.End == events.TraceRefused && f.outdated(t.Time):
+			continue
+		case t.End == events.TraceRefused && f.during(t.Time):
+			p.reach = rejected
 		case t.End.Reached():
 			p.reach = reached
 		case t.End != events.TraceSilent && t.End != events.TraceUnreachable && t.End != events.TraceProhibited:
 			continue
+		case len(revisited(t.Hops, 3)) > 0:
+			p.reach = circling
+		case len(revisited(t.Hops, 2)) > 0: // It may be a loop, or two routes of different lengths.
 		case t.Usual != nil:
 			p.compare(t.Usual.Hops)
 		case p.last.IsValid():
@@ -53,7 +61,33 @@ func (f *facts) findPaths() (paths []path) {
 		}
 		paths = append(paths, p)
 	}
+	for i, p := range paths {
+		if p.reach == short && p.last.IsValid() && slices.ContainsFunc(paths, func(o path) bool { return overtakes(o.Trace, p.Trace) }) {
+			paths[i].reach = unknown
+		}
+	}
 	return paths
+}
+
+// overtakes reports whether a trace has recently passed the router after which another one falls silent. Routers limit how often they
+// answer, so that silence proves nothing.
+func overtakes(t, silent events.Trace) bool {
+	last, furthest := lastRouter(silent.Hops), lastRouter(t.Hops)
+	return silent.End == events.TraceSilent && t.Address == silent.Address && t.Time.Sub(silent.Time).Abs() < recent &&
+		last != furthest && (!last.IsValid() || indexOf(t.Hops, last) >= 0)
+}
+
+// revisited returns the routers that packets come to a number of times or more, sorted.
+func revisited(hops []events.Hop, times int) (routers []netip.Addr) {
+	visits := map[netip.Addr]int{}
+	for i, h := range hops {
+		if h.Address.IsValid() && (i == 0 || h.Address != hops[i-1].Address) {
+			if visits[h.Address]++; visits[h.Address] == times {
+				routers = append(routers, h.Address)
+			}
+		}
+	}
+	return distinct(routers)
 }
 
 func lastRouter(hops []events.Hop) netip.Addr {
@@ -95,7 +129,7 @@ func (p *path) compare(whole []events.Hop) {
 	missing := 0
 	for _, h := range rest {
 		if h.Address.IsValid() && indexOf(p.Hops, h.Address) >= 0 {
-			return // The packets go in a circle.
+			return // The order of the routers has changed.
 		} else if h.Address.IsValid() {
 			missing++
 		}
@@ -105,9 +139,6 @@ func (p *path) compare(whole []events.Hop) {
 		p.reach = atLast
 	case missing > 0 || p.End != events.TraceSilent:
 		p.reach, p.missing = short, missing
-	}
-	if len(whole) > 0 {
-		p.final = whole[len(whole)-1].Address
 	}
 }
 
@@ -130,16 +161,14 @@ func (f *facts) pathUnseen() bool {
 	return !slices.ContainsFunc(f.paths, func(p path) bool { return p.last.IsValid() || p.reach == atLast })
 }
 
-// router returns the router behind which the host is out of reach for all traces whose end is known; zero if there is none.
+// router returns the router at which all traces end whose end is known; zero if there is none.
 func (f *facts) router() netip.Addr {
-	var lasts, finals []netip.Addr
+	var lasts []netip.Addr
 	for _, p := range f.pathsThat(func(p path) bool { return p.reach == short || p.reach == atLast }) {
-		lasts, finals = append(lasts, p.last), append(finals, p.final)
+		lasts = append(lasts, p.last)
 	}
-	for _, routers := range [][]netip.Addr{distinct(lasts), distinct(finals)} {
-		if len(routers) == 1 && routers[0].IsValid() {
-			return routers[0]
-		}
+	if lasts = distinct(lasts); len(lasts) != 1 || f.anyPath(circling) {
+		return netip.Addr{}
 	}
-	return netip.Addr{}
+	return lasts[0]
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,9 +19,9 @@ var rules = []struct {
 	{events.WhereName, nameFails},            // the failing nodes can't look up the name
 	{events.WhereAddress, otherAddressWorks}, // some addresses fail, and others work
 	{events.WherePath, othersGetThrough},     // the same address works for other nodes
-	{events.WherePath, tracesEndEarly},       // all traces end before the host's last router
+	{events.WherePath, tracesEndEarly},       // the traces end before the host's last router, or in a loop
 	{events.WhereHost, nothingAnswers},       // the last router misses the host, or more than this check has fallen silent
-	{events.WherePort, portRefused},          // the host refuses the port
+	{events.WherePort, portRefused},          // the host or a firewall refuses the port
 	{events.WherePort, portSilent},           // the host answers the failing nodes, but not on this port
 	{events.WhereTLS, handshakeFails},        // the nodes connect, and TLS fails
 	{events.WhereApplication, answerFails},   // the nodes connect, and get no answer or a wrong one
@@ -28,12 +29,13 @@ var rules = []struct {
 
 // Finding is what follows from the evidence.
 type Finding struct {
-	Where   *events.Where // nil if the evidence allows no conclusion
-	Symptom string        // how the nodes fail, and which of them work, in a form to compare; empty if that isn't known now
-	Since   time.Time     // since when
-	Partial bool          // a vote is pending
-	Mending bool          // the host has answered since the last failure, or a trace has reached it
-	Keep    []Result      // to be added to the next evidence about the check
+	Where   *events.Where      // nil if the evidence allows no conclusion
+	Symptom string             // how the nodes fail, and which of them work, in a form to compare; empty if that isn't known now
+	Since   time.Time          // since when
+	Partial bool               // a vote is pending
+	Mending bool               // the host has answered since the last failure, or a trace has reached it
+	Refuted []events.WhereKind // the kinds against which the evidence speaks, if there is no conclusion
+	Keep    []Result           // to be added to the next evidence about the check
 
 	Address netip.Addr // at which all nodes fail, if there is a conclusion
 	Router  netip.Addr // behind which the host is out of reach, if there is a conclusion
@@ -61,9 +63,24 @@ func Locate(e Evidence) Finding {
 		if r.kind == events.WherePath || r.kind == events.WhereHost {
 			found.Router = f.router()
 		}
-		break
+		return found
 	}
+	found.Refuted = f.refuted()
 	return found
+}
+
+// refuted returns the kinds of earlier conclusions that can't stay. Only claims about the host can become false while the votes and the
+// traces stay the same. Evidence that is merely missing, as after a restart, refutes nothing for a while.
+func (f *facts) refuted() (kinds []events.WhereKind) {
+	unproven := f.unreached() && f.outdated(moment.Later(f.Since, f.Watched))
+	if len(f.answering()) == 0 && (unproven || len(f.signsThat(sign.silent)) > 0) {
+		kinds = append(kinds, events.WherePort)
+	}
+	stopped := slices.ContainsFunc(f.paths, func(p path) bool { return p.reach == short || p.End == events.TraceProhibited })
+	if stopped || f.anyPath(circling) || len(f.signsThat(sign.alive)) > 0 {
+		kinds = append(kinds, events.WhereHost)
+	}
+	return kinds
 }
 
 func (f *facts) symptom() string {
@@ -107,7 +124,7 @@ func nameFails(f *facts) string {
 	if len(f.working) > 0 {
 		text += "; " + subject(nodesOf(f.working), "finds", "find") + " " + list(texts(f.workingAddresses()))
 	}
-	return text + "." + f.lastAddress()
+	return text + f.stop() + f.lastAddress()
 }
 
 // lastAddress returns a sentence about where the name led, or nothing if that is unknown.
@@ -122,7 +139,7 @@ func (f *facts) lastAddress() string {
 		return ""
 	}
 	text := fmt.Sprintf(" Until %s it led to %s", clock(last.WorkedAt), last.Worked)
-	if slices.ContainsFunc(f.signs, func(s sign) bool { return s.answered && s.address == last.Worked }) {
+	if slices.ContainsFunc(f.signs, func(s sign) bool { return s.alive() && s.address == last.Worked }) {
 		text += ", which still answers"
 	}
 	return text + "."
@@ -145,6 +162,9 @@ func otherAddressWorks(f *facts) string {
 	if slices.ContainsFunc(f.failing, func(v events.NodeVote) bool { return len(addresses(v, false)) > 0 }) {
 		return fmt.Sprintf("Only %s; %s.", fail, answer)
 	}
+	if f.unreached() && !f.anyPath(atLast) && !f.anyPath(rejected) && len(f.answering()) == 0 {
+		return "" // No node has compared the addresses, and the fault may be on the way.
+	}
 	return fmt.Sprintf("%s for %s; %s %s.", fail, list(nodesOf(f.failing)), answer, list(nodesOf(f.working)))
 }
 
@@ -161,7 +181,7 @@ func othersGetThrough(f *facts) string {
 	}
 	others := "; " + subject(through, "gets", "get") + " through."
 	switch {
-	case f.fault() == events.FaultRefused:
+	case f.refused():
 		return f.who("is", "are") + " refused on " + f.door().String() + others
 	case !f.unreached() || f.contradicted():
 		return ""
@@ -172,6 +192,12 @@ func othersGetThrough(f *facts) string {
 	}
 }
 
+// refused reports whether the failing nodes' connections are refused.
+func (f *facts) refused() bool {
+	return f.door().port != 0 && f.failIn(events.PhaseConnect) &&
+		(f.fault() == events.FaultRefused || f.unreached() && f.anyPath(rejected) && !f.anyPath(short) && !f.anyPath(circling))
+}
+
 // contradicted reports whether a node that seems unable to reach the port has reached it after all: the host is back, packets are lost
 // now and then, or the node was too busy.
 func (f *facts) contradicted() bool {
@@ -180,27 +206,32 @@ func (f *facts) contradicted() bool {
 
 // answering returns the signs that the host answers a failing node.
 func (f *facts) answering() []sign {
-	return f.signsThat(func(s sign) bool { return s.answered && !s.late && f.fails(s.node) })
+	return f.signsThat(func(s sign) bool { return s.alive() && !s.late && f.fails(s.node) })
 }
 
 func tracesEndEarly(f *facts) string {
 	alive := f.signsThat(func(s sign) bool { return s.answered && f.fails(s.node) })
-	if !f.nowhere() || !f.unreached() || f.contradicted() || f.anyPath(atLast) || len(alive) > 0 {
+	works := slices.ContainsFunc(f.workingAddresses(), func(a netip.Addr) bool { return slices.Contains(f.addresses, a) })
+	if works || f.doubt || !f.unreached() || f.contradicted() || f.anyPath(rejected) || len(alive) > 0 {
+		return ""
+	}
+	if loops := f.pathsThat(func(p path) bool { return p.reach == circling }); len(loops) > 0 {
+		return ends(loops, tracers(loops)) + "."
+	}
+	if f.anyPath(atLast) {
 		return ""
 	}
 	// Routers limit how often they answer, so one that is silent once proves nothing.
 	early, proof := f.pathsThat(func(p path) bool { return p.reach == short }), 0
-	var nodes []string
 	for _, p := range early {
 		if proof += p.missing; p.End != events.TraceSilent {
 			proof += 2
 		}
-		nodes = append(nodes, p.Node)
 	}
 	if proof < 2 {
 		return ""
 	}
-	return ends(early, nodes) + "."
+	return ends(early, tracers(early)) + "."
 }
 
 func nothingAnswers(f *facts) string {
@@ -215,7 +246,7 @@ func nothingAnswers(f *facts) string {
 		return p.reach == atLast && p.End == events.TraceUnreachable && (p.last.IsValid() || len(f.failing) > 1)
 	})
 	refusals := f.pathsThat(func(p path) bool {
-		return p.End != events.TraceSilent && (p.reach != atLast || p.End == events.TraceProhibited)
+		return p.End != events.TraceSilent && (p.reach != atLast || p.End == events.TraceProhibited) || len(revisited(p.Hops, 2)) > 0
 	})
 	silent := f.signsThat(func(s sign) bool { return s.door != f.door() })
 	switch {
@@ -237,20 +268,25 @@ func nothingAnswers(f *facts) string {
 }
 
 func portRefused(f *facts) string {
-	if !f.nowhere() || !f.failIn(events.PhaseConnect) || f.fault() != events.FaultRefused || f.door().port == 0 {
+	// If the rest of the host has fallen silent, the refusal may come from a firewall in front of a host that is off.
+	if !f.nowhere() || !f.refused() || len(f.signsThat(sign.silent)) > 0 && len(f.answering()) == 0 {
 		return ""
 	}
-	return "The host is up, but nothing listens on " + f.door().String() + "."
+	return f.who("is", "are") + " refused: nothing listens on " + f.door().String() + ", or a firewall rejects it" + f.stop()
 }
 
 func portSilent(f *facts) string {
 	if !f.nowhere() || !f.unreached() || f.contradicted() || len(f.answering()) == 0 {
 		return ""
 	}
-	if f.door() == ping {
+	switch {
+	case len(f.pending) > 0:
+		return "The host is up, but " + f.who("gets", "get") + " no answer " + f.door().at() + f.stop()
+	case f.door() == ping:
 		return "The host is up, but doesn't answer pings."
+	default:
+		return "The host is up, but doesn't answer " + f.door().at() + "."
 	}
-	return "The host is up, but doesn't answer " + f.door().at() + "."
 }
 
 func handshakeFails(f *facts) string {
@@ -264,17 +300,17 @@ func handshakeFails(f *facts) string {
 			return "" // One of the clocks is wrong.
 		}
 		if at.IsZero() || !f.all(func(p *events.Probe) bool { return p.Expired.Equal(at) }) {
-			return "The certificate has expired."
+			return f.claim("The certificate has expired.", "an expired certificate")
 		}
-		return "The certificate expired at " + clock(at) + "."
+		return f.claim("The certificate expired at "+clock(at)+".", "a certificate that expired at "+clock(at))
 	case events.FaultWrongName:
-		return "The certificate is for another name."
+		return f.claim("The certificate is for another name.", "a certificate for another name")
 	case events.FaultUntrusted:
-		return "No authority that the nodes know has signed the certificate."
+		return f.claim("No authority that the nodes know has signed the certificate.", "a certificate that no known authority has signed")
 	case events.FaultTimeout:
-		return f.connect() + ", but the server doesn't finish the TLS handshake."
+		return f.connect() + ", but the TLS handshake doesn't finish" + f.stop()
 	default:
-		return f.connect() + ", but TLS fails."
+		return f.connect() + ", but TLS fails" + f.stop()
 	}
 }
 
@@ -284,13 +320,15 @@ func answerFails(f *facts) string {
 	}
 	switch fault := f.fault(); {
 	case fault == events.FaultWrong:
-		return "The server answers, but not as expected."
+		return f.claim("The server answers, but not as expected.", "an answer, but not the expected one")
 	case f.door().transport != "": // There is no connection, and a packet may be lost anywhere.
 		return ""
 	case fault == events.FaultTimeout:
-		return f.connect() + ", but the server doesn't answer."
+		return f.connect() + ", but the server doesn't answer" + f.stop()
+	case fault == events.FaultStalled:
+		return f.connect() + ", but no complete answer comes" + f.stop()
 	case fault == events.FaultClosed:
-		return f.connect() + ", but the server closes the connection."
+		return f.connect() + ", but the server closes the connection" + f.stop()
 	default:
 		return ""
 	}

@@ -27,8 +27,10 @@ const (
 	fades, bounces                   = events.TraceSilent, events.TraceUnreachable
 	yes, no                          = events.EchoAnswered, events.EchoSilent
 
-	hostGone = "host: Nothing on this host answers, not even ping."
-	filtered = "port: The host is up, but doesn't answer on port 443."
+	hostGone    = "host: Nothing on this host answers, not even ping."
+	closed      = "port: All nodes are refused: nothing listens on port 443, or a firewall rejects it."
+	closedSoFar = "port: fra and nyc are refused: nothing listens on port 443, or a firewall rejects it; tokyo is pending."
+	filtered    = "port: The host is up, but doesn't answer on port 443."
 )
 
 func (s story) locate() cause.Finding {
@@ -63,7 +65,7 @@ func TestName(t *testing.T) {
 		{name: "and answers", votes: gone(), results: results{before, sibling("ssh", ok("fra", 5, port(22)))}, want: until + ", which still answers."},
 		{name: "and answered before", votes: gone(), results: results{before, sibling("ssh", ok("fra", -5, port(22)))}, want: until + "."},
 		{name: "another one answers", votes: gone(), results: results{before, sibling("ssh", ok("fra", 5, address(second)))}, want: until + "."},
-		{name: "a node is pending", votes: gone().and(pending("tokyo")), want: "name: fra and nyc don't find the name in the DNS."},
+		{name: "a node is pending", votes: gone().and(pending("tokyo")), want: "name: fra and nyc don't find the name in the DNS; tokyo is pending."},
 		{
 			name: "split DNS", votes: gone().and(ok("tokyo", 5)), results: results{before},
 			want: "name: fra and nyc don't find the name in the DNS; tokyo finds 192.0.2.7.",
@@ -79,9 +81,13 @@ func TestAddress(t *testing.T) {
 		{name: "one of two fails", votes: each, want: "address: Only 192.0.2.8 fails; 192.0.2.7 answers."},
 		{
 			name: "geo DNS", votes: timeouts().and(ok("tokyo", 10, address(second))), traces: traced(fades, gateway).known().by("fra", "nyc"),
+			want: "path: fra and nyc get no further than 203.0.113.1.",
+		},
+		{
+			name: "and the path is whole", votes: timeouts().and(ok("tokyo", 10, address(second))), traces: traced(fades, gateway, middle, last).known().by("fra"),
 			want: "address: 192.0.2.7 fails for fra and nyc; 192.0.2.8 answers tokyo.",
 		},
-		{name: "IPv6", votes: timeouts(address(v6)).and(ok("tokyo", 10)), want: "address: 2001:db8::7 fails for fra and nyc; 192.0.2.7 answers tokyo."},
+		{name: "or unknown", votes: timeouts(address(v6)).and(ok("tokyo", 10))},
 		{name: "the other address may be the recovery", votes: timeouts().and(ok("tokyo", 19, address(second)))},
 		{
 			name: "the node with the other address is pending", votes: both(connect, refused).and(pending("tokyo")),
@@ -89,7 +95,7 @@ func TestAddress(t *testing.T) {
 		},
 		{
 			name: "one with the same address is", votes: both(connect, refused).and(pending("tokyo")), results: results{sibling("https", ok("tokyo", -5))},
-			want: "port: The host is up, but nothing listens on port 443.",
+			want: closedSoFar,
 		},
 		{name: "both fail", votes: timeouts(other(lost))},
 	})
@@ -170,7 +176,7 @@ func TestHost(t *testing.T) {
 		{name: "but its trace fails too", votes: timeouts().and(pending("tokyo")), traces: whole.echo(yes, no).by("fra", "nyc", "tokyo"), want: hostGone},
 		{name: "it answers another node's ping", votes: lasting(), results: append(pings, sibling("ping", ok("tokyo", 5, icmp)))},
 		{name: "it is back", votes: timeouts(), results: pings, traces: traced(events.TraceConnected, gateway).when(19).by("nyc")},
-		{name: "traces disagree", votes: timeouts(), results: pings, traces: slices.Concat(whole.by("fra"), traced(fades, gateway).known().by("nyc"))},
+		{name: "traces disagree", votes: timeouts(), results: pings, traces: slices.Concat(whole.by("fra"), traced(fades, second).usual(second, last).by("nyc"))},
 		{name: "a filter says no", votes: both(connect, unreachable), results: pings, traces: traced(events.TraceProhibited, gateway, middle, last).known().by("fra")},
 		{name: "it has left the nodes' network", votes: both(connect, unreachable), traces: traced(bounces).usual().by("fra", "nyc"), want: "host: Nothing on this host answers."},
 		{name: "or the only node has", votes: both(connect, unreachable)[:1], traces: traced(bounces).usual().by("fra")},
@@ -184,13 +190,13 @@ func TestPort(t *testing.T) {
 		return results{sibling("ping", ok("fra", start, append(c, icmp)...))}
 	}
 	tell(t, []story{
-		{name: "refused", votes: both(connect, refused).and(pending("tokyo")), want: "port: The host is up, but nothing listens on port 443."},
-		{name: "UDP", votes: both(connect, refused, udp), want: "port: The host is up, but nothing listens on UDP port 53."},
+		{name: "refused", votes: both(connect, refused).and(pending("tokyo")), want: closedSoFar},
+		{name: "UDP", votes: both(connect, refused, udp), want: "port: All nodes are refused: nothing listens on UDP port 53, or a firewall rejects it."},
 		{name: "the server is back for the third node", votes: both(connect, refused).and(ok("tokyo", 10.5))},
 		{name: "UDP is silent", votes: timeouts(udp), traces: byPing.by("fra"), want: "port: The host is up, but doesn't answer on UDP port 53."},
 		{name: "ping answers", votes: timeouts(), results: pinged(5), want: filtered},
 		{name: "a firewall in the middle", votes: timeouts(), traces: traced(fades, gateway).known().echo(yes, yes).by("fra", "nyc"), want: filtered},
-		{name: "another port is refused", votes: timeouts(), results: results{sibling("ssh", run("fra", 5, connect, refused, port(22)))}, want: filtered},
+		{name: "another port is refused", votes: timeouts(), results: results{sibling("ssh", run("fra", 5, connect, refused, port(22)))}},
 		{name: "only ping is silent", votes: timeouts(icmp), results: results{sibling("ssh", ok("fra", 5))}, want: "port: The host is up, but doesn't answer pings."},
 		{name: "ping answered before the failure", votes: timeouts(), results: pinged(-1)},
 		{name: "ping is the first to recover", votes: timeouts(), results: pinged(17)},
@@ -206,17 +212,18 @@ func TestTLSAndApplication(t *testing.T) {
 	expired := func(s float64) change { return func(p *events.Probe) { p.Expired = at(s) } }
 	hangs := func() votes { return both(answer, timeout) }
 	dropped := vote{Node: "tokyo", Vote: events.None, Status: events.Unknown, Output: events.OutputDropped, Time: at(11)}
+	const soFar = "application: fra and nyc connect in 20 ms, but the server doesn't answer; tokyo is pending."
 	const some = "application: fra and nyc connect in 20 ms, but the server doesn't answer."
 	tell(t, []story{
 		{name: "expired", votes: both(handshake, events.FaultExpired, expired(-720)), want: "tls: The certificate expired at 2026-03-14 03:00 UTC."},
 		{name: "by a wrong clock", votes: both(handshake, events.FaultExpired, expired(720))},
 		{name: "wrong name", votes: both(handshake, events.FaultWrongName), want: "tls: The certificate is for another name."},
-		{name: "no handshake", votes: both(handshake, timeout), want: "tls: All nodes connect in 20 ms, but the server doesn't finish the TLS handshake."},
+		{name: "no handshake", votes: both(handshake, timeout), want: "tls: All nodes connect in 20 ms, but the TLS handshake doesn't finish."},
 		{name: "another node trusts it", votes: both(handshake, events.FaultUntrusted).and(ok("tokyo", 5))},
 		{name: "hangs", votes: hangs(), want: "application: All nodes connect in 20 ms, but the server doesn't answer."},
 		{name: "a lone node", votes: hangs()[:1], want: "application: fra connects in 20 ms, but the server doesn't answer."},
-		{name: "a node is pending", votes: hangs().and(pending("tokyo")), want: some},
-		{name: "its OK is from before", votes: hangs().and(ok("tokyo", 3)), want: some},
+		{name: "a node is pending", votes: hangs().and(pending("tokyo")), want: soFar},
+		{name: "its OK is from before", votes: hangs().and(ok("tokyo", 3)), want: soFar},
 		{name: "it has dropped the run", votes: hangs().and(dropped), want: some},
 		{name: "it has no probe", votes: hangs().and(without(run("tokyo", 10, answer, timeout))), want: some},
 		{name: "wrong", votes: both(answer, events.FaultWrong), want: "application: The server answers, but not as expected."},
@@ -259,8 +266,7 @@ func TestTheRouterThatHostsCanShare(t *testing.T) {
 	apart := slices.Concat(traced(bounces, gateway).known().by("fra"), traced(bounces, second).usual(second, last).by("nyc"))
 	for want, traces := range map[netip.Addr][]events.Trace{
 		middle: traced(fades, gateway, middle).known().by("fra", "nyc"),
-		last:   apart,
-		mute:   traced(fades, gateway).by("fra", "nyc"), // Every trace passes the nodes' gateway.
+		mute:   apart, // The sentence names other routers than the host's last one.
 	} {
 		if got := (story{votes: timeouts(), results: pings, traces: traces}).locate(); got.Router != want || got.Address != host {
 			t.Errorf("router %v and address %v, want %v", got.Router, got.Address, want)

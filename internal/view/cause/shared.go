@@ -11,7 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// together is the longest time between the outages of hosts that fail together.
+// together is the longest time between the failures of hosts that fail together.
 const together = time.Minute
 
 // Crowds finds the hosts that failed together and have one address or one router. An outage costs the same however many there are. The
@@ -25,7 +25,7 @@ type Crowds struct {
 type crowdKey struct {
 	address netip.Addr
 	router  bool
-	minute  int64 // of its first outage
+	minute  int64 // of its first failure
 }
 
 type crowd struct {
@@ -35,15 +35,15 @@ type crowd struct {
 	open        map[events.Check]bool // the others
 }
 
-// Place notes what is known about an open outage now, and returns what it shares with others, or nil.
-func (c *Crowds) Place(check events.Check, opened time.Time, found Finding) *events.Shared {
+// Place notes what is known about an open outage whose present fault began at some time, and returns what it shares with others, or nil.
+func (c *Crowds) Place(check events.Check, began time.Time, found Finding) *events.Shared {
 	if c.all == nil {
 		c.all, c.places, c.grown = map[crowdKey][]*crowd{}, map[events.Check][2]*crowd{}, map[*crowd]bool{}
 	}
 	places := c.places[check]
 	var shared *events.Shared
 	for i, address := range []netip.Addr{found.Address, found.Router} {
-		if in := places[i]; in != nil && in.address != address && address.IsValid() {
+		if in := places[i]; in != nil && (in.address != address && address.IsValid() || !in.fits(began)) {
 			if in.hosts[check.Host]--; in.hosts[check.Host] == 0 {
 				delete(in.hosts, check.Host)
 			}
@@ -54,7 +54,7 @@ func (c *Crowds) Place(check events.Check, opened time.Time, found Finding) *eve
 			continue
 		}
 		if places[i] == nil {
-			places[i] = c.join(check, crowdKey{address, i == 1, opened.Unix() / 60}, opened)
+			places[i] = c.join(check, crowdKey{address, i == 1, began.Unix() / 60}, began)
 		}
 		if s := places[i].shared(); s.Hosts > 1 && (shared == nil || s.Hosts > shared.Hosts) {
 			shared = s
@@ -64,24 +64,28 @@ func (c *Crowds) Place(check events.Check, opened time.Time, found Finding) *eve
 	return shared
 }
 
-func (c *Crowds) join(check events.Check, key crowdKey, opened time.Time) *crowd {
+func (c *Crowds) join(check events.Check, key crowdKey, began time.Time) *crowd {
 	var in *crowd
 	for _, minute := range []int64{key.minute - 1, key.minute, key.minute + 1} {
 		for _, other := range c.all[crowdKey{key.address, key.router, minute}] {
-			if in == nil && moment.Later(other.last, opened).Sub(moment.Earlier(other.first, opened)) <= together {
+			if in == nil && other.fits(began) {
 				in = other
 			}
 		}
 	}
 	if in == nil {
-		in = &crowd{crowdKey: key, first: opened, last: opened, hosts: map[string]int{}, open: map[events.Check]bool{}}
+		in = &crowd{crowdKey: key, first: began, last: began, hosts: map[string]int{}, open: map[events.Check]bool{}}
 		c.all[key] = append(c.all[key], in)
 	}
-	in.first, in.last, in.open[check] = moment.Earlier(in.first, opened), moment.Later(in.last, opened), true
+	in.first, in.last, in.open[check] = moment.Earlier(in.first, began), moment.Later(in.last, began), true
 	if in.hosts[check.Host]++; in.hosts[check.Host] == 1 && len(in.hosts) > 1 {
 		c.grown[in] = true
 	}
 	return in
+}
+
+func (c *crowd) fits(began time.Time) bool {
+	return moment.Later(c.last, began).Sub(moment.Earlier(c.first, began)) <= together
 }
 
 func (c *Crowds) leave(check events.Check, in *crowd) {

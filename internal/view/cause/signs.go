@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -17,7 +18,13 @@ type sign struct {
 	at       time.Time
 	answered bool // if not, it is known to have answered before
 	late     bool // after the last failure: it may be the recovery
+	weak     bool // the answer doesn't show that the host is up now: it is a refusal, which any firewall can send, or events have overtaken it
 }
+
+// alive reports whether a sign shows that the host is up.
+func (s sign) alive() bool { return s.answered && !s.weak }
+
+func (s sign) silent() bool { return !s.answered }
 
 // door is a port, or ping.
 type door struct {
@@ -45,14 +52,19 @@ func (r Result) answered() bool {
 
 // findSigns returns the newest sign of each node, address and door since the failure began, and the newest late one.
 func (f *facts) findSigns() (signs []sign) {
+	lastWord := map[netip.Addr]time.Time{} // of the doors that have fallen silent
 	for _, r := range f.Results {
 		silent := r.Vote == events.Down && r.Probe.Unreached() && !r.Probe.Elsewhere && !hurried(r.NodeVote) && r.Worked.IsValid() &&
 			r.Worked == r.Probe.Address
 		switch {
 		case r.Test == f.Test:
 		case r.answered():
-			signs = append(signs, sign{node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: started(r.NodeVote), answered: true})
+			signs = append(signs, sign{
+				node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: started(r.NodeVote), answered: true,
+				weak: r.Probe.Fault == events.FaultRefused,
+			})
 		case silent:
+			lastWord[r.Worked] = moment.Later(lastWord[r.Worked], r.WorkedAt)
 			signs = append(signs, sign{node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: lastTried(r.NodeVote)})
 		}
 	}
@@ -64,6 +76,7 @@ func (f *facts) findSigns() (signs []sign) {
 	signs = slices.DeleteFunc(signs, func(s sign) bool { return s.at.Before(f.Since) })
 	for i, s := range signs {
 		signs[i].late = s.answered && s.at.After(f.until)
+		signs[i].weak = s.weak || f.outdated(s.at) || s.at.Before(lastWord[s.address])
 	}
 	slices.SortStableFunc(signs, func(a, b sign) int { return cmp.Or(a.compare(b), b.at.Compare(a.at)) })
 	return slices.CompactFunc(signs, func(a, b sign) bool { return a.compare(b) == 0 && a.late == b.late })

@@ -42,6 +42,29 @@ func (f *facts) who(one, many string) string {
 	return subject(nodesOf(f.failing), one, many)
 }
 
+// stop ends a sentence about the failing nodes. If it names only some because others are pending, it says so.
+func (f *facts) stop() string {
+	if len(f.pending) == 0 {
+		return "."
+	}
+	return "; " + subject(f.pending, "is", "are") + " pending."
+}
+
+// claim returns a sentence about the server. A pending node may see something else, so until then it says only what the others get.
+func (f *facts) claim(sentence, got string) string {
+	if len(f.pending) == 0 {
+		return sentence
+	}
+	return f.who("gets", "get") + " " + got + f.stop()
+}
+
+func tracers(paths []path) (nodes []string) {
+	for _, p := range paths {
+		nodes = append(nodes, p.Node)
+	}
+	return nodes
+}
+
 func nodesOf(votes []events.NodeVote) (nodes []string) {
 	for _, v := range votes {
 		nodes = append(nodes, v.Node)
@@ -110,6 +133,10 @@ func ends(paths []path, nodes []string) string {
 		said := "doesn't|don't reach the host"
 		if i := slices.IndexFunc(paths, func(p path) bool { return p.Node == node }); i >= 0 {
 			switch p := paths[i]; {
+			case p.reach == circling:
+				said = "runs|run into " + p.loop()
+			case p.last.IsValid() && p.End == events.TraceProhibited:
+				said = "gets|get no further than " + p.last.String() + ", whose filter rejects the packets"
 			case p.last.IsValid() && (p.reach != unknown || p.End != events.TraceSilent):
 				said = "gets|get no further than " + p.last.String()
 			case p.last.IsValid(): // The routers behind it may never answer.
@@ -144,10 +171,13 @@ func (f *facts) lines() []string {
 	for _, p := range f.paths {
 		g.add(p.Node, p.said())
 	}
-	for _, s := range f.signsThat(func(s sign) bool { return !s.late }) {
-		if s.answered {
+	for _, s := range f.signsThat(func(s sign) bool { return s.silent() || s.alive() && !s.late }) {
+		switch {
+		case s.answered && s.door.transport == "": // That server may hang, too.
+			g.add(s.node, fmt.Sprintf("connects|connect to %s %s", s.address, s.door.at()))
+		case s.answered:
 			g.add(s.node, fmt.Sprintf("gets|get an answer from %s %s", s.address, s.door.at()))
-		} else {
+		default:
 			g.add(s.node, outcome(s.door, events.Attempt{Address: s.address, Failed: events.PhaseConnect, Fault: events.FaultTimeout}))
 		}
 	}
@@ -160,26 +190,40 @@ func (f *facts) lines() []string {
 
 // outcome says how one address did in a run.
 func outcome(d door, a events.Attempt) string {
+	host, port := "the host", " "+d.at()
+	if a.Address.IsValid() { // It isn't if it is part of a secret.
+		host = a.Address.String()
+	}
+	if d != ping && d.port == 0 {
+		port = ""
+	}
 	switch {
 	case a.Failed == "":
-		return fmt.Sprintf("gets|get the expected answer from %s", a.Address)
-	case a.Failed == events.PhaseName || !a.Address.IsValid():
+		return "gets|get the expected answer from " + host
+	case a.Failed == events.PhaseName:
 		return "gets|get no address for the name"
 	case a.Failed == events.PhaseTLS:
-		return fmt.Sprintf("connects|connect to %s %s, and TLS fails", a.Address, d.at())
+		return fmt.Sprintf("connects|connect to %s%s, and TLS fails", host, port)
 	case a.Failed != events.PhaseConnect && a.Fault == events.FaultWrong:
-		return fmt.Sprintf("gets|get a wrong answer from %s %s", a.Address, d.at())
+		return fmt.Sprintf("gets|get a wrong answer from %s%s", host, port)
 	case a.Failed != events.PhaseConnect:
-		return fmt.Sprintf("gets|get through to %s %s, but no complete answer comes", a.Address, d.at())
+		return fmt.Sprintf("gets|get through to %s%s, but no complete answer comes", host, port)
 	case a.Fault == events.FaultRefused:
-		return fmt.Sprintf("is|are refused by %s %s", a.Address, d.at())
+		return fmt.Sprintf("is|are refused at %s%s", host, port)
 	default:
-		return fmt.Sprintf("gets|get no answer from %s %s", a.Address, d.at())
+		return fmt.Sprintf("gets|get no answer from %s%s", host, port)
 	}
 }
 
+func (p path) loop() string { return "a routing loop at " + list(texts(revisited(p.Hops, 2))) }
+
 func (p path) said() string {
-	if !p.last.IsValid() {
+	switch {
+	case p.reach == circling:
+		return "traces|trace the path into " + p.loop()
+	case p.reach == rejected:
+		return "traces|trace the path to the host, which rejects the connection"
+	case !p.last.IsValid():
 		return "traces|trace the path, and no router answers"
 	}
 	said := "traces|trace the path as far as " + p.last.String()
@@ -188,7 +232,7 @@ func (p path) said() string {
 		said += ", the host's last router"
 	case short:
 		said += ", short of the host's last router"
-	case unknown, reached:
+	case unknown, circling, rejected, reached:
 	}
 	switch p.End {
 	case events.TraceUnreachable:

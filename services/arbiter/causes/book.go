@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
@@ -31,9 +32,10 @@ type Book struct {
 	files  map[events.Check]*file
 	crowds cause.Crowds
 	swept  time.Time
-	traced int           // files with traces
-	queue  []*file       // that may have news
-	wake   chan struct{} // the queue is no longer empty
+	behind map[string]time.Duration // by how much each node's clock seems to be, going by its results
+	traced int                      // files with traces
+	queue  []*file                  // that may have news
+	wake   chan struct{}            // the queue is no longer empty
 }
 
 // file is what is known about one check that fails.
@@ -41,6 +43,7 @@ type file struct {
 	events.Check
 	outage   *events.Outage    // committed; nil: too few nodes fail so far
 	since    time.Time         // since when it fails as it does now
+	watched  time.Time         // since when this arbiter gets results
 	symptoms map[string]string // of each node's latest vote
 	failures int               // results that this arbiter got itself
 	kept     []cause.Result
@@ -67,8 +70,14 @@ func (b *Book) Result(r *events.Result, now time.Time) {
 	if (vote == events.Down || b.files[r.Check] != nil) && round.Runs(b.state, r.Check, r.Node) {
 		b.note(r.Check, events.NodeVote{Node: r.Node, Vote: vote, Status: r.Status, Time: now, Elapsed: r.Elapsed, Probe: r.Probe})
 	}
-	if f := b.files[r.Check]; f != nil && vote == events.Down {
-		f.failures++
+	f := b.files[r.Check]
+	if f != nil && vote == events.Down {
+		if f.failures++; f.failures == 1 {
+			f.watched = now
+		}
+	}
+	if f != nil && !r.Started.IsZero() && round.IsPresent(b.state, r.Node) {
+		b.behind[r.Node] = now.Sub(r.Started) - r.Elapsed.Duration()
 	}
 }
 
@@ -77,7 +86,7 @@ func (b *Book) note(c events.Check, v events.NodeVote) {
 	f, symptom := b.files[c], cause.Symptom(v)
 	if f == nil && symptom != "" {
 		if b.files == nil {
-			b.files = map[events.Check]*file{}
+			b.files, b.behind = map[events.Check]*file{}, map[string]time.Duration{}
 		}
 		f = &file{Check: c, since: cause.FailedAt(v), symptoms: map[string]string{}, stored: cause.Diagnosis{Check: c}}
 		b.files[c] = f
@@ -116,7 +125,7 @@ func (b *Book) Trace(t events.Trace, now time.Time) {
 	if f == nil || !round.Runs(b.state, t.Check, t.Node) || !round.IsPresent(b.state, t.Node) {
 		return
 	}
-	if t.Time.After(now) || now.Sub(t.Time) > traceAge {
+	if t.Time = t.Time.Add(b.behind[t.Node]); t.Time.After(now) || now.Sub(t.Time) > traceAge {
 		t.Time = now.Round(0).UTC()
 	}
 	b.addTrace(f, t)
@@ -152,10 +161,14 @@ func (b *Book) opening(o *events.Outage) *events.Where {
 
 // locate applies the rules. o is nil if the check is down for too few nodes.
 func (b *Book) locate(f *file, e cause.Evidence, o *events.Outage) cause.Finding {
-	e.Results, e.Traces = append(e.Results, f.kept...), f.traces
+	e.Results, e.Traces, e.Watched = append(e.Results, f.kept...), f.traces, f.watched
 	found := cause.Locate(e)
 	if f.kept = found.Keep; o != nil {
-		found.Where = cause.WithShared(found.Where, b.crowds.Place(f.Check, o.Opened, found))
+		began := found.Since
+		if found.Symptom == f.stored.Symptom && !f.stored.Since.IsZero() { // It may have begun before this arbiter.
+			began = moment.Earlier(began, f.stored.Since)
+		}
+		found.Where = cause.WithShared(found.Where, b.crowds.Place(f.Check, began, found))
 	}
 	return found
 }
@@ -211,7 +224,7 @@ func (b *Book) Sweep(now time.Time) {
 func (b *Book) drop(f *file) {
 	b.crowds.End(f.Check)
 	if delete(b.files, f.Check); len(b.files) == 0 {
-		b.files = nil // Maps don't shrink.
+		b.files, b.behind = nil, nil // Maps don't shrink.
 	}
 	if f.ended, f.kept = true, nil; !f.queued || f.outage == nil || len(b.queue) > maxEnded {
 		b.dropTraces(f)

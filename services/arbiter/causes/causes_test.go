@@ -14,7 +14,7 @@ const (
 	timeout, refused = events.FaultTimeout, events.FaultRefused
 
 	hostGone = "Nothing on this host answers, not even ping."
-	closed   = "The host is up, but nothing listens on port 443."
+	closed   = "All nodes are refused: nothing listens on port 443, or a firewall rejects it."
 	broken   = "fra and nyc get no further than 203.0.113.1; tokyo gets through."
 )
 
@@ -59,8 +59,8 @@ func TestTheEventHasWhatIsKnownAlready(t *testing.T) {
 		w.report(ping, "", "fra")
 		w.wait(time.Second)
 		w.report(web, timeout, "nyc")
-		w.want("The host is up, but doesn't answer on port 443.", 0)
-		if w.runs(web, timeout, nodes...); w.count(&w.writes) > 0 {
+		w.want("The host is up, but fra and nyc get no answer on port 443; tokyo is pending.", 0)
+		if w.runs(web, timeout, "fra", "nyc"); w.count(&w.writes) > 0 {
 			t.Error("a record repeats the event")
 		}
 	})
@@ -277,4 +277,22 @@ func TestThePendingNodeHasAnotherAddress(t *testing.T) {
 			w.t.Errorf("%+v, want an outage without a conclusion", w.log)
 		}
 	})
+}
+
+func TestTheTraceOfANodeWhoseClockIsBehind(t *testing.T) {
+	play(t, www, func(w *world) {
+		w.behind = 20 * time.Second
+		w.report(web, timeout, nodes...)
+		w.trace(web, events.TraceSilent, 2, nodes...)
+		w.wait(5 * time.Second)
+		w.want(hostGone, 3)
+	})
+}
+
+func TestAFileThatMustWaitIsNotTaken(t *testing.T) {
+	b, now := New(round.New("fra")), time.Now()
+	b.enqueue(&file{due: now.Add(time.Minute)})
+	if early, due := b.take(now), b.take(now.Add(time.Minute)); len(early) != 0 || len(due) != 1 {
+		t.Errorf("%d files before their time, and %d then", len(early), len(due))
+	}
 }

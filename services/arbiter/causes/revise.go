@@ -24,8 +24,8 @@ type revision struct {
 	life time.Duration
 }
 
-// take returns the files that may have news, and empties the queue. Each must be given to look.
-func (b *Book) take() []*file {
+// take returns the files that may have news and may be written now. Each must be given to look.
+func (b *Book) take(now time.Time) (due []*file) {
 	for _, c := range b.crowds.Grown() {
 		if f := b.files[c]; f != nil {
 			b.enqueue(f)
@@ -33,7 +33,15 @@ func (b *Book) take() []*file {
 	}
 	all := b.queue
 	b.queue = nil
-	return all
+	for _, f := range all {
+		if f.ended || !now.Before(f.due) {
+			due = append(due, f)
+		} else {
+			f.queued = false
+			b.enqueue(f)
+		}
+	}
+	return due
 }
 
 // look reports whether a file has news, as far as this arbiter knows what is stored. Then the caller reads the record, and calls revise.
@@ -45,10 +53,6 @@ func (b *Book) look(f *file, now time.Time) (d cause.Diagnosis, news bool) {
 		return d, news
 	}
 	if f.failures == 0 { // This arbiter stands by or has just started, and knows only the event.
-		return d, false
-	}
-	if now.Before(f.due) {
-		b.enqueue(f)
 		return d, false
 	}
 	r, news := b.next(f, now)

@@ -28,7 +28,8 @@ var (
 
 // world has arbiters that get the same inputs, and share a log and a store. Its time is that of synctest.
 type world struct {
-	apart    string // the node for which the name has another address
+	apart    string        // the node for which the name has another address
+	behind   time.Duration // the nodes' clocks
 	t        *testing.T
 	defs     []events.Definition
 	arbiters []*arbiter
@@ -143,6 +144,7 @@ func (w *world) report(c events.Check, fault events.Fault, from ...string) {
 		took := events.Millis(time.Duration(1+w.results%50) * time.Millisecond)
 		p := &events.Probe{Address: host, Port: 443, Connect: took, Fault: fault}
 		r := &events.Result{ID: fmt.Sprint(w.results), Node: node, Site: node, Check: c, Status: events.Fail, Elapsed: took, Probe: p}
+		r.Started = time.Now().Add(-took.Duration() - w.behind)
 		switch fault {
 		case "":
 			r.Status = events.OK
@@ -176,8 +178,11 @@ func (w *world) trace(c events.Check, end events.TraceEnd, routers int, from ...
 	usual := []events.Hop{{Address: gateway, Took: events.Millis(w.results)}, {Address: last}}
 	for _, node := range from {
 		t := events.Trace{
-			Node: node, Check: c, Time: time.Now(), Address: host, Port: 443, Hops: usual[:routers], End: end, Echo: events.EchoSilent,
+			Node: node, Check: c, Time: time.Now().Add(-w.behind), Address: host, Port: 443, Hops: usual[:routers], End: end, Echo: events.EchoSilent,
 			Usual: &events.Usual{Hops: usual, Echo: events.EchoAnswered},
+		}
+		if end == events.TraceRefused {
+			t.Echo = events.EchoAnswered
 		}
 		w.each(func(a *arbiter) { a.book.Trace(t, time.Now()) })
 	}

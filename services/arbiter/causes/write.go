@@ -52,7 +52,7 @@ func (b *Book) Run(ctx context.Context, s Store, do Owner, log zerolog.Logger) {
 			return
 		}
 		var files []*file
-		if !pause(ctx, settle) || do(ctx, func() { files = b.take() }) != nil {
+		if !pause(ctx, settle) || do(ctx, func() { files = b.take(time.Now()) }) != nil {
 			return
 		}
 		for _, f := range files {
