@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -14,7 +15,10 @@ func TestASentenceSaysNoMoreThanWasSeen(t *testing.T) {
 	deadV6.Address = v6
 	whole, rejects := traced(fades, gateway, middle, last).known(), traced(events.TraceRefused, gateway, middle, last).echo("", yes)
 	loop := traced(fades, gateway, middle, last, middle, last, middle).known().echo(yes, no)
+	waited := func(v vote) vote { v.Elapsed, v.Time = 9000*ms, v.Time.Add(9*time.Second); return v }
 	tell(t, []story{
+		{name: "a run got through when the host came back", votes: timeouts().and(waited(ok("tokyo", 12)))},
+		{name: "another check's did", votes: timeouts(), results: results{sibling("ssh", waited(ok("fra", 12, port(22))))}},
 		{
 			name: "IPv6 is dead, and IPv4 refuses", traces: deadV6.when(5).by("fra", "nyc"), want: closed,
 			votes: both(connect, unreachable, address(v6), other(events.Attempt{Address: host, Failed: connect, Fault: refused})),

@@ -118,14 +118,14 @@ func failureFirst(v events.NodeVote) events.NodeVote {
 // addWorking adds a node whose latest vote is UP. If that vote is too new to count, an earlier one may do.
 func (f *facts) addWorking(v events.NodeVote) {
 	for _, r := range f.Results {
-		if r.Test == f.Test && r.Node == v.Node && r.Vote == events.Up && !f.during(started(v)) {
+		if r.Test == f.Test && r.Node == v.Node && r.Vote == events.Up && !f.ranDuring(v) {
 			v = r.NodeVote
 		}
 	}
-	if f.during(started(v)) {
+	if f.ranDuring(v) {
 		f.up = append(f.up, v.Node)
 	}
-	if p := v.Probe; f.during(started(v)) && p != nil && !p.Elsewhere && p.Address.IsValid() {
+	if p := v.Probe; f.ranDuring(v) && p != nil && !p.Elsewhere && p.Address.IsValid() {
 		f.working = append(f.working, v)
 	} else {
 		f.doubt = true
@@ -134,6 +134,9 @@ func (f *facts) addWorking(v events.NodeVote) {
 
 // during reports whether the check failed both before and after a moment.
 func (f *facts) during(t time.Time) bool { return !t.Before(f.Since) && !t.After(f.until) }
+
+// ranDuring reports whether a whole run lies between two failures. One that waits for the host may succeed only with the recovery.
+func (f *facts) ranDuring(v events.NodeVote) bool { return f.during(started(v)) && f.during(v.Time) }
 
 // outdated reports whether the check has gone on failing for long after a moment.
 func (f *facts) outdated(t time.Time) bool { return f.until.Sub(t) > recent }
@@ -228,7 +231,7 @@ func (f *facts) worthKeeping() []Result {
 	keep := slices.DeleteFunc(slices.Clone(f.Results), func(r Result) bool {
 		return started(r.NodeVote).Before(f.Since) || r.Test == f.Test && r.Vote != events.Up || r.Test != f.Test && !r.answered()
 	})
-	distance := func(r Result) time.Duration { return started(r.NodeVote).Sub(f.until) }
+	distance := func(r Result) time.Duration { return r.Time.Sub(f.until) }
 	group := func(a, b Result) int {
 		late := func(r Result) time.Duration { return min(max(distance(r), 0), 1) }
 		return cmp.Or(cmp.Compare(a.Test, b.Test), cmp.Compare(a.Node, b.Node), cmp.Compare(late(a), late(b)))

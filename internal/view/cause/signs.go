@@ -57,10 +57,10 @@ func (f *facts) findSigns() (signs []sign) {
 		silent := r.Vote == events.Down && r.Probe.Unreached() && !r.Probe.Elsewhere && !hurried(r.NodeVote) && r.Worked.IsValid() &&
 			r.Worked == r.Probe.Address
 		switch {
-		case r.Test == f.Test:
+		case r.Test == f.Test, r.answered() && started(r.NodeVote).Before(f.Since):
 		case r.answered():
 			signs = append(signs, sign{
-				node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: started(r.NodeVote), answered: true,
+				node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: r.Time, answered: true,
 				weak: r.Probe.Fault == events.FaultRefused,
 			})
 		case silent:
