@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -21,10 +22,11 @@ const (
 	aliveFile = "alive"
 	// aliveEvery is how often it is written. At the start it is a gap if it is older than aliveGap: an ordinary restart takes
 	// less.
-	aliveEvery = 10 * time.Second
+	aliveEvery = 30 * time.Second
 	aliveGap   = 30 * time.Second
-	// aliveSync is how many writes share one sync. Only after a power cut does a gap seem to begin that much earlier.
-	aliveSync = 3
+	// aliveAhead is added to the time while the arbiter goes on running. So after a crash or a power cut, a gap seems to begin at most 10 s
+	// too early or 20 s too late, and a quick reboot is none.
+	aliveAhead = 20 * time.Second
 	// aliveLayout is RFC 3339 with a fixed length, so that each time overwrites the last one completely.
 	aliveLayout = "2006-01-02T15:04:05.000000000Z\n"
 )
@@ -60,14 +62,12 @@ func markAlive(data string, now time.Time) error {
 }
 
 // markAliveAgain overwrites what markAlive has written, which costs the disk much less. A disk writes so few bytes all or not at all.
-func markAliveAgain(data string, now time.Time, sync bool) error {
-	f, err := os.OpenFile(filepath.Join(data, aliveFile), os.O_WRONLY, 0)
+func markAliveAgain(data string, now time.Time) error {
+	f, err := os.OpenFile(filepath.Join(data, aliveFile), os.O_WRONLY|syscall.O_DSYNC, 0)
 	if err != nil {
 		return markAlive(data, now)
 	}
-	if _, err = f.WriteString(now.UTC().Format(aliveLayout)); err == nil && sync {
-		err = f.Sync()
-	}
+	_, err = f.WriteString(now.UTC().Format(aliveLayout))
 	if errors.Join(err, f.Close()) != nil {
 		return markAlive(data, now)
 	}
@@ -92,12 +92,11 @@ func (a *Arbiter) wakeUp(ctx context.Context) round.Slept {
 func (a *Arbiter) stayAlive(ctx context.Context) {
 	reported := false
 	for n := 0; a.data != ""; n++ {
-		var err error
+		mark := markAliveAgain
 		if n == 0 || reported {
-			err = markAlive(a.data, time.Now())
-		} else {
-			err = markAliveAgain(a.data, time.Now(), n%aliveSync == 0)
+			mark = markAlive
 		}
+		err := mark(a.data, time.Now().Add(aliveAhead))
 		switch {
 		case errors.Is(err, os.ErrNotExist): // A process without a member of the bus may have no such folder.
 			a.log.Debug().Err(err).Msg("no data folder: recoveries while dmonitor is down won't be reported as late")
@@ -107,7 +106,7 @@ func (a *Arbiter) stayAlive(ctx context.Context) {
 		}
 		reported = err != nil
 		if !pause(ctx, ticker.Until(aliveEvery)) {
-			_ = markAlive(a.data, time.Now()) // Without it, the gap only seems to begin a few seconds earlier.
+			_ = markAlive(a.data, time.Now()) // Without it, the gap only seems to begin a few seconds earlier or later.
 			return
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -154,8 +155,8 @@ func TestMarkAgain(t *testing.T) {
 	data := t.TempDir()
 	first := time.Date(2026, 3, 1, 12, 0, 0, 123456789, time.UTC)
 	var file os.FileInfo
-	for i, at := range []time.Time{first, first.Add(time.Minute).Truncate(time.Second), first.Add(2 * time.Minute)} {
-		if err := markAliveAgain(data, at, i == 2); err != nil {
+	for _, at := range []time.Time{first, first.Add(time.Minute).Truncate(time.Second), first.Add(2 * time.Minute)} {
+		if err := markAliveAgain(data, at); err != nil {
 			t.Fatal(err)
 		}
 		if gap, err := slept(data, first.Add(time.Hour)); err != nil || !gap.From.Equal(at) {
@@ -167,6 +168,26 @@ func TestMarkAgain(t *testing.T) {
 		}
 		file = now
 	}
+}
+
+// TestPowerCut: whenever the power fails, a reboot of 15 s is no gap, and a minute is one.
+func TestPowerCut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := &Arbiter{data: t.TempDir()}
+		ctx, stop := context.WithCancel(t.Context())
+		go a.stayAlive(ctx)
+		for range 100 {
+			<-time.After(time.Second)
+			synctest.Wait()
+			for off, want := range map[time.Duration]bool{15 * time.Second: false, time.Minute: true} {
+				if gap, err := slept(a.data, time.Now().Add(off)); err != nil || gap.To.IsZero() == want {
+					t.Errorf("%v without power: gap %+v (%v)", off, gap, err)
+				}
+			}
+		}
+		stop()
+		synctest.Wait()
+	})
 }
 
 // TestLastRuns: a node that ran one check in the gap has also run its others.
