@@ -1,10 +1,6 @@
 package bus
 
 import (
-	"errors"
-	"os"
-	"path/filepath"
-	"syscall"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
@@ -15,11 +11,8 @@ import (
 const (
 	// overwriteEvery is the least time between two tests: every second check makes one. It finds a disk that hangs, fails or is read-only.
 	overwriteEvery = diskEvery * 3 / 2
-	// createEvery is how often the test is a new file, which costs the disk several times as much. Only that finds a user's exhausted quota.
-	createEvery = 2 * time.Minute
-
-	// overwriteFile is the file in the data folder that the cheap test overwrites.
-	overwriteFile = "write-check"
+	// createEvery is the same for a test with a new file, which costs the disk twice as much: every third test has one.
+	createEvery = diskEvery * 11 / 2
 )
 
 // diskProbe tests whether the data folder can be written.
@@ -28,13 +21,17 @@ type diskProbe struct {
 	written time.Time // when the last test began
 }
 
-// run tests the folder if it is time. In doubt it does so at once, with a new file.
+// run tests the folder if it is time. In doubt it does so at once, and thoroughly.
 func (p *diskProbe) run(dir string, doubt bool, now time.Time) error {
-	if !doubt && now.Sub(p.created) < createEvery {
+	if !doubt && !p.created.IsZero() {
 		if now.Sub(p.written) < overwriteEvery {
 			return nil
 		}
-		if p.written = now; overwrite(filepath.Join(dir, overwriteFile)) == nil {
+		newFile := now.Sub(p.created) >= createEvery
+		if p.written = now; newFile {
+			p.created = now
+		}
+		if folder.QuickProbe(dir, newFile) == nil {
 			return nil
 		}
 	}
@@ -44,14 +41,4 @@ func (p *diskProbe) run(dir string, doubt bool, now time.Time) error {
 		p.created = time.Time{} // The next check tries again.
 	}
 	return err
-}
-
-// overwrite returns when the disk has the first byte of a file anew.
-func overwrite(name string) error {
-	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|syscall.O_DSYNC, 0o600) //nolint:gosec // our own folder
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString("\n")
-	return errors.Join(err, f.Close())
 }

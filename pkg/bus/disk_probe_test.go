@@ -1,34 +1,49 @@
 package bus
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
 )
 
-// Every second check tests the disk, and few tests create a file.
+// Every second check tests the disk, and every sixth creates a file.
 func TestDiskIsTestedCheaply(t *testing.T) {
 	t.Parallel()
 	dir, start := t.TempDir(), time.Now()
-	file := filepath.Join(dir, overwriteFile)
+	kept, fresh := filepath.Join(dir, "write-check"), filepath.Join(dir, "write-check.new")
 	var p diskProbe
 	created, overwritten := 0, 0
-	for at := time.Duration(0); at < 10*time.Minute; at += diskEvery {
-		if err := os.WriteFile(file, []byte("x"), 0o600); err != nil {
+	for at := time.Duration(0); at < 2*time.Minute; at += diskEvery {
+		err := errors.Join(os.WriteFile(kept, []byte("x"), 0o600), os.WriteFile(fresh, nil, 0o600), p.run(dir, false, start.Add(at)))
+		if err != nil {
 			t.Fatal(err)
 		}
-		if err := p.run(dir, false, start.Add(at)); err != nil {
-			t.Fatal(err)
-		}
-		if text, err := os.ReadFile(file); err != nil { // A new file is removed afterwards.
+		if _, err := os.Stat(fresh); err != nil { // A new file is removed afterwards.
 			created++
-		} else if string(text) != "x" {
+		}
+		if text, _ := os.ReadFile(kept); string(text) != "x" {
 			overwritten++
 		}
 	}
-	if created != 5 || overwritten != 55 {
-		t.Errorf("in ten minutes: %d new files and %d overwrites, want 5 and 55", created, overwritten)
+	if created != 4 || overwritten != 11 {
+		t.Errorf("in two minutes: %d new files and %d overwrites, want 4 and 11", created, overwritten)
+	}
+}
+
+// A folder that only refuses new files is found within 30 s.
+func TestRefusedNewFileIsFound(t *testing.T) {
+	t.Parallel()
+	dir, start := t.TempDir(), time.Now()
+	var p diskProbe
+	if err := errors.Join(p.run(dir, false, start), os.Mkdir(filepath.Join(dir, "write-check.new"), 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	for at := diskEvery; p.run(dir, false, start.Add(at)) == nil; at += diskEvery {
+		if at >= 30*time.Second {
+			t.Fatalf("not found after %v", at)
+		}
 	}
 }
 

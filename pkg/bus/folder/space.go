@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"syscall"
 )
 
 // Space is how much room the file system of a folder has for this user.
@@ -14,9 +15,10 @@ type Space struct {
 }
 
 // probeName is the file that Probe writes. It has one block, because it is written all day. Where less than probeRoom may be free, it
-// has probeBytes: more than one block of any usual file system, so that a full one refuses it.
+// has probeBytes: more than one block of any usual file system, so that a full one refuses it. QuickProbe overwrites keptName.
 const (
-	probeName  = "write-check"
+	keptName   = "write-check"
+	probeName  = keptName + ".new"
 	probeBlock = 4 << 10
 	probeBytes = 64 << 10
 	probeRoom  = 16 << 20
@@ -24,7 +26,26 @@ const (
 
 // Probe reports whether a folder can be written: it writes a small file, syncs it to the disk, and removes it. On a disk that
 // hangs it takes as long as the disk does.
-func Probe(dir string) error {
+func Probe(dir string) error { return create(dir, true) }
+
+// QuickProbe is like Probe, but costs the disk much less: it overwrites one byte of a file that stays. That finds a disk that hangs, fails or
+// is read-only. With newFile it also finds an exhausted quota, and a folder in which this user may no longer create files.
+func QuickProbe(dir string, newFile bool) error {
+	if newFile {
+		if err := create(dir, false); err != nil {
+			return err
+		}
+	}
+	f, err := os.OpenFile(filepath.Join(dir, keptName), os.O_WRONLY|os.O_CREATE|syscall.O_DSYNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString("\n")
+	return errors.Join(err, f.Close())
+}
+
+// create writes a new file, and removes it.
+func create(dir string, sync bool) error {
 	name := filepath.Join(dir, probeName)
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
@@ -35,7 +56,7 @@ func Probe(dir string) error {
 		size = probeBlock
 	}
 	_, err = f.Write(make([]byte, size))
-	if err == nil {
+	if err == nil && sync {
 		err = f.Sync()
 	}
 	return errors.Join(err, f.Close(), os.Remove(name))
