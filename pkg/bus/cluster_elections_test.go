@@ -31,7 +31,7 @@ func TestClusterElections(t *testing.T) {
 		{"a quiet lease ends when its holder is cut off", quietLeaseCut},
 		{"a quiet lease stays with a holder that one competitor can't hear", quietLeaseUnheard},
 		{"a quiet lease ends when somebody takes it", quietLeaseTaken},
-		{"a lease isn't quiet until a competitor would take over", leaseWithoutSuccessor},
+		{"a quiet lease lapses without a competitor", quietLeaseLapses},
 		{"acknowledged messages survive the leader", leaderStops},
 		{"one member leads all that a mail needs", oneLeads},
 		{"a minority writes nothing, and receives the events afterwards", minority},

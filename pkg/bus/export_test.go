@@ -52,6 +52,13 @@ func (m slowMember) write(ctx context.Context, msg *nats.Msg, opts ...jetstream.
 	return ack, err
 }
 
+// AddOlderMember makes a member's leases believe that it is connected to one more, which says nothing.
+func AddOlderMember(b *Bus) { b.membership = besideOlder{b.membership} }
+
+type besideOlder struct{ membership }
+
+func (m besideOlder) here() []string { return append(m.membership.here(), "older") }
+
 // AfterWrites makes a member call f after each write, before the writer continues. restore ends that.
 func AfterWrites(b *Bus, f func()) (restore func()) {
 	before := b.membership

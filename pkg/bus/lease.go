@@ -71,7 +71,7 @@ func (b *Bus) HoldLease(ctx context.Context, name, holder string, ttl time.Durat
 		l.process, l.least = b.process, max(ttl, aloneTTL)
 	}
 	l.life = l.least
-	if name == events.LeaseScheduler {
+	if name == events.LeaseScheduler && ttl == quietTTL {
 		l.quiet = &quiet{}
 		stop, err := l.listen()
 		if err != nil {
@@ -227,7 +227,7 @@ func (l *lease) acquire(ctx context.Context) (since time.Time, err error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	if t.held && !t.ours && !l.isAbandoned(ctx, t) { // ours: the reply to our take-over or release was lost
+	if t.held && !t.ours { // ours: the reply to our take-over or release was lost
 		return time.Time{}, ErrConflict
 	}
 	since = time.Now()

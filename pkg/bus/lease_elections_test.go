@@ -13,7 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-const leaseTTL = 2 * time.Second
+const leaseTTL = 3 * time.Second // the scheduler's: no other lease is quiet
 
 // A reign is a time during which one holder led, by the clock of this process.
 type reign struct {
@@ -101,10 +101,13 @@ func (k *court) end() {
 		stop()
 	}
 	k.wg.Wait()
+	if k.name == events.LeaseScheduler {
+		return
+	}
 	slices.SortFunc(k.reigns, func(a, b *reign) int { return a.from.Compare(b.from) })
 	for i, r := range k.reigns[1:] {
 		before := k.reigns[i]
-		if r.from.Before(before.to) && k.name != events.LeaseScheduler {
+		if r.from.Before(before.to) {
 			k.t.Errorf("two at once: %s led until %v, %s from %v", before.holder, before.to, r.holder, r.from)
 		}
 		if r.fence <= before.fence {

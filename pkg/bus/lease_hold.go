@@ -122,10 +122,7 @@ func (l *lease) letGo() {
 		if err != nil || !t.ours {
 			return
 		}
-		msg := &nats.Msg{
-			Subject: kvKey(events.BucketLeases, l.name), Header: nats.Header{headerOperation: {"DEL"}},
-		}
-		_, err = l.b.store(ctx, msg, jetstream.WithExpectLastSequencePerSubject(t.rev))
+		err = l.free(ctx, t.rev)
 		if !errors.Is(err, ErrConflict) {
 			if err != nil {
 				l.b.log.Debug().Err(err).Msgf("could not give up the lease %q; it lapses", l.name)
@@ -133,4 +130,11 @@ func (l *lease) letGo() {
 			return
 		}
 	}
+}
+
+// free stores that nobody holds the lease, if nobody wrote since rev.
+func (l *lease) free(ctx context.Context, rev uint64) error {
+	msg := &nats.Msg{Subject: kvKey(events.BucketLeases, l.name), Header: nats.Header{headerOperation: {"DEL"}}}
+	_, err := l.b.store(ctx, msg, jetstream.WithExpectLastSequencePerSubject(rev))
+	return err
 }

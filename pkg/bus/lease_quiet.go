@@ -2,6 +2,7 @@ package bus
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -11,18 +12,18 @@ import (
 )
 
 // The scheduler's lease is always held, and each stored renewal costs every node a write to its disk. So while all is well, the lease is
-// quiet: it is stored for minutes, and its holder renews it with plain messages. A competitor that hears none for the usual time to live,
-// and gets no answer when it asks, takes the lease by compare-and-swap.
+// quiet: it is stored for minutes, and its holder renews it with plain messages. When those end, the members make it lapse; see
+// lease_lapse.go. So whoever reads the lease or competes for it needn't know that it is quiet, and may be of an older version.
 //
 // A holder that isn't heard doesn't know that, so there may be two for a few seconds. Two schedulers do no harm. No other lease is ever quiet.
 //
-// All is well while the holder is connected to all members, its writes are quick, and a competitor has confirmed the last write. Otherwise
-// it stores each renewal. So members that can't hear each other don't take the lease in turns, and a holder without a majority loses it.
-// Older versions would wait for the minutes to pass, but they never confirm: somebody else is there to take over.
+// All is well while the holder is in a member that is connected to all others, its writes are quick, and each of the others has confirmed the
+// last write, which older versions never do. Otherwise the holder stores each renewal. So every majority has a member that makes the lease
+// lapse, members that can't hear each other don't take it in turns, and a holder without a majority loses it.
 const (
+	quietTTL   = 3 * time.Second  // what a holder must ask for: the members count with it
 	quietLife  = 15 * time.Minute // the time to live of a quiet lease in its bucket
 	quietRenew = 14 * time.Minute // how often it is stored again
-	askPart    = 6                // of the ttl: how long a competitor waits for the holder's answer
 
 	// headerQuiet marks a lease that is stored for longer than its holder relies on it.
 	headerQuiet = "Dmonitor-Quiet"
@@ -30,61 +31,70 @@ const (
 
 // quiet is what a competitor knows for a lease that may be quiet.
 type quiet struct {
-	heard     atomic.Pointer[time.Time] // when another competitor last wrote or renewed, or when this one began to listen
-	confirmed atomic.Bool               // a competitor that would take over has heard our last write
-	contested atomic.Bool               // another one has written or renewed since our last write
-	stored    time.Time                 // when our last write began, if it was a quiet one and succeeded
+	confirmed sync.Map    // the keys are the names of the members that have heard our last write
+	doubted   atomic.Bool // since our last write, somebody else has written or renewed, or messages may have been lost
+	stored    time.Time   // when our last write began, if it was a quiet one and succeeded
 }
 
 // renewalSubject is for plain renewals. Their body is the tenant.
 func (l *lease) renewalSubject() string { return events.SubjectLeases + l.name }
 
-// tenantSubject is for confirmations to one holder, and with a reply subject for the question whether it still holds the lease.
+// tenantSubject is for confirmations to one holder, whose body is the member's name. With a reply subject, it is for the question whether
+// that holder still has the lease.
 func (l *lease) tenantSubject(tenant string) string { return l.renewalSubject() + "." + tenant }
 
-// listen hears what other competitors write and renew, and confirms their writes.
-func (l *lease) listen() (stop func(), err error) {
-	hear := func(tenant string) (other bool) {
-		if tenant == l.tenant || tenant == "" {
-			return false
-		}
-		now := time.Now()
-		l.quiet.heard.Store(&now)
-		l.quiet.contested.Store(true)
-		l.renewal.Store(&now)
-		return true
-	}
-	l.quiet.heard.Store(new(time.Now()))
-	return subscribeAll(
+// overhear calls renewed for each plain renewal, and written for each attempt to write. That has no tenant if it frees the lease.
+func (l *lease) overhear(renewed, written func(tenant string), reconnected func()) (stop func(), err error) {
+	unsubscribe, err := subscribeAll(
 		func() (*Subscription, error) {
 			return l.b.subscribe(l.renewalSubject(), func(msg *nats.Msg) error {
-				hear(string(msg.Data))
+				renewed(string(msg.Data))
 				return nil
 			})
 		},
 		func() (*Subscription, error) {
 			return l.b.subscribe(kvKey(events.BucketLeases, l.name), func(msg *nats.Msg) error {
-				if tenant := msg.Header.Get(headerTenant); hear(tenant) {
-					_ = l.b.nc.Publish(l.tenantSubject(tenant), nil) // Without it, the next renewal is stored, too.
-				}
+				written(msg.Header.Get(headerTenant))
 				return nil
 			})
 		},
 	)
+	if err != nil {
+		return nil, err
+	}
+	forget := l.b.onReconnect(func(missed) { reconnected() })
+	return func() { forget(); unsubscribe() }, nil
 }
 
-// answer accepts confirmations, and answers competitors until held ends.
+// listen hears what others do with the lease.
+func (l *lease) listen() (stop func(), err error) {
+	written := func(tenant string) {
+		if tenant != l.tenant {
+			l.quiet.doubted.Store(true)
+		}
+	}
+	return l.overhear(func(tenant string) {
+		if written(tenant); tenant != l.tenant {
+			l.renewal.Store(new(time.Now()))
+		}
+	}, written, func() { // A member may have come back with another version.
+		l.quiet.confirmed.Clear()
+		l.quiet.doubted.Store(true)
+	})
+}
+
+// answer accepts the members' confirmations, and answers their questions until held ends.
 func (l *lease) answer(held context.Context) {
 	if l.quiet == nil {
 		return
 	}
 	l.quiet.stored = time.Time{}
-	l.quiet.confirmed.Store(false)
+	l.quiet.confirmed.Clear()
 	s, err := l.b.subscribe(l.tenantSubject(l.tenant), func(msg *nats.Msg) error {
 		if msg.Reply == "" {
-			l.quiet.confirmed.Store(true)
+			l.quiet.confirmed.Store(string(msg.Data), true)
 		} else {
-			_ = msg.Respond(nil) // Without it, the competitor takes over.
+			_ = msg.Respond(nil) // Without it, the lease lapses.
 		}
 		return nil
 	})
@@ -93,33 +103,24 @@ func (l *lease) answer(held context.Context) {
 	}
 }
 
-// isAbandoned reports whether a quiet lease may be taken from its holder.
-func (l *lease) isAbandoned(ctx context.Context, t tenancy) bool {
-	if l.quiet == nil || !t.quiet {
-		return false
-	}
-	wait, heard := l.ttl/askPart, l.quiet.heard.Load()
-	if time.Since(*heard) < l.ttl-wait {
-		return false
-	}
-	// It may be this process that was frozen or cut off.
-	ask, stop := context.WithTimeout(ctx, wait)
-	defer stop()
-	if _, err := l.b.nc.RequestWithContext(ask, l.tenantSubject(t.tenant), nil); err == nil {
-		return false
-	}
-	// If nobody is subscribed, the request fails at once.
-	return sleep(ctx, l.ttl-time.Since(*heard)) == nil && l.quiet.heard.Load() == heard
-}
-
 // isCalm reports whether the lease may be quiet, as far as the members and the lines are concerned.
 func (l *lease) isCalm() bool {
 	return l.quiet != nil && l.life == l.least && l.b.membership.complete()
 }
 
+// isConfirmed reports whether all other members have heard our last write.
+func (l *lease) isConfirmed() bool {
+	for _, name := range l.b.membership.here() {
+		if _, ok := l.quiet.confirmed.Load(name); !ok {
+			return false
+		}
+	}
+	return true
+}
+
 // renewQuietly renews the lease with a plain message if that is enough, and reports whether it did.
 func (l *lease) renewQuietly() bool {
-	return l.isCalm() && time.Since(l.quiet.stored) < quietRenew && !l.quiet.contested.Load() &&
+	return l.isCalm() && time.Since(l.quiet.stored) < quietRenew && !l.quiet.doubted.Load() &&
 		l.b.nc.Publish(l.renewalSubject(), []byte(l.tenant)) == nil
 }
 
@@ -130,8 +131,9 @@ func (l *lease) storeRenewal(ctx context.Context) (uint64, error) {
 		return l.write(ctx, l.rev, false)
 	}
 	q.stored = time.Time{}
-	q.contested.Store(false)
-	began, isQuiet := time.Now(), q.confirmed.Swap(false) && l.isCalm()
+	q.doubted.Store(false)
+	began, isQuiet := time.Now(), l.isConfirmed() && l.isCalm()
+	q.confirmed.Clear()
 	rev, err := l.write(ctx, l.rev, isQuiet)
 	if isQuiet && err == nil {
 		q.stored = began

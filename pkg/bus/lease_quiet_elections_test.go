@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -30,6 +31,8 @@ func storedLease(t *testing.T, c *bustest.Cluster, member int) (m *jetstream.Raw
 	return m, m.Header.Get("Dmonitor-Quiet") != ""
 }
 
+// These tests wait for much less than the minutes for which a quiet lease is stored. How soon it lapses is tested in virtual time.
+
 // quietHolder waits until somebody has held the scheduler's lease for two lifetimes without a write, and returns the holder and that write.
 func (k *court) quietHolder() (holder int, seq uint64) {
 	k.t.Helper()
@@ -46,24 +49,12 @@ func (k *court) quietHolder() (holder int, seq uint64) {
 	return holder, seq
 }
 
-// replaced waits for another holder, and checks that it didn't have to wait until the stored lease lapsed.
-func (k *court) replaced(old int) {
-	k.t.Helper()
-	began := time.Now()
-	k.leader(k.c.Name(old))
-	took := time.Since(began)
-	k.t.Logf("replaced after %v", took)
-	if took > 3*time.Minute {
-		k.t.Error("nobody has taken over")
-	}
-}
-
 // The holder's member stops, and the lease stays in the bucket. Another one takes it all the same.
 func quietLeaseStop(t *testing.T, c *bustest.Cluster) {
 	k := newCourt(t, c, events.LeaseScheduler)
 	first, _ := k.quietHolder()
 	c.Stop(first)
-	k.replaced(first)
+	k.leader(c.Name(first))
 	k.stops[first]()
 	c.Start(first)
 	k.compete(first)
@@ -76,12 +67,8 @@ func quietLeaseCut(t *testing.T, c *bustest.Cluster) {
 	first, _ := k.quietHolder()
 	c.Cut(first)
 	defer c.Heal(first)
-	cut := time.Now()
-	k.replaced(first)
+	k.leader(c.Name(first))
 	eventually(t, "the holder to stop by itself", func() bool { return k.held(c.Name(first)) == 0 })
-	if took := time.Since(cut); took > 3*time.Minute {
-		t.Errorf("it went on for %v, until its next write", took)
-	}
 	c.Heal(first)
 	k.quietHolder()
 }
@@ -93,33 +80,63 @@ func quietLeaseUnheard(t *testing.T, c *bustest.Cluster) {
 	c.CutPair(first, (first+1)%3)
 	defer c.HealPair(first, (first+1)%3)
 	cut := time.Now()
-	eventually(t, "one holder for five lifetimes", func() bool {
+	eventually(t, "one holder for three lifetimes", func() bool {
 		var held []time.Duration
 		for i := range c.Len() {
 			held = append(held, k.held(c.Name(i)))
 		}
 		slices.Sort(held)
-		return held[1] == 0 && min(held[2], time.Since(cut)) > 5*leaseTTL
+		return held[1] == 0 && min(held[2], time.Since(cut)) > 3*leaseTTL
 	})
 }
 
-// Older versions wait until a stored lease lapses. So as long as only they compete, the holder stores each renewal.
-func leaseWithoutSuccessor(t *testing.T, c *bustest.Cluster) {
+// The only scheduler dies. Its lease lapses all the same, for whoever reads it: status, or a scheduler of an older version.
+func quietLeaseLapses(t *testing.T, c *bustest.Cluster) {
 	k := &court{t: t, c: c, name: events.LeaseScheduler, stops: map[int]context.CancelFunc{}}
-	var writes lockedList[nats.Header]
-	sub, err := c.Bus(1).JetStream().Conn().Subscribe(schedulerKey, func(m *nats.Msg) { writes.add(m.Header) })
-	must(t, err)
-	defer func() { must(t, sub.Unsubscribe()) }()
 	k.compete(0)
 	defer k.end()
-	eventually(t, "some renewals", func() bool { return len(writes.all()) > 5 })
-	for _, h := range writes.all() {
-		if h.Get("Dmonitor-Quiet") != "" {
-			t.Fatalf("stored for %s", h.Get(jetstream.MsgTTLHeader))
-		}
-	}
-	k.compete(1)
 	k.quietHolder()
+	c.Cut(0)
+	defer c.Heal(0)
+	eventually(t, "nobody holds the lease", func() bool {
+		who, err := c.Bus(1).LeaseHolder(oneTry(t), events.LeaseScheduler)
+		return err == nil && who == ""
+	})
+}
+
+// A member of an older version confirms nothing, and wouldn't make a quiet lease lapse. So the holder stores each renewal.
+func TestLeaseIsNotQuietBesideOlderMember(t *testing.T) {
+	t.Parallel()
+	c := bustest.New(t, 3)
+	bus.AddOlderMember(c.Bus(0))
+	k := &court{t: t, c: c, name: events.LeaseScheduler, stops: map[int]context.CancelFunc{}}
+	var writes lockedList[nats.Header]
+	_, err := c.Bus(0).JetStream().Conn().Subscribe(schedulerKey, func(m *nats.Msg) { writes.add(m.Header) })
+	must(t, err)
+	k.compete(0)
+	defer k.end()
+	eventually(t, "some renewals", func() bool {
+		for _, h := range writes.all() {
+			if h.Get("Dmonitor-Quiet") != "" {
+				t.Fatalf("stored for %s", h.Get(jetstream.MsgTTLHeader))
+			}
+		}
+		return len(writes.all()) > 8
+	})
+}
+
+// A single node doesn't store its renewals either.
+func TestLoneMemberRenewsQuietly(t *testing.T) {
+	t.Parallel()
+	c := bustest.New(t, 1)
+	var renewals lockedList[string]
+	_, err := c.Bus(0).JetStream().Conn().Subscribe(events.SubjectLeases+events.LeaseScheduler, func(m *nats.Msg) { renewals.add(m.Subject) })
+	must(t, err)
+	newCourt(t, c, events.LeaseScheduler)
+	eventually(t, "plain renewals of a quiet lease", func() bool {
+		_, quiet := storedLease(t, c, 0)
+		return quiet && len(renewals.all()) > 1
+	})
 }
 
 // Somebody takes a quiet lease whose holder is well. The holder hears that, and stops.
@@ -136,7 +153,4 @@ func quietLeaseTaken(t *testing.T, c *bustest.Cluster) {
 	})
 	taken := time.Now()
 	eventually(t, "the holder to stop", func() bool { return k.held(c.Name(first)) < time.Since(taken) })
-	if took := time.Since(taken); took > 3*time.Minute {
-		t.Errorf("it went on for %v, until its next write", took)
-	}
 }

@@ -25,7 +25,7 @@ type membership interface {
 	keyChanged()
 	here() []string // the other members that this one is connected to
 	alone() bool
-	complete() bool // this is a member of a cluster, and is connected to all others
+	complete() bool // this is a member, and is connected to all others
 	growing() *past
 	reader(stream string) *nats.Conn
 	setNodes(nodes []string) error
@@ -116,6 +116,7 @@ func (m *member) join(ctx context.Context) error {
 	}
 	m.background(m.followRevoked)
 	m.background(m.watchDisk)
+	m.background(m.watchQuietLease)
 	if !m.alone() {
 		m.background(m.watchMembers)
 		m.background(m.maintainMembers)
@@ -130,7 +131,7 @@ func (m *member) keyChanged()          { m.srv.KeyChanged() }
 func (m *member) here() []string       { return m.srv.Here() }
 func (m *member) alone() bool          { return !m.srv.Clustered() }
 
-func (m *member) complete() bool { return !m.alone() && len(m.here())+1 >= len(m.srv.Nodes()) }
+func (m *member) complete() bool { return m.alone() || len(m.here())+1 >= len(m.srv.Nodes()) }
 
 func (m *member) reopened() context.Context { return m.disk.generation() }
 

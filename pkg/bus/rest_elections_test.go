@@ -4,6 +4,7 @@ package bus_test
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -32,7 +33,7 @@ func TestNoPullsFromAnEmptyQueue(t *testing.T) {
 		}
 	})
 	must(t, err)
-	handled := make(chan string, 2)
+	var handled lockedList[string] // On a slow machine, a notice may come twice.
 	ctx, stop := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -40,13 +41,13 @@ func TestNoPullsFromAnEmptyQueue(t *testing.T) {
 	wg.Go(func() {
 		_ = b.ConsumeNotices(ctx, 1, func(ctx context.Context, task *bus.Task) {
 			_ = task.Done(ctx) // Otherwise the queue never gets empty, and the test says so.
-			handled <- task.Outage.Host
+			handled.add(task.Outage.Host)
 		})
 	})
 
 	eventually(t, "a rest", func() bool { return looks.Load() >= 2 })
 	must(t, b.PutNotice(within(t), notice(opened(check("heard"), "n0"), "ops@example.com")))
-	receive(t, "a notice that was heard", handled)
+	eventually(t, "a notice that was heard", func() bool { return slices.Contains(handled.all(), "heard") })
 
 	// The queue stores this one under a notice's subject, but it is sent to another one.
 	config := streamOf(t, b, events.StreamNotices).CachedInfo().Config
@@ -60,7 +61,5 @@ func TestNoPullsFromAnEmptyQueue(t *testing.T) {
 	must(t, err)
 	_, err = js.Publish(within(t), "unheard."+n.Subject()[len(events.SubjectNotices):], data)
 	must(t, err)
-	if got := receive(t, "a notice that nobody has heard", handled); got != "unheard" {
-		t.Errorf("handled %s", got)
-	}
+	eventually(t, "a notice that nobody has heard", func() bool { return slices.Contains(handled.all(), "unheard") })
 }

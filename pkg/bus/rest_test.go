@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -15,16 +14,9 @@ import (
 // A notice on its way to the queue ends a rest, even if the queue never stores it.
 func TestHeardNoticeEndsTheRest(t *testing.T) {
 	t.Parallel()
+	b := openReady(t, t.TempDir())
 	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
 	defer cancel()
-	b, err := Open(ctx, Options{Node: "n0", Data: t.TempDir(), ClientListen: "127.0.0.1:0", Log: zerolog.Nop()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = b.Close(ctx) }()
-	if err := b.Ready(ctx); err != nil {
-		t.Fatal(err)
-	}
 	r := rest{b: b}
 	stop, err := r.listen()
 	if err != nil {

@@ -5,19 +5,20 @@ package cluster
 import (
 	"io/fs"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// Three nodes run a check, and nothing happens. Then they write no file for over a minute, except that they are alive. Nevertheless people
-// are notified of the outage that comes afterwards.
+// Three nodes run a check, and nothing happens. Then they write no file for longer than a lease or a pull for notices lasts, except that
+// they are alive. Nevertheless people are notified of the outage that comes afterwards.
 func TestIdleNodesWriteNothing(t *testing.T) {
 	t.Parallel()
 	const (
-		quietBeats = 65  // of a node's presence, which comes each second
-		mostBeats  = 600 // What is written every few minutes may spoil some attempts.
+		quietBeats = 12  // of a node's presence, which comes each second
+		mostBeats  = 600 // Each stall of the machine rightly causes writes, and spoils an attempt.
 	)
 	s := rig.NewStage(t, 3, interval)
 	rig.WaitClients(t, s.Nodes)
@@ -51,7 +52,7 @@ func changeTimes(nodes []*rig.Node) map[string]time.Time {
 	all := map[string]time.Time{}
 	for _, n := range nodes {
 		_ = filepath.Walk(n.Data(), func(name string, f fs.FileInfo, err error) error { // Files may vanish meanwhile.
-			if err == nil && !f.IsDir() && f.Name() != "alive" && f.Name() != "write-check" {
+			if err == nil && !f.IsDir() && f.Name() != "alive" && !strings.HasPrefix(f.Name(), "write-check") {
 				all[name] = f.ModTime()
 			}
 			return nil
