@@ -97,6 +97,8 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 	if starved {
 		why := "waited " + a.Usage.Waited.Round(100*time.Millisecond).String() + " for a core"
 		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: p.droppedOutput(o, why), Detail: a.Output}
+	} else if a.Status == events.Timeout && o.Limit > o.Timeout.Duration() {
+		a.Output += " (more than the timeout of " + o.Timeout.Duration().String() + ", because this node is busy)"
 	}
 	p.publish(p.result(o, &a))
 	p.traces.Result(ctx, o.Run, a.Probe)

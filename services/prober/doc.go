@@ -16,7 +16,7 @@
 //     Presence.Late counts it. Within about a second the prober publishes a result of status unknown with the reason: this node
 //     abstains. Every request gets one result at most, run or not, so an overload puts no more on the bus than normal work.
 //   - If a plugin times out or fails because it waited for a processor, its result is unknown, too, and the next job gets more time, up to
-//     ten minutes. So a host that really fails or hangs is DOWN after a few runs. That needs Linux.
+//     ten minutes. A host that really fails or hangs is DOWN after about a dozen runs at most. That needs Linux.
 //   - A job names secrets, and never has their values. They go to the plugin alone, and are masked in its result. Without them
 //     the plugin doesn't run, and the result is unknown.
 //   - If a run ends more than a second after its timeout, its result is unknown: this node was suspended or frozen meanwhile.

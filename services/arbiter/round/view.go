@@ -56,13 +56,19 @@ func ViewOf(s *State, name events.Check) (View, bool) {
 	return s.view(c), true
 }
 
-// Judges returns how many sites can run a check, and how many are needed. configured is false if it isn't configured.
+// Judges returns how many sites can run a check, and how many are needed. configured is false if it isn't configured. Until a node
+// has a verdict, none can: after a restart, nobody knows yet whether the nodes will abstain again.
 func Judges(s *State, name events.Check) (able, agree int, configured bool) {
 	c := s.checks[name]
 	if c == nil || c.def == nil {
 		return 0, 0, false
 	}
-	return len(s.able(c)), c.def.Agree, true
+	for _, w := range c.results {
+		if w.status != "" && !w.undecided() {
+			return len(s.able(c)), c.def.Agree, true
+		}
+	}
+	return 0, c.def.Agree, true
 }
 
 // Runs reports whether a check is configured for a node.

@@ -77,13 +77,17 @@ func describeBlind(t events.Trouble, ended bool) sheet {
 		}
 	}
 	checks := fmt.Sprintf("%d %s", t.Total, events.Plural(t.Total, "check"))
+	do := "start the nodes that are down, or repair what keeps them from running the check, such as a missing plugin; " +
+		"if fewer nodes are enough, set agree in the check's file or DMONITOR_AGREE"
+	if strings.Contains(t.Reason, events.OutputDropped) {
+		do = "give the overloaded nodes less to do; " + t.Remedy(events.RoleUnknown)
+	}
 	s := sheet{
 		Title:     fmt.Sprintf("BLIND on %s (dmonitor)", checks),
 		Sentences: []string{fmt.Sprintf("%s %s been blind since %s: too few nodes can run %s.", checks, haveHas(t.Total), stamp(t.Began), itThem(t.Total))},
 		Facts: []fact{
 			{"Means", "dmonitor can't declare an outage of a blind check, and can't see that an open one has ended"},
-			{"Do", "start the nodes that are down, or repair what keeps them from running the check, such as a missing plugin; " +
-				"if fewer nodes are enough, set agree in the check's file or DMONITOR_AGREE"},
+			{"Do", do},
 		},
 		Heading: "Blind checks:",
 	}

@@ -155,3 +155,11 @@ func TestTroublePromises(t *testing.T) {
 		}))
 	})
 }
+
+func TestBlindByOverloadHasItsOwnRemedy(t *testing.T) {
+	tr := blindOf(events.Began, 1, 2, "")
+	tr.Reason = "n1 reports UNKNOWN (" + events.OutputDropped + ")"
+	if facts := fmt.Sprint(describeBlind(tr, false).Facts); !strings.Contains(facts, "OVERLOAD") || strings.Contains(facts, "start the nodes") {
+		t.Error(facts)
+	}
+}

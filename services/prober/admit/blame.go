@@ -11,13 +11,17 @@ const (
 	leastWait = 100 * time.Millisecond
 	// mostGrowth is how many times as long as the previous one a job may run, unless that is less than a minute.
 	mostGrowth = 8
+	// longWait is a wait that may well exceed a limit of the plugin itself, such as that of "curl -m 2".
+	longWait = time.Second
+	// mostDoubts is how many DOWNs in a row such a wait excuses.
+	mostDoubts = 10
 )
 
 // blame is what a node needs to tell whether a DOWN of a check is its own fault.
 type blame struct {
 	extra     time.Duration // what the next job gets on top of its timeout
 	passed    time.Duration // about the longest recent run that was up
-	failed    bool          // a run has failed since the latest one that was up
+	fails     int           // runs that have failed since the latest one that was up
 	downUntil time.Time     // until then, the latest DOWN that counted stands in for a starved confirmation
 }
 
@@ -32,24 +36,38 @@ func (b *blame) limit(r *Request) time.Duration {
 // judge reports whether a run's DOWN is the node's fault: the plugin may have run out of time, and the wait for a processor made that time
 // worth less than three quarters of its timeout. The next job gets the wait on top, so the same wait is no excuse twice.
 //
-// A plugin may also have a short limit of its own, which nobody can see or extend. So the first FAIL is excused, too, if the wait made
-// the run longer than those that were up. The next runs get a core of their own, and count.
-func (h *history) judge(r *Request, o Outcome, now time.Time) (starved bool) {
+// A plugin may also have a limit of its own, which nobody can see or extend. So a few FAILs in a row are excused, too: see doubts.
+func (h *history) judge(r *Request, o Outcome, workerBusy bool, now time.Time) (starved bool) {
 	down := o.Status.Vote() == events.Down
 	worth := float64(r.Limit) * float64(o.own()) / float64(max(o.Elapsed, 1))
 	short := down && o.Waited > leastWait && o.Elapsed > r.Limit/4 && worth < float64(r.Timeout)*3/4
-	doubt := o.Status == events.Fail && !r.again && o.Waited > max(o.Elapsed/4, leastWait) && o.Elapsed > h.passed
+	doubt := down && r.fails < h.doubts(r, o, workerBusy)
 	h.extend(r.Timeout.Duration(), o, short)
-	h.failed = h.failed || o.Status == events.Fail
+	if o.Status == events.Fail || down && o.CPU == 0 {
+		h.fails++
+	}
 	switch {
 	case short || doubt:
 		return r.Confirms == "" || now.After(h.downUntil)
 	case down:
 		h.downUntil = now.Add(h.interval + r.Limit)
 	case o.Status.Vote() == events.Up:
-		h.passed, h.failed, h.downUntil = max(o.Elapsed, h.passed*7/8), false, time.Time{}
+		h.passed, h.fails, h.downUntil = max(o.Elapsed, h.passed*7/8), 0, time.Time{}
 	}
 	return false
+}
+
+// doubts returns how many DOWNs like this one are excused in a row. Meanwhile the node does what it can: a program gets a core of its own,
+// and the worker's window narrows.
+func (b *blame) doubts(r *Request, o Outcome, workerBusy bool) int {
+	slowed := o.Status == events.Fail && o.Waited > max(o.Elapsed/4, leastWait) && o.Elapsed > b.passed
+	switch {
+	case slowed && o.Waited > longWait, workerBusy && o.Status == events.Timeout: // An included plugin gives up in time if it can.
+		return mostDoubts
+	case slowed, workerBusy && r.wide:
+		return 1
+	}
+	return 0
 }
 
 // extend sets the extra time to a little more than the wait that the next job can expect.

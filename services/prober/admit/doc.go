@@ -18,6 +18,6 @@
 //     and a new name or a restart gains nothing.
 //   - The newest confirmation goes first. If the oldest did, all of them would end after their rounds.
 //   - One run can't tell a plugin that spins from one that is starved. So the job after a starved run gets more time (blame.go).
-//   - No measurement tells a real FAIL from that of a plugin with a short limit of its own, and its words don't either. If other processes
-//     push it over that limit twice in a row, the second FAIL counts. The alternative is a busy node that never reports an outage.
+//   - No measurement tells a real FAIL from that of a plugin with a time limit of its own, and its words don't either. If other processes
+//     push it over that limit again and again, a FAIL counts in the end. The alternative is a busy node that never reports an outage.
 package admit

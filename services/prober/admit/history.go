@@ -69,14 +69,18 @@ func (q *Queue) Done(r *Request, o Outcome, now time.Time) (starved bool) {
 		return false
 	}
 	h, timeout := r.history, r.Timeout.Duration()
-	h.elapsed, starved = o.own(), h.judge(r, o, now)
+	h.elapsed, starved = o.own(), h.judge(r, o, q.ranInBusyWorker(r, o), now)
 	if starved {
-		q.overload.note(Processor, now)
+		short := Processor
+		if o.CPU == 0 {
+			short = Worker
+		}
+		q.overload.note(short, now)
 		if q.checks[r.Check] == nil && len(q.checks) < 2*maxChecks { // Without a history, it would abstain for ever.
 			q.checks[r.Check] = h
 		}
 	}
-	if starved && o.Status == events.Timeout {
+	if starved && o.Status == events.Timeout && o.CPU > 0 {
 		o.CPU = max(o.CPU, h.cpu, lightRun+1) // It didn't get all that it needs.
 	}
 	h.cost = cost{cpu: o.CPU, memory: o.Memory, tight: starved || o.CPU+o.Waited > timeout/4, known: true}

@@ -11,7 +11,7 @@ import (
 
 const (
 	step    = 20 * time.Millisecond
-	forever = time.Hour
+	forever = 24 * time.Hour
 )
 
 var noon = time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
@@ -178,10 +178,10 @@ func (n *node) work() {
 }
 
 // load counts a run of the worker, and measures as the real one is measured.
-func (n *node) load() (l Load) {
+func (n *node) load(down bool) (l Load) {
 	w := &n.worker
-	if w.runs++; w.runs >= 16 && n.now.Sub(w.since) >= 250*ms {
-		l = Load{Busy: float64(w.busy) / float64(n.now.Sub(w.since)), Each: w.cpu / time.Duration(w.runs)}
+	if w.runs++; (down || w.runs >= 16) && n.now.Sub(cmp.Or(w.since, noon)) >= 250*ms {
+		l = Load{Busy: float64(w.busy) / float64(n.now.Sub(cmp.Or(w.since, noon))), Each: w.cpu / time.Duration(w.runs)}
 		w.busy, w.cpu, w.runs, w.since = 0, 0, 0, n.now
 	}
 	return l
@@ -207,7 +207,7 @@ func (n *node) ends(r *run) bool {
 		return false
 	}
 	if k.longest = max(k.longest, elapsed); k.cpu == 0 {
-		o.Worker = n.load()
+		o.Worker = n.load(o.Status != events.OK)
 	}
 	switch starved := n.Done(r.Request, o, n.now); {
 	case starved:

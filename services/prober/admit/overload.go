@@ -9,8 +9,12 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// overloadLasts is how long after the latest lost run a node counts as overloaded.
-const overloadLasts = time.Minute
+const (
+	// overloadLasts is how long after the latest lost run a node reports an overload.
+	overloadLasts = time.Minute
+	// overAfter is how long after that run the report says that the overload is over, if nothing waits.
+	overAfter = 15 * time.Second
+)
 
 // overload is the state behind Queue.Overload.
 type overload struct {
@@ -41,6 +45,8 @@ type Overload struct {
 	Checks        int
 	Each          float64 // what one run takes: seconds, or bytes of memory
 	Need, Has     float64 // of these checks, and of the node: slots, cores or bytes
+	All           float64 // what all checks need
+	Over          bool
 }
 
 // Overload returns the node's overload, if it has lost a run in the last minute. The figures are up to a second old, and one
@@ -57,20 +63,24 @@ func (q *Queue) Overload(now time.Time) (found Overload, ok bool) {
 				short = Short(s)
 			}
 		}
-		o.found, o.at = q.greediest(short), now
+		o.found, o.at = q.greediest(short, now), now
 	}
+	o.found.Over = now.Sub(o.last) >= overAfter && q.waiting == 0
 	return o.found, true
 }
 
 // greediest returns the group that asks for the most of something. Checks that haven't ended a run count like the others of their group,
 // and if none has, as what the group holds.
-func (q *Queue) greediest(short Short) Overload {
+func (q *Queue) greediest(short Short, now time.Time) Overload {
 	type sum struct {
 		checks, known     int
 		rate, each, needs float64
 	}
 	sums := map[groupKey]sum{}
 	for _, h := range q.checks {
+		if h.interval > 0 && now.After(h.until.Add(-keepHistory)) { // It gets no more jobs.
+			continue
+		}
 		s, rate := sums[h.groupKey], 1/cmp.Or(h.interval, time.Minute).Seconds()
 		if s.checks++; h.known {
 			each := [...]float64{h.elapsed.Seconds(), h.cpu.Seconds(), float64(h.memory), 0}[short]
@@ -84,22 +94,30 @@ func (q *Queue) greediest(short Short) Overload {
 		sums[h.groupKey] = s
 	}
 	has := [...]float64{float64(q.limits.Slots), q.limits.Cores, float64(q.limits.Memory), min(q.limits.Cores, 1)}
-	most := Overload{Short: short, Need: -1, Has: has[short]}
+	most := Overload{Short: short, Has: has[short]}
 	for key, s := range sums {
 		each := s.each / float64(max(s.known, 1))
 		need := s.needs + s.rate*each
-		if g := q.groups[key]; g != nil {
+		if g := q.groups[key]; g != nil && (s.known == 0 || short == Slots) {
 			need = max(need, [...]float64{float64(g.slots), float64(g.tickets) / ticketsPerCore, float64(g.memory), 0}[short])
 		}
-		if cmp.Or(cmp.Compare(need, most.Need), cmp.Compare(key.owner, most.Owner), cmp.Compare(key.plugin, most.Plugin)) > 0 {
+		if most.All += need; most.Plugin == "" || cmp.Or(cmp.Compare(need, most.Need), cmp.Compare(key.owner, most.Owner), cmp.Compare(key.plugin, most.Plugin)) > 0 {
 			most.Owner, most.Plugin, most.Checks, most.Each, most.Need = key.owner, key.plugin, s.checks, each, need
 		}
 	}
 	return most
 }
 
+// foreign reports whether the checks need too little processor time to be the cause.
+func (o Overload) foreign() bool {
+	return (o.Short == Processor || o.Short == Worker) && o.All < o.Has/2
+}
+
 // Cause says what the node lacks, and who takes it.
 func (o Overload) Cause() string {
+	if o.foreign() {
+		return "short of processor time because of other processes"
+	}
 	who := "check_" + o.Plugin
 	switch o.Plugin {
 	case events.WebPlugin:
@@ -128,6 +146,12 @@ func (o Overload) Anonymous() Overload {
 
 // Text is Cause with figures. It names no person, because /readyz shows it without a login.
 func (o Overload) Text() string {
+	switch {
+	case o.Over:
+		return fmt.Sprintf("no longer short of %s, but has lost runs in the last minute", o.Short)
+	case o.foreign():
+		return fmt.Sprintf("%s: its checks would need only %.2f cores of %.3g", o.Cause(), o.All, o.Has)
+	}
 	each := time.Duration(o.Each * float64(time.Second)).Round(time.Millisecond).String()
 	var figures string
 	switch o.Short {
@@ -144,18 +168,27 @@ func (o Overload) Text() string {
 	if o.Each > 0 {
 		figures += "; one run takes " + each
 	}
+	if o.All > 1.1*o.Need {
+		figures += fmt.Sprintf("; all checks together need %.1f times as much", o.All/o.Need)
+	}
 	return fmt.Sprintf("%s: %s would need %s", o.Anonymous().Cause(), events.Count(o.Checks, "check"), figures)
 }
 
 // Remedy says what to do, and names the editor.
 func (o Overload) Remedy() string {
+	switch {
+	case o.Over:
+		return "wait: this line goes away within a minute"
+	case o.foreign():
+		return "look for busy processes there with top, or give the node more processor time"
+	}
 	checks := "these checks"
 	if name, editor := strings.CutPrefix(o.Owner, events.EditorOwner); editor && name != "" {
 		checks += " of the editor " + name
 	}
 	return "give " + checks + " longer intervals, or " + [...]string{
 		Slots:     "shorter timeouts; repair or remove those that hang; or raise DMONITOR_CONCURRENCY there",
-		Processor: "a cheaper plugin; or give the node more processor time; a higher DMONITOR_CONCURRENCY doesn't help",
+		Processor: "a cheaper plugin; repair a plugin that never ends; or give the node more processor time; a higher DMONITOR_CONCURRENCY doesn't help",
 		Memory:    "a smaller plugin; or give the node more memory",
 		Worker:    "fewer nodes (sites: 3); or give the node a faster or less busy core; a higher DMONITOR_CONCURRENCY doesn't help",
 	}[o.Short]

@@ -37,7 +37,7 @@ func (q *Queue) needOf(r *Request) need {
 		n.included = r.history.plugin != events.BeatPlugin
 	case n.known && n.cpu <= lightRun:
 		n.light = true
-	case n.known && (r.Confirms != "" || r.history.failed || n.tight):
+	case n.known && (r.Confirms != "" || r.history.fails > 0 || n.tight):
 		n.tickets = min(ticketsPerCore, q.tickets()) // It gets a core of its own: it decides an outage, or it has no time to spare.
 	default:
 		n.tickets = 1

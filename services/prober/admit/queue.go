@@ -250,7 +250,9 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	for _, l := range q.active {
 		switch n := q.needOf(l.requests[0]); {
 		case !q.hasSlot(l, now):
-			l.short = Slots
+			if l.short = Slots; n.included && q.load.Busy > fullLoad { // More slots wouldn't help.
+				l.short = Worker
+			}
 		case n.memory > 0 && q.limits.Memory > 0 && l.ofGroup.memory > 0 && q.all.memory+n.memory > q.limits.Memory:
 			l.short = Memory
 		case n.tickets > 0:
@@ -283,7 +285,7 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 
 func (q *Queue) start(r *Request, now time.Time) *Request {
 	r.started, r.need, r.awake, r.stopped, r.Limit = now, q.needOf(r), true, false, r.history.limit(r)
-	r.again = r.history.failed
+	r.fails, r.wide = r.history.fails, q.window > leastWindow
 	q.running = append(q.running, r)
 	q.starts++
 	for _, s := range q.shares(r.line) {

@@ -157,6 +157,31 @@ func TestOverloadText(t *testing.T) {
 	}
 }
 
+func TestOverloadNamesItsTrueCause(t *testing.T) {
+	n := newNode(1, &kind{plugin: "py", checks: 6, interval: 5 * time.Second, timeout: 2 * time.Second, cpu: 150 * ms})
+	n.others = 12
+	o, _ := n.simulate(time.Minute).Overload(n.now)
+	if !strings.Contains(o.Text(), "other processes: its checks would need only 0.18 cores") || !strings.Contains(o.Remedy(), "top") {
+		t.Errorf("%s; %s", o.Text(), o.Remedy())
+	}
+	n = newNode(1, &kind{plugin: "a", checks: 100, cpu: 200 * ms}, &kind{plugin: "b", checks: 200, cpu: 200 * ms})
+	if o, _ = n.simulate(time.Minute).Overload(n.now); !strings.HasSuffix(o.Text(), "all checks together need 1.5 times as much") {
+		t.Error(o.Text())
+	}
+}
+
+func TestOverloadSaysThatItIsOver(t *testing.T) {
+	q := newQueue(0, 0, 10)
+	q.Add(job("removed"))
+	lost := noon.Add(time.Minute + 1)
+	q.Expire(lost)
+	for after, over := range map[time.Duration]bool{0: false, overAfter: true} {
+		if o, ok := q.Overload(lost.Add(after)); !ok || strings.HasPrefix(o.Text(), "no longer") != over || strings.Contains(o.Remedy(), "raise") == over {
+			t.Errorf("after %v: %s; %s", after, o.Text(), o.Remedy())
+		}
+	}
+}
+
 // FuzzQueue: whatever happens, the limits hold, each request ends once, none starts late, and nothing is left in the end.
 func FuzzQueue(f *testing.F) {
 	f.Add([]byte("\x01\x02\x03\x01\x02\x83\x84\x85\xff\xff\xff\xff"))

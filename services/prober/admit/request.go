@@ -28,7 +28,8 @@ type Request struct {
 	awake   bool // its plugin computes, or hasn't been seen to sleep yet
 	counted bool // it counts as computing
 	stopped bool
-	again   bool // its check had failed when it started
+	fails   int  // of its check, when it started
+	wide    bool // the window could have been narrower then
 }
 
 // Program returns the plugin that a run starts in the end.

@@ -14,7 +14,7 @@ func bystanders(owner, plugin string) []*kind {
 	return []*kind{
 		{owner: owner, plugin: plugin, checks: 100, wait: 40 * ms},
 		{owner: owner, plugin: plugin, checks: 3, interval: 5 * time.Second, timeout: 5 * time.Second, wait: 1500 * ms},
-		{owner: owner, plugin: plugin, checks: 2, hangsFrom: 30 * time.Second},
+		{owner: owner, plugin: plugin, checks: 2, hangsFrom: 30 * time.Second, givesUp: true},
 		{owner: owner, plugin: "shell", checks: 10, cpu: 2 * ms},
 	}
 }

@@ -3,6 +3,8 @@ package admit
 import (
 	"cmp"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -37,4 +39,9 @@ func (q *Queue) narrowed() bool { return q.window < q.limits.Slots+q.limits.Rese
 // byWorker orders lines: the first gets the next place in a narrowed window. The worker can't say what each run costs, so runs are counted.
 func byWorker(a, b *line) int {
 	return cmp.Or(cmp.Compare(a.ofOwner.served, b.ofOwner.served), cmp.Compare(a.ofGroup.served, b.ofGroup.served), bySlots(a, b))
+}
+
+// ranInBusyWorker reports whether a run has ended in a worker that is short of processor time. It can't say how long one run waited.
+func (q *Queue) ranInBusyWorker(r *Request, o Outcome) bool {
+	return o.CPU == 0 && r.history.plugin != events.BeatPlugin && q.load.Busy > fullLoad
 }

@@ -22,11 +22,14 @@ type Load struct {
 
 // meter measures the load of the newest worker.
 type meter struct {
-	mu      sync.Mutex
-	tasks   fs.FS            // the worker's folder "task" in /proc
-	threads map[string]Usage // as of since, by id
-	since   time.Time
-	runs    int // that have ended since then
+	mu        sync.Mutex
+	tasks     fs.FS            // the worker's folder "task" in /proc
+	threads   map[string]Usage // as of since, by id
+	since     time.Time
+	runs      int // that have ended since then
+	active    int // runs
+	unsent    Load
+	cpu, done float64 // processor time and runs; the latest count most
 }
 
 // follow begins to measure a worker that has just started.
@@ -36,12 +39,30 @@ func (m *meter) follow(tasks fs.FS, now time.Time) {
 	m.tasks, m.threads, m.since, m.runs = tasks, nil, now, 0
 }
 
-// ended counts a run. It returns the load if a measurement is due, and the system has the figures.
-func (m *meter) ended(now time.Time) Load {
+// began counts a run. When many begin, it measures, so that the idle time before them doesn't hide the load.
+func (m *meter) began(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.runs++; m.runs < loadRuns || now.Sub(m.since) < loadEvery || m.tasks == nil {
-		return Load{}
+	if m.active++; m.active == loadRuns {
+		m.measure(now)
+	}
+}
+
+// ended counts a run. It returns the load if there is a new measurement. A run that is down always asks for one.
+func (m *meter) ended(now time.Time, down bool) (l Load) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.active, m.runs = m.active-1, m.runs+1; down || m.runs >= loadRuns {
+		m.measure(now)
+	}
+	l, m.unsent = m.unsent, Load{}
+	return l
+}
+
+// measure reads the worker's threads, unless it is too early. The caller holds the lock.
+func (m *meter) measure(now time.Time) {
+	if now.Sub(m.since) < loadEvery || m.tasks == nil {
+		return
 	}
 	var cpu, waited time.Duration
 	threads := map[string]Usage{}
@@ -53,9 +74,9 @@ func (m *meter) ended(now time.Time) Load {
 			threads[id.Name()], cpu, waited = u, cpu+u.CPU-before.CPU, max(waited, u.Waited-before.Waited) // Threads wait side by side.
 		}
 	}
-	l := Load{Busy: min(float64(cpu+waited)/float64(now.Sub(m.since)), 1), Each: cpu / time.Duration(m.runs)}
+	m.cpu, m.done = m.cpu*3/4+float64(cpu), m.done*3/4+float64(m.runs)
+	m.unsent = Load{Busy: min(float64(cpu+waited)/float64(now.Sub(m.since)), 1), Each: time.Duration(m.cpu / max(m.done, 1))}
 	m.threads, m.since, m.runs = threads, now, 0
-	return l
 }
 
 // parseSchedstat reads the nanoseconds that a thread has run, and has waited to run.

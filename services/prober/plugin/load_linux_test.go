@@ -21,13 +21,26 @@ func TestLoadIsComputed(t *testing.T) {
 		}
 		now = now.Add(time.Duration(i+1) * time.Second)
 		for range loadRuns - 1 {
-			if got := m.ended(now); got != (Load{}) {
+			if got := m.ended(now, false); got != (Load{}) {
 				t.Fatalf("too early: %+v", got)
 			}
 		}
-		if got := m.ended(now); got != want {
+		if got := m.ended(now, false); got != want {
 			t.Errorf("%+v, want %+v", got, want)
 		}
+	}
+}
+
+func TestIdleTimeHidesNoLoad(t *testing.T) {
+	var m meter
+	tasks, now := fstest.MapFS{}, time.Unix(0, 0)
+	m.follow(tasks, now)
+	for range loadRuns {
+		m.began(now.Add(time.Minute))
+	}
+	tasks["7/schedstat"] = &fstest.MapFile{Data: []byte("1000000000 0 1")}
+	if got := m.ended(now.Add(time.Minute+time.Second), true); got.Busy != 1 {
+		t.Errorf("%+v", got)
 	}
 }
 

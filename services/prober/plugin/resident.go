@@ -49,9 +49,10 @@ func (r *resident) run(ctx context.Context, c *command, file knownFile) (o outco
 	}
 	defer unobserved(ctx)()
 	started := time.Now()
+	r.meter.began(started)
 	reply, late, err := r.workers.Run(ctx, worker.Program{Path: c.path, ID: file.id}, frames.Call{Timeout: c.timeout, Argv: c.argv, Env: c.env})
 	o.ended = time.Now()
-	o.usage.Worker = r.meter.ended(o.ended)
+	o.usage.Worker = r.meter.ended(o.ended, late || reply.Exit == 2)
 	if err == nil && (late || reply.Exit == 2) && stoodStill(reply.Pause, o.ended.Sub(started), c.timeout) {
 		err = &worker.FaultError{Why: fmt.Sprintf("stood still for %v", reply.Pause.Round(time.Millisecond))}
 	}
