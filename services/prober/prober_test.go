@@ -181,10 +181,10 @@ func (s *stage) awaitPresence(what string, holds func(events.Presence) bool) eve
 
 func TestJobBecomesResult(t *testing.T) {
 	s := setStage(t, 2)
-	s.plugin("web", "echo \"FAIL no route to $1|time=1s\"; echo more")
+	s.plugin("web", "sleep 0.01; echo \"FAIL no route to $1|time=1ms\"; echo more")
 	s.job("j1", "web", time.Minute)
 	r := s.result("j1")
-	if r.Status != events.Fail || r.Output != "FAIL no route to www.example.com" || r.Detail != "more" || len(r.Perf) != 1 || r.Response.Duration() != time.Second {
+	if r.Status != events.Fail || r.Output != "FAIL no route to www.example.com" || r.Detail != "more" || len(r.Perf) != 1 || r.Response.Duration() != time.Millisecond {
 		t.Errorf("result %+v", r)
 	}
 	if r.Node != "tokyo" || r.Site != "japan" || !r.Due.Equal(noon) || r.Confirms != "" || r.Elapsed <= 0 || r.Started.IsZero() {
