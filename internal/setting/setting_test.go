@@ -11,7 +11,7 @@ import (
 
 // noSettings are the fields that have no key of their own: the check's name, what it runs, the parts of Recipients in a message, and where
 // it comes from.
-const noSettings = "Host Test Plugin Args Channels OnCall Group Edited From"
+const noSettings = "Host Test Plugin Args Channels OnCall Group Edited From Editor"
 
 // Each field of a definition has exactly one row, and each row has a field and a key of its own.
 func TestTableHasEveryField(t *testing.T) {

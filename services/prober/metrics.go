@@ -68,10 +68,10 @@ func (p *Prober) newMetrics(r prometheus.Registerer) metrics {
 }
 
 var overloadRatio = prometheus.NewDesc("dmonitor_overload_ratio",
-	"What the checks that overload this node would need, as a multiple of what the node has. Missing without an overload.",
+	"What the checks that overload this node would need, as a multiple of what the node has. Without an overload it is 0, and its labels are empty.",
 	[]string{"short", "owner", "plugin"}, nil)
 
-// overloadCollector has one series while the node is overloaded.
+// overloadCollector has one series, whose labels name the cause of an overload.
 type overloadCollector struct{ prober *Prober }
 
 // Describe implements prometheus.Collector.
@@ -79,7 +79,9 @@ func (overloadCollector) Describe(ch chan<- *prometheus.Desc) { ch <- overloadRa
 
 // Collect implements prometheus.Collector.
 func (c overloadCollector) Collect(ch chan<- prometheus.Metric) {
+	ratio, labels := 0.0, []string{"", "", ""}
 	if o, ok := c.prober.overload(); ok {
-		ch <- prometheus.MustNewConstMetric(overloadRatio, prometheus.GaugeValue, o.Need/o.Has, o.Short.String(), o.Anonymous().Owner, o.Plugin)
+		ratio, labels = o.Need/o.Has, []string{o.Short.String(), o.Anonymous().Owner, o.Plugin}
 	}
+	ch <- prometheus.MustNewConstMetric(overloadRatio, prometheus.GaugeValue, ratio, labels...)
 }
