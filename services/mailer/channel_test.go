@@ -258,7 +258,7 @@ func TestOnlyOneNodeCanSend(t *testing.T) {
 // another node may have it.
 func TestNobodyCanSend(t *testing.T) {
 	t.Parallel()
-	m, _ := idle(t, nil, "127.0.0.1:1")
+	m, _ := idle(t, bustest.New(t, 1).Bus(0), "127.0.0.1:1")
 	catalog := catalogOf(events.Recipient{Address: "pager/ann"})
 	m.catalog.Store(&catalog)
 	urgent := func() bool {
