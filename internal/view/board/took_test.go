@@ -8,10 +8,10 @@ import (
 )
 
 func TestTook(t *testing.T) {
-	for micros, want := range map[time.Duration]string{
+	for micros, want := range map[int]string{
 		0: "0 ms", 34: "0.03 ms", 210: "0.2 ms", 1540: "1.5 ms", 7000: "7 ms", 9990: "10 ms", 38_600: "39 ms", 1_260_000: "1.3 s",
 	} {
-		if got := Took(micros * time.Microsecond); got != want {
+		if got := Took(time.Duration(micros) * time.Microsecond); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

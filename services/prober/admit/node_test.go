@@ -161,7 +161,7 @@ func (n *node) work() {
 		used := min(r.cpu, left)
 		r.cpu, left = r.cpu-used, left-used
 	}
-	n.worker.cpu, n.worker.busy = n.worker.cpu+slice-left, n.worker.busy+step*(slice-left)/slice
+	n.worker.cpu, n.worker.busy = n.worker.cpu+slice-left, n.worker.busy+time.Duration(int64(step)*int64(slice-left)/int64(slice))
 	n.runs = slices.DeleteFunc(n.runs, func(r *run) bool {
 		if !r.runnable() {
 			r.wait -= step

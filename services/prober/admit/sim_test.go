@@ -188,7 +188,10 @@ func TestHungryPluginsFitIntoMemory(t *testing.T) {
 
 func TestSpinningCheckLeavesRoomForThoseWithItsPlugin(t *testing.T) {
 	for _, spins := range []kind{
-		{checks: 1, timeout: time.Minute}, {checks: 1, timeout: 30 * time.Second}, {checks: 3}, {checks: 20},
+		{checks: 1, timeout: time.Minute},
+		{checks: 1, timeout: 30 * time.Second},
+		{checks: 3},
+		{checks: 20},
 		{checks: 1, timeout: time.Minute, confirmed: true},
 	} {
 		spins.plugin, spins.interval, spins.cpu = "python", time.Minute, forever
@@ -221,9 +224,9 @@ func TestWorkerIsShared(t *testing.T) {
 		n.others, n.warm = others, 15*time.Second
 		n.simulate(75 * time.Second)
 		wantUnharmed(t, rest)
-		slowdown := time.Duration(1 + others)
-		used := time.Duration(ann.ok+bob.ok+shop.ok) * 10 * ms * slowdown
-		if used < 50*time.Second || min(ann.ok, bob.ok)*10 < max(ann.ok, bob.ok)*9 || shop.longest > 300*ms*slowdown {
+		slowdown := 1 + others
+		used := time.Duration((ann.ok+bob.ok+shop.ok)*slowdown) * 10 * ms
+		if used < 50*time.Second || min(ann.ok, bob.ok)*10 < max(ann.ok, bob.ok)*9 || shop.longest > time.Duration(slowdown)*300*ms {
 			t.Errorf("%v\n%v\nthe worker computed for %v; a run of the shop took %v", ann, bob, used, shop.longest)
 		}
 		o, _ := n.Overload(n.now)

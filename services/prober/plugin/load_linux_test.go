@@ -16,8 +16,8 @@ func TestLoadIsComputed(t *testing.T) {
 	m.follow(tasks, now)
 	for i, want := range []Load{{Busy: 0.5, Each: 20 * ms}, {Busy: 0.25, Each: 20 * ms}} {
 		for id, waited := range map[string]time.Duration{"7": 180 * ms, "8": 100 * ms} {
-			n := time.Duration(i + 1)
-			tasks[id+"/schedstat"] = &fstest.MapFile{Data: fmt.Appendf(nil, "%d %d 1\n", n*160*ms, n*waited)}
+			n := int64(i + 1)
+			tasks[id+"/schedstat"] = &fstest.MapFile{Data: fmt.Appendf(nil, "%d %d 1\n", n*int64(160*ms), n*int64(waited))}
 		}
 		now = now.Add(time.Duration(i+1) * time.Second)
 		for range loadRuns - 1 {
