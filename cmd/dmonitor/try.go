@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/dmonitor/dmonitor/internal/view"
@@ -80,7 +81,8 @@ func (c tryCmd) run(a *app, b *bus.Bus, check events.Check, nodes []string) (tri
 		t.Results = append(t.Results, r)
 		t.Silent = slices.DeleteFunc(t.Silent, func(n string) bool { return n == r.Node })
 		if !c.JSON {
-			fmt.Fprintf(a.stdout, "%-*s  %-7s  %8s  %s\n", width, r.Node, triedVotes[r.Status.Vote()], shortDuration(r.ResponseTime().Duration()), outputLine(r))
+			took := strings.ReplaceAll(shortDuration(r.ResponseTime().Duration()), " ", "") // One word, for scripts that split the line.
+			fmt.Fprintf(a.stdout, "%-*s  %-7s  %8s  %s\n", width, r.Node, triedVotes[r.Status.Vote()], took, outputLine(r))
 		}
 	})
 	if err != nil {
