@@ -69,7 +69,7 @@ func New(o Options) *Guard {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	return &Guard{
+	g := &Guard{
 		o: o, known: make(chan struct{}), changed: make(chan struct{}, 1), began: time.Now(),
 		metrics: newMetrics(o.Metrics), ledger: newLedger(o),
 		returns:  limits{atOnce: returnsAtOnce, every: returnEvery},
@@ -77,11 +77,12 @@ func New(o Options) *Guard {
 		writes:   limits{atOnce: writesAtOnce, every: writeEvery},
 		logins:   limits{atOnce: loginsAtOnce, every: loginEvery},
 	}
+	g.recall() // Not in Run: by then the bus may have caught up, and stored a newer configuration.
+	return g
 }
 
 // Run follows the configuration, and writes the audit. It returns nil when ctx ends.
 func (g *Guard) Run(ctx context.Context) error {
-	g.recall()
 	group, run := errgroup.WithContext(ctx)
 	known := sync.OnceFunc(func() { close(g.known) })
 	group.Go(func() error {
