@@ -22,11 +22,8 @@ const (
 	aliveFile = "alive"
 	// aliveEvery is how often it is written. At the start it is a gap if it is older than aliveGap: an ordinary restart takes
 	// less.
-	aliveEvery = 30 * time.Second
+	aliveEvery = 10 * time.Second
 	aliveGap   = 30 * time.Second
-	// aliveAhead is added to the time while the arbiter goes on running. So after a crash or a power cut, a gap seems to begin at most 10 s
-	// too early or 20 s too late, and a quick reboot is none.
-	aliveAhead = 20 * time.Second
 	// aliveLayout is RFC 3339 with a fixed length, so that each time overwrites the last one completely.
 	aliveLayout = "2006-01-02T15:04:05.000000000Z\n"
 )
@@ -96,7 +93,7 @@ func (a *Arbiter) stayAlive(ctx context.Context) {
 		if n == 0 || reported {
 			mark = markAlive
 		}
-		err := mark(a.data, time.Now().Add(aliveAhead))
+		err := mark(a.data, time.Now())
 		switch {
 		case errors.Is(err, os.ErrNotExist): // A process without a member of the bus may have no such folder.
 			a.log.Debug().Err(err).Msg("no data folder: recoveries while dmonitor is down won't be reported as late")
@@ -106,7 +103,7 @@ func (a *Arbiter) stayAlive(ctx context.Context) {
 		}
 		reported = err != nil
 		if !pause(ctx, ticker.Until(aliveEvery)) {
-			_ = markAlive(a.data, time.Now()) // Without it, the gap only seems to begin a few seconds earlier or later.
+			_ = markAlive(a.data, time.Now()) // Without it, the gap only seems to begin a few seconds earlier.
 			return
 		}
 	}

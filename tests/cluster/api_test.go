@@ -198,6 +198,10 @@ func (s *apiStory) outage(t *testing.T) {
 	replied(s.ann.UnacknowledgeWithResponse(ctx, api.AckRequest{Pattern: "db1"}))(t, 200)
 	s.Up(t)
 	rig.Until(t, "the outage has ended", func() bool { return len(outages("ended")) == 1 })
+	id := outages("ended")[0].Id
+	if got := replied(s.bob.GetOutageWithResponse(ctx, id))(t, 200).JSON200; got.Id != id || got.Where == nil || got.Where.Kind != "port" {
+		t.Errorf("the outage %s: %+v", id, got)
+	}
 	if rotas := replied(s.bob.ListRotasWithResponse(ctx, nil))(t, 200).JSON200.Items; len(rotas) != 1 || rotas[0].Turns[0].People[0] != "ops@example.com" {
 		t.Errorf("on call: %+v", rotas)
 	}
