@@ -28,6 +28,9 @@ func traced(node string, end events.TraceEnd, reached int, path string) events.T
 
 func (s *scene) diagnose(name, outage string, where *events.Where, traces ...events.Trace) {
 	s.t.Helper()
+	for i := range traces {
+		traces[i].Check = named(name)
+	}
 	d, diagnoses := cause.Diagnosis{Check: named(name), Outage: outage, Time: time.Now(), Where: where, Traces: traces}, store.NewDiagnoses(s.bus)
 	_, last, err := diagnoses.Get(s.t.Context(), d.Check, outage)
 	s.must(err)
