@@ -103,7 +103,7 @@ func runImported(t *testing.T, r Result) (int, string) {
 	if len(s.Checks) != 1 {
 		t.Fatalf("%d checks", len(s.Checks))
 	}
-	env := map[string]string{"DMONITOR_HOST": s.Checks[0].Host, "DMONITOR_NODE": "fra"}
+	env := map[string]string{"DMONITOR_HOST": s.Checks[0].Host, "DMONITOR_NODE": "fra", "DMONITOR_TIMEOUT": "180"} // No server hangs.
 	for _, f := range r.Files {
 		if name, ok := strings.CutPrefix(f.Path, "secrets.d/"); ok {
 			env[events.SecretVariable(name)] = strings.TrimSpace(string(f.Data))
