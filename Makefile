@@ -217,7 +217,7 @@ chaos: ## ROUNDS (30) outages in which real nodes are killed, frozen or stopped;
 	$(GO) test -tags cluster ./tests/cluster -run 'TestKillRounds$$' -count=1 -v -timeout 24h -rounds $(ROUNDS) -seed $(SEED)
 
 .PHONY: bench
-bench: ## measure: running a plugin, dmonitor beside similar programs, idle nodes, from a FAIL to the mail (50 minutes)
+bench: ## measure: running a plugin, dmonitor beside similar programs, idle nodes, from a FAIL to the mail (55 minutes)
 	@.ci/need cc=gcc dig=bind9-dnsutils ss=iproute2
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(ROUNDS)),-short) -benchtime $(ROUNDS)x -timeout 30m ./tests/bench/runner
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(TENS)),-short) -benchtime $(TENS)x -timeout 60m ./tests/bench/pipeline

@@ -21,7 +21,7 @@ import (
 
 var (
 	window = flag.Duration("window", 2*time.Minute, "how long to measure; whole minutes count each check equally often")
-	settle = flag.Duration("settle", 90*time.Second, "how long to wait before that; each check should have run once")
+	settle = flag.Duration("settle", 270*time.Second, "how long to wait before that; NATS writes its first snapshots after two minutes")
 	given  = flag.String("program", "", "path of the dmonitor to measure; default: it is built")
 	other  = flag.String("other", "", "path of another dmonitor, to measure beside this one")
 	only   = flag.String("only", "^(one|hundred|features|split|nats|nats-streams|alone)$", "which setups to measure: a regular expression; . is all")
