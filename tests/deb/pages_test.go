@@ -12,12 +12,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-const pluginsPage = "../../packaging/man/dmonitor-plugins.7.md"
-
 var (
-	optionOnPage = regexp.MustCompile(`\*\*--([a-z0-9-]+)`)
-	optionInHelp = regexp.MustCompile(`(?m)^ +(?:-\w, +)?--([a-z0-9-]+)`)
-	heading      = regexp.MustCompile(`(?m)^# (.+)$`)
+	optionInHelp = regexp.MustCompile(`(?m)^ +(?:-\w, +)?(--[a-z0-9-]+)`)
+	pluginOnPage = regexp.MustCompile("`(check_\\w+) HOST")
 )
 
 // build builds a program of the workspace.
@@ -30,32 +27,27 @@ func build(t *testing.T, module, main string) string {
 	return bin
 }
 
-// sections splits a page at its headings.
-func sections(t *testing.T, page string) map[string]string {
+// include returns what go-md2man gets for a page. Paths in the page are relative to dir.
+func include(t *testing.T, dir, page string) (string, error) {
 	t.Helper()
-	data, err := os.ReadFile(page)
+	script, err := filepath.Abs("../../packaging/man/include.awk")
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, found := string(data), map[string]string{}
-	at := heading.FindAllStringSubmatchIndex(text, -1)
-	for i, m := range at {
-		end := len(text)
-		if i+1 < len(at) {
-			end = at[i+1][0]
-		}
-		found[text[m[2]:m[3]]] = text[m[1]:end]
-	}
-	return found
+	cmd := exec.CommandContext(t.Context(), "awk", "-f", script, page)
+	cmd.Dir = dir
+	out, err := cmd.CombinedOutput()
+	return string(out), err
 }
 
-func options(re *regexp.Regexp, text string) []string {
-	var names []string
-	for _, m := range re.FindAllStringSubmatch(text, -1) {
-		names = append(names, m[1])
+// manPage returns a manual page with the text that it includes.
+func manPage(t *testing.T, name string) string {
+	t.Helper()
+	text, err := include(t, "../..", "packaging/man/"+name+".md")
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", name, err, text)
 	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return text
 }
 
 // shipped lists the plugins in a dmonitor-plugins binary.
@@ -74,43 +66,55 @@ func shipped(t *testing.T, bin string) []string {
 	return names
 }
 
-// TestPluginsPage: dmonitor-plugins(7) has a section for each plugin, all of the same form, with the same options as --help.
+// TestInclude: tables become lists, links name their targets, examples stay as they are, and a missing page is an error.
+func TestInclude(t *testing.T) {
+	t.Parallel()
+	want, err := os.ReadFile("testdata/included.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := include(t, "testdata", "page.txt"); err != nil || got != string(want) {
+		t.Errorf("%v; got\n%s\nwant\n%s", err, got, want)
+	}
+	page, err := filepath.Abs("testdata/page.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := include(t, t.TempDir(), page); err == nil {
+		t.Errorf("no error without the included page:\n%s", got)
+	}
+}
+
+// TestPluginsPage: dmonitor-plugins(7) lists the included plugins and no others, and has every option of their --help.
 func TestPluginsPage(t *testing.T) {
 	t.Parallel()
 	bin := build(t, "plugins", "./cmd/dmonitor-plugins")
-	names := shipped(t, bin)
-	page := sections(t, pluginsPage)
-	common := options(optionOnPage, page["COMMON OPTIONS"])
+	names, page := shipped(t, bin), manPage(t, "dmonitor-plugins.7")
+	if listed := matches(pluginOnPage, page); !slices.Equal(listed, slices.Sorted(slices.Values(names))) {
+		t.Errorf("the page lists %v, the program has %v", listed, names)
+	}
 	for _, name := range names {
-		section, ok := page[strings.ToUpper(name)]
-		if !ok {
-			t.Errorf("%s: there is no section # %s", pluginsPage, strings.ToUpper(name))
-			continue
-		}
-		for _, part := range []string{"\n**" + name + "** *", "\nOptions:\n", "\nExamples:\n", "\n    " + name + " "} {
-			if !strings.Contains(section, part) {
-				t.Errorf("%s: the section of %s lacks %q", pluginsPage, name, part)
-			}
-		}
 		out, _ := exec.Command(bin, name, "--help").Output() // its exit code is 3
-		want := slices.DeleteFunc(options(optionInHelp, string(out)), func(o string) bool { return slices.Contains(common, o) })
-		have := slices.DeleteFunc(options(optionOnPage, section), func(o string) bool { return slices.Contains(common, o) })
-		for _, o := range want {
-			if !slices.Contains(have, o) {
-				t.Errorf("%s: the section of %s lacks --%s", pluginsPage, name, o)
-			}
+		options := matches(optionInHelp, string(out))
+		if len(options) == 0 {
+			t.Errorf("%s --help has no options:\n%s", name, out)
 		}
-		for _, o := range have {
-			if !slices.Contains(want, o) {
-				t.Errorf("%s: the section of %s names --%s, which it does not take", pluginsPage, name, o)
+		for _, o := range options {
+			if !strings.Contains(page, "`"+o+"`") && !strings.Contains(page, "`"+o+" ") {
+				t.Errorf("the page lacks %s of %s", o, name)
 			}
 		}
 	}
-	for title := range page {
-		if name := strings.ToLower(title); strings.HasPrefix(name, "check_") && !slices.Contains(names, name) {
-			t.Errorf("%s: # %s: there is no such plugin", pluginsPage, title)
-		}
+}
+
+// matches returns the distinct values of an expression's first group, sorted.
+func matches(re *regexp.Regexp, text string) []string {
+	var found []string
+	for _, m := range re.FindAllStringSubmatch(text, -1) {
+		found = append(found, m[1])
 	}
+	slices.Sort(found)
+	return slices.Compact(found)
 }
 
 // TestDmonitorPages: dmonitor(8) has every command that --help lists, and dmonitor-config(5) every variable.
@@ -118,17 +122,14 @@ func TestDmonitorPages(t *testing.T) {
 	t.Parallel()
 	bin := build(t, "cmd/dmonitor", ".")
 	for _, c := range []struct {
-		page string
-		args []string
-		in   *regexp.Regexp
+		page, mark string
+		args       []string
+		in         *regexp.Regexp
 	}{
-		{"../../packaging/man/dmonitor.8.md", []string{"--help"}, regexp.MustCompile(`(?m)^  ([a-z]+)( |$)`)},
-		{"../../packaging/man/dmonitor-config.5.md", []string{"run", "--help"}, regexp.MustCompile(`(?m)^ +(DMONITOR_[A-Z_]+) `)},
+		{"dmonitor.8", "**", []string{"--help"}, regexp.MustCompile(`(?m)^  ([a-z]+)( |$)`)},
+		{"dmonitor-config.5", "`", []string{"run", "--help"}, regexp.MustCompile(`(?m)^ +(DMONITOR_[A-Z_]+) `)},
 	} {
-		page, err := os.ReadFile(c.page)
-		if err != nil {
-			t.Fatal(err)
-		}
+		page := manPage(t, c.page)
 		help, err := exec.Command(bin, c.args...).Output()
 		if err != nil {
 			t.Fatal(err)
@@ -138,7 +139,7 @@ func TestDmonitorPages(t *testing.T) {
 			t.Fatalf("dmonitor %s: found only %q in\n%s", strings.Join(c.args, " "), found, help)
 		}
 		for _, m := range found {
-			if !strings.Contains(string(page), "**"+m[1]+"**") {
+			if !strings.Contains(page, c.mark+m[1]+c.mark) {
 				t.Errorf("%s: %s is not there", c.page, m[1])
 			}
 		}
@@ -148,12 +149,12 @@ func TestDmonitorPages(t *testing.T) {
 // TestPluginArguments: both pages that describe the command explain how to pass arguments to the plugin, as its --help does.
 func TestPluginArguments(t *testing.T) {
 	t.Parallel()
-	for path, want := range map[string]string{
-		"../../packaging/man/dmonitor.8.md": "**plugin** [**--user** *NAME*] *TEST* *HOST* [**--** *ARGS*]\n",
-		pluginsPage:                         "**dmonitor plugin** *TEST* *HOST* [**--** *ARGS*]\n",
+	for name, want := range map[string]string{
+		"dmonitor.8":         "**plugin** [**--user** *NAME*] *TEST* *HOST* [**--** *ARGS*]\n",
+		"dmonitor-plugins.7": "**dmonitor plugin** *TEST* *HOST* [**--** *ARGS*]\n",
 	} {
-		if page, err := os.ReadFile(path); err != nil || !strings.Contains(string(page), want) {
-			t.Errorf("%s: %v; want %q", path, err, want)
+		if !strings.Contains(manPage(t, name), want) {
+			t.Errorf("%s lacks %q", name, want)
 		}
 	}
 }
