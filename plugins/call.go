@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,7 @@ type call struct {
 	names  resolver
 	flags  *pflag.FlagSet
 	start  time.Time
+	took   time.Duration // 0 until stopClock
 
 	aliases map[string]string            // long options that others call otherwise, and what they are called here
 	rewrite func(args []string) []string // makes arguments as others write them ours; may be nil
@@ -176,9 +178,12 @@ func validHost(s string) error {
 // elapsed returns the time since the start of the run, and its perfdata with the time limit. It ends the recording of the course.
 func (c *call) elapsed() (time.Duration, string) {
 	c.course.stop()
-	d := time.Since(c.start)
+	d := cmp.Or(c.took, time.Since(c.start))
 	return d, fmt.Sprintf("time=%.6fs;;;0;%.3f", d.Seconds(), c.budget.Seconds())
 }
+
+// stopClock ends the response time and the recording of the course, before a goodbye.
+func (c *call) stopClock() { c.took, _ = c.elapsed() }
 
 // parseSpan parses "10", "0.5", "10s" or "500ms": more than zero and at most maxTimeout.
 func parseSpan(s string) (time.Duration, error) {

@@ -73,6 +73,15 @@
 //	a directory without a root entry                  host           WARNING
 //	a proxy that doesn't know the question            nobody         OK, or UNKNOWN if the answer is needed
 //
+//	gRPC, WebSocket, MQTT (endpoint.go)
+//	not serving, unavailable, another HTTP status     host           FAIL
+//	the awaited message doesn't come                  host           FAIL; UNKNOWN after 1 MiB of other messages
+//	it refuses this node, its login or its rate       node           UNKNOWN; OK if a broker only wants a login, and there is none
+//	it refuses this node's certificate                node           UNKNOWN
+//	it refuses a subscription, or hangs up at it      node           UNKNOWN
+//	gRPC without the health service                   nobody         WARNING, or UNKNOWN if a service is named
+//	a broker without MQTT 3.1.1                       library        OK, or UNKNOWN if more is asked
+//
 //	DNS and time
 //	SERVFAIL, REFUSED for a name, a broken message    host           FAIL
 //	a record that dnsmessage can't parse              library        OK, or UNKNOWN if its value is expected
@@ -101,4 +110,6 @@
 //   - The second TLS client runs only after crypto/tls has failed, and never sends a password.
 //   - PostgreSQL's messages come from pgproto3 and the password proof from lib/pq's scram. pgconn would add 0.15 ms to each start and 2.3
 //     MB to the binary. Redis replies have a parser of ours, because the clients allocate whatever length a server announces.
+//     So have MQTT packets and WebSocket frames, which are searched as they arrive.
+//   - gRPC is one request by the HTTP/2 of net/http, and two messages with one field each. The gRPC library is only in the tests.
 package plugins

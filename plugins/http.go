@@ -47,9 +47,9 @@ type httpCheck struct {
 	inHeader  string
 	page      pageRule
 
-	trust             trust
-	certFile, keyFile string // who we are
-	certDays          dayBounds
+	trust    trust
+	ownCert  clientCert
+	certDays dayBounds
 
 	first *url.URL               // what is asked for
 	stage atomic.Pointer[string] // what is being waited for, in words
@@ -88,8 +88,7 @@ func newWeb(c *call, overTLS bool) *httpCheck {
 	f.VarP(&w.tls, "ssl", "S", "use TLS; 1.3+ is that version or a newer one, 1.2 that version only")
 	f.Lookup("ssl").NoOptDefVal = "true"
 	w.trust.flags(f)
-	f.StringVarP(&w.certFile, "client-cert", "J", "", "client certificate (PEM file)")
-	f.StringVarP(&w.keyFile, "private-key", "K", "", "key of the client certificate (PEM file)")
+	w.ownCert.flags(f)
 	f.VarP(&w.certDays, "certificate", "C", "warning if the certificate expires within this many days; 14,7 also fails within 7")
 	for _, name := range []string{"sni", "continue-after-certificate"} {
 		f.Bool(name, false, "")
@@ -136,7 +135,7 @@ func (w *httpCheck) run(ctx context.Context) outcome {
 	if err != nil {
 		return w.call.misused(err)
 	}
-	if err := w.logIn(req); err != nil {
+	if err := w.auth.authorize(req); err != nil {
 		return broken(err)
 	}
 	resp, err := x.send(req)

@@ -30,7 +30,7 @@ func (*texts) Type() string { return "stringArray" }
 // exchange returns the transport for the requests. It opens a connection for each request, always to the host, whatever name
 // the request has.
 func (w *httpCheck) exchange() (*exchange, error) {
-	if !w.tls.on && !w.redirects.follows() && w.trust.caFile+w.certFile+w.keyFile == "" {
+	if !w.tls.on && !w.redirects.follows() && w.trust.caFile == "" && !w.ownCert.given() {
 		return &exchange{web: w}, nil // there will be no TLS
 	}
 	conf, err := w.tlsConfig()
@@ -47,14 +47,7 @@ func (w *httpCheck) tlsConfig() (*tls.Config, error) {
 		conf.MinVersion, conf.MaxVersion = w.tls.min, w.tls.max
 	}
 	conf.Renegotiation = tls.RenegotiateFreelyAsClient // some servers ask for a certificate only after the request
-	if w.certFile != "" || w.keyFile != "" {
-		pair, err := tls.LoadX509KeyPair(w.certFile, orElse(w.keyFile, w.certFile))
-		if err != nil {
-			return nil, own("read the certificate to show: %w", err)
-		}
-		conf.Certificates = []tls.Certificate{pair}
-	}
-	return conf, nil
+	return conf, w.ownCert.addTo(conf)
 }
 
 // orElse returns the first text that isn't empty.
@@ -125,12 +118,12 @@ func (w *httpCheck) request(ctx context.Context) (*http.Request, error) {
 		req.Header.Set("Content-Type", w.contentType)
 	}
 	req.Header.Set("User-Agent", w.agent)
-	return req, w.addHeaders(req)
+	return req, addHeaders(req, w.headers)
 }
 
-func (w *httpCheck) addHeaders(req *http.Request) error {
+func addHeaders(req *http.Request, headers texts) error {
 	given := http.Header{}
-	for _, h := range w.headers {
+	for _, h := range headers {
 		name, value, ok := strings.Cut(h, ":")
 		if !ok {
 			return fmt.Errorf("header %s: want Name: value", quote(h))
@@ -144,12 +137,12 @@ func (w *httpCheck) addHeaders(req *http.Request) error {
 	return nil
 }
 
-// logIn adds the login from --auth-file or --login-secret.
-func (w *httpCheck) logIn(req *http.Request) error {
-	if !w.auth.given() {
+// authorize adds the login to a request, if there is one.
+func (s *loginSource) authorize(req *http.Request) error {
+	if !s.given() {
 		return nil
 	}
-	secret, err := w.auth.read()
+	secret, err := s.read()
 	if err != nil {
 		return err
 	}
@@ -162,7 +155,7 @@ func (w *httpCheck) logIn(req *http.Request) error {
 	}
 	name, password, ok := strings.Cut(secret, ":")
 	if !ok {
-		return own(`the first line of the %s is neither "user:password" nor "Bearer TOKEN"`, w.auth.origin())
+		return own(`the first line of the %s is neither "user:password" nor "Bearer TOKEN"`, s.origin())
 	}
 	req.SetBasicAuth(name, password)
 	return nil

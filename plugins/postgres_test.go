@@ -49,6 +49,9 @@ func strangers(t *testing.T, name, protocol string, serverFirst bool) {
 		{"what it says can't paint the terminal", says("\x1b[31m|\u202e\xff\r\n\r\n"), `\x1b[31m\x7c\u202e\xff`},
 	}
 	for _, c := range cases {
+		if protocol == "WebSocket" && strings.Contains(c.want, "HTTP") {
+			continue // It begins with HTTP.
+		}
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
 			budget := "30"
@@ -81,7 +84,7 @@ func TestLoginFile(t *testing.T) {
 		{"it isn't long", long, 0o640, "bytes"},
 		{"it is text", "a:b\x00c", 0o600, "want user:password"},
 	}
-	for _, name := range []string{"check_postgres", "check_mysql", "check_redis", "check_ldap", "check_ldaps"} {
+	for _, name := range []string{"check_postgres", "check_mysql", "check_redis", "check_ldap", "check_ldaps", "check_mqtt"} {
 		for _, c := range cases {
 			exit, out := try(t, nil, name, "127.0.0.1", "-p", closedPort(t), "--login-file", loginFile(t, c.text, c.mode))
 			expect(t, exit, out, exitUnknown, c.want)
@@ -106,6 +109,7 @@ func TestLoginAmongArguments(t *testing.T) {
 		{"check_mysql", "-P", "1", "-p", "hunter2"},
 		{"check_ldap", "-D", "cn=watch", "-P", "hunter2"},
 		{"check_ldap", "--pass", "hunter2"},
+		{"check_mqtt", "-u", "watch", "-P", "hunter2"},
 	} {
 		exit, out := try(t, nil, args[0], append([]string{"-H", "127.0.0.1"}, args[1:]...)...)
 		expect(t, exit, out, exitUnknown, "put it in a file and pass that with --login-file")

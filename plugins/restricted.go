@@ -19,8 +19,8 @@ import (
 //	--allow-network=127.0.0.1/32 --allow-option=ca-file tcp -p 5432
 const restrictedName = "dmonitor-restricted"
 
-// listedOptions are the options that editors may use. None of them names a file or another way to the host. A new option is refused until
-// it is added here.
+// listedOptions are the options that editors may use. None of them names a file or another way to the host, or disconnects another client.
+// A new option is refused until it is added here.
 const listedOptions = " host timeout ipv4 ipv6 each-address port warning critical expect " +
 	"address url method post content-type header useragent status header-string onredirect max-redirs ssl certificate sni insecure " +
 	"continue-after-certificate string not-string regex regexi linespan invert-regex pagesize no-body " +
@@ -28,7 +28,8 @@ const listedOptions = " host timeout ipv4 ipv6 each-address port warning critica
 	"starttls no-starttls tls send escape closed packets interval wait fqdn rcpt from remote-version remote-protocol module " +
 	"query type server all nxdomain tcp norec authoritative dnssec domain stratum-warning stratum-critical " +
 	"base filter database role query-warning query-critical lag-warning lag-critical " +
-	"connections-warning connections-critical memory-warning memory-critical "
+	"connections-warning connections-critical memory-warning memory-critical " +
+	"service subprotocol topic no-retained "
 
 // limits is what an admin allows editors beyond the usual, and what she denies them.
 type limits struct {

@@ -156,6 +156,8 @@ func TestWhatEditorsMayNotUse(t *testing.T) {
 		"https -K /f": "option private-key", "cert --ca-file /f": "option ca-file", "redis --login-file /f": "option login-file",
 		"dmonitor-web --url=/ --ca-file=/f": "option ca-file", "dmonitor-web --url=/ --client-cert=/f": "option client-cert",
 		"dmonitor-web --url=/ --proxy=http://proxy.example.com": "option proxy",
+		"mqtt --client-id pump":                                 "option client-id", "grpc --tls -J /f": "option client-cert", "websocket --login-file /f": "option login-file",
+		"mqtt --topic a/# --no-retained -e on": "", "grpc --tls --service a.B": "", "websocket -u /a --subprotocol b -s c -e d": "",
 		"disk": "plugin", "check_ssh": "plugin", "dmonitor-restricted ssh": "plugin", "dmonitor-secrets ssh:shop": "plugin",
 		"--allow-option=ca-file cert --ca-file /f": "", "http -u /health -k A:b": "", "dmonitor-web --url=/ --assert=status==200": "",
 	} {
@@ -172,7 +174,7 @@ func TestWhatEditorsMayNotUse(t *testing.T) {
 // Whoever adds an option must decide whether editors may use it.
 func TestEveryOptionIsListedOrRefused(t *testing.T) {
 	t.Parallel()
-	refused := []string{"auth-file", "bootstrap", "ca-file", "client-cert", "login-file", "private-key"}
+	refused := []string{"auth-file", "bootstrap", "ca-file", "client-cert", "client-id", "login-file", "private-key"}
 	for _, p := range append(list(), reserved()...) {
 		c := newCall(p, func(string) string { return "" }, nil)
 		p.open(c)

@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -79,6 +80,13 @@ func (h *talk) start() []byte {
 	return h.first
 }
 
+// end returns how reading ended; nil if it hasn't.
+func (h *talk) end() error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.ended
+}
+
 // understand records that the server speaks the protocol.
 func (h *talk) understand() {
 	h.mu.Lock()
@@ -124,9 +132,14 @@ func after(received string) string {
 
 // encryption is whether to use TLS, and which certificates are trusted.
 type encryption struct {
-	on     bool
-	trust  trust
-	days   dayBounds
+	on    bool
+	trust trust
+	days  dayBounds
+
+	name     string // to ask for; empty: the host
+	protocol string // the only one to offer (ALPN); may be empty
+	client   clientCert
+
 	secret bool      // a password will be sent
 	ends   time.Time // of the server's certificate, once it has been seen
 	odd    []string  // properties of its TLS that some clients refuse: a warning
@@ -152,7 +165,13 @@ func (e *encryption) config(host string) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	e.trust.setVerification(conf, host)
+	if err := e.client.addTo(conf); err != nil {
+		return nil, err
+	}
+	if e.protocol != "" {
+		conf.NextProtos = []string{e.protocol}
+	}
+	e.trust.setVerification(conf, orElse(e.name, host))
 	verify := conf.VerifyConnection
 	conf.VerifyConnection = func(s tls.ConnectionState) error {
 		if len(s.PeerCertificates) > 0 {
@@ -180,6 +199,9 @@ func (c *call) secure(ctx context.Context, h *talk, e *encryption, start func(io
 	if peer.weak() && e.secret {
 		return nil, halfOf(portOf(h), peer.withoutLogin())
 	}
+	if peer.old && e.protocol != "" { // oldtls can't ask for it.
+		return nil, halfOf(portOf(h), &tlsHalfError{why: strings.Join(e.odd, "; ")})
+	}
 	return &talk{Conn: peer.Conn, connected: h.connected, encrypted: true}, outcome{}
 }
 
@@ -205,7 +227,7 @@ func (c *call) upgrade(ctx context.Context, h *talk, e *encryption, protocol str
 
 // insecure returns the outcome of a failed TLS handshake.
 func (c *call) insecure(ctx context.Context, h *talk, e *encryption, err error) outcome {
-	if why := e.trust.explain(err, c.host); why != nil {
+	if why := cmp.Or(e.client.refusal(err), e.trust.explain(err, orElse(e.name, c.host))); why != nil {
 		return broken(why)
 	}
 	if half, ok := errors.AsType[*tlsHalfError](err); ok {

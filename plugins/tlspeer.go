@@ -130,7 +130,8 @@ func worthAnother(ctx context.Context, err error) bool {
 
 // secondTry repeats a failed handshake with oldtls. It returns the first error if that fails as well.
 func (c *call) secondTry(ctx context.Context, conf *tls.Config, first error, again func() (net.Conn, error)) (*tlsPeer, error) {
-	if again == nil || !worthAnother(ctx, first) {
+	noProtocol := len(conf.NextProtos) == 1 && strings.HasSuffix(first.Error(), "no application protocol") // oldtls would hide that.
+	if again == nil || noProtocol || !worthAnother(ctx, first) {
 		return nil, first
 	}
 	conn, err := again()

@@ -67,7 +67,7 @@ func (r *webRun) prepare() error {
 	}
 	c.host = check.Origin(&r.values).Hostname()
 	r.client.trust = trust{caFile: check.CAFile, insecure: check.Insecure}
-	r.client.certFile, r.client.keyFile = check.ClientCert, check.ClientKey
+	r.client.ownCert = clientCert{check.ClientCert, check.ClientKey}
 	if check.Address != "" && check.Proxy != nil {
 		return errors.New("use only one of address and proxy")
 	}

@@ -1,0 +1,104 @@
+package plugins
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+)
+
+// awaited is the wait for a message with a text, among any number of others.
+type awaited struct {
+	text string // empty: any message
+
+	others int
+	last   string // the beginning of the last other one
+}
+
+// isIn reports whether a message has the text. It reads no more of the message than it needs for that.
+func (a *awaited) isIn(message io.Reader) (bool, error) {
+	got, err := readUntil(message, []byte(a.text), maxHeard)
+	if bytes.Contains(got, []byte(a.text)) {
+		return true, nil
+	}
+	if len(got) > 0 || errors.Is(err, io.EOF) {
+		a.others, a.last = a.others+1, string(got[:min(len(got), maxFirst)])
+	}
+	if errors.Is(err, io.EOF) {
+		return false, nil
+	}
+	return false, err
+}
+
+// what names the message.
+func (a *awaited) what() string {
+	if a.text == "" {
+		return "message"
+	}
+	return "message with " + quote(a.text)
+}
+
+// seen describes the other messages.
+func (a *awaited) seen() string {
+	switch a.others {
+	case 0:
+		return ""
+	case 1:
+		return "; the only one was " + quote(a.last)
+	}
+	return fmt.Sprintf("; the last of %d was %s", a.others, quote(a.last))
+}
+
+// missed returns the outcome of a wait that an error has ended. State says how far the conversation got.
+func (a *awaited) missed(ctx context.Context, c *call, conn *talk, protocol, state string, err error) outcome {
+	var o outcome
+	switch {
+	case errors.Is(err, errTooMuch): // The limit is ours, and the message may still come.
+		return unknown("%s, but its first %d KiB have no %s%s", state, maxHeard>>10, a.what(), a.seen())
+	case timedOut(err) && !errors.Is(ctx.Err(), context.Canceled):
+		c.course.note(err)
+		o = fail("%s, but no %s came within %s%s", state, a.what(), fineSpan(c.budget), a.seen())
+	default:
+		o = c.lost(ctx, conn, protocol, "before a "+a.what()+" came", err)
+		o.text += a.seen()
+	}
+	if a.others > 0 { // It did answer.
+		c.course.note(errStrange)
+	}
+	return o
+}
+
+// part reads the next n bytes of a connection. It returns io.EOF only after all of them.
+type part struct {
+	r io.Reader
+	n int64
+}
+
+// Read implements io.Reader.
+func (p *part) Read(b []byte) (int, error) {
+	if p.n == 0 {
+		return 0, io.EOF
+	}
+	n, err := p.r.Read(b[:min(int64(len(b)), p.n)])
+	p.n -= int64(n)
+	return n, noEOF(err)
+}
+
+// noEOF converts the end of a connection, so that nobody takes it for the end of a message.
+func noEOF(err error) error {
+	if errors.Is(err, io.EOF) {
+		return io.ErrUnexpectedEOF
+	}
+	return err
+}
+
+// goodbyeTime is how long a server gets to end a connection in order. Otherwise it would log an error for every check.
+const goodbyeTime = 250 * time.Millisecond
+
+// beginGoodbye stops the clock, and limits the rest of the conversation.
+func (c *call) beginGoodbye(ctx context.Context, conn *talk) {
+	c.stopClock()
+	_ = conn.SetDeadline(sooner(ctx, goodbyeTime)) // fails only on a closed connection, and then the next write says so
+}
