@@ -139,7 +139,7 @@ func greeter(t *testing.T, line string) (port string) {
 func TestOptionsOfTheDocs(t *testing.T) { // not in parallel: see TestMain
 	option := regexp.MustCompile(`--[a-z][a-z-]+`)
 	there := map[string]bool{"--help": true}
-	for _, name := range []string{"cert", "dns", "domain", "ftp", "http", "https", "imap", "imaps", "ldap", "ldaps", "mysql", "ntp", "ping", "pop3", "pop3s", "postgres", "redis", "rsync", "smtp", "smtps", "ssh", "tcp"} {
+	for _, name := range []string{"cert", "dns", "domain", "ftp", "grpc", "http", "https", "imap", "imaps", "ldap", "ldaps", "mqtt", "mysql", "ntp", "ping", "pop3", "pop3s", "postgres", "redis", "rsync", "smtp", "smtps", "ssh", "tcp", "websocket"} {
 		out, err := exec.CommandContext(t.Context(), filepath.Join(shipped, "check_"+name), "--help").Output() // exit code 3: help is no result
 		if !strings.Contains(string(out), "--timeout") {
 			t.Fatalf("check_%s --help: %v\n%s", name, err, out)
