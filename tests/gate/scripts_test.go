@@ -256,7 +256,7 @@ func TestFuzz(t *testing.T) {
 		"fine":            {two, compiles("echo ran"), nil, 0, "2 fuzz targets, none failed"},
 		"one fails":       {two, compiles(`case "$*" in *FuzzA*) exit 1;; esac`), nil, 1, "failed: FuzzA\n"},
 		"the last fails":  {two, compiles(`case "$*" in *FuzzB*) exit 1;; esac`), nil, 1, "failed: FuzzB\n"},
-		"its input":       {two, compiles("mkdir -p testdata/fuzz/FuzzA; echo odd >testdata/fuzz/FuzzA/1; exit 1"), []string{"FuzzA"}, 1, "failing input pkg/x/testdata/fuzz/FuzzA/1:\nodd\n"},
+		"its input":       {two, compiles("mkdir -p testdata/fuzz/FuzzA; echo odd >testdata/fuzz/FuzzA/1; exit 1"), []string{"FuzzA"}, 1, "failing input any/x/testdata/fuzz/FuzzA/1:\nodd\n"},
 		"only one":        {two, compiles("echo ran"), []string{"FuzzB"}, 0, "1 fuzz targets, none failed"},
 		"no such one":     {two, compiles("echo ran"), []string{"FuzzC"}, 1, "nothing was tried"},
 		"doesn't compile": {two, "exit 1", nil, 1, "failed: FuzzA FuzzB"},
@@ -265,12 +265,10 @@ func TestFuzz(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			for _, folder := range []string{"cmd", "demo", "pkg", "plugins", "services", "tests"} {
-				if err := os.MkdirAll(filepath.Join(dir, folder, "x"), 0o755); err != nil {
-					t.Fatal(err)
-				}
+			if err := os.MkdirAll(filepath.Join(dir, "any/x"), 0o755); err != nil {
+				t.Fatal(err)
 			}
-			if err := os.WriteFile(filepath.Join(dir, "pkg/x/x_test.go"), []byte(c.source), 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(dir, "any/x/x_test.go"), []byte(c.source), 0o600); err != nil {
 				t.Fatal(err)
 			}
 			program(t, dir, "bin/go", c.goOutput)
