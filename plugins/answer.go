@@ -79,7 +79,7 @@ func (w *httpCheck) expiry(state *tls.ConnectionState, o outcome) outcome {
 	}
 	left := time.Until(state.PeerCertificates[0].NotAfter)
 	o.perf = append(o.perf, w.certDays.perf(left))
-	if exit := w.certDays.judge(left); exit != exitOK {
+	if exit := w.certDays.judgeIfAsked(left); exit != exitOK {
 		w.call.expiring(&o, exit, state.PeerCertificates[0].NotAfter)
 		o.text += ", its certificate expires in " + days(left.Round(time.Hour))
 	}

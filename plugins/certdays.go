@@ -27,6 +27,15 @@ func (b *dayBounds) judge(left time.Duration) int {
 	return exitOK
 }
 
+// judgeIfAsked is judge for plugins that check something else. Without the option, an expired certificate is a matter of verification:
+// --insecure accepts it, and so does STARTTLS that nobody asked for.
+func (b *dayBounds) judgeIfAsked(left time.Duration) int {
+	if b.text == "" {
+		return exitOK
+	}
+	return b.judge(left)
+}
+
 // expiring worsens an outcome to the exit code for a certificate's remaining time. TLS has only failed if no time is left.
 func (c *call) expiring(o *outcome, exit int, ends time.Time) {
 	if exit == exitFail && o.exit != exitFail {

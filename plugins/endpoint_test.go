@@ -100,6 +100,19 @@ func TestEndpointsWithTLS(t *testing.T) {
 	})
 }
 
+// With --insecure, a certificate's end counts only if an option asks about it.
+func TestInsecureAcceptsAnExpiredCertificate(t *testing.T) {
+	t.Parallel()
+	conf := newAuthority(t).certificate(t, -2*day, "127.0.0.1")
+	for line, talk := range map[string]func(net.Conn){
+		"check_mqtt --tls": brokerSays(accepted), "check_redis --tls": redisAnswers("+PONG\r\n"), "check_https": readSays("HTTP/1.1 200 OK\r\n\r\n"),
+	} {
+		args := append(strings.Fields(line), "--insecure", "127.0.0.1:"+serve(t, behindTLS(conf, talk)))
+		expectRun(t, nil, args[0], args[1:], exitOK, "cert_days=-2.0")
+		expectRun(t, nil, args[0], append(args[1:], "--certificate", "14"), exitFail, "its certificate")
+	}
+}
+
 // What no server could answer is refused before it is sent: otherwise all nodes would blame the host.
 func TestOptionsOfEndpoints(t *testing.T) {
 	t.Parallel()

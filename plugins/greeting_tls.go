@@ -178,7 +178,7 @@ func (d *dialogue) noTLS(err error) error {
 func (d *dialogue) expiring(o outcome) outcome {
 	bounds := &d.enc.certDays
 	o.perf = append(o.perf, bounds.perf(d.left))
-	if exit := bounds.judge(d.left); exit != exitOK {
+	if exit := bounds.judgeIfAsked(d.left); exit != exitOK {
 		d.call.expiring(&o, exit, d.shown.ends)
 		if d.left > 0 || d.enc.trust.insecure { // otherwise the text names it already
 			o.text += ", its certificate " + d.shown.life(d.left)

@@ -29,6 +29,7 @@ func TestSMTP(t *testing.T) {
 		{"a bad certificate is a warning, since the TLS was only offered", server(tls...), "", exitWarning, ", but certificate of 127.0.0.1 is signed by an authority unknown here"},
 		{"with --starttls it is a fail", server(tls...), "-S", exitFail, "signed by an authority unknown here"},
 		{"an expired one is, too", clerk{hello: hello, answers: append(tls, "QUIT", "221\r\nBYE"), tls: ca.certificate(t, -50*time.Hour, "127.0.0.1")}.talk, mine + " -D 14,7", exitFail, ", but certificate of 127.0.0.1 expired 2 days ago"},
+		{"but not without the option", clerk{hello: hello, answers: append(tls, "QUIT", "221\r\nBYE"), tls: ca.certificate(t, -50*time.Hour, "127.0.0.1")}.talk, mine, exitWarning, ", but certificate of 127.0.0.1 expired 2 days ago"},
 		{"--insecure takes it", server(tls...), "-S --insecure", exitOK, "TLS 1.3"},
 		{"with --starttls it has to be offered", server(), "--starttls", exitFail, "doesn't offer STARTTLS"},
 		{"--no-starttls does without", server(tls...), "--no-starttls", exitOK, `Exim 4.96" in `},

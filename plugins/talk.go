@@ -255,7 +255,7 @@ func (c *call) answered(s *slow, e *encryption, o outcome) outcome {
 	if !e.ends.IsZero() {
 		left := time.Until(e.ends)
 		o.perf = append(o.perf, e.days.perf(left))
-		if exit := e.days.judge(left); exit != exitOK {
+		if exit := e.days.judgeIfAsked(left); exit != exitOK {
 			c.expiring(&o, exit, e.ends)
 			o.text += ", its certificate expires in " + days(left)
 		}
