@@ -62,7 +62,14 @@ func TestNoFolderOverridesReservedPlugins(t *testing.T) {
 }
 
 func TestNewPluginDisplacesNone(t *testing.T) {
-	own, shipped, later := folders(t, "domain", "http")
+	for _, name := range []string{"domain", "grpc", "mqtt", "websocket"} {
+		t.Run(name, func(t *testing.T) { displacesNone(t, name) })
+	}
+}
+
+func displacesNone(t *testing.T, young string) {
+	t.Helper()
+	own, shipped, later := folders(t, young, "http")
 	f := Finder{Dirs: []string{own, shipped, later}}
 	finds := func(rule, name, dir string) {
 		t.Helper()
@@ -70,13 +77,13 @@ func TestNewPluginDisplacesNone(t *testing.T) {
 			t.Errorf("%s: found %s, %v", rule, got, err)
 		}
 	}
-	finds("without another one, ours runs", "domain", shipped)
-	put(t, later, "domain", "#!/bin/sh\necho OK", 0o755)
+	finds("without another one, ours runs", young, shipped)
+	put(t, later, young, "#!/bin/sh\necho OK", 0o755)
 	put(t, later, "http", "#!/bin/sh\necho OK", 0o755)
-	finds("an installed one stays", "domain", later)
+	finds("an installed one stays", young, later)
 	finds("for other names the order decides", "http", shipped)
-	if err := os.Symlink(filepath.Join(shipped, "dmonitor-plugins"), filepath.Join(own, Prefix+"domain")); err != nil {
+	if err := os.Symlink(filepath.Join(shipped, "dmonitor-plugins"), filepath.Join(own, Prefix+young)); err != nil {
 		t.Fatal(err)
 	}
-	finds("a link in the configuration chooses ours", "domain", own)
+	finds("a link in the configuration chooses ours", young, own)
 }
