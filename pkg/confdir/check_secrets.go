@@ -10,7 +10,7 @@ import (
 )
 
 // loginPlugins are the included plugins that have events.LoginOption.
-var loginPlugins = []string{"http", "https", "ldap", "ldaps", "mysql", "postgres", "redis"}
+var loginPlugins = []string{"grpc", "http", "https", "ldap", "ldaps", "mqtt", "mysql", "postgres", "redis", "websocket"}
 
 // TakesLogin reports whether the included plugin of this name can take its login from a secret.
 func TakesLogin(plugin string) bool { return slices.Contains(loginPlugins, plugin) }

@@ -25,7 +25,9 @@ type Editors struct {
 }
 
 // editorOptions are the options that an admin can allow: those that name a file, or another way to the host.
-var editorOptions = []string{"auth-file", "bootstrap", "ca-file", "client-cert", "client-key", "login-file", "private-key", "proxy"}
+var editorOptions = []string{
+	"auth-file", "bootstrap", "ca-file", "client-cert", "client-id", "client-key", "login-file", "private-key", "proxy",
+}
 
 // EditorOptions lists the options that EditorsFile can allow.
 func EditorOptions() []string { return slices.Clone(editorOptions) }

@@ -71,6 +71,8 @@ func TestChecksWithSecrets(t *testing.T) {
 	s, problems := Read(secretFolder(
 		"hosts.d/db/_host", "address: 10.0.0.1", "hosts.d/db/queue", "secrets: [shop, db]", "hosts.d/db/redis", "args: [--login-secret, db]",
 		"hosts.d/db/own", "args: [--login-secret, db]", "groups.d/g/hosts", "db\n", "groups.d/g/lag", "secrets: shop\nargs: [-H, $ADDRESS]",
+		"hosts.d/db/grpc", "args: [--login-secret=db]", "hosts.d/db/mqtt", "args: [--login-secret=db]",
+		"hosts.d/db/websocket", "args: [--login-secret=db]",
 	), Defaults{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
@@ -78,6 +80,8 @@ func TestChecksWithSecrets(t *testing.T) {
 	for test, want := range map[string]string{
 		"queue": "dmonitor-secrets: queue [10.0.0.1] [db shop]", "redis": "dmonitor-secrets: redis [--login-secret db] [db]",
 		"own": "own: own [--login-secret db] []", "lag": "dmonitor-secrets: lag [-H 10.0.0.1] [shop]",
+		"grpc": "dmonitor-secrets: grpc [--login-secret=db] [db]", "mqtt": "dmonitor-secrets: mqtt [--login-secret=db] [db]",
+		"websocket": "dmonitor-secrets: websocket [--login-secret=db] [db]",
 	} {
 		d := s.Catalog("a").Checks[events.Check{Host: "db", Test: test}]
 		run, names := d.Unwrap()
