@@ -13,7 +13,7 @@ import (
 // module sets what a module of blackbox_exporter does with a target. It returns why that isn't possible.
 func (p *prometheus) module(c *check, m *tree, target, hostname string) (problem string) {
 	kind := m.str("prober")
-	for _, other := range []string{"http", "tcp", "dns", "icmp", "grpc"} {
+	for _, other := range []string{"http", "tcp", "dns", "icmp", "grpc", "websocket"} {
 		if other != kind {
 			m.get(other).skip() // The exporter doesn't read them either.
 		}
@@ -35,6 +35,10 @@ func (p *prometheus) module(c *check, m *tree, target, hostname string) (problem
 		p.aim(c, host, "ping")
 	case kind == "dns":
 		p.dns(c, settings, host, port)
+	case kind == "grpc":
+		problem = p.health(c, settings, host, port)
+	case kind == "websocket":
+		problem = p.upgrade(c, settings, target)
 	case kind != "tcp":
 		return "no included plugin checks " + kind + "; see docs/guides/own-plugins.md"
 	case port == "":
@@ -45,7 +49,7 @@ func (p *prometheus) module(c *check, m *tree, target, hostname string) (problem
 	if family != "" {
 		c.args = append(c.args, "-"+family)
 	}
-	return ""
+	return problem
 }
 
 // wantsRecord begins the line of the notes about checks for which the other tool only looks at the code of the answer.

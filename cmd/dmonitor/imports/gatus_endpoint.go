@@ -31,6 +31,8 @@ func (g *gatus) run(c *check, e *tree) (problem string) {
 		return errURL.Error()
 	case !e.peek("dns").empty():
 		option = g.dns(c, e.get("dns"), host, port)
+	case slices.Contains([]string{"ws", "wss", "grpc", "grpcs"}, scheme):
+		return g.stream(c, e, scheme, conditions)
 	case scheme == "icmp":
 		g.aim(c, host, "ping")
 	case scheme == "tcp":

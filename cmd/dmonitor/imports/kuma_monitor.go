@@ -13,25 +13,29 @@ import (
 var kumaColumns = map[string]string{
 	"": `id user_id weight created_date maxretries retry_interval retry_only_on_status_code_failure path path_name children_ids force_inactive
 		maintenance include_sensitive_data dns_last_result screenshot save_response save_error_response response_max_length ping_numeric`,
-	"http keyword json-query": `url method body headers http_body_encoding maxredirects accepted_statuscodes accepted_statuscodes_json proxy_id ignore_tls
-		cache_bust ip_family auth_method basic_auth_user basic_auth_pass bearer_token auth_domain auth_workstation tls_ca tls_cert tls_key oauth_client_id
-		oauth_client_secret oauth_token_url oauth_scopes oauth_audience oauth_auth_method`,
-	"keyword":                "keyword invert_keyword",
-	"json-query":             "json_path json_path_operator expected_value",
-	"port ping dns smtp ntp": "hostname",
-	"port dns smtp ntp":      "port",
-	"port smtp":              "smtp_security",
-	"port":                   "expected_tls_alert",
-	"ping":                   "packet_size ping_count ping_per_request_timeout",
-	"dns":                    "dns_resolve_type dns_resolve_server",
-	"dns mysql postgres":     "conditions",
-	"ntp":                    "ntp_stratum_threshold ntp_time_offset_threshold ntp_root_dispersion_threshold",
-	"mysql postgres redis":   "database_connection_string",
-	"mysql postgres":         "database_query",
-	"mysql":                  "radius_password",
-	"push":                   "push_token",
-	"others": `subtype location protocol game docker_container docker_host remote_browser screenshot_delay system_service_name manual_status ws_* mqtt_*
-		grpc_* radius_username radius_secret radius_call* gamedig_* kafka_* snmp_* rabbitmq_*`,
+	"http keyword json-query": "method body http_body_encoding maxredirects proxy_id ignore_tls cache_bust ip_family",
+	"http keyword json-query websocket-upgrade": `url headers accepted_statuscodes accepted_statuscodes_json auth_method basic_auth_user
+		basic_auth_pass bearer_token auth_domain auth_workstation tls_ca tls_cert tls_key oauth_client_id oauth_client_secret oauth_token_url
+		oauth_scopes oauth_audience oauth_auth_method`,
+	"keyword grpc-keyword":        "keyword invert_keyword",
+	"json-query mqtt":             "json_path json_path_operator expected_value",
+	"port ping dns smtp ntp mqtt": "hostname",
+	"port dns smtp ntp mqtt":      "port",
+	"websocket-upgrade":           "ws_*",
+	"grpc-keyword":                "grpc_*",
+	"mqtt":                        "mqtt_*",
+	"port smtp":                   "smtp_security",
+	"port":                        "expected_tls_alert",
+	"ping":                        "packet_size ping_count ping_per_request_timeout",
+	"dns":                         "dns_resolve_type dns_resolve_server",
+	"dns mysql postgres mqtt":     "conditions",
+	"ntp":                         "ntp_stratum_threshold ntp_time_offset_threshold ntp_root_dispersion_threshold",
+	"mysql postgres redis":        "database_connection_string",
+	"mysql postgres":              "database_query",
+	"mysql":                       "radius_password",
+	"push":                        "push_token",
+	"others": `subtype location protocol game docker_container docker_host remote_browser screenshot_delay system_service_name manual_status
+		radius_username radius_secret radius_call* gamedig_* kafka_* snmp_* rabbitmq_*`,
 }
 
 // harmless marks the keys of a monitor that mean nothing for its type.
@@ -72,6 +76,12 @@ func (k *kuma) run(c *check, m *tree) (problem string) {
 		return k.web(c, m)
 	case kind == "mysql" || kind == "postgres" || kind == "redis":
 		return k.database(c, m)
+	case kind == "mqtt":
+		return k.mqtt(c, m)
+	case kind == "grpc-keyword":
+		return k.grpcKeyword(c, m)
+	case kind == "websocket-upgrade":
+		return k.upgrade(c, m)
 	case kind == "push":
 		return k.push(c, m)
 	case !slices.Contains([]string{"port", "ping", "smtp", "ntp", "dns"}, kind):
@@ -205,15 +215,7 @@ func (k *kuma) webLogin(c *check, m *tree, r *request) (logins []request, proble
 			k.reportUnused(p, k.at(p), "proxy "+p.str("host"))
 		}
 	}
-	method := m.str("auth_method")
-	for _, t := range m.kids { // The form keeps what was entered for other methods.
-		if slices.ContainsFunc([]string{"basic_auth_", "bearer_", "oauth_", "auth_domain", "auth_workstation", "tls_c", "tls_key"}, func(prefix string) bool {
-			return strings.HasPrefix(t.key, prefix)
-		}) {
-			t.skip()
-		}
-	}
-	switch method {
+	switch method := kumaLoginMethod(m); method {
 	case "", "basic":
 		if user := m.str("basic_auth_user"); user != "" && (method != "" || !m.has("auth_method")) { // Old versions had no other method.
 			r.login = user + ":" + m.str("basic_auth_pass")
@@ -230,6 +232,18 @@ func (k *kuma) webLogin(c *check, m *tree, r *request) (logins []request, proble
 		return nil, "no included plugin logs in by " + method
 	}
 	return nil, ""
+}
+
+// kumaLoginMethod returns how a monitor logs in, and marks the keys of all methods.
+func kumaLoginMethod(m *tree) string {
+	for _, t := range m.kids { // The form keeps what was entered for other methods.
+		if slices.ContainsFunc([]string{"basic_auth_", "bearer_", "oauth_", "auth_domain", "auth_workstation", "tls_c", "tls_key"}, func(prefix string) bool {
+			return strings.HasPrefix(t.key, prefix)
+		}) {
+			t.skip()
+		}
+	}
+	return m.str("auth_method")
 }
 
 // database converts a check of a database, whose URL usually has a password.

@@ -287,6 +287,9 @@ func (p *prometheus) probe(c *check, j *job, target, name, hostname string) (pro
 func guessModule(name, target string) *tree {
 	name = strings.ToLower(name)
 	for _, known := range [][2]string{
+		{"grpc_plain", "prober: grpc"},
+		{"grpc", "{prober: grpc, grpc: {tls: true}}"},
+		{"websocket", "prober: websocket"},
 		{"ssh", "{prober: tcp, tcp: {query_response: [{expect: SSH-}]}}"},
 		{"icmp", "prober: icmp"},
 		{"ping", "prober: icmp"},

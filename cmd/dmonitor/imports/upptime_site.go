@@ -26,7 +26,7 @@ func (u *upptime) run(c *check, s *tree) (problem string) {
 	case address == "":
 		return "it has no URL or address"
 	case kind == "ws":
-		return "no included plugin checks WebSocket; see docs/guides/own-plugins.md"
+		problem = u.websocket(c, address, s.str("body"), session{}) // It sends no headers, and waits for no message.
 	case kind == "ssl": // It reads the date of any certificate.
 		u.aim(c, host, "cert", "-w", "7", "-c", "7", "--insecure")
 		c.atPort(port, "443")
@@ -43,12 +43,12 @@ func (u *upptime) run(c *check, s *tree) (problem string) {
 	default:
 		return u.web(c, s, address, slow, remote)
 	}
-	for _, t := range s.kids { // Upptime doesn't read these for a port.
+	for _, t := range s.kids { // Upptime doesn't read these for a port or a WebSocket.
 		if strings.HasPrefix(t.key, "__dangerous__") || slices.Contains(upptimeWebKeys, t.key) {
 			t.skip()
 		}
 	}
-	return ""
+	return problem
 }
 
 var upptimeWebKeys = []string{"method", "headers", "body", "expectedStatusCodes", "maxRedirects", "connectTimeout", "requestTimeout"}
