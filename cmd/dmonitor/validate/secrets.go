@@ -87,6 +87,8 @@ func secretsProblem(d events.Definition, e *proc.Env) (p confdir.Problem) {
 		p.Remedy += "write {{secret.NAME}} in its place"
 	case login && (run.Plugin == "http" || run.Plugin == "https"):
 		p.Remedy += `write "` + events.LoginOption + `, NAME" for user:password or "Bearer TOKEN"; for anything else use a check with url, and {{secret.NAME}}`
+	case login && (run.Plugin == "grpc" || run.Plugin == "websocket"):
+		p.Remedy += `write "` + events.LoginOption + `, NAME" for user:password or "Bearer TOKEN"; for anything else use a script around the plugin`
 	case login:
 		p.Remedy += `write "` + events.LoginOption + `, NAME" in its place; the file has user:password`
 	default:
