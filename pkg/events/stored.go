@@ -80,7 +80,7 @@ func (r Run) Unrestricted() (run Run, restricted bool) {
 // maskSent masks everything that a run sends in headers and bodies. Editors have no files for secrets, so they write them there, under
 // any name.
 func (r Run) maskSent() Run {
-	letters := map[string]string{"http": "kP", "https": "kP", "tcp": "s"}[r.Plugin]
+	letters := map[string]string{"http": "kP", "https": "kP", "tcp": "s", "grpc": "k", "websocket": "ks"}[r.Plugin]
 	mask := func(option, value string) string {
 		if name, _, ok := strings.Cut(value, ":"); ok && (option == "--header" || option == "-k") {
 			return name + ": " + Masked
