@@ -6,6 +6,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
@@ -52,18 +53,7 @@ func (c *ca) authority(valid time.Duration) *ca {
 // returns their paths.
 func (c *ca) issue(d *daemon, valid time.Duration, names ...string) (certFile, keyFile string) {
 	c.t.Helper()
-	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: names[0]}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(valid),
-		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-	}
-	for _, n := range names {
-		if ip := net.ParseIP(n); ip != nil {
-			template.IPAddresses = append(template.IPAddresses, ip)
-		} else {
-			template.DNSNames = append(template.DNSNames, n)
-		}
-	}
-	cert, key := c.sign(template)
+	cert, key := c.leaf(valid, names)
 	der, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		c.t.Fatal(err)
@@ -74,6 +64,38 @@ func (c *ca) issue(d *daemon, valid time.Duration, names ...string) (certFile, k
 	d.own(certFile)
 	d.own(keyFile)
 	return certFile, keyFile
+}
+
+// config is issue for a server in this process.
+func (c *ca) config(valid time.Duration, names ...string) *tls.Config {
+	c.t.Helper()
+	cert, key := c.leaf(valid, names)
+	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{cert.Raw}, PrivateKey: key}}, MinVersion: tls.VersionTLS12}
+}
+
+// mutual is config for a server on 127.0.0.1 that takes only clients with a certificate from this authority.
+func (c *ca) mutual() *tls.Config {
+	c.t.Helper()
+	config := c.config(48*time.Hour, "127.0.0.1")
+	config.ClientAuth, config.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
+	config.ClientCAs.AddCert(c.cert)
+	return config
+}
+
+func (c *ca) leaf(valid time.Duration, names []string) (*x509.Certificate, *ecdsa.PrivateKey) {
+	c.t.Helper()
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: names[0]}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(valid),
+		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+	}
+	for _, n := range names {
+		if ip := net.ParseIP(n); ip != nil {
+			template.IPAddresses = append(template.IPAddresses, ip)
+		} else {
+			template.DNSNames = append(template.DNSNames, n)
+		}
+	}
+	return c.sign(template)
 }
 
 func (c *ca) sign(template *x509.Certificate) (*x509.Certificate, *ecdsa.PrivateKey) {

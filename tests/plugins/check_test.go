@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/plugins/frames"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -38,22 +39,30 @@ func TestMain(m *testing.M) {
 // the two agree. Without -t in args the plugin has a minute, because machines are shared.
 func check(t *testing.T, name string, args ...string) (int, string) {
 	t.Helper()
+	exit, out, _ := checkWith(t, nil, name, args...)
+	return exit, out
+}
+
+// checkWith is check with further variables. It also returns the evidence about the phases, if a variable asks for it.
+func checkWith(t *testing.T, env []string, name string, args ...string) (int, string, []byte) {
+	t.Helper()
 	binary, err := built()
 	if err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(binary, append([]string{name}, args...)...)
-	cmd.Env = []string{"PATH=/usr/bin:/bin", "LANG=C.UTF-8", "DMONITOR_TIMEOUT=60"}
+	cmd.Env = append([]string{"PATH=/usr/bin:/bin", "LANG=C.UTF-8", "DMONITOR_TIMEOUT=60"}, env...)
 	out, err := cmd.Output()
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) {
 		t.Fatal(err)
 	}
+	evidence, out := frames.CutEvidence(out)
 	code, line := cmd.ProcessState.ExitCode(), string(out)
 	if line == "" || strings.HasPrefix(line, "OK\n") || strings.HasPrefix(line, "FAIL ") != (code == 2) {
 		t.Errorf("%s %v: exit code %d and output %q don't agree", name, args, code, line)
 	}
-	return code, line
+	return code, line, evidence
 }
 
 // row is one call of a plugin and the expected result.

@@ -1,5 +1,6 @@
 // Package plugins runs the included plugins against real servers from Debian: nginx, Unbound, chrony and others, each with
-// its own configuration and port. The tests call the binary dmonitor-plugins as a node does.
+// its own configuration and port. The tests call the binary dmonitor-plugins as a node does. The servers for gRPC and WebSocket
+// are those of the usual Go libraries, and run in the test's process.
 //
 // The tests have the build tag "plugins", so that they run only on request: make test-plugins. Servers are downloaded and
 // unpacked under .cache, not installed, so the machine's own servers aren't affected. Each server runs in a mount namespace
