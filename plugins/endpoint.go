@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 )
 
@@ -74,4 +75,14 @@ func (e *endpoint) converse(ctx context.Context, l *login, speak func(*talk) out
 		o.text += "; if the port speaks TLS, add --tls"
 	}
 	return e.call.answered(e.slow, &e.tls, o)
+}
+
+// heardOut is a connection whose writes never fail. A server may refuse a request and hang up before it has read all of it. Reading
+// then returns its reason first, and the end of the connection after that.
+type heardOut struct{ net.Conn }
+
+// Write implements io.Writer.
+func (h heardOut) Write(p []byte) (int, error) {
+	_, _ = h.Conn.Write(p)
+	return len(p), nil
 }

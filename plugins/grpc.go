@@ -59,7 +59,7 @@ func (g *grpc) ask(ctx context.Context, conn *talk, req *http.Request) outcome {
 	}
 	conn.mayBe = mayBeHTTP2
 	t := &http.Transport{
-		DialContext: func(context.Context, string, string) (net.Conn, error) { return conn, nil },
+		DialContext: func(context.Context, string, string) (net.Conn, error) { return heardOut{conn}, nil },
 		Protocols:   new(http.Protocols), DisableCompression: true, MaxResponseHeaderBytes: maxHeard,
 	}
 	t.Protocols.SetUnencryptedHTTP2(true)

@@ -84,7 +84,7 @@ func (m *mqtt) run(ctx context.Context) outcome {
 	}
 	return m.converse(ctx, &m.login, func(conn *talk) outcome {
 		conn.mayBe = mayBeMQTT
-		t := &mqttTalk{w: conn, r: bufio.NewReader(conn)}
+		t := &mqttTalk{w: heardOut{conn}, r: bufio.NewReader(conn)}
 		// Every broker accepts 23 letters and digits. The client sends no pings, so it asks for more patience than the run can need.
 		id := orElse(m.clientID, "dmonitor"+rand.Text()[:15])
 		code, err := t.connect(id, max(time.Minute, m.call.budget), &m.login)
@@ -110,15 +110,15 @@ func (m *mqtt) run(ctx context.Context) outcome {
 
 // refused judges the code of a CONNACK. Those above 0x80 are from brokers that speak only MQTT 5.
 func (m *mqtt) refused(code byte) outcome {
-	var why string
+	var why, remedy string
 	switch code {
 	case 1, 0x84:
 		why = "speaks no MQTT 3.1.1"
 	case 2, 0x85:
 		why = "refuses the client id"
 	case 4, 5, 0x86, 0x87:
-		if why = "refuses clients without a login"; m.login.given() {
-			why = "refuses the login of this node"
+		if why, remedy = "refuses clients without a login", "; add --login-secret"; m.login.given() {
+			why, remedy = "refuses the login of this node", ""
 		}
 	case 3, 0x88:
 		return fail("mqtt refuses connections: the server is unavailable (code %d)", code)
@@ -126,7 +126,7 @@ func (m *mqtt) refused(code byte) outcome {
 		return fail("mqtt refuses connections with code %d", code)
 	}
 	if m.login.given() || m.topic != "" || m.clientID != "" {
-		return unknown("mqtt is up, but %s (code %d)", why, code)
+		return unknown("mqtt is up, but %s (code %d)%s", why, code, remedy)
 	}
 	return good("mqtt answers, and %s (code %d)", why, code)
 }

@@ -60,15 +60,15 @@ func (t *mqttTalk) connect(id string, keepAlive time.Duration, l *login) (byte, 
 		flags, payload = flags|withPassword, appendMQTTText(payload, l.password)
 	}
 	head := binary.BigEndian.AppendUint16(append(appendMQTTText(nil, "MQTT"), level, flags), uint16(keepAlive.Seconds()))
-	wrote := t.write(mqttConnect, append(head, payload...))
-	first, body, err := t.nextPacket() // A broker may refuse before it has read all of it.
+	if err := t.write(mqttConnect, append(head, payload...)); err != nil {
+		return 0, err
+	}
+	first, body, err := t.nextPacket()
 	var ack [2]byte
 	if err == nil {
 		err = readPart(body, ack[:])
 	}
 	switch {
-	case err != nil && wrote != nil && !timedOut(err):
-		return 0, wrote
 	case err != nil:
 		return 0, err
 	case first != mqttConnack, ack[1] == 0 && body.n > 0:

@@ -75,12 +75,11 @@ func (w *webSocket) run(ctx context.Context) outcome {
 
 // upgrade opens the WebSocket, and refuses what browsers refuse (RFC 6455, section 4.1).
 func (w *webSocket) upgrade(ctx context.Context, conn *talk, r *bufio.Reader, req *http.Request, key string) outcome {
-	wrote := req.Write(conn)
-	resp, err := web.ReadHead(r) // A server may refuse a request before it has read all of it.
+	if err := req.Write(heardOut{conn}); err != nil {
+		return broken(own("write the request: %w", err))
+	}
+	resp, err := web.ReadHead(r)
 	if err != nil {
-		if wrote != nil && !timedOut(err) {
-			err = wrote
-		}
 		return w.call.lost(ctx, conn, "WebSocket", "before it answered", err)
 	}
 	conn.understand()
