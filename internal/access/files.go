@@ -12,7 +12,7 @@ import (
 
 // recall begins with the configuration that the node had when it stopped, so that edits since then count, too.
 func (g *Guard) recall() {
-	known, _ := bus.RememberedIn(g.o.Data) // The bus logs if it is damaged.
+	known := bus.RawOf(g.o.Bus).TakeRemembered()
 	g.files = store.NewFileAudit(g.o.Bus, known, g.began)
 	people := make([]events.Contribution, len(known))
 	for i := range known {

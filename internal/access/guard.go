@@ -77,7 +77,7 @@ func New(o Options) *Guard {
 		writes:   limits{atOnce: writesAtOnce, every: writeEvery},
 		logins:   limits{atOnce: loginsAtOnce, every: loginEvery},
 	}
-	g.recall() // Not in Run: by then the bus may have caught up, and stored a newer configuration.
+	g.recall()
 	return g
 }
 

@@ -66,11 +66,12 @@ func (b *Bus) openMember(ctx context.Context) error {
 	b.memory.folder, b.names.folder = b.o.Data, b.o.Data
 	m := &member{Bus: b, problems: map[string]struct{}{}}
 	m.disk.suspect, m.disk.state.dir = make(chan struct{}, 1), b.o.Data
+	revoked := refuses(events.Merge(b.memory.open())) // for the time before the bus can be read
 	var err error
 	m.srv, err = embed.Start(ctx, embed.Options{
 		Name: b.o.Node, Nodes: b.o.Nodes, Listen: b.o.Listen, ClientListen: b.o.ClientListen, Advertise: b.o.Advertise,
 		Data: b.o.Data, MaxPayload: events.MaxMessage + spareBytes, Insecure: b.o.Insecure, Key: b.o.Key, KeyPath: b.o.KeyPath,
-		Refuses: m.remembersRevoked(), Log: b.o.Log,
+		Refuses: revoked, Log: b.o.Log,
 	})
 	if err != nil {
 		return err

@@ -30,6 +30,16 @@ func (r Raw) Sources(ctx context.Context) ([]events.Contribution, error) {
 	return read.all, nil
 }
 
+// TakeRemembered returns the contributions that this member had read last when it stopped. Unlike the file that RememberedIn reads, they
+// don't change when the member catches up. Only the first call gets them, so that they don't stay in memory. A process that embeds no
+// member has none.
+func (r Raw) TakeRemembered() []events.Contribution {
+	if all := r.b.memory.atStart.Swap(nil); all != nil {
+		return *all
+	}
+	return nil
+}
+
 // Drop is Bus.DropContribution, but the revocations stay in force: they move to the contribution events.RevokedName.
 func (r Raw) Drop(ctx context.Context, key string) (events.Contribution, error) {
 	return r.drop(ctx, key, func(c *events.Contribution) bool { return c.Node != events.RevokedName })

@@ -34,7 +34,8 @@ type memory struct {
 	used   atomic.Bool // the use of the copy has been logged
 	behind atomic.Bool // a change hasn't been stored
 
-	next atomic.Pointer[configRead] // what to store once it is in force; nil: nothing
+	next    atomic.Pointer[configRead]            // what to store once it is in force; nil: nothing
+	atStart atomic.Pointer[[]events.Contribution] // what the file had when the bus was opened, until somebody takes it
 
 	mu   sync.Mutex
 	last [sha256.Size]byte // hash of the file, as this process read or wrote it last
@@ -45,6 +46,13 @@ type remembered struct {
 	V             int                        `json:"v"`
 	Contributions map[string]json.RawMessage `json:"contributions"`    // by node
 	Pieces        map[string][]byte          `json:"pieces,omitempty"` // by key, compressed as in the bucket
+}
+
+// open reads the file, before anything can replace it. It returns nil if the file can't be read; FollowCatalog logs that.
+func (m *memory) open() []events.Contribution {
+	all, _ := m.get()
+	m.atStart.Store(&all)
+	return all
 }
 
 // put stores the contributions of all nodes, unless the file has them already. They are as in the bucket: the pieces of large ones are

@@ -17,15 +17,6 @@ func (m *member) followRevoked() {
 	_ = m.FollowCatalog(m.closing, func(c events.Catalog) { m.srv.SetRefuses(refuses(c)) }) // it ends when the bus closes
 }
 
-// remembersRevoked returns the revocations in the stored copy of the configuration, for the time before the bus can be read.
-func (m *member) remembersRevoked() func(key.Credential) error {
-	all, err := m.memory.get()
-	if err != nil { // FollowCatalog logs that; until then no revocation is known
-		all = nil
-	}
-	return refuses(events.Merge(all))
-}
-
 // refuses returns a function that returns an error if a configuration revokes a credential.
 func refuses(c events.Catalog) func(key.Credential) error {
 	return func(cred key.Credential) error {
