@@ -168,7 +168,8 @@ func TestServicesCheck(t *testing.T) {
 }
 
 // TestKillRoundsWithChannels plays outages, and kills a node at each event: just when the host changes, or just after a service has accepted
-// the first message. Each recipient of a webhook, ntfy and Slack gets one message about each event.
+// the first message. Each recipient of a webhook, ntfy and Slack gets one message about each event. Only one node fails at a time: a
+// sender without a majority can't record its message, and a mailer that is still starting doesn't hear of it.
 func TestKillRoundsWithChannels(t *testing.T) {
 	t.Parallel()
 	s, v := newStage(t, nodesOfStage, 1), newServices(t)
@@ -190,6 +191,7 @@ func TestKillRoundsWithChannels(t *testing.T) {
 	n := max(2, *rounds/stages)
 	for i := range n {
 		for _, event := range []string{"DOWN", "UP"} {
+			s.awaitRecovery()
 			victim := s.nodes[rand.IntN(len(s.nodes))]
 			atOnce := rand.IntN(2) == 0
 			if event == "DOWN" {
