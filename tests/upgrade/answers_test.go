@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -42,10 +43,13 @@ func TestInterfacesOfRunningNodes(t *testing.T) {
 	t.Parallel()
 	c := quick(t, lastRelease)
 	c.binary = ""
-	today, todaysOutage := story(t, c)
+	s, todaysOutage := story(t, c)
+	s.storeMixedHour(events.Check{Host: "past.example", Test: "tcp"})
+	today := s.nodes[2] // It has no configuration files of its own.
 	eachFormat(t, func(t *testing.T, commit string) {
 		c := quick(t, commit)
-		old, oldOutage := story(t, c)
+		s, oldOutage := story(t, c)
+		old := s.nodes[2]
 		outages := map[*rig.Node]string{old: oldOutage, today: todaysOutage}
 
 		// The two answers are of different moments, so a field that comes and goes may need a second look.
@@ -92,16 +96,40 @@ func TestInterfacesOfRunningNodes(t *testing.T) {
 	})
 }
 
-// story starts nodes and gives them a past. It returns a node without configuration files of its own, and the id of an outage that has ended.
-func story(t *testing.T, c setup) (n *rig.Node, outage string) {
+// story starts nodes and gives them a past. It also returns the id of an outage that has ended.
+func story(t *testing.T, c setup) (s *stage, outage string) {
 	t.Helper()
-	s := c.start(t, "past.example", "taken.example", "quiet.example")
+	s = c.start(t, "past.example", "taken.example", "quiet.example")
 	s.down("past.example", 1)
 	s.up("past.example", 1)
 	s.down("taken.example", 1)
 	s.mustRun("ack", "taken.example/tcp", "--because", "on my way")
 	s.mustRun("silence", "quiet.example", "--for", "1h", "--because", "new disks")
-	return s.nodes[2], s.history(0)[0].Outage
+	return s, s.history(0)[0].Outage
+}
+
+// storeMixedHour stores an earlier hour in which a check was in every state, and waits until the history has all five times. JSON leaves
+// out some times if they are 0. Whether a check is blind or not monitored for a moment at the start is a matter of luck, so without this
+// hour a release's answer may have a field that today's lacks.
+func (s *stage) storeMixedHour(c events.Check) {
+	s.t.Helper()
+	from, part := time.Now().UTC().Add(-3*time.Hour).Truncate(time.Hour), events.Millis(12*time.Minute)
+	hour := events.Summaries{Period: events.Hour, Part: events.SummaryPart(c), From: from, Checks: []events.Summary{{
+		Period: events.Hour, Check: c, From: from, By: "node-1", Up: part, Down: part, Silenced: part, Blind: part, Unseen: part,
+	}}}
+	data, err := events.Encode(&hour)
+	must(s.t, err)
+	_, js := s.connect(0)
+	rig.Until(s.t, "the hour is stored", func() bool {
+		_, err := js.Publish(s.t.Context(), hour.Subject(), data)
+		return err == nil
+	})
+	rig.Until(s.t, "the history has up_ms, down_ms, silenced_ms, blind_ms and unseen_ms", func() bool {
+		is := shape(s.nodes[2].Run("history", c.String(), "--json"))
+		return !slices.ContainsFunc([]string{"up", "down", "silenced", "blind", "unseen"}, func(state string) bool {
+			return !is[".periods[]."+state+"_ms float64"]
+		})
+	})
 }
 
 // get returns the body and the status of an address; -1 if there is no answer.
