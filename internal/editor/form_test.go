@@ -54,8 +54,8 @@ func TestWhatIsSentStaysHidden(t *testing.T) {
 	for _, text := range []string{
 		"url: https://a.example/?token=geheim\nheaders: {X-Shop: geheim}\nbody: geheim\nassert: [status == 200]",
 		"url: https://a.example\nsteps:\n  - post: /a\n    json: {a: geheim}",
-		`args: [-k, "X-Shop: geheim", "-SkA: geheim", --header, "B: geheim", "--header=C: geheim", -P, geheim, --post=geheim]`,
-		"plugin: grpc\nargs: [-k, 'A: geheim']", "plugin: websocket\nargs: [-k, 'A: geheim', -s, geheim]",
+		`args: [-u/work, -k, "X-Shop: geheim", "-SkA: geheim", --header, "B: geheim", "--header=C: geheim", -P, geheim, --post=geheim]`,
+		"plugin: grpc\nargs: [-k, 'A: geheim']", "plugin: websocket\nargs: [-u/ws, -k, 'A: geheim', -4s, geheim]",
 		"plugin: tcp\nargs: [-p, 1, -s, geheim]", "expect: every 5m\nid: geheim-geheim-geheim",
 	} {
 		parsed, problems := confdir.ParseCheckText(events.Check{Host: "db1", Test: "http"}, []byte(text), confdir.Defaults{})

@@ -93,8 +93,8 @@ func (r Run) maskSent() Run {
 		option, value, joined := strings.Cut(arg, "=")
 		sends := slices.Contains([]string{"--header", "--body", "--json", "--post", "--send"}, option)
 		if len(arg) > 1 && arg[0] == '-' && arg[1] != '-' { // Short options may stand together: -Sk VALUE.
-			at := strings.IndexAny(arg, letters)
-			if sends = at > 0; sends {
+			at := len(arg) - len(strings.TrimLeft(arg[1:], "46ESNlf")) // These take no value. The first other letter takes the rest.
+			if sends = at < len(arg) && strings.IndexByte(letters, arg[at]) >= 0; sends {
 				option, value, joined = arg[:at+1], arg[at+1:], at+1 < len(arg)
 			}
 		}
