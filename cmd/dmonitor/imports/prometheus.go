@@ -287,18 +287,20 @@ func (p *prometheus) probe(c *check, j *job, target, name, hostname string) (pro
 func guessModule(name, target string) *tree {
 	name = strings.ToLower(name)
 	for _, known := range [][2]string{
-		{"grpc_plain", "prober: grpc"},
-		{"grpc", "{prober: grpc, grpc: {tls: true}}"},
-		{"websocket", "prober: websocket"},
 		{"ssh", "{prober: tcp, tcp: {query_response: [{expect: SSH-}]}}"},
 		{"icmp", "prober: icmp"},
 		{"ping", "prober: icmp"},
 		{"dns", "prober: dns"},
 		{"post", "{prober: http, http: {method: POST}}"},
 		{"http", "prober: http"},
+		{"grpc_tls", "{prober: grpc, grpc: {tls: true}}"},
 		{"tls", "{prober: tcp, tcp: {tls: true}}"},
 		{"tcp", "prober: tcp"},
 		{"banner", "prober: tcp"},
+		{"grpc_plain", "prober: grpc"},
+		{"grpc_insecure", "prober: grpc"},
+		{"grpc", "{prober: grpc, grpc: {tls: true}}"},
+		{"websocket", "prober: websocket"},
 		{"://", "prober: http"},
 	} {
 		if strings.Contains(name, known[0]) || known[0] == "://" && strings.Contains(target, "://") {
