@@ -79,7 +79,7 @@
 //	it refuses this node, its login or its rate       node           UNKNOWN; OK if a broker only wants a login, and there is none
 //	it refuses this node's certificate                node           UNKNOWN
 //	it refuses a subscription, or hangs up at it      node           UNKNOWN
-//	gRPC without the health service                   nobody         WARNING, or UNKNOWN if a service is named
+//	gRPC without the health service                   not known      UNKNOWN
 //	a broker without MQTT 3.1.1                       library        OK, or UNKNOWN if more is asked
 //
 //	DNS and time

@@ -131,10 +131,8 @@ func (g *grpc) failed(code, message string) outcome {
 		return g.turnedAway("grpc", words)
 	case code == "RESOURCE_EXHAUSTED":
 		return unknown("grpc answers, but limits the requests of this node: %s", words)
-	case code == "UNIMPLEMENTED" && g.service == "":
-		return outcome{exit: exitWarning, text: "grpc answers, but has no health service: " + words}
-	case code == "UNIMPLEMENTED":
-		return unknown("grpc answers, but has no health service to ask about %s: %s", g.subject(), words)
+	case code == "UNIMPLEMENTED": // A warning would count as up, also behind a proxy that has lost its route.
+		return unknown("grpc answers, but has no health service, or a proxy has no route to it: %s", words)
 	case code == "NOT_FOUND" && g.service == "":
 		return unknown("grpc answers, but reports only the health of single services; name one with --service")
 	case code == "NOT_FOUND":

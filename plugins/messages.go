@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
+	"os"
 	"time"
 )
 
@@ -68,6 +70,42 @@ func (a *awaited) missed(ctx context.Context, c *call, conn *talk, protocol, sta
 		c.course.note(errStrange)
 	}
 	return o
+}
+
+// maxPingPause is shorter than the time after which usual proxies end an idle connection.
+const maxPingPause = 20 * time.Second
+
+// pinged is a connection that sends pings while somebody waits for data.
+type pinged struct {
+	net.Conn
+	ctx   context.Context
+	ping  func()
+	pause time.Duration
+	next  time.Time
+}
+
+// keepOpen makes a connection send pings, until stop is called.
+func (c *call) keepOpen(ctx context.Context, conn *talk, ping func()) (stop func()) {
+	pause := min(maxPingPause, c.budget/2)
+	p := &pinged{Conn: conn.Conn, ctx: ctx, ping: ping, pause: pause, next: time.Now().Add(pause)}
+	conn.Conn = p
+	return func() { conn.Conn = p.Conn }
+}
+
+// Read implements io.Reader.
+func (p *pinged) Read(b []byte) (int, error) {
+	for {
+		_ = p.SetReadDeadline(sooner(p.ctx, time.Until(p.next))) // fails only on a closed connection, and then reading says so
+		if p.ctx.Err() != nil {                                  // The new deadline may have replaced the one that ends the run.
+			return 0, os.ErrDeadlineExceeded
+		}
+		n, err := p.Conn.Read(b)
+		if n > 0 || !timedOut(err) || time.Now().Before(p.next) {
+			return n, err
+		}
+		p.ping()
+		p.next = time.Now().Add(p.pause)
+	}
 }
 
 // part reads the next n bytes of a connection. It returns io.EOF only after all of them.

@@ -9,7 +9,6 @@ import (
 	"io"
 	"math"
 	"strings"
-	"time"
 	"unicode/utf8"
 )
 
@@ -36,7 +35,7 @@ func openMQTT(c *call) func(context.Context) outcome {
 	c.flags.StringVar(&m.topic, "topic", "", "fail unless a message on this topic arrives before the timeout; + and # are wildcards")
 	c.flags.StringVarP(&m.expect.text, "expect", "e", "", "the message must contain this")
 	c.flags.BoolVar(&m.noRetained, "no-retained", false, "don't count the message that the broker has stored, only new ones")
-	c.flags.StringVar(&m.clientID, "client-id", "", "connect with this id; the broker disconnects other clients with it (default: a random one)")
+	c.flags.StringVar(&m.clientID, "client-id", "", "connect with this id; {node} is this node's name (default: a random id)")
 	c.require(m.login.check)
 	c.require(m.checkOptions)
 	return m.run
@@ -85,11 +84,14 @@ func (m *mqtt) run(ctx context.Context) outcome {
 	return m.converse(ctx, &m.login, func(conn *talk) outcome {
 		conn.mayBe = mayBeMQTT
 		t := &mqttTalk{w: heardOut{conn}, r: bufio.NewReader(conn)}
-		// Every broker accepts 23 letters and digits. The client sends no pings, so it asks for more patience than the run can need.
-		id := orElse(m.clientID, "dmonitor"+rand.Text()[:15])
-		code, err := t.connect(id, max(time.Minute, m.call.budget), &m.login)
+		id := strings.ReplaceAll(m.clientID, "{node}", orElse(m.call.env("DMONITOR_NODE"), "dmonitor"))
+		code, err := t.connect(orElse(id, "dmonitor"+rand.Text()[:15]), &m.login) // Every broker accepts 23 letters and digits.
 		if err != nil {
-			return m.call.lost(ctx, conn, "MQTT", "before it answered CONNECT", err)
+			o := m.call.lost(ctx, conn, "MQTT", "before it answered CONNECT", err)
+			if isClosed(err) && (m.login.given() || m.tls.client.given()) { // It is a fail, since a proxy without its broker does the same.
+				o.text += "; some brokers refuse a login or a client id in this way"
+			}
+			return o
 		}
 		conn.understand()
 		if code != 0 {
@@ -135,6 +137,7 @@ func (m *mqtt) refused(code byte) outcome {
 func (m *mqtt) listen(ctx context.Context, conn *talk, t *mqttTalk) outcome {
 	topic := quote(m.topic)
 	stored := ""
+	defer m.call.keepOpen(ctx, conn, t.ping)()
 	for err := t.subscribe(m.topic); ; {
 		var next mqttMessage
 		if err == nil {
@@ -154,10 +157,10 @@ func (m *mqtt) listen(ctx context.Context, conn *talk, t *mqttTalk) outcome {
 			return good("mqtt has a retained %s on %s", m.expect.what(), quote(next.topic))
 		case found:
 			return good("mqtt delivered a %s on %s", m.expect.what(), quote(next.topic))
+		case hungUp && m.clientID != "" && !strings.Contains(m.clientID, "{node}"):
+			return unknown("mqtt is up, but hung up; another node may have connected with the same --client-id, so put {node} into it")
 		case errors.Is(err, errNoSubscription), hungUp && !t.subscribed: // Many brokers refuse by hanging up.
 			return unknown("mqtt is up, but doesn't let this node subscribe to %s", topic)
-		case hungUp && m.clientID != "":
-			return unknown("mqtt is up, but hung up; another node may have connected with the same --client-id")
 		case err != nil && !t.subscribed && !errors.Is(err, errTooMuch):
 			return m.call.lost(ctx, conn, "MQTT", "before it answered SUBSCRIBE", err)
 		case err != nil:

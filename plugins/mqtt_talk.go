@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
 )
 
 // The kinds of packets, as the upper half of their first byte (MQTT 3.1.1, section 2.2).
@@ -16,6 +15,7 @@ const (
 	mqttPublish    = 0x30
 	mqttSubscribe  = 0x80
 	mqttSuback     = 0x90
+	mqttPingreq    = 0xc0
 	mqttPingresp   = 0xd0
 	mqttDisconnect = 0xe0
 )
@@ -50,8 +50,8 @@ type mqttMessage struct {
 }
 
 // connect begins a clean session, and returns the broker's code: 0 if it accepts.
-func (t *mqttTalk) connect(id string, keepAlive time.Duration, l *login) (byte, error) {
-	const level, clean, withPassword, withUser = 4, 0x02, 0x40, 0x80
+func (t *mqttTalk) connect(id string, l *login) (byte, error) {
+	const level, clean, withPassword, withUser, keepAliveSeconds = 4, 0x02, 0x40, 0x80, 60
 	flags, payload := byte(clean), appendMQTTText(nil, id)
 	if l.given() {
 		flags, payload = flags|withUser, appendMQTTText(payload, l.user)
@@ -59,7 +59,7 @@ func (t *mqttTalk) connect(id string, keepAlive time.Duration, l *login) (byte, 
 	if l.password != "" {
 		flags, payload = flags|withPassword, appendMQTTText(payload, l.password)
 	}
-	head := binary.BigEndian.AppendUint16(append(appendMQTTText(nil, "MQTT"), level, flags), uint16(keepAlive.Seconds()))
+	head := binary.BigEndian.AppendUint16(append(appendMQTTText(nil, "MQTT"), level, flags), keepAliveSeconds)
 	if err := t.write(mqttConnect, append(head, payload...)); err != nil {
 		return 0, err
 	}
@@ -82,6 +82,9 @@ func (t *mqttTalk) subscribe(topic string) error {
 	const required, id, atMostOnce = 0x02, 1, 0
 	return t.write(mqttSubscribe|required, append(appendMQTTText([]byte{0, id}, topic), atMostOnce))
 }
+
+// ping shows that the client is alive. If the connection is broken, reading says so.
+func (t *mqttTalk) ping() { _ = t.write(mqttPingreq, nil) }
 
 // disconnect says goodbye, and reads until the broker hangs up or the connection's time is up. Closing with unread messages would
 // reset the connection before the broker has read the goodbye.

@@ -42,8 +42,15 @@ func brokerQuits(replies ...string) func(net.Conn) {
 	}
 }
 
-// brokerSays answers packets in turn, and hangs up after one more.
-func brokerSays(replies ...string) func(net.Conn) { return brokerQuits(append(replies, "")...) }
+// brokerSays answers packets in turn, and hangs up at the next one that is no ping.
+func brokerSays(replies ...string) func(net.Conn) {
+	return func(c net.Conn) {
+		brokerQuits(replies...)(c)
+		for t := (&mqttTalk{r: bufio.NewReader(c)}); clientPacket(t) == "\xc0"; {
+			_, _ = io.WriteString(c, "\xd0\x00")
+		}
+	}
+}
 
 func TestMQTT(t *testing.T) {
 	t.Parallel()
@@ -70,6 +77,7 @@ func TestMQTT(t *testing.T) {
 		{"not in the topic", brokerSays(accepted, granted+on), with("-e", "pump", "-t", "0.3"), exitFail, `the only one was "is on"`},
 		{"a new one", brokerSays(accepted, granted+stored+on), with("--no-retained"), exitOK, "delivered"},
 		{"only an old one", brokerSays(accepted, granted+stored), with("--no-retained", "-t", "0.3"), exitFail, "the retained one doesn't count"},
+		{"a long wait has pings", brokerSays(accepted, granted, "\xd0\x00"+on), with("-t", "0.3"), exitOK, "delivered"},
 		{"a silent topic", brokerSays(accepted, granted), with("-t", "0.3"), exitFail, `subscription to "pump/#", but no message came within`},
 		{"a busy topic is our limit", brokerSays(accepted, granted+published(0, "a", strings.Repeat("x", maxHeard))), with("-e", "on"), exitUnknown, "1024 KiB"},
 		{"no SUBACK", brokerSays(accepted, ""), with("-t", "0.3"), exitFail, "before it answered SUBSCRIBE: no data for"},
@@ -77,6 +85,8 @@ func TestMQTT(t *testing.T) {
 		{"refused by hanging up", brokerSays(accepted), topic, exitUnknown, "doesn't let this node subscribe"},
 		{"it hangs up later", brokerQuits(accepted, granted), topic, exitFail, "before a message came: it closed the connection"},
 		{"perhaps for another node", brokerQuits(accepted, granted), with("--client-id", "a"), exitUnknown, "the same --client-id"},
+		{"not with an id of its own", brokerQuits(accepted, granted), with("--client-id", "a-{node}"), exitFail, "it closed the connection"},
+		{"it hangs up at the login", brokerQuits(""), login, exitFail, "some brokers refuse a login"},
 		{"a topic longer than its packet", brokerSays(accepted, granted+"\x30\x03\x00\x09a"), topic, exitFail, "broke the rules of MQTT"},
 	})
 }
@@ -95,11 +105,11 @@ func TestWhatMQTTSends(t *testing.T) {
 		sent <- got
 	})
 	run := func(args ...string) string {
-		expectRun(t, nil, "check_mqtt", append([]string{"127.0.0.1:" + port, "--topic", "a"}, args...), exitOK, "delivered")
+		expectRun(t, map[string]string{"DMONITOR_NODE": "fra"}, "check_mqtt", append([]string{"127.0.0.1:" + port, "--topic", "a"}, args...), exitOK, "delivered")
 		return <-sent
 	}
-	want := "\x10\x00\x04MQTT\x04\xc2\x00\x78\x00\x02id\x00\x03ann\x00\x03p:w" + "\x82\x00\x01\x00\x01a\x00" + "\xe0"
-	if got := run("--client-id", "id", "-t", "2m", "--login-file", loginFile(t, "ann:p:w", 0o600)); got != want {
+	want := "\x10\x00\x04MQTT\x04\xc2\x00\x3c\x00\x05a-fra\x00\x03ann\x00\x03p:w" + "\x82\x00\x01\x00\x01a\x00" + "\xe0"
+	if got := run("--client-id", "a-{node}", "--login-file", loginFile(t, "ann:p:w", 0o600)); got != want {
 		t.Errorf("the client sent %q, want %q", got, want)
 	}
 	if first, second := run(), run(); first == second || !strings.Contains(first, "\x04\x02\x00\x3c\x00\x17dmonitor") {

@@ -73,7 +73,7 @@ func (w *webSocket) run(ctx context.Context) outcome {
 	})
 }
 
-// upgrade opens the WebSocket, and refuses what browsers refuse (RFC 6455, section 4.1).
+// upgrade opens the WebSocket, and checks the answer as browsers do (RFC 6455, section 4.1).
 func (w *webSocket) upgrade(ctx context.Context, conn *talk, r *bufio.Reader, req *http.Request, key string) outcome {
 	if err := req.Write(heardOut{conn}); err != nil {
 		return broken(own("write the request: %w", err))
@@ -88,6 +88,13 @@ func (w *webSocket) upgrade(ctx context.Context, conn *talk, r *bufio.Reader, re
 		return w.refusal(conn, "a WebSocket", resp)
 	case !strings.EqualFold(h.Get("Upgrade"), "websocket"):
 		return fail("%s switched to %s instead of a WebSocket", portOf(conn), quote(h.Get("Upgrade")))
+	case !strings.Contains(strings.ToLower(strings.Join(h.Values("Connection"), ",")), "upgrade"):
+		return fail(`%s broke the rules of WebSocket: its answer lacks "Connection: Upgrade"`, portOf(conn))
+	case h.Get("Sec-Websocket-Extensions") != "": // Browsers ask for compression, so the server may work for them.
+		return unknown("websocket is open, but uses an extension that this plugin lacks: %s", quote(h.Get("Sec-Websocket-Extensions")))
+	case h.Get("Sec-Websocket-Protocol") != "" && w.subprotocol == "" && req.Header.Get("Sec-Websocket-Protocol") == "":
+		// Browsers refuse it, but the server's own clients ask for it.
+		return unknown("websocket is open, but wants a subprotocol; add --subprotocol %s", quote(h.Get("Sec-Websocket-Protocol")))
 	case h.Get("Sec-Websocket-Accept") != acceptOf(key):
 		return fail("%s broke the rules of WebSocket: Sec-WebSocket-Accept doesn't fit the request", portOf(conn))
 	case w.subprotocol != "" && h.Get("Sec-Websocket-Protocol") != w.subprotocol:
@@ -110,6 +117,7 @@ func (w *webSocket) exchange(ctx context.Context, conn *talk, s *socketTalk) out
 	default:
 		return good(open)
 	}
+	defer w.call.keepOpen(ctx, conn, func() { _ = s.write(opPing, nil) })() // If the connection is broken, reading says so.
 	for {
 		s.nextMessage()
 		found, err := w.expect.isIn(s)

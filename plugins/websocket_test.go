@@ -56,7 +56,15 @@ func TestWebSocket(t *testing.T) {
 		{"a refused login", readSays("HTTP/1.1 401 No\r\n\r\n"), login, exitUnknown, "refuses the login of this node"},
 		{"a rate limit", readSays("HTTP/1.1 429 Later\r\n\r\n"), nil, exitUnknown, "limits the requests"},
 		{"another upgrade", readSays(switched + "Upgrade: h2c\r\n\r\n"), nil, exitFail, `switched to "h2c"`},
-		{"a stored answer", readSays(switched + "Upgrade: websocket\r\nSec-WebSocket-Accept: x\r\n\r\n"), nil, exitFail, "doesn't fit"},
+		{"a stored answer", readSays(switched + "Upgrade: websocket\r\nConnection: keep-alive, Upgrade\r\nSec-WebSocket-Accept: x\r\n\r\n"), nil, exitFail, "doesn't fit"},
+		{"a proxy that drops a header", readSays(switched + "Upgrade: websocket\r\n\r\n"), nil, exitFail, `lacks "Connection: Upgrade"`},
+		{"an extension is our limit", socketServer("Sec-WebSocket-Extensions: permessage-deflate\r\n", silent), nil, exitUnknown, "permessage-deflate"},
+		{"a subprotocol that nobody asked for", socketServer("Sec-WebSocket-Protocol: mqtt\r\n", silent), nil, exitUnknown, "add --subprotocol"},
+		{"a long wait has pings", socketServer("", func(c net.Conn) {
+			if clientFrame(c) == "\x89" {
+				says("\x8a\x00\x81\x05ready")(c)
+			}
+		}), soon, exitOK, `said "ready"`},
 		{"a subprotocol", socketServer("Sec-WebSocket-Protocol: v12.stomp\r\n", silent), stomp, exitOK, "is open"},
 		{"without it", socketSays(), stomp, exitFail, "without the subprotocol"},
 		{"the text after others", socketSays("\x81\x02hi", "\x81\x00", "\x82\x08is ready"), ready, exitOK, `and said "ready"`},

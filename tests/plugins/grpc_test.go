@@ -83,7 +83,7 @@ func TestGRPCWithoutHealthService(t *testing.T) {
 	t.Parallel()
 	_, port := newGRPC(t, nil)
 	checks(t, "check_grpc", []row{
-		{"the server answers", at(port)(), 1, "health"},
+		{"the server answers", at(port)(), 3, "health"},
 		{"but not about a service", at(port)("--service", "shop.Cart"), 3, "health"},
 	})
 }
