@@ -228,9 +228,9 @@ bench: ## measure: running a plugin, dmonitor beside similar programs, idle node
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x -timeout 60m ./tests/bench/size $(if $(filter 1,$(TENS)),-sizes 500 -window 2s,-sizes 2000$(COMMA)20000$(COMMA)100000)
 
 .PHONY: compare
-compare: ## measure dmonitor's column of docs/reference/compared.md; logs and mails in .cache/compared (7 minutes)
+compare: ## measure dmonitor's column of docs/reference/compared.md; logs and mails in .cache/compared (8 minutes)
 	@rm -rf .cache/compared
-	$(GO) test -tags bench -count=1 -v -parallel 8 -timeout 20m $(TESTFLAGS) ./tests/bench/compared
+	.ci/in-memory $(GO) test -tags bench -count=1 -v -parallel 8 -timeout 20m $(TESTFLAGS) ./tests/bench/compared
 
 .PHONY: lint
 lint: $(GOLANGCI_LINT) ## the linters of .golangci.yml, formatting included

@@ -206,12 +206,15 @@ func prepare(t *testing.T, targets, hosts int) *cluster {
 		c.targets, c.checks = append(c.targets, h), append(c.checks, fmt.Sprintf("%s/port%d", ip, i+1))
 		files["hosts.d/"+c.checks[i]] = fmt.Sprintf("plugin: tcp\ninterval: %v\nargs: [-H, %s, -p, %q]\n", interval, ip, port)
 	}
-	// The rig turns the detection of flapping off; 4 is the default.
-	c.Nodes = rig.NewNodes(t, 3, files, "DMONITOR_FLAPPING=4", "DMONITOR_MAIL_FROM=dmonitor@example.com")
+	c.Nodes = rig.NewNodes(t, 3, files, "DMONITOR_FLAPPING=4", "DMONITOR_MAIL_FROM=dmonitor@example.com") // 4 is the default.
 	return c
 }
 
+var starting sync.Mutex // On a small machine, clusters that start together starve each other.
+
 func (c *cluster) start() *cluster {
+	starting.Lock()
+	defer starting.Unlock()
 	c.openInbox()
 	for _, n := range c.Nodes {
 		n.Set("DMONITOR_SMTP_URL", "smtp://"+c.Inbox.SMTPAddr())
@@ -257,7 +260,7 @@ func (c *cluster) up(i int) {
 	must(c.t, c.targets[i].Up())
 }
 
-// count waits for late mails, and compares all mails with the notifications that were due.
+// count waits for late mails, and compares the mails with the notifications that were due. Mails about dmonitor itself are only listed.
 func (c *cluster) count() {
 	time.Sleep(lasts)
 	c.closeInbox()
