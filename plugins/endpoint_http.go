@@ -39,6 +39,8 @@ func (e *httpEndpoint) checkHeaders() error {
 		switch {
 		case !ok || !isToken(name) || hasControl(value):
 			return fmt.Errorf("header %s: want Name: value", quote(name))
+		case strings.Contains(value, "{{secret."):
+			return fmt.Errorf("header %s: options can't name a secret; --login-secret sends one as the header Authorization", quote(name))
 		case slices.Contains(ours, strings.ToLower(name)):
 			return fmt.Errorf("header %s belongs to the protocol; leave it out", quote(name))
 		case strings.EqualFold(name, "Host"):

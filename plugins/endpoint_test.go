@@ -120,7 +120,7 @@ func TestOptionsOfEndpoints(t *testing.T) {
 		"grpc --sni a.example": "--sni needs --tls", "mqtt --ca-file /f": "--ca-file needs --tls", "grpc --tls --sni a/b": "not a URL",
 		"grpc -k nocolon": "want Name: value", "grpc -k a(b:c": "want Name: value", "websocket -k a:b\rc": "want Name: value",
 		"grpc -k Connection:close": "belongs to the protocol", "websocket -k Sec-WebSocket-Key:x": "belongs to the protocol",
-		"grpc -k Host:a/b": "header Host", "grpc --service \xff": "want UTF-8", "websocket -s \xff": "want UTF-8",
+		"grpc -k Host:a/b": "header Host", "grpc -k A:{{secret.a}}": "can't name a secret", "grpc --service \xff": "want UTF-8", "websocket -s \xff": "want UTF-8",
 		"websocket -u ws://a.example/": "starts with /", "websocket -u /a#b": "no space or #", "websocket --subprotocol a,b": "want one name",
 		"mqtt -e on": "need --topic", "mqtt --no-retained": "need --topic", "mqtt --topic=": "want one such as", "mqtt --topic a\x01": "printable",
 		"mqtt --topic a/#/b": "the whole last one", "mqtt --topic a+": "a whole level", "mqtt --topic $share/shop/orders": "take messages away",

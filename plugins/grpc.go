@@ -130,7 +130,7 @@ func (g *grpc) failed(code, message string) outcome {
 	case code == "UNAUTHENTICATED", code == "PERMISSION_DENIED":
 		return g.turnedAway("grpc", words)
 	case code == "RESOURCE_EXHAUSTED":
-		return unknown("grpc answers, but limits the requests of this node: %s", words)
+		return unknown("grpc answers, but is full or limits the requests of this node: %s", words)
 	case code == "UNIMPLEMENTED": // A warning would count as up, also behind a proxy that has lost its route.
 		return unknown("grpc answers, but has no health service, or a proxy has no route to it: %s", words)
 	case code == "NOT_FOUND" && g.service == "":

@@ -68,7 +68,9 @@ func (w *webSocket) run(ctx context.Context) outcome {
 		}
 		o := w.exchange(ctx, conn, s)
 		w.call.beginGoodbye(ctx, conn)
-		s.close()
+		if end := s.close(); end.aboutServer() && o.exit == exitOK && w.expect.text == "" {
+			return fail("websocket was open, but the server ended it at once: %v", end)
+		}
 		return o
 	})
 }
@@ -78,7 +80,7 @@ func (w *webSocket) upgrade(ctx context.Context, conn *talk, r *bufio.Reader, re
 	if err := req.Write(heardOut{conn}); err != nil {
 		return broken(own("write the request: %w", err))
 	}
-	resp, err := web.ReadHead(r)
+	resp, err := web.ReadHead(r) //nolint:bodyclose // It has no body.
 	if err != nil {
 		return w.call.lost(ctx, conn, "WebSocket", "before it answered", err)
 	}

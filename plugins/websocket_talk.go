@@ -62,6 +62,9 @@ func (e socketClosedError) aboutClient() bool {
 	return slices.Contains([]uint16{1008, 3000, 3003, 4401, 4403}, e.code)
 }
 
+// aboutServer reports whether the server says that it is broken, restarts, is overloaded, or has no backend.
+func (e socketClosedError) aboutServer() bool { return e.code >= 1011 && e.code <= 1014 }
+
 // socketTalk is an open WebSocket. As an io.Reader it has one message at a time, however many frames that takes.
 type socketTalk struct {
 	w io.Writer
@@ -161,9 +164,14 @@ func (s *socketTalk) write(op byte, data []byte) error {
 	return err
 }
 
-// close ends the WebSocket with code 1000, and reads until the server agrees or the connection's time is up.
-func (s *socketTalk) close() {
-	for err := s.write(opClose, binary.BigEndian.AppendUint16(nil, 1000)); err == nil && !s.closed; s.nextMessage() {
+// close ends the WebSocket with code 1000, and reads until the server agrees or the connection's time is up. It returns the server's
+// closing frame, if one came meanwhile.
+func (s *socketTalk) close() socketClosedError {
+	_ = s.write(opClose, binary.BigEndian.AppendUint16(nil, 1000)) // If the server has hung up, its last frame says why.
+	var err error
+	for ; err == nil && !s.closed; s.nextMessage() {
 		_, err = io.Copy(io.Discard, s)
 	}
+	end, _ := errors.AsType[socketClosedError](err)
+	return end
 }

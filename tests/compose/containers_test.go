@@ -96,6 +96,13 @@ func (w watch) notRunning() {
 	w.run("crash", "--restart", "always")
 	w.reports(beat.Failed, "restarting")
 	w.docker("rm", "-f", w.container)
+
+	// A container that crashes again and again may be healthy whenever the script asks.
+	w.run("serve", "--restart", "always")
+	w.reports(beat.Succeeded, "healthy")
+	w.docker("exec", "-d", w.container, "/app", "end")
+	w.reports(beat.Failed, "restarted")
+	w.docker("rm", "-f", w.container)
 }
 
 // withoutDocker gives the script a socket that doesn't exist, and then one that never answers.

@@ -19,7 +19,9 @@ const Prefix = "check_"
 
 // Yields reports whether people may have given the name of an included plugin to another one before. Any other plugin of that name
 // comes first, in whichever folder, or an upgrade would change what a check does. A link in the configuration's own folder chooses ours.
-func Yields(name string) bool { return slices.Contains([]string{"domain", "grpc", "mqtt", "websocket"}, name) }
+func Yields(name string) bool {
+	return slices.Contains([]string{"domain", "grpc", "mqtt", "websocket"}, name)
+}
 
 // Finder finds plugins in folders, in the order of Dirs. It caches nothing, so new and removed plugins are noticed at once.
 // A search costs two system calls per folder and two for the file, some hundredths of what starting the plugin costs

@@ -2,6 +2,7 @@
 //
 //	app serve        runs until it is killed
 //	app crash        ends at once
+//	app end          ends the first process, as if it had crashed
 //	app break TEXT   makes the health command print TEXT and fail
 //	app mend         makes it succeed again
 //	app health       is the health command
@@ -26,6 +27,8 @@ func main() {
 		<-stop
 	case "crash":
 		os.Exit(3)
+	case "end":
+		err = syscall.Kill(1, syscall.SIGTERM)
 	case "break":
 		err = os.WriteFile(complaint, []byte(os.Args[2]), 0o600)
 	case "mend":
