@@ -57,7 +57,11 @@ func (s *State) dueDisk(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	case d == nil || n != nil && n.down:
 		return time.Time{}, "", false
 	case open == nil && d.Why != "":
-		return moment.Later(d.changed, s.graceFrom).Add(s.rules.Node), events.Began, true
+		at := moment.Later(d.changed, s.graceFrom).Add(s.rules.Node)
+		if n != nil { // What a node said before its absence is old, and now it has to catch up.
+			at = moment.Later(at, n.since.Add(s.rules.Back))
+		}
+		return at, events.Began, true
 	case open != nil && d.Why == "":
 		return moment.Later(d.changed, m.learned).Add(s.rules.Back), events.Ended, true
 	case open != nil && !open.Urgent && !d.urgent.IsZero():

@@ -82,3 +82,17 @@ func TestDiskOfANodeThatIsGone(t *testing.T) {
 		t.Errorf("said %q", got)
 	}
 }
+
+// A node that returns has the time to say that its disk is OK.
+func TestDiskOfAReturningNode(t *testing.T) {
+	w := newWorld(t, 1)
+	there(w)
+	w.pass(time.Minute, nodesUp(w, "fra", "nyc"))
+	w.all(full("behind", true))
+	w.all(trouble.NodeGone{Node: "fra", Goodbye: true})
+	w.pass(2*time.Minute, nodesUp(w, "nyc"))
+	w.pass(3*time.Second, nodesUp(w, "fra", "nyc"))
+	w.all(full("", false))
+	w.pass(time.Minute, nodesUp(w, "fra", "nyc"))
+	w.wantLog()
+}

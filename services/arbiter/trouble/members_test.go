@@ -132,3 +132,18 @@ func TestProber(t *testing.T) {
 		t.Errorf("a is a remote prober: %v, far is one: %v; want only far", w.log[0].Prober, w.log[1].Prober)
 	}
 }
+
+// An arbiter that stood still first finds all nodes silent. Its own pause doesn't count for their grace.
+func TestPausedArbiter(t *testing.T) {
+	w := newWorld(t, 1)
+	there(w)
+	w.pass(time.Minute, nodesUp(w, "fra", "nyc"))
+	w.now = w.now.Add(90 * time.Second)
+	w.all(trouble.NodeGone{Node: "fra"})
+	w.all(trouble.NodeGone{Node: "nyc"})
+	w.pass(5 * time.Second)
+	w.pass(45*time.Second, nodesUp(w, "fra"))
+	w.wantLog()
+	w.pass(10*time.Second, nodesUp(w, "fra"))
+	w.wantLog("began node nyc")
+}

@@ -11,6 +11,7 @@ import (
 type node struct {
 	lastSeen  time.Time // when it last reported; if it never has, since when it is expected
 	since     time.Time // since when it is up, if it is
+	missed    time.Time // since when this arbiter has listened in vain, if it is down; not before a pause of the arbiter
 	down      bool
 	stopped   bool
 	neverSeen bool // it has never reported to this arbiter
@@ -49,7 +50,7 @@ func (s *State) nodeDown(name string, goodbye bool, now time.Time) {
 	if n == nil || n.down {
 		return
 	}
-	n.down, n.stopped = true, goodbye
+	n.down, n.stopped, n.missed = true, goodbye, now.Add(-2*events.PresenceTimeout) // Without a pause it is noticed sooner.
 	if goodbye {
 		n.lastSeen = now
 	}
@@ -68,7 +69,7 @@ func (s *State) dueNode(m *keyState) (time.Time, events.TroubleEvent, bool) {
 		if n.stopped {
 			grace = s.rules.Goodbye
 		}
-		return moment.Later(n.lastSeen, s.graceFrom).Add(grace), events.Began, true
+		return moment.Later(moment.Later(n.lastSeen, n.missed), s.graceFrom).Add(grace), events.Began, true
 	case m.open() != nil && !n.down && n.lastSeen.After(m.learned): // Otherwise it may be about to be reported down here, too.
 		return moment.Later(n.since, m.learned).Add(s.rules.Back), events.Ended, true
 	}
