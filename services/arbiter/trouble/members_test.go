@@ -142,7 +142,7 @@ func TestPausedArbiter(t *testing.T) {
 	w.all(trouble.NodeGone{Node: "fra"})
 	w.all(trouble.NodeGone{Node: "nyc"})
 	w.pass(5 * time.Second)
-	w.pass(45*time.Second, nodesUp(w, "fra"))
+	w.pass(40*time.Second, nodesUp(w, "fra"))
 	w.wantLog()
 	w.pass(10*time.Second, nodesUp(w, "fra"))
 	w.wantLog("began node nyc")
