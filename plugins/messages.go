@@ -84,12 +84,11 @@ type pinged struct {
 	next  time.Time
 }
 
-// keepOpen makes a connection send pings, until stop is called.
+// keepOpen makes a connection send pings, until stop is called. The caller must be the only one who reads.
 func (c *call) keepOpen(ctx context.Context, conn *talk, ping func()) (stop func()) {
 	pause := min(maxPingPause, c.budget/2)
-	p := &pinged{Conn: conn.Conn, ctx: ctx, ping: ping, pause: pause, next: time.Now().Add(pause)}
-	conn.Conn = p
-	return func() { conn.Conn = p.Conn }
+	conn.via = &pinged{Conn: conn.Conn, ctx: ctx, ping: ping, pause: pause, next: time.Now().Add(pause)}
+	return func() { conn.via = nil }
 }
 
 // Read implements io.Reader.

@@ -31,6 +31,7 @@ type talk struct {
 	// mayBe reports whether the first data may belong to the protocol; nil: it may. Libraries wait for as
 	// much as the first bytes announce, which is wrong in another protocol.
 	mayBe func(first []byte) bool
+	via   io.Reader // reads instead of Conn; may be nil
 
 	mu         sync.Mutex // libraries read from goroutines of their own
 	first      []byte
@@ -59,7 +60,7 @@ func (h *talk) Read(p []byte) (int, error) {
 	if left <= 0 {
 		return 0, errTooMuch
 	}
-	n, err := h.Conn.Read(p[:min(len(p), left)])
+	n, err := cmp.Or(h.via, io.Reader(h.Conn)).Read(p[:min(len(p), left)])
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.n += n
