@@ -8,9 +8,9 @@ import (
 )
 
 // crewSeeds is the first of the ten million seeds in whose stories the rota has people with steps. They swap turns and are away.
-const crewSeeds = 50_000_000
+const crewSeeds, crews = 50_000_000, 10_000_000
 
-func hasCrew(seed uint64) bool { return seed >= crewSeeds && seed < crewSeeds+10_000_000 }
+func hasCrew(seed uint64) bool { return seed >= crewSeeds && seed < crewSeeds+crews }
 
 // member is a person with her steps.
 type member struct {

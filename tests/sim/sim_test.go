@@ -388,8 +388,8 @@ func TestStories(t *testing.T) {
 	for range runtime.GOMAXPROCS(0) {
 		all.Go(func() {
 			for s, ok := take(); ok; s, ok = take() {
-				if play(s); s%crewEvery == 0 && s < 10_000_000 {
-					play(crewSeeds + s/crewEvery)
+				if play(s); s%crewEvery == 0 && !hasCrew(s) {
+					play(crewSeeds + s/crewEvery%crews)
 				}
 			}
 		})
