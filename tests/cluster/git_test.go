@@ -72,6 +72,7 @@ func TestGitGuide(t *testing.T) {
 	}
 	rig.Until(t, "the last node knows the admin", func() bool { _, err := run(inClone("main", jobs["check"]), ci...); return err == nil })
 	first.Kill()
+	awaitElections(t, last, "node-1") // Until then a job may end with exit code 3, as the guide says.
 
 	want("cd monitoring; git switch -q -c bad; echo 'agre: 1' >hosts.d/www/none; git commit -qam bad", nil)
 	want("cd monitoring; git switch -q -c more main; echo 'note: from git' >>hosts.d/127.0.0.1/tcp; git commit -qam more", nil)

@@ -35,6 +35,30 @@ func (s *stage) awaitRecovery() {
 	}
 }
 
+// awaitElections waits until every stream has another leader than a node that is dead.
+func awaitElections(t *testing.T, alive *rig.Node, dead string) {
+	t.Helper()
+	nc, err := nats.Connect("nats://"+alive.Addr+":4222", rig.Login(t)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nc.Close()
+	js, err := jetstream.New(nc)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rig.Until(t, "the streams have new leaders", rarely(func() bool {
+		ctx, stop := context.WithTimeout(t.Context(), 2*time.Second)
+		defer stop()
+		names, led := js.StreamNames(ctx), true
+		for name := range names.Name() {
+			c, err := copiesIn(ctx, js, name)
+			led = led && err == nil && c != nil && c.Leader != "" && c.Leader != dead
+		}
+		return led && names.Err() == nil
+	}))
+}
+
 // rarely returns a condition that is tested at most four times a second.
 func rarely(cond func() bool) func() bool {
 	var next time.Time
