@@ -33,12 +33,14 @@ type services struct {
 var (
 	stateIn  = regexp.MustCompile(`\b(WAS DOWN|DOWN|UP)\b`)
 	outageIn = regexp.MustCompile(`outage(?:": ?"| )([0-9a-f]{16})\b`)
+	corrects = regexp.MustCompile(`"correction": ?true|repeats the current state`)
 )
 
 // message is a message that a service has accepted.
 type message struct {
 	outage, state string
 	took          time.Time
+	correction    bool
 }
 
 func newServices(t *testing.T) *services {
@@ -68,12 +70,12 @@ func (v *services) serve(w http.ResponseWriter, r *http.Request) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	accept := func(recipient, text, reply string) {
-		m := message{state: stateIn.FindString(text), took: time.Now()}
+		m := message{state: stateIn.FindString(text), took: time.Now(), correction: corrects.Match(body)}
 		if id := outageIn.FindSubmatch(body); id != nil {
 			m.outage = string(id[1])
 		}
 		if m.state == "WAS DOWN" { // It stands for both, so after a DOWN it needs the excuse of a double.
-			v.got[recipient] = append(v.got[recipient], message{m.outage, "DOWN", m.took})
+			v.got[recipient] = append(v.got[recipient], message{m.outage, "DOWN", m.took, m.correction})
 			m.state = "UP"
 		}
 		v.got[recipient] = append(v.got[recipient], m)
@@ -118,11 +120,21 @@ func (v *services) have(state string, n int) (recipients int) {
 }
 
 // check compares what a recipient got with the outages: one DOWN and one UP for each. A message may follow once more only if a node failed
-// before the first copy was acknowledged: then one node alone has logged that it was sent.
+// before the first copy was acknowledged: then one node alone has logged that it was sent. A correction is a message of its own. As with
+// mails (misordered), it may follow only after a node has failed during an earlier message.
 func check(got []message, outages int, crashes []span, acked func(outage, state string) int) (wrong []string) {
 	type event struct{ outage, state string }
 	first, count := map[event]message{}, map[string]int{}
+	interrupted := func(m message) bool {
+		return slices.ContainsFunc(crashes, func(c span) bool { return c.from.After(m.took.Add(-window)) && c.from.Before(m.took.Add(ackFor)) })
+	}
+	corrections := map[event]int{}
 	for _, m := range got {
+		if m.correction {
+			corrections[event{m.outage, m.state}]++
+		}
+	}
+	for i, m := range got {
 		e := event{m.outage, m.state}
 		before, again := first[e]
 		if !again {
@@ -130,11 +142,12 @@ func check(got []message, outages int, crashes []span, acked func(outage, state 
 			count[m.state]++
 			continue
 		}
-		excused := acked(m.outage, m.state) == 1 && slices.ContainsFunc(crashes, func(c span) bool {
-			return c.from.After(before.took.Add(-window)) && c.from.Before(before.took.Add(ackFor))
-		})
+		excused := acked(m.outage, m.state)-corrections[e] == 1 && interrupted(before)
+		if m.correction {
+			excused = corrections[e] == 1 && slices.ContainsFunc(got[:i], interrupted)
+		}
 		if !excused {
-			wrong = append(wrong, fmt.Sprintf("%s of outage %s again after %v", m.state, m.outage, m.took.Sub(before.took)))
+			wrong = append(wrong, fmt.Sprintf("%s of outage %s again after %v; correction: %t", m.state, m.outage, m.took.Sub(before.took), m.correction))
 		}
 	}
 	if count["DOWN"] != outages || count["UP"] != outages || len(first) != 2*outages {
@@ -146,7 +159,11 @@ func check(got []message, outages int, crashes []span, acked func(outage, state 
 // TestServicesCheck: check finds what is lost, and what is doubled without an excuse.
 func TestServicesCheck(t *testing.T) {
 	now := time.Now()
-	at := func(state string, s int) message { return message{"a", state, now.Add(time.Duration(s) * time.Second)} }
+	at := func(state string, s int) message {
+		return message{"a", state, now.Add(time.Duration(s) * time.Second), false}
+	}
+	correction := at("UP", 30)
+	correction.correction = true
 	crash := []span{{from: now.Add(100 * time.Millisecond)}}
 	for i, c := range []struct {
 		got     []message
@@ -160,6 +177,9 @@ func TestServicesCheck(t *testing.T) {
 		{[]message{at("DOWN", 0), at("UP", 5), at("DOWN", 20)}, crash, 1, 0},
 		{[]message{at("DOWN", 0), at("UP", 5), at("DOWN", 20)}, crash, 2, 1},
 		{[]message{at("DOWN", 0), at("UP", 5), at("UP", 9)}, crash, 1, 1},
+		{[]message{at("DOWN", 0), at("UP", 5), correction}, crash, 2, 0},
+		{[]message{at("DOWN", 0), at("UP", 5), correction}, nil, 2, 1},
+		{[]message{at("DOWN", 0), at("UP", 5), correction, correction}, crash, 3, 2},
 	} {
 		if wrong := check(c.got, 1, c.crashes, func(string, string) int { return c.acked }); len(wrong) != c.wrong {
 			t.Errorf("%d: %q", i, wrong)
@@ -214,6 +234,11 @@ func TestKillRoundsWithChannels(t *testing.T) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for recipient := range v.files() {
+		for _, m := range v.got[recipient] {
+			if m.correction {
+				t.Logf("%s: a correction repeats %s of outage %s", recipient, m.state, m.outage)
+			}
+		}
 		acked := func(outage, state string) (n int) {
 			for _, a := range acks {
 				if a.notice == (notice{thread(outage, recipient), map[string]string{"DOWN": "opened", "UP": "closed"}[state], recipient}) {
