@@ -197,7 +197,7 @@ func (s *editStage) heartbeatAndFile(b *tab, h hand) {
 
 	b.open(s.url(1, "/edit?kind=host"))
 	h.write("#host", s.shop.Listener.Addr().String())
-	b.keyboardHand().write("[name=plugin]", kb.End) // tcp
+	b.keyboardHand().write("[name=plugin]", "tcp")
 	h.use("#verdict [value=try]")
 	b.says("#verdict", "Tried from 3 nodes: up")
 	b.picture("port")
