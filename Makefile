@@ -118,7 +118,7 @@ test-acme: ## https: auto on three nodes, with a real ACME authority (Pebble); d
 
 .PHONY: test-alertmanager
 test-alertmanager: ## alerts of a real Alertmanager in three formats, on three nodes; downloaded, not installed
-	@.ci/need curl=curl
+	@.ci/need curl=curl unshare=util-linux
 	$(GO) test -tags alertmanager -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/alertmanager
 
 .PHONY: test-browser

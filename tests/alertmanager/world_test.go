@@ -106,9 +106,11 @@ receivers:
 func (w *world) startAlertmanager() {
 	dir, addr := w.t.TempDir(), testkit.FreeAddr(w.t)
 	rig.Write(w.t, dir+"/config.yml", w.config())
-	cmd := exec.CommandContext(w.t.Context(), filepath.Join(unpacked, "usr/bin/prometheus-alertmanager"),
+	// Debian's program reads its templates from /usr/share. So it alone sees the unpacked folder there.
+	cmd := exec.CommandContext(w.t.Context(), "unshare", "--map-root-user", "--mount", "sh", "-ec",
+		`mount --bind "$0/usr/share" /usr/share; exec "$0/usr/bin/prometheus-alertmanager" "$@"`, unpacked,
 		"--config.file="+dir+"/config.yml", "--storage.path="+dir, "--web.listen-address="+addr, "--cluster.listen-address=")
-	cmd.Env, cmd.Stdout, cmd.Stderr, w.url = []string{}, &w.log, &w.log, "http://"+addr
+	cmd.Env, cmd.Stdout, cmd.Stderr, w.url = []string{"PATH=" + os.Getenv("PATH")}, &w.log, &w.log, "http://"+addr
 	w.must(cmd.Start())
 	w.t.Cleanup(func() {
 		if _ = cmd.Wait(); w.t.Failed() {
