@@ -52,6 +52,10 @@ func strangers(t *testing.T, name, protocol string, serverFirst bool) {
 		if protocol == "WebSocket" && strings.Contains(c.want, "HTTP") {
 			continue // It begins with HTTP.
 		}
+		if protocol == "gRPC" && strings.Contains(c.want, "connection") {
+			// Its question takes several writes. So closing may cause a reset, and a write may take the reset away from the reader.
+			c.want = "but before it answered: "
+		}
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
 			budget := "30"
