@@ -12,10 +12,7 @@ const redisPort = 6379
 
 // redis has the options of check_redis.
 type redis struct {
-	call   *call
-	slow   *slow
-	port   uint16
-	tls    encryption
+	endpoint
 	login  login
 	role   oneOf
 	lag    lag
@@ -23,7 +20,7 @@ type redis struct {
 }
 
 func openRedis(c *call) func(context.Context) outcome {
-	r := &redis{call: c, slow: slowness(c), role: oneOf{words: [2]string{"master", "replica"}}}
+	r := &redis{endpoint: endpoint{call: c, slow: slowness(c)}, role: oneOf{words: [2]string{"master", "replica"}}}
 	c.flags.Uint16VarP(&r.port, "port", "p", redisPort, "TCP port")
 	r.tls.asks(c, false, "use TLS")
 	r.login.asks(c)
@@ -39,27 +36,12 @@ func (r *redis) run(ctx context.Context) outcome {
 	if err := r.login.load(); err != nil {
 		return broken(err)
 	}
-	conn, err := r.call.dialTalk(ctx, r.port)
-	if err != nil {
-		return broken(err)
-	}
-	defer bound(ctx, conn)()
-	if r.tls.asked() {
-		r.tls.secret = r.login.given()
-		var o outcome
-		if conn, o = r.call.secure(ctx, conn, &r.tls, nil); conn == nil {
-			return o
-		}
-	}
-	return r.call.answered(r.slow, &r.tls, r.talk(ctx, conn))
+	return r.converse(ctx, &r.login, func(conn *talk) outcome { return r.talk(ctx, conn) })
 }
 
 func (r *redis) talk(ctx context.Context, conn *talk) outcome {
 	t := newRedisTalk(conn)
 	if r.login.given() {
-		if err := r.login.mayLogIn(conn, conn.encrypted); err != nil {
-			return broken(err)
-		}
 		words := []string{"AUTH", r.login.user, r.login.password}
 		if r.login.user == "" { // Redis before 6 knows no users
 			words = []string{"AUTH", r.login.password}
