@@ -1,12 +1,14 @@
 package editor
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/plugins"
 )
 
 func TestFormsAndTheirFiles(t *testing.T) {
@@ -66,6 +68,35 @@ func TestWhatIsSentStaysHidden(t *testing.T) {
 		if all := strings.Join(shown.Args, " ") + (&File{Definition: &parsed.Definition}).Settings(); strings.Contains(all, "geheim") || shown.Plugin != parsed.Plugin {
 			t.Errorf("%s is shown as %s %s", text, shown.Plugin, all)
 		}
+	}
+}
+
+// Short options may stand together, so masking must know every letter that takes no value, and every letter that sends something.
+func TestMaskingKnowsThePluginsLetters(t *testing.T) {
+	t.Parallel()
+	option := regexp.MustCompile(`(?m)^ *-(\w), --([\w-]+)( \S+)?  `)
+	tried := 0
+	for _, name := range plugins.Names() {
+		var help strings.Builder
+		plugins.Run(t.Context(), name, []string{"--help"}, func(string) string { return "" }, &help)
+		switches, senders := "", ""
+		for _, m := range option.FindAllStringSubmatch(help.String(), -1) {
+			if m[3] == "" {
+				switches += m[1]
+			} else if slices.Contains([]string{"header", "body", "json", "post", "send"}, m[2]) {
+				senders += m[1]
+			}
+		}
+		for _, letter := range senders {
+			tried += len(switches)
+			run := events.Run{Plugin: strings.TrimPrefix(name, "check_"), Args: []string{"-" + switches + string(letter), "A: geheim"}}
+			if shown, _, _ := run.Restricted().Shown(); strings.Contains(shown.Args[1], "geheim") {
+				t.Errorf("%s shows %q", name, shown.Args)
+			}
+		}
+	}
+	if tried == 0 {
+		t.Error("found no short options in the plugins' help")
 	}
 }
 
