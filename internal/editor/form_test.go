@@ -74,7 +74,7 @@ func TestWhatIsSentStaysHidden(t *testing.T) {
 // Short options may stand together, so masking must know every letter that takes no value, and every letter that sends something.
 func TestMaskingKnowsThePluginsLetters(t *testing.T) {
 	t.Parallel()
-	option := regexp.MustCompile(`(?m)^ *-(\w), --([\w-]+)( \S+)?  `)
+	option := regexp.MustCompile(`(?m)^ *-(\w), --([\w-]+)( \w+ )?`) // An optional value is followed by [=.
 	tried := 0
 	for _, name := range plugins.Names() {
 		var help strings.Builder
