@@ -157,8 +157,8 @@ func (m *mqtt) listen(ctx context.Context, conn *talk, t *mqttTalk) outcome {
 			return good("mqtt has a retained %s on %s", m.expect.what(), quote(next.topic))
 		case found:
 			return good("mqtt delivered a %s on %s", m.expect.what(), quote(next.topic))
-		case hungUp && m.clientID != "" && !strings.Contains(m.clientID, "{node}"):
-			return unknown("mqtt is up, but hung up; another node may have connected with the same --client-id, so put {node} into it")
+		case hungUp && m.clientID != "": // A broker that has died fails at the next CONNECT.
+			return unknown("mqtt is up, but hung up; perhaps for a client with the same --client-id: give each check its own, with {node} in it")
 		case errors.Is(err, errNoSubscription), hungUp && !t.subscribed: // Many brokers refuse by hanging up.
 			return unknown("mqtt is up, but doesn't let this node subscribe to %s", topic)
 		case err != nil && !t.subscribed && !errors.Is(err, errTooMuch):

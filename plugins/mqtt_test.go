@@ -85,7 +85,7 @@ func TestMQTT(t *testing.T) {
 		{"refused by hanging up", brokerSays(accepted), topic, exitUnknown, "doesn't let this node subscribe"},
 		{"it hangs up later", brokerQuits(accepted, granted), topic, exitFail, "before a message came: it closed the connection"},
 		{"perhaps for another node", brokerQuits(accepted, granted), with("--client-id", "a"), exitUnknown, "the same --client-id"},
-		{"not with an id of its own", brokerQuits(accepted, granted), with("--client-id", "a-{node}"), exitFail, "it closed the connection"},
+		{"or for another check", brokerQuits(accepted, granted), with("--client-id", "a-{node}"), exitUnknown, "the same --client-id"},
 		{"it hangs up at the login", brokerQuits(""), login, exitFail, "some brokers refuse a login"},
 		{"a topic longer than its packet", brokerSays(accepted, granted+"\x30\x03\x00\x09a"), topic, exitFail, "broke the rules of MQTT"},
 	})
