@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"testing"
+	"testing/iotest"
 )
 
 // script is a server that says a fixed text, whatever it hears.
@@ -17,6 +18,23 @@ type script struct {
 
 func (s script) Read(p []byte) (int, error)  { return s.r.Read(p) }
 func (s script) Write(p []byte) (int, error) { return len(p), nil }
+
+// A plugin that waits for a message interrupts its read to send a ping. That may happen after any byte of a record.
+func TestAReadGoesOnAfterATimeout(t *testing.T) {
+	record := withLength([]byte{recordData, 3, 3}, 2, []byte("news"))
+	for cut := 1; cut < len(record); cut++ {
+		o := New(script{r: iotest.TimeoutReader(io.MultiReader(bytes.NewReader(record[:cut]), bytes.NewReader(record[cut:])))})
+		if _, err := o.Read(make([]byte, 9)); !errors.Is(err, iotest.ErrTimeout) {
+			t.Errorf("after %d bytes: %v, want the timeout", cut, err)
+		}
+		if got, err := io.ReadAll(o); string(got) != "news" || err != nil {
+			t.Errorf("with a timeout after %d bytes: %q, %v", cut, got, err)
+		}
+		if _, err := io.ReadAll(New(script{r: bytes.NewReader(record[:cut])})); !errors.Is(err, io.ErrUnexpectedEOF) {
+			t.Errorf("with an end after %d bytes: %v", cut, err)
+		}
+	}
+}
 
 // No message of a server can cause a panic.
 func FuzzLenientTLS(f *testing.F) {

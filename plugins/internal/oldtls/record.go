@@ -214,22 +214,35 @@ func (o *Conn) digest() []byte {
 	return append(old[:], sum[:]...)
 }
 
+// sealed reads the next record as it was sent. It takes only a whole record out of the buffer, so a read can go on after a timeout.
+func (o *Conn) sealed() (typ byte, data []byte, err error) {
+	const head = 5
+	b, err := o.r.Peek(head)
+	if err == nil {
+		n := int(binary.BigEndian.Uint16(b[3:]))
+		if b[0] < recordChange || b[0] > recordData || b[1] != 3 || n > maxRecord {
+			return 0, nil, fmt.Errorf("not a TLS record: %s", printable.Quote(string(b)))
+		}
+		b, err = o.r.Peek(head + n)
+	}
+	if errors.Is(err, io.EOF) && len(b) > 0 {
+		err = io.ErrUnexpectedEOF
+	}
+	if err != nil {
+		return 0, nil, err
+	}
+	typ, data = b[0], bytes.Clone(b[head:])
+	_, err = o.r.Discard(len(b))
+	return typ, data, err
+}
+
 // record reads the next record. It skips warnings, and returns a fatal alert as a tls.AlertError.
 func (o *Conn) record() (typ byte, data []byte, err error) {
 	for {
-		var head [5]byte
-		if _, err := io.ReadFull(o.r, head[:]); err != nil {
+		typ, data, err := o.sealed()
+		if err != nil {
 			return 0, nil, err
 		}
-		n := int(binary.BigEndian.Uint16(head[3:]))
-		if head[0] < recordChange || head[0] > recordData || head[1] != 3 || n > maxRecord {
-			return 0, nil, fmt.Errorf("not a TLS record: %s", printable.Quote(string(head[:])))
-		}
-		data := make([]byte, n)
-		if _, err := io.ReadFull(o.r, data); err != nil {
-			return 0, nil, err
-		}
-		typ := head[0]
 		switch {
 		case o.hearing == nil:
 		case o.hearing.version < tls.VersionTLS13:
