@@ -2,6 +2,7 @@ package imports
 
 import (
 	"cmp"
+	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -285,28 +286,32 @@ func (p *prometheus) probe(c *check, j *job, target, name, hostname string) (pro
 
 // guessModule returns what a module probably does. Most people take the names from the example of blackbox_exporter.
 func guessModule(name, target string) *tree {
-	name = strings.ToLower(name)
-	for _, known := range [][2]string{
-		{"ssh", "{prober: tcp, tcp: {query_response: [{expect: SSH-}]}}"},
-		{"icmp", "prober: icmp"},
-		{"ping", "prober: icmp"},
-		{"dns", "prober: dns"},
-		{"post", "{prober: http, http: {method: POST}}"},
-		{"http", "prober: http"},
-		{"grpc_tls", "{prober: grpc, grpc: {tls: true}}"},
-		{"tls", "{prober: tcp, tcp: {tls: true}}"},
-		{"tcp", "prober: tcp"},
-		{"banner", "prober: tcp"},
-		{"grpc_plain", "prober: grpc"},
-		{"grpc_insecure", "prober: grpc"},
-		{"grpc", "{prober: grpc, grpc: {tls: true}}"},
-		{"websocket", "prober: websocket"},
-		{"://", "prober: http"},
-	} {
-		if strings.Contains(name, known[0]) || known[0] == "://" && strings.Contains(target, "://") {
-			docs, _ := parseYAML("", known[1])
-			return docs[0]
-		}
+	has := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(name), w) })
 	}
-	return nil
+	var module string
+	switch {
+	case has("ssh"):
+		module = "{prober: tcp, tcp: {query_response: [{expect: SSH-}]}}"
+	case has("icmp", "ping"):
+		module = "prober: icmp"
+	case has("dns"):
+		module = "prober: dns"
+	case has("post"):
+		module = "{prober: http, http: {method: POST}}"
+	case has("http"):
+		module = "prober: http"
+	case has("tcp", "banner"), has("tls") && !has("grpc", "websocket"):
+		module = fmt.Sprintf("{prober: tcp, tcp: {tls: %t}}", has("tls"))
+	case has("grpc"):
+		module = fmt.Sprintf("{prober: grpc, grpc: {tls: %t}}", has("tls") || !has("plain", "insecure"))
+	case has("websocket"):
+		module = "prober: websocket"
+	case strings.Contains(target, "://"):
+		module = "prober: http"
+	default:
+		return nil
+	}
+	docs, _ := parseYAML("", module)
+	return docs[0]
 }

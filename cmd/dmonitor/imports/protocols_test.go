@@ -111,3 +111,22 @@ func TestProtocolsKeepTheirMeaning(t *testing.T) {
 		},
 	})
 }
+
+// "tls" alone is no protocol, so it makes a port check only if the name says nothing better.
+func TestModulesGuessedFromTheirNames(t *testing.T) {
+	t.Parallel()
+	all := map[string]kept{}
+	for name, want := range map[string][]string{
+		"grpc_mtls": {"a.test/grpc", "--tls"}, "grpc-tls": {"a.test/grpc", "--tls"}, "grpc-plain": {"a.test/grpc", "!--tls"},
+		"tcp_grpc": {"a.test/tcp", "!--tls"}, "tls_connect": {"a.test/cert"}, "tcp_tls": {"a.test/cert"},
+		"websocket_tls": {"a.test/websocket", "--tls"},
+	} {
+		target := "a.test:8443"
+		if strings.HasPrefix(name, "websocket") {
+			target = "wss://" + target
+		}
+		job, _, _ := strings.Cut(strings.Replace(probed(target, ""), "[m]", "["+name+"]", 1), "\n===")
+		all[name] = kept{"prometheus", job, want}
+	}
+	mustKeep(t, all)
+}
