@@ -128,11 +128,15 @@ func check(got []message, outages int, crashes []span, acked func(outage, state 
 	interrupted := func(m message) bool {
 		return slices.ContainsFunc(crashes, func(c span) bool { return c.from.After(m.took.Add(-window)) && c.from.Before(m.took.Add(ackFor)) })
 	}
-	corrections := map[event]int{}
+	corrections, corrected := map[event]int{}, 0
 	for _, m := range got {
 		if m.correction {
 			corrections[event{m.outage, m.state}]++
+			corrected++
 		}
+	}
+	if corrected > max(1, outages/2) { // A node fails at every event, but a needless correction is rare.
+		wrong = append(wrong, fmt.Sprintf("%d corrections in %d outages", corrected, outages))
 	}
 	for i, m := range got {
 		e := event{m.outage, m.state}
@@ -162,8 +166,8 @@ func TestServicesCheck(t *testing.T) {
 	at := func(state string, s int) message {
 		return message{"a", state, now.Add(time.Duration(s) * time.Second), false}
 	}
-	correction := at("UP", 30)
-	correction.correction = true
+	earlier, correction := at("DOWN", 3), at("UP", 30)
+	earlier.correction, correction.correction = true, true
 	crash := []span{{from: now.Add(100 * time.Millisecond)}}
 	for i, c := range []struct {
 		got     []message
@@ -179,7 +183,8 @@ func TestServicesCheck(t *testing.T) {
 		{[]message{at("DOWN", 0), at("UP", 5), at("UP", 9)}, crash, 1, 1},
 		{[]message{at("DOWN", 0), at("UP", 5), correction}, crash, 2, 0},
 		{[]message{at("DOWN", 0), at("UP", 5), correction}, nil, 2, 1},
-		{[]message{at("DOWN", 0), at("UP", 5), correction, correction}, crash, 3, 2},
+		{[]message{at("DOWN", 0), at("UP", 5), correction, correction}, crash, 3, 3},
+		{[]message{at("DOWN", 0), earlier, at("UP", 5), correction}, crash, 2, 1},
 	} {
 		if wrong := check(c.got, 1, c.crashes, func(string, string) int { return c.acked }); len(wrong) != c.wrong {
 			t.Errorf("%d: %q", i, wrong)
