@@ -46,6 +46,7 @@ type entry struct {
 	unshared bool      // this node has become a usual receiver, and no other one has confirmed that it knows
 	running  []Beat    // the starts with a rid that this node has received, and that have no end yet
 	late     time.Time // what this node last wrote to Late.From
+	ended    time.Time // of the last outage
 }
 
 // Self is what a node remembers about itself across a restart.
@@ -191,6 +192,18 @@ func (b *Book) SetDown(c events.Check, opened time.Time) {
 	}
 }
 
+// Follow records a committed event of an outage.
+func (b *Book) Follow(o *events.Outage) {
+	if o.Event == events.Opened {
+		b.SetDown(o.Check, o.Opened)
+		return
+	}
+	b.SetDown(o.Check, time.Time{})
+	if e := b.entries[o.Check]; e != nil {
+		e.ended = o.Time
+	}
+}
+
 // Answer returns what this node knows about a check.
 func (b *Book) Answer(c events.Check, now time.Time) Answer {
 	a := Answer{Node: b.node, Note: Note{Check: c}}
@@ -262,7 +275,7 @@ func (b *Book) trial(c events.Check, answers []Answer, now time.Time) *trial {
 		return nil
 	}
 	t := &trial{
-		Spec: e.spec, Record: &e.Record, usual: e.usual(e.spec.Expect.period), down: b.down[c], edited: e.edited, now: now,
+		Spec: e.spec, Record: &e.Record, usual: e.usual(e.spec.Expect.period), down: b.down[c], ended: e.ended, edited: e.edited, now: now,
 		answers: map[string]Listening{b.node: b.listened(e, now)}, running: e.running,
 		excuses: func(during Span) (Excuse, bool) { return b.excuses(c, during, e.heard(during.To), now) },
 	}

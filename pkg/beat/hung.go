@@ -37,13 +37,16 @@ func (e *entry) unwatch(beats []Beat) {
 // isLate reports whether the end of a start is overdue.
 func (t *trial) isLate(start Beat) bool { return t.now.Sub(start.Time) > t.Runtime }
 
+// covered reports whether the end of a run was already overdue when the last outage ended. However late such a run is found, it opens no
+// other outage. An end from the future covers nothing.
+func (t *trial) covered(start time.Time) bool {
+	return t.runOf(start).To.Before(t.ended) && !t.ended.After(t.now.Add(ahead))
+}
+
 // findHung records the last watched run that hangs, and the first one that is late with an excuse. It needs the answers of the other nodes,
 // because one of them may have the end.
 func (t *trial) findHung(e *entry) {
 	if t.absent() != "" || len(t.vanished) > 0 {
-		if !t.down.IsZero() { // The open outage covers these runs. Found after its end, they would open another one.
-			e.running = slices.DeleteFunc(slices.Clone(e.running), t.isLate)
-		}
 		return
 	}
 	var running []Beat
@@ -57,6 +60,7 @@ func (t *trial) findHung(e *entry) {
 		_, deaf := t.gap(run.From, run.To)
 		success, _ := t.last(Kind.succeeded)
 		switch excuse, excused := t.excuses(run); {
+		case t.covered(start.Time):
 		case deaf || excuse.CutOff: // The end may have been lost.
 		case excused && t.awaits(excuse):
 			running, late = append(running, start), cmp.Or(late, start.Time)
@@ -87,5 +91,5 @@ func (t *trial) endExcused(start Beat) bool {
 // hangs reports whether a run was found to hang a moment ago, or none has succeeded since.
 func (t *trial) hangs() bool {
 	success, _ := t.last(Kind.succeeded)
-	return !t.Hung.To.IsZero() && (success.Time.Before(t.Hung.To) || t.now.Sub(t.Hung.To) < min(hangsFor, 2*t.Expect.period))
+	return !t.Hung.To.IsZero() && !t.covered(t.Hung.From) && (success.Time.Before(t.Hung.To) || t.now.Sub(t.Hung.To) < min(hangsFor, 2*t.Expect.period))
 }

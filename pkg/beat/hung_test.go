@@ -50,3 +50,36 @@ func TestHungRunAmongOthers(t *testing.T) {
 		}
 	}
 }
+
+// A run is overdue 30 s after its start. Another one succeeds after 40 s. A node finds the first one just before or after it hears that an
+// outage has ended.
+func TestAnOutageCoversTheRunsThatHungInIt(t *testing.T) {
+	for _, c := range []struct {
+		rule       string
+		ended      time.Duration
+		foundFirst bool
+		want       events.Status
+	}{
+		{"found after the end", 40 * time.Second, false, events.OK},
+		{"found while the end was on its way", 40 * time.Second, true, events.OK},
+		{"overdue only after the end", 20 * time.Second, false, events.Fail},
+		{"an end from the future", time.Hour, false, events.Fail},
+	} {
+		start, a := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
+		a.Configure([]Configured{{Check: backup, Spec: Spec{Expect: schedule(t, "every 1m"), Runtime: 30 * time.Second}.Filled()}}, start)
+		now := start
+		for ; now.Sub(start) < 42*time.Second; now = now.Add(time.Second) {
+			a.Tick(true, now)
+			if b, ok := map[time.Duration]Beat{0: {Kind: Start, RID: "hung"}, 40 * time.Second: {Kind: Succeeded, RID: "next"}}[now.Sub(start)]; ok {
+				a.Receive(backup, b, now)
+			}
+		}
+		if c.foundFirst {
+			a.Judge(backup, nil, now)
+		}
+		a.Follow(&events.Outage{Check: backup, Event: events.Closed, Time: start.Add(c.ended)})
+		if v := a.Judge(backup, nil, now); v.Status != c.want {
+			t.Errorf("%s: %s, %s", c.rule, v.Status, v.Output)
+		}
+	}
+}

@@ -28,6 +28,7 @@ type trial struct {
 	usual   []string             // the nodes that must have listened
 	answers map[string]Listening // of the nodes that have answered just now
 	down    time.Time            // when the open outage began; zero: there is none
+	ended   time.Time            // when the last outage ended
 	edited  time.Time
 	now     time.Time
 	// The nodes that the job knows, and that have vanished since its last known beat. The job may be cut off together with one of them.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -25,9 +24,7 @@ func (k *Keeper) followCluster(ctx context.Context) error {
 	newer := map[events.Check]bool{} // than the read that is under way
 	set := func(o *events.Outage) {
 		k.excuses.Outage(o)
-		if k.book.SetDown(o.Check, time.Time{}); o.Event == events.Opened {
-			k.book.SetDown(o.Check, o.Opened)
-		}
+		k.book.Follow(o)
 	}
 	outages, err := k.o.Bus.SubscribeOutages(func(o bus.Committed) {
 		if o.Alert == nil {

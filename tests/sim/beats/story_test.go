@@ -278,9 +278,11 @@ func TestLostFailureIsNotCounted(t *testing.T) {
 	}
 }
 
-// Runs hung during an outage, while a node was away. They were found long after that outage had ended, and opened another one.
+// Runs hung during an outage. They were found after that outage had ended, and opened another one.
 func TestRunsThatHungDuringAnOutage(t *testing.T) {
-	if err := newStory(173, &tally{}).play(); err != nil {
-		t.Error(err)
+	for why, seed := range map[string]int{"a node was away": 173, "a success came before the next look": 1691531321} {
+		if err := newStory(seed, &tally{}).play(); err != nil {
+			t.Errorf("%s: %v", why, err)
+		}
 	}
 }

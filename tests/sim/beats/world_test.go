@@ -145,9 +145,7 @@ func (w *world) follow(n *node) {
 	for w.hasMajority(n) && n.outages < len(w.outages) {
 		o := w.outages[n.outages]
 		n.outages++
-		if n.book.SetDown(check, time.Time{}); o.Event == events.Opened {
-			n.book.SetDown(check, o.Opened)
-		}
+		n.book.Follow(o)
 		w.arbitrate(n, round.Committed{Outage: o, Seq: uint64(n.outages)})
 	}
 	for w.hasMajority(n) && n.reports < len(w.reports) {
