@@ -46,7 +46,7 @@ type entry struct {
 	unshared bool      // this node has become a usual receiver, and no other one has confirmed that it knows
 	running  []Beat    // the starts with a rid that this node has received, and that have no end yet
 	late     time.Time // what this node last wrote to Late.From
-	ended    time.Time // of the last outage
+	ended    time.Time // when the check recovered from its last outage
 }
 
 // Self is what a node remembers about itself across a restart.
@@ -193,14 +193,19 @@ func (b *Book) SetDown(c events.Check, opened time.Time) {
 }
 
 // Follow records a committed event of an outage.
-func (b *Book) Follow(o *events.Outage) {
+func (b *Book) Follow(o *events.Outage, now time.Time) {
+	var opened, ended time.Time
 	if o.Event == events.Opened {
-		b.SetDown(o.Check, o.Opened)
-		return
+		opened = o.Opened
 	}
-	b.SetDown(o.Check, time.Time{})
+	if o.Event == events.Closed { // A check that was removed has not recovered.
+		if ended = o.Time; ended.After(now) {
+			ended = now
+		}
+	}
+	b.SetDown(o.Check, opened)
 	if e := b.entries[o.Check]; e != nil {
-		e.ended = o.Time
+		e.ended = ended
 	}
 }
 

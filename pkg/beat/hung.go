@@ -38,9 +38,14 @@ func (e *entry) unwatch(beats []Beat) {
 func (t *trial) isLate(start Beat) bool { return t.now.Sub(start.Time) > t.Runtime }
 
 // covered reports whether the end of a run was already overdue when the last outage ended. However late such a run is found, it opens no
-// other outage. An end from the future covers nothing.
+// other outage.
 func (t *trial) covered(start time.Time) bool {
-	return t.runOf(start).To.Before(t.ended) && !t.ended.After(t.now.Add(ahead))
+	run := t.runOf(start)
+	if !run.To.Before(t.ended) {
+		return false
+	}
+	excuse, excused := t.excuses(run)
+	return !excused || t.ended.Sub(excuse.To) > t.Runtime // see awaits
 }
 
 // findHung records the last watched run that hangs, and the first one that is late with an excuse. It needs the answers of the other nodes,

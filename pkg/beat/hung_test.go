@@ -51,34 +51,42 @@ func TestHungRunAmongOthers(t *testing.T) {
 	}
 }
 
-// A run is overdue 30 s after its start. Another one succeeds after 40 s. A node finds the first one just before or after it hears that an
-// outage has ended.
+// A run is overdue 30 s after its start, and another one succeeds after 40 s. The node hears of the end of an outage, and looks after 50 s.
 func TestAnOutageCoversTheRunsThatHungInIt(t *testing.T) {
 	for _, c := range []struct {
-		rule       string
-		ended      time.Duration
-		foundFirst bool
-		want       events.Status
+		rule                          string
+		event                         events.Event
+		ended, heard, found, silenced int // seconds after the start; the last two may be missing
+		want                          events.Status
 	}{
-		{"found after the end", 40 * time.Second, false, events.OK},
-		{"found while the end was on its way", 40 * time.Second, true, events.OK},
-		{"overdue only after the end", 20 * time.Second, false, events.Fail},
-		{"an end from the future", time.Hour, false, events.Fail},
+		{"found after the end", events.Closed, 40, 42, 0, 0, events.OK},
+		{"found while the end was on its way", events.Closed, 40, 42, 41, 0, events.OK},
+		{"overdue only after the end", events.Closed, 20, 42, 0, 0, events.Fail},
+		{"an end from the future", events.Closed, 45, 20, 0, 0, events.Fail},
+		{"a removal is no recovery", events.Removed, 40, 42, 0, 0, events.Fail},
+		{"a silence gave it more time", events.Closed, 40, 42, 0, 15, events.Fail},
+		{"which had run out, too", events.Closed, 40, 42, 0, 5, events.OK},
 	} {
 		start, a := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
+		after := func(s int) time.Time { return start.Add(time.Duration(s) * time.Second) }
 		a.Configure([]Configured{{Check: backup, Spec: Spec{Expect: schedule(t, "every 1m"), Runtime: 30 * time.Second}.Filled()}}, start)
-		now := start
-		for ; now.Sub(start) < 42*time.Second; now = now.Add(time.Second) {
-			a.Tick(true, now)
-			if b, ok := map[time.Duration]Beat{0: {Kind: Start, RID: "hung"}, 40 * time.Second: {Kind: Succeeded, RID: "next"}}[now.Sub(start)]; ok {
-				a.Receive(backup, b, now)
+		a.SetExcuses(func(events.Check, Span, time.Time, time.Time) (Excuse, bool) {
+			return Excuse{Span: Span{start, after(c.silenced)}}, c.silenced > 0
+		})
+		for s := range 51 {
+			a.Tick(true, after(s))
+			switch s {
+			case 0:
+				a.Receive(backup, Beat{Kind: Start, RID: "hung"}, start)
+			case 40:
+				a.Receive(backup, Beat{Kind: Succeeded, RID: "next"}, after(s))
+			case c.found:
+				a.Judge(backup, nil, after(s))
+			case c.heard:
+				a.Follow(&events.Outage{Check: backup, Event: c.event, Time: after(c.ended)}, after(s))
 			}
 		}
-		if c.foundFirst {
-			a.Judge(backup, nil, now)
-		}
-		a.Follow(&events.Outage{Check: backup, Event: events.Closed, Time: start.Add(c.ended)})
-		if v := a.Judge(backup, nil, now); v.Status != c.want {
+		if v := a.Judge(backup, nil, after(50)); v.Status != c.want {
 			t.Errorf("%s: %s, %s", c.rule, v.Status, v.Output)
 		}
 	}

@@ -24,7 +24,7 @@ func (k *Keeper) followCluster(ctx context.Context) error {
 	newer := map[events.Check]bool{} // than the read that is under way
 	set := func(o *events.Outage) {
 		k.excuses.Outage(o)
-		k.book.Follow(o)
+		k.book.Follow(o, k.now())
 	}
 	outages, err := k.o.Bus.SubscribeOutages(func(o bus.Committed) {
 		if o.Alert == nil {

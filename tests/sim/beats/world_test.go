@@ -145,7 +145,7 @@ func (w *world) follow(n *node) {
 	for w.hasMajority(n) && n.outages < len(w.outages) {
 		o := w.outages[n.outages]
 		n.outages++
-		n.book.Follow(o)
+		n.book.Follow(o, w.now)
 		w.arbitrate(n, round.Committed{Outage: o, Seq: uint64(n.outages)})
 	}
 	for w.hasMajority(n) && n.reports < len(w.reports) {
