@@ -90,7 +90,7 @@ func (s *Stage) Settle(t testing.TB, results *TextClient, nodes int) {
 	}
 }
 
-// WaitClients waits until every node accepts clients.
+// WaitClients waits until every node greets clients. An open port is not enough: a starting node opens it for a moment, to see whether it is free.
 func WaitClients(t testing.TB, nodes []*Node) {
 	t.Helper()
 	for _, n := range nodes {
@@ -99,8 +99,10 @@ func WaitClients(t testing.TB, nodes []*Node) {
 			if err != nil {
 				return false
 			}
-			conn.Close()
-			return true
+			defer conn.Close()
+			_ = conn.SetReadDeadline(time.Now().Add(time.Second))
+			_, err = conn.Read(make([]byte, 1))
+			return err == nil
 		})
 	}
 }
