@@ -3,10 +3,8 @@
 package upgrade
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -36,12 +34,8 @@ func TestReleasedRemoteProber(t *testing.T) {
 		results := rig.Subscribe(t, s.nodes[1].Addr+":4222", "dmonitor.results."+remote+".>")
 		rig.Until(t, "the remote prober runs the check", func() bool { return len(results.Events()) > 0 })
 
-		file := filepath.Join(s.nodes[0].Etc(), "hosts.d", name, "tcp")
-		text, err := os.ReadFile(file)
-		must(t, err)
-		const all = "all.example" // It has the same port, and needs all four votes.
-		rig.Write(t, filepath.Join(s.nodes[0].Etc(), "hosts.d", all, "tcp"), strings.Replace(string(text), "agree: 2", "agree: 4", 1))
-		s.hosts[all] = s.hosts[name]
+		const all = "all.example" // It needs all four votes.
+		rig.Write(t, filepath.Join(s.nodes[0].Etc(), "hosts.d", all, "tcp"), s.addHost(all, c.interval, 4))
 		s.ready(0)
 		s.down(all, 1)
 		s.up(all, 1)

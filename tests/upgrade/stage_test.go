@@ -75,21 +75,11 @@ func (c setup) start(t *testing.T, hosts ...string) *stage {
 		files[rig.KeyFile] = ""
 	}
 	for _, name := range hosts {
-		h, err := host.New(host.Options{HTTPListen: "127.0.0.1:0"})
-		if err != nil {
-			t.Fatal(err)
-		}
-		rig.Background(t, h.Run)
-		s.hosts[name] = h
-		_, port, err := net.SplitHostPort(h.HTTPAddr())
-		if err != nil {
-			t.Fatal(err)
-		}
 		agree := 2
 		if strings.HasPrefix(name, "all") {
 			agree = c.nodes
 		}
-		files["hosts.d/"+name+"/tcp"] = fmt.Sprintf("interval: %s\ntimeout: %[1]s\nagree: %d\nargs: [-H, 127.0.0.1, -p, %q]\n", c.interval, agree, port)
+		files["hosts.d/"+name+"/tcp"] = s.addHost(name, c.interval, agree)
 	}
 	s.nodes = rig.NewNodes(t, c.nodes, files, c.env, "DMONITOR_MAIL_FROM=dmonitor@example.com")
 	for i, n := range s.nodes {
@@ -99,6 +89,18 @@ func (c setup) start(t *testing.T, hosts ...string) *stage {
 	}
 	s.ready(0)
 	return s
+}
+
+// addHost starts a host, and returns the file of its check. Each check has its own host: outages at the same moment may share a mail.
+func (s *stage) addHost(name string, interval time.Duration, agree int) string {
+	s.t.Helper()
+	h, err := host.New(host.Options{HTTPListen: "127.0.0.1:0"})
+	must(s.t, err)
+	rig.Background(s.t, h.Run)
+	s.hosts[name] = h
+	_, port, err := net.SplitHostPort(h.HTTPAddr())
+	must(s.t, err)
+	return fmt.Sprintf("interval: %s\ntimeout: %[1]s\nagree: %d\nargs: [-H, 127.0.0.1, -p, %q]\n", interval, agree, port)
 }
 
 // replace stops a node politely and starts it with another program on the same data; empty: today's.
