@@ -143,7 +143,13 @@ test-plugins: ## the included plugins against real servers (downloaded, not inst
 .PHONY: test-netns
 test-netns: ## three nodes on a network that loses, delays and cuts; needs root (6 minutes)
 	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux
-	$(GO) test -tags netns -count=1 -v -parallel 12 -timeout 14m $(TESTFLAGS) ./tests/netns
+	$(GO) test -tags netns -count=1 -v -parallel 12 -timeout 14m -skip '^TestLatency$$' $(TESTFLAGS) ./tests/netns
+
+# A link with a round trip of one second breaks if a node waits another second for the processor. So nothing may run beside this test.
+.PHONY: test-latency
+test-latency: ## three nodes whose answers take a second; needs root and an idle machine (2 minutes)
+	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux
+	$(GO) test -tags netns -count=1 -v -timeout 9m -run '^TestLatency$$' $(TESTFLAGS) ./tests/netns
 
 .PHONY: test-upgrade
 test-upgrade: ## old and new nodes together, upgraded one at a time; needs git (3 minutes)
