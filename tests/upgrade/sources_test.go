@@ -88,9 +88,8 @@ func TestNewFeaturesWaitForTheLastNode(t *testing.T) {
 	last.Start()
 	says(t, today, "status", "node-3 runs an older dmonitor", "dmonitor apply", "cluster.yaml")
 	ready := func() bool { code, _ := rig.Get("http://"+today.Addr+":8080/readyz", ""); return code == http.StatusOK }
-	if ready() {
-		t.Error("/readyz says OK beside a node that lacks features in use")
-	}
+	// Each node notices it by itself, and status has the problems of all nodes.
+	rig.Until(t, "/readyz reports the node that lacks features in use", func() bool { return !ready() })
 	prints(t, last, "checks", "127.0.0.1/ssh")
 	s.replace(2, "")
 	rig.Until(t, "the problem ends with the upgrade", ready)
