@@ -47,6 +47,7 @@ type entry struct {
 	running  []Beat    // the starts with a rid that this node has received, and that have no end yet
 	late     time.Time // what this node last wrote to Late.From
 	ended    time.Time // when the check recovered from its last outage
+	closed   time.Time // the same by the arbiter's clock, which may be fast
 }
 
 // Self is what a node remembers about itself across a restart.
@@ -192,20 +193,19 @@ func (b *Book) SetDown(c events.Check, opened time.Time) {
 	}
 }
 
-// Follow records a committed event of an outage.
+// Follow records a committed event of an outage. The same event may come again.
 func (b *Book) Follow(o *events.Outage, now time.Time) {
-	var opened, ended time.Time
+	var opened time.Time
 	if o.Event == events.Opened {
 		opened = o.Opened
 	}
-	if o.Event == events.Closed { // A check that was removed has not recovered.
-		if ended = o.Time; ended.After(now) {
-			ended = now
-		}
-	}
 	b.SetDown(o.Check, opened)
-	if e := b.entries[o.Check]; e != nil {
-		e.ended = ended
+	e := b.entries[o.Check]
+	if e == nil || o.Event != events.Closed || o.Time.Equal(e.closed) { // A check that was removed has not recovered.
+		return
+	}
+	if e.closed, e.ended = o.Time, o.Time; o.Time.After(now) {
+		e.ended = now
 	}
 }
 

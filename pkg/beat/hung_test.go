@@ -58,14 +58,17 @@ func TestAnOutageCoversTheRunsThatHungInIt(t *testing.T) {
 		event                         events.Event
 		ended, heard, found, silenced int // seconds after the start; the last two may be missing
 		want                          events.Status
+		then                          events.Event // what the node reads after 48 s, with the same time
 	}{
-		{"found after the end", events.Closed, 40, 42, 0, 0, events.OK},
-		{"found while the end was on its way", events.Closed, 40, 42, 41, 0, events.OK},
-		{"overdue only after the end", events.Closed, 20, 42, 0, 0, events.Fail},
-		{"an end from the future", events.Closed, 45, 20, 0, 0, events.Fail},
-		{"a removal is no recovery", events.Removed, 40, 42, 0, 0, events.Fail},
-		{"a silence gave it more time", events.Closed, 40, 42, 0, 15, events.Fail},
-		{"which had run out, too", events.Closed, 40, 42, 0, 5, events.OK},
+		{"found after the end", events.Closed, 40, 42, 0, 0, events.OK, ""},
+		{"found while the end was on its way", events.Closed, 40, 42, 41, 0, events.OK, ""},
+		{"overdue only after the end", events.Closed, 20, 42, 0, 0, events.Fail, ""},
+		{"an end from the future", events.Closed, 45, 20, 0, 0, events.Fail, ""},
+		{"a removal is no recovery", events.Removed, 40, 42, 0, 0, events.Fail, ""},
+		{"a silence gave it more time", events.Closed, 40, 42, 0, 15, events.Fail, ""},
+		{"which had run out, too", events.Closed, 40, 42, 0, 5, events.OK, ""},
+		{"an end from the future, read again", events.Closed, 45, 20, 0, 0, events.Fail, events.Closed},
+		{"the next outage doesn't uncover it", events.Closed, 40, 42, 0, 0, events.OK, events.Opened},
 	} {
 		start, a := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
 		after := func(s int) time.Time { return start.Add(time.Duration(s) * time.Second) }
@@ -85,9 +88,16 @@ func TestAnOutageCoversTheRunsThatHungInIt(t *testing.T) {
 			case c.heard:
 				a.Follow(&events.Outage{Check: backup, Event: c.event, Time: after(c.ended)}, after(s))
 			}
+			if s == 48 && c.then != "" {
+				a.Follow(&events.Outage{Check: backup, Event: c.then, Time: after(c.ended)}, after(s))
+			}
 		}
 		if v := a.Judge(backup, nil, after(50)); v.Status != c.want {
 			t.Errorf("%s: %s, %s", c.rule, v.Status, v.Output)
+		}
+		// A node that hasn't heard of the end would vote DOWN.
+		if hung := a.Answer(backup, after(50)).Hung; c.want == events.OK && c.found == 0 && !hung.To.IsZero() {
+			t.Errorf("%s: the other nodes are told that the run hangs", c.rule)
 		}
 	}
 }
