@@ -894,6 +894,7 @@ components:
         trouble: {$ref: '#/components/schemas/Trouble', description: 'The problem of dmonitor that it is about. Then the four fields above are missing.'}
         bulletin: {$ref: '#/components/schemas/Bulletin', description: 'It is this text. Then there is neither an event nor a trouble.'}
         instead: {type: string, maxLength: 254, description: 'Who can''t be reached, so that this recipient is notified.'}
+        again: {type: integer, minimum: 0, description: '1 or 2: everybody has missed the outage, so the fallback has begun again for the first or second time. It is missing in the first round.'}
         due: {type: string, format: date-time, description: 'When it was time to notify this recipient, if that was later than the event.'}
         because: {type: string, maxLength: 1024, description: 'Why this recipient is notified, for example because of being on call.'}
         corrects: {$ref: '#/components/schemas/Id', description: 'A stale notice that may have arrived after the one about this event. This notice repeats the event, with version 5 and an id of its own.'}

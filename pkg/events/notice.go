@@ -23,6 +23,7 @@ type Notice struct {
 	Trouble   *Trouble  `json:"trouble,omitempty"`   // it is about this trouble; then the four fields above are empty
 	Bulletin  *Bulletin `json:"bulletin,omitempty"`  // it is this bulletin; then there is neither an outage nor a trouble
 	Instead   string    `json:"instead,omitempty"`   // who can't be reached, so that this recipient is notified
+	Again     int       `json:"again,omitempty"`     // 0: the first round; 1 or 2: everybody has missed it, so the fallback has begun again
 	Due       time.Time `json:"due,omitzero"`        // when it was time to notify this recipient, if that was later than the event
 	Because   string    `json:"because,omitempty"`   // why this recipient is notified, for example because of being on call
 	Corrects  string    `json:"corrects,omitempty"`  // id of a stale notice that may have arrived after this event's; then ID is CorrectionNoticeID
@@ -101,6 +102,9 @@ func (n *Notice) Validate() error {
 		if err := validateStoredRecipient(n.Instead); err != nil {
 			return fmt.Errorf("instead: %w", err)
 		}
+	}
+	if n.Again < 0 {
+		return fmt.Errorf("again %d: want 0 or more", n.Again)
 	}
 	if n.Waited != nil {
 		if err := n.Waited.validate(); err != nil {
