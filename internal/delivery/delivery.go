@@ -37,6 +37,18 @@ func Reached(d *events.Delivery) bool {
 	return !NoCall(d) && (!Needless(d) || Overtaken(d))
 }
 
+// Heard reports whether a message about an open outage was accepted for its recipient, alone or merged with others. A later delivery of the
+// same notice may take that back, so the last one in the stream counts.
+func Heard(d *events.Delivery) bool {
+	saysDown := d.Outage != "" && d.Event == events.Opened && !passesOnAcknowledgement(d)
+	return saysDown && d.Outcome == events.Sent && !NoCall(d) && !Needless(d)
+}
+
+// passesOnAcknowledgement reports whether the notice has only told an incident manager that somebody has acknowledged the outage.
+func passesOnAcknowledgement(d *events.Delivery) bool {
+	return strings.HasPrefix(d.Remark, d.Outage+"-"+string(events.Acknowledged))
+}
+
 func isCall(d *events.Delivery) bool {
 	channel, _ := events.ChannelOf(d.Recipient)
 	return channel == phone.Channel
