@@ -637,6 +637,7 @@ components:
       properties:
         name: {type: string}
         recipients: {type: array, maxItems: 256, items: {type: string}, description: 'Without them, alert.d decides.'}
+        no_recipients: {type: boolean, description: 'Nobody is wanted, whatever alert.d says. Then recipients is missing.'}
         secret: {type: string, maxLength: 256, description: The name of the secret that is its key.}
         key_hash: {type: string, maxLength: 256, description: 'Of a key in the file itself. Without this and secret, the key is derived.'}
         expire_ms: {$ref: '#/components/schemas/Millis', description: An alert that isn't repeated for so long ends.}
@@ -1200,6 +1201,7 @@ components:
         recipients: {type: array, maxItems: 256, items: {type: string}, description: 'Mail addresses. Only these and the next field are notified.'}
         channels: {type: array, maxItems: 256, items: {type: string}, description: 'Recipients of other channels, as CHANNEL/NAME.'}
         on_call: {type: array, maxItems: 256, items: {type: string}, description: 'Rotas, as rota/NAME.'}
+        no_recipients: {type: boolean, description: 'Nobody is wanted, whatever alert.d says. Then the three lists above are missing.'}
         note: {type: string, maxLength: 8192, description: What to do about it.}
         remind_ms: {$ref: '#/components/schemas/Millis', description: 'How often people get a reminder while it is down. Missing: never.'}
         target: {type: number, minimum: 0, maximum: 100, description: 'The availability that people want, in percent.'}

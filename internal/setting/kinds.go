@@ -20,7 +20,8 @@ type Kind struct {
 // Value is what follows a key in a file. Its methods report the mistakes in it.
 type Value interface {
 	One() (text string, ok bool)
-	IsNot(what, remedy string) // reports that the one value is wrong
+	IsNot(what, remedy string)     // reports that the one value is wrong
+	Report(message, remedy string) // reports a mistake in the value as a whole
 	Duration(example string, low, high time.Duration, old events.Millis) events.Millis
 	Names(most int, without string, valid func(string) error) []string
 	Text() string

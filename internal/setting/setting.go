@@ -47,10 +47,7 @@ var All = []Setting{
 		Kind: names(func(d *def) *[]string { return &d.Nodes }, events.MaxVotes, "every node runs the check", events.ValidateNode),
 	},
 	{Key: "sites", Default: "all", Kind: count(func(d *def) *int { return &d.Sites }, "sites", events.MaxVotes)},
-	{
-		Key: "recipients", Default: "as alert.d says",
-		Kind: names(func(d *def) *[]string { return &d.Recipients }, events.MaxList, "alert.d decides", events.ValidateRecipient),
-	},
+	{Key: "recipients", Default: "as alert.d says", Kind: recipients()},
 	{
 		Key: "remind", Default: Duration(events.DefaultRemind), Variable: "REMIND",
 		Kind: durationOrOff(func(d *def) *events.Millis { return &d.Remind }, "4h or off", events.MinInterval, events.MaxRemind),

@@ -115,7 +115,7 @@ func (i *Inventory) Checks(pattern string, now time.Time) []CheckRow {
 				continue
 			}
 			recipients := i.Catalog.RecipientsOf(d.Check)
-			if len(d.Recipients) > 0 {
+			if len(d.Recipients) > 0 || d.NoRecipients {
 				recipients = events.Catalog{Checks: map[events.Check]events.Definition{d.Check: d}}.RecipientsOf(d.Check)
 			}
 			rows = append(rows, CheckRow{

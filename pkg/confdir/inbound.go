@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -62,7 +63,7 @@ func parseInbound(data []byte, mode fs.FileMode, name string, edited time.Time) 
 	for _, f := range l.fields(data, inboundKeys) {
 		switch f.key {
 		case "recipients":
-			in.Recipients = l.names(f, events.MaxList, "alert.d decides", events.ValidateRecipient)
+			in.Recipients, in.NoRecipients = setting.ReadRecipients(settingValue{l, f})
 		case "key":
 			key = l.inboundKey(f, mode, &in)
 		case "expire":

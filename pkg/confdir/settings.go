@@ -53,3 +53,7 @@ func (v settingValue) Names(most int, without string, valid func(string) error) 
 }
 
 func (v settingValue) Text() string { return v.l.note(v.f) }
+
+func (v settingValue) Report(message, remedy string) {
+	v.l.report(v.f.line, v.f.key+": "+message, remedy)
+}

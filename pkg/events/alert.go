@@ -108,12 +108,17 @@ type Inbound struct {
 	Forever    bool      `json:"forever,omitempty"`    // no alert expires
 	Edited     time.Time `json:"edited"`
 	From       string    `json:"from,omitempty"` // the source whose file is in force; set by Merge
+
+	NoRecipients bool `json:"no_recipients,omitempty"` // as in Definition
 }
 
 // Validate returns an error if a field breaks the rules.
 func (i *Inbound) Validate() error {
 	if len(i.Recipients) > MaxList {
 		return fmt.Errorf("recipients: %d of them, at most %d are allowed", len(i.Recipients), MaxList)
+	}
+	if i.NoRecipients && len(i.Recipients) > 0 {
+		return errNoneAndSome
 	}
 	err := cmp.Or(ValidateTest(i.Name), validateText("secret", i.Secret, maxShortText), validateText("key_hash", i.KeyHash, maxShortText),
 		inRange("expire", i.Expire, 0, MaxRemind), validateTime("edited", i.Edited))

@@ -28,7 +28,12 @@ func (c Catalog) Definition(check Check) (Definition, bool) {
 	var d Definition
 	d.Check, d.Agree, d.Interval, d.Remind, d.Recipients = check, 1, Millis(alertLag), max(cmp.Or(r.Remind, Millis(DefaultRemind)), 0), r.Recipients
 	if file := c.Inbound[r.By]; len(d.Recipients) == 0 && !r.Manual {
-		d.Recipients, d.Edited = file.Recipients, file.Edited
+		d.Recipients = file.Recipients
+		d.NoRecipients = file.NoRecipients
+		d.Edited = file.Edited
+	}
+	if d.NoRecipients {
+		return d, true
 	}
 	if len(d.Recipients) == 0 && !slices.ContainsFunc(c.Recipients, func(to Recipient) bool { return to.Wants(check) }) {
 		d.Recipients = c.Operators()

@@ -255,9 +255,13 @@ func (c Catalog) Matching(pattern string) (all []Check) {
 }
 
 // RecipientsOf returns the recipients notified about a check, sorted, each once whatever its case. If the check names its own
-// recipients, only they are notified. Otherwise, and for a check that is no longer configured, alert.d decides.
+// recipients, only they are notified, and if it says none, nobody is. Otherwise, and for a check that is no longer configured, alert.d decides.
 func (c Catalog) RecipientsOf(check Check) []string {
-	if d, ok := c.Definition(check); ok && len(d.Recipients) > 0 {
+	d, _ := c.Definition(check)
+	if d.NoRecipients {
+		return nil
+	}
+	if len(d.Recipients) > 0 {
 		seen := map[string]bool{}
 		return slices.DeleteFunc(slices.Sorted(slices.Values(d.Recipients)), func(r string) bool {
 			twice := seen[fold(r)]
@@ -277,7 +281,11 @@ func (c Catalog) RecipientsOf(check Check) []string {
 // RecipientSettings returns what the files in alert.d say about the recipients of a check, in the order of RecipientsOf. One without a file
 // has only its address.
 func (c Catalog) RecipientSettings(check Check) (all []Recipient) {
-	if d, ok := c.Definition(check); !ok || len(d.Recipients) == 0 {
+	d, _ := c.Definition(check)
+	if d.NoRecipients {
+		return nil
+	}
+	if len(d.Recipients) == 0 {
 		for _, r := range c.Recipients {
 			if r.Wants(check) {
 				all = append(all, r)

@@ -2,6 +2,7 @@ package events
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -38,7 +39,11 @@ type Definition struct {
 	Edited     time.Time `json:"edited"`               // when the file was last changed; the newest edit wins
 	From       string    `json:"from,omitempty"`       // the node it comes from; filled in by Merge
 	Editor     string    `json:"editor,omitempty"`     // of a stored check: who changed it last
+
+	NoRecipients bool `json:"no_recipients,omitempty"` // recipients: none. Nobody is wanted, whatever alert.d says
 }
+
+var errNoneAndSome = errors.New("recipients and no_recipients: want only one of the two")
 
 // Validate returns an error if a field breaks the rules.
 func (d *Definition) Validate() error {
@@ -72,6 +77,9 @@ func (d *Definition) Validate() error {
 	}
 	if n := len(d.Recipients) + len(d.Channels) + len(d.OnCall); n > MaxList {
 		return fmt.Errorf("recipients: %d of them, at most %d are allowed", n, MaxList)
+	}
+	if d.NoRecipients && len(d.everybody()) > 0 {
+		return errNoneAndSome
 	}
 	for _, r := range slices.Concat(d.Recipients, d.Channels, d.OnCall) {
 		if err := validateStoredRecipient(r); err != nil {

@@ -138,12 +138,14 @@ func (g gen) run() events.Run {
 }
 
 func (g gen) definition() events.Definition {
-	return events.Definition{
+	d := events.Definition{
 		Run: g.run(), Interval: g.between(events.MinInterval, events.MaxInterval), Agree: 1 + g.IntN(events.MaxAgree),
 		Nodes: some(g, 4, g.node), Recipients: some(g, 4, g.recipient), Note: events.CleanText(g.text(300), events.MaxNote), Edited: g.time(),
 		Remind: pick(g, []events.Millis{0, events.Millis(time.Hour)}), Target: pick(g, []float64{0, 99.95, 100}),
 		Sites: pick(g, []int{0, events.MaxAgree, events.MaxVotes}), Group: pick(g, []string{"", "web"}),
 	}
+	d.NoRecipients = len(d.Recipients) == 0 && g.IntN(2) == 0
+	return d
 }
 
 func (g gen) votes(event events.Event, agree int) []events.NodeVote {

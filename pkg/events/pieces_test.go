@@ -166,6 +166,8 @@ func eachField[T any](t *testing.T, original *T, same func(T) bool) {
 		switch {
 		case !v.IsZero():
 			v.SetZero()
+		case v.Kind() == reflect.Bool:
+			v.SetBool(true)
 		case v.Kind() == reflect.String:
 			v.SetString("changed")
 		case v.CanInt():

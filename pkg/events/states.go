@@ -62,11 +62,15 @@ type ListedChecks struct {
 	From       string     `json:"from,omitempty"` // as in Definition
 	Group      string     `json:"group,omitempty"`
 	Recipients []string   `json:"only,omitempty"`
+
+	NoRecipients bool `json:"no_recipients,omitempty"`
 }
 
 // Definition returns what is known about the definition of one of the tests.
 func (l *ListedChecks) Definition(test string) Definition {
-	return Definition{Run: Run{Check: Check{Host: l.Host, Test: test}}, From: l.From, Group: l.Group, Recipients: l.Recipients}
+	return Definition{
+		Run: Run{Check: Check{Host: l.Host, Test: test}}, From: l.From, Group: l.Group, Recipients: l.Recipients, NoRecipients: l.NoRecipients,
+	}
 }
 
 // DroppedRuns says that a node has more checks than it can run.
