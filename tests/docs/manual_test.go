@@ -67,7 +67,7 @@ func TestPagesAreAManual(t *testing.T) {
 	t.Parallel()
 	pages := files(t, `^(docs/.*|README|SECURITY|packaging/man/.*)\.md$`)
 	test := regexp.MustCompile(`\b(Test|Fuzz)[A-Z]\w+`)
-	earlier := regexp.MustCompile(`(?i)\b(old|older) (nodes?|mailers?|versions?|releases?)\b|\b(last|first|earlier) release\b|\bupgraded (machine|node)s?\b|74aaddf|11b348a7`)
+	earlier := regexp.MustCompile(`(?i)\b(old|older) (nodes?|mailers?|versions?|releases?)\b|\b(last|first|earlier) release\b|\bupgraded (machine|node)s?\b|74aaddf|11b348a7|7f51d746`)
 	for name, text := range pages {
 		if inDocs, ok := strings.CutPrefix(name, "docs/"); ok && inDocs != "README.md" && !strings.Contains(pages["docs/README.md"], "]("+inDocs+")") {
 			t.Errorf("%s is not in the index", name)
