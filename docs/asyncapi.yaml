@@ -1255,6 +1255,7 @@ components:
         turn_reminder_ms: {$ref: '#/components/schemas/Millis', description: 'How long before a turn on call it is reminded of it.'}
         zone: {type: string, description: 'The time zone for what is sent at a time of day. Missing: UTC.'}
         edited: {type: string, format: date-time}
+        rings_again: {type: boolean, description: 'The settings of a call have the key tries.'}
         sealed: {type: string, maxLength: 65536, description: 'The url and settings of a channel, encrypted with the cluster key.'}
         holder: {$ref: '#/components/schemas/Node', description: 'Without a cluster key, url and settings stay on this node.'}
         secrets: {type: array, maxItems: 256, items: {type: string}, description: 'The secrets that url and settings name.'}

@@ -102,6 +102,8 @@ func parseChannelRecipient(file string, data []byte, mode fs.FileMode, name, zon
 	}
 	r := l.recipient(others, name, edited)
 	r.Secrets = names
+	_, hasTries := s.Values["tries"]
+	r.RingsAgain = hasTries && strings.HasPrefix(name, "call/")
 	return r, s, l.problems
 }
 

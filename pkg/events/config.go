@@ -146,6 +146,8 @@ type Recipient struct {
 	Holder       string      `json:"holder,omitempty"`  // the node that didn't publish its ChannelSettings, because there is no cluster key
 	Secrets      []string    `json:"secrets,omitempty"` // the secrets that its ChannelSettings name as {{secret.NAME}}, sorted
 
+	RingsAgain bool `json:"rings_again,omitempty"` // it is a call whose ChannelSettings have the key tries, which nodes of format 5 refuse
+
 	// InGroups is Hosts in a message, if Hosts names a group. Merge puts it into Hosts.
 	InGroups []string `json:"in_groups,omitempty"`
 	Groups   Groups   `json:"-"` // all groups, if Hosts names one; set by Merge
