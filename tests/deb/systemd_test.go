@@ -199,8 +199,8 @@ func TestPageMayAdd(t *testing.T) {
 	r.run(inside + "dmonitor add www.example.com ping")
 }
 
-// lastRelease makes a package like the last release's: plugins run as the user dmonitor.
-const lastRelease = `cd /root && dpkg-deb -R dmonitor_` + olderDeb + `_*.deb last && cd last &&
+// firstRelease makes a package like the first release's: plugins run as the user dmonitor.
+const firstRelease = `cd /root && dpkg-deb -R dmonitor_` + olderDeb + `_*.deb last && cd last &&
   rm usr/lib/dmonitor/runner.conf usr/lib/dmonitor/hosts.conf usr/lib/dmonitor/separate-plugins usr/lib/systemd/system/dmonitor-runner* &&
   sed -i /separate-plugins/d DEBIAN/postinst && cd .. && dpkg-deb --root-owner-group -Znone -b last last.deb`
 
@@ -211,7 +211,7 @@ func TestUpgradeKeepsUser(t *testing.T) {
 	r := newRoot(t)
 	r.write("etc/default/dmonitor", "DMONITOR_AGREE=1\nDMONITOR_INTERVAL=5s\nDMONITOR_TIMEOUT=4s\nDMONITOR_NODE=cellar\n", 0o644)
 	withSecrets(r)
-	r.run(lastRelease)
+	r.run(firstRelease)
 	r.boot()
 	r.run("dpkg --force-confold -i /root/last.deb 2>&1; " + secrets)
 	r.wantAll(r.reported("/var/lib/dmonitor"), "user dmonitor,", "reads /etc/dmonitor/cluster.key")
@@ -235,7 +235,7 @@ func TestUpgradeKeepsUser(t *testing.T) {
 	if out, _ := r.try("dmonitor status"); strings.Contains(out, note) {
 		t.Errorf("it still says what to do:\n%s", out)
 	}
-	// The last release has no such file, and systemd goes on without it.
+	// The first release has no such file, and systemd goes on without it.
 	r.run("mv /usr/lib/dmonitor/runner.conf /root; systemctl daemon-reload; systemctl restart dmonitor")
 	r.wantAll(r.reported("/var/lib/dmonitor"), "user dmonitor,")
 	r.run("mv /root/runner.conf /usr/lib/dmonitor; " + note + " undo")

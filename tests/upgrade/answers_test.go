@@ -52,38 +52,20 @@ func TestInterfacesOfRunningNodes(t *testing.T) {
 		old := s.nodes[2]
 		outages := map[*rig.Node]string{old: oldOutage, today: todaysOutage}
 
-		// The two answers are of different moments, so a field that comes and goes may need a second look.
-		compare := func(question string, ask func(*rig.Node) (string, int)) {
-			t.Run(question, func(t *testing.T) {
-				logged := ""
-				rig.Until(t, "an answer like the release's", func() bool {
-					was, is := shape(ask(old)), shape(ask(today))
-					if was["code 500"] { // Format 1 fails to show some pages.
-						return is["code 200"]
-					}
-					missing := slices.DeleteFunc(slices.Sorted(maps.Keys(was)), func(line string) bool { return is[line] })
-					if text := fmt.Sprintf("of %d lines, today's answer lacks %q", len(was), missing); text != logged {
-						logged = text
-						t.Log(text)
-					}
-					return len(missing) == 0
-				})
-			})
-		}
 		lines, addresses := commandLines, slices.Concat(paths, []string{"/outage/ID", "/api/outage/ID"})
-		if commit != format1 {
+		if hasAllOf(commit, format2) {
 			lines = slices.Concat(lines, commandLines2, []string{"report --json --month THIS-MONTH"})
 		}
-		if commit != format1 && commit != format2 {
+		if hasAllOf(commit, format3) {
 			lines, addresses = slices.Concat(lines, commandLines3), slices.Concat(addresses, paths3)
 		}
 		for _, line := range lines {
-			compare(line, func(n *rig.Node) (string, int) {
-				return n.Run(strings.Fields(strings.Replace(line, "THIS-MONTH", time.Now().UTC().Format("2006-01"), 1))...)
+			answersAlike(t, line, old, today, func(n *rig.Node) (string, int) {
+				return n.Run(strings.Fields(strings.Replace(line, "THIS-MONTH", thisMonth(), 1))...)
 			})
 		}
 		for _, path := range addresses {
-			compare("GET "+path, func(n *rig.Node) (string, int) {
+			answersAlike(t, "GET "+path, old, today, func(n *rig.Node) (string, int) {
 				return get("http://" + n.Addr + ":8080" + strings.Replace(path, "ID", outages[n], 1))
 			})
 		}
@@ -93,6 +75,67 @@ func TestInterfacesOfRunningNodes(t *testing.T) {
 		if _, was := absent.Run("status"); is != was {
 			t.Errorf("status without a node: exit code %d, want %d", is, was)
 		}
+	})
+}
+
+// The questions about what came with format 5. TestInterfacesOfATeam asks them as ann.
+var (
+	commandLines5 = []string{
+		"status --json", "outages --json", "audit --json", "inbound --json", "inbound script --json", "inbound nobody", "oncall list --json",
+		"oncall list nowhere", "oncall take ops --person nobody", "oncall undo nonsense", "report --oncall --json --month THIS-MONTH",
+		"config list --json", "config log --json", "config diff git", "config drop nowhere", "apply REPOSITORY --dry-run --json",
+		"why db.example --json", "why shop.example --json", "whom all.example/tcp --json", "resolve nowhere.example",
+		"alert other.example Broken --to bob --json", "alert other.example Broken --to nobody",
+	}
+	requests5 = []string{
+		"GET /me", "GET /alert", "GET /oncall", "GET /reports/oncall", "GET /servingz", "GET /calendar/ann/nonsense.ics", "POST /alerts/nonsense",
+		"GET /api/overview", "GET /api/notices", "GET /api/nodes", "GET /api/host/db.example",
+		"GET /api/v1/status", "GET /api/v1/checks", "GET /api/v1/outages", "GET /api/v1/audit", "GET /api/v1/oncall", "GET /api/v1/oncall/swaps",
+		"GET /api/v1/oncall/absences", "POST /api/v1/alerts", "POST /api/v1/resolve", "DELETE /api/v1/oncall/swaps/nonsense", "PUT /api/v1/config/git",
+	}
+)
+
+// The same for alerts, calls, swaps and applied folders, which older formats lack.
+func TestInterfacesOfATeam(t *testing.T) {
+	t.Parallel()
+	today := busyTeam(t, "")
+	eachFormatSince(t, format5, func(t *testing.T, commit string) {
+		old := busyTeam(t, releasedBinary(t, commit))
+		teams := map[*rig.Node]*team{old.nodes[0]: old, today.nodes[0]: today}
+		for _, line := range commandLines5 {
+			answersAlike(t, line, old.nodes[0], today.nodes[0], func(n *rig.Node) (string, int) {
+				filled := strings.NewReplacer("THIS-MONTH", thisMonth(), "REPOSITORY", teams[n].repository).Replace(line)
+				return n.Run(strings.Fields(filled)...)
+			})
+		}
+		for _, request := range requests5 {
+			answersAlike(t, request, old.nodes[0], today.nodes[0], func(n *rig.Node) (string, int) {
+				return send(t, n, teams[n].token, request, "")
+			})
+		}
+	})
+}
+
+func thisMonth() string { return time.Now().UTC().Format("2006-01") }
+
+// answersAlike runs a subtest, in which today's answer to a question must have the shape of the release's. The two answers are of different
+// moments, so a field that comes and goes may need a second look.
+func answersAlike(t *testing.T, question string, old, today *rig.Node, ask func(*rig.Node) (string, int)) {
+	t.Helper()
+	t.Run(question, func(t *testing.T) {
+		logged := ""
+		rig.Until(t, "an answer like the release's", func() bool {
+			was, is := shape(ask(old)), shape(ask(today))
+			if was["code 500"] { // Format 1 fails to show some pages.
+				return is["code 200"]
+			}
+			missing := slices.DeleteFunc(slices.Sorted(maps.Keys(was)), func(line string) bool { return is[line] })
+			if text := fmt.Sprintf("of %d lines, today's answer lacks %q", len(was), missing); text != logged {
+				logged = text
+				t.Log(text)
+			}
+			return len(missing) == 0
+		})
 	})
 }
 

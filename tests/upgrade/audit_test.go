@@ -10,8 +10,8 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// Nodes of both versions record checks and people, and only today's records rotas. Each edit is in the audit once, also one that is
-// undone and made again, and one that today's node has missed.
+// Nodes of both versions record people and rotas. Each edit is in the audit once, also one that is undone and made again, and one that
+// today's node has missed.
 func TestAuditNextToTheLastRelease(t *testing.T) {
 	t.Parallel()
 	_, old, today := mixed(t, "web.example")

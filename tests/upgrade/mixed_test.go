@@ -3,6 +3,7 @@
 package upgrade
 
 import (
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -15,7 +16,13 @@ import (
 // mixed starts three nodes of the last release with a cluster key, and upgrades the second one. The first one has the files.
 func mixed(t *testing.T, hosts ...string) (s *stage, old, today *rig.Node) {
 	t.Helper()
-	c := quick(t, lastRelease)
+	return mixedWith(t, lastRelease, hosts...)
+}
+
+// mixedWith is mixed with nodes of any release.
+func mixedWith(t *testing.T, commit string, hosts ...string) (s *stage, old, today *rig.Node) {
+	t.Helper()
+	c := quick(t, commit)
 	c.keyed = true
 	s = c.start(t, hosts...)
 	s.replace(1, "")
@@ -63,16 +70,33 @@ func prints(t *testing.T, n *rig.Node, command string, texts ...string) (out str
 // call sends a request such as "GET /status" to a node's API, and returns the status code; 0 if there is no answer.
 func call(t *testing.T, n *rig.Node, token, request, body string) int {
 	t.Helper()
+	_, status := send(t, n, token, strings.Replace(request, " ", " /api/v1", 1), body)
+	return status
+}
+
+// send sends a request such as "GET /me" to a node, with the token if there is one. It returns the reply and its status code; 0 if there is
+// no answer. It follows no redirect. A body for a path below /do is a form.
+func send(t *testing.T, n *rig.Node, token, request, body string) (text string, status int) {
+	t.Helper()
 	method, path, _ := strings.Cut(request, " ")
-	r, err := http.NewRequestWithContext(t.Context(), method, "http://"+n.Addr+":8080/api/v1"+path, strings.NewReader(body))
+	r, err := http.NewRequestWithContext(t.Context(), method, "http://"+n.Addr+":8080"+path, strings.NewReader(body))
 	must(t, err)
-	r.Header.Set("Authorization", "Bearer "+token)
-	reply, err := (&http.Client{Timeout: rig.Patience}).Do(r)
+	if token != "" {
+		r.Header.Set("Authorization", "Bearer "+token)
+	}
+	if strings.HasPrefix(path, "/do/") {
+		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	}
+	reply, err := (&http.Transport{DisableKeepAlives: true, ResponseHeaderTimeout: rig.Patience}).RoundTrip(r)
 	if err != nil {
-		return 0
+		return "", 0
 	}
 	defer reply.Body.Close()
-	return reply.StatusCode
+	data, err := io.ReadAll(reply.Body)
+	if err != nil {
+		return "", 0
+	}
+	return string(data), reply.StatusCode
 }
 
 // shows waits until a node serves the status page "shop" with a text.

@@ -11,11 +11,11 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// While a node of the last release is left, nobody can begin to use people's steps, alerts or "Remind me", and outages are notified as
-// before. The files come into force by themselves when that node is upgraded.
+// Somebody skips a release. While a node of format 3 is left, nobody can begin to use people's steps, alerts or "Remind me", and outages are
+// notified as before. The files come into force by themselves when that node is upgraded.
 func TestPagingWaitsForTheLastNode(t *testing.T) {
 	t.Parallel()
-	c := quick(t, lastRelease)
+	c := quick(t, format3)
 	c.keyed = true
 	s := c.start(t, "db.example")
 	s.replace(0, "")

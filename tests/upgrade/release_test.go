@@ -23,19 +23,32 @@ const (
 	format1 = "244e19c"
 	format2 = "74aaddf"
 	format3 = "11b348a7"
+	format5 = "7f51d746" // No release had format 4.
 )
 
 // lastRelease is the only one whose nodes run beside today's. Of the others, today's program keeps the data and the interfaces.
-const lastRelease = format3
+const lastRelease = format5
 
-// formats has all of them, the oldest first.
-var formats = []string{format1, format2, format3}
+// formats has the number of each of them.
+var formats = map[string]int{format1: 1, format2: 2, format3: 3, format5: 5}
+
+// hasAllOf reports whether a release has what came with another one.
+func hasAllOf(commit, other string) bool { return formats[commit] >= formats[other] }
 
 // eachFormat runs a parallel subtest for each released format.
 func eachFormat(t *testing.T, test func(t *testing.T, commit string)) {
 	t.Helper()
-	for i, commit := range formats {
-		t.Run(fmt.Sprintf("format%d", i+1), func(t *testing.T) {
+	eachFormatSince(t, format1, test)
+}
+
+// eachFormatSince is eachFormat without the formats before first.
+func eachFormatSince(t *testing.T, first string, test func(t *testing.T, commit string)) {
+	t.Helper()
+	for commit, number := range formats {
+		if !hasAllOf(commit, first) {
+			continue
+		}
+		t.Run(fmt.Sprintf("format%d", number), func(t *testing.T) {
 			t.Parallel()
 			test(t, commit)
 		})
@@ -45,7 +58,7 @@ func eachFormat(t *testing.T, test func(t *testing.T, commit string)) {
 // TestBuildFormats builds today's program and the released ones, so that later tests need no compiler beside their nodes.
 func TestBuildFormats(t *testing.T) {
 	rig.Binary(t)
-	for _, commit := range formats {
+	for commit := range formats {
 		releasedBinary(t, commit)
 	}
 }

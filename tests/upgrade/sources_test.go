@@ -27,16 +27,51 @@ func says(t *testing.T, n *rig.Node, command string, texts ...string) {
 	})
 }
 
-// The only node with files dies before it is upgraded. Its configuration stays in force, also when an empty machine takes its name, and
-// the node that is still old notifies by it.
-func TestConfigurationOfANodeThatDiedBeforeTheUpgrade(t *testing.T) {
-	t.Parallel()
-	s, old, today := mixed(t, "www")
-	old.Kill()
-	says(t, today, "config restore node-1 --to "+t.TempDir(), "node-1 has no stored files: dmonitor 0.3 or older published it")
-	for _, path := range []string{old.Data(), filepath.Join(old.Etc(), "hosts.d"), filepath.Join(old.Etc(), "alert.d")} {
+// loseFiles removes a stopped node's data, checks and recipients.
+func loseFiles(t *testing.T, n *rig.Node) {
+	t.Helper()
+	for _, path := range []string{n.Data(), filepath.Join(n.Etc(), "hosts.d"), filepath.Join(n.Etc(), "alert.d")} {
 		must(t, os.RemoveAll(path))
 	}
+}
+
+// The only node with files dies before it is upgraded, and an empty machine takes its name. Its configuration stays in force, also on the
+// node that is still old, and today's program gets its files back.
+func TestFilesOfANodeThatDiedBeforeTheUpgrade(t *testing.T) {
+	t.Parallel()
+	s, old, today := mixed(t, "www")
+	const file = "hosts.d/www/tcp"
+	was, err := os.ReadFile(filepath.Join(old.Etc(), file))
+	must(t, err)
+	prints(t, today, "config log", "added "+file)
+	old.Kill()
+	loseFiles(t, old)
+	old.Use("")
+	old.Start()
+	if is := restored(t, today, "node-1.old", file); is != string(was) {
+		t.Errorf("%s is %q, want %q", file, is, was)
+	}
+	prints(t, s.nodes[2], "checks", "www/tcp", "node-1.old")
+	s.down("www", 1)
+}
+
+// restored returns a file as "config restore" writes it. The source may be followed by flags.
+func restored(t *testing.T, n *rig.Node, source, file string) string {
+	t.Helper()
+	to := t.TempDir()
+	prints(t, n, "config restore "+source+" --to "+to)
+	text, err := os.ReadFile(filepath.Join(to, file))
+	must(t, err)
+	return string(text)
+}
+
+// The same with a node of format 3, which stored only what its files mean. That stays in force, and "config restore" says why it has no files.
+func TestConfigurationOfANodeThatDiedBeforeTheUpgrade(t *testing.T) {
+	t.Parallel()
+	s, old, today := mixedWith(t, format3, "www")
+	old.Kill()
+	says(t, today, "config restore node-1 --to "+t.TempDir(), "node-1 has no stored files: dmonitor 0.3 or older published it")
+	loseFiles(t, old)
 	old.Use("")
 	old.Start()
 	says(t, today, "config restore node-1.old --to "+t.TempDir(), "node-1.old has no stored files: dmonitor 0.3 or older published it")
@@ -48,12 +83,20 @@ func TestConfigurationOfANodeThatDiedBeforeTheUpgrade(t *testing.T) {
 // A node that is upgraded keeps its source: a file that is removed meanwhile is removed.
 func TestAnUpgradedNodeKeepsItsSource(t *testing.T) {
 	t.Parallel()
-	s, old, today := mixed(t, "www", "gone")
+	eachFormatSince(t, format3, keepsItsSource) // The data folders of format 3 have no identity yet.
+}
+
+func keepsItsSource(t *testing.T, commit string) {
+	s, old, today := mixedWith(t, commit, "www", "gone")
 	old.Stop()
 	must(t, os.RemoveAll(filepath.Join(old.Etc(), "hosts.d/gone")))
 	old.Use("")
 	old.Start()
-	if out := prints(t, today, "config log", "added hosts.d/www/tcp"); strings.Contains(out, ".old") {
+	change := "removed hosts.d/gone/tcp"
+	if commit == format3 { // It stored no files, so this is the first version.
+		change = "added hosts.d/www/tcp"
+	}
+	if out := prints(t, today, "config log", change); strings.Contains(out, ".old") {
 		t.Errorf("config log:\n%s", out)
 	}
 	if out := prints(t, s.nodes[2], "checks", "www/tcp"); strings.Contains(out, "gone") {
@@ -62,10 +105,10 @@ func TestAnUpgradedNodeKeepsItsSource(t *testing.T) {
 }
 
 // Nobody can begin to use a new feature while an older node is up, or down and not forgotten. Once it is in use it stays on, and an older
-// node that appears is an urgent problem.
+// node that appears is an urgent problem. The nodes are of format 3, because the last release has "apply" and cluster.yaml.
 func TestNewFeaturesWaitForTheLastNode(t *testing.T) {
 	t.Parallel()
-	c := quick(t, lastRelease)
+	c := quick(t, format3)
 	c.keyed, c.env = true, "DMONITOR_GRACE=5s"
 	s := c.start(t, "www")
 	s.replace(0, "")

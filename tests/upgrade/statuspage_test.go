@@ -72,12 +72,12 @@ func feed(t *testing.T, n *rig.Node) (all []string) {
 	return all
 }
 
-// A page of the last release has past incidents, an open one and maintenance. After the upgrade its feed is the same, and nobody is mailed
-// again. Then an edit no longer takes the open incident away.
+// A page of format 3, which didn't store what it had said, has past incidents, an open one and maintenance. After the upgrade its feed is the
+// same, and nobody is mailed again. Then an edit no longer takes the open incident away.
 func TestStatusPageKeepsItsPast(t *testing.T) {
 	t.Parallel()
 	const name, news = "web.example", "news@example.com"
-	c := quick(t, lastRelease)
+	c := quick(t, format3)
 	c.keyed = true
 	s := c.start(t, name)
 	first := s.nodes[0]
@@ -110,8 +110,8 @@ func TestStatusPageKeepsItsPast(t *testing.T) {
 	var before []string
 	rig.Until(t, "the feed has all of that", func() bool { before = feed(t, first); return len(before) == 6 })
 
+	s.upgradeAll()
 	for i, n := range s.nodes {
-		s.replace(i, "")
 		shows(t, n, "Problem with Web")
 		if now := feed(t, n); !slices.Equal(now, before) {
 			t.Errorf("the feed of node %d:\n%q\nbefore:\n%q", i+1, now, before)

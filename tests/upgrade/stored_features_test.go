@@ -37,6 +37,8 @@ func storedFeatures(t *testing.T, commit string) {
 	s.mustRun("incident", "open", "shop", "Slow search")
 	prints(t, asked, "checks", name+"/own", name+"/stored")
 	prints(t, asked, "audit", name+"/stored", "Slow search")
+	shows(t, asked, "Slow search")
+	entries := feed(t, asked)
 	incidents, audit := s.wholeAnswer([]string{"incident", "list", "--json"}), s.wholeAnswer([]string{"audit", "--json"})
 
 	for _, n := range s.nodes {
@@ -50,6 +52,9 @@ func storedFeatures(t *testing.T, commit string) {
 	rig.WaitClients(t, s.nodes)
 	s.reportOK([]int{2, 3}, name, "own", "stored")
 	shows(t, asked, "Slow search")
+	if now := feed(t, asked); len(now) == 0 || !slices.Equal(now, entries) {
+		t.Errorf("the feed of the status page:\n%q\nbefore:\n%q", now, entries)
+	}
 	prints(t, s.nodes[1], "checks "+job+" --json", "42 tables saved")
 	rig.Until(t, "the job's address still works", func() bool { return rig.Beat(asked.BeatURL(job), "") })
 	rig.Until(t, "eva may read her check", func() bool { return call(t, asked, token, "GET /checks/"+name+"/stored", "") == http.StatusOK })
@@ -59,11 +64,17 @@ func storedFeatures(t *testing.T, commit string) {
 	if missing := lacks("incidents", incidents, s.wholeAnswer([]string{"incident", "list", "--json"})); missing != "" {
 		t.Errorf("after the upgrade %s", missing)
 	}
-	was, _ := audit[0].([]any)
+	s.wantAudit(audit)
+}
+
+// wantAudit checks that the audit still has all entries of an earlier answer to "audit --json".
+func (s *stage) wantAudit(earlier []any) {
+	s.t.Helper()
+	was, _ := earlier[0].([]any)
 	is, _ := s.wholeAnswer([]string{"audit", "--json"})[0].([]any)
 	for _, entry := range was { // The audit may have grown.
 		if !slices.ContainsFunc(is, func(e any) bool { return lacks("", entry, e) == "" }) {
-			t.Errorf("after the upgrade the audit lacks %v", entry)
+			s.t.Errorf("after the upgrade the audit lacks %v", entry)
 		}
 	}
 }

@@ -24,8 +24,11 @@ func TestStoredDataOpens(t *testing.T) {
 		if commit == lastRelease {
 			t.Run("notifications", func(t *testing.T) { t.Parallel(); storedNotifications(t, commit) })
 		}
-		if commit != format1 && commit != format2 {
+		if hasAllOf(commit, format3) {
 			t.Run("features", func(t *testing.T) { t.Parallel(); storedFeatures(t, commit) })
+		}
+		if hasAllOf(commit, format5) {
+			t.Run("team", func(t *testing.T) { t.Parallel(); storedTeam(t, commit) })
 		}
 	})
 }
@@ -99,17 +102,8 @@ func storedHistory(t *testing.T, commit string) {
 	})
 	s.finished(0)
 
-	questions := [][]string{
-		{"outages", "--json"},
-		{"silences", "--json"},
-		{"why", "past.example/tcp", "--json"},
-		{"why", "taken.example/tcp", "--json"},
-		{"why", "quiet.example/tcp", "--json"},
-	}
-	before := map[string][]any{}
-	for _, q := range questions {
-		before[strings.Join(q, " ")] = s.wholeAnswer(q)
-	}
+	stillAnswers := s.remember("outages --json", "silences --json", "why past.example/tcp --json", "why taken.example/tcp --json",
+		"why quiet.example/tcp --json")
 	for _, n := range s.nodes {
 		n.Stop()
 		n.Use("")
@@ -121,14 +115,9 @@ func storedHistory(t *testing.T, commit string) {
 	s.nodes[0].Start()
 	s.nodes[1].Start()
 	s.ready(0)
-	for _, q := range questions {
-		name := strings.Join(q, " ")
-		if missing := lacks(name, before[name], s.wholeAnswer(q)); missing != "" {
-			t.Errorf("after the upgrade %s", missing)
-		}
-	}
+	stillAnswers()
 
-	if commit == lastRelease { // Older nodes worded the reasons of a round differently.
+	if hasAllOf(commit, format3) { // Older nodes worded the reasons of a round differently.
 		s.mustRun("replay")
 	}
 
@@ -137,6 +126,23 @@ func storedHistory(t *testing.T, commit string) {
 	s.finished(0)
 	s.wantMails("past.example", map[events.Event]int{events.Opened: 1, events.Closed: 1})
 	s.wantMails("taken.example", map[events.Event]int{events.Opened: 1})
+}
+
+// remember runs commands that print JSON. The function that it returns runs them again, and checks that their answers have lost nothing.
+func (s *stage) remember(commands ...string) (stillAnswers func()) {
+	s.t.Helper()
+	before := map[string][]any{}
+	for _, command := range commands {
+		before[command] = s.wholeAnswer(strings.Fields(command))
+	}
+	return func() {
+		s.t.Helper()
+		for _, command := range commands {
+			if missing := lacks(command, before[command], s.wholeAnswer(strings.Fields(command))); missing != "" {
+				s.t.Errorf("after the upgrade %s", missing)
+			}
+		}
+	}
 }
 
 // mustRun runs a command that has to succeed.
