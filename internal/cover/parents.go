@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -61,11 +62,17 @@ func leadsTo(catalog *events.Catalog, host, by string) bool {
 
 // HaveRecipientsOf reports whether each recipient of a check is also a recipient of one of its parents.
 func HaveRecipientsOf(catalog *events.Catalog, c events.Check, parents []events.Check) bool {
+	recipientsOf := catalog.RecipientsOf
+	if reach.Orphan(*catalog, c) {
+		// A check without recipients goes to the operators, so they have to hear of a parent. For other checks only the files count:
+		// until the last node is upgraded, nobody hears of a parent without recipients.
+		recipientsOf = func(c events.Check) []string { return reach.Names(reach.Recipients(*catalog, c)) }
+	}
 	told := map[string]bool{}
 	for _, p := range parents {
-		for _, to := range catalog.RecipientsOf(p) {
+		for _, to := range recipientsOf(p) {
 			told[strings.ToLower(to)] = true
 		}
 	}
-	return !slices.ContainsFunc(catalog.RecipientsOf(c), func(to string) bool { return !told[strings.ToLower(to)] })
+	return !slices.ContainsFunc(recipientsOf(c), func(to string) bool { return !told[strings.ToLower(to)] })
 }

@@ -3,6 +3,7 @@ package reach
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -112,4 +113,14 @@ func Because(c events.Catalog, check events.Check, usual string) string {
 func IsMachine(address string) bool {
 	channel, _ := events.ChannelOf(address)
 	return channel == "webhook" || channel == "mqtt"
+}
+
+// AtOnce is oncall.AtOnce for these recipients.
+func AtOnce(c events.Catalog, recipients []events.Recipient, began time.Time) (to []string) {
+	for _, s := range oncall.StepsFor(c, recipients, began) {
+		if !s.Due.After(began) {
+			to = append(to, s.To...)
+		}
+	}
+	return oncall.Once(to)
 }

@@ -76,6 +76,7 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 		x.latest = &e
 	}
 	s.learnAlert(x, e)
+	x.learnNet(e)
 	s.touch(t)
 	if e.step() <= x.steps {
 		return x, false

@@ -6,7 +6,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
@@ -111,7 +110,7 @@ func (o *owing) event(n *news) bool {
 		if !o.book.WasAcknowledged(o.t.check, x.id) {
 			d.Remark = noReminders(n.Outage)
 		}
-	case len(c.RecipientSettings(o.t.check)) > 0:
+	case len(x.recipients(c)) > 0:
 		d = o.book.Judge(*n.Outage, n.looked, o.now)
 	}
 	if len(d.Parents) > 0 {
@@ -125,11 +124,9 @@ func (o *owing) event(n *news) bool {
 		o.remarks = append(o.remarks, *d.Remark)
 	}
 	if d.Notify && !n.ends() {
-		for _, to := range atOnce(c, n.Event) {
+		for _, to := range x.atOnce(c, n.Event) {
 			w := want{row: row{id: x.noticeID(n.step(), to), to: to, story: x, step: n.step()}, event: &n.Event, catalog: c, certain: o.certain(n)}
-			w.why = func() string {
-				return oncall.Because(*c, recipientsOf(c, o.t), to, o.t.isCheck(), x.began, moment.Later(x.began, n.decided()))
-			}
+			w.why = func() string { return x.because(c, to, x.began, moment.Later(x.began, n.decided())) }
 			if d.Remark != nil {
 				w.id, w.remark, w.about = events.RemarkNoticeID(d.Remark.ID, to), d.Remark.ID, d.Remark
 			}
@@ -184,27 +181,6 @@ func (o *owing) line(to string) []*row {
 		}
 	}
 	return nil
-}
-
-// atOnce returns who is notified of an event that isn't an end.
-func atOnce(c *events.Catalog, e Event) []string {
-	if e.Trouble != nil {
-		return oncall.Operators(*c, e.Trouble.Began, e.Trouble.Time)
-	}
-	return oncall.AtOnce(*c, e.Outage.Check, e.Outage.Opened)
-}
-
-// recipientsOf returns what the files of those say who may be notified: the operators, if it is a trouble.
-func recipientsOf(c *events.Catalog, t *topic) []events.Recipient {
-	if t.isTrouble() {
-		return oncall.OperatorSettings(*c)
-	}
-	return c.RecipientSettings(t.check)
-}
-
-// untimed returns those who are always notified at once.
-func untimed(c *events.Catalog, t *topic) []events.Recipient {
-	return slices.DeleteFunc(slices.Clone(recipientsOf(c, t)), oncall.Timed)
 }
 
 // noReminders returns the remark that acknowledges an outage whose check was removed while it was down. Mailers of format 3 owe it, too,

@@ -53,7 +53,7 @@ func (o *owing) lasting() {
 	if !st.Wakes {
 		return
 	}
-	recipients := recipientsOf(o.catalog, o.t)
+	recipients := x.recipients(o.catalog)
 	start := st.From
 	if !st.Flapping { // Otherwise there is no first notification to wait for.
 		start = o.escalationStart(x, recipients, st.From)
@@ -107,13 +107,14 @@ func (o *owing) due(x *story, recipients []events.Recipient, start time.Time) (p
 	if def, _ := o.catalog.Definition(o.t.check); len(def.Recipients) > 0 {
 		edited = def.Edited
 	}
+	unheard := x.isUnheard() // Then whoever is due gets it, also if an edit has only just added her.
 	for _, p := range all {
 		r := &p.Recipient
 		isNew := start.Add(p.Delay + tooOld).Before(moment.Later(r.Edited, edited)) // Nobody is notified of old outages because of a new file.
-		people = append(people, person{to: p.Address, timed: events.RotaOf(r.Address) != "" || oncall.Timed(*r) && !isNew})
+		people = append(people, person{to: p.Address, timed: unheard || events.RotaOf(r.Address) != "" || oncall.Timed(*r) && !isNew})
 	}
 	check := &o.t.check
-	if o.t.isTrouble() {
+	if x.toOperators(o.catalog) {
 		check = nil
 	}
 	standIns, next := oncall.StandIns(*o.catalog, check, start, o.now, o.unreached(x, start))
@@ -174,7 +175,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	}
 	if p.instead == "" {
 		w.due = o.now
-		w.why = func() string { return oncall.Because(*o.catalog, recipients, p.to, o.t.isCheck(), start, o.now) }
+		w.why = func() string { return x.because(o.catalog, p.to, start, o.now) }
 	}
 	o.want(w, false)
 }

@@ -281,7 +281,7 @@ func (s *State) storeRemark(t *topic, r events.Remark) {
 		if x := t.story(r.Outage); r.Kind == events.Suppressed && x != nil {
 			n := note(Info, x, "%s; nobody is notified: %s", r.Event, r.Reason)
 			if r.Event == events.Closed || r.Step == 1 {
-				n.Counter, n.Cause, n.Count = CountSuppressed, r.Cause, len(atOnce(s.catalog, Event{Outage: &events.Outage{Check: t.check, Opened: x.began}}))
+				n.Counter, n.Cause, n.Count = CountSuppressed, r.Cause, len(x.atOnce(s.catalog, Event{Outage: &events.Outage{Check: t.check, Opened: x.began}}))
 			}
 			s.do(n)
 		}

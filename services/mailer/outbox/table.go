@@ -69,6 +69,7 @@ type story struct {
 	steps        int    // of its latest committed event that is known; 0: none is
 	began, ended time.Time
 	removed      bool      // it ended because its check was removed
+	inNet        bool      // see reach.InNet
 	seen         time.Time // when this mailer learned that it is committed; before that, when it learned of it at all
 	heard        time.Time // seen, if this mailer has heard its beginning being committed; zero: it has only read that
 	proposedEnd  time.Time // when an arbiter has decided an end that it can't commit

@@ -61,6 +61,7 @@ func (in Uncommitted) apply(s *State) {
 	id, began := e.story()
 	x := s.storyOf(e.key(), id, began)
 	s.learnAlert(x, e)
+	x.learnNet(e)
 	if x.announced = s.now; e.ends() {
 		x.proposedEnd = e.decided()
 	}
@@ -172,7 +173,7 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 	case x.over():
 	case !x.proposedEnd.IsZero() && s.claimedElsewhere(x, told.Opposite(u.About())): // That turn may say it all.
 	case e.Outage == nil || !s.book.Quiet(*e.Outage, s.now):
-		people = oncall.Undelayed(*s.catalog, recipientsOf(s.catalog, t), e.decided())
+		people = oncall.Undelayed(*s.catalog, x.recipients(s.catalog), e.decided())
 	}
 	works := s.probing && s.failing.IsZero() && t.failing.IsZero() // The queue does, for this mailer. Then it is merely slow.
 	return slices.DeleteFunc(oncall.Once(people), func(to string) bool {
@@ -194,7 +195,7 @@ func (s *State) claimedElsewhere(x *story, about string) bool {
 func (s *State) unqueued(x *story) (people []string) {
 	for _, n := range x.topic.news {
 		if n.story == x && x.over() && !n.ends() && !n.done && (n.Outage == nil || !s.book.Quiet(*n.Outage, s.now)) {
-			people = append(people, atOnce(s.catalog, n.Event)...)
+			people = append(people, x.atOnce(s.catalog, n.Event)...)
 		}
 	}
 	return people
@@ -249,7 +250,7 @@ func (s *State) beginTurn(o told.Order) {
 		h := &hand{notice: events.Notice{ID: r.id, Recipient: to, Created: s.now.UTC()}, attempt: 1, since: s.now, turn: t}
 		carry(&h.notice, e, s.catalog)
 		if !e.ends() {
-			h.notice.Because = oncall.Because(*s.catalog, recipientsOf(s.catalog, x.topic), to, e.Outage != nil, began, moment.Later(began, e.decided()))
+			h.notice.Because = x.because(s.catalog, to, began, moment.Later(began, e.decided()))
 		}
 		s.take(r, h)
 		s.pack(r)

@@ -44,6 +44,7 @@ type world struct {
 	open    map[events.Check]events.Outage
 	alerts  map[events.Check]*events.Alert // checks that prometheus reports on
 	present time.Time
+	format  int // of new outages; 0: the safety net doesn't apply
 	bus
 
 	inbox    []mail
@@ -267,7 +268,7 @@ func (w *world) decide(name string, e events.Event) Event {
 	vote := events.NodeVote{Node: "a", Site: "a", Vote: events.Up, Status: events.OK, Time: w.now}
 	if w.broken[c] = e == events.Opened; e == events.Opened {
 		w.count++
-		o = events.Outage{V: events.Version, Outage: events.OutageID(c, fmt.Sprint("r", w.count)), Check: c, Opened: w.now, Agree: 1, Able: 1, By: "a"}
+		o = events.Outage{V: events.Version, Outage: events.OutageID(c, fmt.Sprint("r", w.count)), Check: c, Opened: w.now, Agree: 1, Able: 1, By: "a", Format: w.format}
 		if o.Alert = w.alerts[c]; o.Alert != nil {
 			o.ReportedBy = "prometheus"
 		}

@@ -1,0 +1,66 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// learnNet records that the safety net applies to a story, if one of its events says so.
+func (x *story) learnNet(e Event) {
+	if e.Outage != nil && reach.InNet(e.Outage) {
+		x.inNet = true
+	}
+}
+
+// toOperators reports whether the operators are the recipients of a story: it is a trouble, or an outage without recipients.
+func (x *story) toOperators(c *events.Catalog) bool {
+	return x.topic.isTrouble() || x.inNet && reach.Orphan(*c, x.topic.check)
+}
+
+// recipients returns what the files of those say who may be notified of a story.
+func (x *story) recipients(c *events.Catalog) []events.Recipient {
+	switch {
+	case x.topic.isTrouble():
+		return oncall.OperatorSettings(*c)
+	case x.inNet:
+		return reach.Recipients(*c, x.topic.check)
+	default:
+		return c.RecipientSettings(x.topic.check)
+	}
+}
+
+// atOnce returns who is notified of an event of a story that isn't its end.
+func (x *story) atOnce(c *events.Catalog, e Event) []string {
+	if e.Trouble != nil {
+		return oncall.Operators(*c, e.Trouble.Began, e.Trouble.Time)
+	}
+	return reach.AtOnce(*c, x.recipients(c), e.Outage.Opened)
+}
+
+// because explains to somebody why she is notified at a moment. Delays count from start.
+func (x *story) because(c *events.Catalog, to string, start, at time.Time) string {
+	usual := oncall.Because(*c, x.recipients(c), to, x.topic.isCheck(), start, at)
+	if !x.inNet {
+		return usual
+	}
+	return reach.Because(*c, x.topic.check, usual)
+}
+
+// isUnheard reports whether a story is in the safety net, and no message about it has reached a person yet.
+func (x *story) isUnheard() bool {
+	return x.inNet && !slices.ContainsFunc(x.topic.rows, func(r *row) bool {
+		return r.story == x && r.role().opens() && r.arrived() && !reach.IsMachine(r.to)
+	})
+}
+
+// untimed returns those whom the files name, and who are always notified at once.
+func untimed(c *events.Catalog, t *topic) []events.Recipient {
+	if t.isTrouble() {
+		return slices.DeleteFunc(oncall.OperatorSettings(*c), oncall.Timed)
+	}
+	return slices.DeleteFunc(c.RecipientSettings(t.check), oncall.Timed)
+}
