@@ -589,6 +589,7 @@ components:
         reported_by: {type: string, maxLength: 256, description: 'Only of an alert: the file in inbound.d, or the person.'}
         alert: {$ref: '#/components/schemas/Alert'}
         where: {$ref: '#/components/schemas/Where'}
+        format: {type: integer, minimum: 0, description: 'Only for nodes: the oldest format among them when the outage was opened.'}
     Where:
       type: object
       description: Where the check breaks. Missing if the evidence allows no conclusion.

@@ -1,6 +1,7 @@
 package feature
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -59,6 +60,38 @@ func (w *Watch) Nodes() []Node {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.nodes
+}
+
+// Stamped returns a copy of an event that opens an outage, with the oldest format among the nodes (events.Outage.Format). It returns
+// other events, and nil, as they are. A nil watch knows no older node.
+func (w *Watch) Stamped(o *events.Outage) *events.Outage {
+	if o == nil || o.Event != events.Opened {
+		return o
+	}
+	stamped := *o
+	stamped.Format = w.oldest()
+	return &stamped
+}
+
+// oldest returns the oldest format among the nodes, without the remote probers. Until the first look has worked, the presences count.
+func (w *Watch) oldest() int {
+	format := events.Format
+	if w == nil {
+		return format
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, n := range w.nodes {
+		if !n.Prober {
+			format = min(format, n.Format)
+		}
+	}
+	if w.nodes == nil {
+		for _, said := range w.heard {
+			format = min(format, cmp.Or(said, unsaid))
+		}
+	}
+	return format
 }
 
 // Changed returns a channel that gets a value when the nodes have changed, and after Again.

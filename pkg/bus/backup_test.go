@@ -42,6 +42,7 @@ func TestRestore(t *testing.T) {
 	b := bustest.New(t, 1).Bus(0)
 	over, open := opened(check("over.example.com"), "n0"), opened(check("open.example.com"), "n0")
 	propose(t, b, closed(over), propose(t, b, over, 0))
+	open.Format = events.Format
 	propose(t, b, open, 0)
 	sent, queued, waits := notice(over, "ann@example.com"), notice(open, "ann@example.com"), notice(open, "bob@example.com")
 	waits.Waited = &events.Waited{Round: 1, Since: time.Now()}
@@ -83,6 +84,13 @@ func TestRestore(t *testing.T) {
 		if d, err := again.FindDelivery(within(t), id); d == nil || strings.HasPrefix(d.Answer, "not sent separately") != dropped {
 			t.Errorf("delivery %+v, %v; want dropped: %v", d, err, dropped)
 		}
+	}
+	var excused []string
+	must(t, bus.RawOf(again).Entries(within(t), events.StreamRecords, events.RecordSubject(events.RecordHeard, "*"), 0, time.Time{}, func(e bus.Entry) {
+		excused = append(excused, e.Subject)
+	}))
+	if want := events.RecordSubject(events.RecordHeard, open.Outage); !slices.Equal(excused, []string{want}) {
+		t.Errorf("these outages can't become unheard: %v; want %s", excused, want)
 	}
 	next := opened(check("next.example.com"), "n0")
 	propose(t, again, next, 0)

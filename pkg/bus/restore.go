@@ -53,8 +53,10 @@ func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zer
 		if err := restoreFrames(ctx, b, file, nil); err != nil {
 			return err
 		}
-		r.Dropped, err = dropOwed(ctx, b)
-		return err
+		if r.Dropped, err = dropOwed(ctx, b); err != nil {
+			return err
+		}
+		return excuseOpen(ctx, b)
 	})
 	return r, err
 }

@@ -57,6 +57,23 @@ func dropOwed(ctx context.Context, b *Bus) (int, error) {
 	return len(all) - before, nil
 }
 
+// excuseOpen stores the open outages as heard. Their notifications are dropped, so they would otherwise be a problem of dmonitor itself.
+func excuseOpen(ctx context.Context, b *Bus) error {
+	last, err := b.LastOutages(ctx)
+	if err != nil {
+		return fmt.Errorf("read which outages are open: %w", err)
+	}
+	for _, o := range last {
+		if o.Event != events.Opened || o.Format == 0 { // A backup that has no formats may have no stream for records either.
+			continue
+		}
+		if err := RawOf(b).Store(ctx, events.RecordSubject(events.RecordHeard, o.Outage.Outage), []byte("restored")); err != nil {
+			return fmt.Errorf("store that the outage of %s is from before the restore: %w", o.Check, err)
+		}
+	}
+	return nil
+}
+
 // deliveryOf returns a delivery that says only what a notice is about.
 func deliveryOf(n *events.Notice) events.Delivery {
 	d := events.Delivery{Notice: n.ID, Recipient: n.Recipient, Corrects: n.Corrects}

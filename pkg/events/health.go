@@ -10,6 +10,10 @@ import (
 // MaxProblems is how many problems one process reports at most.
 const MaxProblems = 100
 
+// ProblemUnheard is the kind of the problem that an outage has reached nobody. It is urgent, and stops the outgoing heartbeat of every
+// node. But it doesn't make a process unready: a restart wouldn't help.
+const ProblemUnheard = "unheard"
+
 // Health is the answer of one dmonitor process to a request on SubjectHealth: its present problems.
 type Health struct {
 	Node     string    `json:"node"`

@@ -31,8 +31,8 @@ type Outage struct {
 	Gap    *Gap       `json:"gap,omitempty"`   // in a closed event: when the check may have recovered unseen
 	Where  *Where     `json:"where,omitempty"` // in an opened event: where the check breaks, as far as it was known then
 
-	// Format is set in an opened event: the oldest format among the nodes at that moment. 0: older than 6. Rules that would change who is
-	// notified apply only to outages that began after the last node had them.
+	// Format is set in an opened event: the oldest format among the nodes at that moment; 0: its arbiter is older than format 6.
+	// Rules that change who is notified apply only to outages that began after the last node had them.
 	Format int `json:"format,omitempty"`
 
 	ReportedBy string `json:"reported_by,omitempty"` // of an alert: the file in inbound.d, or the person

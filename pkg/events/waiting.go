@@ -14,6 +14,7 @@ const (
 	RecordWaiting RecordKind = "waiting" // Waiting: a notice that is not due yet
 	RecordFinding RecordKind = "finding" // Finding: a warning, or a partial outage
 	RecordDigest  RecordKind = "digest"  // Digest: up to when a recipient was notified of findings
+	RecordHeard   RecordKind = "heard"   // named after an open outage that has reached somebody, or was restored; its content doesn't matter
 )
 
 // RecordKinds lists every kind.

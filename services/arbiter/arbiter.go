@@ -11,6 +11,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/time/rate"
 
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -80,6 +81,8 @@ type Arbiter struct {
 	writing chan struct{} // one token per proposal that is being written
 	tasks   sync.WaitGroup
 	stored  storedConfig
+	formats *feature.Watch
+	hearing *hearing
 	alerts  *alerts.Keeper                 // has all that is about alerts; the state machines never hear of them
 	catalog atomic.Pointer[events.Catalog] // the merged configuration, for commands
 
@@ -140,8 +143,10 @@ func New(o Options) (*Arbiter, error) {
 	}
 	a.dismissals = rate.NewLimiter(rate.Every(dismissedEvery), dismissedAtOnce)
 	a.metrics = newMetrics(o.Metrics)
+	a.formats = feature.NewWatch(o.Bus, nil) // The scheduler reports the nodes that lack a feature.
+	a.hearing = newHearing(o)
 	a.alerts = alerts.New(alerts.Options{
-		Bus: o.Bus, Node: o.Node, Data: o.Data, Clock: o.Clock, Problems: o.Problems, Log: o.Log, Metrics: o.Metrics,
+		Bus: o.Bus, Node: o.Node, Data: o.Data, Clock: o.Clock, Problems: o.Problems, Log: o.Log, Metrics: o.Metrics, Formats: a.formats,
 	})
 	a.findings.book, a.causes = findings.New(o.Node), causes.New(a.state)
 	return a, nil
@@ -163,6 +168,7 @@ func (a *Arbiter) Run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("arbiter: %w", err)
 	}
+	a.tasks.Go(func() { _ = a.formats.Run(ctx) }) // It never fails.
 	a.began = time.Now()
 	a.door = round.NewDoor(a.began)
 	gap := a.wakeUp(ctx)
@@ -176,6 +182,7 @@ func (a *Arbiter) Run(ctx context.Context) error {
 	a.tasks.Go(func() { a.saveUncommitted(ctx) })
 	a.tasks.Go(func() { a.writeNodesAsNoted(ctx) })
 	a.tasks.Go(func() { a.watchMajority(ctx) })
+	a.tasks.Go(func() { a.hearing.run(ctx) })
 	for range roundWriters {
 		a.tasks.Go(func() { a.writeRounds(ctx) })
 	}

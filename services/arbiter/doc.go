@@ -22,6 +22,8 @@
 //     same way. The known nodes are stored in the data folder, so that a node that doesn't start again with the others is
 //     noticed.
 //   - Package alerts has the outages and warnings of alerts. Rounds, findings and statistics never hear of them.
+//   - Package unheard finds the outages that have reached nobody (hearing.go). They are problems of this process, not events in a log:
+//     there may be nobody whom a mailer could notify.
 //   - Every arbiter counts the statistics of each hour, and one of them writes them to the log (package summary). The current
 //     hour is saved in the data folder every five minutes and when the arbiter stops. A past hour stays there until the log has
 //     it, for a day at most.

@@ -39,10 +39,12 @@ func (a *Arbiter) subscribe(ctx context.Context) (stop func(), err error) {
 		if c.Alert == nil {
 			a.put(ctx, committed(c))
 		}
+		a.hearing.committed(c)
 	})); err != nil {
 		return stop, err
 	}
 	if err := keep(bus.Subscribe(a.bus, events.AllPresence, func(p events.Presence) {
+		a.formats.HandlePresence(p)
 		a.put(ctx, round.NodePresent{Presence: &p})
 	})); err != nil {
 		return stop, err
@@ -127,6 +129,7 @@ func (a *Arbiter) followCatalog(ctx context.Context, gap round.Slept) {
 		a.statistics.planned.configure(&c)
 		a.catalog.Store(&c)
 		a.alerts.Configure(c)
+		a.hearing.configure(c)
 		a.put(ctx, round.CatalogChanged{Checks: c.Definitions()})
 		if first {
 			first = false

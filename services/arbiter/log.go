@@ -58,6 +58,7 @@ func (a *Arbiter) readLogs(ctx context.Context) (map[events.Check]bus.Committed,
 		return nil, nil, err
 	}
 	a.alerts.Read(last)
+	a.hearing.read(last)
 	maps.DeleteFunc(last, func(_ events.Check, c bus.Committed) bool { return c.Alert != nil })
 	troubles, err := a.readTroubles(ctx)
 	return last, troubles, err // Use what could be read.

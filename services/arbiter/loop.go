@@ -156,6 +156,7 @@ func (a *Arbiter) apply(ctx context.Context, in round.Input, at time.Time) {
 		if d.Ended != nil {
 			a.storeRound(d)
 		}
+		d.Outage = a.formats.Stamped(d.Outage)
 		switch d.Kind {
 		case round.Ask:
 			if err := a.bus.Publish(d.Confirmation); err != nil {

@@ -35,6 +35,7 @@ func (a *Arbiter) watchMajority(ctx context.Context) {
 		was = in.There
 		a.metrics.reached(in.There)
 		a.alerts.Majority(in.There)
+		a.hearing.sawMajority(in.There)
 		a.putTrouble(ctx, in)
 		if !pause(ctx, ticker.Until(majorityEvery)) {
 			return

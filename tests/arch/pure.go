@@ -11,6 +11,7 @@ import (
 var purePackages = []string{
 	"pkg/oncall", "pkg/beat", "internal/cover", "internal/phone", "internal/delivery", "internal/moment", "internal/words",
 	"services/scheduler/plan", "services/prober/admit", "services/arbiter/round", "services/arbiter/trouble", "internal/summary", "services/arbiter/findings",
+	"services/arbiter/unheard",
 	"services/mailer/outbox", "services/mailer/batch", "services/mailer/told", "services/mailer/letter", "services/mailer/quiet",
 	"internal/view/past", "internal/view/report", "internal/view/shifts", "services/mailer/digest",
 	"services/prober/trace/when",

@@ -17,6 +17,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -39,6 +40,7 @@ type Options struct {
 	Problems Problems
 	Log      zerolog.Logger
 	Metrics  prometheus.Registerer
+	Formats  *feature.Watch // nil: no node is older than this one
 }
 
 // Keeper turns reports into committed events. It runs once. Its other methods may be called at any time, from any goroutine.

@@ -55,6 +55,7 @@ func (k *Keeper) tick(ctx context.Context) {
 				}
 			})
 			for i := range uncommitted {
+				uncommitted[i].Outage = k.o.Formats.Stamped(uncommitted[i].Outage)
 				_ = k.o.Bus.Publish(&uncommitted[i]) // It is repeated.
 			}
 			if s.Waiting > 0 {

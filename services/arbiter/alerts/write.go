@@ -43,6 +43,7 @@ func (k *Keeper) work(ctx context.Context) {
 func (k *Keeper) do(ctx context.Context, job alert.Job) {
 	ctx, stop := context.WithTimeout(ctx, writeWait)
 	defer stop()
+	job.Outage = k.o.Formats.Stamped(job.Outage)
 	seq, err := k.write(ctx, job)
 	if err == nil {
 		k.change(func(now time.Time) { k.book.Done(job, seq, now); k.stored(job.ID) })

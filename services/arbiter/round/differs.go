@@ -34,7 +34,9 @@ func (o Outcome) Differs(stored events.Round, event []byte) string {
 	}
 	proposed := *o.Outage
 	if then, err := events.Decode[events.Outage](proposed.Subject(), event); err == nil {
-		proposed.Where = then.Where // It is no part of the decision, and follows from other checks too.
+		// These are no part of the decision. They follow from other checks, and from the nodes' versions.
+		proposed.Where = then.Where
+		proposed.Format = then.Format
 	}
 	if is, err = events.Encode(&proposed); err != nil {
 		return err.Error()

@@ -1,0 +1,112 @@
+package arbiter
+
+import (
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/arbiter/unheard"
+)
+
+// reportedProblems is a list of problems for one goroutine.
+type reportedProblems map[string]events.Problem
+
+func (r reportedProblems) Report(key string, p events.Problem) { r[key] = p }
+func (r reportedProblems) Resolve(key string)                  { delete(r, key) }
+
+// hearingLab has the logs of a real bus, and a clock of its own.
+type hearingLab struct {
+	*hearing
+	t        *testing.T
+	bus      *bus.Bus
+	clock    time.Time
+	outage   events.Outage
+	problems reportedProblems
+}
+
+func newHearingLab(t *testing.T) *hearingLab {
+	t.Parallel()
+	l := &hearingLab{t: t, bus: bustest.New(t, 1).Bus(0), clock: time.Now()}
+	l.outage = events.Outage{Outage: "0a1b", Event: events.Opened, Check: events.Check{Host: "www", Test: "ssh"}, Opened: l.clock, Format: events.Format}
+	l.start()
+	return l
+}
+
+// start replaces the hearing by one that knows only the configuration and the outage.
+func (l *hearingLab) start() {
+	l.problems = reportedProblems{}
+	l.hearing = newHearing(Options{Bus: l.bus, Log: zerolog.Nop(), Problems: l.problems})
+	l.now = func() time.Time { return l.clock }
+	l.configure(events.Catalog{Checks: map[events.Check]events.Definition{l.outage.Check: {}}, Recipients: []events.Recipient{{Address: "twilio/ann"}}})
+	l.read(map[events.Check]bus.Committed{l.outage.Check: {Outage: l.outage, Seq: 1}})
+}
+
+// after lets time pass, and wants so many problems then.
+func (l *hearingLab) after(d time.Duration, what string, problems int) {
+	l.t.Helper()
+	l.judge(l.t.Context(), true)
+	l.clock = l.clock.Add(d)
+	l.judge(l.t.Context(), true)
+	if len(l.problems) != problems {
+		l.t.Fatalf("%s: the problems are %+v, want %d", what, l.problems, problems)
+	}
+}
+
+func (l *hearingLab) must(err error) {
+	l.t.Helper()
+	if err != nil {
+		l.t.Fatal(err)
+	}
+}
+
+func (l *hearingLab) deliver(how events.Outcome) {
+	l.must(l.bus.PutDelivery(l.t.Context(), events.Delivery{
+		Notice: "n1", Outcome: how, Outage: l.outage.Outage, Event: events.Opened, Check: l.outage.Check, Recipient: "twilio/ann", Time: l.clock,
+	}))
+}
+
+func (l *hearingLab) stream(name string) jetstream.Stream {
+	s, err := l.bus.JetStream().Stream(l.t.Context(), name)
+	l.must(err)
+	return s
+}
+
+func TestHearingFollowsTheLogs(t *testing.T) {
+	l := newHearingLab(t)
+	l.after(unheard.Patience, "nothing was sent", 1)
+	l.deliver(events.Sent)
+	l.after(time.Minute, "the SMS is accepted", 0)
+	l.deliver(events.Failed)
+	l.after(time.Minute, "the carrier has refused it", 1)
+	l.must(l.bus.PutSilence(t.Context(), events.Silence{ID: "s1", Pattern: "www", From: l.clock, Until: l.clock.Add(time.Hour), By: "ann"}))
+	l.after(time.Minute, "it is silenced", 0)
+	l.after(time.Hour, "the silence is over", 1)
+	l.must(l.bus.PutRemark(t.Context(), events.Remark{
+		ID: events.RemarkID(l.outage.Outage, events.Acknowledged, 1), Outage: l.outage.Outage, Check: l.outage.Check, Kind: events.Acknowledged, Step: 1, Time: l.clock,
+	}))
+	l.after(time.Minute, "it is acknowledged", 0)
+}
+
+// A node that starts when the delivery has expired still knows that the outage is heard. The record goes with the outage.
+func TestHeardOutlastsItsDelivery(t *testing.T) {
+	l := newHearingLab(t)
+	l.deliver(events.Sent)
+	l.after(time.Hour, "it is heard", 0)
+	l.must(l.stream(events.StreamDeliveries).Purge(t.Context()))
+	l.start()
+	l.after(time.Hour, "the delivery has expired", 0)
+	if n := l.stream(events.StreamRecords).CachedInfo().State.Msgs; n != 1 {
+		t.Errorf("%d records while the outage lasts", n)
+	}
+	l.outage.Event, l.outage.Time = events.Closed, l.clock
+	l.committed(bus.Committed{Outage: l.outage, Seq: 2})
+	l.after(time.Minute, "it is over", 0)
+	if n := l.stream(events.StreamRecords).CachedInfo().State.Msgs; n != 0 {
+		t.Errorf("%d records are left", n)
+	}
+}

@@ -1,0 +1,117 @@
+package unheard
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/cover"
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// parentsLag is how much later than its own next run a check may be found down, and still have failed with its parents.
+const parentsLag = time.Minute
+
+// covers says what suppresses outages at one moment. It looks at silences, maintenance and parents itself. For other causes it believes
+// the mailers, but only up to the end that they have stored. So no fault of a mailer can suppress an outage for ever.
+type covers struct {
+	*Witness
+	now    time.Time
+	all    []events.Silence
+	active []events.Silence
+}
+
+func (w *Witness) coversAt(now time.Time) *covers {
+	all := slices.Collect(maps.Values(w.silences))
+	inactive := func(s events.Silence) bool { return now.Before(s.From) || !now.Before(s.Until) }
+	return &covers{Witness: w, now: now, all: all, active: slices.DeleteFunc(slices.Clone(all), inactive)}
+}
+
+// suppress reports whether nobody is to be notified of an outage now.
+func (v *covers) suppress(c *outageCase, s *story) bool {
+	if slices.ContainsFunc(v.active, func(silence events.Silence) bool { return v.catalog.Groups.Silenced(&silence, c.Check, v.now) }) {
+		return true
+	}
+	if _, _, planned := v.catalog.Maintenance(c.Host, v.now); planned {
+		return true
+	}
+	if r := s.suppression; r != nil && !isChecked(r.Cause) && v.now.Before(r.Until) {
+		return true
+	}
+	back, behind := v.parentsBack(c)
+	return behind && (back.IsZero() || v.now.Before(back.Add(c.nextRun(back))))
+}
+
+// isChecked reports whether covers knows for itself when a cause has ended. A silence may be removed before its stored end.
+func isChecked(cause events.Cause) bool {
+	return cause == events.BySilence || cause == events.ByMaintenance || cause == events.ByParent
+}
+
+// parentsBack reports whether a check has failed behind its parents, and when the first of them recovered; zero: all are still down.
+func (v *covers) parentsBack(c *outageCase) (back time.Time, behind bool) {
+	parents := cover.Parents(&v.catalog, c.Host, v.checksOfHost)
+	if len(parents) == 0 || !cover.HaveRecipientsOf(&c.catalog, c.Check, parents) {
+		return back, false
+	}
+	var allDown time.Time
+	for _, parent := range parents {
+		last := v.last[parent]
+		if last == nil {
+			return time.Time{}, false
+		}
+		allDown, back = moment.Later(allDown, last.opened), moment.Sooner(back, last.closed)
+	}
+	if back.IsZero() {
+		return back, !c.opened.After(allDown.Add(c.nextRun(allDown) + parentsLag))
+	}
+	return back, true
+}
+
+// nextRun returns how long it takes from a moment until the check has surely run once more.
+func (c *outageCase) nextRun(from time.Time) time.Duration {
+	def, _ := c.catalog.Definition(c.Check)
+	return def.Interval.Duration() + def.Timeout.Duration() + cover.NextTurn(def.Run, from)
+}
+
+func (w *Witness) checksOfHost(host string) []events.Check {
+	if w.checksOf == nil {
+		w.checksOf = map[string][]events.Check{}
+		for check := range w.catalog.Checks {
+			w.checksOf[check.Host] = append(w.checksOf[check.Host], check)
+		}
+	}
+	return w.checksOf[host]
+}
+
+// start returns from when on the delays of an outage's recipients count: from its beginning, from the end of what suppressed its first
+// notification, or from the end of a "Remind me".
+func (v *covers) start(c *outageCase, s *story) time.Time {
+	start := c.opened
+	if s.suppression != nil {
+		start = moment.Later(start, v.freeSince(c, s.suppression))
+	}
+	lapsed := cmp.Or(events.AcknowledgedBy(c.id, s.answers), reach.Undoing(c.id, s.answers))
+	return moment.Later(start, reach.Resumed(v.catalog, v.all, v.catalog.Hosts[c.Host].Windows, c.Check, lapsed))
+}
+
+// freeSince returns the last moment at which something has stopped suppressing an outage.
+func (v *covers) freeSince(c *outageCase, suppression *events.Remark) (since time.Time) {
+	ends := []time.Time{suppression.Until}
+	for i := range v.all {
+		if s := &v.all[i]; v.catalog.Groups.Silenced(s, c.Check, s.From) {
+			ends = append(ends, s.Until)
+		}
+	}
+	if back, behind := v.parentsBack(c); behind && suppression.Cause == events.ByParent {
+		ends = append(ends, back)
+	}
+	for _, end := range ends {
+		if !end.After(v.now) {
+			since = moment.Later(since, end)
+		}
+	}
+	return since
+}

@@ -1,0 +1,170 @@
+package unheard
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// Judgement is what a witness has found.
+type Judgement struct {
+	Unheard []Outage // the oldest first
+	Record  []string // open outages that are heard for good, and not stored as such yet
+	Erase   []string // outages that are stored as heard, and over
+}
+
+// Outage is one that has reached nobody.
+type Outage struct {
+	events.Check
+	ID      string
+	Problem events.Problem
+
+	opened time.Time
+}
+
+// Watches reports whether an outage is open that may be unheard. Otherwise nobody needs to read deliveries and remarks.
+func (w *Witness) Watches() bool {
+	for _, o := range w.last {
+		if _, watched := w.caseOf(o); watched {
+			return true
+		}
+	}
+	return false
+}
+
+// outageCase has what decides about one outage.
+type outageCase struct {
+	*outage
+	catalog    events.Catalog // with its alert
+	recipients []events.Recipient
+}
+
+// caseOf returns the case of an outage, and whether it may be unheard.
+func (w *Witness) caseOf(o *outage) (c outageCase, watched bool) {
+	if !o.isOpen() || !o.inNet || w.recorded[o.id] {
+		return c, false
+	}
+	c = outageCase{outage: o, catalog: w.catalog}
+	if o.alert != nil {
+		c.catalog.Alerts = map[events.Check]events.Reported{o.Check: *o.alert}
+	}
+	def, configured := c.catalog.Definition(o.Check)
+	if !configured || def.NoRecipients {
+		return c, false
+	}
+	c.recipients = reach.Recipients(c.catalog, o.Check)
+	return c, w.notifies || len(c.recipients) > 0
+}
+
+// Judge lets the outages' clocks run up to now. Call it every few seconds, with the logs read up to their ends.
+func (w *Witness) Judge(now time.Time) (j Judgement) {
+	if w.settled.IsZero() {
+		return j
+	}
+	passed := time.Duration(0)
+	if !w.judged.IsZero() {
+		passed = max(now.Sub(w.judged), 0)
+	}
+	w.judged = now
+	covers := w.coversAt(now)
+	open := map[string]bool{}
+	for _, o := range w.last {
+		if !o.isOpen() {
+			continue
+		}
+		open[o.id] = true
+		s := w.story(o.id)
+		s.latest = now
+		c, watched := w.caseOf(o)
+		if !watched {
+			o.waited = 0
+			continue
+		}
+		if at, heard := c.heard(s, now); heard {
+			if now.Sub(at) >= finalAfter {
+				j.Record = append(j.Record, o.id)
+			}
+			c.runClock(s, covers, passed, now) // The service may yet report that the message has failed.
+		} else if c.runClock(s, covers, passed, now) && o.waited >= Patience {
+			j.Unheard = append(j.Unheard, Outage{Check: o.Check, ID: o.id, Problem: c.problem(s, now), opened: o.opened})
+		}
+	}
+	if now.Sub(w.settled) >= Patience { // Before that, the copy of the log that was read may lack an outage.
+		j.Erase = slices.DeleteFunc(slices.Sorted(maps.Keys(w.recorded)), func(id string) bool { return open[id] })
+	}
+	slices.Sort(j.Record)
+	slices.SortFunc(j.Unheard, func(a, b Outage) int { return cmp.Or(a.opened.Compare(b.opened), a.Check.Compare(b.Check)) })
+	w.forget(now)
+	return j
+}
+
+// heard reports whether a message that counts was accepted, and when the first one was.
+func (c *outageCase) heard(s *story, now time.Time) (at time.Time, ok bool) {
+	for _, v := range s.verdicts {
+		if v.accepted && c.counts(v.to, now) {
+			at = moment.Sooner(at, v.at)
+		}
+	}
+	return at, !at.IsZero()
+}
+
+// counts reports whether a message to an address proves that the outage is heard.
+func (c *outageCase) counts(address string, now time.Time) bool {
+	return !reach.IsMachine(address) || !slices.ContainsFunc(oncall.All(c.catalog, c.recipients, now), isPerson)
+}
+
+func isPerson(address string) bool { return !reach.IsMachine(address) }
+
+// runClock adds the time that has passed to the outage's clock, and reports whether that clock runs.
+func (c *outageCase) runClock(s *story, covers *covers, passed time.Duration, now time.Time) bool {
+	if s.isAcknowledged(c.id, now) || covers.suppress(c, s) {
+		c.running = false
+		return false
+	}
+	if !c.wasDue {
+		due, later := c.whoIsDue(covers.start(c, s), now)
+		c.wasDue = len(due) > 0 || s.hasFailure()
+		if !c.wasDue && !later.IsZero() { // It waits on purpose, perhaps since an edit.
+			c.waited, c.running = 0, false
+			return false
+		}
+	}
+	if c.running { // Otherwise it has started at some moment since the last judgement.
+		c.waited += passed
+	}
+	c.running = true
+	return true
+}
+
+// whoIsDue returns the addresses that are due and count, and when others may be; zero: never.
+func (c *outageCase) whoIsDue(start, now time.Time) (due []string, later time.Time) {
+	people, later := oncall.DueNow(c.catalog, c.recipients, start, now)
+	for _, p := range people {
+		if c.counts(p.Address, now) {
+			due = append(due, p.Address)
+		}
+	}
+	return due, later
+}
+
+// isAcknowledged reports whether an outage is acknowledged. "Remind me" ends at its time, also if no mailer stores that.
+func (s *story) isAcknowledged(outage string, now time.Time) bool {
+	by := events.AcknowledgedBy(outage, s.answers)
+	return by != nil && (by.Ends.IsZero() || now.Before(by.Ends))
+}
+
+// hasFailure reports whether a notification of a person has failed. That proves that she was due, also before this node started.
+func (s *story) hasFailure() bool {
+	for _, v := range s.verdicts {
+		if v.failure != "" && isPerson(v.to) {
+			return true
+		}
+	}
+	return false
+}
