@@ -38,7 +38,7 @@ type Finding struct {
 func (s *Status) CheckItself(now time.Time) {
 	s.Itself = []Finding{}
 	for _, find := range []func(time.Time) []Finding{
-		s.findTroubles, s.findProblems, s.findAway, s.findCopies, s.findBlind, s.findNotices,
+		s.findUnheard, s.findTroubles, s.findProblems, s.findAway, s.findCopies, s.findBlind, s.findNotices,
 		s.findMissingRecipients, s.findScheduler, s.findUnfit, s.findOldSecrets, s.findDifferences,
 	} {
 		s.Itself = append(s.Itself, find(now)...)

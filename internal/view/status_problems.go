@@ -53,6 +53,9 @@ func (s *Status) findProblems(time.Time) (found []Finding) {
 		if p.Kind == events.ProblemOverload && slices.ContainsFunc(s.Overload, func(o events.DroppedRuns) bool { return o.Node == p.Node }) {
 			continue // findUnfit says it, with the number of checks.
 		}
+		if p.Kind == events.ProblemUnheard {
+			continue // findUnheard says it once for all nodes.
+		}
 		key := alike{p.Node, p.Kind, p.Urgent}
 		f := Finding{What: strings.ToUpper(p.Kind), Later: !p.Urgent}
 		switch seen[key]++; {
@@ -64,6 +67,21 @@ func (s *Status) findProblems(time.Time) (found []Finding) {
 			continue
 		}
 		found = append(found, f)
+	}
+	return found
+}
+
+// findUnheard lists the outages that have reached nobody. All nodes report them, so those of one node are enough.
+func (s *Status) findUnheard(time.Time) (found []Finding) {
+	byNode := map[string][]Finding{}
+	for _, p := range s.Problems {
+		if p.Kind != events.ProblemUnheard {
+			continue
+		}
+		byNode[p.Node] = append(byNode[p.Node], Finding{What: "UNHEARD", Text: p.Text, Remedy: p.Remedy})
+		if len(byNode[p.Node]) > len(found) { // A node that has just started knows fewer.
+			found = byNode[p.Node]
+		}
 	}
 	return found
 }

@@ -43,8 +43,15 @@ groups:
           summary: "{{ $value }} checks of dmonitor are blind"
           description: Too few nodes can run these checks, so an outage would go unnoticed. dmonitor status says what prevents the other nodes.
 
+      - alert: DmonitorUnheard
+        expr: max by (job) (dmonitor_outages_unheard) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} outages that dmonitor has found have reached nobody"
+          description: Something is down, and no notification about it has been accepted for five minutes. dmonitor status names the outages and the reason.
+
       - alert: DmonitorProblem
-        expr: max by (job, kind) (dmonitor_problems{urgent="true"}) > 0
+        expr: max by (job, kind) (dmonitor_problems{urgent="true", kind!="unheard"}) > 0
         for: 5m
         labels: {severity: critical}
         annotations:

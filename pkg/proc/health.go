@@ -93,8 +93,7 @@ func (h *health) answer(w http.ResponseWriter, r *http.Request, reasons bool) {
 	}
 	if reasons && h.notes != nil {
 		for _, p := range h.notes() {
-			// These concern whoever opens this address, or stops the next node, or they leave checks unwatched.
-			if (p.Kind == pageProblem || p.Kind == string(events.TroubleCertificate) || p.Kind == "copies" || p.Kind == events.ProblemOverload) && !p.Urgent {
+			if isListed(p) {
 				text += "problem: " + oneLine(p.Text) + "\n"
 			}
 		}
@@ -105,6 +104,50 @@ func (h *health) answer(w http.ResponseWriter, r *http.Request, reasons bool) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(code)
 	_, _ = io.WriteString(w, text) // the client may have disconnected
+}
+
+// failsReady reports whether a problem makes the process unready. An outage that nobody has heard of doesn't: it is no fault of one node,
+// and new nodes have to start during it.
+func failsReady(p events.Problem) bool { return p.Urgent && p.Kind != events.ProblemUnheard }
+
+// isListed reports whether /readyz names a problem that doesn't make it fail. These concern whoever opens this address or stops the next
+// node, or they leave checks unwatched or outages unheard.
+func isListed(p events.Problem) bool {
+	listed := []string{pageProblem, string(events.TroubleCertificate), "copies", events.ProblemOverload, events.ProblemUnheard}
+	return slices.Contains(listed, p.Kind) && !failsReady(p)
+}
+
+// trustworthy returns nil if people may take dmonitor's silence to mean that all is well: this process is ready, and no process knows of
+// an outage that has reached nobody. It asks the others, because this one may have no arbiter, or one that has only just started.
+func (p *Process) trustworthy(ctx context.Context) error {
+	if err := p.health.check(ctx); err != nil {
+		return err
+	}
+	if err := unheardAmong(p.Problems.List()); err != nil {
+		return err
+	}
+	if p.plain && p.Env.BusURL != "" {
+		return nil // Its credential may not allow the question.
+	}
+	all, err := p.Bus.AskHealth(ctx)
+	if err != nil {
+		return err
+	}
+	for _, other := range all {
+		if err := unheardAmong(other.Problems); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func unheardAmong(problems []events.Problem) error {
+	for _, p := range problems {
+		if p.Kind == events.ProblemUnheard {
+			return errors.New(p.Text)
+		}
+	}
+	return nil
 }
 
 // well returns nil if the log of outages can be written and every part works. A process that uses no log (Plain) only has to
@@ -134,11 +177,11 @@ func (p *Process) well(ctx context.Context, parts []Part, ready <-chan struct{})
 	return p.urgent()
 }
 
-// urgent returns the urgent problems that parts have reported, nil if there are none.
+// urgent returns the reported problems that make the process unready, nil if there are none.
 func (p *Process) urgent() error {
 	var errs []error
 	for _, problem := range p.Problems.List() {
-		if problem.Urgent {
+		if failsReady(problem) {
 			errs = append(errs, errors.New(problem.Text))
 		}
 	}

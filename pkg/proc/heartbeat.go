@@ -48,7 +48,7 @@ func (e *Env) checkHeartbeat() error {
 func (p *Process) newHeartbeat() *heartbeat {
 	u, _ := url.Parse(p.Env.HeartbeatURL) // checked by Load
 	return &heartbeat{
-		url: p.Env.HeartbeatURL, to: u.Scheme + "://" + u.Host, log: p.Log, well: p.health.check,
+		url: p.Env.HeartbeatURL, to: u.Scheme + "://" + u.Host, log: p.Log, well: p.trustworthy,
 		client: http.Client{
 			Timeout:   beatTimeout,
 			Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true},

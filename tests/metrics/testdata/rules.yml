@@ -100,6 +100,24 @@ tests:
         exp_samples:
           - {labels: '{alertname="DmonitorProblem"}', value: 1}
 
+  - name: an outage has reached nobody, which one node has found so far
+    interval: 1m
+    input_series:
+      - {series: 'up{job="dmonitor", instance="a"}', values: '1x60'}
+      - {series: 'up{job="dmonitor", instance="b"}', values: '1x60'}
+      - {series: 'dmonitor_outages_unheard{job="dmonitor", instance="a"}', values: '0x10 1x50'}
+      - {series: 'dmonitor_outages_unheard{job="dmonitor", instance="b"}', values: '0x60'}
+      - {series: 'dmonitor_problems{job="dmonitor", instance="a", kind="unheard", urgent="true"}', values: '0x10 1x50'}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="DmonitorUnheard"}', value: 1}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="DmonitorUnheard"}', value: 1}
+
   - name: nobody holds the lease
     interval: 1m
     input_series:
