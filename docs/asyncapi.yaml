@@ -885,7 +885,7 @@ components:
       type: object
       required: [v, id, recipient, created]
       properties:
-        v: {type: integer, enum: [1, 2, 3, 4, 5], description: '2 if the notification is about a remark, 3 if the recipient is no mail address, 4 if it is a bulletin, 5 if it acknowledges an incident or names or ends that of a bulletin: older nodes leave it to newer ones. Otherwise 1.'}
+        v: {type: integer, enum: [1, 2, 3, 4, 5, 6], description: '2 if the notification is about a remark, 3 if the recipient is no mail address, 4 if it is a bulletin, 5 if it acknowledges an incident or names or ends that of a bulletin, 6 if it belongs to a repeated round: older nodes leave it to newer ones. Otherwise 1.'}
         id: {$ref: '#/components/schemas/Id', description: 'Hash of outage, event and recipient; also in the mail''s Message-ID.'}
         recipient: {type: string, maxLength: 254}
         created: {type: string, format: date-time, description: When it was queued.}
@@ -932,7 +932,7 @@ components:
       type: object
       required: [v, notice, for, due, by]
       properties:
-        v: {type: integer, enum: [1, 3, 4, 5], description: As for a notification.}
+        v: {type: integer, enum: [1, 3, 4, 5, 6], description: As for a notification.}
         notice: {$ref: '#/components/schemas/Notice', description: The notification as it will be queued.}
         for: {$ref: '#/components/schemas/WaitsFor'}
         due: {type: string, format: date-time, description: When it is queued again.}

@@ -30,6 +30,9 @@ const bulletinVersion = 4
 // open an incident for it, and never end that one. It is also that of a correction, in which they expect another id.
 const incidentVersion = 5
 
+// againVersion is the version of a notice of a repeated round. Older nodes would store its reminder, and so remind everybody.
+const againVersion = 6
+
 // isOfIncidentVersion reports whether the notice needs incidentVersion.
 func (n *Notice) isOfIncidentVersion() bool {
 	return n.Corrects != "" || n.Remark != nil && n.Remark.Kind == Acknowledged || n.Bulletin != nil && (n.Bulletin.Ends || n.Bulletin.Incident != "")
@@ -38,11 +41,14 @@ func (n *Notice) isOfIncidentVersion() bool {
 // versionFor returns the version that a message must have.
 func versionFor(m Message) int {
 	to, remark, queued, bulletin, incident := "", false, false, false, false
+	again := false
 	switch m := m.(type) {
 	case *Notice:
 		to, remark, bulletin, incident = m.Recipient, m.Remark != nil, m.Bulletin != nil, m.isOfIncidentVersion()
+		again = m.Again > 0
 	case *Waiting:
 		to, bulletin, incident = m.Notice.Recipient, m.Notice.Bulletin != nil, m.Notice.isOfIncidentVersion()
+		again = m.Notice.Again > 0
 	case *Delivery:
 		to, bulletin = m.Recipient, m.Bulletin != ""
 	case *Told:
@@ -52,6 +58,8 @@ func versionFor(m Message) int {
 		}
 	}
 	switch {
+	case again:
+		return againVersion
 	case incident:
 		return incidentVersion
 	case bulletin:

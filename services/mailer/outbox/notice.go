@@ -12,6 +12,7 @@ var errNoEvent = errors.New("the history no longer has the event")
 func (s *State) noticeOf(w want) (events.Notice, error) {
 	n := events.Notice{
 		ID: w.id, Recipient: w.to, Created: s.now.UTC(), Remark: w.about, Instead: w.instead, Due: w.due, Corrects: w.corrects, Stale: w.stale,
+		Again: w.again,
 	}
 	if w.why != nil {
 		n.Because = w.why()

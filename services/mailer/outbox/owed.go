@@ -24,6 +24,7 @@ type want struct {
 	event   *Event         // that it carries; nil: it has to be read
 	about   *events.Remark // it is about this remark
 	instead string         // Notice.Instead
+	again   int            // Notice.Again
 	stale   string         // Notice.Stale
 	why     func() string  // Notice.Because, which takes some work; nil: none
 	due     time.Time      // Notice.Due

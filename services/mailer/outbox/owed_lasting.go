@@ -58,15 +58,20 @@ func (o *owing) lasting() {
 	if !st.Flapping { // Otherwise there is no first notification to wait for.
 		start = o.escalationStart(x, recipients, st.From)
 	}
-	people := o.due(x, recipients, moment.Later(start, st.Resumed))
+	tried := o.attemptsSince(x, st.Resumed)
+	people, allMissed := o.due(x, tried, recipients, moment.Later(start, st.Resumed))
 	if st.Resumed.After(start) {
-		people = append(people, o.reachedBefore(x, o.due(x, recipients, start), people)...)
+		before, _ := o.due(x, o.attemptsSince(x, time.Time{}), recipients, start)
+		people = append(people, o.reachedBefore(x, before, people)...)
 	}
 	if d.Remark != nil && d.Remark.Outage == x.id && len(people) > 0 { // Otherwise it stays due until somebody is.
 		o.remarks, st.Word, st.First = append(o.remarks, *d.Remark), d.Remark, d.First
 	}
 	for _, p := range people {
 		o.latestWord(x, p, &st, recipients, start)
+	}
+	if o.t.isCheck() && !st.Flapping {
+		o.again(x, tried, allMissed)
 	}
 }
 
@@ -99,8 +104,8 @@ func (o *owing) escalationStart(x *story, recipients []events.Recipient, from ti
 	return moment.Later(start, from)
 }
 
-// due returns who is due now, and who stands in for those who can't be reached.
-func (o *owing) due(x *story, recipients []events.Recipient, start time.Time) (people []person) {
+// due returns who is due now, and who stands in for those who can't be reached. allMissed is as in oncall.Relief.
+func (o *owing) due(x *story, tried attempts, recipients []events.Recipient, start time.Time) (people []person, allMissed []string) {
 	all, next := oncall.DueNow(*o.catalog, recipients, start, o.now)
 	o.next = moment.Sooner(o.next, next)
 	var edited time.Time
@@ -113,38 +118,15 @@ func (o *owing) due(x *story, recipients []events.Recipient, start time.Time) (p
 		isNew := start.Add(p.Delay + tooOld).Before(moment.Later(r.Edited, edited)) // Nobody is notified of old outages because of a new file.
 		people = append(people, person{to: p.Address, timed: unheard || events.RotaOf(r.Address) != "" || oncall.Timed(*r) && !isNew})
 	}
-	check := &o.t.check
-	if x.toOperators(o.catalog) {
-		check = nil
-	}
-	standIns, next := oncall.StandIns(*o.catalog, check, start, o.now, o.unreached(x, start))
-	o.next = moment.Sooner(o.next, next)
-	for _, s := range standIns {
+	progress := oncall.Progress{Recipients: recipients, Start: start, Failed: o.unreached(tried, start), Arrived: tried.arrived}
+	relief := oncall.WalkFallback(*o.catalog, progress, o.now)
+	o.next = moment.Sooner(o.next, relief.Next)
+	for _, s := range relief.StandIns {
 		if !slices.ContainsFunc(people, func(p person) bool { return events.SameRecipient(p.to, s.Address) }) {
 			people = append(people, person{to: s.Address, timed: true, instead: s.Instead})
 		}
 	}
-	return people
-}
-
-// unreached returns who can't be notified of a story.
-func (o *owing) unreached(x *story, start time.Time) (all []oncall.Unreached) {
-	for _, line := range o.lines {
-		r := lastOf(line, func(r *row) bool { return r.story == x && r.role().opens() })
-		if r == nil {
-			continue
-		}
-		at := o.unreachableAt(r)
-		if at.After(o.now) {
-			o.next = moment.Sooner(o.next, at)
-		} else if !at.IsZero() {
-			since := moment.Later(moment.Sooner(at, here(r.at, r.seen)), moment.Later(r.tried, start))
-			all = append(all, oncall.Unreached{Address: r.to, Since: since, Useless: func(to string) bool {
-				return !isChannel(to) && o.mailIsDown(r) || slices.ContainsFunc(all, func(u oncall.Unreached) bool { return events.SameRecipient(u.Address, to) })
-			}})
-		}
-	}
-	return all
+	return people, relief.AllMissed
 }
 
 // latestWord adds the notice that somebody lacks about a story that lasts. Which one that is doesn't depend on the moment at which a mailer
@@ -153,7 +135,7 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	w := want{row: row{to: p.to, story: x, step: x.steps}, instead: p.instead, catalog: o.catalog, wakes: o.t.isCheck() && p.instead == ""}
 	word := st.Word
 	recent := word != nil && o.now.Sub(word.Time) < fresh
-	known := slices.DeleteFunc(slices.Clone(o.line(p.to)), func(r *row) bool { return r.state == absent && r.hand == nil })
+	known := slices.DeleteFunc(slices.Clone(o.line(p.to)), func(r *row) bool { return r.state == absent && r.hand == nil || r.again() > 0 })
 	saysFlapping := func(r *row) bool { return st.Flapping && r.role() == flaps && o.sameEpisode(r.story, x) }
 	heard := lastOf(known, func(r *row) bool { return r.story == x && r.role().opens() || saysFlapping(r) })
 	switch {

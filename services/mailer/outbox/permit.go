@@ -219,6 +219,9 @@ func (s *State) letGo(r *row, done bool, delay time.Duration) {
 // next reminder would get the same id, and the end of one outage would pass for the end of the flapping.
 func (s *State) restoreRemark(r *row, kind events.RemarkKind) {
 	w, since := r.hand.notice.Remark, s.now
+	if r.again() > 0 { // The reminder of a repeated round is never stored.
+		return
+	}
 	if w == nil || w.Kind != kind || !s.book.Remark(*w) {
 		return
 	}

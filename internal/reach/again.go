@@ -1,0 +1,125 @@
+package reach
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// If everybody has missed an outage, the fallback begins again. Round 0 is the first one, and rounds 1 and 2 repeat it.
+const (
+	Repetitions = 2                // after so many, only reminders ring
+	RoundPause  = 15 * time.Minute // from the last miss of one round until the next round
+)
+
+// Attempt is what became of a call or an SMS to one address in one round.
+type Attempt struct {
+	Address string
+	Round   int
+	Missed  time.Time // zero: it is under way, or has reached somebody
+}
+
+// Repetition says who is notified again.
+type Repetition struct {
+	Round int    // 0: nobody is
+	Who   string // person/NAME, or an address. All her steps go at once, because their delays are over.
+}
+
+// Again returns who is notified again at now, or else when to ask again; zero: only after another attempt has ended. allMissed is
+// oncall.Relief.AllMissed. A repeated round takes these people one at a time: the next one follows when the one before has missed again.
+func Again(c events.Catalog, allMissed []string, attempts []Attempt, now time.Time) (r Repetition, next time.Time) {
+	if len(allMissed) == 0 || slices.ContainsFunc(attempts, ringsOrWasAnswered) {
+		return Repetition{}, time.Time{}
+	}
+	round := 0
+	for _, a := range attempts {
+		round = max(round, a.Round)
+	}
+	var due time.Time
+	if who, found := firstLeft(c, allMissed, attempts, round); found {
+		r = Repetition{Round: round, Who: who}
+		due = lastMiss(attemptsOf(c, who, attempts)).Add(RoundPause) // She may have missed her first call only during this round.
+	} else if round < Repetitions {
+		r = Repetition{Round: round + 1, Who: allMissed[0]}
+		due = lastMiss(attempts).Add(RoundPause)
+	}
+	if due.After(now) {
+		return Repetition{}, due
+	}
+	return r, time.Time{}
+}
+
+func ringsOrWasAnswered(a Attempt) bool {
+	channel, _ := events.ChannelOf(a.Address)
+	return channel == phone.Channel && a.Missed.IsZero()
+}
+
+// firstLeft returns the first of some people who hasn't missed a repeated round yet.
+func firstLeft(c events.Catalog, people []string, attempts []Attempt, round int) (who string, found bool) {
+	if round == 0 {
+		return "", false
+	}
+	for _, who := range people {
+		missed := slices.ContainsFunc(attemptsOf(c, who, attempts), func(a Attempt) bool { return a.Round == round && !a.Missed.IsZero() })
+		if !missed {
+			return who, true
+		}
+	}
+	return "", false
+}
+
+// attemptsOf returns the attempts to reach somebody's steps.
+func attemptsOf(c events.Catalog, who string, attempts []Attempt) []Attempt {
+	steps := oncall.Addresses(c, who)
+	return slices.DeleteFunc(slices.Clone(attempts), func(a Attempt) bool {
+		return !slices.ContainsFunc(steps, func(step string) bool { return events.SameRecipient(step, a.Address) })
+	})
+}
+
+func lastMiss(attempts []Attempt) (last time.Time) {
+	for _, a := range attempts {
+		last = moment.Later(last, a.Missed)
+	}
+	return last
+}
+
+// roundSteps is added to the number of a repeated round, to get the step of its reminder. Real reminders count from 1.
+const roundSteps = 1_000_000
+
+// RoundReminder returns what the notices of a repeated round are about. It looks like a reminder, so every channel can say it, and all
+// mailers compute the same ids from it. It is never stored in the log of remarks: there it would remind everybody at once.
+func RoundReminder(outage string, check events.Check, round int, mailer string, now time.Time) *events.Remark {
+	return &events.Remark{
+		ID: events.RemarkID(outage, events.Reminded, roundSteps+round), Outage: outage, Check: check, Kind: events.Reminded,
+		Step: roundSteps + round, Time: now, By: mailer, Reason: "it is still down, and nobody has acknowledged it",
+	}
+}
+
+// RoundOf returns to which round a notice or a delivery belongs, from the id of its remark; 0: to no repeated one.
+func RoundOf(remark string) int {
+	for i, suffix := range roundSuffixes {
+		if strings.HasSuffix(remark, suffix) {
+			return i + 1
+		}
+	}
+	return 0
+}
+
+// roundSuffixes are the ends of the ids of RoundReminder. The mailer asks for each of its rows.
+var roundSuffixes = [Repetitions]string{
+	events.RemarkID("", events.Reminded, roundSteps+1), events.RemarkID("", events.Reminded, roundSteps+2),
+}
+
+// RoundName names a round for people, who count from 1: the first repetition is "round 2 of 3".
+func RoundName(round int) string { return fmt.Sprintf("round %d of %d", round+1, Repetitions+1) }
+
+// BecauseAgain tells somebody why she is notified in a repeated round.
+func BecauseAgain(round int) string {
+	return "A call or an SMS has not reached you, and nobody else is left to try. So dmonitor begins again: this is " + RoundName(round) + "."
+}

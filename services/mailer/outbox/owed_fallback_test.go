@@ -1,0 +1,143 @@
+package outbox
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// newSleepers has the rota ops of ann, who is on call, and bob. Each has a call and a push message at once, and misses every call.
+// The outage of www begins at 1m0s.
+func newSleepers(t *testing.T, recipients ...events.Recipient) (w *world, missing *fault) {
+	t.Helper()
+	w = newWorld(t, 3, append(recipients, to("rota/ops"))...)
+	w.edit(func(c *events.Contribution) {
+		c.Rotas = []events.Rota{{Name: "ops", Turns: []events.Turn{{Days: 7, First: "2026-02-27", At: "09:00", People: []string{"person/ann", "person/bob"}}}}}
+		for _, name := range []string{"ann", "bob"} {
+			c.Logins.People = append(c.Logins.People, events.Person{Name: name, Steps: []events.PersonStep{{To: "call/" + name}, {To: "ntfy/" + name}}})
+		}
+	})
+	missing = w.refuse(func(a Action) bool { return sendTo("call/ann")(a) || sendTo("call/bob")(a) }, Failure{Fault: BadAddress})
+	w.wait(minute)
+	return w, missing
+}
+
+// missedCalls returns the minutes in which calls to somebody about an open outage have failed.
+func (w *world) missedCalls(to string) (minutes []int) {
+	for _, d := range w.delivered {
+		if d.Recipient == to && d.Outcome == events.Failed && d.Event == events.Opened {
+			minutes = append(minutes, int(d.Time.Sub(noon)/time.Minute))
+		}
+	}
+	slices.Sort(minutes)
+	return minutes
+}
+
+func (w *world) wantMissedCalls(to string, minutes ...int) {
+	w.t.Helper()
+	w.expect(slices.Equal(w.missedCalls(to), minutes), "%s has missed calls in the minutes %v, want %v", to, w.missedCalls(to), minutes)
+}
+
+func TestARoundIsRepeatedTwice(t *testing.T) {
+	w, _ := newSleepers(t, events.Recipient{Address: boss, Operator: true, Hosts: []string{"off"}})
+	w.down(www)
+	w.wait(20 * minute)
+	last := w.lastMail().Items[0]
+	w.expect(last.Again == 1 && strings.Contains(last.Because, "round 2 of 3"), "the last notice is %+v", last.Notice)
+	w.a.restart()
+	w.b.restart()
+	w.c.restart()
+	w.wait(30 * hour)
+	w.a.restart()
+	w.wait(2 * hour)
+	for _, name := range []string{"ann", "bob"} {
+		w.wantMissedCalls("call/"+name, 1, 16, 31)
+		w.want("ntfy/"+name, "DOWN www/ssh", "STILL DOWN www/ssh", "STILL DOWN www/ssh")
+	}
+	w.want(boss, "DOWN www/ssh")
+	w.expect(len(w.remarks) == 0, "the log has the remarks %v", w.remarks)
+	w.wantSettled()
+}
+
+func TestRemindersGoOnBesideRepeatedRounds(t *testing.T) {
+	w, _ := newSleepers(t)
+	w.remind(20 * minute)
+	w.down(www)
+	w.wait(70 * minute)
+	w.wantMissedCalls("call/ann", 1, 16, 21, 31, 41, 61)
+	w.wantMissedCalls("call/bob", 1, 16, 31)
+}
+
+func TestWhatEndsRepeatedRounds(t *testing.T) {
+	for name, end := range map[string]func(*world){
+		"an acknowledgement": func(w *world) { w.acknowledge(www) },
+		"the end":            func(w *world) { w.up(www) },
+		"a silence":          func(w *world) { w.silence(www, 0, 24*hour) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, _ := newSleepers(t)
+			w.down(www)
+			w.wait(20 * minute)
+			end(w)
+			w.wait(2 * hour)
+			w.wantMissedCalls("call/ann", 1, 16)
+		})
+	}
+}
+
+func TestAnAnsweredCallEndsRepeatedRounds(t *testing.T) {
+	w, missing := newSleepers(t)
+	w.down(www)
+	w.wait(10 * minute)
+	missing.end()
+	w.wait(2 * hour)
+	w.want("call/ann", "STILL DOWN www/ssh")
+	w.wantMissedCalls("call/bob", 1)
+	w.want("call/bob")
+}
+
+// Bob stands in for Ann, and answers. When she misses the call of a reminder, he has had all his steps, but is still her stand-in.
+func TestAMissedReminderWakesNobodyNew(t *testing.T) {
+	w := newCrew(t, to("rota/ops"))
+	w.remind(hour)
+	w.refuse(sendTo("call/ann"), Failure{Fault: BadAddress})
+	w.down(www)
+	w.wait(3*hour + 10*minute)
+	w.want("call/bob", "DOWN www/ssh", "STILL DOWN www/ssh", "STILL DOWN www/ssh", "STILL DOWN www/ssh")
+	w.want("ntfy/cy")
+}
+
+// Without a majority all her steps go at once. So the mail that she got then is no fallback for the call that she misses later.
+func TestAStepSentByTurnIsNoFallback(t *testing.T) {
+	w, _ := newSleepers(t)
+	w.edit(func(c *events.Contribution) { c.Logins.People[0].Steps[1].After = events.Millis(hour) })
+	e := w.uncommitted(www, events.Opened)
+	w.wait(2 * minute)
+	w.want("ntfy/ann", "DOWN www/ssh")
+	w.majorityIsBack(e)
+	w.wait(5 * minute)
+	w.want("ntfy/bob", "DOWN www/ssh")
+}
+
+// Bob stands in, and asks to be reminded. His own call comes again then, and nobody behind him is woken while he may answer it.
+func TestRemindMeAfterAMissedCall(t *testing.T) {
+	w := newCrew(t, to("rota/ops"))
+	w.refuse(sendTo("call/ann"), Failure{Fault: BadAddress})
+	w.down(www)
+	w.wait(12 * minute)
+	w.acknowledgeFor(1, hour)
+	w.wait(hour + 4*minute)
+	w.want("call/bob", "DOWN www/ssh", "STILL DOWN www/ssh")
+	w.want("ntfy/cy")
+}
+
+// Nobody can acknowledge a problem of dmonitor itself, and it has no reminders.
+func TestATroubleHasNoRepeatedRounds(t *testing.T) {
+	w, _ := newSleepers(t)
+	w.commit(w.trouble(events.Began, 1))
+	w.wait(2 * hour)
+	w.want("ntfy/bob", "BEGAN x")
+}
