@@ -831,7 +831,7 @@ components:
         fault: &fault
           type: string
           maxLength: 32
-          description: 'How it failed: no_name, no_address, timeout, stalled (some bytes came, but no complete answer), refused, unreachable, closed, expired, wrong_name, untrusted or wrong.'
+          description: 'How it failed: no_name, no_address, broken_dns (the resolver fails for this name, and works for others), timeout, stalled (some bytes came, but no complete answer), refused, unreachable, closed, expired, wrong_name, untrusted or wrong.'
         expired: {type: string, format: date-time, description: When the certificate expired.}
         elsewhere: {type: boolean, description: 'Address and phase are about another server than the check''s, such as a proxy or the target of a redirect.'}
         others: {type: array, maxItems: 16, items: {$ref: '#/components/schemas/Attempt'}, description: The host's other addresses that were tried to the end.}

@@ -62,9 +62,15 @@ func askUDP[T any](ctx context.Context, to netip.AddrPort, question []byte, read
 	if err != nil {
 		return none, err
 	}
+	return askUntilAnswered(ctx, conn, question, read, resendAfter)
+}
+
+// askUntilAnswered sends a query, again after firstWait, and then each time after twice as long. It closes the connection.
+func askUntilAnswered[T any](ctx context.Context, conn net.Conn, question []byte, read understanding[T], firstWait time.Duration) (T, error) {
+	var none T
 	defer bound(ctx, conn)()
 	other, buf := "", make([]byte, maxDatagram)
-	for wait := resendAfter; ctx.Err() == nil; wait *= 2 {
+	for wait := firstWait; ctx.Err() == nil; wait *= 2 {
 		switch _, err := conn.Write(question); {
 		case timedOut(err):
 			return none, onlyOther(ctx, other)

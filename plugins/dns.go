@@ -24,19 +24,18 @@ const (
 // dnsCheck has the options of check_dns. Their letters are those of Nagios' check_dig and check_dns, unless those contradict
 // the host being the server.
 type dnsCheck struct {
+	dnsQuestion
 	call   *call
 	slow   *slow
 	server string // ask this one about the host, as check_dns of Nagios has it
 	port   uint16
 	query  string
-	typ    dnsType
 	expect []string
 	all    bool // the answer is what is expected and nothing else
 	none   bool // the name must not exist
 
-	tcp, norec, authority, dnssec bool
+	tcp, authority bool
 
-	name  dnsmessage.Name
 	plain bool // no name was given: any answer will do
 }
 

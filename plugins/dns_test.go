@@ -339,7 +339,7 @@ func FuzzDNSReply(f *testing.F) {
 		if len(r.records) > maxRecords {
 			t.Errorf("%d records", len(r.records))
 		}
-		for _, other := range []dnsCheck{{}, {all: true, expect: []string{"192.0.2.1"}}, {dnssec: true}, {none: true}, {plain: true}} {
+		for _, other := range []dnsCheck{{}, {all: true, expect: []string{"192.0.2.1"}}, {dnsQuestion: dnsQuestion{dnssec: true}}, {none: true}, {plain: true}} {
 			other.call, other.name, other.typ = d.call, d.name, d.typ
 			o := other.judge(r)
 			checkForm(t, o.exit, o.String())

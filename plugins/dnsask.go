@@ -17,8 +17,18 @@ import (
 // flag day of 2020).
 const dnsPayload = 1232
 
+// dnsQuestion is what a query asks for.
+type dnsQuestion struct {
+	name dnsmessage.Name
+	typ  dnsType
+
+	norec        bool // the server shall not ask others
+	dnssec       bool // it shall send signatures, and say whether it has validated the answer
+	askValidated bool // the same without the flag AD in the query, which some servers merely copy into their reply
+}
+
 // question returns the query message. Without EDNS (RFC 6891) it is for servers that don't support that.
-func (d *dnsCheck) question(id uint16, edns bool) ([]byte, error) {
+func (d *dnsQuestion) question(id uint16, edns bool) ([]byte, error) {
 	b := dnsmessage.NewBuilder(nil, dnsmessage.Header{ID: id, RecursionDesired: !d.norec, AuthenticData: d.dnssec})
 	if err := b.StartQuestions(); err != nil {
 		return nil, err
@@ -29,7 +39,7 @@ func (d *dnsCheck) question(id uint16, edns bool) ([]byte, error) {
 	}
 	if edns {
 		var h dnsmessage.ResourceHeader
-		if err := h.SetEDNS0(dnsPayload, dnsmessage.RCodeSuccess, d.dnssec); err != nil {
+		if err := h.SetEDNS0(dnsPayload, dnsmessage.RCodeSuccess, d.dnssec || d.askValidated); err != nil {
 			return nil, err
 		}
 		if err := b.StartAdditionals(); err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -27,6 +28,7 @@ type dnsReply struct {
 	records                             []dnsRecord
 	signed                              []signature
 	explained                           string // what the server says of an error
+	unwilling                           bool   // it says that the error is its own decision or state
 }
 
 // rcode is a response code. It is a separate type, like dnsType, because the library's type has a table of names that is
@@ -55,7 +57,7 @@ type signature struct {
 }
 
 // understand parses a message. Ours reports whether it answers our query.
-func (d *dnsCheck) understand(id uint16, b []byte) (r dnsReply, ours bool, err error) {
+func (d *dnsQuestion) understand(id uint16, b []byte) (r dnsReply, ours bool, err error) {
 	var p dnsmessage.Parser
 	h, err := p.Start(b)
 	if err != nil || h.ID != id || !h.Response {
@@ -80,7 +82,7 @@ func (d *dnsCheck) understand(id uint16, b []byte) (r dnsReply, ours bool, err e
 	return r, true, nil
 }
 
-func (d *dnsCheck) same(q dnsmessage.Question) bool {
+func (d *dnsQuestion) same(q dnsmessage.Question) bool {
 	return strings.EqualFold(q.Name.String(), d.name.String()) && q.Type == dnsmessage.Type(d.typ) && q.Class == dnsmessage.ClassINET
 }
 
@@ -123,6 +125,7 @@ func (r *dnsReply) explain(p *dnsmessage.Parser) {
 		r.rcode = rcode(h.ExtendedRCode(dnsmessage.RCode(r.rcode)))
 		if o, err := p.OPTResource(); err == nil {
 			r.explained = explainDNS(o.Options)
+			r.unwilling = slices.ContainsFunc(o.Options, showsUnwilling)
 		}
 		return
 	}
@@ -216,9 +219,21 @@ func (s signature) end(now time.Time) time.Time {
 
 func (s signature) begun(now time.Time) bool { return int32(uint32(now.Unix())-s.from) >= 0 }
 
+// extendedError is the option in which a server explains an error.
+const extendedError = 15
+
+// showsUnwilling reports whether an option says that the server isn't ready, or blocks, censors, filters or prohibits the query.
+func showsUnwilling(o dnsmessage.Option) bool {
+	const notReady, prohibited = 14, 18
+	if o.Code != extendedError || len(o.Data) < 2 {
+		return false
+	}
+	code := binary.BigEndian.Uint16(o.Data)
+	return code >= notReady && code <= prohibited
+}
+
 // explainDNS returns the server's explanation of an error (RFC 8914): a number with a known name, and a text.
 func explainDNS(options []dnsmessage.Option) string {
-	const extendedError = 15
 	names := map[uint16]string{
 		3: "stale answer", 6: "DNSSEC bogus", 7: "signature expired", 8: "signature not yet valid", 9: "DNSKEY missing",
 		10: "RRSIGs missing", 14: "not ready", 15: "blocked", 16: "censored", 17: "filtered", 18: "prohibited",

@@ -28,7 +28,8 @@
 //	names and connections (all plugins; search.go, dial.go)
 //	NXDOMAIN, or no address in either family          host           FAIL
 //	no answer for one family, addresses in the other  nobody         the addresses decide
-//	no answer, SERVFAIL, REFUSED; no address          not known      UNKNOWN
+//	no answer or SERVFAIL, while the resolver works   host           FAIL (inquiry.go)
+//	the same without that proof, or REFUSED           not known      UNKNOWN
 //	no route, not permitted, no files or ports left   node           UNKNOWN, unless another address says more
 //	refused, reset, unreachable by a router, silence  host           FAIL
 //	the plugin panics                                 plugin         UNKNOWN

@@ -17,6 +17,7 @@ type fault string
 const (
 	faultNoName      fault = "no_name"
 	faultNoAddress   fault = "no_address"
+	faultBrokenDNS   fault = "broken_dns"
 	faultTimeout     fault = "timeout"
 	faultStalled     fault = "stalled"
 	faultRefused     fault = "refused"

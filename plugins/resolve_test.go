@@ -1,7 +1,6 @@
 package plugins
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -14,48 +13,22 @@ import (
 	"golang.org/x/net/dns/dnsmessage"
 )
 
-// nameServer is a real DNS server on loopback, and a resolver that asks only it. Names start with what they answer.
+// nameServer is a real DNS server on loopback, and a resolver that asks only it. Names start with what they answer. It has no uplink.
 func nameServer(t *testing.T) *net.Resolver {
 	t.Helper()
-	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		buf := make([]byte, 1500)
-		for {
-			n, from, err := conn.ReadFrom(buf)
-			if err != nil {
-				return
-			}
-			if answer := answerDNS(buf[:n]); answer != nil {
-				_, _ = conn.WriteTo(answer, from)
-			}
-		}
-	}()
-	t.Cleanup(func() { conn.Close(); <-done })
-	return &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "udp", conn.LocalAddr().String())
-	}}
+	return conduct(answerDNS).resolver(t)
 }
 
-func answerDNS(query []byte) []byte {
-	var m dnsmessage.Message
-	if m.Unpack(query) != nil || len(m.Questions) != 1 {
-		return nil
-	}
+func answerDNS(m *dnsmessage.Message) bool {
 	q := m.Questions[0]
-	m.Response, m.RecursionAvailable, m.Additionals = true, true, nil
 	word, _, _ := strings.Cut(q.Name.String(), ".")
 	head := dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class, TTL: 1}
 	switch v4 := q.Type == dnsmessage.TypeA; {
 	case word == "mute", word == "v4only" && !v4, word == "v6only" && v4:
-		return nil
+		return false
 	case word == "nxdomain":
 		m.RCode = dnsmessage.RCodeNameError
-	case word == "servfail":
+	case word == "servfail", strings.HasPrefix(word, "dmonitor-"):
 		m.RCode = dnsmessage.RCodeServerFailure
 	case word == "refused":
 		m.RCode = dnsmessage.RCodeRefused
@@ -64,11 +37,7 @@ func answerDNS(query []byte) []byte {
 	case word == "both" || word == "v6only":
 		m.Answers = []dnsmessage.Resource{{Header: head, Body: &dnsmessage.AAAAResource{AAAA: netip.MustParseAddr("::1").As16()}}}
 	}
-	packed, err := m.Pack()
-	if err != nil {
-		panic(err)
-	}
-	return packed
+	return true
 }
 
 // An answer from DNS about the host counts for the host. A fault of the resolver counts for this node.
@@ -94,7 +63,7 @@ func TestResolving(t *testing.T) {
 		{"what it found counts for a fail, too", "v4only.example -t 2 -p " + closed, exitFail, "connection refused"},
 		{"but not what it didn't say", "v4only.example -6 -t 0.4 -p " + open, exitUnknown, "the resolver gave no answer about v4only.example within 200 ms"},
 		{"one that answers for IPv6 only", "v6only.example -t 2 -p " + closed, exitFail, "connection refused"},
-		{"SERVFAIL says nothing about the host", "servfail.example -p 1", exitUnknown, "this node can't tell: the resolver can't say where servfail.example is"},
+		{"SERVFAIL without an uplink says nothing about the host", "servfail.example -p 1", exitUnknown, "this node can't tell: the resolver can't say where servfail.example is"},
 		{"nor does REFUSED", "refused.example -p 1", exitUnknown, "this node can't tell: the resolver can't say"},
 		{"nor does a silent resolver", "mute.example -p 1 -t 0.4", exitUnknown, "the resolver gave no answer about mute.example within 200 ms"},
 	}

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
@@ -195,7 +196,10 @@ func (c *call) allowsBehindProxy(ctx context.Context, hostPort string) error {
 	host := strings.Trim(hostPort[:max(strings.LastIndexByte(hostPort, ':'), 0)], "[]")
 	addrs := knownAddresses(ctx, host)
 	if len(addrs) == 0 {
-		addrs, _ = c.names.LookupNetIP(ctx, "ip", host)
+		var broken error
+		if addrs, broken = c.lookUpForProxy(ctx, host); broken != nil {
+			return broken
+		}
 	}
 	if len(addrs) == 0 {
 		return own("this node can't look up %s, so it can't tell whether an editor's check may reach it through the proxy", quote(host))
@@ -206,4 +210,23 @@ func (c *call) allowsBehindProxy(ctx context.Context, hostPort string) error {
 		}
 	}
 	return nil
+}
+
+// lookUpForProxy returns all addresses of a host, also those that this node has no route to. It returns an error only if the host's DNS
+// is broken.
+func (c *call) lookUpForProxy(ctx context.Context, host string) ([]netip.Addr, error) {
+	began := time.Now()
+	inquire, dismiss := c.inquireIfSlow(ctx, host)
+	defer dismiss()
+	ctx, cancel := context.WithTimeout(ctx, c.budget/2)
+	defer cancel()
+	addrs, err := c.names.LookupNetIP(ctx, "ip", host)
+	if err == nil {
+		return addrs, nil
+	}
+	broken := inquire()
+	if broken != nil {
+		c.addLeg(host, &leg{ending: ending{fault: faultBrokenDNS}}, times{phaseName: time.Since(began)})
+	}
+	return nil, broken
 }

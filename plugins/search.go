@@ -17,9 +17,11 @@ import (
 const (
 	// resolutionDelay is how long an IPv4 address waits for the IPv6 ones (RFC 8305, section 3).
 	resolutionDelay = 50 * time.Millisecond
-	resolverConfig  = "/etc/resolv.conf"
-	maxNdots        = 15 // resolv.conf(5)
-	maxFullNames    = 16 // that a host's name may stand for
+	// slowLookup is how long a lookup may take before an inquiry begins beside it, or an eighth of the run's time if that is less.
+	slowLookup     = time.Second
+	resolverConfig = "/etc/resolv.conf"
+	maxNdots       = 15 // resolv.conf(5)
+	maxFullNames   = 16 // that a host's name may stand for
 )
 
 // search looks up the addresses of a host. It queries both address families in parallel and returns each answer at once (RFC
@@ -40,6 +42,9 @@ type search struct {
 	wrong []error // failed lookups; "not found" is no failure
 
 	exists, missing atomic.Bool // a name server has said so about the name
+
+	inquire func() error // begins the inquiry unless it has begun, and waits for its result; nil if there is no query
+	dismiss func()       // ends the inquiry, or keeps it from beginning
 }
 
 // found is the answer to one lookup.
@@ -49,7 +54,7 @@ type found struct {
 }
 
 // search starts the lookups for at most limit addresses. They may take half of the run's time, so that the host has the other
-// half to answer.
+// half to answer. If they fail or are slow, an inquiry finds out why.
 func (c *call) search(ctx context.Context, host string, limit int) (s *search, stop func()) {
 	s = &search{call: c, host: host, left: limit, open: len(c.families())}
 	known := []netip.Addr{c.pinned}
@@ -67,19 +72,29 @@ func (c *call) search(ctx context.Context, host string, limit int) (s *search, s
 		return s, func() {}
 	}
 	s.began = time.Now()
+	s.inquire, s.dismiss = c.inquireIfSlow(ctx, host)
 	ctx, cancel := context.WithTimeout(ctx, c.budget/2)
 	s.answers = make(chan found, 2*maxFullNames) // has room for all answers, as the reader may stop early
 	go func() {
 		defer close(s.answers)
-		config, _ := os.ReadFile(resolverConfig) // without it the defaults count
-		hostname, _ := os.Hostname()
-		for _, name := range fullNames(host, string(config), hostname) {
+		config, hostname := resolverSettings()
+		for _, name := range fullNames(host, config, hostname) {
 			if s.lookUp(ctx, name) {
 				return
 			}
 		}
 	}()
-	return s, cancel
+	return s, func() {
+		cancel()
+		s.dismiss()
+	}
+}
+
+// resolverSettings returns the text of resolv.conf and this machine's name. If one is missing, the defaults count.
+func resolverSettings() (config, hostname string) {
+	text, _ := os.ReadFile(resolverConfig)
+	hostname, _ = os.Hostname()
+	return string(text), hostname
 }
 
 // took returns how long the name servers took, if the first address was tried at the given time.
@@ -201,6 +216,9 @@ func (s *search) addAddresses(ctx context.Context, f found) time.Duration {
 		s.wrong = append(s.wrong, f.err)
 	}
 	s.open--
+	if len(f.addrs) > 0 && s.dismiss != nil {
+		s.dismiss()
+	}
 	for _, a := range f.addrs {
 		a = a.Unmap()
 		if slices.Contains(s.seen, a) || s.call.v4 && !a.Is4() || s.call.v6 && a.Is4() {
@@ -248,8 +266,8 @@ func (s *search) next() netip.Addr {
 	return a
 }
 
-// nothing returns the error of a search without an address to try. A name that doesn't exist is the host's fault. A missing route
-// and a resolver that doesn't answer are this node's fault.
+// nothing returns the error of a search without an address to try. A name that doesn't exist or whose DNS is broken is the host's
+// fault. A missing route and a resolver that doesn't work are this node's fault.
 func (s *search) nothing() error {
 	var dns *net.DNSError
 	switch {
@@ -261,6 +279,9 @@ func (s *search) nothing() error {
 		return nameError{fmt.Errorf("host name %s not found: DNS has no such name, or it has no %s address", s.host, s.call.family()), s.lacks()}
 	case len(s.wrong) == 0:
 		return nameError{fmt.Errorf("host name %s not found: DNS has no such name, or no address for it", s.host), s.lacks()}
+	}
+	if err := s.inquire(); err != nil {
+		return err
 	}
 	err := s.wrong[0]
 	switch {

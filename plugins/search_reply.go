@@ -19,10 +19,7 @@ func (s *search) listening(name string) resolver {
 	if host := strings.TrimSuffix(s.host, "."); strings.Contains(host, ".") && name != host+"." {
 		return r
 	}
-	dial := r.Dial
-	if dial == nil {
-		dial = new(net.Dialer).DialContext
-	}
+	dial := dialOf(r)
 	return &net.Resolver{PreferGo: r.PreferGo, Dial: func(ctx context.Context, network, server string) (net.Conn, error) {
 		conn, err := dial(ctx, network, server)
 		if udp, ok := conn.(*net.UDPConn); ok {
@@ -30,6 +27,14 @@ func (s *search) listening(name string) resolver {
 		}
 		return conn, err
 	}}
+}
+
+// dialOf returns the function with which a resolver connects to name servers.
+func dialOf(r *net.Resolver) func(ctx context.Context, network, address string) (net.Conn, error) {
+	if r.Dial != nil {
+		return r.Dial
+	}
+	return new(net.Dialer).DialContext
 }
 
 // replyReader is a connection to a name server that tells a search whether the name exists.

@@ -37,3 +37,6 @@ func sooner(ctx context.Context, d time.Duration) time.Time {
 	}
 	return t
 }
+
+// timeLeft returns the time until a context ends.
+func timeLeft(ctx context.Context) time.Duration { return time.Until(sooner(ctx, maxTimeout)) }

@@ -27,6 +27,7 @@ type Fault string
 const (
 	FaultNoName      Fault = "no_name"     // the name doesn't exist
 	FaultNoAddress   Fault = "no_address"  // the name exists, and has no address
+	FaultBrokenDNS   Fault = "broken_dns"  // the resolver fails for the name, and works for other names
 	FaultTimeout     Fault = "timeout"     // nothing came
 	FaultStalled     Fault = "stalled"     // some bytes came after the connection was ready, but no complete answer in time
 	FaultRefused     Fault = "refused"     // nothing listens on the port, or a firewall rejects it

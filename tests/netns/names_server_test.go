@@ -14,6 +14,9 @@ import (
 // deadIPv6 begins a name that also has an IPv6 address, which no machine has.
 const deadIPv6 = "dead-ipv6"
 
+// everyName stands for all names that a list lacks.
+const everyName = "*"
+
 // serveNames answers DNS queries on a socket until it is closed: A records for the names in the list, "no such name" for
 // others.
 func serveNames(t testing.TB, conn net.PacketConn, names func(asker net.Addr) map[string][4]byte) {
@@ -43,6 +46,9 @@ func answerName(question []byte, names map[string][4]byte) ([]byte, error) {
 		return nil, err
 	}
 	a, has := names[q.Name.String()]
+	if !has {
+		a, has = names[everyName]
+	}
 	msg := dnsmessage.Message{
 		Header:    dnsmessage.Header{ID: head.ID, Response: true, Authoritative: true, RecursionDesired: head.RecursionDesired, RecursionAvailable: true},
 		Questions: []dnsmessage.Question{q},

@@ -23,7 +23,7 @@ func (s *stage) startNames() {
 	}
 	for addr, known := range map[string]map[string][4]byte{
 		addrs[web] + ":53": {wwwName + ".": [4]byte(net.ParseIP(addrs[web]).To4())},
-		servfail + ":53":   {wwwName + ".": {}},
+		servfail + ":53":   {everyName: {}},
 		nxdomain + ":53":   {},
 	} {
 		var conn net.PacketConn

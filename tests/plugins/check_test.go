@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -46,11 +47,18 @@ func check(t *testing.T, name string, args ...string) (int, string) {
 // checkWith is check with further variables. It also returns the evidence about the phases, if a variable asks for it.
 func checkWith(t *testing.T, env []string, name string, args ...string) (int, string, []byte) {
 	t.Helper()
+	return checkUnder(t, nil, env, name, args...)
+}
+
+// checkUnder is checkWith for a plugin that another command starts. That command gets the plugin's command as its last arguments.
+func checkUnder(t *testing.T, starter, env []string, name string, args ...string) (int, string, []byte) {
+	t.Helper()
 	binary, err := built()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(binary, append([]string{name}, args...)...)
+	words := slices.Concat(starter, []string{binary, name}, args)
+	cmd := exec.Command(words[0], words[1:]...)
 	cmd.Env = append([]string{"PATH=/usr/bin:/bin", "LANG=C.UTF-8", "DMONITOR_TIMEOUT=60"}, env...)
 	out, err := cmd.Output()
 	var exit *exec.ExitError

@@ -114,6 +114,10 @@ func nameFails(f *facts) string {
 		text = "The name doesn't exist in the DNS"
 	case fault == events.FaultNoAddress && everywhere:
 		text = "The name has no address in the DNS"
+	case fault == events.FaultBrokenDNS && everywhere:
+		text = "The DNS of the name is broken: the nodes' resolvers fail for it, but work for other names"
+	case fault == events.FaultBrokenDNS:
+		text = f.who("fails", "fail") + " to look up the name, but can look up other names"
 	case fault == events.FaultNoName:
 		text = f.who("doesn't", "don't") + " find the name in the DNS"
 	case fault == events.FaultNoAddress:

@@ -60,6 +60,14 @@ func TestName(t *testing.T) {
 	tell(t, []story{
 		{name: "it is gone", votes: gone(), want: "name: The name doesn't exist in the DNS."},
 		{name: "no address", votes: both(name, events.FaultNoAddress), want: "name: The name has no address in the DNS."},
+		{
+			name: "its DNS is broken", votes: both(name, events.FaultBrokenDNS),
+			want: "name: The DNS of the name is broken: the nodes' resolvers fail for it, but work for other names.",
+		},
+		{
+			name: "a node still has it in its cache", votes: both(name, events.FaultBrokenDNS).and(ok("tokyo", 5)),
+			want: "name: fra and nyc fail to look up the name, but can look up other names; tokyo finds 192.0.2.7.",
+		},
 		{name: "the resolver is silent", votes: both(name, timeout), want: "name: All nodes fail to look up the name."},
 		{name: "the last address is known", votes: gone(), results: results{before}, want: until + "."},
 		{name: "and answers", votes: gone(), results: results{before, sibling("ssh", ok("fra", 5, port(22)))}, want: until + ", which still answers."},

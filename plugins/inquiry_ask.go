@@ -1,0 +1,88 @@
+package plugins
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"sync"
+	"time"
+
+	"golang.org/x/net/dns/dnsmessage"
+)
+
+// lookups returns the questions for the host's addresses.
+func (q inquiry) lookups() (all []dnsQuestion) {
+	for _, name := range q.names {
+		full, err := dnsmessage.NewName(name)
+		if err != nil {
+			continue // With its search domain it is too long to exist.
+		}
+		for _, typ := range q.types {
+			all = append(all, dnsQuestion{name: full, typ: typ})
+		}
+	}
+	return all
+}
+
+// control asks for a new random name in each of the control zones.
+func (q inquiry) control(ctx context.Context, resolver netip.AddrPort, wait time.Duration) []response {
+	return q.askRandom(ctx, resolver, controlZones(q.names), wait)
+}
+
+func (q inquiry) askRandom(ctx context.Context, resolver netip.AddrPort, zones []string, wait time.Duration) []response {
+	ctx, cancel := context.WithTimeout(ctx, min(wait, maxControlWait))
+	defer cancel()
+	var questions []dnsQuestion
+	for _, zone := range zones {
+		if name, err := dnsmessage.NewName(fmt.Sprintf("dmonitor-%016x.%s", rand.Uint64(), zone)); err == nil {
+			questions = append(questions, dnsQuestion{name: name, typ: dnsType(dnsmessage.TypeA), askValidated: true})
+		}
+	}
+	return q.askAll(ctx, resolver, questions)
+}
+
+func (q inquiry) askAll(ctx context.Context, resolver netip.AddrPort, questions []dnsQuestion) []response {
+	return inParallel(questions, func(question dnsQuestion) response {
+		reply, err := q.ask(ctx, resolver, &question)
+		r := response{name: question.name.String(), dnsReply: reply}
+		switch {
+		case err == nil:
+			r.says = meaningOf(reply, question.typ)
+		case timedOut(err), errors.Is(err, context.Canceled):
+			r.says = saysNothing
+		}
+		return r
+	})
+}
+
+// ask sends a question up to five times, until a reply comes or the context ends.
+func (q inquiry) ask(ctx context.Context, resolver netip.AddrPort, question *dnsQuestion) (dnsReply, error) {
+	id := uint16(rand.Uint32())
+	message, err := question.question(id, true)
+	if err != nil {
+		return dnsReply{}, err
+	}
+	conn, err := q.dial(ctx, "udp", resolver.String())
+	if err != nil {
+		return dnsReply{}, err
+	}
+	understand := func(b []byte) (dnsReply, bool, error) { return question.understand(id, b) }
+	return askUntilAnswered(ctx, conn, message, understand, max(timeLeft(ctx)/20, time.Millisecond))
+}
+
+// inParallel calls do for all items at once, and returns the results in their order. If a call panics, its result is the zero value:
+// uncaught, the panic would end the process with what reads as "the host is down".
+func inParallel[T, R any](items []T, do func(T) R) []R {
+	results := make([]R, len(items))
+	var running sync.WaitGroup
+	for i, item := range items {
+		running.Go(func() {
+			defer func() { _ = recover() }()
+			results[i] = do(item)
+		})
+	}
+	running.Wait()
+	return results
+}
