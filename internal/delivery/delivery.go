@@ -2,6 +2,7 @@
 package delivery
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/phone"
@@ -47,6 +48,27 @@ func Heard(d *events.Delivery) bool {
 // passesOnAcknowledgement reports whether the notice has only told an incident manager that somebody has acknowledged the outage.
 func passesOnAcknowledgement(d *events.Delivery) bool {
 	return strings.HasPrefix(d.Remark, d.Outage+"-"+string(events.Acknowledged))
+}
+
+// Missed reports whether a phone that works has woken nobody: it rang in vain, or it wasn't rung yet again after that.
+func Missed(d *events.Delivery) bool {
+	return d.Outcome != events.Sent && isCall(d) && (phone.RangInVain(d.Answer) || d.Answer == phone.NoRepetition)
+}
+
+// Undelivered reports whether Twilio has reported an SMS as failed. That takes back the delivery which says that it was sent.
+func Undelivered(d *events.Delivery) bool {
+	return d.Outcome != events.Sent && phone.IsUndelivered(d.Answer)
+}
+
+// Verdicts returns the deliveries without those that another one takes back.
+func Verdicts(all []events.Delivery) []events.Delivery {
+	takenBack := map[string]bool{}
+	for i := range all {
+		if Undelivered(&all[i]) {
+			takenBack[all[i].Notice] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(d events.Delivery) bool { return d.Outcome == events.Sent && takenBack[d.Notice] })
 }
 
 func isCall(d *events.Delivery) bool {

@@ -76,6 +76,7 @@ var All = []Feature{
 		}
 		return files
 	}},
+	{Name: "the setting tries", Format: 6, Files: ringingAgain, replacedBy: ownCall},
 }
 
 // namingSecrets returns the files in which an older node would take {{secret.NAME}} for the secret itself.

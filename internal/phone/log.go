@@ -3,7 +3,8 @@
 // Each recipient has one Log, which all nodes change by compare-and-swap. A call has no owner: whoever needs it takes its next step. So a
 // storm is one call on any number of nodes, and a node that takes over goes on with the call instead of placing it again.
 //
-// An answered call covers only what its voice has named. One more call follows for the rest of the storm.
+// An answered call covers only what its voice has named. One more call follows for the rest of the storm. A call counts
+// only if its outages are acknowledged (verdict.go), and an SMS only until Twilio reports that it has failed (sms.go).
 package phone
 
 import (
@@ -36,9 +37,12 @@ const restGathers = 12
 // Status is what Twilio says about a call.
 type Status string
 
+// Canceled is the status of a call that was given up before anybody answered it.
+const Canceled Status = "canceled"
+
 // Missed reports whether the call has ended without an answer.
 func (s Status) Missed() bool {
-	return slices.Contains([]Status{"busy", "no-answer", "failed", "canceled"}, s)
+	return slices.Contains([]Status{"busy", "no-answer", "failed", Canceled}, s)
 }
 
 // Answered reports whether somebody has answered, perhaps a mailbox.
@@ -51,8 +55,11 @@ type Outage struct {
 	Title string       `json:"title,omitempty"` // of an alert or a problem
 	State string       `json:"state,omitempty"` // in lower case; empty: down
 	Where string       `json:"where,omitempty"` // where the check breaks, in at most MostWhere bytes
-	Since time.Time    `json:"-"`
-	Again time.Time    `json:"-"` // when a reminder or an escalation came due
+	Tried int          `json:"tried,omitempty"` // how many calls about it were missed just before
+
+	Standing Standing  `json:"-"`
+	Since    time.Time `json:"-"`
+	Again    time.Time `json:"-"` // when a reminder or an escalation came due
 }
 
 // Call is one call, from the moment at which somebody needs it.
@@ -63,6 +70,7 @@ type Call struct {
 	Due      time.Time `json:"due,omitzero"`      // set if it follows for the rest of a storm: it isn't dialed before
 	Dialed   time.Time `json:"dialed,omitzero"`   // zero: it still waits for more outages
 	Answered time.Time `json:"answered,omitzero"` // when a node learned that
+	Ended    time.Time `json:"ended,omitzero"`    // likewise
 	SID      string    `json:"sid,omitempty"`     // Twilio's name for it; empty: it isn't known whether Twilio has accepted it
 	Status   Status    `json:"status,omitempty"`
 	Page     string    `json:"page,omitempty"` // the address to which Twilio sends a key; empty: none
@@ -111,8 +119,13 @@ func (l Log) Learn(id, sid string, s Status, now time.Time) Log {
 		return l
 	}
 	c := *known
-	if c.SID, c.Status = sid, s; s.Answered() && c.Answered.IsZero() {
+	c.SID = sid
+	c.Status = s
+	if s.Answered() && c.Answered.IsZero() {
 		c.Answered = now
+	}
+	if c.ended() {
+		c.Ended = now
 	}
 	return l.With(c)
 }
@@ -130,16 +143,21 @@ func (l Log) Merge(own Log) Log {
 // FullUntil returns until when a limit for each hour allows no call; the zero time: it allows one. Tests have an equal limit of their own,
 // so they can't use up the calls for outages.
 func (l Log) FullUntil(limit int, test bool, now time.Time) time.Time {
-	var ends []time.Time
+	ends := l.counted(test, now)
+	if len(ends) < limit {
+		return time.Time{}
+	}
+	return ends[len(ends)-limit]
+}
+
+// counted returns for each call of the last hour when it stops counting.
+func (l Log) counted(test bool, now time.Time) (ends []time.Time) {
 	for _, c := range l.Calls {
 		if end := c.Dialed.Add(time.Hour); c.Test == test && c.SID != "" && end.After(now) {
 			ends = append(ends, end)
 		}
 	}
-	if len(ends) < limit {
-		return time.Time{}
-	}
-	return ends[len(ends)-limit]
+	return ends
 }
 
 // Heard returns the last call about outages that was answered by some time; nil if there is none. Twilio gives that time in whole seconds.

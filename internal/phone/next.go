@@ -2,7 +2,6 @@ package phone
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
@@ -19,6 +18,15 @@ type Need struct {
 	Page   string        // see Call.Page
 	Limit  int           // calls in an hour
 	Gather time.Duration // how long a new call waits for more outages
+
+	Tries    int  // how often the phone may ring for it
+	Provable bool // somebody could acknowledge its outages, so an answer alone doesn't count
+	Patience Patience
+
+	round bool      // it belongs to a repeated round
+	after time.Time // calls that were dialed until then don't count for it
+	tried int       // how many calls were missed for it
+	last  Call      // the last of those
 }
 
 // Action is what to do next for a Need.
@@ -26,11 +34,14 @@ type Action int
 
 // The actions.
 const (
-	Wait   Action = iota // for more outages, or for the node that dials
+	Wait   Action = iota // for more outages, the node that dials, an acknowledgement or the next try
 	Dial                 // place the call; only after the log is stored
 	Search               // ask Twilio whether it has accepted the call: its reply was lost
 	Ask                  // ask Twilio for the call's status
-	Done                 // the call was answered or missed, or nobody will find out
+	Cancel               // the call doesn't ring, or nobody can find out: it must not ring much later
+	Done                 // the call has reached somebody, as far as anybody can know
+	Missed               // it hasn't, and there is no further try
+	Again                // it hasn't, and the next try is due: go on with Need.Again
 	Refuse               // the limit is reached
 	Later                // the call for the rest of a storm isn't due; ask again with what is still down and not acknowledged
 )
@@ -40,13 +51,40 @@ type Step struct {
 	Action Action
 	Call   Call
 	Other  bool // the call doesn't name the need's outages, and has to end first
+	Rang   bool // the phone has rung, and only the verdict is missing
 }
 
 // Next returns the next step for a need, and the log as it must be stored before that step.
 func (l Log) Next(n Need, now time.Time) (Log, Step) {
 	l = l.tidied(now)
+	joined := l.Find(n.Call)
+	dialed := joined != nil && !joined.Dialed.IsZero()
+	switch {
+	case n.Retries() && !dialed && !n.has(Waking):
+		return l, n.giveUp()
+	case dialed && joined.Status.Missed(): // Another need may have begun the next try already. This one must count, too.
+		return l, l.judge(&n, *joined, now)
+	}
+	l, step := l.follow(n, now)
+	switch {
+	case step.Call.overdue(n.Patience, now):
+		step.Action = Cancel
+	case step.Action == Done:
+		step = l.judge(&n, step.Call, now)
+	case step.Action == Refuse && n.Retries():
+		step = n.giveUp()
+	}
+	return l, step
+}
+
+// follow finds or begins the call for a need, and returns its next step. That is Done as soon as the call is answered, or over.
+func (l Log) follow(n Need, now time.Time) (Log, Step) {
+	if named := n.toName(); len(named) > 0 {
+		n.Outages = named
+	}
 	for _, c := range l.Calls {
-		if !n.Test && c.Status.Answered() && (c.ID == n.Call || now.Sub(c.Dialed) < longest) {
+		recent := now.Sub(c.Dialed) < longest && c.Dialed.After(n.after)
+		if !n.Test && c.Status.Answered() && (c.ID == n.Call || recent) {
 			if n.Outages = c.unnamed(n.Outages); len(n.Outages) == 0 {
 				return l, Step{Action: Done, Call: c}
 			}
@@ -62,7 +100,9 @@ func (l Log) Next(n Need, now time.Time) (Log, Step) {
 		}
 		due = now.Add(restGathers * n.Gather)
 	}
-	if !l.FullUntil(n.Limit, n.Test, now).IsZero() {
+	full := !l.FullUntil(n.Limit, n.Test, now).IsZero()
+	repeats := n.round || n.Retries()
+	if full || repeats && !l.mayRepeat(n.Limit, now) {
 		return l, Step{Action: Refuse}
 	}
 	for _, c := range l.Calls {
@@ -71,7 +111,7 @@ func (l Log) Next(n Need, now time.Time) (Log, Step) {
 			if step == Done {
 				step = Ask
 			}
-			return l, Step{step, c, true}
+			return l, Step{Action: step, Call: c, Other: true}
 		}
 	}
 	c := Call{ID: n.NewID, Test: n.Test, Begun: now, Due: due}
@@ -87,7 +127,7 @@ func (c Call) join(n Need, now time.Time) (step Step, ok bool) {
 	case c.Dialed.IsZero() && action == Wait && now.Sub(c.Begun) >= n.Gather:
 		c.Dialed, c.Page, action = now, n.Page, Dial
 	case action == Done && !c.Status.Missed() && len(c.unnamed(n.Outages)) > 0:
-		return Step{Ask, c, true}, c.underWay(now) // Until it ends, a key makes the voice offer them.
+		return Step{Action: Ask, Call: c, Other: true}, c.underWay(now) // Until it ends, a key makes the voice offer them.
 	}
 	return Step{Action: action, Call: c}, true
 }
@@ -106,6 +146,8 @@ func (c *Call) takes(n Need, now time.Time) bool {
 		return false
 	case c.Test || c.Dialed.IsZero():
 		return c.underWay(now)
+	case !c.Dialed.After(n.after):
+		return false
 	default:
 		return now.Sub(c.Dialed) < longest && !slices.ContainsFunc(n.Outages, func(o Outage) bool { return o.Since.Sub(c.Newest) > storm })
 	}
@@ -138,38 +180,3 @@ func (c *Call) next(now time.Time) Action {
 		return Ask
 	}
 }
-
-// Outcome says what became of a call, for the history of some of its outages.
-func (c *Call) Outcome(of []Outage) string {
-	text := "the call at " + c.Dialed.UTC().Format("15:04:05 UTC")
-	switch {
-	case c.Status.Answered():
-		text += " was answered, perhaps by a mailbox"
-	case c.Status == "no-answer":
-		text = unanswered + text
-	case c.Status == "busy":
-		text += declined
-	case c.Status.Missed():
-		text += " did not get through; Twilio's console has the reason"
-	default:
-		text += " was placed; Twilio has not said whether it was answered"
-	}
-	if c.Status.Missed() && len(of) > 0 && len(c.unnamed(of)) == len(of) {
-		return "no second call for the same storm: " + text
-	}
-	return text
-}
-
-// These words are stored with deliveries. They must not change.
-const (
-	unanswered = "nobody answered "
-	declined   = " was declined, or the line was busy"
-)
-
-// RangInVain reports whether an Outcome says that the phone rang, and nobody took the call.
-func RangInVain(outcome string) bool {
-	return strings.Contains(outcome, unanswered+"the call") || strings.HasSuffix(outcome, declined)
-}
-
-// NoCall is the reply that is stored for a notification for which no phone rings.
-const NoCall = "no call: the phone rings only while something is down and not acknowledged"

@@ -49,7 +49,7 @@ func TestNext(t *testing.T) {
 		"an older outage":                     {call("CA", "completed"), down("b", "ssh", -3*time.Hour), time.Minute, Later, "new"},
 		"what the voice has named":            {call("CA", "completed"), first, time.Minute, Done, "old"},
 		"its acknowledgement has ended":       {call("CA", "completed"), again, 2 * time.Minute, Later, "new"},
-		"the same storm, and nobody answered": {call("CA", "no-answer"), soon, time.Minute, Done, "old"},
+		"the same storm, and nobody answered": {call("CA", "no-answer"), soon, time.Minute, Missed, "old"},
 		"a later outage":                      {call("CA", "completed"), later, 62 * time.Second, Wait, "new"},
 		"a later outage during the call":      {call("CA", "in-progress"), later, 62 * time.Second, Ask, "old"},
 		"Twilio never says that it has ended": {call("CA", "ringing"), later, 3 * time.Minute, Wait, "new"},

@@ -14,7 +14,10 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-const callsRecord events.RecordKind = "calls"
+const (
+	callsRecord   events.RecordKind = "calls"   // a phone.Log
+	repliesRecord events.RecordKind = "replies" // phone.Replies
+)
 
 // Calls has the recent calls to each recipient. It has no phone numbers.
 type Calls struct {
@@ -25,9 +28,11 @@ type Calls struct {
 // NewCalls returns the store on a bus.
 func NewCalls(b *bus.Bus) Calls { return Calls{bus.RawOf(b), b.Bundles()} }
 
-func callsSubject(recipient string) string {
+func callsSubject(recipient string) string { return phoneSubject(callsRecord, recipient) }
+
+func phoneSubject(kind events.RecordKind, recipient string) string {
 	sum := sha256.Sum256([]byte(strings.ToLower(recipient)))
-	return events.RecordSubject(callsRecord, hex.EncodeToString(sum[:8]))
+	return events.RecordSubject(kind, hex.EncodeToString(sum[:8]))
 }
 
 // Get returns a recipient's log and its sequence, which is 0 if there is none. It needs a majority. A record that can't be read counts as
@@ -58,16 +63,46 @@ func (s Calls) Put(ctx context.Context, recipient string, l phone.Log, last uint
 // Acknowledge acknowledges the first n outages of a call, and returns how many of them are open, and how many of those are acknowledged.
 // The answer counts as given when the call was dialed. So to repeat it changes nothing after somebody has undone the acknowledgement.
 func (s Calls) Acknowledge(ctx context.Context, c *phone.Call, n int, by, because string) (open, acknowledged int, err error) {
-	bundle := c.Bundle(n)
-	if len(bundle.Outages) == 0 {
-		return 0, 0, nil
-	}
-	if err := s.bundles.Put(ctx, bundle); err != nil {
-		return 0, 0, err
-	}
-	all, err := s.bundles.Answer(ctx, bus.Answer{Outage: bundle.Name(), By: by, Because: because, Time: c.Dialed})
+	all, err := s.Answer(ctx, c.Bundle(n), bus.Answer{By: by, Because: because, Time: c.Dialed})
 	open, acknowledged = bus.CountAnswered(all)
 	return open, acknowledged, err
+}
+
+// Answer stores a bundle, and gives an answer for each of its outages.
+func (s Calls) Answer(ctx context.Context, bundle events.Bundle, a bus.Answer) ([]bus.Answered, error) {
+	if len(bundle.Outages) == 0 {
+		return nil, nil
+	}
+	if err := s.bundles.Put(ctx, bundle); err != nil {
+		return nil, err
+	}
+	a.Outage = bundle.Name()
+	return s.bundles.Answer(ctx, a)
+}
+
+// Replies returns what has become of a recipient's replies, and the record's sequence. A record that is missing or can't be read counts as
+// empty.
+func (s Calls) Replies(ctx context.Context, recipient string) (phone.Replies, uint64, error) {
+	e, err := s.raw.Newest(ctx, events.StreamRecords, phoneSubject(repliesRecord, recipient))
+	if err != nil {
+		return phone.Replies{}, 0, fmt.Errorf("read the replies of %s: %w", recipient, err)
+	}
+	if r, err := decode[phone.Replies](e.Data); err == nil {
+		return r, e.Seq, nil
+	}
+	return phone.Replies{}, e.Seq, nil
+}
+
+// PutReplies replaces the record that has the sequence last.
+func (s Calls) PutReplies(ctx context.Context, recipient string, r phone.Replies, last uint64) error {
+	data, err := json.Marshal(r)
+	if err == nil {
+		err = s.raw.Append(ctx, phoneSubject(repliesRecord, recipient), data, last, 2*phone.RepliesFor)
+	}
+	if err != nil {
+		return fmt.Errorf("store the replies of %s: %w", recipient, err)
+	}
+	return nil
 }
 
 // BundlesSince returns the names of the bundles that were stored since a time.

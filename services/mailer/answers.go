@@ -156,7 +156,7 @@ func (a *answers) follow(ctx context.Context, id string, s source) {
 	s.Works = func() { a.works(id) }
 	s.Handle = func(ctx context.Context, got channels.Answer) (string, error) {
 		if s.SMS {
-			return "", a.handleReply(ctx, s.recipients, got)
+			return a.handleReply(ctx, s.recipients, got)
 		}
 		return a.handle(ctx, s.recipients, got)
 	}

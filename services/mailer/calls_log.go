@@ -30,6 +30,7 @@ type callCopy struct {
 	log     phone.Log // written with both locks
 	unsaved bool      // it has changes that the cluster lacks
 	read    bool      // the cluster's log was read since the start
+	asked   time.Time // when an attempt last asked Twilio about a call
 }
 
 // callLog is how one attempt uses a recipient's log.
@@ -74,6 +75,17 @@ func (l *callLog) change(ctx context.Context, edit func(phone.Log) phone.Log) {
 	l.logs.mu.Lock()
 	defer l.logs.mu.Unlock()
 	l.own.log, l.own.unsaved, l.own.read = next, l.alone && len(next.Calls) > 0, l.own.read || !l.alone
+}
+
+// mayAsk reports whether it is this attempt's turn to ask Twilio. In a storm many wait for the same call, and share the answer.
+func (l *callLog) mayAsk(now time.Time) bool {
+	l.logs.mu.Lock()
+	defer l.logs.mu.Unlock()
+	if now.Sub(l.own.asked) < l.logs.m.timing.due {
+		return false
+	}
+	l.own.asked = now
+	return true
 }
 
 func (l *callLog) swap(ctx context.Context, edit func(phone.Log) phone.Log) (phone.Log, error) {

@@ -35,12 +35,14 @@ type night struct {
 	found    *list
 	settings []string
 	gather   time.Duration
+	patience phone.Patience // by default nothing in a test takes too long
 }
 
 func newNight(t *testing.T, recipient string, settings ...string) *night {
 	t.Helper()
 	t.Parallel()
 	n := &night{Server: twiliotest.New(t), t: t, cluster: bustest.New(t, 1), ring: bustest.NewRing(t), fallback: newHook(t), settings: settings}
+	n.patience = phone.Patience{Queued: time.Hour, Key: time.Hour, Reply: time.Hour}
 	n.bus, n.found = n.cluster.Bus(0), &list{all: map[string]events.Problem{}}
 	edited := time.Now().Add(-time.Hour)
 	c := events.Contribution{Node: "osaka-1", Time: time.Now(), Recipients: []events.Recipient{{Address: recipient, Else: []string{"webhook/bob"}, Edited: edited}}}
@@ -67,6 +69,7 @@ func (n *night) options(o *Options) {
 func (n *night) start(name string) (m *Mailer, stop func()) {
 	in := quick()
 	in.gather, in.Claim = n.gather, 4*time.Second
+	in.phone = n.patience
 	return startMailer(n.t, in, n.bus, name, transportTo(n.t, "smtp://localhost", "127.0.0.1:1"), io.Discard, n.options)
 }
 
@@ -94,6 +97,15 @@ func (n *night) recorded(o events.Outage, e events.Event) (d events.Delivery) {
 		return i >= 0
 	})
 	return d
+}
+
+// answeredCalls waits until the log has so many calls that were answered, and have ended.
+func (n *night) answeredCalls(want int) {
+	n.t.Helper()
+	testkit.Eventually(n.t, "the call is over", func() bool {
+		log, _, _ := store.NewCalls(n.bus).Get(n.t.Context(), "call/ann")
+		return len(log.Calls) == want && log.Calls[want-1].Status == "completed"
+	})
 }
 
 func (n *night) wantCalls(want int) []twiliotest.Resource {
@@ -133,17 +145,14 @@ func TestCallAndReply(t *testing.T) {
 	n := newNight(t, "call/ann")
 	m, _ := n.start("mailer-1")
 	first, endFirst := n.down("www.example.com", 5)
-	if d := n.recorded(first, events.Opened); d.Outcome != events.Sent || !strings.Contains(d.Answer, "was answered") {
-		t.Fatalf("recorded %+v", d)
-	}
+	n.answeredCalls(1)
 	const says = "S S H on W W W dot example dot com is down. To acknowledge, send the text message O K"
 	if twiml := n.wantCalls(1)[0].TwiML; strings.Count(twiml, says) != 2 || strings.Contains(twiml, "Gather") {
 		t.Errorf("got %s", twiml)
 	}
 	early := time.Now().Add(-2 * time.Second)
 	later, _ := n.down("db.example.com", 0)
-	n.recorded(later, events.Opened)
-	n.wantCalls(2)
+	n.answeredCalls(2)
 	n.Receive("+4915100000000", "OK", time.Now())
 	n.Receive(twiliotest.To, "not ok", time.Now())
 	n.Receive(twiliotest.To, "OK", early.Add(-time.Minute))
@@ -151,19 +160,25 @@ func TestCallAndReply(t *testing.T) {
 	n.Receive(twiliotest.To, " Ok. ", time.Now())
 	n.acknowledged(later, "call/ann")
 	n.open("an earlier call", first)
+	if d := n.recorded(later, events.Opened); d.Outcome != events.Sent || !strings.Contains(d.Answer, "was answered, and the outage was acknowledged") {
+		t.Errorf("recorded %+v", d)
+	}
 
 	endFirst()
 	if d := n.recorded(first, events.Closed); d.Outcome != events.Sent || d.Answer != phone.NoCall {
 		t.Errorf("recorded %+v", d)
 	}
 	n.wantCalls(2)
+	if texts := n.Texts(); !slices.Equal(texts, []string{"Acknowledged ssh on db.example.com."}) || len(n.fallback.all()) > 0 {
+		t.Errorf("we have sent %q, and the fallback has %+v", texts, n.fallback.all())
+	}
 	testkit.Eventually(t, "no replies are read any more", func() bool { return len(newAnswers(m).sources()) == 0 })
 }
 
 // TestStormIsTwoCalls: two mailers and many hosts. The outages come before the call, while the phone rings, while she listens, and after
 // that. One more call names all that the first didn't, except what is acknowledged by then.
 func TestStormIsTwoCalls(t *testing.T) {
-	n := newNight(t, "call/ann")
+	n := newNight(t, "call/ann", "answers", "no")
 	n.gather = 700 * time.Millisecond
 	n.With(func(s *twiliotest.State) { s.Outcome = "ringing" })
 	n.start("mailer-1")
@@ -199,8 +214,8 @@ func TestNoSecondCallForWhatIsAcknowledged(t *testing.T) {
 	n := newNight(t, "call/ann")
 	n.With(func(s *twiliotest.State) { s.Outcome = "in-progress" })
 	n.start("mailer-1")
-	first, _ := n.down("www.example.com", 0)
-	n.recorded(first, events.Opened)
+	n.down("www.example.com", 0)
+	testkit.Eventually(t, "she listens", func() bool { c := n.Now().Calls; return len(c) > 0 && c[0].Status == "in-progress" })
 	rest, _ := n.down("db.example.com", 0)
 	testkit.Eventually(t, "a key would offer it", func() bool {
 		log, _, _ := store.NewCalls(n.bus).Get(t.Context(), "call/ann")
@@ -292,7 +307,7 @@ func TestMissedCallStartsTheNextStep(t *testing.T) {
 
 // TestCallIsPlacedOnce: Twilio's reply is lost, and the mailer stops while the phone rings.
 func TestCallIsPlacedOnce(t *testing.T) {
-	n := newNight(t, "call/ann")
+	n := newNight(t, "call/ann", "answers", "no")
 	n.With(func(s *twiliotest.State) { s.Outcome, s.LoseReply = "ringing", true })
 	_, stop := n.start("mailer-1")
 	o, _ := n.down("www.example.com", 0)
@@ -308,7 +323,7 @@ func TestCallIsPlacedOnce(t *testing.T) {
 
 // TestCallLimit: the limit holds on another node, which reports it, and notifies the fallback. A test still rings.
 func TestCallLimit(t *testing.T) {
-	n := newNight(t, "call/ann", "per_hour", "1")
+	n := newNight(t, "call/ann", "per_hour", "1", "answers", "no")
 	_, stop := n.start("mailer-1")
 	first, _ := n.down("www.example.com", 5)
 	n.recorded(first, events.Opened)
@@ -482,7 +497,8 @@ func TestCodeForSeveral(t *testing.T) {
 	}
 	codes, _ := phone.ReadReply(m.withCode(events.Notification{Recipient: "twilio/ann", Answer: m.answerToken(all[:2]...)}).Title)
 	answered(t, func() (bool, error) {
-		return true, newAnswers(m).answerCodes(t.Context(), "twilio/ann", codes, time.Now())
+		_, err := m.acknowledgeCodes(t.Context(), "twilio/ann", codes, time.Now())
+		return true, err
 	})
 	for i, want := range []string{"twilio/ann", "twilio/ann", ""} {
 		if by := acknowledgedBy(t, n.bus, all[i].Outage); by != want {

@@ -31,11 +31,13 @@ func channelOf(recipient string) string {
 // channelSender notifies recipients that are no mail addresses: through the program notify_CHANNEL if there is one, else through an
 // included channel.
 type channelSender struct {
-	m        *Mailer
-	programs *program.Programs
-	settings func(events.Recipient) (events.ChannelSettings, error)
-	logs     callLogs
-	resolver *net.Resolver // says whether the name of the page is a private one; nil: nobody is asked
+	m         *Mailer
+	programs  *program.Programs
+	settings  func(events.Recipient) (events.ChannelSettings, error)
+	logs      callLogs
+	texts     texts
+	followUps followUps
+	resolver  *net.Resolver // says whether the name of the page is a private one; nil: nobody is asked
 
 	mu      sync.Mutex
 	states  map[string]*channelState // by recipient, in lower case: those whose last attempt failed
@@ -45,6 +47,8 @@ type channelSender struct {
 func newChannelSender(m *Mailer, o Options) *channelSender {
 	c := &channelSender{m: m, programs: program.New(o.Programs), settings: o.Settings, states: map[string]*channelState{}}
 	c.logs.m, c.logs.all = m, map[string]*callCopy{}
+	c.texts = texts{all: map[string]*text{}, byTurn: map[string]turnText{}}
+	c.followUps.wake = make(chan struct{}, 1)
 	if c.settings == nil {
 		c.settings = func(events.Recipient) (events.ChannelSettings, error) { return events.ChannelSettings{}, nil }
 	}
@@ -134,13 +138,26 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 	switch {
 	case refusal == nil:
 		c.delivered(recipient, time.Now())
+		if r.sendsSMS() && message.Turn {
+			c.texts.sentByTurn(message.Items, reference, time.Now())
+		}
 		return reference, nil
 	case errors.Is(ctx.Err(), context.Canceled): // This mailer stops.
 		return "", &outbox.Failure{Fault: outbox.Withdrawn, Text: refusal.Text, Unclear: true}
 	}
-	f = channelFailure(refusal)
+	return "", c.notAccepted(recipient, refusal)
+}
+
+// notAccepted records that a service hasn't accepted a notification, and returns the failure for the outbox. After a final refusal the
+// notification is given up, so the fallback doesn't wait. The recipient is reported all the same.
+func (c *channelSender) notAccepted(recipient string, refusal *channels.Failure) *outbox.Failure {
+	f := channelFailure(refusal)
+	if refusal.Final {
+		c.refusedForGood(recipient, f, time.Now())
+		return &outbox.Failure{Fault: outbox.BadAddress, Text: f.Text}
+	}
 	c.failed(recipient, f, time.Now())
-	return "", f
+	return f
 }
 
 // send sends through a program or an included channel. A fault in the code of a channel is a failure like any other: it must not end

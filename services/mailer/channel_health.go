@@ -30,6 +30,7 @@ type channelState struct {
 	why         *outbox.Failure
 	since, last time.Time
 	next        time.Time // the service has asked not to try before
+	final       bool      // no notification waits, so no attempt will find out that it works again
 }
 
 // failed records a failed attempt. A failure of the settings outweighs one that may pass by itself.
@@ -48,6 +49,17 @@ func (c *channelSender) failed(recipient string, f *outbox.Failure, now time.Tim
 		s.why = f
 	}
 	s.last, s.next = now, now.Add(f.After)
+	s.final = false
+}
+
+// refusedForGood records a failed attempt whose notification is given up.
+func (c *channelSender) refusedForGood(recipient string, f *outbox.Failure, now time.Time) {
+	c.failed(recipient, f, now)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if s := c.states[strings.ToLower(recipient)]; s != nil {
+		s.final = true
+	}
 }
 
 // delivered records that a recipient was notified, by any mailer. A delivery that is stored late says nothing about a failure since.
@@ -129,6 +141,9 @@ func (c *channelSender) lastFailure(recipient string, now time.Time) *channelSta
 	if s == nil || now.Sub(s.last) > channelForgetAfter {
 		return nil
 	}
+	if s.final && c.configured(recipient).Edited.After(s.last) { // Somebody has probably corrected the number.
+		return nil
+	}
 	out := *s
 	return &out
 }
@@ -164,6 +179,9 @@ func (c *channelSender) problem(recipient string, now time.Time) (p events.Probl
 	}
 	p = events.Problem{Urgent: true, Since: s.since, Text: fmt.Sprintf("%s can't be notified: %v", recipient, s.why)}
 	p.Remedy = way.remedy(recipient, nil, s.why.Fault) + "; notifications are tried again for a day"
+	if s.final {
+		p.Remedy = "Its notifications go to the fallback instead. After the repair, run: dmonitor notify --test " + recipient
+	}
 	return p, true
 }
 

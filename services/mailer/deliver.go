@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
@@ -22,6 +24,10 @@ const unclearTries = 3
 type hold struct {
 	still    func() bool // whether this mailer still has to send them; asked just before it is too late
 	progress func()      // called with each reply of the server; nil: nobody needs to know
+
+	// Only calls use these. Both are nil for a test.
+	standings func() map[string]phone.Standing // see outbox.State.Standings
+	rang      func()                           // see outbox.Rang
 }
 
 // send carries out a Send. tasks are its permits from the queue.
@@ -33,6 +39,11 @@ func (m *Mailer) send(ctx context.Context, id uint64, message outbox.Send, tasks
 		withdrawn = withdrawn || !permitted || slices.ContainsFunc(tasks, func(t *task) bool { return !t.Held() })
 		return !withdrawn
 	}}
+	h.rang = sync.OnceFunc(func() { m.input(outbox.Rang{Send: id}) })
+	h.standings = func() (all map[string]phone.Standing) {
+		m.ask(func(s *outbox.State, now time.Time) { all = s.Standings(id, now) })
+		return all
+	}
 	known := m.awaitSettings(ctx)
 	o := m.letterOptions()
 	o.Host, o.Answer = message.Host, m.answerToken

@@ -38,7 +38,9 @@ func (m *Mailer) hear() (stop func(), err error) {
 		Stored: func(w events.Waiting) { m.input(outbox.Waits{Waiting: w}) },
 		Queued: func(n events.Notice) { m.input(outbox.Queued{Notice: n}) },
 		Delivered: func(d events.Delivery) {
-			if m.input(outbox.Delivered{Delivery: d}); d.Outcome == events.Sent && !delivery.NoCall(&d) {
+			m.input(outbox.Delivered{Delivery: d})
+			m.channels.learn(d)
+			if d.Outcome == events.Sent && !delivery.NoCall(&d) {
 				m.channels.delivered(d.Recipient, d.Time)
 			}
 		},

@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -85,7 +86,7 @@ type timing struct {
 
 	configured time.Duration // how long a message waits for the first configuration
 	secondHand time.Duration // how long an event waits before it is handled once more
-	due        time.Duration // between two readings of answers, and two steps of a call
+	due        time.Duration // between two readings of answers, two steps of a call, and the first questions about an SMS
 	gather     time.Duration // how long a call waits for more outages
 	answers    time.Duration // how often to check whose answers to read, and how soon to read again after a failure
 	lease      time.Duration // how long the mailer that reads them may be gone before another one does: a bot allows only one reader
@@ -95,13 +96,15 @@ type timing struct {
 	mention    time.Duration // how long the notification of an outage may wait for the last text of the warning before it
 	diagnosis  time.Duration // how long a later notification may wait for the newest diagnoses
 	bulletin   time.Duration // how soon a source of bulletins is called again after an error
+
+	phone phone.Patience
 }
 
 var defaultTiming = timing{
 	Timing: outbox.DefaultTiming, attempt: 50 * time.Minute, call: 15 * time.Second, grace: proc.StopTimeout - time.Second,
 	configured: 5 * time.Second, due: time.Second, answers: 5 * time.Second, lease: time.Minute, unanswered: 2 * time.Minute, verify: time.Minute,
 	warning: 20 * time.Second, mention: 200 * time.Millisecond, bulletin: 15 * time.Second, secondHand: 50 * time.Millisecond, gather: 5 * time.Second,
-	diagnosis: 500 * time.Millisecond,
+	diagnosis: 500 * time.Millisecond, phone: phone.DefaultPatience,
 }
 
 // Mailer notifies people. Create it with New, and run it once.
@@ -121,6 +124,7 @@ type Mailer struct {
 	journal   *journal
 	catalog   atomic.Pointer[events.Catalog] // as this node's copy has it
 	older     atomic.Pointer[time.Time]      // see noteFormat
+	impatient atomic.Pointer[time.Time]      // likewise
 	everybody atomic.Pointer[everybody]
 
 	configured chan struct{}             // something has changed that concerns bulletins
@@ -191,7 +195,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	}
 	part("decide", m.decide)
 	part("follow the configuration", func(ctx context.Context) error { return m.bus.FollowCatalog(ctx, m.takeCatalogs()) })
-	// Each log has two consumers, and a mailer does everything for both. Mailers of format 3 read both, too, so neither may fall behind.
+	// Each log has two consumers, and a mailer does everything for both. Mailers of the last release read both, too, so neither may fall behind.
 	beside := func(events.Outage) bool { return true }
 	part("read outages", func(ctx context.Context) error { return m.bus.ConsumeOutages(ctx, beside, m.handOutageFirst) })
 	part("read outages for channels", func(ctx context.Context) error {
@@ -202,6 +206,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	part("take notices", m.takeNotices)
 	part("watch the mail server", m.watchMail)
 	part("watch the channels", func(ctx context.Context) error { m.channels.watch(ctx); return nil })
+	part("follow up on calls and SMS", m.channels.followUps.run)
 	part("read answers to notifications", newAnswers(m).run)
 	part("verify settings of channels", (&verifier{m: m}).run)
 	part("follow warnings", m.followWarnings)

@@ -43,7 +43,11 @@ func (m *Mailer) readRest(ctx context.Context, a outbox.ReadRest) error {
 	if err := m.bus.Remarks(ctx, a.Since, func(r events.Remark) error { m.input(outbox.Remarked{Remark: r}); return nil }); err != nil {
 		return err
 	}
-	err = m.bus.Deliveries(ctx, a.Since, func(d events.Delivery) error { m.input(outbox.Delivered{Delivery: d, Read: true}); return nil })
+	err = m.bus.Deliveries(ctx, a.Since, func(d events.Delivery) error {
+		m.input(outbox.Delivered{Delivery: d, Read: true})
+		m.channels.learn(d)
+		return nil
+	})
 	if err != nil || a.Records == outbox.NoRecords {
 		return err
 	}

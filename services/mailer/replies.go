@@ -12,14 +12,12 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
-// People answer an SMS with its code, and a call with OK. A code follows from the cluster key, the recipient and the outage, so no node
+// People answer an SMS with its code, or with OK (replies_handle.go). A code follows from the cluster key, the recipient and the outage, so no node
 // stores it: the node that reads a reply computes the codes of all open outages.
-
-const bySMS = "replied by SMS"
 
 // code returns the code of an outage or a bundle for a recipient.
 func (m *Mailer) code(a key.Answer) string {
@@ -27,19 +25,30 @@ func (m *Mailer) code(a key.Answer) string {
 	return phone.Code(m.ring().AnswerToken(a))
 }
 
-// repliesFormat is the first format whose mailers read replies. An older one may have the lease for answers.
-const repliesFormat = 5
+// An older mailer may have the lease for answers.
+const (
+	repliesFormat  = 5 // the first whose mailers read replies
+	verdictsFormat = 6 // the first whose mailers read them while a call waits for its verdict
+)
 
-// noteFormat remembers when a node was last up whose mailer reads no replies.
+// noteFormat remembers when a node was last up whose mailer is older than that.
 func (m *Mailer) noteFormat(p events.Presence) {
 	if p.Arbiter && p.Format < repliesFormat {
 		m.older.Store(new(time.Now()))
 	}
+	if p.Arbiter && p.Format < verdictsFormat {
+		m.impatient.Store(new(time.Now()))
+	}
 }
 
 // allReadReplies reports whether an SMS may promise that a reply has an effect.
-func (m *Mailer) allReadReplies() bool {
-	last := m.older.Load()
+func (m *Mailer) allReadReplies() bool { return m.isGone(m.older.Load()) }
+
+// allAwaitReplies reports whether a call may wait for a reply.
+func (m *Mailer) allAwaitReplies() bool { return m.isGone(m.impatient.Load()) }
+
+// isGone reports whether a node that was last up at some time can't have the lease any more; nil: it never was up.
+func (m *Mailer) isGone(last *time.Time) bool {
 	return last == nil || time.Since(*last) > m.timing.lease
 }
 
@@ -61,65 +70,51 @@ func (m *Mailer) awaitsReply(recipient string) (awaits bool) {
 	return awaits
 }
 
-// handleReply acknowledges what an SMS from the number of these recipients asks for.
-func (a *answers) handleReply(ctx context.Context, recipients []string, got channels.Answer) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, a.m.timing.call)
-	defer cancel()
-	codes, ok := phone.ReadReply(got.Token)
-	for _, to := range recipients {
-		switch calls := channelOf(to) == phone.Channel; {
-		case calls && ok:
-			err = errors.Join(err, a.answerCall(ctx, to, got.Time))
-		case !calls && len(codes) > 0:
-			err = errors.Join(err, a.answerCodes(ctx, to, codes, got.Time))
-		}
-	}
-	return err
-}
-
-// answerCall acknowledges what the last call before a reply has named.
-func (a *answers) answerCall(ctx context.Context, recipient string, at time.Time) error {
-	calls := store.NewCalls(a.m.bus)
-	log, _, err := calls.Get(ctx, recipient)
-	c := log.Heard(at)
-	if err != nil || c == nil {
-		return err
-	}
-	_, acknowledged, err := calls.Acknowledge(ctx, c, c.Named, a.m.reader(recipient), bySMS)
-	if acknowledged > 0 {
-		a.m.log.Info().Msgf("%s %s: %s acknowledged", recipient, bySMS, events.Count(acknowledged, "outage"))
-	}
-	return err
-}
-
-// answerCodes acknowledges the outages and bundles that have one of these codes.
-func (a *answers) answerCodes(ctx context.Context, recipient string, codes []string, at time.Time) error {
-	if err := a.m.bus.Majority(ctx); err != nil { // Otherwise a copy that is behind would make a right code look wrong.
-		return err
-	}
-	last, err := a.m.bus.LastOutages(ctx)
+// acknowledgeCodes acknowledges the outages and bundles that have one of these codes for a recipient. It returns the outages that are
+// acknowledged since the reply was written.
+func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes []string, at time.Time) (done []events.Bundled, err error) {
+	last, err := m.bus.LastOutages(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	bundles, err := store.NewCalls(a.m.bus).BundlesSince(ctx, at.Add(-phone.RepliesFor))
+	bundles, err := store.NewCalls(m.bus).BundlesSince(ctx, at.Add(-phone.RepliesFor))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var all []key.Answer
+	answer := bus.Answer{By: m.reader(recipient), Because: bySMS, Time: at}
+	var all []bus.Answered
 	for _, o := range last {
-		if o.Event == events.Opened && o.Opened.Before(at.Add(time.Minute)) { // Clocks differ.
-			all = append(all, key.Answer{Recipient: recipient, Outage: o.Outage.Outage})
+		answer.Outage = o.Outage.Outage
+		open := o.Event == events.Opened && o.Opened.Before(at.Add(time.Minute)) // Clocks differ.
+		if !open || !slices.Contains(codes, m.code(key.Answer{Recipient: recipient, Outage: answer.Outage})) {
+			continue
+		}
+		is, err := m.bus.Answer(ctx, answer)
+		if err != nil && !errors.Is(err, bus.ErrNotFound) {
+			return nil, err
+		}
+		all = append(all, is)
+	}
+	for _, answer.Outage = range bundles {
+		if !slices.Contains(codes, m.code(key.Answer{Recipient: recipient, Outage: answer.Outage, Bundle: true})) {
+			continue
+		}
+		some, err := m.bus.Bundles().Answer(ctx, answer)
+		if err != nil && !errors.Is(err, bus.ErrNotFound) {
+			return nil, err
+		}
+		all = append(all, some...)
+	}
+	return acknowledgedSince(all, at), nil
+}
+
+// acknowledgedSince returns the open outages that a reply has acknowledged, now or when it was first read.
+func acknowledgedSince(all []bus.Answered, reply time.Time) (done []events.Bundled) {
+	for _, is := range all {
+		byReply := is.By != nil && is.By.Reason == bySMS && is.By.Time.After(reply.Add(-told.Skew))
+		if is.Event == events.Opened && byReply {
+			done = append(done, events.Bundled{Outage: is.Outage.Outage, Check: is.Check})
 		}
 	}
-	for _, name := range bundles {
-		all = append(all, key.Answer{Recipient: recipient, Outage: name, Bundle: true})
-	}
-	for _, proved := range all {
-		if slices.Contains(codes, a.m.code(proved)) {
-			if _, err := a.acknowledge(ctx, proved, bus.Answer{Because: bySMS, Time: at}); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return done
 }

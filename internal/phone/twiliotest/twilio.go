@@ -33,6 +33,7 @@ type Resource struct {
 	Direction string `json:"direction"`
 	Created   string `json:"date_created"`
 	Body      string `json:"body,omitempty"`
+	Code      int    `json:"error_code,omitempty"`
 	TwiML     string `json:"-"`
 }
 
@@ -42,6 +43,10 @@ type State struct {
 	Outcome         string // the status of each call after it was placed
 	LoseReply       bool   // the next call is placed, but its connection breaks
 	Unreadable      bool   // the login may not read messages
+	Refusal         int    // the error code with which calls and SMS are refused; 0: they are accepted
+	Carrier         string // the status of each SMS after it was accepted
+	Unavailable     bool   // requests about a single call or SMS fail
+	Asked           int    // requests for a single SMS
 	Polls           int    // requests for the list of messages
 }
 
@@ -52,13 +57,14 @@ type Server struct {
 	state State
 }
 
-// New starts a server at which every call is answered.
+// New starts a server at which every call is answered, and every SMS is delivered.
 func New(t *testing.T) *Server {
 	t.Helper()
-	s, mux := &Server{state: State{Outcome: "completed"}}, http.NewServeMux()
+	s, mux := &Server{state: State{Outcome: "completed", Carrier: "delivered"}}, http.NewServeMux()
 	for pattern, handle := range map[string]func(*State, http.ResponseWriter, *http.Request){
 		"POST %s/Calls.json": (*State).dial, "GET %s/Calls.json": (*State).calls, "GET %s/Calls/{file}": (*State).call,
-		"POST %s/Messages.json": (*State).send, "GET %s/Messages.json": (*State).messages,
+		"POST %s/Messages.json": (*State).send, "GET %s/Messages.json": (*State).messages, "GET %s/Messages/{file}": (*State).message,
+		"POST %s/Calls/{file}": (*State).cancel,
 		"GET %s.json": func(_ *State, w http.ResponseWriter, _ *http.Request) {
 			reply(w, http.StatusOK, map[string]string{"sid": Account})
 		},
@@ -111,6 +117,16 @@ func (s *Server) Receive(from, text string, at time.Time) {
 	})
 }
 
+// Texts returns the texts of the SMS that the account has sent.
+func (s *Server) Texts() (all []string) {
+	for _, m := range s.Now().Messages {
+		if m.Direction != "inbound" {
+			all = append(all, m.Body)
+		}
+	}
+	return all
+}
+
 func date(t time.Time) string { return t.UTC().Format(time.RFC1123Z) }
 
 func created(prefix string, n int, form url.Values) Resource {
@@ -122,6 +138,8 @@ func created(prefix string, n int, form url.Values) Resource {
 
 func (s *State) dial(w http.ResponseWriter, r *http.Request) {
 	switch c := created("CA", len(s.Calls), r.PostForm); {
+	case s.Refusal != 0:
+		refuse(w, http.StatusBadRequest, s.Refusal, "The number is refused")
 	case c.From != From:
 		refuse(w, http.StatusBadRequest, 21210, "The source phone number provided is not yet verified for your account")
 	case c.To == "" || c.TwiML == "" || utf8.RuneCountInString(c.TwiML) > 4000:
@@ -135,19 +153,62 @@ func (s *State) dial(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s *State) call(w http.ResponseWriter, r *http.Request) {
-	i := slices.IndexFunc(s.Calls, func(c Resource) bool { return c.SID+".json" == r.PathValue("file") })
-	if i < 0 {
+// find returns the resource that a request names. Otherwise it refuses the request, and returns nil.
+func (s *State) find(w http.ResponseWriter, r *http.Request, all []Resource) *Resource {
+	i := slices.IndexFunc(all, func(c Resource) bool { return c.SID+".json" == r.PathValue("file") })
+	switch {
+	case s.Unavailable:
+		refuse(w, http.StatusServiceUnavailable, 20503, "Service unavailable")
+	case i < 0:
 		refuse(w, http.StatusNotFound, 20404, "The requested resource was not found")
+	default:
+		return &all[i]
+	}
+	return nil
+}
+
+func (s *State) call(w http.ResponseWriter, r *http.Request) {
+	c := s.find(w, r, s.Calls)
+	if c == nil {
 		return
 	}
-	s.Calls[i].Status = s.Outcome
-	reply(w, http.StatusOK, s.Calls[i])
+	if c.Status != "canceled" {
+		c.Status = s.Outcome
+	}
+	reply(w, http.StatusOK, c)
+}
+
+func (s *State) cancel(w http.ResponseWriter, r *http.Request) {
+	c := s.find(w, r, s.Calls)
+	if c == nil {
+		return
+	}
+	if r.PostForm.Get("Status") == "canceled" && (c.Status == "queued" || c.Status == "ringing") {
+		c.Status = "canceled"
+	}
+	reply(w, http.StatusOK, c)
+}
+
+func (s *State) message(w http.ResponseWriter, r *http.Request) {
+	s.Asked++
+	m := s.find(w, r, s.Messages)
+	if m == nil {
+		return
+	}
+	m.Status = s.Carrier
+	if m.Status == "undelivered" || m.Status == "failed" {
+		m.Code = 30034
+	}
+	reply(w, http.StatusOK, m)
 }
 
 func (s *State) calls(w http.ResponseWriter, r *http.Request) { list(w, r, "calls", s.Calls) }
 
 func (s *State) send(w http.ResponseWriter, r *http.Request) {
+	if s.Refusal != 0 {
+		refuse(w, http.StatusBadRequest, s.Refusal, "The number is refused")
+		return
+	}
 	s.Messages = append(s.Messages, created("SM", len(s.Messages), r.PostForm))
 	reply(w, http.StatusCreated, s.Messages[len(s.Messages)-1])
 }

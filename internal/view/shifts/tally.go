@@ -32,13 +32,20 @@ type Tally struct {
 	owners           map[string][]Member // by address in lower case
 	earliest         time.Time           // when the oldest outage began that lasted into the month
 	acknowledged     map[string][]time.Time
+	undelivered      map[string]bool // the notices whose SMS has failed after it was sent
 }
 
 type person struct {
 	recipient string
-	zone      string               // the last one in the month
-	rotas     map[string][]Shift   // by name
-	reached   map[string]time.Time // when each outage first did, in her zone
+	zone      string             // the last one in the month
+	rotas     map[string][]Shift // by name
+	messages  []message          // those that said that something is down
+}
+
+// message is a notification of a person.
+type message struct {
+	notice, outage string
+	at             time.Time // in her zone
 }
 
 // NewTally begins to count a month, such as 2026-11.
@@ -49,7 +56,7 @@ func NewTally(month string, records []Record, now time.Time) (*Tally, error) {
 	}
 	t := &Tally{
 		month: month, from: from, until: moment.Sooner(until, now.UTC()), now: now, earliest: from,
-		people: map[string]*person{}, owners: map[string][]Member{}, acknowledged: map[string][]time.Time{},
+		people: map[string]*person{}, owners: map[string][]Member{}, acknowledged: map[string][]time.Time{}, undelivered: map[string]bool{},
 	}
 	var members []Member
 	for _, r := range records {
@@ -88,7 +95,7 @@ func (t *Tally) addMember(m Member) {
 func (t *Tally) person(recipient string) *person {
 	key := strings.ToLower(recipient)
 	if t.people[key] == nil {
-		t.people[key] = &person{recipient: recipient, rotas: map[string][]Shift{}, reached: map[string]time.Time{}}
+		t.people[key] = &person{recipient: recipient, rotas: map[string][]Shift{}}
 	}
 	return t.people[key]
 }
@@ -119,15 +126,27 @@ func (t *Tally) AddRemark(r *events.Remark) {
 
 // AddDelivery adds how a notification ended.
 func (t *Tally) AddDelivery(d *events.Delivery) {
+	if delivery.Undelivered(d) {
+		t.undelivered[d.Notice] = true
+	}
 	if !saysDown(d) || !d.Time.Before(t.until) {
 		return
 	}
 	for _, m := range t.reachedBy(d) {
 		p := t.people[strings.ToLower(m.Recipient)]
-		if first, known := p.reached[d.Outage]; !known || d.Time.Before(first) {
-			p.reached[d.Outage] = d.Time.In((&events.Rota{Zone: m.Zone}).Location())
+		p.messages = append(p.messages, message{d.Notice, d.Outage, d.Time.In((&events.Rota{Zone: m.Zone}).Location())})
+	}
+}
+
+// reached returns when each outage first reached a person.
+func (t *Tally) reached(p *person) map[string]time.Time {
+	first := map[string]time.Time{}
+	for _, m := range p.messages {
+		if !t.undelivered[m.notice] {
+			first[m.outage] = moment.Sooner(first[m.outage], m.at)
 		}
 	}
+	return first
 }
 
 // saysDown reports whether somebody got a message that a check is or was down, or her phone rang for that.
@@ -189,7 +208,7 @@ func (t *Tally) line(p *person) Line {
 	l.OnCall = length(all)
 	nights := map[string]bool{}
 	var waits []events.Millis
-	for outage, at := range p.reached {
+	for outage, at := range t.reached(p) {
 		if at.Before(t.from) {
 			continue
 		}

@@ -36,6 +36,7 @@ type Failure struct { //nolint:errname // It is a result, with its evidence.
 	Fault Fault
 	After time.Duration // how long the service asks us to wait, at most an hour; 0: it doesn't say
 	Text  string        // what happened and, if somebody must correct something, what; one line without secrets
+	Final bool          // the service refuses this recipient until somebody acts, so others are notified at once
 
 	verdict verdict
 	unsent  bool // no connection was made, so the service has not got the request
@@ -70,6 +71,7 @@ const (
 	badLogin           // it rejects the token, or whatever the request is authorised with
 	badAddress         // there is no such webhook, topic or channel
 	badSetting         // it rejects something else that only the recipient's file can change
+	badNumber          // it refuses the recipient's phone number for good
 	unclear            // it rejects something, and doesn't say whether it is the text
 	unreadable         // it rejects the text
 	badButton          // it rejects the address of a button
@@ -150,7 +152,7 @@ func (a answer) has(want string) (equal, found bool) {
 
 // failure describes a reply that isn't a success.
 func (c *call) failure(v verdict, todo string, a answer) *Failure {
-	f := &Failure{verdict: v, status: a.status, Fault: Misconfigured, Text: fmt.Sprintf("HTTP %d", a.status)}
+	f := &Failure{verdict: v, status: a.status, Fault: Misconfigured, Final: v == badNumber, Text: fmt.Sprintf("HTTP %d", a.status)}
 	if says := c.excerpt(a); says != "" {
 		f.Text += ": " + says
 	}

@@ -4,6 +4,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/phone"
 )
 
 // Notes returns what is valid in the settings, but probably doesn't do what people expect. The notes contain no values.
@@ -19,6 +21,9 @@ func Notes(channel string, s Settings) (notes []string) {
 	}
 	if u.User != nil && s.Values["token"] != "" && slices.Contains([]string{"call", "matrix", "ntfy", "slack", "twilio", "webhook"}, channel) {
 		notes = append(notes, "the user and password in url are not sent, because token uses the same header; remove one of them")
+	}
+	if tries := Tries(s); channel == phone.Channel && tries > max(PerHour(s)/2, 1) {
+		notes = append(notes, "settings: the phone rings less often than tries says, because tries use at most half of per_hour; raise per_hour")
 	}
 	return notes
 }

@@ -18,6 +18,7 @@ const keyAnswers = "answers"
 // Answer is what a service says when somebody has pressed a button of a message.
 type Answer struct {
 	Token string // events.Subject.Answer of the outage, or anything else: somebody may have forged it
+	ID    string // the service's name for a reply by SMS
 	By    string // who pressed it, if the service says so
 	Time  time.Time
 }

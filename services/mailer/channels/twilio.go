@@ -3,12 +3,14 @@ package channels
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const twilioURL = "https://api.twilio.com"
@@ -47,28 +49,77 @@ var twilio = service{
 	},
 	success: []string{"sid", "messages"},
 	answers: readReplies,
-	replies: []saying{
+	replies: slices.Concat(refusedNumbers, []saying{
 		{`"code":20003`, badLogin, ""},
-		{`"code":21211`, badSetting, "the number in to is not valid: correct it"},
-		{`"code":21610`, badSetting, "the number has unsubscribed: send START from it"},
-		{`"code":21608`, badSetting, "a trial account only sends to verified numbers"},
-		{`"code":21408`, badSetting, "allow SMS to this country in the console"},
 		{`"code":21611`, later, ""}, // The queue is full.
 		{`"code":21617`, unreadable, ""},
-	},
+	}),
 	send: func(ctx context.Context, c *call) (string, *Failure) {
-		from := "From"
-		if strings.HasPrefix(c.values["from"], "MG") {
-			from = "MessagingServiceSid"
-		}
-		a, f := c.do(ctx, c.toTwilio("Messages", form(
-			"To", c.values["to"], from, c.values["from"], "Body", c.sms(),
-		)))
+		sent, f := c.sendSMS(ctx, c.sms())
 		if f == nil && c.Kind == "test" {
-			f = c.awaitSMS(ctx, a)
+			f = c.awaitSMS(ctx, sent)
 		}
-		return "", f
+		return sent.SID, f
 	},
+}
+
+// refusedNumbers are Twilio's final refusals of the number in to, for calls and SMS. No retry helps.
+var refusedNumbers = []saying{
+	{`"code":13224`, badNumber, "the number in to is not valid: correct it"},
+	{`"code":13225`, badNumber, "Twilio blocks calls to the number in to: ask its support"},
+	{`"code":13227`, badNumber, "allow calls to this country in the console"},
+	{`"code":21211`, badNumber, "the number in to is not valid: correct it"},
+	{`"code":21214`, badNumber, "the number in to can't be reached: correct it"},
+	{`"code":21215`, badNumber, "allow calls to this country in the console"},
+	{`"code":21216`, badNumber, "Twilio blocks calls to the number in to: ask its support"},
+	{`"code":21217`, badNumber, "the number in to is not valid: correct it"},
+	{`"code":21219`, badNumber, "a trial account only calls verified numbers"},
+	{`"code":21265`, badNumber, "the number in to is a short code: correct it"},
+	{`"code":21266`, badNumber, "the numbers in from and to are the same: correct one"},
+	{`"code":21268`, badNumber, "the number in to is a premium number: correct it"},
+	{`"code":21401`, badNumber, "the number in to is not valid: correct it"},
+	{`"code":21408`, badNumber, "allow SMS to this country in the console"},
+	{`"code":21608`, badNumber, "a trial account only sends to verified numbers"},
+	{`"code":21610`, badNumber, "the number has unsubscribed: send START from it"},
+	{`"code":21612`, badNumber, "the sender in from can't reach the number in to: use another sender"},
+	{`"code":21614`, badNumber, "the number in to is no mobile number: correct it"},
+	{`"code":21635`, badNumber, "the number in to is a landline: correct it"},
+	{`"code":573005`, badNumber, "a trial account only calls verified numbers"},
+}
+
+// SentSMS is an SMS that Twilio has accepted.
+type SentSMS struct {
+	SID    string          `json:"sid"`
+	Status phone.SMSStatus `json:"status"`
+	Code   int             `json:"error_code"`
+}
+
+// sendSMS sends a text to the recipient's number.
+func (c *call) sendSMS(ctx context.Context, text string) (sent SentSMS, f *Failure) {
+	from := "From"
+	if strings.HasPrefix(c.values["from"], "MG") {
+		from = "MessagingServiceSid"
+	}
+	a, f := c.do(ctx, c.toTwilio("Messages", form("To", c.values["to"], from, c.values["from"], "Body", text)))
+	if f == nil {
+		a.read(&sent)
+	}
+	return sent, f
+}
+
+func (c *call) askSMS(ctx context.Context, sid string) (sent SentSMS, f *Failure) {
+	a, f := c.do(ctx, c.toTwilio("Messages/"+url.PathEscape(sid), nil))
+	if f == nil {
+		a.read(&sent)
+	}
+	return sent, f
+}
+
+// AskSMS returns what has become of an SMS. sid is the reference that Send has returned.
+func AskSMS(ctx context.Context, recipient string, s Settings, sid string) (SentSMS, *Failure) {
+	c := newCall(&twilio, trimmed(s), events.Notification{Recipient: recipient})
+	defer c.client.CloseIdleConnections()
+	return c.askSMS(ctx, sid)
 }
 
 // sms returns the title, which ends with the code that acknowledges. Where the check breaks follows only if all that is one SMS.
@@ -95,28 +146,20 @@ const (
 )
 
 // awaitSMS asks what became of an SMS that Twilio has accepted. Not every carrier confirms a delivery, so in the end "sent" is enough.
-func (c *call) awaitSMS(ctx context.Context, created answer) *Failure {
+func (c *call) awaitSMS(ctx context.Context, sms SentSMS) *Failure {
 	ctx, cancel := context.WithTimeout(ctx, smsWait)
 	defer cancel()
-	var sms struct {
-		SID, Status string
-		Code        int `json:"error_code"`
-	}
-	created.read(&sms)
-	ask := c.toTwilio("Messages/"+url.PathEscape(sms.SID), nil)
-	for ctx.Err() == nil {
-		a, f := c.do(ctx, ask)
-		if f == nil {
-			a.read(&sms)
+	for sid := sms.SID; ctx.Err() == nil; {
+		if now, f := c.askSMS(ctx, sid); f == nil {
+			sms = now
 		} else if f.Fault != Temporary {
 			return nil // It can't be found out, and the SMS was accepted.
 		}
-		switch sms.Status {
-		case "delivered", "read":
+		switch {
+		case sms.Status.Arrived():
 			return nil
-		case "failed", "undelivered", "canceled":
-			return &Failure{Fault: Misconfigured, verdict: badSetting, Text: fmt.Sprintf(
-				"Twilio accepted the SMS, but could not deliver it (error %d); see its console, and check from and to in %s", sms.Code, file(c.Notification))}
+		case sms.Status.Failed():
+			return &Failure{Fault: Misconfigured, verdict: badSetting, Text: phone.Undelivered(sms.Code, c.Recipient)}
 		}
 		select {
 		case <-ctx.Done():
@@ -126,5 +169,5 @@ func (c *call) awaitSMS(ctx context.Context, created answer) *Failure {
 	if sms.Status == "sent" {
 		return nil
 	}
-	return &Failure{verdict: later, Text: "Twilio accepted the SMS, but it is still " + c.clean(sms.Status) + "; it may arrive later"}
+	return &Failure{verdict: later, Text: "Twilio accepted the SMS, but it is still " + c.clean(string(sms.Status)) + "; it may arrive later"}
 }

@@ -22,6 +22,9 @@ const (
 	mostPerHour    = 60
 )
 
+// keyTries is how often the phone rings for one notification.
+const keyTries = "tries"
+
 // twilioCall has no function send: a call takes the steps of package phone, for which Phone makes the requests.
 var twilioCall = service{
 	url:     twilioURL,
@@ -31,10 +34,14 @@ var twilioCall = service{
 		{"to", true, "the number to call, such as +491701234567"},
 		{keyAnswers, false, "how to acknowledge: key, sms or no"},
 		{keyPerHour, false, "the most calls in an hour"},
+		{keyTries, false, "how often to ring before the call has failed"},
 	}),
 	check: func(s Settings) error {
 		if n, err := strconv.Atoi(cmp.Or(s.Values[keyPerHour], "1")); err != nil || n < 1 || n > mostPerHour {
 			return fmt.Errorf("settings: %s is not a number from 1 to %d; the default is %d", keyPerHour, mostPerHour, defaultPerHour)
+		}
+		if n, err := strconv.Atoi(cmp.Or(s.Values[keyTries], "1")); err != nil || n < 1 || n > phone.MostTries {
+			return fmt.Errorf("settings: %s is not a number from 1 to %d; write for example tries: 2 to ring a second time", keyTries, phone.MostTries)
 		}
 		if !slices.Contains([]string{"", "key", "sms", "no"}, s.Values[keyAnswers]) {
 			return errors.New("settings: answers is not key, sms or no; without it, the address of the page decides")
@@ -44,19 +51,12 @@ var twilioCall = service{
 	},
 	apart:   true, // It gathers outages itself, also of several hosts.
 	success: []string{"sid", "calls", "messages"},
-	replies: []saying{
+	replies: slices.Concat(refusedNumbers, []saying{
 		{`"code":20003`, badLogin, ""},
 		{`"code":21210`, badSetting, "the number in from is not one of this account: correct it"},
-		{`"code":21211`, badSetting, "the number in to is not valid: correct it"},
 		{`"code":21212`, badSetting, "the number in from is not valid: correct it"},
-		{`"code":21214`, badSetting, "the number in to can't be reached: correct it"},
-		{`"code":21215`, badSetting, "allow calls to this country in the console"},
-		{`"code":21216`, badSetting, "Twilio blocks calls to the number in to: ask its support"},
-		{`"code":21217`, badSetting, "the number in to is not valid: correct it"},
-		{`"code":21219`, badSetting, "a trial account only calls verified numbers"},
 		{`"code":573002`, badSetting, "a trial account calls from the number that the console shows for this recipient: correct from"},
-		{`"code":573005`, badSetting, "a trial account only calls verified numbers"},
-	},
+	}),
 	answers: readReplies,
 }
 
@@ -82,6 +82,12 @@ func (p Phone) Answers() string { return p.c.values[keyAnswers] }
 func PerHour(s Settings) int {
 	n, _ := strconv.Atoi(trimmed(s).Values[keyPerHour])
 	return cmp.Or(n, defaultPerHour)
+}
+
+// Tries returns how often the phone may ring for one notification, in valid settings.
+func Tries(s Settings) int {
+	n, _ := strconv.Atoi(trimmed(s).Values[keyTries])
+	return max(n, 1)
 }
 
 // Placed is a call that Twilio has accepted.
@@ -111,6 +117,15 @@ func (p Phone) Ask(ctx context.Context, sid string) (placed Placed, f *Failure) 
 	ctx, cancel := context.WithTimeout(ctx, phone.Dialing)
 	defer cancel()
 	a, f := p.c.do(ctx, p.c.toTwilio("Calls/"+url.PathEscape(sid), nil))
+	a.read(&placed)
+	return placed, f
+}
+
+// Cancel ends a call that is queued or rings. It doesn't hang up on somebody who has answered.
+func (p Phone) Cancel(ctx context.Context, sid string) (placed Placed, f *Failure) {
+	ctx, cancel := context.WithTimeout(ctx, phone.Dialing)
+	defer cancel()
+	a, f := p.c.do(ctx, p.c.toTwilio("Calls/"+url.PathEscape(sid), form("Status", string(phone.Canceled))))
 	a.read(&placed)
 	return placed, f
 }

@@ -32,6 +32,9 @@ func AsStep(channel string, values map[string]string) map[string]string {
 // isMessagingService tells the SID of a messaging service from a sender's name, which has 11 characters at most.
 func isMessagingService(from string) bool { return strings.HasPrefix(from, "MG") && len(from) > 11 }
 
+// SamePhone reports whether the settings of two recipients of the channels call and twilio have the same number.
+func SamePhone(a, b Settings) bool { return number(a.Values["to"]) == number(b.Values["to"]) }
+
 // number returns a phone number as Twilio writes it.
 func number(s string) string {
 	return strings.Map(func(r rune) rune {
@@ -70,10 +73,14 @@ func readReplies(ctx context.Context, c *call, r *Reader) *Failure {
 		if err != nil || m.Direction != "inbound" || m.From != own || strings.Contains(r.next, m.SID+" ") {
 			continue
 		}
-		if _, err := r.Handle(ctx, Answer{Token: m.Body, Time: at}); err != nil {
+		response, err := r.Handle(ctx, Answer{Token: m.Body, ID: m.SID, Time: at})
+		if err != nil {
 			return &Failure{verdict: later, Text: "a reply can't be stored: " + c.clean(err.Error())}
 		}
 		r.next += m.SID + " "
+		if response != "" {
+			_, _ = c.sendSMS(ctx, cheap.Replace(response)) // The reply has had its effect, and a second attempt might be a second SMS.
+		}
 	}
 	r.Works()
 	return nil

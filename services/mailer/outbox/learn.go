@@ -186,7 +186,13 @@ func (s *State) finish(r *row, d *events.Delivery) {
 	if d.Outcome != events.Sent {
 		to = failed
 	}
-	if r.state == sent || r.state == to {
+	switch {
+	case r.isTakenBackBy(d):
+		r.tried = moment.Sooner(r.tried, here(r.at, r.seen))
+	case r.undelivered() && to == sent:
+		r.tried = moment.Sooner(r.tried, d.Time)
+		return
+	case r.state == sent, r.state == to:
 		return
 	}
 	r.at, r.after, r.by, r.answer, r.manner = d.Time, d.After, d.By, d.Answer, mannerOf(d)

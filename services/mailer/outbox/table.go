@@ -118,7 +118,7 @@ const (
 	queued               // in the queue, or with the mailer that has its task
 	waiting              // a record
 	gone                 // it was stored, and the leaders have it nowhere: its sender couldn't record it
-	sent                 // final, whoever reports it
+	sent                 // final, whoever reports it, unless Twilio reports its SMS as failed
 	failed               // final, unless somebody reports that it was sent
 )
 
@@ -163,7 +163,8 @@ type row struct {
 	element *list.Element
 	waits   groupKey  // the group of its last record that was no claim
 	since   time.Time // when it was first queued
-	tried   time.Time // its first failed attempt that is known
+	tried   time.Time // its first failed attempt that is known, or when its undelivered SMS was sent
+	rang    time.Time // when its call first rang, if this mailer has placed it
 	expiry  alarm
 
 	at      time.Time // when it became final, by the clock of its sender

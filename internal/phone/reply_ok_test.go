@@ -1,0 +1,80 @@
+package phone
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// message returns a message at some minute. Each letter is an outage. A capital one was settled before the reply at minute 10, and x after it.
+func message(to string, minute int, outages string) Message {
+	m := Message{Recipient: to, Time: night.Add(time.Duration(minute) * time.Minute)}
+	for id := range strings.SplitSeq(outages, "") {
+		o := Mention{Bundled: events.Bundled{Outage: id}}
+		if id != strings.ToLower(id) {
+			o.Settled = night.Add(9 * time.Minute)
+		} else if id == "x" {
+			o.Settled = night.Add(11 * time.Minute)
+		}
+		m.Outages = append(m.Outages, o)
+	}
+	return m
+}
+
+func TestMeant(t *testing.T) {
+	sms := func(minute int, outages string) Message { return message("twilio/ann", minute, outages) }
+	call := func(minute int, outages string) *Message { return new(message("call/ann", minute, outages)) }
+	for name, c := range map[string]struct {
+		all      []Message
+		answered *Message
+		want     string
+	}{
+		"no message":                               {nil, nil, ""},
+		"one SMS":                                  {[]Message{sms(1, "ab")}, nil, "ab"},
+		"two":                                      {[]Message{sms(1, "a"), sms(2, "b")}, nil, "b a"},
+		"one of them is settled":                   {[]Message{sms(1, "a"), sms(2, "B")}, nil, "a"},
+		"it is settled only after the reply":       {[]Message{sms(1, "a"), sms(2, "x")}, nil, "x a"},
+		"a reminder is no second message":          {[]Message{sms(1, "a"), sms(2, "a")}, nil, "a"},
+		"a reminder of only a part is":             {[]Message{sms(1, "ab"), sms(2, "a")}, nil, "a ab"},
+		"an SMS after the reply":                   {[]Message{sms(11, "a")}, nil, ""},
+		"an SMS of the day before":                 {[]Message{sms(-24*60, "a")}, nil, ""},
+		"an answered call after an SMS":            {[]Message{sms(1, "a")}, call(2, "b"), "b"},
+		"its outage is settled, and no other is":   {[]Message{sms(1, "a")}, call(2, "B"), "B"},
+		"her next step is an SMS about the same":   {[]Message{sms(1, "a"), sms(3, "b")}, call(2, "b"), "b"},
+		"an SMS about another outage has followed": {[]Message{sms(3, "a")}, call(2, "b"), "a b"},
+		"the call was settled long before":         {[]Message{sms(3, "a")}, call(-300, "B"), "a"},
+	} {
+		reply := night.Add(10 * time.Minute)
+		var got []string
+		for _, m := range Meant(Before(c.all, c.answered, reply), c.answered, reply) {
+			ids := ""
+			for _, o := range m.Outages {
+				ids += o.Outage
+			}
+			got = append(got, ids)
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+// TestReplies: a phone that answers every SMS by itself gets one response for each of our messages, and the record stays small.
+func TestReplies(t *testing.T) {
+	messages := []Message{message("twilio/ann", 1, "a"), message("twilio/ann", 2, "b")}
+	var r Replies
+	for i := range 500 {
+		var respond bool
+		r, respond = r.With(fmt.Sprint(i), messages, night)
+		if respond != (i < 2) || !r.Has(fmt.Sprint(max(i-50, 0))) || len(r.Handled) > mostHandled+1 {
+			t.Fatalf("reply %d: got %v, %+v", i, respond, r)
+		}
+	}
+	later := message("twilio/ann", 3*24*60, "c")
+	if r, _ = r.With("late", []Message{later}, later.Time); len(r.Spent) != 1 {
+		t.Errorf("three days later the record has %+v", r.Spent)
+	}
+}

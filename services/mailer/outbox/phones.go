@@ -1,0 +1,147 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/delivery"
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/told"
+)
+
+// Whether a call or an SMS has reached somebody is known only later. A call stays in hand until then. An SMS counts as sent, and a second
+// delivery may take that back.
+
+// Rang says that the phone of a Send has rung, and that the Send only waits for an acknowledgement or the next try. Delays count from then,
+// and further messages to the recipient don't wait for it.
+type Rang struct{ Send uint64 }
+
+func (in Rang) apply(s *State) {
+	m := s.sending[in.Send]
+	if m == nil {
+		return
+	}
+	for _, r := range slices.Concat(m.parts[0]...) {
+		r.rang = moment.Sooner(r.rang, s.now)
+		s.touch(r.story.topic)
+	}
+	m.lane.Ended(m.group, s.now)
+	s.set(&m.lane.alarm, s.now, func() { s.begin(m.lane) })
+}
+
+// Standings returns for each outage or trouble of a Send whether it is still a reason to wake somebody.
+func (s *State) Standings(send uint64, now time.Time) map[string]phone.Standing {
+	all := map[string]phone.Standing{}
+	if m := s.sending[send]; m != nil {
+		for _, t := range m.parts[0] {
+			all[t[0].story.id] = s.standing(t[0].story, now)
+		}
+	}
+	return all
+}
+
+func (s *State) standing(x *story, now time.Time) phone.Standing {
+	endsUncommitted := !x.proposedEnd.IsZero() && now.Sub(x.announced) <= told.Fresh
+	switch {
+	case x.over() || endsUncommitted:
+		return phone.Ended
+	case !x.topic.isCheck():
+		return phone.Waking
+	case s.book.IsAcknowledged(x.topic.check, x.id):
+		return phone.Acknowledged
+	}
+	if _, covered := s.book.Planned(x.topic.check, now); covered {
+		return phone.Suppressed
+	}
+	return phone.Waking
+}
+
+// isTakenBackBy reports whether a delivery says that a row's SMS, which counts as sent, has never arrived.
+func (r *row) isTakenBackBy(d *events.Delivery) bool {
+	return r.state == sent && delivery.Undelivered(d)
+}
+
+// undelivered reports whether that has happened. The log still has the first delivery, which must not make the row sent again.
+func (r *row) undelivered() bool { return r.state == failed && phone.IsUndelivered(r.answer) }
+
+// Unacknowledged reports whether a recipient has had a message, or a call, since some time, about an outage that lasts and that nobody
+// has acknowledged. A call may still wait for the acknowledgement, or have been missed for the lack of one.
+func (s *State) Unacknowledged(recipient string, since time.Time) bool {
+	key := fold(recipient)
+	calls := channelOf(recipient) == phone.Channel
+	for _, t := range s.topics {
+		x := t.last()
+		if x == nil || !t.isCheck() || x.over() || s.book.IsAcknowledged(t.check, x.id) {
+			continue
+		}
+		for _, r := range t.rows {
+			if r.key != key || r.story != x {
+				continue
+			}
+			if calls && r.pending() || r.mayBeAnswered() && r.at.After(since) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// mayBeAnswered reports whether a row's recipient may have read or heard its message.
+func (r *row) mayBeAnswered() bool {
+	return r.arrived() && r.answer != phone.NoCall || r.state == failed && phone.Unacknowledged(r.answer)
+}
+
+// Messages returns the messages to a recipient which said that something is down, as far as their outages are still known.
+func (s *State) Messages(recipient string, now time.Time) (all []phone.Message) {
+	key := fold(recipient)
+	var rows []*row
+	for _, r := range s.rows {
+		if r.key == key && r.story.topic.isCheck() && r.role().opens() && r.mayBeAnswered() && !s.saidOver(r) {
+			rows = append(rows, r)
+		}
+	}
+	slices.SortFunc(rows, func(a, b *row) int { return a.story.topic.compare(b.story.topic.topicKey) })
+	places := map[int64]int{} // The rows of one message have the same time.
+	for _, r := range rows {
+		at := r.at.Truncate(time.Millisecond)
+		place, known := places[at.UnixMilli()]
+		if !known {
+			place = len(all)
+			places[at.UnixMilli()] = place
+			all = append(all, phone.Message{Recipient: recipient, Time: at})
+		}
+		mention := s.Mention(events.Bundled{Outage: r.story.id, Check: r.story.topic.check}, now)
+		if !slices.Contains(all[place].Outages, mention) {
+			all[place].Outages = append(all[place].Outages, mention)
+		}
+	}
+	return all
+}
+
+// saidOver reports whether a row's message was WAS DOWN.
+func (s *State) saidOver(r *row) bool {
+	end := s.rows[r.story.noticeID(r.story.steps, r.to)]
+	return r.story.over() && end != nil && end.at.Equal(r.at)
+}
+
+// Mention returns an outage with the time since which it needs no acknowledgement.
+func (s *State) Mention(o events.Bundled, now time.Time) phone.Mention {
+	m := phone.Mention{Bundled: o}
+	t := s.topics[topicKey{check: o.Check}]
+	if t == nil || t.story(o.Outage) == nil { // It has ended over a day ago.
+		m.Settled = now.Add(-keep)
+		return m
+	}
+	m.Settled = t.story(o.Outage).ended
+	if by := s.book.Standing(o.Check, o.Outage, now).Acknowledged; by != nil {
+		m.Settled = moment.Sooner(m.Settled, by.Time)
+	}
+	return m
+}
+
+func channelOf(recipient string) string {
+	channel, _ := events.ChannelOf(recipient)
+	return channel
+}

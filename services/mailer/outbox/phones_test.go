@@ -1,0 +1,38 @@
+package outbox
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const sms = "twilio/ann"
+
+// undeliver stores Twilio's verdict on the first SMS.
+func (w *world) undeliver() {
+	d := w.deliveries[slices.IndexFunc(w.deliveries, func(d events.Delivery) bool { return d.Recipient == sms })]
+	d.Outcome, d.Answer, d.Time = events.Failed, phone.Undelivered(30034, sms), w.now
+	w.deliveries = append(w.deliveries, d)
+	w.tell(Delivered{Delivery: d})
+}
+
+// The verdict starts the fallback at once, and delays still count from the SMS. The log has both deliveries for whoever reads it later.
+func TestUndeliveredSMS(t *testing.T) {
+	w := newWorld(t, 2, events.Recipient{Address: sms, Else: []string{bob}}, after(10*minute, boss))
+	w.down(www)
+	w.wait(20 * second)
+	w.undeliver()
+	w.wait(5 * minute)
+	w.b.restart()
+	w.wait(hour)
+	w.want(bob, "20s DOWN www/ssh")
+	w.want(boss, "10m0s DOWN www/ssh")
+	for _, n := range w.nodes {
+		w.expect(n.dead || !n.Unacknowledged(sms, noon.Add(-hour)), "%s counts the SMS as sent", n.Node)
+	}
+	w.up(www)
+	w.wait(minute)
+	w.want(sms, "DOWN www/ssh", "WAS DOWN www/ssh")
+}

@@ -1,0 +1,208 @@
+package mailer
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/services/mailer/channels"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+)
+
+const (
+	bySMS = "replied by SMS"
+	// respondWithin is how old a reply may be that gets a response. Later, a response would only confuse.
+	respondWithin = 15 * time.Minute
+)
+
+// reply is an SMS from a phone, with what we have sent to that phone.
+type reply struct {
+	channels.Answer
+	m *Mailer
+
+	recipients []string        // all that have its number, sorted
+	reading    []string        // those of them that can be answered by SMS
+	messages   []phone.Message // before the reply, oldest first
+	answered   *phone.Message  // the last call that was answered before it; nil: none
+}
+
+// response is an SMS with which we answer a reply. It is sent only if one of its messages isn't used up.
+type response struct {
+	text     string
+	messages []phone.Message
+}
+
+// handleReply acknowledges what an SMS from the number of these recipients asks for, and returns our response; empty: there is none.
+func (a *answers) handleReply(ctx context.Context, recipients []string, got channels.Answer) (string, error) {
+	codes, ok := phone.ReadReply(got.Token)
+	r := &reply{Answer: got, m: a.m}
+	r.findRecipients(recipients[0])
+	if !ok && len(codes) == 0 || len(r.reading) == 0 {
+		return "", nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, a.m.timing.call)
+	defer cancel()
+	calls := store.NewCalls(a.m.bus)
+	replies, seq, err := calls.Replies(ctx, r.recipients[0])
+	if err != nil || replies.Has(got.ID) {
+		return "", err
+	}
+	out, err := r.carryOut(ctx, codes)
+	if err != nil {
+		return "", err
+	}
+	if time.Since(got.Time) > respondWithin {
+		out = response{}
+	}
+	replies, respond := replies.With(got.ID, out.messages, time.Now())
+	if err := calls.PutReplies(ctx, r.recipients[0], replies, seq); err != nil || !respond {
+		return "", err
+	}
+	return out.text, nil
+}
+
+// carryOut acknowledges the outages of some codes; without any, what an OK means.
+func (r *reply) carryOut(ctx context.Context, codes []string) (response, error) {
+	if err := r.m.bus.Majority(ctx); err != nil { // Otherwise a copy that is behind would make a right code look wrong.
+		return response{}, err
+	}
+	if err := r.findMessages(ctx); err != nil {
+		return response{}, err
+	}
+	if len(codes) == 0 {
+		return r.ok(ctx)
+	}
+	var done []events.Bundled
+	for _, to := range r.reading {
+		some, err := r.m.acknowledgeCodes(ctx, to, codes, r.Time)
+		if err != nil {
+			return response{}, err
+		}
+		done = append(done, some...)
+	}
+	return r.confirm(done), nil
+}
+
+// findRecipients finds the recipients that have the same number as one of them.
+func (r *reply) findRecipients(one string) {
+	own, err := r.m.channels.route(one)
+	if err != nil {
+		return
+	}
+	for _, to := range slices.Sorted(slices.Values(r.m.recipients())) {
+		if channel := channelOf(to); channel != phone.Channel && channel != phone.SMSChannel {
+			continue
+		}
+		way, err := r.m.channels.route(to)
+		if err != nil || way.program != "" || !channels.SamePhone(channels.Settings(own.settings), channels.Settings(way.settings)) {
+			continue
+		}
+		r.recipients = append(r.recipients, to)
+		if channels.ReadsReplies(way.channel, channels.Settings(way.settings)) {
+			r.reading = append(r.reading, to)
+		}
+	}
+}
+
+// findMessages finds what the phone got before the reply.
+func (r *reply) findMessages(ctx context.Context) error {
+	var call *phone.Call
+	var called string
+	for _, to := range r.recipients {
+		if channelOf(to) != phone.Channel {
+			continue
+		}
+		log, _, err := store.NewCalls(r.m.bus).Get(ctx, to)
+		if err != nil {
+			return err
+		}
+		if c := log.Heard(r.Time); c != nil && (call == nil || c.Dialed.After(call.Dialed)) {
+			call = c
+			called = to
+		}
+	}
+	complete := false
+	r.m.ask(func(s *outbox.State, now time.Time) {
+		complete = s.CaughtUp()
+		for _, to := range r.recipients {
+			r.messages = append(r.messages, s.Messages(to, now)...)
+		}
+		if call == nil {
+			return
+		}
+		r.answered = &phone.Message{Recipient: called, Time: call.Dialed}
+		for _, o := range call.Bundle(call.Named).Outages {
+			r.answered.Outages = append(r.answered.Outages, s.Mention(o, now))
+		}
+	})
+	if !complete {
+		return errors.New("the earlier notifications are not read yet")
+	}
+	r.messages = phone.Before(r.messages, r.answered, r.Time)
+	return nil
+}
+
+// ok acknowledges the message that an OK means. If it may mean several, the response asks which.
+func (r *reply) ok(ctx context.Context) (response, error) {
+	meant := phone.Meant(r.messages, r.answered, r.Time)
+	switch {
+	case len(meant) > 1:
+		return r.ask(ctx, meant)
+	case len(meant) == 0 || !slices.Contains(r.reading, meant[0].Recipient):
+		return response{}, nil
+	}
+	m := meant[0]
+	answer := bus.Answer{By: r.m.reader(m.Recipient), Because: bySMS, Time: r.Time}
+	if channelOf(m.Recipient) == phone.Channel {
+		answer.Time = m.Time // She knows only what the voice has said, and not what was undone since.
+	}
+	all, err := store.NewCalls(r.m.bus).Answer(ctx, m.Bundle(), answer)
+	if err != nil {
+		return response{}, err
+	}
+	return r.confirm(acknowledgedSince(all, r.Time)), nil
+}
+
+// ask returns the response that has the codes of some messages. It is sent once after each new message.
+func (r *reply) ask(ctx context.Context, meant []phone.Message) (response, error) {
+	var choices []phone.Choice
+	for _, m := range meant {
+		if len(choices) == phone.MostChoices || !slices.Contains(r.reading, m.Recipient) {
+			continue
+		}
+		if bundle := m.Bundle(); len(bundle.Outages) > 1 {
+			if err := r.m.bus.Bundles().Put(ctx, bundle); err != nil {
+				return response{}, err
+			}
+		}
+		choices = append(choices, phone.Choice{Code: r.code(&m), Name: phone.Name(m.Open(r.Time))})
+	}
+	if len(choices) == 0 {
+		return response{}, nil
+	}
+	return response{phone.Question(choices, len(meant)), meant[:1]}, nil
+}
+
+// code returns the code that acknowledges all outages of a message.
+func (r *reply) code(m *phone.Message) string {
+	bundle := m.Bundle()
+	if len(bundle.Outages) == 1 {
+		return r.m.code(key.Answer{Recipient: m.Recipient, Outage: bundle.Outages[0].Outage})
+	}
+	return r.m.code(key.Answer{Recipient: m.Recipient, Outage: bundle.Name(), Bundle: true})
+}
+
+// confirm returns the response to a reply that has acknowledged these outages.
+func (r *reply) confirm(outages []events.Bundled) response {
+	if len(outages) == 0 {
+		return response{}
+	}
+	r.m.log.Info().Msgf("%s %s: %s acknowledged", r.m.reader(r.reading[0]), bySMS, events.Count(len(outages), "outage"))
+	return response{phone.Confirmation(outages), r.messages}
+}
