@@ -67,6 +67,7 @@ type check struct {
 	timeout     time.Duration
 	remind      time.Duration       // or never; 0: dmonitor's default
 	to          map[string]notified // by recipient
+	muted       bool                // the other tool notified nobody of it, as people had set it up
 	windows     []string            // of maintenance, as lines of _maintenance
 	note        string
 	address     bool     // the plugin gets the host's address besides its arguments
@@ -156,6 +157,7 @@ func (d *draft) add(c *check) {
 			continue
 		}
 		b.to = maps.Clone(c.to)
+		b.muted = c.muted
 		d.checks = append(d.checks, b)
 	}
 	for _, text := range c.differences {

@@ -150,7 +150,9 @@ func (d *draft) checkText(c *check, names, args []string) string {
 	if c.alone {
 		fmt.Fprintf(&b, "nodes:%s\nagree: 1\n", listYAML([]string{d.Node}))
 	}
-	if len(c.people) > 0 {
+	if c.muted {
+		b.WriteString("recipients: none\n")
+	} else if len(c.people) > 0 {
 		fmt.Fprintf(&b, "recipients:%s\n", listYAML(c.people))
 	}
 	if n := noteText(d.public(c.note)); n != "" {

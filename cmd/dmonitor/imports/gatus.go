@@ -118,6 +118,7 @@ func (g *gatus) finishEndpoint(c *check, e *tree) {
 	for _, w := range e.get("maintenance-windows").items() {
 		c.windows = append(c.windows, g.maintenance(w)...)
 	}
+	c.muted = true // unless it has an alert
 	g.alerts(c, e, e.str("group"))
 	g.add(c)
 }
@@ -200,6 +201,7 @@ func (g *gatus) alerts(c *check, e *tree, group string) {
 			a.skip()
 			continue
 		}
+		c.muted = false
 		a.ignore(alertKeys...)
 		overrides := settings[0].peek("overrides").kids
 		if i := slices.IndexFunc(overrides, func(t *tree) bool { return t.str("group") == group }); i >= 0 {

@@ -27,6 +27,7 @@ func (g *gatus) suite(s *tree) {
 			taken = append(taken, m[1])
 		}
 	})
+	c.muted = true // until a step has an alert
 	var logins, steps []request
 	for _, e := range s.get("endpoints").items() {
 		r, login, problem := g.suiteStep(c, e, context, taken)

@@ -225,8 +225,9 @@ func (n *icinga) convert(c *check, m *macros) {
 	if p := n.hoursIn(x.str("check_period")); p != nil {
 		c.differs("Icinga checked only in the period %s; dmonitor always checks", p.name)
 	}
+	c.muted = x.str("enable_notifications") == "false"
 	for _, t := range n.about[x.name] {
-		if t.kind == "Notification" && x.str("enable_notifications") != "false" {
+		if t.kind == "Notification" && !c.muted {
 			n.notification(c, t, x.kind == "Host")
 		}
 	}

@@ -236,8 +236,10 @@ func (k *kuma) monitor(m *tree) {
 	// Kuma says when a certificate or a domain expires; here that is a warning.
 	warns := m.get("domain_expiry_notification").true() && k.domain(c, cmp.Or(c.host.address, c.host.name), "-w", k.domainDays, "-c", "0") ||
 		m.get("expiry_notification").true() && strings.HasPrefix(m.peek("url").text, "https://") && isKumaWeb(m) && !m.get("ignore_tls").true()
+	c.muted = true
 	for _, t := range chain {
 		for _, id := range k.notified[t.str("id")] {
+			c.muted = false
 			to, known := k.people[id]
 			if !known {
 				c.differs("its notification with the number %s is not in the file", id)

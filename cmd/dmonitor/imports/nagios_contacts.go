@@ -43,9 +43,12 @@ func (c *check) notifyOf(address string, s states, isHost bool, n notified) {
 // notify adds those who are notified of a check, at once or by an escalation.
 func (n *nagios) notify(c *check, x *tree) {
 	if x.str("notifications_enabled") == "0" {
+		c.muted = true
 		return
 	}
 	wanted, hours := nagiosStates(x.str("notification_options")), n.hoursIn(x.str("notification_period"))
+	atNoTime := hours != nil && hours.never
+	c.muted = atNoTime || wanted == states{}
 	delay, again := c.seconds(x.get("first_notification_delay"), time.Minute), c.seconds(x.get("notification_interval"), time.Minute)
 	if x.has("notification_interval") {
 		c.remind = cmp.Or(again, never)

@@ -43,13 +43,14 @@ func (c *check) notify(address string, n notified) {
 // direct writes whom to notify: a file in alert.d for each recipient, with the hosts of which it is mostly notified. Checks for which
 // these files would say something else get recipients of their own. So the result is what the other tool does, in few lines.
 func (d *draft) direct() {
+	d.muteChecks()
 	if !d.people {
 		return
 	}
 	checks, silent, all := map[string][]*check{}, map[*host]bool{}, map[*host]bool{}
 	for _, c := range d.checks {
 		all[c.host] = true
-		silent[c.host] = silent[c.host] || len(c.to) == 0 // A check can't name nobody, so no file may have its host.
+		silent[c.host] = silent[c.host] || c.lacksRecipients() // A file with its host would notify people who didn't get it before.
 		for address := range c.to {
 			checks[address] = append(checks[address], c)
 		}
@@ -72,8 +73,10 @@ func (d *draft) direct() {
 	for _, c := range d.checks {
 		people := slices.Sorted(maps.Keys(c.to))
 		switch {
+		case c.muted:
+			d.left("check", d.tool+` notified nobody, so the file says "recipients: none"`)
 		case len(people) == 0:
-			d.left("check", d.tool+" notified nobody that is converted, so dmonitor notifies nobody")
+			d.left("check", d.tool+" notified nobody that is converted, so the outages go to the operators until you name recipients")
 		case slices.Equal(people, byFile[c.host]):
 		case len(people) > events.MaxList:
 			c.people = people[:events.MaxList]
@@ -83,6 +86,17 @@ func (d *draft) direct() {
 		}
 	}
 }
+
+// muteChecks decides which checks get recipients: none. If no recipient at all is converted, none does: people will create the files in
+// alert.d by hand, and expect them to count for every check.
+func (d *draft) muteChecks() {
+	anybody := slices.ContainsFunc(d.checks, func(c *check) bool { return len(c.to) > 0 })
+	for _, c := range d.checks {
+		c.muted = c.muted && anybody && len(c.to) == 0
+	}
+}
+
+func (c *check) lacksRecipients() bool { return len(c.to) == 0 && !c.muted }
 
 // writeRecipient writes the file of a recipient. Without hosts, each of its checks names it.
 func (d *draft) writeRecipient(address string, hosts []*host, all int, checks []*check) {

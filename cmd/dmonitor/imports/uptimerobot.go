@@ -214,7 +214,9 @@ func (r *robot) monitor(m *tree) {
 	if c.timeout == 0 && usualPorts[c.plugin] != "" {
 		c.timeout = 30 * time.Second // as UptimeRobot has it
 	}
-	if contacts := m.str("contacts"); strings.Contains(contacts, "@") {
+	contacts := m.str("contacts")
+	c.muted = contacts == ""
+	if strings.Contains(contacts, "@") {
 		for _, address := range r.addresses(contacts, c.where, c.name) {
 			c.notify(address, notified{})
 		}
