@@ -1104,7 +1104,9 @@ components:
         mail_from: {type: string}
         url: {type: string, description: The address of the page.}
         https: {$ref: '#/components/schemas/HTTPS'}
-        secrets: {type: array, maxItems: 256, items: {type: string}, description: The secrets that the file names.}
+        secrets: {type: array, maxItems: 256, items: {type: string}, description: The secrets that the mail settings name.}
+        heartbeat_secret: {type: string, description: 'The secret that has heartbeat_url. It is cluster.yaml.heartbeat if the address stands in the file.'}
+        heartbeat_names: {type: array, maxItems: 256, items: {type: string}, description: The secrets that heartbeat_url names.}
         edited: {type: string, format: date-time}
     Person:
       type: object

@@ -87,7 +87,7 @@ func (i *inventory) printRows(out io.Writer, width int, rows []view.CheckRow) {
 	}
 	line(header, func(int) string { return "NOTIFIED" })
 	for n, r := range rows {
-		line(cells[n], func(room int) string { return fitting(r.Recipients, room) })
+		line(cells[n], func(room int) string { return notifiedColumn(r, room) })
 	}
 }
 
@@ -121,6 +121,18 @@ func (i *inventory) folder(r view.CheckRow) string {
 		return r.Node + ":" + dir
 	}
 	return dir
+}
+
+// notifiedColumn returns who is notified of a check, for the list.
+func notifiedColumn(r view.CheckRow, room int) string {
+	switch {
+	case r.NoRecipients:
+		return "none, on purpose"
+	case len(r.LastResort) > 0:
+		return "NO RECIPIENTS, so the operators"
+	default:
+		return fitting(r.Recipients, room)
+	}
 }
 
 // fitting joins recipients. Those that don't fit into the room are counted, but the first is always there.

@@ -43,6 +43,8 @@ type senderView struct {
 	Expire     string   `json:"expire,omitempty"` // as in the file
 	Problems   []string `json:"problems"`         // of its file that validate reports, too
 	store.Heard
+
+	NoRecipients bool `json:"no_recipients,omitempty"` // its file says that nobody is wanted
 }
 
 // Run lists the senders of alerts. Whoever can read the secrets of the keys could change the files, too.
@@ -138,7 +140,7 @@ func viewReceptions(b *bus.Bus, e *proc.Env, all []store.Reception) inboundView 
 }
 
 func viewSender(s inbound.Sender, e *proc.Env, receptions []store.Reception) senderView {
-	v := senderView{Name: s.Name, Source: s.From, Key: s.Key.Reveal(), Recipients: list(s.Recipients)}
+	v := senderView{Name: s.Name, Source: s.From, Key: s.Key.Reveal(), Recipients: list(s.Recipients), NoRecipients: s.NoRecipients}
 	if own := confdir.InboundKey(os.DirFS(e.Config), s.Name).Reveal(); beat.HashID(own) == s.KeyHash {
 		v.Key = own
 	}

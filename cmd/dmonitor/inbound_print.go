@@ -15,6 +15,9 @@ import (
 func (s senderView) key() string { return cmp.Or(s.Key, "("+s.NoKey+")") }
 
 func (s senderView) recipients() string {
+	if s.NoRecipients {
+		return "none, on purpose"
+	}
 	return cmp.Or(strings.Join(s.Recipients, ", "), "as "+confdir.AlertDir+" says")
 }
 

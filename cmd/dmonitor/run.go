@@ -7,6 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/acme"
+	"github.com/dmonitor/dmonitor/internal/outgoing"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/services/api"
@@ -54,7 +55,7 @@ func (c runCmd) Run(a *app) error {
 	log.Info().Msg(proc.VersionLine("dmonitor") + " starts")
 	return proc.Serve(ctx, e, log, []proc.Builder{
 		scheduler.Part, arbiter.Part, mailer.Part, api.PartWith(validate.Applied), dashboard.PartWith(testsForPage()), statuspage.Part,
-		acme.Part, withPlugins(prober.PartBesideArbiter),
+		acme.Part, outgoing.Part, withPlugins(prober.PartBesideArbiter),
 	})
 }
 

@@ -132,6 +132,7 @@ func TestAnOverflowReachesThoseWhoMissAlerts(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 1, small)
 	w.files["zabbix"] = events.Inbound{Recipients: []string{"rota/ops"}}
+	w.files["lab"] = events.Inbound{NoRecipients: true}
 	w.people = []events.Recipient{
 		{Address: "ops@example.com", Hosts: []string{"mon"}, Operator: true},
 		{Address: "db@example.com", Hosts: []string{"db*"}},
@@ -139,7 +140,8 @@ func TestAnOverflowReachesThoseWhoMissAlerts(t *testing.T) {
 	}
 	w.pass(time.Second, time.Second)
 	w.accept(append(flood("prom", 0, 11, fire), flood("zabbix", 0, 5, fire)...)...)
-	for sender, want := range map[string]string{"prom": "[ops@example.com db@example.com]", "zabbix": "[rota/ops]"} {
+	w.accept(flood("lab", 0, 11, fire)...)
+	for sender, want := range map[string]string{"prom": "[ops@example.com db@example.com]", "zabbix": "[rota/ops]", "lab": "[]"} {
 		o, c := w.overflows(sender)[0], events.Catalog{Inbound: w.files, Recipients: w.people}
 		c.Alerts = map[events.Check]events.Reported{o.Check: {Alert: *o.Alert, By: o.ReportedBy}}
 		if d, _ := c.Definition(o.Check); fmt.Sprint(d.Recipients) != want {

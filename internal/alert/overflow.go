@@ -46,7 +46,9 @@ func (b *Book) refuse(s *source, r *Report) (news bool) {
 	} else if !fires {
 		o.ids[id], o.firing = true, o.firing+1
 	}
-	if !known && len(b.catalog.Inbound[s.name].Recipients) == 0 {
+	file := b.catalog.Inbound[s.name]
+	fileDecides := len(file.Recipients) > 0 || file.NoRecipients
+	if !known && !fileDecides {
 		for _, to := range slices.Concat(b.catalog.Operators(), b.recipients(r)) {
 			if len(o.recipients) < events.MaxList && !slices.Contains(o.recipients, to) {
 				o.recipients = append(o.recipients, to)

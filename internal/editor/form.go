@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -145,6 +146,10 @@ func (b *lines) key(key, value string) {
 // list writes words in one line.
 func (b *lines) list(key string, words []string) {
 	if len(words) == 0 {
+		return
+	}
+	if key == "recipients" && slices.Equal(words, []string{setting.None}) {
+		b.key(key, setting.None)
 		return
 	}
 	words = slices.Clone(words)

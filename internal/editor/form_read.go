@@ -23,7 +23,8 @@ func FormOf(c events.Check, text string) Form {
 	v := parsed.Values
 	f := Form{
 		Kind: KindHost, Host: c.Host, Test: c.Test, URL: v["url"], Expect: v["expect"], Grace: v["grace"], ID: v["id"],
-		Interval: v["interval"], Agree: v["agree"], Timeout: v["timeout"], Note: v["note"], Recipients: strings.Join(parsed.Recipients, ", "),
+		Interval: v["interval"], Agree: v["agree"], Timeout: v["timeout"], Note: v["note"],
+		Recipients: strings.Join(setting.RecipientWords(parsed.Recipients, parsed.NoRecipients), ", "),
 	}
 	switch {
 	case f.URL != "":

@@ -77,6 +77,8 @@ var All = []Feature{
 		return files
 	}},
 	{Name: "the setting tries", Format: 6, Files: ringingAgain, replacedBy: ownCall},
+	{Name: "recipients: none", Format: 6, Files: wantingNobody},
+	{Name: "heartbeat_url", Format: 6, Files: withHeartbeat},
 }
 
 // namingSecrets returns the files in which an older node would take {{secret.NAME}} for the secret itself.

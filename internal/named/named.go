@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -87,17 +88,64 @@ func (s Secrets) MailServer() (address string, password events.SecretValue, err 
 // passwordInFile returns the password that stands in cluster.yaml itself. That in the node's own copy counts only for the same server.
 func (s Secrets) passwordInFile() (string, error) {
 	c := s.Catalog.Cluster
-	why := fmt.Errorf("the password stays on %s, because there is no cluster key", c.From)
-	if c.Sealed != "" {
-		plain, err := s.Ring.Open(c.Sealed, events.SecretContext(events.ClusterSecret))
-		if err == nil {
-			return string(plain), nil
-		}
-		why = fmt.Errorf("%s has encrypted the password with a cluster key that this node lacks", c.From)
+	text, why := s.openOwn(c.Sealed, events.ClusterSecret, "password")
+	if why == nil {
+		return text, nil
 	}
 	own, _ := confdir.ReadCluster(os.DirFS(s.Config)) // The scheduler reports its problems.
 	if password, ok := own.Values[events.ClusterSecret]; ok && own.Cluster.SMTPURL == c.SMTPURL {
 		return password.Reveal(), nil
 	}
-	return "", &Error{Name: events.ClusterSecret, err: why}
+	return "", why
+}
+
+// Heartbeat returns the address of the outgoing heartbeat in the cluster.yaml in force; empty if there is none. The error never has the
+// address. It is an Error if a secret can't be read.
+func (s Secrets) Heartbeat() (events.SecretValue, error) {
+	c := s.Catalog.Cluster
+	if c == nil || c.Heartbeat == "" {
+		return events.SecretValue{}, nil
+	}
+	written, err := s.heartbeatAsWritten()
+	if err != nil {
+		return events.SecretValue{}, err
+	}
+	address, err := s.Text(written)
+	if err != nil {
+		return events.SecretValue{}, err
+	}
+	if err := setting.ValidateHeartbeat(address); err != nil {
+		return events.SecretValue{}, err
+	}
+	return events.NewSecretValue(address), nil
+}
+
+// heartbeatAsWritten returns the value of heartbeat_url. If the cluster can't carry it, this node's own copy of the file counts.
+func (s Secrets) heartbeatAsWritten() (string, error) {
+	c := s.Catalog.Cluster
+	if c.Heartbeat != events.HeartbeatSecret {
+		return "{{secret." + c.Heartbeat + "}}", nil
+	}
+	text, why := s.openOwn(c.SealedHeartbeat, events.HeartbeatSecret, "address")
+	if why == nil {
+		return text, nil
+	}
+	own, _ := confdir.ReadCluster(os.DirFS(s.Config)) // The scheduler reports its problems.
+	if address, ok := own.Values[events.HeartbeatSecret]; ok {
+		return address.Reveal(), nil
+	}
+	return "", why
+}
+
+// openOwn decrypts a secret that stands in the cluster.yaml in force. What says what it is, for the error, which is an Error.
+func (s Secrets) openOwn(sealed, name, what string) (string, error) {
+	from := s.Catalog.Cluster.From
+	if sealed == "" {
+		return "", &Error{Name: name, err: fmt.Errorf("the %s stays on %s, because there is no cluster key", what, from)}
+	}
+	plain, err := s.Ring.Open(sealed, events.SecretContext(name))
+	if err != nil {
+		return "", &Error{Name: name, err: fmt.Errorf("%s has encrypted the %s with a cluster key that this node lacks", from, what)}
+	}
+	return string(plain), nil
 }

@@ -76,8 +76,13 @@ func otherSum(target string, was, is []change.Setting) (sum string, loose bool) 
 	loose = true
 	for i, s := range is {
 		if s.Shown == change.Encrypted {
-			if plain[i].Value = ""; was != nil {
-				action, _ := change.Compare(was[i:i+1], is[i:i+1])
+			plain[i].Value = ""
+			if was != nil {
+				before := change.Setting{} // A file may have had fewer settings.
+				if i < len(was) {
+					before = was[i]
+				}
+				action, _ := change.Compare([]change.Setting{before}, is[i:i+1])
 				loose = loose && action == ""
 			}
 		}

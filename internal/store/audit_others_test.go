@@ -80,6 +80,24 @@ func TestLoginFileComesBack(t *testing.T) {
 	wantAudit(t, b, AuditFilter{}, renamed, "file on fra removed login.yaml", "file on fra added login.yaml: issuer https://id.example.com, client_id dm", renamed)
 }
 
+// A cluster.yaml with heartbeat_url has more settings than one without. The audit names the key, and never has its value.
+func TestHeartbeatURLComesAndGoes(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	one := NewFileAudit(b, everyKind("k"), time.Now())
+	with := func(address string) []events.Contribution {
+		return everyKind("k", func(c *events.Contribution) {
+			c.Cluster.Heartbeat = events.HeartbeatSecret
+			c.Secrets = append(c.Secrets, events.Secret{Name: events.HeartbeatSecret, Sealed: "sealed.k." + address})
+		})
+	}
+	for _, step := range [][]events.Contribution{with("first"), with("second"), everyKind("k")} {
+		see(t, step, one)
+	}
+	const changed = "file on fra changed cluster.yaml: heartbeat_url"
+	wantAudit(t, b, AuditFilter{}, changed, changed, changed+"; nodes without DMONITOR_HEARTBEAT_URL stop their outgoing heartbeat")
+}
+
 // An apply is somebody's. What only follows from another source's edit, or from dropping the source, is not.
 func TestEditsOfAnAppliedSource(t *testing.T) {
 	t.Parallel()

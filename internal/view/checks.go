@@ -26,6 +26,9 @@ type CheckRow struct {
 	File       string            `json:"file"`  // in that node's configuration folder; empty: it was made on the page or by the API
 	Recipients []string          `json:"recipients"`
 
+	NoRecipients bool     `json:"no_recipients,omitempty"` // its file says that nobody is wanted
+	LastResort   []string `json:"last_resort,omitempty"`   // the operators, if it has no recipients and doesn't say none
+
 	severity int // of the state: the worst is 0
 }
 
@@ -101,6 +104,7 @@ func (i *Inventory) Checks(pattern string, now time.Time) []CheckRow {
 			continue
 		}
 		r := CheckRow{Check: check, Node: d.From, File: fileOf(&d), Recipients: list(i.Catalog.RecipientsOf(check))}
+		r.NoRecipients = d.NoRecipients
 		r.State, r.Quiet = condition(check)
 		r.severity = slices.Index(events.CheckStates, r.State)
 		rows = append(rows, r)
@@ -120,7 +124,14 @@ func (i *Inventory) Checks(pattern string, now time.Time) []CheckRow {
 			}
 			rows = append(rows, CheckRow{
 				Check: d.Check, State: l.State, Quiet: i.Board.Quiet(d.Check, now), Node: d.From, File: fileOf(&d), Recipients: list(recipients), severity: severity,
+				NoRecipients: d.NoRecipients,
 			})
+		}
+	}
+	operators := i.Catalog.Operators()
+	for n := range rows {
+		if r := &rows[n]; len(r.Recipients) == 0 && !r.NoRecipients {
+			r.LastResort = operators
 		}
 	}
 	for _, p := range i.Catalog.PausedMatching(cmp.Or(pattern, "*")) {

@@ -43,6 +43,8 @@ func (p *checkParser) withSecrets() {
 			p.report(line, "no check may use the client secret in "+LoginFile, "give your secret another name")
 		case name == events.ClusterSecret:
 			p.report(line, "no check may use the password in "+ClusterFile, "give your secret another name")
+		case name == events.HeartbeatSecret:
+			p.report(line, "no check may use heartbeat_url in "+ClusterFile, "give your secret another name")
 		case variables[variable] != "":
 			p.report(line, fmt.Sprintf("the secrets %s and %s would both be %s", variables[variable], name, variable), "rename one of them")
 		}

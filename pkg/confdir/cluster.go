@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/mail"
 	"slices"
 	"strings"
@@ -15,16 +16,16 @@ import (
 // ClusterFile has the settings that are the same on all nodes. It may be in any one source.
 const ClusterFile = "cluster.yaml"
 
-var clusterKeys = append([]string{"smtp_url", "smtp_password", "mail_from", "url"}, httpsKeys...)
+var clusterKeys = append([]string{"smtp_url", "smtp_password", "mail_from", "url", "heartbeat_url"}, httpsKeys...)
 
-// ReadCluster reads only ClusterFile. The snapshot has Cluster, unless the file is missing, empty or bad, and the password in the file.
+// ReadCluster reads only ClusterFile. The snapshot has Cluster, unless the file is missing, empty or bad, and the secrets in the file.
 func ReadCluster(fsys fs.FS) (Snapshot, Problems) {
 	r := &reader{fsys: fsys}
 	r.cluster()
 	return r.snapshot, r.problems
 }
 
-// cluster reads cluster.yaml. A password in it becomes one of the node's secrets, and so is published only encrypted.
+// cluster reads cluster.yaml. A password or a heartbeat's address in it becomes one of the node's secrets, and so is published only encrypted.
 func (r *reader) cluster() {
 	if _, err := fs.Stat(r.fsys, ClusterFile); errors.Is(err, fs.ErrNotExist) && !r.dangling(ClusterFile) {
 		return
@@ -33,22 +34,28 @@ func (r *reader) cluster() {
 	if !ok {
 		return
 	}
-	c, password, problems := parseCluster(data, r.mode(ClusterFile), edited)
+	c, own, problems := parseCluster(data, r.mode(ClusterFile), edited)
 	if r.problems = append(r.problems, problems...); len(problems) > 0 {
 		return
 	}
-	if c.SMTPURL+c.MailFrom+c.URL == "" && c.HTTPS == nil { // An empty file on a new node must not take the settings from all others.
+	if c.SMTPURL+c.MailFrom+c.URL+c.Heartbeat == "" && c.HTTPS == nil { // An empty file on a new node must not take the settings from all others.
 		return
 	}
-	if c.Password != events.ClusterSecret || r.ownSecret(ClusterFile, password, edited) {
-		r.snapshot.Cluster = &c
+	if len(r.snapshot.Secrets)+len(own) > events.MaxSecrets { // All or none: half of them would go with the previous file.
+		r.report(ClusterFile, "this node has too many secrets", "move the file to another node")
+		return
 	}
+	for _, name := range slices.Sorted(maps.Keys(own)) {
+		r.ownSecret(name, own[name], edited)
+	}
+	r.snapshot.Cluster = &c
 }
 
-// parseCluster reads cluster.yaml. No problem quotes a value that may be secret.
-func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Cluster, events.SecretValue, Problems) {
+// parseCluster reads cluster.yaml, and returns the secrets that stand in it by their reserved names. No problem quotes a value that may be secret.
+func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Cluster, map[string]events.SecretValue, Problems) {
 	l := &lines{file: ClusterFile, secret: true}
 	c := events.Cluster{Edited: edited}
+	own := map[string]events.SecretValue{}
 	var server, password scalar
 	fields := l.fields(data, clusterKeys)
 	for _, f := range fields {
@@ -62,6 +69,11 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 			server = scalar{text, f.line}
 		case f.key == "smtp_password":
 			password = scalar{f.vals[0].text, f.line}
+		case f.key == "heartbeat_url":
+			c.Heartbeat, c.HeartbeatNames = l.heartbeatURL(scalar{text, f.line}, mode)
+			if c.Heartbeat == events.HeartbeatSecret {
+				own[c.Heartbeat] = events.NewSecretValue(text)
+			}
 		case strings.Contains(text, "{{"):
 			l.report(f.line, f.key+": placeholders don't work here", "write the value itself; it is no secret")
 		case f.key == "mail_from":
@@ -77,7 +89,7 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 		}
 	}
 	if c.HTTPS = l.https(fields, c.URL); len(l.problems) > 0 { // What follows would miss the lines that are wrong.
-		return c, events.SecretValue{}, l.problems
+		return c, nil, l.problems
 	}
 	c.SMTPURL, password = l.mailServer(server, password)
 	c.Secrets = l.named(l.named(nil, "smtp_url", server.line, c.SMTPURL), "smtp_password", password.line, password.text)
@@ -85,16 +97,16 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 	case password.text == "":
 	case byName.FindString(password.text) == password.text:
 		c.Password, _ = nameIn(password.text) // A mistake is reported above.
-		password.text = ""
 	case !byName.MatchString(password.text) && mode.Perm()&tooOpen != 0:
 		l.report(password.line, fmt.Sprintf("mode %#o is too open for a password", mode.Perm()), orByName)
 	default:
 		c.Password = events.ClusterSecret
+		own[c.Password] = events.NewSecretValue(password.text)
 	}
-	return c, events.NewSecretValue(password.text), l.problems
+	return c, own, l.problems
 }
 
-// keepCluster is Keep for cluster.yaml. Its password is kept with the secrets.
+// keepCluster is Keep for cluster.yaml. What is secret in it is kept with the secrets.
 func (s *Snapshot) keepCluster(old, fresh Snapshot, problems Problems) {
 	if s.Cluster = fresh.Cluster; s.Cluster == nil && problems.Cover(ClusterFile) {
 		s.Cluster = old.Cluster

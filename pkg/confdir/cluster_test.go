@@ -90,6 +90,21 @@ func TestMistakesWithSecretsByName(t *testing.T) {
 		{ClusterFile, "url: monitor.example.com", "want the address at which people open the page"},
 		{ClusterFile, "url: https://a:hunter2@monitor.example.com", "an address with a login"},
 		{ClusterFile, "url: '{{secret.a}}'", "placeholders don't work here"},
+		{ClusterFile, "heartbeat_url: https://hc.test/hunter2", ":1: mode 0644 is too open for the address in heartbeat_url"},
+		{ClusterFile, "heartbeat_url: hc.test/hunter2", ":1: heartbeat_url: this is no address to send a heartbeat to"},
+		{ClusterFile, "heartbeat_url: curl https://hc.test/hunter2", ":1: heartbeat_url: this is no address"},
+		{ClusterFile, "heartbeat_url: https://hc.test/hunter2 -m 10", ":1: heartbeat_url: the address has a space"},
+		{ClusterFile, "heartbeat_url: ftp://hunter2/{{secret.a}}", ":1: heartbeat_url: this is no address"},
+		{ClusterFile, "heartbeat_url: https://hunter2/{{node}}", ":1: heartbeat_url: this placeholder doesn't work"},
+		{ClusterFile, "heartbeat_url: [https://hc.test/hunter2]", ":1: heartbeat_url: want one value"},
+		{ClusterFile, "heartbeat_url: '{{secret.https://hunter2}}'", ":1: heartbeat_url: want {{secret.NAME}}"},
+		{ClusterFile, "heartbeat_url: '{{secret.ping}}'", ":1: heartbeat_url: the secret ping is reserved"},
+		{ClusterFile, "heartbeat_url: {{secret.a}}", ":1: YAML takes this {{ for a bracket"},
+		{ClusterFile, "heartbeat_url:https://hc.test/hunter2", ":1: "},
+		{ClusterFile, "heartbeat-url: https://hc.test/hunter2", "did you mean heartbeat_url?"},
+		{hook, "url: '{{secret.cluster.yaml.heartbeat}}'", "is reserved"},
+		{"secrets.d/cluster.yaml.heartbeat", "hunter2", "this name is reserved"},
+		{"hosts.d/a/own", "secrets: [cluster.yaml.heartbeat]", "no check may use heartbeat_url"},
 		{hook, "url: '{{secret.cluster.yaml}}'", "is reserved"},
 		{hook, "url: '{{secret.login.yaml}}'", "is reserved"},
 		{hook, "url: '{{secrets.a}}'", ":1: url: want {{secret.NAME}}"},
@@ -189,20 +204,25 @@ func FuzzClusterFile(f *testing.F) {
 	for _, s := range []string{
 		"smtp_url: smtp://a:%s@mail?tls=required\nurl: https://a.example.com/x", "smtp_url: smtps://a@mail\nsmtp_password: %s{{secret.a}}\nmail_from: a@b",
 		"smtp_url: \"smtp://{{secret.u}}:%s@[::1]:25\"", "smtp_password: [%s",
+		"heartbeat_url: https://hc.test/%s", "heartbeat_url: '{{secret.a}}/%s'",
 		"https: auto\nacme_url: https://ca.test\nacme_skip: [a.test]\nacme_email: a@b\nhttp_port: 81",
 	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		const password = "Hunter2-Hunter2"
-		c, value, problems := parseCluster([]byte(strings.Replace(text, "%s", password, 1)), 0o600, time.Time{})
+		c, own, problems := parseCluster([]byte(strings.Replace(text, "%s", password, 1)), 0o600, time.Time{})
 		if len(problems) > 0 {
 			return
 		}
 		if err := (&events.Contribution{Node: "a", Cluster: &c}).Validate(); err != nil {
 			t.Errorf("%+v: %v", c, err)
 		}
-		if strings.Contains(value.Reveal(), password) && strings.Contains(fmt.Sprint(c), password) {
+		value, address := own[events.ClusterSecret], own[events.HeartbeatSecret]
+		if (c.Heartbeat == events.HeartbeatSecret) != (address.Reveal() != "") {
+			t.Errorf("%+v has the address %q", c, address.Reveal())
+		}
+		if strings.Contains(value.Reveal()+address.Reveal(), password) && strings.Contains(fmt.Sprint(c), password) {
 			t.Errorf("the password is in %+v", c)
 		}
 		if (c.Password == events.ClusterSecret) != (value.Reveal() != "") {

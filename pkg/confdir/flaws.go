@@ -11,7 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
-// Flaws lists what is valid in a configuration and can never work: checks of whose outages nobody is notified, patterns that
+// Flaws lists what is valid in a configuration and can never work: recipients who are never notified, patterns that
 // match nothing, names of nodes that don't exist. Nodes are the names of all nodes, nil if they aren't known; sites is their
 // number of sites, 0 if that isn't known. If many files have the same flaw, it is listed once, for the first of them.
 func Flaws(c events.Catalog, nodes []string, sites int) Problems {
@@ -88,9 +88,6 @@ func (f *flaws) check(d events.Definition, nodes []string, sites int) {
 		if message, remedy := missing(f.catalog, r); message != "" {
 			f.report(file, "recipients: "+message, remedy)
 		}
-	}
-	if len(f.catalog.Recipients) > 0 && len(f.catalog.RecipientsOf(d.Check)) == 0 {
-		f.report(file, "nobody is notified when it is down", "let a file in alert.d match "+d.Check.String())
 	}
 }
 

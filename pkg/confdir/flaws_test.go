@@ -33,11 +33,7 @@ func TestFlaws(t *testing.T) {
 			"hosts.d/a/ssh: agree: 4 nodes have to report DOWN, and this cluster has 3 nodes: no outage is ever reported (and 2 other files); " +
 				"add nodes, or lower agree (DMONITOR_AGREE)",
 		},
-		{
-			"nobody is notified",
-			map[string]string{"hosts.d/DB1/ping": "", "hosts.d/web/ping": "", "alert.d/ops@example.com": "hosts: web"},
-			"hosts.d/DB1/ping: nobody is notified when it is down; let a file in alert.d match DB1/ping",
-		},
+		{"a sender that wants nobody", map[string]string{"inbound.d/lab": "recipients: none"}, ""},
 		{
 			"patterns that match nothing",
 			map[string]string{"hosts.d/db/ping": "recipients: ann@example.com", "alert.d/ops@example.com": "hosts: [db, wbe]\ntests: [pnig]"},

@@ -130,17 +130,19 @@ func (f *flaws) inbound() {
 	}
 }
 
+const writeRecipients = `write recipients into it ("recipients: none" if nobody is wanted)`
+
 // unheard reports a sender whose alerts or warnings may reach nobody. The operators get what no other file takes.
 func (f *flaws) unheard(in events.Inbound) {
 	all, file := f.catalog.Recipients, inboundFile(in.Name)
 	every := func(patterns []string) bool { return len(patterns) == 0 || slices.Contains(patterns, "*") }
 	switch {
-	case len(f.catalog.Operators()) > 0:
+	case len(f.catalog.Operators()) > 0, in.NoRecipients:
 	case len(in.Recipients)+len(all) == 0:
-		f.report(file, "nobody is notified of its alerts", "write recipients into it, or create a file in "+AlertDir)
+		f.report(file, "nobody is notified of its alerts", writeRecipients+", or create a file in "+AlertDir)
 	case len(in.Recipients) == 0 && !slices.ContainsFunc(all, func(r events.Recipient) bool { return every(r.Hosts) && every(r.Tests) }):
 		f.report(file, "nobody is notified of its alerts about other hosts and tests than "+AlertDir+" names, because there are no operators",
-			"write recipients into it, or \"operator: true\" into a file in "+AlertDir)
+			writeRecipients+", or \"operator: true\" into a file in "+AlertDir)
 	case !slices.ContainsFunc(all, func(r events.Recipient) bool { return r.Warnings != "" }):
 		f.report(file, "nobody is notified of its warnings, because there are no operators", "create an empty file in "+AlertDir+", or write \"warnings: daily\" into its recipient's")
 	}
@@ -158,5 +160,10 @@ func (f *flaws) getsAlerts(recipient string) bool {
 
 // anyHostMayCome reports whether alert.d decides about the alerts of a sender. They may be about hosts that have no check.
 func (f *flaws) anyHostMayCome() bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(f.catalog.Inbound)), func(in events.Inbound) bool { return len(in.Recipients) == 0 })
+	for _, in := range f.catalog.Inbound {
+		if len(in.Recipients) == 0 && !in.NoRecipients {
+			return true
+		}
+	}
+	return false
 }

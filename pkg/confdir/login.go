@@ -33,26 +33,33 @@ func (r *reader) provider() {
 	}
 }
 
-// ownSecret adds the secret that stands in login.yaml or cluster.yaml, under the file's name. It reports whether there was room.
-func (r *reader) ownSecret(file string, value events.SecretValue, edited time.Time) bool {
+// ownSecret adds the secret that stands in login.yaml or cluster.yaml, under its reserved name. It reports whether there was room.
+func (r *reader) ownSecret(name string, value events.SecretValue, edited time.Time) bool {
 	if len(r.snapshot.Secrets) == events.MaxSecrets {
-		r.report(file, "this node has too many secrets", "move the file to another node")
+		r.report(SecretFile(name), "this node has too many secrets", "move the file to another node")
 		return false
 	}
 	if r.snapshot.Values == nil {
 		r.snapshot.Values = map[string]events.SecretValue{}
 	}
-	r.snapshot.Secrets, r.snapshot.Values[file] = append(r.snapshot.Secrets, events.Secret{Name: file, Edited: edited}), value
+	r.snapshot.Secrets, r.snapshot.Values[name] = append(r.snapshot.Secrets, events.Secret{Name: name, Edited: edited}), value
 	return true
 }
 
 // SecretFile returns the file that has a secret.
 func SecretFile(name string) string {
-	if name == events.ProviderSecret || name == events.ClusterSecret {
-		return name
+	switch name {
+	case events.ProviderSecret:
+		return LoginFile
+	case events.ClusterSecret, events.HeartbeatSecret:
+		return ClusterFile
+	default:
+		return SecretsDir + "/" + name
 	}
-	return SecretsDir + "/" + name
 }
+
+// reservedSecret reports whether a name is that of a secret which stands in login.yaml or cluster.yaml.
+func reservedSecret(name string) bool { return !strings.HasPrefix(SecretFile(name), SecretsDir+"/") }
 
 // parseProvider reads login.yaml. No problem quotes a value.
 func parseProvider(data []byte, mode fs.FileMode, edited time.Time) (events.Provider, events.SecretValue, Problems) {

@@ -25,7 +25,7 @@ func nameIn(placeholder string) (name string, err *Problem) {
 		return "", &Problem{
 			Message: "want {{secret.NAME}}", Remedy: "NAME is a file in " + SecretsDir + ", with lower-case letters, digits and . - _",
 		}
-	case name == events.BeatSecret || SecretFile(name) == name:
+	case name == events.BeatSecret || reservedSecret(name):
 		return "", &Problem{Message: "the secret " + name + " is reserved", Remedy: "give your secret another name"}
 	}
 	return name, nil
@@ -103,5 +103,6 @@ func (f *flaws) secretsByName() {
 	}
 	if c := f.catalog.Cluster; c != nil {
 		f.secrets(ClusterFile, c.Secrets, "no mail can be sent through its server")
+		f.secrets(ClusterFile, c.HeartbeatNames, "no outgoing heartbeat is sent")
 	}
 }

@@ -69,7 +69,8 @@ func (s *Snapshot) overlayOthers(was, copied Snapshot) {
 	s.Logins.People = overlaid(was.Logins.People, copied.Logins.People, func(p events.Person) string { return p.Name })
 	s.Logins.Provider, s.Cluster = cmp.Or(copied.Logins.Provider, was.Logins.Provider), cmp.Or(copied.Cluster, was.Cluster)
 	s.Secrets = overlaid(slices.DeleteFunc(slices.Clone(was.Secrets), func(secret events.Secret) bool { // These go with their files.
-		return secret.Name == events.ProviderSecret && copied.Logins.Provider != nil || secret.Name == events.ClusterSecret && copied.Cluster != nil
+		file := SecretFile(secret.Name)
+		return file == LoginFile && copied.Logins.Provider != nil || file == ClusterFile && copied.Cluster != nil
 	}), copied.Secrets, func(secret events.Secret) string { return secret.Name })
 	s.Settings, s.Values = map[string]events.ChannelSettings{}, map[string]events.SecretValue{}
 	maps.Copy(s.Settings, was.Settings)

@@ -42,8 +42,8 @@ func (r *reader) secret(name string) (value events.SecretValue) {
 		r.report(file, err.Error(), remedy)
 		return value
 	}
-	if SecretFile(name) == name {
-		r.report(file, "this name is reserved", "move "+name+" up one folder, or rename it")
+	if reservedSecret(name) {
+		r.report(file, "this name is reserved", "move "+SecretFile(name)+" up one folder, or rename it")
 		return value
 	}
 	data, edited, ok := r.read(file)
@@ -117,7 +117,7 @@ func (f *flaws) secrets(file string, names []string, so string) {
 			continue
 		}
 		remedy := fmt.Sprintf("write it to %s/%s on one node, with mode 0640", SecretsDir, name)
-		if meant := Nearest(name, slices.Sorted(maps.Keys(f.catalog.Secrets))); meant != "" && meant != events.BeatSecret {
+		if meant := Nearest(name, slices.Sorted(maps.Keys(f.catalog.Secrets))); meant != "" && meant != events.BeatSecret && !reservedSecret(meant) {
 			remedy = "did you mean " + meant + "?"
 		}
 		f.report(file, fmt.Sprintf("the secret %s is missing, so %s", name, so), remedy)
@@ -127,7 +127,7 @@ func (f *flaws) secrets(file string, names []string, so string) {
 // secretCopies reports the secrets whose copies differ.
 func (f *flaws) secretCopies() {
 	for _, name := range slices.Sorted(maps.Keys(f.catalog.Secrets)) {
-		if s := f.catalog.Secrets[name]; len(s.Differ) > 0 && strings.HasPrefix(SecretFile(name), SecretsDir) { // Other files are conflicts as a whole.
+		if s := f.catalog.Secrets[name]; len(s.Differ) > 0 && !reservedSecret(name) { // Other files are conflicts as a whole.
 			f.report(SecretFile(name),
 				fmt.Sprintf("the secret %s has another value on %s; the newest file is in force, that on %s", name, strings.Join(s.Differ, ", "), s.From),
 				"keep the right file and remove the others: one is enough")

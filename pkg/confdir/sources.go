@@ -35,8 +35,8 @@ func HostFilesOf(h events.HostFile) (about, planned string) {
 	return file(h.Group, HostFile, h.Edited), file(h.PlannedGroup, MaintenanceFile, h.Planned)
 }
 
-// Lines returns the line of each setting in a file of a check or a host, by its key. The windows in _maintenance have the keys "1", "2" and
-// so on. Edited is when the file that is in force was last changed. If
+// Lines returns the line of each setting in a file of a check, a host or a recipient, by its key. The windows in _maintenance have the keys
+// "1", "2" and so on, and a channel's settings "settings: KEY". Edited is when the file that is in force was last changed. If
 // there is no such file here, or another version of it, ok is false.
 func Lines(fsys fs.FS, file string, edited time.Time) (lineOf map[string]int, ok bool) {
 	info, err := fs.Stat(fsys, file)
@@ -50,6 +50,9 @@ func Lines(fsys fs.FS, file string, edited time.Time) (lineOf map[string]int, ok
 	if strings.HasSuffix(file, "/"+MaintenanceFile) {
 		return linesOfWindows(data), true
 	}
+	if strings.HasPrefix(file, AlertDir+"/") {
+		return linesOfSettings(file, data), true
+	}
 	known := checkKeys
 	if strings.HasSuffix(file, "/"+HostFile) {
 		known = hostKeys
@@ -59,6 +62,18 @@ func Lines(fsys fs.FS, file string, edited time.Time) (lineOf map[string]int, ok
 		lineOf[f.key] = f.line
 	}
 	return lineOf, true
+}
+
+func linesOfSettings(file string, data []byte) map[string]int {
+	l := &lines{file: file, secret: true}
+	lineOf := map[string]int{}
+	for _, f := range l.fields(data, channelKeys) {
+		lineOf[f.key] = f.line
+		for _, e := range f.entries {
+			lineOf[f.key+": "+e.key] = e.line
+		}
+	}
+	return lineOf
 }
 
 func linesOfWindows(data []byte) map[string]int {

@@ -10,6 +10,9 @@ import (
 // ClusterSecret is the name under which a password that stands in cluster.yaml itself is among a node's secrets. No other file may use it.
 const ClusterSecret = "cluster.yaml"
 
+// HeartbeatSecret is the same for the address of the outgoing heartbeat.
+const HeartbeatSecret = ClusterSecret + ".heartbeat"
+
 // Cluster is cluster.yaml: the settings that are the same on all nodes. An empty field isn't set there.
 type Cluster struct {
 	SMTPURL  string    `json:"smtp_url,omitempty"`        // without a password; it may name secrets
@@ -17,11 +20,16 @@ type Cluster struct {
 	MailFrom string    `json:"mail_from,omitempty"`
 	URL      string    `json:"url,omitempty"`     // of the page
 	HTTPS    *HTTPS    `json:"https,omitempty"`   // nil unless https is auto
-	Secrets  []string  `json:"secrets,omitempty"` // those that the file names, sorted
+	Secrets  []string  `json:"secrets,omitempty"` // those that the mail settings name, sorted
 	Edited   time.Time `json:"edited"`
+
+	Heartbeat      string   `json:"heartbeat_secret,omitempty"` // the name of the secret that has heartbeat_url; see HeartbeatSecret
+	HeartbeatNames []string `json:"heartbeat_names,omitempty"`  // the secrets that heartbeat_url names, sorted
 
 	From   string `json:"-"` // the source whose file is in force; set by Merge
 	Sealed string `json:"-"` // ClusterSecret of that source, so that no server gets the password in another copy of the file; set by Merge
+
+	SealedHeartbeat string `json:"-"` // likewise HeartbeatSecret
 }
 
 // HTTPS has the settings of https: auto. An empty field has its default.
@@ -54,9 +62,12 @@ func (c *Cluster) validate() error {
 		return nil
 	}
 	err := cmp.Or(validateText("smtp_url", c.SMTPURL, maxGlob), validateText("mail_from", c.MailFrom, maxGlob), validateText("url", c.URL, maxGlob),
-		validateNamed(c.Secrets), validateTime("edited", c.Edited), c.HTTPS.validate())
+		validateNamed(c.Secrets), validateNamed(c.HeartbeatNames), validateTime("edited", c.Edited), c.HTTPS.validate())
 	if err == nil && c.Password != "" {
 		err = ValidateSecret(c.Password)
+	}
+	if err == nil && c.Heartbeat != "" {
+		err = ValidateSecret(c.Heartbeat)
 	}
 	if err != nil {
 		return fmt.Errorf("cluster: %w", err)
@@ -84,6 +95,8 @@ func (c *Cluster) tidied() *Cluster {
 	}
 	out := *c
 	out.Secrets, out.Edited, out.From, out.Sealed = omitEmpty(c.Secrets), stamp(c.Edited), "", ""
+	out.HeartbeatNames = omitEmpty(c.HeartbeatNames)
+	out.SealedHeartbeat = ""
 	if c.HTTPS != nil {
 		out.HTTPS = new(*c.HTTPS)
 		out.HTTPS.Skip = omitEmpty(c.HTTPS.Skip)
@@ -102,10 +115,18 @@ func mergeCluster(sorted []Contribution) (newest *Cluster) {
 		if c.From, c.Edited = source.Node, editTime(c.Edited, source.Time); newest != nil && !c.Edited.After(newest.Edited) {
 			continue
 		}
-		if at := slices.IndexFunc(source.Secrets, func(s Secret) bool { return s.Name == ClusterSecret }); at >= 0 {
-			c.Sealed = source.Secrets[at].Sealed
-		}
+		c.Sealed = sealedIn(source, ClusterSecret)
+		c.SealedHeartbeat = sealedIn(source, HeartbeatSecret)
 		newest = &c
 	}
 	return newest
+}
+
+// sealedIn returns a source's own copy of a secret; empty if it has none, or hasn't published the value.
+func sealedIn(source *Contribution, name string) string {
+	at := slices.IndexFunc(source.Secrets, func(s Secret) bool { return s.Name == name })
+	if at < 0 {
+		return ""
+	}
+	return source.Secrets[at].Sealed
 }

@@ -71,10 +71,14 @@ func (c *Catalog) conflictIf(differs bool, file, used string, other *Contributio
 
 // secretFile returns the file that has a secret.
 func secretFile(name string) string {
-	if name == ProviderSecret || name == ClusterSecret {
+	switch name {
+	case ProviderSecret, ClusterSecret:
 		return name
+	case HeartbeatSecret:
+		return ClusterSecret
+	default:
+		return "secrets.d/" + name
 	}
-	return "secrets.d/" + name
 }
 
 // findSwitchedOff finds the files in a host's own folder that define a check in one source, and switch it off in another. To switch off

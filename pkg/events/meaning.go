@@ -52,6 +52,8 @@ func (p Provider) meaning() Provider {
 
 func (c Cluster) meaning() Cluster {
 	c.Secrets, c.Edited, c.From, c.Sealed = asSet(c.Secrets), time.Time{}, "", "" // The password is compared among the secrets.
+	c.HeartbeatNames = asSet(c.HeartbeatNames)
+	c.SealedHeartbeat = ""
 	return c
 }
 

@@ -16,7 +16,7 @@
 //     again, inside the same process.
 //   - Every process serves /metrics, /healthz, /servingz and /readyz on DMONITOR_HTTP_LISTEN. If that address is in use, the process
 //     logs it and works without: monitoring must go on.
-//   - With DMONITOR_HEARTBEAT_URL the process requests that address each minute while it is ready, and not otherwise. The
+//   - With DMONITOR_HEARTBEAT_URL or Process.ClusterHeartbeat the process requests that address each minute while it is ready, and not otherwise. The
 //     secret part of the address is never logged.
 //   - Exit codes: 0 OK, 1 failed, 2 wrong usage or settings, 3 can't reach the bus.
 package proc

@@ -9,6 +9,9 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -18,18 +21,29 @@ const (
 	beatRetry = 5 * time.Second
 	// beatTimeout bounds one request, including its response.
 	beatTimeout = 10 * time.Second
+	// beatLook is how often the address is read again.
+	beatLook = 2 * time.Second
+	// beatPatience is how many heartbeats in a row have to fail until that is a problem.
+	beatPatience = 3
+	// beatProblem is the key of that problem.
+	beatProblem = "outgoing heartbeat"
 )
 
 // heartbeat sends a request to an outside service while this node is ready. The service notifies people when the requests
 // stop. That is how they learn that all nodes are down, which no node can report.
 type heartbeat struct {
+	address  func() events.SecretValue // as it is now; empty: there is none
+	setting  string                    // where the address is from
+	client   http.Client
+	log      zerolog.Logger
+	problems *Problems
+	well     func(context.Context) error
+
 	url    string
-	to     string // the address without its secret part, with which anyone could send heartbeats
-	client http.Client
-	log    zerolog.Logger
-	well   func(context.Context) error
-	logged string // the latest message
-	failed int    // in a row
+	to     string    // the address without its secret part, with which anyone could send heartbeats
+	due    time.Time // of the next attempt
+	logged string    // the latest message
+	failed int       // in a row
 }
 
 // checkHeartbeat returns an error for an invalid address. The error doesn't repeat the address, because that contains a
@@ -45,10 +59,12 @@ func (e *Env) checkHeartbeat() error {
 	return nil
 }
 
+// newHeartbeat returns nil for a process that can never have an address.
 func (p *Process) newHeartbeat() *heartbeat {
-	u, _ := url.Parse(p.Env.HeartbeatURL) // checked by Load
-	return &heartbeat{
-		url: p.Env.HeartbeatURL, to: u.Scheme + "://" + u.Host, log: p.Log, well: p.trustworthy,
+	h := &heartbeat{
+		log:      p.Log,
+		problems: p.Problems,
+		well:     p.trustworthy,
 		client: http.Client{
 			Timeout:   beatTimeout,
 			Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true},
@@ -56,21 +72,62 @@ func (p *Process) newHeartbeat() *heartbeat {
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
 	}
+	switch {
+	case p.Env.HeartbeatURL != "":
+		h.setting = Prefix + "HEARTBEAT_URL"
+		h.address = func() events.SecretValue { return events.NewSecretValue(p.Env.HeartbeatURL) }
+	case p.ClusterHeartbeat != nil:
+		h.setting = "heartbeat_url in " + confdir.ClusterFile
+		h.address = p.ClusterHeartbeat
+	default:
+		return nil
+	}
+	return h
 }
 
 // beat sends heartbeats until ctx ends, while this process is ready.
 func (p *Process) beat(ctx context.Context) error {
-	if p.Env.HeartbeatURL == "" {
+	h := p.newHeartbeat()
+	if h == nil {
 		return nil
 	}
-	h := p.newHeartbeat()
 	for {
 		select {
-		case <-time.After(h.once(ctx)):
+		case <-time.After(h.step(ctx)):
 		case <-ctx.Done():
 			return nil
 		}
 	}
+}
+
+// step makes an attempt if one is due, and returns the time until the next step. A new address is due at once.
+func (h *heartbeat) step(ctx context.Context) time.Duration {
+	h.follow()
+	if h.url == "" {
+		return beatLook
+	}
+	if !time.Now().Before(h.due) {
+		pause := h.once(ctx)
+		h.due = time.Now().Add(pause)
+	}
+	return min(time.Until(h.due), beatLook)
+}
+
+// follow takes the present address. If that is another one, what happened with the previous one no longer counts.
+func (h *heartbeat) follow() {
+	address := h.address().Reveal()
+	if address == h.url {
+		return
+	}
+	h.url = address
+	h.due = time.Time{}
+	h.clearFailures()
+	if address == "" {
+		h.logChange(zerolog.WarnLevel, "no longer sending heartbeats to "+h.to+": "+h.setting+" is gone, or can't be used", nil)
+		return
+	}
+	u, _ := url.Parse(address) // Whoever has read the address has checked it.
+	h.to = u.Scheme + "://" + u.Host
 }
 
 // once sends a heartbeat if this node is ready, logs a change, and returns the time until the next attempt.
@@ -81,13 +138,30 @@ func (h *heartbeat) once(ctx context.Context) time.Duration {
 		return beatRetry
 	}
 	if err := h.send(ctx); err != nil {
-		h.failed++
-		h.logChange(zerolog.WarnLevel, "can't send a heartbeat to "+h.to+" ("+Prefix+"HEARTBEAT_URL), which may raise an alarm; retrying", err)
+		h.fail(err)
 		return min(beatRetry<<min(h.failed-1, 8), beatInterval)
 	}
-	h.failed = 0
+	h.clearFailures()
 	h.logChange(zerolog.InfoLevel, "sending a heartbeat to "+h.to+" each minute", nil)
 	return beatInterval - time.Since(began)
+}
+
+// fail counts a heartbeat that wasn't accepted. A service that has never got one raises no alarm, so a mistyped address must become a
+// problem here.
+func (h *heartbeat) fail(why error) {
+	h.failed++
+	what := "can't send a heartbeat to " + h.to + " (" + h.setting + ")"
+	h.logChange(zerolog.WarnLevel, what+", which may raise an alarm; retrying", why)
+	if h.failed >= beatPatience {
+		h.problems.Report(beatProblem, events.Problem{
+			Kind: "config", Text: what + ": " + why.Error(), Remedy: "Check the address, and that this node reaches the service",
+		})
+	}
+}
+
+func (h *heartbeat) clearFailures() {
+	h.failed = 0
+	h.problems.Resolve(beatProblem)
 }
 
 // logChange logs a message unless it was the latest one.

@@ -3,6 +3,7 @@ package proc
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
@@ -48,8 +50,9 @@ func (c *clinic) url() string { return c.URL + "/ping/" + secret + "?key=" + sec
 func TestHeartbeat(t *testing.T) {
 	c, log := newClinic(t), &lines{}
 	var sick error
-	p := &Process{Env: Env{HeartbeatURL: c.url()}, Log: zerolog.New(log), health: &health{}}
+	p := &Process{Env: Env{HeartbeatURL: c.url()}, Log: zerolog.New(log), health: &health{}, Problems: newProblems(newRegistry())}
 	h := p.newHeartbeat()
+	h.follow()
 	h.well = func(context.Context) error { return sick }
 	step := func(what string, beats int32, least, most time.Duration) {
 		t.Helper()
@@ -73,12 +76,18 @@ func TestHeartbeat(t *testing.T) {
 	for i, seconds := range []int{5, 10, 20, 40, 60, 60} {
 		next := time.Duration(seconds) * time.Second
 		step("refused", 1, next, next)
+		if listed := p.Problems.List(); (len(listed) == 1) != (i+1 >= beatPatience) || strings.Contains(fmt.Sprint(listed), secret) {
+			t.Errorf("after %d failures the problems are %v", i+1, listed)
+		}
 		if i == 1 {
 			c.answer.Store(http.StatusFound) // It would be followed, and told where from.
 		}
 	}
 	c.answer.Store(0)
 	well("taken again")
+	if listed := p.Problems.List(); len(listed) > 0 {
+		t.Errorf("the problems are still %v", listed)
+	}
 	c.Close()
 	step("nobody is there", 0, beatRetry, beatRetry)
 	for text, want := range map[string]int{
@@ -130,4 +139,37 @@ func TestHeartbeatAddress(t *testing.T) {
 			t.Errorf("%s: %v", url, err)
 		}
 	}
+}
+
+// The address in cluster.yaml may come, change and go. The variable wins, and a process that was given no way to that address sends nothing.
+func TestHeartbeatFollowsTheCluster(t *testing.T) {
+	t.Parallel()
+	first, second, own := newClinic(t), newClinic(t), newClinic(t)
+	p := &Process{Log: zerolog.Nop(), health: &health{}, Problems: newProblems(newRegistry())}
+	if p.newHeartbeat() != nil {
+		t.Error("a process without an address has a heartbeat")
+	}
+	var address string
+	p.ClusterHeartbeat = func() events.SecretValue { return events.NewSecretValue(address) }
+	h := p.newHeartbeat()
+	step := func(with string, want [3]int32) {
+		t.Helper()
+		address = with
+		h.well = func(context.Context) error { return nil }
+		if next := h.step(t.Context()); next <= 0 || next > beatLook {
+			t.Errorf("the next step is in %v", next)
+		}
+		if got := [3]int32{first.beats.Load(), second.beats.Load(), own.beats.Load()}; got != want {
+			t.Errorf("heartbeats: %v, want %v", got, want)
+		}
+	}
+	step("", [3]int32{0, 0, 0})
+	step(first.url(), [3]int32{1, 0, 0})
+	step(first.url(), [3]int32{1, 0, 0})
+	step(second.url(), [3]int32{1, 1, 0})
+	h.due = time.Time{}
+	step("", [3]int32{1, 1, 0})
+	p.Env.HeartbeatURL = own.url()
+	h = p.newHeartbeat()
+	step(first.url(), [3]int32{1, 1, 1})
 }

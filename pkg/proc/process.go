@@ -53,6 +53,9 @@ type Process struct {
 	Public *http.ServeMux
 	// Beats is the plugin of heartbeat checks, which the prober runs; nil: this process receives no beats.
 	Beats func(context.Context, events.Run) events.Result
+	// ClusterHeartbeat returns the address of the outgoing heartbeat in cluster.yaml, or an empty one. It is called every few seconds, unless
+	// DMONITOR_HEARTBEAT_URL is set. Nil: only that variable counts for this process.
+	ClusterHeartbeat func() events.SecretValue
 	// Arbiter beats while the arbiter of this process judges.
 	Arbiter Pulse
 	// RanBefore says that a node had used the data folder before this process started.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -51,7 +52,7 @@ func (c *contributor) reportFlaws(ctx context.Context) {
 		return
 	}
 	if f := c.flaws; f.catalog != c.catalog || !slices.Equal(f.nodes, nodes) || (f.nodes == nil) != (nodes == nil) {
-		c.flaws = flaws{c.catalog, nodes, confdir.Flaws(*c.catalog, nodes, 0)}
+		c.flaws = flaws{c.catalog, nodes, slices.Concat(source.OrphanedChecks(*c.catalog), confdir.Flaws(*c.catalog, nodes, 0))}
 	}
 	c.report.updateFlaws(withSources(slices.Concat(c.flaws.found, confdir.FlawsOnCall(*c.catalog, time.Now())), c.catalog), *c.catalog)
 }

@@ -503,6 +503,12 @@ type Check struct {
 	File string `json:"file"`
 	Host string `json:"host"`
 
+	// LastResort The operators, who get the outages of a check that has no recipients and doesn't say none.
+	LastResort *[]string `json:"last_resort,omitempty"`
+
+	// NoRecipients Its file says recipients: none, so nobody is wanted.
+	NoRecipients *bool `json:"no_recipients,omitempty"`
+
 	// Node The node whose file is in force; dmonitor-api for a check that was made by the API or on the page.
 	Node string `json:"node"`
 

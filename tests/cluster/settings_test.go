@@ -3,7 +3,9 @@
 package cluster
 
 import (
+	"bytes"
 	"io"
+	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -106,5 +108,126 @@ func TestNewNodeNeedsNoSettings(t *testing.T) {
 				t.Errorf("the log of %s has %q", n.Addr, text)
 			}
 		}
+	}
+}
+
+func (d *deadMansSwitch) count(path string) int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.beats[strings.TrimPrefix(path, "/")]
+}
+
+// heartbeat_url comes from git. Every node follows its edits, a replaced one too, and nothing shows or stores the address in the clear.
+func TestHeartbeatURL(t *testing.T) {
+	t.Parallel()
+	if rig.Key() == "" {
+		t.Skip("the nodes have no key in this run")
+	}
+	outside := newDeadMansSwitch(t)
+	nodes := rig.NewNodes(t, 3, nil)
+	nodes[1].Set("DMONITOR_HEARTBEAT_URL", outside.URL+"/own")
+	for _, n := range nodes {
+		n.Start()
+	}
+	var shown strings.Builder
+	run := func(args ...string) (string, int) {
+		stdout, stderr, code := nodes[0].RunAll(args...)
+		shown.WriteString(stdout + stderr)
+		return stdout + stderr, code
+	}
+	shows := func(text string, args ...string) {
+		t.Helper()
+		rig.Until(t, "dmonitor "+args[0]+" says "+text, func() bool {
+			out, _ := run(args...)
+			return strings.Contains(out, text)
+		})
+	}
+	git := t.TempDir()
+	apply := func(value string) {
+		t.Helper()
+		rig.Write(t, filepath.Join(git, "cluster.yaml"), "mail_from: a@example.com\nheartbeat_url: "+value+"\n")
+		rig.Until(t, "the folder is applied", func() bool {
+			_, code := run("apply", git)
+			return code == 0
+		})
+	}
+	awaitBeats := func(path string, n int) {
+		t.Helper()
+		rig.Until(t, "heartbeats to "+path, func() bool { return outside.count(path) >= n })
+	}
+	logs := func(n *rig.Node, text string, times int) {
+		t.Helper()
+		rig.Until(t, n.Addr+" logs "+text, func() bool { return strings.Count(n.Log(), text) >= times })
+	}
+
+	t.Log("A secret by name: missing, bad, and then right.")
+	apply(`"{{secret.heartbeat}}"`)
+	shows("the secret heartbeat is missing, so no outgoing heartbeat is sent", "status")
+	secret := func(text string) {
+		t.Helper()
+		hidden := filepath.Join(nodes[0].Etc(), "secrets.d", ".new")
+		rig.Write(t, hidden, text)
+		if os.Chmod(hidden, 0o600) != nil || os.Rename(hidden, filepath.Join(filepath.Dir(hidden), "heartbeat")) != nil {
+			t.Fatal("can't write the secret")
+		}
+	}
+	secret("planted-id\n")
+	shows("heartbeat_url in cluster.yaml can't be used: this is no address", "status")
+	shows("heartbeat_url, with its secrets: this is no address", "apply", git, "--dry-run")
+	secret(outside.URL + "/planted-first\n")
+	awaitBeats("/planted-first", 2)
+	awaitBeats("/own", 1)
+
+	t.Log("An address in the file itself.")
+	apply(outside.URL + "/planted-second")
+	awaitBeats("/planted-second", 2)
+	shows("heartbeat_url", "audit")
+	run("config", "list", "--json")
+	run("validate", git)
+
+	t.Log("A replaced node has it from the cluster.")
+	const sending, unready = "sending a heartbeat to", "not sending heartbeats to"
+	last := nodes[2]
+	last.Kill()
+	if err := os.RemoveAll(last.Data()); err != nil {
+		t.Fatal(err)
+	}
+	before := strings.Count(last.Log(), sending)
+	last.Start()
+	logs(last, sending, before+1)
+
+	t.Log("Alone after a restart, a node remembers the address, and sends nothing, because it isn't ready.")
+	for _, n := range nodes {
+		n.Kill()
+	}
+	before, beats := strings.Count(nodes[0].Log(), unready), outside.count("/planted-second")
+	nodes[0].Start()
+	logs(nodes[0], unready, before+1)
+	if outside.count("/planted-second") != beats {
+		t.Error("a node without a majority has sent a heartbeat")
+	}
+	nodes[1].Start()
+	awaitBeats("/planted-second", beats+1)
+
+	for _, n := range nodes {
+		shown.WriteString(n.Log())
+		wantNowhereIn(t, n.Data(), "planted-")
+	}
+	if strings.Contains(shown.String(), "planted-") {
+		t.Errorf("an address is shown:\n%s", shown.String())
+	}
+}
+
+func wantNowhereIn(t *testing.T, dir, text string) {
+	t.Helper()
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, _ error) error {
+		data, _ := os.ReadFile(filepath.Join(dir, name)) // Folders and sockets have no content, and a running node removes files.
+		if bytes.Contains(data, []byte(text)) {
+			t.Errorf("%s has %q in the clear", name, text)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }

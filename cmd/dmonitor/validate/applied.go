@@ -17,7 +17,7 @@ import (
 func Applied(node apply.Node, s confdir.Snapshot, after events.Catalog, ring *key.Ring) (confdir.Problems, []string) {
 	e, merged := &proc.Env{Node: node.Name, Config: node.Config, Plugins: node.Plugins}, &mergedFolder{next: after, ring: ring}
 	finder, secrets := plugin.Finder{Dirs: machine.PluginOptions(e).Dirs}, namedSecrets(s, merged, e, e.Config)
-	return slices.Concat(checkChannels(s, e, secrets), checkMailServer(secrets)), slices.Concat(
+	return slices.Concat(checkChannels(s, e, secrets), checkMailServer(secrets), checkHeartbeat(secrets)), slices.Concat(
 		notesOnBeats(s, merged), notesOnPages(s), notesOnChannels(s, secrets), notesOnHosts(s, merged, time.Now()),
 		unusablePlugins(withRealPlugins(s), e, finder.Plugins(), nil), notesOnSecrets(s, e, nil),
 	)

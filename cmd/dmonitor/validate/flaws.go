@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -38,12 +39,14 @@ func notesOnFlaws(ask Ask, s confdir.Snapshot, m *mergedFolder, e *proc.Env, ins
 		}
 	}
 	catalog.Secrets = namedSecrets(s, m, e, installed).Catalog.Secrets
-	flaws := slices.Concat(confdir.Flaws(catalog, names, sites), confdir.FlawsOnCall(catalog, time.Now()))
+	flaws := slices.Concat(
+		source.OrphanedChecks(catalog), source.OrphanedSenders(catalog), confdir.Flaws(catalog, names, sites), confdir.FlawsOnCall(catalog, time.Now()),
+	)
 	for _, p := range flaws {
 		if strings.HasPrefix(p.File, confdir.SecretsDir) && slices.ContainsFunc(catalog.FileConflicts, func(c events.FileConflict) bool { return c.File == p.File }) {
 			continue // It is among the conflicts.
 		}
-		if m != nil && !exists(filepath.Join(e.Config, p.File)) {
+		if m != nil && !exists(filepath.Join(e.Config, p.File)) && !strings.HasSuffix(p.File, source.OfPage) {
 			p.Message += " (the file is in another source)"
 		}
 		if !slices.ContainsFunc(problems, func(known confdir.Problem) bool { return strings.HasPrefix(p.Message, known.Message) }) {

@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"errors"
 	"maps"
 
 	"github.com/dmonitor/dmonitor/internal/named"
@@ -40,6 +41,15 @@ func checkMailServer(secrets named.Secrets) confdir.Problems {
 	return nil
 }
 
+// checkHeartbeat checks heartbeat_url with its secrets, if they can be read here.
+func checkHeartbeat(secrets named.Secrets) confdir.Problems {
+	_, err := secrets.Heartbeat()
+	if _, unreadable := errors.AsType[*named.Error](err); err == nil || unreadable {
+		return nil
+	}
+	return confdir.Problems{{File: confdir.ClusterFile, Message: "heartbeat_url, with its secrets: " + err.Error()}}
+}
+
 // notesOnCluster lists the settings in cluster.yaml that a variable overrides on this node.
 func notesOnCluster(c *events.Cluster, e *proc.Env) (notes []string) {
 	if c == nil {
@@ -47,6 +57,7 @@ func notesOnCluster(c *events.Cluster, e *proc.Env) (notes []string) {
 	}
 	for _, s := range []struct{ key, value, variable, own string }{
 		{"smtp_url", c.SMTPURL, "SMTP_URL", e.SMTPURL}, {"mail_from", c.MailFrom, "MAIL_FROM", e.MailFrom}, {"url", c.URL, "HTTP_URL", e.HTTPURL},
+		{"heartbeat_url", c.Heartbeat, "HEARTBEAT_URL", e.HeartbeatURL},
 	} {
 		if s.value != "" && s.own != "" && s.own != s.value {
 			notes = append(notes, confdir.ClusterFile+": "+proc.Prefix+s.variable+" is set here, and wins over "+s.key+" on this node")

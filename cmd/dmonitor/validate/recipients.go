@@ -6,15 +6,20 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // NoRecipients returns the note on this node's folder if it has no recipients. Those of the other nodes count as well: if dmonitor runs
 // here, the note names them.
-func NoRecipients(e proc.Env, ask Ask) string {
+func NoRecipients(e proc.Env, ask Ask) string { return noteOnOwnFolder(e, ask, events.Catalog{}) }
+
+// noteOnOwnFolder is NoRecipients for a folder that has been read. Its checks may name recipients themselves.
+func noteOnOwnFolder(e proc.Env, ask Ask, folder events.Catalog) string {
 	if e.BusURL != "" {
-		return nobodyNotified(e.Config)
+		return nobodyNotified(e.Config, folder)
 	}
 	all, _, _ := contributions(ask) // Without the bus, only this folder counts.
 	var others []string
@@ -24,16 +29,16 @@ func NoRecipients(e proc.Env, ask Ask) string {
 		}
 	}
 	if len(others) == 0 {
-		return nobodyNotified(e.Config)
+		return nobodyNotified(e.Config, folder)
 	}
 	return "no recipients on this node; " + strings.Join(others, ", ")
 }
 
 // nobodyNotified says how a folder gets its first recipient.
-func nobodyNotified(config string) string {
+func nobodyNotified(config string, folder events.Catalog) string {
 	dir, first := filepath.Join(config, confdir.AlertDir), ""
 	if _, err := os.Stat(dir); err != nil {
 		first = "mkdir " + dir + " && "
 	}
-	return fmt.Sprintf("nobody is notified: alert.d is empty (%stouch %s)", first, filepath.Join(dir, "you@example.com"))
+	return fmt.Sprintf("%s: alert.d is empty (%stouch %s)", source.NoOperators(folder), first, filepath.Join(dir, "you@example.com"))
 }

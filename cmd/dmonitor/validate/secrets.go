@@ -44,7 +44,7 @@ func notesOnSecrets(s confdir.Snapshot, e *proc.Env, u *user.User) (notes []stri
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Values)) {
 		file := confdir.SecretFile(name)
-		if len(s.Values[name].Reveal()) < shortSecret && name != events.ClusterSecret {
+		if len(s.Values[name].Reveal()) < shortSecret && confdir.SecretFile(name) != confdir.ClusterFile {
 			notes = append(notes, file+": the secret is very short, so other text in results may be masked, too; use a longer one")
 		}
 		if u != nil && machine.RightsOf(u).CanRead(filepath.Join(e.Config, file)) == nil {

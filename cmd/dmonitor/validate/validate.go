@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -79,7 +80,8 @@ func Folder(ctx context.Context, o Options) (Report, error) {
 		merged, uncompared = mergeFolder(o.Ask, e, snapshot, installed)
 	}
 	secrets := namedSecrets(snapshot, merged, &e, installed)
-	problems = slices.Concat(problems, checkChannels(snapshot, &e, secrets), checkMailServer(secrets))
+	problems = slices.Concat(problems, checkChannels(snapshot, &e, secrets), checkMailServer(secrets), checkHeartbeat(secrets))
+	source.AddSettingLines(who.FS(dir), problems)
 	if len(snapshot.Nodes) < 2 { // Otherwise another node may have the file; then it is a note.
 		problems = append(problems, merged.stillMissing(confdir.MissingRecipients(who.FS(dir), snapshot))...)
 	}
@@ -107,9 +109,9 @@ func Folder(ctx context.Context, o Options) (Report, error) {
 	v.Notes = append(v.Notes, notesOnPlugins(ctx, withRealPlugins(snapshot), &e, o.Stderr)...)
 	v.Notes = append(v.Notes, notesOnSecrets(snapshot, &e, machine.PluginUser(machine.UnitDirs))...)
 	if unheard := v.Checks > 0 && v.Recipients == 0; unheard && o.Dir == "" {
-		v.Notes = append(v.Notes, NoRecipients(e, o.Ask))
+		v.Notes = append(v.Notes, noteOnOwnFolder(e, o.Ask, snapshot.Catalog(e.Node)))
 	} else if unheard {
-		v.Notes = append(v.Notes, nobodyNotified(dir))
+		v.Notes = append(v.Notes, nobodyNotified(dir, snapshot.Catalog(e.Node)))
 	}
 	if v.Valid && merged != nil {
 		v.Changes, uncompared = merged.changes(snapshot, another)

@@ -117,7 +117,8 @@ func lockedOut(r Request, before, after events.Catalog) []string {
 	return nil
 }
 
-// flaws returns what can never work: in the folder's files, and in other files because of this apply.
+// flaws returns what can never work: in the folder's files, and in other files because of this apply. It begins with all that has no
+// recipients, in whichever source.
 func flaws(before, after events.Catalog, t tree, nodes []feature.Node, now time.Time) (notes []string) {
 	var names []string
 	for _, n := range nodes {
@@ -126,6 +127,9 @@ func flaws(before, after events.Catalog, t tree, nodes []feature.Node, now time.
 	of := func(c events.Catalog) confdir.Problems {
 		return slices.Concat(confdir.Flaws(c, names, len(names)), confdir.FlawsOnCall(c, now))
 	}
+	for _, p := range slices.Concat(source.OrphanedChecks(after), source.OrphanedSenders(after)) { // First, because not all notes are shown.
+		notes = append(notes, p.String())
+	}
 	old := sync.OnceValue(func() confdir.Problems { return of(before) })
 	for _, p := range of(after) {
 		if t[p.File] != nil || !slices.Contains(old(), p) {
@@ -133,7 +137,7 @@ func flaws(before, after events.Catalog, t tree, nodes []feature.Node, now time.
 		}
 	}
 	if len(after.Checks) > 0 && len(after.Recipients) == 0 {
-		notes = append(notes, "nobody is notified: no source has a file in "+confdir.AlertDir)
+		notes = append(notes, source.NoOperators(after)+": no source has a file in "+confdir.AlertDir)
 	}
 	return notes
 }

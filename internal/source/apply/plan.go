@@ -63,6 +63,7 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 	var notes []string
 	if a.Vet != nil {
 		more, vetted := a.Vet(a.Node, read.ExpandParents(), after, a.ring())
+		source.AddSettingLines(t, more)
 		problems, notes = append(problems, more...), vetted
 	}
 	if len(problems) > 0 {

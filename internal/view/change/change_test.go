@@ -43,8 +43,11 @@ func folder() events.Contribution {
 			{Name: "db", Sealed: "sealed.key1.hush", Edited: edited},
 			{Name: events.ProviderSecret, Sealed: "sealed.key1.hush", Edited: edited},
 			{Name: events.ClusterSecret, Sealed: "sealed.key1.hush", Edited: edited},
+			{Name: events.HeartbeatSecret, Sealed: "sealed.key1.hush", Edited: edited},
 		},
-		Cluster: &events.Cluster{SMTPURL: "smtp://hush@mail.example.com", Password: events.ClusterSecret, HTTPS: &events.HTTPS{}, Edited: edited},
+		Cluster: &events.Cluster{
+			SMTPURL: "smtp://hush@mail.example.com", Password: events.ClusterSecret, Heartbeat: events.HeartbeatSecret, HTTPS: &events.HTTPS{}, Edited: edited,
+		},
 		Pages:   []events.StatusPage{{Name: "shop", Title: "Shop", Components: []events.Component{{Name: "Web", Checks: []string{"www"}}}, Edited: edited}},
 		Inbound: []events.Inbound{{Name: "prom", KeyHash: "hush", Edited: edited}},
 		Revoked: []events.Revocation{{Kind: events.CredentialOperator, Name: "bob", Before: edited}},
@@ -107,6 +110,11 @@ func TestLines(t *testing.T) {
 			c.Recipients[0].Operator = false
 		},
 		"cluster.yaml: changed; smtp_url, smtp_password": func(c *events.Contribution) { c.Cluster.SMTPURL += ":587"; c.Secrets[2].Sealed += "2" },
+		"cluster.yaml: changed; heartbeat_url":           func(c *events.Contribution) { c.Secrets[3].Sealed += "2" },
+		"cluster.yaml: changed; heartbeat_url; nodes without DMONITOR_HEARTBEAT_URL stop their outgoing heartbeat": func(c *events.Contribution) {
+			c.Cluster.Heartbeat, c.Secrets = "", c.Secrets[:3]
+		},
+		"inbound.d/prom: changed; recipients from those in alert.d to none": func(c *events.Contribution) { c.Inbound[0].NoRecipients = true },
 		"groups.d/web: changed; 1 new host (router)": func(c *events.Contribution) { // which isn't behind itself
 			c.Hosts = append(c.Hosts, events.HostFile{Host: "router", Groups: []string{"web"}, Group: "web", Edited: edited})
 		},
@@ -151,7 +159,7 @@ people.d/ann: removed; ann can't log in any more
 inbound.d/prom: removed; the alerts of prom are refused, and its open ones end
 secrets.d/db: removed
 status.d/shop: removed; the status page shop is not served any more
-cluster.yaml: removed; nodes without DMONITOR_SMTP_URL lose their mail server
+cluster.yaml: removed; nodes without DMONITOR_SMTP_URL lose their mail server; nodes without DMONITOR_HEARTBEAT_URL stop their outgoing heartbeat
 revoked.d/operator.bob: removed; credentials of operator bob that were issued up to 2026-11-03 11:00 UTC are valid again
 groups.d/web: removed; 1 host removed (www)
 groups.d/web/_host: removed

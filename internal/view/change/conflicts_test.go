@@ -38,16 +38,17 @@ func TestEveryFieldCountsOrIsKnownNotTo(t *testing.T) {
 		file, skip, neither string
 		of                  func(*events.Contribution) any
 	}{
-		{"alert.d/slack/ops", "Address InGroups Groups", "Zone Holder", func(c *events.Contribution) any { return &c.Recipients[1] }},
+		{"alert.d/slack/ops", "Address InGroups Groups", "Zone Holder RingsAgain", func(c *events.Contribution) any { return &c.Recipients[1] }},
 		{"oncall.d/ops", "Name", "Zone Swaps Away", func(c *events.Contribution) any { return &c.Rotas[0] }},
 		{"oncall.d/ops", "", "Line", func(c *events.Contribution) any { return &c.Rotas[0].Turns[0] }},
 		{"oncall.d/ops", "", "", func(c *events.Contribution) any { return &c.Rotas[0].Turns[0].Window }},
 		{"people.d/ann", "Name Zone", "", func(c *events.Contribution) any { return &c.Logins.People[0] }}, // Zone may be the node's: no conflict.
 		{"login.yaml", "", "", func(c *events.Contribution) any { return c.Logins.Provider }},
 		{"login.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[1] }},
-		{"cluster.yaml", "Sealed", "", func(c *events.Contribution) any { return c.Cluster }},
+		{"cluster.yaml", "Sealed SealedHeartbeat", "", func(c *events.Contribution) any { return c.Cluster }},
 		{"cluster.yaml", "", "", func(c *events.Contribution) any { return c.Cluster.HTTPS }},
 		{"cluster.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[2] }},
+		{"cluster.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[3] }},
 		{"inbound.d/prom", "Name", "", func(c *events.Contribution) any { return &c.Inbound[0] }},
 		{"secrets.d/db", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[0] }},
 		{"status.d/shop", "Name", "", func(c *events.Contribution) any { return &c.Pages[0] }},

@@ -50,7 +50,8 @@ func (p pair) recipient(address string, action Action) []string {
 // checksOf counts the checks of which a recipient with a file is notified.
 func checksOf(c *events.Catalog, r *events.Recipient) (n int) {
 	for check, d := range c.Checks {
-		if len(d.Recipients) == 0 && r.Wants(check) || has(d.Recipients, r.Address) {
+		alertDirDecides := len(d.Recipients) == 0 && !d.NoRecipients
+		if alertDirDecides && r.Wants(check) || has(d.Recipients, r.Address) {
 			n++
 		}
 	}
@@ -164,7 +165,7 @@ func (p pair) secret(name string, action Action) []string {
 	if f := p.after.Logins.Provider; f != nil && slices.Contains(f.Secrets, name) {
 		users = append(users, loginFile)
 	}
-	if f := p.after.Cluster; f != nil && slices.Contains(f.Secrets, name) {
+	if f := p.after.Cluster; f != nil && slices.Contains(slices.Concat(f.Secrets, f.HeartbeatNames), name) {
 		users = append(users, clusterFile)
 	}
 	switch {
@@ -176,11 +177,16 @@ func (p pair) secret(name string, action Action) []string {
 	return []string{"it is used by " + few(users)}
 }
 
-func (p pair) cluster(string, Action) []string {
-	if old, next := p.before.Cluster, p.after.Cluster; old != nil && old.SMTPURL != "" && (next == nil || next.SMTPURL == "") {
-		return []string{"nodes without DMONITOR_SMTP_URL lose their mail server"}
+func (p pair) cluster(string, Action) (effects []string) {
+	old := cmp.Or(p.before.Cluster, &events.Cluster{})
+	next := cmp.Or(p.after.Cluster, &events.Cluster{})
+	if old.SMTPURL != "" && next.SMTPURL == "" {
+		effects = append(effects, "nodes without DMONITOR_SMTP_URL lose their mail server")
 	}
-	return nil
+	if old.Heartbeat != "" && next.Heartbeat == "" {
+		effects = append(effects, "nodes without DMONITOR_HEARTBEAT_URL stop their outgoing heartbeat")
+	}
+	return effects
 }
 
 func (p pair) revocation(name string, action Action) []string {

@@ -3,6 +3,7 @@ package change
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -162,7 +163,7 @@ func onCall(p *events.Person) []Setting {
 func secrets(c *events.Catalog) map[string]File {
 	all := map[string]File{}
 	for name, s := range c.Secrets {
-		if name != events.ProviderSecret && name != events.ClusterSecret {
+		if name != events.ProviderSecret && name != events.ClusterSecret && name != events.HeartbeatSecret {
 			all["secrets.d/"+name] = File{"secrets.d/" + name, []Setting{{"value", cmp.Or(s.Sealed, unpublished), Encrypted}}, s.From, s.Edited, name}
 		}
 	}
@@ -203,14 +204,30 @@ func cluster(c *events.Catalog) map[string]File {
 	if f.Password == events.ClusterSecret {
 		sealed = cmp.Or(f.Sealed, unpublished)
 	}
-	return map[string]File{clusterFile: {clusterFile, append([]Setting{
+	return map[string]File{clusterFile: {clusterFile, slices.Concat([]Setting{
 		{"smtp_url", f.SMTPURL, ByName}, // At some providers the user's name is the token.
 		{"the secret of smtp_password", f.Password, ByValue},
 		{"smtp_password", sealed, Encrypted},
 		{"mail_from", f.MailFrom, ByValue},
 		{"url", f.URL, ByValue},
 		{"secrets", set(f.Secrets), ByValue},
-	}, https(f.HTTPS)...), f.From, f.Edited, ""}}
+	}, https(f.HTTPS), heartbeat(f)), f.From, f.Edited, ""}}
+}
+
+// heartbeat returns nothing for a file without the key, so that its fingerprint in the audit is the same on older nodes.
+func heartbeat(f *events.Cluster) []Setting {
+	if f.Heartbeat == "" && len(f.HeartbeatNames) == 0 {
+		return nil
+	}
+	secret, sealed := f.Heartbeat, ""
+	if f.Heartbeat == events.HeartbeatSecret {
+		secret, sealed = "", cmp.Or(f.SealedHeartbeat, unpublished)
+	}
+	return []Setting{
+		{"the secret of heartbeat_url", secret, ByValue},
+		{"heartbeat_url", sealed, Encrypted},
+		{"the secrets in heartbeat_url", set(slices.DeleteFunc(slices.Clone(f.HeartbeatNames), func(name string) bool { return name == secret })), ByValue},
+	}
 }
 
 func https(h *events.HTTPS) []Setting {

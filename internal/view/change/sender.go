@@ -17,7 +17,9 @@ func senders(c *events.Catalog) map[string]File {
 			expire = setting.Duration(in.Expire.Duration())
 		}
 		all["inbound.d/"+name] = File{"inbound.d/" + name, []Setting{
-			{"recipients", set(in.Recipients), ByValue}, {"key", in.Secret + " " + in.KeyHash, ByName}, {"expire", expire, ByValue},
+			{"recipients", set(setting.RecipientWords(in.Recipients, in.NoRecipients)), OrAlertDir},
+			{"key", in.Secret + " " + in.KeyHash, ByName},
+			{"expire", expire, ByValue},
 		}, in.From, in.Edited, name}
 	}
 	return all

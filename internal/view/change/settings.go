@@ -22,10 +22,14 @@ type Shown int
 
 // How settings are shown.
 const (
-	ByName    Shown = iota // the value may contain a secret, or is too long
-	ByValue                // the old and the new value
-	Encrypted              // by name; the value is encrypted with the cluster key, or unpublished
+	ByName     Shown = iota // the value may contain a secret, or is too long
+	ByValue                 // the old and the new value
+	Encrypted               // by name; the value is encrypted with the cluster key, or unpublished
+	OrAlertDir              // like ByValue, for recipients: without a value alert.d decides, and none is a value
 )
+
+// byAlertDir stands for the recipients of a file that has no such line.
+const byAlertDir = "those in alert.d"
 
 // unpublished is the value of a secret that stays on its node, because there is no cluster key.
 const unpublished = "unpublished."
@@ -47,6 +51,8 @@ func Compare(before, after []Setting) (action Action, changed []string) {
 		case s.Value == old, s.Shown == Encrypted && old != "" && s.Value != "" && keyOf(old) != keyOf(s.Value):
 		case s.Shown == ByValue:
 			changed = append(changed, fmt.Sprintf("%s from %s to %s", s.Name, cmp.Or(old, "none"), cmp.Or(s.Value, "none")))
+		case s.Shown == OrAlertDir:
+			changed = append(changed, fmt.Sprintf("%s from %s to %s", s.Name, cmp.Or(old, byAlertDir), cmp.Or(s.Value, byAlertDir)))
 		default:
 			changed = append(changed, s.Name)
 		}
@@ -94,6 +100,9 @@ func OfCheck(d *events.Definition, address string) []Setting {
 		one := Setting{s.Key, "", ByValue}
 		if s.ByName {
 			one.Shown = ByName
+		}
+		if s.Key == "recipients" {
+			one.Shown = OrAlertDir
 		}
 		if i < len(firstOfCheck) || s.Differs(d, &unset) {
 			one.Value, used = s.Plain(d), len(all)+1

@@ -120,6 +120,8 @@ schemas:
       node: {type: string, description: "The node whose file is in force; dmonitor-api for a check that was made by the API or on the page."}
       file: {type: string, description: "The file in that node's configuration folder; empty if there is none."}
       recipients: {type: array, items: {type: string}}
+      no_recipients: {type: boolean, description: "Its file says recipients: none, so nobody is wanted."}
+      last_resort: {type: array, items: {type: string}, description: "The operators, who get the outages of a check that has no recipients and doesn't say none."}
   Vote:
     type: object
     required: [node, site, vote]

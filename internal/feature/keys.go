@@ -1,0 +1,34 @@
+package feature
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// wantingNobody returns the files with recipients: none. An older node would notify those whom alert.d names.
+func wantingNobody(c *events.Contribution) []string {
+	files := map[string]bool{}
+	for i := range c.Checks {
+		if d := &c.Checks[i]; d.NoRecipients {
+			files[confdir.FileOf(*d)] = true
+		}
+	}
+	for _, in := range c.Inbound {
+		if in.NoRecipients {
+			files[confdir.InboundDir+"/"+in.Name] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(files))
+}
+
+// withHeartbeat returns cluster.yaml if it has heartbeat_url. An older node would send no heartbeat, so the outside service would raise an
+// alarm whenever the newer nodes are down. It would also let checks use the address as a secret.
+func withHeartbeat(c *events.Contribution) []string {
+	if c.Cluster == nil || c.Cluster.Heartbeat == "" {
+		return nil
+	}
+	return []string{confdir.ClusterFile}
+}

@@ -1,0 +1,30 @@
+package feature
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func TestNoneAndHeartbeatURLWait(t *testing.T) {
+	t.Parallel()
+	check := func(host, group string, none bool) events.Definition {
+		return events.Definition{Run: events.Run{Check: events.Check{Host: host, Test: "ping"}}, Group: group, NoRecipients: none}
+	}
+	next := &events.Contribution{
+		Checks:  []events.Definition{check("a", "", true), check("b", "", false), check("c", "lab", true), check("d", "lab", true)},
+		Inbound: []events.Inbound{{Name: "lab", NoRecipients: true}, {Name: "prom"}},
+		Cluster: &events.Cluster{Heartbeat: "heartbeat"},
+	}
+	var files []string
+	for _, p := range Refused(next, nil, []Node{{Name: "fra", Format: 5}}) {
+		files = append(files, p.File)
+	}
+	if want := []string{"groups.d/lab/ping", "hosts.d/a/ping", "inbound.d/lab", "cluster.yaml"}; !slices.Equal(files, want) {
+		t.Errorf("refused %q, want %q", files, want)
+	}
+	if p := Refused(next, nil, []Node{{Name: "fra", Format: 6}, {Name: "office", Format: 5, Prober: true}}); len(p) > 0 {
+		t.Errorf("an older prober blocks %v", p)
+	}
+}
