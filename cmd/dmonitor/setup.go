@@ -18,18 +18,19 @@ import (
 )
 
 type setupCmd struct {
-	Nodes        []string `arg:"" name:"node" help:"The machines that should be nodes, as [USER@]HOST[:PORT][=ADDRESS]."`
-	Notify       []string `placeholder:"ADDRESS" help:"Add this recipient, and send a test mail."`
-	SMTP         string   `name:"smtp" placeholder:"URL" help:"The mail server, as smtp://HOST or smtp://USER@HOST:587, without the password."`
-	PasswordFile string   `name:"smtp-password-file" placeholder:"FILE" help:"Read its password from this file, or with - from the standard input (default: ask)."`
-	MailFrom     string   `placeholder:"ADDRESS" help:"The sender of the mails."`
-	Package      []string `sep:"none" placeholder:"FILE" help:"Install this Debian package; one for each architecture (default: this program)."`
-	Prober       []string `placeholder:"MACHINE" help:"A machine that should be a remote prober."`
-	Remove       []string `placeholder:"NAME" help:"Remove this node or remote prober. Its configuration files move to another node."`
-	Upgrade      bool     `help:"Also install where dmonitor is installed already, on one machine after the other."`
-	DryRun       bool     `help:"Print the plan, and change nothing."`
-	Yes          bool     `short:"y" help:"Don't ask."`
-	RiskMajority bool     `help:"With --yes: go on even if the cluster loses its majority because nodes are down."`
+	Nodes         []string `arg:"" name:"node" help:"The machines that should be nodes, as [USER@]HOST[:PORT][=ADDRESS]."`
+	Notify        []string `placeholder:"ADDRESS" help:"Add this recipient, and send a test mail."`
+	SMTP          string   `name:"smtp" placeholder:"URL" help:"The mail server, as smtp://HOST or smtp://USER@HOST:587, without the password."`
+	PasswordFile  string   `name:"smtp-password-file" placeholder:"FILE" help:"Read its password from this file, or with - from the standard input (default: ask)."`
+	MailFrom      string   `placeholder:"ADDRESS" help:"The sender of the mails."`
+	HeartbeatFile string   `name:"heartbeat-url-file" placeholder:"FILE" help:"Read the address of the outgoing heartbeat from this file, or with - from the standard input (default: ask, if the cluster has none)."`
+	Package       []string `sep:"none" placeholder:"FILE" help:"Install this Debian package; one for each architecture (default: this program)."`
+	Prober        []string `placeholder:"MACHINE" help:"A machine that should be a remote prober."`
+	Remove        []string `placeholder:"NAME" help:"Remove this node or remote prober. Its configuration files move to another node."`
+	Upgrade       bool     `help:"Also install where dmonitor is installed already, on one machine after the other."`
+	DryRun        bool     `help:"Print the plan, and change nothing."`
+	Yes           bool     `short:"y" help:"Don't ask."`
+	RiskMajority  bool     `help:"With --yes: go on even if the cluster loses its majority because nodes are down."`
 }
 
 // Help is shown under the command's flags.
@@ -64,24 +65,45 @@ func (c setupCmd) setup(a *app) (*setup.Setup, error) {
 	if isTerminal(a.stdin) {
 		o.Ask = a.askPassword
 	}
+	if c.PasswordFile == "-" && c.HeartbeatFile == "-" && o.Ask == nil {
+		return nil, errors.New("only one of --smtp-password-file and --heartbeat-url-file can read the standard input")
+	}
 	var err error
-	switch {
-	case c.PasswordFile == "-" && o.Ask != nil:
-		o.Password, err = o.Ask("Password of the mail server:")
-	case c.PasswordFile == "-":
-		o.Password = firstLineOf(a.stdin)
-	case c.PasswordFile != "":
-		var text []byte
-		text, err = os.ReadFile(c.PasswordFile)
-		o.Password = firstLineOf(strings.NewReader(string(text)))
-	}
-	if err == nil && c.PasswordFile != "" && o.Password == "" {
-		err = errors.New("its first line is empty")
-	}
-	if err != nil {
+	if o.Password, err = a.secretFrom(c.PasswordFile, "Password of the mail server:"); err != nil {
 		return nil, fmt.Errorf("--smtp-password-file: %w", err)
 	}
+	if strings.Contains(c.HeartbeatFile, "://") { // The error about a missing file would repeat the address.
+		return nil, errors.New("--heartbeat-url-file: want a file that has the address; others can read an argument in the list of processes")
+	}
+	address, err := a.secretFrom(c.HeartbeatFile, "Address of the outgoing heartbeat:")
+	if err != nil {
+		return nil, fmt.Errorf("--heartbeat-url-file: %w", err)
+	}
+	o.Heartbeat = strings.TrimSpace(string(events.PlainText([]byte(address))))
+	if address != "" && o.Heartbeat == "" {
+		return nil, errors.New("--heartbeat-url-file: its first line is empty")
+	}
 	return setup.New(o)
+}
+
+// secretFrom returns the first line of a file. With - it reads the standard input, or asks the question if that is a terminal.
+func (a *app) secretFrom(file, question string) (secret string, err error) {
+	switch {
+	case file == "":
+		return "", nil
+	case file == "-" && isTerminal(a.stdin):
+		secret, err = a.askPassword(question)
+	case file == "-":
+		secret = firstLineOf(a.stdin)
+	default:
+		var text []byte
+		text, err = os.ReadFile(file)
+		secret = firstLineOf(strings.NewReader(string(text)))
+	}
+	if err == nil && secret == "" {
+		err = errors.New("its first line is empty")
+	}
+	return secret, err
 }
 
 func (c setupCmd) run(a *app, s *setup.Setup) error {
@@ -92,6 +114,11 @@ func (c setupCmd) run(a *app, s *setup.Setup) error {
 	network, err := s.Network(a.ctx, p)
 	if err != nil {
 		return err
+	}
+	if mayAsk := !c.Yes && !c.DryRun && len(network.Blocked) == 0; mayAsk {
+		if p, err = s.AskForHeartbeat(p); err != nil {
+			return err
+		}
 	}
 	printSetupPlan(a.stdout, p, network)
 	if len(network.Blocked) > 0 {
@@ -215,6 +242,10 @@ func printSetupPlan(w io.Writer, p *plan.Plan, network setup.Network) {
 	}
 	for _, note := range p.Notes {
 		fmt.Fprintln(w, "note: "+note)
+	}
+	if p.LacksHeartbeat {
+		fmt.Fprintln(w, "note: the cluster has no outgoing heartbeat, so nobody is called if all nodes are down, or if an outage reaches nobody. "+
+			"To add one, run setup with --heartbeat-url-file FILE")
 	}
 	for _, warning := range slices.Concat(network.Warnings, p.Risks()) {
 		fmt.Fprintln(w, "WARNING: "+warning)

@@ -107,11 +107,15 @@ type Row struct {
 	Node       string            `json:"node,omitempty"`     // or the node that had the files
 	Change     string            `json:"change,omitempty"`   // what the last change was
 	NoFiles    string            `json:"no_files,omitempty"` // why no files are stored
+
+	ClusterFile bool `json:"cluster_file,omitempty"` // its cluster.yaml is the one in force
+	Heartbeat   bool `json:"heartbeat,omitempty"`    // and has heartbeat_url
 }
 
 // Rows returns the sources for people.
 func (all Inventory) Rows() []Row {
 	rows := []Row{}
+	cluster := all.cluster()
 	for _, e := range all {
 		v := e.History.Newest()
 		r := Row{Name: e.Name, Files: v.Files, Version: v.Number, Changed: v.Time, By: v.By, Node: v.Node, Change: Summary(v), NoFiles: e.WhyNoFiles()}
@@ -123,10 +127,21 @@ func (all Inventory) Rows() []Row {
 			if v.Number == 0 && c.OfNode() {
 				r.Node = c.Node
 			}
+			r.ClusterFile = cluster != nil && cluster.From == e.Name
+			r.Heartbeat = r.ClusterFile && cluster.Heartbeat != ""
 		}
 		rows = append(rows, r)
 	}
 	return rows
+}
+
+// cluster returns the cluster.yaml in force; nil if there is none. It merges nothing else, because the checks may be many.
+func (all Inventory) cluster() *events.Cluster {
+	var only []events.Contribution
+	for _, c := range all.Published() {
+		only = append(only, events.Contribution{Node: c.Node, Source: c.Source, Cluster: c.Cluster, Time: c.Time})
+	}
+	return events.Merge(only).Cluster
 }
 
 // Dropped reports whether the source is no longer in force.

@@ -95,8 +95,9 @@ func fingerprint(machines ...*machine) (all string) {
 func wantAsInGettingStarted(t *testing.T, out string) {
 	t.Helper()
 	_, shown, _ := strings.Cut(rig.Examples(t, "../../docs/getting-started.md")[1].Text, "\n")
+	questions := strings.NewReplacer("Go on? [y/N] y\n", "", "Address for this heartbeat (not shown; Enter for none):\n", "") // There is no terminal.
 	out = strings.ReplaceAll(out, ".test", ".example.com")
-	for line := range strings.Lines(strings.Replace(shown, "Go on? [y/N] y\n", "", 1)) {
+	for line := range strings.Lines(questions.Replace(shown)) {
 		at := regexp.MustCompile(strings.ReplaceAll(strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +"), "…", ".*")).FindStringIndex(out)
 		if at == nil {
 			t.Fatalf("Getting started shows %q, which is not in\n%s", line, out)
@@ -113,7 +114,8 @@ func TestLifeOfACluster(t *testing.T) {
 	tokyo, fra, nyc, oslo := all[0], all[1], all[2], all[3]
 	flags := []string{"--package", todaysPackage(t), "--yes"}
 	three := with(flags, "root@tokyo.test", "root@fra.test", "ann@nyc.test")
-	first := with(three, "--notify", "you@example.com", "--smtp", w.SMTPURL)
+	rig.Write(t, w.file("heartbeat"), "http://127.0.0.1:8080/healthz\n") // Each node answers its own.
+	first := with(three, "--notify", "you@example.com", "--smtp", w.SMTPURL, "--heartbeat-url-file", w.file("heartbeat"))
 
 	t.Log("Three nodes, and the first mail about an outage.")
 	wantAsInGettingStarted(t, w.setup(0, first))
@@ -189,7 +191,7 @@ func TestUpgrade(t *testing.T) {
 	tokyo, fra, nyc := all[0], all[1], all[2]
 	nodes := []string{"root@tokyo.test", "root@fra.test", "ann@nyc.test", "--yes"}
 	w.setup(0, with(nodes, "--package", releasedPackage(t)))
-	for _, m := range all { // That release has no cluster.yaml.
+	for _, m := range all { // The variable is what an installation from before cluster.yaml has.
 		m.run("echo DMONITOR_SMTP_URL=" + w.SMTPURL + " >>/etc/default/dmonitor; systemctl restart dmonitor")
 		m.wantNodes("fra", "nyc", "tokyo")
 	}

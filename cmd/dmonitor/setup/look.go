@@ -63,7 +63,7 @@ func (s *Setup) look(ctx context.Context, machines []*machine) error {
 		}
 		if r.err != nil {
 			r.Unreachable, r.Silent = explain(r.err), errors.Is(r.err, errSSH) && !wantsAnswer.MatchString(r.err.Error())
-		} else if err := r.read(r.said, s.o.Password); err != nil {
+		} else if err := r.read(r.said, s.o); err != nil {
 			return plan.Refusal{Why: r.Target + ": " + err.Error(), Remedy: "repair or remove the file; nothing was changed"}
 		}
 		if err := cmp.Or(ctx.Err(), r.address(r.actual, r.said.line("resolved") != "")); err != nil {
@@ -115,7 +115,7 @@ func (m *machine) address(actual string, resolves bool) error {
 var architectures = map[string]string{"x86_64": "amd64", "aarch64": "arm64"}
 
 // read turns the answer of look.sh into facts.
-func (m *machine) read(a answer, password string) error {
+func (m *machine) read(a answer, o Options) error {
 	m.Hostname, m.Systemd, m.Dpkg = proc.NodeName(a.line("hostname")), a.line("systemd") != "", a.line("dpkg") != ""
 	// Clones share /etc/machine-id, and containers share the boot.
 	if a.line("boot") != "" && a.line("namespace") != "" {
@@ -154,10 +154,11 @@ func (m *machine) read(a answer, password string) error {
 		m.Creds = &plan.Creds{Name: c.Name, Key: c.KeyID}
 	}
 	m.View = readView(a)
-	return m.readFiles(a, password)
+	m.Older = a["older"] != ""
+	return m.readFiles(a, o)
 }
 
-func (m *machine) readFiles(a answer, password string) error {
+func (m *machine) readFiles(a answer, o Options) error {
 	if text, ok := a["key"]; ok {
 		ring, err := key.Parse("/etc/dmonitor/cluster.key", []byte(text))
 		if err != nil {
@@ -171,9 +172,10 @@ func (m *machine) readFiles(a answer, password string) error {
 	}
 	if text, ok := a["cluster"]; ok {
 		var c struct {
-			URL      string `yaml:"smtp_url"`
-			Password string `yaml:"smtp_password"`
-			From     string `yaml:"mail_from"`
+			URL       string `yaml:"smtp_url"`
+			Password  string `yaml:"smtp_password"`
+			From      string `yaml:"mail_from"`
+			Heartbeat string `yaml:"heartbeat_url"`
 		}
 		if yaml.Unmarshal([]byte(text), &c) != nil { // The error may quote a password.
 			return errors.New("/etc/dmonitor/cluster.yaml has a mistake; dmonitor validate shows it")
@@ -181,7 +183,8 @@ func (m *machine) readFiles(a answer, password string) error {
 		if c.Password == passwordByName {
 			c.Password = strings.TrimRight(a["password"], "\r\n")
 		}
-		m.Mail = &plan.Mail{URL: c.URL, From: c.From, Password: c.Password != "" && (password == "" || password == c.Password)}
+		m.Mail = &plan.Mail{URL: c.URL, From: c.From, Password: c.Password != "" && (o.Password == "" || o.Password == c.Password)}
+		m.readHeartbeat(c.Heartbeat, a["heartbeat"], o.Heartbeat)
 	}
 	return nil
 }

@@ -19,6 +19,7 @@ import (
 	"testing/fstest"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -31,8 +32,9 @@ type Options struct {
 	Notify                 []string
 	SMTP, MailFrom         string
 	Password               string // of the mail server
+	Heartbeat              string // the address of the outgoing heartbeat
 	Environ                []string
-	// Ask asks for a password at the terminal; nil: there is none. Then ssh may ask nothing either.
+	// Ask asks for a secret at the terminal; nil: there is none. Then ssh may ask nothing either.
 	Ask func(question string) (string, error)
 	// Progress gets a line when something begins, and now and then while it lasts.
 	Progress func(line string)
@@ -54,6 +56,10 @@ func New(o Options) (*Setup, error) {
 	var err error
 	if s.want.Mail, err = checkMail(o); err != nil {
 		return nil, err
+	}
+	s.want.Heartbeat = o.Heartbeat != ""
+	if err := setting.ValidateHeartbeat(o.Heartbeat); err != nil && s.want.Heartbeat {
+		return nil, fmt.Errorf("--heartbeat-url-file: %w", err)
 	}
 	leaving := slices.DeleteFunc(slices.Clone(o.Remove), func(name string) bool {
 		return !strings.Contains(name, "@") || slices.Contains(o.Nodes, name) || slices.Contains(o.Probers, name)

@@ -98,6 +98,8 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 		return s.restore(ctx, m, step.Values[0])
 	case plan.WriteMail:
 		return s.writeMail(ctx, m)
+	case plan.WriteHeartbeat:
+		return s.writeHeartbeat(ctx, m)
 	case plan.AddRecipient:
 		_, err = m.run(ctx, `mkdir -p $etc/alert.d; [ -e "$etc/alert.d/$1" ] || : >"$etc/alert.d/$1"`, step.Values[0])
 	case plan.Revoke:

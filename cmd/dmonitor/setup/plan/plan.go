@@ -33,6 +33,9 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 	m.remove()
 	m.restarts()
 	m.configure()
+	if err := m.heartbeat(); err != nil {
+		return nil, err
+	}
 	for _, p := range m.probers {
 		m.prober(p)
 	}

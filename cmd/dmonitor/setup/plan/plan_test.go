@@ -14,7 +14,7 @@ import (
 
 // brief has a word for each step, such as "install:a", with "!" for a risk.
 func brief(p *Plan) string {
-	names := []string{"install", "key", "creds", "set", "list", "start", "restart", "upgrade", "restore", "mail", "recipient", "revoke", "stop", "forget", "forget"}
+	names := []string{"install", "key", "creds", "set", "list", "start", "restart", "upgrade", "restore", "mail", "recipient", "revoke", "stop", "forget", "forget", "heartbeat"}
 	var words []string
 	for _, s := range p.Steps {
 		words = append(words, names[s.Do]+":"+s.On.Name+strings.Repeat("!", min(len(s.Risk), 1)))

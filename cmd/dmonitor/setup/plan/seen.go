@@ -3,7 +3,7 @@
 //   - A step is in the plan only if its result is missing. So a run can be repeated after any step, and a second run has no steps.
 //   - A node leaves the list only if Want.Remove names it.
 //   - A step that costs a running cluster its majority has a Risk.
-//   - It sees the names of keys, but no key and no password.
+//   - It sees the names of keys, but no key, no password and no address of a heartbeat.
 package plan
 
 import (
@@ -75,6 +75,10 @@ type Machine struct {
 	Mail       *Mail    // cluster.yaml; nil: it has none
 	Creds      *Creds   // nil: it has none that can be used
 	View       *View    // nil: it doesn't answer
+
+	Older         bool // its program doesn't know heartbeat_url
+	HasHeartbeat  bool // its cluster.yaml has heartbeat_url
+	SameHeartbeat bool // and that is the wanted address
 }
 
 // Mail is what setup writes to cluster.yaml.
@@ -118,7 +122,9 @@ type Source struct {
 	Name, Kind         string
 	Files              int // that are stored
 	Checks, Recipients int
-	NoFiles            string `json:"no_files"` // why none are stored
+	NoFiles            string `json:"no_files"`     // why none are stored
+	ClusterFile        bool   `json:"cluster_file"` // its cluster.yaml is in force
+	Heartbeat          bool   // and has heartbeat_url
 }
 
 // Program is something that can be installed.
@@ -131,12 +137,13 @@ type Program struct {
 
 // Want is the rest of the command line.
 type Want struct {
-	Programs []Program // the packages, or else setup's own program
-	Upgrade  bool
-	Remove   []string
-	Notify   []string
-	Mail     Mail
-	Nearest  func(name string, known []string) string // guesses what a mistyped name in Remove means
+	Programs  []Program // the packages, or else setup's own program
+	Upgrade   bool
+	Remove    []string
+	Notify    []string
+	Mail      Mail
+	Heartbeat bool                                     // an address for the outgoing heartbeat was given
+	Nearest   func(name string, known []string) string // guesses what a mistyped name in Remove means
 }
 
 func (m *Machine) clustered() bool { return len(m.List) > 1 }

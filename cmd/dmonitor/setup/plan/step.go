@@ -12,21 +12,22 @@ type Do int
 
 // The kinds of steps. Values in brackets are in Step.Values.
 const (
-	Install      Do = iota // without starting anything
-	WriteKey               // the cluster's
-	WriteCreds             // of a remote prober
-	SetVariables           // [NAME=VALUE…]
-	WriteList              // [address…]
-	Start                  // and enable; or start a machine again that is in no cluster yet
-	Restart                // a node or remote prober that runs, and wait until it is back
-	Upgrade                // install, and then Restart
-	Restore                // [source]: write its files into this node's folder
-	WriteMail              // cluster.yaml and the password
-	AddRecipient           // [address]
-	Revoke                 // [remote prober]
-	Stop                   // and disable
-	Forget                 // [node]
-	ForgetProber           // [remote prober], which works only when it has been reported as gone
+	Install        Do = iota // without starting anything
+	WriteKey                 // the cluster's
+	WriteCreds               // of a remote prober
+	SetVariables             // [NAME=VALUE…]
+	WriteList                // [address…]
+	Start                    // and enable; or start a machine again that is in no cluster yet
+	Restart                  // a node or remote prober that runs, and wait until it is back
+	Upgrade                  // install, and then Restart
+	Restore                  // [source]: write its files into this node's folder
+	WriteMail                // cluster.yaml and the password
+	AddRecipient             // [address]
+	Revoke                   // [remote prober]
+	Stop                     // and disable
+	Forget                   // [node]
+	ForgetProber             // [remote prober], which works only when it has been reported as gone
+	WriteHeartbeat           // heartbeat_url in cluster.yaml, and its secret
 )
 
 // A Step changes one machine.
@@ -67,6 +68,8 @@ func (s Step) String() string {
 		return "copy the configuration files of " + values + " from the cluster"
 	case WriteMail:
 		return "write the mail settings to cluster.yaml"
+	case WriteHeartbeat:
+		return "write the address of the outgoing heartbeat"
 	case AddRecipient:
 		return "add the recipient " + values
 	case Revoke:
@@ -95,6 +98,8 @@ type Plan struct {
 	Weakened bool
 	// NeedsPassword is true if WriteMail has no password for the mail server.
 	NeedsPassword bool
+	// LacksHeartbeat is true if the cluster has no outgoing heartbeat, and setup could give it one.
+	LacksHeartbeat bool
 }
 
 // Has reports whether the plan has a step of one of these kinds.

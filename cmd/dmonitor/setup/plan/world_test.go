@@ -153,6 +153,9 @@ func (w *world) take(m *Machine, s Step, want Want) {
 		}
 	case WriteMail:
 		m.HasFiles, m.Mail = true, &want.Mail
+	case WriteHeartbeat:
+		m.HasFiles, m.HasHeartbeat, m.SameHeartbeat = true, true, true
+		m.Mail = cmp.Or(m.Mail, &Mail{})
 	case AddRecipient:
 		m.HasFiles, m.Recipients = true, s.Values
 	case Revoke:

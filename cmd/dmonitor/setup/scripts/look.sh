@@ -10,12 +10,14 @@ tell package dpkg-query -W -f '${db:Status-Status} ${Version}' dmonitor
 if [ -x /usr/bin/dmonitor ]; then
     tell version dmonitor version
     tell sum sha256sum /usr/bin/dmonitor
+    knows_heartbeat || echo yes | say older
 fi
 file default /etc/default/dmonitor
 file key $etc/cluster.key
 file list $etc/nodes.txt
 file cluster $etc/cluster.yaml
 file password $etc/secrets.d/smtp
+file heartbeat $etc/secrets.d/heartbeat
 file creds "${DMONITOR_BUS_CREDS:-$etc/prober.creds}"
 tell member ls -d "${DMONITOR_DATA:-/var/lib/dmonitor}/bus-cluster"
 tell recipients ls $etc/alert.d

@@ -1,0 +1,88 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+)
+
+// HeartbeatVar wins over heartbeat_url on a node that has it.
+const HeartbeatVar = "DMONITOR_HEARTBEAT_URL"
+
+// heartbeat writes the address of the outgoing heartbeat if one was given. Otherwise it finds out whether the cluster lacks one.
+func (m *maker) heartbeat() error {
+	home := m.home()
+	obstacle, blocked := m.heartbeatObstacle(home)
+	switch {
+	case !m.Heartbeat:
+		m.noteMissingHeartbeat(obstacle, blocked)
+	case home.SameHeartbeat:
+	case blocked:
+		return Refusal{Why: "setup can't write heartbeat_url, because " + obstacle.Why + "; nothing was changed", Remedy: obstacle.Remedy}
+	default:
+		m.add(WriteHeartbeat, home)
+		m.noteHeartbeatVariables()
+	}
+	return nil
+}
+
+// noteMissingHeartbeat says nothing if it can't know whether the cluster has a heartbeat.
+func (m *maker) noteMissingHeartbeat(obstacle Refusal, blocked bool) {
+	switch {
+	case m.hasHeartbeat():
+	case !blocked:
+		m.LacksHeartbeat = true
+	case m.knowsSources && m.olderNode() == nil:
+		m.note("the cluster has no outgoing heartbeat, and setup can't add one, because %s; %s", obstacle.Why, obstacle.Remedy)
+	}
+}
+
+func (m *maker) noteHeartbeatVariables() {
+	for _, p := range m.nodes {
+		if p.Env[HeartbeatVar] != "" {
+			m.note("%s has %s in /etc/default/dmonitor, which wins over the new address there", p.Name, HeartbeatVar)
+		}
+	}
+}
+
+func (m *maker) hasHeartbeat() bool {
+	onNode := func(p *Place) bool { return p.HasHeartbeat || p.Env[HeartbeatVar] != "" }
+	return slices.ContainsFunc(m.nodes, onNode) || slices.ContainsFunc(m.sources, func(s Source) bool { return s.Heartbeat })
+}
+
+// heartbeatObstacle returns why a line in the cluster.yaml of a node would do harm. The newest cluster.yaml wins as a whole, so a new one
+// must not hide another that has the mail server.
+func (m *maker) heartbeatObstacle(home *Place) (obstacle Refusal, blocked bool) {
+	const byHand = `add heartbeat_url: "{{secret.heartbeat}}" to that file`
+	if older := m.olderNode(); older != nil {
+		return Refusal{Why: older.Name + " has an older dmonitor", Remedy: "upgrade first, and then run setup again"}, true
+	}
+	if !m.knowsSources && slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.Member }) {
+		return Refusal{Why: "no node says which source has cluster.yaml", Remedy: "run setup again when the cluster works"}, true
+	}
+	if m.keyless() {
+		return Refusal{Why: "the nodes can't share a secret without a cluster key", Remedy: "set " + HeartbeatVar + " on each node"}, true
+	}
+	for _, s := range m.sources {
+		if s.ClusterFile && !m.willHaveFilesOf(home, s) {
+			return Refusal{Why: fmt.Sprintf("cluster.yaml is in the source %s", s.Name), Remedy: byHand}, true
+		}
+	}
+	return Refusal{}, false
+}
+
+// willHaveFilesOf reports whether a node has the cluster.yaml of a source, or gets it by an earlier step.
+func (m *maker) willHaveFilesOf(p *Place, s Source) bool {
+	restored := func(step Step) bool { return step.Do == Restore && step.On == p && step.Values[0] == s.Name }
+	if s.Name == p.Name {
+		return p.Mail != nil || m.lostFiles(p) != ""
+	}
+	return slices.ContainsFunc(m.Steps, restored)
+}
+
+func (m *maker) olderNode() *Place {
+	i := slices.IndexFunc(m.nodes, func(p *Place) bool { return p.Older })
+	if i < 0 {
+		return nil
+	}
+	return m.nodes[i]
+}
