@@ -8,7 +8,7 @@ import (
 )
 
 // AddSettingLines sets the line in each problem about one of a channel's settings. The channel that finds such a mistake knows only the
-// values, and begins its message with "settings: KEY".
+// values, and begins its message with "settings: ".
 func AddSettingLines(folder fs.FS, problems confdir.Problems) {
 	for i := range problems {
 		p := &problems[i]
@@ -20,8 +20,17 @@ func AddSettingLines(folder fs.FS, problems confdir.Problems) {
 		if err != nil {
 			continue
 		}
-		key, _, _ := strings.Cut(rest, " ")
 		lineOf, _ := confdir.Lines(folder, p.File, info.ModTime())
-		p.Line = lineOf["settings: "+strings.TrimSuffix(key, ":")]
+		p.Line = lineOf["settings: "+settingIn(rest)]
 	}
+}
+
+// settingIn returns the key in a message such as `tries is not a number` or `call has no "colour"; it has to`.
+func settingIn(message string) string {
+	if _, rest, unknown := strings.Cut(message, ` has no "`); unknown {
+		key, _, _ := strings.Cut(rest, `"`)
+		return key
+	}
+	key, _, _ := strings.Cut(message, " ")
+	return strings.TrimSuffix(key, ":")
 }
