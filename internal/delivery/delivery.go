@@ -60,14 +60,20 @@ func Undelivered(d *events.Delivery) bool {
 	return d.Outcome != events.Sent && phone.IsUndelivered(d.Answer)
 }
 
-// Verdicts returns the deliveries without those that another one takes back.
-func Verdicts(all []events.Delivery) []events.Delivery {
-	takenBack := map[string]bool{}
+// TakenBack returns the notices whose SMS has failed after it was sent.
+func TakenBack(all []events.Delivery) map[string]bool {
+	notices := map[string]bool{}
 	for i := range all {
 		if Undelivered(&all[i]) {
-			takenBack[all[i].Notice] = true
+			notices[all[i].Notice] = true
 		}
 	}
+	return notices
+}
+
+// Verdicts returns the deliveries without those that another one takes back.
+func Verdicts(all []events.Delivery) []events.Delivery {
+	takenBack := TakenBack(all)
 	return slices.DeleteFunc(slices.Clone(all), func(d events.Delivery) bool { return d.Outcome == events.Sent && takenBack[d.Notice] })
 }
 
