@@ -37,7 +37,7 @@ func (s *sleeper) status(age int) Status {
 func (s *sleeper) play() (dialed []int, ended int, outcome string) {
 	fresh := Need{Page: s.page, Limit: s.limit, Gather: 5 * time.Second, Tries: s.tries, Provable: true, Patience: DefaultPatience}
 	l, n := Log{}, fresh
-	for second := 0; second < 3600; second++ {
+	for second := range 3600 {
 		now := night.Add(time.Duration(second) * time.Second)
 		if second == s.takeOver {
 			n = fresh

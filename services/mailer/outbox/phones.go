@@ -58,6 +58,15 @@ func (s *State) standing(x *story, now time.Time) phone.Standing {
 	return phone.Waking
 }
 
+// dateOf returns the time of the delivery of a row that becomes final now. A call that an acknowledgement has ended is dated when it rang.
+// Otherwise the history would say that she acknowledged the outage before she heard of it.
+func (s *State) dateOf(r *row) time.Time {
+	if r.rang.IsZero() || s.standing(r.story, s.now) != phone.Acknowledged {
+		return s.now
+	}
+	return r.rang
+}
+
 // isTakenBackBy reports whether a delivery says that a row's SMS, which counts as sent, has never arrived.
 func (r *row) isTakenBackBy(d *events.Delivery) bool {
 	return r.state == sent && delivery.Undelivered(d)

@@ -36,3 +36,22 @@ func TestUndeliveredSMS(t *testing.T) {
 	w.wait(minute)
 	w.want(sms, "DOWN www/ssh", "WAS DOWN www/ssh")
 }
+
+// The report says how long she took to acknowledge, so the call must not be dated after that.
+func TestAcknowledgedCallIsDatedWhenItRang(t *testing.T) {
+	w := newWorld(t, 2, to("call/ann"))
+	w.taker = w.a
+	call := w.hold(before, sendTo("call/ann")).once()
+	w.down(www)
+	w.wait(10 * second)
+	for id := range w.a.sending {
+		w.a.give(Rang{Send: id})
+	}
+	w.wait(40 * second)
+	w.acknowledge(www)
+	w.wait(second)
+	call.end()
+	w.wait(hour)
+	w.want("call/ann", "DOWN www/ssh")
+	w.expect(len(w.deliveries) == 1 && w.deliveries[0].Time.Equal(noon.Add(10*second)), "the deliveries are %+v", w.deliveries)
+}

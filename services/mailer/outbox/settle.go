@@ -57,7 +57,7 @@ func (s *State) delivered(rows []*row, answer string) {
 	var told []events.Told
 	for _, r := range rows {
 		d := s.deliveryOf(r, events.Sent, h.attempt, answer)
-		d.Time, d.After = s.now.UTC(), h.after.UTC()
+		d.Time, d.After = s.dateOf(r).UTC(), h.after.UTC()
 		if h.turn != nil {
 			d.Answer = answerByTurn(s.Node, s.now)
 		}
@@ -101,6 +101,7 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 			n.Attempt, n.Counter, n.Count = h.attempt, CountFailed, 1
 			s.do(n)
 			d := s.deliveryOf(r, events.Failed, h.attempt, events.CleanText(why, maxAnswer))
+			d.Time = s.dateOf(r).UTC()
 			s.finish(r, &d)
 			s.record(r, d)
 		default:
