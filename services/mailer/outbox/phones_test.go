@@ -26,7 +26,7 @@ func TestUndeliveredSMS(t *testing.T) {
 	w.undeliver()
 	w.wait(5 * minute)
 	w.b.restart()
-	w.wait(hour)
+	w.wait(8 * minute) // The fallback hasn't begun again yet.
 	w.want(bob, "20s DOWN www/ssh")
 	w.want(boss, "10m0s DOWN www/ssh")
 	for _, n := range w.nodes {
