@@ -77,9 +77,7 @@ func storedNotifications(t *testing.T, commit string) {
 		rig.WaitClients(t, s.nodes[i:i+1])
 	}
 	s.ready(0)
-	rig.Until(t, "the outage is committed", func() bool {
-		return slices.ContainsFunc(s.history(0), func(o events.Outage) bool { return o.Host == "told.example" })
-	})
+	s.awaitEvent("told.example", events.Opened)
 	s.up("told.example", 1)
 	accept()
 	s.finished(0)
@@ -96,10 +94,7 @@ func storedHistory(t *testing.T, commit string) {
 	s.down("taken.example", 1)
 	s.mustRun("ack", "taken.example/tcp", "--because", "on my way")
 	s.mustRun("silence", "quiet.example", "--for", "1h", "--because", "new disks")
-	s.hosts["quiet.example"].Down()
-	rig.Until(t, "the silenced outage is in the log", func() bool {
-		return slices.ContainsFunc(s.history(0), func(o events.Outage) bool { return o.Host == "quiet.example" })
-	})
+	s.downUnnoticed("quiet.example")
 	s.finished(0)
 
 	stillAnswers := s.remember("outages --json", "silences --json", "why past.example/tcp --json", "why taken.example/tcp --json",
