@@ -12,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // printWhom prints the answers. Checks with the same answer share it.
@@ -76,8 +77,8 @@ func printEscalation(w io.Writer, a view.Escalation) {
 	seen := map[string]bool{}
 	for _, s := range a.Steps {
 		for _, p := range s.People {
-			if !seen[p.Recipient] && len(p.Instead) > 0 {
-				fmt.Fprintf(w, "  if %s can't be reached: %s\n", p.Recipient, strings.Join(p.Instead, ", "))
+			if !seen[p.Recipient] {
+				printFallback(w, p)
 			}
 			seen[p.Recipient] = true
 		}
@@ -88,4 +89,25 @@ func printEscalation(w io.Writer, a view.Escalation) {
 	for _, r := range a.Rules {
 		fmt.Fprintf(w, "  %s\n", r)
 	}
+}
+
+// printFallback prints who is notified at once if an address fails. Calls and SMS are often missed one after the other, so it prints their
+// whole list.
+func printFallback(w io.Writer, p view.Person) {
+	if len(p.Instead) > 0 {
+		fmt.Fprintf(w, "  if %s can't be reached: %s\n", p.Recipient, strings.Join(p.Instead, ", "))
+	}
+	if !oncall.IsPhone(p.Recipient) || len(p.Fallback) == 0 {
+		return
+	}
+	fmt.Fprintf(w, "  the fallback list of %s, which is followed until somebody's steps begin:\n", p.Recipient)
+	var rows [][]string
+	for _, c := range p.Fallback {
+		why := c.Why
+		if c.Away {
+			why += "; away, so skipped unless nobody else can be reached"
+		}
+		rows = append(rows, []string{fmt.Sprintf("    %d.", c.Place), c.Recipient, why})
+	}
+	columns(w, rows)
 }

@@ -79,6 +79,28 @@ func TestWhom(t *testing.T) {
   before a later notification the check is run once more; checks of one host share a message
   whoever comes on call is notified, too, until somebody acknowledges the outage
 `},
+		"a missed call": {events.Contribution{
+			Checks: []events.Definition{define(ssh)}, Recipients: []events.Recipient{root, {Address: "rota/ops", Else: []string{"slack/ops"}}},
+			Rotas:    []events.Rota{{Name: "ops", Turns: []events.Turn{{Days: 7, First: "2026-11-02", At: "09:00", People: []string{"person/ann", "person/bob", "person/cy"}, Line: 1}}}},
+			Absences: []events.Absence{{Person: "bob", From: at, Until: at.Add(time.Hour)}},
+			Logins: events.Logins{People: []events.Person{
+				{Name: "ann", Steps: []events.PersonStep{{To: "call/ann"}, {To: "ann@x.example"}}},
+				{Name: "bob", Steps: []events.PersonStep{{To: "call/bob"}}},
+				{Name: "cy", Steps: []events.PersonStep{{To: "call/cy"}}},
+			}},
+		}, nil, `www/ssh, if down from Sat 2026-11-07 03:00 UTC:
+  03:00  call/ann (ann, step 1)       on call (ops) until Mon 09:00  oncall.d/ops:1
+  03:00  ann@x.example (ann, step 2)  on call (ops) until Mon 09:00  oncall.d/ops:1
+  if call/ann can't be reached: call/cy, root@x.example, slack/ops
+  the fallback list of call/ann, which is followed until somebody's steps begin:
+    1.  slack/ops       else of rota/ops
+    2.  root@x.example  operator
+    3.  person/bob      next in the rota (ops); away, so skipped unless nobody else can be reached
+    4.  person/cy       next in the rota (ops)
+  if ann@x.example can't be reached: slack/ops
+  whoever comes on call is notified, too, until somebody acknowledges the outage
+  if everybody misses a call or an SMS, dmonitor begins again after 15 min, twice at most
+`},
 		"all hours are over": {events.Contribution{
 			Checks: []events.Definition{define(ssh)}, Recipients: []events.Recipient{{Address: "old@x.example", When: []events.Window{{From: at.Add(-2 * time.Hour), Until: at}}}},
 		}, nil, `www/ssh, if down from Sat 2026-11-07 03:00 UTC:

@@ -25,34 +25,32 @@ type Attempt struct {
 	Missed  time.Time // zero: it is under way, or has reached somebody
 }
 
-// Repetition says who is notified again.
+// Repetition says who is notified again next, and when.
 type Repetition struct {
-	Round int    // 0: nobody is
-	Who   string // person/NAME, or an address. All her steps go at once, because their delays are over.
+	Round     int    // 0: nobody is, at least until another attempt has ended
+	Who       string // person/NAME, or an address. All her steps go at once, because their delays are over.
+	Due       time.Time
+	Exhausted bool // everybody has missed the last round
 }
 
-// Again returns who is notified again at now, or else when to ask again; zero: only after another attempt has ended. allMissed is
-// oncall.Relief.AllMissed. A repeated round takes these people one at a time: the next one follows when the one before has missed again.
-func Again(c events.Catalog, allMissed []string, attempts []Attempt, now time.Time) (r Repetition, next time.Time) {
+// NextRepetition returns what follows if everybody has missed an outage. allMissed is oncall.Relief.AllMissed. A repeated round takes these
+// people one at a time: the next one follows when the one before has missed again. Outside tests, pause is RoundPause.
+func NextRepetition(c events.Catalog, allMissed []string, attempts []Attempt, pause time.Duration) Repetition {
 	if len(allMissed) == 0 || slices.ContainsFunc(attempts, ringsOrWasAnswered) {
-		return Repetition{}, time.Time{}
+		return Repetition{}
 	}
 	round := 0
 	for _, a := range attempts {
 		round = max(round, a.Round)
 	}
-	var due time.Time
 	if who, found := firstLeft(c, allMissed, attempts, round); found {
-		r = Repetition{Round: round, Who: who}
-		due = lastMiss(attemptsOf(c, who, attempts)).Add(RoundPause) // She may have missed her first call only during this round.
-	} else if round < Repetitions {
-		r = Repetition{Round: round + 1, Who: allMissed[0]}
-		due = lastMiss(attempts).Add(RoundPause)
+		hers := attemptsOf(c, who, attempts) // She may have missed her first call only during this round.
+		return Repetition{Round: round, Who: who, Due: lastMiss(hers).Add(pause)}
 	}
-	if due.After(now) {
-		return Repetition{}, due
+	if round == Repetitions {
+		return Repetition{Exhausted: true}
 	}
-	return r, time.Time{}
+	return Repetition{Round: round + 1, Who: allMissed[0], Due: lastMiss(attempts).Add(pause)}
 }
 
 func ringsOrWasAnswered(a Attempt) bool {

@@ -1,13 +1,14 @@
 package reach
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-func TestAgain(t *testing.T) {
+func TestNextRepetition(t *testing.T) {
 	t.Parallel()
 	start := time.Date(2026, 11, 10, 3, 0, 0, 0, time.UTC)
 	minute := func(n int) time.Time { return start.Add(time.Duration(n) * time.Minute) }
@@ -15,26 +16,25 @@ func TestAgain(t *testing.T) {
 	var c events.Catalog
 	c.Logins.People = []events.Person{{Name: "ann", Steps: []events.PersonStep{{To: "twilio/ann"}, {To: "call/ann"}}}}
 	first := []Attempt{{Address: "twilio/ann"}, missed("call/ann", 0, 1), missed("call/bob", 0, 2)}
+	second := []Attempt{missed("call/ann", 1, 18), missed("call/bob", 1, 19)}
+	again := func(round int, who string, at int) Repetition {
+		return Repetition{Round: round, Who: who, Due: minute(at)}
+	}
 	for name, x := range map[string]struct {
 		later []Attempt
-		now   int
 		want  Repetition
-		next  time.Time
 	}{
-		"the pause counts from the last miss": {now: 16, next: minute(17)},
-		"then the first one is tried again":   {now: 17, want: Repetition{1, "person/ann"}},
-		"the next one waits while it rings":   {later: []Attempt{{Address: "call/ann", Round: 1}}, now: 60},
-		"and follows when it is missed":       {later: []Attempt{missed("call/ann", 1, 18)}, now: 18, want: Repetition{1, "call/bob"}},
-		"a delivered SMS is no miss":          {later: []Attempt{{Address: "twilio/ann", Round: 1}}, now: 60, want: Repetition{1, "person/ann"}},
-		"somebody else has answered":          {later: []Attempt{{Address: "call/cy"}}, now: 60},
-		"a late first miss has its own pause": {later: []Attempt{missed("call/ann", 1, 18), missed("call/bob", 0, 19)}, now: 19, next: minute(34)},
-		"the second pause":                    {later: []Attempt{missed("call/ann", 1, 18), missed("call/bob", 1, 19)}, now: 19, next: minute(34)},
-		"the second repetition":               {later: []Attempt{missed("call/ann", 1, 18), missed("call/bob", 1, 19)}, now: 34, want: Repetition{2, "person/ann"}},
-		"there is no third":                   {later: []Attempt{missed("call/ann", 2, 35), missed("call/bob", 2, 36)}, now: 6000},
+		"the pause counts from the last miss": {nil, again(1, "person/ann", 17)},
+		"the next one waits while it rings":   {[]Attempt{{Address: "call/ann", Round: 1}}, Repetition{}},
+		"and follows when it is missed":       {second[:1], again(1, "call/bob", 17)},
+		"a delivered SMS is no miss":          {[]Attempt{{Address: "twilio/ann", Round: 1}}, again(1, "person/ann", 16)},
+		"somebody else has answered":          {[]Attempt{{Address: "call/cy"}}, Repetition{}},
+		"a late first miss has its own pause": {[]Attempt{second[0], missed("call/bob", 0, 19)}, again(1, "call/bob", 34)},
+		"the second repetition":               {second, again(2, "person/ann", 34)},
+		"there is no third":                   {[]Attempt{missed("call/ann", 2, 35), missed("call/bob", 2, 36)}, Repetition{Exhausted: true}},
 	} {
-		got, next := Again(c, []string{"person/ann", "call/bob"}, append(x.later, first...), minute(x.now))
-		if got != x.want || !next.Equal(x.next) {
-			t.Errorf("%s: %+v, and again at %v; want %+v and %v", name, got, next, x.want, x.next)
+		if got := NextRepetition(c, []string{"person/ann", "call/bob"}, slices.Concat(first, x.later), RoundPause); got != x.want {
+			t.Errorf("%s: %+v, want %+v", name, got, x.want)
 		}
 	}
 }

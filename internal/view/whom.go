@@ -47,8 +47,9 @@ type Step struct {
 
 // Person is a recipient in a step.
 type Person struct {
-	Recipient string   `json:"recipient"`
-	Instead   []string `json:"else"` // who is notified if this one can't be reached
+	Recipient string      `json:"recipient"`
+	Instead   []string    `json:"else"`     // who is notified at once if this one can't be reached
+	Fallback  []Candidate `json:"fallback"` // the whole list from which they come, in order
 
 	Name string `json:"person,omitempty"` // of the person whose step it is
 	Step int    `json:"step,omitempty"`   // which of her steps, from 1
@@ -76,7 +77,7 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 			step.Why += "; later because of a silence or maintenance"
 		}
 		for _, p := range s.To {
-			step.People = append(step.People, Person{p, instead(c, check, p, start, s.Due), s.Name, s.Number})
+			step.People = append(step.People, personIn(c, c.RecipientSettings(check), &s, p, start))
 		}
 		a.Steps = append(a.Steps, step)
 	}
@@ -94,15 +95,6 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 		}
 	}
 	return a
-}
-
-// instead returns who is notified at once if an address can't be reached at the moment of its step.
-func instead(c events.Catalog, check events.Check, address string, start, due time.Time) (to []string) {
-	all, _ := oncall.StandIns(c, &check, start, due, []oncall.Unreached{{Address: address, Since: due}})
-	for _, s := range all {
-		to = append(to, s.Address)
-	}
-	return list(oncall.Once(to))
 }
 
 // whomRules returns the rules that matter for these steps, and that their times don't show.
@@ -123,6 +115,8 @@ func whomRules(d events.Definition, isAlert bool, steps []oncall.Step, start tim
 		return s.Shift != nil && !s.Shift.Until.IsZero()
 	})
 	add("a reminder outside somebody's hours comes when they begin", func(s oncall.Step) bool { return d.Remind > 0 && len(s.Recipient.When) > 0 })
+	add(fmt.Sprintf("if everybody misses a call or an SMS, dmonitor begins again after %s, twice at most", events.Span(reach.RoundPause)),
+		func(s oncall.Step) bool { return slices.ContainsFunc(s.To, oncall.IsPhone) })
 	return rules
 }
 

@@ -12,6 +12,7 @@
 //   - A person stands for her own steps. Their delays count from when she became due, in whichever way.
 //   - Whoever is away is skipped. If a file names her directly, her else or the operators are notified, or she herself if they are away, too.
 //   - If the hours of all recipients are over for good, they don't count.
+//   - If an address fails, others stand in, in the order of FallbackList. After a missed call that goes on until a person's steps begin.
 //   - Nobody gets two steps of one outage: the earliest counts.
 package oncall
 

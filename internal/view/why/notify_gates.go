@@ -221,7 +221,7 @@ func (m *incident) sent() Gate {
 			waiting = append(waiting, r)
 		}
 	}
-	g := Gate{State: Passed, Deliveries: m.sendings(""), more: m.besides(notified, refused)}
+	g := Gate{State: Passed, Deliveries: m.sendings(""), more: m.besides(notified)}
 	waited := m.Now.Sub(m.dueSince(waiting))
 	var parts []string
 	if len(notified) > 0 {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // What the last two gates say besides the answer: the rules that decide what happens next, and notifications other than DOWN and UP.
@@ -79,14 +78,10 @@ func (m *incident) startsWith() string {
 	return "when the outage began"
 }
 
-// besides lists fallbacks, acknowledgements that were passed on, corrections, and who gets the end if the files name other people by now.
-func (m *incident) besides(notified, refused []string) (parts []string) {
-	for _, d := range m.sendings(events.Failed) {
-		others := oncall.Fallback(m.Catalog, &m.Check, d.Recipient, d.Time, func(p string) bool { return has(refused, p) })
-		if text := fmt.Sprintf("the fallback for %s is %s", d.Recipient, few(others)); len(others) > 0 && !slices.Contains(parts, text) {
-			parts = append(parts, text)
-		}
-	}
+// besides lists fallbacks, repeated rounds, acknowledgements that were passed on, corrections, and who gets the end if the files name other
+// people by now.
+func (m *incident) besides(notified []string) []string {
+	parts := slices.Concat(m.fallbacks(), m.rounds())
 	for _, d := range m.Deliveries {
 		switch {
 		case d.Outage != m.outage() || d.Outcome != events.Sent:

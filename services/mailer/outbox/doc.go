@@ -3,7 +3,8 @@
 //
 // One table has a row for each notice (table.go). What mailers and logs say goes into it (learn.go, read.go). After each change of a check:
 //
-//	owed.go     says what is owed: for an event (news.go), while something lasts (owed_lasting.go), and at its end (owed_closing.go)
+//	owed.go     says what is owed: for an event (news.go), while something lasts (owed_lasting.go), if somebody can't be reached
+//	            (owed_fallback.go), and at its end (owed_closing.go)
 //	store.go    stores it: first the notices, then the remark. Every mailer may, and the queue accepts each id once.
 //	permit.go   gets the permit to send: a task from the queue, a claim on a record (wait.go), or a turn without the bus (turn.go)
 //	parcel.go   asks the leaders once (check.go), takes along what waits, and keeps the order of the messages about a check
@@ -20,7 +21,7 @@
 //  5. The words are chosen at sending.
 //  6. Escalation counts from the first notification, or from its first failed attempt.
 //  7. Whoever comes on call hears of open outages that nobody has acknowledged.
-//  8. A fallback is somebody else.
+//  8. A fallback is somebody else. After a missed call it is her unsent steps, or another person. If all miss, it begins again, twice at most.
 //  9. Merging loses nothing.
 //  10. Nothing is lost. A message is doubled only if its sender died, froze or was cut off between its last check and the record, the
 //     server's reply was lost, or the mailers can't hear each other or the logs.

@@ -101,9 +101,12 @@ func (o *owing) again(x *story, tried attempts, allMissed []string) {
 	if len(allMissed) == 0 {
 		return
 	}
-	repetition, next := reach.Again(*o.catalog, allMissed, o.phoneAttempts(x, tried), o.now)
-	o.next = moment.Sooner(o.next, next)
+	repetition := reach.NextRepetition(*o.catalog, allMissed, o.phoneAttempts(x, tried), o.Timing.Round)
 	if repetition.Round == 0 {
+		return
+	}
+	if repetition.Due.After(o.now) {
+		o.next = moment.Sooner(o.next, repetition.Due)
 		return
 	}
 	word := reach.RoundReminder(x.id, o.t.check, repetition.Round, o.Node, o.now)

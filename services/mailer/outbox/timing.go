@@ -3,6 +3,7 @@ package outbox
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
@@ -15,6 +16,7 @@ type Timing struct {
 	Again          time.Duration // how soon a recipient is tried again because mails for others are accepted
 	GiveUp         time.Duration // how long a notice is tried, counted from when it was first queued
 	Unreached      time.Duration // if somebody can't be reached for so long, others are notified instead
+	Round          time.Duration // if everybody has missed an outage, the fallback begins again after so long
 
 	TakeOver time.Duration // how long the others wait for the mailer whose turn it is to claim a record
 	Claim    time.Duration // how long others respect a claim. Its owner renews it after a quarter of that, and trusts it for three.
@@ -35,8 +37,8 @@ type Timing struct {
 // DefaultTiming is the timing of every mailer outside tests.
 var DefaultTiming = Timing{
 	First: 5 * time.Second, Longest: 15 * time.Minute, Server: time.Minute, Again: 30 * time.Second, GiveUp: 24 * time.Hour,
-	Unreached: 5 * time.Minute,
-	TakeOver:  15 * time.Second, Claim: 20 * time.Second, Overtake: 30 * time.Second,
+	Unreached: 5 * time.Minute, Round: reach.RoundPause,
+	TakeOver: 15 * time.Second, Claim: 20 * time.Second, Overtake: 30 * time.Second,
 	Election: 12 * time.Second, Courtesy: 2 * time.Second, Stuck: events.UncommittedAfter, Stale: 20 * time.Second, Ask: time.Second,
 	Reread: 30 * time.Second, Look: 5 * time.Second, Present: 2 * events.PresenceInterval,
 	Host: batch.DefaultWaits,

@@ -1,0 +1,138 @@
+package why
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// No log has the fallbacks. They are worked out from the deliveries, by the functions that the mailers use.
+
+// clocksDiffer is by how much the clocks of two nodes may differ.
+const clocksDiffer = 10 * time.Second
+
+// inRound returns the results of the notifications of one round. Round 0 has the reminders, too.
+func (m *incident) inRound(round int) []events.Delivery {
+	return slices.DeleteFunc(m.sendings(""), func(d events.Delivery) bool { return reach.RoundOf(d.Remark) != round })
+}
+
+// failuresBy returns the addresses that couldn't be reached at a moment, each with its first failure since it last was.
+func (m *incident) failuresBy(at time.Time) (failed []oncall.Unreached) {
+	for _, d := range m.inRound(0) {
+		same := func(u oncall.Unreached) bool { return events.SameRecipient(u.Address, d.Recipient) }
+		switch {
+		case d.Time.After(at):
+		case d.Outcome == events.Sent:
+			failed = slices.DeleteFunc(failed, same)
+		case !slices.ContainsFunc(failed, same):
+			failed = append(failed, oncall.Unreached{Address: d.Recipient, Since: d.Time})
+		}
+	}
+	return failed
+}
+
+// arrived is oncall.Progress.Arrived.
+func (m *incident) arrived(address string) time.Time {
+	for _, d := range m.sendings(events.Sent) {
+		if events.SameRecipient(d.Recipient, address) {
+			return d.Time.Add(clocksDiffer)
+		}
+	}
+	return time.Time{}
+}
+
+// walkAt returns the state of the fallback at a moment.
+func (m *incident) walkAt(at time.Time) oncall.Relief {
+	start, _ := m.start()
+	progress := oncall.Progress{Recipients: m.Catalog.RecipientSettings(m.Check), Start: start, Failed: m.failuresBy(at), Arrived: m.arrived}
+	return oncall.WalkFallback(m.Catalog, progress, at)
+}
+
+// fallbacks says for each failure of the first round who was notified at once instead.
+func (m *incident) fallbacks() (parts []string) {
+	for _, d := range m.inRound(0) {
+		isThis := func(u oncall.Unreached) bool { return u.Address == d.Recipient && u.Since.Equal(d.Time) }
+		if d.Outcome == events.Sent || !slices.ContainsFunc(m.failuresBy(d.Time), isThis) {
+			continue
+		}
+		others := m.standInsFor(&d)
+		if text := fmt.Sprintf("the fallback for %s is %s", d.Recipient, few(others)); len(others) > 0 && !slices.Contains(parts, text) {
+			parts = append(parts, text)
+		}
+	}
+	return parts
+}
+
+// standInsFor returns who was notified at once because of a failure. After a missed call, a message that had arrived before wakes nobody.
+func (m *incident) standInsFor(d *events.Delivery) (others []string) {
+	for _, s := range m.walkAt(d.Time).StandIns {
+		arrived := m.arrived(s.Address)
+		oldNews := oncall.IsPhone(d.Recipient) && !arrived.IsZero() && arrived.Before(d.Time)
+		if s.Instead == d.Recipient && !oldNews {
+			others = append(others, s.Address)
+		}
+	}
+	return oncall.Once(others)
+}
+
+// rounds says when the fallback has begun again, and whether it will.
+func (m *incident) rounds() (parts []string) {
+	for round := 1; round <= reach.Repetitions; round++ {
+		if tried := m.inRound(round); len(tried) > 0 {
+			parts = append(parts, fmt.Sprintf("nobody else was left to try, so dmonitor began again: %s went to %s from %s on",
+				reach.RoundName(round), few(recipients(tried)), m.clock(tried[0].Time)))
+		}
+	}
+	if next := m.nextRound(); next != "" {
+		parts = append(parts, next)
+	}
+	return parts
+}
+
+// nextRound says what follows if everybody has missed an outage that lasts. It is empty while a round is under way.
+func (m *incident) nextRound() string {
+	_, over := m.lasted()
+	if over != "" || !m.resumed().IsZero() {
+		return ""
+	}
+	allMissed := m.walkAt(m.Now).AllMissed
+	if len(allMissed) == 0 {
+		return ""
+	}
+	plan := reach.NextRepetition(m.Catalog, allMissed, m.phoneAttempts(), reach.RoundPause)
+	switch {
+	case plan.Exhausted:
+		return "everybody has missed the last round, so only reminders ring from now on"
+	case plan.Round == 0 || len(m.inRound(plan.Round)) > 0:
+		return ""
+	}
+	due := oncall.Uncovered(m.Catalog, m.Silences, m.Windows, m.Check, plan.Due)
+	if due.Before(m.Now) {
+		return fmt.Sprintf("nobody else is left to try, so %s has been due since %s", reach.RoundName(plan.Round), m.clock(due))
+	}
+	return fmt.Sprintf("nobody else is left to try, so %s begins at %s, unless somebody acknowledges the outage", reach.RoundName(plan.Round), m.clock(due))
+}
+
+// phoneAttempts returns what became of the calls and SMS that have a result.
+func (m *incident) phoneAttempts() (all []reach.Attempt) {
+	failed := m.failuresBy(m.Now)
+	for _, d := range m.sendings("") {
+		a := reach.Attempt{Address: d.Recipient, Round: reach.RoundOf(d.Remark)}
+		if a.Round > 0 && d.Outcome != events.Sent {
+			a.Missed = d.Time
+		}
+		for _, u := range failed {
+			if a.Round == 0 && events.SameRecipient(u.Address, d.Recipient) {
+				a.Missed = u.Since
+			}
+		}
+		if oncall.IsPhone(d.Recipient) {
+			all = append(all, a)
+		}
+	}
+	return all
+}
