@@ -22,9 +22,9 @@ func step(to string, after time.Duration) events.PersonStep {
 	return events.PersonStep{To: to, After: events.Millis(after)}
 }
 
-// members take turns in this order, except the last one: he only takes over turns, and is an else. Two share a chat. One step is so late
+// The members of a crew take turns in this order, except the last one: he only takes over turns, and is an else. Two share a chat. One step is so late
 // that only a failure starts it.
-var members = []member{
+var dayCrew = []member{
 	{"eve", []events.PersonStep{step("ntfy/eve", 0), step("slack/crew", 30*time.Second), step("call/eve", 100*time.Second)}},
 	{"fay", []events.PersonStep{step("fay@example.com", 0), step("slack/crew", 45*time.Second), step("call/fay", time.Minute)}},
 	{"gus", []events.PersonStep{step("ntfy/gus", 0), step("call/gus", 24*time.Hour)}},
@@ -37,6 +37,7 @@ var crewSteps = []string{"ntfy/eve", "slack/crew", "call/eve", "fay@example.com"
 
 // crew is the part of an edition that says which of the members is on call.
 type crew struct {
+	members  []member
 	handOver time.Time // the only one in the story
 	first    int       // who is on call before it
 	swaps    []events.Swap
@@ -44,8 +45,8 @@ type crew struct {
 }
 
 // planCrew is planTeam for a rota of people.
-func (w *World) planCrew() {
-	t := team{edited: longAgo, crew: &crew{handOver: start.Add(pick(w, 3*time.Minute, 6*time.Minute, 12*time.Hour)), first: w.rng.IntN(takeTurns)}}
+func (w *World) planCrew(members []member) {
+	t := team{edited: longAgo, crew: &crew{members: members, handOver: start.Add(pick(w, 3*time.Minute, 6*time.Minute, 12*time.Hour)), first: w.rng.IntN(takeTurns)}}
 	for _, address := range pick(w, []string{rota}, []string{rota}, []string{rota, boss}, []string{rota, pager}, []string{rota, desk, chat}) {
 		t.entries = append(t.entries, w.planEntry(address))
 	}
@@ -63,7 +64,7 @@ func (w *World) planCrew() {
 		change := pick(w, (*crew).swap, (*crew).swap, (*crew).leave, (*crew).leave, (*crew).undo)
 		w.edit(start.Add(w.upTo(faulty-time.Minute)), func() {
 			t := *w.team(w.now)
-			t.crew = &crew{t.crew.handOver, t.crew.first, slices.Clone(t.crew.swaps), slices.Clone(t.crew.absences)}
+			t.crew = &crew{members, t.crew.handOver, t.crew.first, slices.Clone(t.crew.swaps), slices.Clone(t.crew.absences)}
 			w.count(change(t.crew, who, w.now, span{w.now.Add(ahead), w.now.Add(ahead + lasts)}))
 			w.count("edits")
 			w.publishTeam(t)
@@ -101,9 +102,9 @@ func (c *crew) undo(_ string, now time.Time, _ span) string {
 func (c *crew) configure(to *events.Contribution) {
 	turn := events.Turn{Days: 1, First: c.handOver.AddDate(0, 0, -1).Format(time.DateOnly), At: c.handOver.Format("15:04")}
 	for i := range takeTurns {
-		turn.People = append(turn.People, events.PersonRecipient(members[(c.first+i)%takeTurns].name))
+		turn.People = append(turn.People, events.PersonRecipient(c.members[(c.first+i)%takeTurns].name))
 	}
-	for _, m := range members {
+	for _, m := range c.members {
 		to.Logins.People = append(to.Logins.People, events.Person{Name: m.name, Steps: m.steps, Edited: longAgo})
 	}
 	to.Rotas[0].Turns, to.Swaps, to.Absences = []events.Turn{turn}, c.swaps, c.absences
@@ -113,7 +114,7 @@ func (c *crew) configure(to *events.Contribution) {
 
 func (c *crew) away(who int, at time.Time) bool {
 	return slices.ContainsFunc(c.absences, func(a events.Absence) bool {
-		return a.Person == members[who].name && span{a.From, a.Until}.contains(at, at)
+		return a.Person == c.members[who].name && span{a.From, a.Until}.contains(at, at)
 	})
 }
 
@@ -128,7 +129,7 @@ func (c *crew) turnOf(at time.Time) int {
 // order returns who is on call at a moment, and then who follows. It is empty if everybody is away. After a swap, only the first is sure.
 func (c *crew) order(at time.Time) (people []int, swapped bool) {
 	for _, s := range slices.Backward(c.swaps) {
-		who := slices.IndexFunc(members, func(m member) bool { return m.name == s.Person })
+		who := slices.IndexFunc(c.members, func(m member) bool { return m.name == s.Person })
 		if (span{s.From, s.Until}).contains(at, at) && !c.away(who, at) {
 			return []int{who}, true
 		}
@@ -172,8 +173,12 @@ type owned struct {
 	wait      time.Duration
 }
 
-func owners(to string) (all []owned) {
-	for who, m := range members {
+// owners returns whose step an address is. Without a crew it is nobody's.
+func (c *crew) owners(to string) (all []owned) {
+	if c == nil {
+		return nil
+	}
+	for who, m := range c.members {
 		if i := slices.IndexFunc(m.steps, func(s events.PersonStep) bool { return s.To == to }); i >= 0 {
 			all = append(all, owned{who, i, m.steps[i].After.Duration()})
 		}

@@ -13,6 +13,8 @@
 //   - Hosts fail, alone and behind parents, and flap (host.go). People silence, acknowledge and edit the configuration (people.go, team.go).
 //   - From seed 50,000,001 on, the rota has people with their own steps, who swap turns and are away (crew.go, crew_judge.go). For every four
 //     other stories, one of these is played, too.
+//   - From seed 60,000,001 on, these people miss their calls, so that fallbacks go through the rota and begin again (sleepers.go,
+//     sleepers_judge.go). For every six other stories, one of these is played, too.
 //
 // These rules are checked all the time:
 //

@@ -53,9 +53,9 @@ func (j *judge) mayPart(l *line, x, y *story) limit {
 	return when(max(y.from.Sub(from), x.from.Sub(y.from)) > together, apartOutages)
 }
 
-// isLater reports whether a line is a reminder or an escalation.
+// isLater reports whether a line is a reminder or an escalation. A fallback and a repeated round go by their own outage's failures.
 func (j *judge) isLater(l *line, x *story) bool {
-	return !l.correction && !l.instead && (l.state() == stateStillDown || l.to == boss && l.state() == stateDown) && l.began.Sub(x.from) > 4*sample
+	return !l.correction && !l.instead && l.again == 0 && (l.state() == stateStillDown || l.to == boss && l.state() == stateDown) && l.began.Sub(x.from) > 4*sample
 }
 
 // hasEverything makes sure that a merged message has the notes and the runbook of an outage, and that its first action acknowledges it.
@@ -162,7 +162,7 @@ func (j *judge) repeats(first, l *line, between []*line) bool {
 		return l.state() != stateSteady && first.state() != stateSteady || l.remark == first.remark
 	case x == nil || x.host == nil:
 		return l.event == first.event
-	case l.state() == stateAcknowledged || first.state() == stateAcknowledged || isFlapping(l):
+	case l.state() == stateAcknowledged || first.state() == stateAcknowledged || isFlapping(l), l.again > 0:
 		return l.remark == first.remark
 	default: // A reminder is new, if there are reminders or the check has flapped.
 		return l.remark == first.remark || l.remark == "" || x.host.def.Remind == 0 && !j.flapped(x)

@@ -13,7 +13,7 @@ import (
 
 var putBack = flag.Bool("faults", false, "put each old fault back into the mailer, and play 300 stories with it")
 
-// oldFault is a fault that a mailer once had, as changes of today's package outbox.
+// oldFault is a fault that a mailer once had, as changes of today's packages outbox and oncall.
 type oldFault struct {
 	name    string
 	breaks  string // a pattern for what the judge must say
@@ -22,6 +22,9 @@ type oldFault struct {
 
 // change replaces a text that a file has once.
 type change struct{ file, text, by string }
+
+// oncallDir leads from package outbox to package oncall.
+const oncallDir = "../../../pkg/oncall/"
 
 var oldFaults = []oldFault{
 	{"a record joins a message without a claim", `promise 10: .* is doubled`, []change{{
@@ -46,6 +49,16 @@ var oldFaults = []oldFault{
 		{"learn.go", "case r.final() && r.hand == nil:\n", "case r.final() && r.hand == nil && !w.Read && !isClaim(&w.Waiting): s.wait(r, &w.Waiting)\ncase r.final() && r.hand == nil:\n"},
 		{"read.go", "if f.Delivery != nil {", "if f.Delivery != nil && f.Record == nil {"},
 	}},
+	{"a missed call ends at a plain address", `promise 8: the call about \w+ is missed`, []change{{
+		oncallDir + "fallback_walk.go", "addressSuffices := !s.missed && !personFailed", "addressSuffices := !personFailed",
+	}}},
+	{"a missed call falls back to a step that was sent", `promise 8: the call about \w+ is missed`, []change{
+		{oncallDir + "fallback_list.go", "if s.After <= file.Steps[failed].After {", "if false {"},
+		{oncallDir + "fallback_steps.go", "if missed && w.wasSent(address, at) {", "if false {"},
+	}},
+	{"a fallback that everybody has missed is over", `promise 8: everybody has missed`, []change{{
+		"owed_fallback.go", "if len(allMissed) == 0 {", "if len(allMissed) >= 0 {",
+	}}},
 }
 
 // The simulator is worth something only if it finds faults. Without the flag, this makes sure only that they can still be put back.
@@ -88,7 +101,7 @@ func (f oldFault) overlay(t *testing.T) string {
 		if n := strings.Count(string(code), c.text); n != 1 {
 			t.Fatalf("%s has %q %d times, want once: adapt the fault to today's code", c.file, c.text, n)
 		}
-		replace[original] = filepath.Join(dir, c.file)
+		replace[original] = filepath.Join(dir, filepath.Base(c.file))
 		must(os.WriteFile(replace[original], []byte(strings.Replace(string(code), c.text, c.by, 1)), 0o600))
 	}
 	list, err := json.Marshal(struct{ Replace map[string]string }{replace})

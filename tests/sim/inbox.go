@@ -146,6 +146,7 @@ type line struct {
 	over         bool   // it says that its outage has ended, whatever else it says
 	instead      bool   // it says that somebody else can't be reached
 	remark       string // which reminder it is, if it is one
+	again        int    // the repeated round to which it belongs; 0: to none
 	event        string // the id of the latest event that it has
 }
 
@@ -161,6 +162,7 @@ func linesOf(m *message) (lines []*line) {
 				if l.over = l.over || !item.Closed.IsZero(); item.Remark != nil {
 					l.remark = item.Remark.ID
 				}
+				l.again = max(l.again, item.Again)
 			}
 		}
 		lines = append(lines, l)

@@ -144,7 +144,8 @@ func (j *judge) rank(l *line) int {
 func (j *judge) verdict() {
 	for _, promise := range []func(){
 		j.nothingInvented, j.lastIsTrue, j.openIsClosed, j.withheldIsSent, j.checksBeforeWaking, j.wordsAreCurrent, j.escalationCounts,
-		j.stepsKeepTheirTime, j.onCallHears, j.fallbackIsOther, j.mergingKeeps, j.nothingLostOrDoubled, j.needlessCorrections,
+		j.stepsKeepTheirTime, j.onCallHears, j.fallbackIsOther, j.missedCallsGoOn, j.roundsAreRepeated, j.mergingKeeps,
+		j.nothingLostOrDoubled, j.needlessCorrections,
 	} {
 		promise()
 	}

@@ -52,7 +52,7 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 165, 421}
+	lateNews       = limit{"late news", 165, 430}
 	lateEnd        = limit{"late end", 54, 165}
 	lateStandIn    = limit{"late fallback", 0, 0}
 	lateCorrection = limit{"late correction", 0, 1}
@@ -72,7 +72,7 @@ var (
 	missedSilence      = limit{"missed silence", 4, 9}
 	missedAck          = limit{"missed acknowledgement", 0, 0}
 	missedAttempt      = limit{"missed attempt", 0, 4}
-	earlyByTurn        = limit{"escalation by turn", 29, 125}
+	earlyByTurn        = limit{"escalation by turn", 29, 133}
 	uncheckedRetry     = limit{"unchecked retry", 0, 1}
 	uncheckedWaking    = limit{"unchecked waking", 0, 1}
 	apartOutages       = limit{"unmerged escalations", 1, 2}

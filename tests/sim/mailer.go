@@ -27,6 +27,7 @@ func (n *node) startMailer() {
 	w := n.w
 	o := outbox.Options{Node: n.name, Server: n.server(), Flapping: w.flapping, Timing: outbox.DefaultTiming, Traits: traits}
 	o.Timing.Unreached = unreached
+	o.Timing.Round = w.roundPause
 	o.Journal = append(o.Journal, n.journal...)
 	n.mailer = mailer{holds: map[uint64]*hold{}, alarm: never, health: new(smtp.Health), problems: map[string]bool{}}
 	n.outbox = outbox.New(o, n.clock())

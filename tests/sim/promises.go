@@ -365,7 +365,7 @@ func (j *judge) standIn(x *story, absent string, by time.Time) {
 	if slices.Contains(crewSteps, absent) {
 		others = t.afterStep(absent, x.from, by)
 	} else if t.crew != nil {
-		others = append(addressesOf(others), t.present(-1, by)...)
+		others = append(t.addressesOf(others), t.present(-1, by)...)
 	}
 	fault := !j.calm(x.from, by)
 	for _, to := range others {

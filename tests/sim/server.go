@@ -93,7 +93,7 @@ func (w *World) anybody() string {
 		return to
 	}
 	if c := w.teams[0].crew; c != nil {
-		return pick(w, members[c.turnOf(start.Add(w.upTo(faulty)))].steps...).To
+		return pick(w, c.members[c.turnOf(start.Add(w.upTo(faulty)))].steps...).To
 	}
 	return inRota[w.teams[0].onCall(start.Add(w.upTo(faulty)))]
 }

@@ -321,6 +321,8 @@ var failedOnce = []uint64{
 	29013562,
 	// A slow DOWN lost its task while the leaders were away, and arrived after the WAS DOWN of another mailer. A correction followed.
 	1952,
+	// The judge took a step that was sent by turn for the fallback of a call that was missed later.
+	60000385,
 }
 
 // The stories that once broke a rule break none.
@@ -340,8 +342,8 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 	excuses.check(t, "the stories that failed once", func(l limit) int { return l.failedOnce })
 }
 
-// crewEvery says how many stories are played for each one more whose rota has people with steps.
-const crewEvery = 4
+// These say how many stories are played for each one more whose rota has people with steps, and for each one more in which they miss calls.
+const crewEvery, sleepersEvery = 4, 6
 
 // No story breaks a rule.
 func TestStories(t *testing.T) {
@@ -388,8 +390,15 @@ func TestStories(t *testing.T) {
 	for range runtime.GOMAXPROCS(0) {
 		all.Go(func() {
 			for s, ok := take(); ok; s, ok = take() {
-				if play(s); s%crewEvery == 0 && !hasCrew(s) {
+				play(s)
+				if hasCrew(s) || hasSleepers(s) {
+					continue
+				}
+				if s%crewEvery == 0 {
 					play(crewSeeds + s/crewEvery%crews)
+				}
+				if s%sleepersEvery == 0 {
+					play(sleeperSeeds + s/sleepersEvery%crews)
 				}
 			}
 		})
@@ -411,6 +420,7 @@ var mustHappen = []string{
 	"edits", "silences", "acknowledgements", "failed attempts", "records", "refused claims", "withdrawn", "checks before waking",
 	"messages by turn", "excused doubles", "reported problems",
 	"swaps", "absences", "later steps", "steps after a failure", "people who stand in",
+	"missed calls that reach another person", "repeated rounds", "last rounds",
 	stateDown, stateStillDown, stateWasDown, stateFlapping, stateSteady, stateAcknowledged, "UP", "REMOVED", "TROUBLE", "OVER", "WARNING",
 }
 

@@ -167,7 +167,7 @@ func (t *team) onCall(at time.Time) int {
 
 // offDuty reports whether somebody is in the rota, and not on call at a moment.
 func (t *team) offDuty(to string, at time.Time) bool {
-	if mine := owners(to); len(mine) > 0 {
+	if mine := t.crew.owners(to); len(mine) > 0 {
 		return !t.crew.onCall(mine[0].who, at)
 	}
 	place := slices.Index(inRota, to)

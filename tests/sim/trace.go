@@ -34,7 +34,7 @@ func (w *World) describeTeam() {
 		w.logf("%s: operator %v, after %v, next %v, else %v, hours %v", r.Address, r.Operator, r.After.Duration(), r.Next.Duration(), r.Else, windows(r.When))
 	}
 	if c := t.crew; c != nil {
-		w.logf("%s is on call until %.0f", members[c.first].name, second(c.handOver))
+		w.logf("%s is on call until %.0f", c.members[c.first].name, second(c.handOver))
 		for _, s := range c.swaps {
 			w.logf("%s takes over %v", s.Person, span{s.From, s.Until})
 		}

@@ -41,6 +41,8 @@ type World struct {
 	jitter   float64
 	flapping int // see quiet.New
 
+	roundPause time.Duration // until a fallback that everybody has missed begins again
+
 	nodes []*node
 	hosts []*host
 	net   network
@@ -89,7 +91,7 @@ type seen struct {
 func New(seed uint64) *World {
 	w := &World{
 		rng: rand.New(rand.NewPCG(seed, 0x646d6f6e69746f72)), now: start, end: start.Add(faulty + epilogue),
-		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0,
+		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0, roundPause: usualRoundPause,
 		runs: map[string]run{}, saw: map[seen][]run{}, agree: 2, Stats: Stats{}, excuses: map[limit]int{}, substitutes: map[string]bool{},
 	}
 	w.net.w = w
@@ -112,9 +114,12 @@ func New(seed uint64) *World {
 	if seed%40 == 13 {
 		w.planSlowHost()
 	}
-	if hasCrew(seed) {
-		w.planCrew()
-	} else {
+	switch {
+	case hasCrew(seed):
+		w.planCrew(dayCrew)
+	case hasSleepers(seed):
+		w.planSleepers()
+	default:
 		w.planTeam()
 	}
 	if w.people.w = w; seed%40 != 19 { // Some relapses come alone, because everything else excuses something.
