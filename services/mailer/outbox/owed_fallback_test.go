@@ -62,6 +62,15 @@ func TestARoundIsRepeatedTwice(t *testing.T) {
 	w.wantSettled()
 }
 
+func TestARefusedStepIsNotRepeated(t *testing.T) {
+	w, _ := newSleepers(t)
+	refused := w.refuse(sendTo("ntfy/ann"), Failure{Fault: BadAddress})
+	w.down(www)
+	w.wait(hour)
+	w.wantMissedCalls("call/ann", 1, 16, 31)
+	w.expect(refused.hits == 1, "%d attempts to send the push message", refused.hits)
+}
+
 func TestRemindersGoOnBesideRepeatedRounds(t *testing.T) {
 	w, _ := newSleepers(t)
 	w.remind(20 * minute)
@@ -140,4 +149,7 @@ func TestATroubleHasNoRepeatedRounds(t *testing.T) {
 	w.commit(w.trouble(events.Began, 1))
 	w.wait(2 * hour)
 	w.want("ntfy/bob", "BEGAN x")
+	for _, r := range w.a.rows {
+		w.expect(r.again() == 0, "%s is notified again", r.to)
+	}
 }
