@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -84,6 +85,7 @@ type Answer struct {
 
 // Explain checks the evidence at each gate, up to the first one that stops the notification.
 func Explain(e Evidence) Answer {
+	e.Deliveries = delivery.Verdicts(e.Deliveries)
 	m := choose(&e)
 	a := Answer{Check: e.Check, At: e.At, Votes: append([]events.NodeVote{}, m.votes...), Outage: m.outage(), Unread: e.Unread}
 	a.Addresses, a.Changed = m.otherAddress(), m.changedBefore()

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -48,11 +49,15 @@ func TestFallbacksAndRounds(t *testing.T) {
 	t.Parallel()
 	silenced := missedBy(1)
 	silenced.Silences = []events.Silence{{Pattern: "www.*", From: at(150), Until: at(7200), By: "ann"}}
+	undelivered := declared()
+	undelivered.Deliveries = []events.Delivery{delivery(events.Sent, "twilio/ann", "SM1", 8), delivery(events.Failed, "twilio/ann", phone.Undelivered(30034, "twilio/ann"), 12)}
 	for name, s := range map[string]struct {
 		e         why.Evidence
 		want, not string
 	}{
 		"a step that was sent is no fallback": {missedBy(1), "the fallback for call/ann is call/bob and ntfy/bob;", "fallback for call/bob"},
+		"a missed call":                       {missedBy(1), "did not reach call/ann and call/bob (nobody answered", "attempts"},
+		"an undelivered SMS":                  {undelivered, "did not reach twilio/ann", "notified twilio/ann"},
 		"the next round":                      {missedBy(1), "so round 2 of 3 begins at 03:16:40, unless", "began again"},
 		"a silence puts it off":               {silenced, "so round 2 of 3 begins at 05:00:00", ""},
 		"an acknowledgement prevents it":      {acknowledged(missedBy(1), 120), "the fallback for", "round 2"},

@@ -228,8 +228,7 @@ func (m *incident) sent() Gate {
 		parts = append(parts, "notified "+m.firstNotified(sent))
 	}
 	if len(refused) > 0 {
-		last := failed[len(failed)-1]
-		parts = append(parts, fmt.Sprintf("gave up the notification to %s after %d attempts%s", few(refused), last.Attempts, aside(last.Answer)))
+		parts = append(parts, gaveUp(refused, &failed[len(failed)-1]))
 	}
 	// Today's recipients may not have been recipients then. So they are only mentioned if there are notifications in the queue.
 	if len(waiting) > 0 && m.Waiting > 0 {
@@ -253,6 +252,14 @@ func (m *incident) sent() Gate {
 		g.State, g.Why = Unclear, "the result of the notification is not stored any more: such records are kept for 90 days"
 	}
 	return g
+}
+
+// gaveUp says who wasn't notified, with the reason of the last failure. The attempts of a call or an SMS aren't how often it rang.
+func gaveUp(people []string, last *events.Delivery) string {
+	if delivery.Missed(last) || delivery.Undelivered(last) {
+		return "did not reach " + few(people) + aside(last.Answer)
+	}
+	return fmt.Sprintf("gave up the notification to %s after %d attempts%s", few(people), last.Attempts, aside(last.Answer))
 }
 
 // serverOf names what has to accept notifications to these recipients.

@@ -98,7 +98,9 @@ func (o *owing) escalationStart(x *story, recipients []events.Recipient, from ti
 	start := moment.Later(from, x.seen).Add(hanging)
 	for _, r := range o.t.rows {
 		if r.story == x && r.role().opens() {
-			start = moment.Sooner(moment.Sooner(start, r.tried), here(r.at, r.seen))
+			start = moment.Sooner(start, r.tried)
+			start = moment.Sooner(start, r.rang)
+			start = moment.Sooner(start, r.finishedAt())
 		}
 	}
 	return moment.Later(start, from)
