@@ -2,12 +2,14 @@ package oncall
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -101,6 +103,7 @@ func TestAFallbackEndsAtAPerson(t *testing.T) {
 		"the stand-in has a step left":     {people: []string{"bob: call/bob, bob@x 5"}, failed: "call/ann 6, call/bob 7", now: 7, want: "bob@x"},
 		"the stand-in has only her phone":  {people: []string{"bob: call/ann"}, failed: "call/ann 6", now: 6, want: "ntfy/cy"},
 		"the stand-in shares her chat":     {people: []string{"ann: slack/x, call/ann", "bob: slack/x, call/bob 5"}, failed: "call/ann 1", arrived: "slack/x 0", now: 1, want: "slack/x"},
+		"and only that chat works":         {people: []string{"ann: slack/x, ann@x", "bob: bob@x, slack/x"}, failed: "ann@x 1, bob@x 2", now: 2, want: "ntfy/cy slack/x"},
 		"the stand-in shares her phone":    {people: []string{"bob: ntfy/bob, call/ann 5"}, failed: "call/ann 6", now: 10, want: "ntfy/bob"},
 		"and has had his time":             {people: []string{"bob: ntfy/bob, call/ann 5"}, failed: "call/ann 6", now: 11, want: "ntfy/bob ntfy/cy"},
 		"the next one is away":             {away: "bob", failed: "call/ann 6", now: 6, want: "ntfy/cy"},
@@ -216,4 +219,95 @@ func TestTheFallbackListIsInOrder(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("the list is\n%s", strings.Join(got, "\n"))
 	}
+}
+
+// randomTeam gives each person one to three steps, and lets some be away. The rota ops is a recipient; the others are drawn.
+func randomTeam(r *rand.Rand, start time.Time) events.Catalog {
+	var people []events.Person
+	var away []events.Absence
+	for _, name := range []string{"ann", "bob", "cy", "dan", "eve"} {
+		p := events.Person{Name: name}
+		ways := []string{"call/" + name, "twilio/" + name, "ntfy/" + name, name + "@x", "slack/all"}
+		r.Shuffle(len(ways), func(a, b int) { ways[a], ways[b] = ways[b], ways[a] })
+		after := 0
+		for _, to := range ways[:1+r.IntN(3)] {
+			p.Steps = append(p.Steps, events.PersonStep{To: to, After: minutes(after)})
+			after += 3 * r.IntN(2)
+		}
+		people = append(people, p)
+		if r.IntN(8) == 0 {
+			away = append(away, events.Absence{Person: name, From: start, Until: start.Add(24 * time.Hour)})
+		}
+	}
+	others := []string{"boss@x", "slack/x", "person/eve", "person/dan", "rota/db"}
+	recipients := []events.Recipient{withElse("rota/ops", others[r.IntN(5):][:r.IntN(2)]...)}
+	if other := others[r.IntN(5)]; r.IntN(2) == 0 {
+		recipients = append(recipients, onlyOperator(other))
+	} else {
+		recipients = append(recipients, events.Recipient{Address: other})
+	}
+	return twoRotas(people, away, recipients...)
+}
+
+// Every call and SMS fails a minute after it was sent, and everything else arrives. In the end somebody's last word is no missed call, or
+// the whole rota has been tried.
+func TestMissedCallsNeverEndEarly(t *testing.T) {
+	t.Parallel()
+	start := at(t, "2026-11-10 03:00")
+	for seed := range uint64(300) {
+		c := randomTeam(rand.New(rand.NewPCG(seed, 0)), start)
+		sent, last := playMissedCalls(c, start)
+		var untried []string
+		for _, who := range []string{"person/ann", "person/bob", "person/cy"} {
+			lacksAStep := slices.ContainsFunc(Addresses(c, who), func(to string) bool { return sent[to].IsZero() })
+			if lacksAStep && !isAway(c, who, start) {
+				untried = append(untried, who)
+			}
+		}
+		// She has got a message, and no call or SMS failed at that time or later.
+		mayReact := func(p events.Person) bool {
+			var got, missed time.Time
+			for _, s := range p.Steps {
+				if IsPhone(s.To) && !sent[s.To].IsZero() {
+					missed = moment.Later(missed, sent[s.To].Add(time.Minute))
+				} else if !IsPhone(s.To) {
+					got = moment.Later(got, sent[s.To])
+				}
+			}
+			return !got.IsZero() && !got.Before(missed)
+		}
+		if !slices.ContainsFunc(c.Logins.People, mayReact) && (len(untried) > 0 || len(last.AllMissed) == 0) {
+			t.Errorf("seed %d: nobody may react; %v weren't tried, and %v have missed it: %v", seed, untried, last.AllMissed, c.Logins.People)
+		}
+	}
+}
+
+// playMissedCalls returns when each address was sent its message in the first hour, and the last outcome of the walk.
+func playMissedCalls(c events.Catalog, start time.Time) (sent map[string]time.Time, last Relief) {
+	sent = map[string]time.Time{}
+	p := Progress{Recipients: c.RecipientSettings(events.Check{Host: "h", Test: "t"}), Start: start}
+	p.Arrived = func(address string) time.Time {
+		if IsPhone(address) {
+			return time.Time{}
+		}
+		return sent[address]
+	}
+	for now := start; now.Before(start.Add(time.Hour)); now = now.Add(time.Minute) {
+		last = WalkFallback(c, p, now)
+		due, _ := DueNow(c, p.Recipients, start, now)
+		addresses := strings.Fields(standingIn(last))
+		for i := range due {
+			addresses = append(addresses, due[i].Address)
+		}
+		for _, to := range Once(addresses) {
+			if !sent[to].IsZero() {
+				continue
+			}
+			sent[to] = now
+			if IsPhone(to) {
+				p.Failed = append(p.Failed, Unreached{Address: to, Since: now.Add(time.Minute)})
+			}
+		}
+	}
+	return sent, last
 }

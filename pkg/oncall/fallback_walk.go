@@ -137,9 +137,10 @@ func (w *walk) visit(s *search, place []string) (ends bool) {
 	return newPerson || newAddress && addressSuffices
 }
 
-// isNew reports whether a search can bring somebody the outage as news.
+// isNew reports whether a search can bring somebody the outage as news. A chat that Bob shares with Ann, who has failed, is no way to him.
 func (w *walk) isNew(s *search, who string) bool {
-	working := slices.DeleteFunc(Addresses(w.c, who), func(address string) bool { return w.isUseless(s.cause, address) })
+	shared := Addresses(w.c, s.who)
+	working := slices.DeleteFunc(Addresses(w.c, who), func(address string) bool { return has(shared, address) || w.isUseless(s.cause, address) })
 	switch {
 	case len(working) == 0:
 		return false

@@ -16,11 +16,6 @@ func (x *story) learnNet(e Event) {
 	}
 }
 
-// toOperators reports whether the operators are the recipients of a story: it is a trouble, or an outage without recipients.
-func (x *story) toOperators(c *events.Catalog) bool {
-	return x.topic.isTrouble() || x.inNet && reach.Orphan(*c, x.topic.check)
-}
-
 // recipients returns what the files of those say who may be notified of a story.
 func (x *story) recipients(c *events.Catalog) []events.Recipient {
 	switch {
