@@ -23,8 +23,8 @@ type Need struct {
 	Provable bool // somebody could acknowledge its outages, so an answer alone doesn't count
 	Patience Patience
 
-	round bool      // it belongs to a repeated round
-	after time.Time // calls that were dialed until then don't count for it
+	round int       // the repeated round to which it belongs; 0: none
+	after time.Time // calls that were dialed until then don't count for it: see isFresh
 	tried int       // how many calls were missed for it
 	last  Call      // the last of those
 }
@@ -83,7 +83,7 @@ func (l Log) follow(n Need, now time.Time) (Log, Step) {
 		n.Outages = named
 	}
 	for _, c := range l.Calls {
-		recent := now.Sub(c.Dialed) < longest && c.Dialed.After(n.after)
+		recent := now.Sub(c.Dialed) < longest && n.isFresh(&c)
 		if !n.Test && c.Status.Answered() && (c.ID == n.Call || recent) {
 			if n.Outages = c.unnamed(n.Outages); len(n.Outages) == 0 {
 				return l, Step{Action: Done, Call: c}
@@ -101,7 +101,7 @@ func (l Log) follow(n Need, now time.Time) (Log, Step) {
 		due = now.Add(restGathers * n.Gather)
 	}
 	full := !l.FullUntil(n.Limit, n.Test, now).IsZero()
-	repeats := n.round || n.Retries()
+	repeats := n.round > 0 || n.Retries()
 	if full || repeats && !l.mayRepeat(n.Limit, now) {
 		return l, Step{Action: Refuse}
 	}
@@ -114,7 +114,7 @@ func (l Log) follow(n Need, now time.Time) (Log, Step) {
 			return l, Step{Action: step, Call: c, Other: true}
 		}
 	}
-	c := Call{ID: n.NewID, Test: n.Test, Begun: now, Due: due}
+	c := Call{ID: n.NewID, Test: n.Test, Round: n.round, Begun: now, Due: due}
 	c.add(n.Outages)
 	return l.With(c), Step{Action: c.next(now), Call: c}
 }
@@ -146,7 +146,7 @@ func (c *Call) takes(n Need, now time.Time) bool {
 		return false
 	case c.Test || c.Dialed.IsZero():
 		return c.underWay(now)
-	case !c.Dialed.After(n.after):
+	case !n.isFresh(c):
 		return false
 	default:
 		return now.Sub(c.Dialed) < longest && !slices.ContainsFunc(n.Outages, func(o Outage) bool { return o.Since.Sub(c.Newest) > storm })

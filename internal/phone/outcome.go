@@ -21,7 +21,7 @@ const (
 
 // Outcome says how a need has ended with this step, for the history of its outages.
 func (s *Step) Outcome(n *Need) string {
-	if s.Action == Refuse && n.round {
+	if s.Action == Refuse && n.round > 0 {
 		return NoRepetition
 	}
 	if s.Action == Refuse {

@@ -39,12 +39,18 @@ func (n *Need) has(standings ...Standing) bool {
 	return slices.ContainsFunc(n.Outages, func(o Outage) bool { return slices.Contains(standings, o.Standing) })
 }
 
-// Repeats returns the need as one of a repeated round that came due at some time. A call from before that doesn't count for it, unless it
-// is that of the same round of another outage.
-func (n Need) Repeats(due time.Time) Need {
-	n.round = true
-	n.after = due.Add(-storm)
+// Repeats returns the need as one of a repeated round that came due at some time.
+func (n Need) Repeats(round int, due time.Time) Need {
+	n.round = round
+	n.after = due
 	return n
+}
+
+// isFresh reports whether a call was dialed late enough to count for the need. In a storm the rounds of the outages come due one after the
+// other, and share a call.
+func (n *Need) isFresh(c *Call) bool {
+	sameRound := n.round > 0 && c.Round == n.round && !n.Retries() && n.after.Sub(c.Dialed) <= storm
+	return c.Dialed.After(n.after) || sameRound
 }
 
 // Again returns the need for the try that follows a missed call.

@@ -121,3 +121,15 @@ func TestVerdict(t *testing.T) {
 		}
 	}
 }
+
+// TestRounds: a repeated round rings although a call was missed a moment ago, unless that was the same round of the same storm.
+func TestRounds(t *testing.T) {
+	now := night.Add(50 * time.Second)
+	for round, want := range []Action{Wait, Missed, Wait} {
+		l := Log{[]Call{{ID: "old", Round: round, Begun: night, Dialed: night, SID: "CA", Status: "no-answer", Newest: night}}}
+		n := Need{Outages: []Outage{down("a", "ssh", 0)}, NewID: "new", Limit: 10, Gather: time.Second}
+		if _, got := l.Next(n.Repeats(1, now), now); got.Action != want {
+			t.Errorf("after a call of round %d: got %+v", round, got)
+		}
+	}
+}

@@ -67,8 +67,8 @@ func (c *channelSender) call(ctx context.Context, message *outbox.Send, r route,
 		return phone.NoCall, nil
 	}
 	recipient := message.Items[0].Recipient
-	if !slices.ContainsFunc(message.Items, func(i letter.Item) bool { return i.Again == 0 }) {
-		need = need.Repeats(cmp.Or(message.Items[0].Due, message.Items[0].Created))
+	if first := slices.MinFunc(message.Items, func(a, b letter.Item) int { return a.Again - b.Again }); first.Again > 0 {
+		need = need.Repeats(first.Again, cmp.Or(first.Due, first.Created))
 	}
 	need.Provable = c.m.ring() != nil && !message.Turn && message.Items[0].Trouble == nil
 	return c.ring(ctx, recipient, r, need, h)

@@ -1,6 +1,7 @@
 package mailer
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -35,6 +36,7 @@ type night struct {
 	found    *list
 	settings []string
 	gather   time.Duration
+	round    time.Duration  // between two rounds of a fallback; 0: as outside tests
 	patience phone.Patience // by default nothing in a test takes too long
 }
 
@@ -70,6 +72,7 @@ func (n *night) start(name string) (m *Mailer, stop func()) {
 	in := quick()
 	in.gather, in.Claim = n.gather, 4*time.Second
 	in.phone = n.patience
+	in.Round = cmp.Or(n.round, in.Round)
 	return startMailer(n.t, in, n.bus, name, transportTo(n.t, "smtp://localhost", "127.0.0.1:1"), io.Discard, n.options)
 }
 

@@ -170,13 +170,30 @@ func TestRepeatedRound(t *testing.T) {
 	m.timing.gather, m.timing.due, m.timing.phone = 0, time.Millisecond, n.patience
 	item := letter.Item{Notice: freshNotice("call/ann")}
 	for round, want := range []string{"nobody answered", "nobody answered", phone.NoRepetition} {
-		item.Again, item.Due = round, time.Now().Add(time.Minute)
+		item.Again, item.Due = round, time.Now()
 		_, f := m.channels.send(t.Context(), &outbox.Send{Items: []letter.Item{item}}, m.letterOptions(), hold{still: func() bool { return true }})
 		if f == nil || f.Fault != outbox.BadAddress || !strings.HasPrefix(f.Text, want) {
 			t.Errorf("round %d: got %+v", round, f)
 		}
 	}
 	n.wantCalls(2)
+}
+
+// TestRoundsRingAMailboxAgain: she is the only person, so the fallback begins again twice.
+func TestRoundsRingAMailboxAgain(t *testing.T) {
+	n := newNight(t, "person/ann")
+	n.patience.Reply, n.round = 0, time.Second
+	edited := time.Now().Add(-time.Hour)
+	ann := events.Person{Name: "ann", Role: events.Operator, Edited: edited, Steps: []events.PersonStep{{To: "call/ann"}}}
+	if err := n.bus.PutContribution(t.Context(), events.Contribution{
+		Node: "tokyo-1", Time: time.Now(), Logins: events.Logins{People: []events.Person{ann}},
+		Recipients: []events.Recipient{{Address: "call/ann", Hosts: []string{"off"}, Edited: edited}},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	n.start("mailer-1")
+	n.down("www.example.com", 0)
+	n.answeredCalls(3)
 }
 
 // TestRefusedNumber: the notification is given up at once, and the recipient is reported until a test has reached it.
