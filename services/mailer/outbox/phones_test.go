@@ -55,3 +55,16 @@ func TestAcknowledgedCallIsDatedWhenItRang(t *testing.T) {
 	w.want("call/ann", "DOWN www/ssh")
 	w.expect(len(w.deliveries) == 1 && w.deliveries[0].Time.Equal(noon.Add(10*second)), "the deliveries are %+v", w.deliveries)
 }
+
+// A call that was answered waits for its acknowledgement. Delays count from the answer.
+func TestDelaysCountFromTheRinging(t *testing.T) {
+	w := newWorld(t, 1, to("call/ann"), after(30*second, boss))
+	w.hold(before, sendTo("call/ann"))
+	w.down(www)
+	w.wait(10 * second)
+	for id := range w.a.sending {
+		w.a.give(Rang{Send: id})
+	}
+	w.wait(2 * minute)
+	w.want(boss, "40s DOWN www/ssh")
+}
