@@ -116,7 +116,11 @@ func (c setupCmd) run(a *app, s *setup.Setup) error {
 		return err
 	}
 	if mayAsk := !c.Yes && !c.DryRun && len(network.Blocked) == 0; mayAsk {
-		if p, err = s.AskForHeartbeat(p); err != nil {
+		p, err = s.AskForHeartbeat(p)
+		if a.ctx.Err() != nil {
+			return errors.New("interrupted; nothing was changed")
+		}
+		if err != nil {
 			return err
 		}
 	}

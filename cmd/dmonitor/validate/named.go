@@ -56,7 +56,9 @@ func notesOnCluster(c *events.Cluster, e *proc.Env) (notes []string) {
 		return nil
 	}
 	for _, s := range []struct{ key, value, variable, own string }{
-		{"smtp_url", c.SMTPURL, "SMTP_URL", e.SMTPURL}, {"mail_from", c.MailFrom, "MAIL_FROM", e.MailFrom}, {"url", c.URL, "HTTP_URL", e.HTTPURL},
+		{"smtp_url", c.SMTPURL, "SMTP_URL", e.SMTPURL},
+		{"mail_from", c.MailFrom, "MAIL_FROM", e.MailFrom},
+		{"url", c.URL, "HTTP_URL", e.HTTPURL},
 		{"heartbeat_url", c.Heartbeat, "HEARTBEAT_URL", e.HeartbeatURL},
 	} {
 		if s.value != "" && s.own != "" && s.own != s.value {
