@@ -67,7 +67,7 @@ func edits() []edit {
 		{"uncommitted", "Told"},
 		{"job", "Job"},
 		{"job", "Confirmation"},
-		{"config", "Contribution"},
+		{"contribution", "Contribution"},
 	} {
 		file := "pkg/events/" + m.file + ".go"
 		all = append(all,
