@@ -26,6 +26,8 @@ const (
 	lostAfter = 30 * time.Second
 	// finalAfter is how long a service may take to report that an accepted message has failed, with some to spare.
 	finalAfter = 15 * time.Minute
+	// carrierWait is how long an SMS has to stand before it ends an alarm.
+	carrierWait = time.Minute
 	// strayFor is how long deliveries and remarks are kept whose outage isn't known to be open: its event may come later.
 	strayFor = time.Hour
 	// silencesFor is how long a silence is kept after its end, from which delays may count.

@@ -83,16 +83,17 @@ func (w *Witness) Judge(now time.Time) (j Judgement) {
 		s.latest = now
 		c, watched := w.caseOf(o)
 		if !watched {
-			o.waited = 0
+			o.waited, o.unheard = 0, false
 			continue
 		}
-		if at, heard := c.heard(s, now); heard {
-			if now.Sub(at) >= finalAfter {
-				j.Record = append(j.Record, o.id)
-			}
-			c.runClock(s, covers, passed, now) // The service may yet report that the message has failed.
-		} else if c.runClock(s, covers, passed, now) && o.waited >= Patience {
+		heardAt := c.heardAt(s, now)
+		runs := c.runClock(s, covers, passed, now) // Also while it is heard: the service may yet report that the message has failed.
+		o.unheard = heardAt.IsZero() && runs && o.waited >= Patience
+		switch {
+		case o.unheard:
 			j.Unheard = append(j.Unheard, Outage{Check: o.Check, ID: o.id, Problem: c.problem(s, now), opened: o.opened})
+		case !heardAt.IsZero() && now.Sub(heardAt) >= finalAfter:
+			j.Record = append(j.Record, o.id)
 		}
 	}
 	if now.Sub(w.settled) >= Patience { // Before that, the copy of the log that was read may lack an outage.
@@ -104,14 +105,26 @@ func (w *Witness) Judge(now time.Time) (j Judgement) {
 	return j
 }
 
-// heard reports whether a message that counts was accepted, and when the first one was.
-func (c *outageCase) heard(s *story, now time.Time) (at time.Time, ok bool) {
-	for _, v := range s.verdicts {
-		if v.accepted && c.counts(v.to, now) {
+// heardAt returns when the first message that counts was accepted; zero: none was.
+func (c *outageCase) heardAt(s *story, now time.Time) (at time.Time) {
+	for notice, v := range s.verdicts {
+		// Twilio accepts each SMS of a reminder, and reports its failure seconds later. No heartbeat may slip out in between.
+		awaitsCarrier := c.unheard && isSMS(v.to) && now.Sub(v.at).Abs() < carrierWait
+		if !v.accepted || awaitsCarrier {
+			continue
+		}
+		if v.counted || c.counts(v.to, now) {
+			v.counted = true
+			s.verdicts[notice] = v
 			at = moment.Sooner(at, v.at)
 		}
 	}
-	return at, !at.IsZero()
+	return at
+}
+
+func isSMS(address string) bool {
+	channel, _ := events.ChannelOf(address)
+	return channel == "twilio"
 }
 
 // counts reports whether a message to an address proves that the outage is heard.

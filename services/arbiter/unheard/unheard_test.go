@@ -434,3 +434,25 @@ func TestManyAreCounted(t *testing.T) {
 		t.Errorf("%+v", all)
 	}
 }
+
+func TestAcceptedSMSEndsAnAlarmOnlyIfItStands(t *testing.T) {
+	w := newWorld(t, to("twilio/ann"))
+	w.down(www)
+	w.until(10 * minute)
+	w.deliver(www, "twilio/ann", events.Sent, "SM1")
+	w.until(10*minute + 20*time.Second)
+	w.deliver(www, "twilio/ann", events.Failed, phone.Undelivered(30034, "ann"))
+	w.deliver(www, "twilio/ann", events.Sent, "SM1") // Another mailer had heard of the acceptance, and stores it late.
+	w.until(20 * minute)
+	w.deliver(www, "twilio/bob", events.Sent, "SM2")
+	w.want(hour, "5m0s www", "21m0s")
+}
+
+func TestHeardStaysHeardAfterAnEdit(t *testing.T) {
+	w := newWorld(t, to(hook))
+	w.down(www)
+	w.deliver(www, hook, events.Sent, "")
+	w.until(10 * minute)
+	w.edit(func(c *events.Contribution) { c.Recipients = append(c.Recipients, to(ann)) })
+	w.want(hour)
+}

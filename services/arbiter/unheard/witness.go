@@ -39,6 +39,7 @@ type outage struct {
 	wasDue  bool          // somebody was, while nothing suppressed it
 	waited  time.Duration // its clock
 	running bool          // that clock ran at the last judgement
+	unheard bool          // that was the last judgement
 }
 
 func (o *outage) isOpen() bool { return o.closed.IsZero() }
@@ -53,10 +54,12 @@ type story struct {
 
 // verdict is the last delivery of a notice.
 type verdict struct {
-	to       string
-	accepted bool
-	failure  string // why it wasn't accepted
-	at       time.Time
+	to          string
+	accepted    bool
+	counted     bool   // it has proved that the outage is heard; an edit of the recipients doesn't undo that
+	failure     string // why it wasn't accepted
+	undelivered bool   // the service has taken back its acceptance; a mailer may store that acceptance again
+	at          time.Time
 }
 
 // New returns a witness that knows nothing.
@@ -117,11 +120,11 @@ func (w *Witness) Delivered(d *events.Delivery, now time.Time) {
 	if d.Event != events.Opened {
 		return
 	}
-	v := verdict{to: d.Recipient, accepted: delivery.Heard(d), at: d.Time}
+	v := verdict{to: d.Recipient, accepted: delivery.Heard(d), undelivered: delivery.Undelivered(d), at: d.Time}
 	if d.Outcome != events.Sent {
 		v.failure = cmp.Or(events.Cut(d.Answer, longestFailure), "no reason is known")
 	}
-	if s := w.storyFor(d.Check, d.Outage, d.Time, now); s != nil {
+	if s := w.storyFor(d.Check, d.Outage, d.Time, now); s != nil && !s.verdicts[d.Notice].undelivered {
 		s.verdicts[d.Notice] = v
 	}
 }
@@ -180,7 +183,7 @@ func (w *Witness) Majority(there bool, now time.Time) (lost bool) {
 	}
 	w.settled, w.judged = time.Time{}, time.Time{}
 	for _, o := range w.last {
-		o.waited = 0
+		o.waited, o.unheard = 0, false
 	}
 	return true
 }

@@ -65,7 +65,7 @@ func (c *outageCase) reason(s *story, now time.Time) string {
 	failures, machines := map[string]verdict{}, map[string]verdict{}
 	for _, v := range slices.SortedFunc(maps.Values(s.verdicts), func(a, b verdict) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.failure, b.failure)) }) {
 		switch {
-		case v.accepted:
+		case v.accepted && reach.IsMachine(v.to):
 			machines[v.to] = v
 		case v.failure != "":
 			failures[v.to] = v
