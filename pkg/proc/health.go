@@ -141,10 +141,15 @@ func (p *Process) trustworthy(ctx context.Context) error {
 	return nil
 }
 
+// unheardError is the text of a problem of the kind events.ProblemUnheard.
+type unheardError string
+
+func (e unheardError) Error() string { return string(e) }
+
 func unheardAmong(problems []events.Problem) error {
 	for _, p := range problems {
 		if p.Kind == events.ProblemUnheard {
-			return errors.New(p.Text)
+			return unheardError(p.Text)
 		}
 	}
 	return nil

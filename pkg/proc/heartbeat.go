@@ -134,7 +134,11 @@ func (h *heartbeat) follow() {
 func (h *heartbeat) once(ctx context.Context) time.Duration {
 	began := time.Now()
 	if err := h.well(ctx); err != nil {
-		h.logChange(zerolog.InfoLevel, "not sending heartbeats to "+h.to+": this node is not ready", err)
+		why := "this node is not ready"
+		if _, ok := errors.AsType[unheardError](err); ok {
+			why = "an outage has reached nobody"
+		}
+		h.logChange(zerolog.InfoLevel, "not sending heartbeats to "+h.to+": "+why, err)
 		return beatRetry
 	}
 	if err := h.send(ctx); err != nil {

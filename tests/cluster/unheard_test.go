@@ -54,9 +54,9 @@ func awaitLog(t *testing.T, n *rig.Node, text string, times int, within time.Dur
 // the heartbeats. A node that restarts meanwhile hasn't judged yet, and sends none either. An acknowledgement starts them all again.
 func TestUnheardOutageStopsEveryHeartbeat(t *testing.T) {
 	t.Parallel()
-	const stopped = `nobody has heard that 127.0.0.1/tcp is down: it has no recipients, and no file in alert.d is an operator's"`
+	const found, stopped = "nobody has heard that 127.0.0.1/tcp is down: it has no recipients", ": an outage has reached nobody"
 	outside := newDeadMansSwitch(t)
-	s := rig.SetStage(t, 3, interval, "DMONITOR_LOG_FORMAT=json")
+	s := rig.SetStage(t, 3, interval)
 	for _, n := range s.Nodes {
 		if ops := filepath.Join(n.Etc(), "alert.d/ops@example.com"); os.Remove(ops) == nil {
 			rig.Write(t, ops, "hosts: [db.example.com]\n")
@@ -71,8 +71,8 @@ func TestUnheardOutageStopsEveryHeartbeat(t *testing.T) {
 	s.Host.Down()
 	before := map[*rig.Node]int{}
 	for _, n := range s.Nodes {
-		awaitLog(t, n, `"message":"`+stopped, 1, 2*unheard.Patience)
-		awaitLog(t, n, `"error":"`+stopped, 1, time.Minute) // Its next heartbeat was due.
+		awaitLog(t, n, found, 1, 2*unheard.Patience)
+		awaitLog(t, n, stopped, 1, time.Minute) // Its next heartbeat was due.
 		before[n] = outside.from(n)
 		if code, text := rig.Get("http://"+n.Addr+":8080/readyz", ""); code != http.StatusOK || !strings.Contains(text, "problem: nobody has heard") {
 			t.Errorf("/readyz of %s: %d %s", n.Addr, code, text)
@@ -89,7 +89,7 @@ func TestUnheardOutageStopsEveryHeartbeat(t *testing.T) {
 	restarted := s.Nodes[2]
 	restarted.Stop()
 	restarted.Start()
-	awaitLog(t, restarted, `"error":"`+stopped, 2, 0)
+	awaitLog(t, restarted, stopped, 2, 0)
 	for _, n := range s.Nodes {
 		if got := outside.from(n); got != before[n] {
 			t.Errorf("%s has sent %d heartbeats while the outage was unheard", n.Addr, got-before[n])
