@@ -16,6 +16,9 @@
 //   - From seed 60,000,001 on, these people miss their calls, so that fallbacks go through the rota and begin again (sleepers.go,
 //     sleepers_judge.go). For every six other stories, one of these is played, too.
 //
+// Stories of another kind have long outages, and teams with gaps (hearing.go). Their judge wants every outage to reach somebody, wait on
+// purpose, or be UNHEARD (hearing_judge.go).
+//
 // These rules are checked all the time:
 //
 //   - No outage is opened unless Agree sites really saw the host down at that moment. Each of its votes is a run that took place

@@ -81,6 +81,10 @@ func (n *node) carryOut(e outbox.Effect) {
 
 func (n *node) queue(notice events.Notice, done reply) {
 	w := n.w
+	if w.sabotage == dropsNotices {
+		done.answered(true)
+		return
+	}
 	if notice.Instead != "" {
 		w.substitutes[notice.ID] = true
 	}

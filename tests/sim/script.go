@@ -117,7 +117,7 @@ func (n *node) decide(h *host, last *events.Outage, voters []*node) *events.Outa
 	id := fmt.Sprintf("r%d-%s", n.w.elapsed.Milliseconds(), voters[0].name)
 	o := &events.Outage{
 		Event: events.Opened, Outage: events.OutageID(h.check, id), Check: h.check, Time: n.clock(), Opened: n.clock(),
-		Agree: n.w.agree, Able: len(voters), Round: id, Reason: "the script says so", By: n.name, Note: h.def.Note,
+		Agree: n.w.agree, Able: len(voters), Round: id, Reason: "the script says so", By: n.name, Note: h.def.Note, Format: n.w.format,
 	}
 	status := events.Fail
 	if last != nil && last.Event == events.Opened {

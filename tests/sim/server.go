@@ -177,7 +177,7 @@ func (a *attempt) endText() {
 		result, a.unclear = noReply, true
 		w.count("lost replies")
 	}
-	if result == nil || a.unclear && w.chance(0.7) {
+	if w.sabotage != dropsMessages && (result == nil || a.unclear && w.chance(0.7)) {
 		w.after(pick(w, 0, thinks), func() { w.deliver(a.message) })
 	}
 	n.later(thinks+time.Microsecond, func() { a.end(result) })

@@ -127,7 +127,11 @@ func (w *World) publishTeam(t team) {
 			c.Checks = append(c.Checks, h.def)
 		}
 	}
-	t.span, t.read, t.catalog = span{longAgo, never}, time.Time{}, events.Merge([]events.Contribution{c})
+	w.publishCatalog(t, events.Merge([]events.Contribution{c}))
+}
+
+func (w *World) publishCatalog(t team, c events.Catalog) {
+	t.span, t.read, t.catalog = span{longAgo, never}, time.Time{}, c
 	if len(w.teams) > 0 {
 		t.from, w.teams[len(w.teams)-1].until = w.now, w.now
 	}

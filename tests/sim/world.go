@@ -40,6 +40,8 @@ type World struct {
 	detailed bool // messages have their whole text
 	jitter   float64
 	flapping int // see quiet.New
+	format   int // of outages; 0: the safety net doesn't apply
+	sabotage sabotage
 
 	roundPause time.Duration // until a fallback that everybody has missed begins again
 
@@ -139,7 +141,10 @@ func New(seed uint64) *World {
 }
 
 // Run plays the story and returns which rules were broken; nothing if none was.
-func (w *World) Run() []string {
+func (w *World) Run() []string { return w.play(func() { newJudge(w).verdict() }) }
+
+// play plays the story until a rule is broken. If none is, it calls verdict at the end.
+func (w *World) play(verdict func()) []string {
 	w.changed()
 	for _, n := range w.nodes {
 		w.after(w.upTo(3*time.Second), n.boot)
@@ -148,7 +153,7 @@ func (w *World) Run() []string {
 	for len(w.failures) == 0 {
 		next, ok := w.queue.next(w.end.Sub(start))
 		if !ok {
-			newJudge(w).verdict()
+			verdict()
 			break
 		}
 		w.now, w.elapsed = start.Add(next.at), next.at

@@ -1,0 +1,104 @@
+package sim
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+)
+
+var hearingSeed = flag.Uint64("hearing", 0, "play this story about the safety net alone, and print it")
+
+// hearingEvery says how many other stories are played for each one about the safety net.
+const hearingEvery = 4
+
+// Every outage reaches somebody, waits on purpose, or is UNHEARD. None that has reached somebody is.
+func TestNoOutageGoesUnheard(t *testing.T) {
+	if *hearingSeed != 0 {
+		h := NewHearing(*hearingSeed).Traced()
+		failures := h.Run()
+		fmt.Print(h.Trace())
+		if len(failures) > 0 {
+			t.Error(failures)
+		}
+	}
+	if *hearingSeed != 0 || *seed != 0 {
+		return
+	}
+	all := make([]Stats, *seeds/hearingEvery)
+	var playing errgroup.Group
+	playing.SetLimit(runtime.GOMAXPROCS(0))
+	for i := range all {
+		playing.Go(func() error {
+			s := *first + uint64(i)
+			h := NewHearing(s)
+			for _, f := range h.Run() {
+				t.Errorf("%s (go test ./tests/sim -run %s -hearing %d -v shows the story)", f, t.Name(), s)
+			}
+			all[i] = h.Stats
+			return nil
+		})
+	}
+	_ = playing.Wait() // None fails.
+	sum := Stats{}
+	for _, stats := range all {
+		for _, what := range hearingMustHappen {
+			sum[what] += stats[what]
+		}
+	}
+	fmt.Fprintf(os.Stderr, "%d stories about the safety net: %v\n", len(all), sum)
+	for _, what := range hearingMustHappen {
+		if sum[what] == 0 && *seeds >= 300 {
+			t.Errorf("this never happened: %s", what)
+		}
+	}
+}
+
+var hearingMustHappen = []string{
+	"outages that reached somebody", "outages that waited on purpose", "unheard outages", "unheard outages that reached somebody later",
+	"undelivered SMS", "edits", "silences", "acknowledgements", "crashes",
+}
+
+// The stories are worth something only if they notice a mailer that loses notifications.
+func TestLostNotificationsAreNoticed(t *testing.T) {
+	for name, c := range map[string]struct {
+		sabotage    sabotage
+		unwitnessed bool
+		says        string
+	}{
+		"notices are dropped, and nobody looks": {dropsNotices, true, "only 0 nodes say UNHEARD"},
+		"messages are dropped, and count":       {dropsMessages, false, "only 0 nodes say UNHEARD"},
+		"notices are dropped":                   {dropsNotices, false, "whose channel works"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for s := range uint64(20) {
+				h := NewHearing(s + 1)
+				h.sabotage, h.unwitnessed, h.wantsOnlyAlarms = c.sabotage, c.unwitnessed, !strings.Contains(c.says, "channel")
+				if failures := h.Run(); len(failures) > 0 && strings.Contains(failures[0], c.says) {
+					return
+				}
+			}
+			t.Errorf("no story says %q", c.says)
+		})
+	}
+}
+
+// Whatever makes the mailers drop their notices, the second opinion says so.
+func TestDroppedNoticesAreUnheard(t *testing.T) {
+	unheard := 0
+	for s := range uint64(4) {
+		h := NewHearing(s + 1)
+		h.sabotage, h.wantsOnlyAlarms = dropsNotices, true
+		for _, f := range h.Run() {
+			t.Errorf("seed %d: %s", s+1, f)
+		}
+		unheard += h.Stats["unheard outages"]
+	}
+	if unheard == 0 {
+		t.Error("no outage was unheard")
+	}
+}
