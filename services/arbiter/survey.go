@@ -245,7 +245,9 @@ func list(checks []listedCheck) (all []events.ListedChecks) {
 	for _, c := range checks {
 		i, ok := last[c.Host]
 		if ok {
-			if l := &all[i]; l.State == c.state && l.From == c.From && l.Group == c.Group && slices.Equal(l.Recipients, c.Recipients) {
+			l := &all[i]
+			sameRecipients := slices.Equal(l.Recipients, c.Recipients) && l.NoRecipients == c.NoRecipients
+			if l.State == c.state && l.From == c.From && l.Group == c.Group && sameRecipients {
 				l.Tests = append(l.Tests, c.Test)
 				continue
 			}
@@ -253,6 +255,7 @@ func list(checks []listedCheck) (all []events.ListedChecks) {
 		last[c.Host] = len(all)
 		all = append(all, events.ListedChecks{
 			Host: c.Host, Tests: append(make([]string, 0, usual), c.Test), State: c.state, From: c.From, Group: c.Group, Recipients: c.Recipients,
+			NoRecipients: c.NoRecipients,
 		})
 	}
 	return all

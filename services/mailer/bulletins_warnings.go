@@ -176,6 +176,9 @@ func getsWarnings(c events.Catalog, r events.Recipient, check events.Check) bool
 func leftToOperators(c events.Catalog, recipients []events.Recipient) map[events.Check]bool {
 	left := map[events.Check]bool{}
 	for check := range c.Alerts {
+		if def, _ := c.Definition(check); def.NoRecipients {
+			continue
+		}
 		left[check] = !slices.ContainsFunc(recipients, func(r events.Recipient) bool {
 			mode := warningMode(r)
 			return (mode == events.WarningsNow || mode != events.WarningsOff && !managesIncidents(r.Address)) && getsWarnings(c, r, check)

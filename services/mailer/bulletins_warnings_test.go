@@ -234,3 +234,22 @@ func TestIncidentsOfWarnings(t *testing.T) {
 		t.Errorf("queued %+v", queued)
 	}
 }
+
+// A check or a sender with recipients: none has no reader for its warnings either, not even an operator who wants everything.
+func TestNoneGetsNoWarnings(t *testing.T) {
+	t.Parallel()
+	check, alert := events.Check{Host: "lab", Test: "https"}, events.Check{Host: "lab", Test: "alert"}
+	ops := events.Recipient{Address: "ops@example.com", Operator: true, Warnings: events.WarningsNow}
+	c := events.Catalog{
+		Recipients: []events.Recipient{ops},
+		Checks:     map[events.Check]events.Definition{check: {NoRecipients: true}},
+		Inbound:    map[string]events.Inbound{"lab": {Name: "lab", NoRecipients: true}},
+		Alerts:     map[events.Check]events.Reported{alert: {By: "lab"}},
+	}
+	if getsWarnings(c, ops, check) || getsWarnings(c, ops, alert) {
+		t.Error("alert.d decides about the warnings")
+	}
+	if leftToOperators(c, c.Recipients)[alert] {
+		t.Error("the sender's warnings go to the operators")
+	}
+}

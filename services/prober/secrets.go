@@ -30,7 +30,7 @@ func RunWithSecrets(ctx context.Context, r Runner, run events.Run, secrets Secre
 
 func (s Secrets) forCheck(name string) (events.SecretValue, error) {
 	switch {
-	case name == events.BeatSecret || name == events.ProviderSecret || name == events.ClusterSecret:
+	case name == events.BeatSecret, name == events.ProviderSecret, name == events.ClusterSecret, name == events.HeartbeatSecret:
 		return events.SecretValue{}, fmt.Errorf("no check may use the secret %s", name)
 	case s == nil:
 		return events.SecretValue{}, fmt.Errorf("the secret %s is missing", name)

@@ -34,9 +34,9 @@ func (s *State) holdForHost(p *parcel) bool {
 		return false
 	}
 	var others []batch.Sibling
-	known := s.catalog != nil && IsNotified(*s.catalog, n.Outage.Check, r.to) // This node's copy may lack a new recipient.
+	known := s.catalog != nil && s.mayGet(n.Outage.Check, r.to) // This node's copy may lack a new recipient.
 	for _, x := range s.book.OfHost(n.Outage.Host) {
-		if x.Check != n.Outage.Check && (!known && !n.Due.IsZero() || known && IsNotified(*s.catalog, x.Check, r.to)) {
+		if x.Check != n.Outage.Check && (!known && !n.Due.IsZero() || known && s.mayGet(x.Check, r.to)) {
 			others = append(others, batch.Sibling(x))
 		}
 	}
@@ -73,14 +73,14 @@ func (s *State) outagesOfHost(host, recipient string) []quiet.HostOutage {
 	if s.catalog == nil {
 		return nil
 	}
-	return slices.DeleteFunc(s.book.OfHost(host), func(x quiet.HostOutage) bool { return !IsNotified(*s.catalog, x.Check, recipient) })
+	return slices.DeleteFunc(s.book.OfHost(host), func(x quiet.HostOutage) bool { return !s.mayGet(x.Check, recipient) })
 }
 
 // IsNotified reports whether a recipient may be notified of a check. It is asked for each recipient and check of a host, so it doesn't make
 // the whole list of RecipientsOf.
 func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
 	is := func(r string) bool { return reach.MayReach(c, r, recipient) }
-	if def, _ := c.Definition(check); len(def.Recipients) > 0 {
+	if def, _ := c.Definition(check); def.NoRecipients || len(def.Recipients) > 0 {
 		return slices.ContainsFunc(def.Recipients, is)
 	}
 	for i := range c.Recipients {
@@ -89,6 +89,16 @@ func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
 		}
 	}
 	return false
+}
+
+// mayGet reports whether a recipient may be notified of a check's outages, also as an operator if the check has no recipients.
+func (s *State) mayGet(check events.Check, recipient string) bool {
+	c := *s.catalog
+	if IsNotified(c, check, recipient) {
+		return true
+	}
+	isOperator := func(r events.Recipient) bool { return r.Operator && reach.MayReach(c, r.Address, recipient) }
+	return slices.ContainsFunc(c.Recipients, isOperator) && reach.Orphan(c, check)
 }
 
 // knowsHostIsDown reports whether the notice of an earlier outage of the host was sent to the recipient, or is on its way. In doubt it
@@ -125,7 +135,7 @@ func (s *State) hostOf(items []letter.Item) *letter.Host {
 	}
 	h := &letter.Host{Name: first.Outage.Host}
 	for _, c := range s.book.ChecksOf(h.Name) {
-		if IsNotified(*s.catalog, c, first.Recipient) {
+		if s.mayGet(c, first.Recipient) {
 			h.Checks++
 		}
 	}

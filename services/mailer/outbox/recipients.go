@@ -18,14 +18,10 @@ func (x *story) learnNet(e Event) {
 
 // recipients returns what the files of those say who may be notified of a story.
 func (x *story) recipients(c *events.Catalog) []events.Recipient {
-	switch {
-	case x.topic.isTrouble():
+	if x.topic.isTrouble() {
 		return oncall.OperatorSettings(*c)
-	case x.inNet:
-		return reach.Recipients(*c, x.topic.check)
-	default:
-		return c.RecipientSettings(x.topic.check)
 	}
+	return reach.RecipientsIf(x.inNet, *c, x.topic.check)
 }
 
 // atOnce returns who is notified of an event of a story that isn't its end.

@@ -136,3 +136,19 @@ func TestAddedRecipientOfAnAcknowledgedOutage(t *testing.T) {
 	w.wait(hour)
 	w.want(bob)
 }
+
+// The checks of a host that has lost its recipients share their messages, as those of any other host do.
+func TestOrphansOfOneHostShareMessages(t *testing.T) {
+	for _, host := range []string{"www", "gw"} {
+		t.Run(host, func(t *testing.T) {
+			w := upgraded(t, operatorOf(host, boss))
+			w.down(www)
+			for _, name := range w.checks("www/http", "www/smtp", "www/imap") {
+				w.wait(2 * second)
+				w.down(name)
+			}
+			w.wait(minute)
+			w.want(boss, "DOWN www/ssh", "DOWN www/http, DOWN www/smtp, DOWN www/imap")
+		})
+	}
+}
