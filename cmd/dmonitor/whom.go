@@ -24,7 +24,7 @@ type whomCmd struct {
 func (whomCmd) Help() string {
 	return "Shows who would be notified if the check went down, in which order and why, according to the configuration of all nodes. " +
 		"Where dmonitor doesn't run, the files in the configuration folder count.\n" +
-		"The exit code is 1 if nobody would be notified of a check."
+		"The exit code is 1 if a check has no recipients, unless its file says \"recipients: none\"."
 }
 
 // Run shows who would be notified of an outage.
@@ -63,7 +63,7 @@ func (c whomCmd) Run(a *app) error {
 	answers, untold := []view.Escalation{}, false
 	for _, check := range checks {
 		answer := view.Whom(catalog, silences, check, at.Truncate(time.Millisecond))
-		answers, untold = append(answers, answer), untold || len(answer.Steps) == 0
+		answers, untold = append(answers, answer), untold || answer.HasGap()
 	}
 	if c.JSON {
 		return printJSON(a.stdout, answers, exitIf(untold))

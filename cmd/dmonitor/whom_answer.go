@@ -61,8 +61,13 @@ func printEscalation(w io.Writer, a view.Escalation) {
 		}
 	}
 	columns(w, rows)
-	if len(a.Steps) == 0 {
+	switch {
+	case a.NoRecipients:
+		fmt.Fprintln(w, "  nobody is notified, on purpose (recipients: none)")
+	case len(a.Steps) == 0:
 		fmt.Fprintln(w, "  NOBODY is notified")
+	case a.Orphan:
+		fmt.Fprintln(w, "  these are the operators, because no file names a recipient for it")
 	}
 	for _, h := range a.Withheld {
 		fmt.Fprintf(w, "  but not before %s: %s\n", view.Nearby(h.Until, a.At), h.Why)

@@ -3,6 +3,7 @@ package reach
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -68,6 +69,14 @@ func Recipients(c events.Catalog, check events.Check) []events.Recipient {
 	return oncall.OperatorSettings(c)
 }
 
+// RecipientsIf is Recipients for an outage that may be from before the safety net.
+func RecipientsIf(inNet bool, c events.Catalog, check events.Check) []events.Recipient {
+	if inNet {
+		return Recipients(c, check)
+	}
+	return c.RecipientSettings(check)
+}
+
 // Names returns the addresses of recipients, as they are configured.
 func Names(recipients []events.Recipient) []string {
 	names := make([]string, len(recipients))
@@ -75,6 +84,22 @@ func Names(recipients []events.Recipient) []string {
 		names[i] = recipients[i].Address
 	}
 	return names
+}
+
+// Audience says in words who is notified of a new outage of a check, and why if that isn't its recipients.
+func Audience(c events.Catalog, check events.Check) string {
+	def, _ := c.Definition(check)
+	names := strings.Join(Names(Recipients(c, check)), ", ")
+	switch {
+	case def.NoRecipients:
+		return "nobody, on purpose (recipients: none)"
+	case names == "":
+		return "nobody: it has no recipients, and there is no operator"
+	case Orphan(c, check):
+		return "the operators (" + names + "), because it has no recipients"
+	default:
+		return names
+	}
 }
 
 // OrphanRemedy says which file to edit, so that an orphan gets recipients. It begins in lower case, and has no full stop.

@@ -25,6 +25,16 @@ type Escalation struct {
 	Withheld []Withheld `json:"withheld"` // what keeps people from being notified then
 	Behind   []string   `json:"behind"`   // if one of these is down, too, people are only notified of that
 	Rules    []string   `json:"rules"`    // what else decides who is notified when, for people
+
+	NoRecipients bool `json:"no_recipients,omitempty"` // its file says that nobody is wanted
+	Orphan       bool `json:"orphan,omitempty"`        // no file names a recipient, so the steps are those of the operators
+}
+
+// HasGap reports whether the files have forgotten a check: nobody is notified although somebody is wanted, or only the operators as the
+// last resort. Those are the usual recipients of alerts.
+func (e Escalation) HasGap() bool {
+	isAlert := e.Title != ""
+	return len(e.Steps) == 0 && !e.NoRecipients || e.Orphan && !isAlert
 }
 
 // Name returns the check, or the host and the title of an alert.
@@ -66,10 +76,12 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 	a := Escalation{Check: check, At: at, Steps: []Step{}, Never: []string{}, Withheld: []Withheld{}, Behind: list(c.Hosts[check.Host].Parents)}
 	windows := c.Hosts[check.Host].Windows
 	start := oncall.Uncovered(c, silences, windows, check, at).In(at.Location())
-	planned := oncall.Escalation(c, c.RecipientSettings(check), start, start)
+	recipients := reach.Recipients(c, check)
+	planned := oncall.Escalation(c, recipients, start, start)
 	def, _ := c.Definition(check)
 	alert, isAlert := c.Alerts[check]
 	a.Title, a.Rules = alert.Title, whomRules(def, isAlert, planned, start)
+	a.NoRecipients, a.Orphan = def.NoRecipients, reach.Orphan(c, check)
 	for _, s := range oncall.Postponed(c, silences, windows, check, planned) {
 		step := Step{Due: s.Due, Recipient: s.Recipient.Address}
 		step.Why, step.File, step.Line = whyStep(c, check, at, start, s)
@@ -77,12 +89,12 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 			step.Why += "; later because of a silence or maintenance"
 		}
 		for _, p := range s.To {
-			step.People = append(step.People, personIn(c, c.RecipientSettings(check), &s, p, start))
+			step.People = append(step.People, personIn(c, recipients, &s, p, start))
 		}
 		a.Steps = append(a.Steps, step)
 	}
-	for _, r := range c.RecipientSettings(check) {
-		if _, ok := oncall.Due(r, start); !ok && !oncall.Over(c.RecipientSettings(check), start) {
+	for _, r := range recipients {
+		if _, ok := oncall.Due(r, start); !ok && !oncall.Over(recipients, start) {
 			a.Never = append(a.Never, r.Address)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -46,7 +47,11 @@ func (d *Dashboard) check(r *http.Request) (checkData, error) {
 	known := d.readLogsOf(r, &data)
 	if data.Definition == nil && data.Alert == nil && len(known.Outages) > 0 && known.Outages[0].Alert != nil { // It has ended.
 		data.Report = known.Outages[0].Report
-		d.watch.withBoard(r.Context(), func(b *board.Board) { data.Recipients = append([]string{}, data.In(b.Known(), c).RecipientsOf(c)...) })
+		d.watch.withBoard(r.Context(), func(b *board.Board) {
+			known := data.In(b.Known(), c)
+			data.Recipients = append([]string{}, known.RecipientsOf(c)...)
+			data.Audience = reach.Audience(known, c)
+		})
 	}
 	if data.Definition == nil && data.Alert == nil && data.Paused == nil && len(data.Rounds) == 0 && len(known.Outages) == 0 && len(data.Lacks) == 0 {
 		return checkData{}, problem{http.StatusNotFound, "No such check is configured, and none was in the last 90 days."}

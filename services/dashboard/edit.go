@@ -15,6 +15,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/editor"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -204,6 +205,14 @@ func editFailure(w http.ResponseWriter, err error) (code int, text string) {
 	return http.StatusServiceUnavailable, "The cluster didn't confirm it. Are more than half of the nodes up? Try again in a moment. (" + err.Error() + ")"
 }
 
+// audienceOf says who would be notified of a check with the recipients in the form. The form decides, not what is stored.
+func audienceOf(c events.Catalog, check events.Check, typed string) string {
+	def := events.Definition{Recipients: strings.FieldsFunc(typed, func(r rune) bool { return r == ',' || r == ' ' })}
+	def.NoRecipients = len(def.Recipients) == 1 && strings.EqualFold(def.Recipients[0], "none")
+	c.Checks = map[events.Check]events.Definition{check: def}
+	return reach.Audience(c, check)
+}
+
 // showEditor completes the form with what the cluster knows, and shows it.
 func (d *Dashboard) showEditor(w http.ResponseWriter, r *http.Request, code int, e *editData) {
 	var known events.Catalog
@@ -213,11 +222,8 @@ func (d *Dashboard) showEditor(w http.ResponseWriter, r *http.Request, code int,
 			e.Nodes = append(e.Nodes, n.Node)
 		}
 	})
-	e.Defaults, e.Notified = d.o.Editor.Defaults(), strings.FieldsFunc(e.Recipients, func(r rune) bool { return r == ',' || r == ' ' })
-	if len(e.Notified) == 0 {
-		known.Checks = nil // The form decides, not what is stored.
-		e.Notified = known.RecipientsOf(e.Check())
-	}
+	e.Defaults = d.o.Editor.Defaults()
+	e.Audience = audienceOf(known, e.Check(), e.Recipients)
 	if _, derived := known.Secrets[events.BeatSecret]; e.Kind == editor.KindHeartbeat && e.ID == "" && !derived {
 		e.ID = strings.ToLower(rand.Text())
 	}

@@ -32,7 +32,7 @@ type editData struct {
 
 	Defaults events.Definition
 	Nodes    []string
-	Notified []string
+	Audience string // see reach.Audience
 }
 
 // editKind is a kind of form, and its tab.

@@ -136,7 +136,8 @@ func (b *Board) complete(c *Card, nodes []string, state func(events.Check) Shown
 		return // Other remarks may move the escalation.
 	}
 	sent, failed := c.Notified()
-	for _, step := range reach.Escalation(b.catalog, c.In(b.catalog, c.Check).RecipientSettings(c.Check), c.Opened, resumed, now, slices.Concat(sent, failed)) {
+	recipients := reach.RecipientsIf(c.inNet, c.In(b.catalog, c.Check), c.Check)
+	for _, step := range reach.Escalation(b.catalog, recipients, c.Opened, resumed, now, slices.Concat(sent, failed)) {
 		if step.Due.After(now) && len(step.To) > 0 {
 			c.Next = &NextStep{rotatext.Step(strings.Join(step.To, ", "), step.Name, step.Number), step.Due}
 			return

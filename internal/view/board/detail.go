@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -19,6 +20,7 @@ type Detail struct {
 	Secrets    []string           `json:"secrets,omitempty"`    // the names of those that its plugin gets
 	HostFile   events.HostFile    `json:"host_file"`
 	Recipients []string           `json:"recipients"`
+	Audience   string             `json:"-"` // see reach.Audience
 	Open       *Span              `json:"open,omitempty"`
 	Quiet      *Quiet             `json:"quiet,omitempty"`
 	Nodes      []NodeResult       `json:"nodes"` // sorted
@@ -95,6 +97,7 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 		d.State, d.Warn, d.Report = OK, true, Report{f.ReportedBy, f.Alert}
 	}
 	d.Recipients = append([]string{}, d.In(b.catalog, c).RecipientsOf(c)...)
+	d.Audience = reach.Audience(d.In(b.catalog, c), c)
 	for _, s := range b.results[c] {
 		old := def.Stale(now.Sub(s.at)) || len(up) > 0 && !up[s.node]
 		cell := Cell{Status: s.status, Time: s.at, Old: old, Elapsed: s.elapsed, Response: s.response}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -34,6 +35,7 @@ type Span struct {
 	Together int `json:"-"` // how many outages of the host a button acknowledges; 0: there is no such button
 
 	diagnosed uint64 // the sequence of the diagnosis; 0: none is known
+	inNet     bool   // see reach.InNet
 }
 
 // Notification is one notification about an outage, and its result.
@@ -155,6 +157,7 @@ func (b *Board) Outage(o *events.Outage) {
 	}
 	if o.Event == events.Opened {
 		s.Agree, s.Able, s.Reason, s.Votes = o.Agree, o.Able, o.Reason, cutOutputs(o.Votes)
+		s.inNet = reach.InNet(o)
 		if s.diagnosed == 0 {
 			s.Where = o.Where
 		}

@@ -48,7 +48,7 @@ func (m *incident) arrived(address string) time.Time {
 // walkAt returns the state of the fallback at a moment.
 func (m *incident) walkAt(at time.Time) oncall.Relief {
 	start, _ := m.start()
-	progress := oncall.Progress{Recipients: m.Catalog.RecipientSettings(m.Check), Start: start, Failed: m.failuresBy(at), Arrived: m.arrived}
+	progress := oncall.Progress{Recipients: m.recipients(), Start: start, Failed: m.failuresBy(at), Arrived: m.arrived}
 	return oncall.WalkFallback(m.Catalog, progress, at)
 }
 

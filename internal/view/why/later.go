@@ -15,6 +15,19 @@ import (
 
 // Some recipients are notified later than others, or not at all if the outage ends before. Others are whoever is on call.
 
+// inNet reports whether the safety net applies to the outage.
+func (m *incident) inNet() bool { return m.opened != nil && reach.InNet(m.opened) }
+
+// recipients returns the recipients of the outage, according to the present configuration.
+func (m *incident) recipients() []events.Recipient {
+	return reach.RecipientsIf(m.inNet(), m.Catalog, m.Check)
+}
+
+// toOperators reports whether the outage has no recipients, and goes to the operators instead.
+func (m *incident) toOperators() bool {
+	return m.inNet() && reach.Orphan(m.Catalog, m.Check) && len(m.recipients()) > 0
+}
+
 // steps returns who is notified of the outage, and when, according to the present configuration.
 func (m *incident) steps() []oncall.Step {
 	if len(m.Catalog.Recipients) == 0 && len(m.Catalog.Checks) == 0 {
@@ -30,7 +43,7 @@ func (m *incident) steps() []oncall.Step {
 				before = append(before, d.Recipient)
 			}
 		}
-		all := reach.Escalation(m.Catalog, m.Catalog.RecipientSettings(m.Check), start, resumed, until, before)
+		all := reach.Escalation(m.Catalog, m.recipients(), start, resumed, until, before)
 		m.escalation = oncall.Postponed(m.Catalog, m.Silences, m.Windows, m.Check, all)
 	}
 	return m.escalation

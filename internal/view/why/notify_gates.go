@@ -45,7 +45,9 @@ func (m *incident) wanted() Gate {
 		g.Why += "; due after that"
 	case g.Why != "":
 		g.Why += "; notified after that"
-	case len(m.Recipients) == 0 && !notified:
+	case m.Definition != nil && m.Definition.NoRecipients && !notified:
+		return Gate{State: Stopped, Why: `nobody is wanted: its file says "recipients: none"`}
+	case len(m.Recipients) == 0 && !m.toOperators() && !notified:
 		return Gate{State: Stopped, Why: "it has no recipients: no file in alert.d matches, and the check names none"}
 	case len(due) == 0 && !notified && later != "":
 		g.State, g.Why, g.lead = Stopped, later, "not notified"
@@ -56,6 +58,9 @@ func (m *incident) wanted() Gate {
 		return g
 	case len(due) > 0:
 		g.Why = "to " + few(due)
+		if m.toOperators() {
+			g.Why = "it has no recipients, so it goes to the operators: " + few(due)
+		}
 		if who := m.reasons(); who != "" {
 			g.Why += " (" + who + ")"
 		}

@@ -25,7 +25,7 @@ func (m *incident) afterCover(flapping bool) (parts []string) {
 			runs = ""
 		}
 		parts = append(parts, "when that ends, "+runs+"people are notified if it is still DOWN")
-		if slices.ContainsFunc(m.Catalog.RecipientSettings(m.Check), func(r events.Recipient) bool { return r.After > 0 || r.Next > 0 }) {
+		if slices.ContainsFunc(m.recipients(), func(r events.Recipient) bool { return r.After > 0 || r.Next > 0 }) {
 			parts = append(parts, "delays count from then")
 		}
 	}

@@ -26,7 +26,7 @@ func (m *incident) start() (at time.Time, known bool) {
 	if len(all) == 0 {
 		return at, known
 	}
-	first, settings := all[0], m.Catalog.RecipientSettings(m.Check)
+	first, settings := all[0], m.recipients()
 	if !known {
 		people, _ := oncall.DueNow(m.Catalog, settings, at, first.Time)
 		if i := slices.IndexFunc(people, func(p oncall.Person) bool { return events.SameRecipient(p.Address, first.Recipient) }); i >= 0 {
