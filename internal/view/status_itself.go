@@ -118,6 +118,9 @@ func (s *Status) findNotices(now time.Time) (found []Finding) {
 		})
 	}
 	for _, f := range s.Failed {
+		if s.madeUp[f.Notice] {
+			continue
+		}
 		what := fmt.Sprintf("%s %s", f.Event, f.Check)
 		if f.Trouble != "" {
 			what = "problem " + f.Trouble

@@ -50,6 +50,9 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int) (Stat
 	if queueErr != nil { // Without a majority there is no leader, and the status has the data that could be read.
 		s.Trouble = NoMajority
 	}
+	calls := aftermath{catalog: f.Catalog, deliveries: q.deliveries, silences: silences}
+	calls.readAcknowledgements(ctx, b)
+	s.madeUp = calls.madeUp()
 	s.addSilences(silences)
 	s.addAcknowledgements(ctx, b)
 	s.addDiagnoses(ctx, b)
@@ -81,6 +84,8 @@ type queue struct {
 	pending   uint64
 	waiting   *time.Time
 	failed    []events.Delivery
+
+	deliveries []events.Delivery // of the last day
 }
 
 func (q *queue) read(ctx context.Context, b *bus.Bus) error {
@@ -98,6 +103,7 @@ func (q *queue) read(ctx context.Context, b *bus.Bus) error {
 		q.waiting = &oldest
 	}
 	err = b.Deliveries(ctx, time.Now().Add(-24*time.Hour), func(d events.Delivery) error {
+		q.deliveries = append(q.deliveries, d)
 		if d.Outcome == events.Failed {
 			q.failed = append(q.failed, d)
 		}

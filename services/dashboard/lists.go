@@ -131,6 +131,8 @@ func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 	}
 	all.group.Wait()
 	n.Lacks = all.Lacks
+	takenBack := delivery.TakenBack(n.Failed)
+	n.Sent = slices.DeleteFunc(n.Sent, func(s events.Delivery) bool { return takenBack[s.Notice] })
 	n.Failed = newest(n.Failed, func(s events.Delivery) time.Time { return s.Time })
 	n.Sent = newest(n.Sent, func(s events.Delivery) time.Time { return s.Time })
 	n.Suppressed = newest(n.Suppressed, func(m events.Remark) time.Time { return m.Time })
