@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/delivery"
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // The last gates: was a notification due, and was it sent?
@@ -237,8 +239,7 @@ func (m *incident) sent() Gate {
 	}
 	// Today's recipients may not have been recipients then. So they are only mentioned if there are notifications in the queue.
 	if len(waiting) > 0 && m.Waiting > 0 {
-		parts = append(parts, fmt.Sprintf("the notification to %s has waited for %s: %s has not accepted it yet; the logs of the nodes have the reason",
-			few(waiting), fineSpan(waited), serverOf(waiting)))
+		parts = append(parts, stillWaiting(waiting, waited))
 	}
 	g.Why = strings.Join(parts, "; ")
 	switch {
@@ -261,10 +262,20 @@ func (m *incident) sent() Gate {
 
 // gaveUp says who wasn't notified, with the reason of the last failure. The attempts of a call or an SMS aren't how often it rang.
 func gaveUp(people []string, last *events.Delivery) string {
-	if delivery.Missed(last) || delivery.Undelivered(last) {
+	if oncall.IsPhone(last.Recipient) {
 		return "did not reach " + few(people) + aside(last.Answer)
 	}
 	return fmt.Sprintf("gave up the notification to %s after %d attempts%s", few(people), last.Attempts, aside(last.Answer))
+}
+
+// stillWaiting says why some notifications have no result yet.
+func stillWaiting(recipients []string, waited time.Duration) string {
+	isText := func(r string) bool { channel, _ := events.ChannelOf(r); return channel != phone.Channel }
+	if !slices.ContainsFunc(recipients, isText) {
+		return fmt.Sprintf("the call to %s has had no result for %s: it waits for an acknowledgement, its next try, or Twilio", few(recipients), fineSpan(waited))
+	}
+	return fmt.Sprintf("the notification to %s has waited for %s: %s has not accepted it yet; the logs of the nodes have the reason",
+		few(recipients), fineSpan(waited), serverOf(recipients))
 }
 
 // serverOf names what has to accept notifications to these recipients.

@@ -222,6 +222,13 @@ var stopped = []scenario{
 		},
 		why.Sent, "not notified: gave up the notification to ops@example.com after 3 attempts (550 no such user)",
 	},
+	{
+		"a call has no verdict yet", declared(), func(e *why.Evidence) {
+			e.Waiting, e.Recipients = 1, []string{"call/ann"}
+			e.Catalog.Recipients = []events.Recipient{{Address: "call/ann"}}
+		},
+		why.Sent, "not notified yet: the call to call/ann has had no result for 29 min 53 s: it waits for an acknowledgement, its next try, or Twilio",
+	},
 }
 
 func TestStopped(t *testing.T) {
