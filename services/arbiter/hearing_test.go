@@ -96,7 +96,7 @@ func TestHearingFollowsTheLogs(t *testing.T) {
 func TestHeardOutlastsItsDelivery(t *testing.T) {
 	l := newHearingLab(t)
 	l.deliver(events.Sent)
-	l.after(time.Hour, "it is heard", 0)
+	l.after(2*time.Hour, "it is heard", 0)
 	l.must(l.stream(events.StreamDeliveries).Purge(t.Context()))
 	l.start()
 	l.after(time.Hour, "the delivery has expired", 0)

@@ -209,6 +209,18 @@ var stopped = []scenario{
 		why.Wanted, "not notified: it has no recipients: no file in alert.d matches, and the check names none",
 	},
 	{
+		"its file wants nobody", declared(), func(e *why.Evidence) { e.Recipients, e.Definition.NoRecipients = nil, true },
+		why.Wanted, `not notified: nobody is wanted: its file says "recipients: none"`,
+	},
+	{
+		"it goes to the operators", declared(), func(e *why.Evidence) {
+			e.Recipients, e.Outages[0].Format = nil, events.Format
+			e.Catalog.Checks = map[events.Check]events.Definition{e.Check: *e.Definition}
+			e.Catalog.Recipients = []events.Recipient{{Address: "ops@example.com", Hosts: []string{"gw"}, Operator: true, After: events.Millis(time.Hour)}}
+		},
+		why.Wanted, "not notified so far: ops@example.com is notified",
+	},
+	{
 		"a moment ago", declared(), func(e *why.Evidence) { e.Now, e.At = at(8.15), at(8.15) },
 		why.Sent, "not notified yet: declared DOWN 1 s ago, and the notification is being sent",
 	},

@@ -24,8 +24,8 @@ const (
 	Patience = 5 * time.Minute
 	// lostAfter is how long the majority must be away to count as lost. An election is shorter, and mailers then still use the logs.
 	lostAfter = 30 * time.Second
-	// finalAfter is how long a service may take to report that an accepted message has failed, with some to spare.
-	finalAfter = 15 * time.Minute
+	// finalAfter is how long a service may take to report that an accepted message has failed. Mailers ask Twilio for an hour.
+	finalAfter = 75 * time.Minute
 	// carrierWait is how long an SMS has to stand before it ends an alarm.
 	carrierWait = time.Minute
 	// strayFor is how long deliveries and remarks are kept whose outage isn't known to be open: its event may come later.

@@ -392,12 +392,12 @@ func TestRecords(t *testing.T) {
 		t.Fatalf("records to store: %v", w.last.Record)
 	}
 	w.Recorded(id)
-	w.until(hour)
+	w.until(2 * hour)
 	if len(w.last.Record)+len(w.last.Erase) > 0 || w.Watches() {
 		t.Fatalf("it isn't at rest: %+v", w.last)
 	}
 	w.up(www)
-	w.until(3 * hour)
+	w.until(4 * hour)
 	if !slices.Equal(w.last.Erase, []string{id}) || len(w.stories) > 0 {
 		t.Errorf("records to delete: %v; stories in memory: %d", w.last.Erase, len(w.stories))
 	}
