@@ -978,6 +978,9 @@ type Status struct {
 		// Event Always `opened` here.
 		Event *string `json:"event,omitempty"`
 
+		// Format Only for nodes: the oldest format among them when the outage began.
+		Format *int `json:"format,omitempty"`
+
 		// Gap Only when an outage ends: the time in which the check was not monitored.
 		Gap *struct {
 			From *time.Time `json:"from,omitempty"`

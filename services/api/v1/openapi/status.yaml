@@ -50,6 +50,7 @@ schemas:
             note: {type: string, description: The check's note.}
             reported_by: {type: string, description: "Only of an alert: the file in inbound.d, or the person."}
             alert: {$ref: "#/components/schemas/Alert"}
+            format: {type: integer, description: "Only for nodes: the oldest format among them when the outage began."}
             id: {type: string, description: The id of the event that opened the outage.}
             event: {type: string, description: Always `opened` here.}
             time: {type: string, format: date-time, description: When that was decided.}
