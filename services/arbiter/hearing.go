@@ -95,14 +95,18 @@ func (h *hearing) run(ctx context.Context) {
 }
 
 func (h *hearing) judge(ctx context.Context, majority bool) {
-	var lost bool
-	h.tell(func(w *unheard.Witness, now time.Time) { lost = w.Majority(majority, now) })
-	switch {
-	case lost:
+	var lost, overlooked bool
+	h.tell(func(w *unheard.Witness, now time.Time) {
+		lost = w.Majority(majority, now)
+		overlooked = w.Overlooked(now)
+	})
+	if lost || overlooked {
 		h.store.Rewind()
-	case !majority:
+	}
+	if !majority && !lost {
 		return // During an election, the last judgement holds.
-	default:
+	}
+	if majority {
 		// If the logs can't be read, the witness judges without them: not to know whether anybody has heard is no reason to be OK.
 		if err := h.readLogs(ctx); err != nil && ctx.Err() == nil {
 			h.log.Debug().Err(err).Msg("can't read who was notified; trying again")

@@ -110,3 +110,17 @@ func TestHeardOutlastsItsDelivery(t *testing.T) {
 		t.Errorf("%d records are left", n)
 	}
 }
+
+// A node that was cut off for hours may read an acknowledgement before it knows the outage.
+func TestOutageBecomesKnownLate(t *testing.T) {
+	l := newHearingLab(t)
+	late := l.outage
+	late.Outage = "2c3d"
+	l.must(l.bus.PutRemark(t.Context(), events.Remark{
+		ID: events.RemarkID(late.Outage, events.Acknowledged, 1), Outage: late.Outage, Check: late.Check, Kind: events.Acknowledged, Step: 1, Time: l.clock,
+	}))
+	l.clock = l.clock.Add(3 * time.Hour)
+	l.after(unheard.Patience, "the earlier outage seems to last", 1)
+	l.committed(bus.Committed{Outage: late, Seq: 3})
+	l.after(time.Hour, "the later one is acknowledged", 0)
+}

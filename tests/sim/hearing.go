@@ -300,7 +300,11 @@ func (h *Hearing) secondOpinion(n *node) {
 	}
 	x, now := h.witnesses[n.number], n.clock()
 	majority := h.log.serves(n)
-	if lost := x.Majority(majority, now); !lost && !majority {
+	lost := x.Majority(majority, now)
+	if x.Overlooked(now) || lost {
+		x.deliveries, x.remarks, x.silences = 0, 0, 0
+	}
+	if !lost && !majority {
 		return
 	}
 	if until, ok := n.anyCopy(); ok {

@@ -42,7 +42,22 @@ func (v *covers) suppress(c *outageCase, s *story) bool {
 		return true
 	}
 	back, behind := v.parentsBack(c)
-	return behind && (back.IsZero() || v.now.Before(back.Add(c.nextRun(back))))
+	if !behind || back.IsZero() {
+		return behind
+	}
+	return c.waitedFor(back, s) && v.now.Before(back.Add(c.nextRun(back)))
+}
+
+// waitedFor reports whether an outage's first notification has waited for parents that recovered at a moment. Then the check runs once more
+// before anybody is notified.
+func (c *outageCase) waitedFor(back time.Time, s *story) bool {
+	if s.hasFailure() {
+		return false
+	}
+	if s.suppression != nil && s.suppression.Cause == events.ByParent {
+		return true
+	}
+	return c.opened.Before(back) && !c.wasDue
 }
 
 // isChecked reports whether covers knows for itself when a cause has ended. A silence may be removed before its stored end.

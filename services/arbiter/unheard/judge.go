@@ -38,6 +38,18 @@ func (w *Witness) Watches() bool {
 	return false
 }
 
+// Overlooked reports, once, that an open outage has become known long after its beginning, as after a split. What the logs say about it may
+// have been dropped, so they have to be read again from their beginning.
+func (w *Witness) Overlooked(now time.Time) (some bool) {
+	for _, o := range w.last {
+		if o.isOpen() && !o.met {
+			o.met = true
+			some = some || o.inNet && now.Sub(o.opened).Abs() > strayFor/2
+		}
+	}
+	return some
+}
+
 // outageCase has what decides about one outage.
 type outageCase struct {
 	*outage
@@ -137,6 +149,8 @@ func isPerson(address string) bool { return !reach.IsMachine(address) }
 // runClock adds the time that has passed to the outage's clock, and reports whether that clock runs.
 func (c *outageCase) runClock(s *story, covers *covers, passed time.Duration, now time.Time) bool {
 	if s.isAcknowledged(c.id, now) || covers.suppress(c, s) {
+		// A mailer looks at the parents for some seconds before it suppresses the first notification. So nobody was due after all.
+		c.wasDue = c.wasDue && s.suppression == nil
 		c.running = false
 		return false
 	}

@@ -456,3 +456,57 @@ func TestHeardStaysHeardAfterAnEdit(t *testing.T) {
 	w.edit(func(c *events.Contribution) { c.Recipients = append(c.Recipients, to(ann)) })
 	w.want(hour)
 }
+
+// A check that runs once an hour waits for its next run only if its first notification has waited for the parent.
+func TestParentThatWasDownForAMinute(t *testing.T) {
+	blip := func(w *world) {
+		w.down(gw)
+		w.until(w.now.Sub(noon) + minute)
+		w.up(gw)
+	}
+	for name, c := range map[string]struct {
+		happens func(*world)
+		want    []string
+	}{
+		"before the outage":   {func(w *world) { blip(w); w.until(10 * minute); w.down(www) }, []string{"15m0s www"}},
+		"while it is unheard": {func(w *world) { w.down(www); w.until(10 * minute); blip(w) }, []string{"5m0s www", "10m0s", "11m0s www"}},
+		"at its beginning": {func(w *world) {
+			w.down(www)
+			w.until(10 * time.Second)
+			w.remark(events.Remark{Kind: events.Suppressed, Cause: events.ByParent})
+			blip(w)
+		}, []string{"1h6m5s www"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, to(ann))
+			w.behindGateway()
+			w.edit(func(c *events.Contribution) { c.Checks[0].Interval = events.Millis(hour) })
+			c.happens(w)
+			w.want(3*hour, c.want...)
+		})
+	}
+}
+
+// The outage began in her hours, but waited for its parent until they were over.
+func TestParentOutlastsTheHours(t *testing.T) {
+	w := newWorld(t, events.Recipient{Address: ann, When: slices.Concat(between(-hour, 30*minute), between(9*hour, 10*hour))})
+	w.behindGateway()
+	w.down(www)
+	w.until(10 * time.Second)
+	w.down(gw)
+	w.deliver(gw, ann, events.Sent, "")
+	w.remark(events.Remark{Kind: events.Suppressed, Cause: events.ByParent})
+	w.until(hour)
+	w.up(gw)
+	w.want(10*hour, "9h5m0s www")
+}
+
+func TestEachFailureHasItsOwnReason(t *testing.T) {
+	w := newWorld(t, to(ann), to("call/bob"))
+	w.down(www)
+	w.deliver(www, "call/bob", events.Failed, "nobody answered the call")
+	w.deliver(www, "call/bob", events.Sent, "it was answered") // So says a node that was cut off meanwhile.
+	w.deliver(www, ann, events.Failed, "550 no such user")
+	w.until(6 * minute)
+	w.says("the notification to ann@example.com has failed (550 no such user); not reached either: call/bob")
+}

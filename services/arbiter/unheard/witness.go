@@ -3,6 +3,7 @@ package unheard
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/delivery"
@@ -36,6 +37,7 @@ type outage struct {
 	inNet          bool
 	alert          *events.Reported // nil: nodes run the check
 
+	met     bool          // Overlooked has seen it
 	wasDue  bool          // somebody was, while nothing suppressed it
 	waited  time.Duration // its clock
 	running bool          // that clock ran at the last judgement
@@ -54,12 +56,12 @@ type story struct {
 
 // verdict is the last delivery of a notice.
 type verdict struct {
-	to          string
-	accepted    bool
-	counted     bool   // it has proved that the outage is heard; an edit of the recipients doesn't undo that
-	failure     string // why it wasn't accepted
-	undelivered bool   // the service has taken back its acceptance; a mailer may store that acceptance again
-	at          time.Time
+	to       string
+	accepted bool
+	counted  bool   // it has proved that the outage is heard; an edit of the recipients doesn't undo that
+	failure  string // why it wasn't accepted
+	inVain   bool   // the call was missed, or the SMS not delivered; a mailer that didn't know may store an acceptance afterwards
+	at       time.Time
 }
 
 // New returns a witness that knows nothing.
@@ -120,11 +122,11 @@ func (w *Witness) Delivered(d *events.Delivery, now time.Time) {
 	if d.Event != events.Opened {
 		return
 	}
-	v := verdict{to: d.Recipient, accepted: delivery.Heard(d), undelivered: delivery.Undelivered(d), at: d.Time}
+	v := verdict{to: d.Recipient, accepted: delivery.Heard(d), inVain: delivery.Undelivered(d) || delivery.Missed(d), at: d.Time}
 	if d.Outcome != events.Sent {
 		v.failure = cmp.Or(events.Cut(d.Answer, longestFailure), "no reason is known")
 	}
-	if s := w.storyFor(d.Check, d.Outage, d.Time, now); s != nil && !s.verdicts[d.Notice].undelivered {
+	if s := w.storyFor(d.Check, d.Outage, d.Time, now); s != nil && !s.verdicts[d.Notice].inVain {
 		s.verdicts[d.Notice] = v
 	}
 }
@@ -135,7 +137,9 @@ func (w *Witness) Remarked(r *events.Remark, now time.Time) {
 	switch {
 	case s == nil:
 	case r.Kind == events.Acknowledged || r.Kind == events.Unacknowledged:
-		s.answers = append(s.answers, *r)
+		if !slices.ContainsFunc(s.answers, func(known events.Remark) bool { return known.Kind == r.Kind && known.Step == r.Step }) {
+			s.answers = append(s.answers, *r)
+		}
 	case r.Kind == events.Suppressed && r.Event == events.Opened:
 		s.suppression = r
 	}

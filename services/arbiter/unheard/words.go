@@ -3,7 +3,6 @@ package unheard
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -60,27 +59,54 @@ func (c *outageCase) problem(s *story, now time.Time) events.Problem {
 // reason says what became of the notifications.
 func (c *outageCase) reason(s *story, now time.Time) string {
 	if len(c.recipients) == 0 {
-		return "it has no recipients, and no file in alert.d is an operator's"
+		return "it has no recipients, and there is no operator"
 	}
-	failures, machines := map[string]verdict{}, map[string]verdict{}
-	for _, v := range slices.SortedFunc(maps.Values(s.verdicts), func(a, b verdict) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.failure, b.failure)) }) {
-		switch {
-		case v.accepted && reach.IsMachine(v.to):
-			machines[v.to] = v
-		case v.failure != "":
-			failures[v.to] = v
-		}
-	}
-	var parts []string
-	if failed := slices.Sorted(maps.Keys(failures)); len(failed) > 0 {
-		parts = append(parts, fmt.Sprintf("the notification to %s has failed (%s)", few(failed), failures[failed[0]].failure))
-	} else if people := slices.DeleteFunc(oncall.All(c.catalog, c.recipients, now), func(to string) bool { return !c.counts(to, now) }); len(people) > 0 {
-		parts = append(parts, "no notification to "+few(people)+" has been accepted")
+	failed, machines := s.byAddress()
+	text := c.nothingAccepted(now)
+	if len(failed) > 0 {
+		text = failureText(failed)
 	}
 	if len(machines) > 0 {
-		parts = append(parts, "it has only reached "+few(slices.Sorted(maps.Keys(machines)))+", which wakes nobody")
+		text += "; it has only reached " + few(machines) + ", which wakes nobody"
 	}
-	return cmp.Or(strings.Join(parts, "; "), "its recipients stand for nobody")
+	return text
+}
+
+// byAddress returns the last failure of each address that has one, and the machines that have accepted a message. Both are sorted by address.
+func (s *story) byAddress() (failed []verdict, machines []string) {
+	for _, v := range s.verdicts {
+		switch {
+		case v.accepted && reach.IsMachine(v.to):
+			machines = append(machines, v.to)
+		case v.failure != "":
+			failed = append(failed, v)
+		}
+	}
+	slices.SortFunc(failed, func(a, b verdict) int {
+		return cmp.Or(cmp.Compare(a.to, b.to), b.at.Compare(a.at), cmp.Compare(a.failure, b.failure))
+	})
+	return slices.CompactFunc(failed, func(a, b verdict) bool { return a.to == b.to }), oncall.Once(machines)
+}
+
+func (c *outageCase) nothingAccepted(now time.Time) string {
+	people := slices.DeleteFunc(oncall.All(c.catalog, c.recipients, now), func(to string) bool { return !c.counts(to, now) })
+	if len(people) == 0 {
+		people = reach.Names(c.recipients)
+	}
+	return "no notification to " + few(people) + " has been accepted"
+}
+
+// failureText gives the reason of the first failure, and names the others.
+func failureText(failed []verdict) string {
+	text := fmt.Sprintf("the notification to %s has failed (%s)", failed[0].to, failed[0].failure)
+	var others []string
+	for _, v := range failed[1:] {
+		others = append(others, v.to)
+	}
+	if len(others) > 0 {
+		text += "; not reached either: " + few(others)
+	}
+	return text
 }
 
 func few(names []string) string {
