@@ -3,10 +3,12 @@ package feature
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -145,18 +147,35 @@ func (w *Watch) look(ctx context.Context) (calm bool) {
 	up := slices.DeleteFunc(slices.Clone(all), func(n Node) bool { return n.Down })
 	calm = !slices.ContainsFunc(all, func(n Node) bool { return n.Format < events.Format })
 	var inForce []events.Contribution
-	if !calm {
+	if !calm && w.problems != nil {
 		if inForce, err = bus.RawOf(w.bus).Sources(ctx); err != nil {
 			return false
 		}
 	}
-	w.report(Behind(inForce, up))
+	problems := withoutNet(all)
+	maps.Copy(problems, Behind(inForce, up))
+	w.report(problems)
 	for _, n := range up {
 		if s.formats[n.Name] != n.Format && store.NewFormats(w.bus).Put(ctx, n.Name, n.Format) != nil {
 			return false
 		}
 	}
 	return calm
+}
+
+// withoutNet returns a problem for each node that keeps the safety net switched off, by the node's name.
+func withoutNet(nodes []Node) map[string]events.Problem {
+	all := map[string]events.Problem{}
+	for _, n := range nodes {
+		if n.Prober || n.Format >= reach.NetFormat {
+			continue
+		}
+		all[n.Name] = events.Problem{
+			Kind: "upgrade", Node: n.Name, Remedy: "upgrade " + n.Name + "; if it is gone for good: dmonitor nodes forget " + n.Name,
+			Text: "until " + n.Name + " is upgraded, an outage without recipients doesn't go to the operators, and dmonitor doesn't notice one that reaches nobody",
+		}
+	}
+	return all
 }
 
 func (w *Watch) report(now map[string]events.Problem) {

@@ -24,6 +24,9 @@ func TestOutagesGetTheOldestFormat(t *testing.T) {
 		for _, format := range c.heard {
 			w.HandlePresence(events.Presence{Node: "other", Format: format})
 		}
+		if off := len(withoutNet(c.nodes)) > 0; c.nodes != nil && off != (c.want < events.Format) {
+			t.Errorf("%s: a problem says that the safety net is off: %v", name, off)
+		}
 		opened := events.Outage{Event: events.Opened}
 		if got := w.Stamped(&opened).Format; got != c.want || opened.Format != 0 {
 			t.Errorf("%s: format %d, want %d; the original has %d", name, got, c.want, opened.Format)

@@ -10,12 +10,12 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
-// netFormat is the first format with the safety net.
-const netFormat = 6
+// NetFormat is the first format with the safety net.
+const NetFormat = 6
 
 // InNet reports whether the safety net applies to the outage that an event opens: it goes to the operators if it has no recipients, and is a
 // problem of dmonitor itself if it reaches nobody. Outages from before the last node's upgrade are left alone.
-func InNet(opened *events.Outage) bool { return opened.Format >= netFormat }
+func InNet(opened *events.Outage) bool { return opened.Format >= NetFormat }
 
 // NotifiesAnybody reports whether any file names somebody who is notified of outages or of dmonitor's own problems. Some clusters only run
 // beside another tool, or publish on the bus. It may go through all checks.
