@@ -121,7 +121,11 @@ func TestWhom(t *testing.T) {
   03:00  root@x.example  at once  alert.d/root@x.example
   unless all of gw1, gw2 are down, too: then only of those
 `},
-		"nobody at all": {events.Contribution{Checks: []events.Definition{define(ssh)}, Recipients: []events.Recipient{root}}, nil, `www/ssh, if down from Sat 2026-11-07 03:00 UTC:
+		"the last resort": {events.Contribution{Checks: []events.Definition{define(ssh)}, Recipients: []events.Recipient{root}}, nil, `www/ssh, if down from Sat 2026-11-07 03:00 UTC:
+  03:00  root@x.example  at once  alert.d/root@x.example
+  these are the operators, because no file names a recipient for it
+`},
+		"nobody at all": {events.Contribution{Checks: []events.Definition{define(ssh)}}, nil, `www/ssh, if down from Sat 2026-11-07 03:00 UTC:
   NOBODY is notified
 `},
 	} {

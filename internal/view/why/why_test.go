@@ -218,7 +218,7 @@ var stopped = []scenario{
 			e.Catalog.Checks = map[events.Check]events.Definition{e.Check: *e.Definition}
 			e.Catalog.Recipients = []events.Recipient{{Address: "ops@example.com", Hosts: []string{"gw"}, Operator: true, After: events.Millis(time.Hour)}}
 		},
-		why.Wanted, "not notified so far: ops@example.com is notified",
+		why.Wanted, "not notified so far: ops@example.com is notified after 1 h: due 04:00",
 	},
 	{
 		"a moment ago", declared(), func(e *why.Evidence) { e.Now, e.At = at(8.15), at(8.15) },
