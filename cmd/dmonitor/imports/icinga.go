@@ -225,9 +225,11 @@ func (n *icinga) convert(c *check, m *macros) {
 	if p := n.hoursIn(x.str("check_period")); p != nil {
 		c.differs("Icinga checked only in the period %s; dmonitor always checks", p.name)
 	}
-	c.muted = x.str("enable_notifications") == "false"
+	enabled := x.str("enable_notifications") != "false"
+	c.muted = true // unless one of its notifications can be sent
 	for _, t := range n.about[x.name] {
-		if t.kind == "Notification" && !c.muted {
+		if t.kind == "Notification" && enabled {
+			c.muted = c.muted && n.isNeverSent(t)
 			n.notification(c, t, x.kind == "Host")
 		}
 	}
@@ -271,6 +273,13 @@ func icingaStates(x *item) states {
 		return states{}
 	}
 	return states{outages: has("states", "Critical", "Down", "4", "32"), warnings: has("states", "Warning", "2")}
+}
+
+// isNeverSent reports whether the period or the filters of a notification leave no problem to notify of.
+func (n *icinga) isNeverSent(x *item) bool {
+	hours := n.hoursIn(x.str("period"))
+	atNoTime := hours != nil && hours.never
+	return atNoTime || icingaStates(x) == states{}
 }
 
 // notification adds the users of a notification by mail.

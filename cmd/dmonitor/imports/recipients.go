@@ -76,7 +76,7 @@ func (d *draft) direct() {
 		case c.muted:
 			d.left("check", d.tool+` notified nobody, so the file says "recipients: none"`)
 		case len(people) == 0:
-			d.left("check", d.tool+" notified nobody that is converted, so the outages go to the operators until you name recipients")
+			d.reportLacking(c)
 		case slices.Equal(people, byFile[c.host]):
 		case len(people) > events.MaxList:
 			c.people = people[:events.MaxList]
@@ -85,6 +85,17 @@ func (d *draft) direct() {
 			c.people = people
 		}
 	}
+}
+
+// reportLacking reports a check without recipients. No operator stands in for them: only a file for all hosts makes one, and direct
+// leaves this check's host out of every file.
+func (d *draft) reportLacking(c *check) {
+	if d.result.Recipients == 0 {
+		d.left("check", d.tool+" notified nobody that is converted; nobody is notified until you create files in alert.d")
+		return
+	}
+	d.todo(c.where, c.name, `the check is written, but has no recipients, and alert.d has no operator: its outages reach nobody, and stop the outgoing `+
+		`heartbeat. Write "operator: true" into a file in alert.d, or "recipients:" with addresses or none into the check`)
 }
 
 // muteChecks decides which checks get recipients: none. If no recipient at all is converted, none does: people will create the files in

@@ -100,6 +100,7 @@ define host {
 define host {
 	§host_name web
 	address 192.0.2.7
+	contacts ann
 	check_command ssh
 	max_check_attempts 3
 	is_volatile 0

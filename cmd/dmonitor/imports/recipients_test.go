@@ -1,0 +1,30 @@
+package imports
+
+import "testing"
+
+// A check of which nobody was notified on purpose gets recipients: none. One whose recipients are lost needs somebody.
+func TestChecksWithoutRecipients(t *testing.T) {
+	t.Parallel()
+	const (
+		none, lacking = "recipients: none", "db: the check is written, but has no recipients"
+		db            = "Object 'db' of type 'Host':\n  * address = \"192.0.2.2\"\n  * check_command = \"tcp\"\n"
+		periods       = "Object 'never' of type 'TimePeriod':\n  * ranges\nObject 'xmas' of type 'TimePeriod':\n  * ranges\n    * december 24 = \"00:00-24:00\"\n"
+		tcp           = "Object 'tcp' of type 'CheckCommand':\n  * command = [ \"check_tcp\", \"-H\", \"$address$\", \"-p\", \"22\" ]\n"
+		never         = `period = "never"`
+	)
+	list := icingaMails("mail-host-notification.sh", `a = "b"`) + periods + db
+	notification := func(command, setting string) string {
+		return "Object 'db!" + command + "' of type 'Notification':\n  * command = \"" + command + "\"\n  * host_name = \"db\"\n  * users = [ \"eve\" ]\n  * " + setting + "\n"
+	}
+	chat := notification("chat", "interval = 60")
+	muted, lost := []string{none, "!" + lacking}, []string{"!" + none, lacking, `"operator: true"`}
+	mustKeep(t, map[string]kept{
+		"no notification":          {"icinga", list, muted},
+		"at no time":               {"icinga", list + notification("by-mail", never), muted},
+		"of no problem":            {"icinga", list + notification("by-mail", `types = [ "Recovery" ]`), muted},
+		"only a chat":              {"icinga", list + chat, lost},
+		"a chat, and never a mail": {"icinga", list + chat + notification("by-mail", never), lost},
+		"on a single date":         {"icinga", list + notification("by-mail", `period = "xmas"`), []string{"!" + none, "!" + lacking}},
+		"no recipient at all":      {"icinga", db + tcp, []string{"!" + none, "!operator", "until you create files in alert.d"}},
+	})
+}
