@@ -2,6 +2,7 @@ package setup
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -39,13 +40,24 @@ func (s *Setup) AskForHeartbeat(p *plan.Plan) (*plan.Plan, error) {
 	}
 }
 
-// readHeartbeat compares a machine's heartbeat_url with the wanted address. Secret is its secrets.d/heartbeat.
-func (m *machine) readHeartbeat(written, secret, wanted string) {
+// readHeartbeat compares a machine's heartbeat_url with the wanted address.
+func (m *machine) readHeartbeat(written, wanted string) {
 	m.HasHeartbeat = written != ""
-	if written == heartbeatByName {
-		written = strings.TrimSpace(secret)
+	if m.HasHeartbeat && written != heartbeatByName {
+		m.heartbeat = written
 	}
-	m.SameHeartbeat = wanted != "" && written == wanted
+	m.SameHeartbeat = m.HasHeartbeat && wanted != "" && m.heartbeat == wanted
+}
+
+// isClusterHeartbeat reports whether an address is the wanted one, or one that a node has.
+func (s *Setup) isClusterHeartbeat(address string) bool {
+	if address == "" {
+		return false
+	}
+	hasIt := func(m *machine) bool {
+		return m.Role == plan.Node && (m.heartbeat == address || m.Env[plan.HeartbeatVar] == address)
+	}
+	return address == s.o.Heartbeat || slices.ContainsFunc(s.machines, hasIt)
 }
 
 // withHeartbeat edits cluster.yaml. The file names the address, and doesn't have it.

@@ -170,6 +170,7 @@ func (m *machine) readFiles(a answer, o Options) error {
 	if m.List, problems = confdir.ParseNodes("/etc/dmonitor/nodes.txt", []byte(a["list"])); len(problems) > 0 {
 		return problems.Err()
 	}
+	m.heartbeat = strings.TrimSpace(a["heartbeat"]) // A cluster.yaml in another source may name it.
 	if text, ok := a["cluster"]; ok {
 		var c struct {
 			URL       string `yaml:"smtp_url"`
@@ -184,7 +185,7 @@ func (m *machine) readFiles(a answer, o Options) error {
 			c.Password = strings.TrimRight(a["password"], "\r\n")
 		}
 		m.Mail = &plan.Mail{URL: c.URL, From: c.From, Password: c.Password != "" && (o.Password == "" || o.Password == c.Password)}
-		m.readHeartbeat(c.Heartbeat, a["heartbeat"], o.Heartbeat)
+		m.readHeartbeat(c.Heartbeat, o.Heartbeat)
 	}
 	return nil
 }

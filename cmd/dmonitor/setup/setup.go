@@ -151,7 +151,9 @@ func (s *Setup) Plan(ctx context.Context) (*plan.Plan, error) {
 
 func (s *Setup) seen() (all []plan.Machine) {
 	for _, m := range s.machines {
-		all = append(all, m.Machine)
+		seen := m.Machine
+		seen.SharesHeartbeat = s.isClusterHeartbeat(m.Env[plan.HeartbeatVar]) || s.isClusterHeartbeat(m.Running[plan.HeartbeatVar])
+		all = append(all, seen)
 	}
 	return all
 }

@@ -33,6 +33,7 @@ type machine struct {
 	optional          bool   // nobody has named it, so nobody is asked about it
 	sudo              string // the password
 	key               string // the content of cluster.key
+	heartbeat         string // the address in cluster.yaml, or else in secrets.d/heartbeat
 }
 
 var targetForm = regexp.MustCompile(`^(?:ssh://)?(?:(\w[\w.@-]*)@)?(?:(\w[\w.-]*)|\[([0-9A-Fa-f:.]+)\])(?::(\d{1,5}))?(?:=(.+))?$`)

@@ -10,14 +10,16 @@ const HeartbeatVar = "DMONITOR_HEARTBEAT_URL"
 
 // heartbeat writes the address of the outgoing heartbeat if one was given. Otherwise it finds out whether the cluster lacks one.
 func (m *maker) heartbeat() error {
+	m.noteProbersWithHeartbeat()
 	home := m.home()
 	obstacle, blocked := m.heartbeatObstacle(home)
 	switch {
 	case !m.Heartbeat:
 		m.noteMissingHeartbeat(obstacle, blocked)
-	case home.SameHeartbeat:
+	case home.SameHeartbeat && !m.knowsSources: // The command that made the cluster must be able to repair it.
 	case blocked:
 		return Refusal{Why: "setup can't write heartbeat_url, because " + obstacle.Why + "; nothing was changed", Remedy: obstacle.Remedy}
+	case home.SameHeartbeat:
 	default:
 		m.add(WriteHeartbeat, home)
 		m.noteHeartbeatVariables()
@@ -44,9 +46,24 @@ func (m *maker) noteHeartbeatVariables() {
 	}
 }
 
+func (m *maker) noteProbersWithHeartbeat() {
+	for _, p := range m.probers {
+		if p.SharesHeartbeat {
+			m.note("%s has the address of the cluster's outgoing heartbeat in %s, and keeps it going when an outage has reached nobody. "+
+				"Give it an address of its own in /etc/default/dmonitor, or none, and restart it", p.Name, HeartbeatVar)
+		}
+	}
+}
+
+// hasHeartbeat believes the files on the nodes only if no cluster.yaml is known to be in force, because they may have lost against it.
 func (m *maker) hasHeartbeat() bool {
-	onNode := func(p *Place) bool { return p.HasHeartbeat || p.Env[HeartbeatVar] != "" }
-	return slices.ContainsFunc(m.nodes, onNode) || slices.ContainsFunc(m.sources, func(s Source) bool { return s.Heartbeat })
+	if slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.Env[HeartbeatVar] != "" }) {
+		return true
+	}
+	if slices.ContainsFunc(m.sources, func(s Source) bool { return s.ClusterFile }) {
+		return slices.ContainsFunc(m.sources, func(s Source) bool { return s.Heartbeat })
+	}
+	return slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.HasHeartbeat })
 }
 
 // heartbeatObstacle returns why a line in the cluster.yaml of a node would do harm. The newest cluster.yaml wins as a whole, so a new one

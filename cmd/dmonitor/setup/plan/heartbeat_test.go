@@ -18,6 +18,12 @@ func TestHeartbeat(t *testing.T) {
 			delete(w.machines, "a")
 		}
 	}
+	written := func(then func(*world)) func(*world) {
+		return func(w *world) {
+			w.take(w.at("a"), Step{Do: WriteHeartbeat}, Want{})
+			then(w)
+		}
+	}
 	for _, c := range []struct {
 		rule   string
 		change func(*world)
@@ -31,6 +37,8 @@ func TestHeartbeat(t *testing.T) {
 		{rule: "so is a variable", change: func(w *world) { w.at("b").Env[HeartbeatVar] = "x" }, given: "heartbeat:a"},
 		{rule: "so is one in git", change: git(true), given: "cluster.yaml is in the source git"},
 		{rule: "a new file would hide the one in git", change: git(false), note: "in the source git", given: "cluster.yaml is in the source git"},
+		{rule: "a file that has lost doesn't count", change: written(git(false)), note: "in the source git", given: "cluster.yaml is in the source git"},
+		{rule: "a cluster that doesn't answer can be repaired", change: written(func(w *world) { w.noSources = true })},
 		{rule: "a replaced node gets its address back", change: replaced(true), given: "restore:a heartbeat:a"},
 		{rule: "a replaced node gets its file before the new line", change: replaced(false), asks: true, given: "restore:a heartbeat:a"},
 		{rule: "an older node would refuse the file", change: func(w *world) { w.at("c").Older = true }, given: "c has an older dmonitor"},
@@ -58,7 +66,7 @@ func TestHeartbeat(t *testing.T) {
 			want := Want{Programs: debs("1"), Heartbeat: true}
 			p, err = w.carryOut("a b c", want, -1)
 			if err != nil {
-				if !strings.Contains(err.Error(), c.given) {
+				if c.given == "" || !strings.Contains(err.Error(), c.given) {
 					t.Errorf("refused: %v", err)
 				}
 				return

@@ -79,6 +79,8 @@ type Machine struct {
 	Older         bool // its program doesn't know heartbeat_url
 	HasHeartbeat  bool // its cluster.yaml has heartbeat_url
 	SameHeartbeat bool // and that is the wanted address
+
+	SharesHeartbeat bool // its HeartbeatVar is the wanted address, or one that a node has
 }
 
 // Mail is what setup writes to cluster.yaml.
