@@ -105,6 +105,7 @@
 // Each run must find what a new process would find. So nothing about a host may be remembered: no connection, no TLS session, no
 // answer of a name server. Data from this machine's files may be remembered until they change (cachedFiles). A plugin reads
 // its environment through its call, and never changes the process: its folder, its environment or its umask.
+// Runs share one thing: a question for a random name that none of them has sent yet (inquiry_share.go).
 //
 // # Decisions
 //

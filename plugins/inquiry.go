@@ -26,6 +26,7 @@ type inquiry struct {
 	names     []string // the host's full names; the one that is most likely meant comes first
 	types     []dnsType
 	dial      func(ctx context.Context, network, address string) (net.Conn, error)
+	random    *randomQuestions
 }
 
 // inquireIfSlow prepares an inquiry beside a lookup that begins now. A lookup that ends in time causes no further query. Otherwise the
@@ -43,12 +44,12 @@ func (c *call) inquireIfSlow(ctx context.Context, host string) (result func() er
 
 // inquire returns an error if the DNS of a host is broken, and nil if that isn't proven.
 func (c *call) inquire(ctx context.Context, host string) error {
-	system, asksDNS := c.names.(*net.Resolver)
-	if !asksDNS || c.aside {
+	system, random := systemResolver(c.names)
+	if system == nil || c.aside {
 		return nil
 	}
 	config, hostname := resolverSettings()
-	q := inquiry{resolvers: resolversIn(config), names: likeliestFirst(host, fullNames(host, config, hostname)), dial: dialOf(system)}
+	q := inquiry{resolvers: resolversIn(config), names: likeliestFirst(host, fullNames(host, config, hostname)), dial: dialOf(system), random: random}
 	if !c.v6 {
 		q.types = append(q.types, dnsType(dnsmessage.TypeA))
 	}

@@ -3,7 +3,6 @@ package plugins
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"sync"
@@ -32,20 +31,18 @@ func (q inquiry) control(ctx context.Context, resolver netip.AddrPort, wait time
 }
 
 func (q inquiry) askRandom(ctx context.Context, resolver netip.AddrPort, zones []string, wait time.Duration) []response {
-	ctx, cancel := context.WithTimeout(ctx, min(wait, maxControlWait))
-	defer cancel()
-	var questions []dnsQuestion
-	for _, zone := range zones {
-		if name, err := dnsmessage.NewName(fmt.Sprintf("dmonitor-%016x.%s", rand.Uint64(), zone)); err == nil {
-			questions = append(questions, dnsQuestion{name: name, typ: dnsType(dnsmessage.TypeA), askValidated: true})
-		}
-	}
-	return q.askAll(ctx, resolver, questions)
+	wait = min(wait, maxControlWait, timeLeft(ctx))
+	return inParallel(zones, func(zone string) response { return q.random.ask(ctx, q, zoneAt{zone, resolver}, wait) })
 }
 
 func (q inquiry) askAll(ctx context.Context, resolver netip.AddrPort, questions []dnsQuestion) []response {
+	return q.askWithin(ctx, resolver, questions, timeLeft(ctx))
+}
+
+// askWithin asks all questions at once, until the context ends. Each is sent up to five times within wait.
+func (q inquiry) askWithin(ctx context.Context, resolver netip.AddrPort, questions []dnsQuestion, wait time.Duration) []response {
 	return inParallel(questions, func(question dnsQuestion) response {
-		reply, err := q.ask(ctx, resolver, &question)
+		reply, err := q.ask(ctx, resolver, &question, wait)
 		r := response{name: question.name.String(), dnsReply: reply}
 		switch {
 		case err == nil:
@@ -57,8 +54,8 @@ func (q inquiry) askAll(ctx context.Context, resolver netip.AddrPort, questions 
 	})
 }
 
-// ask sends a question up to five times, until a reply comes or the context ends.
-func (q inquiry) ask(ctx context.Context, resolver netip.AddrPort, question *dnsQuestion) (dnsReply, error) {
+// ask repeats a question until a reply comes or the context ends.
+func (q inquiry) ask(ctx context.Context, resolver netip.AddrPort, question *dnsQuestion, wait time.Duration) (dnsReply, error) {
 	id := uint16(rand.Uint32())
 	message, err := question.question(id, true)
 	if err != nil {
@@ -69,7 +66,7 @@ func (q inquiry) ask(ctx context.Context, resolver netip.AddrPort, question *dns
 		return dnsReply{}, err
 	}
 	understand := func(b []byte) (dnsReply, bool, error) { return question.understand(id, b) }
-	return askUntilAnswered(ctx, conn, message, understand, max(timeLeft(ctx)/20, time.Millisecond))
+	return askUntilAnswered(ctx, conn, message, understand, max(wait/20, time.Millisecond))
 }
 
 // inParallel calls do for all items at once, and returns the results in their order. If a call panics, its result is the zero value:

@@ -206,7 +206,7 @@ func TestInquiry(t *testing.T) {
 		together(t, &all, c.rule, func(t *testing.T) {
 			q := inquiry{
 				names: likeliestFirst(c.host, fullNames(c.host, c.config, "")), dial: new(net.Dialer).DialContext,
-				types: []dnsType{dnsType(dnsmessage.TypeA), dnsType(dnsmessage.TypeAAAA)},
+				types: []dnsType{dnsType(dnsmessage.TypeA), dnsType(dnsmessage.TypeAAAA)}, random: new(randomQuestions),
 			}
 			for _, resolver := range c.resolvers {
 				q.resolvers = append(q.resolvers, resolver.listen(t))

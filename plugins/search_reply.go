@@ -11,8 +11,8 @@ import (
 // listening returns the resolver for one of the host's full names. Package net has one error for a name that doesn't exist and for a name
 // without addresses, so the search reads the code of each reply itself.
 func (s *search) listening(name string) resolver {
-	r, ok := s.call.names.(*net.Resolver)
-	if !ok {
+	r, _ := systemResolver(s.call.names)
+	if r == nil {
 		return s.call.names
 	}
 	// A name with a dot is meant as it is. That it doesn't exist in a search domain says nothing.

@@ -64,6 +64,7 @@ type worker struct {
 	flushes bool       // a goroutine is about to write them
 	files   filesRead  // used by one goroutine
 	next    chan task  // to a goroutine that waits
+	random  randomQuestions
 
 	mu      sync.Mutex // guards what follows
 	idle    sync.Cond  // nothing runs or is unsent
@@ -148,8 +149,7 @@ func (w *worker) run(ctx context.Context, j *job) {
 	defer j.cancel()
 	j.output = append(frames.Begin(make([]byte, 0, 512), j.number, frames.Result), make([]byte, frames.ReplyHead)...)
 	body := len(j.output) - frames.ReplyHead
-	// A resolver of its own: net.DefaultResolver makes one query of those for the same name at the same time.
-	exit := run(ctx, filepath.Base(j.call.Argv[0]), j.call.Argv[1:], j.env, new(net.Resolver)).print(j)
+	exit := run(ctx, filepath.Base(j.call.Argv[0]), j.call.Argv[1:], j.env, w.resolver()).print(j)
 	w.mu.Lock()
 	j.pause = max(j.pause, time.Since(w.ticked)-beat)
 	ours := w.running[j.number] == j
@@ -165,6 +165,9 @@ func (w *worker) run(ctx context.Context, j *job) {
 	w.idle.Broadcast()
 	w.mu.Unlock()
 }
+
+// resolver returns a resolver for one run. net.DefaultResolver would make one query of those for the same name at the same time.
+func (w *worker) resolver() workerResolver { return workerResolver{new(net.Resolver), &w.random} }
 
 // remove removes a job that needs no more reply. The caller holds the lock.
 func (w *worker) remove(j *job) {
