@@ -20,9 +20,10 @@ const (
 
 // Attempt is what became of a call or an SMS to one address in one round.
 type Attempt struct {
-	Address string
-	Round   int
-	Missed  time.Time // zero: it is under way, or has reached somebody
+	Address  string
+	Round    int
+	Missed   time.Time // zero: it is under way, or has reached somebody
+	Outdated bool      // it had ended before "Remind me" ran out. Its round is used up, and nothing else about it counts.
 }
 
 // Repetition says who is notified again next, and when.
@@ -33,9 +34,10 @@ type Repetition struct {
 	Exhausted bool // everybody has missed the last round
 }
 
-// NextRepetition returns what follows if everybody has missed an outage. allMissed is oncall.Relief.AllMissed. A repeated round takes these
-// people one at a time: the next one follows when the one before has missed again. Outside tests, pause is RoundPause.
-func NextRepetition(c events.Catalog, allMissed []string, attempts []Attempt, pause time.Duration) Repetition {
+// NextRepetition returns what follows if everybody has missed an outage. A repeated round takes the people in relief.AllMissed one at a
+// time: the next one follows when the one before has missed again. Outside tests, pause is RoundPause.
+func NextRepetition(c events.Catalog, relief oncall.Relief, attempts []Attempt, pause time.Duration) Repetition {
+	allMissed := relief.AllMissed
 	if len(allMissed) == 0 || slices.ContainsFunc(attempts, ringsOrWasAnswered) {
 		return Repetition{}
 	}
@@ -50,17 +52,19 @@ func NextRepetition(c events.Catalog, allMissed []string, attempts []Attempt, pa
 	if round == Repetitions {
 		return Repetition{Exhausted: true}
 	}
-	return Repetition{Round: round + 1, Who: allMissed[0], Due: lastMiss(attempts).Add(pause)}
+	last := moment.Later(lastMiss(attempts), relief.LastMiss)
+	return Repetition{Round: round + 1, Who: allMissed[0], Due: last.Add(pause)}
 }
 
 func ringsOrWasAnswered(a Attempt) bool {
 	channel, _ := events.ChannelOf(a.Address)
-	return channel == phone.Channel && a.Missed.IsZero()
+	return channel == phone.Channel && a.Missed.IsZero() && !a.Outdated
 }
 
 // firstLeft returns the first of some people who hasn't missed a repeated round yet.
 func firstLeft(c events.Catalog, people []string, attempts []Attempt, round int) (who string, found bool) {
-	if round == 0 {
+	usedUp := slices.ContainsFunc(attempts, func(a Attempt) bool { return a.Round == round && a.Outdated })
+	if round == 0 || usedUp {
 		return "", false
 	}
 	for _, who := range people {

@@ -6,13 +6,16 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 func TestNextRepetition(t *testing.T) {
 	t.Parallel()
 	start := time.Date(2026, 11, 10, 3, 0, 0, 0, time.UTC)
 	minute := func(n int) time.Time { return start.Add(time.Duration(n) * time.Minute) }
-	missed := func(address string, round, at int) Attempt { return Attempt{address, round, minute(at)} }
+	missed := func(address string, round, at int) Attempt {
+		return Attempt{Address: address, Round: round, Missed: minute(at)}
+	}
 	var c events.Catalog
 	c.Logins.People = []events.Person{{Name: "ann", Steps: []events.PersonStep{{To: "twilio/ann"}, {To: "call/ann"}}}}
 	first := []Attempt{{Address: "twilio/ann"}, missed("call/ann", 0, 1), missed("call/bob", 0, 2)}
@@ -33,7 +36,7 @@ func TestNextRepetition(t *testing.T) {
 		"the second repetition":               {second, again(2, "person/ann", 34)},
 		"there is no third":                   {[]Attempt{missed("call/ann", 2, 35), missed("call/bob", 2, 36)}, Repetition{Exhausted: true}},
 	} {
-		if got := NextRepetition(c, []string{"person/ann", "call/bob"}, slices.Concat(first, x.later), RoundPause); got != x.want {
+		if got := NextRepetition(c, oncall.Relief{AllMissed: []string{"person/ann", "call/bob"}}, slices.Concat(first, x.later), RoundPause); got != x.want {
 			t.Errorf("%s: %+v, want %+v", name, got, x.want)
 		}
 	}

@@ -25,10 +25,13 @@ type StandIn struct{ Address, Instead string }
 type Progress struct {
 	Recipients []events.Recipient
 	Start      time.Time // delays count from it
-	Failed     []Unreached
+	// Failed has a phone a second time if it was missed again. The first miss may only have started her other steps.
+	Failed []Unreached
 	// Arrived returns by when an address had surely got its first message; the zero time: it has none. If it is nil, only the times in the
 	// files say what was sent.
 	Arrived func(address string) time.Time
+	// EndsAfter reports whether the last call to an address is under way, or has ended after a moment. It may be nil.
+	EndsAfter func(address string, at time.Time) bool
 }
 
 // Relief is the outcome of a walk along the fallback lists.
@@ -38,6 +41,7 @@ type Relief struct {
 	// AllMissed is empty while somebody may still react. If calls or SMS were missed and nobody is left to try, it has those who missed
 	// them, in the order in which they did.
 	AllMissed []string
+	LastMiss  time.Time // when the last of them missed her last step
 }
 
 // WalkFallback returns who is notified at now instead of the addresses that have failed.
@@ -46,7 +50,8 @@ type Relief struct {
 // first person or plain address that can be reached and wasn't due anyway.
 //
 // If a call is missed or an SMS isn't delivered, all her steps start that weren't sent yet. If there are none, the search goes on until
-// another person's steps begin. It notifies the plain addresses on its way, and doesn't end there.
+// another person's steps begin. It notifies the plain addresses on its way, and doesn't end there. It waits for a call of hers that is
+// under way.
 //
 // Either search goes on when that person has no step left, too. Those who are away are skipped, unless nobody at all can be reached otherwise.
 func WalkFallback(c events.Catalog, p Progress, now time.Time) Relief {
@@ -60,7 +65,8 @@ func WalkFallback(c events.Catalog, p Progress, now time.Time) Relief {
 		w.ignoreAbsences = true
 		w.run()
 	}
-	r := Relief{StandIns: w.standIns, Next: w.next, AllMissed: w.allMissed()}
+	r := Relief{StandIns: w.standIns, Next: w.next}
+	r.AllMissed, r.LastMiss = w.allMissed()
 	for _, a := range c.Absences {
 		_, changes := events.Away([]events.Absence{a}, events.PersonRecipient(a.Person), now)
 		r.Next = moment.Sooner(r.Next, changes)

@@ -40,7 +40,7 @@ func (w *walk) follow(who string) course {
 	}
 	w.addSearch(&f, f.cause)
 	for _, u := range f.failed { // Her push message has failed, and then her call. Each of the two addresses may have an else.
-		if u != f.cause && !w.anyWorks(u, w.laterSteps(who, u.Address)) {
+		if u.Address != f.cause.Address && !w.anyWorks(u, w.laterSteps(who, u.Address)) {
 			w.addSearch(&f, u)
 		}
 	}
@@ -63,7 +63,7 @@ func (w *walk) courseOf(who string) course {
 		}
 		f.failed = append(f.failed, u)
 		missed = missed || IsPhone(u.Address)
-		if w.startLaterSteps(who, u, at) {
+		if w.startLaterSteps(who, u, at) || w.awaitsCall(who, u, at) {
 			continue
 		}
 		// The first time counts, so that her stand-in's delays don't begin anew. But a missed call asks for more than a refused mail did.
@@ -120,6 +120,16 @@ func (w *walk) startLaterSteps(who string, u *Unreached, at time.Time) (some boo
 		}
 	}
 	return some
+}
+
+// awaitsCall reports whether somebody had another call under way when she missed a call or an SMS. Then that one decides.
+func (w *walk) awaitsCall(who string, u *Unreached, at time.Time) bool {
+	if w.EndsAfter == nil || !IsPhone(u.Address) {
+		return false
+	}
+	return slices.ContainsFunc(Addresses(w.c, who), func(address string) bool {
+		return isCall(address) && !w.wasUseless(u, address, at) && w.wasSent(address, at) && w.EndsAfter(address, at)
+	})
 }
 
 // startAllSteps starts the steps of somebody whom a search has come to, each after its delay. If the mail server is known to be down, the

@@ -170,17 +170,18 @@ func (w *walk) reachesAnybody() bool {
 	return slices.ContainsFunc(w.started, func(s startedStep) bool { return !s.useless && w.failure(s.address) == nil })
 }
 
-// allMissed returns Relief.AllMissed. It leaves out somebody who is no longer notified, for example because she is away by now.
-func (w *walk) allMissed() (people []string) {
+// allMissed returns Relief.AllMissed and LastMiss. It leaves out somebody who is no longer notified, such as because she is away by now.
+func (w *walk) allMissed() (people []string, last time.Time) {
 	if w.endedAtPerson {
-		return nil
+		return nil, last
 	}
 	missed := slices.DeleteFunc(slices.Clone(w.followed), func(f course) bool { return !f.missed })
 	slices.SortStableFunc(missed, func(a, b course) int { return a.at.Compare(b.at) })
 	for _, f := range missed {
 		if slices.ContainsFunc(w.started, func(s startedStep) bool { return events.SameRecipient(s.who, f.who) }) {
 			people = append(people, f.who)
+			last = moment.Later(last, f.cause.Since)
 		}
 	}
-	return people
+	return people, last
 }

@@ -57,7 +57,7 @@ var oldFaults = []oldFault{
 		{oncallDir + "fallback_steps.go", "if missed && w.wasSent(address, at) {", "if false {"},
 	}},
 	{"a fallback that everybody has missed is over", `promise 8: everybody has missed`, []change{{
-		"owed_fallback.go", "if len(allMissed) == 0 {", "if len(allMissed) >= 0 {",
+		"owed_fallback.go", "if len(relief.AllMissed) == 0 {", "if len(relief.AllMissed) >= 0 {",
 	}}},
 }
 

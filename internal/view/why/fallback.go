@@ -21,6 +21,7 @@ func (m *incident) inRound(round int) []events.Delivery {
 }
 
 // failuresBy returns the addresses that couldn't be reached at a moment, each with its first failure since it last was.
+// A phone also has its second one.
 func (m *incident) failuresBy(at time.Time) (failed []oncall.Unreached) {
 	for _, d := range m.inRound(0) {
 		same := func(u oncall.Unreached) bool { return events.SameRecipient(u.Address, d.Recipient) }
@@ -28,11 +29,27 @@ func (m *incident) failuresBy(at time.Time) (failed []oncall.Unreached) {
 		case d.Time.After(at):
 		case d.Outcome == events.Sent:
 			failed = slices.DeleteFunc(failed, same)
-		case !slices.ContainsFunc(failed, same):
+		case !slices.ContainsFunc(failed, same), isSecondMiss(failed, &d):
 			failed = append(failed, oncall.Unreached{Address: d.Recipient, Since: d.Time})
 		}
 	}
 	return failed
+}
+
+// isSecondMiss reports whether a failure is of a phone that has failed once before. Deliveries that have ended together were one call.
+func isSecondMiss(failed []oncall.Unreached, d *events.Delivery) bool {
+	earlier := slices.DeleteFunc(slices.Clone(failed), func(u oncall.Unreached) bool { return !events.SameRecipient(u.Address, d.Recipient) })
+	return oncall.IsPhone(d.Recipient) && len(earlier) == 1 && d.Time.After(earlier[0].Since.Add(clocksDiffer))
+}
+
+// endsAfter is oncall.Progress.EndsAfter. A call that is due and has no result is taken to be under way.
+func (m *incident) endsAfter(address string, at time.Time) bool {
+	for _, d := range slices.Backward(m.inRound(0)) {
+		if events.SameRecipient(d.Recipient, address) {
+			return d.Time.After(at)
+		}
+	}
+	return true
 }
 
 // arrived is oncall.Progress.Arrived.
@@ -48,7 +65,7 @@ func (m *incident) arrived(address string) time.Time {
 // walkAt returns the state of the fallback at a moment.
 func (m *incident) walkAt(at time.Time) oncall.Relief {
 	start, _ := m.start()
-	progress := oncall.Progress{Recipients: m.recipients(), Start: start, Failed: m.failuresBy(at), Arrived: m.arrived}
+	progress := oncall.Progress{Recipients: m.recipients(), Start: start, Failed: m.failuresBy(at), Arrived: m.arrived, EndsAfter: m.endsAfter}
 	return oncall.WalkFallback(m.Catalog, progress, at)
 }
 
@@ -69,10 +86,11 @@ func (m *incident) fallbacks() (parts []string) {
 
 // standInsFor returns who was notified at once because of a failure. After a missed call, a message that had arrived before wakes nobody.
 func (m *incident) standInsFor(d *events.Delivery) (others []string) {
+	before := m.walkAt(d.Time.Add(-time.Nanosecond)).StandIns // An earlier miss of the same phone has brought these.
 	for _, s := range m.walkAt(d.Time).StandIns {
 		arrived := m.arrived(s.Address)
 		oldNews := oncall.IsPhone(d.Recipient) && !arrived.IsZero() && arrived.Before(d.Time)
-		if s.Instead == d.Recipient && !oldNews {
+		if s.Instead == d.Recipient && !oldNews && !slices.Contains(before, s) {
 			others = append(others, s.Address)
 		}
 	}
@@ -99,11 +117,11 @@ func (m *incident) nextRound() string {
 	if over != "" || !m.resumed().IsZero() {
 		return ""
 	}
-	allMissed := m.walkAt(m.Now).AllMissed
-	if len(allMissed) == 0 {
+	relief := m.walkAt(m.Now)
+	if len(relief.AllMissed) == 0 {
 		return ""
 	}
-	plan := reach.NextRepetition(m.Catalog, allMissed, m.phoneAttempts(), reach.RoundPause)
+	plan := reach.NextRepetition(m.Catalog, relief, m.phoneAttempts(), reach.RoundPause)
 	switch {
 	case plan.Exhausted:
 		return "everybody has missed the last round, so only reminders ring from now on"
@@ -125,7 +143,7 @@ func (m *incident) phoneAttempts() (all []reach.Attempt) {
 		if a.Round > 0 && d.Outcome != events.Sent {
 			a.Missed = d.Time
 		}
-		for _, u := range failed {
+		for _, u := range slices.Backward(failed) { // The first miss counts.
 			if a.Round == 0 && events.SameRecipient(u.Address, d.Recipient) {
 				a.Missed = u.Since
 			}

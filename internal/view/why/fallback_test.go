@@ -34,6 +34,7 @@ func missedBy(rounds int) why.Evidence {
 				if d.Attempts = 1; round > 0 {
 					d.Remark = reach.RoundReminder("o1", www, round, "fra", d.Time).ID
 				}
+				d.Notice = d.Remark + d.Recipient
 				e.Deliveries = append(e.Deliveries, d)
 			}
 			second += 45
@@ -51,12 +52,22 @@ func TestFallbacksAndRounds(t *testing.T) {
 	silenced.Silences = []events.Silence{{Pattern: "www.*", From: at(150), Until: at(7200), By: "ann"}}
 	undelivered := declared()
 	undelivered.Deliveries = []events.Delivery{delivery(events.Sent, "twilio/ann", "SM1", 8), delivery(events.Failed, "twilio/ann", phone.Undelivered(30034, "twilio/ann"), 12)}
+	twice := missedBy(0)
+	twice.Catalog.Logins.People[0].Steps[2].After = events.Millis(time.Hour)
+	twice.Deliveries = []events.Delivery{
+		delivery(events.Failed, "call/ann", "nobody answered the call at 03:00:10 UTC", 55), delivery(events.Sent, "ann@x", "250 queued", 56),
+		delivery(events.Failed, "call/ann", "nobody answered the call at 03:20:10 UTC", 1255),
+	}
+	twice.Deliveries[1].Notice = "mail"
+	twice.Deliveries[2].Remark = events.RemarkID("o1", events.Reminded, 1)
+	twice.Now, twice.At = at(1260), at(1260)
 	for name, s := range map[string]struct {
 		e         why.Evidence
 		want, not string
 	}{
 		"a step that was sent is no fallback": {missedBy(1), "the fallback for call/ann is call/bob and ntfy/bob;", "fallback for call/bob"},
 		"a missed call":                       {missedBy(1), "did not reach call/ann and call/bob (nobody answered", "attempts"},
+		"a second miss":                       {twice, "the fallback for call/ann is ann@x; the fallback for call/ann is call/bob and ntfy/bob", ""},
 		"an undelivered SMS":                  {undelivered, "did not reach twilio/ann", "notified twilio/ann"},
 		"the next round":                      {missedBy(1), "so round 2 of 3 begins at 03:16:40, unless", "began again"},
 		"a silence puts it off":               {silenced, "so round 2 of 3 begins at 05:00:00", ""},

@@ -21,14 +21,17 @@ func (r *row) again() int { return reach.RoundOf(r.remark) }
 // finishedAt returns when a row became final, by this mailer's clock if it has heard of that at once.
 func (r *row) finishedAt() time.Time { return here(r.at, r.seen) }
 
-// attemptsSince returns the attempts to notify people of a story. After "Remind me" the phones ring anew, so it leaves out the calls and SMS
-// that had ended before resumed.
+// outdated reports whether a row is a call or an SMS that had ended before "Remind me" ran out. After that the phones ring anew.
+func (r *row) outdated(resumed time.Time) bool {
+	return r.final() && r.at.Before(resumed) && oncall.IsPhone(r.to)
+}
+
+// attemptsSince returns the attempts to notify people of a story, except the outdated ones.
 func (o *owing) attemptsSince(x *story, resumed time.Time) (all attempts) {
 	for _, line := range o.lines {
 		var rows []*row
 		for _, r := range line {
-			outdated := r.final() && r.at.Before(resumed) && oncall.IsPhone(r.to)
-			if r.story == x && r.role().opens() && r.again() == 0 && !outdated {
+			if r.story == x && r.role().opens() && r.again() == 0 && !r.outdated(resumed) {
 				rows = append(rows, r)
 			}
 		}
@@ -51,6 +54,20 @@ func (all attempts) arrived(address string) time.Time {
 		}
 	}
 	return time.Time{}
+}
+
+// endsAfter is oncall.Progress.EndsAfter.
+func (o *owing) endsAfter(tried attempts, address string, at time.Time) bool {
+	i := slices.IndexFunc(tried, func(line []*row) bool { return events.SameRecipient(line[0].to, address) })
+	if i < 0 {
+		return false
+	}
+	last := tried[i][len(tried[i])-1]
+	if !last.final() {
+		return o.onItsWay(last)
+	}
+	rang := last.state == failed || last.mayBeAnswered()
+	return rang && last.finishedAt().After(at)
 }
 
 // decisive returns the row of a line that says whether its recipient can be reached, and since when not. Usually that is the last one. But
@@ -88,20 +105,36 @@ func (o *owing) failedAt(r *row) time.Time {
 func (o *owing) unreached(tried attempts, start time.Time) (all []oncall.Unreached) {
 	for _, line := range tried {
 		r := o.decisive(line)
-		if at := o.failedAt(r); !at.IsZero() {
-			needsMail := func(to string) bool { return !isChannel(to) && o.mailIsDown(r) }
-			all = append(all, oncall.Unreached{Address: r.to, Since: moment.Later(at, start), Useless: needsMail})
+		first := o.failedAt(r)
+		if first.IsZero() {
+			continue
+		}
+		needsMail := func(to string) bool { return !isChannel(to) && o.mailIsDown(r) }
+		all = append(all, oncall.Unreached{Address: r.to, Since: moment.Later(first, start), Useless: needsMail})
+		if second := o.missedAgain(line[slices.Index(line, r)+1:], first); !second.IsZero() {
+			all = append(all, oncall.Unreached{Address: r.to, Since: moment.Later(second, start), Useless: needsMail})
 		}
 	}
 	return all
 }
 
+// missedAgain returns when the first of the rows after a miss was missed, too; the zero time: none was. Rows that have ended together were
+// one call.
+func (o *owing) missedAgain(later []*row, first time.Time) time.Time {
+	for _, r := range later {
+		if at := o.failedAt(r); at.After(first.Add(skew)) {
+			return at
+		}
+	}
+	return time.Time{}
+}
+
 // again adds the notices of a repeated round, if everybody has missed an outage.
-func (o *owing) again(x *story, tried attempts, allMissed []string) {
-	if len(allMissed) == 0 {
+func (o *owing) again(x *story, tried attempts, relief oncall.Relief, resumed time.Time) {
+	if len(relief.AllMissed) == 0 {
 		return
 	}
-	repetition := reach.NextRepetition(*o.catalog, allMissed, o.phoneAttempts(x, tried), o.Timing.Round)
+	repetition := reach.NextRepetition(*o.catalog, relief, o.phoneAttempts(x, tried, resumed), o.Timing.Round)
 	if repetition.Round == 0 {
 		return
 	}
@@ -125,7 +158,7 @@ func (o *owing) again(x *story, tried attempts, allMissed []string) {
 }
 
 // phoneAttempts returns what became of the calls and SMS about a story, in the first round and in the repeated ones.
-func (o *owing) phoneAttempts(x *story, tried attempts) (all []reach.Attempt) {
+func (o *owing) phoneAttempts(x *story, tried attempts, resumed time.Time) (all []reach.Attempt) {
 	var rows []*row
 	for _, line := range tried {
 		rows = append(rows, o.decisive(line))
@@ -137,7 +170,7 @@ func (o *owing) phoneAttempts(x *story, tried attempts) (all []reach.Attempt) {
 	}
 	for _, r := range rows {
 		if oncall.IsPhone(r.to) {
-			all = append(all, reach.Attempt{Address: r.to, Round: r.again(), Missed: o.failedAt(r)})
+			all = append(all, reach.Attempt{Address: r.to, Round: r.again(), Missed: o.failedAt(r), Outdated: r.outdated(resumed)})
 		}
 	}
 	return all

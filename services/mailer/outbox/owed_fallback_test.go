@@ -153,3 +153,76 @@ func TestATroubleHasNoRepeatedRounds(t *testing.T) {
 		w.expect(r.again() == 0, "%s is notified again", r.to)
 	}
 }
+
+// Her first miss only starts her push message. At the next one she has no step left.
+func TestASecondMissGoesOnToAnotherPerson(t *testing.T) {
+	w, _ := newSleepers(t)
+	w.edit(func(c *events.Contribution) { c.Logins.People[0].Steps[1].After = events.Millis(5 * minute) })
+	w.remind(20 * minute)
+	w.down(www)
+	w.wait(19 * minute)
+	w.want("ntfy/ann", "DOWN www/ssh")
+	w.wantMissedCalls("call/bob")
+	w.wait(6 * minute)
+	w.a.restart()
+	w.wait(45 * minute)
+	w.wantMissedCalls("call/ann", 1, 21, 36, 41, 51, 61)
+	w.wantMissedCalls("call/bob", 21, 36, 51)
+}
+
+// If she is alone, the pause before the next round counts from the miss that has left her without a step.
+func TestARoundWaitsAfterASecondMiss(t *testing.T) {
+	w, _ := newSleepers(t)
+	w.edit(func(c *events.Contribution) {
+		c.Logins.People[0].Steps[1].After = events.Millis(5 * minute)
+		c.Rotas[0].Turns[0].People = []string{"person/ann"}
+	})
+	w.remind(20 * minute)
+	w.down(www)
+	w.wait(55 * minute)
+	w.wantMissedCalls("call/ann", 1, 21, 36, 41, 51)
+}
+
+// Ann answers in the first repeated round, and asks to be reminded. When everybody misses that, the other round is still left.
+func TestRemindMeInARepeatedRound(t *testing.T) {
+	w, missing := newSleepers(t)
+	w.down(www)
+	w.wait(10 * minute)
+	missing.end()
+	w.wait(6 * minute)
+	w.acknowledgeFor(1, hour)
+	w.refuse(func(a Action) bool { return sendTo("call/ann")(a) || sendTo("call/bob")(a) }, Failure{Fault: BadAddress})
+	w.wait(4 * hour)
+	w.wantMissedCalls("call/ann", 1, 77, 92)
+	w.wantMissedCalls("call/bob", 1, 77, 92)
+}
+
+// Her SMS fails while her phone rings. Bob is called only if she misses that call, too.
+func TestAnUndeliveredSMSWaitsForHerCall(t *testing.T) {
+	for name, misses := range map[string]bool{"she misses it": true, "it counts": false} {
+		t.Run(name, func(t *testing.T) {
+			w := newCrew(t, to("rota/ops"))
+			w.edit(func(c *events.Contribution) {
+				c.Logins.People[0].Steps = []events.PersonStep{{To: sms}, {To: "call/ann"}}
+			})
+			call := w.hold(before, sendTo("call/ann"))
+			w.down(www)
+			w.wait(2 * second)
+			w.undeliver()
+			w.wait(40 * second)
+			w.want("ntfy/bob")
+			var want []string
+			if misses {
+				d := w.deliveries[0]
+				d.Notice, d.Recipient = events.NoticeID(d.Outage, events.Opened, "call/ann"), "call/ann"
+				d.Outcome, d.Answer, d.Time = events.Failed, "nobody answered the call at 12:01:00 UTC", w.now
+				w.deliveries = append(w.deliveries, d)
+				w.tell(Delivered{Delivery: d})
+				want = []string{"1m43s DOWN www/ssh"}
+			}
+			call.end()
+			w.wait(10 * minute)
+			w.want("ntfy/bob", want...)
+		})
+	}
+}

@@ -59,7 +59,7 @@ func (o *owing) lasting() {
 		start = o.escalationStart(x, recipients, st.From)
 	}
 	tried := o.attemptsSince(x, st.Resumed)
-	people, allMissed := o.due(x, tried, recipients, moment.Later(start, st.Resumed))
+	people, relief := o.due(x, tried, recipients, moment.Later(start, st.Resumed))
 	if st.Resumed.After(start) {
 		before, _ := o.due(x, o.attemptsSince(x, time.Time{}), recipients, start)
 		people = append(people, o.reachedBefore(x, before, people)...)
@@ -71,7 +71,7 @@ func (o *owing) lasting() {
 		o.latestWord(x, p, &st, recipients, start)
 	}
 	if o.t.isCheck() && !st.Flapping {
-		o.again(x, tried, allMissed)
+		o.again(x, tried, relief, st.Resumed)
 	}
 }
 
@@ -106,8 +106,8 @@ func (o *owing) escalationStart(x *story, recipients []events.Recipient, from ti
 	return moment.Later(start, from)
 }
 
-// due returns who is due now, and who stands in for those who can't be reached. allMissed is as in oncall.Relief.
-func (o *owing) due(x *story, tried attempts, recipients []events.Recipient, start time.Time) (people []person, allMissed []string) {
+// due returns who is due now, and who stands in for those who can't be reached.
+func (o *owing) due(x *story, tried attempts, recipients []events.Recipient, start time.Time) (people []person, relief oncall.Relief) {
 	all, next := oncall.DueNow(*o.catalog, recipients, start, o.now)
 	o.next = moment.Sooner(o.next, next)
 	var edited time.Time
@@ -121,14 +121,15 @@ func (o *owing) due(x *story, tried attempts, recipients []events.Recipient, sta
 		people = append(people, person{to: p.Address, timed: unheard || events.RotaOf(r.Address) != "" || oncall.Timed(*r) && !isNew})
 	}
 	progress := oncall.Progress{Recipients: recipients, Start: start, Failed: o.unreached(tried, start), Arrived: tried.arrived}
-	relief := oncall.WalkFallback(*o.catalog, progress, o.now)
+	progress.EndsAfter = func(address string, at time.Time) bool { return o.endsAfter(tried, address, at) }
+	relief = oncall.WalkFallback(*o.catalog, progress, o.now)
 	o.next = moment.Sooner(o.next, relief.Next)
 	for _, s := range relief.StandIns {
 		if !slices.ContainsFunc(people, func(p person) bool { return events.SameRecipient(p.to, s.Address) }) {
 			people = append(people, person{to: s.Address, timed: true, instead: s.Instead})
 		}
 	}
-	return people, relief.AllMissed
+	return people, relief
 }
 
 // latestWord adds the notice that somebody lacks about a story that lasts. Which one that is doesn't depend on the moment at which a mailer
