@@ -27,19 +27,19 @@ func Overtaken(d *events.Delivery) bool { return Needless(d) && strings.HasSuffi
 
 // NoCall reports whether the channel call has accepted a notification for which no phone rings.
 func NoCall(d *events.Delivery) bool {
-	return d.Answer == phone.NoCall || isCall(d) && (ByTurn(d) && d.Event.Ends() || Overtaken(d))
+	return d.Answer == phone.NoCall || IsCall(d) && (ByTurn(d) && d.Event.Ends() || Overtaken(d))
 }
 
 // Reached reports whether a message went out, or a phone rang, even in vain.
 func Reached(d *events.Delivery) bool {
 	if d.Outcome != events.Sent {
-		return isCall(d) && phone.RangInVain(d.Answer)
+		return IsCall(d) && phone.RangInVain(d.Answer)
 	}
 	return !NoCall(d) && (!Needless(d) || Overtaken(d))
 }
 
-// Heard reports whether a message about an open outage was accepted for its recipient, alone or merged with others. A later delivery of the
-// same notice may take that back, so the last one in the stream counts.
+// Heard reports whether a message about an open outage was accepted for its recipient, alone or merged with others. Another delivery of
+// the same notice may take that back: see TakesBack.
 func Heard(d *events.Delivery) bool {
 	saysDown := d.Outage != "" && d.Event == events.Opened && !passesOnAcknowledgement(d)
 	return saysDown && d.Outcome == events.Sent && !NoCall(d) && !Needless(d)
@@ -52,7 +52,7 @@ func passesOnAcknowledgement(d *events.Delivery) bool {
 
 // Missed reports whether a phone that works has woken nobody: it rang in vain, or it wasn't rung yet again after that.
 func Missed(d *events.Delivery) bool {
-	return d.Outcome != events.Sent && isCall(d) && (phone.RangInVain(d.Answer) || d.Answer == phone.NoRepetition)
+	return d.Outcome != events.Sent && IsCall(d) && (phone.RangInVain(d.Answer) || d.Answer == phone.NoRepetition)
 }
 
 // Undelivered reports whether Twilio has reported an SMS as failed. That takes back the delivery which says that it was sent.
@@ -60,11 +60,15 @@ func Undelivered(d *events.Delivery) bool {
 	return d.Outcome != events.Sent && phone.IsUndelivered(d.Answer)
 }
 
-// TakenBack returns the notices whose SMS has failed after it was sent.
+// TakesBack reports whether a delivery wins over those of the same notice which say that it was sent, in whatever order they are stored.
+// A node that is cut off counts an answered call, while the majority knows that nobody has acknowledged it.
+func TakesBack(d *events.Delivery) bool { return Undelivered(d) || Missed(d) }
+
+// TakenBack returns the notices whose SMS has failed after it was sent, or whose call was missed.
 func TakenBack(all []events.Delivery) map[string]bool {
 	notices := map[string]bool{}
 	for i := range all {
-		if Undelivered(&all[i]) {
+		if TakesBack(&all[i]) {
 			notices[all[i].Notice] = true
 		}
 	}
@@ -77,7 +81,8 @@ func Verdicts(all []events.Delivery) []events.Delivery {
 	return slices.DeleteFunc(slices.Clone(all), func(d events.Delivery) bool { return d.Outcome == events.Sent && takenBack[d.Notice] })
 }
 
-func isCall(d *events.Delivery) bool {
+// IsCall reports whether a delivery is of the channel that calls.
+func IsCall(d *events.Delivery) bool {
 	channel, _ := events.ChannelOf(d.Recipient)
 	return channel == phone.Channel
 }

@@ -37,3 +37,13 @@ func TestHeard(t *testing.T) {
 		}
 	}
 }
+
+func TestAMissTakesBackItsCall(t *testing.T) {
+	const answered = "the call at 03:00:00 UTC was answered, perhaps by a mailbox"
+	sent, missed := down("call/ann", events.Sent, answered), down("call/ann", events.Failed, answered+", but nobody acknowledged it")
+	for _, all := range [][]events.Delivery{{missed, sent}, {sent, missed}} {
+		if got := Verdicts(all); len(got) != 1 || got[0].Outcome != events.Failed {
+			t.Errorf("got %+v", got)
+		}
+	}
+}

@@ -161,18 +161,40 @@ func (l Log) counted(test bool, now time.Time) (ends []time.Time) {
 	return ends
 }
 
-// Heard returns the last call about outages that was answered by some time; nil if there is none. Twilio gives that time in whole seconds.
+// Heard returns the last call about outages that was answered by some time; nil if there is none, or it is too old for a reply. Twilio gives
+// that time in whole seconds.
 func (l Log) Heard(by time.Time) *Call {
 	for i, c := range slices.Backward(l.Calls) {
 		from := c.Answered
 		if from.IsZero() { // Twilio may not have said.
 			from = c.Dialed.Add(Ring + Dialing)
 		}
-		if !c.Test && c.SID != "" && !c.Status.Missed() && !by.Before(from.Truncate(time.Second)) {
+		inTime := !by.Before(from.Truncate(time.Second)) && by.Sub(from) <= RepliesFor
+		if c.namesOutages() && !c.Status.Missed() && inTime {
 			return &l.Calls[i]
 		}
 	}
 	return nil
+}
+
+// InDoubt returns the calls about outages that a reply may be about, although she isn't known to have heard them. They have rung out, or
+// were answered so soon after the reply that the clocks may be to blame.
+func (l Log) InDoubt(reply time.Time) (all []Call) {
+	for _, c := range l.Calls {
+		justAfter := reply.Before(c.Answered.Truncate(time.Second)) && !isAfterReply(c.Answered, reply)
+		if c.namesOutages() && (c.RangOut() || justAfter) {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// RangOut reports whether the phone has rung, and nobody has answered.
+func (c *Call) RangOut() bool { return c.Status == "no-answer" || c.Status == "busy" }
+
+// namesOutages reports whether the call was placed, and its voice names something that can be acknowledged.
+func (c *Call) namesOutages() bool {
+	return !c.Test && c.SID != "" && len(c.Bundle(c.Named).Outages) > 0
 }
 
 // tidied returns the log without what nobody needs any more, so that it stays small.

@@ -12,11 +12,21 @@ import (
 // The reply OK doesn't say what it is about, so it acknowledges only if there is no doubt. That is judged by what was open when she wrote it,
 // and only once: an OK that was in doubt must not acknowledge later what is left.
 
-// Message is an SMS about outages, or a call whose voice has named them.
+// clocksDiffer is by how much our clock, which dates messages, may be ahead of Twilio's, which dates replies.
+const clocksDiffer = time.Minute
+
+// isAfterReply reports whether something has surely happened after a reply. Twilio gives that time in whole seconds.
+func isAfterReply(at, reply time.Time) bool {
+	return at.Truncate(time.Second).Sub(reply) > clocksDiffer
+}
+
+// Message is an SMS or a call about outages.
 type Message struct {
 	Recipient string
 	Time      time.Time
 	Outages   []Mention
+	RangOut   bool // it is a call that wasn't answered. She may mean it, but doesn't know what it is about.
+	JustAfter bool // it is a call that was answered just after the reply, by our clock
 }
 
 // Mention is an outage in a message.
@@ -58,7 +68,7 @@ func (m *Message) covers(outages []events.Bundled) bool {
 // there is none. It stands for the deliveries of that call, which come only with its verdict.
 func Before(all []Message, answered *Message, reply time.Time) []Message {
 	all = slices.DeleteFunc(slices.Clone(all), func(m Message) bool {
-		later := reply.Before(m.Time.Truncate(time.Second))
+		later := isAfterReply(m.Time, reply)
 		same := answered != nil && m.isCall() && m.Time.After(answered.Time) && answered.covers(m.Bundle().Outages)
 		return later || same || reply.Sub(m.Time) > RepliesFor
 	})
@@ -69,25 +79,35 @@ func Before(all []Message, answered *Message, reply time.Time) []Message {
 	return all
 }
 
-// Meant returns the messages that an OK may mean, newest first. It acknowledges only if there is exactly one. all is what Before returns.
+// Meant returns the messages that an OK may mean, newest first. all is what Before returns.
 func Meant(all []Message, answered *Message, reply time.Time) (meant []Message) {
 	if answered != nil && !newsSince(all, answered) {
 		return []Message{*answered}
 	}
-	for _, m := range slices.Backward(all) {
-		open := m.Open(reply)
-		repeated := slices.ContainsFunc(meant, func(newer Message) bool { return newer.covers(open) })
-		if len(open) > 0 && !repeated {
-			meant = append(meant, m)
+	for _, rangOut := range []bool{false, true} { // A call that rang out doesn't replace the SMS about the same outage.
+		for _, m := range slices.Backward(all) {
+			if m.RangOut == rangOut && addsTo(meant, m.Open(reply)) {
+				meant = append(meant, m)
+			}
 		}
 	}
+	slices.SortStableFunc(meant, func(a, b Message) int { return b.Time.Compare(a.Time) })
 	return meant
 }
 
-// newsSince reports whether an SMS about other outages has followed a call.
+// addsTo reports whether some outages aren't all in one of these messages.
+func addsTo(messages []Message, outages []events.Bundled) bool {
+	return len(outages) > 0 && !slices.ContainsFunc(messages, func(m Message) bool { return m.covers(outages) })
+}
+
+// Ambiguous reports whether an OK that may mean these messages gets their codes, and acknowledges nothing.
+func Ambiguous(meant []Message) bool { return len(meant) > 1 || len(meant) == 1 && meant[0].RangOut }
+
+// newsSince reports whether a message about other outages has followed the last answered call.
 func newsSince(all []Message, call *Message) bool {
 	return slices.ContainsFunc(all, func(m Message) bool {
-		return !m.isCall() && m.Time.After(call.Time) && !call.covers(m.Bundle().Outages)
+		earlierCall := m.isCall() && !m.RangOut && !m.JustAfter // Its verdict may have come later.
+		return !earlierCall && m.Time.After(call.Time) && !call.covers(m.Bundle().Outages)
 	})
 }
 
@@ -144,11 +164,15 @@ func Name(outages []events.Bundled) string {
 // Confirmation returns the response to a reply that has acknowledged outages.
 func Confirmation(outages []events.Bundled) string { return "Acknowledged " + Name(outages) + "." }
 
-// Question returns the response to an OK that may mean several messages. It offers the codes of some.
+// Question returns the response to an ambiguous OK. It offers the codes of some of the messages.
 func Question(choices []Choice, messages int) string {
 	var offers []string
 	for _, c := range choices {
 		offers = append(offers, c.Code+" for "+c.Name)
 	}
-	return fmt.Sprintf("Nothing is acknowledged, because %d messages are open. Reply %s.", messages, strings.Join(offers, ", "))
+	reason := fmt.Sprintf("%d messages are open", messages)
+	if messages == 1 {
+		reason = "you have missed the call"
+	}
+	return fmt.Sprintf("Nothing is acknowledged, because %s. Reply %s.", reason, strings.Join(offers, ", "))
 }

@@ -39,7 +39,9 @@ func TestMeant(t *testing.T) {
 		"it is settled only after the reply":       {[]Message{sms(1, "a"), sms(2, "x")}, nil, "x a"},
 		"a reminder is no second message":          {[]Message{sms(1, "a"), sms(2, "a")}, nil, "a"},
 		"a reminder of only a part is":             {[]Message{sms(1, "ab"), sms(2, "a")}, nil, "a ab"},
-		"an SMS after the reply":                   {[]Message{sms(11, "a")}, nil, ""},
+		"an SMS after the reply":                   {[]Message{sms(12, "a")}, nil, ""},
+		"only by a clock that is ahead":            {[]Message{sms(11, "a")}, nil, "a"},
+		"then it is in doubt with an older one":    {[]Message{sms(1, "a"), sms(11, "b")}, nil, "b a"},
 		"an SMS of the day before":                 {[]Message{sms(-24*60, "a")}, nil, ""},
 		"an answered call after an SMS":            {[]Message{sms(1, "a")}, call(2, "b"), "b"},
 		"its outage is settled, and no other is":   {[]Message{sms(1, "a")}, call(2, "B"), "B"},
@@ -76,5 +78,20 @@ func TestReplies(t *testing.T) {
 	later := message("twilio/ann", 3*24*60, "c")
 	if r, _ = r.With("late", []Message{later}, later.Time); len(r.Spent) != 1 {
 		t.Errorf("three days later the record has %+v", r.Spent)
+	}
+}
+
+// TestHeard: an OK can't mean a call of the day before, or one that has named nothing to acknowledge.
+func TestHeard(t *testing.T) {
+	answered := func(id string, minute int, about Outage) Call {
+		at := night.Add(time.Duration(minute) * time.Minute)
+		return Call{ID: id, SID: "CA", Status: "completed", Dialed: at, Answered: at, Outages: []Outage{about}, Named: 1}
+	}
+	l := Log{[]Call{answered("outage", 0, down("a", "ssh", 0)), answered("problem", 1, Outage{ID: "t", Title: "no majority"})}}
+	if c := l.Heard(night.Add(time.Hour)); c == nil || c.ID != "outage" {
+		t.Errorf("after an hour: %+v", c)
+	}
+	if c := l.Heard(night.Add(RepliesFor + time.Hour)); c != nil {
+		t.Errorf("after a day: %+v", c)
 	}
 }

@@ -28,16 +28,17 @@ import (
 // night is a person with a phone. Her fallback is a webhook.
 type night struct {
 	*twiliotest.Server
-	t        *testing.T
-	cluster  *bustest.Cluster
-	bus      *bus.Bus
-	ring     *key.Ring
-	fallback *hook
-	found    *list
-	settings []string
-	gather   time.Duration
-	round    time.Duration  // between two rounds of a fallback; 0: as outside tests
-	patience phone.Patience // by default nothing in a test takes too long
+	t          *testing.T
+	cluster    *bustest.Cluster
+	bus        *bus.Bus
+	ring       *key.Ring
+	fallback   *hook
+	found      *list
+	settings   []string
+	settingsOf map[string][]string // of the recipients that have others
+	gather     time.Duration
+	round      time.Duration  // between two rounds of a fallback; 0: as outside tests
+	patience   phone.Patience // by default nothing in a test takes too long
 }
 
 func newNight(t *testing.T, recipient string, settings ...string) *night {
@@ -63,6 +64,9 @@ func (n *night) options(o *Options) {
 	o.Settings = func(r events.Recipient) (events.ChannelSettings, error) {
 		if channelOf(r.Address) == "webhook" {
 			return events.ChannelSettings{URL: n.fallback.URL}, nil
+		}
+		if own, has := n.settingsOf[r.Address]; has {
+			return n.Settings(own...), nil
 		}
 		return n.Settings(n.settings...), nil
 	}
@@ -105,9 +109,15 @@ func (n *night) recorded(o events.Outage, e events.Event) (d events.Delivery) {
 // answeredCalls waits until the log has so many calls that were answered, and have ended.
 func (n *night) answeredCalls(want int) {
 	n.t.Helper()
+	n.endedCalls(want, "completed")
+}
+
+// endedCalls waits until the log has so many calls, and the last one has ended in this way.
+func (n *night) endedCalls(want int, how phone.Status) {
+	n.t.Helper()
 	testkit.Eventually(n.t, "the call is over", func() bool {
 		log, _, _ := store.NewCalls(n.bus).Get(n.t.Context(), "call/ann")
-		return len(log.Calls) == want && log.Calls[want-1].Status == "completed"
+		return len(log.Calls) == want && log.Calls[want-1].Status == how
 	})
 }
 
@@ -158,7 +168,7 @@ func TestCallAndReply(t *testing.T) {
 	n.answeredCalls(2)
 	n.Receive("+4915100000000", "OK", time.Now())
 	n.Receive(twiliotest.To, "not ok", time.Now())
-	n.Receive(twiliotest.To, "OK", early.Add(-time.Minute))
+	n.Receive(twiliotest.To, "OK", early.Add(-2*time.Minute))
 	n.open("a stranger, another text, and a reply from before the calls", first, later)
 	n.Receive(twiliotest.To, " Ok. ", time.Now())
 	n.acknowledged(later, "call/ann")

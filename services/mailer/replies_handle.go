@@ -110,11 +110,10 @@ func (r *reply) findRecipients(one string) {
 	}
 }
 
-// findMessages finds what the phone got before the reply.
+// findMessages finds what the phone got before the reply. A call that takes no replies doesn't count: its voice hasn't asked for one.
 func (r *reply) findMessages(ctx context.Context) error {
-	var call *phone.Call
-	var called string
-	for _, to := range r.recipients {
+	logs := map[string]phone.Log{}
+	for _, to := range r.reading {
 		if channelOf(to) != phone.Channel {
 			continue
 		}
@@ -122,23 +121,16 @@ func (r *reply) findMessages(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if c := log.Heard(r.Time); c != nil && (call == nil || c.Dialed.After(call.Dialed)) {
-			call = c
-			called = to
-		}
+		logs[to] = log
 	}
 	complete := false
 	r.m.ask(func(s *outbox.State, now time.Time) {
 		complete = s.CaughtUp()
 		for _, to := range r.recipients {
-			r.messages = append(r.messages, s.Messages(to, now)...)
-		}
-		if call == nil {
-			return
-		}
-		r.answered = &phone.Message{Recipient: called, Time: call.Dialed}
-		for _, o := range call.Bundle(call.Named).Outages {
-			r.answered.Outages = append(r.answered.Outages, s.Mention(o, now))
+			if channelOf(to) != phone.Channel || slices.Contains(r.reading, to) {
+				r.messages = append(r.messages, s.Messages(to, now)...)
+				r.addCalls(s, to, logs[to], now)
+			}
 		}
 	})
 	if !complete {
@@ -148,11 +140,31 @@ func (r *reply) findMessages(ctx context.Context) error {
 	return nil
 }
 
-// ok acknowledges the message that an OK means. If it may mean several, the response asks which.
+// addCalls adds what a recipient's log says. It has a call long before that has a delivery.
+func (r *reply) addCalls(s *outbox.State, to string, log phone.Log, now time.Time) {
+	messageOf := func(c *phone.Call) phone.Message {
+		m := phone.Message{Recipient: to, Time: c.Dialed}
+		for _, o := range c.Bundle(c.Named).Outages {
+			m.Outages = append(m.Outages, s.Mention(o, now))
+		}
+		return m
+	}
+	if c := log.Heard(r.Time); c != nil && (r.answered == nil || c.Dialed.After(r.answered.Time)) {
+		r.answered = new(messageOf(c))
+	}
+	for _, c := range log.InDoubt(r.Time) {
+		m := messageOf(&c)
+		m.RangOut = c.RangOut()
+		m.JustAfter = !m.RangOut
+		r.messages = append(r.messages, m)
+	}
+}
+
+// ok acknowledges the message that an OK means. If that is in doubt, the response asks.
 func (r *reply) ok(ctx context.Context) (response, error) {
 	meant := phone.Meant(r.messages, r.answered, r.Time)
 	switch {
-	case len(meant) > 1:
+	case phone.Ambiguous(meant):
 		return r.ask(ctx, meant)
 	case len(meant) == 0 || !slices.Contains(r.reading, meant[0].Recipient):
 		return response{}, nil

@@ -188,9 +188,9 @@ func (s *State) finish(r *row, d *events.Delivery) {
 	}
 	switch {
 	case r.isTakenBackBy(d):
-		r.tried = moment.Sooner(r.tried, here(r.at, r.seen))
-	case r.undelivered() && to == sent:
-		r.tried = moment.Sooner(r.tried, d.Time)
+		r.noteSent(r.finishedAt())
+	case r.staysFailed() && to == sent:
+		r.noteSent(d.Time)
 		return
 	case r.state == sent, r.state == to:
 		return

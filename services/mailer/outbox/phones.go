@@ -67,16 +67,25 @@ func (s *State) dateOf(r *row) time.Time {
 	return r.rang
 }
 
-// isTakenBackBy reports whether a delivery says that a row's SMS, which counts as sent, has never arrived.
+// isTakenBackBy reports whether a delivery says that a row's SMS or call, which counts as sent, has reached nobody.
 func (r *row) isTakenBackBy(d *events.Delivery) bool {
-	return r.state == sent && delivery.Undelivered(d)
+	return r.state == sent && delivery.TakesBack(d)
 }
 
-// undelivered reports whether that has happened. The log still has the first delivery, which must not make the row sent again.
-func (r *row) undelivered() bool { return r.state == failed && phone.IsUndelivered(r.answer) }
+// staysFailed reports whether a row has such a verdict. The log may have another delivery, which must not make the row sent again.
+func (r *row) staysFailed() bool {
+	return r.state == failed && delivery.TakesBack(&events.Delivery{Recipient: r.to, Outcome: events.Failed, Answer: r.answer})
+}
+
+// noteSent remembers when the SMS of a row that is taken back was sent, because delays count from then. A call counts from its miss.
+func (r *row) noteSent(at time.Time) {
+	if channelOf(r.to) == phone.SMSChannel {
+		r.tried = moment.Sooner(r.tried, at)
+	}
+}
 
 // Unacknowledged reports whether a recipient has had a message, or a call, since some time, about an outage that lasts and that nobody
-// has acknowledged. A call may still wait for the acknowledgement, or have been missed for the lack of one.
+// has acknowledged. A call may still wait for the acknowledgement. If it has failed, she may have heard an earlier try.
 func (s *State) Unacknowledged(recipient string, since time.Time) bool {
 	key := fold(recipient)
 	calls := channelOf(recipient) == phone.Channel
@@ -89,7 +98,8 @@ func (s *State) Unacknowledged(recipient string, since time.Time) bool {
 			if r.key != key || r.story != x {
 				continue
 			}
-			if calls && r.pending() || r.mayBeAnswered() && r.at.After(since) {
+			mayGetReply := r.mayBeAnswered() || calls && r.state == failed
+			if calls && r.pending() || mayGetReply && r.at.After(since) {
 				return true
 			}
 		}
@@ -102,12 +112,20 @@ func (r *row) mayBeAnswered() bool {
 	return r.arrived() && r.answer != phone.NoCall || r.state == failed && phone.Unacknowledged(r.answer)
 }
 
+// rangOut reports whether the last try of a row's call has rung, and wasn't answered.
+func (r *row) rangOut() bool {
+	return r.state == failed && phone.RangInVain(r.answer) && !phone.Unacknowledged(r.answer)
+}
+
 // Messages returns the messages to a recipient which said that something is down, as far as their outages are still known.
 func (s *State) Messages(recipient string, now time.Time) (all []phone.Message) {
 	key := fold(recipient)
 	var rows []*row
 	for _, r := range s.rows {
-		if r.key == key && r.story.topic.isCheck() && r.role().opens() && r.mayBeAnswered() && !s.saidOver(r) {
+		if r.key != key || !r.story.topic.isCheck() || !r.role().opens() {
+			continue
+		}
+		if (r.mayBeAnswered() || r.rangOut()) && !s.saidOver(r) {
 			rows = append(rows, r)
 		}
 	}
@@ -119,7 +137,7 @@ func (s *State) Messages(recipient string, now time.Time) (all []phone.Message) 
 		if !known {
 			place = len(all)
 			places[at.UnixMilli()] = place
-			all = append(all, phone.Message{Recipient: recipient, Time: at})
+			all = append(all, phone.Message{Recipient: recipient, Time: at, RangOut: r.rangOut()})
 		}
 		mention := s.Mention(events.Bundled{Outage: r.story.id, Check: r.story.topic.check}, now)
 		if !slices.Contains(all[place].Outages, mention) {

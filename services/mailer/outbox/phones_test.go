@@ -68,3 +68,32 @@ func TestDelaysCountFromTheRinging(t *testing.T) {
 	w.wait(2 * minute)
 	w.want(boss, "40s DOWN www/ssh")
 }
+
+// A node without a majority counts an answered call, which the others count as missed. The miss wins, whichever is stored first.
+func TestAMissWinsOverASentCall(t *testing.T) {
+	const answered = "the call at 12:06:00 UTC was answered, perhaps by a mailbox"
+	const missed = answered + ", but nobody acknowledged it"
+	for name, missFirst := range map[string]bool{"the miss is first": true, "it is second": false} {
+		t.Run(name, func(t *testing.T) {
+			w := newCrew(t, to("rota/ops"))
+			if missFirst {
+				w.answer(before, sendTo("call/ann"), Result{Outcome: Refused, Failure: &Failure{Fault: BadAddress, Text: missed}})
+			}
+			w.down(www)
+			w.wait(5*minute + 5*second)
+			d := w.deliveries[slices.IndexFunc(w.deliveries, func(d events.Delivery) bool { return d.Recipient == "call/ann" })]
+			d.Outcome, d.Answer, d.Time = events.Failed, missed, w.now
+			if missFirst {
+				d.Outcome, d.Answer = events.Sent, answered
+			}
+			w.deliveries = append(w.deliveries, d)
+			w.tell(Delivered{Delivery: d})
+			w.wait(minute)
+			w.a.restart()
+			w.b.restart()
+			w.c.restart()
+			w.wait(hour)
+			w.want("call/bob", "DOWN www/ssh")
+		})
+	}
+}

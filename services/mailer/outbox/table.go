@@ -118,8 +118,8 @@ const (
 	queued               // in the queue, or with the mailer that has its task
 	waiting              // a record
 	gone                 // it was stored, and the leaders have it nowhere: its sender couldn't record it
-	sent                 // final, whoever reports it, unless Twilio reports its SMS as failed
-	failed               // final, unless somebody reports that it was sent
+	sent                 // final, whoever reports it, unless its SMS is reported as failed, or its call as missed
+	failed               // final, unless somebody reports that it was sent: see staysFailed
 )
 
 // role is what a notice says. Notices of one story are in this order.
