@@ -11,8 +11,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// People miss calls, and the fallback exists for that. So a missed call is no problem of dmonitor itself once somebody else is reached, or
-// somebody has reacted. A call that didn't get through and an SMS that didn't arrive stay problems: they will fail again.
+// People miss calls, and the fallback exists for that. So a missed call is no problem of dmonitor itself once somebody else is reached,
+// somebody has reacted, or the outage is over. A call that didn't get through and an SMS that didn't arrive stay problems: they will fail again.
 
 // aftermath is what has happened around the missed calls of a day.
 type aftermath struct {
@@ -42,7 +42,11 @@ func (a *aftermath) readAcknowledgements(ctx context.Context, b *bus.Bus) {
 // madeUp returns the notices of the missed calls that are no problem.
 func (a *aftermath) madeUp() map[string]bool {
 	accepted := map[string][]events.Delivery{} // by outage or event of a trouble
+	ended := map[string]bool{}                 // by outage
 	for _, d := range delivery.Verdicts(a.deliveries) {
+		if d.Outage != "" && d.Event.Ends() {
+			ended[d.Outage] = true
+		}
 		aboutTrouble := d.Trouble != "" && d.Outcome == events.Sent && delivery.Reached(&d)
 		if (delivery.Heard(&d) || aboutTrouble) && !reach.IsMachine(d.Recipient) {
 			accepted[d.Outage+d.Trouble] = append(accepted[d.Outage+d.Trouble], d)
@@ -50,7 +54,7 @@ func (a *aftermath) madeUp() map[string]bool {
 	}
 	notices := map[string]bool{}
 	for _, d := range a.deliveries {
-		if delivery.Missed(&d) && (a.hasReaction(&d) || a.reachesOthers(&d, accepted[d.Outage+d.Trouble])) {
+		if delivery.Missed(&d) && (ended[d.Outage] || a.hasReaction(&d) || a.reachesOthers(&d, accepted[d.Outage+d.Trouble])) {
 			notices[d.Notice] = true
 		}
 	}
@@ -63,11 +67,12 @@ func (a *aftermath) hasReaction(missed *events.Delivery) bool {
 	return missed.Outage != "" && (a.acknowledged[missed.Outage] || slices.ContainsFunc(a.silences, covers))
 }
 
-// reachesOthers reports whether one of some messages went to somebody else, or came after a missed call. Ann has slept through the mail
-// that came before her call.
+// reachesOthers reports whether one of some messages went to somebody else, or is a later call of hers that has counted. Ann may
+// sleep through her mail as she has slept through her call.
 func (a *aftermath) reachesOthers(missed *events.Delivery, accepted []events.Delivery) bool {
 	sleeper := reach.Reader(a.catalog, missed.Recipient)
 	return slices.ContainsFunc(accepted, func(d events.Delivery) bool {
-		return d.Time.After(missed.Time) || reach.Reader(a.catalog, d.Recipient) != sleeper
+		calledAgain := delivery.IsCall(&d) && d.Time.After(missed.Time)
+		return calledAgain || reach.Reader(a.catalog, d.Recipient) != sleeper
 	})
 }
