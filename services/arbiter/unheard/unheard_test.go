@@ -510,3 +510,17 @@ func TestEachFailureHasItsOwnReason(t *testing.T) {
 	w.until(6 * minute)
 	w.says("the notification to ann@example.com has failed (550 no such user); not reached either: call/bob")
 }
+
+// The copy of the log that a starting node reads may lack an outage whose record it reads.
+func TestNoRecordIsErasedAtTheStart(t *testing.T) {
+	w := &world{Witness: New(), t: t, now: noon, majority: true}
+	w.Recorded("unknown")
+	w.until(Patience)
+	if len(w.last.Erase) > 0 {
+		t.Error("it is erased at once")
+	}
+	w.until(Patience + minute)
+	if len(w.last.Erase) != 1 {
+		t.Error("it stays for ever")
+	}
+}
