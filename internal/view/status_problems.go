@@ -83,5 +83,8 @@ func (s *Status) findUnheard(time.Time) (found []Finding) {
 			found = byNode[p.Node]
 		}
 	}
+	if len(found) > 0 {
+		found[len(found)-1].Remedy += "; meanwhile no node sends its outgoing heartbeat"
+	}
 	return found
 }

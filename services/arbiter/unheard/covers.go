@@ -39,7 +39,9 @@ func (v *covers) suppress(c *outageCase, s *story) bool {
 		return true
 	}
 	if r := s.suppression; r != nil && !isChecked(r.Cause) && v.now.Before(r.Until) {
-		return true
+		if r.Cause != events.ByFlapping || v.knowsOfFlapping(c, v.now) {
+			return true
+		}
 	}
 	back, behind := v.parentsBack(c)
 	if !behind || back.IsZero() {

@@ -9,7 +9,8 @@
 //   - No message about it has been accepted. The last delivery of a notice counts, so a missed call or an SMS that failed later doesn't.
 //     A webhook or MQTT counts only if the outage has no other recipients.
 //   - Its clock has run for Patience. The clock starts when somebody is first due, or at once if nobody ever will be. It stands still while
-//     the outage is acknowledged or suppressed, and the outage isn't unheard meanwhile.
+//     the outage is acknowledged or suppressed, and the outage isn't unheard meanwhile. Flapping suppresses it only if somebody has
+//     heard of that.
 //
 // The clocks are only in memory. They begin at zero when a node starts and when a lost majority returns, because until then deliveries
 // may be missing from the log. All nodes judge for themselves, and need not agree to the second.

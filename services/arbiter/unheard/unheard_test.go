@@ -2,6 +2,7 @@ package unheard
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -129,6 +130,13 @@ func (w *world) deliver(c events.Check, to string, how events.Outcome, answer st
 	id := w.events[c].Outage
 	w.Delivered(&events.Delivery{
 		Notice: events.NoticeID(id, events.Opened, to), Outage: id, Event: events.Opened, Check: c, Recipient: to, Outcome: how, Answer: answer, Time: w.now,
+	}, w.now)
+}
+
+// flapped is the delivery of a notification that www is flapping, which was about an earlier outage.
+func (w *world) flapped(how events.Outcome, at time.Time) {
+	w.Delivered(&events.Delivery{
+		Notice: "n", Outage: "earlier", Remark: events.RemarkID("earlier", events.Flapping, 1), Event: events.Opened, Check: www, Recipient: ann, Outcome: how, Time: at,
 	}, w.now)
 }
 
@@ -300,7 +308,20 @@ func TestClockStandsStill(t *testing.T) {
 				c.Hosts = []events.HostFile{{Host: "www", Windows: between(0, hour), Planned: noon}}
 			})
 		}, "1h5m0s www"},
-		"flapping, until the mailer's own end": {0, func(w *world) { w.remark(suppressed(events.ByFlapping, 30*minute)) }, "35m0s www"},
+		"flapping, until the mailer's own end": {0, func(w *world) {
+			w.flapped(events.Sent, w.now)
+			w.remark(suppressed(events.ByFlapping, 30*minute))
+		}, "35m0s www"},
+		"but not if nobody has heard of the flapping": {0, func(w *world) {
+			w.flapped(events.Failed, w.now)
+			w.remark(suppressed(events.ByFlapping, 30*minute))
+		}, "5m0s www"},
+		"or only of that of yesterday": {0, func(w *world) {
+			w.Remarked(&events.Remark{Check: www, Outage: "earlier", Kind: events.Flapping, Time: noon.Add(-24 * hour)}, w.now)
+			w.Remarked(&events.Remark{Check: www, Outage: "earlier", Kind: events.Steady, Time: noon.Add(-23 * hour)}, w.now)
+			w.flapped(events.Sent, noon.Add(-24*hour))
+			w.remark(suppressed(events.ByFlapping, 30*minute))
+		}, "5m0s www"},
 		"remind me, which no mailer undoes": {10 * minute, func(w *world) {
 			w.remark(events.Remark{Kind: events.Acknowledged, Ends: noon.Add(hour)})
 		}, "1h15m0s www"},
@@ -430,7 +451,8 @@ func TestManyAreCounted(t *testing.T) {
 	w.edit(func(*events.Contribution) {})
 	w.until(6 * minute)
 	all := w.last.Problems()
-	if len(all) != mostListed+1 || all["unheard more"].Text != "nobody has heard of 295 more outages either" {
+	last := all[slices.Max(slices.Collect(maps.Keys(all)))].Text
+	if len(all) != mostListed || !strings.Contains(last, "Nobody has heard of 297 more outages either: h") || !strings.HasSuffix(last, " and 285 more") {
 		t.Errorf("%+v", all)
 	}
 }

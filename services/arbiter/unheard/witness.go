@@ -20,6 +20,7 @@ type Witness struct {
 
 	last     map[events.Check]*outage // the latest one of each check
 	stories  map[string]*story        // by the id of the outage
+	flapping map[events.Check]*flapNews
 	silences map[string]events.Silence
 	recorded map[string]bool // the outages that are stored as heard
 
@@ -68,6 +69,7 @@ type verdict struct {
 func New() *Witness {
 	return &Witness{
 		last: map[events.Check]*outage{}, stories: map[string]*story{}, silences: map[string]events.Silence{}, recorded: map[string]bool{},
+		flapping: map[events.Check]*flapNews{},
 	}
 }
 
@@ -126,13 +128,28 @@ func (w *Witness) Delivered(d *events.Delivery, now time.Time) {
 	if d.Outcome != events.Sent {
 		v.failure = cmp.Or(events.Cut(d.Answer, longestFailure), "no reason is known")
 	}
-	if s := w.storyFor(d.Check, d.Outage, d.Time, now); s != nil && !s.verdicts[d.Notice].inVain {
-		s.verdicts[d.Notice] = v
+	if s := w.storyFor(d.Check, d.Outage, d.Time, now); s != nil {
+		s.add(d.Notice, v)
+	}
+	if saysFlapping(d) {
+		w.flapNewsOf(d.Check).add(d.Notice, v)
+	}
+}
+
+func (s *story) add(notice string, v verdict) {
+	if !s.verdicts[notice].inVain {
+		s.verdicts[notice] = v
 	}
 }
 
 // Remarked takes a remark. They must come in the order of their log.
 func (w *Witness) Remarked(r *events.Remark, now time.Time) {
+	switch r.Kind {
+	case events.Flapping:
+		w.flapNewsOf(r.Check)
+	case events.Steady, events.Reminded:
+		w.endFlapping(r)
+	}
 	s := w.storyFor(r.Check, r.Outage, r.Time, now)
 	switch {
 	case s == nil:
@@ -195,5 +212,6 @@ func (w *Witness) Majority(there bool, now time.Time) (lost bool) {
 // forget drops what no open outage needs.
 func (w *Witness) forget(now time.Time) {
 	maps.DeleteFunc(w.stories, func(_ string, s *story) bool { return now.Sub(s.latest).Abs() > strayFor })
+	maps.DeleteFunc(w.flapping, func(check events.Check, _ *flapNews) bool { return len(w.last) > 0 && w.last[check] == nil })
 	maps.DeleteFunc(w.silences, func(_ string, s events.Silence) bool { return now.Sub(s.Until) > silencesFor })
 }

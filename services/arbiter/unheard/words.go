@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// mostListed is how many unheard outages are a problem each. One more problem counts the others.
-	mostListed = 5
+	// mostListed is how many unheard outages are a problem each. The last of them names up to mostOthers more.
+	mostListed, mostOthers = 3, 12
 	// mostNamed is how many recipients a reason names.
 	mostNamed = 3
 	// longestFailure is how many bytes of a service's answer a reason has.
@@ -26,16 +26,25 @@ const (
 func (j *Judgement) Problems() map[string]events.Problem {
 	all := map[string]events.Problem{}
 	listed := j.Unheard[:min(len(j.Unheard), mostListed)]
-	for _, o := range listed {
+	for i, o := range listed {
+		if i == len(listed)-1 {
+			o.Problem.Text += others(j.Unheard[len(listed):])
+		}
 		all[fmt.Sprintf("%s %d %s", events.ProblemUnheard, o.opened.Unix(), o.ID)] = o.Problem
 	}
-	if more := j.Unheard[len(listed):]; len(more) > 0 {
-		all[events.ProblemUnheard+" more"] = events.Problem{
-			Kind: events.ProblemUnheard, Urgent: true,
-			Text: "nobody has heard of " + events.Count(len(more), "more outage") + " either", Remedy: "dmonitor status lists all that are down",
-		}
-	}
 	return all
+}
+
+// others returns a sentence that names the unheard outages which are no problem of their own.
+func others(all []Outage) string {
+	if len(all) == 0 {
+		return ""
+	}
+	var names []string
+	for _, o := range all {
+		names = append(names, o.Check.String())
+	}
+	return fmt.Sprintf(". Nobody has heard of %s either: %s", events.Count(len(all), "more outage"), few(names, mostOthers))
 }
 
 // problem says that an outage is unheard, why, and what to do.
@@ -63,11 +72,14 @@ func (c *outageCase) reason(s *story, now time.Time) string {
 	}
 	failed, machines := s.byAddress()
 	text := c.nothingAccepted(now)
+	if r := s.suppression; r != nil && r.Cause == events.ByFlapping && now.Before(r.Until) {
+		text = "it is flapping, and the notification about that has reached nobody"
+	}
 	if len(failed) > 0 {
 		text = failureText(failed)
 	}
 	if len(machines) > 0 {
-		text += "; it has only reached " + few(machines) + ", which wakes nobody"
+		text += "; it has only reached " + few(machines, mostNamed) + ", which wakes nobody"
 	}
 	return text
 }
@@ -93,25 +105,25 @@ func (c *outageCase) nothingAccepted(now time.Time) string {
 	if len(people) == 0 {
 		people = reach.Names(c.recipients)
 	}
-	return "no notification to " + few(people) + " has been accepted"
+	return "no notification to " + few(people, mostNamed) + " has been accepted"
 }
 
 // failureText gives the reason of the first failure, and names the others.
 func failureText(failed []verdict) string {
 	text := fmt.Sprintf("the notification to %s has failed (%s)", failed[0].to, failed[0].failure)
-	var others []string
+	var rest []string
 	for _, v := range failed[1:] {
-		others = append(others, v.to)
+		rest = append(rest, v.to)
 	}
-	if len(others) > 0 {
-		text += "; not reached either: " + few(others)
+	if len(rest) > 0 {
+		text += "; not reached either: " + few(rest, mostNamed)
 	}
 	return text
 }
 
-func few(names []string) string {
-	if len(names) <= mostNamed {
+func few(names []string, most int) string {
+	if len(names) <= most {
 		return strings.Join(names, ", ")
 	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:mostNamed], ", "), len(names)-mostNamed)
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }

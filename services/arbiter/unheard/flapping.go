@@ -1,0 +1,47 @@
+package unheard
+
+import (
+	"maps"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// People are notified once that a check is flapping, and its next outages are suppressed. That notification is about an earlier outage, and
+// may have reached nobody. Then the next outages don't wait on purpose.
+
+// flapNews is what became of the notifications with which the latest flapping of a check began, and of their reminders.
+type flapNews struct {
+	story
+	ended time.Time // when the flapping before it ended
+}
+
+func (w *Witness) flapNewsOf(check events.Check) *flapNews {
+	if w.flapping[check] == nil {
+		w.flapping[check] = &flapNews{story: story{verdicts: map[string]verdict{}}}
+	}
+	return w.flapping[check]
+}
+
+// saysFlapping reports whether a delivery is about a notification that its check is flapping.
+func saysFlapping(d *events.Delivery) bool {
+	return strings.HasPrefix(d.Remark, d.Outage+"-"+string(events.Flapping))
+}
+
+// endFlapping records that a check no longer flaps: it is steady, or people are reminded of an outage that lasts.
+func (w *Witness) endFlapping(r *events.Remark) {
+	if news := w.flapping[r.Check]; news != nil && r.Time.After(news.ended) {
+		news.ended = r.Time
+	}
+}
+
+// knowsOfFlapping reports whether somebody has heard that a check is flapping.
+func (w *Witness) knowsOfFlapping(c *outageCase, now time.Time) bool {
+	news := w.flapping[c.Check]
+	if news == nil {
+		return false
+	}
+	maps.DeleteFunc(news.verdicts, func(_ string, v verdict) bool { return v.at.Before(news.ended) })
+	return !c.heardAt(&news.story, now).IsZero()
+}
