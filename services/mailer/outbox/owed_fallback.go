@@ -26,12 +26,14 @@ func (r *row) outdated(resumed time.Time) bool {
 	return r.final() && r.at.Before(resumed) && oncall.IsPhone(r.to)
 }
 
-// attemptsSince returns the attempts to notify people of a story, except the outdated ones.
-func (o *owing) attemptsSince(x *story, resumed time.Time) (all attempts) {
+// attemptsSince returns the attempts to notify people of a story, except the outdated ones. While the check flaps, the notice that says
+// so stands for the story's own, although it is about an earlier outage.
+func (o *owing) attemptsSince(x *story, flapping bool, resumed time.Time) (all attempts) {
 	for _, line := range o.lines {
 		var rows []*row
 		for _, r := range line {
-			if r.story == x && r.role().opens() && r.again() == 0 && !r.outdated(resumed) {
+			saysFlapping := flapping && x.inNet && r.role() == flaps && o.sameEpisode(r.story, x)
+			if (r.story == x || saysFlapping) && r.role().opens() && r.again() == 0 && !r.outdated(resumed) {
 				rows = append(rows, r)
 			}
 		}

@@ -226,3 +226,20 @@ func TestAnUndeliveredSMSWaitsForHerCall(t *testing.T) {
 		})
 	}
 }
+
+// The fourth outage is over before Ann has missed the call that says that the check is flapping. The next one lasts, and is suppressed.
+func TestMissedFlappingGoesOn(t *testing.T) {
+	w, missing := newSleepers(t)
+	w.format = events.Format
+	missing.left = 0 // Ann answers the first calls.
+	w.flap(www, 3, 10*second)
+	ringing := w.hold(before, sendTo("call/ann"))
+	w.flap(www, 1, 10*second)
+	w.answer(checked, sendTo("call/ann"), Result{Outcome: Refused, Failure: &Failure{Fault: BadAddress, Text: "missed"}})
+	ringing.end()
+	w.wait(10 * second)
+	w.want("call/bob")
+	w.down(www)
+	w.wait(5 * minute)
+	w.want("call/bob", "FLAPPING www/ssh")
+}

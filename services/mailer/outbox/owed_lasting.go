@@ -58,10 +58,10 @@ func (o *owing) lasting() {
 	if !st.Flapping { // Otherwise there is no first notification to wait for.
 		start = o.escalationStart(x, recipients, st.From)
 	}
-	tried := o.attemptsSince(x, st.Resumed)
+	tried := o.attemptsSince(x, st.Flapping, st.Resumed)
 	people, relief := o.due(x, tried, recipients, moment.Later(start, st.Resumed))
 	if st.Resumed.After(start) {
-		before, _ := o.due(x, o.attemptsSince(x, time.Time{}), recipients, start)
+		before, _ := o.due(x, o.attemptsSince(x, st.Flapping, time.Time{}), recipients, start)
 		people = append(people, o.reachedBefore(x, before, people)...)
 	}
 	if d.Remark != nil && d.Remark.Outage == x.id && len(people) > 0 { // Otherwise it stays due until somebody is.
