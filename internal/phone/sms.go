@@ -21,6 +21,16 @@ func (s SMSStatus) Failed() bool { return s == "failed" || s == "undelivered" ||
 // Arrived reports whether the carrier has confirmed the SMS. Many never do, so the status sent is no failure.
 func (s SMSStatus) Arrived() bool { return s == "delivered" || s == "read" }
 
+// Stuck reports whether an SMS still hasn't left Twilio when a node has watched it for so many beats. It may yet arrive, but nobody should
+// wait for that.
+func (s SMSStatus) Stuck(beats int) bool {
+	atTwilio := s == "accepted" || s == "queued" || s == "sending"
+	return atTwilio && beats >= stuckAfter
+}
+
+// stuckAfter is three minutes. An account may send only one SMS a second, so a storm takes a while.
+const stuckAfter = 180
+
 // VerdictWithin is for how long after an SMS nodes ask for its verdict.
 const VerdictWithin = time.Hour
 
@@ -57,5 +67,8 @@ func Undelivered(code int, recipient string) string {
 	return fmt.Sprintf("%s (%s); see its console, and check from and to in alert.d/%s", undelivered, reason, recipient)
 }
 
-// IsUndelivered reports whether an outcome is from Undelivered.
+// NeverLeft is the outcome of an SMS that is stuck.
+const NeverLeft = undelivered + " (it is still in Twilio's queue after three minutes); see its console"
+
+// IsUndelivered reports whether an outcome is from Undelivered, or is NeverLeft.
 func IsUndelivered(outcome string) bool { return strings.HasPrefix(outcome, undelivered) }

@@ -357,3 +357,12 @@ func TestOKAfterACallAndAnSMS(t *testing.T) {
 		t.Errorf("we have sent %q", n.Texts())
 	}
 }
+
+// TestSMSThatNeverLeavesTwilio: like a call that never rings, it counts as not sent.
+func TestSMSThatNeverLeavesTwilio(t *testing.T) {
+	n := newNight(t, "twilio/ann")
+	n.With(func(s *twiliotest.State) { s.Carrier = "queued" })
+	n.start("mailer-1")
+	n.down("www.example.com", 0)
+	n.fallback.wait(t, 1)
+}

@@ -114,6 +114,9 @@ func (c *channelSender) awaitVerdict(ctx context.Context, x *text) {
 		case sms.Status.Failed():
 			c.undelivered(ctx, x, phone.Undelivered(sms.Code, x.recipient))
 			return
+		case sms.Status.Stuck(int(time.Since(began) / c.m.timing.due)):
+			c.undelivered(ctx, x, phone.NeverLeft)
+			return
 		}
 	}
 }

@@ -124,7 +124,7 @@ func (w *Witness) Delivered(d *events.Delivery, now time.Time) {
 	if d.Event != events.Opened {
 		return
 	}
-	v := verdict{to: d.Recipient, accepted: delivery.Heard(d), inVain: delivery.Undelivered(d) || delivery.Missed(d), at: d.Time}
+	v := verdict{to: d.Recipient, accepted: delivery.Heard(d), inVain: delivery.TakesBack(d), at: d.Time}
 	if d.Outcome != events.Sent {
 		v.failure = cmp.Or(events.Cut(d.Answer, longestFailure), "no reason is known")
 	}
