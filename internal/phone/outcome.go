@@ -12,6 +12,7 @@ const (
 	unanswered     = "nobody answered "
 	declined       = " was declined, or the line was busy"
 	unacknowledged = ", but nobody acknowledged it"
+	endedFirst     = ", and the outage has ended meanwhile"
 
 	// NoCall is the reply that is stored for a notification for which no phone rings.
 	NoCall = "no call: the phone rings only while something is down and not acknowledged"
@@ -34,6 +35,8 @@ func (s *Step) Outcome(n *Need) string {
 		text += " was answered, perhaps by a mailbox" + unacknowledged
 	case c.Status.Answered() && n.has(Acknowledged):
 		text += " was answered, and the outage was acknowledged"
+	case c.Status.Answered() && n.Provable:
+		text += " was answered, perhaps by a mailbox" + endedFirst
 	case c.Status.Answered():
 		text += " was answered, perhaps by a mailbox"
 	case c.Status == "no-answer":
@@ -67,3 +70,6 @@ func RangInVain(outcome string) bool {
 
 // Unacknowledged reports whether an Outcome says that the call was missed although the voice has spoken, perhaps to a mailbox.
 func Unacknowledged(outcome string) bool { return strings.HasSuffix(outcome, unacknowledged) }
+
+// Unproven reports whether an Outcome says that the call was answered, and that its outage ended before anybody could acknowledge it.
+func Unproven(outcome string) bool { return strings.HasSuffix(outcome, endedFirst) }

@@ -43,23 +43,30 @@ func (v *covers) suppress(c *outageCase, s *story) bool {
 			return true
 		}
 	}
-	back, behind := v.parentsBack(c)
-	if !behind || back.IsZero() {
+	parents, behind := v.parentsOf(c)
+	if !behind || parents.back.IsZero() {
 		return behind
 	}
-	return c.waitedFor(back, s) && v.now.Before(back.Add(c.nextRun(back)))
+	return c.waitedFor(parents, s) && v.now.Before(parents.back.Add(c.nextRun(parents.back)))
 }
 
-// waitedFor reports whether an outage's first notification has waited for parents that recovered at a moment. Then the check runs once more
-// before anybody is notified.
-func (c *outageCase) waitedFor(back time.Time, s *story) bool {
+// parentsOutage is the latest time in which all parents of a check were down.
+type parentsOutage struct {
+	down time.Time // when the last of them failed
+	back time.Time // when the first of them recovered; zero: none has
+}
+
+// waitedFor reports whether an outage's first notification has waited for parents that have recovered. Then the check runs once more before
+// anybody is notified.
+func (c *outageCase) waitedFor(parents parentsOutage, s *story) bool {
 	if s.hasFailure() {
 		return false
 	}
 	if s.suppression != nil && s.suppression.Cause == events.ByParent {
 		return true
 	}
-	return c.opened.Before(back) && !c.wasDue
+	failedTogether := c.opened.Before(parents.back) && !parents.down.After(c.opened.Add(parentsLag))
+	return failedTogether && !c.wasDue
 }
 
 // isChecked reports whether covers knows for itself when a cause has ended. A silence may be removed before its stored end.
@@ -67,24 +74,22 @@ func isChecked(cause events.Cause) bool {
 	return cause == events.BySilence || cause == events.ByMaintenance || cause == events.ByParent
 }
 
-// parentsBack reports whether a check has failed behind its parents, and when the first of them recovered; zero: all are still down.
-func (v *covers) parentsBack(c *outageCase) (back time.Time, behind bool) {
+// parentsOf returns the outage of a check's parents, and whether it may have kept the check's own outage from being notified.
+func (v *covers) parentsOf(c *outageCase) (p parentsOutage, behind bool) {
 	parents := cover.Parents(&v.catalog, c.Host, v.checksOfHost)
 	if len(parents) == 0 || !cover.HaveRecipientsOf(&c.catalog, c.Check, parents) {
-		return back, false
+		return p, false
 	}
-	var allDown time.Time
 	for _, parent := range parents {
 		last := v.last[parent]
 		if last == nil {
-			return time.Time{}, false
+			return p, false
 		}
-		allDown, back = moment.Later(allDown, last.opened), moment.Sooner(back, last.closed)
+		p.down = moment.Later(p.down, last.opened)
+		p.back = moment.Sooner(p.back, last.closed)
 	}
-	if back.IsZero() {
-		return back, !c.opened.After(allDown.Add(c.nextRun(allDown) + parentsLag))
-	}
-	return back, true
+	wasUpWithoutThem := p.back.IsZero() && c.opened.After(p.down.Add(c.nextRun(p.down)+parentsLag))
+	return p, !wasUpWithoutThem
 }
 
 // nextRun returns how long it takes from a moment until the check has surely run once more.
@@ -122,8 +127,8 @@ func (v *covers) freeSince(c *outageCase, suppression *events.Remark) (since tim
 			ends = append(ends, s.Until)
 		}
 	}
-	if back, behind := v.parentsBack(c); behind && suppression.Cause == events.ByParent {
-		ends = append(ends, back)
+	if parents, behind := v.parentsOf(c); behind && suppression.Cause == events.ByParent {
+		ends = append(ends, parents.back)
 	}
 	for _, end := range ends {
 		if !end.After(v.now) {

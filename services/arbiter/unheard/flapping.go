@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -24,9 +25,10 @@ func (w *Witness) flapNewsOf(check events.Check) *flapNews {
 	return w.flapping[check]
 }
 
-// saysFlapping reports whether a delivery is about a notification that its check is flapping.
+// saysFlapping reports whether a delivery is about a notification that its check is flapping, and may prove that somebody knows that. A
+// stand-in gets that notification during a later outage. A call whose outage has ended while it rang may have gone to a mailbox.
 func saysFlapping(d *events.Delivery) bool {
-	return strings.HasPrefix(d.Remark, d.Outage+"-"+string(events.Flapping))
+	return strings.Contains(d.Remark, "-"+string(events.Flapping)+"-") && !phone.Unproven(d.Answer)
 }
 
 // endFlapping records that a check no longer flaps: it is steady, or people are reminded of an outage that lasts.

@@ -134,9 +134,10 @@ func (w *world) deliver(c events.Check, to string, how events.Outcome, answer st
 }
 
 // flapped is the delivery of a notification that www is flapping, which was about an earlier outage.
-func (w *world) flapped(how events.Outcome, at time.Time) {
+func (w *world) flapped(how events.Outcome, answer string, at time.Time) {
 	w.Delivered(&events.Delivery{
-		Notice: "n", Outage: "earlier", Remark: events.RemarkID("earlier", events.Flapping, 1), Event: events.Opened, Check: www, Recipient: ann, Outcome: how, Time: at,
+		Notice: "n", Outage: "earlier", Remark: events.RemarkID("earliest", events.Flapping, 1), Event: events.Opened, Check: www, Recipient: ann,
+		Outcome: how, Answer: answer, Time: at,
 	}, w.now)
 }
 
@@ -309,17 +310,21 @@ func TestClockStandsStill(t *testing.T) {
 			})
 		}, "1h5m0s www"},
 		"flapping, until the mailer's own end": {0, func(w *world) {
-			w.flapped(events.Sent, w.now)
+			w.flapped(events.Sent, "", w.now)
 			w.remark(suppressed(events.ByFlapping, 30*minute))
 		}, "35m0s www"},
 		"but not if nobody has heard of the flapping": {0, func(w *world) {
-			w.flapped(events.Failed, w.now)
+			w.flapped(events.Failed, "", w.now)
+			w.remark(suppressed(events.ByFlapping, 30*minute))
+		}, "5m0s www"},
+		"or only a mailbox may have": {0, func(w *world) {
+			w.flapped(events.Sent, "the call was answered, perhaps by a mailbox, and the outage has ended meanwhile", w.now)
 			w.remark(suppressed(events.ByFlapping, 30*minute))
 		}, "5m0s www"},
 		"or only of that of yesterday": {0, func(w *world) {
 			w.Remarked(&events.Remark{Check: www, Outage: "earlier", Kind: events.Flapping, Time: noon.Add(-24 * hour)}, w.now)
 			w.Remarked(&events.Remark{Check: www, Outage: "earlier", Kind: events.Steady, Time: noon.Add(-23 * hour)}, w.now)
-			w.flapped(events.Sent, noon.Add(-24*hour))
+			w.flapped(events.Sent, "", noon.Add(-24*hour))
 			w.remark(suppressed(events.ByFlapping, 30*minute))
 		}, "5m0s www"},
 		"remind me, which no mailer undoes": {10 * minute, func(w *world) {
@@ -492,6 +497,12 @@ func TestParentThatWasDownForAMinute(t *testing.T) {
 	}{
 		"before the outage":   {func(w *world) { blip(w); w.until(10 * minute); w.down(www) }, []string{"15m0s www"}},
 		"while it is unheard": {func(w *world) { w.down(www); w.until(10 * minute); blip(w) }, []string{"5m0s www", "10m0s", "11m0s www"}},
+		"before anybody is due": {func(w *world) {
+			w.edit(func(c *events.Contribution) { c.Recipients = []events.Recipient{after(10*minute, ann)} })
+			w.down(www)
+			w.until(3 * minute)
+			blip(w)
+		}, []string{"15m0s www"}},
 		"at its beginning": {func(w *world) {
 			w.down(www)
 			w.until(10 * time.Second)
