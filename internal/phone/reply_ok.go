@@ -25,7 +25,7 @@ type Message struct {
 	Recipient string
 	Time      time.Time
 	Outages   []Mention
-	RangOut   bool // it is a call that wasn't answered. She may mean it, but doesn't know what it is about.
+	RangOut   bool // it is a call that wasn't answered, or an SMS that was stuck. She may mean it, or not know what it is about.
 	JustAfter bool // it is a call that was answered just after the reply, by our clock
 }
 
@@ -100,8 +100,34 @@ func addsTo(messages []Message, outages []events.Bundled) bool {
 	return len(outages) > 0 && !slices.ContainsFunc(messages, func(m Message) bool { return m.covers(outages) })
 }
 
-// Ambiguous reports whether an OK that may mean these messages gets their codes, and acknowledges nothing.
-func Ambiguous(meant []Message) bool { return len(meant) > 1 || len(meant) == 1 && meant[0].RangOut }
+// recordLag is how long after Twilio has taken a message we may date it.
+const recordLag = 2 * time.Second
+
+// crosses reports whether the message may have come after a reply.
+func (m *Message) crosses(reply time.Time) bool {
+	return m.JustAfter || m.Time.Truncate(time.Second).Sub(reply) > recordLag
+}
+
+// Doubt returns why an OK acknowledges nothing, and gets the codes of the messages that it may mean. It is empty if there is no doubt.
+// all is what Before returns, and meant what Meant returns.
+func Doubt(all, meant []Message, reply time.Time) string {
+	if len(meant) == 0 {
+		return ""
+	}
+	m := &meant[0]
+	// If she has had a message about something else, which is settled, her OK may be about that. If not, our clock is ahead.
+	crossed := m.crosses(reply) && slices.ContainsFunc(all, func(other Message) bool { return !other.covers(m.Open(reply)) })
+	switch {
+	case len(meant) > 1:
+		return fmt.Sprintf("%d messages are open", len(meant))
+	case m.RangOut && m.isCall():
+		return "you have missed the call"
+	case m.RangOut || crossed:
+		return "you may not have seen the latest message"
+	default:
+		return ""
+	}
+}
 
 // newsSince reports whether a message about other outages has followed the last answered call.
 func newsSince(all []Message, call *Message) bool {
@@ -164,15 +190,11 @@ func Name(outages []events.Bundled) string {
 // Confirmation returns the response to a reply that has acknowledged outages.
 func Confirmation(outages []events.Bundled) string { return "Acknowledged " + Name(outages) + "." }
 
-// Question returns the response to an ambiguous OK. It offers the codes of some of the messages.
-func Question(choices []Choice, messages int) string {
+// Question returns the response to an OK that is in doubt. It offers the codes of some of the messages.
+func Question(choices []Choice, doubt string) string {
 	var offers []string
 	for _, c := range choices {
 		offers = append(offers, c.Code+" for "+c.Name)
 	}
-	reason := fmt.Sprintf("%d messages are open", messages)
-	if messages == 1 {
-		reason = "you have missed the call"
-	}
-	return fmt.Sprintf("Nothing is acknowledged, because %s. Reply %s.", reason, strings.Join(offers, ", "))
+	return fmt.Sprintf("Nothing is acknowledged, because %s. Reply %s.", doubt, strings.Join(offers, ", "))
 }

@@ -95,3 +95,30 @@ func TestHeard(t *testing.T) {
 		t.Errorf("after a day: %+v", c)
 	}
 }
+
+// An OK that was written before its only open message must not acknowledge that: she has answered an earlier one, which is settled.
+func TestDoubt(t *testing.T) {
+	reply := night.Add(10 * time.Minute)
+	justAfter, rangOut, stuck := message("call/ann", 9, "b"), message("call/ann", 9, "b"), message("twilio/ann", 5, "b")
+	justAfter.JustAfter, rangOut.RangOut, stuck.RangOut = true, true, true
+	for name, c := range map[string]struct {
+		only Message
+		want string
+	}{
+		"an SMS before the reply":      {message("twilio/ann", 9, "b"), ""},
+		"one in the same second":       {message("twilio/ann", 10, "b"), ""},
+		"one after it":                 {message("twilio/ann", 11, "b"), "you may not have seen the latest message"},
+		"a call that was taken after":  {justAfter, "you may not have seen the latest message"},
+		"a call that rang out":         {rangOut, "you have missed the call"},
+		"an SMS that stayed at Twilio": {stuck, "you may not have seen the latest message"},
+	} {
+		all := Before([]Message{message("twilio/ann", 1, "A"), c.only}, nil, reply)
+		if got := Doubt(all, Meant(all, nil, reply), reply); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+	first := []Message{message("twilio/ann", 11, "b")}
+	if got := Doubt(first, first, reply); got != "" {
+		t.Errorf("she has had no other message, so our clock is ahead: got %q", got)
+	}
+}

@@ -358,11 +358,15 @@ func TestOKAfterACallAndAnSMS(t *testing.T) {
 	}
 }
 
-// TestSMSThatNeverLeavesTwilio: like a call that never rings, it counts as not sent.
+// TestSMSThatNeverLeavesTwilio: like a call that never rings, it counts as not sent. It may still arrive, so her OK gets its code.
 func TestSMSThatNeverLeavesTwilio(t *testing.T) {
-	n := newNight(t, "twilio/ann")
+	n := newNight(t, "twilio/ann", "answers", "sms")
 	n.With(func(s *twiliotest.State) { s.Carrier = "queued" })
 	n.start("mailer-1")
 	n.down("www.example.com", 0)
 	n.fallback.wait(t, 1)
+	n.Receive(twiliotest.To, "OK", time.Now())
+	if texts := n.sentTexts(2); !strings.HasPrefix(texts[1], "Nothing is acknowledged, because you may not have seen") {
+		t.Errorf("we have sent %q", texts)
+	}
 }

@@ -163,10 +163,10 @@ func (r *reply) addCalls(s *outbox.State, to string, log phone.Log, now time.Tim
 // ok acknowledges the message that an OK means. If that is in doubt, the response asks.
 func (r *reply) ok(ctx context.Context) (response, error) {
 	meant := phone.Meant(r.messages, r.answered, r.Time)
-	switch {
-	case phone.Ambiguous(meant):
-		return r.ask(ctx, meant)
-	case len(meant) == 0 || !slices.Contains(r.reading, meant[0].Recipient):
+	if doubt := phone.Doubt(r.messages, meant, r.Time); doubt != "" {
+		return r.ask(ctx, meant, doubt)
+	}
+	if len(meant) == 0 || !slices.Contains(r.reading, meant[0].Recipient) {
 		return response{}, nil
 	}
 	m := meant[0]
@@ -182,7 +182,7 @@ func (r *reply) ok(ctx context.Context) (response, error) {
 }
 
 // ask returns the response that has the codes of some messages. It is sent once after each new message.
-func (r *reply) ask(ctx context.Context, meant []phone.Message) (response, error) {
+func (r *reply) ask(ctx context.Context, meant []phone.Message, doubt string) (response, error) {
 	var choices []phone.Choice
 	for _, m := range meant {
 		if len(choices) == phone.MostChoices || !slices.Contains(r.reading, m.Recipient) {
@@ -198,7 +198,7 @@ func (r *reply) ask(ctx context.Context, meant []phone.Message) (response, error
 	if len(choices) == 0 {
 		return response{}, nil
 	}
-	return response{phone.Question(choices, len(meant)), meant[:1]}, nil
+	return response{phone.Question(choices, doubt), meant[:1]}, nil
 }
 
 // code returns the code that acknowledges all outages of a message.

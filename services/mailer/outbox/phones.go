@@ -98,7 +98,7 @@ func (s *State) Unacknowledged(recipient string, since time.Time) bool {
 			if r.key != key || r.story != x {
 				continue
 			}
-			mayGetReply := r.mayBeAnswered() || calls && r.state == failed
+			mayGetReply := r.mayBeAnswered() || r.rangOut() || calls && r.state == failed
 			if calls && r.pending() || mayGetReply && r.at.After(since) {
 				return true
 			}
@@ -112,9 +112,11 @@ func (r *row) mayBeAnswered() bool {
 	return r.arrived() && r.answer != phone.NoCall || r.state == failed && phone.Unacknowledged(r.answer)
 }
 
-// rangOut reports whether the last try of a row's call has rung, and wasn't answered.
+// rangOut reports whether the last try of a row's call has rung, and wasn't answered. An SMS that was stuck at Twilio is like that: it may
+// have arrived later.
 func (r *row) rangOut() bool {
-	return r.state == failed && phone.RangInVain(r.answer) && !phone.Unacknowledged(r.answer)
+	unanswered := phone.RangInVain(r.answer) && !phone.Unacknowledged(r.answer)
+	return r.state == failed && (unanswered || r.answer == phone.NeverLeft)
 }
 
 // Messages returns the messages to a recipient which said that something is down, as far as their outages are still known.
