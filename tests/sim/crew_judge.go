@@ -92,7 +92,7 @@ func (j *judge) standsInRightly(l *line, x *story, mine []owned) {
 		return
 	}
 	j.count("people who stand in")
-	if len(theirs) == 1 && j.anyWorks(j.stepsLeft(x, failed, theirs[0])) {
+	if len(theirs) == 1 && j.anyWorks(j.stepsLeft(x, failed, theirs[0], l.began)) {
 		j.broken(8, l.to, l.topic, l.began, "somebody else stands in for %s, which has a next step", failed)
 	}
 	first := j.firstAttempt(x, func(m *message) bool { return m.to == failed })
@@ -109,9 +109,15 @@ func (j *judge) standsInRightly(l *line, x *story, mine []owned) {
 	}
 }
 
-// stepsLeft returns the steps of a member that may start if one fails. After a call, a step is no help that she had got by then, such as by turn.
-func (j *judge) stepsLeft(x *story, failed string, o owned) []events.PersonStep {
-	missed := j.firstAttempt(x, func(m *message) bool { return m.to == failed && !m.turn && m.refused != nil })
+// stepsLeft returns the steps of a member that may start if one fails. After a call, a step is no help that she had got by then, such as by turn
+// or after an earlier call. So her last miss before a moment counts.
+func (j *judge) stepsLeft(x *story, failed string, o owned, before time.Time) []events.PersonStep {
+	var missed *message
+	for _, m := range j.post {
+		if m.to == failed && m.isAbout(x) && !m.turn && m.refused != nil && (missed == nil || m.replied.Before(before)) {
+			missed = m
+		}
+	}
 	return slices.DeleteFunc(j.crew().stepsAfter(o), func(s events.PersonStep) bool {
 		return isCall(failed) && missed != nil && j.toldBy(x, s.To, missed.replied)
 	})

@@ -161,11 +161,11 @@ func (h *Hearing) watch(c *host, o *events.Outage) *watched {
 		h.watched[o.Outage] = x
 	}
 	held := h.isHeld(c, o, h.now)
-	staysHeld := h.isHeld(c, o, h.now.Add(maxSkew)) // Also by a clock that is ahead.
+	heldAhead := h.isHeld(c, o, h.now.Add(maxSkew)) // by a clock that is ahead
 	wanted := !c.def.NoRecipients && len(h.files.Recipients) > 0
 	behindParent := c.parent != nil && c.parent.downs.touch(h.now.Add(-2*time.Minute), h.now) // That may suppress it, or not.
-	since(&x.excused, held && staysHeld || !wanted, h.now)
-	since(&x.free, !held && !behindParent, h.now)
+	since(&x.excused, held && heldAhead || !wanted, h.now)
+	since(&x.free, !held && !heldAhead && !behindParent, h.now)
 
 	counting := h.people(c)
 	if len(counting) == 0 {
@@ -179,8 +179,11 @@ func (h *Hearing) watch(c *host, o *events.Outage) *watched {
 	free := wanted && !x.free.IsZero()
 	since(&x.urgent, free && (len(counting) == 0 || slices.ContainsFunc(counting, isDue(x.free))), h.now)
 	since(&x.reachable, free && slices.ContainsFunc(counting, func(r events.Recipient) bool { return isDue(x.free)(r) && h.works(r.Address) }), h.now)
-	byTurn := slices.ContainsFunc(h.post, func(m *message) bool { return m.turn && m.items[0].Outage.Outage == o.Outage }) // Nobody waits then.
-	if x.mayBeDue.IsZero() && (byTurn || len(counting) == 0 || slices.ContainsFunc(counting, isDue(o.Opened.Add(-2*maxSkew)))) {
+	// Whoever stands in is due before her time, and so is everybody without a majority.
+	tried := slices.ContainsFunc(h.post, func(m *message) bool {
+		return (m.turn || m.items[0].Instead != "") && m.items[0].Outage.Outage == o.Outage
+	})
+	if x.mayBeDue.IsZero() && (tried || len(counting) == 0 || slices.ContainsFunc(counting, isDue(o.Opened.Add(-2*maxSkew)))) {
 		x.mayBeDue = h.now
 	}
 	return x

@@ -16,6 +16,15 @@ var hearingSeed = flag.Uint64("hearing", 0, "play this story about the safety ne
 // hearingEvery says how many other stories are played for each one about the safety net.
 const hearingEvery = 4
 
+// In these stories, the judge didn't know that a stand-in is due before her time, and that a clock which is ahead holds an outage early.
+func TestHearingsThatFailedOnce(t *testing.T) {
+	for _, s := range []uint64{1433645531, 1433645700} {
+		for _, f := range NewHearing(s).Run() {
+			t.Errorf("seed %d: %s", s, f)
+		}
+	}
+}
+
 // Every outage reaches somebody, waits on purpose, or is UNHEARD. None that has reached somebody is.
 func TestNoOutageGoesUnheard(t *testing.T) {
 	if *hearingSeed != 0 {

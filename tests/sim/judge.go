@@ -302,13 +302,20 @@ func (j *judge) flaps(b box, at time.Time) bool {
 // firstAttempt returns the first attempt to send something about a story that was made for a reason, or nil.
 func (j *judge) firstAttempt(x *story, counts func(*message) bool) *message {
 	for _, m := range j.post {
-		for i := range m.items {
-			if item := &m.items[i]; counts(m) && (item.Outage.Outage == x.id || item.Trouble != nil && item.Trouble.Trouble == x.id) {
-				return m
-			}
+		if m.isAbout(x) && counts(m) {
+			return m
 		}
 	}
 	return nil
+}
+
+func (m *message) isAbout(x *story) bool {
+	for i := range m.items {
+		if item := &m.items[i]; item.Outage.Outage == x.id || item.Trouble != nil && item.Trouble.Trouble == x.id {
+			return true
+		}
+	}
+	return false
 }
 
 // nothingInvented makes sure that each message is about an event that is committed, or that an arbiter couldn't commit.

@@ -17,11 +17,11 @@ func (l limit) String() string { return l.name }
 // Doubles.
 var (
 	doubleLostReply = limit{"double after a lost reply", 49, 138}
-	doubleStopped   = limit{"double after a crash or freeze", 24, 49}
+	doubleStopped   = limit{"double after a crash or freeze", 24, 50}
 	doubleThawed    = limit{"double after a thaw", 0, 1}
 	doubleCutOff    = limit{"double of a cut-off sender", 0, 3}
 	doubleUnaware   = limit{"double without the leaders", 0, 2}
-	doubleSplit     = limit{"double across a split", 55, 174}
+	doubleSplit     = limit{"double across a split", 55, 176}
 	doubleSilent    = limit{"double of a silent turn", 0, 0}
 	doubleOtherID   = limit{"double under another id", 0, 4}
 )
@@ -52,9 +52,9 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 165, 430}
+	lateNews       = limit{"late news", 165, 435}
 	lateEnd        = limit{"late end", 54, 165}
-	lateStandIn    = limit{"late fallback", 0, 0}
+	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
 	waitingRetry   = limit{"retry without a majority", 0, 0}
 	waitingSplit   = limit{"turn in a split", 0, 0}

@@ -323,6 +323,8 @@ var failedOnce = []uint64{
 	1952,
 	// The judge took a step that was sent by turn for the fallback of a call that was missed later.
 	60000385,
+	// The judge wanted a next step after a second missed call, although she had got that step after the first.
+	68940912,
 }
 
 // The stories that once broke a rule break none.
