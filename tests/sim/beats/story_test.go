@@ -176,6 +176,9 @@ func (s *story) play() error {
 			s.strike()
 		}
 		s.step()
+		if err := s.judgeOutages(); err != nil { // The job may recover later in this second.
+			return err
+		}
 		s.job.step(&s.world)
 		if err := s.judge(); err != nil {
 			return err
@@ -191,7 +194,8 @@ func (s *story) faulty() bool {
 	return slices.ContainsFunc(s.nodes, func(n *node) bool { return n.fault != well })
 }
 
-func (s *story) judge() error {
+// judgeOutages looks at the events that are new.
+func (s *story) judgeOutages() error {
 	for ; s.judged < len(s.outages); s.judged++ {
 		o := s.outages[s.judged]
 		if o.Event == events.Opened {
@@ -203,6 +207,13 @@ func (s *story) judge() error {
 		} else if s.counted.closed++; s.job.succeeded.Before(s.illSince(o.Opened)) {
 			return errors.New("an outage has ended without a success")
 		}
+	}
+	return nil
+}
+
+func (s *story) judge() error {
+	if err := s.judgeOutages(); err != nil {
+		return err
 	}
 	if last := len(s.illness) - 1; s.job.ill.IsZero() {
 		return nil
@@ -274,6 +285,13 @@ func TestStories(t *testing.T) {
 // A daily job's first failure is lost because all nodes are down. Its second one is then the first of the two that an outage needs.
 func TestLostFailureIsNotCounted(t *testing.T) {
 	if err := newStory(1766707810, new(tally)).play(); err != nil {
+		t.Error(err)
+	}
+}
+
+// An outage opens in the second in which the job recovers, just before its beat. That is no false alarm.
+func TestOutageJustBeforeASuccess(t *testing.T) {
+	if err := newStory(1433645377, new(tally)).play(); err != nil {
 		t.Error(err)
 	}
 }
