@@ -73,15 +73,29 @@ func readReplies(ctx context.Context, c *call, r *Reader) *Failure {
 		if err != nil || m.Direction != "inbound" || m.From != own || strings.Contains(r.next, m.SID+" ") {
 			continue
 		}
-		response, err := r.Handle(ctx, Answer{Token: m.Body, ID: m.SID, Time: at})
-		if err != nil {
+		if ctx.Err() != nil {
+			return nil
+		}
+		if err := c.takeReply(ctx, r, Answer{Token: m.Body, ID: m.SID, Time: at}); err != nil {
 			return &Failure{verdict: later, Text: "a reply can't be stored: " + c.clean(err.Error())}
 		}
 		r.next += m.SID + " "
-		if response != "" {
-			_, _ = c.sendSMS(ctx, cheap.Replace(response)) // The reply has had its effect, and a second attempt might be a second SMS.
-		}
 	}
 	r.Works()
 	return nil
+}
+
+// replyTime limits the handling of one reply, with our response. It is shorter than the time that a process has to stop.
+const replyTime = 14 * time.Second
+
+// takeReply handles a reply and sends the response, even if ctx ends meanwhile. That is common: a reader is stopped as soon as nothing is
+// left to acknowledge, and replaced when the phone gets a message of another recipient. The next reader would find the reply handled.
+func (c *call) takeReply(ctx context.Context, r *Reader, got Answer) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), replyTime)
+	defer cancel()
+	response, err := r.Handle(ctx, got)
+	if err == nil && response != "" {
+		_, _ = c.sendSMS(ctx, cheap.Replace(response)) // The reply has had its effect, and a second attempt might be a second SMS.
+	}
+	return err
 }

@@ -1,0 +1,32 @@
+package channels
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/phone/twiliotest"
+)
+
+// TestStoppedReaderResponds: the reply in hand gets its response. The next reply is left to the next reader.
+func TestStoppedReaderResponds(t *testing.T) {
+	t.Parallel()
+	twilio := twiliotest.New(t)
+	twilio.Receive(twiliotest.To, "first", time.Now())
+	twilio.Receive(twiliotest.To, "second", time.Now())
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	r := NewReader("twilio", "twilio/ann", Settings(twilio.Settings("answers", "sms")))
+	r.Works = func() {}
+	r.Handle = func(ctx context.Context, got Answer) (string, error) {
+		stop()
+		return "about the " + got.Token, ctx.Err()
+	}
+	if f := r.Read(ctx); f != nil {
+		t.Fatal(f)
+	}
+	if texts := twilio.Texts(); !slices.Equal(texts, []string{"about the first"}) {
+		t.Errorf("we have sent %q", texts)
+	}
+}
