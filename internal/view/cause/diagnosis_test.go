@@ -157,3 +157,12 @@ func TestWhatIsSharedFitsTheSentence(t *testing.T) {
 		t.Errorf("a fault that began three minutes later shares %+v", s)
 	}
 }
+
+// TestALoneNodeKeepsTheSentence: after a restart of all nodes, the first one hears only itself for a while.
+func TestALoneNodeKeepsTheSentence(t *testing.T) {
+	all := both(connect, refused)
+	d := later(cause.Diagnosis{}, 20, cause.Evidence{Votes: all, Agree: 2})
+	if got := said(later(d, 30, cause.Evidence{Votes: all[:1], Agree: 2})); got != closed {
+		t.Errorf("got %q", got)
+	}
+}

@@ -23,6 +23,7 @@ const recent = 10 * time.Minute
 type Evidence struct {
 	Test    string
 	Votes   []events.NodeVote // the latest of each node that runs the check, sorted by node; a pending one has no status
+	Agree   int               // how many nodes an outage needs
 	Since   time.Time         // since when the check fails as it does now; zero: since the first of the votes
 	Results []Result          // of all checks of the host, including this one, in any order; also earlier ones
 	Traces  []events.Trace    // the latest of each node

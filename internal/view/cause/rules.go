@@ -32,7 +32,7 @@ type Finding struct {
 	Where   *events.Where      // nil if the evidence allows no conclusion
 	Symptom string             // how the nodes fail, and which of them work, in a form to compare; empty if that isn't known now
 	Since   time.Time          // since when
-	Partial bool               // a vote is pending
+	Partial bool               // a vote is pending, or the arbiter hears fewer nodes than an outage needs
 	Mending bool               // the host has answered since the last failure, or a trace has reached it
 	Refuted []events.WhereKind // the kinds against which the evidence speaks, if there is no conclusion
 	Keep    []Result           // to be added to the next evidence about the check
@@ -45,7 +45,7 @@ type Finding struct {
 func Locate(e Evidence) Finding {
 	f := sift(e)
 	found := Finding{
-		Symptom: f.symptom(), Since: f.Since, Partial: len(f.pending) > 0, Keep: f.worthKeeping(),
+		Symptom: f.symptom(), Since: f.Since, Partial: f.lacksVotes(), Keep: f.worthKeeping(),
 		Mending: f.anyPath(reached) || len(f.signsThat(func(s sign) bool { return s.late })) > 0,
 	}
 	if len(f.failing) == 0 || f.unclear {
@@ -68,6 +68,8 @@ func Locate(e Evidence) Finding {
 	found.Refuted = f.refuted()
 	return found
 }
+
+func (f *facts) lacksVotes() bool { return len(f.pending) > 0 || len(f.Votes) < f.Agree }
 
 // refuted returns the kinds of earlier conclusions that can't stay. Only claims about the host can become false while the votes and the
 // traces stay the same. Evidence that is merely missing, as after a restart, refutes nothing for a while.

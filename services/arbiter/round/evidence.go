@@ -19,7 +19,7 @@ func Locate(s *State, where func(*events.Outage) *events.Where) { s.locate = whe
 // don't count, nor do stale results.
 func (t Standing) Evidence(since time.Time) cause.Evidence {
 	s, c := t.state, t.check
-	e := cause.Evidence{Test: c.Test, Since: since}
+	e := cause.Evidence{Test: c.Test, Agree: c.def.Agree, Since: since}
 	for name := range s.nodes {
 		i, ok := c.find(name)
 		switch {
