@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -13,40 +14,65 @@ import (
 // clockSlack is by how much the clocks of two members may differ.
 const clockSlack = 3 * time.Second
 
-// A Clock is this node's clock, corrected by those of the other members if they agree that it is wrong. Without that, and if it is nil, it
-// is the machine's clock. It is safe for concurrent use.
-type Clock struct{ last atomic.Pointer[clockError] }
+// clockKind is the kind of a problem with the clock.
+const clockKind = "clock"
 
-// A clockError is by how much the machine's clock was ahead at some moment.
-type clockError struct {
-	ahead time.Duration
-	at    time.Time
+// A Clock is this node's clock, corrected by those of the other members if they agree that it is wrong. If the machine's clock is earlier than
+// when the member last ran, and no other member knows better, a Clock goes on from that time. Without either, and if it is nil, it is the
+// machine's clock. It is safe for concurrent use.
+//
+// A doubt ends when the clock is set, when the other members or the kernel confirm it, or after an hour. Only a clock before 2020 is never
+// believed.
+type Clock struct {
+	changing sync.Mutex
+	judge    atomic.Pointer[clockJudge] // nil: no member judges it
 }
 
-func (c *Clock) set(ahead time.Duration) {
-	switch {
-	case c == nil:
-	case ahead == 0:
-		c.last.Store(nil)
-	default:
-		c.last.Store(&clockError{ahead, time.Now()})
-	}
+var processStart = time.Now()
+
+func readClocks() clockReading {
+	now := time.Now()
+	return clockReading{now.Round(0), now.Sub(processStart)}
 }
 
-// Ahead returns by how much the machine's clock is ahead of the others; negative if it is behind, 0 unless it is certainly wrong.
-func (c *Clock) Ahead() time.Duration {
+// current returns the judgement at this moment, so a clock that was set is noticed at once.
+func (c *Clock) current() clockJudge {
 	if c == nil {
-		return 0
+		return clockJudge{}
 	}
-	e, now := c.last.Load(), time.Now()
-	if e == nil {
-		return 0
+	if j := c.judge.Load(); j != nil {
+		return j.at(readClocks())
 	}
-	setSince := now.Round(0).Sub(e.at) - now.Sub(e.at) // by NTP, for example
-	if ahead := e.ahead + setSince; ahead.Abs() > clockSlack {
-		return ahead
-	}
-	return 0
+	return clockJudge{}
+}
+
+func (c *Clock) change(f func(*clockJudge)) clockJudge {
+	c.changing.Lock()
+	defer c.changing.Unlock()
+	j := c.current()
+	f(&j)
+	c.judge.Store(&j)
+	return j
+}
+
+// Ahead returns by how much the machine's clock is ahead of the best time that is known; negative if it is behind, 0 unless it is wrong.
+func (c *Clock) Ahead() time.Duration {
+	j := c.current()
+	return j.ahead()
+}
+
+// Unsettled reports whether the clock may be far off, and the other members have not said yet what time it is. That usually lasts a second or
+// two after they are connected. Whatever publishes a time should wait if it can. It is always false on a single node.
+func (c *Clock) Unsettled() bool {
+	j := c.current()
+	return j.unsettled()
+}
+
+// Confirmed reports whether Now is certain enough to delete what is old. It isn't while the time is an estimate, or after a leap that nothing has
+// confirmed: a single node can't tell a year without power from a clock that is a year ahead.
+func (c *Clock) Confirmed() bool {
+	j := c.current()
+	return j.confirmed()
 }
 
 // Now returns the corrected time. It jumps when the correction changes, so don't measure time-outs with it.
@@ -104,7 +130,7 @@ func clockProblem(me string, reports []memberReport) (p *events.Problem, known b
 		side = "behind"
 	}
 	return &events.Problem{
-		Kind: "clock",
+		Kind: clockKind,
 		Text: fmt.Sprintf("this node's clock is %s %s %s, so silences, maintenance and escalations can apply at the wrong time",
 			events.Span(offset.Abs().Round(time.Second)), side, strings.Join(names, ", ")),
 		Remedy: "synchronise the clocks of all nodes with NTP; timedatectl shows whether a clock is synchronised",

@@ -43,11 +43,11 @@ func TestClockProblem(t *testing.T) {
 func TestClockIsCorrected(t *testing.T) {
 	t.Parallel()
 	var c Clock
-	c.set(-time.Hour)
+	c.judge.Store(&clockJudge{clockReading: readClocks(), outvoted: -time.Hour})
 	if before := time.Now(); c.Now().Sub(before) < time.Hour-time.Minute {
 		t.Errorf("it is %v, and the machine's clock, an hour behind, shows %v", c.Now(), before)
 	}
-	if c.set(0); c.Ahead() != 0 {
+	if c.change(func(j *clockJudge) { j.outvoted = 0 }); c.Ahead() != 0 {
 		t.Errorf("still corrected by %v", c.Ahead())
 	}
 }

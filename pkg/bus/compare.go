@@ -25,12 +25,7 @@ var ErrStartAgain = errors.New("this node changes to the history of the cluster"
 
 // compare reports whether this member's clock or copies differ from the others'. It returns true if it should be called again soon.
 func (m *member) compare(reports []memberReport, now time.Time) (again bool) {
-	if p, known := clockProblem(m.o.Node, reports); known || len(m.here()) == 0 {
-		m.setProblem("clock", p)
-		if ahead := outvoted(len(m.srv.Nodes()), reports); ahead != 0 || p == nil { // One late answer doesn't end a correction.
-			m.o.Clock.set(ahead)
-		}
-	}
+	m.compareClocks(reports)
 	if !m.settled.Load() {
 		return true
 	}

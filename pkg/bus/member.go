@@ -50,6 +50,7 @@ type member struct {
 	srv *embed.Server
 
 	disk               diskWatch
+	clock              clockWatch
 	settled            atomic.Bool // the streams of this cluster exist; see settle
 	maintainingResults sync.Once
 	problems           map[string]struct{} // the keys of those that compare has reported
@@ -77,6 +78,7 @@ func (b *Bus) openMember(ctx context.Context) error {
 		return err
 	}
 	b.membership = m
+	m.startClock()
 	// It stays with its own server, whatever happens. A pipe within this process can't break unnoticed, so it needs no pings.
 	if err = b.connect(nats.InProcessServer(m.srv), nats.PingInterval(nats.DefaultPingInterval)); err == nil {
 		err = m.connectStores()
@@ -117,6 +119,7 @@ func (m *member) join(ctx context.Context) error {
 	}
 	m.background(m.followRevoked)
 	m.background(m.watchDisk)
+	m.background(m.watchClock)
 	m.background(m.watchQuietLease)
 	if !m.alone() {
 		m.background(m.watchMembers)
