@@ -18,6 +18,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/source/apply"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -36,6 +37,7 @@ type remoteNode struct {
 	page   *url.URL
 	token  string
 	client *http.Client
+	warn   func(warning string)
 }
 
 // remote returns the node of --url. It reads no other variable than the token, because this machine is no node.
@@ -73,6 +75,7 @@ func (c applyCmd) remote(a *app) (n remoteNode, err error) {
 			return usage("--ca-file: no certificate can be read from "+c.CAFile, "name a file in PEM")
 		}
 	}
+	n.warn = a.warnOfExpiry
 	n.client = &http.Client{
 		Transport: &http.Transport{
 			Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: remoteDial}).DialContext, DisableKeepAlives: true,
@@ -100,6 +103,7 @@ func (n remoteNode) apply(ctx context.Context, r apply.Request) (result apply.Re
 	answer, err := n.client.Do(request)
 	if err == nil {
 		defer answer.Body.Close()
+		n.warn(answer.Header.Get(access.WarningHeader))
 		body, err = io.ReadAll(io.LimitReader(answer.Body, mostAnswer))
 	}
 	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/expiry/watch"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -42,5 +43,5 @@ func (c busCmd) Run(a *app) error {
 	}
 	log := e.Logger(a.stderr)
 	log.Info().Msg(proc.VersionLine("dmonitor") + " starts, as a member of the bus only")
-	return proc.Serve(ctx, e, log, nil)
+	return proc.Serve(ctx, e, log, []proc.Builder{watch.Part})
 }

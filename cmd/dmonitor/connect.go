@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/expiry/watch"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -49,7 +50,7 @@ func (a *app) connectAs(kind events.CredentialKind) (*bus.Bus, proc.Env, error) 
 		o.URL = "nats://" + dialable(e.ClientListen)
 	}
 	if e.BusCreds != "" {
-		err = fitToAsk(e.BusCreds, time.Now())
+		err = a.fitToAsk(e.BusCreds, time.Now())
 	} else {
 		o.Key, err = keySource(&e)
 	}
@@ -84,8 +85,8 @@ func keySource(e *proc.Env) (key.Source, error) {
 	return func() *key.Ring { return ring }, nil
 }
 
-// fitToAsk returns the reason why credentials can't work. The bus would refuse them without a reason.
-func fitToAsk(file string, now time.Time) error {
+// fitToAsk returns the reason why credentials can't work. The bus would refuse them without a reason. It warns if they expire soon.
+func (a *app) fitToAsk(file string, now time.Time) error {
 	c, err := key.OpenCreds(file)
 	again := "create new ones on a node: dmonitor creds operator NAME -o FILE"
 	switch {
@@ -100,7 +101,15 @@ func fitToAsk(file string, now time.Time) error {
 			fmt.Errorf("%w: DMONITOR_BUS_CREDS: %s has %s credentials; this command needs operator credentials", errBusGone, file, c.Kind), again,
 		}
 	}
+	a.warnOfExpiry(watch.FromFile(c.Credential).Reply(now))
 	return nil
+}
+
+// warnOfExpiry prints that the command's token or credentials expire soon. An empty warning is left out.
+func (a *app) warnOfExpiry(warning string) {
+	if warning != "" {
+		fmt.Fprintln(a.stderr, "warning: "+events.CleanText(warning, events.MaxReason))
+	}
 }
 
 // whyNot returns an error for a failed connection, with a hint on what to do.

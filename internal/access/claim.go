@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/expiry"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -170,6 +171,15 @@ func tokenClaim(ring *key.Ring, text string, now time.Time) (claim, error) {
 		return claim{}, unauthorized("This token is refused: " + err.Error())
 	}
 	return claim{Name: c.Name, Classic: classic, KeyID: c.KeyID, Issued: c.Issued, Expires: c.Expires}, nil
+}
+
+// asToken describes the token that has proved a claim.
+func (c claim) asToken() expiry.Credential {
+	form := expiry.PersonToken
+	if c.Classic {
+		form = expiry.OperatorToken
+	}
+	return expiry.Credential{Form: form, Kind: events.CredentialOperator, Name: c.Name, KeyID: c.KeyID, Issued: c.Issued, Expires: c.Expires}
 }
 
 // Link is an address that logs somebody in once. Opening it only shows a button, so a mail scanner doesn't use it up.

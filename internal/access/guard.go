@@ -14,6 +14,8 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/expiry"
+	"github.com/dmonitor/dmonitor/internal/expiry/watch"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -30,6 +32,7 @@ type Options struct {
 	Config  string     // the node's configuration folder
 	Page    string     // DMONITOR_HTTP_URL; empty: url in cluster.yaml
 	Metrics prometheus.Registerer
+	Used    func(expiry.Credential) // is called for each token that is accepted; may be nil
 	Now     func() time.Time
 	Log     zerolog.Logger
 }
@@ -53,10 +56,11 @@ type Guard struct {
 
 // Of returns the guard that the parts of a process share. The process runs it.
 func Of(p *proc.Process) *Guard {
+	watcher := watch.Of(p)
 	return proc.Shared(p, "logins", func() *Guard {
 		return New(Options{
 			Bus: p.Bus, Node: p.Env.Node, Key: p.Ring, Data: p.Env.Data, Config: p.Env.Config, Page: p.Env.HTTPURL,
-			Metrics: p.Metrics, Now: p.Clock.Now, Log: p.Log,
+			Metrics: p.Metrics, Used: watcher.Used, Now: p.Clock.Now, Log: p.Log,
 		})
 	})
 }
@@ -65,6 +69,9 @@ func Of(p *proc.Process) *Guard {
 func New(o Options) *Guard {
 	if o.Key == nil {
 		o.Key = func() *key.Ring { return nil }
+	}
+	if o.Used == nil {
+		o.Used = func(expiry.Credential) {}
 	}
 	if o.Now == nil {
 		o.Now = time.Now
@@ -166,6 +173,10 @@ func (g *Guard) token(ctx context.Context, text string) (claim, Person, error) {
 		return c, Person{}, err
 	}
 	p, err := g.rights(ctx, c)
+	if err == nil {
+		g.o.Used(c.asToken())
+		p.warning = c.asToken().Reply(g.o.Now())
+	}
 	return c, p, err
 }
 

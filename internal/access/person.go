@@ -37,6 +37,17 @@ type Person struct {
 
 	files   []events.Person // whose rights add up; nil: Role and Hosts say all
 	catalog *events.Catalog // nil: it has no groups and no parents
+	warning string          // that the person's token expires soon
+}
+
+// WarningHeader is the header of a reply that says that the request's token expires soon.
+const WarningHeader = "Dmonitor-Warning"
+
+// Warn adds that header to a reply if the person's token expires soon.
+func (p Person) Warn(h http.Header) {
+	if p.warning != "" {
+		h.Set(WarningHeader, p.warning)
+	}
 }
 
 // limit returns what the person may change with one of her roles; empty: everything.

@@ -102,10 +102,12 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 func (d *Dashboard) tokens(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if access.HasToken(r) {
-			if _, err := d.access.Bearer(r); err != nil {
+			who, err := d.access.Bearer(r)
+			if err != nil {
 				writeJSON(w, access.Status(w.Header(), err), refusal(err.Error()))
 				return
 			}
+			who.Warn(w.Header())
 		}
 		next.ServeHTTP(w, r)
 	})

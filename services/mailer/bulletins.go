@@ -36,8 +36,13 @@ const bulletinPause = time.Second
 // runBulletins calls each source when it is due, until ctx ends.
 func (m *Mailer) runBulletins(ctx context.Context) error {
 	due := map[string]time.Time{}
+	var looked time.Time // by the wall clock
 	for ctx.Err() == nil {
 		c := m.catalog.Load()
+		if time.Now().Round(0).Before(looked) { // The clock was set back, perhaps by a year.
+			clear(due)
+		}
+		looked = time.Now().Round(0)
 		first := time.Now().Add(time.Hour) // The clock may be set, and a suspended machine's timers stand still.
 		for what, source := range m.bulletins {
 			now := time.Now()

@@ -10,7 +10,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/expiry"
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -122,6 +124,11 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	if err != nil {
 		return time.Time{}, err
 	}
+	own, err := m.ownWarnings(ctx, now, &c)
+	if err != nil {
+		return time.Time{}, err
+	}
+	next = now.Add(ownWarningsEvery)
 	c.Alerts = alertsAmong(all)
 	left := leftToOperators(c, recipients)
 	latest := sync.OnceValue(func() map[events.Check]string { return m.latestWarnings(ctx, all) })
@@ -138,6 +145,8 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 		notify := m.notifyPerson
 		if managesIncidents(r.Address) {
 			notify = m.notifyManager
+		} else if r.Operator {
+			v.Findings = append(v.Findings, own...)
 		}
 		again, err := notify(ctx, r.Address, &v)
 		if errors.Is(err, bus.ErrConflict) { // Another mailer was first. It may die before it has queued anything.
@@ -146,12 +155,21 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", r.Address, err))
 		}
-		if next.IsZero() {
-			next = again
-		}
 		next = moment.Sooner(next, again)
 	}
 	return next, errors.Join(errs...)
+}
+
+// ownWarningsEvery is how often a mailer looks for warnings about dmonitor itself. They come weeks ahead.
+const ownWarningsEvery = time.Hour
+
+// ownWarnings returns the warnings about dmonitor itself, which only operators get.
+func (m *Mailer) ownWarnings(ctx context.Context, now time.Time, c *events.Catalog) (all []digest.Finding, err error) {
+	record, _, err := store.NewExpiry(m.bus).Get(ctx)
+	for _, w := range record.Warnings(expiry.Present{Now: now, Catalog: c, Keys: m.ring().IDs()}) {
+		all = append(all, digest.Own(w.Key, w.Text, w.Remedy, w.Since, w.Noted))
+	}
+	return all, err
 }
 
 func alertsAmong(all []digest.Finding) map[events.Check]events.Reported {

@@ -10,9 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/expiry"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
@@ -251,5 +254,36 @@ func TestNoneGetsNoWarnings(t *testing.T) {
 	}
 	if leftToOperators(c, c.Recipients)[alert] {
 		t.Error("the sender's warnings go to the operators")
+	}
+}
+
+// TestOperatorsAreWarnedOfExpiry: other recipients of warnings aren't.
+func TestOperatorsAreWarnedOfExpiry(t *testing.T) {
+	t.Parallel()
+	b, in, ring, now := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), bustest.NewRing(t), time.Now()
+	err := b.PutContribution(t.Context(), events.Contribution{Node: "osaka-1", Time: now, Recipients: []events.Recipient{
+		{Address: "dev@example.com", Warnings: events.WarningsNow}, {Address: "ops@example.com", Warnings: events.WarningsNow, Operator: true},
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	token := expiry.Credential{
+		Form: expiry.OperatorToken, Kind: events.CredentialOperator, Name: "deploy", KeyID: ring.IDs()[0],
+		Issued: now.Add(-1000 * time.Hour), Expires: now.Add(300 * time.Hour),
+	}
+	used := expiry.Entry{Credential: token, First: token.Issued, Last: now}
+	if err := store.NewExpiry(b).Put(t.Context(), expiry.Record{Entries: []expiry.Entry{used}}, 0); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := b.PutFinding(t.Context(), warnFinding("www.example.com", now.Add(-time.Hour)), 0); err != nil {
+		t.Fatal(err)
+	}
+	start(t, b, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) { o.Key = func() *key.Ring { return ring } })
+	for _, m := range in.Wait(t, 2) {
+		text := smtptest.Parse(t, m.Data).Text
+		warned := strings.Contains(text, "the token of deploy expires in 12 days") && strings.Contains(text, "dmonitor creds token deploy")
+		if warned != (m.To[0] == "ops@example.com") {
+			t.Errorf("to %s:\n%s", m.To, text)
+		}
 	}
 }

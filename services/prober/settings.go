@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/dmonitor/dmonitor/internal/expiry/watch"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 )
@@ -36,6 +37,7 @@ func part(p *proc.Process, arbiter *proc.Pulse) (proc.Part, error) {
 		ctx, stop := context.WithCancel(ctx)
 		defer stop()
 		following.Go(func() { config.follow(ctx) })
+		following.Go(func() { watch.OwnFile(ctx, p.Env.BusCreds, p.Log) })
 		return s.Run(ctx)
 	}
 	return proc.Part{Name: "prober", Run: run, Alive: s.Alive}, nil

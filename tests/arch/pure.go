@@ -17,7 +17,7 @@ var purePackages = []string{
 	"services/prober/trace/when",
 	"internal/view/board", "internal/view/graph", "internal/view/paths", "internal/view/why", "internal/view/customer", "services/statuspage/site",
 	"internal/reach", "internal/rotatext", "internal/view/change", "internal/view/turns", "internal/setting", "cmd/dmonitor/setup/plan",
-	"internal/alert", "internal/inbound", "internal/duty/roster", "internal/view/cause",
+	"internal/alert", "internal/expiry", "internal/inbound", "internal/duty/roster", "internal/view/cause",
 }
 
 // impure are the parts of the standard library that use the machine, the network, randomness or the log. A path also stands for

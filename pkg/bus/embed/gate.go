@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -31,12 +32,16 @@ type gate struct {
 
 	mu      sync.Mutex
 	in      map[uint64]key.Credential // credentials of the clients that were accepted, by the server's number of the connection
+	came    []key.Credential          // those that were accepted since TakeClients was called
 	prune   int                       // the number of entries above which the gate removes those of closed connections
 	refuses func(key.Credential) error
 }
 
 // pruneFrom is the lowest value of gate.prune.
 const pruneFrom = 256
+
+// mostCame limits gate.came, also in a process that never asks for it.
+const mostCame = 256
 
 func newGate(o Options, system string) *gate {
 	g := &gate{
@@ -126,6 +131,9 @@ func (g *gate) enter(id uint64, c key.Credential) (first bool, err error) {
 	}
 	before, known := g.in[id]
 	g.in[id] = c
+	if len(g.came) < mostCame {
+		g.came = append(g.came, c)
+	}
 	if len(g.in) > g.prune {
 		for id := range g.in {
 			if g.ns.GetClient(id) == nil {
@@ -135,6 +143,22 @@ func (g *gate) enter(id uint64, c key.Credential) (first bool, err error) {
 		g.prune = max(pruneFrom, 2*len(g.in))
 	}
 	return !known || before != c, nil
+}
+
+// TakeClients returns the credentials of the clients that are connected, or have connected since the last call. One may be there twice.
+func (s *Server) TakeClients() []key.Credential {
+	g := s.gate
+	g.mu.Lock()
+	all := g.came
+	g.came = nil
+	accepted := maps.Clone(g.in)
+	g.mu.Unlock()
+	for id, c := range accepted {
+		if s.ns.GetClient(id) != nil {
+			all = append(all, c)
+		}
+	}
+	return all
 }
 
 // unwelcome returns why a credential that was valid when it was made is no longer accepted. The caller holds the lock.

@@ -124,6 +124,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, routes []route) 
 		return reply{}, err
 	}
 	who, err := s.admit(r, rt)
+	who.Warn(w.Header())
 	if err != nil {
 		return reply{}, err
 	}

@@ -50,7 +50,18 @@ type Finding struct {
 	BeganCovered bool      // one covered it when the finding was noted
 	Down         bool      // the check has an open outage
 	Unwanted     bool      // the recipient isn't notified of the check
+
+	Remedy string // what to do, if the finding is about dmonitor itself
 }
+
+// Own returns a warning about dmonitor itself as a finding. Key tells it from all others.
+func Own(key, text, remedy string, since, noted time.Time) Finding {
+	check := events.Check{Host: "dmonitor itself", Test: key} // No host has such a name.
+	return Finding{Finding: events.Finding{Kind: events.FindingWarning, Check: check, Since: since, Noted: noted, Output: text}, Remedy: remedy}
+}
+
+// IsOwn reports whether the finding is about dmonitor itself.
+func (f *Finding) IsOwn() bool { return f.Remedy != "" }
 
 // IsNew reports whether a finding is news in a period. A partial outage is news also if it is over: nobody has heard of it. A warning isn't.
 func IsNew(f events.Finding, from, until time.Time) bool {
@@ -119,6 +130,9 @@ func oneLine(s string) string { return events.Cut(strings.Join(strings.Fields(s)
 
 // name returns the check, or the host and the title of an alert.
 func (f *Finding) name() string {
+	if f.IsOwn() {
+		return f.Host
+	}
 	if f.Alert != nil {
 		return f.Host + ": " + oneLine(f.Alert.TitleOr(f.Test))
 	}
@@ -216,6 +230,9 @@ func section(b *strings.Builder, heading string, all []Finding, zone *time.Locat
 		if len(s.all) == 1 {
 			fmt.Fprintf(b, "  %s  %s\n      since %s\n", first.name(), first.text(), Day(since, zone))
 			first.writeLinks(b)
+			if first.IsOwn() {
+				fmt.Fprintf(b, "      %s\n", first.Remedy)
+			}
 			continue
 		}
 		fmt.Fprintf(b, "  The same %s warning on %d hosts: %s\n      %s; since %s\n", oneLine(first.Alert.TitleOr(first.Test)), len(s.all), first.text(), names(s.all), Day(since, zone))

@@ -14,6 +14,8 @@ const (
 	Pause = 15 * time.Minute
 	// tooLate is how long after its record a bulletin is still queued, if the mailer that recorded it has died.
 	tooLate = 12 * time.Hour
+	// clocksDiffer is how far ahead another mailer's clock may be, and its record still counts.
+	clocksDiffer = time.Hour
 	// rarely is how many times View.Again passes between two looks at something that may not change for days.
 	rarely = 4
 	// joinedPrefix begins the key of a bulletin about all that is new. The record's Until follows, in milliseconds.
@@ -59,6 +61,8 @@ func (v *View) suppressed(f *Finding, waited bool) (is bool, again time.Time) {
 // Next returns the record that follows last if a bulletin is due, and when to ask again; zero: after a change.
 func (v *View) Next(last events.Digest) (d events.Digest, due bool, next time.Time) {
 	var fresh, waiting []*Finding
+	stored := last
+	last = v.notAhead(last)
 	d = events.Digest{From: last.Until, Written: v.Now}
 	owed := set(last.Suppressed)
 	for i := range v.Findings {
@@ -80,7 +84,7 @@ func (v *View) Next(last events.Digest) (d events.Digest, due bool, next time.Ti
 	until, open, again := v.period(last, fresh)
 	next = moment.Sooner(next, again)
 	if !open || len(d.Late) == 0 && !slices.ContainsFunc(fresh, func(f *Finding) bool { return !f.Noted.After(until) }) {
-		return last, false, next
+		return stored, false, next
 	}
 	d.Until = moment.Later(until, last.Until.Add(time.Millisecond)) // It names the bulletin, so it must differ.
 	for _, f := range waiting {
@@ -89,6 +93,22 @@ func (v *View) Next(last events.Digest) (d events.Digest, due bool, next time.Ti
 		}
 	}
 	return d, true, next
+}
+
+// notAhead returns a record without the times of a clock that was far ahead. Otherwise nothing would be news until that day has come.
+// What the last bulletin had may be sent once more.
+func (v *View) notAhead(d events.Digest) events.Digest {
+	limit := v.Now.Add(clocksDiffer)
+	if d.Written.After(limit) {
+		d.Written = time.Time{}
+	}
+	if d.Until.After(limit) {
+		d.Until = d.From
+	}
+	if d.Until.After(limit) {
+		d.Until = time.Time{}
+	}
+	return d
 }
 
 // period returns up to when a bulletin would have what is new, whether one may be sent now at all, and when that changes.
@@ -109,7 +129,7 @@ func (v *View) period(last events.Digest, fresh []*Finding) (until time.Time, op
 
 // Bulletin returns the bulletin that a record stands for; ok is false if there is nothing to send any more.
 func (v *View) Bulletin(d events.Digest) (b events.Bulletin, ok bool) {
-	if d.Until.IsZero() || v.Now.Sub(written(d)) > tooLate {
+	if d.Until.IsZero() || v.Now.Sub(written(d)).Abs() > tooLate {
 		return b, false
 	}
 	var all []Finding

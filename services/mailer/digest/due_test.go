@@ -274,3 +274,18 @@ func TestIncidentOfAnOlderMailer(t *testing.T) {
 		t.Errorf("ended %+v, want %s and %s", ended, over, both)
 	}
 }
+
+// TestClockThatWasAhead: a mailer has written the record next year. Warnings go on when its clock is set right.
+func TestClockThatWasAhead(t *testing.T) {
+	t.Parallel()
+	const year = 365 * 24 * time.Hour
+	for mode, wait := range map[events.WarningMode]time.Duration{events.WarningsNow: time.Minute, events.WarningsDaily: 3 * time.Hour} {
+		s := newStory(t, mode)
+		s.store(events.Digest{From: s.Now.Add(-time.Hour), Until: s.Now.Add(year), Written: s.Now.Add(year)})
+		s.warn("db", 0)
+		if b, ok := s.Bulletin(s.record); ok {
+			t.Errorf("%s: next year's bulletin is sent again: %+v", mode, b)
+		}
+		s.reads(wait, "db")
+	}
+}
