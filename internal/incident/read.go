@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -67,11 +68,11 @@ type outages struct {
 	pages  []events.StatusPage // for which they were read
 	groups events.Groups
 	byID   map[string]customer.Outage
-	stored time.Time // of the newest event that was read; zero: begin again
+	log    store.OutageNews
 }
 
 // again makes the next reading begin with the oldest event.
-func (o *outages) again() { o.stored = time.Time{} }
+func (o *outages) again() { o.log.Rewind() }
 
 func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]customer.Outage, error) {
 	cat, now := f.Catalog, f.Now
@@ -81,19 +82,25 @@ func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]cu
 		}
 		return nil
 	}
-	if o.stored.IsZero() || !reflect.DeepEqual(o.pages, cat.Pages) || !reflect.DeepEqual(o.groups, cat.Groups) {
-		last, err := b.LastOutages(ctx) // An outage may be older than all that is read below.
-		if err != nil {
-			return nil, err
-		}
-		*o = outages{cat.Pages, cat.Groups, map[string]customer.Outage{}, now.Add(-kept)}
-		for _, e := range last {
+	if !reflect.DeepEqual(o.pages, cat.Pages) || !reflect.DeepEqual(o.groups, cat.Groups) {
+		o.again()
+	}
+	last, news, err := o.log.Read(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	if last != nil {
+		o.pages, o.groups, o.byID = cat.Pages, cat.Groups, map[string]customer.Outage{}
+		for _, e := range last { // An outage may be older than all that is read below.
 			_ = add(e) // never fails
 		}
+		if err := b.Outages(ctx, now.Add(-kept), add); err != nil {
+			o.again()
+			return nil, err
+		}
 	}
-	// The clocks of the log's leaders may differ a little.
-	if err := b.Outages(ctx, o.stored.Add(-time.Minute), func(e bus.Committed) error { o.stored = e.Stored; return add(e) }); err != nil {
-		return nil, err
+	for _, e := range news {
+		_ = add(e)
 	}
 	maps.DeleteFunc(o.byID, func(_ string, one customer.Outage) bool { return !one.Until.IsZero() && now.Sub(one.Until) > kept })
 	return slices.SortedFunc(maps.Values(o.byID), func(a, b customer.Outage) int { return cmp.Compare(a.ID, b.ID) }), nil

@@ -5,6 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -15,11 +18,20 @@ import (
 type Incidents struct {
 	raw      bus.Raw
 	requests Requests[customer.Request, written]
+	updates  *atomic.Pointer[readUpdates]
+}
+
+// readUpdates is one reading of the updates. It never changes.
+type readUpdates struct {
+	mark bus.Bookmark
+	all  []customer.Update
 }
 
 // NewIncidents returns the incidents on a bus.
 func NewIncidents(b *bus.Bus) Incidents {
-	return Incidents{bus.RawOf(b), Requests[customer.Request, written]{b, events.SubjectIncident}}
+	updates := &atomic.Pointer[readUpdates]{}
+	updates.Store(&readUpdates{mark: bus.Bookmark{Stream: events.StreamRecords, Pattern: events.RecordSubject(events.RecordUpdate, "*")}})
+	return Incidents{bus.RawOf(b), Requests[customer.Request, written]{b, events.SubjectIncident}, updates}
 }
 
 // PutUpdate stores an update, or its correction, and notifies the nodes.
@@ -42,7 +54,27 @@ func (s Incidents) Departures(ctx context.Context) ([]customer.Departure, error)
 
 // Updates returns all updates. It needs no majority.
 func (s Incidents) Updates(ctx context.Context) ([]customer.Update, error) {
-	return recordsOfPages[customer.Update](ctx, s.raw, events.RecordUpdate)
+	read := *s.updates.Load()
+	read.all = slices.Clip(read.all)
+	add := func(e bus.Entry) {
+		if u, err := decode[customer.Update](e.Data); err == nil { // A newer version may have other stages.
+			read.all = append(read.all, u)
+		}
+	}
+	// A correction removes the record that it replaces, so all are read again.
+	news, err := s.raw.Follow(ctx, &read.mark, func() (newest bus.Entry, err error) {
+		read.all = nil
+		err = s.raw.Entries(ctx, read.mark.Stream, read.mark.Pattern, 0, time.Time{}, func(e bus.Entry) { newest = e; add(e) })
+		return newest, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range news {
+		add(e)
+	}
+	s.updates.Store(&read)
+	return slices.Clone(read.all), nil
 }
 
 // Maintenance returns the maintenance that format 3 has stored. It needs no majority.

@@ -64,8 +64,13 @@ func (l *eventLog[K, C]) decode(m stored) (c C, known bool, err error) {
 // last returns the last event of each key that this version can read, and the sequence of each key's newest event. Each event has
 // that sequence, too, because the next proposal is compared with it.
 func (l *eventLog[K, C]) last(ctx context.Context, b *Bus, pattern string) (last map[K]C, newest map[K]uint64, err error) {
+	return l.lastOf(b, func(handle func(stored) error) error { return b.readLast(ctx, l.stream, pattern, handle) })
+}
+
+// lastOf is last for the messages that read passes on, oldest first.
+func (l *eventLog[K, C]) lastOf(b *Bus, read func(handle func(stored) error) error) (last map[K]C, newest map[K]uint64, err error) {
 	last, newest = map[K]C{}, map[K]uint64{}
-	err = b.readLast(ctx, l.stream, pattern, func(m stored) error {
+	err = read(func(m stored) error {
 		key, _, err := l.parse(m.subject)
 		if err != nil {
 			return b.passOver(m, err)

@@ -109,6 +109,8 @@ type Bus struct {
 	shares   sync.Map // *shares by stream
 	reported sync.Map // the latest heardReports by question
 	inboxes  inboxes
+	silences mirror[events.Silence]
+	troubles mirror[stored] // the last of each subject
 
 	mu        sync.Mutex
 	reconnect map[int]func(missed)

@@ -19,7 +19,7 @@ type Entry struct {
 // Entries calls handle for each stored message that matches a pattern, oldest first: those after a sequence or, if that is 0, since a
 // time. It needs no majority.
 func (r Raw) Entries(ctx context.Context, stream, pattern string, after uint64, since time.Time, handle func(Entry)) error {
-	pass := func(m stored) error { handle(Entry{m.subject, m.data, m.seq, m.time}); return nil }
+	pass := func(m stored) error { handle(m.entry()); return nil }
 	if after == 0 {
 		return r.b.readSince(ctx, stream, pattern, since, pass)
 	}

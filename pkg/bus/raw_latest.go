@@ -15,7 +15,7 @@ func (r Raw) Newest(ctx context.Context, stream, pattern string) (Entry, error) 
 	if errors.Is(err, ErrNotFound) {
 		return Entry{}, nil
 	}
-	return Entry{m.subject, m.data, m.seq, m.time}, err
+	return m.entry(), err
 }
 
 // LastOfEach returns the last message of each subject that matches a pattern, from a copy of the stream that has the sequence newest.

@@ -48,23 +48,26 @@ func (b *Bus) PutSilence(ctx context.Context, s events.Silence) error {
 // Silences returns the latest version of all silences of the last year, expired ones included, in the order in which they were
 // written. Any member that has a copy answers.
 func (b *Bus) Silences(ctx context.Context) ([]events.Silence, error) {
-	last := map[string]events.Silence{}
-	var order []string
-	keep := func(s events.Silence) error {
-		if _, known := last[s.ID]; !known {
-			order = append(order, s.ID)
-		}
-		last[s.ID] = s
-		return nil
-	}
-	if err := readMessages(ctx, b, events.StreamRemarks, events.AllSilences, time.Time{}, keep); err != nil {
+	all, err := b.silences.read(ctx, b, reading[events.Silence]{
+		stream: events.StreamRemarks, pattern: events.AllSilences,
+		add: func(all []events.Silence, more []stored) []events.Silence { return addSilences(b, all, more) },
+		whole: func(handle func(stored) error) error {
+			return b.readSince(ctx, events.StreamRemarks, events.AllSilences, time.Time{}, handle)
+		},
+	})
+	if err != nil {
 		return nil, err
 	}
-	all := make([]events.Silence, 0, len(order))
-	for _, id := range order {
-		all = append(all, last[id])
+	return append([]events.Silence{}, all...), nil
+}
+
+func addSilences(b *Bus, all []events.Silence, more []stored) []events.Silence {
+	var news []events.Silence
+	add := decoded(b, func(s events.Silence, _ time.Time) error { news = append(news, s); return nil })
+	for _, m := range more {
+		_ = add(m) // It logs what it can't read.
 	}
-	return all, nil
+	return replacing(all, news, func(s events.Silence) string { return s.ID })
 }
 
 // SubscribeRemarks calls handle for each remark after it was stored, like SubscribeOutages.

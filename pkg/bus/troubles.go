@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -41,13 +42,36 @@ func (b *Bus) ProposeTrouble(ctx context.Context, t events.Trouble, last uint64)
 // LastTroubles returns the last event of each key. If this version can't read any event of a key, Event is empty, and Seq is that
 // of the last event, because the next proposal must follow it.
 func (b *Bus) LastTroubles(ctx context.Context) (map[events.TroubleKey]CommittedTrouble, error) {
-	last, newest, err := troubleLog.last(ctx, b, events.AllProposeTrouble)
+	messages, err := b.troubles.read(ctx, b, reading[stored]{
+		stream: events.StreamTroubles, pattern: events.AllProposeTrouble, add: addLast,
+		whole: func(handle func(stored) error) error {
+			return b.readLast(ctx, events.StreamTroubles, events.AllProposeTrouble, handle)
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	last, newest, err := troubleLog.lastOf(b, func(handle func(stored) error) error {
+		for _, m := range messages {
+			if err := handle(m); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 	for key, seq := range newest {
 		if _, ok := last[key]; !ok {
 			last[key] = CommittedTrouble{Trouble: events.Trouble{TroubleKey: key}, Seq: seq}
 		}
 	}
 	return last, err
+}
+
+// addLast returns the last message of each subject, oldest first.
+func addLast(all, more []stored) []stored {
+	all = replacing(all, more, func(m stored) string { return m.subject })
+	slices.SortFunc(all, func(a, b stored) int { return cmp.Compare(a.seq, b.seq) })
+	return all
 }
 
 // TroublesOf is OutagesOf for one trouble's key.

@@ -1,0 +1,102 @@
+package bus
+
+import (
+	"context"
+	"strconv"
+	"time"
+)
+
+// mostNews is how many new messages Follow returns. After a longer gap, the reader's own way to read the log may cost less.
+const mostNews = 4 * pageMsgs
+
+// A Bookmark is how far a reader has read the messages that match a pattern. Set the exported fields, and pass it to Raw.Follow. A
+// copy of a bookmark is independent of it.
+type Bookmark struct {
+	Stream, Pattern string
+	// Patience is the least time between two whole readings that have no other reason than that old messages were removed.
+	Patience time.Duration
+
+	used    bool      // the log has been read before
+	set     time.Time // when the log was last read whole; zero: the fields below mean nothing
+	seq     uint64    // of the newest message that was read
+	stored  time.Time // of that message; a log that was replaced may have another one with its sequence
+	counted uint64    // the messages up to that one
+}
+
+// Rewind makes the next Follow read the log whole.
+func (m *Bookmark) Rewind() { m.set = time.Time{} }
+
+// Follow returns the messages that were stored after a bookmark, and moves it. That costs two small requests, however long the log
+// is, and needs no majority.
+//
+// If what the reader knows may differ from the log, Follow calls whole instead: the first two times, after a long gap, if the message
+// at the bookmark is gone, and if the number of messages before it has changed. whole reads what the reader needs of the log, and
+// returns the sequence and time of the newest message that it has seen.
+func (r Raw) Follow(ctx context.Context, m *Bookmark, whole func() (newest Entry, err error)) ([]Entry, error) {
+	if !m.used { // Most commands read only once, and shall not wait for the count.
+		m.used = true
+		_, err := whole()
+		return nil, err
+	}
+	total, countErr := r.b.count(ctx, m.Stream, m.Pattern)
+	if countErr == nil && !m.set.IsZero() && total <= m.counted+mostNews {
+		news, follows, err := r.after(ctx, m, total)
+		if err != nil {
+			return nil, err
+		}
+		if follows && m.explains(total, len(news), time.Now()) {
+			m.pass(news)
+			return news, nil
+		}
+	}
+	m.Rewind()
+	newest, err := whole()
+	if err == nil && countErr == nil { // If the log has changed since the count, the next call finds that.
+		m.set, m.seq, m.stored, m.counted = time.Now(), newest.Seq, newest.Time, total
+	}
+	return nil, err
+}
+
+// after returns the messages after a bookmark, and reports whether the log still has the message at the bookmark.
+func (r Raw) after(ctx context.Context, m *Bookmark, total uint64) (news []Entry, follows bool, err error) {
+	if total == 0 {
+		return nil, m.seq == 0, nil
+	}
+	err = r.b.readDirect(ctx, m.Stream, directReq{Next: m.Pattern, Seq: max(m.seq, 1)}, func(s stored) error {
+		news = append(news, s.entry())
+		return nil
+	})
+	switch {
+	case err != nil || m.seq == 0:
+		return news, true, err
+	case len(news) == 0:
+		return nil, false, nil
+	}
+	return news[1:], news[0].Seq == m.seq && news[0].Time.Equal(m.stored), nil
+}
+
+// explains reports whether a log with so many messages has only grown by the new ones, as far as the reader cares.
+func (m *Bookmark) explains(total uint64, news int, now time.Time) bool {
+	expected := m.counted + uint64(news)
+	patient := now.Sub(m.set) < m.Patience
+	return total == expected || total < expected && patient
+}
+
+func (m *Bookmark) pass(news []Entry) {
+	for _, e := range news {
+		m.seq, m.stored = e.Seq, e.Time
+		m.counted++
+	}
+}
+
+// count makes one attempt to count the messages that match a pattern. Any member that has a copy answers.
+func (b *Bus) count(ctx context.Context, stream, pattern string) (n uint64, err error) {
+	_, _, err = b.readPage(ctx, stream, &directReq{Seq: 1, Next: pattern, Batch: 1}, func(first stored) error {
+		more, err := strconv.ParseUint(first.header.Get(headerPending), 10, 64)
+		n = more + 1
+		return err
+	})
+	return n, err
+}
+
+func (m stored) entry() Entry { return Entry{m.subject, m.data, m.seq, m.time} }
