@@ -13,9 +13,14 @@ import (
 )
 
 // PruneAlerts removes what alerts have beyond their shares of the streams, as of now, and returns the number of messages. full is as
-// alert.History.Excess says.
+// alert.History.Excess says. What the report on who was on call needs is stored first: see Pruned.
 func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share, now time.Time) (removed int, full []string, err error) {
+	rotas, err := NewShifts(b).Records(ctx)
+	if err != nil {
+		return 0, nil, err
+	}
 	var h alert.History
+	woken := newWakings(rotas)
 	configured := map[string]bool{} // by AlertID: checks that only have a name like an alert
 	err = errors.Join(
 		readAbout(ctx, b, events.StreamOutages, events.AllPropose, configured, func(o *events.Outage, m alert.Message) {
@@ -25,13 +30,22 @@ func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share,
 				h.Event(o, m)
 			}
 		}),
-		readAbout(ctx, b, events.StreamRemarks, events.AllRemarks, configured, h.Remark),
-		readAbout(ctx, b, events.StreamDeliveries, events.AllDeliveries, configured, h.Delivery),
+		readAbout(ctx, b, events.StreamRemarks, events.AllRemarks, configured, func(r *events.Remark, m alert.Message) {
+			h.Remark(r, m)
+			woken.addRemark(r)
+		}),
+		readAbout(ctx, b, events.StreamDeliveries, events.AllDeliveries, configured, func(d *events.Delivery, m alert.Message) {
+			h.Delivery(d, m)
+			woken.addDelivery(d, m)
+		}),
 	)
 	if err != nil {
 		return 0, nil, err
 	}
 	excess, full := h.Excess(shares, now)
+	if err := NewShifts(b).keepPruned(ctx, woken, excess, prunedBytes); err != nil {
+		return 0, full, err
+	}
 	for _, m := range excess { // One by one: the end of an outage must not go before its beginning.
 		if err := bus.RawOf(b).Delete(ctx, m.Stream, m.Seq); err != nil {
 			return removed, full, err

@@ -96,7 +96,9 @@ func (s Shifts) PutMonth(ctx context.Context, r shifts.Report) error {
 	return nil
 }
 
-type aboutShifts interface{ shifts.Record | shifts.Report }
+type aboutShifts interface {
+	shifts.Record | shifts.Report | Pruned
+}
 
 func readPacked[T aboutShifts](ctx context.Context, raw bus.Raw, pattern string) (all []T, err error) {
 	var broken error

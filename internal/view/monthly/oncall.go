@@ -3,6 +3,7 @@ package monthly
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -35,12 +36,36 @@ func onCall(ctx context.Context, b *bus.Bus, month string, now time.Time) (r shi
 		return r, false, err
 	case final != nil:
 		return *final, true, nil
-	case t.Recorded():
-		if err := count(ctx, b, t); err != nil {
-			return r, false, err
-		}
+	case !t.Recorded():
+		return t.Report(), false, nil
 	}
-	return t.Report(), false, nil
+	if err := count(ctx, b, t); err != nil {
+		return r, false, err
+	}
+	pruned, err := store.NewShifts(b).Pruned(ctx) // after the logs, so that it has what is removed from them meanwhile
+	if err != nil {
+		return r, false, err
+	}
+	return withPruned(t, pruned), false, nil
+}
+
+// withPruned returns the report, after adding the alerts that the logs no longer have.
+func withPruned(t *shifts.Tally, pruned []store.Pruned) shifts.Report {
+	var lost []string
+	for _, p := range pruned {
+		for i := range p.Deliveries {
+			t.AddDelivery(&p.Deliveries[i])
+		}
+		for i := range p.Remarks {
+			t.AddRemark(&p.Remarks[i])
+		}
+		lost = append(lost, p.Lost...)
+	}
+	r := t.Report()
+	if slices.Contains(lost, r.Month) {
+		r.Notes = append(r.Notes, "some alerts, because there were too many to keep; the counts are incomplete")
+	}
+	return r
 }
 
 func count(ctx context.Context, b *bus.Bus, t *shifts.Tally) error {

@@ -1,0 +1,151 @@
+package store
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/view/shifts"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	prunedRecord events.RecordKind = "pruned" // a Pruned, packed
+
+	prunedFor    = 90 * 24 * time.Hour // as long as the log would have had the deliveries
+	prunedBytes  = 16 << 20            // of all records, so that a flood of alerts can't fill their stream
+	prunedAtOnce = 500                 // deliveries in one record
+)
+
+// Pruned has what the report on who was on call needs of alerts that were removed from the history. Several may have the same messages.
+type Pruned struct {
+	Deliveries []events.Delivery `json:"deliveries,omitempty"`
+	Remarks    []events.Remark   `json:"remarks,omitempty"` // the acknowledgements of their outages
+	Lost       []string          `json:"lost,omitempty"`    // the months of deliveries for which there was no room
+}
+
+// Pruned returns what is left of the alerts that were removed lately. It needs no majority.
+func (s Shifts) Pruned(ctx context.Context) ([]Pruned, error) {
+	return readPacked[Pruned](ctx, s.raw, events.RecordSubject(prunedRecord, "*"))
+}
+
+// wakings collects the messages about alerts that the report may count.
+type wakings struct {
+	addresses    map[string]bool // of all who are or were in a rota, in lower case
+	deliveries   map[alert.Message]events.Delivery
+	acknowledged map[string][]events.Remark // by outage
+}
+
+func newWakings(rotas []shifts.Record) *wakings {
+	w := &wakings{map[string]bool{}, map[alert.Message]events.Delivery{}, map[string][]events.Remark{}}
+	for _, r := range rotas {
+		for _, m := range slices.Concat(r.Former, r.Plan.Members) {
+			for _, address := range append([]string{m.Recipient}, m.Steps...) {
+				w.addresses[strings.ToLower(address)] = true
+			}
+		}
+	}
+	return w
+}
+
+func (w *wakings) addDelivery(d *events.Delivery, m alert.Message) {
+	if d.Event == events.Opened && w.addresses[strings.ToLower(d.Recipient)] {
+		w.deliveries[m] = *d
+	}
+}
+
+func (w *wakings) addRemark(r *events.Remark) {
+	if r.Kind == events.Acknowledged {
+		w.acknowledged[r.Outage] = append(w.acknowledged[r.Outage], events.Remark{Kind: r.Kind, Outage: r.Outage, By: r.By, Time: r.Time})
+	}
+}
+
+// among returns the records for some messages, and when the newest delivery in them was stored.
+func (w *wakings) among(messages []alert.Message) (all []Pruned, newest time.Time) {
+	var deliveries []events.Delivery
+	for _, m := range messages {
+		if d, counts := w.deliveries[m]; counts {
+			deliveries, newest = append(deliveries, d), moment.Later(newest, m.Stored)
+		}
+	}
+	added := map[string]bool{}
+	for some := range slices.Chunk(deliveries, prunedAtOnce) {
+		p := Pruned{Deliveries: some}
+		for _, d := range some {
+			if !added[d.Outage] {
+				added[d.Outage] = true
+				p.Remarks = append(p.Remarks, w.acknowledged[d.Outage]...)
+			}
+		}
+		all = append(all, p)
+	}
+	return all, newest
+}
+
+// lost returns the record that says that there was no room for this one.
+func (p Pruned) lost() Pruned {
+	var months []string
+	for _, d := range p.Deliveries {
+		months = append(months, events.MonthOf(d.Time))
+	}
+	slices.Sort(months)
+	return Pruned{Lost: slices.Compact(months)}
+}
+
+// keepPruned stores what the report needs of messages that are about to be removed. room is how many bytes all such records may have.
+func (s Shifts) keepPruned(ctx context.Context, w *wakings, messages []alert.Message, room int) error {
+	all, newest := w.among(messages)
+	if len(all) == 0 {
+		return nil
+	}
+	sizes, err := s.tidyPruned(ctx, newest.Add(-prunedFor)) // No clock is asked, so a wrong one deletes nothing.
+	if err != nil {
+		return err
+	}
+	for _, size := range sizes {
+		room -= size
+	}
+	for _, p := range all {
+		data := packShifts(p)
+		if sizes[prunedSubject(data)] > 0 { // Another arbiter prunes, too.
+			continue
+		}
+		if room -= len(data); room < 0 {
+			data = packShifts(p.lost())
+		}
+		if err := s.raw.Append(ctx, prunedSubject(data), data, 0, 0); err != nil && !errors.Is(err, bus.ErrConflict) {
+			return fmt.Errorf("store whom the alerts have reached: %w", err)
+		}
+	}
+	return nil
+}
+
+// tidyPruned deletes the records that were stored before a time, and returns the sizes of the others by subject.
+func (s Shifts) tidyPruned(ctx context.Context, before time.Time) (map[string]int, error) {
+	sizes := map[string]int{}
+	var old []uint64
+	err := s.raw.Entries(ctx, events.StreamRecords, events.RecordSubject(prunedRecord, "*"), 0, time.Time{}, func(e bus.Entry) {
+		if e.Time.Before(before) {
+			old = append(old, e.Seq)
+		} else {
+			sizes[e.Subject] = len(e.Data)
+		}
+	})
+	for i := 0; err == nil && i < len(old); i++ {
+		err = s.raw.Delete(ctx, events.StreamRecords, old[i])
+	}
+	return sizes, err
+}
+
+func prunedSubject(data []byte) string {
+	sum := sha256.Sum256(data)
+	return events.RecordSubject(prunedRecord, hex.EncodeToString(sum[:16]))
+}
