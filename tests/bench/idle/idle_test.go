@@ -22,9 +22,10 @@ import (
 var (
 	window = flag.Duration("window", 2*time.Minute, "how long to measure; whole minutes count each check equally often")
 	settle = flag.Duration("settle", 270*time.Second, "how long to wait before that; NATS writes its first snapshots after two minutes")
+	days   = flag.Int("days", 365, "of how many days the setup year has the data")
 	given  = flag.String("program", "", "path of the dmonitor to measure; default: it is built")
 	other  = flag.String("other", "", "path of another dmonitor, to measure beside this one")
-	only   = flag.String("only", "^(one|hundred|features|split|nats|nats-streams|alone)$", "which setups to measure: a regular expression; . is all")
+	only   = flag.String("only", "^(one|hundred|features|empty|year|split|nats|nats-streams|alone)$", "which setups to measure: a regular expression; . is all")
 	apart  = flag.Bool("apart", false, "measure one setup after the other: slower, but they don't share the processors")
 )
 
@@ -42,7 +43,7 @@ type running struct {
 // BenchmarkIdle measures the setups. With -short it only shows that this works.
 func BenchmarkIdle(b *testing.B) {
 	if testing.Short() {
-		*window, *settle, *only = 5*time.Second, 0, "^(split-features|nats-streams|alone)$"
+		*window, *settle, *days, *only = 5*time.Second, 0, 3, "^(split-features|empty|year|nats-streams|alone)$"
 	}
 	chosen, err := regexp.Compile(*only)
 	if err != nil {

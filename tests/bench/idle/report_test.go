@@ -33,6 +33,7 @@ func mean(all []int64) (sum int64) {
 }
 
 func sentBytes(s sample) int64 { return s.sent.bytes }
+func computed(s sample) int64  { return int64(s.CPU) }
 
 func report(results []result) {
 	fmt.Printf("\n%d cores, %v. The mean of a setup's nodes, and in brackets the highest.\n\n", runtime.NumCPU(), *window)
@@ -43,6 +44,7 @@ func report(results []result) {
 			r.printRow()
 		}
 	}
+	printYear(results)
 	for _, r := range results {
 		if r.split != nil {
 			r.printSplit()
@@ -51,10 +53,27 @@ func report(results []result) {
 	fmt.Println()
 }
 
+// printYear compares each cluster that has the data of a year with the empty one beside it.
+func printYear(results []result) {
+	for _, year := range results {
+		program, is := strings.CutPrefix(year.name, "year")
+		i := slices.IndexFunc(results, func(r result) bool { return r.name == "empty"+program })
+		if !is || i < 0 {
+			continue
+		}
+		ratio := func(counter func(sample) int64) float64 { return year.rate(counter) / results[i].rate(counter) }
+		fmt.Printf("\n%s sends %.2f times as much as %s, and computes %.2f times as much.\n", year.name, ratio(sentBytes), results[i].name, ratio(computed))
+	}
+}
+
+// rate returns by how much a counter of the mean node has grown each second.
+func (r result) rate(counter func(sample) int64) float64 {
+	return float64(mean(r.used(counter))) / r.took.Seconds()
+}
+
 func (r result) printRow() {
 	sent, written := r.used(sentBytes), r.used(func(s sample) int64 { return s.Written })
-	cpu := r.used(func(s sample) int64 { return int64(s.CPU) })
-	rate := func(counter func(sample) int64) float64 { return float64(mean(r.used(counter))) / r.took.Seconds() }
+	cpu := r.used(computed)
 	megabytes := func(level func(sample) int64) float64 {
 		var each []int64
 		for _, s := range r.after {
@@ -67,9 +86,9 @@ func (r result) printRow() {
 		pss = fmt.Sprintf("%.0f", megabytes(func(s sample) int64 { return s.PSS }))
 	}
 	fmt.Printf("| %s | %.1f (%.1f) | %.0f | %.1f (%.1f) | %.2f (%.2f) | %.0f | %.0f | %.0f | %s |\n", r.name,
-		r.monthly(mean(sent)), r.monthly(slices.Max(sent)), rate(func(s sample) int64 { return s.sent.count }),
+		r.monthly(mean(sent)), r.monthly(slices.Max(sent)), r.rate(func(s sample) int64 { return s.sent.count }),
 		r.monthly(mean(written)), r.monthly(slices.Max(written)),
-		100*float64(mean(cpu))/float64(r.took), 100*float64(slices.Max(cpu))/float64(r.took), rate(func(s sample) int64 { return s.Wakeups }),
+		100*float64(mean(cpu))/float64(r.took), 100*float64(slices.Max(cpu))/float64(r.took), r.rate(func(s sample) int64 { return s.Wakeups }),
 		megabytes(func(s sample) int64 { return s.Own }), megabytes(func(s sample) int64 { return s.Resident }), pss)
 }
 

@@ -19,6 +19,7 @@ type setup struct {
 	nodes    int
 	checks   int      // http checks, each once a minute
 	features []string // see features
+	used     bool     // it has the data of a year; see invent
 	observed bool     // see split
 	bare     bool     // NATS servers instead of nodes
 	streams  bool     // they have the streams and consumers of a cluster, and its pings
@@ -49,7 +50,11 @@ func setups() []setup {
 	for _, f := range every {
 		all = append(all, setup{name: "with-" + f, nodes: 3, checks: 100, features: []string{f}})
 	}
+	some := []string{"inbound", "status-page"}
 	return append(all,
+		setup{name: "empty", nodes: 3, checks: 300, features: some},
+		setup{name: "year", nodes: 3, checks: 300, features: some, used: true},
+		setup{name: "split-year", nodes: 3, checks: 300, features: some, used: true, observed: true},
 		setup{name: "split", nodes: 3, checks: 100, observed: true},
 		setup{name: "split-features", nodes: 3, checks: 100, features: every, observed: true},
 		setup{name: "nats", nodes: 3, bare: true},
@@ -81,10 +86,12 @@ func program(b *testing.B) string {
 	return rig.Binary(b)
 }
 
+func hostName(i int) string { return fmt.Sprintf("host-%03d.example.com", i) }
+
 func (s setup) files(target string) map[string]string {
 	files := map[string]string{"alert.d/ops@example.com": ""}
 	for i := range s.checks {
-		files[fmt.Sprintf("hosts.d/host-%03d.example.com/http", i)] = fmt.Sprintf("interval: 1m\nargs: [%q]\n", target)
+		files["hosts.d/"+hostName(i)+"/http"] = fmt.Sprintf("interval: 1m\nargs: [%q]\n", target)
 	}
 	for _, f := range s.features {
 		for name, text := range features[f] {
@@ -117,6 +124,11 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 	if out, code := nodes[0].Run("validate"); code != 0 {
 		b.Fatalf("%s: %s", s.name, out)
 	}
+	var logs map[string][]entry
+	if s.used {
+		logs = invent(b, s.checks, *days)
+		fill(b, nodes[0].Data(), logs)
+	}
 	r := running{name: s.name}
 	if s.observed {
 		r.split = observe(b, nodes)
@@ -125,7 +137,11 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 		n.Start()
 		r.pids = append(r.pids, n.PID())
 	}
-	r.ready = func() { rig.Until(b, s.name+": a check has run", func() bool { return served.Load() > 0 }) }
+	r.ready = func() {
+		rig.Until(b, s.name+": a check has run", func() bool { return served.Load() > 0 })
+		awaitLogs(b, nodes[0], logs)
+		logs = nil // They are large.
+	}
 	r.stop = func() {
 		for _, n := range nodes {
 			n.Stop()
