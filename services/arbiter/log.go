@@ -3,7 +3,6 @@ package arbiter
 import (
 	"context"
 	"errors"
-	"maps"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -28,7 +27,7 @@ func (a *Arbiter) adoptLog(ctx context.Context) {
 	try, stop := context.WithTimeout(ctx, logPatience)
 	defer stop()
 	for {
-		last, troubles, err := a.readLogs(try)
+		last, troubles, err := a.readLogs(try, &followedLog{})
 		if err == nil {
 			a.messages.starting = true
 			for _, c := range last {
@@ -51,15 +50,12 @@ func (a *Arbiter) adoptLog(ctx context.Context) {
 	}
 }
 
-// readLogs reads the last event of each check and of each trouble. It passes on those of alerts itself.
-func (a *Arbiter) readLogs(ctx context.Context) (map[events.Check]bus.Committed, []trouble.Input, error) {
-	last, err := a.bus.LastOutages(ctx)
+// readLogs reads the last event of each check and of each trouble.
+func (a *Arbiter) readLogs(ctx context.Context, log *followedLog) (map[events.Check]bus.Committed, []trouble.Input, error) {
+	last, err := a.readOutages(ctx, log)
 	if err != nil {
 		return nil, nil, err
 	}
-	a.alerts.Read(last)
-	a.hearing.read(last)
-	maps.DeleteFunc(last, func(_ events.Check, c bus.Committed) bool { return c.Alert != nil })
 	troubles, err := a.readTroubles(ctx)
 	return last, troubles, err // Use what could be read.
 }
@@ -72,6 +68,7 @@ func (a *Arbiter) followLog(ctx context.Context) {
 	every := time.NewTicker(rereadEvery)
 	defer every.Stop()
 	logged := false
+	var log followedLog
 	for {
 		select {
 		case <-ctx.Done():
@@ -80,8 +77,9 @@ func (a *Arbiter) followLog(ctx context.Context) {
 		case <-every.C:
 		case <-a.reread:
 			a.put(ctx, round.Retry{})
+			log.Rewind()
 		}
-		last, troubles, err := a.readLogs(ctx)
+		last, troubles, err := a.readLogs(ctx, &log)
 		if err != nil {
 			a.log.Debug().Err(err).Msg("can't read the log of outages; retrying")
 		}

@@ -124,7 +124,7 @@ func (k *Keeper) Start(ctx context.Context, tasks *sync.WaitGroup) error {
 	return nil
 }
 
-// Read takes the last event of each check, whenever the arbiter has read the log.
+// Read takes the last events of checks, whenever the arbiter has read the log: at least those that are new.
 func (k *Keeper) Read(last map[events.Check]bus.Committed) {
 	for check, c := range last {
 		if check.AlertID() != "" {

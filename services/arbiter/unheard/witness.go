@@ -119,6 +119,13 @@ func (w *Witness) Read(all map[events.Check]Logged) {
 	})
 }
 
+// ReadNew takes an event that the log has got since it was last read. The witness may have heard of a later one already.
+func (w *Witness) ReadNew(l Logged) {
+	if known := w.last[l.Event.Check]; known == nil || known.seq < l.Seq {
+		w.Committed(l.Event, l.Seq)
+	}
+}
+
 // Delivered takes a delivery. Those of one notice must come in the order of their log.
 func (w *Witness) Delivered(d *events.Delivery, now time.Time) {
 	if d.Event != events.Opened {
