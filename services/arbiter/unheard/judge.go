@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -136,7 +137,7 @@ func (c *outageCase) heardAt(s *story, now time.Time) (at time.Time) {
 
 func isSMS(address string) bool {
 	channel, _ := events.ChannelOf(address)
-	return channel == "twilio"
+	return channel == phone.SMSChannel
 }
 
 // counts reports whether a message to an address proves that the outage is heard.
