@@ -30,7 +30,7 @@ export GOFLAGS := $(filter-out $(RELEASED),$(shell $(GO) env GOFLAGS)) $(RELEASE
 TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -parallel 32)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := acme,bench,browser,cluster,compose,deb,elections,helm,install,metrics,mta,netns,plugins,setup,upgrade
+TAGS := acme,bench,browser,cluster,compose,deb,elections,helm,install,metrics,mta,netns,plugins,setup,upgrade,years
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -155,6 +155,10 @@ test-latency: ## three nodes whose answers take a second; needs root and an idle
 test-upgrade: ## old and new nodes together, upgraded one at a time; needs git (3 minutes)
 	@.ci/need git=git
 	$(GO) test -tags upgrade -count=1 -v -parallel 5 -timeout 23m $(TESTFLAGS) ./tests/upgrade
+
+.PHONY: test-years
+test-years: ## three nodes whose clocks jump through three years, with a wrong boot (5 minutes)
+	$(GO) test -tags years -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/years
 
 # What to build packages for.
 ARCHS ?= amd64 arm64
