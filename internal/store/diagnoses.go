@@ -12,12 +12,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/retention"
 	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-const diagnosisRecord events.RecordKind = "where"
+const diagnosisRecord = retention.DiagnosisRecord
 
 // The share of diagnoses in their stream. It refuses writes when it is full, and has the notifications that wait. The server needs memory for
 // each record.
@@ -127,8 +128,8 @@ func (s Diagnoses) After(ctx context.Context, seq uint64, since time.Time, handl
 	return seq, nil
 }
 
-// Put replaces the diagnosis that has the sequence last, and keeps the new one for so long. It returns bus.ErrConflict if another node was
-// first.
+// Put replaces the diagnosis that has the sequence last, and keeps the new one for so long; with 0, until a Sweeper removes it. It
+// returns bus.ErrConflict if another node was first.
 func (s Diagnoses) Put(ctx context.Context, d cause.Diagnosis, last uint64, keep time.Duration) error {
 	data, err := json.Marshal(d)
 	if err == nil {

@@ -18,9 +18,8 @@ import (
 )
 
 const (
-	pageRecord events.RecordKind = "page"               // a customer.Record, packed
-	pageLife                     = 366 * 24 * time.Hour // A page that exists is written every day.
-	mostPage                     = 64 << 20             // bytes of one, unpacked
+	pageRecord events.RecordKind = "page"   // a customer.Record, packed; kept for good, so that no wrong clock can end it
+	mostPage                     = 64 << 20 // bytes of one, unpacked
 )
 
 // StoredPage is the record of a status page, and its sequence in the stream.
@@ -98,7 +97,7 @@ func (s Incidents) PutPage(ctx context.Context, p StoredPage) (seq uint64, err e
 	w := gzip.NewWriter(&packed)
 	_, _ = w.Write(p.Record.Encode()) // Writing to memory never fails.
 	_ = w.Close()
-	if seq, err = s.raw.Swap(ctx, events.RecordSubject(pageRecord, p.Name), packed.Bytes(), p.Seq, pageLife); err != nil {
+	if seq, err = s.raw.Swap(ctx, events.RecordSubject(pageRecord, p.Name), packed.Bytes(), p.Seq, 0); err != nil {
 		return 0, fmt.Errorf("store the record of the status page %s: %w", p.Name, err)
 	}
 	_ = s.raw.Send(events.SubjectUpdated, nil) // Nodes that miss it read the record a little later.

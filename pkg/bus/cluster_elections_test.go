@@ -51,9 +51,9 @@ func rescale(t *testing.T, c *bustest.Cluster) {
 	other.Replicas, other.MaxAge = 1, time.Hour
 	eventually(t, "taking copies away", func() bool { _, err := js.UpdateStream(oneTry(t), other); return err == nil })
 	must(t, c.Bus(1).Ready(within(t)))
-	eventually(t, "three copies, and an age of 90 days", func() bool {
+	eventually(t, "three copies, and no age", func() bool {
 		info := streamOf(t, c.Bus(0), events.StreamDeliveries).CachedInfo()
-		return info.Config.Replicas == 3 && len(info.Cluster.Replicas) == 2 && info.Config.MaxAge == 90*24*time.Hour
+		return info.Config.Replicas == 3 && len(info.Cluster.Replicas) == 2 && info.Config.MaxAge == 0
 	})
 	// The next test empties a disk, which must not have the only copy.
 	awaitCopies(t, c, events.StreamDeliveries)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,7 +30,7 @@ func (m *member) prepare(ctx context.Context) error {
 			return err
 		}
 		if !m.alone() {
-			want.Replicas = info.Config.Replicas // maintainMembers sets the number
+			want = forMembers(info.Config, want, nil)
 		}
 		if _, differs := updated(info.Config, want); differs {
 			stale = true
@@ -117,7 +118,7 @@ func (m *member) change() {
 	pause := backoff.NewExponentialBackOff()
 	pause.InitialInterval, pause.MaxInterval = time.Second, scaleWait
 	for {
-		if m.changed(0) {
+		if m.changed(nil) {
 			return
 		}
 		select {
@@ -128,13 +129,12 @@ func (m *member) change() {
 	}
 }
 
-// changed makes one attempt, and reports whether all streams are as they should be. members determines the number of copies;
-// with 0, the streams of a cluster keep theirs. maintainMembers determines how many members there are.
-func (m *member) changed(members int) bool {
+// changed makes one attempt, and reports whether all streams are as they should be. See forMembers for members.
+func (m *member) changed(members []memberReport) bool {
 	all := true
-	for _, want := range streams(max(members, 1)) {
+	for _, want := range streams(len(members)) {
 		ctx, stop := context.WithTimeout(m.closing, callWait)
-		copies, err := m.changeStream(ctx, want, members == 0 && !m.alone())
+		copies, err := m.changeStream(ctx, want, members)
 		stop()
 		switch {
 		case err != nil && m.closing.Err() == nil:
@@ -148,8 +148,25 @@ func (m *member) changed(members int) bool {
 	return all
 }
 
+// agelessFormat is the first format whose members leave the logs without a MaxAge. Older ones set theirs again whenever they look.
+const agelessFormat = 6
+
+// forMembers returns the settings that a stream of a cluster should have now. members are the reports of all members, which only
+// maintainMembers has. Without them, what depends on the members stays as it is.
+func forMembers(have, want jetstream.StreamConfig, members []memberReport) jetstream.StreamConfig {
+	unknown := len(members) == 0
+	if unknown {
+		want.Replicas = have.Replicas
+	}
+	older := slices.ContainsFunc(members, func(r memberReport) bool { return r.Format < agelessFormat })
+	if want.MaxAge == 0 && (unknown || older) {
+		want.MaxAge = have.MaxAge
+	}
+	return want
+}
+
 // changeStream gives a stream the settings it should have and returns its number of copies, 0 if nothing had to be changed.
-func (m *member) changeStream(ctx context.Context, want jetstream.StreamConfig, keep bool) (copies int, err error) {
+func (m *member) changeStream(ctx context.Context, want jetstream.StreamConfig, members []memberReport) (copies int, err error) {
 	s, err := m.js.Stream(ctx, want.Name)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		return 0, nil // Ready and maintainResults create it
@@ -157,8 +174,8 @@ func (m *member) changeStream(ctx context.Context, want jetstream.StreamConfig, 
 	if err != nil {
 		return 0, err
 	}
-	if keep {
-		want.Replicas = s.CachedInfo().Config.Replicas
+	if !m.alone() {
+		want = forMembers(s.CachedInfo().Config, want, members)
 	}
 	next, differs := updated(s.CachedInfo().Config, want)
 	if !differs {

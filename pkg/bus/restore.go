@@ -121,7 +121,10 @@ func restoreFrames(ctx context.Context, b *Bus, file io.Reader, only []string) e
 			if err := errors.Join(finish(), json.Unmarshal(data, &p)); err != nil {
 				return err
 			}
-			if stream, p.Config.Replicas = nil, 1; only == nil || slices.Contains(only, p.Config.Name) {
+			stream = nil
+			p.Config.Replicas = 1
+			p.Config.MaxAge = 0 // A backup of an older version has one.
+			if only == nil || slices.Contains(only, p.Config.Name) {
 				stream, err = restore(ctx, b.stores, p.Config, p.State)
 			}
 		case kind == framePiece && stream != nil:
@@ -140,7 +143,10 @@ func restoreFrames(ctx context.Context, b *Bus, file io.Reader, only []string) e
 
 // The log gets an hour only once, so the part of an hour before a backup can't go there: the restored cluster may count the rest of it.
 // It becomes a record instead, which each arbiter adds to its own statistics when it starts.
-const recordRestored events.RecordKind = "restored"
+const (
+	recordRestored events.RecordKind = "restored"
+	restoredLife                     = 8 * 24 * time.Hour
+)
 
 func restoredSubject(s *events.Summaries) string {
 	return events.RecordSubject(recordRestored, fmt.Sprintf("%s-part%d", s.From.UTC().Format("2006-01-02T15"), s.Part))
@@ -153,7 +159,7 @@ func putRestoredHour(ctx context.Context, b *Bus, data []byte) error {
 	}
 	if err == nil {
 		msg := &nats.Msg{Subject: restoredSubject(s), Data: data, Header: nats.Header{headerEncoding: {encodingGzip}}}
-		_, err = b.store(ctx, msg, jetstream.WithMsgTTL(hoursAge))
+		_, err = b.store(ctx, msg, jetstream.WithMsgTTL(restoredLife))
 	}
 	if err != nil {
 		return fmt.Errorf("store the statistics of the last hour: %w", err)

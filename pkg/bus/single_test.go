@@ -78,7 +78,7 @@ func TestStreamSettings(t *testing.T) {
 		t.Errorf("a client has changed the age to %v", got)
 	}
 	must(t, c.Bus(0).Ready(ctx))
-	eventually(t, "the age is 90 days again", func() bool { return age() == 90*24*time.Hour })
+	eventually(t, "the log has no age again", func() bool { return age() == 0 })
 }
 
 func openReady(t testing.TB, o bus.Options) *bus.Bus {

@@ -12,30 +12,25 @@ import (
 
 // Limits of the streams. The sizes limit what a fault can cost in disk or memory. An event of three nodes has 1 to 3 KB, and so
 // has a notice. A delivery or a result has 0.5 KB.
+//
+// No stream on disk has a MaxAge, because each copy would apply it by the clock of its own node. See internal/retention.
 const (
-	outagesAge     = 365 * 24 * time.Hour
 	outagesBytes   = 1 << 30
 	noticesBytes   = 256 << 20
 	noticesMemory  = 24 * time.Hour // within this time each id is queued only once; a mailer gives up after the same time
 	troublesBytes  = 64 << 20       // a trouble that lists 200 blind checks has 50 KB
-	deliveriesAge  = 90 * 24 * time.Hour
 	deliveryBytes  = 64 << 20
 	resultsAge     = 24 * time.Hour
 	resultsBytes   = 6 << 20 // part of the 64 MiB that a node may use
 	resultsPerNode = 24 * 60 // of one check on one node: one a minute for a day; a busy check displaces no other
-	remarksAge     = 365 * 24 * time.Hour
 	remarksBytes   = 64 << 20
 	remarksMemory  = 24 * time.Hour // within this time each id is written only once
-	historyAge     = 92 * 24 * time.Hour
-	hoursAge       = 8 * 24 * time.Hour // of hourly summaries; daily ones stay as long as the rest
-	historyBytes   = 512 << 20          // 2,000 checks on three nodes: 50 MB of summaries, and the records of rounds
-	historyMemory  = 2 * time.Hour      // within this time each round and summary is written only once
+	historyBytes   = 512 << 20      // 2,000 checks on three nodes: 50 MB of summaries, and the records of rounds
+	historyMemory  = 2 * time.Hour  // within this time each round and summary is written only once
 	leaseMarker    = time.Second
 	recordsBytes   = 1 << 30 // 100,000 waiting notices take 150 to 300 MB
 	recordsMemory  = time.Hour
-	auditAge       = 366 * 24 * time.Hour
-	auditBytes     = 128 << 20            // an entry has 0.3 KB
-	beatsAge       = 400 * 24 * time.Hour // a job may run once a year
+	auditBytes     = 128 << 20 // an entry has 0.3 KB
 	beatsBytes     = 256 << 20
 	beatsPerKind   = 10 // of one check; many successes displace no failure
 )
@@ -86,7 +81,7 @@ func streams(nodes int) []jetstream.StreamConfig {
 			Name: events.StreamOutages, Description: "events of outages, committed by compare-and-swap",
 			Subjects:  []string{events.AllPropose},
 			RePublish: &jetstream.RePublish{Source: events.AllPropose, Destination: events.AllOutages},
-			MaxAge:    outagesAge, MaxBytes: outagesBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
+			MaxBytes:  outagesBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
 		},
 		{
 			Name: events.StreamNotices, Description: "notices that wait to be sent",
@@ -97,7 +92,7 @@ func streams(nodes int) []jetstream.StreamConfig {
 		{
 			Name: events.StreamDeliveries, Description: "how the sending of each notice ended",
 			Subjects: []string{events.AllDeliveries},
-			MaxAge:   deliveriesAge, MaxBytes: deliveryBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
+			MaxBytes: deliveryBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
 		},
 		{
 			Name: events.StreamResults, Description: "what nodes saw lately",
@@ -109,18 +104,18 @@ func streams(nodes int) []jetstream.StreamConfig {
 			Name: events.StreamTroubles, Description: "events of troubles of dmonitor itself, committed by compare-and-swap",
 			Subjects:  []string{events.AllProposeTrouble},
 			RePublish: &jetstream.RePublish{Source: events.AllProposeTrouble, Destination: events.AllTroubles},
-			MaxAge:    outagesAge, MaxBytes: troublesBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
+			MaxBytes:  troublesBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
 		},
 		{
 			Name: events.StreamRemarks, Description: "what was done about telling people: acknowledgements, silences, reminders",
 			Subjects:  []string{events.AllRemarks, events.AllSilences},
 			RePublish: &jetstream.RePublish{Source: events.RemarksFrom, Destination: events.RemarksTo},
-			MaxAge:    remarksAge, MaxBytes: remarksBytes, Discard: jetstream.DiscardOld, Duplicates: remarksMemory, AllowDirect: true,
+			MaxBytes:  remarksBytes, Discard: jetstream.DiscardOld, Duplicates: remarksMemory, AllowDirect: true,
 		},
 		{
 			Name: events.StreamHistory, Description: "how rounds ended, and summaries of hours and days",
 			Subjects: []string{events.AllRounds, events.AllSummaries},
-			MaxAge:   historyAge, MaxBytes: historyBytes, Discard: jetstream.DiscardOld, Duplicates: historyMemory,
+			MaxBytes: historyBytes, Discard: jetstream.DiscardOld, Duplicates: historyMemory,
 			AllowDirect: true, AllowMsgTTL: true,
 		},
 	}
@@ -133,11 +128,11 @@ func streams(nodes int) []jetstream.StreamConfig {
 	}, jetstream.StreamConfig{
 		Name: events.StreamBeats, Description: "the last beats of heartbeat checks, with their text",
 		Subjects: []string{events.AllBeats}, MaxMsgsPerSubject: beatsPerKind,
-		MaxAge: beatsAge, MaxBytes: beatsBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
+		MaxBytes: beatsBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
 	})
 	all = append(all, jetstream.StreamConfig{
 		Name: events.StreamAudit, Description: "who logged in, and who changed which check",
-		Subjects: []string{events.AllAudit}, MaxAge: auditAge, MaxBytes: auditBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
+		Subjects: []string{events.AllAudit}, MaxBytes: auditBytes, Discard: jetstream.DiscardOld, AllowDirect: true,
 	})
 	config, leases := bucket(events.BucketConfig, "what each node's directory says"), bucket(events.BucketLeases, "who leads")
 	config.RePublish = &jetstream.RePublish{

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -27,9 +26,6 @@ func (b *Bus) PutSummaries(ctx context.Context, s events.Summaries) error {
 		return err
 	}
 	msg := &nats.Msg{Subject: s.Subject(), Data: data, Header: nats.Header{headerEncoding: {encodingGzip}}}
-	if s.Period == events.Hour {
-		msg.Header.Set(jetstream.MsgTTLHeader, hoursAge.String())
-	}
 	if err := b.storeOnce(ctx, msg, s.Subject()+" "+s.From.Format(time.RFC3339)); err != nil {
 		return fmt.Errorf("write the summaries of the %s of %s: %w", s.Period, s.From.Format(time.DateTime), err)
 	}

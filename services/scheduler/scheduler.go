@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -44,6 +45,7 @@ type Options struct {
 	Problems Problems              // where it reports problems of the directory; nil: nowhere
 	Limits   child.Limits          // of the programs that list the hosts of groups
 	Programs []string              // the folders with this node's programs, such as its own channels
+	Clock    *bus.Clock            // nil: the machine's
 	Identity source.Identity       // of the directory; the zero value: whatever the bus has under Node without an identity is from it
 }
 
@@ -151,7 +153,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 			defer s.leads.Set(0)
 			s.leading.Store(true)
 			defer s.leading.Store(false)
-			return s.publisher().run(ctx)
+			return s.lead(ctx)
 		})
 	})
 	group.Go(func() error { return fallback.run(ctx) })
@@ -160,6 +162,16 @@ func (s *Scheduler) Run(ctx context.Context) error {
 		return fmt.Errorf("scheduler: %w", err)
 	}
 	return nil
+}
+
+// lead does what only one node needs to do: it publishes the jobs, and removes old entries from the logs.
+func (s *Scheduler) lead(ctx context.Context) error {
+	var sweeping sync.WaitGroup
+	defer sweeping.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	sweeping.Go(func() { store.NewSweeper(s.o.Bus, s.log).Run(ctx, s.o.Clock) })
+	return s.publisher().run(ctx)
 }
 
 // read handles new content of the directory, and its problems.

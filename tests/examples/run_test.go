@@ -79,11 +79,11 @@ func TestProgramsOfThePage(t *testing.T) {
 	retention(t, b)
 }
 
-// retention compares the page's table of streams with the streams.
+// retention compares the page's table of streams with the streams. Package retention has the ages of those on disk.
 func retention(t *testing.T, b *bus.Bus) {
 	t.Helper()
-	ages := map[time.Duration]string{365 * 24 * time.Hour: "a year", 90 * 24 * time.Hour: "90 days", 24 * time.Hour: "24 h"}
-	sizes := map[int64]string{1 << 30: ", 1 GiB at most", 64 << 20: ", 64 MiB at most", 6 << 20: ", 6 MiB at most"}
+	ages := map[time.Duration]string{24 * time.Hour: "24 h, "}
+	sizes := map[int64]string{1 << 30: "1 GiB at most", 64 << 20: "64 MiB at most", 6 << 20: "6 MiB at most"}
 	for _, name := range []string{events.StreamOutages, events.StreamDeliveries, events.StreamResults} {
 		stream, err := b.JetStream().Stream(t.Context(), name)
 		if err != nil {

@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	// outageLife is how long the diagnosis of an outage is kept: as long as its rounds.
-	outageLife = 92 * 24 * time.Hour
-	// partialLife is the same for a check that is down for too few nodes. It is renewed while they fail.
+	// outageLife leaves the diagnosis of an outage to package retention.
+	outageLife time.Duration = 0
+	// partialLife is how long the diagnosis of a check that is down for too few nodes is kept. It is renewed while they fail.
 	partialLife = time.Hour
 	// After freeWrites of one diagnosis, the time between two doubles from a second up to longestGap. A fault may change with every run.
 	freeWrites = 4

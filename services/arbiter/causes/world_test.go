@@ -243,7 +243,7 @@ func (w *world) Put(_ context.Context, d cause.Diagnosis, last uint64, keep time
 		return errors.New("no majority")
 	case w.records[key].seq != last:
 		return bus.ErrConflict
-	case keep <= 0:
+	case keep <= 0 && d.Outage == "": // That of an outage goes with its rounds.
 		w.t.Errorf("the diagnosis of %s would be kept for ever", d.Check)
 		return nil
 	default:

@@ -1,0 +1,150 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/retention"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	firstSweep = 15 * time.Second // By then a node that has just started has compared its copies with the others.
+	sweepEvery = time.Hour
+	sweepAgain = 5 * time.Minute // after a failure
+	// countStep is the least change of the counted time that is worth a write.
+	countStep = 30 * time.Minute
+)
+
+// countedSubject is the record with the counted time, in RFC 3339. See retention.Counter.
+var countedSubject = events.RecordSubject("retention", "time")
+
+// A Sweeper removes what package retention finds old. One in a cluster is enough, and two do no harm. It reads only from the streams'
+// leaders, and needs a majority. It is not safe for concurrent use.
+type Sweeper struct {
+	bus     *bus.Bus
+	log     zerolog.Logger
+	counter retention.Counter
+	swept   map[string]time.Time // the last cutoff, by the log's name
+}
+
+// NewSweeper returns a sweeper for a bus.
+func NewSweeper(b *bus.Bus, log zerolog.Logger) *Sweeper {
+	return &Sweeper{bus: b, log: log, swept: map[string]time.Time{}}
+}
+
+// Run works until ctx ends.
+func (s *Sweeper) Run(ctx context.Context, clock *bus.Clock) {
+	_, _, _ = s.count(ctx, clock.Now(), 0) // A new cluster gets its counted time before any clock can go wrong. Sweep tries again.
+	for pause := firstSweep; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+		err := s.Sweep(ctx, clock.Now(), pause)
+		pause = sweepEvery
+		if err != nil && ctx.Err() == nil {
+			s.log.Warn().Err(err).Msg("can't remove old entries from the history; trying again later")
+			pause = sweepAgain
+		}
+	}
+}
+
+// Sweep removes what is old. ran is how long the node has run since the last call.
+func (s *Sweeper) Sweep(ctx context.Context, now time.Time, ran time.Duration) error {
+	counted, trusted, err := s.count(ctx, now, ran)
+	if err != nil || !trusted {
+		return err
+	}
+	for _, l := range retention.Logs {
+		if failed := s.sweep(ctx, l, counted, now); failed != nil {
+			err = errors.Join(err, fmt.Errorf("remove old %s: %w", l.Name, failed))
+		}
+	}
+	return err
+}
+
+// count advances the counted time, and returns it.
+func (s *Sweeper) count(ctx context.Context, now time.Time, ran time.Duration) (counted time.Time, trusted bool, err error) {
+	raw := bus.RawOf(s.bus)
+	record, err := raw.Newest(ctx, events.StreamRecords, countedSubject)
+	if err != nil {
+		return counted, false, fmt.Errorf("read the counted time: %w", err)
+	}
+	stored, _ := time.Parse(time.RFC3339, string(record.Data)) // One that can't be read begins again.
+	counted = stored
+	if stored.IsZero() {
+		if counted, err = s.begin(ctx, now); err != nil {
+			return counted, false, err
+		}
+	}
+	counted, trusted = s.counter.Advance(counted, now, ran)
+	if !trusted || counted.Sub(stored).Abs() < countStep {
+		return counted, trusted, nil
+	}
+	if err := raw.Append(ctx, countedSubject, []byte(counted.UTC().Format(time.RFC3339)), record.Seq, 0); err != nil {
+		return counted, false, fmt.Errorf("store the counted time: %w", err)
+	}
+	return counted, true, nil
+}
+
+func (s *Sweeper) begin(ctx context.Context, now time.Time) (counted time.Time, err error) {
+	oldest := make([]retention.Entry, len(retention.Logs))
+	for i, l := range retention.Logs {
+		if oldest[i], err = s.get(ctx, l, entryRequest{Next: l.Pattern, Seq: 1}); err != nil {
+			return counted, err
+		}
+	}
+	return retention.Begin(oldest, now), nil
+}
+
+// sweep removes the old entries of one log.
+func (s *Sweeper) sweep(ctx context.Context, l retention.Log, counted, now time.Time) error {
+	stream, err := s.bus.JetStream().Stream(ctx, l.Stream)
+	if err != nil {
+		return err
+	}
+	info, cutoff := stream.CachedInfo(), l.Cutoff(counted)
+	excess := l.Excess(int64(info.State.Bytes), info.Config.MaxBytes) //nolint:gosec // far below the limit
+	if excess == 0 && s.swept[l.Name].Equal(cutoff) {
+		return nil
+	}
+	scan := &retention.Scan{Now: now, Counted: counted, Cutoff: cutoff, Excess: excess}
+	if err := s.scan(ctx, l, scan); err != nil {
+		return err
+	}
+	courses, err := s.courses(ctx, scan)
+	if err != nil {
+		return err
+	}
+	removal := scan.Removal(courses)
+	if err := s.remove(ctx, stream, l, removal); err != nil {
+		return err
+	}
+	if removal.Count > 0 {
+		s.log.Info().Int("entries", removal.Count).Msgf("removed old entries from the history: %s", l.Name)
+	}
+	s.swept[l.Name] = cutoff
+	return nil
+}
+
+func (s *Sweeper) remove(ctx context.Context, stream jetstream.Stream, l retention.Log, r retention.Removal) error {
+	if r.Before > 0 {
+		if err := stream.Purge(ctx, jetstream.WithPurgeSubject(l.Pattern), jetstream.WithPurgeSequence(r.Before)); err != nil {
+			return err
+		}
+	}
+	for _, seq := range r.Single {
+		if err := bus.RawOf(s.bus).Delete(ctx, l.Stream, seq); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,167 @@
+package store
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const year = 365 * 24 * time.Hour
+
+// swept is a node's logs. Each entry has a name, by which a test finds it.
+type swept struct {
+	t *testing.T
+	b *bus.Bus
+	*Sweeper
+}
+
+func newSwept(t *testing.T) swept {
+	b := bustest.New(t, 1).Bus(0)
+	return swept{t, b, NewSweeper(b, zerolog.Nop())}
+}
+
+func (s swept) must(err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s swept) put(name, subject, fields string) {
+	s.t.Helper()
+	s.must(bus.RawOf(s.b).Store(s.t.Context(), subject, fmt.Appendf(nil, `{"name":%q,%s}`, name, fields)))
+}
+
+// outage stores an event of the only outage of a host, with a remark and a delivery.
+func (s swept) outage(host string, e events.Event) {
+	s.t.Helper()
+	c := events.Check{Host: host, Test: "ssh"}
+	name, fields := host+" "+string(e), fmt.Sprintf(`"outage":%q,"host":%[1]q,"test":"ssh","event":%q`, host, e)
+	s.put(name, events.ProposeSubject(e, c), fields)
+	s.put(name, events.RemarkSubject(events.Acknowledged, c), fields)
+	s.put(name, events.DeliverySubject(events.Sent, host+string(e)), fields)
+}
+
+// trouble stores an event about a node, with a delivery.
+func (s swept) trouble(node string, e events.TroubleEvent) {
+	s.t.Helper()
+	key := events.TroubleKey{Kind: events.TroubleNode, Node: node}
+	name, id := node+" "+string(e), events.TroubleID(key, time.Unix(1, 0))
+	s.put(name, events.ProposeTroubleSubject(e, key), fmt.Sprintf(`"trouble":%q,"event":%q`, id, e))
+	s.put(name, events.DeliverySubject(events.Sent, node+string(e)), fmt.Sprintf(`"trouble":%q`, events.TroubleEventID(id, 1)))
+}
+
+func (s swept) names(stream string) (all []string) {
+	s.t.Helper()
+	s.must(bus.RawOf(s.b).Read(s.t.Context(), stream, ">", func(data []byte) {
+		if rest, ok := strings.CutPrefix(string(data), `{"name":"`); ok {
+			all = append(all, rest[:strings.Index(rest, `"`)])
+		}
+	}))
+	return all
+}
+
+func (s swept) has(stream string, want ...string) {
+	s.t.Helper()
+	if got := s.names(stream); !slices.Equal(got, want) {
+		s.t.Errorf("%s has %q, want %q", stream, got, want)
+	}
+}
+
+func TestSweeperRemovesWhatIsOldAndOver(t *testing.T) {
+	t.Parallel()
+	s, c := newSwept(t), events.Check{Host: "over", Test: "ssh"}
+	s.outage("over", events.Opened)
+	s.outage("open", events.Opened)
+	s.outage("over", events.Closed)
+	s.trouble("gone-1", events.Began)
+	s.trouble("back-1", events.Began)
+	s.trouble("back-1", events.Ended)
+	s.put("day", events.SummarySubject(events.Day, 0), `"v":1`)
+	s.put("hour", events.SummarySubject(events.Hour, 0), `"v":1`)
+	s.put("round", events.RoundSubject("down", c), `"v":1`)
+	s.put("beat", events.SubjectBeats+"ok.job.web", `"v":1`)
+	s.put("edit", events.SubjectAuditFiles, `"v":1`)
+	s.put("page", events.RecordSubject(pageRecord, "shop"), `"v":1`)
+	s.put("trace", diagnosisSubject(c, "over"), `"v":1`)
+	sweep := func(ahead, ran time.Duration) { s.must(s.Sweep(t.Context(), time.Now().Add(ahead), ran)) }
+
+	// The first clock that the sweeper sees is wrong, and stays so for some hours.
+	for range 5 {
+		sweep(3*year, time.Hour)
+	}
+	s.has(events.StreamOutages, "over opened", "open opened", "over closed")
+	s.has(events.StreamHistory, "day", "hour", "round")
+
+	sweep(year/12, year)
+	s.has(events.StreamHistory, "day", "round")
+	s.has(events.StreamDeliveries, "over opened", "open opened", "over closed", "gone-1 began", "back-1 began", "back-1 ended")
+
+	sweep(year/2, year)
+	s.has(events.StreamHistory)
+	s.has(events.StreamRecords, "page")
+	s.has(events.StreamDeliveries, "open opened", "gone-1 began")
+	s.has(events.StreamRemarks, "over opened", "open opened", "over closed")
+	s.has(events.StreamAudit, "edit")
+
+	sweep(3*year, year)
+	s.has(events.StreamOutages, "open opened")
+	s.has(events.StreamRemarks, "open opened")
+	s.has(events.StreamTroubles, "gone-1 began")
+	s.has(events.StreamDeliveries, "open opened", "gone-1 began")
+	s.has(events.StreamBeats)
+	s.has(events.StreamAudit)
+}
+
+// The server finds the end of an outage by its time, also behind the beginning of the next one.
+func TestSweeperKeepsAnOutageThatHasEndedLately(t *testing.T) {
+	t.Parallel()
+	s, c := newSwept(t), events.Check{Host: "web", Test: "ssh"}
+	s.outage("web", events.Opened)
+	delivered, err := bus.RawOf(s.b).Newest(t.Context(), events.StreamDeliveries, events.AllDeliveries)
+	s.must(err)
+	s.outage("web", events.Closed)
+	s.put("again", events.ProposeSubject(events.Opened, c), `"outage":"again","host":"web","test":"ssh","event":"opened"`)
+	s.makeFull(events.StreamDeliveries, 2.1) // The first delivery is enough to make room.
+	s.must(s.Sweep(t.Context(), delivered.Time.Add(time.Hour), time.Hour))
+	s.has(events.StreamDeliveries, "web opened", "web closed")
+}
+
+// makeFull gives a stream room for so many entries of its average size.
+func (s swept) makeFull(name string, entries float64) {
+	s.t.Helper()
+	stream, err := s.b.JetStream().Stream(s.t.Context(), name)
+	s.must(err)
+	info := stream.CachedInfo()
+	info.Config.MaxBytes = int64(entries * float64(info.State.Bytes/info.State.Msgs))
+	_, err = s.b.JetStream().UpdateStream(s.t.Context(), info.Config)
+	s.must(err)
+}
+
+func TestAFullLogKeepsWhatIsOpen(t *testing.T) {
+	t.Parallel()
+	s := newSwept(t)
+	s.outage("open", events.Opened)
+	fill := func(n int) {
+		for range n {
+			s.put("digest", events.DeliverySubject(events.Sent, "digest"), `"bulletin":"a digest that is as long as the other delivery"`)
+		}
+	}
+	fill(37)
+	s.makeFull(events.StreamDeliveries, 40)
+	for range 10 {
+		s.must(s.Sweep(t.Context(), time.Now(), time.Hour))
+		fill(3)
+	}
+	if got := s.names(events.StreamDeliveries); got[0] != "open opened" || len(got) < 30 {
+		t.Errorf("want the open outage and most of the rest: %q", got)
+	}
+}
