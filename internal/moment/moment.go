@@ -1,4 +1,4 @@
-// Package moment compares two times. The zero time means "long ago" to Earlier and Later, and "never" to Sooner.
+// Package moment compares two times, and corrects those of a wrong clock. The zero time means "long ago" to Earlier and Later, and "never" to Sooner.
 package moment
 
 import "time"

@@ -22,9 +22,6 @@ const (
 	clockDispute = time.Hour
 )
 
-// earliestTime is before dmonitor existed. A clock that shows less is wrong, whoever agrees with it.
-var earliestTime = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
-
 // A clockReading is what the machine's two clocks show at one moment.
 type clockReading struct {
 	wall time.Time     // anybody may set it
@@ -63,9 +60,9 @@ func judgeAtStart(now clockReading, lastRan, beforeLeap time.Time, clustered boo
 	j := clockJudge{clockReading: now, clustered: clustered}
 	expected, reached := moment.Later(lastRan, beforeLeap), cmp.Or(beforeLeap, lastRan)
 	switch {
-	case isEarlier(now.wall, moment.Later(reached, earliestTime)):
+	case isEarlier(now.wall, moment.Later(reached, moment.Earliest)):
 		j.begin(clockBehind)
-		j.behind = moment.Later(expected, earliestTime).Sub(now.wall)
+		j.behind = moment.Later(expected, moment.Earliest).Sub(now.wall)
 	case isEarlier(now.wall, expected.Add(-clockLeap)):
 		j.begin(clockSetBack)
 		j.behind, j.reached = expected.Sub(now.wall), reached
@@ -115,7 +112,7 @@ func (j *clockJudge) stepped(expected time.Time, step time.Duration) {
 	switch {
 	case stillBehind:
 		j.behind = expected.Sub(j.wall)
-	case j.wall.Before(earliestTime):
+	case j.wall.Before(moment.Earliest):
 		j.begin(clockBehind)
 		j.behind = expected.Sub(j.wall)
 	case j.wall.After(expected.Add(clockLeap)):
@@ -129,7 +126,7 @@ func (j *clockJudge) stepped(expected time.Time, step time.Duration) {
 
 // believe ends the doubt, unless the clock can't be right.
 func (j *clockJudge) believe() {
-	if !j.wall.Before(earliestTime) {
+	if !j.wall.Before(moment.Earliest) {
 		j.begin(noDoubt)
 	}
 }
@@ -178,7 +175,7 @@ func (j *clockJudge) learn(witnesses []memberReport, oneAgrees bool) {
 // most members may agree that it is 1970.
 func withCredibleClocks(me string, reports []memberReport) (credible []memberReport) {
 	for _, r := range reports {
-		if r.Name != me && !r.ClockBehind && !r.Now.Before(earliestTime) {
+		if r.Name != me && !r.ClockBehind && !r.Now.Before(moment.Earliest) {
 			credible = append(credible, r)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
 )
 
 // machine has the clocks of a member. The true time is lastRan at its start.
@@ -76,7 +78,7 @@ func TestClockOfASingleNode(t *testing.T) {
 			m := boot(t, in1970, lastRan, none, false).run(48 * time.Hour)
 			m.believe()
 			m.want(lastRan.Add(48*time.Hour), "named")
-			boot(t, in1970, none, none, false).want(earliestTime, "named")
+			boot(t, in1970, none, none, false).want(moment.Earliest, "named")
 			boot(t, lastRan, lastRan, none, false).set(in1970).want(lastRan, "named")
 		},
 		"a possible date is believed after a while": func(t *testing.T) {

@@ -8,11 +8,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // clockSlack is by how much the clocks of two members may differ.
-const clockSlack = 3 * time.Second
+const clockSlack = moment.Slack
 
 // clockKind is the kind of a problem with the clock.
 const clockKind = "clock"

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// aliveFile has the time at which an arbiter last ran, in Options.Data.
+	// aliveFile has the time at which an arbiter last ran, in Options.Data. The bus judges the clock by it at the next start.
 	aliveFile = "alive"
 	// aliveEvery is how often it is written. At the start it is a gap if it is older than aliveGap: an ordinary restart takes
 	// less.
@@ -93,7 +93,7 @@ func (a *Arbiter) stayAlive(ctx context.Context) {
 		if n == 0 || reported {
 			mark = markAlive
 		}
-		err := mark(a.data, time.Now())
+		err := mark(a.data, a.clock.Now())
 		switch {
 		case errors.Is(err, os.ErrNotExist): // A process without a member of the bus may have no such folder.
 			a.log.Debug().Err(err).Msg("no data folder: recoveries while dmonitor is down won't be reported as late")
@@ -103,7 +103,7 @@ func (a *Arbiter) stayAlive(ctx context.Context) {
 		}
 		reported = err != nil
 		if !pause(ctx, ticker.Until(aliveEvery)) {
-			_ = markAlive(a.data, time.Now()) // Without it, the gap only seems to begin a few seconds earlier.
+			_ = markAlive(a.data, a.clock.Now()) // Without it, the gap only seems to begin a few seconds earlier.
 			return
 		}
 	}

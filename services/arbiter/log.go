@@ -17,9 +17,6 @@ const (
 	logPatience = 5 * time.Second
 	// proposeWait bounds one attempt to write an event, including reading the log afterwards.
 	proposeWait = 15 * time.Second
-	// giveWay is how long an arbiter with a wrong clock waits before it writes an event. Another arbiter is first then, so the event
-	// has the right time, by which all nodes apply silences and escalations.
-	giveWay = 3 * time.Second
 )
 
 // adoptLog reads which outages are open, before anything is decided.
@@ -112,7 +109,8 @@ func (a *Arbiter) propose(ctx context.Context, d round.Decision) {
 			return
 		}
 	}
-	if a.clock.Ahead() != 0 && !pause(ctx, giveWay) {
+	if !a.awaitClock(ctx) {
+		a.put(ctx, failed)
 		return
 	}
 	select {

@@ -147,6 +147,7 @@ func (a *Arbiter) apply(ctx context.Context, in round.Input, at time.Time) {
 	if at.After(a.now) {
 		a.now = at
 	}
+	round.Correct(a.state, a.correction())
 	decisions := round.Apply(a.state, in, a.now)
 	if in, ok := in.(round.Arrived); ok {
 		a.causes.Result(in.Result, a.now)
@@ -175,9 +176,10 @@ func (a *Arbiter) apply(ctx context.Context, in round.Input, at time.Time) {
 	a.messages.decisions(decisions)
 }
 
-// countHour updates the statistics. Until the configuration and the log have been read, nobody knows the state of the checks.
+// countHour updates the statistics. Until the configuration and the log have been read, nobody knows the state of the checks. While
+// the clock is unsettled, nobody knows the hour.
 func (a *Arbiter) countHour() {
-	if a.known && a.logRead {
+	if a.known && a.logRead && !a.clock.Unsettled() {
 		a.statistics.count(round.Briefs(a.state))
 	}
 }

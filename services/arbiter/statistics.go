@@ -25,10 +25,11 @@ type statistics struct {
 	node string
 	log  zerolog.Logger
 
-	// Tests replace these three, because their hours are shorter.
-	now   func() time.Time                       // decides when an hour is over
-	delay func(seen time.Duration) time.Duration // how long after an hour this arbiter writes it
-	again time.Duration                          // time between attempts to write an hour
+	// Tests replace these, because their hours are shorter.
+	now       func() time.Time                       // decides when an hour is over
+	confirmed func() bool                            // reports whether now is certain
+	delay     func(seen time.Duration) time.Duration // how long after an hour this arbiter writes it
+	again     time.Duration                          // time between attempts to write an hour
 
 	// Owned by the goroutine that judges.
 	book   *summary.Book // the current hour
@@ -52,8 +53,8 @@ const (
 
 func newStatistics(o Options) *statistics {
 	return &statistics{
-		bus: o.Bus, node: o.Node, log: o.Log, now: time.Now, delay: writeDelay, again: time.Minute,
-		book: summary.NewHour(time.Now()), store: hourStore{data: o.Data}, saves: make(chan *summary.Book, maxSaves),
+		bus: o.Bus, node: o.Node, log: o.Log, now: o.Clock.Now, confirmed: o.Clock.Confirmed, delay: writeDelay, again: time.Minute,
+		book: summary.NewHour(o.Clock.Now()), store: hourStore{data: o.Data}, saves: make(chan *summary.Book, maxSaves),
 		planned: planned{edited: make(chan struct{}, 1)},
 	}
 }

@@ -17,6 +17,8 @@ const (
 	clocksApart = time.Minute
 )
 
+var errNotOver = errors.New("it isn't certain that the hour is over")
+
 // load reads the hours that were saved before the start, and continues the current one.
 func (s *statistics) load() {
 	now := s.now()
@@ -73,10 +75,11 @@ func (s *statistics) writeHours(ctx context.Context) {
 			} else {
 				s.store.postpone(writing.from, time.Now().Add(s.again))
 			}
-			if err != nil && !logged && ctx.Err() == nil {
+			failed := err != nil && !errors.Is(err, errNotOver)
+			if failed && !logged && ctx.Err() == nil {
 				s.log.Warn().Err(err).Msg("can't write the hourly statistics to the log; keeping them for a day and retrying")
 			}
-			writing, logged = nil, err != nil
+			writing, logged = nil, failed
 		}
 		due.Stop()
 		if ctx.Err() != nil {
@@ -116,6 +119,12 @@ func (s *statistics) close() {
 
 // writeHour writes the statistics of an hour to the log. After the last hour of a day it also writes those of the day.
 func (s *statistics) writeHour(ctx context.Context, h savedHour, last bool) error {
+	switch now := s.now(); {
+	case h.from.Sub(now) > time.Hour && s.confirmed():
+		return nil // A clock that was ahead has counted it.
+	case now.Before(h.from.Add(time.Hour)) || !s.confirmed(): // What the log has first counts for ever.
+		return errNotOver
+	}
 	book, err := decodeHour(h.text, h.from)
 	if err != nil {
 		s.log.Warn().Err(err).Msg("can't read the saved statistics of an hour; they are lost")

@@ -61,6 +61,7 @@ func committedTrouble(c bus.CommittedTrouble) trouble.Input {
 
 // applyTrouble gives an input to the state machine for problems of dmonitor itself, and carries out its decisions.
 func (a *Arbiter) applyTrouble(ctx context.Context, in trouble.Input) {
+	trouble.Correct(a.troubles, a.correction())
 	for _, d := range trouble.Apply(a.troubles, in, a.now) {
 		switch d.Kind {
 		case trouble.Propose:
@@ -76,9 +77,13 @@ func (a *Arbiter) applyTrouble(ctx context.Context, in trouble.Input) {
 
 // proposeTrouble does the same as propose, for a trouble.
 func (a *Arbiter) proposeTrouble(ctx context.Context, d trouble.Decision) {
+	failed := trouble.ProposalFailed{Key: d.Trouble.TroubleKey, ID: d.Trouble.ID}
+	if !a.awaitClock(ctx) {
+		a.putTrouble(ctx, failed)
+		return
+	}
 	try, stop := context.WithTimeout(ctx, proposeWait)
 	defer stop()
-	failed := trouble.ProposalFailed{Key: d.Trouble.TroubleKey, ID: d.Trouble.ID}
 	seq, err := a.bus.ProposeTrouble(try, *d.Trouble, d.Last)
 	if err == nil {
 		a.putTrouble(ctx, trouble.Committed{Trouble: d.Trouble, Seq: seq})

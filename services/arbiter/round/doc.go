@@ -19,6 +19,7 @@
 //     newer event of the check. So the opposite event can follow once there is a majority.
 //   - A closed event contains how late it may be (Outage.Gap). That is set if the check wasn't run for longer than usual,
 //     because the arbiter's process was not running, and no node has voted DOWN since. Known results of other nodes count.
+//   - An event has the true time of its decision, as far as the caller knows it at each attempt (Correct). It never ends before it began.
 //   - The log is right. An event with a newer sequence replaces whatever this arbiter believed, proposed or was asking.
 //
 // How a round ended comes with the decision (Ended). It includes a tape of all inputs, so that Replay can decide the round

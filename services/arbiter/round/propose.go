@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -19,7 +20,8 @@ const (
 // proposal is an event that is decided and not committed yet. It exists until an event of the check is committed.
 type proposal struct {
 	outage    *events.Outage
-	since     time.Time // when it was decided
+	undated   *events.Outage // the same by the machine's clock; nil: it was decided before a restart
+	since     time.Time      // when it was decided
 	tries     int
 	writing   bool // the caller is writing it
 	retry     time.Time
@@ -46,9 +48,6 @@ func (s *State) close(c *check, now time.Time) {
 	if o.Gap = c.gap(s.slept); o.Gap != nil {
 		o.Reason = s.reasons.delayed(o.Gap) + "; " + o.Reason
 	}
-	if o.Time.Round(0).Before(o.Opened) { // Another arbiter's clock was ahead, or ours was set back.
-		o.Time = o.Opened
-	}
 	s.decide(c, o, now)
 }
 
@@ -63,7 +62,7 @@ func (s *State) decide(c *check, o *events.Outage, now time.Time) {
 	if o.Event == events.Opened && s.locate != nil {
 		o.Where = s.locate(o)
 	}
-	c.pending = &proposal{outage: o, since: now, publishAt: now.Add(events.UncommittedAfter)}
+	c.pending = &proposal{undated: o, since: now, publishAt: now.Add(events.UncommittedAfter)}
 	s.propose(c)
 	s.schedule(c)
 }
@@ -85,6 +84,7 @@ func (s *State) countAble(c *check, r *round) int {
 // propose has the caller write the pending event.
 func (s *State) propose(c *check) {
 	p := c.pending
+	s.date(p)
 	p.tries++
 	p.writing = true
 	kinds := map[events.Event]Kind{events.Opened: ProposeOpened, events.Closed: ProposeClosed, events.Removed: ProposeRemoved}
@@ -126,9 +126,10 @@ func (s *State) proposeAgain() {
 func (s *State) publishUncommitted(c *check, now time.Time) {
 	p := c.pending
 	p.publishAt = now.Add(publishEvery)
+	s.date(p)
 	o := p.outage
 	if voters(o.Votes) < 2 { // Otherwise the votes are complete. Later ones would make an outage of votes from different moments.
-		o = c.withLaterVotes()
+		o = c.withLaterVotes(s.clock)
 	}
 	if voters(o.Votes) < 2 && !s.alone {
 		return
@@ -142,10 +143,11 @@ func (s *State) publishUncommitted(c *check, now time.Time) {
 
 // withLaterVotes returns the pending event with the votes that have arrived since it was decided: one site's UP vote can close an
 // outage, and the others vote later. If the event would no longer be valid with them, it returns the event as it was decided.
-func (c *check) withLaterVotes() *events.Outage {
+func (c *check) withLaterVotes(clock moment.Correction) *events.Outage {
 	o := *c.pending.outage
 	o.Votes = nil
 	for _, v := range c.round.allVotes() {
+		v.Time = clock.Of(v.Time)
 		i, ok := slices.BinarySearchFunc(c.pending.outage.Votes, v.Node, compareVote)
 		if ok && c.pending.outage.Votes[i].Status != "" {
 			v = c.pending.outage.Votes[i]
@@ -219,7 +221,7 @@ func (s *State) countOvertaken(c *check) {
 // must not replace the proposal.
 func (p *proposal) follows(o *events.Outage) bool {
 	return p != nil && p.outage.Event == events.Opened && o.Event.Ends() &&
-		o.Outage != p.outage.Outage && o.Time.Before(p.since)
+		o.Outage != p.outage.Outage && o.Time.Before(p.outage.Time)
 }
 
 // own reports whether this arbiter proposed the event. Then it already has all votes in it.

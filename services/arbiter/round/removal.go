@@ -42,12 +42,9 @@ func (c *check) removal() (time.Time, bool) {
 func (s *State) proposeRemoved(c *check, now time.Time) {
 	o := &events.Outage{
 		Event: events.Removed, Outage: c.outage.Outage, ID: events.EventID(c.outage.Outage, events.Removed), Check: c.Check,
-		Time: now, Opened: c.outage.Opened, Agree: c.outage.Agree, Reason: whyRemoved(c.missing, c.lostBy), By: s.by, Note: c.outage.Note,
+		Time: now, Opened: c.outage.Opened, Agree: c.outage.Agree, Reason: whyRemoved(s.clock.Of(c.missing), c.lostBy), By: s.by, Note: c.outage.Note,
 	}
-	if o.Time.Round(0).Before(o.Opened) { // As in close.
-		o.Time = o.Opened
-	}
-	c.pending = &proposal{outage: o, since: now}
+	c.pending = &proposal{undated: o, since: now}
 	s.propose(c)
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -20,6 +21,7 @@ type State struct {
 	locate     func(*events.Outage) *events.Where // see Locate
 	timers     timers
 	slept      Slept
+	clock      moment.Correction // see Correct
 	rounds     Rounds
 	previous   lastResult // of the node whose result may start a round: its result before that one
 	out        []Decision

@@ -111,9 +111,9 @@ func (c *blindChecks) first(reported *events.Trouble) time.Time {
 }
 
 // describeBlind adds all checks to an event that are blind now.
-func (s *State) describeBlind(t *events.Trouble, now time.Time) {
+func (s *State) describeBlind(t *events.Trouble) {
 	if t.Event == events.Ended {
-		t.Reason = "enough nodes can run every check again, after " + events.Span(now.Sub(t.Began))
+		t.Reason = "enough nodes can run every check again, after " + lasted(t, t.Time)
 		return
 	}
 	all := make([]events.BlindCheck, 0, len(s.checks.blind))
@@ -124,7 +124,7 @@ func (s *State) describeBlind(t *events.Trouble, now time.Time) {
 		return a.Check.Compare(b.Check)
 	})
 	if t.Event == events.Began {
-		t.Began = s.checks.first(nil)
+		t.Began = s.clock.Of(s.checks.first(nil))
 	}
 	t.Total = len(all)
 	t.Checks = all[:min(len(all), events.MaxBlindListed)]

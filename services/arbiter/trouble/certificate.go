@@ -51,13 +51,13 @@ func (s *State) dueCertificates(m *keyState) (time.Time, events.TroubleEvent, bo
 	return time.Time{}, "", false
 }
 
-func (s *State) describeCertificates(t *events.Trouble, now time.Time) {
+func (s *State) describeCertificates(t *events.Trouble) {
 	c := s.certificates
 	if t.Event == events.Ended {
-		t.Reason = "no certificate fails any more, after " + events.Span(now.Sub(t.Began))
+		t.Reason = "no certificate fails any more, after " + lasted(t, t.Time)
 		return
 	}
-	if t.Event == events.Began && !c.oldest.IsZero() && c.oldest.Before(now) {
+	if t.Event == events.Began && !c.oldest.IsZero() && c.oldest.Before(t.Time) {
 		t.Began = c.oldest
 	}
 	t.Reason = c.newest.Text + "; " + c.newest.Remedy

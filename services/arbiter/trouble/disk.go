@@ -70,16 +70,16 @@ func (s *State) dueDisk(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	return time.Time{}, "", false
 }
 
-func (s *State) describeDisk(t *events.Trouble, now time.Time) {
+func (s *State) describeDisk(t *events.Trouble) {
 	d := s.disks[t.Node]
 	switch {
 	case t.Event == events.Ended && (d == nil || d.Why != ""):
 		t.Reason = "node " + t.Node + " was removed: no node lists it any more"
 	case t.Event == events.Ended:
-		t.Reason = "the disk of node " + t.Node + " is OK again, after " + events.Span(now.Sub(t.Began))
+		t.Reason = "the disk of node " + t.Node + " is OK again, after " + lasted(t, t.Time)
 	default:
 		if t.Event == events.Began {
-			t.Began = d.changed
+			t.Began = s.clock.Of(d.changed)
 		}
 		t.Urgent, t.Reason = d.Urgent, "node "+t.Node+": "+d.Why
 	}

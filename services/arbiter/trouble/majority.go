@@ -52,9 +52,10 @@ func (s *State) majorityDue() (time.Time, bool) {
 // would add up.
 func (s *State) publishMajority(now time.Time) {
 	m := &s.majority
+	dated := s.clock.Of(now)
 	t := events.Trouble{
-		Trouble: events.TroubleID(events.TroubleKey{Kind: events.TroubleMajority}, now), Step: 1,
-		TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: now, Began: m.lost(), By: s.by,
+		Trouble: events.TroubleID(events.TroubleKey{Kind: events.TroubleMajority}, dated), Step: 1,
+		TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: dated, Began: s.clock.Of(m.lost()), By: s.by,
 	}
 	t.ID = events.TroubleEventID(t.Trouble, t.Step)
 	if m.published != nil {
@@ -62,10 +63,11 @@ func (s *State) publishMajority(now time.Time) {
 	} else {
 		m.attempts = 0
 	}
-	t.Reason = events.CleanText(s.whyAway(t.Began, now), events.MaxReason)
+	t.Reason = events.CleanText(s.whyAway(t.Began, dated), events.MaxReason)
 	m.published, m.publishAt = &t, now.Add(s.rules.Publish)
 	m.attempts++
-	s.out = append(s.out, Decision{Kind: Uncommitted, Trouble: &t, Try: m.attempts, Since: t.Began})
+	since := t.Began.Add(now.Sub(dated)) // by the machine's clock, as for outages
+	s.out = append(s.out, Decision{Kind: Uncommitted, Trouble: &t, Try: m.attempts, Since: since})
 }
 
 // dueMajority writes a published absence of the majority to the log when it is over, and ends it.

@@ -78,9 +78,10 @@ func (s *State) dueNode(m *keyState) (time.Time, events.TroubleEvent, bool) {
 
 func (s *State) describeNode(t *events.Trouble, now time.Time) {
 	n := s.nodes[t.Node]
+	lastSeen := s.clock.Of(n.lastSeen)
 	t.Prober = n.prober && !n.member && n.addr == ""
 	if t.Event == events.Began {
-		t.Began = n.lastSeen
+		t.Began = lastSeen
 	}
 	switch {
 	case t.Event == events.Ended && n.renamed:
@@ -90,12 +91,12 @@ func (s *State) describeNode(t *events.Trouble, now time.Time) {
 		t.Retired = true
 		t.Reason = "node " + t.Node + " was removed: no node lists it any more"
 	case n.neverSeen:
-		t.Reason = "node " + t.Node + " is down: this node has waited for a message from it since " + clock(n.lastSeen)
+		t.Reason = "node " + t.Node + " is down: this node has waited for a message from it since " + clock(lastSeen)
 	case t.Event == events.Ended:
-		t.Reason = "node " + t.Node + " is up again, after " + events.Span(n.since.Sub(t.Began))
+		t.Reason = "node " + t.Node + " is up again, after " + lasted(t, s.clock.Of(n.since))
 	case n.stopped:
-		t.Reason = "node " + t.Node + " was stopped " + events.Span(now.Sub(n.lastSeen)) + " ago, at " + clock(n.lastSeen) + ", and has not started again"
+		t.Reason = "node " + t.Node + " was stopped " + events.Span(now.Sub(n.lastSeen)) + " ago, at " + clock(lastSeen) + ", and has not started again"
 	default:
-		t.Reason = "node " + t.Node + " is down: no message from it for " + events.Span(now.Sub(n.lastSeen)) + ", since " + clock(n.lastSeen)
+		t.Reason = "node " + t.Node + " is down: no message from it for " + events.Span(now.Sub(n.lastSeen)) + ", since " + clock(lastSeen)
 	}
 }

@@ -46,15 +46,15 @@ func (s *State) dueReach(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	return time.Time{}, "", false
 }
 
-func (s *State) describeReach(t *events.Trouble, open *events.Trouble, now time.Time) {
+func (s *State) describeReach(t *events.Trouble, open *events.Trouble) {
 	if t.Event == events.Ended {
-		t.Reason = "all recipients can be reached again, after " + events.Span(now.Sub(t.Began))
+		t.Reason = "all recipients can be reached again, after " + lasted(t, t.Time)
 		return
 	}
 	t.Recipients = slices.Sorted(maps.Keys(s.reach.all))
 	first := t.Recipients[0]
 	if open == nil {
-		t.Began = s.reach.changed
+		t.Began = s.clock.Of(s.reach.changed)
 	} else {
 		for _, r := range t.Recipients {
 			if !slices.Contains(open.Recipients, r) {

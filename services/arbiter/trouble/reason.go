@@ -13,6 +13,11 @@ import (
 
 func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
 
+// lasted returns how long a trouble has lasted until a time. The clock that dated its beginning may have been ahead.
+func lasted(t *events.Trouble, until time.Time) string {
+	return events.Span(max(until.Sub(t.Began), 0))
+}
+
 // list returns names as people write them: "fra", "fra and nyc", "fra, nyc and sgp".
 func list(names []string) string {
 	if n := len(names); n > 1 {

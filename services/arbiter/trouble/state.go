@@ -39,6 +39,7 @@ type State struct {
 	graceFrom time.Time // graces start here at the earliest: the start, or the return of the majority
 	keys      map[events.TroubleKey]*keyState
 	out       []Decision
+	clock     moment.Correction // see Correct
 
 	nodes    map[string]*node
 	disks    map[string]*disk // of members that have had a problem
@@ -71,6 +72,9 @@ func New(by string, r Rules) *State {
 	}
 	return s
 }
+
+// Correct sets how the times in events follow from now.
+func Correct(s *State, c moment.Correction) { s.clock = c }
 
 func (s *State) keyState(k events.TroubleKey) *keyState {
 	m := s.keys[k]
@@ -206,26 +210,27 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 	if m.key.Kind == events.TroubleMajority && event == events.Began {
 		return s.majority.published // As it was published.
 	}
+	dated := s.clock.Of(now)
 	t := &events.Trouble{
-		Trouble: events.TroubleID(m.key, now), Step: 1, TroubleKey: m.key, Event: event,
-		Time: now, Began: now, By: s.by,
+		Trouble: events.TroubleID(m.key, dated), Step: 1, TroubleKey: m.key, Event: event,
+		Time: dated, Began: dated, By: s.by,
 	}
 	if o := m.open(); o != nil {
 		t.Trouble, t.Step, t.Began = o.Trouble, o.Step+1, o.Began
 	}
 	switch m.key.Kind {
 	case events.TroubleBlind:
-		s.describeBlind(t, now)
+		s.describeBlind(t)
 	case events.TroubleNode:
 		s.describeNode(t, now)
 	case events.TroubleDisk:
-		s.describeDisk(t, now)
+		s.describeDisk(t)
 	case events.TroubleReach:
-		s.describeReach(t, m.open(), now)
+		s.describeReach(t, m.open())
 	case events.TroubleCertificate:
-		s.describeCertificates(t, now)
+		s.describeCertificates(t)
 	case events.TroubleMajority:
-		t.Reason = "there is a majority again, after " + events.Span(now.Sub(t.Began))
+		t.Reason = "there is a majority again, after " + lasted(t, t.Time)
 	}
 	t.ID = events.TroubleEventID(t.Trouble, t.Step)
 	t.Reason = events.CleanText(t.Reason, events.MaxReason)
