@@ -16,7 +16,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/internal/view/shifts"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -40,6 +39,7 @@ type Options struct {
 	Dir      string           // the directory, such as /etc/dmonitor; it may be missing
 	Defaults confdir.Defaults // for settings that a check's file omits
 	Log      zerolog.Logger
+	Clock    *bus.Clock            // dates the changes of rotas; nil: the machine's clock is right
 	Key      key.Source            // encrypts the secrets of channels; nil, or returning nil: there is no key, and they stay on this node
 	Metrics  prometheus.Registerer // for dmonitor_scheduler_leader; nil: nowhere
 	Problems Problems              // where it reports problems of the directory; nil: nowhere
@@ -62,8 +62,8 @@ type Scheduler struct {
 	leading     atomic.Bool   // this node holds the lease
 	versions    store.Versions
 	formats     *feature.Watch
-	merged      chan struct{}               // the merged configuration has changed
-	plans       chan map[string]shifts.Plan // its rotas
+	merged      chan struct{}        // the merged configuration has changed
+	rotas       chan *events.Catalog // that configuration, for recordShifts
 }
 
 // New returns a Scheduler, or an error if the options are invalid.
@@ -83,7 +83,7 @@ func New(o Options) (*Scheduler, error) {
 	formats := feature.NewWatch(o.Bus, o.Problems, o.Programs...)
 	s := &Scheduler{
 		o: o, log: o.Log, state: newState(), dropped: make(chan struct{}), merged: make(chan struct{}, 1),
-		versions: store.NewVersions(bus.RawOf(o.Bus)), formats: formats, plans: make(chan map[string]shifts.Plan, 1),
+		versions: store.NewVersions(bus.RawOf(o.Bus)), formats: formats, rotas: make(chan *events.Catalog, 1),
 		contrib: newContributor(busStore{o.Bus, source.NewShelf(o.Bus), formats, o.Programs}, o.Node, o.Dir, o.Log, o.Problems),
 		leads: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
 			Name: "dmonitor_scheduler_leader", Help: "1 if this node is the scheduler, which publishes the jobs of all nodes, else 0.",
@@ -221,7 +221,7 @@ func (s *Scheduler) follow(ctx context.Context) error {
 		replaceLatest(s.merged, struct{}{})
 		cat = s.withoutFormer(ctx, cat)
 		s.state.setChecks(cat.Definitions())
-		replaceLatest(s.plans, shifts.PlansOf(&cat, time.Now()))
+		replaceLatest(s.rotas, &cat)
 		s.log.Info().Int("checks", len(cat.Checks)).Int("recipients", len(cat.Recipients)).Msg("using the merged configuration of all nodes")
 		s.logConflicts(&conflicts, cat.Conflicts)
 	})

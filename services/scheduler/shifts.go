@@ -10,6 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
 	"github.com/dmonitor/dmonitor/internal/view/shifts"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -21,24 +22,31 @@ const (
 // recordShifts records each change of a rota, for the report on who was on call. Every scheduler does, because the leader may be an older
 // one. One whose configuration lags may put an old plan back, until it gets the new one a moment later.
 func (s *Scheduler) recordShifts(ctx context.Context) error {
-	var plans map[string]shifts.Plan
+	var cat *events.Catalog
+	var recorded map[string]shifts.Plan // nil: the last attempt failed, or there was none
 	var again <-chan time.Time
 	for warned := false; ; {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-again:
-		case next := <-s.plans:
-			if plans != nil && maps.EqualFunc(plans, next, func(a, b shifts.Plan) bool { return a.Same(b, time.Now()) }) {
-				continue
-			}
-			plans = next
+		case cat = <-s.rotas:
+		}
+		if s.o.Clock.Unsettled() { // A change that is dated next year would drop the past.
+			again = time.After(time.Second)
+			continue
+		}
+		now := s.o.Clock.Now()
+		plans := shifts.PlansOf(cat, now)
+		if recorded != nil && maps.EqualFunc(recorded, plans, func(a, b shifts.Plan) bool { return a.Same(b, now) }) {
+			continue
 		}
 		attempt, stop := context.WithTimeout(ctx, shiftsWait)
-		err := store.NewShifts(s.o.Bus).Follow(attempt, plans, time.Now())
+		err := store.NewShifts(s.o.Bus).Follow(attempt, plans, now)
 		stop()
-		if again = nil; err != nil {
-			again = time.After(shiftsAgain)
+		recorded, again = plans, nil
+		if err != nil {
+			recorded, again = nil, time.After(shiftsAgain)
 		}
 		failed := err != nil && len(plans) > 0 && ctx.Err() == nil && !errors.Is(err, bus.ErrConflict)
 		if failed && !warned {
@@ -56,10 +64,14 @@ func (s *Scheduler) storeMonths(ctx context.Context) error {
 			return nil
 		case <-time.After(pause):
 		}
+		if !s.o.Clock.Confirmed() { // A report is final, and the month may not be over.
+			pause = monthsAgain
+			continue
+		}
 		attempt, stop := context.WithTimeout(ctx, monthsAgain)
-		next, err := monthly.StoreOnCall(attempt, s.o.Bus, time.Now())
+		next, err := monthly.StoreOnCall(attempt, s.o.Bus, s.o.Clock.Now())
 		stop()
-		if pause = time.Until(next); err != nil && ctx.Err() == nil {
+		if pause = next.Sub(s.o.Clock.Now()); err != nil && ctx.Err() == nil {
 			pause = monthsAgain
 			s.log.Warn().Err(err).Msg("can't store who was on call in the last month; trying again")
 		}
