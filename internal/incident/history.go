@@ -28,6 +28,9 @@ type History struct {
 // Read reads what is new, and returns all summaries for f. After an error it returns what it has.
 func (h *History) Read(ctx context.Context, b *bus.Bus, f *customer.Facts) (map[events.Check][]events.Summary, error) {
 	checks, now := f.Uncounted(), f.Now
+	if h.stored.Round(0).Sub(now) > clockWasSet { // It has forgotten what seemed too old, and awaits only the future.
+		h.series = nil
+	}
 	if h.series == nil || !slices.Equal(checks, h.checks) {
 		before := h.series
 		*h = History{CatchUp: h.CatchUp, checks: checks, awaited: map[events.Period]time.Time{}, series: map[events.Check]*past.Series{}}

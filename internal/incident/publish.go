@@ -40,6 +40,10 @@ func (d *Desk) Publish(ctx context.Context, f *customer.Facts) error {
 		return err
 	}
 	sure.Summaries, sure.Summed, sure.Older, sure.NewPages, sure.Records = f.Summaries, f.Summed, f.Older, f.NewPages, maps.Clone(sure.Records)
+	sure.Unconfirmed = f.Unconfirmed
+	if sure.Now.Round(0).Sub(f.Now).Abs() > clockWasSet { // The caller has trusted another time.
+		return nil
+	}
 	for name, p := range stored {
 		sure.Records[name] = p.Record
 	}

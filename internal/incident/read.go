@@ -18,12 +18,19 @@ import (
 // kept is how far back the logs are read.
 const kept = (customer.Days + 1) * 24 * time.Hour
 
+// clockWasSet is a difference between two readings of the clock that no step of a refresh explains.
+const clockWasSet = time.Minute
+
 // Logs returns the facts that the logs have. After an error, those that couldn't be read are as they were the last time.
 func (d *Desk) Logs(ctx context.Context, cat events.Catalog) (customer.Facts, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f := &d.last
-	f.Now = d.now() // An outage is judged by its age, so the time must not be later than the reading.
+	before := f.Now.Round(0)
+	f.Now = d.now()                      // An outage is judged by its age, so the time must not be later than the reading.
+	if before.Sub(f.Now) > clockWasSet { // What seemed too old may not be.
+		d.outages.again()
+	}
 	f.SetCatalog(cat)
 	err := d.readRecords(ctx) // first, so that the updates which they name are read
 	if err == nil && (f.Unread || slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil })) {

@@ -7,6 +7,7 @@
 //   - A node that doesn't know the states of the checks says so. It never shows a component as operational then.
 //   - An update is shown and sent only when it is stored. A node that can't read what is stored says so.
 //   - Each recipient gets each update once, however many nodes queue it.
+//   - A node whose clock may be far off stores and sends nothing until the others have said what time it is.
 //   - A page with login is served only behind the login of the operators' page, and never exported.
 //
 // What may go wrong: without a majority, updates are neither stored nor sent. They are sent when the majority is back, unless they are

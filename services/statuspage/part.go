@@ -13,7 +13,7 @@ import (
 
 // Part returns the status pages as a part of a process. They are served on the address of the operators' page, and on the public one.
 func Part(p *proc.Process) (proc.Part, error) {
-	s := New(Options{Bus: p.Bus, Now: p.Clock.Now, Problems: p.Problems, Log: p.Log})
+	s := New(Options{Bus: p.Bus, Now: p.Clock.Now, Clock: p.Clock, Problems: p.Problems, Log: p.Log})
 	public, all := s.Public(), s.handler(p.BehindLogin)
 	p.ServePublic(s.isPublic, public)
 	p.HTTP.Handle(Path+"{page}", all)

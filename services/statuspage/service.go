@@ -34,8 +34,15 @@ const (
 type Options struct {
 	Bus      *bus.Bus
 	Now      func() time.Time
+	Clock    Clock // says how certain Now is; nil: it is
 	Problems Problems
 	Log      zerolog.Logger
+}
+
+// Clock is what bus.Clock knows about the time.
+type Clock interface {
+	Unsettled() bool
+	Confirmed() bool
 }
 
 // Problems collects the problems that a part of a process has.
@@ -104,6 +111,9 @@ func (s *Service) addUncommitted(f *customer.Facts) bool {
 
 // New returns a service. It has no pages before Run is called.
 func New(o Options) *Service {
+	if o.Clock == nil {
+		o.Clock = &bus.Clock{}
+	}
 	return &Service{
 		o: o, desk: incident.NewDesk(o.Bus, o.Now).WithLog(o.Log), store: store.NewIncidents(o.Bus), changed: make(chan struct{}, 1),
 		uncommitted: map[events.Check]decision{}, queued: map[string]time.Time{}, ask: make(chan struct{}, 1),
@@ -186,7 +196,10 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 	}
 	var f customer.Facts
 	var committed bool
+	settled, confirmed := !s.o.Clock.Unsettled(), s.o.Clock.Confirmed() // Asked before and after the time is read, since both may change.
 	unread := step(func(ctx context.Context) (err error) { f, err = s.desk.Logs(ctx, cat); return err })
+	settled = settled && !s.o.Clock.Unsettled()
+	f.Unconfirmed = !confirmed || !s.o.Clock.Confirmed()
 	unknown := step(func(ctx context.Context) (err error) { committed, err = s.desk.AddStates(ctx, &f); return err })
 	if err = errors.Join(unread, unknown); err == nil {
 		s.states, s.asked = f.States, f.Now
@@ -195,6 +208,7 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 	}
 	f.Summaries, f.Summed, err = s.summaries, s.whole, errors.Join(err, f.Unreadable())
 	sure := !s.addUncommitted(&f) && unread == nil && (committed || unknown != nil) // An outage that isn't committed may get another id.
+	sure = sure && settled
 	if !sure || !slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil }) {
 		_, _ = s.show(&f) // Storing may take long. The last show returns the same error.
 	}
@@ -202,7 +216,7 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 		err = errors.Join(err, step(func(ctx context.Context) error { return s.publish(ctx, &f) }))
 	}
 	pages, unmade := s.show(&f)
-	if unread == nil {
+	if unread == nil && settled {
 		err = errors.Join(err, step(func(ctx context.Context) error { return s.spread(ctx, &f) }))
 	}
 	// The availability takes longest, and nobody waits for it.
@@ -221,7 +235,7 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 	}
 	// After a start or an edit, the states are known within seconds.
 	s.retry = min(s.retry+retryStep, refreshEvery)
-	if committed && !slices.ContainsFunc(pages, func(p customer.Page) bool { return p.State == customer.Unknown }) {
+	if committed && settled && !slices.ContainsFunc(pages, func(p customer.Page) bool { return p.State == customer.Unknown }) {
 		s.retry = 0
 		return f.NextChange(refreshEvery), errors.Join(err, unmade)
 	}

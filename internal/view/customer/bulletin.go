@@ -18,7 +18,7 @@ const News = 6 * time.Hour
 func (f *Facts) Notices() (all []events.Notice) {
 	for i := range f.Catalog.Pages {
 		m := f.maker(&f.Catalog.Pages[i])
-		if m.first || len(m.page.Recipients) == 0 {
+		if m.first || f.impossible() || len(m.page.Recipients) == 0 {
 			continue
 		}
 		for _, b := range m.bulletins(m.now.Add(-News)) {
@@ -68,7 +68,7 @@ func (m *maker) bulletins(since time.Time) (all []events.Bulletin) {
 	for _, one := range m.news(since) {
 		add("maintenance-"+one.key, one.Time, one.Step.Key(), one.Title, append(one.texts, "", affected(one.labels))...)
 	}
-	all = slices.DeleteFunc(all, func(b events.Bulletin) bool { return b.Time.Before(since) })
+	all = slices.DeleteFunc(all, func(b events.Bulletin) bool { return b.Time.Before(since) || b.Time.Sub(m.now) > wrongClock })
 	slices.SortStableFunc(all, func(a, b events.Bulletin) int { return a.Time.Compare(b.Time) })
 	return all
 }

@@ -26,6 +26,8 @@ type tracked struct {
 	Recovered time.Time `json:"recovered,omitzero"` // when its last outage ended
 	Relapses  int       `json:"relapses,omitempty"` // how often in a row it has failed again soon after that
 
+	Told map[string]time.Time `json:"told,omitempty"` // outages that are in the incidents although they end after Since: their ends, by id
+
 	Members []member         `json:"members,omitempty"` // none: always the checks that it has now
 	Counted time.Time        `json:"counted"`           // the days before are in Days
 	Days    map[string]tally `json:"days,omitempty"`    // by date
@@ -76,12 +78,14 @@ func (m *maker) track() {
 			r = m.resolve(m.page, now)
 		}
 		m.checks[c.ID] = r.checks
+		m.resume(c, now)
 		for _, o := range m.Outages {
-			if !o.Until.IsZero() && o.Until.Before(c.Since.Add(-day)) { // The Record has all that it needs of it.
+			_, told := c.Told[o.ID]
+			if told || !o.Until.IsZero() && o.Until.Before(c.Since.Add(-day)) { // The Record has all that it needs of it.
 				continue
 			}
 			if o, ok := m.within(o, now); ok {
-				m.outages[c.ID] = append(m.outages[c.ID], o)
+				m.outages[c.ID] = append(m.outages[c.ID], m.byNow(c, o))
 			}
 		}
 		m.mean(c, r.meaning)

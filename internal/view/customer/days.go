@@ -55,8 +55,9 @@ func (m *maker) count() {
 		if !until.After(c.Counted) || slices.ContainsFunc(m.members(c), unread) {
 			continue
 		}
-		c.Days, c.Counted = m.tallies(c), until
-		maps.DeleteFunc(c.Days, func(d string, _ tally) bool { return d < date(m.firstDay()) || d >= date(until) })
+		all := m.tallies(c)
+		maps.DeleteFunc(all, func(d string, _ tally) bool { return d < date(m.firstDay()) || d >= date(until) && !c.finished(d) })
+		c.Days, c.Counted = all, until
 		c.Members = slices.DeleteFunc(c.Members, func(one member) bool { return !one.Until.IsZero() && one.Until.Before(until) })
 		c.Since = moment.Later(c.Since, until.Add(-wrongClock)) // No outage that ended before is looked at again.
 		needed := until.Add(-wrongClock)
@@ -65,6 +66,12 @@ func (m *maker) count() {
 		}
 		m.Covers = slices.DeleteFunc(m.Covers, func(one coverage) bool { return one.Component == c.ID && one.Until.Before(needed) })
 	}
+}
+
+// finished reports whether the Record has a day. After a wrong clock, that may be one after Counted.
+func (c *tracked) finished(date string) bool {
+	_, ok := c.Days[date]
+	return ok
 }
 
 // tallies returns the days of a component: those in the Record, and the later ones from the summaries.
@@ -84,7 +91,7 @@ func (m *maker) tallies(c *tracked) map[string]tally {
 		announced := func(from, until time.Time) time.Duration { return length(planned, interval{from, until}) }
 		for i := range m.Summaries[one.Check] {
 			s := &m.Summaries[one.Check][i]
-			if s.From.Before(c.Counted) {
+			if s.From.Before(c.Counted) || c.finished(date(s.From)) {
 				continue
 			}
 			times := func(in interval) past.Times { return past.Public(m.clipped(s, in), announced) }

@@ -31,6 +31,8 @@ type Facts struct {
 	Summaries map[events.Check][]events.Summary // days, and the hours of days that have no summary
 	Summed    time.Time                         // when all of them were read; zero: some may be missing
 
+	Unconfirmed bool // Now may be far ahead, so no day is finished, and nothing is forgotten
+
 	NewPages   []string // those that this node has seen appear
 	Older      bool     // a node may have format 3, and sends the incidents that it computes
 	Planned    []Planned

@@ -25,7 +25,7 @@ func (m *maker) spans(c *tracked) (all []span) {
 		if !i.until.After(c.Since) {
 			continue
 		}
-		if p != nil && slices.Contains(p.Outages, o.ID) || m.handed[handover{c, o.ID}] != nil { // Neither maintenance nor a longer after takes it out of its incident.
+		if p.has(o.ID) || m.handed[handover{c, o.ID}] != nil { // Neither maintenance nor a longer after takes it out of its incident.
 			all = append(all, span{i, c.Since, o})
 			continue
 		}

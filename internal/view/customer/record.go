@@ -94,25 +94,6 @@ func (f *Facts) maker(page *events.StatusPage) *maker {
 	return m
 }
 
-// By how much the last writer's clock may have been ahead.
-const (
-	usualClock = 10 * time.Minute
-	wrongClock = 2 * day
-)
-
-// allowForClocks keeps this node from undoing what one with a faster clock has done. After a clock was wrong by days, the page goes on from now.
-func (m *maker) allowForClocks() {
-	switch ahead := m.Changed.Sub(m.now); {
-	case ahead > wrongClock:
-		for _, c := range m.Components {
-			c.Since, c.Counted = moment.Earlier(c.Since, m.now), moment.Earlier(c.Counted, m.now.Truncate(day))
-		}
-		m.Forgotten = moment.Earlier(m.Forgotten, m.now)
-	case ahead > 0 && ahead < usualClock:
-		m.now = m.Changed
-	}
-}
-
 // WordsOf returns the texts of a page.
 func WordsOf(page *events.StatusPage) words.Words {
 	return words.Words{Language: page.Language, Own: page.Words}
@@ -123,7 +104,7 @@ func (f *Facts) Advance() map[string]*Record {
 	changed := map[string]*Record{}
 	for i := range f.Catalog.Pages {
 		m := f.maker(&f.Catalog.Pages[i])
-		if m.unread {
+		if m.unread || f.impossible() {
 			continue
 		}
 		if m.advance(); m.first || !bytes.Equal(m.Encode(), f.Records[m.page.Name].Encode()) {
@@ -147,8 +128,10 @@ func (m *maker) advance() {
 	m.follow()
 	m.announce()
 	m.tell()
-	m.count()
-	m.forget()
+	if !m.Unconfirmed {
+		m.count()
+		m.forget()
+	}
 	m.shareSets()
 }
 

@@ -143,6 +143,9 @@ func (s *story) end(at time.Time, how Ending) {
 	}
 }
 
+// has reports whether an outage is in the part, and isn't over there. The part may be nil.
+func (p *part) has(outage string) bool { return p != nil && slices.Contains(p.Outages, outage) }
+
 func (p *part) state() State { return worse(worse(Operational, p.Measured), p.Declared) }
 
 // follow notes that an outage has appeared or ended.
