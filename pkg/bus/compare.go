@@ -34,7 +34,7 @@ func (m *member) compare(reports []memberReport, now time.Time) (again bool) {
 	streams := m.divergence.streams()
 	m.mu.Unlock()
 	m.setProblem("history", divergedProblem(m.o.Node, streams))
-	return again
+	return m.tendShortCopies(reports, now) || again
 }
 
 // setProblem reports a problem, or its end if p is nil, and logs each change. Only maintainMembers calls it.
@@ -56,7 +56,7 @@ type repaired struct {
 	Refusal string `json:"refusal,omitempty"`
 }
 
-// Repair makes a member whose copies have diverged set them aside, start again, and get new ones from the others. It returns when the
+// Repair makes a member whose copies have diverged, or have lost their beginning, set them aside, start again, and get new ones from the others. It returns when the
 // member has begun. The member refuses if its copies are intact or a member is down, so Repair can't destroy a history.
 func Repair(ctx context.Context, b *Bus, node string) error {
 	ctx, stop := context.WithTimeout(ctx, askWait+reportWait)
@@ -83,13 +83,19 @@ func (m *member) repair(request *nats.Msg) {
 	m.log.Warn().Msg("an operator asked to repair this node: it sets its copy of the history aside, and gets a new one from the others")
 	m.answer(request, repaired{Repairs: true})
 	_ = sleep(m.closing, readyTry) // The answer is on its way.
+	m.startAgainEmpty()
+}
+
+// startAgainEmpty makes this member set its copies aside, and start again.
+func (m *member) startAgainEmpty() {
 	m.srv.Discard()
 	m.srv.Fail(ErrStartAgain)
 }
 
 // mayRepair returns nil if the member called me should discard its copies, and the others can replace all of them.
 func mayRepair(me string, reports []memberReport) error {
-	if i := slices.IndexFunc(reports, named(me)); i < 0 || len(reports[i].Diverged) == 0 {
+	i := slices.IndexFunc(reports, named(me))
+	if i < 0 || len(reports[i].Diverged)+len(reports[i].Shortened) == 0 {
 		return errors.New("it has found no difference between its copy of the history and the others; nothing was changed")
 	}
 	members, ok := agreed(me, reports)
@@ -104,8 +110,7 @@ func mayRepair(me string, reports []memberReport) error {
 	var lacking []string
 	for stream := range positionsOf(me, reports) {
 		if !slices.ContainsFunc(members, func(r memberReport) bool {
-			p := r.Positions[stream]
-			return r.Name != me && p.Leader != "" && p.Idle
+			return r.Name != me && settled(r.Positions[stream])
 		}) {
 			lacking = append(lacking, stream)
 		}
@@ -113,5 +118,8 @@ func mayRepair(me string, reports []memberReport) error {
 	if slices.Sort(lacking); len(lacking) > 0 {
 		return fmt.Errorf("no other node has a complete copy of %s now; try again in a moment", strings.Join(lacking, ", "))
 	}
-	return nil
+	if len(reports[i].Diverged) > 0 { // Whoever repairs such a copy gives up what only it has.
+		return nil
+	}
+	return keepsBeginnings(me, reports)
 }

@@ -60,6 +60,7 @@ type member struct {
 	history    *history   // a summary of past
 	memberList memberList
 	divergence divergence
+	shortening shortening
 }
 
 // openMember starts the embedded server and connects to it.
@@ -114,7 +115,7 @@ func (m *member) join(ctx context.Context) error {
 	if err := m.openPast(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(m.answerMembers(), m.answerForget(), m.answerOrders()); err != nil {
+	if err := errors.Join(m.answerMembers(), m.answerForget(), m.answerOrders(), m.readForOthers()); err != nil {
 		return fmt.Errorf("answer the other members: %w", err)
 	}
 	m.background(m.followRevoked)

@@ -49,6 +49,7 @@ type memberReport struct {
 	Positions positions `json:"positions,omitempty"` // of its copies, if the question was askPositions
 	Holders   holders   `json:"holders,omitempty"`   // of the streams, if the question was askHolders
 	Diverged  []string  `json:"diverged,omitempty"`  // the streams whose copies on this member differ from the others
+	Shortened []string  `json:"shortened,omitempty"` // those whose copies on this member have lost their beginning
 	Now       time.Time `json:"now,omitzero"`        // by its clock
 	Sum       string    `json:"sum,omitempty"`       // see headerHave
 
@@ -105,7 +106,7 @@ func (m *member) ownReport() memberReport {
 	r := memberReport{
 		Name: m.o.Node, Site: m.o.Site, Version: m.o.Version, Format: events.Format, ID: m.srv.ID(),
 		Former: m.Former(), Listed: m.memberList.now, Known: m.memberList.known(), Dropped: slices.Clone(m.memberList.dropped),
-		History: m.history, diskReport: m.disk.report(), Diverged: m.divergence.streams(), Now: time.Now(),
+		History: m.history, diskReport: m.disk.report(), Diverged: m.divergence.streams(), Shortened: m.shortening.streams(), Now: time.Now(),
 		ClockBehind: m.o.Clock.current().doubt == clockBehind,
 	}
 	if m.alone() {
