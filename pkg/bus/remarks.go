@@ -45,7 +45,7 @@ func (b *Bus) PutSilence(ctx context.Context, s events.Silence) error {
 	return nil
 }
 
-// Silences returns the latest version of all silences of the last year, expired ones included, in the order in which they were
+// Silences returns the latest version of all silences that the log has, expired ones included, in the order in which they were
 // written. Any member that has a copy answers.
 func (b *Bus) Silences(ctx context.Context) ([]events.Silence, error) {
 	all, err := b.silences.read(ctx, b, reading[events.Silence]{
