@@ -16,11 +16,10 @@ const (
 	patience = day
 )
 
-// earliest is before dmonitor stored anything. A machine without a battery boots in 1970, or in the year in which it was made.
-var earliest = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)
-
 // believable reports whether an entry can have been stored at the time that it has.
-func believable(stored, now time.Time) bool { return !stored.Before(earliest) && !stored.After(now) }
+func believable(stored, now time.Time) bool {
+	return !stored.Before(moment.Earliest) && !stored.After(now)
+}
 
 // Begin returns the counted time of a cluster that has none yet. oldest has the first entry of each of Logs, or a zero one. The clock may
 // be wrong now, too, so nothing is old at that time.
@@ -42,7 +41,7 @@ type Counter struct {
 // Advance returns the counted time after the node has run for a while, by its monotonic clock. If trusted is false, the clock is behind:
 // then nothing may be stored or removed.
 func (c *Counter) Advance(counted, now time.Time, ran time.Duration) (next time.Time, trusted bool) {
-	if now.Before(earliest) {
+	if now.Before(moment.Earliest) {
 		return counted, false
 	}
 	if !now.Before(counted) {

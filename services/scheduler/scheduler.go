@@ -39,13 +39,12 @@ type Options struct {
 	Dir      string           // the directory, such as /etc/dmonitor; it may be missing
 	Defaults confdir.Defaults // for settings that a check's file omits
 	Log      zerolog.Logger
-	Clock    *bus.Clock            // dates the changes of rotas; nil: the machine's clock is right
+	Clock    *bus.Clock            // dates the changes of rotas, and tells what is old; nil: the machine's clock is right
 	Key      key.Source            // encrypts the secrets of channels; nil, or returning nil: there is no key, and they stay on this node
 	Metrics  prometheus.Registerer // for dmonitor_scheduler_leader; nil: nowhere
 	Problems Problems              // where it reports problems of the directory; nil: nowhere
 	Limits   child.Limits          // of the programs that list the hosts of groups
 	Programs []string              // the folders with this node's programs, such as its own channels
-	Clock    *bus.Clock            // nil: the machine's
 	Identity source.Identity       // of the directory; the zero value: whatever the bus has under Node without an identity is from it
 }
 
