@@ -26,7 +26,7 @@ type clockWatch struct {
 	differs *events.Problem // from the clocks of the others; guarded by member.mu
 
 	// Only checkClock uses what follows.
-	reported bool
+	reported time.Time // since when a problem is reported; zero: none is
 	stored   time.Time // in leapFile
 }
 
@@ -86,7 +86,8 @@ func (m *member) compareClocks(reports []memberReport) {
 // checkClock reports the problem of the clock, and stores what the next start has to know.
 func (m *member) checkClock() {
 	j := m.o.Clock.change(func(j *clockJudge) {
-		if j.doubt != noDoubt && kernelSaysSynchronised() {
+		othersHeard := j.compared || !j.clustered // A time server may be wrong, too.
+		if j.doubt != noDoubt && othersHeard && kernelSaysSynchronised() {
 			j.believe()
 		}
 	})
@@ -96,13 +97,18 @@ func (m *member) checkClock() {
 	if p == nil {
 		p = j.problem()
 	}
-	switch {
-	case p != nil && !m.clock.reported:
+	switch reported := !m.clock.reported.IsZero(); {
+	case p != nil && !reported:
+		m.clock.reported = time.Now()
 		m.log.Error().Msgf("%s. Remedy: %s", p.Text, p.Remedy)
-	case p == nil && m.clock.reported:
+	case p == nil && reported:
+		m.clock.reported = time.Time{}
 		m.log.Info().Msg("this node's clock seems to be right again")
 	}
-	m.clock.reported = p != nil
+	if p != nil {
+		p = new(*p)
+		p.Since = m.o.Clock.Now().Add(-time.Since(m.clock.reported)).Round(0)
+	}
 	m.report(map[string]*events.Problem{clockKind: p})
 	if !j.reached.Equal(m.clock.stored) {
 		m.clock.stored = j.reached

@@ -51,7 +51,8 @@ type member struct {
 
 	disk               diskWatch
 	clock              clockWatch
-	settled            atomic.Bool // the streams of this cluster exist; see settle
+	learnt             chan struct{} // the names in memberList may have changed
+	settled            atomic.Bool   // the streams of this cluster exist; see settle
 	maintainingResults sync.Once
 	problems           map[string]struct{} // the keys of those that compare has reported
 
@@ -124,6 +125,11 @@ func (m *member) join(ctx context.Context) error {
 	m.background(m.watchQuietLease)
 	if !m.alone() {
 		m.background(m.watchMembers)
+		stored := recallNames(m.o.Data, m.srv.Nodes())
+		m.mu.Lock()
+		m.memberList.names, m.learnt = stored, make(chan struct{}, 1)
+		m.mu.Unlock()
+		m.background(func() { m.maintainNames(stored) })
 		m.background(m.maintainMembers)
 	}
 	return nil

@@ -219,6 +219,10 @@ func (m *member) learnNames() {
 	defer m.mu.Unlock()
 	before := m.memberList.lacks(m.o.Node)
 	m.memberList.learn(m.memberList.withOwn(m.o.Node, now))
+	select {
+	case m.learnt <- struct{}{}:
+	default:
+	}
 	if !before && m.memberList.lacks(m.o.Node) {
 		m.log.Warn().Msgf("this node is not among the members (%s), because another node answers at each of these addresses: "+
 			"add it to nodes.txt on every host", strings.Join(m.srv.Nodes(), ", "))

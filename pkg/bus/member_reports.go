@@ -53,7 +53,8 @@ type memberReport struct {
 	Now       time.Time `json:"now,omitzero"`        // by its clock
 	Sum       string    `json:"sum,omitempty"`       // see headerHave
 
-	ClockBehind bool `json:"clock_behind,omitempty"` // Now is earlier than when it last ran
+	Ahead       time.Duration `json:"ahead,omitempty"`        // see Clock.Ahead
+	ClockBehind bool          `json:"clock_behind,omitempty"` // Now is earlier than when it last ran
 
 	offset time.Duration // see clockOffset; set by the member that asked
 }
@@ -107,7 +108,7 @@ func (m *member) ownReport() memberReport {
 		Name: m.o.Node, Site: m.o.Site, Version: m.o.Version, Format: events.Format, ID: m.srv.ID(),
 		Former: m.Former(), Listed: m.memberList.now, Known: m.memberList.known(), Dropped: slices.Clone(m.memberList.dropped),
 		History: m.history, diskReport: m.disk.report(), Diverged: m.divergence.streams(), Shortened: m.shortening.streams(), Now: time.Now(),
-		ClockBehind: m.o.Clock.current().doubt == clockBehind,
+		Ahead: m.o.Clock.Ahead().Round(time.Second), ClockBehind: m.o.Clock.current().doubt == clockBehind,
 	}
 	if m.alone() {
 		r.Listed = m.srv.Listed(m.closing)

@@ -86,8 +86,8 @@ type Member struct {
 	Version string         `json:"version"`
 	Format  int            `json:"format,omitempty"` // see events.Format; 0: 3 or older
 	Listed  []embed.Listed `json:"listed"`           // its list of nodes, with the names of those that answer
-	// Known has the names of the nodes in its list, by address. A node that doesn't answer is there if it has answered since this
-	// member was started.
+	// Known has the names of the nodes in its list, by address. A node that doesn't answer is there if it has ever answered this
+	// member at that address.
 	Known map[string]string `json:"known,omitempty"`
 	// Dropped are the names of nodes that were in its list earlier, since it was started.
 	Dropped []string `json:"dropped,omitempty"`
@@ -99,6 +99,8 @@ type Member struct {
 	Behind map[string]string `json:"behind,omitempty"`
 	// Holders says who has the copies of each stream. It is nil if the member is of an older release, or its disk fails.
 	Holders map[string]embed.Holders `json:"-"`
+	// Time is what time it was when it answered, as far as it knows: see Clock.
+	Time time.Time `json:"-"`
 }
 
 // AskMembers returns the members that answer within half a second, sorted by name. Any connected process may call it.
@@ -110,7 +112,7 @@ func (b *Bus) AskMembers(ctx context.Context) ([]Member, error) {
 	for _, r := range b.requestReports(ctx, askHolders, maxMembers) {
 		out = append(out, Member{
 			Name: r.Name, Site: r.Site, Version: r.Version, Listed: r.Listed, Known: r.Known, Dropped: r.Dropped, Former: r.Former,
-			Format: r.Format, Disk: r.Disk, Behind: r.Behind, Holders: r.Holders,
+			Format: r.Format, Disk: r.Disk, Behind: r.Behind, Holders: r.Holders, Time: r.Now.Add(-r.Ahead),
 		})
 	}
 	return out, nil

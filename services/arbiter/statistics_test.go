@@ -2,6 +2,7 @@ package arbiter
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -166,6 +167,31 @@ func TestStatisticsWithoutMajority(t *testing.T) {
 }
 
 // An arbiter that has seen the whole hour writes it at least a minute before all others.
+// What the log has first counts for ever, so a saved hour waits until it is certainly over. One that a fast clock has counted is dropped.
+func TestHourWaitsForTheClock(t *testing.T) {
+	t.Parallel()
+	ten := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
+	for name, c := range map[string]struct {
+		now       time.Time
+		confirmed bool
+		want      error
+	}{
+		"the clock may be ahead": {ten.AddDate(1, 0, 0), false, errNotOver},
+		"it was corrected":       {ten.Add(time.Minute), true, errNotOver},
+		"it may be behind":       {ten.AddDate(-1, 0, 0), false, errNotOver},
+		"it was ahead":           {ten.AddDate(-1, 0, 0), true, nil},
+	} {
+		s := statistics{now: func() time.Time { return c.now }, confirmed: func() bool { return c.confirmed }} // It has no bus to write to.
+		text, err := encodeHour(summary.NewHour(ten), "n0")
+		if err == nil {
+			err = s.writeHour(t.Context(), savedHour{from: ten, text: text}, false)
+		}
+		if !errors.Is(err, c.want) {
+			t.Errorf("%s: %v, want %v", name, err, c.want)
+		}
+	}
+}
+
 func TestWriteDelay(t *testing.T) {
 	for range 1000 {
 		if whole, part := writeDelay(time.Hour-30*time.Second), writeDelay(50*time.Minute); part-whole < time.Minute {

@@ -244,12 +244,26 @@ func (b *Board) absent(now time.Time) (up int, absent []string) {
 			missing[k.Node] = true
 		}
 	}
-	for _, name := range b.silent {
-		if !nodesUp[name] {
+	unplaced := 0 // missing nodes whose addresses nobody knows
+	for name := range missing {
+		if !slices.Contains(b.silent, name) && b.mayBeMember(name) {
+			unplaced++
+		}
+	}
+	for _, name := range slices.Sorted(slices.Values(b.silent)) {
+		switch isAddress := events.ValidateNode(name) != nil; {
+		case isAddress && unplaced > 0: // It is probably the address of one of them.
+			unplaced--
+		case !nodesUp[name]:
 			missing[name] = true
 		}
 	}
 	return len(nodesUp), append([]string{}, slices.Sorted(maps.Keys(missing))...)
+}
+
+// mayBeMember reports whether a node that is missing may have a line in nodes.txt.
+func (b *Board) mayBeMember(name string) bool {
+	return b.role(name) != events.RoleProber && !b.troubles[events.TroubleKey{Kind: events.TroubleNode, Node: name}].Prober
 }
 
 func (h LastPresence) isUp(now time.Time) bool {

@@ -79,6 +79,28 @@ func TestAbsentNode(t *testing.T) {
 	}
 }
 
+// A dead node whose address nobody can name is one node, not two. A remote prober has no address in nodes.txt.
+func TestAbsentNodeCountsOnce(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		prober bool
+		silent []string
+		want   []string
+	}{
+		"by its address":      {false, []string{"sgp.example.com:2929"}, []string{"sgp"}},
+		"and another address": {false, []string{"10.0.0.4:2929", "10.0.0.3:2929"}, []string{"10.0.0.4:2929", "sgp"}},
+		"by its name":         {false, []string{"sgp", "10.0.0.4:2929"}, []string{"10.0.0.4:2929", "sgp"}},
+		"a remote prober":     {true, []string{"10.0.0.4:2929"}, []string{"10.0.0.4:2929", "sgp"}},
+	} {
+		b := known(ssh)
+		b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "sgp"}, Event: events.Began, Prober: c.prober}, 1)
+		b.Members(func(string) events.Role { return events.RoleUnknown }, c.silent)
+		if o := b.Overview(noon); !slices.Equal(o.Absent, c.want) || o.Nodes != 2+len(c.want) {
+			t.Errorf("%s: %s, absent %v", name, o.Summary, o.Absent)
+		}
+	}
+}
+
 // The advice about an absent node fits its role: a remote prober isn't in any nodes.txt.
 func TestTroubleRemedy(t *testing.T) {
 	t.Parallel()
