@@ -1,9 +1,16 @@
 package bus
 
-import "golang.org/x/sys/unix"
+import (
+	"time"
 
-// kernelSaysSynchronised reports whether a time service keeps the clock right (adjtimex(2)). Asking needs no privilege.
+	"golang.org/x/sys/unix"
+)
+
+// kernelSaysSynchronised reports whether a time service keeps the clock right (adjtimex(2)). Asking needs no privilege. The answer is about the
+// kernel's clock, so it doesn't count if this process sees another time.
 func kernelSaysSynchronised() bool {
-	state, err := unix.Adjtimex(&unix.Timex{})
-	return err == nil && state != unix.TIME_ERROR
+	var t unix.Timex
+	state, err := unix.Adjtimex(&t)
+	seconds, _ := t.Time.Unix()
+	return err == nil && state != unix.TIME_ERROR && time.Since(time.Unix(seconds, 0)).Abs() <= clockSlack
 }
