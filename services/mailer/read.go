@@ -40,7 +40,7 @@ func (m *Mailer) readRest(ctx context.Context, a outbox.ReadRest) error {
 	for _, s := range silences {
 		m.input(outbox.Silenced{Silence: s})
 	}
-	if err := m.bus.Remarks(ctx, a.Since, func(r events.Remark) error { m.input(outbox.Remarked{Remark: r}); return nil }); err != nil {
+	if err := m.bus.Remarks(ctx, a.Since, func(r events.Remark) error { m.input(outbox.Remarked{Remark: r, Read: true}); return nil }); err != nil {
 		return err
 	}
 	err = m.bus.Deliveries(ctx, a.Since, func(d events.Delivery) error {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -12,7 +13,7 @@ import (
 
 // notifyOfSwaps queues a notification for everybody whom a recent swap or absence concerns. It is a bulletinSource: each such change is a
 // change of the configuration, too.
-func (m *Mailer) notifyOfSwaps(ctx context.Context, _ time.Time, c events.Catalog) (time.Time, error) {
+func (m *Mailer) notifyOfSwaps(ctx context.Context, now time.Time, c events.Catalog) (time.Time, error) {
 	if !slices.ContainsFunc(c.Logins.People, func(p events.Person) bool { return len(p.Steps) > 0 }) {
 		return time.Time{}, nil
 	}
@@ -20,7 +21,7 @@ func (m *Mailer) notifyOfSwaps(ctx context.Context, _ time.Time, c events.Catalo
 	for _, change := range book.Changes {
 		b := events.Bulletin{Key: "swap-" + change.ID, Kind: events.BulletinTurn, Title: change.Summary, Text: change.Text, Time: change.Time}
 		for _, to := range change.Notify {
-			m.input(outbox.Bulletin{Bulletin: b, To: to, Due: change.Time})
+			m.input(outbox.Bulletin{Bulletin: b, To: to, Due: moment.Earlier(change.Time, now)})
 		}
 	}
 	return time.Time{}, err

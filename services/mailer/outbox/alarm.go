@@ -54,7 +54,8 @@ func (s *State) set(a *alarm, at time.Time, ring func()) {
 		return
 	}
 	s.count++
-	a.at, a.order, a.ring = moment.Later(at, s.now.Add(time.Millisecond)), s.count, ring
+	at = moment.Later(at, s.now.Add(time.Millisecond))
+	a.at, a.order, a.ring = moment.Rebased(at, s.now), s.count, ring // The heap keeps its order if the wall clock is set.
 	heap.Push(&s.alarms, a)
 }
 

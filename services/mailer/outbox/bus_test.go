@@ -157,7 +157,7 @@ func (w *world) store(a Store, r *Result) {
 func (w *world) putRemark(r events.Remark) {
 	if !w.logged[r.ID] {
 		w.logged[r.ID], w.remarks, w.remarksOf[r.Check] = true, append(w.remarks, r), append(w.remarksOf[r.Check], r)
-		w.tell(Remarked{r})
+		w.tell(Remarked{Remark: r})
 	}
 }
 
@@ -216,7 +216,7 @@ func (n *node) readRest(a ReadRest) {
 		n.give(Silenced{s})
 	}
 	for _, r := range since(w.remarks, a.Since, remarkedAt) {
-		n.give(Remarked{r})
+		n.give(Remarked{r, true})
 	}
 	for _, d := range since(w.deliveries, a.Since, func(d events.Delivery) time.Time { return d.Time }) {
 		n.give(Delivered{d, true})

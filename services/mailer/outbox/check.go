@@ -30,7 +30,7 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 		}
 		decided := letter.Decided(h.notice)
 		again := h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || h.noWait // It may have a record.
-		if again || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale {
+		if again || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale || moment.Ahead(decided, s.now) {
 			return s.Timing.Election
 		}
 		if decided.Before(s.gap.Add(skew)) && !s.witnessed(r.story) || r.remark != "" || len(s.unclear(r)) > 0 || s.lacksHistory(r) {
@@ -182,7 +182,7 @@ func (s *State) questions(p *parcel, t *topic) (ids []string, since time.Time) {
 			mine = append(mine, x.noticeID(max(x.steps, 2), r.to))
 		}
 		if x != t.last() || r.role() == ends && !gotBeginning(r) {
-			since = moment.Sooner(since, x.began.Add(-time.Hour))
+			since = moment.Sooner(since, s.eventsSince(x))
 		}
 		since = moment.Sooner(since, s.historyOf(r))
 	}

@@ -11,6 +11,7 @@
 //	compose.go  chooses the words, at the moment of sending (send.go)
 //	settle.go   records what happened (record.go), and then gives up the permit
 //	doubt.go    marks a message that may have arrived after a later one, and says which correction is owed
+//	clock.go    puts the times of other clocks, and of this one before it was set, on this mailer's clock
 //
 // The promises, for each recipient. tests/sim checks them from the inboxes alone.
 //
@@ -25,6 +26,10 @@
 //  9. Merging loses nothing.
 //  10. Nothing is lost. A message is doubled only if its sender died, froze or was cut off between its last check and the record, the
 //     server's reply was lost, or the mailers can't hear each other or the logs.
+//  11. Nothing repeats without end, whatever any clock says. One event is corrected three times at most.
+//
+// While a clock is wrong, its mailer may notify people early, twice, or in spite of a silence. When it is set right, nothing waits for the
+// times that it has written.
 //
 // # Limits
 //
@@ -74,6 +79,7 @@
 //   - turn in a split: a turn may take over two minutes if nodes start, die or can't hear each other meanwhile.
 //   - unread edit: no turn notifies somebody who was added, or put on call, by an edit that no node has read.
 //   - missed removal: a node that has missed the removal of a silence goes by that silence. Nobody may hear of a short outage then.
+//   - hours by a wrong clock: somebody with hours or in a rota may miss an outage that begins and ends while a clock is wrong.
 //
 // A message may be needless, early, or say too little:
 //

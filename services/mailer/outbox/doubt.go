@@ -12,6 +12,10 @@ import (
 // A mailer can't see an inbox. So it marks each message that may have arrived after a later one, when it has sent it or hears of it. If a
 // marked message may be the last one and isn't true any more, a correction follows.
 
+// mostCorrections is how often one event is repeated to one recipient. Doubts come from times, and a wrong clock can make each correction
+// seem older than what it corrects.
+const mostCorrections = 3
+
 // doubt says that a message may have arrived after a later one.
 type doubt struct {
 	at     time.Time
@@ -118,12 +122,15 @@ func (r *row) doubtCorrection() {
 }
 
 // doubtOvertaken marks the rows whose message has surely arrived after a later one. Its sender may not have known of that.
-func doubtOvertaken(line []*row) {
+func (s *State) doubtOvertaken(line []*row) {
 	var first time.Time // of the later messages
 	var next *row
-	for _, r := range slices.Backward(line) {
-		if !r.arrived() || r.role() == acknowledges {
+	for i, r := range slices.Backward(line) {
+		if !r.arrived() || r.role() == acknowledges || r.date.Unknown(s.now) {
 			continue
+		}
+		if r.at.Sub(first) > skew && slices.ContainsFunc(line[i+1:], func(l *row) bool { return l.cameAfter(r) }) {
+			first = time.Time{} // One of the two clocks was wrong.
 		}
 		same := next != nil && next.story == r.story && next.at.Sub(r.at).Abs() < time.Second // They were one message.
 		if r.doubt == nil && !same && !first.IsZero() && r.at.Sub(first) > skew {
@@ -224,7 +231,7 @@ func (o *owing) abandoned(x *story) bool {
 // mayBeLast reports whether a row is doubtful, and no other message has surely arrived after it. An incident that isn't in the log, or
 // that was opened again after its end, stays open whatever follows.
 func (o *owing) mayBeLast(line []*row, r *row) bool {
-	if r.doubt == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp {
+	if r.doubt == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp || r.date.Unknown(o.now) {
 		return false
 	}
 	end, id := closedBy(line, r), uncorrected(r)
@@ -259,7 +266,7 @@ func (s *State) follows(l, r *row) bool {
 	d := r.doubt
 	margin := d.margin
 	switch {
-	case d.heard.IsZero() && l.after.Equal(d.at): // Its sender had heard of that very message.
+	case d.heard.IsZero() && (l.after.Equal(d.at) || l.cameAfter(r) && r.date.Wrong(s.now) && sameDate(d.at, r.at)): // Its sender had heard of that very message.
 		return true
 	case !d.heard.IsZero() && !l.began.IsZero():
 		return !l.began.Before(moment.Sooner(d.heard, d.at.Add(skew)))
@@ -302,8 +309,22 @@ func uncorrected(stale *row) string {
 	}
 }
 
+// correct adds a notice of one of a story's events, to follow a stale row.
 func (o *owing) correct(stale *row, x *story, step int) {
+	if correctionsOf(o.line(stale.to), x, step) >= mostCorrections {
+		return
+	}
 	corrects := uncorrected(stale)
 	id := events.CorrectionNoticeID(x.noticeID(step, stale.to), corrects)
 	o.want(want{row: row{id: id, to: stale.to, story: x, step: step, corrects: corrects}, stale: stale.story.id, catalog: o.catalog}, false)
+}
+
+// correctionsOf counts the corrections in a line that repeat an event. Each mailer reads them in the log of deliveries.
+func correctionsOf(line []*row, x *story, step int) (n int) {
+	for _, l := range line {
+		if l.corrects != "" && l.story == x && l.step == step && l.state != absent {
+			n++
+		}
+	}
+	return n
 }

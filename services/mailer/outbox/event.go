@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
@@ -83,6 +84,11 @@ func (e Event) ends() bool {
 		return e.Trouble.Event == events.Ended
 	}
 	return e.Outage.Event.Ends()
+}
+
+// isHistory reports whether an event ends its story, and no mailer has anything to do about that any more.
+func (e Event) isHistory(now time.Time) bool {
+	return e.ends() && now.Sub(moment.Later(e.decided(), e.Stored)) > keep
 }
 
 // known reports whether this version knows the event. Others are from a newer version, whose mailers handle them.

@@ -10,7 +10,7 @@ import (
 type Input interface{ apply(*State) }
 
 // Tick says that time has passed. The caller sends one at Next, and at least every second: a longer break between two steps counts as a
-// pause of the process.
+// pause of the process. The time of each step has its monotonic reading, which shows when the wall clock was set.
 type Tick struct{}
 
 // Gap says that messages may have been missed, because a connection was made anew.
@@ -41,7 +41,10 @@ type Handed struct {
 }
 
 // Remarked is a remark from its log.
-type Remarked struct{ events.Remark }
+type Remarked struct {
+	events.Remark
+	Read bool // it was read, not heard when it was stored
+}
 
 // Silenced is a silence that is new, changed or was read.
 type Silenced struct{ events.Silence }

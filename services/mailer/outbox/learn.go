@@ -35,24 +35,31 @@ func (in Silenced) apply(s *State) {
 }
 
 func (in Remarked) apply(s *State) {
-	if s.book.Remark(in.Remark) {
+	date := moment.Heard(in.Time, s.now)
+	if in.Read {
+		date = moment.Read(in.Time, s.now)
+	}
+	if s.book.RemarkAt(in.Remark, date, s.now) {
 		s.touch(s.topicOf(topicKey{check: in.Check}))
 	}
 }
 
 func (c Committed) apply(s *State) {
-	if !c.known() || c.Read && c.ends() && s.now.Sub(c.decided()) > keep && s.topics[c.key()] == nil {
+	if !c.known() || c.Read && c.isHistory(s.now) && s.topics[c.key()] == nil {
 		return
 	}
-	x, isNew := s.learnEvent(c.Event)
+	x, isNew := s.learnEvent(c.Event, !c.Read && s.isLive(c.Event))
 	if !c.Read {
 		s.told.Committed(c.told().About, s.now)
-		if x.topic.follow(x, c.Seq); x.steps == 1 {
+		x.topic.follow(x, c.Seq)
+		s.noteLatest(x.topic)
+		if x.steps == 1 {
 			x.heard = x.seen // One of its notices may have come first.
 		}
 	}
 	// If the log's leader failed during the commit, nobody has heard the event. Of one from before the start, people may have been notified.
-	if !c.Read || isNew && c.Stored.After(s.started) && s.now.Sub(c.Stored) < fresh {
+	justStored := c.Stored.After(s.started) && s.now.Sub(c.Stored) < fresh && !moment.Ahead(c.Stored, s.now)
+	if !c.Read || isNew && justStored {
 		n := s.newsOf(x, c.Event)
 		if c.Outage != nil && c.Outage.By == s.Node && !c.Read {
 			x.topic.takeOn(n, s.now)
@@ -60,13 +67,14 @@ func (c Committed) apply(s *State) {
 	}
 }
 
-// learnEvent adds a committed event, and reports whether it is new.
-func (s *State) learnEvent(e Event) (x *story, isNew bool) {
+// learnEvent adds a committed event, and reports whether it is new. live says that it has just been decided.
+func (s *State) learnEvent(e Event, live bool) (x *story, isNew bool) {
 	id, began := e.story()
 	x = s.storyOf(e.key(), id, began)
 	t := x.topic
+	s.dateEvent(x, e, live)
 	if x.seq == 0 {
-		x.seq, x.began = e.Seq, began
+		x.seq = e.Seq
 		t.sort()
 	}
 	if e.step() == 1 {
@@ -78,6 +86,7 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 	s.learnAlert(x, e)
 	x.learnNet(e)
 	s.touch(t)
+	defer s.noteLatest(t)
 	if e.step() <= x.steps {
 		return x, false
 	}
@@ -85,13 +94,21 @@ func (s *State) learnEvent(e Event) (x *story, isNew bool) {
 		x.seen = s.now
 	}
 	if x.steps = e.step(); e.ends() {
-		x.ended, x.removed = e.decided(), e.Outage != nil && e.Outage.Event == events.Removed
+		x.removed = e.Outage != nil && e.Outage.Event == events.Removed
 	}
 	if e.Outage != nil {
-		s.book.Outage(*e.Outage)
+		s.book.Outage(s.redated(x, e))
+		s.placeStory(x)
 		s.wakeChildren(t.check)
 	}
 	return x, true
+}
+
+// noteLatest gives the book the order of the log.
+func (s *State) noteLatest(t *topic) {
+	if x := t.last(); x != nil && t.isCheck() {
+		s.book.Latest(t.check, x.id)
+	}
 }
 
 // learnAlert makes the check of an alert known to the catalogs, for as long as its topic is. Its latest outage counts.
@@ -100,7 +117,7 @@ func (s *State) learnAlert(x *story, e Event) {
 		return
 	}
 	t := x.topic
-	if _, known := s.alerts[t.check]; known && t.last() != nil && x.began.Before(t.last().began) {
+	if _, known := s.alerts[t.check]; known && t.last() != nil && x.place < t.last().place {
 		return
 	}
 	a := e.Outage.Alert // Its texts would stay in memory for a day.
@@ -118,7 +135,7 @@ func (s *State) rowOfNotice(n *events.Notice) *row {
 		}
 		return s.rowOf(row{id: n.ID, to: n.Recipient, story: s.storyOf(topicKey{bulletin: n.ID}, n.Bulletin.Key, s.now)})
 	}
-	x, _ := s.learnEvent(e)
+	x, _ := s.learnEvent(e, false)
 	r := row{id: n.ID, to: n.Recipient, story: x, step: e.step(), corrects: n.Corrects}
 	if n.Remark != nil {
 		r.remark = n.Remark.ID
@@ -171,8 +188,12 @@ func (in Delivered) apply(s *State) {
 		return
 	}
 	r := s.rowOf(row{id: d.Notice, to: d.Recipient, story: s.storyOf(k, id, d.Time), step: step, remark: d.Remark, corrects: d.Corrects})
-	s.doubtDelivered(r, d, in.Read)
-	s.finish(r, d)
+	date, here := s.dateDelivery(r, d.Time, in.Read), *d
+	here.Time = date.At(s.now)
+	if !date.Unknown(s.now) {
+		s.doubtDelivered(r, &here, in.Read)
+	}
+	s.finishAt(r, &here, date)
 	if in.Read {
 		r.markLogged()
 	} else {
@@ -182,6 +203,11 @@ func (in Delivered) apply(s *State) {
 
 // finish makes a row final.
 func (s *State) finish(r *row, d *events.Delivery) {
+	s.finishAt(r, d, s.dateDelivery(r, d.Time, false))
+}
+
+// finishAt is finish for a delivery whose date is known.
+func (s *State) finishAt(r *row, d *events.Delivery, date moment.Date) {
 	to := sent
 	if d.Outcome != events.Sent {
 		to = failed
@@ -195,14 +221,15 @@ func (s *State) finish(r *row, d *events.Delivery) {
 	case r.state == sent, r.state == to:
 		return
 	}
-	r.at, r.after, r.by, r.answer, r.manner = d.Time, d.After, d.By, d.Answer, mannerOf(d)
+	r.date, r.at = date, date.At(s.now)
+	r.after, r.by, r.answer, r.manner = d.After, d.By, d.Answer, mannerOf(d)
 	if !isChannel(r.to) && r.manner == byServer {
 		r.answer = "" // Only a channel's reference is needed later.
 	}
 	r.doubtCorrection()
 	s.move(r, to)
 	s.learnReach(r)
-	doubtOvertaken(r.story.topic.line(r.key))
+	s.doubtOvertaken(r.story.topic.line(r.key))
 }
 
 // deliveryOf returns the record of a row that becomes final now, or has.
@@ -210,7 +237,7 @@ func (s *State) deliveryOf(r *row, how events.Outcome, attempts int, answer stri
 	x := r.story
 	d := events.Delivery{
 		Notice: r.id, Recipient: r.to, Remark: r.remark, Corrects: r.corrects,
-		Outcome: how, Time: cmp.Or(r.at, s.now).UTC(), After: r.after, Attempts: attempts, Answer: answer, By: s.Node,
+		Outcome: how, Time: cmp.Or(r.date.Given, s.now).UTC(), After: r.after, Attempts: attempts, Answer: answer, By: s.Node,
 	}
 	switch {
 	case x.topic.isCheck():

@@ -65,7 +65,7 @@ func (h Handed) apply(s *State) {
 	if s.catalog == nil {
 		Configured{h.Catalog}.apply(s)
 	}
-	x, _ := s.learnEvent(h.Event)
+	x, _ := s.learnEvent(h.Event, false)
 	n := s.newsOf(x, h.Event)
 	h.Catalog.Alerts = s.alerts
 	n.catalog, n.done, n.handed = &h.Catalog, false, append(n.handed, handed{h.ID, s.now})
@@ -89,7 +89,7 @@ func (s *State) inform(t *topic, n *news) (next time.Time) {
 		return next
 	case s.now.Before(n.from) && !s.mayCorrect(t):
 		return n.from
-	case n.catalog == nil || s.now.Sub(n.decided()) > s.Timing.GiveUp:
+	case n.catalog == nil || s.now.Sub(s.whenDecided(n.story, n.Event)) > s.Timing.GiveUp:
 		patience = s.Timing.Election
 	}
 	if ok, until := s.caughtUp(t, patience); !ok {

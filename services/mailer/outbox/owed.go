@@ -91,7 +91,8 @@ func (o *owing) want(w want, doubt bool) {
 
 // certain reports whether an event is so fresh that its notices need no search: the queue still knows their ids.
 func (o *owing) certain(n *news) bool {
-	return !n.heard.Before(o.gap) && o.now.Sub(n.decided()) < o.Timing.Stale && !n.decided().Before(o.gap.Add(-skew))
+	isFresh := o.now.Sub(n.decided()) < o.Timing.Stale && !moment.Ahead(n.decided(), o.now)
+	return isFresh && !n.heard.Before(o.gap) && !n.decided().Before(o.gap.Add(-skew))
 }
 
 // event adds what an event itself calls for, apart from the end (closing). It reports whether it could decide.
@@ -101,9 +102,10 @@ func (o *owing) event(n *news) bool {
 		c = n.catalog
 	}
 	x := n.story
+	decided := o.whenDecided(x, n.Event)
 	var d quiet.Decision
 	switch {
-	case o.now.Sub(n.decided()) > o.Timing.GiveUp && (x.over() || x != o.t.last()):
+	case o.now.Sub(decided) > o.Timing.GiveUp && (x.over() || x != o.t.last()):
 		// A mailer that is added to an old cluster doesn't mail its history.
 	case n.Trouble != nil:
 		d.Notify = true
@@ -112,7 +114,7 @@ func (o *owing) event(n *news) bool {
 			d.Remark = noReminders(n.Outage)
 		}
 	case len(x.recipients(c)) > 0:
-		d = o.book.Judge(*n.Outage, n.looked, o.now)
+		d = o.book.Judge(o.redated(x, n.Event), n.looked, o.now)
 	}
 	if len(d.Parents) > 0 {
 		o.parents = append(o.parents, parentsOf{n, d.Parents})
@@ -125,9 +127,9 @@ func (o *owing) event(n *news) bool {
 		o.remarks = append(o.remarks, *d.Remark)
 	}
 	if d.Notify && !n.ends() {
-		for _, to := range x.atOnce(c, n.Event) {
+		for _, to := range x.atOnce(c, decided) {
 			w := want{row: row{id: x.noticeID(n.step(), to), to: to, story: x, step: n.step()}, event: &n.Event, catalog: c, certain: o.certain(n)}
-			w.why = func() string { return x.because(c, to, x.began, moment.Later(x.began, n.decided())) }
+			w.why = func() string { return x.because(c, to, x.began, moment.Later(x.began, decided)) }
 			if d.Remark != nil {
 				w.id, w.remark, w.about = events.RemarkNoticeID(d.Remark.ID, to), d.Remark.ID, d.Remark
 			}

@@ -1,10 +1,13 @@
 package outbox
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
@@ -72,7 +75,7 @@ func (o *owing) end(x *story, to string, late bool) {
 	if i >= 0 {
 		w.event, w.certain = &o.t.news[i].Event, o.certain(o.t.news[i])
 	}
-	if i >= 0 || late {
+	if i >= 0 || late && !x.end.Unknown(o.now) { // Otherwise it may have ended long ago.
 		o.want(w, i >= 0)
 	}
 }
@@ -82,7 +85,7 @@ func (o *owing) steady(r *events.Remark, to string, late bool) {
 	if r == nil && len(o.remarks) > 0 && o.remarks[0].Kind == events.Steady {
 		r = new(o.remarks[0])
 	}
-	if r == nil || !late || o.now.Sub(r.Time) > o.Timing.GiveUp {
+	if r == nil || !late || o.now.Sub(r.Time) > o.Timing.GiveUp || o.book.IsGuessed(r, o.now) {
 		return
 	}
 	e, _ := o.book.Episode(o.t.check, r.Outage)
@@ -96,12 +99,37 @@ func (o *owing) steady(r *events.Remark, to string, late bool) {
 func (s *State) unlisted(x *story) []string {
 	t := x.topic
 	people := s.unlistedByTurn(x)
-	known := slices.ContainsFunc(t.rows, func(r *row) bool { return r.story == x && r.role().opens() })
-	if len(people) > 0 || known || !x.began.Before(s.started) || t.isCheck() && !s.book.Plain(t.check, x.id) {
+	beganEarlier := x.began.Before(s.started) || x.beginning.Unknown(s.now)
+	if len(people) > 0 || !beganEarlier || t.isCheck() && !s.book.Plain(t.check, x.id) {
 		return people
+	}
+	st := quiet.Standing{From: x.began}
+	if t.isCheck() {
+		st = s.book.Standing(t.check, x.id, s.now)
+	}
+	from := cmp.Or(st.From, x.began)
+	if slices.ContainsFunc(t.rows, func(r *row) bool { return r.story == x && r.role().opens() && cmp.Or(r.at, r.seen).Sub(from) < keep }) {
+		return people // Later rows alone may be reminders that have outlived the first notifications.
 	}
 	for _, r := range untimed(s.catalog, t) {
 		people = append(people, r.Address)
+	}
+	if x.until(s.now).Sub(from) > keep { // Otherwise the log can hardly have forgotten it.
+		people = append(people, s.escalatedTo(x, from, st.ForGood)...)
+	}
+	return oncall.Once(people)
+}
+
+// escalatedTo returns whom a story has reached by today's files, from some time on until it was acknowledged, or else until its end.
+func (s *State) escalatedTo(x *story, from time.Time, acknowledged *events.Remark) (people []string) {
+	until := x.until(s.now)
+	if acknowledged != nil {
+		until = acknowledged.Time
+	}
+	for _, step := range oncall.Escalation(*s.catalog, x.recipients(s.catalog), from, until) {
+		if !step.Due.After(until) {
+			people = append(people, step.To...)
+		}
 	}
 	return people
 }

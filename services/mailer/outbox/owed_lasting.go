@@ -117,7 +117,7 @@ func (o *owing) due(x *story, tried attempts, recipients []events.Recipient, sta
 	unheard := x.isUnheard() // Then whoever is due gets it, also if an edit has only just added her.
 	for _, p := range all {
 		r := &p.Recipient
-		isNew := start.Add(p.Delay + tooOld).Before(moment.Later(r.Edited, edited)) // Nobody is notified of old outages because of a new file.
+		isNew := o.editedAfter(start.Add(p.Delay+tooOld), r.Edited, edited) // Nobody is notified of old outages because of a new file.
 		people = append(people, person{to: p.Address, timed: unheard || events.RotaOf(r.Address) != "" || oncall.Timed(*r) && !isNew})
 	}
 	progress := oncall.Progress{Recipients: recipients, Start: start, Failed: o.unreached(tried, start), Arrived: tried.arrived}
@@ -130,6 +130,11 @@ func (o *owing) due(x *story, tried attempts, recipients []events.Recipient, sta
 		}
 	}
 	return people, relief
+}
+
+// editedAfter reports whether one of some files was edited after a moment. A time that hasn't come yet is from a wrong clock.
+func (o *owing) editedAfter(at time.Time, edits ...time.Time) bool {
+	return slices.ContainsFunc(edits, func(edit time.Time) bool { return edit.After(at) && !moment.Ahead(edit, o.now) })
 }
 
 // latestWord adds the notice that somebody lacks about a story that lasts. Which one that is doesn't depend on the moment at which a mailer

@@ -79,6 +79,7 @@ func (t Task) apply(s *State) {
 	if w := t.Waited; w != nil {
 		h.attempt, h.since = w.Attempts+h.attempt, w.Since
 	}
+	h.since = s.triedSince(h.since, h.attempt)
 	if s.take(r, h); t.Attempt > 1 || r.story.over() {
 		s.restoreRemark(r, events.Flapping)
 	}
@@ -222,7 +223,7 @@ func (s *State) restoreRemark(r *row, kind events.RemarkKind) {
 	if r.again() > 0 { // The reminder of a repeated round is never stored.
 		return
 	}
-	if w == nil || w.Kind != kind || !s.book.Remark(*w) {
+	if w == nil || w.Kind != kind || !s.book.RemarkAt(*w, moment.Read(w.Time, s.now), s.now) {
 		return
 	}
 	s.touch(r.story.topic)

@@ -29,6 +29,14 @@ type reader struct {
 // overlap is how far each reading goes back before the last one, because clocks differ and copies lag.
 const overlap = time.Minute
 
+// withOverlap returns from when on to read for what was stored since a time. The zero time stays: it reads everything.
+func withOverlap(since time.Time) time.Time {
+	if since.IsZero() {
+		return since
+	}
+	return since.Add(-overlap)
+}
+
 func (g Gap) apply(s *State) {
 	s.whole = true
 	if g.Complete { // The question after the Gap may have been lost, because connections are made one after the other.
@@ -47,7 +55,7 @@ func (s *State) resume() {
 	s.readLogs()
 }
 
-// readLogs reads the events, and then the rest from the oldest open outage on.
+// readLogs reads the events, and then the rest from the oldest outage on that is open, or has just ended.
 func (s *State) readLogs() {
 	if s.reading || !s.stopped.IsZero() {
 		return
@@ -82,11 +90,11 @@ func (s *State) readLogs() {
 		rest := ReadRest{Since: since, Records: s.waiting}
 		switch {
 		case whole:
-			rest = ReadRest{Since: s.oldestOpen(since), Records: AllRecords}
+			rest = ReadRest{Since: s.oldestNeeded(since), Records: AllRecords}
 		case s.waiting != s.records: // While many are being sent or stored the numbers never agree, and sending needs the time.
 			rest.Records = NoRecords
 		}
-		s.records, rest.Since = s.waiting, rest.Since.Add(-overlap)
+		s.records, rest.Since = s.waiting, withOverlap(rest.Since)
 		s.call(rest, end)
 	})
 }
@@ -122,10 +130,13 @@ func (s *State) awaitLeaders() {
 	})
 }
 
-func (s *State) oldestOpen(since time.Time) time.Time {
+// oldestNeeded returns from when on the logs say who has got the beginning of each story, however long that has lasted.
+func (s *State) oldestNeeded(since time.Time) time.Time {
 	for _, t := range s.topics {
-		if x := t.last(); x != nil && !x.over() {
-			since = moment.Sooner(since, x.began)
+		for _, x := range t.stories {
+			if x.steps > 0 {
+				since = moment.Earlier(since, s.storedSince(x))
+			}
 		}
 	}
 	return since
@@ -180,7 +191,7 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 	if x := t.last(); deep {
 		f.Remarks = time.Time{}
 	} else if x != nil {
-		f.Remarks = x.began.Add(-overlap)
+		f.Remarks = withOverlap(s.storedSince(x))
 	}
 	versions := make([]uint64, len(ids))
 	for i, id := range ids {
@@ -235,12 +246,12 @@ func (t *topic) isWhole(all []Event, since time.Time) bool {
 func (s *State) learnLog(t *topic, got Result, whole bool) {
 	for _, e := range got.Events {
 		if e.known() {
-			s.learnEvent(e)
+			s.learnEvent(e, false)
 		}
 	}
 	t.logged = t.logged || whole
 	for _, r := range got.Remarks {
-		Remarked{r}.apply(s)
+		Remarked{Remark: r, Read: true}.apply(s)
 	}
 }
 
@@ -264,10 +275,10 @@ func (t *topic) log() told.Log {
 
 // told returns what package told needs of one of a story's committed events.
 func (x *story) told(step int) told.Event {
-	at, event := x.began, events.Began
+	at, event := x.beginning.Given, events.Began
 	switch {
 	case x.over() && step == x.steps:
-		at, event = x.ended, events.Ended
+		at, event = x.end.Given, events.Ended
 	case step > 1:
 		event = events.Grew
 	}

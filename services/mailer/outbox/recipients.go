@@ -24,12 +24,12 @@ func (x *story) recipients(c *events.Catalog) []events.Recipient {
 	return reach.RecipientsIf(x.inNet, *c, x.topic.check)
 }
 
-// atOnce returns who is notified of an event of a story that isn't its end.
-func (x *story) atOnce(c *events.Catalog, e Event) []string {
-	if e.Trouble != nil {
-		return oncall.Operators(*c, e.Trouble.Began, e.Trouble.Time)
+// atOnce returns who is notified of an event of a story that isn't its end, and was decided at some time.
+func (x *story) atOnce(c *events.Catalog, decided time.Time) []string {
+	if x.topic.isTrouble() {
+		return oncall.Operators(*c, x.began, decided)
 	}
-	return reach.AtOnce(*c, x.recipients(c), e.Outage.Opened)
+	return reach.AtOnce(*c, x.recipients(c), x.began)
 }
 
 // because explains to somebody why she is notified at a moment. Delays count from start.

@@ -144,13 +144,13 @@ func (s *State) send(m *message) {
 	s.sending[id] = m
 }
 
-// justBefore returns the time of the message that a row follows, if that is so recent that the clocks can't tell their order.
+// justBefore returns the date of the message that a row follows, if the clocks can't tell their order: it is recent, or its date is wrong.
 func (s *State) justBefore(r *row) time.Time {
 	l := lastOf(r.story.topic.line(r.key), func(l *row) bool { return l.arrived() && l.role() != acknowledges && inOrder(l, r) < 0 })
-	if l == nil || s.now.Sub(l.seen) > 2*skew {
+	if l == nil || s.now.Sub(l.seen) > 2*skew && !l.date.Wrong(s.now) {
 		return time.Time{}
 	}
-	return l.at
+	return l.date.Given
 }
 
 // middle returns where a message can be split into halves, so that the threads about a check stay together and in order; 0: nowhere.

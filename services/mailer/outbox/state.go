@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
@@ -75,8 +76,12 @@ func New(o Options, now time.Time) *State {
 
 // Step takes an input.
 func (s *State) Step(in Input, now time.Time) {
-	stood := now.Sub(s.now)
-	if s.now = now; stood > pause {
+	stood, set := now.Sub(s.now), moment.Step(s.now, now)
+	s.now = now
+	if set.Abs() > pause {
+		s.clockWasSet()
+	}
+	if stood > pause {
 		s.thawed = now
 		s.resume()
 	}

@@ -159,7 +159,7 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 	var since time.Time
 	for _, w := range wants {
 		if ids = append(ids, w.id); w.event == nil && t.bulletin == "" && (w.story != t.last() || w.step != w.story.steps) {
-			since = moment.Sooner(since, w.story.began.Add(-time.Hour))
+			since = moment.Sooner(since, s.eventsSince(w.story))
 		}
 	}
 	s.busy++
@@ -270,6 +270,7 @@ func (s *State) stored(r *row, got Result, record *events.Waiting) {
 }
 
 func (s *State) storeRemark(t *topic, r events.Remark) {
+	date := moment.Heard(r.Time, s.now)
 	s.busy, t.calls = s.busy+1, t.calls+1
 	s.call(Remark{r}, func(got Result) {
 		s.busy, t.calls = s.busy-1, t.calls-1
@@ -277,11 +278,11 @@ func (s *State) storeRemark(t *topic, r events.Remark) {
 			s.tryAgain(t)
 			return
 		}
-		s.book.Remark(r)
+		s.book.RemarkAt(r, date, s.now)
 		if x := t.story(r.Outage); r.Kind == events.Suppressed && x != nil {
 			n := note(Info, x, "%s; nobody is notified: %s", r.Event, r.Reason)
 			if r.Event == events.Closed || r.Step == 1 {
-				n.Counter, n.Cause, n.Count = CountSuppressed, r.Cause, len(x.atOnce(s.catalog, Event{Outage: &events.Outage{Check: t.check, Opened: x.began}}))
+				n.Counter, n.Cause, n.Count = CountSuppressed, r.Cause, len(x.atOnce(s.catalog, x.began))
 			}
 			s.do(n)
 		}

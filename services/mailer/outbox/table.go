@@ -8,6 +8,7 @@ import (
 	"time"
 	"unique"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -64,10 +65,10 @@ type topic struct {
 type story struct {
 	topic        *topic
 	id           string
-	place        int    // in the topic
-	seq          uint64 // of one of its events; 0: none is known
-	steps        int    // of its latest committed event that is known; 0: none is
-	began, ended time.Time
+	place        int       // in the topic
+	seq          uint64    // of one of its events; 0: none is known
+	steps        int       // of its latest committed event that is known; 0: none is
+	began, ended time.Time // by this mailer's clock
 	removed      bool      // it ended because its check was removed
 	inNet        bool      // see reach.InNet
 	seen         time.Time // when this mailer learned that it is committed; before that, when it learned of it at all
@@ -75,6 +76,7 @@ type story struct {
 	proposedEnd  time.Time // when an arbiter has decided an end that it can't commit
 	announced    time.Time // when an arbiter last said that it can't commit one of its events
 
+	beginning, end  moment.Date
 	opening, latest *Event // kept only while they are needed
 }
 
@@ -167,9 +169,10 @@ type row struct {
 	rang    time.Time // when its call first rang, if this mailer has placed it
 	expiry  alarm
 
-	at      time.Time // when it became final, by the clock of its sender
+	date    moment.Date
+	at      time.Time // when it became final: by the clock of its sender, unless that is wrong
 	began   time.Time // when its message began, if this mailer has sent it
-	after   time.Time // at of the message just before, if its sender knew of that one when it began
+	after   time.Time // the date of the message just before, if its sender knew of that one when it began
 	by      string
 	answer  string // of its delivery: it is passed on, and decides nothing
 	manner  manner
@@ -319,7 +322,8 @@ func (s *State) storyOf(k topicKey, id string, began time.Time) *story {
 	t := s.topicOf(k)
 	x := t.story(id)
 	if x == nil {
-		x = &story{topic: t, id: id, began: began, seen: s.now}
+		x = &story{topic: t, id: id, beginning: moment.Read(began, s.now), seen: s.now}
+		x.began = x.beginning.At(s.now)
 		t.stories = append(t.stories, x)
 		t.sort()
 	}

@@ -63,7 +63,7 @@ func (in Uncommitted) apply(s *State) {
 	s.learnAlert(x, e)
 	x.learnNet(e)
 	if x.announced = s.now; e.ends() {
-		x.proposedEnd = e.decided()
+		x.proposedEnd = moment.Past(e.decided(), s.now)
 	}
 	if e.ends() || !x.over() && !x.endedAsAnother() { // Otherwise the turn of its end says both.
 		s.told.Uncommitted(in.Uncommitted, s.now)
@@ -173,7 +173,7 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 	case x.over():
 	case !x.proposedEnd.IsZero() && s.claimedElsewhere(x, told.Opposite(u.About())): // That turn may say it all.
 	case e.Outage == nil || !s.book.Quiet(*e.Outage, s.now):
-		people = oncall.Undelayed(*s.catalog, x.recipients(s.catalog), e.decided())
+		people = oncall.Undelayed(*s.catalog, x.recipients(s.catalog), s.whenDecided(x, e))
 	}
 	works := s.probing && s.failing.IsZero() && t.failing.IsZero() // The queue does, for this mailer. Then it is merely slow.
 	return slices.DeleteFunc(oncall.Once(people), func(to string) bool {
@@ -195,7 +195,7 @@ func (s *State) claimedElsewhere(x *story, about string) bool {
 func (s *State) unqueued(x *story) (people []string) {
 	for _, n := range x.topic.news {
 		if n.story == x && x.over() && !n.ends() && !n.done && (n.Outage == nil || !s.book.Quiet(*n.Outage, s.now)) {
-			people = append(people, x.atOnce(s.catalog, n.Event)...)
+			people = append(people, x.atOnce(s.catalog, s.whenDecided(x, n.Event))...)
 		}
 	}
 	return people

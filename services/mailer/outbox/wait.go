@@ -61,13 +61,14 @@ func (r *row) waitsAs(w *events.Waiting) bool {
 }
 
 // wait puts a row into the group that its record names. No time from another clock makes it wait for longer than is possible.
-func (s *State) wait(r *row, w *events.Waiting) {
+func (s *State) wait(r *row, record *events.Waiting) {
+	w := new(s.asWritten(*record))
 	waited := w.Notice.Waited
 	missed := waited.Round > 1 && (r.state != waiting || r.round < waited.Round-1) // A record before this one is unknown.
 	s.leaveGroup(r)
 	s.move(r, waiting)
 	r.round, r.claimed, r.since, s.others = waited.Round, isClaim(w), waited.Since, s.others || w.By != s.Node
-	r.stamp, r.late = w.Tried.UnixMilli(), false
+	r.stamp, r.late = record.Tried.UnixMilli(), false
 	key, due, by := groupKey{notice: r.id}, w.Due, unique.Make(w.By).Value()
 	switch {
 	case r.claimed:
@@ -81,6 +82,8 @@ func (s *State) wait(r *row, w *events.Waiting) {
 		key, due = groupKey{server: unique.Make(waited.Server).Value()}, moment.Sooner(due, s.now.Add(s.Timing.Longest))
 	case w.For == events.ForRecipient:
 		key, due = groupKey{recipient: r.key}, moment.Sooner(due, s.now.Add(s.Timing.Longest))
+	case w.Notice.Bulletin == nil: // It waits for the mailer that has the end of its story.
+		due, by = moment.Sooner(due, s.now.Add(s.Timing.First+skew)), ""
 	default:
 		by = ""
 	}
@@ -145,7 +148,7 @@ func (s *State) dropIfEmpty(g *group) {
 // plan sets when a group is due. After a failure the other mailers go first, because they may have a server that works. Otherwise the
 // mailer does that stored the record.
 func (s *State) plan(g *group, due time.Time, by string) {
-	g.due, g.by = due, by
+	g.due, g.by = moment.Rebased(due, s.now), by
 	switch {
 	case s.noRoute[g.key.recipient] && s.others:
 		due = due.Add(s.Timing.TakeOver)

@@ -43,6 +43,10 @@ type outage struct {
 	flapped        time.Time      // when they were last notified that it is flapping
 	endWithheld    bool           // people are not notified that it is up
 	flapping       bool           // a remark about it mentions flapping
+
+	latest  bool                              // the log has no later outage of its check
+	guessed bool                              // it may have begun long before opened
+	dates   map[events.RemarkKind]moment.Date // of the last remark of each kind
 }
 
 // New makes an empty book for the mailer on a node. flaps outages within FlapsWithin count as flapping; 0: none do.
@@ -146,6 +150,9 @@ func (b *Book) Notified(c events.Check, outage string, at time.Time) {
 // last returns the latest outage of a check; nil if none is known.
 func (b *Book) last(c events.Check) (x *outage) {
 	for _, o := range b.checks[c] {
+		if o.latest && !o.opened.IsZero() {
+			return o
+		}
 		if !o.opened.IsZero() && (x == nil || o.after(x)) {
 			x = o
 		}

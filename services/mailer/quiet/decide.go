@@ -92,7 +92,7 @@ func (b *Book) concerns(c events.Check, x *outage) bool {
 func (b *Book) outagesOf(c events.Check, x *outage) (n int, since time.Time) {
 	since = x.opened
 	for _, o := range b.checks[c] {
-		if o.opened.IsZero() || o.withheld.ID != "" || o.opened.After(x.opened) || x.opened.Sub(o.opened) > FlapsWithin {
+		if o.opened.IsZero() || o.guessed || o.withheld.ID != "" || o.opened.After(x.opened) || x.opened.Sub(o.opened) > FlapsWithin {
 			continue
 		}
 		n++

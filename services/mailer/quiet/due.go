@@ -90,6 +90,9 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 	case !next.IsZero() && !now.Before(next):
 		return b.notify(c, x, events.Flapping, "the outages continue; "+nextWhenSteady, now), time.Time{}
 	case covered && informed.IsZero() && otherCover(x, cov, now):
+		if at := x.nextCoverAt(); now.Before(at) {
+			return d, moment.Sooner(at, cov.Until)
+		}
 		return b.withhold(c, x, events.Opened, cov, now), cov.Until
 	case covered:
 		if noted := x.withheld.Until; noted.After(now) && (cov.Until.IsZero() || noted.Before(cov.Until)) {
@@ -135,4 +138,19 @@ func otherCover(x *outage, cov Cover, now time.Time) bool {
 		return cov.Cause != x.withheld.Cause && (cov.Until.IsZero() || cov.Until.Sub(now) > ahead) // By another clock it may be over.
 	}
 	return !now.Before(x.withheld.Until) && !cov.Until.Equal(x.withheld.Until)
+}
+
+// A mailer whose clock is wrong sees other covers than the rest, and each would correct the other's remark at once. So after freeCovers
+// remarks about one outage, there is a pause before each further one.
+const (
+	freeCovers = 5
+	coverPause = 15 * time.Minute
+)
+
+// nextCoverAt returns from when on another cover of the outage may get its remark; the zero time: at once.
+func (x *outage) nextCoverAt() time.Time {
+	if x.steps[events.Suppressed] < freeCovers {
+		return time.Time{}
+	}
+	return x.withheld.Time.Add(coverPause)
 }

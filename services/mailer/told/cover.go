@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -184,4 +185,4 @@ func Opposite(about string) string {
 const SameMoment = time.Minute
 
 // Skew is by how much the clocks of two nodes may differ.
-const Skew = 10 * time.Second
+const Skew = moment.Skew
