@@ -21,6 +21,7 @@ type Book struct {
 	full    []string       // the sources that hold too much of the history
 	awake   time.Time      // since when this arbiter runs with a majority
 	ticked  time.Time      // when it last did
+	clock   time.Time      // at the last Tick
 	refused uint64
 	stale   uint64
 }
@@ -53,22 +54,6 @@ func (b *Book) Configure(c events.Catalog) {
 	}
 }
 
-// Behind returns, by id, the alerts of which the book has a contrary report that seems newer than one of these, with its time. The clock of
-// one of the two nodes is wrong then, and the reports need a later time.
-func (b *Book) Behind(reports []Report) map[string]time.Time {
-	behind := map[string]time.Time{}
-	for i := range reports {
-		r, id := &reports[i], reports[i].ID()
-		contrary := func(m Mark) bool {
-			return !m.At.Before(r.Received) && (m.Action != r.Action || m.Warning != r.Warning || m.Action == Fire && !m.Said.Equal(r.Starts))
-		}
-		if e := b.entries[id]; e != nil && slices.ContainsFunc(e.view.Marks, contrary) {
-			behind[id] = e.view.Latest
-		}
-	}
-	return behind
-}
-
 // Take adds valid reports. It returns the records that must be on the disk before the reports count as kept by this node. With hurry,
 // repetitions are stored at once too.
 func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Record) {
@@ -77,6 +62,9 @@ func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Reco
 		e, m := b.entry(record.ID), record.Marks[0]
 		if e.state.stale(m) {
 			b.stale++
+		}
+		if m.Action == Fire {
+			e.heard.last = now
 		}
 		e.view, changed[record.ID] = e.view.merged(record), true
 		if b.touch(e, b.leads(m.Node), now); hurry && e.unsaved() {
@@ -88,6 +76,7 @@ func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Reco
 		r := &reports[i]
 		s := b.source(r.Sender, r.Alert.Manual || r.Action == Close, r.Warning)
 		if b.admits(s, r, now) {
+			b.notePlace(*r, now)
 			add(r.record())
 		} else if r.Action == Fire {
 			overflows[s.lane] = refusal{r, b.refuse(s, r) || overflows[s.lane].news}

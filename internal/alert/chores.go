@@ -22,6 +22,10 @@ const (
 // Tick does what depends on time. Call it each second while the book knows alerts. It returns the events that can't be committed, for the
 // mailers.
 func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommitted) {
+	if moment.Ahead(b.clock, now) {
+		b.setBack(now)
+	}
+	b.clock = now
 	if majority {
 		if now.Sub(b.ticked) > asleep {
 			b.awake = now
@@ -91,7 +95,7 @@ func (b *Book) chore(e *entry, majority bool, now time.Time) *Mark {
 	last, from := e.state.last, e.owner
 	m := Mark{Node: b.node, At: moment.Later(now.UTC().Truncate(Tick), moment.Later(e.view.Latest, e.lastEvent()).Add(Tick))}
 	// A sender may have failed to repeat it while the cluster, or the node that it sends to, was away.
-	heard := moment.Later(last.At, moment.Later(b.awake, b.peers[last.Node].changed))
+	heard := moment.Later(e.lastHeard(), moment.Later(b.awake, b.peers[last.Node].changed))
 	after := b.expiry(e, last)
 	switch s := e.slot(e.view.check(last), last.Warning); {
 	case !majority:
@@ -101,7 +105,7 @@ func (b *Book) chore(e *entry, majority bool, now time.Time) *Mark {
 	case after > 0 && now.Sub(heard) >= after:
 		m.Action, m.Said = expire, last.At
 		m.Reason = fmt.Sprintf("expired: %s has not repeated it for %s", e.view.Sender, events.Span(after))
-	case e.state.on() && s.foreign && s.at.After(last.At) && now.Sub(s.at) >= foreignPause:
+	case e.state.on() && s.foreign && s.at.After(last.At) && now.Sub(s.at).Abs() >= foreignPause:
 		last.At = m.At
 		m = last
 	default:

@@ -11,7 +11,7 @@
 //	record.go   merges records          judge.go    says which reports count      events.go   words the events
 //	book.go     takes the inputs        jobs.go     says what to write next       chores.go   expiry, removed files, no majority
 //	limits.go   keeps floods apart      pace.go     lets checks overtake them     prune.go    bounds the history of alerts
-//	overflow.go stands for the rest
+//	overflow.go stands for the rest     clock.go    copes with wrong clocks
 //
 // # Limits
 //
@@ -23,6 +23,9 @@
 //   - a firing with a later start may count as a new outage, although it was repeated in between.
 //
 // The simulator counts the last two: 4 outages too many in 1,200 stories, half of which have missed reports.
+//
+// After a clock that was ahead has dated a report, the later events of that alert have times just after it, until the real time has caught
+// up. They are committed and sent at once all the same.
 //
 // An alert that is open can't be refused any more, and the mailers need its first and last deliveries. If these take more than their
 // share, its source gets no more room, but they stay.

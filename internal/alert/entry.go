@@ -15,6 +15,7 @@ type entry struct {
 	view   Record // with the reports that aren't stored yet
 	state  *judgement
 	slots  []slot // usually one
+	heard  heard
 
 	due       time.Time // when to do its next job; zero: it has none
 	since     time.Time // since when events wait to be committed; zero: none does

@@ -34,9 +34,11 @@ type Job struct {
 
 // touch follows each change of an entry: it counts it, and plans its next job.
 func (b *Book) touch(e *entry, first bool, now time.Time) {
-	began := e.state.first.At
+	before := e.state
+	e.place(now)
 	e.state = judge(e.view.Marks)
-	b.count(e, began, now)
+	e.hear(before, now)
+	b.count(e, before.first.At, now)
 	at := now
 	next, noticed := e.change(b.node, now)
 	e.countEvent(noticed && next.Remark == nil, now)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/moment"
 )
 
 // Count is a number of alerts: those that are open, and those that began in the last 24 hours.
@@ -59,7 +61,7 @@ type source struct {
 func (s *source) count(now time.Time) Count {
 	c := Count{Open: s.open}
 	for _, h := range s.hours {
-		if now.Unix()/3600-h.hour < int64(len(s.hours)) {
+		if age := now.Unix()/3600 - h.hour; age >= -1 && age < int64(len(s.hours)) { // The clock may have been set back.
 			c.Daily += int(h.began)
 		}
 	}
@@ -93,7 +95,7 @@ func (b *Book) count(e *entry, began, now time.Time) {
 		s.open++
 	}
 	if at := e.state.first.At; at.After(began) && now.Sub(at) < Memory && e.view.ID != s.overflowID {
-		e.begins = append(e.begins, at)
+		e.begins = append(e.begins, moment.Past(at, now))
 		e.begins = e.begins[max(0, len(e.begins)-b.limits.Flaps):]
 		hour := now.Unix() / 3600
 		h := &s.hours[hour%int64(len(s.hours))]
@@ -124,7 +126,7 @@ func (b *Book) Pruned(full []string) { b.full = full }
 // flaps reports whether an alert, which may be nil, has begun too often to begin again now.
 func (b *Book) flaps(e *entry, now time.Time) bool {
 	return e != nil && len(e.begins) > 0 && len(e.begins) == b.limits.Flaps &&
-		now.Sub(e.begins[0]) < Memory && now.Sub(e.state.first.At) < calmAfter
+		now.Sub(e.begins[0]) < Memory && now.Sub(e.begins[len(e.begins)-1]) < calmAfter
 }
 
 // admits reports whether a report is within the limits of its source.

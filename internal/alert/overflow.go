@@ -105,6 +105,9 @@ func (l lane) overflow() Report {
 func (b *Book) overflow(s *source, r refusal) Record {
 	o, l := s.overflow(), b.limits
 	o.Node, o.Received, o.Alert.Recipients = r.Node, r.Received, slices.Clone(s.beyond.recipients)
+	if e := b.entries[s.overflowID]; e != nil && e.isAheadOf(o.Received) {
+		o.Received = e.newest().Add(Tick)
+	}
 	o.Alert.Description = fmt.Sprintf("There are too many %ss from %s to show each one. Look for the others at the sender. The limits are %d "+
 		"open ones and %d new ones in 24 hours, or fewer during a flood; the same one may begin %d times. The last one was on %s: %s",
 		kind(s.warning), o.Sender, l.Each.Open, l.Each.Daily, l.Flaps, r.Host, r.Alert.Title)
@@ -140,7 +143,7 @@ func (b *Book) tendOverflow(s *source, e *entry, now time.Time) {
 			wait = allClear
 		}
 	}
-	if now.Sub(e.state.last.At) >= wait && b.hasRoom(s, now) {
+	if now.Sub(moment.Earlier(e.state.last.At, e.lastHeard())) >= wait && b.hasRoom(s, now) {
 		e.view = e.view.merged(Record{Marks: []Mark{m}})
 		b.touch(e, true, now)
 	}

@@ -115,7 +115,7 @@ func (w *world) send(to *node, reports ...alert.Report) bool {
 				continue
 			}
 			own := reports
-			if late := n.book.Behind(reports); !again && len(late) > 0 {
+			if late := n.book.Behind(reports, w.clock(n)); !again && len(late) > 0 {
 				maps.Copy(behind, late)
 				own = slices.DeleteFunc(slices.Clone(own), func(r alert.Report) bool { return !late[r.ID()].IsZero() })
 			}

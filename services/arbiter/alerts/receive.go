@@ -91,7 +91,7 @@ func (k *Keeper) take(all []request, noJournal bool) (lines []alert.Record) {
 		for i := range all {
 			r := &all[i]
 			if r.receipt.Node = k.o.Node; !r.Again {
-				r.receipt.Behind = k.book.Behind(r.Reports)
+				r.receipt.Behind = k.book.Behind(r.Reports, now)
 			}
 			if len(r.receipt.Behind) > 0 {
 				r.Reports = slices.DeleteFunc(r.Reports, func(one alert.Report) bool { return !r.receipt.Behind[one.ID()].IsZero() })
