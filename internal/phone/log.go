@@ -154,7 +154,7 @@ func (l Log) FullUntil(limit int, test bool, now time.Time) time.Time {
 // counted returns for each call of the last hour when it stops counting.
 func (l Log) counted(test bool, now time.Time) (ends []time.Time) {
 	for _, c := range l.Calls {
-		if end := c.Dialed.Add(time.Hour); c.Test == test && c.SID != "" && end.After(now) {
+		if end := c.Dialed.Add(time.Hour); c.Test == test && c.SID != "" && end.After(now) && !c.isAhead(now) {
 			ends = append(ends, end)
 		}
 	}
@@ -195,6 +195,27 @@ func (c *Call) RangOut() bool { return c.Status == "no-answer" || c.Status == "b
 // namesOutages reports whether the call was placed, and its voice names something that can be acknowledged.
 func (c *Call) namesOutages() bool {
 	return !c.Test && c.SID != "" && len(c.Bundle(c.Named).Outages) > 0
+}
+
+// isAhead reports whether a time is from a clock that is wrong, and not only a little fast.
+func isAhead(at, now time.Time) bool { return at.Sub(now) > time.Minute }
+
+func (c *Call) isAhead(now time.Time) bool {
+	return slices.ContainsFunc([]time.Time{c.Begun, c.Dialed, c.Answered, c.Ended}, func(at time.Time) bool { return isAhead(at, now) })
+}
+
+// split sets the calls apart that a clock has dated which is or was ahead. They must neither hold up a call nor use up the limit. They stay
+// in the log, because their node may still be waiting for them, but only the last few.
+func (l Log) split(now time.Time) (present Log, ahead []Call) {
+	const mostAhead = 20
+	for _, c := range l.Calls {
+		if c.isAhead(now) {
+			ahead = append(ahead, c)
+		} else {
+			present.Calls = append(present.Calls, c)
+		}
+	}
+	return present, ahead[max(0, len(ahead)-mostAhead):]
 }
 
 // tidied returns the log without what nobody needs any more, so that it stays small.

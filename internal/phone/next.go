@@ -56,6 +56,34 @@ type Step struct {
 
 // Next returns the next step for a need, and the log as it must be stored before that step.
 func (l Log) Next(n Need, now time.Time) (Log, Step) {
+	present, ahead := l.split(now)
+	present, step := present.next(n.asOf(now), now)
+	for _, c := range ahead {
+		present = present.With(c)
+	}
+	return present, step
+}
+
+// asOf returns the need without the times of a clock that was ahead. No call would ever be late enough for them.
+func (n Need) asOf(now time.Time) Need {
+	n.Outages = slices.Clone(n.Outages)
+	for i := range n.Outages {
+		o := &n.Outages[i]
+		if isAhead(o.Again, now) {
+			o.Again = time.Time{}
+		}
+		if isAhead(o.Since, now) {
+			o.Since = time.Time{}
+		}
+	}
+	if isAhead(n.after, now) {
+		n.after = now
+	}
+	return n
+}
+
+// next is Next for a log whose calls have all begun.
+func (l Log) next(n Need, now time.Time) (Log, Step) {
 	l = l.tidied(now)
 	joined := l.Find(n.Call)
 	dialed := joined != nil && !joined.Dialed.IsZero()

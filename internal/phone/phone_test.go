@@ -212,3 +212,26 @@ func TestIsSigned(t *testing.T) {
 		t.Error("another form counts")
 	}
 }
+
+// Calls that a fast clock has dated neither hold up the next one nor use up the limit, and a reminder from such a clock rings once.
+func TestTimesOfAFastClock(t *testing.T) {
+	fast := night.Add(6 * time.Hour)
+	l := Log{[]Call{
+		{ID: "over", Begun: fast, Dialed: fast, SID: "CA", Status: "completed"},
+		{ID: "ringing", Begun: fast, Dialed: fast, SID: "CA", Status: "ringing"},
+		{ID: "gathering", Begun: fast},
+	}}
+	o := down("a", "ssh", 6*time.Hour)
+	o.Again = fast
+	need := Need{Outages: []Outage{o}, NewID: "new", Limit: 2, Gather: 5 * time.Second}
+	l, _ = l.Next(need, night)
+	need.Call, need.NewID = "new", "second"
+	l, step := l.Next(need, night.Add(5*time.Second))
+	if step.Action != Dial || step.Call.ID != "new" || len(l.Calls) != 4 {
+		t.Fatalf("got %+v in %+v, want a new call beside the others", step, l)
+	}
+	l = l.Learn("new", "CA", "completed", night.Add(time.Minute))
+	if _, step = l.Next(need, night.Add(time.Minute)); step.Action != Done {
+		t.Errorf("after the call: got %+v, want it to be done", step)
+	}
+}
