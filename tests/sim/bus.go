@@ -133,7 +133,7 @@ func (w *World) changed() {
 		n.offline.set(offline, w.now)
 		n.stood.set(n.frozen, w.now)
 		n.follow(!offline && n.stores())
-		rough = rough || n.up && (offline || n.diskFails || n.stopping)
+		rough = rough || n.up && (offline || n.diskFails || n.stopping || n.wrongBy != 0)
 		for _, m := range w.nodes {
 			n.apart[m.number].set(!n.hears(m), w.now)
 			rough = rough || n.up && m.up && !n.hears(m)

@@ -15,6 +15,8 @@
 //     other stories, one of these is played, too.
 //   - From seed 60,000,001 on, these people miss their calls, so that fallbacks go through the rota and begin again (sleepers.go,
 //     sleepers_judge.go). For every six other stories, one of these is played, too.
+//   - From seed 70,000,001 on, wall clocks are seconds, hours or years ahead or behind, or in 1970, and are then set right, while the
+//     monotonic clocks go on (clocks.go, clocks_judge.go). For every four other stories, one of these is played, too.
 //
 // Stories of another kind have long outages, and teams with gaps (hearing.go). Their judge wants every outage to reach somebody, wait on
 // purpose, or be UNHEARD (hearing_judge.go).
@@ -28,7 +30,7 @@
 //   - Each message that is written is valid.
 //   - If nobody is notified of an outage in time, a node reports a problem.
 //
-// At the end a judge checks the ten promises of package outbox, with one function for each (promises.go, doubles.go). It reads the inboxes,
+// At the end a judge checks the promises of package outbox, with one function for each (promises.go, doubles.go). It reads the inboxes,
 // and knows the logs, the configuration and which faults happened when. It never looks at a mailer's state. "make sim-faults" puts
 // old faults back into the mailer, to see that the stories still find them.
 //

@@ -235,5 +235,5 @@ func (j *judge) owedAtOnce(x *story, to string) (owed bool, excuse limit) {
 // neverTold reports whether somebody was owed the beginning of a story and got no message about it, and nothing excuses that.
 func (j *judge) neverTold(x *story, to string) bool {
 	owed, excuse := j.owedAtOnce(x, to)
-	return owed && !j.toldBy(x, to, never) && !j.excused(excuse)
+	return owed && !j.toldBy(x, to, never) && !j.excused(excuse, when(j.misreadsHours(x, to), wrongHours))
 }

@@ -277,7 +277,7 @@ func (n *node) readRest(a outbox.ReadRest) bool {
 	}
 	for _, r := range bus.remarks {
 		if !r.at.After(until) && !r.at.Before(a.Since) {
-			n.step(outbox.Remarked{Remark: r.message})
+			n.step(outbox.Remarked{Remark: r.message, Read: true})
 		}
 	}
 	for _, d := range bus.deliveries {

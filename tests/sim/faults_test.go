@@ -49,6 +49,10 @@ var oldFaults = []oldFault{
 		{"learn.go", "case r.final() && r.hand == nil:\n", "case r.final() && r.hand == nil && !w.Read && !isClaim(&w.Waiting): s.wait(r, &w.Waiting)\ncase r.final() && r.hand == nil:\n"},
 		{"read.go", "if f.Delivery != nil {", "if f.Delivery != nil && f.Record == nil {"},
 	}},
+	{"a correction seems older than what it corrects, again and again", `promise 11: `, []change{
+		{"doubt.go", ">= mostCorrections {", "< 0 {"},
+		{"../../../internal/moment/date.go", "if d.Given.IsZero() {", "if d.Given.IsZero() || !now.IsZero() {"},
+	}},
 	{"a missed call ends at a plain address", `promise 8: the call about \w+ is missed`, []change{{
 		oncallDir + "fallback_walk.go", "addressSuffices := !s.missed && !personFailed", "addressSuffices := !personFailed",
 	}}},

@@ -80,7 +80,7 @@ func (h *handout[T]) puller() (found *node) {
 func (h *handout[T]) hand(n *node, j job[T]) {
 	w, leader := h.stream.w, h.stream.leader
 	own := &hold{n: n, stream: h.stream, seq: j.seq, from: h, extended: w.now.Add(-w.upTo(pullWait))}
-	if j.stored = j.stored.Add(leader.skew); j.attempts > 1 {
+	if j.stored = j.stored.Add(leader.skew + leader.wrongBy); j.attempts > 1 {
 		w.count("redeliveries")
 	}
 	arrive := n.untilRestart(func() {

@@ -80,14 +80,14 @@ func (w *World) newMessage(n *node, s outbox.Send) *message {
 	}
 	w.post = append(w.post, m)
 	if len(w.post) > 2000 {
-		w.wrong("the mailers don't stop sending")
+		w.wrong("promise 11: the mailers don't stop sending")
 	}
 	return m
 }
 
 // deliver puts a message into its recipient's inbox, in the words of the real letter.
 func (w *World) deliver(m *message) {
-	o := letter.Options{From: "dmonitor@example.com", Now: m.began.Add(m.by.skew), Host: m.host, Detail: letter.Bare}
+	o := letter.Options{From: "dmonitor@example.com", Now: m.began.Add(m.by.skew + m.by.wrongBy), Host: m.host, Detail: letter.Bare}
 	if m.turn {
 		o.Uncommitted = m.by.name
 		w.count("messages by turn")

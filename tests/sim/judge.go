@@ -93,6 +93,7 @@ func newJudge(w *World) *judge {
 }
 
 func (j *judge) add(e outbox.Event, at time.Time) (x *story, ends bool) {
+	e = j.withTrueTimes(e)
 	f := factOf(e)
 	if x = j.byID[f.story]; x == nil {
 		x = &story{span: span{never, never}, topic: f.topic, id: f.story, known: [2]time.Time{never, never}, decided: at}
@@ -142,10 +143,14 @@ func (j *judge) rank(l *line) int {
 }
 
 func (j *judge) verdict() {
+	if j.wrongClocks {
+		j.wrongClocksVerdict()
+		return
+	}
 	for _, promise := range []func(){
 		j.nothingInvented, j.lastIsTrue, j.openIsClosed, j.withheldIsSent, j.checksBeforeWaking, j.wordsAreCurrent, j.escalationCounts,
 		j.stepsKeepTheirTime, j.onCallHears, j.fallbackIsOther, j.missedCallsGoOn, j.roundsAreRepeated, j.mergingKeeps,
-		j.nothingLostOrDoubled, j.needlessCorrections,
+		j.nothingLostOrDoubled, j.needlessCorrections, j.nobodyIsFlooded,
 	} {
 		promise()
 	}

@@ -30,7 +30,7 @@ func (n *node) startMailer() {
 	o.Timing.Round = w.roundPause
 	o.Journal = append(o.Journal, n.journal...)
 	n.mailer = mailer{holds: map[uint64]*hold{}, alarm: never, health: new(smtp.Health), problems: map[string]bool{}}
-	n.outbox = outbox.New(o, n.clock())
+	n.outbox = outbox.New(o, n.reading())
 	n.later(0, func() { n.step(outbox.Tick{}); n.readConfiguration(); n.offer() })
 	n.every(time.Second, never, n.tick)
 	n.every(30*time.Second, never, n.readConfiguration)
@@ -54,13 +54,13 @@ func (n *node) tick() {
 func (n *node) step(in outbox.Input) {
 	w := n.w
 	w.traceInput(n, in)
-	n.outbox.Step(in, n.clock())
+	n.outbox.Step(in, n.reading())
 	for _, e := range n.outbox.Ready() {
 		w.traceEffect(n, e)
 		n.later(0, func() { n.carryOut(e) })
 	}
-	if next := n.outbox.Next(); !next.IsZero() && next.Add(-n.skew).Before(n.alarm) {
-		at := later(next.Add(-n.skew), w.now.Add(time.Microsecond))
+	if next := n.outbox.Next(); !next.IsZero() && n.truly(next).Before(n.alarm) {
+		at := later(n.truly(next), w.now.Add(time.Microsecond))
 		n.alarm = at
 		n.later(at.Sub(w.now), func() {
 			if n.alarm.Equal(at) {
@@ -73,6 +73,9 @@ func (n *node) step(in outbox.Input) {
 		n.later(time.Microsecond, n.leave)
 	}
 }
+
+// truly returns when a timer fires that the node sets now.
+func (n *node) truly(at time.Time) time.Time { return n.w.now.Add(at.Sub(n.reading())) }
 
 // stop stops the node properly.
 func (n *node) stop() {

@@ -14,6 +14,7 @@ type node struct {
 	number     int
 	name, site string
 	skew       time.Duration // of its wall clock
+	wrongBy    time.Duration // and by how much that is wrong for a while
 	up, frozen bool
 	dropped    bool     // it has been frozen for so long that the others have closed their connections
 	life       int      // counts the starts and ends: what belongs to an earlier life is lost
@@ -62,7 +63,7 @@ func (n *node) works() bool { return n.up && !n.frozen }
 func (n *node) stores() bool { return n.works() && !n.diskFails }
 
 // clock is the node's wall clock.
-func (n *node) clock() time.Time { return n.w.now.Add(n.skew) }
+func (n *node) clock() time.Time { return n.w.now.Add(n.skew + n.wrongBy) }
 
 // receive makes the node do something now, or when it is no longer frozen, unless it is down.
 func (n *node) receive(do func()) {

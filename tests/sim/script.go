@@ -130,6 +130,7 @@ func (n *node) decide(h *host, last *events.Outage, voters []*node) *events.Outa
 		o.Votes = append(o.Votes, events.NodeVote{Node: m.name, Site: m.name, Vote: status.Vote(), Status: status, Time: o.Time})
 	}
 	o.ID = events.EventID(o.Outage, o.Event)
+	n.w.noteDecision(o.ID)
 	return o
 }
 
@@ -196,6 +197,7 @@ func (n *node) trouble(key events.TroubleKey, last *events.Trouble) *events.Trou
 		t.Trouble, t.Step, t.Event, t.Began = last.Trouble, last.Step+1, events.Ended, last.Began
 	}
 	t.ID = events.TroubleEventID(t.Trouble, t.Step)
+	n.w.noteDecision(t.ID)
 	return t
 }
 

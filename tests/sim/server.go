@@ -156,7 +156,7 @@ func (n *node) send(id uint64, s outbox.Send, done reply) {
 // lastCheck asks whether the message may still be sent, just before that can't be undone.
 func (a *attempt) lastCheck() {
 	n := a.by
-	ok := n.outbox.Permitted(a.id, n.clock())
+	ok := n.outbox.Permitted(a.id, n.reading())
 	for _, task := range a.Tasks {
 		ok = ok && n.holds[task].held()
 	}

@@ -344,8 +344,9 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 	excuses.check(t, "the stories that failed once", func(l limit) int { return l.failedOnce })
 }
 
-// These say how many stories are played for each one more whose rota has people with steps, and for each one more in which they miss calls.
-const crewEvery, sleepersEvery = 4, 6
+// These say how many stories are played for each one more whose rota has people with steps, for each one more in which they miss calls,
+// and for each one more with wrong clocks.
+const crewEvery, sleepersEvery, clocksEvery = 4, 6, 4
 
 // No story breaks a rule.
 func TestStories(t *testing.T) {
@@ -393,7 +394,7 @@ func TestStories(t *testing.T) {
 		all.Go(func() {
 			for s, ok := take(); ok; s, ok = take() {
 				play(s)
-				if hasCrew(s) || hasSleepers(s) {
+				if hasCrew(s) || hasSleepers(s) || hasWrongClocks(s) {
 					continue
 				}
 				if s%crewEvery == 0 {
@@ -401,6 +402,9 @@ func TestStories(t *testing.T) {
 				}
 				if s%sleepersEvery == 0 {
 					play(sleeperSeeds + s/sleepersEvery%crews)
+				}
+				if s%clocksEvery == 0 {
+					play(clockSeeds + s/clocksEvery%crews)
 				}
 			}
 		})
@@ -422,7 +426,7 @@ var mustHappen = []string{
 	"edits", "silences", "acknowledgements", "failed attempts", "records", "refused claims", "withdrawn", "checks before waking",
 	"messages by turn", "excused doubles", "reported problems",
 	"swaps", "absences", "later steps", "steps after a failure", "people who stand in",
-	"missed calls that reach another person", "repeated rounds", "last rounds",
+	"missed calls that reach another person", "repeated rounds", "last rounds", "steps of a clock",
 	stateDown, stateStillDown, stateWasDown, stateFlapping, stateSteady, stateAcknowledged, "UP", "REMOVED", "TROUBLE", "OVER", "WARNING",
 }
 

@@ -43,7 +43,10 @@ type World struct {
 	format   int // of outages; 0: the safety net doesn't apply
 	sabotage sabotage
 
-	roundPause time.Duration // until a fallback that everybody has missed begins again
+	wrongClocks bool                 // wall clocks are set, in both directions
+	decisions   map[string]time.Time // with such clocks: when each event was really decided first
+	misdated    spans                // and when any of them was wrong
+	roundPause  time.Duration        // until a fallback that everybody has missed begins again
 
 	nodes []*node
 	hosts []*host
@@ -97,6 +100,10 @@ func New(seed uint64) *World {
 		runs: map[string]run{}, saw: map[seen][]run{}, agree: 2, Stats: Stats{}, excuses: map[limit]int{}, substitutes: map[string]bool{},
 	}
 	w.net.w = w
+	if hasWrongClocks(seed) { // The real arbiters have their own tests of that.
+		w.wrongClocks, w.real = true, false
+		w.decisions = map[string]time.Time{}
+	}
 	if w.chance(0.12) {
 		w.flapping, w.end = quiet.FlapsAfter, w.end.Add(steadyAfter)
 	}
@@ -128,6 +135,9 @@ func New(seed uint64) *World {
 		w.planPeople()
 		w.planServers()
 		w.planFaults()
+	}
+	if w.wrongClocks {
+		w.planClocks()
 	}
 	switch seed % 20 {
 	case 5, 15:

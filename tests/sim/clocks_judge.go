@@ -1,0 +1,67 @@
+package sim
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	mostCorrections = 3  // of one event, to one recipient
+	mostCopies      = 12 // messages to one recipient about one story, apart from the reminders that its check asks for
+)
+
+// wrongClocksVerdict judges a story with wrong clocks. A mailer with such a clock may notify people early, twice, or in spite of a silence.
+// But it loses nothing, it floods nobody, and soon after the clock is set right everything is on time again.
+func (j *judge) wrongClocksVerdict() {
+	j.nothingInvented()
+	j.nobodyIsFlooded()
+	j.lastIsTrue()
+	j.openIsClosed()
+	for _, promise := range []int{3, 6, 7, 10} {
+		j.report(promise)
+	}
+	for _, x := range j.stories {
+		for _, to := range everybody {
+			if x.until.Equal(never) && j.neverTold(x, to) {
+				j.broken(10, to, x.topic, x.from, "no notification of %s", x.id)
+			}
+		}
+	}
+}
+
+// misreadsHours reports whether somebody has hours or is in the rota, and a story was over before all clocks were right again.
+func (j *judge) misreadsHours(x *story, to string) bool {
+	r := j.team(x.from).entry(to)
+	timed := r != nil && (len(r.When) > 0 || r.Address == rota)
+	return timed && j.misdated.touch(x.decided, x.from) && j.misdated.touch(x.until.Add(-patience), x.until)
+}
+
+// nobodyIsFlooded judges promise 11: nothing repeats without end.
+func (j *judge) nobodyIsFlooded() {
+	j.boxes(func(b box, lines []*line) {
+		corrections, messages := map[string][]string{}, map[string]int{}
+		for _, l := range lines {
+			if id := l.items[0].ID; l.correction && !slices.Contains(corrections[l.event], id) { // Promise 10 judges a second copy.
+				corrections[l.event] = append(corrections[l.event], id)
+			}
+			messages[l.story]++
+			switch {
+			case len(corrections[l.event]) > mostCorrections:
+				j.broken(11, b.to, b.topic, l.arrived, "%s of %s is corrected again and again", l.state(), l.story)
+				return
+			case messages[l.story] > mostCopies+j.remindersOf(l.story, l.arrived):
+				j.broken(11, b.to, b.topic, l.arrived, "%s is the subject of %d messages", l.story, messages[l.story])
+				return
+			}
+		}
+	})
+}
+
+// remindersOf returns how many reminders the check of a story has asked for by some moment, at most.
+func (j *judge) remindersOf(id string, by time.Time) int {
+	x := j.byID[id]
+	if x == nil || x.host == nil || x.host.def.Remind == 0 {
+		return 0
+	}
+	return int(by.Sub(x.known[0]) / x.host.def.Remind.Duration())
+}
