@@ -3,14 +3,11 @@ package moment
 import "time"
 
 const (
-	// Skew is by how much two clocks may differ that count as right.
+	// Skew is by how much the times of two nodes may differ before one is taken for wrong. It is more than Slack, which is what is reported.
 	Skew = 10 * time.Second
 	// newsWithin is how soon a process hears of something, if it hears of it as it happens.
 	newsWithin = 10 * time.Minute
 )
-
-// neverSet is a time before which a clock hasn't been set: a machine without a battery starts in 1970.
-var neverSet = time.Date(2001, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // Date is the time of something that has happened, as a clock has given it that may be wrong. Nothing happens after a process has learned
 // of it, so that moment takes the place of a time that can't be right. The zero Date is at the zero time.
@@ -44,7 +41,7 @@ func (d Date) Wrong(now time.Time) bool {
 		return false
 	}
 	learned := Rebased(d.learned, now)
-	return d.behind || Ahead(d.Given, learned) || d.Given.Before(neverSet) && learned.After(neverSet)
+	return d.behind || Ahead(d.Given, learned) || d.Given.Before(Earliest) && learned.After(Earliest)
 }
 
 // Unknown reports whether At is only the latest time at which it can have happened.

@@ -208,7 +208,7 @@ const notValid = "This button is not valid any more."
 
 // handle acknowledges the outage that an answer is about, in the name of the recipient. It ignores outages that none of these recipients was notified of.
 func (a *answers) handle(ctx context.Context, recipients []string, got channels.Answer) (reply string, err error) {
-	proved, err := a.m.ring().CheckAnswer(strings.TrimSpace(got.Token), recipients, time.Now())
+	proved, err := a.m.ring().CheckAnswer(strings.TrimSpace(got.Token), recipients, a.m.now())
 	switch {
 	case errors.Is(err, key.ErrExpired):
 		return "This button has expired. If the outage lasts, the next reminder has a new one.", nil

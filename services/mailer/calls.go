@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/phone"
@@ -99,7 +98,7 @@ func (c *channelSender) ring(ctx context.Context, recipient string, r route, nee
 	if a.step.Action == phone.Refuse {
 		c.m.metrics.callsRefused.Inc()
 	} else {
-		c.delivered(recipient, time.Now()) // The settings work.
+		c.delivered(recipient, c.m.now()) // The settings work.
 	}
 	if a.step.Action != phone.Done {
 		return "", &outbox.Failure{Fault: outbox.BadAddress, Text: outcome}

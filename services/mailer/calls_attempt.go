@@ -94,7 +94,7 @@ func (a *attempt) decide(ctx context.Context) {
 	id := make([]byte, 8)
 	_, _ = rand.Read(id) // It never fails.
 	a.need.NewID = hex.EncodeToString(id)
-	a.log.change(ctx, func(l phone.Log) phone.Log { l, a.step = l.Next(a.need, time.Now()); return l })
+	a.log.change(ctx, func(l phone.Log) phone.Log { l, a.step = l.Next(a.need, a.m.now()); return l })
 	if a.step.Rang && a.hold.rang != nil {
 		a.hold.rang()
 	}
@@ -132,7 +132,7 @@ func (a *attempt) take(ctx context.Context) (f *channels.Failure) {
 		}
 	case phone.Search:
 		pause(ctx, a.m.timing.due)
-		late := time.Since(c.Dialed) > phone.Dialing // Before that, the request may still be on its way.
+		late := a.m.now().Sub(c.Dialed) > phone.Dialing // Before that, the request may still be on its way.
 		placed, f = a.phone.Search(ctx, c.Dialed)
 		never = late && placed.SID == "" && (f == nil || f.Fault != channels.Temporary)
 	case phone.Ask:
@@ -145,7 +145,7 @@ func (a *attempt) take(ctx context.Context) (f *channels.Failure) {
 	if never {
 		a.log.change(context.WithoutCancel(ctx), func(l phone.Log) phone.Log { return l.Without(c.ID) })
 	} else if placed.SID != "" && placed.Status != c.Status {
-		a.log.change(context.WithoutCancel(ctx), func(l phone.Log) phone.Log { return l.Learn(c.ID, placed.SID, placed.Status, time.Now()) })
+		a.log.change(context.WithoutCancel(ctx), func(l phone.Log) phone.Log { return l.Learn(c.ID, placed.SID, placed.Status, a.m.now()) })
 	}
 	return f
 }

@@ -102,7 +102,7 @@ func (c *channelSender) configured(recipient string) events.Recipient {
 // send makes one attempt to send notices to one recipient in one message.
 func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter.Options, h hold) (reference string, f *outbox.Failure) {
 	recipient := message.Items[0].Recipient
-	if left := c.pause(recipient, time.Now()); left > 0 {
+	if left := c.pause(recipient, c.m.now()); left > 0 {
 		return "", &outbox.Failure{Text: fmt.Sprintf("the service asked to wait for another %s", events.Span(left)), Waits: events.ForRecipient, After: left}
 	}
 	r, err := c.route(recipient)
@@ -111,7 +111,7 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 	}
 	if err != nil {
 		f := &outbox.Failure{Fault: outbox.BadSettings, Text: err.Error(), Waits: events.ForRecipient, Hint: "another node may be able to send it", NoRoute: true}
-		c.failed(recipient, f, time.Now())
+		c.failed(recipient, f, c.m.now())
 		return "", f
 	}
 	if r.calls() {
@@ -137,9 +137,9 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 	reference, refusal := r.send(ctx, c.programs, n)
 	switch {
 	case refusal == nil:
-		c.delivered(recipient, time.Now())
+		c.delivered(recipient, c.m.now())
 		if r.sendsSMS() && message.Turn {
-			c.texts.sentByTurn(message.Items, reference, time.Now())
+			c.texts.sentByTurn(message.Items, reference, c.m.now())
 		}
 		return reference, nil
 	case errors.Is(ctx.Err(), context.Canceled): // This mailer stops.
@@ -153,10 +153,10 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 func (c *channelSender) notAccepted(recipient string, refusal *channels.Failure) *outbox.Failure {
 	f := channelFailure(refusal)
 	if refusal.Final {
-		c.refusedForGood(recipient, f, time.Now())
+		c.refusedForGood(recipient, f, c.m.now())
 		return &outbox.Failure{Fault: outbox.BadAddress, Text: f.Text}
 	}
-	c.failed(recipient, f, time.Now())
+	c.failed(recipient, f, c.m.now())
 	return f
 }
 

@@ -90,7 +90,7 @@ func (c *channelSender) watch(ctx context.Context) {
 	defer tick.Stop()
 	for {
 		c.logs.refresh(ctx)
-		found := c.problems(time.Now())
+		found := c.problems(c.m.now())
 		for key, p := range found {
 			if reported[key] != p {
 				if _, known := reported[key]; !known {

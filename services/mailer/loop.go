@@ -73,7 +73,7 @@ func (m *Mailer) decide(ctx context.Context) error {
 	s := outbox.New(outbox.Options{
 		Node: m.node, Server: m.mailRoute().server(m.node), Flapping: m.flapping, Remind: m.remind,
 		Timing: m.timing.Timing, Journal: m.journal.atStart, Traits: traits,
-	}, time.Now())
+	}, m.now())
 	tick, next := proc.NewTicker(time.Second), time.NewTimer(0)
 	defer tick.Stop()
 	defer next.Stop()
@@ -87,18 +87,18 @@ func (m *Mailer) decide(ctx context.Context) error {
 			return nil
 		}
 		if at := s.Next(); !at.IsZero() {
-			next.Reset(time.Until(at))
+			next.Reset(at.Sub(m.now()))
 		}
 		select {
 		case step := <-m.steps:
-			step(s, time.Now())
+			step(s, m.now())
 		case <-tick.C:
-			s.Step(outbox.Tick{}, time.Now())
+			s.Step(outbox.Tick{}, m.now())
 		case <-next.C:
-			s.Step(outbox.Tick{}, time.Now())
+			s.Step(outbox.Tick{}, m.now())
 		case <-stop:
 			stop, grace = nil, time.After(m.timing.grace)
-			s.Step(outbox.Stop{}, time.Now())
+			s.Step(outbox.Stop{}, m.now())
 		case <-grace:
 			return nil
 		}

@@ -114,7 +114,7 @@ func (m *Mailer) awaitSettings(ctx context.Context) bool {
 // letterOptions returns the sender and the address of the page.
 func (m *Mailer) letterOptions() letter.Options {
 	file := cmp.Or(m.secrets().Catalog.Cluster, &events.Cluster{})
-	return letter.Options{From: m.mailRoute().from, Now: time.Now(), Page: cmp.Or(m.routes.page, file.URL)}
+	return letter.Options{From: m.mailRoute().from, Now: m.now(), Page: cmp.Or(m.routes.page, file.URL)}
 }
 
 // inClusterFile rewrites what package smtp says about the variables.

@@ -64,6 +64,8 @@ type Options struct {
 	Programs program.Options
 	// Settings returns what a channel needs to reach a recipient; nil: no recipient has any settings.
 	Settings func(events.Recipient) (events.ChannelSettings, error)
+	// Clock corrects the machine's clock; nil: nothing does.
+	Clock Clock
 	// Metrics is where the mailer registers its metrics; nil: nowhere.
 	Metrics prometheus.Registerer
 	// Problems is where the mailer reports its problems; nil: nowhere.
@@ -118,6 +120,7 @@ type Mailer struct {
 	routes   *mailRoutes
 	timing   timing
 	log      zerolog.Logger
+	clock    Clock
 	began    time.Time
 
 	loop
@@ -160,10 +163,11 @@ func New(o Options) (*Mailer, error) {
 func newMailer(b *bus.Bus, o Options, post *smtp.Client, t timing) *Mailer {
 	m := &Mailer{
 		bus: b, node: o.Node, config: o.Config, key: o.Key, flapping: o.Flapping, remind: o.Remind,
-		routes: newMailRoutes(o, post), timing: t, log: o.Log, began: time.Now(),
+		routes: newMailRoutes(o, post), timing: t, log: o.Log, clock: cmp.Or[Clock](o.Clock, &bus.Clock{}),
 		loop: newLoop(), configured: make(chan struct{}, 1), warned: warned{complete: make(chan struct{})},
 		problems: o.Problems, metrics: newMetrics(o.Metrics),
 	}
+	m.began = m.now()
 	countPending(o.Metrics, b)
 	var err error
 	if m.journal, err = openJournal(o.Data); err != nil {
@@ -178,6 +182,7 @@ func newMailer(b *bus.Bus, o Options, post *smtp.Client, t timing) *Mailer {
 // An error means that the bus can't be used.
 func (m *Mailer) Run(ctx context.Context) error {
 	defer m.routes.own.Close()
+	m.awaitClock(ctx)
 	stop, err := m.hear() // Before the logs are read: otherwise a silence set in between would be missed.
 	if err != nil {
 		close(m.ended)

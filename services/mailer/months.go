@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"hash/fnv"
+	"maps"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
@@ -37,6 +38,10 @@ func newMonths(m *Mailer) *months {
 
 // run is a bulletinSource.
 func (s *months) run(ctx context.Context, now time.Time, c events.Catalog) (next time.Time, err error) {
+	if !s.m.clock.Confirmed() || s.m.clock.Ahead() != 0 { // By a clock that is ahead, half a month would be stored and sent as the whole.
+		return now.Add(monthAgain), nil
+	}
+	s.forgetFrom(events.MonthOf(now))
 	next = report.StoredFrom(events.MonthOf(now)).Add(s.turn)
 	last := report.LastMonths(now, storedMonths)
 	for _, month := range last {
@@ -44,7 +49,7 @@ func (s *months) run(ctx context.Context, now time.Time, c events.Catalog) (next
 			continue
 		}
 		// A mailer that has just started has more urgent things to do.
-		due := moment.Later(moment.Later(report.StoredFrom(month), s.m.began).Add(s.turn), s.after[month])
+		due := moment.Later(moment.Later(report.StoredFrom(month), moment.Rebased(s.m.began, now)).Add(s.turn), s.after[month])
 		if now.Before(due) {
 			next = moment.Sooner(next, due)
 			continue
@@ -59,6 +64,13 @@ func (s *months) run(ctx context.Context, now time.Time, c events.Catalog) (next
 		}
 	}
 	return s.send(ctx, last[0], now, c, next, err)
+}
+
+// forgetFrom forgets the work on a month and on all later ones. It was done by a clock that has been set back since.
+func (s *months) forgetFrom(month string) {
+	maps.DeleteFunc(s.stored, func(key string, _ bool) bool { return key >= month })
+	maps.DeleteFunc(s.sent, func(key string, _ bool) bool { return key >= month })
+	maps.DeleteFunc(s.after, func(key string, _ time.Time) bool { return key >= month })
 }
 
 // send queues the reports about a month that are due.

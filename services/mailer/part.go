@@ -2,7 +2,6 @@ package mailer
 
 import (
 	"context"
-	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -18,7 +17,7 @@ func Part(p *proc.Process) (proc.Part, error) {
 	m, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Log: p.Log,
 		SMTPURL: p.Env.SMTPURL, PasswordFile: p.Env.SMTPPassword, From: p.Env.MailFrom, Page: p.Env.HTTPURL, Key: p.Ring, Data: p.Env.Data, Metrics: p.Metrics,
-		Problems: p.Problems, Config: p.Env.Config,
+		Problems: p.Problems, Config: p.Env.Config, Clock: p.Clock,
 		Flapping: p.Env.Flapping,
 		Remind:   p.Env.Defaults().Remind,
 		Settings: p.ChannelSettings,
@@ -38,10 +37,10 @@ func Part(p *proc.Process) (proc.Part, error) {
 func (m *Mailer) answerBeforeStart(ctx context.Context) {
 	book := told.New(m.node)
 	for _, t := range m.journal.atStart {
-		book.Told(t, time.Now())
+		book.Told(t, m.now())
 	}
 	answer := func(a events.ToldAsk) { // It only reads the book.
-		for _, t := range outbox.Answers(book, m.node, a, true, time.Now()) {
+		for _, t := range outbox.Answers(book, m.node, a, true, m.now()) {
 			m.publish(&t)
 		}
 	}

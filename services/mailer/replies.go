@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -58,7 +59,7 @@ func (m *Mailer) withCode(n events.Notification) events.Notification {
 	if len(n.Subjects) == 1 {
 		token = cmp.Or(token, n.Subjects[0].Answer)
 	}
-	if a, err := m.ring().CheckAnswer(token, []string{n.Recipient}, time.Now()); err == nil {
+	if a, err := m.ring().CheckAnswer(token, []string{n.Recipient}, m.now()); err == nil {
 		n.Title = phone.WithCode(n.Title, m.code(a))
 	}
 	return n
@@ -85,7 +86,8 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 	var all []bus.Answered
 	for _, o := range last {
 		answer.Outage = o.Outage.Outage
-		open := o.Event == events.Opened && o.Opened.Before(at.Add(time.Minute)) // Clocks differ.
+		beganBefore := o.Opened.Before(at.Add(time.Minute)) || moment.Ahead(o.Opened, m.now()) // Clocks differ, or were wrong.
+		open := o.Event == events.Opened && beganBefore
 		if !open || !slices.Contains(codes, m.code(key.Answer{Recipient: recipient, Outage: answer.Outage})) {
 			continue
 		}

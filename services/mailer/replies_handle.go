@@ -57,10 +57,10 @@ func (a *answers) handleReply(ctx context.Context, recipients []string, got chan
 	if err != nil {
 		return "", err
 	}
-	if time.Since(got.Time) > respondWithin {
+	if a.m.now().Sub(got.Time) > respondWithin {
 		out = response{}
 	}
-	replies, respond := replies.With(got.ID, out.messages, time.Now())
+	replies, respond := replies.With(got.ID, out.messages, a.m.now())
 	if err := calls.PutReplies(ctx, r.recipients[0], replies, seq); err != nil || !respond {
 		return "", err
 	}

@@ -56,7 +56,8 @@ func (t *texts) sentByTurn(items []letter.Item, sid string, now time.Time) {
 
 // learn takes a delivery that was heard or read, any number of times.
 func (c *channelSender) learn(d events.Delivery) {
-	recentSMS := channelOf(d.Recipient) == phone.SMSChannel && time.Since(d.Time) < phone.VerdictWithin
+	now := c.m.now()
+	recentSMS := channelOf(d.Recipient) == phone.SMSChannel && now.Sub(d.Time) < phone.VerdictWithin
 	if !recentSMS || d.Outcome != events.Sent {
 		return
 	}
@@ -72,7 +73,7 @@ func (c *channelSender) learn(d events.Delivery) {
 	}
 	x := t.all[sid]
 	if x == nil {
-		maps.DeleteFunc(t.all, func(_ string, old *text) bool { return time.Since(old.sent) > phone.VerdictWithin })
+		maps.DeleteFunc(t.all, func(_ string, old *text) bool { return now.Sub(old.sent) > phone.VerdictWithin })
 		x = &text{sid: sid, recipient: d.Recipient, sent: d.Time, own: d.By == c.m.node || delivery.ByTurn(&d), notices: map[string]bool{}}
 		t.all[sid] = x
 		c.followUps.add(func(ctx context.Context) { c.awaitVerdict(ctx, x) })
@@ -89,10 +90,11 @@ func (c *channelSender) learn(d events.Delivery) {
 
 // awaitVerdict asks Twilio about an SMS until it has arrived or failed, or is too old.
 func (c *channelSender) awaitVerdict(ctx context.Context, x *text) {
-	began := time.Now() // The sender's clock may be ahead.
-	for beats := phone.AskAfter(0, x.own); ; beats = phone.AskAfter(time.Since(x.sent), x.own) {
+	began := time.Now()
+	age := func() time.Duration { return max(c.m.now().Sub(x.sent), time.Since(began)) } // The sender's clock may be ahead.
+	for beats := phone.AskAfter(0, x.own); ; beats = phone.AskAfter(age(), x.own) {
 		pause(ctx, time.Duration(beats)*c.m.timing.due)
-		if ctx.Err() != nil || max(time.Since(x.sent), time.Since(began)) > phone.VerdictWithin {
+		if ctx.Err() != nil || age() > phone.VerdictWithin {
 			return
 		}
 		way, err := c.route(x.recipient)
@@ -160,7 +162,7 @@ func (c *channelSender) recordFailure(ctx context.Context, sent events.Delivery,
 	failed.Outcome = events.Failed
 	failed.Answer = failure
 	failed.By = c.m.node
-	failed.Time = moment.Later(time.Now(), sent.Time.Add(time.Millisecond)).UTC()
+	failed.Time = moment.Later(c.m.now(), sent.Time.Add(time.Millisecond)).UTC()
 	if err := c.m.bus.PutDelivery(ctx, failed); err != nil {
 		return err
 	}

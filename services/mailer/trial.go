@@ -165,7 +165,7 @@ func (t *trials) send(ctx context.Context, recipient, by string) (f *outbox.Fail
 	}
 	_, refusal := way.send(ctx, c.programs, letter.NotifyTrial(about, o))
 	if refusal == nil {
-		c.delivered(recipient, time.Now())
+		c.delivered(recipient, c.m.now())
 		return nil, ""
 	}
 	f = channelFailure(refusal) // It isn't reported as a problem of this node: no notification waits.

@@ -1,0 +1,19 @@
+package wallclock
+
+import (
+	"testing"
+	"time"
+)
+
+func TestMoved(t *testing.T) {
+	now := time.Now()
+	for _, d := range []time.Duration{0, time.Hour, -56 * 365 * 24 * time.Hour} {
+		moved := Moved(now, d)
+		if wall, monotonic := moved.Round(0).Sub(now), moved.Sub(now); wall != d || monotonic != 0 {
+			t.Errorf("by %v: the wall clock has moved by %v, and the monotonic one by %v", d, wall, monotonic)
+		}
+		if got := Moved(now.Round(0), d).Sub(now); got != d {
+			t.Errorf("by %v without a monotonic reading: got %v", d, got)
+		}
+	}
+}
