@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -93,7 +94,10 @@ func (m *team) offUntil(ahead time.Duration) {
 // runUntil is offUntil for nodes that have run all the time. They remove old data by the time that they have counted, and not by their clocks.
 func (m *team) runUntil(ahead time.Duration) {
 	m.t.Helper()
-	nc, err := nats.Connect("nats://"+m.Nodes[0].Addr+":4222", rig.Login(m.t)...)
+	ring, err := key.Parse("key", []byte(rig.Key()))
+	must(m.t, err)
+	anyDate := nats.Secure(ring.DialTLS()) // By this process's clock, the node's certificate isn't valid yet.
+	nc, err := nats.Connect("nats://"+m.Nodes[0].Addr+":4222", append(rig.Login(m.t), anyDate)...)
 	must(m.t, err)
 	defer nc.Close()
 	js, err := jetstream.New(nc)
