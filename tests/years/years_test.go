@@ -106,7 +106,7 @@ func (m *team) shortOutage(nth int) {
 	}
 }
 
-// wrongBoot starts one node in the future, and then in 1970. It has to be the second witness of an outage.
+// wrongBoot starts one node in the future, and then in 1970. It runs like that during an outage.
 func (m *team) wrongBoot() {
 	wrong, incidents, history := m.Nodes[1], m.incidents(m.Nodes[0]), len(m.outages(m.Nodes[0]))
 	for _, ahead := range []time.Duration{m.ahead + 400*day, time.Until(time.Unix(30, 0))} {
@@ -172,6 +172,8 @@ func (m *team) lastDay() {
 	m.Shows(m.Nodes[2], "", "All services are operational")
 	m.awaitMails(2, "", spare, "ops", "bob", "boss")
 	m.awaitMails(2, "", attic, "ops", "bob")
+	m.awaitMails(0, "", spare, "ann") // The swap is forgotten by now, but she never had these outages.
+	m.awaitMails(0, "", attic, "ann")
 	m.awaitMails(10, "", "", "announce") // Five incidents, each with its end.
 	m.awaitStatus("dmonitor itself: OK", true)
 	for _, l := range m.Post.Letters() {
