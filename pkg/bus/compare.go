@@ -20,6 +20,9 @@ const (
 	askRepair    = "repair "   // + <node>: only that member answers, with repaired
 )
 
+// leaderSlack is by how much the clock of a member that leads may be wrong. A leader gives each entry its time, and readers search by that.
+const leaderSlack = time.Hour
+
 // ErrStartAgain is delivered by Failed if the bus must be closed and opened again, with all that uses it.
 var ErrStartAgain = errors.New("this node changes to the history of the cluster")
 
@@ -28,6 +31,9 @@ func (m *member) compare(reports []memberReport, now time.Time) (again bool) {
 	m.compareClocks(reports)
 	if !m.settled.Load() {
 		return true
+	}
+	if outvoted(len(m.srv.Nodes()), withCredibleClocks(m.o.Node, reports)).Abs() > leaderSlack {
+		m.letOthersLead()
 	}
 	m.mu.Lock()
 	again = m.divergence.see(m.o.Node, reports, now)

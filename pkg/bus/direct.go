@@ -50,6 +50,7 @@ type directReq struct {
 	Batch     int        `json:"batch,omitempty"`
 	MaxBytes  int        `json:"max_bytes,omitempty"`
 	Next      string     `json:"next_by_subj,omitempty"` // every message of a pattern
+	Last      string     `json:"last_by_subj,omitempty"` // the last message of a pattern; only for readOne
 	MultiLast []string   `json:"multi_last,omitempty"`   // the last message of every subject of some patterns
 	UpTo      uint64     `json:"up_to_seq,omitempty"`
 }
@@ -60,15 +61,6 @@ func (b *Bus) api() string {
 		return events.OperatorAPI
 	}
 	return events.JetStreamAPI
-}
-
-// readSince passes each message that matches a pattern to handle, from a time on (the zero time: from the first).
-func (b *Bus) readSince(ctx context.Context, stream, pattern string, since time.Time, handle func(stored) error) error {
-	req := directReq{Next: pattern, Seq: 1}
-	if !since.IsZero() {
-		req.Seq, req.Start = 0, &since
-	}
-	return b.readDirect(ctx, stream, req, handle)
 }
 
 // readDirect reads page after page. If the member that answers dies, or a message is lost, the page breaks off, and readDirect
@@ -101,6 +93,31 @@ func (b *Bus) readDirect(ctx context.Context, stream string, req directReq, hand
 	}
 }
 
+// readOne makes one attempt to read a single message. It returns ErrNotFound if there is none.
+func (b *Bus) readOne(ctx context.Context, stream string, req directReq) (m stored, err error) {
+	in, err := b.askDirect(stream, &req)
+	if err != nil {
+		return m, err
+	}
+	msg, err := next(ctx, in)
+	b.inboxes.release(in, err == nil)
+	switch {
+	case err != nil:
+		return m, err
+	case msg.Header.Get("Status") == "404":
+		return m, ErrNotFound
+	}
+	return fromDirect(msg)
+}
+
+func (b *Bus) askDirect(stream string, req *directReq) (*replyInbox, error) {
+	body, err := json.Marshal(req)
+	if err != nil {
+		return nil, err
+	}
+	return b.inboxes.ask(b.membership.reader(stream), &nats.Msg{Subject: b.api() + "DIRECT.GET." + stream, Data: body})
+}
+
 // handleError is an error of the caller's handle, as opposed to one of the bus.
 type handleError struct{ err error }
 
@@ -108,11 +125,7 @@ func (e *handleError) Error() string { return e.err.Error() }
 
 // readPage reads one page. It returns the sequence of the last message that handle got, and whether there are more.
 func (b *Bus) readPage(ctx context.Context, stream string, req *directReq, handle func(stored) error) (last uint64, more bool, err error) {
-	body, err := json.Marshal(req)
-	if err != nil {
-		return 0, false, err
-	}
-	in, err := b.inboxes.ask(b.membership.reader(stream), &nats.Msg{Subject: b.api() + "DIRECT.GET." + stream, Data: body})
+	in, err := b.askDirect(stream, req)
 	if err != nil {
 		return 0, false, err
 	}
