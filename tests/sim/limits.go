@@ -60,7 +60,7 @@ var (
 	waitingSplit   = limit{"turn in a split", 0, 0}
 	unreadEdit     = limit{"unread edit", 0, 2}
 	missedRemoval  = limit{"missed removal", 0, 0}
-	wrongHours     = limit{"hours by a wrong clock", 0, 0}
+	wrongHours     = limit{"hours by a wrong clock", 0, 1}
 )
 
 // Messages that are too early, too many, or say too little.

@@ -325,6 +325,10 @@ var failedOnce = []uint64{
 	60000385,
 	// The judge wanted a next step after a second missed call, although she had got that step after the first.
 	68940912,
+	// A slow clock dated a short outage before somebody's hours.
+	70000121,
+	// A mailer whose clock was years ahead saw no silence, so it and the others corrected each other's remarks without end.
+	70000122,
 }
 
 // The stories that once broke a rule break none.
