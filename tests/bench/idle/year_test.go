@@ -47,7 +47,7 @@ func invent(b *testing.B, checks, days int) map[string][]entry {
 	}
 	share := alert.DefaultShares[events.StreamOutages].Messages / 2
 	for i := range days * alertsADay {
-		check := events.Check{Host: hostName(i % checks), Test: fmt.Sprintf("DiskFull%s%012x", events.AlertMark, i)}
+		check := events.Check{Host: hostName(i % checks), Test: fmt.Sprintf("diskfull%s%012x", events.AlertMark, i)}
 		report := &events.Alert{Title: "The disk is full", Labels: []events.AlertLabel{{Name: "instance", Value: check.Host}}}
 		p.outage(check, first.Add(time.Duration(i)*day/alertsADay), report, days*alertsADay-i > share)
 	}
