@@ -2,12 +2,11 @@ package bus
 
 import (
 	"context"
-	"strconv"
 	"time"
 )
 
 // mostNews is how many new messages Follow returns. After a longer gap, the reader's own way to read the log may cost less.
-const mostNews = 4 * pageMsgs
+const mostNews = 10_000
 
 // A Bookmark is how far a reader has read the messages that match a pattern. Set the exported fields, and pass it to Raw.Follow. A
 // copy of a bookmark is independent of it.
@@ -38,7 +37,7 @@ func (r Raw) Follow(ctx context.Context, m *Bookmark, whole func() (newest Entry
 		_, err := whole()
 		return nil, err
 	}
-	total, countErr := r.b.count(ctx, m.Stream, m.Pattern)
+	_, total, countErr := r.b.first(ctx, m.Stream, directReq{Next: m.Pattern, Seq: 1})
 	if countErr == nil && !m.set.IsZero() && total <= m.counted+mostNews {
 		news, follows, err := r.after(ctx, m, total)
 		if err != nil {
@@ -62,7 +61,7 @@ func (r Raw) after(ctx context.Context, m *Bookmark, total uint64) (news []Entry
 	if total == 0 {
 		return nil, m.seq == 0, nil
 	}
-	err = r.b.readDirect(ctx, m.Stream, directReq{Next: m.Pattern, Seq: max(m.seq, 1)}, func(s stored) error {
+	err = r.b.readOn(ctx, m.Stream, directReq{Next: m.Pattern, Seq: max(m.seq, 1)}, func(s stored) error {
 		news = append(news, s.entry())
 		return nil
 	})
@@ -87,16 +86,6 @@ func (m *Bookmark) pass(news []Entry) {
 		m.seq, m.stored = e.Seq, e.Time
 		m.counted++
 	}
-}
-
-// count makes one attempt to count the messages that match a pattern. Any member that has a copy answers.
-func (b *Bus) count(ctx context.Context, stream, pattern string) (n uint64, err error) {
-	_, _, err = b.readPage(ctx, stream, &directReq{Seq: 1, Next: pattern, Batch: 1}, func(first stored) error {
-		more, err := strconv.ParseUint(first.header.Get(headerPending), 10, 64)
-		n = more + 1
-		return err
-	})
-	return n, err
 }
 
 func (m stored) entry() Entry { return Entry{m.subject, m.data, m.seq, m.time} }

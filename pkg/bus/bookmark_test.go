@@ -43,14 +43,14 @@ func (f *followed) add(texts ...string) {
 }
 
 func (f *followed) remove(seq uint64) {
-	f.must(bus.RawOf(f.b).Delete(f.t.Context(), events.StreamRemarks, seq))
+	f.must(bus.RawOf(f.b).Delete(f.t.Context(), f.mark.Stream, seq))
 }
 
 // replace makes the log anew, and empty.
 func (f *followed) replace() {
-	s, err := f.b.JetStream().Stream(f.t.Context(), events.StreamRemarks)
+	s, err := f.b.JetStream().Stream(f.t.Context(), f.mark.Stream)
 	f.must(err)
-	f.must(f.b.JetStream().DeleteStream(f.t.Context(), events.StreamRemarks))
+	f.must(f.b.JetStream().DeleteStream(f.t.Context(), f.mark.Stream))
 	_, err = f.b.JetStream().CreateStream(f.t.Context(), s.CachedInfo().Config)
 	f.must(err)
 }
@@ -110,7 +110,7 @@ func TestFollow(t *testing.T) {
 // Silences returns what the log has, but fetches only what is new.
 func TestSilencesAreFollowed(t *testing.T) {
 	t.Parallel()
-	f, now := &followed{t: t, b: bustest.New(t, 1).Bus(0)}, time.Now()
+	f, now := &followed{t, bustest.New(t, 1).Bus(0), bus.Bookmark{Stream: events.StreamRemarks}}, time.Now()
 	put := func(id, because string) {
 		f.must(f.b.PutSilence(t.Context(), events.Silence{ID: id, Pattern: "www", From: now, Until: now.Add(time.Hour), By: "ann", Because: because}))
 	}
@@ -133,23 +133,74 @@ func TestSilencesAreFollowed(t *testing.T) {
 	want = append(want, "new")
 	want[1] = "s1 again"
 
-	fetched, err := f.b.JetStream().Conn().SubscribeSync("_INBOX.>")
-	f.must(err)
-	if got := read(); !slices.Equal(got, want) {
-		t.Errorf("got %v", got)
-	}
-	f.must(f.b.JetStream().Conn().Flush())
-	n := 0
-	for msg, err := fetched.NextMsg(0); err == nil; msg, err = fetched.NextMsg(0) {
-		if msg.Header.Get(jetstream.StreamHeader) == events.StreamRemarks {
-			n++
-		}
-	}
-	if n != 4 { // the first, the one at the bookmark, and the new ones
-		t.Errorf("%d silences were fetched", n)
+	var got []string
+	fetched := f.fetchedBy(func() { got = read() })
+	if !slices.Equal(got, want) || fetched != 4 { // the first, the one at the bookmark, and the new ones
+		t.Errorf("fetched %d, and got %v", fetched, got)
 	}
 	f.remove(1)
 	if got := read(); !slices.Equal(got, want[1:]) {
 		t.Errorf("after the oldest was removed: %v", got)
 	}
+}
+
+// A process that has just read a flood gets the same from a second reading as one that hasn't, but doesn't fetch it again.
+func TestRecentMessagesAreNotFetchedAgain(t *testing.T) {
+	t.Parallel()
+	const flood = 40
+	put := func(f *followed, from, until int) {
+		for i := from; i < until; i++ {
+			f.must(f.b.PutDelivery(t.Context(), events.Delivery{
+				Notice: fmt.Sprint("n", i), Outcome: events.Sent, Outage: "o", Event: events.Opened, Check: events.Check{Host: "www", Test: "ssh"},
+				Recipient: "ann@example.com", Time: time.Now(), Attempts: 1, By: "a",
+			}))
+		}
+	}
+	remove := func(seq uint64) func(*followed) {
+		return func(f *followed) { f.remove(seq) }
+	}
+	for name, c := range map[string]struct {
+		change func(f *followed)
+		most   int // messages that are fetched
+	}{
+		"nothing has changed":  {func(*followed) {}, 3},
+		"two are new":          {func(f *followed) { put(f, flood, flood+2) }, 5},
+		"the first is removed": {remove(1), 2 * flood},
+		"one in the middle is": {remove(flood / 2), 2 * flood},
+		"the last one is":      {remove(flood), 2 * flood},
+		"the log is another":   {func(f *followed) { f.replace(); put(f, flood, 2*flood) }, 2 * flood},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := &followed{t, bustest.New(t, 1).Bus(0), bus.Bookmark{Stream: events.StreamDeliveries}}
+			var got, want []string
+			read := func() {
+				got = nil
+				f.must(f.b.Deliveries(t.Context(), time.Time{}, func(d events.Delivery) error { got = append(got, d.Subject()); return nil }))
+			}
+			put(f, 0, flood)
+			read()
+			c.change(f)
+			fetched := f.fetchedBy(read)
+			f.must(bus.RawOf(f.b).Entries(t.Context(), f.mark.Stream, ">", 0, time.Time{}, func(e bus.Entry) { want = append(want, e.Subject) }))
+			if !slices.Equal(got, want) || fetched > c.most {
+				t.Errorf("fetched %d, and got %v\nwant %v", fetched, got, want)
+			}
+		})
+	}
+}
+
+// fetchedBy returns how many messages of the log a function fetches.
+func (f *followed) fetchedBy(read func()) (n int) {
+	nc := f.b.JetStream().Conn()
+	replies, err := nc.SubscribeSync("_INBOX.>")
+	f.must(err)
+	read()
+	f.must(nc.Flush())
+	for msg, err := replies.NextMsg(0); err == nil; msg, err = replies.NextMsg(0) {
+		if msg.Header.Get(jetstream.StreamHeader) == f.mark.Stream {
+			n++
+		}
+	}
+	return n
 }

@@ -112,6 +112,8 @@ type Bus struct {
 	silences mirror[events.Silence]
 	troubles mirror[stored] // the last of each subject
 
+	recentOutages, recentDeliveries recent
+
 	mu        sync.Mutex
 	reconnect map[int]func(missed)
 	nextID    int
