@@ -120,16 +120,18 @@ func TestReadLosesAMessage(t *testing.T) {
 	readsDespiteLosses(t, memberWithOutages(t, n), n, n, 0, 2, n-1)
 }
 
-// The first page of a read comes from a copy that has one event more than the copy that answers next.
-func TestReadContinuesAtACopyThatIsBehind(t *testing.T) {
+// The first page of a read comes from a copy that has one event more, or far fewer, than the copy that answers next.
+func TestReadContinuesAtAnotherCopy(t *testing.T) {
 	t.Parallel()
 	const n = 300
 	client, line := connectLossy(t, memberWithOutages(t, n))
-	line.change.Store(&[2]string{"Nats-UpTo-Sequence: 300", "Nats-UpTo-Sequence: 301"})
-	if last, err := client.LastOutages(within(t)); err != nil || len(last) != n {
-		t.Errorf("the last events of %d checks (%v), want %d", len(last), err, n)
-	}
-	if line.change.Load() != nil {
-		t.Error("no page was changed, so nothing was tested")
+	for _, end := range []string{"301", "260"} {
+		line.change.Store(&[2]string{"Nats-UpTo-Sequence: 300", "Nats-UpTo-Sequence: " + end})
+		if last, err := client.LastOutages(within(t)); err != nil || len(last) != n {
+			t.Errorf("the last events of %d checks (%v), want %d", len(last), err, n)
+		}
+		if line.change.Load() != nil {
+			t.Error("no page was changed, so nothing was tested")
+		}
 	}
 }

@@ -14,12 +14,30 @@ import (
 // readLast passes at least the last message of each subject that matches a pattern to handle, in the order of their sequences,
 // for any number of subjects. It needs no leader and no majority: any copy of the stream will do.
 func (b *Bus) readLast(ctx context.Context, stream, pattern string, handle func(stored) error) error {
-	err := b.readDirect(ctx, stream, directReq{MultiLast: []string{pattern}}, handle)
-	if errors.Is(err, errTooMany) {
-		return b.readLastOfMany(ctx, stream, pattern, handle)
+	// Each page is a read of its own, because later pages of one read end where the first one did. For each subject with a later message,
+	// the server would search its store, and block it meanwhile: for minutes, if the first page came from a copy that was being filled.
+	req := directReq{MultiLast: []string{pattern}}
+	for {
+		left := pageMsgs
+		err := b.readDirect(ctx, stream, req, func(m stored) error {
+			req.Seq = m.seq + 1
+			left--
+			if err := handle(m); err != nil || left > 0 {
+				return err
+			}
+			return errPageFull
+		})
+		if errors.Is(err, errTooMany) {
+			return b.readLastOfMany(ctx, stream, pattern, handle)
+		}
+		if !errors.Is(err, errPageFull) {
+			return err
+		}
 	}
-	return err
 }
+
+// errPageFull ends a read after one page.
+var errPageFull = errors.New("the page is full")
 
 // readLastOfMany is readLast for more subjects than the server finds in one direct read. A consumer selects the last messages,
 // but it needs a leader. Without one, readLastOfMany reads all messages, from where the consumer broke off. Operators always
