@@ -8,6 +8,9 @@ import (
 // mostNews is how many new messages Follow returns. After a longer gap, the reader's own way to read the log may cost less.
 const mostNews = 10_000
 
+// countEvery is how often a patient reader counts the messages. For that the server loads the oldest part of the log from its disk.
+const countEvery = 10 * time.Minute
+
 // A Bookmark is how far a reader has read the messages that match a pattern. Set the exported fields, and pass it to Raw.Follow. A
 // copy of a bookmark is independent of it.
 type Bookmark struct {
@@ -20,12 +23,13 @@ type Bookmark struct {
 	seq     uint64    // of the newest message that was read
 	stored  time.Time // of that message; a log that was replaced may have another one with its sequence
 	counted uint64    // the messages up to that one
+	asked   time.Time // when the log last said how many it has
 }
 
 // Rewind makes the next Follow read the log whole.
 func (m *Bookmark) Rewind() { m.set = time.Time{} }
 
-// Follow returns the messages that were stored after a bookmark, and moves it. That costs two small requests, however long the log
+// Follow returns the messages that were stored after a bookmark, and moves it. That costs two small requests at most, however long the log
 // is, and needs no majority.
 //
 // If what the reader knows may differ from the log, Follow calls whole instead: the first two times, after a long gap, if the message
@@ -37,13 +41,26 @@ func (r Raw) Follow(ctx context.Context, m *Bookmark, whole func() (newest Entry
 		_, err := whole()
 		return nil, err
 	}
+	now := time.Now()
+	if !m.set.IsZero() && now.Sub(m.asked) < min(m.Patience, countEvery) {
+		news, follows, err := r.after(ctx, m)
+		if err != nil || follows {
+			m.pass(news)
+			return news, err
+		}
+		m.Rewind()
+	}
 	_, total, countErr := r.b.first(ctx, m.Stream, directReq{Next: m.Pattern, Seq: 1})
+	m.asked = now
 	if countErr == nil && !m.set.IsZero() && total <= m.counted+mostNews {
-		news, follows, err := r.after(ctx, m, total)
+		if total == 0 && m.seq == 0 {
+			return nil, nil
+		}
+		news, follows, err := r.after(ctx, m)
 		if err != nil {
 			return nil, err
 		}
-		if follows && m.explains(total, len(news), time.Now()) {
+		if follows && m.explains(total, len(news), now) {
 			m.pass(news)
 			return news, nil
 		}
@@ -57,17 +74,16 @@ func (r Raw) Follow(ctx context.Context, m *Bookmark, whole func() (newest Entry
 }
 
 // after returns the messages after a bookmark, and reports whether the log still has the message at the bookmark.
-func (r Raw) after(ctx context.Context, m *Bookmark, total uint64) (news []Entry, follows bool, err error) {
-	if total == 0 {
-		return nil, m.seq == 0, nil
-	}
+func (r Raw) after(ctx context.Context, m *Bookmark) (news []Entry, follows bool, err error) {
 	err = r.b.readOn(ctx, m.Stream, directReq{Next: m.Pattern, Seq: max(m.seq, 1)}, func(s stored) error {
 		news = append(news, s.entry())
 		return nil
 	})
 	switch {
-	case err != nil || m.seq == 0:
-		return news, true, err
+	case err != nil:
+		return nil, false, err
+	case m.seq == 0:
+		return news, true, nil
 	case len(news) == 0:
 		return nil, false, nil
 	}
