@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -112,8 +113,8 @@ func restore(ctx context.Context, b *testing.B, nc *nats.Conn, request any, stre
 // awaitLogs waits until a node's cluster has at least nine tenths of these logs. Their oldest entries may have expired.
 func awaitLogs(b *testing.B, n *rig.Node, logs map[string][]entry) {
 	b.Helper()
-	for name, log := range logs {
-		want := len(slices.DeleteFunc(slices.Clone(log), func(e entry) bool { return e.removed })) * 9 / 10
+	for _, name := range []string{events.StreamOutages, events.StreamDeliveries, events.StreamRemarks, events.StreamHistory} { // as they are carried over
+		want := len(slices.DeleteFunc(slices.Clone(logs[name]), func(e entry) bool { return e.removed })) * 9 / 10
 		rig.Until(b, "the cluster has the log "+name, func() bool {
 			return slices.ContainsFunc(streams(b, n), func(s stream) bool { return s.Config.Name == name && int(s.State.Msgs) >= want })
 		})

@@ -38,6 +38,8 @@ type running struct {
 	ready func() // waits until it does its work
 	stop  func()
 	split *split // nil: nobody observes it
+
+	diskless bool // its data folders are in memory, so nothing counts as written
 }
 
 // BenchmarkIdle measures the setups. With -short it only shows that this works.

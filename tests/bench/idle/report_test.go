@@ -45,12 +45,24 @@ func report(results []result) {
 		}
 	}
 	printYear(results)
+	printCaveats()
 	for _, r := range results {
 		if r.split != nil {
 			r.printSplit()
 		}
 	}
 	fmt.Println()
+}
+
+// printCaveats says what the column "written" has too much or too little of.
+func printCaveats() {
+	const firstSnapshots = 4 * time.Minute
+	if *settle < firstSnapshots {
+		fmt.Println("\nWritten is too high: two to three minutes after its start, a node writes 1 MB once.")
+	}
+	if *window%time.Hour != 0 {
+		fmt.Println("\nWritten has its share of the hourly summaries only with -window 1h. A shorter window has none of them, or too many.")
+	}
 }
 
 // printYear compares each cluster that has the data of a year with the empty one beside it.
@@ -85,9 +97,13 @@ func (r result) printRow() {
 	if len(r.pids) == 1 { // The nodes of a cluster share the pages of their program.
 		pss = fmt.Sprintf("%.0f", megabytes(func(s sample) int64 { return s.PSS }))
 	}
-	fmt.Printf("| %s | %.1f (%.1f) | %.0f | %.1f (%.1f) | %.2f (%.2f) | %.0f | %.0f | %.0f | %s |\n", r.name,
+	disk := fmt.Sprintf("%.1f (%.1f)", r.monthly(mean(written)), r.monthly(slices.Max(written)))
+	if r.diskless {
+		disk = "no disk"
+	}
+	fmt.Printf("| %s | %.1f (%.1f) | %.0f | %s | %.2f (%.2f) | %.0f | %.0f | %.0f | %s |\n", r.name,
 		r.monthly(mean(sent)), r.monthly(slices.Max(sent)), r.rate(func(s sample) int64 { return s.sent.count }),
-		r.monthly(mean(written)), r.monthly(slices.Max(written)),
+		disk,
 		100*float64(mean(cpu))/float64(r.took), 100*float64(slices.Max(cpu))/float64(r.took), r.rate(func(s sample) int64 { return s.Wakeups }),
 		megabytes(func(s sample) int64 { return s.Own }), megabytes(func(s sample) int64 { return s.Resident }), pss)
 }

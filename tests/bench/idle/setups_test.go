@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -20,6 +22,7 @@ type setup struct {
 	checks   int      // http checks, each once a minute
 	features []string // see features
 	used     bool     // it has the data of a year; see invent
+	inMemory bool     // its data folders are; to store a year takes some 100,000 syncs
 	observed bool     // see split
 	bare     bool     // NATS servers instead of nodes
 	streams  bool     // they have the streams and consumers of a cluster, and its pings
@@ -52,9 +55,9 @@ func setups() []setup {
 	}
 	some := []string{"inbound", "status-page"}
 	return append(all,
-		setup{name: "empty", nodes: 3, checks: 300, features: some},
-		setup{name: "year", nodes: 3, checks: 300, features: some, used: true},
-		setup{name: "split-year", nodes: 3, checks: 300, features: some, used: true, observed: true},
+		setup{name: "empty", nodes: 3, checks: 300, features: some, inMemory: true},
+		setup{name: "year", nodes: 3, checks: 300, features: some, inMemory: true, used: true},
+		setup{name: "split-year", nodes: 3, checks: 300, features: some, inMemory: true, used: true, observed: true},
 		setup{name: "split", nodes: 3, checks: 100, observed: true},
 		setup{name: "split-features", nodes: 3, checks: 100, features: every, observed: true},
 		setup{name: "nats", nodes: 3, bare: true},
@@ -124,12 +127,16 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 	if out, code := nodes[0].Run("validate"); code != 0 {
 		b.Fatalf("%s: %s", s.name, out)
 	}
+	data := nodes[0].Data()
+	if s.inMemory {
+		data = moveToMemory(b, nodes)
+	}
 	var logs map[string][]entry
 	if s.used {
 		logs = invent(b, s.checks, *days)
-		fill(b, nodes[0].Data(), logs)
+		fill(b, data, logs)
 	}
-	r := running{name: s.name}
+	r := running{name: s.name, diskless: !onDisk(b, filepath.Dir(data))}
 	if s.observed {
 		r.split = observe(b, nodes)
 	}
@@ -139,8 +146,9 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 	}
 	r.ready = func() {
 		rig.Until(b, s.name+": a check has run", func() bool { return served.Load() > 0 })
-		awaitLogs(b, nodes[0], logs)
-		logs = nil // They are large.
+		if s.used {
+			awaitLogs(b, nodes[0], logs)
+		}
 	}
 	r.stop = func() {
 		for _, n := range nodes {
@@ -148,6 +156,26 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 		}
 	}
 	return r, nodes
+}
+
+// moveToMemory gives the nodes data folders in memory, and returns the first.
+func moveToMemory(b *testing.B, nodes []*rig.Node) string {
+	b.Helper()
+	dir, err := os.MkdirTemp("/dev/shm", "dmonitor-idle-") //nolint:usetesting // b.TempDir may be on a disk
+	must(b, err)
+	b.Cleanup(func() { os.RemoveAll(dir) })
+	for _, n := range nodes {
+		n.Set("DMONITOR_DATA", filepath.Join(dir, n.Addr))
+	}
+	return filepath.Join(dir, nodes[0].Addr)
+}
+
+// onDisk reports whether the kernel counts what is written to a folder.
+func onDisk(b *testing.B, dir string) bool {
+	b.Helper()
+	var fs unix.Statfs_t
+	must(b, unix.Statfs(dir, &fs))
+	return fs.Type != unix.TMPFS_MAGIC
 }
 
 // ownCopy copies a program, so that a setup shares its pages with no other. Under another name than dmonitor, it would start
