@@ -153,6 +153,7 @@ func (a *answers) readAll(ctx context.Context) {
 // follow reads one source until ctx ends.
 func (a *answers) follow(ctx context.Context, id string, s source) {
 	defer a.works(id)
+	s.Now = a.m.now
 	s.Works = func() { a.works(id) }
 	s.Handle = func(ctx context.Context, got channels.Answer) (string, error) {
 		if s.SMS {

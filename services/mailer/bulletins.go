@@ -36,16 +36,17 @@ const bulletinPause = time.Second
 // runBulletins calls each source when it is due, until ctx ends.
 func (m *Mailer) runBulletins(ctx context.Context) error {
 	due := map[string]time.Time{}
-	var looked time.Time // by the wall clock
+	looked := m.now()
 	for ctx.Err() == nil {
 		c := m.catalog.Load()
-		if time.Now().Round(0).Before(looked) { // The clock was set back, perhaps by a year.
+		began := m.now()
+		if moment.Step(looked, began) < -moment.Skew { // The clock was set back, perhaps by a year.
 			clear(due)
 		}
-		looked = time.Now().Round(0)
-		first := time.Now().Add(time.Hour) // The clock may be set, and a suspended machine's timers stand still.
+		looked = began
+		first := began.Add(time.Hour) // The clock may be set, and a suspended machine's timers stand still.
 		for what, source := range m.bulletins {
-			now := time.Now()
+			now := m.now()
 			if at := due[what]; c == nil || now.Before(at) {
 				first = moment.Sooner(first, at)
 				continue
@@ -61,7 +62,7 @@ func (m *Mailer) runBulletins(ctx context.Context) error {
 			due[what] = moment.Later(next, now.Add(time.Second))
 			first = moment.Sooner(first, due[what])
 		}
-		timer := time.NewTimer(time.Until(first))
+		timer := time.NewTimer(first.Sub(m.now()))
 		select {
 		case <-ctx.Done():
 		case <-timer.C:
@@ -85,7 +86,8 @@ func (m *Mailer) putBulletin(b events.Bulletin, recipient string) error {
 	if settings.After = 0; b.Ends { // The delay is for outages that may end by themselves, and an end wakes nobody.
 		settings.When = nil
 	}
-	due, ok := oncall.Due(settings, b.Time)
+	now := m.now()
+	due, ok := oncall.Due(settings, moment.Past(b.Time, now))
 	if !ok {
 		return nil // The recipient has no hours left, so nothing is sent to it any more.
 	}
@@ -93,7 +95,6 @@ func (m *Mailer) putBulletin(b events.Bulletin, recipient string) error {
 	if events.RotaOf(recipient) != "" {
 		people, _ = oncall.People(*c, recipient, due)
 	}
-	now := time.Now()
 	if due.Before(now) { // It is late, so the hours may be over.
 		due, _ = oncall.Due(settings, now)
 	}

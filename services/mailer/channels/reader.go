@@ -31,6 +31,8 @@ type Reader struct {
 	Login string
 	// SMS is set if the answers are replies by SMS. Then Answer.Token is their text, and Read returns at once.
 	SMS bool
+	// Now returns the time, by which old replies are left out.
+	Now func() time.Time
 	// Works is called whenever the service can be read.
 	Works func()
 	// Handle is called for each answer. It returns what the person shall read, if the service can show it, or an error if the answer must be
@@ -49,7 +51,7 @@ func NewReader(channel, recipient string, s Settings) *Reader {
 	s = trimmed(s)
 	if ReadsReplies(channel, s) && Validate(channel, s) == nil { // A person's calls and SMS share a reader.
 		login := strings.Join([]string{"twilio", s.URL, s.Values["account"], s.Values["token"], s.Values["from"], number(s.Values["to"])}, " ")
-		return &Reader{Source: login, Login: login, SMS: true, channel: channel, recipient: recipient, settings: s}
+		return &Reader{Source: login, Login: login, SMS: true, Now: time.Now, channel: channel, recipient: recipient, settings: s}
 	}
 	if to := s.Values[keyAnswers]; !ok || v.answers == nil || to == "" || to == "no" || channel == "twilio" || Validate(channel, s) != nil {
 		return nil

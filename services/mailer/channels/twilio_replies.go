@@ -54,7 +54,7 @@ type sms struct {
 // readReplies reads the newest messages that the recipient's own number has sent, once.
 func readReplies(ctx context.Context, c *call, r *Reader) *Failure {
 	own := number(c.values["to"])
-	query := []string{"From", own, "DateSent>", time.Now().Add(-phone.RepliesFor).UTC().Format(time.RFC3339), "PageSize", "50"}
+	query := []string{"From", own, "DateSent>", r.Now().Add(-phone.RepliesFor).UTC().Format(time.RFC3339), "PageSize", "50"}
 	if from := c.values["from"]; !isMessagingService(from) {
 		query = append(query, "To", number(from))
 	}
