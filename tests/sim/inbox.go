@@ -79,7 +79,10 @@ func (w *World) newMessage(n *node, s outbox.Send) *message {
 		noLog: w.now.Sub(n.unread[about(&s.Items[0]).topic]) < readingLasts, began: w.now, checked: never, arrived: never, replied: never, recorded: never,
 	}
 	w.post = append(w.post, m)
-	if len(w.post) > 2000 {
+	if s.Items[0].Correction {
+		w.count("attempts to correct")
+	}
+	if len(w.post) > 2000 || w.Stats["attempts to correct"] > 150 { // A flood would take long to play to its end.
 		w.wrong("promise 11: the mailers don't stop sending")
 	}
 	return m
