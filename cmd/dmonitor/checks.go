@@ -6,7 +6,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -48,7 +47,7 @@ func (c checksCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	now := time.Now()
+	now := a.now()
 	if check, err := events.ParseCheck(c.Pattern); err == nil {
 		if known, ok := i.Catalog.Spelled(check); ok {
 			return i.show(a, c.JSON, known, now)

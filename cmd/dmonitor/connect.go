@@ -65,8 +65,16 @@ func (a *app) connectAs(kind events.CredentialKind) (*bus.Bus, proc.Env, error) 
 		return nil, e, hintError{fmt.Errorf("%w at %s: %w", errBusGone, o.URL, err), whyNot(err, o, e)}
 	}
 	there.Store(true)
+	a.clockAhead = bus.RawOf(b).ClockAhead(a.ctx)
+	if a.clockAhead != 0 {
+		fmt.Fprintf(a.stderr, "warning: this machine's clock is %s off; set it, because times such as \"tomorrow\" are read by it\n",
+			events.Span(a.clockAhead.Abs().Round(time.Minute)))
+	}
 	return b, e, nil
 }
+
+// now returns the cluster's time once the command is connected, and this machine's until then.
+func (a *app) now() time.Time { return time.Now().Add(-a.clockAhead) }
 
 // keySource reads the cluster key of this host, if it has one.
 func keySource(e *proc.Env) (key.Source, error) {

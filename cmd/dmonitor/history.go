@@ -34,7 +34,7 @@ func (c historyCmd) Run(a *app) error {
 		of = events.Day
 	}
 	for _, check := range checks {
-		p, err := view.History(a.ctx, b, check, of, time.Now())
+		p, err := view.History(a.ctx, b, check, of, a.now())
 		if err != nil {
 			return fmt.Errorf("%w: %w", errBusGone, err)
 		}
@@ -57,7 +57,7 @@ func (c historyCmd) Run(a *app) error {
 	case c.Target.all():
 		printHostPast(a.stdout, all)
 	default:
-		printPast(a.stdout, all[0], time.Now())
+		printPast(a.stdout, all[0], a.now())
 	}
 	return nil
 }

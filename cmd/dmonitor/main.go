@@ -50,6 +50,7 @@ type app struct {
 	host           string
 	stdin          io.Reader
 	stdout, stderr io.Writer
+	clockAhead     time.Duration // of this machine, compared to the cluster; known after connect
 }
 
 // commands is the command line, as kong reads it.

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/duty/roster"
 	"github.com/dmonitor/dmonitor/internal/view"
@@ -56,7 +55,7 @@ func (c onCallListCmd) Run(a *app) error {
 		cat.Swaps = slices.DeleteFunc(cat.Swaps, func(s events.Swap) bool { return !strings.EqualFold(s.Rota, r.Name) })
 	}
 	rotas := slices.SortedFunc(maps.Values(cat.Rotas), func(a, b events.Rota) int { return strings.Compare(a.Name, b.Name) })
-	answer := onCallAnswer{view.Rotas(rotas, time.Now(), turns), roster.List(cat, time.Now())}
+	answer := onCallAnswer{view.Rotas(rotas, a.now(), turns), roster.List(cat, a.now())}
 	if c.JSON {
 		return printJSON(a.stdout, answer, nil)
 	}

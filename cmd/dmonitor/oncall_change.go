@@ -35,7 +35,7 @@ func (c onCallTakeCmd) Run(a *app) error {
 			return roster.Request{}, err
 		}
 		rota, _ := roster.RotaOf(cat, c.Rota) // The desk refuses one that doesn't exist.
-		r, err := duty.SwapText{Rota: c.Rota, Person: c.Person, From: c.From, Until: c.Until, For: c.For}.Request(time.Now().In(rota.Location()))
+		r, err := duty.SwapText{Rota: c.Rota, Person: c.Person, From: c.From, Until: c.Until, For: c.For}.Request(a.now().In(rota.Location()))
 		if err != nil {
 			return r, fmt.Errorf("%w: --%w", proc.ErrUsage, err)
 		}

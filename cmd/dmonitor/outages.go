@@ -40,12 +40,12 @@ func (c outagesCmd) Run(a *app) error {
 	if c.JSON || c.Follow {
 		return c.printEvents(ctx, a, b)
 	}
-	all, err := view.Outages(ctx, b, view.OutageFilter{Pattern: c.Pattern, Since: time.Now().Add(-c.Since)})
+	all, err := view.Outages(ctx, b, view.OutageFilter{Pattern: c.Pattern, Since: a.now().Add(-c.Since)})
 	if err != nil {
 		return unmatched(c.Pattern, err)
 	}
 	view.AddDiagnoses(ctx, b, all)
-	printOutages(a.stdout, all, time.Now(), c.Since)
+	printOutages(a.stdout, all, a.now(), c.Since)
 	if slices.ContainsFunc(all, func(o view.Outage) bool { return o.WhereUnread }) {
 		fmt.Fprintln(a.stderr, diagnosesUnread)
 	}
@@ -80,7 +80,7 @@ func (c outagesCmd) printEvents(ctx context.Context, a *app, b *bus.Bus) error {
 		}
 	}
 	var history []bus.Committed
-	err = b.Outages(ctx, time.Now().Add(-c.Since), func(o bus.Committed) error {
+	err = b.Outages(ctx, a.now().Add(-c.Since), func(o bus.Committed) error {
 		history = append(history, o)
 		return nil
 	})

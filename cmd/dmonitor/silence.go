@@ -74,7 +74,7 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 		return nil, err
 	}
 	defer closeBus(b)
-	done := bus.Done{Silence: new(incident.SilenceOf(o, time.Now()))}
+	done := bus.Done{Silence: new(incident.SilenceOf(o, a.now()))}
 	if !c.DryRun {
 		if done, err = a.do(b, o, nil); err != nil {
 			return nil, err
@@ -93,7 +93,7 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 	if !c.DryRun && len(c.command) == 0 {
 		fmt.Fprintf(w, "To remove it: dmonitor unsilence %s\n", s.ID)
 	}
-	outlook, err := incident.Foresee(a.ctx, b, *s, time.Now(), true)
+	outlook, err := incident.Foresee(a.ctx, b, *s, a.now(), true)
 	switch {
 	case err != nil && c.DryRun:
 		return nil, logGone(err)
@@ -154,7 +154,7 @@ func (c liftCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	active, err := view.Silences(a.ctx, b, time.Now(), false)
+	active, err := view.Silences(a.ctx, b, a.now(), false)
 	if err != nil {
 		return logGone(err)
 	}
@@ -193,7 +193,7 @@ func (c silencesCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	all, err := view.Silences(a.ctx, b, time.Now(), c.All)
+	all, err := view.Silences(a.ctx, b, a.now(), c.All)
 	if err != nil {
 		return logGone(err)
 	}

@@ -40,7 +40,7 @@ func (c statusCmd) Run(a *app) error {
 	if c.JSON {
 		return printJSON(a.stdout, s, unwell)
 	}
-	(&status{s}).print(a.stdout, s.Members.Time(time.Now()))
+	(&status{s}).print(a.stdout, a.now())
 	return unwell
 }
 

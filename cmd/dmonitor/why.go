@@ -37,14 +37,14 @@ func (c whyCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	checks, k, err := c.Target.learn(a.ctx, b, cmp.Or(at, time.Now()).Add(-24*time.Hour))
+	checks, k, err := c.Target.learn(a.ctx, b, cmp.Or(at, a.now()).Add(-24*time.Hour))
 	if err != nil {
 		return err
 	}
 	if c.At != "" { // Which nodes were up in the past isn't stored.
 		k.Nodes = nil
 	}
-	now := time.Now()
+	now := a.now()
 	if c.At == "" {
 		at = now
 	}

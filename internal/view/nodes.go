@@ -70,15 +70,6 @@ func ReadNodes(ctx context.Context, b *bus.Bus) (Nodes, error) {
 	return v, nil
 }
 
-// Time returns now, unless all nodes say that it is another time. Then this machine's clock is wrong, and it returns their time.
-func (v *Nodes) Time(now time.Time) time.Time {
-	agrees := func(m bus.Member) bool { return m.Time.IsZero() || m.Time.Sub(now).Abs() < time.Minute }
-	if len(v.members) == 0 || slices.ContainsFunc(v.members, agrees) {
-		return now
-	}
-	return v.members[0].Time
-}
-
 func (v *Nodes) knows(node string) bool {
 	return slices.ContainsFunc(v.Nodes, func(r Node) bool { return r.Node == node && !r.remembered })
 }

@@ -17,6 +17,8 @@ import (
 // ReadStatus asks the nodes and reads the logs, all at the same time. Of the blind checks, it may leave out those beyond the first most; 0: it
 // doesn't. ring is this host's cluster key, or nil.
 func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int) (Status, error) {
+	ahead := bus.RawOf(b).ClockAhead(ctx)
+	now := func() time.Time { return time.Now().Add(-ahead) }
 	var f Facts
 	var q queue
 	var members []bus.Member
@@ -32,9 +34,9 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int) (Stat
 		for _, one := range found {
 			f.Findings = append(f.Findings, one.Finding)
 		}
-		silences, _ = Silences(ctx, b, time.Now(), false) // The outages don't depend on them.
+		silences, _ = Silences(ctx, b, now(), false) // The outages don't depend on them.
 	})
-	reading.Go(func() { queueErr = q.read(ctx, b) })
+	reading.Go(func() { queueErr = q.read(ctx, b, now()) })
 	reading.Wait()
 	if err = cmp.Or(err, troublesErr); err == nil && f.Contributions == nil && needsOldKey(f.Catalog, ring) {
 		f.Contributions, err = b.Contributions(ctx)
@@ -45,7 +47,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int) (Stat
 	if membersErr == nil {
 		f.Members = MergeNodes(members, f.Nodes, q.scheduler)
 	}
-	s := StatusOf(&f, time.Now())
+	s := StatusOf(&f, now())
 	s.Scheduler, s.Pending, s.Waiting, s.Failed = q.scheduler, q.pending, q.waiting, list(q.failed)
 	if queueErr != nil { // Without a majority there is no leader, and the status has the data that could be read.
 		s.Trouble = NoMajority
@@ -60,7 +62,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int) (Stat
 	if len(ring.IDs()) > 1 {
 		s.histories, _ = store.NewVersions(bus.RawOf(b)).AtHand(ctx) // The rest of the status is still useful.
 	}
-	s.CheckItself(time.Now())
+	s.CheckItself(now())
 	return s, nil
 }
 
@@ -88,7 +90,7 @@ type queue struct {
 	deliveries []events.Delivery // of the last day
 }
 
-func (q *queue) read(ctx context.Context, b *bus.Bus) error {
+func (q *queue) read(ctx context.Context, b *bus.Bus, now time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, Patience/2)
 	defer cancel()
 	var err error
@@ -102,7 +104,7 @@ func (q *queue) read(ctx context.Context, b *bus.Bus) error {
 	if q.pending > 0 {
 		q.waiting = &oldest
 	}
-	err = b.Deliveries(ctx, time.Now().Add(-24*time.Hour), func(d events.Delivery) error {
+	err = b.Deliveries(ctx, now.Add(-24*time.Hour), func(d events.Delivery) error {
 		q.deliveries = append(q.deliveries, d)
 		if d.Outcome == events.Failed {
 			q.failed = append(q.failed, d)

@@ -99,8 +99,6 @@ type Member struct {
 	Behind map[string]string `json:"behind,omitempty"`
 	// Holders says who has the copies of each stream. It is nil if the member is of an older release, or its disk fails.
 	Holders map[string]embed.Holders `json:"-"`
-	// Time is what time it was when it answered, as far as it knows: see Clock.
-	Time time.Time `json:"-"`
 }
 
 // AskMembers returns the members that answer within half a second, sorted by name. Any connected process may call it.
@@ -112,7 +110,7 @@ func (b *Bus) AskMembers(ctx context.Context) ([]Member, error) {
 	for _, r := range b.requestReports(ctx, askHolders, maxMembers) {
 		out = append(out, Member{
 			Name: r.Name, Site: r.Site, Version: r.Version, Listed: r.Listed, Known: r.Known, Dropped: r.Dropped, Former: r.Former,
-			Format: r.Format, Disk: r.Disk, Behind: r.Behind, Holders: r.Holders, Time: r.Now.Add(-r.Ahead),
+			Format: r.Format, Disk: r.Disk, Behind: r.Behind, Holders: r.Holders,
 		})
 	}
 	return out, nil

@@ -114,6 +114,7 @@ func (m *team) wrongBoot() {
 		m.clocks[1].set(ahead)
 		wrong.Start()
 		m.awaitStatus("node-2  this node's clock", true)
+		m.wantWhatLasts()
 	}
 	if got := m.incidents(wrong); !slices.Equal(got, incidents) {
 		m.t.Errorf("in 1970 the page has the incidents %q instead of %q", got, incidents)
