@@ -61,6 +61,15 @@ func Past(t, now time.Time) time.Time {
 	return t
 }
 
+// Before returns from when on to read a log for all that has followed something, such as the remarks about an outage. If a fast clock has
+// dated it, nobody knows when it happened, and Before returns the zero time.
+func Before(happened, now time.Time) time.Time {
+	if Ahead(happened, now) {
+		return time.Time{}
+	}
+	return happened.Add(-time.Minute) // Clocks differ.
+}
+
 // Rebased returns a time with the readings of the clocks that have given now. One that this process has read before its wall clock was
 // set stays as long ago as it is. One from elsewhere gets a monotonic reading, so it stays as far away if the wall clock is set later.
 func Rebased(t, now time.Time) time.Time {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -44,7 +45,7 @@ func Acknowledgements(ctx context.Context, b *bus.Bus, down []events.Outage) (ma
 		return out, nil
 	}
 	oldest := slices.MinFunc(down, func(a, b events.Outage) int { return a.Opened.Compare(b.Opened) })
-	err := b.Remarks(ctx, oldest.Opened.Add(-time.Minute), func(r events.Remark) error { // clocks differ
+	err := b.Remarks(ctx, moment.Before(oldest.Opened, time.Now()), func(r events.Remark) error {
 		if r.Kind == events.Acknowledged || r.Kind == events.Unacknowledged {
 			about[r.Outage] = append(about[r.Outage], r)
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -56,10 +57,12 @@ func (b *Bus) withRemarks(ctx context.Context, o Committed) (a Answered, err err
 	a.Committed = o
 	id := o.Outage.Outage
 	var all []events.Remark
-	err = b.RemarksOf(ctx, a.Check, a.Opened.Add(-time.Minute), func(r events.Remark) error { // clocks differ
+	now := b.o.Clock.Now()
+	err = b.RemarksOf(ctx, a.Check, moment.Before(a.Opened, now), func(r events.Remark) error {
 		asks := r.Kind == events.Unacknowledged && r.Ends.IsZero() || r.Kind == events.Acknowledged && !r.Ends.IsZero()
-		if r.Outage == id && asks && r.Time.After(a.undone) {
-			a.undone = r.Time
+		byFastClock := r.Time.After(now.Add(time.Minute)) // Nobody could answer after that time.
+		if r.Outage == id && asks && !byFastClock {
+			a.undone = moment.Later(a.undone, r.Time)
 		}
 		all = append(all, r)
 		return nil
@@ -92,7 +95,7 @@ func (b *Bus) answer(ctx context.Context, is Answered, a Answer) (Answered, erro
 	if a.For != 0 {
 		o.Kind, o.For = events.OrderRemind, events.Millis(a.For)
 	}
-	done, err := b.acknowledge(ctx, o, a.Outage, time.Now())
+	done, err := b.acknowledge(ctx, o, a.Outage, b.o.Clock.Now())
 	is.By = done.Remark
 	return is, err
 }

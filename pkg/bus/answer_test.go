@@ -82,3 +82,23 @@ func TestAnswerForSomeTime(t *testing.T) {
 		t.Error("an order to remind, without a time, was carried out")
 	}
 }
+
+// A clock that was a year ahead has dated the outage, and the undoing of its acknowledgement. It can be acknowledged all the same.
+func TestAnswerAfterAFastClock(t *testing.T) {
+	t.Parallel()
+	ctx, b, c := within(t), bustest.New(t, 1).Bus(0), check("a.example.com")
+	o, nextYear := opened(c, "n0"), time.Now().AddDate(1, 0, 0)
+	o.Opened, o.Time = nextYear, nextYear
+	_, err := b.Propose(ctx, o, 0)
+	must(t, err)
+	for _, kind := range []events.RemarkKind{events.Acknowledged, events.Unacknowledged} {
+		must(t, b.PutRemark(ctx, events.Remark{
+			ID: events.RemarkID(o.Outage, kind, 1), Outage: o.Outage, Check: c, Kind: kind, Step: 1, Time: nextYear, By: "eve",
+		}))
+	}
+	_, err = b.Answer(ctx, bus.Answer{Outage: o.Outage, By: "ann", Time: time.Now()})
+	must(t, err)
+	if got, err := b.FindOutage(ctx, o.Outage); err != nil || got.By == nil || got.By.By != "ann" {
+		t.Errorf("got %+v, %v", got.By, err)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/past"
 	"github.com/dmonitor/dmonitor/internal/view/why"
@@ -214,7 +215,7 @@ func (g *gathering) remarks(ctx context.Context) error {
 	if len(g.Outages) == 0 {
 		return nil
 	}
-	return g.bus.RemarksOf(ctx, g.Check, g.Outages[0].Opened.Add(-time.Minute), func(r events.Remark) error {
+	return g.bus.RemarksOf(ctx, g.Check, moment.Before(g.Outages[0].Opened, g.Now), func(r events.Remark) error {
 		g.Remarks = append(g.Remarks, r)
 		return nil
 	})
@@ -248,7 +249,7 @@ func (g *gathering) deliveries(ctx context.Context) error {
 		last = g.Now
 	}
 	read := 0
-	return g.bus.Deliveries(ctx, g.Outages[0].Opened.Add(-time.Minute), func(d events.Delivery) error {
+	return g.bus.Deliveries(ctx, moment.Before(g.Outages[0].Opened, g.Now), func(d events.Delivery) error {
 		if read++; d.Time.After(last.Add(notifyFor)) || read > maxDeliveries {
 			return errEnough
 		}
