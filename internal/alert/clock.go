@@ -45,7 +45,7 @@ func (e *entry) newest() time.Time {
 	return moment.Later(moment.Later(e.view.Latest, e.lastEvent()), moment.Later(e.view.Done, e.view.Calmed))
 }
 
-func (e *entry) isAheadOf(received time.Time) bool { return moment.Ahead(e.newest(), received) }
+func (e *entry) isAheadOf(t time.Time) bool { return moment.Ahead(e.newest(), t) }
 
 // placeFor returns the time after which a report that is behind has its place. A firing must not pass for a late copy only because no
 // time passes.
@@ -79,7 +79,7 @@ func (e *entry) place(now time.Time) {
 	switch {
 	case e.isPlaced(now), e.lastEvent().Equal(r.Received):
 		e.heard.unplaced = nil
-	case e.isAheadOf(r.Received):
+	case e.isAheadOf(now): // A record that is only newer than the report may have one that this node has missed.
 		r.Received = e.newest().Add(Tick)
 		e.view, e.heard.unplaced = e.view.merged(r.record()), nil
 	}

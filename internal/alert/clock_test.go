@@ -117,3 +117,46 @@ func TestRetryAfterTheClockIsSetBack(t *testing.T) {
 		w.want(fire("a"), "opened")
 	})
 }
+
+// acceptWithoutThirdNode sends a report of which the third node learns only later, from the record.
+func (w *world) acceptWithoutThirdNode(r alert.Report) {
+	w.nodes[2].cut = true
+	w.send(w.nodes[0], r)
+	w.nodes[2].cut = false
+	w.pass(40*time.Second, time.Second)
+}
+
+// A record that is newer than a node's last report shows no wrong clock: the node has missed a report.
+func TestMissedFiringIsNoWrongClock(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.accept(resolve("a"))
+	w.pass(15*time.Second, time.Second)
+	w.acceptWithoutThirdNode(fire("a"))
+	w.pass(5*time.Minute, time.Second)
+	w.want(fire("a"), "opened")
+}
+
+func TestMissedResolveIsNoWrongClock(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.send(w.nodes[0], fire("a"))
+	w.send(w.nodes[1], fire("a"))
+	w.pass(15*time.Second, time.Second)
+	w.acceptWithoutThirdNode(resolve("a"))
+	w.pass(5*time.Minute, time.Second)
+	w.want(fire("a"), "opened closed")
+}
+
+// A resolve ends an alert that a fast clock has dated, also if it comes before the arbiters have read the record.
+func TestResolveOfAFastClocksAlertAfterARestart(t *testing.T) {
+	withFastClocks(t, func(w *world, right func()) {
+		w.accept(fire("a"))
+		right()
+		w.pass(time.Minute, 5*time.Second)
+		w.restart()
+		w.accept(resolve("a"))
+		w.pass(time.Minute, time.Second)
+		w.want(fire("a"), "opened closed")
+	})
+}
