@@ -110,7 +110,7 @@ func (m *maker) byNow(c *tracked, o Outage) Outage {
 		o.From, o.Until = moment.Earlier(o.From, c.Since), m.now
 	case p.has(o.ID):
 		o.From = moment.Earlier(o.From, c.Since)
-	case o.Until.IsZero() && o.From.Sub(m.now) > wrongClock:
+	case o.Until.IsZero() && m.inFuture(o.From):
 		o.From = m.now.Add(-m.page.After.Duration())
 	}
 	return o

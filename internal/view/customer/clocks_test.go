@@ -105,8 +105,18 @@ func TestFastClockHoldsNothingUp(t *testing.T) {
 }
 
 func TestOutageFromTheFutureIsShown(t *testing.T) {
-	w := newWorld(t)
-	w.Outages = []Outage{{ID: "o", Check: card, From: at(nextYear)}}
-	w.want(10, "operational major; open detected@10")
-	w.want(11, "operational major; open detected@10")
+	for name, ahead := range map[string]int{"minutes": 30, "hours": 360, "a year": nextYear} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.Outages = []Outage{{ID: "o", Check: card, From: at(ahead)}}
+			w.want(10, "operational major; open detected@10")
+			w.want(11, "operational major; open detected@10")
+			w.Outages[0].Until = at(ahead) // An outage never ends before it began.
+			w.page(15)
+			w.Unconfirmed = true // Otherwise it would be forgotten after a year.
+			for _, m := range []int{18, ahead + 1, ahead + 10} {
+				w.want(m, "operational operational; over detected@10 resolved@17")
+			}
+		})
+	}
 }
