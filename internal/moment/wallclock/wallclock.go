@@ -14,12 +14,31 @@ type layout struct {
 	_         *time.Location
 }
 
-// Moved returns what time.Now would have returned instead of now, if the wall clock had been set forward by d.
+// Moved returns what time.Now would have returned instead of now, if the wall clock had been set forward by d. If package time has
+// another layout one day, Moved returns now.Add(d), which measures time-outs right as long as d stays the same.
 func Moved(now time.Time, d time.Duration) time.Time {
-	moved := now.Add(d)
-	if moved == moved.Round(0) { //nolint:staticcheck // Only == shows that there is no monotonic reading.
-		return moved
+	return movedWith(unsafe.Offsetof(layout{}.monotonic), now, d)
+}
+
+// movedWith is Moved for a monotonic reading at some offset. It changes that number only if Add has moved it by d.
+func movedWith(offset uintptr, now time.Time, d time.Duration) time.Time {
+	added := now.Add(d)
+	hasMonotonic := added != added.Round(0) //nolint:staticcheck // Only == shows that there is no monotonic reading.
+	if !hasMonotonic || unsafe.Sizeof(now) != unsafe.Sizeof(layout{}) {
+		return added
 	}
-	(*layout)(unsafe.Pointer(&moved)).monotonic -= int64(d) //nolint:gosec // It changes one number, of a copy.
+	moved := added
+	before, after := numberAt(&now, offset), numberAt(&moved, offset)
+	if *after-*before != int64(d) {
+		return added
+	}
+	*after = *before
+	if moved.Sub(now) != 0 || !moved.Round(0).Equal(added.Round(0)) {
+		return added
+	}
 	return moved
+}
+
+func numberAt(t *time.Time, offset uintptr) *int64 {
+	return (*int64)(unsafe.Add(unsafe.Pointer(t), offset)) //nolint:gosec // The offset is within the time, which is a copy.
 }

@@ -17,3 +17,14 @@ func TestMoved(t *testing.T) {
 		}
 	}
 }
+
+// Here the wall reading stands where the monotonic one is expected. Within one second, Add moves it by just as much.
+func TestMovedWithAnotherLayout(t *testing.T) {
+	now := time.Now()
+	now = now.Add(-time.Duration(now.Nanosecond()))
+	for _, d := range []time.Duration{time.Millisecond, time.Hour} {
+		if got, want := movedWith(0, now, d), now.Add(d); got.String() != want.String() {
+			t.Errorf("by %v: got %v, want %v", d, got, want)
+		}
+	}
+}
