@@ -98,7 +98,7 @@ func (l *eventLog[K, C]) lastOf(b *Bus, read func(handle func(stored) error) err
 // since reads the events that match a pattern, from a time on, oldest first. It logs those that it can't read, and ignores those
 // that only newer versions know.
 func (l *eventLog[K, C]) since(ctx context.Context, b *Bus, pattern string, from time.Time, handle func(C, []byte) error) error {
-	return b.readOn(ctx, l.stream, requestSince(pattern, from), func(m stored) error {
+	return b.readSince(ctx, l.stream, pattern, from, func(m stored) error {
 		c, known, err := l.decode(m)
 		switch {
 		case err != nil:

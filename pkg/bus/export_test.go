@@ -52,6 +52,26 @@ func (m slowMember) write(ctx context.Context, msg *nats.Msg, opts ...jetstream.
 	return ack, err
 }
 
+// AsInCluster returns a bus for reading, which takes a lone member for one of a cluster.
+func AsInCluster(b *Bus) *Bus {
+	return &Bus{o: b.o, log: b.log, membership: &countedMember{membership: b.membership}}
+}
+
+// DirectReads returns how many requests such a bus has sent.
+func DirectReads(b *Bus) int { return b.membership.(*countedMember).reads }
+
+type countedMember struct {
+	membership
+	reads int
+}
+
+func (*countedMember) alone() bool { return false }
+
+func (m *countedMember) reader(stream string) *nats.Conn {
+	m.reads++
+	return m.membership.reader(stream)
+}
+
 // AddOlderMember makes a member's leases believe that it is connected to one more, which says nothing.
 func AddOlderMember(b *Bus) { b.membership = besideOlder{b.membership} }
 

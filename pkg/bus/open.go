@@ -114,6 +114,8 @@ type Bus struct {
 
 	recentOutages, recentDeliveries recent
 
+	misleading sync.Map // the streams in which a message from 1970 has misled a search
+
 	mu        sync.Mutex
 	reconnect map[int]func(missed)
 	nextID    int

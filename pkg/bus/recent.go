@@ -139,11 +139,3 @@ func (b *Bus) first(ctx context.Context, stream string, req directReq) (first st
 	})
 	return first, total, err
 }
-
-// requestSince returns the request for the messages that match a pattern, from a time on (the zero time: from the first).
-func requestSince(pattern string, from time.Time) directReq {
-	if from.IsZero() {
-		return directReq{Next: pattern, Seq: 1}
-	}
-	return directReq{Next: pattern, Start: &from}
-}

@@ -103,7 +103,7 @@ func readMessages[T any, P interface {
 	events.Message
 }](ctx context.Context, b *Bus, stream, pattern string, since time.Time, handle func(T) error,
 ) error {
-	return b.readOn(ctx, stream, requestSince(pattern, since), decoded[T, P](b, func(m T, _ time.Time) error { return handle(m) }))
+	return b.readSince(ctx, stream, pattern, since, decoded[T, P](b, func(m T, _ time.Time) error { return handle(m) }))
 }
 
 // decoded returns a function that decodes a stored message, and calls handle with it and the time at which it was stored.
