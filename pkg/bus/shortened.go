@@ -48,11 +48,11 @@ func (s *shortening) see(me string, reports []memberReport, now time.Time) (agai
 		if !have {
 			continue
 		}
-		holder, longest := longestCopy(stream, reports)
+		if outdated(me, s.found[stream], stream, reports) {
+			delete(s.found, stream)
+		}
+		holder, longest := longestCopy(stream, mine, reports)
 		if holder == "" || !shorter(mine, longest) {
-			if theirs, up := positionsOf(s.found[stream], reports)[stream]; up && !shorter(mine, theirs) {
-				delete(s.found, stream)
-			}
 			continue
 		}
 		since := now
@@ -67,6 +67,16 @@ func (s *shortening) see(me string, reports []memberReport, now time.Time) (agai
 	return len(s.suspected) > 0
 }
 
+// outdated reports whether it is known that holder no longer has a beginning for the member called me.
+func outdated(me, holder, stream string, reports []memberReport) bool {
+	members, complete := reports[slices.IndexFunc(reports, named(me))].members()
+	removed := complete && !slices.Contains(members, holder)
+	diverged := slices.ContainsFunc(reports, func(r memberReport) bool { return r.Name == holder && slices.Contains(r.Diverged, stream) })
+	theirs, up := positionsOf(holder, reports)[stream]
+	noLonger := up && !shorter(positionsOf(me, reports)[stream], theirs)
+	return removed || diverged || noLonger
+}
+
 // shorter reports whether a copy begins later than another one, and lacks more messages.
 func shorter(p, other embed.Position) bool {
 	return p.First > other.First && p.Last-p.Msgs > other.Last-other.Msgs
@@ -76,13 +86,15 @@ func shorter(p, other embed.Position) bool {
 func settled(p embed.Position) bool { return p.Leader != "" && p.Idle }
 
 // longestCopy returns the member whose copy begins earliest; "" if there is none. Among equals it prefers the newest format. A member
-// whose clock is behind keeps what should have expired, so its copy counts only if most members have that time.
-func longestCopy(stream string, reports []memberReport) (holder string, longest embed.Position) {
+// whose clock is behind keeps what should have expired, so its copy counts only if most members have that time. A copy that has diverged, or
+// ends before mine, can't stand in for mine.
+func longestCopy(stream string, mine embed.Position, reports []memberReport) (holder string, longest embed.Position) {
 	wrongHere, format := outvoted(len(reports), reports) != 0, 0
 	for _, r := range reports {
 		p := positionsOf(r.Name, reports)[stream]
 		behind := r.offset > clockSlack && !wrongHere
-		if p.Msgs == 0 || !settled(p) || behind {
+		standsIn := p.Last >= mine.Last && !slices.Contains(r.Diverged, stream)
+		if p.Msgs == 0 || !settled(p) || behind || !standsIn {
 			continue
 		}
 		if holder == "" || p.First < longest.First || p.First == longest.First && r.Format > format {
@@ -97,8 +109,9 @@ func (s *shortening) streams() []string { return slices.Sorted(maps.Keys(s.found
 
 // isShort reports whether a member's copy of a stream begins later than another one.
 func isShort(name, stream string, reports []memberReport) bool {
-	holder, longest := longestCopy(stream, reports)
-	return holder != "" && shorter(positionsOf(name, reports)[stream], longest)
+	its := positionsOf(name, reports)[stream]
+	holder, longest := longestCopy(stream, its, reports)
+	return holder != "" && shorter(its, longest)
 }
 
 // hasShortCopy reports whether that holds for any stream.
@@ -114,10 +127,11 @@ func keepsBeginnings(me string, reports []memberReport) error {
 		if !have || mine.Msgs == 0 && !isShort(me, stream, reports) {
 			continue
 		}
-		if holder, longest := longestCopy(stream, others); holder == "" || shorter(longest, mine) {
+		holder, longest := longestCopy(stream, mine, others)
+		if holder == "" || shorter(longest, mine) {
 			return fmt.Errorf("no other node has the beginning of %s", stream)
 		}
-		if isShort(mine.Leader, stream, reports) { // A new copy comes from the leader.
+		if shorter(positionsOf(mine.Leader, reports)[stream], longest) { // A new copy comes from the leader.
 			return fmt.Errorf("%s leads %s, and lacks its beginning; try again in a moment", mine.Leader, stream)
 		}
 	}

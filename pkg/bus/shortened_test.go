@@ -41,6 +41,10 @@ func TestShortening(t *testing.T) {
 	t.Parallel()
 	type looks = [][]memberReport
 	twice := func(r []memberReport) looks { return looks{r, r} }
+	diverged := beginning(5, 5, 1)
+	diverged[2].Diverged = list(events.StreamOutages)
+	withoutC := beginning(5, 5)
+	withoutC[0].Listed = withoutC[0].Listed[:2]
 	for name, c := range map[string]struct {
 		looks looks
 		want  string // who has what a lacks
@@ -56,6 +60,10 @@ func TestShortening(t *testing.T) {
 		"two are short":              {twice(beginning(5, 5, 1)), "c"},
 		"this clock is still ahead":  {twice(aheadOf(beginning(5, 1, 1), 1, 2)), "b"},
 		"the longer copy is away":    {append(twice(beginning(5, 5, 1)), beginning(5, 5)), "c"},
+		"the longer copy lags":       {twice(changeCopy(beginning(5, 5, 1), 2, func(p *embed.Position) { p.Last, p.Msgs = 6, 6 })), ""},
+		"the longer copy diverged":   {twice(diverged), ""},
+		"it diverges later":          {append(twice(beginning(5, 5, 1)), diverged), ""},
+		"its node was removed":       {append(twice(beginning(5, 5, 1)), withoutC), ""},
 		"the others have caught up":  {append(twice(beginning(5, 1, 1)), beginning(5, 5, 5)), ""},
 	} {
 		var s shortening
