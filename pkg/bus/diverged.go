@@ -43,7 +43,7 @@ func (d *divergence) see(me string, reports []memberReport, now time.Time) (agai
 	d.ahead = map[string]lead{}
 	for stream, mine := range positionsOf(me, reports) {
 		leader, led := positionsOf(mine.Leader, reports)[stream]
-		switch same, other := alike(stream, mine, reports); {
+		switch same, other := alike(stream, mine, reports, now); {
 		case other > 0 && other >= same:
 			d.found[stream] = true
 		case same > 1:
@@ -75,19 +75,35 @@ func positionsOf(name string, reports []memberReport) positions {
 }
 
 // alike counts the copies with the same range of sequences as mine: those with the same content, mine included, and the others. The
-// size and the last time stand for the content. They prove nothing if messages were removed in between, since each copy
+// size and the last time stand for the content. If messages were removed in between, the size proves nothing, since each copy
 // expires messages by its own clock.
-func alike(stream string, mine embed.Position, reports []memberReport) (same, other int) {
+func alike(stream string, mine embed.Position, reports []memberReport, now time.Time) (same, other int) {
 	for _, r := range reports {
 		switch p, ok := positionsOf(r.Name, reports)[stream]; {
 		case !ok || p.First != mine.First || p.Last != mine.Last || p.Msgs != mine.Msgs:
 		case p.Msgs == 0 || p.Bytes == mine.Bytes && p.Stored == mine.Stored:
 			same++
-		case intact(p):
+		case intact(p) || endsDiffer(stream, mine, p, now):
 			other++
 		}
 	}
 	return same, other
+}
+
+// lastStays is how long the last message of one of steadyLogs stays at least. Alerts are the first to be removed.
+const lastStays = time.Hour
+
+// steadyLogs are the streams whose last message isn't deleted, and doesn't expire, while it is new.
+var steadyLogs = []string{
+	events.StreamAudit, events.StreamBeats, events.StreamDeliveries, events.StreamOutages, events.StreamRemarks, events.StreamTroubles,
+}
+
+// endsDiffer reports whether two copies certainly have different messages under their last sequence. A copy that was filled after the last
+// message was removed has the time of an earlier one. So different times count only while that message must still be there.
+func endsDiffer(stream string, a, b embed.Position, now time.Time) bool {
+	age := now.Sub(time.Unix(0, max(a.Stored, b.Stored)))
+	stillThere := slices.Contains(steadyLogs, stream) && age > -clockSlack && age < lastStays-clockSlack
+	return stillThere && a.Stored != b.Stored
 }
 
 // intact reports whether a copy has every message from its first to its last.

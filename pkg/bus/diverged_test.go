@@ -76,6 +76,32 @@ func TestDivergence(t *testing.T) {
 	}
 }
 
+func TestDivergenceOfLogsWithGaps(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	for name, c := range map[string]struct {
+		stream       string
+		mine, theirs time.Duration // the age of the last message
+		want         bool
+	}{
+		"another last message":           {events.StreamOutages, time.Second, time.Minute, true},
+		"this copy has an old one":       {events.StreamRemarks, 48 * time.Hour, time.Minute, true},
+		"the same one":                   {events.StreamOutages, time.Minute, time.Minute, false},
+		"the last one may be removed":    {events.StreamOutages, 2 * time.Hour, 3 * time.Hour, false},
+		"its age is unknown":             {events.StreamOutages, -time.Hour, 3 * time.Hour, false},
+		"records are removed at any age": {events.StreamRecords, time.Second, time.Minute, false},
+	} {
+		reports := holding(copyAt(9), copyAt(9), copyAt(9))
+		for i, age := range []time.Duration{c.mine, c.theirs, c.theirs} {
+			reports[i].Positions = positions{c.stream: copyAt(9, func(p *embed.Position) { p.Msgs, p.Stored = 5, now.Add(-age).UnixNano() })}
+		}
+		var d divergence
+		if d.see("a", reports, now); d.found[c.stream] != c.want {
+			t.Errorf("%s: diverged is %v, want %v", name, d.found[c.stream], c.want)
+		}
+	}
+}
+
 func TestMayRepair(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func([]memberReport) []memberReport{
