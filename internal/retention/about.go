@@ -27,7 +27,7 @@ func (s Story) Log() Log {
 type About struct {
 	Story  Story  // zero: to no outage and no trouble
 	Ends   bool   // it is the story's last event
-	Series string // is the same for the deliveries of one story's reminders to one recipient
+	Series string // is the same for one story's reminders, and for their deliveries to one recipient
 
 	Silence string    // the id of the silence of which it is a version
 	Until   time.Time // when that version ends
@@ -87,7 +87,11 @@ func aboutRemarkOrSilence(subject string, data []byte) About {
 	if strings.HasPrefix(subject, events.SubjectSilences) {
 		return About{Silence: m.ID, Until: m.Until}
 	}
-	return About{Story: outageStory(m)}
+	about := About{Story: outageStory(m)}
+	if strings.HasPrefix(subject, events.SubjectRemarks+string(events.Reminded)+".") {
+		about.Series = m.Outage
+	}
+	return about
 }
 
 func aboutDelivery(_ string, data []byte) About {

@@ -7,11 +7,11 @@
 //
 //   - An entry stays for its log's Age at least, unless the log is nearly full.
 //   - What is open stays: the events, remarks and deliveries of an outage or a trouble, and a silence that isn't over. They go when the end
-//     is as old as the log's Age. Of the deliveries of old reminders, only each recipient's first and last stay.
+//     is as old as the log's Age. Of old reminders only the first and the last stay, and of their deliveries each recipient's first and last.
 //   - No clock can remove much. Ages are measured against a counted time, which follows the clock at a limited speed (Counter). A node
 //     can't tell a clock that is a year ahead from a year of being off, and needn't.
 //   - An entry that was stored under a wrong clock doesn't go before those that were stored earlier.
 //
 // Limits: after a long pause, entries stay longer than their Age until the counted time has caught up. A log that fills its last tenth within
-// an hour drops its oldest entries itself, whether they are open or not.
+// an hour drops its oldest entries itself, whether they are open or not. So does a log that is full of open entries.
 package retention

@@ -62,3 +62,7 @@ func (l Log) Excess(used, room int64) int64 {
 	}
 	return used - room/10*8
 }
+
+// Spared returns the sequence from which on no entry makes room, in a log with so many entries up to last. Mailers may be at work on the
+// newest tenth.
+func Spared(last, entries uint64) uint64 { return last - entries/10 }

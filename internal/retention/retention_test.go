@@ -95,6 +95,18 @@ func TestOfOldRemindersEachRecipientKeepsTheFirstAndTheLast(t *testing.T) {
 	}
 }
 
+func TestOfOldRemindersTheFirstAndTheLastRemarkStay(t *testing.T) {
+	remark := func(kind string) Entry {
+		return Entry{Stored: ago(100), About: aboutRemarkOrSilence("dmonitor.remarks."+kind+".ssh.web", []byte(`{"outage":"a","host":"web","test":"ssh"}`))}
+	}
+	reminded, acknowledged := remark("reminded"), remark("acknowledged")
+	s := scanOf(0, reminded, acknowledged, reminded, acknowledged, reminded, acknowledged, reminded)
+	got := s.Removal(map[string]Course{reminded.Story.Pattern: {Last: reminded}})
+	if want := (Removal{Single: []uint64{3, 5}, Count: 2}); !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, want %+v", got, want)
+	}
+}
+
 // Only a full log takes entries that are young enough for that.
 func TestASilenceStaysWithAllVersionsUntilItIsOver(t *testing.T) {
 	version := func(id string, until time.Time) Entry {

@@ -20,26 +20,62 @@ type Scan struct {
 	Counted time.Time
 	Cutoff  time.Time // see Log.Cutoff
 	Excess  int64     // see Log.Excess
+	Spared  uint64    // the entries from this sequence on don't make room; 0: all may. See Spared.
 
 	old     []Entry
 	undated []Entry // have no believable time, so they are as old as the next entry that has one
+	size    int64   // of old
+	further int64   // how many bytes beyond Excess the scan takes, because some entries stay
 }
 
 // Add takes the next entry, from the oldest on. It reports whether the scan needs more.
 func (s *Scan) Add(e Entry) (more bool) {
+	spared := s.Spared > 0 && e.Seq >= s.Spared
 	switch {
-	case s.Excess > 0:
-		s.Excess -= int64(e.Size)
-		if believable(e.Stored, s.Now) {
+	case s.wantsRoom() && !spared:
+		if s.Dated(e) {
 			s.Cutoff = moment.Later(s.Cutoff, e.Stored)
 		}
-	case !believable(e.Stored, s.Now):
+	case !s.Dated(e):
 		s.undated = append(s.undated, e)
 		return true
 	case e.Stored.After(s.Cutoff):
 		return false
 	}
-	s.old = append(append(s.old, s.undated...), e)
+	for _, old := range append(s.undated, e) {
+		s.old = append(s.old, old)
+		s.size += int64(old.Size)
+	}
+	s.undated = nil
+	return true
+}
+
+func (s *Scan) wantsRoom() bool { return s.size < s.Excess+s.further }
+
+// Dated reports whether an entry's time can be believed.
+func (s *Scan) Dated(e Entry) bool { return believable(e.Stored, s.Now) }
+
+// End returns the sequence after the old entries.
+func (s *Scan) End() uint64 {
+	if len(s.old) == 0 {
+		return 1
+	}
+	return s.old[len(s.old)-1].Seq + 1
+}
+
+// Extend reports whether too much stays in a full log. Then Add the entries from End on, and read the courses again.
+func (s *Scan) Extend(courses map[string]Course) bool {
+	missing, stays := s.Excess, s.staying(courses)
+	for _, e := range s.old {
+		if !stays[e.Seq] {
+			missing -= int64(e.Size)
+		}
+	}
+	if exhausted := s.wantsRoom(); exhausted || missing <= 0 {
+		return false
+	}
+	leastStep := s.Excess / 8 // Each step costs the courses, and the next thousand entries may stay, too.
+	s.further = s.size - s.Excess + max(missing, leastStep)
 	s.undated = nil
 	return true
 }
@@ -59,7 +95,7 @@ func (s *Scan) Stories() (all []Story) {
 // Course has two events among those of a Story.Pattern. One that doesn't exist is zero.
 type Course struct {
 	Last Entry
-	Next Entry // the first one after the scan's Cutoff
+	Next Entry // the first one that isn't old by the scan's Cutoff
 }
 
 // lasts reports whether a story is open, or has ended after the cutoff.
@@ -67,7 +103,7 @@ func (s *Scan) lasts(story Story, c Course) bool {
 	if c.Next.Story == story {
 		return true
 	}
-	endedLongAgo := c.Last.Ends && believable(c.Last.Stored, s.Now) && !c.Last.Stored.After(s.Cutoff)
+	endedLongAgo := c.Last.Ends && s.Dated(c.Last) && !c.Last.Stored.After(s.Cutoff)
 	return c.Last.Story == story && !endedLongAgo
 }
 

@@ -117,14 +117,11 @@ func (s *Sweeper) sweep(ctx context.Context, l retention.Log, counted, now time.
 		return nil
 	}
 	scan := &retention.Scan{Now: now, Counted: counted, Cutoff: cutoff, Excess: excess}
-	if err := s.scan(ctx, l, scan); err != nil {
-		return err
-	}
-	courses, err := s.courses(ctx, scan)
+	scan.Spared = retention.Spared(info.State.LastSeq, info.State.Msgs)
+	removal, err := s.removal(ctx, l, scan)
 	if err != nil {
 		return err
 	}
-	removal := scan.Removal(courses)
 	if err := s.remove(ctx, stream, l, removal); err != nil {
 		return err
 	}

@@ -17,12 +17,11 @@ import (
 
 const entryWait = 5 * time.Second
 
-// entryRequest asks a stream's leader for one entry: the last one of a pattern, or the next one from a sequence or a time on.
+// entryRequest asks a stream's leader for one entry: the last one of a pattern, or the next one from a sequence on.
 type entryRequest struct {
-	Last  string    `json:"last_by_subj,omitempty"`
-	Next  string    `json:"next_by_subj,omitempty"`
-	Seq   uint64    `json:"seq,omitempty"`
-	Start time.Time `json:"start_time,omitzero"`
+	Last string `json:"last_by_subj,omitempty"`
+	Next string `json:"next_by_subj,omitempty"`
+	Seq  uint64 `json:"seq,omitempty"`
 }
 
 // get returns an entry; a zero one if there is none.
@@ -59,9 +58,25 @@ func (s *Sweeper) get(ctx context.Context, l retention.Log, request entryRequest
 	return l.Entry(m.Seq, m.Time, m.Subject, m.Data), nil
 }
 
+// removal returns what goes from a log.
+func (s *Sweeper) removal(ctx context.Context, l retention.Log, scan *retention.Scan) (retention.Removal, error) {
+	for {
+		if err := s.scan(ctx, l, scan); err != nil {
+			return retention.Removal{}, err
+		}
+		courses, err := s.courses(ctx, l, scan)
+		if err != nil {
+			return retention.Removal{}, err
+		}
+		if !scan.Extend(courses) {
+			return scan.Removal(courses), nil
+		}
+	}
+}
+
 // scan gives a scan all entries that it needs.
 func (s *Sweeper) scan(ctx context.Context, l retention.Log, scan *retention.Scan) error {
-	for next := uint64(1); ; {
+	for next := scan.End(); ; {
 		e, err := s.get(ctx, l, entryRequest{Next: l.Pattern, Seq: next})
 		if err != nil || e.Seq == 0 || !scan.Add(e) {
 			return err
@@ -70,22 +85,59 @@ func (s *Sweeper) scan(ctx context.Context, l retention.Log, scan *retention.Sca
 	}
 }
 
-// courses reads what has become of the outages and troubles that a scan has found.
-func (s *Sweeper) courses(ctx context.Context, scan *retention.Scan) (map[string]retention.Course, error) {
+// courses reads what has become of the outages and troubles that the scan of a log has found.
+func (s *Sweeper) courses(ctx context.Context, scanned retention.Log, scan *retention.Scan) (map[string]retention.Course, error) {
 	all := map[string]retention.Course{}
+	ends := map[string]uint64{scanned.Stream: scan.End()} // of the old entries, by stream
 	for _, story := range scan.Stories() {
 		if _, known := all[story.Pattern]; known {
 			continue
 		}
-		last, err := s.get(ctx, story.Log(), entryRequest{Last: story.Pattern})
+		l := story.Log()
+		last, err := s.get(ctx, l, entryRequest{Last: story.Pattern})
+		if err == nil && ends[l.Stream] == 0 {
+			ends[l.Stream], err = s.endOfOld(ctx, l, scan)
+		}
 		if err != nil {
 			return nil, err
 		}
-		next, err := s.get(ctx, story.Log(), entryRequest{Next: story.Pattern, Start: scan.Cutoff.Add(time.Nanosecond)})
+		next, err := s.get(ctx, l, entryRequest{Next: story.Pattern, Seq: ends[l.Stream]})
 		if err != nil {
 			return nil, err
 		}
 		all[story.Pattern] = retention.Course{Last: last, Next: next}
 	}
 	return all, nil
+}
+
+// endOfOld returns the sequence after the last entry up to the cutoff of another log's scan. The server can search for a time, too, but
+// an entry from 1970 misleads it.
+func (s *Sweeper) endOfOld(ctx context.Context, l retention.Log, scan *retention.Scan) (uint64, error) {
+	last, err := s.get(ctx, l, entryRequest{Last: l.Pattern})
+	low, high := uint64(1), last.Seq+1
+	for err == nil && low < high {
+		middle := low + (high-low)/2
+		var e retention.Entry
+		e, err = s.nextDated(ctx, l, scan, middle, high)
+		if e.Seq > 0 && !e.Stored.After(scan.Cutoff) {
+			low = e.Seq + 1
+		} else {
+			high = middle
+		}
+	}
+	return low, err
+}
+
+// nextDated returns the first entry with a believable time from one sequence up to before another; a zero one if there is none.
+func (s *Sweeper) nextDated(ctx context.Context, l retention.Log, scan *retention.Scan, from, before uint64) (retention.Entry, error) {
+	for {
+		e, err := s.get(ctx, l, entryRequest{Next: l.Pattern, Seq: from})
+		if err != nil || e.Seq == 0 || e.Seq >= before {
+			return retention.Entry{}, err
+		}
+		if scan.Dated(e) {
+			return e, nil
+		}
+		from = e.Seq + 1
+	}
 }

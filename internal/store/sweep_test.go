@@ -9,6 +9,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/backdate"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -121,7 +122,7 @@ func TestSweeperRemovesWhatIsOldAndOver(t *testing.T) {
 	s.has(events.StreamAudit)
 }
 
-// The server finds the end of an outage by its time, also behind the beginning of the next one.
+// The sweeper finds the end of an outage also behind the beginning of the next one.
 func TestSweeperKeepsAnOutageThatHasEndedLately(t *testing.T) {
 	t.Parallel()
 	s, c := newSwept(t), events.Check{Host: "web", Test: "ssh"}
@@ -164,4 +165,46 @@ func TestAFullLogKeepsWhatIsOpen(t *testing.T) {
 	if got := s.names(events.StreamDeliveries); got[0] != "open opened" || len(got) < 30 {
 		t.Errorf("want the open outage and most of the rest: %q", got)
 	}
+}
+
+func TestAFullLogIsTrimmedBehindWhatIsOpen(t *testing.T) {
+	t.Parallel()
+	s := newSwept(t)
+	put := func(n int, outage, fields string) {
+		for range n {
+			s.put(outage, events.DeliverySubject(events.Sent, "mail"), fields)
+		}
+	}
+	s.outage("open", events.Opened)
+	put(39, "open opened", `"outage":"open","host":"open","test":"ssh","event":"opened"`)
+	put(55, "over opened", `"outage":"over","host":"over","test":"ssh","event":"opened"`)
+	s.makeFull(events.StreamDeliveries, 100)
+	s.must(s.Sweep(t.Context(), time.Now(), time.Hour))
+	got := s.names(events.StreamDeliveries)
+	if open := slices.Index(got, "over opened"); open != 40 || len(got) > 80 || len(got) < 70 {
+		t.Errorf("%d entries are left, %d of them open; want 70 to 80, and 40", len(got), open)
+	}
+}
+
+func TestAnEntryFrom1970DoesNotHideTheEndOfAnOutage(t *testing.T) {
+	t.Parallel()
+	s, now := newSwept(t), time.Now()
+	ago := func(days int) time.Time { return now.AddDate(0, 0, -days) }
+	event := func(outage, host string, e events.Event, stored time.Time) backdate.Message {
+		data := fmt.Appendf(nil, `{"name":"%s %s","outage":%[1]q,"event":%[2]q,"host":%q,"test":"ssh"}`, outage, e, host)
+		return backdate.Message{Subject: events.ProposeSubject(e, events.Check{Host: host, Test: "ssh"}), Data: data, Stored: stored}
+	}
+	delivery := func(m backdate.Message) backdate.Message {
+		m.Subject = events.DeliverySubject(events.Sent, "mail")
+		return m
+	}
+	over, long := event("over", "db", events.Opened, ago(500)), event("long", "web", events.Opened, ago(400))
+	s.must(backdate.Replace(t.Context(), s.b.JetStream(), events.StreamDeliveries, delivery(over), delivery(long)))
+	s.must(backdate.Replace(t.Context(), s.b.JetStream(), events.StreamOutages,
+		over, event("over", "db", events.Closed, ago(499)), long, event("long", "web", events.Closed, ago(5)),
+		event("wrong", "x", events.Opened, backdate.Epoch), event("again", "web", events.Opened, ago(1)),
+		event("y", "y", events.Opened, ago(1)), event("z", "z", events.Opened, ago(1)), event("db", "db", events.Opened, ago(1))))
+	s.must(s.Sweep(t.Context(), now, year))
+	s.has(events.StreamOutages, "long opened", "long closed", "wrong opened", "again opened", "y opened", "z opened", "db opened")
+	s.has(events.StreamDeliveries, "long opened")
 }
