@@ -13,14 +13,12 @@ import (
 )
 
 // PruneAlerts removes what alerts have beyond their shares of the streams, as of now, and returns the number of messages. full is as
-// alert.History.Excess says. What the report on who was on call needs is stored first: see Pruned.
+// alert.History.Excess says. What the report on who was on call needs is stored first, if there is room: see Pruned.
 func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share, now time.Time) (removed int, full []string, err error) {
 	rotas, err := NewShifts(b).Records(ctx)
-	if err != nil {
-		return 0, nil, err
-	}
-	var h alert.History
 	woken := newWakings(rotas)
+	woken.everybody = err != nil
+	var h alert.History
 	configured := map[string]bool{} // by AlertID: checks that only have a name like an alert
 	err = errors.Join(
 		readAbout(ctx, b, events.StreamOutages, events.AllPropose, configured, func(o *events.Outage, m alert.Message) {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nats-io/nats.go/jetstream"
+
 	"github.com/dmonitor/dmonitor/internal/alert"
 	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/internal/view/shifts"
@@ -23,6 +25,8 @@ const (
 	prunedFor    = 90 * 24 * time.Hour // as long as the log would have had the deliveries
 	prunedBytes  = 16 << 20            // of all records, so that a flood of alerts can't fill their stream
 	prunedAtOnce = 500                 // deliveries in one record
+
+	codeNotStored jetstream.ErrorCode = 10077 // how a full stream refuses a message
 )
 
 // Pruned has what the report on who was on call needs of alerts that were removed from the history. Several may have the same messages.
@@ -40,12 +44,13 @@ func (s Shifts) Pruned(ctx context.Context) ([]Pruned, error) {
 // wakings collects the messages about alerts that the report may count.
 type wakings struct {
 	addresses    map[string]bool // of all who are or were in a rota, in lower case
+	everybody    bool            // a rota can't be read, so anybody may be in it
 	deliveries   map[alert.Message]events.Delivery
 	acknowledged map[string][]events.Remark // by outage
 }
 
 func newWakings(rotas []shifts.Record) *wakings {
-	w := &wakings{map[string]bool{}, map[alert.Message]events.Delivery{}, map[string][]events.Remark{}}
+	w := &wakings{addresses: map[string]bool{}, deliveries: map[alert.Message]events.Delivery{}, acknowledged: map[string][]events.Remark{}}
 	for _, r := range rotas {
 		for _, m := range slices.Concat(r.Former, r.Plan.Members) {
 			for _, address := range append([]string{m.Recipient}, m.Steps...) {
@@ -57,7 +62,8 @@ func newWakings(rotas []shifts.Record) *wakings {
 }
 
 func (w *wakings) addDelivery(d *events.Delivery, m alert.Message) {
-	if d.Event == events.Opened && w.addresses[strings.ToLower(d.Recipient)] {
+	inRota := w.everybody || w.addresses[strings.ToLower(d.Recipient)]
+	if d.Event == events.Opened && inRota {
 		w.deliveries[m] = *d
 	}
 }
@@ -118,14 +124,31 @@ func (s Shifts) keepPruned(ctx context.Context, w *wakings, messages []alert.Mes
 		if sizes[prunedSubject(data)] > 0 { // Another arbiter prunes, too.
 			continue
 		}
-		if room -= len(data); room < 0 {
-			data = packShifts(p.lost())
+		room -= len(data)
+		kept := false
+		if room >= 0 {
+			kept, err = s.putPruned(ctx, data)
 		}
-		if err := s.raw.Append(ctx, prunedSubject(data), data, 0, 0); err != nil && !errors.Is(err, bus.ErrConflict) {
+		if err == nil && !kept { // If not even this fits, the alerts go all the same: they must not displace the outages of checks.
+			_, err = s.putPruned(ctx, packShifts(p.lost()))
+		}
+		if err != nil {
 			return fmt.Errorf("store whom the alerts have reached: %w", err)
 		}
 	}
 	return nil
+}
+
+// putPruned stores a packed record, unless it is there already. kept is false if the stream is full.
+func (s Shifts) putPruned(ctx context.Context, data []byte) (kept bool, err error) {
+	err = s.raw.Append(ctx, prunedSubject(data), data, 0, 0)
+	if err == nil || errors.Is(err, bus.ErrConflict) {
+		return true, nil
+	}
+	if refused, ok := errors.AsType[*jetstream.APIError](err); ok && refused.ErrorCode == codeNotStored {
+		return false, nil
+	}
+	return false, err
 }
 
 // tidyPruned deletes the records that were stored before a time, and returns the sizes of the others by subject.

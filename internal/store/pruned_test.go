@@ -1,12 +1,14 @@
 package store
 
 import (
+	"crypto/rand"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
 	"github.com/dmonitor/dmonitor/internal/view/shifts"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -14,7 +16,7 @@ import (
 func TestPrunedHasItsLimits(t *testing.T) {
 	t.Parallel()
 	s, now := NewShifts(bustest.New(t, 1).Bus(0)), time.Now()
-	keep := func(notice, to string, stored time.Time, room int) (kept []string) {
+	keep := func(notice, to string, stored time.Time, room int) []string {
 		t.Helper()
 		w := newWakings([]shifts.Record{{Former: []shifts.Member{{Recipient: "ann", Steps: []string{"Ann@example.com"}}}}})
 		m := alert.Message{Seq: 1, Stored: stored}
@@ -26,13 +28,7 @@ func TestPrunedHasItsLimits(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, p := range all {
-			for _, d := range p.Deliveries {
-				kept = append(kept, d.Notice)
-			}
-			kept = append(kept, p.Lost...)
-		}
-		return kept
+		return noticesAndMonths(all)
 	}
 	for _, step := range []struct {
 		name, notice, to string
@@ -50,4 +46,55 @@ func TestPrunedHasItsLimits(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", step.name, got, step.want)
 		}
 	}
+}
+
+func TestAlertsArePrunedWhateverBecomesOfTheReport(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	for name, c := range map[string]struct {
+		room int64 // in RECORDS; 0: enough
+		want []string
+	}{
+		"a rota can't be read":          {want: []string{"n1"}},
+		"there is only room to say so":  {room: 250, want: []string{events.MonthOf(now)}},
+		"there is no room for anything": {room: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, ctx := newSwept(t), t.Context()
+			s.must(bus.RawOf(s.b).Store(ctx, shiftsSubject("ops"), []byte("damaged")))
+			s.must(s.b.PutDelivery(ctx, events.Delivery{
+				Notice: "n1", Outcome: events.Sent, Outage: "o1", Event: events.Opened, Recipient: "ann@example.com", Time: now, By: "a",
+				Check:  events.Check{Host: "db", Test: "disk" + events.AlertMark + "0123456789ab"},
+				Answer: rand.Text() + rand.Text() + rand.Text(),
+			}))
+			if c.room > 0 {
+				records, err := s.b.JetStream().Stream(ctx, events.StreamRecords)
+				s.must(err)
+				info := records.CachedInfo()
+				info.Config.MaxBytes = int64(info.State.Bytes) + c.room
+				_, err = s.b.JetStream().UpdateStream(ctx, info.Config)
+				s.must(err)
+			}
+			none := map[string]alert.Share{events.StreamDeliveries: {Messages: 1, Bytes: 1}}
+			if removed, _, err := PruneAlerts(ctx, s.b, none, now.Add(2*time.Hour)); removed != 1 || err != nil {
+				t.Fatalf("removed %d: %v", removed, err)
+			}
+			all, err := NewShifts(s.b).Pruned(ctx)
+			s.must(err)
+			if got := noticesAndMonths(all); !slices.Equal(got, c.want) {
+				t.Errorf("kept %v, want %v", got, c.want)
+			}
+		})
+	}
+}
+
+// noticesAndMonths returns the notices that records have, and the months that they have lost.
+func noticesAndMonths(all []Pruned) (kept []string) {
+	for _, p := range all {
+		for _, d := range p.Deliveries {
+			kept = append(kept, d.Notice)
+		}
+		kept = append(kept, p.Lost...)
+	}
+	return kept
 }
