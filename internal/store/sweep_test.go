@@ -9,7 +9,6 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/dmonitor/dmonitor/internal/backdate"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -190,19 +189,19 @@ func TestAnEntryFrom1970DoesNotHideTheEndOfAnOutage(t *testing.T) {
 	t.Parallel()
 	s, now := newSwept(t), time.Now()
 	ago := func(days int) time.Time { return now.AddDate(0, 0, -days) }
-	event := func(outage, host string, e events.Event, stored time.Time) backdate.Message {
+	event := func(outage, host string, e events.Event, stored time.Time) dated {
 		data := fmt.Appendf(nil, `{"name":"%s %s","outage":%[1]q,"event":%[2]q,"host":%q,"test":"ssh"}`, outage, e, host)
-		return backdate.Message{Subject: events.ProposeSubject(e, events.Check{Host: host, Test: "ssh"}), Data: data, Stored: stored}
+		return dated{Subject: events.ProposeSubject(e, events.Check{Host: host, Test: "ssh"}), Data: data, Stored: stored}
 	}
-	delivery := func(m backdate.Message) backdate.Message {
+	delivery := func(m dated) dated {
 		m.Subject = events.DeliverySubject(events.Sent, "mail")
 		return m
 	}
 	over, long := event("over", "db", events.Opened, ago(500)), event("long", "web", events.Opened, ago(400))
-	s.must(backdate.Replace(t.Context(), s.b.JetStream(), events.StreamDeliveries, delivery(over), delivery(long)))
-	s.must(backdate.Replace(t.Context(), s.b.JetStream(), events.StreamOutages,
+	s.must(backdate(t.Context(), s.b.JetStream(), events.StreamDeliveries, delivery(over), delivery(long)))
+	s.must(backdate(t.Context(), s.b.JetStream(), events.StreamOutages,
 		over, event("over", "db", events.Closed, ago(499)), long, event("long", "web", events.Closed, ago(5)),
-		event("wrong", "x", events.Opened, backdate.Epoch), event("again", "web", events.Opened, ago(1)),
+		event("wrong", "x", events.Opened, epoch), event("again", "web", events.Opened, ago(1)),
 		event("y", "y", events.Opened, ago(1)), event("z", "z", events.Opened, ago(1)), event("db", "db", events.Opened, ago(1))))
 	s.must(s.Sweep(t.Context(), now, year))
 	s.has(events.StreamOutages, "long opened", "long closed", "wrong opened", "again opened", "y opened", "z opened", "db opened")
