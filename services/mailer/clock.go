@@ -2,6 +2,7 @@ package mailer
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment/wallclock"
@@ -19,10 +20,16 @@ type Clock interface {
 func (m *Mailer) now() time.Time { return wallclock.Moved(time.Now(), -m.clock.Ahead()) }
 
 // awaitClock waits until the other nodes have said what time it is, if this one's clock may be far off. Otherwise every reminder and
-// escalation might seem due. It doesn't wait for long: the others may be gone.
+// escalation might seem due. It doesn't wait for long: the others may be gone. Meanwhile it answers other mailers from the journal.
 func (m *Mailer) awaitClock(ctx context.Context) {
+	if !m.clock.Unsettled() {
+		return
+	}
+	var answering sync.WaitGroup
+	defer answering.Wait()
 	ctx, cancel := context.WithTimeout(ctx, m.timing.configured)
 	defer cancel()
+	answering.Go(func() { m.answerBeforeStart(ctx) })
 	for m.clock.Unsettled() && ctx.Err() == nil {
 		pause(ctx, m.timing.due/10)
 	}

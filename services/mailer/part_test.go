@@ -1,10 +1,12 @@
 package mailer
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -15,6 +17,24 @@ import (
 // A mailer that has not started yet says what is in its journal: once by itself, and whenever another mailer asks.
 func TestAnswerBeforeStart(t *testing.T) {
 	t.Parallel()
+	wantAnswersDuring(t, (*Mailer).answerBeforeStart)
+}
+
+// So does one that waits to learn what time it is.
+func TestAnswerWhileTheClockIsUnsettled(t *testing.T) {
+	t.Parallel()
+	wantAnswersDuring(t, func(m *Mailer, ctx context.Context) {
+		m.clock, m.timing.configured = unsettledClock{}, time.Hour
+		m.awaitClock(ctx)
+	})
+}
+
+type unsettledClock struct{ knownClock }
+
+func (unsettledClock) Unsettled() bool { return true }
+
+func wantAnswersDuring(t *testing.T, wait func(*Mailer, context.Context)) {
+	t.Helper()
 	b, data, before := bustest.New(t, 1).Bus(0), t.TempDir(), toldBefore(0, "ops@example.com")
 	j, err := openJournal(data)
 	if err == nil {
@@ -34,7 +54,7 @@ func TestAnswerBeforeStart(t *testing.T) {
 	m := newMailer(b, Options{Node: "fra", Data: data}, transportTo(t, "smtp://localhost", "127.0.0.1:1"), quick())
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
-	running.Go(func() { m.answerBeforeStart(t.Context()) })
+	running.Go(func() { wait(m, t.Context()) })
 	testkit.Eventually(t, "an answer without a question", func() bool { return answers.Load() == 1 })
 	if err := b.Publish(&events.ToldAsk{By: "nyc", About: before.About}); err != nil {
 		t.Fatal(err)
