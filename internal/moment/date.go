@@ -2,27 +2,21 @@ package moment
 
 import "time"
 
-const (
-	// Skew is by how much the times of two nodes may differ before one is taken for wrong. It is more than Slack, which is what is reported.
-	Skew = 10 * time.Second
-	// newsWithin is how soon a process hears of something, if it hears of it as it happens.
-	newsWithin = 10 * time.Minute
-)
+// Skew is by how much the times of two nodes may differ before one is taken for wrong. It is more than Slack, which is what is reported.
+const Skew = 10 * time.Second
 
 // Date is the time of something that has happened, as a clock has given it that may be wrong. Nothing happens after a process has learned
-// of it, so that moment takes the place of a time that can't be right. The zero Date is at the zero time.
+// of it, so that moment takes the place of a time that can't be right. A time that is merely old is believed, because news may be
+// late. The zero Date is at the zero time.
 type Date struct {
 	Given time.Time
 
 	learned time.Time // with its monotonic reading, so it stays the same moment if the wall clock is set
 	live    bool      // it had just happened then
-	behind  bool      // and Given was much earlier
 }
 
 // Heard returns the date of something that has just happened.
-func Heard(given, now time.Time) Date {
-	return Date{Given: given, learned: now, live: true, behind: now.Sub(given) > newsWithin}
-}
+func Heard(given, now time.Time) Date { return Date{Given: given, learned: now, live: true} }
 
 // Read returns the date of something that has happened at any time until now.
 func Read(given, now time.Time) Date { return Date{Given: given, learned: now} }
@@ -41,7 +35,7 @@ func (d Date) Wrong(now time.Time) bool {
 		return false
 	}
 	learned := Rebased(d.learned, now)
-	return d.behind || Ahead(d.Given, learned) || d.Given.Before(Earliest) && learned.After(Earliest)
+	return Ahead(d.Given, learned) || d.Given.Before(Earliest) && learned.After(Earliest)
 }
 
 // Unknown reports whether At is only the latest time at which it can have happened.

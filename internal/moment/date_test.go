@@ -29,7 +29,8 @@ func TestDate(t *testing.T) {
 	}{
 		"clocks may differ a little":           {Heard, noon.Add(Skew), noon, noon.Add(Skew), false},
 		"another clock is ahead":               {Heard, fast, noon, noon, false},
-		"another clock is behind":              {Heard, old, noon, noon, false},
+		"another clock is in 1970":             {Heard, unset, noon, noon, false},
+		"news may be late":                     {Heard, old, noon, old, false},
 		"what is read may be old":              {Read, old, noon, old, false},
 		"but not from the future":              {Read, fast, noon, noon, true},
 		"nor from 1970":                        {Read, unset, noon, noon, true},

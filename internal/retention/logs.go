@@ -8,6 +8,9 @@ import (
 
 const day = 24 * time.Hour
 
+// DeliveriesKept is how long the log has the deliveries about something that is over.
+const DeliveriesKept = 90 * day
+
 // DiagnosisRecord is the only kind of record that is removed here. Others stay, or have a short life that the bus ends.
 const DiagnosisRecord events.RecordKind = "where"
 
@@ -32,7 +35,7 @@ var Logs = []Log{
 	outages,
 	troubles,
 	{"acknowledgements, reminders and silences", events.StreamRemarks, ">", 365 * day, aboutRemarkOrSilence},
-	{"deliveries", events.StreamDeliveries, events.AllDeliveries, 90 * day, aboutDelivery},
+	{"deliveries", events.StreamDeliveries, events.AllDeliveries, DeliveriesKept, aboutDelivery},
 	{"rounds", events.StreamHistory, events.AllRounds, 92 * day, nil},
 	{"hourly figures", events.StreamHistory, events.SummaryFilter(events.Hour), 8 * day, nil},
 	{"daily figures", events.StreamHistory, events.SummaryFilter(events.Day), 92 * day, nil},

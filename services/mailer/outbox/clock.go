@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 // Any clock may be hours or years wrong, and then be set right. So the table keeps each time from a message as a moment.Date, and decides
 // by when that was on this mailer's clock. Alarms and this mailer's own moments go by the monotonic clock.
+// A date that is merely old is believed: alerts are committed late, and a trouble begins before it is decided.
 
 // clockWasSet dates everything anew after a step of the wall clock, and reads the logs again: they are searched by time.
 func (s *State) clockWasSet() {
@@ -36,8 +38,28 @@ func (s *State) clockWasSet() {
 	for _, g := range s.groups {
 		g.since, g.tried = s.past(g.since), s.past(g.tried)
 	}
+	s.keepDueDates()
 	s.touchAll(topics)
 	Gap{}.apply(s)
+}
+
+// keepDueDates plans the bulletins again that wait for a time of day. If the clock that has made one was ahead, its date means nothing,
+// and it waits only as long as it would have.
+func (s *State) keepDueDates() {
+	var groups []*group
+	for _, g := range s.groups {
+		if g.hours != nil && !moment.Ahead(g.hours.made, s.now) {
+			groups = append(groups, g)
+		}
+	}
+	slices.SortFunc(groups, func(a, b *group) int { return cmp.Compare(a.key.notice, b.key.notice) })
+	for _, g := range groups {
+		s.plan(g, g.hours.due, "")
+		if r := s.rows[g.key.notice]; r != nil && r.group == g {
+			r.since = g.hours.due // It is given up a day after it is due.
+			s.planLastAttempt(g, r)
+		}
+	}
 }
 
 // past returns a moment that is over, by the wall clock as it is now.

@@ -1,9 +1,11 @@
 package outbox
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment/momenttest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -187,4 +189,130 @@ func TestEndAfterTheDeliveriesHaveExpired(t *testing.T) {
 	}
 	w.want(bob)
 	w.want(pager)
+}
+
+// Reminders may have outlived the first notifications. They don't say who else knows of the outage.
+func TestEndAfterOnlyTheFirstDeliveriesHaveExpired(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob))
+	w.down(www)
+	w.wait(minute)
+	w.acknowledge(www)
+	w.sleep(100 * day)
+	w.deliveries = slices.DeleteFunc(w.deliveries, func(d events.Delivery) bool { return d.Recipient == bob })
+	clear(w.delivered)
+	w.misdateDeliveries(20 * day)
+	w.a.restart()
+	w.wait(minute)
+	w.up(www)
+	w.wait(minute)
+	w.want(bob, "DOWN www/ssh", "UP www/ssh")
+}
+
+// After a day, the log of deliveries still knows that nobody has got the beginning.
+func TestNoEndAfterALongSilence(t *testing.T) {
+	w := newWorld(t, 1, after(30*minute, boss), events.Recipient{Address: "rota/ops", After: events.Millis(15 * minute)})
+	w.down(www)
+	w.wait(5 * minute)
+	w.silence("www", 5*minute, 72*hour)
+	w.wait(10 * hour)
+	w.a.restart()
+	w.wait(20 * hour)
+	w.up(www)
+	w.wait(minute)
+	w.want(ann)
+	w.want(boss)
+}
+
+// The first notification has waited for over a day. Whoever is added later and gets no beginning gets no end.
+func TestNoEndForNewRecipientsAfterAWeekend(t *testing.T) {
+	for name, off := range map[string]time.Duration{"days": 0, "months": 100 * day} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1, events.Recipient{Address: ann, When: []events.Window{between(30*hour, 100*hour)}})
+			w.down(www)
+			w.wait(61 * hour)
+			if off > 0 {
+				w.acknowledge(www)
+				w.sleep(off)
+			}
+			w.edit(func(c *events.Contribution) {
+				first, second := to(cat), after(5*minute, boss)
+				first.Edited, second.Edited = w.now, w.now
+				c.Recipients = append(c.Recipients, first, second)
+			})
+			w.a.restart()
+			w.wait(hour)
+			w.up(www)
+			w.wait(minute)
+			w.want(ann, "DOWN www/ssh", "UP www/ssh")
+			w.want(cat)
+			w.want(boss)
+		})
+	}
+}
+
+// A node has been gone for ten minutes when that becomes a trouble. That is no sign of a slow clock.
+func TestTroubleBeginsBeforeItIsDecided(t *testing.T) {
+	for name, others := range map[string][]events.Recipient{"somebody is first": {to(ann)}, "all have delays": nil} {
+		t.Run(name, func(t *testing.T) {
+			late := after(5*minute, boss)
+			late.Operator = true
+			w := newWorld(t, 1, append(others, late)...)
+			w.wait(10*minute + 5*second)
+			w.commit(w.trouble(events.Began, 1))
+			w.wait(20 * minute)
+			w.want(boss, "10m5s BEGAN x")
+		})
+	}
+}
+
+// Outages that are committed late keep their dates. These were hours apart, so the check doesn't flap, and its next outage is news.
+func TestBacklogIsNoFlapping(t *testing.T) {
+	w := newWorld(t, 1)
+	var backlog []Event
+	for range 6 {
+		backlog = append(backlog, w.decide(www, events.Opened))
+		w.wait(minute)
+		backlog = append(backlog, w.decide(www, events.Closed))
+		w.wait(2 * hour)
+	}
+	for _, e := range backlog {
+		w.commit(e)
+		w.wait(second)
+	}
+	w.wait(minute)
+	w.inbox = nil
+	w.down(www)
+	w.wait(5 * minute)
+	w.up(www)
+	w.wait(2 * hour)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+}
+
+// A bulletin waits ten hours for its recipient's hours. Those go by the wall clock, unless the clock that has dated the bulletin was ahead.
+func TestWaitingBulletinAndAStepOfTheClock(t *testing.T) {
+	for name, c := range map[string]struct{ writerAhead, ownAhead, suspended, want time.Duration }{
+		"after a suspend":          {suspended: 9 * hour, want: 10 * hour},
+		"suspended for longer":     {suspended: 12 * hour, want: 12 * hour},
+		"this clock was behind":    {ownAhead: -6 * hour, want: 10 * hour},
+		"this clock was ahead":     {ownAhead: 6 * hour, want: 10 * hour},
+		"the writer's was as well": {ownAhead: 400 * day, writerAhead: 400 * day, want: 10 * hour},
+	} {
+		t.Run(name, func(t *testing.T) {
+			created := noon.Add(c.writerAhead)
+			due := created.Add(10 * hour)
+			n := events.Notice{ID: "n", Recipient: ann, Created: created, Bulletin: &events.Bulletin{Key: "k"}, Waited: &events.Waited{Round: 1, Since: due}}
+			start := momenttest.Reading(noon.Add(c.ownAhead), 0)
+			s := New(Options{Node: "a", Timing: DefaultTiming}, start)
+			s.Step(Waits{events.Waiting{Notice: n, For: events.ForTime, Due: due, By: "a"}, true}, start)
+			var running time.Duration
+			for s.rows[n.ID].hand == nil && running < day {
+				running += second
+				s.Step(Tick{}, momenttest.Reading(noon.Add(c.suspended+running), running))
+				s.Ready()
+			}
+			if got := (c.suspended + running).Round(minute); got != c.want {
+				t.Errorf("it is taken after %v, want %v", got, c.want)
+			}
+		})
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/retention"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
@@ -108,16 +109,25 @@ func (s *State) unlisted(x *story) []string {
 		st = s.book.Standing(t.check, x.id, s.now)
 	}
 	from := cmp.Or(st.From, x.began)
-	if slices.ContainsFunc(t.rows, func(r *row) bool { return r.story == x && r.role().opens() && cmp.Or(r.at, r.seen).Sub(from) < keep }) {
-		return people // Later rows alone may be reminders that have outlived the first notifications.
+	mayBeForgotten := s.mayHaveExpired(from)
+	showsBeginning := func(r *row) bool { // Younger rows alone may be reminders that have outlived the first notifications.
+		return r.story == x && r.role().opens() && (!mayBeForgotten || s.mayHaveExpired(cmp.Or(r.at, r.seen)))
+	}
+	if slices.ContainsFunc(t.rows, showsBeginning) {
+		return people
 	}
 	for _, r := range untimed(s.catalog, t) {
 		people = append(people, r.Address)
 	}
-	if x.until(s.now).Sub(from) > keep { // Otherwise the log can hardly have forgotten it.
+	if mayBeForgotten {
 		people = append(people, s.escalatedTo(x, from, st.ForGood)...)
 	}
 	return oncall.Once(people)
+}
+
+// mayHaveExpired reports whether deliveries of some time may have expired before this mailer started and read them.
+func (s *State) mayHaveExpired(at time.Time) bool {
+	return s.started.Sub(at) > retention.DeliveriesKept
 }
 
 // escalatedTo returns whom a story has reached by today's files, from some time on until it was acknowledged, or else until its end.

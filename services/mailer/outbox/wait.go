@@ -46,11 +46,15 @@ type group struct {
 	by    string    // the mailer that stored the record which made it due; empty: nobody goes first
 	since time.Time // when its newest notice was first queued
 	alarm alarm
+	hours *dueDate // nil unless it is a bulletin that waits for its recipient's hours
 
 	open bool   // an attempt has succeeded since the last failure
 	free []*row // they are due because of that, or for their last attempt
 	out  int    // rows in this mailer's hands
 }
+
+// dueDate is when a bulletin is due, and when it was made, both by its writer's wall clock.
+type dueDate struct{ due, made time.Time }
 
 // isClaim reports whether a record says that its notice is being sent. Mailers that don't know claims take it for one that isn't due.
 func isClaim(w *events.Waiting) bool { return w.For == events.ForTime && !w.Tried.IsZero() }
@@ -70,6 +74,7 @@ func (s *State) wait(r *row, record *events.Waiting) {
 	r.round, r.claimed, r.since, s.others = waited.Round, isClaim(w), waited.Since, s.others || w.By != s.Node
 	r.stamp, r.late = record.Tried.UnixMilli(), false
 	key, due, by := groupKey{notice: r.id}, w.Due, unique.Make(w.By).Value()
+	var hours *dueDate
 	switch {
 	case r.claimed:
 		due, by = s.now.Add(s.Timing.Claim), ""
@@ -86,6 +91,7 @@ func (s *State) wait(r *row, record *events.Waiting) {
 		due, by = moment.Sooner(due, s.now.Add(s.Timing.First+skew)), ""
 	default:
 		by = ""
+		hours = &dueDate{due: w.Due.Round(0), made: w.Notice.Created.Round(0)}
 	}
 	g := s.groupOf(key)
 	first := g.rows.Len() == 0
@@ -110,9 +116,14 @@ func (s *State) wait(r *row, record *events.Waiting) {
 	case first || key.host != "" && (due.Before(g.due) || due.Equal(g.due) && by < g.by): // All mailers agree on who goes first.
 		s.plan(g, due, by)
 	}
+	g.hours = hours
 	if !r.claimed {
-		s.set(&r.expiry, r.since.Add(s.Timing.GiveUp), func() { g.free = append(g.free, r); s.drain(g) })
+		s.planLastAttempt(g, r)
 	}
+}
+
+func (s *State) planLastAttempt(g *group, r *row) {
+	s.set(&r.expiry, r.since.Add(s.Timing.GiveUp), func() { g.free = append(g.free, r); s.drain(g) })
 }
 
 func (s *State) groupOf(key groupKey) *group {
@@ -163,6 +174,7 @@ func (s *State) plan(g *group, due time.Time, by string) {
 
 // try takes one notice of a group that is due.
 func (s *State) try(g *group) {
+	g.hours = nil
 	s.plan(g, s.now.Add(s.Timing.Claim), "")
 	for e := g.rows.Front(); e != nil && s.stopped.IsZero(); e = e.Next() {
 		if r, _ := e.Value.(*row); r.hand == nil {
