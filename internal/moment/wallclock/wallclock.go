@@ -23,7 +23,7 @@ func Moved(now time.Time, d time.Duration) time.Time {
 // movedWith is Moved for a monotonic reading at some offset. It changes that number only if Add has moved it by d.
 func movedWith(offset uintptr, now time.Time, d time.Duration) time.Time {
 	added := now.Add(d)
-	hasMonotonic := added != added.Round(0) //nolint:staticcheck // Only == shows that there is no monotonic reading.
+	hasMonotonic := added != added.Round(0) // Only == shows that there is no monotonic reading.
 	if !hasMonotonic || unsafe.Sizeof(now) != unsafe.Sizeof(layout{}) {
 		return added
 	}
