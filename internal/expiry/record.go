@@ -29,6 +29,8 @@ type Entry struct {
 	First time.Time `json:"first"` // use
 	Last  time.Time `json:"last"`
 	Node  string    `json:"node"` // that has seen the last use
+
+	Successor bool `json:"successor,omitempty"` // it has replaced another one
 }
 
 // Record is what the nodes share.
@@ -82,7 +84,7 @@ func (r *Record) add(u Use) {
 	r.Entries = slices.DeleteFunc(r.Entries, func(e Entry) bool { return u.outlasts(e.Credential) })
 	isSuccessor := len(r.Entries) < before
 	if u.needsWarning() || isSuccessor { // A successor has to be known, or each of its uses would end the warning again.
-		r.Entries = append(r.Entries, Entry{Credential: u.Credential, First: u.At, Last: u.At, Node: u.Node})
+		r.Entries = append(r.Entries, Entry{Credential: u.Credential, First: u.At, Last: u.At, Node: u.Node, Successor: isSuccessor})
 	}
 }
 

@@ -126,6 +126,17 @@ func TestSuccessor(t *testing.T) {
 	}
 }
 
+func TestShortSuccessorIsQuietForHalfItsLife(t *testing.T) {
+	s := newStory(t)
+	s.use(s.token(8 * day))
+	s.pass(7 * day)
+	s.use(s.token(8 * day))
+	s.pass(3 * day)
+	s.warns("five days are left")
+	s.pass(day)
+	s.warns("four days are left", "the token")
+}
+
 func TestOthersAreNoSuccessors(t *testing.T) {
 	s := newStory(t)
 	s.use(s.token(20 * day))

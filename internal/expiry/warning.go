@@ -32,17 +32,25 @@ func (r Record) Warnings(p Present) (all []Warning) {
 		all = append(all, r.Room.warning())
 	}
 	for _, e := range r.inUse(p) {
-		if e.EndsSoon(p.Now) {
+		if e.EndsSoon(p.Now) && !p.Now.Before(e.warnedFrom()) {
 			all = append(all, e.warning(p.Now))
 		}
 	}
 	return all
 }
 
+// warnedFrom returns when the warning begins. A team may replace a token every week, and that must end the warning for a while.
+func (e Entry) warnedFrom() time.Time {
+	if e.Successor {
+		return e.Expires.Add(-min(Ahead, e.Expires.Sub(e.Issued)/2))
+	}
+	return e.Expires.Add(-Ahead)
+}
+
 func (e Entry) warning(now time.Time) Warning {
 	w := Warning{
 		Kind: KindExpiry, Key: fmt.Sprintf("%s %d", e.Holder(), e.Expires.Unix()), Text: e.Text(now), Remedy: e.Remedy(), Node: e.Node,
-		Since: moment.Later(e.Expires.Add(-Ahead), e.First),
+		Since: moment.Later(e.warnedFrom(), e.First),
 	}
 	w.Noted = w.Since
 	if again := e.Expires.Add(-lastCall); !now.Before(again) {

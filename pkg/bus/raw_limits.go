@@ -2,6 +2,7 @@ package bus
 
 import (
 	"context"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -16,12 +17,12 @@ func (r Raw) Size(ctx context.Context, stream string) (used, limit uint64, err e
 	return info.State.Bytes, uint64(max(info.Config.MaxBytes, 0)), nil
 }
 
-// TakeClients returns the credentials of the clients that are connected to this member, or have connected since the last call. It returns
+// Clients returns the credentials of the clients that are connected to this member, or have connected since a time. It returns
 // none if this process is no member.
-func (r Raw) TakeClients() []key.Credential {
+func (r Raw) Clients(since time.Time) []key.Credential {
 	m, isMember := r.b.membership.(*member)
 	if !isMember {
 		return nil
 	}
-	return m.srv.TakeClients()
+	return m.srv.Clients(since)
 }

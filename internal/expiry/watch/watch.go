@@ -61,7 +61,9 @@ type Watcher struct {
 	// Only Run uses these.
 	record   expiry.Record
 	seq      uint64
-	fill     expiry.Fill
+	fill     expiry.Fill // as it was measured; zero once the record has it, because it would undo the newer figures of other nodes
+	measure  bool        // it is time for that
+	asked    time.Time   // for the clients
 	reported map[string]bool
 }
 
@@ -126,8 +128,9 @@ func (w *Watcher) lookRegularly(ctx context.Context) {
 		if looks%looksPerRead == 0 { // The news of a change may have been lost.
 			w.current.Store(false)
 		}
+		w.measure = w.measure || looks%looksPerFill == 0
 		w.noteClients()
-		if err := w.look(ctx, looks%looksPerFill == 0); err != nil && !errors.Is(err, bus.ErrConflict) {
+		if err := w.look(ctx); err != nil && !errors.Is(err, bus.ErrConflict) {
 			w.o.Log.Debug().Err(err).Msg("can't update what will expire; trying again")
 		}
 		w.report()
@@ -136,22 +139,25 @@ func (w *Watcher) lookRegularly(ctx context.Context) {
 
 // noteClients notes the credentials files that are used on the bus.
 func (w *Watcher) noteClients() {
-	for _, c := range bus.RawOf(w.o.Bus).TakeClients() {
+	since := w.asked
+	w.asked = time.Now()
+	for _, c := range bus.RawOf(w.o.Bus).Clients(since) {
 		w.Used(FromFile(c))
 	}
 }
 
 // look brings the record up to date, here and in the cluster.
-func (w *Watcher) look(ctx context.Context, measure bool) (err error) {
+func (w *Watcher) look(ctx context.Context) (err error) {
 	ctx, stop := context.WithTimeout(ctx, patience)
 	defer stop()
 	if err := w.read(ctx); err != nil {
 		return err
 	}
-	if measure || w.fill.Limit == 0 {
+	if w.measure {
 		if w.fill, err = w.store.Fill(ctx); err != nil {
 			return err
 		}
+		w.measure = false
 	}
 	facts := expiry.Facts{Present: w.present(), Uses: w.pending(), Fill: w.fill, Node: w.o.Node}
 	next, changed := w.record.Next(facts)
@@ -162,6 +168,7 @@ func (w *Watcher) look(ctx context.Context, measure bool) (err error) {
 			return err
 		}
 	}
+	w.fill = expiry.Fill{}
 	w.forget(facts.Uses)
 	return nil
 }

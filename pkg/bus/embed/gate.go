@@ -32,7 +32,7 @@ type gate struct {
 
 	mu      sync.Mutex
 	in      map[uint64]key.Credential // credentials of the clients that were accepted, by the server's number of the connection
-	came    []key.Credential          // those that were accepted since TakeClients was called
+	came    []arrival                 // the latest ones, oldest first
 	prune   int                       // the number of entries above which the gate removes those of closed connections
 	refuses func(key.Credential) error
 }
@@ -40,7 +40,13 @@ type gate struct {
 // pruneFrom is the lowest value of gate.prune.
 const pruneFrom = 256
 
-// mostCame limits gate.came, also in a process that never asks for it.
+// An arrival is a client that was accepted. It may have gone since.
+type arrival struct {
+	key.Credential
+	at time.Time
+}
+
+// mostCame limits gate.came.
 const mostCame = 256
 
 func newGate(o Options, system string) *gate {
@@ -131,9 +137,7 @@ func (g *gate) enter(id uint64, c key.Credential) (first bool, err error) {
 	}
 	before, known := g.in[id]
 	g.in[id] = c
-	if len(g.came) < mostCame {
-		g.came = append(g.came, c)
-	}
+	g.came = append(g.came[max(0, len(g.came)-mostCame+1):], arrival{c, time.Now()})
 	if len(g.in) > g.prune {
 		for id := range g.in {
 			if g.ns.GetClient(id) == nil {
@@ -145,12 +149,15 @@ func (g *gate) enter(id uint64, c key.Credential) (first bool, err error) {
 	return !known || before != c, nil
 }
 
-// TakeClients returns the credentials of the clients that are connected, or have connected since the last call. One may be there twice.
-func (s *Server) TakeClients() []key.Credential {
+// Clients returns the credentials of the clients that are connected, or have connected since a time. One may be there twice.
+func (s *Server) Clients(since time.Time) (all []key.Credential) {
 	g := s.gate
 	g.mu.Lock()
-	all := g.came
-	g.came = nil
+	for _, c := range g.came {
+		if !c.at.Before(since) {
+			all = append(all, c.Credential)
+		}
+	}
 	accepted := maps.Clone(g.in)
 	g.mu.Unlock()
 	for id, c := range accepted {
