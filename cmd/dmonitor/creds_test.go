@@ -161,7 +161,7 @@ func TestOperatorRights(t *testing.T) {
 	if err := waitConnected(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := view.ReadStatus(t.Context(), o, nil, 0); err != nil {
+	if _, err := view.ReadStatus(t.Context(), o, nil, 0, time.Now); err != nil {
 		t.Errorf("status: %v", err)
 	}
 	if v, err := view.ReadNodes(t.Context(), o); err != nil || v.Trouble != "" || len(v.Nodes) != 1 {
@@ -173,7 +173,7 @@ func TestOperatorRights(t *testing.T) {
 	if _, err := o.LastResults(t.Context()); err != nil {
 		t.Errorf("results: %v", err)
 	}
-	if s, err := view.ReadStatus(t.Context(), o, nil, 0); err != nil || s.Trouble != "" {
+	if s, err := view.ReadStatus(t.Context(), o, nil, 0, time.Now); err != nil || s.Trouble != "" {
 		t.Errorf("status: %+v, %v", s, err)
 	}
 }

@@ -29,7 +29,7 @@ func (c statusCmd) Run(a *app) error {
 	if c.JSON {
 		blind = 0
 	}
-	s, err := view.ReadStatus(ctx, b, ring, blind)
+	s, err := view.ReadStatus(ctx, b, ring, blind, a.now)
 	if err != nil {
 		return logGone(err)
 	}

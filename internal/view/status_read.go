@@ -16,9 +16,7 @@ import (
 
 // ReadStatus asks the nodes and reads the logs, all at the same time. Of the blind checks, it may leave out those beyond the first most; 0: it
 // doesn't. ring is this host's cluster key, or nil.
-func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int) (Status, error) {
-	ahead := bus.RawOf(b).ClockAhead(ctx)
-	now := func() time.Time { return time.Now().Add(-ahead) }
+func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now func() time.Time) (Status, error) {
 	var f Facts
 	var q queue
 	var members []bus.Member

@@ -18,8 +18,10 @@ const (
 	clockPatience = time.Hour
 	// setBackShown is how long a clock is named that has probably been set right.
 	setBackShown = 5 * time.Minute
-	// clockDispute is from which difference on two members can't both go on deleting what is old.
+	// clockDispute is from which difference on two members don't store what is final, such as the figures of an hour or a month.
 	clockDispute = time.Hour
+	// disputePatience is for how long. Hours wait for a day at most, and one of the clocks is probably right.
+	disputePatience = 12 * time.Hour
 )
 
 // A clockReading is what the machine's two clocks show at one moment.
@@ -51,6 +53,7 @@ type clockJudge struct {
 	compared bool          // another member has reported its time since the clock was last set
 	agreed   bool          // most members agree on the time
 	disputed bool          // they don't, and one of them differs by more than clockDispute
+	quarrel  time.Duration // up, when that began
 	outvoted time.Duration // by how much the clock is ahead of that of most members
 }
 
@@ -134,9 +137,12 @@ func (j *clockJudge) believe() {
 // hear takes in the reports of the members that have answered, including the one called me.
 func (j *clockJudge) hear(me string, members int, reports []memberReport) {
 	witnesses := withCredibleClocks(me, reports)
-	agreeing, far := 0, false
+	agreeing, near, far := 0, 0, false
 	for _, r := range witnesses {
 		far = far || r.offset.Abs() > clockDispute
+		if r.offset.Abs() <= clockLeap {
+			near++
+		}
 		if r.offset.Abs() <= clockSlack {
 			agreeing++
 		}
@@ -147,6 +153,7 @@ func (j *clockJudge) hear(me string, members int, reports []memberReport) {
 	}
 	if j.doubt != clockBehind {
 		agreeing++ // this member
+		near++
 	}
 	switch ahead := outvoted(members, witnesses); {
 	case ahead != 0:
@@ -156,7 +163,12 @@ func (j *clockJudge) hear(me string, members int, reports []memberReport) {
 		if j.doubt == clockSetBack {
 			j.believe()
 		}
+	case near > members/2: // Without NTP they differ by seconds. That is reported, but shows that the leap was right.
+		j.agreed, j.disputed = true, false
 	case len(witnesses) > 0: // One late answer doesn't end a correction.
+		if !j.disputed {
+			j.quarrel = j.up
+		}
 		j.disputed = far && j.outvoted == 0
 	}
 }
@@ -200,7 +212,13 @@ func (j *clockJudge) unsettled() bool {
 }
 
 // confirmed reports whether nothing speaks against the best time that is known.
-func (j *clockJudge) confirmed() bool { return j.agreed || j.doubt == noDoubt && !j.disputed }
+func (j *clockJudge) confirmed() bool {
+	waitsForDispute := j.disputed && j.up-j.quarrel < disputePatience
+	return j.agreed || j.doubt == noDoubt && !waitsForDispute
+}
+
+// sure reports whether another machine may go by the best time that is known.
+func (j *clockJudge) sure() bool { return j.confirmed() && !j.disputed }
 
 // problem returns what the member's own past says against its clock; nil if that is nothing, or only a leap.
 func (j *clockJudge) problem() *events.Problem {
@@ -210,6 +228,9 @@ func (j *clockJudge) problem() *events.Problem {
 	case clockBehind:
 		p.Text = fmt.Sprintf("this node's clock shows %s, and is at least %s behind, so the times of outages are estimates, and silences, "+
 			"maintenance and escalations can apply at the wrong time", shows, earlier)
+		if !j.wall.Before(moment.Earliest) {
+			p.Remedy += ". If the clock is right, and was ahead before, restart dmonitor"
+		}
 	case clockSetBack:
 		p.Text = fmt.Sprintf("this node's clock shows %s, which is %s earlier than when dmonitor last ran here; either it is behind now, "+
 			"or it was ahead then", shows, earlier)

@@ -128,7 +128,17 @@ func TestClockOfAMember(t *testing.T) {
 			boot(t, lastRan, nextYear, none, true).meet(3, lastRan, lastRan).want(lastRan, "confirmed")
 			boot(t, lastRan, nextYear, lastRan, true).meet(3, lastRan).want(lastRan, "confirmed")
 		},
-		"one against one publishes again after a while, and deletes nothing": func(t *testing.T) {
+		"two without NTP settle a leap": func(t *testing.T) {
+			boot(t, later, lastRan, none, true).meet(2, later.Add(5*time.Second)).want(later, "confirmed")
+		},
+		"a dispute has an end": func(t *testing.T) {
+			m := boot(t, lastRan, lastRan, none, true).meet(2, later).want(lastRan, "")
+			m.run(disputePatience).meet(2, later.Add(disputePatience)).want(lastRan.Add(disputePatience), "confirmed")
+			if m.sure() {
+				t.Error("a command would go by this clock")
+			}
+		},
+		"one against one publishes again after a while, and stores nothing final": func(t *testing.T) {
 			m := boot(t, nextYear, lastRan, none, true).meet(2, lastRan).want(nextYear, "unsettled")
 			m.run(clockPatience).want(nextYear.Add(clockPatience), "")
 		},

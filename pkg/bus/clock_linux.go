@@ -1,9 +1,16 @@
 package bus
 
 import (
+	"os"
 	"time"
 
 	"golang.org/x/sys/unix"
+)
+
+// systemd-timesyncd touches this file whenever it has synchronised the clock, and does that every 34 minutes at least.
+const (
+	timesyncdMark  = "/run/systemd/timesync/synchronized"
+	timesyncdEvery = time.Hour
 )
 
 // kernelSaysSynchronised reports whether a time service keeps the clock right (adjtimex(2)). Asking needs no privilege. The answer is about the
@@ -11,6 +18,10 @@ import (
 func kernelSaysSynchronised() bool {
 	var t unix.Timex
 	state, err := unix.Adjtimex(&t)
+	if err != nil { // ProtectClock in a unit forbids even the question.
+		synced, err := os.Stat(timesyncdMark)
+		return err == nil && time.Since(synced.ModTime()).Abs() < timesyncdEvery
+	}
 	seconds, _ := t.Time.Unix()
-	return err == nil && state != unix.TIME_ERROR && time.Since(time.Unix(seconds, 0)).Abs() <= clockSlack
+	return state != unix.TIME_ERROR && time.Since(time.Unix(seconds, 0)).Abs() <= clockSlack
 }

@@ -69,7 +69,7 @@ func (c *Clock) Unsettled() bool {
 	return j.unsettled()
 }
 
-// Confirmed reports whether Now is certain enough to delete what is old. It isn't while the time is an estimate, or after a leap that nothing has
+// Confirmed reports whether Now is certain enough to store what is final, such as the figures of a month. It isn't while the time is an estimate, or after a leap that nothing has
 // confirmed: a single node can't tell a year without power from a clock that is a year ahead.
 func (c *Clock) Confirmed() bool {
 	j := c.current()

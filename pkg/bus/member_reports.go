@@ -55,6 +55,7 @@ type memberReport struct {
 
 	Ahead       time.Duration `json:"ahead,omitempty"`        // see Clock.Ahead
 	ClockBehind bool          `json:"clock_behind,omitempty"` // Now is earlier than when it last ran
+	ClockSure   bool          `json:"clock_sure,omitempty"`   // nothing speaks against Now minus Ahead
 
 	offset time.Duration // see clockOffset; set by the member that asked
 }
@@ -104,11 +105,12 @@ func (m *member) answerMembers() error {
 func (m *member) ownReport() memberReport {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	clock := m.o.Clock.current()
 	r := memberReport{
 		Name: m.o.Node, Site: m.o.Site, Version: m.o.Version, Format: events.Format, ID: m.srv.ID(),
 		Former: m.Former(), Listed: m.memberList.now, Known: m.memberList.known(), Dropped: slices.Clone(m.memberList.dropped),
 		History: m.history, diskReport: m.disk.report(), Diverged: m.divergence.streams(), Shortened: m.shortening.streams(), Now: time.Now(),
-		Ahead: m.o.Clock.Ahead().Round(time.Second), ClockBehind: m.o.Clock.current().doubt == clockBehind,
+		Ahead: clock.ahead().Round(time.Second), ClockBehind: clock.doubt == clockBehind, ClockSure: clock.sure(),
 	}
 	if m.alone() {
 		r.Listed = m.srv.Listed(m.closing)

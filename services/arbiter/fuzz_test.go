@@ -73,7 +73,7 @@ func FuzzAlive(f *testing.F) {
 		if err := os.WriteFile(filepath.Join(dir, aliveFile), text, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		gap, err := slept(dir, now)
+		gap, err := slept(dir, now, 0)
 		if err != nil && !gap.To.IsZero() {
 			t.Errorf("%+v beside the error", gap)
 		}

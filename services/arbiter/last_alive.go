@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -28,8 +29,9 @@ const (
 	aliveLayout = "2006-01-02T15:04:05.000000000Z\n"
 )
 
-// slept returns the time in which no arbiter ran here; the zero value if that is no gap, or unknown.
-func slept(data string, now time.Time) (round.Slept, error) {
+// slept returns the time in which no arbiter ran here; the zero value if that is no gap, or unknown. Its times are by the
+// machine's clock, like now. ahead is by how much that clock is wrong.
+func slept(data string, now time.Time, ahead time.Duration) (round.Slept, error) {
 	if data == "" {
 		return round.Slept{}, nil
 	}
@@ -44,6 +46,7 @@ func slept(data string, now time.Time) (round.Slept, error) {
 	if err != nil {
 		return round.Slept{}, fmt.Errorf("read when dmonitor last ran here: %s: %w", filepath.Join(data, aliveFile), err)
 	}
+	last = last.Add(ahead)
 	if now.Sub(last) < aliveGap {
 		return round.Slept{}, nil
 	}
@@ -74,7 +77,7 @@ func markAliveAgain(data string, now time.Time) error {
 // wakeUp determines for how long dmonitor did not run here. The gap ends with the start of the process: the prober already runs checks
 // while the arbiter waits for the log, and those results must not hide the gap.
 func (a *Arbiter) wakeUp(ctx context.Context) round.Slept {
-	gap, err := slept(a.data, a.created)
+	gap, err := slept(a.data, a.created, a.clock.Ahead())
 	if err != nil {
 		a.log.Warn().Err(err).Msg("recoveries while dmonitor was down won't be reported as late")
 	}
@@ -85,6 +88,15 @@ func (a *Arbiter) wakeUp(ctx context.Context) round.Slept {
 	return gap
 }
 
+// aliveAt returns the time for aliveFile. An estimate that only goes on from that file isn't written back if the machine's clock may be
+// right: each restart would renew the doubt.
+func (a *Arbiter) aliveAt() time.Time {
+	if now := time.Now(); !a.clock.Confirmed() && now.After(moment.Earliest) {
+		return now
+	}
+	return a.clock.Now()
+}
+
 // stayAlive writes aliveFile until ctx ends, and once more then. It logs the first failure of several.
 func (a *Arbiter) stayAlive(ctx context.Context) {
 	reported := false
@@ -93,7 +105,7 @@ func (a *Arbiter) stayAlive(ctx context.Context) {
 		if n == 0 || reported {
 			mark = markAlive
 		}
-		err := mark(a.data, a.clock.Now())
+		err := mark(a.data, a.aliveAt())
 		switch {
 		case errors.Is(err, os.ErrNotExist): // A process without a member of the bus may have no such folder.
 			a.log.Debug().Err(err).Msg("no data folder: recoveries while dmonitor is down won't be reported as late")
@@ -103,7 +115,7 @@ func (a *Arbiter) stayAlive(ctx context.Context) {
 		}
 		reported = err != nil
 		if !pause(ctx, ticker.Until(aliveEvery)) {
-			_ = markAlive(a.data, a.clock.Now()) // Without it, the gap only seems to begin a few seconds earlier.
+			_ = markAlive(a.data, a.aliveAt()) // Without it, the gap only seems to begin a few seconds earlier.
 			return
 		}
 	}

@@ -166,7 +166,6 @@ func TestStatisticsWithoutMajority(t *testing.T) {
 	}
 }
 
-// An arbiter that has seen the whole hour writes it at least a minute before all others.
 // What the log has first counts for ever, so a saved hour waits until it is certainly over. One that a fast clock has counted is dropped.
 func TestHourWaitsForTheClock(t *testing.T) {
 	t.Parallel()
@@ -192,6 +191,7 @@ func TestHourWaitsForTheClock(t *testing.T) {
 	}
 }
 
+// An arbiter that has seen the whole hour writes it at least a minute before all others.
 func TestWriteDelay(t *testing.T) {
 	for range 1000 {
 		if whole, part := writeDelay(time.Hour-30*time.Second), writeDelay(50*time.Minute); part-whole < time.Minute {

@@ -79,11 +79,11 @@ func lateRecovery(t *testing.T, checksFirst bool) {
 	stopping := time.Now()
 	a.stop()
 	l.probers[0].forget(check)
-	if gap, err := slept(data, time.Now()); err != nil || !gap.To.IsZero() {
+	if gap, err := slept(data, time.Now(), 0); err != nil || !gap.To.IsZero() {
 		t.Fatalf("an arbiter that has just stopped left a gap of %+v (%v)", gap, err)
 	}
 	stopped := time.Now()
-	gap, err := slept(data, stopped.Add(time.Hour))
+	gap, err := slept(data, stopped.Add(time.Hour), 0)
 	if err != nil || gap.To.IsZero() || gap.From.Before(stopping) {
 		t.Fatalf("the gap is %+v (%v), want one that begins when it stopped", gap, err)
 	}
@@ -111,7 +111,7 @@ func lateRecovery(t *testing.T, checksFirst bool) {
 		t.Errorf("closed with %+v: %s", g, closed.Reason)
 	}
 	testkit.Eventually(t, "the mark is written anew", func() bool {
-		gap, err := slept(data, time.Now())
+		gap, err := slept(data, time.Now(), 0)
 		return err == nil && gap.To.IsZero()
 	})
 }
@@ -135,14 +135,14 @@ func gauge(t *testing.T, r *prometheus.Registry, name string) float64 {
 func TestMark(t *testing.T) {
 	data := t.TempDir()
 	for _, where := range []string{"", data} {
-		if gap, err := slept(where, time.Now()); err != nil || !gap.To.IsZero() {
+		if gap, err := slept(where, time.Now(), 0); err != nil || !gap.To.IsZero() {
 			t.Errorf("%q: gap %+v (%v)", where, gap, err)
 		}
 	}
 	if err := os.WriteFile(filepath.Join(data, aliveFile), []byte("yesterday"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if gap, err := slept(data, time.Now()); err == nil || !gap.To.IsZero() || !strings.Contains(err.Error(), aliveFile) {
+	if gap, err := slept(data, time.Now(), 0); err == nil || !gap.To.IsZero() || !strings.Contains(err.Error(), aliveFile) {
 		t.Errorf("gap %+v (%v)", gap, err)
 	}
 	if err := markAlive(filepath.Join(data, "none"), time.Now()); err == nil {
@@ -159,7 +159,7 @@ func TestMarkAgain(t *testing.T) {
 		if err := markAliveAgain(data, at); err != nil {
 			t.Fatal(err)
 		}
-		if gap, err := slept(data, first.Add(time.Hour)); err != nil || !gap.From.Equal(at) {
+		if gap, err := slept(data, first.Add(time.Hour), 0); err != nil || !gap.From.Equal(at) {
 			t.Errorf("gap %+v (%v), want one from %v", gap, err, at)
 		}
 		now, err := os.Stat(filepath.Join(data, aliveFile))
@@ -180,7 +180,7 @@ func TestPowerCut(t *testing.T) {
 			<-time.After(time.Second)
 			synctest.Wait()
 			for off, want := range map[time.Duration]bool{15 * time.Second: false, time.Minute: true} {
-				if gap, err := slept(a.data, time.Now().Add(off)); err != nil || gap.To.IsZero() == want {
+				if gap, err := slept(a.data, time.Now().Add(off), 0); err != nil || gap.To.IsZero() == want {
 					t.Errorf("%v without power: gap %+v (%v)", off, gap, err)
 				}
 			}
@@ -261,5 +261,18 @@ func TestOldResultsAreNoVotes(t *testing.T) {
 				t.Errorf("an old result led to %+v", v)
 			}
 		})
+	}
+}
+
+// A node whose clock is a year ahead has stored the corrected time. Its restart is no gap of a year.
+func TestRestartWithAFastClockIsNoGap(t *testing.T) {
+	t.Parallel()
+	const year = 365 * 24 * time.Hour
+	data, right := t.TempDir(), time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
+	if err := markAlive(data, right); err != nil {
+		t.Fatal(err)
+	}
+	if gap, err := slept(data, right.Add(year+time.Second), year); err != nil || !gap.To.IsZero() {
+		t.Errorf("the gap is %+v (%v)", gap, err)
 	}
 }

@@ -34,7 +34,7 @@ func (s *Server) listRoutes() []route {
 }
 
 func (s *Server) getStatus(ctx context.Context, _ *call) (reply, error) {
-	status, err := view.ReadStatus(ctx, s.o.Bus, s.o.Key(), mostLimit)
+	status, err := view.ReadStatus(ctx, s.o.Bus, s.o.Key(), mostLimit, s.o.Now)
 	if err != nil {
 		return reply{}, err
 	}
