@@ -619,6 +619,11 @@ components:
         links: {type: array, maxItems: 5, items: {$ref: '#/components/schemas/AlertLink'}}
         manual: {type: boolean, description: A person has reported it.}
         recipients: {type: array, maxItems: 256, items: {type: string}, description: Whom that person has named.}
+        fields:
+          type: array
+          maxItems: 64
+          items: {$ref: '#/components/schemas/AlertLabel'}
+          description: 'What also counts as labels: priority, each responder and tag, and labels that a rule names and that labels lacks.'
     AlertLabel:
       type: object
       required: [name, value]
@@ -645,6 +650,24 @@ components:
         forever: {type: boolean, description: No alert expires.}
         edited: {type: string, format: date-time}
         from: {type: string, description: 'The source whose file is in force. Never in a contribution.'}
+        rules: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/AlertRule'}}
+        host_labels: {type: array, maxItems: 16, items: {type: string}, description: The first of them that an alert has names its host.}
+    AlertRule:
+      type: object
+      description: For the recipients and for as, the first matching rule that has them counts.
+      required: [labels]
+      properties:
+        labels: {type: array, maxItems: 16, items: {$ref: '#/components/schemas/LabelMatch'}, description: All must match.}
+        recipients: {type: array, maxItems: 256, items: {type: string}}
+        no_recipients: {type: boolean, description: Nobody is wanted. Then recipients is missing.}
+        as: {type: string, description: 'outage, warning or ignored.'}
+        line: {type: integer, description: In the file.}
+    LabelMatch:
+      type: object
+      required: [name, patterns]
+      properties:
+        name: {type: string, maxLength: 128}
+        patterns: {type: array, maxItems: 256, items: {type: string}, description: One of them must match a value of the label.}
     Gap:
       type: object
       description: A time in which no node ran the check, because dmonitor was not running on the node that decided this.
@@ -1346,7 +1369,7 @@ components:
       properties:
         v: {$ref: '#/components/schemas/Version'}
         id: {type: string, description: One subject token.}
-        pattern: {type: string, maxLength: 2048, description: 'HOST/TEST or HOST, with wildcards.'}
+        pattern: {type: string, maxLength: 2048, description: 'HOST/TEST or HOST, with wildcards; for alerts by label, HOST/TEST{NAME=VALUE}.'}
         from: {type: string, format: date-time}
         until: {type: string, format: date-time}
         because: {type: string, maxLength: 1024}

@@ -73,7 +73,7 @@ func linkSize(l events.AlertLink) int   { return len(l.Text) + len(l.URL) + perI
 
 func sizeOf(a *events.Alert) int {
 	n := len(a.Title) + len(a.Description) + len(a.Severity)
-	for _, l := range a.Labels {
+	for _, l := range slices.Concat(a.Labels, a.Fields) {
 		n += labelSize(l)
 	}
 	for _, l := range a.Links {

@@ -47,9 +47,13 @@ func (b *Book) refuse(s *source, r *Report) (news bool) {
 		o.ids[id], o.firing = true, o.firing+1
 	}
 	file := b.catalog.Inbound[s.name]
-	fileDecides := len(file.Recipients) > 0 || file.NoRecipients
+	fileDecides := (len(file.Recipients) > 0 || file.NoRecipients) && len(file.Rules) == 0
 	if !known && !fileDecides {
-		for _, to := range slices.Concat(b.catalog.Operators(), b.recipients(r)) {
+		always := b.catalog.Operators()
+		if len(file.Recipients) > 0 || file.NoRecipients {
+			always = file.Recipients
+		}
+		for _, to := range slices.Concat(always, b.recipients(r)) {
 			if len(o.recipients) < events.MaxList && !slices.Contains(o.recipients, to) {
 				o.recipients = append(o.recipients, to)
 			}
@@ -58,10 +62,14 @@ func (b *Book) refuse(s *source, r *Report) (news bool) {
 	return !known
 }
 
-// recipients returns whom a firing would have reached, if its file names nobody.
+// recipients returns whom a firing would have reached.
 func (b *Book) recipients(r *Report) (all []string) {
 	if len(r.Alert.Recipients) > 0 {
 		return r.Alert.Recipients
+	}
+	file := b.catalog.Inbound[r.Sender]
+	if named, none := file.RecipientsFor(&r.Alert); (len(named) > 0 || none) && !r.Alert.Manual {
+		return named
 	}
 	check := CheckOf(*r)
 	for i := range b.catalog.Recipients {

@@ -79,6 +79,7 @@ var All = []Feature{
 	{Name: "the setting tries", Format: 6, Files: ringingAgain, replacedBy: ownCall},
 	{Name: "recipients: none", Format: 6, Files: wantingNobody},
 	{Name: "heartbeat_url", Format: 6, Files: withHeartbeat},
+	{Name: "a sender with rules or host_labels", Format: 6, Files: routingByLabel},
 }
 
 // namingSecrets returns the files in which an older node would take {{secret.NAME}} for the secret itself.

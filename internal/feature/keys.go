@@ -32,3 +32,13 @@ func withHeartbeat(c *events.Contribution) []string {
 	}
 	return []string{confdir.ClusterFile}
 }
+
+// routingByLabel returns the senders with rules or host_labels. An older node would notify the wrong people, and name another host.
+func routingByLabel(c *events.Contribution) (files []string) {
+	for _, in := range c.Inbound {
+		if len(in.Rules)+len(in.HostLabels) > 0 {
+			files = append(files, confdir.InboundDir+"/"+in.Name)
+		}
+	}
+	return files
+}

@@ -44,7 +44,7 @@ func naming(c *events.Contribution, counts func(name string) bool) (files []stri
 		add(confdir.AlertDir+"/"+r.Address, append([]string{r.Address}, r.Else...))
 	}
 	for _, in := range c.Inbound {
-		add(confdir.InboundDir+"/"+in.Name, in.Recipients)
+		add(confdir.InboundDir+"/"+in.Name, in.Everybody())
 	}
 	for i := range c.Checks {
 		if d := &c.Checks[i]; len(d.Recipients)+len(d.Channels) > 0 {

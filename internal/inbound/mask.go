@@ -26,6 +26,9 @@ func (m *Message) Mask(key string) {
 		for n := range a.Labels {
 			mask(&a.Labels[n].Name, &a.Labels[n].Value)
 		}
+		for n := range a.Fields {
+			mask(&a.Fields[n].Name, &a.Fields[n].Value)
+		}
 		for n := range a.Links {
 			mask(&a.Links[n].Text, &a.Links[n].URL)
 		}

@@ -30,6 +30,8 @@ type Message struct {
 	Ignored string // a hint for the reply about fields that have no meaning
 
 	reports []alert.Report
+
+	namesHost bool // a script has named the host of its alert, so host_labels don't count
 }
 
 // Reports returns the message as a sender's reports.
@@ -46,6 +48,7 @@ func (m Message) Reports(from events.Inbound) []alert.Report {
 			r.Key = hash(r.Key)
 		}
 		if r.Action == alert.Fire {
+			m.label(r, &from)
 			r.Host, r.Expire = cmp.Or(r.Host, from.Name), expire
 		}
 		if r.Action == alert.Acknowledge {
@@ -66,6 +69,9 @@ type firing struct {
 	hosts                                   []string // where else its host may stand, if no label has it
 	labels                                  fields
 	links                                   []events.AlertLink
+
+	vendor []events.AlertLabel // the vendor's fields that count as labels
+	linked []events.AlertLabel // the labels that have become links
 }
 
 // stateInTitle matches what tools put before a title. It would be untrue in the notification about the end.
@@ -85,6 +91,7 @@ func (f firing) report() alert.Report {
 		}
 	}
 	r := alert.Report{Key: f.key, Action: alert.Fire, Name: cmp.Or(name, a.Title), Alert: *a.Tidied()}
+	r.Alert.Fields = f.unlisted(r.Alert.Labels)
 	r.Warning = slices.Contains([]string{"warning", "info", "p4", "p5"}, strings.ToLower(a.Severity))
 	for _, text := range append([]string{f.labels["host"], f.labels["instance"]}, f.hosts...) {
 		r.Host = cmp.Or(r.Host, hostIn(text))
@@ -104,6 +111,7 @@ func (f *firing) linksAmongLabels() {
 	for _, label := range slices.Sorted(maps.Keys(f.labels)) {
 		if value := f.labels[label]; label != "host" && label != "instance" && isAddress(value) {
 			f.link(label, value)
+			f.linked = append(f.linked, labelOf(label, value))
 			delete(f.labels, label)
 		}
 	}

@@ -22,6 +22,8 @@ type opsgenieAlert struct {
 	User        text            `json:"user"`
 	Tags        json.RawMessage `json:"tags"`
 	Details     fields          `json:"details"`
+	Responders  json.RawMessage `json:"responders"`
+	Teams       json.RawMessage `json:"teams"` // the older name of the responders
 }
 
 // hostInText matches the line in which Zabbix names the host. It has it nowhere else.
@@ -38,7 +40,7 @@ func Opsgenie(body []byte, newID string) (Message, error) {
 	}
 	f := firing{
 		key: cmp.Or(string(o.Alias), newID), title: string(o.Message), description: string(o.Description), severity: cmp.Or(string(o.Priority), "P3"),
-		labels: fields{"entity": string(o.Entity)}, hosts: []string{string(o.Entity)},
+		labels: fields{"entity": string(o.Entity)}, hosts: []string{string(o.Entity)}, vendor: o.vendorFields(),
 	}
 	if line := hostInText.FindStringSubmatch(f.description); line != nil {
 		f.hosts = append(f.hosts, line[1])

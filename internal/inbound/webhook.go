@@ -188,5 +188,5 @@ func (w *webhook) plain() (Message, error) {
 	default:
 		return Message{}, errors.New("status: want firing, acknowledged or resolved")
 	}
-	return Message{ID: key, reports: []alert.Report{r}}, nil
+	return Message{ID: key, reports: []alert.Report{r}, namesHost: hostIn(string(w.Host)) != ""}, nil
 }

@@ -27,7 +27,7 @@ func NotifiesAnybody(c events.Catalog) bool {
 		}
 	}
 	for _, sender := range c.Inbound {
-		if len(sender.Recipients) > 0 {
+		if len(sender.Everybody()) > 0 {
 			return true
 		}
 	}
@@ -58,7 +58,9 @@ func namesRecipients(c events.Catalog, check events.Check) bool {
 	if len(alert.Recipients) > 0 {
 		return true
 	}
-	return !alert.Manual && len(c.Inbound[alert.By].Recipients) > 0
+	sender := c.Inbound[alert.By]
+	named, _ := sender.RecipientsFor(&alert.Alert)
+	return !alert.Manual && len(named) > 0
 }
 
 // Recipients returns the recipients of an outage in the safety net. Those of an orphan are the operators, with their hours and delays.

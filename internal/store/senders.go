@@ -37,6 +37,8 @@ func (r Request) Later(o Request) Request {
 type Heard struct {
 	Accepted Request `json:"last_accepted,omitzero"`
 	Refused  Request `json:"last_refused,omitzero"`
+
+	Routing Routing `json:"routing,omitzero"`
 }
 
 // Reception is a node's answer about the senders of alerts.

@@ -102,7 +102,7 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 		a.Withheld = append(a.Withheld, Withheld{"planned maintenance" + Reason(w.Because), until})
 	}
 	for _, s := range silences {
-		if c.Groups.Silenced(&s, check, at) {
+		if c.Silenced(&s, check, at) {
 			a.Withheld = append(a.Withheld, Withheld{fmt.Sprintf("silenced by %s%s", s.By, Reason(s.Because)), s.Until})
 		}
 	}

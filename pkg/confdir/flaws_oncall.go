@@ -77,7 +77,7 @@ func usedRotas(c events.Catalog) map[string]bool {
 		add(d.Recipients)
 	}
 	for _, in := range c.Inbound {
-		add(in.Recipients)
+		add(in.Everybody())
 	}
 	return used
 }

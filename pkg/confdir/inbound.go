@@ -19,7 +19,7 @@ const InboundDir = "inbound.d"
 // minExpire is the shortest time after which an alert expires.
 const minExpire = 10 * time.Second
 
-var inboundKeys = []string{"recipients", "key", "expire"}
+var inboundKeys = []string{"recipients", "key", "expire", "host_labels", "rules"}
 
 func inboundFile(name string) string { return InboundDir + "/" + name }
 
@@ -66,12 +66,17 @@ func parseInbound(data []byte, mode fs.FileMode, name string, edited time.Time) 
 			in.Recipients, in.NoRecipients = setting.ReadRecipients(settingValue{l, f})
 		case "key":
 			key = l.inboundKey(f, mode, &in)
+		case "host_labels":
+			in.HostLabels = l.hostLabels(f)
+		case "rules":
+			in.Rules = l.rules(f)
 		case "expire":
 			if in.Forever = !f.list && slices.Contains([]string{"never", Off}, strings.ToLower(f.vals[0].text)); !in.Forever {
 				in.Expire = l.duration(f, "24h or never", minExpire, events.MaxRemind, 0)
 			}
 		}
 	}
+	l.fitsAlerts(&in)
 	return in, key, l.problems
 }
 
@@ -113,12 +118,13 @@ func (f *flaws) inbound() {
 	owners := map[[2]string]string{}
 	for _, name := range slices.Sorted(maps.Keys(f.catalog.Inbound)) {
 		in, file := f.catalog.Inbound[name], inboundFile(name)
-		for _, r := range in.Recipients {
+		for _, r := range in.Everybody() {
 			if message, remedy := missing(f.catalog, r); message != "" {
 				f.report(file, "recipients: "+message, remedy)
 			}
 		}
 		f.unheard(in)
+		f.rules(&in)
 		if in.Secret != "" {
 			f.secrets(file, []string{in.Secret}, "its alerts are refused")
 		}
@@ -138,6 +144,8 @@ func (f *flaws) unheard(in events.Inbound) {
 	every := func(patterns []string) bool { return len(patterns) == 0 || slices.Contains(patterns, "*") }
 	switch {
 	case len(f.catalog.Operators()) > 0, in.NoRecipients:
+	case len(in.Recipients)+len(all) == 0 && len(in.Everybody()) > 0:
+		f.report(file, "nobody is notified of the alerts that no rule matches", writeRecipients+", or create a file in "+AlertDir)
 	case len(in.Recipients)+len(all) == 0:
 		f.report(file, "nobody is notified of its alerts", writeRecipients+", or create a file in "+AlertDir)
 	case len(in.Recipients) == 0 && !slices.ContainsFunc(all, func(r events.Recipient) bool { return every(r.Hosts) && every(r.Tests) }):
@@ -151,7 +159,7 @@ func (f *flaws) unheard(in events.Inbound) {
 // getsAlerts reports whether a sender names a recipient.
 func (f *flaws) getsAlerts(recipient string) bool {
 	for _, in := range f.catalog.Inbound {
-		if slices.ContainsFunc(in.Recipients, func(r string) bool { return events.SameRecipient(r, recipient) }) {
+		if slices.ContainsFunc(in.Everybody(), func(r string) bool { return events.SameRecipient(r, recipient) }) {
 			return true
 		}
 	}

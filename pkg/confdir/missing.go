@@ -52,7 +52,7 @@ func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 		}
 	}
 	for _, in := range s.Inbound {
-		for _, r := range in.Recipients {
+		for _, r := range in.Everybody() {
 			if message, remedy := missing(catalog, r); message != "" {
 				file := inboundFile(in.Name)
 				problems = append(problems, Problem{File: file, Line: lineWith(fsys, file, r), Message: "recipients: " + message, Remedy: remedy})

@@ -15,6 +15,7 @@ const (
 	MaxAlertDescription = 2048
 	MaxAlertLabels      = 32
 	MaxAlertLabel       = 256 // of a name, and of a value
+	MaxAlertFields      = 64
 	MaxAlertLinks       = 5
 	maxAlertLink        = 2048
 )
@@ -28,6 +29,10 @@ type Alert struct {
 	Links       []AlertLink  `json:"links,omitempty"`
 	Manual      bool         `json:"manual,omitempty"`     // a person has reported it; otherwise ReportedBy is a file in inbound.d
 	Recipients  []string     `json:"recipients,omitempty"` // whom that person has named
+
+	// Fields count as labels for rules and silences, but notifications don't list them: a vendor's priority, responders and tags, and labels
+	// that a rule names and that have no place in Labels. A name may be there several times.
+	Fields []AlertLabel `json:"fields,omitempty"`
 }
 
 // AlertLabel is a label or a detail of an alert.
@@ -60,6 +65,10 @@ func (a *Alert) Tidied() *Alert {
 		t.Labels = append(t.Labels, AlertLabel{CleanText(l.Name, MaxAlertLabel), CleanText(l.Value, MaxAlertLabel)})
 	}
 	slices.SortStableFunc(t.Labels, func(a, b AlertLabel) int { return strings.Compare(a.Name, b.Name) })
+	t.Fields = nil
+	for _, l := range a.Fields[:min(len(a.Fields), MaxAlertFields)] {
+		t.Fields = append(t.Fields, AlertLabel{CleanText(l.Name, MaxAlertLabel), CleanText(l.Value, MaxAlertLabel)})
+	}
 	for _, l := range a.Links {
 		if l.isWeb() && len(t.Links) < MaxAlertLinks {
 			t.Links = append(t.Links, AlertLink{CleanText(l.Text, MaxAlertLabel), l.URL})
@@ -79,9 +88,12 @@ func validateReport(by string, a *Alert) error {
 	if len(a.Labels) > MaxAlertLabels || len(a.Links) > MaxAlertLinks || len(a.Recipients) > MaxList {
 		return fmt.Errorf("alert: at most %d labels, %d links and %d recipients are allowed", MaxAlertLabels, MaxAlertLinks, MaxList)
 	}
+	if len(a.Fields) > MaxAlertFields {
+		return fmt.Errorf("alert: at most %d fields are allowed", MaxAlertFields)
+	}
 	err := cmp.Or(validateText("reported_by", by, maxShortText), validateText("title", a.Title, MaxAlertTitle),
 		validateText("description", a.Description, MaxAlertDescription), validateText("severity", a.Severity, MaxAlertLabel))
-	for _, l := range a.Labels {
+	for _, l := range slices.Concat(a.Labels, a.Fields) {
 		err = cmp.Or(err, validateText("label", l.Name, MaxAlertLabel), validateText("label", l.Value, MaxAlertLabel))
 	}
 	for _, l := range a.Links {
@@ -110,6 +122,9 @@ type Inbound struct {
 	From       string    `json:"from,omitempty"` // the source whose file is in force; set by Merge
 
 	NoRecipients bool `json:"no_recipients,omitempty"` // as in Definition
+
+	Rules      []AlertRule `json:"rules,omitempty"`
+	HostLabels []string    `json:"host_labels,omitempty"` // the first of them that an alert has names its host
 }
 
 // Validate returns an error if a field breaks the rules.
@@ -121,7 +136,7 @@ func (i *Inbound) Validate() error {
 		return errNoneAndSome
 	}
 	err := cmp.Or(ValidateTest(i.Name), validateText("secret", i.Secret, maxShortText), validateText("key_hash", i.KeyHash, maxShortText),
-		inRange("expire", i.Expire, 0, MaxRemind), validateTime("edited", i.Edited))
+		inRange("expire", i.Expire, 0, MaxRemind), validateTime("edited", i.Edited), i.validateRules())
 	for _, r := range i.Recipients {
 		err = cmp.Or(err, validateStoredRecipient(r))
 	}
@@ -131,6 +146,7 @@ func (i *Inbound) Validate() error {
 // meaning returns what two copies of the file must agree on.
 func (i Inbound) meaning() Inbound {
 	i.Recipients, i.Edited, i.From = slices.Sorted(slices.Values(i.Recipients)), time.Time{}, ""
+	i.Rules = meaningOfRules(i.Rules)
 	return i
 }
 
@@ -151,6 +167,8 @@ func tidyInbound(all []Inbound) []Inbound {
 	for n := range all {
 		i := &all[n]
 		i.Recipients, i.Expire, i.Edited, i.From = omitEmpty(i.Recipients), i.Expire.round(), stamp(i.Edited), ""
+		i.Rules = tidyRules(i.Rules)
+		i.HostLabels = omitEmpty(i.HostLabels)
 	}
 	return all
 }

@@ -28,8 +28,7 @@ func (c Catalog) Definition(check Check) (Definition, bool) {
 	var d Definition
 	d.Check, d.Agree, d.Interval, d.Remind, d.Recipients = check, 1, Millis(alertLag), max(cmp.Or(r.Remind, Millis(DefaultRemind)), 0), r.Recipients
 	if file := c.Inbound[r.By]; len(d.Recipients) == 0 && !r.Manual {
-		d.Recipients = file.Recipients
-		d.NoRecipients = file.NoRecipients
+		d.Recipients, d.NoRecipients = file.RecipientsFor(&r.Alert)
 		d.Edited = file.Edited
 	}
 	if d.NoRecipients {
@@ -39,6 +38,11 @@ func (c Catalog) Definition(check Check) (Definition, bool) {
 		d.Recipients = c.Operators()
 	}
 	return d, true
+}
+
+// Brief returns what a catalog needs of an alert. Its description and its links would only take memory.
+func (a *Alert) Brief() Alert {
+	return Alert{Title: a.Title, Severity: a.Severity, Labels: a.Labels, Fields: a.Fields, Manual: a.Manual, Recipients: a.Recipients}
 }
 
 // TitleOr returns the title of an alert. Without an alert or a title, it returns the name of the test.

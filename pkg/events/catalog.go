@@ -238,7 +238,7 @@ func (c Catalog) Spelled(check Check) (spelled Check, ok bool) {
 	return spelled, ok
 }
 
-// Matching returns the checks and the alerts that match a pattern (Groups.Match), sorted.
+// Matching returns the checks and the alerts that match a pattern (Catalog.Match), sorted.
 func (c Catalog) Matching(pattern string) (all []Check) {
 	for check := range c.Checks {
 		if c.Groups.Match(pattern, check) {
@@ -246,7 +246,7 @@ func (c Catalog) Matching(pattern string) (all []Check) {
 		}
 	}
 	for check := range c.Alerts {
-		if c.Groups.Match(pattern, check) {
+		if c.Match(pattern, check) {
 			all = append(all, check)
 		}
 	}
@@ -356,7 +356,7 @@ func (c Catalog) Everybody() (all []string) {
 		add(a.Recipients...)
 	}
 	for _, i := range c.Inbound {
-		add(i.Recipients...)
+		add(i.Everybody()...)
 	}
 	all = slices.DeleteFunc(all, func(r string) bool { _, is := c.PersonOf(r); return is })
 	for _, p := range c.Logins.People { // Anybody who has steps may take a turn.

@@ -19,7 +19,7 @@ const clockSlack = 10 * time.Second
 type Silence struct {
 	V       int       `json:"v"`
 	ID      string    `json:"id"`      // one subject token
-	Pattern string    `json:"pattern"` // see ValidatePattern
+	Pattern string    `json:"pattern"` // see ValidatePattern and LabelPattern
 	From    time.Time `json:"from"`
 	Until   time.Time `json:"until"` // removing the silence early sets this to that moment
 	Because string    `json:"because,omitempty"`

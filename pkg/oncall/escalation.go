@@ -83,7 +83,7 @@ func Uncovered(c events.Catalog, silences []events.Silence, windows []events.Win
 	for range maxCovers {
 		end := at
 		for i := range silences {
-			if s := &silences[i]; c.Groups.Silenced(s, check, at) && s.Until.After(end) {
+			if s := &silences[i]; c.Silenced(s, check, at) && s.Until.After(end) {
 				end = s.Until
 			}
 		}

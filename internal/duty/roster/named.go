@@ -49,7 +49,7 @@ func isNamed(c events.Catalog, person string) bool {
 		}
 	}
 	for _, in := range c.Inbound {
-		if has(in.Recipients, person) {
+		if has(in.Everybody(), person) {
 			return true
 		}
 	}

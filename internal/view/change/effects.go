@@ -66,7 +66,7 @@ func isNamed(c *events.Catalog, address string) bool {
 		}
 	}
 	for _, in := range c.Inbound {
-		if has(in.Recipients, address) {
+		if has(in.Everybody(), address) {
 			return true
 		}
 	}

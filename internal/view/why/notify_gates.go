@@ -120,7 +120,7 @@ func (m *incident) planned() (string, *events.Silence) {
 // silence returns the silence that covers the beginning of the outage. If there are several, it returns the one that ends last.
 func (m *incident) silence() (found *events.Silence) {
 	for i := range m.Silences {
-		if s := &m.Silences[i]; m.Catalog.Groups.Silenced(s, m.Check, m.began) && (found == nil || s.Until.After(found.Until)) {
+		if s := &m.Silences[i]; m.Catalog.Silenced(s, m.Check, m.began) && (found == nil || s.Until.After(found.Until)) {
 			found = s
 		}
 	}

@@ -151,6 +151,7 @@ func problem(name, text, remedy string) events.Problem {
 func (d *Door) report(shown map[string]events.Problem) map[string]events.Problem {
 	k := d.keys.Load()
 	now := maps.Clone(k.problems)
+	maps.Copy(now, d.responderProblems(k))
 	for name, h := range d.reception().Senders {
 		if r := h.Refused; k.limits[name] != nil && !r.Time.Before(h.Accepted.Time) && d.o.Now().Sub(r.Time) < refusalShownFor {
 			now["refused "+name] = problem(name, "sent a request that was refused: "+r.Reason, "see: dmonitor inbound "+name)

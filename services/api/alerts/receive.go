@@ -35,6 +35,7 @@ type exchange struct {
 	body    []byte // nil: it isn't read yet
 	sender  sender // without a name: the key is unknown
 	message inbound.Message
+	tally   inbound.Tally
 }
 
 // Claims reports whether a request is meant for a Door.
@@ -57,6 +58,9 @@ func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if code == http.StatusServiceUnavailable {
 		h.Set("Retry-After", "1")
+	}
+	if no == nil {
+		d.count(&x.sender.Inbound, x.tally)
 	}
 	d.hear(x.sender.Name, heard, no == nil)
 	d.metrics.requests.WithLabelValues(x.sender.Name, strconv.Itoa(code)).Inc()
@@ -102,6 +106,7 @@ func (d *Door) take(x *exchange) *refusal {
 		return no
 	}
 	reports := x.message.Reports(s.Inbound)
+	reports, x.tally = inbound.Treat(reports, &s.Inbound)
 	if len(reports) == 0 {
 		return nil
 	}

@@ -32,7 +32,7 @@ func (w *Witness) coversAt(now time.Time) *covers {
 
 // suppress reports whether nobody is to be notified of an outage now.
 func (v *covers) suppress(c *outageCase, s *story) bool {
-	if slices.ContainsFunc(v.active, func(silence events.Silence) bool { return v.catalog.Groups.Silenced(&silence, c.Check, v.now) }) {
+	if slices.ContainsFunc(v.active, func(silence events.Silence) bool { return c.catalog.Silenced(&silence, c.Check, v.now) }) {
 		return true
 	}
 	if _, _, planned := v.catalog.Maintenance(c.Host, v.now); planned {
@@ -116,14 +116,14 @@ func (v *covers) start(c *outageCase, s *story) time.Time {
 		start = moment.Later(start, v.freeSince(c, s.suppression))
 	}
 	lapsed := cmp.Or(events.AcknowledgedBy(c.id, s.answers), reach.Undoing(c.id, s.answers))
-	return moment.Later(start, reach.Resumed(v.catalog, v.all, v.catalog.Hosts[c.Host].Windows, c.Check, lapsed))
+	return moment.Later(start, reach.Resumed(c.catalog, v.all, v.catalog.Hosts[c.Host].Windows, c.Check, lapsed))
 }
 
 // freeSince returns the last moment at which something has stopped suppressing an outage.
 func (v *covers) freeSince(c *outageCase, suppression *events.Remark) (since time.Time) {
 	ends := []time.Time{suppression.Until}
 	for i := range v.all {
-		if s := &v.all[i]; v.catalog.Groups.Silenced(s, c.Check, s.From) {
+		if s := &v.all[i]; c.catalog.Silenced(s, c.Check, s.From) {
 			ends = append(ends, s.Until)
 		}
 	}

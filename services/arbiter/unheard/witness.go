@@ -91,7 +91,7 @@ func (w *Witness) Committed(e *events.Outage, seq uint64) {
 	if e.Event.Ends() {
 		o.closed = e.Time
 	} else if a := e.Alert; a != nil {
-		o.alert = &events.Reported{Alert: events.Alert{Title: a.Title, Manual: a.Manual, Recipients: a.Recipients}, By: e.ReportedBy}
+		o.alert = &events.Reported{Alert: a.Brief(), By: e.ReportedBy}
 	}
 	w.last[e.Check] = o
 }

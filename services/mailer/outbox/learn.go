@@ -120,10 +120,7 @@ func (s *State) learnAlert(x *story, e Event) {
 	if _, known := s.alerts[t.check]; known && t.last() != nil && x.place < t.last().place {
 		return
 	}
-	a := e.Outage.Alert // Its texts would stay in memory for a day.
-	s.alerts[t.check] = events.Reported{
-		Alert: events.Alert{Title: a.Title, Manual: a.Manual, Recipients: a.Recipients}, By: e.Outage.ReportedBy, Remind: events.Millis(s.Remind),
-	}
+	s.alerts[t.check] = events.Reported{Alert: e.Outage.Alert.Brief(), By: e.Outage.ReportedBy, Remind: events.Millis(s.Remind)}
 }
 
 // rowOfNotice returns the row of a notice that is or was on the bus.

@@ -28,7 +28,7 @@ func (b *Book) Planned(c events.Check, at time.Time) (Cover, bool) {
 		if s.From.After(at) && s.From.Sub(at) < ahead {
 			begun = s.From
 		}
-		if b.catalog.Groups.Silenced(&s, c, begun) && (s.Until.After(longest.Until) || s.Until.Equal(longest.Until) && s.ID < longest.ID) {
+		if b.catalog.Silenced(&s, c, begun) && (s.Until.After(longest.Until) || s.Until.Equal(longest.Until) && s.ID < longest.ID) {
 			longest = s
 		}
 	}

@@ -80,7 +80,7 @@ func (b *Book) freeSince(c events.Check, x *outage, now time.Time) time.Time {
 	}
 	consider(x.withheld.Until)
 	for _, s := range b.silences {
-		if s.Until.After(from) && b.catalog.Groups.Silenced(&s, c, s.From) {
+		if s.Until.After(from) && b.catalog.Silenced(&s, c, s.From) {
 			consider(s.Until)
 		}
 	}
