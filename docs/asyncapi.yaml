@@ -624,6 +624,7 @@ components:
           maxItems: 64
           items: {$ref: '#/components/schemas/AlertLabel'}
           description: 'What also counts as labels: priority, each responder and tag, and labels that a rule names and that labels lacks.'
+        no_expiry: {type: boolean, description: 'Of an outage: it stays open until its sender resolves it or somebody closes it.'}
     AlertLabel:
       type: object
       required: [name, value]
@@ -962,6 +963,7 @@ components:
         tried: {type: string, format: date-time, description: When dmonitor last tried to send it.}
         by: {type: string, maxLength: 256, description: The mailer that stored it.}
         host: {$ref: '#/components/schemas/Host', description: 'If set, it waits for others about this host, and is sent with them.'}
+        storm: {type: boolean, description: 'It waits for the end of a pause in a storm, and is sent with the others of its sender.'}
     FindingKind:
       type: string
       description: 'warning: the latest results of two sites are warnings. partial: for half an hour, too few sites for an outage have reported DOWN, and others UP.'
@@ -1276,6 +1278,7 @@ components:
         when: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Window'}, description: 'The hours in which it is notified. Missing: always.'}
         after_ms: {$ref: '#/components/schemas/Millis', description: 'It is notified only of outages that last so long and that nobody has acknowledged.'}
         warnings: {type: string, description: 'How it is notified of warnings: now, daily or off. Missing: daily for operators.'}
+        warning_hours: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Window'}, description: 'The hours in which now means at once. Other warnings wait until they begin. Missing: always.'}
         reports: {type: string, description: 'monthly: it gets a report about each month.'}
         next_ms: {$ref: '#/components/schemas/Millis', description: 'Of a rota: its next person is notified this often, until somebody acknowledges.'}
         turn_reminder_ms: {$ref: '#/components/schemas/Millis', description: 'How long before a turn on call it is reminded of it.'}

@@ -146,6 +146,9 @@ type Recipient struct {
 	Holder       string      `json:"holder,omitempty"`  // the node that didn't publish its ChannelSettings, because there is no cluster key
 	Secrets      []string    `json:"secrets,omitempty"` // the secrets that its ChannelSettings name as {{secret.NAME}}, sorted
 
+	// WarningHours are the hours in which WarningsNow means at once. Other warnings wait until they begin. Empty: always.
+	WarningHours []Window `json:"warning_hours,omitempty"`
+
 	RingsAgain bool `json:"rings_again,omitempty"` // it is a call whose ChannelSettings have the key tries, which nodes of format 5 refuse
 
 	// InGroups is Hosts in a message, if Hosts names a group. Merge puts it into Hosts.
@@ -192,15 +195,30 @@ func (r *Recipient) Validate() error {
 	return cmp.Or(r.validateTimes(), validateTime("edited", r.Edited))
 }
 
+func validateHours(field string, all []Window) error {
+	if len(all) > MaxWindows {
+		return fmt.Errorf("%s: %d windows, at most %d are allowed", field, len(all), MaxWindows)
+	}
+	for i := range all {
+		if err := all[i].Validate(); err != nil {
+			return fmt.Errorf("%s: window %d: %w", field, i+1, err)
+		}
+	}
+	return nil
+}
+
+func tidyHours(all []Window) []Window {
+	all = omitEmpty(slices.Clone(all))
+	for i := range all {
+		all[i].tidy()
+	}
+	return all
+}
+
 // validateTimes checks when the recipient is notified.
 func (r *Recipient) validateTimes() error {
-	if len(r.When) > MaxWindows {
-		return fmt.Errorf("when: %d windows, at most %d are allowed", len(r.When), MaxWindows)
-	}
-	for i := range r.When {
-		if err := r.When[i].Validate(); err != nil {
-			return fmt.Errorf("when: window %d: %w", i+1, err)
-		}
+	if err := cmp.Or(validateHours("when", r.When), validateHours("warning_hours", r.WarningHours)); err != nil {
+		return err
 	}
 	if r.After < 0 || r.After.Duration() > MaxAfter {
 		return fmt.Errorf("after %v: want 0 to %v", r.After, MaxAfter)
@@ -231,10 +249,8 @@ func (r *Recipient) tidy() {
 	}
 	r.InGroups, r.Groups, r.From, r.Secrets = omitEmpty(r.InGroups), nil, "", omitEmpty(r.Secrets)
 	r.Hosts, r.Tests, r.Else, r.Edited = omitEmpty(r.Hosts), omitEmpty(r.Tests), omitEmpty(r.Else), stamp(r.Edited)
-	r.When, r.After, r.Next, r.TurnReminder = omitEmpty(slices.Clone(r.When)), r.After.round(), r.Next.round(), r.TurnReminder.round()
-	for i := range r.When {
-		r.When[i].tidy()
-	}
+	r.After, r.Next, r.TurnReminder = r.After.round(), r.Next.round(), r.TurnReminder.round()
+	r.When, r.WarningHours = tidyHours(r.When), tidyHours(r.WarningHours)
 }
 
 // Wants reports whether the recipient is notified about this check.

@@ -216,7 +216,8 @@ func (g gen) messages() []sample {
 			Recipients: some(g, 4, func() events.Recipient {
 				return events.Recipient{
 					Address: g.recipient(), Sealed: g.from(lower, 0, 99), Hosts: some(g, 3, func() string { return pick(g, []string{"@web", g.host()}) }), Tests: some(g, 3, g.test), Edited: g.time(),
-					When: some(g, 3, g.window), After: g.between(0, time.Hour), Next: g.between(0, time.Hour), Warnings: pick(g, events.WarningModes), Zone: "Europe/Berlin",
+					When: some(g, 3, g.window), WarningHours: some(g, 2, g.window),
+					After: g.between(0, time.Hour), Next: g.between(0, time.Hour), Warnings: pick(g, events.WarningModes), Zone: "Europe/Berlin",
 				}
 			}),
 			Rotas: some(g, 3, g.rota),

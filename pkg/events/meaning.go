@@ -15,14 +15,14 @@ func (r Recipient) sameAs(o Recipient) bool {
 	hasSettings := func(r Recipient) bool { return r.Sealed != "" || r.Holder != "" }
 	// Settings are encrypted for the address as it is spelled.
 	return hasSettings(r) == hasSettings(o) && (r.Address != o.Address || !sealedDiffer(r.Sealed, o.Sealed)) &&
-		sameWindows(r.When, o.When) && reflect.DeepEqual(r.meaning(), o.meaning())
+		sameWindows(r.When, o.When) && sameWindows(r.WarningHours, o.WarningHours) && reflect.DeepEqual(r.meaning(), o.meaning())
 }
 
 func (r Recipient) meaning() Recipient {
 	r.Address, r.Hosts, r.Tests, r.Else = fold(r.Address), asSet(lowered(r.Hosts)), asSet(r.Tests), asSet(r.Else)
 	r.Secrets, r.Zone, r.Edited, r.From, r.Groups, r.InGroups = asSet(r.Secrets), "", time.Time{}, "", nil, nil
-	r.Sealed, r.Holder, r.When = "", "", nil // sameAs compares them.
-	r.RingsAgain = false                     // It follows from the settings, and an older node doesn't set it.
+	r.Sealed, r.Holder, r.When, r.WarningHours = "", "", nil, nil // sameAs compares them.
+	r.RingsAgain = false                                          // It follows from the settings, and an older node doesn't set it.
 	return r
 }
 

@@ -40,9 +40,10 @@ type Waiting struct {
 	Notice Notice    `json:"notice"` // as it will be queued, with Waited set
 	For    WaitsFor  `json:"for"`
 	Due    time.Time `json:"due"`
-	Tried  time.Time `json:"tried,omitzero"` // the last attempt; zero if there was none
-	By     string    `json:"by"`             // the mailer that stored it, which also queues it when it is due
-	Host   string    `json:"host,omitempty"` // it waits for the others about this host, to be sent with them; then it is for time
+	Tried  time.Time `json:"tried,omitzero"`  // the last attempt; zero if there was none
+	By     string    `json:"by"`              // the mailer that stored it, which also queues it when it is due
+	Host   string    `json:"host,omitempty"`  // it waits for the others about this host, to be sent with them; then it is for time
+	Storm  bool      `json:"storm,omitempty"` // it waits for the end of a pause in a storm, to be sent with the others of its sender; likewise
 }
 
 // Subject returns the subject under which the record is stored.
@@ -64,6 +65,9 @@ func (w *Waiting) Validate() error {
 	}
 	if w.Host != "" && (w.Host != w.Notice.Outage.Host || w.For != ForTime) {
 		return fmt.Errorf("host %q: want the host of the notice, which waits for time", Excerpt(w.Host))
+	}
+	if w.Storm && (w.Host != "" || w.For != ForTime || w.Notice.Outage.Host == "") {
+		return fmt.Errorf("storm: want the notice of an outage, which waits for time and not for its host")
 	}
 	return cmp.Or(
 		oneOf("reason to wait", w.For, AllWaitsFor),
