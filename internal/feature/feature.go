@@ -80,6 +80,7 @@ var All = []Feature{
 	{Name: "recipients: none", Format: 6, Files: wantingNobody},
 	{Name: "heartbeat_url", Format: 6, Files: withHeartbeat},
 	{Name: "a sender with rules or host_labels", Format: 6, Files: routingByLabel},
+	{Name: "the setting warnings with hours", Format: 6, Files: timingWarnings},
 }
 
 // namingSecrets returns the files in which an older node would take {{secret.NAME}} for the secret itself.

@@ -97,7 +97,7 @@ mistakes:12: 2026-11-03 is a Tuesday; correct the date or the day`,
 	"recipient/times": `times:1: when: "except today" is too much; write for example mon-fri 08:00 to 18:00 Europe/Berlin
 times:1: when: "weekdays" is neither a date nor days of the week; write for example 2026-12-24, daily, sun, mon-fri or mon,thu
 times:2: after: "15" has no unit; write for example 15m
-times:3: warnings: "weekly" is not known; write now or daily or off
+times:3: warnings: "weekly" is not known; write now, daily, off, or hours such as mon-fri 08:00 to 18:00 Europe/Berlin
 times:4: reports: "daily" is not known; write monthly
 times:5: turn_reminder: "1 day" is not a duration; write for example 24h`,
 	"check/target-fraction": `target-fraction:1: target: "0.999" is not an availability; write for example 99.9%`,

@@ -49,6 +49,10 @@ func FlawsOnCall(c events.Catalog, now time.Time) (problems Problems) {
 		case over > 0:
 			problems = append(problems, Problem{File: file, Message: "when: " + events.Count(over, "window") + " in the past", Remedy: "remove what is over"})
 		}
+		comes := func(w events.Window) bool { return !w.Next(now).IsZero() }
+		if len(r.WarningHours) > 0 && !slices.ContainsFunc(r.WarningHours, comes) {
+			problems = append(problems, Problem{File: file, Message: "warnings: these hours are over, so warnings come at any hour", Remedy: "correct the line"})
+		}
 		rota, exists := c.Rotas[strings.ToLower(events.RotaOf(r.Address))]
 		if r.Next > 0 && exists && len(rota.Everybody()) < 2 {
 			problems = append(problems, Problem{File: file, Message: "next: has no effect, because the rota has no second person", Remedy: "add people to " + rotaFile(rota.Name) + ", or remove the line"})

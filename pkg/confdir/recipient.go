@@ -55,7 +55,7 @@ func (l *lines) recipient(fields []field, address string, edited time.Time) even
 			}
 			r.Next = l.duration(f, "10m", minNext, events.MaxAfter, 0)
 		case "warnings":
-			r.Warnings = oneWord(l, f, events.WarningModes)
+			r.Warnings, r.WarningHours = l.warnings(f)
 		case "reports":
 			r.Reports = oneWord(l, f, []events.ReportMode{events.ReportsMonthly})
 		case "turn_reminder":
@@ -68,24 +68,43 @@ func (l *lines) recipient(fields []field, address string, edited time.Time) even
 	return r
 }
 
+// warnings reads a mode, or the hours in which warnings come at once.
+func (l *lines) warnings(f field) (events.WarningMode, []events.Window) {
+	if f.list || strings.ContainsAny(f.vals[0].text, " 0123456789") {
+		return events.WarningsNow, l.hours(f)
+	}
+	word := f.vals[0]
+	mode := events.WarningMode(word.text)
+	if !slices.Contains(events.WarningModes, mode) {
+		l.report(word.line, "warnings: "+l.quoted(word.text)+" is not known", "write now, daily, off, or hours such as "+exampleHours)
+	}
+	return mode, nil
+}
+
+const exampleHours = "mon-fri 08:00 to 18:00 Europe/Berlin"
+
 // hours reads the windows in which a recipient is notified.
 func (l *lines) hours(f field) (all []events.Window) {
 	if len(f.vals) == 0 {
-		l.report(f.line, "when: the list is empty", "remove the line, and every hour counts")
+		remedy := "remove the line, and every hour counts"
+		if f.key == "warnings" {
+			remedy = "write now, and every hour counts"
+		}
+		l.report(f.line, f.key+": the list is empty", remedy)
 		return nil
 	}
 	if len(f.vals) > events.MaxWindows {
-		l.report(f.line, fmt.Sprintf("when: %d windows", len(f.vals)), fmt.Sprintf("at most %d are allowed", events.MaxWindows))
+		l.report(f.line, fmt.Sprintf("%s: %d windows", f.key, len(f.vals)), fmt.Sprintf("at most %d are allowed", events.MaxWindows))
 		return nil
 	}
 	for _, s := range f.vals {
 		p := &windowParser{words: strings.Fields(s.text), strict: true}
 		w := p.times(l.zone)
 		if len(p.words) > 0 {
-			p.fail(quoted(strings.Join(p.words, " "))+" is too much", "write for example mon-fri 08:00 to 18:00 Europe/Berlin")
+			p.fail(quoted(strings.Join(p.words, " "))+" is too much", "write for example "+exampleHours)
 		}
 		if p.message != "" {
-			l.report(s.line, "when: "+p.message, p.remedy)
+			l.report(s.line, f.key+": "+p.message, p.remedy)
 			continue
 		}
 		all = append(all, w)

@@ -134,7 +134,9 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	latest := sync.OnceValue(func() map[events.Check]string { return m.latestWarnings(ctx, all) })
 	var errs []error
 	for _, r := range recipients {
-		v := digest.View{Mode: warningMode(r), Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now, Latest: latest}
+		v := digest.View{
+			Mode: warningMode(r), Hours: r.WarningHours, Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now, Latest: latest,
+		}
 		if zone, err := events.Location(r.Zone); err == nil {
 			v.Zone = zone
 		}

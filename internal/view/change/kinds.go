@@ -97,6 +97,7 @@ func recipients(c *events.Catalog) map[string]File {
 			{"after", r.After.Duration().String(), ByValue},
 			{"next", r.Next.Duration().String(), ByValue},
 			{"warnings", string(r.Warnings), ByValue},
+			{"the hours of warnings", windows(r.WarningHours), ByName},
 			{"reports", string(r.Reports), ByValue},
 			{"turn_reminder", r.TurnReminder.Duration().String(), ByValue},
 			{"the channel's settings", sealed, Encrypted},

@@ -26,6 +26,7 @@ const (
 type View struct {
 	Findings []Finding
 	Mode     events.WarningMode
+	Hours    []events.Window // in which WarningsNow means at once; empty: always
 	Zone     *time.Location
 	Collect  time.Duration // for how long news are collected, so that those with one cause are one message
 	Again    time.Duration // how soon to look again at something that changes without notice
@@ -117,6 +118,9 @@ func (v *View) period(last events.Digest, fresh []*Finding) (until time.Time, op
 		until, next = Moment(v.Now.Add(-v.Collect), Hour, v.Zone)
 		return until, !until.IsZero(), next.Add(v.Collect)
 	}
+	if begin := v.hoursBegin(); begin.After(v.Now) {
+		return until, false, begin
+	}
 	for _, f := range fresh {
 		if due := moment.Later(f.Noted.Add(v.Collect), written(last).Add(Pause)); due.After(v.Now) {
 			next = moment.Sooner(next, due)
@@ -125,6 +129,14 @@ func (v *View) period(last events.Digest, fresh []*Finding) (until time.Time, op
 		}
 	}
 	return until, true, next
+}
+
+// hoursBegin returns from when on the recipient takes warnings. That isn't after now during its hours, or if they are over for good.
+func (v *View) hoursBegin() (first time.Time) {
+	for i := range v.Hours {
+		first = moment.Sooner(first, v.Hours[i].Next(v.Now))
+	}
+	return first
 }
 
 // Bulletin returns the bulletin that a record stands for; ok is false if there is nothing to send any more.

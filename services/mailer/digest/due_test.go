@@ -289,3 +289,42 @@ func TestClockThatWasAhead(t *testing.T) {
 		s.reads(wait, "db")
 	}
 }
+
+// officeHours are from 08:00 to 18:00 on Tuesday and Wednesday.
+var officeHours = []events.Window{{Days: []string{"tue", "wed"}, At: "08:00", For: events.Millis(10 * time.Hour)}}
+
+func TestWarningsWaitForTheirHours(t *testing.T) {
+	t.Parallel()
+	s := newStory(t, events.WarningsNow)
+	s.Hours = officeHours
+	s.warn("night", 0)
+	s.warn("over", 0).Ended = s.Now.Add(time.Hour)
+	if _, _, next := s.Next(s.record); !next.Equal(s.Now.Add(2 * time.Hour)) {
+		t.Errorf("asks again at %v, want 08:00", next)
+	}
+	s.reads(2*time.Hour-time.Second, "")
+	s.reads(time.Second, "night")
+	s.pass(time.Hour)
+	s.warn("day", 0)
+	s.reads(time.Minute, "day")
+	s.pass(9 * time.Hour)
+	s.warn("evening", 0)
+	s.reads(time.Hour, "")
+	s.reads(13*time.Hour, "evening")
+
+	s.Hours = []events.Window{{From: s.Now.Add(-2 * time.Hour), Until: s.Now.Add(-time.Hour)}} // They are over for good.
+	s.warn("later", 0)
+	s.reads(time.Hour, "later")
+}
+
+func TestIncidentsBeginInTheHoursAndEndAtAnyTime(t *testing.T) {
+	t.Parallel()
+	s := newStory(t, events.WarningsNow)
+	s.Hours = officeHours
+	db := s.warn("db", 0)
+	s.gets(time.Hour, "")
+	s.deliver(events.Sent, s.gets(time.Hour, "Warning: db.test/disk")...)
+	s.pass(12 * time.Hour)
+	db.Ended = s.Now
+	s.gets(time.Minute, "Warning: db.test/disk has ended")
+}

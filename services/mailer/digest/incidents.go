@@ -132,7 +132,7 @@ func (v *View) opens(p *Plan, f *Finding) bool {
 	if v.Mode != events.WarningsNow || f.Unwanted || !f.Ended.IsZero() {
 		return false
 	}
-	wait, again := true, f.Noted.Add(v.Collect)
+	wait, again := true, moment.Later(f.Noted.Add(v.Collect), v.hoursBegin())
 	switch {
 	case again.After(v.Now):
 	case f.Down: // The warning may outlast the outage.
