@@ -2,9 +2,11 @@ package alert
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // The events of alerts and of checks share the log, the mailers and their queue, which all work in order. So a flood waits here, before the
@@ -12,12 +14,35 @@ import (
 const (
 	AtOnce    = 50 // events of one source that an arbiter lets pass without waiting
 	PerSecond = 25 // and then, of all arbiters together
+	newNames  = 5  // how often in a flood an alert with a new name overtakes it
 )
+
+// mostNames is after how many names the list begins anew, so that a source which never rests doesn't fill the memory.
+const mostNames = 1000
 
 // pace is how many events a source has had lately.
 type pace struct {
 	spent int       // less PerSecond for each Tick
 	moved time.Time // when the last one was committed
+
+	names     []string // of the alerts that have begun since the source was last at rest, while new ones count
+	overtaken int      // how often one with a new name hasn't waited
+}
+
+// NameOf returns what the alerts of one rule have in common, whatever their hosts and labels: "diskfull".
+func NameOf(c events.Check) string { return strings.TrimSuffix(c.Test, events.AlertMark+c.AlertID()) }
+
+// isNew notes the name of an alert that fires, and reports whether the present flood hasn't had it.
+func (p *pace) isNew(e *entry) bool {
+	if p.spent == 0 || len(p.names) > mostNames {
+		p.names, p.overtaken = nil, 0
+	}
+	name := NameOf(e.state.first.Check)
+	if !e.state.on() || p.overtaken == newNames || slices.Contains(p.names, name) {
+		return false
+	}
+	p.names = append(p.names, name)
+	return true
 }
 
 // holds reports whether the job of an entry has to wait for a later Tick. Otherwise it counts the entry's next event. The record waits, too,
@@ -27,11 +52,17 @@ func (b *Book) holds(e *entry) bool {
 	if !e.news || e.paid || e.hurried && e.unsaved() || e.view.ID == s.overflowID {
 		return false
 	}
+	goesFirst := slices.ContainsFunc(e.view.Marks, func(m Mark) bool { return m.At.Equal(e.view.Latest) && b.leads(m.Node) })
 	most := AtOnce
-	if !slices.ContainsFunc(e.view.Marks, func(m Mark) bool { return m.At.Equal(e.view.Latest) && b.leads(m.Node) }) {
+	if !goesFirst {
 		most = PerSecond // That is spent as long as the arbiter that goes first works.
 	}
-	if s.spent >= most {
+	isNew := goesFirst && s.isNew(e)
+	switch {
+	case s.spent < most:
+	case isNew:
+		s.overtaken++
+	default:
 		e.since = moment.Later(e.since, s.moved) // It isn't late while those before it are committed.
 		return true
 	}

@@ -112,3 +112,21 @@ func TestAnIntakeThatNeedsTheRecordsWaitsForNoPace(t *testing.T) {
 		t.Errorf("%d records, %d events", len(w.records), len(w.log))
 	}
 }
+
+// The database fails while the alerts about 2,000 hosts wait. If all alerts have other names, only five of them overtake.
+func TestANewNameOvertakesItsSendersFlood(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.accept(flood("prom", 0, 1500, fire)...)
+	w.pass(5*time.Second, time.Second)
+	more := flood("prom", 1500, 1600, fire)
+	for i := 80; i < len(more); i++ {
+		more[i].Name = "Other" + more[i].Key
+	}
+	w.accept(more...)
+	w.pass(2*time.Second, time.Second)
+	others := slices.DeleteFunc(slices.Clone(w.log), func(o events.Outage) bool { return alert.NameOf(o.Check) == "diskfull" })
+	if len(others) != 5 {
+		t.Errorf("%d of %d events have a new name, want 5", len(others), len(w.log))
+	}
+}
