@@ -18,6 +18,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/mailer/batch"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
@@ -30,6 +31,7 @@ func quick() timing {
 	t.answers, t.lease, t.unanswered = 50*time.Millisecond, 4*time.Second, 200*time.Millisecond
 	t.bulletin, t.warning, t.mention = 50*time.Millisecond, 200*time.Millisecond, patience
 	t.diagnosis = patience
+	t.Storm = batch.Pauses{First: 200 * time.Millisecond, Longest: time.Second, Calm: time.Second}
 	return t
 }
 

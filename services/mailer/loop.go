@@ -107,7 +107,7 @@ func (m *Mailer) decide(ctx context.Context) error {
 
 func traits(recipient string) outbox.Traits {
 	channel := channelOf(recipient)
-	return outbox.Traits{Apart: channel != "" && channels.KeepsApart(channel), Incidents: channel != "" && channels.ManagesIncidents(channel)}
+	return outbox.Traits{Apart: channels.KeepsApart(channel), Incidents: channels.ManagesIncidents(channel), NoPauses: channels.HasNoPauses(channel)}
 }
 
 // pause waits for d, or until ctx ends.

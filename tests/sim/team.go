@@ -28,7 +28,7 @@ var (
 )
 
 func traits(recipient string) outbox.Traits {
-	return outbox.Traits{Apart: recipient == pager, Incidents: recipient == pager}
+	return outbox.Traits{Apart: recipient == pager, Incidents: recipient == pager, NoPauses: recipient == pager}
 }
 
 func byMail(recipient string) bool { return strings.Contains(recipient, "@") }

@@ -81,6 +81,11 @@ func Sounds(channel string) bool { return KeepsApart(channel) && !ManagesInciden
 // ManagesIncidents reports whether a channel is an included incident manager. Only these get acknowledgements and the ends of warnings.
 func ManagesIncidents(channel string) bool { return services()[channel].manages }
 
+// HasNoPauses reports whether a storm must not delay a channel's messages: a program reads them, or they are calls, which have their own limits.
+func HasNoPauses(channel string) bool {
+	return channel == phone.Channel || ManagesIncidents(channel) || services()[channel].whole
+}
+
 // Validate returns an error with the remedy if a setting is missing or can't be right. The error contains no values.
 func Validate(channel string, s Settings) error {
 	v, ok := services()[channel]

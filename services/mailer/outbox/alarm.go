@@ -15,6 +15,14 @@ type alarm struct {
 	ring  func()
 }
 
+// when returns when the alarm rings; the zero time if it isn't set.
+func (a *alarm) when() time.Time {
+	if a.place == 0 {
+		return time.Time{}
+	}
+	return a.at
+}
+
 // alarms is a heap, the next alarm first.
 type alarms []*alarm
 

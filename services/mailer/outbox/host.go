@@ -29,7 +29,7 @@ func (s *State) holdForHost(p *parcel) bool {
 	r := p.rows[0]
 	h := r.hand
 	n := &h.notice
-	if len(p.rows) > 1 || p.byTurn || h.claims() || h.noWait || !r.story.topic.isCheck() || n.Waited != nil || n.Instead != "" ||
+	if len(p.rows) > 1 || p.byTurn || p.leads || h.claims() || h.noWait || !r.story.topic.isCheck() || n.Waited != nil || n.Instead != "" ||
 		n.Corrects != "" || s.Traits(r.to).Apart || s.waiting > mostWaiting || s.isUnanswered(p) || s.isFlood(n) {
 		return false
 	}

@@ -193,8 +193,11 @@ func (in Delivered) apply(s *State) {
 	s.finishAt(r, &here, date)
 	if in.Read {
 		r.markLogged()
-	} else {
-		s.hearDelivery(r, d)
+		return
+	}
+	s.hearDelivery(r, d)
+	if r.arrived() && d.By != s.Node {
+		s.sentInStorm(r)
 	}
 }
 

@@ -18,6 +18,9 @@ type parcel struct {
 	ready  bool // it waits in its lane for its message to begin
 	alarm  alarm
 
+	endsPause bool // it has waited in a storm
+	leads     bool // it begins an alert whose name is new to its storm
+
 	finds    int       // Finds under way
 	claims   int       // claims under way
 	asked    time.Time // when the leaders were last asked; zero: not yet
@@ -39,12 +42,13 @@ func (s *State) pack(r *row) {
 
 // prepare takes a parcel as far towards its message as it can go now. It is called after each change that concerns one of its rows.
 func (s *State) prepare(p *parcel) {
-	if p.ready || p.claims > 0 {
+	if p.ready || p.claims > 0 || p.isSearched(s.now) {
 		return
 	}
 	for _, step := range []func(*parcel) (until time.Time, ok bool){s.sift, s.gather, s.check, s.claimAll, s.awaitTurns, s.sift, s.leaveToEnd, s.keepOrder, s.lookFirst} {
 		until, ok := step(p)
-		if p.rows = slices.DeleteFunc(p.rows, func(r *row) bool { return r.hand == nil || r.hand.parcel != p }); len(p.rows) == 0 {
+		p.dropSettled()
+		if len(p.rows) == 0 {
 			s.unset(&p.alarm)
 			return
 		}
@@ -58,9 +62,14 @@ func (s *State) prepare(p *parcel) {
 	for _, r := range p.rows {
 		r.hand.blind = blind
 	}
-	if !s.holdForHost(p) {
+	if !s.holdForStorm(p) && !s.holdForHost(p) {
 		s.enter(p)
 	}
+}
+
+// dropSettled removes the rows that have left the parcel.
+func (p *parcel) dropSettled() {
+	p.rows = slices.DeleteFunc(p.rows, func(r *row) bool { return r.hand == nil || r.hand.parcel != p })
 }
 
 // sift settles the rows that need no message any more, and gives back what this mailer can't send.
@@ -261,7 +270,7 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 	case len(waits) == 0:
 		return until, true
 	case len(waits) < len(p.rows):
-		rest := &parcel{since: p.since, byTurn: p.byTurn}
+		rest := &parcel{since: p.since, byTurn: p.byTurn, endsPause: p.endsPause}
 		for _, r := range waits {
 			r.hand.parcel, rest.rows = rest, append(rest.rows, r)
 			s.touch(r.story.topic)

@@ -51,6 +51,8 @@ func (s *State) enter(p *parcel) {
 	case !t.isCheck():
 		about = t.trouble.String() + t.bulletin
 		group += " " + about
+	case p.leads:
+		group += " new alerts"
 	case r.hand.attempt > 1:
 		group += " again"
 	case !slices.ContainsFunc(p.rows, func(r *row) bool { return r.hand.notice.Outage.Alert == nil }):
@@ -75,11 +77,16 @@ func (s *State) begin(l *lane) {
 		var rows []*row
 		for _, p := range g.Notices {
 			s.sift(p)
-			for _, r := range p.rows {
-				if r.hand != nil && r.hand.parcel == p {
-					r.hand.parcel, rows = nil, append(rows, r)
-				}
+			p.dropSettled()
+			if s.holdForStorm(p) { // The storm may have begun while it waited here.
+				continue
 			}
+			for _, r := range p.rows {
+				r.hand.parcel, rows = nil, append(rows, r)
+			}
+		}
+		for _, r := range rows {
+			s.sentInStorm(r)
 		}
 		m := &message{lane: l, group: g}
 		switch threads := threadsOf(rows); {

@@ -25,6 +25,7 @@ type Options struct {
 type Traits struct {
 	Apart     bool // each outage has a message of its own there, so nothing waits for other checks of the host
 	Incidents bool // it is an incident manager, which is notified of acknowledgements
+	NoPauses  bool // a storm doesn't delay its messages: a program reads them, or they gather by themselves
 }
 
 // State is all that one mailer knows about notifications. It is not safe for concurrent use.

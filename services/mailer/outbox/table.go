@@ -168,6 +168,7 @@ type row struct {
 	tried   time.Time // its first failed attempt that is known, or when its undelivered SMS was sent
 	rang    time.Time // when its call first rang, if this mailer has placed it
 	expiry  alarm
+	pause   paused
 
 	date    moment.Date
 	at      time.Time // when it became final: by the clock of its sender, unless that is wrong

@@ -31,7 +31,8 @@ type Timing struct {
 	Look     time.Duration // how long a late notification waits for a new result of its check
 	Present  time.Duration // how long after its start a mailer knows which nodes are up
 
-	Host batch.Waits // for notices about other checks of the same host
+	Host  batch.Waits  // for notices about other checks of the same host
+	Storm batch.Pauses // between the messages of a storm
 }
 
 // DefaultTiming is the timing of every mailer outside tests.
@@ -41,7 +42,7 @@ var DefaultTiming = Timing{
 	TakeOver: 15 * time.Second, Claim: 20 * time.Second, Overtake: 30 * time.Second,
 	Election: 12 * time.Second, Courtesy: 2 * time.Second, Stuck: events.UncommittedAfter, Stale: 20 * time.Second, Ask: time.Second,
 	Reread: 30 * time.Second, Look: 5 * time.Second, Present: 2 * events.PresenceInterval,
-	Host: batch.DefaultWaits,
+	Host: batch.DefaultWaits, Storm: batch.DefaultPauses,
 }
 
 // Durations that are the same in tests.

@@ -10,11 +10,12 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
 
-// Notices that wait for the same thing are a group: for a mail server, for a recipient, or for the other checks of a host. One notice of a
-// group is tried at a time. If its message is accepted, all others are due. So 100,000 notices that wait for a dead address cost one
-// attempt now and then.
+// Notices that wait for the same thing are a group: for a mail server, for a recipient, for the other checks of a host, or for the end of a
+// pause in a storm. One notice of a group is tried at a time. If its message is accepted, all others are due. So 100,000 notices that wait
+// for a dead address cost one attempt now and then.
 
 // portion is how many notices of a group this mailer has in its hands at most.
 const portion = 400
@@ -26,17 +27,26 @@ type waitingRoom struct {
 	lapses  map[string]lapse     // by recipient in lower case, or events.EverybodyByMail
 	reached map[string]time.Time // when each recipient last got a message
 	noRoute map[string]bool      // recipients that this node can't reach
-	others  bool                 // there are other nodes
+	storms  map[groupKey]*batch.Storm
+	others  bool // there are other nodes
 }
 
 func newWaitingRoom() waitingRoom {
 	return waitingRoom{
 		groups: map[groupKey]*group{}, blamed: map[string]*group{}, lapses: map[string]lapse{}, reached: map[string]time.Time{}, noRoute: map[string]bool{},
+		storms: map[groupKey]*batch.Storm{},
 	}
 }
 
 // groupKey is what notices wait for. A notice that waits only for a time, or is claimed, is a group by itself.
-type groupKey struct{ server, recipient, host, notice string }
+type groupKey struct {
+	server, recipient, host, notice string
+	storm                           bool
+	sender                          string // of the storm's alerts; empty: it is one of checks
+}
+
+// isMerged reports whether the notices wait to share a message, and not because an attempt has failed.
+func (k groupKey) isMerged() bool { return k.host != "" || k.storm }
 
 type group struct {
 	key   groupKey
@@ -78,9 +88,11 @@ func (s *State) wait(r *row, record *events.Waiting) {
 	switch {
 	case r.claimed:
 		due, by = s.now.Add(s.Timing.Claim), ""
-		if g := s.groups[r.waits]; g != nil && g.key.host == "" && g.due.Before(due) { // The group waits for the result.
+		if g := s.groups[r.waits]; g != nil && !g.key.isMerged() && g.due.Before(due) { // The group waits for the result.
 			s.plan(g, due, "")
 		}
+	case w.Storm:
+		key, due = s.waitInStorm(r, due, by)
 	case w.Host != "":
 		key, due = groupKey{recipient: r.key, host: unique.Make(w.Host).Value()}, moment.Sooner(due, s.now.Add(s.Timing.Host.Recover))
 	case w.For == events.ForServer:
@@ -113,6 +125,8 @@ func (s *State) wait(r *row, record *events.Waiting) {
 			g.tried, g.open = tried, false
 			s.plan(g, due, by)
 		}
+	case key.storm:
+		s.set(&g.alarm, moment.Sooner(g.alarm.when(), due), func() { s.tryStorm(g) })
 	case first || key.host != "" && (due.Before(g.due) || due.Equal(g.due) && by < g.by): // All mailers agree on who goes first.
 		s.plan(g, due, by)
 	}
@@ -130,7 +144,7 @@ func (s *State) groupOf(key groupKey) *group {
 	g := s.groups[key]
 	if g == nil {
 		g = &group{key: key}
-		if s.groups[key] = g; key.recipient != "" && key.host == "" && !isChannel(key.recipient) {
+		if s.groups[key] = g; key.recipient != "" && !key.isMerged() && !isChannel(key.recipient) {
 			s.blamed[key.recipient] = g
 		}
 	}
@@ -199,6 +213,7 @@ func (s *State) drain(g *group) {
 func (s *State) handedBack(g *group, tried, answered bool) {
 	g.out--
 	switch {
+	case g.key.storm: // It looks by itself.
 	case !answered:
 		g.open = false
 		s.plan(g, s.now.Add(s.Timing.First), "")

@@ -148,7 +148,9 @@ func (w *world) start(name string, disk []events.Told) {
 	n := &node{w: w, disk: disk}
 	n.State = New(Options{
 		Node: name, Server: "smtp", Flapping: quiet.FlapsAfter, Timing: DefaultTiming, Journal: disk,
-		Traits: func(to string) Traits { return Traits{Apart: to == pager, Incidents: to == pager} },
+		Traits: func(to string) Traits {
+			return Traits{Apart: to == pager, Incidents: to == pager, NoPauses: to == pager || to == hook}
+		},
 	}, w.now)
 	w.nodes = append(slices.DeleteFunc(w.nodes, func(o *node) bool { return o.Node == name }), n)
 	*map[string]**node{"a": &w.a, "b": &w.b, "c": &w.c}[name] = n

@@ -1,0 +1,152 @@
+package outbox
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/batch"
+)
+
+// While one sender keeps a recipient busy, there are pauses between the messages, and batch.Storm says how long they are. Meanwhile
+// notices wait as records, as they do for their host, and one mailer claims them all. All checks are one sender.
+
+// mostPaused is how many records there may be. With more, storms have no pauses: retries need the room.
+const mostPaused = 20_000
+
+// stormOf returns the key of a row's storm, and of the group of the records that wait in it.
+func (s *State) stormOf(r *row) groupKey {
+	return groupKey{recipient: r.key, storm: true, sender: s.alerts[r.story.topic.check].By}
+}
+
+func (s *State) storm(k groupKey) *batch.Storm {
+	if s.storms[k] == nil {
+		s.storms[k] = new(batch.Storm)
+	}
+	return s.storms[k]
+}
+
+func (s *State) forgetStorms() {
+	maps.DeleteFunc(s.storms, func(_ groupKey, storm *batch.Storm) bool { return storm.Over(s.Timing.Storm, s.now) })
+}
+
+// hasPauses reports whether a row is about an outage, and for somebody who reads it.
+func (s *State) hasPauses(r *row) bool {
+	return r.story.topic.isCheck() && r.corrects == "" && !s.Traits(r.to).NoPauses
+}
+
+// noteInStorm counts a row, and reports whether it begins an alert whose name is new to the storm. The checks of a host count as one.
+func (s *State) noteInStorm(r *row) (isNew bool) {
+	k, check := s.stormOf(r), r.story.topic.check
+	about, name := check.Host, ""
+	if k.sender != "" {
+		about = check.String()
+	}
+	if k.sender != "" && r.role() == begins {
+		name = alert.NameOf(check)
+	}
+	return s.storm(k).Note(s.Timing.Storm, about, name, s.now)
+}
+
+// sentInStorm records that a message with a row has begun here, or has arrived from another mailer.
+func (s *State) sentInStorm(r *row) {
+	if s.hasPauses(r) {
+		s.noteInStorm(r)
+		s.storm(s.stormOf(r)).Sent(s.Timing.Storm, s.now)
+	}
+}
+
+// mayPause reports whether a parcel can wait for the end of a pause.
+func (s *State) mayPause(p *parcel) bool {
+	if p.byTurn || p.endsPause || p.leads || s.waiting > mostPaused || s.isBlind(p) {
+		return false
+	}
+	k := s.stormOf(p.rows[0])
+	return !slices.ContainsFunc(p.rows, func(r *row) bool {
+		waited := r.hand.notice.Waited
+		hasFailed := waited != nil && waited.Failure != ""
+		return hasFailed || r.hand.noWait || !s.hasPauses(r) || s.stormOf(r) != k
+	})
+}
+
+// holdForStorm makes a parcel wait for the end of a pause, and reports whether it did.
+func (s *State) holdForStorm(p *parcel) bool {
+	if len(p.rows) == 0 || !s.mayPause(p) {
+		return false
+	}
+	for _, r := range p.rows {
+		p.leads = s.noteInStorm(r) || p.leads
+	}
+	storm := s.storm(s.stormOf(p.rows[0]))
+	until := storm.Until(s.Timing.Storm, s.now)
+	if p.leads || until.IsZero() {
+		return false
+	}
+	for _, r := range p.rows { // What has waited before gets no second pause, only the time for others to join it.
+		if !r.pause.until.IsZero() {
+			until = moment.Earlier(until, moment.Later(r.pause.until, s.now.Add(s.Timing.Storm.First)))
+		}
+	}
+	storm.Held(s.Timing.Storm, until, s.now)
+	for _, r := range p.rows {
+		r.hand.attempt--
+		s.postpone(r, events.Waiting{For: events.ForTime, Due: until, Storm: true}, "")
+	}
+	return true
+}
+
+// paused is what a row's last record for a storm has said.
+type paused struct {
+	until time.Time
+	by    string
+}
+
+// waitInStorm takes a row's record for a storm. It returns the row's group, and when it is due.
+func (s *State) waitInStorm(r *row, due time.Time, by string) (groupKey, time.Time) {
+	k := s.stormOf(r)
+	due = moment.Rebased(moment.Sooner(due, s.now.Add(s.Timing.Storm.Longest)), s.now)
+	r.pause = paused{until: due, by: by}
+	s.storm(k).Held(s.Timing.Storm, due, s.now)
+	return k, due
+}
+
+// tryStorm sends what waits in a storm if the pause is over. Records keep joining the group, so they say each time when that is. Of the
+// mailers that have stored them, the first by name goes first.
+func (s *State) tryStorm(g *group) {
+	var rows []*row
+	var first paused
+	for e := g.rows.Front(); e != nil; e = e.Next() {
+		if r, _ := e.Value.(*row); r.hand == nil {
+			rows = append(rows, r)
+			first.until = moment.Sooner(first.until, r.pause.until)
+			if first.by == "" || r.pause.by < first.by {
+				first.by = r.pause.by
+			}
+		}
+	}
+	due := first.until
+	if first.by != s.Node || s.noRoute[g.key.recipient] && s.others {
+		due = due.Add(s.Timing.TakeOver)
+	}
+	s.set(&g.alarm, moment.Later(first.until, s.now.Add(s.Timing.retry())), func() { s.tryStorm(g) })
+	sending := g.out > 0 && s.now.Before(g.due)
+	if len(rows) == 0 || s.now.Before(due) || sending || !s.stopped.IsZero() {
+		return
+	}
+	g.due = s.now.Add(s.Timing.Claim)
+	p := &parcel{rows: slices.Clone(rows[:min(len(rows), batch.MostHeld)]), since: s.now, endsPause: true}
+	for _, r := range p.rows {
+		s.reach(r)
+		r.hand.parcel = p
+	}
+	s.touch(p.rows[0].story.topic)
+}
+
+// isSearched reports whether a large parcel waits for the leaders. Each of their answers changes one of its topics, and going through all
+// of its rows each time would delay other news.
+func (p *parcel) isSearched(now time.Time) bool {
+	return p.endsPause && p.finds > 0 && now.Before(p.alarm.when())
+}

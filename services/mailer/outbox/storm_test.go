@@ -1,0 +1,156 @@
+package outbox
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/services/mailer/batch"
+)
+
+// rule returns the alerts of one rule on many hosts.
+func (w *world) rule(name string, hosts int) (names []string) {
+	for i := range hosts {
+		names = append(names, w.alert(fmt.Sprintf("h%d/%s-alert-%012x", i, name, i)))
+	}
+	return names
+}
+
+// stream lets something happen to so many of the names each second.
+func (w *world) stream(happen func(...string), names []string, perSecond int) {
+	for some := range slices.Chunk(names, perSecond) {
+		happen(some...)
+		w.wait(second)
+	}
+}
+
+// arrivals returns when somebody has got messages, from a moment on. Several in one second count once.
+func (w *world) arrivals(to string, from time.Time) string {
+	var all []string
+	for _, m := range w.mails(to) {
+		if !m.at.Before(from) {
+			all = append(all, m.at.Sub(from).Round(second).String())
+		}
+	}
+	return strings.Join(slices.Compact(all), " ")
+}
+
+func TestPausesGrowWhileAStormLasts(t *testing.T) {
+	for name, names := range map[string]func(*world) []string{
+		"alerts": func(w *world) []string { return w.rule("nodedown", 800) },
+		"checks": func(w *world) []string { return w.many(800, "h%d/ssh") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 3)
+			all := names(w)
+			for _, happen := range []func(...string){w.down, w.up} {
+				began := w.now
+				w.stream(happen, all, 5)
+				w.wait(3 * minute)
+				got := w.arrivals(ann, began)
+				w.expect(got == "0s 5s 15s 35s 1m15s 2m15s 3m15s", "messages at %s", got)
+			}
+			n := w.wantEach(ann, all, "DOWN", "UP")
+			w.expect(n <= 18, "%d messages", n)
+			w.wantSettled()
+		})
+	}
+}
+
+func TestAFewOutagesAreNoStorm(t *testing.T) {
+	w := newWorld(t, 2)
+	names, began := w.many(batch.Trickle, "h%d/ssh"), w.now
+	for _, happen := range []func(...string){w.down, w.up} {
+		for _, name := range names {
+			happen(name)
+			w.wait(2 * second)
+		}
+	}
+	w.expect(w.arrivals(ann, began) == "0s 2s 4s 6s 8s 10s", "messages at %s", w.arrivals(ann, began))
+}
+
+func TestACheckWaitsForNoStormOfAlerts(t *testing.T) {
+	w := newWorld(t, 2)
+	w.stream(w.down, w.rule("nodedown", 200), 5)
+	w.down(www)
+	w.expect(w.lastMail().says() == "DOWN www/ssh", "the last message says %s", w.lastMail().says())
+}
+
+func TestProgramsGetNoPauses(t *testing.T) {
+	w := newWorld(t, 2, to(ann), to(hook), to(pager))
+	names := w.rule("nodedown", 50)
+	w.stream(w.down, names, 5)
+	w.wait(second)
+	w.wantEach(hook, names, "DOWN")
+	w.wantEach(pager, names, "DOWN")
+	w.expect(len(w.records) > 0, "nothing waits for %s", ann)
+}
+
+func TestANewNameGoesAtOnce(t *testing.T) {
+	w := newWorld(t, 3)
+	all := w.rule("nodedown", 200)
+	w.stream(w.down, all, 5)
+	for i := range batch.NewNames + 2 {
+		names := w.rule(fmt.Sprint("other", i), 2)
+		all = append(all, names...)
+		before := len(w.inbox)
+		w.down(names[0])
+		w.wait(2 * second)
+		w.down(names[1])
+		w.wait(second)
+		if i < batch.NewNames {
+			w.expect(len(w.inbox) == before+1 && w.lastMail().says() == "DOWN "+names[0], "%s: the last message says %s", names[0], w.lastMail().says())
+		} else {
+			w.expect(len(w.inbox) == before, "%s hasn't waited", names[0])
+		}
+	}
+	w.wait(minute)
+	w.wantEach(ann, all, "DOWN")
+}
+
+// The ends come while their beginnings wait.
+func TestWhatEndsDuringAPauseIsOneLine(t *testing.T) {
+	w := newWorld(t, 2)
+	w.stream(w.down, w.rule("nodedown", 200), 5)
+	w.wait(35 * second)
+	w.inbox = nil
+	short := w.rule("nodedown", 300)[200:]
+	w.stream(w.down, short, 5)
+	w.stream(w.up, short, 5)
+	w.wait(minute)
+	n := w.wantEach(ann, short, "WAS DOWN")
+	w.expect(n == 1, "%d messages", n)
+	w.wantSettled()
+}
+
+func TestAFullMessageIsFollowedAtOnce(t *testing.T) {
+	w := newWorld(t, 2)
+	names := w.rule("nodedown", 2*batch.MostHeld+100)
+	w.down(names...)
+	w.wait(10 * second)
+	n := w.wantEach(ann, names, "DOWN")
+	w.expect(n <= 5, "%d messages", n)
+	w.wantSettled()
+}
+
+func TestAStormSurvivesItsMailer(t *testing.T) {
+	w := newWorld(t, 3)
+	names := w.rule("nodedown", 300)
+	w.stream(w.down, names[:200], 5)
+	w.a.kill()
+	w.stream(w.down, names[200:], 5)
+	w.wait(31 * second) // The pause is over after 15 s, and then the others wait for their turn.
+	n := w.wantEach(ann, names, "DOWN")
+	w.expect(n <= 8, "%d messages", n)
+}
+
+func TestEscalationsOfAStormHavePauses(t *testing.T) {
+	w := newWorld(t, 2, to(ann), after(15*minute, boss))
+	names := w.rule("nodedown", 300)
+	w.stream(w.down, names, 5)
+	w.wait(20 * minute)
+	n := w.wantEach(boss, names, "DOWN")
+	w.expect(n <= 8, "%d messages", n)
+}
