@@ -45,6 +45,9 @@ type senderView struct {
 	store.Heard
 
 	NoRecipients bool `json:"no_recipients,omitempty"` // its file says that nobody is wanted
+
+	Rules      []ruleView `json:"rules,omitempty"`
+	HostLabels []string   `json:"host_labels,omitempty"`
 }
 
 // Run lists the senders of alerts. Whoever can read the secrets of the keys could change the files, too.
@@ -141,6 +144,8 @@ func viewReceptions(b *bus.Bus, e *proc.Env, all []store.Reception) inboundView 
 
 func viewSender(s inbound.Sender, e *proc.Env, receptions []store.Reception) senderView {
 	v := senderView{Name: s.Name, Source: s.From, Key: s.Key.Reveal(), Recipients: list(s.Recipients), NoRecipients: s.NoRecipients}
+	v.Rules = viewRules(&s.Inbound, receptions)
+	v.HostLabels = s.HostLabels
 	if own := confdir.InboundKey(os.DirFS(e.Config), s.Name).Reveal(); beat.HashID(own) == s.KeyHash {
 		v.Key = own
 	}
@@ -192,5 +197,8 @@ func (v *inboundView) printAll(w io.Writer) {
 		}
 	}
 	v.printUnknownKey(w)
+	for _, s := range v.Senders {
+		s.printRules(w)
+	}
 	fmt.Fprintln(w, "\nLines to paste into a sender's configuration: dmonitor inbound "+v.Senders[0].Name)
 }

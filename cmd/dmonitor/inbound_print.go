@@ -52,6 +52,7 @@ func (v *inboundView) printOne(w io.Writer, s senderView) {
 	})
 	s.printProblems(w)
 	v.printUnknownKey(w)
+	s.printRules(w)
 	key := cmp.Or(s.Key, "KEY")
 	each := func(form, path string) {
 		for _, address := range v.Addresses {

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -29,7 +30,7 @@ func printAlert(w io.Writer, indent, description string, a *events.Alert) {
 		fmt.Fprintln(w, indent+oneLine(line))
 	}
 	var labels []string
-	for _, l := range a.Labels {
+	for _, l := range slices.Concat(a.Labels, a.Fields) {
 		labels = append(labels, oneLine(l.Name+"="+l.Value))
 	}
 	if len(labels) > 0 {

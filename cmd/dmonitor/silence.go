@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/incident"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -17,11 +18,12 @@ import (
 )
 
 type silenceCmd struct {
-	Pattern string `arg:"" help:"HOST/TEST, or HOST for all its checks. Both may have the wildcards * and ?, in quotes: 'www.*/http'. @GROUP stands for the hosts of a group."`
-	For     string `required:"" placeholder:"TIME" help:"Duration, such as 30m, 2h or 3d; at most 90 days."`
-	From    string `placeholder:"TIME" help:"Begin later: \"tue 22:00\", \"2026-12-24 18:00\", \"tomorrow 09:00\", or 2h for in two hours."`
-	Because string `placeholder:"TEXT" help:"The reason, for the others. If it begins with public:, status pages announce the rest as maintenance."`
-	DryRun  bool   `help:"Print what would be silenced, and what customers would see. Store nothing, and run no command."`
+	Pattern string   `arg:"" optional:"" help:"HOST/TEST, or HOST for all its checks. Both may have the wildcards * and ?, in quotes: 'www.*/http'. @GROUP stands for the hosts of a group."`
+	Label   []string `sep:"none" placeholder:"NAME=VALUE" help:"Silence only the alerts with this label, on all hosts unless you name some. The value may have wildcards, or be several: 'team=db|web'. Repeat it for more labels."`
+	For     string   `required:"" placeholder:"TIME" help:"Duration, such as 30m, 2h or 3d; at most 90 days."`
+	From    string   `placeholder:"TIME" help:"Begin later: \"tue 22:00\", \"2026-12-24 18:00\", \"tomorrow 09:00\", or 2h for in two hours."`
+	Because string   `placeholder:"TEXT" help:"The reason, for the others. If it begins with public:, status pages announce the rest as maintenance."`
+	DryRun  bool     `help:"Print what would be silenced, and what customers would see. Store nothing, and run no command."`
 
 	command []string // what follows --
 }
@@ -33,6 +35,7 @@ func (silenceCmd) Help() string {
 		"For regular maintenance, use the file _maintenance in the host's folder.\n\n" +
 		"A command may follow after --. The silence then ends when the command ends. Input, output, signals and the exit code pass through.\n" +
 		"If the silence can't be stored, the command doesn't run.\n\n" +
+		"    dmonitor silence --label team=db --for 2h\n" +
 		"    dmonitor silence db1 --for 1h -- ./deploy.sh\n" +
 		"    dmonitor silence db1 --for 2h --from \"tue 22:00\""
 }
@@ -57,10 +60,17 @@ func (c silenceCmd) order(now time.Time) (events.Order, error) {
 	if len(c.command) > 0 && c.From != "" {
 		return events.Order{}, errors.New("--from plans a silence for later, but a command runs now: leave out one of them")
 	}
-	if err := events.ValidatePattern(c.Pattern); err != nil {
+	if c.Pattern == "" && len(c.Label) == 0 {
+		return events.Order{}, errors.New("want HOST, HOST/TEST or --label NAME=VALUE")
+	}
+	if slices.ContainsFunc(c.Label, func(l string) bool { return strings.TrimSpace(l) == "" }) { // A script's variable may be empty.
+		return events.Order{}, errors.New("--label is empty: want NAME=VALUE, such as team=db")
+	}
+	pattern, err := view.TypedSilencePattern(c.Pattern, c.Label...)
+	if err = cmp.Or(err, view.ValidateSilencePattern(pattern)); err != nil {
 		return events.Order{}, err
 	}
-	o, err := view.SilenceOrder(c.Pattern, c.For, c.From, c.Because, now)
+	o, err := view.SilenceOrder(pattern, c.For, c.From, c.Because, now)
 	if err != nil {
 		return o, fmt.Errorf("--%w", err)
 	}
@@ -74,6 +84,11 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 		return nil, err
 	}
 	defer closeBus(b)
+	if err := feature.MaySilence(a.ctx, b, o.Pattern); errors.Is(err, feature.ErrOlder) {
+		return nil, hintError{err, "silence the hosts until the upgrade is finished"}
+	} else if err != nil {
+		return nil, logGone(err)
+	}
 	done := bus.Done{Silence: new(incident.SilenceOf(o, a.now()))}
 	if !c.DryRun {
 		if done, err = a.do(b, o, nil); err != nil {
@@ -115,6 +130,8 @@ func (a *app) printMatching(w io.Writer, b *bus.Bus, pattern string) {
 	case err != nil:
 		fmt.Fprintln(w, "  The list of these checks can't be read now.")
 	case len(meant) == 0 && len(alerts) > 0:
+	case events.HasLabels(pattern):
+		fmt.Fprintln(w, "  No open alert has these labels. It applies to future alerts, and to no check.")
 	case len(meant) == 0 && strings.HasPrefix(pattern, events.GroupPrefix):
 		fmt.Fprintln(w, "  WARNING  no check matches; dmonitor groups lists the groups")
 	case len(meant) == 0:
@@ -144,7 +161,7 @@ func someNames(names []string) string {
 }
 
 type liftCmd struct {
-	Which string `arg:"" name:"id-or-pattern" help:"The id of the silence, or its pattern. A planned silence needs its id."`
+	Which string `arg:"" name:"id-or-pattern" help:"The id of the silence, its pattern, or its labels, such as team=db. A planned silence needs its id."`
 }
 
 // Run removes silences.
@@ -158,7 +175,11 @@ func (c liftCmd) Run(a *app) error {
 	if err != nil {
 		return logGone(err)
 	}
-	active = slices.DeleteFunc(active, func(s view.Silence) bool { return s.ID != c.Which && !strings.EqualFold(s.Pattern, c.Which) })
+	pattern := c.Which
+	if byLabel, err := view.TypedSilencePattern("", c.Which); err == nil {
+		pattern = byLabel
+	}
+	active = slices.DeleteFunc(active, func(s view.Silence) bool { return s.ID != c.Which && !strings.EqualFold(s.Pattern, pattern) })
 	// A deployment that ends its silence by the pattern must not cancel next week's.
 	if begun := slices.DeleteFunc(slices.Clone(active), func(s view.Silence) bool { return s.Planned }); len(begun) > 0 {
 		active = begun

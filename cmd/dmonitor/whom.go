@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,26 +16,22 @@ import (
 )
 
 type whomCmd struct {
-	Pattern string `arg:"" name:"host[/test]" help:"The check, such as www.example.com/http, or a host for all its checks. Both may have the wildcards * and ?, in quotes."`
-	At      string `placeholder:"TIME" help:"If it went down then: \"sat 03:00\", \"2026-12-24 18:00\", \"tomorrow 09:00\", or 2h for in two hours. The default is now."`
-	JSON    bool   `name:"json" help:"Print as JSON."`
+	Args  []string `arg:"" optional:"" sep:"none" name:"host[/test]" help:"The check, such as www.example.com/http, or a host for all its checks. Both may have the wildcards * and ?, in quotes. With --alert: the labels, such as team=db."`
+	Alert string   `placeholder:"SENDER" help:"Try the rules of this file in inbound.d on an alert with the given labels."`
+	At    string   `placeholder:"TIME" help:"If it went down then: \"sat 03:00\", \"2026-12-24 18:00\", \"tomorrow 09:00\", or 2h for in two hours. The default is now."`
+	JSON  bool     `name:"json" help:"Print as JSON."`
 }
 
 // Help is shown under the command's flags.
 func (whomCmd) Help() string {
 	return "Shows who would be notified if the check went down, in which order and why, according to the configuration of all nodes. " +
 		"Where dmonitor doesn't run, the files in the configuration folder count.\n" +
-		"The exit code is 1 if a check has no recipients, unless its file says \"recipients: none\"."
+		"The exit code is 1 if a check has no recipients, unless its file says \"recipients: none\".\n\n" +
+		"    dmonitor whom --alert prometheus team=db severity=critical"
 }
 
 // Run shows who would be notified of an outage.
 func (c whomCmd) Run(a *app) error {
-	if ascii, ok := confdir.ASCIIHost(c.Pattern); ok && events.ValidatePattern(c.Pattern) != nil {
-		c.Pattern = ascii
-	}
-	if err := events.ValidatePattern(c.Pattern); err != nil {
-		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
-	}
 	at := time.Now()
 	if c.At != "" {
 		var err error
@@ -42,29 +39,50 @@ func (c whomCmd) Run(a *app) error {
 			return fmt.Errorf("%w: --at: %w", proc.ErrUsage, err)
 		}
 	}
+	at = at.Truncate(time.Millisecond)
+	switch {
+	case c.Alert != "":
+		return c.tryRules(a, at)
+	case len(c.Args) != 1:
+		return fmt.Errorf("%w: want one HOST or HOST/TEST, or --alert SENDER and labels", proc.ErrUsage)
+	}
+	return c.ofChecks(a, c.Args[0], at)
+}
+
+func (c whomCmd) ofChecks(a *app, pattern string, at time.Time) error {
+	if ascii, ok := confdir.ASCIIHost(pattern); ok && events.ValidatePattern(pattern) != nil {
+		pattern = ascii
+	}
+	if err := events.ValidatePattern(pattern); err != nil {
+		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
+	}
 	catalog, silences, err := a.inForce()
 	if err != nil {
 		return err
 	}
-	checks := catalog.Matching(c.Pattern)
-	if len(checks) == 0 && events.ValidateHost(c.Pattern) == nil { // Senders may report on any host.
+	checks := catalog.Matching(pattern)
+	if len(checks) == 0 && events.ValidateHost(pattern) == nil { // Senders may report on any host.
 		catalog.Alerts = map[events.Check]events.Reported{}
 		for name := range catalog.Inbound {
-			catalog.Alerts[events.Check{Host: c.Pattern, Test: name}] = events.Reported{Alert: events.Alert{Title: "an alert from " + name}, By: name}
+			catalog.Alerts[events.Check{Host: pattern, Test: name}] = events.Reported{Alert: events.Alert{Title: "an alert from " + name}, By: name}
 		}
-		checks = catalog.Matching(c.Pattern)
+		checks = catalog.Matching(pattern)
 	}
-	if len(checks) == 0 && strings.HasPrefix(c.Pattern, events.GroupPrefix) {
-		return noGroup(c.Pattern)
+	if len(checks) == 0 && strings.HasPrefix(pattern, events.GroupPrefix) {
+		return noGroup(pattern)
 	}
 	if len(checks) == 0 {
-		return hintError{fmt.Errorf("no check matches %s", c.Pattern), "each file in hosts.d/HOST is a check, HOST/TEST; dmonitor status says how many there are"}
+		return hintError{fmt.Errorf("no check matches %s", pattern), "each file in hosts.d/HOST is a check, HOST/TEST; dmonitor status says how many there are"}
 	}
-	answers, untold := []view.Escalation{}, false
+	var answers []view.Escalation
 	for _, check := range checks {
-		answer := view.Whom(catalog, silences, check, at.Truncate(time.Millisecond))
-		answers, untold = append(answers, answer), untold || answer.HasGap()
+		answers = append(answers, view.Whom(catalog, silences, check, at))
 	}
+	return c.print(a, answers)
+}
+
+func (c whomCmd) print(a *app, answers []view.Escalation) error {
+	untold := slices.ContainsFunc(answers, view.Escalation.HasGap)
 	if c.JSON {
 		return printJSON(a.stdout, answers, exitIf(untold))
 	}

@@ -30,6 +30,10 @@ func printWhom(w io.Writer, answers []view.Escalation) {
 		if i > 0 {
 			fmt.Fprintln(w)
 		}
+		if first.WakesNobody() {
+			printNoOutage(w, first)
+			continue
+		}
 		fmt.Fprintf(w, "%s, if down from %s:\n", someNames(alike), first.At.Format("Mon 2006-01-02 15:04 MST"))
 		printEscalation(w, first)
 	}

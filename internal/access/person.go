@@ -103,6 +103,9 @@ func (p Person) MaySilence(pattern, because string) error {
 	if _, public := events.PublicReason(because); public && p.Can(Operator, pattern) && !p.Can(Operator, Everything) {
 		return &Refusal{Status: http.StatusForbidden, Text: "Only people without a limit of hosts may announce maintenance to customers. Write the reason without public:."}
 	}
+	if labels, err := events.ParseLabelPattern(pattern); err == nil {
+		return p.maySilenceAlerts(labels)
+	}
 	if err := p.May(Operator, pattern); err != nil || len(p.limit(Operator)) == 0 || p.catalog == nil {
 		return err
 	}

@@ -9,12 +9,14 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // These features have no file, so each use asks.
 var (
 	remindMe = Feature{Name: "an acknowledgement that ends by itself", Format: 5} // An older mailer would never end it.
 	ownAlert = Feature{Name: "a person's alert", Format: 5}                       // An older arbiter would end it after a minute.
+	byLabel  = Feature{Name: "a silence by label", Format: 6}                     // An older mailer would notify people all the same.
 )
 
 // ErrOlder is returned if a feature waits for an older node.
@@ -25,6 +27,14 @@ func MayRemind(ctx context.Context, b *bus.Bus) error { return remindMe.usable(c
 
 // MayAlert returns ErrOlder while people must not raise alerts.
 func MayAlert(ctx context.Context, b *bus.Bus) error { return ownAlert.usable(ctx, b) }
+
+// MaySilence returns ErrOlder while no silence must have this pattern.
+func MaySilence(ctx context.Context, b *bus.Bus, pattern string) error {
+	if !events.HasLabels(pattern) {
+		return nil
+	}
+	return byLabel.usable(ctx, b)
+}
 
 // usable returns ErrOlder while a node lacks the feature. Somebody is waiting, so it listens for the nodes only if the members and the
 // stored formats leave a doubt. That takes two seconds.

@@ -49,7 +49,7 @@ const mostAhead = 180 * 24 * time.Hour
 // caller sets By. An error about one of the values begins with "for: ", "from: " or "because: ".
 func SilenceOrder(pattern, length, from, because string, now time.Time) (events.Order, error) {
 	o := events.Order{Kind: events.OrderSilence, Pattern: pattern, Because: events.CleanText(because, 2*events.MaxBecause)}
-	if err := events.ValidatePattern(pattern); err != nil {
+	if err := ValidateSilencePattern(pattern); err != nil {
 		return o, err
 	}
 	d, err := confdir.ParseDuration(length)

@@ -63,7 +63,7 @@ func (a *aftermath) madeUp() map[string]bool {
 
 // hasReaction reports whether somebody has acknowledged the outage of a missed call, or silences it.
 func (a *aftermath) hasReaction(missed *events.Delivery) bool {
-	covers := func(s Silence) bool { return s.Active && a.catalog.Groups.Match(s.Pattern, missed.Check) }
+	covers := func(s Silence) bool { return s.Active && a.catalog.Match(s.Pattern, missed.Check) }
 	return missed.Outage != "" && (a.acknowledged[missed.Outage] || slices.ContainsFunc(a.silences, covers))
 }
 

@@ -28,12 +28,18 @@ type Escalation struct {
 
 	NoRecipients bool `json:"no_recipients,omitempty"` // its file says that nobody is wanted
 	Orphan       bool `json:"orphan,omitempty"`        // no file names a recipient, so the steps are those of the operators
+
+	As     events.Treatment `json:"as,omitempty"`     // of WhomAlert; only an outage has steps
+	Warned []string         `json:"warned,omitempty"` // the recipients of such a warning
 }
 
 // HasGap reports whether the files have forgotten a check: nobody is notified although somebody is wanted, or only the operators as the
 // last resort. Those are the usual recipients of alerts.
 func (e Escalation) HasGap() bool {
 	isAlert := e.Title != ""
+	if e.WakesNobody() {
+		return e.As == events.AsWarning && len(e.Warned) == 0 && !e.NoRecipients
+	}
 	return len(e.Steps) == 0 && !e.NoRecipients || e.Orphan && !isAlert
 }
 
@@ -80,7 +86,8 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 	planned := oncall.Escalation(c, recipients, start, start)
 	def, _ := c.Definition(check)
 	alert, isAlert := c.Alerts[check]
-	a.Title, a.Rules = alert.Title, whomRules(def, isAlert, planned, start)
+	a.Title = alert.Title
+	a.Rules = list(slices.Concat(reach.Ruling(c, check), whomRules(def, isAlert, planned, start)))
 	a.NoRecipients, a.Orphan = def.NoRecipients, reach.Orphan(c, check)
 	for _, s := range oncall.Postponed(c, silences, windows, check, planned) {
 		step := Step{Due: s.Due, Recipient: s.Recipient.Address}
@@ -141,15 +148,20 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 		return why, confdir.PersonFile(s.Name), p.Steps[s.Number-1].Line
 	}
 	var reasons []string
+	var ruleLine int
 	file = path.Join(confdir.AlertDir, s.Recipient.Address)
 	if len(c.Checks[check].Recipients) > 0 {
 		file = confdir.FileOf(c.Checks[check])
 	}
 	if a, ok := c.Alerts[check]; ok && len(a.Recipients) > 0 {
 		file = "named by " + a.By
+	} else if rule, _ := reach.RulesOf(c, check); rule != nil {
+		file = path.Join(confdir.InboundDir, a.By)
+		ruleLine = rule.Line
 	} else if ok && !a.Manual && len(c.Inbound[a.By].Recipients) > 0 {
 		file = path.Join(confdir.InboundDir, a.By)
 	}
+	named := file
 	rota := events.RotaOf(s.Recipient.Address)
 	switch {
 	case reach.Replaces(&s):
@@ -176,6 +188,9 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 			text, line = text+Reason(s.Shift.Turn.Because), s.Shift.Turn.Line
 		}
 		reasons = append(reasons, text)
+	}
+	if file == named {
+		line = ruleLine
 	}
 	if s.Shift != nil && !s.Follows() {
 		reasons = append(reasons, rotatext.Changes(s.Shift)...)

@@ -119,6 +119,7 @@ func TestCopiesOfInboundConflict(t *testing.T) {
 func FuzzInboundFile(f *testing.F) {
 	f.Add("recipients: [rota/ops]\nkey: \"{{secret.pd}}\"\nexpire: never")
 	f.Add("key: " + senderKey + "\nexpire: 1d")
+	f.Add(threeRules)
 	f.Fuzz(func(t *testing.T, text string) {
 		in, key, problems := parseInbound([]byte(text), 0o640, "prom", time.Unix(1e9, 0))
 		if err := in.Validate(); len(problems) == 0 && (err != nil || in.Secret != "" && in.KeyHash != "" || (key.Reveal() == "") != (in.KeyHash == "")) {

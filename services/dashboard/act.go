@@ -50,7 +50,7 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 		d.fail(w, r, http.StatusBadRequest, "This order is not valid: "+err.Error())
 		return
 	}
-	if !d.mayOrder(w, r, o) {
+	if !d.mayOrder(w, r, o) || !d.nodesKnow(w, r, o) {
 		return
 	}
 	customers, asked := d.foresee(w, r, o)
@@ -221,7 +221,11 @@ func (d *Dashboard) order(r *http.Request, name string) (events.Order, error) {
 	}
 	switch o.Kind {
 	case events.OrderSilence:
-		silence, err := views.SilenceOrder(r.PostFormValue("pattern"), r.PostFormValue("for"), r.PostFormValue("from"), o.Because, now())
+		pattern, err := views.TypedSilencePattern(r.PostFormValue("pattern"), r.PostFormValue("labels"))
+		if err != nil {
+			return o, err
+		}
+		silence, err := views.SilenceOrder(d.person(r).Narrowed(pattern), r.PostFormValue("for"), r.PostFormValue("from"), o.Because, now())
 		silence.By = name
 		return silence, err
 	case events.OrderLift:

@@ -68,7 +68,7 @@ const mostMatching = 8
 func withChecks(s events.Silence, b *board.Board) silenced {
 	out := silenced{Silence: s}
 	out.Checks, out.More = b.Matching(s.Pattern, mostMatching)
-	out.Unmatched = len(out.Checks) == 0
+	out.Unmatched = len(out.Checks) == 0 && !events.HasLabels(s.Pattern) // Its alerts may be yet to come.
 	return out
 }
 

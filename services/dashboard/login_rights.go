@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -94,6 +95,9 @@ func (d *Dashboard) buttons(r *http.Request) func(what, host string) bool {
 		var hosts []string
 		if host != "" {
 			hosts = []string{host}
+		}
+		if what == "silence" && events.HasLabels(host) {
+			return who.MaySilence(host, "") == nil
 		}
 		switch what {
 		case "acknowledge", "silence", "try", "alert":

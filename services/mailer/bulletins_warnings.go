@@ -92,8 +92,8 @@ func (m *Mailer) wakeBulletins() {
 }
 
 // coveredUntil reports whether a silence or maintenance covers a check at a moment, and until when. The moment may be in the past.
-func (m *Mailer) coveredUntil(check events.Check, now time.Time) (until time.Time, covered bool) {
-	m.ask(func(s *outbox.State, _ time.Time) { until, covered = s.Covered(check, now) })
+func (m *Mailer) coveredUntil(check events.Check, alert *events.Alert, now time.Time) (until time.Time, covered bool) {
+	m.ask(func(s *outbox.State, _ time.Time) { until, covered = s.Covered(check, alert, now) })
 	return until, covered
 }
 
@@ -225,10 +225,10 @@ func (m *Mailer) readWarnings(ctx context.Context, now time.Time) (all []digest.
 	stored, err := m.bus.Findings(ctx)
 	for _, s := range stored {
 		f := digest.Finding{Finding: s.Finding, Down: m.hasOutage(s.Check)}
-		if until, covered := m.coveredUntil(f.Check, now); covered {
+		if until, covered := m.coveredUntil(f.Check, f.Alert, now); covered {
 			f.CoveredUntil = until
 		}
-		_, f.BeganCovered = m.coveredUntil(f.Check, f.Noted)
+		_, f.BeganCovered = m.coveredUntil(f.Check, f.Alert, f.Noted)
 		all = append(all, f)
 	}
 	return all, err

@@ -267,7 +267,7 @@ func TestMissedIsRead(t *testing.T) {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, "it knows that "+test+" is silenced", func() bool {
-			_, covered := m.coveredUntil(check, time.Now())
+			_, covered := m.coveredUntil(check, nil, time.Now())
 			return covered
 		})
 	}

@@ -156,3 +156,18 @@ func checksFirst(x, y Span) int {
 
 // Alerts counts the alerts among the outages of the card's host.
 func (c Card) Alerts() int { return alertsIn(c.Down) }
+
+// openReport returns the report of an alert's open outage or warning; the zero value if there is none.
+func (b *Board) openReport(c events.Check) Report {
+	for _, s := range b.spans {
+		if s.Check == c && s.isOpen() {
+			return s.Report
+		}
+	}
+	for _, f := range b.findings {
+		if f.Check == c && f.Ended.IsZero() {
+			return Report{f.ReportedBy, f.Alert}
+		}
+	}
+	return Report{}
+}

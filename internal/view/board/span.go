@@ -212,9 +212,19 @@ func (b *Board) Delivery(d *events.Delivery) {
 }
 
 func (b *Board) quiet(c events.Check, now time.Time) *Quiet {
+	var open Report
+	if c.AlertID() != "" && len(b.silences) > 0 {
+		open = b.openReport(c)
+	}
+	return b.quietWith(open, c, now)
+}
+
+// quietWith is quiet for a caller that has the alert's report, whose labels a silence may name.
+func (b *Board) quietWith(r Report, c events.Check, now time.Time) *Quiet {
 	var q *Quiet
+	catalog := r.In(events.Catalog{Groups: b.catalog.Groups}, c)
 	for _, s := range b.silences {
-		if b.catalog.Groups.Silenced(&s, c, now) && (q == nil || s.Until.After(q.Until)) {
+		if catalog.Silenced(&s, c, now) && (q == nil || s.Until.After(q.Until)) {
 			q = &Quiet{Cause: events.BySilence, Until: s.Until, Because: s.Because, By: s.By, Silence: s.ID}
 		}
 	}

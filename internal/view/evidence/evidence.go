@@ -226,7 +226,9 @@ func (g *gathering) silences(ctx context.Context) error {
 		return nil
 	}
 	all, err := g.bus.Silences(ctx)
-	g.Silences = slices.DeleteFunc(all, func(s events.Silence) bool { return !g.Catalog.Groups.Match(s.Pattern, g.Check) })
+	g.Silences = slices.DeleteFunc(all, func(s events.Silence) bool {
+		return !events.HasLabels(s.Pattern) && !g.Catalog.Groups.Match(s.Pattern, g.Check) // The alert's labels aren't known yet.
+	})
 	return err
 }
 

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/incident"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/customer"
@@ -48,6 +50,21 @@ type silenceRequest struct {
 	For     string `json:"for"`
 	From    string `json:"from"`
 	Because string `json:"because"`
+
+	Labels map[string]string `json:"labels"`
+}
+
+// pattern returns the pattern of the silence. With labels, it is within the person's hosts unless it names some.
+func (r silenceRequest) pattern(who access.Person) (string, error) {
+	if r.Labels != nil && len(r.Labels) == 0 { // A script that has found no labels must not silence whole hosts.
+		return "", errors.New("labels: want at least one, or leave the field out")
+	}
+	var labels []events.AlertLabel
+	for _, name := range slices.Sorted(maps.Keys(r.Labels)) {
+		labels = append(labels, events.AlertLabel{Name: name, Value: r.Labels[name]})
+	}
+	pattern, err := view.SilencePattern(r.Pattern, labels)
+	return who.Narrowed(pattern), err
 }
 
 // newSilence is the reply to it.
@@ -63,11 +80,20 @@ func (s *Server) addSilence(ctx context.Context, c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	o, err := view.SilenceOrder(r.Pattern, r.For, r.From, r.Because, s.o.Now().UTC())
+	pattern, err := r.pattern(c.who)
+	if err != nil {
+		return reply{}, c.invalid(err)
+	}
+	o, err := view.SilenceOrder(pattern, r.For, r.From, r.Because, s.o.Now().UTC())
 	if err != nil {
 		return reply{}, c.invalid(err)
 	}
 	if err := c.who.MaySilence(o.Pattern, o.Because); err != nil {
+		return reply{}, err
+	}
+	if err := feature.MaySilence(ctx, s.o.Bus, o.Pattern); errors.Is(err, feature.ErrOlder) {
+		return reply{}, fail(http.StatusConflict, "%v", err)
+	} else if err != nil {
 		return reply{}, err
 	}
 	done, err := s.do(ctx, c, o)

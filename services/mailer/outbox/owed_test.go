@@ -261,10 +261,10 @@ func TestWarningDuringSilence(t *testing.T) {
 	w.silence("www", 0, hour)
 	w.a.restart()
 	w.wait(minute)
-	until, covered := w.a.Covered(check(www), w.now)
+	until, covered := w.a.Covered(check(www), nil, w.now)
 	w.expect(covered && until.Equal(noon.Add(hour)), "covered %t, until %v", covered, until)
 	w.silence("www", 0, minute)
-	_, covered = w.a.Covered(check(www), w.now)
+	_, covered = w.a.Covered(check(www), nil, w.now)
 	w.expect(!covered, "covered after the silence was removed")
 }
 

@@ -128,8 +128,8 @@ func (s *State) Next() time.Time {
 func (s *State) Idle() bool { return s.hands == 0 && !s.writing }
 
 // Covered returns until when a silence or a maintenance window covers a check.
-func (s *State) Covered(c events.Check, now time.Time) (until time.Time, covered bool) {
-	cover, covered := s.book.Planned(c, now)
+func (s *State) Covered(c events.Check, alert *events.Alert, now time.Time) (until time.Time, covered bool) {
+	cover, covered := s.book.PlannedFor(c, alert, now)
 	return cover.Until, covered
 }
 

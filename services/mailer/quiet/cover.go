@@ -21,14 +21,26 @@ type Cover struct {
 const ahead = 10 * time.Second
 
 // Planned returns the silence of a check, or the maintenance window of its host, at a given time.
-func (b *Book) Planned(c events.Check, at time.Time) (Cover, bool) {
+func (b *Book) Planned(c events.Check, at time.Time) (Cover, bool) { return b.planned(&b.catalog, c, at) }
+
+// PlannedFor is Planned for an alert that the catalog may lack. The alert is nil for a check.
+func (b *Book) PlannedFor(c events.Check, alert *events.Alert, at time.Time) (Cover, bool) {
+	if alert == nil {
+		return b.Planned(c, at)
+	}
+	with := b.catalog
+	with.Alerts = map[events.Check]events.Reported{c: {Alert: *alert}}
+	return b.planned(&with, c, at)
+}
+
+func (b *Book) planned(catalog *events.Catalog, c events.Check, at time.Time) (Cover, bool) {
 	var longest events.Silence
 	for _, s := range b.silences {
 		begun := at
 		if s.From.After(at) && s.From.Sub(at) < ahead {
 			begun = s.From
 		}
-		if b.catalog.Silenced(&s, c, begun) && (s.Until.After(longest.Until) || s.Until.Equal(longest.Until) && s.ID < longest.ID) {
+		if catalog.Silenced(&s, c, begun) && (s.Until.After(longest.Until) || s.Until.Equal(longest.Until) && s.ID < longest.ID) {
 			longest = s
 		}
 	}

@@ -254,6 +254,10 @@ schemas:
         items: {type: object, required: [text, url], properties: {text: {type: string}, url: {type: string}}}
       manual: {type: boolean, description: A person has reported it.}
       recipients: {type: array, items: {type: string}, description: Whom that person has named.}
+      fields:
+        type: array
+        description: What also counts as labels, such as the priority and each responder and tag.
+        items: {type: object, required: [name, value], properties: {name: {type: string}, value: {type: string}}}
   Rota:
     type: object
     required: [rota, zone, turns]

@@ -55,10 +55,16 @@ paths:
 schemas:
   SilenceRequest:
     type: object
-    required: [pattern, for]
+    required: [for]
     additionalProperties: false
     properties:
-      pattern: {type: string, description: "HOST, HOST/TEST or @GROUP, perhaps with the wildcards * and ?."}
+      pattern: {type: string, description: "HOST, HOST/TEST or @GROUP, perhaps with the wildcards * and ?. Needed unless there are labels."}
+      labels:
+        type: object
+        additionalProperties: {type: string}
+        description: >-
+          Silences only the alerts that have all these labels. A value may have wildcards, and `|` separates several. Without a pattern, the
+          silence is for all hosts that the person may change.
       for: {type: string, description: "The length, from 1s to 90d."}
       from:
         type: string
@@ -69,7 +75,7 @@ schemas:
     required: [id, pattern, from, until, by, active]
     properties:
       id: {type: string}
-      pattern: {type: string}
+      pattern: {type: string, description: "With labels: HOST/TEST{NAME=VALUE}."}
       from: {type: string, format: date-time}
       until: {type: string, format: date-time}
       because: {type: string}

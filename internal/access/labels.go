@@ -1,0 +1,32 @@
+package access
+
+import (
+	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Narrowed returns the pattern of a silence by label that names no hosts as one within the person's hosts. Other patterns stay as they are.
+func (p Person) Narrowed(pattern string) string {
+	labels, err := events.ParseLabelPattern(pattern)
+	host, test, _ := strings.Cut(labels.Pattern, "/")
+	namesHosts := host != Everything || len(labels.Hosts) > 0
+	limit := p.limit(Operator)
+	switch {
+	case err != nil, namesHosts, len(limit) == 0, p.Can(Operator, Everything):
+		return pattern
+	case len(limit) == 1:
+		labels.Pattern = limit[0] + "/" + test
+	default:
+		labels.Hosts = limit
+	}
+	return labels.String()
+}
+
+// maySilenceAlerts is May for a silence by label. An alert is no parent, so the hosts behind it don't matter.
+func (p Person) maySilenceAlerts(labels events.LabelPattern) error {
+	if len(labels.Hosts) == 0 || p.Can(Operator, labels.Pattern) {
+		return p.May(Operator, labels.Pattern)
+	}
+	return p.May(Operator, labels.Hosts...)
+}

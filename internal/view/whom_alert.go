@@ -1,0 +1,41 @@
+package view
+
+import (
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/inbound"
+	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// WhomAlert returns who would be notified if a sender reported an alert with some labels at a moment. The alert takes the way of a real one.
+func WhomAlert(c events.Catalog, silences []events.Silence, from events.Inbound, labels []events.AlertLabel, at time.Time) Escalation {
+	r := inbound.Try(labels, from)
+	r.Host = source.AlertHosts(c)(r.Host)
+	check := alert.CheckOf(r)
+	c.Alerts = map[events.Check]events.Reported{check: {Alert: r.Alert, By: from.Name}}
+	answer := Whom(c, silences, check, at)
+	switch kept, _ := inbound.Treat([]alert.Report{r}, &from); {
+	case len(kept) == 0:
+		answer = answer.wakingNobody(events.AsIgnored, reach.Ruling(c, check))
+		answer.Withheld = []Withheld{}
+	case kept[0].Warning:
+		answer = answer.wakingNobody(events.AsWarning, reach.Ruling(c, check))
+		answer.Warned = reach.Names(reach.Recipients(c, check))
+	default:
+		answer.As = events.AsOutage
+	}
+	return answer
+}
+
+func (e Escalation) wakingNobody(as events.Treatment, rules []string) Escalation {
+	return Escalation{
+		Check: e.Check, Title: e.Title, At: e.At, Steps: []Step{}, Never: []string{}, Withheld: e.Withheld, Behind: []string{}, Rules: list(rules),
+		NoRecipients: e.NoRecipients, As: as,
+	}
+}
+
+// WakesNobody reports whether the answer is about an alert that is no outage.
+func (e Escalation) WakesNobody() bool { return e.As == events.AsWarning || e.As == events.AsIgnored }
