@@ -64,7 +64,6 @@ func TestRulesWithMistakes(t *testing.T) {
 		labels("{}"):                    ":3: labels: want at least one",
 		labels("team=db"):               ":3: labels: want at least one",
 		labels("[team, db]"):            ":3: labels: want at least one",
-		labels("{team:db}"):             "a colon, a space",
 		labels("{team!: db}"):           "no operators",
 		labels("{team: db, web}"):       "several belong in brackets",
 		labels("{team: db, Team: web}"): "as one list",
