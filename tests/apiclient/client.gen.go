@@ -354,7 +354,13 @@ type Acknowledgement struct {
 // Alert What another tool or a person has reported.
 type Alert struct {
 	Description *string `json:"description,omitempty"`
-	Labels      *[]struct {
+
+	// Fields What also counts as labels, such as the priority and each responder and tag.
+	Fields *[]struct {
+		Name  string `json:"name"`
+		Value string `json:"value"`
+	} `json:"fields,omitempty"`
+	Labels *[]struct {
 		Name  string `json:"name"`
 		Value string `json:"value"`
 	} `json:"labels,omitempty"`
@@ -895,7 +901,9 @@ type Silence struct {
 	Customers *[]Outlook `json:"customers,omitempty"`
 	From      time.Time  `json:"from"`
 	Id        string     `json:"id"`
-	Pattern   string     `json:"pattern"`
+
+	// Pattern With labels: HOST/TEST{NAME=VALUE}.
+	Pattern string `json:"pattern"`
 
 	// Planned It begins later.
 	Planned *bool `json:"planned,omitempty"`
@@ -919,8 +927,11 @@ type SilenceRequest struct {
 	// From A later start, at most 180 days ahead: 2026-12-24T18:00:00Z, or `tue 22:00 Europe/Berlin`. Without a zone it is UTC.
 	From *string `json:"from,omitempty"`
 
-	// Pattern HOST, HOST/TEST or @GROUP, perhaps with the wildcards * and ?.
-	Pattern string `json:"pattern"`
+	// Labels Silences only the alerts that have all these labels. A value may have wildcards, and `|` separates several. Without a pattern, the silence is for all hosts that the person may change.
+	Labels *map[string]string `json:"labels,omitempty"`
+
+	// Pattern HOST, HOST/TEST or @GROUP, perhaps with the wildcards * and ?. Needed unless there are labels.
+	Pattern *string `json:"pattern,omitempty"`
 }
 
 // Status defines model for Status.

@@ -175,9 +175,9 @@ func (s *apiStory) mailsAbout(text string) (n int) {
 func (s *apiStory) outage(t *testing.T) {
 	t.Helper()
 	ctx := t.Context()
-	replied(s.bob.AddSilenceWithResponse(ctx, api.SilenceRequest{Pattern: "*", For: "1h"}))(t, 403)
-	replied(s.bob.AddSilenceWithResponse(ctx, api.SilenceRequest{Pattern: "db1", For: "1h", From: new("2h")}))(t, 201)
-	replied(s.bob.AddSilenceWithResponse(ctx, api.SilenceRequest{Pattern: "db1", For: "1h", Because: new("deploy")}))(t, 201)
+	replied(s.bob.AddSilenceWithResponse(ctx, api.SilenceRequest{Pattern: new("*"), For: "1h"}))(t, 403)
+	replied(s.bob.AddSilenceWithResponse(ctx, api.SilenceRequest{Pattern: new("db1"), For: "1h", From: new("2h")}))(t, 201)
+	replied(s.bob.AddSilenceWithResponse(ctx, api.SilenceRequest{Pattern: new("db1"), For: "1h", Because: new("deploy")}))(t, 201)
 	s.Host.Down()
 	s.await(t, api.Down)
 	rig.Until(t, "the check without a silence is reported", func() bool { return s.mailsAbout("DOWN tcp on 127.0.0.1") > 0 })

@@ -218,7 +218,7 @@ func TestKeys(t *testing.T) {
 		"hosts.d/a/ssh":      {"\n### hosts.d", "\n### _host"},
 		"hosts.d/a/_host":    {"\n### _host", "\n### _maintenance"},
 		"alert.d/slack/a":    {"\n### alert.d", "\n### people.d"},
-		"inbound.d/a":        {"\n### inbound.d", "\n### status.d"},
+		"inbound.d/a":        {"\n### inbound.d", "\n| key of a rule"},
 		"status.d/a/page":    {"\n### status.d", "\n| a component"},
 		"cluster.yaml":       {"\n### cluster.yaml", "\n### cluster.key"},
 		"revoked.d/prober.a": {"\n### revoked.d", "\n### plugins"},

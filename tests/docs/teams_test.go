@@ -1,9 +1,12 @@
 package docs
 
 import (
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view"
@@ -42,5 +45,16 @@ func TestTeams(t *testing.T) {
 		if isShown := strings.Contains(text, "prometheus "+row[1]+"\n"); isShown && !strings.Contains(text, "  "+got.Rules[0]+"\n") {
 			t.Errorf("%s: the page lacks %q", row[1], got.Rules[0])
 		}
+	}
+}
+
+// The reference has the keys of a rule that confdir accepts.
+func TestKeysOfARule(t *testing.T) {
+	t.Parallel()
+	_, problems := confdir.Read(fstest.MapFS{"inbound.d/a": {Data: []byte("rules: [{unknown: x}]")}}, confdir.Defaults{})
+	want := strings.Split(strings.TrimPrefix(problems[0].Remedy, "keys are "), ", ")
+	slices.Sort(want)
+	if got := slices.Sorted(maps.Keys(rows(read(t), "\n| key of a rule", "\n\n"))); !slices.Equal(got, want) {
+		t.Errorf("the page has %v, the code %v", got, want)
 	}
 }
