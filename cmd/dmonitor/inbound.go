@@ -163,7 +163,9 @@ func viewSender(s inbound.Sender, e *proc.Env, receptions []store.Reception) sen
 		v.Expire = confdir.Duration(s.Expire.Duration())
 	}
 	for _, r := range receptions {
-		v.Accepted, v.Refused = v.Accepted.Later(r.Senders[s.Name].Accepted), v.Refused.Later(r.Senders[s.Name].Refused)
+		h := r.Senders[s.Name]
+		v.Accepted, v.Refused = v.Accepted.Later(h.Accepted), v.Refused.Later(h.Refused)
+		v.Ignored, v.Unclear = v.Ignored.Later(h.Ignored), v.Unclear.Later(h.Unclear)
 	}
 	return v
 }

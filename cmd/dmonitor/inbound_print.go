@@ -25,6 +25,12 @@ func (s senderView) printProblems(w io.Writer) {
 	for _, p := range s.Problems {
 		fmt.Fprintf(w, "problem of %s: %s\n", s.Name, p)
 	}
+	if s.Unclear.Reason != "" {
+		fmt.Fprintf(w, "last unclear request of %s: %s\n", s.Name, requestText(s.Unclear))
+	}
+	if s.Ignored.Reason != "" {
+		fmt.Fprintf(w, "last ignored fields of %s: %s\n", s.Name, requestText(s.Ignored))
+	}
 }
 
 func requestText(r store.Request) string {

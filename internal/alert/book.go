@@ -14,7 +14,9 @@ type Book struct {
 	node    string
 	limits  Limits
 	entries map[string]*entry
-	waiting map[string]*entry // those that have a job
+	waiting map[string]*entry            // those that have a job
+	members map[string]map[string]*entry // by group and id
+	oldest  int                          // format among the nodes
 	sources map[lane]*source
 	peers   map[string]peer
 	catalog events.Catalog // without Inbound, it isn't known yet
@@ -36,7 +38,7 @@ type peer struct {
 func NewBook(node string, limits Limits) *Book {
 	return &Book{
 		node: node, limits: limits, entries: map[string]*entry{}, waiting: map[string]*entry{}, sources: map[lane]*source{},
-		peers: map[string]peer{},
+		peers: map[string]peer{}, members: map[string]map[string]*entry{}, oldest: events.Format,
 	}
 }
 
@@ -46,6 +48,9 @@ func (b *Book) Peer(node string, arbiter bool, now time.Time) {
 		b.peers[node] = peer{arbiter, now}
 	}
 }
+
+// Oldest sets the oldest format among the nodes.
+func (b *Book) Oldest(format int) { b.oldest = format }
 
 // Configure sets the files in inbound.d and alert.d.
 func (b *Book) Configure(c events.Catalog) {
@@ -60,7 +65,7 @@ func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Reco
 	changed, overflows := map[string]bool{}, map[lane]refusal{}
 	add := func(record Record) {
 		e, m := b.entry(record.ID), record.Marks[0]
-		if e.state.stale(m) {
+		if e.state.late(m) {
 			b.stale++
 		}
 		if m.Action == Fire {
@@ -70,10 +75,16 @@ func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Reco
 		if b.touch(e, b.leads(m.Node), now); hurry && e.unsaved() {
 			b.plan(e, now, now)
 		}
+		if e.state.waiting.Waited.Equal(m.At) {
+			e.heard.late = now
+		}
 		e.hurried, e.paid = hurry, e.paid || m.Action == Close // A person waits for no flood.
 	}
-	for i := range reports {
-		r := &reports[i]
+	for _, report := range reports {
+		r := &report
+		if b.oldest >= exactFormat && !r.Alert.Manual {
+			r.format = exactFormat
+		}
 		s := b.source(r.Sender, r.Alert.Manual || r.Action == Close, r.Warning)
 		if b.admits(s, r, now) {
 			b.notePlace(*r, now)
@@ -176,7 +187,7 @@ type Summary struct {
 	Late    int       // whose events have waited for longer than an election
 	Since   time.Time // since when the first of them waits
 	Refused uint64    // firings beyond a limit, since the start
-	Stale   uint64    // repetitions that came just after their resolve, since the start
+	Stale   uint64    // firings that came just after their resolve, since the start
 }
 
 // Summary counts the alerts.

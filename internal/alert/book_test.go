@@ -194,19 +194,15 @@ func TestARepetitionAfterItsResolve(t *testing.T) {
 	end.Starts, end.Ends = r.Starts, w.now
 	w.accept(end)
 	w.pass(230*time.Second, 10*time.Second)
-	w.accept(r) // a duplicate
+	w.accept(r) // a duplicate, so its resolve follows
+	w.pass(50*time.Second, time.Second)
+	w.accept(end)
 	w.pass(time.Hour, time.Minute)
 	if w.want(r, "opened closed"); w.nodes[0].book.Summary(w.now).Stale != 1 {
 		t.Errorf("summary: %+v", w.nodes[0].book.Summary(w.now))
 	}
 	w.accept(r) // Prometheus reaches Alertmanager again.
 	w.want(r, "opened closed opened")
-	end.Ends = w.now
-	w.accept(end, r)
-	w.pass(4*time.Minute, 10*time.Second)
-	w.want(r, "opened closed opened closed")
-	w.accept(r)
-	w.want(r, "opened closed opened closed opened")
 }
 
 func TestAFiringThatBeginsAnewIsANewOutage(t *testing.T) {

@@ -35,21 +35,25 @@ func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommit
 	for _, l := range slices.SortedFunc(maps.Keys(b.sources), lane.compare) {
 		b.tendSource(b.sources[l], now)
 	}
-	var ending []string
+	var changed []string
 	for id, e := range b.entries {
 		switch {
+		case e.hasWaited(now):
+			e.view = e.view.merged(Record{Marks: []Mark{e.state.waiting}})
+			changed = append(changed, id)
 		case e.working || b.waiting[id] != nil:
 		case e.open():
 			if e.chore = b.chore(e, majority, now); e.chore != nil {
-				ending = append(ending, id)
+				changed = append(changed, id)
 			}
 		case now.Sub(moment.Later(e.view.Latest, e.lastEvent())) > Memory && !slices.ContainsFunc(e.slots, func(s slot) bool { return s.open }):
 			e.owner.known--
+			b.dismiss(e)
 			delete(b.entries, id)
 		}
 	}
-	slices.Sort(ending)
-	for _, id := range ending {
+	slices.Sort(changed)
+	for _, id := range changed {
 		b.touch(b.entries[id], true, now)
 	}
 	longest := func(x, y *entry) int { return cmp.Or(x.due.Compare(y.due), cmp.Compare(x.view.ID, y.view.ID)) }
@@ -106,7 +110,7 @@ func (b *Book) chore(e *entry, majority bool, now time.Time) *Mark {
 		m.Action, m.Said = expire, last.At
 		m.Reason = fmt.Sprintf("expired: %s has not repeated it for %s", e.view.Sender, events.Span(after))
 	case e.state.on() && s.foreign && s.at.After(last.At) && now.Sub(s.at).Abs() >= foreignPause:
-		last.At = m.At
+		last.At, last.Waited = m.At, time.Time{}
 		m = last
 	default:
 		return nil

@@ -17,7 +17,8 @@ const placeWithin = time.Minute
 type heard struct {
 	last     time.Time // of the last firing or end
 	resolve  time.Time
-	unplaced *Report // the last report, if the alert was unknown when it came
+	late     time.Time // the firing that waits
+	unplaced *Report   // the last report, if the alert was unknown when it came
 }
 
 // Behind returns, by id, the alerts of which the book has something that seems newer than one of these reports. The clock of one of the two
@@ -98,6 +99,9 @@ func (e *entry) hear(before *judgement, now time.Time) {
 	if !e.state.resolvedAt.Equal(before.resolvedAt) {
 		e.heard.resolve = now
 	}
+	if waited := e.state.waiting.Waited; !waited.Equal(before.waiting.Waited) {
+		e.heard.late = moment.Earlier(waited, now)
+	}
 }
 
 // lastHeard returns when the last firing or end came, by this arbiter's clock.
@@ -124,7 +128,7 @@ func (b *Book) setBack(now time.Time) {
 		past(&s.missing, &s.moved)
 	}
 	for _, e := range b.entries {
-		past(&e.due, &e.since, &e.announced, &e.heard.last, &e.heard.resolve)
+		past(&e.due, &e.since, &e.announced, &e.heard.last, &e.heard.resolve, &e.heard.late)
 		for i := range e.begins {
 			past(&e.begins[i])
 		}

@@ -11,7 +11,8 @@
 //	record.go   merges records          judge.go    says which reports count      events.go   words the events
 //	book.go     takes the inputs        jobs.go     says what to write next       chores.go   expiry, removed files, no majority
 //	limits.go   keeps floods apart      pace.go     lets checks overtake them     prune.go    bounds the history of alerts
-//	overflow.go stands for the rest     clock.go    copes with wrong clocks
+//	overflow.go stands for the rest     clock.go    copes with wrong clocks       late.go     lets a late firing wait
+//	known.go    says which alerts share a key
 //
 // # Limits
 //

@@ -16,6 +16,8 @@ type entry struct {
 	state  *judgement
 	slots  []slot // usually one
 	heard  heard
+	// As in its record, but an older node may store that without them.
+	group, member string
 
 	due       time.Time // when to do its next job; zero: it has none
 	since     time.Time // since when events wait to be committed; zero: none does

@@ -39,6 +39,7 @@ func (b *Book) touch(e *entry, first bool, now time.Time) {
 	e.state = judge(e.view.Marks)
 	e.hear(before, now)
 	b.count(e, before.first.At, now)
+	b.enrol(e)
 	at := now
 	next, noticed := e.change(b.node, now)
 	e.countEvent(noticed && next.Remark == nil, now)
@@ -49,7 +50,7 @@ func (b *Book) touch(e *entry, first bool, now time.Time) {
 		e.since = now
 	}
 	switch {
-	case noticed || e.chore != nil || settles || e.unsaved() && (e.seq == 0 || !e.view.Acked.Equal(e.stored.Acked)):
+	case noticed || e.chore != nil || settles || e.unsaved() && e.mustBeShared():
 	case e.unsaved():
 		at = now.Add(lazy)
 		if last := judge(e.stored.Marks).last; b.expiry(e, last) > 0 { // An arbiter that has missed the repetition must learn it in time.
@@ -64,6 +65,11 @@ func (b *Book) touch(e *entry, first bool, now time.Time) {
 		at = at.Add(lead)
 	}
 	b.plan(e, at, now)
+}
+
+// mustBeShared reports whether the unsaved reports of an entry matter to an arbiter that has missed them, although no event follows now.
+func (e *entry) mustBeShared() bool {
+	return e.seq == 0 || !e.view.Acked.Equal(e.stored.Acked) || !e.state.waiting.At.Equal(judge(e.stored.Marks).waiting.At)
 }
 
 // settled returns the ends that the record doesn't know yet.

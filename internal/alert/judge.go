@@ -11,6 +11,8 @@ const (
 	senderSkew = time.Minute
 	// lateAtMost is how long after a resolve a copy of an earlier repetition may arrive. After that, the sender means it.
 	lateAtMost = 4 * time.Minute
+	// exactFormat is the first format in which no firing is dropped, no repetition lowers an outage, and alerts can share a key.
+	exactFormat = 6
 	// Tick is the least time between two reports of one node. Corrections take the nanoseconds in between.
 	Tick = time.Microsecond
 )
@@ -25,6 +27,8 @@ type judgement struct {
 
 	resolved   time.Time // what began before this is over, by the sender's clock
 	resolvedAt time.Time // when the last resolve was received
+	resolves   []resolve // since the alert last began
+	waiting    Mark      // the firing that follows at its At, unless a further resolve comes first: see late.go
 }
 
 func judge(marks []Mark) *judgement {
@@ -34,7 +38,7 @@ func judge(marks []Mark) *judgement {
 			j.steps = append(j.steps, Mark{Action: Close, At: m.At.Add(-Tick / 2), Node: m.Node, Reason: why})
 		}
 		if j.add(m) {
-			j.steps = append(j.steps, m)
+			j.steps = append(j.steps, j.last)
 		}
 	}
 	return j
@@ -42,9 +46,9 @@ func judge(marks []Mark) *judgement {
 
 func (j *judgement) on() bool { return j.last.Action == Fire }
 
-// stale reports whether a mark is a late copy of a firing that is resolved.
-func (j *judgement) stale(m Mark) bool {
-	return m.Action == Fire && !m.Said.IsZero() && m.Said.Before(j.resolved) && m.At.Sub(j.resolvedAt) < lateAtMost
+// restsOn reports whether the state would be another one without a mark.
+func (j *judgement) restsOn(m Mark) bool {
+	return m.compare(j.last) == 0 || j.on() && m.compare(j.first) == 0
 }
 
 // replacedBy says why the next mark ends the present firing and begins another one, which notifies again; or nothing.
@@ -66,9 +70,15 @@ func (j *judgement) add(m Mark) (counts bool) {
 		if j.stale(m) {
 			return false
 		}
+		if j.late(m) {
+			j.wait(m)
+			return false
+		}
 		begins := !j.on() || j.replacedBy(m) != ""
 		if begins {
-			j.starts = time.Time{}
+			j.starts, j.resolves, j.waiting = time.Time{}, nil, Mark{}
+		} else if m.Format >= exactFormat { // A repetition never lowers an outage.
+			m.Warning = m.Warning && j.last.Warning
 		}
 		if begins || j.last.Warning != m.Warning {
 			j.first, j.ack = m, Mark{}
@@ -82,6 +92,7 @@ func (j *judgement) add(m Mark) (counts bool) {
 		// If the firing has no time, only a resolve that was heard before is known to be about an earlier one.
 		counts = m.Said.IsZero() || until.After(j.starts) && (until.After(j.resolved) || !j.starts.IsZero())
 		j.resolved, j.resolvedAt = moment.Later(j.resolved, until), m.At
+		j.hearResolve(resolve{node: m.Node, at: m.At, until: until})
 	case Acknowledge:
 		j.ack = m
 	case Close:

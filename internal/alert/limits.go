@@ -139,7 +139,8 @@ func (b *Book) admits(s *source, r *Report, now time.Time) bool {
 		return b.hasRoom(s, now)
 	}
 	j := *e.state
-	if j.add(r.record().Marks[0]); j.first.At.Equal(e.state.first.At) {
+	j.add(r.record().Marks[0])
+	if beginsToWait := j.waits() && !e.state.waits(); !beginsToWait && j.first.At.Equal(e.state.first.At) {
 		return true // It begins nothing.
 	}
 	return !b.flaps(e, now) && (b.hasRoom(s, now) || e.counted == s && s.count(now).Daily < l.Each.Daily) // It may have its place already.

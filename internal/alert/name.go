@@ -26,7 +26,19 @@ func (r *Report) ID() string {
 	if r.Action == Close {
 		return r.Check.AlertID()
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%t %q %s", r.Alert.Manual, r.Sender, r.Key))
+	if r.Member == "" {
+		return r.Group()
+	}
+	return digits(r.Group() + " " + r.Member)
+}
+
+// Group returns what all alerts with this report's key have in common. It is the ID of the key's own alert.
+func (r *Report) Group() string {
+	return digits(fmt.Sprintf("%t %q %s", r.Alert.Manual, r.Sender, r.Key))
+}
+
+func digits(identity string) string {
+	sum := sha256.Sum256([]byte(identity))
 	return hex.EncodeToString(sum[:])[:events.AlertDigits]
 }
 
@@ -46,6 +58,7 @@ func (r Report) Tidied() Report {
 	r.Sender, r.Name = events.CleanText(r.Sender, maxName), events.CleanText(r.Name, maxName)
 	r.By, r.Reason = events.CleanText(r.By, maxName), events.CleanText(r.Reason, events.MaxReason/2)
 	r.Key = strings.ToValidUTF8(r.Key, "\uFFFD") // as JSON carries it
+	r.Member = events.CleanText(r.Member, maxName)
 	r.Starts, r.Ends = plausible(r.Starts), plausible(r.Ends)
 	a := r.Alert.Tidied()
 	for sizeOf(a) > MaxText && len(a.Labels)+len(a.Links) > 0 {

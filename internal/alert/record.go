@@ -33,6 +33,11 @@ type Mark struct {
 	// Of an overflow: for how many alerts it stands, and whether one of them was refused for the first time.
 	More int  `json:"more,omitempty"`
 	News bool `json:"news,omitempty"`
+	// Format is exactFormat if all nodes had that format when the report came. Otherwise the report means what it means to older nodes:
+	// a late firing is dropped, and a warning ends an outage. So all arbiters judge a record alike, and an upgrade changes no past.
+	Format int `json:"format,omitempty"`
+	// Waited is when a late firing was received, if this mark says that no further resolve has followed it.
+	Waited time.Time `json:"waited,omitzero"`
 
 	corrects bool // it is no report, but puts the log right
 }
@@ -46,6 +51,8 @@ type Record struct {
 	ID     string        `json:"id"`
 	Sender string        `json:"sender,omitempty"` // empty if all that is known is that a person has closed it
 	Manual bool          `json:"manual,omitempty"`
+	Group  string        `json:"group,omitempty"` // with Member, as in its reports
+	Member string        `json:"member,omitempty"`
 	Marks  []Mark        `json:"marks,omitempty"` // the oldest first
 	Alert  *events.Alert `json:"alert,omitempty"` // the latest text, until all is over
 	Check  events.Check  `json:"check,omitzero"`  // of all its events until then; the arbiter that stores it first has chosen it
@@ -59,8 +66,11 @@ type Record struct {
 
 // record returns a record of only this report.
 func (r *Report) record() Record {
-	m := Mark{Action: r.Action, At: r.Received.UTC(), Node: r.Node}
+	m := Mark{Action: r.Action, At: r.Received.UTC(), Node: r.Node, Format: r.format}
 	record := Record{ID: r.ID(), Sender: r.Sender, Manual: r.Alert.Manual, Latest: m.At}
+	if r.Member != "" {
+		record.Group, record.Member = r.Group(), r.Member
+	}
 	switch r.Action {
 	case Fire:
 		m.Said, m.Check, m.Warning, m.Severity, m.Expire = r.Starts, CheckOf(*r), r.Warning, r.Alert.Severity, r.Expire
@@ -114,6 +124,7 @@ func (r Record) merged(o Record) Record {
 	slices.SortStableFunc(all, Mark.compare)
 	r.Marks = thinned(slices.CompactFunc(all, func(a, b Mark) bool { return a.compare(b) == 0 }))
 	r.ID, r.Sender, r.Manual = cmp.Or(r.ID, o.ID), cmp.Or(r.Sender, o.Sender), r.Manual || o.Manual
+	r.Group, r.Member = cmp.Or(r.Group, o.Group), cmp.Or(r.Member, o.Member)
 	r.Done, r.Calmed, r.Acked = moment.Later(r.Done, o.Done), moment.Later(r.Calmed, o.Calmed), moment.Later(r.Acked, o.Acked)
 	if n := len(r.Marks); n > 0 {
 		r.Latest = moment.Later(r.Latest, r.Marks[n-1].At)
@@ -122,11 +133,15 @@ func (r Record) merged(o Record) Record {
 	if o.Alert != nil && counts && o.Worded.After(r.Worded) {
 		r.Alert, r.Worded = o.Alert, o.Worded
 	}
-	if i := slices.IndexFunc(r.Marks, func(m Mark) bool { return m.Action == Fire && m.At.After(r.ended(m.Warning)) }); i >= 0 {
-		r.Check = r.check(r.Marks[i])
-	} else if j := judge(r.Marks); j.on() {
+	j := judge(r.Marks)
+	switch i := slices.IndexFunc(j.steps, func(m Mark) bool { return m.Action == Fire && m.At.After(r.ended(m.Warning)) }); {
+	case i >= 0:
+		r.Check = r.check(j.steps[i])
+	case j.on():
 		r.Check = r.check(j.last)
-	} else {
+	case j.waits():
+		r.Check = r.check(j.waiting)
+	default:
 		r.Alert, r.Check, r.Worded = nil, events.Check{}, time.Time{}
 	}
 	return r
@@ -149,7 +164,7 @@ func (r *Record) same(o *Record) bool {
 		slices.EqualFunc(r.Marks, o.Marks, func(a, b Mark) bool { return a.compare(b) == 0 })
 }
 
-// thinned leaves out the marks that can't matter: repetitions of what is resolved, and those in the middle of a row of the same.
+// thinned leaves out the marks that can't matter: stale ones, and those in the middle of a row of the same.
 func thinned(marks []Mark) (kept []Mark) {
 	var j, before judgement // of kept, with and without its last
 	for _, m := range marks {
@@ -159,7 +174,8 @@ func thinned(marks []Mark) (kept []Mark) {
 		with, without := j, before
 		with.add(m)
 		without.add(m)
-		if n := len(kept); n > 1 && alike(kept[n-2], m) && alike(kept[n-1], m) && without.first.At.Equal(with.first.At) &&
+		sameOutcome := without.first.At.Equal(with.first.At) && without.waiting.At.Equal(with.waiting.At)
+		if n := len(kept); n > 1 && alike(kept[n-2], m) && alike(kept[n-1], m) && sameOutcome &&
 			!kept[n-1].Said.After(moment.Later(kept[n-2].Said, m.Said)) {
 			kept, j = kept[:n-1], before
 		}
@@ -167,14 +183,20 @@ func thinned(marks []Mark) (kept []Mark) {
 		j.add(m)
 	}
 	for len(kept) > maxMarks {
-		if kept[0].compare(j.last) == 0 { // The state must stay.
-			kept[1] = kept[0]
-		}
-		kept = kept[1:]
+		i := slices.IndexFunc(kept, func(m Mark) bool { return !j.restsOn(m) })
+		kept = slices.Delete(kept, i, i+1)
 	}
 	return kept
 }
 
 func alike(a, b Mark) bool {
-	return a.Action == b.Action && a.Warning == b.Warning && (a.Action == Fire || a.Said.IsZero() == b.Said.IsZero())
+	switch {
+	case a.Action != b.Action || a.Warning != b.Warning:
+		return false
+	case a.Action == Fire:
+		return a.Waited.Equal(b.Waited)
+	case a.Action == Resolve && !a.Said.IsZero() && a.Node != b.Node: // It matters to a late firing which nodes have received it.
+		return false
+	}
+	return a.Said.IsZero() == b.Said.IsZero()
 }

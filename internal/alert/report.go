@@ -26,6 +26,9 @@ type Report struct {
 	Sender string `json:"sender"` // the file in inbound.d; with Alert.Manual the person
 	Key    string `json:"key"`    // the sender's identity of the alert: a fingerprint, a dedup_key, an alias or an id
 	Action Action `json:"action"`
+	// Member tells apart the alerts that share a key: the hosts of a script, or the members of a group. Without it, the report is about
+	// the key's own alert.
+	Member string `json:"member,omitempty"`
 
 	Host    string       `json:"host,omitempty"` // of Fire: a valid host
 	Name    string       `json:"name,omitempty"` // of Fire: the alert's name as the sender writes it, which begins the name of its test
@@ -42,6 +45,8 @@ type Report struct {
 
 	Node     string    `json:"node"`     // that received it; the Intake sets it, and Received
 	Received time.Time `json:"received"` // by that node's clock
+
+	format int // see Mark.Format; the book sets it
 }
 
 // ErrUnsafe is returned if reports can't be kept on two nodes. The sender has to try again.

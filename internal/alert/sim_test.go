@@ -30,14 +30,19 @@ type referee struct {
 	fired            time.Time // when the last outage was due
 	events           []string
 	warnings         int
+	waiting          *told // a late firing
 }
 
 func (j *referee) hear(r told, at time.Time) {
 	level, end := "", "removed"
 	switch r.Action {
 	case alert.Fire:
-		if r.firing > 0 && r.firing <= j.resolved && at.Sub(j.ended) < 4*time.Minute {
-			return // a repetition from before the resolve
+		isLate := r.firing > 0 && r.firing <= j.resolved && at.Sub(j.ended) < 4*time.Minute
+		if isLate && j.level == "" {
+			j.waiting = &r
+		}
+		if isLate && (j.level == "" || r.firing < j.firing) {
+			return
 		}
 		if r.Starts.Sub(j.heard) > time.Minute && r.Starts.Sub(j.starts) > time.Minute {
 			j.become("", end, at) // It has begun anew.
@@ -46,7 +51,8 @@ func (j *referee) hear(r told, at time.Time) {
 			j.firing, j.starts = 0, time.Time{}
 		}
 		j.starts, j.heard = moment.Later(j.starts, r.Starts), moment.Later(j.heard, at)
-		if j.firing, level = max(j.firing, r.firing), "down"; r.Warning {
+		j.firing, j.waiting, level = max(j.firing, r.firing), nil, "down"
+		if r.Warning && j.level != "down" {
 			level = "warning"
 		}
 	case alert.Resolve:
@@ -117,6 +123,31 @@ func (s *sender) next(w *world) told {
 	return r
 }
 
+// settle ends the wait of a late firing: its resolve follows, or time passes.
+func (s *sender) settle(w *world) {
+	late := *s.waiting
+	s.waiting = nil
+	if w.rand.IntN(2) == 0 {
+		i := slices.IndexFunc(s.sent, func(r told) bool { return r.Action == alert.Resolve && r.firing >= late.firing })
+		w.insist(s.sent[i].Report)
+		s.hear(s.sent[i], w.received)
+		return
+	}
+	heard, ended := s.heard, s.ended
+	s.ended = time.Time{}
+	s.hear(late, w.received)
+	s.heard, s.ended = moment.Later(heard, w.received.Add(time.Minute)), ended
+	w.pass(7*time.Minute, 5*time.Second)
+}
+
+// insist sends a report to any node until it is accepted.
+func (w *world) insist(r alert.Report) {
+	for !w.send(w.nodes[w.rand.IntN(len(w.nodes))], r) {
+		w.disturb()
+		w.pass(time.Second, time.Second)
+	}
+}
+
 func (w *world) disturb() {
 	switch n := w.nodes[w.rand.IntN(len(w.nodes))]; w.rand.IntN(14) {
 	case 0:
@@ -161,14 +192,14 @@ func simulate(t *testing.T, seed uint64) (extra uint64) {
 		s := senders[w.rand.IntN(len(senders))]
 		w.now = w.now.Add(time.Millisecond)
 		r := s.next(w)
-		for !w.send(w.nodes[w.rand.IntN(len(w.nodes))], r.Report) {
-			w.disturb()
-			w.pass(time.Second, time.Second)
-		}
+		w.insist(r.Report)
 		for s.hear(r, w.received); w.rand.IntN(3) == 0; {
 			if w.send(w.nodes[w.rand.IntN(len(w.nodes))], r.Report) {
 				s.hear(r, w.received)
 			}
+		}
+		if s.waiting != nil {
+			s.settle(w)
 		}
 		if w.faulty {
 			w.disturb()
@@ -182,7 +213,7 @@ func simulate(t *testing.T, seed uint64) (extra uint64) {
 		}
 	}
 	w.nodes[seed%3].book = nil // for good, with its disk
-	w.pass(3*time.Minute, 2*time.Second)
+	w.pass(7*time.Minute, 2*time.Second)
 	for _, s := range senders {
 		if extra += w.wantLastOutage(s); !w.gaps {
 			w.want(fire(s.key), strings.Join(s.events, " "))

@@ -71,12 +71,12 @@ func (w *Watch) Stamped(o *events.Outage) *events.Outage {
 		return o
 	}
 	stamped := *o
-	stamped.Format = w.oldest()
+	stamped.Format = w.Oldest()
 	return &stamped
 }
 
-// oldest returns the oldest format among the nodes, without the remote probers. Until the first look has worked, the presences count.
-func (w *Watch) oldest() int {
+// Oldest returns the oldest format among the nodes, without the remote probers. Until the first look has worked, the presences count.
+func (w *Watch) Oldest() int {
 	format := events.Format
 	if w == nil {
 		return format

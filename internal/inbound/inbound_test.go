@@ -82,11 +82,12 @@ var cases = []struct {
 
 	{
 		"Alertmanager as PagerDuty", pagerDuty, `{"event_action":"trigger","dedup_key":"d","client":"Alertmanager","client_url":"http://am","payload":{"summary":"[FIRING:2] Disk",
-		"source":"Alertmanager","severity":"error","custom_details":{"num_firing":"2","resolved":"","firing":"Labels:\n - instance = db:1\n - m = a\nAnnotations:\n - x = y\nLabels:\n - instance = db:1\n - m = b\n"}}}`,
-		`fire d db/Disk "Disk" "m: a\nx: y\n\nm: b" warning=false [{instance db:1}] [{Alertmanager http://am}] expire=0s`,
+		"source":"Alertmanager","severity":"error","custom_details":{"num_firing":"2","resolved":"","firing":"Labels:\n - instance = db:1\n - m = a\nAnnotations:\n - x = y\nLabels:\n - instance = db:1\n - m = b\nAnnotations:\nSource: http://p/g\n"}}}`,
+		`fire d db/Disk "Disk" "x: y" warning=false [{instance db:1} {m a}] [{Alertmanager http://am}] expire=0s` + "\n" +
+			`fire d db/Disk "Disk" "" warning=false [{instance db:1} {m b}] [{Graph http://p/g} {Alertmanager http://am}] expire=0s`,
 	},
 	{"a newer Alertmanager as PagerDuty", pagerDuty, `{"event_action":"trigger","dedup_key":"d","client":"Alertmanager","payload":{"summary":"[FIRING:1] Disk","source":"Alertmanager",
-		"custom_details":{"firing":[{"labels":{"host":"db"},"annotations":{"summary":"full"}}]}}}`, `fire d db/full "full" "full" warning=false [{host db}] [] expire=0s`},
+		"custom_details":{"firing":[{"labels":{"host":"db"},"annotations":{"summary":"full"}}]}}}`, `fire d db/full "full" "" warning=false [{host db}] [] expire=0s`},
 	{
 		"Kuma", pagerDuty, `{"event_action":"trigger","dedup_key":"Uptime Kuma/3","payload":{"summary":"down","severity":"warning","source":"https://www.test:8443/x"}}`,
 		`fire Uptime www.test/down "down" "" warning=true [{source https://www.test:8443/x}] [] expire=0s`,
@@ -111,8 +112,32 @@ var cases = []struct {
 	{
 		"a group as Opsgenie", opsgenie, `{"message":"[FIRING:1] Web (x)","details":{"alertname":"Web"},
 		"description":"Slow\nAlerts Firing:\nLabels:\n - alertname = Web\nAnnotations:\n - summary = Slow\nSource: \n"}`,
-		`fire new tool/Web "Slow" "Slow\n\nsummary: Slow" warning=false [{alertname Web}] [] expire=0s`,
+		`fire new tool/Web "Slow" "" warning=false [{alertname Web}] [] expire=0s`,
 	},
+	{
+		"a mixed group as Opsgenie, with a resolved member", opsgenie, `{"message":"[FIRING:3] shop","priority":"P4","description":"See the wiki\nAlerts Firing:\n` +
+			`Labels:\n - alertname = A\n - instance = db:1\n - severity = critical\nAnnotations:\n - description = one\ntwo\nSource: \n` +
+			`Labels:\n - alertname = B\n - severity = warning\nAnnotations:\nSource: \nLabels:\n - alertname = C\nAnnotations:\nSource: \n\n` +
+			`Alerts Resolved:\nLabels:\n - alertname = D\nAnnotations:\nSource: \n"}`,
+		`fire new db/A "A" "one\ntwo\n\nSee the wiki" warning=false [{alertname A} {instance db:1} {severity critical}] [] expire=0s` + "\n" +
+			`fire new tool/B "B" "See the wiki" warning=true [{alertname B} {severity warning}] [] expire=0s` + "\n" +
+			`fire new tool/C "C" "See the wiki" warning=false [{alertname C}] [] expire=0s`,
+	},
+	{
+		"a group of Grafana as Opsgenie", opsgenie, `{"message":"[FIRING:1, RESOLVED:1] A","description":"**Firing**\n\nValue: B=3\nLabels:\n - alertname = A\n` +
+			`Annotations:\nSource: https://g/r\nSilence: https://g/s\nPanel: https://g/p\n\n\n**Resolved**\n\nValue: B=0\nLabels:\n - alertname = B\nAnnotations:\n"}`,
+		`fire new tool/A "A" "values: B=3" warning=false [{alertname A}] [{Graph https://g/r} {Panel https://g/p}] expire=0s`,
+	},
+	{
+		"a list that is cut in a member's labels", opsgenie, `{"message":"[FIRING:3] A","description":"Labels:\n - alertname = A\nAnnotations:\nSource: \nLabels:\n - alertn"}`,
+		`fire new tool/A "A" "" warning=false [{alertname A}] [] expire=0s` + "\n" +
+			`fire new tool/missing "2 alerts of a group didn't arrive: the sender has cut the list" "Look at the sender for the other alerts." warning=false [] [] expire=0s`,
+	},
+	{
+		"Grafana OnCall's webhook", Webhook, `{"alert_uid":"u","title":"Uplink","state":"alerting","message":"port 7","link_to_upstream_details":"https://n/7"}`,
+		`fire u tool/Uplink "Uplink" "port 7" warning=false [] [{Source https://n/7}] expire=0s`,
+	},
+	{"the end of Grafana OnCall's alert", Webhook, `{"alert_uid":"u","state":"OK"}`, "resolve u"},
 	{"no message", opsgenie, `{"alias":"41"}`, "error: message is missing"},
 }
 

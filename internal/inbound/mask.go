@@ -3,6 +3,7 @@ package inbound
 import (
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/alert"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -17,8 +18,15 @@ func (m *Message) Mask(key string) {
 			*s = masked(*s, key)
 		}
 	}
-	for i := range m.reports {
-		r, a := &m.reports[i], &m.reports[i].Alert
+	mask(&m.Ignored, &m.unclear)
+	var all []*alert.Report
+	for _, reports := range [][]alert.Report{m.reports, m.whole} {
+		for i := range reports {
+			all = append(all, &reports[i])
+		}
+	}
+	for _, r := range all {
+		a := &r.Alert
 		if strings.Contains(r.Key, key) {
 			r.Key = hash(r.Key)
 		}

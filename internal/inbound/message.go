@@ -27,9 +27,14 @@ type Message struct {
 	ID      string // the identity of its only alert, for the reply
 	Repeats bool   // the sender repeats what still fires
 	Lost    string // what is missing of it, and why; empty: nothing
-	Ignored string // a hint for the reply about fields that have no meaning
+	Ignored string // the names of its fields that have no meaning
 
 	reports []alert.Report
+	whole   []alert.Report // what an older node makes of it, if that may differ
+	scope   scope          // nil: the reports name their alerts themselves
+
+	unclear     string
+	endsByTitle bool // it is in another tool's words, whose title may differ from the firing's
 
 	namesHost bool // a script has named the host of its alert, so host_labels don't count
 }
@@ -43,10 +48,7 @@ func (m Message) Reports(from events.Inbound) []alert.Report {
 	all := slices.Clone(m.reports)
 	for i := range all {
 		r := &all[i]
-		r.Sender = from.Name
-		if events.CleanText(r.Key, longestKey) != r.Key {
-			r.Key = hash(r.Key)
-		}
+		r.Sender, r.Key = from.Name, storedKey(r.Key)
 		if r.Action == alert.Fire {
 			m.label(r, &from)
 			r.Host, r.Expire = cmp.Or(r.Host, from.Name), expire
@@ -56,6 +58,21 @@ func (m Message) Reports(from events.Inbound) []alert.Report {
 		}
 	}
 	return all
+}
+
+// Size returns how many alerts the request names.
+func (m Message) Size() int { return len(m.reports) }
+
+// Ends reports whether the request says that something is resolved.
+func (m Message) Ends() bool {
+	return slices.ContainsFunc(m.reports, func(r alert.Report) bool { return r.Action == alert.Resolve })
+}
+
+func storedKey(key string) string {
+	if events.CleanText(key, longestKey) != key {
+		return hash(key)
+	}
+	return key
 }
 
 func hash(s string) string {
@@ -92,11 +109,15 @@ func (f firing) report() alert.Report {
 	}
 	r := alert.Report{Key: f.key, Action: alert.Fire, Name: cmp.Or(name, a.Title), Alert: *a.Tidied()}
 	r.Alert.Fields = f.unlisted(r.Alert.Labels)
-	r.Warning = slices.Contains([]string{"warning", "info", "p4", "p5"}, strings.ToLower(a.Severity))
+	r.Warning = isWarning(a.Severity)
 	for _, text := range append([]string{f.labels["host"], f.labels["instance"]}, f.hosts...) {
 		r.Host = cmp.Or(r.Host, hostIn(text))
 	}
 	return r
+}
+
+func isWarning(severity string) bool {
+	return slices.Contains([]string{"warning", "info", "p4", "p5"}, strings.ToLower(severity))
 }
 
 // link adds a link, unless it has no address or is there already.

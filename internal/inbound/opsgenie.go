@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
@@ -57,31 +58,49 @@ func Opsgenie(body []byte, newID string) (Message, error) {
 	})
 	f.labels["tags"] = strings.Join(words, ", ")
 	maps.Copy(f.labels, o.Details)
-	if strings.Contains(f.description, "\nLabels:\n") {
-		f.readGroup(f.description)
+	var members list
+	if strings.Contains("\n"+f.description, "\nLabels:\n") {
+		members = readList(f.description)
 	}
 	f.linksAmongLabels()
 	f.link("Source", string(o.Source))
-	return Message{ID: f.key, reports: []alert.Report{f.report()}}, nil
+	return f.message(members, ""), nil
 }
 
 // ErrNoAction means that dmonitor doesn't have this part of Opsgenie's API.
-var ErrNoAction = errors.New("dmonitor can create, acknowledge and close alerts, and has no other part of Opsgenie's API")
+var ErrNoAction = errors.New("dmonitor can create, acknowledge and close alerts and raise their priority, and has no other part of Opsgenie's API")
 
 // OpsgenieAction reads a request about the alert with an alias or an id, which are the same here. Some requests have no effect, and are
 // accepted so that senders log no error: Alertmanager puts the message and the description that it has just posted, and Zabbix
 // passes on comments. The body may be anything, because the end of an alert must not depend on it.
 func OpsgenieAction(id, action string, body []byte) (Message, error) {
-	m := Message{ID: id}
+	o, _ := decode[opsgenieAlert](body)
+	m := Message{ID: id, scope: groupScope{}}
+	var r alert.Report
 	switch action {
 	case "close":
-		m.reports = []alert.Report{{Key: id, Action: alert.Resolve}}
+		r.Action = alert.Resolve
 	case "acknowledge":
-		o, _ := decode[opsgenieAlert](body)
-		m.reports = []alert.Report{{Key: id, Action: alert.Acknowledge, By: string(o.User)}}
+		r.Action, r.By = alert.Acknowledge, string(o.User)
+	case "priority":
+		if !isPriority(string(o.Priority)) {
+			return Message{}, errors.New("priority: want P1 to P5")
+		}
+		if isWarning(string(o.Priority)) { // An open outage is never lowered.
+			return Message{ID: id}, nil
+		}
+		r.Action, r.Alert.Severity, m.scope = alert.Fire, string(o.Priority), raiseScope{}
 	case "message", "description", "notes", "unacknowledge":
+		return Message{ID: id}, nil
 	default:
-		return m, ErrNoAction
+		return Message{ID: id}, ErrNoAction
+	}
+	// An alias may begin with a slash, but a sender may also have doubled the one before it.
+	for _, key := range slices.Compact([]string{id, cmp.Or(strings.TrimLeft(id, "/"), id)}) {
+		r.Key = key
+		m.reports = append(m.reports, r)
 	}
 	return m, nil
 }
+
+var isPriority = regexp.MustCompile(`^[Pp][1-5]$`).MatchString

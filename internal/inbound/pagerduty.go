@@ -51,24 +51,24 @@ func PagerDuty(body []byte, newID string) (Message, error) {
 	case e.Action == "trigger" && e.Payload.Summary == "":
 		return Message{}, errors.New("payload.summary is missing")
 	case e.Action == "trigger":
-		r = e.firing(cmp.Or(r.Key, newID)).report()
+		details := e.Payload.Details // Alertmanager and Grafana list the alerts of the group there.
+		return e.firing(cmp.Or(r.Key, newID)).message(readList(details["firing"]), details["num_firing"]), nil
 	case r.Action == "":
 		return Message{}, errors.New("event_action: want trigger, acknowledge or resolve")
 	case r.Key == "":
 		return Message{}, errors.New("dedup_key is missing")
 	}
-	return Message{ID: r.Key, reports: []alert.Report{r}}, nil
+	return Message{ID: r.Key, reports: []alert.Report{r}, scope: groupScope{}}, nil
 }
 
 func (e *pagerDutyEvent) firing(key string) firing {
 	p := e.Payload
 	f := firing{key: key, title: string(p.Summary), severity: string(p.Severity), labels: fields{}}
 	maps.Copy(f.labels, p.Details)
-	if group, ok := f.labels["firing"]; ok { // Alertmanager and Grafana list the alerts of the group.
+	if _, isGroup := f.labels["firing"]; isGroup {
 		for _, name := range []string{"firing", "resolved", "num_firing", "num_resolved"} {
 			delete(f.labels, name)
 		}
-		f.readGroup(group)
 	}
 	if p.Source != e.Client { // Alertmanager names itself.
 		host, _, _ := strings.Cut(string(p.Source), " : ") // Zabbix adds the address.

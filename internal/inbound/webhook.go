@@ -17,7 +17,9 @@ import (
 // MaxGroup is how many alerts of one request are read.
 const MaxGroup = 5000
 
-// webhook is a message of Alertmanager or Grafana, or one plain alert.
+const lookAtSender = "Look at the sender for the other alerts."
+
+// webhook is a message of Alertmanager or Grafana.
 type webhook struct {
 	Status    text            `json:"status"`
 	Alerts    json.RawMessage `json:"alerts"`
@@ -25,14 +27,6 @@ type webhook struct {
 	Truncated text            `json:"truncatedAlerts"`
 	Common    fields          `json:"commonLabels"`
 	External  text            `json:"externalURL"`
-
-	ID          text   `json:"id"`
-	Host        text   `json:"host"`
-	Title       text   `json:"title"`
-	Description text   `json:"description"`
-	Severity    text   `json:"severity"`
-	Labels      fields `json:"labels"`
-	URL         text   `json:"url"`
 }
 
 // member is one alert of a group.
@@ -57,9 +51,7 @@ func Webhook(body []byte) (Message, error) {
 	case err != nil:
 		return Message{}, err
 	case w.Alerts == nil:
-		m, err := w.plain()
-		m.Ignored = unknownFields(body)
-		return m, err
+		return readPlain(body)
 	}
 	m, bad, unread := Message{Repeats: true}, 0, 0
 	each(w.Alerts, func(entry json.RawMessage) bool {
@@ -101,20 +93,27 @@ func (w *webhook) rest(m Message) []alert.Report {
 	default:
 		return nil
 	}
-	f := firing{key: key, name: "missing", title: m.Lost, description: "Look at the sender for the other alerts.", severity: w.Common["severity"], labels: w.Common}
+	f := firing{key: key, name: "missing", title: m.Lost, description: lookAtSender, severity: w.Common["severity"], labels: w.Common}
 	f.link("Sender", string(w.External))
 	return []alert.Report{f.report()}
 }
 
-func (a member) report(ofGroup text) (r alert.Report) {
+func (a member) report(ofGroup text) alert.Report {
 	key := string(a.Fingerprint)
 	if key == "" {
-		key = hash(fmt.Sprintf("%q", map[string]string(a.Labels))) // sorted by name
+		key = a.identity()
 	}
 	if cmp.Or(a.Status, ofGroup) == "resolved" {
 		return alert.Report{Key: key, Action: alert.Resolve, Starts: a.Starts.time(), Ends: a.Ends.time()}
 	}
+	r := a.firing(key).report()
+	r.Starts = a.Starts.time()
+	return r
+}
+
+func (a member) firing(key string) firing {
 	f := firing{key: key, severity: a.Labels["severity"], labels: a.Labels}
+	a.Annotations = maps.Clone(a.Annotations)
 	take := func(names ...string) string {
 		for _, name := range names {
 			if value := a.Annotations[name]; value != "" {
@@ -149,44 +148,5 @@ func (a member) report(ofGroup text) (r alert.Report) {
 		}
 	}
 	f.description = strings.Join(lines, "\n")
-	r = f.report()
-	r.Starts = a.Starts.time()
-	return r
-}
-
-// unknownFields names the fields that a plain alert doesn't have. A mistyped host or severity would otherwise go unnoticed.
-func unknownFields(body []byte) string {
-	known := []string{"id", "status", "host", "title", "description", "severity", "labels", "url"}
-	all, _ := decode[fields](body) // It was read before.
-	maps.DeleteFunc(all, func(name, _ string) bool { return slices.Contains(known, strings.ToLower(name)) })
-	if len(all) == 0 {
-		return ""
-	}
-	return "ignored " + events.Excerpt(strings.Join(slices.Sorted(maps.Keys(all)), ", ")) + "; the fields are " + strings.Join(known, ", ")
-}
-
-// plain reads one alert as a script sends it. Without an id, host and title are its identity.
-func (w *webhook) plain() (Message, error) {
-	if w.ID == "" && w.Title == "" {
-		return Message{}, errors.New(`want "title" or "id", or the "alerts" of Alertmanager or Grafana`)
-	}
-	key := cmp.Or(string(w.ID), hash(strings.ToLower(string(w.Host))+"\n"+string(w.Title)))
-	r := alert.Report{Key: key}
-	switch strings.ToLower(string(w.Status)) {
-	case "", "firing":
-		f := firing{
-			key: key, name: string(w.ID), title: string(w.Title), description: string(w.Description), severity: cmp.Or(string(w.Severity), w.Labels["severity"]),
-			labels: w.Labels,
-		}
-		f.link("", string(w.URL))
-		r = f.report()
-		r.Host = cmp.Or(hostIn(string(w.Host)), r.Host)
-	case "resolved":
-		r.Action = alert.Resolve
-	case "acknowledged":
-		r.Action = alert.Acknowledge
-	default:
-		return Message{}, errors.New("status: want firing, acknowledged or resolved")
-	}
-	return Message{ID: key, reports: []alert.Report{r}, namesHost: hostIn(string(w.Host)) != ""}, nil
+	return f
 }

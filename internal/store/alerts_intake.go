@@ -27,6 +27,8 @@ const (
 type AlertBatch struct {
 	Reports []alert.Report `json:"reports"`
 	Again   bool           `json:"again,omitempty"` // the times were corrected once, and count as they are
+	// Question is sent without reports. So an older arbiter replies at once, with a receipt that has no Answer.
+	Question *alert.Question `json:"question,omitempty"`
 }
 
 // Validate returns an error if a report breaks the rules.
@@ -44,6 +46,7 @@ type AlertReceipt struct {
 	Node   string               `json:"node"`
 	Enough bool                 `json:"enough,omitempty"` // the bus has them, or there is no other node
 	Behind map[string]time.Time `json:"behind,omitempty"` // it has left out these alerts: see alert.Book.Behind
+	Answer *AlertAnswer         `json:"answer,omitempty"` // to a question
 }
 
 // Validate returns an error if the node has no valid name.
@@ -133,7 +136,7 @@ func (in *Intake) sendPart(ctx context.Context, b AlertBatch, behind map[string]
 	}
 	if parts := data.Len()/batchBytes + 1; parts > 1 && len(b.Reports) > 1 {
 		for part := range slices.Chunk(b.Reports, (len(b.Reports)+parts-1)/parts) {
-			if err := in.sendPart(ctx, AlertBatch{part, b.Again}, behind); err != nil {
+			if err := in.sendPart(ctx, AlertBatch{Reports: part, Again: b.Again}, behind); err != nil {
 				return err
 			}
 		}

@@ -37,6 +37,8 @@ func (r Request) Later(o Request) Request {
 type Heard struct {
 	Accepted Request `json:"last_accepted,omitzero"`
 	Refused  Request `json:"last_refused,omitzero"`
+	Ignored  Request `json:"last_ignored,omitzero"` // the last one with fields that mean nothing here; the reason names them
+	Unclear  Request `json:"unclear,omitzero"`      // one that may not have ended the alert that it meant
 
 	Routing Routing `json:"routing,omitzero"`
 }

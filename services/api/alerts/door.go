@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -26,6 +27,8 @@ const (
 	tendEvery = 5 * time.Second
 	// refusalShownFor is how long it is a problem that a sender's last request was refused.
 	refusalShownFor = time.Hour
+	// unclearShownFor is how long it is a problem that a request may not have done what it meant. A job may send only one each night.
+	unclearShownFor = 24 * time.Hour
 	problemKind     = "inbound"
 )
 
@@ -35,12 +38,18 @@ type Problems interface {
 	Resolve(key string)
 }
 
+// Intake takes reports, and says which alerts share a key.
+type Intake interface {
+	alert.Intake
+	Ask(ctx context.Context, q alert.Question) (alert.Known, error)
+}
+
 // Options of a Door. All but Log and Metrics are needed.
 type Options struct {
 	Bus      *bus.Bus
 	Node     string
 	Data     string
-	Intake   alert.Intake
+	Intake   Intake
 	Entrance func() beat.Entrance
 	Secret   func(c events.Catalog, name string) (events.SecretValue, error)
 	Now      func() time.Time
@@ -57,6 +66,7 @@ type Door struct {
 
 	mu       sync.Mutex // guards what follows
 	heard    map[string]store.Heard
+	unclear  map[string]string // by sender: a hash of the id in its unclear request, if that came since the start
 	unsaved  bool
 	stranger store.Request
 }
@@ -77,7 +87,7 @@ type sender struct {
 
 // New returns a Door.
 func New(o Options) *Door {
-	d := &Door{o: o, metrics: newMetrics(o.Metrics), heard: map[string]store.Heard{}}
+	d := &Door{o: o, metrics: newMetrics(o.Metrics), heard: map[string]store.Heard{}, unclear: map[string]string{}}
 	heard, err := store.LoadHeard(o.Data)
 	if err != nil {
 		o.Log.Warn().Err(err).Msg("ignored when the senders of alerts last reported")
@@ -153,7 +163,14 @@ func (d *Door) report(shown map[string]events.Problem) map[string]events.Problem
 	now := maps.Clone(k.problems)
 	maps.Copy(now, d.responderProblems(k))
 	for name, h := range d.reception().Senders {
-		if r := h.Refused; k.limits[name] != nil && !r.Time.Before(h.Accepted.Time) && d.o.Now().Sub(r.Time) < refusalShownFor {
+		if k.limits[name] == nil {
+			continue
+		}
+		if r := h.Unclear; d.o.Now().Sub(r.Time) < unclearShownFor {
+			now["unclear "+name] = problem(name, "sent a request that may leave an alert open: "+r.Reason, "see: dmonitor inbound "+name)
+		}
+		isShown := h.Refused.Reason == h.Unclear.Reason
+		if r := h.Refused; !isShown && !r.Time.Before(h.Accepted.Time) && d.o.Now().Sub(r.Time) < refusalShownFor {
 			now["refused "+name] = problem(name, "sent a request that was refused: "+r.Reason, "see: dmonitor inbound "+name)
 		}
 	}
@@ -184,6 +201,29 @@ func (d *Door) hear(name string, r store.Request, accepted bool) {
 		h.Accepted = r
 	}
 	d.heard[name], d.unsaved = h, true
+}
+
+// hearMeaning notes what was ignored in a known sender's request, and what was unclear. The latter stays until the sender shows that it can
+// resolve the alert: its other requests say nothing about that.
+func (d *Door) hearMeaning(x *exchange, r store.Request, accepted bool) {
+	if x.sender.Name == "" {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	h, id := d.heard[x.sender.Name], beat.HashID(x.message.ID)
+	if x.message.Ignored != "" {
+		r.Reason = x.message.Ignored
+		h.Ignored = r
+	}
+	switch {
+	case x.unclear != "":
+		r.Reason = x.unclear
+		h.Unclear, d.unclear[x.sender.Name] = r, id
+	case accepted && x.message.Ends() && cmp.Or(d.unclear[x.sender.Name], id) == id:
+		h.Unclear = store.Request{}
+	}
+	d.heard[x.sender.Name] = h
 }
 
 func (d *Door) reception() store.Reception {

@@ -34,6 +34,7 @@ type world struct {
 	problems sync.Map
 	mu       sync.Mutex
 	reports  []alert.Report
+	known    alert.Known
 	accept   func(context.Context, []alert.Report) error // nil: it always works
 }
 
@@ -49,6 +50,8 @@ func (w *world) Accept(ctx context.Context, reports []alert.Report) error {
 	w.reports = append(w.reports, reports...)
 	return nil
 }
+
+func (w *world) Ask(context.Context, alert.Question) (alert.Known, error) { return w.known, nil }
 
 func files(more ...events.Inbound) events.Contribution {
 	return events.Contribution{

@@ -5,8 +5,8 @@ import (
 	"encoding/base64"
 	"errors"
 	"net/http"
-	"net/url"
 	"path"
+	"regexp"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/inbound"
@@ -41,10 +41,8 @@ func formatOf(r *http.Request) format {
 	if key, ok := strings.CutPrefix(clean, inbound.WebhookPath); ok && (key != "" || r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/")) {
 		return webhook{strings.TrimSuffix(key, "/")}
 	}
-	if rest, ok := strings.CutPrefix(clean, inbound.OpsgeniePath+"/"); ok {
-		first, second, _ := strings.Cut(strings.TrimSuffix(rest, "/"), "/")
-		first, _ = url.PathUnescape(first) // The server has refused a bad escape.
-		return opsgenie{first, second, r.Method == http.MethodGet && first == "requests"}
+	if strings.HasPrefix(clean, inbound.OpsgeniePath+"/") {
+		return opsgenieRequest(r)
 	}
 	if clean == inbound.PagerDutyPath+"/" {
 		return &pagerDuty{}
@@ -78,7 +76,7 @@ func (webhook) parse(r *http.Request, body []byte) (inbound.Message, *refusal) {
 }
 
 func (webhook) accepted(m inbound.Message) (int, reply) {
-	return http.StatusOK, reply{Status: "success", ID: m.ID, Message: m.Lost + m.Ignored}
+	return http.StatusOK, reply{Status: "success", ID: m.ID, Message: m.Lost + m.Hint()}
 }
 
 type pagerDuty struct{ routingKey string }
@@ -110,6 +108,20 @@ func (*pagerDuty) refused(why string) reply {
 type opsgenie struct {
 	first, second string
 	isPoll        bool
+}
+
+// beforeAlias matches the path of Opsgenie's alerts.
+var beforeAlias = regexp.MustCompile(`^.*?/v2/+alerts/?`)
+
+// opsgenieRequest reads the path. Opsgenie's own client doesn't escape the alias, so all before the last slash belongs to it.
+func opsgenieRequest(r *http.Request) opsgenie {
+	rest := strings.TrimRight(beforeAlias.ReplaceAllString(r.URL.Path, ""), "/")
+	o := opsgenie{first: rest}
+	if i := strings.LastIndex(rest, "/"); i > 0 {
+		o.first, o.second = rest[:i], rest[i+1:]
+	}
+	o.isPoll = r.Method == http.MethodGet && strings.Trim(o.first, "/") == "requests"
+	return o
 }
 
 // requestStatus says what has become of a request. Only an accepted request gets an id, and the id contains the alias, so any node knows.

@@ -36,6 +36,7 @@ type exchange struct {
 	sender  sender // without a name: the key is unknown
 	message inbound.Message
 	tally   inbound.Tally
+	unclear string // why it may not have done what its sender meant
 }
 
 // Claims reports whether a request is meant for a Door.
@@ -63,6 +64,7 @@ func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		d.count(&x.sender.Inbound, x.tally)
 	}
 	d.hear(x.sender.Name, heard, no == nil)
+	d.hearMeaning(x, heard, no == nil)
 	d.metrics.requests.WithLabelValues(x.sender.Name, strconv.Itoa(code)).Inc()
 	h.Set("Content-Type", "application/json")
 	h.Set("Cache-Control", "no-store")
@@ -105,26 +107,49 @@ func (d *Door) take(x *exchange) *refusal {
 	if no := x.read(); no != nil {
 		return no
 	}
-	reports := x.message.Reports(s.Inbound)
+	if x.message.Size() == 0 {
+		return nil
+	}
+	if !s.alerts.AllowN(time.Now(), x.message.Size()-1) {
+		return overload
+	}
+	ctx, stop := context.WithTimeout(x.Context(), acceptWait)
+	defer stop()
+	switch err := d.deliver(ctx, x); {
+	case errors.Is(err, inbound.ErrAmbiguous):
+		x.unclear = err.Error()
+		return &refusal{http.StatusBadRequest, err.Error()}
+	case errors.Is(err, alert.ErrUnsafe):
+		return &refusal{http.StatusServiceUnavailable, alert.ErrUnsafe.Error()}
+	case err != nil:
+		return &refusal{http.StatusServiceUnavailable, "this node can't keep the alert now: " + events.CleanText(err.Error(), events.MaxAlertLabel)}
+	}
+	d.metrics.reports.WithLabelValues(s.Name).Add(float64(x.message.Size()))
+	return nil
+}
+
+// deliver finds the alerts that a message means, and gives their reports to the intake.
+func (d *Door) deliver(ctx context.Context, x *exchange) (err error) {
+	s := x.sender
+	var known alert.Known
+	if q := x.message.Question(s.Name); len(q.Groups) > 0 {
+		if known, err = d.o.Intake.Ask(ctx, q); err != nil {
+			return err
+		}
+	}
+	reports, err := x.message.Addressed(s.Inbound, known)
+	if err != nil {
+		return err
+	}
 	reports, x.tally = inbound.Treat(reports, &s.Inbound)
 	if len(reports) == 0 {
 		return nil
 	}
-	if !s.alerts.AllowN(time.Now(), len(reports)-1) {
-		return overload
-	}
 	for i := range reports {
 		reports[i].Host = s.hosts()(reports[i].Host)
 	}
-	ctx, stop := context.WithTimeout(x.Context(), acceptWait)
-	defer stop()
-	if err := d.o.Intake.Accept(ctx, reports); errors.Is(err, alert.ErrUnsafe) {
-		return &refusal{http.StatusServiceUnavailable, alert.ErrUnsafe.Error()}
-	} else if err != nil {
-		return &refusal{http.StatusServiceUnavailable, "this node can't keep the alert now: " + events.CleanText(err.Error(), events.MaxAlertLabel)}
-	}
-	d.metrics.reports.WithLabelValues(s.Name).Add(float64(len(reports)))
-	return nil
+	x.unclear = x.message.Unclear(known)
+	return d.o.Intake.Accept(ctx, reports)
 }
 
 // read fills in the message.

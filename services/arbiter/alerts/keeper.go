@@ -55,6 +55,7 @@ type Keeper struct {
 	trim     chan struct{} // the journal may have lines that nobody needs
 	prune    chan struct{}
 	majority atomic.Bool
+	started  time.Time
 
 	peersMu sync.Mutex
 	peers   map[string]bool // the other nodes that are up: whether they have an arbiter
@@ -62,6 +63,8 @@ type Keeper struct {
 	mu      sync.Mutex // guards what follows
 	book    *alert.Book
 	waiters map[string][]request // by the id of an alert whose report the bus doesn't have yet
+	read    bool                 // it has read the records once
+	asked   []question           // they wait for that
 }
 
 // New returns a Keeper.
@@ -76,6 +79,7 @@ func New(o Options) *Keeper {
 	return &Keeper{
 		o: o, records: store.NewAlerts(o.Bus), metrics: newMetrics(o.Metrics), book: alert.NewBook(o.Node, o.Limits), peers: map[string]bool{},
 		waiters: map[string][]request{}, requests: make(chan request, mostRequests), wake: one(), known: one(), reread: one(), trim: one(), prune: one(),
+		started: time.Now(),
 	}
 }
 
@@ -101,6 +105,10 @@ func (k *Keeper) Start(ctx context.Context, tasks *sync.WaitGroup) error {
 		return fmt.Errorf("alerts: %w", err)
 	}
 	reports, err := k.records.Serve(func(b store.AlertBatch, answer func(store.AlertReceipt)) {
+		if b.Question != nil {
+			k.answer(*b.Question, answer)
+			return
+		}
 		select {
 		case k.requests <- request{AlertBatch: b, answer: answer, at: time.Now()}:
 		case <-ctx.Done():
@@ -151,15 +159,17 @@ func (k *Keeper) Peer(node string, arbiter bool) {
 	}
 }
 
-// meetPeers gives the book the other nodes, and reports whether one of them has an arbiter. The caller holds the lock.
-func (k *Keeper) meetPeers(now time.Time) (some bool) {
+// meetPeers gives the book the other nodes, and returns how many of them have an arbiter. The caller holds the lock.
+func (k *Keeper) meetPeers(now time.Time) (arbiters int) {
 	k.peersMu.Lock()
 	defer k.peersMu.Unlock()
 	for node, arbiter := range k.peers {
 		k.book.Peer(node, arbiter, now)
-		some = some || arbiter
+		if arbiter {
+			arbiters++
+		}
 	}
-	return some
+	return arbiters
 }
 
 // Outages returns the events that opened the present outages of alerts. Nobody may change them.

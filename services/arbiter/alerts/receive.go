@@ -87,7 +87,8 @@ func (k *Keeper) unsaved() (all []alert.Record) {
 // take gives requests to the book, and returns the lines for the journal. It completes their receipts.
 func (k *Keeper) take(all []request, noJournal bool) (lines []alert.Record) {
 	k.change(func(now time.Time) {
-		hurry := !k.meetPeers(now) && !k.o.Bus.Alone() || noJournal // No second journal will answer, so the intake waits for the bus.
+		hurry := k.meetPeers(now) == 0 && !k.o.Bus.Alone() || noJournal // No second journal will answer, so the intake waits for the bus.
+		k.book.Oldest(k.o.Formats.Oldest())
 		for i := range all {
 			r := &all[i]
 			if r.receipt.Node = k.o.Node; !r.Again {

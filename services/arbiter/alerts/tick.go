@@ -35,7 +35,7 @@ func newMetrics(r prometheus.Registerer) metrics {
 			Name: "dmonitor_alerts_beyond_limit_total", Help: "Reports of alerts that were only counted, because their sender has too many.",
 		}),
 		stale: auto.NewCounter(prometheus.CounterOpts{
-			Name: "dmonitor_alerts_stale_total", Help: "Repetitions of alerts that were dropped, because they came just after their resolve.",
+			Name: "dmonitor_alerts_stale_total", Help: "Firings that came just after their resolve, and so opened no alert at once.",
 		}),
 		failure: &atomic.Pointer[string]{},
 	}
@@ -107,7 +107,9 @@ func (k *Keeper) follow(ctx context.Context) {
 				k.change(func(now time.Time) { k.book.Found(f, seq, now) })
 			})
 		}
-		if err != nil && ctx.Err() == nil {
+		if err == nil {
+			k.hasRead()
+		} else if ctx.Err() == nil {
 			k.o.Log.Debug().Err(err).Msg("can't read the alerts; trying again later")
 		}
 	}
