@@ -149,7 +149,7 @@ func TestWhatWasPrunedDoesNotComeBack(t *testing.T) {
 	t.Parallel()
 	w, calmer := newWorld(t, 1, alert.DefaultLimits), fire("b")
 	calmer.Warning = true
-	w.accept(fire("a"), resolve("a"), fire("b"), calmer)
+	w.accept(fire("a"), resolve("a"), fire("b"), resolve("b"), calmer)
 	clear(w.last)
 	w.log = nil
 	w.restart()

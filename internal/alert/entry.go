@@ -99,7 +99,8 @@ func (e *entry) event(warning bool, by string, now time.Time) (Job, bool) {
 		if m, ok := e.state.next(warning, true, s.at, e.view.Latest); ok && s.open && warning {
 			return Job{Finding: calmed(*s.finding, m, by), Last: s.seq, corrects: m.corrects}, true
 		} else if ok && s.open {
-			return Job{Outage: ended(s.outage, m, by), Last: s.seq, corrects: m.corrects}, true
+			lowers := m.Action == Fire && m.Format >= exactFormat // Then this record may lack the firing that began the outage.
+			return Job{Outage: ended(s.outage, m, by), Last: s.seq, corrects: m.corrects || lowers}, true
 		}
 	}
 	m, ok := e.state.next(warning, false, since, e.view.Latest)

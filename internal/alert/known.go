@@ -32,7 +32,13 @@ type State struct {
 	Warning bool          `json:"warning,omitempty"`
 	Expire  time.Duration `json:"expire,omitempty"`
 	Alert   *events.Alert `json:"alert,omitempty"` // of the key's own alert, and as the question says
+
+	// Disputed means that it has ended, but an arbiter still has it open. The end may be on one node only, if its sender got an error.
+	Disputed bool `json:"-"`
 }
+
+// NeedsEnd reports whether a request that ends the alert has to say so.
+func (s State) NeedsEnd() bool { return s.Open || s.Disputed }
 
 // Known is the answer to a Question.
 type Known struct {
@@ -51,23 +57,36 @@ func (k Known) Own(group string) State {
 	return State{}
 }
 
-// Open returns the open alerts of a key, its own one included.
+// Of returns the alerts of a key that meet a condition, its own one included.
+func (k Known) Of(group string, meets func(State) bool) []State {
+	return slices.DeleteFunc(slices.Clone(k.Alerts), func(s State) bool { return s.Group != group || !meets(s) })
+}
+
+// Open returns the open alerts of a key.
 func (k Known) Open(group string) []State {
-	return slices.DeleteFunc(slices.Clone(k.Alerts), func(s State) bool { return s.Group != group || !s.Open })
+	return k.Of(group, func(s State) bool { return s.Open })
 }
 
 // Combine returns what several arbiters know together. For each alert, the one that has the latest report is right.
 func Combine(answers []Known) Known {
 	all := Known{Unsure: true}
+	var states []State
 	for _, k := range answers {
-		all.Alerts = append(all.Alerts, k.Alerts...)
+		states = append(states, k.Alerts...)
 		all.Older = all.Older || k.Older
 		all.Unsure = all.Unsure && k.Unsure
 	}
-	slices.SortStableFunc(all.Alerts, func(a, b State) int {
+	slices.SortStableFunc(states, func(a, b State) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Member, b.Member), b.Latest.Compare(a.Latest))
 	})
-	all.Alerts = slices.CompactFunc(all.Alerts, func(a, b State) bool { return a.Group == b.Group && a.Member == b.Member })
+	for _, s := range states {
+		n := len(all.Alerts)
+		if n == 0 || all.Alerts[n-1].Group != s.Group || all.Alerts[n-1].Member != s.Member {
+			all.Alerts = append(all.Alerts, s)
+		} else if newest := &all.Alerts[n-1]; s.Open && !newest.Open {
+			newest.Disputed, newest.Host = true, s.Host
+		}
+	}
 	return all
 }
 
@@ -96,14 +115,14 @@ func (b *Book) Answer(q Question) Known {
 
 // now returns the state of an entry. If its record is lost, the log says it.
 func (e *entry) now(group string) State {
-	s := State{Group: group, Member: e.member, Latest: e.newest(), Open: e.open()}
+	s := State{Group: group, Member: e.member, Latest: e.view.Latest, Open: e.open()}
 	if last := e.state.last; e.state.on() {
 		s.Host, s.Warning, s.Expire, s.Alert = e.view.check(last).Host, last.Warning, last.Expire, e.view.text(last)
 		return s
 	}
 	for _, logged := range e.slots {
 		if s.Open && logged.outage != nil {
-			s.Host, s.Alert = logged.check.Host, logged.outage.Alert
+			s.Host, s.Alert, s.Latest = logged.check.Host, logged.outage.Alert, logged.at
 		}
 	}
 	return s

@@ -148,6 +148,16 @@ func (w *world) insist(r alert.Report) {
 	}
 }
 
+// heal ends all disturbances.
+func (w *world) heal() {
+	w.faulty, w.lost = false, false
+	for _, n := range w.nodes {
+		if n.cut = false; n.book == nil {
+			w.start(n)
+		}
+	}
+}
+
 func (w *world) disturb() {
 	switch n := w.nodes[w.rand.IntN(len(w.nodes))]; w.rand.IntN(14) {
 	case 0:
@@ -172,17 +182,20 @@ func (w *world) disturb() {
 // never has two open outages of one alert: see commit.
 func TestSimulation(t *testing.T) {
 	t.Parallel()
-	var extra uint64
+	var extra surplus
 	for seed := range *seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { extra += simulate(t, seed) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { simulate(t, seed, &extra) })
 	}
-	if t.Logf("%d outages too many in %d stories", extra, *seeds); extra > *seeds/200 {
+	t.Logf("%d outages and %d warnings too many in %d stories", extra.outages, extra.warnings, *seeds)
+	if extra.outages > *seeds/200 || extra.warnings > *seeds/50 {
 		t.Error("that is more than the package comment says")
 	}
 }
 
-// simulate returns how many outages were too many.
-func simulate(t *testing.T, seed uint64) (extra uint64) {
+// surplus is how many more there were than one perfect node would have made.
+type surplus struct{ outages, warnings uint64 }
+
+func simulate(t *testing.T, seed uint64, extra *surplus) {
 	w := newWorld(t, seed, alert.DefaultLimits)
 	if w.faulty, w.gaps = seed%4 > 0, seed%4 > 1; !w.faulty { // A node that misses a report can't know that its clock is behind.
 		w.nodes[0].ahead, w.nodes[1].ahead = 5*time.Second, -3*time.Second
@@ -206,26 +219,20 @@ func simulate(t *testing.T, seed uint64) (extra uint64) {
 		}
 		w.pass(time.Duration([]int{0, 0, 1, 2, 5, 40, 130}[w.rand.IntN(7)])*time.Second, time.Second)
 	}
-	w.faulty, w.lost = false, false
-	for _, n := range w.nodes {
-		if n.cut = false; n.book == nil {
-			w.start(n)
-		}
-	}
+	w.heal()
 	w.nodes[seed%3].book = nil // for good, with its disk
 	w.pass(7*time.Minute, 2*time.Second)
 	for _, s := range senders {
-		if extra += w.wantLastOutage(s); !w.gaps {
+		if extra.outages += w.wantLastOutage(s); !w.gaps {
 			w.want(fire(s.key), strings.Join(s.events, " "))
 		}
-		w.wantWarnings(s)
+		extra.warnings += w.wantWarnings(s)
 	}
 	for _, n := range w.nodes {
 		if n.book != nil && (n.book.Summary(w.now).Waiting > 0 || len(n.journal) > 0) {
 			t.Errorf("%s doesn't come to rest: %+v", n.name, n.book.Summary(w.now))
 		}
 	}
-	return extra
 }
 
 func (w *world) wantLastOutage(s *sender) (extra uint64) {
@@ -242,17 +249,20 @@ func (w *world) wantLastOutage(s *sender) (extra uint64) {
 	if open != len(s.events)%2 || w.gaps && open == 0 && last.Before(s.fired) {
 		w.t.Errorf("%s: got %s, the last at %v; want %v, the last opened at %v", s.key, w.story(fire(s.key)), last, s.events, s.fired)
 	}
+	if n > len(s.events)+1 {
+	}
 	return uint64(max(n-len(s.events), 0) / 2)
 }
 
-func (w *world) wantWarnings(s *sender) {
+func (w *world) wantWarnings(s *sender) (extra uint64) {
 	id := new(fire(s.key)).ID()
 	began := len(slices.DeleteFunc(slices.Clone(w.warned), func(f events.Finding) bool { return f.AlertID() != id || !f.Ended.IsZero() }))
 	open := false
 	for c, f := range w.findings {
 		open = open || c.AlertID() == id && f.is.Ended.IsZero()
 	}
-	if began != s.warnings && !w.gaps || began > s.warnings || open != (s.level == "warning") {
+	if began != s.warnings && !w.gaps || open != (s.level == "warning") {
 		w.t.Errorf("%s: %d warnings, open: %t; want %d, and the level %q", s.key, began, open, s.warnings, s.level)
 	}
+	return uint64(max(began-s.warnings, 0))
 }

@@ -53,6 +53,7 @@ type node struct {
 	journal []alert.Record
 	jobs    []alert.Job
 	read    time.Time
+	hasRead bool // the records, since its start
 }
 
 func newWorld(t *testing.T, seed uint64, limits alert.Limits) *world {
@@ -86,6 +87,7 @@ func copied[T any](v T) (c T) {
 
 func (w *world) start(n *node) {
 	n.book, n.jobs, n.read = alert.NewBook(n.name, w.limits), nil, time.Time{}
+	n.hasRead = false
 	for _, r := range n.journal {
 		n.book.Recall(copied(r), w.clock(n))
 	}
@@ -187,6 +189,7 @@ func (w *world) tick(n *node) {
 
 func (w *world) read(n *node, log bool) {
 	now := w.clock(n)
+	n.hasRead = true
 	for _, id := range slices.Sorted(maps.Keys(w.records)) {
 		n.book.Stored(w.records[id].is, w.records[id].seq, now)
 	}

@@ -80,7 +80,7 @@ func (groupScope) question(Message) alert.Question { return alert.Question{Membe
 func (groupScope) address(m Message, from events.Inbound, k alert.Known) (all []alert.Report, _ error) {
 	for _, r := range m.Reports(from) {
 		all = append(all, r)
-		for _, s := range k.Open(r.Group()) {
+		for _, s := range k.Of(r.Group(), alert.State.NeedsEnd) {
 			if s.Member != "" {
 				all = append(all, about(r, s.Member))
 			}
@@ -147,7 +147,7 @@ func (l *listScope) address(m Message, from events.Inbound, k alert.Known) ([]al
 	for _, r := range slices.Concat(m.reports, all) {
 		fires[r.Member] = true
 	}
-	for _, s := range k.Open(end.Group()) {
+	for _, s := range k.Of(end.Group(), alert.State.NeedsEnd) {
 		if !fires[s.Member] {
 			all = append(all, about(end, s.Member))
 		}
@@ -194,45 +194,61 @@ func (scriptScope) address(m Message, from events.Inbound, k alert.Known) ([]ale
 	if host := hostByLabels(&r.Alert, from.HostLabels); host != "" && !m.namesHost {
 		r.Member = strings.ToLower(host)
 	}
-	reports := []alert.Report{r}
 	whole := about(r, "")
 	whole.Key = storedKey(m.whole[0].Key)
 	own := k.Own(whole.Group())
-	hasSameHost := own.Open && strings.EqualFold(own.Host, cmp.Or(r.Member, from.Name))
-	if r.Action == alert.Fire && hasSameHost {
+	if r.Action == alert.Fire && own.Open && isOnHost(own, r, from) {
 		return []alert.Report{whole}, nil
 	}
 	if r.Action == alert.Fire {
-		return reports, nil
+		return []alert.Report{r}, nil
 	}
-	if r.Member == "" {
-		only, err := onlyHost(k.Open(r.Group()), from)
-		if err != nil {
-			return nil, fmt.Errorf("the id %q is open on %w", events.Excerpt(r.Key), err)
+	members, err := meantMembers(r, from, k)
+	if err != nil {
+		return nil, err
+	}
+	var all []alert.Report
+	for _, member := range members {
+		all = append(all, about(r, member))
+	}
+	hadAnotherKey := whole.Key != r.Key && own.NeedsEnd() && (r.Member == "" || isOnHost(own, r, from) || hasNoHost(own, from))
+	if hadAnotherKey {
+		all = append(all, whole)
+	}
+	return all, nil
+}
+
+// meantMembers returns the alerts of its id that a script's resolve or acknowledgement is about.
+func meantMembers(r alert.Report, from events.Inbound, k alert.Known) (members []string, _ error) {
+	own := k.Own(r.Group())
+	if r.Member != "" {
+		if k.Older || own.NeedsEnd() && (isOnHost(own, r, from) || hasNoHost(own, from)) {
+			return []string{r.Member, ""}, nil
 		}
-		reports[0].Member = only
-	} else if r.Group() != whole.Group() && hasNoHost(k.Own(r.Group()), from) {
-		reports = append(reports, about(r, ""))
+		return []string{r.Member}, nil
 	}
-	meansOwn := k.Older || hasSameHost || hasNoHost(own, from) || own.Open && r.Member == ""
-	if meansOwn && reports[0].ID() != whole.ID() {
-		reports = append(reports, whole)
+	open := k.Open(r.Group())
+	switch {
+	case own.Open && hasNoHost(own, from):
+		return []string{""}, nil
+	case len(open) == 1:
+		return []string{open[0].Member}, nil
+	case len(open) > 1:
+		return nil, fmt.Errorf("the id %q is open on %d hosts, such as %s and %s; %w", events.Excerpt(r.Key), len(open), open[0].Host, open[1].Host, ErrAmbiguous)
 	}
-	return reports, nil
+	members = []string{""}
+	for _, s := range k.Of(r.Group(), alert.State.NeedsEnd) {
+		members = append(members, s.Member)
+	}
+	return slices.Compact(members), nil
 }
 
-// hasNoHost reports whether an alert is open, and its firing named no host.
-func hasNoHost(s alert.State, from events.Inbound) bool {
-	return s.Open && s.Member == "" && strings.EqualFold(s.Host, from.Name)
+// isOnHost reports whether a key's own alert began on the host that a script's report names.
+func isOnHost(own alert.State, r alert.Report, from events.Inbound) bool {
+	return strings.EqualFold(own.Host, cmp.Or(r.Member, from.Name))
 }
 
-// onlyHost returns the member that a request without a host means, among the open alerts of its id.
-func onlyHost(open []alert.State, from events.Inbound) (member string, _ error) {
-	if len(open) == 0 || slices.ContainsFunc(open, func(s alert.State) bool { return hasNoHost(s, from) }) {
-		return "", nil
-	}
-	if len(open) == 1 {
-		return open[0].Member, nil
-	}
-	return "", fmt.Errorf("%d hosts, such as %s and %s; %w", len(open), open[0].Host, open[1].Host, ErrAmbiguous)
+// hasNoHost reports whether the firing of a key's own alert named no host.
+func hasNoHost(own alert.State, from events.Inbound) bool {
+	return strings.EqualFold(own.Host, from.Name)
 }
