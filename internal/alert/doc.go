@@ -21,9 +21,10 @@
 //
 //   - two outages of one alert that follow each other may become one;
 //   - a late repetition may open an outage, which ends then;
-//   - a firing with a later start may count as a new outage, although it was repeated in between.
+//   - a firing with a later start may count as a new outage, although it was repeated in between;
+//   - a repetition of an outage with a lower severity may begin a warning, which ends then.
 //
-// The simulator counts the last two: 4 outages too many in 1,200 stories, half of which have missed reports.
+// The simulator counts the last three: 5 outages and 6 warnings too many in 1,200 stories, half of which have missed reports.
 //
 // After a clock that was ahead has dated a report, the later events of that alert have times just after it, until the real time has caught
 // up. They are committed and sent at once all the same.

@@ -108,9 +108,9 @@ func TestReportsBecomeEventsAndWarnings(t *testing.T) {
 	}
 
 	r.Warning = true
-	n.accept(r)
+	n.accept(resolve("a"), r)
 	n.awaitIdle()
-	awaitHistory(t, b, r, events.Opened, events.Removed)
+	awaitHistory(t, b, r, events.Opened, events.Closed)
 	if f, err := b.LastFinding(t.Context(), events.FindingWarning, o.Check); err != nil || !f.Ended.IsZero() || f.ReportedBy != "prom" {
 		t.Errorf("warning: %+v, %v", f, err)
 	}
@@ -121,7 +121,7 @@ func TestReportsBecomeEventsAndWarnings(t *testing.T) {
 	r.Warning = false
 	n.accept(r, resolve("a"), r, alert.Report{Action: alert.Close, Check: o.Check, By: "bob", Reason: "known"})
 	n.awaitIdle()
-	all := awaitHistory(t, b, r, events.Opened, events.Removed, events.Opened, events.Closed, events.Opened, events.Removed)
+	all := awaitHistory(t, b, r, events.Opened, events.Closed, events.Opened, events.Closed, events.Opened, events.Removed)
 	if got := all[5].Reason; got != "closed by bob: known" {
 		t.Errorf("reason: %q", got)
 	}

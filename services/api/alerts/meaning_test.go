@@ -1,0 +1,113 @@
+package alerts
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// shown returns the texts of the problems that status has now.
+func (w *world) shown() string {
+	var all []string
+	for _, p := range w.report(nil) {
+		all = append(all, p.Text)
+	}
+	return strings.Join(all, "\n")
+}
+
+func TestAnAliasMayHaveSlashes(t *testing.T) {
+	w := configured(t)
+	for path, want := range map[string]string{
+		"/v2/alerts/db/disk/close":             "db/disk",
+		"//v2/alerts/db/disk/close/":           "db/disk",
+		"/v2/alerts/https://shop/a/../b/close": "https://shop/a/../b",
+		"/v2/alerts/requests/close":            "requests",
+		"/v2/alerts//var/log/close":            "/var/log var/log", // or the sender's URL ends with a slash
+	} {
+		w.reports = nil
+		code, _ := w.send("POST "+path+"?identifierType=alias", nil)
+		var keys []string
+		for _, r := range w.reports {
+			keys = append(keys, r.Key)
+		}
+		if got := strings.Join(keys, " "); code != http.StatusAccepted || got != want {
+			t.Errorf("%s: %d, closed %q", path, code, got)
+		}
+	}
+}
+
+func TestAnAmbiguousResolveShowsUntilTheScriptIsMended(t *testing.T) {
+	w, group := configured(t), new(alert.Report{Sender: "tool", Key: "backup"}).Group()
+	for _, host := range []string{"db", "mail"} {
+		w.known.Alerts = append(w.known.Alerts, alert.State{Group: group, Member: host, Host: host, Open: true})
+	}
+	if code := w.post(key, `{"id":"backup","status":"resolved"}`); code != http.StatusBadRequest || len(w.reports) > 0 {
+		t.Errorf("%d, reported %+v", code, w.reports)
+	}
+	w.post(key, `{"id":"other","status":"resolved"}`)
+	if got := w.shown(); !strings.Contains(got, `"backup" is open on 2 hosts, such as db and mail; add "host"`) || strings.Contains(got, "\n") {
+		t.Errorf("problems: %s", got)
+	}
+	w.post(key, `{"id":"backup","host":"db","status":"resolved"}`)
+	if got := w.shown(); got != "" {
+		t.Errorf("problems after a resolve with a host: %s", got)
+	}
+}
+
+func TestIgnoredFields(t *testing.T) {
+	for body, want := range map[string]struct{ ignored, problem string }{
+		`{"id":"a","hots":"db","team":"x"}`:                   {"hots, team", ""},
+		`{"id":"a","current_state":"fine"}`:                   {"current_state", `"current_state" looks like a state`},
+		`{"id":"a","what":"RECOVERY"}`:                        {"what", `"what" looks like a state`},
+		`{"id":"a","state":"closed"}`:                         {"state", `"state" looks like a state`},
+		`{"id":"a","status":"firing","http_status":500}`:      {"http_status", ""},
+		`{"alert_uid":"a","state":"alerting","message":"x"}`:  {"", ""},
+		`{"title":"[OK] Uplink","state":"ok","ruleName":"U"}`: {"ruleName", "no alert has its title"},
+	} {
+		w := configured(t)
+		code := w.post(key, body)
+		ignored, problem := w.reception().Senders["tool"].Ignored.Reason, w.shown()
+		if code != http.StatusOK || ignored != want.ignored || !strings.Contains(problem, want.problem) || (problem == "") != (want.problem == "") {
+			t.Errorf("%s: %d, ignored %q, problem %q", body, code, ignored, problem)
+		}
+		w.o.Now = func() time.Time { return time.Now().Add(unclearShownFor) }
+		if got := w.shown(); got != "" {
+			t.Errorf("%s, a day later: %s", body, got)
+		}
+	}
+}
+
+// An end that finds no alert would be lost for good, but a firing must get through.
+func TestWithoutTheRecordsOnlyFiringsAreTaken(t *testing.T) {
+	w := configured(t)
+	w.known.Unsure = true
+	if firing, end := w.post(key, plain), w.post(key, `{"id":"a","status":"resolved"}`); firing != http.StatusOK || end != http.StatusServiceUnavailable {
+		t.Errorf("firing %d, resolve %d", firing, end)
+	}
+}
+
+func TestRulesAndHostLabelsApplyToEachMember(t *testing.T) {
+	const ownKey = "the-key-of-kubernetes"
+	ignoreDev := events.AlertRule{Labels: []events.LabelMatch{{Name: "namespace", Patterns: []string{"dev"}}}, As: events.AsIgnored}
+	w := configured(t, events.Inbound{Name: "k8s", KeyHash: beat.HashID(ownKey), HostLabels: []string{"node"}, Rules: []events.AlertRule{ignoreDev}})
+	w.send("POST /v2/enqueue", strings.NewReader(`{"routing_key":"`+ownKey+`","event_action":"trigger","dedup_key":"d","payload":{"summary":"x","custom_details":{
+		"firing":[{"labels":{"node":"n1","namespace":"shop"}},{"labels":{"node":"n2","namespace":"dev"}},{"labels":{"node":"n3"}}]}}}`))
+	for _, node := range []string{"n4", "n5"} {
+		w.post(ownKey, `{"id":"a","labels":{"instance":"exporter","node":"`+node+`"}}`)
+	}
+	w.post(ownKey, `{"id":"a","status":"resolved","labels":{"instance":"exporter","node":"n5"}}`)
+	var hosts []string
+	ids := map[string]bool{}
+	for _, r := range w.reports {
+		hosts = append(hosts, r.Host)
+		ids[r.ID()] = true
+	}
+	if got := strings.Join(hosts, " "); got != "n1 n3 n4 n5 " || len(ids) != 4 {
+		t.Errorf("hosts %q, %d alerts", got, len(ids))
+	}
+}
