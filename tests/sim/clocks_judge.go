@@ -33,7 +33,7 @@ func (j *judge) wrongClocksVerdict() {
 func (j *judge) misreadsHours(x *story, to string) bool {
 	r := j.team(x.from).entry(to)
 	timed := r != nil && (len(r.When) > 0 || r.Address == rota)
-	return timed && j.misdated.touch(x.decided, x.from) && j.misdated.touch(x.until.Add(-patience), x.until)
+	return timed && j.misdated.touch(x.decided, x.from) && j.misdated.touch(x.until.Add(-j.patience), x.until)
 }
 
 // nobodyIsFlooded judges promise 11: nothing repeats without end.

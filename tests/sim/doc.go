@@ -17,6 +17,8 @@
 //     sleepers_judge.go). For every six other stories, one of these is played, too.
 //   - From seed 70,000,001 on, wall clocks are seconds, hours or years ahead or behind, or in 1970, and are then set right, while the
 //     monotonic clocks go on (clocks.go, clocks_judge.go). For every four other stories, one of these is played, too.
+//   - From seed 80,000,001 on, two dozen more hosts fail within seconds or minutes, so that messages have pauses (storm.go). For every ten
+//     other stories, one of these is played, too.
 //
 // Stories of another kind have long outages, and teams with gaps (hearing.go). Their judge wants every outage to reach somebody, wait on
 // purpose, or be UNHEARD (hearing_judge.go).

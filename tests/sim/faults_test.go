@@ -53,6 +53,7 @@ var oldFaults = []oldFault{
 		{"doubt.go", ">= mostCorrections {", "< 0 {"},
 		{"../../../internal/moment/date.go", "if d.Given.IsZero() {", "if d.Given.IsZero() || !now.IsZero() {"},
 	}},
+	{"a storm has no pauses", `promise 12: `, []change{{"storm.go", "if p.leads || until.IsZero() {", "if true {"}}},
 	{"a missed call ends at a plain address", `promise 8: the call about \w+ is missed`, []change{{
 		oncallDir + "fallback_walk.go", "addressSuffices := !s.missed && !personFailed", "addressSuffices := !personFailed",
 	}}},

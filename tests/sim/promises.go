@@ -16,15 +16,15 @@ func (j *judge) lastIsTrue() {
 		for _, up := range j.timesUp(b.topic) {
 			untrue := func(at time.Time) *line {
 				l := j.last(b, at)
-				if l == nil || l.Ends || at.After(up.until) || at.Sub(up.from) < patience || j.flaps(b, at.Add(-patience)) || j.flaps(b, at) {
+				if l == nil || l.Ends || at.After(up.until) || at.Sub(up.from) < j.patience || j.flaps(b, at.Add(-j.patience)) || j.flaps(b, at) {
 					return nil
 				}
 				return l
 			}
-			excuse := when(untrue(up.from.Add(patience)) != nil, lateEnd)
+			excuse := when(untrue(up.from.Add(j.patience)) != nil, lateEnd)
 			for _, at := range []time.Time{j.settled(b.to, up.from), up.until} {
 				l := untrue(at)
-				if l == nil || !j.settled(b.to, at.Add(-patience)).Equal(at) {
+				if l == nil || !j.settled(b.to, at.Add(-j.patience)).Equal(at) {
 					continue
 				}
 				alone := at.Before(j.settled(b.to, j.safeAgain(l.message))) // Only its sender knew of it.
@@ -184,7 +184,7 @@ func (j *judge) incidents(b box, lines []*line) {
 			open = append(open, l)
 		}
 	}
-	over := j.offered(b.to, start.Add(faulty)).Add(-patience) // as each warning is
+	over := j.offered(b.to, start.Add(faulty)).Add(-j.patience) // as each warning is
 	if up := j.timesUp(b.topic); len(up) > 0 {
 		if over = up[len(up)-1].from; !up[len(up)-1].until.Equal(j.end) {
 			return
@@ -192,7 +192,7 @@ func (j *judge) incidents(b box, lines []*line) {
 	}
 	for _, l := range open {
 		stale := when(l.items[0].Bulletin != nil && l.by.stood.touch(l.checked, l.arrived), staleWarning)
-		if j.settled(b.to, over).Before(j.end) && !j.flaps(b, j.end.Add(-patience)) && !j.excused(stale, j.uncorrectable(l)) {
+		if j.settled(b.to, over).Before(j.end) && !j.flaps(b, j.end.Add(-j.patience)) && !j.excused(stale, j.uncorrectable(l)) {
 			j.broken(2, b.to, b.topic, l.arrived, "the incident %s stays open", l.Incident)
 		}
 	}
@@ -334,15 +334,15 @@ func (j *judge) onCallHears() { j.report(7) }
 func (j *judge) fallbackIsOther() {
 	for _, x := range j.stories {
 		for _, f := range j.servers {
-			until := x.from.Add(2*unreached + patience)
+			until := x.from.Add(2*unreached + j.patience)
 			if f.refusal != nil && f.refusal.failure.Fault == outbox.BadAddress {
-				until = x.from.Add(2 * patience)
+				until = x.from.Add(2 * j.patience)
 			}
 			if x.host == nil || x.place == 0 || f.recipient == "" || f.refusal == nil || f.refusal.failure.Fault == outbox.BadText || f.share < 1 ||
 				!f.contains(x.from, until) || !j.free(x, x.from, until) || j.flapped(x) || j.team(until).from.After(longAgo) {
 				continue
 			}
-			if j.firstAttempt(x, func(m *message) bool { return m.to == f.recipient && m.began.Before(x.from.Add(patience/2)) }) != nil {
+			if j.firstAttempt(x, func(m *message) bool { return m.to == f.recipient && m.began.Before(x.from.Add(j.patience/2)) }) != nil {
 				j.standIn(x, f.recipient, until)
 			}
 		}

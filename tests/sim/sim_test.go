@@ -349,8 +349,8 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 }
 
 // These say how many stories are played for each one more whose rota has people with steps, for each one more in which they miss calls,
-// and for each one more with wrong clocks.
-const crewEvery, sleepersEvery, clocksEvery = 4, 6, 4
+// for each one more with wrong clocks, and for each one more with a storm.
+const crewEvery, sleepersEvery, clocksEvery, stormEvery = 4, 6, 4, 10
 
 // No story breaks a rule.
 func TestStories(t *testing.T) {
@@ -398,7 +398,7 @@ func TestStories(t *testing.T) {
 		all.Go(func() {
 			for s, ok := take(); ok; s, ok = take() {
 				play(s)
-				if hasCrew(s) || hasSleepers(s) || hasWrongClocks(s) {
+				if hasCrew(s) || hasSleepers(s) || hasWrongClocks(s) || hasStorm(s) {
 					continue
 				}
 				if s%crewEvery == 0 {
@@ -409,6 +409,9 @@ func TestStories(t *testing.T) {
 				}
 				if s%clocksEvery == 0 {
 					play(clockSeeds + s/clocksEvery%crews)
+				}
+				if s%stormEvery == 0 {
+					play(stormSeeds + s/stormEvery%crews)
 				}
 			}
 		})
@@ -430,7 +433,7 @@ var mustHappen = []string{
 	"edits", "silences", "acknowledgements", "failed attempts", "records", "refused claims", "withdrawn", "checks before waking",
 	"messages by turn", "excused doubles", "reported problems",
 	"swaps", "absences", "later steps", "steps after a failure", "people who stand in",
-	"missed calls that reach another person", "repeated rounds", "last rounds", "steps of a clock",
+	"missed calls that reach another person", "repeated rounds", "last rounds", "steps of a clock", "pauses in a storm",
 	stateDown, stateStillDown, stateWasDown, stateFlapping, stateSteady, stateAcknowledged, "UP", "REMOVED", "TROUBLE", "OVER", "WARNING",
 }
 

@@ -43,6 +43,9 @@ type World struct {
 	format   int // of outages; 0: the safety net doesn't apply
 	sabotage sabotage
 
+	storm    bool          // many hosts fail within a short time
+	patience time.Duration // how long a notification may take while nothing fails
+
 	wrongClocks bool                 // wall clocks are set, in both directions
 	decisions   map[string]time.Time // with such clocks: when each event was really decided first
 	misdated    spans                // and when any of them was wrong
@@ -96,13 +99,16 @@ type seen struct {
 func New(seed uint64) *World {
 	w := &World{
 		rng: rand.New(rand.NewPCG(seed, 0x646d6f6e69746f72)), now: start, end: start.Add(faulty + epilogue),
-		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0, roundPause: usualRoundPause,
+		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0, roundPause: usualRoundPause, patience: patience,
 		runs: map[string]run{}, saw: map[seen][]run{}, agree: 2, Stats: Stats{}, excuses: map[limit]int{}, substitutes: map[string]bool{},
 	}
 	w.net.w = w
 	if hasWrongClocks(seed) { // The real arbiters have their own tests of that.
 		w.wrongClocks, w.real = true, false
 		w.decisions = map[string]time.Time{}
+	}
+	if hasStorm(seed) { // They would take too long with so many checks.
+		w.storm, w.real = true, false
 	}
 	if w.chance(0.12) {
 		w.flapping, w.end = quiet.FlapsAfter, w.end.Add(steadyAfter)
@@ -120,6 +126,9 @@ func New(seed uint64) *World {
 	w.bus.open(w)
 	w.log = outageLog{stream: w.bus.outages, last: map[events.Check]uint64{}}
 	w.planHosts(seed%3 == 0)
+	if w.storm {
+		w.planStorm()
+	}
 	if seed%40 == 13 {
 		w.planSlowHost()
 	}

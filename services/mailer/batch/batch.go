@@ -1,7 +1,7 @@
 // Package batch decides which notices share a mail, when a mail may begin, and how long notices wait for others about the same host
-// (Waits). It is pure: notices and the time go in, and the mails to begin now come out, with the time at which to ask again.
+// (Waits) or in a storm (Storm). It is pure: notices and the time go in, and the mails to begin now come out, with the time at which to ask again.
 //
-// Guarantees:
+// Guarantees of State, which gets the notices when those waits are over:
 //
 //   - A notice for a recipient whose last mail began more than Gap ago goes at once. Others wait until that time is over, and
 //     share a mail.

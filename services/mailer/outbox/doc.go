@@ -8,6 +8,7 @@
 //	store.go    stores it: first the notices, then the remark. Every mailer may, and the queue accepts each id once.
 //	permit.go   gets the permit to send: a task from the queue, a claim on a record (wait.go), or a turn without the bus (turn.go)
 //	parcel.go   asks the leaders once (check.go), takes along what waits, and keeps the order of the messages about a check
+//	storm.go    makes the parcel wait for the end of a pause, while one sender keeps its recipient busy; host.go, for its host's other checks
 //	compose.go  chooses the words, at the moment of sending (send.go)
 //	settle.go   records what happened (record.go), and then gives up the permit
 //	doubt.go    marks a message that may have arrived after a later one, and says which correction is owed
@@ -27,6 +28,8 @@
 //  10. Nothing is lost. A message is doubled only if its sender died, froze or was cut off between its last check and the record, the
 //     server's reply was lost, or the mailers can't hear each other or the logs.
 //  11. Nothing repeats without end, whatever any clock says. One event is corrected three times at most.
+//  12. A storm is a few messages. The first is sent at once, and then the pauses grow to a minute. A check never waits for a storm of alerts.
+//     Turns, retries and corrections have no pauses.
 //
 // While a clock is wrong, its mailer may notify people early, twice, or in spite of a silence. When it is set right, nothing waits for the
 // times that it has written.
@@ -71,11 +74,12 @@
 //
 // A message may be late, or missing (promises 3, 6, 7, 8 and 10):
 //
-//   - late news: while a node, a link, the bus or the recipient's server fails, and for a while afterwards, news may take over 55 s.
+//   - late news: while a node, a link, the bus or the recipient's server fails, and for a while afterwards, news may take over 55 s,
+//     besides the pause of a storm.
 //   - late end: so may the message that a problem is over.
 //   - late fallback: while a node, a link, the bus or a substitute's server fails, and for a while afterwards, the fallback may be missing.
 //   - late correction: an untrue message stays the last one until its sender can reach the others again.
-//   - retry without a majority: a notice that waits as a record isn't sent by turn. It waits for the majority.
+//   - retry without a majority: a notice that waits as a record, also in a storm, isn't sent by turn. It waits for the majority.
 //   - turn in a split: a turn may take over two minutes if nodes start, die or can't hear each other meanwhile.
 //   - unread edit: no turn notifies somebody who was added, or put on call, by an edit that no node has read.
 //   - missed removal: a node that has missed the removal of a silence goes by that silence. Nobody may hear of a short outage then.

@@ -1,0 +1,71 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// stormSeeds is the seed after which many hosts fail within a short time.
+const stormSeeds = clockSeeds + crews
+
+func hasStorm(seed uint64) bool { return seed >= stormSeeds && seed < stormSeeds+crews }
+
+const (
+	longestPause = time.Minute
+	// mostPerMinute is how many messages about checks somebody may get within a minute: three before a storm is one, those that the
+	// mailers send before they hear of each other, and one after each pause.
+	mostPerMinute = 12
+)
+
+// planStorm adds hosts that fail one after the other, and recover in the same way.
+func (w *World) planStorm() {
+	w.patience += longestPause
+	const hosts = 24
+	apart := pick(w, 0, time.Second, 2*time.Second, 5*time.Second)
+	from := start.Add(w.between(20*time.Second, 3*time.Minute))
+	lasts := pick(w, 20*time.Second, 70*time.Second, 4*time.Minute)
+	remind := pick(w, 0, 0, 100*time.Second)
+	for i := range hosts {
+		file := events.HostFile{Host: fmt.Sprintf("storm%d", i), Edited: longAgo}
+		w.hostFiles = append(w.hostFiles, file)
+		down := from.Add(time.Duration(i) * apart)
+		for _, test := range []string{"ssh", "http"}[:pick(w, 1, 1, 1, 1, 2)] {
+			h := w.addCheck(events.Check{Host: file.Host, Test: test}, remind)
+			w.at(down, func() { w.fail(h, 1) })
+			w.at(down.Add(lasts), func() { w.fail(h, -1) })
+		}
+	}
+}
+
+// stormsAreFewMessages judges promise 12. While something fails, messages go when they can.
+func (j *judge) stormsAreFewMessages() {
+	if !j.storm {
+		return
+	}
+	for _, to := range everybody {
+		all := j.aboutChecks(to)
+		for i, m := range all {
+			if m.items[0].Waited != nil && len(m.items) > 3 {
+				j.count("pauses in a storm")
+			}
+			if i < mostPerMinute || to == pager {
+				continue
+			}
+			from := all[i-mostPerMinute].began
+			if m.began.Sub(from) < time.Minute && j.calm(from, m.began) && j.reachable(to, from, m.began) {
+				j.broken(12, to, "all checks", m.began, "%d messages in %v", mostPerMinute+1, m.began.Sub(from))
+				break
+			}
+		}
+	}
+}
+
+// aboutChecks returns the messages about checks that somebody has got, in the order in which they began.
+func (j *judge) aboutChecks(to string) []*message {
+	return slices.DeleteFunc(slices.Clone(j.post), func(m *message) bool {
+		return m.to != to || m.arrived.Equal(never) || m.items[0].Trouble != nil || m.items[0].Bulletin != nil
+	})
+}
