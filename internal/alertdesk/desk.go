@@ -99,21 +99,28 @@ func (d *Desk) Close(ctx context.Context, who access.Person, r Closing) ([]Close
 	if err != nil {
 		return nil, err
 	}
-	because := strings.Join(strings.Fields(r.Because), " ")
-	reports := make([]alert.Report, len(open))
-	for i, a := range open {
-		reports[i] = alert.Report{Action: alert.Close, Check: a.Check, By: who.Name, Reason: because}
-	}
-	if err := d.intake.Accept(ctx, reports); err != nil {
+	if err := d.close(ctx, who.Name, open, r.Pattern, strings.Join(strings.Fields(r.Because), " ")); err != nil {
 		return nil, err
 	}
+	return open, nil
+}
+
+// close closes some open alerts in somebody's name. of says for the audit how she has chosen them.
+func (d *Desk) close(ctx context.Context, by string, open []Closed, of, because string) error {
+	reports := make([]alert.Report, len(open))
+	for i, a := range open {
+		reports[i] = alert.Report{Action: alert.Close, Check: a.Check, By: by, Reason: because}
+	}
+	if err := d.intake.Accept(ctx, reports); err != nil {
+		return err
+	}
 	d.shows(ctx, false, open[len(open)-1].Check)
-	entry := store.AuditEntry{By: who.Name, Action: "closed the alert", Target: open[0].Check.String(), Detail: open[0].Title + view.Reason(because)}
+	entry := store.AuditEntry{By: by, Action: "closed the alert", Target: open[0].Check.String(), Detail: open[0].Title + view.Reason(because)}
 	if len(open) > 1 { // The event of each one names the person, too.
-		entry.Action, entry.Target, entry.Detail = "closed "+events.Count(len(open), "alert")+" of", r.Pattern, because
+		entry.Action, entry.Target, entry.Detail = "closed "+events.Count(len(open), "alert")+" of", of, because
 	}
 	d.audit(ctx, entry)
-	return open, nil
+	return nil
 }
 
 // matching returns the open alerts that match a pattern, sorted. It refuses if there is none.

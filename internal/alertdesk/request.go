@@ -75,6 +75,18 @@ func (c Closed) Text() string {
 	return text
 }
 
+// Summary is Text for one alert or more.
+func Summary(all []Closed) string {
+	if len(all) == 1 {
+		return all[0].Text()
+	}
+	text := "Closed " + events.Count(len(all), "alert") + "."
+	if slices.ContainsFunc(all, func(c Closed) bool { return !c.Manual }) {
+		text += " Each opens again if its sender repeats it."
+	}
+	return text
+}
+
 func invalid(format string, args ...any) error {
 	return &access.Refusal{Status: http.StatusUnprocessableEntity, Text: fmt.Sprintf(format, args...)}
 }

@@ -70,7 +70,7 @@ func (d *Dashboard) raise(w http.ResponseWriter, r *http.Request, who access.Per
 	d.goBack(w, r, who.Name, raised.Text())
 }
 
-// closeAlert closes one alert.
+// closeAlert closes one alert, or those of a host.
 func (d *Dashboard) closeAlert(w http.ResponseWriter, r *http.Request, who access.Person) {
 	closed, err := d.alerts.Close(detached(r), who, alertdesk.Closing{Pattern: r.PostFormValue("check"), Because: r.PostFormValue("because")})
 	if err != nil {
@@ -78,7 +78,7 @@ func (d *Dashboard) closeAlert(w http.ResponseWriter, r *http.Request, who acces
 		d.fail(w, r, code, text)
 		return
 	}
-	d.goBack(w, r, who.Name, closed[0].Text())
+	d.goBack(w, r, who.Name, alertdesk.Summary(closed))
 }
 
 func alertFailure(err error) (code int, text string) {
@@ -89,4 +89,20 @@ func alertFailure(err error) (code int, text string) {
 		return refusal.Status, refusal.Text
 	}
 	return http.StatusServiceUnavailable, "Too few nodes are up or reachable, so this may not have worked. Trying again does no harm. (" + err.Error() + ")"
+}
+
+// closeForm is the data of the button "Close".
+type closeForm struct {
+	Pattern string // an alert, or a host
+	OfHost  bool
+	Back    string
+}
+
+// Closing returns the button for the alerts of a card.
+func (c hostCard) Closing() closeForm {
+	alerts := slices.DeleteFunc(slices.Clone(c.Down), func(s board.Span) bool { return s.Alert == nil })
+	if len(alerts) == 1 {
+		return closeForm{Pattern: alerts[0].Check.String(), Back: c.Page.Here}
+	}
+	return closeForm{Pattern: c.Host, OfHost: true, Back: c.Page.Here}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // An alert about a host without checks is on every page with its title, stays text, and nothing offers to run or to edit it.
@@ -71,6 +72,32 @@ func TestHostsLimitAlerts(t *testing.T) {
 		code := s.ask(r).code
 		if is, err := s.bus.FindOutage(t.Context(), o.Outage); err != nil || (is.By != nil) != who.may {
 			t.Errorf("%s: status %d, acknowledged by %v (%v)", who.name, code, is.By, err)
+		}
+	}
+}
+
+// A card is all that a phone shows at first. Whoever can acknowledge an alert there can close it there.
+func TestACardClosesItsAlerts(t *testing.T) {
+	t.Parallel()
+	s, _, tokens := peopleStage(t)
+	overview := func(who, want string) (body string) {
+		testkit.Eventually(t, who+" sees "+want, func() bool {
+			body = s.send(http.MethodGet, "/", map[string]string{"Authorization": "Bearer " + tokens[who]}).body
+			return strings.Contains(body, want)
+		})
+		return body
+	}
+	for _, c := range []struct{ test, form string }{
+		{"disk-1a2b", `/do/resolve"><input type="hidden" name="check" value="db1/disk-1a2b">`},
+		{"load-3c4d", `/do/resolve"><input type="hidden" name="check" value="db1">`},
+	} {
+		o := opening(events.Check{Host: "db1", Test: c.test}, "")
+		o.ReportedBy, o.Alert = "backup", &events.Alert{Title: "Title of " + c.test}
+		_, err := s.bus.Propose(t.Context(), o, 0)
+		must(t, err)
+		overview("inside", c.form)
+		if strings.Contains(overview("outside", o.Alert.Title), "/do/resolve") {
+			t.Error("somebody whose hosts are others gets the button")
 		}
 	}
 }

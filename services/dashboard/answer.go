@@ -38,6 +38,9 @@ type answerData struct {
 	As      string         // the recipient, or the person whose step it is
 	By      *events.Remark // how it is acknowledged
 
+	Closing bool   // the request was to close alerts
+	Closed  string // what has come of that
+
 	Several    bool           // the address is for a bundle
 	Bundle     []bus.Answered // its outages, instead of Outage and By
 	Open, Left int            // how many of them are open, and how many of those nobody has acknowledged for good
@@ -47,6 +50,8 @@ type answerData struct {
 // Title returns the page's first line.
 func (a answerData) Title() string {
 	switch {
+	case a.Problem != "" && a.Closing:
+		return "Nothing was closed"
 	case a.Problem != "":
 		return "Nothing was acknowledged"
 	case a.Several && a.Open == 0:
@@ -91,6 +96,10 @@ func (answerData) In(t time.Time) string {
 // answer shows an outage to somebody who was notified of it and, after a POST, acknowledges it.
 func (d *Dashboard) answer(w http.ResponseWriter, r *http.Request) {
 	code, data := d.answered(r)
+	d.showAnswer(w, r, code, data)
+}
+
+func (d *Dashboard) showAnswer(w http.ResponseWriter, r *http.Request, code int, data answerData) {
 	data.Token = r.PathValue("token")
 	d.show(w, code, frame{View: "answer", Title: data.Title(), Now: now(), Root: root(r), Data: data})
 }

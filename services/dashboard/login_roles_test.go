@@ -158,7 +158,8 @@ func TestLoginLink(t *testing.T) {
 func TestOpenRoutes(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, Options{Names: []string{"status.example.com"}})
-	open := strings.Fields("/status /api/status /login /logout /sso /ack/{token} /ack/remind/{token} /ack/call/{token} /calendar/{person}/{secret} /assets/ /status/{page} /api/ /api / /assets")
+	open := strings.Fields("/status /api/status /login /logout /sso /ack/{token} /ack/remind/{token} /ack/call/{token} /ack/close/{token} " +
+		"/calendar/{person}/{secret} /assets/ /status/{page} /api/ /api / /assets")
 	for _, rt := range s.d.routes {
 		if slices.Contains(open, rt.pattern) {
 			continue

@@ -82,6 +82,8 @@ func (d *Dashboard) table() []route {
 		{post, phone.KeyPath + "{token}", anybody, plain(d.pressed)},
 		{get, remindPath + "{token}", anybody, plain(d.answer)},
 		{post, remindPath + "{token}", anybody, plain(d.answer)},
+		{get, closePath + "{token}", anybody, plain(d.answer)},
+		{post, closePath + "{token}", anybody, plain(d.closeAnswered)},
 		{get, "/assets/", anybody, plain(asset)},
 
 		{get, "/api/overview", readers, api[apiOverview](d.overviewJSON)},

@@ -81,6 +81,7 @@ var functions = template.FuncMap{
 	"keys":    ballotKey,
 	"silence": func(pattern, back string) any { return silence{pattern, back} },
 	"remind":  func(pattern string, ofHost bool, back string) remindForm { return remindForm{pattern, ofHost, back} },
+	"closing": func(alert, back string) closeForm { return closeForm{Pattern: alert, Back: back} },
 	"window":  window,
 	"percent": percent,
 	"slot":    slotText,

@@ -1,0 +1,67 @@
+package dashboard
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/dmonitor/dmonitor/internal/alertdesk"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Some alerts never end by themselves. So whoever may acknowledge an alert through the address in a notification may also close it there.
+
+// closePath takes the place of answerPath for that. An older node doesn't know it, so it doesn't acknowledge instead.
+const closePath = answerPath + "close/"
+
+// OpenAlerts counts the alerts of a bundle that can be closed.
+func (a answerData) OpenAlerts() (n int) {
+	for i := range a.Bundle {
+		if is := &a.Bundle[i]; is.Alert != nil && is.Event == events.Opened {
+			n++
+		}
+	}
+	return n
+}
+
+// closeAnswered closes the alerts of a token: all of them, or the one in the field outage. Then it shows them.
+func (d *Dashboard) closeAnswered(w http.ResponseWriter, r *http.Request) {
+	code, data := d.closedByToken(r)
+	data.Closing = true
+	d.showAnswer(w, r, code, data)
+}
+
+func (d *Dashboard) closedByToken(r *http.Request) (code int, data answerData) {
+	reading := r.Clone(r.Context())
+	reading.Method = http.MethodGet
+	code, data = d.answered(reading)
+	if data.Problem != "" {
+		return code, data
+	}
+	closed, err := d.alerts.CloseNotified(detached(r), data.As, data.outages(r.PostFormValue("outage")))
+	switch {
+	case err != nil:
+		d.log.Warn().Err(err).Msgf("%s can't close alerts now", data.As)
+		return http.StatusServiceUnavailable, answerData{Problem: cantStore}
+	case len(closed) == 0:
+		data.Closed = "Nothing was closed, because no such alert is open. The outage of a check ends when the check recovers."
+		return http.StatusGone, data
+	}
+	d.log.Info().Msgf("%s closed %s, through the link in a notification", data.As, events.Count(len(closed), "alert"))
+	if code, after := d.answered(reading); code == http.StatusOK {
+		data = after
+	}
+	data.Closed = alertdesk.Summary(closed)
+	return http.StatusOK, data
+}
+
+// outages returns those that the page is about; with an id, only that one.
+func (a answerData) outages(id string) (all []events.Outage) {
+	if !a.Several {
+		a.Bundle = []bus.Answered{{Committed: bus.Committed{Outage: a.Outage}}}
+	}
+	for i := range a.Bundle {
+		all = append(all, a.Bundle[i].Outage)
+	}
+	return slices.DeleteFunc(all, func(o events.Outage) bool { return id != "" && o.Outage != id })
+}
