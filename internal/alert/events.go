@@ -30,6 +30,7 @@ func roundOf(m Mark) string { return "alert-" + strconv.FormatInt(m.At.UnixNano(
 
 func (r *Record) opened(m Mark, by string) *events.Outage {
 	id, a := events.OutageID(r.check(m), roundOf(m)), r.text(m)
+	a.NoExpiry = m.Expire == 0 && m.More == 0 // An overflow ends by itself.
 	return &events.Outage{
 		ID: events.EventID(id, events.Opened), Outage: id, Event: events.Opened, Check: r.check(m), Time: m.At, Opened: m.At, Agree: 1, Able: 1,
 		Votes: vote(m, events.Fail, a.Title), Round: roundOf(m), Reason: "reported by " + r.Sender, By: by, ReportedBy: r.Sender, Alert: a,

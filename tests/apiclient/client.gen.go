@@ -372,6 +372,9 @@ type Alert struct {
 	// Manual A person has reported it.
 	Manual *bool `json:"manual,omitempty"`
 
+	// NoExpiry It stays open until its sender resolves it or somebody closes it.
+	NoExpiry *bool `json:"no_expiry,omitempty"`
+
 	// Recipients Whom that person has named.
 	Recipients *[]string `json:"recipients,omitempty"`
 

@@ -112,6 +112,7 @@ func WriteGroup(items []Item, o Options) Letter {
 			s.Commands = append(s.Commands, ackCommand(*x.opened))
 		}
 	}
+	s.offerClosing(lines)
 	l.Subject, l.Text, l.HTML = s.Title, s.text(), s.html()
 	return l
 }

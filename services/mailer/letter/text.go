@@ -44,6 +44,10 @@ func (v *view) text() string {
 		}
 		put(indent, v.Ack)
 	}
+	if v.Close != "" {
+		put("", "", v.HowToClose()+":")
+		put(indent, v.Close)
+	}
 	put("", "", "For details:")
 	putPage(&b, v.Page)
 	put(indent, v.Commands...)

@@ -46,6 +46,7 @@ type view struct {
 	Ack        string // the command that acknowledges the outage; empty: there is nothing to acknowledge
 	AckPage    string // the address that does so for the recipient; empty: none
 	AckAll     int    // for how many outages of the host that address is; 0: only for this one
+	Close      string // the command that closes an alert which may never end by itself; empty: it is no such alert
 	Page       string // the check's page; empty: none
 	Commands   []string
 	ShowSite   bool
@@ -89,6 +90,10 @@ func newView(n events.Notice, o Options) view {
 		}
 	} else if ev.Event == events.Opened && o.Closed.IsZero() {
 		v.offerAnswer(n, o)
+	}
+	if o.Closed.IsZero() && isEndless(&ev) {
+		v.Sentences = append(v.Sentences, endless(&ev))
+		v.Close = closeCommand(&ev)
 	}
 	if o.Closed.IsZero() { // Otherwise it could say that the check is still down.
 		v.Asides = because(n)
@@ -347,6 +352,8 @@ func whyLate(n events.Notice, o Options) string {
 		return fmt.Sprintf("attempt %d failed; the log of the node that made it says why", o.Attempt-1)
 	case queued > LateAfter:
 		return fmt.Sprintf("it was queued %s after the event, because no mailer was running or there was no majority", events.Span(queued))
+	case n.Waited != nil:
+		return "it waited to be sent together with others, because many were coming"
 	default:
 		return "it waited in the queue, because no mailer was running or all were busy"
 	}

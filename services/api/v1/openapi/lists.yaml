@@ -253,6 +253,7 @@ schemas:
         type: array
         items: {type: object, required: [text, url], properties: {text: {type: string}, url: {type: string}}}
       manual: {type: boolean, description: A person has reported it.}
+      no_expiry: {type: boolean, description: It stays open until its sender resolves it or somebody closes it.}
       recipients: {type: array, items: {type: string}, description: Whom that person has named.}
       fields:
         type: array
