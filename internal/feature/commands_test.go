@@ -38,6 +38,9 @@ func TestRemindMeWaitsForANodeThatWasNeverSeen(t *testing.T) {
 		}
 		return errors.Is(err, ErrOlder) && strings.HasSuffix(err.Error(), " on "+c.Name(2))
 	})
+	if byLabel, byHost := MaySilence(t.Context(), b, "*/*{team=db}"), MaySilence(t.Context(), b, "db*"); !errors.Is(byLabel, ErrOlder) || byHost != nil {
+		t.Errorf("a silence by label: %v; by host: %v", byLabel, byHost)
+	}
 	put(2)
 	testkit.Eventually(t, "it is allowed", func() bool { return MayRemind(t.Context(), b) == nil })
 }

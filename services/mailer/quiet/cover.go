@@ -21,7 +21,9 @@ type Cover struct {
 const ahead = 10 * time.Second
 
 // Planned returns the silence of a check, or the maintenance window of its host, at a given time.
-func (b *Book) Planned(c events.Check, at time.Time) (Cover, bool) { return b.planned(&b.catalog, c, at) }
+func (b *Book) Planned(c events.Check, at time.Time) (Cover, bool) {
+	return b.planned(&b.catalog, c, at)
+}
 
 // PlannedFor is Planned for an alert that the catalog may lack. The alert is nil for a check.
 func (b *Book) PlannedFor(c events.Check, alert *events.Alert, at time.Time) (Cover, bool) {
