@@ -42,7 +42,7 @@ type senderView struct {
 	Recipients []string `json:"recipients"`       // empty: as alert.d says
 	Expire     string   `json:"expire,omitempty"` // as in the file
 	Problems   []string `json:"problems"`         // of its file that validate reports, too
-	store.Heard
+	store.LastRequests
 
 	NoRecipients bool `json:"no_recipients,omitempty"` // its file says that nobody is wanted
 

@@ -35,12 +35,16 @@ func (r Request) Later(o Request) Request {
 
 // Heard is what a node has heard of one sender.
 type Heard struct {
+	LastRequests
+	Routing Routing `json:"routing,omitzero"`
+}
+
+// LastRequests has the last request of a sender for each outcome.
+type LastRequests struct {
 	Accepted Request `json:"last_accepted,omitzero"`
 	Refused  Request `json:"last_refused,omitzero"`
 	Ignored  Request `json:"last_ignored,omitzero"` // the last one with fields that mean nothing here; the reason names them
 	Unclear  Request `json:"unclear,omitzero"`      // one that may not have ended the alert that it meant
-
-	Routing Routing `json:"routing,omitzero"`
 }
 
 // Reception is a node's answer about the senders of alerts.
