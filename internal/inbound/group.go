@@ -27,15 +27,9 @@ func (f firing) message(l list, count string) Message {
 	if len(l.members) == 0 {
 		return m
 	}
-	if inTitle := countInTitle.FindStringSubmatch(f.title); inTitle != nil {
-		count = cmp.Or(count, inTitle[1])
-	}
-	firing, err := strconv.Atoi(count)
-	if err != nil {
-		firing = len(l.members)
-	}
+	complete, lost := l.extent(f.title, count)
 	m.reports, m.whole = nil, m.reports
-	m.scope = &listScope{list: l, complete: !l.cut && firing == len(l.members)}
+	m.scope = &listScope{list: l, complete: complete}
 	if l.severitiesDiffer() { // Templates then say P4, or nothing. That is true of no member.
 		f.severity = ""
 	}
@@ -46,11 +40,28 @@ func (f firing) message(l list, count string) Message {
 	for _, a := range l.members {
 		m.reports = append(m.reports, f.listed(a))
 	}
-	if lost := firing - len(l.members); lost > 0 {
-		m.Lost = events.Count(lost, "alert") + " of a group didn't arrive: the sender has cut the list"
+	if lost != "" {
+		m.Lost = lost + " of a group didn't arrive: the sender has cut the list"
 		m.reports = append(m.reports, f.missing(m.Lost))
 	}
 	return m
+}
+
+// extent reports whether a list certainly has all members that fire. lost says how many it lacks, if it is known to lack some.
+func (l list) extent(title, count string) (complete bool, lost string) {
+	if inTitle := countInTitle.FindStringSubmatch(title); inTitle != nil {
+		count = cmp.Or(count, inTitle[1])
+	}
+	switch firing, err := strconv.Atoi(count); {
+	case err == nil && firing > len(l.members):
+		return false, events.Count(firing-len(l.members), "alert")
+	case err == nil:
+		return !l.cut && firing == len(l.members), ""
+	case l.cut:
+		return false, "Some alerts"
+	default:
+		return l.isJSON || strings.HasSuffix(l.text, "\n"), ""
+	}
 }
 
 // listed returns the report of one member of the group f. What the member says about itself counts before what the group says.

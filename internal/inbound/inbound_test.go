@@ -149,6 +149,34 @@ func TestFormats(t *testing.T) {
 	}
 }
 
+// Only a list that certainly has all members ends the others.
+func TestExtentOfAList(t *testing.T) {
+	const one = "Labels:\n - a = 1\nAnnotations:\n - summary = x\nSource: http://p/g\n"
+	long := strings.Repeat("x", longestDescription-len(one)-1) + "\n" + one
+	for _, c := range []struct {
+		name, title, count, text string
+		complete                 bool
+		lost                     string
+	}{
+		{"counted", "[FIRING:1] A", "", one, true, ""},
+		{"counted and trimmed", "A", "1", strings.TrimSpace(one), true, ""},
+		{"not counted", "A", "", one, true, ""},
+		{"only labels", "A", "", "Labels:\n - a = 1\nLabels:\n - a = 2\n", true, ""},
+		{"fewer than the title says", "[FIRING:3] A", "", one, false, "2 alerts"},
+		{"more than counted", "A", "1", one + one, false, ""},
+		{"perhaps cut in a link", "A", "", one[:len(one)-4], false, ""},
+		{"cut in the labels", "A", "", one + "Labels:\n - a = 2\n", false, "Some alerts"},
+		{"cut with a mark", "A", "", one + "…", false, "Some alerts"},
+		{"cut at Opsgenie's limit", "A", "", long, false, "Some alerts"},
+		{"cut among the resolved", "A", "", one + "Alerts Resolved:\nLabels:\n - a = 2\n", true, ""},
+		{"cut JSON", "A", "", `[{"labels":{"a":"1"}},{"lab`, false, "Some alerts"},
+	} {
+		if complete, lost := readList(c.text).extent(c.title, c.count); complete != c.complete || lost != c.lost {
+			t.Errorf("%s: complete %t, lost %q", c.name, complete, lost)
+		}
+	}
+}
+
 func TestHosts(t *testing.T) {
 	for text, want := range map[string]string{
 		"db": "db", "db.test.:9100": "db.test", "[2001:db8::1]:9100": "2001:db8::1", "2001:db8::1": "2001:db8::1", "192.0.2.1:80": "192.0.2.1",
@@ -223,7 +251,9 @@ func fuzz(f *testing.F, parse func([]byte) (Message, error)) {
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		m, err := parse(body)
-		reports := m.Reports(events.Inbound{Name: "tool"})
+		reports, _ := m.Addressed(events.Inbound{Name: "tool"}, alert.Known{})
+		whole, _ := m.Addressed(events.Inbound{Name: "tool"}, alert.Known{Older: true})
+		reports = append(reports, whole...)
 		if (err == nil) != (len(reports) > 0) {
 			t.Fatalf("%d reports, and %v", len(reports), err)
 		}
