@@ -21,6 +21,8 @@ const (
 	unpacked = "../../.cache/alertmanager"
 	// The keys that a team brings from the vendors.
 	routingKey, genieKey = "R0UT1NGKEY0123456789abcdef012345", "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
+	// priority is what many teams write. It says P4 for a group whose members have different severities.
+	priority = `{{ if eq .CommonLabels.severity "critical" }}P1{{ else if .CommonLabels.together }}P4{{ else }}P3{{ end }}`
 )
 
 // senders are the files in inbound.d. Each has a receiver in Alertmanager, a host and a recipient with its name.
@@ -79,12 +81,13 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-// config has the printed lines for the webhook, where all alerts are one group. For the vendors' formats each alert is a group.
+// config has the printed lines for the webhook, where all alerts are one group. For the vendors' formats each alert is a group,
+// unless it has the label together.
 func (w *world) config() string {
 	var pagerDuty, opsgenie string
 	for _, n := range w.nodes {
 		pagerDuty += fmt.Sprintf("      - {url: 'http://%s:8080/v2/enqueue', routing_key: %s}\n", n.Addr, routingKey)
-		opsgenie += fmt.Sprintf("      - {api_url: 'http://%s:8080/', api_key: %s, update_alerts: true}\n", n.Addr, genieKey)
+		opsgenie += fmt.Sprintf("      - {api_url: 'http://%s:8080/', api_key: %s, update_alerts: true, priority: '%s'}\n", n.Addr, genieKey, priority)
 	}
 	return fmt.Sprintf(`global: {pagerduty_url: 'http://%[1]s:8080/v2/enqueue', opsgenie_api_url: 'http://%[1]s:8080/'}
 route:
@@ -93,6 +96,8 @@ route:
   group_interval: 1s
   repeat_interval: 5s
   routes:
+    - {receiver: pagerduty, matchers: [via=pagerduty, together=yes], group_by: [via]}
+    - {receiver: opsgenie, matchers: [via=opsgenie, together=yes], group_by: [via]}
     - {receiver: pagerduty, matchers: [via=pagerduty], group_by: ['...']}
     - {receiver: opsgenie, matchers: [via=opsgenie], group_by: ['...']}
 receivers:
