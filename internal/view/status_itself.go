@@ -115,7 +115,7 @@ func (s *Status) findNotices(now time.Time) (found []Finding) {
 		found = append(found, Finding{
 			What: "WAITING", Later: now.Sub(*s.Waiting) <= waitsLong, Text: fmt.Sprintf("%s queued, the oldest for %s", events.Count(int(s.Pending), "notification"), events.Span(now.Sub(*s.Waiting))),
 			Remedy: "the logs of the nodes have the mail server's replies; check smtp_url in cluster.yaml, or DMONITOR_SMTP_URL. " +
-				"A call counts as queued until it is acknowledged or missed",
+				"A call counts as queued until it is acknowledged or missed, and a storm's notifications during its pauses",
 		})
 	}
 	for _, f := range s.Failed {

@@ -66,20 +66,26 @@ func (s *Storm) Note(p Pauses, about, name string, now time.Time) (isNew bool) {
 	if len(s.about) > Trickle {
 		s.pause = max(s.pause, p.First)
 	}
-	if name == "" || s.skipped == NewNames || slices.Contains(s.names, name) {
-		return false
-	}
-	s.names = append(s.names, name)
-	if s.pause == 0 {
+	if s.pause == 0 || !s.learn(name) { // Before it is a storm, a name stays new until its message begins.
 		return false
 	}
 	s.skipped++
 	return true
 }
 
-// Sent records that a message has begun, here or elsewhere.
-func (s *Storm) Sent(p Pauses, now time.Time) {
-	s.advance(p, now)
+// learn adds a name, and reports whether it is new and still counts.
+func (s *Storm) learn(name string) bool {
+	if name == "" || s.skipped == NewNames || slices.Contains(s.names, name) {
+		return false
+	}
+	s.names = append(s.names, name)
+	return true
+}
+
+// Sent is Note for a notice whose message has begun, here or elsewhere.
+func (s *Storm) Sent(p Pauses, about, name string, now time.Time) {
+	s.Note(p, about, name, now)
+	s.learn(name)
 	if !now.Before(s.until) {
 		s.beginPause(p, now)
 	}

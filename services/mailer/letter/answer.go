@@ -47,7 +47,7 @@ func (o Options) named(lines []*outageLine, alone bool) (all []events.Notice) {
 		own[x.outage] = true
 	}
 	for _, x := range o.Host.Down {
-		if !own[x.Outage] && !x.Acknowledged {
+		if !own[x.Outage] && !x.Acknowledged && len(all) < events.MaxBundled { // A longer list can't be stored.
 			other := all[0]
 			other.Outage.Outage, other.Outage.Test = x.Outage, x.Test
 			all = append(all, other)

@@ -38,24 +38,23 @@ func (s *State) hasPauses(r *row) bool {
 	return r.story.topic.isCheck() && r.corrects == "" && !s.Traits(r.to).NoPauses
 }
 
-// noteInStorm counts a row, and reports whether it begins an alert whose name is new to the storm. The checks of a host count as one.
-func (s *State) noteInStorm(r *row) (isNew bool) {
-	k, check := s.stormOf(r), r.story.topic.check
-	about, name := check.Host, ""
-	if k.sender != "" {
-		about = check.String()
+// subjectOf returns what a row counts as in its storm, and the name of the alert that it begins. The checks of a host count as one.
+func (s *State) subjectOf(r *row) (about, name string) {
+	check := r.story.topic.check
+	if _, isAlert := s.alerts[check]; !isAlert {
+		return check.Host, ""
 	}
-	if k.sender != "" && r.role() == begins {
+	if r.role() == begins {
 		name = alert.NameOf(check)
 	}
-	return s.storm(k).Note(s.Timing.Storm, about, name, s.now)
+	return check.String(), name
 }
 
 // sentInStorm records that a message with a row has begun here, or has arrived from another mailer.
 func (s *State) sentInStorm(r *row) {
 	if s.hasPauses(r) {
-		s.noteInStorm(r)
-		s.storm(s.stormOf(r)).Sent(s.Timing.Storm, s.now)
+		about, name := s.subjectOf(r)
+		s.storm(s.stormOf(r)).Sent(s.Timing.Storm, about, name, s.now)
 	}
 }
 
@@ -77,10 +76,13 @@ func (s *State) holdForStorm(p *parcel) bool {
 	if len(p.rows) == 0 || !s.mayPause(p) {
 		return false
 	}
-	for _, r := range p.rows {
-		p.leads = s.noteInStorm(r) || p.leads
-	}
 	storm := s.storm(s.stormOf(p.rows[0]))
+	for _, r := range p.rows {
+		about, name := s.subjectOf(r)
+		if storm.Note(s.Timing.Storm, about, name, s.now) {
+			p.leads = true
+		}
+	}
 	until := storm.Until(s.Timing.Storm, s.now)
 	if p.leads || until.IsZero() {
 		return false

@@ -154,3 +154,27 @@ func TestEscalationsOfAStormHavePauses(t *testing.T) {
 	n := w.wantEach(boss, names, "DOWN")
 	w.expect(n <= 8, "%d messages", n)
 }
+
+// It comes before the storm is one, and must not vanish among the others.
+func TestANewNameAmongTheFirstHasItsOwnMessage(t *testing.T) {
+	w := newWorld(t, 1)
+	database := w.alert("db/databasedown-alert-000000000001")
+	w.down(slices.Insert(w.rule("nodedown", 50), 1, database)...)
+	w.wait(2 * second)
+	w.want(ann, "DOWN h0/nodedown-alert-000000000000", "DOWN "+database)
+}
+
+// A sender that names no hosts has all its alerts on one.
+func TestAStormOnOneHost(t *testing.T) {
+	w := newWorld(t, 2)
+	var names []string
+	for i := range 400 {
+		names = append(names, w.alert(fmt.Sprintf("prometheus/podcrashed-alert-%012x", i)))
+	}
+	w.stream(w.down, names, 25)
+	w.wait(5 * minute)
+	w.stream(w.up, names, 25)
+	w.wait(2 * minute)
+	n := w.wantEach(ann, names, "DOWN", "UP")
+	w.expect(n <= 10, "%d messages at %s", n, w.arrivals(ann, noon))
+}
