@@ -249,8 +249,6 @@ func (w *world) wantLastOutage(s *sender) (extra uint64) {
 	if open != len(s.events)%2 || w.gaps && open == 0 && last.Before(s.fired) {
 		w.t.Errorf("%s: got %s, the last at %v; want %v, the last opened at %v", s.key, w.story(fire(s.key)), last, s.events, s.fired)
 	}
-	if n > len(s.events)+1 {
-	}
 	return uint64(max(n-len(s.events), 0) / 2)
 }
 
