@@ -42,13 +42,12 @@ func (m Message) Question(sender string) (q alert.Question) {
 	return q
 }
 
-// Addressed returns a report for each alert that the message means. It returns alert.ErrUnsafe if that can't be known now.
+// Addressed returns a report for each alert that the message means. If there may be more that can't be known now, it returns
+// alert.ErrUnsafe beside them: an end would be lost for good, so its sender has to try again. A firing is at worst a double.
 func (m Message) Addressed(from events.Inbound, k alert.Known) ([]alert.Report, error) {
 	switch {
 	case m.scope == nil:
 		return m.Reports(from), nil
-	case k.Unsure && m.reports[0].Action != alert.Fire: // An end would be lost for good. A firing is at worst a double.
-		return nil, alert.ErrUnsafe
 	case k.Older && m.reports[0].Action == alert.Fire && m.whole != nil:
 		return m.with(m.whole).Reports(from), nil
 	}
@@ -86,7 +85,15 @@ func (groupScope) address(m Message, from events.Inbound, k alert.Known) (all []
 			}
 		}
 	}
-	return all, nil
+	return all, doubt(k)
+}
+
+// doubt returns an error if alerts may be missing from what is known.
+func doubt(k alert.Known) error {
+	if k.Unsure {
+		return alert.ErrUnsafe
+	}
+	return nil
 }
 
 // raiseScope is that of a new priority which wakes people: the key's open warnings become outages.
@@ -97,9 +104,6 @@ func (raiseScope) question(Message) alert.Question {
 }
 
 func (raiseScope) address(m Message, from events.Inbound, k alert.Known) (all []alert.Report, _ error) {
-	if k.Unsure {
-		return nil, alert.ErrUnsafe
-	}
 	for _, r := range m.reports {
 		priority := r.Alert.Severity
 		for _, s := range k.Open(groupOf(r, from)) {
@@ -113,7 +117,7 @@ func (raiseScope) address(m Message, from events.Inbound, k alert.Known) (all []
 			}
 		}
 	}
-	return all, nil
+	return all, doubt(k)
 }
 
 func withPriority(a events.Alert, priority string) events.Alert {
@@ -203,6 +207,9 @@ func (scriptScope) address(m Message, from events.Inbound, k alert.Known) ([]ale
 	if r.Action == alert.Fire {
 		return []alert.Report{r}, nil
 	}
+	if m.namesHost && r.Member == "" { // Its key has the host.
+		return []alert.Report{r}, nil
+	}
 	members, err := meantMembers(r, from, k)
 	if err != nil {
 		return nil, err
@@ -231,6 +238,8 @@ func meantMembers(r alert.Report, from events.Inbound, k alert.Known) (members [
 	switch {
 	case own.Open && hasNoHost(own, from):
 		return []string{""}, nil
+	case k.Unsure:
+		return nil, alert.ErrUnsafe
 	case len(open) == 1:
 		return []string{open[0].Member}, nil
 	case len(open) > 1:

@@ -82,12 +82,23 @@ func TestIgnoredFields(t *testing.T) {
 	}
 }
 
-// An end that finds no alert would be lost for good, but a firing must get through.
-func TestWithoutTheRecordsOnlyFiringsAreTaken(t *testing.T) {
-	w := configured(t)
-	w.known.Unsure = true
-	if firing, end := w.post(key, plain), w.post(key, `{"id":"a","status":"resolved"}`); firing != http.StatusOK || end != http.StatusServiceUnavailable {
-		t.Errorf("firing %d, resolve %d", firing, end)
+// Without the records, an end that has to find its alerts might be lost for good. It ends what is known, and its sender tries again.
+func TestWithoutTheRecords(t *testing.T) {
+	for _, c := range []struct {
+		request, body string
+		code, reports int
+	}{
+		{"/alerts/" + key, plain, 200, 1},
+		{"/alerts/" + key, `{"id":"a","host":"db","status":"resolved"}`, 200, 1},
+		{"/alerts/" + key, `{"title":"x","host":"db","status":"resolved"}`, 200, 1},
+		{"/alerts/" + key, `{"id":"a","status":"resolved"}`, 503, 0},
+		{"/v2/alerts/a/close", "", 503, 1},
+	} {
+		w := configured(t)
+		w.known.Unsure = true
+		if code, _ := w.send("POST "+c.request, strings.NewReader(c.body)); code != c.code || len(w.reports) != c.reports {
+			t.Errorf("%s: %d, reported %+v", c.body, code, w.reports)
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package alerts
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -137,19 +138,16 @@ func (d *Door) deliver(ctx context.Context, x *exchange) (err error) {
 			return err
 		}
 	}
-	reports, err := x.message.Addressed(s.Inbound, known)
-	if err != nil {
-		return err
-	}
+	reports, unaddressed := x.message.Addressed(s.Inbound, known)
 	reports, x.tally = inbound.Treat(reports, &s.Inbound)
 	if len(reports) == 0 {
-		return nil
+		return unaddressed
 	}
 	for i := range reports {
 		reports[i].Host = s.hosts()(reports[i].Host)
 	}
 	x.unclear = x.message.Unclear(known)
-	return d.o.Intake.Accept(ctx, reports)
+	return cmp.Or(d.o.Intake.Accept(ctx, reports), unaddressed)
 }
 
 // read fills in the message.
