@@ -11,7 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-func TestARemarkFrom1970HidesNoOther(t *testing.T) {
+func TestARemarkFromAClockThatWasBehindHidesNoOther(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	check := func(host string) events.Check { return events.Check{Host: host, Test: "ssh"} }
@@ -27,6 +27,8 @@ func TestARemarkFrom1970HidesNoOther(t *testing.T) {
 	}
 	old, before := acknowledged("old", now.Add(-48*time.Hour)), acknowledged("before", now.Add(-time.Hour))
 	wrong, later := acknowledged("wrong", epoch), acknowledged("later", now)
+	behind := acknowledged("behind", now.Add(-36*time.Hour))
+	storm := slices.Repeat([]dated{behind}, 100)
 	for name, c := range map[string]struct {
 		nodes   int
 		log     []dated
@@ -36,7 +38,12 @@ func TestARemarkFrom1970HidesNoOther(t *testing.T) {
 		"at the end":    {1, []dated{before, wrong}, 0, []string{"before", "wrong", "before"}},
 		"in the middle": {1, []dated{old, before, wrong, later, later}, 0, []string{"before", "wrong", "later", "later", "before"}},
 		"before a gap":  {1, []dated{old, before, wrong, later, later}, 4, []string{"before", "wrong", "later", "before"}},
-		"in a cluster":  {3, []dated{before, wrong, later}, 0, []string{"before", "wrong", "later", "before"}},
+		"by 36 hours":   {1, []dated{old, before, behind, later}, 0, []string{"before", "behind", "later", "before"}},
+		"in a storm": {
+			1, slices.Concat([]dated{old, before}, storm, []dated{later}), 0,
+			slices.Concat([]string{"before"}, slices.Repeat([]string{"behind"}, 100), []string{"later", "before"}),
+		},
+		"in a cluster": {3, []dated{before, wrong, later}, 0, []string{"before", "wrong", "later", "before"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

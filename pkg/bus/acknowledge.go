@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,7 +31,7 @@ func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage string, no
 		r.Ends = now.Add(o.For.Duration())
 	}
 	var all []events.Remark
-	err = b.RemarksOf(ctx, r.Check, moment.Before(last.Opened, now), func(old events.Remark) error {
+	err = b.RemarksOf(ctx, r.Check, time.Time{}, func(old events.Remark) error {
 		if old.Outage == r.Outage && old.Kind == events.Acknowledged {
 			r.Step = max(r.Step, old.Step+1)
 		}

@@ -58,7 +58,7 @@ func (b *Bus) withRemarks(ctx context.Context, o Committed) (a Answered, err err
 	id := o.Outage.Outage
 	var all []events.Remark
 	now := b.o.Clock.Now()
-	err = b.RemarksOf(ctx, a.Check, moment.Before(a.Opened, now), func(r events.Remark) error {
+	err = b.RemarksOf(ctx, a.Check, time.Time{}, func(r events.Remark) error {
 		asks := r.Kind == events.Unacknowledged && r.Ends.IsZero() || r.Kind == events.Acknowledged && !r.Ends.IsZero()
 		byFastClock := r.Time.After(now.Add(time.Minute)) // Nobody could answer after that time.
 		if r.Outage == id && asks && !byFastClock {

@@ -11,64 +11,45 @@ import (
 	"github.com/dmonitor/dmonitor/internal/moment"
 )
 
-// The server finds a time in a stream by a binary search. If it meets a message that was stored while the clock said 1970, it skips all
-// before that one, however young they are. The search then ends right behind such a message, so two more requests find that out.
-
-// errMisled means that the search for a time has ended behind a message from 1970.
-var errMisled = errors.New("a message from 1970 has misled the search")
-
-// readSince passes each message that matches a pattern to handle, from a time on (the zero time: from the first). Messages from 1970 may come, too.
+// readSince passes each message that matches a pattern to handle, from a time on (the zero time: from the first). If a clock has been wrong,
+// some older messages may come, too.
 func (b *Bus) readSince(ctx context.Context, stream, pattern string, since time.Time, handle func(stored) error) error {
-	fromFirst := directReq{Next: pattern, Seq: 1}
 	if since.IsZero() {
-		return b.readOn(ctx, stream, fromFirst, handle)
+		return b.readOn(ctx, stream, directReq{Next: pattern, Seq: 1}, handle)
 	}
 	req := directReq{Next: pattern, Start: &since}
 	if !b.checksSearch(stream, pattern, since) {
 		return b.readOn(ctx, stream, req, handle)
 	}
-	switch seq, err := b.search(ctx, stream, since); {
-	case errors.Is(err, errMisled):
-		b.misleading.Store(stream, true)
-		return b.readOn(ctx, stream, fromFirst, func(m stored) error {
-			if m.time.Before(since) && !from1970(m) {
-				return nil
-			}
-			return handle(m)
-		})
-	case err != nil:
+	seq, err := b.search(ctx, stream, since)
+	if err != nil {
 		return fmt.Errorf("read stream %s: %w", stream, err)
-	case seq > 0: // The search of another copy may take another way.
+	}
+	if seq > 0 { // The search of another copy may take another way.
 		req = directReq{Next: pattern, Seq: seq}
 	}
 	return b.readOn(ctx, stream, req, handle)
 }
 
-func from1970(m stored) bool { return m.time.Before(moment.Earliest) }
-
-// checksSearch reports whether a read is worth the further requests. In a cluster each may go to a member that has just died, and delay a
-// notification. So nobody checks there when it fetches the end of a log again. Before a notification a mailer reads the messages of one
-// check or trouble. A member checks that only in a stream that has misled it before, for example when the mailer started.
+// checksSearch reports whether a read is worth a lookBack. Nobody checks when it fetches the end of a log again, as idle nodes do. Before a
+// notification a mailer reads the messages of one check or trouble. In a cluster each further request may go to a member that has just died,
+// so a member checks that only in a stream that has misled it before, for example when the mailer started.
 func (b *Bus) checksSearch(stream, pattern string, since time.Time) bool {
 	onlyTheEnd := time.Since(since).Abs() < recentFor
+	if onlyTheEnd || since.Before(moment.Earliest) || !slices.Contains(agingLogs, stream) {
+		return false
+	}
+	inCluster := b.o.embeds() && !b.membership.alone()
 	ofAllKeys := strings.HasSuffix(pattern, ">") || strings.HasSuffix(pattern, "*")
 	_, misledBefore := b.misleading.Load(stream)
-	switch {
-	case since.Before(moment.Earliest) || !slices.Contains(agingLogs, stream):
-		return false
-	case !b.o.embeds():
-		return !onlyTheEnd
-	case b.membership.alone():
-		return true
-	}
-	return !onlyTheEnd && (ofAllKeys || misledBefore)
+	return !inCluster || ofAllKeys || misledBefore
 }
 
 // search returns the sequence of the first message from a time on; 0 if there is none. It tries as often as readDirect.
 func (b *Bus) search(ctx context.Context, stream string, since time.Time) (seq uint64, err error) {
 	for tries := 1; ; tries++ {
 		seq, err = b.searchOnce(ctx, stream, since)
-		if err == nil || errors.Is(err, errMisled) || tries == pageTries {
+		if err == nil || tries == pageTries {
 			return seq, err
 		}
 		if err := sleep(ctx, readyTry); err != nil {
@@ -78,21 +59,66 @@ func (b *Bus) search(ctx context.Context, stream string, since time.Time) (seq u
 }
 
 func (b *Bus) searchOnce(ctx context.Context, stream string, since time.Time) (uint64, error) {
-	var before stored
 	found, err := b.readOne(ctx, stream, directReq{Next: ">", Start: &since})
-	switch {
-	case errors.Is(err, ErrNotFound):
-		before, err = b.readOne(ctx, stream, directReq{Last: ">"})
-	case err == nil:
-		before, err = b.readBefore(ctx, stream, found.seq)
+	end := found.seq
+	if errors.Is(err, ErrNotFound) {
+		var last stored
+		last, err = b.readOne(ctx, stream, directReq{Last: ">"})
+		end = last.seq + 1
 	}
-	switch {
-	case errors.Is(err, ErrNotFound):
-		return found.seq, nil
-	case err == nil && from1970(before):
-		return 0, errMisled
+	if errors.Is(err, ErrNotFound) {
+		return 0, nil
 	}
-	return found.seq, err
+	if err != nil {
+		return 0, err
+	}
+	back := newLookBack(since, b.o.Clock.Now(), found)
+	if err := b.readBackwards(ctx, stream, end, back.see); err != nil {
+		return 0, err
+	}
+	if back.first != found.seq {
+		b.misleading.Store(stream, true)
+	}
+	return back.first, nil
+}
+
+// readBackwards passes the messages before a sequence to see, the newest first, until see returns false.
+func (b *Bus) readBackwards(ctx context.Context, stream string, end uint64, see func(stored) bool) error {
+	for size := uint64(leastLookedAt); end > 1; size = min(2*size, pageMsgs) {
+		begin := end - min(size, end-1)
+		page, err := b.readRange(ctx, stream, begin, end)
+		if err == nil && len(page) == 0 {
+			var before stored
+			before, err = b.readBefore(ctx, stream, begin)
+			page = []stored{before}
+			begin = before.seq
+		}
+		if errors.Is(err, ErrNotFound) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		for _, m := range slices.Backward(page) {
+			if !see(m) {
+				return nil
+			}
+		}
+		end = begin
+	}
+	return nil
+}
+
+// readRange makes one attempt to read the messages from one sequence up to, but without, another one. They must fit a page.
+func (b *Bus) readRange(ctx context.Context, stream string, begin, end uint64) (page []stored, err error) {
+	req := directReq{Next: ">", Seq: begin, Batch: int(end - begin), MaxBytes: pageBytes} //nolint:gosec // at most a page
+	_, _, err = b.readPage(ctx, stream, &req, func(m stored) error {
+		if m.seq < end {
+			page = append(page, m)
+		}
+		return nil
+	})
+	return page, err
 }
 
 // readBefore returns the last message before a sequence; ErrNotFound if there is none. The server only reads forwards, so after a gap this

@@ -114,7 +114,7 @@ type Bus struct {
 
 	recentOutages, recentDeliveries recent
 
-	misleading sync.Map // the streams in which a message from 1970 has misled a search
+	misleading sync.Map // the streams in which a search by time has skipped messages
 
 	mu        sync.Mutex
 	reconnect map[int]func(missed)

@@ -28,7 +28,8 @@ func (b *Bus) Remarks(ctx context.Context, since time.Time, handle func(events.R
 	return readMessages(ctx, b, events.StreamRemarks, events.AllRemarks, since, handle)
 }
 
-// RemarksOf is Remarks for one check.
+// RemarksOf is Remarks for one check. To find all that is about one outage, pass the zero time: a wrong clock may have dated a remark
+// before its outage.
 func (b *Bus) RemarksOf(ctx context.Context, c events.Check, since time.Time, handle func(events.Remark) error) error {
 	return readMessages(ctx, b, events.StreamRemarks, events.RemarkFilter(c), since, handle)
 }

@@ -3,6 +3,7 @@ package mailer
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -95,13 +96,19 @@ func (m *Mailer) findCheck(ctx context.Context, a outbox.Find, r *outbox.Result)
 			return err
 		}
 	}
-	switch last, err := m.bus.LastOutage(ctx, a.Check); {
+	last, err := m.bus.LastOutage(ctx, a.Check)
+	switch {
 	case err == nil:
 		r.Events = append(r.Events, ofOutage(last))
 	case !errors.Is(err, bus.ErrNotFound):
 		return err
 	}
-	return m.bus.RemarksOf(ctx, a.Check, a.Remarks, func(x events.Remark) error { r.Remarks = append(r.Remarks, x); return nil })
+	return m.bus.RemarksOf(ctx, a.Check, time.Time{}, func(x events.Remark) error {
+		if x.Outage == last.Outage.Outage || !x.Time.Before(a.Remarks) { // A wrong clock may have dated a remark before its outage.
+			r.Remarks = append(r.Remarks, x)
+		}
+		return nil
+	})
 }
 
 func (m *Mailer) findTrouble(ctx context.Context, a outbox.Find, r *outbox.Result) error {

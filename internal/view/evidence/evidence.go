@@ -215,8 +215,12 @@ func (g *gathering) remarks(ctx context.Context) error {
 	if len(g.Outages) == 0 {
 		return nil
 	}
-	return g.bus.RemarksOf(ctx, g.Check, moment.Before(g.Outages[0].Opened, g.Now), func(r events.Remark) error {
-		g.Remarks = append(g.Remarks, r)
+	since := moment.Before(g.Outages[0].Opened, g.Now)
+	return g.bus.RemarksOf(ctx, g.Check, time.Time{}, func(r events.Remark) error {
+		isItsOutage := func(o events.Outage) bool { return o.Outage == r.Outage }
+		if !r.Time.Before(since) || slices.ContainsFunc(g.Outages, isItsOutage) {
+			g.Remarks = append(g.Remarks, r)
+		}
 		return nil
 	})
 }
