@@ -120,8 +120,13 @@ func (l *lease) isConfirmed() bool {
 
 // renewQuietly renews the lease with a plain message if that is enough, and reports whether it did.
 func (l *lease) renewQuietly() bool {
-	return l.isCalm() && time.Since(l.quiet.stored) < quietRenew && !l.quiet.doubted.Load() &&
-		l.b.nc.Publish(l.renewalSubject(), []byte(l.tenant)) == nil
+	return l.isCalm() && l.quiet.lasts(time.Now()) && l.b.nc.Publish(l.renewalSubject(), []byte(l.tenant)) == nil
+}
+
+// lasts reports whether our last write still holds the lease. The bus ends its life by the wall clock, which somebody may have set forward.
+func (q *quiet) lasts(now time.Time) bool {
+	age := max(now.Sub(q.stored), now.Round(0).Sub(q.stored))
+	return age < quietRenew && !q.doubted.Load()
 }
 
 // storeRenewal writes a renewal, as a quiet one if all is well.

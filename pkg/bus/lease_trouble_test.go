@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/moment/wallclock"
 )
 
 // An election causes no warning. Anything that lasts longer does, and then less and less often.
@@ -56,5 +58,14 @@ func TestLeaseLastsLongerOnSlowLines(t *testing.T) {
 		if l.adapt(c.took); l.life != c.want {
 			t.Errorf("write %d took %v: the next one is valid for %v, want %v", i, c.took, l.life, c.want)
 		}
+	}
+}
+
+func TestAQuietLeaseIsStoredAgainAfterTheClockWasSetForward(t *testing.T) {
+	t.Parallel()
+	q := quiet{stored: time.Now()}
+	soon := q.stored.Add(time.Second)
+	if !q.lasts(soon) || q.lasts(wallclock.Moved(soon, quietLife)) {
+		t.Error("the lease must last while the clock runs, and not after a step")
 	}
 }
