@@ -112,6 +112,9 @@ func (b *Book) Expire(now time.Time) bool {
 // Receive adds a beat that has arrived at this node. It returns the note for the disk and the other nodes.
 func (b *Book) Receive(c events.Check, in Beat, now time.Time) Note {
 	e := b.entry(c, now)
+	if e.Since.After(now.Add(ahead)) { // The check was added while the clock was ahead.
+		e.Since = now
+	}
 	// An end must follow its start, even if the node that received the start has a faster clock.
 	if in.Node, in.Time = b.node, now; !now.After(e.newest()) && e.newest().Sub(now) < ahead {
 		in.Time = e.newest().Add(time.Microsecond)
@@ -143,10 +146,20 @@ func (b *Book) Merge(n Note, now time.Time) (kept Note, news bool) {
 	return n, news
 }
 
-// Recall adds a note from the disk. It trusts the times, because the clock may be wrong just after a start.
+// Recall adds a note from the disk. It trusts the times, because the clock may be wrong just after a start. Only a beat that this node has
+// received later shows that they were from the future, as it did when it arrived.
 func (b *Book) Recall(n Note, now time.Time) {
 	b.entry(n.Check, now)
-	b.Merge(n, time.Date(lastYear, 1, 1, 0, 0, 0, 0, time.UTC))
+	then := time.Date(lastYear, 1, 1, 0, 0, 0, 0, time.UTC)
+	if b.hasReceived(n) {
+		then = n.Beats[0].Time
+	}
+	b.Merge(n, then)
+}
+
+// hasReceived reports whether a note is one that Receive has returned. A whole record would have receivers.
+func (b *Book) hasReceived(n Note) bool {
+	return len(n.Beats) == 1 && n.Beats[0].Node == b.node && len(n.Receivers) == 0
 }
 
 // Notes returns all records.

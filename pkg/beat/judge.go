@@ -56,7 +56,7 @@ func (t *trial) verdict() Verdict {
 
 func (t *trial) byBeats() Verdict {
 	if moment.Later(t.newest(), t.Since).After(t.now.Add(ahead)) {
-		return Verdict{Status: events.Unknown, Output: "what this node knows about the job is from the future: a clock is wrong, or was"}
+		return Verdict{Status: events.Unknown, Output: "what this node knows about the job is from the future: a clock is wrong, or was; once all clocks are right, the next beat ends this"}
 	}
 	if n := t.failures(); n >= t.Failures {
 		return t.failed(events.Fail, n)
