@@ -37,6 +37,7 @@ type gathering struct {
 	*why.Evidence
 	bus    *bus.Bus
 	latest []events.NodeVote
+	today  time.Time // the real time; Now differs if the evidence is gathered as of a wrong date
 }
 
 // Gather reads the data about a check around a given time. nodes are those that are up now. The evidence names the sources that can't be
@@ -58,10 +59,19 @@ type Known struct {
 
 // GatherMore is Gather for callers that know some of it already.
 func GatherMore(ctx context.Context, b *bus.Bus, k Known, c events.Check, at, now time.Time) why.Evidence {
-	e := why.Evidence{Check: c, At: at, Now: now, Nodes: k.Nodes}
 	k.Catalog.Alerts = nil // The events say what the alert was at that time.
-	configured(&e, k.Catalog)
-	g := gathering{&e, b, k.Latest}
+	g := gathering{&why.Evidence{Check: c, At: at, Now: now, Nodes: k.Nodes}, b, k.Latest, now}
+	g.gather(ctx, k.Catalog)
+	if open, ok := g.openInTheFuture(); ok { // Its round and its notifications have dates of the same clock.
+		then := open.Time.Add(time.Minute).In(at.Location())
+		g.Evidence = &why.Evidence{Check: c, At: then, Now: then, Nodes: k.Nodes}
+		g.gather(ctx, k.Catalog)
+	}
+	return *g.Evidence
+}
+
+func (g *gathering) gather(ctx context.Context, cat events.Catalog) {
+	configured(g.Evidence, cat)
 	for _, part := range []struct {
 		source why.Source
 		read   func(context.Context) error
@@ -78,12 +88,11 @@ func GatherMore(ctx context.Context, b *bus.Bus, k Known, c events.Check, at, no
 		{why.Notices, g.waiting},
 	} {
 		if err := part.read(ctx); err != nil && !errors.Is(err, errEnough) {
-			e.Unread = append(e.Unread, part.source)
+			g.Unread = append(g.Unread, part.source)
 		}
 	}
 	g.changes(ctx)
 	g.alert(ctx)
-	return e
 }
 
 func configured(e *why.Evidence, cat events.Catalog) {
@@ -123,6 +132,9 @@ func (g *gathering) storedResults(ctx context.Context, reach time.Duration) erro
 	}
 	g.OldestResult = oldest
 	return g.bus.ResultsOf(ctx, g.Check, g.At.Add(-reach), func(r bus.Arrived) error {
+		if g.isMisdated(r.Time) {
+			return nil
+		}
 		if r.Time.After(g.At.Add(reach)) || len(g.Results) == maxResults {
 			return errEnough
 		}
@@ -137,6 +149,9 @@ func (g *gathering) storedResults(ctx context.Context, reach time.Duration) erro
 // rounds reads the rounds, which are stored when they end.
 func (g *gathering) rounds(ctx context.Context) error {
 	return g.bus.RoundsOf(ctx, g.Check, g.At.Add(-why.Around), func(r events.Round) error {
+		if g.isMisdated(r.Started) {
+			return nil
+		}
 		if r.Started.After(g.At.Add(why.Around)) || len(g.Rounds) == maxRounds {
 			return errEnough
 		}
@@ -150,7 +165,14 @@ func (g *gathering) rounds(ctx context.Context) error {
 // earlier, it also reads its beginning, however long ago.
 func (g *gathering) outages(ctx context.Context) error {
 	err := g.bus.OutagesOf(ctx, g.Check, g.At.Add(-why.Around), func(o bus.Committed) error {
+		if o.Event != events.Opened && g.isMisdated(o.Opened) { // It is over, and nobody knows when it was.
+			g.Outages = slices.DeleteFunc(g.Outages, func(e events.Outage) bool { return e.Outage == o.Outage.Outage })
+			return nil
+		}
 		g.Outages = append(g.Outages, o.Outage)
+		if g.isMisdated(o.Outage.Time) && len(g.Outages) < maxOutages {
+			return nil
+		}
 		if o.Outage.Time.After(g.At.Add(why.Around)) || len(g.Outages) == maxOutages {
 			return errEnough
 		}
@@ -198,6 +220,9 @@ func (g *gathering) troubles(ctx context.Context) error {
 			continue
 		}
 		err := g.bus.TroublesOf(ctx, key, g.At.Add(-day), func(t bus.CommittedTrouble) error {
+			if g.isMisdated(t.Began) {
+				return nil
+			}
 			if t.Began.After(g.At.Add(why.Around)) || len(g.Troubles) == maxTroubles {
 				return errEnough
 			}
@@ -215,7 +240,7 @@ func (g *gathering) remarks(ctx context.Context) error {
 	if len(g.Outages) == 0 {
 		return nil
 	}
-	since := moment.Before(g.Outages[0].Opened, g.Now)
+	since := moment.Before(g.Outages[0].Opened, g.today)
 	return g.bus.RemarksOf(ctx, g.Check, time.Time{}, func(r events.Remark) error {
 		isItsOutage := func(o events.Outage) bool { return o.Outage == r.Outage }
 		if !r.Time.Before(since) || slices.ContainsFunc(g.Outages, isItsOutage) {
@@ -253,8 +278,10 @@ func (g *gathering) deliveries(ctx context.Context) error {
 		last = g.Now
 	}
 	read := 0
-	return g.bus.Deliveries(ctx, moment.Before(g.Outages[0].Opened, g.Now), func(d events.Delivery) error {
-		if read++; d.Time.After(last.Add(notifyFor)) || read > maxDeliveries {
+	return g.bus.Deliveries(ctx, moment.Before(g.Outages[0].Opened, g.today), func(d events.Delivery) error {
+		read++
+		isTooLate := d.Time.After(last.Add(notifyFor)) && !g.isMisdated(d.Time)
+		if isTooLate || read > maxDeliveries {
 			return errEnough
 		}
 		if ids[d.Outage] {

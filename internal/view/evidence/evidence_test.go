@@ -197,3 +197,44 @@ func TestGatherWithoutBus(t *testing.T) {
 		t.Error("no error")
 	}
 }
+
+// A clock was a month ahead. The outage from then is explained while it is open, and hides no later one.
+func TestGatherAfterAFastClock(t *testing.T) {
+	member, operator := memberAndOperator(t)
+	ctx, now := within(t), time.Now()
+	must(t, member.PutContribution(ctx, events.Contribution{
+		Node: "fra", Time: now, Recipients: []events.Recipient{{Address: "ops@example.com"}},
+		Checks: []events.Definition{{
+			Run:      events.Run{Check: www, Plugin: "http", Timeout: events.Millis(time.Second)},
+			Interval: events.Millis(time.Minute), Agree: 2, Edited: now.Add(-time.Hour),
+		}},
+	}))
+	var last uint64
+	commit := func(e events.Event, id string, at time.Time) {
+		var err error
+		last, err = member.Propose(ctx, outage(e, id, at, at), last)
+		must(t, err)
+	}
+	notify := func(id, to string, at time.Time) {
+		must(t, member.PutDelivery(ctx, events.Delivery{
+			Notice: "n" + id, Outcome: events.Sent, Outage: id, Event: events.Opened, Check: www, Recipient: to, Time: at, Attempts: 1, By: "fra",
+		}))
+	}
+	wantNotified := func(who string) {
+		t.Helper()
+		at := time.Now()
+		e, err := evidence.Gather(ctx, operator, www, at, at, nil)
+		must(t, err)
+		if a := why.Explain(e); !strings.HasPrefix(a.Answer, "notified "+who+" at ") {
+			t.Errorf("%s; want that %s was notified", a.Answer, who)
+		}
+	}
+	fast := now.AddDate(0, 1, 0)
+	commit(events.Opened, "o1", fast)
+	notify("o1", "ann@example.com", fast)
+	wantNotified("ann@example.com")
+	commit(events.Closed, "o1", fast)
+	commit(events.Opened, "o2", now)
+	notify("o2", "ops@example.com", now)
+	wantNotified("ops@example.com")
+}
