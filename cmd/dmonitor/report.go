@@ -107,6 +107,7 @@ func (c *reportCmd) nothing(r *report.Report, what string) error {
 	if !r.Over {
 		hint = "is the check configured, and has dmonitor been running for more than a few seconds?"
 	}
+	hint += " (after a pause or a step of the clock, the latest figures can take an hour)"
 	return hintError{fmt.Errorf("there are no results of %s in %s", what, c.Month), hint}
 }
 

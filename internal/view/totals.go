@@ -27,6 +27,9 @@ func ReadTotals(ctx context.Context, b *bus.Bus, days int, now time.Time) (*Tota
 	last := first // The last day with summaries may lack some parts yet, so its hours are read, too.
 	read := func(of events.Period, since, until time.Time) error {
 		err := b.Summaries(ctx, of, since, func(all events.Summaries) error {
+			if all.From.After(now) { // A clock that was ahead has dated it.
+				return nil
+			}
 			if !until.IsZero() && all.From.After(until) {
 				return errEnough
 			}

@@ -40,11 +40,11 @@ func (m *Mailer) runBulletins(ctx context.Context) error {
 	for ctx.Err() == nil {
 		c := m.catalog.Load()
 		began := m.now()
-		if moment.Step(looked, began) < -moment.Skew { // The clock was set back, perhaps by a year.
+		if moment.Step(looked, began).Abs() > moment.Skew { // The clock was set, perhaps by a year.
 			clear(due)
 		}
 		looked = began
-		first := began.Add(time.Hour) // The clock may be set, and a suspended machine's timers stand still.
+		first := began.Add(time.Minute) // The clock may be set, and a suspended machine's timers stand still.
 		for what, source := range m.bulletins {
 			now := m.now()
 			if at := due[what]; c == nil || now.Before(at) {

@@ -130,3 +130,37 @@ func TestBulletinsInAStorm(t *testing.T) {
 		}
 	})
 }
+
+// setClock is the clock of a machine that somebody sets.
+type setClock struct{ by atomic.Int64 }
+
+func (c *setClock) Ahead() time.Duration { return -time.Duration(c.by.Load()) }
+func (*setClock) Unsettled() bool        { return false }
+func (*setClock) Confirmed() bool        { return true }
+
+func TestABulletinIsOnTimeAfterTheClockWasSetForward(t *testing.T) {
+	t.Parallel()
+	m, _ := idle(t, nil, "127.0.0.1:1")
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		var clock setClock
+		var calls atomic.Int32
+		morning := time.Now().Round(0).Add(8 * time.Hour)
+		m.clock = &clock
+		m.catalog.Store(&events.Catalog{})
+		m.configured = make(chan struct{}, 1)
+		m.bulletins = map[string]bulletinSource{"digests": func(context.Context, time.Time, events.Catalog) (time.Time, error) {
+			calls.Add(1)
+			return morning.AddDate(0, 0, int(calls.Load())-1), nil
+		}}
+		ended := make(chan error)
+		go func() { ended <- m.runBulletins(ctx) }()
+		time.Sleep(time.Second)
+		clock.by.Store(int64(8 * time.Hour))
+		time.Sleep(2 * time.Minute)
+		cancel()
+		if err := <-ended; err != nil || calls.Load() != 2 {
+			t.Errorf("%d calls, %v; want one at the start, and one in the morning", calls.Load(), err)
+		}
+	})
+}

@@ -18,6 +18,7 @@ const (
 	storedMonths = 3               // After an upgrade, the logs still know these.
 	monthSpread  = 8 * time.Minute // The mailers do it one after the other, so that the first one does the work.
 	monthAgain   = 10 * time.Minute
+	clockSet     = time.Hour // After a smaller step, no month is suddenly long over.
 )
 
 // months stores the totals of each month that is over, and sends monthly reports. Every mailer does both. The log accepts the first totals of a
@@ -28,6 +29,7 @@ type months struct {
 	stored map[string]bool      // months that need no more work
 	after  map[string]time.Time // when to try the others again: reading a month takes some work
 	sent   map[string]bool      // month and recipient
+	steady time.Time            // since when the clock is confirmed and hasn't been set; zero: it isn't confirmed
 }
 
 func newMonths(m *Mailer) *months {
@@ -39,8 +41,13 @@ func newMonths(m *Mailer) *months {
 // run is a bulletinSource.
 func (s *months) run(ctx context.Context, now time.Time, c events.Catalog) (next time.Time, err error) {
 	if !s.m.clock.Confirmed() || s.m.clock.Ahead() != 0 { // By a clock that is ahead, half a month would be stored and sent as the whole.
+		s.steady = time.Time{}
 		return now.Add(monthAgain), nil
 	}
+	if s.steady.IsZero() || moment.Step(s.steady, now).Abs() > clockSet {
+		s.steady = now
+	}
+	caughtUp := now.Sub(s.steady) >= monthAgain
 	s.forgetFrom(events.MonthOf(now))
 	next = report.StoredFrom(events.MonthOf(now)).Add(s.turn)
 	last := report.LastMonths(now, storedMonths)
@@ -54,9 +61,10 @@ func (s *months) run(ctx context.Context, now time.Time, c events.Catalog) (next
 			next = moment.Sooner(next, due)
 			continue
 		}
-		stored, failed := monthly.Store(ctx, s.m.bus, c, month, s.m.node, now)
+		stored, failed := monthly.Store(ctx, s.m.bus, c, month, s.m.node, now, caughtUp)
 		err = errors.Join(err, failed)
-		if stored || failed == nil && now.Sub(report.StoredFrom(month)) > 24*time.Hour { // Nothing is known about it.
+		nothingIsKnown := failed == nil && caughtUp && now.Sub(report.StoredFrom(month)) > 24*time.Hour
+		if stored || nothingIsKnown {
 			s.stored[month] = true
 		} else {
 			s.after[month] = now.Add(monthAgain)

@@ -106,3 +106,26 @@ func TestMonthlyReports(t *testing.T) {
 		t.Errorf("totals by %v, %v; want %d parts", by, err, events.MonthParts)
 	}
 }
+
+// The nodes were off from the 20th until the next month. An arbiter stores the figures of the 20th some minutes after its start.
+func TestAMonthWaitsForTheFiguresFromBeforeAPause(t *testing.T) {
+	t.Parallel()
+	b, ctx := bustest.New(t, 1).Bus(0), t.Context()
+	month := report.LastMonths(time.Now(), 2)[1]
+	from, until, _ := events.MonthBounds(month)
+	web := events.Check{Host: "www.example.com", Test: "http"}
+	day := events.Summary{Period: events.Day, Check: web, From: from.AddDate(0, 0, 18), Up: events.Millis(24 * time.Hour)}
+	err := b.PutSummaries(ctx, events.Summaries{Period: events.Day, Part: events.SummaryPart(web), From: day.From, Checks: []events.Summary{day}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, _ := idle(t, b, "127.0.0.1:1")
+	started := until.AddDate(0, 0, 10)
+	m.began = started.Add(-monthSpread)
+	s := newMonths(m)
+	for _, after := range []time.Duration{0, monthAgain} {
+		if _, err := s.run(ctx, started.Add(after), events.Catalog{}); err != nil || s.stored[month] != (after > 0) {
+			t.Errorf("%v after the start: stored is %v, %v", after, s.stored[month], err)
+		}
+	}
+}

@@ -101,20 +101,19 @@ func (r *reader) totals(ctx context.Context) (bool, error) {
 func (r *reader) summaries(ctx context.Context, cat events.Catalog) error {
 	from, until := r.ledger.From(), r.ledger.Until()
 	add := func(s events.Summaries) error {
-		if s.From.After(until.Add(day)) {
-			return errEnough
+		if s.From.Before(until) { // A later one is no reason to stop: a clock that was ahead may have dated it.
+			r.ledger.AddSummaries(s)
 		}
-		r.ledger.AddSummaries(s)
 		return nil
 	}
-	if err := r.Summaries(ctx, events.Day, from, add); err != nil && !errors.Is(err, errEnough) {
+	if err := r.Summaries(ctx, events.Day, from, add); err != nil {
 		return err
 	}
 	if kept := r.now.Add(-daysKept); from.Before(kept) {
 		r.ledger.AddNote(fmt.Sprintf("the days before %s: the history no longer has them", kept.UTC().Format(time.DateOnly)))
 	}
 	if gap := r.ledger.Gap(past.HoursSince(r.now)); gap.Before(until) {
-		if err := r.Summaries(ctx, events.Hour, gap, add); err != nil && !errors.Is(err, errEnough) {
+		if err := r.Summaries(ctx, events.Hour, gap, add); err != nil {
 			return err
 		}
 	}
@@ -175,7 +174,10 @@ func (r *reader) outages(ctx context.Context) error {
 
 // Store stores the totals of a month that is over, unless they are stored. It reports whether they are there now. They aren't if the
 // month's last day has no summaries yet, if the log has forgotten its first day, or if nothing is known about it.
-func Store(ctx context.Context, b Logs, cat events.Catalog, month, by string, now time.Time) (bool, error) {
+//
+// caughtUp says that the arbiters have had time to store the hours that they had saved. After a pause of a week, the month is long over,
+// but its last figures are still on their disks.
+func Store(ctx context.Context, b Logs, cat events.Catalog, month, by string, now time.Time, caughtUp bool) (bool, error) {
 	l, err := report.NewLedger(month, now)
 	if err != nil || !l.Over() {
 		return false, err
@@ -186,7 +188,9 @@ func Store(ctx context.Context, b Logs, cat events.Catalog, month, by string, no
 	if l, err = Read(ctx, b, cat, month, now); err != nil {
 		return false, err
 	}
-	if len(l.Checks()) == 0 || l.Gap(l.Until().Add(-day)).Before(l.Until()) && now.Sub(l.Until()) < day {
+	lacksLastDay := l.Gap(l.Until().Add(-day)).Before(l.Until())
+	moreMayCome := now.Sub(l.Until()) < day || !caughtUp
+	if len(l.Checks()) == 0 || lacksLastDay && moreMayCome {
 		return false, nil
 	}
 	for _, part := range l.Totals(cat, by) {

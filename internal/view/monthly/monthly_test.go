@@ -147,11 +147,21 @@ func TestStoreOnlyWholeMonths(t *testing.T) {
 			l := &logs{}
 			l.fill(november, c.until, "a")
 			for range 2 {
-				stored, err := monthly.Store(t.Context(), l, events.Catalog{}, "2026-11", "fra", c.now)
+				stored, err := monthly.Store(t.Context(), l, events.Catalog{}, "2026-11", "fra", c.now, true)
 				if err != nil || stored != c.want || (len(l.months) == events.MonthParts) != c.want {
 					t.Errorf("stored: %v, %v, %d parts; want %v", stored, err, len(l.months), c.want)
 				}
 			}
 		})
+	}
+}
+
+func TestADayFromAFastClockHidesNoLaterDay(t *testing.T) {
+	l, middle, nextYear := &logs{}, november.AddDate(0, 0, 15), november.AddDate(1, 0, 0)
+	l.fill(november, middle, "a")
+	l.fill(nextYear, nextYear.AddDate(0, 0, 1), "a")
+	l.fill(middle, december, "a")
+	if stored, err := monthly.Store(t.Context(), l, events.Catalog{}, "2026-11", "fra", december.Add(2*time.Hour), true); err != nil || !stored {
+		t.Errorf("stored: %v, %v; want that the whole month is known", stored, err)
 	}
 }

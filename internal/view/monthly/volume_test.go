@@ -81,7 +81,7 @@ func TestLargeMonth(t *testing.T) {
 	if len(first.Checks) != checks || len(first.Outages) != outages {
 		t.Fatalf("%d checks and %d outages, want %d and %d", len(first.Checks), len(first.Outages), checks, outages)
 	}
-	if stored, err := monthly.Store(ctx, b, cat, month, "fra", time.Now()); err != nil || !stored {
+	if stored, err := monthly.Store(ctx, b, cat, month, "fra", time.Now(), true); err != nil || !stored {
 		t.Fatalf("stored: %v, %v", stored, err)
 	}
 	second, again := read()
