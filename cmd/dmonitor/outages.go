@@ -190,7 +190,7 @@ func printOutages(w io.Writer, all []view.Outage, now time.Time, since time.Dura
 		} else if len(o.Votes) > 0 {
 			sure = howSure(events.Outage{Votes: o.Votes, Able: o.Able})
 		}
-		rows = append(rows, []string{state, o.Check.String(), moment(o.Opened), events.Span(end.Sub(o.Opened)), sure, output})
+		rows = append(rows, []string{state, o.Check.String(), moment(o.Opened), lasted(o.Opened, end, now), sure, output})
 	}
 	table(w, []string{"STATE", "CHECK", "DOWN SINCE", "DURATION", "REPORTED BY", "OUTPUT"}, rows)
 }
@@ -258,4 +258,12 @@ func (f *follower) catchUp(ctx context.Context, since time.Time, news func(bus.C
 	if err := f.b.Outages(ctx, since, news); err != nil {
 		time.AfterFunc(time.Second, f.readAgain)
 	}
+}
+
+// lasted returns the duration of an outage. Nobody knows it if a clock that was ahead has dated the beginning.
+func lasted(opened, end, now time.Time) string {
+	if opened.After(now.Add(time.Minute)) {
+		return "an unknown time (a clock was ahead)"
+	}
+	return events.Span(end.Sub(opened))
 }

@@ -26,7 +26,7 @@ func (s *status) print(w io.Writer, now time.Time) {
 				continue
 			}
 		}
-		fmt.Fprintf(w, "  DOWN   %s  for %s, since %s (%s)%s\n", nameFor(o.Check, board.ReportOf(&o)), events.Span(now.Sub(o.Opened)), moment(o.Opened), howSure(o), behind)
+		fmt.Fprintf(w, "  DOWN   %s  for %s, since %s (%s)%s\n", nameFor(o.Check, board.ReportOf(&o)), lasted(o.Opened, now, now), moment(o.Opened), howSure(o), behind)
 		if o.Alert == nil {
 			fmt.Fprintf(w, "         %s\n", seen(o.Votes, events.Down))
 		} else {
