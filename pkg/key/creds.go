@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
+	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -40,7 +41,7 @@ const (
 
 // Mint makes a credential with the key in use. It returns the text of a file that any NATS client accepts as its
 // credentials. The file ends with the certificate of the clients' authority, so clients can use it for that, too. A zero
-// expires means never.
+// expires means never. The credential is issued at now.
 func (r *Ring) Mint(kind events.CredentialKind, name string, now, expires time.Time) (file []byte, c Credential, err error) {
 	file, c, err = r.mint(kind, name, "", now, expires)
 	if err != nil {
@@ -94,12 +95,32 @@ func (r *Ring) mint(kind events.CredentialKind, name, site string, now, expires 
 	if !expires.IsZero() {
 		claims.Expires = expires.Unix()
 	}
-	token, err := claims.Encode(k.account)
+	token, err := encodeAt(claims, k.account, now)
 	if err != nil {
 		return nil, none, err
 	}
 	c := credential(claims)
 	return encodeCreds(c, token, seed, k.clients.cert), c, nil
+}
+
+// encodeAt returns claims as a token that was issued at a time. The library always takes the machine's clock, so the token is signed again.
+func encodeAt(claims *jwt.UserClaims, issuer nkeys.KeyPair, issued time.Time) (string, error) {
+	token, err := claims.Encode(issuer)
+	if err != nil || claims.IssuedAt == issued.Unix() {
+		return token, err
+	}
+	claims.IssuedAt = issued.Unix()
+	payload, err := json.Marshal(claims)
+	if err != nil {
+		return "", err
+	}
+	header, _, _ := strings.Cut(token, ".")
+	signed := header + "." + base64.RawURLEncoding.EncodeToString(payload)
+	signature, err := issuer.Sign([]byte(signed))
+	if err != nil {
+		return "", err
+	}
+	return signed + "." + base64.RawURLEncoding.EncodeToString(signature), nil
 }
 
 // credential returns the content of claims.

@@ -363,3 +363,20 @@ func FuzzParseCreds(f *testing.F) {
 		c.TLS()
 	})
 }
+
+// Revocations compare the date, so it is the given one, and not that of the machine's clock.
+func TestMintIssuesAtTheGivenTime(t *testing.T) {
+	t.Parallel()
+	r, issued := ringOf(t, 3), time.Now().Add(-1000*time.Hour).Truncate(time.Second)
+	file, _, err := r.MintAt("osaka-1", "osaka", issued, time.Time{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	creds, err := ParseCreds("f.creds", file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c, err := present(t, r, creds); err != nil || !c.Issued.Equal(issued) || c.Site != "osaka" {
+		t.Errorf("got %+v, %v", c, err)
+	}
+}
