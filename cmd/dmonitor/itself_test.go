@@ -98,6 +98,9 @@ func TestItself(t *testing.T) {
 			"a is the scheduler)\n  MAIL  b  the mail server refuses the login, since " + moment(noon) + "\n  hint:  see DMONITOR_SMTP_URL\n" +
 				"  CONFIG  a  hosts.d/www/ssh:3: no, since " + moment(noon) + "\n  hint:  repair it\n\n",
 		},
+		{"a token's end has no second date", func(s *status) {
+			s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: "expiry", Text: "it ends on 2026-04-01", Since: noon}}}})
+		}, true, "  EXPIRY  a  it ends on 2026-04-01\n\n"},
 		{"a problem that can wait", func(s *status) {
 			s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: "config", Text: "no", Since: noon}}}})
 		}, true, "  CONFIG  a  no"},

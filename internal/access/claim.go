@@ -159,7 +159,7 @@ func open[T any](ring *key.Ring, what purpose, text string) (v T, err error) {
 	return v, err
 }
 
-// tokenClaim returns what a token of either kind proves.
+// tokenClaim returns what a token of either kind proves. With the refusal of one that has expired, it returns what that has proved.
 func tokenClaim(ring *key.Ring, text string, now time.Time) (claim, error) {
 	classic := false
 	c, err := ring.CheckPersonToken(text, now)
@@ -167,10 +167,14 @@ func tokenClaim(ring *key.Ring, text string, now time.Time) (claim, error) {
 		classic = true
 		c, err = ring.CheckToken(text, now)
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, key.ErrExpired) {
 		return claim{}, unauthorized("This token is refused: " + err.Error())
 	}
-	return claim{Name: c.Name, Classic: classic, KeyID: c.KeyID, Issued: c.Issued, Expires: c.Expires}, nil
+	proved := claim{Name: c.Name, Classic: classic, KeyID: c.KeyID, Issued: c.Issued, Expires: c.Expires}
+	if err != nil {
+		return proved, unauthorized("This token is refused: " + proved.asToken().Text(now) + "; " + proved.asToken().Remedy())
+	}
+	return proved, nil
 }
 
 // asToken describes the token that has proved a claim.

@@ -32,7 +32,7 @@ type Options struct {
 	Config  string     // the node's configuration folder
 	Page    string     // DMONITOR_HTTP_URL; empty: url in cluster.yaml
 	Metrics prometheus.Registerer
-	Used    func(expiry.Credential) // is called for each token that is accepted; may be nil
+	Used    func(expiry.Credential) // is called for each token that is accepted, or has expired; may be nil
 	Now     func() time.Time
 	Log     zerolog.Logger
 }
@@ -168,14 +168,18 @@ func (g *Guard) token(ctx context.Context, text string) (claim, Person, error) {
 	if ring == nil {
 		return claim{}, Person{}, errNoKey
 	}
-	c, err := tokenClaim(ring, text, g.o.Now())
+	now := g.o.Now()
+	c, err := tokenClaim(ring, text, now)
+	if c.asToken().Expired(now) {
+		g.o.Used(c.asToken())
+	}
 	if err != nil {
-		return c, Person{}, err
+		return claim{}, Person{}, err
 	}
 	p, err := g.rights(ctx, c)
 	if err == nil {
 		g.o.Used(c.asToken())
-		p.warning = c.asToken().Reply(g.o.Now())
+		p.warning = c.asToken().Reply(now)
 	}
 	return c, p, err
 }

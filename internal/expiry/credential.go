@@ -67,17 +67,17 @@ func (c Credential) needsWarning() bool {
 	return !c.Expires.IsZero() && c.Expires.Sub(c.Issued) > shortLife
 }
 
-// EndsSoon reports whether people are warned of the credential now.
-func (c Credential) EndsSoon(now time.Time) bool {
-	left := c.Expires.Sub(now)
-	return c.needsWarning() && left > 0 && left <= Ahead
-}
+// Expired reports whether the credential has ended.
+func (c Credential) Expired(now time.Time) bool { return !c.Expires.IsZero() && !now.Before(c.Expires) }
 
-// Text says when the credential ends: "the token of deploy expires in 12 days, on 2027-01-11".
+// Text says when the credential ends, or has ended: "the token of deploy expires in 12 days, on 2027-01-11".
 func (c Credential) Text(now time.Time) string {
 	what := "the token of " + c.Name
 	if !c.isToken() {
 		what = fmt.Sprintf("the credentials file of the %s %s", c.Kind, c.Name)
+	}
+	if c.Expired(now) {
+		return fmt.Sprintf("%s has expired, on %s", what, c.Expires.UTC().Format("2006-01-02 at 15:04 UTC"))
 	}
 	return fmt.Sprintf("%s expires in %s, on %s", what, timeLeft(c.Expires.Sub(now)), c.Expires.UTC().Format(time.DateOnly))
 }
@@ -102,12 +102,29 @@ func (c Credential) Remedy() string {
 	if c.Site != "" {
 		command += " --site " + c.Site
 	}
+	command += " --expires " + flagValue(c.Expires.Sub(c.Issued))
+	if c.Kind == events.CredentialProber { // Its connection goes on using the old file.
+		return "replace it with a new one from a node, and restart the prober: " + command
+	}
 	return "replace it with a new one from a node: " + command
 }
 
-// Reply returns the warning for whoever uses the credential; empty if it doesn't end soon.
+// flagValue returns the life of a credential as --expires takes it.
+func flagValue(life time.Duration) string {
+	life = max(life.Round(time.Minute), time.Minute)
+	switch {
+	case life%day == 0:
+		return fmt.Sprintf("%dd", life/day)
+	case life%time.Hour == 0:
+		return fmt.Sprintf("%dh", life/time.Hour)
+	default:
+		return fmt.Sprintf("%dm", life/time.Minute)
+	}
+}
+
+// Reply returns the warning for whoever uses the credential; empty if its end is far away, or if it was made for one task.
 func (c Credential) Reply(now time.Time) string {
-	if !c.EndsSoon(now) {
+	if !c.needsWarning() || c.Expires.Sub(now) > Ahead {
 		return ""
 	}
 	return c.Text(now) + "; " + c.Remedy()
@@ -120,10 +137,9 @@ type Present struct {
 	Keys    []string        // the fingerprints of the cluster keys
 }
 
-// accepts reports whether a credential still works. Otherwise nobody has to be warned of its end.
+// accepts reports whether nothing but its date ends a credential. Otherwise nobody has to be warned of that date.
 func (p Present) accepts(c Credential) bool {
-	expired := !c.Expires.IsZero() && !p.Now.Before(c.Expires)
-	if expired || !slices.Contains(p.Keys, c.KeyID) {
+	if !slices.Contains(p.Keys, c.KeyID) {
 		return false
 	}
 	if p.Catalog == nil {

@@ -5,6 +5,7 @@
 //
 //   - The warning begins 30 days before the end, also for a script that runs only once a month.
 //   - It ends when a credential of the same name with a later end is used. If the old one is used again after that, it comes back.
+//   - After the end it says so, until the credential is replaced or revoked, or nobody has tried it for 35 days.
 //   - A credential that was made for a day or less gets no warning.
 //   - A credential that is used all the time changes the record once an hour.
 package expiry

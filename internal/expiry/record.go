@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -16,7 +17,7 @@ const (
 	MostEntries = 1000
 )
 
-// Use says that somebody has used a credential.
+// Use says that somebody has used a credential, or has tried one that has expired.
 type Use struct {
 	Credential
 	At   time.Time
@@ -65,7 +66,19 @@ func (r Record) Next(f Facts) (next Record, changed bool) {
 	return next, !next.Room.equal(r.Room) || !slices.EqualFunc(next.Entries, inUse, sameEntry)
 }
 
-func sameEntry(a, b Entry) bool { return a.sameAs(b.Credential) && a.Last.Equal(b.Last) }
+func sameEntry(a, b Entry) bool {
+	return a.sameAs(b.Credential) && a.Last.Equal(b.Last) && a.Issued.Equal(b.Issued)
+}
+
+// Issued returns the dates of the tokens and credentials files of a kind and name. A fast clock may have put them into the future.
+func (r Record) Issued(kind events.CredentialKind, name string) (dates []time.Time) {
+	for _, e := range r.Entries {
+		if e.Kind == kind && e.Name == name {
+			dates = append(dates, e.Issued)
+		}
+	}
+	return dates
+}
 
 func (r Record) inUse(p Present) []Entry {
 	return slices.DeleteFunc(slices.Clone(r.Entries), func(e Entry) bool { return !p.accepts(e.Credential) || p.Now.Sub(e.Last) > inUseFor })
@@ -76,21 +89,29 @@ func (r *Record) add(u Use) {
 		r.Entries[i].usedAgain(u)
 		return
 	}
-	replacedSince := func(e Entry) bool { return e.outlasts(u.Credential) && e.First.After(u.At) }
-	if slices.ContainsFunc(r.Entries, replacedSince) { // Another node was faster with the news of its successor.
+	// Another node may have been faster with the news of its successor. And whoever pastes an old token by mistake isn't locked out.
+	isHistory := func(e Entry) bool { return e.outlasts(u.Credential) && (e.First.After(u.At) || u.Expired(u.At)) }
+	if slices.ContainsFunc(r.Entries, isHistory) {
 		return
 	}
 	before := len(r.Entries)
-	r.Entries = slices.DeleteFunc(r.Entries, func(e Entry) bool { return u.outlasts(e.Credential) })
+	r.Entries = slices.DeleteFunc(r.Entries, func(e Entry) bool { return u.replaces(e) })
 	isSuccessor := len(r.Entries) < before
-	if u.needsWarning() || isSuccessor { // A successor has to be known, or each of its uses would end the warning again.
+	// A successor has to be known, or each of its uses would end the warning again. A revocation has to reach a date in the future.
+	if u.needsWarning() || isSuccessor || moment.Ahead(u.Issued, u.At) {
 		r.Entries = append(r.Entries, Entry{Credential: u.Credential, First: u.At, Last: u.At, Node: u.Node, Successor: isSuccessor})
 	}
 }
 
 // usedAgain also corrects the times of a clock that was ahead.
 func (e *Entry) usedAgain(u Use) {
+	e.Issued = moment.Later(e.Issued, u.Issued) // Files that never expire share an entry.
 	if u.At.Sub(e.Last).Abs() >= noteEvery {
 		e.First, e.Last, e.Node = moment.Sooner(e.First, u.At), u.At, u.Node
 	}
+}
+
+// replaces reports whether a use makes an entry needless. A token that was refused replaces nothing.
+func (u Use) replaces(e Entry) bool {
+	return u.outlasts(e.Credential) && !u.Expired(u.At) && !moment.Ahead(e.Issued, u.At)
 }

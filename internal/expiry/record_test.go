@@ -81,7 +81,68 @@ func TestMonthlyScriptIsWarnedAhead(t *testing.T) {
 		t.Errorf("a week before the end: %+v", w)
 	}
 	s.pass(7 * day)
-	s.warns("it has expired")
+	if w := s.warns("it has expired", "the token of deploy has expired, on 2030-04-01 at 00:00 UTC")[0]; !w.Noted.Equal(token.Expires) {
+		t.Errorf("the end is news at %v", w.Noted)
+	} else if !w.Since.Equal(token.Expires) {
+		t.Errorf("it has expired since %v", w.Since)
+	}
+	s.use(token)
+	s.pass(34 * day)
+	s.warns("the script has tried it", "the token of deploy has expired")
+	s.pass(2 * day)
+	s.warns("nobody needs it any more")
+}
+
+func TestExpiredUntilReplaced(t *testing.T) {
+	s := newStory(t)
+	older, old := s.token(5*day), s.token(10*day)
+	s.pass(100 * day)
+	s.use(older)
+	if w := s.warns("a rare script is locked out", "the token of deploy has expired")[0]; !w.Noted.Equal(s.facts.Now) {
+		t.Errorf("it was news at %v", w.Noted)
+	}
+	s.use(old)
+	s.warns("one that has expired replaces nothing", "the token of deploy has expired, on 2030-01-06", "the token of deploy has expired, on 2030-01-11")
+	s.use(s.token(90 * day))
+	s.warns("it is replaced")
+	s.use(old)
+	s.warns("somebody pastes the old one by mistake")
+}
+
+func TestRemedy(t *testing.T) {
+	t.Parallel()
+	for want, c := range map[string]Credential{
+		"node: dmonitor creds token ann --expires 90d":            {Form: PersonToken, Expires: start.Add(90 * day)},
+		"node: dmonitor creds token ann --operator --expires 36h": {Form: OperatorToken, Expires: start.Add(36 * time.Hour)},
+		"node: dmonitor creds reader ann -o FILE --expires 90m":   {Form: File, Kind: events.CredentialReader, Expires: start.Add(90*time.Minute - time.Second)},
+		"restart the prober: dmonitor creds prober ann -o FILE --site osaka --expires 2d": {
+			Form: File, Kind: events.CredentialProber, Site: "osaka", Expires: start.Add(2 * day),
+		},
+	} {
+		c.Name, c.Issued = "ann", start
+		if got := c.Remedy(); !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// A revocation needs these dates, also of files that never expire, and after a right one is used.
+func TestDatesOfAFastClockAreKept(t *testing.T) {
+	s := newStory(t)
+	file := func(issued time.Duration) Credential {
+		return Credential{Form: File, Kind: events.CredentialReader, Name: "grafana", KeyID: "k1", Issued: start.Add(issued)}
+	}
+	token := s.token(9 * day)
+	token.Issued = start.Add(day)
+	for _, c := range []Credential{file(100 * day), file(200 * day), file(0), token, s.token(90 * day)} {
+		s.use(c)
+	}
+	if got := s.record.Issued(events.CredentialReader, "grafana"); !slices.Equal(got, []time.Time{start.Add(200 * day)}) {
+		t.Errorf("the files are of %v", got)
+	}
+	if got := s.record.Issued(events.CredentialOperator, "deploy"); !slices.Contains(got, token.Issued) {
+		t.Errorf("the tokens are of %v", got)
+	}
 }
 
 func TestNoWarning(t *testing.T) {
@@ -206,4 +267,44 @@ func TestRoom(t *testing.T) {
 	s.look()
 	s.warns("a node doesn't know", "the stream RECORDS is full")
 	fill(69)
+}
+
+func TestReply(t *testing.T) {
+	s := newStory(t)
+	if got := s.token(day).Reply(start); got != "" {
+		t.Errorf("a token for one task: %s", got)
+	}
+	if got := s.token(2 * day).Reply(start.Add(2*day - time.Minute)); !strings.Contains(got, "expires in 1 hour") {
+		t.Errorf("in the last minute: %s", got)
+	}
+}
+
+func TestEachTokenHasItsWarning(t *testing.T) {
+	s := newStory(t)
+	s.use(s.token(20 * day))
+	s.use(s.token(10 * day))
+	if all := s.warns("two scripts", "the token of deploy expires in 9 days", "the token of deploy expires in 19 days"); all[0].Key == all[1].Key {
+		t.Errorf("both have the key %s", all[0].Key)
+	}
+}
+
+func TestUsesBetweenTwoLooks(t *testing.T) {
+	s := newStory(t)
+	old, next, foreign := s.token(9*day), s.token(20*day), s.token(90*day)
+	foreign.KeyID = "k2"
+	s.pass(11 * time.Hour)
+	s.look(Use{Credential: next, At: start.Add(time.Second), Node: "fra"}, Use{Credential: old, At: start})
+	s.warns("the successor came second")
+	s.pass(10 * day)
+	s.look(Use{Credential: next, At: s.facts.Now, Node: "nyc"}, Use{Credential: foreign, At: s.facts.Now})
+	if w := s.warns("a token of a removed key replaces nothing", "the token")[0]; w.Node != "nyc" {
+		t.Errorf("the last use was on %s", w.Node)
+	}
+}
+
+func TestWhatNeverEndsComesLast(t *testing.T) {
+	s := newStory(t)
+	if never, soon := s.token(0), s.token(day); byEnd(soon, never) >= 0 || byEnd(never, soon) <= 0 {
+		t.Error("a full record would keep what needs no warning")
+	}
 }

@@ -32,7 +32,7 @@ func (r Record) Warnings(p Present) (all []Warning) {
 		all = append(all, r.Room.warning())
 	}
 	for _, e := range r.inUse(p) {
-		if e.EndsSoon(p.Now) && !p.Now.Before(e.warnedFrom()) {
+		if e.needsWarning() && !p.Now.Before(e.warnedFrom()) {
 			all = append(all, e.warning(p.Now))
 		}
 	}
@@ -55,6 +55,10 @@ func (e Entry) warning(now time.Time) Warning {
 	w.Noted = w.Since
 	if again := e.Expires.Add(-lastCall); !now.Before(again) {
 		w.Noted = moment.Later(w.Since, again)
+	}
+	if e.Expired(now) {
+		w.Since = e.Expires
+		w.Noted = moment.Later(e.Expires, e.First)
 	}
 	return w
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/expiry"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -60,7 +61,10 @@ func (s *Status) findProblems(time.Time) (found []Finding) {
 		f := Finding{What: strings.ToUpper(p.Kind), Later: !p.Urgent}
 		switch seen[key]++; {
 		case seen[key] <= mostAlike:
-			f.Text, f.Remedy = fmt.Sprintf("%s  %s, since %s", p.Node, strings.TrimRight(p.Text, "."), Moment(p.Since)), p.Remedy
+			f.Text, f.Remedy = p.Node+"  "+strings.TrimRight(p.Text, "."), p.Remedy
+			if p.Kind != expiry.KindExpiry { // Its text has the date that matters.
+				f.Text += ", since " + Moment(p.Since)
+			}
 		case seen[key] == mostAlike+1:
 			f.Text = fmt.Sprintf("%s  and %d more", p.Node, count[key]-mostAlike)
 		default:

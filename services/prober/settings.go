@@ -37,7 +37,7 @@ func part(p *proc.Process, arbiter *proc.Pulse) (proc.Part, error) {
 		ctx, stop := context.WithCancel(ctx)
 		defer stop()
 		following.Go(func() { config.follow(ctx) })
-		following.Go(func() { watch.OwnFile(ctx, p.Env.BusCreds, p.Log) })
+		following.Go(func() { watch.OwnFile(ctx, p.Env.BusCreds, p.Clock.Now, p.Log) })
 		return s.Run(ctx)
 	}
 	return proc.Part{Name: "prober", Run: run, Alive: s.Alive}, nil

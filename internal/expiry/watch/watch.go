@@ -88,7 +88,7 @@ func Part(p *proc.Process) (proc.Part, error) {
 	return proc.Part{Name: partName, Run: newFor(p).Run}, nil
 }
 
-// Used notes that a credential was accepted just now.
+// Used notes that a credential was accepted just now, or refused because it has expired.
 func (w *Watcher) Used(c expiry.Credential) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -1,12 +1,15 @@
 package watch
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -122,12 +125,72 @@ func TestFullRecords(t *testing.T) {
 	found.await(t)
 }
 
+// TestOwnFile: the log follows a clock that is set, and says the same only once a day.
 func TestOwnFile(t *testing.T) {
 	t.Parallel()
-	log := &testkit.Log{}
-	path := mint(t, bustest.NewRing(t), 10*day+12*time.Hour)
-	var running sync.WaitGroup
-	running.Go(func() { OwnFile(t.Context(), path, zerolog.New(log)) })
-	t.Cleanup(running.Wait)
-	testkit.Eventually(t, "the warning is logged", func() bool { return strings.Contains(log.String(), "expires in 10 days") })
+	synctest.Test(t, func(t *testing.T) {
+		log, path := &testkit.Log{}, mint(t, bustest.NewRing(t), 90*day+12*time.Hour)
+		var step atomic.Int64
+		go OwnFile(t.Context(), path, func() time.Time { return time.Now().Add(time.Duration(step.Load())) }, zerolog.New(log))
+		for lines, c := range []struct {
+			step time.Duration
+			want string
+		}{{0, ""}, {80 * day, "expires in 10 days"}, {90 * day, "expires in 11 hours"}, {90*day + 13*time.Hour, "has expired"}} {
+			step.Store(int64(c.step))
+			time.Sleep(time.Minute)
+			if got := log.String(); strings.Count(got, "\n") != lines || !strings.Contains(got, c.want) {
+				t.Fatalf("after a step of %v: %s", c.step, got)
+			}
+		}
+	})
+}
+
+// TestRevokedIsNoProblem: every watcher follows the configuration.
+func TestRevokedIsNoProblem(t *testing.T) {
+	t.Parallel()
+	b, ring, now := bustest.New(t, 1).Bus(0), bustest.NewRing(t), time.Now()
+	w, _ := run(t, b, ring, "fra")
+	people := events.Logins{People: []events.Person{{Name: "deploy", Role: events.Viewer}}}
+	if err := b.PutContribution(t.Context(), events.Contribution{Node: "nyc", Time: now, Logins: people}); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "the person is known", func() bool { c := w.catalog.Load(); return c != nil && len(c.Logins.People) > 0 })
+	w.Used(expiry.Credential{
+		Form: expiry.PersonToken, Kind: events.CredentialOperator, Name: "deploy", KeyID: ring.IDs()[0], Issued: now.Add(-90 * day), Expires: now,
+	})
+	_, elsewhere := run(t, b, ring, "nyc")
+	elsewhere.await(t, "the token of deploy has expired")
+	testkit.Eventually(t, "the use is forgotten once it is stored", func() bool { return len(w.pending()) == 0 })
+	revoked := []events.Revocation{{Kind: events.CredentialOperator, Name: "deploy", Before: now}}
+	if err := b.PutContribution(t.Context(), events.Contribution{Node: "fra", Time: now, Revoked: revoked}); err != nil {
+		t.Fatal(err)
+	}
+	elsewhere.await(t)
+}
+
+// TestLimits: many tokens fill neither the memory nor the list of problems, and a use during a look isn't lost.
+func TestLimits(t *testing.T) {
+	t.Parallel()
+	ring, found, now := bustest.NewRing(t), &problems{}, time.Now()
+	w := New(Options{Bus: bustest.New(t, 1).Bus(0), Key: func() *key.Ring { return ring }, Problems: found, Now: func() time.Time { return now }})
+	for i := range expiry.MostEntries + 1 {
+		w.Used(expiry.Credential{Form: expiry.OperatorToken, Name: fmt.Sprint("t", i), KeyID: ring.IDs()[0], Issued: now, Expires: now.Add(9 * day)})
+	}
+	stored := w.pending()
+	if len(stored) != expiry.MostEntries {
+		t.Errorf("%d uses wait", len(stored))
+	}
+	w.measure = true
+	testkit.Eventually(t, "the uses are stored", func() bool { return w.look(t.Context()) == nil })
+	if w.fill != (expiry.Fill{}) {
+		t.Error("the next look would undo the newer figures of other nodes")
+	}
+	w.report()
+	found.await(t, slices.Repeat([]string{"the token"}, mostReported)...)
+	now = now.Add(time.Second)
+	w.Used(stored[0].Credential)
+	w.forget(stored)
+	if left := w.pending(); len(left) != 1 {
+		t.Errorf("%d uses wait", len(left))
+	}
 }
