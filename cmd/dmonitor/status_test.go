@@ -178,7 +178,7 @@ func TestStatusShowsTroubles(t *testing.T) {
 // The reason of a trouble is shown as it is if it names the node and the time. Nodes that can't run a check for the same reason share it.
 func TestStatusRepeatsNothing(t *testing.T) {
 	s, began := statusOf("fra", "nyc"), time.Now().Add(-time.Hour)
-	why := "node tokyo is down: no message from it for 1 min, since " + moment(began)
+	why := "node tokyo is down: no message from it since " + moment(began)
 	s.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "tokyo"}, Began: began, Reason: why}}
 	s.Blind = []board.BlindCheck{{Check: blind, Able: 1, Agree: 2, Why: []string{
 		"fra is down", "nyc is down", "osaka reports UNKNOWN (no key)", "paris has no check_x it can run", "rome has no check_x it can run",

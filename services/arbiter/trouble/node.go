@@ -76,7 +76,8 @@ func (s *State) dueNode(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	return time.Time{}, "", false
 }
 
-func (s *State) describeNode(t *events.Trouble, now time.Time) {
+// describeNode writes the reason. People may read it a year later, so it says since when a node is down, and not for how long.
+func (s *State) describeNode(t *events.Trouble) {
 	n := s.nodes[t.Node]
 	lastSeen := s.clock.Of(n.lastSeen)
 	t.Prober = n.prober && !n.member && n.addr == ""
@@ -95,8 +96,8 @@ func (s *State) describeNode(t *events.Trouble, now time.Time) {
 	case t.Event == events.Ended:
 		t.Reason = "node " + t.Node + " is up again, after " + lasted(t, s.clock.Of(n.since))
 	case n.stopped:
-		t.Reason = "node " + t.Node + " was stopped " + events.Span(now.Sub(n.lastSeen)) + " ago, at " + clock(lastSeen) + ", and has not started again"
+		t.Reason = "node " + t.Node + " was stopped at " + clock(lastSeen) + ", and has not started again"
 	default:
-		t.Reason = "node " + t.Node + " is down: no message from it for " + events.Span(now.Sub(n.lastSeen)) + ", since " + clock(lastSeen)
+		t.Reason = "node " + t.Node + " is down: no message from it since " + clock(lastSeen)
 	}
 }

@@ -169,7 +169,7 @@ func TestNode(t *testing.T) {
 	w.wantLog()
 	w.pass(2*time.Second, nodesUp(w, "fra"))
 	w.wantLog("began node nyc")
-	if b := w.log[0]; lost.Sub(b.Began) > time.Second || !strings.HasPrefix(b.Reason, "node nyc is down: no message from it for 1 min, since 2026-03-01 03:0") {
+	if b := w.log[0]; lost.Sub(b.Began) > time.Second || !strings.HasPrefix(b.Reason, "node nyc is down: no message from it since 2026-03-01 03:0") {
 		t.Errorf("said %+v", b)
 	}
 	w.pass(8*time.Second, nodesUp(w, "fra", "nyc"))
@@ -230,7 +230,7 @@ func TestNodeAway(t *testing.T) {
 	w.wantLog()
 	w.pass(time.Second)
 	w.wantLog("began node nyc")
-	if want := "node nyc was stopped 10 min ago, at "; !strings.HasPrefix(w.log[0].Reason, want) {
+	if want := "node nyc was stopped at "; !strings.HasPrefix(w.log[0].Reason, want) {
 		t.Errorf("said %q, want %q…", w.log[0].Reason, want)
 	}
 }

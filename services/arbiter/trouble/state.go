@@ -222,7 +222,7 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 	case events.TroubleBlind:
 		s.describeBlind(t)
 	case events.TroubleNode:
-		s.describeNode(t, now)
+		s.describeNode(t)
 	case events.TroubleDisk:
 		s.describeDisk(t)
 	case events.TroubleReach:

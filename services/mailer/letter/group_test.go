@@ -186,3 +186,14 @@ func TestWholeOutageNamesTheGap(t *testing.T) {
 		t.Errorf("the letter says %s", text)
 	}
 }
+
+// A clock that was set back can make an outage seem to have taken no time.
+func TestLimitsOfAShortOutage(t *testing.T) {
+	end := ends(storm(1), time.Hour)[0].Outage
+	end.Opened, end.Gap = end.Time, &events.Gap{From: end.Time, To: end.Time}
+	var v view
+	v.describeRecovery(end, Options{})
+	if text := strings.Join(v.Sentences, " "); v.InBrief != "down at most 1 s" || strings.Contains(text, "less than") {
+		t.Errorf("%s: %s", v.InBrief, text)
+	}
+}

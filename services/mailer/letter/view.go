@@ -182,14 +182,22 @@ func (v *view) describeRecovery(ev events.Outage, o Options) {
 		}
 		return
 	}
-	v.InBrief = "down at most " + down
+	most := atMost(ev.Time.Sub(ev.Opened))
+	bounds := "at most " + most
+	if least := ev.Gap.From.Sub(ev.Opened); least >= time.Second {
+		bounds = "at least " + events.Span(least) + " and " + bounds
+	}
+	v.InBrief = "down at most " + most
 	v.Sentences = []string{
 		fmt.Sprintf("%s on %s is UP again, as of %s%s.", v.Test, v.Host, stamp(ev.Time), by),
-		fmt.Sprintf("It was DOWN from %s, for at least %s and at most %s.", stamp(ev.Opened), events.Span(ev.Gap.From.Sub(ev.Opened)), down),
+		fmt.Sprintf("It was DOWN from %s, for %s.", stamp(ev.Opened), bounds),
 		fmt.Sprintf("dmonitor did not run from %s to %s, so this %s may come up to %s late.",
-			stamp(ev.Gap.From), stamp(ev.Gap.To), o.message(), events.Span(ev.Time.Sub(ev.Gap.From))),
+			stamp(ev.Gap.From), stamp(ev.Gap.To), o.message(), atMost(ev.Time.Sub(ev.Gap.From))),
 	}
 }
+
+// atMost returns a duration for a sentence that names an upper limit.
+func atMost(d time.Duration) string { return events.Span(max(d, time.Second)) }
 
 // share says how many of those who could judge vote so: "2 of 3 nodes".
 func (v *view) share(ev events.Outage, vote events.Vote) string {
