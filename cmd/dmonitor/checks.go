@@ -77,7 +77,7 @@ func (a *app) takeInventory(pattern string, wrong bool) (inventory, error) {
 		return inventory{}, err
 	}
 	defer closeBus(b)
-	i, err := view.ReadInventory(a.ctx, b, pattern, wrong)
+	i, err := view.ReadInventory(a.ctx, b, pattern, wrong, a.now())
 	if err != nil {
 		return inventory{}, logGone(err)
 	}

@@ -50,7 +50,7 @@ type Inventory struct {
 
 // ReadInventory asks a node for the configuration and the states of the checks that match a pattern. If no check does, it has all of them. If
 // only what isn't OK is wanted, the rest may be missing.
-func ReadInventory(ctx context.Context, b *bus.Bus, pattern string, wrong bool) (Inventory, error) {
+func ReadInventory(ctx context.Context, b *bus.Bus, pattern string, wrong bool, now time.Time) (Inventory, error) {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	var k Known
@@ -72,7 +72,7 @@ func ReadInventory(ctx context.Context, b *bus.Bus, pattern string, wrong bool) 
 	if err := reading.Wait(); err != nil {
 		return Inventory{}, err
 	}
-	i := InventoryOf(&k, silent, time.Now())
+	i := InventoryOf(&k, silent, now)
 	if pattern == "" {
 		i.others = k.Others
 	}

@@ -63,7 +63,7 @@ func TestSilenceForDays(t *testing.T) {
 	r := httptest.NewRequest(http.MethodPost, "/do/silence", nil)
 	r.SetPathValue("order", string(events.OrderSilence))
 	r.PostForm = url.Values{"pattern": {"www.*"}, "for": {"2d"}}
-	if o, err := new(Dashboard).order(r, "ann"); err != nil || o.For.Duration() != 48*time.Hour {
+	if o, err := (&Dashboard{o: Options{Now: time.Now}}).order(r, "ann"); err != nil || o.For.Duration() != 48*time.Hour {
 		t.Errorf("%+v, %v", o, err)
 	}
 }

@@ -59,12 +59,12 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 	}
 	var tried triedData
 	if o.Kind == events.OrderTry { // it may take as long as the plugin's timeout
-		if d.watch.withBoard(r.Context(), func(b *board.Board) { o.Nodes = b.NodesFor(*o.Check, now()) }); len(o.Nodes) == 0 {
+		if d.watch.withBoard(r.Context(), func(b *board.Board) { o.Nodes = b.NodesFor(*o.Check, d.now()) }); len(o.Nodes) == 0 {
 			d.fail(w, r, http.StatusBadRequest, "This order is not valid: no node that is up can run this check")
 			return
 		}
 		tried = triedData{Check: *o.Check, Silent: slices.Clone(o.Nodes)}
-		_ = http.NewResponseController(w).SetWriteDeadline(now().Add(events.MaxTimeout + time.Minute)) // if that isn't supported, the server's deadline applies
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(events.MaxTimeout + time.Minute)) // if that isn't supported, the server's deadline applies
 	}
 	done, err := d.bus.Do(detached(r), o, func(a events.Result) {
 		tried.Answers = append(tried.Answers, a)
@@ -79,7 +79,7 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 		slices.SortFunc(tried.Answers, func(a, b events.Result) int { return strings.Compare(a.Node, b.Node) })
 		d.show(w, http.StatusOK, d.frame(r, "tried", tried))
 	default:
-		d.goBack(w, r, who.Name, strings.Join(append([]string{report(o, done)}, customers...), " "))
+		d.goBack(w, r, who.Name, strings.Join(append([]string{d.describe(o, done)}, customers...), " "))
 	}
 }
 
@@ -151,13 +151,13 @@ func (d *Dashboard) acknowledgeHost(w http.ResponseWriter, r *http.Request, name
 		d.fail(w, r, http.StatusNotFound, "Nothing is DOWN there that nobody has acknowledged.")
 		return
 	}
-	d.goBack(w, r, name, fmt.Sprintf("Acknowledged %s of %s. %s", events.Count(len(by), "outage"), host, aboutReminders(by[0], itThem(len(by)))))
+	d.goBack(w, r, name, fmt.Sprintf("Acknowledged %s of %s. %s", events.Count(len(by), "outage"), host, d.aboutReminders(by[0], itThem(len(by)))))
 }
 
 // unacknowledgeHost undoes the acknowledgements of all open outages of a host.
 func (d *Dashboard) unacknowledgeHost(w http.ResponseWriter, r *http.Request, name, host string) {
 	var open []board.Span
-	if !d.watch.withBoard(r.Context(), func(b *board.Board) { open = b.OpenOf(host, now()).Open }) {
+	if !d.watch.withBoard(r.Context(), func(b *board.Board) { open = b.OpenOf(host, d.now()).Open }) {
 		d.fail(w, r, http.StatusServiceUnavailable, "The page is still reading what is DOWN, so nothing was undone. Try again in a moment.")
 		return
 	}
@@ -186,19 +186,19 @@ func itThem(n int) string {
 	return "them"
 }
 
-// report describes what was done.
-func report(o events.Order, done bus.Done) string {
+// describe describes what was done.
+func (d *Dashboard) describe(o events.Order, done bus.Done) string {
 	switch {
 	case o.Kind == events.OrderAcknowledge, o.Kind == events.OrderRemind:
-		return "Acknowledged " + o.Check.String() + ". " + aboutReminders(done.Remark, "this outage")
+		return "Acknowledged " + o.Check.String() + ". " + d.aboutReminders(done.Remark, "this outage")
 	case o.Kind == events.OrderUnacknowledge:
 		return o.Check.String() + " is no longer acknowledged. Reminders start again."
 	case done.Silence != nil && o.Kind == events.OrderLift:
 		return "Removed the silence of " + done.Silence.Pattern + "."
 	case done.Silence != nil && o.Kind == events.OrderPlan:
-		return "Planned a silence of " + done.Silence.Pattern + " from " + clock(done.Silence.From, now()) + " until " + clock(done.Silence.Until, now()) + "."
+		return "Planned a silence of " + done.Silence.Pattern + " from " + clock(done.Silence.From, d.now()) + " until " + clock(done.Silence.Until, d.now()) + "."
 	case done.Silence != nil:
-		return "Silenced " + done.Silence.Pattern + " until " + clock(done.Silence.Until, now()) + ". The checks go on."
+		return "Silenced " + done.Silence.Pattern + " until " + clock(done.Silence.Until, d.now()) + ". The checks go on."
 	default:
 		return "Done."
 	}
@@ -221,7 +221,7 @@ func (d *Dashboard) order(r *http.Request, name string) (events.Order, error) {
 	}
 	switch o.Kind {
 	case events.OrderSilence:
-		silence, err := views.SilenceOrder(r.PostFormValue("pattern"), r.PostFormValue("for"), r.PostFormValue("from"), o.Because, now())
+		silence, err := views.SilenceOrder(r.PostFormValue("pattern"), r.PostFormValue("for"), r.PostFormValue("from"), o.Because, d.now())
 		silence.By = name
 		return silence, err
 	case events.OrderLift:

@@ -91,7 +91,7 @@ func (d *Dashboard) addChecks(w http.ResponseWriter, r *http.Request, name strin
 		folder = ascii
 	}
 	var nodes []events.Presence
-	d.watch.withBoard(r.Context(), func(b *board.Board) { nodes = b.Present(now()) })
+	d.watch.withBoard(r.Context(), func(b *board.Board) { nodes = b.Present(d.now()) })
 	for _, test := range tests {
 		if !slices.ContainsFunc(d.o.Tests, func(t Test) bool { return t.Name == test }) {
 			d.fail(w, r, http.StatusBadRequest, "Nothing was added: "+events.Excerpt(test)+" can't be added on the page.")

@@ -83,16 +83,11 @@ func (a answerData) Output() string {
 // UTC formats a time for readers without a script, whose zone nobody knows.
 func (answerData) UTC(t time.Time) string { return t.UTC().Format("2 Jan 15:04 UTC") }
 
-// In returns the time until a moment, in whole minutes.
-func (answerData) In(t time.Time) string {
-	return events.Span(max(t.Sub(now()).Round(time.Minute), time.Minute))
-}
-
 // answer shows an outage to somebody who was notified of it and, after a POST, acknowledges it.
 func (d *Dashboard) answer(w http.ResponseWriter, r *http.Request) {
 	code, data := d.answered(r)
 	data.Token = r.PathValue("token")
-	d.show(w, code, frame{View: "answer", Title: data.Title(), Now: now(), Root: root(r), Data: data})
+	d.show(w, code, frame{View: "answer", Title: data.Title(), Now: d.now(), Root: root(r), Data: data})
 }
 
 func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
@@ -100,7 +95,7 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 	var everybody []string
 	var catalog events.Catalog
 	d.watch.withBoard(r.Context(), func(b *board.Board) { catalog, everybody = b.Known(), b.WithAlerts().Everybody() })
-	a, err := d.ring().CheckAnswer(r.PathValue("token"), everybody, now())
+	a, err := d.ring().CheckAnswer(r.PathValue("token"), everybody, d.now())
 	switch {
 	case errors.Is(err, key.ErrExpired):
 		return fail(http.StatusGone, "This link has expired. If the outage lasts, the next reminder has a new one.")
@@ -109,7 +104,7 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 	case err != nil:
 		return fail(http.StatusForbidden, "This link is not valid: it is incomplete, or was made for somebody who is no longer notified, or with another cluster key.")
 	}
-	given := bus.Answer{Outage: a.Outage, By: reach.Reader(catalog, a.Recipient), Time: now()}
+	given := bus.Answer{Outage: a.Outage, By: reach.Reader(catalog, a.Recipient), Time: d.now()}
 	if r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, remindPath) {
 		if code, why := d.mayRemind(r); why != "" {
 			return fail(code, why)

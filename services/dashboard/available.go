@@ -29,7 +29,7 @@ func (d *Dashboard) available(l board.List) map[events.Check]string {
 	}
 	t, known, _ := d.slow.totals.get(d.over, question[*views.Totals]{ // without them, the column is empty
 		fresh: time.Minute, read: func(ctx context.Context) (*views.Totals, error) {
-			return views.ReadTotals(ctx, d.bus, listedDays, now())
+			return views.ReadTotals(ctx, d.bus, listedDays, d.now())
 		},
 	})
 	if !known {

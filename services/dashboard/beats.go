@@ -20,13 +20,13 @@ func (d *Dashboard) heartbeat(r *http.Request, def *events.Definition) *views.Be
 	var nodes []string
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		known = b.Known()
-		for _, n := range b.Nodes(now()) {
+		for _, n := range b.Nodes(d.now()) {
 			if n.Up && (events.Run{Plugin: events.BeatPlugin}).Lacks(n.Plugins) == "" {
 				nodes = append(nodes, n.Node)
 			}
 		}
 	})
-	v, err := views.Heartbeat(r.Context(), d.bus, def.Run, nodes, now())
+	v, err := views.Heartbeat(r.Context(), d.bus, def.Run, nodes, d.now())
 	if err != nil {
 		return nil // The results say what is wrong.
 	}

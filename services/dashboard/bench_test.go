@@ -50,7 +50,7 @@ func large(b *testing.B, hosts int) (d *Dashboard, outage string) {
 	d, err := New(Options{Bus: bustest.New(b, 1).Bus(0), Node: "fra", Log: zerolog.Nop()})
 	check(d, err)
 	b.Cleanup(func() { close(d.over) })
-	at, ctx, all, nodes, tests := now(), context.Background(), board.New(), []string{"fra", "nyc", "sgp"}, []string{"http", "imap", "ping", "smtp", "ssh"}
+	at, ctx, all, nodes, tests := time.Now(), context.Background(), board.New(), []string{"fra", "nyc", "sgp"}, []string{"http", "imap", "ping", "smtp", "ssh"}
 	c, days := events.Contribution{Node: "fra"}, map[int][]events.Summary{}
 	yesterday := at.UTC().Truncate(events.Day.Length()).Add(-events.Day.Length())
 	for i := range hosts {

@@ -42,7 +42,7 @@ func (d *Dashboard) press(ctx context.Context, r *http.Request) (text, next stri
 	var catalog events.Catalog
 	d.watch.withBoard(ctx, func(b *board.Board) { catalog = b.Known() })
 	token := r.PathValue("token")
-	a, err := d.ring().CheckAnswer(token, catalog.Everybody(), now())
+	a, err := d.ring().CheckAnswer(token, catalog.Everybody(), d.now())
 	if err != nil || d.o.Settings == nil || r.ParseForm() != nil {
 		return keyFailed, "", catalog.Checks == nil && d.ring() != nil // This node may still be reading its configuration.
 	}

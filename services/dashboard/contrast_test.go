@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 )
 
 // palettes returns the colours of the style sheet by name, for the light and the dark page.
@@ -75,7 +76,7 @@ func TestContrast(t *testing.T) {
 func TestShapes(t *testing.T) {
 	t.Parallel()
 	colourOf, sprite := map[string]string{}, new(strings.Builder)
-	must(t, templates().ExecuteTemplate(sprite, "icons", nil))
+	must(t, templates(time.Now).ExecuteTemplate(sprite, "icons", nil))
 	for state := range strings.FieldsSeq("ok fine warning trouble down fail timeout doubt suspected blind unknown pending unseen silenced paused") {
 		s := signOf(state)
 		if other, used := colourOf[s.Icon]; used && other != s.Class || !strings.Contains(sprite.String(), `id="i-`+s.Icon+`"`) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"html/template"
 	"net/http"
 	"strings"
 	"sync"
@@ -50,7 +51,9 @@ type Options struct {
 	Settings func(c *events.Catalog, recipient string) (events.ChannelSettings, error)
 	// Problems receives the problems of the page itself; nil: they are only logged.
 	Problems Problems
-	Log      zerolog.Logger
+	// Now returns the corrected time, with the machine's monotonic reading; nil: time.Now.
+	Now func() time.Time
+	Log zerolog.Logger
 }
 
 // Problems collects the problems that a part of a process has.
@@ -73,6 +76,7 @@ type Dashboard struct {
 	trials   trials
 	own      ownTrials
 	slow     slowReads
+	html     func() *template.Template // parsed for the first request
 	handler  http.Handler
 	routes   []route
 	streams  chan struct{} // one token for each open stream of events
@@ -85,15 +89,19 @@ func New(o Options) (*Dashboard, error) {
 	if o.Bus == nil {
 		return nil, errors.New("a dashboard needs a bus")
 	}
+	if o.Now == nil {
+		o.Now = time.Now
+	}
 	d := &Dashboard{
-		o: o, bus: o.Bus, watch: newWatcher(o.Bus, o.Log), log: o.Log, alerts: alertdesk.New(o.Bus, o.Node, now, o.Log),
+		o: o, bus: o.Bus, watch: newWatcher(o.Bus, o.Now, o.Log), log: o.Log, alerts: alertdesk.New(o.Bus, o.Node, o.Now, o.Log),
+		html:    sync.OnceValue(func() *template.Template { return templates(o.Now) }),
 		streams: make(chan struct{}, mostStreams), over: make(chan struct{}),
 	}
 	if d.access = o.Access; d.access == nil {
-		d.access = access.New(access.Options{Bus: o.Bus, Node: o.Node, Key: o.Key, Log: o.Log})
+		d.access = access.New(access.Options{Bus: o.Bus, Node: o.Node, Key: o.Key, Now: o.Now, Log: o.Log})
 	}
 	if o.Editor == nil {
-		d.o.Editor = editor.New(editor.Options{Bus: o.Bus, Node: o.Node, Config: o.Config})
+		d.o.Editor = editor.New(editor.Options{Bus: o.Bus, Node: o.Node, Config: o.Config, Now: o.Now})
 	}
 	d.names = d.valid("DMONITOR_HTTP_NAMES", o.Names, events.ValidateHost, "Want names of hosts with a comma between them: monitor.example.com,tools.example.com")
 	d.shown = d.valid("DMONITOR_HTTP_PUBLIC", o.Public, events.ValidatePattern, "Want HOST/TEST or HOST with a comma between them: www.example.com,mail.*/smtp")
@@ -160,4 +168,5 @@ func (d *Dashboard) Run(ctx context.Context) error {
 	}
 }
 
-func now() time.Time { return time.Now() }
+// now returns the time for what the page shows and stores. Deadlines of connections need the machine's clock.
+func (d *Dashboard) now() time.Time { return d.o.Now() }

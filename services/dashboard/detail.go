@@ -50,7 +50,7 @@ func (d *Dashboard) host(r *http.Request) (apiHost, error) {
 	var h apiHost
 	alerts := false
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		at := now()
+		at := d.now()
 		alerts = b.HasAlerts(name)
 		h = apiHost{b.Known().Hosts[name], b.Quiet(events.Check{Host: name}, at), b.OfHost(name, at), b.Unacknowledged(name)}
 	})
@@ -114,7 +114,7 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 		data.Span = one.Outages(id)
 		data.File, data.Wanted = b.Known().Hosts[c.Host], append([]string{}, data.In(b.Known(), c).RecipientsOf(c)...)
 		if data.Note = b.Known().Checks[c].Note; data.Closed.IsZero() {
-			data.Quiet, data.Together = b.Quiet(c, now()), b.Together(c.Host)
+			data.Quiet, data.Together = b.Quiet(c, d.now()), b.Together(c.Host)
 		}
 	})
 	data.Story = data.Span.Story(data.Closing)

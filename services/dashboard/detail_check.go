@@ -39,7 +39,7 @@ func (d *Dashboard) check(r *http.Request) (checkData, error) {
 	}
 	data := checkData{apiCheck: apiCheck{Check: c, Rounds: []events.Round{}}}
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		data.Detail = b.Detail(c, now())
+		data.Detail = b.Detail(c, d.now())
 		if i := slices.IndexFunc(b.Known().Paused, func(p events.Pause) bool { return p.Check == c }); i >= 0 {
 			data.Paused = new(b.Known().Paused[i])
 		}
@@ -67,7 +67,7 @@ func (d *Dashboard) check(r *http.Request) (checkData, error) {
 
 // readLogsOf reads all logs at once. It adds the beats, the rounds, the details of the latest results and their diagnosis to data.
 func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
-	c, at, outages := data.Check, now(), board.New()
+	c, at, outages := data.Check, d.now(), board.New()
 	known := graph.Past{Now: at}
 	if data.Definition != nil {
 		known.Interval = data.Definition.Interval.Duration()
@@ -117,7 +117,7 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 		})
 	}
 	all.group.Wait()
-	if found != nil && why.StillFails(votes, found.Time, now()) {
+	if found != nil && why.StillFails(votes, found.Time, d.now()) {
 		data.Where, data.Traces = found.Where, found.Traces
 	}
 	data.Lacks, known.Outages = all.Lacks, outages.Spans()

@@ -34,13 +34,13 @@ func (warningData) Title() string { return "Nobody would be on call" }
 func (d *Dashboard) changesDuty(read func(form url.Values, now time.Time) (roster.Request, error)) personal {
 	return func(w http.ResponseWriter, r *http.Request, who access.Person) {
 		confirmed := r.PostFormValue("confirmed") != ""
-		ask, err := read(r.PostForm, now())
+		ask, err := read(r.PostForm, d.now())
 		if err != nil {
 			d.fail(w, r, http.StatusBadRequest, "Nothing was changed: "+err.Error()+".")
 			return
 		}
 		ask.Confirmed = confirmed
-		out, err := duty.NewDesk(d.bus, d.o.Editor, d.o.Node, now).Do(detached(r), who, ask)
+		out, err := duty.NewDesk(d.bus, d.o.Editor, d.o.Node, d.now).Do(detached(r), who, ask)
 		refused, isRefusal := errors.AsType[*roster.RefusedError](err)
 		switch status := duty.HTTPStatus(err); {
 		case err == nil:

@@ -121,7 +121,7 @@ func (d *Dashboard) submit(ctx context.Context, w http.ResponseWriter, r *http.R
 	do := r.PostForm.Get("do")
 	request := editor.Request{Who: who, Check: e.Check(), Match: cmp.Or(e.Revision, editor.None), DryRun: do != "save"}
 	if do == "try" {
-		_ = http.NewResponseController(w).SetWriteDeadline(now().Add(editor.TryWait + storeWait)) // If that fails, the server's deadline applies.
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(editor.TryWait + storeWait)) // If that fails, the server's deadline applies.
 		trying, stop := context.WithTimeout(r.Context(), editor.TryWait)
 		defer stop()
 		tried, err := d.o.Editor.TryText(trying, who, request.Check, e.File())
@@ -218,7 +218,7 @@ func (d *Dashboard) showEditor(w http.ResponseWriter, r *http.Request, code int,
 	var known events.Catalog
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		known = b.Known()
-		for _, n := range b.Nodes(now()) {
+		for _, n := range b.Nodes(d.now()) {
 			e.Nodes = append(e.Nodes, n.Node)
 		}
 	})

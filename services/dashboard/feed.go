@@ -28,7 +28,7 @@ func (d *Dashboard) feed(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "text/calendar; charset=utf-8")
-	_, _ = w.Write(turns.Calendar(name, known.Rotas, d.configuredPage(), now())) //nolint:gosec // It is no HTML, and fails only if the app has gone away.
+	_, _ = w.Write(turns.Calendar(name, known.Rotas, d.configuredPage(), d.now())) //nolint:gosec // It is no HTML, and fails only if the app has gone away.
 }
 
 // configuredPage returns the address at which people open the page; empty if nobody has set one.

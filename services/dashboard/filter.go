@@ -30,6 +30,7 @@ type filter struct {
 	Reading bool   // the list isn't there yet
 
 	groups events.Groups
+	now    time.Time
 }
 
 // choice is an option of a form.
@@ -47,7 +48,7 @@ func (filter) HasForm() {}
 
 // filterOf returns the filter in a request's address.
 func (d *Dashboard) filterOf(r *http.Request) filter {
-	f := filter{Pattern: strings.TrimSpace(r.URL.Query().Get("pattern")), Since: r.URL.Query().Get("since")}
+	f := filter{Pattern: strings.TrimSpace(r.URL.Query().Get("pattern")), Since: r.URL.Query().Get("since"), now: d.now()}
 	d.watch.withBoard(r.Context(), func(b *board.Board) { f.groups = b.Known().Groups })
 	if f.Since == "" {
 		f.Since = "30d"
@@ -66,7 +67,7 @@ func (d *Dashboard) filterOf(r *http.Request) filter {
 	return f
 }
 
-func (f filter) since() time.Time { return now().AddDate(0, 0, -periods[f.Since]) }
+func (f filter) since() time.Time { return f.now.AddDate(0, 0, -periods[f.Since]) }
 
 // matcher returns a function that reports whether one of the patterns matches a check.
 func (f filter) matcher() func(events.Check) bool {

@@ -41,7 +41,7 @@ type frame struct {
 func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
 	who := d.person(r)
 	f := frame{
-		View: name, Title: name, Now: now(), Asked: now(), Node: d.o.Node, Version: d.o.Version, Data: data, Here: r.URL.RequestURI(), Root: root(r),
+		View: name, Title: name, Now: d.now(), Asked: d.now(), Node: d.o.Node, Version: d.o.Version, Data: data, Here: r.URL.RequestURI(), Root: root(r),
 		Who: who.Name, Keyed: d.ring() != nil, may: d.buttons(r), posted: r.Method == http.MethodPost,
 	}
 	if f.posted || name == "login" {

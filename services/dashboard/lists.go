@@ -34,7 +34,7 @@ func (d *Dashboard) nodes(r *http.Request) (apiNodes, error) {
 		return err
 	})
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		at := now()
+		at := d.now()
 		n.Nodes, n.Conflicts = b.Nodes(at), append([]events.Conflict{}, b.Known().Conflicts...)
 		n.FileConflicts = change.FileConflicts(b.Known())
 		o := b.Overview(at)
@@ -79,7 +79,7 @@ func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 		Failed: []events.Delivery{}, Sent: []events.Delivery{}, Suppressed: []events.Remark{}, Queued: []queued{}, Silences: []silenced{},
 		Recipients: []events.Recipient{}, OnCall: []oncall.Present{},
 	}
-	since := now().Add(-noticesSince)
+	since := d.now().Add(-noticesSince)
 	var all reads
 	all.read(r.Context(), "waiting", func(ctx context.Context) (err error) {
 		if n.Waiting, err = d.bus.PendingNotices(ctx); err != nil || n.Waiting == 0 {
@@ -121,8 +121,8 @@ func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 			r.Sealed = "" // it is encrypted, but still nobody needs it
 			n.Recipients = append(n.Recipients, r)
 		}
-		n.OnCall, n.titles = oncall.OnCall(b.Known(), now()), b.Titles()
-		for _, s := range b.InForce(now()) {
+		n.OnCall, n.titles = oncall.OnCall(b.Known(), d.now()), b.Titles()
+		for _, s := range b.InForce(d.now()) {
 			n.Silences = append(n.Silences, withChecks(s, b))
 		}
 	})

@@ -42,11 +42,11 @@ func (d *Dashboard) live(w http.ResponseWriter, r *http.Request) {
 	news := false
 	for !d.isStranger(r) { // after a session has ended, the page must not seem live
 		last, changed := d.watch.changed()
-		g := glance{News: news, Changed: last, Time: now()}
+		g := glance{News: news, Changed: last, Time: d.now()}
 		d.watch.withBoard(r.Context(), func(b *board.Board) { g.State, g.Summary = b.Summary(g.Time) })
 		data, err := json.Marshal(g)
 		if err == nil {
-			_ = out.SetWriteDeadline(now().Add(liveWait)) // if that isn't supported here, the server's deadline applies
+			_ = out.SetWriteDeadline(time.Now().Add(liveWait)) // if that isn't supported here, the server's deadline applies
 			_, err = fmt.Fprintf(w, "retry: 2000\nevent: glance\ndata: %s\n\n", data)
 		}
 		if err == nil {

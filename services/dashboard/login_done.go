@@ -33,7 +33,7 @@ func (s *sessions) setDone(cookie, text string) {
 		s.all = map[string]orderResult{}
 	}
 	maps.DeleteFunc(s.all, func(_ string, old orderResult) bool { return time.Since(old.at) > doneFor })
-	s.all[cookie] = orderResult{text, now()}
+	s.all[cookie] = orderResult{text, time.Now()}
 }
 
 // done returns and forgets the result of the person's last order. A page that fetches itself again (page.js) doesn't get it, because

@@ -97,7 +97,7 @@ func (d *Dashboard) myFeed(r *http.Request, person string, loc *time.Location) m
 	if state.Secret == "" {
 		return myFeed{}
 	}
-	f := myFeed{Feed: state, Since: dayAndTime(state.Made, loc, now()), Path: feedPath + person + "/" + state.Secret + feedEnd, Guessed: d.configuredPage() == ""}
+	f := myFeed{Feed: state, Since: dayAndTime(state.Made, loc, d.now()), Path: feedPath + person + "/" + state.Secret + feedEnd, Guessed: d.configuredPage() == ""}
 	f.Address = strings.TrimSuffix(cmp.Or(d.configuredPage(), d.access.Page(r, root(r))), "/") + f.Path
 	if u, err := url.Parse(f.Address); err == nil {
 		ip, _ := netip.ParseAddr(u.Hostname()) // zero for a name

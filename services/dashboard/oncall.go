@@ -55,7 +55,7 @@ type dayDuty struct {
 }
 
 func (d *Dashboard) onCall(r *http.Request) (onCallData, error) {
-	at, ahead := now(), 0
+	at, ahead := d.now(), 0
 	if text := r.URL.Query().Get("from"); text != "" {
 		from, err := time.Parse(time.DateOnly, text)
 		if err != nil || from.After(at.AddDate(5, 0, 0)) {

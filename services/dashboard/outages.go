@@ -66,7 +66,7 @@ func (d *Dashboard) outages(r *http.Request) (any, error) {
 		return nil, err
 	}
 	data.Reading = !known
-	data.choose(all, now())
+	data.choose(all, d.now())
 	data.Lines, data.Pager = paged(r.URL, data.Lines)
 	return data, nil
 }

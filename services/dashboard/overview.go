@@ -32,14 +32,14 @@ func (o overviewData) Title() string { return o.Summary }
 
 func (d *Dashboard) overview(r *http.Request) (overviewData, error) {
 	var o overviewData
-	d.watch.withBoard(r.Context(), func(b *board.Board) { o = newOverview(b, searchOf(r), now()) })
+	d.watch.withBoard(r.Context(), func(b *board.Board) { o = newOverview(b, searchOf(r), d.now()) })
 	d.complete(&o.List, r)
 	return o, nil
 }
 
 func (d *Dashboard) overviewJSON(r *http.Request) (o apiOverview, _ error) {
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		at, s := now(), searchOf(r)
+		at, s := d.now(), searchOf(r)
 		o = apiOverview{b.Overview(at), b.Matrix(at, s.Find, s.Page)}
 	})
 	return o, nil
@@ -175,7 +175,7 @@ func (d *Dashboard) hostPage(r *http.Request) (hostPage, error) {
 	}
 	h := hostPage{apiHost: data}
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		at := now()
+		at := d.now()
 		h.List.List = b.List(board.Search{Host: h.Host, Flat: true, Page: pageOf(r.URL)}, at)
 		h.Cards, h.Warnings = b.Cards(b.OpenOf(h.Host, at), 1), b.AlertWarnings(h.Host)
 	})

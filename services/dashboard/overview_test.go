@@ -45,11 +45,11 @@ func damaged(at time.Time) *board.Board {
 
 func renderOverview(t *testing.T, b *board.Board, f frame) string {
 	t.Helper()
-	data := newOverview(b, board.Search{}, now())
-	f.View, f.Now, f.Keyed, f.Here, f.Data = "overview", now(), true, "/", data
+	data := newOverview(b, board.Search{}, time.Now())
+	f.View, f.Now, f.Keyed, f.Here, f.Data = "overview", time.Now(), true, "/", data
 	f.describe(b, data.Overview)
 	var page bytes.Buffer
-	must(t, templates().ExecuteTemplate(&page, "overview.html", f))
+	must(t, templates(time.Now).ExecuteTemplate(&page, "overview.html", f))
 	return page.String()
 }
 
@@ -70,7 +70,7 @@ func inOrder(t *testing.T, page string, all ...string) {
 // order.
 func TestOverviewPage(t *testing.T) {
 	t.Parallel()
-	page := renderOverview(t, damaged(now()), frame{Ready: true})
+	page := renderOverview(t, damaged(time.Now()), frame{Ready: true})
 	if n := strings.Count(page, "outage-card"); n != 2 {
 		t.Errorf("%d cards: want 2", n)
 	}
@@ -83,7 +83,7 @@ func TestOverviewPage(t *testing.T) {
 // People get only the buttons that they may use.
 func TestOverviewButtons(t *testing.T) {
 	t.Parallel()
-	b := damaged(now())
+	b := damaged(time.Now())
 	for name, c := range map[string]struct {
 		frame
 		acknowledge, silence int

@@ -22,7 +22,7 @@ func (p problem) Error() string { return p.text }
 // page returns a handler that answers with the template of that name.
 func page[D any](d *Dashboard, name string, read func(*http.Request) (D, error)) plain {
 	return func(w http.ResponseWriter, r *http.Request) {
-		asked := now()
+		asked := d.now()
 		data, err := read(r)
 		if err != nil {
 			d.failWith(w, r, err)
@@ -37,7 +37,7 @@ func page[D any](d *Dashboard, name string, read func(*http.Request) (D, error))
 // show renders the whole page before it writes anything, so that an error leaves no half page.
 func (d *Dashboard) show(w http.ResponseWriter, code int, f frame) {
 	var out bytes.Buffer
-	if err := templates().ExecuteTemplate(&out, f.View+".html", f); err != nil {
+	if err := d.html().ExecuteTemplate(&out, f.View+".html", f); err != nil {
 		d.log.Error().Err(err).Msgf("the page %s can't be made", f.View)
 		http.Error(w, "this page can't be made; the log says why", http.StatusInternalServerError)
 		return

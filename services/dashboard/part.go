@@ -2,9 +2,11 @@ package dashboard
 
 import (
 	"slices"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/editor"
+	"github.com/dmonitor/dmonitor/internal/moment/wallclock"
 	secrets "github.com/dmonitor/dmonitor/internal/named"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -20,6 +22,7 @@ func part(p *proc.Process, tests []Test) (proc.Part, error) {
 		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems, Access: access.Of(p),
 		Config: p.Env.Config, Tests: tests, Editor: editor.Of(p), BeatAddress: beatAddress(p), Settings: channelSettings(p),
 		LoginFromAfar: p.Env.HasCertificate() && !p.Env.Insecure, Page: func() string { return env().HTTPURL },
+		Now:          func() time.Time { return wallclock.Moved(time.Now(), -p.Clock.Ahead()) },
 		LoginWithTLS: !p.Env.HasCertificate(), // Then TLS is that of https: auto.
 	})
 	if err != nil {

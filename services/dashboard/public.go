@@ -72,7 +72,7 @@ func (d *Dashboard) status(r *http.Request) (apiPublic, error) {
 	p := &d.public
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	at := now()
+	at := d.now()
 	if at.Sub(p.made.Time) < publicEvery {
 		return p.made, nil
 	}

@@ -24,7 +24,7 @@ func (w *watcher) subscribe() (subs []*bus.Subscription, err error) {
 		}
 	}
 	add(bus.Subscribe(w.bus, events.AllResults, func(r events.Result) {
-		w.update(func(b *board.Board) bool { return b.Result(&r, now()) })
+		w.update(func(b *board.Board) bool { return b.Result(&r, w.now()) })
 	}))
 	add(w.bus.SubscribeRemarks(func(r events.Remark) {
 		w.update(func(b *board.Board) bool { b.Remark(r); return true })
@@ -53,7 +53,7 @@ func (w *watcher) subscribe() (subs []*bus.Subscription, err error) {
 // read passes to the board what the logs contain about the last day, and about older outages that are still open. If a log can't be
 // read, the page shows the rest, and read tries again later.
 func (w *watcher) read(ctx context.Context) {
-	since := now().Add(-board.ShownFor)
+	since := w.now().Add(-board.ShownFor)
 	update := func(f func(*board.Board)) {
 		w.update(func(b *board.Board) bool { f(b); return false })
 	}
@@ -137,7 +137,7 @@ var everyCheck = events.Check{Host: ">", Test: "*"}
 // for them. If reading fails, it returns the time from which to continue later.
 func (w *watcher) readRecent(ctx context.Context, from time.Time) (rest time.Time) {
 	w.update(func(b *board.Board) bool {
-		if since := b.RecentSince(now()); from.Before(since) {
+		if since := b.RecentSince(w.now()); from.Before(since) {
 			from = since
 		}
 		return false
@@ -161,7 +161,7 @@ func (w *watcher) readRecent(ctx context.Context, from time.Time) (rest time.Tim
 // readLease finds out whether there is a majority, and which node is the scheduler. It also removes old data from the board.
 func (w *watcher) readLease(ctx context.Context) {
 	if err := w.bus.Majority(ctx); ctx.Err() == nil {
-		w.update(func(b *board.Board) bool { return b.Majority(err, now()) })
+		w.update(func(b *board.Board) bool { return b.Majority(err, w.now()) })
 	}
 	ctx, stop := context.WithTimeout(ctx, readWait/5)
 	defer stop()
@@ -170,7 +170,7 @@ func (w *watcher) readLease(ctx context.Context) {
 		if err == nil {
 			b.Leader(holder)
 		}
-		b.Trim(now())
+		b.Trim(w.now())
 		return false
 	})
 }

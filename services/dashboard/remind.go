@@ -29,9 +29,9 @@ func (d *Dashboard) mayRemind(r *http.Request) (code int, why string) {
 }
 
 // aboutReminders says what an acknowledgement does to the reminders of what.
-func aboutReminders(by *events.Remark, what string) string {
+func (d *Dashboard) aboutReminders(by *events.Remark, what string) string {
 	if by.Ends.IsZero() {
 		return "No more reminders for " + what + "."
 	}
-	return "A reminder comes at " + clock(by.Ends, now()) + ", unless it is over by then."
+	return "A reminder comes at " + clock(by.Ends, d.now()) + ", unless it is over by then."
 }

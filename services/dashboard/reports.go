@@ -46,7 +46,7 @@ func (reportsData) Title() string { return "Reports" }
 // Months lists the values of Month.
 func (data reportsData) Months() (all []choice) {
 	offered := false
-	for _, m := range append([]string{events.MonthOf(now())}, reports.LastMonths(now(), offeredMonths)...) {
+	for _, m := range append([]string{events.MonthOf(data.now)}, reports.LastMonths(data.now, offeredMonths)...) {
 		from, _, _ := events.MonthBounds(m) // it is valid
 		all, offered = append(all, choice{m, from.Format("January 2006")}), offered || m == data.Month
 	}
@@ -65,9 +65,9 @@ func (data reportsData) Download(format string) string {
 func (d *Dashboard) reportsForm(r *http.Request) reportsData {
 	data := reportsData{filter: d.filterOf(r), Month: r.URL.Query().Get("month")}
 	if data.Month == "" {
-		data.Month = events.MonthOf(now())
+		data.Month = events.MonthOf(d.now())
 	}
-	if from, _, err := events.MonthBounds(data.Month); err != nil || from.After(now()) {
+	if from, _, err := events.MonthBounds(data.Month); err != nil || from.After(d.now()) {
 		data.Problem = "Choose one of the months in the list."
 	}
 	return data
@@ -85,7 +85,7 @@ func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
 	}
 	name := data.Month
 	m, known, err := d.slow.months.get(d.over, question[*month]{name, 20 * time.Second, func(ctx context.Context) (*month, error) {
-		ledger, err := monthly.Read(ctx, d.bus, catalog, name, now())
+		ledger, err := monthly.Read(ctx, d.bus, catalog, name, d.now())
 		if err != nil {
 			return nil, err
 		}

@@ -12,7 +12,7 @@ import (
 // served returns who was on call in a valid month; nil while that is being read.
 func (d *Dashboard) served(month string) (*shifts.Report, error) {
 	r, _, err := d.slow.served.get(d.over, question[*shifts.Report]{month, 20 * time.Second, func(ctx context.Context) (*shifts.Report, error) {
-		r, err := monthly.OnCall(ctx, d.bus, month, now())
+		r, err := monthly.OnCall(ctx, d.bus, month, d.now())
 		if err != nil {
 			return nil, err
 		}

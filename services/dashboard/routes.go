@@ -31,7 +31,7 @@ const (
 // table returns all routes.
 func (d *Dashboard) table() []route {
 	const get, post = http.MethodGet, http.MethodPost
-	desk := incidentDesk{d, incident.NewDesk(d.bus, now).WithLog(d.log)}
+	desk := incidentDesk{d, incident.NewDesk(d.bus, d.now).WithLog(d.log)}
 	return []route{
 		{get, "/{$}", readers, page(d, "overview", d.overview)},
 		{get, "/host/{host}", readers, page(d, "host", d.hostPage)},

@@ -42,11 +42,11 @@ type maintenance struct {
 }
 
 func (d *Dashboard) silences(r *http.Request) (any, error) {
-	all, err := views.Silences(r.Context(), d.bus, now(), true)
+	all, err := views.Silences(r.Context(), d.bus, d.now(), true)
 	if err != nil {
 		return nil, err
 	}
-	data, at := silencesData{Pattern: r.URL.Query().Get("pattern")}, now()
+	data, at := silencesData{Pattern: r.URL.Query().Get("pattern")}, d.now()
 	var active, planned []events.Silence
 	for _, s := range all {
 		switch {

@@ -42,8 +42,8 @@ func (d *Dashboard) foresee(w http.ResponseWriter, r *http.Request, o events.Ord
 	if o.Kind != events.OrderSilence && o.Kind != events.OrderPlan {
 		return nil, false
 	}
-	s := incident.SilenceOf(o, now())
-	all, err := incident.Foresee(r.Context(), d.bus, s, now(), d.person(r).Can(access.Operator, access.Everything))
+	s := incident.SilenceOf(o, d.now())
+	all, err := incident.Foresee(r.Context(), d.bus, s, d.now(), d.person(r).Can(access.Operator, access.Everything))
 	if err != nil {
 		return []string{incident.Unforeseen}, false
 	}

@@ -45,7 +45,7 @@ func (s *slow[V]) get(over <-chan struct{}, q question[V]) (value V, known bool,
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.answer(q.key)
-	begins := a.reading == nil && !now().Before(a.good)
+	begins := a.reading == nil && !time.Now().Before(a.good)
 	if begins {
 		s.begin(over, a, q)
 	}
@@ -74,7 +74,7 @@ func (s *slow[V]) answer(key string) *slowAnswer[V] {
 		a.forget = time.AfterFunc(slowKept, func() { s.mu.Lock(); defer s.mu.Unlock(); s.drop(key) })
 		s.all[key] = a
 	}
-	a.used = now()
+	a.used = time.Now()
 	a.forget.Reset(slowKept)
 	return a
 }
@@ -99,7 +99,7 @@ func (s *slow[V]) drop(key string) {
 
 func (s *slow[V]) begin(over <-chan struct{}, a *slowAnswer[V], q question[V]) {
 	ctx, stop := context.WithTimeout(context.Background(), slowLimit)
-	reading, began := make(chan struct{}), now()
+	reading, began := make(chan struct{}), time.Now()
 	a.reading, a.stop = reading, stop
 	go func() {
 		select {
@@ -117,9 +117,9 @@ func (s *slow[V]) begin(over <-chan struct{}, a *slowAnswer[V], q question[V]) {
 			return
 		}
 		rest := q.fresh
-		if took := now().Sub(began); took > slowPatience {
+		if took := time.Now().Sub(began); took > slowPatience {
 			rest = max(rest, slowRest*took)
 		}
-		a.value, a.known, a.good = value, true, now().Add(rest)
+		a.value, a.known, a.good = value, true, time.Now().Add(rest)
 	}()
 }

@@ -8,7 +8,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rotatext"
@@ -20,13 +19,25 @@ import (
 //go:embed html/*.html assets/*
 var files embed.FS
 
-// templates are parsed for the first request, and not at the start: this program is also every included plugin, and plugins start
-// often.
-var templates = sync.OnceValue(func() *template.Template {
-	return template.Must(template.New("").Funcs(functions).ParseFS(files, "html/*.html"))
-})
+// templates parses the templates of a page with this clock.
+func templates(now func() time.Time) *template.Template {
+	return template.Must(template.New("").Funcs(functions).Funcs(timeFunctions(now)).ParseFS(files, "html/*.html"))
+}
 
-// functions has the functions for the templates.
+// timeFunctions returns the functions for the templates that need a clock.
+func timeFunctions(now func() time.Time) template.FuncMap {
+	return template.FuncMap{
+		"age":   func(t time.Time) string { return inOneUnit(now().Sub(t)) },
+		"until": func(t time.Time) string { return events.Span(max(t.Sub(now()).Round(time.Minute), time.Minute)) },
+		"clock": func(t time.Time) string { return clock(t, now()) },
+		"second": func(t time.Time) string {
+			return strings.Replace(clock(t, now()), t.Local().Format("15:04"), t.Local().Format("15:04:05"), 1)
+		},
+		"window": func(w events.Window) string { return window(w, now()) },
+	}
+}
+
+// functions has the other functions for the templates.
 var functions = template.FuncMap{
 	"asset": func(parts ...any) string {
 		name := fmt.Sprint(parts...)
@@ -38,12 +49,7 @@ var functions = template.FuncMap{
 		}
 		return assets()[name].address
 	},
-	"iso":   func(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.0Z") },
-	"age":   func(t time.Time) string { return inOneUnit(now().Sub(t)) },
-	"clock": func(t time.Time) string { return clock(t, now()) },
-	"second": func(t time.Time) string {
-		return strings.Replace(clock(t, now()), t.Local().Format("15:04"), t.Local().Format("15:04:05"), 1)
-	},
+	"iso":      func(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.0Z") },
 	"span":     inOneUnit,
 	"took":     took,
 	"long":     events.Span,
@@ -81,7 +87,6 @@ var functions = template.FuncMap{
 	"keys":    ballotKey,
 	"silence": func(pattern, back string) any { return silence{pattern, back} },
 	"remind":  func(pattern string, ofHost bool, back string) remindForm { return remindForm{pattern, ofHost, back} },
-	"window":  window,
 	"percent": percent,
 	"slot":    slotText,
 	"rest":    func(s board.Slot) string { return fmt.Sprintf("%.3f", 1-height(s)) },
@@ -232,8 +237,8 @@ func onlySaw(r events.Round) string {
 	return "only " + strings.Join(sites, " and ") + " reported DOWN" + output
 }
 
-func window(w events.Window) string {
-	text := fmt.Sprintf("%s to %s", clock(w.From, now()), clock(w.Until, now()))
+func window(w events.Window, now time.Time) string {
+	text := fmt.Sprintf("%s to %s", clock(w.From, now), clock(w.Until, now))
 	if len(w.Days) > 0 {
 		zone := w.Zone
 		if zone == "" {

@@ -142,7 +142,7 @@ func (d *Dashboard) sendTrial(w http.ResponseWriter, r *http.Request, who access
 func (d *Dashboard) senders(ctx context.Context) (nodes []string, err error) {
 	members, err := d.bus.AskMembers(ctx)
 	d.watch.withBoard(ctx, func(b *board.Board) {
-		for _, p := range b.Present(now()) {
+		for _, p := range b.Present(d.now()) {
 			if slices.ContainsFunc(members, func(m bus.Member) bool { return m.Name == p.Node }) {
 				nodes = append(nodes, p.Node)
 			}
@@ -153,7 +153,7 @@ func (d *Dashboard) senders(ctx context.Context) (nodes []string, err error) {
 
 // beginTrial asks nodes for test notifications, waits a little for the results, and says what it has done.
 func (d *Dashboard) beginTrial(r *http.Request, all *trials, ask events.Trial, nodes []string) (done string) {
-	t := &trial{by: ask.By, began: now(), table: events.NewTrialTable(ask.Recipients, nodes), done: make(chan struct{})}
+	t := &trial{by: ask.By, began: d.now(), table: events.NewTrialTable(ask.Recipients, nodes), done: make(chan struct{})}
 	if !all.begin(t) {
 		return "Nothing was sent: another test is under way. These are its results."
 	}

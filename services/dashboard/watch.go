@@ -25,6 +25,7 @@ const (
 // watcher has a board only while somebody uses the page, because the board costs memory and CPU.
 type watcher struct {
 	bus    *bus.Bus
+	now    func() time.Time
 	log    zerolog.Logger
 	wanted chan struct{}
 	missed chan struct{} // the logs must be read again
@@ -42,8 +43,8 @@ type watcher struct {
 	last  time.Time     // when that happened last
 }
 
-func newWatcher(b *bus.Bus, log zerolog.Logger) *watcher {
-	w := &watcher{bus: b, log: log, wanted: make(chan struct{}, 1), missed: make(chan struct{}, 1), news: make(chan struct{}), full: make(chan struct{}), nodes: map[string]board.LastPresence{}, patience: firstWait}
+func newWatcher(b *bus.Bus, now func() time.Time, log zerolog.Logger) *watcher {
+	w := &watcher{bus: b, now: now, log: log, wanted: make(chan struct{}, 1), missed: make(chan struct{}, 1), news: make(chan struct{}), full: make(chan struct{}), nodes: map[string]board.LastPresence{}, patience: firstWait}
 	b.OnReconnect(func() { poke(w.missed) })
 	return w
 }
@@ -124,7 +125,7 @@ func (w *watcher) run(ctx context.Context) error {
 
 // recordPresence stores that a node is up.
 func (w *watcher) recordPresence(p events.Presence) {
-	latest := board.LastPresence{Presence: p, Time: now()}
+	latest := board.LastPresence{Presence: p, Time: w.now()}
 	w.mu.Lock()
 	w.nodes[p.Node] = latest
 	if len(w.nodes) > events.MaxVotes { // no cluster has as many
@@ -140,7 +141,7 @@ func (w *watcher) update(f func(*board.Board) (news bool)) {
 	defer w.mu.Unlock()
 	if w.board != nil && f(w.board) {
 		close(w.news)
-		w.news, w.last = make(chan struct{}), now()
+		w.news, w.last = make(chan struct{}), w.now()
 	}
 }
 

@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"testing"
+	"time"
 
 	"github.com/rs/zerolog"
 
@@ -12,7 +13,7 @@ import (
 // Once all logs have been read, every later request is ready.
 func TestReadStaysRead(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(bustest.New(t, 1).Bus(0), zerolog.Nop())
+	w := newWatcher(bustest.New(t, 1).Bus(0), time.Now, zerolog.Nop())
 	w.patience = 0 // it has passed for all but the first requests
 	if w.withBoard(t.Context(), func(*board.Board) {}) {
 		t.Fatal("nothing has been read yet")

@@ -35,7 +35,7 @@ func (w *watcher) readDiagnoses(ctx context.Context, seq uint64, since time.Time
 
 // followDiagnoses passes new diagnoses to the board until ctx ends.
 func (w *watcher) followDiagnoses(ctx context.Context) {
-	since := now().Add(-time.Minute) // of the stream's clock, which may be behind
+	since := w.now().Add(-time.Minute) // of the stream's clock, which may be behind
 	for tick := time.Tick(diagnosesEvery); ; {
 		select {
 		case <-ctx.Done():

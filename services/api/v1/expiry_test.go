@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // TestReplyWarnsOfExpiry: also a reply that refuses the request for another reason.
@@ -26,4 +27,14 @@ func TestReplyWarnsOfExpiry(t *testing.T) {
 			}
 		}
 	}
+}
+
+// TestChecksGoByTheCorrectedTime: the machine's clock is a year behind, and the node knows that.
+func TestChecksGoByTheCorrectedTime(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	now := time.Now().AddDate(1, 0, 0)
+	s.options.Now = func() time.Time { return now }
+	s.must(s.bus.PutSilence(t.Context(), events.Silence{ID: "one", Pattern: "db1", From: now.Add(-time.Hour), Until: now.Add(time.Hour), By: "ann"}))
+	s.expect("viewer", "GET /checks?pattern=db1", "", http.StatusOK, "silence")
 }

@@ -50,11 +50,11 @@ func (s *Server) listChecks(ctx context.Context, c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	i, err := view.ReadInventory(ctx, s.o.Bus, pattern, state != "" && state != events.StateOK)
+	i, err := view.ReadInventory(ctx, s.o.Bus, pattern, state != "" && state != events.StateOK, s.o.Now())
 	if err != nil {
 		return reply{}, err
 	}
-	rows := slices.DeleteFunc(i.Checks(pattern, time.Now()), func(r view.CheckRow) bool { return state != "" && r.State != state })
+	rows := slices.DeleteFunc(i.Checks(pattern, s.o.Now()), func(r view.CheckRow) bool { return state != "" && r.State != state })
 	// By name, so that a check that changes its state stays on its page. A space sorts before each character of a host.
 	return replyPage(c, rows, func(r view.CheckRow) string { return r.Host + " " + r.Test })
 }
