@@ -65,10 +65,10 @@ func (a *app) connectAs(kind events.CredentialKind) (*bus.Bus, proc.Env, error) 
 		return nil, e, hintError{fmt.Errorf("%w at %s: %w", errBusGone, o.URL, err), whyNot(err, o, e)}
 	}
 	there.Store(true)
+	warned := a.clockAhead != 0 // Some commands connect twice.
 	a.clockAhead = bus.RawOf(b).ClockAhead(a.ctx)
-	if a.clockAhead != 0 {
-		fmt.Fprintf(a.stderr, "warning: this machine's clock is %s off; set it, because times such as \"tomorrow\" are read by it\n",
-			events.Span(a.clockAhead.Abs().Round(time.Minute)))
+	if a.clockAhead != 0 && !warned {
+		fmt.Fprintln(a.stderr, "warning: "+clockWarning(a.clockAhead))
 	}
 	return b, e, nil
 }
@@ -201,10 +201,15 @@ func runsHere(e *proc.Env) bool {
 // ask puts a question to the bus, for commands that also work without it. It fails at once if dmonitor should run here and doesn't, because a
 // connection would be tried for longer.
 func (a *app) ask(question func(context.Context, *bus.Bus) error) error {
+	return a.askAs(events.CredentialOperator, question)
+}
+
+// askAs is ask with another kind of credentials than an operator's.
+func (a *app) askAs(kind events.CredentialKind, question func(context.Context, *bus.Bus) error) error {
 	if e, err := a.env(); err == nil && e.BusURL == "" && !runsHere(&e) {
 		return errors.New("dmonitor doesn't run here")
 	}
-	b, _, err := a.connect()
+	b, _, err := a.connectAs(kind)
 	if err != nil {
 		return err
 	}

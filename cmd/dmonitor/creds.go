@@ -70,17 +70,23 @@ func (f mintFlags) mint(a *app, kind events.CredentialKind, name, site string) e
 	if err != nil {
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	}
-	now, expires := time.Now(), time.Time{}
+	var life time.Duration
 	if f.Expires != "" {
-		d, err := parseSpan(f.Expires)
-		if err != nil {
+		if life, err = parseSpan(f.Expires); err != nil {
 			return fmt.Errorf("%w: --expires: %w", proc.ErrUsage, err)
 		}
-		expires = now.Add(d)
 	}
-	ring, _, err := a.ring()
+	ring, e, err := a.ring()
 	if err != nil {
 		return err
+	}
+	now, err := a.issueDate(e, kind, name)
+	if err != nil {
+		return err
+	}
+	var expires time.Time
+	if life > 0 {
+		expires = now.Add(life)
 	}
 	file, c, err := ring.Mint(kind, name, now, expires)
 	if site != "" {

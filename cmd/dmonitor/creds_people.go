@@ -30,7 +30,7 @@ func (f operatorFlag) classic(a *app, e proc.Env, name string) (bool, error) {
 	// A token has only whole seconds. One for a new file must be later than the removal of an earlier file of that name.
 	if i := slices.IndexFunc(people, named); i >= 0 {
 		select {
-		case <-time.After(min(time.Until(people[i].Edited.Truncate(time.Second).Add(time.Second)), time.Second)):
+		case <-time.After(min(people[i].Edited.Truncate(time.Second).Add(time.Second).Sub(a.now()), time.Second)):
 		case <-a.ctx.Done():
 		}
 	}

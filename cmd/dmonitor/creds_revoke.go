@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,6 +10,10 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/access"
+	moments "github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -29,7 +35,7 @@ func (credsRevokeCmd) Help() string {
 
 // Run revokes all credentials of this kind and name that exist already.
 func (c credsRevokeCmd) Run(a *app) error {
-	r := events.Revocation{Kind: c.Kind, Name: c.Name, Before: time.Now().UTC().Truncate(time.Second), Because: c.Because}
+	r := events.Revocation{Kind: c.Kind, Name: c.Name, Before: time.Now(), Because: c.Because}
 	err := events.ValidateRevocable(r.Kind, r.Name)
 	if err == nil {
 		err = r.Validate()
@@ -47,12 +53,39 @@ func (c credsRevokeCmd) Run(a *app) error {
 			"run the command on a node, or set DMONITOR_CONFIG to its configuration folder",
 		}
 	}
-	file := revokedFile(e, r)
-	if earlier, ok := earlierRevocation(e, r); ok && r.Because == "" {
-		r.Because = earlier.Because
+	var issued []time.Time
+	clocks := a.askClocks(e, func(ctx context.Context, b *bus.Bus) {
+		record, _, _ := store.NewExpiry(b).Get(ctx) // Without a majority it is empty.
+		issued = record.Issued(r.Kind, r.Name)
+	})
+	earlier, _ := earlierRevocation(e, r)
+	r.Before = clocks.RevokeUntil(append(issued, earlier.Before)...)
+	r.Because = cmp.Or(r.Because, earlier.Because)
+	if r.Before.Before(moments.Earliest) {
+		return fmt.Errorf("nothing is revoked: %w", unsetClock(clocks))
 	}
+	file := revokedFile(e, r)
 	if err := writeRevocation(file, r); err != nil {
 		return hintError{fmt.Errorf("write the revocation: %w", err), "run the command as a user who may write to " + e.Config}
+	}
+	return a.reportRevoked(file, r, clocks)
+}
+
+// reportRevoked says what a file revokes. It returns an error if that may not be everything.
+func (a *app) reportRevoked(file string, r events.Revocation, clocks access.Clocks) error {
+	if clocks.Behind() {
+		return hintError{
+			fmt.Errorf("this machine's clock shows %s, and seems to be behind: %s revokes only what was issued until %s, and newer credentials "+
+				"of %s %s are still valid", moment(clocks.Machine), file, moment(r.Before), r.Kind, r.Name),
+			setTheClock + "; then revoke again",
+		}
+	}
+	if !clocks.Sure {
+		a.warnOfDate(clocks.Now(), "set the clock, remove "+file+", and revoke again")
+	}
+	if moments.Ahead(r.Before, clocks.Now()) {
+		fmt.Fprintf(a.stderr, "warning: this also revokes all that is issued until %s, because credentials in use or the earlier revocation "+
+			"have that date; until then, use another name\n", moment(r.Before))
 	}
 	fmt.Fprintf(a.stdout, "wrote %s: revokes all credentials of %s %s issued until now\n", file, r.Kind, r.Name)
 	fmt.Fprintln(a.stdout, "next: the node with this folder sends it to all nodes within seconds; keep the file until the credentials expire")

@@ -24,6 +24,11 @@ func keyedBus(t *testing.T) (*bus.Bus, *key.Ring) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return busWithKey(t, ring), ring
+}
+
+func busWithKey(t *testing.T, ring *key.Ring) *bus.Bus {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	b, err := bus.Open(ctx, bus.Options{
@@ -36,7 +41,7 @@ func keyedBus(t *testing.T) (*bus.Bus, *key.Ring) {
 	if err := b.Ready(ctx); err != nil {
 		t.Fatal(err)
 	}
-	return b, ring
+	return b
 }
 
 // An ordinary NATS client needs one file, which has both its credentials and the certificate authority. With it, the client receives

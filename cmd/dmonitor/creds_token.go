@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -42,7 +41,11 @@ func (c credsTokenCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	now, mint := time.Now(), ring.PersonToken
+	now, err := a.issueDate(e, events.CredentialOperator, c.Name)
+	if err != nil {
+		return err
+	}
+	mint := ring.PersonToken
 	if classic {
 		mint = ring.Token
 	}

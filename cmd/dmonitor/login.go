@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -48,7 +47,10 @@ func (c loginCmd) Run(a *app) error {
 	if link.Classic, err = c.classic(a, e, c.Name); err != nil {
 		return err
 	}
-	now := time.Now()
+	now, err := a.issueDate(e, events.CredentialOperator, c.Name)
+	if err != nil {
+		return err
+	}
 	text, err := link.URL(ring, now)
 	if err != nil {
 		return err

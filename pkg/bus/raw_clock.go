@@ -19,3 +19,12 @@ func (r Raw) ClockAhead(ctx context.Context) time.Duration {
 	}
 	return 0
 }
+
+// CompareClock returns by how much this machine's clock is ahead of the best time that the nearest member knows, however little that is,
+// and whether that member is sure of its time.
+func (r Raw) CompareClock(ctx context.Context) (ahead time.Duration, sure, answered bool) {
+	for _, nearest := range r.b.requestReports(ctx, "", 1) {
+		return nearest.offset + nearest.Ahead, nearest.ClockSure, true
+	}
+	return 0, false, false
+}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -147,12 +148,35 @@ func (s *Setup) writeCreds(ctx context.Context, m *machine, name string) error {
 	if err != nil {
 		return err
 	}
-	creds, _, err := ring.Mint(events.CredentialProber, name, time.Now(), time.Time{})
+	now, err := s.timeOfNodes(ctx)
+	if err != nil {
+		return err
+	}
+	creds, _, err := ring.Mint(events.CredentialProber, name, now, time.Time{})
 	if err != nil {
 		return err
 	}
 	_, err = m.run(ctx, `put "${DMONITOR_BUS_CREDS:-$1}" dmonitor:dmonitor 0600 "$2"`, plan.CredsFile, string(creds))
 	return err
+}
+
+// timeOfNodes returns the middle one of the nodes' clocks. They date revocations, and this machine's clock may differ.
+func (s *Setup) timeOfNodes(ctx context.Context) (time.Time, error) {
+	var all []time.Time
+	for _, m := range s.machines {
+		if m.Role != plan.Node {
+			continue
+		}
+		a, err := m.run(ctx, "tell now date +%s")
+		if now := time.Unix(0, 0).Add(seconds(a.line("now"))); err == nil && now.After(moment.Earliest) {
+			all = append(all, now)
+		}
+	}
+	if len(all) == 0 {
+		return time.Time{}, errors.New("no node has a clock that is set; run timedatectl set-ntp true there")
+	}
+	slices.SortFunc(all, time.Time.Compare)
+	return all[(len(all)-1)/2], nil
 }
 
 // writeMail writes both files in one script, so that no server gets the password of another.
