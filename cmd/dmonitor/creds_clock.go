@@ -67,7 +67,11 @@ func (a *app) issueDate(e proc.Env, kind events.CredentialKind, name string) (ti
 			return time.Time{}, hintError{err, fmt.Sprintf("if this machine's clock is wrong, set it. If a wrong clock has dated the revocation, "+
 				"correct the line before: in %s/%s, on the node that has this file. Otherwise use another name", confdir.RevokedDir, r)}
 		}
-		time.Sleep(wait)
+		select {
+		case <-time.After(wait):
+		case <-a.ctx.Done():
+			return time.Time{}, a.ctx.Err()
+		}
 		now = now.Add(wait)
 	}
 	if clocks.Doubtful() {

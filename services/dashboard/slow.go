@@ -117,7 +117,7 @@ func (s *slow[V]) begin(over <-chan struct{}, a *slowAnswer[V], q question[V]) {
 			return
 		}
 		rest := q.fresh
-		if took := time.Now().Sub(began); took > slowPatience {
+		if took := time.Since(began); took > slowPatience {
 			rest = max(rest, slowRest*took)
 		}
 		a.value, a.known, a.good = value, true, time.Now().Add(rest)
