@@ -31,9 +31,9 @@ const (
 
 // quiet is what a competitor knows for a lease that may be quiet.
 type quiet struct {
-	confirmed sync.Map    // the keys are the names of the members that have heard our last write
-	doubted   atomic.Bool // since our last write, somebody else has written or renewed, or messages may have been lost
-	stored    time.Time   // when our last write began, if it was a quiet one and succeeded
+	confirmed sync.Map     // the keys are the names of the members that have heard our last write
+	doubted   atomic.Bool  // since our last write, somebody else has written or renewed, or messages may have been lost
+	stored    clockReading // when our last write began, if it was a quiet one and succeeded
 }
 
 // renewalSubject is for plain renewals. Their body is the tenant.
@@ -88,7 +88,7 @@ func (l *lease) answer(held context.Context) {
 	if l.quiet == nil {
 		return
 	}
-	l.quiet.stored = time.Time{}
+	l.quiet.stored = clockReading{}
 	l.quiet.confirmed.Clear()
 	s, err := l.b.subscribe(l.tenantSubject(l.tenant), func(msg *nats.Msg) error {
 		if msg.Reply == "" {
@@ -120,12 +120,12 @@ func (l *lease) isConfirmed() bool {
 
 // renewQuietly renews the lease with a plain message if that is enough, and reports whether it did.
 func (l *lease) renewQuietly() bool {
-	return l.isCalm() && l.quiet.lasts(time.Now()) && l.b.nc.Publish(l.renewalSubject(), []byte(l.tenant)) == nil
+	return l.isCalm() && l.quiet.lasts(readClocks()) && l.b.nc.Publish(l.renewalSubject(), []byte(l.tenant)) == nil
 }
 
 // lasts reports whether our last write still holds the lease. The bus ends its life by the wall clock, which somebody may have set forward.
-func (q *quiet) lasts(now time.Time) bool {
-	age := max(now.Sub(q.stored), now.Round(0).Sub(q.stored))
+func (q *quiet) lasts(now clockReading) bool {
+	age := max(now.up-q.stored.up, now.wall.Sub(q.stored.wall))
 	return age < quietRenew && !q.doubted.Load()
 }
 
@@ -135,9 +135,9 @@ func (l *lease) storeRenewal(ctx context.Context) (uint64, error) {
 	if q == nil {
 		return l.write(ctx, l.rev, false)
 	}
-	q.stored = time.Time{}
+	q.stored = clockReading{}
 	q.doubted.Store(false)
-	began, isQuiet := time.Now(), l.isConfirmed() && l.isCalm()
+	began, isQuiet := readClocks(), l.isConfirmed() && l.isCalm()
 	q.confirmed.Clear()
 	rev, err := l.write(ctx, l.rev, isQuiet)
 	if isQuiet && err == nil {

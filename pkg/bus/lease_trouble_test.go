@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
-
-	"github.com/dmonitor/dmonitor/internal/moment/wallclock"
 )
 
 // An election causes no warning. Anything that lasts longer does, and then less and less often.
@@ -63,9 +61,11 @@ func TestLeaseLastsLongerOnSlowLines(t *testing.T) {
 
 func TestAQuietLeaseIsStoredAgainAfterTheClockWasSetForward(t *testing.T) {
 	t.Parallel()
-	q := quiet{stored: time.Now()}
-	soon := q.stored.Add(time.Second)
-	if !q.lasts(soon) || q.lasts(wallclock.Moved(soon, quietLife)) {
+	q := quiet{stored: readClocks()}
+	afterASecond := func(wall time.Duration) clockReading {
+		return clockReading{q.stored.wall.Add(wall), q.stored.up + time.Second}
+	}
+	if !q.lasts(afterASecond(time.Second)) || q.lasts(afterASecond(quietLife)) {
 		t.Error("the lease must last while the clock runs, and not after a step")
 	}
 }
