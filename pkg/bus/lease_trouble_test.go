@@ -58,3 +58,14 @@ func TestLeaseLastsLongerOnSlowLines(t *testing.T) {
 		}
 	}
 }
+
+func TestAQuietLeaseIsStoredAgainAfterTheClockWasSetForward(t *testing.T) {
+	t.Parallel()
+	q := quiet{stored: readClocks()}
+	afterASecond := func(wall time.Duration) clockReading {
+		return clockReading{q.stored.wall.Add(wall), q.stored.up + time.Second}
+	}
+	if !q.lasts(afterASecond(time.Second)) || q.lasts(afterASecond(quietLife)) {
+		t.Error("the lease must last while the clock runs, and not after a step")
+	}
+}
