@@ -3,6 +3,7 @@ package bus
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/moment"
@@ -20,7 +21,7 @@ const (
 	setBackShown = 5 * time.Minute
 	// clockDispute is from which difference on two members don't store what is final, such as the figures of an hour or a month.
 	clockDispute = time.Hour
-	// disputePatience is for how long. Hours wait for a day at most, and one of the clocks is probably right.
+	// disputePatience is for how long the member with the earlier clock doesn't: what is over by that clock is over by both.
 	disputePatience = 12 * time.Hour
 )
 
@@ -54,6 +55,7 @@ type clockJudge struct {
 	agreed   bool          // most members agree on the time
 	disputed bool          // they don't, and one of them differs by more than clockDispute
 	quarrel  time.Duration // up, when that began
+	later    bool          // in that dispute, this clock is ahead of another one
 	outvoted time.Duration // by how much the clock is ahead of that of most members
 }
 
@@ -170,6 +172,7 @@ func (j *clockJudge) hear(me string, members int, reports []memberReport) {
 			j.quarrel = j.up
 		}
 		j.disputed = far && j.outvoted == 0
+		j.later = slices.ContainsFunc(witnesses, func(r memberReport) bool { return r.offset > clockDispute })
 	}
 }
 
@@ -213,7 +216,7 @@ func (j *clockJudge) unsettled() bool {
 
 // confirmed reports whether nothing speaks against the best time that is known.
 func (j *clockJudge) confirmed() bool {
-	waitsForDispute := j.disputed && j.up-j.quarrel < disputePatience
+	waitsForDispute := j.disputed && (j.later || j.up-j.quarrel < disputePatience)
 	return j.agreed || j.doubt == noDoubt && !waitsForDispute
 }
 

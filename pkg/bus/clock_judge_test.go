@@ -138,6 +138,10 @@ func TestClockOfAMember(t *testing.T) {
 				t.Error("a command would go by this clock")
 			}
 		},
+		"but not for the later clock": func(t *testing.T) {
+			m := boot(t, later, later, none, true).meet(2, lastRan).want(later, "")
+			m.run(disputePatience).meet(2, lastRan.Add(disputePatience)).want(later.Add(disputePatience), "")
+		},
 		"one against one publishes again after a while, and stores nothing final": func(t *testing.T) {
 			m := boot(t, nextYear, lastRan, none, true).meet(2, lastRan).want(nextYear, "unsettled")
 			m.run(clockPatience).want(nextYear.Add(clockPatience), "")
