@@ -38,6 +38,9 @@ func newLookBack(since, now time.Time, found stored) lookBack {
 
 // see takes the message before the last one, and reports whether the look back has to go on.
 func (l *lookBack) see(m stored) bool {
+	if l.isFromAFastClock(m) && !l.old.IsZero() { // The old messages after it show that it is old, too.
+		return true
+	}
 	if !m.time.Before(l.since) {
 		l.first = m.seq
 		l.young = moment.Earlier(m.time, l.now)
@@ -60,4 +63,9 @@ func (l *lookBack) see(m stored) bool {
 	// When a clock that was two days behind is set right, the times leap by two days. So look back as far as they have leapt.
 	pastTheLeap := l.old.Sub(m.time) >= l.young.Sub(l.old)
 	return l.olds < leastLookedAt || !pastTheLeap && l.olds < mostLookedAt
+}
+
+// isFromAFastClock reports whether a message is dated in the future. If even since is, the reader's own clock is behind.
+func (l *lookBack) isFromAFastClock(m stored) bool {
+	return moment.Ahead(m.time, l.now) && !l.since.After(l.now)
 }

@@ -26,16 +26,17 @@ func TestLookBack(t *testing.T) {
 		first    int // counted from the end of the year
 		mostSeen int
 	}{
-		"right clocks":                      {series(40, time.Hour, 25*time.Hour), ago(23 * time.Hour), 41, leastLookedAt},
-		"nothing is young":                  {nil, nil, 0, leastLookedAt},
-		"a storm, and then nothing":         {series(5000, time.Millisecond, 2*day), ago(time.Hour), 5001, mostLookedAt},
-		"a clock that was a year ahead":     {nil, ago(-365 * day), 1, leastLookedAt},
-		"one message hides another":         {slices.Concat(ago(time.Hour), ago(2*day)), ago(time.Minute), 1, 2 + leastLookedAt},
-		"the clock is still behind":         {slices.Concat(ago(time.Hour), ago(2*day)), nil, 1, 2 + leastLookedAt},
-		"a storm while the clock is behind": {slices.Concat(ago(time.Hour), series(900, time.Second, 2*day)), ago(0), 1, 901 + leastLookedAt},
-		"it hides only itself":              {ago(10 * day), ago(time.Minute), 1, 1 + leastLookedAt},
-		"a long time in 1970":               {slices.Concat(ago(time.Hour), in1970), ago(0), 1, 1501 + leastLookedAt},
-		"1970, but before yesterday":        {slices.Concat(in1970[:1], ago(2*day)), ago(0), 3, leastLookedAt},
+		"right clocks":                         {series(40, time.Hour, 25*time.Hour), ago(23 * time.Hour), 41, leastLookedAt},
+		"nothing is young":                     {nil, nil, 0, leastLookedAt},
+		"a storm, and then nothing":            {series(5000, time.Millisecond, 2*day), ago(time.Hour), 5001, mostLookedAt},
+		"a clock that was a year ahead":        {nil, ago(-365 * day), 1, leastLookedAt},
+		"one from a fast clock among old ones": {slices.Concat(ago(-365*day), ago(2*day)), ago(0), 3, 1 + leastLookedAt},
+		"one message hides another":            {slices.Concat(ago(time.Hour), ago(2*day)), ago(time.Minute), 1, 2 + leastLookedAt},
+		"the clock is still behind":            {slices.Concat(ago(time.Hour), ago(2*day)), nil, 1, 2 + leastLookedAt},
+		"a storm while the clock is behind":    {slices.Concat(ago(time.Hour), series(900, time.Second, 2*day)), ago(0), 1, 901 + leastLookedAt},
+		"it hides only itself":                 {ago(10 * day), ago(time.Minute), 1, 1 + leastLookedAt},
+		"a long time in 1970":                  {slices.Concat(ago(time.Hour), in1970), ago(0), 1, 1501 + leastLookedAt},
+		"1970, but before yesterday":           {slices.Concat(in1970[:1], ago(2*day)), ago(0), 3, leastLookedAt},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
