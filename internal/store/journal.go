@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
@@ -23,6 +24,7 @@ const (
 // Line is one entry of the journal.
 type Line struct {
 	Note   *beat.Note `json:"note,omitempty"`
+	At     time.Time  `json:"at,omitzero"`   // when the note came, unless it is a whole record
 	Seq    uint64     `json:"seq,omitempty"` // of a note that this node must add to the history
 	Self   *beat.Self `json:"self,omitempty"`
 	Stored uint64     `json:"stored,omitempty"` // the history has all notes up to this Seq

@@ -146,20 +146,10 @@ func (b *Book) Merge(n Note, now time.Time) (kept Note, news bool) {
 	return n, news
 }
 
-// Recall adds a note from the disk. It trusts the times, because the clock may be wrong just after a start. Only a beat that this node has
-// received later shows that they were from the future, as it did when it arrived.
+// Recall adds a note from the disk. It trusts the times, because the clock may be wrong just after a start.
 func (b *Book) Recall(n Note, now time.Time) {
 	b.entry(n.Check, now)
-	then := time.Date(lastYear, 1, 1, 0, 0, 0, 0, time.UTC)
-	if b.hasReceived(n) {
-		then = n.Beats[0].Time
-	}
-	b.Merge(n, then)
-}
-
-// hasReceived reports whether a note is one that Receive has returned. A whole record would have receivers.
-func (b *Book) hasReceived(n Note) bool {
-	return len(n.Beats) == 1 && n.Beats[0].Node == b.node && len(n.Receivers) == 0
+	b.Merge(n, time.Date(lastYear, 1, 1, 0, 0, 0, 0, time.UTC))
 }
 
 // Notes returns all records.

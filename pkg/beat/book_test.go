@@ -265,22 +265,15 @@ func FuzzAnswer(f *testing.F) {
 	})
 }
 
-// The check was added, and a beat came, while the clock was a month ahead. The next beat makes up for both, also after a restart.
+// The check was added, and a beat came, while the clock was a month ahead. The next beat makes up for both.
 func TestABeatEndsWhatAFastClockHasLeft(t *testing.T) {
-	now := at(t, "2026-01-01 12:00:00")
+	now, b := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
 	fast := now.AddDate(0, 1, 0)
-	checks := []Configured{{Check: backup, Spec: Spec{Expect: schedule(t, "every 1h")}.Filled()}}
-	live, restarted := NewBook("a", false), NewBook("a", false)
-	disk := live.Configure(checks, fast)
-	disk = append(disk, live.Receive(backup, Beat{Kind: Succeeded}, fast), live.Receive(backup, Beat{Kind: Succeeded}, now))
-	for _, n := range disk {
-		restarted.Recall(n, now)
-	}
-	restarted.Configure(checks, now)
-	for name, b := range map[string]*Book{"running": live, "restarted": restarted} {
-		b.Tick(true, now)
-		if v := b.Judge(backup, nil, now); v.Status != events.OK {
-			t.Errorf("%s: %+v", name, v)
-		}
+	b.Configure([]Configured{{Check: backup, Spec: Spec{Expect: schedule(t, "every 1h")}.Filled()}}, fast)
+	b.Receive(backup, Beat{Kind: Succeeded}, fast)
+	b.Receive(backup, Beat{Kind: Succeeded}, now)
+	b.Tick(true, now)
+	if v := b.Judge(backup, nil, now); v.Status != events.OK {
+		t.Errorf("%+v", v)
 	}
 }

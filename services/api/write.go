@@ -67,7 +67,7 @@ func (b *backlog) drop(upTo uint64) {
 // keep queues a note for the journal, and one of this node for the history, too. Those of other nodes are synced with the next tick: after
 // a power cut their receiver may be the last to return. The caller holds the lock.
 func (k *Keeper) keep(n beat.Note, own bool) {
-	l := store.Line{Note: &n}
+	l := store.Line{Note: &n, At: k.now()}
 	if own && k.backlog.hasRoomFor(&n) {
 		l.Seq = k.backlog.seq + 1
 		k.backlog.add(l)
@@ -81,6 +81,14 @@ func (k *Keeper) keep(n beat.Note, own bool) {
 	}
 }
 
+// recallNote adds the note of a line. When that note came, it dropped the beats from the future, so it does that again.
+func (k *Keeper) recallNote(l store.Line) {
+	k.book.Recall(*l.Note, k.now())
+	if !l.At.IsZero() {
+		k.book.Merge(*l.Note, l.At)
+	}
+}
+
 // recall reads the journal, and reports whether it was whole.
 func (k *Keeper) recall(j *store.Journal) bool {
 	k.mu.Lock()
@@ -88,7 +96,7 @@ func (k *Keeper) recall(j *store.Journal) bool {
 	k.batch = newBatch()
 	err := j.Read(func(l store.Line) {
 		if l.Note != nil {
-			k.book.Recall(*l.Note, k.now())
+			k.recallNote(l)
 		}
 		if l.Note != nil && l.Seq > k.backlog.seq {
 			k.backlog.add(l)
