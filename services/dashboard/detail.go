@@ -93,7 +93,12 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 		})
 	})
 	all.read(r.Context(), "remarks", func(ctx context.Context) error {
-		return d.bus.RemarksOf(ctx, c, since, func(m events.Remark) error { return update(func() { one.Remark(m) }) })
+		return d.bus.RemarksOf(ctx, c, time.Time{}, func(m events.Remark) error {
+			if m.Outage != id {
+				return nil
+			}
+			return update(func() { one.Remark(m) })
+		})
 	})
 	all.read(r.Context(), "notices", func(ctx context.Context) error {
 		return d.bus.Deliveries(ctx, since, func(s events.Delivery) error { return update(func() { one.Delivery(&s) }) })

@@ -10,6 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
@@ -67,5 +68,30 @@ func TestMonthsAndWrongClocks(t *testing.T) {
 	stores(knownClock{}, over.AddDate(0, 0, -10))
 	if !stores(knownClock{}, over) {
 		t.Error("the month isn't stored when it is over")
+	}
+}
+
+// The clock was set back by two days after an outage had begun, and then Ann acknowledged it.
+func TestAnAcknowledgementThatIsDatedBeforeItsOutageIsFound(t *testing.T) {
+	t.Parallel()
+	b, ctx, now := bustest.New(t, 1).Bus(0), t.Context(), time.Now()
+	opened := now.Add(48 * time.Hour)
+	o := outageOf(hostOf("www"), "r1", events.Opened, opened, opened)
+	if _, err := b.Propose(ctx, o, 0); err != nil {
+		t.Fatal(err)
+	}
+	for _, outage := range []string{"earlier", o.Outage} {
+		r := events.Remark{
+			ID: events.RemarkID(outage, events.Acknowledged, 1), Outage: outage, Check: o.Check, Kind: events.Acknowledged, Step: 1, Time: now, By: "ann",
+		}
+		if err := b.PutRemark(ctx, r); err != nil {
+			t.Fatal(err)
+		}
+	}
+	m, _ := idle(t, b, "127.0.0.1:1")
+	var got outbox.Result
+	err := m.find(ctx, outbox.Find{Check: o.Check, Remarks: opened}, &got)
+	if err != nil || len(got.Remarks) != 1 || got.Remarks[0].Outage != o.Outage {
+		t.Errorf("found %+v, %v; want the acknowledgement of the open outage", got.Remarks, err)
 	}
 }

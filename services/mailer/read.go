@@ -103,8 +103,13 @@ func (m *Mailer) findCheck(ctx context.Context, a outbox.Find, r *outbox.Result)
 	case !errors.Is(err, bus.ErrNotFound):
 		return err
 	}
-	return m.bus.RemarksOf(ctx, a.Check, time.Time{}, func(x events.Remark) error {
-		if x.Outage == last.Outage.Outage || !x.Time.Before(a.Remarks) { // A wrong clock may have dated a remark before its outage.
+	since := a.Remarks
+	mayBeAcknowledged := last.Event == events.Opened && m.now().Sub(last.Opened).Abs() > time.Minute
+	if mayBeAcknowledged { // A wrong clock may have dated that before the outage.
+		since = time.Time{}
+	}
+	return m.bus.RemarksOf(ctx, a.Check, since, func(x events.Remark) error {
+		if x.Outage == last.Outage.Outage || !x.Time.Before(a.Remarks) {
 			r.Remarks = append(r.Remarks, x)
 		}
 		return nil

@@ -64,8 +64,8 @@ type Publish struct{ Message events.Message }
 // Find reads what the logs have about a check or a trouble, and asks the leaders where some notices are.
 //
 // Its Result has the events from Since on, unless that is zero, and then the last event, from the leader if there is one. For a check it
-// has the remarks from Remarks on, and all of its last outage. Then it searches for each notice, in this order: in the queue, the records
-// and the deliveries. That is its way, so it can't slip through.
+// has the remarks from Remarks on, and all of an outage that lasts. Then it searches for each notice, in this order: in the queue, the
+// records and the deliveries. That is its way, so it can't slip through.
 type Find struct {
 	Check   events.Check      // zero, if it is about a trouble or a bulletin
 	Trouble events.TroubleKey // likewise
