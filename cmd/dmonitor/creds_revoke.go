@@ -87,7 +87,7 @@ func (a *app) reportRevoked(file string, r events.Revocation, clocks access.Cloc
 		fmt.Fprintf(a.stderr, "warning: this also revokes all that is issued until %s, because credentials in use or the earlier revocation "+
 			"have that date; until then, use another name\n", moment(r.Before))
 	}
-	fmt.Fprintf(a.stdout, "wrote %s: revokes all credentials of %s %s issued until now\n", file, r.Kind, r.Name)
+	fmt.Fprintf(a.stdout, "wrote %s: revokes all credentials of %s %s issued until now (%s)\n", file, r.Kind, r.Name, moment(r.Before))
 	fmt.Fprintln(a.stdout, "next: the node with this folder sends it to all nodes within seconds; keep the file until the credentials expire")
 	fmt.Fprintf(a.stdout, "note: check the name %s again: names are not registered, so a misspelt one causes no error\n", r.Name)
 	return nil

@@ -145,10 +145,16 @@ func (s Shifts) putPruned(ctx context.Context, data []byte) (kept bool, err erro
 	if err == nil || errors.Is(err, bus.ErrConflict) {
 		return true, nil
 	}
-	if refused, ok := errors.AsType[*jetstream.APIError](err); ok && refused.ErrorCode == codeNotStored {
+	if isFull(err) {
 		return false, nil
 	}
 	return false, err
+}
+
+// isFull reports whether a stream has refused a message for lack of room. A disk that fails has the same code.
+func isFull(err error) bool {
+	refused, ok := errors.AsType[*jetstream.APIError](err)
+	return ok && refused.ErrorCode == codeNotStored && strings.HasPrefix(refused.Description, "maximum ")
 }
 
 // tidyPruned deletes the records that were stored before a time, and returns the sizes of the others by subject.

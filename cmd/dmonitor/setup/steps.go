@@ -163,14 +163,19 @@ func (s *Setup) writeCreds(ctx context.Context, m *machine, name string) error {
 // timeOfNodes returns the middle one of the nodes' clocks. They date revocations, and this machine's clock may differ.
 func (s *Setup) timeOfNodes(ctx context.Context) (time.Time, error) {
 	var all []time.Time
+	var failed error
 	for _, m := range s.machines {
 		if m.Role != plan.Node {
 			continue
 		}
 		a, err := m.run(ctx, "tell now date +%s")
+		failed = errors.Join(failed, err)
 		if now := time.Unix(0, 0).Add(seconds(a.line("now"))); err == nil && now.After(moment.Earliest) {
 			all = append(all, now)
 		}
+	}
+	if len(all) == 0 && failed != nil {
+		return time.Time{}, fmt.Errorf("ask the nodes for the time: %w", failed)
 	}
 	if len(all) == 0 {
 		return time.Time{}, errors.New("no node has a clock that is set; run timedatectl set-ntp true there")
