@@ -46,7 +46,7 @@ func (j *judge) judgeWait(x *story, to string) {
 	}
 	g, _ := j.findGap(x, to, func(_, _ time.Time) (nodes, server bool) { return true, true })
 	owed, _ := j.owedAtOnce(x, to)
-	j.excused(when(g != nil || owed && j.toldBy(x, to, never) && !j.toldBy(x, to, x.known[0].Add(j.patience)), lateNews))
+	j.excused(when(g != nil || owed && j.toldBy(x, to, never) && !j.toldBy(x, to, x.known[0].Add(j.patienceOf(to))), lateNews))
 }
 
 // toldBy reports whether somebody has got a message about a story before a moment.
@@ -76,7 +76,7 @@ func (j *judge) findGap(x *story, to string, works func(from, until time.Time) (
 			dueSince = never
 			continue
 		}
-		if dueSince = earlier(dueSince, t); t.Sub(dueSince) < j.patience {
+		if dueSince = earlier(dueSince, t); t.Sub(dueSince) < j.patienceOf(to) {
 			continue
 		}
 		l := j.last(b, t)
@@ -90,7 +90,7 @@ func (j *judge) findGap(x *story, to string, works func(from, until time.Time) (
 		case l == nil || l.Ends || !j.tells(l, x):
 			promise, what := j.blame(x, to, t)
 			return &gap{promise, to, x, t, what}, excuse
-		case remind > 0 && t.Sub(later(l.arrived, dueSince)) > remind+j.patience+closely:
+		case remind > 0 && t.Sub(later(l.arrived, dueSince)) > remind+j.patienceOf(to)+closely:
 			return &gap{3, to, x, t, "no reminder"}, excuse
 		}
 	}
@@ -198,8 +198,8 @@ func (j *judge) atOnce() bool {
 
 // settled returns the first moment from some other on until which nothing has failed for long enough to notify somebody of everything.
 func (j *judge) settled(to string, from time.Time) time.Time {
-	at := from.Add(j.patience)
-	for at.Before(j.end) && (!j.calm(at.Add(-j.patience), at) || !j.reachable(to, at.Add(-j.patience), at)) {
+	at := from.Add(j.patienceOf(to))
+	for at.Before(j.end) && (!j.calm(at.Add(-j.patienceOf(to)), at) || !j.reachable(to, at.Add(-j.patienceOf(to)), at)) {
 		at = at.Add(sample)
 	}
 	return at

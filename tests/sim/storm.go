@@ -69,3 +69,11 @@ func (j *judge) aboutChecks(to string) []*message {
 		return m.to != to || m.arrived.Equal(never) || m.items[0].Trouble != nil || m.items[0].Bulletin != nil
 	})
 }
+
+// patienceOf returns how long a notification for somebody may take while nothing fails. An incident manager gets no pauses.
+func (j *judge) patienceOf(to string) time.Duration {
+	if j.storm && to == pager {
+		return j.patience - longestPause
+	}
+	return j.patience
+}
