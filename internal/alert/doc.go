@@ -12,7 +12,7 @@
 //	book.go     takes the inputs        jobs.go     says what to write next       chores.go   expiry, removed files, no majority
 //	limits.go   keeps floods apart      pace.go     lets checks overtake them     prune.go    bounds the history of alerts
 //	overflow.go stands for the rest     clock.go    copes with wrong clocks       late.go     lets a late firing wait
-//	known.go    says which alerts share a key
+//	known.go    says which alerts share a key                   answer.go   says it for one book
 //
 // # Limits
 //
@@ -22,9 +22,10 @@
 //   - two outages of one alert that follow each other may become one;
 //   - a late repetition may open an outage, which ends then;
 //   - a firing with a later start may count as a new outage, although it was repeated in between;
-//   - a repetition of an outage with a lower severity may begin a warning, which ends then.
+//   - a repetition of an outage with a lower severity may begin a warning, which ends then: only the missed firing says that it is a repetition;
+//   - a late copy of a firing may interrupt a warning, which begins again then.
 //
-// The simulator counts the last three: 5 outages and 6 warnings too many in 1,200 stories, half of which have missed reports.
+// The simulator counts all but the first: 5 outages and 6 warnings too many in 1,200 stories, half of which have missed reports.
 //
 // After a clock that was ahead has dated a report, the later events of that alert have times just after it, until the real time has caught
 // up. They are committed and sent at once all the same.

@@ -187,7 +187,7 @@ func TestSimulation(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { simulate(t, seed, &extra) })
 	}
 	t.Logf("%d outages and %d warnings too many in %d stories", extra.outages, extra.warnings, *seeds)
-	if extra.outages > *seeds/200 || extra.warnings > *seeds/50 {
+	if extra.outages > *seeds/200 || extra.warnings > *seeds/200 {
 		t.Error("that is more than the package comment says")
 	}
 }
