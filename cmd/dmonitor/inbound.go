@@ -166,6 +166,7 @@ func viewSender(s inbound.Sender, e *proc.Env, receptions []store.Reception) sen
 		h := r.Senders[s.Name]
 		v.Accepted, v.Refused = v.Accepted.Later(h.Accepted), v.Refused.Later(h.Refused)
 		v.Ignored, v.Unclear = v.Ignored.Later(h.Ignored), v.Unclear.Later(h.Unclear)
+		v.Elsewhere = v.Elsewhere.Later(h.Elsewhere)
 	}
 	return v
 }

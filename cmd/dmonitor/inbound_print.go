@@ -28,6 +28,9 @@ func (s senderView) printProblems(w io.Writer) {
 	if s.Unclear.Reason != "" {
 		fmt.Fprintf(w, "last unclear request of %s: %s\n", s.Name, requestText(s.Unclear))
 	}
+	if s.Elsewhere.Reason != "" {
+		fmt.Fprintf(w, "last request without effect of %s: %s\n", s.Name, requestText(s.Elsewhere))
+	}
 	if s.Ignored.Reason != "" {
 		fmt.Fprintf(w, "last ignored fields of %s: %s\n", s.Name, requestText(s.Ignored))
 	}

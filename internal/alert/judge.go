@@ -59,6 +59,8 @@ func (j *judgement) replacedBy(m Mark) string {
 		return "it had ended without a resolve, and has begun again"
 	case m.News && (j.ack.Action != "" || m.More >= 10*j.first.More):
 		return "there are even more now"
+	case m.Widens && m.Reach > j.first.Reach:
+		return "further recipients miss alerts now"
 	}
 	return ""
 }

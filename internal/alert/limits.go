@@ -155,6 +155,7 @@ func (b *Book) tendSource(s *source, now time.Time) {
 		s.missing = cmp.Or(s.missing, now)
 	}
 	if e := b.entries[s.overflowID]; e != nil && e.state.on() {
+		b.widen(e, now)
 		b.tendOverflow(s, e, now)
 	} else if s.beyond = nil; s.known == 0 && len(s.queue) == 0 {
 		delete(b.sources, s.lane)

@@ -17,6 +17,8 @@ const (
 	// An overflow ends when its source has room again, and nothing was refused for calmAfter, or for allClear if nothing is left.
 	calmAfter = time.Hour
 	allClear  = 10 * time.Second
+	// widenEvery is the least time after which an overflow begins anew for further recipients. Each causes that once.
+	widenEvery = time.Minute
 )
 
 // beyond is what an arbiter has refused during an overflow.
@@ -25,6 +27,8 @@ type beyond struct {
 	firing     int
 	whole      bool     // there are no others: this arbiter saw the overflow begin, and could count all
 	recipients []string // unless the file names them
+
+	members map[string]map[string]bool // by group: those that still fire, so that the end of their group finds them
 }
 
 // refusal is the last firing of a batch that a source had no room for.
@@ -37,14 +41,14 @@ type refusal struct {
 func (b *Book) refuse(s *source, r *Report) (news bool) {
 	if b.refused++; s.beyond == nil {
 		e := b.entries[s.overflowID]
-		s.beyond = &beyond{ids: map[string]bool{}, whole: e == nil || !e.state.on()}
+		s.beyond = &beyond{ids: map[string]bool{}, members: map[string]map[string]bool{}, whole: e == nil || !e.state.on()}
 	}
 	o, id := s.beyond, r.ID()
 	fires, known := o.ids[id]
 	if !known && len(o.ids) >= maxCounted {
 		o.whole = false
 	} else if !fires {
-		o.ids[id], o.firing = true, o.firing+1
+		o.add(r)
 	}
 	file := b.catalog.Inbound[s.name]
 	fileDecides := (len(file.Recipients) > 0 || file.NoRecipients) && len(file.Rules) == 0
@@ -53,13 +57,43 @@ func (b *Book) refuse(s *source, r *Report) (news bool) {
 		if len(file.Recipients) > 0 || file.NoRecipients {
 			always = file.Recipients
 		}
-		for _, to := range slices.Concat(always, b.recipients(r)) {
-			if len(o.recipients) < events.MaxList && !slices.Contains(o.recipients, to) {
-				o.recipients = append(o.recipients, to)
-			}
-		}
+		o.reach(slices.Concat(always, b.recipients(r)))
 	}
 	return !known
+}
+
+// add notes that an alert fires.
+func (o *beyond) add(r *Report) {
+	o.ids[r.ID()] = true
+	o.firing++
+	if r.Member == "" {
+		return
+	}
+	group := r.Group()
+	if o.members[group] == nil {
+		o.members[group] = map[string]bool{}
+	}
+	o.members[group][r.Member] = true
+}
+
+// remove undoes add, but remembers the id.
+func (o *beyond) remove(r *Report) {
+	o.ids[r.ID()] = false
+	o.firing--
+	group := r.Group()
+	delete(o.members[group], r.Member)
+	if len(o.members[group]) == 0 {
+		delete(o.members, group)
+	}
+}
+
+// reach adds recipients.
+func (o *beyond) reach(all []string) {
+	for _, to := range all {
+		if len(o.recipients) < events.MaxList && !slices.Contains(o.recipients, to) {
+			o.recipients = append(o.recipients, to)
+		}
+	}
 }
 
 // recipients returns whom a firing would have reached.
@@ -89,7 +123,7 @@ func (b *Book) forget(name string, r *Report, now time.Time) {
 		}
 		id := r.ID()
 		if s.beyond.ids[id] {
-			s.beyond.ids[id], s.beyond.firing = false, s.beyond.firing-1
+			s.beyond.remove(r)
 		}
 		if !b.flaps(b.entries[id], now) {
 			delete(s.beyond.ids, id)
@@ -112,15 +146,24 @@ func (l lane) overflow() Report {
 // overflow returns the record that stands in the place of what a source has refused.
 func (b *Book) overflow(s *source, r refusal) Record {
 	o, l := s.overflow(), b.limits
-	o.Node, o.Received, o.Alert.Recipients = r.Node, r.Received, slices.Clone(s.beyond.recipients)
-	if e := b.entries[s.overflowID]; e != nil && e.isAheadOf(o.Received) {
+	e := b.entries[s.overflowID]
+	if e != nil && e.state.on() && e.view.Alert != nil { // This arbiter may have missed some of them, or have been restarted.
+		s.beyond.reach(e.view.Alert.Recipients)
+	}
+	o.Node = r.Node
+	o.Received = r.Received
+	o.Alert.Recipients = slices.Clone(s.beyond.recipients)
+	if e != nil && e.isAheadOf(o.Received) {
 		o.Received = e.newest().Add(Tick)
 	}
 	o.Alert.Description = fmt.Sprintf("There are too many %ss from %s to show each one. Look for the others at the sender. The limits are %d "+
 		"open ones and %d new ones in 24 hours, or fewer during a flood; the same one may begin %d times. The last one was on %s: %s",
 		kind(s.warning), o.Sender, l.Each.Open, l.Each.Daily, l.Flaps, r.Host, r.Alert.Title)
 	record := o.record()
-	record.Marks[0].More, record.Marks[0].News = max(s.beyond.firing, 1), r.news
+	m := &record.Marks[0]
+	m.More = max(s.beyond.firing, 1)
+	m.News = r.news
+	m.Reach = len(o.Alert.Recipients)
 	return record
 }
 
@@ -135,6 +178,21 @@ func (b *Book) Remarked(r *events.Remark, now time.Time) {
 		e.view = e.view.merged(Record{Marks: []Mark{m}, Acked: m.At})
 		b.touch(e, true, now)
 	}
+}
+
+// widen begins an open overflow anew if it has got further recipients. An outage keeps those with which it began.
+func (b *Book) widen(e *entry, now time.Time) {
+	first, m := e.state.first, e.state.last
+	isDue := m.Reach > first.Reach && now.Sub(first.At).Abs() >= widenEvery
+	if !isDue || b.oldest < exactFormat {
+		return
+	}
+	m.Node = b.node
+	m.At = moment.Later(now.UTC().Truncate(Tick), e.view.Latest.Add(Tick))
+	m.News = false
+	m.Widens = true
+	e.view = e.view.merged(Record{Marks: []Mark{m}})
+	b.touch(e, true, now)
 }
 
 // tendOverflow ends an open overflow when it is over. Its sender hasn't resolved it, so the reason says what became of the alerts.

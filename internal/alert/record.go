@@ -33,6 +33,9 @@ type Mark struct {
 	// Of an overflow: for how many alerts it stands, and whether one of them was refused for the first time.
 	More int  `json:"more,omitempty"`
 	News bool `json:"news,omitempty"`
+	// Of an overflow, too: how many recipients it names, and whether it is to begin anew if it began with fewer.
+	Reach  int  `json:"reach,omitempty"`
+	Widens bool `json:"widens,omitempty"`
 	// Format is exactFormat if all nodes had that format when the report came. Otherwise the report means what it means to older nodes:
 	// a late firing is dropped, and a warning ends an outage. So all arbiters judge a record alike, and an upgrade changes no past.
 	Format int `json:"format,omitempty"`

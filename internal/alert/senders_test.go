@@ -34,22 +34,33 @@ func jsonOf(o object) []byte {
 
 // post does what the door of a node does. It returns alert.ErrUnsafe for 503.
 func (w *world) post(to *node, m request) error {
-	from := events.Inbound{Name: "prom"}
-	var answers []alert.Known
-	for _, n := range w.nodes {
-		if n.there() && n.hasRead {
-			n.book.Oldest(w.oldest())
-			answers = append(answers, copied(n.book.Answer(m.Question(from.Name))))
-		}
-	}
-	if !to.there() || len(answers) < 2 {
+	from := w.files["prom"]
+	from.Name = "prom"
+	known, err := alert.Inquire(m.Question(from.Name), w.ask)
+	if !to.there() || err != nil {
 		return alert.ErrUnsafe
 	}
-	reports, err := m.Addressed(from, alert.Combine(answers))
+	reports, err := m.Addressed(from, known)
+	reports, _ = inbound.Treat(reports, &from)
+	w.hint = m.Missed(reports, known)
 	if err == nil && len(reports) > 0 && !w.send(to, reports...) {
 		return alert.ErrUnsafe
 	}
 	return err
+}
+
+func (w *world) ask(q alert.Question) (alert.Known, error) {
+	var answers []alert.Known
+	for _, n := range w.nodes {
+		if n.there() && n.hasRead {
+			n.book.Oldest(w.oldest())
+			answers = append(answers, copied(n.book.Answer(q)))
+		}
+	}
+	if len(answers) < 2 {
+		return alert.Known{}, alert.ErrUnsafe
+	}
+	return alert.Combine(answers), nil
 }
 
 // deliver repeats a request until a node takes it or refuses it for good.

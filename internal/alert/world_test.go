@@ -37,6 +37,7 @@ type world struct {
 	announced []events.Outage
 	writes    int
 	received  time.Time // the time that the last report got
+	hint      string    // in the reply to the last request
 }
 
 type stored[T any] struct {

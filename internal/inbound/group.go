@@ -28,13 +28,15 @@ func (f firing) message(l list, count string) Message {
 		return m
 	}
 	complete, lost := l.extent(f.title, count)
-	m.reports, m.whole = nil, m.reports
+	m.whole = m.reports
+	m.reports = nil
 	m.scope = &listScope{list: l, complete: complete}
-	if l.severitiesDiffer() { // Templates then say P4, or nothing. That is true of no member.
-		f.severity = ""
+	if l.isMixed(f.severity, lost != "") {
+		f = f.withoutSeverity()
 	}
 	if len(l.members) > 1 || countInTitle.MatchString(f.title) { // A title of the team's own describes a single member best.
-		f.name, f.title = f.title, ""
+		f.name = f.title
+		f.title = ""
 	}
 	f.description = l.preface
 	for _, a := range l.members {
@@ -42,9 +44,32 @@ func (f firing) message(l list, count string) Message {
 	}
 	if lost != "" {
 		m.Lost = lost + " of a group didn't arrive: the sender has cut the list"
-		m.reports = append(m.reports, f.missing(m.Lost))
+		m.reports = append(m.reports, f.missing(l, m.Lost))
 	}
 	return m
+}
+
+// isMixed reports whether the members of a group have several severities. Those that a cut list lacks may be why a group is a warning.
+func (l list) isMixed(ofGroup string, lacksSome bool) bool {
+	first := l.members[0].Labels["severity"]
+	if slices.ContainsFunc(l.members, func(a member) bool { return a.Labels["severity"] != first }) {
+		return true
+	}
+	listedWake := first != "" && !isWarning(first)
+	return lacksSome && listedWake && isWarning(ofGroup)
+}
+
+// withoutSeverity returns a group without its severity and its priority. For a mixed one, templates say P4 or nothing, which is true of no
+// member. So no rule or silence may find it, either.
+func (f firing) withoutSeverity() firing {
+	isGrade := func(name string) bool {
+		return strings.EqualFold(name, "priority") || strings.EqualFold(name, "severity")
+	}
+	f.severity = ""
+	f.vendor = slices.DeleteFunc(slices.Clone(f.vendor), func(l events.AlertLabel) bool { return isGrade(l.Name) })
+	f.labels = maps.Clone(f.labels)
+	maps.DeleteFunc(f.labels, func(name, _ string) bool { return isGrade(name) })
+	return f
 }
 
 // extent reports whether a list certainly has all members that fire. lost says how many it lacks, if it is known to lack some.
@@ -56,7 +81,7 @@ func (l list) extent(title, count string) (complete bool, lost string) {
 	case err == nil && firing > len(l.members):
 		return false, events.Count(firing-len(l.members), "alert")
 	case err == nil:
-		return !l.cut && firing == len(l.members), ""
+		return firing == len(l.members), "" // A member is read only if it has all its labels, so no cut matters.
 	case l.cut:
 		return false, "Some alerts"
 	default:
@@ -72,7 +97,8 @@ func (f firing) listed(a member) alert.Report {
 	one.description = strings.TrimSpace(one.description + "\n\n" + f.description)
 	one.severity = cmp.Or(one.severity, f.severity)
 	one.hosts = append([]string{a.Labels["host"], a.Labels["instance"]}, f.hosts...)
-	one.vendor, one.linked = f.vendor, f.linked
+	one.vendor = f.vendor
+	one.linked = f.linked
 	one.labels = maps.Clone(f.labels)
 	if a.Labels["instance"] != "" {
 		delete(one.labels, "host")
@@ -86,12 +112,47 @@ func (f firing) listed(a member) alert.Report {
 	return r
 }
 
-// missing returns the alert that stands for the members of the group f that its list lacks.
-func (f firing) missing(lost string) alert.Report {
-	f.name, f.title, f.description = missingMember, lost, lookAtSender
+// missing returns the alert that stands for the members of the group f that its list lacks. They are taken to be like the listed ones, so
+// the same rules apply. But it isn't on their host, whose silence would hide the others.
+func (f firing) missing(l list, lost string) alert.Report {
+	f.name = missingMember
+	f.title = lost
+	f.description = lookAtSender
+	host := f.report().Host
+	f.severity = l.worstSeverity(f.severity)
+	f.labels = maps.Clone(f.labels)
+	maps.Copy(f.labels, l.shared(func(a member) fields { return a.Labels }))
 	r := f.report()
 	r.Member = missingMember
+	r.Host = host
 	return r
+}
+
+// standsForMissing reports whether missing has made a report.
+func standsForMissing(r *alert.Report) bool {
+	return r.Member == missingMember && r.Name == missingMember
+}
+
+// worstSeverity returns that of the worst member. The group's counts for members without one.
+func (l list) worstSeverity(ofGroup string) string {
+	var all []string
+	for _, a := range l.members {
+		all = append(all, cmp.Or(a.Labels["severity"], ofGroup))
+	}
+	return slices.MaxFunc(all, func(a, b string) int { return cmp.Compare(gravity(a), gravity(b)) })
+}
+
+// gravity is higher for a worse severity.
+func gravity(severity string) int {
+	switch {
+	case strings.EqualFold(severity, "critical"):
+		return 3
+	case !isWarning(severity):
+		return 2
+	case strings.EqualFold(severity, "warning"):
+		return 1
+	}
+	return 0
 }
 
 // whole returns the group as one alert. What all members have becomes the labels, and the rest the description. A summary that they share
@@ -113,37 +174,4 @@ func (f firing) whole(l list) firing {
 // identity is the same for a member in each list, whatever the form of the list.
 func (a member) identity() string {
 	return hash(fmt.Sprintf("%q", map[string]string(a.Labels))) // sorted by name
-}
-
-// isPartOf reports whether an alert that stands for a whole group has this member, to judge by the text that whole has given it.
-// Where that text was cut, a member that agrees with the group's labels counts as a part.
-func (a member) isPartOf(whole *events.Alert, l list) bool {
-	var lines []string // that only its description can have
-	agrees := false
-	for name, value := range a.Labels {
-		i := slices.IndexFunc(whole.Labels, func(l events.AlertLabel) bool { return l.Name == name })
-		switch {
-		case i >= 0 && whole.Labels[i].Value != oneLine(value, events.MaxAlertLabel):
-			return false
-		case i >= 0:
-			agrees = true
-		case value == "" || strings.HasPrefix(name, "__") || strings.Contains(value, "\n"):
-		case slices.ContainsFunc(whole.Links, func(l events.AlertLink) bool { return l.URL == value }):
-		default:
-			lines = append(lines, name+": "+value)
-		}
-	}
-	if strings.HasSuffix(whole.Description, "…") || len(whole.Labels) == events.MaxAlertLabels {
-		return agrees
-	}
-	if l.isJSON { // Such a description has titles in place of labels.
-		lines = []string{a.report("").Alert.Title}
-	}
-	for paragraph := range strings.SplitSeq(whole.Description, "\n\n") {
-		has := strings.Split(paragraph, "\n")
-		if !slices.ContainsFunc(lines, func(line string) bool { return !slices.Contains(has, line) }) {
-			return agrees || len(lines) > 0
-		}
-	}
-	return false
 }

@@ -131,7 +131,7 @@ var cases = []struct {
 	{
 		"a list that is cut in a member's labels", opsgenie, `{"message":"[FIRING:3] A","description":"Labels:\n - alertname = A\nAnnotations:\nSource: \nLabels:\n - alertn"}`,
 		`fire new tool/A "A" "" warning=false [{alertname A}] [] expire=0s` + "\n" +
-			`fire new tool/missing "2 alerts of a group didn't arrive: the sender has cut the list" "Look at the sender for the other alerts." warning=false [] [] expire=0s`,
+			`fire new tool/missing "2 alerts of a group didn't arrive: the sender has cut the list" "Look at the sender for the other alerts." warning=false [{alertname A}] [] expire=0s`,
 	},
 	{
 		"Grafana OnCall's webhook", Webhook, `{"alert_uid":"u","title":"Uplink","state":"alerting","message":"port 7","link_to_upstream_details":"https://n/7"}`,
@@ -160,6 +160,9 @@ func TestExtentOfAList(t *testing.T) {
 	}{
 		{"counted", "[FIRING:1] A", "", one, true, ""},
 		{"counted and trimmed", "A", "1", strings.TrimSpace(one), true, ""},
+		{"counted, and ending in an annotation", "A", "1", "Labels:\n - a = 1\nAnnotations:\n - summary = x", true, ""},
+		{"counted, and cut in an annotation", "A", "1", "Labels:\n - a = 1\nAnnotations:\n - summary = x…", true, ""},
+		{"counted, and cut in the last labels", "A", "2", one + "Labels:\n - a = 2", false, "1 alert"},
 		{"not counted", "A", "", one, true, ""},
 		{"only labels", "A", "", "Labels:\n - a = 1\nLabels:\n - a = 2\n", true, ""},
 		{"fewer than the title says", "[FIRING:3] A", "", one, false, "2 alerts"},

@@ -76,7 +76,8 @@ func (f *firing) unlisted(listed []events.AlertLabel) []events.AlertLabel {
 
 // label gives a firing the host that its sender's host_labels name, and the fields that count.
 func (m Message) label(r *alert.Report, from *events.Inbound) {
-	if host := hostByLabels(&r.Alert, from.HostLabels); host != "" && !m.namesHost {
+	hostIsFixed := m.namesHost || standsForMissing(r)
+	if host := hostByLabels(&r.Alert, from.HostLabels); host != "" && !hostIsFixed {
 		r.Host = host
 	}
 	names := from.LabelNames()
@@ -116,7 +117,8 @@ func fitted(named, others []events.AlertLabel) []events.AlertLabel {
 // within returns the first labels that fit into some bytes.
 func within(all []events.AlertLabel, room int) []events.AlertLabel {
 	for i, l := range all {
-		if room -= len(l.Name) + len(l.Value); room < 0 {
+		room -= len(l.Name) + len(l.Value)
+		if room < 0 {
 			return all[:i]
 		}
 	}

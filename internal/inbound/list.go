@@ -29,7 +29,8 @@ func readList(text string) list {
 		l.members = append(l.members, a)
 		return len(l.members) <= MaxGroup
 	})
-	if l.isJSON = len(l.members) > 0; l.isJSON {
+	l.isJSON = len(l.members) > 0
+	if l.isJSON {
 		l.cut = !json.Valid([]byte(text))
 	} else {
 		l.readText()
@@ -57,17 +58,21 @@ func (l *list) readText() {
 	isCut := isCutText(l.text)
 	for line := range strings.SplitSeq(strings.ReplaceAll(l.text, "\r\n", "\n"), "\n") {
 		if line == "Alerts Resolved:" || line == "**Resolved**" {
-			r.inLabels, isCut = false, false
+			r.inLabels = false
+			isCut = false
 			break
 		}
-		if r.read(line); len(r.members) > MaxGroup {
+		r.read(line)
+		if len(r.members) > MaxGroup {
 			break
 		}
 	}
 	hasOnlyLabels := !isCut && !strings.Contains(l.text, "\nAnnotations:")
-	l.members, l.cut = r.members, isCut
+	l.members = r.members
+	l.cut = isCut
 	if r.inLabels && !hasOnlyLabels {
-		l.members, l.cut = l.members[:len(l.members)-1], true
+		l.members = l.members[:len(l.members)-1]
+		l.cut = true
 	}
 	l.keepPreface(preface)
 }
@@ -76,8 +81,10 @@ func (l *list) readText() {
 func isCutText(text string) bool {
 	lastLine := text[strings.LastIndex(text, "\n")+1:]
 	hasMark := strings.HasSuffix(lastLine, "…") || strings.HasSuffix(lastLine, "...")
-	return hasMark || strings.HasPrefix(lastLine, " -") || strings.HasPrefix("Labels:", lastLine) && lastLine != "" ||
-		len([]rune(text)) == longestDescription
+	endsInPair := strings.HasPrefix(lastLine, " -")
+	endsInHeading := lastLine != "" && strings.HasPrefix("Labels:", lastLine)
+	isAtLimit := len([]rune(text)) == longestDescription
+	return hasMark || endsInPair || endsInHeading || isAtLimit
 }
 
 // keepPreface keeps what a team's own template has put before the list. The default one only repeats annotations there.
@@ -115,7 +122,8 @@ func (r *textReader) read(line string) {
 		r.values = rest
 		return
 	case line == "Labels:":
-		r.into, r.name, r.inLabels = fields{}, "", true
+		r.enter(fields{})
+		r.inLabels = true
 		r.members = append(r.members, member{Labels: r.into, Annotations: fields{"values": r.values}})
 		r.values = ""
 		return
@@ -123,22 +131,41 @@ func (r *textReader) read(line string) {
 		return
 	}
 	a := &r.members[len(r.members)-1]
-	link, isLink := map[string]*text{"Source": &a.Generator, "Dashboard": &a.Dashboard, "Panel": &a.Panel, "Silence": new(text)}[strings.TrimSuffix(heading, ":")]
+	link := a.linkAfter(strings.TrimSuffix(heading, ":"))
 	switch name, value, isPair := pairIn(line); {
 	case line == "Annotations:":
-		r.into, r.name, r.inLabels = a.Annotations, "", false
-	case isLink:
+		r.enter(a.Annotations)
+	case link != nil:
 		*link = text(rest)
-		r.into, r.name, r.inLabels = nil, "", false
+		r.enter(nil)
 	case isPair && r.into != nil && len(r.into) < mostFields:
-		r.into[name], r.name = value, name
+		r.into[name] = value
+		r.name = name
 	case !isPair && r.name != "" && line != "" && len(r.into[r.name]) < events.MaxAlertDescription:
 		r.into[r.name] += "\n" + line
 	}
 }
 
-func (l list) severitiesDiffer() bool {
-	return slices.ContainsFunc(l.members, func(a member) bool { return a.Labels["severity"] != l.members[0].Labels["severity"] })
+// enter begins a part of a member.
+func (r *textReader) enter(part fields) {
+	r.into = part
+	r.name = ""
+	r.inLabels = false
+}
+
+// linkAfter returns where the link after a heading belongs; nil if no link follows it.
+func (a *member) linkAfter(heading string) *text {
+	switch heading {
+	case "Source":
+		return &a.Generator
+	case "Dashboard":
+		return &a.Dashboard
+	case "Panel":
+		return &a.Panel
+	case "Silence":
+		return new(text) // Silences are made here.
+	}
+	return nil
 }
 
 // shared returns the labels or annotations that all members have.

@@ -29,6 +29,8 @@ type Message struct {
 	Lost    string // what is missing of it, and why; empty: nothing
 	Ignored string // the names of its fields that have no meaning
 
+	Elsewhere string // what Missed has said, for the reply
+
 	reports []alert.Report
 	whole   []alert.Report // what an older node makes of it, if that may differ
 	scope   scope          // nil: the reports name their alerts themselves

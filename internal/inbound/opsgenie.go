@@ -95,7 +95,7 @@ func OpsgenieAction(id, action string, body []byte) (Message, error) {
 	default:
 		return Message{ID: id}, ErrNoAction
 	}
-	// An alias may begin with a slash, but a sender may also have doubled the one before it.
+	// An alias may begin with a slash, but a sender may also have doubled the one before it. withMeantKeys decides.
 	for _, key := range slices.Compact([]string{id, cmp.Or(strings.TrimLeft(id, "/"), id)}) {
 		r.Key = key
 		m.reports = append(m.reports, r)

@@ -118,12 +118,16 @@ func (m *Message) noteIgnored(body []byte, stateCounts, saysAction bool) {
 	}
 }
 
-// Hint returns what the reply says about the fields that were ignored; empty if there are none.
+// Hint returns what the reply says about a host without the alert, and about the fields that were ignored; empty if nothing.
 func (m Message) Hint() string {
-	if m.Ignored == "" {
-		return ""
+	var hints []string
+	if m.Elsewhere != "" {
+		hints = append(hints, m.Elsewhere)
 	}
-	return "ignored " + m.Ignored + "; the fields are " + strings.Join(plainFields, ", ")
+	if m.Ignored != "" {
+		hints = append(hints, "ignored "+m.Ignored+"; the fields are "+strings.Join(plainFields, ", "))
+	}
+	return strings.Join(hints, "; ")
 }
 
 // Unclear says why an accepted message may not have done what its sender meant; empty if there is no sign of that.

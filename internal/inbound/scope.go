@@ -1,11 +1,8 @@
 package inbound
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -15,7 +12,7 @@ import (
 // means depends on which are open.
 //
 // An older node takes them all for one, the key's own alert. While there is such a node, every node does. An own alert that is still
-// open after the upgrade goes on standing for the host or the members that it had, so nobody is notified of them again.
+// open after the upgrade goes on standing for the host or the members that it had, so nobody is notified of them again: see upgrade.go.
 
 // scope finds the alerts that a request means.
 type scope interface {
@@ -34,7 +31,8 @@ func (m Message) Question(sender string) (q alert.Question) {
 	}
 	q = m.scope.question(m)
 	for _, r := range slices.Concat(m.reports, m.whole) {
-		r.Sender, r.Key = sender, storedKey(r.Key)
+		r.Sender = sender
+		r.Key = storedKey(r.Key)
 		if !slices.Contains(q.Groups, r.Group()) {
 			q.Groups = append(q.Groups, r.Group())
 		}
@@ -54,6 +52,11 @@ func (m Message) Addressed(from events.Inbound, k alert.Known) ([]alert.Report, 
 	return m.scope.address(m, from, k)
 }
 
+// Fires reports whether the request says that something fires.
+func (m Message) Fires() bool {
+	return slices.ContainsFunc(m.reports, func(r alert.Report) bool { return r.Action == alert.Fire })
+}
+
 func (m Message) with(reports []alert.Report) Message {
 	m.reports = reports
 	return m
@@ -61,7 +64,8 @@ func (m Message) with(reports []alert.Report) Message {
 
 // groupOf returns the group of a report as a parser has made it.
 func groupOf(r alert.Report, from events.Inbound) string {
-	r.Sender, r.Key = from.Name, storedKey(r.Key)
+	r.Sender = from.Name
+	r.Key = storedKey(r.Key)
 	return r.Group()
 }
 
@@ -77,15 +81,23 @@ type groupScope struct{}
 func (groupScope) question(Message) alert.Question { return alert.Question{Members: true} }
 
 func (groupScope) address(m Message, from events.Inbound, k alert.Known) (all []alert.Report, _ error) {
-	for _, r := range m.Reports(from) {
+	for _, r := range m.withMeantKeys(from, k).Reports(from) {
 		all = append(all, r)
-		for _, s := range k.Of(r.Group(), alert.State.NeedsEnd) {
-			if s.Member != "" {
-				all = append(all, about(r, s.Member))
+		for _, member := range k.Unended(r.Group()) {
+			if member != "" {
+				all = append(all, about(r, member))
 			}
 		}
 	}
 	return all, doubt(k)
+}
+
+// withMeantKeys returns a message without the second reading of its key (see OpsgenieAction), unless the first has certainly never fired.
+func (m Message) withMeantKeys(from events.Inbound, k alert.Known) Message {
+	if k.Unsure || k.HasFired(groupOf(m.reports[0], from)) {
+		return m.with(m.reports[:1])
+	}
+	return m
 }
 
 // doubt returns an error if alerts may be missing from what is known.
@@ -104,13 +116,16 @@ func (raiseScope) question(Message) alert.Question {
 }
 
 func (raiseScope) address(m Message, from events.Inbound, k alert.Known) (all []alert.Report, _ error) {
-	for _, r := range m.reports {
+	for _, r := range m.withMeantKeys(from, k).reports {
 		priority := r.Alert.Severity
 		for _, s := range k.Open(groupOf(r, from)) {
 			if !s.Warning || s.Alert == nil {
 				continue
 			}
-			r.Member, r.Host, r.Name, r.Alert = s.Member, s.Host, s.Alert.Title, withPriority(*s.Alert, priority)
+			r.Member = s.Member
+			r.Host = s.Host
+			r.Name = s.Alert.Title
+			r.Alert = withPriority(*s.Alert, priority)
 			for _, raised := range m.with([]alert.Report{r}).Reports(from) {
 				raised.Expire = s.Expire
 				all = append(all, raised)
@@ -121,12 +136,9 @@ func (raiseScope) address(m Message, from events.Inbound, k alert.Known) (all []
 }
 
 func withPriority(a events.Alert, priority string) events.Alert {
-	a.Severity, a.Fields = priority, slices.Clone(a.Fields)
-	for i := range a.Fields {
-		if a.Fields[i].Name == "priority" {
-			a.Fields[i].Value = priority
-		}
-	}
+	others := slices.DeleteFunc(slices.Clone(a.Fields), func(l events.AlertLabel) bool { return l.Name == "priority" })
+	a.Severity = priority
+	a.Fields = slices.Insert(others, 0, labelOf("priority", priority))
 	return a
 }
 
@@ -136,7 +148,7 @@ type listScope struct {
 	complete bool // all other members have ended
 }
 
-func (l *listScope) question(Message) alert.Question { return alert.Question{Members: l.complete} }
+func (l *listScope) question(Message) alert.Question { return alert.Question{Members: true} }
 
 func (l *listScope) address(m Message, from events.Inbound, k alert.Known) ([]alert.Report, error) {
 	end := alert.Report{Sender: from.Name, Key: storedKey(m.whole[0].Key), Action: alert.Resolve}
@@ -151,113 +163,10 @@ func (l *listScope) address(m Message, from events.Inbound, k alert.Known) ([]al
 	for _, r := range slices.Concat(m.reports, all) {
 		fires[r.Member] = true
 	}
-	for _, s := range k.Of(end.Group(), alert.State.NeedsEnd) {
-		if !fires[s.Member] {
-			all = append(all, about(end, s.Member))
+	for _, member := range k.Unended(end.Group()) {
+		if !fires[member] {
+			all = append(all, about(end, member))
 		}
 	}
 	return all, nil
-}
-
-// withOwn replaces the members for which the group's own alert stands by one repetition of that. Its text stays, because it says who they are.
-func (l *listScope) withOwn(members []alert.Report, own alert.State, open []alert.State) (all []alert.Report) {
-	isPart := map[string]bool{missingMember: true}
-	for _, a := range l.members {
-		isPart[a.identity()] = a.isPartOf(own.Alert, l.list)
-	}
-	for _, s := range open {
-		delete(isPart, s.Member)
-	}
-	var worst *alert.Report
-	for _, r := range members {
-		switch {
-		case !isPart[r.Member]:
-			all = append(all, r)
-		case worst == nil || worst.Warning && !r.Warning:
-			worst = &r
-		}
-	}
-	if worst == nil {
-		return all
-	}
-	text := *own.Alert
-	text.Severity = worst.Alert.Severity
-	worst.Member, worst.Host, worst.Alert = "", own.Host, text
-	return append(all, *worst)
-}
-
-// scriptScope is that of a plain alert, which is known by its id and its host.
-type scriptScope struct{}
-
-func (scriptScope) question(m Message) alert.Question {
-	return alert.Question{Members: m.reports[0].Action != alert.Fire && m.reports[0].Member == ""}
-}
-
-func (scriptScope) address(m Message, from events.Inbound, k alert.Known) ([]alert.Report, error) {
-	r := m.Reports(from)[0]
-	if host := hostByLabels(&r.Alert, from.HostLabels); host != "" && !m.namesHost {
-		r.Member = strings.ToLower(host)
-	}
-	whole := about(r, "")
-	whole.Key = storedKey(m.whole[0].Key)
-	own := k.Own(whole.Group())
-	if r.Action == alert.Fire && own.Open && isOnHost(own, r, from) {
-		return []alert.Report{whole}, nil
-	}
-	if r.Action == alert.Fire {
-		return []alert.Report{r}, nil
-	}
-	if m.namesHost && r.Member == "" { // Its key has the host.
-		return []alert.Report{r}, nil
-	}
-	members, err := meantMembers(r, from, k)
-	if err != nil {
-		return nil, err
-	}
-	var all []alert.Report
-	for _, member := range members {
-		all = append(all, about(r, member))
-	}
-	hadAnotherKey := whole.Key != r.Key && own.NeedsEnd() && (r.Member == "" || isOnHost(own, r, from) || hasNoHost(own, from))
-	if hadAnotherKey {
-		all = append(all, whole)
-	}
-	return all, nil
-}
-
-// meantMembers returns the alerts of its id that a script's resolve or acknowledgement is about.
-func meantMembers(r alert.Report, from events.Inbound, k alert.Known) (members []string, _ error) {
-	own := k.Own(r.Group())
-	if r.Member != "" {
-		if k.Older || own.NeedsEnd() && (isOnHost(own, r, from) || hasNoHost(own, from)) {
-			return []string{r.Member, ""}, nil
-		}
-		return []string{r.Member}, nil
-	}
-	open := k.Open(r.Group())
-	switch {
-	case own.Open && hasNoHost(own, from):
-		return []string{""}, nil
-	case k.Unsure:
-		return nil, alert.ErrUnsafe
-	case len(open) == 1:
-		return []string{open[0].Member}, nil
-	case len(open) > 1:
-		return nil, fmt.Errorf("the id %q is open on %d hosts, such as %s and %s; %w", events.Excerpt(r.Key), len(open), open[0].Host, open[1].Host, ErrAmbiguous)
-	}
-	members = []string{""}
-	for _, s := range k.Of(r.Group(), alert.State.NeedsEnd) {
-		members = append(members, s.Member)
-	}
-	return slices.Compact(members), nil
-}
-
-// isOnHost reports whether a key's own alert began on the host that a script's report names.
-func isOnHost(own alert.State, r alert.Report, from events.Inbound) bool {
-	return strings.EqualFold(own.Host, cmp.Or(r.Member, from.Name))
-}
-
-// hasNoHost reports whether the firing of a key's own alert named no host.
-func hasNoHost(own alert.State, from events.Inbound) bool {
-	return strings.EqualFold(own.Host, from.Name)
 }

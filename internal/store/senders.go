@@ -45,6 +45,8 @@ type LastRequests struct {
 	Refused  Request `json:"last_refused,omitzero"`
 	Ignored  Request `json:"last_ignored,omitzero"` // the last one with fields that mean nothing here; the reason names them
 	Unclear  Request `json:"unclear,omitzero"`      // one that may not have ended the alert that it meant
+
+	Elsewhere Request `json:"last_without_effect,omitzero"` // the last one about an id that is open only on other hosts; the reason names them
 }
 
 // Reception is a node's answer about the senders of alerts.

@@ -216,6 +216,10 @@ func (d *Door) hearMeaning(x *exchange, r store.Request, accepted bool) {
 		r.Reason = x.message.Ignored
 		h.Ignored = r
 	}
+	if accepted && x.message.Elsewhere != "" {
+		r.Reason = x.message.Elsewhere
+		h.Elsewhere = r
+	}
 	switch {
 	case x.unclear != "":
 		r.Reason = x.unclear

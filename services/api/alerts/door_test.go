@@ -35,6 +35,7 @@ type world struct {
 	mu       sync.Mutex
 	reports  []alert.Report
 	known    alert.Known
+	noAnswer error
 	accept   func(context.Context, []alert.Report) error // nil: it always works
 }
 
@@ -51,7 +52,7 @@ func (w *world) Accept(ctx context.Context, reports []alert.Report) error {
 	return nil
 }
 
-func (w *world) Ask(context.Context, alert.Question) (alert.Known, error) { return w.known, nil }
+func (w *world) Ask(context.Context, alert.Question) (alert.Known, error) { return w.known, w.noAnswer }
 
 func files(more ...events.Inbound) events.Contribution {
 	return events.Contribution{

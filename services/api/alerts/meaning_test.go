@@ -102,6 +102,36 @@ func TestWithoutTheRecords(t *testing.T) {
 	}
 }
 
+func TestAFiringNeedsNoAnswer(t *testing.T) {
+	const group = `{"message":"x","alias":"a","description":"Labels:\n - a = 1\nAnnotations:\nSource: \n"}`
+	for _, c := range []struct {
+		request, body string
+		code, reports int
+	}{
+		{"/alerts/" + key, plain, 200, 1},
+		{"/v2/alerts", group, 202, 1},
+		{"/v2/alerts/a/priority", `{"priority":"P1"}`, 503, 0},
+		{"/alerts/" + key, `{"id":"a","host":"db","status":"resolved"}`, 503, 0},
+	} {
+		w := configured(t)
+		w.noAnswer = alert.ErrUnsafe
+		if code, _ := w.send("POST "+c.request, strings.NewReader(c.body)); code != c.code || len(w.reports) != c.reports {
+			t.Errorf("%s: %d, reported %+v", c.body, code, w.reports)
+		}
+	}
+}
+
+func TestAResolveOnAnotherHostIsShownButNoProblem(t *testing.T) {
+	const hint = "is not open on this host, but on db.example.com"
+	w, group := configured(t), new(alert.Report{Sender: "tool", Key: "backup"}).Group()
+	w.known.Alerts = []alert.State{{Group: group, Member: "db.example.com", Host: "db.example.com", Open: true}}
+	code, reply := w.send("POST /alerts/"+key, strings.NewReader(`{"id":"backup","host":"db","status":"resolved"}`))
+	heard := w.reception().Senders["tool"].Elsewhere.Reason
+	if code != http.StatusOK || !strings.Contains(reply, hint) || !strings.Contains(heard, hint) || w.shown() != "" {
+		t.Errorf("%d %s, heard %q, problems %q", code, reply, heard, w.shown())
+	}
+}
+
 func TestRulesAndHostLabelsApplyToEachMember(t *testing.T) {
 	const ownKey = "the-key-of-kubernetes"
 	ignoreDev := events.AlertRule{Labels: []events.LabelMatch{{Name: "namespace", Patterns: []string{"dev"}}}, As: events.AsIgnored}

@@ -130,13 +130,11 @@ func (d *Door) take(x *exchange) *refusal {
 }
 
 // deliver finds the alerts that a message means, and gives their reports to the intake.
-func (d *Door) deliver(ctx context.Context, x *exchange) (err error) {
+func (d *Door) deliver(ctx context.Context, x *exchange) error {
 	s := x.sender
-	var known alert.Known
-	if q := x.message.Question(s.Name); len(q.Groups) > 0 {
-		if known, err = d.o.Intake.Ask(ctx, q); err != nil {
-			return err
-		}
+	known, err := d.inquire(ctx, x)
+	if err != nil {
+		return err
 	}
 	reports, unaddressed := x.message.Addressed(s.Inbound, known)
 	reports, x.tally = inbound.Treat(reports, &s.Inbound)
@@ -147,7 +145,21 @@ func (d *Door) deliver(ctx context.Context, x *exchange) (err error) {
 		reports[i].Host = s.hosts()(reports[i].Host)
 	}
 	x.unclear = x.message.Unclear(known)
+	x.message.Elsewhere = x.message.Missed(reports, known)
 	return cmp.Or(d.o.Intake.Accept(ctx, reports), unaddressed)
+}
+
+// inquire returns what the arbiters know about the alerts of a message. A firing goes on without an answer: it is at worst a double.
+func (d *Door) inquire(ctx context.Context, x *exchange) (alert.Known, error) {
+	q := x.message.Question(x.sender.Name)
+	if len(q.Groups) == 0 {
+		return alert.Known{}, nil
+	}
+	known, err := alert.Inquire(q, func(q alert.Question) (alert.Known, error) { return d.o.Intake.Ask(ctx, q) })
+	if err != nil && x.message.Fires() {
+		return alert.Known{Unsure: true}, nil
+	}
+	return known, err
 }
 
 // read fills in the message.

@@ -49,6 +49,7 @@ func (k *Keeper) tick(ctx context.Context) {
 			var uncommitted []events.Uncommitted
 			k.locked(func(now time.Time) {
 				k.meetPeers(now)
+				k.book.Oldest(k.o.Formats.Oldest())
 				uncommitted, s = k.book.Tick(k.majority.Load(), now), k.book.Summary(now)
 				for _, id := range slices.Collect(maps.Keys(k.waiters)) {
 					k.stored(id)

@@ -1,0 +1,169 @@
+package alert_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/inbound"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func rule(name, value string, as events.Treatment, to ...string) events.AlertRule {
+	return events.AlertRule{Labels: []events.LabelMatch{{Name: name, Patterns: []string{value}}}, As: as, Recipients: to}
+}
+
+func slow(host string) fault { return fault{host: host, severity: "warning"} }
+
+// many returns faults on n hosts.
+func many(n int, of func(host string) fault) (all []fault) {
+	for i := range n {
+		all = append(all, of(fmt.Sprintf("h%03d", i)))
+	}
+	return all
+}
+
+// The warning may be in the list, or in the part that was cut off.
+func TestThePriorityOfAMixedGroupIsNoMembers(t *testing.T) {
+	t.Parallel()
+	for few, want := range map[int]string{2: "db web?", 1: "db prom"} {
+		w := newWorld(t, 1, alert.DefaultLimits)
+		w.files["prom"] = events.Inbound{Rules: []events.AlertRule{rule("priority", "P4", events.AsIgnored)}}
+		w.say(groupFormats["Opsgenie"](w, []fault{critical("db"), slow("web")}, few))
+		w.wantHosts(want, 3-few)
+	}
+}
+
+func TestTheMissingMembersAreLikeTheListedOnes(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		file    events.Inbound
+		listed  []fault
+		open    string
+		outages int
+	}{
+		"warnings":           {events.Inbound{}, []fault{slow("a"), slow("b")}, "a? b? prom?", 0},
+		"the worst counts":   {events.Inbound{}, []fault{slow("a"), critical("b")}, "a? b prom", 2},
+		"a rule applies":     {events.Inbound{Rules: []events.AlertRule{rule("alertname", "Down", events.AsIgnored)}}, []fault{critical("a")}, "", 0},
+		"but not their host": {events.Inbound{HostLabels: []string{"instance"}}, []fault{critical("a")}, "a prom", 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1, alert.DefaultLimits)
+			w.files["prom"] = c.file
+			w.say(w.pagerDuty(3, listed(c.listed)))
+			w.wantHosts(c.open, c.outages)
+		})
+	}
+}
+
+func TestAllMembersOfALargeGroupAreRaised(t *testing.T) {
+	t.Parallel()
+	const n = 250
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.say(groupFormats["Opsgenie"](w, many(n, slow), n))
+	raise, asked := w.parsed(inbound.OpsgenieAction("genie", "priority", jsonOf(object{"priority": "P1"}))), 0
+	known, _ := alert.Inquire(raise.Question("prom"), func(q alert.Question) (alert.Known, error) {
+		asked++
+		if asked > 1 {
+			return alert.Known{}, alert.ErrUnsafe
+		}
+		return w.ask(q)
+	})
+	if _, err := raise.Addressed(events.Inbound{Name: "prom"}, known); !errors.Is(err, alert.ErrUnsafe) {
+		t.Errorf("with a part of the texts: %v", err)
+	}
+	w.say(raise)
+	w.pass(time.Minute, time.Second)
+	if len(w.log) != n || len(w.openHosts()) != n {
+		t.Errorf("%d outages, %d open alerts", len(w.log), len(w.openHosts()))
+	}
+}
+
+func TestAnAliasWithASlashEndsOnlyItself(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	for alias, host := range map[string]string{"/var": "a", "var": "b", "41": "c"} {
+		w.say(w.parsed(inbound.Opsgenie(jsonOf(object{"alias": alias, "message": "Full", "entity": host}), "")))
+	}
+	for range 2 {
+		w.say(w.parsed(inbound.OpsgenieAction("/var", "close", nil)))
+		w.wantHosts("b c", 3)
+	}
+	for _, action := range []string{"acknowledge", "close"} { // of a sender that doubles the slash
+		w.say(w.parsed(inbound.OpsgenieAction("/41", action, nil)))
+	}
+	w.wantHosts("b", 3)
+}
+
+func TestAnOverflowEndsWithTheMembersThatItStandsFor(t *testing.T) {
+	t.Parallel()
+	for left, want := range map[int]string{0: "", 1: "h000"} {
+		w, faults := newWorld(t, 1, small), many(14, critical)
+		w.say(w.pagerDuty(len(faults), listed(faults)))
+		w.say(w.pagerDuty(left, listed(faults[:left])))
+		w.pass(20*time.Second, time.Second)
+		w.wantHosts(want, 11)
+		w.wantEnd("prom", "each of them is resolved, or is shown now")
+	}
+}
+
+func TestAnOverflowBeginsAnewForFurtherTeams(t *testing.T) {
+	t.Parallel()
+	w, file := newWorld(t, 1, small), events.Inbound{Recipients: []string{"rota/ops"}}
+	for _, team := range []string{"h", "web", "mail", "dns"} {
+		file.Rules = append(file.Rules, rule("instance", team+"*", "", "rota/"+team))
+	}
+	w.files["prom"] = file
+	w.pass(time.Second, time.Second)
+	want := func(count int, to ...string) {
+		t.Helper()
+		w.pass(3*time.Minute, time.Second)
+		all := w.overflows("prom")
+		if got := slices.Sorted(slices.Values(all[len(all)-1].Alert.Recipients)); len(all) != count || !slices.Equal(got, to) {
+			t.Fatalf("%d events, the last for %v", len(all), got)
+		}
+	}
+	w.say(w.webhook(many(14, critical)...))
+	w.say(w.webhook(critical("web1")))
+	w.say(w.webhook(critical("mail1"))) // These two share one beginning.
+	want(3, "rota/h", "rota/mail", "rota/ops", "rota/web")
+	w.restart()
+	w.say(w.webhook(critical("web2")))
+	want(3, "rota/h", "rota/mail", "rota/ops", "rota/web")
+	w.say(w.webhook(critical("dns1")))
+	want(5, "rota/dns", "rota/h", "rota/mail", "rota/ops", "rota/web")
+}
+
+// The text of such a group has only its members' summaries.
+func TestANewMemberWithTheSameSummaryAfterTheUpgrade(t *testing.T) {
+	t.Parallel()
+	for _, timed := range []bool{true, false} {
+		w, starts := newWorld(t, 1, alert.DefaultLimits), map[string]time.Time{}
+		group := func(hosts ...string) {
+			var all []object
+			for _, host := range hosts {
+				if timed && starts[host].IsZero() {
+					starts[host] = w.now
+				}
+				all = append(all, object{"labels": critical(host).labels(), "annotations": object{"summary": "Host is down"}, "startsAt": starts[host]})
+			}
+			w.say(w.pagerDuty(len(all), all))
+		}
+		w.older = true
+		group("a", "b")
+		w.upgrade()
+		group("a", "b")
+		w.wantHosts("prom", 1)
+		if timed {
+			group("a", "c")
+			group("a", "c")
+			w.wantHosts("c prom", 2)
+		} else { // Nothing says which one is new.
+			group("a", "b", "c")
+			w.wantHosts("a b c", 4)
+		}
+	}
+}
