@@ -56,8 +56,8 @@ func (b *Bus) Contributions(ctx context.Context) ([]events.Contribution, error) 
 }
 
 // FollowCatalog calls handle with the merged configuration: once at the start, and after each change. It blocks until the context
-// ends. While the bus fails, the last configuration stays in force. A change arrives at once, or, if this process was
-// disconnected, when it has a connection again, and in any case within 30 s. All callers share the catalog, so nobody may change
+// ends. While the bus fails or has no majority, the last configuration stays in force. A change arrives at once, or, if this process
+// was disconnected, when it has a connection again, and in any case within 30 s. All callers share the catalog, so nobody may change
 // it.
 //
 // If the bus can't be read for RememberAfter at the start, because there is no majority, a member uses the copy that it stored
@@ -122,7 +122,7 @@ func (f *follower) read(ctx context.Context, want uint64) (done bool) {
 	cat, err := f.b.newestCatalog(try, want)
 	stop()
 	switch {
-	case err == nil || errors.Is(err, errBehind):
+	case cat != nil:
 		f.trouble = episode{}
 		f.deliver(cat)
 		f.b.remember()
@@ -157,13 +157,19 @@ func (f *follower) deliver(cat *events.Catalog) {
 	f.handle(*cat)
 }
 
-// recall uses the stored copy, once, if the bus couldn't be read for RememberAfter.
+// recall uses the catalog of the other followers. If they have none, it uses the stored copy, once, if the bus couldn't be read for
+// RememberAfter.
 func (f *follower) recall() {
+	if cat := f.b.catalogInForce(); cat != nil {
+		f.deliver(cat)
+		return
+	}
 	if f.last != nil || f.remembered || time.Since(f.began) < RememberAfter {
 		return
 	}
 	f.remembered = true
 	all, err := f.b.memory.get()
+	f.b.memory.usable.Store(len(all) > 0)
 	switch {
 	case err != nil:
 		f.b.log.Warn().Err(err).Msg("can't use the stored copy of the configuration")
@@ -173,9 +179,19 @@ func (f *follower) recall() {
 			level = zerolog.DebugLevel
 		}
 		f.b.log.WithLevel(level).Int("nodes", len(all)).Msg("can't read the configuration yet; using the copy from before the restart")
-		cat, _ := f.b.share(events.Merge(all), configVersion{}, 0)
-		f.deliver(cat)
+		f.deliver(f.b.shareRemembered(all))
 	}
+}
+
+// shareRemembered puts the stored copy in force, unless another follower has read the bus meanwhile. It returns what is in force.
+func (b *Bus) shareRemembered(all []events.Contribution) *events.Catalog {
+	b.merging.Lock()
+	defer b.merging.Unlock()
+	cat := b.catalogInForce()
+	if cat == nil {
+		cat, _ = b.share(events.Merge(all), configVersion{}, 0)
+	}
+	return cat
 }
 
 // remember stores a copy of the configuration for the next start, if it has changed. A start without it is worse, but possible.

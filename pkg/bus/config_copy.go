@@ -82,7 +82,9 @@ func (b *Bus) readConfig(ctx context.Context, version configVersion, want uint64
 // updateConfig reads what is new in the bucket, or everything if something is missing there. The bucket has only the last value of each key.
 func (b *Bus) updateConfig(ctx context.Context, version configVersion, want uint64) error {
 	c := &b.config
-	if version != (configVersion{}) && version.Created == c.created {
+	sameBucket := version != (configVersion{}) && version.Created == c.created
+	setBack := version.Last < c.newest
+	if sameBucket && !setBack {
 		if err := b.readValues(ctx, c.newest+1, c.values); err != nil {
 			return err
 		}

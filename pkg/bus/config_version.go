@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -46,17 +47,23 @@ func (b *Bus) configVersion(ctx context.Context) (configVersion, error) {
 
 // newestCatalog returns the merged configuration, with the contribution that has the sequence want. It reads the bucket only after a
 // change. With errBehind, there are newer contributions than those in the catalog.
+//
+// Only a copy that has the leader's newest contribution replaces what this process knows; otherwise the catalog is nil. After a crash
+// the server rebuilds its copy, and leaves out the last writes until there is a leader. The values that they replaced may be gone, too.
+// So even a higher sequence doesn't prove that a copy is the better one.
 func (b *Bus) newestCatalog(ctx context.Context, want uint64) (*events.Catalog, error) {
 	version, unsure := b.configVersion(ctx)
 	if cat := b.sharedCatalog(version, want); cat != nil {
 		return cat, nil
 	}
+	var newest uint64
 	if unsure == nil {
-		var newest uint64
 		newest, unsure = b.newestContribution(ctx)
-		want = max(want, newest)
 	}
-	read, err := b.readConfigSince(ctx, version, want)
+	if unsure != nil && b.knowsCatalog() {
+		return nil, unsure
+	}
+	read, err := b.readConfigSince(ctx, version, max(want, newest))
 	if unsure != nil || err != nil {
 		version = configVersion{}
 	}
@@ -69,6 +76,11 @@ func (b *Bus) newestCatalog(ctx context.Context, want uint64) (*events.Catalog, 
 	}
 	b.merging.Lock() // Otherwise several followers in this process would merge the same.
 	defer b.merging.Unlock()
+	confirmed := unsure == nil && read.newest >= newest
+	betterThanNothing := len(read.all) > 0 && !b.knowsCatalog()
+	if !confirmed && !betterThanNothing {
+		return nil, cmp.Or(unsure, errBehind)
+	}
 	if cat := b.editionShared(read.edition, version); cat != nil {
 		return cat, err
 	}
@@ -77,6 +89,16 @@ func (b *Bus) newestCatalog(ctx context.Context, want uint64) (*events.Catalog, 
 		b.memory.next.Store(&read)
 	}
 	return cat, err
+}
+
+// knowsCatalog reports whether this process has a configuration: in force, or from before its restart.
+func (b *Bus) knowsCatalog() bool { return b.catalogInForce() != nil || b.memory.usable.Load() }
+
+// catalogInForce returns the followers' catalog; nil if they have none yet.
+func (b *Bus) catalogInForce() *events.Catalog {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.catalog
 }
 
 // share makes a catalog the one that all followers in this process have, unless theirs is the same: one copy of thousands of checks

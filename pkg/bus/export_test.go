@@ -107,3 +107,34 @@ func DeafFollower(ctx context.Context, b *Bus) (isCurrent func(context.Context) 
 	f.read(ctx, 0)
 	return f.isCurrent
 }
+
+// A Restarted is a process that has just started on a data folder. Other buses play the leader of the configuration, and the copy at hand.
+type Restarted struct {
+	f       follower
+	InForce *events.Catalog // what its follower got last
+}
+
+// Restart returns such a process.
+func Restart(data string) *Restarted {
+	r := &Restarted{}
+	b := &Bus{memory: memory{folder: data}, config: configCopy{turn: make(chan struct{}, 1)}}
+	b.memory.open()
+	r.f = follower{b: b, handle: func(c events.Catalog) { r.InForce = &c }}
+	return r
+}
+
+// Read makes one attempt to read the configuration, after RememberAfter. Without a leader, its requests fail.
+func (r *Restarted) Read(ctx context.Context, leader, atHand *Bus) {
+	r.f.b.stores, r.f.b.membership = nil, atHand.membership
+	if leader != nil {
+		r.f.b.stores = leader.stores
+	}
+	r.f.remembered = true // no deadline
+	if !r.f.read(ctx, 0) {
+		r.f.remembered = false
+		r.f.recall()
+	}
+}
+
+// NewFollower replaces the follower by one that has got nothing yet.
+func (r *Restarted) NewFollower() { r.f.last, r.InForce = nil, nil }

@@ -28,9 +28,10 @@ const (
 )
 
 // A memory is a copy of the last configuration, on disk. With it, a member that starts without a majority knows which checks to
-// run. As soon as the bus can be read, its configuration replaces the copy.
+// run. As soon as the bucket has a leader, its configuration replaces the copy.
 type memory struct {
 	folder string      // empty: nothing is stored
+	usable atomic.Bool // the file had contributions when it was read
 	used   atomic.Bool // the use of the copy has been logged
 	behind atomic.Bool // a change hasn't been stored
 
@@ -52,6 +53,7 @@ type remembered struct {
 func (m *memory) open() []events.Contribution {
 	all, _ := m.get()
 	m.atStart.Store(&all)
+	m.usable.Store(len(all) > 0)
 	return all
 }
 
