@@ -76,6 +76,7 @@ func memberAndOperator(t *testing.T) (member, operator *bus.Bus) {
 	operator, err := bus.Open(within(t), bus.Options{URL: member.ClientURL(), Node: "ann", Key: fixed(ring), Kind: events.CredentialOperator})
 	must(t, err)
 	t.Cleanup(func() { _ = operator.Close(context.Background()) })
+	must(t, operator.Ready(within(t))) // Open also returns if its first attempt has timed out.
 	return member, operator
 }
 

@@ -249,7 +249,7 @@ func FuzzRequest(f *testing.F) {
 
 // While the history can't be stored, the notes that wait for it are bounded, and successes don't displace a failure.
 func TestBacklogKeepsFailures(t *testing.T) {
-	k := &Keeper{}
+	k := &Keeper{o: Options{Now: time.Now}}
 	note := func(kind beat.Kind) beat.Note {
 		return beat.Note{Record: beat.Record{Beats: []beat.Beat{{Kind: kind}}}, Text: strings.Repeat("x", beat.MaxText)}
 	}
