@@ -12,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // An operator may not create a consumer on the log, but can read as much as a member, even for more checks than one direct read
@@ -76,7 +77,8 @@ func memberAndOperator(t *testing.T) (member, operator *bus.Bus) {
 	operator, err := bus.Open(within(t), bus.Options{URL: member.ClientURL(), Node: "ann", Key: fixed(ring), Kind: events.CredentialOperator})
 	must(t, err)
 	t.Cleanup(func() { _ = operator.Close(context.Background()) })
-	must(t, operator.Ready(within(t))) // Open also returns if its first attempt has timed out.
+	// Open also returns if its first attempt has timed out.
+	testkit.Eventually(t, "the operator is connected", operator.JetStream().Conn().IsConnected)
 	return member, operator
 }
 
