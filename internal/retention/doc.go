@@ -11,6 +11,7 @@
 //   - No clock can remove much. Ages are measured against a counted time, which follows the clock at a limited speed (Counter). A node
 //     can't tell a clock that is a year ahead from a year of being off, and needn't.
 //   - An entry that was stored under a wrong clock doesn't go before those that were stored earlier.
+//   - A silence that was made while the clock was ahead doesn't begin again on its date (Misdated).
 //
 // Limits: after a long pause, entries stay longer than their Age until the counted time has caught up. A log that fills its last tenth within
 // an hour drops its oldest entries itself, whether they are open or not. So does a log that is full of open entries.

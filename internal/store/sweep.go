@@ -60,7 +60,11 @@ func (s *Sweeper) Run(ctx context.Context, clock *bus.Clock) {
 // Sweep removes what is old. ran is how long the node has run since the last call.
 func (s *Sweeper) Sweep(ctx context.Context, now time.Time, ran time.Duration) error {
 	counted, trusted, err := s.count(ctx, now, ran)
-	if err != nil || !trusted {
+	if err != nil {
+		return err
+	}
+	err = s.removeMisdatedSilences(ctx, now, trusted)
+	if !trusted {
 		return err
 	}
 	for _, l := range retention.Logs {

@@ -207,3 +207,30 @@ func TestAnEntryFrom1970DoesNotHideTheEndOfAnOutage(t *testing.T) {
 	s.has(events.StreamOutages, "long opened", "long closed", "wrong opened", "again opened", "y opened", "z opened", "db opened")
 	s.has(events.StreamDeliveries, "long opened")
 }
+
+func TestSweeperRemovesASilenceFromAFastClock(t *testing.T) {
+	t.Parallel()
+	s, fast := newSwept(t), time.Now()
+	s.must(s.b.PutSilence(t.Context(), events.Silence{ID: "at-once", Pattern: "www", From: fast, Until: fast.Add(time.Hour), By: "ann"}))
+	s.must(s.b.PutSilence(t.Context(), events.Silence{ID: "planned", Pattern: "db", From: fast.Add(time.Hour), Until: fast.Add(2 * time.Hour), By: "ann"}))
+	removed := func() (ids []string) {
+		all, err := s.b.Silences(t.Context())
+		s.must(err)
+		for _, silence := range all {
+			if silence.RemovedBy == "dmonitor" {
+				ids = append(ids, silence.ID)
+			}
+		}
+		return ids
+	}
+
+	s.must(s.Sweep(t.Context(), fast, time.Hour))
+	s.must(s.Sweep(t.Context(), fast.Add(-year), time.Hour))
+	if got := removed(); len(got) > 0 {
+		t.Fatalf("a clock that may be a year behind has removed %q", got)
+	}
+	s.must(s.Sweep(t.Context(), fast.Add(-time.Hour), time.Hour))
+	if got := removed(); !slices.Equal(got, []string{"at-once"}) {
+		t.Errorf("an hour before its wrong date, %q are removed, want the silence that nobody has planned", got)
+	}
+}
