@@ -37,23 +37,55 @@ func TestThePriorityOfAMixedGroupIsNoMembers(t *testing.T) {
 	}
 }
 
-func TestTheMissingMembersAreLikeTheListedOnes(t *testing.T) {
+// The listed members say nothing about the others. Only what the sender says of the whole group keeps those from waking people.
+func TestTheMissingMembersAreLikeTheirGroup(t *testing.T) {
 	t.Parallel()
+	duty := func(title, severity string, some ...fault) func(*world) request {
+		return func(w *world) request {
+			payload := object{"summary": title, "severity": severity, "custom_details": object{"firing": listed(some), "num_firing": 3}}
+			return w.parsed(inbound.PagerDuty(jsonOf(object{"event_action": "trigger", "dedup_key": "duty", "payload": payload}), ""))
+		}
+	}
+	genie := func(priority string, details object) func(*world) request {
+		return func(w *world) request {
+			body := object{"message": "[FIRING:3] Down", "description": listed([]fault{slow("a")}), "priority": priority, "details": details}
+			return w.parsed(inbound.Opsgenie(jsonOf(body), "genie"))
+		}
+	}
+	hook := func(groupKey string) func(*world) request {
+		return func(w *world) request {
+			labels := slow("a").labels()
+			body := object{"groupKey": groupKey, "truncatedAlerts": 2, "commonLabels": labels, "alerts": []object{{"labels": labels}}}
+			return w.parsed(inbound.Webhook(jsonOf(body)))
+		}
+	}
+	ignoring := func(name, value string) events.Inbound {
+		return events.Inbound{Rules: []events.AlertRule{rule(name, value, events.AsIgnored)}}
+	}
+	const title = "[FIRING:3] Down"
 	for name, c := range map[string]struct {
 		file    events.Inbound
-		listed  []fault
+		request func(*world) request
 		open    string
 		outages int
 	}{
-		"warnings":           {events.Inbound{}, []fault{slow("a"), slow("b")}, "a? b? prom?", 0},
-		"the worst counts":   {events.Inbound{}, []fault{slow("a"), critical("b")}, "a? b prom", 2},
-		"a rule applies":     {events.Inbound{Rules: []events.AlertRule{rule("alertname", "Down", events.AsIgnored)}}, []fault{critical("a")}, "", 0},
-		"but not their host": {events.Inbound{HostLabels: []string{"instance"}}, []fault{critical("a")}, "a prom", 2},
+		"only warnings are listed":   {events.Inbound{}, duty(title, "error", slow("a"), slow("b")), "a? b? prom", 1},
+		"the group is a warning":     {events.Inbound{}, duty(title, "warning", slow("a")), "a? prom?", 0},
+		"the title says warning":     {events.Inbound{}, duty(title+" (node warning)", "error", slow("a")), "a? prom?", 0},
+		"the worst counts":           {events.Inbound{}, duty(title, "warning", slow("a"), critical("b")), "a? b prom", 2},
+		"a rule for the group":       {ignoring("alertname", "Down"), duty(title, "error", critical("a")), "", 0},
+		"a rule for the listed ones": {ignoring("instance", "a:*"), duty(title, "error", critical("a")), "prom", 1},
+		"not on their host":          {events.Inbound{HostLabels: []string{"instance"}}, duty(title, "error", critical("a")), "a prom", 2},
+		"P4 may mean mixed":          {ignoring("priority", "P4"), genie("P4", nil), "prom", 1},
+		"the details say warning":    {events.Inbound{}, genie("P3", object{"severity": "warning"}), "a? prom?", 0},
+		"a webhook's common labels":  {ignoring("severity", "warning"), hook(`{}:{alertname="Down"}`), "prom", 1},
+		"a webhook's route":          {events.Inbound{}, hook(`{}/{severity="warning"}:{alertname="Down"}`), "a? prom?", 0},
+		"another label in the route": {events.Inbound{}, hook(`{}/{old_severity="warning"}:{}`), "a? prom", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, 1, alert.DefaultLimits)
 			w.files["prom"] = c.file
-			w.say(w.pagerDuty(3, listed(c.listed)))
+			w.say(c.request(w))
 			w.wantHosts(c.open, c.outages)
 		})
 	}

@@ -31,6 +31,7 @@ func (f firing) message(l list, count string) Message {
 	m.whole = m.reports
 	m.reports = nil
 	m.scope = &listScope{list: l, complete: complete}
+	group := f
 	if l.isMixed(f.severity, lost != "") {
 		f = f.withoutSeverity()
 	}
@@ -44,7 +45,7 @@ func (f firing) message(l list, count string) Message {
 	}
 	if lost != "" {
 		m.Lost = lost + " of a group didn't arrive: the sender has cut the list"
-		m.reports = append(m.reports, f.missing(l, m.Lost))
+		m.reports = append(m.reports, group.missing(l, m.Lost))
 	}
 	return m
 }
@@ -112,20 +113,40 @@ func (f firing) listed(a member) alert.Report {
 	return r
 }
 
-// missing returns the alert that stands for the members of the group f that its list lacks. They are taken to be like the listed ones, so
-// the same rules apply. But it isn't on their host, whose silence would hide the others.
+// missing returns the alert that stands for the members of the group f that its list lacks. They may be quite unlike the listed ones, so
+// it has only what the sender says of the whole group. And it isn't on the listed ones' host, whose silence would hide the others.
 func (f firing) missing(l list, lost string) alert.Report {
+	host := f.report().Host
+	f.labels = maps.Clone(f.labels)
+	for name, value := range l.shared(func(a member) fields { return a.Labels }) {
+		if f.saysOfAll(name, value) {
+			f.labels[name] = value
+		}
+	}
+	f.severity = cmp.Or(f.labels["severity"], f.severity)
+	if isWarning(f.severity) && !l.agreesWith(f.severity) {
+		f = f.withoutSeverity()
+	}
+	f.severity = l.worstSeverity(f.severity)
 	f.name = missingMember
 	f.title = lost
 	f.description = lookAtSender
-	host := f.report().Host
-	f.severity = l.worstSeverity(f.severity)
-	f.labels = maps.Clone(f.labels)
-	maps.Copy(f.labels, l.shared(func(a member) fields { return a.Labels }))
 	r := f.report()
 	r.Member = missingMember
 	r.Host = host
 	return r
+}
+
+// saysOfAll reports whether the group f confirms that all its members have a label. The default title has the values of such labels.
+func (f firing) saysOfAll(name, value string) bool {
+	spaced := strings.NewReplacer("(", " ", ")", " ").Replace
+	isInTitle := countInTitle.MatchString(f.title) && strings.Contains(spaced(f.title)+" ", " "+spaced(value)+" ")
+	return isInTitle || name == "severity" && strings.EqualFold(f.severity, value)
+}
+
+// agreesWith reports whether no member has a severity of its own that differs. P4 never agrees with a label: it may mean a mixed group.
+func (l list) agreesWith(severity string) bool {
+	return !slices.ContainsFunc(l.members, func(a member) bool { return !strings.EqualFold(cmp.Or(a.Labels["severity"], severity), severity) })
 }
 
 // standsForMissing reports whether missing has made a report.
@@ -133,9 +154,9 @@ func standsForMissing(r *alert.Report) bool {
 	return r.Member == missingMember && r.Name == missingMember
 }
 
-// worstSeverity returns that of the worst member. The group's counts for members without one.
+// worstSeverity returns the group's, or that of a member which is worse.
 func (l list) worstSeverity(ofGroup string) string {
-	var all []string
+	all := []string{ofGroup}
 	for _, a := range l.members {
 		all = append(all, cmp.Or(a.Labels["severity"], ofGroup))
 	}

@@ -70,7 +70,7 @@ var cases = []struct {
 			`fire missing tool/missing "2 alerts of a group didn't arrive: an alert has no labels" "Look at the sender for the other alerts." warning=false [] [] expire=24h0m0s`,
 	},
 	{
-		"a list that was cut", Webhook, `{"status":"firing","groupKey":"g","truncatedAlerts":3,"commonLabels":{"host":"db"},"alerts":[{"status":"resolved","fingerprint":"f"}]}`,
+		"a list that was cut", Webhook, `{"status":"firing","groupKey":"g","truncatedAlerts":3,"groupLabels":{"host":"db"},"commonLabels":{"host":"db","job":"a"},"alerts":[{"status":"resolved","fingerprint":"f"}]}`,
 		"resolve f\n" + `fire missing db/missing "3 alerts of a group didn't arrive: the sender has cut the list (max_alerts)" "Look at the sender for the other alerts." warning=false [{host db}] [] expire=24h0m0s`,
 	},
 	{"the end of a group", Webhook, `{"status":"resolved","groupKey":"g","alerts":[{"fingerprint":"f"}]}`, "resolve f\nresolve missing"},

@@ -25,6 +25,7 @@ type webhook struct {
 	Alerts    json.RawMessage `json:"alerts"`
 	GroupKey  text            `json:"groupKey"`
 	Truncated text            `json:"truncatedAlerts"`
+	Group     fields          `json:"groupLabels"`
 	Common    fields          `json:"commonLabels"`
 	External  text            `json:"externalURL"`
 }
@@ -79,12 +80,12 @@ func Webhook(body []byte) (Message, error) {
 	if slices.Sort(why); len(why) > 0 {
 		m.Lost = events.Count(int(truncated)+bad+unread, "alert") + " of a group didn't arrive: " + strings.Join(why, "; ")
 	}
-	m.reports = append(m.reports, w.rest(m)...)
+	m.reports = append(m.reports, w.rest(m, truncated > 0)...)
 	return m, nil
 }
 
 // rest returns the alert that stands for those of a group that are missing. It ends when none is missing, or with the group.
-func (w *webhook) rest(m Message) []alert.Report {
+func (w *webhook) rest(m Message, isCut bool) []alert.Report {
 	key := "missing " + hash(string(w.GroupKey))
 	switch {
 	case m.Lost != "" && w.Status != "resolved":
@@ -93,9 +94,28 @@ func (w *webhook) rest(m Message) []alert.Report {
 	default:
 		return nil
 	}
-	f := firing{key: key, name: "missing", title: m.Lost, description: lookAtSender, severity: w.Common["severity"], labels: w.Common}
+	labels := w.Common
+	if isCut {
+		labels = w.labelsOfAll()
+	}
+	f := firing{key: key, name: "missing", title: m.Lost, description: lookAtSender, severity: labels["severity"], labels: labels}
 	f.link("Sender", string(w.External))
 	return []alert.Report{f.report()}
+}
+
+// labelsOfAll returns the labels that also the alerts have which the sender has cut off. Its common labels are only those of the listed
+// alerts. But the group's key has the labels by which it groups, and the conditions of its route.
+func (w *webhook) labelsOfAll() fields {
+	all := fields{}
+	key := strings.NewReplacer("{", ",", ", ", ",").Replace
+	conditions := key(string(w.GroupKey))
+	for name, value := range w.Common {
+		if strings.Contains(conditions, key(","+name+"="+strconv.Quote(value))) {
+			all[name] = value
+		}
+	}
+	maps.Copy(all, w.Group)
+	return all
 }
 
 func (a member) report(ofGroup text) alert.Report {
