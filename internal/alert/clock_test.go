@@ -160,3 +160,28 @@ func TestResolveOfAFastClocksAlertAfterARestart(t *testing.T) {
 		w.want(fire("a"), "opened closed")
 	})
 }
+
+// "amtool alert add --end" dates the start of an alert at its end. A sender whose clock was set right does much the same.
+func TestAResolveEndsAFiringFromTheFuture(t *testing.T) {
+	t.Parallel()
+	for _, ahead := range []time.Duration{30 * time.Second, 2 * time.Minute, year} {
+		for _, delay := range []time.Duration{time.Second, 5 * time.Minute} {
+			w, r, end := newWorld(t, 1, alert.DefaultLimits), fire("a"), resolve("a")
+			r.Starts = w.now.Add(ahead)
+			end.Starts = w.now.Add(-10 * time.Second)
+			end.Ends = end.Starts
+			w.accept(r)
+			w.pass(delay, time.Second)
+			w.accept(r)
+			w.accept(end)
+			w.want(r, "opened closed")
+			w.accept(r) // Another node gets both later.
+			w.accept(end)
+			w.wantHosts("", 2)
+			r.Starts = w.now.Add(ahead)
+			w.accept(r)
+			w.accept(end) // It was about the first firing.
+			w.wantHosts("db1", 3)
+		}
+	}
+}

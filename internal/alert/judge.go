@@ -25,11 +25,17 @@ type judgement struct {
 	starts time.Time // of the present firing, by the sender's clock
 	first  Mark      // with which the alert last began, or changed between outage and warning
 
+	startsAhead bool    // starts was still in the future when it was received
+	setRight    redated // the last firing that a resolve from before its start has ended
+
 	resolved   time.Time // what began before this is over, by the sender's clock
 	resolvedAt time.Time // when the last resolve was received
 	resolves   []resolve // since the alert last began
 	waiting    Mark      // the firing that follows at its At, unless a further resolve comes first: see late.go
 }
+
+// redated is a firing and its resolve, by the sender's clock.
+type redated struct{ starts, until time.Time }
 
 func judge(marks []Mark) *judgement {
 	j := &judgement{}
@@ -85,7 +91,11 @@ func (j *judgement) add(m Mark) (counts bool) {
 		if begins || j.last.Warning != m.Warning {
 			j.first, j.ack = m, Mark{}
 		}
-		j.starts, counts = moment.Later(j.starts, m.Said), true
+		if begins || m.Said.After(j.starts) {
+			j.starts = m.Said
+			j.startsAhead = moment.Ahead(m.Said, m.At)
+		}
+		counts = true
 	case Resolve:
 		until := m.Said
 		if until.IsZero() {
@@ -93,6 +103,10 @@ func (j *judgement) add(m Mark) (counts bool) {
 		}
 		// If the firing has no time, only a resolve that was heard before is known to be about an earlier one.
 		counts = m.Said.IsZero() || until.After(j.starts) && (until.After(j.resolved) || !j.starts.IsZero())
+		if !counts && j.endsMisdated(m) {
+			j.setRight = redated{starts: j.starts, until: until}
+			counts = true
+		}
 		j.resolved, j.resolvedAt = moment.Later(j.resolved, until), m.At
 		j.hearResolve(resolve{node: m.Node, at: m.At, until: until})
 	case Acknowledge:
@@ -106,6 +120,17 @@ func (j *judgement) add(m Mark) (counts bool) {
 		j.last = m
 	}
 	return counts
+}
+
+// endsMisdated reports whether a resolve ends the present firing although it is dated before the start. A start in the future proves no
+// order once the sender's times are right again. Only a resolve that was heard before is then known to be about another firing.
+func (j *judgement) endsMisdated(m Mark) bool {
+	if m.Format < exactFormat || !j.on() {
+		return false
+	}
+	areCopies := j.setRight.starts.Equal(j.starts) && j.setRight.until.Equal(m.Said)
+	isNew := m.Said.After(j.resolved)
+	return areCopies || isNew && j.startsAhead && !moment.Ahead(m.Said, m.At)
 }
 
 // next returns the report that ends an outage which is open since a time, or that begins one after a time. With warning it does the same
