@@ -19,15 +19,22 @@ const missingMember = "missing"
 // countInTitle matches how many alerts fire, in the default title of Alertmanager and Grafana.
 var countInTitle = regexp.MustCompile(`^\[FIRING:(\d+)`)
 
-// message returns what a firing in a vendor's format says. If it lists the members of a group, each is an alert. count is how many of them
-// fire, if the sender says that apart from the title.
-func (f firing) message(l list, count string) Message {
+// countOf returns how many members of a group fire; empty if the sender doesn't say. It may say that apart from the title.
+func countOf(title, apart string) string {
+	if inTitle := countInTitle.FindStringSubmatch(title); inTitle != nil {
+		return cmp.Or(apart, inTitle[1])
+	}
+	return apart
+}
+
+// message returns what a firing in a vendor's format says. If it lists the members of a group, each is an alert.
+func (f firing) message(l list) Message {
 	whole := f.whole(l).report()
 	m := Message{ID: f.key, reports: []alert.Report{whole}}
 	if len(l.members) == 0 {
 		return m
 	}
-	complete, lost := l.extent(f.title, count)
+	complete, lost := l.extent()
 	m.whole = m.reports
 	m.reports = nil
 	m.scope = &listScope{list: l, complete: complete}
@@ -74,11 +81,8 @@ func (f firing) withoutSeverity() firing {
 }
 
 // extent reports whether a list certainly has all members that fire. lost says how many it lacks, if it is known to lack some.
-func (l list) extent(title, count string) (complete bool, lost string) {
-	if inTitle := countInTitle.FindStringSubmatch(title); inTitle != nil {
-		count = cmp.Or(count, inTitle[1])
-	}
-	switch firing, err := strconv.Atoi(count); {
+func (l list) extent() (complete bool, lost string) {
+	switch firing, err := strconv.Atoi(l.count); {
 	case err == nil && firing > len(l.members):
 		return false, events.Count(firing-len(l.members), "alert")
 	case err == nil:

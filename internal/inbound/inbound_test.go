@@ -174,7 +174,7 @@ func TestExtentOfAList(t *testing.T) {
 		{"cut among the resolved", "A", "", one + "Alerts Resolved:\nLabels:\n - a = 2\n", true, ""},
 		{"cut JSON", "A", "", `[{"labels":{"a":"1"}},{"lab`, false, "Some alerts"},
 	} {
-		if complete, lost := readList(c.text).extent(c.title, c.count); complete != c.complete || lost != c.lost {
+		if complete, lost := readList(c.text, countOf(c.title, c.count)).extent(); complete != c.complete || lost != c.lost {
 			t.Errorf("%s: complete %t, lost %q", c.name, complete, lost)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -15,15 +16,18 @@ const longestDescription = 15_000
 // list is the firing alerts of a group, as the templates of Alertmanager and Grafana write them: JSON, or text.
 type list struct {
 	text    string
+	count   string // how many members the sender says that it has; empty: unknown
 	isJSON  bool
 	preface string // what the text says before its first member, unless the members say it, too
 	members []member
 	cut     bool // it may have had more
+
+	resolved []member // those that the sender lists as resolved
 }
 
 // readList returns a list without members if the text has another form.
-func readList(text string) list {
-	l := list{text: text}
+func readList(text, count string) list {
+	l := list{text: text, count: count}
 	each(json.RawMessage(text), func(entry json.RawMessage) bool {
 		a, _ := decode[member](entry) // A bad one has no labels.
 		l.members = append(l.members, a)
@@ -41,40 +45,31 @@ func readList(text string) list {
 	return l
 }
 
-// pairIn reads a line of a list of labels or annotations.
-func pairIn(line string) (name, value string, ok bool) {
-	pair, isItem := strings.CutPrefix(line, " - ")
-	name, value, ok = strings.Cut(pair, " = ")
-	if !ok {
-		name, ok = strings.CutSuffix(pair, " =")
-	}
-	return name, value, ok && isItem
-}
-
-// readText reads the members up to those that are resolved. A member whose labels may be cut is left out: it would look like another one.
+// readText reads the members. One whose labels may be cut is left out: it would look like another one.
 func (l *list) readText() {
-	preface, _, _ := strings.Cut("\n"+l.text, "\nLabels:\n")
-	var r textReader
-	isCut := isCutText(l.text)
-	for line := range strings.SplitSeq(strings.ReplaceAll(l.text, "\r\n", "\n"), "\n") {
-		if line == "Alerts Resolved:" || line == "**Resolved**" {
-			r.inLabels = false
-			isCut = false
+	all := lines(strings.Split(strings.ReplaceAll(l.text, "\r\n", "\n"), "\n"))
+	s := all.split(true)
+	hasAll := strconv.Itoa(len(s.firing)) == l.count
+	hasLinks := len(s.firing) > 1 && isCutText(l.text)
+	if !hasAll && !hasLinks { // A team's own template may write no links.
+		s = all.split(false)
+	}
+	l.cut = s.resolved == nil && isCutText(l.text)
+	hasOnlyLabels := !l.cut && !strings.Contains(l.text, "\n"+notesHeading)
+	for i, part := range s.firing {
+		a, inLabels := part.member()
+		isLast := i == len(s.firing)-1 && s.resolved == nil
+		if isLast && inLabels && !hasOnlyLabels {
+			l.cut = true
 			break
 		}
-		r.read(line)
-		if len(r.members) > MaxGroup {
-			break
-		}
+		l.members = append(l.members, a)
 	}
-	hasOnlyLabels := !isCut && !strings.Contains(l.text, "\nAnnotations:")
-	l.members = r.members
-	l.cut = isCut
-	if r.inLabels && !hasOnlyLabels {
-		l.members = l.members[:len(l.members)-1]
-		l.cut = true
+	for _, part := range s.resolved.split(true).firing {
+		a, _ := part.member() // With cut labels it is nobody.
+		l.resolved = append(l.resolved, a)
 	}
-	l.keepPreface(preface)
+	l.keepPreface(all[:all.firstMember()])
 }
 
 // isCutText reports whether a list ends as no template ends it.
@@ -88,14 +83,11 @@ func isCutText(text string) bool {
 }
 
 // keepPreface keeps what a team's own template has put before the list. The default one only repeats annotations there.
-func (l *list) keepPreface(text string) {
-	var lines []string
-	for line := range strings.SplitSeq(events.Cut(text, events.MaxAlertDescription), "\n") {
-		if line != "Alerts Firing:" && line != "**Firing**" && !strings.HasPrefix(line, "Value: ") {
-			lines = append(lines, line)
-		}
+func (l *list) keepPreface(preface lines) {
+	for len(preface) > 0 && (isGap(preface[len(preface)-1]) || isFiringHeading(preface[len(preface)-1])) {
+		preface = preface[:len(preface)-1]
 	}
-	text = strings.TrimSpace(strings.Join(lines, "\n"))
+	text := strings.TrimSpace(events.Cut(strings.Join(preface, "\n"), events.MaxAlertDescription))
 	notes := l.shared(func(a member) fields { return a.Annotations })
 	var values []string
 	for _, name := range slices.Sorted(maps.Keys(notes)) {
@@ -104,68 +96,6 @@ func (l *list) keepPreface(text string) {
 	if !slices.Equal(strings.Fields(text), strings.Fields(strings.Join(values, " "))) {
 		l.preface = text
 	}
-}
-
-// textReader reads a list line by line.
-type textReader struct {
-	members  []member
-	into     fields // the labels or annotations that it is in; nil: neither
-	name     string // of the last of them, whose value may have more lines
-	inLabels bool
-	values   string // of the next member; Grafana writes them first
-}
-
-func (r *textReader) read(line string) {
-	heading, rest, _ := strings.Cut(line, ": ")
-	switch {
-	case heading == "Value":
-		r.values = rest
-		return
-	case line == "Labels:":
-		r.enter(fields{})
-		r.inLabels = true
-		r.members = append(r.members, member{Labels: r.into, Annotations: fields{"values": r.values}})
-		r.values = ""
-		return
-	case len(r.members) == 0:
-		return
-	}
-	a := &r.members[len(r.members)-1]
-	link := a.linkAfter(strings.TrimSuffix(heading, ":"))
-	switch name, value, isPair := pairIn(line); {
-	case line == "Annotations:":
-		r.enter(a.Annotations)
-	case link != nil:
-		*link = text(rest)
-		r.enter(nil)
-	case isPair && r.into != nil && len(r.into) < mostFields:
-		r.into[name] = value
-		r.name = name
-	case !isPair && r.name != "" && line != "" && len(r.into[r.name]) < events.MaxAlertDescription:
-		r.into[r.name] += "\n" + line
-	}
-}
-
-// enter begins a part of a member.
-func (r *textReader) enter(part fields) {
-	r.into = part
-	r.name = ""
-	r.inLabels = false
-}
-
-// linkAfter returns where the link after a heading belongs; nil if no link follows it.
-func (a *member) linkAfter(heading string) *text {
-	switch heading {
-	case "Source":
-		return &a.Generator
-	case "Dashboard":
-		return &a.Dashboard
-	case "Panel":
-		return &a.Panel
-	case "Silence":
-		return new(text) // Silences are made here.
-	}
-	return nil
 }
 
 // shared returns the labels or annotations that all members have.
@@ -192,12 +122,12 @@ func (l list) described(common fields) string {
 		return b.String()
 	}
 	for line := range strings.SplitSeq(l.text, "\n") {
-		switch name, value, isPair := pairIn(line); {
-		case isPair && common[name] != value:
+		switch name, value, ok := pairIn(line); {
+		case ok && common[name] != value:
 			b.WriteString(name + ": " + value + "\n")
 		case line == "Labels:":
 			b.WriteString("\n")
-		case !isPair && !slices.Contains([]string{"", "Alerts Firing:", "Annotations:", "Source:"}, strings.TrimSpace(line)):
+		case !ok && !slices.Contains([]string{"", "Alerts Firing:", "Annotations:", "Source:"}, strings.TrimSpace(line)):
 			b.WriteString(line + "\n")
 		}
 	}

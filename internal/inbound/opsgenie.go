@@ -60,11 +60,14 @@ func Opsgenie(body []byte, newID string) (Message, error) {
 	maps.Copy(f.labels, o.Details)
 	var members list
 	if strings.Contains("\n"+f.description, "\nLabels:\n") {
-		members = readList(f.description)
+		members = readList(f.description, countOf(f.title, ""))
+	}
+	if len(members.members) == 0 {
+		members = list{} // The description is the sender's own text.
 	}
 	f.linksAmongLabels()
 	f.link("Source", string(o.Source))
-	return f.message(members, ""), nil
+	return f.message(members), nil
 }
 
 // ErrNoAction means that dmonitor doesn't have this part of Opsgenie's API.

@@ -51,14 +51,21 @@ func PagerDuty(body []byte, newID string) (Message, error) {
 	case e.Action == "trigger" && e.Payload.Summary == "":
 		return Message{}, errors.New("payload.summary is missing")
 	case e.Action == "trigger":
-		details := e.Payload.Details // Alertmanager and Grafana list the alerts of the group there.
-		return e.firing(cmp.Or(r.Key, newID)).message(readList(details["firing"]), details["num_firing"]), nil
+		return e.firing(cmp.Or(r.Key, newID)).message(e.members()), nil
 	case r.Action == "":
 		return Message{}, errors.New("event_action: want trigger, acknowledge or resolve")
 	case r.Key == "":
 		return Message{}, errors.New("dedup_key is missing")
 	}
 	return Message{ID: r.Key, reports: []alert.Report{r}, scope: groupScope{}}, nil
+}
+
+// members returns the alerts of the group, which Alertmanager and Grafana list in the details.
+func (e *pagerDutyEvent) members() list {
+	details := e.Payload.Details
+	l := readList(details["firing"], countOf(string(e.Payload.Summary), details["num_firing"]))
+	l.resolved = readList(details["resolved"], details["num_resolved"]).members
+	return l
 }
 
 func (e *pagerDutyEvent) firing(key string) firing {

@@ -1,0 +1,52 @@
+package inbound
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// A description may have any line that a template writes, too.
+func TestAnAnnotationStaysText(t *testing.T) {
+	const forged = "Labels:\n - alertname = X\nAnnotations:\n - note = x\nSource: http://x/"
+	for _, text := range []string{
+		"Labels:", "Labels:\nnone", "Labels:\n - pod = x", "Source: the log", "Source: http://wiki/", "Source: http://wiki/\nLabels:\n - pod = x", "Value: 95",
+		"Annotations:", "Dashboard: http://g/", "Silence: never", "Alerts Resolved:", "**Resolved**\nnone", "Alerts Firing:", forged,
+	} {
+		for _, last := range []string{"", " - summary = Full\n"} {
+			description := "See\n" + text
+			one := "Labels:\n - alertname = Full\n - host = %s\nAnnotations:\n - description = " + description + "\n" + last + "Source: http://p/\n"
+			members := fmt.Sprintf(one+one, "a", "b")
+			for format, body := range map[string]string{
+				"PagerDuty": `{"event_action":"trigger","payload":{"summary":"[FIRING:2] Full","custom_details":{"firing":` + quoted(members) + `}}}`,
+				"Opsgenie":  `{"message":"[FIRING:2] Full","description":` + quoted(description+"\nAlerts Firing:\n"+members) + `}`,
+			} {
+				m, err := map[string]func([]byte) (Message, error){"PagerDuty": pagerDuty, "Opsgenie": opsgenie}[format]([]byte(body))
+				if err != nil || len(m.reports) != 2 || !m.scope.(*listScope).complete {
+					t.Errorf("%s, %q:\n%s", format, text, shown(m, err))
+					continue
+				}
+				for _, r := range m.reports {
+					a := r.Alert
+					if a.Title != "Full" || !strings.HasPrefix(a.Description, description) || len(a.Labels) != 2 || fmt.Sprint(a.Links) != "[{Graph http://p/}]" {
+						t.Errorf("%s, %q: %+v", format, text, a)
+					}
+				}
+			}
+		}
+	}
+}
+
+func quoted(text string) string {
+	data, _ := json.Marshal(text) // A text never fails.
+	return string(data)
+}
+
+func TestADescriptionWithoutAListStaysAsItIs(t *testing.T) {
+	const description = "Full\nLabels:\nnone\nSource:"
+	m, err := opsgenie([]byte(`{"message":"x","description":` + quoted(description) + `}`))
+	if err != nil || m.reports[0].Alert.Description != description {
+		t.Error(shown(m, err))
+	}
+}
