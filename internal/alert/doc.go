@@ -25,7 +25,8 @@
 //   - a repetition of an outage with a lower severity may begin a warning, which ends then: only the missed firing says that it is a repetition;
 //   - a late copy of a firing may interrupt a warning, which begins again then.
 //
-// The simulator counts all but the first: 5 outages and 6 warnings too many in 1,200 stories, half of which have missed reports.
+// The simulator counts the outages: 5 too many in 1,200 stories, half of which have missed reports. It accepts a warning too many only in
+// the last two situations, and only from an arbiter that has missed the report in question.
 //
 // After a clock that was ahead has dated a report, the later events of that alert have times just after it, until the real time has caught
 // up. They are committed and sent at once all the same.

@@ -88,6 +88,7 @@ type sender struct {
 	starts time.Time
 	over   bool
 	sent   []told
+	turns  []turn
 	ahead  time.Duration // its clock
 	referee
 }
@@ -182,20 +183,18 @@ func (w *world) disturb() {
 // never has two open outages of one alert: see commit.
 func TestSimulation(t *testing.T) {
 	t.Parallel()
-	var extra surplus
+	var extra uint64
 	for seed := range *seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { simulate(t, seed, &extra) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { extra += simulate(t, seed) })
 	}
-	t.Logf("%d outages and %d warnings too many in %d stories", extra.outages, extra.warnings, *seeds)
-	if extra.outages > *seeds/200 || extra.warnings > *seeds/200 {
+	t.Logf("%d outages too many in %d stories", extra, *seeds)
+	if extra > *seeds/200 {
 		t.Error("that is more than the package comment says")
 	}
 }
 
-// surplus is how many more there were than one perfect node would have made.
-type surplus struct{ outages, warnings uint64 }
-
-func simulate(t *testing.T, seed uint64, extra *surplus) {
+// simulate returns how many outages were too many.
+func simulate(t *testing.T, seed uint64) (extra uint64) {
 	w := newWorld(t, seed, alert.DefaultLimits)
 	if w.faulty, w.gaps = seed%4 > 0, seed%4 > 1; !w.faulty { // A node that misses a report can't know that its clock is behind.
 		w.nodes[0].ahead, w.nodes[1].ahead = 5*time.Second, -3*time.Second
@@ -205,12 +204,14 @@ func simulate(t *testing.T, seed uint64, extra *surplus) {
 		s := senders[w.rand.IntN(len(senders))]
 		w.now = w.now.Add(time.Millisecond)
 		r := s.next(w)
+		now := turn{told: r, from: w.now}
 		w.insist(r.Report)
 		for s.hear(r, w.received); w.rand.IntN(3) == 0; {
 			if w.send(w.nodes[w.rand.IntN(len(w.nodes))], r.Report) {
 				s.hear(r, w.received)
 			}
 		}
+		s.note(now, w.now)
 		if s.waiting != nil {
 			s.settle(w)
 		}
@@ -223,16 +224,17 @@ func simulate(t *testing.T, seed uint64, extra *surplus) {
 	w.nodes[seed%3].book = nil // for good, with its disk
 	w.pass(7*time.Minute, 2*time.Second)
 	for _, s := range senders {
-		if extra.outages += w.wantLastOutage(s); !w.gaps {
+		if extra += w.wantLastOutage(s); !w.gaps {
 			w.want(fire(s.key), strings.Join(s.events, " "))
 		}
-		extra.warnings += w.wantWarnings(s)
+		w.wantWarnings(s)
 	}
 	for _, n := range w.nodes {
 		if n.book != nil && (n.book.Summary(w.now).Waiting > 0 || len(n.journal) > 0) {
 			t.Errorf("%s doesn't come to rest: %+v", n.name, n.book.Summary(w.now))
 		}
 	}
+	return extra
 }
 
 func (w *world) wantLastOutage(s *sender) (extra uint64) {
@@ -252,15 +254,27 @@ func (w *world) wantLastOutage(s *sender) (extra uint64) {
 	return uint64(max(n-len(s.events), 0) / 2)
 }
 
-func (w *world) wantWarnings(s *sender) (extra uint64) {
+func (w *world) wantWarnings(s *sender) {
 	id := new(fire(s.key)).ID()
-	began := len(slices.DeleteFunc(slices.Clone(w.warned), func(f events.Finding) bool { return f.AlertID() != id || !f.Ended.IsZero() }))
+	began, excused := 0, 0
+	var before events.Finding
+	for _, f := range w.warned {
+		if f.AlertID() != id {
+			continue
+		}
+		if f.Ended.IsZero() {
+			began++
+		}
+		if f.Ended.IsZero() && (w.repeatsMissedOutage(s, f) || w.resumesAfterLateCopy(s, before, f)) {
+			excused++
+		}
+		before = f
+	}
 	open := false
 	for c, f := range w.findings {
 		open = open || c.AlertID() == id && f.is.Ended.IsZero()
 	}
-	if began != s.warnings && !w.gaps || open != (s.level == "warning") {
-		w.t.Errorf("%s: %d warnings, open: %t; want %d, and the level %q", s.key, began, open, s.warnings, s.level)
+	if began != s.warnings && !w.gaps || began-excused > s.warnings || open != (s.level == "warning") {
+		w.t.Errorf("%s: %d warnings, %d of them excused, open: %t; want %d, and the level %q", s.key, began, excused, open, s.warnings, s.level)
 	}
-	return uint64(max(began-s.warnings, 0))
 }

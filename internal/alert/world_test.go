@@ -35,6 +35,7 @@ type world struct {
 	warned    []events.Finding
 	remarks   []events.Remark
 	announced []events.Outage
+	missed    map[string][]alert.Report // by node
 	writes    int
 	received  time.Time // the time that the last report got
 	hint      string    // in the reply to the last request
@@ -60,6 +61,7 @@ type node struct {
 func newWorld(t *testing.T, seed uint64, limits alert.Limits) *world {
 	w := &world{
 		t: t, rand: rand.New(rand.NewPCG(seed, 1)), now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), limits: limits,
+		missed:  map[string][]alert.Report{},
 		files:   map[string]events.Inbound{"prom": {}, "zabbix": {}},
 		records: map[string]stored[alert.Record]{}, last: map[events.Check]stored[events.Outage]{}, findings: map[events.Check]stored[events.Finding]{},
 	}
@@ -123,6 +125,7 @@ func (w *world) send(to *node, reports ...alert.Report) bool {
 		copies, w.received = 0, reports[len(reports)-1].Received
 		for _, n := range w.nodes {
 			if !n.there() || w.gaps && n != to && w.rand.IntN(8) == 0 {
+				w.missed[n.name] = append(w.missed[n.name], reports...)
 				continue
 			}
 			own := reports
