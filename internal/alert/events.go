@@ -41,7 +41,10 @@ func (r *Record) opened(m Mark, by string) *events.Outage {
 func ended(open *events.Outage, m Mark, by string) *events.Outage {
 	o := *open
 	o.Event, o.Time, o.Votes, o.Round, o.Reason, o.By = events.Removed, m.At, nil, "", m.Reason, by
-	if m.Action == Resolve {
+	if m.Action == Resolve && m.Reason != "" {
+		o.Reason = o.ReportedBy + " " + m.Reason
+	}
+	if m.Action == Resolve && m.Reason == "" {
 		o.Event, o.Round, o.Reason = events.Closed, roundOf(m), "resolved by "+o.ReportedBy
 		o.Votes = vote(m, events.OK, "resolved")
 	}

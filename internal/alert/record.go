@@ -84,6 +84,9 @@ func (r *Report) record() Record {
 		if m.Said = r.Ends; !r.Starts.IsZero() { // It ends the firing that it names, also one that took no time.
 			m.Said = moment.Later(r.Ends, r.Starts.Add(1))
 		}
+		if r.format >= exactFormat { // An older node would make another event of it.
+			m.Reason = r.Reason
+		}
 	case Acknowledge:
 		m.By = r.By
 	case Close, expire:

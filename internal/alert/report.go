@@ -41,7 +41,7 @@ type Report struct {
 
 	Check  events.Check `json:"check,omitzero"`   // of Close, which has no key
 	By     string       `json:"by,omitempty"`     // of Acknowledge and Close: who did it
-	Reason string       `json:"reason,omitempty"` // of Close
+	Reason string       `json:"reason,omitempty"` // of Close; of a Resolve that doesn't say that all is well, what the sender has done
 
 	Node     string    `json:"node"`     // that received it; the Intake sets it, and Received
 	Received time.Time `json:"received"` // by that node's clock

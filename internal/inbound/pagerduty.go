@@ -57,7 +57,11 @@ func PagerDuty(body []byte, newID string) (Message, error) {
 	case r.Key == "":
 		return Message{}, errors.New("dedup_key is missing")
 	}
-	return Message{ID: r.Key, reports: []alert.Report{r}, scope: groupScope{}}, nil
+	var all groupScope
+	if l := e.members(); r.Action == alert.Resolve && len(l.resolved) > 0 {
+		all.resolved = l.resolvedSet()
+	}
+	return Message{ID: r.Key, reports: []alert.Report{r}, scope: all}, nil
 }
 
 // members returns the alerts of the group, which Alertmanager and Grafana list in the details.

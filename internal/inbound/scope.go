@@ -76,16 +76,37 @@ func about(r alert.Report, member string) alert.Report {
 }
 
 // groupScope is that of a resolve or an acknowledgement in a vendor's format: all alerts of the key.
-type groupScope struct{}
+type groupScope struct {
+	resolved resolvedSet // nil: the sender lists none, so it means all
+}
+
+// resolvedSet has the members that a sender lists as resolved.
+type resolvedSet map[string]bool
+
+func (l list) resolvedSet() resolvedSet {
+	set := resolvedSet{missingMember: true, "": true} // These two are ours, so no sender lists them.
+	for _, a := range l.resolved {
+		set[a.identity()] = true
+	}
+	return set
+}
+
+// about returns the same report about a member. An end says so if the member has only left the list.
+func (s resolvedSet) about(r alert.Report, member string) alert.Report {
+	if s != nil && !s[member] {
+		r.Reason = "no longer lists it: resolved, silenced or inhibited there"
+	}
+	return about(r, member)
+}
 
 func (groupScope) question(Message) alert.Question { return alert.Question{Members: true} }
 
-func (groupScope) address(m Message, from events.Inbound, k alert.Known) (all []alert.Report, _ error) {
+func (g groupScope) address(m Message, from events.Inbound, k alert.Known) (all []alert.Report, _ error) {
 	for _, r := range m.withMeantKeys(from, k).Reports(from) {
 		all = append(all, r)
 		for _, member := range k.Unended(r.Group()) {
 			if member != "" {
-				all = append(all, about(r, member))
+				all = append(all, g.resolved.about(r, member))
 			}
 		}
 	}
@@ -163,9 +184,10 @@ func (l *listScope) address(m Message, from events.Inbound, k alert.Known) ([]al
 	for _, r := range slices.Concat(m.reports, all) {
 		fires[r.Member] = true
 	}
+	resolved := l.resolvedSet()
 	for _, member := range k.Unended(end.Group()) {
 		if !fires[member] {
-			all = append(all, about(end, member))
+			all = append(all, resolved.about(end, member))
 		}
 	}
 	return all, nil
