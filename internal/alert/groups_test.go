@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -124,6 +125,12 @@ func TestAnAliasWithASlashEndsOnlyItself(t *testing.T) {
 		w.say(w.parsed(inbound.OpsgenieAction("/var", "close", nil)))
 		w.wantHosts("b c", 3)
 	}
+	w.pass(25*time.Hour, 10*time.Minute) // Nobody remembers that it has fired.
+	w.say(w.parsed(inbound.OpsgenieAction("/var", "close", nil)))
+	w.wantHosts("b c", 3)
+	if !strings.Contains(w.hint, `"/var" is not open, but "var" is`) {
+		t.Errorf("hint: %q", w.hint)
+	}
 	for _, action := range []string{"acknowledge", "close"} { // of a sender that doubles the slash
 		w.say(w.parsed(inbound.OpsgenieAction("/41", action, nil)))
 	}
@@ -197,5 +204,44 @@ func TestANewMemberWithTheSameSummaryAfterTheUpgrade(t *testing.T) {
 			group("a", "b", "c")
 			w.wantHosts("a b c", 4)
 		}
+	}
+}
+
+// A member that is silenced or inhibited in Alertmanager leaves the list, too. Only one that is listed as resolved is up.
+func TestAMemberThatOnlyLeavesTheListIsNotUp(t *testing.T) {
+	t.Parallel()
+	a, b, c := critical("a"), critical("b"), critical("c")
+	duty := func(action string, firing []fault, resolved any) []byte {
+		details := object{"firing": listed(firing), "num_firing": len(firing), "resolved": resolved}
+		return jsonOf(object{"event_action": action, "dedup_key": "g", "payload": object{"summary": "Down", "custom_details": details}})
+	}
+	genie := object{"alias": "g", "message": "[FIRING:1] Down", "description": "\nAlerts Firing:\n" + listed([]fault{a}) + "\nAlerts Resolved:\n" + listed([]fault{b})}
+	for name, x := range map[string]struct {
+		parse func([]byte, string) (inbound.Message, error)
+		body  []byte
+		want  string
+	}{
+		"PagerDuty":                {inbound.PagerDuty, duty("trigger", []fault{a}, listed([]fault{b})), "b closed, c removed"},
+		"PagerDuty with JSON":      {inbound.PagerDuty, duty("trigger", []fault{a}, []object{{"labels": b.labels()}}), "b closed, c removed"},
+		"Opsgenie":                 {inbound.Opsgenie, jsonOf(genie), "b closed, c removed"},
+		"a resolve with a list":    {inbound.PagerDuty, duty("resolve", nil, listed([]fault{a, b})), "a closed, b closed, c removed"},
+		"a resolve without a list": {inbound.PagerDuty, duty("resolve", nil, ""), "a closed, b closed, c closed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1, alert.DefaultLimits)
+			w.say(w.parsed(inbound.PagerDuty(duty("trigger", []fault{a, b, c}, ""), "")))
+			w.say(w.parsed(x.parse(x.body, "")))
+			var ends []string
+			for _, o := range w.log[3:] {
+				ends = append(ends, fmt.Sprint(o.Host, " ", o.Event))
+				if (o.Event == events.Removed) != strings.HasPrefix(o.Reason, "prom no longer lists it") {
+					t.Errorf("%s: %s", o.Event, o.Reason)
+				}
+			}
+			slices.Sort(ends)
+			if got := strings.Join(ends, ", "); got != x.want {
+				t.Errorf("got %s", got)
+			}
+		})
 	}
 }

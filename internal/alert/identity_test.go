@@ -254,3 +254,36 @@ func TestAnUpgradeChangesNoPast(t *testing.T) {
 	w.pass(10*time.Minute, 5*time.Second)
 	w.wantHosts("db1?", 2)
 }
+
+func TestTheStatesOfGrafana(t *testing.T) {
+	t.Parallel()
+	for state, want := range map[string]struct{ alone, whileOpen string }{
+		"alerting": {"opened", "opened"},
+		"no_data":  {"opened", "opened"},
+		"pending":  {"", "opened"},
+		"paused":   {"", "opened removed"},
+		"ok":       {"", "opened closed"},
+	} {
+		t.Run(state, func(t *testing.T) {
+			w := newWorld(t, 1, alert.DefaultLimits)
+			say := func(uid, state string) {
+				w.say(w.parsed(inbound.Webhook(jsonOf(object{"alert_uid": uid, "title": "Uplink " + uid, "state": state}))))
+			}
+			say("alone", state)
+			w.want(fire("alone"), want.alone)
+			say("open", "alerting")
+			say("open", state)
+			w.want(fire("open"), want.whileOpen)
+		})
+	}
+}
+
+// For a script, the word may say what is wrong.
+func TestAScriptsJobThatIsPausedFires(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	for _, state := range []string{"paused", "pending"} {
+		w.say(w.parsed(inbound.Webhook(jsonOf(object{"id": state, "host": "db", "title": "Replication is stuck", "state": state}))))
+	}
+	w.wantHosts("db db", 2)
+}

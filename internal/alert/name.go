@@ -73,6 +73,18 @@ func (r Report) Tidied() Report {
 	return r
 }
 
+// Room returns how many of some further labels fit into the report, so that Tidied leaves nothing out for them.
+func (r *Report) Room(labels []events.AlertLabel) int {
+	free := MaxText - sizeOf(&r.Alert)
+	for i, l := range labels {
+		free -= labelSize(l)
+		if free < 0 || len(r.Alert.Fields)+i >= events.MaxAlertFields {
+			return i
+		}
+	}
+	return len(labels)
+}
+
 // plausible returns the zero time for one that senders use to say nothing, or that a message can't carry.
 func plausible(t time.Time) time.Time {
 	if t = t.UTC().Round(0); t.Unix() <= 0 || t.Year() > 9000 {

@@ -16,6 +16,8 @@ const (
 	WebhookPath   = "/alerts/" // + the key
 	PagerDutyPath = "/v2/enqueue"
 	OpsgeniePath  = "/v2/alerts"
+
+	OpsgenieHeartbeatsPath = "/v2/heartbeats" // dmonitor only says what to use instead
 )
 
 // Sender is a file in inbound.d with its key.

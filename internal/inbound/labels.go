@@ -82,22 +82,58 @@ func (m Message) label(r *alert.Report, from *events.Inbound) {
 	}
 	names := from.LabelNames()
 	isNamed := func(l events.AlertLabel) bool { return slices.Contains(names, strings.ToLower(l.Name)) }
-	var named, others []events.AlertLabel
+	var named, others, further []events.AlertLabel
 	for _, l := range r.Alert.Fields {
-		if isNamed(l) {
+		switch {
+		case isNamed(l):
 			named = append(named, l)
-		} else if slices.Contains(vendorFields, l.Name) {
+		case slices.Contains(vendorFields, l.Name):
 			others = append(others, l)
+		case isBeyondList(&r.Alert, l):
+			further = append(further, l)
 		}
 	}
 	others = within(others, vendorRoom)
 	r.Alert.Fields = fitted(named, others)
+	r.Alert.Fields = append(r.Alert.Fields, further[:r.Room(further)]...) // A silence may name them.
 	if len(names) == 0 || len(r.Tidied().Alert.Labels) == len(r.Alert.Labels) {
 		return
 	}
 	// The alert is too large, so it will lose labels. It never loses fields.
 	endangered := slices.DeleteFunc(slices.Clone(r.Alert.Labels), func(l events.AlertLabel) bool { return !isNamed(l) })
 	r.Alert.Fields = fitted(slices.Concat(endangered, named), others)
+}
+
+// isBeyondList reports whether a label isn't listed only because the list is full.
+func isBeyondList(a *events.Alert, l events.AlertLabel) bool {
+	return len(a.Labels) == events.MaxAlertLabels && !strings.HasPrefix(l.Name, "__")
+}
+
+// LostLabels names the labels that the first alert with too many loses; empty if none does.
+func (m Message) LostLabels(from events.Inbound) string {
+	for _, r := range m.reports {
+		if r.Action != alert.Fire {
+			continue
+		}
+		wanted := slices.Clone(r.Alert.Labels)
+		for _, l := range r.Alert.Fields {
+			if isBeyondList(&r.Alert, l) {
+				wanted = append(wanted, l)
+			}
+		}
+		m.label(&r, &from)
+		kept := r.Tidied().Alert
+		var lost []string
+		for _, l := range wanted {
+			if len(kept.Values(l.Name)) == 0 {
+				lost = append(lost, l.Name)
+			}
+		}
+		if len(lost) > 0 {
+			return "the labels " + events.CleanText(strings.Join(slices.Compact(lost), ", "), events.MaxAlertLabel) + ", because an alert has too many"
+		}
+	}
+	return ""
 }
 
 // fitted returns as many fields as an alert may have. Tags and responders give way first, because only they can be many.

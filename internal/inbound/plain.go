@@ -37,9 +37,30 @@ var (
 	// states are the values of the field state that we understand. Other tools have that field, too, so another value is no mistake.
 	states = map[string]alert.Action{
 		"alerting": alert.Fire, "firing": alert.Fire, "ok": alert.Resolve, "resolved": alert.Resolve, "acknowledged": alert.Acknowledge,
+		"no_data": alert.Fire,
 	}
 	statuses = map[string]alert.Action{"firing": alert.Fire, "resolved": alert.Resolve, "acknowledged": alert.Acknowledge}
 )
+
+// The states of Grafana's older alerts in which a rule neither fires nor is well.
+const (
+	statePaused  = "paused"
+	statePending = "pending"
+)
+
+// stateAction returns what the field state says; empty if nothing.
+func (p *plain) stateAction() alert.Action {
+	if p.isIn(statePaused) {
+		return alert.Resolve
+	}
+	return states[strings.ToLower(string(p.State))]
+}
+
+// isIn reports whether an alert is in a state of Grafana. A script, which has our own fields, may mean a job that is stuck.
+func (p *plain) isIn(state string) bool {
+	isScript := p.Status != "" || p.UID == "" && (p.ID != "" || p.Host != "")
+	return !isScript && strings.EqualFold(string(p.State), state)
+}
 
 // readPlain reads one alert. Without an id, host and title are its identity.
 func readPlain(body []byte) (Message, error) {
@@ -50,20 +71,26 @@ func readPlain(body []byte) (Message, error) {
 	if p.ID == "" && p.UID == "" && p.Title == "" {
 		return Message{}, errors.New(`want "title" or "id", or the "alerts" of Alertmanager or Grafana`)
 	}
-	byStatus, byState := statuses[strings.ToLower(string(p.Status))], states[strings.ToLower(string(p.State))]
+	byStatus, byState := statuses[strings.ToLower(string(p.Status))], p.stateAction()
 	if p.Status != "" && byStatus == "" {
 		return Message{}, errors.New("status: want firing, acknowledged or resolved")
 	}
 	action := cmp.Or(byStatus, byState, alert.Fire)
 	byTitle := hash(strings.ToLower(string(p.Host)) + "\n" + string(p.Title))
 	r := p.report(cmp.Or(string(p.ID), string(p.UID), byTitle), action)
+	if p.isIn(statePending) {
+		return Message{ID: r.Key}, nil
+	}
+	if p.isIn(statePaused) {
+		r.Reason = "has paused it"
+	}
 	whole := r
 	whole.Member = ""
 	if p.Title != "" { // An older node ignores alert_uid.
 		whole.Key = cmp.Or(string(p.ID), byTitle)
 	}
 	m := Message{ID: r.Key, reports: []alert.Report{r}, whole: []alert.Report{whole}, scope: scriptScope{}, namesHost: hostIn(string(p.Host)) != ""}
-	m.endsByTitle = r.Key == byTitle && byStatus == "" && byState == alert.Resolve
+	m.endsByTitle = r.Key == byTitle && byStatus == "" && byState == alert.Resolve && r.Reason == ""
 	m.noteIgnored(body, byState == action, byStatus != "" || byState != "")
 	return m, nil
 }

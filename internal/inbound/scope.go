@@ -2,6 +2,8 @@ package inbound
 
 import (
 	"errors"
+	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
@@ -113,12 +115,30 @@ func (g groupScope) address(m Message, from events.Inbound, k alert.Known) (all 
 	return all, doubt(k)
 }
 
-// withMeantKeys returns a message without the second reading of its key (see OpsgenieAction), unless the first has certainly never fired.
+// isGenerated matches the ids that tools make: numbers, hashes and UUIDs, and those of dmonitor's replies. No path looks like them.
+var isGenerated = regexp.MustCompile(`^(\d+|[0-9a-fA-F-]{32,}|[A-Z2-7]{26})$`).MatchString
+
+// withMeantKeys returns a message without the second reading of its key (see OpsgenieAction), unless that is a generated id and the first
+// has certainly never fired. "/var" and "var" are two alerts, and a script may close one whenever all is well.
 func (m Message) withMeantKeys(from events.Inbound, k alert.Known) Message {
-	if k.Unsure || k.HasFired(groupOf(m.reports[0], from)) {
+	second := m.reports[len(m.reports)-1]
+	if !isGenerated(second.Key) || k.Unsure || k.HasFired(groupOf(m.reports[0], from)) {
 		return m.with(m.reports[:1])
 	}
 	return m
+}
+
+// missedBySlash says so if an alias has never fired, but is open without its first slash. reports are from Addressed.
+func (m Message) missedBySlash(reports []alert.Report, k alert.Known) string {
+	if len(m.reports) != 2 || len(reports) != 1 || k.HasFired(reports[0].Group()) {
+		return ""
+	}
+	second := m.reports[1]
+	if len(k.Open(groupOf(second, events.Inbound{Name: reports[0].Sender}))) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the alias %q is not open, but %q is; if that is meant, remove the slash at the end of the sender's URL",
+		events.Excerpt(m.reports[0].Key), events.Excerpt(second.Key))
 }
 
 // doubt returns an error if alerts may be missing from what is known.

@@ -31,7 +31,7 @@ type Alert struct {
 	Recipients  []string     `json:"recipients,omitempty"` // whom that person has named
 
 	// Fields count as labels for rules and silences, but notifications don't list them: a vendor's priority, responders and tags, and labels
-	// that a rule names and that have no place in Labels. A name may be there several times.
+	// that have no place in Labels. A name may be there several times.
 	Fields []AlertLabel `json:"fields,omitempty"`
 
 	NoExpiry bool `json:"no_expiry,omitempty"` // of an outage: it stays open until its sender resolves it or somebody closes it

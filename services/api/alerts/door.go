@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -212,8 +213,8 @@ func (d *Door) hearMeaning(x *exchange, r store.Request, accepted bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	h, id := d.heard[x.sender.Name], beat.HashID(x.message.ID)
-	if x.message.Ignored != "" {
-		r.Reason = x.message.Ignored
+	if ignored := strings.Trim(x.message.Ignored+"; "+x.lost, "; "); ignored != "" {
+		r.Reason = ignored
 		h.Ignored = r
 	}
 	if accepted && x.message.Elsewhere != "" {

@@ -44,6 +44,9 @@ func formatOf(r *http.Request) format {
 	if strings.HasPrefix(clean, inbound.OpsgeniePath+"/") {
 		return opsgenieRequest(r)
 	}
+	if strings.HasPrefix(clean, inbound.OpsgenieHeartbeatsPath+"/") {
+		return heartbeat{}
+	}
 	if clean == inbound.PagerDutyPath+"/" {
 		return &pagerDuty{}
 	}
@@ -108,6 +111,15 @@ func (*pagerDuty) refused(why string) reply {
 type opsgenie struct {
 	first, second string
 	isPoll        bool
+}
+
+// heartbeat is a request for one of Opsgenie's heartbeats. It gets noHeartbeats, whatever its key.
+type heartbeat struct{ opsgenie }
+
+var noHeartbeats = &refusal{
+	http.StatusNotFound,
+	"dmonitor doesn't have Opsgenie's heartbeats, so nobody is notified when this job stops; " +
+		"make a heartbeat check, and call the address that this prints: dmonitor add HOST JOB --expect SCHEDULE",
 }
 
 // beforeAlias matches the path of Opsgenie's alerts.

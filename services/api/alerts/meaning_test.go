@@ -1,7 +1,9 @@
 package alerts
 
 import (
+	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -27,7 +29,8 @@ func TestAnAliasMayHaveSlashes(t *testing.T) {
 		"//v2/alerts/db/disk/close/":           "db/disk",
 		"/v2/alerts/https://shop/a/../b/close": "https://shop/a/../b",
 		"/v2/alerts/requests/close":            "requests",
-		"/v2/alerts//var/log/close":            "/var/log var/log", // or the sender's URL ends with a slash
+		"/v2/alerts//var/log/close":            "/var/log",
+		"/v2/alerts//41/close":                 "/41 41", // The sender's URL may end with a slash.
 	} {
 		w.reports = nil
 		code, _ := w.send("POST "+path+"?identifierType=alias", nil)
@@ -150,5 +153,41 @@ func TestRulesAndHostLabelsApplyToEachMember(t *testing.T) {
 	}
 	if got := strings.Join(hosts, " "); got != "n1 n3 n4 n5 " || len(ids) != 4 {
 		t.Errorf("hosts %q, %d alerts", got, len(ids))
+	}
+}
+
+func TestAHeartbeatOfOpsgenieLearnsWhatToUse(t *testing.T) {
+	w := configured(t)
+	for _, authorization := range []string{"GenieKey " + key, "GenieKey another", ""} {
+		r, reply := httptest.NewRequest(http.MethodGet, "/v2/heartbeats/backup/ping", nil), httptest.NewRecorder()
+		r.Header.Set("Authorization", authorization)
+		if !Claims(r) {
+			t.Fatal("not claimed")
+		}
+		w.ServeHTTP(reply, r)
+		if reply.Code != http.StatusNotFound || !strings.Contains(reply.Body.String(), "heartbeat check") {
+			t.Errorf("%q: %d %s", authorization, reply.Code, reply.Body)
+		}
+	}
+	if got := w.shown(); !strings.Contains(got, "heartbeat check") {
+		t.Errorf("problems: %s", got)
+	}
+}
+
+// The labels that a notification doesn't list still count for silences. Those that have no place at all show as ignored.
+func TestManyLabels(t *testing.T) {
+	for n, lost := range map[int]string{40: "", 98: "the labels l096, l097, because an alert has too many"} {
+		w := configured(t)
+		var labels []string
+		for i := range n {
+			labels = append(labels, fmt.Sprintf(`"l%03d":"x"`, i))
+		}
+		w.post(key, `{"alerts":[{"labels":{`+strings.Join(labels, ",")+`}}]}`)
+		if a := w.reports[0].Tidied().Alert; len(a.Values("l000")) != 1 || len(a.Values("l039")) != 1 {
+			t.Errorf("%d labels: %+v", n, a)
+		}
+		if got := w.reception().Senders["tool"].Ignored.Reason; got != lost {
+			t.Errorf("%d labels: ignored %q", n, got)
+		}
 	}
 }

@@ -37,6 +37,7 @@ type exchange struct {
 	sender  sender // without a name: the key is unknown
 	message inbound.Message
 	tally   inbound.Tally
+	lost    string // which labels have no place
 	unclear string // why it may not have done what its sender meant
 }
 
@@ -47,6 +48,9 @@ func Claims(r *http.Request) bool { return formatOf(r) != nil }
 func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &exchange{Request: r, format: formatOf(r)}
 	no := d.identify(x)
+	if _, isHeartbeat := x.format.(heartbeat); isHeartbeat {
+		no = noHeartbeats
+	}
 	if no == nil {
 		no = d.take(x)
 	}
@@ -144,6 +148,7 @@ func (d *Door) deliver(ctx context.Context, x *exchange) error {
 	for i := range reports {
 		reports[i].Host = s.hosts()(reports[i].Host)
 	}
+	x.lost = x.message.LostLabels(s.Inbound)
 	x.unclear = x.message.Unclear(known)
 	x.message.Elsewhere = x.message.Missed(reports, known)
 	return cmp.Or(d.o.Intake.Accept(ctx, reports), unaddressed)
