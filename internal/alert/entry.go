@@ -32,6 +32,7 @@ type entry struct {
 
 	news        bool      // it has an event to commit
 	paid        bool      // the pace of its source has let that one pass
+	share       *share    // of that pace; nil: it isn't looked up yet
 	hurried     bool      // an intake may wait for its record
 	lastCounted time.Time // its last event, as the pace knows it
 }

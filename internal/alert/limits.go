@@ -148,7 +148,7 @@ func (b *Book) admits(s *source, r *Report, now time.Time) bool {
 
 // tendSource lets more events pass, notes whether a source's file is missing, and ends its overflow when that is over.
 func (b *Book) tendSource(s *source, now time.Time) {
-	s.spent = max(s.spent-PerSecond, 0)
+	s.tick()
 	if _, has := b.catalog.Inbound[s.name]; has || b.catalog.Inbound == nil || s.name == people {
 		s.missing = time.Time{}
 	} else {

@@ -1,6 +1,7 @@
 package alert_test
 
 import (
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -129,4 +130,111 @@ func TestANewNameOvertakesItsSendersFlood(t *testing.T) {
 	if len(others) != 5 {
 		t.Errorf("%d of %d events have a new name, want 5", len(others), len(w.log))
 	}
+}
+
+// offer is accept, but the arbiter looks at the reports before its next Tick, as a real one does.
+func (w *world) offer(reports ...alert.Report) {
+	w.send(w.nodes[0], reports...)
+	w.work(w.nodes[0])
+	w.pass(time.Second, time.Second)
+}
+
+// ofTeam returns the reports of a flood with a label for a rule.
+func ofTeam(team string, all []alert.Report) []alert.Report {
+	for i := range all {
+		all[i].Alert.Labels = []events.AlertLabel{{Name: "team", Value: team}}
+	}
+	return all
+}
+
+// logged counts the events of a kind about a team's alerts.
+func (w *world) logged(team string, e events.Event) (n int) {
+	for _, o := range w.log {
+		if o.Event == e && slices.Contains(o.Alert.Values("team"), team) {
+			n++
+		}
+	}
+	return n
+}
+
+func newWorldOfTeams(t *testing.T) *world {
+	t.Helper()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	var file events.Inbound
+	for _, team := range []string{"db", "web"} {
+		match := events.LabelMatch{Name: "team", Patterns: []string{team}}
+		file.Rules = append(file.Rules, events.AlertRule{Labels: []events.LabelMatch{match}, Recipients: []string{"rota/" + team}})
+	}
+	w.files["prom"] = file
+	w.pass(time.Second, time.Second)
+	return w
+}
+
+// The alerts of both teams have one sender and one name.
+func TestATeamWaitsForNoFloodOfAnotherTeam(t *testing.T) {
+	t.Parallel()
+	w := newWorldOfTeams(t)
+	w.offer(ofTeam("web", flood("prom", 0, 900, fire))...)
+	w.pass(5*time.Second, time.Second)
+	w.offer(ofTeam("db", flood("prom", 900, 905, fire))...)
+	if n := w.logged("db", events.Opened); n != 5 {
+		t.Errorf("%d of 5 alerts have begun", n)
+	}
+	w.offer(flood("prom", 900, 905, resolve)...)
+	if n := w.logged("db", events.Closed); n != 5 {
+		t.Errorf("%d of 5 alerts have ended", n)
+	}
+}
+
+func TestTheFloodsOfTwoTeamsShareOnePace(t *testing.T) {
+	t.Parallel()
+	w := newWorldOfTeams(t)
+	w.offer(ofTeam("web", flood("prom", 0, 600, fire))...)
+	w.offer(ofTeam("db", flood("prom", 600, 1200, fire))...)
+	w.drain(700)
+	if n := w.logged("db", events.Opened); n < 280 || n > 350 {
+		t.Errorf("the second team has %d of %d events", n, len(w.log))
+	}
+}
+
+// People would get DOWN for what is over: the mailers learn of an end only from the log.
+func TestEndsWaitForNoFloodOfBeginnings(t *testing.T) {
+	t.Parallel()
+	w := newWorldOfTeams(t)
+	w.offer(ofTeam("web", flood("prom", 0, 900, fire))...)
+	w.pass(5*time.Second, time.Second)
+	var ends []alert.Report
+	for _, r := range flood("prom", 0, 900, resolve) {
+		isOpen := slices.ContainsFunc(w.log, func(o events.Outage) bool { return o.AlertID() == r.ID() })
+		if isOpen && len(ends) < 75 {
+			ends = append(ends, r)
+		}
+	}
+	w.offer(ends...)
+	w.pass(6*time.Second, time.Second)
+	if n := w.logged("web", events.Closed); n != 75 {
+		t.Errorf("%d of 75 alerts have ended", n)
+	}
+}
+
+func TestWhatIsOverBeforeItsTurnEndsAsItBegins(t *testing.T) {
+	t.Parallel()
+	w := newWorldOfTeams(t)
+	w.offer(ofTeam("web", flood("prom", 0, 400, fire))...)
+	open := len(w.log)
+	w.offer(flood("prom", 0, 400, resolve)...)
+	for seconds := 1; len(w.log) < 800 && seconds < 40; seconds++ {
+		w.pass(time.Second, time.Second)
+		began := map[events.Check]bool{}
+		for _, o := range w.log[open:] {
+			began[o.Check] = o.Event == events.Opened
+		}
+		if slices.Contains(slices.Collect(maps.Values(began)), true) {
+			t.Fatalf("after %d s, an alert is open that began after its resolve", seconds)
+		}
+		if len(w.log) > open+2*alert.AtOnce+seconds*alert.PerSecond {
+			t.Fatalf("%d events in %d s", len(w.log)-open, seconds)
+		}
+	}
+	w.wantOpen("prom", "")
 }
