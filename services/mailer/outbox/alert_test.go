@@ -16,6 +16,9 @@ func (w *world) alert(name string, to ...string) string {
 		w.alerts = map[events.Check]*events.Alert{}
 	}
 	w.alerts[check(name)] = &events.Alert{Title: "Disk is full", Manual: len(to) > 0, Recipients: to}
+	if len(w.conf.Inbound) == 0 {
+		w.inbound()
+	}
 	return name
 }
 
@@ -137,4 +140,41 @@ func TestAlertsDelayNoCheck(t *testing.T) {
 	w.wait(second)
 	w.down(www)
 	w.expect(w.lastMail().says() == "DOWN www/ssh", "the last message says %s", w.lastMail().says())
+}
+
+// A minute passes before the alerts of a removed sender end. Meanwhile their recipients seem to be the operators, or those of their hosts.
+func TestRemovingASenderWakesNobody(t *testing.T) {
+	for name, file := range map[string]events.Inbound{
+		"with recipients": {Name: "prometheus", Recipients: []string{boss}},
+		"with none":       {Name: "prometheus", NoRecipients: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 2, to("rota/ops"), to(cat))
+			w.format = events.Format
+			w.edit(func(c *events.Contribution) { c.Inbound = []events.Inbound{file} })
+			w.down(w.alert(disk))
+			w.wait(10 * minute)
+			w.edit(func(c *events.Contribution) { c.Inbound = nil })
+			w.wait(minute)
+			w.happens(events.Removed, []string{disk})
+			w.wait(minute)
+			w.want(ann)
+			w.want(cat)
+			if !file.NoRecipients {
+				w.want(boss, "DOWN "+disk, "REMOVED "+disk)
+			}
+		})
+	}
+}
+
+func TestAnAlertEscalatesWhenItsSenderIsBack(t *testing.T) {
+	w := newWorld(t, 2, to(cat), after(15*minute, boss))
+	w.inbound(bob, boss)
+	w.down(w.alert(disk))
+	w.wait(14*minute + 30*second)
+	w.edit(func(c *events.Contribution) { c.Inbound = nil })
+	w.wait(50 * second)
+	w.inbound(bob, boss)
+	w.wait(minute)
+	w.want(boss, "15m20s DOWN "+disk)
 }

@@ -50,7 +50,7 @@ func (o *owing) lasting() {
 		return
 	}
 	o.acknowledgement(x, st.ForGood)
-	if !st.Wakes {
+	if !st.Wakes || o.hasLostSender(o.t) {
 		return
 	}
 	recipients := x.recipients(o.catalog)

@@ -48,6 +48,14 @@ func (x *story) isUnheard() bool {
 	})
 }
 
+// hasLostSender reports whether a topic is an alert whose file in inbound.d is gone. It ends in a minute, unless the file comes back.
+// Until then, nobody knows whom that file named.
+func (s *State) hasLostSender(t *topic) bool {
+	reported, isAlert := s.alerts[t.check]
+	_, hasFile := s.catalog.Inbound[reported.By]
+	return isAlert && !reported.Manual && !hasFile
+}
+
 // untimed returns those whom the files name, and who are always notified at once.
 func untimed(c *events.Catalog, t *topic) []events.Recipient {
 	if t.isTrouble() {
