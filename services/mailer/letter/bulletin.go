@@ -46,7 +46,7 @@ func bulletinName(k events.BulletinKind) string {
 	case events.BulletinDigest:
 		return "digest of the warnings; the line warnings: in your file in alert.d decides whether you get it"
 	case events.BulletinWarning:
-		return "warnings at once; the line warnings: in your file in alert.d decides whether you get them"
+		return "news of warnings; the line warnings: in your file in alert.d decides whether and when you get them"
 	case events.BulletinReport:
 		return "monthly report; the line reports: in your file in alert.d decides whether you get it"
 	case events.BulletinGroup:
