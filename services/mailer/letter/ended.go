@@ -37,8 +37,8 @@ func isWholeOutage(items []Item) bool {
 // describeEnded says when a check was down, and why people are only notified now.
 func (v *view) describeEnded(n events.Notice, o Options) {
 	ev := n.Outage
-	down := events.Span(o.Closed.Sub(ev.Opened))
-	v.State, v.When, v.InBrief = "WAS DOWN", " "+period(ev.Opened, o.Closed), "down "+down
+	down := lasted(ev.Opened, o.Closed, o.Now)
+	v.State, v.When, v.InBrief = "WAS DOWN", " "+period(ev.Opened, o.Closed), downFor(down)
 	if why := whyLateInBrief(n, o); why != "" {
 		v.InBrief = "late: " + why
 	}

@@ -106,7 +106,7 @@ func WriteGroup(items []Item, o Options) Letter {
 	if o.Host != nil && o.Host.ack(lines) != "" {
 		s.Commands = append(s.Commands, o.Host.ack(lines))
 	}
-	s.Wheres, s.Rows = wheresAndRows(lines)
+	s.Wheres, s.Rows = wheresAndRows(lines, o.Now)
 	for _, x := range lines {
 		if x.state() == stillDown && x.acknowledged == nil && ackCommand(*x.opened) != "" && len(s.Commands) == 2 { // One is enough as an example.
 			s.Commands = append(s.Commands, ackCommand(*x.opened))
@@ -241,21 +241,21 @@ func (x *outageLine) state() string {
 }
 
 // row returns the check, its state, and what there is to say about it.
-func (x *outageLine) row() []string {
-	r := x.news()
+func (x *outageLine) row(now time.Time) []string {
+	r := x.news(now)
 	if x.acknowledged != nil { // Before the output, which may be cut.
 		r = slices.Insert(r, 2, acknowledgement(x.acknowledged))
 	}
 	return r
 }
 
-func (x *outageLine) news() []string {
+func (x *outageLine) news(now time.Time) []string {
 	r := []string{x.name, x.state()}
 	switch x.state() {
 	case "STEADY":
 		return append(r, "up since "+stamp(x.closed.Time), events.Cut(line(x.remark.Reason), maxFirstLine))
 	case stateFlapping, stillDown:
-		return append(r, "for "+events.Span(x.remark.Time.Sub(x.opened.Opened)), "since "+stamp(x.opened.Opened), events.Cut(line(x.remark.Reason), maxFirstLine)+outputOf(x.opened))
+		return append(r, "for "+lasted(x.opened.Opened, x.remark.Time, now), "since "+stamp(x.opened.Opened), events.Cut(line(x.remark.Reason), maxFirstLine)+outputOf(x.opened))
 	}
 	up := ", up since "
 	switch {
@@ -268,14 +268,14 @@ func (x *outageLine) news() []string {
 	}
 	switch {
 	case x.opened == nil && x.removed:
-		return append(r, "was down for "+events.Span(x.closed.Time.Sub(x.closed.Opened)), "since "+stamp(x.closed.Opened)+up+stamp(x.closed.Time))
+		return append(r, "was down for "+lasted(x.closed.Opened, x.closed.Time, now), "since "+stamp(x.closed.Opened)+up+stamp(x.closed.Time))
 	case x.opened == nil:
-		return append(r, "down "+events.Span(x.closed.Time.Sub(x.closed.Opened)), "up since "+stamp(x.closed.Time)+gapOf(x.closed))
+		return append(r, downFor(lasted(x.closed.Opened, x.closed.Time, now)), "up since "+stamp(x.closed.Time)+gapOf(x.closed))
 	case x.closed != nil:
-		return append(r, "was down for "+events.Span(x.closed.Time.Sub(x.closed.Opened))+gapOf(x.closed),
+		return append(r, "was down for "+lasted(x.closed.Opened, x.closed.Time, now)+gapOf(x.closed),
 			"since "+stamp(x.opened.Time)+up+stamp(x.closed.Time)+outputOf(x.opened))
 	case !x.ended.IsZero():
-		return append(r, "was down for "+events.Span(x.ended.Sub(x.opened.Opened)), "since "+stamp(x.opened.Time)+up+stamp(x.ended)+outputOf(x.opened))
+		return append(r, "was down for "+lasted(x.opened.Opened, x.ended, now), "since "+stamp(x.opened.Time)+up+stamp(x.ended)+outputOf(x.opened))
 	}
 	v := view{ShowSite: events.HaveSites(x.opened.Votes)}
 	who := v.reporters(*x.opened, events.Down)

@@ -16,7 +16,7 @@ func (v *view) describeRemark(ev events.Outage, r events.Remark, o Options) {
 	why := strings.TrimSuffix(events.Cut(line(r.Reason), maxReason), ".")
 	switch r.Kind {
 	case events.Steady:
-		v.State, v.InBrief = "STEADY", "up for "+events.Span(r.Time.Sub(ev.Time))
+		v.State, v.InBrief = "STEADY", "up for "+lasted(ev.Time, r.Time, o.Now)
 		v.Sentences = []string{fmt.Sprintf("%s is no longer flapping. It has been UP since %s: %s.", check, stamp(ev.Time), why)}
 		return
 	case events.Acknowledged:
@@ -31,7 +31,7 @@ func (v *view) describeRemark(ev events.Outage, r events.Remark, o Options) {
 			return
 		}
 	default:
-		v.State, v.InBrief = stillDown, events.Span(r.Time.Sub(ev.Opened))
+		v.State, v.InBrief = stillDown, lasted(ev.Opened, r.Time, o.Now)
 		v.Sentences = []string{
 			fmt.Sprintf("%s has been DOWN for %s, since %s, reported by %s.", check, v.InBrief, stamp(ev.Opened), v.reporters(ev, events.Down)),
 			"Reason for this " + o.message() + ": " + why + ".",

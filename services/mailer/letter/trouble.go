@@ -57,7 +57,7 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 	s.tone = toneUp
 	switch {
 	case t.Event == events.Ended:
-		s.Sentences = append(s.Sentences, fmt.Sprintf("The problem lasted %s, from %s.", events.Span(t.Time.Sub(t.Began)), stamp(t.Began)))
+		s.Sentences = append(s.Sentences, fmt.Sprintf("The problem lasted %s, from %s.", lasted(t.Began, t.Time, o.Now), stamp(t.Began)))
 	case !o.Closed.IsZero():
 		s.Title = "OVER: " + s.Title
 		s.Sentences = append(s.Sentences, fmt.Sprintf("The problem ended at %s, before this %s was sent.", stamp(o.Closed), o.message()))

@@ -140,7 +140,7 @@ func (v *view) describeEvent(ev events.Outage, o Options) {
 		v.State, v.InBrief = stateRemoved, events.Cut(unresolved(ev.Reason), maxSubject)
 		v.describeUnresolved(ev)
 	case ev.Event == events.Removed:
-		v.State, v.InBrief = stateRemoved, "was down for "+events.Span(ev.Time.Sub(ev.Opened))
+		v.State, v.InBrief = stateRemoved, "was down for "+lasted(ev.Opened, ev.Time, o.Now)
 		v.Sentences = []string{
 			fmt.Sprintf("%s was removed from the configuration while it was DOWN. It had been DOWN since %s.", check, stamp(ev.Opened)),
 			"No node checks it any more, so dmonitor has closed the outage and sends no more notifications about it.",
@@ -174,13 +174,13 @@ func (v *view) howEnded(o Options) string {
 
 // describeRecovery says for how long the check was down, and what isn't known of that.
 func (v *view) describeRecovery(ev events.Outage, o Options) {
-	down := events.Span(ev.Time.Sub(ev.Opened))
+	down := lasted(ev.Opened, ev.Time, o.Now)
 	by := ""
 	if len(ev.Witnesses(events.Up)) > 0 {
 		by = ", reported by " + v.reporters(ev, events.Up)
 	}
-	if ev.Gap == nil {
-		v.InBrief = "down " + down
+	if ev.Gap == nil || down == unknownTime {
+		v.InBrief = downFor(down)
 		v.Sentences = []string{
 			fmt.Sprintf("%s on %s has been UP again since %s%s.", v.Test, v.Host, stamp(ev.Time), by),
 			fmt.Sprintf("It was DOWN for %s, from %s.", down, stamp(ev.Opened)),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -92,7 +93,7 @@ func ownPart(w *events.Where) string {
 }
 
 // wheresAndRows returns the sentences for the top of a letter about many outages, and its rows.
-func wheresAndRows(lines []*outageLine) (top []fact, rows [][]string) {
+func wheresAndRows(lines []*outageLine, now time.Time) (top []fact, rows [][]string) {
 	inRow := map[*outageLine]string{}
 	for i, g := range groupWheres(lines) {
 		var names []string
@@ -111,7 +112,7 @@ func wheresAndRows(lines []*outageLine) (top []fact, rows [][]string) {
 		}
 	}
 	for _, x := range lines {
-		r := x.row()
+		r := x.row(now)
 		if where := inRow[x]; where != "" { // Before the output, which may be cut.
 			r = slices.Insert(r, len(r)-1, where)
 		}
