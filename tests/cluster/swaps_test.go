@@ -96,6 +96,15 @@ func TestSwapAndSteps(t *testing.T) {
 	s.Nodes[0].Kill()
 	const swapped = "bob instead of ann"
 	rig.Until(t, "both are notified of the swap", func() bool { return len(mails("ann", swapped)) > 0 && len(mails("bob", swapped)) > 0 })
+	// During an election a node keeps its configuration. One that has a later edit has the swap, too.
+	rig.Until(t, "the swap is published", func() bool {
+		out, _ := s.Nodes[1].Run("whom", "nobody.test/planted")
+		return strings.Contains(out, "bob@example.com")
+	})
+	rig.Write(t, filepath.Join(s.Nodes[1].Etc(), "hosts.d/later.test/planted"), "")
+	for _, n := range s.Nodes[1:] {
+		rig.Until(t, n.Addr+" uses a later edit", func() bool { return strings.Contains(n.Log(), `"checks":6,"recipients":3`) })
+	}
 
 	post := func(address string) bool {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, address, nil)

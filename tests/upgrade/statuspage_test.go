@@ -117,6 +117,15 @@ func TestStatusPageKeepsItsPast(t *testing.T) {
 			t.Errorf("the feed of node %d:\n%q\nbefore:\n%q", i+1, now, before)
 		}
 	}
+	// A node shows the page before it can store the first record. An edit until then is like one before the upgrade.
+	_, js := s.connect(0)
+	rig.Until(t, "the page has its first record", func() bool {
+		records, err := js.Stream(t.Context(), events.StreamRecords)
+		if err == nil {
+			_, err = records.GetLastMsgForSubject(t.Context(), events.RecordSubject("page", "shop"))
+		}
+		return err == nil
+	})
 	page("other.example")
 	var subjects []string
 	for _, l := range mails(6)[4:] {
