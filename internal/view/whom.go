@@ -171,7 +171,7 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 		reasons = append(reasons, fmt.Sprintf("next in the rota (%s)", rota))
 		file = path.Join(confdir.AlertDir, s.Recipient.Address)
 	case s.Shift == nil:
-		reasons = append(reasons, fmt.Sprintf("there is no rota %s, so the operators are notified", rota))
+		reasons = append(reasons, fmt.Sprintf("there is no rota %s, so %s", rota, rotatext.WithoutRota(c)))
 	case len(s.Shift.People) == 0:
 		reasons = append(reasons, fmt.Sprintf("nobody is on call (%s), so everybody in the rota is notified", rota))
 		file = path.Join(confdir.OnCallDir, rota)

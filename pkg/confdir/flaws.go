@@ -46,7 +46,9 @@ type flaws struct {
 	files    map[string]bool // by file and what is wrong: all hosts of a group have one file
 }
 
-func (f *flaws) report(file, message, remedy string) {
+func (f *flaws) report(file, message, remedy string) { f.reportLine(file, 0, message, remedy) }
+
+func (f *flaws) reportLine(file string, line int, message, remedy string) {
 	where := file + "\n" + message
 	if f.files[where] {
 		return
@@ -55,7 +57,7 @@ func (f *flaws) report(file, message, remedy string) {
 	i, again := f.seen[message]
 	if !again {
 		f.seen[message] = len(f.problems)
-		f.problems, f.more = append(f.problems, Problem{File: file, Message: message, Remedy: remedy}), append(f.more, 0)
+		f.problems, f.more = append(f.problems, Problem{File: file, Line: line, Message: message, Remedy: remedy}), append(f.more, 0)
 		return
 	}
 	f.more[i]++
@@ -84,11 +86,7 @@ func (f *flaws) check(d events.Definition, nodes []string, sites int) {
 		f.report(file, fmt.Sprintf("host %q is neither a name nor an address that a plugin could use", events.Excerpt(d.Host)),
 			"rename its folder, or write its address into the file _host there")
 	}
-	for _, r := range d.Recipients {
-		if message, remedy := missing(f.catalog, r); message != "" {
-			f.report(file, "recipients: "+message, remedy)
-		}
-	}
+	f.missingRecipients(file, 0, d.Recipients)
 }
 
 func (f *flaws) recipient(r events.Recipient, notified bool) {

@@ -77,7 +77,7 @@ oncall.d/ops:1: there is no alert.d/ntfy/bob; create it: nobody knows how to rea
 			"rotas that don't exist",
 			map[string]string{"hosts.d/db/ping": "recipients: rota/opps", "alert.d/rota/web": "", "oncall.d/ops": "daily from 2026-11-02 09:00 ann@example.com", "alert.d/rota/ops": ""},
 			`hosts.d/db/ping: recipients: there is no oncall.d/opps; did you mean rota/ops?
-alert.d/rota/web: there is no oncall.d/web; create it: until then, the operators are notified instead`,
+alert.d/rota/web: there is no oncall.d/web; create it: until then, the operators are notified`,
 		},
 		{
 			"hours without anybody on call",

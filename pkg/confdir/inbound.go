@@ -118,10 +118,9 @@ func (f *flaws) inbound() {
 	owners := map[[2]string]string{}
 	for _, name := range slices.Sorted(maps.Keys(f.catalog.Inbound)) {
 		in, file := f.catalog.Inbound[name], inboundFile(name)
-		for _, r := range in.Everybody() {
-			if message, remedy := missing(f.catalog, r); message != "" {
-				f.report(file, "recipients: "+message, remedy)
-			}
+		f.missingRecipients(file, 0, in.Recipients)
+		for n := range in.Rules {
+			f.missingRecipients(file, in.Rules[n].Line, in.Rules[n].Recipients)
 		}
 		f.unheard(in)
 		f.rules(&in)
@@ -132,6 +131,14 @@ func (f *flaws) inbound() {
 			f.report(file, "key: "+owners[key]+" has the same key, so the older file gets the alerts of both", "give each file its own key")
 		} else if in.Secret+in.KeyHash != "" {
 			owners[key] = file
+		}
+	}
+}
+
+func (f *flaws) missingRecipients(file string, line int, recipients []string) {
+	for _, r := range recipients {
+		if message, remedy := missing(f.catalog, r); message != "" {
+			f.reportLine(file, line, "recipients: "+message, remedy)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -34,7 +35,7 @@ func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 		seen[file] = true
 		for _, r := range d.Recipients {
 			if message, remedy := missing(catalog, r); message != "" {
-				problems = append(problems, Problem{File: file, Line: lineWith(fsys, file, r), Message: "recipients: " + message, Remedy: remedy})
+				problems = append(problems, Problem{File: file, Line: lineNamingRecipient(fsys, file, r), Message: "recipients: " + message, Remedy: remedy})
 			}
 		}
 	}
@@ -42,7 +43,7 @@ func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 		for _, other := range r.Else {
 			if message, remedy := missingElse(catalog, other); message != "" {
 				file := recipientFile(r.Address)
-				problems = append(problems, Problem{File: file, Line: lineWith(fsys, file, other), Message: "else: " + message, Remedy: remedy})
+				problems = append(problems, Problem{File: file, Line: lineNamingRecipient(fsys, file, other), Message: "else: " + message, Remedy: remedy})
 			}
 		}
 	}
@@ -55,7 +56,7 @@ func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 		for _, r := range in.Everybody() {
 			if message, remedy := missing(catalog, r); message != "" {
 				file := inboundFile(in.Name)
-				problems = append(problems, Problem{File: file, Line: lineWith(fsys, file, r), Message: "recipients: " + message, Remedy: remedy})
+				problems = append(problems, Problem{File: file, Line: lineNamingRecipient(fsys, file, r), Message: "recipients: " + message, Remedy: remedy})
 			}
 		}
 	}
@@ -105,7 +106,7 @@ func missing(c events.Catalog, recipient string) (message, remedy string) {
 		if _, ok := c.Rotas[strings.ToLower(rota)]; ok {
 			return "", ""
 		}
-		remedy = "create it: until then, the operators are notified instead"
+		remedy = "create it: until then, " + rotatext.WithoutRota(c)
 		if meant := Nearest(rota, slices.Sorted(maps.Keys(c.Rotas))); meant != "" {
 			remedy = "did you mean " + events.RotaChannel + "/" + meant + "?"
 		}
@@ -125,6 +126,20 @@ func missing(c events.Catalog, recipient string) (message, remedy string) {
 		return fmt.Sprintf("there is no %s", file), "did you mean " + meant + "?"
 	}
 	return fmt.Sprintf("there is no %s", file), "create it: nobody knows how to reach this recipient"
+}
+
+// lineNamingRecipient returns the first line of a file that names a recipient, 0 if there is none. A misspelt name is often a part of
+// the right one, which other lines and comments have.
+func lineNamingRecipient(fsys fs.FS, file, recipient string) int {
+	data, _ := fs.ReadFile(fsys, file) // Without the file, there is no line.
+	separates := func(r rune) bool { return strings.ContainsRune(" \t\r,[]{}\"'", r) }
+	for i, line := range strings.Split(string(events.PlainText(data)), "\n") {
+		line, _, _ = strings.Cut(" "+line, " #")
+		if slices.Contains(strings.FieldsFunc(line, separates), recipient) {
+			return i + 1
+		}
+	}
+	return lineWith(fsys, file, recipient)
 }
 
 // lineWith returns the first line of a file that contains a text, 0 if there is none.

@@ -60,12 +60,15 @@ func inRota(c events.Catalog, p *Person, began, at time.Time) string {
 		return fmt.Sprintf("You are next in the rota (%s).", name)
 	}
 	_, shift := People(c, r.Address, at)
+	if shift == nil {
+		return fmt.Sprintf("There is no rota %s, so %s.", name, rotatext.WithoutRota(c))
+	}
 	rota, _ := rotaOf(c, r.Address)
 	text := describe(&rota, name, shift, Until(c, r.Address, at), at)
-	if shift != nil && len(shift.Away) > 0 {
+	if len(shift.Away) > 0 {
 		text += " " + rotatext.Absent(shift.Away) + "."
 	}
-	if first := firstDue(r, began); first.Before(at) && shift != nil && len(shift.People) > 0 {
+	if first := firstDue(r, began); first.Before(at) && len(shift.People) > 0 {
 		if before, _ := People(c, r.Address, first); !has(before, p.who()) {
 			text += " It began before your turn."
 		}
@@ -76,8 +79,6 @@ func inRota(c events.Catalog, p *Person, began, at time.Time) string {
 // describe says who is on call, to somebody who is notified because of that.
 func describe(r *events.Rota, rota string, shift *events.Shift, until, at time.Time) string {
 	switch {
-	case shift == nil:
-		return fmt.Sprintf("There is no rota %s, so the operators are notified.", rota)
 	case len(shift.People) == 0:
 		return fmt.Sprintf("Nobody is on call (%s), so everybody in that rota is notified.", rota)
 	case until.IsZero():

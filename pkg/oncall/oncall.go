@@ -6,7 +6,7 @@
 //
 //   - A recipient is notified at the first moment that lies in its hours, once its delay is over.
 //   - A rota stands for whoever is on call at that moment. If nobody is, it stands for everybody in it. A rota that doesn't exist stands for
-//     the operators.
+//     the operators, or for everybody if there are none.
 //   - Whoever comes on call is due from then on. With Next, one more person of the rota is due at each step, in the order of Following.
 //   - Somebody who is on call is notified whatever the hours and the delay in their own file: those are for what they get as themselves.
 //   - A person stands for her own steps. Their delays count from when she became due, in whichever way.
@@ -123,15 +123,29 @@ func members(c events.Catalog, recipient string, at time.Time) (to []string, shi
 			to, next = available(&rota, at)
 		}
 		next = moment.Sooner(next, s.Until)
-	} else { // The operators are like a rota in which nobody is on call.
-		rota.Turns = []events.Turn{{People: slices.DeleteFunc(c.Operators(), func(o string) bool { return events.RotaOf(o) != "" })}}
-		rota.Away = c.Absences
-		to, next = available(&rota, at)
+	} else {
+		to, next = operatorsOnDuty(c, at)
 	}
 	if len(to) == 0 {
 		to = nobodyLeft(c)
 	}
 	return to, shift, next
+}
+
+// operatorsOnDuty returns for whom a rota stands that doesn't exist. The operators are like a rota in which nobody is on call, and an
+// operator that is itself a rota stands for whoever is on call there.
+func operatorsOnDuty(c events.Catalog, at time.Time) (to []string, next time.Time) {
+	var all []string
+	for _, operator := range c.Operators() {
+		if _, exists := rotaOf(c, operator); !exists && events.RotaOf(operator) != "" {
+			continue
+		}
+		people, _, until := members(c, operator, at)
+		all = append(all, people...)
+		next = moment.Sooner(next, until)
+	}
+	to, back := available(&events.Rota{Turns: []events.Turn{{People: all}}, Away: c.Absences}, at)
+	return to, moment.Sooner(next, back)
 }
 
 // available returns who is notified if nobody is on call: the people in the rota's lines who aren't away, or all of them if all are. next is

@@ -59,8 +59,12 @@ func (r *reporter) updateFlaws(flaws confdir.Problems, inForce events.Catalog) {
 		if i >= maxReports && !isUrgent(p) {
 			continue
 		}
+		where := p.File
+		if p.Line > 0 {
+			where = fmt.Sprintf("%s:%d", where, p.Line)
+		}
 		now["flaw "+p.String()] = events.Problem{
-			Kind: kindConfig, Text: p.File + ": " + p.Message, Remedy: p.Remedy, Node: holderOf(p.File, &inForce), Urgent: isUrgent(p),
+			Kind: kindConfig, Text: where + ": " + p.Message, Remedy: p.Remedy, Node: holderOf(p.File, &inForce), Urgent: isUrgent(p),
 		}
 	}
 	r.flaws = r.replace(r.flaws, now)
