@@ -12,6 +12,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/expiry"
 	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -112,7 +113,7 @@ func (m *Mailer) knowsCovers() (knows bool) {
 // notifyOfWarnings queues the bulletins about warnings that are due. It is a bulletinSource.
 func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.Catalog) (next time.Time, err error) {
 	recipients := slices.DeleteFunc(slices.Clone(c.Recipients), func(r events.Recipient) bool {
-		return warningMode(r) == events.WarningsOff && !managesIncidents(r.Address) // It may still have incidents.
+		return reach.WarningMode(r) == events.WarningsOff && !managesIncidents(r.Address) // It may still have incidents.
 	})
 	if len(recipients) == 0 {
 		return time.Time{}, nil
@@ -130,18 +131,18 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	}
 	next = now.Add(ownWarningsEvery)
 	c.Alerts = alertsAmong(all)
-	left := leftToOperators(c, recipients)
+	left := leftToOperators(c)
 	latest := sync.OnceValue(func() map[events.Check]string { return m.latestWarnings(ctx, all) })
 	var errs []error
 	for _, r := range recipients {
 		v := digest.View{
-			Mode: warningMode(r), Hours: r.WarningHours, Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now, Latest: latest,
+			Mode: reach.WarningMode(r), Hours: r.WarningHours, Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now, Latest: latest,
 		}
 		if zone, err := events.Location(r.Zone); err == nil {
 			v.Zone = zone
 		}
 		for _, f := range all {
-			f.Unwanted = !getsWarnings(c, r, f.Check) && (!r.Operator || !left[f.Check])
+			f.Unwanted = !reach.GetsWarningsOf(c, r, f.Check) && (!r.Operator || !left[f.Check])
 			v.Findings = append(v.Findings, f)
 		}
 		notify := m.notifyPerson
@@ -184,35 +185,13 @@ func alertsAmong(all []digest.Finding) map[events.Check]events.Reported {
 	return alerts
 }
 
-// getsWarnings reports whether the warnings of a check are for a recipient, if that takes any.
-func getsWarnings(c events.Catalog, r events.Recipient, check events.Check) bool {
-	if r.Warnings == "" { // To be somebody's step is no wish for warnings: she would get them on every channel.
-		c.Logins = events.Logins{}
-	}
-	return outbox.IsNotified(c, check, r.Address)
-}
-
 // leftToOperators returns the alerts in a catalog whose warnings no recipient takes. Their senders think that somebody gets them.
-func leftToOperators(c events.Catalog, recipients []events.Recipient) map[events.Check]bool {
+func leftToOperators(c events.Catalog) map[events.Check]bool {
 	left := map[events.Check]bool{}
 	for check := range c.Alerts {
-		if def, _ := c.Definition(check); def.NoRecipients {
-			continue
-		}
-		left[check] = !slices.ContainsFunc(recipients, func(r events.Recipient) bool {
-			mode := warningMode(r)
-			return (mode == events.WarningsNow || mode != events.WarningsOff && !managesIncidents(r.Address)) && getsWarnings(c, r, check)
-		})
+		left[check] = reach.LeftToOperators(c, check)
 	}
 	return left
-}
-
-// warningMode returns how a recipient is notified of warnings. Where they would open an incident, that has to be asked for.
-func warningMode(r events.Recipient) events.WarningMode {
-	if channel, _ := events.ChannelOf(r.Address); r.Warnings == "" && channels.KeepsApart(channel) {
-		return events.WarningsOff
-	}
-	return r.WarningsWanted()
 }
 
 func managesIncidents(recipient string) bool {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/expiry"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -249,10 +250,10 @@ func TestNoneGetsNoWarnings(t *testing.T) {
 		Inbound:    map[string]events.Inbound{"lab": {Name: "lab", NoRecipients: true}},
 		Alerts:     map[events.Check]events.Reported{alert: {By: "lab"}},
 	}
-	if getsWarnings(c, ops, check) || getsWarnings(c, ops, alert) {
+	if reach.GetsWarningsOf(c, ops, check) || reach.GetsWarningsOf(c, ops, alert) {
 		t.Error("alert.d decides about the warnings")
 	}
-	if leftToOperators(c, c.Recipients)[alert] {
+	if leftToOperators(c)[alert] {
 		t.Error("the sender's warnings go to the operators")
 	}
 }

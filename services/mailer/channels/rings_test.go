@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
@@ -12,6 +14,16 @@ func TestOnCallKnowsWhatRings(t *testing.T) {
 	for _, channel := range Names() {
 		if want := ManagesIncidents(channel) || channel == phone.Channel; oncall.Rings(channel+"/ann") != want {
 			t.Errorf("oncall.Rings is not %v for %s", want, channel)
+		}
+	}
+}
+
+// Package reach can't import the table either, and decides who gets warnings.
+func TestReachKnowsWhoTakesWarnings(t *testing.T) {
+	for _, channel := range Names() {
+		operator := events.Recipient{Address: channel + "/ann", Operator: true}
+		if reach.ManagesIncidents(operator.Address) != ManagesIncidents(channel) || reach.TakesWarnings(operator) == KeepsApart(channel) {
+			t.Errorf("package reach is wrong about %s", channel)
 		}
 	}
 }

@@ -17,11 +17,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Hour is when digests are sent, on working days.
-const Hour = 8
+const Hour = reach.DigestHour
 
 // Moment returns the latest moment for a digest today, and the next one after now; today is zero if there was none. A digest belongs to
 // the working day on which it is written.

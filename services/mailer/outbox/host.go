@@ -79,16 +79,7 @@ func (s *State) outagesOfHost(host, recipient string) []quiet.HostOutage {
 // IsNotified reports whether a recipient may be notified of a check. It is asked for each recipient and check of a host, so it doesn't make
 // the whole list of RecipientsOf.
 func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
-	is := func(r string) bool { return reach.MayReach(c, r, recipient) }
-	if def, _ := c.Definition(check); def.NoRecipients || len(def.Recipients) > 0 {
-		return slices.ContainsFunc(def.Recipients, is)
-	}
-	for i := range c.Recipients {
-		if r := &c.Recipients[i]; is(r.Address) && r.Wants(check) {
-			return true
-		}
-	}
-	return false
+	return reach.IsNotified(c, check, recipient)
 }
 
 // mayGet reports whether a recipient may be notified of a check's outages, also as an operator if the check has no recipients.

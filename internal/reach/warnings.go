@@ -1,0 +1,132 @@
+package reach
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
+
+// DigestHour is when digests of warnings are sent, on working days.
+const DigestHour = 8
+
+// IsNotified reports whether a recipient may be notified of a check. It makes no list.
+func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
+	is := func(r string) bool { return MayReach(c, r, recipient) }
+	if def, _ := c.Definition(check); def.NoRecipients || len(def.Recipients) > 0 {
+		return slices.ContainsFunc(def.Recipients, is)
+	}
+	for i := range c.Recipients {
+		if r := &c.Recipients[i]; is(r.Address) && r.Wants(check) {
+			return true
+		}
+	}
+	return false
+}
+
+// ManagesIncidents reports whether an address is at an incident manager. A test of the channels compares this with their table.
+func ManagesIncidents(address string) bool {
+	channel, _ := events.ChannelOf(address)
+	return channel == "pagerduty" || channel == "goalert"
+}
+
+// WarningMode returns how a recipient is notified of warnings. Where they would open an incident or make a noise, its file has to ask for them.
+func WarningMode(r events.Recipient) events.WarningMode {
+	channel, _ := events.ChannelOf(r.Address)
+	isLoud := oncall.Rings(r.Address) || channel == "pushover"
+	if isLoud && r.Warnings == "" {
+		return events.WarningsOff
+	}
+	return r.WarningsWanted()
+}
+
+// TakesWarnings reports whether a recipient gets any warnings. An incident manager gets no digest.
+func TakesWarnings(r events.Recipient) bool {
+	mode := WarningMode(r)
+	return mode == events.WarningsNow || mode != events.WarningsOff && !ManagesIncidents(r.Address)
+}
+
+// GetsWarningsOf reports whether the warnings of a check are for a recipient, if that takes any.
+func GetsWarningsOf(c events.Catalog, r events.Recipient, check events.Check) bool {
+	if r.Warnings == "" { // To be somebody's step is no wish for warnings: she would get them on every channel.
+		c.Logins = events.Logins{}
+	}
+	return IsNotified(c, check, r.Address)
+}
+
+// LeftToOperators reports whether no recipient of an alert takes its warning. The sender thinks that somebody gets it.
+func LeftToOperators(c events.Catalog, alert events.Check) bool {
+	if def, _ := c.Definition(alert); def.NoRecipients {
+		return false
+	}
+	return !slices.ContainsFunc(c.Recipients, func(r events.Recipient) bool { return TakesWarnings(r) && GetsWarningsOf(c, r, alert) })
+}
+
+// Warned returns who gets an alert that is a warning at a moment. Whose hours are over gets nothing.
+func Warned(c events.Catalog, alert events.Check, at time.Time) (all []events.Recipient) {
+	left := LeftToOperators(c, alert)
+	for _, r := range c.Recipients {
+		isFor := left && r.Operator || GetsWarningsOf(c, r, alert)
+		if _, hasHours := oncall.Due(r, at); isFor && hasHours && TakesWarnings(r) {
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
+// WarningHoursBegin returns from when on a recipient with "warnings: now" or with hours gets a warning that begins at a moment. Hours
+// that are over for good don't count.
+func WarningHoursBegin(r events.Recipient, at time.Time) time.Time {
+	due, ok := oncall.Due(events.Recipient{When: r.WarningHours}, at)
+	if !ok {
+		return at
+	}
+	return due
+}
+
+// WarnedWhen says in words when a recipient gets a warning that begins at a moment. clock writes a later moment.
+func WarnedWhen(r events.Recipient, at time.Time, clock func(time.Time) string) string {
+	if WarningMode(r) != events.WarningsNow {
+		return "in the digest, on working days at 08:00"
+	}
+	due := WarningHoursBegin(r, at)
+	if inHours, ok := oncall.Due(events.Recipient{When: r.When}, due); ok {
+		due = inHours
+	}
+	if due.After(at) {
+		return "at " + clock(due) + ", when its hours begin"
+	}
+	return "at once"
+}
+
+// WarningDetour says in words why an alert's warning goes to others than its recipients, or to nobody. It is empty if they get it.
+func WarningDetour(c events.Catalog, alert events.Check, at time.Time) string {
+	if def, _ := c.Definition(alert); def.NoRecipients {
+		return ""
+	}
+	named := Names(Recipients(c, alert))
+	isTaken, isLeft := len(Warned(c, alert, at)) > 0, LeftToOperators(c, alert)
+	switch {
+	case isTaken && !isLeft:
+		return ""
+	case isTaken:
+		return "no file in alert.d takes the warnings for " + strings.Join(named, ", ") + ", so they go to the operators"
+	case !isLeft:
+		return "the hours in the files of its recipients are over"
+	case len(named) == 0:
+		return "it has no recipients, and there is no operator"
+	default:
+		return "no file in alert.d takes the warnings for " + strings.Join(named, ", ") + ", and no operator takes any; " + WarningRemedy(named[0])
+	}
+}
+
+// WarningRemedy says which file makes a recipient take warnings. A new file needs "hosts: off", or the recipient would get everything.
+func WarningRemedy(recipient string) string {
+	mode := events.WarningsDaily
+	if ManagesIncidents(recipient) {
+		mode = events.WarningsNow
+	}
+	return `write "warnings: ` + string(mode) + `" into alert.d/` + recipient + ` (into a new file also "hosts: off")`
+}
