@@ -2,8 +2,11 @@ package why
 
 import (
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // The gates of an alert: no node runs it, and nobody votes.
@@ -11,10 +14,17 @@ import (
 // alertGates replaces the gates before the commit.
 func (m *incident) alertGates(gates []func() Gate) {
 	for i := range slices.Index(Names, Committed) {
-		gates[i] = func() Gate { return Gate{State: Passed, Why: "not needed for an alert", Needless: true} }
+		gates[i] = needless
 	}
 	gates[slices.Index(Names, Seen)] = m.reported
+	if m.Warning != nil {
+		m.warningGates(gates)
+	} else if m.rerouted() {
+		gates[slices.Index(Names, Wanted)] = m.wantedBeforeEdit
+	}
 }
+
+func needless() Gate { return Gate{State: Passed, Why: "not needed for an alert", Needless: true} }
 
 func (m *incident) reported() Gate {
 	switch {
@@ -24,20 +34,53 @@ func (m *incident) reported() Gate {
 			why += "; " + firstLine(m.closed.Reason)
 		}
 		return Gate{State: Passed, Why: why + m.ruling()}
-	case m.Warning:
-		return Gate{State: Stopped, Why: m.Sender() + " reports it as a warning, which wakes nobody; it goes to its recipients who get warnings, or else to the operators" + m.ruling()}
 	default:
 		return Gate{State: Stopped, Why: "this alert of " + m.Sender() + " was not open around " + m.clock(m.At) + "; dmonitor outages says when it was"}
 	}
 }
 
-// ruling names the rules that count for the alert, each after a semicolon. Only today's rules are known.
-func (m *incident) ruling() (text string) {
-	for _, sentence := range reach.Ruling(m.Catalog, m.Check) {
-		text += "; " + sentence
+// rerouted reports whether the sender's file was edited after the alert began. What it said before isn't known.
+func (m *incident) rerouted() bool {
+	return !m.Alert.Manual && m.Catalog.Inbound[m.ReportedBy].Edited.After(m.began)
+}
+
+// ruling names the rules that count for the alert, each after a semicolon. Today's rules say nothing about an alert that had ended before.
+func (m *incident) ruling() string {
+	rules := strings.Join(reach.Ruling(m.Catalog, m.Check), "; ")
+	if rules == "" {
+		return ""
 	}
-	if edited := m.Catalog.Inbound[m.ReportedBy].Edited; text != "" && m.happened() && edited.After(m.began) {
-		text += "; that file was edited later, at " + m.clock(edited)
+	if !m.rerouted() {
+		return "; " + rules
 	}
-	return text
+	edited := m.Catalog.Inbound[m.ReportedBy].Edited
+	text := "; inbound.d/" + m.ReportedBy + " was edited later, at " + m.clock(edited) + ", so the rules of that time are unknown"
+	if m.endedBefore(edited) {
+		return text
+	}
+	return text + "; since the edit, " + rules
+}
+
+func (m *incident) endedBefore(t time.Time) bool {
+	if m.Warning != nil {
+		return !m.Warning.Ended.IsZero() && m.Warning.Ended.Before(t)
+	}
+	return m.closed != nil && m.closed.Time.Before(t)
+}
+
+// wantedBeforeEdit is wanted for an alert whose sender's file was edited after it began. The deliveries say for whom it was then.
+func (m *incident) wantedBeforeEdit() Gate {
+	edited := m.Catalog.Inbound[m.ReportedBy].Edited
+	before := recipients(slices.DeleteFunc(m.sendings(""), func(d events.Delivery) bool { return d.Time.After(edited) }))
+	today := m.wanted()
+	wasSuppressed := today.Silence != nil || slices.ContainsFunc(today.Remarks, func(r events.Remark) bool { return r.Kind == events.Suppressed })
+	switch {
+	case len(before) > 0 && m.endedBefore(edited):
+		return Gate{State: Passed, Why: "to " + few(before) + m.acknowledgement(today.Remarks), Remarks: today.Remarks}
+	case len(before) > 0:
+		today.State, today.Why = Passed, "at first to "+few(before)+"; since the edit, "+today.Why
+	case m.endedBefore(edited) && !wasSuppressed:
+		return Gate{State: Unclear, Why: "inbound.d/" + m.ReportedBy + " was edited after this alert, so its recipients of that time are unknown"}
+	}
+	return today
 }

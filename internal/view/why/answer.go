@@ -102,7 +102,7 @@ func Explain(e Evidence) Answer {
 	}
 	for i, judge := range gates {
 		g := Gate{State: Unreached}
-		if ended == nil && (m.happened() || i <= slices.Index(Names, Able)) { // The later gates only make sense if a node reported DOWN.
+		if ended == nil && (m.happened() || m.Warning != nil || i <= slices.Index(Names, Able)) { // The later gates only make sense if a node reported DOWN.
 			g = judge()
 		}
 		g.Name = Names[i]
@@ -120,6 +120,9 @@ func Explain(e Evidence) Answer {
 	switch {
 	case ended != nil:
 		a.Answer = ended.headline()
+	case last.State == Passed && m.Warning != nil:
+		a.Notified = true
+		a.Answer = last.lead + ": " + m.Sender() + " reported it as a warning, which wakes nobody"
 	case last.State == Passed:
 		a.Notified = true
 		a.Answer = last.lead + ": " + m.whySure()

@@ -23,7 +23,7 @@ type Evidence struct {
 
 	Definition   *events.Definition // nil: the check isn't configured
 	board.Report                    // if the check is that of an alert
-	Warning      bool               // that alert is a warning now
+	Warning      *events.Finding    // if the question is about that alert as a warning
 	Suggestions  []string           // similar names, if the check isn't configured
 	Windows      []events.Window    // the host's maintenance windows
 	Recipients   []string           // of the check
@@ -39,7 +39,7 @@ type Evidence struct {
 	Troubles   []events.Trouble
 	Remarks    []events.Remark
 	Silences   []events.Silence
-	Deliveries []events.Delivery // of the outages above
+	Deliveries []events.Delivery // of the outages above; with a Warning, of the messages about warnings since it began
 	Changes    []Change          // of the check, before those outages
 	Diagnosis  *cause.Diagnosis  // the one that Diagnosed names; nil: none is stored
 	Waiting    uint64            // all notifications in the queue

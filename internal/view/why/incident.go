@@ -26,6 +26,9 @@ type incident struct {
 
 // choose returns the incident nearest to the time in question. If two are equally near, it returns the later one.
 func choose(e *Evidence) *incident {
+	if e.Warning != nil {
+		return &incident{Evidence: e, began: e.Warning.Since}
+	}
 	all := append(e.outages(), e.dismissed()...)
 	if m := e.suspicion(all); m != nil {
 		all = append(all, m)
