@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/inbound"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -175,7 +176,7 @@ func viewSender(s inbound.Sender, e *proc.Env, receptions []store.Reception) sen
 func flawsOfSender(c events.Catalog, in events.Inbound) []string {
 	all := []string{}
 	c.Checks, c.Inbound = nil, map[string]events.Inbound{in.Name: in}
-	for _, p := range confdir.Flaws(c, nil, 0) {
+	for _, p := range slices.Concat(confdir.Flaws(c, nil, 0), source.UnwarnedSenders(c)) {
 		if p.File == confdir.InboundDir+"/"+in.Name {
 			all = append(all, p.Message+"; "+p.Remedy)
 		}

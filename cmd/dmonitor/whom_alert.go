@@ -5,7 +5,6 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view"
@@ -43,10 +42,14 @@ func printNoOutage(w io.Writer, a view.Escalation) {
 	case a.NoRecipients:
 		fmt.Fprintf(w, "%s is a warning, and nobody is wanted.\n", a.Name())
 	case len(a.Warned) == 0:
-		fmt.Fprintf(w, "%s is a warning. It has no recipients, and there is no operator.\n", a.Name())
+		fmt.Fprintf(w, "%s is a warning, and NOBODY is notified.\n", a.Name())
 	default:
 		fmt.Fprintf(w, "%s is a warning, which wakes nobody.\n", a.Name())
-		fmt.Fprintf(w, "  Its recipients are %s. Those get it whose files in %s take warnings, or else the operators.\n", strings.Join(a.Warned, ", "), confdir.AlertDir)
+		var rows [][]string
+		for _, one := range a.When {
+			rows = append(rows, []string{"  " + one.Recipient, one.When, one.File})
+		}
+		columns(w, rows)
 	}
 	for _, one := range a.Withheld {
 		fmt.Fprintf(w, "  Suppressed until %s: %s\n", view.Nearby(one.Until, a.At), one.Why)

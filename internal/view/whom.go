@@ -30,7 +30,15 @@ type Escalation struct {
 	Orphan       bool `json:"orphan,omitempty"`        // no file names a recipient, so the steps are those of the operators
 
 	As     events.Treatment `json:"as,omitempty"`     // of WhomAlert; only an outage has steps
-	Warned []string         `json:"warned,omitempty"` // the recipients of such a warning
+	Warned []string         `json:"warned,omitempty"` // who gets such a warning
+	When   []WarnedWhen     `json:"warned_when,omitempty"`
+}
+
+// WarnedWhen says when a recipient gets a warning.
+type WarnedWhen struct {
+	Recipient string `json:"recipient"` // as configured
+	When      string `json:"when"`      // for people
+	File      string `json:"file"`      // which says so
 }
 
 // HasGap reports whether the files have forgotten a check: nobody is notified although somebody is wanted, or only the operators as the

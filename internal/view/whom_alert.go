@@ -1,12 +1,14 @@
 package view
 
 import (
+	"path"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/alert"
 	"github.com/dmonitor/dmonitor/internal/inbound"
 	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -23,7 +25,7 @@ func WhomAlert(c events.Catalog, silences []events.Silence, from events.Inbound,
 		answer.Withheld = []Withheld{}
 	case kept[0].Warning:
 		answer = answer.wakingNobody(events.AsWarning, reach.Ruling(c, check))
-		answer.Warned = reach.Names(reach.Recipients(c, check))
+		answer.addWarned(c)
 	default:
 		answer.As = events.AsOutage
 	}
@@ -34,6 +36,18 @@ func (e Escalation) wakingNobody(as events.Treatment, rules []string) Escalation
 	return Escalation{
 		Check: e.Check, Title: e.Title, At: e.At, Steps: []Step{}, Never: []string{}, Withheld: e.Withheld, Behind: []string{}, Rules: list(rules),
 		NoRecipients: e.NoRecipients, As: as,
+	}
+}
+
+// addWarned adds who gets a warning and when, and why if these aren't its recipients.
+func (e *Escalation) addWarned(c events.Catalog) {
+	for _, r := range reach.Warned(c, e.Check, e.At) {
+		when := reach.WarnedWhen(r, e.At, func(t time.Time) string { return Nearby(t.In(e.At.Location()), e.At) })
+		e.Warned = append(e.Warned, r.Address)
+		e.When = append(e.When, WarnedWhen{r.Address, when, path.Join(confdir.AlertDir, r.Address)})
+	}
+	if detour := reach.WarningDetour(c, e.Check, e.At); detour != "" {
+		e.Rules = append(e.Rules, detour)
 	}
 }
 

@@ -145,7 +145,7 @@ func (f *flaws) missingRecipients(file string, line int, recipients []string) {
 
 const writeRecipients = `write recipients into it ("recipients: none" if nobody is wanted)`
 
-// unheard reports a sender whose alerts or warnings may reach nobody. The operators get what no other file takes.
+// unheard reports a sender whose alerts may reach nobody. The operators get what no other file takes.
 func (f *flaws) unheard(in events.Inbound) {
 	all, file := f.catalog.Recipients, inboundFile(in.Name)
 	every := func(patterns []string) bool { return len(patterns) == 0 || slices.Contains(patterns, "*") }
@@ -158,8 +158,6 @@ func (f *flaws) unheard(in events.Inbound) {
 	case len(in.Recipients) == 0 && !slices.ContainsFunc(all, func(r events.Recipient) bool { return every(r.Hosts) && every(r.Tests) }):
 		f.report(file, "nobody is notified of its alerts about other hosts and tests than "+AlertDir+" names, because there are no operators",
 			writeRecipients+", or \"operator: true\" into a file in "+AlertDir)
-	case !slices.ContainsFunc(all, func(r events.Recipient) bool { return r.Warnings != "" }):
-		f.report(file, "nobody is notified of its warnings, because there are no operators", "create an empty file in "+AlertDir+", or write \"warnings: daily\" into its recipient's")
 	}
 }
 

@@ -85,12 +85,11 @@ func TestInboundWithMistake(t *testing.T) {
 func TestFlawsOfInbound(t *testing.T) {
 	t.Parallel()
 	for want, files := range map[string][]string{
-		"nobody is notified of its alerts":   {"inbound.d/a", ""},
-		"of its alerts about other hosts":    {"inbound.d/a", "", "alert.d/a@example.com", "hosts: db\nwarnings: now"},
-		"nobody is notified of its warnings": {"inbound.d/a", "recipients: a@example.com"},
-		"there is no oncall.d/ops":           {"inbound.d/a", "recipients: rota/ops", "alert.d/a@example.com", ""},
-		"the secret pd is missing":           {"inbound.d/a", `key: "{{secret.pd}}"`, "alert.d/a@example.com", ""},
-		"inbound.d/a has the same key":       {"inbound.d/a", "key: " + senderKey, "inbound.d/b", "key: " + senderKey, "alert.d/a@example.com", ""},
+		"nobody is notified of its alerts": {"inbound.d/a", ""},
+		"of its alerts about other hosts":  {"inbound.d/a", "", "alert.d/a@example.com", "hosts: db\nwarnings: now"},
+		"there is no oncall.d/ops":         {"inbound.d/a", "recipients: rota/ops", "alert.d/a@example.com", ""},
+		"the secret pd is missing":         {"inbound.d/a", `key: "{{secret.pd}}"`, "alert.d/a@example.com", ""},
+		"inbound.d/a has the same key":     {"inbound.d/a", "key: " + senderKey, "inbound.d/b", "key: " + senderKey, "alert.d/a@example.com", ""},
 		"": { // Only alerts reach the rota, ann and bob.
 			"inbound.d/a", "recipients: [rota/ops, bob@example.com]", "inbound.d/b", "", "oncall.d/ops", "daily 00:00 to 24:00 a@example.com", "hosts.d/www.test/ssh", "",
 			"alert.d/a@example.com", "", "alert.d/ann@example.com", `hosts: "db*"`, "alert.d/bob@example.com", "hosts: off",

@@ -26,7 +26,7 @@ func TestTeams(t *testing.T) {
 		t.Fatal(problems.Err())
 	}
 	rows := regexp.MustCompile("(?m)^\\| `(.*)` \\| (\\S+) \\| (\\S+) \\| ?(\\S*) \\|$").FindAllStringSubmatch(text, -1)
-	if len(rows) != 5 {
+	if len(rows) != 6 {
 		t.Fatalf("%d rows", len(rows))
 	}
 	for _, row := range rows {
