@@ -131,7 +131,7 @@ func (a *app) printMatching(w io.Writer, b *bus.Bus, pattern string) {
 		fmt.Fprintln(w, "  The list of these checks can't be read now.")
 	case len(meant) == 0 && len(alerts) > 0:
 	case events.HasLabels(pattern):
-		fmt.Fprintln(w, "  No open alert has these labels. It applies to future alerts, and to no check.")
+		fmt.Fprintln(w, "  WARNING  no open alert has these labels; dmonitor why HOST shows an alert's labels. It applies to future alerts, and to no check")
 	case len(meant) == 0 && strings.HasPrefix(pattern, events.GroupPrefix):
 		fmt.Fprintln(w, "  WARNING  no check matches; dmonitor groups lists the groups")
 	case len(meant) == 0:

@@ -3,7 +3,8 @@
 //
 // What a check runs isn't here: the keys plugin, args and secrets, and those of web checks and heartbeat checks, compile to events.Run.
 //
-// It also has the rules for two values that more than one reader needs: a sender's recipients, and the address of the outgoing heartbeat.
+// It also has the rules for values that more than one reader needs: a sender's recipients, the patterns for labels, and the address of
+// the outgoing heartbeat.
 //
 // The package is pure.
 package setting

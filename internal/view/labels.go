@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,7 +19,7 @@ func ParseLabels(texts ...string) (all []events.AlertLabel, _ error) {
 	for _, text := range texts {
 		for pair := range strings.Lines(nextLabel.ReplaceAllString(strings.TrimSpace(text), "\n$1")) {
 			name, value, _ := strings.Cut(pair, "=")
-			l := events.AlertLabel{Name: strings.TrimSpace(name), Value: strings.Trim(strings.TrimSpace(value), `"`)}
+			l := events.AlertLabel{Name: strings.TrimSpace(name), Value: strings.Trim(strings.TrimSpace(value), `"'`)}
 			pair = events.Excerpt(strings.TrimSpace(pair))
 			switch {
 			case l.Name == "" || l.Value == "" || strings.ContainsAny(l.Name, "{}"):
@@ -68,15 +69,44 @@ func TypedSilencePattern(pattern string, labels ...string) (string, error) {
 	return SilencePattern(pattern, all)
 }
 
-// ValidateSilencePattern is events.ValidatePattern, and also refuses labels that can't be read. Such a silence would cover nothing.
+// ValidateSilencePattern is events.ValidatePattern, and also refuses labels that can't be read, or are meant as expressions.
+// Such a silence would cover nothing.
 func ValidateSilencePattern(pattern string) error {
 	err := events.ValidatePattern(pattern)
 	switch {
 	case err != nil:
 	case events.HasLabels(pattern):
-		_, err = events.ParseLabelPattern(pattern)
+		err = validateLabels(pattern)
 	case strings.Contains(pattern, "="):
 		err = fmt.Errorf("pattern %q: want a host or a check; give it as a label, to silence the alerts that have it", events.Excerpt(pattern))
 	}
 	return err
+}
+
+func validateLabels(pattern string) error {
+	p, err := events.ParseLabelPattern(pattern)
+	if err != nil {
+		return err
+	}
+	for _, m := range p.Labels {
+		for _, value := range m.Patterns {
+			if remedy := matcherRemedy(m.Name, value); remedy != "" {
+				return fmt.Errorf("label %q: a value is a pattern with * and ?, not an expression; %s", events.Excerpt(m.String()), remedy)
+			}
+		}
+	}
+	return nil
+}
+
+// matcherRemedy returns what to write in place of one of a label's values that is a piece of Alertmanager's matchers; empty if it isn't.
+func matcherRemedy(name, value string) string {
+	switch {
+	case strings.ContainsAny(name, "=~!"), strings.HasPrefix(value, "!"):
+		return "there is no negation, and no other operator than ="
+	case strings.Count(value, "(") != strings.Count(value, ")"):
+		return "write several values without parentheses, such as db|web"
+	case strings.Trim(value, `"'`) != value:
+		return "leave out the quotes, or write ? for a quote that belongs to the value"
+	}
+	return setting.ExpressionRemedy(name, value)
 }

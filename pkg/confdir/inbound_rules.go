@@ -123,7 +123,7 @@ func (l *lines) labelMatch(name string, f field) events.LabelMatch {
 	m := events.LabelMatch{Name: name}
 	for _, s := range f.vals {
 		m.Patterns = append(m.Patterns, s.text)
-		if remedy := regexpRemedy(s.text); remedy != "" {
+		if remedy := regexpRemedy(name, s.text); remedy != "" {
 			l.report(s.line, f.key+": a value is a pattern with * and ?, not an expression", remedy)
 		}
 	}
@@ -136,19 +136,15 @@ func (l *lines) labelMatch(name string, f field) events.LabelMatch {
 
 // regexpRemedy returns what to write in place of a value that is meant as a regular expression or a negation; empty for other values.
 // Such a rule would never match, and nobody would notice.
-func regexpRemedy(value string) string {
+func regexpRemedy(label, value string) string {
 	value = strings.NewReplacer(`\\`, "", `\|`, "").Replace(value)
 	switch {
 	case strings.Contains(value, "|"):
 		return `write a list, such as [db, web], or \| for the character itself`
 	case strings.HasPrefix(value, "!"):
 		return "there is no negation: put a rule for the exception above this one"
-	case strings.HasPrefix(value, "^"), strings.HasPrefix(value, "~"), strings.HasPrefix(value, "=~"):
-		return `write for example "dev-*"; a pattern always matches the whole value`
-	case value == ".*", strings.Contains(value, ".+"), strings.Contains(value, "-.*"), strings.Contains(value, "_.*"):
-		return "write * in place of .* or .+"
 	}
-	return ""
+	return setting.ExpressionRemedy(label, value)
 }
 
 // hostLabels reads the key host_labels.

@@ -72,6 +72,7 @@ func TestRulesWithMistakes(t *testing.T) {
 		labels("{team: *db}"):           "put it in quotes",
 		labels(`{team: "db|web"}`):      "write a list",
 		labels(`{team: "!db"}`):         "no negation",
+		labels(`{team: "db.*"}`):        "write * in place",
 		labels(`{team: "dev-.*"}`):      "write * in place",
 		labels(`{team: "[db"}`):         "close each [",
 		labels("{team: {a: b}}"):        "not further keys",

@@ -104,7 +104,8 @@ func parseLabelMatch(part string) (m LabelMatch, err error) {
 	return m, m.Validate()
 }
 
-// Match is Groups.Match, and also knows a LabelPattern, which matches only alerts in Alerts.
+// Match is Groups.Match, and also knows a LabelPattern, which matches only alerts in Alerts. The host of an alert counts as its label
+// host, too.
 func (c Catalog) Match(pattern string, check Check) bool {
 	if !HasLabels(pattern) {
 		return c.Groups.Match(pattern, check)
@@ -118,7 +119,8 @@ func (c Catalog) Match(pattern string, check Check) bool {
 		return false
 	}
 	onHosts := len(p.Hosts) == 0 || slices.ContainsFunc(p.Hosts, func(host string) bool { return c.Groups.Match(host, check) })
-	return onHosts && alert.meets(p.Labels)
+	isTheHost := func(m LabelMatch) bool { return strings.EqualFold(m.Name, "host") && m.Accepts(check.Host) }
+	return onHosts && alert.meets(slices.DeleteFunc(p.Labels, isTheHost))
 }
 
 // Silenced is Groups.Silenced, and also knows silences by label.
