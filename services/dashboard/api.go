@@ -130,6 +130,7 @@ type silenced struct {
 	Checks    []events.Check `json:"checks"`         // the first of them
 	More      int            `json:"more,omitempty"` // how many others
 	Unmatched bool           `json:"unmatched"`      // it matches no check: perhaps its pattern has a typo
+	NoAlert   bool           `json:"-"`              // it is by label, and matches no open alert
 }
 
 type apiTrial struct {

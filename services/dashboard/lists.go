@@ -69,6 +69,7 @@ func withChecks(s events.Silence, b *board.Board) silenced {
 	out := silenced{Silence: s}
 	out.Checks, out.More = b.Matching(s.Pattern, mostMatching)
 	out.Unmatched = len(out.Checks) == 0 && !events.HasLabels(s.Pattern) // Its alerts may be yet to come.
+	out.NoAlert = len(out.Checks) == 0 && events.HasLabels(s.Pattern)
 	return out
 }
 

@@ -137,3 +137,21 @@ func TestStoredResults(t *testing.T) {
 	s.until("/", " suspected, ", " OK</title>") // the strip's text for screen readers
 	s.until("/check/"+ssh.String(), `aria-label="Response times: fra 7 ms to 7 ms, now 7 ms; nyc 7 ms to 7 ms, now 7 ms"`)
 }
+
+// The overview says who is on call in each of a few rotas, and counts further ones.
+func TestOverviewShowsEachRota(t *testing.T) {
+	t.Parallel()
+	for rotas, want := range map[string]int{"abc": 3, "abcdefgh": 6} {
+		c := events.Contribution{Node: "fra"}
+		for _, name := range rotas {
+			turn := events.Turn{Days: 7, First: "2020-01-06", At: "09:00", Zone: "UTC", People: []string{"ann@example.com"}}
+			c.Rotas = append(c.Rotas, events.Rota{Name: string(name), Turns: []events.Turn{turn}})
+		}
+		b := board.New()
+		b.Catalog(events.Merge([]events.Contribution{c}))
+		page := renderOverview(t, b, frame{})
+		if got := strings.Count(page, "data-rota="); got != want || strings.Contains(page, "and 2 other rotas") != (len(rotas) > want) {
+			t.Errorf("%d of %d rotas are shown", got, len(rotas))
+		}
+	}
+}

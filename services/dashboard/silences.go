@@ -75,6 +75,7 @@ func (d *Dashboard) silences(r *http.Request) (any, error) {
 	data.Private, data.Public = preview(&facts, d.person(r), data.Pattern)
 	for i := range data.Current {
 		data.Current[i].Unmatched = data.Current[i].Unmatched && ready // until then, some checks may be unknown
+		data.Current[i].NoAlert = data.Current[i].NoAlert && ready
 	}
 	data.MoreWindows = max(0, len(data.Maintenance)-perPage)
 	data.Maintenance = data.Maintenance[:len(data.Maintenance)-data.MoreWindows]

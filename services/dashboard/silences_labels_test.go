@@ -29,6 +29,8 @@ func TestSilenceByLabel(t *testing.T) {
 	for form, want := range map[string]int{
 		"labels=team%3Ddb":              http.StatusSeeOther,
 		"labels=team%3Ddb&pattern=web1": http.StatusForbidden,
+		"labels=team%3Dweb":             http.StatusSeeOther,
+		"labels=team%3Ddb.*":            http.StatusBadRequest,
 		"labels=team&pattern=db1":       http.StatusBadRequest,
 		"labels=&pattern=":              http.StatusBadRequest,
 	} {
@@ -39,7 +41,7 @@ func TestSilenceByLabel(t *testing.T) {
 	var page string
 	testkit.Eventually(t, "the list has the alert", func() bool {
 		page = ask(http.MethodGet, "/silences", "").body
-		return strings.Contains(page, "db1/disk-1a2b")
+		return strings.Contains(page, "db1/disk-1a2b") && strings.Count(page, "No open alert has these labels") == 1
 	})
 	if !strings.Contains(page, "Remove the silence of db*/*{team=db}") || strings.Contains(page, "web1/disk-1a2b") || !strings.Contains(page, `name="labels"`) {
 		t.Errorf("the page:\n%s", page)

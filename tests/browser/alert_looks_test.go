@@ -47,6 +47,11 @@ func TestLooksOfAlerts(t *testing.T) {
 	b.survey(s, "alert", map[string]string{
 		"overview": "/", "outage": "/outage/" + o.Outage, "check": "/check/" + o.Check.String(), "host": "/host/" + o.Host, "answer": s.answerLink(o.Outage),
 	})
+	b.resize(390, 740)
+	b.open(s.url + s.answerLink(o.Outage))
+	if !eval[bool](b, `document.querySelector(".answering .text").offsetTop < document.querySelector(".answering .btn").offsetTop`) {
+		t.Error("the description stands below the buttons")
+	}
 	b.wantNoErrors()
 
 	l := letter.Write(events.Notice{Recipient: "ann@example.com", Outage: o}, letter.Options{Now: o.Time, Page: s.url})
