@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -84,7 +85,8 @@ func decode[T any](body []byte) (T, error) {
 	} else if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		offset, f.Text = wrong.Offset, "the body must be a JSON object"
 		if wrong.Field != "" {
-			f.Text = wrong.Field + ": a JSON " + wrong.Value + " is wrong here; see the examples in " + Prefix + "/openapi.yaml"
+			f.Text = wrong.Field + ": a JSON " + wrong.Value + " is wrong here" + wantedShape(wrong.Type)
+			f.Text += "; see the examples in " + Prefix + "/openapi.yaml"
 		}
 	} else if errors.Is(err, io.EOF) {
 		return v, fail(http.StatusBadRequest, "the body is empty: send a JSON object")
@@ -93,6 +95,21 @@ func decode[T any](body []byte) (T, error) {
 	}
 	f.Line = 1 + bytes.Count(body[:min(offset, int64(len(body)))], []byte("\n"))
 	return v, f
+}
+
+// wantedShape says which JSON value a field takes, after a colon. It is empty for a type that reads its JSON itself.
+func wantedShape(t reflect.Type) string {
+	switch {
+	case reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()):
+		return ""
+	case t == reflect.TypeFor[map[string]string]():
+		return `: want an object of names and values, such as {"team":"db"}`
+	case t.Kind() == reflect.Slice:
+		return ": want a list in [ ]"
+	case t.Kind() == reflect.String:
+		return ": want a string in quotes"
+	}
+	return ""
 }
 
 // invalid returns the failure for a wrong value in a JSON body. If the error begins with the name of a field, the failure has its line.

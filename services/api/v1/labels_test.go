@@ -16,6 +16,10 @@ func TestSilenceByLabel(t *testing.T) {
 	s.expect("web", "DELETE /silences/"+wide.ID, "", 403)
 	s.expect("operator", "POST /silences", `{"pattern":"db1","labels":{},"for":"1h"}`, 422, "at least one")
 	s.expect("operator", "POST /silences", `{"labels":{"team":""},"for":"1h"}`, 422, "want a value")
+	s.expect("operator", "POST /silences", `{"labels":["team=db"],"for":"1h"}`, 400, "want an object of names and values")
+	s.expect("operator", "POST /silences", `{"labels":{"team":["db"]},"for":"1h"}`, 400, "want a string")
+	s.expect("operator", "POST /silences", `{"labels":{"team":"~db"},"for":"1h"}`, 422, "not an expression")
+	s.expect("operator", "POST /silences", `{"labels":{"team!":"db"},"for":"1h"}`, 422, "no negation")
 	s.expect("operator", "POST /silences", `{"for":"1h"}`, 422)
 	s.expect("operator", "DELETE /silences/"+wide.ID, "", 204)
 }
