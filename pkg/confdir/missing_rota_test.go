@@ -8,6 +8,7 @@ import (
 
 // A misspelt rota is reported with its own line, although the right name above contains it. The merged configuration knows the rule's line.
 func TestMisspeltRotaInARule(t *testing.T) {
+	t.Parallel()
 	dir := fstest.MapFS{
 		"oncall.d/web":    {Data: []byte("weekly from 2026-01-05 09:00 UTC  ann@example.com\n")},
 		"alert.d/a@b.org": {},
