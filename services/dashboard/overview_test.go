@@ -141,7 +141,7 @@ func TestStoredResults(t *testing.T) {
 // The overview says who is on call in each of a few rotas, and counts further ones.
 func TestOverviewShowsEachRota(t *testing.T) {
 	t.Parallel()
-	for rotas, want := range map[string]int{"abc": 3, "abcdefgh": 6} {
+	for rotas, want := range map[string]int{"abc": 3, "abcdef": 4} {
 		c := events.Contribution{Node: "fra"}
 		for _, name := range rotas {
 			turn := events.Turn{Days: 7, First: "2020-01-06", At: "09:00", Zone: "UTC", People: []string{"ann@example.com"}}

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 var looks = flag.String("looks", "", "TestLooks takes pictures only of the pages whose names match this")
@@ -100,4 +102,26 @@ func (b *tab) survey(s *scene, state string, pages map[string]string) {
 			}
 		}
 	}
+}
+
+// On a phone, the form for a new silence stands above those that have ended. On a desktop, it stands beside the active ones.
+func TestLooksOfEndedSilences(t *testing.T) {
+	b, s := newTab(t, 390, 740), newScene(t, "fra")
+	over := time.Now().Add(-time.Hour)
+	s.must(s.bus.PutSilence(t.Context(), events.Silence{ID: "over", Pattern: "db1", From: over.Add(-time.Hour), Until: over, By: "ben"}))
+	b.enter(s)
+	b.survey(s, "ended", map[string]string{"silences": "/silences"})
+	b.open(s.url + "/silences")
+	top := func(selector string) int {
+		return eval[int](b, fmt.Sprintf(`Math.round(document.querySelector(%q).getBoundingClientRect().top)`, selector))
+	}
+	b.resize(390, 740)
+	if top("#new") > top("#ended") {
+		t.Error("the form stands below the silences that have ended")
+	}
+	b.resize(1280, 900)
+	if top(".silences > aside") != top("#silences") {
+		t.Error("the form doesn't stand beside the active silences")
+	}
+	b.wantNoErrors()
 }
