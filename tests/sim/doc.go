@@ -19,6 +19,8 @@
 //     monotonic clocks go on (clocks.go, clocks_judge.go). For every four other stories, one of these is played, too.
 //   - From seed 80,000,001 on, two dozen more hosts fail within seconds or minutes, so that messages have pauses (storm.go). For every ten
 //     other stories, one of these is played, too.
+//   - From seed 90,000,001 on, such a storm loses its majority for minutes while notices wait in a pause. For every twenty other stories,
+//     one of these is played, too.
 //
 // Stories of another kind have long outages, and teams with gaps (hearing.go). Their judge wants every outage to reach somebody, wait on
 // purpose, or be UNHEARD (hearing_judge.go).

@@ -132,7 +132,9 @@ func (j *judge) needsNoMajority(x *story, to string) {
 		return
 	}
 	waits := slices.ContainsFunc(j.bus.records, func(r *stored[events.Waiting]) bool { // A retry needs a majority.
-		return r.message.Notice.Recipient == to && r.message.Notice.Outage.Outage == x.id && r.at.Before(by)
+		n := &r.message.Notice
+		onlyPaused := n.Remark == nil && n.Due.IsZero() && n.Waited.Failure == "" && (r.message.Storm || !r.message.Tried.IsZero())
+		return n.Recipient == to && n.Outage.Outage == x.id && r.at.Before(by) && !onlyPaused
 	})
 	if !j.excused(excuse, when(waits, waitingRetry), when(!j.sameNodes(from.Add(-recovery), by), waitingSplit)) {
 		j.broken(10, to, x.topic, by, "no notification of %s without a majority", x.id)

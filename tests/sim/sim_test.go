@@ -349,8 +349,8 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 }
 
 // These say how many stories are played for each one more whose rota has people with steps, for each one more in which they miss calls,
-// for each one more with wrong clocks, and for each one more with a storm.
-const crewEvery, sleepersEvery, clocksEvery, stormEvery = 4, 6, 4, 10
+// for each one more with wrong clocks, for each one more with a storm, and for each one more whose storm loses its majority.
+const crewEvery, sleepersEvery, clocksEvery, stormEvery, strandedEvery = 4, 6, 4, 10, 20
 
 // No story breaks a rule.
 func TestStories(t *testing.T) {
@@ -413,6 +413,9 @@ func TestStories(t *testing.T) {
 				if s%stormEvery == 0 {
 					play(stormSeeds + s/stormEvery%crews)
 				}
+				if s%strandedEvery == 0 {
+					play(strandedSeeds + s/strandedEvery%crews)
+				}
 			}
 		})
 	}
@@ -434,6 +437,7 @@ var mustHappen = []string{
 	"messages by turn", "excused doubles", "reported problems",
 	"swaps", "absences", "later steps", "steps after a failure", "people who stand in",
 	"missed calls that reach another person", "repeated rounds", "last rounds", "steps of a clock", "pauses in a storm",
+	"storms without a majority",
 	stateDown, stateStillDown, stateWasDown, stateFlapping, stateSteady, stateAcknowledged, "UP", "REMOVED", "TROUBLE", "OVER", "WARNING",
 }
 

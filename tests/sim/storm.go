@@ -11,7 +11,12 @@ import (
 // stormSeeds is the seed after which many hosts fail within a short time.
 const stormSeeds = clockSeeds + crews
 
-func hasStorm(seed uint64) bool { return seed >= stormSeeds && seed < stormSeeds+crews }
+// strandedSeeds is the seed after which a storm also loses its majority, while notices wait in a pause.
+const strandedSeeds = stormSeeds + crews
+
+func hasStorm(seed uint64) bool { return seed >= stormSeeds && seed < strandedSeeds+crews }
+
+func isStranded(seed uint64) bool { return hasStorm(seed) && seed >= strandedSeeds }
 
 const (
 	longestPause = time.Minute
@@ -21,13 +26,17 @@ const (
 )
 
 // planStorm adds hosts that fail one after the other, and recover in the same way.
-func (w *World) planStorm() {
+func (w *World) planStorm(stranded bool) {
 	w.patience += longestPause
 	const hosts = 24
 	apart := pick(w, 0, time.Second, 2*time.Second, 5*time.Second)
 	from := start.Add(w.between(20*time.Second, 3*time.Minute))
 	lasts := pick(w, 20*time.Second, 70*time.Second, 4*time.Minute)
 	remind := pick(w, 0, 0, 100*time.Second)
+	if stranded {
+		lasts = 4 * time.Minute
+		w.planStranding(from.Add(w.between(4*apart, hosts*apart+time.Second)))
+	}
 	for i := range hosts {
 		file := events.HostFile{Host: fmt.Sprintf("storm%d", i), Edited: longAgo}
 		w.hostFiles = append(w.hostFiles, file)
@@ -38,6 +47,30 @@ func (w *World) planStorm() {
 			w.at(down.Add(lasts), func() { w.fail(h, -1) })
 		}
 	}
+}
+
+// planStranding takes the majority away for minutes, just after a notice has become a record. The other nodes die, or their disks fail.
+func (w *World) planStranding(from time.Time) {
+	die, delay := w.chance(0.5), w.upTo(4*time.Second)
+	strike := func() {
+		for _, n := range w.nodes[1:] {
+			if die {
+				n.crash()
+				w.after(3*time.Minute, n.boot)
+			} else {
+				w.failDisk(n, true)
+				w.after(3*time.Minute, func() { w.failDisk(n, false) })
+			}
+		}
+	}
+	w.traps = append(w.traps, &trap{from: from, at: atStored, strike: func(*node) {
+		w.after(delay, func() {
+			if !w.over {
+				w.count("storms without a majority")
+				strike()
+			}
+		})
+	}})
 }
 
 // stormsAreFewMessages judges promise 12. While something fails, messages go when they can.

@@ -127,7 +127,7 @@ func New(seed uint64) *World {
 	w.log = outageLog{stream: w.bus.outages, last: map[events.Check]uint64{}}
 	w.planHosts(seed%3 == 0)
 	if w.storm {
-		w.planStorm()
+		w.planStorm(isStranded(seed))
 	}
 	if seed%40 == 13 {
 		w.planSlowHost()

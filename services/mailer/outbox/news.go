@@ -143,7 +143,8 @@ func (n *news) own() (rows []*row) {
 	return rows
 }
 
-// watch answers the consumers, and follows the notices of each event until they are sent or wait. It returns when to look again.
+// watch answers the consumers, and follows the notices of each event until they are sent, or wait for something other than the end of a
+// pause. It returns when to look again.
 func (s *State) watch(t *topic) (next time.Time) {
 	overdue := false
 	t.news = slices.DeleteFunc(t.news, func(n *news) bool {
@@ -159,7 +160,7 @@ func (s *State) watch(t *topic) (next time.Time) {
 			}
 			return true
 		})
-		unsent := slices.ContainsFunc(n.own(), func(r *row) bool { return r.pending() && r.state != waiting })
+		unsent := slices.ContainsFunc(n.own(), func(r *row) bool { return r.pending() && r.state != waiting || r.isPaused() })
 		if n.done && !unsent || len(n.handed) == 0 && s.now.Sub(moment.Later(n.heard, n.urged)) > fresh {
 			return true
 		}

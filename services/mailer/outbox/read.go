@@ -305,7 +305,7 @@ func (s *State) learnFound(id string, f Found, version uint64) {
 	case r == nil:
 	case r.final():
 		if f.Record != nil && (r.hand == nil || !r.hand.claims()) {
-			s.call(Delete{f.Seq}, func(Result) {})
+			s.dropRecord(r, f)
 		}
 	case r.version != version && (r.state != absent || f.Place == 0), r.state == owed && f.Place == 0:
 	case f.Place > 0 && (f.Record == nil || roundOf(f.Notice) >= roundOf(&f.Record.Notice)):

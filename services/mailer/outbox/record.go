@@ -103,6 +103,22 @@ func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
 	})
 }
 
+// dropRecord deletes the record of a final row. If a turn has ended its pause, the log of deliveries has to learn that first.
+func (s *State) dropRecord(r *row, f Found) {
+	drop := func() { s.call(Delete{f.Seq}, func(Result) {}) }
+	wasPaused := f.Record.Storm || r.waits.storm
+	if f.Delivery != nil || !r.byTurn() || !wasPaused {
+		drop()
+		return
+	}
+	s.call(Record{[]events.Delivery{s.deliveryOf(r, events.Sent, 1, r.answer)}}, func(got Result) {
+		if got.Outcome == Done { // Otherwise the next reading finds the record again.
+			r.markLogged()
+			drop()
+		}
+	})
+}
+
 // hurryRecords waits less for the log where a later notice follows an unrecorded one. Its repetition would come after that.
 func hurryRecords(t *topic) {
 	for _, r := range t.rows {

@@ -106,6 +106,14 @@ type paused struct {
 	by    string
 }
 
+// isPaused reports whether a row is a record that waits in a storm, or is claimed after that.
+func (r *row) isPaused() bool { return r.state == waiting && r.waits.storm }
+
+// isStranded reports whether the notice of an event waits in a storm while the bus fails. Nobody can claim it, so it is left to a turn.
+func (s *State) isStranded(r *row) bool {
+	return r.isPaused() && s.free(r) && r.remark == "" && s.overdue[r.story.topic] && !s.failing.IsZero()
+}
+
 // waitInStorm takes a row's record for a storm. It returns the row's group, and when it is due.
 func (s *State) waitInStorm(r *row, due time.Time, by string) (groupKey, time.Time) {
 	k := s.stormOf(r)
@@ -121,7 +129,7 @@ func (s *State) tryStorm(g *group) {
 	var rows []*row
 	var first paused
 	for e := g.rows.Front(); e != nil; e = e.Next() {
-		if r, _ := e.Value.(*row); r.hand == nil {
+		if r, _ := e.Value.(*row); r.hand == nil && !s.isStranded(r) {
 			rows = append(rows, r)
 			first.until = moment.Sooner(first.until, r.pause.until)
 			if first.by == "" || r.pause.by < first.by {

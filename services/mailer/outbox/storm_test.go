@@ -178,3 +178,46 @@ func TestAStormOnOneHost(t *testing.T) {
 	n := w.wantEach(ann, names, "DOWN", "UP")
 	w.expect(n <= 10, "%d messages at %s", n, w.arrivals(ann, noon))
 }
+
+func TestAPauseEndsWithoutAMajority(t *testing.T) {
+	for name, lose := range map[string]func(*world){
+		"all mailers run":             func(*world) {},
+		"the first mailers have died": func(w *world) { w.a.kill(); w.b.kill() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 3)
+			names := w.rule("nodedown", 150)
+			for _, step := range []struct {
+				happen func(...string)
+				words  []string
+			}{{w.down, []string{"DOWN"}}, {w.up, []string{"DOWN", "UP"}}} {
+				w.stream(step.happen, names, 5)
+				w.expect(len(w.records) > 0, "nothing waits")
+				w.noMajority = true
+				lose(w)
+				w.wait(90 * second)
+				w.wantEach(ann, names, step.words...)
+				w.start("a", nil)
+				w.majorityIsBack()
+				w.start("b", nil)
+				w.wait(minute)
+				n := w.wantEach(ann, names, step.words...)
+				w.expect(n <= 20*len(step.words), "%d messages at %s", n, w.arrivals(ann, noon))
+				w.expect(len(w.deliveries) == len(names)*len(step.words), "%d deliveries", len(w.deliveries))
+				w.wantSettled()
+			}
+		})
+	}
+}
+
+func TestAnElectionEndsNoPause(t *testing.T) {
+	w := newWorld(t, 3)
+	names := w.rule("nodedown", 400)
+	w.stream(w.down, names, 5)
+	w.wait(30 * second)
+	w.noMajority = true
+	w.wait(8 * second)
+	w.majorityIsBack()
+	w.wantEach(ann, names, "DOWN")
+	w.expect(!slices.ContainsFunc(w.inbox, func(m mail) bool { return m.Turn }), "a message was sent by turn")
+}

@@ -13,9 +13,9 @@ import (
 )
 
 // There is one fallback for all that the bus can't do. An arbiter announces an event that it can't commit. A mailer announces a committed
-// event whose notices are neither sent, waiting nor held for Timing.Stuck, while the bus gives no permit. Then the mailers that hear each
-// other take turns, as package told decides. A turn is a permit on the usual way out. This is for events only: otherwise a node that is
-// cut off would send every retry and escalation again.
+// event whose notices are neither sent, waiting nor held for Timing.Stuck, while the bus gives no permit. The pause of a storm doesn't
+// count as waiting. Then the mailers that hear each other take turns, as package told decides. A turn is a permit on the usual way out.
+// This is for events only: otherwise a node that is cut off would send every retry and escalation again.
 
 const (
 	turnTick  = 500 * time.Millisecond
@@ -180,7 +180,8 @@ func (s *State) unnotified(u events.Uncommitted) []string {
 		key := fold(to)
 		return !e.ends() && s.isOldNews(x, key) || slices.ContainsFunc(t.rows, func(r *row) bool {
 			same := r.step == e.step() && r.role() != acknowledges || r.role().closes() && r.state == sent
-			return r.key == key && r.story == x && same && (r.state == queued && r.sure && works || r.final() || r.state == waiting || r.hand != nil && r.hand.turn == nil)
+			waits := r.state == queued && r.sure && works || r.state == waiting && !s.isStranded(r)
+			return r.key == key && r.story == x && same && (waits || r.final() || r.hand != nil && r.hand.turn == nil)
 		})
 	})
 }
