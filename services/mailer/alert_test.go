@@ -158,7 +158,9 @@ func TestAlertInMaintenance(t *testing.T) {
 	t.Parallel()
 	b, in, c := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), events.Check{Host: "db1", Test: "disk-1a2b"}
 	ops, now := events.Recipient{Address: "ops@example.com"}, time.Now()
+	addSender := func(all *events.Contribution) { all.Inbound = []events.Inbound{{Name: "prometheus", Edited: now}} }
 	team(t, b, func(all *events.Contribution) {
+		addSender(all)
 		all.Hosts = []events.HostFile{{Host: c.Host, Planned: now, Windows: []events.Window{{From: now.Add(-time.Hour), Until: now.Add(time.Hour)}}}}
 	}, ops)
 	mailers(t, b, in, 1, "mailer")
@@ -167,7 +169,7 @@ func TestAlertInMaintenance(t *testing.T) {
 	if r := remarks(t, b)[0]; r.Cause != events.ByMaintenance || len(in.All()) > 0 {
 		t.Errorf("%+v, and %d mails", r, len(in.All()))
 	}
-	team(t, b, nil, ops)
+	team(t, b, addSender, ops)
 	if subject := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.Contains(subject, "DOWN Disk is full on db1") {
 		t.Errorf("afterwards: %q", subject)
 	}

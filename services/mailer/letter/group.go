@@ -255,7 +255,8 @@ func (x *outageLine) news(now time.Time) []string {
 	case "STEADY":
 		return append(r, "up since "+stamp(x.closed.Time), events.Cut(line(x.remark.Reason), maxFirstLine))
 	case stateFlapping, stillDown:
-		return append(r, "for "+lasted(x.opened.Opened, x.remark.Time, now), "since "+stamp(x.opened.Opened), events.Cut(line(x.remark.Reason), maxFirstLine)+outputOf(x.opened))
+		return append(r, "for "+lasted(x.opened.Opened, x.remark.Time, now), "since "+stamp(x.opened.Opened),
+			events.Cut(line(x.remark.Reason), maxFirstLine)+outputOf(x.opened))
 	}
 	up := ", up since "
 	switch {
