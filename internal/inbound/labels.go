@@ -17,6 +17,9 @@ import (
 // Responder is the label that stands for the teams and people whom an alert for Opsgenie names.
 const Responder = "responder"
 
+// hostLabel is the label that the host of an alert counts as, unless the alert has it. A script names its host in a field.
+const hostLabel = "host"
+
 // vendorFields are stored also if no rule names them, because a silence may. The severity has its own field.
 var vendorFields = []string{"priority", Responder, "tag", "group", "class", "component"}
 
@@ -83,6 +86,9 @@ func (m Message) label(r *alert.Report, from *events.Inbound) {
 	names := from.LabelNames()
 	isNamed := func(l events.AlertLabel) bool { return slices.Contains(names, strings.ToLower(l.Name)) }
 	var named, others, further []events.AlertLabel
+	if hasOnlyHost := r.Host != "" && len(r.Alert.Values(hostLabel)) == 0; hasOnlyHost && slices.Contains(names, hostLabel) {
+		named = append(named, labelOf(hostLabel, r.Host))
+	}
 	for _, l := range r.Alert.Fields {
 		switch {
 		case isNamed(l):

@@ -53,6 +53,22 @@ func TestVendorsFieldsAreLabels(t *testing.T) {
 	}
 }
 
+func TestTheHostIsALabel(t *testing.T) {
+	t.Parallel()
+	from := events.Inbound{Name: "tool", Rules: []events.AlertRule{ruleFor("host", "db*", events.AsWarning)}}
+	for body, matches := range map[string]bool{
+		`{"id":"disk","host":"db1"}`:                           true,
+		`{"id":"disk","labels":{"instance":"db1:9100"}}`:       true,
+		`{"id":"disk","host":"www"}`:                           false,
+		`{"id":"disk","host":"db1","labels":{"host":"proxy"}}`: false,
+	} {
+		r := stored(t, readPlain, body, from)
+		if _, rule := from.RulesFor(&r.Alert); (rule != nil) != matches {
+			t.Errorf("%s: the rule matches: %t", body, rule != nil)
+		}
+	}
+}
+
 // A label may be beyond the 32nd, have two lines, be an address, be internal, or be the longest of an alert that is too large.
 func TestNamedLabelsAreStored(t *testing.T) {
 	t.Parallel()
