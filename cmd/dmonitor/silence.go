@@ -98,11 +98,11 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 	s := done.Silence
 	switch {
 	case c.DryRun:
-		fmt.Fprintf(w, "Would silence %s from %s until %s. Nothing was stored.\n", s.Pattern, moment(s.From), moment(s.Until))
+		fmt.Fprintf(w, "Would silence %s from %s until %s. Nothing was stored.\n", view.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
 	case o.Kind == events.OrderPlan:
-		fmt.Fprintf(w, "Planned a silence of %s from %s until %s.\n", s.Pattern, moment(s.From), moment(s.Until))
+		fmt.Fprintf(w, "Planned a silence of %s from %s until %s.\n", view.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
 	default:
-		fmt.Fprintf(w, "Silenced %s until %s.\n", s.Pattern, moment(s.Until))
+		fmt.Fprintf(w, "Silenced %s until %s.\n", view.ShownPattern(s.Pattern), moment(s.Until))
 	}
 	a.printMatching(w, b, s.Pattern)
 	if !c.DryRun && len(c.command) == 0 {
@@ -179,7 +179,9 @@ func (c liftCmd) Run(a *app) error {
 	if byLabel, err := view.TypedSilencePattern("", c.Which); err == nil {
 		pattern = byLabel
 	}
-	active = slices.DeleteFunc(active, func(s view.Silence) bool { return s.ID != c.Which && !strings.EqualFold(s.Pattern, pattern) })
+	active = slices.DeleteFunc(active, func(s view.Silence) bool {
+		return s.ID != c.Which && !strings.EqualFold(view.ShownPattern(s.Pattern), view.ShownPattern(pattern))
+	})
 	// A deployment that ends its silence by the pattern must not cancel next week's.
 	if begun := slices.DeleteFunc(slices.Clone(active), func(s view.Silence) bool { return s.Planned }); len(begun) > 0 {
 		active = begun
@@ -194,10 +196,10 @@ func (c liftCmd) Run(a *app) error {
 			return err
 		}
 		if s.Planned {
-			fmt.Fprintf(a.stdout, "Removed the silence of %s that was planned for %s.\n", s.Pattern, moment(s.From))
+			fmt.Fprintf(a.stdout, "Removed the silence of %s that was planned for %s.\n", view.ShownPattern(s.Pattern), moment(s.From))
 			continue
 		}
-		fmt.Fprintf(a.stdout, "Removed the silence of %s. People are notified now if a check is still down.\n", s.Pattern)
+		fmt.Fprintf(a.stdout, "Removed the silence of %s. People are notified now if a check is still down.\n", view.ShownPattern(s.Pattern))
 	}
 	return nil
 }
@@ -233,7 +235,7 @@ func (c silencesCmd) Run(a *app) error {
 		} else if s.Planned {
 			left = "planned"
 		}
-		rows = append(rows, []string{s.ID, s.Pattern, left, moment(s.From), moment(s.Until), s.By, cmp.Or(s.Because, "-")})
+		rows = append(rows, []string{s.ID, view.ShownPattern(s.Pattern), left, moment(s.From), moment(s.Until), s.By, cmp.Or(s.Because, "-")})
 	}
 	table(a.stdout, []string{"ID", "CHECKS", "LEFT", "FROM", "UNTIL", "BY", "REASON"}, rows)
 	return nil
