@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/setting"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -193,15 +194,22 @@ func (d *Dashboard) describe(o events.Order, done bus.Done) string {
 		return "Acknowledged " + o.Check.String() + ". " + d.aboutReminders(done.Remark, "this outage")
 	case o.Kind == events.OrderUnacknowledge:
 		return o.Check.String() + " is no longer acknowledged. Reminders start again."
-	case done.Silence != nil && o.Kind == events.OrderLift:
-		return "Removed the silence of " + done.Silence.Pattern + "."
-	case done.Silence != nil && o.Kind == events.OrderPlan:
-		return "Planned a silence of " + done.Silence.Pattern + " from " + clock(done.Silence.From, d.now()) + " until " + clock(done.Silence.Until, d.now()) + "."
 	case done.Silence != nil:
-		return "Silenced " + done.Silence.Pattern + " until " + clock(done.Silence.Until, d.now()) + ". The checks go on."
+		return describeSilence(o.Kind, done.Silence, d.now())
 	default:
 		return "Done."
 	}
+}
+
+func describeSilence(kind events.OrderKind, s *events.Silence, now time.Time) string {
+	pattern := setting.ShownPattern(s.Pattern)
+	if kind == events.OrderLift {
+		return "Removed the silence of " + pattern + "."
+	}
+	if kind == events.OrderPlan {
+		return "Planned a silence of " + pattern + " from " + clock(s.From, now) + " until " + clock(s.Until, now) + "."
+	}
+	return "Silenced " + pattern + " until " + clock(s.Until, now) + ". The checks go on."
 }
 
 // formOrder returns the order in a form, without what it is about.
