@@ -329,6 +329,8 @@ var failedOnce = []uint64{
 	70000121,
 	// A mailer whose clock was years ahead saw no silence, so it and the others corrected each other's remarks without end.
 	70000122,
+	// The clocks were set forward while an end waited for a majority, so it seemed too old for a message.
+	78117655,
 }
 
 // The stories that once broke a rule break none.

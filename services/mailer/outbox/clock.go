@@ -142,6 +142,13 @@ func (s *State) whenDecided(x *story, e Event) time.Time {
 	}
 }
 
+// endedLongAgo reports whether the end of a story is too old for a message. Suppose the clocks are set forward while an end waits for a
+// majority: its date is old then, but the arbiters have only just announced it.
+func (s *State) endedLongAgo(x *story) bool {
+	justAnnounced := !x.proposedEnd.IsZero() && s.now.Sub(x.announced) <= s.Timing.GiveUp
+	return !justAnnounced && s.now.Sub(x.ended) > s.Timing.GiveUp
+}
+
 // redated returns an event of an outage with the times of this mailer's clock.
 func (s *State) redated(x *story, e Event) events.Outage {
 	o := *e.Outage

@@ -68,7 +68,7 @@ func (r *row) needsEnd() bool { return r.role().opens() && (r.state != absent ||
 
 // end adds the notice of a story's end, if it has ended.
 func (o *owing) end(x *story, to string, late bool) {
-	if x == nil || !x.over() || o.now.Sub(x.ended) > o.Timing.GiveUp {
+	if x == nil || !x.over() || o.endedLongAgo(x) {
 		return
 	}
 	w := want{row: row{id: x.noticeID(x.steps, to), to: to, story: x, step: x.steps}, catalog: o.catalog}

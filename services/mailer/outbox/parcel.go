@@ -230,7 +230,7 @@ func (s *State) leaveToEnd(p *parcel) (time.Time, bool) {
 // isLeftToEnd reports whether a row would say that its story is over, while another mailer may get the permit for the end.
 func (s *State) isLeftToEnd(r *row) bool {
 	x := r.story
-	if !(thread{r}).saysOver() || r.corrects != "" || s.now.Sub(x.ended) > s.Timing.GiveUp {
+	if !(thread{r}).saysOver() || r.corrects != "" || s.endedLongAgo(x) {
 		return false
 	}
 	end := s.rows[x.noticeID(x.steps, r.to)]
