@@ -128,8 +128,8 @@ func TestAnAliasWithASlashEndsOnlyItself(t *testing.T) {
 	w.pass(25*time.Hour, 10*time.Minute) // Nobody remembers that it has fired.
 	w.say(w.parsed(inbound.OpsgenieAction("/var", "close", nil)))
 	w.wantHosts("b c", 3)
-	if !strings.Contains(w.hint, `"/var" is not open, but "var" is`) {
-		t.Errorf("hint: %q", w.hint)
+	if !strings.Contains(w.unclear, `"/var" is not open, but "var" is`) {
+		t.Errorf("status gets %q", w.unclear)
 	}
 	for _, action := range []string{"acknowledge", "close"} { // of a sender that doubles the slash
 		w.say(w.parsed(inbound.OpsgenieAction("/41", action, nil)))

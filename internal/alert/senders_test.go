@@ -43,6 +43,7 @@ func (w *world) post(to *node, m request) error {
 	reports, err := m.Addressed(from, known)
 	reports, _ = inbound.Treat(reports, &from)
 	w.hint = m.Missed(reports, known)
+	w.unclear = m.Unclear(reports, known)
 	if err == nil && len(reports) > 0 && !w.send(to, reports...) {
 		return alert.ErrUnsafe
 	}

@@ -39,6 +39,7 @@ type world struct {
 	writes    int
 	received  time.Time // the time that the last report got
 	hint      string    // in the reply to the last request
+	unclear   string    // what status says of that request
 }
 
 type stored[T any] struct {

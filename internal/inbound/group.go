@@ -16,6 +16,9 @@ import (
 // missingMember stands for the members that a list lacks because it was cut.
 const missingMember = "missing"
 
+// longestGroupTitle is how much of its group's title each member gets to read. That is more than any alert keeps.
+const longestGroupTitle = 16 * events.MaxAlertTitle
+
 // countInTitle matches how many alerts fire, in the default title of Alertmanager and Grafana.
 var countInTitle = regexp.MustCompile(`^\[FIRING:(\d+)`)
 
@@ -39,6 +42,7 @@ func (f firing) message(l list) Message {
 	m.reports = nil
 	m.scope = &listScope{list: l, complete: complete}
 	group := f
+	f.title = events.Cut(f.title, longestGroupTitle)
 	if l.isMixed(f.severity, lost != "") {
 		f = f.withoutSeverity()
 	}

@@ -3,6 +3,7 @@ package inbound
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -277,6 +278,37 @@ func fuzz(f *testing.F, parse func([]byte) (Message, error)) {
 	})
 }
 
+// FuzzList checks that a list in text form has only members with labels, and no more than a group may have.
+func FuzzList(f *testing.F) {
+	const one = "Labels:\n - alertname = Full\nAnnotations:\n - summary = Full\nSource: http://p/\n"
+	f.Add("Alerts Firing:\n"+one+one+"\nAlerts Resolved:\n"+one, "2")
+	f.Add("**Firing**\n\nValue: A=1\n"+one+"Silence: http://g/\nLabels:\n - a", "")
+	f.Fuzz(func(t *testing.T, text, count string) {
+		l := readList(text, count)
+		if len(l.members) > MaxGroup || slices.ContainsFunc(l.members, func(a member) bool { return len(a.Labels) == 0 }) {
+			t.Errorf("members: %+v", l.members)
+		}
+	})
+}
+
 func FuzzWebhook(f *testing.F)   { fuzz(f, Webhook) }
 func FuzzPagerDuty(f *testing.F) { fuzz(f, pagerDuty) }
 func FuzzOpsgenie(f *testing.F)  { fuzz(f, opsgenie) }
+
+func TestTheEndOfACutGroupDoesNotSayUp(t *testing.T) {
+	m, err := Webhook([]byte(`{"status":"resolved","groupKey":"g","truncatedAlerts":3,"alerts":[{"status":"resolved","labels":{"a":"b"}}]}`))
+	if err != nil || len(m.reports) != 2 || m.reports[1].Action != alert.Resolve || !strings.Contains(m.reports[1].Reason, "may still fire") {
+		t.Errorf("%+v, %v", m.reports, err)
+	}
+}
+
+func TestAScriptWithAStateOfGrafanaFires(t *testing.T) {
+	for _, field := range []string{`"severity":"critical"`, `"description":"x"`, `"labels":{"host":"db1"}`, `"url":"https://x/"`} {
+		for _, state := range []string{statePaused, statePending} {
+			m, err := Webhook([]byte(`{"title":"Job stuck","state":"` + state + `",` + field + `}`))
+			if err != nil || len(m.reports) != 1 || m.reports[0].Action != alert.Fire {
+				t.Errorf("%s with %s: %s", state, field, shown(m, err))
+			}
+		}
+	}
+}

@@ -48,12 +48,8 @@ func readList(text, count string) list {
 // readText reads the members. One whose labels may be cut is left out: it would look like another one.
 func (l *list) readText() {
 	all := lines(strings.Split(strings.ReplaceAll(l.text, "\r\n", "\n"), "\n"))
-	s := all.split(true)
-	hasAll := strconv.Itoa(len(s.firing)) == l.count
-	hasLinks := len(s.firing) > 1 && isCutText(l.text)
-	if !hasAll && !hasLinks { // A team's own template may write no links.
-		s = all.split(false)
-	}
+	needsLink := l.hasLinks(all)
+	s := all.split(needsLink)
 	l.cut = s.resolved == nil && isCutText(l.text)
 	hasOnlyLabels := !l.cut && !strings.Contains(l.text, "\n"+notesHeading)
 	for i, part := range s.firing {
@@ -65,11 +61,22 @@ func (l *list) readText() {
 		}
 		l.members = append(l.members, a)
 	}
-	for _, part := range s.resolved.split(true).firing {
+	for _, part := range s.resolved.split(needsLink).firing {
 		a, _ := part.member() // With cut labels it is nobody.
 		l.resolved = append(l.resolved, a)
 	}
 	l.keepPreface(all[:all.firstMember()])
+}
+
+// hasLinks reports whether each member ends with a link, as in the default templates. A team's own template may write none.
+func (l *list) hasLinks(all lines) bool {
+	with, without := all.split(true), all.split(false)
+	takesResolvedForText := with.resolved == nil && len(without.resolved.split(false).firing) > 0
+	if takesResolvedForText && len(without.firing) == len(with.firing) {
+		return false
+	}
+	hasAll := strconv.Itoa(len(with.firing)) == l.count
+	return hasAll || len(with.firing) > 1 && isCutText(l.text)
 }
 
 // isCutText reports whether a list ends as no template ends it.

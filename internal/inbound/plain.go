@@ -58,7 +58,8 @@ func (p *plain) stateAction() alert.Action {
 
 // isIn reports whether an alert is in a state of Grafana. A script, which has our own fields, may mean a job that is stuck.
 func (p *plain) isIn(state string) bool {
-	isScript := p.Status != "" || p.UID == "" && (p.ID != "" || p.Host != "")
+	hasOurFields := cmp.Or(p.ID, p.Host, p.Description, p.Severity, p.URL) != "" || len(p.Labels) > 0
+	isScript := p.Status != "" || p.UID == "" && hasOurFields
 	return !isScript && strings.EqualFold(string(p.State), state)
 }
 
@@ -158,7 +159,11 @@ func (m Message) Hint() string {
 }
 
 // Unclear says why an accepted message may not have done what its sender meant; empty if there is no sign of that.
-func (m Message) Unclear(k alert.Known) string {
+// reports are from Addressed.
+func (m Message) Unclear(reports []alert.Report, k alert.Known) string {
+	if _, isGroup := m.scope.(groupScope); isGroup {
+		return cmp.Or(m.missedBySlash(reports, k), m.unclear)
+	}
 	if m.endsByTitle && len(k.Alerts) == 0 {
 		return `its "state" ends an alert, but it has no id, and no alert has its title`
 	}

@@ -157,9 +157,6 @@ func meantMembers(r alert.Report, same []string, from events.Inbound, k alert.Kn
 // Missed says where a script's id is open, if the reports that Addressed has made of its resolve or acknowledgement are about no open alert.
 // That may be a host in another spelling. But it is no problem: a script may send a resolve whenever all is well.
 func (m Message) Missed(reports []alert.Report, k alert.Known) string {
-	if _, isGroup := m.scope.(groupScope); isGroup {
-		return m.missedBySlash(reports, k)
-	}
 	if _, isScript := m.scope.(scriptScope); !isScript || m.Fires() {
 		return ""
 	}

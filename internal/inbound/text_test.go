@@ -50,3 +50,16 @@ func TestADescriptionWithoutAListStaysAsItIs(t *testing.T) {
 		t.Error(shown(m, err))
 	}
 }
+
+func TestResolvedMembersWithoutLinks(t *testing.T) {
+	for _, link := range []string{"", "Source: http://g/explore?expr=up == 0\n"} {
+		one := func(name string) string {
+			return "Labels:\n - alertname = " + name + "\nAnnotations:\n - summary = " + name + " is down\n" + link
+		}
+		description := "Alerts Firing:\n" + one("A") + "\nAlerts Resolved:\n" + one("B") + one("C")
+		m, err := opsgenie([]byte(`{"message":"[FIRING:1] x","description":` + quoted(description) + `}`))
+		if err != nil || len(m.reports) != 1 || !strings.HasPrefix(m.reports[0].Alert.Title, "A is down") || len(m.scope.(*listScope).resolved) != 2 {
+			t.Errorf("with %q:\n%s", link, shown(m, err))
+		}
+	}
+}

@@ -89,6 +89,8 @@ func (w *webhook) rest(m Message, isCut bool) []alert.Report {
 	key := "missing " + hash(string(w.GroupKey))
 	switch {
 	case m.Lost != "" && w.Status != "resolved":
+	case w.GroupKey != "" && isCut: // Alertmanager takes the group's status from the alerts that it lists.
+		return []alert.Report{{Key: key, Action: alert.Resolve, Reason: "has resolved the alerts that it lists; the others may still fire"}}
 	case w.GroupKey != "":
 		return []alert.Report{{Key: key, Action: alert.Resolve}}
 	default:

@@ -149,7 +149,7 @@ func (d *Door) deliver(ctx context.Context, x *exchange) error {
 		reports[i].Host = s.hosts()(reports[i].Host)
 	}
 	x.lost = x.message.LostLabels(s.Inbound)
-	x.unclear = x.message.Unclear(known)
+	x.unclear = x.message.Unclear(reports, known)
 	x.message.Elsewhere = x.message.Missed(reports, known)
 	return cmp.Or(d.o.Intake.Accept(ctx, reports), unaddressed)
 }
