@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -28,7 +29,7 @@ type pace struct {
 	names     []string // of the alerts that have begun since the source was last at rest, while new ones count
 	overtaken int      // how often one with a new name hasn't waited
 
-	shares map[share]int // what each has spent, since the source was last at rest
+	shares map[share]int // what each has spent lately
 }
 
 // share is the beginnings, or the ends, of a source's alerts for the same recipients. Each has an equal part of PerSecond, and what one
@@ -44,6 +45,7 @@ func (p *pace) tick() {
 	if p.spent == 0 {
 		p.shares = nil
 	}
+	maps.DeleteFunc(p.shares, func(_ share, spent int) bool { return spent == 0 }) // It had no event in a whole second.
 	for k, spent := range p.shares {
 		p.shares[k] = max(spent-p.part(), 0)
 	}

@@ -3,6 +3,7 @@ package alert_test
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -157,11 +158,11 @@ func (w *world) logged(team string, e events.Event) (n int) {
 	return n
 }
 
-func newWorldOfTeams(t *testing.T) *world {
+func newWorldOfTeams(t *testing.T, further ...string) *world {
 	t.Helper()
 	w := newWorld(t, 1, alert.DefaultLimits)
 	var file events.Inbound
-	for _, team := range []string{"db", "web"} {
+	for _, team := range append(further, "db", "web") {
 		match := events.LabelMatch{Name: "team", Patterns: []string{team}}
 		file.Rules = append(file.Rules, events.AlertRule{Labels: []events.LabelMatch{match}, Recipients: []string{"rota/" + team}})
 	}
@@ -183,6 +184,22 @@ func TestATeamWaitsForNoFloodOfAnotherTeam(t *testing.T) {
 	w.offer(flood("prom", 900, 905, resolve)...)
 	if n := w.logged("db", events.Closed); n != 5 {
 		t.Errorf("%d of 5 alerts have ended", n)
+	}
+}
+
+func TestQuietTeamsKeepNoShare(t *testing.T) {
+	t.Parallel()
+	quiet := strings.Split("a b c d e f g h i j k l m", " ")
+	w := newWorldOfTeams(t, quiet...)
+	w.offer(ofTeam("web", flood("prom", 0, 900, fire))...)
+	for i, team := range quiet {
+		w.offer(ofTeam(team, flood("prom", 1000+i, 1001+i, fire))...)
+	}
+	w.pass(5*time.Second, time.Second)
+	w.offer(ofTeam("db", flood("prom", 900, 940, fire))...)
+	w.pass(5*time.Second, time.Second)
+	if n := w.logged("db", events.Opened); n != 40 {
+		t.Errorf("%d of 40 alerts have begun after 5 s", n)
 	}
 }
 
