@@ -164,7 +164,7 @@ func (s *State) watch(t *topic) (next time.Time) {
 		if n.done && !unsent || len(n.handed) == 0 && s.now.Sub(moment.Later(n.heard, n.urged)) > fresh {
 			return true
 		}
-		if at := moment.Later(n.heard, s.gap).Add(s.Timing.stepIn()); s.now.Before(at) {
+		if at := s.stuckSince(n).Add(s.Timing.stepIn()); s.now.Before(at) {
 			next = moment.Sooner(next, at)
 			return false
 		}

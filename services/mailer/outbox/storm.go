@@ -109,6 +109,15 @@ type paused struct {
 // isPaused reports whether a row is a record that waits in a storm, or is claimed after that.
 func (r *row) isPaused() bool { return r.state == waiting && r.waits.storm }
 
+// stuckSince returns from when on the notices of an event count as unsent. While the bus fails, that is the same moment for all that wait
+// in a storm. So they get their turns together, and share a message.
+func (s *State) stuckSince(n *news) time.Time {
+	if !s.failing.IsZero() && slices.ContainsFunc(n.own(), (*row).isPaused) {
+		return s.gap
+	}
+	return moment.Later(n.heard, s.gap)
+}
+
 // isStranded reports whether the notice of an event waits in a storm while the bus fails. Nobody can claim it, so it is left to a turn.
 func (s *State) isStranded(r *row) bool {
 	return r.isPaused() && s.free(r) && r.remark == "" && s.overdue[r.story.topic] && !s.failing.IsZero()

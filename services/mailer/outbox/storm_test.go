@@ -202,7 +202,7 @@ func TestAPauseEndsWithoutAMajority(t *testing.T) {
 				w.start("b", nil)
 				w.wait(minute)
 				n := w.wantEach(ann, names, step.words...)
-				w.expect(n <= 20*len(step.words), "%d messages at %s", n, w.arrivals(ann, noon))
+				w.expect(n <= 12*len(step.words), "%d messages at %s", n, w.arrivals(ann, noon))
 				w.expect(len(w.deliveries) == len(names)*len(step.words), "%d deliveries", len(w.deliveries))
 				w.wantSettled()
 			}

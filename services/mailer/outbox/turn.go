@@ -313,7 +313,7 @@ func (s *State) urge(t *topic, n *news) time.Time {
 	if failing.IsZero() {
 		return time.Time{}
 	}
-	at := moment.Later(moment.Later(n.heard, s.gap).Add(s.Timing.Stuck), failing.Add(s.Timing.Stuck-s.Timing.stepIn()))
+	at := moment.Later(s.stuckSince(n).Add(s.Timing.Stuck), failing.Add(s.Timing.Stuck-s.Timing.stepIn()))
 	if at = moment.Later(at, n.urged.Add(told.Turn)); s.now.Before(at) {
 		return at
 	}
