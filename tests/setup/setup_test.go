@@ -298,10 +298,10 @@ func TestRefusals(t *testing.T) {
 	terminal := w.command("script", "-qec", todaysProgram(t)+" setup "+strings.Join(ask, " "), "/dev/null")
 	typed, err := terminal.StdinPipe() // It stays open, as a terminal does.
 	must(t, err)
-	_, err = io.WriteString(typed, "sesame\nn\n")
+	_, err = io.WriteString(typed, "sesame\n\nn\n") // the password, no outgoing heartbeat, and no
 	must(t, err)
 	out, _ := try(t, terminal)
-	contains(t, out, "Password for sudo on ann@fra.test:", "fra: install", "Go on? [y/N]", "nothing was changed")
+	contains(t, out, "Password for sudo on ann@fra.test:", "Address for this heartbeat", "fra: install", "Go on? [y/N]", "nothing was changed")
 	fra.run("mv /root/ann /etc/sudoers.d/")
 	fra.distrust()
 	w.setup(1, both, "Host key verification failed")
