@@ -331,6 +331,8 @@ var failedOnce = []uint64{
 	70000122,
 	// The clocks were set forward while an end waited for a majority, so it seemed too old for a message.
 	78117655,
+	// A clock was set right from 1970 during an attempt, so its notice was given up after 56 years.
+	78117755,
 }
 
 // The stories that once broke a rule break none.

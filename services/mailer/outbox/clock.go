@@ -210,5 +210,5 @@ func (s *State) triedSince(queued time.Time, attempts int) time.Time {
 	if tooOld && !hadItsAttempts {
 		return s.now
 	}
-	return moment.Past(queued, s.now)
+	return s.past(queued) // It stays as long ago if the clock is set during the attempt.
 }
