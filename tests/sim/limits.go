@@ -38,7 +38,7 @@ var (
 	orderExpired     = limit{"order after an expired task", 0, 1}
 	orderEnd         = limit{"order of an impatient end", 0, 0}
 	orderNext        = limit{"order of an impatient outage", 2, 7}
-	orderFault       = limit{"order of outages in a fault", 5, 17}
+	orderFault       = limit{"order of outages in a fault", 5, 18}
 )
 
 // An untrue last message, or no end.
@@ -53,7 +53,7 @@ var (
 // Delays.
 var (
 	lateNews       = limit{"late news", 165, 435}
-	lateEnd        = limit{"late end", 54, 165}
+	lateEnd        = limit{"late end", 54, 167}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
 	waitingRetry   = limit{"retry without a majority", 0, 0}

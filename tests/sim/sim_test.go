@@ -333,6 +333,8 @@ var failedOnce = []uint64{
 	78117655,
 	// A clock was set right from 1970 during an attempt, so its notice was given up after 56 years.
 	78117755,
+	// A mailer whose clock was years ahead took a new outage for one whose deliveries had expired, and sent UP to all later steps.
+	78118012, 78118077, 78118137,
 }
 
 // The stories that once broke a rule break none.

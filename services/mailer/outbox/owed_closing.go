@@ -100,7 +100,8 @@ func (o *owing) steady(r *events.Remark, to string, late bool) {
 func (s *State) unlisted(x *story) []string {
 	t := x.topic
 	people := s.unlistedByTurn(x)
-	beganEarlier := x.began.Before(s.started) || x.beginning.Unknown(s.now)
+	looksOlder := x.began.Before(s.started) || x.beginning.Unknown(s.now)
+	beganEarlier := looksOlder && !x.beginning.Live() // To a clock that is ahead, every date looks old.
 	if len(people) > 0 || !beganEarlier || t.isCheck() && !s.book.Plain(t.check, x.id) {
 		return people
 	}
