@@ -11,7 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/incident"
-	"github.com/dmonitor/dmonitor/internal/setting"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -99,11 +99,11 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 	s := done.Silence
 	switch {
 	case c.DryRun:
-		fmt.Fprintf(w, "Would silence %s from %s until %s. Nothing was stored.\n", setting.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
+		fmt.Fprintf(w, "Would silence %s from %s until %s. Nothing was stored.\n", reach.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
 	case o.Kind == events.OrderPlan:
-		fmt.Fprintf(w, "Planned a silence of %s from %s until %s.\n", setting.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
+		fmt.Fprintf(w, "Planned a silence of %s from %s until %s.\n", reach.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
 	default:
-		fmt.Fprintf(w, "Silenced %s until %s.\n", setting.ShownPattern(s.Pattern), moment(s.Until))
+		fmt.Fprintf(w, "Silenced %s until %s.\n", reach.ShownPattern(s.Pattern), moment(s.Until))
 	}
 	a.printMatching(w, b, s.Pattern)
 	if !c.DryRun && len(c.command) == 0 {
@@ -181,7 +181,7 @@ func (c liftCmd) Run(a *app) error {
 		pattern = byLabel
 	}
 	active = slices.DeleteFunc(active, func(s view.Silence) bool {
-		return s.ID != c.Which && !strings.EqualFold(setting.ShownPattern(s.Pattern), setting.ShownPattern(pattern))
+		return s.ID != c.Which && !strings.EqualFold(reach.ShownPattern(s.Pattern), reach.ShownPattern(pattern))
 	})
 	// A deployment that ends its silence by the pattern must not cancel next week's.
 	if begun := slices.DeleteFunc(slices.Clone(active), func(s view.Silence) bool { return s.Planned }); len(begun) > 0 {
@@ -197,10 +197,10 @@ func (c liftCmd) Run(a *app) error {
 			return err
 		}
 		if s.Planned {
-			fmt.Fprintf(a.stdout, "Removed the silence of %s that was planned for %s.\n", setting.ShownPattern(s.Pattern), moment(s.From))
+			fmt.Fprintf(a.stdout, "Removed the silence of %s that was planned for %s.\n", reach.ShownPattern(s.Pattern), moment(s.From))
 			continue
 		}
-		fmt.Fprintf(a.stdout, "Removed the silence of %s. People are notified now if a check is still down.\n", setting.ShownPattern(s.Pattern))
+		fmt.Fprintf(a.stdout, "Removed the silence of %s. People are notified now if a check is still down.\n", reach.ShownPattern(s.Pattern))
 	}
 	return nil
 }
@@ -236,7 +236,7 @@ func (c silencesCmd) Run(a *app) error {
 		} else if s.Planned {
 			left = "planned"
 		}
-		rows = append(rows, []string{s.ID, setting.ShownPattern(s.Pattern), left, moment(s.From), moment(s.Until), s.By, cmp.Or(s.Because, "-")})
+		rows = append(rows, []string{s.ID, reach.ShownPattern(s.Pattern), left, moment(s.From), moment(s.Until), s.By, cmp.Or(s.Because, "-")})
 	}
 	table(a.stdout, []string{"ID", "CHECKS", "LEFT", "FROM", "UNTIL", "BY", "REASON"}, rows)
 	return nil

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/beater"
-	"github.com/dmonitor/dmonitor/internal/setting"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -47,11 +47,11 @@ func (c silenceCmd) around(a *app, o events.Order) error {
 	}
 	switch err := steady.lift(s.ID, signals); {
 	case errors.Is(err, bus.ErrNotFound):
-		fmt.Fprintf(a.stderr, "The silence of %s has ended already.\n", setting.ShownPattern(s.Pattern))
+		fmt.Fprintf(a.stderr, "The silence of %s has ended already.\n", reach.ShownPattern(s.Pattern))
 	case err != nil:
-		fmt.Fprintf(a.stderr, "dmonitor: %s stays silenced until %s: %v\nhint: dmonitor unsilence %s\n", setting.ShownPattern(s.Pattern), moment(s.Until), err, s.ID)
+		fmt.Fprintf(a.stderr, "dmonitor: %s stays silenced until %s: %v\nhint: dmonitor unsilence %s\n", reach.ShownPattern(s.Pattern), moment(s.Until), err, s.ID)
 	default:
-		fmt.Fprintf(a.stderr, "Removed the silence of %s.\n", setting.ShownPattern(s.Pattern))
+		fmt.Fprintf(a.stderr, "Removed the silence of %s.\n", reach.ShownPattern(s.Pattern))
 	}
 	return exitError(exit)
 }

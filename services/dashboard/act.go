@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/setting"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -202,7 +202,7 @@ func (d *Dashboard) describe(o events.Order, done bus.Done) string {
 }
 
 func describeSilence(kind events.OrderKind, s *events.Silence, now time.Time) string {
-	pattern := setting.ShownPattern(s.Pattern)
+	pattern := reach.ShownPattern(s.Pattern)
 	if kind == events.OrderLift {
 		return "Removed the silence of " + pattern + "."
 	}

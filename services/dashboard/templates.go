@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/internal/rotatext"
-	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -54,7 +54,7 @@ var functions = template.FuncMap{
 	"span":     inOneUnit,
 	"took":     took,
 	"long":     events.Span,
-	"shown":    setting.ShownPattern,
+	"shown":    reach.ShownPattern,
 	"plural":   func(n any, noun string) string { return strings.TrimSuffix(fmt.Sprint(n, " ", noun, "s"), one(n)) },
 	"people":   rotatext.Names,
 	"join":     func(s []string, sep string) string { return strings.Join(s, sep) },

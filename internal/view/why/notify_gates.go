@@ -8,7 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/internal/phone"
-	"github.com/dmonitor/dmonitor/internal/setting"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -133,7 +133,7 @@ func (m *incident) silenced(s *events.Silence) string {
 	if !m.Now.Before(s.Until) {
 		has = "had"
 	}
-	return fmt.Sprintf("%s %s silenced %s until %s%s", s.By, has, setting.ShownPattern(s.Pattern), m.until(s.Until), aside(s.Because))
+	return fmt.Sprintf("%s %s silenced %s until %s%s", s.By, has, reach.ShownPattern(s.Pattern), m.until(s.Until), aside(s.Because))
 }
 
 // acknowledgement names the person who acknowledged the outage, which stops reminders, or who undid that.

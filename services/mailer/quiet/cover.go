@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/cover"
-	"github.com/dmonitor/dmonitor/internal/setting"
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -48,7 +48,7 @@ func (b *Book) planned(catalog *events.Catalog, c events.Check, at time.Time) (C
 		}
 	}
 	if longest.ID != "" {
-		why := fmt.Sprintf("%s has silenced %s until %s", longest.By, setting.ShownPattern(longest.Pattern), stamp(longest.Until))
+		why := fmt.Sprintf("%s has silenced %s until %s", longest.By, reach.ShownPattern(longest.Pattern), stamp(longest.Until))
 		return Cover{events.BySilence, longest.Until, because(why, longest.Because)}, true
 	}
 	if w, until, ok := b.catalog.Maintenance(c.Host, at); ok {
