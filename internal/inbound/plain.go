@@ -158,8 +158,8 @@ func (m Message) Hint() string {
 	return strings.Join(hints, "; ")
 }
 
-// Unclear says why an accepted message may not have done what its sender meant; empty if there is no sign of that.
-// reports are from Addressed.
+// Unclear says why an accepted message may not have done what its sender meant; empty if there is no sign of that. The reports
+// are what Addressed has made of it.
 func (m Message) Unclear(reports []alert.Report, k alert.Known) string {
 	if _, isGroup := m.scope.(groupScope); isGroup {
 		return cmp.Or(m.missedBySlash(reports, k), m.unclear)
