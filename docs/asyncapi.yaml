@@ -1132,6 +1132,8 @@ components:
         secrets: {type: array, maxItems: 256, items: {type: string}, description: The secrets that the mail settings name.}
         heartbeat_secret: {type: string, description: 'The secret that has heartbeat_url. It is cluster.yaml.heartbeat if the address stands in the file.'}
         heartbeat_names: {type: array, maxItems: 256, items: {type: string}, description: The secrets that heartbeat_url names.}
+        public_listen: {type: string, description: 'The address, as host:port, at which each node serves what needs no login.'}
+        public_url: {type: string, description: 'The address for jobs, senders of alerts and readers of status pages. Without it, url counts.'}
         edited: {type: string, format: date-time}
     Person:
       type: object

@@ -68,7 +68,7 @@ func (c addCmd) addBeat(a *app, e *proc.Env) error {
 		addresses, note := beatAddresses(e, at, secret.value, secret.unknown, check)
 		if len(addresses) > 0 {
 			address := addresses[0]
-			fmt.Fprintf(a.stdout, "The job reports to this address. Keep it secret:\n  %s\nFor the crontab%s:\n  %s\n", address, inZone(spec.Expect), crontabLine(spec.Expect, address))
+			fmt.Fprintf(a.stdout, "The job reports to this address. Keep it secret:\n  %s\nFor the crontab%s:\n  %s\n", address, inZone(spec.Expect), crontabLine(spec.Expect, addresses))
 			printFallbacks(a.stdout, addresses[1:])
 		}
 		if note != "" {
@@ -114,15 +114,6 @@ func inZone(s *beat.Schedule) string {
 		return ", if the time zone of the job's host is " + words[len(words)-1]
 	}
 	return ""
-}
-
-// crontabLine returns an example of a line that runs a job and reports its exit code.
-func crontabLine(s *beat.Schedule, address string) string {
-	times, ok := s.Crontab()
-	if !ok {
-		times = "MIN HOUR DAY MONTH WEEKDAY"
-	}
-	return fmt.Sprintf("%s /path/to/job; curl -fsS -m 10 --retry 5 -o /dev/null %s/$?", times, address)
 }
 
 // pingSecret is the secret from which the addresses of heartbeat checks are derived.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/beater"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -65,17 +66,28 @@ func addressesFor(who string, e *proc.Env, at []beat.Entrance) (addresses []stri
 	switch base, local := e.BeatsURL(); {
 	case len(at) > 0:
 	case base == "" || e.BusURL != "" && e.HTTPURL == "":
-		at, note = []beat.Entrance{{URL: "https://NODE"}}, "replace NODE by the address of a node; DMONITOR_PUBLIC_LISTEN opens one for "+who
+		at, note = []beat.Entrance{{URL: "https://NODE"}}, "replace NODE by the address of a node; public_listen in cluster.yaml opens one for "+who
 	default:
 		at = []beat.Entrance{{URL: base, Local: local}}
 	}
 	if at[0].Local {
-		note = "only this machine reaches that address; for " + who + " on other hosts set DMONITOR_PUBLIC_LISTEN=:8081 and restart dmonitor"
+		note = "only this machine reaches that address; for " + who + ` on other hosts write public_listen: ":8081" into cluster.yaml`
+	} else if len(at) > 1 {
+		note = "these addresses name single machines; public_url in cluster.yaml gives " + who + " one that outlives them"
 	}
 	for _, one := range at {
 		addresses = append(addresses, one.URL)
 	}
 	return addresses, note
+}
+
+// crontabLine returns an example of a line that runs a job, and reports its exit code to the first address that takes it.
+func crontabLine(s *beat.Schedule, addresses []string) string {
+	times, ok := s.Crontab()
+	if !ok {
+		times = "MIN HOUR DAY MONTH WEEKDAY"
+	}
+	return times + " /path/to/job; " + beater.CrontabReport(addresses)
 }
 
 func printFallbacks(w io.Writer, addresses []string) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"net/url"
 	"os"
@@ -39,15 +38,10 @@ func (a *app) askForPage(e proc.Env) (page string) {
 	return page
 }
 
-// withPageInFiles returns the settings with the address in cluster.yaml, unless the variable is set. It is for a command that no node
+// withPageInFiles returns the settings with the addresses in cluster.yaml, unless a variable wins. It is for a command that no node
 // answers: the file counts that this node read last, or a newer one in its folder.
 func withPageInFiles(e proc.Env) proc.Env {
-	if e.HTTPURL != "" {
-		return e
-	}
 	all, _ := bus.RememberedIn(e.Data)                // none before the first start
 	own, _ := confdir.ReadCluster(os.DirFS(e.Config)) // validate reports its problems
-	file := events.Merge(append(all, events.Contribution{Node: e.Node, Cluster: own.Cluster})).Cluster
-	e.HTTPURL = cmp.Or(file, &events.Cluster{}).URL
-	return e
+	return e.WithCluster(events.Merge(append(all, events.Contribution{Node: e.Node, Cluster: own.Cluster})).Cluster)
 }

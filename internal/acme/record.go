@@ -65,6 +65,7 @@ func settingsOf(c events.Catalog, authority string) *settings {
 	if s.Authority == "" {
 		s.Authority = authority
 	}
+	s.add(c.Cluster.PublicURL)
 	for i := range c.Pages {
 		if !c.Pages[i].Login {
 			s.add(c.Pages[i].URL)

@@ -51,6 +51,10 @@ func TestOnlyConfiguredNames(t *testing.T) {
 	if !maps.Equal(s.sites, map[string]string{"monitor.test": "https://Monitor.test:8443", "status.test": "https://status.test"}) || s.page != "monitor.test" {
 		t.Errorf("%+v", s)
 	}
+	c.Cluster.PublicURL = "https://jobs.test"
+	if s = settingsOf(c, "https://ca.test"); s.sites["jobs.test"] != "https://jobs.test" || s.sites["monitor.test"] == "" || s.page != "monitor.test" {
+		t.Errorf("with public_url: %+v", s)
+	}
 }
 
 func TestRenewalFollowsTheLifetime(t *testing.T) {

@@ -79,6 +79,8 @@ var All = []Feature{
 	{Name: "the setting tries", Format: 6, Files: ringingAgain, replacedBy: ownCall},
 	{Name: "recipients: none", Format: 6, Files: wantingNobody},
 	{Name: "heartbeat_url", Format: 6, Files: withHeartbeat},
+	{Name: "public_listen", Format: 6, Files: withPublicListen},
+	{Name: "public_url", Format: 6, Files: withPublicURL},
 	{Name: "a sender with rules or host_labels", Format: 6, Files: routingByLabel},
 	{Name: "the setting warnings with hours", Format: 6, Files: timingWarnings},
 }

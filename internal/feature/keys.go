@@ -33,6 +33,22 @@ func withHeartbeat(c *events.Contribution) []string {
 	return []string{confdir.ClusterFile}
 }
 
+// withPublicListen returns cluster.yaml if it has public_listen. An older node wouldn't open the port, so a healthy job would look dead.
+func withPublicListen(c *events.Contribution) []string {
+	if c.Cluster == nil || c.Cluster.PublicListen == "" {
+		return nil
+	}
+	return []string{confdir.ClusterFile}
+}
+
+// withPublicURL returns cluster.yaml if it has public_url. An older node would have no certificate for the name, and print other addresses.
+func withPublicURL(c *events.Contribution) []string {
+	if c.Cluster == nil || c.Cluster.PublicURL == "" {
+		return nil
+	}
+	return []string{confdir.ClusterFile}
+}
+
 // routingByLabel returns the senders with rules or host_labels. An older node would notify the wrong people, and name another host.
 func routingByLabel(c *events.Contribution) (files []string) {
 	for _, in := range c.Inbound {

@@ -28,3 +28,17 @@ func TestNoneAndHeartbeatURLWait(t *testing.T) {
 		t.Errorf("an older prober blocks %v", p)
 	}
 }
+
+func TestPublicAddressesWait(t *testing.T) {
+	t.Parallel()
+	inForce := []events.Contribution{{Cluster: &events.Cluster{URL: "https://monitor.example.com"}}}
+	for _, file := range []events.Cluster{{PublicListen: ":8081"}, {PublicURL: "https://jobs.example.com"}} {
+		next := &events.Contribution{Cluster: &file}
+		if p := Refused(next, inForce, []Node{{Name: "fra", Format: 5}}); len(p) != 1 {
+			t.Errorf("%+v beside an older node: %v", file, p)
+		}
+		if p := Refused(next, inForce, []Node{{Name: "fra", Format: 6}, {Name: "office", Format: 5, Prober: true}}); len(p) > 0 {
+			t.Errorf("an older prober blocks %v", p)
+		}
+	}
+}

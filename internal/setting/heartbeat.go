@@ -10,21 +10,18 @@ import (
 // ValidateHeartbeat checks the address of the outgoing heartbeat, as people paste it into a file or at a terminal. The error doesn't
 // repeat the address, which is a secret.
 func ValidateHeartbeat(address string) error {
-	if !isWebAddress(address) {
+	u, err := url.Parse(address)
+	if err != nil || !isWebAddress(u) {
 		return errors.New("this is no address to send a heartbeat to: want https://host/path, or http://")
 	}
 	if strings.ContainsFunc(address, isUnseen) {
 		return errors.New("the address has a space or an invisible character; paste only the address")
 	}
-	return nil
+	return ValidatePort(u)
 }
 
-// isWebAddress reports whether a text is an address with http or https, and a host.
-func isWebAddress(text string) bool {
-	u, err := url.Parse(text)
-	if err != nil {
-		return false
-	}
+// isWebAddress reports whether an address has http or https, and a host.
+func isWebAddress(u *url.URL) bool {
 	isWeb := u.Scheme == "http" || u.Scheme == "https"
 	return isWeb && u.Hostname() != ""
 }

@@ -180,6 +180,9 @@ func (b *Book) RecallSelf(s Self) {
 	maps.Copy(b.nodes, s.Nodes)
 }
 
+// SetOff records whether the node has no address for beats, which can change while it runs.
+func (b *Book) SetOff(off bool) { b.listening.Off = off }
+
 // ForgetSpans makes the node count as not listening so far, because it has lost beats.
 func (b *Book) ForgetSpans() { b.listening = Listening{Off: b.listening.Off} }
 

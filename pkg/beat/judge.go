@@ -159,7 +159,7 @@ func (t *trial) absent() string {
 		}
 	}
 	if len(t.usual) == 0 {
-		return "no node has an address for beats: set DMONITOR_PUBLIC_LISTEN"
+		return "no node has an address for beats: set public_listen in cluster.yaml"
 	}
 	return ""
 }

@@ -16,7 +16,7 @@ import (
 // ClusterFile has the settings that are the same on all nodes. It may be in any one source.
 const ClusterFile = "cluster.yaml"
 
-var clusterKeys = append([]string{"smtp_url", "smtp_password", "mail_from", "url", "heartbeat_url"}, httpsKeys...)
+var clusterKeys = append([]string{"smtp_url", "smtp_password", "mail_from", "url", "public_url", "public_listen", "heartbeat_url"}, httpsKeys...)
 
 // ReadCluster reads only ClusterFile. The snapshot has Cluster, unless the file is missing, empty or bad, and the secrets in the file.
 func ReadCluster(fsys fs.FS) (Snapshot, Problems) {
@@ -38,7 +38,7 @@ func (r *reader) cluster() {
 	if r.problems = append(r.problems, problems...); len(problems) > 0 {
 		return
 	}
-	if c.SMTPURL+c.MailFrom+c.URL+c.Heartbeat == "" && c.HTTPS == nil { // An empty file on a new node must not take the settings from all others.
+	if c.SMTPURL+c.MailFrom+c.URL+c.PublicURL+c.PublicListen+c.Heartbeat == "" && c.HTTPS == nil { // An empty file on a new node must not take the settings from all others.
 		return
 	}
 	if len(r.snapshot.Secrets)+len(own) > events.MaxSecrets { // All or none: half of them would go with the previous file.
@@ -81,6 +81,10 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 				l.report(f.line, "mail_from: want one mail address", "write for example dmonitor@example.com, or Monitoring <dmonitor@example.com>")
 			}
 			c.MailFrom = text
+		case f.key == "public_url":
+			c.PublicURL = l.publicURL(scalar{text, f.line})
+		case f.key == "public_listen":
+			c.PublicListen = l.publicListen(scalar{text, f.line})
 		default:
 			var err error
 			if c.URL, err = PageURL(text); err != nil {
@@ -88,7 +92,9 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 			}
 		}
 	}
-	if c.HTTPS = l.https(fields, c.URL); len(l.problems) > 0 { // What follows would miss the lines that are wrong.
+	c.HTTPS = l.https(fields, c.URL)
+	l.publicWithHTTPS(fields, &c)
+	if len(l.problems) > 0 { // What follows would miss the lines that are wrong.
 		return c, nil, l.problems
 	}
 	c.SMTPURL, password = l.mailServer(server, password)

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,10 +33,7 @@ func (l *lines) https(fields []field, page string) *events.HTTPS {
 				l.report(f.line, "https: want auto or off", "for a certificate of your own, set DMONITOR_HTTP_CERT and DMONITOR_HTTP_KEY")
 			}
 		case "acme_url":
-			h.Authority = l.word(f)
-			if u, err := url.Parse(h.Authority); h.Authority != "" && (err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil) {
-				l.report(f.line, "acme_url: not the address of an authority's directory", "write for example https://ca.example.com/acme/directory")
-			}
+			h.Authority = l.authority(f)
 		case "acme_root":
 			h.Root = l.roots(f)
 		case "acme_email":
@@ -57,12 +55,36 @@ func (l *lines) https(fields []field, page string) *events.HTTPS {
 	if auto == 0 {
 		return nil
 	}
-	if u, err := url.Parse(page); err == nil && page != "" && !slices.Contains(h.Skip, strings.ToLower(u.Hostname())) {
-		if _, err := netip.ParseAddr(u.Hostname()); err == nil || u.Scheme != "https" || u.Path != "" || events.ValidateHost(u.Hostname()) != nil {
-			l.report(auto, "https: auto needs a url with https, a name in ASCII and no path", "write for example url: https://monitor.example.com")
-		}
+	if !getsCertificate(page, h.Skip) {
+		l.report(auto, "https: auto needs a url with https, a name in ASCII and no path", "write for example url: https://monitor.example.com")
 	}
 	return &h
+}
+
+// getsCertificate reports whether https: auto can serve an address. One that is empty, or whose name is skipped, needs nothing.
+func getsCertificate(address string, skip []string) bool {
+	u, err := url.Parse(address)
+	if err != nil || address == "" || slices.Contains(skip, strings.ToLower(u.Hostname())) {
+		return true
+	}
+	_, err = netip.ParseAddr(u.Hostname())
+	isName := err != nil && events.ValidateHost(u.Hostname()) == nil
+	return isName && u.Scheme == "https" && u.Path == ""
+}
+
+func (l *lines) authority(f field) string {
+	const remedy = "write for example https://ca.example.com/acme/directory"
+	text := l.word(f)
+	if text == "" {
+		return ""
+	}
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil {
+		l.report(f.line, "acme_url: not the address of an authority's directory", remedy)
+	} else if err := setting.ValidatePort(u); err != nil {
+		l.report(f.line, "acme_url: "+err.Error(), remedy)
+	}
+	return text
 }
 
 // roots returns the certificates in a value, in PEM. They travel with the file, because a new node has no other files.

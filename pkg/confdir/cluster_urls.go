@@ -6,9 +6,9 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -55,8 +55,8 @@ func mailServerMistake(u *url.URL) (message, remedy string) {
 	if u.Scheme != "smtp" && u.Scheme != "smtps" || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" || u.Fragment != "" {
 		return "not the address of a mail server", "write smtp://HOST:25, smtps://HOST:465 or smtp://USER@HOST:587, and the password as smtp_password"
 	}
-	if port, err := strconv.ParseUint(u.Port(), 10, 16); u.Port() != "" && (err != nil || port == 0) {
-		return "the port is not 1 to 65535", "most servers have 587, or 465 with smtps://"
+	if err := setting.ValidatePort(u); err != nil {
+		return err.Error(), "most servers have 587, or 465 with smtps://"
 	}
 	known := []string{"tls=required", "verify=yes", "verify=no"}
 	if u.Scheme == "smtp" {
@@ -91,6 +91,11 @@ const maxPageURL = 300
 
 // PageURL checks the address of the page, and returns it without a slash at its end. An empty one stays empty.
 func PageURL(s string) (string, error) {
+	return baseURL(s, "the address at which people open the page, such as https://monitor.example.com")
+}
+
+// baseURL is PageURL for any address to which paths are added. wanted describes it.
+func baseURL(s, wanted string) (string, error) {
 	if s == "" {
 		return "", nil
 	}
@@ -100,11 +105,14 @@ func PageURL(s string) (string, error) {
 	case valid && u.User != nil, !valid && strings.Contains(s, "@"):
 		return "", errors.New("an address with a login would be in every notification; remove it")
 	case !valid:
-		return "", fmt.Errorf("%q: want the address at which people open the page, such as https://monitor.example.com", s)
+		return "", fmt.Errorf("%q: want %s", s, wanted)
 	case u.RawQuery != "" || u.Fragment != "" || u.ForceQuery:
 		return "", fmt.Errorf("%q: want the address of the first page, without ? and #", s)
 	case len(s) > maxPageURL:
 		return "", fmt.Errorf("%d bytes: at most %d are allowed", len(s), maxPageURL)
+	}
+	if err := setting.ValidatePort(u); err != nil {
+		return "", fmt.Errorf("%q: %w", s, err)
 	}
 	if ascii, ok := ASCIIHost(u.Hostname()); ok {
 		u.Host = strings.Replace(u.Host, u.Hostname(), ascii, 1)

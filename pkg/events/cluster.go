@@ -3,7 +3,10 @@ package events
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
+	"net/url"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -26,10 +29,37 @@ type Cluster struct {
 	Heartbeat      string   `json:"heartbeat_secret,omitempty"` // the name of the secret that has heartbeat_url; see HeartbeatSecret
 	HeartbeatNames []string `json:"heartbeat_names,omitempty"`  // the secrets that heartbeat_url names, sorted
 
+	PublicListen string `json:"public_listen,omitempty"` // host:port, with only what needs no login
+	PublicURL    string `json:"public_url,omitempty"`    // as in the file; see CommonURL
+
 	From   string `json:"-"` // the source whose file is in force; set by Merge
 	Sealed string `json:"-"` // ClusterSecret of that source, so that no server gets the password in another copy of the file; set by Merge
 
 	SealedHeartbeat string `json:"-"` // likewise HeartbeatSecret
+}
+
+// CommonURL returns the address at which jobs, senders of alerts and the readers of status pages reach any node: public_url, or else url.
+// It is empty if there is none. A url that only leads through a tunnel, such as http://localhost:8080, is none. c may be nil.
+func (c *Cluster) CommonURL() string {
+	switch {
+	case c == nil:
+		return ""
+	case c.PublicURL != "":
+		return c.PublicURL
+	case leadsToOwnMachine(c.URL):
+		return ""
+	}
+	return c.URL
+}
+
+func leadsToOwnMachine(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil {
+		return false
+	}
+	name := strings.ToLower(u.Hostname())
+	ip, _ := netip.ParseAddr(name) // zero for a name
+	return ip.IsLoopback() || name == "localhost" || strings.HasSuffix(name, ".localhost")
 }
 
 // HTTPS has the settings of https: auto. An empty field has its default.
@@ -62,6 +92,7 @@ func (c *Cluster) validate() error {
 		return nil
 	}
 	err := cmp.Or(validateText("smtp_url", c.SMTPURL, maxGlob), validateText("mail_from", c.MailFrom, maxGlob), validateText("url", c.URL, maxGlob),
+		validateText("public_listen", c.PublicListen, maxGlob), validateText("public_url", c.PublicURL, maxGlob),
 		validateNamed(c.Secrets), validateNamed(c.HeartbeatNames), validateTime("edited", c.Edited), c.HTTPS.validate())
 	if err == nil && c.Password != "" {
 		err = ValidateSecret(c.Password)

@@ -9,9 +9,12 @@ import (
 	"strings"
 )
 
-// BeatsURL returns the address at which jobs report to this node, without a path; empty if it has none. local says that only this machine
-// reaches it.
+// BeatsURL returns the address at which jobs report to this node, without a path; empty if it has none. That is the common name of all
+// nodes if WithCluster has found one. local says that only this machine reaches it.
 func (e *Env) BeatsURL() (base string, local bool) {
+	if e.commonURL != "" && e.listens() {
+		return e.commonURL, false
+	}
 	return e.ownURL(func(listened string) string {
 		machine, _ := os.Hostname()          // There are other guesses.
 		if !strings.Contains(machine, ".") { // Other hosts may not know such a name.
@@ -20,6 +23,9 @@ func (e *Env) BeatsURL() (base string, local bool) {
 		return e.certified(listened, e.ownPage(), e.listed, hostOf(e.HTTPURL), machine)
 	})
 }
+
+// listens reports whether the node has any address for HTTP.
+func (e *Env) listens() bool { return e.HTTPListen != HTTPOff || e.PublicListen != "" }
 
 // PageURL returns the address at which people open the page of this node; empty if it has none.
 func (e *Env) PageURL() string {

@@ -63,14 +63,16 @@ type Env struct {
 	HTTPCert     string        `env:"HTTP_CERT" help:"file with the page's certificate and its chain, in PEM; with it other machines may open the page (default: no TLS)"`
 	HTTPKey      string        `env:"HTTP_KEY" help:"file with the private key of that certificate, in PEM"`
 	HTTPURL      string        `env:"HTTP_URL" help:"address at which people open the page, as https://monitor.example.com; notifications link to it (default: url in cluster.yaml, or no links)"`
-	PublicListen string        `env:"PUBLIC_LISTEN" help:"second address, as :8081, with only what needs no login: beats of jobs, and status pages (default: none; both are also at the address of the page)"`
+	PublicListen string        `env:"PUBLIC_LISTEN" help:"second address, as :8081, with only what needs no login: beats of jobs, and status pages, which are also at the address of the page; off: none (default: public_listen in cluster.yaml, or none)"`
 	HeartbeatURL string        `env:"HEARTBEAT_URL" help:"address to request each minute while this node is ready, so that an outside service notices when it isn't: https://host/path; wins over heartbeat_url in cluster.yaml"`
 	LogLevel     string        `env:"LOG_LEVEL" envDefault:"info" help:"debug, info, warn or error"`
 	LogFormat    string        `env:"LOG_FORMAT" envDefault:"auto" help:"console, json, or auto: console on a terminal and under systemd, json elsewhere"`
 
 	pageMistakes []error // see PageMistakes
+	publicOff    bool    // DMONITOR_PUBLIC_LISTEN is off, which wins over cluster.yaml
 
-	// What FollowEnv adds.
+	// What WithCluster and FollowEnv add.
+	commonURL string // at which jobs reach any node; empty: none
 	listed    string // the host by which nodes.txt names this node; empty: not known
 	sharedURL bool   // HTTPURL is from cluster.yaml
 }

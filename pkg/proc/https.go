@@ -148,8 +148,9 @@ func (p *Process) shutsOutJobs() bool {
 		return false
 	}
 	base, _ := p.health.env().BeatsURL()
-	_, page, valid := auto.Site(strings.ToLower(hostOf(base)))
-	return page && strings.HasPrefix(base, "https:") && (!valid || !auto.open.Load())
+	address, _, valid := auto.Site(strings.ToLower(hostOf(base)))
+	isAutomatic := address != "" && strings.HasPrefix(base, "https:")
+	return isAutomatic && (!valid || !auto.open.Load())
 }
 
 func askedName(r *http.Request) string {

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// someCerts has certificates for the page and a status page, and still waits for that of new.test.
+// someCerts has certificates for the page and a status page, and still waits for those of new.test and newjobs.test.
 type someCerts struct{}
 
 func (someCerts) Get(*tls.ClientHelloInfo) (*tls.Certificate, error) { return nil, io.EOF }
@@ -19,7 +19,7 @@ func (someCerts) Site(name string) (address string, page, valid bool) {
 	if !strings.HasSuffix(name, ".test") {
 		return "", false, false
 	}
-	return "https://" + name, name != "status.test", name != "new.test"
+	return "https://" + name, name == "page.test" || name == "new.test", !strings.HasPrefix(name, "new")
 }
 
 func (someCerts) Challenge(_ context.Context, _, path string) string {
@@ -69,7 +69,9 @@ func TestPortsOfHTTPSAuto(t *testing.T) {
 
 // While jobs can't report, a missed run is no outage.
 func TestJobsNeedTheCertificate(t *testing.T) {
-	for address, want := range map[string]bool{"https://page.test": true, "https://new.test": false, "https://proxy.example.com": true} {
+	for address, want := range map[string]bool{
+		"https://page.test": true, "https://new.test": false, "https://newjobs.test": false, "https://proxy.example.com": true,
+	} {
 		p, auto := &Process{}, &automatic{Certificates: someCerts{}}
 		p.health = &health{env: func() *Env { return &Env{HTTPListen: "127.0.0.1:8080", HTTPURL: address} }}
 		p.entrance.open.Store(true)

@@ -12,7 +12,6 @@ import (
 	"runtime"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -93,7 +92,7 @@ func loopback(host string) bool {
 // serveHTTP serves the process's pages on DMONITOR_HTTP_LISTEN until ctx ends. It never fails: monitoring must go on even if
 // another process uses the address. So that is a warning, and serveHTTP retries.
 func (p *Process) serveHTTP(ctx context.Context) error {
-	if p.Env.HTTPListen == HTTPOff && p.Env.PublicListen == "" {
+	if !p.Env.listens() && !p.followsPublic() {
 		return nil
 	}
 	var others sync.WaitGroup
@@ -105,24 +104,20 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 		p.entrance.cert.Store(cert)
 		others.Go(func() { cert.follow(ctx) })
 	}
-	open := &p.entrance.open
-	if p.Env.PublicListen != "" {
-		open = new(atomic.Bool)
-		others.Go(func() { p.servePublic(ctx, cert) })
-	}
+	others.Go(func() { p.followPublic(ctx, cert) })
 	for warned := false; ctx.Err() == nil && p.Env.HTTPListen != HTTPOff; {
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", p.Env.HTTPListen)
 		if err == nil {
 			warned = false
 			p.logAddress(l)
-			open.Store(true)
+			p.entrance.open.Store(true)
 			if cert != nil {
 				err = p.serveSecure(ctx, l, cert, toHTTPS(cert, p.plainPages()), p.withSites(p.forOthers()))
 			} else {
 				srv := p.newServer(p.plainPages())
 				err = serveUntil(ctx, srv, func() error { return srv.Serve(p.entrance.limit(l)) })
 			}
-			open.Store(false)
+			p.entrance.open.Store(false)
 		}
 		if err != nil && !warned {
 			warned = true

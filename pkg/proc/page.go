@@ -34,6 +34,7 @@ func (e *Env) mendPage() {
 	}
 	if e.PublicListen == HTTPOff {
 		e.PublicListen = ""
+		e.publicOff = true
 	}
 	if err := e.checkPublic(); err != nil {
 		fail("PUBLIC_LISTEN", err)

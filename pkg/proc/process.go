@@ -49,7 +49,7 @@ type Process struct {
 	Clock *bus.Clock
 	// HTTP has the pages that are served on DMONITOR_HTTP_LISTEN. A part may add its own when it is made.
 	HTTP *http.ServeMux
-	// Public has the pages that are served on DMONITOR_PUBLIC_LISTEN. They need no login.
+	// Public has the pages that are served on DMONITOR_PUBLIC_LISTEN, or on public_listen of cluster.yaml. They need no login.
 	Public *http.ServeMux
 	// Beats is the plugin of heartbeat checks, which the prober runs; nil: this process receives no beats.
 	Beats func(context.Context, events.Run) events.Result

@@ -43,7 +43,16 @@ func (h *health) viaProxy(r *http.Request) bool {
 		return false
 	}
 	asked := func(name string) bool { return name != "" && strings.EqualFold(strings.TrimSuffix(host, "."), name) }
-	return slices.ContainsFunc(h.names, asked) || h.env != nil && asked(hostOf(h.env().HTTPURL))
+	return slices.ContainsFunc(h.outsideNames(), asked)
+}
+
+// outsideNames returns the names by which other machines ask for this node. Some may be empty.
+func (h *health) outsideNames() []string {
+	if h.env == nil {
+		return h.names
+	}
+	e := h.env()
+	return append([]string{hostOf(e.HTTPURL), hostOf(e.commonURL)}, h.names...)
 }
 
 // throughTLS tells the pages that other machines use https, whatever the proxy says. So cookies are Secure, and a browser that has

@@ -1,21 +1,20 @@
 package proc
 
 import (
-	"context"
 	"fmt"
 	"net"
 	"net/http"
 	"strconv"
 	"sync"
 	"sync/atomic"
-	"time"
-
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // entrance is the state of the addresses at which jobs report.
 type entrance struct {
-	open atomic.Bool // the public address accepts connections; without one, that of the page
+	open         atomic.Bool     // the address of the page accepts connections
+	publicOpen   atomic.Bool     // the public one does
+	reconfigured <-chan struct{} // cluster.yaml may have changed; nil: the process doesn't follow it
+
 	cert atomic.Pointer[pageCert]
 	auto atomic.Pointer[automatic] // see ServeHTTPS
 	crowd
@@ -48,7 +47,7 @@ func (e *entrance) beatsFirst(pages http.Handler) http.Handler {
 	})
 }
 
-// ServePublic lets a part answer the requests to DMONITOR_PUBLIC_LISTEN that are not beats. They need no login. Only those for which isPage
+// ServePublic lets a part answer the requests to the public address that are not beats. They need no login. Only those for which isPage
 // is true are redirected, and h must refuse the others: they may be beats with a wrong address. Only a Builder may call ServePublic.
 func (p *Process) ServePublic(isPage func(*http.Request) bool, h http.Handler) {
 	p.Public.Handle("/", h)
@@ -90,7 +89,12 @@ func (p *Process) BehindLogin(h http.Handler) http.Handler {
 // the page.
 func (p *Process) Accepts() bool {
 	cert := p.entrance.cert.Load()
-	return !p.entrance.refused.Swap(false) && p.entrance.open.Load() && (cert == nil || cert.used.Load() != nil) && !p.shutsOutJobs()
+	open := p.entrance.open.Load()
+	if p.publicListen() != "" {
+		open = p.entrance.publicOpen.Load()
+	}
+	lacksCertificate := cert != nil && cert.used.Load() == nil
+	return !p.entrance.refused.Swap(false) && open && !lacksCertificate && !p.shutsOutJobs()
 }
 
 // checkPublic returns an error for an invalid public address. Any host is allowed: what is served there needs no login.
@@ -100,41 +104,6 @@ func (e *Env) checkPublic() error {
 		return fmt.Errorf("%q: want host:port, such as :8081", e.PublicListen)
 	}
 	return nil
-}
-
-// servePublic serves beats and public pages on DMONITOR_PUBLIC_LISTEN until ctx ends. Like serveHTTP it never fails.
-func (p *Process) servePublic(ctx context.Context, cert *pageCert) {
-	const key = "public listener"
-	for warned := false; ctx.Err() == nil; {
-		l, err := new(net.ListenConfig).Listen(ctx, "tcp", p.Env.PublicListen)
-		if err == nil {
-			warned = false
-			p.Problems.Resolve(key)
-			p.Log.Info().Msgf("jobs can report to %s://%s", p.Env.scheme(), l.Addr())
-			p.entrance.open.Store(true)
-			err = p.servePublicOn(ctx, l, cert)
-			p.entrance.open.Store(false)
-		}
-		if err != nil && !warned {
-			warned = true
-			p.Log.Warn().Err(err).Msg("can't receive beats on " + Prefix + "PUBLIC_LISTEN. Retrying")
-			p.Problems.Report(key, events.Problem{
-				Kind: "beats", Text: "this node can't receive beats: " + err.Error(), Remedy: "free the address, or change " + Prefix + "PUBLIC_LISTEN",
-			})
-		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(httpRetry):
-		}
-	}
-}
-
-func (p *Process) servePublicOn(ctx context.Context, l net.Listener, cert *pageCert) error {
-	if cert != nil {
-		return p.serveSecure(ctx, l, cert, p.publicPages(cert), p.publicPages(nil))
-	}
-	srv := p.newServer(p.publicPages(nil))
-	return serveUntil(ctx, srv, func() error { return srv.Serve(p.entrance.limit(l)) })
 }
 
 // publicPages is Process.Public. With a certificate, it sends people to https.

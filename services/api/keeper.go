@@ -39,8 +39,8 @@ type Problems interface {
 type Options struct {
 	Bus       *bus.Bus
 	Node      string
-	Data      string // the folder of the journal
-	Off       bool   // the node has no address for beats
+	Data      string      // the folder of the journal
+	Off       func() bool // reports whether the node has no address for beats
 	Entrance  func() beat.Entrance
 	Secret    func(events.Catalog) (events.SecretValue, error)
 	Reachable func() bool // reports whether jobs and other nodes can reach the node
@@ -75,9 +75,12 @@ type Keeper struct {
 
 // New returns a Keeper.
 func New(o Options) *Keeper {
+	if o.Off == nil {
+		o.Off = func() bool { return false }
+	}
 	k := &Keeper{
 		excuses: cover.NewExcuses(), alerted: map[events.Check]time.Time{},
-		o: o, beats: store.NewBeats(o.Bus), metrics: newMetrics(o.Metrics), book: beat.NewBook(o.Node, o.Off),
+		o: o, beats: store.NewBeats(o.Bus), metrics: newMetrics(o.Metrics), book: beat.NewBook(o.Node, o.Off()),
 		needed: make(chan struct{}), ready: make(chan struct{}), wake: make(chan struct{}, 1), unsent: make(chan struct{}, 1),
 	}
 	k.book.SetExcuses(k.excuses.Find)

@@ -35,7 +35,7 @@ func part(p *proc.Process, vet apply.Vet) (proc.Part, error) {
 	k := New(Options{
 		Entrance: entrance,
 		Bus:      p.Bus, Node: p.Env.Node, Data: p.Env.Data, Log: p.Log, Metrics: p.Metrics, Problems: p.Problems, Now: p.Clock.Now,
-		Off:    p.Env.HTTPListen == proc.HTTPOff && p.Env.PublicListen == "",
+		Off:    func() bool { return p.Env.HTTPListen == proc.HTTPOff && env().PublicListen == "" },
 		Secret: func(c events.Catalog) (events.SecretValue, error) { return p.Secret(c, events.BeatSecret) },
 		Reachable: func() bool {
 			// A member that reaches no other one has probably lost its network.

@@ -144,7 +144,8 @@ func (k *Keeper) write(ctx context.Context, j *store.Journal) {
 // tick records whether the node listens, and reports whether records have expired.
 func (k *Keeper) tick(stores, expire bool) (expired bool) {
 	s := k.setup.Load()
-	listens := s != nil && stores && !k.o.Off && k.o.Reachable()
+	off := k.o.Off()
+	listens := s != nil && stores && !off && k.o.Reachable()
 	k.listens.Store(listens)
 	k.metrics.listens(listens)
 	k.mu.Lock()
@@ -154,6 +155,7 @@ func (k *Keeper) tick(stores, expire bool) (expired bool) {
 		k.resumed = now
 	}
 	k.ticked = now
+	k.book.SetOff(off)
 	k.book.Tick(listens, now)
 	if !k.book.Empty() { // A node without heartbeat checks writes nothing.
 		k.batch.lines = append(k.batch.lines, store.Line{Self: new(k.book.Self(false)), Stored: k.backlog.stored})

@@ -41,6 +41,7 @@ func Current(ctx context.Context, b *bus.Bus, name string) (map[string]map[strin
 		}
 	}
 	cat.Pages = slices.DeleteFunc(slices.Clone(cat.Pages), func(p events.StatusPage) bool { return p.Login })
+	cat.Cluster = nil // An exported page is for when the nodes are down, so it must not link to their common name.
 	f, err := currentFacts(ctx, b, cat)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnknown, err)

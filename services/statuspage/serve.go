@@ -96,7 +96,7 @@ func hostOf(r *http.Request) string {
 }
 
 // Path is the beginning of the addresses of all pages.
-const Path = "/status/"
+const Path = customer.Path
 
 // split returns the name of the page below Path, and the rest, which is empty or begins with a slash.
 func split(r *http.Request) (name, rest string) {

@@ -59,6 +59,7 @@ func notesOnCluster(c *events.Cluster, e *proc.Env) (notes []string) {
 		{"smtp_url", c.SMTPURL, "SMTP_URL", e.SMTPURL},
 		{"mail_from", c.MailFrom, "MAIL_FROM", e.MailFrom},
 		{"url", c.URL, "HTTP_URL", e.HTTPURL},
+		{"public_listen", c.PublicListen, "PUBLIC_LISTEN", e.PublicListen},
 		{"heartbeat_url", c.Heartbeat, "HEARTBEAT_URL", e.HeartbeatURL},
 	} {
 		if s.value != "" && s.own != "" && s.own != s.value {

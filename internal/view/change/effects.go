@@ -186,7 +186,7 @@ func (p pair) cluster(string, Action) (effects []string) {
 	if old.Heartbeat != "" && next.Heartbeat == "" {
 		effects = append(effects, "nodes without DMONITOR_HEARTBEAT_URL stop their outgoing heartbeat")
 	}
-	return effects
+	return append(effects, lostAddresses(old, next)...)
 }
 
 func (p pair) revocation(name string, action Action) []string {

@@ -212,7 +212,7 @@ func cluster(c *events.Catalog) map[string]File {
 		{"mail_from", f.MailFrom, ByValue},
 		{"url", f.URL, ByValue},
 		{"secrets", set(f.Secrets), ByValue},
-	}, https(f.HTTPS), heartbeat(f)), f.From, f.Edited, ""}}
+	}, https(f.HTTPS), heartbeat(f), public(f)), f.From, f.Edited, ""}}
 }
 
 // heartbeat returns nothing for a file without the key, so that its fingerprint in the audit is the same on older nodes.
@@ -229,6 +229,14 @@ func heartbeat(f *events.Cluster) []Setting {
 		{"heartbeat_url", sealed, Encrypted},
 		{"the secrets in heartbeat_url", set(slices.DeleteFunc(slices.Clone(f.HeartbeatNames), func(name string) bool { return name == secret })), ByValue},
 	}
+}
+
+// public returns nothing for a file without these keys, as heartbeat does.
+func public(f *events.Cluster) []Setting {
+	if f.PublicListen == "" && f.PublicURL == "" {
+		return nil
+	}
+	return []Setting{{"public_listen", f.PublicListen, ByValue}, {"public_url", f.PublicURL, ByValue}}
 }
 
 func https(h *events.HTTPS) []Setting {

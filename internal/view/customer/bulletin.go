@@ -35,8 +35,8 @@ func (f *Facts) Notices() (all []events.Notice) {
 
 func (m *maker) bulletins(since time.Time) (all []events.Bulletin) {
 	add := func(key string, at time.Time, what words.Key, title string, lines ...string) {
-		if m.page.URL != "" {
-			lines = append(lines, "", m.words.Say(words.MailLink, "url", m.page.URL+"/"))
+		if address := addressOf(m.page, m.Catalog.Cluster); address != "" {
+			lines = append(lines, "", m.words.Say(words.MailLink, "url", address+"/"))
 		}
 		if label := m.words.Say(what); label != title {
 			title = label + ": " + title

@@ -56,8 +56,8 @@ func (f *Facts) Pages() []Page {
 
 func (m *maker) show() Page {
 	p := Page{
-		Name: m.page.Name, Title: m.page.Title, URL: m.page.URL, Login: m.page.Login, Time: m.now.Truncate(time.Minute), Words: m.words, Unread: m.unread,
-		Incidents: []Incident{}, Maintenance: m.maintenance(),
+		Name: m.page.Name, Title: m.page.Title, URL: addressOf(m.page, m.Catalog.Cluster), Login: m.page.Login, Time: m.now.Truncate(time.Minute),
+		Words: m.words, Unread: m.unread, Incidents: []Incident{}, Maintenance: m.maintenance(),
 	}
 	measured := map[string]State{}
 	for _, c := range m.Components {

@@ -1,0 +1,24 @@
+package customer
+
+import (
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Path is the beginning of the addresses at which the nodes serve all pages.
+const Path = "/status/"
+
+// addressOf returns the address of a page for its feeds and mails: its own url, or else its place under the common name of the nodes. A
+// private page is only where people can log in. The result is empty if there is no such name. cluster may be nil.
+func addressOf(page *events.StatusPage, cluster *events.Cluster) string {
+	if page.URL != "" || cluster == nil {
+		return page.URL
+	}
+	base := cluster.CommonURL()
+	if page.Login {
+		base = cluster.URL
+	}
+	if base == "" {
+		return ""
+	}
+	return base + Path + page.Name
+}
