@@ -126,9 +126,12 @@ func storedHistory(t *testing.T, commit string) {
 // remember runs commands that print JSON. The function that it returns runs them again, and checks that their answers have lost nothing.
 func (s *stage) remember(commands ...string) (stillAnswers func()) {
 	s.t.Helper()
-	before := map[string][]any{}
+	before, open := map[string][]any{}, s.openOutages()
 	for _, command := range commands {
 		before[command] = s.wholeAnswer(strings.Fields(command))
+		for _, value := range before[command] {
+			forgetWording(value, open)
+		}
 	}
 	return func() {
 		s.t.Helper()
@@ -137,6 +140,30 @@ func (s *stage) remember(commands ...string) (stillAnswers func()) {
 				s.t.Errorf("after the upgrade %s", missing)
 			}
 		}
+	}
+}
+
+// openOutages returns the ids of the outages that are open.
+func (s *stage) openOutages() (ids []any) {
+	s.t.Helper()
+	for _, value := range s.wholeAnswer([]string{"outages", "--json"}) {
+		if outage, _ := value.(map[string]any); outage["state"] == "open" {
+			ids = append(ids, outage["id"])
+		}
+	}
+	return ids
+}
+
+// forgetWording leaves only the kind of "where it breaks" in an answer about an open outage. Nodes go on rewriting the rest as votes come
+// and go. A node of format 5 does so even while the others stop: it then stores that it alone is refused.
+func forgetWording(value any, open []any) {
+	answer, _ := value.(map[string]any)
+	if !slices.Contains(open, answer["id"]) && !slices.Contains(open, answer["outage"]) {
+		return
+	}
+	delete(answer, "traces")
+	if where, ok := answer["where"].(map[string]any); ok {
+		answer["where"] = map[string]any{"kind": where["kind"]}
 	}
 }
 
