@@ -63,11 +63,14 @@ down: ## stop the containers and delete their data
 build: ## all programs into bin/, static
 	$(GO) build -buildvcs=false -ldflags "-s -w -X github.com/dmonitor/dmonitor/pkg/proc.version=$(VERSION)" -o bin/ $(MAINS)
 
+# After this time, Go ends the tests of a package, and names those that hang. The gate waits twice as long, so that it gets these names.
+HANGS := 12m
+
 .PHONY: test
 test: ## all tests but the heavy ones below
 	@.ci/need /usr/lib/nagios/plugins/check_tcp=monitoring-plugins-basic python3=python3
-	$(if $(filter ./tests/...,$(PACKAGES)),$(TEST) -count=1 -timeout 25m $(TESTFLAGS) $(WHOLE) & whole=$$!;) \
-	$(TEST) -timeout 25m $(TESTFLAGS) $(patsubst ./tests/...,./tests/sim,$(PACKAGES)); code=$$?; wait $$whole && exit $$code
+	$(if $(filter ./tests/...,$(PACKAGES)),$(TEST) -count=1 -timeout $(HANGS) $(TESTFLAGS) $(WHOLE) & whole=$$!;) \
+	$(TEST) -timeout $(HANGS) $(TESTFLAGS) $(patsubst ./tests/...,./tests/sim,$(PACKAGES)); code=$$?; wait $$whole && exit $$code
 
 # Go's cache of passed tests sees changes in a test's own module only. These tests read the whole tree, so they always run.
 # tests/sim only imports the product. The benchmarks have no tests.

@@ -80,7 +80,8 @@ reasons() {
       after = test == "" ? 12 : 0
     }
     /^failing input / { print name ": " $0; input = 5; next }
-    /^---/ { input = 0 }
+    /^---|^$/ { input = 0 }
+    /^\trunning tests:$/ { input = 6 }
     input-- > 0 { print name ": " substr($0, 1, 300) }
     /^(FAIL\t|panic: |fatal error: |make: \*\*\*|WARNING: DATA RACE)/ { print name ": " substr($0, 1, 300) }
   ' "$logs/$1.log" | tail -n 25

@@ -51,6 +51,10 @@ func TestRun(t *testing.T) {
 			".ci/long", `[ $1 != fuzz ] || { printf 'failing input a/1:\ngo test fuzz v1\nstring("x")\n--- FuzzB\nran\n'; exit 2; }`, 1,
 			[]string{"\nfuzz: failing input a/1:\nfuzz: go test fuzz v1\nfuzz: string(\"x\")\n1 of N stages failed"},
 		},
+		"it names the test that hangs": {
+			".ci/run", `[ $1 != test ] || { printf 'panic: test timed out\n\trunning tests:\n\t\tTestA (12m)\n\ngoroutine 1\n'; exit 2; }`, 1,
+			[]string{"\ntest: panic: test timed out\ntest: \trunning tests:\ntest: \t\tTestA (12m)\n"},
+		},
 		"something can't be checked": {
 			".ci/long", `[ $1 != vuln ] || echo "NOT CHECKED: known vulnerabilities"`, 0,
 			[]string{"=== summary", "NOT CHECKED: known vulnerabilities\nall N stages are fine"},
