@@ -3,6 +3,7 @@ package mailer
 import (
 	"context"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -62,7 +63,7 @@ func TestMonthlyReports(t *testing.T) {
 		t.Fatal(err)
 	}
 	putMonth(t, b, month, map[events.Check]time.Duration{web: 3 * time.Hour, db: 0})
-	running := make(chan struct{}, 100)
+	var runs atomic.Int32
 	for _, node := range []string{"fra", "nyc"} {
 		runWith(t, b, node, in, h, func(m *Mailer) map[string]bulletinSource {
 			m.began = time.Time{}
@@ -73,7 +74,7 @@ func TestMonthlyReports(t *testing.T) {
 				}
 				_, err := s.run(ctx, first.Add(time.Hour), c)
 				clear(s.sent) // as after a restart
-				running <- struct{}{}
+				runs.Add(1)
 				return time.Now().Add(100 * time.Millisecond), err
 			}}
 		})
@@ -83,9 +84,7 @@ func TestMonthlyReports(t *testing.T) {
 		mail := smtptest.Parse(t, m.Data)
 		got[m.To[0]] = mail.Get(t, "Subject") + "\n" + mail.Text
 	}
-	for range 6 {
-		<-running
-	}
+	testkit.Eventually(t, "both mailers have run again", func() bool { return runs.Load() >= 6 })
 	testkit.Eventually(t, "everything is sent", func() bool { n, err := b.PendingNotices(t.Context()); return err == nil && n == 0 })
 	if n := len(in.All()); n != 3 {
 		t.Errorf("%d mails, want 3", n)

@@ -27,6 +27,7 @@ func TestLargeMonth(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	now := to.AddDate(0, 0, 2) // By the real date, the month's first day may be older than the log keeps it.
 	cat := events.Catalog{Checks: map[events.Check]events.Definition{}}
 	parts, random := map[int][]events.Summary{}, rand.New(rand.NewPCG(1, 2))
 	for i := range checks {
@@ -71,7 +72,7 @@ func TestLargeMonth(t *testing.T) {
 	read := func() (report.Report, time.Duration) {
 		t.Helper()
 		began := time.Now()
-		l, err := monthly.Read(ctx, b, cat, month, time.Now())
+		l, err := monthly.Read(ctx, b, cat, month, now)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -81,7 +82,7 @@ func TestLargeMonth(t *testing.T) {
 	if len(first.Checks) != checks || len(first.Outages) != outages {
 		t.Fatalf("%d checks and %d outages, want %d and %d", len(first.Checks), len(first.Outages), checks, outages)
 	}
-	if stored, err := monthly.Store(ctx, b, cat, month, "fra", time.Now(), true); err != nil || !stored {
+	if stored, err := monthly.Store(ctx, b, cat, month, "fra", now, true); err != nil || !stored {
 		t.Fatalf("stored: %v, %v", stored, err)
 	}
 	second, again := read()
