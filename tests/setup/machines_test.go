@@ -54,6 +54,9 @@ type world struct {
 	network  string
 	prefix   string // of all addresses, such as "10.229.7."
 	machines []*machine
+
+	outsideNames string // further names of this machine, with spaces between them
+	commonNames  string // names that every machine has
 }
 
 // newWorld returns a world without machines. Everything in it ends with the test.
@@ -97,9 +100,9 @@ func (w *world) file(name string) string { return filepath.Join(w.dir, name) }
 // writeNames gives the machines and ssh all names, and gives ssh the host keys. The files are overwritten in place, because one is mounted.
 func (w *world) writeNames() {
 	var hosts, config, known strings.Builder
-	fmt.Fprintf(&hosts, "127.0.0.1 localhost\n%s1 mail.test www.test\n", w.prefix)
+	fmt.Fprintf(&hosts, "127.0.0.1 localhost\n%s1 mail.test www.test %s\n", w.prefix, w.outsideNames)
 	for _, m := range w.machines {
-		fmt.Fprintf(&hosts, "%s %s %s\n", m.Addr, m.Name, m.hostname())
+		fmt.Fprintf(&hosts, "%s %s %s %s\n", m.Addr, m.Name, m.hostname(), w.commonNames)
 		fmt.Fprintf(&config, "Host %s\n  HostName %s\n  HostKeyAlias %[1]s\n", m.Name, m.Addr)
 		if m.hostKey != "" {
 			fmt.Fprintf(&known, "%s %s", m.Name, m.hostKey)

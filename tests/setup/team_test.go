@@ -1,0 +1,191 @@
+//go:build setup
+
+package setup
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/tests/rig"
+)
+
+// team is the example team: its nodes, its other services, and its admin.
+type team struct {
+	*world
+	*reader
+	outside      *outside
+	alertmanager string // its address
+	drills       int
+}
+
+// TestTeam follows the page "A team's setup". After each of its events, an outage, a beat and an alert reach whoever is on call.
+func TestTeam(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	nodes := w.add("tokyo.example.com", "fra.example.com", "nyc.example.com")
+	s := &team{world: w, outside: newOutside(w), reader: newReader(w)}
+	for _, m := range nodes {
+		s.outside.trustedBy(m)
+	}
+
+	s.typeUpTo("dmonitor validate")
+	// The example differs in two places: our authority stands in for Let's Encrypt, and Ann's turn has just begun.
+	s.mustRun("echo 'acme_url: " + acmeURL + "' >>cluster.yaml")
+	s.mustRun("sed -i 's/2026-11-02/" + time.Now().AddDate(0, 0, -2).Format(time.DateOnly) + "/' oncall.d/ops")
+	s.typeUpTo("git rm")
+	if out := s.mustRun(s.job("check")); strings.Count(out, "\n") > 1 {
+		t.Errorf("validate has notes on the example:\n%s", out)
+	}
+	s.startAlertmanager()
+	s.drill("ann")
+
+	t.Log("A colleague leaves.")
+	s.wantRefused("rm people.d/ann", "oncall.d/ops")
+	s.wantRefused("sed -i s/secret.ntfy/secret.nfty/ alert.d/ntfy/*", "nfty")
+	s.typeUpTo("ssh-keygen")
+	s.drill("bob")
+
+	t.Log("The first node is destroyed, and replaced.")
+	nodes[0].stop()
+	s.runBackup(0) // The job needs no particular node.
+	s.replace(nodes[0])
+	s.skip() // The world has told ssh of the new host key.
+	s.typeUpTo("--restore")
+	s.drill("bob")
+
+	t.Log("All nodes are lost. The backup is from Ann's time.")
+	for _, m := range nodes {
+		m.stop()
+	}
+	s.replace(nodes...)
+	s.typeUpTo("dmonitor apply")
+	s.drill("ann")
+	s.typeTheRest()
+	s.drill("bob")
+
+	for _, p := range s.outside.Pushes() {
+		if strings.Contains(p.Title, "WARNING") {
+			t.Errorf("%s was warned: %s\n%s", p.Topic, p.Title, p.Message)
+		}
+	}
+}
+
+func (s *team) replace(machines ...*machine) {
+	for _, m := range machines {
+		m.replace()
+		s.outside.trustedBy(m)
+	}
+}
+
+// wantRefused wants the CI job's command to fail after a change of the files, and to name something.
+func (s *team) wantRefused(change, named string) {
+	s.t.Helper()
+	out, code := s.on("you", strings.Replace(s.job("apply"), "DMONITOR_TOKEN", change+" && DMONITOR_TOKEN", 1))
+	s.t.Logf("after %s:\n%s", change, out)
+	if code != 1 || !strings.Contains(out, named) {
+		s.t.Fatalf("exit code %d, want 1 and %q", code, named)
+	}
+}
+
+// startAlertmanager starts a real one with the page's file. It only waits less.
+func (s *team) startAlertmanager() {
+	folder := unpack(s.world, "alertmanager", "prometheus-alertmanager")
+	rig.Write(s.t, s.file("alertmanager.yml"), strings.Replace(s.example("# alertmanager.yml"), "route:\n", "route:\n  group_wait: 0s\n  group_interval: 2s\n", 1))
+	s.alertmanager = testkit.FreeAddr(s.t)
+	// Debian's program reads its templates from /usr/share.
+	s.background(s.shell(fmt.Sprintf("mount --bind %q/usr/share /usr/share && exec %[1]q/usr/bin/prometheus-alertmanager "+
+		"--config.file=alertmanager.yml --storage.path=alerts --web.listen-address=%s --cluster.listen-address=", folder, s.alertmanager)))
+}
+
+// alert does what Prometheus does. An alert whose end is now is resolved.
+func (s *team) alert(name string, began, ends time.Time) {
+	s.mustRun(fmt.Sprintf(`curl -fsS --retry 10 --retry-connrefused -H 'Content-Type: application/json' http://%s/api/v2/alerts `+
+		`-d '[{"labels":{"alertname":%q,"instance":"queue.example.com:9100"},"startsAt":%q,"endsAt":%q}]'`,
+		s.alertmanager, name, began.Format(time.RFC3339), ends.Format(time.RFC3339)))
+}
+
+// runBackup runs the page's line of the crontab, with a job that ends with this exit code.
+func (s *team) runBackup(code int) {
+	_, report, _ := strings.Cut(s.example("0 3 * * *"), ";")
+	s.mustRun(fmt.Sprintf("(exit %d);%s", code, report))
+}
+
+// drill breaks the shop, the nightly job and something that Prometheus watches. Only one person's phone may get that, and the ends. Before
+// and afterwards, all is well.
+func (s *team) drill(onCall string) {
+	s.t.Helper()
+	s.wantAllWell()
+	s.drills++
+	before, began, name := len(s.outside.Pushes()), time.Now(), fmt.Sprint("QueueFull", s.drills)
+	all := []string{"shop.example.com", "db.example.com", name}
+
+	s.outside.ShopIsDown.Store(true)
+	s.runBackup(1)
+	s.alert(name, began, began.Add(time.Hour))
+	s.awaitPushes(before, onCall, "DOWN", all)
+
+	s.outside.ShopIsDown.Store(false)
+	s.runBackup(0)
+	s.alert(name, began, time.Now())
+	s.awaitPushes(before, onCall, "UP", all)
+	s.wantAllWell()
+}
+
+// awaitPushes waits until the pushes after the first ones have said a word about each of some things.
+func (s *team) awaitPushes(first int, to, word string, things []string) {
+	s.t.Helper()
+	defer func() {
+		for _, p := range s.outside.Pushes()[first:] {
+			s.t.Logf("to %s: %s", p.Topic, p.Title)
+		}
+	}()
+	for _, thing := range things {
+		says := func(p push) bool {
+			return strings.Contains(p.Title, word) && strings.Contains(p.Title+p.Message, thing)
+		}
+		s.eventually(word+" about "+thing, func() bool { return slices.ContainsFunc(s.outside.Pushes()[first:], says) })
+		for _, p := range s.outside.Pushes()[first:] {
+			if says(p) && p.Topic != to {
+				s.t.Errorf("%s got %q, but %s is on call", p.Topic, p.Title, to)
+			}
+		}
+	}
+}
+
+// wantAllWell wants OK from every node, with its certificates, its metrics and a mail; and an outgoing heartbeat.
+func (s *team) wantAllWell() {
+	s.t.Helper()
+	heartbeats := s.outside.Heartbeats.Load()
+	for _, m := range s.machines {
+		s.await(m.hostname(), "dmonitor status", "dmonitor itself: OK (3 of 3 nodes up")
+		curl := "curl -fsS --connect-to ::" + m.Name + ": "
+		s.await("you", curl+"https://status.example.com/", "Example Shop")
+		s.await("you", curl+`-H "Authorization: Bearer $(cat ~/vault/prometheus-token)" https://monitor.example.com/metrics`, "dmonitor_build_info")
+	}
+	mails := len(s.outside.Mail.All())
+	s.await("tokyo", "dmonitor notify --test carol@example.com", "delivered")
+	s.outside.Mail.Wait(s.t, mails+len(s.machines))
+	s.eventually("an outgoing heartbeat", func() bool { return s.outside.Heartbeats.Load() > heartbeats })
+}
+
+// await repeats a command until it succeeds, and prints a text.
+func (s *team) await(prompt, command, text string) {
+	s.t.Helper()
+	var out string
+	done := false
+	defer func() {
+		if !done {
+			s.t.Logf("%s# %s\n%s", prompt, command, out)
+		}
+	}()
+	s.eventually(command+" to print "+text, func() bool {
+		var code int
+		out, code = s.on(prompt, command)
+		done = code == 0 && strings.Contains(out, text)
+		return done
+	})
+}
