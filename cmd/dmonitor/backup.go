@@ -6,10 +6,12 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/source/backup"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -92,7 +94,8 @@ type restoreCmd struct {
 // Help is shown under the command's flags.
 func (restoreCmd) Help() string {
 	return "Run it on one node, while dmonitor is stopped there. The data folder (DMONITOR_DATA) must be empty. That node then\n" +
-		"starts alone, or as a new cluster with other nodes whose data folders are empty. See docs/operations/backup.md."
+		"starts alone, or as a new cluster with other nodes whose data folders are empty. See docs/operations/backup.md.\n" +
+		"\"dmonitor setup NODE... --restore FILE --key-file FILE\" does all steps for a whole cluster."
 }
 
 // Run fills the data folder from a backup.
@@ -109,7 +112,8 @@ func (c restoreCmd) Run(a *app) error {
 		return fmt.Errorf("read the backup: %w", err)
 	}
 	defer f.Close()
-	r, err := bus.RestoreBackup(a.ctx, f, e.Data, e.Logger(a.stderr).Level(zerolog.WarnLevel))
+	log := e.Logger(a.stderr).Level(zerolog.WarnLevel)
+	r, err := bus.RestoreBackup(a.ctx, f, e.Data, log)
 	if err != nil {
 		return restoreError(fmt.Errorf("restore %s: %w", c.File, err))
 	}
@@ -124,7 +128,30 @@ func (c restoreCmd) Run(a *app) error {
 		fmt.Fprintf(a.stdout, "The backup has the configuration of %s. For a node that won't come back: dmonitor nodes forget NAME\n",
 			events.CleanText(strings.Join(r.Nodes, ", "), events.MaxReason))
 	}
+	ring, err := e.LoadKey()
+	if err != nil {
+		fmt.Fprintf(a.stdout, "note: the cluster key can't be compared with the backup: %v\n", err)
+	}
+	var contents backup.Contents
+	if _, err = f.Seek(0, io.SeekStart); err == nil {
+		contents, err = backup.Read(a.ctx, f, ring, log)
+	}
+	if err != nil {
+		return fmt.Errorf("the backup is restored, but can't find out which keys it needs: %w", err)
+	}
+	have := ring.IDs()
+	printTodo(a.stdout, slices.Concat(contents.KeyAdvice(have), contents.ApplyAdvice(have), contents.FileAdvice()))
 	return nil
+}
+
+// printTodo prints what a command leaves to people.
+func printTodo(w io.Writer, todo []string) {
+	if len(todo) > 0 {
+		fmt.Fprintln(w, "\nLeft to do:")
+	}
+	for _, line := range todo {
+		fmt.Fprintln(w, "  - "+line)
+	}
 }
 
 // restoreError adds a hint to an error, if there is one.

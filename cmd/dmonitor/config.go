@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/source/backup"
 	"github.com/dmonitor/dmonitor/internal/source/files"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -62,14 +63,10 @@ func (f fromFlag) read(a *app, content bool, use func(context.Context, storedFil
 	}
 	if f.From != "" {
 		return readBackup(ctx, f.From, e.Logger(a.stderr).Level(zerolog.WarnLevel), func(raw bus.Raw) error {
-			published, err := raw.Sources(ctx)
-			if s.versions = store.NewVersions(raw); err != nil {
+			if s.Inventory, err = backup.Inventory(ctx, raw); err != nil {
 				return err
 			}
-			histories, err := s.versions.AtHand(ctx)
-			if s.Inventory = source.InventoryOf(published, histories); err != nil {
-				return err
-			}
+			s.versions = store.NewVersions(raw)
 			return use(ctx, s)
 		})
 	}

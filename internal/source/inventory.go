@@ -110,6 +110,9 @@ type Row struct {
 
 	ClusterFile bool `json:"cluster_file,omitempty"` // its cluster.yaml is the one in force
 	Heartbeat   bool `json:"heartbeat,omitempty"`    // and has heartbeat_url
+
+	BeatSecret bool `json:"beat_secret"`     // it has secrets.d/ping
+	Agree      int  `json:"agree,omitempty"` // the highest of its checks
 }
 
 // Rows returns the sources for people.
@@ -126,6 +129,10 @@ func (all Inventory) Rows() []Row {
 			}
 			if v.Number == 0 && c.OfNode() {
 				r.Node = c.Node
+			}
+			r.BeatSecret = slices.ContainsFunc(c.Secrets, func(s events.Secret) bool { return s.Name == events.BeatSecret })
+			for i := range c.Checks {
+				r.Agree = max(r.Agree, c.Checks[i].Agree)
 			}
 			r.ClusterFile = cluster != nil && cluster.From == e.Name
 			r.Heartbeat = r.ClusterFile && cluster.Heartbeat != ""

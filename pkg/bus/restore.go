@@ -30,9 +30,8 @@ type Restored struct {
 	Dropped int // notifications that weren't sent yet, and never will be
 }
 
-// RestoreBackup fills an empty data folder from a backup. It writes nothing unless the backup is whole. The result is the store of a
-// node that ran alone, so a node starts from it, or carries it into a new cluster.
-func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zerolog.Logger) (r Restored, err error) {
+// CheckBackup describes a backup, if it is whole. Afterwards the file is at its beginning again.
+func CheckBackup(ctx context.Context, file io.ReadSeeker) (info BackupInfo, err error) {
 	var about []byte
 	err = readFrames(file, func(kind byte, data []byte) error {
 		if kind == frameAbout {
@@ -41,12 +40,19 @@ func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zer
 		return ctx.Err()
 	})
 	if err != nil {
-		return r, err
+		return info, err
 	}
-	if err := json.Unmarshal(about, &r.BackupInfo); err != nil {
-		return r, fmt.Errorf("%w: %w", ErrDamaged, err)
+	if err := json.Unmarshal(about, &info); err != nil {
+		return info, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
-	if _, err := file.Seek(0, io.SeekStart); err != nil {
+	_, err = file.Seek(0, io.SeekStart)
+	return info, err
+}
+
+// RestoreBackup fills an empty data folder from a backup. It writes nothing unless the backup is whole. The result is the store of a
+// node that ran alone, so a node starts from it, or carries it into a new cluster.
+func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zerolog.Logger) (r Restored, err error) {
+	if r.BackupInfo, err = CheckBackup(ctx, file); err != nil {
 		return r, err
 	}
 	err = fill(ctx, data, log, func(b *Bus) error {
@@ -63,11 +69,7 @@ func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zer
 
 // ReadBackup calls read with a bus that has the configuration and the records of a backup. It reads them into a temporary folder.
 func ReadBackup(ctx context.Context, file io.ReadSeeker, log zerolog.Logger, read func(Raw) error) error {
-	err := readFrames(file, func(byte, []byte) error { return ctx.Err() })
-	if err == nil {
-		_, err = file.Seek(0, io.SeekStart)
-	}
-	if err != nil {
+	if _, err := CheckBackup(ctx, file); err != nil {
 		return err
 	}
 	data, err := os.MkdirTemp("", "dmonitor-backup-")
