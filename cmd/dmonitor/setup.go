@@ -27,6 +27,8 @@ type setupCmd struct {
 	Package       []string `sep:"none" placeholder:"FILE" help:"Install this Debian package; one for each architecture (default: this program)."`
 	Prober        []string `placeholder:"MACHINE" help:"A machine that should be a remote prober."`
 	Remove        []string `placeholder:"NAME" help:"Remove this node or remote prober. Its configuration files move to another node."`
+	Restore       string   `placeholder:"BACKUP" help:"Bring this backup onto the machines, which must be empty."`
+	KeyFile       string   `placeholder:"FILE" help:"With --restore: your copy of cluster.key."`
 	Upgrade       bool     `help:"Also install where dmonitor is installed already, on one machine after the other."`
 	DryRun        bool     `help:"Print the plan, and change nothing."`
 	Yes           bool     `short:"y" help:"Don't ask."`
@@ -40,6 +42,7 @@ func (setupCmd) Help() string {
 		"      --notify you@example.com --smtp smtp://mail.example.com\n\n" +
 		"It changes only what is missing, so you can always run it again: with a longer list to add a node, or with an empty machine\n" +
 		"under an old name to replace one. A node that is only missing in the list is never removed.\n" +
+		"If all nodes are lost, --restore BACKUP --key-file FILE brings the cluster back. See docs/operations/backup.md.\n" +
 		"PORT is that of ssh. ADDRESS is the line for nodes.txt, if the other nodes reach the machine by another name than you do."
 }
 
@@ -60,7 +63,8 @@ func (c setupCmd) Run(a *app) error {
 func (c setupCmd) setup(a *app) (*setup.Setup, error) {
 	o := setup.Options{
 		Nodes: c.Nodes, Probers: c.Prober, Remove: c.Remove, Packages: c.Package, Upgrade: c.Upgrade, Notify: c.Notify, SMTP: c.SMTP,
-		MailFrom: c.MailFrom, Environ: a.environ, Progress: func(line string) { fmt.Fprintln(a.stdout, line) },
+		MailFrom: c.MailFrom, Backup: c.Restore, KeyFile: c.KeyFile,
+		Environ: a.environ, Progress: func(line string) { fmt.Fprintln(a.stdout, line) },
 	}
 	if isTerminal(a.stdin) {
 		o.Ask = a.askPassword
@@ -213,6 +217,7 @@ func (c setupCmd) finish(a *app, s *setup.Setup, p *plan.Plan) error {
 	default:
 		fmt.Fprintf(a.stdout, "This link to the page logs you in once, within an hour:\n  %s\n", link)
 	}
+	printTodo(a.stdout, p.Todo)
 	return mail
 }
 
@@ -246,6 +251,9 @@ func printSetupPlan(w io.Writer, p *plan.Plan, network setup.Network) {
 	}
 	for _, note := range p.Notes {
 		fmt.Fprintln(w, "note: "+note)
+	}
+	for _, todo := range p.Todo {
+		fmt.Fprintln(w, "afterwards: "+todo)
 	}
 	if p.LacksHeartbeat {
 		fmt.Fprintln(w, "note: the cluster has no outgoing heartbeat, so nobody is called if all nodes are down, or if an outage reaches nobody. "+

@@ -145,7 +145,7 @@ func TestLifeOfACluster(t *testing.T) {
 
 	t.Log("An empty machine replaces the node that has the files.")
 	tokyo.replace()
-	w.setup(0, four, "replaces the node", "files of tokyo.old")
+	w.setup(0, four, "replaces the node", "files of tokyo from")
 	tokyo.run("test -e /etc/dmonitor/alert.d/you@example.com && grep smtp_url /etc/dmonitor/cluster.yaml && ls /etc/dmonitor/hosts.d/*/web")
 	fra.wantNodes("fra", "nyc", "oslo", "tokyo")
 
@@ -173,7 +173,7 @@ func TestProber(t *testing.T) {
 	tokyo, office := all[0], all[1]
 	node := []string{"--package", todaysPackage(t), "--yes", "root@tokyo.test"}
 	w.setup(0, node)
-	w.setup(0, with(node, "--prober", "ann@office.test"), "tokyo: restart", "WARNING: nothing is monitored", "office: start dmonitor-prober")
+	w.setup(0, with(node, "--prober", "ann@office.test"), "tokyo: restart", "WARNING: nothing is monitored", "office: start dmonitor-prober", "tokyo: remove setup's line")
 	tokyo.wantNodes("office", "tokyo")
 	tokyo.watch()
 	contains(t, office.run("stat -c '%U %a' /etc/dmonitor/prober.creds; test ! -e /etc/dmonitor/cluster.key"), "dmonitor 600")
@@ -241,7 +241,7 @@ func TestOwnProgram(t *testing.T) {
 	one := []string{"--yes", "ann@tokyo.test"}
 	login := with(one, "--smtp", "smtp://ann@mail.test:587")
 	w.setup(1, login, "needs a password; nothing was changed")
-	w.setup(0, with(login, "--smtp-password-file", "password"), "install this program", "blind")
+	w.setup(0, with(login, "--smtp-password-file", "password"), "install this program", "set DMONITOR_AGREE=1")
 	contains(t, tokyo.run("cd /etc/dmonitor; stat -c '%U:%G %a' secrets.d/smtp; cat secrets.d/smtp; dmonitor validate"), "root:dmonitor 640\n"+password+"\n")
 	if log := tokyo.run("journalctl -o cat"); !strings.Contains(log, "COMMAND=") || strings.Contains(log, "$secret") {
 		t.Errorf("sudo must log its commands, and they must not have the password:\n%s", log)

@@ -29,15 +29,6 @@ func withLine(text, prefix, line string) string {
 	return out.String() + line
 }
 
-// withVariables edits /etc/default/dmonitor.
-func withVariables(text string, assignments []string) string {
-	for _, a := range assignments {
-		name, _, _ := strings.Cut(a, "=")
-		text = withLine(text, name+"=", a+"\n")
-	}
-	return text
-}
-
 // withMail edits cluster.yaml. The file names the password, and doesn't have it.
 func withMail(text string, want plan.Mail) string {
 	set := func(key, value string) { text = withLine(text, key+":", key+": "+strconv.Quote(value)+"\n") }

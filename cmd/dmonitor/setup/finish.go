@@ -24,7 +24,7 @@ func pager(p *plan.Plan) *plan.Place {
 // TestMail lets every node send a test to the recipients of the command line, since any node may have to notify them.
 func (s *Setup) TestMail(ctx context.Context, p *plan.Plan) (rows []events.TrialRow, err error) {
 	err = s.showing("Sending a test mail from each node", func() error {
-		if p.Has(plan.WriteMail, plan.AddRecipient, plan.Restore) {
+		if p.Has(plan.WriteMail, plan.AddRecipient, plan.Restore, plan.RestoreData) {
 			// A node tries only once a minute, so it must have the new files by then.
 			if err := s.awaitFiles(ctx, p); err != nil {
 				return err

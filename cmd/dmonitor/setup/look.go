@@ -138,12 +138,16 @@ func (m *machine) read(a answer, o Options) error {
 			}
 		}
 	}
-	m.Env, m.Running = variables(a["default"]), variables(strings.ReplaceAll(a["environ"], "\x00", "\n"))
-	m.Stale, m.Member, m.HasFiles, m.HasPlugins = a["stale"] != "", a["member"] != "", a["files"] != "", a["plugins"] != ""
+	m.readVariables(a)
+	m.readData(a)
+	m.Stale, m.HasPlugins, m.NoTar = a["stale"] != "", a["plugins"] != "", a["tar"] == ""
 	m.Recipients, m.Removed = strings.Fields(a["recipients"]), removedIn(a["list"])
 	for path := range strings.Lines(a["files"]) {
-		m.Files = append(m.Files, strings.TrimPrefix(printable(path), "/etc/dmonitor/"))
+		if file := strings.TrimPrefix(printable(path), "./"); confdir.Reads(file) { // People keep certificates there, too.
+			m.Files = append(m.Files, file)
+		}
 	}
+	m.HasFiles = len(m.Files) > 0
 	slices.Sort(m.Files)
 	for name := range strings.FieldsSeq(a["revoked"]) {
 		if prober, ok := strings.CutPrefix(name, "prober."); ok {
@@ -151,11 +155,32 @@ func (m *machine) read(a answer, o Options) error {
 		}
 	}
 	if c, err := key.ParseCreds("", []byte(a["creds"])); err == nil && (c.Expires.IsZero() || time.Now().Before(c.Expires)) {
-		m.Creds = &plan.Creds{Name: c.Name, Key: c.KeyID}
+		m.Creds = &plan.Creds{Name: c.Name, Key: c.KeyID, Site: c.Site}
 	}
 	m.View = readView(a)
 	m.Older = a["older"] != ""
 	return m.readFiles(a, o)
+}
+
+func (m *machine) readVariables(a answer) {
+	m.defaults = a["default"]
+	m.Env = variables(m.defaults)
+	m.Running = variables(strings.ReplaceAll(a["environ"], "\x00", "\n"))
+	inUnit := variables(strings.ReplaceAll(a["unit"], " ", "\n"))
+	others := withoutAgree(m.defaults)
+	m.MarkedAgree = others != m.defaults
+	m.OwnAgree = cmp.Or(variables(others)[plan.AgreeVar], inUnit[plan.AgreeVar])
+}
+
+func (m *machine) readData(a answer) {
+	names := strings.Fields(a["data"])
+	m.Member = slices.Contains(names, "bus-cluster")
+	m.Single = slices.Contains(names, "bus-single")
+	m.Restored = a.line("restored")
+	// An interrupted restore leaves the first two, and the next one doesn't mind them.
+	m.HasData = slices.ContainsFunc(names, func(name string) bool {
+		return !slices.Contains([]string{"bus.lock", "bus-restore.new", "lost+found"}, name)
+	})
 }
 
 func (m *machine) readFiles(a answer, o Options) error {
@@ -199,7 +224,9 @@ func readView(a answer) *plan.View {
 	}
 	v := &plan.View{Trouble: printable(nodes.Trouble)}
 	for _, n := range nodes.Nodes {
-		v.Nodes = append(v.Nodes, plan.Peer{Name: printable(n.Node), Address: n.Address, Up: n.Up, Member: n.Member})
+		v.Nodes = append(v.Nodes, plan.Peer{
+			Name: printable(n.Node), Address: n.Address, Up: n.Up, Member: n.Member, Site: n.Site, OnlyBus: n.Up && n.Member && !n.RunsChecks,
+		})
 	}
 	_ = json.Unmarshal([]byte(a["sources"]), &v.Sources) // Without a majority, and before format 4, they aren't known.
 	for i := range v.Sources {
@@ -218,15 +245,4 @@ func readCopies(a answer) (*plan.Copies, error) {
 		return nil, errors.New("dmonitor status gives no answer; run it there to see why")
 	}
 	return status.Copies, nil
-}
-
-// variables reads dmonitor's variables from lines such as NAME=VALUE.
-func variables(text string) map[string]string {
-	vars := map[string]string{}
-	for line := range strings.Lines(text) {
-		if name, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok && strings.HasPrefix(name, proc.Prefix) {
-			vars[printable(name)] = strings.Trim(value, `"'`)
-		}
-	}
-	return vars
 }

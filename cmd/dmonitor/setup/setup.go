@@ -33,6 +33,7 @@ type Options struct {
 	SMTP, MailFrom         string
 	Password               string // of the mail server
 	Heartbeat              string // the address of the outgoing heartbeat
+	Backup, KeyFile        string // to restore
 	Environ                []string
 	// Ask asks for a secret at the terminal; nil: there is none. Then ssh may ask nothing either.
 	Ask func(question string) (string, error)
@@ -55,6 +56,9 @@ func New(o Options) (*Setup, error) {
 	s := &Setup{o: o, want: plan.Want{Upgrade: o.Upgrade, Remove: o.Remove, Notify: o.Notify, Nearest: confdir.Nearest}}
 	var err error
 	if s.want.Mail, err = checkMail(o); err != nil {
+		return nil, err
+	}
+	if err := checkRestore(o); err != nil {
 		return nil, err
 	}
 	s.want.Heartbeat = o.Heartbeat != ""
@@ -122,6 +126,9 @@ func (s *Setup) Close() {
 
 // Plan looks at the machines, and returns what is to be done. It changes nothing.
 func (s *Setup) Plan(ctx context.Context) (*plan.Plan, error) {
+	if err := s.readBackup(ctx); err != nil {
+		return nil, err
+	}
 	s.o.Progress("Looking at " + events.Count(len(s.machines), "machine"))
 	if err := s.look(ctx, s.machines); err != nil {
 		return nil, err
@@ -142,8 +149,9 @@ func (s *Setup) Plan(ctx context.Context) (*plan.Plan, error) {
 		return nil, err
 	}
 	for _, n := range p.Nodes {
-		if s.key == "" {
-			s.key = s.at(n).key
+		if key := s.at(n).key; key != "" { // It may be newer than that of a backup.
+			s.key = key
+			break
 		}
 	}
 	return p, nil

@@ -33,6 +33,7 @@ type machine struct {
 	optional          bool   // nobody has named it, so nobody is asked about it
 	sudo              string // the password
 	key               string // the content of cluster.key
+	defaults          string // the content of /etc/default/dmonitor
 	heartbeat         string // the address in cluster.yaml, or else in secrets.d/heartbeat
 }
 

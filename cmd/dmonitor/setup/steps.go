@@ -54,6 +54,11 @@ func (s *Setup) Do(ctx context.Context, p *plan.Plan) error {
 			}
 			changing, waited = false, true
 		}
+		if step.AfterProbers {
+			if err := s.awaitProbers(ctx, p); err != nil {
+				return err
+			}
+		}
 		what := fmt.Sprintf("[%d/%d] %s: %s", i+1, len(p.Steps), step.On.Name, step)
 		if err := s.showing(what, func() error { return s.step(ctx, p, step) }); err != nil {
 			return Failure{step, i, len(p.Steps), err}
@@ -82,7 +87,21 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 	case plan.WriteCreds:
 		return s.writeCreds(ctx, m, step.On.Name)
 	case plan.SetVariables:
-		return m.edit(ctx, "/etc/default/dmonitor", func(text string) string { return withVariables(text, step.Values) })
+		return m.edit(ctx, defaultsFile, func(text string) string { return withVariables(text, step.Values) })
+	case plan.CopyVariables:
+		return m.copyVariables(ctx, s.at(step.From), step.Values)
+	case plan.SetAgree:
+		return m.edit(ctx, defaultsFile, withAgree)
+	case plan.UnsetAgree:
+		return m.edit(ctx, defaultsFile, withoutAgree)
+	case plan.CopyFiles:
+		return s.copyFiles(ctx, m, s.at(step.From), step.Values[0])
+	case plan.RestoreFiles:
+		return s.fromBackup(ctx, m, "files", step.Values[0])
+	case plan.RestoreData:
+		return s.fromBackup(ctx, m, "data", "")
+	case plan.WriteBeatSecret:
+		return s.writeBeatSecret(ctx, m)
 	case plan.WriteList:
 		return m.edit(ctx, "/etc/dmonitor/nodes.txt", func(text string) string { return withRemoved(withNodes(text, step.Values), step.Removed) })
 	case plan.Start:
@@ -198,27 +217,6 @@ func (s *Setup) writeMail(ctx context.Context, m *machine) error {
 	return err
 }
 
-// restore waits for the source first: a replaced node publishes its old files under a new name when it has joined.
-func (s *Setup) restore(ctx context.Context, m *machine, source string) error {
-	err := await(ctx, 0, func() error {
-		a, err := m.run(ctx, `echo '{}' | say nodes; tell sources dmonitor config list --json`)
-		if err == nil && !slices.ContainsFunc(readView(a).Sources, func(s plan.Source) bool { return s.Name == source }) {
-			return errors.New("dmonitor config list doesn't show " + source)
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	a, err := m.run(ctx, `out=$(dmonitor config restore --to $etc -- "$1"); printf %s "$out" | say out`, source)
-	for line := range strings.Lines(printable(a["out"])) {
-		if !strings.Contains(line, "another nodes.txt") {
-			s.o.Progress("  " + strings.TrimRight(line, "\n"))
-		}
-	}
-	return err
-}
-
 // revoke waits until the nodes have disconnected the prober. If it stopped properly before, they would report it only after ten minutes.
 func (s *Setup) revoke(ctx context.Context, on *plan.Place, name string) error {
 	if _, err := s.at(on).run(ctx, `dmonitor creds revoke --because "removed by dmonitor setup" prober "$1"`, name); err != nil {
@@ -238,9 +236,7 @@ func (s *Setup) forget(ctx context.Context, m *machine, name string, prober bool
 	return await(ctx, 0, func() error {
 		a, err := m.run(ctx, `out=$(dmonitor nodes forget -- "$1" 2>&1) || { printf '%s\n' "$out" >&2; exit 1; }
 			printf %s "$out" | say out`, name)
-		for line := range strings.Lines(printable(a["out"])) {
-			s.o.Progress("  " + strings.TrimRight(line, "\n"))
-		}
+		s.relay(a["out"])
 		if err != nil && !prober && strings.Contains(err.Error(), "it has no stored configuration") {
 			return nil
 		}

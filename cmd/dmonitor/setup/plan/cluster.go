@@ -15,6 +15,9 @@ type Place struct {
 	Listed   string // its address in nodes.txt; of a remote prober: none
 	Service  string // the unit that it should run
 	Replaces bool   // it is empty, and the cluster knows a node at its address
+
+	inherited map[string]string // the variables that it gets from the other nodes
+	heirTo    []string          // the sources in a backup whose files it gets
 }
 
 // A leaver is a node or a remote prober that Want.Remove names.
@@ -76,6 +79,8 @@ func survey(machines []Machine, w Want) (*cluster, error) {
 		}
 	}
 	c.nameTheNew()
+	c.nameAsInBackup()
+	c.shareBackup()
 	return c, nil
 }
 
@@ -102,7 +107,10 @@ func (c *cluster) hear(machines []Machine) {
 				c.peers = append(c.peers, p)
 			default:
 				q := c.peers[i]
-				c.peers[i] = Peer{p.Name, cmp.Or(q.Address, p.Address), p.Up || q.Up, p.Member || q.Member}
+				c.peers[i] = Peer{
+					Name: p.Name, Address: cmp.Or(q.Address, p.Address), Up: p.Up || q.Up, Member: p.Member || q.Member,
+					Site: cmp.Or(q.Site, p.Site), OnlyBus: p.OnlyBus || q.OnlyBus,
+				}
 			}
 		}
 		c.copies = cmp.Or(c.copies, m.View.Copies)

@@ -11,7 +11,7 @@ import (
 func (m *maker) home() *Place {
 	for _, has := range []func(*Place) bool{
 		func(p *Place) bool { return p.Mail != nil },
-		func(p *Place) bool { return m.lostFiles(p) != "" },
+		func(p *Place) bool { return m.lostFiles(p) != "" || len(p.heirTo) > 0 },
 		func(p *Place) bool { return p.HasFiles },
 		func(p *Place) bool { return p.Member },
 		func(*Place) bool { return true },
@@ -39,7 +39,10 @@ func (m *maker) lostFiles(p *Place) (name string) {
 	if p.HasFiles {
 		return ""
 	}
-	if s, _ := m.source(p.Name); s.hasFiles() && !p.Member && !m.up(p.Listed) {
+	if m.lender(p) != nil {
+		return p.Name
+	}
+	if m.lacksOwnFiles(p) {
 		// The source gets the first free one of these names when the node starts.
 		name = p.Name + ".old"
 		for n := 2; slices.ContainsFunc(m.sources, func(s Source) bool { return s.Name == name }); n++ {
@@ -53,6 +56,66 @@ func (m *maker) lostFiles(p *Place) (name string) {
 		}
 	}
 	return name
+}
+
+// lacksOwnFiles reports whether the cluster has files under the name of a node that hasn't started yet.
+func (m *maker) lacksOwnFiles(p *Place) bool {
+	s, _ := m.source(p.Name)
+	return s.hasFiles() && !p.HasFiles && !p.Member && !m.up(p.Listed)
+}
+
+// lender returns a node that can hand a replaced one its files before that starts; nil if there is none, or no need.
+func (m *maker) lender(p *Place) *Place {
+	if !m.lacksOwnFiles(p) || p.NoTar {
+		return nil
+	}
+	for _, q := range m.nodes {
+		if q.Member && !q.NoTar && q.View != nil && q.View.Sources != nil {
+			return q
+		}
+	}
+	return nil
+}
+
+// copyLostFiles comes before the start. If a node starts without its files, they become an old source, and the operators are warned.
+func (m *maker) copyLostFiles(p *Place) {
+	if from := m.lender(p); from != nil {
+		m.add(CopyFiles, p, p.Name).From = from
+	}
+}
+
+// BeatSecretFile has the secret from which the addresses of jobs and the keys of senders are derived.
+const BeatSecretFile = "secrets.d/ping"
+
+// MayHaveBeatSecret reports whether one of the sources has BeatSecretFile, or doesn't say.
+func MayHaveBeatSecret(sources []Source) bool {
+	return slices.ContainsFunc(sources, func(s Source) bool { return s.BeatSecret == nil || *s.BeatSecret })
+}
+
+// beatSecret creates the secret if the cluster has none. A second one would change all addresses. If the cluster doesn't answer yet, the step
+// asks it again. The secret needs no copy on other nodes: it is stored with the other files of its node, and goes where they go.
+func (m *maker) beatSecret() {
+	for _, p := range m.nodes {
+		if slices.Contains(p.Files, BeatSecretFile) || p.View != nil && MayHaveBeatSecret(p.View.Sources) {
+			return
+		}
+	}
+	cantAsk := !m.knowsSources && m.olderNode() != nil
+	inBackup := m.Backup != nil && MayHaveBeatSecret(m.Backup.Sources)
+	if m.keyless() || cantAsk || inBackup {
+		return
+	}
+	m.add(WriteBeatSecret, m.home())
+}
+
+// appliedClusterFile returns the applied source whose cluster.yaml is in force; empty if there is none.
+func (m *maker) appliedClusterFile() string {
+	for _, s := range m.sources {
+		if s.Kind == "applied" && s.ClusterFile {
+			return s.Name
+		}
+	}
+	return ""
 }
 
 // heir returns the node that gets the files of a removed one. It must be able to ask the cluster for them.
@@ -100,15 +163,18 @@ func (m *maker) configure() {
 		case p.Replaces && s.NoFiles != "":
 			lacking = p.Name
 			m.note("%s gets no files, because the cluster doesn't have those of the old machine%s. Copy them from a backup", p.Name, s.why())
-		case m.lostFiles(p) != "":
+		case m.lostFiles(p) != "" && m.lender(p) == nil:
 			m.add(Restore, p, m.lostFiles(p))
 		}
 	}
+	m.beatSecret()
 	home, want := m.home(), m.Mail
 	have := cmp.Or(home.Mail, &Mail{})
 	switch differs := want.URL != "" && (want.URL != have.URL || want.Login && !have.Password) || want.From != "" && want.From != have.From; {
 	case differs && lacking != "":
 		m.note("the mail settings aren't written, because a newer cluster.yaml would win as a whole over one that %s had", lacking)
+	case differs && m.appliedClusterFile() != "":
+		m.note("the mail settings aren't written, because cluster.yaml is in the source %s. Change them there", m.appliedClusterFile())
 	case differs:
 		m.add(WriteMail, home)
 		// A password is for one server and one user. It is never sent to another.
@@ -118,7 +184,7 @@ func (m *maker) configure() {
 		}
 	}
 	for _, address := range m.Notify {
-		if !slices.ContainsFunc(m.nodes, func(p *Place) bool {
+		if !m.Backup.has("alert.d/"+address) && !slices.ContainsFunc(m.nodes, func(p *Place) bool {
 			return slices.ContainsFunc(p.Recipients, func(r string) bool { return strings.EqualFold(r, address) })
 		}) {
 			m.add(AddRecipient, home, address)

@@ -11,6 +11,9 @@ const HeartbeatVar = "DMONITOR_HEARTBEAT_URL"
 // heartbeat writes the address of the outgoing heartbeat if one was given. Otherwise it finds out whether the cluster lacks one.
 func (m *maker) heartbeat() error {
 	m.noteProbersWithHeartbeat()
+	if m.Backup != nil { // Its cluster.yaml isn't on the machines yet.
+		return nil
+	}
 	home := m.home()
 	obstacle, blocked := m.heartbeatObstacle(home)
 	switch {

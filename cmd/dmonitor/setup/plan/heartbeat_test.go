@@ -39,8 +39,8 @@ func TestHeartbeat(t *testing.T) {
 		{rule: "a new file would hide the one in git", change: git(false), note: "in the source git", given: "cluster.yaml is in the source git"},
 		{rule: "a file that has lost doesn't count", change: written(git(false)), note: "in the source git", given: "cluster.yaml is in the source git"},
 		{rule: "a cluster that doesn't answer can be repaired", change: written(func(w *world) { w.noSources = true })},
-		{rule: "a replaced node gets its address back", change: replaced(true), given: "restore:a heartbeat:a"},
-		{rule: "a replaced node gets its file before the new line", change: replaced(false), asks: true, given: "restore:a heartbeat:a"},
+		{rule: "a replaced node gets its address back", change: replaced(true), given: "copy:a list:a start:a heartbeat:a"},
+		{rule: "a replaced node gets its file before the new line", change: replaced(false), asks: true, given: "copy:a list:a start:a heartbeat:a"},
 		{rule: "an older node would refuse the file", change: func(w *world) { w.at("c").Older = true }, given: "c has an older dmonitor"},
 		{rule: "unknown sources may have the file", change: func(w *world) { w.noSources = true }, given: "no node says which source"},
 		{rule: "the address must reach all nodes", note: "without a cluster key", given: "without a cluster key", change: func(w *world) {

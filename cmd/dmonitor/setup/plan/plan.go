@@ -3,7 +3,6 @@ package plan
 import (
 	"cmp"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 )
@@ -24,14 +23,21 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 		return nil, err
 	}
 	m := &maker{c, Plan{Nodes: c.nodes, Probers: c.probers, List: c.after}}
-	m.NewKey = !c.keyless() && !slices.ContainsFunc(c.nodes, func(p *Place) bool { return len(p.Keys) > 0 })
+	m.NewKey = w.Backup == nil && !c.keyless() && !slices.ContainsFunc(c.nodes, func(p *Place) bool { return len(p.Keys) > 0 })
 	m.keepFiles()
 	for _, p := range m.nodes {
 		m.prepare(p)
 	}
+	m.restoreData()
 	m.join()
-	m.remove()
-	m.restarts()
+	if len(m.before) < 2 { // A single node must decide alone before its remote prober leaves.
+		m.restarts()
+		m.remove()
+	} else {
+		m.remove()
+		m.restarts()
+	}
+	m.forgetLost()
 	m.configure()
 	if err := m.heartbeat(); err != nil {
 		return nil, err
@@ -39,11 +45,13 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 	for _, p := range m.probers {
 		m.prober(p)
 	}
+	m.unsetAgree()
 	for _, p := range m.nodes {
 		m.warnOfOldFiles(p)
 		m.noteVariables(p)
 	}
 	m.remark()
+	m.remarkOnAgree()
 	m.Notes = c.notes
 	return &m.Plan, nil
 }
@@ -57,39 +65,11 @@ func (m *maker) add(do Do, on *Place, values ...string) *Step {
 	return &m.Steps[len(m.Steps)-1]
 }
 
-// variables returns what a machine needs in /etc/default/dmonitor, if it has something else in have.
-func (m *maker) variables(p *Place, have map[string]string) map[string]string {
-	vars := map[string]string{}
-	if p.Role == Prober {
-		var urls []string
-		for _, address := range m.after {
-			urls = append(urls, "nats://"+m.ClientAddress(address))
-		}
-		if !sameSet(strings.Split(have[URLVar], ","), urls) {
-			vars[URLVar] = strings.Join(urls, ",")
-		}
-		if have[CredsVar] == "" {
-			vars[CredsVar] = CredsFile
-		}
-		return vars
-	}
-	if cmp.Or(have[NodeVar], p.Hostname) != p.Name {
-		vars[NodeVar] = p.Name
-	}
-	_, hasProber := m.peer(func(q Peer) bool { return !q.Member && q.Address == "" })
-	listen := cmp.Or(have[ClientVar], "127.0.0.1:4222")
-	ip, _ := netip.ParseAddr(Host(listen))
-	if (len(m.probers) > 0 || hasProber && !p.Member && !p.Active) && (ip.IsLoopback() || Host(listen) == "localhost") {
-		vars[ClientVar] = ":" + Port(listen)
-	}
-	return vars
-}
-
 // ClientAddress returns where remote probers reach the node with an address in nodes.txt.
 func (p *Plan) ClientAddress(address string) string {
 	port := "4222"
 	if i := slices.IndexFunc(p.Nodes, func(n *Place) bool { return n.Listed == address }); i >= 0 {
-		port = cmp.Or(Port(p.Nodes[i].Env[ClientVar]), port)
+		port = cmp.Or(Port(p.Nodes[i].variables()[ClientVar]), port)
 	}
 	return strings.TrimSuffix(address, Port(address)) + port
 }
@@ -107,9 +87,13 @@ func (m *maker) prepare(p *Place) {
 	if len(p.Keys) == 0 && !m.keyless() {
 		m.add(WriteKey, p)
 	}
-	if vars := m.variables(p, p.Env); len(vars) > 0 {
+	m.inherit(p)
+	if vars := m.variables(p, p.variables()); len(vars) > 0 {
 		m.add(SetVariables, p, assignments(vars)...)
 	}
+	m.prepareAgree(p)
+	m.copyLostFiles(p)
+	m.restoreFiles(p)
 }
 
 // joins reports whether Start makes a node a member: it is stopped, or it runs alone and gets company.
@@ -218,8 +202,19 @@ func (m *maker) outdated(p *Place) bool {
 	return ok && p.Version != "" && (f.Package && f.Version != p.Version || !f.Package && f.Sum != p.Sum)
 }
 
-// restarts takes one node after the other. The nodes with files come first, because only upgraded nodes store them in the cluster.
+// restarts upgrades the running nodes, or restarts those that need it.
 func (m *maker) restarts() {
+	m.oneByOne(func(p *Place) (Do, bool) {
+		if m.Upgrade && m.outdated(p) && p.Active {
+			return Upgrade, true
+		}
+		lacksVariables := len(m.variables(p, p.Running)) > 0 || m.decidesAlone(p) && p.Running[AgreeVar] != "1"
+		return Restart, !m.joins(p) && (m.Upgrade && p.Stale || lacksVariables)
+	})
+}
+
+// oneByOne takes one node after the other. The nodes with files come first, because only upgraded nodes store them in the cluster.
+func (m *maker) oneByOne(needs func(*Place) (Do, bool)) {
 	down := slices.DeleteFunc(m.absent(), m.up)
 	for _, p := range m.nodes {
 		if !m.joins(p) && p.Member && len(m.after) > 1 && !m.up(p.Listed) {
@@ -231,15 +226,11 @@ func (m *maker) restarts() {
 		return slices.Index([]bool{slices.Contains(down, p.Listed), p.Stale, p.HasFiles, true}, true)
 	}
 	for _, p := range slices.SortedStableFunc(slices.Values(m.nodes), func(a, b *Place) int { return rank(a) - rank(b) }) {
-		var s *Step
-		switch {
-		case m.Upgrade && m.outdated(p) && p.Active:
-			s = m.add(Upgrade, p)
-		case !m.joins(p) && (m.Upgrade && p.Stale || len(m.variables(p, p.Running)) > 0):
-			s = m.add(Restart, p)
-		default:
+		do, needed := needs(p)
+		if !needed {
 			continue
 		}
+		s := m.add(do, p)
 		all := len(m.after)
 		switch up := all - len(down); {
 		case slices.Contains(down, p.Listed): // If it doesn't come back, nothing after it happens.
@@ -279,23 +270,6 @@ func (m *maker) prober(p *Place) {
 	}
 }
 
-// noteVariables names the variables that only other nodes have. Their values may be secret, or right for one machine only.
-func (m *maker) noteVariables(p *Place) {
-	var names []string
-	planned := m.variables(p, p.Env)
-	for _, other := range m.nodes {
-		for name, value := range other.Env {
-			if _, has := p.Env[name]; !has && value != "" && name != NodeVar && planned[name] == "" && other.Service == p.Service {
-				names = append(names, name)
-			}
-		}
-	}
-	if slices.Sort(names); len(names) > 0 {
-		m.note("%s lacks %s, which other nodes have in /etc/default/dmonitor. Setup copies no variables: add those that it needs, and restart it",
-			p.Name, strings.Join(slices.Compact(names), ", "))
-	}
-}
-
 // remark notes what the plan leaves as it is, and people may not expect.
 func (m *maker) remark() {
 	grows := slices.ContainsFunc(m.nodes, func(p *Place) bool { return !p.Member })
@@ -309,7 +283,7 @@ func (m *maker) remark() {
 			m.note("%s has %s, not %s. --upgrade changes that", p.Name, p.Version, f.Version)
 		}
 		if p.Replaces {
-			m.note("%s doesn't get the variables that the old machine had in /etc/default/dmonitor", p.Name)
+			m.note("%s doesn't get what only the old machine had: its own variables in /etc/default/dmonitor, and timers such as dmonitor-backup.timer", p.Name)
 		}
 		if p.HasPlugins && grows && len(m.after) > 1 {
 			m.note("%s has plugins in /etc/dmonitor/plugins. Copy them to the new nodes yourself", p.Name)
@@ -317,11 +291,8 @@ func (m *maker) remark() {
 		if p.Env["DMONITOR_SMTP_URL"] != "" && m.Mail.URL != "" {
 			m.note("%s ignores --smtp, because it has DMONITOR_SMTP_URL in /etc/default/dmonitor", p.Name)
 		}
-		if p.Env["DMONITOR_AGREE"] == "1" && grows && len(m.after) > 1 {
-			m.note("%s has DMONITOR_AGREE=1 in /etc/default/dmonitor, so one node decides about its checks. Remove that line", p.Name)
-		}
 	}
-	if singles := count(m.nodes, func(p *Place) bool { return p.HasFiles && !p.Member }); singles > 1 {
+	if singles := count(m.nodes, func(p *Place) bool { return p.HasFiles && !p.Member }); singles > 1 && m.Backup == nil {
 		m.note("%d nodes have run alone. The cluster gets all their files, but only the history with the newest outage", singles)
 	}
 	if m.copies == nil && len(m.before) > 1 && slices.ContainsFunc(m.Steps, func(s Step) bool {
@@ -329,10 +300,7 @@ func (m *maker) remark() {
 	}) {
 		m.note("no node says whether the copies of the data are complete. Until one does, setup only counts the nodes that are up")
 	}
-	switch {
-	case len(m.after) == 1 && len(m.probers) == 0 && m.nodes[0].Env["DMONITOR_AGREE"] != "1":
-		m.note("one node alone is blind, because two must agree on an outage. Add nodes, or set DMONITOR_AGREE=1 in /etc/default/dmonitor")
-	case len(m.after) == 2:
+	if len(m.after) == 2 {
 		m.note("neither of two nodes may fail, because the history needs a majority. Add a third one")
 	}
 }

@@ -14,7 +14,10 @@ import (
 
 // brief has a word for each step, such as "install:a", with "!" for a risk.
 func brief(p *Plan) string {
-	names := []string{"install", "key", "creds", "set", "list", "start", "restart", "upgrade", "restore", "mail", "recipient", "revoke", "stop", "forget", "forget", "heartbeat"}
+	names := []string{
+		"install", "key", "creds", "set", "list", "start", "restart", "upgrade", "restore", "mail", "recipient", "revoke", "stop", "forget", "forget", "heartbeat",
+		"vars", "agree", "unagree", "copy", "ping", "files", "data",
+	}
 	var words []string
 	for _, s := range p.Steps {
 		words = append(words, names[s.Do]+":"+s.On.Name+strings.Repeat("!", min(len(s.Risk), 1)))
@@ -45,6 +48,19 @@ func TestMake(t *testing.T) {
 			x.Hostname, x.Version, x.Unit, x.Active, x.Keys = "c", "1", NodeUnit, true, keys
 		}
 	}
+	applied := func(s Source) func(*world) {
+		s.Name, s.Kind = "git", "applied"
+		return func(w *world) { w.sources["git"] = s }
+	}
+	// withoutPing leaves it to an applied source whether the cluster has the secret of jobs.
+	withoutPing := func(inGit *bool) func(*world) {
+		return func(w *world) {
+			w.at("a").Files = []string{"alert.d/you@example.com"}
+			w.publish(w.at("a"))
+			applied(Source{BeatSecret: inGit})(w)
+		}
+	}
+	const grow = "unagree:a install:b key:b install:c key:c list:b start:b list:c start:c list:a start:a!"
 	remove := func(names ...string) Want { return Want{Remove: names} }
 	withoutA := func(w *world) {
 		w.at("a").Files = []string{"hosts.d/www/ping"}
@@ -61,21 +77,25 @@ func TestMake(t *testing.T) {
 	}{
 		{
 			rule: "empty machines become a cluster", line: "a b", want: Want{Notify: []string{"x@y.z"}, Mail: Mail{URL: "smtp://m"}},
-			steps: "install:a key:a install:b key:b list:a start:a list:b start:b mail:a recipient:a", says: "neither of two",
+			steps: "install:a key:a install:b key:b list:a start:a list:b start:b ping:a mail:a recipient:a", says: "neither of two",
 		},
 		{rule: "a second run changes nothing", before: "a b c", line: "c b a", want: Want{Notify: []string{"You@example.com"}}},
 		{rule: "a new node starts before the others list it", before: "a b c", line: "a b c d", steps: "install:d key:d list:d start:d list:a list:b list:c"},
-		{rule: "a single node joins last, and the plan says what that costs", before: "a", line: "a b", steps: "install:b key:b list:b start:b list:a start:a!"},
+		{rule: "a single node joins last, and the plan says what that costs", before: "a", line: "a b", steps: "unagree:a install:b key:b list:b start:b list:a start:a!"},
 		{rule: "a node that is only missing stays", before: "a b c", line: "a b", says: "also lists c.test"},
 		{rule: "a new list must reach all nodes", before: "a b c", line: "a b d", refusal: "has to change on c.test"},
 		{rule: "a stopped node starts", before: "a b c", change: stop("b"), line: "a b c", steps: "start:b"},
 		{
-			rule: "a replacement gets the old name and files", before: "a b c", line: "a b c", steps: "install:a key:a set:a list:a start:a restore:a",
+			rule: "a replacement gets the old name and files", before: "a b c", line: "a b c", steps: "install:a key:a set:a copy:a list:a start:a",
 			change: func(w *world) { empty("a")(w); w.at("a").Hostname = "ip-10" }, says: "set DMONITOR_NODE=a",
 		},
 		{
-			rule: "it gets the latest files, not those of an earlier machine", before: "a b c", line: "a b c", steps: "install:a key:a list:a start:a restore:a",
-			change: func(w *world) { empty("a")(w); w.sources["a.old"] = Source{Name: "a.old", Kind: "old", Files: 5} }, says: "a.old2",
+			rule: "without tar it gets them after its start: the latest ones, not those of an earlier machine", before: "a b c", line: "a b c", steps: "install:a key:a list:a start:a restore:a",
+			change: func(w *world) {
+				empty("a")(w)
+				w.at("a").NoTar = true
+				w.sources["a.old"] = Source{Name: "a.old", Kind: "old", Files: 5}
+			}, says: "a.old2",
 		},
 		{
 			rule: "replacing a majority risks the history", before: "a b c", change: empty("b", "c"), line: "a b c",
@@ -84,7 +104,7 @@ func TestMake(t *testing.T) {
 		{
 			rule: "machines with one host name get names from their addresses", line: "a b",
 			change: func(w *world) { w.at("a").Hostname, w.at("b").Hostname = "debian", "debian" },
-			steps:  "install:a key:a set:a install:b key:b set:b list:a start:a list:b start:b",
+			steps:  "install:a key:a set:a install:b key:b set:b list:a start:a list:b start:b ping:a",
 		},
 		{
 			rule: "the files of a removed node move first", before: "a b c d", line: "a b c d", want: Want{Remove: []string{"a"}},
@@ -112,7 +132,7 @@ func TestMake(t *testing.T) {
 		{rule: "a cluster doesn't move to empty machines in one run", before: "a b c", line: "a b c d", want: remove("a", "b", "c"), refusal: "has the history of a"},
 		{rule: "nor does a single node", before: "a", line: "a d", want: remove("a"), refusal: "has the history of a"},
 		{rule: "a stopped node doesn't take over from running ones", before: "a b c", change: stop("c"), line: "a b c", want: remove("a", "b"), refusal: "may be old"},
-		{rule: "a running one does", before: "a b c", line: "a b c", want: remove("a", "b"), steps: "restore:c list:c stop:a forget:c stop:b forget:c"},
+		{rule: "a running one does", before: "a b c", line: "a b c", want: remove("a", "b"), steps: "restore:c agree:c list:c stop:a forget:c stop:b forget:c restart:c!"},
 		{
 			rule: "a node whose files aren't stored isn't forgotten", before: "a b c d", change: unstored, line: "b c d -a", want: remove("a"),
 			steps: "list:b list:c list:d stop:a", says: "a isn't forgotten",
@@ -132,7 +152,7 @@ func TestMake(t *testing.T) {
 		{rule: "one of two nodes is never a majority", before: "a b", change: empty("b"), line: "a b", steps: "install:b key:b list:b start:b!"},
 		{
 			rule: "no cluster.yaml is written while a replaced node's files are unknown", before: "a b c", change: func(w *world) { empty("a")(w); w.noSources = true },
-			line: "a b c", want: Want{Mail: login}, steps: "install:a key:a list:a start:a", says: "a gets no files",
+			line: "a b c", want: Want{Mail: login}, steps: "install:a key:a list:a start:a ping:b", says: "a gets no files",
 		},
 		{
 			rule: "or not stored", before: "a b c", change: func(w *world) { empty("a")(w); unstored(w) },
@@ -199,6 +219,34 @@ func TestMake(t *testing.T) {
 		{rule: "the advice fits any installation", before: "a b c", line: "a b +c", refusal: "#how-do-i-uninstall-it"},
 		{rule: "a silent node may be gone", before: "a b c", change: func(w *world) { w.at("b").Unreachable, w.at("b").Silent = "x", true }, line: "a b c", refusal: "--remove"},
 		{rule: "one that answers isn't", before: "a b c", change: func(w *world) { w.at("b").Unreachable = "sudo" }, line: "a b c", refusal: "sudo; nothing was"},
+		{rule: "one machine decides alone", line: "a", steps: "install:a key:a agree:a start:a ping:a"},
+		{rule: "not with a remote prober", line: "a +p", steps: "install:a key:a set:a start:a ping:a install:p creds:p set:p start:p"},
+		{
+			rule: "it goes on deciding alone until the prober is up", before: "a", line: "a +p",
+			steps: "set:a restart:a! install:p creds:p set:p start:p unagree:a restart:a!",
+		},
+		{rule: "a prober that isn't named still counts", before: "a +p", line: "a"},
+		{rule: "it decides alone again before the prober leaves", before: "a +p", line: "a", want: remove("p"), steps: "agree:a restart:a! revoke:a forget:a"},
+		{
+			rule: "a second machine at the same site is no second site", before: "a", line: "a b",
+			change: func(w *world) { w.at("b").Env[siteVar] = "a" }, steps: "install:b key:b agree:b list:b start:b list:a start:a!",
+		},
+		{
+			rule: "people's own line stays", before: "a", line: "a b", change: func(w *world) { w.at("a").MarkedAgree, w.at("a").OwnAgree = false, "1" },
+			steps: "install:b key:b vars:b list:b start:b list:a start:a!", says: "b has DMONITOR_AGREE=1",
+		},
+		{rule: "and wins over the marked one", before: "a", line: "a", change: func(w *world) { w.at("a").OwnAgree = "2" }, steps: "unagree:a restart:a!"},
+		{rule: "an applied source is named when agree changes", before: "a", line: "a b c", change: applied(Source{Checks: 3, Agree: 2}), says: "apply the source git again", steps: grow},
+		{rule: "and after an interruption", before: "a b c", line: "a b c", change: applied(Source{Checks: 3, Agree: 1}), says: "apply the source git again"},
+		{rule: "and if it is blind on one machine", before: "a", line: "a", change: applied(Source{Checks: 3, Agree: 2}), says: "are blind"},
+		{rule: "a cluster without the secret of jobs gets it", before: "a b c", line: "a b c", change: withoutPing(new(false)), steps: "ping:a"},
+		{rule: "not if a source has it", before: "a b c", line: "a b c", change: withoutPing(new(true))},
+		{rule: "nor if an older node doesn't say", before: "a b c", line: "a b c", change: withoutPing(nil)},
+		{rule: "nor if its node isn't named", before: "a b c", line: "b c"},
+		{
+			rule: "a new cluster.yaml doesn't hide the one in git", before: "a b c", line: "a b c", change: applied(Source{ClusterFile: true}),
+			want: Want{Mail: login}, says: "cluster.yaml is in the source git",
+		},
 		{rule: "a machine twice", line: "a a", refusal: "both have the address"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
@@ -217,7 +265,7 @@ func TestMake(t *testing.T) {
 				}
 				return
 			}
-			says := strings.Join(slices.Concat(p.Notes, p.Warnings), "\n")
+			says := strings.Join(slices.Concat(p.Notes, p.Warnings, p.Todo), "\n")
 			for _, s := range p.Steps {
 				says += "\n" + s.String()
 			}
@@ -305,6 +353,9 @@ func TestInterruptions(t *testing.T) {
 		}
 		straight, broken := running(names[:had]...), running(names[:had]...)
 		for _, w := range []*world{straight, broken} {
+			for _, m := range w.machines {
+				m.Env["DMONITOR_PUBLIC_LISTEN"] = ":8081"
+			}
 			if fate == "replaced" {
 				delete(w.machines, one)
 			} else if fate == "stopped" || strings.HasPrefix(fate, "dead") {
@@ -321,6 +372,20 @@ func TestInterruptions(t *testing.T) {
 		}
 		if again := run(broken, -1); len(again.Steps) > 0 {
 			t.Fatalf("one more run has the steps %s\n%s", brief(again), broken)
+		}
+		secrets := 0
+		for _, p := range whole.Nodes {
+			m := broken.at(p.Target)
+			secrets += count(m.Files, func(path string) bool { return path == BeatSecretFile })
+			if had > 0 && m.Env["DMONITOR_PUBLIC_LISTEN"] == "" {
+				t.Fatalf("%s doesn't listen for jobs\n%s", p.Name, broken)
+			}
+			if alone := len(whole.List)+len(whole.Probers) == 1; alone != (m.Running[AgreeVar] == "1") {
+				t.Fatalf("%s runs with %v\n%s", p.Name, m.Running, broken)
+			}
+		}
+		if secrets != 1 && fate != "dead" || len(broken.warned) > 0 {
+			t.Fatalf("want one secret for jobs, and no old source\n%s", broken)
 		}
 		for _, name := range names[:had] {
 			if len(whole.List) > 1 && slices.Contains(whole.List, address(name)) == slices.Contains(want.Remove, name) {

@@ -24,6 +24,9 @@ const (
 
 // check returns the first reason why the machines can't become one cluster.
 func (c *cluster) check() error {
+	if err := c.checkEmpty(); err != nil {
+		return err
+	}
 	all := slices.Concat(c.nodes, c.probers)
 	for i, p := range all {
 		if err := cmp.Or(c.checkMachine(p), c.checkRole(p)); err != nil {
@@ -142,7 +145,7 @@ func (c *cluster) checkRole(p *Place) error {
 		if p.Member || p.clustered() || len(p.Keys) > 0 || p.HasFiles && p.Unit == NodeUnit {
 			return refuse("remove it with --remove, and then uninstall dmonitor there: "+uninstall, "%s is or was a node, so it can't be a remote prober", p.Target)
 		}
-		if p.Creds != nil && !slices.ContainsFunc(c.nodes, func(n *Place) bool { return slices.Contains(n.Keys, p.Creds.Key) }) {
+		if p.Creds != nil && !c.accepts(p.Creds.Key) {
 			return refuse("if it should work for this cluster, remove "+CredsFile+" there", "%s has credentials from another cluster key (%s)", p.Target, p.Creds.Key)
 		}
 		return nil
@@ -164,6 +167,14 @@ func (c *cluster) checkRole(p *Place) error {
 		return refuse("stop dmonitor on the old machine first", "%s would replace the node at %s, which is still up", p.Target, Line(p.Listed))
 	}
 	return nil
+}
+
+// accepts reports whether the nodes have a cluster key, or get it with a backup.
+func (c *cluster) accepts(key string) bool {
+	if c.Backup != nil && slices.Contains(c.Backup.Keys, key) {
+		return true
+	}
+	return slices.ContainsFunc(c.nodes, func(n *Place) bool { return slices.Contains(n.Keys, key) })
 }
 
 func bare(target string) string {

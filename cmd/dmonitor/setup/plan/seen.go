@@ -25,6 +25,7 @@ const (
 	ClientVar = "DMONITOR_CLIENT_LISTEN"
 	URLVar    = "DMONITOR_BUS_URL"
 	CredsVar  = "DMONITOR_BUS_CREDS"
+	AgreeVar  = "DMONITOR_AGREE"
 )
 
 // CredsFile is where a remote prober gets its credentials.
@@ -54,6 +55,7 @@ type Machine struct {
 	Hostname      string // as a node's name
 	Arch          string // as Debian writes it
 	Systemd, Dpkg bool
+	NoTar         bool
 	Version       string // of the package, or else of the program; empty: not installed
 	Packaged      bool
 	Sum           string // of the program, if it is from no package
@@ -62,11 +64,16 @@ type Machine struct {
 	Active, Enabled bool
 	Stale           bool              // the process runs a program that has been replaced
 	Env, Running    map[string]string // in /etc/default/dmonitor, and in the process
+	MarkedAgree     bool              // the file has the line for AgreeVar that setup has written
+	OwnAgree        string            // the value that people have given AgreeVar, in the file or in the unit
 
 	Keys       []string // the names of its cluster keys, the one in use first
 	List       []string // nodes.txt
 	Removed    []string // the names and lines of the nodes that setup has taken out of it
 	Member     bool     // it has a copy of a cluster's history
+	Single     bool     // it has the history of a node that runs alone
+	HasData    bool     // its data folder has these, or anything else
+	Restored   string   // the sum of the backup that setup has restored into that folder
 	HasFiles   bool     // checks, recipients or the like
 	Files      []string // their paths in /etc/dmonitor
 	HasPlugins bool
@@ -91,7 +98,7 @@ type Mail struct {
 }
 
 // Creds are a remote prober's credentials.
-type Creds struct{ Name, Key string }
+type Creds struct{ Name, Key, Site string }
 
 // View is what a node says about its cluster.
 type View struct {
@@ -117,6 +124,8 @@ func (c Copies) Complete(up, all int) bool {
 type Peer struct {
 	Name, Address string
 	Up, Member    bool
+	Site          string // empty: not known
+	OnlyBus       bool   // it is up, and runs no checks
 }
 
 // Source is a row of "dmonitor config list".
@@ -127,6 +136,8 @@ type Source struct {
 	NoFiles            string `json:"no_files"`     // why none are stored
 	ClusterFile        bool   `json:"cluster_file"` // its cluster.yaml is in force
 	Heartbeat          bool   // and has heartbeat_url
+	BeatSecret         *bool  `json:"beat_secret"` // it has secrets.d/ping; nil: the node's release doesn't say
+	Agree              int    // the highest of its checks; 0: not known
 }
 
 // Program is something that can be installed.
@@ -144,6 +155,7 @@ type Want struct {
 	Remove    []string
 	Notify    []string
 	Mail      Mail
+	Backup    *Backup                                  // nil: nothing is restored
 	Heartbeat bool                                     // an address for the outgoing heartbeat was given
 	Nearest   func(name string, known []string) string // guesses what a mistyped name in Remove means
 }

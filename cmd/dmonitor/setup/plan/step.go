@@ -12,33 +12,43 @@ type Do int
 
 // The kinds of steps. Values in brackets are in Step.Values.
 const (
-	Install        Do = iota // without starting anything
-	WriteKey                 // the cluster's
-	WriteCreds               // of a remote prober
-	SetVariables             // [NAME=VALUE…]
-	WriteList                // [address…]
-	Start                    // and enable; or start a machine again that is in no cluster yet
-	Restart                  // a node or remote prober that runs, and wait until it is back
-	Upgrade                  // install, and then Restart
-	Restore                  // [source]: write its files into this node's folder
-	WriteMail                // cluster.yaml and the password
-	AddRecipient             // [address]
-	Revoke                   // [remote prober]
-	Stop                     // and disable
-	Forget                   // [node]
-	ForgetProber             // [remote prober], which works only when it has been reported as gone
-	WriteHeartbeat           // heartbeat_url in cluster.yaml, and its secret
+	Install         Do = iota // without starting anything
+	WriteKey                  // the cluster's
+	WriteCreds                // of a remote prober
+	SetVariables              // [NAME=VALUE…]
+	WriteList                 // [address…]
+	Start                     // and enable; or start a machine again that is in no cluster yet
+	Restart                   // a node or remote prober that runs, and wait until it is back
+	Upgrade                   // install, and then Restart
+	Restore                   // [source]: write its files into this node's folder
+	WriteMail                 // cluster.yaml and the password
+	AddRecipient              // [address]
+	Revoke                    // [remote prober]
+	Stop                      // and disable
+	Forget                    // [node]
+	ForgetProber              // [remote prober], which works only when it has been reported as gone
+	WriteHeartbeat            // heartbeat_url in cluster.yaml, and its secret
+	CopyVariables             // [NAME…]: their lines on Step.From
+	SetAgree                  // AgreeVar=1, with a mark
+	UnsetAgree                // only the marked line
+	CopyFiles                 // [source]: Step.From reads its files in the cluster, for a node that hasn't started yet
+	WriteBeatSecret           // unless a source has it by then
+	RestoreFiles              // [source]: from the backup
+	RestoreData               // [the time of the backup]
 )
 
 // A Step changes one machine.
 type Step struct {
 	Do      Do
 	On      *Place
+	From    *Place // for CopyVariables and CopyFiles
 	Values  []string
 	Removed []string // for WriteList: the names and lines of the nodes that leave
 	Program Program  // for Install and Upgrade
 	Down    bool     // the node isn't in the cluster, so its restart costs nothing
 	Risk    string   // how it costs the cluster its majority
+
+	AfterProbers bool // it waits until all remote probers are up
 }
 
 // String says what the step does.
@@ -64,7 +74,19 @@ func (s Step) String() string {
 		return "restart " + s.On.Service + ", and wait until it is back"
 	case Upgrade:
 		return fmt.Sprintf("upgrade from %s to %s, and wait until it is back", s.On.Version, s.Program.Version)
-	case Restore:
+	case CopyVariables:
+		return "copy " + strings.Join(s.Values, ", ") + " from " + s.From.Name
+	case SetAgree:
+		return "set " + AgreeVar + "=1, so that one site decides"
+	case UnsetAgree:
+		return "remove setup's line " + AgreeVar + "=1, so that two sites must agree"
+	case WriteBeatSecret:
+		return "create " + BeatSecretFile + ", for the addresses of jobs and the keys of senders"
+	case RestoreFiles:
+		return "restore the configuration files of " + values + " from the backup"
+	case RestoreData:
+		return "restore the history from the backup of " + values
+	case Restore, CopyFiles:
 		return "copy the configuration files of " + values + " from the cluster"
 	case WriteMail:
 		return "write the mail settings to cluster.yaml"
@@ -91,6 +113,7 @@ type Plan struct {
 	NewKey         bool
 	Steps          []Step
 	Notes          []string
+	Todo           []string // what people must do afterwards
 	Warnings       []string // about other things than the majority
 	// Outdated is true if --upgrade would install something.
 	Outdated bool

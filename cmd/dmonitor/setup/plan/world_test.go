@@ -14,13 +14,15 @@ type world struct {
 	names     map[string]string // the last node at each address
 	sources   map[string]Source
 	copies    *Copies
-	noSources bool // the nodes don't list them
+	stored    map[string][]string // the files of each source
+	warned    []string            // the old sources that ever were
+	noSources bool                // the nodes don't list them
 }
 
 func address(name string) string { return name + ".test:2929" }
 
 func newWorld() *world {
-	return &world{machines: map[string]*Machine{}, names: map[string]string{}, sources: map[string]Source{}}
+	return &world{machines: map[string]*Machine{}, names: map[string]string{}, sources: map[string]Source{}, stored: map[string][]string{}}
 }
 
 // at returns a machine, which is empty at first.
@@ -75,7 +77,7 @@ func (w *world) view(from *Machine) *View {
 			v.Nodes = append(v.Nodes, Peer{Name: m.Creds.Name, Up: true})
 		case !from.clustered():
 		case slices.Contains(from.List, m.Address):
-			v.Nodes = append(v.Nodes, Peer{w.names[m.Address], m.Address, m.Active && m.Member, m.Active && m.Member})
+			v.Nodes = append(v.Nodes, Peer{Name: w.names[m.Address], Address: m.Address, Up: m.Active && m.Member, Member: m.Active && m.Member})
 		case m.Active && m.Member:
 			v.Nodes = append(v.Nodes, Peer{Name: m.name(), Up: true, Member: true})
 		}
@@ -136,7 +138,7 @@ func (w *world) take(m *Machine, s Step, want Want) {
 	case WriteKey:
 		m.Keys = []string{"key"}
 	case WriteCreds:
-		m.Creds = &Creds{s.On.Name, "key"}
+		m.Creds = &Creds{Name: s.On.Name, Key: "key"}
 	case SetVariables:
 		for _, a := range s.Values {
 			name, value, _ := strings.Cut(a, "=")
@@ -146,10 +148,31 @@ func (w *world) take(m *Machine, s Step, want Want) {
 		m.List, m.Removed = s.Values, slices.Concat(m.Removed, s.Removed)
 	case Start:
 		m.Unit, m.Active, m.Enabled = s.On.Service, true, true
-	case Restore:
-		m.HasFiles, m.Recipients = true, []string{"you@example.com"}
+	case CopyVariables:
+		for _, name := range s.Values {
+			m.Env[name] = s.From.Env[name]
+		}
+		m.OwnAgree = m.Env[AgreeVar]
+	case SetAgree:
+		m.Env[AgreeVar], m.MarkedAgree = "1", true
+	case UnsetAgree:
+		delete(m.Env, AgreeVar)
+		m.MarkedAgree = false
+	case Restore, CopyFiles:
+		m.write(w.stored[s.Values[0]]...)
 		if w.sources[s.Values[0]].Kind == "old" {
 			delete(w.sources, s.Values[0])
+		}
+	case WriteBeatSecret:
+		if !MayHaveBeatSecret(slices.Collect(maps.Values(w.sources))) {
+			m.write(BeatSecretFile)
+		}
+	case RestoreFiles:
+		m.write(slices.Collect(maps.Keys(want.Backup.Files[s.Values[0]]))...)
+	case RestoreData:
+		m.HasData, m.Single, m.Restored = true, true, want.Backup.Sum
+		for _, source := range want.Backup.Sources {
+			w.sources[source.Name] = source
 		}
 	case WriteMail:
 		m.HasFiles, m.Mail = true, &want.Mail
@@ -157,7 +180,7 @@ func (w *world) take(m *Machine, s Step, want Want) {
 		m.HasFiles, m.HasHeartbeat, m.SameHeartbeat = true, true, true
 		m.Mail = cmp.Or(m.Mail, &Mail{})
 	case AddRecipient:
-		m.HasFiles, m.Recipients = true, s.Values
+		m.write("alert.d/" + s.Values[0])
 	case Revoke:
 		m.Revoked = append(m.Revoked, s.Values[0])
 	case Stop:
@@ -173,21 +196,39 @@ func (w *world) take(m *Machine, s Step, want Want) {
 	}
 }
 
+// write adds files to a machine's folder.
+func (m *Machine) write(paths ...string) {
+	m.Files = slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.Files, paths))))
+	m.HasFiles, m.Recipients = true, nil
+	for _, path := range m.Files {
+		if address, ok := strings.CutPrefix(path, "alert.d/"); ok {
+			m.Recipients = append(m.Recipients, address)
+		}
+	}
+}
+
 // publish does what a running node does by itself.
 func (w *world) publish(m *Machine) {
 	name := m.name()
 	if old := w.sources[name]; old.hasFiles() && !m.HasFiles {
-		w.sources[name+".old"] = Source{Name: name + ".old", Kind: "old", Files: old.Files}
+		w.sources[name+".old"] = Source{Name: name + ".old", Kind: "old", Files: old.Files, BeatSecret: old.BeatSecret}
+		w.stored[name+".old"] = w.stored[name]
+		w.warned = append(w.warned, name+".old")
 	}
 	m.Member, w.names[m.Address] = m.clustered(), name
-	w.sources[name] = Source{Name: name, Kind: "node", Files: 1 + len(m.Recipients), Recipients: len(m.Recipients)}
+	w.sources[name] = Source{Name: name, Kind: "node", Files: 1 + len(m.Files), Recipients: len(m.Recipients), BeatSecret: new(slices.Contains(m.Files, BeatSecretFile))}
+	w.stored[name] = m.Files
+	m.HasData, m.Single = true, !m.Member
 }
 
 func (w *world) String() string {
-	text := fmt.Sprintln(w.sources)
+	text := fmt.Sprintln(w.warned)
+	for _, name := range slices.Sorted(maps.Keys(w.sources)) {
+		text += fmt.Sprintln(name, w.sources[name].Kind, w.stored[name])
+	}
 	for _, name := range slices.Sorted(maps.Keys(w.machines)) {
 		m := *w.machines[name]
-		text += fmt.Sprintln(name, m.Version, m.Unit, m.Active, m.Enabled, m.Keys, m.List, m.Env, m.Running, m.Recipients, m.Mail, m.Creds)
+		text += fmt.Sprintln(name, m.Version, m.Unit, m.Active, m.Enabled, m.Keys, m.List, m.Env, m.Running, m.Files, m.Mail, m.Creds)
 	}
 	return text
 }

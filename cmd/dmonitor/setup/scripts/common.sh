@@ -18,6 +18,7 @@ if [ -r /etc/default/dmonitor ]; then
         esac
     done </etc/default/dmonitor
 fi
+data=${DMONITOR_DATA:-/var/lib/dmonitor}
 
 # say NAME prints its input as one line of the answer.
 say() { printf '\ndmonitor-setup %s %s\n' "$1" "$(base64 | tr -d '\n')"; }
@@ -48,6 +49,23 @@ put() {
     fi
     sync "$new"
     mv -f "$new" "$path"
+}
+
+# scratch makes the folder $work, which only root can read, and which ends with the script. Programs may not run in /tmp, and it may be small.
+scratch() {
+    work=$(mktemp -d /var/lib/dmonitor-setup.XXXXXX)
+    trap 'rm -rf "$work"' EXIT
+}
+
+# receive FILE SHA256 writes the input to a file. From then on, a broken connection doesn't stop the script halfway.
+receive() {
+    trap '' HUP PIPE
+    cat >"$1"
+    if [ "$(sha256sum <"$1")" != "$2  -" ]; then
+        echo "the file did not arrive whole" >&2
+        exit 1
+    fi
+    exec </dev/null
 }
 
 property() { systemctl show -p "$2" "$1.service" | cut -d= -f2-; }

@@ -1,17 +1,10 @@
 # usage: install package|program SHA256 UNIT, with the file as input. With a UNIT it is an upgrade, and that unit starts again.
 # Before this script, a function "unpack" is defined, which writes the files of packaging/ into the current folder.
 kind=$1 sum=$2 unit=$3
-work=$(mktemp -d /var/lib/dmonitor-setup.XXXXXX) # Programs may not run in /tmp.
-trap 'rm -rf "$work"' EXIT
-trap '' HUP PIPE # A broken connection must not stop dpkg halfway.
+scratch
 chmod 0755 "$work"
 cd "$work"
-cat >upload.deb
-if [ "$(sha256sum <upload.deb)" != "$sum  -" ]; then
-    echo "the file did not arrive whole" >&2
-    exit 1
-fi
-exec </dev/null
+receive upload.deb "$sum"
 
 if [ "$kind" = package ]; then
     program=tree/usr/bin/dmonitor

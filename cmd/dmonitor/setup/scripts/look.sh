@@ -19,13 +19,16 @@ file cluster $etc/cluster.yaml
 file password $etc/secrets.d/smtp
 file heartbeat $etc/secrets.d/heartbeat
 file creds "${DMONITOR_BUS_CREDS:-$etc/prober.creds}"
-tell member ls -d "${DMONITOR_DATA:-/var/lib/dmonitor}/bus-cluster"
+tell data ls -A "$data/"
+file restored "$data/restored"
+tell tar sh -c 'tar --version | grep GNU'
 tell recipients ls $etc/alert.d
 tell revoked ls $etc/revoked.d
 tell plugins ls $etc/plugins
-tell files find $etc/ ! -type d ! -name '.*' ! -name nodes.txt ! -name cluster.key ! -name '*.creds' ! -path "$etc/plugins/*" -print
+if [ -d $etc ]; then (cd $etc && tell files find . ! -type d ! -name nodes.txt -print); fi
 [ -d /run/systemd/system ] || exit 0
 echo yes | say systemd
+tell unit property dmonitor Environment
 for unit in $units; do
     tell "enabled.$unit" systemctl is-enabled "$unit.service"
     tell "active.$unit" systemctl is-active "$unit.service"

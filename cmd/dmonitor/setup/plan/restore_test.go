@@ -1,0 +1,113 @@
+package plan
+
+import (
+	"errors"
+	"strings"
+	"testing"
+)
+
+// backupOf returns a backup in which a has the secret of jobs, b has a recipient, and git has the checks.
+func backupOf() *Backup {
+	return &Backup{
+		Sum: "sum", Keys: []string{"key"}, Todo: []string{"whatever the backup says"},
+		Sources: []Source{
+			{Name: "a", Kind: "node", BeatSecret: new(true)},
+			{Name: "b", Kind: "node", BeatSecret: new(false)},
+			{Name: "git", Kind: "applied", BeatSecret: new(false), Checks: 2, Agree: 2},
+		},
+		Files: map[string]Folder{"a": {BeatSecretFile: "1"}, "b": {"alert.d/you@example.com": "2"}, "git": {"hosts.d/www/ping": "3"}},
+	}
+}
+
+func TestRestore(t *testing.T) {
+	t.Parallel()
+	const whole = "install:a key:a files:a install:b key:b files:b data:a list:a start:a list:b start:b"
+	restore := func(w *world, b *Backup) { _, _ = w.carryOut("a b", Want{Programs: debs("1"), Backup: b}, -1) } // The first case has its steps.
+	for _, c := range []struct {
+		rule, line     string
+		change         func(*world, *Backup)
+		steps, refusal string
+		says           string
+	}{
+		{rule: "files and history are in place before a node starts", line: "a b", steps: whole, says: "whatever the backup says"},
+		{
+			rule: "a machine gets its old name from its address", line: "a b", change: func(w *world, _ *Backup) { w.at("b").Hostname = "ip-10" },
+			steps: strings.Replace(whole, "key:b", "key:b set:b", 1),
+		},
+		{
+			rule: "a new name gets the files of a lost one", line: "a x",
+			steps: "install:a key:a files:a install:x key:x files:x data:a list:a start:a list:x start:x forget:a",
+		},
+		{rule: "one machine gets all, and decides alone", line: "a", steps: "install:a key:a agree:a files:a files:a data:a start:a forget:a", says: "git again: until then, the checks that need two sites are blind"},
+		{
+			rule: "files that clash stay in force", line: "a", change: func(_ *world, b *Backup) { b.Files["b"][BeatSecretFile] = "other" },
+			steps: "install:a key:a agree:a files:a data:a start:a", says: "b doesn't come back",
+		},
+		{
+			rule: "so do files that aren't stored", line: "a", steps: "install:a key:a agree:a files:a data:a start:a", says: "b doesn't come back",
+			change: func(_ *world, b *Backup) { b.Files["b"], b.Sources[1].NoFiles, b.Sources[1].Checks = nil, "too old", 1 },
+		},
+		{rule: "a backup of one machine is applied again on two", line: "a b", change: func(_ *world, b *Backup) { b.Sources[2].Agree = 1 }, steps: whole, says: "one site is enough"},
+		{rule: "one without the secret of jobs gets it", line: "a b", change: func(_ *world, b *Backup) { b.Sources[0].BeatSecret = new(false) }, steps: whole + " ping:a"},
+		{
+			rule: "a remote prober has survived", line: "a +p", steps: "install:a key:a set:a files:a files:a data:a start:a forget:a",
+			change: func(w *world, _ *Backup) { w.machines["p"] = running("a", "+p").at("p") },
+		},
+		{rule: "a second run changes nothing", line: "a b", change: restore, says: "an earlier run has restored"},
+		{rule: "another backup doesn't replace it", line: "a b", change: func(w *world, b *Backup) { restore(w, b); b.Sum = "other" }, refusal: "a has data"},
+		{rule: "a running cluster is refused", line: "a b", change: func(w *world, _ *Backup) { *w = *running("a", "b") }, refusal: "a has data"},
+		{rule: "so is a stopped node", line: "a b", change: func(w *world, _ *Backup) { w.at("b").HasData = true }, refusal: "b has data"},
+		{
+			rule: "also beside a restored one", line: "a b x", refusal: "x has data",
+			change: func(w *world, b *Backup) { restore(w, b); w.machines["x"] = running("x").at("x") },
+		},
+		{rule: "so are other files", line: "a b", change: func(w *world, _ *Backup) { w.at("b").write("hosts.d/db/ssh") }, refusal: "such as hosts.d/db/ssh"},
+		{rule: "another key", line: "a b", change: func(w *world, _ *Backup) { w.at("b").Keys = []string{"new"} }, refusal: "another cluster key (new)"},
+		{rule: "and an old list", line: "a b", change: func(w *world, _ *Backup) { w.at("b").List = []string{"x:1", "y:1"} }, refusal: "has a list"},
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			w, b := newWorld(), backupOf()
+			if c.change != nil {
+				c.change(w, b)
+			}
+			p, err := Make(w.look(c.line), Want{Programs: debs("1"), Backup: b})
+			if r, _ := errors.AsType[Refusal](err); err != nil || c.refusal != "" {
+				if c.refusal == "" || !strings.Contains(r.Why, c.refusal) {
+					t.Fatalf("got the refusal %v, want %q", err, c.refusal)
+				}
+				return
+			}
+			says := strings.Join(p.Notes, "\n") + strings.Join(p.Todo, "\n")
+			if brief(p) != c.steps || !strings.Contains(says, c.says) || p.NewKey || p.LacksHeartbeat {
+				t.Errorf("got  %s\nwant %s\nand %q in\n%s", brief(p), c.steps, c.says, says)
+			}
+		})
+	}
+}
+
+// Wherever a restore is interrupted, the same command ends it, and restores the history only once.
+func TestRestoreGoesOn(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"a", "b a", "a b c", "x y z", "x +p"} {
+		want := Want{Programs: debs("1"), Backup: backupOf()}
+		run := func(w *world, steps int) *Plan {
+			p, err := w.carryOut(line, want, steps)
+			if err != nil {
+				t.Fatalf("%s: %v\n%s", line, err, w)
+			}
+			return p
+		}
+		straight := newWorld()
+		for steps := range len(run(straight, -1).Steps) + 1 {
+			broken := newWorld()
+			run(broken, steps)
+			restored := broken.at(line[:1]).Restored != ""
+			if rest := run(broken, -1); rest.Has(RestoreData) == restored {
+				t.Errorf("%s, after %d steps: %s", line, steps, brief(rest))
+			}
+			if again := run(broken, -1); len(again.Steps) > 0 || broken.String() != straight.String() {
+				t.Errorf("%s, after %d steps: left are %q\n%s\nwithout the interruption:\n%s", line, steps, brief(again), broken, straight)
+			}
+		}
+	}
+}

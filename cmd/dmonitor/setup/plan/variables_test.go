@@ -1,0 +1,74 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A replacement gets the variables on which all other nodes agree, except its name, site, addresses and paths.
+func TestInherit(t *testing.T) {
+	t.Parallel()
+	const login = "DMONITOR_SMTP_URL=smtp://ann@mail.test"
+	for _, c := range []struct {
+		rule    string
+		others  string // the variables of b and c
+		onlyB   string
+		own     string
+		gets    string
+		missing string // in a note
+	}{
+		{rule: "a port is no machine's address", others: "DMONITOR_PUBLIC_LISTEN=:8081", gets: "DMONITOR_PUBLIC_LISTEN"},
+		{rule: "nor are all addresses", others: "DMONITOR_PUBLIC_LISTEN=[::]:8081 DMONITOR_CLIENT_LISTEN=0.0.0.0:4222", gets: "DMONITOR_CLIENT_LISTEN DMONITOR_PUBLIC_LISTEN"},
+		{rule: "nor is loopback", others: "DMONITOR_HTTP_LISTEN=localhost:9000", gets: "DMONITOR_HTTP_LISTEN"},
+		{rule: "nor is off", others: "DMONITOR_HTTP_LISTEN=off", gets: "DMONITOR_HTTP_LISTEN"},
+		{rule: "an address stays where it is", others: "DMONITOR_PUBLIC_LISTEN=10.0.0.5:8081", missing: "DMONITOR_PUBLIC_LISTEN"},
+		{rule: "the port must be the one in nodes.txt", others: "DMONITOR_LISTEN=:3000", missing: "DMONITOR_LISTEN"},
+		{rule: "a site isn't copied", others: "DMONITOR_SITE=rack", missing: "DMONITOR_SITE"},
+		{rule: "nor are paths", others: "DMONITOR_PLUGINS=opt SSL_CERT_FILE=/etc/ca.pem", missing: "DMONITOR_PLUGINS, SSL_CERT_FILE"},
+		{rule: "other programs' variables count", others: "TZ=Europe/Berlin", gets: "TZ"},
+		{rule: "so do secrets", others: "DMONITOR_HEARTBEAT_URL=https://beat.test/hunter2", gets: "DMONITOR_HEARTBEAT_URL"},
+		{rule: "all must have it", onlyB: "DMONITOR_INTERVAL=5s", missing: "DMONITOR_INTERVAL"},
+		{rule: "with one value", others: "DMONITOR_INTERVAL=9s", onlyB: "DMONITOR_INTERVAL=5s", missing: "DMONITOR_INTERVAL"},
+		{rule: "its own value stays", others: "DMONITOR_INTERVAL=9s", own: "DMONITOR_INTERVAL=5s"},
+		{rule: "a login without its password would stop it", others: login + " DMONITOR_SMTP_PASSWORD_FILE=/p", missing: "DMONITOR_SMTP_PASSWORD_FILE, DMONITOR_SMTP_URL"},
+		{rule: "with the password it works", others: login + " DMONITOR_SMTP_PASSWORD_FILE=/p", own: "DMONITOR_SMTP_PASSWORD_FILE=/q", gets: "DMONITOR_SMTP_URL"},
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			w := running("a", "b", "c")
+			delete(w.machines, "a")
+			for name, text := range map[string]string{"a": c.own, "b": c.others + " " + c.onlyB, "c": c.others} {
+				w.take(w.at(name), Step{Do: SetVariables, Values: strings.Fields(text)}, Want{})
+			}
+			p, err := Make(w.look("a b c"), Want{Programs: debs("1")})
+			if err != nil {
+				t.Fatal(err)
+			}
+			gets, says := "", strings.Join(p.Notes, "\n")
+			for _, s := range p.Steps {
+				says += s.String()
+				if s.Do == CopyVariables && s.On.Name == "a" {
+					gets = strings.Join(s.Values, " ")
+				}
+			}
+			lacks := slices.IndexFunc(p.Notes, func(note string) bool { return strings.HasPrefix(note, "a lacks "+c.missing) })
+			if gets != c.gets || (lacks >= 0) != (c.missing != "") || strings.Contains(says, "hunter2") {
+				t.Errorf("it gets %q, and the plan says:\n%s", gets, says)
+			}
+		})
+	}
+}
+
+// The only node agrees with itself on everything, also on its own name.
+func TestInheritFromOneNode(t *testing.T) {
+	t.Parallel()
+	w := running("a")
+	w.at("a").Env["DMONITOR_HTTP_URL"] = "https://a.test"
+	w.at("a").Env["DMONITOR_HTTP_NAMES"] = "monitor.test"
+	if _, err := w.carryOut("a b", Want{Programs: debs("1")}, -1); err != nil {
+		t.Fatal(err)
+	}
+	if got := assignments(w.at("b").Running); !slices.Equal(got, []string{"DMONITOR_HTTP_NAMES=monitor.test"}) {
+		t.Errorf("b runs with %q", got)
+	}
+}
