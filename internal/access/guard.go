@@ -58,10 +58,12 @@ type Guard struct {
 func Of(p *proc.Process) *Guard {
 	watcher := watch.Of(p)
 	return proc.Shared(p, "logins", func() *Guard {
-		return New(Options{
+		g := New(Options{
 			Bus: p.Bus, Node: p.Env.Node, Key: p.Ring, Data: p.Env.Data, Config: p.Env.Config, Page: p.Env.HTTPURL,
 			Metrics: p.Metrics, Used: watcher.Used, Now: p.Clock.Now, Log: p.Log,
 		})
+		p.GuardMetrics(g.ForViewers)
+		return g
 	})
 }
 
@@ -139,6 +141,23 @@ func (g *Guard) Bearer(r *http.Request) (Person, error) {
 	}
 	_, p, err := g.token(r.Context(), token)
 	return p, g.failed(r, byBearer, err)
+}
+
+// ForViewers returns a handler that passes on only the requests with the token of a viewer, or of a higher role. That needs no majority.
+func (g *Guard) ForViewers(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		p, err := g.Bearer(r)
+		if err == nil {
+			err = p.May(Viewer)
+		}
+		if err != nil {
+			http.Error(w, err.Error(), Status(w.Header(), err))
+			return
+		}
+		p.Warn(w.Header())
+		w.Header().Set("Cache-Control", "no-store")
+		next.ServeHTTP(w, r)
+	})
 }
 
 func bearer(r *http.Request) (token string, ok bool) {

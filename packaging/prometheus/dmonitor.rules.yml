@@ -5,7 +5,10 @@
 #
 #   scrape_configs:
 #     - job_name: dmonitor
-#       static_configs: [{targets: [tokyo:8080, frankfurt:8080]}]
+#       scheme: https
+#       tls_config: {server_name: monitor.example.com}
+#       authorization: {credentials_file: /etc/prometheus/dmonitor.token}
+#       static_configs: [{targets: [tokyo:443, frankfurt:443]}]
 #   rule_files: [dmonitor.rules.yml]
 #
 # "critical" means that somebody has to get up, "warning" can wait until the morning.

@@ -36,8 +36,8 @@ type automatic struct {
 	open atomic.Bool // the port for https
 }
 
-// ServeHTTPS serves the ports of https: auto until ctx ends. The operators' page is there only under its own name, and /metrics never. They
-// are open on all addresses, unless DMONITOR_LISTEN is a loopback address. Like serveHTTP it never fails.
+// ServeHTTPS serves the ports of https: auto until ctx ends. The operators' page is there only under its own name, and /metrics only with a
+// token. They are open on all addresses, unless DMONITOR_LISTEN is a loopback address. Like serveHTTP it never fails.
 func (p *Process) ServeHTTPS(ctx context.Context, h events.HTTPS, c Certificates) {
 	host, _, _ := net.SplitHostPort(p.Env.Listen)
 	if !loopback(host) {
@@ -93,10 +93,11 @@ func (p *Process) keepPort(ctx context.Context, addr, key string, serve func(net
 }
 
 // withTLS returns what the port for https serves. Nobody counts as this machine there: a proxy that only passes TLS on adds no header.
+// The metrics are there under any name, because Prometheus asks each node by its own address.
 func (p *Process) withTLS(c Certificates) http.Handler {
 	pages, public := p.withSites(p.hiding(func(*http.Request) bool { return false })), p.publicPages(nil)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, page, _ := c.Site(askedName(r)); page {
+		if _, page, _ := c.Site(askedName(r)); page || r.URL.Path == metricsPath {
 			pages.ServeHTTP(w, r)
 		} else {
 			public.ServeHTTP(w, r)

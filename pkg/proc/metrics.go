@@ -58,7 +58,8 @@ func newPages(r *prometheus.Registry, h *health) *http.ServeMux {
 }
 
 const (
-	metricsPage = "GET /metrics"
+	metricsPath = "/metrics"
+	metricsPage = "GET " + metricsPath
 	readyPage   = "GET /readyz"
 )
 
@@ -137,7 +138,7 @@ func (p *Process) logAddress(l net.Listener) {
 	}
 	p.Log.Info().Msgf("metrics are on http://%s/metrics", l.Addr())
 	if p.Env.behindProxy() {
-		p.Log.Info().Msgf("a proxy must end TLS for %s; other machines have to log in, and get no metrics", p.Env.proxyName())
+		p.Log.Info().Msgf("a proxy must end TLS for %s; other machines have to log in, and need a token for the metrics", p.Env.proxyName())
 	} else if host, _, err := net.SplitHostPort(p.Env.HTTPListen); err == nil && !loopback(host) && !p.Env.HasCertificate() {
 		p.Log.Warn().Msgf("INSECURE: %sHTTP_LISTEN=%s is open to other hosts, without encryption or passwords "+
 			"(%sINSECURE=true): whoever reaches it can read what is served there", Prefix, p.Env.HTTPListen, Prefix)

@@ -32,7 +32,7 @@ func (h *health) viaProxy(r *http.Request) bool {
 	if slices.ContainsFunc([]string{"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "Forwarded", "X-Real-Ip"}, said) {
 		return true
 	}
-	if len(h.names) > 0 && !r.ProtoAtLeast(1, 1) { // nginx, with nothing but proxy_pass
+	if !r.ProtoAtLeast(1, 1) && h.expectsProxy(r) { // nginx, with nothing but proxy_pass
 		return true
 	}
 	host, _, err := net.SplitHostPort(r.Host)
@@ -44,6 +44,13 @@ func (h *health) viaProxy(r *http.Request) bool {
 	}
 	asked := func(name string) bool { return name != "" && strings.EqualFold(strings.TrimSuffix(host, "."), name) }
 	return slices.ContainsFunc(h.outsideNames(), asked)
+}
+
+// expectsProxy reports whether the settings suggest that a proxy is in front. With only a common name, a proxy that asks for a password
+// itself may vouch for a request by sending Host: localhost.
+func (h *health) expectsProxy(r *http.Request) bool {
+	hasCommonName := h.env != nil && h.env().commonURL != ""
+	return len(h.names) > 0 || hasCommonName && r.Host != "localhost"
 }
 
 // outsideNames returns the names by which other machines ask for this node. Some may be empty.

@@ -26,6 +26,8 @@ type entrance struct {
 	isPublic func(*http.Request) bool         // see ServePublic
 	public   http.Handler
 
+	guardedMetrics http.Handler // see GuardMetrics
+
 	isBeat func(*http.Request) bool // see ServeBeats
 	beats  http.Handler
 }

@@ -133,7 +133,7 @@ func (p *Process) forOthers() http.Handler {
 	return p.hiding(func(r *http.Request) bool { return p.Env.Insecure || IsLocal(r) && !p.health.viaProxy(r) })
 }
 
-// hiding is Process.HTTP without the metrics and the reasons of /readyz, unless a request is trusted.
+// hiding is Process.HTTP. Unless a request is trusted, the metrics need a token, and /readyz gives no reasons.
 func (p *Process) hiding(trusted func(*http.Request) bool) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, page := p.HTTP.Handler(r)
@@ -141,13 +141,31 @@ func (p *Process) hiding(trusted func(*http.Request) bool) http.Handler {
 		case trusted(r):
 			p.HTTP.ServeHTTP(w, r)
 		case page == metricsPage:
-			http.Error(w, "metrics are for this machine only, or with "+Prefix+"INSECURE=true for everybody", http.StatusForbidden)
+			p.serveMetricsToOthers(w, r)
 		case page == readyPage:
 			p.health.answer(w, r, false)
 		default:
 			p.HTTP.ServeHTTP(w, r)
 		}
 	})
+}
+
+// GuardMetrics lets other machines and proxies read /metrics with a token. guard gets the requests that have an Authorization header, and
+// passes on those that it accepts. Only a Builder may call GuardMetrics.
+func (p *Process) GuardMetrics(guard func(metrics http.Handler) http.Handler) {
+	p.entrance.guardedMetrics = guard(p.HTTP)
+}
+
+func (p *Process) serveMetricsToOthers(w http.ResponseWriter, r *http.Request) {
+	switch guarded := p.entrance.guardedMetrics; {
+	case guarded == nil:
+		http.Error(w, "metrics are for this machine only, because this process can't check tokens", http.StatusForbidden)
+	case r.Header.Get("Authorization") == "":
+		http.Error(w, "without a token, metrics are for this machine only: send that of a viewer (dmonitor creds token NAME) as Authorization: Bearer TOKEN",
+			http.StatusForbidden)
+	default:
+		guarded.ServeHTTP(w, r)
+	}
 }
 
 // toHTTPS answers this machine, and sends others to https.

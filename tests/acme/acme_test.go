@@ -4,8 +4,10 @@ package acme
 
 import (
 	"encoding/json"
+	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -109,4 +111,57 @@ func TestRenew(t *testing.T) {
 	w.resolve(page, true)
 	w.shared(page, serial)
 	mailed("CERTIFICATES are OK again")
+}
+
+// The name in public_url gets a certificate, and has beats and alerts but no login. Addresses under the page's name still work. Prometheus
+// reads each node with a viewer's token, even one that starts without a majority.
+func TestPublicNameAndMetrics(t *testing.T) {
+	t.Parallel()
+	const jobs, check = "jobs.example.test", "db/backup"
+	w := newWorld(t, 90*24*time.Hour)
+	first := w.Nodes[0]
+	w.resolve(jobs, true)
+	rig.WritePing(t, first.Etc())
+	for file, text := range map[string]string{"hosts.d/" + check: "expect: every 1h\n", "people.d/prometheus": "role: viewer\n", "inbound.d/script": ""} {
+		rig.Write(t, filepath.Join(first.Etc(), file), text)
+	}
+	for _, n := range w.Nodes {
+		n.Start()
+	}
+	w.shared(page, "")
+	file := filepath.Join(first.Etc(), "cluster.yaml")
+	before, err := os.ReadFile(file)
+	w.must(err)
+	public, secure := "https://"+jobs+":"+tlsPort, "https://"+page+":"+tlsPort
+	rig.Write(t, file, "public_url: "+public+"\n"+string(before))
+	w.shared(jobs, "")
+
+	if out, _ := w.Nodes[2].Run("checks", check); !strings.Contains(out, "reports to: "+public+rig.BeatPath(check)+"\n") {
+		t.Errorf("the job's address:\n%s", out)
+	}
+	for address, want := range map[string]int{public + rig.BeatPath(check): 200, secure + rig.BeatPath(check): 200, public + "/login": 404} {
+		if code, body := get(w.client(w.Nodes[1]), address); code != want {
+			t.Errorf("%s: %d, want %d: %.200s", address, code, want, body)
+		}
+	}
+	printed, _ := first.Run("inbound", "script")
+	webhook := regexp.MustCompile(regexp.QuoteMeta(public) + `\S+`).FindString(printed)
+	res, err := w.client(w.Nodes[1]).Post(webhook, "application/json", strings.NewReader(`{"id":"a","host":"db","title":"A test","status":"firing"}`))
+	w.must(err)
+	if res.Body.Close(); res.StatusCode >= 300 {
+		t.Errorf("an alert gets %s", res.Status)
+	}
+
+	token, _ := first.Run("creds", "token", "prometheus")
+	last := w.Nodes[2]
+	for token, want := range map[string]int{"": 403, "dmonitor-person-1-wrong": 401, token: 200} {
+		if code := w.scrape(last, token); code != want {
+			t.Errorf("the metrics with %.20q: %d, want %d", token, code, want)
+		}
+	}
+	for _, n := range w.Nodes {
+		n.Stop()
+	}
+	last.Start()
+	rig.Until(t, "a node without a majority has metrics", func() bool { return w.scrape(last, token) == http.StatusOK })
 }

@@ -172,6 +172,22 @@ func (w *world) client(n *rig.Node) *http.Client {
 	}
 }
 
+// scrape asks for the metrics as Prometheus does: by the node's own address, with the page's name only for TLS. It returns 0 after an error.
+func (w *world) scrape(n *rig.Node, token string) (code int) {
+	r, err := http.NewRequestWithContext(w.t.Context(), http.MethodGet, "https://"+page+":"+tlsPort+"/metrics", nil)
+	w.must(err)
+	r.Host = n.Addr + ":" + tlsPort
+	if token != "" {
+		r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(token))
+	}
+	res, err := w.client(n).Do(r)
+	if err != nil {
+		return 0
+	}
+	defer res.Body.Close()
+	return res.StatusCode
+}
+
 // serial returns the number of the valid certificate that a node has for a name; empty if it has none.
 func (w *world) serial(n *rig.Node, name string) string {
 	res, err := w.client(n).Get("https://" + name + ":" + tlsPort + "/healthz")
