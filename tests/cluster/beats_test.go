@@ -164,12 +164,12 @@ func TestBeatsSurvive(t *testing.T) {
 	awaitMail(t, s, "UP backup on db")
 }
 
-// Each command of the guide runs as it is written, with a real node in place of mon1.example.com, and each one that reports is received.
+// Each command of the guide runs as it is written, with a real node in place of jobs.example.com, and each one that reports is received.
 func TestGuideToCronJobs(t *testing.T) {
 	t.Parallel()
 	n, bin := rig.NewNodes(t, 1, nil, "DMONITOR_AGREE=1")[0], t.TempDir()
 	public := net.JoinHostPort(n.Addr, "8081")
-	n.Set("DMONITOR_PUBLIC_LISTEN", public)
+	rig.Write(t, filepath.Join(n.Etc(), "cluster.yaml"), "public_listen: \":8081\"\npublic_url: http://"+public+"\n")
 	n.Start()
 	rig.WaitClients(t, []*rig.Node{n})
 	if err := os.WriteFile(filepath.Join(bin, "backup"), []byte("#!/bin/sh\necho 17 files saved\n"), 0o755); err != nil {
@@ -177,7 +177,7 @@ func TestGuideToCronJobs(t *testing.T) {
 	}
 	key, beats := "", map[string]int{}
 	for _, e := range rig.Examples(t, "../../docs/guides/cron-jobs.md") {
-		text := strings.NewReplacer("https://mon1.example.com:8081", "http://"+public, "KEY", key, "/usr/local/bin", bin, "/etc/backup.urls", bin+"/urls").Replace(e.Text)
+		text := strings.NewReplacer("https://jobs.example.com", "http://"+public, "KEY", key, "/usr/local/bin", bin, "/etc/backup.urls", bin+"/urls").Replace(e.Text)
 		if check, ok := strings.CutPrefix(strings.SplitN(text, "\n", 2)[0], "# hosts.d/"); ok {
 			rig.Write(t, filepath.Join(n.Etc(), "hosts.d", check), text)
 			rig.Until(t, check+" is in force", func() bool { return rig.Beat("http://"+public+"/ping/"+key+"/"+filepath.Base(check)+"/start", "") })

@@ -27,7 +27,7 @@ func receiver(t *testing.T, test, begins string) (config string, await func(kind
 	rig.Until(t, "the check is in force", func() bool { return rig.Beat(n.BeatURL(check)+"/log", "") })
 	for _, e := range rig.Examples(t, "../../docs/guides/cron-jobs.md") {
 		if strings.HasPrefix(e.Text, begins) {
-			config = strings.ReplaceAll(e.Text, "https://mon1.example.com:8081/ping/KEY/"+test, n.BeatURL(check))
+			config = strings.ReplaceAll(e.Text, "https://jobs.example.com/ping/KEY/"+test, n.BeatURL(check))
 		}
 	}
 	if !strings.Contains(config, n.Addr) {
