@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"strings"
 
@@ -20,6 +21,7 @@ import (
 )
 
 type runCmd struct {
+	CheckEnv bool `help:"Only check the environment variables, and exit. Files that they name may be missing."`
 	UntilEOF bool `hidden:"" help:"Stop when standard input ends: for a parent that may die."`
 }
 
@@ -45,6 +47,9 @@ func (c runCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
+	if c.CheckEnv {
+		return checkEnv(a.stdout, e)
+	}
 	ctx, cancel := context.WithCancel(a.ctx)
 	defer cancel()
 	go tuneRuntime(ctx)
@@ -57,6 +62,14 @@ func (c runCmd) Run(a *app) error {
 		scheduler.Part, arbiter.Part, mailer.Part, api.PartWith(validate.Applied), dashboard.PartWith(testsForPage()), statuspage.Part,
 		acme.Part, outgoing.Part, withPlugins(prober.PartBesideArbiter),
 	})
+}
+
+func checkEnv(w io.Writer, e proc.Env) error {
+	if err := validate.Variables(e); err != nil {
+		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
+	}
+	fmt.Fprintln(w, "the environment variables are valid")
+	return nil
 }
 
 // testsForPage lists the tests that people can add on the page.

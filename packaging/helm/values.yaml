@@ -22,7 +22,7 @@ existingSecret: ""
 secretsFrom: ""
 
 replicas: 3
-# false: pods may share a machine if they have to, such as in a trial.
+# false: pods may share a machine if they have to, such as in a trial. If pods are Pending already, see the guide.
 oneMachineEach: true
 
 storage:
@@ -32,7 +32,7 @@ storage:
 ingress:
   # The name of the page. Without one, no Ingress leads to the page. A change restarts the pods.
   host: ""
-  # Another name, with only what needs no login: status pages, and the addresses for jobs.
+  # Another name, with only what needs no login: status pages, and the addresses for jobs. Name it in cluster.yaml as public_url.
   publicHost: ""
   # The Secret with the certificate for these names. Without one, the Ingress controller uses its default certificate.
   tlsSecret: ""
@@ -44,9 +44,15 @@ probers:
   serviceType: ""
   annotations: {}
 
+metrics:
+  # A Secret of yours whose entry "token" is the token of a viewer. With it, a PodMonitor lets the Prometheus Operator scrape each pod.
+  tokenSecret: ""
+  # The labels by which your Prometheus selects PodMonitors, such as release: kube-prometheus-stack.
+  labels: {}
+
 # A change of the following values restarts the pods, one at a time.
 
-# More variables, such as DMONITOR_SITE.
+# More variables, such as DMONITOR_SITE. Helm fails if one has a mistake. Write "on" and "off" in quotes.
 env: {}
 resources:
   requests: {cpu: 100m, memory: 256Mi}

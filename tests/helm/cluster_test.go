@@ -129,7 +129,7 @@ func (r *release) install() {
 		"12929\n", "CapBnd:\t0000000000000000", "NoNewPrivs:\t1", "Read-only file system", "scratch")
 }
 
-// page: through the Ingress, the page wants a login and has no metrics.
+// page: through the Ingress, the page wants a login, and the metrics a token.
 func (r *release) page() {
 	p := r.pods["dmonitor-1"]
 	r.shows("dmonitor login ann", "https://monitor.test/")
@@ -139,14 +139,20 @@ func (r *release) page() {
 		}
 	}
 	token := strings.TrimSpace(r.exec("dmonitor-0", "dmonitor creds token ann --expires 1h 2>/dev/null"))
-	request, err := http.NewRequestWithContext(r.t.Context(), http.MethodGet, p.url("page")+"/api/v1/checks", nil)
-	must(r.t, err)
-	request.Host = "monitor.test"
-	request.Header = http.Header{"Authorization": {"Bearer " + token}, "X-Forwarded-For": {"192.0.2.7"}, "X-Forwarded-Proto": {"https"}}
-	answer, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
-	must(r.t, err)
-	if answer.Body.Close(); answer.StatusCode != http.StatusOK {
-		r.t.Errorf("with a token: %s", answer.Status)
+	for _, path := range []string{"/api/v1/checks", "/metrics"} {
+		request, err := http.NewRequestWithContext(r.t.Context(), http.MethodGet, p.url("page")+path, nil)
+		must(r.t, err)
+		request.Header.Set("Authorization", "Bearer "+token)
+		if path != "/metrics" { // Prometheus asks the pod itself.
+			request.Host = "monitor.test"
+			request.Header.Set("X-Forwarded-For", "192.0.2.7")
+			request.Header.Set("X-Forwarded-Proto", "https")
+		}
+		answer, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+		must(r.t, err)
+		if answer.Body.Close(); answer.StatusCode != http.StatusOK {
+			r.t.Errorf("%s with a token: %s", path, answer.Status)
+		}
 	}
 }
 

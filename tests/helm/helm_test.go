@@ -69,7 +69,7 @@ func renderUpgrade(t *testing.T, stored objects, values ...string) (string, erro
 	return helm(t, stored, values, "template", "dmonitor", chart, "--is-upgrade", "--dry-run=server", "--disable-openapi-validation")
 }
 
-// lookups is as much of Kubernetes' API as Helm needs to render: which kinds there are, and the Secrets.
+// lookups is as much of Kubernetes' API as Helm needs to render: which kinds there are, and the Secrets and pods.
 func lookups(stored objects) http.Handler {
 	mux := http.NewServeMux()
 	answer := func(path, body string) {
@@ -80,7 +80,7 @@ func lookups(stored objects) http.Handler {
 	}
 	var groups []string
 	for version, kinds := range map[string]string{
-		"v1": "Secret ConfigMap Service", "apps/v1": "StatefulSet", "batch/v1": "Job", "policy/v1": "PodDisruptionBudget", "networking.k8s.io/v1": "Ingress",
+		"v1": "Secret ConfigMap Service Pod", "apps/v1": "StatefulSet", "batch/v1": "Job", "policy/v1": "PodDisruptionBudget", "networking.k8s.io/v1": "Ingress",
 	} {
 		var resources []string
 		for kind := range strings.FieldsSeq(kinds) {
@@ -100,6 +100,9 @@ func lookups(stored objects) http.Handler {
 		if data, _ := json.Marshal(o.Data); o.Kind == "Secret" {
 			answer("/api/v1/namespaces/"+namespace+"/secrets/"+o.Metadata.Name,
 				fmt.Sprintf(`{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": %q}, "data": %s}`, o.Metadata.Name, data))
+		}
+		if o.Kind == "Pod" {
+			answer("/api/v1/namespaces/"+namespace+"/pods/"+o.Metadata.Name, o.Text)
 		}
 	}
 	return mux

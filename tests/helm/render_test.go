@@ -5,7 +5,10 @@ package helm
 import (
 	"fmt"
 	"maps"
+	"os/exec"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -14,12 +17,13 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
 // TestGuide: Helm finds nothing wrong with the chart and the guide's values, and dmonitor nothing with their files.
 func TestGuide(t *testing.T) {
 	var values []string
-	for _, file := range []string{"values.yaml", "key-values.yaml", "witness-values.yaml", "ingresses-values.yaml"} {
+	for _, file := range []string{"values.yaml", "key-values.yaml", "witness-values.yaml", "ingresses-values.yaml", "metrics-values.yaml"} {
 		values = append(values, guide(t, file))
 		_, err := helm(t, nil, values, "lint", "--strict", chart)
 		must(t, err)
@@ -45,7 +49,7 @@ func TestPageHasANameWithoutAnIngress(t *testing.T) {
 
 // TestWhatOnlyKubernetesReads: Docker can't show that pods are spread, evicted or reached as the chart says.
 func TestWhatOnlyKubernetesReads(t *testing.T) {
-	all := render(t, guide(t, "values.yaml"), guide(t, "witness-values.yaml"), "ingress: {publicHost: status.example.com}")
+	all := render(t, guide(t, "values.yaml"), guide(t, "witness-values.yaml"), guide(t, "metrics-values.yaml"), "ingress: {publicHost: status.example.com}")
 	const nodes = `{app.kubernetes.io/name: dmonitor, app.kubernetes.io/instance: "dmonitor"}`
 	for name, parts := range map[string][]string{
 		"StatefulSet/dmonitor": {
@@ -58,6 +62,8 @@ func TestWhatOnlyKubernetesReads(t *testing.T) {
 		"Service/dmonitor-nodes":       {"selector: " + nodes},
 		"Service/dmonitor":             {"selector: " + nodes, "name: page, port: 8080, targetPort: page", "name: public, port: 8081, targetPort: public"},
 		"Service/dmonitor-probers":     {"selector: " + nodes, "type: LoadBalancer", "port: 4222, targetPort: clients"},
+		"Job/dmonitor-check-env":       {"helm.sh/hook: pre-install,pre-upgrade", "backoffLimit: 0", "hook-output-log-policy: hook-failed"},
+		"PodMonitor/dmonitor":          {"selector: {matchLabels: " + nodes, "port: page", `{name: "dmonitor-metrics", key: token}`, `"release":`},
 		"Job/dmonitor-apply":           {"helm.sh/hook: post-install,post-upgrade,post-rollback", "backoffLimit: 0"},
 	} {
 		wantAll(t, all[name].Text, parts...)
@@ -69,7 +75,7 @@ func TestWhatOnlyKubernetesReads(t *testing.T) {
 		t.Error("the job's pod counts as a node")
 	}
 	for name := range render(t, "{image: x, apply: {enabled: false}, existingSecret: mine}") {
-		if kind, _, _ := strings.Cut(name, "/"); kind == "Ingress" || kind == "Job" || kind == "Secret" || strings.HasSuffix(name, "-probers") {
+		if kind, _, _ := strings.Cut(name, "/"); kind == "Ingress" || kind == "PodMonitor" || kind == "Job" || kind == "Secret" || strings.HasSuffix(name, "-probers") {
 			t.Errorf("nobody has asked for %s", name)
 		}
 	}
@@ -123,6 +129,76 @@ func TestWrongValues(t *testing.T) {
 	} {
 		if _, err := helm(t, nil, []string{values}, "template", "dmonitor", chart); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: got %v, want %q", values, err, want)
+		}
+	}
+}
+
+// TestWrongVariables: Helm refuses what needs no program to be seen, also where no hook runs.
+func TestWrongVariables(t *testing.T) {
+	for env, want := range map[string]string{
+		`DMONITOR_SITES: a`:               "has no variable DMONITOR_SITES",
+		`dmonitor_site: a`:                "has no variable dmonitor_site",
+		`DMONITOR_TRACES: off`:            "write it in quotes",
+		`DMONITOR_SITE: [a]`:              "DMONITOR_SITE",
+		`DMONITOR_PUBLIC_LISTEN: "off"`:   "need port 8081",
+		`DMONITOR_HTTP_LISTEN: ""`:        "need port 8080",
+		`DMONITOR_LISTEN: 127.0.0.1:2929`: "need port 2929",
+		`DMONITOR_NODE: a`:                "the same name",
+		`DMONITOR_DATA: /data`:            "volume at /var/lib/dmonitor",
+		`DMONITOR_CONFIG: /config`:        "leave out DMONITOR_CONFIG",
+	} {
+		values := "image: x\napply: {enabled: false}\nenv:\n  " + env
+		if _, err := helm(t, nil, []string{values}, "template", "dmonitor", chart); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %q", env, err, want)
+		}
+	}
+}
+
+// TestHookChecksVariables runs the job's command with the real program. The job must have the same variables as the pods.
+func TestHookChecksVariables(t *testing.T) {
+	for env, mistake := range map[string]string{
+		`{DMONITOR_PLUGIN_MEMORY: 1000000, DMONITOR_INSECURE: false, DMONITOR_TRACES: "off", DMONITOR_SITE: "", TZ: UTC}`: "",
+		`{DMONITOR_INTERVAL: 30}`:               `DMONITOR_INTERVAL: "30": want`,
+		`{DMONITOR_SMTP_URL: mail.example.com}`: "DMONITOR_SMTP_URL",
+		`{DMONITOR_HTTP_NAMES: localhost}`:      "DMONITOR_HTTP_LISTEN",
+	} {
+		all := render(t, "{image: x, apply: {enabled: false}, env: "+env+"}")
+		job := all["Job/dmonitor-check-env"].Spec.Template.Spec.Containers[0]
+		if pod := all["StatefulSet/dmonitor"].Spec.Template.Spec.Containers[0]; !slices.Equal(job.Env, pod.Env) {
+			t.Errorf("the job has %v, and the pods %v", job.Env, pod.Env)
+		}
+		cmd := exec.Command(job.Command[0], slices.Concat(job.Command[1:], job.Args)...)
+		cmd.Env = []string{"PATH=" + filepath.Dir(rig.Binary(t))}
+		for _, e := range job.Env {
+			cmd.Env = append(cmd.Env, e.Name+"="+e.Value)
+		}
+		out, err := output(cmd)
+		if mistake != "" {
+			wantAll(t, fmt.Sprint(err), mistake)
+		} else if err != nil || !strings.Contains(out, "are valid") {
+			t.Errorf("%s: %s%v", env, out, err)
+		}
+	}
+}
+
+// TestPendingPods: an upgrade that Kubernetes would never finish fails at once, with the remedy.
+func TestPendingPods(t *testing.T) {
+	const values, apart = "{image: x, apply: {enabled: false}, existingSecret: mine}", `"affinity": {"podAntiAffinity": {"a": []}}`
+	for _, c := range []struct {
+		spec, value string
+		refused     bool
+	}{
+		{apart, "oneMachineEach: false", true},
+		{apart, "oneMachineEach: true", false},
+		{apart + `, "nodeName": "a"`, "oneMachineEach: false", false},
+		{"", "oneMachineEach: false", false},
+	} {
+		pod := object{Kind: "Pod", Metadata: metadata{Name: "dmonitor-2"}, Text: `{"apiVersion": "v1", "kind": "Pod", "spec": {` + c.spec + `}}`}
+		_, err := renderUpgrade(t, objects{"Pod/dmonitor-2": pod}, values, c.value)
+		if c.refused {
+			wantAll(t, fmt.Sprint(err), "dmonitor-2 is Pending", "kubectl -n monitoring delete statefulset dmonitor")
+		} else if err != nil {
+			t.Errorf("%s, %s: %v", c.spec, c.value, err)
 		}
 	}
 }

@@ -45,3 +45,22 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
 {{- end }}
+
+{{/*
+Before 1.37, Kubernetes replaces one pod and waits until it is ready. That never happens while the other pods are Pending, or keep it off
+their machines. Only deleting them helps, which a chart can't do. So Helm fails at once with the remedy, instead of waiting.
+*/}}
+{{- define "dmonitor.checkPending" -}}
+{{- if and (not .Values.oneMachineEach) (semverCompare "<1.37.0-0" .Capabilities.KubeVersion.Version) }}
+{{- $name := include "dmonitor.name" . }}
+{{- range until (int .Values.replicas) }}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name .) }}
+{{- $wantsOwnMachine := dig "spec" "affinity" "podAntiAffinity" "" $pod }}
+{{- $hasMachine := dig "spec" "nodeName" "" $pod }}
+{{- if and $wantsOwnMachine (not $hasMachine) }}
+{{- $remedy := printf "kubectl -n %s delete statefulset %s --cascade=foreground" $.Release.Namespace $name }}
+{{- fail (printf "the pod %s-%d is Pending, so Kubernetes would never finish this upgrade. Run this, which keeps the volumes and the key, and upgrade again: %s" $name . $remedy) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,5 +1,6 @@
 {{- $name := include "dmonitor.name" . }}
 {{- $labels := include "dmonitor.labels" . }}
+{{- include "dmonitor.checkPending" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -53,15 +54,7 @@ spec:
           {{- include "dmonitor.container" . | nindent 10 }}
           args: [run]
           env:
-            {{- $env := dict "DMONITOR_CLIENT_LISTEN" ":4222" "DMONITOR_HTTP_LISTEN" ":8080" "DMONITOR_PUBLIC_LISTEN" ":8081" }}
-            {{- /* With a name other than localhost, the page may listen beyond loopback, and asks everybody for a login. */}}
-            {{- $_ := set $env "DMONITOR_HTTP_NAMES" (.Values.ingress.host | default (printf "%s.%s.svc" $name .Release.Namespace)) }}
-            {{- with .Values.ingress.host }}
-            {{- $_ := set $env "DMONITOR_HTTP_URL" (print "https://" .) }}
-            {{- end }}
-            {{- range $variable, $value := mergeOverwrite $env .Values.env }}
-            - {name: {{ quote $variable }}, value: {{ quote $value }}}
-            {{- end }}
+            {{- include "dmonitor.env" . | nindent 12 }}
           ports:
             - {name: cluster, containerPort: 2929}
             - {name: clients, containerPort: 4222}
