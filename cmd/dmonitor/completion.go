@@ -201,7 +201,7 @@ func testsOf(config, host string) []string {
 func names(dir string, valid func(string) error) (out []string) {
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
-		if valid(e.Name()) == nil {
+		if valid(e.Name()) == nil && !confdir.Ignored(e.Name()) {
 			out = append(out, e.Name())
 		}
 	}

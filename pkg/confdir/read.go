@@ -369,9 +369,10 @@ func Reads(file string) bool {
 	return slices.Contains(topNames, top) && !slices.ContainsFunc(strings.Split(file, "/"), passedOver)
 }
 
-// passedOver reports whether editors or package tools create files with such a name.
+// passedOver reports whether a file is for people, or editors or package tools create files with such a name.
 func passedOver(name string) bool {
-	return strings.HasPrefix(name, ".") || // hidden; vi's swap file, emacs' lock
+	return name == "README.md" ||
+		strings.HasPrefix(name, ".") || // hidden; vi's swap file, emacs' lock
 		strings.HasSuffix(name, "~") || // vi's and emacs' backup
 		strings.HasPrefix(name, "#") && strings.HasSuffix(name, "#") || // emacs' autosave
 		strings.HasSuffix(name, ".swp") ||

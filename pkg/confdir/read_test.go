@@ -98,7 +98,7 @@ func TestReadPassesOver(t *testing.T) {
 	m := fstest.MapFS{}
 	for _, name := range []string{
 		"ssh~", "ssh.~1~", ".ssh.swp", ".ssh.swo", ".#ssh", "#ssh#", "ssh.swp", ".git", ".keep",
-		"ssh.dpkg-new", "ssh.dpkg-old", "ssh.dpkg-dist", "ssh.dpkg-tmp",
+		"ssh.dpkg-new", "ssh.dpkg-old", "ssh.dpkg-dist", "ssh.dpkg-tmp", "README.md",
 	} {
 		for _, dir := range []string{"", "hosts.d/", "hosts.d/www.example.com/", "alert.d/", "revoked.d/"} {
 			m[dir+name] = &fstest.MapFile{Data: []byte("nonsense")}

@@ -66,7 +66,7 @@ func (c *collector) wants(name string, isDir bool) (bool, error) {
 		return false, nil
 	}
 	if top == files.PluginsDir {
-		if !isDir && !strings.HasPrefix(path.Base(name), ".") {
+		if !isDir && !confdir.Ignored(path.Base(name)) {
 			c.refuse(name, "an applied folder must not contain programs", "install it on each node, and remove it from this folder")
 		}
 		return isDir, nil

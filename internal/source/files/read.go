@@ -67,7 +67,7 @@ func (r *Reader) Slot(slot int) (all []File) {
 
 func (r *Reader) walk(all []File, name string) []File {
 	top, _, _ := strings.Cut(name, "/")
-	plugin := top == PluginsDir && !strings.HasPrefix(path.Base(name), ".")
+	plugin := top == PluginsDir && !confdir.Ignored(path.Base(name))
 	if !plugin && !confdir.Reads(name) || !utf8.ValidString(name) {
 		return all
 	}
