@@ -100,7 +100,7 @@ func TestLines(t *testing.T) {
 		"status.d/shop: changed; language from en to de, words, subscribe from none to mailto:a@example.com": func(c *events.Contribution) {
 			c.Pages[0].Language, c.Pages[0].Words, c.Pages[0].Subscribe = "de", map[string]string{"and": "hush"}, "mailto:a@example.com"
 		},
-		"alert.d/ann@example.com: removed; ann@example.com is notified only where another file names it": func(c *events.Contribution) {
+		"alert.d/ann@example.com: removed; ann@example.com is notified only where another file names it; 1 check loses it": func(c *events.Contribution) {
 			c.Recipients = c.Recipients[:2]
 		},
 		"alert.d/ann@example.com: changed; hosts from db mail to none; ann@example.com is notified of 2 checks instead of 1": func(c *events.Contribution) {
@@ -231,5 +231,24 @@ func BenchmarkBetween(b *testing.B) {
 				Between(before, all, now).Lines()
 			}
 		})
+	}
+}
+
+// A check loses a recipient whether it names it, matches its file, or reaches it through a rota and a person.
+func TestARemovedRecipientCountsItsChecks(t *testing.T) {
+	named, byRota, silent := check("a", "ssh"), check("b", "ssh"), check("c", "ssh")
+	named.Recipients = []string{"ntfy/ann"}
+	byRota.Recipients = []string{"rota/ops"}
+	silent.NoRecipients = true
+	c := events.Contribution{
+		Node: "fra", Checks: []events.Definition{named, byRota, silent, check("d", "ssh"), check("e", "ssh")},
+		Rotas:  []events.Rota{{Name: "ops", Turns: []events.Turn{{People: []string{"person/ann"}}}}},
+		Logins: events.Logins{People: []events.Person{{Name: "ann", Steps: []events.PersonStep{{To: "ntfy/ann"}}}}},
+	}
+	after := merged(c)
+	c.Recipients = []events.Recipient{{Address: "ntfy/ann", Hosts: []string{"c", "d"}, Edited: edited}}
+	got := Between(merged(c), after, now).Lines()[0]
+	if want := "alert.d/ntfy/ann: removed; ntfy/ann is not notified any more; 3 checks lose it"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -34,16 +35,56 @@ func (p pair) recipient(address string, action Action) []string {
 	case Added:
 		return []string{fmt.Sprintf("%s is notified of %s", address, events.Count(checksOf(p.after, &next), "check"))}
 	case Removed:
-		channel, _ := events.ChannelOf(address)
-		if needsFile := channel != "" && channel != events.RotaChannel && channel != events.PersonChannel; !needsFile && isNamed(p.after, address) {
-			return []string{address + " is notified only where another file names it"}
-		}
-		return []string{address + " is not notified any more"}
+		return p.removedRecipient(address)
 	default:
 		if was, is := checksOf(p.before, &old), checksOf(p.after, &next); was != is {
 			return []string{fmt.Sprintf("%s is notified of %s instead of %d", address, events.Count(is, "check"), was)}
 		}
 		return nil
+	}
+}
+
+// removedRecipient says what is left of a recipient without its file, and how many of the remaining checks lose it.
+func (p pair) removedRecipient(address string) []string {
+	channel, _ := events.ChannelOf(address)
+	needsFile := channel != "" && channel != events.RotaChannel && channel != events.PersonChannel
+	effects := []string{address + " is not notified any more"}
+	if !needsFile && isNamed(p.after, address) {
+		effects = []string{address + " is notified only where another file names it"}
+	}
+	had, keeps := notifies(p.before, address), notifies(p.after, address)
+	lost := 0
+	for check := range p.after.Checks {
+		if had(check) && (needsFile || !keeps(check)) {
+			lost++
+		}
+	}
+	switch {
+	case lost == 1:
+		effects = append(effects, "1 check loses it")
+	case lost > 1:
+		effects = append(effects, events.Count(lost, "check")+" lose it")
+	}
+	return effects
+}
+
+// notifies returns a function that reports whether the outages of a check may reach an address, also through a rota or a person. It is
+// reach.IsNotified for many checks.
+func notifies(c *events.Catalog, address string) func(events.Check) bool {
+	known := map[string]bool{}
+	leadsThere := func(recipient string) bool {
+		if _, ok := known[recipient]; !ok {
+			known[recipient] = reach.MayReach(*c, recipient, address)
+		}
+		return known[recipient]
+	}
+	files := slices.DeleteFunc(slices.Clone(c.Recipients), func(r events.Recipient) bool { return !leadsThere(r.Address) })
+	return func(check events.Check) bool {
+		d, exists := c.Checks[check]
+		if !exists || d.NoRecipients || len(d.Recipients) > 0 {
+			return slices.ContainsFunc(d.Recipients, leadsThere)
+		}
+		return slices.ContainsFunc(files, func(r events.Recipient) bool { return r.Wants(check) })
 	}
 }
 
@@ -140,6 +181,8 @@ func StillAdmitted(l events.Logins, who string) string {
 
 func (p pair) secret(name string, action Action) []string {
 	switch {
+	case name == events.BeatSecret && action == Removed:
+		return []string{"the addresses of heartbeat checks and the keys of senders that are derived from it stop working"}
 	case name == events.BeatSecret && len(sendersWith(p.after, "")) > 0:
 		return []string{"the addresses of heartbeat checks change", "the key changes for " + few(sendersWith(p.after, ""))}
 	case name == events.BeatSecret:
