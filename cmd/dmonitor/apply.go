@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +19,7 @@ type applyCmd struct {
 	Dir       string  `arg:"" help:"The folder with hosts.d, alert.d and so on."`
 	As        string  `default:"git" placeholder:"NAME" help:"The source that the folder replaces (default: ${default})."`
 	DryRun    bool    `help:"Check the folder and print what it would change; change nothing."`
-	Yes       bool    `help:"Also if it removes more than a quarter of the source's checks."`
+	Yes       bool    `help:"Also if it removes much, or checks or senders would lose their recipients, their rota, a secret or the mail server."`
 	URL       *string `name:"url" placeholder:"URL" help:"Send the folder to the node with this page, such as https://monitor.example.com."`
 	TokenFile string  `placeholder:"FILE" help:"With --url: a file with the token of an admin (default: the variable DMONITOR_TOKEN)."`
 	CAFile    string  `name:"ca-file" placeholder:"FILE" help:"With --url: trust the certificate authorities in this PEM file instead of the system's."`
@@ -85,8 +86,27 @@ func (a *app) applyHere(ctx context.Context, r apply.Request) (result apply.Resu
 	if applier.Node, err = apply.AskNode(ctx, b); err != nil {
 		return result, hintError{err, "is a node with dmonitor run up? All nodes must be upgraded first: dmonitor nodes shows their versions"}
 	}
+	if validate.SameFolder(e.Config, applier.Node.Config) && runsHere(&e) {
+		applier.CreatePing = func() ([]string, error) { return a.createPingForApply(&e) }
+	}
 	if result, err = applier.Apply(ctx, r); err != nil {
 		return result, logGone(err)
 	}
 	return result, nil
+}
+
+// createPingForApply creates secrets.d/ping in this node's folder, and returns what it has to say. An error has its remedy.
+func (a *app) createPingForApply(e *proc.Env) (notes []string, err error) {
+	var said strings.Builder
+	secret, err := a.beatSecretOrNew(e)
+	if err == nil {
+		err = secret.create(&said, e)
+	}
+	if hinted, ok := errors.AsType[hintError](err); ok {
+		return nil, fmt.Errorf("%w; %s", hinted.error, hinted.hint)
+	}
+	for line := range strings.Lines(strings.ReplaceAll(said.String(), "\n  ", "; ")) {
+		notes = append(notes, strings.TrimPrefix(strings.TrimSpace(line), "note: "))
+	}
+	return notes, cmp.Or(err, secret.unknown) // The node may have a file that it can't read.
 }

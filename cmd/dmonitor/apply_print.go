@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/source/apply"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -15,7 +16,7 @@ import (
 // print prints a result, and returns the error if the folder is refused.
 func (c applyCmd) print(a *app, r apply.Result) error {
 	say := func(w io.Writer, format string, args ...any) { // Names of files come from outside, and so may the result.
-		fmt.Fprintln(w, strings.ReplaceAll(events.CleanText(fmt.Sprintf(format, args...), events.MaxMessage), "\n", " "))
+		fmt.Fprintln(w, asOneLine(fmt.Sprintf(format, args...)))
 	}
 	if n := len(r.Ignored); n > validate.MostListed {
 		say(a.stdout, "ignored: %s, and others", strings.Join(r.Ignored[:validate.MostListed], ", "))
@@ -43,16 +44,22 @@ func (c applyCmd) print(a *app, r apply.Result) error {
 	if n := len(r.Conflicts) - validate.MostListed; n > 0 {
 		say(a.stdout, "and %s; --json lists all", events.Count(n, "more conflict"))
 	}
+	for _, n := range r.OnlyOnNodes {
+		say(a.stdout, "only on %s: %s", n.Node, firstFiles(n))
+	}
 	if r.Defaults != nil {
 		say(a.stdout, "defaults of %s: %s", r.Defaults.Node, r.Defaults)
 	}
 	for _, note := range r.Notes {
 		say(a.stdout, "note: %s", note)
 	}
+	for _, d := range r.Damage {
+		say(a.stdout, "damage: %s", d.Text)
+	}
 	refusal := errors.New("nothing was applied: " + events.CleanText(r.Error, events.MaxReason))
 	switch {
 	case r.Outcome == apply.Unconfirmed:
-		return hintError{refusal, "is it the right folder? If you mean to remove that, add --yes"}
+		return hintError{refusal, "is it the right folder, and is it complete? If you mean that, add --yes"}
 	case r.Error != "":
 		return refusal
 	case r.Outcome == apply.Unchanged:
@@ -63,4 +70,13 @@ func (c applyCmd) print(a *app, r apply.Result) error {
 		say(a.stdout, "Applied: version %d of %s is in force.", r.Version, r.Source)
 	}
 	return nil
+}
+
+// firstFiles names some files of a node, and counts the others.
+func firstFiles(n source.NodeFiles) string {
+	shown := n.Files[:min(len(n.Files), validate.MostListed)]
+	if more := n.Total - len(shown); more > 0 {
+		return fmt.Sprintf("%s and %s; --json lists them", strings.Join(shown, ", "), events.Count(more, "more file"))
+	}
+	return strings.Join(shown, ", ")
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/source/guard"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -93,18 +94,21 @@ func (c configDropCmd) droppable(a *app, b *bus.Bus) (all source.Inventory, e so
 
 // yesFlag is for commands that take a source out of force.
 type yesFlag struct {
-	Yes bool `short:"y" help:"Don't ask, also if no check or no recipient would be left."`
+	Yes bool `short:"y" help:"Don't ask, also if checks or senders would lose their recipients, their rota, a secret or the mail server, or none would be left."`
 }
 
 // confirm lists what would stop without a source. It returns nil if the person wants that.
 func (f yesFlag) confirm(a *app, all source.Inventory, e source.Entry) error {
 	loss := all.Without(e, time.Now())
-	if loss.Empty() {
+	if loss.Empty() && len(loss.Damage) == 0 {
 		return nil
 	}
 	fmt.Fprintf(a.stdout, "Without %s, this changes:\n", e.Name)
 	for _, line := range loss.Lines() {
 		fmt.Fprintln(a.stdout, "  "+line)
+	}
+	for _, d := range loss.Damage {
+		fmt.Fprintln(a.stdout, "damage: "+d.Text)
 	}
 	if why := e.WhyNoFiles(); why != "" {
 		fmt.Fprintf(a.stdout, "Its files can't be restored: %s.\n", why)
@@ -117,12 +121,12 @@ func (f yesFlag) confirm(a *app, all source.Inventory, e source.Entry) error {
 			return errors.New("nothing was changed")
 		}
 		return nil
-	case loss.Total != "":
+	case len(loss.Damage) > 0:
 		hint := "if you mean that, add --yes"
-		if e.WhyNoFiles() == "" {
-			hint = "to keep the files, first run on a node: " + source.RestoreCommand(e.Name, "DIR") + "; or add --yes"
+		if env, err := a.env(); err == nil && e.WhyNoFiles() == "" {
+			hint = "to keep its files in force, first run on a node: " + source.RestoreCommand(e.Name, env.Config) + "; or add --yes"
 		}
-		return hintError{fmt.Errorf("nothing was changed, because %s would be left", loss.Total), hint}
+		return hintError{errors.New("nothing was changed, because " + guard.Summary(loss.Damage)), hint}
 	default:
 		return nil
 	}

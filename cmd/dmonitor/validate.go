@@ -23,12 +23,16 @@ type validateCmd struct {
 	JSON bool   `name:"json" help:"Print as JSON."`
 
 	NoPrograms bool `help:"Don't run the programs that list the hosts of groups."`
+	Checkout   bool `help:"Check a folder by the rules of dmonitor apply, without a cluster; the default is then the current folder."`
 }
 
 func (c validateCmd) Run(a *app) error {
 	e, err := a.env()
 	if err != nil {
 		return err
+	}
+	if c.Checkout {
+		return c.checkout(a, &e)
 	}
 	dir := cmp.Or(c.Dir, e.Config)
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
@@ -52,6 +56,9 @@ func (c validateCmd) Run(a *app) error {
 	}
 	if !v.Valid {
 		fmt.Fprintf(a.stderr, "%s: %s\n", dir, events.Count(len(v.Problems), "problem"))
+		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil && !validate.SameFolder(dir, e.Config) {
+			fmt.Fprintf(a.stderr, "These are the rules for a node's folder. For those of dmonitor apply: dmonitor validate %s --checkout\n", dir)
+		}
 		return exitError(proc.ExitFailed)
 	}
 	fmt.Fprintf(a.stdout, "%s: valid: %s on %s, %s, %s", dir, events.Count(v.Checks, "check"), events.Count(v.Hosts, "host"),

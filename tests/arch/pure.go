@@ -18,7 +18,7 @@ var purePackages = []string{
 	"internal/view/board", "internal/view/graph", "internal/view/paths", "internal/view/why", "internal/view/customer", "services/statuspage/site",
 	"internal/reach", "internal/rotatext", "internal/view/change", "internal/view/turns", "internal/setting", "cmd/dmonitor/setup/plan",
 	"internal/alert", "internal/expiry", "internal/inbound", "internal/duty/roster", "internal/view/cause",
-	"internal/retention",
+	"internal/retention", "internal/source/guard",
 }
 
 // impure are the parts of the standard library that use the machine, the network, randomness or the log. A path also stands for

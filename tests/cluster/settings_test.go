@@ -147,7 +147,7 @@ func TestHeartbeatURL(t *testing.T) {
 		t.Helper()
 		rig.Write(t, filepath.Join(git, "cluster.yaml"), "mail_from: a@example.com\nheartbeat_url: "+value+"\n")
 		rig.Until(t, "the folder is applied", func() bool {
-			_, code := run("apply", git)
+			_, code := run("apply", git, "--yes") // At first the secret is missing.
 			return code == 0
 		})
 	}

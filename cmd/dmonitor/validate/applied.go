@@ -15,10 +15,20 @@ import (
 
 // Applied makes those checks of a folder for dmonitor apply that need the programs of a node, or the values of secrets.
 func Applied(node apply.Node, s confdir.Snapshot, after events.Catalog, ring *key.Ring) (confdir.Problems, []string) {
-	e, merged := &proc.Env{Node: node.Name, Config: node.Config, Plugins: node.Plugins}, &mergedFolder{next: after, ring: ring}
-	finder, secrets := plugin.Finder{Dirs: machine.PluginOptions(e).Dirs}, namedSecrets(s, merged, e, e.Config)
+	e := envOf(node)
+	finder := plugin.Finder{Dirs: machine.PluginOptions(e).Dirs}
+	return vet(e, s, &mergedFolder{next: after, ring: ring}, finder.Plugins())
+}
+
+func envOf(node apply.Node) *proc.Env {
+	return &proc.Env{Node: node.Name, Config: node.Config, Plugins: node.Plugins}
+}
+
+// vet is Applied for a node with some plugins.
+func vet(e *proc.Env, s confdir.Snapshot, merged *mergedFolder, installed []string) (confdir.Problems, []string) {
+	secrets := namedSecrets(s, merged, e, e.Config)
 	return slices.Concat(checkChannels(s, e, secrets), checkMailServer(secrets), checkHeartbeat(secrets)), slices.Concat(
-		notesOnBeats(s, merged), notesOnPages(s), notesOnChannels(s, secrets), notesOnHosts(s, merged, time.Now()),
-		unusablePlugins(withRealPlugins(s), e, finder.Plugins(), nil), notesOnSecrets(s, e, nil),
+		notesOnBeats(s), notesOnPages(s), notesOnChannels(s, secrets), notesOnHosts(s, merged, time.Now()),
+		unusablePlugins(withRealPlugins(s), e, installed, nil), notesOnSecrets(s, e, nil),
 	)
 }

@@ -9,33 +9,59 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// notesOnBeats lists heartbeat checks to which no job can report, and senders of alerts without a key.
-func notesOnBeats(s confdir.Snapshot, m *mergedFolder) (notes []string) {
-	specs, ids, needsSecret := beat.Specs{}, map[string]string{}, ""
+// notesOnBeats lists heartbeat checks that share an id, and a secret ping that can be guessed.
+func notesOnBeats(s confdir.Snapshot) (notes []string) {
+	specs, ids := beat.Specs{}, map[string]string{}
 	for _, d := range s.Checks {
 		if !beat.Is(d.Run) {
 			continue
 		}
 		switch spec, _ := specs.Of(d.Run); { // The file was valid.
 		case spec.ID == "":
-			needsSecret = confdir.FileOf(d)
 		case ids[spec.ID] != "":
 			notes = append(notes, fmt.Sprintf("%s: %s has the same id, so beats count for neither; give each check its own id", confdir.FileOf(d), ids[spec.ID]))
 		default:
 			ids[spec.ID] = confdir.FileOf(d)
 		}
 	}
-	file := confdir.SecretsDir + "/" + events.BeatSecret
-	here := slices.ContainsFunc(s.Secrets, func(s events.Secret) bool { return s.Name == events.BeatSecret })
-	if err := beat.ValidateSecret(s.Values[events.BeatSecret]); needsSecret != "" && here && err != nil {
-		notes = append(notes, fmt.Sprintf("%s: %v", file, err))
-	} else if needsSecret != "" && !here && (m == nil || m.next.Secrets[events.BeatSecret].Name == "") {
-		notes = append(notes, fmt.Sprintf("%s: the check has no address unless another node has %s; if none has, write a random line into it, with mode 0640", needsSecret, file))
+	if err := beat.ValidateSecret(s.Values[events.BeatSecret]); err != nil && hasPing(s) && checkNeedingPing(s) != "" {
+		notes = append(notes, fmt.Sprintf("%s: %v", pingFile, err))
+	}
+	return notes
+}
+
+const pingFile = confdir.SecretsDir + "/" + events.BeatSecret
+
+// notesOnPing lists what has no address or no key, because no source has the secret ping.
+func notesOnPing(s confdir.Snapshot, m *mergedFolder) (notes []string) {
+	if hasPing(s) || m != nil && m.next.Secrets[events.BeatSecret].Name != "" {
+		return nil
+	}
+	if file := checkNeedingPing(s); file != "" {
+		notes = append(notes, fmt.Sprintf("%s: the check has no address unless another node has %s; if none has, write a random line into it, with mode 0640", file, pingFile))
 	}
 	for _, in := range s.Inbound {
-		if in.Secret+in.KeyHash == "" && !here && (m == nil || m.next.Secrets[events.BeatSecret].Name == "") {
-			notes = append(notes, fmt.Sprintf("%s/%s: the sender has no key unless another node has %s; dmonitor inbound creates it", confdir.InboundDir, in.Name, file))
+		if in.Secret+in.KeyHash == "" {
+			notes = append(notes, fmt.Sprintf("%s/%s: the sender has no key unless another node has %s; dmonitor inbound creates it", confdir.InboundDir, in.Name, pingFile))
 		}
 	}
 	return notes
+}
+
+func hasPing(s confdir.Snapshot) bool {
+	return slices.ContainsFunc(s.Secrets, func(s events.Secret) bool { return s.Name == events.BeatSecret })
+}
+
+// checkNeedingPing returns the file of the last heartbeat check without an id; empty if there is none.
+func checkNeedingPing(s confdir.Snapshot) string {
+	specs := beat.Specs{}
+	for _, d := range slices.Backward(s.Checks) {
+		if !beat.Is(d.Run) {
+			continue
+		}
+		if spec, _ := specs.Of(d.Run); spec.ID == "" { // The file was valid.
+			return confdir.FileOf(d)
+		}
+	}
+	return ""
 }

@@ -23,7 +23,7 @@ type Request struct {
 	By      string // the person
 	ByToken bool   // the person's rights come from the configuration, not from the cluster key
 	DryRun  bool
-	Yes     bool // the person wants to remove much
+	Yes     bool // the person accepts what the guard finds
 }
 
 // Vet makes the checks that need more than the files, such as those of the channels. After is the configuration with the folder.
@@ -36,6 +36,9 @@ type Applier struct {
 	Key  key.Source // nil: there is none
 	Vet  Vet        // nil: there are no further checks
 	Now  func() time.Time
+
+	// CreatePing writes a new secret ping into the folder of this machine's node, and says so. It is nil if this process may not do that.
+	CreatePing func() (notes []string, err error)
 
 	// For tests.
 	nodes  []feature.Node   // nil: ask the bus
@@ -69,11 +72,16 @@ func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error
 		}
 		s.nodes = nodes
 		p := a.plan(r, s, a.Now())
-		if result = p.Result; r.DryRun || result.Error != "" {
+		result = p.Result
+		if !r.DryRun && result.Error == "" {
+			result.Version, err = a.write(ctx, p, s)
+		}
+		if isTooLarge(err) {
+			result = Refused(r, confdir.Problems{{File: ".", Message: err.Error()}})
 			return nil
 		}
-		if result.Version, err = a.write(ctx, p, s); isTooLarge(err) {
-			result, err = Refused(r, confdir.Problems{{File: ".", Message: err.Error()}}), nil
+		if accepted := err == nil && result.Error == ""; accepted && p.pingCommand != "" {
+			result.Notes = append(result.Notes, a.providePing(p.pingCommand, r.DryRun)...)
 		}
 		return err
 	}

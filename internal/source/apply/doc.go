@@ -1,7 +1,9 @@
 // Package apply replaces an applied source of the configuration with a folder, as a whole or not at all. The command and the API share it.
 //
 // A Folder comes from a disk or from a tar file, and has only what dmonitor reads. plan decides what it would change, and what speaks
-// against it. An Applier carries that out, under the lease for all writers of such sources:
+// against it; package guard says what needs --yes. Checkout applies the same rules without a cluster.
+//
+// An Applier carries a plan out, under the lease for all writers of such sources:
 //
 //  1. It stores the files as a pending version.
 //  2. It publishes the contribution, which names that version. This one write puts the folder in force.

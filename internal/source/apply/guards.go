@@ -76,29 +76,6 @@ func needingKey(read confdir.Snapshot) (problems confdir.Problems) {
 	return problems
 }
 
-// tooMuch returns what an apply removes if that may well be a mistake, such as a wrong folder; otherwise "".
-func tooMuch(stored, next *events.Contribution, counts FileCounts, before, after events.Catalog) string {
-	if stored == nil {
-		return ""
-	}
-	gone := make(map[events.Check]bool, len(stored.Checks))
-	for i := range stored.Checks {
-		gone[stored.Checks[i].Check] = true
-	}
-	for i := range next.Checks {
-		delete(gone, next.Checks[i].Check)
-	}
-	switch {
-	case len(gone)*4 > len(stored.Checks):
-		return fmt.Sprintf("this removes %d of the %s of %s, which is more than a quarter", len(gone), events.Count(len(stored.Checks), "check"), next.Node)
-	case counts.Removed > 0 && counts.Added == counts.Total:
-		return fmt.Sprintf("this removes every file that %s has now", next.Node)
-	case len(before.Recipients) > 0 && len(after.Recipients) == 0:
-		return "this removes the last recipient"
-	}
-	return ""
-}
-
 // lockedOut says so if the person who applies a folder by the API can't do that again afterwards.
 func lockedOut(r Request, before, after events.Catalog) []string {
 	revoked := func(c events.Catalog) time.Time {

@@ -1,6 +1,9 @@
 package apply
 
 import (
+	"fmt"
+	"path"
+	"strings"
 	"testing"
 	"time"
 
@@ -45,7 +48,7 @@ func TestRemovingMuchNeedsYes(t *testing.T) {
 	s.want(Request{}, hosts("h", 8, "").with(ops), Applied)
 	s.want(Request{}, hosts("h", 5, "").with(hosts("new", 20, "")).with(ops), Unconfirmed, "removes 3 of the 8 checks")
 	s.want(Request{DryRun: true}, hosts("h", 5, "").with(ops), Unconfirmed)
-	s.want(Request{}, hosts("h", 8, ""), Unconfirmed, "the last recipient")
+	s.want(Request{}, hosts("h", 8, ""), Unconfirmed, "no recipient would be left")
 	s.has(hosts("h", 8, "").with(ops))
 	s.want(Request{}, hosts("h", 6, "").with(ops), Applied)
 	s.want(Request{Yes: true}, ops, Applied)
@@ -125,4 +128,68 @@ func TestARemovalNamesTheSourceThatKeepsTheFile(t *testing.T) {
 	s.want(Request{Name: "gti"}, hosts("h", 8, ""), Applied)
 	s.want(Request{}, hosts("h", 8, ""), Applied)
 	s.want(Request{}, hosts("h", 7, ""), Applied, "the source gti has 1 file that this apply removes, such as hosts.d/h7/ssh")
+}
+
+// The guard sees all sources, and the result has the damage also when somebody has confirmed it.
+func TestDamageNeedsYes(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	s.onNode("fra", texts{"alert.d/slack/ops": "url: '{{secret.slack}}'"}, time.Now())
+	clone, secret := texts{"hosts.d/db1/ssh": ""}, texts{"secrets.d/slack": "https://hooks.example.com/hush"}
+	s.want(Request{}, clone.with(secret), Applied)
+	s.want(Request{DryRun: true, ByToken: true}, clone, Unconfirmed, "secrets.d/slack would be gone", "(and 1 more reason)")
+	s.want(Request{}, clone, Unconfirmed)
+	s.has(clone.with(secret))
+	if got := s.want(Request{Yes: true}, clone, Applied); len(got.Damage) != 2 {
+		t.Errorf("damage: %v", got.Damage)
+	}
+	s.want(Request{}, clone, Unchanged)
+}
+
+func TestApplyListsWhatOnlyNodesHave(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	group := texts{"groups.d/web/hosts": "web1", "groups.d/web/ping": ""}
+	s.onNode("fra", team.with(group), time.Now())
+	s.onNode("tokyo", group.with(texts{"groups.d/web/hosts": "web2", "hosts.d/DB1/ssh": "", "hosts.d/db2/ssh": "", "hosts.d/shop/ssh": ""}), time.Now())
+	s.want(Request{Name: "shop"}, texts{"hosts.d/shop/ssh": ""}, Applied)
+	got := fmt.Sprint(s.want(Request{DryRun: true}, team.with(group), Applied).OnlyOnNodes)
+	if want := "[{tokyo 2 [groups.d/web/hosts hosts.d/db2/ssh]}]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestPingIsCreatedOnlyForAFolderInForceThatLacksIt(t *testing.T) {
+	t.Parallel()
+	s, created := newStage(t), 0
+	job := team.with(texts{"hosts.d/db1/backup": "expect: every 1h"})
+	s.want(Request{ByToken: true}, job, Applied, "no source has secrets.d/ping", "dmonitor checks db1/backup")
+	s.want(Request{ByToken: true, DryRun: true}, job, Unchanged, "after the apply")
+	s.want(Request{ByToken: true}, job.with(texts{"inbound.d/prom": ""}), Applied, "dmonitor inbound prom")
+	s.CreatePing = func() ([]string, error) {
+		created++
+		s.onNode("fra", texts{"secrets.d/ping": strings.Repeat("x", 32)}, time.Now())
+		return []string{"created"}, nil
+	}
+	s.want(Request{DryRun: true}, job, Applied, "the apply creates it")
+	s.want(Request{}, job.with(texts{"hosts.d/db1/ssh": "agre: 1"}), Invalid)
+	s.want(Request{Name: "shop"}, texts{"hosts.d/shop/ssh": ""}, Applied)
+	if created > 0 {
+		t.Fatal("ping was created too early")
+	}
+	s.want(Request{}, job, Applied, "created")
+	s.want(Request{}, job, Unchanged)
+	if created != 1 {
+		t.Errorf("ping was created %d times", created)
+	}
+}
+
+func TestAReadmeIsIgnoredInAnyFolder(t *testing.T) {
+	t.Parallel()
+	s, readmes := newStage(t), texts{}
+	for _, dir := range strings.Fields(". hosts.d hosts.d/db1 groups.d alert.d alert.d/ntfy oncall.d people.d inbound.d secrets.d revoked.d status.d plugins") {
+		readmes[path.Join(dir, "README.md")] = "# What is here"
+	}
+	s.want(Request{}, team.with(readmes), Applied)
+	s.has(team)
 }

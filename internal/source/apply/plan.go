@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/source/files"
+	"github.com/dmonitor/dmonitor/internal/source/guard"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/change"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -30,11 +31,20 @@ type state struct {
 	unsettled bool // the stored history has a pending version
 }
 
+// draft is a folder, compiled as the next version of a source.
+type draft struct {
+	tree   tree
+	counts FileCounts
+	read   confdir.Snapshot
+	next   events.Contribution // without its version
+	before events.Catalog      // the configuration in force
+}
+
 // plan is what an apply would do.
 type plan struct {
 	Result
-	tree tree
-	next events.Contribution // without its version
+	*draft             // nil if the folder is invalid, or the name is taken
+	pingCommand string // empty unless the folder lacks the secret ping
 }
 
 // plan decides about a request. It writes nothing.
@@ -45,6 +55,43 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 		return plan{Result: result}
 	}
 	now = later(now, s)
+	d, problems := a.draft(r, s, now)
+	if d == nil {
+		return plan{Result: Refused(r, problems)}
+	}
+	others := slices.DeleteFunc(slices.Clone(s.sources), func(c events.Contribution) bool { return c.Node == r.Name })
+	sources := append(slices.Clone(others), d.next)
+	after := events.Merge(sources)
+	nodes := feature.WithPrograms(s.nodes, child.Dirs(a.Node.Config, a.Node.Plugins...))
+	more, vetted := a.vet(d, after)
+	problems = slices.Concat(problems, feature.Refused(&d.next, s.sources, nodes), missingRecipients(d.read, d.tree, after), more)
+	if len(problems) > 0 {
+		return plan{Result: Refused(r, problems)}
+	}
+
+	p, changes := plan{Refused(r, nil), d, pingCommand(&d.next, after)}, change.Between(d.before, after, now)
+	p.Checks, p.Files, p.Changes, p.Defaults = len(d.next.Checks), d.counts, &changes, a.Node.shown()
+	p.Conflicts = slices.DeleteFunc(change.Conflicts(after), func(c change.Conflict) bool { return c.Used != r.Name && c.Other != r.Name })
+	p.OnlyOnNodes = source.OnlyOnNodes(sources)
+	notes := slices.Concat(lockedOut(r, d.before, after), remaining(s.stored, d.next, others), flaws(d.before, after, d.tree, s.nodes, now), vetted)
+	p.Notes = append(p.Notes, notes[:min(len(notes), mostNotes)]...)
+	p.Damage = append(p.Damage, guard.Judge(guard.Change{Before: d.before, After: after, Replaced: d.replaces(s.stored)})...)
+	switch {
+	case len(p.Damage) > 0 && !r.Yes:
+		p.Outcome, p.Error = Unconfirmed, guard.Summary(p.Damage)
+	case d.isInForce(s):
+		p.Outcome = Unchanged
+	default:
+		p.Outcome = Applied
+	}
+	if s.stored == nil { // It may have been dropped.
+		p.Files = FileCounts{Total: d.counts.Total, Added: d.counts.Total}
+	}
+	return p
+}
+
+// draft compiles a folder. The draft is nil if the problems leave nothing to go on with.
+func (a Applier) draft(r Request, s state, now time.Time) (*draft, confdir.Problems) {
 	all, counts := dated(r.Folder.files, s.files, now)
 	t, before := treeOf(all), events.Merge(s.sources)
 	read, problems := a.validate(r.Name, t, now)
@@ -54,39 +101,34 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 		Name: r.Name, Source: events.Source{Kind: events.SourceApplied, By: r.By}, Snapshot: read, Stored: s.stored,
 	}, names, source.Secrets{Node: r.Name, Key: a.Key}, now)
 	if err != nil {
-		return plan{Result: Refused(r, append(problems, confdir.Problem{File: ".", Message: err.Error()}))}
+		return nil, append(problems, confdir.Problem{File: ".", Message: err.Error()})
 	}
-	others := slices.DeleteFunc(slices.Clone(s.sources), func(c events.Contribution) bool { return c.Node == r.Name })
-	after := events.Merge(append(others, next))
-	nodes := feature.WithPrograms(s.nodes, child.Dirs(a.Node.Config, a.Node.Plugins...))
-	problems = slices.Concat(problems, feature.Refused(&next, s.sources, nodes), missingRecipients(read, t, after))
-	var notes []string
-	if a.Vet != nil {
-		more, vetted := a.Vet(a.Node, read.ExpandParents(), after, a.ring())
-		source.AddSettingLines(t, more)
-		problems, notes = append(problems, more...), vetted
-	}
-	if len(problems) > 0 {
-		return plan{Result: Refused(r, problems)}
-	}
+	return &draft{tree: t, counts: counts, read: read, next: next, before: before}, problems
+}
 
-	p, changes := plan{Refused(r, nil), t, next}, change.Between(before, after, now)
-	p.Checks, p.Files, p.Changes, p.Defaults = len(next.Checks), counts, &changes, a.Node.shown()
-	p.Conflicts = slices.DeleteFunc(change.Conflicts(after), func(c change.Conflict) bool { return c.Used != r.Name && c.Other != r.Name })
-	notes = slices.Concat(lockedOut(r, before, after), remaining(s.stored, next, others), flaws(before, after, t, s.nodes, now), notes)
-	p.Notes = append(p.Notes, notes[:min(len(notes), mostNotes)]...)
-	switch why := tooMuch(s.stored, &next, counts, before, after); {
-	case why != "" && !r.Yes:
-		p.Outcome, p.Error = Unconfirmed, why
-	case counts == FileCounts{Total: counts.Total} && s.stored != nil && s.stored.Source.Version == s.history.Newest().Number && same(*s.stored, next):
-		p.Outcome = Unchanged
-	default:
-		p.Outcome = Applied
+// vet makes the checks of Applier.Vet.
+func (a Applier) vet(d *draft, after events.Catalog) (problems confdir.Problems, notes []string) {
+	if a.Vet == nil {
+		return nil, nil
 	}
-	if s.stored == nil { // It may have been dropped.
-		p.Files = FileCounts{Total: counts.Total, Added: counts.Total}
+	problems, notes = a.Vet(a.Node, d.read.ExpandParents(), after, a.ring())
+	source.AddSettingLines(d.tree, problems)
+	return problems, notes
+}
+
+// replaces compares the draft with the source in force, for the guard. It returns nil if there is none.
+func (d *draft) replaces(stored *events.Contribution) *guard.Replaced {
+	if stored == nil {
+		return nil
 	}
-	return p
+	keepsNoFile := d.counts.Removed > 0 && d.counts.Added == d.counts.Total
+	return &guard.Replaced{Source: d.next.Node, Checks: stored.Checks, Next: d.next.Checks, KeepsNoFile: keepsNoFile}
+}
+
+// isInForce reports whether the source has these files already, and they mean the same.
+func (d *draft) isInForce(s state) bool {
+	sameFiles := d.counts == FileCounts{Total: d.counts.Total}
+	return sameFiles && s.stored != nil && s.stored.Source.Version == s.history.Newest().Number && same(*s.stored, d.next)
 }
 
 // validate reads a folder, and returns the problems that it has whatever the other sources are.

@@ -3,6 +3,8 @@ package apply
 import (
 	"strconv"
 
+	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/source/guard"
 	"github.com/dmonitor/dmonitor/internal/view/change"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -17,7 +19,7 @@ const (
 	Unchanged   Outcome = "unchanged"   // the folder is in force already
 	Invalid     Outcome = "invalid"     // see Result.Problems
 	Taken       Outcome = "taken"       // no applied source may have this name
-	Unconfirmed Outcome = "unconfirmed" // it removes so much that it needs Request.Yes
+	Unconfirmed Outcome = "unconfirmed" // it needs Request.Yes; see Result.Damage
 )
 
 // Result is the answer of the command and of the API. No list is nil.
@@ -37,6 +39,9 @@ type Result struct {
 	Conflicts []change.Conflict `json:"conflicts"`         // between this source and others, afterwards
 	Notes     []string          `json:"notes"`             // valid, but perhaps a mistake
 	Defaults  *Defaults         `json:"defaults,omitempty"`
+
+	Damage      []guard.Damage     `json:"damage"`        // why it needs Request.Yes, also if it has that
+	OnlyOnNodes []source.NodeFiles `json:"only_on_nodes"` // afterwards
 }
 
 // FileCounts compares a folder with the files of the source in force.
@@ -63,6 +68,7 @@ func Refused(r Request, problems confdir.Problems) Result {
 	result := Result{
 		Source: r.Name, DryRun: r.DryRun, Problems: append(confdir.Problems{}, problems[:min(len(problems), mostProblems)]...),
 		Ignored: append([]string{}, r.Folder.Ignored...), Conflicts: []change.Conflict{}, Notes: []string{},
+		Damage: []guard.Damage{}, OnlyOnNodes: []source.NodeFiles{},
 	}
 	if len(problems) > 0 {
 		result.Outcome, result.Error = Invalid, "the folder has "+events.Count(len(problems), "problem")

@@ -22,8 +22,8 @@ func (a Applier) write(ctx context.Context, p plan, s state) (int, error) {
 			err = a.may(ctx, storing)
 		}
 		if err == nil {
-			draft := store.Draft{Version: store.Version{Time: p.next.Time, By: p.next.Source.By, Pending: true}, Folder: folder}
-			h, err = versions.Add(ctx, h, draft, a.ring())
+			pending := store.Draft{Version: store.Version{Time: p.next.Time, By: p.next.Source.By, Pending: true}, Folder: folder}
+			h, err = versions.Add(ctx, h, pending, a.ring())
 		}
 		if err == nil {
 			err = a.may(ctx, publishing)

@@ -9,7 +9,7 @@ paths:
       x-role: admin
       parameters:
         - {name: dry_run, in: query, description: "Check everything, and change nothing.", schema: {type: boolean}}
-        - {name: "yes", in: query, description: "Also if it removes much, such as more than a quarter of the source's checks.", schema: {type: boolean}}
+        - {name: "yes", in: query, description: "Also if it does damage, such as checks that would reach nobody.", schema: {type: boolean}}
       requestBody:
         required: true
         description: A tar file of up to 32 MiB, perhaps compressed with gzip. It has only files and folders, each once.
@@ -76,6 +76,25 @@ schemas:
             file: {type: string}
             used: {type: string, description: The source whose copy counts.}
             other: {type: string}
+      damage:
+        type: array
+        description: Why the folder needs `yes`, also if the request has that.
+        items:
+          type: object
+          required: [kind, text]
+          properties:
+            kind: {type: string, description: "many_checks, every_file, last_check, last_recipient, nobody, last_resort, rota, secret or mail_server. Newer versions may add some."}
+            text: {type: string, description: It is for people and may change.}
+      only_on_nodes:
+        type: array
+        description: The files in the nodes' folders that no applied folder has.
+        items:
+          type: object
+          required: [node, total, files]
+          properties:
+            node: {type: string}
+            total: {type: integer}
+            files: {type: array, items: {type: string}, description: The first 1000.}
       notes: {type: array, items: {type: string}, description: "What is valid, but perhaps a mistake."}
       defaults:
         type: object
