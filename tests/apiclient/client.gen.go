@@ -412,6 +412,15 @@ type Applied struct {
 		Used string `json:"used"`
 	} `json:"conflicts"`
 
+	// Damage Why the folder needs `yes`, also if the request has that.
+	Damage *[]struct {
+		// Kind many_checks, every_file, last_check, last_recipient, nobody, last_resort, rota, secret or mail_server. Newer versions may add some.
+		Kind string `json:"kind"`
+
+		// Text It is for people and may change.
+		Text string `json:"text"`
+	} `json:"damage,omitempty"`
+
 	// Defaults The values for what the files leave out.
 	Defaults *struct {
 		Agree      int     `json:"agree"`
@@ -441,6 +450,14 @@ type Applied struct {
 
 	// Notes What is valid, but perhaps a mistake.
 	Notes []string `json:"notes"`
+
+	// OnlyOnNodes The files in the nodes' folders that no applied folder has.
+	OnlyOnNodes *[]struct {
+		// Files The first 1000.
+		Files []string `json:"files"`
+		Node  string   `json:"node"`
+		Total int      `json:"total"`
+	} `json:"only_on_nodes,omitempty"`
 
 	// Outcome applied, unchanged, invalid, unconfirmed or taken.
 	Outcome string `json:"outcome"`
@@ -1485,7 +1502,7 @@ type ApplyFolderParams struct {
 	// DryRun Check everything, and change nothing.
 	DryRun *bool `form:"dry_run,omitempty" json:"dry_run,omitempty"`
 
-	// Yes Also if it removes much, such as more than a quarter of the source's checks.
+	// Yes Also if it does damage, such as checks that would reach nobody.
 	Yes *bool `form:"yes,omitempty" json:"yes,omitempty"`
 }
 

@@ -24,7 +24,7 @@ func notesOnBeats(s confdir.Snapshot) (notes []string) {
 			ids[spec.ID] = confdir.FileOf(d)
 		}
 	}
-	if err := beat.ValidateSecret(s.Values[events.BeatSecret]); err != nil && hasPing(s) && checkNeedingPing(s) != "" {
+	if err := beat.ValidateSecret(s.Values[events.BeatSecret]); err != nil && hasPing(s) && checkNeedingPing(s) != nil {
 		notes = append(notes, fmt.Sprintf("%s: %v", pingFile, err))
 	}
 	return notes
@@ -37,8 +37,8 @@ func notesOnPing(s confdir.Snapshot, m *mergedFolder) (notes []string) {
 	if hasPing(s) || m != nil && m.next.Secrets[events.BeatSecret].Name != "" {
 		return nil
 	}
-	if file := checkNeedingPing(s); file != "" {
-		notes = append(notes, fmt.Sprintf("%s: the check has no address unless another node has %s; if none has, write a random line into it, with mode 0640", file, pingFile))
+	if d := checkNeedingPing(s); d != nil {
+		notes = append(notes, fmt.Sprintf("%s: the check has no address unless another node has %s; dmonitor checks %s creates it on a node", confdir.FileOf(*d), pingFile, d.Check))
 	}
 	for _, in := range s.Inbound {
 		if in.Secret+in.KeyHash == "" {
@@ -52,16 +52,16 @@ func hasPing(s confdir.Snapshot) bool {
 	return slices.ContainsFunc(s.Secrets, func(s events.Secret) bool { return s.Name == events.BeatSecret })
 }
 
-// checkNeedingPing returns the file of the last heartbeat check without an id; empty if there is none.
-func checkNeedingPing(s confdir.Snapshot) string {
+// checkNeedingPing returns the last heartbeat check without an id; nil if there is none.
+func checkNeedingPing(s confdir.Snapshot) *events.Definition {
 	specs := beat.Specs{}
 	for _, d := range slices.Backward(s.Checks) {
 		if !beat.Is(d.Run) {
 			continue
 		}
 		if spec, _ := specs.Of(d.Run); spec.ID == "" { // The file was valid.
-			return confdir.FileOf(d)
+			return &d
 		}
 	}
-	return ""
+	return nil
 }
