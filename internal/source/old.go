@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/change"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -82,6 +84,12 @@ func trimmed(old events.Contribution, live []events.Contribution) (_ events.Cont
 	old.Pages = without(old.Pages, func(p events.StatusPage) bool { return taken(c{Pages: []events.StatusPage{p}}) })
 	old.Logins.People = without(old.Logins.People, func(p events.Person) bool { return taken(c{Logins: events.Logins{People: []events.Person{p}}}) })
 	old.Checks = without(old.Checks, func(d events.Definition) bool { return d.Group == "" && taken(c{Checks: []events.Definition{d}}) })
+	old.Off = without(old.Off, func(o events.OffCheck) bool { return taken(c{Off: []events.OffCheck{o}}) })
+	old.Hosts = without(old.Hosts, func(h events.HostFile) bool { return len(h.Groups) == 0 && taken(c{Hosts: []events.HostFile{h}}) })
+	old.Secrets = without(old.Secrets, func(s events.Secret) bool {
+		hasOwnFile := strings.HasPrefix(confdir.SecretFile(s.Name), confdir.SecretsDir+"/")
+		return hasOwnFile && taken(c{Secrets: []events.Secret{s}})
+	})
 	return old, some
 }
 

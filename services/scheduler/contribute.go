@@ -69,7 +69,7 @@ type contributor struct {
 
 	former    map[string]time.Time // names that this node had before
 	inherited *events.Contribution // the contribution under one of them
-	vanished  confdir.Problems     // folders that were empty already when this process started, and are not on the bus
+	vanished  confdir.Problems     // folders that have become empty, and whose files stay in force
 	published chan struct{}        // closed when the bus has the directory's content
 	once      sync.Once            // closes it
 }
@@ -185,6 +185,9 @@ func (c *contributor) run(ctx context.Context) error {
 			}
 		case cat := <-c.catalogs:
 			c.catalog = &cat
+			if len(c.vanished) > 0 { // Another source may have got their files.
+				c.settled = settled{}
+			}
 			flaws.Reset(flawsAfter)
 			c.reportFiles()
 			c.republishIfRemoved(ctx) // If not, a host may be spelled differently now, or a pattern may match another host.

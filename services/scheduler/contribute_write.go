@@ -64,10 +64,13 @@ func (c *contributor) publish(ctx context.Context) error {
 	if s := c.settled; !c.force && s.want == now.want && s.stored == now.stored && s.keyID == now.keyID && maps.Equal(s.names, now.names) {
 		return nil
 	}
-	last, own := c.predecessor()
-	next, err := c.next(ctx, last, own, now.names)
-	if err == nil && last != nil && !own {
-		err = c.setAside(ctx, *last, next)
+	last, how, err := c.predecessor(ctx)
+	if err != nil {
+		return err
+	}
+	next, err := c.next(ctx, last, how == continued, now.names)
+	if err == nil && last != nil && how != continued {
+		err = c.setAside(ctx, *last, next, how)
 	}
 	if err != nil {
 		return err
@@ -137,14 +140,16 @@ func (c *contributor) spelling(ctx context.Context) source.Spelling {
 	return names
 }
 
-// noteVanished reports folders that are empty although old has entries from them. Those that became empty since this process
-// started are among the problems of the directory already.
+// noteVanished reports folders that are empty although old has entries from them.
 func (c *contributor) noteVanished(ctx context.Context, old confdir.Snapshot) {
 	if len(c.want.Blank)+len(c.vanished) == 0 {
 		return
 	}
 	vanished := slices.DeleteFunc(confdir.Vanished(old, c.want.Snapshot), func(p confdir.Problem) bool { return c.want.Cover(p.File) })
 	if !slices.Equal(vanished, c.vanished) {
+		for _, p := range vanished {
+			c.log.Error().Msg(c.dir + "/" + p.String())
+		}
 		c.vanished = vanished
 		c.reportFiles()
 	}

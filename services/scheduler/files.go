@@ -53,6 +53,9 @@ func (f *fileSignals) resume(losses int64, isSource bool, vanished []string) {
 	}
 }
 
+// suspend stores no files until the next call of resume.
+func (f *fileSignals) suspend() { f.permit.Store(nil) }
+
 // permitted returns nil until the versions of a lost directory are safe with its old source.
 func (f *fileSignals) permitted() *permit {
 	if p := f.permit.Load(); p != nil && p.losses == f.losses.Load() {

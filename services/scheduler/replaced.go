@@ -24,32 +24,67 @@ func (c *contributor) isLost(before, now confdir.Snapshot, problems confdir.Prob
 	})
 }
 
-// noteLoss is isLost for the watch, which then keeps nothing of the old directory. The readings from now on say so.
+// noteLoss is isLost for the watch, which then keeps nothing of the old directory. The readings from now on say so. The watch keeps nothing
+// of an emptied folder in the directory either: the other sources decide what stays of that.
 func (c *contributor) noteLoss(before, now confdir.Snapshot, problems confdir.Problems) bool {
-	if !c.isLost(before, now, problems) {
+	if c.isLost(before, now, problems) {
+		c.files.losses.Add(1)
+		return true
+	}
+	if len(now.Blank) == 0 || len(confdir.Vanished(before, now)) == 0 {
 		return false
 	}
-	c.files.losses.Add(1)
+	c.files.suspend()
 	return true
 }
 
-// predecessor returns what the bus has from this node, under its present name or a former one; nil if there is nothing. If that isn't
-// from the directory as it is now, own is false.
-func (c *contributor) predecessor() (last *events.Contribution, own bool) {
-	last = cmp.Or(c.stored, c.inherited)
-	switch {
-	case last == nil || c.want.losses != c.handled:
-		return last, false
-	case c.adopted:
-		return last, true
-	default: // It may have happened while this node was down.
-		return last, c.identity.Published(last) && !c.isLost(confdir.Stored(*last), c.want.Snapshot, c.want.Problems)
+// descent is how the directory is related to what the bus has from this node.
+type descent int
+
+const (
+	continued descent = iota // it is the same directory, so what it lacks was removed
+	emptied                  // it is the same directory, and it or a folder in it has become empty
+	unrelated                // it is another directory, or it is missing, or the bus has nothing
+)
+
+// predecessor returns what the bus has from this node, under its present name or a former one; nil if there is nothing.
+func (c *contributor) predecessor(ctx context.Context) (*events.Contribution, descent, error) {
+	last := cmp.Or(c.stored, c.inherited)
+	if last == nil || !c.adopted && !c.identity.Published(last) {
+		return last, unrelated, nil
 	}
+	lostWhileDown := !c.adopted && c.isLost(confdir.Stored(*last), c.want.Snapshot, c.want.Problems)
+	isLost := lostWhileDown || c.want.losses != c.handled
+	switch {
+	case isLost && slices.ContainsFunc(c.want.Problems, confdir.Problem.Missing):
+		return last, unrelated, nil
+	case isLost:
+		return last, emptied, nil
+	case len(c.want.Blank) == 0:
+		return last, continued, nil
+	}
+	vanished := confdir.Vanished(confdir.Stored(*last), c.want.Snapshot)
+	if len(vanished) == 0 {
+		return last, continued, nil
+	}
+	all, err := c.store.Sources(ctx)
+	if err == nil && source.Shares(*last, vanished, all) {
+		return last, emptied, nil
+	}
+	return last, continued, err
 }
 
-// setAside keeps a contribution in force as an old source, unless next has all of it.
-func (c *contributor) setAside(ctx context.Context, last, next events.Contribution) error {
-	if !source.Needed(last, next) {
+// setAside keeps a contribution in force as an old source, unless nothing would be lost without it.
+func (c *contributor) setAside(ctx context.Context, last, next events.Contribution, how descent) error {
+	needed := source.Needed(last, next)
+	if needed && how == emptied {
+		all, err := c.store.Sources(ctx)
+		if err != nil {
+			return err
+		}
+		last, needed = source.Emptied(last, next, all)
+	}
+	if !needed {
 		return nil
 	}
 	name, err := c.store.SetAside(ctx, last, time.Now())

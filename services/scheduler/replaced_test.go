@@ -118,3 +118,66 @@ func TestFolderIsLost(t *testing.T) {
 	b.touch("hosts.d/c/ssh")
 	b.awaitSources("tokyo: c, tokyo.old: a b")
 }
+
+// apply puts an applied source with these hosts on the shelf, as the merged configuration then shows.
+func (b *bench) apply(hosts ...string) {
+	b.t.Helper()
+	git := contribution("git", hosts...)
+	git.Source.Kind = events.SourceApplied
+	for i := range git.Checks {
+		git.Checks[i].Edited = time.Unix(0, 0) // older than the node's files, as Nix dates them
+	}
+	if err := b.PutContribution(b.t.Context(), git); err != nil {
+		b.t.Fatal(err)
+	}
+	all, _ := b.Sources(b.t.Context())
+	b.handleCatalog(events.Merge(all))
+}
+
+// emptyHosts removes all hosts faster than the watch reads.
+func (b *bench) emptyHosts() {
+	b.t.Helper()
+	if err := os.Rename(filepath.Join(b.dir, confdir.HostsDir), filepath.Join(b.t.TempDir(), "away")); err != nil {
+		b.t.Fatal(err)
+	}
+	b.touch("hosts.d/")
+}
+
+// Whether the files of an emptied folder stay in force depends on the other sources. The tender trims an old source later.
+func TestEmptiedFolder(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ besides, inGit, want string }{
+		"git has all files":                       {"", "a b", "git: a b, tokyo:"},
+		"git has all files, and others are left":  {"revoked.d/prober.ann", "a b", "git: a b, tokyo:"},
+		"git has some files":                      {"", "a", "git: a, tokyo:, tokyo.old: a b"},
+		"git has some files, and others are left": {"revoked.d/prober.ann", "a", "git: a, tokyo:, tokyo.old: a b"},
+		"git has none of them":                    {"", "c", "git: c, tokyo:, tokyo.old: a b"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := watching(t, source.Identity{}, contribution("tokyo", "a"), strings.Fields("hosts.d/a/ssh hosts.d/b/ssh "+c.besides)...)
+			b.awaitSources("tokyo: a b")
+			b.apply(strings.Fields(c.inGit)...)
+			b.emptyHosts()
+			b.awaitSources(c.want)
+			all, _ := b.Sources(t.Context())
+			for _, host := range strings.Fields(c.inGit) {
+				if from := events.Merge(all).Checks[events.Check{Host: host, Test: "ssh"}].From; from != "git" {
+					t.Errorf("%s is from %s", host, from)
+				}
+			}
+		})
+	}
+}
+
+func TestFolderIsEmptiedBeforeTheApply(t *testing.T) {
+	t.Parallel()
+	b := watching(t, source.Identity{}, contribution("tokyo", "a"), "hosts.d/a/ssh", "hosts.d/b/ssh", "revoked.d/prober.ann")
+	b.awaitSources("tokyo: a b")
+	b.emptyHosts()
+	testkit.Eventually(t, "the empty folder is reported", func() bool { return strings.Contains(b.reports.String(), "is empty, and had 2 hosts") })
+	b.awaitSources("tokyo: a b")
+	b.apply("a", "b")
+	b.awaitSources("git: a b, tokyo:")
+	testkit.Eventually(t, "the report is withdrawn", func() bool { return b.reports.String() == "" })
+}
