@@ -14,6 +14,7 @@ const (
 	WithoutMajority   = "notified without a majority"
 	NotSentSeparately = "not sent separately"
 	SaidEnded         = " said that it had ended"
+	RecipientRemoved  = "the recipient was removed from the configuration"
 )
 
 // ByTurn reports whether a notification was sent without the queue. Then the channel's own answer is lost.
@@ -24,6 +25,11 @@ func Needless(d *events.Delivery) bool { return strings.HasPrefix(d.Answer, NotS
 
 // Overtaken reports whether it was needless because another message has said that the outage is over.
 func Overtaken(d *events.Delivery) bool { return Needless(d) && strings.HasSuffix(d.Answer, SaidEnded) }
+
+// ToRemoved reports whether a notification was given up because somebody has removed its recipient.
+func ToRemoved(d *events.Delivery) bool {
+	return d.Outcome == events.Failed && strings.HasPrefix(d.Answer, RecipientRemoved)
+}
 
 // NoCall reports whether the channel call has accepted a notification for which no phone rings.
 func NoCall(d *events.Delivery) bool {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -109,7 +110,7 @@ func (s *Status) findBlind(time.Time) (found []Finding) {
 	return found
 }
 
-// findNotices lists the notifications that were not delivered.
+// findNotices lists the notifications that were not delivered. One whose recipient was removed leaves nothing to repair.
 func (s *Status) findNotices(now time.Time) (found []Finding) {
 	if s.Waiting != nil && now.Sub(*s.Waiting) > waits {
 		found = append(found, Finding{
@@ -119,7 +120,7 @@ func (s *Status) findNotices(now time.Time) (found []Finding) {
 		})
 	}
 	for _, f := range s.Failed {
-		if s.madeUp[f.Notice] {
+		if s.madeUp[f.Notice] || delivery.ToRemoved(&f) {
 			continue
 		}
 		what := fmt.Sprintf("%s %s", f.Event, f.Check)

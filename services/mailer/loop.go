@@ -107,7 +107,10 @@ func (m *Mailer) decide(ctx context.Context) error {
 
 func traits(recipient string) outbox.Traits {
 	channel := channelOf(recipient)
-	return outbox.Traits{Apart: channels.KeepsApart(channel), Incidents: channels.ManagesIncidents(channel), NoPauses: channels.HasNoPauses(channel)}
+	return outbox.Traits{
+		Apart: channels.KeepsApart(channel), Incidents: channels.ManagesIncidents(channel), NoPauses: channels.HasNoPauses(channel),
+		NeedsFile: channels.IsIncluded(channel),
+	}
 }
 
 // pause waits for d, or until ctx ends.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/internal/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
@@ -90,7 +91,11 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 	for _, r := range slices.Concat(threads...) {
 		h := r.hand
 		h.tried = f.Fault != Withdrawn
-		switch why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.failingFor(r)); {
+		why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.failingFor(r))
+		if s.isRemoved(r) {
+			why = delivery.RecipientRemoved
+		}
+		switch {
 		case s.settleIfNeedless(r):
 		case f.Fault == Withdrawn:
 			s.letGo(r, false, 0)

@@ -26,6 +26,7 @@ type Traits struct {
 	Apart     bool // each outage has a message of its own there, so nothing waits for other checks of the host
 	Incidents bool // it is an incident manager, which is notified of acknowledgements
 	NoPauses  bool // a storm doesn't delay its messages: a program reads them, or they gather by themselves
+	NeedsFile bool // nothing can be sent without the recipient's file in alert.d
 }
 
 // State is all that one mailer knows about notifications. It is not safe for concurrent use.
@@ -48,6 +49,7 @@ type State struct {
 	table
 	reader
 	waitingRoom
+	removals
 	sender
 	recorder
 	turns
@@ -65,7 +67,7 @@ func New(o Options, now time.Time) *State {
 	s := &State{
 		Options: o, now: now, started: now, calls: map[uint64]func(Result){}, reported: map[string]*alarm{}, book: quiet.New(o.Node, o.Flapping),
 		table: newTable(), waitingRoom: newWaitingRoom(), sender: newSender(), turns: newTurns(o.Node), lookout: newLookout(),
-		alerts: map[events.Check]events.Reported{},
+		alerts: map[events.Check]events.Reported{}, removals: newRemovals(),
 	}
 	s.told.Resume(now, s.Timing.Stuck)
 	s.recall(o.Journal)

@@ -137,7 +137,7 @@ func (s *State) wait(r *row, record *events.Waiting) {
 }
 
 func (s *State) planLastAttempt(g *group, r *row) {
-	s.set(&r.expiry, r.since.Add(s.Timing.GiveUp), func() { g.free = append(g.free, r); s.drain(g) })
+	s.set(&r.expiry, s.lastAttemptAt(r), func() { g.free = append(g.free, r); s.drain(g) })
 }
 
 func (s *State) groupOf(key groupKey) *group {
@@ -203,7 +203,7 @@ func (s *State) drain(g *group) {
 	for len(g.free) > 0 && g.out < portion && s.stopped.IsZero() {
 		r := g.free[0]
 		g.free = g.free[1:]
-		if r.group == g && r.hand == nil && (g.open || s.now.Sub(r.since) >= s.Timing.GiveUp) {
+		if r.group == g && r.hand == nil && (g.open || !s.now.Before(s.lastAttemptAt(r))) {
 			s.lead(r)
 		}
 	}

@@ -149,7 +149,7 @@ func (w *world) start(name string, disk []events.Told) {
 	n.State = New(Options{
 		Node: name, Server: "smtp", Flapping: quiet.FlapsAfter, Timing: DefaultTiming, Journal: disk,
 		Traits: func(to string) Traits {
-			return Traits{Apart: to == pager, Incidents: to == pager, NoPauses: to == pager || to == hook}
+			return Traits{Apart: to == pager, Incidents: to == pager, NoPauses: to == pager || to == hook, NeedsFile: to == hook}
 		},
 	}, w.now)
 	w.nodes = append(slices.DeleteFunc(w.nodes, func(o *node) bool { return o.Node == name }), n)
