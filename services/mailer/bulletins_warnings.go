@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -129,7 +130,12 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	if err != nil {
 		return time.Time{}, err
 	}
-	next = now.Add(ownWarningsEvery)
+	conflicts, next, err := m.lastingConflicts(ctx, now, c)
+	if err != nil {
+		return time.Time{}, err
+	}
+	own = append(own, conflicts...)
+	next = moment.Sooner(next, now.Add(ownWarningsEvery))
 	c.Alerts = alertsAmong(all)
 	left := leftToOperators(c)
 	latest := sync.OnceValue(func() map[events.Check]string { return m.latestWarnings(ctx, all) })
@@ -173,6 +179,24 @@ func (m *Mailer) ownWarnings(ctx context.Context, now time.Time, c *events.Catal
 		all = append(all, digest.Own(w.Key, w.Text, w.Remedy, w.Since, w.Noted))
 	}
 	return all, err
+}
+
+// lastingConflicts returns the warnings about conflicts between sources, and when the next one begins.
+func (m *Mailer) lastingConflicts(ctx context.Context, now time.Time, c events.Catalog) (all []digest.Finding, next time.Time, err error) {
+	record := store.NewConflicts(m.bus)
+	known, seq, err := record.Get(ctx)
+	if err != nil {
+		return nil, next, err
+	}
+	conflicts := digest.ConflictsIn(c, known, now)
+	if !maps.EqualFunc(conflicts.Since, known, time.Time.Equal) {
+		err = record.Put(ctx, conflicts.Since, seq)
+	}
+	if errors.Is(err, bus.ErrConflict) { // Another mailer was first, so its times count.
+		return m.lastingConflicts(ctx, now, c)
+	}
+	all, next = conflicts.Lasting(now)
+	return all, next, err
 }
 
 func alertsAmong(all []digest.Finding) map[events.Check]events.Reported {

@@ -288,3 +288,29 @@ func TestOperatorsAreWarnedOfExpiry(t *testing.T) {
 		}
 	}
 }
+
+// TestOperatorsAreWarnedOfAConflictThatLasts: a new one is only recorded.
+func TestOperatorsAreWarnedOfAConflictThatLasts(t *testing.T) {
+	t.Parallel()
+	b, in, now := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), time.Now()
+	for _, node := range []string{"git", "osaka-1"} {
+		err := b.PutContribution(t.Context(), events.Contribution{Node: node, Time: now, Recipients: []events.Recipient{
+			{Address: "new@example.com", Hosts: []string{node}}, {Address: "old@example.com", Hosts: []string{node}},
+			{Address: "ops@example.com", Warnings: events.WarningsNow, Operator: true},
+		}})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	record := store.NewConflicts(b)
+	if err := record.Put(t.Context(), map[string]time.Time{"conflict alert.d/old@example.com git osaka-1": now.Add(-2 * time.Hour)}, 0); err != nil {
+		t.Fatal(err)
+	}
+	start(t, b, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+	if text := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Text; !strings.Contains(text, "conflict in alert.d/old@") || strings.Contains(text, "new@") {
+		t.Errorf("the operator reads:\n%s", text)
+	}
+	if since, _, err := record.Get(t.Context()); err != nil || len(since) != 2 {
+		t.Errorf("the record has %v: %v", since, err)
+	}
+}
