@@ -41,7 +41,8 @@ type addCmd struct {
 // Help is shown under the command's flags.
 func (addCmd) Help() string {
 	var b strings.Builder
-	b.WriteString("Creates a file for each check in hosts.d/HOST of the configuration folder. It changes no file that exists.\n\nIncluded tests:\n\n")
+	b.WriteString("Creates a file for each check in hosts.d/HOST of the configuration folder. It changes no file that exists.\n")
+	b.WriteString("If another source has one of the checks, such as an applied folder, it creates nothing.\n\nIncluded tests:\n\n")
 	for _, p := range plugins.All() {
 		fmt.Fprintf(&b, "    %-9s %s\n", p.Name, p.Does)
 	}
@@ -68,6 +69,9 @@ func (c addCmd) Run(a *app) error {
 	}
 	if c.Beat != (beatFlags{}) {
 		return c.addBeat(a, &e)
+	}
+	if err := c.refuseTaken(a, &e); err != nil {
+		return err
 	}
 	runs, nodes := map[string]string{}, a.nodesUp()
 	for _, test := range c.Tests {

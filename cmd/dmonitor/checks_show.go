@@ -48,6 +48,9 @@ func (i *inventory) show(a *app, asJSON bool, check events.Check, now time.Time)
 	dir := os.DirFS(i.env.Config)
 	v.Settings = settingsOf(i.Catalog, check, func(file string, edited time.Time) (map[string]int, bool) { return confdir.Lines(dir, file, edited) })
 	v.Notified = view.Whom(i.Catalog, i.Silences, check, now.Truncate(time.Millisecond))
+	if i.Board != nil && isOnNode(&i.env) && hasDerivedAddress(d) {
+		a.provideBeatSecret(&i.env)
+	}
 	var err error
 	if v.Beats, err = i.heartbeat(a, d, now); err != nil {
 		return err

@@ -2,23 +2,15 @@ package main
 
 import (
 	"bytes"
-	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/pkg/beat"
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
-	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -35,6 +27,9 @@ func (c addCmd) addBeat(a *app, e *proc.Env) error {
 	if err != nil {
 		return err
 	}
+	if err := c.refuseTaken(a, e); err != nil {
+		return err
+	}
 	secret, err := a.beatSecretOrNew(e)
 	if err != nil {
 		return err
@@ -49,11 +44,11 @@ func (c addCmd) addBeat(a *app, e *proc.Env) error {
 	for _, check := range done.Existing {
 		fmt.Fprintf(a.stdout, "%s has a file already, which is unchanged: %s\n", check.Check, filepath.Join(e.Config, check.File))
 	}
-	if len(done.Created) == 0 {
-		return exitIf(true)
-	}
 	if err := secret.create(a.stdout, e); err != nil {
 		return err
+	}
+	if len(done.Created) == 0 {
+		return exitIf(true)
 	}
 	var at []beat.Entrance
 	if e.BusURL != "" || runsHere(e) {
@@ -114,58 +109,4 @@ func inZone(s *beat.Schedule) string {
 		return ", if the time zone of the job's host is " + words[len(words)-1]
 	}
 	return ""
-}
-
-// pingSecret is the secret from which the addresses of heartbeat checks are derived.
-type pingSecret struct {
-	value   events.SecretValue
-	unknown error // the cluster has one, but this command can't read it
-	isNew   bool  // its file must be created
-}
-
-// beatSecretOrNew returns the cluster's secret, or a new one if it surely has none: a second one would break crontabs.
-func (a *app) beatSecretOrNew(e *proc.Env) (s pingSecret, err error) {
-	var all []events.Contribution
-	if e.BusURL != "" || runsHere(e) {
-		all, err = a.contributions()
-	} else {
-		all, err = bus.RememberedIn(e.Data)
-	}
-	_, own := os.Lstat(filepath.Join(e.Config, confdir.SecretsDir, events.BeatSecret))
-	published := slices.ContainsFunc(all, func(c events.Contribution) bool {
-		return slices.ContainsFunc(c.Secrets, func(s events.Secret) bool { return s.Name == events.BeatSecret })
-	})
-	switch {
-	case published || !errors.Is(own, fs.ErrNotExist):
-		ring, _ := e.LoadKey() // Without it, the file on this host counts.
-		s.value, s.unknown = proc.OpenSecret(events.Merge(all), events.BeatSecret, ring, e.Config)
-		return s, nil
-	case err != nil:
-		return s, hintError{
-			fmt.Errorf("nothing was created: can't find out whether another node has %s/%s: %w", confdir.SecretsDir, events.BeatSecret, err),
-			"run the command as root on a node whose cluster is up, or copy that file to this host",
-		}
-	}
-	return pingSecret{value: events.NewSecretValue(rand.Text() + rand.Text()), isNew: true}, nil
-}
-
-// create writes the file of a new secret.
-func (s pingSecret) create(w io.Writer, e *proc.Env) error {
-	if !s.isNew {
-		return nil
-	}
-	dir := filepath.Join(e.Config, confdir.SecretsDir)
-	err := os.Mkdir(dir, 0o750)
-	if err == nil && letGroupRead(dir) != "" {
-		err = os.Chmod(dir, 0o750) //nolint:gosec // a folder
-	}
-	file := filepath.Join(dir, events.BeatSecret)
-	if err == nil || errors.Is(err, fs.ErrExist) {
-		err = folder.Create(file, []byte(s.value.Reveal()+"\n"), 0o600)
-	}
-	if err != nil {
-		return hintError{fmt.Errorf("no address can be derived yet: %w", err), "write a random line of 32 characters into " + file + ", with mode 0640"}
-	}
-	fmt.Fprintf(w, "Created %s%s\n  the addresses of all jobs and the keys of senders of alerts are derived from it, so keep a copy\n", file, letGroupRead(file))
-	return nil
 }

@@ -88,13 +88,25 @@ func (c inboundCmd) Run(a *app) error {
 // newFileWait is how long a node may take to put a new file in force.
 const newFileWait = 3 * time.Second
 
-// catalog returns a configuration that has the sender. If the key of a file on this host must be derived, and the cluster has no secret
-// for that, it creates one, as `dmonitor add` does for the first heartbeat check.
-func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (catalog events.Catalog, _ error) {
-	isHere := func(name string) bool {
-		_, err := os.Stat(filepath.Join(e.Config, confdir.InboundDir, name))
-		return err == nil && events.ValidateTest(name) == nil
+// catalog returns a configuration that has the sender. If a key must be derived, and the cluster has no secret for that, it creates one.
+func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (events.Catalog, error) {
+	catalog, err := c.awaitSender(a, b, e)
+	if err != nil || catalog.Secrets[events.BeatSecret].Name != "" {
+		return catalog, err
 	}
+	needsSecret := func(in events.Inbound) bool {
+		isDerived := in.Secret+in.KeyHash == ""
+		return isDerived && (isOnNode(e) || hasSenderFile(e, in.Name))
+	}
+	if !slices.ContainsFunc(slices.Collect(maps.Values(catalog.Inbound)), needsSecret) {
+		return catalog, nil
+	}
+	a.provideBeatSecret(e)
+	return c.awaitSender(a, b, e) // Another node may have been first with the secret.
+}
+
+// awaitSender returns the merged configuration. If the sender has a new file on this host, it waits until that is in force.
+func (c inboundCmd) awaitSender(a *app, b *bus.Bus, e *proc.Env) (catalog events.Catalog, _ error) {
 	for began, again := time.Now(), time.Tick(newFileWait/20); ; <-again {
 		ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 		all, err := b.Contributions(ctx)
@@ -102,23 +114,17 @@ func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (catalog events.Cat
 			return catalog, logGone(err)
 		}
 		if catalog = events.Merge(all); c.Name == "" || catalog.Inbound[c.Name].Name != "" {
-			break
+			return catalog, nil
 		}
-		if !isHere(c.Name) || time.Since(began) > newFileWait {
-			return catalog, unknownSender(c.Name, catalog, e, isHere(c.Name))
-		}
-	}
-	derived := slices.ContainsFunc(slices.Collect(maps.Values(catalog.Inbound)), func(in events.Inbound) bool { return in.Secret+in.KeyHash == "" && isHere(in.Name) })
-	if derived && catalog.Secrets[events.BeatSecret].Name == "" {
-		secret, err := a.beatSecretOrNew(e)
-		if err == nil {
-			err = secret.create(a.stderr, e)
-		}
-		if err != nil {
-			fmt.Fprintf(a.stderr, "note: %v\n", err)
+		if isHere := hasSenderFile(e, c.Name); !isHere || time.Since(began) > newFileWait {
+			return catalog, unknownSender(c.Name, catalog, e, isHere)
 		}
 	}
-	return catalog, nil
+}
+
+func hasSenderFile(e *proc.Env, name string) bool {
+	_, err := os.Stat(filepath.Join(e.Config, confdir.InboundDir, name))
+	return err == nil && events.ValidateTest(name) == nil
 }
 
 func unknownSender(name string, c events.Catalog, e *proc.Env, isHere bool) error {

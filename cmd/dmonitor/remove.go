@@ -9,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/editor"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -22,7 +23,7 @@ type removeCmd struct {
 // Help is shown under the command's flags.
 func (removeCmd) Help() string {
 	return "Deletes the check's file in hosts.d of this node, and the check that was made on the page or by the API. Past outages stay.\n" +
-		"If a group or another node still defines a check, the command says where, and the exit code is 1."
+		"If a group or another source still defines a check, the command says where, and the exit code is 1."
 }
 
 // removal is one run of the command.
@@ -30,6 +31,7 @@ type removal struct {
 	*app
 	removeCmd
 	env     proc.Env
+	stopped bool // dmonitor doesn't run here, so checks from the page stay
 	removed int
 }
 
@@ -46,7 +48,9 @@ func (c removeCmd) Run(a *app) error {
 	var others []events.Contribution
 	var unknown error // The files can be removed without the cluster.
 	if e.BusURL == "" && !runsHere(&e) {
-		fmt.Fprintln(a.stdout, "note: dmonitor doesn't run here, so only this node's files are looked at")
+		fmt.Fprintln(a.stdout, "note: dmonitor doesn't run here, so only this node's files are removed")
+		r.stopped = true
+		others, _ = bus.RememberedIn(e.Data) // Without them, only this node's files are looked at.
 	} else if unknown = r.stored(); unknown == nil { // They go first. Otherwise one that a file has replaced would run for a moment.
 		others, unknown = a.contributions()
 	}
@@ -110,32 +114,21 @@ func (r *removal) files() error {
 	return err
 }
 
-// left says which of the checks a group or another node still defines, and reports whether there are any.
-func (r *removal) left(all []events.Contribution) (some bool) {
-	say := func(d events.Definition, s events.Source) {
-		remedy := "remove it there"
-		switch {
-		case s.Kind == events.SourceOld:
-			remedy = "first get the files back: " + source.RestoreCommand(s.Name, r.env.Config)
-		case s.Kind == events.SourceApplied:
-			remedy = "remove it from the folder that was applied, and apply that again"
-		case d.Group != "":
-			remedy = "take the host out of the group, or write \"off: true\" into " + confdir.HostsDir + "/" + d.Check.String()
-		}
-		fmt.Fprintf(r.stdout, "%s is still defined by %s on %s: %s\n", d.Check, confdir.FileOf(d), s.Name, remedy)
-		some = true
-	}
+// left says which of the checks a group or another source still defines, and reports whether there are any.
+func (r *removal) left(all []events.Contribution) bool {
+	var copies []source.Copy
 	for _, d := range confdir.FromGroups(r.env.Config, r.Target.check.Host) {
 		if r.means(d.Check) {
-			say(d, events.Source{Name: r.env.Node})
+			copies = append(copies, source.CopyOf(d, events.Source{Kind: events.SourceNode, Name: r.env.Node}))
 		}
 	}
-	for _, c := range all {
-		for _, d := range c.Checks {
-			if c.Node != r.env.Node && c.Node != events.StoreName && r.means(d.Check) {
-				say(d, c.About())
-			}
-		}
+	copies = append(copies, source.CopiesElsewhere(all, r.env.Node, r.means)...)
+	copies = slices.DeleteFunc(copies, func(c source.Copy) bool {
+		wasRemoved := c.Source.Kind == events.SourcePage && !r.stopped
+		return c.Off || wasRemoved
+	})
+	for _, c := range copies {
+		fmt.Fprintf(r.stdout, "%s is still defined %s: %s\n", c.Check, c.Where(), c.HowToRemove(r.env.Config))
 	}
-	return some
+	return len(copies) > 0
 }

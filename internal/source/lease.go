@@ -16,11 +16,16 @@ const leaseTTL = 6 * time.Second
 // anybody else can begin, so do must use it for every write. It needs a majority and the cluster key; without a majority it waits until
 // ctx ends.
 func Exclusively(ctx context.Context, b *bus.Bus, do func(ctx context.Context) error) error {
+	return holding(ctx, b, events.LeaseApply, do)
+}
+
+// holding is Exclusively with any lease.
+func holding(ctx context.Context, b *bus.Bus, lease string, do func(ctx context.Context) error) error {
 	competing, stop := context.WithCancel(ctx)
 	defer stop()
 	var ran bool
 	var result error
-	err := b.HoldLease(competing, events.LeaseApply, events.LeaseApply, leaseTTL, func(held context.Context, _ uint64) error {
+	err := b.HoldLease(competing, lease, lease, leaseTTL, func(held context.Context, _ uint64) error {
 		if ran {
 			return nil
 		}

@@ -1,0 +1,65 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Jobs and senders keep what was derived from secrets.d/ping, so a cluster must never get a second one.
+
+const (
+	// leasePing is held from the last look at the sources until the new file is published. It isn't the lease of Exclusively, because an
+	// apply may need the secret.
+	leasePing = "ping"
+	// publishWait is how long a node may take to publish a new file.
+	publishWait = 10 * time.Second
+	publishPoll = 100 * time.Millisecond
+)
+
+// ErrUnpublished means that a file was written, and no source has it yet.
+var ErrUnpublished = errors.New("no node has published the file yet")
+
+// HasPing reports whether any source has secrets.d/ping.
+func HasPing(all []events.Contribution) bool {
+	isPing := func(s events.Secret) bool { return s.Name == events.BeatSecret }
+	return slices.ContainsFunc(all, func(c events.Contribution) bool { return slices.ContainsFunc(c.Secrets, isPing) })
+}
+
+// CreatePing calls write, unless a source has secrets.d/ping, and returns the sources once one of them has it. Write has to put that file
+// into the folder of a running node. Of several callers on any nodes, only one writes. It needs a majority and the cluster key.
+func (s Shelf) CreatePing(ctx context.Context, write func() error) (all []events.Contribution, _ error) {
+	err := holding(ctx, s.bus, leasePing, func(ctx context.Context) (err error) {
+		if all, err = s.Sources(ctx); err != nil {
+			return fmt.Errorf("find out whether another node has the secret %s: %w", events.BeatSecret, err)
+		}
+		if HasPing(all) {
+			return nil
+		}
+		if err := write(); err != nil {
+			return err
+		}
+		all, err = s.awaitPing(ctx)
+		return err
+	})
+	return all, err
+}
+
+func (s Shelf) awaitPing(ctx context.Context) ([]events.Contribution, error) {
+	ctx, stop := context.WithTimeout(ctx, publishWait)
+	defer stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil, ErrUnpublished
+		case <-time.After(publishPoll):
+		}
+		if all, err := s.Sources(ctx); err == nil && HasPing(all) {
+			return all, nil
+		}
+	}
+}
