@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -35,11 +36,29 @@ func entrancesIn(answers []beat.Answer, b *bus.Bus) (all []beat.Entrance) {
 	}
 	slices.SortFunc(answers, func(a, b beat.Answer) int { return cmp.Or(rank(a)-rank(b), strings.Compare(a.Node, b.Node)) })
 	for _, a := range answers {
-		if a.Entrance.URL != "" && !slices.Contains(all, a.Entrance) && (!a.Entrance.Local || len(all) == 0) {
+		if addsANode(a.Entrance, all) {
 			all = append(all, a.Entrance)
 		}
 	}
 	return all
+}
+
+// addsANode reports whether a job that has some entrances reaches another node with one more. Loopback addresses count only if there are no
+// others, and only if their hosts differ: then the nodes share one machine.
+func addsANode(next beat.Entrance, has []beat.Entrance) bool {
+	if next.URL == "" || slices.Contains(has, next) {
+		return false
+	}
+	rulesItOut := func(one beat.Entrance) bool { return !one.Local || hostOfEntrance(one) == hostOfEntrance(next) }
+	return !next.Local || !slices.ContainsFunc(has, rulesItOut)
+}
+
+func hostOfEntrance(e beat.Entrance) string {
+	u, err := url.Parse(e.URL)
+	if err != nil {
+		return ""
+	}
+	return u.Hostname()
 }
 
 // beatAddresses returns the address of a heartbeat check at each entrance, and what people must know about them. unknown is why there is
@@ -60,7 +79,7 @@ func beatAddresses(e *proc.Env, at []beat.Entrance, secret events.SecretValue, u
 
 // addressesFor returns at least one address of a node, without a path, and what people must know about it. who reports there.
 func addressesFor(who string, e *proc.Env, at []beat.Entrance) (addresses []string, note string) {
-	if len(at) == 0 {
+	if len(at) == 0 || at[0].Local {
 		e = new(withPageInFiles(*e))
 	}
 	switch base, local := e.BeatsURL(); {
@@ -70,9 +89,12 @@ func addressesFor(who string, e *proc.Env, at []beat.Entrance) (addresses []stri
 	default:
 		at = []beat.Entrance{{URL: base, Local: local}}
 	}
-	if at[0].Local {
+	switch {
+	case at[0].Local && e.PublicListen != "":
+		note = "only this machine reaches that address; if a proxy passes " + who + " on, write its address into cluster.yaml as public_url"
+	case at[0].Local:
 		note = "only this machine reaches that address; for " + who + ` on other hosts write public_listen: ":8081" into cluster.yaml`
-	} else if len(at) > 1 {
+	case len(at) > 1:
 		note = "these addresses name single machines; public_url in cluster.yaml gives " + who + " one that outlives them"
 	}
 	for _, one := range at {
