@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/internal/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -53,5 +54,12 @@ func TestMissedCallIsNoProblemOnceSomebodyIsReached(t *testing.T) {
 		if found := s.findNotices(now); len(found) != c.want {
 			t.Errorf("%s: got %+v", name, found)
 		}
+	}
+}
+
+func TestARemovedRecipientIsNoProblem(t *testing.T) {
+	s := Status{Failed: []events.Delivery{{Outcome: events.Failed, Recipient: "slack/ops", Answer: delivery.RecipientRemoved}}}
+	if found := s.findNotices(time.Time{}); len(found) > 0 {
+		t.Errorf("status lists %+v", found)
 	}
 }

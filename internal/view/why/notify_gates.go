@@ -51,9 +51,9 @@ func (m *incident) wanted() Gate {
 	case m.Definition != nil && m.Definition.NoRecipients && !notified:
 		return Gate{State: Stopped, Why: `nobody is wanted: its file says "recipients: none"`}
 	case len(m.Recipients) == 0 && !m.toOperators() && !notified:
-		return Gate{State: Stopped, Why: "it has no recipients: no file in alert.d matches, and the check names none"}
+		return Gate{State: Stopped, Why: "it has no recipients: no file in alert.d matches, and the check names none" + m.removedRecipients()}
 	case len(due) == 0 && !notified && later != "":
-		g.State, g.Why, g.lead = Stopped, later, "not notified"
+		g.State, g.Why, g.lead = Stopped, later+m.removedRecipients(), "not notified"
 		g.more = m.ahead()
 		if m.closed == nil {
 			g.lead = "not notified so far"
@@ -78,6 +78,15 @@ func (m *incident) wanted() Gate {
 	g.Why += m.acknowledgement(mine)
 	g.more = m.ahead()
 	return g
+}
+
+// removedRecipients says whose notifications were given up because they were removed. The last gate says that, too, if it is reached.
+func (m *incident) removedRecipients() string {
+	removed := slices.DeleteFunc(m.sendings(events.Failed), func(d events.Delivery) bool { return !delivery.ToRemoved(&d) })
+	if len(removed) == 0 {
+		return ""
+	}
+	return "; " + gaveUp(recipients(removed), &removed[len(removed)-1])
 }
 
 // dueAfterCover reports whether what suppressed the outage has ended, and a notification has failed since or is in the queue.

@@ -209,6 +209,14 @@ var stopped = []scenario{
 		why.Wanted, "not notified: it has no recipients: no file in alert.d matches, and the check names none",
 	},
 	{
+		"its only recipient was removed", declared(), func(e *why.Evidence) {
+			e.Recipients = nil
+			e.Deliveries = []events.Delivery{delivery(events.Failed, "slack/ops", "the recipient was removed from the configuration", 9)}
+		},
+		why.Wanted, "not notified: it has no recipients: no file in alert.d matches, and the check names none; " +
+			"gave up the notification to slack/ops after 3 attempts (the recipient was removed from the configuration)",
+	},
+	{
 		"its file wants nobody", declared(), func(e *why.Evidence) { e.Recipients, e.Definition.NoRecipients = nil, true },
 		why.Wanted, `not notified: nobody is wanted: its file says "recipients: none"`,
 	},
