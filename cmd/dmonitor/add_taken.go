@@ -22,8 +22,12 @@ func (c addCmd) refuseTaken(a *app, e *proc.Env) error {
 		own, _ := confdir.FilesOf(e.Config, check) // After an error, Add says what is wrong with the folder.
 		return len(own) == 0
 	}
-	copies := source.CopiesElsewhere(a.knownSources(e), e.Node, isNew)
+	all, sure := a.knownSources(e)
+	copies := source.CopiesElsewhere(all, e.Node, isNew)
 	if len(copies) == 0 {
+		if !sure { // People must be able to add a check while the cluster is down.
+			fmt.Fprintln(a.stderr, "note: the cluster can't be asked whether another source has the check; if one has, dmonitor status will show a conflict")
+		}
 		return nil
 	}
 	var places, remedies []string
@@ -54,18 +58,15 @@ func folderOfHost(host string) string {
 	return host
 }
 
-// knownSources returns the sources from the cluster, or else as this node has read them last. People must be able to add a check while the
-// cluster is down, so it only prints a note if they may have changed since.
-func (a *app) knownSources(e *proc.Env) []events.Contribution {
+// knownSources returns the sources from the cluster, or else as this node has read them last. Then they are sure only if no other node can
+// have changed them since.
+func (a *app) knownSources(e *proc.Env) (all []events.Contribution, sure bool) {
 	isUp := e.BusURL != "" || runsHere(e)
 	if isUp {
 		if all, err := a.contributions(); err == nil {
-			return all
+			return all, true
 		}
 	}
-	all, _ := bus.RememberedIn(e.Data) // Without them, the note below is all that can be done.
-	if isUp || hasOtherNodes(e) {
-		fmt.Fprintln(a.stderr, "note: the cluster can't be asked whether another source has the check; if one has, dmonitor status will show a conflict")
-	}
-	return all
+	all, _ = bus.RememberedIn(e.Data) // Not everybody who may add a check may read that.
+	return all, !isUp && !hasOtherNodes(e)
 }

@@ -10,12 +10,10 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Jobs and senders keep what was derived from secrets.d/ping, so a cluster must never get a second one.
+// Jobs and senders keep what was derived from secrets.d/ping, so a cluster must never get a second one. Its lease isn't that of
+// Exclusively, because an apply may need the secret.
 
 const (
-	// leasePing is held from the last look at the sources until the new file is published. It isn't the lease of Exclusively, because an
-	// apply may need the secret.
-	leasePing = "ping"
 	// publishWait is how long a node may take to publish a new file.
 	publishWait = 10 * time.Second
 	publishPoll = 100 * time.Millisecond
@@ -33,7 +31,7 @@ func HasPing(all []events.Contribution) bool {
 // CreatePing calls write, unless a source has secrets.d/ping, and returns the sources once one of them has it. Write has to put that file
 // into the folder of a running node. Of several callers on any nodes, only one writes. It needs a majority and the cluster key.
 func (s Shelf) CreatePing(ctx context.Context, write func() error) (all []events.Contribution, _ error) {
-	err := holding(ctx, s.bus, leasePing, func(ctx context.Context) (err error) {
+	err := holding(ctx, s.bus, events.LeasePing, func(ctx context.Context) (err error) {
 		if all, err = s.Sources(ctx); err != nil {
 			return fmt.Errorf("find out whether another node has the secret %s: %w", events.BeatSecret, err)
 		}

@@ -17,7 +17,7 @@ import (
 func (l *lease) hold(ctx context.Context, since time.Time, lead func(context.Context, uint64) error) {
 	fence, log := l.rev, &l.b.log
 	level := zerolog.InfoLevel
-	if l.name == events.LeaseApply { // Commands take it, and say themselves what they have done.
+	if l.name == events.LeaseApply || l.name == events.LeasePing { // Commands take them, and say themselves what they have done.
 		level = zerolog.DebugLevel
 	}
 	log.WithLevel(level).Uint64("fence", fence).Msgf("took the lease %q", l.name)

@@ -92,6 +92,7 @@ const (
 	LeaseAnswers   = "answers"   // likewise, of the mailer that reads the answers to notifications
 	LeaseLogins    = "logins"    // likewise, of the mailer that asks services whether they accept the recipients' settings
 	LeaseApply     = "apply"     // likewise, of whoever applies or drops a source
+	LeasePing      = "ping"      // likewise, of whoever creates the file of BeatSecret
 )
 
 // JobsSubject returns the subject for jobs of one node.
