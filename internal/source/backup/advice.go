@@ -113,5 +113,18 @@ func (c Contents) SettingsAdvice() (todo []string) {
 	if cluster.SMTPURL == "" {
 		todo = append(todo, "name the mail server, if it isn't localhost: the backup has no smtp_url in cluster.yaml")
 	}
+	if c.hasReporters() && cluster.PublicListen == "" && cluster.HTTPS == nil {
+		todo = append(todo, "open the port to which jobs and senders of alerts report: the backup has no public_listen in cluster.yaml")
+	}
 	return append(todo, "put back what you had in /etc/default/dmonitor, and switch on dmonitor-backup.timer: a backup has neither")
+}
+
+// hasReporters reports whether jobs or other tools send requests to the nodes.
+func (c Contents) hasReporters() bool {
+	for _, d := range c.Catalog.Checks {
+		if d.Plugin == events.BeatPlugin {
+			return true
+		}
+	}
+	return len(c.Catalog.Inbound) > 0
 }

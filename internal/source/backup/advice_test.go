@@ -34,3 +34,21 @@ func TestAdvice(t *testing.T) {
 		}
 	}
 }
+
+// What only a variable may have said is named, if something needs it.
+func TestSettingsAdvice(t *testing.T) {
+	t.Parallel()
+	job := map[events.Check]events.Definition{{Host: "db", Test: "backup"}: {Run: events.Run{Plugin: events.BeatPlugin}}}
+	for _, c := range []struct {
+		catalog events.Catalog
+		want    []string
+	}{
+		{events.Catalog{}, []string{"smtp_url", "/etc/default"}},
+		{events.Catalog{Checks: job, Cluster: &events.Cluster{SMTPURL: "smtp://m"}}, []string{"public_listen", "/etc/default"}},
+		{events.Catalog{Checks: job, Cluster: &events.Cluster{SMTPURL: "smtp://m", HTTPS: &events.HTTPS{}}}, []string{"/etc/default"}},
+	} {
+		if got := (Contents{Catalog: c.catalog}).SettingsAdvice(); !slices.EqualFunc(got, c.want, strings.Contains) {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
