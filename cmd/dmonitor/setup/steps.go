@@ -231,7 +231,7 @@ func (s *Setup) revoke(ctx context.Context, on *plan.Place, name string) error {
 	})
 }
 
-// forget has no --yes, so the node refuses if no check or no recipient would be left.
+// forget has no --yes, so the node refuses a change that does damage. It tries again, because the copied files may not be in force yet.
 func (s *Setup) forget(ctx context.Context, m *machine, name string, prober bool) error {
 	return await(ctx, 0, func() error {
 		a, err := m.run(ctx, `out=$(dmonitor nodes forget -- "$1" 2>&1) || { printf '%s\n' "$out" >&2; exit 1; }
