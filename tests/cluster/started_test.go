@@ -87,7 +87,7 @@ func TestGettingStarted(t *testing.T) {
 				continue
 			}
 			here := strings.NewReplacer(slices.Concat(names, []string{
-				"/etc/dmonitor", n.Etc(), "/etc/default/dmonitor", n.Etc() + ".default", "=:8081", "=" + n.Addr + ":8081", "/KEY/", "/" + key + "/",
+				"/etc/dmonitor", n.Etc(), "/KEY/", "/" + key + "/",
 			})...)
 			if m := regexp.MustCompile(`/ping/(\w+)/`).FindStringSubmatch(enter(t, n, c, here)); m != nil {
 				key = m[1]
@@ -116,8 +116,7 @@ func enter(t *testing.T, n *rig.Node, c typed, here *strings.Replacer) (output s
 	defer func() { t.Logf("%s# %s\n%s", c.on, c.command, output) }()
 	rig.Until(t, c.command+" prints what the page shows", func() bool {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", here.Replace(c.command))
-		// Only the service reads /etc/default/dmonitor.
-		cmd.Env = append(n.Environ(), "DMONITOR_PUBLIC_LISTEN=", "PATH="+filepath.Dir(rig.Binary(t))+":"+os.Getenv("PATH"))
+		cmd.Env = append(n.Environ(), "PATH="+filepath.Dir(rig.Binary(t))+":"+os.Getenv("PATH"))
 		out, err := cmd.CombinedOutput()
 		output = string(out)
 		ok := matches(shown, output) && (err == nil || strings.Contains(strings.Join(shown, ""), "DOWN"))
@@ -133,16 +132,6 @@ func enter(t *testing.T, n *rig.Node, c typed, here *strings.Replacer) (output s
 func standIn(t *testing.T, n *rig.Node, command string) {
 	t.Helper()
 	if command == "systemctl restart dmonitor" {
-		settings, err := os.ReadFile(n.Etc() + ".default")
-		if err == nil { // The first start has no settings.
-			n.Stop()
-		} else if !os.IsNotExist(err) {
-			t.Fatal(err)
-		}
-		for line := range strings.FieldsSeq(string(settings)) {
-			name, value, _ := strings.Cut(line, "=")
-			n.Set(name, value)
-		}
 		n.Start()
 		return
 	}
