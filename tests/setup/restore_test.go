@@ -46,9 +46,10 @@ func TestReplaceAndRestore(t *testing.T) {
 	t.Log("With a second site, two must agree.")
 	out := w.setup(0, three, "tokyo: remove setup's line", "fra: copy DMONITOR_HEARTBEAT_URL, DMONITOR_PUBLIC_LISTEN from tokyo", "apply the source git again")
 	const shared = "DMONITOR_PUBLIC_LISTEN=:8081 DMONITOR_HEARTBEAT_URL=http://127.0.0.1:8080/healthz?hunter2\n"
-	if got := nyc.run(variables); got != shared || strings.Contains(out+tokyo.run(variables), "AGREE=1 DMONITOR") || strings.Contains(out, "hunter2") {
-		t.Fatalf("nyc has %q; or tokyo still decides alone; or setup has shown a value", got)
+	if got := nyc.run(variables); got != shared || strings.Contains(out, "hunter2") {
+		t.Fatalf("nyc has %q, or setup has shown a value", got)
 	}
+	tokyo.run("! grep -e '^DMONITOR_AGREE' -e 'dmonitor setup' /etc/default/dmonitor")
 	contains(t, tokyo.run("dmonitor apply repo"), "agree 2")
 
 	t.Log("An empty machine replaces the node that has the files.")
@@ -84,7 +85,4 @@ func TestReplaceAndRestore(t *testing.T) {
 	oslo.wantNoWarning()
 	w.Host.Down()
 	w.awaitMails("DOWN web", 1)
-	for _, mail := range w.Inbox.Mails() {
-		t.Log("mail:", mail.Subject)
-	}
 }
