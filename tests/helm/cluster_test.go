@@ -99,15 +99,28 @@ func (r *release) edit(more string, succeeds bool, parts ...string) {
 	if r.upgrade(more) {
 		r.t.Error("the edit would restart the pods")
 	}
-	log, ok := r.startJob()()
+	log, ok := r.startJob("apply")()
 	if wantAll(r.t, log, parts...); ok != succeeds {
 		r.t.Errorf("the job has succeeded: %v; its log:\n%s", ok, log)
 	}
 }
 
+// checksVariables runs the hook that comes before everything else, so nothing but its job is stored.
+func (r *release) checksVariables(more string, succeeds bool, part string) {
+	r.t.Helper()
+	const name = "Job/dmonitor-check-env"
+	r.store(objects{name: render(r.t, r.with(more)...)[name]})
+	log, ok := r.startJob("check-env")()
+	if wantAll(r.t, log, part); ok != succeeds {
+		r.t.Errorf("the job has succeeded: %v; its log:\n%s", ok, log)
+	}
+}
+
 func (r *release) install() {
+	r.checksVariables("env: {DMONITOR_INTERVAL: 30}", false, "DMONITOR_INTERVAL")
+	r.checksVariables("", true, "are valid")
 	r.store(render(r.t, r.with()...))
-	wait := r.startJob() // Without --wait, Helm starts it before any node is up.
+	wait := r.startJob("apply") // Without --wait, Helm starts it before any node is up.
 	r.eventually("the job's first attempt", func() bool { return r.log("apply", "all") != "" })
 	docker(r.t, "pause", r.container("apply")) // With --wait, the pods have to be ready without it.
 	first := r.startNode(0)

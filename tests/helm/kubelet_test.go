@@ -163,19 +163,19 @@ func (c *cluster) remove(name string) {
 	delete(c.pods, name)
 }
 
-// startJob starts the hook. The function waits for it, and returns its log and whether it has succeeded.
-func (c *cluster) startJob() func() (string, bool) {
+// startJob starts a hook, such as apply. The function waits for it, and returns its log and whether it has succeeded.
+func (c *cluster) startJob(name string) func() (string, bool) {
 	c.t.Helper()
-	c.start("apply", c.stored["Job/dmonitor-apply"].Spec.Template.Spec)
+	c.start(name, c.stored["Job/dmonitor-"+name].Spec.Template.Spec)
 	return func() (string, bool) {
 		c.t.Helper()
 		var state string
 		c.eventually("the end of the job", func() bool {
-			state = docker(c.t, "inspect", "-f", "{{.State.Status}} {{.State.ExitCode}}", c.container("apply"))
+			state = docker(c.t, "inspect", "-f", "{{.State.Status}} {{.State.ExitCode}}", c.container(name))
 			return strings.HasPrefix(state, "exited")
 		})
-		defer c.remove("apply")
-		return c.log("apply", "all"), state == "exited 0\n"
+		defer c.remove(name)
+		return c.log(name, "all"), state == "exited 0\n"
 	}
 }
 
