@@ -12,13 +12,14 @@ config: {}
 apply:
   # false: the chart applies nothing, because the configuration comes from elsewhere.
   enabled: true
-  # true: this upgrade may remove more than a quarter of the checks, or the last recipient. Give it with --set, so that it counts once.
+  # true: this upgrade may do damage, such as removing many checks, or their recipients. Give it with --set, so that it counts once.
   removeMuch: false
 
 # A Secret of yours with the entry cluster.key. Without one, Helm creates a key. With "helm template" or Argo CD you need one.
 existingSecret: ""
 
-# A Secret of yours whose entries are the files of secrets.d. The default is the name of the pods and "-secrets". It may come later.
+# A Secret of yours whose entries are the files of secrets.d. The default is the name of the pods and "-secrets". It may come after the
+# installation, but before an upgrade that names a new secret.
 secretsFrom: ""
 
 replicas: 3

@@ -51,7 +51,14 @@ spec:
             - |
               trap 'exit 3' TERM
               cd /config
-              until dmonitor apply . --as helm {{- if .Values.apply.removeMuch }} --yes {{- end }}; do
+              apply() {
+                sources=$(dmonitor config list --json) || return
+                yes={{ if .Values.apply.removeMuch }}--yes{{ end }}
+                # A new cluster has nothing to damage, and its Secret may come later.
+                grep -Eq '"(checks|recipients)": *[1-9]' <<<"$sources" || yes=--yes
+                dmonitor apply . --as helm $yes
+              }
+              until apply; do
                 code=$?
                 [ $code = 3 ] || exit $code
                 sleep 3
