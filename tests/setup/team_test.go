@@ -36,6 +36,10 @@ func TestTeam(t *testing.T) {
 	// The example differs in two places: our authority stands in for Let's Encrypt, and Ann's turn has just begun.
 	s.mustRun("echo 'acme_url: " + acmeURL + "' >>cluster.yaml")
 	s.mustRun("sed -i 's/2026-11-02/" + time.Now().AddDate(0, 0, -2).Format(time.DateOnly) + "/' oncall.d/ops")
+	s.typeUpTo("git push")
+	for _, m := range nodes { // People take longer to store the token than the nodes to hear of people.d/ci.
+		s.await("you", curlAt(m)+withToken("ci")+"https://monitor.example.com/api/v1/status", "{")
+	}
 	s.typeUpTo("git rm")
 	if out := s.mustRun(s.job("check")); strings.Count(out, "\n") > 1 {
 		t.Errorf("validate has notes on the example:\n%s", out)
@@ -162,14 +166,20 @@ func (s *team) wantAllWell() {
 	heartbeats := s.outside.Heartbeats.Load()
 	for _, m := range s.machines {
 		s.await(m.hostname(), "dmonitor status", "dmonitor itself: OK (3 of 3 nodes up")
-		curl := "curl -fsS --connect-to ::" + m.Name + ": "
-		s.await("you", curl+"https://status.example.com/", "Example Shop")
-		s.await("you", curl+`-H "Authorization: Bearer $(cat ~/vault/prometheus-token)" https://monitor.example.com/metrics`, "dmonitor_build_info")
+		s.await("you", curlAt(m)+"https://status.example.com/", "Example Shop")
+		s.await("you", curlAt(m)+withToken("prometheus")+"https://monitor.example.com/metrics", "dmonitor_build_info")
 	}
 	mails := len(s.outside.Mail.All())
 	s.await("tokyo", "dmonitor notify --test carol@example.com", "delivered")
 	s.outside.Mail.Wait(s.t, mails+len(s.machines))
 	s.eventually("an outgoing heartbeat", func() bool { return s.outside.Heartbeats.Load() > heartbeats })
+}
+
+// curlAt begins a command that asks one node, whatever the name in the address.
+func curlAt(m *machine) string { return "curl -fsS --connect-to ::" + m.Name + ": " }
+
+func withToken(name string) string {
+	return `-H "Authorization: Bearer $(cat ~/vault/` + name + `-token)" `
 }
 
 // await repeats a command until it succeeds, and prints a text.
