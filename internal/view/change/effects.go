@@ -30,14 +30,13 @@ func (p pair) overall() []string {
 }
 
 func (p pair) recipient(address string, action Action) []string {
-	old, next := p.before.Recipient(address), p.after.Recipient(address)
 	switch action {
 	case Added:
-		return []string{fmt.Sprintf("%s is notified of %s", address, events.Count(checksOf(p.after, &next), "check"))}
+		return []string{fmt.Sprintf("%s is notified of %s", address, events.Count(checksOf(p.after, address), "check"))}
 	case Removed:
 		return p.removedRecipient(address)
 	default:
-		if was, is := checksOf(p.before, &old), checksOf(p.after, &next); was != is {
+		if was, is := checksOf(p.before, address), checksOf(p.after, address); was != is {
 			return []string{fmt.Sprintf("%s is notified of %s instead of %d", address, events.Count(is, "check"), was)}
 		}
 		return nil
@@ -88,11 +87,11 @@ func notifies(c *events.Catalog, address string) func(events.Check) bool {
 	}
 }
 
-// checksOf counts the checks of which a recipient with a file is notified.
-func checksOf(c *events.Catalog, r *events.Recipient) (n int) {
-	for check, d := range c.Checks {
-		alertDirDecides := len(d.Recipients) == 0 && !d.NoRecipients
-		if alertDirDecides && r.Wants(check) || has(d.Recipients, r.Address) {
+// checksOf counts the checks whose outages may reach an address.
+func checksOf(c *events.Catalog, address string) (n int) {
+	reaches := notifies(c, address)
+	for check := range c.Checks {
+		if reaches(check) {
 			n++
 		}
 	}
