@@ -119,9 +119,10 @@ func (s *team) runBackup(code int) {
 }
 
 // drill breaks the shop, the nightly job and something that Prometheus watches. Only one person's phone may get that, and the ends. Before
-// and afterwards, all is well.
+// and afterwards, all is well. Mail and the outgoing heartbeat work, too.
 func (s *team) drill(onCall string) {
 	s.t.Helper()
+	heartbeats := s.outside.Heartbeats.Load()
 	s.wantAllWell()
 	s.drills++
 	before, began, name := len(s.outside.Pushes()), time.Now(), fmt.Sprint("QueueFull", s.drills)
@@ -137,6 +138,11 @@ func (s *team) drill(onCall string) {
 	s.alert(name, began, time.Now())
 	s.awaitPushes(before, onCall, "UP", all)
 	s.wantAllWell()
+
+	mails := len(s.outside.Mail.All())
+	s.await("tokyo", "dmonitor notify --test "+onCall+"@example.com", "delivered")
+	s.outside.Mail.Wait(s.t, mails+len(s.machines))
+	s.eventually("an outgoing heartbeat", func() bool { return s.outside.Heartbeats.Load() > heartbeats })
 }
 
 // awaitPushes waits until the pushes after the first ones have said a word about each of some things.
@@ -160,19 +166,14 @@ func (s *team) awaitPushes(first int, to, word string, things []string) {
 	}
 }
 
-// wantAllWell wants OK from every node, with its certificates, its metrics and a mail; and an outgoing heartbeat.
+// wantAllWell wants OK from every node, and its status page and its metrics over HTTPS.
 func (s *team) wantAllWell() {
 	s.t.Helper()
-	heartbeats := s.outside.Heartbeats.Load()
 	for _, m := range s.machines {
 		s.await(m.hostname(), "dmonitor status", "dmonitor itself: OK (3 of 3 nodes up")
 		s.await("you", curlAt(m)+"https://status.example.com/", "Example Shop")
 		s.await("you", curlAt(m)+withToken("prometheus")+"https://monitor.example.com/metrics", "dmonitor_build_info")
 	}
-	mails := len(s.outside.Mail.All())
-	s.await("tokyo", "dmonitor notify --test carol@example.com", "delivered")
-	s.outside.Mail.Wait(s.t, mails+len(s.machines))
-	s.eventually("an outgoing heartbeat", func() bool { return s.outside.Heartbeats.Load() > heartbeats })
 }
 
 // curlAt begins a command that asks one node, whatever the name in the address.
