@@ -71,6 +71,7 @@
 //   - unanswered turn: a message by turn got no reply, and its sender has ended since. Nobody else knew of the attempt.
 //   - no journal: the sender's disk had failed, and it restarted before it could tell the others.
 //   - no disks: after a message by turn, all nodes died before any of them had a disk that works.
+//   - removed recipient: a message to somebody who has left the configuration for a minute is given up after a failed attempt.
 //   - stale warning: a frozen mailer sent a warning after its end. Warnings have no corrections, so the incident stays open.
 //
 // A message may be late, or missing (promises 3, 6, 7, 8 and 10):
