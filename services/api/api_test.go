@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -30,8 +31,8 @@ var backup = events.Check{Host: "db", Test: "backup"}
 
 type problems struct{ sync.Map }
 
-func (p *problems) Report(key string, _ events.Problem) { p.Store(key, true) }
-func (p *problems) Resolve(key string)                  { p.Delete(key) }
+func (p *problems) Report(key string, problem events.Problem) { p.Store(key, problem) }
+func (p *problems) Resolve(key string)                        { p.Delete(key) }
 
 // configure publishes heartbeat checks of the host db, with their ids by test.
 func configure(t *testing.T, b *bus.Bus, ids map[string]string) {
@@ -89,6 +90,25 @@ func request(k *Keeper, method, target string, body io.Reader) *httptest.Respons
 func verdict(k *Keeper, c events.Check) string {
 	r := k.Judge(context.Background(), events.Run{Check: c, Timeout: events.Millis(time.Minute)})
 	return string(r.Status) + " " + r.Output
+}
+
+// The hint names a check for which the command creates the secret: one without an id.
+func TestTheHintForAMissingPingNamesACommand(t *testing.T) {
+	t.Parallel()
+	b, reported := bustest.New(t, 1).Bus(0), &problems{}
+	configure(t, b, map[string]string{"archive": uuid, "backup": "", "export": ""})
+	k := New(Options{
+		Bus: b, Node: "fra", Data: t.TempDir(), Now: time.Now, Problems: reported, Reachable: func() bool { return true },
+		Secret: func(events.Catalog) (events.SecretValue, error) { return events.SecretValue{}, io.EOF },
+	})
+	c, err := b.Catalog(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	k.read(c)
+	if p, _ := reported.Load(problemKind + " secret"); !strings.Contains(fmt.Sprint(p), "dmonitor checks db/backup") {
+		t.Errorf("reported: %v", p)
+	}
 }
 
 func TestRequests(t *testing.T) {

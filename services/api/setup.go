@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -125,13 +126,31 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 		}
 	}
 	checks = slices.DeleteFunc(checks, func(c beat.Configured) bool { return s.unusable[c.Check] != "" })
-	if lacking == nil {
+	switch {
+	case lacking == nil:
 		k.o.Problems.Resolve(problemKind + " secret")
-	} else {
+	case !exists:
+		k.report("secret", "cron jobs can't report, because secrets.d/ping is missing",
+			"if it is lost, put your copy back; to create it, run as root on a node: dmonitor checks "+firstWithoutID(c, specs).String())
+	default:
 		k.report("secret", "this node can't receive the beats of heartbeat checks without an id: "+lacking.Error(),
 			"secrets.d/ping needs a random line, such as that of: openssl rand -hex 32")
 	}
 	return s, checks
+}
+
+// firstWithoutID returns the first heartbeat check, by name, whose address is derived from the secret.
+func firstWithoutID(c events.Catalog, specs beat.Specs) events.Check {
+	for _, check := range slices.SortedFunc(maps.Keys(c.Checks), events.Check.Compare) {
+		run := c.Checks[check].Run
+		if !beat.Is(run) {
+			continue
+		}
+		if spec, err := specs.Of(run); err == nil && spec.ID == "" {
+			return check
+		}
+	}
+	return events.Check{}
 }
 
 // secret returns the secret of the addresses; one that is too short comes with an error.
