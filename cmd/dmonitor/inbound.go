@@ -95,8 +95,7 @@ func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (events.Catalog, er
 		return catalog, err
 	}
 	needsSecret := func(in events.Inbound) bool {
-		isDerived := in.Secret+in.KeyHash == ""
-		return isDerived && (isOnNode(e) || hasSenderFile(e, in.Name))
+		return source.SenderNeedsPing(in) && (isOnNode(e) || hasSenderFile(e, in.Name))
 	}
 	if !slices.ContainsFunc(slices.Collect(maps.Values(catalog.Inbound)), needsSecret) {
 		return catalog, nil

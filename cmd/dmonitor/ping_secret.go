@@ -9,18 +9,15 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"github.com/dmonitor/dmonitor/internal/source"
-	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
-
-// pingFile is relative to the configuration folder.
-const pingFile = confdir.SecretsDir + "/" + events.BeatSecret
 
 // pingSecret is the secret from which the addresses of heartbeat checks and the keys of senders are derived.
 type pingSecret struct {
@@ -33,13 +30,13 @@ type pingSecret struct {
 // beatSecretOrNew returns the cluster's secret, or a new one if it surely has none: a second one would break crontabs.
 func (a *app) beatSecretOrNew(e *proc.Env) (pingSecret, error) {
 	all, unsure := a.sourcesForPing(e)
-	_, own := os.Lstat(filepath.Join(e.Config, pingFile))
+	_, own := os.Lstat(filepath.Join(e.Config, source.PingFile))
 	switch {
 	case source.HasPing(all) || !errors.Is(own, fs.ErrNotExist):
 		return openPing(e, all), nil
 	case unsure != nil:
 		return pingSecret{}, hintError{
-			fmt.Errorf("nothing was created: can't find out whether another node has %s: %w", pingFile, unsure),
+			fmt.Errorf("nothing was created: can't find out whether another node has %s: %w", source.PingFile, unsure),
 			"run the command as root on a node that is up, while more than half of the nodes run; or copy that file to this host",
 		}
 	}
@@ -94,7 +91,7 @@ func (s *pingSecret) create(w io.Writer, e *proc.Env) error {
 	all, err := source.NewShelf(b).CreatePing(ctx, func() error { return s.write(w, e) })
 	switch {
 	case errors.Is(err, source.ErrUnpublished):
-		fmt.Fprintf(w, "note: no node has published %s yet; until one has, don't create it on another node\n", pingFile)
+		fmt.Fprintf(w, "note: no node has published %s yet; until one has, don't create it on another node\n", source.PingFile)
 	case err != nil:
 		return err
 	case s.isNew:
@@ -109,16 +106,24 @@ func (s *pingSecret) write(w io.Writer, e *proc.Env) error {
 	if err == nil && letGroupRead(dir) != "" {
 		err = os.Chmod(dir, 0o750) //nolint:gosec // a folder
 	}
-	file := filepath.Join(e.Config, pingFile)
+	file := filepath.Join(e.Config, source.PingFile)
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		err = folder.Create(file, []byte(s.value.Reveal()+"\n"), 0o600)
 	}
 	if err != nil {
-		return hintError{fmt.Errorf("no address can be derived yet: %w", err), "write a random line of 32 characters into " + file + ", with mode 0640"}
+		return hintError{fmt.Errorf("no address can be derived yet: %w", err), pingByHand(file, err)}
 	}
 	s.isNew = false
 	fmt.Fprintf(w, "Created %s%s\n  the addresses of all jobs and the keys of senders of alerts are derived from it, so keep a copy\n", file, letGroupRead(file))
 	return nil
+}
+
+// pingByHand says what to do if the file can't be written.
+func pingByHand(file string, err error) string {
+	if errors.Is(err, syscall.EROFS) {
+		return "add the file ping, with a random line of 32 characters, to what is mounted as " + filepath.Dir(file) + "; in Kubernetes, that is a Secret"
+	}
+	return "write a random line of 32 characters into " + file + ", with mode 0640"
 }
 
 // provideBeatSecret creates the secret if no source has it, for a command that shows what is derived from it. A failure is only a note,
@@ -131,17 +136,8 @@ func (a *app) provideBeatSecret(e *proc.Env) {
 	if hinted, ok := errors.AsType[hintError](err); ok {
 		fmt.Fprintf(a.stderr, "note: %v; %s\n", err, hinted.hint)
 	} else if err != nil {
-		fmt.Fprintf(a.stderr, "note: can't create %s: %v\n", pingFile, err)
+		fmt.Fprintf(a.stderr, "note: can't create %s: %v\n", source.PingFile, err)
 	}
-}
-
-// hasDerivedAddress reports whether a check is a heartbeat check without an id of its own.
-func hasDerivedAddress(d events.Definition) bool {
-	if !beat.Is(d.Run) {
-		return false
-	}
-	spec, err := beat.SpecOf(d.Run)
-	return err == nil && spec.ID == ""
 }
 
 // isOnNode reports whether a command that has reached the cluster runs on a node, whose folder is a source.
@@ -149,8 +145,8 @@ func isOnNode(e *proc.Env) bool {
 	if e.BusURL == "" {
 		return true
 	}
-	ring, _ := e.LoadKey() // Only nodes can read it.
-	return ring != nil && e.BusCreds == ""
+	ring, _ := e.LoadKey() // An admin's own machine may have a copy.
+	return ring != nil && e.BusCreds == "" && runsHere(e)
 }
 
 // hasOtherNodes reports whether this machine is set up as one of several nodes.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,6 +20,21 @@ const (
 	publishWait = 10 * time.Second
 	publishPoll = 100 * time.Millisecond
 )
+
+// PingFile is relative to a configuration folder.
+const PingFile = confdir.SecretsDir + "/" + events.BeatSecret
+
+// CheckNeedsPing reports whether a check's address is derived from PingFile: it is a heartbeat check without an id of its own.
+func CheckNeedsPing(d events.Definition) bool {
+	if !beat.Is(d.Run) {
+		return false
+	}
+	spec, err := beat.SpecOf(d.Run)
+	return err == nil && spec.ID == ""
+}
+
+// SenderNeedsPing reports whether a sender's key is derived from PingFile.
+func SenderNeedsPing(in events.Inbound) bool { return in.Secret == "" && in.KeyHash == "" }
 
 // ErrUnpublished means that a file was written, and no source has it yet.
 var ErrUnpublished = errors.New("no node has published the file yet")

@@ -97,7 +97,9 @@ func (p *Process) keepPort(ctx context.Context, addr, key string, serve func(net
 func (p *Process) withTLS(c Certificates) http.Handler {
 	pages, public := p.withSites(p.hiding(func(*http.Request) bool { return false })), p.publicPages(nil)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, page, _ := c.Site(askedName(r)); page || r.URL.Path == metricsPath {
+		_, page, _ := c.Site(askedName(r))
+		isScrape := r.URL.Path == metricsPath && (r.Method == http.MethodGet || r.Method == http.MethodHead)
+		if page || isScrape {
 			pages.ServeHTTP(w, r)
 		} else {
 			public.ServeHTTP(w, r)

@@ -111,6 +111,27 @@ func TestTheHintForAMissingPingNamesACommand(t *testing.T) {
 	}
 }
 
+// A job that reports to the common name may reach any node next time, like one that has several addresses.
+func TestAJobWithTheCommonNameRoams(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	configure(t, b, map[string]string{"backup": ""})
+	now := time.Now()
+	file := events.Contribution{Node: "git", Time: now, Cluster: &events.Cluster{URL: "https://monitor.example.com", Edited: now}}
+	if err := b.PutContribution(t.Context(), file); err != nil {
+		t.Fatal(err)
+	}
+	k, _ := start(t, b, "fra", t.TempDir())
+	for host, want := range map[string]bool{"Monitor.example.com:8081": true, "fra.example.com": false} {
+		if w := request(k, http.MethodGet, "http://"+host+beat.Path([]byte(secret), backup), nil); w.Code != http.StatusOK {
+			t.Fatalf("%s: %d", host, w.Code)
+		}
+		if got := lastBeat(k).Roams; got != want {
+			t.Errorf("a beat to %s roams: %v", host, got)
+		}
+	}
+}
+
 func TestRequests(t *testing.T) {
 	b := bustest.New(t, 1).Bus(0)
 	configure(t, b, map[string]string{"backup": uuid, "start": "", "slug": "projectkey/nightly", "one": "same-id-twice", "two": "same-id-twice"})
@@ -286,4 +307,13 @@ func TestBacklogKeepsFailures(t *testing.T) {
 	if k.backlog.bytes > backlogBytes || k.backlog.lines[0].Note.Beats[0].Kind != beat.Failed {
 		t.Errorf("%d bytes wait", k.backlog.bytes)
 	}
+}
+
+// lastBeat returns the newest beat of a keeper that has one check.
+func lastBeat(k *Keeper) (last beat.Beat) {
+	k.locked(func() {
+		beats := k.book.Notes()[0].Beats
+		last = beats[len(beats)-1]
+	})
+	return last
 }

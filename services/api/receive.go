@@ -93,6 +93,9 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	if no != nil {
 		return no
 	}
+	if isCommonName(s.catalog.Cluster, r.Host) { // The job's next lookup may lead to any node.
+		b.Roams = true
+	}
 	if b.Kind == beat.Succeeded {
 		k.readAlerts(d, &b, body)
 	}
@@ -106,6 +109,16 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 		w.Header().Set(beat.AloneHeader, "true")
 	}
 	return nil
+}
+
+// isCommonName reports whether the host of a request, with or without a port, is the name that all nodes share.
+func isCommonName(c *events.Cluster, host string) bool {
+	common, err := url.Parse(c.CommonURL())
+	if err != nil || common.Host == "" {
+		return false
+	}
+	asked := url.URL{Host: host}
+	return strings.EqualFold(asked.Hostname(), common.Hostname())
 }
 
 // find returns the door of an address, and what follows the address. An address has two parts or one.

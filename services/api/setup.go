@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -131,7 +132,7 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 		k.o.Problems.Resolve(problemKind + " secret")
 	case !exists:
 		k.report("secret", "cron jobs can't report, because secrets.d/ping is missing",
-			"if it is lost, put your copy back; to create it, run as root on a node: dmonitor checks "+firstWithoutID(c, specs).String())
+			"if it is lost, put your copy back; to create it, run as root on a node: dmonitor checks "+firstNeedingPing(c).String())
 	default:
 		k.report("secret", "this node can't receive the beats of heartbeat checks without an id: "+lacking.Error(),
 			"secrets.d/ping needs a random line, such as that of: openssl rand -hex 32")
@@ -139,14 +140,10 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 	return s, checks
 }
 
-// firstWithoutID returns the first heartbeat check, by name, whose address is derived from the secret.
-func firstWithoutID(c events.Catalog, specs beat.Specs) events.Check {
+// firstNeedingPing returns the first heartbeat check, by name, whose address is derived from the secret.
+func firstNeedingPing(c events.Catalog) events.Check {
 	for _, check := range slices.SortedFunc(maps.Keys(c.Checks), events.Check.Compare) {
-		run := c.Checks[check].Run
-		if !beat.Is(run) {
-			continue
-		}
-		if spec, err := specs.Of(run); err == nil && spec.ID == "" {
+		if source.CheckNeedsPing(c.Checks[check]) {
 			return check
 		}
 	}

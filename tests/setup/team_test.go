@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -71,9 +72,22 @@ func TestTeam(t *testing.T) {
 	s.typeTheRest()
 	s.drill("bob")
 
+	s.wantNoWarning()
+}
+
+// wantNoWarning wants that nobody was warned of what setup repairs itself.
+func (s *team) wantNoWarning() {
+	var titles []string
 	for _, p := range s.outside.Pushes() {
-		if strings.Contains(p.Title, "WARNING") {
-			t.Errorf("%s was warned: %s\n%s", p.Topic, p.Title, p.Message)
+		titles = append(titles, p.Title)
+	}
+	for _, mail := range s.outside.Mail.All() {
+		titles = append(titles, smtptest.Parse(s.t, mail.Data).Get(s.t, "Subject"))
+	}
+	s.t.Logf("all notifications:\n%s", strings.Join(titles, "\n"))
+	for _, title := range titles {
+		if strings.Contains(title, "WARNING") {
+			s.t.Errorf("somebody got %q", title)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -25,12 +26,10 @@ func notesOnBeats(s confdir.Snapshot) (notes []string) {
 		}
 	}
 	if err := beat.ValidateSecret(s.Values[events.BeatSecret]); err != nil && hasPing(s) && checkNeedingPing(s) != nil {
-		notes = append(notes, fmt.Sprintf("%s: %v", pingFile, err))
+		notes = append(notes, fmt.Sprintf("%s: %v", source.PingFile, err))
 	}
 	return notes
 }
-
-const pingFile = confdir.SecretsDir + "/" + events.BeatSecret
 
 // notesOnPing lists what has no address or no key, because no source has the secret ping.
 func notesOnPing(s confdir.Snapshot, m *mergedFolder) (notes []string) {
@@ -38,11 +37,11 @@ func notesOnPing(s confdir.Snapshot, m *mergedFolder) (notes []string) {
 		return nil
 	}
 	if d := checkNeedingPing(s); d != nil {
-		notes = append(notes, fmt.Sprintf("%s: the check has no address unless another node has %s; dmonitor checks %s creates it on a node", confdir.FileOf(*d), pingFile, d.Check))
+		notes = append(notes, fmt.Sprintf("%s: the check has no address unless another node has %s; dmonitor checks %s creates it on a node", confdir.FileOf(*d), source.PingFile, d.Check))
 	}
 	for _, in := range s.Inbound {
-		if in.Secret+in.KeyHash == "" {
-			notes = append(notes, fmt.Sprintf("%s/%s: the sender has no key unless another node has %s; dmonitor inbound creates it", confdir.InboundDir, in.Name, pingFile))
+		if source.SenderNeedsPing(in) {
+			notes = append(notes, fmt.Sprintf("%s/%s: the sender has no key unless another node has %s; dmonitor inbound creates it", confdir.InboundDir, in.Name, source.PingFile))
 		}
 	}
 	return notes
@@ -54,12 +53,8 @@ func hasPing(s confdir.Snapshot) bool {
 
 // checkNeedingPing returns the last heartbeat check without an id; nil if there is none.
 func checkNeedingPing(s confdir.Snapshot) *events.Definition {
-	specs := beat.Specs{}
 	for _, d := range slices.Backward(s.Checks) {
-		if !beat.Is(d.Run) {
-			continue
-		}
-		if spec, _ := specs.Of(d.Run); spec.ID == "" { // The file was valid.
+		if source.CheckNeedsPing(d) {
 			return &d
 		}
 	}

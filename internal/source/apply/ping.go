@@ -1,12 +1,11 @@
 package apply
 
 import (
-	"github.com/dmonitor/dmonitor/pkg/beat"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-const noPing = "cron jobs have no address and senders of alerts have no key, because no source has " + confdir.SecretsDir + "/" + events.BeatSecret
+const noPing = "cron jobs have no address and senders of alerts have no key, because no source has " + source.PingFile
 
 // pingCommand returns a command that creates the secret ping on a node, once the folder is in force. It is empty if a source has that
 // secret, or nothing in the folder needs it.
@@ -15,15 +14,12 @@ func pingCommand(folder *events.Contribution, after events.Catalog) string {
 		return ""
 	}
 	for _, sender := range folder.Inbound {
-		if sender.Secret+sender.KeyHash == "" {
+		if source.SenderNeedsPing(sender) {
 			return "dmonitor inbound " + sender.Name
 		}
 	}
 	for _, d := range folder.Checks {
-		if !beat.Is(d.Run) {
-			continue
-		}
-		if spec, _ := beat.SpecOf(d.Run); spec.ID == "" { // The file was valid.
+		if source.CheckNeedsPing(d) {
 			return "dmonitor checks " + d.Check.String()
 		}
 	}
@@ -39,7 +35,7 @@ func (a Applier) providePing(command string, dryRun bool) []string {
 	case a.CreatePing == nil:
 		return []string{noPing + "; to create it, run as root on any node: " + command}
 	case dryRun:
-		return []string{"no source has " + confdir.SecretFile(events.BeatSecret) + " yet; the apply creates it on this node"}
+		return []string{"no source has " + source.PingFile + " yet; the apply creates it on this node"}
 	}
 	notes, err := a.CreatePing()
 	if err != nil {
