@@ -19,41 +19,6 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// typed is a command on a page, the machine in its prompt, and the lines that the page shows below it.
-type typed struct {
-	on, command string
-	shown       []string
-}
-
-var prompt = regexp.MustCompile(`^(\w+)# (.*)`)
-
-func session(t *testing.T, page string) (all []typed) {
-	t.Helper()
-	for _, e := range rig.Examples(t, page) {
-		if !prompt.MatchString(e.Text) {
-			continue
-		}
-		for line := range strings.Lines(e.Text) {
-			if m := prompt.FindStringSubmatch(line); m != nil {
-				all = append(all, typed{on: m[1], command: m[2]})
-			} else {
-				all[len(all)-1].shown = append(all[len(all)-1].shown, line)
-			}
-		}
-	}
-	return all
-}
-
-// matches reports whether the output has the shown lines, in their order. The width of columns doesn't count.
-func matches(shown []string, output string) bool {
-	pattern := "(?s)"
-	for _, line := range shown {
-		words := strings.Fields(regexp.QuoteMeta(line))
-		pattern += strings.ReplaceAll(strings.Join(words, ` +`), "…", `[^\n]*`) + ".*"
-	}
-	return regexp.MustCompile(pattern).MatchString(output) && (len(shown) > 0 || output == "")
-}
-
 // The commands of "Getting started" run on three nodes, and print what the page shows. Servers on loopback stand in for the shop, the mail
 // server and ntfy. The test does the work of apt, scp and systemctl itself; tests/deb has the real package.
 func TestGettingStarted(t *testing.T) {
@@ -81,9 +46,9 @@ func TestGettingStarted(t *testing.T) {
 	}
 	key := "KEY"
 	// The steps by hand stand in for "dmonitor setup", whose output on the page tests/setup compares.
-	for _, c := range slices.Concat(session(t, "../../docs/operations/install.md"), session(t, "../../docs/getting-started.md")) {
+	for _, c := range slices.Concat(rig.Session(t, "../../docs/operations/install.md"), rig.Session(t, "../../docs/getting-started.md")) {
 		for name, n := range nodes {
-			if c.on != name && c.on != "all" && (c.on != "db" || name != "tokyo") {
+			if c.On != name && c.On != "all" && (c.On != "db" || name != "tokyo") {
 				continue
 			}
 			here := strings.NewReplacer(slices.Concat(names, []string{
@@ -102,26 +67,27 @@ func TestGettingStarted(t *testing.T) {
 }
 
 // enter runs a command on a node, and returns its output. A command that changes no file is repeated until the cluster has caught up.
-func enter(t *testing.T, n *rig.Node, c typed, here *strings.Replacer) (output string) {
+func enter(t *testing.T, n *rig.Node, c rig.Typed, here *strings.Replacer) (output string) {
 	t.Helper()
-	if strings.HasPrefix(c.command, "apt ") || strings.HasPrefix(c.command, "systemctl ") {
-		standIn(t, n, c.command)
+	if strings.HasPrefix(c.Command, "apt ") || strings.HasPrefix(c.Command, "systemctl ") {
+		standIn(t, n, c.Command)
 		return ""
 	}
 	var shown []string
-	for _, line := range c.shown {
+	for _, line := range c.Shown {
 		shown = append(shown, strings.ReplaceAll(here.Replace(line), "/KEY/", "/…/"))
 	}
-	repeatable := regexp.MustCompile(`^(curl|dmonitor (status|try|whom|notify)) ?`).MatchString(c.command)
-	defer func() { t.Logf("%s# %s\n%s", c.on, c.command, output) }()
-	rig.Until(t, c.command+" prints what the page shows", func() bool {
-		cmd := exec.CommandContext(t.Context(), "sh", "-c", here.Replace(c.command))
+	repeatable := regexp.MustCompile(`^(curl|dmonitor (status|try|whom|notify)) ?`).MatchString(c.Command)
+	defer func() { t.Logf("%s# %s\n%s", c.On, c.Command, output) }()
+	rig.Until(t, c.Command+" prints what the page shows", func() bool {
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", here.Replace(c.Command))
 		cmd.Env = append(n.Environ(), "PATH="+filepath.Dir(rig.Binary(t))+":"+os.Getenv("PATH"))
 		out, err := cmd.CombinedOutput()
 		output = string(out)
-		ok := matches(shown, output) && (err == nil || strings.Contains(strings.Join(shown, ""), "DOWN"))
+		isShown := rig.Shows(shown, output) && (len(shown) > 0 || output == "")
+		ok := isShown && (err == nil || strings.Contains(strings.Join(shown, ""), "DOWN"))
 		if !ok && !repeatable {
-			t.Fatalf("%s: %v; the page shows\n%s", c.command, err, strings.Join(shown, ""))
+			t.Fatalf("%s: %v; the page shows\n%s", c.Command, err, strings.Join(shown, ""))
 		}
 		return ok
 	})

@@ -35,10 +35,10 @@ func Session(t testing.TB, page string) (all []Typed) {
 
 // Shows reports whether the output has the shown lines, in their order. The width of columns doesn't count, and … stands for any text.
 func Shows(shown []string, output string) bool {
-	pattern := "(?s)"
+	var patterns []string
 	for _, line := range shown {
 		words := strings.Fields(regexp.QuoteMeta(line))
-		pattern += strings.ReplaceAll(strings.Join(words, ` +`), "…", `[^\n]*`) + ".*"
+		patterns = append(patterns, strings.ReplaceAll(strings.Join(words, ` +`), "…", `[^\n]*`))
 	}
-	return regexp.MustCompile(pattern).MatchString(output)
+	return regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(output)
 }

@@ -187,7 +187,7 @@ func TestPingIsCreatedOnlyForAFolderInForceThatLacksIt(t *testing.T) {
 func TestAReadmeIsIgnoredInAnyFolder(t *testing.T) {
 	t.Parallel()
 	s, readmes := newStage(t), texts{}
-	for _, dir := range strings.Fields(". hosts.d hosts.d/db1 groups.d alert.d alert.d/ntfy oncall.d people.d inbound.d secrets.d revoked.d status.d plugins") {
+	for dir := range strings.FieldsSeq(". hosts.d hosts.d/db1 groups.d alert.d alert.d/ntfy oncall.d people.d inbound.d secrets.d revoked.d status.d plugins") {
 		readmes[path.Join(dir, "README.md")] = "# What is here"
 	}
 	s.want(Request{}, team.with(readmes), Applied)
