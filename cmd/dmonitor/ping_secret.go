@@ -40,7 +40,38 @@ func (a *app) beatSecretOrNew(e *proc.Env) (pingSecret, error) {
 			"run the command as root on a node that is up, while more than half of the nodes run; or copy that file to this host",
 		}
 	}
+	if source.NeedsPing(events.Merge(all)) {
+		if err := a.refuseLostPing(e); err != nil {
+			return pingSecret{}, err
+		}
+	}
 	return pingSecret{value: events.NewSecretValue(rand.Text() + rand.Text()), isNew: true, app: a}, nil
+}
+
+// refuseLostPing returns an error if the cluster once had the secret and can give it back. A new one would change the addresses of all jobs.
+func (a *app) refuseLostPing(e *proc.Env) error {
+	ring, _ := e.LoadKey() // Without a key, the cluster stores no secrets.
+	isStopped := e.BusURL == "" && !runsHere(e)
+	if ring == nil || isStopped {
+		return nil
+	}
+	b, _, err := a.connectAs(events.CredentialNode)
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	ctx, cancel := context.WithTimeout(a.ctx, storeWait)
+	defer cancel()
+	lost, err := source.NewShelf(b).FindLostPing(ctx, ring)
+	if err != nil || lost == nil {
+		return err
+	}
+	file := filepath.Join(e.Config, source.PingFile)
+	return hintError{
+		fmt.Errorf("%s is lost, and a new one would change the addresses of all jobs and the keys of senders", source.PingFile),
+		fmt.Sprintf("to get it back: dmonitor config restore %s --version %d --to old && install -D -g %s -m 0640 old/%s %s; "+
+			"to begin anew, write a random line of 32 characters into that file", lost.Source, lost.Version.Number, group, source.PingFile, file),
+	}
 }
 
 // sourcesForPing returns the sources as far as they are known. Without an error, no source has a secret that they lack.

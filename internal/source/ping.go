@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/source/files"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // Jobs and senders keep what was derived from secrets.d/ping, so a cluster must never get a second one. Its lease isn't that of
@@ -43,6 +47,55 @@ var ErrUnpublished = errors.New("no node has published the file yet")
 func HasPing(all []events.Contribution) bool {
 	isPing := func(s events.Secret) bool { return s.Name == events.BeatSecret }
 	return slices.ContainsFunc(all, func(c events.Contribution) bool { return slices.ContainsFunc(c.Secrets, isPing) })
+}
+
+// NeedsPing reports whether an address or a key in a configuration is derived from PingFile.
+func NeedsPing(c events.Catalog) bool {
+	for _, d := range c.Checks {
+		if CheckNeedsPing(d) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(slices.Collect(maps.Values(c.Inbound)), SenderNeedsPing)
+}
+
+// LostPing is a stored version that has PingFile, although no source has that file in force.
+type LostPing struct {
+	Source  string
+	Version store.Version
+}
+
+// FindLostPing returns the newest stored version that has PingFile; nil if there is none. Jobs and senders may still use what was derived
+// from it. It needs a majority.
+func (s Shelf) FindLostPing(ctx context.Context, ring *key.Ring) (newest *LostPing, _ error) {
+	histories, err := s.versions.All(ctx)
+	if err != nil {
+		return nil, err
+	}
+	isPing := func(f files.File) bool { return f.Path == PingFile }
+	for _, h := range histories {
+		for _, v := range lastBeforeRemovals(h.Versions) {
+			all, err := s.versions.Files(ctx, h, v.Number, ring)
+			if err != nil {
+				return nil, fmt.Errorf("read version %d of %s: %w", v.Number, h.Source, err)
+			}
+			isNewer := newest == nil || !v.Time.Before(newest.Version.Time)
+			if isNewer && slices.ContainsFunc(all, isPing) {
+				newest = &LostPing{h.Source, v}
+			}
+		}
+	}
+	return newest, nil
+}
+
+// lastBeforeRemovals returns the versions that may be the last one with some file: the newest, and each one whose successor removes files.
+func lastBeforeRemovals(all []store.Version) (last []store.Version) {
+	for i, v := range all {
+		if i == len(all)-1 || all[i+1].Counts[files.Removed] > 0 {
+			last = append(last, v)
+		}
+	}
+	return last
 }
 
 // CreatePing calls write, unless a source has secrets.d/ping, and returns the sources once one of them has it. Write has to put that file

@@ -132,7 +132,7 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 		k.o.Problems.Resolve(problemKind + " secret")
 	case !exists:
 		k.report("secret", "cron jobs can't report, because secrets.d/ping is missing",
-			"if it is lost, put your copy back; to create it, run as root on a node: dmonitor checks "+firstNeedingPing(c).String())
+			"to create it, or to get a lost one back, run as root on a node: dmonitor checks "+firstNeedingPing(c).String())
 	default:
 		k.report("secret", "this node can't receive the beats of heartbeat checks without an id: "+lacking.Error(),
 			"secrets.d/ping needs a random line, such as that of: openssl rand -hex 32")
