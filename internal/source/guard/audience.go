@@ -33,52 +33,69 @@ func (was audience) losesRota(is audience) bool {
 	return len(is.rotas) == 0 || slices.ContainsFunc(is.deadRotas, worked)
 }
 
+// route is what the file of a check or a sender says about recipients.
+type route struct {
+	named []string
+	none  bool // nobody is wanted
+}
+
+// byAlertDir reports whether the patterns in alert.d decide.
+func (r route) byAlertDir() bool { return len(r.named) == 0 && !r.none }
+
 // directory says whom the files of one configuration can reach.
 type directory struct {
 	events.Catalog
-	known      map[string]bool // the answers of works
-	lastResort hearing         // of what no recipient gets
+	files      map[string]*events.Recipient // by address in lower case
+	known      map[string]bool              // the answers of works
+	lastResort hearing                      // of what no recipient gets
 }
 
 func newDirectory(c events.Catalog) *directory {
-	d := &directory{Catalog: c, known: map[string]bool{}, lastResort: noOne}
+	d := &directory{Catalog: c, files: map[string]*events.Recipient{}, known: map[string]bool{}, lastResort: noOne}
+	for i := range c.Recipients {
+		d.files[strings.ToLower(c.Recipients[i].Address)] = &c.Recipients[i]
+	}
 	if slices.ContainsFunc(c.Operators(), d.worksOrElse) {
 		d.lastResort = operatorsOnly
 	}
 	return d
 }
 
-// ofCheck returns the audience of a check that the configuration has.
-func (d *directory) ofCheck(check events.Check) audience {
-	def := d.Checks[check]
-	return d.of(def.Recipients, def.NoRecipients, func(r *events.Recipient) bool { return r.Wants(check) })
-}
-
-// ofAlerts returns the audience of the alerts that a sender or one of its rules routes. They may be about any host, so if it names no
-// recipients, only the files in alert.d count that take everything.
-func (d *directory) ofAlerts(named []string, none bool) audience {
-	every := func(patterns []string) bool { return len(patterns) == 0 || slices.Contains(patterns, "*") }
-	return d.of(named, none, func(r *events.Recipient) bool { return every(r.Hosts) && every(r.Tests) })
-}
-
-// of returns the audience of a list of recipients. If the list is empty, the files in alert.d count that want the outage.
-func (d *directory) of(named []string, none bool, wants func(*events.Recipient) bool) audience {
-	if none {
+// of returns the audience of a check, or of an alert about a host and a test.
+func (d *directory) of(r route, check events.Check) audience {
+	if r.none {
 		return audience{onPurpose: true}
 	}
 	a := audience{hearing: d.lastResort}
-	for _, recipient := range named {
+	for _, recipient := range r.named {
 		d.add(&a, recipient)
 	}
-	if len(named) > 0 {
+	if !r.byAlertDir() {
 		return a
 	}
 	for i := range d.Recipients {
-		if wants(&d.Recipients[i]) {
-			d.add(&a, d.Recipients[i].Address)
+		file := &d.Recipients[i]
+		matters := a.hearing != asWanted || events.RotaOf(file.Address) != ""
+		if matters && file.Wants(check) {
+			d.add(&a, file.Address)
 		}
 	}
 	return a
+}
+
+// hasCheckFor reports whether a file in alert.d wants any check.
+func (d *directory) hasCheckFor(file *events.Recipient) bool {
+	for check := range d.Checks {
+		if file.Wants(check) {
+			return true
+		}
+	}
+	return false
+}
+
+// file returns a recipient's file in alert.d; nil if it has none.
+func (d *directory) file(recipient string) *events.Recipient {
+	return d.files[strings.ToLower(recipient)]
 }
 
 func (d *directory) add(a *audience, recipient string) {
@@ -125,11 +142,10 @@ func (d *directory) lookUp(recipient string) bool {
 
 // channelWorks reports whether a recipient has a file, and the secrets that the file names.
 func (d *directory) channelWorks(recipient string) bool {
-	i := slices.IndexFunc(d.Recipients, func(r events.Recipient) bool { return events.SameRecipient(r.Address, recipient) })
-	if i < 0 {
+	file := d.file(recipient)
+	if file == nil {
 		return false
 	}
-	file := &d.Recipients[i]
 	if hasSettings := file.Sealed+file.Holder != ""; events.PersonName(recipient) != "" && !hasSettings {
 		return false // With settings, the file is for a program named person.
 	}

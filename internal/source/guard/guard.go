@@ -6,6 +6,7 @@
 //   - It judges the merged configuration before and after the change, so it doesn't matter which source has a file.
 //   - It goes by the files alone: not by a channel's health, the time, absences or a node's variables.
 //   - A problem that was there before is no damage, unless the change makes it worse.
+//   - It judges a sender by sample alerts. They can miss a loss, such as that of the values which match both web* and *-prod.
 //
 // The package is pure.
 package guard
@@ -44,7 +45,7 @@ const (
 	Nobody        Kind = "nobody"         // checks or senders reach nobody
 	LastResort    Kind = "last_resort"    // checks or senders reach only the operators, as the last resort
 	Rota          Kind = "rota"           // checks or senders lose their rota
-	Secret        Kind = "secret"         // no source has a secret that something uses
+	Secret        Kind = "secret"         // no source has a secret that something uses, or the secret ping changes
 	MailServer    Kind = "mail_server"    // cluster.yaml names no mail server any more
 )
 
@@ -59,7 +60,7 @@ func Judge(c Change) []Damage {
 	all := slices.Concat(wrongFolder(c.Replaced), nothingLeft(c))
 	notifies := reach.NotifiesAnybody(c.Before) || reach.NotifiesAnybody(c.After)
 	if notifies || notifiesOutsiders(c.Before) || notifiesOutsiders(c.After) {
-		all = slices.Concat(all, missingSecrets(c.Before, c.After), lostMailServer(c.Before, c.After))
+		all = slices.Concat(all, missingSecrets(c.Before, c.After), replacedPing(c.Before, c.After), lostMailServer(c.Before, c.After))
 	}
 	if notifies {
 		all = append(all, lostAudiences(c.Before, c.After)...)

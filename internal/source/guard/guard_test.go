@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/source/guard"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // files are texts by path.
@@ -29,14 +30,21 @@ func (f files) with(edits files) files {
 	return all
 }
 
-func (f files) catalog(t *testing.T) events.Catalog {
+func (f files) catalog(t testing.TB) events.Catalog {
+	t.Helper()
+	return f.sealedWith(t, nil)
+}
+
+// sealedWith returns the catalog of a cluster with a key; nil: without one.
+func (f files) sealedWith(t testing.TB, ring *key.Ring) events.Catalog {
 	t.Helper()
 	now, folder := time.Date(2026, 11, 3, 12, 0, 0, 0, time.UTC), fstest.MapFS{}
 	for name, text := range f {
 		folder[name] = &fstest.MapFile{Data: []byte(text), Mode: 0o600, ModTime: now}
 	}
 	read, problems := confdir.Read(folder, confdir.Defaults{})
-	c, err := source.Compile(source.Folder{Name: "fra", Snapshot: read}, source.Spelling{}, source.Secrets{Node: "fra"}, now)
+	secrets := source.Secrets{Node: "fra", Key: func() *key.Ring { return ring }}
+	c, err := source.Compile(source.Folder{Name: "fra", Snapshot: read}, source.Spelling{}, secrets, now)
 	if err != nil || len(problems) > 0 {
 		t.Fatal(err, problems)
 	}
@@ -83,6 +91,19 @@ func TestJudge(t *testing.T) {
 
 		{"the rota's file goes", nil, files{"oncall.d/web": gone}, []string{"last_resort: 1 sender", "rota: 2 checks (web1/ssh, web2/ssh) would lose the rota"}},
 		{"the rota matches no more", nil, files{"alert.d/rota/web": "hosts: [web1]"}, []string{"rota: 1 check (web2/ssh)"}},
+		{"the rota wants other tests", nil, files{"alert.d/rota/web": "hosts: [web*]\ntests: [https]"}, []string{"rota: 2 checks"}},
+		{
+			"a host leaves the rota's group",
+			files{"alert.d/rota/web": "hosts: ['@web']", "groups.d/web/hosts": "web1\nweb2"},
+			files{"groups.d/web/hosts": "web1"},
+			[]string{"rota: 1 check (web2/ssh)"},
+		},
+		{
+			"the stand-in of a dead recipient goes",
+			files{"alert.d/person/kim": "hosts: [mx]\nelse: [slack/web]", "hosts.d/mx/ssh": ""},
+			files{"alert.d/slack/web": gone},
+			[]string{"last_resort: 1 check (mx/ssh)"},
+		},
 		{"a check names only the chat", nil, files{"hosts.d/web1/ssh": "recipients: [slack/web]"}, []string{"rota: 1 check (web1/ssh)"}},
 		{"a check changes its rota", nil, files{"hosts.d/web1/ssh": "recipients: [rota/db]", "oncall.d/db": weekly + "kim@example.com"}, nil},
 		{
@@ -143,10 +164,77 @@ func TestAClusterThatNotifiesNobody(t *testing.T) {
 	wantDamage(t, silent.with(files{"alert.d/ops@example.com": ""}), silent, "last_recipient", "nobody: 1 check")
 }
 
+func TestAnotherPing(t *testing.T) {
+	t.Parallel()
+	newRing := func() *key.Ring {
+		ring, err := key.Parse("test", []byte(key.New()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return ring
+	}
+	ring := newRing()
+	unused := team.with(files{"inbound.d/prom": gone})
+	used := team.with(files{"hosts.d/db/backup": "expect: every 1h\nrecipients: [ann@example.com]"})
+	other := files{"secrets.d/ping": strings.Repeat("y", 32)}
+	for _, c := range []struct {
+		rule          string
+		before, after events.Catalog
+		want          []string
+	}{
+		{
+			"jobs and senders have the old one", used.sealedWith(t, ring), used.with(other).sealedWith(t, ring),
+			[]string{"secret: secrets.d/ping would get another value, from fra, which changes the address or key of db/backup, inbound.d/prom"},
+		},
+		{"the value stays", used.sealedWith(t, ring), used.sealedWith(t, ring), nil},
+		{"only new jobs use it", unused.sealedWith(t, ring), used.with(other).sealedWith(t, ring), nil},
+		{"its users go", used.sealedWith(t, ring), unused.with(other).sealedWith(t, ring), nil},
+		{"the cluster key changes", used.sealedWith(t, ring), used.sealedWith(t, newRing()), nil},
+		{"the cluster gets a key", used.catalog(t), used.sealedWith(t, ring), nil},
+	} {
+		t.Run(c.rule, func(t *testing.T) { wantJudged(t, c.before, c.after, c.want...) })
+	}
+}
+
+// BenchmarkJudge has 100,000 checks, and 100 files with patterns in alert.d.
+func BenchmarkJudge(b *testing.B) {
+	many := team.with(files{"inbound.d/am": ""})
+	for i := range 100 {
+		many[fmt.Sprintf("alert.d/r%d@example.com", i)] = fmt.Sprintf("hosts: ['*.t%d.example.com']", i)
+	}
+	large := func(f files) events.Catalog {
+		c := f.catalog(b)
+		for i := range 100_000 {
+			var d events.Definition
+			d.Check = events.Check{Host: fmt.Sprintf("h%d.t%d.example.com", i, i%100), Test: "ssh"}
+			c.Checks[d.Check] = d
+		}
+		return c
+	}
+	before := large(many)
+	for name, edit := range map[string]files{
+		"unchanged":         nil,
+		"checks changed":    {"hosts.d/web3/ssh": "", "hosts.d/web1/ssh": "recipients: none"},
+		"recipient removed": {"alert.d/r7@example.com": gone},
+	} {
+		b.Run(name, func(b *testing.B) {
+			after := large(many.with(edit))
+			for b.Loop() {
+				guard.Judge(guard.Change{Before: before, After: after})
+			}
+		})
+	}
+}
+
 func wantDamage(t *testing.T, before, after files, want ...string) {
 	t.Helper()
+	wantJudged(t, before.catalog(t), after.catalog(t), want...)
+}
+
+func wantJudged(t *testing.T, before, after events.Catalog, want ...string) {
+	t.Helper()
 	var got []string
-	for _, d := range guard.Judge(guard.Change{Before: before.catalog(t), After: after.catalog(t)}) {
+	for _, d := range guard.Judge(guard.Change{Before: before, After: after}) {
 		got = append(got, string(d.Kind)+": "+d.Text)
 	}
 	if !slices.EqualFunc(got, want, strings.HasPrefix) {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/view/change"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -39,6 +40,43 @@ func missingSecrets(before, after events.Catalog) (all []Damage) {
 	if len(names) > mostSecrets {
 		all = append(all, Damage{Secret, "further secrets would be missing: " + few(names[mostSecrets:])})
 	}
+	return all
+}
+
+// replacedPing returns the damage of another value of the secret ping: jobs and senders keep what was derived from the old one. Values
+// can be compared only if one cluster key has encrypted both.
+func replacedPing(before, after events.Catalog) []Damage {
+	old, next := before.Secrets[events.BeatSecret], after.Secrets[events.BeatSecret]
+	if !sealedDiffer(old.Sealed, next.Sealed) {
+		return nil
+	}
+	used := usersOf(before, events.BeatSecret)
+	users := slices.Sorted(maps.Keys(usersOf(after, events.BeatSecret)))
+	users = slices.DeleteFunc(users, func(user string) bool { return !used[user] })
+	if len(users) == 0 {
+		return nil
+	}
+	const text = "secrets.d/%s would get another value, from %s, which changes the address or key of %s"
+	return []Damage{{Secret, fmt.Sprintf(text, events.BeatSecret, next.From, few(users))}}
+}
+
+// sealedDiffer reports whether two encrypted secrets surely have different values.
+func sealedDiffer(a, b string) bool {
+	if a == "" || b == "" {
+		return false
+	}
+	action, _ := change.Compare([]change.Setting{{Value: a, Shown: change.Encrypted}}, []change.Setting{{Value: b, Shown: change.Encrypted}})
+	return action == change.Changed
+}
+
+// usersOf returns what needs a secret.
+func usersOf(c events.Catalog, secret string) map[string]bool {
+	all := map[string]bool{}
+	eachUse(c, func(user string, secrets ...string) {
+		if slices.Contains(secrets, secret) {
+			all[user] = true
+		}
+	})
 	return all
 }
 

@@ -36,19 +36,15 @@ var audienceKinds = []struct {
 
 // lostAudiences returns the checks and senders of which fewer people would hear. Each has only its worst damage.
 func lostAudiences(before, after events.Catalog) (all []Damage) {
-	old, next := newDirectory(before), newDirectory(after)
+	c := compare(before, after)
 	checks, senders := map[Kind][]string{}, map[Kind][]string{}
 	for check := range after.Checks {
-		var was audience // A new check has had no problem.
-		if _, existed := before.Checks[check]; existed {
-			was = old.ofCheck(check)
-		}
-		if kind := damageTo(was, next.ofCheck(check)); kind != "" {
+		if kind := c.damageToCheck(check); kind != "" {
 			checks[kind] = append(checks[kind], check.String())
 		}
 	}
 	for name := range after.Inbound {
-		if kind := damageToSender(old.routes(name), next.routes(name)); kind != "" {
+		if kind := c.damageToSender(name); kind != "" {
 			senders[kind] = append(senders[kind], "inbound.d/"+name)
 		}
 	}
@@ -70,41 +66,6 @@ func damageTo(was, is audience) Kind {
 		return LastResort
 	case was.losesRota(is):
 		return Rota
-	}
-	return ""
-}
-
-// routes returns the audiences of a sender's rules, by their conditions. That of all other alerts has the empty condition. It returns
-// nil if there is no such sender.
-func (d *directory) routes(name string) map[string]audience {
-	sender, exists := d.Inbound[name]
-	if !exists {
-		return nil
-	}
-	all := map[string]audience{"": d.ofAlerts(sender.Recipients, sender.NoRecipients)}
-	for _, rule := range slices.Backward(sender.Rules) { // The first of two equal rules counts.
-		if rule.Routes() {
-			all[rule.Condition()] = d.ofAlerts(rule.Recipients, rule.NoRecipients)
-		}
-	}
-	return all
-}
-
-// damageToSender returns the worst damage to any route of a sender. The alerts of a rule that is removed go where all others go.
-func damageToSender(was, is map[string]audience) Kind {
-	found := map[Kind]bool{}
-	for condition, next := range is {
-		found[damageTo(was[condition], next)] = true
-	}
-	for condition, old := range was {
-		if _, stays := is[condition]; !stays {
-			found[damageTo(old, is[""])] = true
-		}
-	}
-	for _, k := range audienceKinds {
-		if found[k.kind] {
-			return k.kind
-		}
 	}
 	return ""
 }
