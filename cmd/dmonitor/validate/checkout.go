@@ -34,40 +34,55 @@ func Checkout(dir string, e *proc.Env) (Report, error) {
 	return v, nil
 }
 
-// vetCheckout is Applied on a machine that is no node. The nodes may have programs that it lacks, so an unknown plugin or channel counts
-// only if its name is almost that of an included one.
+// vetCheckout is Applied on a machine that is no node. The nodes may have programs that it lacks, so a plugin or a channel that is not
+// included is never a problem.
 func vetCheckout(node apply.Node, s confdir.Snapshot, after events.Catalog, ring *key.Ring) (confdir.Problems, []string) {
-	var notes []string
+	var channelNotes []string
 	s.Recipients = slices.DeleteFunc(slices.Clone(s.Recipients), func(r events.Recipient) bool {
-		channel, _ := events.ChannelOf(r.Address)
-		if !isProgram(channel) {
-			return false
+		note := noteOnOwnChannel(r.Address)
+		if note != "" {
+			channelNotes = append(channelNotes, note)
 		}
-		notes = append(notes, confdir.AlertDir+"/"+channel+": this channel is not included, so the nodes need the program "+program.Prefix+channel)
-		return true
+		return note != ""
 	})
-	problems, more := vet(envOf(node), s, &mergedFolder{next: after, ring: ring}, presumedPlugins(s))
-	return problems, append(more, slices.Compact(notes)...)
+	presumed, pluginNotes := presumedPlugins(s)
+	problems, notes := vet(envOf(node), s, &mergedFolder{next: after, ring: ring}, presumed)
+	return problems, slices.Concat(notes, pluginNotes, slices.Compact(channelNotes))
 }
 
-// isProgram reports whether a channel is neither included, nor a misspelling of one that is.
-func isProgram(channel string) bool {
+// noteOnOwnChannel returns the note on a recipient whose channel is not included. It is empty for other recipients.
+func noteOnOwnChannel(recipient string) string {
+	channel, _ := events.ChannelOf(recipient)
 	included := append(slices.Clone(channels.Names()), events.RotaChannel, events.PersonChannel)
-	return channel != "" && !slices.Contains(included, channel) && confdir.Nearest(channel, included) == ""
+	if channel == "" || slices.Contains(included, channel) {
+		return ""
+	}
+	file, needed := confdir.AlertDir+"/"+channel, program.Prefix+channel
+	if meant := confdir.Nearest(channel, included); meant != "" {
+		return noteOnNearMiss(file, meant, needed)
+	}
+	return file + ": this channel is not included, so the nodes need the program " + needed
 }
 
-// presumedPlugins returns the plugins of a folder's checks that are no misspelling of an included one.
-func presumedPlugins(s confdir.Snapshot) (names []string) {
+// presumedPlugins returns the plugins of a folder's checks that are not included, and notes on those that may be misspelt.
+func presumedPlugins(s confdir.Snapshot) (names, notes []string) {
 	var included []string
 	for _, name := range plugins.Names() {
 		included = append(included, strings.TrimPrefix(name, plugin.Prefix))
 	}
-	seen := map[string]bool{}
 	for _, d := range withRealPlugins(s).Checks {
-		if !seen[d.Plugin] && confdir.Nearest(d.Plugin, included) == "" {
-			names = append(names, d.Plugin)
+		if slices.Contains(included, d.Plugin) || slices.Contains(names, d.Plugin) {
+			continue
 		}
-		seen[d.Plugin] = true
+		names = append(names, d.Plugin)
+		if meant := confdir.Nearest(d.Plugin, included); meant != "" {
+			notes = append(notes, noteOnNearMiss(confdir.FileOf(d), meant, plugin.Prefix+d.Plugin))
+		}
 	}
-	return names
+	return names, notes
+}
+
+// noteOnNearMiss asks about a name that is almost that of an included plugin or channel.
+func noteOnNearMiss(file, meant, needed string) string {
+	return file + ": did you mean " + meant + "? If not, the nodes need the program " + needed
 }
