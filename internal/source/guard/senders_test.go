@@ -2,7 +2,11 @@ package guard_test
 
 import (
 	"fmt"
+	"strconv"
+	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/source/guard"
 )
 
 // sender returns the file of a sender with recipients and rules.
@@ -88,5 +92,18 @@ func TestASenderThatAlertDirRoutes(t *testing.T) {
 			before := base.with(c.before)
 			wantDamage(t, before, before.with(c.edit), c.want...)
 		})
+	}
+}
+
+// BenchmarkRules adds the last rule that a sender may have. Each has ten patterns.
+func BenchmarkRules(b *testing.B) {
+	var rules []string
+	for i := range 100 {
+		rules = append(rules, to(strings.ReplaceAll("team: [aN, bN, cN, dN, eN, fN, gN, hN, iN, 'jN-*']", "N", strconv.Itoa(i)), "rota/web"))
+	}
+	before, after := team.with(sender("slack/web", rules[1:]...)), team.with(sender("slack/web", rules...))
+	change := guard.Change{Before: before.catalog(b), After: after.catalog(b)}
+	for b.Loop() {
+		guard.Judge(change)
 	}
 }
