@@ -11,38 +11,43 @@ import (
 )
 
 // An empty folder may be a disk that isn't mounted, or somebody has removed a quick fix, or moved the files to git. Each file is judged by
-// itself: if another source has it, it was removed. Otherwise it stays in force.
+// itself. If an applied source has it, it was removed, whatever its date. All other files go into an old source.
 //
-// The files aren't simply left out. If all nodes have the same files and lose them at once, each would rely on the others, and nothing would
-// be left. So they go into the old source with a date that loses, and Shelf.HandOver takes them out, for one node at a time.
+// So do those that other nodes have: if all nodes lose the same files at once, each would rely on the others, and nothing would be left.
+// Shelf.HandOver takes them out while a node that is up has the same edit or a newer one.
 
 // Shares reports whether other sources have any of the files that a contribution has in some folders.
 func Shares(c events.Contribution, folders confdir.Problems, all []events.Contribution) bool {
-	others := othersThan(&c, all)
-	theirs := indexOf(others...)
+	theirs := indexOf(othersThan(&c, all)...)
+	isException := exceptions(&c, appliedOf(all))
 	for file := range Paths(&c) {
-		if _, shared := theirs.edited(file); shared && folders.Cover(file) {
-			return true
-		}
-	}
-	for file := range exceptions(&c, others) {
-		if folders.Cover(file) {
+		_, shared := theirs.edited(file)
+		if (shared || isException[file]) && folders.Cover(file) {
 			return true
 		}
 	}
 	return false
 }
 
-// Emptied returns what a node had before its folder was emptied, so that it loses against the copies of all other sources. Next is what the
+// Within returns the part of a contribution that was made of the files in some folders.
+func Within(c events.Contribution, folders confdir.Problems, secrets Secrets) (events.Contribution, error) {
+	f := Folder{Name: c.Node, Source: c.Source, Problems: folders, Before: confdir.Stored(c), Stored: &c}
+	return Compile(f, Spelling{}, secrets, c.Time)
+}
+
+// Emptied returns what a node had before its folder was emptied, so that it loses against the copies of applied sources. Next is what the
 // folder has now. It reports whether the result must be set aside.
 func Emptied(last, next events.Contribution, all []events.Contribution) (rest events.Contribution, needed bool) {
-	others := othersThan(&last, all)
-	isException := exceptions(&last, others)
+	applied := appliedOf(all)
+	isException := exceptions(&last, applied)
 	last.Checks = without(last.Checks, func(d events.Definition) bool { return isException[confdir.FileOf(d)] })
 	last.Off = without(last.Off, func(o events.OffCheck) bool { return isException[ownFile(o.Check)] })
-	rest = backdated(last, indexOf(others...))
-	applied := without(others, func(c events.Contribution) bool { return c.Source.Kind != events.SourceApplied })
+	rest = backdated(last, indexOf(applied...))
 	return rest, Needed(rest, append(applied, next)...)
+}
+
+func appliedOf(all []events.Contribution) []events.Contribution {
+	return without(all, func(c events.Contribution) bool { return c.Source.Kind != events.SourceApplied })
 }
 
 // othersThan returns the applied sources and the folders of other nodes.

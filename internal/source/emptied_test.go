@@ -3,9 +3,11 @@ package source
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -73,5 +75,44 @@ func TestNodesThatAreEmptiedTogetherKeepTheirFiles(t *testing.T) {
 	}
 	if got, want := len(indexOf(after...)), len(indexOf(before...)); got != want {
 		t.Errorf("%d of %d files are in force", got, want)
+	}
+}
+
+func TestExceptionsToTheGroupOfAnotherNodeStay(t *testing.T) {
+	fra := compiled(t, "fra", folderOf(map[string]string{"groups.d/web/hosts": "a\nb", "groups.d/web/ssh": ""}, monday))
+	tokyo := compiled(t, "tokyo", folderOf(map[string]string{"hosts.d/a/ssh": "note: own", "hosts.d/b/ssh": "off: true"}, monday))
+	rest, needed := Emptied(tokyo, events.Contribution{Node: "tokyo"}, []events.Contribution{fra, tokyo})
+	old := SetAside(rest, nil, monday)
+	old, _, _ = handOver(old, []events.Contribution{fra, old}, []string{"fra"})
+	if !needed || !maps.Equal(indexOf(old), indexOf(tokyo)) {
+		t.Errorf("needed is %v, and the old source has %v", needed, indexOf(old))
+	}
+}
+
+func TestNewerCopyStillWinsAfterTwoNodesWereEmptied(t *testing.T) {
+	before := []events.Contribution{
+		compiled(t, "fra", folderOf(map[string]string{"hosts.d/a/ssh": "note: stale"}, monday)),
+		compiled(t, "tokyo", folderOf(map[string]string{"hosts.d/a/ssh": "note: newer"}, monday.Add(time.Hour))),
+	}
+	var after []events.Contribution
+	for _, last := range before {
+		rest, _ := Emptied(last, events.Contribution{Node: last.Node}, before)
+		after = append(after, SetAside(rest, nil, monday))
+	}
+	if note := events.Merge(after).Checks[events.Check{Host: "a", Test: "ssh"}].Note; note != "newer" {
+		t.Errorf("the %s copy is in force", note)
+	}
+}
+
+func TestWithinHasTheFilesOfOneFolderWithTheirDates(t *testing.T) {
+	c := compiled(t, "tokyo", folderOf(everyKind, monday))
+	for file := range Paths(&c) {
+		top, _, _ := strings.Cut(file, "/")
+		want := indexOf(c)
+		maps.DeleteFunc(want, func(file string, _ time.Time) bool { return !strings.HasPrefix(file+"/", top+"/") })
+		part, err := Within(c, confdir.Problems{{File: top}}, Secrets{})
+		if err != nil || !maps.EqualFunc(indexOf(part), want, time.Time.Equal) || !part.Time.Equal(c.Time) {
+			t.Errorf("%s: got %v, want %v: %v", top, indexOf(part), want, err)
+		}
 	}
 }

@@ -68,7 +68,7 @@ func (c *contributor) publish(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	next, err := c.next(ctx, last, how == continued, now.names)
+	next, err := c.next(ctx, last, how, now.names)
 	if err == nil && last != nil && how != continued {
 		err = c.setAside(ctx, *last, next, how)
 	}
@@ -157,12 +157,16 @@ func (c *contributor) noteVanished(ctx context.Context, old confdir.Snapshot) {
 
 // next returns the contribution that the bus should have: the directory's content and, for bad files, what the bus has
 // already from this directory. The bus remembers that longer than this process does.
-func (c *contributor) next(ctx context.Context, last *events.Contribution, own bool, names source.Spelling) (events.Contribution, error) {
+func (c *contributor) next(ctx context.Context, last *events.Contribution, how descent, names source.Spelling) (events.Contribution, error) {
 	f := source.Folder{Name: c.node, Source: events.Source{Folder: c.identity.Folder}, Snapshot: c.want.Snapshot, Accepted: c.lists.isAccepted}
-	if own {
+	if how == continued || how == partlyEmptied {
 		f.Before, f.Stored = confdir.Stored(*last), c.stored
 	}
-	c.noteVanished(ctx, f.Before)
+	if how == continued {
+		c.noteVanished(ctx, f.Before)
+	} else {
+		c.noteVanished(ctx, confdir.Snapshot{}) // What stays of empty folders is in an old source.
+	}
 	f.Problems = slices.Concat(c.want.Problems, c.vanished)
 	next, err := source.Compile(f, names, c.secrets, time.Now())
 	if err != nil {

@@ -42,9 +42,10 @@ func (c *contributor) noteLoss(before, now confdir.Snapshot, problems confdir.Pr
 type descent int
 
 const (
-	continued descent = iota // it is the same directory, so what it lacks was removed
-	emptied                  // it is the same directory, and it or a folder in it has become empty
-	unrelated                // it is another directory, or it is missing, or the bus has nothing
+	continued     descent = iota // it is the same directory, so what it lacks was removed
+	partlyEmptied                // likewise, except for folders in it that have become empty, and of which other sources have files
+	emptied                      // it is the same directory, and it has become empty
+	unrelated                    // it is another directory, or it is missing, or the bus has nothing
 )
 
 // predecessor returns what the bus has from this node, under its present name or a former one; nil if there is nothing.
@@ -53,8 +54,9 @@ func (c *contributor) predecessor(ctx context.Context) (*events.Contribution, de
 	if last == nil || !c.adopted && !c.identity.Published(last) {
 		return last, unrelated, nil
 	}
-	lostWhileDown := !c.adopted && c.isLost(confdir.Stored(*last), c.want.Snapshot, c.want.Problems)
-	isLost := lostWhileDown || c.want.losses != c.handled
+	// The watch misses a loss while this node is down, and one that began with an emptied folder.
+	before := confdir.Stored(*last)
+	isLost := c.want.losses != c.handled || c.isLost(before, c.want.Snapshot, c.want.Problems)
 	switch {
 	case isLost && slices.ContainsFunc(c.want.Problems, confdir.Problem.Missing):
 		return last, unrelated, nil
@@ -63,21 +65,27 @@ func (c *contributor) predecessor(ctx context.Context) (*events.Contribution, de
 	case len(c.want.Blank) == 0:
 		return last, continued, nil
 	}
-	vanished := confdir.Vanished(confdir.Stored(*last), c.want.Snapshot)
+	vanished := confdir.Vanished(before, c.want.Snapshot)
 	if len(vanished) == 0 {
 		return last, continued, nil
 	}
 	all, err := c.store.Sources(ctx)
 	if err == nil && source.Shares(*last, vanished, all) {
-		return last, emptied, nil
+		return last, partlyEmptied, nil
 	}
 	return last, continued, err
 }
 
-// setAside keeps a contribution in force as an old source, unless nothing would be lost without it.
-func (c *contributor) setAside(ctx context.Context, last, next events.Contribution, how descent) error {
+// setAside keeps what the directory has lost of a contribution in force as an old source, unless nothing would be lost without it.
+func (c *contributor) setAside(ctx context.Context, last, next events.Contribution, how descent) (err error) {
+	if how == partlyEmptied {
+		last, err = source.Within(last, confdir.Vanished(confdir.Stored(last), c.want.Snapshot), c.secrets)
+		if err != nil {
+			return err
+		}
+	}
 	needed := source.Needed(last, next)
-	if needed && how == emptied {
+	if needed && how != unrelated {
 		all, err := c.store.Sources(ctx)
 		if err != nil {
 			return err

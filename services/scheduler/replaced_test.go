@@ -181,3 +181,48 @@ func TestFolderIsEmptiedBeforeTheApply(t *testing.T) {
 	b.awaitSources("git: a b, tokyo:")
 	testkit.Eventually(t, "the report is withdrawn", func() bool { return b.reports.String() == "" })
 }
+
+// A slow rm -rf empties hosts.d before it removes the folders. The readings are handed over here, so that none lies in between.
+func TestFolderIsLostAfterItsHostsHaveVanished(t *testing.T) {
+	t.Parallel()
+	b := contributing(t, contribution("tokyo", "a"))
+	b.dir = t.TempDir()
+	b.touch("hosts.d/a/ssh", "hosts.d/b/ssh", "alert.d/ann@example.com", "nodes.txt")
+	b.readFolder()
+	b.awaitSources("tokyo: a b")
+	b.emptyHosts()
+	b.readFolder()
+	testkit.Eventually(t, "the empty folder is reported", func() bool { return strings.Contains(b.reports.String(), "is empty, and had 2 hosts") })
+	for _, dir := range []string{confdir.HostsDir, confdir.AlertDir} {
+		if err := os.RemoveAll(filepath.Join(b.dir, dir)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b.readFolder()
+	b.awaitSources("tokyo:, tokyo.old: a b")
+}
+
+// While the node is stopped, somebody empties hosts.d, removes bob, and breaks the file of carol. Git has one of the hosts.
+func TestOnlyTheEmptiedFolderIsSetAside(t *testing.T) {
+	t.Parallel()
+	had := contribution("tokyo", "a", "b")
+	for _, name := range []string{"ann", "bob", "carol"} {
+		had.Recipients = append(had.Recipients, events.Recipient{Address: name + "@example.com", Edited: time.Unix(1, 0)})
+	}
+	b := contributing(t, had)
+	b.dir = t.TempDir()
+	b.apply("a")
+	b.touch("hosts.d/", "alert.d/ann@example.com")
+	if err := os.WriteFile(filepath.Join(b.dir, "alert.d/carol@example.com"), []byte("nonsense: ["), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	b.readFolder()
+	b.awaitSources("git: a, tokyo:, tokyo.old: a b")
+	all, _ := b.Sources(t.Context())
+	if got := events.Merge(all).Everybody(); !slices.Equal(got, []string{"ann@example.com", "carol@example.com"}) {
+		t.Errorf("the recipients are %q", got)
+	}
+}
+
+// readFolder hands the folder's content to a contributor that has no watch.
+func (b *bench) readFolder() { b.read(confdir.Read(os.DirFS(b.dir), confdir.Defaults{})) }
