@@ -72,7 +72,7 @@ func (m *Mailer) decide(ctx context.Context) error {
 	m.running.Store(true)
 	s := outbox.New(outbox.Options{
 		Node: m.node, Server: m.mailRoute().server(m.node), Flapping: m.flapping, Remind: m.remind,
-		Timing: m.timing.Timing, Journal: m.journal.atStart, Traits: traits,
+		Timing: m.timing.Timing, Journal: m.journal.atStart, Traits: m.traits(),
 	}, m.now())
 	tick, next := proc.NewTicker(time.Second), time.NewTimer(0)
 	defer tick.Stop()
@@ -105,11 +105,19 @@ func (m *Mailer) decide(ctx context.Context) error {
 	}
 }
 
-func traits(recipient string) outbox.Traits {
-	channel := channelOf(recipient)
-	return outbox.Traits{
-		Apart: channels.KeepsApart(channel), Incidents: channels.ManagesIncidents(channel), NoPauses: channels.HasNoPauses(channel),
-		NeedsFile: channels.IsIncluded(channel),
+// traits returns the function that tells the outbox what a recipient's channel is like.
+func (m *Mailer) traits() func(recipient string) outbox.Traits {
+	needsFile := map[string]bool{}
+	for _, channel := range channels.Names() {
+		program, _ := m.channels.programs.Find(channel)
+		needsFile[channel] = program == "" // A program that replaces an included channel may need no settings.
+	}
+	return func(recipient string) outbox.Traits {
+		channel := channelOf(recipient)
+		return outbox.Traits{
+			Apart: channels.KeepsApart(channel), Incidents: channels.ManagesIncidents(channel), NoPauses: channels.HasNoPauses(channel),
+			NeedsFile: needsFile[channel],
+		}
 	}
 }
 

@@ -23,7 +23,7 @@ func (j *judge) wrongClocksVerdict() {
 	for _, x := range j.stories {
 		for _, to := range everybody {
 			if x.until.Equal(never) && j.neverTold(x, to) {
-				j.missing(10, to, x.topic, x.from, "no notification of %s", x.id)
+				j.broken(10, to, x.topic, x.from, "no notification of %s", x.id)
 			}
 		}
 	}

@@ -79,7 +79,7 @@ func (j *judge) nothingLostOrDoubled() {
 	for _, x := range j.stories {
 		for _, to := range everybody {
 			if x.until.Equal(never) && j.neverTold(x, to) {
-				j.missing(10, to, x.topic, x.from, "no notification of %s", x.id)
+				j.broken(10, to, x.topic, x.from, "no notification of %s", x.id)
 			}
 			j.needsNoMajority(x, to)
 		}
@@ -88,7 +88,7 @@ func (j *judge) nothingLostOrDoubled() {
 		to, key := b.message.To, b.message.Incident
 		got := slices.ContainsFunc(j.inbox[box{to, key}], func(l *line) bool { return l.event == b.message.Key || l.Ends })
 		if !got && j.offered(to, b.at).Before(j.end) {
-			j.missing(10, to, key, b.at, "no notification of %s", b.message.Key)
+			j.broken(10, to, key, b.at, "no notification of %s", b.message.Key)
 		}
 	}
 	j.boxes(func(b box, lines []*line) {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
@@ -160,27 +159,6 @@ func (j *judge) verdict() {
 // broken records that a promise to somebody is broken.
 func (j *judge) broken(promise int, to, topic string, at time.Time, format string, args ...any) {
 	j.wrong("promise %d: %s (%s, %s, at %.3f)", promise, fmt.Sprintf(format, args...), to, topic, second(at))
-}
-
-// missing is broken for a message that has never arrived.
-func (j *judge) missing(promise int, to, topic string, at time.Time, format string, args ...any) {
-	if !j.excused(when(j.givenUpAsRemoved(to, topic), removedAddress)) {
-		j.broken(promise, to, topic, at, format, args...)
-	}
-}
-
-// givenUpAsRemoved reports whether a message about a topic was given up, whose recipient had been removed a minute earlier.
-func (j *judge) givenUpAsRemoved(to, topic string) bool {
-	for _, d := range j.bus.deliveries {
-		isAbout := d.message.Outage == "" || d.message.Check.String() == topic
-		if d.message.Recipient != to || !isAbout || !delivery.ToRemoved(&d.message) {
-			continue
-		}
-		if !slices.Contains(j.team(d.at.Add(-time.Minute)).catalog.Everybody(), to) {
-			return true
-		}
-	}
-	return false
 }
 
 // boxes calls do with what each recipient has received about each topic.

@@ -47,7 +47,6 @@ var (
 	unansweredTurn = limit{"unanswered turn", 0, 0}
 	noJournal      = limit{"no journal", 0, 2}
 	noDisks        = limit{"no disks", 0, 0}
-	removedAddress = limit{"removed recipient", 1, 4}
 	staleWarning   = limit{"stale warning", 0, 1}
 )
 

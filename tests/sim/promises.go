@@ -29,7 +29,7 @@ func (j *judge) lastIsTrue() {
 				}
 				alone := at.Before(j.settled(b.to, j.safeAgain(l.message))) // Only its sender knew of it.
 				if excuse = cmp.Or(j.uncorrectable(l), when(alone, lateCorrection)); excuse == noLimit {
-					j.missing(1, b.to, b.topic, at, "the last message says %s of %s, and it is over", l.state(), l.story)
+					j.broken(1, b.to, b.topic, at, "the last message says %s of %s, and it is over", l.state(), l.story)
 					return
 				}
 			}
@@ -134,7 +134,7 @@ func (j *judge) openIsClosed() {
 	for _, x := range j.stories {
 		for _, to := range everybody {
 			if x.until.Before(never) && j.neverTold(x, to) {
-				j.missing(2, to, x.topic, x.until, "%s was owed, and is over: no message says so", x.id)
+				j.broken(2, to, x.topic, x.until, "%s was owed, and is over: no message says so", x.id)
 			}
 		}
 	}
@@ -159,7 +159,7 @@ func (j *judge) pairs(b box, l *line, lines []*line) {
 		return
 	}
 	if !l.Ends && j.settled(b.to, x.until).Before(j.end) && !j.excused(j.uncorrectable(l)) {
-		j.missing(2, b.to, b.topic, l.arrived, "%s of %s is never followed by its end", l.state(), l.story)
+		j.broken(2, b.to, b.topic, l.arrived, "%s of %s is never followed by its end", l.state(), l.story)
 	}
 	meanwhile := func(k *line) bool { // Only the log says later that this beginning was of another story.
 		return k.turn && !k.Ends && (k.began.After(x.since) && k.began.Before(x.until) || l.turn)
@@ -193,7 +193,7 @@ func (j *judge) incidents(b box, lines []*line) {
 	for _, l := range open {
 		stale := when(l.items[0].Bulletin != nil && l.by.stood.touch(l.checked, l.arrived), staleWarning)
 		if j.settled(b.to, over).Before(j.end) && !j.flaps(b, j.end.Add(-j.patience)) && !j.excused(stale, j.uncorrectable(l)) {
-			j.missing(2, b.to, b.topic, l.arrived, "the incident %s stays open", l.Incident)
+			j.broken(2, b.to, b.topic, l.arrived, "the incident %s stays open", l.Incident)
 		}
 	}
 }

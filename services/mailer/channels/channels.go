@@ -72,12 +72,6 @@ func services() map[string]service {
 // Names returns the names of all included channels, sorted.
 func Names() []string { return slices.Sorted(maps.Keys(services())) }
 
-// IsIncluded reports whether a channel is one of Names.
-func IsIncluded(channel string) bool {
-	_, is := services()[channel]
-	return is
-}
-
 // KeepsApart reports whether each outage should have a message of its own in a channel, so that notifications don't wait for others.
 func KeepsApart(channel string) bool { return services()[channel].apart }
 

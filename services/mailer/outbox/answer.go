@@ -16,12 +16,15 @@ const (
 	byTurn                  // it was sent without the queue, or its sender couldn't record it in time
 	dropped                 // it needed no message of its own
 	overtaken               // likewise, because another message has said that its story is over
+	removed                 // it was given up because its recipient had no file
 )
 
 func mannerOf(d *events.Delivery) manner {
 	switch {
 	case delivery.ByTurn(d):
 		return byTurn
+	case delivery.ToRemoved(d):
+		return removed
 	case !delivery.Needless(d):
 		return byServer
 	case delivery.Overtaken(d):

@@ -77,7 +77,7 @@ func (s *State) compose(threads []thread) Send {
 func (s *State) items(t thread) []letter.Item {
 	r := t.shown()
 	x, h := r.story, r.hand
-	item := letter.Item{Notice: h.notice, Attempt: h.attempt, Correction: r.corrects != ""}
+	item := letter.Item{Notice: h.notice, Attempt: h.attempt, Correction: h.notice.Stale != ""}
 	if w := h.notice.Waited; w != nil {
 		item.Failure = w.Failure
 	}

@@ -11,7 +11,7 @@
 //	storm.go    makes the parcel wait for the end of a pause, while one sender keeps its recipient busy; host.go, for its host's other checks
 //	compose.go  chooses the words, at the moment of sending (send.go)
 //	settle.go   records what happened (record.go), and then gives up the permit
-//	removed.go  ends the retries early for a recipient that has left the configuration
+//	removed.go  ends the retries early for a channel without its file, and says what it is owed if the file comes back
 //	doubt.go    marks a message that may have arrived after a later one, and says which correction is owed
 //	clock.go    puts the times of other clocks, and of this one before it was set, on this mailer's clock
 //
@@ -71,7 +71,6 @@
 //   - unanswered turn: a message by turn got no reply, and its sender has ended since. Nobody else knew of the attempt.
 //   - no journal: the sender's disk had failed, and it restarted before it could tell the others.
 //   - no disks: after a message by turn, all nodes died before any of them had a disk that works.
-//   - removed recipient: a message to somebody who has left the configuration for a minute is given up after a failed attempt.
 //   - stale warning: a frozen mailer sent a warning after its end. Warnings have no corrections, so the incident stays open.
 //
 // A message may be late, or missing (promises 3, 6, 7, 8 and 10):

@@ -47,7 +47,6 @@ func (s *State) tidyJournal() {
 	s.told.Forget(s.now)
 	s.book.ForgetSilences(s.now)
 	s.forgetLapses()
-	s.forgetRemovals()
 	s.forgetStorms()
 	maps.DeleteFunc(s.ended, func(_ incident, at time.Time) bool { return s.now.Sub(at) > keep })
 	if s.lacks {

@@ -15,9 +15,8 @@ import (
 
 func (c Configured) apply(s *State) {
 	c.Catalog.Alerts = s.alerts
-	before := s.catalog
 	s.catalog, s.configured = &c.Catalog, s.now
-	s.learnRemovals(before)
+	s.learnRemovals()
 	s.book.Catalog(c.Catalog, s.now)
 	clear(s.noRoute)
 	s.touchAll(slices.Collect(maps.Values(s.topics)))

@@ -72,6 +72,9 @@ func (o *owing) end(x *story, to string, late bool) {
 		return
 	}
 	w := want{row: row{id: x.noticeID(x.steps, to), to: to, story: x, step: x.steps}, catalog: o.catalog}
+	if late {
+		o.endAfterReturn(w)
+	}
 	i := slices.IndexFunc(o.t.news, func(n *news) bool { return n.story == x && n.ends() })
 	if i >= 0 {
 		w.event, w.certain = &o.t.news[i].Event, o.certain(o.t.news[i])

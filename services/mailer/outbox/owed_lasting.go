@@ -141,6 +141,10 @@ func (o *owing) editedAfter(at time.Time, edits ...time.Time) bool {
 // asks: two mailers must not send the same news under two ids.
 func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []events.Recipient, start time.Time) {
 	w := want{row: row{to: p.to, story: x, step: x.steps}, instead: p.instead, catalog: o.catalog, wakes: o.t.isCheck() && p.instead == ""}
+	if o.missedWhileRemoved(x, p.to, st.Flapping) {
+		o.lastsAfterReturn(w)
+		return
+	}
 	word := st.Word
 	recent := word != nil && o.now.Sub(word.Time) < fresh
 	known := slices.DeleteFunc(slices.Clone(o.line(p.to)), func(r *row) bool { return r.state == absent && r.hand == nil || r.again() > 0 })

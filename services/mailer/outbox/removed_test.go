@@ -25,25 +25,21 @@ func (w *world) wantGivenUp(n int) {
 	w.expect(got == n, "%d notifications are recorded as given up, want %d", got, n)
 }
 
-func TestNoticesToARemovedRecipientLeaveTheQueue(t *testing.T) {
-	for _, gone := range []string{hook, "left@example.com"} {
-		t.Run(gone, func(t *testing.T) {
-			w := upgraded(t, to(ann), events.Recipient{Address: gone})
-			w.putOff(gone)
-			names := w.many(30, "h%d/ssh")
-			for _, name := range names {
-				w.down(name)
-			}
-			w.wait(hour)
-			w.remove(gone)
-			w.wait(minute + 20*second)
-			w.wantGivenUp(len(names))
-			w.wantSettled()
-			w.up(names[0])
-			w.wait(minute)
-			w.wantSettled()
-		})
+func TestNoticesToARemovedChannelLeaveTheQueue(t *testing.T) {
+	w := upgraded(t, to(ann), to(hook))
+	w.putOff(hook)
+	names := w.many(30, "h%d/ssh")
+	for _, name := range names {
+		w.down(name)
 	}
+	w.wait(hour)
+	w.remove(hook)
+	w.wait(minute + 20*second)
+	w.wantGivenUp(len(names))
+	w.wantSettled()
+	w.up(names[0])
+	w.wait(minute + 20*second)
+	w.wantSettled()
 }
 
 func TestOutageOfARemovedRecipientGoesToTheOperators(t *testing.T) {
@@ -65,6 +61,7 @@ func TestOutageOfARemovedRecipientGoesToTheOperators(t *testing.T) {
 
 func TestNewMailersEndTheRetriesForARemovedRecipient(t *testing.T) {
 	w := upgraded(t, to(ann), to(hook))
+	w.edit(func(c *events.Contribution) { c.Checks[0].Recipients = []string{hook} })
 	w.putOff(hook)
 	w.down(www)
 	w.wait(minute)
@@ -102,14 +99,113 @@ func TestWhatIsNoRemoval(t *testing.T) {
 			w.want(hook, "DOWN www/ssh")
 		})
 	}
-	t.Run("a check names a channel whose file isn't in force yet", func(t *testing.T) {
-		w := upgraded(t, to(ann))
-		w.edit(func(c *events.Contribution) { c.Checks[0].Recipients = []string{hook} })
-		broken := w.putOff(hook)
-		w.down(www)
-		w.wait(hour)
-		broken.end()
-		w.wait(2 * minute)
-		w.want(hook, "DOWN www/ssh")
-	})
+}
+
+// A mail address needs no file, so nobody has removed it if the only check that names it is deleted.
+func TestMailAddressGetsTheEndOfADeletedCheck(t *testing.T) {
+	const zed = "zed@example.com"
+	w := upgraded(t, only("gw", ann))
+	w.edit(func(c *events.Contribution) { c.Checks[0].Recipients = []string{zed} })
+	w.down(www)
+	w.wait(5 * minute)
+	broken := w.putOff(zed)
+	w.up(www)
+	w.wait(minute)
+	w.edit(func(c *events.Contribution) { c.Checks = c.Checks[1:] })
+	w.wait(3 * minute)
+	broken.end()
+	w.wait(hour)
+	w.want(zed, "DOWN www/ssh", "UP www/ssh")
+}
+
+// away takes the file of the failing channel hook away until its notices are given up, and brings it back.
+func (w *world) away(file events.Recipient) {
+	w.wait(minute)
+	w.remove(hook)
+	w.wait(3 * minute)
+	w.wantSettled()
+	w.add(file)
+}
+
+func TestChannelThatComesBackHearsOfTheOpenOutage(t *testing.T) {
+	for name, meanwhile := range map[string]func(*world){
+		"at once":             func(*world) {},
+		"after a second time": func(w *world) { w.away(to(hook)) },
+		"after a restart": func(w *world) {
+			w.remove(hook)
+			w.a.restart()
+			w.b.restart()
+			w.wait(5 * minute)
+			w.add(to(hook))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := upgraded(t, to(ann), to(hook))
+			broken := w.putOff(hook)
+			w.down(www)
+			w.away(to(hook))
+			meanwhile(w)
+			broken.end()
+			w.wait(10 * minute)
+			w.up(www)
+			w.wait(minute)
+			w.want(hook, "STILL DOWN www/ssh", "UP www/ssh")
+			w.wantSettled()
+		})
+	}
+}
+
+func TestChannelWhoseFileComesLateHearsOfTheOpenOutage(t *testing.T) {
+	w := upgraded(t, to(ann))
+	w.edit(func(c *events.Contribution) { c.Checks[0].Recipients = []string{hook} })
+	broken := w.putOff(hook)
+	w.down(www)
+	w.wait(30 * minute)
+	w.wantGivenUp(1)
+	broken.end()
+	w.add(to(hook))
+	w.wait(2 * minute)
+	w.want(hook, "STILL DOWN www/ssh")
+}
+
+func TestChannelThatComesBackGetsTheEndOfWhatItKnows(t *testing.T) {
+	w := upgraded(t, to(ann), to(hook))
+	w.down(www)
+	w.wait(5 * minute)
+	broken := w.putOff(hook)
+	w.up(www)
+	w.flap("db/ssh", 1, minute)
+	w.away(to(hook))
+	w.away(to(hook))
+	broken.end()
+	w.wait(hour)
+	w.want(hook, "DOWN www/ssh", "UP www/ssh")
+	w.wantSettled()
+}
+
+func TestChannelThatComesBackHearsOnceOfAFlappingCheck(t *testing.T) {
+	w := upgraded(t, to(ann), to(hook))
+	broken := w.putOff(hook)
+	w.flap(www, 6, minute)
+	w.down(www)
+	w.away(to(hook))
+	broken.end()
+	w.wait(2 * minute)
+	w.up(www)
+	w.wait(minute)
+	w.flap(www, 4, minute)
+	w.want(hook, "STILL DOWN www/ssh", "UP www/ssh", "FLAPPING www/ssh")
+}
+
+func TestOperatorsChannelThatComesBackHearsOfTheOpenTrouble(t *testing.T) {
+	w := upgraded(t, to(ann), operatorOf("gw", hook))
+	broken := w.putOff(hook)
+	w.commit(w.trouble(events.Began, 1))
+	w.away(operatorOf("gw", hook))
+	broken.end()
+	w.wait(10 * minute)
+	w.commit(w.trouble(events.Ended, 2))
+	w.wait(minute)
+	w.want(hook, "BEGAN x", "ENDED x")
+	w.wantSettled()
 }

@@ -49,7 +49,6 @@ type State struct {
 	table
 	reader
 	waitingRoom
-	removals
 	sender
 	recorder
 	turns
@@ -67,7 +66,7 @@ func New(o Options, now time.Time) *State {
 	s := &State{
 		Options: o, now: now, started: now, calls: map[uint64]func(Result){}, reported: map[string]*alarm{}, book: quiet.New(o.Node, o.Flapping),
 		table: newTable(), waitingRoom: newWaitingRoom(), sender: newSender(), turns: newTurns(o.Node), lookout: newLookout(),
-		alerts: map[events.Check]events.Reported{}, removals: newRemovals(),
+		alerts: map[events.Check]events.Reported{},
 	}
 	s.told.Resume(now, s.Timing.Stuck)
 	s.recall(o.Journal)

@@ -157,18 +157,19 @@ type row struct {
 	version uint64    // of such news
 	hand    *hand
 
-	round   int   // of its record; 0: it never had one
-	claimed bool  // the record is a claim
-	late    bool  // the record counts as one: see isLate
-	stamp   int64 // Tried of the record. Records of one round differ in that, if an attempt to store one has failed.
-	group   *group
-	element *list.Element
-	waits   groupKey  // the group of its last record that was no claim
-	since   time.Time // when it was first queued
-	tried   time.Time // its first failed attempt that is known, or when its undelivered SMS was sent
-	rang    time.Time // when its call first rang, if this mailer has placed it
-	expiry  alarm
-	pause   paused
+	round    int   // of its record; 0: it never had one
+	claimed  bool  // the record is a claim
+	late     bool  // the record counts as one: see isLate
+	stamp    int64 // Tried of the record. Records of one round differ in that, if an attempt to store one has failed.
+	group    *group
+	element  *list.Element
+	waits    groupKey  // the group of its last record that was no claim
+	since    time.Time // when it was first queued
+	tried    time.Time // its first failed attempt that is known, or when its undelivered SMS was sent
+	fileless time.Time // since when this mailer knows that it fails and its recipient has no file; zero: it has one, or needs none
+	rang     time.Time // when its call first rang, if this mailer has placed it
+	expiry   alarm
+	pause    paused
 
 	date    moment.Date
 	at      time.Time // when it became final: by the clock of its sender, unless that is wrong

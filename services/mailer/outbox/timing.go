@@ -15,7 +15,7 @@ type Timing struct {
 	Server         time.Duration // the longest delay while a server is away: the attempts find out when it works again
 	Again          time.Duration // how soon a recipient is tried again because mails for others are accepted
 	GiveUp         time.Duration // how long a notice is tried, counted from when it was first queued
-	Removed        time.Duration // how long it is tried after its recipient has left the configuration
+	Removed        time.Duration // how long it is tried while its channel has no file
 	Unreached      time.Duration // if somebody can't be reached for so long, others are notified instead
 	Round          time.Duration // if everybody has missed an outage, the fallback begins again after so long
 

@@ -117,6 +117,7 @@ func (s *State) wait(r *row, record *events.Waiting) {
 			r.tried = waited.Since
 		}
 		r.tried = moment.Sooner(r.tried, here(cmp.Or(w.Tried, waited.Since), s.now))
+		s.noteFile(r)
 	}
 	switch tried := moment.Sooner(w.Tried, s.now); {
 	case !w.Tried.IsZero() && !r.claimed:
