@@ -137,7 +137,8 @@ func (c restoreCmd) Run(a *app) error {
 		contents, err = backup.Read(a.ctx, f, ring, log)
 	}
 	if err != nil {
-		return fmt.Errorf("the backup is restored, but can't find out which keys it needs: %w", err)
+		fmt.Fprintf(a.stdout, "note: the restore is complete, but dmonitor can't say which keys the backup needs, and which sources to apply again: %v\n", err)
+		return nil
 	}
 	have := ring.IDs()
 	printTodo(a.stdout, slices.Concat(contents.KeyAdvice(have), contents.ApplyAdvice(have), contents.FileAdvice()))
