@@ -209,9 +209,12 @@ func (c setupCmd) finish(a *app, s *setup.Setup, p *plan.Plan) error {
 	}
 	fmt.Fprintf(a.stdout, "\ndmonitor runs on %s.\n", strings.Join(names, ", "))
 	fmt.Fprintln(a.stdout, cmp.Or(s.MayFail(), "This release doesn't say how many nodes may fail")+".")
+	const getLink = `For a link to the page, run "dmonitor login NAME" on a node.`
 	switch link, tunnel, err := s.Login(a.ctx, p); {
+	case errors.Is(err, setup.ErrNoPerson):
+		fmt.Fprintln(a.stdout, getLink)
 	case err != nil:
-		fmt.Fprintf(a.stdout, "For a link to the page, run \"dmonitor login NAME\" on a node. Here it said:\n%v\n", err)
+		fmt.Fprintf(a.stdout, "%s Here it said:\n%v\n", getLink, err)
 	case tunnel != "":
 		fmt.Fprintf(a.stdout, "To open the page, run\n  %s\nand use this link, which logs you in once, within an hour:\n  %s\n", tunnel, link)
 	default:

@@ -48,6 +48,9 @@ func (s *Setup) awaitFiles(ctx context.Context, p *plan.Plan) error {
 	})
 }
 
+// ErrNoPerson means that the cluster has people, and none with the name that setup has guessed.
+var ErrNoPerson = errors.New("no such person")
+
 // Login returns a link that logs in, and the command that makes it work from here if the page is on the node's loopback address.
 func (s *Setup) Login(ctx context.Context, p *plan.Plan) (link, tunnel string, err error) {
 	m := s.at(pager(p))
@@ -58,6 +61,9 @@ func (s *Setup) Login(ctx context.Context, p *plan.Plan) (link, tunnel string, e
 		name, _, _ = strings.Cut(s.o.Notify[0], "@")
 	}
 	a, err := m.run(ctx, `link=$(dmonitor login -- "$1"); printf %s "$link" | say link`, proc.NodeName(name))
+	if err != nil && strings.Contains(err.Error(), "no node has the file") {
+		return "", "", ErrNoPerson
+	}
 	if err != nil {
 		return "", "", err
 	}

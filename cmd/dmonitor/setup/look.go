@@ -44,7 +44,7 @@ func (s *Setup) look(ctx context.Context, machines []*machine) error {
 		}
 		results = append(results, &result{machine: m})
 	}
-	try := func(r *result) { r.said, r.err = r.run(ctx, script("look"), r.host) }
+	try := func(r *result) { r.said, r.err = r.run(ctx, script("look"), r.host, s.o.Backup) }
 	each(results, func(r *result) { r.actual = r.realHost(ctx); try(r) })
 	for _, r := range results {
 		asks := s.o.Ask != nil && !r.optional
@@ -149,6 +149,7 @@ func (m *machine) read(a answer, o Options) error {
 	}
 	m.HasFiles = len(m.Files) > 0
 	slices.Sort(m.Files)
+	m.Sums = readSums(a["sums"])
 	for name := range strings.FieldsSeq(a["revoked"]) {
 		if prober, ok := strings.CutPrefix(name, "prober."); ok {
 			m.Revoked = append(m.Revoked, prober)

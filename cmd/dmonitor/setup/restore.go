@@ -124,6 +124,16 @@ func folderOf(s backup.Source) plan.Folder {
 	return folder
 }
 
+// readSums reads the lines of sha256sum. A line begins with a backslash if the backslashes in its path are doubled.
+func readSums(text string) plan.Folder {
+	folder := plan.Folder{}
+	for line := range strings.Lines(text) {
+		sum, path, _ := strings.Cut(printable(line), "  ./")
+		folder[strings.ReplaceAll(path, `\\`, `\`)] = strings.TrimPrefix(sum, `\`)
+	}
+	return folder
+}
+
 // fromBackup sends the backup to a machine, which takes the data or the files of a source from it.
 func (s *Setup) fromBackup(ctx context.Context, m *machine, what, source string) error {
 	file, err := os.Open(s.o.Backup)

@@ -1,40 +1,13 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // Two sites must agree on an outage, so one machine alone would be blind. Setup gives it AgreeVar=1 in a marked line, and removes that line
 // when there is a second site. It never touches a line that people have written.
-
-// strangers returns the nodes and remote probers that stay, and that the command line doesn't name.
-func (m *maker) strangers() []Peer {
-	return slices.DeleteFunc(slices.Clone(m.peers), func(q Peer) bool {
-		named := slices.ContainsFunc(slices.Concat(m.nodes, m.probers), func(p *Place) bool { return p.Name == q.Name })
-		leaves := slices.ContainsFunc(m.leavers, func(l leaver) bool { return l.Name == q.Name })
-		listed := slices.Contains(m.after, q.Address)
-		isProber := !q.Member && q.Address == ""
-		return named || leaves || !listed && !isProber
-	})
-}
-
-// sites returns how many sites run checks at the end.
-func (m *maker) sites() int {
-	sites := map[string]bool{}
-	for _, p := range slices.Concat(m.nodes, m.probers) {
-		if p.Service != BusUnit {
-			sites[cmp.Or(cmp.Or(p.Creds, &Creds{}).Site, p.Env[siteVar], p.Name)] = true
-		}
-	}
-	for _, q := range m.strangers() {
-		if !q.OnlyBus {
-			sites[cmp.Or(q.Site, q.Name)] = true
-		}
-	}
-	return len(sites)
-}
 
 // oneMachine reports whether the cluster surely ends as one machine. A node that doesn't answer may have remote probers if it lets them in.
 func (m *maker) oneMachine() bool {
@@ -48,7 +21,12 @@ func (m *maker) decidesAlone(p *Place) bool {
 	if p.OwnAgree != "" || p.Service != NodeUnit || m.sites() > 1 {
 		return false
 	}
-	return m.oneMachine() || slices.ContainsFunc(m.nodes, func(q *Place) bool { return q.MarkedAgree })
+	return m.oneMachine() || m.marked()
+}
+
+// marked reports whether a node has the marked line.
+func (m *maker) marked() bool {
+	return slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.MarkedAgree })
 }
 
 // outgrown reports whether a node must not have the marked line. It would also win over a line that people have written above it.
@@ -77,17 +55,28 @@ func (m *maker) unsetAgree() {
 	})
 }
 
-// remarkOnAgree names the lines that people must remove, and the sources that keep the agree with which they were stored.
-func (m *maker) remarkOnAgree() {
-	grows := slices.ContainsFunc(m.nodes, func(p *Place) bool { return !p.Member }) || m.Has(WriteCreds)
+// ownAgree returns the names of the nodes on which people's AgreeVar=1 is in force at the end.
+func (m *maker) ownAgree() (names []string) {
 	for _, p := range m.nodes {
-		own := p.OwnAgree == "1" || p.inherited[AgreeVar] == "1"
-		if own && grows && m.sites() > 1 {
-			m.note("%s has %s=1 in /etc/default/dmonitor, so one node decides about its checks. Remove that line", p.Name, AgreeVar)
+		if p.OwnAgree == "1" || p.inherited[AgreeVar] == "1" {
+			names = append(names, p.Name)
 		}
 	}
-	if slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.OwnAgree == "1" }) {
-		return
+	return names
+}
+
+// remarkOnAgree names the lines that people must remove, and the sources that keep the agree with which they were stored. If all nodes at
+// several sites have such a line, people hear of it only while the cluster grows.
+func (m *maker) remarkOnAgree() {
+	own := m.ownAgree()
+	if len(own) > 0 {
+		grows := slices.ContainsFunc(m.nodes, func(p *Place) bool { return !p.Member && !p.Replaces }) || m.Has(WriteCreds)
+		onAll := len(own) >= count(m.nodes, func(p *Place) bool { return p.Service == NodeUnit })
+		if m.sites() < 2 || onAll && !grows {
+			return
+		}
+		m.Todo = append(m.Todo, fmt.Sprintf("remove %s=1 from /etc/default/dmonitor on %s, and restart dmonitor there: "+
+			"until then, one site is enough for an outage of the checks from there", AgreeVar, strings.Join(own, ", ")))
 	}
 	sources := m.sources
 	if m.Backup != nil && !m.knowsSources {
@@ -117,6 +106,8 @@ func (m *maker) agreeAgain(s Source) string {
 		return ""
 	}
 	switch {
+	case len(m.ownAgree()) > 0:
+		return "then " + remedy + ": these checks keep the agree with which they were stored"
 	case m.sites() > 1 && m.Has(UnsetAgree):
 		return remedy + ": until then, one site is enough for an outage of these checks"
 	case m.sites() > 1 && s.Agree == 1:

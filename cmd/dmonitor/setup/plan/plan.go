@@ -49,6 +49,7 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 	for _, p := range m.nodes {
 		m.warnOfOldFiles(p)
 		m.noteVariables(p)
+		m.askForSite(p)
 	}
 	m.remark()
 	m.remarkOnAgree()
@@ -288,7 +289,7 @@ func (m *maker) remark() {
 		if p.HasPlugins && grows && len(m.after) > 1 {
 			m.note("%s has plugins in /etc/dmonitor/plugins. Copy them to the new nodes yourself", p.Name)
 		}
-		if p.Env["DMONITOR_SMTP_URL"] != "" && m.Mail.URL != "" {
+		if p.Env[smtpVar] != "" && m.Mail.URL != "" {
 			m.note("%s ignores --smtp, because it has DMONITOR_SMTP_URL in /etc/default/dmonitor", p.Name)
 		}
 	}

@@ -233,7 +233,7 @@ func TestMake(t *testing.T) {
 		},
 		{
 			rule: "people's own line stays", before: "a", line: "a b", change: func(w *world) { w.at("a").MarkedAgree, w.at("a").OwnAgree = false, "1" },
-			steps: "install:b key:b vars:b list:b start:b list:a start:a!", says: "b has DMONITOR_AGREE=1",
+			steps: "install:b key:b list:b start:b list:a start:a!", says: "remove DMONITOR_AGREE=1 from /etc/default/dmonitor on a,",
 		},
 		{rule: "and wins over the marked one", before: "a", line: "a", change: func(w *world) { w.at("a").OwnAgree = "2" }, steps: "unagree:a restart:a!"},
 		{rule: "an applied source is named when agree changes", before: "a", line: "a b c", change: applied(Source{Checks: 3, Agree: 2}), says: "apply the source git again", steps: grow},

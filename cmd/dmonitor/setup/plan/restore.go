@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -47,7 +48,7 @@ func (b *Backup) nodes() []Source {
 	return slices.DeleteFunc(slices.Clone(cmp.Or(b, &Backup{}).Sources), func(s Source) bool { return s.Kind != "node" })
 }
 
-// hasAll reports whether a machine has each file of a folder.
+// hasAll reports whether a machine has each file of a folder, with any content: people may have changed it since the restore.
 func (p *Place) hasAll(folder Folder) bool {
 	for path := range folder {
 		if _, has := slices.BinarySearch(p.Files, path); !has {
@@ -109,6 +110,15 @@ func (c *cluster) shareBackup() {
 	}
 }
 
+// ownFiles returns the files that a machine gets from the backup.
+func (c *cluster) ownFiles(p *Place) Folder {
+	own := Folder{}
+	for _, name := range p.heirTo {
+		maps.Copy(own, c.Backup.Files[name])
+	}
+	return own
+}
+
 // checkEmpty refuses to restore onto a machine that has anything but what an earlier run of the same restore has left.
 func (c *cluster) checkEmpty() error {
 	if c.Backup == nil {
@@ -116,17 +126,21 @@ func (c *cluster) checkEmpty() error {
 	}
 	const empty = "If its cluster still runs, leave out --restore: setup replaces lost nodes without a backup. " +
 		"Otherwise uninstall dmonitor there, which deletes its data: " + uninstall
+	const moveFiles = "nothing was changed. Move the files out of /etc/dmonitor there"
 	restored := c.restored()
 	for _, p := range c.nodes {
 		joined := restored != nil && p.Member && slices.Contains(p.List, restored.Listed)
-		foreign := slices.IndexFunc(p.Files, func(path string) bool { return !c.Backup.has(path) })
+		own := c.ownFiles(p)
+		foreign := slices.IndexFunc(p.Files, func(path string) bool { return !c.Backup.has(path) || restored == nil && own[path] == "" })
+		changed := slices.IndexFunc(p.Files, func(path string) bool { return p.Sums[path] != own[path] })
 		switch {
 		case p == restored, joined:
 		case p.HasData, p.Active:
 			return refuse("nothing was changed. "+empty, "%s has data, and --restore is only for empty machines", p.Target)
 		case foreign >= 0:
-			return refuse("nothing was changed. Move the files out of /etc/dmonitor there",
-				"%s has files that aren't in the backup, such as %s, and --restore is only for empty machines", p.Target, p.Files[foreign])
+			return refuse(moveFiles, "%s has files that the backup doesn't have for it, such as %s, and --restore is only for empty machines", p.Target, p.Files[foreign])
+		case restored == nil && changed >= 0:
+			return refuse(moveFiles, "%s has other content than the backup in %s, and --restore is only for empty machines", p.Target, p.Files[changed])
 		case restored == nil && len(p.Keys) > 0 && !slices.Equal(p.Keys, c.Backup.Keys):
 			return refuse("nothing was changed. Remove /etc/dmonitor/cluster.key there",
 				"%s has another cluster key (%s) than --key-file (%s)", p.Target, strings.Join(p.Keys, ", "), strings.Join(c.Backup.Keys, ", "))
@@ -138,9 +152,10 @@ func (c *cluster) checkEmpty() error {
 }
 
 // restoreFiles writes the files that a node had at the time of the backup. Once the history is restored, people may have changed them.
+// Until then the step is repeated, because a file with the right content may have the wrong owner or time.
 func (m *maker) restoreFiles(p *Place) {
 	for _, name := range p.heirTo {
-		if m.restored() == nil && !p.hasAll(m.Backup.Files[name]) {
+		if m.restored() == nil {
 			m.add(RestoreFiles, p, name)
 		}
 	}

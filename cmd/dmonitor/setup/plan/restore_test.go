@@ -62,6 +62,34 @@ func TestRestore(t *testing.T) {
 			change: func(w *world, b *Backup) { restore(w, b); w.machines["x"] = running("x").at("x") },
 		},
 		{rule: "so are other files", line: "a b", change: func(w *world, _ *Backup) { w.at("b").write("hosts.d/db/ssh") }, refusal: "such as hosts.d/db/ssh"},
+		{
+			rule: "a file with other content", line: "a b", refusal: "a has other content than the backup in secrets.d/ping",
+			change: func(w *world, _ *Backup) { w.at("a").put(Folder{BeatSecretFile: "left over"}) },
+		},
+		{rule: "or that can't be read", line: "a b", change: func(w *world, _ *Backup) { w.at("a").write(BeatSecretFile) }, refusal: "other content"},
+		{
+			rule: "the files of a run with the wrong backup", line: "a b", refusal: "b has other content",
+			change: func(w *world, b *Backup) {
+				wrong := backupOf()
+				wrong.Sum, wrong.Files["b"] = "wrong", Folder{"alert.d/you@example.com": "wrong"}
+				_, _ = w.carryOut("a b", Want{Programs: debs("1"), Backup: wrong}, 6) // up to files:b
+			},
+		},
+		{
+			rule: "a file that would win over that of another source", line: "a b", refusal: "such as secrets.d/ping",
+			change: func(w *world, _ *Backup) { w.at("b").put(Folder{BeatSecretFile: "left over"}) },
+		},
+		{
+			rule: "but a file with the same content gets its owner and its time", line: "a b", steps: whole,
+			change: func(w *world, b *Backup) { w.at("a").put(b.Files["a"]) },
+		},
+		{
+			rule: "and people may change it after the restore", line: "a b", steps: "list:a start:a list:b start:b",
+			change: func(w *world, b *Backup) {
+				_, _ = w.carryOut("a b", Want{Programs: debs("1"), Backup: b}, 7) // up to data:a
+				w.at("b").put(Folder{"alert.d/you@example.com": "changed"})
+			},
+		},
 		{rule: "another key", line: "a b", change: func(w *world, _ *Backup) { w.at("b").Keys = []string{"new"} }, refusal: "another cluster key (new)"},
 		{rule: "and an old list", line: "a b", change: func(w *world, _ *Backup) { w.at("b").List = []string{"x:1", "y:1"} }, refusal: "has a list"},
 	} {

@@ -76,6 +76,7 @@ type Machine struct {
 	Restored   string   // the sum of the backup that setup has restored into that folder
 	HasFiles   bool     // checks, recipients or the like
 	Files      []string // their paths in /etc/dmonitor
+	Sums       Folder   // of these files; only for a restore. The sum of a short secret is a secret
 	HasPlugins bool
 	Recipients []string
 	Revoked    []string // remote probers

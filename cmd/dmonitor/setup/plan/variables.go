@@ -5,19 +5,26 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 )
 
-const siteVar = "DMONITOR_SITE"
+const (
+	siteVar     = "DMONITOR_SITE"
+	pageVar     = "DMONITOR_HTTP_LISTEN"
+	namesVar    = "DMONITOR_HTTP_NAMES"
+	certVar     = "DMONITOR_HTTP_CERT"
+	insecureVar = "DMONITOR_INSECURE"
+	publicVar   = "DMONITOR_PUBLIC_LISTEN"
+	smtpVar     = "DMONITOR_SMTP_URL"
+	passwordVar = "DMONITOR_SMTP_PASSWORD_FILE"
+)
 
 // ownVariables are right for one machine only, whatever their values are.
 var ownVariables = []string{
 	NodeVar, siteVar, URLVar, CredsVar, "DMONITOR_DATA", "DMONITOR_PLUGINS", "DMONITOR_PLUGIN_SOCKET",
-	"DMONITOR_SMTP_PASSWORD_FILE", "DMONITOR_HTTP_CERT", "DMONITOR_HTTP_KEY",
+	passwordVar, certVar, "DMONITOR_HTTP_KEY",
 }
-
-// needsFile has variables that are a mistake without a file that another variable names, on nodes that have both.
-var needsFile = map[string]string{"DMONITOR_SMTP_URL": "DMONITOR_SMTP_PASSWORD_FILE", "DMONITOR_HTTP_LISTEN": "DMONITOR_HTTP_CERT"}
 
 // variables returns what a machine needs in /etc/default/dmonitor, if it has something else in have.
 func (m *maker) variables(p *Place, have map[string]string) map[string]string {
@@ -37,6 +44,9 @@ func (m *maker) variables(p *Place, have map[string]string) map[string]string {
 	}
 	if cmp.Or(have[NodeVar], p.Hostname) != p.Name {
 		vars[NodeVar] = p.Name
+	}
+	if site := m.lostSite(p); have[siteVar] == "" && site != "" && site != p.Name {
+		vars[siteVar] = site
 	}
 	_, hasProber := m.peer(func(q Peer) bool { return !q.Member && q.Address == "" })
 	listen := cmp.Or(have[ClientVar], "127.0.0.1:4222")
@@ -74,8 +84,14 @@ func (m *maker) inherit(p *Place) {
 	for name, value := range others[0].Env {
 		_, has := p.Env[name]
 		differs := slices.ContainsFunc(others, func(q *Place) bool { return q.Env[name] != value })
-		if !has && !differs && value != "" && fits(name, others, p) {
+		if !has && !differs && value != "" && m.fits(name, others, p) {
 			p.inherited[name] = value
+		}
+	}
+	for _, name := range []string{smtpVar, pageVar, publicVar} { // The last depends on the one before it.
+		if why := obstacle(name, others, p); why != "" && p.inherited[name] != "" {
+			delete(p.inherited, name)
+			m.note("%s doesn't get %s, because %s", p.Name, name, why)
 		}
 	}
 	if len(p.inherited) > 0 {
@@ -84,26 +100,55 @@ func (m *maker) inherit(p *Place) {
 }
 
 // fits reports whether a variable on which some nodes agree is right for another machine, too.
-func fits(name string, others []*Place, p *Place) bool {
-	first := others[0]
-	value, file := first.Env[name], needsFile[name]
+func (m *maker) fits(name string, others []*Place, p *Place) bool {
+	value := others[0].Env[name]
 	isPath := strings.HasPrefix(strings.TrimPrefix(value, ":"), "/") // TZ may have a colon before it.
 	switch {
 	case slices.Contains(ownVariables, name), isPath:
 		return false
-	case first.Env[file] != "" && p.Env[file] == "":
-		return false
 	case name == AgreeVar:
-		return !slices.ContainsFunc(others, func(q *Place) bool { return q.OwnAgree != value })
+		outgrown := value == "1" && !p.Replaces && m.sharedSite() != "" && m.sites() > 1
+		return !outgrown && !slices.ContainsFunc(others, func(q *Place) bool { return q.OwnAgree != value })
 	case name == "DMONITOR_LISTEN":
 		return isEveryAddress(Host(value)) && Port(value) == Port(p.Listed)
 	case strings.HasPrefix(name, "DMONITOR_") && strings.HasSuffix(name, "_LISTEN"):
 		return isEveryAddress(Host(value)) || isLoopback(Host(value))
-	case name == "DMONITOR_HTTP_URL", name == "DMONITOR_HTTP_NAMES": // A single node agrees with itself on its own name.
-		return len(others) > 1 || !strings.Contains(value, Host(first.Listed))
+	case name == "DMONITOR_HTTP_URL", name == namesVar: // A single node agrees with itself on its own name.
+		return len(others) > 1
 	default:
 		return true
 	}
+}
+
+// obstacle returns why a variable is a mistake beside the others that a new node ends up with; empty if it is none.
+func obstacle(name string, others []*Place, p *Place) string {
+	have := p.variables()
+	onlyOthersHave := func(name string) bool {
+		return have[name] == "" && slices.ContainsFunc(others, func(q *Place) bool { return q.Env[name] != "" })
+	}
+	page := cmp.Or(have[pageVar], "127.0.0.1:8080")
+	opensPage := name == pageVar && page != "off" && !isLoopback(Host(page))
+	insecure, _ := strconv.ParseBool(have[insecureVar])
+	losesLogin := onlyOthersHave(namesVar) && p.Env[insecureVar] == "" // The names make everybody log in.
+	switch {
+	case name == smtpVar && onlyOthersHave(passwordVar):
+		return "it needs " + passwordVar + " for that"
+	case opensPage && onlyOthersHave(certVar):
+		return "it needs " + certVar + " for that. Until then, only its own machine reaches its web page"
+	case opensPage && have[certVar] == "" && !namesProxy(have[namesVar]) && (!insecure || losesLogin):
+		return "it needs " + namesVar + " or a certificate for that. Until then, only its own machine reaches its web page"
+	case name == publicVar && page != "off" && Port(have[publicVar]) == Port(page):
+		return "its web page has that port. Give it another " + pageVar + " first"
+	default:
+		return ""
+	}
+}
+
+// namesProxy reports whether a value of namesVar has a name by which other machines can reach a proxy.
+func namesProxy(names string) bool {
+	return slices.ContainsFunc(strings.Fields(strings.ReplaceAll(names, ",", " ")), func(name string) bool {
+		return !isLoopback(name) && !strings.HasSuffix(name, ".localhost")
+	})
 }
 
 // isEveryAddress reports whether the host of a listener names no machine. That is so for "off", too.
@@ -121,7 +166,8 @@ func (m *maker) noteVariables(p *Place) {
 		for name, value := range other.Env {
 			_, has := have[name]
 			bySetup := name == NodeVar || name == AgreeVar && other.OwnAgree == ""
-			if !has && value != "" && !bySetup && other.Service == p.Service {
+			outgrown := name == AgreeVar && value == "1" && m.sites() > 1
+			if !has && value != "" && !bySetup && !outgrown && other.Service == p.Service {
 				names = append(names, name)
 			}
 		}

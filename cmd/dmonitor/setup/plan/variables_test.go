@@ -10,6 +10,7 @@ import (
 func TestInherit(t *testing.T) {
 	t.Parallel()
 	const login = "DMONITOR_SMTP_URL=smtp://ann@mail.test"
+	const open = "DMONITOR_HTTP_LISTEN=:8080"
 	for _, c := range []struct {
 		rule    string
 		others  string // the variables of b and c
@@ -17,6 +18,7 @@ func TestInherit(t *testing.T) {
 		own     string
 		gets    string
 		missing string // in a note
+		why     string // in another one
 	}{
 		{rule: "a port is no machine's address", others: "DMONITOR_PUBLIC_LISTEN=:8081", gets: "DMONITOR_PUBLIC_LISTEN"},
 		{rule: "nor are all addresses", others: "DMONITOR_PUBLIC_LISTEN=[::]:8081 DMONITOR_CLIENT_LISTEN=0.0.0.0:4222", gets: "DMONITOR_CLIENT_LISTEN DMONITOR_PUBLIC_LISTEN"},
@@ -32,6 +34,29 @@ func TestInherit(t *testing.T) {
 		{rule: "with one value", others: "DMONITOR_INTERVAL=9s", onlyB: "DMONITOR_INTERVAL=5s", missing: "DMONITOR_INTERVAL"},
 		{rule: "its own value stays", others: "DMONITOR_INTERVAL=9s", own: "DMONITOR_INTERVAL=5s"},
 		{rule: "a login without its password would stop it", others: login + " DMONITOR_SMTP_PASSWORD_FILE=/p", missing: "DMONITOR_SMTP_PASSWORD_FILE, DMONITOR_SMTP_URL"},
+		{
+			rule: "a page beyond loopback needs the name of its proxy", others: open + " DMONITOR_HTTP_NAMES=c.test", onlyB: "DMONITOR_HTTP_NAMES=b.test",
+			missing: "DMONITOR_HTTP_LISTEN, DMONITOR_HTTP_NAMES", why: "a doesn't get DMONITOR_HTTP_LISTEN, because",
+		},
+		{rule: "a common one", others: open + " DMONITOR_HTTP_NAMES=monitor.test", gets: "DMONITOR_HTTP_LISTEN DMONITOR_HTTP_NAMES"},
+		{rule: "or its own", others: open + " DMONITOR_HTTP_NAMES=b.test", own: "DMONITOR_HTTP_NAMES=a.test", gets: "DMONITOR_HTTP_LISTEN"},
+		{rule: "localhost is no such name", others: open + " DMONITOR_HTTP_NAMES=b.test", own: "DMONITOR_HTTP_NAMES=localhost", missing: "DMONITOR_HTTP_LISTEN"},
+		{rule: "or a certificate", others: open + " DMONITOR_HTTP_CERT=/b", own: "DMONITOR_HTTP_CERT=/a", gets: "DMONITOR_HTTP_LISTEN"},
+		{
+			rule: "a port for TLS doesn't open without it", others: open + " DMONITOR_HTTP_NAMES=monitor.test DMONITOR_HTTP_CERT=/c", gets: "DMONITOR_HTTP_NAMES",
+			missing: "DMONITOR_HTTP_CERT, DMONITOR_HTTP_LISTEN", why: "needs DMONITOR_HTTP_CERT",
+		},
+		{rule: "or a trusted network", others: open + " DMONITOR_INSECURE=true", gets: "DMONITOR_HTTP_LISTEN DMONITOR_INSECURE"},
+		{rule: "false trusts none", others: open + " DMONITOR_INSECURE=true", own: "DMONITOR_INSECURE=false", missing: "DMONITOR_HTTP_LISTEN"},
+		{
+			rule: "a page that needs a login elsewhere doesn't open without one", others: open + " DMONITOR_INSECURE=true DMONITOR_HTTP_NAMES=c.test",
+			onlyB: "DMONITOR_HTTP_NAMES=b.test", gets: "DMONITOR_INSECURE", missing: "DMONITOR_HTTP_LISTEN",
+		},
+		{
+			rule: "the port for jobs isn't that of its page", others: "DMONITOR_PUBLIC_LISTEN=:8080 DMONITOR_HTTP_LISTEN=:8443 DMONITOR_HTTP_CERT=/c",
+			missing: "DMONITOR_HTTP_CERT", why: "a doesn't get DMONITOR_PUBLIC_LISTEN, because",
+		},
+		{rule: "unless the page moves", others: "DMONITOR_PUBLIC_LISTEN=:8080 DMONITOR_HTTP_LISTEN=off", gets: "DMONITOR_HTTP_LISTEN DMONITOR_PUBLIC_LISTEN"},
 		{rule: "with the password it works", others: login + " DMONITOR_SMTP_PASSWORD_FILE=/p", own: "DMONITOR_SMTP_PASSWORD_FILE=/q", gets: "DMONITOR_SMTP_URL"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
@@ -52,7 +77,7 @@ func TestInherit(t *testing.T) {
 				}
 			}
 			lacks := slices.IndexFunc(p.Notes, func(note string) bool { return strings.HasPrefix(note, "a lacks "+c.missing) })
-			if gets != c.gets || (lacks >= 0) != (c.missing != "") || strings.Contains(says, "hunter2") {
+			if gets != c.gets || (lacks >= 0) != (c.missing != "") || !strings.Contains(says, c.why) || strings.Contains(says, "hunter2") {
 				t.Errorf("it gets %q, and the plan says:\n%s", gets, says)
 			}
 		})
@@ -63,12 +88,14 @@ func TestInherit(t *testing.T) {
 func TestInheritFromOneNode(t *testing.T) {
 	t.Parallel()
 	w := running("a")
-	w.at("a").Env["DMONITOR_HTTP_URL"] = "https://a.test"
+	w.at("a").Env["DMONITOR_HTTP_URL"] = "http://10.0.0.5:8080"
 	w.at("a").Env["DMONITOR_HTTP_NAMES"] = "monitor.test"
+	w.at("a").Env["DMONITOR_HTTP_LISTEN"] = ":8080"
+	w.at("a").Env["TZ"] = "UTC"
 	if _, err := w.carryOut("a b", Want{Programs: debs("1")}, -1); err != nil {
 		t.Fatal(err)
 	}
-	if got := assignments(w.at("b").Running); !slices.Equal(got, []string{"DMONITOR_HTTP_NAMES=monitor.test"}) {
+	if got := assignments(w.at("b").Running); !slices.Equal(got, []string{"TZ=UTC"}) {
 		t.Errorf("b runs with %q", got)
 	}
 }

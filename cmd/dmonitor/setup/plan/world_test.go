@@ -168,7 +168,7 @@ func (w *world) take(m *Machine, s Step, want Want) {
 			m.write(BeatSecretFile)
 		}
 	case RestoreFiles:
-		m.write(slices.Collect(maps.Keys(want.Backup.Files[s.Values[0]]))...)
+		m.put(want.Backup.Files[s.Values[0]])
 	case RestoreData:
 		m.HasData, m.Single, m.Restored = true, true, want.Backup.Sum
 		for _, source := range want.Backup.Sources {
@@ -205,6 +205,15 @@ func (m *Machine) write(paths ...string) {
 			m.Recipients = append(m.Recipients, address)
 		}
 	}
+}
+
+// put adds files whose content matters.
+func (m *Machine) put(folder Folder) {
+	m.write(slices.Collect(maps.Keys(folder))...)
+	if m.Sums == nil {
+		m.Sums = Folder{}
+	}
+	maps.Copy(m.Sums, folder)
 }
 
 // publish does what a running node does by itself.

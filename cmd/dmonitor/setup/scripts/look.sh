@@ -1,4 +1,4 @@
-# usage: look HOST. It changes nothing.
+# usage: look HOST BACKUP, where BACKUP is empty unless one is to be restored. It changes nothing.
 tell resolved timeout 5 getent ahosts "$1"
 tell hostname uname -n
 tell boot cat /proc/sys/kernel/random/boot_id
@@ -26,6 +26,7 @@ tell recipients ls $etc/alert.d
 tell revoked ls $etc/revoked.d
 tell plugins ls $etc/plugins
 if [ -d $etc ]; then (cd $etc && tell files find . ! -type d ! -name nodes.txt -print); fi
+if [ -d $etc ] && [ -n "$2" ]; then (cd $etc && tell sums find -L . -maxdepth 3 -type f -exec sha256sum {} +); fi
 [ -d /run/systemd/system ] || exit 0
 echo yes | say systemd
 tell unit property dmonitor Environment

@@ -1,0 +1,115 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// oneSite returns a cluster of a, b and c in one rack, with setup's line.
+func oneSite(t *testing.T) *world {
+	t.Helper()
+	w := running("a")
+	for _, name := range []string{"a", "b", "c"} {
+		w.at(name).Env[siteVar] = "rack"
+	}
+	mustCarryOut(t, w, "a b c")
+	return w
+}
+
+func mustCarryOut(t *testing.T, w *world, line string) *Plan {
+	t.Helper()
+	p, err := w.carryOut(line, Want{Programs: debs("1")}, -1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+// byPeople makes the line for AgreeVar on some machines one that people have written.
+func byPeople(w *world, names ...string) {
+	for _, name := range names {
+		m := w.at(name)
+		m.Env[AgreeVar], m.Running[AgreeVar] = "1", "1"
+		m.MarkedAgree, m.OwnAgree = false, "1"
+	}
+}
+
+// A line that people have written for one site doesn't spread to others. Each run says what is left to do, until it is gone.
+func TestOwnAgreeStaysAtItsSite(t *testing.T) {
+	t.Parallel()
+	for had, w := range map[string]*world{"a": running("a"), "a, b, c": oneSite(t)} {
+		byPeople(w, strings.Split(had, ", ")...)
+		w.sources["git"] = Source{Name: "git", Kind: "applied", Checks: 3, Agree: 1}
+		for range 2 {
+			p := mustCarryOut(t, w, "a b c d")
+			named := len(p.Todo) == 2 && strings.Contains(p.Todo[0], " on "+had+", and restart") && strings.HasPrefix(p.Todo[1], "then apply the source git again")
+			if !named || w.at("d").Env[AgreeVar] != "" || strings.Contains(strings.Join(p.Notes, ""), AgreeVar) {
+				t.Errorf("from %s: d has %v; notes %q; left to do %q", had, w.at("d").Env, p.Notes, p.Todo)
+			}
+		}
+	}
+}
+
+// If all of several sites have the line, people want it.
+func TestOwnAgreeOfSeveralSites(t *testing.T) {
+	t.Parallel()
+	w := running("a", "b")
+	byPeople(w, "a", "b")
+	mustCarryOut(t, w, "a b c")
+	if p := mustCarryOut(t, w, "a b c"); w.at("c").Running[AgreeVar] != "1" || len(p.Todo) > 0 {
+		t.Errorf("c has %v; left to do %q", w.at("c").Running, p.Todo)
+	}
+}
+
+func TestReplaceAtOneSite(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"a b c", "a b"} {
+		for steps := range 8 {
+			w := oneSite(t)
+			delete(w.machines, "a")
+			if _, err := w.carryOut(line, Want{Programs: debs("1")}, steps); err != nil {
+				t.Fatal(err)
+			}
+			mustCarryOut(t, w, line)
+			for name, m := range w.machines {
+				if m.Running[AgreeVar] != "1" || !m.MarkedAgree || m.Running[siteVar] != "rack" {
+					t.Errorf("%s, interrupted after %d steps: %s runs with %v", line, steps, name, m.Running)
+				}
+			}
+		}
+	}
+}
+
+// A node that is down doesn't say its site, and is no second one for that.
+func TestStoppedNodeAtOneSite(t *testing.T) {
+	t.Parallel()
+	w := oneSite(t)
+	w.at("c").Active = false
+	if p := mustCarryOut(t, w, "a b"); len(p.Steps) > 0 {
+		t.Error(brief(p))
+	}
+}
+
+// The lost node may have been the only one at its site. At the site of the others, it would leave all checks blind.
+func TestSiteOfLostNode(t *testing.T) {
+	t.Parallel()
+	for _, known := range []string{"", "cloud"} {
+		w := running("a", "b", "c")
+		w.at("b").Env[siteVar], w.at("c").Env[siteVar] = "rack", "rack"
+		delete(w.machines, "a")
+		machines := w.look("a b c")
+		machines[1].View.Nodes[0].Site = known
+		p, err := Make(machines, Want{Programs: debs("1")})
+		if err != nil {
+			t.Fatal(err)
+		}
+		gets := ""
+		if i := slices.IndexFunc(p.Steps, func(s Step) bool { return s.Do == SetVariables }); i >= 0 {
+			gets = strings.TrimPrefix(p.Steps[i].Values[0], siteVar+"=")
+		}
+		if asks := strings.Contains(strings.Join(p.Todo, ""), siteVar); gets != known || asks != (known == "") {
+			t.Errorf("the cluster knows %q: a gets %q; left to do %q", known, gets, p.Todo)
+		}
+	}
+}
