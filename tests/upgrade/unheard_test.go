@@ -15,9 +15,9 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// While a node of format 5 is left, nobody can begin to use "recipients: none", heartbeat_url or tries. An outage without recipients that
-// begins meanwhile notifies nobody, also not after the upgrade. Then the files come into force by themselves, and the next such outage goes to
-// the operator.
+// While a node of format 5 is left, nobody can begin to use "recipients: none", heartbeat_url, public_url or tries. An outage without
+// recipients that begins meanwhile notifies nobody, also not after the upgrade. Then the files come into force by themselves, and the next
+// such outage goes to the operator.
 func TestSafetyNetWaitsForTheLastNode(t *testing.T) {
 	t.Parallel()
 	const (
@@ -49,10 +49,10 @@ func TestSafetyNetWaitsForTheLastNode(t *testing.T) {
 	phone := fmt.Sprintf("{account: %s, token: %s, from: %q, to: %q, tries: 2}", twiliotest.Account, twiliotest.Token, twiliotest.From, twiliotest.To)
 	write(t, files, "hosts.d/"+unwanted+"/tcp", s.addHost(unwanted, c.interval, 2)+"recipients: none\n", 0o644)
 	write(t, files, "secrets.d/heartbeat", outside.URL+"\n", 0o600)
-	write(t, files, "cluster.yaml", "heartbeat_url: \"{{secret.heartbeat}}\"\n", 0o644)
+	write(t, files, "cluster.yaml", "heartbeat_url: \"{{secret.heartbeat}}\"\npublic_url: https://jobs.example.com\n", 0o644)
 	write(t, files, "alert.d/call/kim", "hosts: off\noperator: false\nurl: "+twilio.URL+"\nsettings: "+phone+"\n", 0o600)
 	const waits = " needs a newer dmonitor on node-3"
-	says(t, files, "status", "recipients: none"+waits, "heartbeat_url"+waits, "tries"+waits)
+	says(t, files, "status", "recipients: none"+waits, "heartbeat_url"+waits, "public_url"+waits, "tries"+waits)
 
 	s.downUnnoticed(before)
 	s.down(named, 1)
