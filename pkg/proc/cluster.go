@@ -82,15 +82,13 @@ func (e *Env) listensForOthers() bool {
 
 // followListed finds the host by which nodes.txt names this node, until ctx ends. Behind NAT, only the other nodes may know it.
 func (c *clusterPage) followListed(ctx context.Context) {
-	const rarely = 5 * time.Minute
-	for pause := 250 * time.Millisecond; !c.p.Bus.Alone(); pause = min(2*pause, rarely) {
-		members, _ := c.p.Bus.AskMembers(ctx) // It is tried again.
-		names, _ := bus.Listed(members)
-		for _, addr := range slices.Sorted(maps.Keys(names)) {
-			if host, _, err := net.SplitHostPort(addr); err == nil && names[addr] == c.p.Env.Node {
-				c.listed.Store(&host)
-				pause = rarely
-			}
+	const whileAlone, rarely = 5 * time.Second, 5 * time.Minute
+	for pause := 250 * time.Millisecond; ; pause = min(2*pause, rarely) {
+		if c.p.Bus.Alone() { // It may be waiting for the others of a new cluster.
+			pause = whileAlone
+		} else if host := c.askListed(ctx); host != "" {
+			c.listed.Store(&host)
+			pause = rarely
 		}
 		select {
 		case <-ctx.Done():
@@ -98,6 +96,18 @@ func (c *clusterPage) followListed(ctx context.Context) {
 		case <-time.After(pause):
 		}
 	}
+}
+
+// askListed returns the host by which the members list this node; empty if none of them says.
+func (c *clusterPage) askListed(ctx context.Context) (listed string) {
+	members, _ := c.p.Bus.AskMembers(ctx) // It is tried again.
+	names, _ := bus.Listed(members)
+	for _, addr := range slices.Sorted(maps.Keys(names)) {
+		if host, _, err := net.SplitHostPort(addr); err == nil && names[addr] == c.p.Env.Node {
+			listed = host
+		}
+	}
+	return listed
 }
 
 // env returns the settings of the process as they are now.
