@@ -45,7 +45,7 @@ func Compare(before, after []Setting) (action Action, changed []string) {
 	case after == nil:
 		return Removed, nil
 	}
-	before, after = padded(before, after), padded(after, before)
+	before, after = aligned(before, after)
 	for i, s := range after {
 		switch old := before[i].Value; {
 		case s.Value == old, s.Shown == Encrypted && old != "" && s.Value != "" && keyOf(old) != keyOf(s.Value):
@@ -63,12 +63,25 @@ func Compare(before, after []Setting) (action Action, changed []string) {
 	return Changed, changed
 }
 
-// padded returns settings with those that only the others have, without values.
-func padded(all, others []Setting) []Setting {
-	for _, s := range others[min(len(all), len(others)):] {
-		all = append(slices.Clip(all), Setting{s.Name, "", s.Shown})
+// aligned returns two lists with the same names in the same order. A setting that one of them lacks has no value there.
+func aligned(a, b []Setting) (alignedA, alignedB []Setting) {
+	if slices.EqualFunc(a, b, func(x, y Setting) bool { return x.Name == y.Name }) {
+		return a, b
 	}
-	return all
+	for _, s := range slices.Concat(a, b) {
+		isNamed := func(other Setting) bool { return other.Name == s.Name }
+		valueIn := func(all []Setting) Setting {
+			if i := slices.IndexFunc(all, isNamed); i >= 0 {
+				return all[i]
+			}
+			return Setting{s.Name, "", s.Shown}
+		}
+		if !slices.ContainsFunc(alignedA, isNamed) {
+			alignedA = append(alignedA, valueIn(a))
+			alignedB = append(alignedB, valueIn(b))
+		}
+	}
+	return alignedA, alignedB
 }
 
 // keyOf returns the part of an encrypted text that names its key. Texts of different keys can't be compared.
