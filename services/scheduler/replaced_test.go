@@ -161,7 +161,7 @@ func TestEmptiedFolder(t *testing.T) {
 			b.emptyHosts()
 			b.awaitSources(c.want)
 			all, _ := b.Sources(t.Context())
-			for _, host := range strings.Fields(c.inGit) {
+			for host := range strings.FieldsSeq(c.inGit) {
 				if from := events.Merge(all).Checks[events.Check{Host: host, Test: "ssh"}].From; from != "git" {
 					t.Errorf("%s is from %s", host, from)
 				}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
@@ -75,6 +76,14 @@ func (s *Setup) writeBeatSecret(ctx context.Context, m *machine) error {
 	}
 	if plan.MayHaveBeatSecret(sources) {
 		s.o.Progress("  not created, because a source may have it")
+		return nil
+	}
+	a, err := m.run(ctx, `tell log timeout 30 dmonitor config log --json`)
+	if err != nil {
+		return err
+	}
+	if strings.Contains(a["log"], strconv.Quote(plan.BeatSecretFile)) { // A new one would change the addresses that jobs still use.
+		s.o.Progress("  not created, because the cluster once had it; if jobs or senders need it, dmonitor status says how to get it back")
 		return nil
 	}
 	_, err = m.run(ctx, `[ -e $etc/secrets.d ] || install -d -g dmonitor -m 2750 $etc/secrets.d

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -21,7 +22,10 @@ func noteOnOwnFolder(e proc.Env, ask Ask, folder events.Catalog) string {
 	if e.BusURL != "" {
 		return nobodyNotified(e.Config, folder)
 	}
-	all, _, _ := contributions(ask) // Without the bus, only this folder counts.
+	all, _, err := contributions(ask)
+	if err != nil {
+		all, _ = bus.RememberedIn(e.Data) // If the node has never run, only this folder counts.
+	}
 	var others []string
 	for _, c := range all {
 		if n := len(c.AllRecipients()); n > 0 && c.Node != e.Node {

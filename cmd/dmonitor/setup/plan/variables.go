@@ -174,7 +174,7 @@ func (m *maker) noteVariables(p *Place) {
 	}
 	slices.Sort(names)
 	if len(names) > 0 {
-		m.note("%s lacks %s, which other nodes have in /etc/default/dmonitor. Add those that it needs, and restart it",
+		m.note("%s lacks %s, which other nodes have in /etc/default/dmonitor. Add those that it needs, with its own values, and restart it",
 			p.Name, strings.Join(slices.Compact(names), ", "))
 	}
 }

@@ -18,6 +18,8 @@ if [ -r /etc/default/dmonitor ]; then
         esac
     done </etc/default/dmonitor
 fi
+# With the level debug, log lines would come before the answers of commands.
+unset DMONITOR_LOG_LEVEL
 data=${DMONITOR_DATA:-/var/lib/dmonitor}
 
 # say NAME prints its input as one line of the answer.
