@@ -11,10 +11,11 @@ import (
 )
 
 // An empty folder may be a disk that isn't mounted, or somebody has removed a quick fix, or moved the files to git. Each file is judged by
-// itself. If an applied source has it, it was removed, whatever its date. All other files go into an old source.
+// itself. If another source has it, it was removed, whatever its date. All other files go into an old source.
 //
-// So do those that other nodes have: if all nodes lose the same files at once, each would rely on the others, and nothing would be left.
-// Shelf.HandOver takes them out while a node that is up has the same edit or a newer one.
+// So do those that only other nodes have, with a date that loses: if all nodes lose the same files at once, each would rely on the others,
+// and nothing would be left. Shelf.HandOver takes them out while a node that is up has them. If two nodes with different copies of a file
+// are emptied at once, the older copy may stay.
 
 // Shares reports whether other sources have any of the files that a contribution has in some folders.
 func Shares(c events.Contribution, folders confdir.Problems, all []events.Contribution) bool {
@@ -35,14 +36,14 @@ func Within(c events.Contribution, folders confdir.Problems, secrets Secrets) (e
 	return Compile(f, Spelling{}, secrets, c.Time)
 }
 
-// Emptied returns what a node had before its folder was emptied, so that it loses against the copies of applied sources. Next is what the
+// Emptied returns what a node had before its folder was emptied, so that it loses against the copies of other sources. Next is what the
 // folder has now. It reports whether the result must be set aside.
 func Emptied(last, next events.Contribution, all []events.Contribution) (rest events.Contribution, needed bool) {
 	applied := appliedOf(all)
 	isException := exceptions(&last, applied)
 	last.Checks = without(last.Checks, func(d events.Definition) bool { return isException[confdir.FileOf(d)] })
 	last.Off = without(last.Off, func(o events.OffCheck) bool { return isException[ownFile(o.Check)] })
-	rest = backdated(last, indexOf(applied...))
+	rest = backdated(last, indexOf(othersThan(&last, all)...))
 	return rest, Needed(rest, append(applied, next)...)
 }
 

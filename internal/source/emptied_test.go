@@ -89,18 +89,16 @@ func TestExceptionsToTheGroupOfAnotherNodeStay(t *testing.T) {
 	}
 }
 
-func TestNewerCopyStillWinsAfterTwoNodesWereEmptied(t *testing.T) {
-	before := []events.Contribution{
-		compiled(t, "fra", folderOf(map[string]string{"hosts.d/a/ssh": "note: stale"}, monday)),
-		compiled(t, "tokyo", folderOf(map[string]string{"hosts.d/a/ssh": "note: newer"}, monday.Add(time.Hour))),
+func TestADeletedQuickFixGivesWayToAnotherNode(t *testing.T) {
+	fra := compiled(t, "fra", folderOf(map[string]string{"hosts.d/a/ssh": "note: usual"}, monday))
+	tokyo := compiled(t, "tokyo", folderOf(map[string]string{"hosts.d/a/ssh": "note: fix"}, monday.Add(time.Hour)))
+	rest, _ := Emptied(tokyo, events.Contribution{Node: "tokyo"}, []events.Contribution{fra, tokyo})
+	all := []events.Contribution{fra, SetAside(rest, nil, monday)}
+	if note := events.Merge(all).Checks[events.Check{Host: "a", Test: "ssh"}].Note; note != "usual" {
+		t.Errorf("the %s is in force", note)
 	}
-	var after []events.Contribution
-	for _, last := range before {
-		rest, _ := Emptied(last, events.Contribution{Node: last.Node}, before)
-		after = append(after, SetAside(rest, nil, monday))
-	}
-	if note := events.Merge(after).Checks[events.Check{Host: "a", Test: "ssh"}].Note; note != "newer" {
-		t.Errorf("the %s copy is in force", note)
+	if _, needed, _ := handOver(all[1], all, []string{"fra"}); needed {
+		t.Error("the old source stays")
 	}
 }
 
