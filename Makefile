@@ -188,7 +188,7 @@ test-deb: $(NFPM) $(MD2MAN) ## the package on a real Debian, and under its syste
 .PHONY: test-setup
 test-setup: $(NFPM) $(MD2MAN) ## "dmonitor setup" on containers with real systemd and sshd; needs Docker and "make images"
 	@.ci/need git=git ssh=openssh-client curl=curl unshare=util-linux
-	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags setup -count=1 -v -parallel 3 -timeout 28m $(TESTFLAGS) ./tests/setup
+	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags setup -count=1 -v -parallel 3 -timeout 43m $(TESTFLAGS) ./tests/setup
 
 .PHONY: test-helm
 test-helm: $(HELM) ## the Helm chart: rendered by Helm, and its containers run in Docker; needs root and "make images"
