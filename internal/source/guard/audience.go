@@ -85,8 +85,9 @@ func (d *directory) of(r route, check events.Check) audience {
 
 // hasCheckFor reports whether a file in alert.d wants any check.
 func (d *directory) hasCheckFor(file *events.Recipient) bool {
-	for check := range d.Checks {
-		if file.Wants(check) {
+	for check, definition := range d.Checks {
+		own := route{definition.Recipients, definition.NoRecipients}
+		if own.byAlertDir() && file.Wants(check) {
 			return true
 		}
 	}

@@ -14,6 +14,7 @@ type comparison struct {
 	old, next   *directory
 	edits       []edit
 	alertTopics func() []topic // findAlertTopics, called at most once
+	allTopics   func() []topic // findAllTopics, likewise
 }
 
 // edit is a file in alert.d that may serve fewer checks after the change.
@@ -25,6 +26,7 @@ type edit struct {
 func compare(before, after events.Catalog) *comparison {
 	c := &comparison{old: newDirectory(before), next: newDirectory(after)}
 	c.alertTopics = sync.OnceValue(c.findAlertTopics)
+	c.allTopics = sync.OnceValue(c.findAllTopics)
 	for i := range before.Recipients {
 		old := &before.Recipients[i]
 		switch next := c.next.file(old.Address); {

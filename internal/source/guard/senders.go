@@ -45,12 +45,15 @@ func (c *comparison) compareRoutes(was, is route, found map[Kind]bool) {
 		found[damageTo(c.old.of(was, anyCheck), c.next.of(is, anyCheck))] = true
 		return
 	}
-	for _, sample := range c.alertTopics() {
-		next := sample.is
-		if !is.byAlertDir() {
-			next = c.next.of(is, anyCheck)
+	if !is.byAlertDir() { // The alerts leave alert.d, and no check's damage stands for that.
+		next := c.next.of(is, anyCheck)
+		for _, sample := range c.allTopics() {
+			found[damageTo(sample.was, next)] = true
 		}
-		found[damageTo(sample.was, next)] = true
+		return
+	}
+	for _, sample := range c.alertTopics() {
+		found[damageTo(sample.was, sample.is)] = true
 	}
 }
 
@@ -62,12 +65,14 @@ type topic struct{ was, is audience }
 
 // findAlertTopics returns what alerts may be about, to judge by the old files in alert.d.
 //
-// A pattern that matches no check is there for alerts. One that matches checks is judged by those, so that a host can be removed together
-// with its pattern. But all patterns of a rota count if the change ends that rota.
-func (c *comparison) findAlertTopics() (all []topic) {
+// A pattern that matches no check is there for alerts. One that decides about checks is judged by those, so that a host can be removed
+// together with its pattern. But all patterns of a rota count if the change ends that rota.
+func (c *comparison) findAlertTopics() []topic {
 	samples, hosts := []events.Check{anyCheck}, map[string]bool{}
-	for check := range c.old.Checks {
-		hosts[strings.ToLower(check.Host)] = true
+	for check, d := range c.old.Checks {
+		if (route{d.Recipients, d.NoRecipients}).byAlertDir() {
+			hosts[strings.ToLower(check.Host)] = true
+		}
 	}
 	for _, file := range c.old.Recipients {
 		ends := c.endsRota(file.Address)
@@ -83,6 +88,21 @@ func (c *comparison) findAlertTopics() (all []topic) {
 			}
 		}
 	}
+	return c.topicsOf(samples)
+}
+
+// findAllTopics returns a topic for every pattern in the old files of alert.d.
+func (c *comparison) findAllTopics() []topic {
+	samples := []events.Check{anyCheck}
+	for _, file := range c.old.Recipients {
+		if !slices.Equal(file.Hosts, []string{noHost}) {
+			samples = append(samples, sampleChecks(&file)...)
+		}
+	}
+	return c.topicsOf(samples)
+}
+
+func (c *comparison) topicsOf(samples []events.Check) (all []topic) {
 	for _, check := range samples {
 		all = append(all, topic{c.old.of(route{}, check), c.next.of(route{}, check)})
 	}

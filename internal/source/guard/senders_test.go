@@ -85,6 +85,13 @@ func TestASenderThatAlertDirRoutes(t *testing.T) {
 			nil,
 		},
 		{"the sender now names a chat", nil, sender("slack/web"), lost},
+		{"it does so where only patterns of checks had a rota", files{"alert.d/rota/k8s": "hosts: off"}, sender("slack/web"), lost},
+		{
+			"the pattern is misspelt, and its check has its own recipients",
+			files{"hosts.d/a.k8s/ssh": "recipients: [person/ann]"},
+			files{"alert.d/rota/k8s": "hosts: ['*.k9s']"},
+			unheard,
+		},
 		{"it names a rota", nil, sender("rota/web"), nil},
 		{"no sender goes by alert.d", sender("slack/web"), files{"oncall.d/k8s": gone}, nil},
 	} {
