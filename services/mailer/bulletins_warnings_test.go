@@ -295,7 +295,8 @@ func TestOperatorsAreWarnedOfAConflictThatLasts(t *testing.T) {
 	b, in, now := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), time.Now()
 	for _, node := range []string{"git", "osaka-1"} {
 		err := b.PutContribution(t.Context(), events.Contribution{Node: node, Time: now, Recipients: []events.Recipient{
-			{Address: "new@example.com", Hosts: []string{node}}, {Address: "old@example.com", Hosts: []string{node}},
+			{Address: "new@example.com", Hosts: []string{node}},
+			{Address: "old@example.com", Hosts: []string{node}},
 			{Address: "ops@example.com", Warnings: events.WarningsNow, Operator: true},
 		}})
 		if err != nil {

@@ -9,7 +9,7 @@
 //     While the bus can't be written the change waits and is retried
 //     with growing delay. If the bus loses it, it is written again.
 //   - What the bus has under this node's name from another directory, or from this one before it was lost as a whole, stays in force as
-//     an old source (package source). Files of an emptied folder count as removed if an applied source has them.
+//     an old source (package source). Files of an emptied folder count as removed if another source has them.
 //   - The files themselves are stored as a new version after their content is published, unless a folder of them has vanished.
 //   - Each problem of the directory, and each check that two nodes define differently, is logged once until it is gone.
 //   - Jobs are published when package plan says that they are due, each to its node, for the nodes that are up. What was due

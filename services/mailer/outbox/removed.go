@@ -12,7 +12,8 @@ import (
 // last attempt after Timing.Removed instead of a day. It is given up like all others, so the fallback applies.
 //
 // The file may come back, for example after a revert. Then the channel hears of what still lasts, and of the end of what it knows. An
-// outage that is over, and of which it has heard nothing, stays untold.
+// outage that is over, and of which it has heard nothing, stays untold. The end of flapping can't be sent a second time, so it is tried for
+// a day.
 
 // returnSteps is added to the steps of the reminders for a channel that has come back. No stored reminder and no repeated round has them.
 const returnSteps = 1_010_000
@@ -51,7 +52,7 @@ func (s *State) learnRemovals() {
 // noteFile records whether the recipient of a row that has failed lacks its file.
 func (s *State) noteFile(r *row) {
 	switch {
-	case !s.lacksFile(r.to):
+	case !s.lacksFile(r.to), r.role() == steadies:
 		r.fileless = time.Time{}
 	case r.fileless.IsZero():
 		r.fileless = s.now

@@ -168,6 +168,20 @@ func TestChannelWhoseFileComesLateHearsOfTheOpenOutage(t *testing.T) {
 	w.want(hook, "STILL DOWN www/ssh")
 }
 
+func TestChannelThatComesBackGetsTheEndOfFlapping(t *testing.T) {
+	w := upgraded(t, to(ann), to(pager))
+	w.flap(www, 5, minute)
+	w.wait(minute)
+	w.expect(len(w.incidents()) == 1, "while it flaps: %q", w.incidents())
+	broken := w.putOff(pager)
+	w.remove(pager)
+	w.wait(2 * hour)
+	w.add(to(pager))
+	broken.end()
+	w.wait(hour)
+	w.expect(len(w.incidents()) == 0, "at the end: %q", w.incidents())
+}
+
 func TestChannelThatComesBackGetsTheEndOfWhatItKnows(t *testing.T) {
 	w := upgraded(t, to(ann), to(hook))
 	w.down(www)
