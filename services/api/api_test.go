@@ -130,6 +130,11 @@ func TestAJobWithTheCommonNameRoams(t *testing.T) {
 			t.Errorf("a beat to %s roams: %v", host, got)
 		}
 	}
+	for _, host := range []string{"fra.example.com", "192.0.2.1:8080"} {
+		if isCommonName(&events.Cluster{URL: "http://" + host}, host, "fra") {
+			t.Errorf("%s counts as the name of all nodes", host)
+		}
+	}
 }
 
 func TestRequests(t *testing.T) {

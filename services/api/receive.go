@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -93,7 +94,7 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	if no != nil {
 		return no
 	}
-	if isCommonName(s.catalog.Cluster, r.Host) { // The job's next lookup may lead to any node.
+	if isCommonName(s.catalog.Cluster, r.Host, k.o.Node) { // The job's next lookup may lead to any node.
 		b.Roams = true
 	}
 	if b.Kind == beat.Succeeded {
@@ -111,14 +112,17 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	return nil
 }
 
-// isCommonName reports whether the host of a request, with or without a port, is the name that all nodes share.
-func isCommonName(c *events.Cluster, host string) bool {
+// isCommonName reports whether the host of a request, with or without a port, is the name that all nodes share. In some clusters, url leads
+// to one node only: then it has an IP address, or begins with that node's name.
+func isCommonName(c *events.Cluster, host, node string) bool {
 	common, err := url.Parse(c.CommonURL())
 	if err != nil || common.Host == "" {
 		return false
 	}
-	asked := url.URL{Host: host}
-	return strings.EqualFold(asked.Hostname(), common.Hostname())
+	name := strings.ToLower((&url.URL{Host: host}).Hostname())
+	firstLabel, _, _ := strings.Cut(name, ".")
+	isOneMachine := firstLabel == node || net.ParseIP(name) != nil
+	return !isOneMachine && strings.EqualFold(name, common.Hostname())
 }
 
 // find returns the door of an address, and what follows the address. An address has two parts or one.
