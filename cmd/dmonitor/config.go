@@ -28,6 +28,7 @@ type configCmd struct {
 	Diff    configDiffCmd    `cmd:"" help:"Show how the files of a source have changed."`
 	Restore configRestoreCmd `cmd:"" help:"Write the files of a source back into a folder."`
 	Drop    configDropCmd    `cmd:"" help:"Take a source out of force."`
+	Ping    configPingCmd    `cmd:"" hidden:"" name:"create-ping" help:"Create secrets.d/ping if the cluster has never had it."`
 }
 
 // configTimeout is how long a command may read stored files. A source may have a hundred thousand.

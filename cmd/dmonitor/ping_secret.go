@@ -51,9 +51,14 @@ func (a *app) beatSecretOrNew(e *proc.Env) (pingSecret, error) {
 // refuseLostPing returns an error if the cluster once had the secret and can give it back. A new one would change the addresses of all jobs.
 func (a *app) refuseLostPing(e *proc.Env) error {
 	ring, _ := e.LoadKey() // Without a key, the cluster stores no secrets.
-	isStopped := e.BusURL == "" && !runsHere(e)
-	if ring == nil || isStopped {
+	if ring == nil {
 		return nil
+	}
+	if e.BusURL == "" && !runsHere(e) {
+		return hintError{
+			fmt.Errorf("nothing was created: jobs or senders need %s, and a node that is stopped can't tell whether that file is lost", source.PingFile),
+			"start dmonitor, and run the command again",
+		}
 	}
 	b, _, err := a.connectAs(events.CredentialNode)
 	if err != nil {
@@ -155,6 +160,22 @@ func pingByHand(file string, err error) string {
 		return "add the file ping, with a random line of 32 characters, to what is mounted as " + filepath.Dir(file) + "; in Kubernetes, that is a Secret"
 	}
 	return "write a random line of 32 characters into " + file + ", with mode 0640"
+}
+
+// configPingCmd is for dmonitor setup, which runs it on a node.
+type configPingCmd struct{}
+
+// Run creates the secret, unless a source has it, or it is lost.
+func (configPingCmd) Run(a *app) error {
+	e, err := a.env()
+	if err != nil {
+		return err
+	}
+	secret, err := a.beatSecretOrNew(&e)
+	if err != nil {
+		return err
+	}
+	return secret.create(io.Discard, &e)
 }
 
 // provideBeatSecret creates the secret if no source has it, for a command that shows what is derived from it. A failure is only a note,

@@ -2,12 +2,10 @@ package setup
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
@@ -78,15 +76,8 @@ func (s *Setup) writeBeatSecret(ctx context.Context, m *machine) error {
 		s.o.Progress("  not created, because a source may have it")
 		return nil
 	}
-	a, err := m.run(ctx, `tell log timeout 30 dmonitor config log --json`)
-	if err != nil {
-		return err
-	}
-	if strings.Contains(a["log"], strconv.Quote(plan.BeatSecretFile)) { // A new one would change the addresses that jobs still use.
-		s.o.Progress("  not created, because the cluster once had it; if jobs or senders need it, dmonitor status says how to get it back")
-		return nil
-	}
-	_, err = m.run(ctx, `[ -e $etc/secrets.d ] || install -d -g dmonitor -m 2750 $etc/secrets.d
-		[ -e "$etc/$1" ] || put "$etc/$1" root:dmonitor 0640 "$2"`, plan.BeatSecretFile, rand.Text()+rand.Text()+"\n")
+	// The command refuses to replace a secret that was lost. The cluster works all the same, so setup goes on.
+	a, err := m.run(ctx, `{ dmonitor config create-ping 2>&1 </dev/null || true; } | say out`)
+	s.relay(a["out"])
 	return err
 }
