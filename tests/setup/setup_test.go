@@ -323,6 +323,7 @@ func TestRefusals(t *testing.T) {
 	wall("reject")
 	w.setup(1, both, rule, "run the same command again")
 	wall("accept")
+	w.setup(0, both, "[1/1] tokyo: create secrets.d/ping") // the only step that needs the cluster
 	w.setup(0, both, "Nothing has to be changed")
 	fra.wantNodes("fra", "tokyo")
 }
