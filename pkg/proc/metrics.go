@@ -59,7 +59,7 @@ func newPages(r *prometheus.Registry, h *health) *http.ServeMux {
 
 const (
 	metricsPath = "/metrics"
-	metricsPage = "GET " + metricsPath
+	metricsPage = "GET /metrics"
 	readyPage   = "GET /readyz"
 )
 

@@ -221,6 +221,7 @@ func TestUpgrade(t *testing.T) {
 		out, _ := tokyo.try("dmonitor nodes")
 		return strings.Count(out, todaysVersion) == len(all)
 	})
+	w.setup(0, with(today, "--upgrade"), "[1/1] tokyo: create secrets.d/ping") // Only now can the nodes say that none has it.
 	w.setup(0, with(today, "--upgrade"), "Nothing has to be changed")
 
 	w.Host.Up()

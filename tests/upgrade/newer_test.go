@@ -67,8 +67,11 @@ func TestWhatOnlyNewerNodesRead(t *testing.T) {
 	w.nc, w.js = s.connect(1)
 	w.contribution()
 	s.someLog(`stored message on \$KV\.CONFIG\.node-9 can't be read; passed over`)
-	s.down("seen.example", 3)
-	s.up("seen.example", 3)
+	// In the pause of a storm, these may share a mail with the end of two.example. Such a mail has the event of only one of them.
+	s.hosts["seen.example"].Down()
+	s.awaitMentions("seen.example", left["seen.example"]+1)
+	must(t, s.hosts["seen.example"].Up())
+	s.awaitMentions("seen.example", left["seen.example"]+2)
 	s.finished(1)
 	for _, n := range s.nodes {
 		n.Stop()
@@ -97,6 +100,14 @@ func TestWhatOnlyNewerNodesRead(t *testing.T) {
 			t.Errorf("%s: %s (%s)", l.Level, l.Message, l.Error)
 		}
 	}
+}
+
+// awaitMentions waits until each recipient has so many notifications about a host.
+func (s *stage) awaitMentions(name string, n int) {
+	s.t.Helper()
+	rig.Until(s.t, fmt.Sprintf("everybody has %d notifications about %s", n, name), func() bool {
+		return !slices.ContainsFunc(recipients, func(to string) bool { return s.mentions(name, to) < n })
+	})
 }
 
 // notifiedOfRemoval reports whether a node has logged that it notified somebody of a removed check.
