@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // The current hour comes from the arbiter that has seen all of it, and follows the stored hours. A stored hour counts more.
@@ -41,7 +42,12 @@ func TestHoursNow(t *testing.T) {
 		must(t, err)
 		defer sub.Stop()
 	}
-	if got := read(now.Add(-3 * time.Hour)); !slices.Equal(got, []string{"stored-2h0m0s", "stored-1h0m0s", "whole0s"}) {
+	var got []string
+	testkit.Eventually(t, "an arbiter answers within its second", func() bool {
+		got = read(now.Add(-3 * time.Hour))
+		return len(got) > 2
+	})
+	if !slices.Equal(got, []string{"stored-2h0m0s", "stored-1h0m0s", "whole0s"}) {
 		t.Errorf("with arbiters: %v", got)
 	}
 }
