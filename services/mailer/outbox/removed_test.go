@@ -182,6 +182,20 @@ func TestChannelThatComesBackGetsTheEndOfFlapping(t *testing.T) {
 	w.expect(len(w.incidents()) == 0, "at the end: %q", w.incidents())
 }
 
+// A chat has no incident that the repeated end of an outage could close. Only STEADY tells it that the flapping is over.
+func TestChatThatComesBackGetsSteady(t *testing.T) {
+	w := upgraded(t, to(ann), to(hook))
+	w.flap(www, 5, minute)
+	w.wait(minute)
+	broken := w.putOff(hook)
+	w.remove(hook)
+	w.wait(2 * hour)
+	w.add(to(hook))
+	broken.end()
+	w.wait(hour)
+	w.want(hook, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "UP www/ssh", "FLAPPING www/ssh", "STEADY www/ssh")
+}
+
 func TestChannelThatComesBackGetsTheEndOfWhatItKnows(t *testing.T) {
 	w := upgraded(t, to(ann), to(hook))
 	w.down(www)
