@@ -48,14 +48,14 @@ linters:
         events:
           files: ["**/pkg/events/**", "!$test"]
           list-mode: strict
-          allow: [$gostd, github.com/dmonitor/dmonitor/internal/moment]
+          allow: [$gostd, github.com/dmonitor/dmonitor/internal/base/moment]
         pure:
           files:
             - "**/pkg/oncall/**"
             - "**/services/scheduler/plan/**"
             - "**/services/prober/admit/**"
             - "**/services/arbiter/round/**"
-            - "**/internal/summary/**"
+            - "**/internal/rules/history/summary/**"
             - "**/services/arbiter/findings/**"
             - "**/services/mailer/letter/**"
             - "**/services/mailer/quiet/**"
@@ -63,7 +63,7 @@ linters:
             - "**/internal/view/why/**"
             - "!$test"
           list-mode: strict
-          allow: [$gostd, github.com/dmonitor/dmonitor/pkg/events, github.com/dmonitor/dmonitor/pkg/oncall, github.com/dmonitor/dmonitor/internal/cover, github.com/dmonitor/dmonitor/internal/moment, github.com/dmonitor/dmonitor/internal/words, github.com/dmonitor/dmonitor/internal/view/past, github.com/dmonitor/dmonitor/internal/view/board, github.com/dmonitor/dmonitor/internal/phone, github.com/dmonitor/dmonitor/internal/reach, github.com/dmonitor/dmonitor/internal/rotatext, github.com/dmonitor/dmonitor/internal/delivery, github.com/dmonitor/dmonitor/internal/view/cause]
+          allow: [$gostd, github.com/dmonitor/dmonitor/pkg/events, github.com/dmonitor/dmonitor/pkg/oncall, github.com/dmonitor/dmonitor/internal/rules/cover, github.com/dmonitor/dmonitor/internal/base/moment, github.com/dmonitor/dmonitor/internal/base/words, github.com/dmonitor/dmonitor/internal/rules/history/past, github.com/dmonitor/dmonitor/internal/view/board, github.com/dmonitor/dmonitor/internal/rules/oncall/phone, github.com/dmonitor/dmonitor/internal/rules/oncall/reach, github.com/dmonitor/dmonitor/internal/base/rotatext, github.com/dmonitor/dmonitor/internal/rules/oncall/delivery, github.com/dmonitor/dmonitor/internal/rules/cause]
           deny:
             - {pkg: os, desc: a pure package touches no files}
             - {pkg: net$, desc: a pure package touches no network}

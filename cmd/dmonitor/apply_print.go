@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
+	"github.com/dmonitor/dmonitor/internal/desk/apply"
 	"github.com/dmonitor/dmonitor/internal/source"
-	"github.com/dmonitor/dmonitor/internal/source/apply"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

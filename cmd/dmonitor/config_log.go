@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/source"
-	"github.com/dmonitor/dmonitor/internal/source/files"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/store/files"
 )
 
 type configLogCmd struct {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	moments "github.com/dmonitor/dmonitor/internal/moment"
+	moments "github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/inbound"
-	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/inbound"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )

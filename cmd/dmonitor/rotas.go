@@ -6,7 +6,7 @@ import (
 	"path"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rotatext"
+	"github.com/dmonitor/dmonitor/internal/base/rotatext"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/oncall"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/acme"
-	"github.com/dmonitor/dmonitor/internal/outgoing"
+	"github.com/dmonitor/dmonitor/internal/view/outgoing"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/services/api"

@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/crypto/acme"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
 const (

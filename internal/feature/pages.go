@@ -4,7 +4,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/dmonitor/dmonitor/internal/words"
+	"github.com/dmonitor/dmonitor/internal/base/words"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )

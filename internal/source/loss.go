@@ -3,8 +3,8 @@ package source
 import (
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/source/guard"
-	"github.com/dmonitor/dmonitor/internal/view/change"
+	"github.com/dmonitor/dmonitor/internal/rules/change"
+	"github.com/dmonitor/dmonitor/internal/rules/guard"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/delivery"
-	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

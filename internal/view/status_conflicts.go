@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/view/change"
+	"github.com/dmonitor/dmonitor/internal/rules/change"
 )
 
 // findFileConflicts lists the files about which two sources differ. Secrets are left out if the scheduler has reported them: it knows

@@ -4,9 +4,9 @@ import (
 	"path"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/alert"
-	"github.com/dmonitor/dmonitor/internal/inbound"
-	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/rules/inbound"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
 // readSince passes each message that matches a pattern to handle, from a time on (the zero time: from the first). If a clock has been wrong,

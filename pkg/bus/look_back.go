@@ -3,7 +3,7 @@ package bus
 import (
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
 // The server finds a time in a stream by a binary search, so it relies on times that only grow. While a clock is behind, messages get

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
 // ClockAhead returns by how much this machine's clock is ahead of the cluster's time; negative if it is behind. It asks the nearest member,

@@ -13,7 +13,7 @@ import (
 // Limits of the streams. The sizes limit what a fault can cost in disk or memory. An event of three nodes has 1 to 3 KB, and so
 // has a notice. A delivery or a result has 0.5 KB.
 //
-// No stream on disk has a MaxAge, because each copy would apply it by the clock of its own node. See internal/retention.
+// No stream on disk has a MaxAge, because each copy would apply it by the clock of its own node. See internal/rules/retention.
 const (
 	outagesBytes   = 1 << 30
 	noticesBytes   = 256 << 20

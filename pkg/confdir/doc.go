@@ -1,7 +1,7 @@
 // Package confdir reads the configuration folder (/etc/dmonitor, on any fs.FS) and returns one checked snapshot of it:
 //
 //	nodes.txt                    one node a line: host[:port], '#' comments; port 2929 if left out
-//	hosts.d/www.example.com/ssh  a check; empty, or YAML: what it runs, and the keys in the table of internal/setting
+//	hosts.d/www.example.com/ssh  a check; empty, or YAML: what it runs, and the keys in the table of internal/base/setting
 //	hosts.d/HOST/_host           settings of the whole host; YAML: address, parents, note, runbook
 //	hosts.d/HOST/_maintenance    planned times without notifications, one a line
 //	groups.d/web/hosts           the hosts of a group, one a line; or hosts.json; or a program that prints either

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
 // On returns who is on call at a moment, without Since. The latest swap wins, then the first line. Whoever is away is skipped: her swap

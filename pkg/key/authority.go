@@ -12,7 +12,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
 var errNoKey = errors.New("no cluster key is in force")

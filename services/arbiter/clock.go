@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
 // giveWay is how long an arbiter whose clock is in doubt waits before it writes an event. Another arbiter is first then, or the others have

@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/summary"
+	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

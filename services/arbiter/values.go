@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/dmonitor/dmonitor/internal/summary"
+	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
 )
 
 // valuesWait is how long a request for values waits for the goroutine that judges.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/view/turns"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/turns"
 )
 
 // The address of a calendar feed is feedPath, the person, a slash, her secret and feedEnd.

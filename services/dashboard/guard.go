@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/editor"
+	"github.com/dmonitor/dmonitor/internal/desk/editor"
 )
 
 // Limits on the work that strangers can cause at once. A page takes some milliseconds.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/editor"
-	"github.com/dmonitor/dmonitor/internal/moment/wallclock"
-	secrets "github.com/dmonitor/dmonitor/internal/named"
+	"github.com/dmonitor/dmonitor/internal/base/moment/wallclock"
+	secrets "github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
+	reports "github.com/dmonitor/dmonitor/internal/rules/history/report"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
-	reports "github.com/dmonitor/dmonitor/internal/view/report"
-	"github.com/dmonitor/dmonitor/internal/view/shifts"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

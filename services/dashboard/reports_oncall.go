@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
-	"github.com/dmonitor/dmonitor/internal/view/shifts"
 )
 
 // served returns who was on call in a valid month; nil while that is being read.

@@ -4,8 +4,8 @@ import (
 	"net/http"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/incident"
-	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/desk/incident"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 )
 
 // route is one address of the dashboard.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
+	"github.com/dmonitor/dmonitor/internal/rules/paths"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
-	"github.com/dmonitor/dmonitor/internal/view/cause"
-	"github.com/dmonitor/dmonitor/internal/view/paths"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

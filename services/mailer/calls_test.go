@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/delivery"
-	"github.com/dmonitor/dmonitor/internal/phone"
-	"github.com/dmonitor/dmonitor/internal/phone/twiliotest"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment/wallclock"
+	"github.com/dmonitor/dmonitor/internal/base/moment/wallclock"
 )
 
 // Clock says what is known about the machine's clock. A *bus.Clock is one.

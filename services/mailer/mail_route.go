@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/named"
+	"github.com/dmonitor/dmonitor/internal/base/named"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/view/report"
+	"github.com/dmonitor/dmonitor/internal/rules/history/report"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"

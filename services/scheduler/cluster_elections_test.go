@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
 // TestLeaderIsAway: the nodes get their jobs without the node that leads.

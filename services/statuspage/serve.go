@@ -13,8 +13,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/dmonitor/dmonitor/internal/view/customer"
-	"github.com/dmonitor/dmonitor/internal/words"
+	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/statuspage/site"
 )

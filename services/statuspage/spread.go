@@ -5,7 +5,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

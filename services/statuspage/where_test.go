@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/incident"
+	"github.com/dmonitor/dmonitor/internal/desk/incident"
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/internal/view/cause"
-	"github.com/dmonitor/dmonitor/internal/view/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/statuspage/site"

@@ -17,19 +17,19 @@ type layer struct {
 var house = []layer{
 	{"pkg/events", nil},
 	{everywhere, nil},
-	{"internal/words", nil}, // A leaf, so that pkg/confdir can check a page's own texts.
+	{"internal/base/words", nil}, // A leaf, so that pkg/confdir can check a page's own texts.
 	{"pkg/port", nil},
 	{"pkg/testkit", []string{"pkg/port"}},
 	{"pkg/ticker", nil},
 	{"pkg/key", []string{"pkg/events"}},
 	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker"}},
-	{"internal/rotatext", []string{"pkg/events"}},
-	{"pkg/oncall", []string{"pkg/events", "internal/rotatext"}},
+	{"internal/base/rotatext", []string{"pkg/events"}},
+	{"pkg/oncall", []string{"pkg/events", "internal/base/rotatext"}},
 	{"pkg/beat", []string{"pkg/events"}},
-	{"internal/setting", []string{"pkg/events"}},
-	{"pkg/confdir", []string{"pkg/events", "internal/setting", "internal/words", "internal/rotatext", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
+	{"internal/base/setting", []string{"pkg/events"}},
+	{"pkg/confdir", []string{"pkg/events", "internal/base/setting", "internal/base/words", "internal/base/rotatext", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
 	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker"}},
-	{"internal/editor", []string{"pkg", "internal", "plugins"}}, // It asks the included plugins whether they accept a check.
+	{"internal/desk/editor", []string{"pkg", "internal", "plugins"}}, // It asks the included plugins whether they accept a check.
 	{"internal/feature", []string{"pkg", "internal", "plugins/webcheck"}},
 	{"internal", []string{"pkg"}},
 	{"services/", []string{"pkg", "internal", "plugins/frames"}},
@@ -41,7 +41,7 @@ var house = []layer{
 }
 
 // everywhere is the one package that all layers may import. It would be in the standard library if package time had it.
-const everywhere = "internal/moment"
+const everywhere = "internal/base/moment"
 
 // layers finds imports in a direction that is not allowed, and folders that are missing in house.
 func layers(t *Tree) []Finding {
@@ -116,7 +116,7 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 }
 
 // testHelpers are packages that only tests may import. They may import each other.
-var testHelpers = []string{"pkg/testkit", "internal/shape", "pkg/bus/bustest", "services/mailer/smtp/smtptest", "internal/phone/twiliotest"}
+var testHelpers = []string{"pkg/testkit", "internal/shape", "pkg/bus/bustest", "services/mailer/smtp/smtptest", "internal/rules/oncall/phone/twiliotest"}
 
 func testHelpersOnlyInTests(t *Tree) []Finding {
 	var found []Finding

@@ -9,16 +9,16 @@ import (
 
 // purePackages only make decisions: state, input and now go in, new state and decisions come out.
 var purePackages = []string{
-	"pkg/oncall", "pkg/beat", "internal/cover", "internal/phone", "internal/delivery", "internal/moment", "internal/words",
-	"services/scheduler/plan", "services/prober/admit", "services/arbiter/round", "services/arbiter/trouble", "internal/summary", "services/arbiter/findings",
+	"pkg/oncall", "pkg/beat", "internal/rules/cover", "internal/rules/oncall/phone", "internal/rules/oncall/delivery", "internal/base/moment", "internal/base/words",
+	"services/scheduler/plan", "services/prober/admit", "services/arbiter/round", "services/arbiter/trouble", "internal/rules/history/summary", "services/arbiter/findings",
 	"services/arbiter/unheard",
 	"services/mailer/outbox", "services/mailer/batch", "services/mailer/told", "services/mailer/letter", "services/mailer/quiet",
-	"internal/view/past", "internal/view/report", "internal/view/shifts", "services/mailer/digest",
+	"internal/rules/history/past", "internal/rules/history/report", "internal/rules/oncall/shifts", "services/mailer/digest",
 	"services/prober/trace/when",
-	"internal/view/board", "internal/view/graph", "internal/view/paths", "internal/view/why", "internal/view/customer", "services/statuspage/site",
-	"internal/reach", "internal/rotatext", "internal/view/change", "internal/view/turns", "internal/setting", "cmd/dmonitor/setup/plan",
-	"internal/alert", "internal/expiry", "internal/inbound", "internal/duty/roster", "internal/view/cause",
-	"internal/retention", "internal/source/guard",
+	"internal/view/board", "internal/view/graph", "internal/rules/paths", "internal/view/why", "internal/rules/customer", "services/statuspage/site",
+	"internal/rules/oncall/reach", "internal/base/rotatext", "internal/rules/change", "internal/rules/oncall/turns", "internal/base/setting", "cmd/dmonitor/setup/plan",
+	"internal/rules/alert", "internal/rules/expiry", "internal/rules/inbound", "internal/rules/oncall/roster", "internal/rules/cause",
+	"internal/rules/retention", "internal/rules/guard",
 }
 
 // impure are the parts of the standard library that use the machine, the network, randomness or the log. A path also stands for

@@ -13,7 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/dmonitor/dmonitor/demo/inbox"
-	"github.com/dmonitor/dmonitor/internal/view/turns"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/turns"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/internal/view/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

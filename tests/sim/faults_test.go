@@ -51,7 +51,7 @@ var oldFaults = []oldFault{
 	}},
 	{"a correction seems older than what it corrects, again and again", `promise 11: `, []change{
 		{"doubt.go", ">= mostCorrections {", "< 0 {"},
-		{"../../../internal/moment/date.go", "if d.Given.IsZero() {", "if d.Given.IsZero() || !now.IsZero() {"},
+		{"../../../internal/base/moment/date.go", "if d.Given.IsZero() {", "if d.Given.IsZero() || !now.IsZero() {"},
 	}},
 	{"a storm has no pauses", `promise 12: `, []change{{"storm.go", "if p.leads || until.IsZero() {", "if true {"}}},
 	{"a pause waits for the majority", `promise 10: no notification of \w+ without a majority`, []change{

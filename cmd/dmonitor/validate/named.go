@@ -4,7 +4,7 @@ import (
 	"errors"
 	"maps"
 
-	"github.com/dmonitor/dmonitor/internal/named"
+	"github.com/dmonitor/dmonitor/internal/base/named"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"

@@ -3,7 +3,7 @@ package board
 import (
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/view/past"
+	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

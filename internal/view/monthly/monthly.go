@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/view/past"
-	"github.com/dmonitor/dmonitor/internal/view/report"
+	"github.com/dmonitor/dmonitor/internal/rules/history/past"
+	"github.com/dmonitor/dmonitor/internal/rules/history/report"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )

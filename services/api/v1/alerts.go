@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/alertdesk"
+	"github.com/dmonitor/dmonitor/internal/desk/alertdesk"
 )
 
 func (s *Server) alertRoutes() []route {

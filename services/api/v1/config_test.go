@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/source/apply"
+	"github.com/dmonitor/dmonitor/internal/desk/apply"
 )
 
 // tarOf returns a tar file with empty files.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/incident"
-	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/internal/desk/incident"
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
 )
 
 func (s *Server) incidentRoutes() []route {

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/duty"
-	"github.com/dmonitor/dmonitor/internal/duty/roster"
+	"github.com/dmonitor/dmonitor/internal/desk/duty"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/alert"
+	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/store"
 )
 

@@ -1,4 +1,4 @@
-// Package causes keeps track of where the failing checks break; internal/view/cause has the rules. It fills in the opened event from what is
+// Package causes keeps track of where the failing checks break; internal/rules/cause has the rules. It fills in the opened event from what is
 // known then, and stores what turns up later. It changes no vote and delays no event. While nothing fails, it has no state and does nothing.
 //
 // Every arbiter that judges results keeps a Book, and any of them may write. One writes only if what it knows has changed, and only after it
@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
-	"github.com/dmonitor/dmonitor/internal/view/cause"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/delivery"
-	"github.com/dmonitor/dmonitor/internal/moment"
-	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

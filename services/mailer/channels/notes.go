@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 )
 
 // Notes returns what is valid in the settings, but probably doesn't do what people expect. The notes contain no values.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/phone"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 )
 
 // ReadsReplies reports whether a recipient of the channels call and twilio can acknowledge by SMS. A name as the sender can't receive any.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/phone/twiliotest"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
 )
 
 // TestStoppedReaderResponds: the reply in hand gets its response. The next reply is left to the next reader.

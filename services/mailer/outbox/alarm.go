@@ -4,7 +4,7 @@ import (
 	"container/heap"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
 // alarm is something to do at a moment. Its zero value isn't set.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment/momenttest"
+	"github.com/dmonitor/dmonitor/internal/base/moment/momenttest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/cover"
-	"github.com/dmonitor/dmonitor/internal/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/cover"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -3,8 +3,8 @@ package quiet
 import (
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/cover"
-	"github.com/dmonitor/dmonitor/internal/moment"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/view/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
 )
 
 // badges returns the badge of the page and those of its components. One that was renamed also keeps its first address, which may be in READMEs,

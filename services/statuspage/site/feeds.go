@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/moment"
-	"github.com/dmonitor/dmonitor/internal/view/customer"
-	"github.com/dmonitor/dmonitor/internal/words"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
 )
 
 // maxEntries limits the feeds.

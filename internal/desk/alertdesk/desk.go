@@ -1,0 +1,190 @@
+// Package alertdesk raises and closes alerts for people. The command line, the API and the page all go through a Desk.
+//
+// A request succeeds when its report is as safe as that of any sender. It may be repeated after an error. A refusal is an access.Refusal.
+package alertdesk
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	// Wait is the time limit for a request.
+	Wait = 25 * time.Second
+	// sideWait is the time limit for what an alert can do without, so that one is raised without a majority, too.
+	sideWait = 3 * time.Second
+	askAgain = 20 * time.Millisecond
+)
+
+// Desk is the way to people's alerts. Everybody who has the cluster key may make one.
+type Desk struct {
+	bus    *bus.Bus
+	intake alert.Intake
+	node   string
+	now    func() time.Time
+	log    zerolog.Logger
+}
+
+// New returns a desk on a node.
+func New(b *bus.Bus, node string, now func() time.Time, log zerolog.Logger) *Desk {
+	return &Desk{bus: b, intake: store.NewIntake(b, node, now), node: node, now: now, log: log}
+}
+
+// Raise raises an alert.
+func (d *Desk) Raise(ctx context.Context, who access.Person, r Raising) (Raised, error) {
+	ctx, stop := context.WithTimeout(ctx, Wait)
+	defer stop()
+	sources, err := d.bus.Contributions(ctx)
+	if err != nil {
+		return Raised{}, err
+	}
+	catalog := events.Merge(sources)
+	report, err := r.report(catalog, who)
+	if err != nil {
+		return Raised{}, err
+	}
+	side, cancel := context.WithTimeout(ctx, sideWait)
+	defer cancel()
+	silences, _ := d.bus.Silences(side) // They only change the answer's text.
+	out, err := foresee(catalog, silences, report, d.now())
+	if err != nil {
+		return Raised{}, err
+	}
+	out.Again = d.isOpen(side, out.Check)
+	if err := d.upgraded(ctx); err != nil {
+		return Raised{}, err
+	}
+	if err := d.intake.Accept(ctx, []alert.Report{report}); err != nil {
+		return Raised{}, err
+	}
+	if !out.Again {
+		out.Waits = !d.shows(ctx, true, out.Check)
+		d.audit(ctx, store.AuditEntry{By: who.Name, Action: "raised the alert", Target: out.Check.String(), Detail: out.Title})
+	}
+	return out, nil
+}
+
+// upgraded refuses while a node would end the alert at once. If that can't be found out, the alert matters more.
+func (d *Desk) upgraded(ctx context.Context) error {
+	ctx, stop := context.WithTimeout(ctx, 2*sideWait)
+	defer stop()
+	if err := feature.MayAlert(ctx, d.bus); errors.Is(err, feature.ErrOlder) {
+		return &access.Refusal{Status: http.StatusConflict, Text: err.Error() + "; finish the upgrade"}
+	}
+	return nil
+}
+
+// Close closes the open alerts that match, whoever has reported them. Warnings are among them, outages of checks never.
+func (d *Desk) Close(ctx context.Context, who access.Person, r Closing) ([]Closed, error) {
+	ctx, stop := context.WithTimeout(ctx, Wait)
+	defer stop()
+	if err := r.validate(who); err != nil {
+		return nil, err
+	}
+	open, err := d.matching(ctx, r.Pattern)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.close(ctx, who.Name, open, r.Pattern, strings.Join(strings.Fields(r.Because), " ")); err != nil {
+		return nil, err
+	}
+	return open, nil
+}
+
+// close closes some open alerts in somebody's name. of says for the audit how she has chosen them.
+func (d *Desk) close(ctx context.Context, by string, open []Closed, of, because string) error {
+	reports := make([]alert.Report, len(open))
+	for i, a := range open {
+		reports[i] = alert.Report{Action: alert.Close, Check: a.Check, By: by, Reason: because}
+	}
+	if err := d.intake.Accept(ctx, reports); err != nil {
+		return err
+	}
+	d.shows(ctx, false, open[len(open)-1].Check)
+	entry := store.AuditEntry{By: by, Action: "closed the alert", Target: open[0].Check.String(), Detail: open[0].Title + view.Reason(because)}
+	if len(open) > 1 { // The event of each one names the person, too.
+		entry.Action, entry.Target, entry.Detail = "closed "+events.Count(len(open), "alert")+" of", of, because
+	}
+	d.audit(ctx, entry)
+	return nil
+}
+
+// matching returns the open alerts that match a pattern, sorted. It refuses if there is none.
+func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ error) {
+	if err := d.bus.Majority(ctx); err != nil { // Otherwise "nothing is open" might be old news.
+		return nil, err
+	}
+	matches, err := view.Matcher(ctx, d.bus, pattern)
+	if err != nil {
+		return nil, err
+	}
+	last, err := d.bus.LastOutages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	warnings, err := d.bus.Findings(ctx)
+	if err != nil {
+		return nil, err
+	}
+	none := "No open alert matches " + pattern + "."
+	for c, o := range last {
+		switch {
+		case o.Event != events.Opened || !matches(c):
+		case o.Alert != nil:
+			open = append(open, Closed{c, o.Alert.Title, o.ReportedBy, o.Alert.Manual})
+		default:
+			none = "No open alert matches " + pattern + ". The outage of a check ends when the check recovers; until then you can acknowledge or silence it."
+		}
+	}
+	for _, w := range warnings {
+		if w.Alert != nil && w.Ended.IsZero() && matches(w.Check) {
+			open = append(open, Closed{w.Check, w.Alert.Title, w.ReportedBy, w.Alert.Manual})
+		}
+	}
+	if len(open) == 0 {
+		return nil, &access.Refusal{Status: http.StatusNotFound, Text: none}
+	}
+	slices.SortFunc(open, func(a, b Closed) int { return a.Compare(b.Check) })
+	return slices.CompactFunc(open, func(a, b Closed) bool { return a.Check == b.Check }), nil
+}
+
+func (d *Desk) audit(ctx context.Context, e store.AuditEntry) {
+	ctx, stop := context.WithTimeout(ctx, sideWait)
+	defer stop()
+	e.Time, e.Kind, e.Node = d.now(), store.AuditAlert, d.node
+	if err := store.NewAudit(d.bus).Record(ctx, e); err != nil {
+		d.log.Warn().Err(err).Msgf("the audit lacks that %s %s", e.By, e.What())
+	}
+}
+
+// shows waits a moment until the history has an alert open or not, so that the next command or page shows it. It reports whether it has.
+func (d *Desk) shows(ctx context.Context, open bool, c events.Check) bool {
+	ctx, stop := context.WithTimeout(ctx, sideWait)
+	defer stop()
+	for d.isOpen(ctx, c) != open && ctx.Err() == nil {
+		select {
+		case <-ctx.Done():
+		case <-time.After(askAgain):
+		}
+	}
+	return ctx.Err() == nil
+}
+
+func (d *Desk) isOpen(ctx context.Context, c events.Check) bool {
+	last, err := d.bus.LastOutage(ctx, c)
+	return err == nil && last.Event == events.Opened
+}

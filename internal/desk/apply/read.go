@@ -1,0 +1,69 @@
+package apply
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/store/files"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	reachFor   = 15 * time.Second // longer than an election
+	reachEvery = 250 * time.Millisecond
+)
+
+// reach waits for a majority, and returns the nodes. To listen for them takes time, in which nobody should hold the lease.
+func (a Applier) reach(ctx context.Context) ([]feature.Node, error) {
+	waiting, stop := context.WithTimeout(ctx, reachFor)
+	defer stop()
+	for {
+		_, err := bus.RawOf(a.Bus).Sources(waiting)
+		if err == nil {
+			break
+		}
+		select {
+		case <-waiting.Done():
+			return nil, err
+		case <-time.After(reachEvery):
+		}
+	}
+	if a.nodes != nil {
+		return a.nodes, nil
+	}
+	return feature.Nodes(ctx, a.Bus)
+}
+
+// read returns what the cluster has, without the nodes.
+func (a Applier) read(ctx context.Context, r Request) (s state, err error) {
+	if taken(r.Name, s) != "" { // An invalid name must not become part of a subject.
+		return s, nil
+	}
+	if s.sources, err = bus.RawOf(a.Bus).Sources(ctx); err != nil {
+		return s, err
+	}
+	var published events.Source
+	if i := slices.IndexFunc(s.sources, func(c events.Contribution) bool { return c.Node == r.Name }); i >= 0 {
+		s.stored, published = &s.sources[i], s.sources[i].Source
+	}
+	versions := store.NewVersions(bus.RawOf(a.Bus))
+	h, err := versions.Get(ctx, r.Name)
+	if err != nil {
+		return s, err
+	}
+	s.history, s.unsettled = h.Settled(published), h.Newest().Pending
+	s.files, err = versions.Files(ctx, s.history, s.history.Newest().Number, a.ring())
+	if err != nil && !errors.Is(err, store.ErrLost) { // If they are lost, all files count as new.
+		return s, err
+	}
+	s.files = slices.DeleteFunc(s.files, func(f files.File) bool { return f.Mode.IsDir() })
+	last, err := a.Bus.LastOutages(ctx)
+	s.outages = slices.Collect(maps.Keys(last))
+	return s, err
+}

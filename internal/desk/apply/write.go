@@ -1,0 +1,78 @@
+package apply
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/store/files"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
+)
+
+// write carries out a plan, and returns the version in force.
+func (a Applier) write(ctx context.Context, p plan, s state) (int, error) {
+	versions, h := store.NewVersions(bus.RawOf(a.Bus)), s.history
+	if p.Outcome == Applied {
+		folder, err := files.NewReader(p.tree, true) // Without a key, plan has refused all secrets.
+		if err == nil {
+			err = a.may(ctx, storing)
+		}
+		if err == nil {
+			pending := store.Draft{Version: store.Version{Time: p.next.Time, By: p.next.Source.By, Pending: true}, Folder: folder}
+			h, err = versions.Add(ctx, h, pending, a.ring())
+		}
+		if err == nil {
+			err = a.may(ctx, publishing)
+		}
+		if isTooLarge(err) {
+			return 0, err
+		} else if err != nil {
+			return 0, fmt.Errorf("nothing was applied: %w", err)
+		}
+		p.next.Source.Version = h.Newest().Number
+		if err := a.Bus.PutContribution(ctx, p.next); isTooLarge(err) {
+			return 0, err
+		} else if err != nil {
+			return 0, fmt.Errorf("either the old files or the new ones are in force; apply again: %w", err)
+		}
+	}
+	version := h.Newest().Number
+	if (h.Newest().Pending || s.unsettled) && a.may(ctx, settling) == nil {
+		_, _ = versions.Put(ctx, h.Settled(events.Source{Version: version})) // If it fails, readers settle it, and so does the next apply.
+	}
+	return version, nil
+}
+
+// isTooLarge reports whether the bus has refused to store something, and would refuse it again.
+func isTooLarge(err error) bool {
+	return errors.Is(err, events.ErrSize) || errors.Is(err, store.ErrFull)
+}
+
+// may returns nil if this process still has the lease.
+func (a Applier) may(ctx context.Context, s step) error {
+	if a.before != nil {
+		if err := a.before(s); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+func (a Applier) ring() *key.Ring { return source.Secrets{Key: a.Key}.Ring() }
+
+// audit records an apply, and returns a note if it can't.
+func (a Applier) audit(ctx context.Context, r Request, done Result) []string {
+	detail := fmt.Sprintf("version %d, %s", done.Version, done.Files)
+	if done.Outcome == Unchanged {
+		detail = fmt.Sprintf("the same as version %d", done.Version)
+	}
+	e := store.AuditEntry{Time: a.Now(), Kind: store.AuditSource, By: r.By, Action: "applied", Target: r.Name, Detail: detail, Node: a.Node.Name}
+	if err := store.NewAudit(a.Bus).Record(ctx, e); err != nil {
+		return []string{"the audit may lack this apply: " + err.Error()}
+	}
+	return nil
+}

@@ -1,0 +1,159 @@
+// Package duty makes and undoes swaps and absences. The command line, the API and the page all go through a Desk. Package roster makes the
+// decisions.
+//
+// Guarantees:
+//
+//   - The store is the truth, and changes are decided one after the other, on whichever nodes they are made.
+//   - A change succeeds only when it is published with the configuration. From then on it holds without a majority, and without its node.
+//   - Each stored change is published, reaches the audit, and is notified, also if its writer died or got an error.
+//   - A request that is repeated changes nothing, and succeeds.
+//
+// What may go wrong: after an error that is no refusal, a change may or may not be stored. Without a majority nothing can be changed.
+package duty
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	changeWait = 15 * time.Second // for all that a change does; an election takes less
+	retryAfter = 300 * time.Millisecond
+)
+
+// Desk is the way to the swaps and absences. It has no state, so everybody may make one.
+type Desk struct {
+	bus    *bus.Bus
+	store  store.Duties
+	editor *editor.Editor
+	node   string
+	now    func() time.Time
+}
+
+// NewDesk returns a desk on a node. The editor publishes the changes, together with the stored checks.
+func NewDesk(b *bus.Bus, e *editor.Editor, node string, now func() time.Time) *Desk {
+	return &Desk{bus: b, store: store.NewDuties(b), editor: e, node: node, now: now}
+}
+
+// Actor returns a person as package roster knows her. The error is an access.Refusal if she may change nothing.
+func Actor(who access.Person) (roster.Actor, error) {
+	return roster.Actor{Name: who.Name, Admin: who.Can(access.Admin, access.Everything)}, who.May(access.Operator, access.Everything)
+}
+
+// List returns the swaps and absences in force that haven't ended. It needs no majority. Who has a catalog calls roster.List.
+func (d *Desk) List(ctx context.Context) (roster.Listing, error) {
+	all, err := d.bus.Contributions(ctx)
+	return roster.List(events.Merge(all), d.now()), err
+}
+
+// Preview returns what Do would do, with its warnings, and stores nothing.
+func (d *Desk) Preview(ctx context.Context, who access.Person, r roster.Request) (roster.Outcome, error) {
+	ctx, stop := context.WithTimeout(ctx, changeWait)
+	defer stop()
+	r.Confirmed = true
+	out, _, _, err := d.decide(ctx, who, r)
+	return out, err
+}
+
+// Do carries out a request, and returns when the change is in force. It refuses with a roster.RefusedError or an access.Refusal.
+func (d *Desk) Do(ctx context.Context, who access.Person, r roster.Request) (roster.Outcome, error) {
+	ctx, stop := context.WithTimeout(ctx, changeWait)
+	defer stop()
+	for checked := false; ; checked = true {
+		out, book, seq, err := d.decide(ctx, who, r)
+		if err == nil && out.Changed && !checked && r.Kind != roster.Undo {
+			err = d.upgraded(ctx, book)
+		}
+		if err != nil {
+			return out, err
+		}
+		if out.Changed {
+			err = d.store.Put(ctx, book, seq)
+		}
+		switch {
+		case errors.Is(err, bus.ErrConflict):
+		case err != nil:
+			return roster.Outcome{}, fmt.Errorf("%w; it may be stored all the same, and repeating the request does no harm", err)
+		default:
+			return out, d.publish(ctx)
+		}
+	}
+}
+
+func (d *Desk) decide(ctx context.Context, who access.Person, r roster.Request) (out roster.Outcome, book roster.Book, seq uint64, err error) {
+	actor, err := Actor(who)
+	f := roster.Facts{Node: d.node, NewID: strings.ToLower(rand.Text()[:8])}
+	if err == nil {
+		f.Catalog, err = d.bus.Catalog(ctx)
+	}
+	if err == nil {
+		f.Book, seq, err = d.store.Get(ctx)
+	}
+	if err == nil {
+		f.Now = d.now()
+		out, book, err = f.Decide(actor, r)
+	}
+	return out, book, seq, err
+}
+
+// upgraded refuses the first swap or absence while a node would ignore it.
+func (d *Desk) upgraded(ctx context.Context, book roster.Book) error {
+	inForce, err := d.bus.Contributions(ctx)
+	if err != nil {
+		return err
+	}
+	problems, err := feature.Check(ctx, d.bus, &events.Contribution{Node: events.StoreName, Swaps: book.Swaps, Absences: book.Absences}, inForce)
+	if len(problems) > 0 {
+		return &roster.RefusedError{Why: roster.Conflict, Text: problems[0].Message + "; " + problems[0].Remedy}
+	}
+	return err
+}
+
+// publish tries until ctx ends. After that, every node goes on trying.
+func (d *Desk) publish(ctx context.Context) error {
+	for {
+		err := d.editor.Publish(ctx)
+		if err == nil {
+			return nil
+		}
+		select {
+		case <-time.After(retryAfter):
+		case <-ctx.Done():
+			return fmt.Errorf("the change is stored, but not in force yet; the nodes go on trying: %w", err)
+		}
+	}
+}
+
+// HTTPStatus returns the status code for an error of a Desk.
+func HTTPStatus(err error) int {
+	if r, ok := errors.AsType[*access.Refusal](err); ok {
+		return r.Status
+	}
+	r, ok := errors.AsType[*roster.RefusedError](err)
+	if !ok {
+		return http.StatusServiceUnavailable
+	}
+	switch r.Why {
+	case roster.Forbidden:
+		return http.StatusForbidden
+	case roster.NotFound:
+		return http.StatusNotFound
+	case roster.Conflict, roster.Unconfirmed:
+		return http.StatusConflict
+	default:
+		return http.StatusUnprocessableEntity
+	}
+}

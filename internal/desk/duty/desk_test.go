@@ -1,0 +1,146 @@
+package duty
+
+import (
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+)
+
+var ann = access.Person{Name: "ann", Role: access.Operator}
+
+// stage is a bus with the rota ops, in which ann is always on call. bob and carol have steps, too.
+type stage struct {
+	t   *testing.T
+	bus *bus.Bus
+}
+
+func newStage(t *testing.T) stage {
+	t.Helper()
+	s := stage{t, bustest.New(t, 1).Bus(0)}
+	c := events.Contribution{Node: "a", Time: time.Now(), Rotas: []events.Rota{
+		{Name: "ops", Turns: []events.Turn{{Days: 7, First: "2020-01-06", At: "09:00", People: []string{"person/ann"}}}},
+	}}
+	for _, name := range []string{"ann", "bob", "carol"} {
+		c.Logins.People = append(c.Logins.People, events.Person{Name: name, Role: events.Operator, Steps: []events.PersonStep{{To: name + "@example.com"}}})
+	}
+	testkit.Eventually(t, "the files are published", func() bool { return s.bus.PutContribution(t.Context(), c) == nil })
+	return s
+}
+
+func (s stage) must(err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s stage) editor() *editor.Editor { return editor.New(editor.Options{Bus: s.bus, Node: "a"}) }
+func (s stage) desk() *Desk            { return NewDesk(s.bus, s.editor(), "a", time.Now) }
+
+func (s stage) onCall() string {
+	s.t.Helper()
+	cat, err := s.bus.Catalog(s.t.Context())
+	s.must(err)
+	r := cat.Rotas["ops"]
+	return roster.Names(r.On(time.Now()).People)
+}
+
+func (s stage) audit() []store.AuditEntry {
+	s.t.Helper()
+	all, err := store.NewAudit(s.bus).List(s.t.Context(), store.AuditFilter{Kind: store.AuditOnCall})
+	s.must(err)
+	return all
+}
+
+func give(to string) roster.Request {
+	return roster.Request{Kind: roster.Take, Rota: "ops", Person: to, For: time.Hour}
+}
+
+// ann gives the same turn to two people at once, on two nodes. Only one gets it, and is on call when Do returns.
+func TestTwoSwapsAtOnce(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	var both sync.WaitGroup
+	var done, refused atomic.Int32
+	for _, to := range []string{"bob", "carol"} {
+		both.Go(func() {
+			switch _, err := s.desk().Do(t.Context(), ann, give(to)); {
+			case err == nil && s.onCall() == to:
+				done.Add(1)
+			case HTTPStatus(err) == http.StatusForbidden:
+				refused.Add(1)
+			}
+		})
+	}
+	both.Wait()
+	if all := s.audit(); done.Load() != 1 || refused.Load() != 1 || len(all) != 1 || all[0].By != "ann" || all[0].Target != "rota/ops" {
+		t.Errorf("%d done, %d refused; the audit has %+v", done.Load(), refused.Load(), all)
+	}
+}
+
+// The writer dies after it has stored a swap. Another node puts it in force and into the audit, again after an older node has published the
+// source without it, and removes it when it is old.
+func TestOthersFinishAChange(t *testing.T) {
+	t.Parallel()
+	s, ctx := newStage(t), t.Context()
+	_, book, seq, err := s.desk().decide(ctx, ann, give("bob"))
+	s.must(err)
+	s.must(store.NewDuties(s.bus).Put(ctx, book, seq))
+	var later atomic.Int64
+	e := editor.New(editor.Options{Bus: s.bus, Node: "b", Now: func() time.Time { return time.Now().Add(time.Duration(later.Load())) }})
+	var running sync.WaitGroup
+	running.Go(func() { _ = e.Run(ctx) })
+	t.Cleanup(running.Wait)
+	testkit.Eventually(t, "bob is on call, and the audit says so", func() bool { return s.onCall() == "bob" && len(s.audit()) == 1 })
+
+	s.must(s.bus.PutContribution(ctx, events.Contribution{Node: events.StoreName, Time: time.Now()}))
+	testkit.Eventually(t, "bob is on call again", func() bool { return s.onCall() == "bob" })
+
+	later.Store(int64(roster.KeepEnded + 2*time.Hour))
+	testkit.Eventually(t, "the source is gone", func() bool {
+		s.must(e.Publish(ctx))
+		all, err := s.bus.Contributions(ctx)
+		return err == nil && len(all) == 1
+	})
+	if all := s.audit(); len(all) != 1 {
+		t.Errorf("the audit has %+v", all)
+	}
+}
+
+func TestSwapsWaitForTheLastNode(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	var old sync.WaitGroup
+	t.Cleanup(old.Wait)
+	old.Go(func() {
+		for tick := time.Tick(100 * time.Millisecond); t.Context().Err() == nil; <-tick {
+			_ = s.bus.Publish(&events.Presence{Node: "office", Site: "office", Instance: "a1", Version: "0.4", Format: 4, Arbiter: true}) // The bus closes at the end.
+		}
+	})
+	_, err := s.desk().Do(t.Context(), ann, give("bob"))
+	if HTTPStatus(err) != http.StatusConflict || !strings.Contains(err.Error(), "needs a newer dmonitor on office") || s.onCall() != "ann" {
+		t.Errorf("%v; %s is on call", err, s.onCall())
+	}
+}
+
+func TestSwapText(t *testing.T) {
+	t.Parallel()
+	berlin, _ := events.Location("Europe/Berlin")
+	now := time.Date(2027, 1, 5, 12, 0, 0, 0, berlin)
+	r, err := SwapText{From: "fri 18:00", Until: "09:00"}.Request(now)
+	if err != nil || !r.From.Equal(time.Date(2027, 1, 8, 18, 0, 0, 0, berlin)) || r.Until.Sub(r.From) != 15*time.Hour {
+		t.Errorf("%+v, %v", r, err)
+	}
+}

@@ -1,0 +1,272 @@
+package editor
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/setting"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+)
+
+// Options of an Editor. Only Bus is needed.
+type Options struct {
+	Bus      *bus.Bus
+	Node     string
+	Config   string // the folder that may have editors.yaml
+	Defaults confdir.Defaults
+	BeatsURL func() string // where jobs reach this node
+	Now      func() time.Time
+	Problems Problems
+	Metrics  prometheus.Registerer
+}
+
+// Editor is the way to the stored checks.
+type Editor struct {
+	o      Options
+	store  *store.Checks
+	due    chan struct{} // the store may differ from what is published
+	trying chan struct{} // one token for each try that is under way
+	paused atomic.Pointer[[]events.Pause]
+
+	publishing sync.Mutex
+}
+
+// Of returns the editor that the parts of a process share. The process runs it.
+func Of(p *proc.Process) *Editor {
+	return proc.Shared(p, "stored checks", func() *Editor {
+		env := p.FollowEnv()
+		beats := func() string { base, _ := env().BeatsURL(); return base }
+		e := New(Options{
+			Bus: p.Bus, Node: p.Env.Node, Config: p.Env.Config, Defaults: p.Env.Defaults(), Now: p.Clock.Now, Problems: p.Problems,
+			Metrics: p.Metrics, BeatsURL: beats,
+		})
+		p.Problems.Note(e.pausedNote)
+		return e
+	})
+}
+
+// New returns an Editor. It works without Run, but then nothing repairs a failed publication.
+func New(o Options) *Editor {
+	if o.BeatsURL == nil {
+		o.BeatsURL = func() string { return "" }
+	}
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	e := &Editor{o: o, store: store.NewChecks(o.Bus), due: make(chan struct{}, 1), trying: make(chan struct{}, triesAtOnce)}
+	e.paused.Store(new([]events.Pause))
+	e.registerMetrics()
+	return e
+}
+
+// Request names the check to change.
+type Request struct {
+	Who    access.Person
+	Check  events.Check
+	Match  string // the revisions of which the check must have one, with blanks between them, or Any, or None; empty: no condition
+	Unless string // the revisions that it must not have
+	Paused *bool  // for Put; nil: it stays as it is
+	DryRun bool   // do everything but store
+}
+
+// Special values of Request.Match.
+const (
+	Any  = "*" // the check must exist
+	None = "-" // it must not exist
+)
+
+// Outcome is a check after a change.
+type Outcome struct {
+	store.Check
+	Action string // added, changed, paused, resumed or removed; empty: nothing had to change
+}
+
+// Get returns a stored check. If a file defines it instead, the RefusedError has that file.
+func (e *Editor) Get(ctx context.Context, who access.Person, name events.Check) (store.Check, error) {
+	if err := who.May(access.Editor, name.Host); err != nil {
+		return store.Check{}, err
+	}
+	cat, err := e.o.Bus.Catalog(ctx)
+	if err != nil {
+		return store.Check{}, err
+	}
+	if file := fileOf(cat, name); file != nil {
+		return store.Check{}, file.refusal()
+	}
+	c, err := e.store.Get(ctx, name)
+	if err == nil && !c.Exists() {
+		err = missing(cat, name)
+	}
+	return c, err
+}
+
+// List returns the stored checks, sorted.
+func (e *Editor) List(ctx context.Context) ([]store.Check, error) {
+	all, err := e.store.All(ctx)
+	return slices.DeleteFunc(slices.Clone(all), func(c store.Check) bool { return !c.Exists() }), err
+}
+
+// Put adds a check, or replaces its text. A paused check stays paused, unless the request says otherwise.
+func (e *Editor) Put(ctx context.Context, r Request, text string) (Outcome, error) {
+	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
+		if file := fileOf(cat, r.Check); file != nil {
+			return "", "", file.refusal()
+		}
+		if !c.Exists() {
+			c.Definition.Host = spelledHost(cat, r.Check.Host)
+		}
+		parsed, err := e.vet(ctx, cat, c.Definition.Check, text)
+		if err == nil {
+			err = e.fits(ctx, cat, c, parsed, text)
+		}
+		def := parsed.Definition
+		switch {
+		case err != nil:
+			return "", "", err
+		case !c.Exists():
+			action = "added"
+		case c.Text != text || !c.Definition.Equal(&def):
+			action, detail = "changed", differences(c.Definition, def)
+		}
+		c.Text, c.Definition, c.Deleted = text, def, false
+		if r.Paused != nil {
+			if also := e.pause(c, r.Who, *r.Paused); action == "" {
+				action = also
+			} else {
+				detail = strings.Trim(detail+", "+also, ", ")
+			}
+		}
+		return action, detail, nil
+	})
+}
+
+// Pause stops a check from running, or lets it run again. An outage of a paused check ends as that of a removed one does.
+func (e *Editor) Pause(ctx context.Context, r Request, paused bool) (Outcome, error) {
+	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
+		switch file := fileOf(cat, r.Check); {
+		case file != nil:
+			return "", "", file.refusal()
+		case !c.Exists():
+			return "", "", missing(cat, r.Check)
+		}
+		return e.pause(c, r.Who, paused), "", nil
+	})
+}
+
+// pause pauses or resumes a check, and returns that action; none if nothing had to change.
+func (e *Editor) pause(c *store.Check, who access.Person, paused bool) (action string) {
+	switch {
+	case paused == (c.Pause != nil):
+		return ""
+	case paused:
+		c.Pause = &events.Pause{Check: c.Definition.Check, By: who.Name, Since: e.o.Now().UTC().Truncate(time.Second)}
+		return "paused"
+	}
+	c.Pause = nil
+	return "resumed"
+}
+
+// Delete removes a stored check, also one that a file has replaced.
+func (e *Editor) Delete(ctx context.Context, r Request) (Outcome, error) {
+	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
+		if !c.Exists() {
+			return "", "", missing(cat, r.Check)
+		}
+		if file := fileOf(cat, r.Check); file != nil {
+			detail = "only the stored copy; " + file.Path + " on " + file.Node + " stays in force"
+		}
+		c.Deleted = true
+		return "removed", detail, nil
+	})
+}
+
+// edit changes a check, and returns what the audit is to say about it. No action means that nothing has changed.
+type edit func(events.Catalog, *store.Check) (action, detail string, err error)
+
+// change applies an edit to the newest state of a check, again and again while others are faster.
+func (e *Editor) change(ctx context.Context, r Request, apply edit) (Outcome, error) {
+	if err := r.Who.May(access.Editor, r.Check.Host); err != nil {
+		return Outcome{}, err
+	}
+	cat, err := e.o.Bus.Catalog(ctx)
+	if err != nil {
+		return Outcome{}, err
+	}
+	if err := mayAffect(r.Who, cat, r.Check); err != nil {
+		return Outcome{}, err
+	}
+	for {
+		c, err := e.store.Get(ctx, r.Check)
+		if err != nil {
+			return Outcome{}, err
+		}
+		before := c
+		action, detail, err := apply(cat, &c)
+		if err == nil {
+			err = r.Matches(before)
+		}
+		if len(c.Unaudited) > 0 { // This may repeat a request that got an error, although it was stored.
+			e.again()
+		}
+		if err != nil || action == "" || r.DryRun {
+			return Outcome{c, action}, err
+		}
+		c, err = e.store.Change(ctx, c, store.AuditEntry{Time: e.o.Now(), By: r.Who.Name, Action: action, Detail: detail, Node: e.o.Node})
+		if errors.Is(err, bus.ErrConflict) {
+			continue
+		}
+		if err != nil || e.Publish(ctx) != nil {
+			e.again() // It may be stored, and then counts. Run finishes the work.
+		}
+		return Outcome{c, action}, err
+	}
+}
+
+// Matches returns nil if a check meets the request's conditions.
+func (r Request) Matches(c store.Check) error {
+	among := func(revisions string) bool {
+		return c.Exists() && (revisions == Any || slices.Contains(strings.Fields(revisions), c.Revision))
+	}
+	switch {
+	case among(r.Unless) && r.Unless != Any:
+		return refuse(http.StatusPreconditionFailed, "%s still has the revision %s", r.Check, c.Revision)
+	case among(r.Unless), r.Match == None && c.Exists():
+		return refuse(http.StatusPreconditionFailed, "%s exists already; choose another name, or edit that check", r.Check)
+	case r.Match == "", r.Match == None, among(r.Match):
+		return nil
+	case !c.Exists():
+		return refuse(http.StatusPreconditionFailed, "%s doesn't exist any more", r.Check)
+	}
+	return refuse(http.StatusPreconditionFailed, "%s changed %s at %s, after you read it; read it again", c.By, r.Check, c.Changed.UTC().Format("2006-01-02 15:04:05 MST"))
+}
+
+// differences names the settings that differ. It has no arguments, which may be secret.
+func differences(a, b events.Definition) string {
+	var all []string
+	if a.Plugin != b.Plugin || !slices.Equal(a.Args, b.Args) {
+		all = append(all, "what is tested")
+	}
+	for _, s := range setting.All {
+		switch {
+		case !s.Differs(&a, &b):
+		case s.Key == "interval", s.Key == "timeout":
+			all = append(all, s.Key+" "+s.Plain(&b))
+		default:
+			all = append(all, s.Key)
+		}
+	}
+	return strings.Join(all, ", ")
+}

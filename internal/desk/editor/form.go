@@ -1,0 +1,202 @@
+package editor
+
+import (
+	"cmp"
+	"encoding/json"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/base/setting"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Kind is a kind of form for a check.
+type Kind string
+
+// The kinds.
+const (
+	KindURL       Kind = "url"
+	KindHost      Kind = "host"
+	KindHeartbeat Kind = "heartbeat"
+	KindText      Kind = "file" // for all that the others can't express
+)
+
+// Form is a check as people type it into fields. Nothing in it is validated: its file is.
+type Form struct {
+	Kind       Kind
+	Host, Test string // empty: see Check
+
+	URL     string
+	Rules   []Rule
+	Headers string // one in each line
+
+	Plugin, Port string
+
+	Expect, Grace, ID string
+
+	Interval, Agree, Timeout, Recipients, Note string
+
+	Text string // of KindText
+}
+
+// Rule is a condition of a web check.
+type Rule struct {
+	Field, Operator, Value string
+	Warn                   bool
+}
+
+// Operators lists those of conditions.
+func Operators() []string {
+	return []string{"==", "!=", "<", "<=", ">", ">=", "in", "not in", "contains", "not contains", "matches", "not matches", "exists", "absent"}
+}
+
+// String returns the condition as a file has it. People forget the quotes around a text, so a value that can be nothing else gets them.
+func (r Rule) String() string {
+	value := r.Value
+	if r.Operator == "exists" || r.Operator == "absent" {
+		value = ""
+	}
+	textual := strings.HasPrefix(r.Field, "$") || r.Field == "body" || strings.HasPrefix(r.Field, "header ")
+	if textual && value != "" && !strings.ContainsAny(value[:1], `"'[{`) && !strings.ContainsAny(r.Operator, "<>") && (r.Field[0] != '$' || !json.Valid([]byte(value))) {
+		value = inQuotes(value)
+	}
+	return strings.TrimSpace(r.Field + " " + r.Operator + " " + value)
+}
+
+// Pasted returns the form with what people paste into its first field in the right places: a URL instead of a host, a host instead of a
+// URL, a host with its port.
+func (f Form) Pasted() Form {
+	if f.Kind == KindHost && strings.Contains(f.Host, "://") {
+		f.Kind, f.URL, f.Host = KindURL, f.Host, ""
+	}
+	if f.URL != "" && !strings.Contains(f.URL, "://") && f.URL[0] != '/' {
+		f.URL = "https://" + f.URL
+	}
+	if host, port, err := net.SplitHostPort(f.Host); err == nil && f.Kind == KindHost && f.Port == "" {
+		f.Host, f.Port = host, port
+	}
+	return f
+}
+
+// Check returns the names, with those filled in that follow from the other fields.
+func (f Form) Check() events.Check {
+	c := events.Check{Host: f.Host, Test: f.Test}
+	if u, err := url.Parse(f.URL); err == nil && f.Kind == KindURL && f.URL != "" {
+		c = events.Check{Host: cmp.Or(c.Host, u.Hostname()), Test: cmp.Or(c.Test, TestOfPath(u.Path))}
+	}
+	if f.Kind == KindHost && c.Test == "" {
+		c.Test = strings.TrimSuffix(f.Plugin+"-"+f.Port, "-")
+	}
+	if ascii, ok := confdir.ASCIIHost(c.Host); ok && events.ValidateHost(c.Host) != nil {
+		c.Host = ascii
+	}
+	return c
+}
+
+// TestOfPath returns a name for the web check of a path.
+func TestOfPath(path string) string {
+	words := strings.FieldsFunc(strings.ToLower(path), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+	name := strings.Join(words, "-")
+	return cmp.Or(name[:min(len(name), events.MaxTestLen)], "web")
+}
+
+// File returns the check's file. No field can add a key to it.
+func (f Form) File() string {
+	var b lines
+	switch f.Kind {
+	case KindText:
+		return f.Text
+	case KindURL:
+		b.key("url", f.URL)
+		b.headers(f.Headers)
+		b.rules("assert", f.Rules, false)
+		b.rules("warn", f.Rules, true)
+	case KindHost:
+		if f.Plugin != f.Check().Test {
+			b.key("plugin", f.Plugin)
+		}
+		if f.Port != "" { // -p means something else to check_ping.
+			b.list("args", []string{"--port", f.Port})
+		}
+	case KindHeartbeat:
+		b.key("expect", f.Expect)
+		b.key("grace", f.Grace)
+		b.key("id", f.ID)
+	}
+	b.key("interval", f.Interval)
+	b.key("timeout", f.Timeout)
+	b.key("agree", f.Agree)
+	b.list("recipients", strings.FieldsFunc(f.Recipients, func(r rune) bool { return r == ',' || r == ' ' }))
+	b.key("note", f.Note)
+	return b.String()
+}
+
+// lines writes YAML as people do.
+type lines struct{ strings.Builder }
+
+func (b *lines) key(key, value string) {
+	if value != "" {
+		b.WriteString(key + ": " + Scalar(value) + "\n")
+	}
+}
+
+// list writes words in one line.
+func (b *lines) list(key string, words []string) {
+	if len(words) == 0 {
+		return
+	}
+	if key == "recipients" && slices.Equal(words, []string{setting.None}) {
+		b.key(key, setting.None)
+		return
+	}
+	words = slices.Clone(words)
+	for i, w := range words {
+		if bare := strings.TrimLeft(w, "-"); strings.ContainsAny(w, ",[]{}: ") || Scalar(bare) != bare {
+			words[i] = inQuotes(w)
+		}
+	}
+	b.WriteString(key + ": [" + strings.Join(words, ", ") + "]\n")
+}
+
+func (b *lines) headers(text string) {
+	head := "headers:\n"
+	for line := range strings.Lines(text) {
+		if name, value, _ := strings.Cut(line, ":"); strings.TrimSpace(line) != "" {
+			b.WriteString(head + "  " + Scalar(strings.TrimSpace(name)) + ": " + Scalar(strings.TrimSpace(value)) + "\n")
+			head = ""
+		}
+	}
+}
+
+func (b *lines) rules(key string, all []Rule, warn bool) {
+	head := key + ":\n"
+	for _, r := range all {
+		if r.Warn == warn && r.Field+r.Value != "" {
+			b.WriteString(head + "  - " + Scalar(r.String()) + "\n")
+			head = ""
+		}
+	}
+}
+
+// Scalar returns a text as a value in YAML: in quotes only if it needs them.
+func Scalar(s string) string {
+	plain := s != "" && (s[0] == '$' || s[0] == '/' || 'a' <= s[0]|0x20 && s[0]|0x20 <= 'z' || '0' <= s[0] && s[0] <= '9') &&
+		!strings.Contains(s+" ", ": ") && !strings.Contains(s, " #") && !strings.HasSuffix(s, " ") && !strings.EqualFold(s, "null") &&
+		!strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' })
+	if plain {
+		return s
+	}
+	return inQuotes(s)
+}
+
+// inQuotes returns a string of JSON, which is one of YAML, too.
+func inQuotes(s string) string {
+	var b strings.Builder
+	enc := json.NewEncoder(&b)
+	enc.SetEscapeHTML(false)
+	_ = enc.Encode(s) // A string can always be encoded.
+	return strings.TrimSpace(b.String())
+}

@@ -1,0 +1,158 @@
+// Package incident reads from the bus what status pages are made of, and stores their records and what people write about incidents. The service, the command
+// line, the operators' page and the API all go through a Desk. Package customer makes the decisions.
+//
+// Reading needs only an operator's rights, and no majority. Writing needs a node's rights and a majority.
+package incident
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	readWait = 10 * time.Second       // for all that a request reads
+	copyLag  = 300 * time.Millisecond // a copy of a log is rarely further behind
+)
+
+// Desk remembers what it has read, and so reads only what is new. It is safe for concurrent use.
+type Desk struct {
+	bus   *bus.Bus
+	store store.Incidents
+	now   func() time.Time
+	log   zerolog.Logger
+
+	mu      sync.Mutex
+	last    customer.Facts // what can't be read stays as it is here
+	outages outages
+	seqs    map[string]uint64 // of last.Records
+	read    uint64            // up to where the records were read
+}
+
+// NewDesk returns a desk that has read nothing yet.
+func NewDesk(b *bus.Bus, now func() time.Time) *Desk {
+	return &Desk{
+		bus: b, store: store.NewIncidents(b), now: now, log: zerolog.Nop(), seqs: map[string]uint64{},
+		last: customer.Facts{Unread: true, Records: map[string]*customer.Record{}},
+	}
+}
+
+// WithLog gives a new desk a log. One that writes needs it.
+func (d *Desk) WithLog(log zerolog.Logger) *Desk {
+	d.log = log
+	return d
+}
+
+// Pages returns all pages for operators: without their availability, and with what a node is about to store.
+func (d *Desk) Pages(ctx context.Context) ([]customer.Page, error) {
+	ctx, stop := context.WithTimeout(ctx, readWait)
+	defer stop()
+	all, err := d.bus.Contributions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cat := events.Merge(all)
+	if len(cat.Pages) == 0 {
+		return []customer.Page{}, nil
+	}
+	f, err := d.Logs(ctx, cat)
+	if err != nil {
+		return nil, err
+	}
+	_, _ = d.AddStates(ctx, &f) // Without them, the components are unknown.
+	return f.Advanced().Pages(), nil
+}
+
+// Write carries out a person's request, and returns the incident after the change. A mistake in the request is a customer.RequestError.
+func (d *Desk) Write(ctx context.Context, r customer.Request, by string) (customer.Incident, error) {
+	ctx, stop := context.WithTimeout(ctx, readWait)
+	defer stop()
+	f, u, err := d.decide(ctx, r, by)
+	if refusal, ok := errors.AsType[customer.RequestError](err); ok && refusal.Why != customer.Invalid { // It may refer to what was stored just now.
+		select {
+		case <-time.After(copyLag):
+			f, u, err = d.decide(ctx, r, by)
+		case <-ctx.Done():
+		}
+	}
+	if err == nil {
+		err = d.store.PutUpdate(ctx, u)
+	}
+	if err != nil {
+		return customer.Incident{}, err
+	}
+	f.Updates = append(slices.DeleteFunc(slices.Clone(f.Updates), func(old customer.Update) bool { return old.ID == u.ID && old.Incident == u.Incident }), u)
+	i, err := customer.FindIncident(f.Advanced().Pages(), u.Incident)
+	if err == nil {
+		d.audit(ctx, audited(r, &i, by))
+	}
+	return i, err
+}
+
+func (d *Desk) decide(ctx context.Context, r customer.Request, by string) (f customer.Facts, u customer.Update, err error) {
+	cat, err := d.bus.Catalog(ctx)
+	if err == nil {
+		f, err = d.Logs(ctx, cat)
+	}
+	if err == nil && r.Stage == customer.Withdraw {
+		f.Older, err = d.Older(ctx)
+	}
+	if err == nil {
+		u, err = f.Write(r, by, rand.Text())
+	}
+	return f, u, err
+}
+
+// audit tries to record an entry until ctx ends. The update is public by now, so a failure is only logged.
+func (d *Desk) audit(ctx context.Context, e store.AuditEntry) {
+	e.Time = d.now()
+	for e = e.Tidied(); ; { // With one id it is listed once.
+		err := store.NewAudit(d.bus).Record(ctx, e)
+		if err == nil {
+			return
+		}
+		select {
+		case <-time.After(copyLag):
+		case <-ctx.Done():
+			d.log.Error().Err(err).Msgf("the audit lacks an entry: %s %s", e.By, e.What())
+			return
+		}
+	}
+}
+
+// audited returns the audit's entry for a request that was carried out.
+func audited(r customer.Request, i *customer.Incident, by string) store.AuditEntry {
+	e := store.AuditEntry{Kind: store.AuditIncident, By: by, Action: "updated", Target: "incident " + i.ID + " of " + i.Page, Detail: i.Words() + ": " + i.Title}
+	switch {
+	case r.Incident == "":
+		e.Action = "opened"
+	case r.Corrects != "":
+		e.Action = "corrected"
+	case r.Stage == customer.Withdraw:
+		e.Action, e.Detail = "withdrew", i.Title
+	case r.Stage == customer.Resolved:
+		e.Action = "resolved"
+	}
+	return e
+}
+
+// HTTPStatus returns the status code for an error of a Desk.
+func HTTPStatus(err error) int {
+	if refusal, ok := errors.AsType[customer.RequestError](err); ok {
+		return map[customer.Why]int{
+			customer.Invalid: http.StatusUnprocessableEntity, customer.NotFound: http.StatusNotFound, customer.StillDown: http.StatusConflict,
+		}[refusal.Why]
+	}
+	return http.StatusServiceUnavailable
+}

@@ -1,0 +1,218 @@
+package alert
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Book is what one arbiter knows about alerts. It is not safe for concurrent use.
+type Book struct {
+	node    string
+	limits  Limits
+	entries map[string]*entry
+	waiting map[string]*entry            // those that have a job
+	members map[string]map[string]*entry // by group and id
+	oldest  int                          // format among the nodes
+	sources map[lane]*source
+	peers   map[string]peer
+	catalog events.Catalog // without Inbound, it isn't known yet
+	full    []string       // the sources that hold too much of the history
+	awake   time.Time      // since when this arbiter runs with a majority
+	ticked  time.Time      // when it last did
+	clock   time.Time      // at the last Tick
+	refused uint64
+	stale   uint64
+}
+
+// peer is another node.
+type peer struct {
+	arbiter bool      // it is up, and has an arbiter
+	changed time.Time // when it last came or went
+}
+
+// NewBook returns the empty book of a node's arbiter.
+func NewBook(node string, limits Limits) *Book {
+	return &Book{
+		node: node, limits: limits, entries: map[string]*entry{}, waiting: map[string]*entry{}, sources: map[lane]*source{},
+		peers: map[string]peer{}, members: map[string]map[string]*entry{}, oldest: events.Format,
+	}
+}
+
+// Peer records that a node has an arbiter that is up, or that it no longer has.
+func (b *Book) Peer(node string, arbiter bool, now time.Time) {
+	if b.peers[node].arbiter != arbiter {
+		b.peers[node] = peer{arbiter, now}
+	}
+}
+
+// Oldest sets the oldest format among the nodes.
+func (b *Book) Oldest(format int) { b.oldest = format }
+
+// Configure sets the files in inbound.d and alert.d.
+func (b *Book) Configure(c events.Catalog) {
+	if b.catalog = (events.Catalog{Inbound: c.Inbound, Recipients: c.Recipients}); c.Inbound == nil {
+		b.catalog.Inbound = map[string]events.Inbound{}
+	}
+}
+
+// Take adds valid reports. It returns the records that must be on the disk before the reports count as kept by this node. With hurry,
+// repetitions are stored at once too.
+func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Record) {
+	changed, overflows := map[string]bool{}, map[lane]refusal{}
+	add := func(record Record) {
+		e, m := b.entry(record.ID), record.Marks[0]
+		if e.state.late(m) {
+			b.stale++
+		}
+		if m.Action == Fire {
+			e.heard.last = now
+		}
+		e.view, changed[record.ID] = e.view.merged(record), true
+		if b.touch(e, b.leads(m.Node), now); hurry && e.unsaved() {
+			b.plan(e, now, now)
+		}
+		if e.state.waiting.Waited.Equal(m.At) {
+			e.heard.late = now
+		}
+		e.hurried, e.paid = hurry, e.paid || m.Action == Close // A person waits for no flood.
+	}
+	for _, report := range reports {
+		r := &report
+		if b.oldest >= exactFormat && !r.Alert.Manual {
+			r.format = exactFormat
+		}
+		s := b.source(r.Sender, r.Alert.Manual || r.Action == Close, r.Warning)
+		if b.admits(s, r, now) {
+			b.notePlace(*r, now)
+			add(r.record())
+		} else if r.Action == Fire {
+			overflows[s.lane] = refusal{r, b.refuse(s, r) || overflows[s.lane].news}
+			continue
+		}
+		b.forget(s.name, r, now)
+	}
+	for _, l := range slices.SortedFunc(maps.Keys(overflows), lane.compare) { // once, so that it counts a whole burst
+		add(b.overflow(b.sources[l], overflows[l]))
+	}
+	for _, id := range slices.Sorted(maps.Keys(changed)) {
+		if e := b.entries[id]; e.unsaved() {
+			journal = append(journal, e.view)
+		}
+	}
+	return journal
+}
+
+// Recall adds a record from this node's journal.
+func (b *Book) Recall(r Record, now time.Time) {
+	e := b.entry(r.ID)
+	e.view = e.view.merged(r)
+	b.touch(e, true, now)
+}
+
+// Unsaved returns the records that the journal must keep.
+func (b *Book) Unsaved() (all []Record) {
+	for _, id := range slices.Sorted(maps.Keys(b.waiting)) {
+		if e := b.waiting[id]; e.unsaved() {
+			all = append(all, e.view)
+		}
+	}
+	return all
+}
+
+// IsStored reports whether the bus has all that a report that was taken has changed.
+func (b *Book) IsStored(r *Report) bool {
+	e := b.entries[r.ID()]
+	return e == nil || !e.unsaved() || slices.ContainsFunc(e.stored.Marks, func(m Mark) bool { return m.At.Equal(r.Received) && m.Node == r.Node })
+}
+
+// Stored adds a record that the bus has. One with an old sequence is ignored.
+func (b *Book) Stored(r Record, seq uint64, now time.Time) {
+	if e := b.entry(r.ID); seq > e.seq {
+		e.store(r, seq)
+		b.touch(e, false, now)
+	}
+}
+
+func (e *entry) store(r Record, seq uint64) {
+	if e.unsaved() || seq == 0 && !e.view.Over() {
+		e.view = r.merged(e.view)
+	} else {
+		e.view = r
+	}
+	e.stored, e.seq, e.chore = r, seq, nil
+}
+
+// Logged adds an event that the log has, if it is about an alert.
+func (b *Book) Logged(o *events.Outage, seq uint64, now time.Time) {
+	b.learn(outageSlot(o, seq), o.ReportedBy, o.Alert, now)
+}
+
+// Found adds a finding that the bus has, if it is about an alert.
+func (b *Book) Found(f *events.Finding, seq uint64, now time.Time) {
+	b.learn(findingSlot(f, seq), f.ReportedBy, f.Alert, now)
+}
+
+func (b *Book) learn(s slot, sender string, a *events.Alert, now time.Time) {
+	id := s.check.AlertID()
+	if id == "" || b.entries[id] == nil && (a == nil || !s.open && now.Sub(s.at) > Memory) { // A configured check may have such a name.
+		return
+	}
+	if e := b.entry(id); s.seq > e.slot(s.check, s.warning).seq {
+		e.proven = false
+		if e.put(s); a != nil && e.view.Sender == "" { // Its record is lost, or hasn't been read yet.
+			e.view.Sender, e.view.Manual = sender, a.Manual
+		}
+		b.touch(e, false, now)
+	}
+}
+
+func (b *Book) entry(id string) *entry {
+	e := b.entries[id]
+	if e == nil {
+		e = &entry{view: Record{ID: id}, state: &judgement{}}
+		b.entries[id] = e
+	}
+	return e
+}
+
+// Summary describes a book for metrics and problems.
+type Summary struct {
+	Known   int       // alerts in memory
+	Open    int       // that fire, as outages or as warnings
+	Waiting int       // with something that isn't written yet
+	Late    int       // whose events have waited for longer than an election
+	Since   time.Time // since when the first of them waits
+	Refused uint64    // firings beyond a limit, since the start
+	Stale   uint64    // firings that came just after their resolve, since the start
+}
+
+// Summary counts the alerts.
+func (b *Book) Summary(now time.Time) Summary {
+	s := Summary{Known: len(b.entries), Waiting: len(b.waiting), Refused: b.refused, Stale: b.stale}
+	for _, from := range b.sources {
+		s.Open += from.open
+	}
+	for _, e := range b.waiting {
+		if e.late(now) {
+			s.Late, s.Since = s.Late+1, moment.Sooner(s.Since, e.since)
+		}
+	}
+	return s
+}
+
+// Outages returns the events that opened the present outages of alerts, sorted by check. Nobody may change them.
+func (b *Book) Outages() (all []*events.Outage) {
+	for _, e := range b.entries {
+		for _, s := range e.slots {
+			if s.outage != nil {
+				all = append(all, s.outage)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b *events.Outage) int { return a.Check.Compare(b.Check) })
+	return all
+}

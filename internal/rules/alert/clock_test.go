@@ -1,0 +1,187 @@
+package alert_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/rules/alert"
+)
+
+const year = 365 * 24 * time.Hour
+
+// setClocks makes the clocks of some nodes wrong, and all others right.
+func (w *world) setClocks(by time.Duration, nodes int) {
+	for i, n := range w.nodes {
+		if n.ahead, n.read = 0, (time.Time{}); i < nodes {
+			n.ahead = by
+		}
+	}
+	w.pass(time.Second, time.Second)
+}
+
+// withFastClocks runs a story for each way in which clocks are ahead. In it, right sets them right.
+func withFastClocks(t *testing.T, story func(w *world, right func())) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		by    time.Duration
+		nodes int
+	}{"one node by hours": {6 * time.Hour, 1}, "all by hours": {6 * time.Hour, 3}, "one by years": {3 * year, 1}, "all by years": {3 * year, 3}} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1, alert.DefaultLimits)
+			w.setClocks(c.by, c.nodes)
+			story(w, func() { w.setClocks(0, 0) })
+		})
+	}
+}
+
+// An alert that a fast clock has dated ends with its resolve, and a firing that began later is no late copy.
+func TestAlertOfAFastClockFiresAgain(t *testing.T) {
+	withFastClocks(t, func(w *world, right func()) {
+		r := fire("a")
+		r.Starts = w.now
+		w.accept(r)
+		right()
+		w.pass(5*time.Minute, 5*time.Second)
+		w.accept(resolve("a"))
+		w.accept(r)
+		w.want(r, "opened closed")
+		r.Starts = w.now
+		w.accept(r)
+		w.want(r, "opened closed opened")
+		w.accept(resolve("a"))
+		w.pass(5*time.Minute, 5*time.Second)
+		w.accept(r) // After so long, the sender means it.
+		w.want(r, "opened closed opened closed opened")
+	})
+}
+
+// The log has its end for longer than the record lasts, whether or not an arbiter has read the log when the next firing comes.
+func TestAlertFiresAfterItsRecordIsGone(t *testing.T) {
+	for name, reading := range map[string]time.Duration{"read": time.Second, "unread": 0} {
+		t.Run(name, func(t *testing.T) {
+			withFastClocks(t, func(w *world, right func()) {
+				w.accept(fire("a"))
+				w.accept(resolve("a"))
+				right()
+				w.pass(time.Minute, 5*time.Second)
+				clear(w.records)
+				w.restart()
+				w.pass(reading, time.Second)
+				w.accept(fire("a"))
+				w.pass(10*time.Second, time.Second)
+				w.want(fire("a"), "opened closed opened")
+			})
+		})
+	}
+}
+
+// It expires when its sender stops repeating it, and no sooner.
+func TestAlertOfAFastClockExpires(t *testing.T) {
+	withFastClocks(t, func(w *world, right func()) {
+		r := fire("a")
+		r.Expire = 10 * time.Minute
+		w.accept(r)
+		right()
+		for range 3 {
+			w.pass(8*time.Minute, 5*time.Second)
+			w.accept(r)
+		}
+		w.want(r, "opened")
+		w.pass(12*time.Minute, 5*time.Second)
+		w.want(r, "opened removed")
+	})
+}
+
+// The repetitions that a node in 1970 receives keep an alert open.
+func TestAlertOfASlowClockLasts(t *testing.T) {
+	t.Parallel()
+	w, r := newWorld(t, 1, alert.DefaultLimits), fire("a")
+	r.Expire = 10 * time.Minute
+	w.setClocks(time.Unix(3600, 0).Sub(w.now), 1)
+	for range 4 {
+		w.accept(r)
+		w.pass(8*time.Minute, 5*time.Second)
+	}
+	w.want(r, "opened")
+}
+
+// A write that has failed is tried again, although the clock was set back meanwhile.
+func TestRetryAfterTheClockIsSetBack(t *testing.T) {
+	withFastClocks(t, func(w *world, right func()) {
+		w.lost = true
+		w.accept(fire("a"))
+		w.pass(10*time.Second, time.Second)
+		right()
+		w.lost = false
+		w.pass(10*time.Second, time.Second)
+		w.want(fire("a"), "opened")
+	})
+}
+
+// acceptWithoutThirdNode sends a report of which the third node learns only later, from the record.
+func (w *world) acceptWithoutThirdNode(r alert.Report) {
+	w.nodes[2].cut = true
+	w.send(w.nodes[0], r)
+	w.nodes[2].cut = false
+	w.pass(40*time.Second, time.Second)
+}
+
+// A record that is newer than a node's last report shows no wrong clock: the node has missed a report.
+func TestMissedFiringIsNoWrongClock(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.accept(resolve("a"))
+	w.pass(15*time.Second, time.Second)
+	w.acceptWithoutThirdNode(fire("a"))
+	w.pass(5*time.Minute, time.Second)
+	w.want(fire("a"), "opened")
+}
+
+func TestMissedResolveIsNoWrongClock(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, alert.DefaultLimits)
+	w.send(w.nodes[0], fire("a"))
+	w.send(w.nodes[1], fire("a"))
+	w.pass(15*time.Second, time.Second)
+	w.acceptWithoutThirdNode(resolve("a"))
+	w.pass(5*time.Minute, time.Second)
+	w.want(fire("a"), "opened closed")
+}
+
+// A resolve ends an alert that a fast clock has dated, also if it comes before the arbiters have read the record.
+func TestResolveOfAFastClocksAlertAfterARestart(t *testing.T) {
+	withFastClocks(t, func(w *world, right func()) {
+		w.accept(fire("a"))
+		right()
+		w.pass(time.Minute, 5*time.Second)
+		w.restart()
+		w.accept(resolve("a"))
+		w.pass(time.Minute, time.Second)
+		w.want(fire("a"), "opened closed")
+	})
+}
+
+// "amtool alert add --end" dates the start of an alert at its end. A sender whose clock was set right does much the same.
+func TestAResolveEndsAFiringFromTheFuture(t *testing.T) {
+	t.Parallel()
+	for _, ahead := range []time.Duration{30 * time.Second, 2 * time.Minute, year} {
+		for _, delay := range []time.Duration{time.Second, 5 * time.Minute} {
+			w, r, end := newWorld(t, 1, alert.DefaultLimits), fire("a"), resolve("a")
+			r.Starts = w.now.Add(ahead)
+			end.Starts = w.now.Add(-10 * time.Second)
+			end.Ends = end.Starts
+			w.accept(r)
+			w.pass(delay, time.Second)
+			w.accept(r)
+			w.accept(end)
+			w.want(r, "opened closed")
+			w.accept(r) // Another node gets both later.
+			w.accept(end)
+			w.wantHosts("", 2)
+			r.Starts = w.now.Add(ahead)
+			w.accept(r)
+			w.accept(end) // It was about the first firing.
+			w.wantHosts("db1", 3)
+		}
+	}
+}

@@ -1,0 +1,163 @@
+package alert
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+)
+
+// Count is a number of alerts: those that are open, and those that began in the last 24 hours.
+type Count struct{ Open, Daily int }
+
+func (c Count) below(limit Count) bool { return c.Open < limit.Open && c.Daily < limit.Daily }
+
+// Limits say how many alerts a source may have. A source is a file in inbound.d, or all people together. Its outages and its warnings are
+// counted apart, so that warnings never take the room of outages.
+type Limits struct {
+	Each  Count
+	All   Count // beyond this, or with too much of the history, a source has only Sure
+	Sure  Count
+	Flaps int // an alert that began so often in 24 hours may begin once in calmAfter; that leaves the others most of even Sure
+}
+
+// DefaultLimits bound what 100 files can have in RECORDS: 15,000 outages with a record of 9 KiB, and as many warnings with a record and a
+// finding, take 400 MiB of 1 GiB. A usual alert takes a tenth. Ended ones keep no text.
+var DefaultLimits = Limits{Each: Count{2000, 5000}, All: Count{10_000, 20_000}, Sure: Count{50, 100}, Flaps: 50}
+
+// people is the source of all alerts that people report. No file can have this name.
+const people = "(people)"
+
+// lane is the outages or the warnings of a source.
+type lane struct {
+	name    string
+	warning bool
+}
+
+func (l lane) compare(o lane) int {
+	return cmp.Or(cmp.Compare(l.name, o.name), cmp.Compare(kind(l.warning), kind(o.warning)))
+}
+
+func kind(warning bool) string {
+	if warning {
+		return "warning"
+	}
+	return "alert"
+}
+
+// source is what an arbiter knows about a lane.
+type source struct {
+	pace
+	lane
+	overflowID  string
+	open, known int
+	hours       [24]struct{ hour, began int64 }
+	queue       []*entry  // whose jobs are due
+	beyond      *beyond   // nil: this arbiter has refused nothing for the present overflow
+	missing     time.Time // since when the configuration lacks the file
+}
+
+func (s *source) count(now time.Time) Count {
+	c := Count{Open: s.open}
+	for _, h := range s.hours {
+		if age := now.Unix()/3600 - h.hour; age >= -1 && age < int64(len(s.hours)) { // The clock may have been set back.
+			c.Daily += int(h.began)
+		}
+	}
+	return c
+}
+
+func (b *Book) source(sender string, manual, warning bool) *source {
+	l := lane{sender, warning}
+	if manual || sender == "" {
+		l.name = people
+	}
+	if b.sources[l] == nil {
+		b.sources[l] = &source{lane: l, overflowID: new(l.overflow()).ID()}
+	}
+	return b.sources[l]
+}
+
+// count updates the numbers of an entry's source. began is when the alert began before its latest change.
+func (b *Book) count(e *entry, began, now time.Time) {
+	s := b.source(e.view.Sender, e.view.Manual, e.state.first.Warning)
+	if e.owner != nil {
+		e.owner.known--
+	}
+	e.owner = s
+	s.known++
+	if e.counted != nil {
+		e.counted.open--
+	}
+	if e.counted = nil; e.open() && e.view.ID != s.overflowID {
+		e.counted = s
+		s.open++
+	}
+	if at := e.state.first.At; at.After(began) && now.Sub(at) < Memory && e.view.ID != s.overflowID {
+		e.begins = append(e.begins, moment.Past(at, now))
+		e.begins = e.begins[max(0, len(e.begins)-b.limits.Flaps):]
+		hour := now.Unix() / 3600
+		h := &s.hours[hour%int64(len(s.hours))]
+		if h.hour != hour {
+			h.hour, h.began = hour, 0
+		}
+		h.began++
+	}
+}
+
+func (b *Book) hasRoom(s *source, now time.Time) bool {
+	own, all := s.count(now), Count{}
+	if own.below(b.limits.Sure) || !own.below(b.limits.Each) {
+		return own.below(b.limits.Each)
+	}
+	for _, other := range b.sources {
+		if other.warning == s.warning {
+			c := other.count(now)
+			all.Open, all.Daily = all.Open+c.Open, all.Daily+c.Daily
+		}
+	}
+	return all.below(b.limits.All) && (s.warning || !slices.Contains(b.full, s.name)) // Warnings leave no deliveries.
+}
+
+// Pruned takes the sources that hold too much of the history, from History.Excess.
+func (b *Book) Pruned(full []string) { b.full = full }
+
+// flaps reports whether an alert, which may be nil, has begun too often to begin again now.
+func (b *Book) flaps(e *entry, now time.Time) bool {
+	return e != nil && len(e.begins) > 0 && len(e.begins) == b.limits.Flaps &&
+		now.Sub(e.begins[0]) < Memory && now.Sub(e.begins[len(e.begins)-1]) < calmAfter
+}
+
+// admits reports whether a report is within the limits of its source.
+func (b *Book) admits(s *source, r *Report, now time.Time) bool {
+	e, l := b.entries[r.ID()], b.limits
+	if r.Action != Fire {
+		return e != nil || s.known < l.Sure.Daily || s.known < l.Each.Open+l.Each.Daily && len(b.entries) < 2*(l.All.Open+l.All.Daily)
+	}
+	if e == nil {
+		return b.hasRoom(s, now)
+	}
+	j := *e.state
+	j.add(r.record().Marks[0])
+	if beginsToWait := j.waits() && !e.state.waits(); !beginsToWait && j.first.At.Equal(e.state.first.At) {
+		return true // It begins nothing.
+	}
+	return !b.flaps(e, now) && (b.hasRoom(s, now) || e.counted == s && s.count(now).Daily < l.Each.Daily) // It may have its place already.
+}
+
+// tendSource lets more events pass, notes whether a source's file is missing, and ends its overflow when that is over.
+func (b *Book) tendSource(s *source, now time.Time) {
+	s.tick()
+	if _, has := b.catalog.Inbound[s.name]; has || b.catalog.Inbound == nil || s.name == people {
+		s.missing = time.Time{}
+	} else {
+		s.missing = cmp.Or(s.missing, now)
+	}
+	if e := b.entries[s.overflowID]; e != nil && e.state.on() {
+		b.widen(e, now)
+		b.tendOverflow(s, e, now)
+	} else if s.beyond = nil; s.known == 0 && len(s.queue) == 0 {
+		delete(b.sources, s.lane)
+	}
+}

@@ -1,0 +1,126 @@
+package cause
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// MaxTraces is how many nodes' traces a diagnosis has at most.
+const MaxTraces = 12
+
+// Diagnosis is what is stored about where an outage breaks, or a check that is down for one node only.
+type Diagnosis struct {
+	events.Check
+	Outage string         `json:"outage,omitempty"` // empty: the check is down for too few nodes
+	Time   time.Time      `json:"time"`             // when it last changed
+	Where  *events.Where  `json:"where,omitempty"`  // nil if the evidence allows no conclusion
+	Traces []events.Trace `json:"traces,omitempty"` // one for each node, sorted by node
+
+	Symptom string    `json:"symptom,omitempty"` // of the Finding that Where is from; only for arbiters
+	Since   time.Time `json:"since,omitzero"`    // of the same
+}
+
+// Opened returns the diagnosis that an opened event has.
+func Opened(o *events.Outage) Diagnosis {
+	found := Locate(Evidence{Test: o.Test, Votes: o.Votes})
+	return Diagnosis{Check: o.Check, Outage: o.Outage, Time: o.Time, Where: o.Where, Symptom: found.Symptom, Since: found.Since}
+}
+
+// Revise returns the diagnosis with a new finding and its traces, and reports whether the conclusion or a path has changed. Whoever found it
+// may know less than the last writer, or may see the beginning of the recovery. So a conclusion gives way only to a better one, or to
+// evidence against it.
+func (d Diagnosis) Revise(found Finding, traces []events.Trace, now time.Time) (next Diagnosis, changed bool) {
+	next = d
+	if found.Symptom != "" && found.Symptom != d.Symptom && (!found.Partial || d.Where == nil) {
+		next.Where, next.Symptom, next.Since = found.Where, found.Symptom, found.Since
+	}
+	for _, t := range traces {
+		next.Traces = AddTrace(next.Traces, t, found.Since)
+	}
+	// The paths of an earlier fault would contradict the sentence.
+	if earlier := func(t events.Trace) bool { return t.Time.Before(next.Since) }; slices.ContainsFunc(next.Traces, earlier) {
+		next.Traces = append([]events.Trace(nil), slices.DeleteFunc(slices.Clone(next.Traces), earlier)...)
+	}
+	moved := !slices.EqualFunc(d.Traces, next.Traces, samePath)
+	switch {
+	case found.Symptom == "" || found.Symptom != d.Symptom:
+	case found.Where != nil:
+		next.Where = better(d.Where, found)
+	case d.Where == nil || found.Partial || found.Mending:
+	case slices.Contains(found.Refuted, d.Where.Kind), moved && slices.Contains(traceBound, d.Where.Kind):
+		next.Where = nil
+	}
+	if changed = moved || gist(d.Where) != gist(next.Where); changed {
+		next.Time = moment.Later(d.Time, now)
+	}
+	return next, changed
+}
+
+// traceBound are the kinds that may rest on a trace as it was. The traces to a host that is off end silent and "unreachable" in turns.
+var traceBound = []events.WhereKind{events.WhereAddress, events.WherePath, events.WherePort}
+
+// better returns the better of two conclusions from the same symptom.
+func better(old *events.Where, found Finding) *events.Where {
+	w := found.Where
+	if old == nil || old.Kind != w.Kind {
+		return w
+	}
+	shared := w.Shared
+	if s := old.Shared; s != nil && (shared == nil || shared.Hosts <= s.Hosts) &&
+		(s.Address == found.Address.String() || s.Router == found.Router.String()) {
+		shared = s // Some hosts are back, but they did fail together.
+	}
+	if was, is := sentence(old), sentence(w); found.Partial && w.Kind != events.WherePath || len(was) > len(is) && strings.HasPrefix(was, is) {
+		w = old
+	}
+	return WithShared(w, shared)
+}
+
+var timing = regexp.MustCompile(` in \d+ ms`)
+
+// gist returns what a conclusion says, without timings.
+func gist(w *events.Where) string {
+	if w == nil {
+		return ""
+	}
+	return string(w.Kind) + " " + timing.ReplaceAllString(w.Text, "")
+}
+
+// samePath reports whether two traces say the same. The routers on the way don't count, because they often differ from packet to packet.
+func samePath(a, b events.Trace) bool {
+	return a.Node == b.Node && a.Address == b.Address && a.End == b.End && a.Echo == b.Echo && lastRouter(a.Hops) == lastRouter(b.Hops) &&
+		(a.Usual == nil) == (b.Usual == nil)
+}
+
+// AddTrace returns a list of traces, sorted by node, with t in place of its node's older one, unless that one says more.
+func AddTrace(all []events.Trace, t events.Trace, since time.Time) []events.Trace {
+	i, ok := slices.BinarySearchFunc(all, t.Node, func(t events.Trace, node string) int { return cmp.Compare(t.Node, node) })
+	switch {
+	case !ok && len(all) < MaxTraces:
+		return slices.Insert(slices.Clone(all), i, t)
+	case !ok:
+		return all
+	}
+	kept, other := all[i], t
+	if t.Time.After(kept.Time) && (kept.Time.Before(since) || !saysMore(kept, t)) {
+		kept, other = t, kept
+	}
+	if kept.Usual == nil && kept.Address == other.Address { // The node has restarted.
+		kept.Usual = other.Usual
+	}
+	all = slices.Clone(all)
+	all[i] = kept
+	return all
+}
+
+// saysMore reports whether a node's trace of a failure is worth more than its next one. People want to see the break and not the recovery,
+// and a router that the node has just passed is not to blame.
+func saysMore(t, next events.Trace) bool {
+	return !t.End.Reached() && (next.End.Reached() || t.Echo == next.Echo && overtakes(t, next))
+}

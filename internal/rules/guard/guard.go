@@ -1,0 +1,131 @@
+// Package guard decides whether a change of the configuration needs --yes. It is the one guard of dmonitor apply, config drop and
+// nodes forget.
+//
+// Guarantees:
+//
+//   - It judges the merged configuration before and after the change, so it doesn't matter which source has a file.
+//   - It goes by the files alone: not by a channel's health, the time, absences or a node's variables.
+//   - A problem that was there before is no damage, unless the change makes it worse.
+//   - It judges a sender by sample alerts. They can miss a loss, such as that of the values which match both web* and *-prod.
+//
+// The package is pure.
+package guard
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Change is a source that is replaced or dropped.
+type Change struct {
+	Before, After events.Catalog
+	Replaced      *Replaced // nil: the source is new, or somebody drops it, and so means to remove all its files
+}
+
+// Replaced compares an applied source with the folder that replaces it.
+type Replaced struct {
+	Source       string
+	Checks, Next []events.Definition // of the source, and of the folder
+	KeepsNoFile  bool                // the source has files, and the folder has none of their names
+}
+
+// Kind is a kind of damage. Its values are part of the API.
+type Kind string
+
+// The kinds. Newer versions may add some.
+const (
+	ManyChecks    Kind = "many_checks"    // more than a quarter of the source's checks are removed
+	EveryFile     Kind = "every_file"     // all files of the source are removed
+	LastCheck     Kind = "last_check"     // the cluster has no check left
+	LastRecipient Kind = "last_recipient" // the cluster has no recipient left
+	Nobody        Kind = "nobody"         // checks or senders reach nobody
+	LastResort    Kind = "last_resort"    // checks or senders reach only the operators, as the last resort
+	Rota          Kind = "rota"           // checks or senders lose their rota
+	Secret        Kind = "secret"         // no source has a secret that something uses, or the secret ping changes
+	MailServer    Kind = "mail_server"    // cluster.yaml names no mail server any more
+)
+
+// Damage is one reason for --yes.
+type Damage struct {
+	Kind Kind   `json:"kind"`
+	Text string `json:"text"` // a sentence for people, without a full stop
+}
+
+// Judge returns why a change needs --yes; nothing if it doesn't.
+func Judge(c Change) []Damage {
+	all := slices.Concat(wrongFolder(c.Replaced), nothingLeft(c))
+	notifies := reach.NotifiesAnybody(c.Before) || reach.NotifiesAnybody(c.After)
+	if notifies || notifiesOutsiders(c.Before) || notifiesOutsiders(c.After) {
+		all = slices.Concat(all, missingSecrets(c.Before, c.After), replacedPing(c.Before, c.After), lostMailServer(c.Before, c.After))
+	}
+	if notifies {
+		all = append(all, lostAudiences(c.Before, c.After)...)
+	}
+	return all
+}
+
+// Summary returns the first damage of a list that isn't empty, and counts the others.
+func Summary(all []Damage) string {
+	if len(all) == 1 {
+		return all[0].Text
+	}
+	return fmt.Sprintf("%s (and %s)", all[0].Text, events.Count(len(all)-1, "more reason"))
+}
+
+// wrongFolder returns what suggests that somebody applies another folder than she means.
+func wrongFolder(r *Replaced) []Damage {
+	if r == nil {
+		return nil
+	}
+	gone := make(map[events.Check]bool, len(r.Checks))
+	for i := range r.Checks {
+		gone[r.Checks[i].Check] = true
+	}
+	for i := range r.Next {
+		delete(gone, r.Next[i].Check)
+	}
+	switch {
+	case len(gone)*4 > len(r.Checks):
+		return []Damage{{ManyChecks, fmt.Sprintf("this removes %d of the %s of %s, which is more than a quarter", len(gone), events.Count(len(r.Checks), "check"), r.Source)}}
+	case r.KeepsNoFile:
+		return []Damage{{EveryFile, fmt.Sprintf("this removes every file that %s has now", r.Source)}}
+	}
+	return nil
+}
+
+// nothingLeft returns the damage of removing the cluster's last check or its last recipient.
+func nothingLeft(c Change) (all []Damage) {
+	if len(c.Before.Checks) > 0 && len(c.After.Checks) == 0 {
+		all = append(all, Damage{LastCheck, "no check would be left"})
+	}
+	lastFile := len(c.Before.Recipients) > 0 && len(c.After.Recipients) == 0
+	lastName := len(c.After.Everybody()) == 0 && len(c.Before.Everybody()) > 0
+	if lastFile || lastName {
+		all = append(all, Damage{LastRecipient, "no recipient would be left"})
+	}
+	return all
+}
+
+// notifiesOutsiders reports whether a cluster sends the outgoing heartbeat or the updates of a status page. Somebody relies on those,
+// even if nobody is notified of outages.
+func notifiesOutsiders(c events.Catalog) bool {
+	if c.Cluster != nil && c.Cluster.Heartbeat != "" {
+		return true
+	}
+	return slices.ContainsFunc(c.Pages, func(p events.StatusPage) bool { return len(p.Recipients) > 0 })
+}
+
+// mostNames is how many names of a list people see.
+const mostNames = 3
+
+// few returns the first names of a list, and counts the others.
+func few(names []string) string {
+	if len(names) <= mostNames {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:mostNames], ", "), len(names)-mostNames)
+}

@@ -1,0 +1,56 @@
+package reach_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func TestLastResort(t *testing.T) {
+	www := events.Check{Host: "www", Test: "ssh"}
+	operator := events.Recipient{Address: "ops@example.com", Hosts: []string{"gw"}, Operator: true}
+	team := events.Recipient{Address: "web@example.com", Hosts: []string{"www"}}
+	const toOperators = "the operators (ops@example.com), because it has no recipients"
+	for name, c := range map[string]struct {
+		def      *events.Definition // nil: it is an alert of the sender
+		sender   events.Inbound
+		files    []events.Recipient
+		audience string
+		edit     string // the file that the remedy names; empty: it is no orphan
+	}{
+		"a pattern matches":   {def: &events.Definition{}, files: []events.Recipient{operator, team}, audience: "web@example.com"},
+		"the check names one": {def: &events.Definition{Recipients: []string{"a@example.com"}}, files: []events.Recipient{operator}, audience: "a@example.com"},
+		"nobody is wanted": {
+			def: &events.Definition{NoRecipients: true}, files: []events.Recipient{operator, team}, audience: "nobody, on purpose (recipients: none)",
+		},
+		"an orphan":           {def: &events.Definition{}, files: []events.Recipient{operator}, audience: toOperators, edit: "hosts.d/www/ssh"},
+		"one of a group":      {def: &events.Definition{Group: "web"}, files: []events.Recipient{operator}, audience: toOperators, edit: "groups.d/web/ssh"},
+		"one from the page":   {def: &events.Definition{From: events.StoreName}, files: []events.Recipient{operator}, audience: toOperators, edit: "web page"},
+		"without an operator": {def: &events.Definition{}, audience: "nobody: it has no recipients, and there is no operator", edit: "hosts.d/www/ssh"},
+		"an alert":            {files: []events.Recipient{operator}, audience: toOperators, edit: "inbound.d/prometheus"},
+		"its sender names an operator": {
+			sender: events.Inbound{Recipients: []string{operator.Address}}, files: []events.Recipient{operator}, audience: operator.Address,
+		},
+	} {
+		catalog := events.Catalog{Recipients: c.files, Inbound: map[string]events.Inbound{"prometheus": c.sender}}
+		if c.def == nil {
+			catalog.Alerts = map[events.Check]events.Reported{www: {By: "prometheus"}}
+		} else {
+			c.def.Check = www
+			catalog.Checks = map[events.Check]events.Definition{www: *c.def}
+		}
+		if got := reach.Audience(catalog, www); got != c.audience {
+			t.Errorf("%s: it notifies %q, want %q", name, got, c.audience)
+		}
+		because := reach.Because(catalog, www, "")
+		if (because == "") != (c.edit == "") || !strings.Contains(because, c.edit) {
+			t.Errorf("%s: the notification says %q, want the place %q", name, because, c.edit)
+		}
+		if c.def != nil && c.edit != "" && !strings.Contains(because, confdir.FileOf(*c.def)) {
+			t.Errorf("%s: %q doesn't name the file that defines the check", name, because)
+		}
+	}
+}

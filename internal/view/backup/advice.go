@@ -1,0 +1,130 @@
+package backup
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/store/files"
+	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// A Need is a cluster key, and the sources whose secrets and files can't be read without it.
+type Need struct {
+	Key     string
+	Sources []string
+}
+
+// String says what the backup needs.
+func (n Need) String() string {
+	return fmt.Sprintf("the backup needs the cluster key %s for the secrets and files of %s", n.Key, strings.Join(n.Sources, ", "))
+}
+
+// Needs compares the backup with the keys of a file, of which the first is in use. It returns the needed keys that the file lacks, and
+// those that it has in a later line.
+func (c Contents) Needs(have []string) (missing, older []Need) {
+	sources := map[string][]string{}
+	for _, s := range c.Sources {
+		for _, id := range s.Keys {
+			sources[id] = append(sources[id], s.Name)
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(sources)) {
+		switch line := slices.Index(have, id); {
+		case line < 0:
+			missing = append(missing, Need{id, sources[id]})
+		case line > 0:
+			older = append(older, Need{id, sources[id]})
+		}
+	}
+	return missing, older
+}
+
+// KeyAdvice returns what people must do about the keys that the backup needs, if they have a file with some keys.
+func (c Contents) KeyAdvice(have []string) (todo []string) {
+	missing, older := c.Needs(have)
+	for _, n := range missing {
+		if len(have) == 0 {
+			todo = append(todo, "put back cluster.key on every node: "+n.String())
+			continue
+		}
+		todo = append(todo, fmt.Sprintf("add the older key to cluster.key on every node, as the second line: %s, and cluster.key has only %s",
+			n, strings.Join(have, ", ")))
+	}
+	for _, n := range older {
+		todo = append(todo, fmt.Sprintf("keep the older key in cluster.key while dmonitor status says \"keep the old line\": %s", n))
+	}
+	return todo
+}
+
+// ApplyAdvice names the applied sources. A restore takes back each later commit, such as one that has removed a colleague.
+func (c Contents) ApplyAdvice(have []string) (todo []string) {
+	unknown := func(id string) bool { return !slices.Contains(have, id) }
+	for _, s := range c.Sources {
+		if s.Kind != events.SourceApplied {
+			continue
+		}
+		text := fmt.Sprintf("apply the source %s again: the backup has version %d of %s, and lacks every later change",
+			s.Name, s.Version, view.Moment(s.Changed))
+		if len(have) > 0 && slices.ContainsFunc(s.Keys, unknown) {
+			text += ". Without the older key, its channels and secrets don't work until then"
+		}
+		todo = append(todo, text)
+	}
+	return todo
+}
+
+// mostNames is how many files one sentence names.
+const mostNames = 10
+
+// FileAdvice names the files of nodes that the backup doesn't have.
+func (c Contents) FileAdvice() (todo []string) {
+	for _, s := range c.Sources {
+		if s.Kind != events.SourceNode {
+			continue
+		}
+		if s.NoFiles != "" && s.Checks+s.Recipients > 0 {
+			todo = append(todo, fmt.Sprintf("write the files of %s again: they are in force, but the backup lacks them, because %s", s.Name, s.NoFiles))
+		}
+		var names []string
+		for _, f := range s.Stored {
+			if f.Omitted != "" {
+				names = append(names, files.Printable(f.Path))
+			}
+		}
+		if len(names) > mostNames {
+			names = append(names[:mostNames], fmt.Sprintf("and %d more", len(names)-mostNames))
+		}
+		if len(names) > 0 {
+			todo = append(todo, fmt.Sprintf("put back these files of %s, which no backup has: %s", s.Name, strings.Join(names, ", ")))
+		}
+	}
+	return todo
+}
+
+// SettingsAdvice says what the nodes may have had in their variables, and what doesn't work without that.
+func (c Contents) SettingsAdvice() (todo []string) {
+	cluster := c.Catalog.Cluster
+	if cluster == nil {
+		cluster = &events.Cluster{}
+	}
+	if cluster.SMTPURL == "" {
+		todo = append(todo, "name the mail server, if it isn't localhost: the backup has no smtp_url in cluster.yaml")
+	}
+	if c.hasReporters() && cluster.PublicListen == "" && cluster.HTTPS == nil {
+		todo = append(todo, "open the port to which jobs and senders of alerts report: the backup has no public_listen in cluster.yaml")
+	}
+	return append(todo, "put back what you had in /etc/default/dmonitor, and switch on dmonitor-backup.timer: a backup has neither")
+}
+
+// hasReporters reports whether jobs or other tools send requests to the nodes.
+func (c Contents) hasReporters() bool {
+	for _, d := range c.Catalog.Checks {
+		if d.Plugin == events.BeatPlugin {
+			return true
+		}
+	}
+	return len(c.Catalog.Inbound) > 0
+}
