@@ -1,5 +1,5 @@
 # The linters that pay: each of these finds mistakes, or keeps a rule of the house at the line where it is broken.
-# tests/arch keeps the same import rules for the tree as a whole.
+# Who may import whom, and which packages are pure, is in tests/arch.
 version: "2"
 
 run:
@@ -45,37 +45,6 @@ linters:
   settings:
     depguard:
       rules:
-        events:
-          files: ["**/pkg/events/**", "!$test"]
-          list-mode: strict
-          allow: [$gostd, github.com/dmonitor/dmonitor/internal/base/moment]
-        pure:
-          files:
-            - "**/pkg/oncall/**"
-            - "**/services/scheduler/plan/**"
-            - "**/services/prober/admit/**"
-            - "**/services/arbiter/round/**"
-            - "**/internal/rules/history/summary/**"
-            - "**/services/arbiter/findings/**"
-            - "**/services/mailer/letter/**"
-            - "**/services/mailer/quiet/**"
-            - "**/services/prober/trace/when/**"
-            - "**/internal/view/why/**"
-            - "!$test"
-          list-mode: strict
-          allow: [$gostd, github.com/dmonitor/dmonitor/pkg/events, github.com/dmonitor/dmonitor/pkg/oncall, github.com/dmonitor/dmonitor/internal/rules/cover, github.com/dmonitor/dmonitor/internal/base/moment, github.com/dmonitor/dmonitor/internal/base/words, github.com/dmonitor/dmonitor/internal/rules/history/past, github.com/dmonitor/dmonitor/internal/view/board, github.com/dmonitor/dmonitor/internal/rules/oncall/phone, github.com/dmonitor/dmonitor/internal/rules/oncall/reach, github.com/dmonitor/dmonitor/internal/base/rotatext, github.com/dmonitor/dmonitor/internal/rules/oncall/delivery, github.com/dmonitor/dmonitor/internal/rules/cause]
-          deny:
-            - {pkg: os, desc: a pure package touches no files}
-            - {pkg: net$, desc: a pure package touches no network}
-            - {pkg: net/http, desc: a pure package touches no network}
-            - {pkg: log, desc: a pure package returns its reasons}
-            - {pkg: math/rand, desc: a pure package leaves nothing to chance}
-            - {pkg: crypto/rand, desc: a pure package leaves nothing to chance}
-        outbox:
-          files: ["**/services/mailer/outbox/**", "!$test"]
-          list-mode: lax
-          deny:
-            - {pkg: github.com/dmonitor/dmonitor/pkg/bus, desc: the state machine returns effects and does no I/O}
         server:
           files: ["!**/pkg/bus/embed/**", "!**/tests/**", "!$test"]
           list-mode: lax

@@ -12,26 +12,61 @@ type layer struct {
 	may []string
 }
 
+// floors are the folders of internal, from the lowest floor to the highest. Each may import pkg and the floors below its own. Folders on
+// the same floor don't import each other.
+var floors = [][]string{
+	{"internal/base"},
+	{"internal/rules"},
+	{"internal/store"},
+	{"internal/access", "internal/acme", "internal/source"},
+	{"internal/view"},
+	{"internal/feature"},
+	{"internal/desk"},
+}
+
+// onFloor returns the layer of a folder in floors, or of a package in such a folder that may import more.
+func onFloor(dir string, more ...string) layer {
+	may := append([]string{"pkg", "internal/shape"}, more...)
+	for _, floor := range floors {
+		for _, folder := range floor {
+			if below(dir, folder) {
+				return layer{dir, append(may, folder)}
+			}
+		}
+		may = append(may, floor...)
+	}
+	panic(dir + " is on no floor")
+}
+
 // house is searched from the top: the first entry that matches a file's folder counts. "services/" stands for each single
 // service: a service may import itself, but no other one.
 var house = []layer{
 	{"pkg/events", nil},
-	{everywhere, nil},
-	{"internal/base/words", nil}, // A leaf, so that pkg/confdir can check a page's own texts.
 	{"pkg/port", nil},
 	{"pkg/testkit", []string{"pkg/port"}},
 	{"pkg/ticker", nil},
 	{"pkg/key", []string{"pkg/events"}},
 	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker"}},
-	{"internal/base/rotatext", []string{"pkg/events"}},
-	{"pkg/oncall", []string{"pkg/events", "internal/base/rotatext"}},
+	{"pkg/oncall", []string{"pkg/events", "internal/base"}},
 	{"pkg/beat", []string{"pkg/events"}},
-	{"internal/base/setting", []string{"pkg/events"}},
-	{"pkg/confdir", []string{"pkg/events", "internal/base/setting", "internal/base/words", "internal/base/rotatext", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
+	{"pkg/confdir", []string{"pkg/events", "internal/base", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
 	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker"}},
-	{"internal/desk/editor", []string{"pkg", "internal", "plugins"}}, // It asks the included plugins whether they accept a check.
-	{"internal/feature", []string{"pkg", "internal", "plugins/webcheck"}},
-	{"internal", []string{"pkg"}},
+
+	{everywhere, nil},
+	onFloor("internal/base/named"), // It opens secrets, with pkg/confdir, pkg/key and pkg/proc.
+	{"internal/base", []string{"pkg/events"}},
+	onFloor("internal/rules/guard", "internal/source"), // Its tests compile folders. The package itself is pure, and so can't.
+	onFloor("internal/rules"),
+	onFloor("internal/store"),
+	onFloor("internal/access"),
+	onFloor("internal/acme"),
+	onFloor("internal/source"),
+	onFloor("internal/view"),
+	onFloor("internal/feature", "plugins/webcheck"),
+	onFloor("internal/desk/editor", "plugins"), // It asks the included plugins whether they accept a check.
+	onFloor("internal/desk"),
+	{"internal/shape", []string{"pkg/testkit"}}, // It is for the tests of every floor.
+
 	{"services/", []string{"pkg", "internal", "plugins/frames"}},
 	{"plugins", nil},
 	{"demo", nil},

@@ -5,20 +5,51 @@ import (
 	"fmt"
 	"go/ast"
 	"slices"
+	"strings"
 )
 
-// purePackages only make decisions: state, input and now go in, new state and decisions come out.
+// purePackages only make decisions: state, input and now go in, new state and decisions come out. A path that ends in /... stands for
+// all packages below it, apart from testHelpers.
 var purePackages = []string{
-	"pkg/oncall", "pkg/beat", "internal/rules/cover", "internal/rules/oncall/phone", "internal/rules/oncall/delivery", "internal/base/moment", "internal/base/words",
-	"services/scheduler/plan", "services/prober/admit", "services/arbiter/round", "services/arbiter/trouble", "internal/rules/history/summary", "services/arbiter/findings",
-	"services/arbiter/unheard",
-	"services/mailer/outbox", "services/mailer/batch", "services/mailer/told", "services/mailer/letter", "services/mailer/quiet",
-	"internal/rules/history/past", "internal/rules/history/report", "internal/rules/oncall/shifts", "services/mailer/digest",
+	"pkg/beat",
+	"pkg/oncall",
+	"internal/base/moment",
+	"internal/base/rotatext",
+	"internal/base/setting",
+	"internal/base/words",
+	"internal/rules/...",
+	"internal/view/board",
+	"internal/view/graph",
+	"internal/view/why",
+	"services/scheduler/plan",
+	"services/prober/admit",
 	"services/prober/trace/when",
-	"internal/view/board", "internal/view/graph", "internal/rules/paths", "internal/view/why", "internal/rules/customer", "services/statuspage/site",
-	"internal/rules/oncall/reach", "internal/base/rotatext", "internal/rules/change", "internal/rules/oncall/turns", "internal/base/setting", "cmd/dmonitor/setup/plan",
-	"internal/rules/alert", "internal/rules/expiry", "internal/rules/inbound", "internal/rules/oncall/roster", "internal/rules/cause",
-	"internal/rules/retention", "internal/rules/guard",
+	"services/arbiter/findings",
+	"services/arbiter/round",
+	"services/arbiter/trouble",
+	"services/arbiter/unheard",
+	"services/mailer/batch",
+	"services/mailer/digest",
+	"services/mailer/letter",
+	"services/mailer/outbox",
+	"services/mailer/quiet",
+	"services/mailer/told",
+	"services/statuspage/site",
+	"cmd/dmonitor/setup/plan",
+}
+
+// IsPure reports whether the package in a folder is one of purePackages.
+func IsPure(dir string) bool {
+	return slices.ContainsFunc(purePackages, func(entry string) bool { return lists(entry, dir) })
+}
+
+// lists reports whether an entry of purePackages stands for a folder.
+func lists(entry, dir string) bool {
+	parent, all := strings.CutSuffix(entry, "/...")
+	if all {
+		return below(dir, parent) && !slices.Contains(testHelpers, dir)
+	}
+	return dir == entry
 }
 
 // impure are the parts of the standard library that use the machine, the network, randomness or the log. A path also stands for
@@ -31,26 +62,24 @@ var harmless = []string{"net/url", "net/netip"}
 // clockFuncs are the functions of package time that read the clock or wait.
 var clockFuncs = []string{"Now", "Since", "Until", "After", "AfterFunc", "Sleep", "Tick", "NewTimer", "NewTicker"}
 
-func pure(f *File) bool { return !f.Test && slices.Contains(purePackages, f.Dir) }
+func pure(f *File) bool { return !f.Test && IsPure(f.Dir) }
 
 // pureImports also reports a pure package that doesn't exist: otherwise a rule about nothing would hold for ever.
 func pureImports(t *Tree) []Finding {
 	var found []Finding
-	seen := map[string]bool{}
 	for _, f := range t.Files {
 		if !pure(f) {
 			continue
 		}
-		seen[f.Dir] = true
 		for _, i := range f.Imports {
 			if why := impurity(f.Dir, i.Path); why != "" {
 				found = append(found, Finding{f.at(i.Line), fmt.Sprintf("a pure package imports %s: %s", i.Path, why)})
 			}
 		}
 	}
-	for _, dir := range purePackages {
-		if !seen[dir] {
-			found = append(found, Finding{dir, "this pure package does not exist: correct the list in tests/arch/pure.go"})
+	for _, entry := range purePackages {
+		if !slices.ContainsFunc(t.Files, func(f *File) bool { return !f.Test && lists(entry, f.Dir) }) {
+			found = append(found, Finding{entry, "this pure package does not exist: correct the list in tests/arch/pure.go"})
 		}
 	}
 	return found
@@ -59,7 +88,7 @@ func pureImports(t *Tree) []Finding {
 // impurity returns why a pure package in dir may not import a path; empty if it may.
 func impurity(dir, imported string) string {
 	if ours, ok := own(imported); ok {
-		if ours == "pkg/events" || below(ours, dir) || slices.Contains(purePackages, ours) {
+		if ours == "pkg/events" || below(ours, dir) || IsPure(ours) {
 			return ""
 		}
 		return "of the project's own only pkg/events and other pure packages may be imported here"

@@ -9,7 +9,7 @@ type Rule struct {
 
 // Rules has all rules. A new one needs a case in rules_test.go that breaks it, or the tests fail.
 var Rules = []Rule{
-	{"layers", "imports go one way: events ← bus, confdir, proc ← services ← cmd", layers},
+	{"layers", "imports go one way: events ← bus, confdir, proc ← the floors of internal ← services ← cmd", layers},
 	{"events-std", "pkg/events imports the standard library only", eventsStandardOnly},
 	{"embed", "only pkg/bus/embed imports the NATS server, tests excepted", serverOnlyInEmbed},
 	{"testhelp", "helpers for tests are imported by tests only", testHelpersOnlyInTests},

@@ -30,7 +30,8 @@ func sound() files {
 		"ARCHITECTURE.md": "The bus is `pkg/bus`, see `pkg/events/doc.go` and `/etc/dmonitor`, `hosts.d/www.example.com/ssh`.\n\n" +
 			"```tree\npkg/         what all share\n    bus/embed/   the server\n    events/\nservices/arbiter\n```\n\n```\nnot/a/path\n```\n",
 	}
-	for _, dir := range purePackages {
+	for _, entry := range purePackages {
+		dir := strings.Replace(entry, "...", "alert", 1)
 		if name := path.Base(dir); name != "round" {
 			tree[dir+"/"+name[:1]+".go"] = src(name, "slices")
 		}
@@ -66,6 +67,13 @@ var broken = []struct {
 	{name: "a service imports a command", rule: "layers", edit: files{"services/mailer/x.go": src("mailer", Prefix+"cmd/dmonitor")}, want: "may not import cmd/dmonitor"},
 	{name: "a command imports tests", rule: "layers", edit: files{"cmd/dmonitor/x.go": src("main", Prefix+"tests/arch")}, want: "may not import tests/arch"},
 	{name: "a name that only begins like an allowed one", rule: "layers", edit: files{"pkg/bus/x.go": src("bus", Prefix+"pkg/events2")}, want: "may not import pkg/events2"},
+	{name: "the store imports a view", rule: "layers", edit: files{"internal/store/x.go": src("store", Prefix+"internal/view/board")}, want: "internal/store may not import internal/view/board"},
+	{name: "a view imports a desk", rule: "layers", edit: files{"internal/view/x.go": src("view", Prefix+"internal/desk/duty")}, want: "internal/view may not import internal/desk/duty"},
+	{name: "a rule's test imports the store", rule: "layers", edit: files{"internal/rules/alert/x_test.go": src("alert", Prefix+"internal/store")}, want: "internal/rules may not import internal/store"},
+	{name: "two folders on one floor", rule: "layers", edit: files{"internal/access/x.go": src("access", Prefix+"internal/source")}, want: "internal/access may not import internal/source"},
+	{name: "pkg imports more than base", rule: "layers", edit: files{"pkg/confdir/x.go": src("confdir", Prefix+"internal/rules/alert")}, want: "pkg/confdir may not import internal/rules/alert"},
+	{name: "a folder beside the floors", rule: "layers", edit: files{"internal/util/x.go": src("util")}, want: "no place in the house"},
+	{name: "a new rule imports os", rule: "pure-imports", edit: files{"internal/rules/oncall/new/x.go": src("new", "os")}, want: "imports os"},
 	{name: "a folder outside the house", rule: "layers", edit: files{"util/x.go": src("util")}, want: "no place in the house"},
 	{name: "events imports a library", rule: "events-std", edit: files{"pkg/events/x.go": src("events", "example.com/lib")}, want: "imports example.com/lib"},
 	{name: "a service embeds the server", rule: "embed", edit: files{"services/arbiter/x.go": src("arbiter", "github.com/nats-io/nats-server/v2/server")}, want: "go through pkg/bus/embed"},
