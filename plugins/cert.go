@@ -131,7 +131,8 @@ func (k *certCheck) handshake(ctx context.Context, conn net.Conn) (shown []*x509
 	if err != nil {
 		return nil, nil, err
 	}
-	if odd = peer.odd; peer.oddCert != "" && !k.trust.insecure {
+	odd = peer.odd
+	if peer.oddCert != "" && !k.trust.insecure {
 		odd = append(odd, peer.oddCert)
 	}
 	return peer.certs, odd, nil

@@ -27,7 +27,8 @@ func inspect(certs []*x509.Certificate, name string, roots *x509.CertPool, now t
 	leaf := certs[0]
 	f := findings{leaf: leaf, alone: len(certs) == 1, odd: allowExtensions(leaf)}
 	odd, err := verifyName(leaf, name)
-	if f.name = err; odd != "" {
+	f.name = err
+	if odd != "" {
 		f.odd = append(f.odd, odd)
 	}
 	between := x509.NewCertPool()

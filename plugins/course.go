@@ -117,7 +117,8 @@ func (c *call) addLeg(host string, l *leg, took times) {
 	defer k.mu.Unlock()
 	target := c.isTarget(host)
 	l.elsewhere = c.elsewhere || !target && (k.first == nil || host != k.first.addr.String())
-	if k.last = l; k.first == nil && target {
+	k.last = l
+	if k.first == nil && target {
 		k.first = l
 	}
 	for p, d := range took {
@@ -149,7 +150,8 @@ func (k *course) note(err error) {
 			return
 		}
 		l.noted = true
-		if l.fault, l.expired = faultOf(err); aboutTLS(err) { // With TLS 1.3, a server refuses a client only after the handshake.
+		l.fault, l.expired = faultOf(err)
+		if aboutTLS(err) { // With TLS 1.3, a server refuses a client only after the handshake.
 			l.phase = phaseTLS
 		}
 	})

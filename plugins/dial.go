@@ -67,7 +67,8 @@ func tryHost[T any](ctx context.Context, c *call, host string, t trial[T]) (won 
 				answers = nil
 				continue
 			}
-			if wait := s.addAddresses(ctx, f); running == 0 {
+			wait := s.addAddresses(ctx, f)
+			if running == 0 {
 				next.Reset(wait)
 			}
 		case <-ready:
@@ -104,7 +105,8 @@ func (t trial[T]) attempt(ctx context.Context, c *call, addr netip.Addr) (a atte
 			a.err = own("%s crashed: %v", c.plugin.name, p)
 		}
 	}()
-	if a.err = c.limits.allows(addr); a.err == nil { // Nothing is sent without passing here: not after a lookup, nor after a redirect.
+	a.err = c.limits.allows(addr)
+	if a.err == nil { // Nothing is sent without passing here: not after a lookup, nor after a redirect.
 		a.got, a.err = t.try(ctx, addr)
 	}
 	return a

@@ -125,7 +125,8 @@ func (c *call) eachAddress(ctx context.Context, args []string) outcome {
 		verdicts = append(verdicts, a.got)
 	}
 	o := combine(verdicts, all.missed)
-	if o.evidence = combineEvidence(verdicts, o.exit); o.evidence != nil {
+	o.evidence = combineEvidence(verdicts, o.exit)
+	if o.evidence != nil {
 		o.evidence.took[phaseName] += all.lookup
 	}
 	return o

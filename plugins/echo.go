@@ -69,7 +69,8 @@ func (e *echo) run(ctx context.Context, spacing, wait time.Duration) {
 				e.err = err
 				return
 			}
-			if next = next.Add(spacing); len(e.sent) == e.count {
+			next = next.Add(spacing)
+			if len(e.sent) == e.count {
 				next = time.Now().Add(wait)
 			}
 		}

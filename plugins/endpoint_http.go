@@ -65,7 +65,8 @@ func hasControl(s string) bool {
 func (e *httpEndpoint) request(ctx context.Context, method string, target url.URL, header http.Header) (*http.Request, error) {
 	host, _, _ := strings.Cut(orElse(e.tls.name, e.call.host), "%")
 	usual := ":80"
-	if target.Scheme = "http"; e.tls.asked() {
+	target.Scheme = "http"
+	if e.tls.asked() {
 		target.Scheme, usual = "https", ":443"
 	}
 	target.Host = strings.TrimSuffix(net.JoinHostPort(host, strconv.Itoa(int(e.portInUse()))), usual)

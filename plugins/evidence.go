@@ -61,7 +61,8 @@ func (e *evidence) appendLine(b []byte) []byte {
 	}
 	b = appendWord(b, "transport", e.transport)
 	if e.failed {
-		if b = e.appendFailure(b); e.fault == faultExpired {
+		b = e.appendFailure(b)
+		if e.fault == faultExpired {
 			b = appendWord(b, "expired", e.expired.UTC().Format(time.RFC3339))
 		}
 	}

@@ -78,7 +78,8 @@ func attemptEnding(addr netip.Addr, to service, err error) (ending, bool) {
 		return ending{}, false
 	}
 	e := ending{addr: addr, phase: phaseConnect}
-	switch e.fault, _ = faultOf(err); {
+	e.fault, _ = faultOf(err)
+	switch {
 	case e.fault == faultTimeout, e.fault == faultUnreachable:
 		return e, !lacksIPv6(addr)
 	case to.transport == udpTransport && !is[syscall.Errno](err): // A packet came.

@@ -87,7 +87,8 @@ func firstField(m []byte) (uint64, error) {
 		if n <= 0 || n > len(m) {
 			return 0, errNotProtobuf
 		}
-		if m = m[n:]; key == 1<<3 {
+		m = m[n:]
+		if key == 1<<3 {
 			found = value
 		}
 	}

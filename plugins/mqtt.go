@@ -119,7 +119,8 @@ func (m *mqtt) refused(code byte) outcome {
 	case 2, 0x85:
 		why = "refuses the client id"
 	case 4, 5, 0x86, 0x87:
-		if why, remedy = "refuses clients without a login", "; add --login-secret"; m.login.given() {
+		why, remedy = "refuses clients without a login", "; add --login-secret"
+		if m.login.given() {
 			why, remedy = "refuses the login of this node", ""
 		}
 	case 3, 0x88:

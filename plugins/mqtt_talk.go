@@ -107,7 +107,8 @@ func (t *mqttTalk) nextMessage() (mqttMessage, error) {
 			if err := readPart(body, ack[:]); err != nil {
 				return mqttMessage{}, err
 			}
-			if t.subscribed = ack[2] < 0x80; !t.subscribed {
+			t.subscribed = ack[2] < 0x80
+			if !t.subscribed {
 				return mqttMessage{}, errNoSubscription
 			}
 		case first != mqttPingresp || body.n > 0:

@@ -227,7 +227,8 @@ func (w *worker) send(frame []byte) {
 	frames.End(frame)
 	w.writing.Lock()
 	defer w.writing.Unlock()
-	if w.waiting = append(w.waiting, frame...); w.flushes {
+	w.waiting = append(w.waiting, frame...)
+	if w.flushes {
 		return
 	}
 	w.flushes = true

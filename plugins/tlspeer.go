@@ -197,7 +197,8 @@ func (c *call) redial(ctx context.Context, to net.Addr, start func(io.ReadWriter
 	if err != nil {
 		return nil, err
 	}
-	if conn = c.course.watch(conn, 0); start == nil {
+	conn = c.course.watch(conn, 0)
+	if start == nil {
 		return conn, nil
 	}
 	if end, ok := ctx.Deadline(); ok {

@@ -81,7 +81,8 @@ func (w *walk) receive(open []*hopSocket, wait time.Duration) error {
 		if s.ping == nil {
 			continue
 		}
-		if fds[i].Events = unix.POLLIN; time.Now().After(s.resend) {
+		fds[i].Events = unix.POLLIN
+		if time.Now().After(s.resend) {
 			s.resend = s.resend.Add(repeatAfter)
 			_, _ = unix.Write(s.fd, s.ping) // If it fails, the router counts as silent.
 		}

@@ -78,7 +78,8 @@ func (w *walk) circles() bool {
 	visits := map[netip.Addr]int{}
 	for limit := 1; limit <= maxHops; limit++ {
 		if from := w.answers[limit].from; from.IsValid() && from != w.answers[limit-1].from {
-			if visits[from]++; visits[from] == 3 {
+			visits[from]++
+			if visits[from] == 3 {
 				return true
 			}
 		}

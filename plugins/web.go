@@ -34,7 +34,8 @@ func openWeb(c *call) func(context.Context) outcome {
 	c.flags.Uint16Var(&r.values.Port, "port", 0, "TCP port of a URL that is only a path")
 	c.rewrite = func(args []string) []string {
 		entries, rest := webcheck.Entries(args)
-		if r.check, mistakes = webcheck.New(entries); r.check == nil || !r.check.OnHost() {
+		r.check, mistakes = webcheck.New(entries)
+		if r.check == nil || !r.check.OnHost() {
 			c.host = "localhost" // until prepare: the name of the check's folder doesn't matter, and needn't be that of a host
 		}
 		return rest
@@ -61,7 +62,8 @@ func (r *webRun) prepare() error {
 		r.values.Host = name
 	case err == nil && check.Proxy == nil && strings.Contains(name, ".") && validHost(name) == nil:
 		// The address is from _host. The certificate and the server's sites go by the name.
-		if r.values.Host = name; check.Origin(&r.values).Hostname() == name {
+		r.values.Host = name
+		if check.Origin(&r.values).Hostname() == name {
 			r.client.addr = orElse(check.Address, c.host)
 		}
 	}

@@ -240,14 +240,16 @@ func (r *webRun) read(ctx context.Context, resp *http.Response, a *webcheck.Answ
 	if err == nil {
 		a.Body, err = io.ReadAll(io.LimitReader(body, webcheck.MaxBody+1))
 	}
-	if a.Size = len(a.Body); a.Size > webcheck.MaxBody {
+	a.Size = len(a.Body)
+	if a.Size > webcheck.MaxBody {
 		a.Body, a.BodyErr = nil, errLongBody
 		return nil
 	}
 	// Many servers send UTF-8 and declare something else. Some encodings of Asia and UTF-16 can look like UTF-8, but have these bytes.
 	if !utf8.Valid(a.Body) || slices.Contains(a.Body, 0) || slices.Contains(a.Body, 0x1b) {
 		text := pageText{bytes: a.Body, kind: resp.Header.Get("Content-Type")}
-		if text.settle(); text.charset != nil {
+		text.settle()
+		if text.charset != nil {
 			a.Body = text.shown()
 		}
 	}

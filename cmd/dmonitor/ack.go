@@ -23,12 +23,14 @@ type outagesArg struct {
 
 // UnmarshalText reads HOST/TEST, HOST or a pattern.
 func (o *outagesArg) UnmarshalText(text []byte) error {
-	if o.pattern = string(text); strings.ContainsAny(o.pattern, `*?[\@`) {
+	o.pattern = string(text)
+	if strings.ContainsAny(o.pattern, `*?[\@`) {
 		return events.ValidatePattern(o.pattern)
 	}
 	var t target
 	err := t.UnmarshalText(text)
-	if o.check = t.check; t.all() {
+	o.check = t.check
+	if t.all() {
 		o.pattern = t.check.Host
 	}
 	return err
@@ -106,7 +108,8 @@ func (c ackCmd) Run(a *app) error {
 
 // order returns the order, without its check.
 func (c ackCmd) order() (o events.Order, err error) {
-	if o.Kind = events.OrderAcknowledge; c.For != "" {
+	o.Kind = events.OrderAcknowledge
+	if c.For != "" {
 		if o, err = view.RemindOrder(c.For); err != nil {
 			return o, fmt.Errorf("%w: --%w", proc.ErrUsage, err)
 		}

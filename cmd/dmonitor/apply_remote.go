@@ -64,14 +64,16 @@ func (c applyCmd) remote(a *app) (n remoteNode, err error) {
 		}
 		n.token = string(text)
 	}
-	if n.token = strings.TrimSpace(n.token); !strings.HasPrefix(n.token, "dmonitor-person-") || strings.ContainsAny(n.token, " \t\r\n") {
+	n.token = strings.TrimSpace(n.token)
+	if !strings.HasPrefix(n.token, "dmonitor-person-") || strings.ContainsAny(n.token, " \t\r\n") {
 		return usage("--url needs the token of an admin, in "+tokenVariable+" or in --token-file",
 			"on a node, write role: admin into people.d/NAME, and then run: dmonitor creds token NAME")
 	}
 	conf := &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.CAFile != "" {
 		pem, _ := os.ReadFile(c.CAFile)
-		if conf.RootCAs = x509.NewCertPool(); !conf.RootCAs.AppendCertsFromPEM(pem) {
+		conf.RootCAs = x509.NewCertPool()
+		if !conf.RootCAs.AppendCertsFromPEM(pem) {
 			return usage("--ca-file: no certificate can be read from "+c.CAFile, "name a file in PEM")
 		}
 	}

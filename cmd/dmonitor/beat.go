@@ -133,7 +133,8 @@ func (c beatCmd) runPlugin(a *app) (plugin.Answer, error) {
 	}
 	o := machine.PluginOptions(&e, further...)
 	folder, name := filepath.Split(c.Plugin)
-	if name = strings.TrimPrefix(name, plugin.Prefix); folder != "" {
+	name = strings.TrimPrefix(name, plugin.Prefix)
+	if folder != "" {
 		o.Dirs = []string{folder}
 	}
 	runner, err := plugin.NewRunner(o)

@@ -35,7 +35,8 @@ type inventory struct {
 
 // Run lists checks, or shows the settings of one.
 func (c checksCmd) Run(a *app) error {
-	if host, test, _ := strings.Cut(c.Pattern, "/"); events.ValidatePattern(c.Pattern) != nil {
+	host, test, _ := strings.Cut(c.Pattern, "/")
+	if events.ValidatePattern(c.Pattern) != nil {
 		if ascii, ok := confdir.ASCIIHost(host); ok {
 			c.Pattern = strings.TrimSuffix(ascii+"/"+test, "/")
 		}

@@ -105,7 +105,8 @@ func (c configDiffCmd) Run(a *app) error {
 		number, from := c.Version, "nothing"
 		if number == 0 || number == newest.Number {
 			_, kept := e.History.Version(newest.Number - 1)
-			if number = 0; kept {
+			number = 0
+			if kept {
 				number = newest.Number - 1
 			}
 		}

@@ -55,7 +55,8 @@ func (c exportCmd) Run(a *app) error {
 			return fmt.Errorf("export %s: %w", check.Definition.Check, err)
 		}
 		pruned := false
-		if differs = differs || !same; same && c.Prune {
+		differs = differs || !same
+		if same && c.Prune {
 			if pruned, err = a.prune(e, check); err != nil {
 				return logGone(err)
 			}

@@ -115,7 +115,8 @@ func (groupsAcceptCmd) Help() string {
 
 // Run puts waiting lists in force, on all nodes that have them.
 func (c groupsAcceptCmd) Run(a *app) error {
-	if c.Group = trimGroup(c.Group); c.Group != "" {
+	c.Group = trimGroup(c.Group)
+	if c.Group != "" {
 		if err := events.ValidateGroup(c.Group); err != nil {
 			return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 		}

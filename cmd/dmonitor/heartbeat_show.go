@@ -59,7 +59,8 @@ func (i *inventory) heartbeat(a *app, d events.Definition, now time.Time) (*beat
 	if len(addresses) > 0 {
 		v.Address, v.Fallbacks = addresses[0], addresses[1:]
 	}
-	if v.note = note; v.OwnID {
+	v.note = note
+	if v.OwnID {
 		if v.Address == "" {
 			v.note = ""
 		}

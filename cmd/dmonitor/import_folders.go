@@ -96,7 +96,8 @@ func (a *app) readFolder(dir string) (files []imports.Source, err error) {
 			return err
 		}
 		data, err := a.readUpTo(filepath.Join(dir, name), maxSmallImport)
-		if size += len(data); size > maxSmallImport {
+		size += len(data)
+		if size > maxSmallImport {
 			return fmt.Errorf("its files have more than %d MB", maxSmallImport>>20)
 		}
 		files = append(files, imports.Source{Name: name, Data: data})

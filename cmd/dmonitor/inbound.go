@@ -109,7 +109,8 @@ func (c inboundCmd) awaitSender(a *app, b *bus.Bus, e *proc.Env) (catalog events
 	for began, again := time.Now(), time.Tick(newFileWait/20); ; <-again {
 		ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 		all, err := b.Contributions(ctx)
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			return catalog, logGone(err)
 		}
 		if catalog = events.Merge(all); c.Name == "" || catalog.Inbound[c.Name].Name != "" {
@@ -201,7 +202,8 @@ func (v *inboundView) printAll(w io.Writer) {
 	}
 	table(w, []string{"SENDER", "KEY", "RECIPIENTS", "LAST REPORT"}, rows)
 	for _, s := range v.Senders {
-		if s.printProblems(w); s.Refused.Reason != "" {
+		s.printProblems(w)
+		if s.Refused.Reason != "" {
 			fmt.Fprintf(w, "last refused of %s: %s\n", s.Name, requestText(s.Refused))
 		}
 	}

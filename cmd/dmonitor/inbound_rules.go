@@ -24,7 +24,8 @@ func viewRules(in *events.Inbound, receptions []store.Reception) (all []ruleView
 	for _, rule := range in.Rules {
 		v, key := ruleView{AlertRule: rule}, inbound.RuleKey(&rule)
 		for _, r := range receptions {
-			if m := r.Senders[in.Name].Routing.Rules[key]; !seen[key] { // A second rule with the same labels never counts.
+			m := r.Senders[in.Name].Routing.Rules[key]
+			if !seen[key] { // A second rule with the same labels never counts.
 				v.Matched += m.Count
 				if m.Last.After(v.Last) {
 					v.Last = m.Last

@@ -74,7 +74,8 @@ func (r *removal) means(c events.Check) bool {
 
 func (r *removal) report(what string) {
 	verb := "Removed"
-	if r.removed++; r.DryRun {
+	r.removed++
+	if r.DryRun {
 		verb = "Would remove"
 	}
 	fmt.Fprintln(r.stdout, verb, what)

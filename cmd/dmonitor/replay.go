@@ -78,7 +78,8 @@ func (c replayCmd) parse(now time.Time) (s selection, err error) {
 	if s.to.Before(s.from) {
 		return s, errors.New("--to is before --from")
 	}
-	if s.agree = c.Agree; c.Agree < 0 || c.Agree > events.MaxAgree {
+	s.agree = c.Agree
+	if c.Agree < 0 || c.Agree > events.MaxAgree {
 		return s, fmt.Errorf("--agree %d: want 1 to %d", c.Agree, events.MaxAgree)
 	}
 	return s, nil

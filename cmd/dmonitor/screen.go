@@ -22,7 +22,8 @@ func (s *status) print(w io.Writer, now time.Time) {
 			behind = fmt.Sprintf(", behind %s, which is down", cause)
 		}
 		if o.Alert != nil {
-			if alerts++; alerts > mostAlerts {
+			alerts++
+			if alerts > mostAlerts {
 				continue
 			}
 		}

@@ -100,7 +100,8 @@ func (c tryCmd) run(a *app, b *bus.Bus, check events.Check, nodes []string) (tri
 	for _, n := range t.Silent {
 		fmt.Fprintf(a.stdout, "%-*s  no answer\n", width, n)
 	}
-	switch of := events.Count(len(nodes), "node"); {
+	of := events.Count(len(nodes), "node")
+	switch {
 	case blind:
 		fmt.Fprintf(a.stdout, "no node could check %s\n", check)
 	case votes[events.Down] > 0:

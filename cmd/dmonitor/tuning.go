@@ -62,7 +62,8 @@ func tuneRuntime(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		if metrics.Read(live); live[0].Value.Kind() != metrics.KindUint64 {
+		metrics.Read(live)
+		if live[0].Value.Kind() != metrics.KindUint64 {
 			continue
 		}
 		heap := live[0].Value.Uint64()

@@ -157,7 +157,8 @@ func printWhere(w io.Writer, a why.Answer) {
 	for _, t := range a.Traces {
 		rows = append(rows, []string{"  path from " + sentenceLine(t.Node) + ":", moment(t.Time), why.Path(t)})
 	}
-	if columns(w, rows); len(rows) > 0 {
+	columns(w, rows)
+	if len(rows) > 0 {
 		fmt.Fprintln(w)
 	}
 }

@@ -41,7 +41,8 @@ func (g *Guard) keepAttempt(w http.ResponseWriter, r *http.Request, a attempt) e
 	}
 	size := 2 * len(text)
 	for _, c := range slices.Backward(attemptCookies(r)) {
-		if size += len(c.Value); size > mostAttempts && c.Name != attemptCookie {
+		size += len(c.Value)
+		if size > mostAttempts && c.Name != attemptCookie {
 			setCookie(w, r, c.Name, "", time.Time{})
 		}
 	}

@@ -45,7 +45,8 @@ func (g *Guard) auditFiles(ctx context.Context) {
 			at = g.o.Now()
 		case <-again:
 		}
-		if again = nil; g.files.Record(ctx, *g.catalog.Load(), at) != nil { // Without a majority, which status shows.
+		again = nil
+		if g.files.Record(ctx, *g.catalog.Load(), at) != nil { // Without a majority, which status shows.
 			again = time.After(retryEvery)
 		}
 	}

@@ -107,7 +107,8 @@ func (g *Guard) Run(ctx context.Context) error {
 	})
 	group.Go(func() error { return g.ledger.run(run) })
 	group.Go(func() error { g.auditFiles(run); return nil })
-	if err := group.Wait(); ctx.Err() == nil {
+	err := group.Wait()
+	if ctx.Err() == nil {
 		return err
 	}
 	return nil

@@ -172,7 +172,8 @@ func (l *ledger) refresh(ctx context.Context) {
 		news := false
 		l.since, _ = l.spent.Read(ctx, l.since, func(s store.Spent) { news = l.learn(s) || news }) // Without the stream, the file counts.
 		stop()
-		if l.readAt = time.Now(); news {
+		l.readAt = time.Now()
+		if news {
 			l.save()
 		}
 	}

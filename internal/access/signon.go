@@ -113,7 +113,8 @@ func (g *Guard) signedOnClaim(r *http.Request, cat events.Catalog, a attempt) (c
 	if !g.returns.allow(network(sender(r)), time.Now()) {
 		return claim{}, &Refusal{Status: http.StatusTooManyRequests, Text: "Too many logins from this address. Wait a moment, or use a token."}
 	}
-	switch reason := events.CleanText(cmp.Or(q.Get("error_description"), q.Get("error")), 300); {
+	reason := events.CleanText(cmp.Or(q.Get("error_description"), q.Get("error")), 300)
+	switch {
 	case q.Get("error") == "server_error", q.Get("error") == "temporarily_unavailable":
 		return claim{}, g.providerFailed(errors.New("it sent the browser back: " + reason))
 	case q.Has("error"):

@@ -115,7 +115,8 @@ func (s *shared) locked(ctx context.Context, f func(context.Context) error) erro
 func (s *shared) fresh(ctx context.Context) *held {
 	asked := time.Now()
 	_ = s.locked(ctx, func(ctx context.Context) (err error) {
-		if began := time.Now(); s.read.Before(asked) {
+		began := time.Now()
+		if s.read.Before(asked) {
 			if _, _, err = s.fetch(ctx); err == nil {
 				s.read = began
 			}

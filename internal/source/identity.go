@@ -43,7 +43,8 @@ func (id *Identity) Publishes(c *events.Contribution) error {
 	if !c.Time.After(id.Latest) {
 		return nil
 	}
-	if id.Latest = c.Time; id.file == "" {
+	id.Latest = c.Time
+	if id.file == "" {
 		return nil
 	}
 	return id.store()

@@ -30,7 +30,8 @@ func holding(ctx context.Context, b *bus.Bus, lease string, do func(ctx context.
 			return nil
 		}
 		defer stop()
-		if ran, result = true, do(held); result != nil && held.Err() != nil && ctx.Err() == nil {
+		ran, result = true, do(held)
+		if result != nil && held.Err() != nil && ctx.Err() == nil {
 			result = fmt.Errorf("the cluster stopped answering: %w", result)
 		}
 		return nil

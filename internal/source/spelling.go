@@ -123,7 +123,8 @@ func (s Spelling) snapshot(in confdir.Snapshot) confdir.Snapshot {
 		h.Host, h.Parents = s.host(h.Host), slices.Clone(h.Parents)
 		for i, p := range h.Parents {
 			name, test, isCheck := strings.Cut(p, "/")
-			if h.Parents[i] = s.host(name); isCheck {
+			h.Parents[i] = s.host(name)
+			if isCheck {
 				h.Parents[i] += "/" + test
 			}
 		}

@@ -153,7 +153,8 @@ func (in *Intake) sendPart(ctx context.Context, b AlertBatch, behind map[string]
 		for id, at := range r.Behind {
 			behind[id] = moment.Later(behind[id], at)
 		}
-		if nodes[r.Node] = true; r.Enough || len(nodes) > 1 {
+		nodes[r.Node] = true
+		if r.Enough || len(nodes) > 1 {
 			return nil
 		}
 	}

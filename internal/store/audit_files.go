@@ -75,7 +75,8 @@ func (f *trail) record(ctx context.Context, c events.Catalog, at time.Time) erro
 			f.passed = nil
 		}
 	}
-	if f.before = c; len(c.Checks) > 0 || !c.Logins.Empty() {
+	f.before = c
+	if len(c.Checks) > 0 || !c.Logins.Empty() {
 		f.began = time.Time{}
 	}
 	return nil
@@ -125,10 +126,12 @@ func (f *trail) missing(edits []edit) (all []edit) {
 func (f *trail) read(ctx context.Context) error {
 	return f.raw.Entries(ctx, events.StreamAudit, f.subject, f.last, time.Time{}, func(stored bus.Entry) {
 		var m auditMessage
-		if f.last = stored.Seq; json.Unmarshal(stored.Data, &m) != nil {
+		f.last = stored.Seq
+		if json.Unmarshal(stored.Data, &m) != nil {
 			return
 		}
-		if f.state = m.State; stored.Time.After(f.since) {
+		f.state = m.State
+		if stored.Time.After(f.since) {
 			f.passed = append(f.passed, m.State)
 		}
 		if m.Cut {
@@ -152,7 +155,8 @@ func editsMessage(edits []edit, state string, at time.Time) auditMessage {
 	m.Cut = len(edits) > mostEdits
 	count := map[string]int{}
 	for i, e := range edits {
-		if e.Time = at; i < mostEdits {
+		e.Time = at
+		if i < mostEdits {
 			m.Entries, m.Sums = append(m.Entries, e.Tidied()), append(m.Sums, e.sum)
 		} else {
 			count[e.Action]++

@@ -47,7 +47,8 @@ func (a Audit) acknowledgements(ctx context.Context, since time.Time, keep func(
 				case kind == events.Unacknowledged:
 					e.By, e.Action = "dmonitor", "ended the acknowledgement of"
 				default:
-					if e.Detail = "for " + confdir.Duration(r.Ends.Sub(r.Time).Round(time.Second)); r.Reason != "" {
+					e.Detail = "for " + confdir.Duration(r.Ends.Sub(r.Time).Round(time.Second))
+					if r.Reason != "" {
 						e.Detail += fmt.Sprintf(" (%s)", r.Reason)
 					}
 				}

@@ -79,7 +79,8 @@ func (s *Checks) Get(ctx context.Context, name events.Check) (c Check, err error
 	if err != nil {
 		return Check{}, fmt.Errorf("read the stored check %s: %w", name, err)
 	}
-	if c.seq = e.Seq; !c.Exists() {
+	c.seq = e.Seq
+	if !c.Exists() {
 		c.Definition.Check = name
 	}
 	return c, nil

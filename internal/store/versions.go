@@ -145,7 +145,8 @@ func (s Versions) cut(ctx context.Context, h History, d Draft, ring *key.Ring) (
 	before := h.slots(v.Number)
 	stored, _ := piecesOf(h)
 	for n := range files.Slots {
-		if v.Files += before[n].Files; d.Changed != nil && !d.Changed(n) {
+		v.Files += before[n].Files
+		if d.Changed != nil && !d.Changed(n) {
 			continue
 		}
 		now := d.Folder.Slot(n)

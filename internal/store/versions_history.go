@@ -80,7 +80,8 @@ func (h History) Version(number int) (Version, bool) {
 // that is in force; the zero value if there is none.
 func (h History) Settled(published events.Source) History {
 	if v := h.Newest(); v.Pending {
-		if h.Versions = slices.Clone(h.Versions[:len(h.Versions)-1]); v.Number == published.Version {
+		h.Versions = slices.Clone(h.Versions[:len(h.Versions)-1])
+		if v.Number == published.Version {
 			v.Pending = false
 			h.Versions = append(h.Versions, v)
 		}
@@ -136,7 +137,8 @@ func (h History) pruned(now time.Time, room int) History {
 // note adds the changes of one slot to a version.
 func (v *Version) note(changes []files.Change) {
 	for _, c := range changes {
-		if v.Counts[c.Action]++; len(v.Changes) < mostChanges {
+		v.Counts[c.Action]++
+		if len(v.Changes) < mostChanges {
 			v.Changes = append(v.Changes, files.Change{Path: c.Path, Action: c.Action})
 		}
 	}

@@ -103,7 +103,8 @@ func withTraces(ctx context.Context, b *bus.Bus, o Outage) Outage {
 	ctx, cancel := context.WithTimeout(ctx, DiagnosesWait)
 	defer cancel()
 	d, err := store.NewDiagnoses(b).Read(ctx, o.Check, o.ID)
-	if o.WhereUnread = err != nil && o.Alert == nil; d != nil {
+	o.WhereUnread = err != nil && o.Alert == nil
+	if d != nil {
 		o.Where, o.Traces = d.Where, d.Traces
 	}
 	return o

@@ -46,7 +46,8 @@ func turnOf(s events.Shift) Turn {
 		until := s.Until.UTC()
 		t.Until = &until
 	}
-	if t.Away = s.Away; s.Swap != nil {
+	t.Away = s.Away
+	if s.Swap != nil {
 		t.Swap = s.Swap.ID
 	}
 	if s.Turn != nil {

@@ -16,7 +16,8 @@ func (s *Status) findCopies(now time.Time) []Finding {
 		}
 	}
 	p, adding := s.Copies.Problem(since, now)
-	if s.AddingCopies = adding; p == nil {
+	s.AddingCopies = adding
+	if p == nil {
 		return nil
 	}
 	return []Finding{{What: "COPIES", Text: p.Text, Remedy: p.Remedy, Later: adding}}

@@ -59,7 +59,8 @@ func (s *Status) findProblems(time.Time) (found []Finding) {
 		}
 		key := alike{p.Node, p.Kind, p.Urgent}
 		f := Finding{What: strings.ToUpper(p.Kind), Later: !p.Urgent}
-		switch seen[key]++; {
+		seen[key]++
+		switch {
 		case seen[key] <= mostAlike:
 			f.Text, f.Remedy = p.Node+"  "+strings.TrimRight(p.Text, "."), p.Remedy
 			if p.Kind != expiry.KindExpiry { // Its text has the date that matters.

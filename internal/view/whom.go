@@ -192,7 +192,8 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 		if until := r.Shifts(s.Due, 1)[0].Until; !until.IsZero() {
 			text += " until " + Nearby(until, at)
 		}
-		if file = path.Join(confdir.OnCallDir, r.Name); s.Shift.Turn != nil {
+		file = path.Join(confdir.OnCallDir, r.Name)
+		if s.Shift.Turn != nil {
 			text, line = text+Reason(s.Shift.Turn.Because), s.Shift.Turn.Line
 		}
 		reasons = append(reasons, text)

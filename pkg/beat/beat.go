@@ -106,7 +106,8 @@ func Tail(output []byte) string {
 func withoutColours(line string) string {
 	parts := strings.Split(line, "\x1b[")
 	for i := 1; i < len(parts); i++ {
-		if parts[i] = strings.TrimLeft(parts[i], "0123456789;?"); parts[i] != "" && isLetter(parts[i][0]) {
+		parts[i] = strings.TrimLeft(parts[i], "0123456789;?")
+		if parts[i] != "" && isLetter(parts[i][0]) {
 			parts[i] = parts[i][1:]
 		}
 	}

@@ -116,7 +116,8 @@ func (b *Book) Receive(c events.Check, in Beat, now time.Time) Note {
 		e.Since = now
 	}
 	// An end must follow its start, even if the node that received the start has a faster clock.
-	if in.Node, in.Time = b.node, now; !now.After(e.newest()) && e.newest().Sub(now) < ahead {
+	in.Node, in.Time = b.node, now
+	if !now.After(e.newest()) && e.newest().Sub(now) < ahead {
 		in.Time = e.newest().Add(time.Microsecond)
 	}
 	for _, start := range slices.Backward(e.Beats) {
@@ -194,7 +195,8 @@ func (b *Book) Tick(listens bool, now time.Time) { b.listening.tick(listens && !
 
 // SetDown records since when a check has an open outage; zero: it has none.
 func (b *Book) SetDown(c events.Check, opened time.Time) {
-	if b.down[c] = opened; opened.IsZero() {
+	b.down[c] = opened
+	if opened.IsZero() {
 		delete(b.down, c)
 	}
 }
@@ -210,7 +212,8 @@ func (b *Book) Follow(o *events.Outage, now time.Time) {
 	if e == nil || o.Event != events.Closed || o.Time.Equal(e.closed) { // A check that was removed has not recovered.
 		return
 	}
-	if e.closed, e.ended = o.Time, o.Time; o.Time.After(now) {
+	e.closed, e.ended = o.Time, o.Time
+	if o.Time.After(now) {
 		e.ended = now
 	}
 }
@@ -232,7 +235,8 @@ func (b *Book) listened(e *entry, now time.Time) Listening {
 		from = e.Beats[0].Time
 	}
 	l := b.listening.since(from, now)
-	if l.Now = l.Now && e.spec.Expect != nil; e.away != nil {
+	l.Now = l.Now && e.spec.Expect != nil
+	if e.away != nil {
 		l.cut(*e.away)
 	}
 	return l
@@ -295,7 +299,8 @@ func (b *Book) trial(c events.Check, answers []Answer, now time.Time) *trial {
 			t.answers[a.Node] = a.Listening
 		}
 	}
-	if t.usual = slices.DeleteFunc(t.usual, b.isForgotten); len(t.usual) == 0 {
+	t.usual = slices.DeleteFunc(t.usual, b.isForgotten)
+	if len(t.usual) == 0 {
 		t.usual = b.possible(e, t.answers)
 	}
 	// If the job hasn't found another node yet, its beats were lost through no fault of its own until the node was forgotten.

@@ -79,7 +79,8 @@ func (c *calendar) moments(wall time.Time) (due Due) {
 		if _, actual := t.Zone(); actual != offset {
 			continue
 		}
-		if due.Last = t; due.At.IsZero() {
+		due.Last = t
+		if due.At.IsZero() {
 			due.At = t
 		}
 	}

@@ -21,8 +21,11 @@ func asCalendar(words []string) (text string, ok bool) {
 		for _, n := range f.list(u, text, false) {
 			if u != weekdays {
 				all = append(all, fmt.Sprintf("%02d", n))
-			} else if name := strings.Fields(u.names)[n%7]; n < 7 {
-				all = append(all, strings.ToUpper(name[:1])+name[1:3])
+			} else {
+				name := strings.Fields(u.names)[n%7]
+				if n < 7 {
+					all = append(all, strings.ToUpper(name[:1])+name[1:3])
+				}
 			}
 		}
 		return strings.Join(all, ",")

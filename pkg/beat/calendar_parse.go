@@ -71,7 +71,8 @@ func (f *fields) list(u unit, text string, down bool) (all []int) {
 
 func (f *fields) item(u unit, item string, down bool) (from, to, step int, err error) {
 	span, stepText, stepped := strings.Cut(item, "/")
-	if step = 1; stepped {
+	step = 1
+	if stepped {
 		if step, err = (unit{name: "step of the " + u.name, low: 1, high: u.high - u.low + 1}).value(stepText); err != nil {
 			return 0, 0, 0, err
 		}

@@ -74,7 +74,8 @@ func (t *trial) findHung(e *entry) {
 			t.Hung = Span{start.Time, t.now}
 		}
 	}
-	if e.running = running; !late.Equal(e.late) {
+	e.running = running
+	if !late.Equal(e.late) {
 		e.late, t.Late = late, Span{late, t.now}
 	}
 }

@@ -37,7 +37,8 @@ type Listening struct {
 
 // tick records whether the node listens now. A pause or a clock that was set begins a new span.
 func (l *Listening) tick(listens bool, now time.Time) {
-	switch last := len(l.Spans) - 1; {
+	last := len(l.Spans) - 1
+	switch {
 	case listens && l.goesOn(now):
 		l.Spans[last].To = moment.Later(l.Spans[last].To, now)
 	case listens:

@@ -114,7 +114,8 @@ func trimBeats(all []Beat) []Beat {
 			if len(ends) > 0 {
 				b.Summary, b.Perf = "", nil
 			}
-			if ends = append(ends, b); b.Kind.succeeded() {
+			ends = append(ends, b)
+			if b.Kind.succeeded() {
 				successes++
 			}
 		case b.Kind == Start && !full && !slices.ContainsFunc(ends, b.endedBy):

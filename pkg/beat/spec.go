@@ -64,7 +64,8 @@ func (known Specs) Of(r events.Run) (s Spec, err error) {
 	for _, arg := range r.Args {
 		switch name, value, _ := strings.Cut(arg, "="); name {
 		case "--expect":
-			if s.Expect = known[value]; s.Expect == nil {
+			s.Expect = known[value]
+			if s.Expect == nil {
 				s.Expect, err = ParseSchedule(value, "")
 				known[value] = s.Expect
 			}

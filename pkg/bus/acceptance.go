@@ -65,7 +65,8 @@ func (b *Bus) AcceptLists(ctx context.Context, a events.Acceptance, nodes []stri
 			continue
 		}
 		all = append(all, r)
-		if delete(waits, r.Node); len(waits) == 0 {
+		delete(waits, r.Node)
+		if len(waits) == 0 {
 			break
 		}
 	}

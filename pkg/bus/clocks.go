@@ -118,7 +118,8 @@ func clockProblem(me string, reports []memberReport) (p *events.Problem, known b
 		if r.Name == me {
 			continue
 		}
-		if others++; r.offset.Abs() > clockSlack {
+		others++
+		if r.offset.Abs() > clockSlack {
 			names, offsets = append(names, r.Name), append(offsets, r.offset)
 		}
 	}

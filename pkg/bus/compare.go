@@ -121,7 +121,8 @@ func mayRepair(me string, reports []memberReport) error {
 			lacking = append(lacking, stream)
 		}
 	}
-	if slices.Sort(lacking); len(lacking) > 0 {
+	slices.Sort(lacking)
+	if len(lacking) > 0 {
 		return fmt.Errorf("no other node has a complete copy of %s now; try again in a moment", strings.Join(lacking, ", "))
 	}
 	if len(reports[i].Diverged) > 0 { // Whoever repairs such a copy gives up what only it has.

@@ -201,7 +201,8 @@ func (b *Bus) remember() {
 		return // Another follower in this process has stored it.
 	}
 	incomplete := len(read.roots) < len(read.all)
-	if b.memory.behind.Store(incomplete); incomplete {
+	b.memory.behind.Store(incomplete)
+	if incomplete {
 		return // The bus lacks pieces of a contribution. The copy from before has all of it.
 	}
 	if err := b.memory.put(read.roots, read.pieces); err != nil {

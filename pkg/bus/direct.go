@@ -83,7 +83,8 @@ func (b *Bus) readDirect(ctx context.Context, stream string, req directReq, hand
 		case ctx.Err() != nil || errors.Is(err, errTooMany):
 			return fmt.Errorf("read stream %s: %w", stream, err)
 		default:
-			if failures++; failures == pageTries {
+			failures++
+			if failures == pageTries {
 				return fmt.Errorf("read stream %s: %w", stream, err)
 			}
 			if err := sleep(ctx, readyTry); err != nil {

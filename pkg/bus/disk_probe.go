@@ -28,7 +28,8 @@ func (p *diskProbe) run(dir string, doubt bool, now time.Time) error {
 			return nil
 		}
 		newFile := now.Sub(p.created) >= createEvery
-		if p.written = now; newFile {
+		p.written = now
+		if newFile {
 			p.created = now
 		}
 		if folder.QuickProbe(dir, newFile) == nil {

@@ -80,7 +80,8 @@ func (b *Bus) removeSilence(ctx context.Context, o events.Order, now time.Time) 
 		return Done{}, fmt.Errorf("remove the silence %s: %w", o.Silence, err)
 	}
 	s.RemovedBy = o.By
-	if s.Until = now; s.Until.Before(s.From) { // It is planned, or the clock of the member that created it is ahead.
+	s.Until = now
+	if s.Until.Before(s.From) { // It is planned, or the clock of the member that created it is ahead.
 		s.From = now
 	}
 	return Done{Silence: &s}, b.PutSilence(ctx, s)

@@ -74,7 +74,8 @@ func (l *lease) listen() (stop func(), err error) {
 		}
 	}
 	return l.overhear(func(tenant string) {
-		if written(tenant); tenant != l.tenant {
+		written(tenant)
+		if tenant != l.tenant {
 			l.renewal.Store(new(time.Now()))
 		}
 	}, written, func() { // A member may have come back with another version.

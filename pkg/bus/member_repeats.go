@@ -33,7 +33,8 @@ func (r memberReport) sum() string {
 
 // answerWith replies with a report, or with its repeat.
 func (m *member) answerWith(request *nats.Msg, r memberReport) {
-	if r.Sum = r.sum(); slices.Contains(strings.Fields(request.Header.Get(headerHave)), r.Sum) {
+	r.Sum = r.sum()
+	if slices.Contains(strings.Fields(request.Header.Get(headerHave)), r.Sum) {
 		m.answer(request, repeat{r.Sum, r.Now})
 		return
 	}
@@ -49,7 +50,8 @@ func (have heardReports) read(answer []byte) (r memberReport, text []byte, ok bo
 	if json.Unmarshal(answer, &again) != nil {
 		return r, nil, false
 	}
-	if text = answer; again.Same != "" {
+	text = answer
+	if again.Same != "" {
 		text = have[again.Same]
 	}
 	ok = json.Unmarshal(text, &r) == nil && r.Name != ""

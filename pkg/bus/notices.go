@@ -58,7 +58,8 @@ func (b *Bus) NoticesSince(ctx context.Context) (waiting uint64, oldest time.Tim
 			if planned(w) {
 				return nil
 			}
-			if records++; records == 1 {
+			records++
+			if records == 1 {
 				first = w
 			}
 			return nil

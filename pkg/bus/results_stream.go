@@ -66,7 +66,8 @@ func (m *member) maintainResults() {
 				continue
 			}
 			has, err := m.hasLeader(cache)
-			if looks.last = now; !has {
+			looks.last = now
+			if !has {
 				looks.upset = now
 			}
 			switch {

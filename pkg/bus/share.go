@@ -89,7 +89,8 @@ func (s *shares) add(e Entry) {
 			By string `json:"by"`
 		} `json:"entries"` // of the audit
 	}
-	if _ = json.Unmarshal(e.Data, &m); len(m.Entries) > 0 { // What can't be read is nobody's.
+	_ = json.Unmarshal(e.Data, &m)
+	if len(m.Entries) > 0 { // What can't be read is nobody's.
 		m.By = m.Entries[0].By
 	}
 	one := share{m.By, e.Seq, uint64(len(e.Subject) + len(e.Data))}

@@ -47,10 +47,14 @@ func Add(dir, host string, tests []string, content []byte) (Addition, Problems, 
 	}
 	var done Addition
 	// An empty file would replace the group's settings, which nobody wants who adds a check. A file with content may.
-	if rest, grouped := withoutGrouped(dir, checks); len(content) > 0 {
+	rest, grouped := withoutGrouped(dir, checks)
+	if len(content) > 0 {
 		done.Replaced = grouped
-	} else if checks, done.Existing = rest, grouped; len(checks) == 0 {
-		return done, nil, nil
+	} else {
+		checks, done.Existing = rest, grouped
+		if len(checks) == 0 {
+			return done, nil, nil
+		}
 	}
 	if err := os.MkdirAll(hosts, 0o755); err != nil {
 		return Addition{}, nil, err
@@ -142,7 +146,8 @@ func additions(host string, tests []string, content []byte) (checks []events.Che
 			continue
 		}
 		_, wrong := parseCheck(checkFile(c), content, c, Defaults{}, time.Time{})
-		if problems = append(problems, wrong...); !slices.Contains(checks, c) {
+		problems = append(problems, wrong...)
+		if !slices.Contains(checks, c) {
 			checks = append(checks, c)
 		}
 	}

@@ -69,7 +69,8 @@ func (l *lines) writeObject(b *bytes.Buffer, m *ast.MappingNode) bool {
 			l.report(lineOf(kv.Key), "json: "+quoted(key)+" is there twice, or merges keys", "write each key once")
 			return false
 		}
-		if seen[key] = true; i > 0 {
+		seen[key] = true
+		if i > 0 {
 			b.WriteByte(',')
 		}
 		writeText(b, key)

@@ -35,7 +35,8 @@ func (r *reader) cluster() {
 		return
 	}
 	c, own, problems := parseCluster(data, r.mode(ClusterFile), edited)
-	if r.problems = append(r.problems, problems...); len(problems) > 0 {
+	r.problems = append(r.problems, problems...)
+	if len(problems) > 0 {
 		return
 	}
 	if c.SMTPURL+c.MailFrom+c.URL+c.PublicURL+c.PublicListen+c.Heartbeat == "" && c.HTTPS == nil { // An empty file on a new node must not take the settings from all others.
@@ -114,7 +115,8 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 
 // keepCluster is Keep for cluster.yaml. What is secret in it is kept with the secrets.
 func (s *Snapshot) keepCluster(old, fresh Snapshot, problems Problems) {
-	if s.Cluster = fresh.Cluster; s.Cluster == nil && problems.Cover(ClusterFile) {
+	s.Cluster = fresh.Cluster
+	if s.Cluster == nil && problems.Cover(ClusterFile) {
 		s.Cluster = old.Cluster
 	}
 }

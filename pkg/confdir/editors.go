@@ -64,7 +64,8 @@ func parseEditors(data []byte) (e Editors, problems Problems) {
 	fields := l.fields(data, []string{"networks", "deny", "options", "secrets"})
 	unsure := len(l.problems) > 0
 	for _, f := range fields {
-		switch before := len(l.problems); f.key {
+		before := len(l.problems)
+		switch f.key {
 		case "networks":
 			e.Networks = networks(f, without)
 		case "deny":

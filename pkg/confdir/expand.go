@@ -45,7 +45,8 @@ func (s *Snapshot) expand(unsure func(events.Check) bool) {
 			joinGroup(&s.Hosts[i], &g)
 			for _, d := range g.Tests {
 				key := events.Check{Host: name, Test: d.Test}
-				if d.Host = host; defined[key] || unsure != nil && unsure(d.Check) {
+				d.Host = host
+				if defined[key] || unsure != nil && unsure(d.Check) {
 					continue
 				}
 				if !g.fillIn(&d, key, s.Hosts[i].Address) {
@@ -118,7 +119,8 @@ func ownHosts(all []events.HostFile) (own []events.HostFile) {
 		if h.PlannedGroup != "" {
 			h.Windows, h.Planned, h.PlannedGroup = nil, time.Time{}, ""
 		}
-		if h.Groups = nil; !h.Edited.IsZero() || !h.Planned.IsZero() {
+		h.Groups = nil
+		if !h.Edited.IsZero() || !h.Planned.IsZero() {
 			own = append(own, h)
 		}
 	}

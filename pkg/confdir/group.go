@@ -136,7 +136,8 @@ func (r *reader) hostList(g *Group) {
 		return
 	}
 	var problems Problems
-	if g.Runs = isProgram(head); g.Runs {
+	g.Runs = isProgram(head)
+	if g.Runs {
 		if r.defaults.Programs == nil {
 			return
 		}
@@ -184,7 +185,8 @@ func (r *reader) crowded() {
 	count := map[string]int{}
 	for _, g := range r.snapshot.Groups {
 		for _, h := range g.Hosts {
-			if count[h]++; count[h] == events.MaxGroups+1 {
+			count[h]++
+			if count[h] == events.MaxGroups+1 {
 				r.report(GroupsDir, fmt.Sprintf("%s is in more than %d groups", h, events.MaxGroups), "the last ones don't count for it; remove it from some lists")
 				return
 			}

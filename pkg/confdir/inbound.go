@@ -50,7 +50,8 @@ func (r *reader) inbound() {
 			continue
 		}
 		in, _, problems := parseInbound(data, r.mode(file), name, edited)
-		if r.problems = append(r.problems, problems...); len(problems) == 0 {
+		r.problems = append(r.problems, problems...)
+		if len(problems) == 0 {
 			r.snapshot.Inbound = append(r.snapshot.Inbound, in)
 		}
 	}
@@ -71,7 +72,8 @@ func parseInbound(data []byte, mode fs.FileMode, name string, edited time.Time) 
 		case "rules":
 			in.Rules = l.rules(f)
 		case "expire":
-			if in.Forever = !f.list && slices.Contains([]string{"never", Off}, strings.ToLower(f.vals[0].text)); !in.Forever {
+			in.Forever = !f.list && slices.Contains([]string{"never", Off}, strings.ToLower(f.vals[0].text))
+			if !in.Forever {
 				in.Expire = l.duration(f, "24h or never", minExpire, events.MaxRemind, 0)
 			}
 		}

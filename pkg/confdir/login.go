@@ -25,7 +25,8 @@ func (r *reader) provider() {
 		return
 	}
 	p, secret, problems := parseProvider(data, r.mode(LoginFile), edited)
-	if r.problems = append(r.problems, problems...); len(problems) > 0 {
+	r.problems = append(r.problems, problems...)
+	if len(problems) > 0 {
 		return
 	}
 	if !p.HasSecret || r.ownSecret(LoginFile, secret, edited) {
@@ -84,7 +85,8 @@ func parseProvider(data []byte, mode fs.FileMode, edited time.Time) (events.Prov
 		case "groups_claim":
 			p.GroupsClaim = l.word(f)
 		case "trust_claim":
-			if p.TrustClaim = l.word(f); slices.Contains([]string{"true", "false", "yes", "no", "on", "off"}, strings.ToLower(p.TrustClaim)) {
+			p.TrustClaim = l.word(f)
+			if slices.Contains([]string{"true", "false", "yes", "no", "on", "off"}, strings.ToLower(p.TrustClaim)) {
 				l.report(f.line, "trust_claim: want the name of a claim", "write trust_claim: email, or remove the line to accept only verified addresses")
 			}
 		case "scopes":

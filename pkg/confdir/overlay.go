@@ -83,7 +83,8 @@ func (s *Snapshot) overlayOthers(was, copied Snapshot) {
 	s.Pages = overlaid(was.Pages, copied.Pages, func(p events.StatusPage) string { return p.Name })
 	for _, old := range was.Pages { // A page is a folder, whose other files stay.
 		p := &s.Pages[slices.IndexFunc(s.Pages, func(p events.StatusPage) bool { return p.Name == old.Name })]
-		if p.Style = cmp.Or(p.Style, old.Style); len(p.LogoPNG)+len(p.LogoSVG) == 0 {
+		p.Style = cmp.Or(p.Style, old.Style)
+		if len(p.LogoPNG)+len(p.LogoSVG) == 0 {
 			p.LogoPNG, p.LogoSVG = old.LogoPNG, old.LogoSVG
 		}
 		if p.Words == nil {

@@ -43,7 +43,8 @@ func (r *reader) people() {
 			continue
 		}
 		p, problems := parsePerson(data, name, r.defaults.Zone, edited)
-		if r.problems = append(r.problems, problems...); len(problems) == 0 {
+		r.problems = append(r.problems, problems...)
+		if len(problems) == 0 {
 			r.snapshot.Logins.People = append(r.snapshot.Logins.People, p)
 		}
 	}

@@ -23,7 +23,8 @@ func FilesOf(dir string, c events.Check) (files []string, err error) {
 	for _, e := range entries {
 		if one := (events.Check{Host: c.Host, Test: e.Name()}); !e.IsDir() && one.Validate() == nil && (c.Test == "" || c == one) {
 			off := len(r.snapshot.Off)
-			if r.check(one); len(r.snapshot.Off) == off {
+			r.check(one)
+			if len(r.snapshot.Off) == off {
 				files = append(files, filepath.Join(dir, checkFile(one)))
 			}
 		}

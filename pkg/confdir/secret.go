@@ -23,7 +23,8 @@ func (r *reader) secrets() {
 	}
 	names, size := r.list(SecretsDir), 0
 	for _, name := range names {
-		if size += len(r.secret(name).Reveal()); size > maxSecretsSize || len(names) > events.MaxSecrets {
+		size += len(r.secret(name).Reveal())
+		if size > maxSecretsSize || len(names) > events.MaxSecrets {
 			r.report(SecretsDir, fmt.Sprintf("has more than %d files or %d KiB", events.MaxSecrets, maxSecretsSize>>10), "move some of them to another node")
 			r.snapshot.Secrets, r.snapshot.Values = nil, nil
 			return

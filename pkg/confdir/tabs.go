@@ -43,7 +43,8 @@ func tokenize(text string) (tokens token.Tokens, ok bool) {
 			spaces[gap], gaps[width], gaps[width+1] = strings.Repeat(" ", width), gap, gap+" "
 		}
 		wide.WriteString(text[done:at[0]] + spaces[gap])
-		if done = at[1]; wide.Len() > maxWidened {
+		done = at[1]
+		if wide.Len() > maxWidened {
 			return nil, false
 		}
 	}

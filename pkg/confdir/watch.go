@@ -174,7 +174,8 @@ func (w *watch) readAgain(all bool) (Snapshot, Problems) {
 	if w.scans != nil {
 		w.scans(Stamps{now.hosts, now.groups, now.rest})
 	}
-	if w.pending = w.pending || maybe; !w.pending {
+	w.pending = w.pending || maybe
+	if !w.pending {
 		return w.snapshot, w.problems
 	}
 	if w.replaced != nil && w.replaced(w.snapshot, snapshot, problems) {

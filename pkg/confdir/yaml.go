@@ -304,7 +304,8 @@ func tooMuch(tokens token.Tokens) (line int, why string) {
 		case token.SequenceEntryType, token.MappingKeyType, token.AnchorType, token.TagType:
 			inLine++
 		}
-		if count++; count > maxTokens {
+		count++
+		if count > maxTokens {
 			return line, "has more values than any file of settings needs"
 		}
 		if depth > maxDepth || inLine > maxDepth {

@@ -99,7 +99,8 @@ func validateReport(by string, a *Alert) error {
 		err = cmp.Or(err, validateText("label", l.Name, MaxAlertLabel), validateText("label", l.Value, MaxAlertLabel))
 	}
 	for _, l := range a.Links {
-		if err = cmp.Or(err, validateText("link", l.Text, MaxAlertLabel)); !l.isWeb() {
+		err = cmp.Or(err, validateText("link", l.Text, MaxAlertLabel))
+		if !l.isWeb() {
 			return fmt.Errorf("link %q: want http or https", Excerpt(l.URL))
 		}
 	}

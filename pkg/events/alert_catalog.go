@@ -27,7 +27,8 @@ func (c Catalog) Definition(check Check) (Definition, bool) {
 	}
 	var d Definition
 	d.Check, d.Agree, d.Interval, d.Remind, d.Recipients = check, 1, Millis(alertLag), max(cmp.Or(r.Remind, Millis(DefaultRemind)), 0), r.Recipients
-	if file := c.Inbound[r.By]; len(d.Recipients) == 0 && !r.Manual {
+	file := c.Inbound[r.By]
+	if len(d.Recipients) == 0 && !r.Manual {
 		d.Recipients, d.NoRecipients = file.RecipientsFor(&r.Alert)
 		d.Edited = file.Edited
 	}

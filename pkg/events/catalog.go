@@ -182,7 +182,8 @@ func (c *Catalog) switchOff(sorted []Contribution, counts func(Check, time.Time)
 	for i := range sorted {
 		for _, o := range sorted[i].Off {
 			if at := editTime(o.Edited, sorted[i].Time); at.After(off[o.Check]) {
-				if off[o.Check] = at; c.Off == nil {
+				off[o.Check] = at
+				if c.Off == nil {
 					c.Off = map[Check]string{}
 				}
 				c.Off[o.Check] = sorted[i].Node

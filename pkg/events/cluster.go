@@ -143,7 +143,8 @@ func mergeCluster(sorted []Contribution) (newest *Cluster) {
 			continue
 		}
 		c := *source.Cluster
-		if c.From, c.Edited = source.Node, editTime(c.Edited, source.Time); newest != nil && !c.Edited.After(newest.Edited) {
+		c.From, c.Edited = source.Node, editTime(c.Edited, source.Time)
+		if newest != nil && !c.Edited.After(newest.Edited) {
 			continue
 		}
 		c.Sealed = sealedIn(source, ClusterSecret)

@@ -144,7 +144,8 @@ func mergeLogins(sorted []Contribution) (all Logins) {
 		}
 		if c.Logins.Provider != nil {
 			p := *c.Logins.Provider
-			if p.From, p.Edited = c.Node, editTime(p.Edited, c.Time); all.Provider == nil || p.Edited.After(all.Provider.Edited) {
+			p.From, p.Edited = c.Node, editTime(p.Edited, c.Time)
+			if all.Provider == nil || p.Edited.After(all.Provider.Edited) {
 				all.Provider = &p
 			}
 		}

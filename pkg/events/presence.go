@@ -99,7 +99,8 @@ func (p *Presence) tidy() {
 	for i := range withheld {
 		withheld[i].Why = CleanText(withheld[i].Why, MaxReason)
 	}
-	if p.Withheld = withheld[:min(len(withheld), MaxWithheld)]; len(p.Withheld) == 0 {
+	p.Withheld = withheld[:min(len(withheld), MaxWithheld)]
+	if len(p.Withheld) == 0 {
 		p.Withheld = nil // as a reader gets it
 	}
 }

@@ -100,7 +100,8 @@ func (p *Probe) times() [len(timeKeys)]*Millis {
 // UnmarshalJSON reads a probe and cuts it to its limits. Evidence never makes a message invalid, so a probe that can't be read is empty.
 func (p *Probe) UnmarshalJSON(data []byte) error {
 	s := scanner{rest: data, ok: true}
-	if *p = s.probe(); s.ok && len(s.rest) == 0 {
+	*p = s.probe()
+	if s.ok && len(s.rest) == 0 {
 		return nil
 	}
 	type plain Probe
@@ -136,7 +137,8 @@ func (p Probe) limited() Probe {
 	if p.Address.Zone() != "" { // A zone can be any text, and means nothing on another node.
 		p.Address = netip.Addr{}
 	}
-	if p.Expired = stamp(p.Expired); validateTime("expired", p.Expired) != nil {
+	p.Expired = stamp(p.Expired)
+	if validateTime("expired", p.Expired) != nil {
 		p.Expired = time.Time{}
 	}
 	p.Others = slices.DeleteFunc(slices.Clone(p.Others[:min(len(p.Others), maxOthers)]), func(a Attempt) bool {

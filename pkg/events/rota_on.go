@@ -57,7 +57,8 @@ func (f *shiftFinder) byLine() bool {
 	for i := range f.rota.Turns {
 		t := &f.rota.Turns[i]
 		people, next, covers := t.on(f.at)
-		if f.Until = moment.Sooner(f.Until, next); !covers {
+		f.Until = moment.Sooner(f.Until, next)
+		if !covers {
 			continue
 		}
 		for _, p := range people {

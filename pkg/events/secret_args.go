@@ -63,7 +63,8 @@ func (r Run) Shown() (shown Run, secrets []string, masked bool) {
 		}
 	}
 	shown = r
-	if shown.Args = args; restricted {
+	shown.Args = args
+	if restricted {
 		shown = shown.maskSent()
 	}
 	return shown, secrets, !slices.Equal(shown.Args, r.Args)

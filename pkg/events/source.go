@@ -68,7 +68,8 @@ func (c *Contribution) OfNode() bool { return c.About().Kind == SourceNode }
 func nameSources(sorted []Contribution) (others []Source) {
 	for i := range sorted {
 		s := sorted[i].About()
-		if sorted[i].Node = s.Name; s.Kind == SourceOld || s.Kind == SourceApplied {
+		sorted[i].Node = s.Name
+		if s.Kind == SourceOld || s.Kind == SourceApplied {
 			others = append(others, s)
 		}
 	}

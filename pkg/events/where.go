@@ -44,7 +44,8 @@ type Shared struct {
 func (w *Where) UnmarshalJSON(data []byte) error {
 	type plain Where
 	var read plain
-	if *w = (Where{}); json.Unmarshal(data, &read) == nil {
+	*w = (Where{})
+	if json.Unmarshal(data, &read) == nil {
 		if tidy := tidyWhere((*Where)(&read)); tidy != nil {
 			*w = *tidy
 		}

@@ -79,7 +79,8 @@ func appendDue(people []Person, c events.Catalog, r *events.Recipient, start, no
 	first, wait := firstDue(r, start), time.Duration(0)
 	for _, p := range following(c, r.Address, first) {
 		away, changes := events.Away(c.Absences, p, now)
-		if next = moment.Sooner(next, changes); away {
+		next = moment.Sooner(next, changes)
+		if away {
 			continue
 		}
 		wait += r.Next.Duration()

@@ -154,7 +154,8 @@ func available(r *events.Rota, at time.Time) (people []string, next time.Time) {
 	all := (&events.Rota{Turns: r.Turns}).Everybody()
 	for _, p := range all {
 		away, changes := events.Away(r.Away, p, at)
-		if next = moment.Sooner(next, changes); !away {
+		next = moment.Sooner(next, changes)
+		if !away {
 			people = append(people, p)
 		}
 	}

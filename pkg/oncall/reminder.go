@@ -102,7 +102,8 @@ func remind(r *events.Rota, before, s events.Shift, person string, due time.Time
 				}
 				continue
 			}
-			if ends, breaks = later.Until, breaks+1; ends.IsZero() {
+			ends, breaks = later.Until, breaks+1
+			if ends.IsZero() {
 				break
 			}
 		}

@@ -158,7 +158,8 @@ func (w *keyWatch) step(l keyState, now time.Time) (next *key.Ring, problem stri
 // readKey reads the key file. A missing file is no problem for a process without a key.
 func (p *Process) readKey() keyState {
 	ring, err := p.Env.LoadKey()
-	switch path, _ := p.Env.KeyPath(); {
+	path, _ := p.Env.KeyPath()
+	switch {
 	case err != nil:
 		return keyState{problem: err.Error()}
 	case ring == nil && p.key.ring.Load() != nil:

@@ -34,7 +34,8 @@ func parseCapture(text string) (*Capture, *Mistake) {
 		if m != nil {
 			return c, m
 		}
-		if c.pattern, rest = condition.pattern, ""; c.pattern.NumSubexp() != 1 {
+		c.pattern, rest = condition.pattern, ""
+		if c.pattern.NumSubexp() != 1 {
 			return c, mistake("the regular expression needs one (group), which is the value", `write for example 'name="csrf" value="(.*?)"'`)
 		}
 	}
@@ -56,7 +57,8 @@ func (c *Capture) Take(ctx context.Context, a *Answer, v *Values) Finding {
 	}
 	f = Finding{subject: c.Subject}
 	if len(matches) != 1 {
-		if f.verb = c.nothing(); len(matches) > 1 {
+		f.verb = c.nothing()
+		if len(matches) > 1 {
 			f.verb = fmt.Sprintf("has %d matches", len(matches))
 		}
 		return f

@@ -125,7 +125,8 @@ func (b *builder) add(e Entry) (m *Mistake) {
 	switch e.Key {
 	case "url":
 		b.url, m = b.target(e.Value)
-		if b.top.url = b.url; m == nil && b.stepped && b.url.query != nil {
+		b.top.url = b.url
+		if m == nil && b.stepped && b.url.query != nil {
 			return mistake("has a query, but the paths of the steps are appended to it", "write the query into the steps")
 		}
 	case "insecure":
@@ -164,7 +165,8 @@ func (b *builder) addToStep(e Entry) (m *Mistake) {
 	}
 	switch e.Key {
 	case "method":
-		if s.Method = strings.ToUpper(e.Value); !httpguts.ValidHeaderFieldName(s.Method) || s.Method == "CONNECT" {
+		s.Method = strings.ToUpper(e.Value)
+		if !httpguts.ValidHeaderFieldName(s.Method) || s.Method == "CONNECT" {
 			return mistake(quoted(e.Value)+" is not a method", "write for example GET, HEAD or POST")
 		}
 	case "header":
@@ -207,14 +209,18 @@ func (b *builder) beginStep(text string) *Mistake {
 	b.endStep()
 	method, where, _ := strings.Cut(text, " ")
 	s := &Step{Method: method, Redirects: b.top.Redirects, entry: b.at}
-	if b.step, b.Steps = s, append(b.Steps, s); len(b.Steps) == maxSteps+1 {
+	b.step, b.Steps = s, append(b.Steps, s)
+	if len(b.Steps) == maxSteps+1 {
 		return mistake(fmt.Sprintf("more than %d steps", maxSteps), "divide them among several checks")
 	}
 	var m *Mistake
 	if name, rest := cutLink(where); name != "" {
 		s.url, m = b.link(name, rest)
-	} else if s.url, m = b.target(where); strings.HasPrefix(where, "/") {
-		s.url = b.url.below(s.url)
+	} else {
+		s.url, m = b.target(where)
+		if strings.HasPrefix(where, "/") {
+			s.url = b.url.below(s.url)
+		}
 	}
 	return m
 }
@@ -291,7 +297,8 @@ func (b *builder) login(text string) (template, *Mistake) {
 }
 
 func (b *builder) condition(e Entry) *Mistake {
-	if b.conditions++; b.conditions == maxConditions+1 {
+	b.conditions++
+	if b.conditions == maxConditions+1 {
 		return mistake(fmt.Sprintf("more than %d conditions", maxConditions), "divide them among several checks")
 	}
 	c, m := parseCondition(e.Value)

@@ -82,7 +82,8 @@ func (s *subject) operators() []string {
 }
 
 func (c *Condition) cutOperator(text string) *Mistake {
-	if c.op, c.operand = cutWord(text); c.op == "not" {
+	c.op, c.operand = cutWord(text)
+	if c.op == "not" {
 		c.not = true
 		c.op, c.operand = cutWord(c.operand)
 	}

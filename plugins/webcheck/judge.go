@@ -253,7 +253,8 @@ func (c *Condition) judgeOne(value any, a *Answer, v *Values) (f Finding) {
 		f = c.timed(a.Took, v)
 	case ofCertificate:
 		f = c.timed(a.Expires.Sub(a.Now), v)
-		if f.verb = "expires in"; a.Expiring != "" {
+		f.verb = "expires in"
+		if a.Expiring != "" {
 			f.remark = " at " + a.Expiring
 		}
 		if a.Authority != "" {

@@ -21,7 +21,8 @@ func (b *builder) link(name, rest string) (target, *Mistake) {
 		return target{}, mistake("want a path or a query after {{"+name+"}}", "write for example {{"+name+"}}/items")
 	}
 	t, m := b.target("https://host" + rest)
-	if t = (target{link: template{{name: name}}, path: t.path, query: t.query}); m != nil {
+	t = (target{link: template{{name: name}}, path: t.path, query: t.query})
+	if m != nil {
 		return t, m
 	}
 	return t, b.known(t.link)

@@ -38,7 +38,8 @@ func (s *Step) Request(v *Values) Request {
 	}
 	for _, h := range s.headers {
 		value := h.value.fill(v, escapeHeader)
-		if r.Header.Set(h.name, value); value == "" && !strings.EqualFold(h.name, "User-Agent") { // net/http would send its own.
+		r.Header.Set(h.name, value)
+		if value == "" && !strings.EqualFold(h.name, "User-Agent") { // net/http would send its own.
 			r.Header.Del(h.name)
 		}
 	}

@@ -80,12 +80,14 @@ func find(ctx context.Context, segments []*spec.Segment, root any) (selection, e
 // walk applies the segments from i on to a value. Meant is false for a value that .. only passes by, which needn't have anything.
 func (s *search) walk(at *match, i int, meant bool) error {
 	if i == len(s.segments) {
-		if s.matches = append(s.matches, at); len(s.matches) > maxMatches {
+		s.matches = append(s.matches, at)
+		if len(s.matches) > maxMatches {
 			return errMatches
 		}
 		return nil
 	}
-	if s.visits++; s.visits > maxVisits || s.late() {
+	s.visits++
+	if s.visits > maxVisits || s.late() {
 		return errEffort
 	}
 	segment, before, reached := s.segments[i], len(s.matches), s.reached[i]
@@ -105,7 +107,8 @@ func (s *search) walk(at *match, i int, meant bool) error {
 		return nil
 	}
 	err := eachChild(at, func(child *match) error { return s.walk(child, i, false) })
-	if _, named := segment.Selectors()[0].(spec.Name); meant && len(s.matches) == before {
+	_, named := segment.Selectors()[0].(spec.Name)
+	if meant && len(s.matches) == before {
 		s.note(gap{at, hasNone, i}, named && i < s.lastList && s.reached[i] == reached)
 	}
 	return err

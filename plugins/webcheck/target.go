@@ -25,7 +25,8 @@ func (b *builder) target(s string) (t target, m *Mistake) {
 		s = "https://{{host}}" + s
 	}
 	scheme, rest, ok := strings.Cut(s, "://")
-	if t.scheme = strings.ToLower(scheme); !ok || t.scheme != "http" && t.scheme != "https" {
+	t.scheme = strings.ToLower(scheme)
+	if !ok || t.scheme != "http" && t.scheme != "https" {
 		return t, mistake("must begin with https://, http:// or /", exampleURL)
 	}
 	rest, _, _ = strings.Cut(rest, "#") // Browsers don't send that part either.
@@ -72,7 +73,8 @@ func validHost(authority string) *Mistake {
 // below appends the path of a step to a URL.
 func (t target) below(step target) target {
 	last := len(t.path) - 1
-	if t.path = slices.Concat(t.path, step.path); last >= 0 {
+	t.path = slices.Concat(t.path, step.path)
+	if last >= 0 {
 		t.path[last].text = strings.TrimSuffix(t.path[last].text, "/")
 	}
 	t.query = step.query
@@ -139,7 +141,8 @@ type Proxy struct {
 func (b *builder) proxy(s string) (*Proxy, *Mistake) {
 	scheme, rest, _ := strings.Cut(strings.TrimSuffix(s, "/"), "://")
 	p := &Proxy{Scheme: strings.Replace(strings.ToLower(scheme), "socks5h", "socks5", 1)}
-	if p.Port = map[string]uint16{"http": 80, "https": 443, "socks5": 1080}[p.Scheme]; p.Port == 0 {
+	p.Port = map[string]uint16{"http": 80, "https": 443, "socks5": 1080}[p.Scheme]
+	if p.Port == 0 {
 		return nil, mistake("must begin with http://, https:// or socks5://", "write for example http://proxy.example.com:3128")
 	}
 	if at := strings.LastIndex(rest, "@"); at >= 0 {
@@ -156,7 +159,8 @@ func (b *builder) proxy(s string) (*Proxy, *Mistake) {
 	if port, err := strconv.ParseUint(u.Port(), 10, 16); err == nil {
 		p.Port = uint16(port)
 	}
-	if p.Host = u.Hostname(); u.Host != rest {
+	p.Host = u.Hostname()
+	if u.Host != rest {
 		return nil, mistake("has a path", "write only the host and the port")
 	}
 	return p, nil

@@ -67,7 +67,8 @@ func (t template) fill(v *Values, escape func(string) string) string {
 	}
 	var b strings.Builder
 	for _, p := range t {
-		if b.WriteString(p.text); p.name != "" {
+		b.WriteString(p.text)
+		if p.name != "" {
 			b.WriteString(escape(v.text(p.name)))
 		}
 	}
@@ -80,7 +81,8 @@ func asItIs(s string) string { return s }
 func (t template) String() string {
 	var b strings.Builder
 	for _, p := range t {
-		if b.WriteString(p.text); p.name != "" {
+		b.WriteString(p.text)
+		if p.name != "" {
 			b.WriteString("{{" + p.name + "}}")
 		}
 	}

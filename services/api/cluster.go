@@ -81,7 +81,8 @@ func (k *Keeper) followForgotten(ctx context.Context) {
 		if !slices.Equal(missing, before) {
 			before, asked, skip = missing, 0, 0
 		}
-		if skip--; len(missing) == 0 || skip >= 0 {
+		skip--
+		if len(missing) == 0 || skip >= 0 {
 			continue
 		}
 		asked, skip = asked+1, min(asked/2, longestSkip)

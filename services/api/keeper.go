@@ -284,7 +284,8 @@ func (k *Keeper) judge(ctx context.Context, c events.Check) (v beat.Verdict) {
 		if v = k.book.Judge(c, answers, asked); v.Status == events.Warning && !k.outages { // It counts as up, so it could end an outage.
 			v.Status, v.Output = events.Unknown, v.Output+"; this node can't read whether the check has an outage"
 		}
-		if judged = k.book.Answer(c, k.now()).Note; found() {
+		judged = k.book.Answer(c, k.now()).Note
+		if found() {
 			k.keep(judged, false)
 		}
 	})

@@ -48,7 +48,8 @@ func (k *Keeper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if kuma {
 		h.Set("Content-Type", "application/json")
-		if text = `{"ok":true}`; no != nil {
+		text = `{"ok":true}`
+		if no != nil {
 			why, _ := json.Marshal(no.why) // a string
 			text = `{"ok":false,"msg":` + string(why) + "}"
 		}
@@ -155,7 +156,8 @@ func parse(kuma bool, action string, query url.Values, body []byte) (b beat.Beat
 		if b, no = parseAction(action); no != nil {
 			return b, "", no
 		}
-		if text = beat.Tail(body); b.Kind == beat.Failed {
+		text = beat.Tail(body)
+		if b.Kind == beat.Failed {
 			b.Summary = beat.LastLines(text)
 		}
 	}

@@ -67,7 +67,8 @@ func (k *Keeper) followCatalog(ctx context.Context) error {
 		for retry := false; await(ctx, changed, retry); {
 			s, checks := k.read(*latest.Load())
 			k.configure(s, checks)
-			if retry = s.deaf; len(checks)+len(s.unusable) > 0 {
+			retry = s.deaf
+			if len(checks)+len(s.unusable) > 0 {
 				need()
 			}
 		}

@@ -168,13 +168,15 @@ func (s *statistics) writeBook(ctx context.Context, b *summary.Book) (parts, add
 		return 0, 0, err
 	}
 	for part := range b.Parts(s.node) {
-		if parts++; stored[part.Part] {
+		parts++
+		if stored[part.Part] {
 			continue
 		}
 		if err := s.bus.PutSummaries(ctx, part); err != nil {
 			return parts, added, err
 		}
-		if added++; !pause(ctx, putEvery) {
+		added++
+		if !pause(ctx, putEvery) {
 			return parts, added, ctx.Err()
 		}
 	}

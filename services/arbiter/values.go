@@ -26,7 +26,8 @@ func (a *Arbiter) Values(ctx context.Context, patterns []string) (metrics []prom
 	s := a.statistics
 	var all []summary.Latest
 	err = a.do(ctx, func() {
-		if all = slices.AppendSeq(all, s.book.Latest()); s.last != nil {
+		all = slices.AppendSeq(all, s.book.Latest())
+		if s.last != nil {
 			all = slices.AppendSeq(all, s.last.Latest())
 		}
 	})

@@ -60,7 +60,8 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 	}
 	var tried triedData
 	if o.Kind == events.OrderTry { // it may take as long as the plugin's timeout
-		if d.watch.withBoard(r.Context(), func(b *board.Board) { o.Nodes = b.NodesFor(*o.Check, d.now()) }); len(o.Nodes) == 0 {
+		d.watch.withBoard(r.Context(), func(b *board.Board) { o.Nodes = b.NodesFor(*o.Check, d.now()) })
+		if len(o.Nodes) == 0 {
 			d.fail(w, r, http.StatusBadRequest, "This order is not valid: no node that is up can run this check")
 			return
 		}
@@ -214,7 +215,8 @@ func describeSilence(kind events.OrderKind, s *events.Silence, now time.Time) st
 
 // formOrder returns the order in a form, without what it is about.
 func formOrder(r *http.Request, name string) (o events.Order, err error) {
-	if o.Kind = events.OrderKind(r.PathValue("order")); o.Kind == events.OrderRemind {
+	o.Kind = events.OrderKind(r.PathValue("order"))
+	if o.Kind == events.OrderRemind {
 		o, err = views.RemindOrder(r.PostFormValue("for"))
 	}
 	o.By, o.Because = name, events.CleanText(r.PostFormValue("because"), events.MaxBecause)

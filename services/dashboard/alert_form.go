@@ -43,7 +43,8 @@ func (d *Dashboard) raiseData(r *http.Request, filled alertdesk.Raising) raiseDa
 		for c := range b.Known().Checks {
 			hosts[c.Host] = true
 		}
-		if f.Recipients = editor.Recipients(b.Known()); len(hosts) <= mostOffered {
+		f.Recipients = editor.Recipients(b.Known())
+		if len(hosts) <= mostOffered {
 			f.Hosts = slices.Sorted(maps.Keys(hosts))
 		}
 	})

@@ -77,7 +77,8 @@ func (d *Dashboard) press(ctx context.Context, r *http.Request) (text, next stri
 		return keyFailed, "", true
 	}
 	d.log.Info().Msgf("%s acknowledged %s, during a call", a.Recipient, events.Count(acknowledged, "outage"))
-	if text = keyResult(open, acknowledged); heard == len(c.Outages) {
+	text = keyResult(open, acknowledged)
+	if heard == len(c.Outages) {
 		return text + " Goodbye.", "", true
 	}
 	return text + " There is more. " + phone.Summary(c.Outages[heard:]) + " To acknowledge that, too, press 1.", address + "?heard=" + strconv.Itoa(len(c.Outages)), true

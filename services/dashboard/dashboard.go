@@ -97,7 +97,8 @@ func New(o Options) (*Dashboard, error) {
 		html:    sync.OnceValue(func() *template.Template { return templates(o.Now) }),
 		streams: make(chan struct{}, mostStreams), over: make(chan struct{}),
 	}
-	if d.access = o.Access; d.access == nil {
+	d.access = o.Access
+	if d.access == nil {
 		d.access = access.New(access.Options{Bus: o.Bus, Node: o.Node, Key: o.Key, Now: o.Now, Log: o.Log})
 	}
 	if o.Editor == nil {

@@ -84,7 +84,8 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 			}
 			event := o.Outage
 			var ends bool
-			if paired, ends = paired.With(&event); event.Event == events.Opened {
+			paired, ends = paired.With(&event)
+			if event.Event == events.Opened {
 				data.Opening = &event
 			} else if ends {
 				data.Closing = &event
@@ -118,7 +119,8 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		data.Span = one.Outages(id)
 		data.File, data.Wanted = b.Known().Hosts[c.Host], append([]string{}, data.In(b.Known(), c).RecipientsOf(c)...)
-		if data.Note = b.Known().Checks[c].Note; data.Closed.IsZero() {
+		data.Note = b.Known().Checks[c].Note
+		if data.Closed.IsZero() {
 			data.Quiet, data.Together = b.Quiet(c, d.now()), b.Together(c.Host)
 		}
 	})

@@ -89,7 +89,8 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 			if failing {
 				votes = append(votes, events.NodeVote{Node: r.Node, Vote: r.Status.Vote(), Status: r.Status, Time: r.Time, Elapsed: r.Elapsed, Probe: r.Probe})
 			}
-			if data.AddDetails(&r.Result); r.Time.Before(at.Add(-time.Hour)) {
+			data.AddDetails(&r.Result)
+			if r.Time.Before(at.Add(-time.Hour)) {
 				return nil
 			}
 			// Not r.Started: the node's clock may differ from this one's, and the run would be outside of the chart.
@@ -139,7 +140,8 @@ func (c *checkData) addHistory(known *graph.Past) {
 }
 
 func (c *checkData) addGraphs(known *graph.Past, period string) {
-	if known.Period = graph.Choose(period, len(known.Hours)); known.Period.Of == events.Day {
+	known.Period = graph.Choose(period, len(known.Hours))
+	if known.Period.Of == events.Day {
 		known.Days = (&past.Series{Hours: known.Hours, Days: known.Days}).AllDays()
 	}
 	for _, n := range c.Nodes {

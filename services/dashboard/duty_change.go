@@ -96,7 +96,8 @@ func swapIn(form url.Values, now time.Time) (roster.Request, error) {
 	}
 	ask := roster.Request{Kind: roster.Take, Rota: form.Get("rota"), From: from, Until: until}
 	if form.Has("give") {
-		if ask.Person = form.Get("person"); ask.Person == "" {
+		ask.Person = form.Get("person")
+		if ask.Person == "" {
 			return ask, errors.New("choose to whom you give the turn")
 		}
 	}

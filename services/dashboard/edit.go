@@ -131,7 +131,8 @@ func (d *Dashboard) submit(ctx context.Context, w http.ResponseWriter, r *http.R
 		return err
 	}
 	done, err := d.o.Editor.Put(ctx, request, e.File())
-	if e.Valid, e.Focus = err == nil, "verdict"; e.Valid && !request.DryRun {
+	e.Valid, e.Focus = err == nil, "verdict"
+	if e.Valid && !request.DryRun {
 		e.Stored = &done.Check
 	}
 	return err
@@ -228,7 +229,8 @@ func (d *Dashboard) showEditor(w http.ResponseWriter, r *http.Request, code int,
 		e.ID = strings.ToLower(rand.Text())
 	}
 	if s := e.Stored; s != nil && beat.Is(s.Definition.Run) {
-		if e.Address = d.o.Editor.BeatAddress(s.Definition.Check, s.Text); e.Address == "" && d.o.BeatAddress != nil {
+		e.Address = d.o.Editor.BeatAddress(s.Definition.Check, s.Text)
+		if e.Address == "" && d.o.BeatAddress != nil {
 			e.Address = d.o.BeatAddress(known, s.Definition.Check)
 		}
 	}

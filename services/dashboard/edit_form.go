@@ -65,7 +65,8 @@ func readForm(v url.Values, c events.Check) editor.Form {
 			Field: strings.TrimSpace(v["field"][i]), Operator: v["operator"][i], Value: strings.TrimSpace(v["value"][i]), Warn: v["otherwise"][i] == "warn",
 		})
 	}
-	if f = f.Pasted(); c != (events.Check{}) {
+	f = f.Pasted()
+	if c != (events.Check{}) {
 		f.Host, f.Test = c.Host, c.Test
 	}
 	return f
@@ -97,7 +98,8 @@ func (e *editData) refused(w http.ResponseWriter, err error) (code int) {
 	if refusal, ok := errors.AsType[*editor.RefusedError](err); ok {
 		e.Problems = refusal.Problems
 	}
-	if e.Focus = "failure"; code == http.StatusPreconditionFailed && e.Existing {
+	e.Focus = "failure"
+	if code == http.StatusPreconditionFailed && e.Existing {
 		e.Failure, e.Revision = e.Check().String()+" was deleted while you were editing it. Save again to add it anew.", ""
 		if s := e.Stored; s != nil {
 			e.Revision = s.Revision

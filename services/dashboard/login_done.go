@@ -46,7 +46,8 @@ func (d *Dashboard) done(r *http.Request) string {
 	d.sessions.mu.Lock()
 	defer d.sessions.mu.Unlock()
 	last := d.sessions.all[cookie.Value]
-	if delete(d.sessions.all, cookie.Value); time.Since(last.at) > doneFor {
+	delete(d.sessions.all, cookie.Value)
+	if time.Since(last.at) > doneFor {
 		return ""
 	}
 	return last.text

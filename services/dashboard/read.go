@@ -160,8 +160,9 @@ func (w *watcher) readRecent(ctx context.Context, from time.Time) (rest time.Tim
 
 // readLease finds out whether there is a majority, and which node is the scheduler. It also removes old data from the board.
 func (w *watcher) readLease(ctx context.Context) {
-	if err := w.bus.Majority(ctx); ctx.Err() == nil {
-		w.update(func(b *board.Board) bool { return b.Majority(err, w.now()) })
+	noMajority := w.bus.Majority(ctx)
+	if ctx.Err() == nil {
+		w.update(func(b *board.Board) bool { return b.Majority(noMajority, w.now()) })
 	}
 	ctx, stop := context.WithTimeout(ctx, readWait/5)
 	defer stop()

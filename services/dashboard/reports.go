@@ -80,7 +80,8 @@ func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
 		return data, nil, nil
 	}
 	var catalog events.Catalog
-	if data.Reading = !d.watch.withBoard(r.Context(), func(b *board.Board) { catalog = b.Known() }); data.Reading {
+	data.Reading = !d.watch.withBoard(r.Context(), func(b *board.Board) { catalog = b.Known() })
+	if data.Reading {
 		return data, nil, nil
 	}
 	name := data.Month

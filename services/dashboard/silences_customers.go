@@ -68,7 +68,8 @@ func preview(f *customer.Facts, who access.Person, pattern string) (private, pub
 	}
 	s, mayAnnounce := events.Silence{Pattern: pattern, From: f.Now, Until: f.Now.Add(time.Hour)}, who.Can(access.Operator, access.Everything)
 	private = f.Foresee(s, mayAnnounce)
-	if s.Because = "public: your text"; mayAnnounce && private[0].Page != "" {
+	s.Because = "public: your text"
+	if mayAnnounce && private[0].Page != "" {
 		public = f.Foresee(s, mayAnnounce)
 	}
 	return private, public

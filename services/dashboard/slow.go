@@ -113,7 +113,8 @@ func (s *slow[V]) begin(over <-chan struct{}, a *slowAnswer[V], q question[V]) {
 		value, err := q.read(ctx)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if a.reading, a.err = nil, err; err != nil {
+		a.reading, a.err = nil, err
+		if err != nil {
 			return
 		}
 		rest := q.fresh

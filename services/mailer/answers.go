@@ -228,7 +228,8 @@ func (a *answers) handle(ctx context.Context, recipients []string, got channels.
 
 // acknowledge acknowledges an outage or a bundle in the name of the recipient.
 func (a *answers) acknowledge(ctx context.Context, proved key.Answer, answer bus.Answer) (reply string, err error) {
-	if answer.Outage, answer.By = proved.Outage, a.m.reader(proved.Recipient); proved.Bundle {
+	answer.Outage, answer.By = proved.Outage, a.m.reader(proved.Recipient)
+	if proved.Bundle {
 		return a.handleBundle(ctx, answer)
 	}
 	is, err := a.m.bus.Answer(ctx, answer)

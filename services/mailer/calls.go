@@ -35,12 +35,16 @@ func ringsFor(items []letter.Item, n events.Notification) (all []phone.Outage) {
 			continue
 		}
 		o := phone.Outage{ID: s.Outage, Since: s.Since}
-		if i := slices.IndexFunc(items, func(i letter.Item) bool { return i.Outage.Outage == s.Outage }); items[0].Trouble != nil {
+		i := slices.IndexFunc(items, func(i letter.Item) bool { return i.Outage.Outage == s.Outage })
+		if items[0].Trouble != nil {
 			o.Title = s.Title
 		} else if i < 0 || items[i].Bulletin != nil {
 			continue
-		} else if o.Check = items[i].Outage.Check; items[i].Outage.Alert != nil {
-			o.Title = items[i].Outage.Alert.Title
+		} else {
+			o.Check = items[i].Outage.Check
+			if items[i].Outage.Alert != nil {
+				o.Title = items[i].Outage.Alert.Title
+			}
 		}
 		for _, i := range items {
 			if i.Outage.Outage == s.Outage && i.Remark != nil {

@@ -121,7 +121,8 @@ func (l *callLogs) refresh(ctx context.Context) {
 		due := !log.own.read || log.own.unsaved
 		l.mu.Unlock()
 		if due {
-			if log.change(ctx, func(same phone.Log) phone.Log { return same }); log.alone {
+			log.change(ctx, func(same phone.Log) phone.Log { return same })
+			if log.alone {
 				return
 			}
 		}

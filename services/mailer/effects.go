@@ -103,7 +103,8 @@ func (m *Mailer) work(ctx context.Context, id uint64, slot chan struct{}, do fun
 			return do(ctx, &r)
 		}()
 		if err != nil {
-			if r.Outcome, r.Error = outbox.Unknown, err.Error(); errors.Is(err, bus.ErrConflict) {
+			r.Outcome, r.Error = outbox.Unknown, err.Error()
+			if errors.Is(err, bus.ErrConflict) {
 				r.Outcome = outbox.Refused
 			}
 		}

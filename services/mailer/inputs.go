@@ -104,7 +104,8 @@ func (m *Mailer) handOutage(ctx context.Context, o bus.Committed) error {
 // handOutageFirst takes an event from the first consumer. Usually the node that has committed it is queueing its notices already.
 func (m *Mailer) handOutageFirst(ctx context.Context, o bus.Committed) error {
 	underWay := false
-	if m.ask(func(s *outbox.State, _ time.Time) { underWay = s.UnderWay(ofOutage(o)) }); underWay {
+	m.ask(func(s *outbox.State, _ time.Time) { underWay = s.UnderWay(ofOutage(o)) })
+	if underWay {
 		return m.handOutageAgain(ctx, o)
 	}
 	return m.handOutage(ctx, o)
@@ -151,7 +152,8 @@ func (m *Mailer) leadersCatalog(ctx context.Context) (events.Catalog, error) {
 		if err == nil || errors.Is(err, events.ErrVersion) {
 			return c, err
 		}
-		if pause(ctx, 250*time.Millisecond); ctx.Err() != nil {
+		pause(ctx, 250*time.Millisecond)
+		if ctx.Err() != nil {
 			return c, err
 		}
 	}

@@ -82,10 +82,12 @@ func (m *Mailer) mailRoute() *mailRoute {
 		var password events.SecretValue
 		next.url, password, next.err = secrets.MailServer()
 		o := r.client
-		if o.URL, o.Password, o.SecretUser = next.url, password.Reveal(), next.url != file.SMTPURL; next.err == nil {
+		o.URL, o.Password, o.SecretUser = next.url, password.Reveal(), next.url != file.SMTPURL
+		if next.err == nil {
 			next.client, next.err = smtp.New(o)
 		}
-		if next.password = o.Password; next.err != nil {
+		next.password = o.Password
+		if next.err != nil {
 			next.client, next.unusable = nil, inClusterFile.Replace(next.err.Error())
 		}
 	}

@@ -82,7 +82,8 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 	}
 	var starved bool
 	p.dispatch(ctx, func(now time.Time) {
-		if delete(p.stops, o); a.Stopped {
+		delete(p.stops, o)
+		if a.Stopped {
 			p.queue.Stopped(o, a.Usage.CPU)
 		} else {
 			starved = p.queue.Done(o, outcome, now)

@@ -47,7 +47,8 @@ func (b *outbox) put(r events.Result, u urgency, now time.Time) {
 	many := now.Sub(b.latest) < gather
 	b.latest = now
 	if (u == unhurried || u == repeated && many) && !b.closed {
-		if b.waiting = append(b.waiting, r); u == repeated && !b.timed {
+		b.waiting = append(b.waiting, r)
+		if u == repeated && !b.timed {
 			b.timed = true
 			time.AfterFunc(ticker.Until(gather), b.flush)
 		}

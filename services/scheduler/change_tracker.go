@@ -12,7 +12,8 @@ type changeTracker struct{ known map[string]bool }
 func (o *changeTracker) update(now []string) (fresh, gone []string) {
 	set := map[string]bool{}
 	for _, s := range now {
-		if set[s] = true; !o.known[s] {
+		set[s] = true
+		if !o.known[s] {
 			fresh = append(fresh, s)
 		}
 	}

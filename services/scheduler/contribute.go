@@ -178,7 +178,8 @@ func (c *contributor) run(ctx context.Context) error {
 				c.settled = settled{}
 			}
 		case <-missing:
-			if missing = nil; !c.republishIfRemoved(ctx) {
+			missing = nil
+			if !c.republishIfRemoved(ctx) {
 				c.log.Warn().Msg("the bus has another configuration under this node's name; publishing this node's again")
 				c.known, c.adopted = false, false // A machine that is set back to a snapshot with its memory must not remove newer files.
 				c.force, c.rewriteDelay = true, min(2*c.rewriteDelay, maxRewriteAfter)

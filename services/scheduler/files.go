@@ -86,7 +86,8 @@ func (s *Scheduler) keepFiles(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case stamps := <-signals.stamps:
-			if seen = &stamps; due == nil {
+			seen = &stamps
+			if due == nil {
 				due = time.After(filesAfter)
 			}
 			continue
@@ -112,7 +113,8 @@ func (s *Scheduler) keepFiles(ctx context.Context) error {
 			continue
 		}
 		s.log.Debug().Err(err).Msg("can't store the files of the configuration; trying again")
-		if due = time.After(filesRetry); errors.Is(err, store.ErrFull) || time.Since(worked) > filesReport && s.o.Bus.Majority(ctx) == nil {
+		due = time.After(filesRetry)
+		if errors.Is(err, store.ErrFull) || time.Since(worked) > filesReport && s.o.Bus.Majority(ctx) == nil {
 			report.reportUnstored(err)
 			due = time.After(filesReport)
 		}

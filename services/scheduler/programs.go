@@ -103,7 +103,8 @@ func (p *HostPrograms) RunAll(ctx context.Context) {
 		room <- struct{}{}
 		all.Go(func() {
 			defer func() { <-room }()
-			if r := p.run(ctx, file); ctx.Err() == nil {
+			r := p.run(ctx, file)
+			if ctx.Err() == nil {
 				p.store(file, r)
 			}
 		})

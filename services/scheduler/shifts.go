@@ -71,7 +71,8 @@ func (s *Scheduler) storeMonths(ctx context.Context) error {
 		attempt, stop := context.WithTimeout(ctx, monthsAgain)
 		next, err := monthly.StoreOnCall(attempt, s.o.Bus, s.o.Clock.Now())
 		stop()
-		if pause = next.Sub(s.o.Clock.Now()); err != nil && ctx.Err() == nil {
+		pause = next.Sub(s.o.Clock.Now())
+		if err != nil && ctx.Err() == nil {
 			pause = monthsAgain
 			s.log.Warn().Err(err).Msg("can't store who was on call in the last month; trying again")
 		}

@@ -36,7 +36,8 @@ func Current(ctx context.Context, b *bus.Bus, name string) (map[string]map[strin
 		if err != nil {
 			return nil, err
 		}
-		if cat.Pages = []events.StatusPage{p}; p.Login {
+		cat.Pages = []events.StatusPage{p}
+		if p.Login {
 			return nil, fmt.Errorf("the page %s is private (login: true), so it can't be exported", name)
 		}
 	}
@@ -65,7 +66,8 @@ func currentFacts(ctx context.Context, b *bus.Bus, cat events.Catalog) (customer
 	if err == nil { // That may have taken long.
 		f, err = desk.Logs(ctx, cat)
 	}
-	if f.Summaries, err = summaries, cmp.Or(err, f.Unreadable()); err == nil {
+	f.Summaries, err = summaries, cmp.Or(err, f.Unreadable())
+	if err == nil {
 		_, err = desk.AddStates(ctx, &f)
 	}
 	return f, err

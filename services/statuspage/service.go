@@ -153,7 +153,8 @@ func (s *Service) Run(ctx context.Context) error {
 	})
 	group.Go(func() error { s.watchUpgrade(run); return nil })
 	group.Go(func() error { s.keepFresh(run); return nil })
-	if err := group.Wait(); ctx.Err() == nil {
+	err := group.Wait()
+	if ctx.Err() == nil {
 		return err
 	}
 	return nil
@@ -180,7 +181,8 @@ func (s *Service) keepFresh(ctx context.Context) {
 			s.report(nil)
 		default:
 			next, err := s.refresh(ctx, *cat)
-			if due = time.After(next); ctx.Err() == nil {
+			due = time.After(next)
+			if ctx.Err() == nil {
 				s.report(err)
 			}
 		}
@@ -203,8 +205,11 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 	unknown := step(func(ctx context.Context) (err error) { committed, err = s.desk.AddStates(ctx, &f); return err })
 	if err = errors.Join(unread, unknown); err == nil {
 		s.states, s.asked = f.States, f.Now
-	} else if f.States = nil; f.Now.Sub(s.asked) < statesLast {
-		f.States = s.states
+	} else {
+		f.States = nil
+		if f.Now.Sub(s.asked) < statesLast {
+			f.States = s.states
+		}
 	}
 	f.Summaries, f.Summed, err = s.summaries, s.whole, errors.Join(err, f.Unreadable())
 	sure := !s.addUncommitted(&f) && unread == nil && (committed || unknown != nil) // An outage that isn't committed may get another id.
@@ -228,7 +233,8 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 			}
 			return err
 		}))
-		if f.Summaries = s.summaries; unknown == nil {
+		f.Summaries = s.summaries
+		if unknown == nil {
 			s.summed = minute
 		}
 		_, unmade = s.show(&f)
@@ -296,7 +302,8 @@ func (s *Service) show(f *customer.Facts) (pages []customer.Page, err error) {
 		settings, one := &f.Catalog.Pages[i], s.site(pages[i].Name)
 		if one == nil || !reflect.DeepEqual(one.page, &pages[i]) || !reflect.DeepEqual(one.settings, settings) {
 			made, failed := newSite(&pages[i], settings)
-			if err = errors.Join(err, failed); failed != nil {
+			err = errors.Join(err, failed)
+			if failed != nil {
 				continue
 			}
 			one = made

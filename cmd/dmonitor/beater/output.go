@@ -59,7 +59,8 @@ func (j Job) outputs(last *tail) *outputs {
 		return o
 	}
 	o.stdout = o.through(j.Stdout, last)
-	if o.stderr = o.stdout; !sameFile(j.Stdout, j.Stderr) {
+	o.stderr = o.stdout
+	if !sameFile(j.Stdout, j.Stderr) {
 		o.stderr = o.through(j.Stderr, last)
 	}
 	return o

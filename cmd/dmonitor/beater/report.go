@@ -98,8 +98,11 @@ func (r *Reporter) tryEach(ctx context.Context, q request) (again bool, err erro
 		got := r.send(ctx, r.addresses[n], q)
 		if got.why != "" {
 			again, reasons = again || !got.final, append(reasons, r.addresses[n].Host+": "+got.why)
-		} else if taken, r.first = true, n; !got.alone {
-			break
+		} else {
+			taken, r.first = true, n
+			if !got.alone {
+				break
+			}
 		}
 	}
 	if taken {

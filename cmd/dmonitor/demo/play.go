@@ -82,7 +82,8 @@ func (s *stage) obey(key string, out *Timeline) error {
 		s.host.Down()
 		out.logf("the host's web server stops")
 	case "c":
-		if s.nycIsCut = !s.nycIsCut; !s.nycIsCut {
+		s.nycIsCut = !s.nycIsCut
+		if !s.nycIsCut {
 			out.logf("nyc's network is back")
 			s.host.Cut("")
 			return nil

@@ -55,7 +55,8 @@ func (w *watcher) fail(err error) {
 func (w *watcher) follow(b *bus.Bus) error {
 	_, err := bus.Subscribe(b, events.AllResults, func(r events.Result) {
 		w.update(func(s *snapshot) {
-			if s.latest[r.Check] = r.Status; r.Check == (events.Check{Host: hostName, Test: testName}) {
+			s.latest[r.Check] = r.Status
+			if r.Check == (events.Check{Host: hostName, Test: testName}) {
 				s.results = append(s.results, seenResult{r, time.Now()})
 			}
 		})

@@ -20,7 +20,8 @@ func (p *prometheus) module(c *check, m *tree, target, hostname string) (problem
 	}
 	settings, family := m.get(kind), ""
 	host, port := splitTarget(target)
-	if preferred := settings.str("preferred_ip_protocol"); settings.get("ip_protocol_fallback").isFalse() {
+	preferred := settings.str("preferred_ip_protocol")
+	if settings.get("ip_protocol_fallback").isFalse() {
 		family = strings.TrimPrefix(cmp.Or(preferred, "ip6"), "ip")
 	} else if preferred == "ip4" && net.ParseIP(host) == nil { // The exporter tries IPv6 only for a name without IPv4, not if that fails.
 		family = "4"
@@ -119,7 +120,8 @@ func (p *prometheus) web(c *check, m *tree, target, hostname, family string) (pr
 	if token := cmp.Or(m.str("bearer_token"), m.str("authorization", "credentials")); token != "" {
 		r.usualHeader("Authorization", cmp.Or(m.str("authorization", "type"), "Bearer")+" "+token)
 	}
-	if blackboxWants(m, &r); r.insecure && m.get("fail_if_not_ssl").true() && r.redirects > 0 {
+	blackboxWants(m, &r)
+	if r.insecure && m.get("fail_if_not_ssl").true() && r.redirects > 0 {
 		c.mayDiffer("checks with fail_if_not_ssl that fail for an expired certificate, although they don't verify it")
 	}
 	var logins []request

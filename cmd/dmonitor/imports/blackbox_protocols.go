@@ -25,7 +25,8 @@ func blackboxSession(t *tree) (s session, problem string) {
 // health converts a module that asks the health service of gRPC.
 func (p *prometheus) health(c *check, m *tree, host, port string) (problem string) {
 	s, problem := blackboxSession(m.get("tls_config"))
-	if s.overTLS = m.get("tls").true(); s.overTLS && problem != "" {
+	s.overTLS = m.get("tls").true()
+	if s.overTLS && problem != "" {
 		return problem
 	}
 	for _, h := range m.get("metadata").fields() {

@@ -25,7 +25,8 @@ func (p *prometheus) tcp(c *check, m *tree, host, port, hostname string) {
 	c.tests = append(c.tests, testName("cert-"+port))
 	if protocol != "" {
 		c.args = append(c.args, "--starttls", protocol)
-		if m.get("query_response").skip(); slices.ContainsFunc(dialogue[upgrade:], func(line *tree) bool { return line.has("expect") }) {
+		m.get("query_response").skip()
+		if slices.ContainsFunc(dialogue[upgrade:], func(line *tree) bool { return line.has("expect") }) {
 			p.addDifference(p.at(m), "query_response", "dmonitor starts TLS and verifies the certificate; what the module expects after that is not converted")
 		}
 	} else if len(dialogue) == 1 && len(dialogue[0].kids) == 1 { // Any other dialogue stays unmarked.
@@ -71,7 +72,8 @@ func (p *prometheus) dialogue(c *check, lines *tree, host, port string) {
 		if strings.HasPrefix(strings.TrimPrefix(expect, "^"), "SSH-") {
 			p.aim(c, host, "ssh")
 			c.atPort(port, "22")
-			if lines.skip(); !anySSH().MatchString(expect) {
+			lines.skip()
+			if !anySSH().MatchString(expect) {
 				c.differs("its module expects %s; dmonitor accepts any server, unless you add -r VERSION to args", expect)
 			}
 			return
@@ -88,7 +90,8 @@ func (p *prometheus) dialogue(c *check, lines *tree, host, port string) {
 			args, anchored = append(args, "-e", escapeSent(text)), begins
 		}
 	}
-	if c.args = append(c.args, args...); anchored {
+	c.args = append(c.args, args...)
+	if anchored {
 		c.mayDiffer("checks whose reply may have the expected text anywhere, not only at the start of a line")
 	}
 }

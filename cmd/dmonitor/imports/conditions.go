@@ -156,7 +156,8 @@ func jsonPath(path string) (converted string, ok bool) {
 		if m == nil {
 			return "", false
 		}
-		if path = path[len(m[0]):]; m[1] != "" {
+		path = path[len(m[0]):]
+		if m[1] != "" {
 			converted += "[" + m[1] + "]"
 		} else {
 			converted += member(m[2])
@@ -254,7 +255,8 @@ func (k condition) wantText(subject, begin, end string) (w want, ok bool) {
 	not := map[string]string{"!=": " not"}[k.operator]
 	if _, isPattern := k.argument("pat"); isPattern {
 		expression, ok := k.expression()
-		if expression = "(?s)" + begin + expression + end; subject == "body" {
+		expression = "(?s)" + begin + expression + end
+		if subject == "body" {
 			return wantPattern(expression, not == ""), ok
 		}
 		return want{condition: subject + not + " matches " + quoteText(expression)}, ok
@@ -289,7 +291,8 @@ func (bad *statuses) restrict(k condition) bool {
 		return false
 	}
 	for i := range bad {
-		switch order := cmp.Compare(i, n); k.operator {
+		order := cmp.Compare(i, n)
+		switch k.operator {
 		case "==", "!=":
 			bad[i] = bad[i] || equal(i) != (k.operator == "==")
 		default:

@@ -28,7 +28,8 @@ func Gatus(o Options, file string, data []byte) (Result, error) {
 			return Result{}, err
 		}
 		for _, doc := range docs {
-			if g.setVariables(doc); doc.list || doc.text != "" {
+			g.setVariables(doc)
+			if doc.list || doc.text != "" {
 				return Result{}, inputError(s.Name, int(doc.line), "want keys such as endpoints; is it the configuration of Gatus?")
 			}
 			all.kids = append(all.kids, doc.kids...)

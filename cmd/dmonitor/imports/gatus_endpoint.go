@@ -68,7 +68,8 @@ func (g *gatus) run(c *check, e *tree) (problem string) {
 // conditions returns those of an endpoint that are about its answer, and accounts for what all kinds of endpoints have.
 func (g *gatus) conditions(c *check, e *tree) (all []condition, problem string) {
 	for _, t := range []*tree{e.get("ui"), e.get("extra-labels")} {
-		if t.skip(); !t.empty() {
+		t.skip()
+		if !t.empty() {
 			g.list("settings about Gatus itself", t.key)
 		}
 	}
@@ -184,7 +185,8 @@ func (g *gatus) tcp(c *check, e *tree, host, port string, conditions []condition
 		if !k.is("BODY", "==") || text == "" || strings.ContainsAny(text, `*?[\(`) || slices.Contains(c.args, "-e") {
 			return false
 		}
-		if c.args = append(c.args, "-e", escapeSent(text)); !anywhere {
+		c.args = append(c.args, "-e", escapeSent(text))
+		if !anywhere {
 			c.differs("for the condition %s, it is enough for dmonitor if the reply contains the text", k.text)
 		}
 		return true

@@ -39,7 +39,8 @@ func (g *gatus) suite(s *tree) {
 			g.fail(c, "its steps differ in client; all steps of a web check connect in the same way")
 			return
 		}
-		if steps = append(steps, r); len(logins) == 0 {
+		steps = append(steps, r)
+		if len(logins) == 0 {
 			logins = login
 		}
 		c.timeout += cmp.Or(c.duration(e.get("client", "timeout")), defaultTimeout)
@@ -102,7 +103,8 @@ func (g *gatus) suiteStep(c *check, e *tree, context map[string]string, taken []
 		if path == "" {
 			source = `body matches '(?s)^\s*(.*?)\s*$'`
 		}
-		if delete(context, t.key); !ok || !isPath {
+		delete(context, t.key)
+		if !ok || !isPath {
 			t.refuse()
 			continue
 		}

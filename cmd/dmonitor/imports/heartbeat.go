@@ -173,7 +173,8 @@ func (d *draft) healthcheck(t *tree) {
 		filters = filters || t.peek(key).text == "true"
 		t.usual(key, "false")
 	}
-	if t.usual("filter_default_fail", "false"); !filters {
+	t.usual("filter_default_fail", "false")
+	if !filters {
 		t.ignore("subject", "subject_fail", "start_kw", "success_kw", "failure_kw", "filter_default_fail")
 	}
 	d.add(c)

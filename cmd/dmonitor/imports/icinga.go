@@ -144,7 +144,8 @@ func (n *icinga) account(x *item) {
 	if x.kind == "ScheduledDowntime" {
 		x.get("ranges").skip() // Its checks have the notes.
 	}
-	if vars := x.get("vars"); inLibrary(x) {
+	vars := x.get("vars")
+	if inLibrary(x) {
 		vars.skip()
 	} else {
 		n.listUnused(vars, "variables that no converted command uses")
@@ -208,7 +209,8 @@ func (n *icinga) convert(c *check, m *macros) {
 	x := m.service
 	c.interval = c.seconds(x.get("check_interval"), time.Second)
 	argv, problem := m.commandLine()
-	if limit := m.command.get("timeout"); problem == "" {
+	limit := m.command.get("timeout")
+	if problem == "" {
 		problem = n.command(c, argv, cmp.Or(c.seconds(x.get("check_timeout"), time.Second), c.seconds(limit, time.Second), time.Minute))
 	}
 	if problem != "" {
@@ -216,7 +218,8 @@ func (n *icinga) convert(c *check, m *macros) {
 		return
 	}
 	m.command.get("execute").isFunction()
-	if n.commands[m.command], c.source = true, nil; x.kind == "Host" {
+	n.commands[m.command], c.source = true, nil
+	if x.kind == "Host" {
 		c.beAlive()
 	}
 	if options := m.undecidedOptions(); len(options) > 0 {
@@ -253,7 +256,8 @@ func (n *icinga) downtime(c *check, x *item) {
 	converted := len(p.when) > 0 || p.never
 	for _, times := range p.when {
 		line, ok := window(times, cmp.Or(n.Zone, "UTC"), cmp.Or(x.str("comment"), "from Icinga"))
-		if converted = converted && ok; ok {
+		converted = converted && ok
+		if ok {
 			c.windows = append(c.windows, line)
 		}
 	}
@@ -286,7 +290,8 @@ func (n *icinga) isNeverSent(x *item) bool {
 func (n *icinga) notification(c *check, x *item, isHost bool) {
 	users := x.get("users").texts()
 	for _, g := range x.get("user_groups").texts() {
-		if users = append(users, n.groups[g]...); len(n.groups[g]) == 0 {
+		users = append(users, n.groups[g]...)
+		if len(n.groups[g]) == 0 {
 			n.todo(n.file, "UserGroup "+g, "notifications name it, but the file lists no users in it; if a rule assigns them, create alert.d/ADDRESS for each")
 		}
 	}

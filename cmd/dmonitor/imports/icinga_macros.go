@@ -111,7 +111,8 @@ func (m *macros) argument(x *tree) (a argument, set bool, problem string) {
 		a.bare, a.once, a.glue = x.get("skip_key").isSet(), x.str("repeat_key") == "false", x.str("separator")
 	}
 	decided := !condition.isFunction()
-	if value.isFunction(); condition.key != "" && decided {
+	value.isFunction()
+	if condition.key != "" && decided {
 		if values, found, _ := m.expand(condition.text, 0); !found || len(values) == 0 || !(&tree{text: values[0]}).isSet() {
 			value.texts()
 			return a, false, ""
@@ -135,7 +136,8 @@ func (m *macros) argument(x *tree) (a argument, set bool, problem string) {
 		set = decided
 	default:
 		a.values, found, problem = m.expand(value.text, 0)
-		if set = found && len(a.values) > 0; !found && required && problem == "" {
+		set = found && len(a.values) > 0
+		if !found && required && problem == "" {
 			problem = fmt.Sprintf("its argument %s has no value", x.key)
 		}
 	}
@@ -147,7 +149,8 @@ func (m *macros) argument(x *tree) (a argument, set bool, problem string) {
 
 // expand replaces the macros in a text. A text that is one macro may have several values. Found is false if a macro has no value.
 func (m *macros) expand(s string, depth int) (values []string, found bool, problem string) {
-	if m.effort += len(s) + 1; depth > maxNested || m.effort > 4*maxBody {
+	m.effort += len(s) + 1
+	if depth > maxNested || m.effort > 4*maxBody {
 		return nil, false, "its macros refer to each other, or are too long"
 	}
 	if name, whole := strings.CutPrefix(s, "$"); whole && len(name) > 1 && strings.Index(name, "$") == len(name)-1 {

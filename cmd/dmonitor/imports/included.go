@@ -104,7 +104,8 @@ func (d *draft) useIncluded(c *check, s standard, args []string) bool {
 		return false
 	}
 	m := &command{tree: options, plugin: s.ours, host: options.str("H")}
-	if m.ignore("t", "v"); m.host == "" {
+	m.ignore("t", "v")
+	if m.host == "" {
 		m.host = m.str("host")
 	}
 	for _, o := range m.kids {
@@ -128,12 +129,14 @@ func (d *draft) useIncluded(c *check, s standard, args []string) bool {
 	if m.unverified {
 		d.left("check", "with --insecure, since "+d.tool+" didn't verify the certificate; remove that from args if you can")
 	}
-	if m.moveLogin(); d.useWebCheck(c, m) {
+	m.moveLogin()
+	if d.useWebCheck(c, m) {
 		return true
 	}
 	named := slices.Contains(m.args, "-I") || strings.HasPrefix(m.plugin, "http") // Its name is that of the web site, not just a way to find it.
 	c.address = m.host == cmp.Or(c.host.address, c.host.name) || m.host == c.host.name && !named
-	if c.plugin, c.args = m.plugin, m.args; !c.address {
+	c.plugin, c.args = m.plugin, m.args
+	if !c.address {
 		c.args = append([]string{"-H", m.host}, c.args...)
 	}
 	d.logIn(c, m.login)
@@ -191,7 +194,8 @@ func (c *command) web() bool {
 	if path != "" && path[0] != '/' { // It asks a proxy.
 		return false
 	}
-	if c.host, c.login = cmp.Or(site, address), c.str("a"); address != c.host {
+	c.host, c.login = cmp.Or(site, address), c.str("a")
+	if address != c.host {
 		c.option("-I", address)
 	}
 	c.option("-p", port)
@@ -205,7 +209,8 @@ func (c *command) web() bool {
 		}
 		codes = append(codes, m[1])
 	}
-	if redirects := c.str("f"); len(codes) == 0 { // With -e, the other plugin follows no redirect.
+	redirects := c.str("f")
+	if len(codes) == 0 { // With -e, the other plugin follows no redirect.
 		c.option("-f", redirects)
 		c.unverified = c.unverified || !overTLS && (redirects == "follow" || strings.HasPrefix(redirects, "sticky"))
 	}
@@ -255,7 +260,8 @@ func (c *command) overTCP() bool {
 	c.usual("r", "crit") // Icinga always writes these.
 	c.usual("M", "warn", "crit")
 	overTLS := c.get("S").true() || c.has("D")
-	if c.unverified = overTLS || strings.HasSuffix(c.plugin, "s"); !c.unverified {
+	c.unverified = overTLS || strings.HasSuffix(c.plugin, "s")
+	if !c.unverified {
 		c.args = append(c.args, "--no-starttls")
 	} else if !strings.HasSuffix(c.plugin, "s") {
 		c.args = append(c.args, "--ssl")
@@ -272,7 +278,8 @@ func (c *command) tcp() bool {
 		return c.has("p") && !c.has("w") && !c.has("c")
 	}
 	send, escapes := c.str("s"), slices.IndexFunc(c.kids, func(o *tree) bool { return o.key == "E" })
-	if c.ignore("E"); escapes < 0 || escapes > slices.Index(c.kids, c.peek("s")) { // It only counts for what follows.
+	c.ignore("E")
+	if escapes < 0 || escapes > slices.Index(c.kids, c.peek("s")) { // It only counts for what follows.
 		send = strings.ReplaceAll(send, `\`, `\\`)
 	}
 	c.option("-s", send)
@@ -281,7 +288,8 @@ func (c *command) tcp() bool {
 }
 
 func (c *command) smtp() bool {
-	if c.unverified = c.has("S") || c.has("D"); !c.unverified {
+	c.unverified = c.has("S") || c.has("D")
+	if !c.unverified {
 		c.args = append(c.args, "--no-starttls")
 	} else if !c.has("S") {
 		c.args = append(c.args, "--starttls")
@@ -301,7 +309,8 @@ func (c *command) database(user, password string) bool {
 }
 
 func (c *command) ldap() bool {
-	if c.ignore("3"); c.has("P") {
+	c.ignore("3")
+	if c.has("P") {
 		c.login = c.str("D") + ":" + c.str("P")
 	}
 	switch {

@@ -13,7 +13,8 @@ func (c *command) moveLogin() {
 		if c.args[i] != "-k" {
 			continue
 		}
-		if c.login = loginIn(c.args[i+1]); c.login != "" {
+		c.login = loginIn(c.args[i+1])
+		if c.login != "" {
 			c.args = slices.Delete(c.args, i, i+2)
 		}
 	}
@@ -51,7 +52,8 @@ func (c *command) request() (r request, ok bool) {
 			i++
 			path = c.args[i]
 		default:
-			if i++; !c.addOption(&r, name, c.args[i]) {
+			i++
+			if !c.addOption(&r, name, c.args[i]) {
 				return r, false
 			}
 		}

@@ -53,7 +53,8 @@ func KumaDatabase(o Options, file string, db io.ReaderAt, length int64, log io.R
 		err = errors.Join(err, s.Rows(name, func(r sqlite.Row) error {
 			row := &tree{}
 			for _, column := range r.Columns() {
-				if values++; values > 5*maxValues {
+				values++
+				if values > 5*maxValues {
 					return errTooMany
 				}
 				if text := r.Text(column); text != "" || column == "auth_method" || column == "timezone" { // Old versions lack these columns.
@@ -215,7 +216,8 @@ func (k *kuma) monitor(m *tree) {
 	paused := slices.ContainsFunc(chain, func(t *tree) bool { return t.get("active").isFalse() })
 	k.harmless(m)
 	c.interval = c.seconds(m.get("interval"), time.Second)
-	if c.timeout = c.seconds(m.get("timeout"), time.Second); c.timeout == 0 && isKumaWeb(m) {
+	c.timeout = c.seconds(m.get("timeout"), time.Second)
+	if c.timeout == 0 && isKumaWeb(m) {
 		c.timeout = c.interval * 8 / 10 // as Kuma does
 	}
 	c.remind = c.seconds(m.get("resend_interval"), cmp.Or(c.interval, defaultInterval))

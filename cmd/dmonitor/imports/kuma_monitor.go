@@ -56,7 +56,8 @@ func (k *kuma) harmless(m *tree) {
 	for _, tag := range m.get("tags").items() {
 		k.list("tags, which are not converted", tag.str("name"))
 	}
-	if m.get("tags").skip(); m.str("type") == "group" {
+	m.get("tags").skip()
+	if m.str("type") == "group" {
 		m.ignore("expiry_notification", "domain_expiry_notification")
 	}
 }
@@ -91,12 +92,15 @@ func (k *kuma) run(c *check, m *tree) (problem string) {
 	case kind == "dns":
 		return k.dns(c, m, name)
 	}
-	switch k.aim(c, name, kind); kind {
+	k.aim(c, name, kind)
+	switch kind {
 	case "port":
-		if k.connection(c, name, m.str("port")); upsideDown {
+		k.connection(c, name, m.str("port"))
+		if upsideDown {
 			c.args, c.tests = append(c.args, "--closed"), []string{testName("closed-" + m.str("port"))}
 		}
-		if m.usual("expected_tls_alert", "none"); !m.get("expiry_notification").true() {
+		m.usual("expected_tls_alert", "none")
+		if !m.get("expiry_notification").true() {
 			m.ignore("smtp_security")
 		}
 		m.usual("smtp_security", "nostarttls")
@@ -208,7 +212,8 @@ func (k *kuma) webLogin(c *check, m *tree, r *request) (logins []request, proble
 			if u.Scheme == "socks" {
 				u.Scheme = "socks5"
 			}
-			if p.ignore("username", "password", "user_id", "default", "created_date"); p.get("auth").true() {
+			p.ignore("username", "password", "user_id", "default", "created_date")
+			if p.get("auth").true() {
 				u.User = url.UserPassword(p.str("username"), p.str("password"))
 			}
 			r.proxy = u.String()
@@ -284,7 +289,8 @@ func (k *kuma) database(c *check, m *tree) (problem string) {
 		password = cmp.Or(m.str("radius_password"), password) // Kuma keeps it there.
 	}
 	if u.User != nil {
-		if k.logIn(c, u.User.Username()+":"+password); !overTLS && kind != "postgres" {
+		k.logIn(c, u.User.Username()+":"+password)
+		if !overTLS && kind != "postgres" {
 			c.args = append(c.args, "--cleartext") // as Kuma sent it
 		}
 	}

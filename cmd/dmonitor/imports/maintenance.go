@@ -35,7 +35,8 @@ func (d *draft) writeMaintenance(h *host) {
 	var lines []string
 	for _, c := range h.checks {
 		for _, w := range c.windows {
-			switch times, _, _ := strings.Cut(w, " # "); {
+			times, _, _ := strings.Cut(w, " # ")
+			switch {
 			case slices.Contains(lines, w):
 			case having[w] < checks:
 				d.addDifference(c.where, c.name, "its maintenance %s is not converted: _maintenance is for a whole host, and other checks of it had none then", times)

@@ -213,8 +213,10 @@ func (n *nagios) convert(c *check, host, x *tree) {
 	default:
 		problem = passive(n.tool)
 	}
-	if x.ignore(checkKeys...); off || problem != "" {
-		if x.ignore("check_command"); x != host {
+	x.ignore(checkKeys...)
+	if off || problem != "" {
+		x.ignore("check_command")
+		if x != host {
 			c.source = x
 		}
 		if off {

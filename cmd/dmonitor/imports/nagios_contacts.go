@@ -34,7 +34,8 @@ func nagiosStates(options string) states {
 
 // notifyOf adds a recipient if it is notified of any state. Hosts have no warnings.
 func (c *check) notifyOf(address string, s states, isHost bool, n notified) {
-	if s.warnings = s.warnings && !isHost; s.outages || s.warnings {
+	s.warnings = s.warnings && !isHost
+	if s.outages || s.warnings {
 		n.warnings, n.noWarnings, n.onlyWarnings = s.warnings, !s.warnings && !isHost, !s.outages
 		c.notify(address, n)
 	}
@@ -107,7 +108,8 @@ func (n *nagios) mailOf(x *tree, kind string) []string {
 		command, args := splitCommand(call)
 		m := readMailing(cmp.Or(n.commands[command], command), func(word string) string { return n.expandContact(word, x, args) })
 		n.reportMailing(m, where, name, command)
-		if to, other = append(to, m.to...), other || m.other; m.script != "" && len(m.to) == 0 { // It has the macros in its environment.
+		to, other = append(to, m.to...), other || m.other
+		if m.script != "" && len(m.to) == 0 { // It has the macros in its environment.
 			to = append(to, x.str("email"))
 		}
 	}
@@ -140,7 +142,8 @@ func (n *nagios) expandContact(word string, contact *tree, args []string) string
 		case strings.HasPrefix(name, "USER") && (name == "USER1" || strings.ContainsAny(n.Macros[name], "@/")): // The others may be passwords.
 			value, _ = n.macro(name, contact, contact, nil)
 		}
-		if room -= len(value); room < 0 {
+		room -= len(value)
+		if room < 0 {
 			return macro
 		}
 		return value

@@ -33,7 +33,8 @@ func parseObjectList(file, text string) (items []*item, err error) {
 		i       int
 	)
 	for line := range strings.SplitSeq(text, "\n") {
-		if i++; strings.Contains(line, "\x1b") {
+		i++
+		if strings.Contains(line, "\x1b") {
 			line = colors().ReplaceAllString(line, "")
 		}
 		if m := itemHead().FindStringSubmatch(line); m != nil {
@@ -61,7 +62,8 @@ func parseObjectList(file, text string) (items []*item, err error) {
 			key, value, _ := strings.Cut(body[2:], " = ")
 			t, goesOn := parseAttribute(value)
 			t.key, above[level-1].kids = key, append(above[level-1].kids, t)
-			if above, open = append(above[:level], t), nil; goesOn {
+			above, open = append(above[:level], t), nil
+			if goesOn {
 				open = t
 			}
 		case open != nil:

@@ -45,7 +45,8 @@ func newPeriod(kind, name string, days *tree, more bool) *period {
 			byTime[text] = append(byTime[text], i)
 		}
 	}
-	if p.others = days.unused(); more || len(p.others) > 0 || len(ranges) > events.MaxWindows {
+	p.others = days.unused()
+	if more || len(p.others) > 0 || len(ranges) > events.MaxWindows {
 		return p
 	}
 	p.never = len(ranges) == 0

@@ -40,7 +40,8 @@ func Prometheus(o Options, file string, data []byte, beside fs.FS) (Result, erro
 	for _, doc := range docs {
 		all.kids = append(all.kids, doc.kids...)
 	}
-	if all.join(); all.peek("scrape_configs").empty() && all.peek("scrape_config_files").empty() {
+	all.join()
+	if all.peek("scrape_configs").empty() && all.peek("scrape_config_files").empty() {
 		return Result{}, inputError(file, 0, "no scrape_configs; is it prometheus.yml?")
 	}
 	p := &prometheus{draft: newDraft(o, "Prometheus", file), beside: beside, global: all.get("global")}
@@ -84,7 +85,8 @@ func (p *prometheus) readModules() error {
 		if len(docs) == 0 || docs[0].peek("modules").empty() {
 			continue
 		}
-		if p.list("modules of blackbox_exporter from", s.Name); p.modules == nil {
+		p.list("modules of blackbox_exporter from", s.Name)
+		if p.modules == nil {
 			p.modules = map[string]*tree{}
 		}
 		for _, m := range docs[0].get("modules").fields() {
@@ -222,7 +224,8 @@ func (p *prometheus) targets(j *job, groups *tree) {
 
 func (p *prometheus) target(j *job, t *tree, labels map[string]string) {
 	c := &check{where: p.at(t), name: shownURL(t.text)}
-	if labels["__address__"] = t.text; j.problem != "" {
+	labels["__address__"] = t.text
+	if j.problem != "" {
 		j.get("relabel_configs").skip()
 		p.fail(c, "%s", j.problem)
 		return

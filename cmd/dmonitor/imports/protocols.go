@@ -25,12 +25,14 @@ const anyMessage = "checks for which any message before the timeout may have the
 // open adds the options of a session. It returns why that isn't possible.
 func (d *draft) open(c *check, s session) (problem string) {
 	if s.overTLS {
-		if c.args = append(c.args, "--tls"); s.insecure {
+		c.args = append(c.args, "--tls")
+		if s.insecure {
 			c.args = append(c.args, "--insecure")
 		}
 		c.option("--sni", s.sni)
 		for _, o := range [][2]string{{"--ca-file", s.caFile}, {"-J", s.cert}, {"-K", s.key}} {
-			if c.option(o[0], o[1]); o[1] != "" {
+			c.option(o[0], o[1])
+			if o[1] != "" {
 				d.list("files that every node needs", o[1])
 			}
 		}
@@ -47,7 +49,8 @@ func (d *draft) open(c *check, s session) (problem string) {
 	if problem = unsetIn(s.login + strings.Join(c.args, "\n")); problem != "" {
 		return problem
 	}
-	if d.logIn(c, s.login); s.login != "" && !s.overTLS {
+	d.logIn(c, s.login)
+	if s.login != "" && !s.overTLS {
 		c.args = append(c.args, "--cleartext") // as the other tool sent it
 	}
 	return ""
@@ -63,7 +66,8 @@ func (c *check) option(name, value string) {
 // grpc lets a check ask the standard health service. It returns why that isn't possible.
 func (d *draft) grpc(c *check, host, port, service string, s session) (problem string) {
 	d.aim(c, host, "grpc")
-	if c.option("--service", service); service != "" {
+	c.option("--service", service)
+	if service != "" {
 		c.tests = append(c.tests, testName("grpc-"+service))
 	}
 	c.atPort(port, map[bool]string{true: "443", false: "50051"}[s.overTLS])

@@ -155,7 +155,8 @@ func (d *draft) warningsOf(address string, checks []*check) string {
 	warned, spared := false, []string(nil)
 	for _, c := range checks {
 		n := c.to[address]
-		if warned = warned || n.warnings; n.noWarnings {
+		warned = warned || n.warnings
+		if n.noWarnings {
 			spared = append(spared, c.name)
 		}
 		if n.onlyWarnings {

@@ -61,7 +61,8 @@ func (r rule) apply(labels map[string]string) (kept bool) {
 	}
 	value := strings.Join(values, r.separator)
 	set := func(name, value string) {
-		if delete(labels, name); value != "" && len(labels) < maxLabels {
+		delete(labels, name)
+		if value != "" && len(labels) < maxLabels {
 			labels[name] = events.Cut(value, 2*events.MaxArgLen) // That is still too long for a check, so it becomes a note.
 		}
 	}

@@ -51,7 +51,8 @@ func (d *draft) secret(c *check, hint, value string) string {
 		c.differs("a file can't hold its secret, for example because that ends with a blank; change the secret, and write it into %s/%s", confdir.SecretsDir, name)
 		return name
 	}
-	if s.size += len(name) + len(value) + 1; len(s.values) == events.MaxSecrets || s.size > maxSecrets {
+	s.size += len(name) + len(value) + 1
+	if len(s.values) == events.MaxSecrets || s.size > maxSecrets {
 		d.todo(c.where, c.name, "one node can't have so many secrets; write this one into %s on another node, under the name that the check has", confdir.SecretsDir)
 		return name
 	}

@@ -30,7 +30,8 @@ func splitShell(line string) (words []string, ok bool) {
 			b.WriteString(text)
 			i += length + 1
 		case '\\':
-			if i++; i < len(line) {
+			i++
+			if i < len(line) {
 				b.WriteByte(line[i])
 			}
 		case '|', ';', '&', '<', '>', '(', ')', '`', '$', '*', '?', '{', '}':

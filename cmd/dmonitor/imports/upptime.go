@@ -34,7 +34,8 @@ func Upptime(o Options, file string, data []byte) (Result, error) {
 	}
 	u.assignees(all)
 	u.todo(file, "notifications", "Upptime has them in the secrets of its repository, so nobody is notified yet; create files in alert.d")
-	if all.get("notifications").skip(); all.has("status-website") {
+	all.get("notifications").skip()
+	if all.has("status-website") {
 		all.get("status-website").skip()
 		u.left("status page", "not converted; see docs/guides/status-pages.md")
 	}

@@ -31,7 +31,8 @@ func (u *upptime) run(c *check, s *tree) (problem string) {
 		u.aim(c, host, "cert", "-w", "7", "-c", "7", "--insecure")
 		c.atPort(port, "443")
 	case kind == "tcp-ping":
-		if u.connection(c, host, cmp.Or(port, "80")); remote {
+		u.connection(c, host, cmp.Or(port, "80"))
+		if remote {
 			u.aim(c, host, "ping")
 		}
 		if net.ParseIP(host) == nil {
@@ -81,7 +82,8 @@ func (u *upptime) web(c *check, s *tree, address string, slow time.Duration, rem
 		return problem
 	}
 	both, peer, name := s.get("__dangerous__insecure").true(), s.get("__dangerous__disable_verify_peer").true(), s.get("__dangerous__disable_verify_host").true()
-	if r.insecure = both || peer || name; !both && peer != name {
+	r.insecure = both || peer || name
+	if !both && peer != name {
 		c.differs("Upptime verified either the certificate or its name; dmonitor verifies neither")
 	}
 	c.timeout = cmp.Or(c.seconds(s.get("requestTimeout"), time.Second), time.Minute)
@@ -108,7 +110,8 @@ func upptimeHeaders(lines *tree, r *request) (problem string) {
 			problem = cmp.Or(problem, unsetIn(line.text))
 		}
 	}
-	if r.usualHeader("Accept", "*/*"); r.body != "" {
+	r.usualHeader("Accept", "*/*")
+	if r.body != "" {
 		r.usualHeader("Content-Type", "application/x-www-form-urlencoded")
 	}
 	return problem
@@ -119,7 +122,8 @@ func upptimeWants(c *check, s *tree, r *request, slow time.Duration) {
 	for _, key := range []string{"down", "down_if_text_missing", "degraded", "degraded_if_text_missing"} {
 		if text := s.str("__dangerous__body_" + key); text != "" {
 			w := wantText(text, strings.HasSuffix(key, "missing"))
-			if w.warn = strings.HasPrefix(key, "degraded"); w.warn || hasVariable(text) {
+			w.warn = strings.HasPrefix(key, "degraded")
+			if w.warn || hasVariable(text) {
 				w.args = nil
 			}
 			r.wants = append(r.wants, w)

@@ -31,7 +31,8 @@ func (d *draft) refused(c *check) (problem string) {
 		if strings.Contains(a, "\x00") || !utf8.ValidString(a) {
 			return "one of its arguments is no text"
 		}
-		if size += len(a); len(a) > events.MaxArgLen || size > confdir.MaxFile/4 {
+		size += len(a)
+		if len(a) > events.MaxArgLen || size > confdir.MaxFile/4 {
 			return "its arguments are too long; write a script plugins/check_NAME that contains them"
 		}
 	}

@@ -47,7 +47,8 @@ func (d *draft) setVariables(t *tree) {
 		if !ok {
 			return marked
 		}
-		if d.list(title, name); secretName().MatchString(name) {
+		d.list(title, name)
+		if secretName().MatchString(name) {
 			d.secrets.outside[value] = name
 		}
 		return value

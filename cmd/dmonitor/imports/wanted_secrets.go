@@ -35,7 +35,8 @@ func (f *webFile) condition(text string) string {
 		if !ok {
 			return written
 		}
-		if f.check.secret = f.check.secret || isNumber(value); f.hide(value) != value {
+		f.check.secret = f.check.secret || isNumber(value)
+		if f.hide(value) != value {
 			return quoteJSON(f.variables(value, false))
 		}
 		return quoteJSON(f.placeholder("answer", value))

@@ -56,7 +56,8 @@ func (d *draft) webCheck(c *check, origin *url.URL, steps []request) error {
 		rest = strings.TrimSuffix(f.path(path)+"?"+f.form(query), "?")
 		switch {
 		case len(steps) == 1:
-			if f.line("", "url", u.String()+rest); method != "GET" || r.body != "" {
+			f.line("", "url", u.String()+rest)
+			if method != "GET" || r.body != "" {
 				f.line("", "method", method)
 			}
 		case link != "":
@@ -71,7 +72,8 @@ func (d *draft) webCheck(c *check, origin *url.URL, steps []request) error {
 		}
 		f.request(indent, r)
 		if written := f.text.String()[before:]; secretUse().MatchString(written) || len(steps) > 1 && strings.Contains(written, "{{") {
-			if f.cleartext = f.cleartext || u.Scheme == "http"; r.redirects > 0 {
+			f.cleartext = f.cleartext || u.Scheme == "http"
+			if r.redirects > 0 {
 				d.list("hosts that get a secret, so a redirect to another host or port is the answer (if there is one, write its target in url)", u.Host)
 			}
 		}
@@ -109,7 +111,8 @@ func (f *webFile) request(indent string, r request) {
 	var headers [][2]string
 	for _, h := range r.headers {
 		value := f.variables(h[1], secretName().MatchString(h[0]))
-		if scheme := authScheme().FindString(value); isSecretHeader(h) && value != "" && !strings.Contains(value, "{{") {
+		scheme := authScheme().FindString(value)
+		if isSecretHeader(h) && value != "" && !strings.Contains(value, "{{") {
 			value = scheme + f.placeholder(h[0], value[len(scheme):])
 		}
 		headers = append(headers, [2]string{h[0], value})
@@ -290,7 +293,8 @@ func oauth(r *request, tokenURL, id, secret string, inBody bool, more url.Values
 		client: r.client, url: tokenURL, method: "POST", body: more.Encode(), redirects: usualRedirects,
 		captures: [][2]string{{"access_token", "$.access_token"}},
 	}
-	if login.login = id + ":" + secret; inBody {
+	login.login = id + ":" + secret
+	if inBody {
 		login.login, login.body = "", login.body+"&client_id="+url.QueryEscape(id)+"&client_secret="+url.QueryEscape(secret)
 	}
 	r.usualHeader("Authorization", "Bearer {{access_token}}")

@@ -93,7 +93,8 @@ func tooMuch(tokens token.Tokens) (line int, err error) {
 				column, keys = 2*tokens[i-1].Position.Column, 1
 			}
 			if i+1 < len(tokens) && lacksValue(column, t, tokens[i+1]) {
-				if empty++; empty > 2*maxKeys { // The parser moves the rest of the file for each.
+				empty++
+				if empty > 2*maxKeys { // The parser moves the rest of the file for each.
 					return line, fmt.Errorf("too large: more than %d settings without a value", 2*maxKeys)
 				}
 			}
@@ -106,7 +107,8 @@ func tooMuch(tokens token.Tokens) (line int, err error) {
 			if len(blocks) == 0 || blocks[len(blocks)-1].column < column {
 				blocks = append(blocks, block{column: column})
 			}
-			if blocks[len(blocks)-1].keys += keys; blocks[len(blocks)-1].keys > maxKeys {
+			blocks[len(blocks)-1].keys += keys
+			if blocks[len(blocks)-1].keys > maxKeys {
 				return line, fmt.Errorf("too large: more than %d keys in one place", maxKeys)
 			}
 		}
@@ -129,7 +131,8 @@ func lacksValue(column int, t, next *token.Token) bool {
 
 func (r *treeReader) read(n ast.Node) *tree {
 	t := &tree{file: r.file}
-	if r.values++; r.values > maxValues {
+	r.values++
+	if r.values > maxValues {
 		r.err = errTooMany
 	}
 	if n == nil || r.err != nil {
@@ -200,7 +203,8 @@ func (r *treeReader) fields(t *tree, pairs ...*ast.MappingValueNode) {
 		}
 		switch key := kv.Key.(type) {
 		case *ast.MergeKeyNode:
-			if merged = append(merged, value); value.list {
+			merged = append(merged, value)
+			if value.list {
 				merged = append(merged[:len(merged)-1], value.kids...)
 			}
 			continue

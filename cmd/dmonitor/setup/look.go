@@ -57,7 +57,8 @@ func (s *Setup) look(ctx context.Context, machines []*machine) error {
 			if r.sudo, err = s.o.Ask("Password for sudo on " + r.Target + ":"); err != nil {
 				return err
 			}
-			if r.err = r.trySudo(ctx); r.err == nil {
+			r.err = r.trySudo(ctx)
+			if r.err == nil {
 				try(r)
 			}
 		}

@@ -58,7 +58,8 @@ func (s *Setup) reach(ctx context.Context, paths []plan.Path) error {
 	from := map[*plan.Place][]*plan.Path{}
 	var machines []*plan.Place
 	for i, p := range paths {
-		if from[p.From] = append(from[p.From], &paths[i]); len(from[p.From]) == 1 {
+		from[p.From] = append(from[p.From], &paths[i])
+		if len(from[p.From]) == 1 {
 			machines = append(machines, p.From)
 		}
 	}

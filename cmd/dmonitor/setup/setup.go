@@ -106,7 +106,8 @@ func checkMail(o Options) (plan.Mail, error) {
 	if _, has := u.User.Password(); has {
 		return want, errors.New("--smtp has a password, which others can read in the list of processes. Leave it out: setup asks for it, or reads --smtp-password-file")
 	}
-	if want.Login = u.User != nil; want.Password && !want.Login {
+	want.Login = u.User != nil
+	if want.Password && !want.Login {
 		return want, errors.New("--smtp names no user for the password; write smtp://USER@HOST:587")
 	}
 	_, problems := confdir.ReadCluster(fstest.MapFS{confdir.ClusterFile: {Data: []byte(withMail("", want))}})

@@ -33,7 +33,8 @@ func (s *Setup) Prepare(p *plan.Plan) (err error) {
 	if s.o.Ask != nil {
 		s.o.Password, err = s.o.Ask("Password for " + s.o.SMTP + ":")
 	}
-	if s.want.Mail.Password = s.o.Password != ""; err == nil && !s.want.Mail.Password {
+	s.want.Mail.Password = s.o.Password != ""
+	if err == nil && !s.want.Mail.Password {
 		return plan.Refusal{Why: "the mail server needs a password; nothing was changed", Remedy: "add --smtp-password-file FILE; with - it reads the standard input"}
 	}
 	return err

@@ -33,7 +33,8 @@ func notesOnFlaws(ask Ask, s confdir.Snapshot, m *mergedFolder, e *proc.Env, ins
 	if m != nil {
 		if catalog = m.next; m.live && needsOthers(catalog, names, sites) {
 			known := knownNodes(ask)
-			if sites = max(sites, len(known)); names != nil {
+			sites = max(sites, len(known))
+			if names != nil {
 				names = slices.Compact(slices.Sorted(slices.Values(append(names, known...))))
 			}
 		}

@@ -21,7 +21,8 @@ func runHostPrograms(ctx context.Context, dir string, e *proc.Env) confdir.Progr
 // notesOnPrograms lists the programs that weren't run, so that the hosts of their groups aren't known.
 func notesOnPrograms(s confdir.Snapshot) (notes []string) {
 	for _, g := range s.Groups {
-		if file := path.Join(confdir.GroupsDir, g.Name, g.Source); g.Runs && !g.Known {
+		file := path.Join(confdir.GroupsDir, g.Name, g.Source)
+		if g.Runs && !g.Known {
 			notes = append(notes, fmt.Sprintf("%s: without the list of this program, the hosts of the group %s don't count here", file, g.Name))
 		}
 	}

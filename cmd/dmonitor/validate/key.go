@@ -33,7 +33,8 @@ func checkKey(e *proc.Env, who machine.User, nodes []string, own bool) (problem 
 		return nil, "not checked: " + err.Error()
 	case err != nil:
 		p := keyProblem(path, err)
-		if p.File = proc.KeyFile; named {
+		p.File = proc.KeyFile
+		if named {
 			p.File = path
 		}
 		return p, ""

@@ -15,7 +15,8 @@ func HTML(text string) string {
 	var out strings.Builder
 	for {
 		before, rest, found := strings.Cut(text, scheme)
-		if out.WriteString(html.EscapeString(before)); !found {
+		out.WriteString(html.EscapeString(before))
+		if !found {
 			return out.String()
 		}
 		address := scheme + addressIn(rest)

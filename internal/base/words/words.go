@@ -25,7 +25,8 @@ func (w Words) Say(k Key, values ...string) string {
 	}
 	pairs := make([]string, len(values))
 	for i, v := range values {
-		if pairs[i] = v; i%2 == 0 {
+		pairs[i] = v
+		if i%2 == 0 {
 			pairs[i] = "{" + v + "}"
 		}
 	}

@@ -85,7 +85,8 @@ func (d *Desk) doFor(ctx context.Context, operator string, q request) (a answer,
 	if err != nil {
 		return a, err
 	}
-	switch who := access.OfCredentials(events.Merge(sources), operator); {
+	who := access.OfCredentials(events.Merge(sources), operator)
+	switch {
 	case q.Raise != nil:
 		a.Raised, err = d.Raise(ctx, who, *q.Raise)
 	case q.Close != nil:

@@ -57,7 +57,8 @@ const (
 
 // wants reports whether the content of a file or folder is needed. If not, it notes the name.
 func (c *collector) wants(name string, isDir bool) (bool, error) {
-	if c.entries++; c.entries > mostEntries {
+	c.entries++
+	if c.entries > mostEntries {
 		return false, errEntries
 	}
 	top, _, _ := strings.Cut(name, "/")

@@ -77,7 +77,8 @@ func (c *collector) entry(h *tar.Header, content io.Reader, seen paths) error {
 	if h.Name == "./" {
 		name = "."
 	}
-	switch shown := events.Excerpt(h.Name); {
+	shown := events.Excerpt(h.Name)
+	switch {
 	case len(name) > mostPath || strings.Count(name, "/") >= mostNames:
 		return fmt.Errorf("the path %q is too long", shown)
 	case !fs.ValidPath(name) || name == "." && !isDir:

@@ -143,7 +143,8 @@ func (e *Editor) Put(ctx context.Context, r Request, text string) (Outcome, erro
 		}
 		c.Text, c.Definition, c.Deleted = text, def, false
 		if r.Paused != nil {
-			if also := e.pause(c, r.Who, *r.Paused); action == "" {
+			also := e.pause(c, r.Who, *r.Paused)
+			if action == "" {
 				action = also
 			} else {
 				detail = strings.Trim(detail+", "+also, ", ")

@@ -164,7 +164,8 @@ func (b *lines) list(key string, words []string) {
 func (b *lines) headers(text string) {
 	head := "headers:\n"
 	for line := range strings.Lines(text) {
-		if name, value, _ := strings.Cut(line, ":"); strings.TrimSpace(line) != "" {
+		name, value, _ := strings.Cut(line, ":")
+		if strings.TrimSpace(line) != "" {
 			b.WriteString(head + "  " + Scalar(strings.TrimSpace(name)) + ": " + Scalar(strings.TrimSpace(value)) + "\n")
 			head = ""
 		}

@@ -33,7 +33,8 @@ func FormOf(c events.Check, text string) Form {
 	case f.Expect != "":
 		f.Kind = KindHeartbeat
 	default:
-		if f.Plugin = parsed.Plugin; len(parsed.Args) == 2 {
+		f.Plugin = parsed.Plugin
+		if len(parsed.Args) == 2 {
 			f.Port = parsed.Args[1]
 		}
 	}

@@ -50,14 +50,16 @@ func (e *Editor) Run(ctx context.Context) error {
 			}
 			attempt, stop := context.WithTimeout(run, publishWait)
 			err := errors.Join(e.publish(attempt))
-			if wait = retryAfter; err == nil {
+			wait = retryAfter
+			if err == nil {
 				wait, worked = compareEvery, time.Now()
 			}
 			e.report(attempt, err, time.Since(worked))
 			stop()
 		}
 	})
-	if err := group.Wait(); ctx.Err() == nil {
+	err := group.Wait()
+	if ctx.Err() == nil {
 		return err
 	}
 	return nil
@@ -184,8 +186,10 @@ func isPublished(want events.Contribution, cat events.Catalog) bool {
 	}
 	wanted, has := events.Merge([]events.Contribution{want}), 0
 	for c, d := range cat.Checks {
-		if w := wanted.Checks[c]; d.Stored() {
-			if has++; !d.Equal(&w) {
+		w := wanted.Checks[c]
+		if d.Stored() {
+			has++
+			if !d.Equal(&w) {
 				return false
 			}
 		}

@@ -116,7 +116,8 @@ func (e *Editor) present(ctx context.Context) ([]events.Presence, error) {
 	sub, err := bus.Subscribe(e.o.Bus, events.AllPresence, func(p events.Presence) {
 		mu.Lock()
 		defer mu.Unlock()
-		if seen[p.Node] = p; p.Leaving {
+		seen[p.Node] = p
+		if p.Leaving {
 			delete(seen, p.Node)
 		}
 	})

@@ -160,7 +160,8 @@ func (v *vetting) voters() {
 	before := len(v.problems)
 	var names, sites []string
 	for node, site := range v.sites {
-		if names = append(names, node); v.LooksFrom(node) && !slices.Contains(sites, site) {
+		names = append(names, node)
+		if v.LooksFrom(node) && !slices.Contains(sites, site) {
 			sites = append(sites, site)
 		}
 	}

@@ -84,7 +84,8 @@ func (d *Desk) keep(p store.StoredPage) {
 func (d *Desk) readRecords(ctx context.Context) error {
 	all, err := d.store.Pages(ctx, d.read)
 	for _, p := range all {
-		if d.read = p.Seq; p.Seq > d.seqs[p.Name] {
+		d.read = p.Seq
+		if p.Seq > d.seqs[p.Name] {
 			d.keep(p)
 		}
 	}

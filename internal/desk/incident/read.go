@@ -54,7 +54,8 @@ func (d *Desk) readFormat3(ctx context.Context) error {
 	}
 	all := map[string][]customer.Departure{}
 	for _, one := range stored {
-		if all[one.Outage] = append(all[one.Outage], one); d.last.Departures[one.Outage] == nil {
+		all[one.Outage] = append(all[one.Outage], one)
+		if d.last.Departures[one.Outage] == nil {
 			d.outages.again()
 		}
 	}
@@ -135,11 +136,13 @@ func (d *Desk) AddStates(ctx context.Context, f *customer.Facts) (committed bool
 	for _, l := range answer.Listed {
 		for _, test := range l.Tests {
 			c := events.Check{Host: l.Host, Test: test}
-			switch states[c] = l.State; {
+			states[c] = l.State
+			switch {
 			case l.State == events.StateDown && !open[c] && Shows(f.Catalog, c): // This node's copy of the log is behind.
 				committed = false
 			case l.State == events.StateSuspected && asked < mostSuspected && Shows(f.Catalog, c):
-				if asked++; d.undecided(ctx, c) {
+				asked++
+				if d.undecided(ctx, c) {
 					states[c] = events.StateBlind
 				}
 			}

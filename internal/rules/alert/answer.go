@@ -63,7 +63,8 @@ func (b *Book) refusedOf(group string) (members []string) {
 func (e *entry) now(group string) State {
 	s := State{Group: group, Member: e.member, Latest: e.view.Latest, Open: e.open()}
 	s.Fired = s.Open || slices.ContainsFunc(e.view.Marks, func(m Mark) bool { return m.Action == Fire }) || !e.lastEvent().IsZero()
-	if last := e.state.last; e.state.on() {
+	last := e.state.last
+	if e.state.on() {
 		s.Host, s.Warning, s.Expire, s.Alert = e.view.check(last).Host, last.Warning, last.Expire, e.view.text(last)
 		return s
 	}

@@ -54,7 +54,8 @@ func (b *Book) Oldest(format int) { b.oldest = format }
 
 // Configure sets the files in inbound.d and alert.d.
 func (b *Book) Configure(c events.Catalog) {
-	if b.catalog = (events.Catalog{Inbound: c.Inbound, Recipients: c.Recipients}); c.Inbound == nil {
+	b.catalog = (events.Catalog{Inbound: c.Inbound, Recipients: c.Recipients})
+	if c.Inbound == nil {
 		b.catalog.Inbound = map[string]events.Inbound{}
 	}
 }
@@ -72,7 +73,8 @@ func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Reco
 			e.heard.last = now
 		}
 		e.view, changed[record.ID] = e.view.merged(record), true
-		if b.touch(e, b.leads(m.Node), now); hurry && e.unsaved() {
+		b.touch(e, b.leads(m.Node), now)
+		if hurry && e.unsaved() {
 			b.plan(e, now, now)
 		}
 		if e.state.waiting.Waited.Equal(m.At) {
@@ -163,7 +165,8 @@ func (b *Book) learn(s slot, sender string, a *events.Alert, now time.Time) {
 	}
 	if e := b.entry(id); s.seq > e.slot(s.check, s.warning).seq {
 		e.proven = false
-		if e.put(s); a != nil && e.view.Sender == "" { // Its record is lost, or hasn't been read yet.
+		e.put(s)
+		if a != nil && e.view.Sender == "" { // Its record is lost, or hasn't been read yet.
 			e.view.Sender, e.view.Manual = sender, a.Manual
 		}
 		b.touch(e, false, now)

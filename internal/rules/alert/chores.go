@@ -43,7 +43,8 @@ func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommit
 			changed = append(changed, id)
 		case e.working || b.waiting[id] != nil:
 		case e.open():
-			if e.chore = b.chore(e, majority, now); e.chore != nil {
+			e.chore = b.chore(e, majority, now)
+			if e.chore != nil {
 				changed = append(changed, id)
 			}
 		case now.Sub(moment.Later(e.view.Latest, e.lastEvent())) > Memory && !slices.ContainsFunc(e.slots, func(s slot) bool { return s.open }):
@@ -58,7 +59,8 @@ func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommit
 	}
 	longest := func(x, y *entry) int { return cmp.Or(x.due.Compare(y.due), cmp.Compare(x.view.ID, y.view.ID)) }
 	for _, e := range slices.SortedFunc(maps.Values(b.waiting), longest) {
-		if b.plan(e, e.due, now); !e.late(now) || now.Sub(e.announced) < announceEvery {
+		b.plan(e, e.due, now)
+		if !e.late(now) || now.Sub(e.announced) < announceEvery {
 			continue
 		}
 		if o := e.lastPending(b.node, now); o != nil && o.Event != events.Removed {

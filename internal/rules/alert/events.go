@@ -16,7 +16,8 @@ func (r *Record) text(m Mark) *events.Alert {
 	if r.Alert != nil {
 		a = *r.Alert
 	}
-	if a.Severity = m.Severity; m.More > 0 {
+	a.Severity = m.Severity
+	if m.More > 0 {
 		a.Title = fmt.Sprintf("At least %s from %s", events.Count(m.More, "more "+kind(m.Warning)), r.Sender)
 	}
 	return &a

@@ -124,7 +124,8 @@ func (b *Book) Next(now time.Time) (Job, bool) {
 
 func (e *entry) job(by string, now time.Time) (Job, bool) {
 	if e.unsaved() {
-		if saved := *e; e.proven { // Repetitions that never pause must not keep the events waiting.
+		saved := *e
+		if e.proven { // Repetitions that never pause must not keep the events waiting.
 			saved.view, saved.state = e.stored, judge(e.stored.Marks)
 			if job, ok := saved.event(false, by, now); ok {
 				return job, true
@@ -174,7 +175,8 @@ func (b *Book) finish(job Job, won bool, now time.Time) {
 	default:
 		e.view = e.view.merged(Record{Acked: job.Remark.Time})
 	}
-	if e.working, e.due = false, (time.Time{}); won {
+	e.working, e.due = false, (time.Time{})
+	if won {
 		e.tries = 0
 	} else {
 		e.tries++

@@ -90,7 +90,8 @@ func (b *Book) count(e *entry, began, now time.Time) {
 	if e.counted != nil {
 		e.counted.open--
 	}
-	if e.counted = nil; e.open() && e.view.ID != s.overflowID {
+	e.counted = nil
+	if e.open() && e.view.ID != s.overflowID {
 		e.counted = s
 		s.open++
 	}
@@ -157,7 +158,10 @@ func (b *Book) tendSource(s *source, now time.Time) {
 	if e := b.entries[s.overflowID]; e != nil && e.state.on() {
 		b.widen(e, now)
 		b.tendOverflow(s, e, now)
-	} else if s.beyond = nil; s.known == 0 && len(s.queue) == 0 {
-		delete(b.sources, s.lane)
+	} else {
+		s.beyond = nil
+		if s.known == 0 && len(s.queue) == 0 {
+			delete(b.sources, s.lane)
+		}
 	}
 }

@@ -39,7 +39,8 @@ type refusal struct {
 
 // refuse counts a firing, and reports whether it is a new one.
 func (b *Book) refuse(s *source, r *Report) (news bool) {
-	if b.refused++; s.beyond == nil {
+	b.refused++
+	if s.beyond == nil {
 		e := b.entries[s.overflowID]
 		s.beyond = &beyond{ids: map[string]bool{}, members: map[string]map[string]bool{}, whole: e == nil || !e.state.on()}
 	}
@@ -205,7 +206,8 @@ func (b *Book) tendOverflow(s *source, e *entry, now time.Time) {
 	case o.firing > 0:
 		m.Reason = fmt.Sprintf("there is room again, but %s never got through; look at the sender", events.Count(o.firing, kind(s.warning)))
 	default:
-		if m.Reason = "each of them is resolved, or is shown now"; len(o.ids) == 0 {
+		m.Reason = "each of them is resolved, or is shown now"
+		if len(o.ids) == 0 {
 			wait = allClear
 		}
 	}

@@ -137,7 +137,8 @@ func (e *entry) pay() {
 
 // chargeShare counts an event against the share of its entry, if this arbiter has looked that up.
 func (e *entry) chargeShare() {
-	if s := e.owner; e.share != nil {
+	s := e.owner
+	if e.share != nil {
 		k := s.join(*e.share)
 		s.shares[k] = min(s.shares[k]+1, 2*s.part())
 	}

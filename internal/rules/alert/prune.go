@@ -66,14 +66,16 @@ func (h *History) story(outage string, m Message) *story {
 // Event adds an event of an alert.
 func (h *History) Event(o *events.Outage, m Message) {
 	s := h.story(o.Outage, m)
-	if s.open = o.Event == events.Opened; o.Alert != nil && !o.Alert.Manual {
+	s.open = o.Event == events.Opened
+	if o.Alert != nil && !o.Alert.Manual {
 		s.source = o.ReportedBy
 	}
 }
 
 // Remark adds a remark about an alert.
 func (h *History) Remark(r *events.Remark, m Message) {
-	if s := h.story(r.Outage, m); r.Kind == events.Reminded {
+	s := h.story(r.Outage, m)
+	if r.Kind == events.Reminded {
 		s.reminders, s.about[r.ID] = append(s.reminders, r.ID), append(s.about[r.ID], m)
 	}
 }
@@ -146,7 +148,8 @@ func (l load) fullness(shares map[string]Share) (most float64) {
 func (h *History) Excess(shares map[string]Share, now time.Time) (remove []Message, full []string) {
 	total, loads, parts := load{}, map[string]load{}, map[string][]part{}
 	for _, s := range h.outages {
-		if s.source = cmp.Or(s.source, people); loads[s.source] == nil {
+		s.source = cmp.Or(s.source, people)
+		if loads[s.source] == nil {
 			loads[s.source] = load{}
 		}
 		for _, p := range s.parts() {
@@ -167,7 +170,8 @@ func (h *History) Excess(shares map[string]Share, now time.Time) (remove []Messa
 	for total.fullness(shares) > 1 {
 		most := slices.MaxFunc(sources, func(a, b string) int { return cmp.Compare(loads[a].fullness(shares), loads[b].fullness(shares)) })
 		p := parts[most][0]
-		if total.add(p, -1); now.Sub(p.newest) < keepAtLeast { // It goes later, and the other sources don't pay for that.
+		total.add(p, -1)
+		if now.Sub(p.newest) < keepAtLeast { // It goes later, and the other sources don't pay for that.
 			full = append(full, most)
 		} else {
 			remove = append(remove, p.messages...)

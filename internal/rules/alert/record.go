@@ -77,11 +77,13 @@ func (r *Report) record() Record {
 	switch r.Action {
 	case Fire:
 		m.Said, m.Check, m.Warning, m.Severity, m.Expire = r.Starts, CheckOf(*r), r.Warning, r.Alert.Severity, r.Expire
-		if record.Alert, record.Worded = new(r.Alert), m.At; r.Alert.Manual {
+		record.Alert, record.Worded = new(r.Alert), m.At
+		if r.Alert.Manual {
 			m.Expire = 0
 		}
 	case Resolve:
-		if m.Said = r.Ends; !r.Starts.IsZero() { // It ends the firing that it names, also one that took no time.
+		m.Said = r.Ends
+		if !r.Starts.IsZero() { // It ends the firing that it names, also one that took no time.
 			m.Said = moment.Later(r.Ends, r.Starts.Add(1))
 		}
 		if r.format >= exactFormat { // An older node would make another event of it.
@@ -91,7 +93,8 @@ func (r *Report) record() Record {
 		m.By = r.By
 	case Close, expire:
 		record.Sender, record.Manual = "", false
-		if m.Reason = "closed by " + cmp.Or(r.By, r.Sender, "a person"); r.Reason != "" {
+		m.Reason = "closed by " + cmp.Or(r.By, r.Sender, "a person")
+		if r.Reason != "" {
 			m.Reason += ": " + r.Reason
 		}
 	}

@@ -82,7 +82,8 @@ func revisited(hops []events.Hop, times int) (routers []netip.Addr) {
 	visits := map[netip.Addr]int{}
 	for i, h := range hops {
 		if h.Address.IsValid() && (i == 0 || h.Address != hops[i-1].Address) {
-			if visits[h.Address]++; visits[h.Address] == times {
+			visits[h.Address]++
+			if visits[h.Address] == times {
 				routers = append(routers, h.Address)
 			}
 		}

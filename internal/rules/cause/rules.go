@@ -230,7 +230,8 @@ func tracesEndEarly(f *facts) string {
 	// Routers limit how often they answer, so one that is silent once proves nothing.
 	early, proof := f.pathsThat(func(p path) bool { return p.reach == short }), 0
 	for _, p := range early {
-		if proof += p.missing; p.End != events.TraceSilent {
+		proof += p.missing
+		if p.End != events.TraceSilent {
 			proof += 2
 		}
 	}
@@ -299,7 +300,8 @@ func handshakeFails(f *facts) string {
 	if !f.nowhere() || !f.failIn(events.PhaseTLS) {
 		return ""
 	}
-	switch first := f.failing[0]; f.fault() {
+	first := f.failing[0]
+	switch f.fault() {
 	case events.FaultExpired:
 		at := first.Probe.Expired
 		if at.After(first.Time) {

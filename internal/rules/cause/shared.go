@@ -44,7 +44,8 @@ func (c *Crowds) Place(check events.Check, began time.Time, found Finding) *even
 	var shared *events.Shared
 	for i, address := range []netip.Addr{found.Address, found.Router} {
 		if in := places[i]; in != nil && (in.address != address && address.IsValid() || !in.fits(began)) {
-			if in.hosts[check.Host]--; in.hosts[check.Host] == 0 {
+			in.hosts[check.Host]--
+			if in.hosts[check.Host] == 0 {
 				delete(in.hosts, check.Host)
 			}
 			c.leave(check, in)
@@ -78,7 +79,8 @@ func (c *Crowds) join(check events.Check, key crowdKey, began time.Time) *crowd 
 		c.all[key] = append(c.all[key], in)
 	}
 	in.first, in.last, in.open[check] = moment.Earlier(in.first, began), moment.Later(in.last, began), true
-	if in.hosts[check.Host]++; in.hosts[check.Host] == 1 && len(in.hosts) > 1 {
+	in.hosts[check.Host]++
+	if in.hosts[check.Host] == 1 && len(in.hosts) > 1 {
 		c.grown[in] = true
 	}
 	return in
@@ -89,11 +91,13 @@ func (c *crowd) fits(began time.Time) bool {
 }
 
 func (c *Crowds) leave(check events.Check, in *crowd) {
-	if delete(in.open, check); len(in.open) > 0 {
+	delete(in.open, check)
+	if len(in.open) > 0 {
 		return
 	}
 	delete(c.grown, in)
-	if c.all[in.crowdKey] = slices.DeleteFunc(c.all[in.crowdKey], func(other *crowd) bool { return other == in }); len(c.all[in.crowdKey]) == 0 {
+	c.all[in.crowdKey] = slices.DeleteFunc(c.all[in.crowdKey], func(other *crowd) bool { return other == in })
+	if len(c.all[in.crowdKey]) == 0 {
 		delete(c.all, in.crowdKey)
 	}
 }
@@ -105,7 +109,8 @@ func (c *Crowds) End(check events.Check) {
 			c.leave(check, in)
 		}
 	}
-	if delete(c.places, check); len(c.places) == 0 {
+	delete(c.places, check)
+	if len(c.places) == 0 {
 		*c = Crowds{} // Maps don't shrink.
 	}
 }

@@ -63,7 +63,8 @@ func OfKind(before, after events.Catalog, kind Kind, now time.Time) []Edit {
 	all := edits(kind, was, is)
 	for i := range all {
 		e := &all[i]
-		if e.Before, e.After = was[e.File], is[e.File]; i < mostOfKind {
+		e.Before, e.After = was[e.File], is[e.File]
+		if i < mostOfKind {
 			e.Effects = k.effects(pair{&before, &after, now}, cmp.Or(e.After.name, e.Before.name), e.Action)
 		}
 		e.File = cmp.Or(e.After.Path, e.Before.Path)

@@ -69,7 +69,8 @@ func (e Edit) Detail() string {
 	if len(e.Settings) > 0 && !e.explained() {
 		settings := make([]string, len(e.Settings))
 		for i, s := range e.Settings {
-			if settings[i] = events.Cut(s, mostSetting); settings[i] != s {
+			settings[i] = events.Cut(s, mostSetting)
+			if settings[i] != s {
 				settings[i] += "..."
 			}
 		}

@@ -175,7 +175,8 @@ func (m *maker) revise(w, now *work) {
 		m.note(w, Begun, w.From)
 	}
 	edited := func(n named) bool { c := m.component(n.ID); return c != nil && c.edited }
-	switch w.Adrift = now == nil && w.has(Begun) && (w.Adrift || slices.ContainsFunc(w.Components, edited)); {
+	w.Adrift = now == nil && w.has(Begun) && (w.Adrift || slices.ContainsFunc(w.Components, edited))
+	switch {
 	case now != nil || w.Adrift && w.Until.After(m.now):
 	case w.has(Begun):
 		w.Until = moment.Later(w.From, moment.Earlier(w.Until, m.now))

@@ -148,7 +148,8 @@ func (m *maker) mean(c *tracked, meaning string) {
 		return
 	}
 	var from time.Time
-	if c.Meaning = meaning; !m.first {
+	c.Meaning = meaning
+	if !m.first {
 		c.Since, c.edited = moment.Later(c.Since, m.now), true
 	}
 	if len(c.Members) > 0 {

@@ -133,7 +133,8 @@ func (m *maker) clipped(s *events.Summary, in interval) *events.Summary {
 	for _, d := range s.AllDowntimes() {
 		all := interval{d.From, d.Until}
 		i := all.within(in)
-		if up, upInside = up-all.length(), upInside-i.length(); !i.empty() {
+		up, upInside = up-all.length(), upInside-i.length()
+		if !i.empty() {
 			d = events.Downtime{From: i.from, Until: i.until, Down: share(d.Down, i.length(), all.length()), Silenced: share(d.Silenced, i.length(), all.length())}
 			out.Down, out.Silenced, out.Downtimes = out.Down+d.Down, out.Silenced+d.Silenced, append(out.Downtimes, d)
 		}

@@ -110,7 +110,8 @@ func (m *maker) shown(s *story, measured map[string]State) Incident {
 		i.Entries = append(i.Entries, one)
 	}
 	slices.Reverse(i.Entries)
-	switch i.Title = cmp.Or(i.Title, s.Title); {
+	i.Title = cmp.Or(i.Title, s.Title)
+	switch {
 	case !s.open():
 		i.Stage = Resolved
 	case !s.Held && !i.Down:

@@ -40,7 +40,8 @@ func (m *maker) spans(c *tracked) (all []span) {
 				i.from = moment.Later(i.from, one.From)
 			}
 		}
-		if i.from = moment.Later(i.from, c.Added); !i.empty() {
+		i.from = moment.Later(i.from, c.Added)
+		if !i.empty() {
 			all = append(all, span{i, moment.Later(shown, c.Since), o})
 		}
 	}

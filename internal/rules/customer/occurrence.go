@@ -43,7 +43,8 @@ func (f *Facts) calendar(now time.Time) *calendar {
 // of returns the maintenance of a check.
 func (c *calendar) of(check events.Check) (all []occurrence) {
 	for _, s := range c.silences {
-		if text, _ := events.PublicReason(s.Because); c.Catalog.Groups.Match(s.Pattern, check) {
+		text, _ := events.PublicReason(s.Because)
+		if c.Catalog.Groups.Match(s.Pattern, check) {
 			all = append(all, occurrence{interval{s.From, s.Until}, text, s.From})
 		}
 	}
@@ -138,7 +139,8 @@ func (m *maker) described() (all []coverage) {
 					at[same], all = len(all), append(all, coverage{ID: id, Component: c.ID, From: from, Until: same.until, occurrence: o})
 				}
 				one := &all[at[same]]
-				if one.From = moment.Earlier(one.From, from); len(one.Checks) == 0 || one.Checks[len(one.Checks)-1] != check {
+				one.From = moment.Earlier(one.From, from)
+				if len(one.Checks) == 0 || one.Checks[len(one.Checks)-1] != check {
 					one.Checks = append(one.Checks, check)
 				}
 			}
@@ -170,7 +172,8 @@ func (m *maker) cover(described []coverage) {
 		if one != nil { // It was ended and is back, or it has other checks from now on.
 			one.From = moment.Later(one.From, moment.Earlier(c.Until, m.now))
 		}
-		if c.Until = moment.Earlier(c.Until, m.now); c.Until.After(c.From) {
+		c.Until = moment.Earlier(c.Until, m.now)
+		if c.Until.After(c.From) {
 			past = append(past, c)
 		}
 	}
@@ -186,7 +189,8 @@ func (m *maker) cover(described []coverage) {
 func (r *Record) shareSets() {
 	r.Sets = nil
 	for i, c := range r.Covers {
-		if r.Covers[i].Set = slices.IndexFunc(r.Sets, func(set []events.Check) bool { return slices.Equal(set, c.Checks) }); r.Covers[i].Set < 0 {
+		r.Covers[i].Set = slices.IndexFunc(r.Sets, func(set []events.Check) bool { return slices.Equal(set, c.Checks) })
+		if r.Covers[i].Set < 0 {
 			r.Covers[i].Set, r.Sets = len(r.Sets), append(r.Sets, c.Checks)
 		}
 	}

@@ -65,7 +65,8 @@ func (f *Facts) Foresee(s events.Silence, mayAnnounce bool) (all []Outlook) {
 					e = one
 				}
 			}
-			if affected[e] = append(affected[e], c); e.cause != unrelated && len(affected[e]) == 1 {
+			affected[e] = append(affected[e], c)
+			if e.cause != unrelated && len(affected[e]) == 1 {
 				order = append(order, e)
 			}
 		}

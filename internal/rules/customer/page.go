@@ -84,7 +84,8 @@ func (m *maker) show() Page {
 		one.Days, one.Available = m.days(c, one.State)
 		p.Components = append(p.Components, one)
 	}
-	if p.State = Overall(p.Components); worse(p.State, InMaintenance) == InMaintenance && slices.ContainsFunc(p.Incidents, Incident.Open) {
+	p.State = Overall(p.Components)
+	if worse(p.State, InMaintenance) == InMaintenance && slices.ContainsFunc(p.Incidents, Incident.Open) {
 		p.State = InIncident
 	}
 	return p

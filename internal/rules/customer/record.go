@@ -107,7 +107,8 @@ func (f *Facts) Advance() map[string]*Record {
 		if m.unread || f.impossible() {
 			continue
 		}
-		if m.advance(); m.first || !bytes.Equal(m.Encode(), f.Records[m.page.Name].Encode()) {
+		m.advance()
+		if m.first || !bytes.Equal(m.Encode(), f.Records[m.page.Name].Encode()) {
 			m.Changed, changed[m.page.Name] = m.now, m.Record
 		}
 	}

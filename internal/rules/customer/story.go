@@ -102,7 +102,8 @@ func (s *story) affect(c named, w words.Words) *part {
 	for _, p := range s.Parts {
 		labels = append(labels, p.Label)
 	}
-	if s.Title = w.Say(words.TitleSome, "components", w.List(labels)); len(labels) > 3 {
+	s.Title = w.Say(words.TitleSome, "components", w.List(labels))
+	if len(labels) > 3 {
 		s.Title = w.Say(words.TitleMany, "number", strconv.Itoa(len(labels)))
 	}
 	return s.Parts[len(s.Parts)-1]
@@ -136,7 +137,8 @@ func (s *story) has(entry string) bool {
 func (s *story) end(at time.Time, how Ending) {
 	s.Ended, s.Ending, s.Held = moment.Later(at, s.Began), how, false
 	for _, p := range s.Parts {
-		if p.Declared = ""; p.Measured.Down() {
+		p.Declared = ""
+		if p.Measured.Down() {
 			p.Measured, p.Outages = Operational, nil
 		}
 		p.settle(at)

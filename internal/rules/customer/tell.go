@@ -97,7 +97,8 @@ func (m *maker) measured(k mark) {
 	case !k.state.Down():
 		c.Recovered, s.Recovered = k.at, moment.Later(s.Recovered, k.at)
 	case !wasDown:
-		if c.Relapses++; cmp.Or(k.from, k.at).Sub(c.Recovered) > longestCalm {
+		c.Relapses++
+		if cmp.Or(k.from, k.at).Sub(c.Recovered) > longestCalm {
 			c.Relapses = 0
 		}
 		if !known {
@@ -134,7 +135,8 @@ func (m *maker) detected(s *story, p *part, at time.Time) {
 		e.Quiet = mailed > 1 || mailed > 0 && m.plain
 	}
 	e.found = added(e.found, p.Label)
-	if e.Text = m.words.Say(words.DetectedText, "components", m.words.List(e.found)); e.ID == "" {
+	e.Text = m.words.Say(words.DetectedText, "components", m.words.List(e.found))
+	if e.ID == "" {
 		s.sayMeasured(e, at)
 	} else {
 		s.say(e)
@@ -169,7 +171,8 @@ func (m *maker) written(u Update) {
 	s := m.incident(u.Incident)
 	if s == nil {
 		s = m.begin(u.Incident, u.Time)
-		if s.ByHand, s.Held = u.Opens, u.Opens; !u.Opens { // It lost its checks before it was stored.
+		s.ByHand, s.Held = u.Opens, u.Opens
+		if !u.Opens { // It lost its checks before it was stored.
 			s.Recovered = u.Time
 		}
 	}
@@ -192,7 +195,8 @@ func (m *maker) written(u Update) {
 		s.Ended, s.Ending, s.Held = time.Time{}, "", true
 	}
 	for _, key := range u.Components {
-		if p := s.affect(m.byKey(key), m.words); s.open() {
+		p := s.affect(m.byKey(key), m.words)
+		if s.open() {
 			p.Declared = u.Impact
 			p.settle(u.Time)
 		}

@@ -85,7 +85,8 @@ func (f *Facts) add(r Request, u Update) (Update, error) {
 	if err != nil {
 		return u, err
 	}
-	if u.Withdraws = u.Stage == Withdraw; u.Withdraws {
+	u.Withdraws = u.Stage == Withdraw
+	if u.Withdraws {
 		u.Stage, u.Text = Resolved, cmp.Or(u.Text, WordsOf(&page).Say(words.WithdrawnText))
 	}
 	u.Page, u.Incident, u.Stage, u.During = i.Page, i.ID, cmp.Or(u.Stage, i.Stage), i.Open()
@@ -152,7 +153,8 @@ func declared(u Update, page events.StatusPage, components []string, affected ..
 func FindPage(cat events.Catalog, name string) (events.StatusPage, error) {
 	var names []string
 	for _, p := range cat.Pages {
-		if names = append(names, p.Name); p.Name == name {
+		names = append(names, p.Name)
+		if p.Name == name {
 			return p, nil
 		}
 	}

@@ -38,11 +38,13 @@ func Senders(files map[string]events.Inbound, secret func(name string) (events.S
 	for _, in := range oldest { // A copy of a file must not take over the open alerts of its original.
 		s := Sender{Inbound: in, Hash: in.KeyHash}
 		if s.Hash == "" {
-			if s.Key, s.Err = keyOf(in, secret); s.Err == nil {
+			s.Key, s.Err = keyOf(in, secret)
+			if s.Err == nil {
 				s.Hash = beat.HashID(s.Key.Reveal())
 			}
 		}
-		if s.SameAs = owners[s.Hash]; s.SameAs == "" && s.Err == nil {
+		s.SameAs = owners[s.Hash]
+		if s.SameAs == "" && s.Err == nil {
 			owners[s.Hash] = s.Name
 		}
 		all = append(all, s)

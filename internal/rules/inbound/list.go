@@ -122,7 +122,8 @@ func (l list) described(common fields) string {
 	var b strings.Builder
 	if l.isJSON {
 		for _, a := range l.members {
-			if one := a.report("").Alert; b.Len() <= events.MaxAlertDescription {
+			one := a.report("").Alert
+			if b.Len() <= events.MaxAlertDescription {
 				b.WriteString(strings.TrimSpace(one.Title+"\n"+one.Description) + "\n\n")
 			}
 		}

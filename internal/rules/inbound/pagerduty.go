@@ -83,7 +83,8 @@ func (e *pagerDutyEvent) firing(key string) firing {
 	}
 	if p.Source != e.Client { // Alertmanager names itself.
 		host, _, _ := strings.Cut(string(p.Source), " : ") // Zabbix adds the address.
-		if f.hosts = []string{host}; hostIn(host) != string(p.Source) {
+		f.hosts = []string{host}
+		if hostIn(host) != string(p.Source) {
 			f.labels["source"] = cmp.Or(f.labels["source"], string(p.Source))
 		}
 	}

@@ -77,7 +77,8 @@ func Webhook(body []byte) (Message, error) {
 			why = append(why, reason)
 		}
 	}
-	if slices.Sort(why); len(why) > 0 {
+	slices.Sort(why)
+	if len(why) > 0 {
 		m.Lost = events.Count(int(truncated)+bad+unread, "alert") + " of a group didn't arrive: " + strings.Join(why, "; ")
 	}
 	m.reports = append(m.reports, w.rest(m, truncated > 0)...)

@@ -133,7 +133,8 @@ func routers(hops []events.Hop, beyond bool) (steps []Step) {
 			steps, silent = append(steps, Step{Kind: Router, Address: h.Address, Took: h.Took, Beyond: beyond}), 0
 			continue
 		}
-		if silent++; silent == 1 {
+		silent++
+		if silent == 1 {
 			steps = append(steps, Step{Kind: Silent, Beyond: beyond})
 		}
 		steps[len(steps)-1].Text = events.Count(silent, "silent router")

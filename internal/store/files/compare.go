@@ -47,7 +47,8 @@ func Compare(before, after []File) (all []Change) {
 		if c.Before != nil {
 			before = before[1:]
 		}
-		if c.Path, c.Action = cmp.Or(c.After, c.Before).Path, action(c.Before, c.After); c.Action != "" {
+		c.Path, c.Action = cmp.Or(c.After, c.Before).Path, action(c.Before, c.After)
+		if c.Action != "" {
 			all = append(all, c)
 		}
 	}
@@ -77,7 +78,8 @@ func action(before, after *File) Action {
 func Keep(before, now []File, vanished []string) (all []File, some bool) {
 	at := make(map[string]int, len(now))
 	for i, f := range now {
-		if at[f.Path] = i; f.Omitted == Unreadable {
+		at[f.Path] = i
+		if f.Omitted == Unreadable {
 			vanished = append(slices.Clip(vanished), f.Path)
 		}
 	}

@@ -172,7 +172,8 @@ func (s Span) Story(closing *events.Outage) []Step {
 		} else if t.Answer == phone.NoCall {
 			text = fmt.Sprintf("did not call %s: %s", t.Recipient, Happened(t.Event))
 		}
-		if step := (Step{t.Time, string(t.Outcome), text, ""}); t.Event.Ends() {
+		step := (Step{t.Time, string(t.Outcome), text, ""})
+		if t.Event.Ends() {
 			ends = append(ends, step)
 		} else {
 			out = append(out, step)

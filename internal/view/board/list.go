@@ -41,7 +41,8 @@ func (c *Counts) add(state Shown, silenced bool) {
 		c.States = map[Shown]int{}
 	}
 	c.Checks++
-	if c.States[state]++; silenced {
+	c.States[state]++
+	if silenced {
 		c.States[Silenced]++
 	}
 }
@@ -101,7 +102,8 @@ func (b *Board) sections(l *List, now time.Time) (all []*Section) {
 		for _, test := range h.tests {
 			c := events.Check{Host: h.name, Test: test}
 			is, quiet := state(c), maintained || silenced[c]
-			if l.All.add(is, quiet); !wanted || !t.matches(c, is, quiet) {
+			l.All.add(is, quiet)
+			if !wanted || !t.matches(c, is, quiet) {
 				continue
 			}
 			s := byGroup[group]
@@ -110,7 +112,8 @@ func (b *Board) sections(l *List, now time.Time) (all []*Section) {
 				byGroup[group], all = s, append(all, s)
 			}
 			l.Found++
-			if s.add(is, quiet); !s.Folded || is != Shown(events.StateOK) {
+			s.add(is, quiet)
+			if !s.Folded || is != Shown(events.StateOK) {
 				s.found = append(s.found, foundCheck{c, is})
 			}
 		}

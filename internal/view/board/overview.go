@@ -180,7 +180,8 @@ func sign(s State, warn bool) string {
 // Majority sets why nothing can be committed; nil: there is a majority. It reports whether that is news.
 func (b *Board) Majority(why error, at time.Time) (news bool) {
 	was := b.cut
-	if b.cut = nil; why != nil {
+	b.cut = nil
+	if why != nil {
 		b.cut = &events.Trouble{
 			TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: at, Began: at,
 			Reason: "there is no majority, so nothing can be committed: " + why.Error(),

@@ -36,7 +36,8 @@ func parseSearch(text string) (t terms) {
 			t.states = append(t.states, Shown(word))
 		case events.GroupOf(word) != "":
 			group, test, _ := strings.Cut(events.GroupOf(word), "/")
-			if t.groups = append(t.groups, group); test != "" {
+			t.groups = append(t.groups, group)
+			if test != "" {
 				t.names = append(t.names, "*/"+test)
 			}
 		default:

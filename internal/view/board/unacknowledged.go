@@ -41,7 +41,8 @@ func countTogether(open []Span) {
 		if !s.unacknowledged() {
 			continue
 		}
-		if count[s.Host]++; count[s.Host] == 1 {
+		count[s.Host]++
+		if count[s.Host] == 1 {
 			first[s.Host] = i
 		}
 	}

@@ -44,7 +44,8 @@ func (d *Detail) WebSteps() (steps []WebStep) {
 		step := -1
 		for line := range strings.SplitSeq(r.Detail, "\n") {
 			if m := stepLine.FindStringSubmatch(line); m != nil {
-				if step++; step == len(steps) {
+				step++
+				if step == len(steps) {
 					steps = append(steps, WebStep{Request: m[1], Answers: make([]WebFinding, len(d.Nodes))})
 				}
 				steps[step].Answers[node] = WebFinding{Found: m[2]}

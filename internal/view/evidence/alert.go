@@ -86,7 +86,8 @@ func (g *gathering) warningDeliveries(ctx context.Context, f *events.Finding) er
 	g.Deliveries = nil
 	read := 0
 	return g.bus.Deliveries(ctx, moment.Before(f.Noted, g.today), func(d events.Delivery) error {
-		if read++; read > maxDeliveries {
+		read++
+		if read > maxDeliveries {
 			return errEnough
 		}
 		if strings.HasPrefix(d.Bulletin, "warning") {

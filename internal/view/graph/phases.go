@@ -22,7 +22,8 @@ func (p *Past) Phases() Plot {
 		times := make([]float64, len(points))
 		for i := range points {
 			v := &points[i]
-			if times[i], v.least = v.mean, 0; len(layers) > 0 {
+			times[i], v.least = v.mean, 0
+			if len(layers) > 0 {
 				v.least = layers[len(layers)-1].points[i].most
 			}
 			v.mean += v.least

@@ -120,7 +120,8 @@ func (p *Past) draw(all []series, unitName string, limits []limit, steps int) (P
 			Name: s.name, Class: s.class, Path: p.path(s.points, y), Dots: p.path(lonely(s.points), y),
 			Last: u.text(last), Least: u.text(slices.MinFunc(s.points, byMean).mean), Most: u.text(slices.MaxFunc(s.points, byMean).mean),
 		}), append(ends, 100*y(last))
-		if area := p.band(s.points, y); s.filled {
+		area := p.band(s.points, y)
+		if s.filled {
 			plot.Lines[len(plot.Lines)-1].Area = area
 		} else {
 			plot.Band += area
@@ -194,7 +195,8 @@ func nameEnds(lines []Line, at []float64) {
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(at[a], at[b]) })
 	for n, i := range order {
-		if at[i] = min(at[i], float64(100-(len(lines)-1-n)*nameHeight)); n > 0 {
+		at[i] = min(at[i], float64(100-(len(lines)-1-n)*nameHeight))
+		if n > 0 {
 			at[i] = max(at[i], at[order[n-1]]+nameHeight)
 		}
 		name := []rune(lines[i].Name)

@@ -18,7 +18,8 @@ var byteUnits = []string{"B", "KB", "MB", "GB", "TB", "PB"}
 // unitFor returns the unit in which numbers up to most are easy to read. Plugins count 1,024 bytes to the KB.
 func unitFor(name string, most float64) unit {
 	if seconds, ok := map[string]float64{"us": 1e-6, "ms": 1e-3, "s": 1}[name]; ok {
-		switch most *= seconds; {
+		most *= seconds
+		switch {
 		case most < 2:
 			return unit{"ms", seconds * 1000}
 		case most < 300:

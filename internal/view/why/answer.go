@@ -96,7 +96,8 @@ func Explain(e Evidence) Answer {
 	}
 	var ended, unclear *Gate
 	gates := []func() Gate{m.configured, m.checked, m.seen, m.judged, m.agreed, m.committed, m.wanted, m.sent}
-	if a.Report = e.Report; a.Alert != nil {
+	a.Report = e.Report
+	if a.Alert != nil {
 		a.Votes = a.Votes[:0]
 		m.alertGates(gates)
 	}

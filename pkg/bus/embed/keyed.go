@@ -126,7 +126,8 @@ func (s *Server) closeRoutes() {
 	conf := s.conf.Clone()
 	conf.Cluster.TLSPinnedCerts = good
 	err := s.reload(conf)
-	if rerr := s.reload(s.conf.Clone()); err == nil {
+	rerr := s.reload(s.conf.Clone())
+	if err == nil {
 		err = rerr
 	}
 	if err != nil {

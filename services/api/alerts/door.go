@@ -118,12 +118,14 @@ func (d *Door) Run(ctx context.Context) error {
 			}
 			d.save()
 		case err := <-done:
-			if d.save(); ctx.Err() != nil {
+			d.save()
+			if ctx.Err() != nil {
 				return nil
 			}
 			return err
 		}
-		if shown, tick = d.report(shown), nil; len(catalog.Inbound) > 0 {
+		shown, tick = d.report(shown), nil
+		if len(catalog.Inbound) > 0 {
 			tick = time.After(tendEvery)
 		}
 	}
@@ -134,7 +136,8 @@ func (d *Door) configure(c events.Catalog) {
 	k := &keys{byHash: map[string]sender{}, limits: map[string]*limits{}, problems: map[string]events.Problem{}}
 	hosts := sync.OnceValue(func() func(string) string { return source.AlertHosts(c) })
 	for _, s := range inbound.Senders(c.Inbound, func(name string) (events.SecretValue, error) { return d.o.Secret(c, name) }) {
-		if k.limits[s.Name] = newLimits(); before != nil && before.limits[s.Name] != nil {
+		k.limits[s.Name] = newLimits()
+		if before != nil && before.limits[s.Name] != nil {
 			k.limits[s.Name] = before.limits[s.Name]
 		}
 		d.metrics.add(s.Name)
@@ -198,7 +201,8 @@ func (d *Door) hear(name string, r store.Request, accepted bool) {
 	if r.Reason != "" {
 		h.Refused = r
 	}
-	if r.Reason = ""; accepted {
+	r.Reason = ""
+	if accepted {
 		h.Accepted = r
 	}
 	d.heard[name], d.unsaved = h, true
@@ -243,7 +247,8 @@ func (d *Door) save() {
 	k := d.keys.Load()
 	d.mu.Lock()
 	due := d.unsaved && k != nil
-	if d.unsaved = false; due {
+	d.unsaved = false
+	if due {
 		maps.DeleteFunc(d.heard, func(name string, _ store.Heard) bool { return k.limits[name] == nil })
 	}
 	d.mu.Unlock()

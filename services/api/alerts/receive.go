@@ -93,7 +93,8 @@ func (d *Door) identify(x *exchange) (no *refusal) {
 	if err != nil {
 		return &refusal{http.StatusBadRequest, err.Error()}
 	}
-	switch x.sender = k.byHash[beat.HashID(key)]; {
+	x.sender = k.byHash[beat.HashID(key)]
+	switch {
 	case x.sender.Name != "":
 		return nil
 	case k.deaf:

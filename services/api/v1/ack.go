@@ -39,7 +39,8 @@ func (r ackRequest) order(kind events.OrderKind) (o events.Order, err error) {
 	if err := events.ValidatePattern(r.Pattern); err != nil {
 		return o, err
 	}
-	switch o.Kind = kind; {
+	o.Kind = kind
+	switch {
 	case r.For != "" && kind == events.OrderUnacknowledge:
 		return o, errors.New("for: only an acknowledgement can have it")
 	case r.For != "":
@@ -47,7 +48,8 @@ func (r ackRequest) order(kind events.OrderKind) (o events.Order, err error) {
 			return o, err
 		}
 	}
-	if o.Because = events.CleanText(r.Because, 2*events.MaxBecause); len(o.Because) > events.MaxBecause {
+	o.Because = events.CleanText(r.Because, 2*events.MaxBecause)
+	if len(o.Because) > events.MaxBecause {
 		return o, fmt.Errorf("because: write at most %d bytes", events.MaxBecause)
 	}
 	return o, nil

@@ -98,7 +98,8 @@ func changeCheck(do func(context.Context, editor.Request, *call) (editor.Outcome
 			return reply{code: http.StatusNoContent}, nil
 		}
 		body, code := storedCheckOf(done.Check), http.StatusOK
-		if body.Action, body.DryRun = done.Action, r.DryRun; done.Action == "" {
+		body.Action, body.DryRun = done.Action, r.DryRun
+		if done.Action == "" {
 			body.Action = "unchanged"
 		}
 		if r.DryRun {
@@ -131,7 +132,8 @@ func (c *call) editRequest() (r editor.Request, err error) {
 // checkFile returns the check's file in a request: the body itself, or the field file of what GET returns. No check has such a key.
 func (c *call) checkFile() (text string, paused *bool, err error) {
 	var keys map[string]json.RawMessage
-	if _ = json.Unmarshal(c.body, &keys); keys["file"] == nil { // YAML has none.
+	_ = json.Unmarshal(c.body, &keys)
+	if keys["file"] == nil { // YAML has none.
 		return string(c.body), nil, nil
 	}
 	sent, err := decode[storedCheck](c.body)
@@ -202,7 +204,8 @@ func refusing(handle func(context.Context, *call) (reply, error)) func(context.C
 			return replyJSON(r.Status, fileConflict{r.Text, r.File.Node, r.File.Path})
 		}
 		f := fail(r.Status, "%s", r.Text)
-		if f.Problems = r.Problems; len(r.Problems) > 0 {
+		f.Problems = r.Problems
+		if len(r.Problems) > 0 {
 			f.Line = r.Problems[0].Line
 		}
 		return reply{}, f

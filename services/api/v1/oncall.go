@@ -101,7 +101,8 @@ func (d duties) do(ctx context.Context, c *call, r roster.Request) (reply, error
 	out, err := do(ctx, c.who, r)
 	if refusal, ok := errors.AsType[*roster.RefusedError](err); ok {
 		f := fail(duty.HTTPStatus(err), "%v", err)
-		if f.Warnings = refusal.Warnings; refusal.Why == roster.Unconfirmed {
+		f.Warnings = refusal.Warnings
+		if refusal.Why == roster.Unconfirmed {
 			f.Text += "; if you mean that, add yes=1"
 		}
 		return reply{}, f

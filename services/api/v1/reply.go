@@ -32,7 +32,8 @@ func replyJSON[T any](code int, v T) (reply, error) {
 
 // with returns the reply with one more header.
 func (r reply) with(name, value string) reply {
-	if r.header = r.header.Clone(); r.header == nil {
+	r.header = r.header.Clone()
+	if r.header == nil {
 		r.header = http.Header{}
 	}
 	r.header.Set(name, value)

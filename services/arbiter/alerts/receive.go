@@ -91,7 +91,8 @@ func (k *Keeper) take(all []request, noJournal bool) (lines []alert.Record) {
 		k.book.Oldest(k.o.Formats.Oldest())
 		for i := range all {
 			r := &all[i]
-			if r.receipt.Node = k.o.Node; !r.Again {
+			r.receipt.Node = k.o.Node
+			if !r.Again {
 				r.receipt.Behind = k.book.Behind(r.Reports, now)
 			}
 			if len(r.receipt.Behind) > 0 {

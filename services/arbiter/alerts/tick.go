@@ -79,7 +79,8 @@ func (k *Keeper) show(s alert.Summary) {
 	m.beyond.Add(float64(s.Refused - m.counted.Refused))
 	m.stale.Add(float64(s.Stale - m.counted.Stale))
 	m.counted = s
-	switch why := m.failure.Load(); {
+	why := m.failure.Load()
+	switch {
 	case k.o.Problems == nil:
 	case s.Late == 0:
 		k.o.Problems.Resolve(problemKey)

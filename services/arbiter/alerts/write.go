@@ -98,7 +98,8 @@ func (k *Keeper) acknowledge(ctx context.Context, r events.Remark) error {
 	var all []events.Remark
 	r.Step = 1
 	err := k.o.Bus.RemarksOf(ctx, r.Check, time.Time{}, func(old events.Remark) error {
-		if all = append(all, old); old.Outage == r.Outage && old.Kind == events.Acknowledged {
+		all = append(all, old)
+		if old.Outage == r.Outage && old.Kind == events.Acknowledged {
 			r.Step = max(r.Step, old.Step+1)
 		}
 		return nil

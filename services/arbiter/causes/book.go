@@ -72,7 +72,8 @@ func (b *Book) Result(r *events.Result, now time.Time) {
 	}
 	f := b.files[r.Check]
 	if f != nil && vote == events.Down {
-		if f.failures++; f.failures == 1 {
+		f.failures++
+		if f.failures == 1 {
 			f.watched = now
 		}
 	}
@@ -125,7 +126,8 @@ func (b *Book) Trace(t events.Trace, now time.Time) {
 	if f == nil || !round.Runs(b.state, t.Check, t.Node) || !round.IsPresent(b.state, t.Node) {
 		return
 	}
-	if t.Time = t.Time.Add(b.behind[t.Node]); t.Time.After(now) || now.Sub(t.Time) > traceAge {
+	t.Time = t.Time.Add(b.behind[t.Node])
+	if t.Time.After(now) || now.Sub(t.Time) > traceAge {
 		t.Time = now.Round(0).UTC()
 	}
 	b.addTrace(f, t)
@@ -163,7 +165,8 @@ func (b *Book) opening(o *events.Outage) *events.Where {
 func (b *Book) locate(f *file, e cause.Evidence, o *events.Outage) cause.Finding {
 	e.Results, e.Traces, e.Watched = append(e.Results, f.kept...), f.traces, f.watched
 	found := cause.Locate(e)
-	if f.kept = found.Keep; o != nil {
+	f.kept = found.Keep
+	if o != nil {
 		began := found.Since
 		if found.Symptom == f.stored.Symptom && !f.stored.Since.IsZero() { // It may have begun before this arbiter.
 			began = moment.Earlier(began, f.stored.Since)
@@ -223,10 +226,12 @@ func (b *Book) Sweep(now time.Time) {
 
 func (b *Book) drop(f *file) {
 	b.crowds.End(f.Check)
-	if delete(b.files, f.Check); len(b.files) == 0 {
+	delete(b.files, f.Check)
+	if len(b.files) == 0 {
 		b.files, b.behind = nil, nil // Maps don't shrink.
 	}
-	if f.ended, f.kept = true, nil; !f.queued || f.outage == nil || len(b.queue) > maxEnded {
+	f.ended, f.kept = true, nil
+	if !f.queued || f.outage == nil || len(b.queue) > maxEnded {
 		b.dropTraces(f)
 	}
 }

@@ -76,7 +76,8 @@ func (b *Book) next(f *file, now time.Time) (r revision, changed bool) {
 		found = b.locate(f, t.Evidence(f.since), f.outage)
 	}
 	r.Diagnosis, changed = f.stored.Revise(found, f.traces, now)
-	if r.life = outageLife; f.outage == nil {
+	r.life = outageLife
+	if f.outage == nil {
 		r.life = max(partialLife, 3*t.Definition().Interval.Duration())
 		if old := now.Sub(r.Time) > r.life/2; old && found.Symptom != "" && (r.Where != nil || r.Traces != nil) || !f.read {
 			r.Time, changed = moment.Later(r.Time, now), true
@@ -91,7 +92,8 @@ func (b *Book) revise(f *file, stored cause.Diagnosis, exists bool, now time.Tim
 		return revision{}, false
 	}
 	earlier := f.outage == nil && exists && stored.Time.Before(f.since) // It is about an earlier failure, and must go.
-	if f.read = true; exists && !earlier {
+	f.read = true
+	if exists && !earlier {
 		f.stored = stored
 		for _, t := range stored.Traces {
 			b.addTrace(f, t)
@@ -110,7 +112,8 @@ func (f *file) wrote(d cause.Diagnosis, now time.Time) {
 		return // The outage was opened meanwhile.
 	}
 	f.stored = d
-	if f.writes++; f.writes >= freeWrites {
+	f.writes++
+	if f.writes >= freeWrites {
 		f.due = now.Add(min(time.Second<<min(f.writes-freeWrites, 16), longestGap))
 	}
 }

@@ -106,7 +106,8 @@ func (w *writer) update(ctx context.Context, f *file) error {
 // prune notes that a record was written, and has the store drop its oldest ones now and then.
 func (w *writer) prune(ctx context.Context, d cause.Diagnosis) error {
 	const size = 2 << 10 // of a record without traces, and of a trace
-	if w.written += size * (1 + len(d.Traces)); w.written < pruneEvery {
+	w.written += size * (1 + len(d.Traces))
+	if w.written < pruneEvery {
 		return nil
 	}
 	ctx, stop := context.WithTimeout(ctx, time.Minute)

@@ -38,7 +38,8 @@ func (m *measured) set(vote events.Vote, response events.Millis, p *events.Probe
 	if vote != events.Up {
 		return
 	}
-	if m.address = (netip.Addr{}); p == nil || p.Elsewhere || p.Failed != "" {
+	m.address = (netip.Addr{})
+	if p == nil || p.Elsewhere || p.Failed != "" {
 		return
 	}
 	m.address, m.worked = p.Address, at.UnixMilli()

@@ -45,7 +45,8 @@ func (s *State) close(c *check, now time.Time) {
 		Event: events.Closed, Outage: c.outage.Outage, Time: now, Opened: c.outage.Opened,
 		Reason: s.reasons.closed(s, c, now),
 	}
-	if o.Gap = c.gap(s.slept); o.Gap != nil {
+	o.Gap = c.gap(s.slept)
+	if o.Gap != nil {
 		o.Reason = s.reasons.delayed(o.Gap) + "; " + o.Reason
 	}
 	s.decide(c, o, now)
@@ -196,7 +197,8 @@ func (s *State) committed(o *events.Outage, seq uint64, now time.Time) {
 	default:
 		return // It is of a newer version, and only changes the sequence.
 	}
-	if c.last = o.ID; !newer {
+	c.last = o.ID
+	if !newer {
 		s.countOvertaken(c)
 		c.round, c.pending = nil, nil
 	}

@@ -87,7 +87,8 @@ func (s *State) startRound(c *check, r *events.Result, closing bool, now time.Ti
 	c.round = rd
 	s.rounds.Started++
 	rd.record(r, now)
-	if s.judge(c, now); c.round != rd || rd.decided {
+	s.judge(c, now)
+	if c.round != rd || rd.decided {
 		return
 	}
 	rd.sent = true

@@ -119,7 +119,8 @@ func (t *tape) add(in tapeInput, now time.Time) {
 			}
 		}
 	}
-	if t.size += inputSize; t.size > maxSize {
+	t.size += inputSize
+	if t.size > maxSize {
 		*t = tape{size: t.size}
 		return
 	}

@@ -63,7 +63,8 @@ func (s *State) members(in Members, now time.Time) {
 		if n := s.nodes[name]; n == nil || !n.prober {
 			s.present(name, now)
 		}
-		if s.nodes[name].member = true; addr != "" {
+		s.nodes[name].member = true
+		if addr != "" {
 			s.nodes[name].addr = addr
 		}
 	}

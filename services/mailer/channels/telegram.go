@@ -94,7 +94,8 @@ func (c *call) sendTelegram(ctx context.Context, buttons [][]object) (string, *F
 				Chat int64 `json:"migrate_to_chat_id"`
 			}
 		}
-		if a.read(&says); f != nil && says.Parameters.Chat != 0 { // The group has got a new id.
+		a.read(&says)
+		if f != nil && says.Parameters.Chat != 0 { // The group has got a new id.
 			body["chat_id"] = says.Parameters.Chat
 			delete(body, "reply_parameters")
 			a, f = c.do(ctx, request{url: to, body: body})

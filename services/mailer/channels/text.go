@@ -33,7 +33,8 @@ func fit(s string, most int, size func(string) int, escape func(string) string) 
 	for s != "" {
 		n := character(s)
 		next := escape(s[:n])
-		if left -= size(next); left < 0 {
+		left -= size(next)
+		if left < 0 {
 			break
 		}
 		b.WriteString(next)

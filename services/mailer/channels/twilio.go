@@ -23,7 +23,8 @@ var twilioLogin = []key{
 // toTwilio returns a request for a resource of the account: a POST with a form, or else a GET.
 func (c *call) toTwilio(resource string, body url.Values, query ...string) request {
 	r := request{url: c.at("2010-04-01/Accounts/"+c.values["account"]+"/"+resource+".json", query...), header: basic(c.values["account"], c.values["token"])}
-	if r.method = http.MethodGet; body != nil {
+	r.method = http.MethodGet
+	if body != nil {
 		r.method, r.body = http.MethodPost, body
 	}
 	return r

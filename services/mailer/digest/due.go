@@ -73,7 +73,8 @@ func (v *View) Next(last events.Digest) (d events.Digest, due bool, next time.Ti
 			continue
 		}
 		is, again := v.suppressed(f, missed || f.BeganCovered)
-		switch next = moment.Sooner(next, again); {
+		next = moment.Sooner(next, again)
+		switch {
 		case is:
 			waiting = append(waiting, f)
 		case missed && !f.Noted.After(last.Until):

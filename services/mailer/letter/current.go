@@ -60,9 +60,11 @@ func current(items []Item) []Item {
 		if len(acknowledged) > 0 { // This sentence stands above all outages of a letter, so it seems to be about each.
 			i.Because = withoutNobody(i.Because)
 		}
-		if i.Acknowledged = acknowledged[i.Outage.Outage]; i.Acknowledged != nil && i.Remark != nil && !i.isAcknowledgement() {
+		i.Acknowledged = acknowledged[i.Outage.Outage]
+		if i.Acknowledged != nil && i.Remark != nil && !i.isAcknowledgement() {
 			r := *i.Remark
-			if r.Reason = withoutNobody(r.Reason); r.Reason == "" {
+			r.Reason = withoutNobody(r.Reason)
+			if r.Reason == "" {
 				r.Reason = "it is still down"
 			}
 			i.Remark = &r

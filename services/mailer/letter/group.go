@@ -68,7 +68,8 @@ func WriteGroup(items []Item, o Options) Letter {
 	lines := fold(items)
 	for _, x := range lines {
 		l.Extra = append(l.Extra, Header{headerCheck, line(x.check)})
-		if id := messageID(events.NoticeID(x.outage, events.Opened, items[0].Recipient)); len(l.References) < maxReferences {
+		id := messageID(events.NoticeID(x.outage, events.Opened, items[0].Recipient))
+		if len(l.References) < maxReferences {
 			l.References = append(l.References, id)
 		}
 	}

@@ -37,7 +37,8 @@ func writeTrouble(l Letter, n events.Notice, o Options) Letter {
 // describeTrouble says what is wrong, what that means and what to do.
 func describeTrouble(t events.Trouble, o Options) sheet {
 	var s sheet
-	switch over := t.Event == events.Ended; t.Kind {
+	over := t.Event == events.Ended
+	switch t.Kind {
 	case events.TroubleBlind:
 		s = describeBlind(t, over)
 	case events.TroubleNode:

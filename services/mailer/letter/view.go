@@ -68,7 +68,8 @@ type row struct {
 func newView(n events.Notice, o Options) view {
 	ev := n.Outage
 	v := view{Test: cleanName(ev.Test), Host: cleanName(ev.Host), ShowSite: events.HaveSites(ev.Votes), removed: o.Removed}
-	if v.Alert = newAlertView(&ev); v.Alert != nil {
+	v.Alert = newAlertView(&ev)
+	if v.Alert != nil {
 		v.Test = `"` + v.Alert.Title + `"`
 	}
 	switch {
@@ -163,7 +164,8 @@ func (v *view) downSince(ev events.Outage) string {
 // howEnded says how an outage ended that was over before this mail was sent.
 func (v *view) howEnded(o Options) string {
 	if o.Removed {
-		if v.InBrief = "removed"; v.Alert != nil {
+		v.InBrief = "removed"
+		if v.Alert != nil {
 			return "The alert has ended: " + unresolved(o.whyRemoved) + "."
 		}
 		return "The outage ended because the check was removed from the configuration."

@@ -30,7 +30,8 @@ func sayWhere(text, checks string, ended bool) fact {
 	if checks != "" {
 		label += " for " + checks
 	}
-	if text = events.Cut(line(text), maxReason); ended {
+	text = events.Cut(line(text), maxReason)
+	if ended {
 		return fact{label + ", as seen during the outage", `"` + text + `"`}
 	}
 	return fact{label, text}
@@ -77,7 +78,8 @@ func groupWheres(lines []*outageLine) (all []*sameWhere) {
 			g = &sameWhere{where: w, ended: k.ended}
 			by[k], all = g, append(all, g)
 		}
-		if g.lines = append(g.lines, x); w.Shared != nil && g.where.Shared != nil && w.Shared.Hosts > g.where.Shared.Hosts {
+		g.lines = append(g.lines, x)
+		if w.Shared != nil && g.where.Shared != nil && w.Shared.Hosts > g.where.Shared.Hosts {
 			g.where = w
 		}
 	}

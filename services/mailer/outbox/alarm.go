@@ -58,7 +58,8 @@ func (s *State) set(a *alarm, at time.Time, ring func()) {
 	if a.place > 0 {
 		heap.Remove(&s.alarms, a.place-1)
 	}
-	if a.ring = nil; at.IsZero() {
+	a.ring = nil
+	if at.IsZero() {
 		return
 	}
 	s.count++

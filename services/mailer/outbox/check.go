@@ -106,7 +106,8 @@ func (s *State) isStranger(key string, x *story) bool {
 func (s *State) check(p *parcel) (time.Time, bool) {
 	old := !p.asked.IsZero() && s.now.Sub(p.asked) > answerFresh && (p.answered || s.now.Sub(s.silent) > s.Timing.First)
 	if p.finds == 0 && (p.asked.Before(s.gap) || old || p.answered && slices.ContainsFunc(p.rows, s.lacksHistory)) {
-		if p.asked = (time.Time{}); old {
+		p.asked = (time.Time{})
+		if old {
 			p.first = time.Time{}
 		}
 	}
@@ -140,7 +141,8 @@ func (s *State) askLeaders(p *parcel) {
 			if got.Outcome == Done {
 				s.handsOut = s.now
 			}
-			if p.finds--; p.finds == 0 && len(p.rows) > 0 {
+			p.finds--
+			if p.finds == 0 && len(p.rows) > 0 {
 				p.answered = len(p.found) > 0
 				s.touch(p.rows[0].story.topic)
 			}
@@ -156,7 +158,8 @@ func (s *State) askLeaders(p *parcel) {
 		s.find(t, ids, since, func(found map[string]Found) {
 			p.finds, all = p.finds-1, all && found != nil
 			maps.Copy(p.found, found)
-			if p.answered = all && p.finds == 0 && !slices.ContainsFunc(p.rows, s.lacksHistory); p.answered {
+			p.answered = all && p.finds == 0 && !slices.ContainsFunc(p.rows, s.lacksHistory)
+			if p.answered {
 				p.first = time.Time{}
 			}
 			if p.finds == 0 && len(p.rows) > 0 {

@@ -152,7 +152,8 @@ func (s *State) endedLongAgo(x *story) bool {
 // redated returns an event of an outage with the times of this mailer's clock.
 func (s *State) redated(x *story, e Event) events.Outage {
 	o := *e.Outage
-	if o.Time = s.whenDecided(x, e); o.Opened.Equal(x.beginning.Given) {
+	o.Time = s.whenDecided(x, e)
+	if o.Opened.Equal(x.beginning.Given) {
 		o.Opened = x.began
 	}
 	return o

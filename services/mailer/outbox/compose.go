@@ -107,10 +107,14 @@ func (s *State) items(t thread) []letter.Item {
 		}
 	} else if e, ok := s.missedBeginning(r); !ok {
 		return []letter.Item{item}
-	} else if opening.Trouble = e.Trouble; e.Outage != nil {
-		opening.Outage = *e.Outage
+	} else {
+		opening.Trouble = e.Trouble
+		if e.Outage != nil {
+			opening.Outage = *e.Outage
+		}
 	}
-	if opening.ID, opening.Remark = x.noticeID(1, r.to), nil; x.topic.isTrouble() { // Its letter has one event, and says that it is over.
+	opening.ID, opening.Remark = x.noticeID(1, r.to), nil
+	if x.topic.isTrouble() { // Its letter has one event, and says that it is over.
 		opening.Closed = cmp.Or(x.ended, h.notice.Trouble.Time)
 		return []letter.Item{opening}
 	}

@@ -177,8 +177,10 @@ func (o *owing) corrections() {
 			continue
 		}
 		for _, r := range slices.Backward(line) {
-			if before := len(o.wants); o.mayBeLast(line, r) {
-				if o.correctAfter(line, r, last); len(o.wants) > before {
+			before := len(o.wants)
+			if o.mayBeLast(line, r) {
+				o.correctAfter(line, r, last)
+				if len(o.wants) > before {
 					break
 				}
 			}

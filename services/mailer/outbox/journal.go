@@ -101,7 +101,8 @@ func parseTold(t events.Told) (k topicKey, id string, step int, closing bool) {
 	id, _ = cutLast(t.Event)
 	step = 1
 	if e, c, err := events.ParseOutageSubject(t.About); err == nil {
-		if k.check, closing = c, e.Ends(); closing {
+		k.check, closing = c, e.Ends()
+		if closing {
 			step = 2
 		}
 	} else {
@@ -153,7 +154,8 @@ func (s *State) write() {
 		return
 	}
 	j, own, lacked := Journal{Told: s.unwritten, Sync: len(s.unsaid) > 0}, s.unsaid, s.lacks
-	if s.lines += len(j.Told); s.lacks || s.lines > s.told.Len()+spareRoom {
+	s.lines += len(j.Told)
+	if s.lacks || s.lines > s.told.Len()+spareRoom {
 		j = Journal{Told: s.told.Records(), Sync: true, Replace: true}
 		s.lines = len(j.Told)
 	}
@@ -169,7 +171,8 @@ func (s *State) write() {
 	}
 	s.call(j, func(got Result) {
 		say()
-		if s.writing, s.lacks = false, got.Outcome != Done; s.lacks && !lacked {
+		s.writing, s.lacks = false, got.Outcome != Done
+		if s.lacks && !lacked {
 			s.do(note(Error, nil, "can't write the journal of notifications without a majority; if this process ends now, people may be notified twice").because(got.Error))
 		}
 		if len(s.unwritten) > 0 {
@@ -213,7 +216,8 @@ func (a Asked) apply(s *State) {
 	if a.By == s.Node {
 		return
 	}
-	if s.answer(a.ToldAsk); a.About == everything {
+	s.answer(a.ToldAsk)
+	if a.About == everything {
 		s.doubtRecordsOf(a.By)
 	}
 }

@@ -39,7 +39,8 @@ func (s *State) learnReach(r *row) {
 		s.lapses[r.key] = lapse{since: r.at, final: true}
 	case r.arrived():
 		s.reached[r.key] = moment.Later(s.reached[r.key], moment.Sooner(r.at, s.now))
-		if delete(s.lapses, r.key); !isChannel(r.key) {
+		delete(s.lapses, r.key)
+		if !isChannel(r.key) {
 			delete(s.lapses, events.EverybodyByMail)
 		}
 	}

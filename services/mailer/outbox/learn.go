@@ -91,10 +91,12 @@ func (s *State) learnEvent(e Event, live bool) (x *story, isNew bool) {
 	if e.step() <= x.steps {
 		return x, false
 	}
-	if t.logged = false; x.steps == 0 {
+	t.logged = false
+	if x.steps == 0 {
 		x.seen = s.now
 	}
-	if x.steps = e.step(); e.ends() {
+	x.steps = e.step()
+	if e.ends() {
 		x.removed = e.Outage != nil && e.Outage.Event == events.Removed
 	}
 	if e.Outage != nil {

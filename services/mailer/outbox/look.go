@@ -56,7 +56,8 @@ func (l *look) rest() {
 func (p Present) apply(s *State) {
 	s.told.Present(p.Node, p.Leaving, s.now)
 	s.others = s.others || p.Node != s.Node
-	if _, known := s.nodes[p.Node]; p.Leaving {
+	_, known := s.nodes[p.Node]
+	if p.Leaving {
 		delete(s.nodes, p.Node)
 	} else if known || len(s.nodes) < events.MaxVotes {
 		s.nodes[p.Node] = presence{p.Site, s.now}
@@ -82,7 +83,8 @@ func (s *State) run(t *topic, within time.Duration) {
 		return
 	}
 	l.call = s.call(RunCheck{Run: def.Run, Nodes: slices.Sorted(maps.Keys(sites)), Within: within}, func(r Result) {
-		if delete(s.looks, r.ID); l.call == r.ID {
+		delete(s.looks, r.ID)
+		if l.call == r.ID {
 			l.call = 0
 			s.looked(t)
 		}
@@ -180,7 +182,8 @@ func (s *State) watchParents(t *topic) {
 	}
 	for _, c := range s.book.Parents(t.check) {
 		if x.over() && len(t.news) == 0 {
-			if delete(s.children[c], t); len(s.children[c]) == 0 {
+			delete(s.children[c], t)
+			if len(s.children[c]) == 0 {
 				delete(s.children, c)
 			}
 			continue

@@ -38,7 +38,8 @@ func (s *State) noticeOf(w want) (events.Notice, error) {
 
 // carry puts an event into a notice, with what is configured about its host.
 func carry(n *events.Notice, e Event, c *events.Catalog) {
-	if n.Trouble = e.Trouble; e.Outage != nil {
+	n.Trouble = e.Trouble
+	if e.Outage != nil {
 		host := c.Hosts[e.Outage.Host]
 		n.Outage, n.HostNote, n.Runbook = *e.Outage, host.Note, host.Runbook
 	}

@@ -23,7 +23,8 @@ func (o *owing) closing(late bool) {
 			x := r.story
 			if r.role() == flaps && !r.manner.needless() {
 				if e, ok := o.book.Episode(o.t.check, x.id); ok {
-					if x = o.t.story(e.Last); e.Last == "" {
+					x = o.t.story(e.Last)
+					if e.Last == "" {
 						o.steady(e.Steady, r.to, late)
 					}
 				}

@@ -164,7 +164,8 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 	default:
 		return
 	}
-	if w.id = x.noticeID(w.step, p.to); word != nil {
+	w.id = x.noticeID(w.step, p.to)
+	if word != nil {
 		w.id, w.remark, w.about = events.RemarkNoticeID(word.ID, p.to), word.ID, word
 	}
 	if p.instead == "" {

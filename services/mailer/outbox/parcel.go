@@ -122,7 +122,8 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		case !h.claims():
 			s.keepTask(p, r, f)
 		case !found || f.Record == nil || !s.free(r) || r.round != h.round || !r.waitsAs(f.Record):
-			if p.passed = append(p.passed, r); !found {
+			p.passed = append(p.passed, r)
+			if !found {
 				h.round = -1
 			}
 			s.letGo(r, false, 0)
@@ -132,7 +133,8 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 			s.restoreRemark(r, events.Flapping)
 			p.claims++
 			s.claim(r, f.Seq, func(ok bool) {
-				if p.claims--; !ok {
+				p.claims--
+				if !ok {
 					p.passed = append(p.passed, r)
 					s.letGo(r, false, 0)
 				}

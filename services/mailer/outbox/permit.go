@@ -64,7 +64,8 @@ func (t Task) apply(s *State) {
 		return
 	}
 	r := s.rowOfNotice(&t.Notice)
-	if s.inQueue(r, roundOf(&t.Notice)); r.state == owed || r.state == gone {
+	s.inQueue(r, roundOf(&t.Notice))
+	if r.state == owed || r.state == gone {
 		s.move(r, queued)
 	}
 	r.sure, r.version = r.sure || r.state == queued, s.nextVersion()
@@ -80,7 +81,8 @@ func (t Task) apply(s *State) {
 		h.attempt, h.since = w.Attempts+h.attempt, w.Since
 	}
 	h.since = s.triedSince(h.since, h.attempt)
-	if s.take(r, h); t.Attempt > 1 || r.story.over() {
+	s.take(r, h)
+	if t.Attempt > 1 || r.story.over() {
 		s.restoreRemark(r, events.Flapping)
 	}
 	s.pack(r)
@@ -125,7 +127,8 @@ func (s *State) claim(r *row, expect uint64, then func(ok bool)) {
 				s.wait(r, &w)
 			}
 		}
-		if then(got.Outcome == Done); h.then != nil {
+		then(got.Outcome == Done)
+		if h.then != nil {
 			h.then()
 		} else if r.hand == h && h.seq != 0 {
 			s.set(&h.renewal, moment.Later(asked.Add(s.Timing.Claim/4), s.now.Add(s.Timing.retry()/2)), func() { s.renew(r) })
@@ -197,7 +200,8 @@ func (s *State) letGo(r *row, done bool, delay time.Duration) {
 		}
 		s.hands++
 		s.call(Ack{t.ID}, func(got Result) {
-			if s.hands--; got.Outcome != Done {
+			s.hands--
+			if got.Outcome != Done {
 				s.do(note(Debug, r.story, "can't take a finished notification out of the queue; it comes again").because(got.Error))
 			}
 		})

@@ -64,12 +64,14 @@ func (s *State) readLogs() {
 	if whole {
 		since = s.now.Add(-keep)
 	}
-	if s.reading, s.whole = true, false; whole || s.lagging {
+	s.reading, s.whole = true, false
+	if whole || s.lagging {
 		s.call(Probe{}, s.leadersAnswer)
 	}
 	end := func(r Result) {
 		wait := s.Timing.Reread
-		switch s.reading = false; {
+		s.reading = false
+		switch {
 		case r.Outcome != Done:
 			s.do(note(Debug, nil, "can't read earlier notifications; trying again").because(r.Error))
 			s.whole, wait = s.whole || whole, s.Timing.First
@@ -109,7 +111,8 @@ func (s *State) leadersAnswer(probe Result) {
 
 // whenLed does something when the leaders answer again. One probe finds that out for all that waits.
 func (s *State) whenLed(do func()) {
-	if s.unled = append(s.unled, do); len(s.unled) == 1 {
+	s.unled = append(s.unled, do)
+	if len(s.unled) == 1 {
 		s.awaitLeaders()
 	}
 }
@@ -188,7 +191,8 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 	ids = s.withEnds(ids)
 	f := Find{Check: t.check, Trouble: t.trouble, Since: since, Remarks: s.now.Add(-keep), Notices: ids}
 	deep := t.isCheck() && !t.deep && s.book.HasFlapped(t.check) // The flapping may have begun long ago.
-	if x := t.last(); deep {
+	x := t.last()
+	if deep {
 		f.Remarks = time.Time{}
 	} else if x != nil {
 		f.Remarks = withOverlap(s.storedSince(x))
@@ -209,7 +213,8 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 			then(nil)
 			return
 		}
-		if t.deep = t.deep || deep; len(ids) > 0 {
+		t.deep = t.deep || deep
+		if len(ids) > 0 {
 			t.led = s.now
 		}
 		s.learnLog(t, got, t.isWhole(got.Events, since))
@@ -296,9 +301,12 @@ func (s *State) learnFound(id string, f Found, version uint64) {
 	r := s.rows[id]
 	if f.Record != nil {
 		r = s.rowOfNotice(&f.Record.Notice)
-	} else if unheard := r == nil; f.Notice != nil {
-		if r = s.rowOfNotice(f.Notice); unheard && r.corrects != "" {
-			r.since = f.Notice.Created
+	} else {
+		unheard := r == nil
+		if f.Notice != nil {
+			if r = s.rowOfNotice(f.Notice); unheard && r.corrects != "" {
+				r.since = f.Notice.Created
+			}
 		}
 	}
 	switch {
@@ -310,11 +318,13 @@ func (s *State) learnFound(id string, f Found, version uint64) {
 	case r.version != version && (r.state != absent || f.Place == 0), r.state == owed && f.Place == 0:
 	case f.Place > 0 && (f.Record == nil || roundOf(f.Notice) >= roundOf(&f.Record.Notice)):
 		r.version = s.nextVersion() // A slower search may have missed it.
-		if r.round, r.sure = roundOf(f.Notice), true; r.state != queued {
+		r.round, r.sure = roundOf(f.Notice), true
+		if r.state != queued {
 			s.move(r, queued)
 		}
 	case f.Record != nil:
-		if r.sure = true; !r.waitsAs(f.Record) {
+		r.sure = true
+		if !r.waitsAs(f.Record) {
 			s.wait(r, f.Record)
 		}
 	case r.sure || r.round > 0 && r.role() != alone:

@@ -71,13 +71,15 @@ func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
 	h, late, began := r.hand, new(alarm), s.now
 	r.markLogged()
 	release := func() {
-		if ended(); h != nil && r.hand == h {
+		ended()
+		if h != nil && r.hand == h {
 			s.release(r)
 		}
 		h, ended = nil, func() {}
 	}
 	isLate := func() {
-		if slow(); !s.stopped.IsZero() {
+		slow()
+		if !s.stopped.IsZero() {
 			release()
 		}
 	}

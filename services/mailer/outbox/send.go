@@ -61,7 +61,8 @@ func (s *State) enter(p *parcel) {
 	if p.byTurn {
 		group += " by turn"
 	}
-	if p.ready = l.Add(group, about, p, s.now); p.ready {
+	p.ready = l.Add(group, about, p, s.now)
+	if p.ready {
 		s.begin(l)
 		return
 	}
@@ -120,7 +121,8 @@ func (s *State) send(m *message) {
 	}
 	underWay(true)
 	for _, r := range slices.Concat(threads...) {
-		if r.hand.began, r.hand.after = s.now, s.justBefore(r); r.hand.turn != nil {
+		r.hand.began, r.hand.after = s.now, s.justBefore(r)
+		if r.hand.turn != nil {
 			s.repeatClaim(r.hand.turn)
 		}
 	}

@@ -35,7 +35,8 @@ func (s *State) sent(threads []thread, over []bool, answer string) {
 			}
 			rows := []*row{r}
 			withEnd := over[i] || r.role().opens() && r.story.over() && t.shown().role() == ends
-			if x := r.story; withEnd && j == 0 { // The end first: another mailer may wait for the beginning, and must not send the end then.
+			x := r.story
+			if withEnd && j == 0 { // The end first: another mailer may wait for the beginning, and must not send the end then.
 				end := s.rowOf(row{id: x.noticeID(x.steps, r.to), to: r.to, story: x, step: x.steps})
 				if !end.final() {
 					rows = []*row{end, r}
@@ -73,7 +74,8 @@ func (s *State) delivered(rows []*row, answer string) {
 	}
 	n.Level, n.Counter, n.Text = Warning, CountUncommitted, fmt.Sprintf("notified %s without a majority (%s)", r.to, answer)
 	s.do(n)
-	if s.announce(told); len(h.tasks) > 0 {
+	s.announce(told)
+	if len(h.tasks) > 0 {
 		s.record(r, all...)
 	} else {
 		s.release(r)
@@ -111,7 +113,8 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 			s.record(r, d)
 		default:
 			n := note(Warning, r.story, "%s: %s not notified yet, trying again in %s", nameOf(&h.notice), r.to, again.Round(time.Second)).because(f.Text)
-			if n.Attempt = h.attempt; f.Hint != "" {
+			n.Attempt = h.attempt
+			if f.Hint != "" {
 				n.Level, n.Text = Error, n.Text+"; "+f.Hint
 			}
 			s.do(n)
@@ -152,7 +155,8 @@ func (t Timing) decide(f *Failure, channel bool, attempt int, age, failing time.
 // postpone stores a row in hand as a record that waits. w says for what, and until when.
 func (s *State) postpone(r *row, w events.Waiting, failure string) {
 	h := r.hand
-	if h.parcel = nil; h.turn != nil {
+	h.parcel = nil
+	if h.turn != nil {
 		s.letGo(r, false, s.Timing.First)
 		return
 	}
@@ -160,8 +164,11 @@ func (s *State) postpone(r *row, w events.Waiting, failure string) {
 		waited := events.Waited{Round: max(h.round, roundOf(&h.notice)) + 1, Attempts: h.attempt, Since: h.since}
 		if before := h.notice.Waited; failure == "" && before != nil {
 			waited.Server, waited.Failure = before.Server, before.Failure
-		} else if waited.Failure = events.CleanText(failure, maxAnswer); !isChannel(r.to) {
-			waited.Server = s.Server
+		} else {
+			waited.Failure = events.CleanText(failure, maxAnswer)
+			if !isChannel(r.to) {
+				waited.Server = s.Server
+			}
 		}
 		w.Notice, w.By = h.notice, s.Node
 		w.Notice.Waited = &waited

@@ -158,13 +158,15 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 	}
 	var since time.Time
 	for _, w := range wants {
-		if ids = append(ids, w.id); w.event == nil && t.bulletin == "" && (w.story != t.last() || w.step != w.story.steps) {
+		ids = append(ids, w.id)
+		if w.event == nil && t.bulletin == "" && (w.story != t.last() || w.step != w.story.steps) {
 			since = moment.Sooner(since, s.eventsSince(w.story))
 		}
 	}
 	s.busy++
 	s.find(t, ids, since, func(all map[string]Found) {
-		if s.busy--; all == nil {
+		s.busy--
+		if all == nil {
 			s.tryAgain(t)
 			return
 		}
@@ -200,7 +202,8 @@ func (s *State) store(t *topic, wants []want) {
 	for _, w := range wants {
 		n, err := s.noticeOf(w)
 		if errors.Is(err, errNoEvent) && s.mayLag(t) {
-			if left--; w.corrects != "" { // The next correction would pass for both.
+			left--
+			if w.corrects != "" { // The next correction would pass for both.
 				return
 			}
 			continue
@@ -274,7 +277,8 @@ func (s *State) storeRemark(t *topic, r events.Remark) {
 	s.busy, t.calls = s.busy+1, t.calls+1
 	s.call(Remark{r}, func(got Result) {
 		s.busy, t.calls = s.busy-1, t.calls-1
-		if s.touch(t); got.Outcome != Done {
+		s.touch(t)
+		if got.Outcome != Done {
 			s.tryAgain(t)
 			return
 		}

@@ -62,7 +62,8 @@ func (in Uncommitted) apply(s *State) {
 	x := s.storyOf(e.key(), id, began)
 	s.learnAlert(x, e)
 	x.learnNet(e)
-	if x.announced = s.now; e.ends() {
+	x.announced = s.now
+	if e.ends() {
 		x.proposedEnd = moment.Past(e.decided(), s.now)
 	}
 	if e.ends() || !x.over() && !x.endedAsAnother() { // Otherwise the turn of its end says both.
@@ -257,7 +258,8 @@ func (s *State) beginTurn(o told.Order) {
 		s.pack(r)
 		t.left, s.inTurn = t.left+1, s.inTurn+1
 	}
-	if s.byAbout[o.About()] = t; t.left == 0 {
+	s.byAbout[o.About()] = t
+	if t.left == 0 {
 		s.endTurn(t)
 	}
 }
@@ -274,7 +276,8 @@ func (s *State) repeatClaim(t *turn) {
 // turnFailed settles a row that couldn't be sent by turn. This mailer or another one tries again with a later turn.
 func (s *State) turnFailed(r *row, f *Failure) {
 	t := r.hand.turn
-	if t.failed = true; f.Fault == BadAddress {
+	t.failed = true
+	if f.Fault == BadAddress {
 		t.refused = append(t.refused, r.to)
 		s.do(note(Error, r.story, "%s can't be notified without a majority", r.to).because(f.Text))
 	} else {
@@ -285,7 +288,8 @@ func (s *State) turnFailed(r *row, f *Failure) {
 
 // turnEnded records that a row of a turn has left this mailer's hands.
 func (s *State) turnEnded(t *turn) {
-	if t.left, s.inTurn = t.left-1, s.inTurn-1; t.left == 0 {
+	t.left, s.inTurn = t.left-1, s.inTurn-1
+	if t.left == 0 {
 		s.endTurn(t)
 	}
 }
@@ -340,7 +344,8 @@ func (s *State) setOverdue(t *topic, overdue bool) {
 		delete(s.overdue, t)
 		return
 	}
-	if s.overdue[t] = true; !s.probing {
+	s.overdue[t] = true
+	if !s.probing {
 		s.probing = true
 		s.probeBus()
 	}

@@ -119,7 +119,8 @@ func (s *State) wait(r *row, record *events.Waiting) {
 		r.tried = moment.Sooner(r.tried, here(cmp.Or(w.Tried, waited.Since), s.now))
 		s.noteFile(r)
 	}
-	switch tried := moment.Sooner(w.Tried, s.now); {
+	tried := moment.Sooner(w.Tried, s.now)
+	switch {
 	case !w.Tried.IsZero() && !r.claimed:
 		s.learnLapse(r)
 		if first || !tried.Before(g.tried.Add(-skew)) {
@@ -145,7 +146,8 @@ func (s *State) groupOf(key groupKey) *group {
 	g := s.groups[key]
 	if g == nil {
 		g = &group{key: key}
-		if s.groups[key] = g; key.recipient != "" && !key.isMerged() && !isChannel(key.recipient) {
+		s.groups[key] = g
+		if key.recipient != "" && !key.isMerged() && !isChannel(key.recipient) {
 			s.blamed[key.recipient] = g
 		}
 	}
@@ -165,7 +167,8 @@ func (s *State) leaveGroup(r *row) {
 func (s *State) dropIfEmpty(g *group) {
 	if g.rows.Len() == 0 && g.out == 0 && s.groups[g.key] == g {
 		s.unset(&g.alarm)
-		if delete(s.groups, g.key); s.blamed[g.key.recipient] == g {
+		delete(s.groups, g.key)
+		if s.blamed[g.key.recipient] == g {
 			delete(s.blamed, g.key.recipient)
 		}
 	}

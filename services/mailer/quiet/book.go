@@ -224,7 +224,8 @@ func (b *Book) Forget(c events.Check, now time.Time) {
 	})
 	if all != nil && len(all) == 0 {
 		delete(b.checks, c)
-		if b.hosts[c.Host] = slices.DeleteFunc(b.hosts[c.Host], func(o events.Check) bool { return o == c }); len(b.hosts[c.Host]) == 0 {
+		b.hosts[c.Host] = slices.DeleteFunc(b.hosts[c.Host], func(o events.Check) bool { return o == c })
+		if len(b.hosts[c.Host]) == 0 {
 			delete(b.hosts, c.Host)
 		}
 	}

@@ -34,8 +34,10 @@ func (b *Book) Standing(c events.Check, outage string, now time.Time) (st Standi
 	if x == nil {
 		return st
 	}
-	if st.From = b.freeSince(c, x, now); x.acknowledged() {
-		if st.Acknowledged = x.acknowledge; x.acknowledge.Ends.IsZero() {
+	st.From = b.freeSince(c, x, now)
+	if x.acknowledged() {
+		st.Acknowledged = x.acknowledge
+		if x.acknowledge.Ends.IsZero() {
 			st.ForGood = x.acknowledge
 		}
 	}
@@ -155,7 +157,8 @@ func (b *Book) episodes(c events.Check) (all []Episode) {
 		if e == nil {
 			continue
 		}
-		if e.outages, e.Latest = append(e.outages, x.id), x.id; !x.flapped.IsZero() {
+		e.outages, e.Latest = append(e.outages, x.id), x.id
+		if !x.flapped.IsZero() {
 			e.Flapped = append(e.Flapped, x.id)
 		}
 		if x.steady.ID != "" {

@@ -42,7 +42,8 @@ func (s *session) login(c *Client, password string, raw net.Conn) *Failure {
 		}
 		c.logins.failed(m.name, worst)
 		if gone {
-			if worst.tryNext = slices.ContainsFunc(offered, c.logins.mayTry); !worst.tryNext {
+			worst.tryNext = slices.ContainsFunc(offered, c.logins.mayTry)
+			if !worst.tryNext {
 				c.logins.exhausted(password, worst, time.Now())
 			}
 			return worst

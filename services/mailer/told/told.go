@@ -218,7 +218,8 @@ func (b *Book) merge(t events.Told) (news bool) {
 		return true
 	}
 	b.records[t.About] = append(all, t)
-	if b.count++; b.count > maxRecords {
+	b.count++
+	if b.count > maxRecords {
 		b.forgetOldest()
 	}
 	return true
@@ -248,7 +249,8 @@ func (b *Book) forgetUntil(last time.Time) {
 	for about, all := range b.records {
 		kept := slices.DeleteFunc(all, func(r events.Told) bool { return !r.Time.After(last) })
 		b.count -= len(all) - len(kept)
-		if b.records[about] = kept; len(kept) == 0 {
+		b.records[about] = kept
+		if len(kept) == 0 {
 			delete(b.records, about)
 		}
 	}

@@ -96,7 +96,8 @@ func eventOf(u events.Uncommitted) Event {
 // turn reports whether it is this mailer's turn, and whether it has to claim first. Turns begin when the event is due, and
 // begin again when a claim has run out.
 func (b *Book) turn(m *uncommitted, now time.Time) (claim, ok bool) {
-	if m.turn = moment.Later(m.turn, b.awake); m.claimed.Before(b.resumed) {
+	m.turn = moment.Later(m.turn, b.awake)
+	if m.claimed.Before(b.resumed) {
 		m.claimed = time.Time{}
 	}
 	if !m.claimed.IsZero() && now.Sub(m.claimed) < ClaimFor {

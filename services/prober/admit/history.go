@@ -41,7 +41,8 @@ func (q *Queue) historyOf(r *Request) *history {
 	h := q.checks[r.Check]
 	if h == nil || h.plugin != key.plugin {
 		known := h != nil
-		if h = (&history{groupKey: key, until: r.Arrived.Add(r.MaxWait + keepHistory)}); known || len(q.checks) < maxChecks {
+		h = (&history{groupKey: key, until: r.Arrived.Add(r.MaxWait + keepHistory)})
+		if known || len(q.checks) < maxChecks {
 			q.checks[r.Check] = h
 		}
 	}

@@ -82,7 +82,8 @@ func (q *Queue) greediest(short Short, now time.Time) Overload {
 			continue
 		}
 		s, rate := sums[h.groupKey], 1/cmp.Or(h.interval, time.Minute).Seconds()
-		if s.checks++; h.known {
+		s.checks++
+		if h.known {
 			each := [...]float64{h.elapsed.Seconds(), h.cpu.Seconds(), float64(h.memory), 0}[short]
 			if short == Worker && h.cpu == 0 && h.plugin != events.BeatPlugin {
 				each = q.load.Each.Seconds()
@@ -101,7 +102,8 @@ func (q *Queue) greediest(short Short, now time.Time) Overload {
 		if g := q.groups[key]; g != nil && (s.known == 0 || short == Slots) {
 			need = max(need, [...]float64{float64(g.slots), float64(g.tickets) / ticketsPerCore, float64(g.memory), 0}[short])
 		}
-		if most.All += need; most.Plugin == "" || cmp.Or(cmp.Compare(need, most.Need), cmp.Compare(key.owner, most.Owner), cmp.Compare(key.plugin, most.Plugin)) > 0 {
+		most.All += need
+		if most.Plugin == "" || cmp.Or(cmp.Compare(need, most.Need), cmp.Compare(key.owner, most.Owner), cmp.Compare(key.plugin, most.Plugin)) > 0 {
 			most.Owner, most.Plugin, most.Checks, most.Each, most.Need = key.owner, key.plugin, s.checks, each, need
 		}
 	}

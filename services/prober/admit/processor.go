@@ -111,11 +111,13 @@ func (q *Queue) countComputing(r *Request, computes bool) {
 		return
 	}
 	n, before := -1, min(r.line.ofGroup.tickets, 1)
-	if r.counted = computes; computes {
+	r.counted = computes
+	if computes {
 		n = 1
 	}
 	for _, s := range q.shares(r.line) {
-		if s.tickets += n * r.need.tickets; r.need.light {
+		s.tickets += n * r.need.tickets
+		if r.need.light {
 			s.light += n
 		} else if r.need.included {
 			s.included += n

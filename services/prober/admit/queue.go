@@ -125,7 +125,8 @@ func (q *Queue) push(r *Request) {
 		key.pace = confirming
 	}
 	l := q.lineOf(key)
-	if r.line = l; len(l.requests) == 0 {
+	r.line = l
+	if len(l.requests) == 0 {
 		q.active = append(q.active, l)
 	}
 	l.requests = slices.Insert(l.requests, sort.Search(len(l.requests), func(i int) bool { return l.requests[i].rank > r.rank }), r)
@@ -250,19 +251,22 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	for _, l := range q.active {
 		switch n := q.needOf(l.requests[0]); {
 		case !q.hasSlot(l, now):
-			if l.short = Slots; n.included && q.load.Busy > fullLoad { // More slots wouldn't help.
+			l.short = Slots
+			if n.included && q.load.Busy > fullLoad { // More slots wouldn't help.
 				l.short = Worker
 			}
 		case n.memory > 0 && q.limits.Memory > 0 && l.ofGroup.memory > 0 && q.all.memory+n.memory > q.limits.Memory:
 			l.short = Memory
 		case n.tickets > 0:
-			if l.short = Processor; !q.hasRoom(l) && q.mayPass(l, now) {
+			l.short = Processor
+			if !q.hasRoom(l) && q.mayPass(l, now) {
 				consider(l)
 			} else if heavy == nil || byProcessor(l, heavy) < 0 {
 				heavy = l
 			}
 		case n.included && q.narrowed():
-			if l.short = Worker; included == nil || byWorker(l, included) < 0 {
+			l.short = Worker
+			if included == nil || byWorker(l, included) < 0 {
 				included = l
 			}
 		case n.light && l.ofGroup.light >= lightPerTicket*q.tickets():

@@ -43,7 +43,8 @@ func (m *meter) follow(tasks fs.FS, now time.Time) {
 func (m *meter) began(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.active++; m.active == loadRuns {
+	m.active++
+	if m.active == loadRuns {
 		m.measure(now)
 	}
 }
@@ -52,7 +53,8 @@ func (m *meter) began(now time.Time) {
 func (m *meter) ended(now time.Time, down bool) (l Load) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.active, m.runs = m.active-1, m.runs+1; down || m.runs >= loadRuns {
+	m.active, m.runs = m.active-1, m.runs+1
+	if down || m.runs >= loadRuns {
 		m.measure(now)
 	}
 	l, m.unsent = m.unsent, Load{}

@@ -31,7 +31,8 @@ func (o *observer) look(pid int, now time.Time) {
 		o.watcher(!asleep)
 	}
 	pause := min(now.Sub(o.began)/2, lookAwake)
-	if o.asleep = asleep; asleep {
+	o.asleep = asleep
+	if asleep {
 		pause = min(now.Sub(o.began), lookAsleep)
 	}
 	o.next = now.Add(max(pause, firstLook))

@@ -213,7 +213,8 @@ func (c *Client) keepConnected(ctx context.Context) {
 			c.o.Log.Warn().Err(err).Msg("lost the process that runs plugins; this node abstains from its checks until it is back")
 			gone.Reset(c.timing.gone)
 		}
-		if pause *= 2; time.Since(began) > maxPause {
+		pause *= 2
+		if time.Since(began) > maxPause {
 			pause = minPause
 		}
 		select {

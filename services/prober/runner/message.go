@@ -104,7 +104,8 @@ func appendPerf(b []byte, p *events.Perf) []byte {
 	}
 	b = binary.LittleEndian.AppendUint64(b, math.Float64bits(p.Value))
 	for _, bound := range [...]*float64{p.Min, p.Max} {
-		if b = appendFlag(b, bound != nil); bound != nil {
+		b = appendFlag(b, bound != nil)
+		if bound != nil {
 			b = binary.LittleEndian.AppendUint64(b, math.Float64bits(*bound))
 		}
 	}

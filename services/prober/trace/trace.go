@@ -80,7 +80,8 @@ func (t *Tracer) Close() {
 		return
 	}
 	t.mu.Lock()
-	if t.closed = true; t.timer != nil {
+	t.closed = true
+	if t.timer != nil {
 		t.timer.Stop()
 	}
 	t.mu.Unlock()

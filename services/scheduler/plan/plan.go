@@ -129,7 +129,8 @@ func (p *Plan) due(from, to time.Time) (found []dueRun) {
 	for _, w := range p.wheels {
 		for turn, i := w.seek(start); turn+w.runs[i].offset < end; {
 			found = append(found, dueRun{floor(turn+w.runs[i].offset, int64(Grid)), w.runs[i]})
-			if i++; i == len(w.runs) {
+			i++
+			if i == len(w.runs) {
 				turn, i = turn+w.interval, 0
 			}
 		}

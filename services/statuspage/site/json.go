@@ -140,7 +140,8 @@ func statuspageJSON(p *customer.Page) map[string][]byte {
 		"scheduled-maintenances/active":   {Maintenance: only(maintenance, "in_progress")},
 	} {
 		var data []byte
-		if f.Page = page; !p.Unread || f.Incidents == nil && f.Maintenance == nil {
+		f.Page = page
+		if !p.Unread || f.Incidents == nil && f.Maintenance == nil {
 			data, _ = json.Marshal(f) // All of its fields can be encoded.
 		}
 		files["api/v2/"+name+".json"] = data
@@ -156,7 +157,8 @@ func apiComponents(p *customer.Page) []apiComponent {
 	all := []apiComponent{}
 	add := func(id string, of customer.Component, group *string) *apiComponent {
 		c := apiComponent{ID: id, Name: of.Title, Created: stamp(of.Added), Updated: stamp(of.Changed), Position: len(all) + 1, GroupID: group, PageID: p.Name}
-		if c.Status, _ = apiState(of.State); of.State == customer.Unknown {
+		c.Status, _ = apiState(of.State)
+		if of.State == customer.Unknown {
 			c.Description = new(p.Words.Say(words.UnknownText))
 		}
 		all = append(all, c)

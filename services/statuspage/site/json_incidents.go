@@ -37,7 +37,8 @@ func apiIncidentOf(p *customer.Page, i *customer.Incident, components []apiCompo
 	}
 	var ids []string
 	for _, a := range i.Affected {
-		switch ids = append(ids, a.ID); {
+		ids = append(ids, a.ID)
+		switch {
 		case i.Ending == customer.Withdrawn:
 		case a.Worst == customer.Major:
 			out.Impact = "major"
@@ -45,7 +46,8 @@ func apiIncidentOf(p *customer.Page, i *customer.Incident, components []apiCompo
 			out.Impact = "minor"
 		}
 	}
-	if out.Components = apiSome(p, components, ids); !i.Open() {
+	out.Components = apiSome(p, components, ids)
+	if !i.Open() {
 		out.Resolved = new(stamp(i.Ended))
 	}
 	states := slices.Repeat([]customer.State{customer.Operational}, len(i.Affected))

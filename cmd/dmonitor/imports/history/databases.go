@@ -51,7 +51,8 @@ func Gatus(db *sqlite.DB, since time.Time) ([]Alarm, error) {
 			if err != nil {
 				return err
 			}
-			switch name := names[r.Text("endpoint_id")]; r.Text("event_type") {
+			name := names[r.Text("endpoint_id")]
+			switch r.Text("event_type") {
 			case "UNHEALTHY":
 				c.problem(name, at, "", false)
 			case "HEALTHY":

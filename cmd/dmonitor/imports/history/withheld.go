@@ -64,7 +64,8 @@ func Withheld(log []events.Outage, catalog events.Catalog, silences []events.Sil
 		}
 	}
 	for outage, cause := range really {
-		if r.withheld[outage] = cause; cause == "" {
+		r.withheld[outage] = cause
+		if cause == "" {
 			delete(r.withheld, outage)
 		}
 	}
@@ -101,7 +102,8 @@ func (r *rehearsal) wait(until time.Time) {
 		next := until
 		for _, c := range r.checks {
 			d, at := r.book.Due(c, r.clock)
-			if r.carryOut(d); d.Remark != nil { // Something else may be due after it.
+			r.carryOut(d)
+			if d.Remark != nil { // Something else may be due after it.
 				at = r.clock.Add(time.Second)
 			}
 			if at.After(r.clock) && at.Before(next) {

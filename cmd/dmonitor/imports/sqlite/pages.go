@@ -66,7 +66,8 @@ func newPager(file io.ReaderAt, length int64, log io.ReaderAt) (*pager, error) {
 		return nil, err
 	}
 	p.usable = p.size - int(first[20])
-	if p.encoding = binary.BigEndian.Uint32(first[56:]); p.encoding == 0 {
+	p.encoding = binary.BigEndian.Uint32(first[56:])
+	if p.encoding == 0 {
 		p.encoding = utf8Text // an empty database
 	}
 	if p.usable < 480 || p.encoding > utf16Big {

@@ -126,7 +126,8 @@ func (w *walk) page(number uint32) error {
 func (w *walk) row(page uint32, cell []byte) error {
 	length, n := varint(cell)
 	id, m := varint(cell[n:])
-	if cell = cell[n+m:]; n == 0 || m == 0 || length < 0 || length > maxRow {
+	cell = cell[n+m:]
+	if n == 0 || m == 0 || length < 0 || length > maxRow {
 		return damaged("the length of a row", page)
 	}
 	here := w.onPage(int(length))

@@ -50,7 +50,8 @@ func (p *Plan) Paths() (all []Path) {
 // Blocked returns the missing firewall rules. Before the nodes are started, a refusal is the right answer of a machine.
 func Blocked(paths []Path, started bool) (problems []string) {
 	for _, p := range paths {
-		switch host, port := Host(p.Address), Port(p.Address); {
+		host, port := Host(p.Address), Port(p.Address)
+		switch {
 		case p.Answer == Unknown:
 			problems = append(problems, fmt.Sprintf("%s can't resolve %s. Add the name to DNS, or give an address: %s=ADDRESS", p.From.Name, host, bare(p.To.Target)))
 		case p.Answer == Silent, p.Answer == Refused && (started || p.Listening):
@@ -87,7 +88,8 @@ func Slow(paths []Path) (longest time.Duration, warnings []string) {
 			continue
 		}
 		trip := min(p.RoundTrip, paths[back].RoundTrip) // A busy machine only makes it longer.
-		if longest = max(longest, trip); trip >= farAway {
+		longest = max(longest, trip)
+		if trip >= farAway {
 			warnings = append(warnings, fmt.Sprintf("a round trip between %s and %s takes %d ms. Not everything works from %d ms on: docs/operations/nodes.md",
 				p.To.Name, p.From.Name, trip.Milliseconds(), farAway.Milliseconds()))
 		}

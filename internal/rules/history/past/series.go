@@ -48,7 +48,8 @@ func (s *Series) AddUnstored(one events.Summary) {
 	if i, known := find(s.Hours, one.From); known && (!s.unstored[one.From.Unix()] || Of(&one).Monitored() < Of(&s.Hours[i]).Monitored()) {
 		return
 	}
-	if s.Add(one); s.unstored == nil {
+	s.Add(one)
+	if s.unstored == nil {
 		s.unstored = map[int64]bool{}
 	}
 	s.unstored[one.From.Unix()] = true

@@ -12,7 +12,8 @@ func (r *Report) ForCustomers() Report {
 		out.Outages = append(out.Outages, Outage{Check: o.Check, Opened: o.Opened, Ended: o.Ended, Down: o.Down, Silenced: o.Silenced, Uncounted: o.Uncounted})
 	}
 	for _, note := range r.Notes {
-		if what, _, _ := strings.Cut(note, ": "); note != noEvidence { // What follows the colon says why.
+		what, _, _ := strings.Cut(note, ": ")
+		if note != noEvidence { // What follows the colon says why.
 			out.Notes = append(out.Notes, what)
 		}
 	}

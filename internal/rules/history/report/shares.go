@@ -63,7 +63,8 @@ func (l *Ledger) share(d events.Downtime, outages []Outage, margin time.Duration
 	overlaps, planned := make([]time.Duration, len(outages)), make([]time.Duration, len(outages))
 	for i := range outages {
 		part := l.during(&outages[i]).within(d.From.Add(-margin), d.Until.Add(margin))
-		if overlaps[i] = part.length(); overlaps[i] > 0 && d.Down > 0 && d.Silenced > 0 {
+		overlaps[i] = part.length()
+		if overlaps[i] > 0 && d.Down > 0 && d.Silenced > 0 {
 			planned[i] = l.planned(outages[i].Check, part)
 		}
 	}
@@ -102,7 +103,8 @@ func sum(all []time.Duration) (total time.Duration) {
 func split(total time.Duration, weights []time.Duration) []time.Duration {
 	parts, rest := make([]time.Duration, len(weights)), sum(weights)
 	for i, w := range weights {
-		if parts[i] = total; w < rest {
+		parts[i] = total
+		if w < rest {
 			parts[i] = min(time.Duration(float64(total)*float64(w)/float64(rest)).Round(time.Millisecond), total)
 		} else if w == 0 {
 			parts[i] = 0

@@ -128,7 +128,8 @@ func (t *tally) summary() events.NodeSummary {
 // rank returns the n-th shortest response time.
 func (t *tally) rank(n int) events.Millis {
 	for _, s := range t.slots {
-		if n -= s.count(); n <= 0 {
+		n -= s.count()
+		if n <= 0 {
 			d := middle(s.at()).Round(time.Microsecond)
 			return min(max(events.Millis(d), millis(t.min)), millis(t.max))
 		}

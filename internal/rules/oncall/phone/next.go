@@ -113,7 +113,8 @@ func (l Log) follow(n Need, now time.Time) (Log, Step) {
 	for _, c := range l.Calls {
 		recent := now.Sub(c.Dialed) < longest && n.isFresh(&c)
 		if !n.Test && c.Status.Answered() && (c.ID == n.Call || recent) {
-			if n.Outages = c.unnamed(n.Outages); len(n.Outages) == 0 {
+			n.Outages = c.unnamed(n.Outages)
+			if len(n.Outages) == 0 {
 				return l, Step{Action: Done, Call: c}
 			}
 		}

@@ -142,7 +142,8 @@ func (c *Call) end() time.Time {
 
 // overdue reports whether Twilio has accepted the call, and should have said by now that it rings, or how it has ended.
 func (c *Call) overdue(p Patience, now time.Time) bool {
-	switch age := now.Sub(c.Dialed); {
+	age := now.Sub(c.Dialed)
+	switch {
 	case c.SID == "", c.Status.Answered(), c.Status.Missed():
 		return false
 	case c.Status == "ringing":

@@ -137,14 +137,16 @@ func (f Facts) undo(who Actor, r Request) (step, error) {
 		old := f.Book.Swaps[i]
 		rota := f.Catalog.Rotas[strings.ToLower(old.Rota)]
 		s.Swap, s.from, s.until, s.Summary, owners = &old, old.From, old.Until, describeSwap(old, rota.Location()), []string{old.Person, old.By}
-		if s.after.Swaps[i].Until = f.Now; !old.From.Before(f.Now) {
+		s.after.Swaps[i].Until = f.Now
+		if !old.From.Before(f.Now) {
 			s.after.Swaps = slices.Delete(s.after.Swaps, i, i+1)
 		}
 	}
 	if i := slices.IndexFunc(f.Book.Absences, func(a events.Absence) bool { return a.ID == r.ID }); i >= 0 && r.Of != Take {
 		old := f.Book.Absences[i]
 		s.Absence, s.from, s.until, s.Summary, owners = &old, old.From, old.Until, describeAbsence(old, Zone(f.Catalog, old.Person)), []string{old.Person}
-		if s.after.Absences[i].Until = f.Now; !old.From.Before(f.Now) {
+		s.after.Absences[i].Until = f.Now
+		if !old.From.Before(f.Now) {
 			s.after.Absences = slices.Delete(s.after.Absences, i, i+1)
 		}
 	}

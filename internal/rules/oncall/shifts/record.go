@@ -157,7 +157,8 @@ func (r *Record) between(from, until time.Time) (all []Shift) {
 	}
 	for at := moment.Later(from, r.Since); at.Before(until); {
 		s := r.Plan.Rota.On(at)
-		if add(Shift{at, s.Until, s.People}); !s.Until.After(at) {
+		add(Shift{at, s.Until, s.People})
+		if !s.Until.After(at) {
 			break
 		}
 		at = s.Until

@@ -162,7 +162,8 @@ func (t *Tally) reachedBy(d *events.Delivery) []Member {
 		if p == nil || d.Time.Before(m.From) || !m.Until.IsZero() && !d.Time.Before(m.Until) {
 			continue
 		}
-		if all = append(all, m); p.isOnCall(d.Time) {
+		all = append(all, m)
+		if p.isOnCall(d.Time) {
 			onCall = append(onCall, m)
 		}
 	}
@@ -223,7 +224,8 @@ func (t *Tally) line(p *person) Line {
 	}
 	slices.Sort(waits)
 	n := len(waits)
-	if l.Nights, l.Acknowledged = len(nights), n; n > 0 {
+	l.Nights, l.Acknowledged = len(nights), n
+	if n > 0 {
 		l.Median, l.Longest = (waits[(n-1)/2]+waits[n/2])/2, waits[n-1]
 	}
 	return l

@@ -60,7 +60,8 @@ func text(s string) string {
 func fold(out []byte, line string) []byte {
 	used := 0
 	for _, r := range line {
-		if used += utf8.RuneLen(r); used > mostInLine {
+		used += utf8.RuneLen(r)
+		if used > mostInLine {
 			out, used = append(out, "\r\n "...), 1+utf8.RuneLen(r)
 		}
 		out = utf8.AppendRune(out, r)

@@ -270,7 +270,8 @@ func (p *process) watch() {
 			if checks%memoryChecks == 0 && p.os.Memory() > maxMemory {
 				p.spent.Store(true)
 			}
-			if silent++; p.replied.Swap(false) {
+			silent++
+			if p.replied.Swap(false) {
 				silent = 0
 			}
 			pause := ticker.Until(checkEvery)

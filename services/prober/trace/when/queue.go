@@ -90,7 +90,8 @@ func (s *State) Tick(now time.Time) Step {
 			s.step.Wake = wait
 			break
 		}
-		if s.start(j, now); alone {
+		s.start(j, now)
+		if alone {
 			s.alone = j
 		}
 	}

@@ -44,7 +44,8 @@ func (s *State) notePath(c *check, recovered bool, now time.Time) bool {
 		p = &path{}
 		s.paths[c.target.key()] = p
 	}
-	if p.seen = now; recovered {
+	p.seen = now
+	if recovered {
 		p.due = p.time.Add(recoveryPause)
 	}
 	due, waited := !c.unreached && !now.Before(p.due), c.waited

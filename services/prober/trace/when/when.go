@@ -78,7 +78,8 @@ func (s *State) Result(run events.Run, p *events.Probe, now time.Time) Step {
 		target.Address = c.target.Address // That one worked last. The first may have been dead for months.
 	}
 	recovered := c.unreached && !unreached
-	if c.covered = c.covered && unreached && target == c.target; recovered || unreached && !c.unreached && !c.covered {
+	c.covered = c.covered && unreached && target == c.target
+	if recovered || unreached && !c.unreached && !c.covered {
 		c.pause = 0
 	}
 	if !unreached {
@@ -106,7 +107,8 @@ func (s *State) Ask(run events.Run, now time.Time) Step {
 		c.pause = min(c.pause, firstPause)
 	}
 	c.asked = now
-	if c.owed = !c.target.Address.IsValid(); !c.owed {
+	c.owed = !c.target.Address.IsValid()
+	if !c.owed {
 		s.want(run.Check, c, now)
 	}
 	return s.Tick(now)

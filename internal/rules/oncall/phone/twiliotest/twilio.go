@@ -214,7 +214,8 @@ func (s *State) send(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *State) messages(w http.ResponseWriter, r *http.Request) {
-	if s.Polls++; s.Unreadable {
+	s.Polls++
+	if s.Unreadable {
 		refuse(w, http.StatusUnauthorized, 20003, "Authenticate")
 		return
 	}
