@@ -224,6 +224,10 @@ sim: ## thousands of simulated faults; SEED=7 prints one
 sim-faults: ## puts old faults back into the mailer, one at a time; 300 simulated stories must find each
 	$(GO) test -count=1 -timeout 30m -v ./tests/sim -run TestOldFaultsAreFound -faults
 
+.PHONY: mutants
+mutants: ## breaks the pure packages in 300 small ways, and lists what their tests miss; SAMPLE=2 takes others, ONLY="ID PATH" only those
+	$(GO) run ./tests/mutants -sample $(or $(SAMPLE),1) -only "$(ONLY)"
+
 .PHONY: chaos
 chaos: ROUNDS = 30
 chaos: ## ROUNDS (30) outages in which real nodes are killed, frozen or stopped; SEED=7 repeats the same ones

@@ -1,0 +1,167 @@
+package main
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path"
+	"slices"
+	"strings"
+)
+
+// A mutant is one small deliberate break: in one file, one text is replaced by another.
+type mutant struct {
+	// id depends on the package, the function and the two texts. So it stays the same while other code changes.
+	id       string
+	file     string // below the root of the project
+	line     int
+	function string
+	from, to int // the bytes that are replaced
+	was, is  string
+}
+
+func (m mutant) dir() string { return path.Dir(m.file) }
+
+func (m mutant) String() string {
+	return fmt.Sprintf("%s %s:%d: %s: %s  =>  %s", m.id, m.file, m.line, m.function, oneLine(m.was), oneLine(m.is))
+}
+
+// applyTo returns the text of the mutant's file with the break in it.
+func (m mutant) applyTo(source string) string { return source[:m.from] + m.is + source[m.to:] }
+
+func oneLine(code string) string { return strings.Join(strings.Fields(code), " ") }
+
+// operators says what each operator is broken into. A comparison of order is wrong only at its boundary.
+var operators = map[token.Token]token.Token{
+	token.EQL: token.NEQ, token.NEQ: token.EQL,
+	token.LSS: token.LEQ, token.LEQ: token.LSS, token.GTR: token.GEQ, token.GEQ: token.GTR,
+	token.LAND: token.LOR, token.LOR: token.LAND,
+	token.ADD: token.SUB, token.SUB: token.ADD,
+}
+
+// opposites says what each name is broken into.
+var opposites = map[string]string{
+	"true": "false", "false": "true", "min": "max", "max": "min", "Before": "After", "After": "Before",
+}
+
+// mutantsOf returns all breaks in the functions of a Go file. Some of them don't compile.
+func mutantsOf(file, source string) ([]mutant, error) {
+	places := token.NewFileSet()
+	parsed, err := parser.ParseFile(places, file, source, 0)
+	if err != nil {
+		return nil, err
+	}
+	f := finder{file: file, source: source, places: places, seen: map[string]int{}}
+	for _, d := range parsed.Decls {
+		if function, ok := d.(*ast.FuncDecl); ok && function.Body != nil {
+			f.function = function.Name.Name
+			ast.Inspect(function.Body, f.visit)
+		}
+	}
+	return f.found, nil
+}
+
+// finder collects the breaks of one file.
+type finder struct {
+	file, source string
+	places       *token.FileSet
+	function     string         // the one that is being visited
+	seen         map[string]int // how often a function has had the same break
+	found        []mutant
+}
+
+func (f *finder) visit(node ast.Node) bool {
+	switch n := node.(type) {
+	case *ast.BinaryExpr:
+		if other, ok := operators[n.Op]; ok && !(n.Op == token.ADD && joinsText(n)) {
+			f.add(n, fmt.Sprintf("(%s %s %s)", f.text(n.X), other, f.text(n.Y)))
+		}
+	case *ast.UnaryExpr:
+		if n.Op == token.NOT {
+			f.add(n, f.text(n.X))
+		}
+	case *ast.IfStmt:
+		f.add(n.Cond, "false && ("+f.text(n.Cond)+")")
+	case *ast.ReturnStmt:
+		for _, result := range n.Results {
+			f.addOpposite(result)
+		}
+	case *ast.CallExpr:
+		f.addOpposite(n.Fun)
+	case *ast.BlockStmt:
+		f.leaveOutEach(n.List)
+	case *ast.CaseClause:
+		f.leaveOutEach(n.Body)
+	}
+	return true
+}
+
+// joinsText reports whether a sum has a string in it. Strings can't be subtracted, and finding that out costs a compilation.
+func joinsText(e ast.Expr) bool {
+	switch e := e.(type) {
+	case *ast.BasicLit:
+		return e.Kind == token.STRING
+	case *ast.BinaryExpr:
+		return joinsText(e.X) || joinsText(e.Y)
+	}
+	return false
+}
+
+// addOpposite breaks a name that is in opposites, also as a method.
+func (f *finder) addOpposite(e ast.Expr) {
+	if method, ok := e.(*ast.SelectorExpr); ok {
+		if other := opposites[method.Sel.Name]; other != "" {
+			f.add(e, f.text(method.X)+"."+other)
+		}
+	}
+	if name, ok := e.(*ast.Ident); ok && opposites[name.Name] != "" {
+		f.add(e, opposites[name.Name])
+	}
+}
+
+// leaveOutEach breaks each assignment and each call among statements by not running it.
+func (f *finder) leaveOutEach(statements []ast.Stmt) {
+	for _, s := range statements {
+		if onlyHasEffects(s) {
+			f.add(s, "if false { "+f.text(s)+" }")
+		}
+	}
+}
+
+func onlyHasEffects(s ast.Stmt) bool {
+	switch s := s.(type) {
+	case *ast.AssignStmt:
+		return s.Tok != token.DEFINE
+	case *ast.IncDecStmt, *ast.ExprStmt:
+		return true
+	}
+	return false
+}
+
+func (f *finder) text(n ast.Node) string {
+	return f.source[f.places.Position(n.Pos()).Offset:f.places.Position(n.End()).Offset]
+}
+
+func (f *finder) add(n ast.Node, is string) {
+	start, was := f.places.Position(n.Pos()), f.text(n)
+	name := fmt.Sprint(path.Dir(f.file), f.function, oneLine(was), oneLine(is))
+	f.seen[name]++
+	f.found = append(f.found, mutant{
+		id: shortHash(fmt.Sprint(name, path.Base(f.file), f.seen[name])), file: f.file, line: start.Line, function: f.function,
+		from: start.Offset, to: start.Offset + len(was), was: was, is: is,
+	})
+}
+
+func shortHash(text string) string { return fmt.Sprintf("%.5x", sha256.Sum256([]byte(text))) }
+
+// shuffled returns the mutants in the order of a sample. That order depends only on their ids and on the sample's number.
+func shuffled(all []mutant, sample int) []mutant {
+	rank := make(map[string]string, len(all))
+	for _, m := range all {
+		rank[m.id] = shortHash(fmt.Sprint(sample, " ", m.id))
+	}
+	return slices.SortedFunc(slices.Values(all), func(a, b mutant) int { return cmp.Compare(rank[a.id], rank[b.id]) })
+}

@@ -1,0 +1,63 @@
+package main
+
+import (
+	"slices"
+	"testing"
+)
+
+const example = `package p
+
+func f(a, b int, s string) bool {
+	if a < b && !done() {
+		a++
+		s = s + "x"
+	}
+	c := min(a, b-1)
+	return true
+}
+`
+
+func mustFind(t *testing.T, source string) []mutant {
+	t.Helper()
+	all, err := mutantsOf("p/p.go", source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+func TestBreaks(t *testing.T) {
+	t.Parallel()
+	var got []string
+	for _, m := range mustFind(t, example) {
+		got = append(got, m.was+" => "+m.is)
+		mustFind(t, m.applyTo(example)) // The broken file is still Go.
+	}
+	want := []string{
+		"a < b && !done() => false && (a < b && !done())", "a < b && !done() => (a < b || !done())", "a < b => (a <= b)", "!done() => done()",
+		"a++ => if false { a++ }", `s = s + "x" => if false { s = s + "x" }`, "min => max", "b-1 => (b + 1)", "true => false",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q\nwant %q", got, want)
+	}
+}
+
+// A sample keeps its breaks and their order while other code changes, and another sample has another order.
+func TestSamplesAreFixed(t *testing.T) {
+	t.Parallel()
+	idsOfF := func(source string, sample int) (ids []string) {
+		for _, m := range shuffled(mustFind(t, source), sample) {
+			if m.function == "f" {
+				ids = append(ids, m.id)
+			}
+		}
+		return ids
+	}
+	grown := "package p\n\nfunc g(a, b int) bool { return a < b }\n" + example[len("package p"):]
+	if before, after := idsOfF(example, 1), idsOfF(grown, 1); !slices.Equal(before, after) {
+		t.Errorf("the sample was %q, and is %q", before, after)
+	}
+	if slices.Equal(idsOfF(example, 1), idsOfF(example, 2)) {
+		t.Error("two samples are the same")
+	}
+}
