@@ -7,7 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/duty"
-	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -112,7 +112,7 @@ func (a *app) doDuty(b *bus.Bus, env proc.Env, r roster.Request) (roster.Outcome
 	case operator != "":
 		return duty.Ask(a.ctx, b, operator, r)
 	}
-	desk := duty.NewDesk(b, editor.New(editor.Options{Bus: b, Node: env.Node}), env.Node, time.Now)
+	desk := duty.NewDesk(b, publish.New(publish.Options{Bus: b, Now: time.Now}), env.Node, time.Now)
 	return desk.Do(a.ctx, access.Person{Name: a.person(), Role: access.Admin}, r)
 }
 

@@ -54,7 +54,7 @@ func part(p *proc.Process, vet apply.Vet) (proc.Part, error) {
 		}
 	}))
 	p.Beats = k.Judge
-	proc.Shared(p, "swaps", func() *duty.Desk { return duty.NewDesk(p.Bus, editor.Of(p), p.Env.Node, p.Clock.Now) })
+	proc.Shared(p, "swaps", func() *duty.Desk { return duty.NewDesk(p.Bus, editor.Of(p).Publisher(), p.Env.Node, p.Clock.Now) })
 	proc.Shared(p, "alert desk", func() *alertdesk.Desk { return alertdesk.New(p.Bus, p.Env.Node, p.Clock.Now, p.Log) })
 	p.HTTP.Handle(v1.Prefix+"/", v1.New(v1.Options{
 		Bus: p.Bus, Node: p.Env.Node, Guard: access.Of(p), Key: p.Ring, Editor: editor.Of(p), Now: p.Clock.Now, Log: p.Log, Metrics: p.Metrics,

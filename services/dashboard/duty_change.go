@@ -40,7 +40,7 @@ func (d *Dashboard) changesDuty(read func(form url.Values, now time.Time) (roste
 			return
 		}
 		ask.Confirmed = confirmed
-		out, err := duty.NewDesk(d.bus, d.o.Editor, d.o.Node, d.now).Do(detached(r), who, ask)
+		out, err := duty.NewDesk(d.bus, d.o.Editor.Publisher(), d.o.Node, d.now).Do(detached(r), who, ask)
 		refused, isRefusal := errors.AsType[*roster.RefusedError](err)
 		switch status := duty.HTTPStatus(err); {
 		case err == nil:

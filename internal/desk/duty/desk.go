@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -36,16 +36,16 @@ const (
 
 // Desk is the way to the swaps and absences. It has no state, so everybody may make one.
 type Desk struct {
-	bus    *bus.Bus
-	store  store.Duties
-	editor *editor.Editor
-	node   string
-	now    func() time.Time
+	bus       *bus.Bus
+	store     store.Duties
+	publisher *publish.Publisher
+	node      string
+	now       func() time.Time
 }
 
-// NewDesk returns a desk on a node. The editor publishes the changes, together with the stored checks.
-func NewDesk(b *bus.Bus, e *editor.Editor, node string, now func() time.Time) *Desk {
-	return &Desk{bus: b, store: store.NewDuties(b), editor: e, node: node, now: now}
+// NewDesk returns a desk on a node.
+func NewDesk(b *bus.Bus, p *publish.Publisher, node string, now func() time.Time) *Desk {
+	return &Desk{bus: b, store: store.NewDuties(b), publisher: p, node: node, now: now}
 }
 
 // Actor returns a person as package roster knows her. The error is an access.Refusal if she may change nothing.
@@ -125,7 +125,7 @@ func (d *Desk) upgraded(ctx context.Context, book roster.Book) error {
 // publish tries until ctx ends. After that, every node goes on trying.
 func (d *Desk) publish(ctx context.Context) error {
 	for {
-		err := d.editor.Publish(ctx)
+		err := d.publisher.Publish(ctx)
 		if err == nil {
 			return nil
 		}

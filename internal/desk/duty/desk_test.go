@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -46,8 +46,9 @@ func (s stage) must(err error) {
 	}
 }
 
-func (s stage) editor() *editor.Editor { return editor.New(editor.Options{Bus: s.bus, Node: "a"}) }
-func (s stage) desk() *Desk            { return NewDesk(s.bus, s.editor(), "a", time.Now) }
+func (s stage) desk() *Desk {
+	return NewDesk(s.bus, publish.New(publish.Options{Bus: s.bus, Now: time.Now}), "a", time.Now)
+}
 
 func (s stage) onCall() string {
 	s.t.Helper()
@@ -99,7 +100,7 @@ func TestOthersFinishAChange(t *testing.T) {
 	s.must(err)
 	s.must(store.NewDuties(s.bus).Put(ctx, book, seq))
 	var later atomic.Int64
-	e := editor.New(editor.Options{Bus: s.bus, Node: "b", Now: func() time.Time { return time.Now().Add(time.Duration(later.Load())) }})
+	e := publish.New(publish.Options{Bus: s.bus, Now: func() time.Time { return time.Now().Add(time.Duration(later.Load())) }})
 	var running sync.WaitGroup
 	running.Go(func() { _ = e.Run(ctx) })
 	t.Cleanup(running.Wait)

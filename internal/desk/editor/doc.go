@@ -2,8 +2,7 @@
 //
 // Guarantees:
 //
-//   - The store is the truth. Every node compares it with what is published under events.StoreName, and publishes it again if they differ.
-//     That source also has the swaps and absences of package duty.
+//   - The store is the truth. Package publish puts it in force.
 //   - A file always wins. Writing a check that a file defines is refused, and a stored check isn't published while a file defines it.
 //   - Each stored change reaches the audit, also if its writer died or got an error.
 //   - Of two writers who name the same revision, one is refused.

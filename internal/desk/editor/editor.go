@@ -6,14 +6,13 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/base/setting"
+	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -29,19 +28,16 @@ type Options struct {
 	Defaults confdir.Defaults
 	BeatsURL func() string // where jobs reach this node
 	Now      func() time.Time
-	Problems Problems
+	Problems publish.Problems
 	Metrics  prometheus.Registerer
 }
 
 // Editor is the way to the stored checks.
 type Editor struct {
-	o      Options
-	store  *store.Checks
-	due    chan struct{} // the store may differ from what is published
-	trying chan struct{} // one token for each try that is under way
-	paused atomic.Pointer[[]events.Pause]
-
-	publishing sync.Mutex
+	o         Options
+	store     *store.Checks
+	publisher *publish.Publisher
+	trying    chan struct{} // one token for each try that is under way
 }
 
 // Of returns the editor that the parts of a process share. The process runs it.
@@ -53,7 +49,7 @@ func Of(p *proc.Process) *Editor {
 			Bus: p.Bus, Node: p.Env.Node, Config: p.Env.Config, Defaults: p.Env.Defaults(), Now: p.Clock.Now, Problems: p.Problems,
 			Metrics: p.Metrics, BeatsURL: beats,
 		})
-		p.Problems.Note(e.pausedNote)
+		p.Problems.Note(e.publisher.PausedNote)
 		return e
 	})
 }
@@ -66,11 +62,15 @@ func New(o Options) *Editor {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	e := &Editor{o: o, store: store.NewChecks(o.Bus), due: make(chan struct{}, 1), trying: make(chan struct{}, triesAtOnce)}
-	e.paused.Store(new([]events.Pause))
-	e.registerMetrics()
-	return e
+	publisher := publish.New(publish.Options{Bus: o.Bus, Now: o.Now, Problems: o.Problems, Metrics: o.Metrics})
+	return &Editor{o: o, store: publisher.Checks(), publisher: publisher, trying: make(chan struct{}, triesAtOnce)}
 }
+
+// Publisher returns what puts the editor's changes in force. A process has only one, so its other desks use it, too.
+func (e *Editor) Publisher() *publish.Publisher { return e.publisher }
+
+// Run runs the editor's Publisher. It returns nil when ctx ends.
+func (e *Editor) Run(ctx context.Context) error { return e.publisher.Run(ctx) }
 
 // Request names the check to change.
 type Request struct {
@@ -220,7 +220,7 @@ func (e *Editor) change(ctx context.Context, r Request, apply edit) (Outcome, er
 			err = r.Matches(before)
 		}
 		if len(c.Unaudited) > 0 { // This may repeat a request that got an error, although it was stored.
-			e.again()
+			e.publisher.Again()
 		}
 		if err != nil || action == "" || r.DryRun {
 			return Outcome{c, action}, err
@@ -229,8 +229,8 @@ func (e *Editor) change(ctx context.Context, r Request, apply edit) (Outcome, er
 		if errors.Is(err, bus.ErrConflict) {
 			continue
 		}
-		if err != nil || e.Publish(ctx) != nil {
-			e.again() // It may be stored, and then counts. Run finishes the work.
+		if err != nil || e.publisher.Publish(ctx) != nil {
+			e.publisher.Again() // It may be stored, and then counts. Run finishes the work.
 		}
 		return Outcome{c, action}, err
 	}

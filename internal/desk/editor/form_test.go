@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/plugins"
@@ -65,7 +66,7 @@ func TestWhatIsSentStaysHidden(t *testing.T) {
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", text, problems)
 		}
-		shown, _, _ := restricted(parsed.Definition, events.Catalog{}).Shown()
+		shown, _, _ := publish.Restricted(parsed.Definition, events.Catalog{}).Shown()
 		if all := strings.Join(shown.Args, " ") + (&File{Definition: &parsed.Definition}).Settings(); strings.Contains(all, "geheim") || shown.Plugin != parsed.Plugin {
 			t.Errorf("%s is shown as %s %s", text, shown.Plugin, all)
 		}

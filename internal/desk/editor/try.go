@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -70,7 +71,7 @@ func (e *Editor) TryText(ctx context.Context, who access.Person, c events.Check,
 	if beat.Is(parsed.Run) {
 		return Tried{}, refuse(http.StatusUnprocessableEntity, "a heartbeat check can't be tried: it waits for its job; save it, and send a beat")
 	}
-	return e.run(ctx, restricted(parsed.Definition, cat), tryTest)
+	return e.run(ctx, publish.Restricted(parsed.Definition, cat), tryTest)
 }
 
 // run runs a definition under the name of a test.

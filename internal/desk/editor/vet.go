@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
@@ -194,7 +195,7 @@ func (v *vetting) plugin() {
 		v.report("args", fmt.Sprintf("the check has %d arguments", len(v.Args)), fmt.Sprintf("at most %d are allowed", events.MaxArgs-2))
 		return
 	}
-	run, err := v.allowed.Allow(restricted(v.Definition, v.catalog).Run)
+	run, err := v.allowed.Allow(publish.Restricted(v.Definition, v.catalog).Run)
 	if err == nil {
 		run, _ = run.Unwrap()
 		err = plugins.Validate(run.Plugin, run.Host, run.Args)

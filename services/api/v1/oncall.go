@@ -15,7 +15,7 @@ import (
 )
 
 func (s *Server) dutyRoutes() []route {
-	d := duties{duty.NewDesk(s.o.Bus, s.o.Editor, s.o.Node, s.o.Now), s.o.Now}
+	d := duties{duty.NewDesk(s.o.Bus, s.o.Editor.Publisher(), s.o.Node, s.o.Now), s.o.Now}
 	change := func(method, path string, handle func(context.Context, *call) (reply, error)) route {
 		return route{method: method, path: path, role: access.Operator, handle: handle, query: []string{"dry_run", "yes"}, wait: 2 * defaultWait}
 	}

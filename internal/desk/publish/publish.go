@@ -1,4 +1,11 @@
-package editor
+// Package publish puts in force what desks have stored: the checks of package editor, and the swaps and absences of package duty.
+//
+// The store is the truth. Every node compares it with what is published under events.StoreName, and publishes it again if they differ. So
+// a stored change comes into force and reaches the audit, also if its writer died or got an error. A stored check isn't published while a
+// file defines it.
+//
+// What may go wrong: without a majority nothing is published, while what was published stays in force.
+package publish
 
 import (
 	"context"
@@ -6,6 +13,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -34,27 +43,56 @@ type Problems interface {
 	Resolve(key string)
 }
 
+// Options of a Publisher. Only Bus and Now are needed.
+type Options struct {
+	Bus      *bus.Bus
+	Now      func() time.Time
+	Problems Problems
+	Metrics  prometheus.Registerer
+}
+
+// Publisher publishes what is stored. It is safe for concurrent use.
+type Publisher struct {
+	o      Options
+	checks *store.Checks
+	due    chan struct{} // the store may differ from what is published
+	paused atomic.Pointer[[]events.Pause]
+
+	publishing sync.Mutex
+}
+
+// New returns a Publisher. It works without Run, but then nothing repairs a failed publication.
+func New(o Options) *Publisher {
+	p := &Publisher{o: o, checks: store.NewChecks(o.Bus), due: make(chan struct{}, 1)}
+	p.paused.Store(new([]events.Pause))
+	p.registerMetrics()
+	return p
+}
+
+// Checks returns the stored checks. Whoever reads all of them there shares the Publisher's copy.
+func (p *Publisher) Checks() *store.Checks { return p.checks }
+
 // Run keeps what is published equal to what is stored. It returns nil when ctx ends.
-func (e *Editor) Run(ctx context.Context) error {
+func (p *Publisher) Run(ctx context.Context) error {
 	group, run := errgroup.WithContext(ctx)
 	group.Go(func() error {
-		return e.o.Bus.FollowCatalog(run, func(c events.Catalog) { e.paused.Store(new(c.Paused)); e.again() })
+		return p.o.Bus.FollowCatalog(run, func(c events.Catalog) { p.paused.Store(new(c.Paused)); p.Again() })
 	})
 	group.Go(func() error {
 		for wait, worked := compareEvery, time.Now(); ; {
 			select {
 			case <-run.Done():
 				return nil
-			case <-e.due:
+			case <-p.due:
 			case <-time.After(wait):
 			}
 			attempt, stop := context.WithTimeout(run, publishWait)
-			err := errors.Join(e.publish(attempt))
+			err := errors.Join(p.publish(attempt))
 			wait = retryAfter
 			if err == nil {
 				wait, worked = compareEvery, time.Now()
 			}
-			e.report(attempt, err, time.Since(worked))
+			p.report(attempt, err, time.Since(worked))
 			stop()
 		}
 	})
@@ -65,22 +103,22 @@ func (e *Editor) Run(ctx context.Context) error {
 	return nil
 }
 
-// again makes Run compare the store with what is published.
-func (e *Editor) again() {
+// Again makes Run compare the store with what is published.
+func (p *Publisher) Again() {
 	select {
-	case e.due <- struct{}{}:
+	case p.due <- struct{}{}:
 	default:
 	}
 }
 
 // report makes a lasting failure a problem, unless the majority is missing: that has a problem of its own.
-func (e *Editor) report(ctx context.Context, err error, lasts time.Duration) {
+func (p *Publisher) report(ctx context.Context, err error, lasts time.Duration) {
 	switch {
-	case e.o.Problems == nil:
+	case p.o.Problems == nil:
 	case err == nil:
-		e.o.Problems.Resolve(problemKind)
-	case lasts > reportAfter && e.o.Bus.Majority(ctx) == nil:
-		e.o.Problems.Report(problemKind, events.Problem{
+		p.o.Problems.Resolve(problemKind)
+	case lasts > reportAfter && p.o.Bus.Majority(ctx) == nil:
+		p.o.Problems.Report(problemKind, events.Problem{
 			Kind: problemKind, Text: "changes on the page or by the API, of checks or of who is on call, may not be in force: " + err.Error(),
 			Remedy: "It is tried again. If nodes have different versions, finish the upgrade.",
 		})
@@ -88,45 +126,45 @@ func (e *Editor) report(ctx context.Context, err error, lasts time.Duration) {
 }
 
 // Publish puts what is stored in force: the checks, and the swaps and absences. After an error, Run goes on trying.
-func (e *Editor) Publish(ctx context.Context) error {
-	err, unaudited := e.publish(ctx)
+func (p *Publisher) Publish(ctx context.Context) error {
+	err, unaudited := p.publish(ctx)
 	if err != nil || unaudited != nil {
-		e.again()
+		p.Again()
 	}
 	return err
 }
 
 // publish makes what is published equal to what is stored, and completes the audit. If another node publishes an older state meanwhile, the
 // configuration changes, and all nodes compare again.
-func (e *Editor) publish(ctx context.Context) (err, unaudited error) {
-	e.publishing.Lock()
-	defer e.publishing.Unlock()
-	cat, err := e.o.Bus.Catalog(ctx) // first, so that it has nothing newer than what is read from the store
+func (p *Publisher) publish(ctx context.Context) (err, unaudited error) {
+	p.publishing.Lock()
+	defer p.publishing.Unlock()
+	cat, err := p.o.Bus.Catalog(ctx) // first, so that it has nothing newer than what is read from the store
 	if err != nil {
 		return err, nil
 	}
-	all, err := e.store.All(ctx)
+	all, err := p.checks.All(ctx)
 	if err != nil {
 		return err, nil
 	}
-	duties := store.NewDuties(e.o.Bus)
+	duties := store.NewDuties(p.o.Bus)
 	book, seq, err := duties.Get(ctx)
 	if err != nil {
 		return err, nil
 	}
 	want := contribution(all, cat)
-	want.Swaps, want.Absences, want.Time = book.Swaps, book.Absences, e.o.Now()
+	want.Swaps, want.Absences, want.Time = book.Swaps, book.Absences, p.o.Now()
 	switch {
 	case isPublished(want, cat):
 	case len(want.Checks)+len(want.Paused)+len(want.Swaps)+len(want.Absences) > 0:
-		err = e.o.Bus.PutContribution(ctx, want)
+		err = p.o.Bus.PutContribution(ctx, want)
 	default:
-		if _, err = e.o.Bus.DropContribution(ctx, events.StoreName); errors.Is(err, bus.ErrNotFound) {
+		if _, err = p.o.Bus.DropContribution(ctx, events.StoreName); errors.Is(err, bus.ErrNotFound) {
 			err = nil
 		}
 	}
 	for _, c := range all {
-		if failed := e.store.Audit(ctx, c); failed != nil {
+		if failed := p.checks.Audit(ctx, c); failed != nil {
 			return err, failed
 		}
 	}
@@ -164,14 +202,14 @@ func contribution(all []store.Check, cat events.Catalog) events.Contribution {
 			want.Paused = append(want.Paused, *c.Pause)
 		default:
 			c.Definition.Editor = c.By
-			want.Checks = append(want.Checks, restricted(c.Definition, cat))
+			want.Checks = append(want.Checks, Restricted(c.Definition, cat))
 		}
 	}
 	return want
 }
 
-// restricted returns a stored check as the nodes get it. A heartbeat check runs nothing, so it needs no restriction.
-func restricted(d events.Definition, cat events.Catalog) events.Definition {
+// Restricted returns a stored check as the nodes get it. A heartbeat check runs nothing, so it needs no restriction.
+func Restricted(d events.Definition, cat events.Catalog) events.Definition {
 	if !beat.Is(d.Run) {
 		run, secrets := confdir.AtHost(d.Run, cat.Hosts[d.Host]).Unwrap()
 		d.Run = run.Restricted().WithSecrets(secrets)
@@ -200,15 +238,15 @@ func isPublished(want events.Contribution, cat events.Catalog) bool {
 		!slices.ContainsFunc(cat.Conflicts, func(c events.Conflict) bool { return c.Other == events.StoreName })
 }
 
-func (e *Editor) registerMetrics() {
-	promauto.With(e.o.Metrics).NewGaugeFunc(prometheus.GaugeOpts{
+func (p *Publisher) registerMetrics() {
+	promauto.With(p.o.Metrics).NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "dmonitor_checks_paused", Help: "Checks that somebody has paused on the page or by the API. They don't run.",
-	}, func() float64 { return float64(len(*e.paused.Load())) })
+	}, func() float64 { return float64(len(*p.paused.Load())) })
 }
 
-// pausedNote returns the line about paused checks for /readyz; empty if there are none.
-func (e *Editor) pausedNote() string {
-	if n := len(*e.paused.Load()); n > 0 {
+// PausedNote returns the line about paused checks for /readyz; empty if there are none.
+func (p *Publisher) PausedNote() string {
+	if n := len(*p.paused.Load()); n > 0 {
 		return fmt.Sprintf("paused: %s; dmonitor status lists them", events.Count(n, "check"))
 	}
 	return ""
