@@ -12,6 +12,10 @@
 //   - Nothing here is a credential for the bus.
 //   - Wrong attempts never lock out somebody with a valid token.
 //
+// Suppose Ann's file is removed, and later somebody else gets a file of that name. Ann's token must not work again. So each node reports the
+// people whom it sees leave, and the nodes keep that for as long as a token can last. If the file has only moved, a second report takes the
+// first one back (removal.go).
+//
 // What the caller must accept: while the cluster is split, a node that hasn't heard of a logout still accepts that session, and a node
 // without a majority accepts a link that was used on the other side.
 package access

@@ -5,6 +5,9 @@
 //   - A feature that some source uses already stays on. An older node that is up is then an urgent problem.
 //
 // A new feature needs one row in All. If it is a file, confdir.Snapshot.Without must know that file.
+//
+// Web checks, heartbeat checks and the secrets of checks are older than this rule. They compile to reserved names of plugins, and a node
+// abstains from a plugin that it lacks (events.IsReserved).
 package feature
 
 import (

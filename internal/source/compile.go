@@ -1,5 +1,3 @@
-// Package source turns a configuration folder into a source of the cluster's configuration: a node's own folder, or one that somebody
-// applies. It also decides what has to stay in force when a folder is replaced.
 package source
 
 import (

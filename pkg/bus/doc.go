@@ -33,6 +33,8 @@
 //
 // # From one member to many, and back
 //
+// NATS can't turn a standalone store into a cluster. So snapshots carry the data from one folder to another, as they do for a backup.
+//
 // When a cluster forms for the first time, it takes over what a member stored while it was alone: events, queued notices,
 // deliveries, configuration, and the positions of the consumers. Sequences and times stay the same, and nothing is republished.
 // If several members have a history, the cluster takes the one with the newest event. The others stay in their folders, and their
@@ -56,6 +58,16 @@
 //
 // A lease's time to live runs on the clock of the log's leader. If clocks disagree, a lease may be free for longer, but never has
 // two holders. Nothing else here depends on clocks that agree.
+//
+// # What it costs
+//
+// Every stored message costs each member a sync, so an idle cluster stores almost nothing. While all members are connected, the scheduler
+// renews its lease with plain messages (lease_quiet.go). Raft stores each pull, so nobody pulls from an empty queue (rest.go). What remains is
+// the test of the disk (disk.go), and the arbiter's file "alive".
+//
+// Some readers come again and again, to a log that has a year of messages. Such a reader has a Bookmark, and fetches only what follows it. A
+// reader that begins at a time looks back from where the server's search has ended, because a clock that was behind misleads that search
+// (look_back.go).
 //
 // # Decisions
 //

@@ -17,6 +17,6 @@
 //   - Every process serves /metrics, /healthz, /servingz and /readyz on DMONITOR_HTTP_LISTEN. If that address is in use, the process
 //     logs it and works without: monitoring must go on.
 //   - With DMONITOR_HEARTBEAT_URL or Process.ClusterHeartbeat the process requests that address each minute while it is ready, and not otherwise. The
-//     secret part of the address is never logged.
+//     secret part of the address is never logged. While any process knows of an outage that has reached nobody, the requests stop, too.
 //   - Exit codes: 0 OK, 1 failed, 2 wrong usage or settings, 3 can't reach the bus.
 package proc

@@ -15,6 +15,13 @@
 //   - A wrong setting disables a part of the page, and is reported. It never prevents the process from starting.
 //   - The board behind it (package board) exists only while somebody uses the page, and for idleAfter after that.
 //
+// A board takes messages in any order and any number of times. So the service subscribes first and then reads the logs, and misses nothing in
+// between (read.go). Some answers need a whole log. Those are read in the background, and a page waits half a second for them at most
+// (slow.go).
+//
+// The event that an open page receives has almost no content (live.go). The page fetches itself again, so there is one way to draw it, with or
+// without a script.
+//
 // What the caller must accept:
 //
 //   - Everybody who can reach the page can read it. With Names for a proxy in front, people must log in first, except for /status.

@@ -10,6 +10,9 @@
 //	bulletins.go  writes what is about no outage: warnings, reports, reminders of turns on call
 //	answers.go    reads who has pressed a button of a message; verify.go and trial.go test the way to a recipient
 //
+// A bot allows only one reader. So one mailer, which holds a lease, reads the buttons that people press in ntfy and Telegram. It also reads the
+// replies by SMS (replies.go).
+//
 // The mail server's password is sent over TLS or to this host only. It appears in no log, error or record.
 //
 // Limits:

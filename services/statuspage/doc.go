@@ -10,6 +10,9 @@
 //   - A node whose clock may be far off stores and sends nothing until the others have said what time it is.
 //   - A page with login is served only behind the login of the operators' page, and never exported.
 //
+// The present state of the checks comes from an arbiter, so it needs no majority. A crowd of visitors can't keep the beats of jobs out: when an
+// address is full, package proc gives a new connection the place of the idlest.
+//
 // What may go wrong: without a majority, updates are neither stored nor sent. They are sent when the majority is back, unless they are
 // older than six hours by then.
 package statuspage

@@ -14,6 +14,21 @@
 //	overflow.go stands for the rest     clock.go    copes with wrong clocks       late.go     lets a late firing wait
 //	known.go    says which alerts share a key                   answer.go   says it for one book
 //
+// # From a report to an outage
+//
+// All arbiters get a report at the same moment. The one on the node that received it writes first, and the others follow after 3 s. Most
+// reports only repeat that an alert fires. These wait in the journals for up to a minute, and share one write (jobs.go).
+//
+// Suppose one arbiter lets an alert expire while another one stores a repetition. The expiry is a write of the record, too, so the stored
+// repetition prevents it.
+//
+// The mailers need a definition for each outage, and no file has one for an alert. So whoever reads an alert's event adds it to
+// events.Catalog.Alerts, and Catalog.Definition derives its recipients and reminders. Catalog.Checks never has it, so nothing runs it, counts
+// it or takes it for a parent.
+//
+// A full log drops its oldest messages, whoever's they are. So alerts have only a share of each log (prune.go). Before an alert is removed, the
+// store keeps whom it has woken, for the report on who was on call (store.Pruned).
+//
 // # Limits
 //
 // A report is in two journals at once, and in the record a moment later, or when the majority is back. An arbiter that has missed it may

@@ -1,9 +1,3 @@
-// Package cause says where a check breaks: at the name, an address, the path, the host, the port, TLS or the application. It says nothing
-// rather than guess. The rules are the table in rules.go.
-//
-// Results of different moments prove little. An OK from before the failure says nothing about now, and an OK after the last failure may be
-// the recovery. So something that works counts only if the check failed both before and after it. And it shows that the host is up
-// only while it is recent, and nothing else has fallen silent since.
 package cause
 
 import (

@@ -2,6 +2,14 @@
 //
 // What a page has said is a stored fact: a Record. Facts.Advance adds to it what has happened since, and Facts.Pages shows it.
 //
+// Each page has one Record, with its components, incidents, maintenance and finished days. Every node computes what to add, and the first write
+// counts. Pages, feeds and mails show only what is stored. An edit of a component changes nothing that is in the Record: its new checks count
+// from then on (component.go).
+//
+// During an upgrade, nodes of format 3 compute the incidents from the log, and know no Record. Both versions must queue the same notifications.
+// So while such a node is left, an incident ends at once when its checks recover, as it does there. People's texts are stored beside the
+// Record, as Updates, because those nodes write and read them.
+//
 // Guarantees:
 //
 //   - A Page has no name of a host, test or node, and no output of a plugin.

@@ -1,7 +1,3 @@
-// Package files has the files of a source as the cluster keeps them: it reads them from a folder, packs and compares them, and writes
-// them back.
-//
-// A folder is divided into Slots. An edit changes one slot, so only that one is read and stored again.
 package files
 
 import (

@@ -22,6 +22,12 @@
 //   - An event has the true time of its decision, as far as the caller knows it at each attempt (Correct). It never ends before it began.
 //   - The log is right. An event with a newer sequence replaces whatever this arbiter believed, proposed or was asking.
 //
+// All nodes of a site have one vote together. If one of them reports UP and another one DOWN, the site is no witness of an outage
+// (events.Sites).
+//
+// A process that was paused finds many results in its sockets, and all of them seem new. So the caller asks a Door which results count as
+// votes.
+//
 // How a round ended comes with the decision (Ended). It includes a tape of all inputs, so that Replay can decide the round
 // again. The same code has the same outcome, byte for byte. A round uses the clock as it was at its start.
 //

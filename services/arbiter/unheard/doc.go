@@ -12,6 +12,9 @@
 //     the outage is acknowledged or suppressed, and the outage isn't unheard meanwhile. Flapping suppresses it only if somebody has
 //     heard of that.
 //
+// An opened event has the oldest format among the nodes at that moment. So the event itself says whether the outage began after the last node's
+// upgrade, and no clock has to say when that was (reach.InNet).
+//
 // The clocks are only in memory. They begin at zero when a node starts and when a lost majority returns, because until then deliveries
 // may be missing from the log. All nodes judge for themselves, and need not agree to the second.
 //

@@ -15,6 +15,18 @@
 //	doubt.go    marks a message that may have arrived after a later one, and says which correction is owed
 //	clock.go    puts the times of other clocks, and of this one before it was set, on this mailer's clock
 //
+// Escalations, hand-overs, reminders and fallbacks all follow from a check's outages, its rows, the configuration and the time. So nothing is
+// stored while people wait. The outbox sees only addresses: pkg/oncall turns people and their steps into those.
+//
+// Logs forget, and copies lag. So a missing row proves nothing, and unless an event is fresh, a mailer asks the leaders before it queues a
+// notice. Which mailer goes first is in news.go.
+//
+// A notice is always in some stream: a mailer writes its next place before it releases the last one. One that must wait becomes a record. As a
+// delayed message in the queue it would block its consumer, and nobody could search for it.
+//
+// Suppose a mailer has just started, or has stood still. The others may have committed and ended what it still holds. So it takes no turn for
+// up to 30 s (Timing.Stuck).
+//
 // The promises, for each recipient. tests/sim checks them from the inboxes alone.
 //
 //  1. The last message is true. Messages about one check arrive in order. If a stale one slips out, a correction follows it.

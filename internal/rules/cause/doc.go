@@ -1,0 +1,16 @@
+// Package cause says where a check breaks: at the name, an address, the path, the host, the port, TLS or the application. It says nothing
+// rather than guess. The rules are the table in rules.go.
+//
+// Results of different moments prove little. An OK from before the failure says nothing about now, and an OK after the last failure may be
+// the recovery. So something that works counts only if the check failed both before and after it. And it shows that the host is up
+// only while it is recent, and nothing else has fallen silent since.
+//
+// When a check begins to fail in another way, the earlier evidence is about another fault. So only what was seen since then counts
+// (Evidence.Since).
+//
+// Many routers and hosts never answer a ping or a trace. So silence counts only from what used to answer: a router on the usual path, a ping,
+// or another check.
+//
+// Any arbiter may store a Diagnosis, and one may know less than another. So a Diagnosis has the symptom that it explains. While that stays the
+// same, its conclusion gives way only to a better one, or to evidence against it (diagnosis.go).
+package cause

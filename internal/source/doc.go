@@ -1,0 +1,14 @@
+// Package source turns a configuration folder into a source of the cluster's configuration: a node's own folder, or one that somebody
+// applies. It also decides what has to stay in force when a folder is replaced.
+//
+// Each source is compiled to a contribution, and published in the bucket CONFIG. Its files are stored apart from that (package files), so an
+// edit of a node's folder is in force without waiting for them.
+//
+// Suppose a machine is replaced, and the new one has the same name and an empty folder. Its first contribution would remove all checks of the
+// old one. So a source belongs to a folder and not to a name: each data folder has a random Identity. A node that finds another identity under
+// its name, or whose folder is lost, first publishes that contribution again as an old source (old.go). If only a part of the folder is
+// emptied, emptied.go says what stays. Nodes of format 3 know no kinds of sources, and take an old or applied one for that of a retired node.
+//
+// Two people may apply a folder at the same time, and the pieces that they write would have the same keys. So a lease keeps them apart
+// (Exclusively).
+package source
