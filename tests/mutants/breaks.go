@@ -12,25 +12,34 @@ import (
 	"strings"
 )
 
-// A mutant is one small deliberate break: in one file, one text is replaced by another.
-type mutant struct {
-	// id depends on the package, the function and the two texts. So it stays the same while other code changes.
-	id       string
-	file     string // below the root of the project
-	line     int
-	function string
-	from, to int // the bytes that are replaced
-	was, is  string
+// file is a Go file of a pure package.
+type file struct {
+	path        string // below the root of the project
+	packageName string
+	source      string
 }
 
-func (m mutant) dir() string { return path.Dir(m.file) }
+// offset returns the byte of a file at which a position is. That holds because each file is parsed in a set of its own.
+func offset(p token.Pos) int { return int(p) - 1 }
+
+// A mutant is one small deliberate break: in one function, one text is replaced by another.
+type mutant struct {
+	// id depends on the file's path, the function's name and the two texts. So it stays the same while other code changes.
+	id       string
+	file     *file
+	function *ast.FuncDecl
+	from, to int // the bytes that are replaced
+	is       string
+}
+
+func (m mutant) dir() string { return path.Dir(m.file.path) }
+
+func (m mutant) was() string { return m.file.source[m.from:m.to] }
 
 func (m mutant) String() string {
-	return fmt.Sprintf("%s %s:%d: %s: %s  =>  %s", m.id, m.file, m.line, m.function, oneLine(m.was), oneLine(m.is))
+	line := 1 + strings.Count(m.file.source[:m.from], "\n")
+	return fmt.Sprintf("%s %s:%d: %s: %s  =>  %s", m.id, m.file.path, line, m.function.Name, oneLine(m.was()), oneLine(m.is))
 }
-
-// applyTo returns the text of the mutant's file with the break in it.
-func (m mutant) applyTo(source string) string { return source[:m.from] + m.is + source[m.to:] }
 
 func oneLine(code string) string { return strings.Join(strings.Fields(code), " ") }
 
@@ -48,16 +57,15 @@ var opposites = map[string]string{
 }
 
 // mutantsOf returns all breaks in the functions of a Go file. Some of them don't compile.
-func mutantsOf(file, source string) ([]mutant, error) {
-	places := token.NewFileSet()
-	parsed, err := parser.ParseFile(places, file, source, 0)
+func mutantsOf(name, source string) ([]mutant, error) {
+	parsed, err := parser.ParseFile(token.NewFileSet(), name, source, 0)
 	if err != nil {
 		return nil, err
 	}
-	f := finder{file: file, source: source, places: places, seen: map[string]int{}}
+	f := finder{file: &file{path: name, packageName: parsed.Name.Name, source: source}, seen: map[string]int{}}
 	for _, d := range parsed.Decls {
 		if function, ok := d.(*ast.FuncDecl); ok && function.Body != nil {
-			f.function = function.Name.Name
+			f.function = function
 			ast.Inspect(function.Body, f.visit)
 		}
 	}
@@ -66,17 +74,16 @@ func mutantsOf(file, source string) ([]mutant, error) {
 
 // finder collects the breaks of one file.
 type finder struct {
-	file, source string
-	places       *token.FileSet
-	function     string         // the one that is being visited
-	seen         map[string]int // how often a function has had the same break
-	found        []mutant
+	file     *file
+	function *ast.FuncDecl  // the one that is being visited
+	seen     map[string]int // how often a function has had the same break
+	found    []mutant
 }
 
 func (f *finder) visit(node ast.Node) bool {
 	switch n := node.(type) {
 	case *ast.BinaryExpr:
-		if other, ok := operators[n.Op]; ok && !(n.Op == token.ADD && joinsText(n)) {
+		if other, ok := operators[n.Op]; ok {
 			f.add(n, fmt.Sprintf("(%s %s %s)", f.text(n.X), other, f.text(n.Y)))
 		}
 	case *ast.UnaryExpr:
@@ -97,17 +104,6 @@ func (f *finder) visit(node ast.Node) bool {
 		f.leaveOutEach(n.Body)
 	}
 	return true
-}
-
-// joinsText reports whether a sum has a string in it. Strings can't be subtracted, and finding that out costs a compilation.
-func joinsText(e ast.Expr) bool {
-	switch e := e.(type) {
-	case *ast.BasicLit:
-		return e.Kind == token.STRING
-	case *ast.BinaryExpr:
-		return joinsText(e.X) || joinsText(e.Y)
-	}
-	return false
 }
 
 // addOpposite breaks a name that is in opposites, also as a method.
@@ -141,18 +137,13 @@ func onlyHasEffects(s ast.Stmt) bool {
 	return false
 }
 
-func (f *finder) text(n ast.Node) string {
-	return f.source[f.places.Position(n.Pos()).Offset:f.places.Position(n.End()).Offset]
-}
+func (f *finder) text(n ast.Node) string { return f.file.source[offset(n.Pos()):offset(n.End())] }
 
 func (f *finder) add(n ast.Node, is string) {
-	start, was := f.places.Position(n.Pos()), f.text(n)
-	name := fmt.Sprint(path.Dir(f.file), f.function, oneLine(was), oneLine(is))
+	name := strings.Join([]string{f.file.path, f.function.Name.Name, oneLine(f.text(n)), oneLine(is)}, "\n")
 	f.seen[name]++
-	f.found = append(f.found, mutant{
-		id: shortHash(fmt.Sprint(name, path.Base(f.file), f.seen[name])), file: f.file, line: start.Line, function: f.function,
-		from: start.Offset, to: start.Offset + len(was), was: was, is: is,
-	})
+	id := shortHash(fmt.Sprint(name, f.seen[name]))
+	f.found = append(f.found, mutant{id: id, file: f.file, function: f.function, from: offset(n.Pos()), to: offset(n.End()), is: is})
 }
 
 func shortHash(text string) string { return fmt.Sprintf("%.5x", sha256.Sum256([]byte(text))) }

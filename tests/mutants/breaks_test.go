@@ -30,12 +30,12 @@ func TestBreaks(t *testing.T) {
 	t.Parallel()
 	var got []string
 	for _, m := range mustFind(t, example) {
-		got = append(got, m.was+" => "+m.is)
-		mustFind(t, m.applyTo(example)) // The broken file is still Go.
+		got = append(got, m.was()+" => "+m.is)
 	}
 	want := []string{
 		"a < b && !done() => false && (a < b && !done())", "a < b && !done() => (a < b || !done())", "a < b => (a <= b)", "!done() => done()",
-		"a++ => if false { a++ }", `s = s + "x" => if false { s = s + "x" }`, "min => max", "b-1 => (b + 1)", "true => false",
+		"a++ => if false { a++ }", `s = s + "x" => if false { s = s + "x" }`, `s + "x" => (s - "x")`,
+		"min => max", "b-1 => (b + 1)", "true => false",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
@@ -47,7 +47,7 @@ func TestSamplesAreFixed(t *testing.T) {
 	t.Parallel()
 	idsOfF := func(source string, sample int) (ids []string) {
 		for _, m := range shuffled(mustFind(t, source), sample) {
-			if m.function == "f" {
+			if m.function.Name.Name == "f" {
 				ids = append(ids, m.id)
 			}
 		}

@@ -6,6 +6,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"errors"
@@ -14,9 +15,9 @@ import (
 	"io/fs"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/tests/arch"
 )
@@ -36,14 +37,24 @@ var leftOut = []string{
 //go:embed harmless.txt
 var harmless string
 
+// options say which breaks are tried.
+type options struct {
+	sample, size int
+	only         []string // ids, and beginnings of paths; empty: all
+	testFlags    []string
+}
+
 func main() {
-	sample := flag.Int("sample", 1, "the number of the sample")
-	size := flag.Int("size", 300, "how many breaks it has")
+	var o options
+	flag.IntVar(&o.sample, "sample", 1, "the number of the sample")
+	flag.IntVar(&o.size, "size", 300, "how many breaks it has at most")
 	only := flag.String("only", "", "ids of breaks, or beginnings of paths, with blanks between them: try no others")
 	flag.Parse()
+	o.only = strings.Fields(*only)
+	o.testFlags = flag.Args() // for example: -- -test.skip=TestSlow
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := run(ctx, *sample, *size, strings.Fields(*only))
+	err := run(ctx, o)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "mutants:", err)
@@ -51,13 +62,13 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, sample, size int, only []string) error {
+func run(ctx context.Context, o options) error {
 	all, err := mutantsIn(os.DirFS("."))
 	if err != nil {
 		return err
 	}
-	if len(only) > 0 {
-		all = slices.DeleteFunc(all, func(m mutant) bool { return !m.isAmong(only) })
+	if len(o.only) > 0 {
+		all = slices.DeleteFunc(all, func(m mutant) bool { return !m.isAmong(o.only) })
 	}
 	scratch, err := os.MkdirTemp("", "mutants")
 	if err != nil {
@@ -65,21 +76,51 @@ func run(ctx context.Context, sample, size int, only []string) error {
 	}
 	defer os.RemoveAll(scratch)
 
-	b := bench{scratch: scratch, limits: map[string]time.Duration{}}
+	// About one break in ten doesn't compile, so there are more candidates than the sample needs.
+	candidates := firstOf(shuffled(all, o.sample), 2*o.size)
+	programs, err := buildAll(ctx, candidates, scratch, o.testFlags)
+	if err != nil {
+		return err
+	}
+	compiled := slices.DeleteFunc(candidates, func(m mutant) bool { return !slices.Contains(programs[m.dir()].breaks, m) })
 	var s score
-	for _, m := range shuffled(all, sample) {
-		if s.tried() == size {
-			break
-		}
-		v, err := b.try(ctx, m)
+	for _, m := range slices.SortedFunc(slices.Values(firstOf(compiled, o.size)), byPlace) {
+		caught, err := programs[m.dir()].catches(ctx, m)
 		if err != nil {
 			return err
 		}
-		s.count(m, v)
+		s.count(m, caught)
 	}
-	fmt.Printf("sample %d, of %d possible breaks: the tests caught %d of %d; %d harmless and %d other breaks survived\n",
-		sample, len(all), s.caught, s.tried(), s.harmless, s.unexplained)
+	fmt.Printf("sample %d: the tests caught %d of %d breaks; %d harmless and %d other ones survived\n",
+		o.sample, s.caught, s.tried(), s.harmless, s.unexplained)
 	return s.err()
+}
+
+func firstOf(all []mutant, n int) []mutant { return all[:min(len(all), n)] }
+
+func byPlace(a, b mutant) int {
+	return cmp.Or(cmp.Compare(a.file.path, b.file.path), cmp.Compare(a.from, b.from))
+}
+
+// buildAll returns a program for each package that has one of the breaks.
+func buildAll(ctx context.Context, breaks []mutant, scratch string, testFlags []string) (map[string]*program, error) {
+	programs := map[string]*program{}
+	for _, m := range breaks {
+		dir := m.dir()
+		if programs[dir] == nil {
+			programs[dir] = &program{dir: dir, scratch: filepath.Join(scratch, shortHash(dir)), flags: testFlags}
+		}
+		programs[dir].breaks = append(programs[dir].breaks, m)
+	}
+	for _, p := range programs {
+		if err := os.Mkdir(p.scratch, 0o700); err != nil {
+			return nil, err
+		}
+		if err := p.build(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return programs, nil
 }
 
 // mutantsIn returns all breaks in the pure packages of a tree.
@@ -106,19 +147,18 @@ func mutantsIn(root fs.FS) (all []mutant, _ error) {
 }
 
 func (m mutant) isAmong(idsOrPaths []string) bool {
-	return slices.ContainsFunc(idsOrPaths, func(wanted string) bool { return wanted == m.id || strings.HasPrefix(m.file, wanted) })
+	return slices.ContainsFunc(idsOrPaths, func(wanted string) bool { return wanted == m.id || strings.HasPrefix(m.file.path, wanted) })
 }
 
-// score counts the mutants that compile.
+// score counts what became of the breaks.
 type score struct{ caught, harmless, unexplained int }
 
 func (s *score) tried() int { return s.caught + s.harmless + s.unexplained }
 
 // count also prints each survivor.
-func (s *score) count(m mutant, v verdict) {
+func (s *score) count(m mutant, caught bool) {
 	switch {
-	case v == invalid:
-	case v == caught:
+	case caught:
 		s.caught++
 	case strings.Contains(harmless, "\n"+m.id+" "):
 		s.harmless++

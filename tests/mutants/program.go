@@ -1,0 +1,113 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// program is the compiled tests of one package, with breaks. The source files are never changed: the compiler gets an overlay.
+type program struct {
+	dir     string   // the package
+	scratch string   // a folder for the program and its overlay
+	flags   []string // for each run of the tests
+	breaks  []mutant
+	// limit is the processor time that a run may use. A break may cause an endless loop, and a busy machine mustn't look like one.
+	limit time.Duration
+}
+
+func (p *program) path() string { return filepath.Join(p.scratch, "tests") }
+
+// build compiles the program, and drops the breaks that don't compile. The tests must pass without a break: otherwise every break would
+// count as caught.
+func (p *program) build(ctx context.Context) error {
+	slices.SortFunc(p.breaks, func(a, b mutant) int { return cmp.Compare(a.from, b.from) })
+	for {
+		output, err := p.compile(ctx)
+		if err == nil {
+			break
+		}
+		tried := len(p.breaks)
+		p.breaks = slices.DeleteFunc(p.breaks, func(m mutant) bool { return bytes.Contains(output, []byte(m.copyName())) })
+		if len(p.breaks) == tried {
+			return fmt.Errorf("compile the tests of %s: %w\n%s", p.dir, err, output)
+		}
+	}
+	p.limit = time.Hour
+	used, err := p.run(ctx, "")
+	if err != nil {
+		return fmt.Errorf("the tests of %s fail without a break: %w", p.dir, err)
+	}
+	p.limit = 2*time.Second + 5*used
+	return nil
+}
+
+// compile leaves no program if the package has no tests.
+func (p *program) compile(ctx context.Context) (output []byte, _ error) {
+	overlay, err := p.writeOverlay()
+	if err != nil {
+		return nil, err
+	}
+	const allErrors = "-gcflags=-e -dwarf=false"
+	return exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", allErrors, "-overlay", overlay, "-o", p.path(), "./"+p.dir).CombinedOutput()
+}
+
+// writeOverlay stores the files with breaks, and returns the name of the file that points the compiler to them.
+func (p *program) writeOverlay() (string, error) {
+	byFile := map[*file][]mutant{}
+	for _, m := range p.breaks {
+		byFile[m.file] = append(byFile[m.file], m)
+	}
+	texts := map[string]string{}
+	for f, breaks := range byFile {
+		texts[f.path] = withCopies(f.source, breaks)
+		texts[p.dir+"/chosen_mutant.go"] = fmt.Sprintf(chooser, f.packageName)
+	}
+	replace := map[string]string{}
+	for name, text := range texts {
+		replace[name] = filepath.Join(p.scratch, filepath.Base(name))
+		if err := os.WriteFile(replace[name], []byte(text), 0o600); err != nil {
+			return "", err
+		}
+	}
+	data, err := json.Marshal(map[string]map[string]string{"Replace": replace})
+	if err != nil {
+		return "", err
+	}
+	overlay := filepath.Join(p.scratch, "overlay.json")
+	return overlay, os.WriteFile(overlay, data, 0o600)
+}
+
+// catches reports whether a test fails with a break, or runs far too long.
+func (p *program) catches(ctx context.Context, m mutant) (bool, error) {
+	_, err := p.run(ctx, m.id)
+	if _, failed := errors.AsType[*exec.ExitError](err); failed {
+		return true, ctx.Err()
+	}
+	return false, err
+}
+
+// limited runs a program, if it exists, with $0 seconds of processor time and 4 GB of memory.
+const limited = `[ -e "$1" ] || exit 0; ulimit -t "$0"; ulimit -v 4000000; exec "$@"`
+
+// run runs the tests with the break that has an id, and returns the processor time that they used.
+func (p *program) run(ctx context.Context, id string) (time.Duration, error) {
+	args := []string{"-c", limited, strconv.Itoa(int(p.limit.Seconds())), p.path(), "-test.failfast", "-test.timeout=5m"}
+	tests := exec.CommandContext(ctx, "sh", append(args, p.flags...)...)
+	tests.Dir = p.dir
+	// A property test that fails would search for the smallest input, and store it in the tree.
+	tests.Env = append(os.Environ(), "MUTANT="+id, "RAPID_SEED=1", "RAPID_SHRINKTIME=1ms", "RAPID_NOFAILFILE=true")
+	if err := tests.Run(); err != nil {
+		return 0, err
+	}
+	return tests.ProcessState.UserTime() + tests.ProcessState.SystemTime(), nil
+}
