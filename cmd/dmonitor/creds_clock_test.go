@@ -184,7 +184,7 @@ func TestRevokingReachesATokenOfAFastClock(t *testing.T) {
 	b := busWithKey(t, h.ring)
 	h.environ = append(h.environ, "DMONITOR_BUS_URL="+b.ClientURL())
 	token := expiry.Credential{Form: expiry.OperatorToken, Kind: events.CredentialOperator, Name: "ann", Issued: time.Now().Add(aYear)}
-	h.must(store.NewExpiry(b).Put(t.Context(), expiry.Record{Entries: []expiry.Entry{{Credential: token}}}, 0))
+	h.must(store.Expiry(b).Put(t.Context(), expiry.Record{Entries: []expiry.Entry{{Credential: token}}}, 0))
 	h.run("creds revoke operator ann", 0, "this also revokes all that is issued until")
 	if until := h.revokedUntil(); until.Before(token.Issued) {
 		t.Errorf("revoked until %v, and the token is of %v", until, token.Issued)

@@ -55,7 +55,7 @@ func (c credsRevokeCmd) Run(a *app) error {
 	}
 	var issued []time.Time
 	clocks := a.askClocks(e, func(ctx context.Context, b *bus.Bus) {
-		record, _, _ := store.NewExpiry(b).Get(ctx) // Without a majority it is empty.
+		record, _, _ := store.Expiry(b).Get(ctx) // Without a majority it is empty.
 		issued = record.Issued(r.Kind, r.Name)
 	})
 	earlier, _ := earlierRevocation(e, r)

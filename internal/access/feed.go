@@ -11,15 +11,13 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // The secret of a calendar feed is a claim that stays in the cluster. So it ends as a token does, and no login accepts it.
 
 const (
 	forFeed purpose = "calendar feed"
-	// An address ends if nobody has used it for feedLife. Otherwise it would be valid again when the nodes forget that its owner was removed.
-	feedLife    = key.MaxTokenLife
+	// An address ends if nobody uses it for as long as a token can last. So a use stores it again, but only once in feedRenewal.
 	feedRenewal = 24 * time.Hour
 )
 
@@ -49,17 +47,17 @@ func (g *Guard) Feed(ctx context.Context, name string) (Feed, error) {
 	return f, err
 }
 
-func (g *Guard) feed(ctx context.Context, name string) (Feed, bus.Entry, error) {
+func (g *Guard) feed(ctx context.Context, name string) (Feed, store.Stored[string], error) {
 	if _, err := g.configuration(ctx); err != nil {
-		return Feed{}, bus.Entry{}, err
+		return Feed{}, store.Stored[string]{}, err
 	}
 	ask, stop := context.WithTimeout(ctx, storeWait)
 	defer stop()
-	e, err := store.NewFeeds(g.o.Bus).Get(ask, name)
+	e, err := store.Feed(g.o.Bus, name).Newest(ask)
 	if err != nil {
 		return Feed{}, e, errFeedUnread
 	}
-	c, err := open[claim](g.o.Key(), forFeed, string(e.Data))
+	c, err := open[claim](g.o.Key(), forFeed, e.Value)
 	if err != nil || c.Name != name {
 		return Feed{}, e, nil // She has none, has turned it off, or its cluster key was removed.
 	}
@@ -83,7 +81,7 @@ func (g *Guard) SetFeed(ctx context.Context, p Person, seen uint64, on bool) err
 			return err
 		}
 	}
-	switch err := store.NewFeeds(g.o.Bus).Put(ctx, p.Name, sealed, e.Seq, feedLife); {
+	switch err := store.Feed(g.o.Bus, p.Name).Put(ctx, sealed, e.Seq); {
 	case errors.Is(err, bus.ErrConflict):
 		return &Refusal{Status: http.StatusConflict, Text: "The address of your calendar was changed at the same moment. Open your page again."}
 	case err != nil:
@@ -106,7 +104,7 @@ func (g *Guard) OpenFeed(ctx context.Context, name, secret string) (events.Catal
 		return events.Catalog{}, errNoFeed
 	}
 	if g.o.Now().Sub(e.Time) > feedRenewal {
-		_ = store.NewFeeds(g.o.Bus).Put(ctx, name, string(e.Data), e.Seq, feedLife) // The next request tries again.
+		_ = store.Feed(g.o.Bus, name).Put(ctx, e.Value, e.Seq) // The next request tries again.
 	}
 	return g.configuration(ctx)
 }

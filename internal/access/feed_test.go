@@ -48,8 +48,8 @@ func TestFeedEnds(t *testing.T) {
 	for _, name := range []string{"bob", "*", ">", ""} {
 		want("her secret for "+name, name, first.Secret, 404)
 	}
-	record := must(store.NewFeeds(b).Get(ctx, "ann"))
-	for _, text := range []string{first.Secret, string(record.Data)} {
+	record := must(store.Feed(b, "ann").Newest(ctx))
+	for _, text := range []string{first.Secret, record.Value} {
 		if _, _, err := here.token(ctx, text); err == nil || here.useLink(text) == nil || here.role(&http.Cookie{Name: SessionCookie, Value: text}) != "" {
 			t.Errorf("%s logs somebody in", text)
 		}
@@ -66,10 +66,10 @@ func TestFeedEnds(t *testing.T) {
 		t.Error(err)
 	}
 	want("after the same form was sent again", "ann", second.Secret, 200)
-	before := must(store.NewFeeds(b).Get(ctx, "ann"))
+	before := must(store.Feed(b, "ann").Newest(ctx))
 	there.ahead.Store(int64(2 * feedRenewal))
 	want("two days later", "ann", second.Secret, 200)
-	if there.ahead.Store(0); must(store.NewFeeds(b).Get(ctx, "ann")).Seq == before.Seq {
+	if there.ahead.Store(0); must(store.Feed(b, "ann").Newest(ctx)).Seq == before.Seq {
 		t.Error("an address that is in use would expire")
 	}
 	if err := here.SetFeed(ctx, Person{Name: "ann"}, second.Version, false); err != nil {
@@ -95,7 +95,7 @@ func TestFeedEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	testkit.Eventually(t, "a revocation ends it", func() bool { return there.feedStatus("ann", fourth.Secret) == 404 })
-	if written := here.log.String() + there.log.String() + string(record.Data); strings.Contains(written, first.Secret) {
+	if written := here.log.String() + there.log.String() + record.Value; strings.Contains(written, first.Secret) {
 		t.Errorf("the secret is in %s", written)
 	}
 }

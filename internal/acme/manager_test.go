@@ -55,22 +55,23 @@ func TestRecordSurvives(t *testing.T) {
 	ring := bustest.NewRing(t, old)
 	o := options(t, b, nil)
 	o.Key = func() *key.Ring { return ring }
-	s, all := newShared(o, "a.test"), store.NewCertificates(b)
+	s := newShared(o, "a.test")
+	stored := store.Certificate(b, s.id)
 	put := func(text string, got time.Time) {
 		s.issued(record{PEM: text, Got: got})
 		must(t, s.update(ctx, nil))
 	}
 	newNode := func() string { return newShared(options(t, b, ring), "a.test").fresh(ctx).PEM }
 	put("PRIVATE 1", t0)
-	backup, _, err := all.Get(ctx, s.id)
+	backup, _, err := stored.Get(ctx)
 	must(t, err)
 	if disk, err := os.ReadFile(s.file()); err != nil || key.SealedBy(string(disk)) == "" || key.SealedBy(backup) == "" {
 		t.Errorf("not encrypted: %q, %q, %v", backup, disk, err)
 	}
 	put("PRIVATE 2", t0.Add(day))
-	_, seq, err := all.Get(ctx, s.id)
+	_, seq, err := stored.Get(ctx)
 	must(t, err)
-	must(t, all.Put(ctx, s.id, backup, seq, 0))
+	must(t, stored.Put(ctx, backup, seq))
 	must(t, newShared(o, "a.test").update(ctx, nil))
 	if got := newNode(); got != "PRIVATE 2" {
 		t.Errorf("after a restore: %q", got)
@@ -80,9 +81,9 @@ func TestRecordSurvives(t *testing.T) {
 	if got, disk := newNode(), newShared(o, "a.test").now.Load().PEM; got != "PRIVATE 2" || disk != got {
 		t.Errorf("with a new key: %q, and on disk %q", got, disk)
 	}
-	_, seq, _ = all.Get(ctx, s.id)
+	_, seq, _ = stored.Get(ctx)
 	must(t, s.update(ctx, nil))
-	if _, after, _ := all.Get(ctx, s.id); after != seq {
+	if _, after, _ := stored.Get(ctx); after != seq {
 		t.Error("a record that is right was written again")
 	}
 }

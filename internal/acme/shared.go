@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -117,7 +116,7 @@ func (s *shared) fresh(ctx context.Context) *held {
 	_ = s.locked(ctx, func(ctx context.Context) (err error) {
 		began := time.Now()
 		if s.read.Before(asked) {
-			if _, _, err = s.fetch(ctx); err == nil {
+			if err = s.fetch(ctx); err == nil {
 				s.read = began
 			}
 		}
@@ -126,50 +125,60 @@ func (s *shared) fresh(ctx context.Context) *held {
 	return s.now.Load()
 }
 
-// fetch reads the cluster's record, and holds it unless this node's copy has a newer certificate.
-func (s *shared) fetch(ctx context.Context) (sealed string, seq uint64, err error) {
-	if sealed, seq, err = store.NewCertificates(s.o.Bus).Get(ctx, s.id); err != nil {
-		return "", 0, err
+// fetch reads the cluster's record, and takes it.
+func (s *shared) fetch(ctx context.Context) error {
+	stored, _, err := store.Certificate(s.o.Bus, s.id).Get(ctx)
+	if err == nil {
+		s.take(stored.Text)
 	}
+	return err
+}
+
+// take holds the cluster's record, unless this node's copy has a newer certificate.
+func (s *shared) take(sealed string) {
 	r, own := s.open(sealed), s.now.Load().record
 	// The first account wins. Otherwise only a certificate that the cluster has lost is newer here.
 	if r == (record{}) || own.Got.After(r.Got) && !s.lasts {
 		r = own
 	}
 	s.hold(r)
-	return sealed, seq, nil
 }
 
 // update changes the newest record. With a nil change, it only repairs the cluster's record from this node's copy. It needs a majority.
 func (s *shared) update(ctx context.Context, change func(*record)) error {
 	return s.locked(ctx, func(ctx context.Context) error {
 		s.hold(s.now.Load().record) // The key may have changed, and the disk needs no majority.
-		for {
-			stored, seq, err := s.fetch(ctx)
-			if err != nil {
-				return err
-			}
-			r := s.now.Load().record
+		var r record
+		var differs bool
+		err := store.Certificate(s.o.Bus, s.id).Update(ctx, func(stored store.SealedCertificate) (store.SealedCertificate, bool, error) {
+			s.take(stored.Text)
+			r = s.now.Load().record
 			if change != nil {
 				change(&r)
 			}
 			sealed, err := s.seal(r)
-			known, _ := s.seal(s.open(stored)) // without the fields that only a newer version knows
-			if err != nil || r == (record{}) || known == sealed && key.SealedBy(stored) == key.SealedBy(sealed) {
-				return err
-			}
-			life := max(time.Until(r.Until), 0) + unusedLife
-			if s.lasts {
-				life = 0
-			}
-			if err = store.NewCertificates(s.o.Bus).Put(ctx, s.id, sealed, seq, life); err == nil {
-				s.hold(r)
-			}
-			if !errors.Is(err, bus.ErrConflict) {
-				return err
-			}
+			differs = r != (record{}) && !s.same(stored.Text, sealed)
+			return store.SealedCertificate{Text: sealed, Life: s.life(r)}, differs, err
+		})
+		if err == nil && differs {
+			s.hold(r)
 		}
+		return err
 	})
+}
+
+// same reports whether the cluster's record says what sealed says, and is encrypted with the same key.
+func (s *shared) same(stored, sealed string) bool {
+	known, _ := s.seal(s.open(stored)) // without the fields that only a newer version knows
+	return known == sealed && key.SealedBy(stored) == key.SealedBy(sealed)
+}
+
+// life returns how long the cluster is to keep a record; 0 is for ever.
+func (s *shared) life(r record) time.Duration {
+	if s.lasts {
+		return 0
+	}
+	return max(time.Until(r.Until), 0) + unusedLife
 }
 
 // issued makes a new certificate this node's copy. It can't get lost then, even if the majority is gone.

@@ -1,10 +1,8 @@
 package store
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
 	"path/filepath"
 	"time"
 
@@ -13,10 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-const (
-	alertRecord  events.RecordKind = "alert"        // an alert.Record
-	alertJournal string            = "alerts.jsonl" // in the data folder
-)
+const alertJournal = "alerts.jsonl" // in the data folder
 
 // AlertJournal has the records of alerts that the bus may not have yet.
 type AlertJournal = JournalOf[alert.Record, *alert.Record]
@@ -34,39 +29,22 @@ func NewAlerts(b *bus.Bus) Alerts { return Alerts{bus.RawOf(b)} }
 
 // Put replaces the record that has the sequence last. It returns bus.ErrConflict if another node was first.
 func (s Alerts) Put(ctx context.Context, r *alert.Record, last uint64) (uint64, error) {
-	var life time.Duration
-	if r.Over() {
-		life = alert.Memory
-	}
-	var data bytes.Buffer
-	if err := encode(&data, []*alert.Record{r}); err != nil {
-		return 0, err
-	}
-	seq, err := s.raw.Swap(ctx, events.RecordSubject(alertRecord, r.ID), data.Bytes(), last, life)
-	if err != nil {
-		return 0, fmt.Errorf("store the record of an alert: %w", err)
-	}
-	return seq, nil
+	return alertKind.at(s.raw, r.ID).about("the record of an alert").swap(ctx, *r, last)
 }
 
 // Newest returns the record of an alert from the leader. If there is none that it can read, the record has only the id.
 func (s Alerts) Newest(ctx context.Context, id string) (alert.Record, uint64, error) {
-	e, err := s.raw.Newest(ctx, events.StreamRecords, events.RecordSubject(alertRecord, id))
-	if r, unreadable := decode[alert.Record](e.Data); unreadable == nil && r.ID == id {
-		return r, e.Seq, err
+	r, seq, err := alertKind.at(s.raw, id).Get(ctx)
+	if r.ID != id {
+		r = alert.Record{ID: id}
 	}
-	return alert.Record{ID: id}, e.Seq, err
+	return r, seq, err
 }
 
 // Records calls handle for the records that were stored after a sequence, and returns the sequence of the last. It needs no majority.
 func (s Alerts) Records(ctx context.Context, after uint64, handle func(alert.Record, uint64)) (uint64, error) {
-	err := s.raw.Entries(ctx, events.StreamRecords, events.RecordSubject(alertRecord, "*"), after, time.Time{}, func(e bus.Entry) {
-		if r, err := decode[alert.Record](e.Data); err == nil {
-			handle(r, e.Seq)
-		}
-		after = e.Seq
-	})
-	return after, err
+	last, err := alertKind.each(ctx, s.raw, selection{after: after}, func(r Stored[alert.Record]) { handle(r.Value, r.Seq) })
+	return last.Seq, err
 }
 
 // Warnings is Records for the findings of alerts.

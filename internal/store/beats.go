@@ -1,4 +1,3 @@
-// Package store has small typed stores, on the bus and in a node's data folder.
 package store
 
 import (
@@ -135,10 +134,7 @@ func (s Beats) Serve(node string, told func(beat.Note), answer func(events.Check
 	return func() { tell.Stop(); ask.Stop() }, nil
 }
 
-func decode[T any, P interface {
-	*T
-	Validate() error
-}](data []byte) (m T, err error) {
+func decode[T any, P validated[T]](data []byte) (m T, err error) {
 	if err = json.Unmarshal(data, &m); err == nil {
 		err = P(&m).Validate()
 	}

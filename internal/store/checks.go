@@ -1,10 +1,8 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -30,7 +28,7 @@ type Check struct {
 	// Unaudited are the changes that the audit may lack. They are stored with the check, so none is lost if the writer dies or times out.
 	Unaudited []AuditEntry `json:"unaudited,omitempty"`
 
-	seq uint64
+	seq uint64 // of its record, if it came from All
 }
 
 // Validate returns an error if a field breaks the rules.
@@ -44,18 +42,8 @@ func (c *Check) Validate() error {
 // Exists reports whether the check is stored.
 func (c *Check) Exists() bool { return c.Revision != "" && !c.Deleted }
 
-// keepDeleted is how long the record of a deleted check stays.
-const keepDeleted = 24 * time.Hour
-
-// checkRecord is the kind of these records. Only nodes read them, so they are no part of the contract in package events.
-const checkRecord events.RecordKind = "check"
-
-// allChecks matches the subjects of all records.
-var allChecks = events.RecordSubject(checkRecord, ">")
-
-func checkSubject(c events.Check) string {
-	return events.RecordSubject(checkRecord, c.Test+"."+strings.ToLower(c.Host))
-}
+// allChecks matches the subjects of all records. Their names have dots.
+var allChecks = checkKind.subject(">")
 
 // Checks has one record for each check. It is never behind, so even reading needs a majority. Case doesn't count in the name of a host.
 type Checks struct {
@@ -70,24 +58,31 @@ type Checks struct {
 // NewChecks returns the stored checks on a bus.
 func NewChecks(b *bus.Bus) *Checks { return &Checks{raw: bus.RawOf(b), audit: NewAudit(b)} }
 
-// Get returns a check. If there is none, the result doesn't exist, and can be passed to Change.
-func (s *Checks) Get(ctx context.Context, name events.Check) (c Check, err error) {
-	e, err := s.raw.Newest(ctx, events.StreamRecords, checkSubject(name))
-	if err == nil && e.Seq > 0 {
-		c, err = decode[Check](e.Data)
-	}
+// record returns the record of a check. Those who write it name the check as it is spelled in the record.
+func (s *Checks) record(name events.Check) Record[Check] {
+	r := checkKind.at(s.raw, name.Test+"."+strings.ToLower(name.Host))
+	r.reading = "read the stored check " + name.String()
+	return r
+}
+
+// Get returns a check. If there is none, the result doesn't exist, and has only the name.
+func (s *Checks) Get(ctx context.Context, name events.Check) (Check, error) {
+	c, _, err := s.record(name).Get(ctx)
 	if err != nil {
-		return Check{}, fmt.Errorf("read the stored check %s: %w", name, err)
+		return Check{}, err
 	}
-	c.seq = e.Seq
+	return c.named(name), nil
+}
+
+// named gives a check that doesn't exist the name under which it was looked for.
+func (c Check) named(name events.Check) Check {
 	if !c.Exists() {
 		c.Definition.Check = name
 	}
-	return c, nil
+	return c
 }
 
-// All returns all records, sorted, also those of deleted checks. Callers share the list. One that can't be read is an error: without it,
-// its check would seem to be deleted.
+// All returns all records, sorted, also those of deleted checks. Callers share the list.
 func (s *Checks) All(ctx context.Context) ([]Check, error) {
 	fail := func(err error) ([]Check, error) { return nil, fmt.Errorf("read the stored checks: %w", err) }
 	newest, err := s.raw.Newest(ctx, events.StreamRecords, allChecks)
@@ -106,10 +101,12 @@ func (s *Checks) All(ctx context.Context) ([]Check, error) {
 	}
 	all = make([]Check, len(entries))
 	for i, e := range entries {
-		if all[i], err = decode[Check](e.Data); err != nil {
+		stored, _, err := checkKind.read(e)
+		if err != nil {
 			return fail(fmt.Errorf("%s: %w", e.Subject, err))
 		}
-		all[i].seq = e.Seq
+		all[i] = stored.Value
+		all[i].seq = stored.Seq
 	}
 	slices.SortFunc(all, func(a, b Check) int { return a.Definition.Check.Compare(b.Definition.Check) })
 	s.mu.Lock()
@@ -118,9 +115,26 @@ func (s *Checks) All(ctx context.Context) ([]Check, error) {
 	return all, nil
 }
 
-// Change stores c, which came from Get or All and was changed since, together with what the audit is to say. It returns bus.ErrConflict if
-// somebody else was first. After any other error the change may still have been stored.
-func (s *Checks) Change(ctx context.Context, c Check, what AuditEntry) (Check, error) {
+// Update is Record.Update for a check. edit changes the check as Get returns it, and returns what the audit is to say, which is stored with the
+// check. If that has no action, nothing is stored. Update returns the check as the last call of edit has left it, with its new revision.
+func (s *Checks) Update(ctx context.Context, name events.Check, edit func(*Check) (AuditEntry, error)) (c Check, err error) {
+	err = s.record(name).Update(ctx, func(old Check) (Check, bool, error) {
+		c = old.named(name)
+		what, err := edit(&c)
+		if err != nil || what.Action == "" {
+			return c, false, err
+		}
+		c = c.revised(what)
+		return c, true, nil
+	})
+	if MayBeStored(err) {
+		err = c.notStored(err)
+	}
+	return c, err
+}
+
+// revised returns the check as it is stored after a change.
+func (c Check) revised(what AuditEntry) Check {
 	what.Kind, what.Target = AuditCheck, c.Definition.Check.String()
 	what = what.Tidied()
 	c.Revision, c.By, c.Changed = strings.ToLower(rand.Text()[:12]), what.By, what.Time
@@ -128,7 +142,11 @@ func (s *Checks) Change(ctx context.Context, c Check, what AuditEntry) (Check, e
 	if c.Deleted {
 		c.Text, c.Pause, c.Definition = "", nil, events.Definition{Run: events.Run{Check: c.Definition.Check}}
 	}
-	return c, s.put(ctx, c)
+	return c
+}
+
+func (c Check) notStored(err error) error {
+	return doing("store the check "+c.Definition.Check.String(), err)
 }
 
 // Audit moves the changes of a check that came from All to the audit. Several nodes may do that at once.
@@ -149,16 +167,5 @@ func (s *Checks) Audit(ctx context.Context, c Check) error {
 }
 
 func (s *Checks) put(ctx context.Context, c Check) error {
-	var life time.Duration
-	if c.Deleted && len(c.Unaudited) == 0 {
-		life = keepDeleted
-	}
-	data, err := json.Marshal(c)
-	if err = cmp.Or(err, c.Validate()); err == nil {
-		err = s.raw.Append(ctx, checkSubject(c.Definition.Check), data, c.seq, life)
-	}
-	if err != nil {
-		return fmt.Errorf("store the check %s: %w", c.Definition.Check, err)
-	}
-	return nil
+	return c.notStored(s.record(c.Definition.Check).Put(ctx, c, c.seq))
 }

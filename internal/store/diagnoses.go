@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,12 +12,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
-	"github.com/dmonitor/dmonitor/internal/rules/retention"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-const diagnosisRecord = retention.DiagnosisRecord
 
 // The share of diagnoses in their stream. It refuses writes when it is full, and has the notifications that wait. The server needs memory for
 // each record.
@@ -39,9 +35,20 @@ type Diagnoses struct {
 // NewDiagnoses returns the store on a bus.
 func NewDiagnoses(b *bus.Bus) Diagnoses { return Diagnoses{b, bus.RawOf(b)} }
 
-func diagnosisSubject(c events.Check, outage string) string {
+// keptDiagnosis is a diagnosis, and the life that its writer gives it.
+type keptDiagnosis struct {
+	cause.Diagnosis
+
+	life time.Duration
+}
+
+func diagnosisName(c events.Check, outage string) string {
 	sum := sha256.Sum256([]byte(c.String() + "\n" + outage))
-	return events.RecordSubject(diagnosisRecord, hex.EncodeToString(sum[:8]))
+	return hex.EncodeToString(sum[:8])
+}
+
+func (s Diagnoses) record(c events.Check, outage string) Record[keptDiagnosis] {
+	return diagnosisKind.at(s.raw, diagnosisName(c, outage)).about("where " + c.String() + " breaks")
 }
 
 // Get returns the diagnosis of an outage, and its sequence, which is 0 if there is none. It reads the nearest copy, so it works for operators
@@ -53,21 +60,19 @@ func diagnosisSubject(c events.Check, outage string) string {
 // With an empty outage it returns the diagnosis of the last time that the check was down for too few nodes. That record outlives the failure
 // by up to an hour, so show it only while a node's latest result is DOWN and the check has no outage.
 func (s Diagnoses) Get(ctx context.Context, c events.Check, outage string) (cause.Diagnosis, uint64, error) {
-	var e bus.Entry
-	if err := s.raw.Entries(ctx, events.StreamRecords, diagnosisSubject(c, outage), 0, time.Time{}, func(m bus.Entry) { e = m }); err != nil {
-		return cause.Diagnosis{}, 0, fmt.Errorf("read where %s breaks: %w", c, err)
+	stored, err := s.record(c, outage).nearest(ctx)
+	if stored.Seq == 0 {
+		return cause.Diagnosis{}, 0, err
 	}
-	d := decodeDiagnosis(e)
-	if e.Seq > 0 { // Also of one that can't be read: the next one replaces it.
-		d.Check, d.Outage = c, outage
-	}
-	return d, e.Seq, nil
+	d := validPart(stored)
+	d.Check, d.Outage = c, outage // Also of one that can't be read: the next one replaces it.
+	return d, stored.Seq, err
 }
 
-// decodeDiagnosis returns what is valid in a record. One that can't be read has no conclusion and no traces.
-func decodeDiagnosis(e bus.Entry) cause.Diagnosis {
-	d, err := decode[cause.Diagnosis](e.Data)
-	if err != nil || diagnosisSubject(d.Check, d.Outage) != e.Subject {
+// validPart returns what is valid in a record. One that is about something else than its name says has no conclusion and no traces.
+func validPart(stored Stored[keptDiagnosis]) cause.Diagnosis {
+	d := stored.Value.Diagnosis
+	if diagnosisName(d.Check, d.Outage) != stored.Name {
 		return cause.Diagnosis{}
 	}
 	if d.Where != nil && d.Where.Text == "" {
@@ -116,29 +121,18 @@ func (s Diagnoses) Refresh(ctx context.Context, all []*events.Outage) error {
 // After calls handle for each readable diagnosis that was stored after a sequence or, if that is 0, since a time. It returns the sequence
 // from which to go on, also with an error. It needs no majority.
 func (s Diagnoses) After(ctx context.Context, seq uint64, since time.Time, handle func(d cause.Diagnosis, seq uint64)) (uint64, error) {
-	err := s.raw.Entries(ctx, events.StreamRecords, events.RecordSubject(diagnosisRecord, "*"), seq, since, func(e bus.Entry) {
-		seq = e.Seq
-		if d := decodeDiagnosis(e); d.Check != (events.Check{}) {
-			handle(d, e.Seq)
+	last, err := diagnosisKind.each(ctx, s.raw, selection{after: seq, since: since}, func(stored Stored[keptDiagnosis]) {
+		if d := validPart(stored); d.Check != (events.Check{}) {
+			handle(d, stored.Seq)
 		}
 	})
-	if err != nil {
-		return seq, fmt.Errorf("read where the checks break: %w", err)
-	}
-	return seq, nil
+	return last.Seq, doing("read where the checks break", err)
 }
 
 // Put replaces the diagnosis that has the sequence last, and keeps the new one for so long; with 0, until a Sweeper removes it. It
 // returns bus.ErrConflict if another node was first.
 func (s Diagnoses) Put(ctx context.Context, d cause.Diagnosis, last uint64, keep time.Duration) error {
-	data, err := json.Marshal(d)
-	if err == nil {
-		err = s.raw.Append(ctx, diagnosisSubject(d.Check, d.Outage), data, last, keep)
-	}
-	if err != nil {
-		return fmt.Errorf("store where %s breaks: %w", d.Check, err)
-	}
-	return nil
+	return s.record(d.Check, d.Outage).Put(ctx, keptDiagnosis{d, keep}, last)
 }
 
 // Prune deletes the oldest diagnoses that exceed their share of the stream. Those of open outages go last.
@@ -154,7 +148,7 @@ func (s Diagnoses) prune(ctx context.Context, records, bytes int) error {
 	isOpen := map[string]bool{}
 	for c, o := range last {
 		if o.Event == events.Opened {
-			isOpen[diagnosisSubject(c, o.Outage.Outage)] = true
+			isOpen[s.record(c, o.Outage.Outage).subject()] = true
 		}
 	}
 	type record struct {
@@ -162,7 +156,7 @@ func (s Diagnoses) prune(ctx context.Context, records, bytes int) error {
 		size int
 	}
 	byOpen := map[bool][]record{}
-	err = s.raw.Entries(ctx, events.StreamRecords, events.RecordSubject(diagnosisRecord, "*"), 0, time.Time{}, func(e bus.Entry) {
+	err = s.raw.Entries(ctx, events.StreamRecords, diagnosisKind.subject("*"), 0, time.Time{}, func(e bus.Entry) {
 		open := isOpen[e.Subject]
 		byOpen[open], bytes = append(byOpen[open], record{e.Seq, len(e.Data)}), bytes-len(e.Data)
 	})

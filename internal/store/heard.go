@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -40,11 +39,12 @@ func (s *HeardOutages) follow(ctx context.Context, stream, pattern string, handl
 
 // Records calls handle with the outage of each new record.
 func (s *HeardOutages) Records(ctx context.Context, handle func(outage string)) error {
-	return s.follow(ctx, events.StreamRecords, events.RecordSubject(events.RecordHeard, "*"), func(e bus.Entry) {
-		outage := strings.TrimPrefix(e.Subject, events.RecordSubject(events.RecordHeard, ""))
-		s.places[outage] = e.Seq
-		handle(outage)
+	last, err := heardKind.each(ctx, s.raw, selection{after: s.read[events.StreamRecords]}, func(heard Stored[string]) {
+		s.places[heard.Name] = heard.Seq
+		handle(heard.Name)
 	})
+	s.read[events.StreamRecords] = last.Seq
+	return doing("read stream "+events.StreamRecords, err)
 }
 
 // Deliveries calls handle for each new delivery that this version can read.
@@ -71,11 +71,7 @@ func (s *HeardOutages) Remarks(ctx context.Context, remarked func(*events.Remark
 
 // Put makes one attempt to store that an outage is heard. Another node may have done that already.
 func (s *HeardOutages) Put(ctx context.Context, outage string) error {
-	err := s.raw.Append(ctx, events.RecordSubject(events.RecordHeard, outage), []byte("heard"), 0, 0)
-	if err != nil && !errors.Is(err, bus.ErrConflict) {
-		return fmt.Errorf("store that the outage %s is heard: %w", outage, err)
-	}
-	return nil
+	return heardKind.at(s.raw, outage).about("that the outage "+outage+" is heard").putFirst(ctx, "heard")
 }
 
 // Delete deletes the record of an outage, if Records has read it.

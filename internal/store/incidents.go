@@ -2,9 +2,7 @@ package store
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -30,26 +28,22 @@ type readUpdates struct {
 // NewIncidents returns the incidents on a bus.
 func NewIncidents(b *bus.Bus) Incidents {
 	updates := &atomic.Pointer[readUpdates]{}
-	updates.Store(&readUpdates{mark: bus.Bookmark{Stream: events.StreamRecords, Pattern: events.RecordSubject(events.RecordUpdate, "*")}})
+	updates.Store(&readUpdates{mark: bus.Bookmark{Stream: events.StreamRecords, Pattern: updateKind.subject("*")}})
 	return Incidents{bus.RawOf(b), Requests[customer.Request, written]{b, events.SubjectIncident}, updates}
 }
 
 // PutUpdate stores an update, or its correction, and notifies the nodes.
 func (s Incidents) PutUpdate(ctx context.Context, u customer.Update) error {
-	data, _ := json.Marshal(u) // All of its fields can be encoded.
-	if err := s.raw.Store(ctx, events.RecordSubject(events.RecordUpdate, u.Incident+"-"+u.ID), data); err != nil {
-		return fmt.Errorf("store the update: %w", err)
+	if err := updateKind.at(s.raw, u.Incident+"-"+u.ID).about("the update").overwrite(ctx, u); err != nil {
+		return err
 	}
 	_ = s.raw.Send(events.SubjectUpdated, nil) // Nodes that miss it read the update a little later.
 	return nil
 }
 
-// departureRecord is a kind of record that only format 3 writes.
-const departureRecord events.RecordKind = "departure"
-
 // Departures returns the departures that format 3 has stored. It needs no majority.
 func (s Incidents) Departures(ctx context.Context) ([]customer.Departure, error) {
-	return recordsOfPages[customer.Departure](ctx, s.raw, departureRecord)
+	return departureKind.values(ctx, s.raw, selection{})
 }
 
 // Updates returns all updates. It needs no majority.
@@ -57,8 +51,8 @@ func (s Incidents) Updates(ctx context.Context) ([]customer.Update, error) {
 	read := *s.updates.Load()
 	read.all = slices.Clip(read.all)
 	add := func(e bus.Entry) {
-		if u, err := decode[customer.Update](e.Data); err == nil { // A newer version may have other stages.
-			read.all = append(read.all, u)
+		if u, listed, _ := updateKind.read(e); listed { // An update that can't be read is no error.
+			read.all = append(read.all, u.Value)
 		}
 	}
 	// A correction removes the record that it replaces, so all are read again.
@@ -79,19 +73,7 @@ func (s Incidents) Updates(ctx context.Context) ([]customer.Update, error) {
 
 // Maintenance returns the maintenance that format 3 has stored. It needs no majority.
 func (s Incidents) Maintenance(ctx context.Context) ([]customer.Planned, error) {
-	return recordsOfPages[customer.Planned](ctx, s.raw, events.RecordMaintenance)
-}
-
-func recordsOfPages[T any, P interface {
-	*T
-	Validate() error
-}](ctx context.Context, raw bus.Raw, kind events.RecordKind) (all []T, err error) {
-	err = raw.Read(ctx, events.StreamRecords, events.RecordSubject(kind, "*"), func(data []byte) {
-		if m, err := decode[T, P](data); err == nil { // A newer version may have other stages.
-			all = append(all, m)
-		}
-	})
-	return all, err
+	return maintenanceKind.values(ctx, s.raw, selection{})
 }
 
 // Follow calls updated whenever a node has stored an update or the record of a page.

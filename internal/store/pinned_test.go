@@ -28,7 +28,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // What the samples are about. Nothing compares sampleTime with a clock.
@@ -59,13 +58,13 @@ func writeSamples(t *testing.T, b *bus.Bus) {
 		NewDuties(b).Put(ctx, roster.Book{Changes: []roster.Change{{ID: "c1", By: "<ann>"}}}, 0),
 		NewIncidents(b).PutUpdate(ctx, customer.Update{ID: "u1", Incident: "i1", Page: "shop", Stage: customer.Stages[0], Text: "<slow>"}),
 		only(NewIncidents(b).PutPage(ctx, StoredPage{Name: "shop", Record: &customer.Record{V: 1, Recipients: map[string]time.Time{"<ann>": sampleTime}}})),
-		NewCalls(b).Put(ctx, "call/Ann", phone.Log{Calls: []phone.Call{{ID: "<c1>"}}}, 0),
-		NewCalls(b).PutReplies(ctx, "sms/Ann", phone.Replies{Handled: []string{"<r1>"}}, 0),
-		NewCertificates(b).Put(ctx, "name", "<sealed>", 0, time.Hour),
-		NewCertificates(b).Put(ctx, "account", "<sealed>", 0, 0),
-		NewConflicts(b).Put(ctx, map[string]time.Time{"<key>": sampleTime}, 0),
-		NewExpiry(b).Put(ctx, expiry.Record{Entries: []expiry.Entry{{}}}, 0),
-		NewFeeds(b).Put(ctx, "ann", "<sealed>", 0, key.MaxTokenLife),
+		Calls(b, "call/Ann").Put(ctx, phone.Log{Calls: []phone.Call{{ID: "<c1>"}}}, 0),
+		Replies(b, "sms/Ann").Put(ctx, phone.Replies{Handled: []string{"<r1>"}}, 0),
+		Certificate(b, "name").Put(ctx, SealedCertificate{"<sealed>", time.Hour}, 0),
+		Certificate(b, "account").Put(ctx, SealedCertificate{"<sealed>", 0}, 0),
+		Conflicts(b).Put(ctx, map[string]time.Time{"<key>": sampleTime}, 0),
+		Expiry(b).Put(ctx, expiry.Record{Entries: []expiry.Entry{{}}}, 0),
+		Feed(b, "ann").Put(ctx, "<sealed>", 0),
 		NewFormats(b).Put(ctx, "fra", 7),
 		NewHeardOutages(b).Put(ctx, "o1"),
 		NewDiagnoses(b).Put(ctx, cause.Diagnosis{Check: sampleCheck, Outage: "o1", Symptom: "<slow>"}, 0, 0),
@@ -168,10 +167,10 @@ func TestUnreadableRecordsMeanWhatTheyMeant(t *testing.T) {
 	note("a page")(NewIncidents(b).Page(ctx, "shop"))
 	note("no page")(NewIncidents(b).Page(ctx, "other"))
 	note("all pages")(NewIncidents(b).Pages(ctx, 0))
-	note("calls")(NewCalls(b).Get(ctx, "call/ann"))
-	note("replies")(NewCalls(b).Replies(ctx, "sms/ann"))
-	note("the conflicts")(NewConflicts(b).Get(ctx))
-	note("the expiry")(NewExpiry(b).Get(ctx))
+	note("calls")(Calls(b, "call/ann").Get(ctx))
+	note("replies")(Replies(b, "sms/ann").Get(ctx))
+	note("the conflicts")(Conflicts(b).Get(ctx))
+	note("the expiry")(Expiry(b).Get(ctx))
 	note("all formats")(NewFormats(b).All(ctx))
 	note("heard outages")(NewHeardOutages(b).Records(ctx, func(outage string) { note("a heard outage")(outage) }))
 	note("a diagnosis")(NewDiagnoses(b).Get(ctx, sampleCheck, "o1"))
@@ -182,7 +181,8 @@ func TestUnreadableRecordsMeanWhatTheyMeant(t *testing.T) {
 	note("all pruned")(NewShifts(b).Pruned(ctx))
 	since, err := NewSpentLog(b).Read(ctx, time.Time{}, func(Spent) { t.Error("a session was read") })
 	note("all spent")(since.IsZero(), err)
-	note("a source")(NewVersions(raw).Get(ctx, "fra"))
+	_, err = NewVersions(raw).Get(ctx, "fra")
+	note("a source")(err)
 	note("all sources")(NewVersions(raw).All(ctx))
 	note("the counted time")(NewSweeper(b, zerolog.Nop()).count(ctx, sampleTime.Add(time.Hour), 0))
 	pinned(t, "testdata/unreadable.txt", got.String())

@@ -20,8 +20,6 @@ import (
 )
 
 const (
-	prunedRecord events.RecordKind = "pruned" // a Pruned, packed
-
 	prunedFor    = 90 * 24 * time.Hour // as long as the log would have had the deliveries
 	prunedBytes  = 16 << 20            // of all records, so that a flood of alerts can't fill their stream
 	prunedAtOnce = 500                 // deliveries in one record
@@ -38,7 +36,8 @@ type Pruned struct {
 
 // Pruned returns what is left of the alerts that were removed lately. It needs no majority.
 func (s Shifts) Pruned(ctx context.Context) ([]Pruned, error) {
-	return readPacked[Pruned](ctx, s.raw, events.RecordSubject(prunedRecord, "*"))
+	all, err := prunedKind.values(ctx, s.raw, selection{})
+	return all, doing(readingShifts, err)
 }
 
 // wakings collects the messages about alerts that the report may count.
@@ -120,17 +119,17 @@ func (s Shifts) keepPruned(ctx context.Context, w *wakings, messages []alert.Mes
 		room -= size
 	}
 	for _, p := range all {
-		data := packShifts(p)
-		if sizes[prunedSubject(data)] > 0 { // Another arbiter prunes, too.
+		name, size := p.packed()
+		if sizes[name] > 0 { // Another arbiter prunes, too.
 			continue
 		}
-		room -= len(data)
+		room -= size
 		kept := false
 		if room >= 0 {
-			kept, err = s.putPruned(ctx, data)
+			kept, err = s.putPruned(ctx, p)
 		}
 		if err == nil && !kept { // If not even this fits, the alerts go all the same: they must not displace the outages of checks.
-			_, err = s.putPruned(ctx, packShifts(p.lost()))
+			_, err = s.putPruned(ctx, p.lost())
 		}
 		if err != nil {
 			return fmt.Errorf("store whom the alerts have reached: %w", err)
@@ -139,16 +138,14 @@ func (s Shifts) keepPruned(ctx context.Context, w *wakings, messages []alert.Mes
 	return nil
 }
 
-// putPruned stores a packed record, unless it is there already. kept is false if the stream is full.
-func (s Shifts) putPruned(ctx context.Context, data []byte) (kept bool, err error) {
-	err = s.raw.Append(ctx, prunedSubject(data), data, 0, 0)
-	if err == nil || errors.Is(err, bus.ErrConflict) {
-		return true, nil
-	}
+// putPruned stores a record, unless it is there already. kept is false if the stream is full.
+func (s Shifts) putPruned(ctx context.Context, p Pruned) (kept bool, err error) {
+	name, _ := p.packed()
+	err = prunedKind.at(s.raw, name).putFirst(ctx, p)
 	if isFull(err) {
 		return false, nil
 	}
-	return false, err
+	return err == nil, err
 }
 
 // isFull reports whether a stream has refused a message for lack of room. A disk that fails has the same code.
@@ -157,15 +154,15 @@ func isFull(err error) bool {
 	return ok && refused.ErrorCode == codeNotStored && strings.HasPrefix(refused.Description, "maximum ")
 }
 
-// tidyPruned deletes the records that were stored before a time, and returns the sizes of the others by subject.
+// tidyPruned deletes the records that were stored before a time, and returns the sizes of the others by name.
 func (s Shifts) tidyPruned(ctx context.Context, before time.Time) (map[string]int, error) {
 	sizes := map[string]int{}
 	var old []uint64
-	err := s.raw.Entries(ctx, events.StreamRecords, events.RecordSubject(prunedRecord, "*"), 0, time.Time{}, func(e bus.Entry) {
+	err := s.raw.Entries(ctx, events.StreamRecords, prunedKind.subject("*"), 0, time.Time{}, func(e bus.Entry) {
 		if e.Time.Before(before) {
 			old = append(old, e.Seq)
 		} else {
-			sizes[e.Subject] = len(e.Data)
+			sizes[prunedKind.nameIn(e.Subject)] = len(e.Data)
 		}
 	})
 	for i := 0; err == nil && i < len(old); i++ {
@@ -174,7 +171,9 @@ func (s Shifts) tidyPruned(ctx context.Context, before time.Time) (map[string]in
 	return sizes, err
 }
 
-func prunedSubject(data []byte) string {
+// packed returns the name and the size of the record. The name is a hash of its bytes, so two arbiters store the same only once.
+func (p Pruned) packed() (name string, size int) {
+	data, _ := prunedKind.encoding.encode(p) // Its times were valid in JSON before.
 	sum := sha256.Sum256(data)
-	return events.RecordSubject(prunedRecord, hex.EncodeToString(sum[:16]))
+	return hex.EncodeToString(sum[:16]), len(data)
 }

@@ -61,7 +61,7 @@ func TestAlertsArePrunedWhateverBecomesOfTheReport(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, ctx := newSwept(t), t.Context()
-			s.must(bus.RawOf(s.b).Store(ctx, shiftsSubject("ops"), []byte("damaged")))
+			s.must(bus.RawOf(s.b).Store(ctx, shiftsKind.subject(shiftsName("ops")), []byte("damaged")))
 			s.must(s.b.PutDelivery(ctx, events.Delivery{
 				Notice: "n1", Outcome: events.Sent, Outage: "o1", Event: events.Opened, Recipient: "ann@example.com", Time: now, By: "a",
 				Check:  events.Check{Host: "db", Test: "disk" + events.AlertMark + "0123456789ab"},

@@ -42,6 +42,13 @@ func (s *Spent) Validate() error {
 	return nil
 }
 
+// keptSpent is what is spent, and the life that its writer gives it.
+type keptSpent struct {
+	Spent
+
+	life time.Duration
+}
+
 // SpentLog is how nodes share what is spent. Telling needs no majority; the stream is for nodes that were away, and for the backup.
 type SpentLog struct{ raw bus.Raw }
 
@@ -50,21 +57,16 @@ func NewSpentLog(b *bus.Bus) SpentLog { return SpentLog{bus.RawOf(b)} }
 
 // Put makes one attempt to store it. It returns bus.ErrConflict if it is stored already.
 func (l SpentLog) Put(ctx context.Context, s Spent, now time.Time) error {
-	data, err := json.Marshal(s)
-	if err != nil {
-		return err
-	}
-	return l.raw.Append(ctx, events.SubjectSpent+s.ID, data, 0, max(s.Until.Sub(now), 0)+time.Hour) // clocks differ
+	life := max(s.Until.Sub(now), 0) + time.Hour // clocks differ
+	return spentKind.at(l.raw, s.ID).Put(ctx, keptSpent{s, life}, 0)
 }
 
 // Read calls handle for all that was stored since a time, and returns the time from which to read on.
 func (l SpentLog) Read(ctx context.Context, since time.Time, handle func(Spent)) (time.Time, error) {
-	err := l.raw.Entries(ctx, events.StreamRecords, events.AllSpent, 0, since, func(m bus.Entry) {
-		if s, err := decode[Spent](m.Data); err == nil {
-			handle(s)
-		}
-		since = m.Time.Add(-time.Minute) // The next leader's clock may be behind.
-	})
+	last, err := spentKind.each(ctx, l.raw, selection{since: since}, func(s Stored[keptSpent]) { handle(s.Value.Spent) })
+	if last.Seq > 0 {
+		since = last.Time.Add(-time.Minute) // The next leader's clock may be behind.
+	}
 	return since, err
 }
 

@@ -11,7 +11,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/retention"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -21,9 +20,6 @@ const (
 	// countStep is the least change of the counted time that is worth a write.
 	countStep = 30 * time.Minute
 )
-
-// countedSubject is the record with the counted time, in RFC 3339. See retention.Counter.
-var countedSubject = events.RecordSubject("retention", "time")
 
 // A Sweeper removes what package retention finds old. One in a cluster is enough, and two do no harm. It reads only from the streams'
 // leaders, and needs a majority. It is not safe for concurrent use.
@@ -75,14 +71,17 @@ func (s *Sweeper) Sweep(ctx context.Context, now time.Time, ran time.Duration) e
 	return err
 }
 
+func countedTime(b *bus.Bus) Record[time.Time] {
+	return countedKind.at(bus.RawOf(b), "time").about("the counted time")
+}
+
 // count advances the counted time, and returns it.
 func (s *Sweeper) count(ctx context.Context, now time.Time, ran time.Duration) (counted time.Time, trusted bool, err error) {
-	raw := bus.RawOf(s.bus)
-	record, err := raw.Newest(ctx, events.StreamRecords, countedSubject)
+	record := countedTime(s.bus)
+	stored, seq, err := record.Get(ctx)
 	if err != nil {
-		return counted, false, fmt.Errorf("read the counted time: %w", err)
+		return counted, false, err
 	}
-	stored, _ := time.Parse(time.RFC3339, string(record.Data)) // One that can't be read begins again.
 	counted = stored
 	if stored.IsZero() {
 		if counted, err = s.begin(ctx, now); err != nil {
@@ -93,8 +92,8 @@ func (s *Sweeper) count(ctx context.Context, now time.Time, ran time.Duration) (
 	if !trusted || counted.Sub(stored).Abs() < countStep {
 		return counted, trusted, nil
 	}
-	if err := raw.Append(ctx, countedSubject, []byte(counted.UTC().Format(time.RFC3339)), record.Seq, 0); err != nil {
-		return counted, false, fmt.Errorf("store the counted time: %w", err)
+	if err := record.Put(ctx, counted, seq); err != nil {
+		return counted, false, err
 	}
 	return counted, true, nil
 }

@@ -90,8 +90,8 @@ func TestSweeperRemovesWhatIsOldAndOver(t *testing.T) {
 	s.put("round", events.RoundSubject("down", c), `"v":1`)
 	s.put("beat", events.SubjectBeats+"ok.job.web", `"v":1`)
 	s.put("edit", events.SubjectAuditFiles, `"v":1`)
-	s.put("page", events.RecordSubject(pageRecord, "shop"), `"v":1`)
-	s.put("trace", diagnosisSubject(c, "over"), `"v":1`)
+	s.put("page", pageKind.subject("shop"), `"v":1`)
+	s.put("trace", diagnosisKind.subject(diagnosisName(c, "over")), `"v":1`)
 	sweep := func(ahead, ran time.Duration) { s.must(s.Sweep(t.Context(), time.Now().Add(ahead), ran)) }
 
 	// The first clock that the sweeper sees is wrong, and stays so for some hours.

@@ -2,13 +2,11 @@ package store
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -16,10 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
-// historyRecord is the kind of the records with a History. Operators can read them: they have names of files, but no content.
-const historyRecord events.RecordKind = "source"
-
-var allHistories = events.RecordSubject(historyRecord, ">")
+var allHistories = historyKind.subject(">")
 
 // ErrFull means that a version isn't stored, because the files of all sources take too much room.
 var ErrFull = fmt.Errorf("the stored files of all sources would take more than %d MiB", allBytes>>20)
@@ -31,17 +26,18 @@ type Versions struct{ raw bus.Raw }
 // NewVersions returns the stored files on a bus, or in a backup.
 func NewVersions(raw bus.Raw) Versions { return Versions{raw} }
 
+func (s Versions) record(source string) Record[History] {
+	return historyKind.at(s.raw, source).about("the versions of " + source)
+}
+
 // Get returns the history of a source, perhaps without versions. It is never behind, so it needs a majority.
 func (s Versions) Get(ctx context.Context, source string) (History, error) {
-	e, err := s.raw.Newest(ctx, events.StreamRecords, events.RecordSubject(historyRecord, source))
-	h := History{Source: source, seq: e.Seq}
-	if err == nil && e.Seq > 0 {
-		h, err = historyIn(e)
+	h, seq, err := s.record(source).Get(ctx)
+	if seq == 0 {
+		h.Source = source
 	}
-	if err != nil {
-		return h, fmt.Errorf("read the versions of %s: %w", source, err)
-	}
-	return h, nil
+	h.seq = seq
+	return h, err
 }
 
 // All returns the histories that have versions, sorted. It is never behind, so it needs a majority.
@@ -59,8 +55,10 @@ func (s Versions) AtHand(ctx context.Context) ([]History, error) { return s.sinc
 func (s Versions) since(ctx context.Context, newest uint64) (all []History, err error) {
 	entries, err := s.raw.LastOfEach(ctx, events.StreamRecords, allHistories, newest)
 	for i := 0; err == nil && i < len(entries); i++ {
-		var h History
-		if h, err = historyIn(entries[i]); len(h.Versions) > 0 {
+		var stored Stored[History]
+		stored, _, err = historyKind.read(entries[i])
+		if h := stored.Value; len(h.Versions) > 0 {
+			h.seq = stored.Seq
 			all = append(all, h)
 		}
 	}
@@ -69,12 +67,6 @@ func (s Versions) since(ctx context.Context, newest uint64) (all []History, err 
 	}
 	slices.SortFunc(all, func(a, b History) int { return strings.Compare(a.Source, b.Source) })
 	return all, nil
-}
-
-func historyIn(e bus.Entry) (History, error) {
-	h, err := decode[History](e.Data)
-	h.seq = e.Seq
-	return h, err
 }
 
 // Files returns the files of a version, sorted. It needs no majority.
@@ -184,18 +176,9 @@ func (s Versions) cut(ctx context.Context, h History, d Draft, ring *key.Ring) (
 // Put stores a history that came from Get and was changed since, such as by Settled. One without versions is deleted. The error is
 // bus.ErrConflict if somebody else was first.
 func (s Versions) Put(ctx context.Context, h History) (History, error) {
-	var life time.Duration
-	if len(h.Versions) == 0 {
-		life = keepDeleted
-	}
-	data, err := json.Marshal(h)
-	if err == nil {
-		h.seq, err = s.raw.Swap(ctx, events.RecordSubject(historyRecord, h.Source), data, h.seq, life)
-	}
-	if err != nil {
-		return h, fmt.Errorf("store the versions of %s: %w", h.Source, err)
-	}
-	return h, nil
+	seq, err := s.record(h.Source).swap(ctx, h, h.seq)
+	h.seq = seq
+	return h, err
 }
 
 // Copy gives a source the versions of another one, unless it has some. They share their pieces. Only the writer of from may call it.

@@ -8,24 +8,20 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/store/files"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 const (
-	// pieceRecord is the kind of the records with a piece of a slot's packed files. An empty one is deleted.
-	pieceRecord  events.RecordKind = "files"
-	pieceBytes                     = 1 << 20
-	pieceWrites                    = 4
-	pieceContext                   = "files of a source" // no secret is encrypted for that
-	unsealed                       = "plain."            // begins a piece that was stored without a cluster key
+	pieceBytes   = 1 << 20
+	pieceWrites  = 4
+	pieceContext = "files of a source" // no secret is encrypted for that
+	unsealed     = "plain."            // begins a piece that was stored without a cluster key
 	// orphanAge is how long a piece may wait for the version that refers to it.
 	orphanAge = time.Hour
 )
@@ -33,7 +29,7 @@ const (
 // ErrLost means that stored files can't be read, and that a retry won't help.
 var ErrLost = errors.New("its files can't be read")
 
-func pieceSubject(id string) string { return events.RecordSubject(pieceRecord, id) }
+func (s Versions) piece(id string) Record[[]byte] { return pieceKind.at(s.raw, id) }
 
 // KeyID returns the fingerprint of the key in use, "" if there is none.
 func KeyID(ring *key.Ring) string {
@@ -107,15 +103,14 @@ func (s Versions) load(ctx context.Context, one slot, ring *key.Ring) ([]files.F
 	}
 	var packed []byte
 	for _, id := range one.Pieces {
-		var e bus.Entry
-		err := s.raw.Read(ctx, events.StreamRecords, pieceSubject(id), func(data []byte) { e.Data = data })
-		if err == nil && len(e.Data) == 0 { // The copy may be behind.
-			e, err = s.raw.Newest(ctx, events.StreamRecords, pieceSubject(id))
+		piece, err := s.piece(id).nearest(ctx)
+		if err == nil && len(piece.Value) == 0 { // The copy may be behind.
+			piece, err = s.piece(id).Newest(ctx)
 		}
 		if err != nil {
 			return nil, err
 		}
-		plain, err := openPiece(e.Data, ring)
+		plain, err := openPiece(piece.Value, ring)
 		if err != nil {
 			return nil, err
 		}
@@ -132,25 +127,26 @@ func (s Versions) putPieces(ctx context.Context, pieces map[string][]byte) error
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(pieceWrites)
 	for id, data := range pieces {
-		group.Go(func() error { return s.raw.Store(ctx, pieceSubject(id), data) })
+		group.Go(func() error { return s.piece(id).overwrite(ctx, data) })
 	}
 	return group.Wait()
 }
 
 func (s Versions) removePiece(ctx context.Context, id string) error {
-	e, err := s.raw.Newest(ctx, events.StreamRecords, pieceSubject(id))
-	if err != nil || len(e.Data) == 0 {
+	data, seq, err := s.piece(id).Get(ctx)
+	if err != nil || len(data) == 0 {
 		return err
 	}
-	return s.raw.Append(ctx, e.Subject, nil, e.Seq, time.Second)
+	return s.piece(id).Put(ctx, nil, seq)
 }
 
 // Tidy removes the versions that are too old, and the pieces that no version needs. It reads all pieces.
 func (s Versions) Tidy(ctx context.Context, now time.Time) error {
-	var old []bus.Entry
-	err := s.raw.Entries(ctx, events.StreamRecords, pieceSubject("*"), 0, time.Time{}, func(e bus.Entry) {
-		if len(e.Data) > 0 && now.Sub(e.Time) > orphanAge {
-			old = append(old, bus.Entry{Subject: e.Subject, Seq: e.Seq})
+	var old []Stored[[]byte]
+	_, err := pieceKind.each(ctx, s.raw, selection{}, func(piece Stored[[]byte]) {
+		if len(piece.Value) > 0 && now.Sub(piece.Time) > orphanAge {
+			piece.Value = nil // All pieces together are too large to hold.
+			old = append(old, piece)
 		}
 	})
 	if err != nil {
@@ -164,8 +160,8 @@ func (s Versions) Tidy(ctx context.Context, now time.Time) error {
 	}
 	needed, _ := piecesOf(all...)
 	for i := 0; err == nil && i < len(old); i++ {
-		if !needed[strings.TrimPrefix(old[i].Subject, pieceSubject(""))] {
-			err = s.raw.Append(ctx, old[i].Subject, nil, old[i].Seq, time.Second) // A writer that needs it again has stored it again.
+		if !needed[old[i].Name] {
+			err = s.piece(old[i].Name).Put(ctx, nil, old[i].Seq) // A writer that needs it again has stored it again.
 		}
 	}
 	return err
@@ -192,16 +188,16 @@ func (s Versions) reseal(ctx context.Context, h History, ring, earlier *key.Ring
 	}
 	pieces, _ := piecesOf(h)
 	for id := range pieces {
-		e, err := s.raw.Newest(ctx, events.StreamRecords, pieceSubject(id))
+		data, seq, err := s.piece(id).Get(ctx)
 		if err != nil {
 			return fmt.Errorf("read the files of %s: %w", h.Source, err)
 		}
-		plain, err := openPiece(e.Data, ring, earlier)
-		if err != nil || key.SealedBy(string(e.Data)) == KeyID(ring) {
+		plain, err := openPiece(data, ring, earlier)
+		if err != nil || key.SealedBy(string(data)) == KeyID(ring) {
 			continue
 		}
-		if e.Data, err = sealPiece(plain, ring); err == nil {
-			err = s.raw.Append(ctx, e.Subject, e.Data, e.Seq, 0)
+		if data, err = sealPiece(plain, ring); err == nil {
+			err = s.piece(id).Put(ctx, data, seq)
 		}
 		if err != nil {
 			return fmt.Errorf("encrypt the files of %s again: %w", h.Source, err)

@@ -76,7 +76,7 @@ func (a *archive) file(source string, version int, name string) files.File {
 
 // pieces returns the pieces that the bus has.
 func (a *archive) pieces() (all [][]byte) {
-	a.must(a.raw.Read(a.Context(), events.StreamRecords, pieceSubject("*"), func(data []byte) {
+	a.must(a.raw.Read(a.Context(), events.StreamRecords, pieceKind.subject("*"), func(data []byte) {
 		if len(data) > 0 {
 			all = append(all, data)
 		}

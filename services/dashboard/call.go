@@ -46,8 +46,7 @@ func (d *Dashboard) press(ctx context.Context, r *http.Request) (text, next stri
 	if err != nil || d.o.Settings == nil || r.ParseForm() != nil {
 		return keyFailed, "", catalog.Checks == nil && d.ring() != nil // This node may still be reading its configuration.
 	}
-	calls := store.NewCalls(d.bus)
-	log, _, err := calls.Get(ctx, a.Recipient)
+	log, _, err := store.Calls(d.bus, a.Recipient).Get(ctx)
 	var settings events.ChannelSettings
 	if err == nil {
 		settings, err = d.o.Settings(&catalog, a.Recipient)
@@ -71,7 +70,7 @@ func (d *Dashboard) press(ctx context.Context, r *http.Request) (text, next stri
 	}
 	heard, _ := strconv.Atoi(r.URL.Query().Get("heard"))
 	heard = min(max(heard, c.Named), len(c.Outages))
-	open, acknowledged, err := calls.Acknowledge(ctx, c, heard, reach.Reader(catalog, a.Recipient), "pressed 1 during the call")
+	open, acknowledged, err := store.NewPhoneAnswers(d.bus).Acknowledge(ctx, c, heard, reach.Reader(catalog, a.Recipient), "pressed 1 during the call")
 	if err != nil {
 		d.log.Warn().Err(err).Msgf("%s can't acknowledge a call now", a.Recipient)
 		return keyFailed, "", true

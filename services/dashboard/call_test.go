@@ -32,7 +32,7 @@ func TestKeyDuringACall(t *testing.T) {
 		call.Outages = append(call.Outages, phone.Outage{ID: all[len(all)-1].Outage, Check: c})
 	}
 	s.until("/", "shop")
-	must(t, store.NewCalls(s.bus).Put(t.Context(), ann, phone.Log{}.With(call), 0))
+	must(t, store.Calls(s.bus, ann).Put(t.Context(), phone.Log{}.With(call), 0))
 	address := func(id string) string {
 		return phone.KeyAddress(page, ring.AnswerToken(key.Answer{Recipient: ann, Outage: id, Expires: time.Now().Add(time.Hour)}))
 	}

@@ -174,7 +174,7 @@ const ownWarningsEvery = time.Hour
 
 // ownWarnings returns the warnings about dmonitor itself, which only operators get.
 func (m *Mailer) ownWarnings(ctx context.Context, now time.Time, c *events.Catalog) (all []digest.Finding, err error) {
-	record, _, err := store.NewExpiry(m.bus).Get(ctx)
+	record, _, err := store.Expiry(m.bus).Get(ctx)
 	for _, w := range record.Warnings(expiry.Present{Now: now, Catalog: c, Keys: m.ring().IDs()}) {
 		all = append(all, digest.Own(w.Key, w.Text, w.Remedy, w.Since, w.Noted))
 	}
@@ -183,17 +183,14 @@ func (m *Mailer) ownWarnings(ctx context.Context, now time.Time, c *events.Catal
 
 // lastingConflicts returns the warnings about conflicts between sources, and when the next one begins.
 func (m *Mailer) lastingConflicts(ctx context.Context, now time.Time, c events.Catalog) (all []digest.Finding, next time.Time, err error) {
-	record := store.NewConflicts(m.bus)
-	known, seq, err := record.Get(ctx)
-	if err != nil {
+	var conflicts digest.Conflicts
+	// If another mailer was first, its times count.
+	err = store.Conflicts(m.bus).Update(ctx, func(known map[string]time.Time) (map[string]time.Time, bool, error) {
+		conflicts = digest.ConflictsIn(c, known, now)
+		return conflicts.Since, !maps.EqualFunc(conflicts.Since, known, time.Time.Equal), nil
+	})
+	if err != nil && !store.MayBeStored(err) {
 		return nil, next, err
-	}
-	conflicts := digest.ConflictsIn(c, known, now)
-	if !maps.EqualFunc(conflicts.Since, known, time.Time.Equal) {
-		err = record.Put(ctx, conflicts.Since, seq)
-	}
-	if errors.Is(err, bus.ErrConflict) { // Another mailer was first, so its times count.
-		return m.lastingConflicts(ctx, now, c)
 	}
 	all, next = conflicts.Lasting(now)
 	return all, next, err

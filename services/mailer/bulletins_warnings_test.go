@@ -273,7 +273,7 @@ func TestOperatorsAreWarnedOfExpiry(t *testing.T) {
 		Issued: now.Add(-1000 * time.Hour), Expires: now.Add(300 * time.Hour),
 	}
 	used := expiry.Entry{Credential: token, First: token.Issued, Last: now}
-	if err := store.NewExpiry(b).Put(t.Context(), expiry.Record{Entries: []expiry.Entry{used}}, 0); err != nil {
+	if err := store.Expiry(b).Put(t.Context(), expiry.Record{Entries: []expiry.Entry{used}}, 0); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := b.PutFinding(t.Context(), warnFinding("www.example.com", now.Add(-time.Hour)), 0); err != nil {
@@ -303,7 +303,7 @@ func TestOperatorsAreWarnedOfAConflictThatLasts(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	record := store.NewConflicts(b)
+	record := store.Conflicts(b)
 	if err := record.Put(t.Context(), map[string]time.Time{"conflict alert.d/old@example.com git osaka-1": now.Add(-2 * time.Hour)}, 0); err != nil {
 		t.Fatal(err)
 	}

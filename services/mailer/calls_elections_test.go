@@ -36,7 +36,7 @@ func TestCallWithoutMajority(t *testing.T) {
 	c.Start(1)
 	c.Start(2)
 	testkit.Eventually(t, "the cluster has the call", func() bool {
-		calls, _, err := store.NewCalls(c.Bus(0)).Get(t.Context(), "call/ann")
+		calls, _, err := store.Calls(c.Bus(0), "call/ann").Get(t.Context())
 		return err == nil && len(calls.Calls) == 1
 	})
 	if calls := twilio.Now().Calls; len(calls) != 1 || !strings.Contains(calls[0].TwiML, "is down") {

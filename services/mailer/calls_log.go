@@ -2,7 +2,6 @@ package mailer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 )
@@ -91,23 +89,17 @@ func (l *callLog) mayAsk(now time.Time) bool {
 func (l *callLog) swap(ctx context.Context, edit func(phone.Log) phone.Log) (phone.Log, error) {
 	ctx, cancel := context.WithTimeout(ctx, l.patience)
 	defer cancel()
-	calls := store.NewCalls(l.logs.m.bus)
-	for {
-		stored, seq, err := calls.Get(ctx, l.recipient)
-		if err != nil {
-			return stored, err
-		}
-		next := stored
+	var next phone.Log
+	err := store.Calls(l.logs.m.bus, l.recipient).Update(ctx, func(stored phone.Log) (phone.Log, bool, error) {
+		next = stored
 		if l.own.unsaved {
 			next = next.Merge(l.own.log)
 		}
-		if next = edit(next); len(next.Calls)+len(stored.Calls) == 0 || reflect.DeepEqual(next, stored) {
-			return next, nil
-		}
-		if err := calls.Put(ctx, l.recipient, next, seq); !errors.Is(err, bus.ErrConflict) {
-			return next, err
-		}
-	}
+		next = edit(next)
+		bothEmpty := len(next.Calls)+len(stored.Calls) == 0
+		return next, !bothEmpty && !reflect.DeepEqual(next, stored), nil
+	})
+	return next, err
 }
 
 // refresh reads the logs of a node that has just started, and stores the calls that it has placed without a majority.

@@ -116,7 +116,7 @@ func (n *night) answeredCalls(want int) {
 func (n *night) endedCalls(want int, how phone.Status) {
 	n.t.Helper()
 	testkit.Eventually(n.t, "the call is over", func() bool {
-		log, _, _ := store.NewCalls(n.bus).Get(n.t.Context(), "call/ann")
+		log, _, _ := store.Calls(n.bus, "call/ann").Get(n.t.Context())
 		return len(log.Calls) == want && log.Calls[want-1].Status == how
 	})
 }
@@ -216,7 +216,7 @@ func TestStormIsTwoCalls(t *testing.T) {
 		}
 	}
 	n.wantCalls(2)
-	log, _, err := store.NewCalls(n.bus).Get(t.Context(), "call/ann")
+	log, _, err := store.Calls(n.bus, "call/ann").Get(t.Context())
 	if err != nil || len(log.Calls) != 2 || log.Calls[0].Named+log.Calls[1].Named != len(all) {
 		t.Errorf("%v: %+v", err, log)
 	}
@@ -231,7 +231,7 @@ func TestNoSecondCallForWhatIsAcknowledged(t *testing.T) {
 	testkit.Eventually(t, "she listens", func() bool { c := n.Now().Calls; return len(c) > 0 && c[0].Status == "in-progress" })
 	rest, _ := n.down("db.example.com", 0)
 	testkit.Eventually(t, "a key would offer it", func() bool {
-		log, _, _ := store.NewCalls(n.bus).Get(t.Context(), "call/ann")
+		log, _, _ := store.Calls(n.bus, "call/ann").Get(t.Context())
 		return len(log.Calls) == 1 && len(log.Calls[0].Outages) == 2
 	})
 	answered(t, func() (bool, error) {

@@ -78,7 +78,7 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 	if err != nil {
 		return nil, err
 	}
-	bundles, err := store.NewCalls(m.bus).BundlesSince(ctx, at.Add(-phone.RepliesFor))
+	bundles, err := store.NewPhoneAnswers(m.bus).BundlesSince(ctx, at.Add(-phone.RepliesFor))
 	if err != nil {
 		return nil, err
 	}

@@ -48,8 +48,8 @@ func (a *answers) handleReply(ctx context.Context, recipients []string, got chan
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.m.timing.call)
 	defer cancel()
-	calls := store.NewCalls(a.m.bus)
-	replies, seq, err := calls.Replies(ctx, r.recipients[0])
+	record := store.Replies(a.m.bus, r.recipients[0])
+	replies, seq, err := record.Get(ctx)
 	if err != nil || replies.Has(got.ID) {
 		return "", err
 	}
@@ -61,7 +61,7 @@ func (a *answers) handleReply(ctx context.Context, recipients []string, got chan
 		out = response{}
 	}
 	replies, respond := replies.With(got.ID, out.messages, a.m.now())
-	if err := calls.PutReplies(ctx, r.recipients[0], replies, seq); err != nil || !respond {
+	if err := record.Put(ctx, replies, seq); err != nil || !respond {
 		return "", err
 	}
 	return out.text, nil
@@ -117,7 +117,7 @@ func (r *reply) findMessages(ctx context.Context) error {
 		if channelOf(to) != phone.Channel {
 			continue
 		}
-		log, _, err := store.NewCalls(r.m.bus).Get(ctx, to)
+		log, _, err := store.Calls(r.m.bus, to).Get(ctx)
 		if err != nil {
 			return err
 		}
@@ -174,7 +174,7 @@ func (r *reply) ok(ctx context.Context) (response, error) {
 	if channelOf(m.Recipient) == phone.Channel {
 		answer.Time = m.Time // She knows only what the voice has said, and not what was undone since.
 	}
-	all, err := store.NewCalls(r.m.bus).Answer(ctx, m.Bundle(), answer)
+	all, err := store.NewPhoneAnswers(r.m.bus).Answer(ctx, m.Bundle(), answer)
 	if err != nil {
 		return response{}, err
 	}

@@ -64,7 +64,15 @@ func (d *Desk) Preview(ctx context.Context, who access.Person, r roster.Request)
 	ctx, stop := context.WithTimeout(ctx, changeWait)
 	defer stop()
 	r.Confirmed = true
-	out, _, _, err := d.decide(ctx, who, r)
+	actor, facts, err := d.facts(ctx, who)
+	if err == nil {
+		facts.Book, _, err = d.store.Get(ctx)
+	}
+	if err != nil {
+		return roster.Outcome{}, err
+	}
+	facts.Now = d.now()
+	out, _, err := facts.Decide(actor, r)
 	return out, err
 }
 
@@ -72,41 +80,39 @@ func (d *Desk) Preview(ctx context.Context, who access.Person, r roster.Request)
 func (d *Desk) Do(ctx context.Context, who access.Person, r roster.Request) (roster.Outcome, error) {
 	ctx, stop := context.WithTimeout(ctx, changeWait)
 	defer stop()
-	for checked := false; ; checked = true {
-		out, book, seq, err := d.decide(ctx, who, r)
-		if err == nil && out.Changed && !checked && r.Kind != roster.Undo {
-			err = d.upgraded(ctx, book)
-		}
-		if err != nil {
-			return out, err
-		}
-		if out.Changed {
-			err = d.store.Put(ctx, book, seq)
-		}
-		switch {
-		case errors.Is(err, bus.ErrConflict):
-		case err != nil:
-			return roster.Outcome{}, fmt.Errorf("%w; it may be stored all the same, and repeating the request does no harm", err)
-		default:
-			return out, d.publish(ctx)
-		}
+	actor, facts, err := d.facts(ctx, who)
+	if err != nil {
+		return roster.Outcome{}, err
 	}
+	var out roster.Outcome
+	mustCheckNodes := r.Kind != roster.Undo
+	err = d.store.Update(ctx, func(book roster.Book) (next roster.Book, differs bool, err error) {
+		facts.Book = book
+		facts.Now = d.now()
+		out, next, err = facts.Decide(actor, r)
+		if err == nil && out.Changed && mustCheckNodes {
+			mustCheckNodes = false
+			err = d.upgraded(ctx, next)
+		}
+		return next, out.Changed, err
+	})
+	if store.MayBeStored(err) {
+		return roster.Outcome{}, fmt.Errorf("%w; it may be stored all the same, and repeating the request does no harm", err)
+	}
+	if err != nil {
+		return out, err
+	}
+	return out, d.publish(ctx)
 }
 
-func (d *Desk) decide(ctx context.Context, who access.Person, r roster.Request) (out roster.Outcome, book roster.Book, seq uint64, err error) {
+// facts returns who asks, and the facts for the decision, but for the book and the time.
+func (d *Desk) facts(ctx context.Context, who access.Person) (roster.Actor, roster.Facts, error) {
 	actor, err := Actor(who)
 	f := roster.Facts{Node: d.node, NewID: strings.ToLower(rand.Text()[:8])}
 	if err == nil {
 		f.Catalog, err = d.bus.Catalog(ctx)
 	}
-	if err == nil {
-		f.Book, seq, err = d.store.Get(ctx)
-	}
-	if err == nil {
-		f.Now = d.now()
-		out, book, err = f.Decide(actor, r)
-	}
-	return out, book, seq, err
+	return actor, f, err
 }
 
 // upgraded refuses the first swap or absence while a node would ignore it.

@@ -96,9 +96,12 @@ func TestTwoSwapsAtOnce(t *testing.T) {
 func TestOthersFinishAChange(t *testing.T) {
 	t.Parallel()
 	s, ctx := newStage(t), t.Context()
-	_, book, seq, err := s.desk().decide(ctx, ann, give("bob"))
+	actor, facts, err := s.desk().facts(ctx, ann)
 	s.must(err)
-	s.must(store.NewDuties(s.bus).Put(ctx, book, seq))
+	facts.Now = time.Now()
+	_, book, err := facts.Decide(actor, give("bob"))
+	s.must(err)
+	s.must(store.NewDuties(s.bus).Put(ctx, book, 0))
 	var later atomic.Int64
 	e := publish.New(publish.Options{Bus: s.bus, Now: func() time.Time { return time.Now().Add(time.Duration(later.Load())) }})
 	var running sync.WaitGroup

@@ -2,7 +2,6 @@ package editor
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -209,31 +208,27 @@ func (e *Editor) change(ctx context.Context, r Request, apply edit) (Outcome, er
 	if err := mayAffect(r.Who, cat, r.Check); err != nil {
 		return Outcome{}, err
 	}
-	for {
-		c, err := e.store.Get(ctx, r.Check)
-		if err != nil {
-			return Outcome{}, err
-		}
-		before := c
-		action, detail, err := apply(cat, &c)
+	var action string
+	c, err := e.store.Update(ctx, r.Check, func(c *store.Check) (what store.AuditEntry, err error) {
+		before := *c
+		var detail string
+		action, detail, err = apply(cat, c)
 		if err == nil {
 			err = r.Matches(before)
 		}
 		if len(c.Unaudited) > 0 { // This may repeat a request that got an error, although it was stored.
 			e.publisher.Again()
 		}
-		if err != nil || action == "" || r.DryRun {
-			return Outcome{c, action}, err
+		if err != nil || r.DryRun {
+			return store.AuditEntry{}, err
 		}
-		c, err = e.store.Change(ctx, c, store.AuditEntry{Time: e.o.Now(), By: r.Who.Name, Action: action, Detail: detail, Node: e.o.Node})
-		if errors.Is(err, bus.ErrConflict) {
-			continue
-		}
-		if err != nil || e.publisher.Publish(ctx) != nil {
-			e.publisher.Again() // It may be stored, and then counts. Run finishes the work.
-		}
-		return Outcome{c, action}, err
+		return store.AuditEntry{Time: e.o.Now(), By: r.Who.Name, Action: action, Detail: detail, Node: e.o.Node}, nil
+	})
+	stored := err == nil && action != "" && !r.DryRun
+	if store.MayBeStored(err) || stored && e.publisher.Publish(ctx) != nil {
+		e.publisher.Again() // It may be stored, and then counts. Run finishes the work.
 	}
+	return Outcome{c, action}, err
 }
 
 // Matches returns nil if a check meets the request's conditions.

@@ -191,10 +191,10 @@ func TestAnotherNodeFinishesAChange(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, nil)
 	c := s.put("web1/ssh", "").Check
-	c, err := s.store.Get(t.Context(), c.Definition.Check)
-	s.must(err)
-	c.Deleted = true
-	_, err = s.store.Change(t.Context(), c, store.AuditEntry{Time: time.Now().Add(time.Second), By: "bob", Action: "removed"})
+	_, err := s.store.Update(t.Context(), c.Definition.Check, func(c *store.Check) (store.AuditEntry, error) {
+		c.Deleted = true
+		return store.AuditEntry{Time: time.Now().Add(time.Second), By: "bob", Action: "removed"}, nil
+	})
 	s.must(err)
 	(&stage{New(s.o), t}).run()
 	s.await("")

@@ -5,6 +5,7 @@ package watch
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -51,7 +52,7 @@ type Options struct {
 // Watcher is the part of one process. It is safe for concurrent use.
 type Watcher struct {
 	o       Options
-	store   store.Expiry
+	store   store.Record[expiry.Record]
 	catalog atomic.Pointer[events.Catalog] // nil: it hasn't been read yet
 	current atomic.Bool                    // no node has written since the record was read
 
@@ -69,7 +70,7 @@ type Watcher struct {
 
 // New returns a watcher.
 func New(o Options) *Watcher {
-	return &Watcher{o: o, store: store.NewExpiry(o.Bus), uses: map[expiry.Credential]expiry.Use{}}
+	return &Watcher{o: o, store: store.Expiry(o.Bus), uses: map[expiry.Credential]expiry.Use{}}
 }
 
 func newFor(p *proc.Process) *Watcher {
@@ -154,7 +155,7 @@ func (w *Watcher) look(ctx context.Context) (err error) {
 		return err
 	}
 	if w.measure {
-		if w.fill, err = w.store.Fill(ctx); err != nil {
+		if w.fill, err = w.measureFill(ctx); err != nil {
 			return err
 		}
 		w.measure = false
@@ -171,6 +172,15 @@ func (w *Watcher) look(ctx context.Context) (err error) {
 	w.fill = expiry.Fill{}
 	w.forget(facts.Uses)
 	return nil
+}
+
+// measureFill returns how full the stream RECORDS is. It needs a majority.
+func (w *Watcher) measureFill(ctx context.Context) (expiry.Fill, error) {
+	used, limit, err := bus.RawOf(w.o.Bus).Size(ctx, events.StreamRecords)
+	if err != nil {
+		return expiry.Fill{}, fmt.Errorf("ask how full the stream RECORDS is: %w", err)
+	}
+	return expiry.Fill{Used: used, Limit: limit}, nil
 }
 
 // read reads the record if it may have changed.
