@@ -65,7 +65,7 @@ func TestRecordSurvives(t *testing.T) {
 	put("PRIVATE 1", t0)
 	backup, _, err := stored.Get(ctx)
 	must(t, err)
-	if disk, err := os.ReadFile(s.file()); err != nil || key.SealedBy(string(disk)) == "" || key.SealedBy(backup) == "" {
+	if disk, err := os.ReadFile(s.file()); err != nil || key.SealedBy(string(disk)) == "" || key.SealedBy(backup.Text) == "" {
 		t.Errorf("not encrypted: %q, %q, %v", backup, disk, err)
 	}
 	put("PRIVATE 2", t0.Add(day))
