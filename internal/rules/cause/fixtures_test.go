@@ -115,6 +115,8 @@ func (t trace) echo(then, now events.Echo) trace {
 
 func (t trace) when(s float64) trace { t.Time = at(s); return t }
 
+func (t trace) to(a netip.Addr) trace { t.Address = a; return t }
+
 func (t trace) by(nodes ...string) (all []events.Trace) {
 	for _, t.Node = range nodes {
 		all = append(all, events.Trace(t))

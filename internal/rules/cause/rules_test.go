@@ -31,6 +31,7 @@ const (
 	closed      = "port: All nodes are refused: nothing listens on port 443, or a firewall rejects it."
 	closedSoFar = "port: fra and nyc are refused: nothing listens on port 443, or a firewall rejects it; tokyo is pending."
 	filtered    = "port: The host is up, but doesn't answer on port 443."
+	wrongAnswer = "application: The server answers, but not as expected."
 )
 
 func (s story) locate() cause.Finding {
@@ -79,6 +80,12 @@ func TestName(t *testing.T) {
 			want: "name: fra and nyc don't find the name in the DNS; tokyo finds 192.0.2.7.",
 		},
 		{name: "the name of a redirect's target", votes: both(name, events.FaultNoName, elsewhere)},
+		{
+			name: "no address so far", votes: both(name, events.FaultNoAddress).and(pending("tokyo")),
+			want: "name: fra and nyc find no address for the name; tokyo is pending.",
+		},
+		{name: "only another check's address is known", votes: gone(), results: results{sibling("ssh", gone()[0])}, want: "name: The name doesn't exist in the DNS."},
+		{name: "or that of a node without a vote", votes: gone(), results: results{sibling("https", ok("wien", -5))}, want: "name: The name doesn't exist in the DNS."},
 	})
 }
 
@@ -156,6 +163,37 @@ func TestPath(t *testing.T) {
 			want:   "path: fra gets no further than 198.51.100.1.",
 		},
 		{name: "the nodes' own network", votes: both(connect, unreachable), traces: traced(bounces).known().by("fra", "nyc"), want: "path: fra and nyc have no route to the host."},
+		{name: "no router answers", votes: timeouts(), traces: traced(fades).known().by("fra"), want: "path: fra gets no answer from any router."},
+		{
+			name: "another node's trace shows the whole path", votes: both(connect, unreachable),
+			traces: slices.Concat(traced(bounces, gateway, middle).by("fra"), traced(events.TraceConnected, gateway, middle, last).when(-60).by("tokyo")),
+			want:   "path: fra gets no further than 198.51.100.1.",
+		},
+		{
+			name: "but not one to another address", votes: both(connect, unreachable),
+			traces: slices.Concat(traced(bounces, gateway, middle).by("fra"), traced(fades).known().to(second).by("tokyo")),
+		},
+		{
+			name: "a router says unreachable before silent ones", votes: both(connect, unreachable),
+			traces: traced(bounces, gateway).usual(gateway, mute).by("fra"), want: "path: fra gets no further than 203.0.113.1.",
+		},
+		{
+			name: "silent routers are no loop", votes: timeouts(), traces: traced(fades, mute, gateway, mute, middle).known().by("fra", "nyc"),
+			want: "path: fra and nyc get no further than 198.51.100.1.",
+		},
+		{name: "a route without any usual router", votes: timeouts(), traces: traced(fades, second).known().by("fra", "nyc")},
+		{name: "the routers have another order", votes: timeouts(), traces: traced(fades, middle, gateway).known().by("fra", "nyc")},
+		{name: "traces of a node without a vote", votes: timeouts(), traces: traced(fades, gateway).known().by("wien")},
+		{
+			name: "one node gets to the last router", votes: timeouts(),
+			traces: slices.Concat(traced(fades, gateway, middle, last).known().by("fra"), traced(bounces, second).usual(second, last).by("nyc")),
+		},
+		{
+			name: "or to the host", votes: timeouts(),
+			traces: slices.Concat(traced(events.TraceConnected, gateway).by("fra"), traced(bounces, second).usual(second, last).by("nyc")),
+		},
+		{name: "the check itself reaches the host", votes: both(answer, events.FaultWrong), traces: early.by("fra", "nyc"), want: wrongAnswer},
+		{name: "a further OK may be the recovery", votes: through().and(ok("wien", 16))},
 	})
 }
 
@@ -213,6 +251,8 @@ func TestPort(t *testing.T) {
 		{name: "the other check wants silence", votes: timeouts(), results: pinged(5, func(p *events.Probe) { p.Connect = 0 })},
 		{name: "ping has fallen silent since", votes: lasting(), results: append(pinged(1), sibling("ping", silent("fra", 5, icmp))), want: hostGone},
 		{name: "the same port answers another check", votes: timeouts(), results: append(pinged(5), sibling("tcp", ok("fra", 5)))},
+		{name: "the port is secret", votes: both(connect, refused, port(0))},
+		{name: "ping answers, and the server hangs for some", votes: votes{silent("fra", 0), run("nyc", 10, answer, timeout)}, results: pinged(5)},
 	})
 }
 
@@ -225,6 +265,11 @@ func TestTLSAndApplication(t *testing.T) {
 	tell(t, []story{
 		{name: "expired", votes: both(handshake, events.FaultExpired, expired(-720)), want: "tls: The certificate expired at 2026-03-14 03:00 UTC."},
 		{name: "by a wrong clock", votes: both(handshake, events.FaultExpired, expired(720))},
+		{name: "at an unknown time", votes: both(handshake, events.FaultExpired), want: "tls: The certificate has expired."},
+		{
+			name: "or at two", votes: both(handshake, events.FaultExpired, expired(-720)).and(run("tokyo", 10, handshake, events.FaultExpired, expired(-60))),
+			want: "tls: The certificate has expired.",
+		},
 		{name: "wrong name", votes: both(handshake, events.FaultWrongName), want: "tls: The certificate is for another name."},
 		{name: "no handshake", votes: both(handshake, timeout), want: "tls: All nodes connect in 20 ms, but the TLS handshake doesn't finish."},
 		{name: "another node trusts it", votes: both(handshake, events.FaultUntrusted).and(ok("tokyo", 5))},
@@ -234,7 +279,7 @@ func TestTLSAndApplication(t *testing.T) {
 		{name: "its OK is from before", votes: hangs().and(ok("tokyo", 3)), want: soFar},
 		{name: "it has dropped the run", votes: hangs().and(dropped), want: some},
 		{name: "it has no probe", votes: hangs().and(without(run("tokyo", 10, answer, timeout))), want: some},
-		{name: "wrong", votes: both(answer, events.FaultWrong), want: "application: The server answers, but not as expected."},
+		{name: "wrong", votes: both(answer, events.FaultWrong), want: wrongAnswer},
 		{name: "closed", votes: both(answer, events.FaultClosed), want: "application: All nodes connect in 20 ms, but the server closes the connection."},
 		{name: "it works for another node", votes: both(answer, events.FaultWrong).and(ok("tokyo", 5))},
 		{name: "lost pings", votes: both(answer, events.FaultWrong, icmp)},
@@ -256,6 +301,23 @@ func TestVotesThatSayNothing(t *testing.T) {
 	})
 }
 
+func TestASentenceNamesFourNodesAtMost(t *testing.T) {
+	// Each node's trace ends at a router of its own.
+	apart := func(nodes ...string) (s story) {
+		for i, node := range nodes {
+			router := netip.AddrFrom4([4]byte{10, 0, 0, byte(i + 1)})
+			s.votes = append(s.votes, silent(node, 0))
+			s.traces = append(s.traces, traced(bounces, router).usual(router, last).by(node)...)
+		}
+		return s
+	}
+	four, five := apart("a", "b", "c", "d"), apart("a", "b", "c", "d", "e")
+	four.want = "path: a gets no further than 10.0.0.1; b gets no further than 10.0.0.2; c gets no further than 10.0.0.3; d gets no further than 10.0.0.4."
+	five.want = "path: a, b, c and 2 more don't reach the host."
+	alike := story{votes: four.votes, traces: traced(fades, gateway).known().by("a", "b", "c", "d"), want: "path: a, b, c and d get no further than 203.0.113.1."}
+	tell(t, []story{four, five, alike})
+}
+
 func TestEvidenceLines(t *testing.T) {
 	found := story{votes: timeouts().and(ok("tokyo", 10)), traces: traced(bounces, gateway, mute, middle).known().echo(yes, no).by("fra", "nyc")}.locate()
 	want := []string{
@@ -274,6 +336,7 @@ func TestTheRouterThatHostsCanShare(t *testing.T) {
 	apart := slices.Concat(traced(bounces, gateway).known().by("fra"), traced(bounces, second).usual(second, last).by("nyc"))
 	for want, traces := range map[netip.Addr][]events.Trace{
 		middle: traced(fades, gateway, middle).known().by("fra", "nyc"),
+		last:   traced(fades, gateway, middle, last).known().by("fra", "nyc"),
 		mute:   apart, // The sentence names other routers than the host's last one.
 	} {
 		if got := (story{votes: timeouts(), results: pings, traces: traces}).locate(); got.Router != want || got.Address != host {
