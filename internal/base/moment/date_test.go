@@ -44,3 +44,24 @@ func TestDate(t *testing.T) {
 		}
 	}
 }
+
+func TestTheZeroTimeIsNeverWrong(t *testing.T) {
+	if d := Read(time.Time{}, noon); d.Wrong(noon) || !d.At(noon).IsZero() {
+		t.Errorf("it is at %v", d.At(noon))
+	}
+	if got := Rebased(time.Time{}, noon); !got.IsZero() {
+		t.Errorf("it is rebased to %v", got)
+	}
+}
+
+func TestNothingHasHappenedInTheFuture(t *testing.T) {
+	for name, c := range map[string]struct{ given, past, readFrom time.Time }{
+		"an old time is believed":    {noon.Add(-time.Hour), noon.Add(-time.Hour), noon.Add(-time.Hour - time.Minute)},
+		"clocks may differ a little": {noon.Add(Skew), noon.Add(Skew), noon.Add(Skew - time.Minute)},
+		"a fast clock has dated it":  {noon.Add(Skew + time.Second), noon, time.Time{}},
+	} {
+		if past, from := Past(c.given, noon), Before(c.given, noon); !past.Equal(c.past) || !from.Equal(c.readFrom) {
+			t.Errorf("%s: it happened at %v, and a log is read from %v", name, past, from)
+		}
+	}
+}
