@@ -60,3 +60,21 @@ func fill(t *testing.T, name string, v reflect.Value) {
 		t.Fatalf("Definition.%s has a %s: teach that type to this function, and to sameValue in pkg/events/same.go", name, v.Type())
 	}
 }
+
+func TestNamedFindsEachKeyAndNoOther(t *testing.T) {
+	for _, want := range All {
+		if got, ok := Named(want.Key); !ok || got.Key != want.Key {
+			t.Errorf("%s: found %q, %v", want.Key, got.Key, ok)
+		}
+	}
+	if _, ok := Named("plugin"); ok {
+		t.Error("plugin is a setting")
+	}
+}
+
+func TestKeysBeginWithTheFixedOnes(t *testing.T) {
+	got := Keys("note", "agree")
+	if len(got) != len(All) || !slices.Equal(got[:5], []string{"note", "agree", "interval", "timeout", "nodes"}) {
+		t.Errorf("got %q", got)
+	}
+}
