@@ -74,3 +74,24 @@ func TestLinks(t *testing.T) {
 		}
 	}
 }
+
+func TestADurationHasTheUnitThatFits(t *testing.T) {
+	t.Parallel()
+	for d, want := range map[time.Duration]string{
+		59 * time.Second: "less than a minute", time.Minute: "1 min", 59 * time.Minute: "59 min", time.Hour: "1 h 0 min",
+		48*time.Hour - time.Minute: "47 h 59 min", 48 * time.Hour: "2 days",
+	} {
+		if got := (Words{}).Duration(d); got != want {
+			t.Errorf("%v: got %q, want %q", d, got, want)
+		}
+	}
+}
+
+func TestList(t *testing.T) {
+	t.Parallel()
+	for names, want := range map[string]string{"": "", "Web": "Web", "Web API": "Web and API", "Web API Cards": "Web, API and Cards"} {
+		if got := (Words{}).List(strings.Fields(names)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
