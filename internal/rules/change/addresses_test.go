@@ -23,6 +23,8 @@ func TestLostAddresses(t *testing.T) {
 		{file{URL: a, HTTPS: auto}, file{URL: b, PublicURL: a, HTTPS: auto}, ""},
 		{file{URL: a, PublicURL: b, HTTPS: auto}, file{URL: a, HTTPS: auto}, b + " loses its certificate"},
 		{file{PublicURL: a}, file{PublicURL: b}, ""},
+		{file{URL: a, HTTPS: auto}, file{URL: a}, a + " loses its certificate"},
+		{file{URL: "http://a.test", HTTPS: auto}, file{}, ""},
 	} {
 		got := strings.Join(lostAddresses(&c.old, &c.next), "; ")
 		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {

@@ -164,3 +164,19 @@ func TestConflictsOfThree(t *testing.T) {
 	all[2].Hosts[1].Note, all[2].Hosts[2].Note = "n", "n"
 	wantConflicts(t, "groups.d/web/_host tokyo>york", all...)
 }
+
+func TestConflictsOfChecksAndOtherFilesAreSortedTogether(t *testing.T) {
+	all := []events.Contribution{folder(), copyOn("wien")}
+	all[0].Checks[1].Group, all[1].Checks[1].Group = "web", "web"
+	all[1].Checks[1].Note, all[1].Pages[0].Title = "n", "Store"
+	wantConflicts(t, "groups.d/web/ssh tokyo>wien, status.d/shop tokyo>wien", all...)
+}
+
+// Two copies of a file with times of day may differ only by the time zones of their nodes.
+func TestTheRemedyNamesTimeZonesWhereTheyMatter(t *testing.T) {
+	for file, want := range map[string]bool{"oncall.d/ops": true, "alert.d/slack/ops": true, "hosts.d/db/_maintenance": true, "hosts.d/db/_host": false} {
+		if got := (Conflict{File: file}).Remedy(); strings.Contains(got, "time zone") != want {
+			t.Errorf("%s: %s", file, got)
+		}
+	}
+}
