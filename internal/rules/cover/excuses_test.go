@@ -73,3 +73,91 @@ func TestFind(t *testing.T) {
 		}
 	}
 }
+
+// A notification waits for the job's next run and its grace, but for an hour at most.
+func TestNextTurn(t *testing.T) {
+	for _, c := range []struct {
+		plugin, expect, grace string
+		want                  time.Duration
+	}{
+		{events.BeatPlugin, "every 10m", "5m", 15 * time.Minute},
+		{events.BeatPlugin, "every 50m", "10m", time.Hour},
+		{events.BeatPlugin, "every 50m", "11m", 0},
+		{events.BeatPlugin, "now and then", "5m", 0},
+		{"ssh", "every 10m", "5m", 0},
+	} {
+		run := events.Run{Plugin: c.plugin, Args: []string{"--expect=" + c.expect, "--grace=" + c.grace}}
+		if got := NextTurn(run, hour(0)); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+// excusedUntil returns the end of the job's excuse for a run between 3 and 4; the zero time if it has none.
+func excusedUntil(e *Excuses) time.Time {
+	found, _ := e.Find(job, beat.Span{From: hour(3), To: hour(4)}, hour(0), hour(40))
+	return found.To
+}
+
+func maintained(w events.Window) events.Catalog {
+	return events.Catalog{Hosts: map[string]events.HostFile{job.Host: {Windows: []events.Window{w}}}}
+}
+
+// Each window excuses the job until 5. At 6 its file is edited, and then other files are, again and again.
+func TestMaintenanceThatIsOverStaysAnExcuseAfterAnEdit(t *testing.T) {
+	once := events.Window{From: hour(2), Until: hour(5)}
+	nightly := events.Window{Days: []string{"mon"}, At: "02:00", For: events.Millis(3 * time.Hour), Zone: "UTC"}
+	for part, c := range map[string]struct {
+		window events.Window
+		edit   func(*events.Window)
+	}{
+		"beginning":   {once, func(w *events.Window) { w.From = hour(4) }},
+		"end":         {once, func(w *events.Window) { w.Until = hour(3) }},
+		"days":        {nightly, func(w *events.Window) { w.Days = []string{"tue"} }},
+		"time of day": {nightly, func(w *events.Window) { w.At = "12:00" }},
+		"length":      {nightly, func(w *events.Window) { w.For = events.Millis(time.Hour) }},
+		"time zone":   {nightly, func(w *events.Window) { w.Zone = "Asia/Tokyo" }},
+	} {
+		e := NewExcuses()
+		e.Catalog(maintained(c.window), hour(0))
+		c.edit(&c.window)
+		for range 2 * keptOutages {
+			e.Catalog(maintained(c.window), hour(6))
+		}
+		if got := excusedUntil(e); !got.Equal(hour(5)) {
+			t.Errorf("with another %s, the job is excused until %v", part, got)
+		}
+	}
+}
+
+func TestASilenceIsKeptForTheLongestPeriodOfAJob(t *testing.T) {
+	e := NewExcuses()
+	e.Silence(events.Silence{ID: "1", Pattern: job.Host, From: hour(2), Until: hour(5)})
+	e.Catalog(events.Catalog{}, hour(5).Add(beat.MaxPeriod))
+	if excusedUntil(e).IsZero() {
+		t.Error("it is forgotten too soon")
+	}
+	e.Catalog(events.Catalog{}, hour(6).Add(beat.MaxPeriod))
+	if !excusedUntil(e).IsZero() {
+		t.Error("it is kept for ever")
+	}
+}
+
+// The parent's check ssh is down from 2 to 5.
+func TestExcusesFollowTheConfiguration(t *testing.T) {
+	e := NewExcuses()
+	e.Outage(&events.Outage{Check: events.Check{Host: "gw", Test: "ssh"}, Event: events.Closed, Opened: hour(2), Time: hour(5)})
+	for _, step := range []struct {
+		rule, checks, wwwBehind string
+		excused                 bool
+	}{
+		{"another check of the parent works", "db/sync gw/ssh gw/https", "", false},
+		{"that check is removed", "db/sync gw/ssh", "", true},
+		{"the job becomes a parent", "db/sync gw/ssh", "db", false},
+	} {
+		e.Catalog(network(step.checks, map[string]string{"db": "gw", "www": step.wwwBehind}), hour(0))
+		if until := excusedUntil(e); until.IsZero() == step.excused {
+			t.Errorf("%s: the job is excused until %v", step.rule, until)
+		}
+	}
+}
