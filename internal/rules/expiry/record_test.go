@@ -308,3 +308,47 @@ func TestWhatNeverEndsComesLast(t *testing.T) {
 		t.Error("a full record would keep what needs no warning")
 	}
 }
+
+func TestAReplyWarnsFromThirtyDaysBeforeTheEnd(t *testing.T) {
+	s := newStory(t)
+	file := s.token(90 * day)
+	file.Form = File
+	for left, want := range map[time.Duration]string{
+		Ahead + time.Second: "",
+		Ahead:               "the credentials file of the operator deploy expires in 30 days",
+		2 * day:             "the credentials file of the operator deploy expires in 2 days",
+		2*day - time.Second: "the credentials file of the operator deploy expires in 47 hours",
+	} {
+		if got, _, _ := strings.Cut(file.Reply(file.Expires.Add(-left)), ","); got != want {
+			t.Errorf("%v before the end: got %q, want %q", left, got, want)
+		}
+	}
+}
+
+func TestANodeWithoutAConfigurationKeepsTheWarning(t *testing.T) {
+	s := newStory(t)
+	s.use(s.token(20 * day))
+	s.facts.Catalog = nil
+	if w := s.warns("nobody knows who is removed", "the token")[0]; !w.Noted.Equal(s.facts.Now) {
+		t.Errorf("it was news at %v, and not at the first use", w.Noted)
+	}
+}
+
+func TestAUseIsNotedAfterAnHourAndCountsFor35Days(t *testing.T) {
+	s := newStory(t)
+	token := s.token(20 * day)
+	s.look(Use{Credential: token, At: start})
+	s.look(Use{Credential: token, At: start.Add(time.Hour)})
+	s.pass(time.Hour + 35*day)
+	s.warns("35 days have passed", "the token")
+	s.pass(time.Second)
+	s.warns("and a second")
+}
+
+func TestIssuedIsOfOneKindAndName(t *testing.T) {
+	s := newStory(t)
+	s.use(s.token(20 * day))
+	if got := slices.Concat(s.record.Issued(events.CredentialReader, "deploy"), s.record.Issued(events.CredentialOperator, "backup")); len(got) > 0 {
+		t.Errorf("others have the dates %v", got)
+	}
+}
