@@ -156,3 +156,12 @@ func TestNothingIsOldWhenTheCountingBegins(t *testing.T) {
 		}
 	}
 }
+
+func TestAClockThatWasRightAgainIsDoubtedAnew(t *testing.T) {
+	var counter Counter
+	counter.Advance(today, ago(400), 23*time.Hour)
+	counter.Advance(today, today, time.Hour)
+	if _, trusted := counter.Advance(today, ago(400), 23*time.Hour); trusted {
+		t.Error("two short times count as a day")
+	}
+}
