@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -113,6 +115,101 @@ func TestDrawKeepsEachPath(t *testing.T) {
 			if !slices.Equal(got, want) || len(c.Steps) != len(columns[0].Steps) || len(c.Steps) > MaxRows {
 				t.Fatalf("seed %d: %d rows: %s\nwant %v", seed, len(c.Steps), sketch(c), want)
 			}
+		}
+	}
+}
+
+func TestAColumnSaysWhereThePathBreaksAndWhatTheHostDoes(t *testing.T) {
+	for _, c := range []struct {
+		end        events.TraceEnd
+		echo       events.Echo
+		path, want string
+	}{
+		{events.TraceConnected, events.EchoSilent, "1", "answers"},
+		{events.TraceRefused, "", "1", "refuses the connection"},
+		{events.TraceSilent, "", "1", "No answer from here on; no answer"},
+		{events.TraceSilent, events.EchoAnswered, "", "No router answers; answers only ping"},
+		{events.TraceUnreachable, events.EchoSilent, "1", "The last router can’t reach the host; no answer, not even to ping"},
+		{events.TraceProhibited, "", "", "The node’s network filters the packets; no answer"},
+	} {
+		one := trace("fra", c.end, c.path, "")
+		one.Echo = c.echo
+		var texts []string
+		for _, s := range Draw([]events.Trace{one}).Columns[0].Steps {
+			if s.Kind != Router {
+				texts = append(texts, s.Text)
+			}
+		}
+		if got := strings.Join(texts, "; "); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestTheKeyHasOnlyWhatThePictureShows(t *testing.T) {
+	plain := trace("fra", events.TraceSilent, "1", "")
+	v6 := plain
+	v6.Address = netip.MustParseAddr("2001:db8::7")
+	for name, c := range map[string]struct {
+		first events.Trace
+		want  Picture
+	}{
+		"nothing":         {plain, Picture{}},
+		"a shared router": {trace("fra", events.TraceSilent, "9", ""), Picture{Shared: true}},
+		"a silent one":    {trace("fra", events.TraceSilent, "* 1", ""), Picture{Silent: true}},
+		"a usual one":     {trace("fra", events.TraceSilent, "1", "1 2"), Picture{Usual: true}},
+		"a long address":  {v6, Picture{IPv6: true}},
+	} {
+		got := Draw([]events.Trace{c.first, trace("nyc", events.TraceConnected, "9", "")})
+		got.Columns = nil
+		if !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+func TestAPictureHasTheTimeOfItsNewestTrace(t *testing.T) {
+	var traces []events.Trace
+	for _, second := range []int64{1, 3, 2} {
+		traces = append(traces, events.Trace{End: events.TraceSilent, Time: time.Unix(second, 0)})
+	}
+	if got := Draw(traces).Time; got.Unix() != 3 {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestASharedRouterNamesTheOtherNodes(t *testing.T) {
+	var traces []events.Trace
+	for _, node := range []string{"ams", "fra", "nyc"} {
+		traces = append(traces, trace(node, events.TraceConnected, "1", ""))
+	}
+	if got := Draw(traces).Columns[1].Steps[0].With; !slices.Equal(got, []string{"ams", "nyc"}) {
+		t.Errorf("fra shares it with %q", got)
+	}
+}
+
+// The first column has ended, and the others wait for each other.
+func TestRoutersInOppositeOrdersBesideAShortPath(t *testing.T) {
+	columns := Draw([]events.Trace{
+		trace("ams", events.TraceConnected, "", ""), trace("fra", events.TraceConnected, "1 2", ""), trace("nyc", events.TraceConnected, "2 1", ""),
+	}).Columns
+	if got := sketch(columns[1]); got != "fra reached: A1 B2 | host" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestLettersGoOnAfterZ(t *testing.T) {
+	for n, want := range map[int]string{0: "A", 25: "Z", 26: "AA", 53: "BB"} {
+		if got := letter(n); got != want {
+			t.Errorf("router %d has %s, want %s", n, got, want)
+		}
+	}
+}
+
+func TestAnAddressMayBreakAfterItsSeparators(t *testing.T) {
+	for address, want := range map[string]string{"192.0.2.7": "192. 0. 2. 7", "2001:db8::7": "2001: db8: : 7"} {
+		if got := strings.Join(Step{Address: netip.MustParseAddr(address)}.Parts(), " "); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
