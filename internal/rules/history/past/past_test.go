@@ -143,3 +143,40 @@ func TestParts(t *testing.T) {
 		t.Errorf("only the next hour and today are missing in %v", p)
 	}
 }
+
+func TestTheLastPeriodIsThePresentOne(t *testing.T) {
+	now := hour(5).Add(time.Minute)
+	if hours, days := First(events.Hour, 3, now), First(events.Day, 1, now); !hours.Equal(hour(3)) || !days.Equal(today) {
+		t.Errorf("three hours begin at %v, and one day at %v", hours, days)
+	}
+}
+
+func TestASumHasAllKindsOfTime(t *testing.T) {
+	got := Times{1, 2, 3, 4}.Plus(Times{10, 20, 30, 40})
+	if got != (Times{11, 22, 33, 44}) || got.Monitored() != 110 {
+		t.Errorf("%+v, monitored for %d", got, got.Monitored())
+	}
+}
+
+func TestOfTwoAnswersThatHaveSeenAsMuchTheLaterCounts(t *testing.T) {
+	var s Series
+	s.AddUnstored(sum(events.Hour, 0, 20))
+	s.AddUnstored(events.Summary{Period: events.Hour, Check: www, From: hour(0), Up: minutes(15), Down: minutes(5)})
+	if got := ups(s.Hours); !slices.Equal(got, []int{15}) {
+		t.Errorf("up for %v minutes", got)
+	}
+}
+
+// An hour that is kept still gives way to its stored summary. One that is forgotten and read again doesn't.
+func TestForgettingKeepsTrackOfWhatIsStored(t *testing.T) {
+	var s Series
+	s.AddUnstored(sum(events.Hour, 0, 1))
+	s.AddUnstored(sum(events.Hour, 1, 2))
+	s.Forget(hour(1))
+	s.Add(sum(events.Hour, 0, 10))
+	s.Add(sum(events.Hour, 0, 30))
+	s.Add(sum(events.Hour, 1, 20))
+	if got := ups(s.Hours); !slices.Equal(got, []int{10, 20}) {
+		t.Errorf("up for %v minutes", got)
+	}
+}
