@@ -140,6 +140,17 @@ var cases = []struct {
 	},
 	{"the end of Grafana OnCall's alert", Webhook, `{"alert_uid":"u","state":"OK"}`, "resolve u"},
 	{"no message", opsgenie, `{"alias":"41"}`, "error: message is missing"},
+	{"a list for Opsgenie", opsgenie, `[]`, "error: the body has another form than this address takes"},
+	{"plain, without an identity", Webhook, `{"host":"db"}`, `error: want "title" or "id", or the "alerts" of Alertmanager or Grafana`},
+	{"alerts that are no list", Webhook, `{"alerts":{"a":{"fingerprint":"f"}}}`, "error: alerts: want a list of alerts, each with labels"},
+	{
+		"plain, with an image and a label of two lines", Webhook, `{"id":"x","labels":{"log":"a\nb"},"image_url":"http://x/i"}`,
+		`fire x tool/x "x" "log:\na\nb" warning=false [] [{Image http://x/i}] expire=0s`,
+	},
+	{
+		"annotations that are addresses", Webhook, `{"alerts":[{"fingerprint":"f","dashboardURL":"http://g/d","annotations":{"wiki":"http://w/","runbook":"ask Ann"}}]}`,
+		`fire f tool/alert "alert" "runbook: ask Ann" warning=false [] [{Dashboard http://g/d} {wiki http://w/}] expire=24h0m0s`,
+	},
 }
 
 func TestFormats(t *testing.T) {
@@ -173,6 +184,10 @@ func TestExtentOfAList(t *testing.T) {
 		{"cut with a mark", "A", "", one + "…", false, "Some alerts"},
 		{"cut at Opsgenie's limit", "A", "", long, false, "Some alerts"},
 		{"cut among the resolved", "A", "", one + "Alerts Resolved:\nLabels:\n - a = 2\n", true, ""},
+		{"cut in a pair", "A", "", one + "Labels:\n - a = 2\nAnnotations:\n - summ", false, "Some alerts"},
+		{"cut in a heading", "A", "", one + "Lab", false, "Some alerts"},
+		{"only labels before the resolved", "A", "", one + "Labels:\n - a = 2\nAlerts Resolved:\n", true, ""},
+		{"JSON with a member without labels", "A", "", `[{"labels":{"a":"1"}},{}]`, false, "Some alerts"},
 		{"cut JSON", "A", "", `[{"labels":{"a":"1"}},{"lab`, false, "Some alerts"},
 	} {
 		if complete, lost := readList(c.text, countOf(c.title, c.count)).extent(); complete != c.complete || lost != c.lost {
@@ -188,6 +203,27 @@ func TestHosts(t *testing.T) {
 	} {
 		if got := hostIn(text); got != want {
 			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestImplausibleTimesAreLeftOut(t *testing.T) {
+	for year, stays := range map[text]bool{"1970": false, "1971": true, "2200": true, "2201": false, "soon": false} {
+		if at := (year + "-06-01T00:00:00Z").time(); at.IsZero() == stays {
+			t.Errorf("%s: %v", year, at)
+		}
+	}
+}
+
+func TestRoutingKey(t *testing.T) {
+	for body, want := range map[string]struct {
+		key     string
+		refused bool
+	}{
+		`{"routing_key":"r"}`: {"r", false}, `{"routing_key":"r","service_key":"s"}`: {"r", false}, `{"service_key":"s"}`: {"", true}, `{}`: {"", false},
+	} {
+		if key, err := RoutingKey([]byte(body)); key != want.key || (err != nil) != want.refused {
+			t.Errorf("%s: %q, %v", body, key, err)
 		}
 	}
 }
@@ -209,6 +245,13 @@ func TestLargeGroupSaysWhatIsMissing(t *testing.T) {
 	m, err := Webhook([]byte(`{"alerts":[` + strings.Repeat(`{"fingerprint":"f"},`, MaxGroup+1) + `{}]}`))
 	if err != nil || len(m.reports) != MaxGroup+1 || !strings.HasPrefix(m.reports[MaxGroup].Alert.Title, "2 alerts") {
 		t.Errorf("%d reports, %q, %v", len(m.reports), m.Lost, err)
+	}
+}
+
+func TestAGroupGivesEachReasonWhyAlertsAreMissing(t *testing.T) {
+	m := parsed(t, Webhook, `{"truncatedAlerts":2,"alerts":[{"fingerprint":"f","labels":{"a":"1"}},{}]}`)
+	if want := "3 alerts of a group didn't arrive: an alert has no labels; the sender has cut the list (max_alerts)"; m.Lost != want {
+		t.Error(m.Lost)
 	}
 }
 
@@ -244,6 +287,17 @@ func TestKeys(t *testing.T) {
 	// The derived key is in people's settings, and must never change.
 	if want := "a-copy 0123456789ab true original\nderived f35ea751357408364d0d39d0a59ce85f true \nlacking  false \noriginal  true \nweak  false \n"; got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
+
+func TestASenderNamesItsSecretAndWhyThatIsMissing(t *testing.T) {
+	missing := errors.New("missing")
+	files := map[string]events.Inbound{"a": {Name: "a"}, "b": {Name: "b", Secret: "pd"}, "c": {Name: "c", KeyHash: beat.HashID("0123456789ab")}}
+	all := Senders(files, func(string) (events.SecretValue, error) { return events.SecretValue{}, missing })
+	for i, want := range []string{events.BeatSecret, "pd", ""} {
+		if s := all[i]; s.SecretName() != want || errors.Is(s.Err, missing) != (want != "") {
+			t.Errorf("%s: secret %q, %v", s.Name, s.SecretName(), s.Err)
+		}
 	}
 }
 
@@ -299,6 +353,13 @@ func TestTheEndOfACutGroupDoesNotSayUp(t *testing.T) {
 	m, err := Webhook([]byte(`{"status":"resolved","groupKey":"g","truncatedAlerts":3,"alerts":[{"status":"resolved","labels":{"a":"b"}}]}`))
 	if err != nil || len(m.reports) != 2 || m.reports[1].Action != alert.Resolve || !strings.Contains(m.reports[1].Reason, "may still fire") {
 		t.Errorf("%+v, %v", m.reports, err)
+	}
+}
+
+func TestTheEndOfAWholeGroupSaysUp(t *testing.T) {
+	m := parsed(t, Webhook, `{"status":"resolved","groupKey":"g","alerts":[{"labels":{"a":"b"}}]}`)
+	if len(m.reports) != 2 || m.reports[1].Reason != "" {
+		t.Errorf("%+v", m.reports)
 	}
 }
 

@@ -139,3 +139,37 @@ func TestTreat(t *testing.T) {
 		t.Errorf("responders %q", tally.Responders)
 	}
 }
+
+func TestEachRuleThatCountsIsTallied(t *testing.T) {
+	t.Parallel()
+	routing, treating := ruleFor(Responder, "db", ""), ruleFor(Responder, "db", events.AsIgnored)
+	routing.Recipients = []string{"rota/db"}
+	from := events.Inbound{Name: "tool", Rules: []events.AlertRule{routing, treating}}
+	firing := stored(t, opsgenie, `{"message":"x","teams":["db"]}`, from)
+	end := firing
+	end.Action = alert.Resolve
+	kept, tally := Treat([]alert.Report{firing, end}, &from)
+	if len(kept) != 1 || len(tally.Matched) != 2 || tally.Matched[RuleKey(&routing)] != 1 || tally.Matched[RuleKey(&treating)] != 1 {
+		t.Errorf("kept %+v, tally %+v", kept, tally)
+	}
+}
+
+func TestRespondersThatNoRuleNames(t *testing.T) {
+	t.Parallel()
+	from := events.Inbound{Name: "tool", Rules: []events.AlertRule{ruleFor(Responder, "db", events.AsOutage), ruleFor("team", "web", events.AsOutage)}}
+	r := stored(t, opsgenie, `{"message":"x","teams":["web","db","mail"]}`, from)
+	if _, tally := Treat([]alert.Report{r, r}, &from); !slices.Equal(tally.Responders, []string{"mail", "web"}) {
+		t.Errorf("responders %q", tally.Responders)
+	}
+}
+
+func TestTry(t *testing.T) {
+	t.Parallel()
+	r := Try([]events.AlertLabel{labelOf("host", "db"), labelOf("priority", "P4"), labelOf("tag", "a"), labelOf("tag", "b")}, tool)
+	if r.Host != "db" || !r.Warning || !slices.Equal(r.Alert.Values("tag"), []string{"a", "b"}) {
+		t.Errorf("%+v", r)
+	}
+	if r := Try(nil, tool); r.Host != "tool" || r.Warning {
+		t.Errorf("without labels: %+v", r)
+	}
+}
