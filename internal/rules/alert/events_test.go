@@ -1,0 +1,89 @@
+package alert_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/rules/alert"
+)
+
+func TestAnOutageSaysWhyItBeganAndEnded(t *testing.T) {
+	t.Parallel()
+	paused := resolve("a")
+	paused.Reason = "has paused it"
+	for _, c := range []struct {
+		format        int
+		end           alert.Report
+		event, reason string
+	}{
+		{6, resolve("a"), "closed", "resolved by prom"},
+		{6, paused, "removed", "prom has paused it"},
+		{6, alert.Report{Action: alert.Close, Check: alert.CheckOf(fire("a")), By: "ann"}, "removed", "closed by ann"},
+		{5, warn("a"), "removed", "prom now reports it as a warning"},
+	} {
+		a := newArbiter(t, small)
+		a.Oldest(c.format)
+		a.commit(fire("a"), c.end)
+		opened, ended := a.last("opened").Outage, a.last(c.event).Outage
+		a.want(opened.Reason, "reported by prom")
+		a.want(ended.Reason, c.reason)
+		if hasVote := len(ended.Votes) > 0; hasVote != (c.event == "closed") || ended.Round == opened.Round || ended.ID == opened.ID {
+			t.Errorf("%+v", ended)
+		}
+	}
+}
+
+func TestAnOutageSaysIfItNeverExpires(t *testing.T) {
+	t.Parallel()
+	manual := expiring("a", time.Hour)
+	manual.Alert.Manual = true
+	for name, c := range map[string]struct {
+		report alert.Report
+		limits alert.Limits
+		want   bool
+	}{
+		"without a time": {fire("a"), small, true},
+		"with a time":    {expiring("a", time.Hour), small, false},
+		"of a person":    {manual, small, true},
+		"an overflow":    {fire("a"), alert.Limits{}, false},
+	} {
+		a := newArbiter(t, c.limits)
+		a.commit(c.report)
+		if got := a.last("opened").Outage.Alert.NoExpiry; got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+func TestAWarningThatComesBackWithinADayIsNoNews(t *testing.T) {
+	t.Parallel()
+	for pause, isNews := range map[time.Duration]bool{alert.Memory - 1: false, alert.Memory: true} {
+		a := newArbiter(t, small)
+		a.commit(warn("a"), resolve("a"))
+		first := a.last("warning").Finding
+		a.jump(pause - alert.Tick)
+		a.commit(warn("a"))
+		if got := a.last("warning").Finding.Noted.After(first.Noted); got != isNews {
+			t.Errorf("after %v, it is news: %t", pause, got)
+		}
+	}
+}
+
+func TestAnEndedWarningKeepsOnlyItsTitle(t *testing.T) {
+	t.Parallel()
+	a, r := newArbiter(t, small), warn("a")
+	r.Alert.Description = "95 %"
+	r.Alert.Severity = "info"
+	a.commit(r, resolve("a"))
+	text := a.last("calmed").Finding.Alert
+	a.want(fmt.Sprintf("%s, %s, %q", text.Title, text.Severity, text.Description), `The disk is full, info, ""`)
+}
+
+func TestAnAcknowledgementNamesItsSender(t *testing.T) {
+	t.Parallel()
+	a := newArbiter(t, small)
+	a.commit(fire("a"), acknowledge("a"))
+	r := a.last("remark").Remark
+	a.want(r.By+": "+r.Reason, "prom: acknowledged in prom")
+}
