@@ -2,6 +2,7 @@ package reach
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -34,11 +35,27 @@ func TestNextRepetition(t *testing.T) {
 		"somebody else has answered":          {[]Attempt{{Address: "call/cy"}}, Repetition{}},
 		"a late first miss has its own pause": {[]Attempt{second[0], missed("call/bob", 0, 19)}, again(1, "call/bob", 34)},
 		"the second repetition":               {second, again(2, "person/ann", 34)},
+		"remind me has used up a round":       {[]Attempt{{Address: "call/ann", Round: 1, Outdated: true}}, again(2, "person/ann", 17)},
+		"but not the next one":                {[]Attempt{{Address: "call/bob", Round: 1, Outdated: true}, missed("call/ann", 2, 35)}, again(2, "call/bob", 17)},
 		"there is no third":                   {[]Attempt{missed("call/ann", 2, 35), missed("call/bob", 2, 36)}, Repetition{Exhausted: true}},
 	} {
 		if got := NextRepetition(c, oncall.Relief{AllMissed: []string{"person/ann", "call/bob"}}, slices.Concat(first, x.later), RoundPause); got != x.want {
 			t.Errorf("%s: %+v, want %+v", name, got, x.want)
 		}
+	}
+}
+
+func TestNothingIsRepeatedWhileSomebodyMayReact(t *testing.T) {
+	t.Parallel()
+	if got := NextRepetition(events.Catalog{}, oncall.Relief{}, []Attempt{{Address: "call/ann", Missed: night}}, RoundPause); got != (Repetition{}) {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestPeopleCountRoundsFromOne(t *testing.T) {
+	t.Parallel()
+	if got := BecauseAgain(1); !strings.HasSuffix(got, "this is round 2 of 3.") {
+		t.Errorf("got %q", got)
 	}
 }
 
@@ -48,7 +65,7 @@ func TestTheNoticeOfARound(t *testing.T) {
 	check := events.Check{Host: "www", Test: "ssh"}
 	for round := 1; round <= Repetitions; round++ {
 		r := RoundReminder("a1", check, round, "fra", time.Date(2026, 11, 10, 3, 0, 0, 0, time.UTC))
-		if err := r.Validate(); err != nil || RoundOf(r.ID) != round {
+		if err := r.Validate(); err != nil || RoundOf(r.ID) != round || r.ID != events.RemarkID("a1", r.Kind, r.Step) {
 			t.Errorf("%s is of round %d, want %d: %v", r.ID, RoundOf(r.ID), round, err)
 		}
 		n := events.Notice{Recipient: "call/ann", Remark: r, Again: round}

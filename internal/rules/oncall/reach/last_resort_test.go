@@ -54,3 +54,63 @@ func TestLastResort(t *testing.T) {
 		}
 	}
 }
+
+// An orphan goes to the operators only if its outage began after the last node's upgrade.
+func TestTheNetBeginsWithItsFormat(t *testing.T) {
+	www := events.Check{Host: "www", Test: "ssh"}
+	c := events.Catalog{
+		Checks:     map[events.Check]events.Definition{www: {}},
+		Recipients: []events.Recipient{{Address: "ops@example.com", Hosts: []string{"gw"}, Operator: true}},
+	}
+	for format, want := range map[int]int{reach.NetFormat - 1: 0, reach.NetFormat: 1} {
+		if got := reach.RecipientsIf(reach.InNet(&events.Outage{Format: format}), c, www); len(got) != want {
+			t.Errorf("format %d: got %v, want %d", format, reach.Names(got), want)
+		}
+	}
+	if got := reach.Because(c, www, "You are on call."); !strings.HasSuffix(got, "a file in alert.d. You are on call.") {
+		t.Errorf("the usual reason doesn't follow: %q", got)
+	}
+	if got := reach.Because(c, www, ""); !strings.HasSuffix(got, "a file in alert.d.") {
+		t.Errorf("without a usual reason: %q", got)
+	}
+}
+
+func TestAnAlertThatNamesItsRecipientsIsNoOrphan(t *testing.T) {
+	www := events.Check{Host: "www", Test: "ssh"}
+	alert := events.Reported{Alert: events.Alert{Manual: true, Recipients: []string{"ann@example.com"}}}
+	if reach.Orphan(events.Catalog{Alerts: map[events.Check]events.Reported{www: alert}}, www) {
+		t.Error("it is an orphan")
+	}
+}
+
+func TestNotifiesAnybody(t *testing.T) {
+	off, ann := []string{"off"}, []string{"ann@example.com"}
+	for name, c := range map[string]struct {
+		file          events.Recipient
+		sender, check []string
+		want          bool
+	}{
+		"a file that is only a step": {file: events.Recipient{Hosts: off}},
+		"a file with hosts":          {file: events.Recipient{Hosts: []string{"www"}}, want: true},
+		"an operator":                {file: events.Recipient{Hosts: off, Operator: true}, want: true},
+		"a sender names somebody":    {file: events.Recipient{Hosts: off}, sender: ann, want: true},
+		"a check names somebody":     {file: events.Recipient{Hosts: off}, check: ann, want: true},
+	} {
+		catalog := events.Catalog{
+			Recipients: []events.Recipient{c.file},
+			Inbound:    map[string]events.Inbound{"prometheus": {Recipients: c.sender}},
+			Checks:     map[events.Check]events.Definition{{Host: "www", Test: "ssh"}: {Recipients: c.check}},
+		}
+		if reach.NotifiesAnybody(catalog) != c.want {
+			t.Errorf("%s: want %t", name, c.want)
+		}
+	}
+}
+
+func TestIsMachine(t *testing.T) {
+	for address, want := range map[string]bool{"webhook/log": true, "mqtt/bus": true, "slack/ops": false, "ann@example.com": false} {
+		if reach.IsMachine(address) != want {
+			t.Errorf("%s: want %t", address, want)
+		}
+	}
+}
