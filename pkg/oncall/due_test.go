@@ -33,18 +33,20 @@ func TestDueNow(t *testing.T) {
 		want       string
 		next       string
 	}{
-		"nobody is timed":            {all{{Address: "z@x"}, {Address: "Y@x"}, {Address: "Z@x"}}, 0, "Y@x 0s, z@x 0s", ""},
-		"at first":                   {all{rota, boss}, 0, "a@x 0s", "2026-11-10 03:10"},
-		"a clock is behind":          {all{rota, boss}, -time.Second, "a@x 0s", "2026-11-10 03:10"},
-		"the next one":               {all{rota, boss}, 10 * time.Minute, "a@x 0s, b@x 10m0s", "2026-11-10 03:15"},
-		"around the end of the list": {all{rota, boss}, time.Hour, "a@x 0s, b@x 10m0s, boss@x 15m0s, c@x 20m0s", "2026-11-16 09:00"},
-		"after the hand-over":        {all{{Address: "rota/ops"}}, 7 * 24 * time.Hour, "b@x 0s", "2026-11-23 09:00"},
-		"a delay and next":           {all{{Address: "rota/ops", After: minutes(5), Next: minutes(10)}}, 15 * time.Minute, "a@x 5m0s, b@x 15m0s", "2026-11-10 03:25"},
-		"hours and next":             {all{{Address: "rota/ops", When: desk.When, Next: minutes(10)}}, 5 * time.Hour, "a@x 0s", "2026-11-10 08:10"},
-		"the smallest delay":         {all{rota, {Address: "c@x", After: minutes(1)}, {Address: "b@x"}}, time.Hour, "a@x 0s, b@x 0s, c@x 1m0s", "2026-11-16 09:00"},
-		"in the evening":             {all{desk}, 16 * time.Hour, "", "2026-11-11 08:00"},
-		"the last hours will end":    {all{dated("a@x", "2026-11-01 08:00", "2026-11-02 08:00"), dated("b@x", "2026-11-09 08:00", "2026-11-11 08:00")}, 0, "b@x 0s", "2026-11-11 08:00"},
-		"all hours are over":         {all{dated("a@x", "2026-11-01 08:00", "2026-11-02 08:00")}, 0, "a@x 0s", ""},
+		"nobody is timed":                    {all{{Address: "z@x"}, {Address: "Y@x"}, {Address: "Z@x"}}, 0, "Y@x 0s, z@x 0s", ""},
+		"at first":                           {all{rota, boss}, 0, "a@x 0s", "2026-11-10 03:10"},
+		"a clock is behind":                  {all{rota, boss}, -time.Second, "a@x 0s", "2026-11-10 03:10"},
+		"the next one":                       {all{rota, boss}, 10 * time.Minute, "a@x 0s, b@x 10m0s", "2026-11-10 03:15"},
+		"around the end of the list":         {all{rota, boss}, time.Hour, "a@x 0s, b@x 10m0s, boss@x 15m0s, c@x 20m0s", "2026-11-16 09:00"},
+		"after the hand-over":                {all{{Address: "rota/ops"}}, 7 * 24 * time.Hour, "b@x 0s", "2026-11-23 09:00"},
+		"a delay and next":                   {all{{Address: "rota/ops", After: minutes(5), Next: minutes(10)}}, 15 * time.Minute, "a@x 5m0s, b@x 15m0s", "2026-11-10 03:25"},
+		"hours and next":                     {all{{Address: "rota/ops", When: desk.When, Next: minutes(10)}}, 5 * time.Hour, "a@x 0s", "2026-11-10 08:10"},
+		"the smallest delay":                 {all{rota, {Address: "c@x", After: minutes(1)}, {Address: "b@x"}}, time.Hour, "a@x 0s, b@x 0s, c@x 1m0s", "2026-11-16 09:00"},
+		"in the evening":                     {all{desk}, 16 * time.Hour, "", "2026-11-11 08:00"},
+		"the last hours will end":            {all{dated("a@x", "2026-11-01 08:00", "2026-11-02 08:00"), dated("b@x", "2026-11-09 08:00", "2026-11-11 08:00")}, 0, "b@x 0s", "2026-11-11 08:00"},
+		"weekly hours never end":             {all{dated("a@x", "2026-11-01 08:00", "2026-11-02 08:00"), {Address: "b@x", When: append(once(t, "2026-11-09 08:00", "2026-11-11 08:00"), office())}}, 0, "b@x 0s", ""},
+		"nor does a recipient without hours": {all{dated("a@x", "2026-11-01 08:00", "2026-11-02 08:00"), dated("b@x", "2026-11-09 08:00", "2026-11-11 08:00"), {Address: "z@x"}}, 0, "b@x 0s, z@x 0s", ""},
+		"all hours are over":                 {all{dated("a@x", "2026-11-01 08:00", "2026-11-02 08:00")}, 0, "a@x 0s", ""},
 	} {
 		people, next := DueNow(c, x.recipients, start, start.Add(x.now))
 		var got []string
@@ -72,13 +74,15 @@ func TestFollowing(t *testing.T) {
 		return events.Turn{Window: events.Window{From: from, Until: from.Add(time.Hour)}, People: []string{person}}
 	}
 	for want, turns := range map[string][]events.Turn{
-		"b@x c@x":     {week},
-		"b@x c@x d@x": {swap("d@x", 9), week},
-		"b@x c@x a@x": {swap("d@x", 0), week},
-		"b@x a@x":     {swap("c@x", 0), week},
-		"a@x b@x c@x": {{Window: office(), People: []string{"desk@x"}}, week},
-		"f@x d@x":     {swap("d@x", -1), swap("e@x", 0), swap("f@x", 1)},
-		"":            {swap("d@x", 1), swap("e@x", 2)},
+		"b@x c@x":         {week},
+		"b@x c@x d@x":     {swap("d@x", 9), week},
+		"b@x c@x a@x":     {swap("d@x", 0), week},
+		"b@x a@x":         {swap("c@x", 0), week},
+		"a@x b@x c@x":     {{Window: office(), People: []string{"desk@x"}}, week},
+		"f@x d@x":         {swap("d@x", -1), swap("e@x", 0), swap("f@x", 1)},
+		"b@x c@x e@x d@x": {week, weekly("e@x", "d@x")},
+		"b@x c@x z@x":     {{Days: 7, First: "2027-01-04", At: "09:00", People: []string{"z@x"}}, week},
+		"":                {swap("d@x", 1), swap("e@x", 2)},
 	} {
 		if got := strings.Join(Following(catalog(opsWith(turns...)), "rota/ops", now), " "); got != want {
 			t.Errorf("%q, want %q", got, want)

@@ -30,6 +30,7 @@ func TestPeople(t *testing.T) {
 	night, day := at(t, "2026-11-03 03:00"), at(t, "2026-11-03 10:00")
 	hours := []events.Recipient{{Address: "desk@x.example", When: []events.Window{office()}}}
 	nobody := catalog(nil, events.Recipient{Address: "rota/gone", Operator: true}, events.Recipient{Address: "eve@x.example"})
+	noOperator := catalog(opsWith(weekly("a@x")), withElse("rota/ops", "second@x"), onlyOperator("root@x"))
 	for name, x := range map[string]struct {
 		got  []string
 		want string
@@ -41,6 +42,9 @@ func TestPeople(t *testing.T) {
 		"operators who all sleep":             {Operators(catalog(nil, events.Recipient{Address: "desk@x.example", Operator: true, When: []events.Window{office()}}), night, night), "desk@x.example"},
 		"the only operator is a missing rota": {Operators(nobody, night, night), "eve@x.example"},
 		"instead of the person on call":       {Instead(c, &ssh, "ann@x.example", night), "carol@x.example"},
+		"the check's rota is no operator":     {Instead(noOperator, &ssh, "a@x", night), "second@x"},
+		"nor does it count for a problem":     {Instead(noOperator, nil, "a@x", night), "root@x"},
+		"whoever may have stood in":           {MayStandIn(noOperator, &ssh, []string{"a@x"}, night, day), "root@x second@x"},
 		"instead of somebody with an else":    {Instead(c, &ssh, "desk@x.example", night), "boss@x.example"},
 		"instead of somebody without":         {Instead(c, &ssh, "boss@x.example", night), "ann@x.example desk@x.example"},
 	} {

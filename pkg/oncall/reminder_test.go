@@ -44,6 +44,24 @@ func TestReminders(t *testing.T) {
 			"2026-11-09 12:00",
 			"11-08 18:00 ann@x.example 11-09 18:00 to 11-16 08:00, desk@x.example, desk@x.example (6 times)", "11-10 12:00",
 		},
+		"one break": {
+			[]events.Turn{{Window: window("2026-11-18 09:00", "2026-11-19 08:00"), People: []string{"ntfy/bob"}}, weekly("ann@x.example", "ntfy/bob")},
+			[]events.Recipient{ann},
+			"2026-11-15 09:00",
+			"11-15 09:00 ann@x.example 11-16 09:00 to 11-23 09:00, ntfy/bob, ntfy/bob (once)", "11-16 09:00",
+		},
+		"a break of a day ends the turn": {
+			[]events.Turn{{Window: window("2026-11-18 09:00", "2026-11-19 09:00"), People: []string{"ntfy/bob"}}, weekly("ann@x.example", "ntfy/bob")},
+			[]events.Recipient{ann},
+			"2026-11-15 09:00",
+			"11-15 09:00 ann@x.example 11-16 09:00 to 11-18 09:00, ntfy/bob, ntfy/bob", "11-16 09:00",
+		},
+		"between two gaps": {
+			[]events.Turn{swap},
+			[]events.Recipient{ann},
+			"2026-11-11 12:00",
+			"11-10 18:00 ann@x.example 11-11 18:00 to 11-12 09:00, nobody, nobody (swapped with bob)", "11-12 12:00",
+		},
 		"which continues": {[]events.Turn{nights, weekly("ntfy/bob", "ann@x.example")}, []events.Recipient{ann, bob}, "2026-11-10 12:00", "", "11-11 12:00"},
 		"in office hours": {
 			[]events.Turn{weekly("ann@x.example", "ntfy/bob")},

@@ -155,3 +155,51 @@ func TestAPlainMessageRingsNoPhone(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// Bob is away until 04:00. He is skipped in whichever way he would be due, and DueNow says to look again when he is back.
+func TestSomebodyComesBack(t *testing.T) {
+	t.Parallel()
+	for name, x := range map[string]struct {
+		recipient events.Recipient
+		day       string
+		want      string
+	}{
+		"he is named":       {events.Recipient{Address: "person/bob"}, "2026-11-10", "dan"},
+		"he is next":        {events.Recipient{Address: "rota/ops", Next: minutes(10)}, "2026-11-10", "ann cy"},
+		"nobody is on call": {events.Recipient{Address: "rota/ops"}, "2026-10-10", "ann cy"},
+	} {
+		start, back := at(t, x.day+" 03:00"), at(t, x.day+" 04:00")
+		c := crew(nil, []events.Absence{{Person: "bob", From: start, Until: back}}, onlyOperator("person/dan"))
+		people, next := DueNow(c, []events.Recipient{x.recipient}, start, start.Add(30*time.Minute))
+		var got []string
+		for _, p := range people {
+			got = append(got, p.Name)
+		}
+		if strings.Join(Once(got), " ") != x.want || !next.Equal(back) {
+			t.Errorf("%s: %q, and again at %v", name, got, next)
+		}
+	}
+}
+
+// A phone is due as cy's step after 5 minutes, and as itself after a delay. The shorter wait counts, whichever recipient comes first.
+func TestTheEarlierWayToAnAddressCounts(t *testing.T) {
+	t.Parallel()
+	start := at(t, "2026-11-10 03:00")
+	for delay, want := range map[int]string{3: "call/cy", 7: "person/cy"} {
+		recipients := []events.Recipient{{Address: "person/cy"}, {Address: "call/cy", After: minutes(delay)}}
+		for range 2 {
+			slices.Reverse(recipients)
+			people, _ := DueNow(crew(nil, nil), recipients, start, start.Add(time.Hour))
+			if got := people[0].Recipient.Address; got != want {
+				t.Errorf("with a delay of %d minutes, it is due through %s", delay, got)
+			}
+		}
+	}
+}
+
+func TestOnlyAPlainAddressIsNotTimed(t *testing.T) {
+	t.Parallel()
+	if Timed(events.Recipient{Address: "a@x"}) || !Timed(events.Recipient{Address: "person/ann"}) {
+		t.Error("a@x is timed, or ann isn't")
+	}
+}
