@@ -1,6 +1,9 @@
 package phone
 
 import (
+	"crypto/hmac"
+	"crypto/sha1" //nolint:gosec // Twilio signs with it, in an HMAC.
+	"encoding/base64"
 	"encoding/xml"
 	"fmt"
 	"maps"
@@ -188,6 +191,10 @@ func TestIsPublic(t *testing.T) {
 			t.Errorf("%s is private", page)
 		}
 	}
+	longest := "https://example.com/" + strings.Repeat("a", mostPage-len("https://example.com/"))
+	if !IsPublic(longest, nil) || IsPublic(longest+"a", nil) || IsPublic("https://example.com/%zz", nil) {
+		t.Error("only an address that is valid, and leaves room for the words of a call, is usable")
+	}
 	if IsPublic("https://monitor.example.com", []netip.Addr{netip.MustParseAddr("10.0.0.1")}) {
 		t.Error("a name with a private address is private")
 	}
@@ -210,6 +217,22 @@ func TestIsSigned(t *testing.T) {
 	}
 	if form.Set("Digits", "1"); IsSigned(signature, "12345", "https://mycompany.com"+path, form) {
 		t.Error("another form counts")
+	}
+}
+
+// Twilio may add the default port before it signs. Without a token anybody could sign, so nothing counts then.
+func TestWhatASignatureCovers(t *testing.T) {
+	sign := func(token, address string) string {
+		mac := hmac.New(sha1.New, []byte(token))
+		mac.Write([]byte(address))
+		return base64.StdEncoding.EncodeToString(mac.Sum(nil))
+	}
+	const address = "https://example.com/key"
+	if !IsSigned(sign("12345", "https://example.com:443/key"), "12345", address, nil) {
+		t.Error("the default port makes a difference")
+	}
+	if IsSigned(sign("", address), "", address, nil) {
+		t.Error("an empty token counts")
 	}
 }
 

@@ -27,6 +27,13 @@ func message(to string, minute int, outages string) Message {
 func TestMeant(t *testing.T) {
 	sms := func(minute int, outages string) Message { return message("twilio/ann", minute, outages) }
 	call := func(minute int, outages string) *Message { return new(message("call/ann", minute, outages)) }
+	rangOut := func(minute int, outages string) Message {
+		m := call(minute, outages)
+		m.RangOut = true
+		return *m
+	}
+	justAfter := *call(9, "a")
+	justAfter.JustAfter = true
 	for name, c := range map[string]struct {
 		all      []Message
 		answered *Message
@@ -47,6 +54,14 @@ func TestMeant(t *testing.T) {
 		"its outage is settled, and no other is":   {[]Message{sms(1, "a")}, call(2, "B"), "B"},
 		"her next step is an SMS about the same":   {[]Message{sms(1, "a"), sms(3, "b")}, call(2, "b"), "b"},
 		"an SMS about another outage has followed": {[]Message{sms(3, "a")}, call(2, "b"), "a b"},
+		"a call that rang out has followed":        {[]Message{rangOut(3, "a")}, call(2, "b"), "a b"},
+		"so has one that was just taken":           {[]Message{justAfter}, call(2, "b"), "a b"},
+		"an earlier call has its verdict":          {[]Message{*call(3, "a")}, call(2, "b"), "b"},
+		"the call's own verdict is no message":     {[]Message{*call(4, "b"), sms(3, "a")}, call(2, "b"), "a b"},
+		"the call is newer than its SMS":           {[]Message{sms(3, "a"), sms(4, "ab")}, call(2, "b"), "ab"},
+		"an SMS stands for a call that rang out":   {[]Message{sms(1, "ab"), rangOut(2, "a")}, nil, "ab"},
+		"but not for one about something else":     {[]Message{sms(1, "a"), rangOut(2, "b")}, nil, "b a"},
+		"an SMS of exactly a day before":           {[]Message{sms(10-24*60, "a")}, nil, "a"},
 		"the call was settled long before":         {[]Message{sms(3, "a")}, call(-300, "B"), "a"},
 	} {
 		reply := night.Add(10 * time.Minute)
@@ -101,12 +116,16 @@ func TestDoubt(t *testing.T) {
 	reply := night.Add(10 * time.Minute)
 	justAfter, rangOut, stuck := message("call/ann", 9, "b"), message("call/ann", 9, "b"), message("twilio/ann", 5, "b")
 	justAfter.JustAfter, rangOut.RangOut, stuck.RangOut = true, true, true
+	lagging := message("twilio/ann", 10, "b")
+	lagging.Time = reply.Add(recordLag)
 	for name, c := range map[string]struct {
 		only Message
 		want string
 	}{
 		"an SMS before the reply":      {message("twilio/ann", 9, "b"), ""},
 		"one in the same second":       {message("twilio/ann", 10, "b"), ""},
+		"one that we have dated late":  {lagging, ""},
+		"nothing is open":              {message("twilio/ann", 9, "B"), ""},
 		"one after it":                 {message("twilio/ann", 11, "b"), "you may not have seen the latest message"},
 		"a call that was taken after":  {justAfter, "you may not have seen the latest message"},
 		"a call that rang out":         {rangOut, "you have missed the call"},

@@ -133,3 +133,92 @@ func TestRounds(t *testing.T) {
 		}
 	}
 }
+
+// Each wait ends exactly when the patience does.
+func TestPatienceEnds(t *testing.T) {
+	a := down("a", "ssh", 0)
+	for name, c := range map[string]struct {
+		status      Status
+		at          time.Duration
+		before, now Action
+	}{
+		"a call stays queued":            {"queued", DefaultPatience.Queued, Ask, Cancel},
+		"it never stops ringing":         {"ringing", longest, Ask, Cancel},
+		"its end is never reported":      {"in-progress", longest + DefaultPatience.Reply, Wait, Missed},
+		"a node of format 5 had the end": {"completed", DefaultPatience.Reply, Wait, Missed},
+	} {
+		l, n := Log{[]Call{placed("old", 0, c.status, a)}}, needOf(a)
+		n.Call, n.Provable, n.Tries = "old", true, 1
+		_, before := l.Next(n, night.Add(c.at-time.Second))
+		_, now := l.Next(n, night.Add(c.at))
+		if before.Action != c.before || now.Action != c.now {
+			t.Errorf("%s: the actions are %d and %d, want %d and %d", name, before.Action, now.Action, c.before, c.now)
+		}
+	}
+}
+
+// The next try is dropped if the outage is settled before it is dialed. Only an answered call may have been the reason for that.
+func TestATryIsDropped(t *testing.T) {
+	a := down("a", "ssh", 0)
+	for name, c := range map[string]struct {
+		first    Status
+		standing Standing
+		want     Action
+	}{
+		"she has answered and acknowledged": {"completed", Acknowledged, Done},
+		"somebody else has acknowledged":    {"no-answer", Acknowledged, Missed},
+		"a silence proves nothing":          {"completed", Suppressed, Missed},
+	} {
+		first := placed("old", 0, c.first, a)
+		if _, got := (Log{[]Call{first}}).Next(needOf(a.standing(c.standing)).Again(first), night.Add(time.Minute)); got.Action != c.want {
+			t.Errorf("%s: action %d, want %d", name, got.Action, c.want)
+		}
+	}
+}
+
+func TestWhatTheHistorySaysOfACall(t *testing.T) {
+	const call, mailbox = "the call at 03:00:00 UTC", " was answered, perhaps by a mailbox"
+	a := down("a", "ssh", 0)
+	step := func(action Action, s Status) Step { return Step{Action: action, Call: placed("c", 0, s, a)} }
+	provable := func(n *Need) { n.Provable = true }
+	second := placed("c", 0, "busy", a)
+	for name, c := range map[string]struct {
+		step Step
+		need Need
+		want string
+	}{
+		"nothing could prove it":    {step(Done, "completed"), needOf(a), call + mailbox},
+		"it ended before the proof": {step(Done, "completed"), needOf(a.standing(Ended)).with(provable), call + mailbox + ", and the outage has ended meanwhile"},
+		"declined":                  {step(Missed, "busy"), needOf(a), call + " was declined, or the line was busy"},
+		"failed":                    {step(Missed, "failed"), needOf(a), call + " did not get through; Twilio's console has the reason"},
+		"another one acknowledged":  {step(Missed, "no-answer"), needOf(a.standing(Acknowledged)), "nobody answered " + call},
+		"a test":                    {step(Missed, "no-answer"), needOf(), "nobody answered " + call},
+		"the same storm":            {step(Missed, "no-answer"), needOf(down("b", "ssh", 0)), "no second call for the same storm: nobody answered " + call},
+		"a repeated round":          {step(Missed, "no-answer"), needOf(a).Repeats(1, night), "nobody answered " + call},
+		"the limit":                 {Step{Action: Refuse}, needOf(a), "no call: the limit of 10 calls in an hour is reached"},
+		"the limit of a round":      {Step{Action: Refuse}, needOf(a).Repeats(1, night), NoRepetition},
+		"the third try is dropped": {
+			Step{Action: Missed, Call: second},
+			needOf(a).with(func(n *Need) { n.Tries = 3 }).Again(placed("b", 0, "busy", a)).Again(second),
+			"try 2 of 3: " + call + " was declined, or the line was busy",
+		},
+	} {
+		if got := c.step.Outcome(&c.need); got != c.want {
+			t.Errorf("%s:\n got %s\nwant %s", name, got, c.want)
+		}
+	}
+}
+
+// A node that takes over knows only from the call how often the phone has rung for an outage. The tries for other outages don't count.
+func TestACallCountsTheTriesOfEachOutage(t *testing.T) {
+	a, b := down("a", "ssh", 0), down("b", "ssh", 0)
+	first := placed("first", 0, "no-answer", a)
+	l, step := Log{[]Call{first}}.Next(needOf(a).Again(first), night.Add(time.Minute))
+	l, step = l.Next(needOf(b).with(func(n *Need) { n.Call = step.Call.ID }), night.Add(65*time.Second))
+	l = l.Learn(step.Call.ID, "CA", "no-answer", night.Add(2*time.Minute))
+	for o, want := range map[Outage]Action{a: Missed, b: Again} {
+		if _, got := l.Next(needOf(o), night.Add(3*time.Minute)); got.Action != want {
+			t.Errorf("%s: action %d, want %d", o.ID, got.Action, want)
+		}
+	}
+}
