@@ -110,42 +110,88 @@ func (l Log) follow(n Need, now time.Time) (Log, Step) {
 	if named := n.toName(); len(named) > 0 {
 		n.Outages = named
 	}
-	for _, c := range l.Calls {
-		recent := now.Sub(c.Dialed) < longest && n.isFresh(&c)
-		if !n.Test && c.Status.Answered() && (c.ID == n.Call || recent) {
-			n.Outages = c.unnamed(n.Outages)
-			if len(n.Outages) == 0 {
-				return l, Step{Action: Done, Call: c}
-			}
-		}
+	unheard, lastHeard := l.unheard(n, now)
+	if lastHeard != nil {
+		return l, Step{Action: Done, Call: *lastHeard}
 	}
-	var due time.Time
-	for _, c := range slices.Backward(l.Calls) {
-		if c.ID != n.Call && !c.takes(n, now) {
-			continue
-		}
+	n.Outages = unheard
+
+	ofItsStorm := l.callsFor(n, now)
+	for _, c := range ofItsStorm {
 		if step, ok := c.join(n, now); ok {
 			return l.With(step.Call), step
 		}
-		due = now.Add(restGathers * n.Gather)
 	}
-	full := !l.FullUntil(n.Limit, n.Test, now).IsZero()
-	repeats := n.round > 0 || n.Retries()
-	if full || repeats && !l.mayRepeat(n.Limit, now) {
+
+	if !l.allowsCall(n, now) {
 		return l, Step{Action: Refuse}
 	}
-	for _, c := range l.Calls {
-		if c.underWay(now) {
-			step := c.next(now)
-			if step == Done {
-				step = Ask
-			}
-			return l, Step{Action: step, Call: c, Other: true}
-		}
+	if step, busy := l.awaitOther(now); busy {
+		return l, step
 	}
-	c := Call{ID: n.NewID, Test: n.Test, Round: n.round, Begun: now, Due: due}
+	c := Call{ID: n.NewID, Test: n.Test, Round: n.round, Begun: now}
+	if len(ofItsStorm) > 0 { // The storm's call is over, and hasn't named these outages. One more call gathers all the rest.
+		c.Due = now.Add(restGathers * n.Gather)
+	}
 	c.add(n.Outages)
 	return l.With(c), Step{Action: c.next(now), Call: c}
+}
+
+// unheard returns the outages of a need that no answered call has named. If answered calls have named them all, it returns the call that
+// named the last of them instead.
+func (l Log) unheard(n Need, now time.Time) (left []Outage, lastHeard *Call) {
+	left = n.Outages
+	if n.Test { // A test has to ring, whatever she has heard before.
+		return left, nil
+	}
+	for i := range l.Calls {
+		c := &l.Calls[i]
+		recent := now.Sub(c.Dialed) < longest && n.isFresh(c)
+		countsForNeed := c.ID == n.Call || recent
+		if !countsForNeed || !c.Status.Answered() {
+			continue
+		}
+		left = c.unnamed(left)
+		if len(left) == 0 {
+			return nil, c
+		}
+	}
+	return left, nil
+}
+
+// callsFor returns the call that a need has joined and the other calls of its storm, the newest first.
+func (l Log) callsFor(n Need, now time.Time) (all []Call) {
+	for _, c := range slices.Backward(l.Calls) {
+		if c.ID == n.Call || c.takes(n, now) {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// allowsCall reports whether the limit leaves room for a new call. A further try or a repeated round may use only half of it.
+func (l Log) allowsCall(n Need, now time.Time) bool {
+	full := !l.FullUntil(n.Limit, n.Test, now).IsZero()
+	if full {
+		return false
+	}
+	repeats := n.round > 0 || n.Retries()
+	return !repeats || l.mayRepeat(n.Limit, now)
+}
+
+// awaitOther reports whether the phone may be busy with a call, which has to end before a new one begins. It returns that call's next step.
+func (l Log) awaitOther(now time.Time) (step Step, busy bool) {
+	for _, c := range l.Calls {
+		if !c.underWay(now) {
+			continue
+		}
+		action := c.next(now)
+		if action == Done { // Somebody has answered, but hears of other outages. So the need isn't done: it asks until the line is free.
+			action = Ask
+		}
+		return Step{Action: action, Call: c, Other: true}, true
+	}
+	return Step{}, false
 }
 
 // join adds a need to the call, and returns the next step. It fails if the call is over, wasn't missed, and hasn't named all outages.
