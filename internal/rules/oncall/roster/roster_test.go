@@ -105,6 +105,7 @@ func TestRefusals(t *testing.T) {
 	s.refused(ann, Request{Kind: Take, Rota: "pair", Person: "dave"}, Forbidden, "ann, bob")
 	s.refused(bob, away("ann", "2027-01-06", ""), Forbidden, "only ann or an admin")
 	s.refused(root, take("eve", jan(6, 0), jan(7, 0)), Invalid, "has no steps")
+	s.refused(root, away("eve", "", ""), Invalid, "has no steps")
 	s.refused(root, take("", jan(6, 0), jan(7, 0)), Invalid, `no person "root"`)
 	s.refused(root, Request{Kind: Take, Rota: "opps", Person: "bob"}, Invalid, "no rota")
 	s.refused(root, Request{Kind: Take, Rota: "solo", Person: "bob"}, Invalid, "no end")
@@ -277,5 +278,27 @@ func TestTheAbsenceOfSomebodyWhoIsNamed(t *testing.T) {
 				t.Errorf("%s: %q, notifying %q; want %q, notifying %s", name, out.Effects, out.Notified, effects, notified)
 			}
 		}
+	}
+}
+
+func TestAnAbsenceThatHasBegunEndsWhenItIsUndone(t *testing.T) {
+	t.Parallel()
+	s := newStory(t)
+	made := s.do(ann, away("", "2027-01-08", "2027-01-09"))
+	s.Now = jan(8, 12)
+	s.do(ann, undo(made.Absence.ID))
+	s.onCall(jan(8, 11), "bob")
+	s.onCall(jan(8, 12), "ann")
+}
+
+func TestAListingHasWhatIsNotOverInOrder(t *testing.T) {
+	t.Parallel()
+	s := newStory(t)
+	for _, r := range []Request{take("", jan(9, 0), jan(10, 0)), take("", jan(6, 0), jan(7, 0)), take("", jan(8, 0), jan(8, 1)), away("", "", "")} {
+		s.do(bob, r)
+	}
+	l := List(s.Catalog, jan(7, 0))
+	if len(l.Swaps) != 2 || l.Swaps[0].ID != "id3" || l.Swaps[1].ID != "id1" || len(l.Absences) != 1 || l.Absences[0].Person != "dave" {
+		t.Errorf("%+v", l)
 	}
 }

@@ -1,0 +1,92 @@
+package roster
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// The news of a swap goes to each address once. Ann lives in Berlin, so it also has her times.
+func TestTheNewsOfASwap(t *testing.T) {
+	t.Parallel()
+	s := newStory(t)
+	s.Now = s.Now.Add(time.Millisecond)
+	s.do(ann, take("dave", jan(6, 18), jan(7, 9)))
+	const want = `dave is on call (ops) from Wed 6 Jan 18:00 to Thu 7 Jan 09:00 (UTC).
+
+For ann, that is Wed 6 Jan 19:00 to Thu 7 Jan 10:00 (Europe/Berlin).
+ops, Wed 6 Jan 18:00 to Thu 7 Jan 09:00 (UTC): dave instead of ann
+
+ann made this change. To undo it: dmonitor oncall undo id1
+`
+	if c := s.Book.Changes[0]; c.Text != want || !slices.Equal(c.Notify, []string{"dave@example.com", "ann@example.com"}) || !c.Time.Equal(jan(5, 12)) {
+		t.Errorf("got %+v", c)
+	}
+	s.files.Logins.People[1].Steps = s.files.Logins.People[0].Steps
+	s.publish()
+	s.do(ann, take("bob", jan(8, 0), jan(9, 0)))
+	if got := s.Book.Changes[1].Notify; !slices.Equal(got, []string{"ann@example.com"}) {
+		t.Errorf("ann and bob share an address, and the news goes to %q", got)
+	}
+}
+
+func TestTheNewsOfAnAbsence(t *testing.T) {
+	t.Parallel()
+	for last, want := range map[string]string{
+		"2027-01-08": "dave is away on Fri 8 Jan 2027 (UTC)",
+		"2027-01-09": "dave is away from Fri 8 Jan 2027 to Sat 9 Jan 2027 (UTC)",
+	} {
+		s := newStory(t)
+		out := s.do(dave, away("", "2027-01-08", last))
+		if c := s.Book.Changes[0]; c.Of != Away || c.Target != "person/dave" || c.Summary != want {
+			t.Errorf("got %+v, want %q", c, want)
+		}
+		if text, _ := json.Marshal(out); strings.Contains(string(text), "null") {
+			t.Errorf("an empty list is null in %s", text)
+		}
+	}
+}
+
+// Eight effects are listed, and the others counted. A single one more is listed, because its count would take a line, too.
+func TestManyEffectsAreCounted(t *testing.T) {
+	t.Parallel()
+	for weeks, want := range map[int]string{9: "eva instead of carol", 10: "and 2 more times"} {
+		s := newStory(t)
+		s.files.Logins.People[3].Name, s.files.Logins.People[3].Away = "eva", nil
+		s.publish()
+		out := s.do(root, take("eva", jan(5, 12), jan(4+7*weeks, 9)))
+		if len(out.Effects) != mostLines+1 || !strings.HasSuffix(out.Effects[mostLines], want) {
+			t.Errorf("%d weeks: got %q", weeks, out.Effects)
+		}
+	}
+}
+
+// A second line of the rota begins during the swap, but changes nothing. So the swap has one effect.
+func TestAnEffectIsNotSplit(t *testing.T) {
+	t.Parallel()
+	s := newStory(t)
+	hers := events.Turn{Window: events.Window{From: jan(7, 0), Until: jan(8, 0)}, People: []string{"person/ann"}}
+	s.files.Rotas[0].Turns = slices.Insert(s.files.Rotas[0].Turns, 0, hers)
+	s.publish()
+	want := []string{"ops, Wed 6 Jan 18:00 to Thu 7 Jan 09:00 (UTC): dave instead of ann"}
+	if got := s.do(ann, take("dave", jan(6, 18), jan(7, 9))).Effects; !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
+// A sender of alerts names dave, and his else is a rota.
+func TestTheAbsenceOfSomebodyWhomASenderNames(t *testing.T) {
+	t.Parallel()
+	s := newStory(t)
+	s.files.Inbound = []events.Inbound{{Name: "prometheus", Recipients: []string{"person/dave"}}}
+	s.files.Recipients = []events.Recipient{{Address: "person/dave", Hosts: []string{"off"}, Else: []string{"rota/ops"}}}
+	s.publish()
+	want := []string{"outages for dave, Wed 6 Jan 00:00 to Thu 7 Jan 00:00 (UTC): ann instead of dave"}
+	if got := s.do(dave, away("", "2027-01-06", "")).Effects; !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
