@@ -13,36 +13,74 @@ import (
 // maxMoments limits how many changes of hours and turns Escalation follows.
 const maxMoments = 5000
 
-// Escalation returns the steps in which DueNow reaches people if nobody acknowledges an outage, the earliest first. Hand-overs go on
-// for ever, so it has only those up to until, or up to the last of the other steps if that is later. Whoever is reached by then has all her steps.
+// Escalation returns the steps in which DueNow reaches people if nobody acknowledges an outage, the earliest first.
+//
+// Hand-overs go on for ever, so the list needs an end. That is until, or later if a recipient is first due later, or is next in a rota.
+// If the outage has reached Ann by then and her call comes five minutes later, the list goes on up to that call.
 func Escalation(c events.Catalog, recipients []events.Recipient, start, until time.Time) (all []Step) {
-	reached := lastStep(c, recipients, start, until)
-	until = reached
+	reachedBy := lastStep(c, recipients, start, until)
+	end := reachedBy // or the last step of somebody who is reached by then
 	seen := map[string]bool{}
-	place := func(p Person) int {
-		return slices.IndexFunc(recipients, func(r events.Recipient) bool { return r.Address == p.Recipient.Address })
-	}
-	for at, n := start, 0; !at.IsZero() && !at.After(until) && n < maxMoments; n++ {
-		people, next := DueNow(c, recipients, start, at)
-		for _, p := range people {
-			if p.Name != "" && !at.After(reached) && !seen[strings.ToLower(p.Address)] {
-				until = moment.Later(until, at.Add(lastWait(c, events.PersonRecipient(p.Name))-p.Wait))
-			}
+	at := start
+	for range maxMoments {
+		if at.IsZero() || at.After(end) {
+			break
 		}
-		people = slices.DeleteFunc(people, func(p Person) bool { return seen[strings.ToLower(p.Address)] })
-		slices.SortStableFunc(people, func(a, b Person) int {
-			return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a.Delay, b.Delay), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Number, b.Number))
-		})
-		for i, p := range people {
+		due, next := DueNow(c, recipients, start, at)
+		newlyDue := slices.DeleteFunc(due, func(p Person) bool { return seen[strings.ToLower(p.Address)] })
+		for _, p := range newlyDue {
 			seen[strings.ToLower(p.Address)] = true
-			if i == 0 || people[i-1].Recipient.Address != p.Recipient.Address || people[i-1].Delay != p.Delay || people[i-1].Own != p.Own {
-				all = append(all, stepOf(c, &p, start, at))
-			}
-			all[len(all)-1].To = append(all[len(all)-1].To, p.Address)
 		}
+		if !at.After(reachedBy) {
+			end = moment.Later(end, lastOwnStep(c, newlyDue, at))
+		}
+		sortByRecipient(newlyDue, recipients)
+		all = appendSteps(all, c, newlyDue, start, at)
 		at = next
 	}
 	return all
+}
+
+// lastOwnStep returns when the people who become due at a moment will have had all their own steps.
+func lastOwnStep(c events.Catalog, people []Person, at time.Time) time.Time {
+	last := at
+	for _, p := range people {
+		if p.Name == "" { // A plain address has no later step.
+			continue
+		}
+		stillToWait := lastWait(c, events.PersonRecipient(p.Name)) - p.Wait
+		last = moment.Later(last, at.Add(stillToWait))
+	}
+	return last
+}
+
+// sortByRecipient puts people into the order of the recipients through which they are due, and those who share a step side by side.
+func sortByRecipient(people []Person, recipients []events.Recipient) {
+	place := func(p Person) int {
+		return slices.IndexFunc(recipients, func(r events.Recipient) bool { return r.Address == p.Recipient.Address })
+	}
+	slices.SortStableFunc(people, func(a, b Person) int {
+		return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a.Delay, b.Delay), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Number, b.Number))
+	})
+}
+
+// appendSteps appends the steps of people who become due at a moment. They are in the order of sortByRecipient.
+func appendSteps(all []Step, c events.Catalog, people []Person, start, at time.Time) []Step {
+	for i := range people {
+		p := &people[i]
+		if i == 0 || !shareStep(&people[i-1], p) {
+			all = append(all, stepOf(c, p, start, at))
+		}
+		step := &all[len(all)-1]
+		step.To = append(step.To, p.Address)
+	}
+	return all
+}
+
+// shareStep reports whether two addresses are due for the same reason, such as two that are on call together. The step of a person is
+// hers alone.
+func shareStep(a, b *Person) bool {
+	return a.Recipient.Address == b.Recipient.Address && a.Delay == b.Delay && a.Own == b.Own
 }
 
 // stepOf returns a step without people, for somebody who becomes due at a moment.
