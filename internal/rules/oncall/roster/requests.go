@@ -52,17 +52,42 @@ func (f Facts) take(who Actor, r Request) (step, error) {
 	return step{Outcome{Swap: &s, Changed: true, Summary: describeSwap(s, rota.Location())}, after, s.From, s.Until}, nil
 }
 
-// repeated returns the swap that an earlier request like this one has made, if no later change has overruled it.
-func (f Facts) repeated(rota *events.Rota, r Request, s events.Swap) (events.Swap, bool) {
+// repeated returns the swap that an earlier request like this one has made, if no later change has overruled it. wanted is the swap that
+// the request would make now.
+func (f Facts) repeated(rota *events.Rota, r Request, wanted events.Swap) (events.Swap, bool) {
 	for _, old := range slices.Backward(rota.Swaps) {
-		sameEnd := old.Until.Equal(s.Until) || r.Until.IsZero() && r.For == 0 && old.Covers(s.From) ||
-			r.From.IsZero() && old.Until.Sub(old.From) == r.For && f.Now.Sub(old.Time) < lately
-		if old.Person == s.Person && moment.Later(old.From, f.Now).Equal(s.From) && old.Covers(s.From) && sameEnd &&
-			firstWithout(rota, s.Person, s.From, old.Until) == nil {
+		if old.Person != wanted.Person || !f.sameStart(old, wanted) || !f.sameEnd(old, wanted, r) {
+			continue
+		}
+		overruled := firstWithout(rota, wanted.Person, wanted.From, old.Until) != nil
+		if !overruled {
 			return old, true
 		}
 	}
 	return events.Swap{}, false
+}
+
+// sameStart reports whether what is left of an old swap begins when the wanted one does. If the old swap is under way, that is now.
+func (f Facts) sameStart(old, wanted events.Swap) bool {
+	restBegins := moment.Later(old.From, f.Now)
+	return restBegins.Equal(wanted.From) && old.Covers(wanted.From)
+}
+
+// sameEnd reports whether an old swap has the end that a request asks for. Two forms of request get another end when they are sent again.
+func (f Facts) sameEnd(old, wanted events.Swap, r Request) bool {
+	if old.Until.Equal(wanted.Until) {
+		return true
+	}
+	// Bob takes the rest of Ann's turn, and his own follows. With the old swap in place, "the rest of the turn" has his own turn, too.
+	restOfTurn := r.Until.IsZero() && r.For == 0
+	if restOfTurn {
+		return true
+	}
+	// Bob takes "an hour from now", and his client sends that again a moment later.
+	fromNow := r.From.IsZero()
+	sameLength := old.Until.Sub(old.From) == r.For
+	madeLately := f.Now.Sub(old.Time) < lately
+	return fromNow && sameLength && madeLately
 }
 
 // fits refuses a swap that the actor may not make, or that would have no effect.
