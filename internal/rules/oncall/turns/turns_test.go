@@ -89,3 +89,49 @@ func TestLines(t *testing.T) {
 		t.Errorf("no %q in\n%s", want, out)
 	}
 }
+
+// A turn is cut at the start of each month once it has lasted for 62 days, and not before. The end of somebody else's absence cuts nothing.
+func TestALongTurnGoesOnByMonths(t *testing.T) {
+	from, until := utc("2027-07-01 00:00"), utc("2027-10-20 00:00")
+	r := events.Rota{
+		Name:  "ops",
+		Turns: []events.Turn{{Window: events.Window{From: from, Until: until}, People: []string{ann, bob}}},
+		Away:  []events.Absence{{Person: "bob", From: utc("2027-07-10 00:00"), Until: utc("2027-09-10 00:00")}},
+	}
+	september, october := utc("2027-09-01 00:00"), utc("2027-10-01 00:00")
+	all := []Turn{{"ops", from, september}, {"ops", september, october}, {"ops", october, until}}
+	for end, want := range map[time.Time][]Turn{until: all, october: all[:2], from.Add(time.Hour): all[:1], from: nil} {
+		if got := Of("ann", map[string]events.Rota{"ops": r}, from, end); !slices.Equal(got, want) {
+			t.Errorf("until %v: got %v, want %v", end, got, want)
+		}
+	}
+}
+
+func TestTheTurnsOfTwoRotasAreInOrder(t *testing.T) {
+	db := rotating(7, bob, ann)
+	db.Name = "db"
+	var got []string
+	for _, turn := range Of("ann", map[string]events.Rota{"ops": rotating(7, ann, bob), "db": db}, utc("2026-11-03 00:00"), utc("2026-11-20 00:00")) {
+		got = append(got, turn.Rota)
+	}
+	if strings.Join(got, " ") != "ops db ops" {
+		t.Errorf("got %q", got)
+	}
+}
+
+// A calendar must have a component, so one without turns has a time zone. A turn has a link only if there is a page.
+func TestTheComponentsOfACalendar(t *testing.T) {
+	rotas, now := map[string]events.Rota{"ops": rotating(300, ann, bob)}, utc("2026-11-03 00:00")
+	for person, want := range map[string]string{"ann": "TRANSP:TRANSPARENT\r\nEND:VEVENT\r\n", "cy": "END:VTIMEZONE\r\n"} {
+		if got := string(Calendar(person, rotas, "", now)); !strings.HasSuffix(got, want+"END:VCALENDAR\r\n") {
+			t.Errorf("the calendar of %s is\n%s", person, got)
+		}
+	}
+}
+
+func TestAFoldedLineIsFull(t *testing.T) {
+	a := func(n int) string { return strings.Repeat("a", n) }
+	if got, want := string(fold(nil, a(150))), a(75)+"\r\n "+a(74)+"\r\n a\r\n"; got != want {
+		t.Errorf("got %q", got)
+	}
+}
