@@ -1039,6 +1039,7 @@ components:
         attempts: {type: integer, minimum: 0}
         answer: {type: string, maxLength: 8192, description: 'The mail server''s reply, or the reason why the notification was given up.'}
         by: {type: string, maxLength: 256, description: The mailer.}
+        in_vain: {type: string, maxLength: 256, description: 'Of a failed call: whether the phone rang, and woke nobody. One of no, unanswered, unacknowledged and not_repeated. Treat any other value as unanswered. Old deliveries lack it.'}
 
     Contribution:
       type: object

@@ -258,6 +258,7 @@ func (g gen) messages() []sample {
 		{"delivery", &events.Delivery{
 			Notice: g.from(lower, 32, 32), Outcome: pick(g, events.Outcomes), Outage: g.id(), Event: pick(g, events.Events), Check: g.check(),
 			Recipient: recipient, Time: g.time(), After: g.time(), Attempts: g.IntN(9), Answer: g.text(10_000), By: g.text(300),
+			InVain: g.from(lower, 0, 20),
 		}, decoder[events.Delivery]},
 		{"remark", g.remark(), decoder[events.Remark]},
 		{"silence", g.silence(), decoder[events.Silence]},

@@ -191,6 +191,11 @@ type Delivery struct {
 	Attempts  int       `json:"attempts"`
 	Answer    string    `json:"answer,omitempty"` // the mail server's answer, or why the mailer gave up
 	By        string    `json:"by"`               // the mailer
+
+	// InVain says of a failed call whether the reason is that the phone rang, and woke nobody: "no", "unanswered" (also declined or busy),
+	// "unacknowledged" (answered, perhaps by a mailbox) or "not_repeated" (it rang in vain in an earlier round, and wasn't rung again).
+	// Readers treat a value that they don't know as "unanswered". It is empty in all other deliveries, and in those of older mailers.
+	InVain string `json:"in_vain,omitempty"`
 }
 
 // Subject returns the subject under which the delivery is stored.
@@ -226,6 +231,7 @@ func (d *Delivery) Validate() error {
 		validateTime("after", d.After),
 		validateText("answer", d.Answer, MaxOutput),
 		validateText("by", d.By, maxShortText),
+		validateText("in_vain", d.InVain, maxShortText),
 	)
 }
 

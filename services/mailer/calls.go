@@ -105,7 +105,7 @@ func (c *channelSender) ring(ctx context.Context, recipient string, r route, nee
 		c.delivered(recipient, c.m.now()) // The settings work.
 	}
 	if a.step.Action != phone.Done {
-		return "", &outbox.Failure{Fault: outbox.BadAddress, Text: outcome}
+		return "", &outbox.Failure{Fault: outbox.BadAddress, Text: outcome, InVain: a.step.InVain(&a.need)}
 	}
 	return outcome, nil
 }

@@ -172,7 +172,7 @@ func TestRepeatedRound(t *testing.T) {
 	for round, want := range []string{"nobody answered", "nobody answered", phone.NoRepetition} {
 		item.Again, item.Due = round, time.Now()
 		_, f := m.channels.send(t.Context(), &outbox.Send{Items: []letter.Item{item}}, m.letterOptions(), hold{still: func() bool { return true }})
-		if f == nil || f.Fault != outbox.BadAddress || !strings.HasPrefix(f.Text, want) {
+		if f == nil || f.Fault != outbox.BadAddress || !strings.HasPrefix(f.Text, want) || f.InVain != phone.InVainByWords(f.Text) {
 			t.Errorf("round %d: got %+v", round, f)
 		}
 	}

@@ -591,6 +591,9 @@ type Delivery struct {
 	Event *string `json:"event,omitempty"`
 	Host  *string `json:"host,omitempty"`
 
+	// InVain Of a failed call: whether the phone rang, and woke nobody. One of no, unanswered, unacknowledged and not_repeated. Treat any other value as unanswered. Old deliveries lack it.
+	InVain *string `json:"in_vain,omitempty"`
+
 	// Notice The id of the notification.
 	Notice *string `json:"notice,omitempty"`
 

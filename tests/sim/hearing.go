@@ -38,7 +38,10 @@ var dbTeam = []member{
 // mailbox is what the mailer's shell makes of a call that a mailbox has taken.
 var mailbox = &refusal{
 	&smtp.Failure{Step: smtp.RcptTo},
-	outbox.Failure{Fault: outbox.BadAddress, Text: "the call at 00:00:00 UTC was answered, perhaps by a mailbox, but nobody acknowledged it"},
+	outbox.Failure{
+		Fault: outbox.BadAddress, InVain: phone.Unacknowledged,
+		Text: "the call at 00:00:00 UTC was answered, perhaps by a mailbox, but nobody acknowledged it",
+	},
 }
 
 // sabotage is a fault of all mailers that nobody has thought of.

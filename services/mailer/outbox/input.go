@@ -3,6 +3,7 @@ package outbox
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -160,6 +161,7 @@ type Failure struct { //nolint:errname // It is named like the failures of packa
 	Hint    string          // what to do about it, for the log
 	NoRoute bool            // as in Task
 	Unclear bool            // the message may have arrived all the same
+	InVain  phone.InVain    // of a call that is given up
 }
 
 // Error returns what happened.

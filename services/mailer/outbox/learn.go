@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
@@ -226,6 +227,7 @@ func (s *State) finishAt(r *row, d *events.Delivery, date moment.Date) {
 	}
 	r.date, r.at = date, date.At(s.now)
 	r.after, r.by, r.answer, r.manner = d.After, d.By, d.Answer, mannerOf(d)
+	r.inVain = delivery.InVain(d)
 	if !isChannel(r.to) && r.manner == byServer {
 		r.answer = "" // Only a channel's reference is needed later.
 	}

@@ -77,7 +77,7 @@ func TestAMissWinsOverASentCall(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newCrew(t, to("rota/ops"))
 			if missFirst {
-				w.answer(before, sendTo("call/ann"), Result{Outcome: Refused, Failure: &Failure{Fault: BadAddress, Text: missed}})
+				w.answer(before, sendTo("call/ann"), Result{Outcome: Refused, Failure: &Failure{Fault: BadAddress, Text: missed, InVain: phone.Unacknowledged}})
 			}
 			w.down(www)
 			w.wait(5*minute + 5*second)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 )
@@ -94,8 +95,10 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 		h := r.hand
 		h.tried = f.Fault != Withdrawn
 		why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.failingFor(r))
+		inVain := f.InVain
 		if s.isRemoved(r) {
 			why = delivery.RecipientRemoved
+			inVain = phone.NotInVain
 		}
 		switch {
 		case s.settleIfNeedless(r):
@@ -109,6 +112,7 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 			s.do(n)
 			d := s.deliveryOf(r, events.Failed, h.attempt, events.CleanText(why, maxAnswer))
 			d.Time = s.dateOf(r).UTC()
+			delivery.SetInVain(&d, inVain)
 			s.finish(r, &d)
 			s.record(r, d)
 		default:

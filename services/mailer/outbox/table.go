@@ -9,6 +9,7 @@ import (
 	"unique"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -178,6 +179,7 @@ type row struct {
 	by      string
 	answer  string // of its delivery: it is passed on, and decides nothing
 	manner  manner
+	inVain  phone.InVain
 	roughly bool // at is the time of several recipients
 	logged  bool // the log has its delivery, or this mailer is storing it
 	doubt   *doubt

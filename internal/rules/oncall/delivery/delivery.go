@@ -1,4 +1,6 @@
-// Package delivery reads from a delivery what really reached somebody. A delivery says that only in the words of its answer. It is pure.
+// Package delivery reads from a delivery what really reached somebody. It is pure.
+//
+// A field says whether a phone has rung in vain. Everything else a delivery says only in the words of its answer.
 package delivery
 
 import (
@@ -39,7 +41,8 @@ func NoCall(d *events.Delivery) bool {
 // Reached reports whether a message went out, or a phone rang, even in vain.
 func Reached(d *events.Delivery) bool {
 	if d.Outcome != events.Sent {
-		return IsCall(d) && phone.RangInVain(d.Answer)
+		how := InVain(d)
+		return how == phone.Unanswered || how == phone.Unacknowledged
 	}
 	return !NoCall(d) && (!Needless(d) || Overtaken(d))
 }
@@ -57,9 +60,7 @@ func passesOnAcknowledgement(d *events.Delivery) bool {
 }
 
 // Missed reports whether a phone that works has woken nobody: it rang in vain, or it wasn't rung yet again after that.
-func Missed(d *events.Delivery) bool {
-	return d.Outcome != events.Sent && IsCall(d) && (phone.RangInVain(d.Answer) || d.Answer == phone.NoRepetition)
-}
+func Missed(d *events.Delivery) bool { return InVain(d) != phone.NotInVain }
 
 // Undelivered reports whether Twilio has reported an SMS as failed. That takes back the delivery which says that it was sent.
 func Undelivered(d *events.Delivery) bool {

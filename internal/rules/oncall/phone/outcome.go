@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// These words are stored with deliveries. They must not change.
+// These words are stored with deliveries, and mailers of other versions read them. They must not change.
 const (
 	unanswered     = "nobody answered "
 	declined       = " was declined, or the line was busy"
@@ -62,14 +62,6 @@ func (s *Step) Outcome(n *Need) string {
 		return text
 	}
 }
-
-// RangInVain reports whether an Outcome says that the phone rang, and woke nobody.
-func RangInVain(outcome string) bool {
-	return strings.Contains(outcome, unanswered+"the call") || strings.HasSuffix(outcome, declined) || Unacknowledged(outcome)
-}
-
-// Unacknowledged reports whether an Outcome says that the call was missed although the voice has spoken, perhaps to a mailbox.
-func Unacknowledged(outcome string) bool { return strings.HasSuffix(outcome, unacknowledged) }
 
 // Unproven reports whether an Outcome says that the call was answered, and that its outage ended before anybody could acknowledge it.
 func Unproven(outcome string) bool { return strings.HasSuffix(outcome, endedFirst) }

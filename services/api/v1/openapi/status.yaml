@@ -201,6 +201,11 @@ schemas:
       recipient: {type: string}
       outcome: {type: string, description: How the sending ended.}
       answer: {type: string, description: "The server's answer, or why dmonitor gave up."}
+      in_vain:
+        type: string
+        description: >-
+          Of a failed call: whether the phone rang, and woke nobody. One of no, unanswered, unacknowledged and not_repeated.
+          Treat any other value as unanswered. Old deliveries lack it.
       attempts: {type: integer}
       time: {type: string, format: date-time}
       after: {type: string, format: date-time, description: The time of the delivery before it about the same check.}

@@ -44,6 +44,7 @@ type State struct {
 	LoseReply       bool   // the next call is placed, but its connection breaks
 	Unreadable      bool   // the login may not read messages
 	Refusal         int    // the error code with which calls and SMS are refused; 0: they are accepted
+	Reason          string // the message of such a refusal
 	Carrier         string // the status of each SMS after it was accepted
 	Unavailable     bool   // requests about a single call or SMS fail
 	Asked           int    // requests for a single SMS
@@ -60,7 +61,7 @@ type Server struct {
 // New starts a server at which every call is answered, and every SMS is delivered.
 func New(t *testing.T) *Server {
 	t.Helper()
-	s, mux := &Server{state: State{Outcome: "completed", Carrier: "delivered"}}, http.NewServeMux()
+	s, mux := &Server{state: State{Outcome: "completed", Reason: "The number is refused", Carrier: "delivered"}}, http.NewServeMux()
 	for pattern, handle := range map[string]func(*State, http.ResponseWriter, *http.Request){
 		"POST %s/Calls.json": (*State).dial, "GET %s/Calls.json": (*State).calls, "GET %s/Calls/{file}": (*State).call,
 		"POST %s/Messages.json": (*State).send, "GET %s/Messages.json": (*State).messages, "GET %s/Messages/{file}": (*State).message,
@@ -139,7 +140,7 @@ func created(prefix string, n int, form url.Values) Resource {
 func (s *State) dial(w http.ResponseWriter, r *http.Request) {
 	switch c := created("CA", len(s.Calls), r.PostForm); {
 	case s.Refusal != 0:
-		refuse(w, http.StatusBadRequest, s.Refusal, "The number is refused")
+		refuse(w, http.StatusBadRequest, s.Refusal, s.Reason)
 	case c.From != From:
 		refuse(w, http.StatusBadRequest, 21210, "The source phone number provided is not yet verified for your account")
 	case c.To == "" || c.TwiML == "" || utf8.RuneCountInString(c.TwiML) > 4000:
@@ -206,7 +207,7 @@ func (s *State) calls(w http.ResponseWriter, r *http.Request) { list(w, r, "call
 
 func (s *State) send(w http.ResponseWriter, r *http.Request) {
 	if s.Refusal != 0 {
-		refuse(w, http.StatusBadRequest, s.Refusal, "The number is refused")
+		refuse(w, http.StatusBadRequest, s.Refusal, s.Reason)
 		return
 	}
 	s.Messages = append(s.Messages, created("SM", len(s.Messages), r.PostForm))
