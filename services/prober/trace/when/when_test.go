@@ -127,17 +127,22 @@ func TestAnUnreachedHostIsTracedAtGrowingIntervals(t *testing.T) {
 	w.expect(t, 2, 0) // a new fault
 }
 
-// failing returns a world in which some checks that know their usual paths have just failed.
-func failing(checks int, network *events.Trace) *world {
+// knowing returns a world in which some checks have their usual paths.
+func knowing(checks int) *world {
 	w := newWorld()
 	for n := range checks {
 		w.result(runOf(n), up(n))
 		w.wait(time.Minute)
 	}
-	w.started, w.network = nil, network
-	for n := range checks {
-		w.result(runOf(n), down(n))
-	}
+	w.started = nil
+	return w
+}
+
+// failing returns a world in which some checks that know their usual paths have just failed.
+func failing(checks int, network *events.Trace) *world {
+	w := knowing(checks)
+	w.network = network
+	w.fail(0, checks-1)
 	return w
 }
 
@@ -364,6 +369,12 @@ func TestMemoryIsBounded(t *testing.T) {
 	for n := range maxChecks + 10 {
 		w.result(runOf(n), up(n))
 	}
+	w.ask(runOf(maxChecks))
+	w.wait(time.Minute)
+	w.started = nil
+	w.ask(runOf(maxPaths)) // A check without room for its usual path is traced all the same.
+	w.wait(time.Minute)
+	w.expect(t, 1, 1)
 	if len(w.checks) != maxChecks || len(w.paths) != maxPaths {
 		t.Errorf("%d checks and %d paths", len(w.checks), len(w.paths))
 	}
