@@ -103,3 +103,116 @@ func TestCrowdedWorkerMakesNoHealthyHostDown(t *testing.T) {
 		t.Errorf("%v\n%s", flood, dead.votes)
 	}
 }
+
+func TestAStarvedRunGivesTheNextJobMoreTime(t *testing.T) {
+	const s = time.Second
+	timesOut := func(elapsed, waited time.Duration) Outcome {
+		return Outcome{Status: events.Timeout, Elapsed: elapsed, CPU: ms, Waited: waited}
+	}
+	half := timesOut(10*s, 5*s)
+	for _, c := range []struct {
+		rule    string
+		timeout time.Duration
+		runs    []Outcome
+		starved bool          // the last run
+		limit   time.Duration // of the next job
+	}{
+		{"three quarters of the timeout are enough", 10 * s, []Outcome{timesOut(10*s, 2500*ms)}, false, 10 * s},
+		{"with half, the next job gets the wait that it can expect, and a quarter more", 10 * s, []Outcome{half}, true, 22500 * ms},
+		{"the same share of the processor is no excuse twice", 10 * s, []Outcome{half, timesOut(22*s, 11*s)}, false, 23750 * ms},
+		{"an early end is no lack of time", 10 * s, []Outcome{timesOut(2500*ms, 2*s)}, false, 10 * s},
+		{"a tiny wait explains nothing", 200 * ms, []Outcome{timesOut(200*ms, leastWait)}, false, 200 * ms},
+		{
+			"a long wait of a run that is up gives more time, too", 10 * s,
+			[]Outcome{{Status: events.OK, Elapsed: 5 * s, CPU: s, Waited: 4 * s}}, false, 15 * s,
+		},
+		{"only the wait for a timeout's worth of work counts", 10 * s, []Outcome{{Status: events.OK, CPU: 20 * s, Waited: 4 * s}}, false, 12500 * ms},
+		{"a run without a wait ends the extra time", 10 * s, []Outcome{half, {Status: events.OK, CPU: ms}}, false, 10 * s},
+		{"a FAIL with a wait keeps it", 10 * s, []Outcome{half, {Status: events.Fail, Elapsed: s, CPU: ms, Waited: leastWait + 1}}, false, 22500 * ms},
+		{"a FAIL with a tiny one doesn't", 10 * s, []Outcome{half, {Status: events.Fail, Elapsed: s, CPU: ms, Waited: leastWait}}, false, 10 * s},
+		{"a job gets eight times as long at most", 10 * s, []Outcome{timesOut(10*s, 10*s)}, true, 80 * s},
+		{"or a minute", s, []Outcome{timesOut(s, s)}, true, time.Minute},
+		{"and then eight times that", s, []Outcome{timesOut(s, s), timesOut(time.Minute, time.Minute)}, true, 8 * time.Minute},
+		{"but never more than any check may have", 5 * time.Minute, []Outcome{timesOut(5*time.Minute, 5*time.Minute)}, true, events.MaxTimeout},
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			q := newQueue(4, 1, 10)
+			request := func(confirms string) *Request {
+				r := jobWith("py", "a")
+				r.Timeout, r.Confirms = events.Millis(c.timeout), confirms
+				return r
+			}
+			starved := false
+			for _, o := range c.runs {
+				starved = runOnce(t, q, request(""), o)
+			}
+			nextJob, confirms := request(""), request("round")
+			runOnce(t, q, nextJob, Outcome{})
+			runOnce(t, q, confirms, Outcome{})
+			if starved != c.starved || nextJob.Limit != c.limit || confirms.Limit != c.timeout {
+				t.Errorf("starved: %v; the next job gets %v, want %v; a confirmation gets %v", starved, nextJob.Limit, c.limit, confirms.Limit)
+			}
+		})
+	}
+}
+
+func TestHowManyDownsInARowAreExcused(t *testing.T) {
+	const s = time.Second
+	fails := func(elapsed, waited time.Duration) Outcome {
+		return Outcome{Status: events.Fail, Elapsed: elapsed, CPU: ms, Waited: waited}
+	}
+	busy := Load{Busy: 1}
+	for _, c := range []struct {
+		rule   string
+		plugin string
+		slots  int           // the worker's window has as many places
+		passed time.Duration // the time of a run before them that was up
+		down   Outcome
+		want   int
+	}{
+		{rule: "a wait of over a second excuses ten FAILs", plugin: "py", down: fails(2*s, s+1), want: mostDoubts},
+		{rule: "a shorter one excuses one", plugin: "py", down: fails(2*s, s), want: 1},
+		{rule: "a quarter of the run excuses none", plugin: "py", down: fails(2*s, s/2)},
+		{rule: "nor does a tiny wait", plugin: "py", down: fails(200*ms, leastWait)},
+		{rule: "nor does any, if the check was up as slowly", plugin: "py", passed: 2 * s, down: fails(2*s, s+1)},
+		{rule: "a busy worker excuses ten timeouts", plugin: "http", down: Outcome{Status: events.Timeout, Worker: busy}, want: mostDoubts},
+		{rule: "and one FAIL, if its window can be narrowed", plugin: "http", slots: 64, down: Outcome{Status: events.Fail, Worker: busy}, want: 1},
+		{rule: "otherwise none", plugin: "http", slots: leastWindow, down: Outcome{Status: events.Fail, Worker: busy}},
+		{rule: "one that is just full excuses nothing", plugin: "http", slots: 64, down: Outcome{Status: events.Timeout, Worker: Load{Busy: fullLoad}}},
+		{rule: "it isn't to blame for a program", plugin: "py", down: Outcome{Status: events.Timeout, CPU: ms, Worker: busy}},
+		{rule: "nor for a heartbeat check", plugin: events.BeatPlugin, down: Outcome{Status: events.Timeout, Worker: busy}},
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			q := newQueue(max(c.slots, 4), 0, 10)
+			runOnce(t, q, jobWith(c.plugin, "a"), Outcome{Status: events.OK, Elapsed: c.passed, CPU: c.down.CPU})
+			excused := 0
+			for excused <= mostDoubts && runOnce(t, q, jobWith(c.plugin, "a"), c.down) {
+				excused++
+			}
+			if excused != c.want {
+				t.Errorf("%d are excused, want %d", excused, c.want)
+			}
+		})
+	}
+}
+
+func TestAProgramsTimeoutDoesntUseUpTheExcuseForAFail(t *testing.T) {
+	q := newQueue(4, 1, 10)
+	runOnce(t, q, jobWith("py", "a"), Outcome{Status: events.Timeout, Elapsed: 10 * time.Second, CPU: ms})
+	if !runOnce(t, q, jobWith("py", "a"), Outcome{Status: events.Fail, Elapsed: 400 * ms, CPU: ms, Waited: 200 * ms}) {
+		t.Error("the first FAIL counts")
+	}
+}
+
+// The next job is due after an interval, and its result comes within its timeout.
+func TestADownStandsInForConfirmationsUntilTheNextResultIsDue(t *testing.T) {
+	const due = time.Minute + 10*time.Second
+	for after, want := range map[time.Duration]bool{due: false, due + 1: true} {
+		q := newQueue(4, 1, 10)
+		runOnce(t, q, job("a"), Outcome{Status: events.Fail, CPU: ms})
+		starves := Outcome{Status: events.Timeout, Elapsed: 10 * time.Second, CPU: ms, Waited: 9 * time.Second}
+		if got := runOnce(t, q, confirmation("a", after), starves); got != want {
+			t.Errorf("after %v: starved is %v", after, got)
+		}
+	}
+}

@@ -125,6 +125,9 @@ func TestChecksWithoutAHistory(t *testing.T) {
 	q.Add(job("a"))
 	q.Add(c)
 	wantNext(t, q, "c")
+	if len(q.checks) != maxChecks {
+		t.Errorf("%d histories", len(q.checks))
+	}
 	q.Done(c, Outcome{Status: events.Timeout, Elapsed: 10 * time.Second, CPU: time.Second, Waited: 9 * time.Second}, noon)
 	next := job("a")
 	q.Add(next)
