@@ -113,3 +113,64 @@ func TestSiteOfLostNode(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichSourcesMustBeStoredAgain(t *testing.T) {
+	t.Parallel()
+	agrees := func(n int) func(*world) { return applied(Source{Checks: 3, Agree: n}) }
+	withoutLine := func(w *world) { w.at("a").MarkedAgree, w.at("a").Env = false, map[string]string{} }
+	wantPlans(t, []scene{
+		{rule: "none that is right for several sites", before: "a b c", change: agrees(2), line: "a b c", not: "again"},
+		{rule: "or for one", before: "a", change: agrees(1), line: "a", not: "again"},
+		{rule: "none that doesn't say, if nothing changes", before: "a", change: agrees(0), line: "a", not: "again"},
+		{rule: "but if the node begins to decide alone", before: "a", change: all(agrees(0), withoutLine), line: "a", steps: "agree:a", says: "are blind"},
+		{rule: "unless it is right", before: "a", change: all(agrees(1), withoutLine), line: "a", steps: "agree:a", not: "again"},
+		{
+			rule: "none if people's line takes over at one site", before: "a", line: "a", steps: "unagree:a restart:a!", not: "again",
+			change: all(agrees(2), func(w *world) { w.at("a").OwnAgree = "2" }),
+		},
+		{
+			rule: "the checks of the web page are saved again", before: "a b c", line: "a b c", says: "save the checks from the web page or the API again",
+			change: func(w *world) { w.sources["page"] = Source{Name: "page", Kind: "page", Checks: 1, Agree: 1} },
+		},
+	})
+}
+
+func TestWhatCountsAsASecondSite(t *testing.T) {
+	t.Parallel()
+	inOneRack := func(w *world) { *w = *oneSite(t) }
+	unnamedC := func(q Peer) func([]Machine) {
+		q.Name, q.Address, q.Up, q.Member = "c", address("c"), true, true
+		return inViews(func(v *View) { v.Nodes[2] = q })
+	}
+	silent := func(machines []Machine) { machines[0].View = nil }
+	withoutLine := func(w *world) { w.at("a").MarkedAgree, w.at("a").Running[AgreeVar] = false, "" }
+	const unset = "unagree:a unagree:b restart:a restart:b"
+	wantPlans(t, []scene{
+		{rule: "a node that isn't named, and says another site", change: inOneRack, seen: unnamedC(Peer{Site: "cloud"}), line: "a b", steps: unset},
+		{rule: "not if it runs no checks", change: inOneRack, seen: unnamedC(Peer{Site: "cloud", OnlyBus: true}), line: "a b"},
+		{rule: "a remote prober that isn't named", before: "a", seen: withPeer(Peer{Name: "p", Up: true}), line: "a", steps: "unagree:a restart:a!"},
+		{
+			rule: "not a node that has left the list", change: inOneRack,
+			seen: withPeer(Peer{Name: "x", Up: true, Member: true, Site: "cloud"}), line: "a b c",
+		},
+		{
+			rule: "a remote prober at the node's site is none, but a second machine", before: "a", change: withoutLine,
+			seen: withPeer(Peer{Name: "p", Up: true, Site: "a"}), line: "a",
+		},
+		{
+			rule: "a silent node that lets no remote prober in is alone", before: "a", change: withoutLine, seen: silent, line: "a",
+			steps: "agree:a restart:a!",
+		},
+		{rule: "one that does may have some", before: "a", change: all(withoutLine, setEnv(ClientVar, ":4222", "a")), seen: silent, line: "a"},
+		{rule: "people's line is left alone", before: "a", change: func(w *world) { byPeople(w, "a") }, line: "a", not: AgreeVar},
+		{
+			rule: "it is named when several sites with it get a new node", before: "a b", change: func(w *world) { byPeople(w, "a", "b") },
+			line: "a b c", steps: anySteps, says: "remove DMONITOR_AGREE=1",
+		},
+		{
+			rule: "but not when they get a replacement", before: "a b c", change: all(func(w *world) { byPeople(w, "b", "c") }, empty("a")),
+			line: "a b c", steps: anySteps, not: "remove DMONITOR_AGREE=1",
+		},
+		{rule: "nobody is asked for a lost site if there are no sites", before: "a b c", change: empty("a"), line: "a b c", steps: anySteps, not: siteVar},
+	})
+}

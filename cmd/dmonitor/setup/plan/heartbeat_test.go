@@ -80,3 +80,37 @@ func TestHeartbeat(t *testing.T) {
 		})
 	}
 }
+
+func TestWhereTheHeartbeatIsWritten(t *testing.T) {
+	t.Parallel()
+	beat := Want{Heartbeat: true}
+	inForce := func(name string) func(*world) {
+		return func(w *world) { w.sources[name] = Source{Name: name, Kind: "node", Files: 3, ClusterFile: true} }
+	}
+	wantPlans(t, []scene{
+		{
+			rule: "into the cluster.yaml that is in force", before: "a b c", line: "a b c", want: beat, steps: "heartbeat:b", not: "wins over",
+			change: all(inForce("b"), func(w *world) { w.at("b").Mail = &Mail{} }),
+		},
+		{
+			rule: "which may come from a node that leaves", before: "a b c d", change: inForce("d"), line: "a b c d",
+			want: Want{Heartbeat: true, Remove: []string{"d"}}, steps: "restore:a list:a list:b list:c stop:d forget:a heartbeat:a",
+		},
+		{
+			rule: "the files of one that leaves don't stand for those of one that isn't there", before: "a b c d", change: inForce("x"), line: "a b c d",
+			want: Want{Heartbeat: true, Remove: []string{"a"}}, refusal: "cluster.yaml is in the source x",
+		},
+		{
+			rule: "the first node may be the older one", before: "a b c", change: func(w *world) { w.at("a").Older = true }, line: "a b c",
+			want: beat, refusal: "a has an older dmonitor",
+		},
+		{
+			rule: "a node's variable wins over it", before: "a b c", change: setEnv(HeartbeatVar, "x", "b"), line: "a b c", want: beat,
+			steps: "heartbeat:a", says: "b has DMONITOR_HEARTBEAT_URL in /etc/default/dmonitor, which wins",
+		},
+		{
+			rule: "a remote prober must not keep it going", before: "a b c +p", change: func(w *world) { w.at("p").SharesHeartbeat = true },
+			line: "a b c +p", says: "p has the address of the cluster's outgoing heartbeat",
+		},
+	})
+}

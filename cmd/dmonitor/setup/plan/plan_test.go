@@ -1,15 +1,11 @@
 package plan
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"pgregory.net/rapid"
-
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
 // brief has a word for each step, such as "install:a", with "!" for a risk.
@@ -30,16 +26,7 @@ func brief(p *Plan) string {
 
 func TestMake(t *testing.T) {
 	t.Parallel()
-	upgrade := Want{Programs: debs("2"), Upgrade: true}
 	login := Mail{URL: "smtp://ann@mail.test", Login: true}
-	stop := func(name string) func(*world) { return func(w *world) { w.at(name).Active = false } }
-	empty := func(names ...string) func(*world) {
-		return func(w *world) {
-			for _, name := range names {
-				delete(w.machines, name)
-			}
-		}
-	}
 	unstored := func(w *world) { w.sources["a"] = Source{Name: "a", Kind: "node", Checks: 2, NoFiles: "too old"} }
 	// namesake is a machine x with the host name c.
 	namesake := func(keys ...string) func(*world) {
@@ -47,10 +34,6 @@ func TestMake(t *testing.T) {
 			x := w.at("x")
 			x.Hostname, x.Version, x.Unit, x.Active, x.Keys = "c", "1", NodeUnit, true, keys
 		}
-	}
-	applied := func(s Source) func(*world) {
-		s.Name, s.Kind = "git", "applied"
-		return func(w *world) { w.sources["git"] = s }
 	}
 	// withoutPing leaves it to an applied source whether the cluster has the secret of jobs.
 	withoutPing := func(inGit *bool) func(*world) {
@@ -61,20 +44,7 @@ func TestMake(t *testing.T) {
 		}
 	}
 	const grow = "unagree:a install:b key:b install:c key:c list:b start:b list:c start:c list:a start:a!"
-	remove := func(names ...string) Want { return Want{Remove: names} }
-	withoutA := func(w *world) {
-		w.at("a").Files = []string{"hosts.d/www/ping"}
-		_, _ = w.carryOut("a b c d", remove("a"), -1) // Another case has its steps.
-	}
-	for _, c := range []struct {
-		rule, before string
-		change       func(*world)
-		line         string
-		want         Want
-		steps        string // or else:
-		refusal      string
-		says         string // in a note or a step
-	}{
+	wantPlans(t, []scene{
 		{
 			rule: "empty machines become a cluster", line: "a b", want: Want{Notify: []string{"x@y.z"}, Mail: Mail{URL: "smtp://m"}},
 			steps: "install:a key:a install:b key:b list:a start:a list:b start:b ping:a mail:a recipient:a", says: "neither of two",
@@ -158,10 +128,10 @@ func TestMake(t *testing.T) {
 			rule: "or not stored", before: "a b c", change: func(w *world) { empty("a")(w); unstored(w) },
 			line: "a b c", want: Want{Mail: login}, steps: "install:a key:a list:a start:a", says: "(too old)",
 		},
-		{rule: "unknown copies are only noted", before: "a b c", line: "a b c", want: upgrade, steps: "upgrade:a upgrade:b upgrade:c", says: "only counts the nodes"},
+		{rule: "unknown copies are only noted", before: "a b c", line: "a b c", want: upgrade("2"), steps: "upgrade:a upgrade:b upgrade:c", says: "only counts the nodes"},
 		{
 			rule: "a node that is down may have one of too few copies", before: "a b c d e", change: func(w *world) { stop("e")(w); w.copies = &Copies{Have: 2, Want: 3} },
-			line: "a b c d", want: upgrade, steps: "upgrade:a! upgrade:b! upgrade:c! upgrade:d! weakened",
+			line: "a b c d", want: upgrade("2"), steps: "upgrade:a! upgrade:b! upgrade:c! upgrade:d! weakened",
 		},
 		{
 			rule: "for a prober, the nodes restart one by one", before: "a b c", line: "a b c +p",
@@ -170,16 +140,16 @@ func TestMake(t *testing.T) {
 		{rule: "a prober is removed without ssh", before: "a b c +p", line: "a b c", want: Want{Remove: []string{"p"}}, steps: "revoke:a forget:a"},
 		{rule: "a node is no prober", before: "a b c", line: "a b +c", refusal: "is or was a node"},
 		{rule: "another version is only noted", before: "a b c", line: "a b c", want: Want{Programs: debs("2")}, says: "--upgrade changes that"},
-		{rule: "the node with the files is upgraded first", before: "a b c", line: "c b a", want: upgrade, steps: "upgrade:a upgrade:c upgrade:b"},
-		{rule: "two nodes lose their majority in an upgrade", before: "a b", line: "a b", want: upgrade, steps: "upgrade:a! upgrade:b!"},
-		{rule: "so do three if one is down", before: "a b c", change: stop("c"), line: "a b", want: upgrade, steps: "upgrade:a! upgrade:b! weakened"},
+		{rule: "the node with the files is upgraded first", before: "a b c", line: "c b a", want: upgrade("2"), steps: "upgrade:a upgrade:c upgrade:b"},
+		{rule: "two nodes lose their majority in an upgrade", before: "a b", line: "a b", want: upgrade("2"), steps: "upgrade:a! upgrade:b!"},
+		{rule: "so do three if one is down", before: "a b c", change: stop("c"), line: "a b", want: upgrade("2"), steps: "upgrade:a! upgrade:b! weakened"},
 		{
-			rule: "a stopped node gets the program, and starts first", before: "a b c", change: stop("c"), line: "a b c", want: upgrade,
+			rule: "a stopped node gets the program, and starts first", before: "a b c", change: stop("c"), line: "a b c", want: upgrade("2"),
 			steps: "install:c start:c upgrade:a upgrade:b",
 		},
 		{
 			rule: "an installed program that doesn't run yet is restarted", before: "a b c", change: func(w *world) { w.at("b").Stale = true }, line: "a b c",
-			want: Want{Programs: debs("1"), Upgrade: true}, steps: "restart:b",
+			want: upgrade("1"), steps: "restart:b",
 		},
 		{rule: "a package isn't overwritten", before: "a", line: "a", want: Want{Programs: []Program{{Arch: "amd64"}}, Upgrade: true}, refusal: "from a package"},
 		{rule: "a stored password stays", before: "a", line: "a", want: Want{Mail: login}, change: func(w *world) { w.at("a").Mail = &Mail{URL: login.URL, Password: true} }},
@@ -248,32 +218,7 @@ func TestMake(t *testing.T) {
 			want: Want{Mail: login}, says: "cluster.yaml is in the source git",
 		},
 		{rule: "a machine twice", line: "a a", refusal: "both have the address"},
-	} {
-		t.Run(c.rule, func(t *testing.T) {
-			w := running(strings.Fields(c.before)...)
-			if c.change != nil {
-				c.change(w)
-			}
-			if c.want.Programs == nil {
-				c.want.Programs = debs("1")
-			}
-			c.want.Nearest = confdir.Nearest
-			p, err := Make(w.look(c.line), c.want)
-			if r, _ := errors.AsType[Refusal](err); err != nil || c.refusal != "" {
-				if c.refusal == "" || !strings.Contains(r.Why+"; "+r.Remedy, c.refusal) || r.Remedy == "" {
-					t.Fatalf("got the refusal %v, want %q and a remedy", err, c.refusal)
-				}
-				return
-			}
-			says := strings.Join(slices.Concat(p.Notes, p.Warnings, p.Todo), "\n")
-			for _, s := range p.Steps {
-				says += "\n" + s.String()
-			}
-			if brief(p) != c.steps || !strings.Contains(says, c.says) {
-				t.Errorf("got  %s\nwant %s\nand %q in\n%s", brief(p), c.steps, c.says, says)
-			}
-		})
-	}
+	})
 }
 
 func TestCopiesComplete(t *testing.T) {
@@ -302,16 +247,6 @@ func TestOtherAddress(t *testing.T) {
 	machines := running("a", "b", "c").look("a b c")
 	machines[0].Address = "10.0.0.1:2929"
 	if p, err := Make(machines, Want{}); err != nil || len(p.Steps) > 0 || p.Nodes[0].Listed != address("a") {
-		t.Errorf("%+v, %v", p, err)
-	}
-}
-
-// The password of one server is never used for another.
-func TestPasswordIsForOneServer(t *testing.T) {
-	t.Parallel()
-	w := running("a")
-	w.at("a").Mail = &Mail{URL: "smtp://ann@old.test", Password: true}
-	if p, err := Make(w.look("a"), Want{Mail: Mail{URL: "smtp://ann@new.test", Login: true}}); err != nil || !p.NeedsPassword {
 		t.Errorf("%+v, %v", p, err)
 	}
 }
@@ -393,28 +328,4 @@ func TestInterruptions(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestNetwork(t *testing.T) {
-	t.Parallel()
-	p, _ := Make(running("a", "b").look("a b c"), Want{Programs: debs("1")})
-	paths := p.Paths() // ab ac ba bc ca cb
-	for i := range paths {
-		paths[i].Answer, paths[i].IP, paths[i].RoundTrip = Open, "ip-"+paths[i].To.Name, time.Duration(i+1)*120*time.Millisecond
-	}
-	paths[1].Answer, paths[3].Answer, paths[4].Answer = Refused, Silent, Refused
-	before := Blocked(paths, false)
-	if len(before) != 2 || !strings.Contains(before[0], "on c: ufw allow proto tcp from ip-b to any port 2929") || !strings.HasPrefix(before[1], "c can't reach a") {
-		t.Errorf("only a node that runs must accept: %q", before)
-	}
-	if after := Blocked(paths, true); len(after) != 3 {
-		t.Errorf("in the end all must accept: %q", after)
-	}
-	if longest, slow := Slow(paths); longest != 480*time.Millisecond || len(slow) != 1 {
-		t.Errorf("the shorter direction counts: %s, %q", longest, slow)
-	}
-	skewed := Skewed([]Clock{{"a", 0, time.Second}, {"slow line", -time.Minute, time.Minute}, {"b", 9 * time.Second, 10 * time.Second}})
-	if len(skewed) != 1 || !strings.HasPrefix(skewed[0], "the clock of b is 8s ahead of a") {
-		t.Errorf("only a certain difference counts: %q", skewed)
-	}
 }

@@ -47,6 +47,44 @@ func TestRestore(t *testing.T) {
 			rule: "so do files that aren't stored", line: "a", steps: "install:a key:a agree:a files:a data:a start:a", says: "b doesn't come back",
 			change: func(_ *world, b *Backup) { b.Files["b"], b.Sources[1].NoFiles, b.Sources[1].Checks = nil, "too old", 1 },
 		},
+		{
+			rule: "or if the node had only recipients", line: "a", steps: "install:a key:a agree:a files:a data:a start:a", says: "b doesn't come back",
+			change: func(_ *world, b *Backup) {
+				b.Files["b"], b.Sources[1].NoFiles, b.Sources[1].Recipients = nil, "too old", 1
+			},
+		},
+		{
+			rule: "a node that had nothing to store is forgotten", line: "a", steps: "install:a key:a agree:a files:a data:a start:a forget:a",
+			change: func(_ *world, b *Backup) { b.Files["b"], b.Sources[1].NoFiles = nil, "too old" },
+		},
+		{
+			rule: "so is one whose checks are stored", line: "a", steps: "install:a key:a agree:a files:a files:a data:a start:a forget:a",
+			change: func(_ *world, b *Backup) { b.Sources[1].Checks = 1 },
+		},
+		{
+			rule: "but not if its files have left their new node since the restore", line: "a", steps: "start:a", says: "b doesn't come back",
+			change: func(w *world, b *Backup) {
+				_, _ = w.carryOut("a", Want{Programs: debs("1"), Backup: b}, 6) // up to data:a
+				w.at("a").Files = []string{BeatSecretFile}
+			},
+		},
+		{
+			rule: "nor if it runs again, and isn't named", line: "a", says: "also lists b.test",
+			change: restore,
+		},
+		{
+			rule: "a host name from the backup wins over the address", line: "a b",
+			change: func(w *world, _ *Backup) { w.at("a").Hostname, w.at("b").Hostname = "b", "x" },
+			steps:  "install:b key:b files:b install:x key:x files:x data:b list:b start:b list:x start:x forget:b",
+		},
+		{
+			rule: "so does the name that people have set", line: "a b", change: func(w *world, _ *Backup) { w.at("b").Env[NodeVar] = "x" },
+			steps: "install:a key:a files:a install:x key:x files:x data:a list:a start:a list:x start:x forget:a",
+		},
+		{
+			rule: "an address that the backup doesn't know names nobody", line: "a x", change: func(w *world, _ *Backup) { w.at("x").Hostname = "y" },
+			steps: "install:a key:a files:a install:y key:y files:y data:a list:a start:a list:y start:y forget:a",
+		},
 		{rule: "a backup of one machine is applied again on two", line: "a b", change: func(_ *world, b *Backup) { b.Sources[2].Agree = 1 }, steps: whole, says: "one site is enough"},
 		{rule: "one without the secret of jobs gets it", line: "a b", change: func(_ *world, b *Backup) { b.Sources[0].BeatSecret = new(false) }, steps: whole + " ping:a"},
 		{

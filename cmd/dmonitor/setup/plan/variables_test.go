@@ -99,3 +99,47 @@ func TestInheritFromOneNode(t *testing.T) {
 		t.Errorf("b runs with %q", got)
 	}
 }
+
+func TestWhoInherits(t *testing.T) {
+	t.Parallel()
+	zone := func(names ...string) func(*world) { return setEnv("TZ", "UTC", names...) }
+	const copies = "copy TZ from a"
+	wantPlans(t, []scene{
+		{
+			rule: "not a node that has worked before", before: "a b c", change: all(zone("a", "b"), stop("c")), line: "a b c",
+			steps: "start:c", says: "c lacks TZ",
+		},
+		{rule: "a new node, from a single one that is stopped", before: "a", change: all(zone("a"), stop("a")), line: "a b", steps: anySteps, says: copies},
+		{
+			rule: "not from one that has never started", line: "a b", steps: anySteps, not: copies,
+			change: all(zone("a"), func(w *world) { w.at("a").write("hosts.d/www/ping") }),
+		},
+		{
+			rule: "a package that has started by itself is still new", before: "a", line: "a b", steps: anySteps, says: copies,
+			change: all(zone("a"), func(w *world) { w.at("b").Version, w.at("b").Active = "1", true }),
+		},
+		{
+			rule: "people's line for one site goes to a new node at that site", before: "a", line: "a b", steps: anySteps, says: "copy DMONITOR_AGREE from a",
+			change: all(setEnv(siteVar, "a", "b"), func(w *world) { byPeople(w, "a") }),
+		},
+		{
+			rule: "another value goes to every site", before: "a", line: "a b", steps: anySteps, says: "copy DMONITOR_AGREE from a",
+			change: all(setEnv(AgreeVar, "2", "a"), func(w *world) { w.at("a").MarkedAgree, w.at("a").OwnAgree = false, "2" }),
+		},
+	})
+}
+
+func TestWhichVariablesANodeLacks(t *testing.T) {
+	t.Parallel()
+	ownAgree := func(value string) func(*world) {
+		return all(setEnv(AgreeVar, value, "b"), func(w *world) { w.at("b").MarkedAgree, w.at("b").OwnAgree = false, value })
+	}
+	inRack := setEnv(siteVar, "rack", "a", "b", "c")
+	wantPlans(t, []scene{
+		{rule: "not another node's name", before: "a b c", change: setEnv(NodeVar, "b", "b"), line: "a b c", not: "lacks"},
+		{rule: "not what setup sets", before: "a b c", change: setEnv(ClientVar, ":4222", "b"), line: "a b c +p", steps: anySteps, not: "lacks"},
+		{rule: "people's agree", before: "a b c", change: ownAgree("2"), line: "a b c", says: "a lacks DMONITOR_AGREE"},
+		{rule: "their agree of 1 only at one site", before: "a b c", change: all(ownAgree("1"), inRack), line: "a b c", says: "a lacks DMONITOR_AGREE"},
+		{rule: "any other variable, whatever its value is", before: "a b c", change: setEnv("DEBUG", "1", "b"), line: "a b c", says: "a lacks DEBUG"},
+	})
+}
