@@ -41,7 +41,7 @@ func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share,
 		return 0, nil, err
 	}
 	excess, full := h.Excess(shares, now)
-	if err := NewShifts(b).keepPruned(ctx, woken, excess, prunedBytes); err != nil {
+	if err := NewShifts(b).keepPruned(ctx, woken, excess, prunedKind.share.bytes); err != nil {
 		return 0, full, err
 	}
 	for _, m := range excess { // One by one: the end of an outage must not go before its beginning.

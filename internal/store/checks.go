@@ -45,6 +45,10 @@ func (c *Check) Exists() bool { return c.Revision != "" && !c.Deleted }
 // allChecks matches the subjects of all records. Their names have dots.
 var allChecks = checkKind.subject(">")
 
+// RoomForChecks returns how many bytes the definitions and texts of all stored checks may have. That is little, because every node has them in
+// memory, and their stream also has the notifications that wait.
+func RoomForChecks() int { return checkKind.share.bytes }
+
 // Checks has one record for each check. It is never behind, so even reading needs a majority. Case doesn't count in the name of a host.
 type Checks struct {
 	raw   bus.Raw

@@ -16,13 +16,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// The share of diagnoses in their stream. It refuses writes when it is full, and has the notifications that wait. The server needs memory for
-// each record.
-const (
-	maxDiagnoses   = 12_000
-	diagnosesBytes = 32 << 20
-)
-
 // diagnosesAtOnce is how many records Refresh reads at the same time.
 const diagnosesAtOnce = 16
 
@@ -137,7 +130,7 @@ func (s Diagnoses) Put(ctx context.Context, d cause.Diagnosis, last uint64, keep
 
 // Prune deletes the oldest diagnoses that exceed their share of the stream. Those of open outages go last.
 func (s Diagnoses) Prune(ctx context.Context) error {
-	return s.prune(ctx, maxDiagnoses, diagnosesBytes)
+	return s.prune(ctx, diagnosisKind.share.records, diagnosisKind.share.bytes)
 }
 
 func (s Diagnoses) prune(ctx context.Context, records, bytes int) error {

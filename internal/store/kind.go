@@ -18,6 +18,24 @@ type kind[T any] struct {
 	encoding   encoding[T]
 	life       func(T) time.Duration // how long the stream keeps a record after it was written; 0: until it is replaced or deleted
 	unreadable meaning
+	share      share
+}
+
+// row is the part of a kind that doesn't depend on what its records hold.
+type row struct {
+	name  events.RecordKind
+	share share
+}
+
+func (k kind[T]) row() row { return row{k.name, k.share} }
+
+// share is how much of the stream the records of a kind take. The stream refuses every write when it is full, also of a notification that has
+// to wait. It knows nothing of shares, so those who write a kind must keep to its share.
+type share struct {
+	bytes   int    // of data, at most; subjects and headers come on top, and so does what was written since the last pruning
+	records int    // at most, because the server needs memory for each; 0: the number has no limit of its own
+	by      string // what enforces these figures
+	grows   string // what the kind has beyond them, with no limit in bytes; empty: nothing
 }
 
 // meaning is what a reader makes of a record that is damaged, or that only a newer version can read.

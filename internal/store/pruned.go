@@ -21,7 +21,6 @@ import (
 
 const (
 	prunedFor    = 90 * 24 * time.Hour // as long as the log would have had the deliveries
-	prunedBytes  = 16 << 20            // of all records, so that a flood of alerts can't fill their stream
 	prunedAtOnce = 500                 // deliveries in one record
 
 	codeNotStored jetstream.ErrorCode = 10077 // how a full stream refuses a message

@@ -37,10 +37,10 @@ func TestPrunedHasItsLimits(t *testing.T) {
 		want             []string
 	}{
 		{"who is in no rota needs no record", "n0", "bob@example.com", now, 0, nil},
-		{"a step of a person does", "n1", "ann@example.com", now, prunedBytes, []string{"n1"}},
+		{"a step of a person does", "n1", "ann@example.com", now, prunedKind.share.bytes, []string{"n1"}},
 		{"what is stored needs no more room", "n1", "ann@example.com", now, 0, []string{"n1"}},
 		{"without room the month is named", "n2", "ann@example.com", now, 0, []string{"n1", events.MonthOf(now)}},
-		{"old records are deleted", "n3", "ann@example.com", now.Add(2 * prunedFor), prunedBytes, []string{"n3"}},
+		{"old records are deleted", "n3", "ann@example.com", now.Add(2 * prunedFor), prunedKind.share.bytes, []string{"n3"}},
 	} {
 		if got := keep(step.notice, step.to, step.stored, step.room); !slices.Equal(got, step.want) {
 			t.Errorf("%s: got %v, want %v", step.name, got, step.want)

@@ -17,7 +17,7 @@ import (
 var allHistories = historyKind.subject(">")
 
 // ErrFull means that a version isn't stored, because the files of all sources take too much room.
-var ErrFull = fmt.Errorf("the stored files of all sources would take more than %d MiB", allBytes>>20)
+var ErrFull = fmt.Errorf("the stored files of all sources would take more than %d MiB", pieceKind.share.bytes>>20)
 
 // Versions has the files of each source, with their earlier versions. A version is first stored as pieces, and counts when its history
 // refers to them. Each source has one writer at a time: its node, or whoever applies a folder.
@@ -110,9 +110,9 @@ func (s Versions) Add(ctx context.Context, h History, d Draft, ring *key.Ring) (
 	needed, taken := piecesOf(others...)
 	next := h.withKey(KeyID(ring))
 	next.Versions = append(slices.Clone(h.Versions), v)
-	next = next.pruned(v.Time, min(sourceBytes, allBytes-taken))
+	next = next.pruned(v.Time, min(sourceBytes, pieceKind.share.bytes-taken))
 	own, bytes := piecesOf(next)
-	if taken+bytes > allBytes {
+	if taken+bytes > pieceKind.share.bytes {
 		return fail(ErrFull)
 	}
 	if err := s.putPieces(ctx, fresh); err != nil {

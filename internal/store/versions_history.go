@@ -10,12 +10,11 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Limits of the stored files. They share a log with the notifications that wait, and must leave those room.
+// Limits of the stored files. All sources together have the share of pieceKind.
 const (
 	keepVersions = 90 * 24 * time.Hour // from when a newer one replaced it
 	maxVersions  = 500                 // of one source
 	sourceBytes  = 32 << 20            // of one source; its newest two versions stay even beyond that
-	allBytes     = 256 << 20           // of all sources
 	mostChanges  = 10                  // names of files in a version
 )
 

@@ -154,7 +154,7 @@ func (s Versions) Tidy(ctx context.Context, now time.Time) error {
 	}
 	all, err := s.All(ctx)
 	for i := 0; err == nil && i < len(all); i++ {
-		if next := all[i].pruned(now, allBytes); len(next.Versions) < len(all[i].Versions) {
+		if next := all[i].pruned(now, pieceKind.share.bytes); len(next.Versions) < len(all[i].Versions) {
 			all[i], err = s.Put(ctx, next)
 		}
 	}

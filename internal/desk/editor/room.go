@@ -8,14 +8,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// The room for stored checks, in bytes of their records.
-const (
-	// hostRoom is far below events.MaxMessage. The checks of a host are published in one message, and if that failed, no change of any
-	// stored check would come into force.
-	hostRoom = 1 << 20
-	// allRoom is small, because every node has the checks in memory, and their stream also has the notifications that wait.
-	allRoom = 32 << 20
-)
+// hostRoom is how many bytes the records of one host's checks may have. That is far below events.MaxMessage. The checks of a host are published
+// in one message, and if that failed, no change of any stored check would come into force.
+const hostRoom = 1 << 20
 
 // room refuses a check for which there is no room beside the others.
 func room(all []store.Check, c store.Check) error {
@@ -35,8 +30,8 @@ func room(all []store.Check, c store.Check) error {
 	switch {
 	case ofHost > hostRoom:
 		return refuse(http.StatusUnprocessableEntity, "the stored checks of %s would take more than %d MiB; %s", name.Host, hostRoom>>20, remedy)
-	case total > allRoom:
-		return refuse(http.StatusUnprocessableEntity, "the stored checks would take more than %d MiB; %s", allRoom>>20, remedy)
+	case total > store.RoomForChecks():
+		return refuse(http.StatusUnprocessableEntity, "the stored checks would take more than %d MiB; %s", store.RoomForChecks()>>20, remedy)
 	}
 	return nil
 }

@@ -1,0 +1,244 @@
+package store
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// mention is a place where the source names a kind of record.
+type mention struct {
+	file string
+	expr string // a literal, or the name of a constant
+}
+
+// mentions finds all ways to name a kind of record in the source.
+type mentions struct {
+	all       []mention
+	constants map[string]string // the expression of each constant of the type RecordKind, by its name
+	file      string
+}
+
+// bare returns an expression without its package.
+func bare(e ast.Expr) string {
+	if s, ok := e.(*ast.SelectorExpr); ok {
+		return s.Sel.Name
+	}
+	return types.ExprString(e)
+}
+
+var spelledOut = regexp.MustCompile(regexp.QuoteMeta(events.SubjectRecords) + `(\w+)`)
+
+func (m *mentions) add(expr string) { m.all = append(m.all, mention{m.file, expr}) }
+
+func (m *mentions) visit(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.ValueSpec: // const x RecordKind = "x"
+		for i, value := range n.Values {
+			if n.Type != nil && bare(n.Type) == "RecordKind" {
+				m.constants[n.Names[i].Name] = bare(value)
+				m.add(bare(value))
+			}
+		}
+	case *ast.CallExpr: // RecordSubject(x, name), RecordKind(x)
+		if called := bare(n.Fun); called == "RecordSubject" || called == "RecordKind" {
+			m.add(bare(n.Args[0]))
+		}
+	case *ast.BinaryExpr: // SubjectRecords + "x.", SubjectRecords + string(x)
+		if conversion, ok := n.Y.(*ast.CallExpr); ok && bare(n.X) == "SubjectRecords" {
+			m.add(bare(conversion.Args[0]))
+		} else if bare(n.X) == "SubjectRecords" {
+			m.add(bare(n.Y))
+		}
+	case *ast.BasicLit: // "dmonitor.records.x.name"
+		if found := spelledOut.FindStringSubmatch(n.Value); found != nil {
+			m.add(strconv.Quote(found[1]))
+		}
+	case *ast.CompositeLit: // kind[T]{name: x, ...}
+		if n.Type != nil && strings.HasPrefix(bare(n.Type), "kind[") {
+			m.add(bare(n.Elts[0].(*ast.KeyValueExpr).Value))
+		}
+	}
+	return true
+}
+
+// findMentions reads the product's source, without the tests.
+func findMentions(t *testing.T) *mentions {
+	t.Helper()
+	tree, m := os.DirFS("../.."), &mentions{constants: map[string]string{}}
+	relevant := regexp.MustCompile(`RecordKind|RecordSubject|SubjectRecords|dmonitor\.records|kind\[`)
+	read := func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+			return err
+		}
+		src, err := fs.ReadFile(tree, path)
+		if err != nil || !relevant.Match(src) {
+			return err
+		}
+		f, err := parser.ParseFile(token.NewFileSet(), path, src, parser.SkipObjectResolution)
+		if err == nil {
+			m.file = path
+			ast.Inspect(f, m.visit)
+		}
+		return err
+	}
+	for _, dir := range []string{"cmd", "internal", "pkg", "services"} {
+		if err := fs.WalkDir(tree, dir, read); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return m
+}
+
+func TestEveryKindOfRecordHasOneRow(t *testing.T) {
+	t.Parallel()
+	anyKind := []mention{{"pkg/events/subject.go", "k"}, {"pkg/events/subject.go", `">"`}, {"internal/store/record.go", "name"}}
+	source, inUse := findMentions(t), map[events.RecordKind]bool{}
+	for _, m := range source.all {
+		if slices.Contains(anyKind, m) {
+			continue
+		}
+		expr := m.expr
+		if value, ok := source.constants[expr]; ok {
+			expr = value
+		}
+		name := events.RecordKind(strings.Trim(expr, `".`))
+		inUse[name] = true
+		if !slices.ContainsFunc(kinds, func(r row) bool { return r.name == name }) {
+			t.Errorf("%s: the kind of record %s is not in the list kinds in internal/store/kinds.go", m.file, expr)
+		}
+	}
+	for _, r := range kinds {
+		if !inUse[r.name] {
+			t.Errorf("the kind %s has two rows, or nothing uses it", r.name)
+		}
+		delete(inUse, r.name)
+	}
+}
+
+// These kinds can take the room of the waiting notifications. The list may only become shorter.
+func TestNoFurtherKindGrowsWithoutALimit(t *testing.T) {
+	t.Parallel()
+	known := []events.RecordKind{
+		"alert", "bundle", "calls", "certificate", "departure", "digest", "feed", "finding", "format", "heard", "maintenance", "month", "page",
+		"replies", "restored", "served", "shifts", "source", "spent", "update", "waiting",
+	}
+	for _, r := range kinds {
+		grows, limited := r.share.grows != "", r.share.bytes > 0
+		switch {
+		case grows != slices.Contains(known, r.name):
+			t.Errorf("%s: grows is %q; give a new kind a limit, and take a kind that has got one off this list", r.name, r.share.grows)
+		case !grows && !limited:
+			t.Errorf("%s has no share", r.name)
+		case limited != (r.share.by != ""):
+			t.Errorf("%s: say what enforces the share", r.name)
+		}
+	}
+}
+
+func streamConfig(t *testing.T, b *bus.Bus, stream string) jetstream.StreamConfig {
+	t.Helper()
+	s, err := b.JetStream().Stream(t.Context(), stream)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s.CachedInfo().Config
+}
+
+// waitingNotice returns the record of a notification that a mail server has put off.
+func waitingNotice(recipient string) events.Waiting {
+	id := events.OutageID(sampleCheck, "round")
+	o := events.Outage{
+		ID: events.EventID(id, events.Opened), Outage: id, Event: events.Opened, Check: sampleCheck, Time: sampleTime, Opened: sampleTime,
+		Agree: 1, Able: 1, Round: "round", Reason: "one of one", By: "fra",
+		Votes: []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: "FAIL refused", Time: sampleTime}},
+	}
+	n := events.Notice{ID: events.NoticeID(id, o.Event, recipient), Recipient: recipient, Created: sampleTime, Outage: o}
+	n.Waited = &events.Waited{Round: 1, Attempts: 1, Since: sampleTime, Failure: "450 later"}
+	return events.Waiting{Notice: n, For: events.ForRecipient, Due: sampleTime.Add(time.Minute), Tried: sampleTime, By: "fra"}
+}
+
+// While every kind keeps to its share, the notifications that wait have as many bytes as their queue.
+func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
+	t.Parallel()
+	ctx, b := t.Context(), bustest.New(t, 1).Bus(0)
+	records, wanted := streamConfig(t, b, events.StreamRecords), streamConfig(t, b, events.StreamNotices).MaxBytes
+	if records.MaxMsgs > 0 {
+		t.Errorf("the stream takes only %d messages, but the shares are in bytes", records.MaxMsgs)
+	}
+	left := records.MaxBytes
+	for _, r := range kinds {
+		left -= int64(r.share.bytes)
+	}
+	t.Logf("the shares leave %d of %d MiB", left>>20, records.MaxBytes>>20)
+	if left < wanted {
+		t.Fatalf("the shares leave %d MiB, want %d", left>>20, wanted>>20)
+	}
+
+	const scale = 2048 // The same on a real bus, with a stream that is so many times smaller.
+	records.MaxBytes /= scale
+	if _, err := b.JetStream().UpdateStream(ctx, records); err != nil {
+		t.Fatal(err)
+	}
+	raw := bus.RawOf(b)
+	for _, r := range kinds {
+		if err := raw.Store(ctx, events.RecordSubject(r.name, "all"), make([]byte, r.share.bytes/scale)); err != nil {
+			t.Fatalf("fill the share of %s: %v", r.name, err)
+		}
+	}
+	others, _, err := raw.Size(ctx, events.StreamRecords)
+	for i := 0; err == nil; i++ {
+		_, err = bus.ReplaceWaiting(ctx, b, waitingNotice(fmt.Sprintf("r%d@example.com", i)), 0)
+	}
+	if !isFull(err) {
+		t.Fatal(err)
+	}
+	if all, _, err := raw.Size(ctx, events.StreamRecords); err != nil || int64(all-others) < wanted/scale {
+		t.Errorf("the stream took %d bytes of notifications, want %d: %v", all-others, wanted/scale, err)
+	}
+}
+
+// The shares of alerts count on these sizes.
+func TestAnOpenAlertWithTheLongestTextFitsItsShare(t *testing.T) {
+	t.Parallel()
+	text := events.Alert{Title: strings.Repeat("t", events.MaxAlertTitle), Description: strings.Repeat("d", events.MaxAlertDescription)}
+	for i := range events.MaxAlertLabels {
+		text.Labels = append(text.Labels, events.AlertLabel{Name: fmt.Sprint("label", i), Value: strings.Repeat("v", 155)})
+	}
+	text = alert.Report{Alert: text}.Tidied().Alert
+	if len(text.Labels) == events.MaxAlertLabels {
+		t.Fatal("the text is not beyond the limit")
+	}
+	check := events.Check{Host: "www.example.com", Test: "disk" + events.AlertMark + sampleAlert}
+	fired := alert.Mark{Action: alert.Fire, At: sampleTime, Node: "fra", Said: sampleTime, Check: check}
+	record, err := alertKind.encoding.encode(alert.Record{
+		ID: sampleAlert, Sender: "grafana", Marks: []alert.Mark{fired, fired}, Alert: &text, Check: check, Worded: sampleTime, Latest: sampleTime,
+	})
+	if err != nil || len(record) > openAlertBytes {
+		t.Errorf("the record has %d bytes, want at most %d: %v", len(record), openAlertBytes, err)
+	}
+	finding, err := events.Encode(&events.Finding{
+		Kind: events.FindingWarning, Check: check, Since: sampleTime, Noted: sampleTime, Output: text.Title, By: "fra", ReportedBy: "grafana", Alert: &text,
+		Votes: []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Up, Status: events.Warning, Output: text.Title, Time: sampleTime}},
+	})
+	if err != nil || len(finding) > openAlertBytes {
+		t.Errorf("the finding has %d bytes, want at most %d: %v", len(finding), openAlertBytes, err)
+	}
+}
