@@ -37,29 +37,57 @@ func Opened(o *events.Outage) Diagnosis {
 // evidence against it.
 func (d Diagnosis) Revise(found Finding, traces []events.Trace, now time.Time) (next Diagnosis, changed bool) {
 	next = d
-	if found.Symptom != "" && found.Symptom != d.Symptom && (!found.Partial || d.Where == nil) {
-		next.Where, next.Symptom, next.Since = found.Where, found.Symptom, found.Since
+	knownSymptom := found.Symptom != ""
+	sameFault := knownSymptom && found.Symptom == d.Symptom
+	otherFault := knownSymptom && found.Symptom != d.Symptom
+	// While votes are missing, a new symptom may be that of one node only. That is too little to give up a conclusion.
+	mayReplace := !found.Partial || d.Where == nil
+	if otherFault && mayReplace {
+		next.Where = found.Where
+		next.Symptom = found.Symptom
+		next.Since = found.Since
 	}
+
 	for _, t := range traces {
 		next.Traces = AddTrace(next.Traces, t, found.Since)
 	}
-	// The paths of an earlier fault would contradict the sentence.
-	if earlier := func(t events.Trace) bool { return t.Time.Before(next.Since) }; slices.ContainsFunc(next.Traces, earlier) {
-		next.Traces = append([]events.Trace(nil), slices.DeleteFunc(slices.Clone(next.Traces), earlier)...)
+	next.Traces = tracesSince(next.Traces, next.Since) // The paths of an earlier fault would contradict the sentence.
+	pathChanged := !slices.EqualFunc(d.Traces, next.Traces, samePath)
+
+	if sameFault {
+		next.Where = reconsidered(d.Where, found, pathChanged)
 	}
-	moved := !slices.EqualFunc(d.Traces, next.Traces, samePath)
-	switch {
-	case found.Symptom == "" || found.Symptom != d.Symptom:
-	case found.Where != nil:
-		next.Where = better(d.Where, found)
-	case d.Where == nil || found.Partial || found.Mending:
-	case slices.Contains(found.Refuted, d.Where.Kind), moved && slices.Contains(traceBound, d.Where.Kind):
-		next.Where = nil
-	}
-	if changed = moved || gist(d.Where) != gist(next.Where); changed {
+	changed = pathChanged || gist(d.Where) != gist(next.Where)
+	if changed {
 		next.Time = moment.Later(d.Time, now)
 	}
 	return next, changed
+}
+
+// tracesSince returns the traces from a moment on, and leaves the given list as it is. If it drops all of them, it returns nil.
+func tracesSince(all []events.Trace, since time.Time) []events.Trace {
+	earlier := func(t events.Trace) bool { return t.Time.Before(since) }
+	if !slices.ContainsFunc(all, earlier) {
+		return all
+	}
+	return append([]events.Trace(nil), slices.DeleteFunc(slices.Clone(all), earlier)...)
+}
+
+// reconsidered returns the conclusion after a finding with the same symptom; nil if there is none.
+func reconsidered(old *events.Where, found Finding, pathChanged bool) *events.Where {
+	if found.Where != nil {
+		return better(old, found)
+	}
+	// If votes are missing or the host is coming back, the finding says too little about the fault to speak against a conclusion.
+	if old == nil || found.Partial || found.Mending {
+		return old
+	}
+	refuted := slices.Contains(found.Refuted, old.Kind)
+	lostItsTrace := pathChanged && slices.Contains(traceBound, old.Kind)
+	if refuted || lostItsTrace {
+		return nil
+	}
+	return old
 }
 
 // traceBound are the kinds that may rest on a trace as it was. The traces to a host that is off end silent and "unreachable" in turns.

@@ -241,39 +241,6 @@ func tracesEndEarly(f *facts) string {
 	return ends(early, tracers(early)) + "."
 }
 
-func nothingAnswers(f *facts) string {
-	untraced := slices.ContainsFunc(f.pending, func(node string) bool {
-		return !slices.ContainsFunc(f.paths, func(p path) bool { return p.Node == node })
-	})
-	if !f.nowhere() || !f.unreached() || f.contradicted() || untraced || len(f.signsThat(func(s sign) bool { return s.answered })) > 0 {
-		return ""
-	}
-	// A node can't tell a host that has left its own network from the failure of its own interface, but two nodes can.
-	missed := f.pathsThat(func(p path) bool {
-		return p.reach == atLast && p.End == events.TraceUnreachable && (p.last.IsValid() || len(f.failing) > 1)
-	})
-	refusals := f.pathsThat(func(p path) bool {
-		return p.End != events.TraceSilent && (p.reach != atLast || p.End == events.TraceProhibited) || len(revisited(p.Hops, 2)) > 0
-	})
-	silent := f.signsThat(func(s sign) bool { return s.door != f.door() })
-	switch {
-	case len(refusals) > 0:
-		return ""
-	case len(missed) > 0:
-	case f.anyPath(short), f.fault() != events.FaultTimeout && !f.anyPath(atLast): // Any router can say "unreachable".
-		return ""
-	case len(silent) == 0: // It may be a filter for this port.
-		return ""
-	case f.pathUnseen():
-		return ""
-	}
-	pinged := len(f.pathsThat(func(p path) bool { return p.Echo == events.EchoSilent })) > 0
-	if pinged || f.door() == ping || slices.ContainsFunc(silent, func(s sign) bool { return s.door == ping }) {
-		return "Nothing on this host answers, not even ping."
-	}
-	return "Nothing on this host answers."
-}
-
 func portRefused(f *facts) string {
 	// If the rest of the host has fallen silent, the refusal may come from a firewall in front of a host that is off.
 	if !f.nowhere() || !f.refused() || len(f.signsThat(sign.silent)) > 0 && len(f.answering()) == 0 {

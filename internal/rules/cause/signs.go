@@ -50,36 +50,71 @@ func (r Result) answered() bool {
 	return p.Failed == "" && p.Connect > 0 || p.Failed == events.PhaseTLS || p.Failed == events.PhaseAnswer || p.Fault == events.FaultRefused
 }
 
+// fellSilent reports whether a run got no answer from the address with which its check last worked on that node.
+func (r Result) fellSilent() bool {
+	if r.Vote != events.Down || !r.Probe.Unreached() {
+		return false
+	}
+	waitedForHost := !r.Probe.Elsewhere && !hurried(r.NodeVote)
+	answeredBefore := r.Worked.IsValid() && r.Worked == r.Probe.Address
+	return waitedForHost && answeredBefore
+}
+
 // findSigns returns the newest sign of each node, address and door since the failure began, and the newest late one.
-func (f *facts) findSigns() (signs []sign) {
-	lastWord := map[netip.Addr]time.Time{} // of the doors that have fallen silent
-	for _, r := range f.Results {
-		silent := r.Vote == events.Down && r.Probe.Unreached() && !r.Probe.Elsewhere && !hurried(r.NodeVote) && r.Worked.IsValid() &&
-			r.Worked == r.Probe.Address
-		switch {
-		case r.Test == f.Test, r.answered() && started(r.NodeVote).Before(f.Since):
-		case r.answered():
-			signs = append(signs, sign{
-				node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: r.Time, answered: true,
-				weak: r.Probe.Fault == events.FaultRefused,
-			})
-		case silent:
-			lastWord[r.Worked] = moment.Later(lastWord[r.Worked], r.WorkedAt)
-			signs = append(signs, sign{node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: lastTried(r.NodeVote)})
-		}
-	}
-	for _, t := range f.Traces {
-		if t.Echo == events.EchoAnswered || t.Echo == events.EchoSilent && t.Usual != nil && t.Usual.Echo == events.EchoAnswered {
-			signs = append(signs, sign{node: t.Node, address: t.Address, door: ping, at: t.Time, answered: t.Echo == events.EchoAnswered})
-		}
-	}
+func (f *facts) findSigns() []sign {
+	signs := append(f.signsOfOtherChecks(), f.signsOfPings()...)
 	signs = slices.DeleteFunc(signs, func(s sign) bool { return s.at.Before(f.Since) })
+	silentAfter := f.lastSuccessOfSilentChecks()
 	for i, s := range signs {
+		// Suppose the host answered a ping at 03:00, and ssh worked until 03:05 and is silent since. Then the host may be off since 03:05.
+		overtaken := s.at.Before(silentAfter[s.address])
+		signs[i].weak = s.weak || f.outdated(s.at) || overtaken
 		signs[i].late = s.answered && s.at.After(f.until)
-		signs[i].weak = s.weak || f.outdated(s.at) || s.at.Before(lastWord[s.address])
 	}
 	slices.SortStableFunc(signs, func(a, b sign) int { return cmp.Or(a.compare(b), b.at.Compare(a.at)) })
 	return slices.CompactFunc(signs, func(a, b sign) bool { return a.compare(b) == 0 && a.late == b.late })
+}
+
+// signsOfOtherChecks returns what the host's other checks have seen. If a run began before the failure, its answer may be that old, too.
+func (f *facts) signsOfOtherChecks() (signs []sign) {
+	for _, r := range f.Results {
+		if r.Test == f.Test {
+			continue
+		}
+		beganBefore := started(r.NodeVote).Before(f.Since)
+		switch {
+		case r.answered() && !beganBefore:
+			refused := r.Probe.Fault == events.FaultRefused
+			signs = append(signs, sign{node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: r.Time, answered: true, weak: refused})
+		case r.fellSilent():
+			signs = append(signs, sign{node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: lastTried(r.NodeVote)})
+		}
+	}
+	return signs
+}
+
+// signsOfPings returns what the pings of the traces have seen. Many hosts never answer a ping, so silence counts only if this one used to.
+func (f *facts) signsOfPings() (signs []sign) {
+	for _, t := range f.Traces {
+		answered := t.Echo == events.EchoAnswered
+		answeredBefore := t.Usual != nil && t.Usual.Echo == events.EchoAnswered
+		fellSilent := t.Echo == events.EchoSilent && answeredBefore
+		if answered || fellSilent {
+			signs = append(signs, sign{node: t.Node, address: t.Address, door: ping, at: t.Time, answered: answered})
+		}
+	}
+	return signs
+}
+
+// lastSuccessOfSilentChecks returns, for each address at which other checks have fallen silent, when the last of them still worked.
+func (f *facts) lastSuccessOfSilentChecks() map[netip.Addr]time.Time {
+	last := map[netip.Addr]time.Time{}
+	for _, r := range f.Results {
+		if r.Test != f.Test && r.fellSilent() {
+			last[r.Worked] = moment.Later(last[r.Worked], r.WorkedAt)
+		}
+	}
+	return last
 }
 
 func (s sign) compare(o sign) int {
