@@ -42,6 +42,8 @@ func TestRulesAreJudgedByTheirAlerts(t *testing.T) {
 		{"separate rules swap", sender(chat, web, to("team: db", chat)), sender(chat, to("team: db", chat), web), nil},
 		{"a rule widens", sender(chat, web), sender(chat, to("team: 'web*'", rota)), nil},
 		{"a rule narrows", sender(chat, to("team: 'web*'", rota)), sender(chat, web), lost},
+		{"it takes only one character", sender(chat, to("team: 'web*'", rota)), sender(chat, to("team: 'web?'", rota)), lost},
+		{"a wildcard becomes a character", sender(chat, to("team: 'web?'", rota)), sender(chat, to("team: 'web[?]'", rota)), lost},
 		{"it gets a second label", sender(chat, web), sender(chat, to("team: web, env: prod", rota)), lost},
 		{"a list loses a value", sender(chat, to("team: [web, shop]", rota)), sender(chat, web), lost},
 		{"a class loses a value", sender(chat, to("team: 'db[1-3]'", rota)), sender(chat, to("team: 'db[12]'", rota)), lost},
@@ -60,6 +62,7 @@ func TestASenderThatAlertDirRoutes(t *testing.T) {
 	const k8s, turns = "hosts: ['*.k8s']", weekly + "kim@example.com"
 	base := team.with(files{"inbound.d/am": "", "alert.d/rota/k8s": k8s, "oncall.d/k8s": turns})
 	chat := files{"alert.d/chat@example.com": k8s}
+	mx, mxChat := files{"hosts.d/mx/ssh": ""}, "alert.d/mx@example.com"
 	unheard, lost := []string{"last_resort: 1 sender (inbound.d/am)"}, []string{"rota: 1 sender (inbound.d/am)"}
 	for _, c := range []struct {
 		rule         string
@@ -78,6 +81,17 @@ func TestASenderThatAlertDirRoutes(t *testing.T) {
 		{"it goes with its checks", files{"hosts.d/a.k8s/ssh": ""}, files{"hosts.d/a.k8s/ssh": gone, "oncall.d/k8s": gone}, unheard},
 		{"it is renamed", nil, files{"oncall.d/k8s": gone, "alert.d/rota/k8s": gone, "oncall.d/kube": turns, "alert.d/rota/kube": k8s}, nil},
 		{"it was dead before", files{"oncall.d/k8s": gone}, files{"alert.d/rota/k8s": gone}, nil},
+		{"its group gets other hosts", files{"alert.d/rota/k8s": "hosts: ['@k8s']", "groups.d/k8s/hosts": "a"}, files{"groups.d/k8s/hosts": "b"}, unheard},
+		{"it goes with the host that it names", mx.with(files{"alert.d/rota/k8s": "hosts: [mx]"}), files{"hosts.d/mx/ssh": gone, "oncall.d/k8s": gone}, unheard},
+		{"a chat goes with its hosts", mx.with(files{mxChat: "hosts: ['mx*']"}), files{"hosts.d/mx/ssh": gone, mxChat: gone}, nil},
+		{"a chat goes that has only tests of alerts", mx.with(files{mxChat: "hosts: [mx]\ntests: [kube*]"}), files{mxChat: gone}, unheard},
+		{"one of its patterns has checks", mx.with(files{mxChat: "hosts: ['mx*', 'pod*']"}), files{mxChat: "hosts: ['mx*']"}, unheard},
+		{"no operator is left", nil, files{"alert.d/boss@example.com": "hosts: off\noperator: false"}, []string{"nobody: 1 sender (inbound.d/am)"}},
+		{
+			"off is no host", nil,
+			files{"alert.d/boss@example.com": "hosts: [web1]\noperator: true", "alert.d/ntfy/ann": "hosts: [web1]\nurl: https://ntfy.example.com/ann"},
+			nil,
+		},
 		{
 			"a host goes with its pattern",
 			files{"alert.d/rota/k8s": "hosts: ['*.k8s', mx]", "hosts.d/mx/ssh": ""},
