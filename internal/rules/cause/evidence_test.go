@@ -148,11 +148,15 @@ func TestAnotherCheckShowsThatTheHostAnswers(t *testing.T) {
 	}
 	abstains := ok("fra", 5, port(22))
 	abstains.Vote = events.None
+	refusedSince := sibling("smtp", run("fra", 13, connect, refused, port(25)))
+	refusedSince.WorkedAt = at(12)
 	pinged := traced(fades, gateway).echo("", yes).by("fra") // at second 10
 	tell(t, []story{
 		{name: "its handshake fails", votes: timeouts(), results: ssh(handshake, events.FaultUntrusted), want: filtered},
 		{name: "its answer is wrong", votes: timeouts(), results: ssh(answer, events.FaultWrong), want: filtered},
 		{name: "its run is no vote", votes: timeouts(), results: results{sibling("ssh", abstains)}},
+		{name: "only silence overtakes a ping", votes: timeouts(), traces: pinged, results: results{refusedSince}, want: filtered},
+		{name: "the check's own OK is no other check's", votes: timeouts(), traces: pinged, results: results{sibling("https", ok("fra", 5))}, want: filtered},
 		{name: "its run began before the failure", votes: timeouts(), results: results{sibling("ssh", ok("fra", -0.01, port(22)))}},
 		{name: "a ping from before the failure", votes: timeouts(), traces: traced(fades, gateway).echo("", yes).when(-1).by("fra")},
 		{name: "a ping counts for ten minutes", votes: failingUntil(610), traces: pinged, want: filtered},

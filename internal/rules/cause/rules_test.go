@@ -194,6 +194,12 @@ func TestPath(t *testing.T) {
 		},
 		{name: "the check itself reaches the host", votes: both(answer, events.FaultWrong), traces: early.by("fra", "nyc"), want: wrongAnswer},
 		{name: "a further OK may be the recovery", votes: through().and(ok("wien", 16))},
+		{name: "nobody gets through to one of the addresses", votes: through().and(silent("wien", 10, address(second)))},
+		{
+			name: "the routers behind have never answered", votes: through(), traces: early.usual(gateway, middle, mute).by("fra", "nyc"),
+			want: "path: fra and nyc get no answer beyond 198.51.100.1; tokyo gets through.",
+		},
+		{name: "old traces still count", votes: failingUntil(700), traces: early.by("fra", "nyc"), want: "path: fra and nyc get no further than 198.51.100.1."},
 	})
 }
 

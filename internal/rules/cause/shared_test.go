@@ -92,6 +92,15 @@ func TestOnlyOpenOutagesLearnThatAnotherHostHasJoined(t *testing.T) {
 	grown("one has ended, and one has another address", "b", "c")
 }
 
+func TestAHostWithANewAddressJoinsThatCrowd(t *testing.T) {
+	var c cause.Crowds
+	c.Place(https("a"), at(0), cause.Finding{Address: host})
+	c.Place(https("b"), at(0), cause.Finding{Address: second})
+	if s := c.Place(https("a"), at(0), cause.Finding{Address: second}); s == nil || s.Address != second.String() {
+		t.Errorf("it shares %+v", s)
+	}
+}
+
 func TestACrowdEndsWithItsLastOutage(t *testing.T) {
 	var c cause.Crowds
 	here := cause.Finding{Address: host}
