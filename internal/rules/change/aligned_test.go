@@ -15,3 +15,11 @@ func TestSettingsAreComparedByName(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestListsOfOneLengthMayHaveOtherSettings(t *testing.T) {
+	t.Parallel()
+	_, changed := Compare([]Setting{{"heartbeat_url", "a", ByValue}}, []Setting{{"public_url", "a", ByValue}})
+	if got, want := strings.Join(changed, ", "), "heartbeat_url from a to none, public_url from none to a"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

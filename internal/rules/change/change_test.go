@@ -141,7 +141,7 @@ func TestRecipientsLoseAPage(t *testing.T) {
 		return merged(events.Contribution{Node: "fra", Pages: []events.StatusPage{{Name: "shop", Recipients: recipients}}})
 	}
 	for gone, after := range map[string]events.Catalog{"a@example.com, slack/news": merged(), "slack/news": with("A@example.com", "b@example.com")} {
-		got := strings.Join(Between(with("a@example.com", "slack/news"), after, now).Lines(), "\n")
+		got := strings.Join(Between(with("slack/news", "a@example.com"), after, now).Lines(), "\n")
 		if want := "; no more updates reach " + gone + ", not even the end of an open incident"; !strings.HasSuffix(got, want) {
 			t.Errorf("got %q, want %q at its end", got, want)
 		}

@@ -10,9 +10,10 @@ import (
 func TestTheLineAboutChecks(t *testing.T) {
 	after := folder()
 	after.Checks[1].Note = "n"
-	after.Recipients[0].Address, after.Recipients[0].Tests = "Ops@example.com", []string{"mysql", "ssh"}
+	after.Recipients[0].Address, after.Recipients[0].Tests = "Ops@example.com", []string{"ssh", "ssh"}
 	c := Between(merged(folder()), merged(after), now)
-	want := "1 check: 1 with other settings (www/ssh)\nalert.d/Ops@example.com: changed; tests from none to mysql ssh"
+	want := "1 check: 1 with other settings (www/ssh)\nalert.d/Ops@example.com: changed; tests from none to ssh; " +
+		"Ops@example.com is notified of 1 check instead of 2"
 	if got := strings.Join(c.Lines(), "\n"); got != want || c.Empty() {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
