@@ -213,3 +213,14 @@ func TestAnAddressMayBreakAfterItsSeparators(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise paths that cross again and again could make the picture longer than MaxRows.
+func TestARouterWaitsOnlyInTheFirstRows(t *testing.T) {
+	shared := Step{Kind: Router, Address: netip.MustParseAddr("198.51.100.1")}
+	long := append(slices.Repeat([]Step{{Kind: Silent}}, alignedRows+5), shared)
+	columns := []Column{{Steps: long}, {Steps: []Step{shared}}}
+	align(columns)
+	if gaps := slices.IndexFunc(columns[1].Steps, func(s Step) bool { return s.Kind == Router }); gaps != alignedRows {
+		t.Errorf("it has waited for %d rows", gaps)
+	}
+}
