@@ -65,6 +65,7 @@ func TestLinks(t *testing.T) {
 		"[⟦https://a.example⟧](⟦https://b.example⟧)", "<⟦https://a.example/?b=1&c=2#d⟧>", `'⟦https://a.example⟧', "⟦https://a.example⟧"onclick=`,
 		"Info:⟦https://a.example:8443⟧\n⟦https://[2001:db8::1]/⟧…", "詳細は⟦https://a.example⟧。", "⟦https://a.example/⟧\u202egpj.exe",
 		"http://a.example www.a.example javascript:alert(1) xhttps://a.example https:// https://. https:///b", "https://shop.example@b.example/",
+		"https:// or ⟦https://a.example⟧",
 	} {
 		text := strings.NewReplacer("⟦", "", "⟧", "").Replace(want)
 		want = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&#34;", "'", "&#39;").Replace(want)
