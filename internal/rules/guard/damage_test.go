@@ -31,7 +31,10 @@ func TestAFolderMayRemoveAQuarterOfItsChecks(t *testing.T) {
 		want        []guard.Damage
 	}{
 		{"a quarter goes", "a b c", false, nil},
-		{"more, and new ones don't count", "a b x y", false, []guard.Damage{{Kind: guard.ManyChecks, Text: "this removes 2 of the 4 checks of git, which is more than a quarter"}}},
+		{
+			"more, and new ones don't count", "a b x y", false,
+			[]guard.Damage{{Kind: guard.ManyChecks, Text: "this removes 2 of the 4 checks of git, which is more than a quarter"}},
+		},
 		{"all files have other names", "a b c d", true, []guard.Damage{{Kind: guard.EveryFile, Text: "this removes every file that git has now"}}},
 	} {
 		replaced := guard.Replaced{Source: "git", Checks: checks("a b c d"), Next: checks(c.next), KeepsNoFile: c.keepsNoFile}
