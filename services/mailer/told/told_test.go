@@ -252,7 +252,11 @@ func TestCovered(t *testing.T) {
 	opened, rival, closed := decision(events.Opened, "r1", at(0)), decision(events.Opened, "r2", at(40)), decision(events.Closed, "r1", at(300))
 	again, before, old := decision(events.Opened, "r3", at(600)), decision(events.Closed, "r0", at(-10)), decision(events.Opened, "r1", at(-3700))
 	fast := decision(events.Opened, "r1", at(660)) // and its end is decided by a clock that is right
+	sameMoment, tooLate := decision(events.Opened, "r4", noon.Add(SameMoment)), decision(events.Opened, "r4", noon.Add(SameMoment+time.Second))
+	justAfter, surelyAfter := decision(events.Closed, "r1", rival.Since.Add(Skew-time.Second)), decision(events.Closed, "r1", rival.Since.Add(Skew))
+	laterEnd := decision(events.Closed, "r3", at(900))
 	none := logOf()
+	overAt := func(when time.Time) Log { return Log{Known: true, Over: map[string]time.Time{"a@example.com": when}} }
 	for _, c := range []struct {
 		name  string
 		told  []events.Uncommitted
@@ -283,6 +287,14 @@ func TestCovered(t *testing.T) {
 		{"the end, and then a beginning that was never committed", []events.Uncommitted{opened, closed, again}, closed, logOf(opened, closed), false},
 		{"the same, if the end can't be committed", []events.Uncommitted{opened, closed, again}, closed, logOf(opened), true},
 		{"of three the last", []events.Uncommitted{opened, closed, again}, again, logOf(opened, closed, again), true},
+		{"the recipient was notified since that it is over", []events.Uncommitted{opened}, rival, overAt(at(36)), false},
+		{"the recipient was notified before that it is over", []events.Uncommitted{opened}, rival, overAt(at(34)), true},
+		{"never committed, and decided at the same moment as a committed one", []events.Uncommitted{sameMoment}, opened, logOf(opened), true},
+		{"never committed, and decided well after a committed one", []events.Uncommitted{tooLate}, opened, logOf(opened), false},
+		{"the clocks leave open whether it had ended", []events.Uncommitted{rival}, opened, logOf(opened, justAfter), false},
+		{"it surely ended only afterwards", []events.Uncommitted{rival}, opened, logOf(opened, surelyAfter), true},
+		{"another arbiter's later end of the same", []events.Uncommitted{laterEnd}, closed, none, true},
+		{"the end of a later outage", []events.Uncommitted{again, laterEnd}, closed, none, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			b := New("fra")
