@@ -196,3 +196,41 @@ func TestRemarksInAnyOrder(t *testing.T) {
 		t.Errorf("withheld until %v", got)
 	}
 }
+
+// TestSuppressedEndComesFirst: the remarks that suppress the beginning and the end of an outage both count in any order, and each only once.
+func TestSuppressedEndComesFirst(t *testing.T) {
+	t.Parallel()
+	remark := func(e events.Event, step int) events.Remark {
+		id := events.RemarkID("o1", events.Suppressed, step)
+		return events.Remark{ID: id, Outage: "o1", Check: check("www/ssh"), Kind: events.Suppressed, Event: e, Step: step, Time: noon}
+	}
+	for name, remarks := range map[string][]events.Remark{
+		"the end has the higher step":       {remark(events.Closed, 2), remark(events.Opened, 1)},
+		"the beginning has the higher step": {remark(events.Opened, 2), remark(events.Closed, 1)},
+	} {
+		b := New("fra", FlapsAfter)
+		for _, wantNew := range []bool{true, false} {
+			for _, r := range remarks {
+				if got := b.Remark(r); got != wantNew {
+					t.Errorf("%s: the remark about %s is new: %t, want %t", name, r.Event, got, wantNew)
+				}
+			}
+		}
+	}
+}
+
+// TestManyCovers: if one cover follows another, the first five get a remark at once, and each further one only after a pause. People are
+// notified as soon as the last one ends.
+func TestManyCovers(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, checks("www/ssh"), 1)
+	for i := range 30 {
+		from := noon.Add(time.Duration(i) * minute)
+		w.set(events.Silence{ID: from.String(), Pattern: "www", From: from, Until: from.Add(minute), By: "ann"})
+	}
+	w.down("www/ssh")
+	w.wait(time.Hour)
+	const suppressed = " (opened www/ssh: silence)"
+	w.want("12:00"+suppressed, "12:01"+suppressed, "12:02"+suppressed, "12:03"+suppressed, "12:04"+suppressed, "12:19"+suppressed,
+		"12:30 REMINDED www/ssh")
+}
