@@ -143,3 +143,11 @@ func TestPlaceholdersAreFilledEverywhere(t *testing.T) {
 		}
 	}
 }
+
+// A path may have maxMatches matches. With more, the condition neither holds nor fails.
+func TestLimitOfMatches(t *testing.T) {
+	t.Parallel()
+	zeros := func(n int) string { return "[0" + strings.Repeat(",0", n-1) + "]" }
+	expectJudged(t, zeros(maxMatches), map[string]string{"$[*] == 0": ""})
+	expectJudged(t, zeros(maxMatches+1), map[string]string{"$[*] == 0": "$[*] has more than 10000 matches"})
+}
