@@ -77,44 +77,35 @@ func (b *Book) find(e Event, recipient string, log Log, counts func(events.Told)
 	return events.Told{}, false
 }
 
-// same reports whether a notification of an event with another id was about the same as e: two arbiters decided it, and nobody
+// same reports whether r, a notification of an event with another id, was about the same as e: two arbiters decided it, and nobody
 // decided the opposite in between.
 func (b *Book) same(e Event, r events.Told, recipient string, log Log) bool {
-	if !log.Known || grew(e.About) {
+	if !log.Known {
+		return false
+	}
+	if grew(e.About) {
 		return false // Each growth says something new.
 	}
-	at, told := log.seq(e.ID), log.seq(r.Event)
-	if at != 0 && told != 0 {
-		return false // The log accepts the same thing only once.
+	pair := rivals{
+		about:    e.About,
+		asked:    rival{decided: e.Decided, seq: log.seq(e.ID)},
+		notified: rival{decided: r.Decided, seq: log.seq(r.Event)},
 	}
-	if told == 0 && e.Decided.Sub(r.Decided).Abs() > SameFor {
+	if !pair.mayBeOne() {
 		return false
 	}
-	if !ends(e.About) && log.Over[strings.ToLower(recipient)].After(r.Time) {
+	// If the recipient was notified since that it is over, a beginning is news again.
+	believesOver := !ends(e.About) && log.Over[strings.ToLower(recipient)].After(r.Time)
+	if believesOver || slices.ContainsFunc(log.Events, pair.separatedBy) {
 		return false
 	}
-	if told == 0 && at != 0 && !ends(e.About) && r.Decided.Sub(e.Decided) > SameMoment {
-		return false // Its arbiter couldn't read the log, so e may have ended by then.
-	}
-	over := func(x Logged) bool {
-		if !undoes(x.About, e.About) {
+	// The opposite may have been decided without a majority, too. Then only a notification of it shows that.
+	for _, opposite := range b.records[Opposite(e.About)] {
+		if pair.separatedAt(opposite.Decided) && log.seq(opposite.Event) == 0 && names(opposite, recipient) {
 			return false
 		}
-		if at != 0 && x.Seq > at { // The notification may be about something that came after e was undone.
-			// If the clocks leave that open, a beginning isn't covered. That costs no message: it goes together with its end.
-			return x.Decided.Before(r.Decided) || !ends(e.About) && x.Decided.Sub(r.Decided) < Skew
-		}
-		if told != 0 {
-			return x.Seq > told
-		}
-		return !x.Decided.Before(r.Decided)
 	}
-	between := func(o events.Told) bool {
-		before := o.Decided.After(r.Decided) && o.Decided.Before(e.Decided)
-		after := ends(e.About) && o.Decided.After(e.Decided) && o.Decided.Before(r.Decided) // That notification has ended something later.
-		return log.seq(o.Event) == 0 && (before || after) && names(o, recipient)
-	}
-	return !slices.ContainsFunc(log.Events, over) && !slices.ContainsFunc(b.records[Opposite(e.About)], between)
+	return true
 }
 
 // undone reports whether the recipient's last notification was that something began again, and that event never reached the
