@@ -110,7 +110,7 @@ func (b *Book) outage(c events.Check, id string) *outage {
 // Remark adds a remark about an outage, and reports whether it is new.
 func (b *Book) Remark(r events.Remark) bool {
 	x := b.outage(r.Check, r.Outage)
-	if r.Step <= x.steps[r.Kind] && (r.Kind != events.Suppressed || r.Event == events.Closed && x.endWithheld || r.Event != events.Closed && x.withheld.ID != "") {
+	if !x.isNews(&r) {
 		return false
 	}
 	if x.steps == nil {
@@ -137,6 +137,21 @@ func (b *Book) Remark(r events.Remark) bool {
 		x.undoing = &r
 	}
 	return true
+}
+
+// isNews reports whether a remark says something that the outage doesn't have yet. Of each kind, the remark with the highest step counts.
+func (x *outage) isNews(r *events.Remark) bool {
+	if r.Step > x.steps[r.Kind] {
+		return true
+	}
+	if r.Kind != events.Suppressed {
+		return false
+	}
+	// The remarks that suppress the beginning and the end share their steps. If they arrive out of order, each still counts.
+	if r.Event == events.Closed {
+		return !x.endWithheld
+	}
+	return x.withheld.ID == ""
 }
 
 // Notified records that somebody has the usual notice that an outage began. Another mailer may have queued it before something covered the
@@ -207,27 +222,53 @@ func (x *outage) informed() time.Time {
 	return at
 }
 
-// Forget drops what is no longer needed about a check. Call it now and then.
+// Forget drops the outages of a check to which nothing has happened for KeepFor. Call it now and then. It keeps the outage that is open. It
+// also keeps those with which people were notified that the check is flapping, until their episode has been over for KeepFor.
 func (b *Book) Forget(c events.Check, now time.Time) {
-	old := now.Add(-KeepFor)
-	all, last, needed := b.checks[c], b.last(c), map[string]bool{}
+	longAgo := now.Add(-KeepFor)
+	outages := b.checks[c]
+	keep := map[string]bool{} // by id
+	if last := b.last(c); last != nil && last.closed.IsZero() {
+		keep[last.id] = true
+	}
 	for _, e := range b.episodes(c) {
-		if x := all[e.Last]; e.Steady == nil && (x == nil || x.closed.IsZero() || x.closed.After(old)) || e.Steady != nil && e.Steady.Time.After(old) {
-			for _, id := range e.Flapped {
-				needed[id] = true
-			}
+		if e.overBy(longAgo, outages) {
+			continue
+		}
+		for _, id := range e.Flapped {
+			keep[id] = true
 		}
 	}
-	maps.DeleteFunc(all, func(id string, x *outage) bool {
-		at := moment.Later(moment.Later(moment.Later(x.opened, x.closed), x.notified), moment.Later(x.withheld.Time, moment.Later(x.reminded, x.flapped)))
-		return moment.Later(at, x.acknowledge.Time).Before(old) && !needed[id] && (x != last || !x.closed.IsZero())
-	})
-	if all != nil && len(all) == 0 {
-		delete(b.checks, c)
-		b.hosts[c.Host] = slices.DeleteFunc(b.hosts[c.Host], func(o events.Check) bool { return o == c })
-		if len(b.hosts[c.Host]) == 0 {
-			delete(b.hosts, c.Host)
-		}
+	maps.DeleteFunc(outages, func(id string, x *outage) bool { return !keep[id] && x.lastActivity().Before(longAgo) })
+	if b.Knows(c) && len(outages) == 0 {
+		b.dropCheck(c)
+	}
+}
+
+// overBy reports whether the episode had ended by a given time. outages are those of its check, by id.
+func (e *Episode) overBy(at time.Time, outages map[string]*outage) bool {
+	if e.Steady != nil {
+		return !e.Steady.Time.After(at)
+	}
+	last := outages[e.Last]
+	if last == nil || last.closed.IsZero() {
+		return false // The check is still flapping, or still down.
+	}
+	return !last.closed.After(at)
+}
+
+// lastActivity returns when the outage last began, ended, was suppressed or acknowledged, or people were notified of it.
+func (x *outage) lastActivity() time.Time {
+	times := []time.Time{x.opened, x.closed, x.notified, x.withheld.Time, x.reminded, x.flapped, x.acknowledge.Time}
+	return slices.MaxFunc(times, time.Time.Compare)
+}
+
+// dropCheck removes a check that has no outage left, and its host if it was the last one there.
+func (b *Book) dropCheck(c events.Check) {
+	delete(b.checks, c)
+	b.hosts[c.Host] = slices.DeleteFunc(b.hosts[c.Host], func(o events.Check) bool { return o == c })
+	if len(b.hosts[c.Host]) == 0 {
+		delete(b.hosts, c.Host)
 	}
 }
 

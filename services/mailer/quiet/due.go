@@ -72,44 +72,58 @@ func (b *Book) reminderAt(c events.Check, x *outage) (at time.Time, why string) 
 // dueDown decides when people get a reminder of an open outage, or a first notification after a cover has ended.
 func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, next time.Time) {
 	if !b.concerns(c, x) {
-		return d, next
+		return Decision{}, time.Time{}
 	}
-	if at := b.checkedBy(c); now.Before(at) && x.opened.Before(b.added[c]) {
-		return d, at
+	// If the check was added to the configuration during this outage, its first run may show that the outage is over.
+	if checkedBy := b.checkedBy(c); now.Before(checkedBy) && x.opened.Before(b.added[c]) {
+		return Decision{}, checkedBy
 	}
-	informed, f := x.informed(), b.flapping(c)
-	at, why := b.reminderAt(c, x)
-	if !informed.IsZero() && f == nil && (at.IsZero() || now.Before(at)) {
-		return d, at
+	nobodyKnows := x.informed().IsZero()
+	flappedWith := b.flapping(c)
+	isFlapping := flappedWith != nil
+	remindAt, why := b.reminderAt(c, x)
+	reminderDue := !remindAt.IsZero() && !now.Before(remindAt)
+	// If nobody knows of the outage, or only that the check is flapping, people hear of it as soon as nothing covers it.
+	dueUnlessCovered := nobodyKnows || isFlapping || reminderDue
+	if !dueUnlessCovered {
+		return Decision{}, remindAt
 	}
-	cov, covered := b.cover(c, x, now, informed.IsZero())
-	if covered && cov.Cause == events.ByFlapping {
-		next = b.flapsAgainAt(c, f)
+	if cov, covered := b.cover(c, x, now, nobodyKnows); covered {
+		return b.dueCovered(c, x, cov, flappedWith, now)
 	}
 	switch {
-	case !next.IsZero() && !now.Before(next):
+	case isFlapping:
+		why = "it was flapping before, and has now been DOWN for " + inMinutes(now.Sub(x.opened))
+	case nobodyKnows:
+		why = nobodyBefore + x.withheld.Reason
+	}
+	d = b.notify(c, x, events.Reminded, why, now)
+	d.First = nobodyKnows
+	return d, time.Time{}
+}
+
+// dueCovered decides what is due while something covers an open outage: a reminder that the check is still flapping, or a remark that
+// another cover has taken over. flappedWith is the result of Book.flapping.
+func (b *Book) dueCovered(c events.Check, x *outage, cov Cover, flappedWith *outage, now time.Time) (d Decision, next time.Time) {
+	var flapsAgainAt time.Time
+	if cov.Cause == events.ByFlapping {
+		flapsAgainAt = b.flapsAgainAt(c, flappedWith)
+	}
+	if !flapsAgainAt.IsZero() && !now.Before(flapsAgainAt) {
 		return b.notify(c, x, events.Flapping, "the outages continue; "+nextWhenSteady, now), time.Time{}
-	case covered && informed.IsZero() && otherCover(x, cov, now):
-		if at := x.nextCoverAt(); now.Before(at) {
-			return d, moment.Sooner(at, cov.Until)
+	}
+	nobodyKnows := x.informed().IsZero()
+	if nobodyKnows && otherCover(x, cov, now) {
+		if pauseEnds := x.nextCoverAt(); now.Before(pauseEnds) {
+			return Decision{}, moment.Sooner(pauseEnds, cov.Until)
 		}
 		return b.withhold(c, x, events.Opened, cov, now), cov.Until
-	case covered:
-		if noted := x.withheld.Until; noted.After(now) && (cov.Until.IsZero() || noted.Before(cov.Until)) {
-			return d, moment.Sooner(next, noted)
-		}
-		return d, moment.Sooner(next, cov.Until)
-	case f != nil:
-		d = b.notify(c, x, events.Reminded, fmt.Sprintf("it was flapping before, and has now been DOWN for %s", inMinutes(now.Sub(x.opened))), now)
-		d.First = informed.IsZero()
-		return d, next
-	case informed.IsZero():
-		d := b.notify(c, x, events.Reminded, nobodyBefore+x.withheld.Reason, now)
-		d.First = true
-		return d, next
-	default:
-		return b.notify(c, x, events.Reminded, why, now), next
 	}
+	coverChanges := cov.Until
+	if x.withheld.Until.After(now) { // When the cover in the last remark ends, this one may need a remark of its own.
+		coverChanges = moment.Sooner(coverChanges, x.withheld.Until)
+	}
+	return Decision{}, moment.Sooner(flapsAgainAt, coverChanges)
 }
 
 // Remind returns how often people are reminded of a check or an alert; 0: never.

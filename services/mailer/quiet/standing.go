@@ -109,9 +109,9 @@ func (b *Book) IsAcknowledged(c events.Check, outage string) bool {
 // SteadyAfter, or with an outage that lasts so long.
 type Episode struct {
 	Flapped []string       // the outages with which people were notified that it is flapping, in order
-	Latest  string         // its latest outage
+	Latest  string         // its latest outage so far
 	Steady  *events.Remark // it has ended with this remark
-	Last    string         // it ends with the end of this outage, which has lasted or whose check was removed
+	Last    string         // it ends with the end of this outage, which has lasted or whose check was removed; empty: there is none
 	outages []string
 }
 
@@ -135,37 +135,54 @@ func (b *Book) HasFlapped(c events.Check) bool {
 	return false
 }
 
+// episodes returns the episodes of a check, the oldest first. One begins with an outage with which people were notified that the check is
+// flapping, and has all further outages until it ends.
 func (b *Book) episodes(c events.Check) (all []Episode) {
 	if !b.HasFlapped(c) {
 		return nil
 	}
-	began := func(x *outage) time.Time { return cmp.Or(x.opened, x.withheld.Time, x.flapped, x.reminded) }
-	var outages []*outage
-	for _, x := range b.checks[c] {
-		outages = append(outages, x)
-	}
-	slices.SortFunc(outages, func(x, y *outage) int { return cmp.Or(began(x).Compare(began(y)), cmp.Compare(x.id, y.id)) })
-	var e *Episode
-	for _, x := range outages {
-		if e != nil && (e.Last != "" || e.Steady != nil && began(x).After(e.Steady.Time)) {
-			e = nil
-		}
-		if e == nil && !x.flapped.IsZero() {
+	for _, x := range b.outagesInOrder(c) {
+		continues := len(all) > 0 && !all[len(all)-1].endsBefore(x)
+		if !continues {
+			if x.flapped.IsZero() {
+				continue // It is an ordinary outage.
+			}
 			all = append(all, Episode{})
-			e = &all[len(all)-1]
 		}
-		if e == nil {
-			continue
-		}
-		e.outages, e.Latest = append(e.outages, x.id), x.id
-		if !x.flapped.IsZero() {
-			e.Flapped = append(e.Flapped, x.id)
-		}
-		if x.steady.ID != "" {
-			e.Steady = x.steady
-		} else if e.Steady == nil && (x.reminded.After(x.flapped) || x.removed) {
-			e.Last = x.id
-		}
+		all[len(all)-1].add(x)
 	}
 	return all
+}
+
+// outagesInOrder returns the outages of a check, the oldest first.
+func (b *Book) outagesInOrder(c events.Check) []*outage {
+	return slices.SortedFunc(maps.Values(b.checks[c]), func(x, y *outage) int {
+		return cmp.Or(x.began().Compare(y.began()), cmp.Compare(x.id, y.id))
+	})
+}
+
+// began returns when the outage began. If the book has only remarks about it, the time of one of them stands in.
+func (x *outage) began() time.Time { return cmp.Or(x.opened, x.withheld.Time, x.flapped, x.reminded) }
+
+// endsBefore reports whether the outage that follows those of the episode comes too late to belong to it.
+func (e *Episode) endsBefore(x *outage) bool {
+	hasLastOutage := e.Last != ""
+	steadyBefore := e.Steady != nil && x.began().After(e.Steady.Time)
+	return hasLastOutage || steadyBefore
+}
+
+// add adds the next outage, and notes whether it ends the episode.
+func (e *Episode) add(x *outage) {
+	e.outages = append(e.outages, x.id)
+	e.Latest = x.id
+	if !x.flapped.IsZero() {
+		e.Flapped = append(e.Flapped, x.id)
+	}
+	if x.steady.ID != "" {
+		e.Steady = x.steady
+	}
+	stayedDown := x.reminded.After(x.flapped) // While the check flaps, there is no ordinary reminder.
+	if e.Steady == nil && (stayedDown || x.removed) {
+		e.Last = x.id
+	}
 }
