@@ -59,43 +59,64 @@ func (v *View) suppressed(f *Finding, waited bool) (is bool, again time.Time) {
 	return false, time.Time{}
 }
 
-// Next returns the record that follows last if a bulletin is due, and when to ask again; zero: after a change.
-func (v *View) Next(last events.Digest) (d events.Digest, due bool, next time.Time) {
-	var fresh, waiting []*Finding
-	stored := last
-	last = v.notAhead(last)
-	d = events.Digest{From: last.Until, Written: v.Now}
-	owed := set(last.Suppressed)
-	for i := range v.Findings {
-		f := &v.Findings[i]
-		missed := len(owed) > 0 && owed[f.ID()]
-		if f.Unwanted || !missed && !f.Noted.After(last.Until) {
-			continue
-		}
-		is, again := v.suppressed(f, missed || f.BeganCovered)
-		next = moment.Sooner(next, again)
-		switch {
-		case is:
-			waiting = append(waiting, f)
-		case missed && !f.Noted.After(last.Until):
-			d.Late = append(d.Late, f.ID())
-		case f.Ended.IsZero() || f.Kind == events.FindingPartial:
-			fresh = append(fresh, f)
-		}
-	}
-	until, open, again := v.period(last, fresh)
-	next = moment.Sooner(next, again)
-	if !open || len(d.Late) == 0 && !slices.ContainsFunc(fresh, func(f *Finding) bool { return !f.Noted.After(until) }) {
+// Next returns the record that follows the stored one if a bulletin is due, and otherwise the stored one. next is when to ask again; zero:
+// after a change.
+func (v *View) Next(stored events.Digest) (d events.Digest, due bool, next time.Time) {
+	last := v.notAhead(stored)
+	unsent := v.unsentAfter(last)
+	newsUntil, maySend, again := v.period(last, unsent.fresh)
+	next = moment.Sooner(unsent.lookAgain, again)
+	hasFresh := slices.ContainsFunc(unsent.fresh, func(f *Finding) bool { return f.notedBy(newsUntil) })
+	hasNews := hasFresh || len(unsent.late) > 0
+	if !maySend || !hasNews {
 		return stored, false, next
 	}
-	d.Until = moment.Later(until, last.Until.Add(time.Millisecond)) // It names the bulletin, so it must differ.
-	for _, f := range waiting {
-		if !f.Noted.After(d.Until) && len(d.Suppressed) < events.MaxSuppressed { // Further ones are sent: too much, but never too little.
+	d = events.Digest{From: last.Until, Written: v.Now, Late: unsent.late}
+	d.Until = moment.Later(newsUntil, last.Until.Add(time.Millisecond)) // It names the bulletin, so it must differ from the last one.
+	for _, f := range unsent.suppressed {
+		// If the record has no room for a suppressed finding, that one is sent: too much, but never too little.
+		if f.notedBy(d.Until) && len(d.Suppressed) < events.MaxSuppressed {
 			d.Suppressed = append(d.Suppressed, f.ID())
 		}
 	}
 	return d, true, next
 }
+
+// backlog has the findings that the recipient wants, and that no bulletin has had yet.
+type backlog struct {
+	fresh      []*Finding // noted after the period of the last bulletin, and free to be sent
+	late       []string   // the ids of those that an earlier bulletin left out because they were suppressed, and that are free now
+	suppressed []*Finding // those that have to wait
+	lookAgain  time.Time  // when one of those may become free; zero: only after a change
+}
+
+// unsentAfter sorts the findings that the bulletins up to the last one have not had.
+func (v *View) unsentAfter(last events.Digest) (unsent backlog) {
+	leftOut := set(last.Suppressed)
+	for i := range v.Findings {
+		f := &v.Findings[i]
+		wasLeftOut := len(leftOut) > 0 && leftOut[f.ID()] // Mostly none was, and then no id has to be made.
+		isOld := f.notedBy(last.Until)
+		dealtWith := isOld && !wasLeftOut
+		if f.Unwanted || dealtWith {
+			continue
+		}
+		mustWait, again := v.suppressed(f, wasLeftOut || f.BeganCovered)
+		unsent.lookAgain = moment.Sooner(unsent.lookAgain, again)
+		switch {
+		case mustWait:
+			unsent.suppressed = append(unsent.suppressed, f)
+		case isOld:
+			unsent.late = append(unsent.late, f.ID())
+		case f.Ended.IsZero() || f.Kind == events.FindingPartial: // A warning that is over is no news; see IsNew.
+			unsent.fresh = append(unsent.fresh, f)
+		}
+	}
+	return unsent
+}
+
+// notedBy reports whether the finding was noted at a given time or before.
+func (f *Finding) notedBy(at time.Time) bool { return !f.Noted.After(at) }
 
 // notAhead returns a record without the times of a clock that was far ahead. Otherwise nothing would be news until that day has come.
 // What the last bulletin had may be sent once more.

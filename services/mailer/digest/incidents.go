@@ -94,32 +94,58 @@ func (p *Plan) queue(v *View, b events.Bulletin) {
 
 // follow takes an incident one step further, and reports whether the record has to keep it.
 func (v *View) follow(p *Plan, in *events.WarningIncident, byID map[string]*Finding, fates map[string]Fate) (keep bool) {
-	var lasting *Finding
-	for _, id := range in.Findings {
-		if f := byID[id]; f != nil && f.lasts() {
-			lasting = f
-		}
+	lasting := lastingFinding(in, byID)
+	beginning := fates[in.Key]
+	if beginning == Sent {
+		in.Sent = true
 	}
-	in.Sent = in.Sent || fates[in.Key] == Sent
-	mayBeOpen := in.Sent || fates[in.Key] == Absent // Its sender may not have been able to record it.
+	// If the logs have no trace of the beginning, a mailer may have sent it and failed to record that. So such an incident gets an end, too.
+	mayBeOpen := in.Sent || beginning == Absent
 	if mayBeOpen && lasting == nil && in.Ended.IsZero() {
 		in.Ended = v.Now
 	}
-	fate, ends := fates[in.Key], !in.Ended.IsZero()
-	if ends {
-		fate = fates[in.Key+endSuffix]
+	if in.Ended.IsZero() {
+		return v.followBeginning(p, in, beginning, lasting)
 	}
+	return v.followEnd(p, in, fates[in.Key+endSuffix], byID)
+}
+
+// lastingFinding returns a finding for which an incident has to stay open; nil if there is none.
+func lastingFinding(in *events.WarningIncident, byID map[string]*Finding) *Finding {
+	for _, id := range slices.Backward(in.Findings) {
+		if f := byID[id]; f != nil && f.lasts() {
+			return f
+		}
+	}
+	return nil
+}
+
+// followBeginning is follow for an incident whose end isn't decided. fate is that of the bulletin that opens it.
+func (v *View) followBeginning(p *Plan, in *events.WarningIncident, fate Fate, lasting *Finding) (keep bool) {
 	switch {
 	case fate == OnItsWay:
 		p.Next = moment.Sooner(p.Next, v.Now.Add(v.Again))
-	case ends && (fate != Absent || v.Now.Sub(in.Ended) > endFor), !ends && lasting == nil:
+	case lasting == nil: // The findings are over and the beginning has failed, so there is nothing to end.
 		return false
-	case ends:
-		p.queue(v, ending(in, byID))
-	case !in.Sent && fate == Absent:
+	case fate == Absent && !in.Sent: // The mailer that stored the record may have died before it queued the bulletin.
 		p.queue(v, v.beginning(in.Key, lasting))
-	default: // The check may go down.
+	default: // Nothing is to be sent, but the check may go down, which ends the incident.
 		p.Next = moment.Sooner(p.Next, v.Now.Add(rarely*v.Again))
+	}
+	return true
+}
+
+// followEnd is follow for an incident whose end is decided. fate is that of the bulletin that ends it.
+func (v *View) followEnd(p *Plan, in *events.WarningIncident, fate Fate, byID map[string]*Finding) (keep bool) {
+	switch {
+	case fate == OnItsWay:
+		p.Next = moment.Sooner(p.Next, v.Now.Add(v.Again))
+	case fate != Absent: // The end was sent, or has failed.
+		return false
+	case v.Now.Sub(in.Ended) > endFor: // The logs have no trace of the end, and it is too late to queue it again.
+		return false
+	default:
+		p.queue(v, ending(in, byID))
 	}
 	return true
 }
