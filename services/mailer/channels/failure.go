@@ -104,17 +104,18 @@ func file(n events.Notification) string { return "alert.d/" + n.Recipient }
 
 // judge returns what a reply means, and the remedy if the service has one of its own.
 func (v *service) judge(a answer) (verdict, string) {
-	by, genuine, found := byStatus(a), len(v.success) == 0, false
-	for _, s := range v.success {
-		equal, has := a.has(s)
-		genuine, found = genuine || equal, found || has
-	}
-	if by == accepted && genuine && v.failed != nil && !json.Valid(a.body) && v.failed.Match(a.body) {
+	byHTTP := byStatus(a)
+	if byHTTP == later {
 		return later, ""
 	}
-	if by == accepted && genuine || by == later {
-		return by, ""
+	confirmed, hasField := v.confirms(a)
+	if byHTTP == accepted && confirmed {
+		if v.failsInPlainText(a) {
+			return later, ""
+		}
+		return accepted, ""
 	}
+	// The message wasn't accepted. The words of the reply may say why.
 	says := strings.ReplaceAll(string(a.body), `": `, `":`) // Some write JSON with spaces.
 	for _, r := range v.replies {
 		if strings.Contains(says, r.words) {
@@ -122,13 +123,33 @@ func (v *service) judge(a answer) (verdict, string) {
 		}
 	}
 	switch {
-	case by != accepted:
-		return by, ""
-	case found:
+	case byHTTP != accepted:
+		return byHTTP, ""
+	case hasField: // The status is 2xx, but the service's own field doesn't say that all is well.
 		return unclear, ""
-	default:
+	default: // The status is 2xx, but somebody else seems to have replied.
 		return strange, ""
 	}
+}
+
+// confirms reports whether the body of a reply has one of the service's signs of success, and whether it has the field of one, with whatever
+// value. If the service has no such sign, any body confirms.
+func (v *service) confirms(a answer) (confirmed, hasField bool) {
+	if len(v.success) == 0 {
+		return true, false
+	}
+	for _, sign := range v.success {
+		equal, found := a.has(sign)
+		confirmed = confirmed || equal
+		hasField = hasField || found
+	}
+	return confirmed, hasField
+}
+
+// failsInPlainText reports whether the body is a text that reports an error. A connector of Teams replies "Webhook message delivery failed"
+// with the status of a success.
+func (v *service) failsInPlainText(a answer) bool {
+	return v.failed != nil && !json.Valid(a.body) && v.failed.Match(a.body)
 }
 
 // has reports whether a reply is as wanted, and whether it has the wanted field at all. Wanted is "field=value" or "field" for JSON
