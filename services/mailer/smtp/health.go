@@ -162,28 +162,42 @@ func (h *Health) Rehearsed(m Message, f *Failure, now time.Time) (recovered bool
 func (h *Health) Rehearsal(recipients []string) (m Message, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.server != nil && h.server.Step != MailFrom && h.server.Step != RcptTo {
-		return Message{}, false
+	failsAtOtherStep := h.server != nil && h.server.Step != MailFrom && h.server.Step != RcptTo
+	if failsAtOtherStep {
+		return Message{}, false // An envelope would say nothing about that.
 	}
-	var last time.Time
-	for _, r := range recipients {
-		t := h.people[strings.ToLower(inDNS(r))]
-		if h.server == nil && (t == nil || t.Step != RcptTo) {
+	var chosenRefusedAt time.Time
+	for _, recipient := range recipients {
+		from, refusedAt := h.refusedEnvelope(recipient)
+		if from == "" {
 			continue
 		}
-		var at time.Time
-		from := ""
-		if h.server != nil {
-			from = h.server.from
+		to, err := parse(recipient)
+		if err != nil || !isASCII(from+path(to)) {
+			continue
 		}
-		if t != nil {
-			at, from = t.last, t.from
-		}
-		if to, err := parse(r); err == nil && from != "" && isASCII(from+path(to)) && (m.To == "" || at.Before(last)) {
-			m, last = Message{From: from, To: path(to)}, at
+		// A recipient who was not refused has the zero time, which is before all others.
+		if m.To == "" || refusedAt.Before(chosenRefusedAt) {
+			m = Message{From: from, To: path(to)}
+			chosenRefusedAt = refusedAt
 		}
 	}
 	return m, m.To != ""
+}
+
+// refusedEnvelope returns the sender with which to test a recipient; empty if there is nothing to test. refusedAt is when a mail to this
+// recipient last failed; the zero time if only mails to others did. The caller holds the lock.
+func (h *Health) refusedEnvelope(recipient string) (from string, refusedAt time.Time) {
+	serverFails := h.server != nil
+	refusal := h.people[strings.ToLower(inDNS(recipient))]
+	switch {
+	case refusal != nil && (serverFails || refusal.Step == RcptTo):
+		return refusal.from, refusal.last
+	case serverFails:
+		return h.server.from, time.Time{}
+	default:
+		return "", time.Time{}
+	}
 }
 
 // mayPass reports whether the recipient's next mail may well be accepted.
