@@ -202,31 +202,59 @@ func (e *entry) observe(holds, unclear bool, now time.Time) {
 	}
 }
 
+// holds reports whether the condition held when the results last said anything about it.
+func (e *entry) holds() bool { return !e.since.IsZero() && e.calm.IsZero() }
+
 // next returns the record as it should be, and whether it differs from the stored one.
 func (e *entry) next(k key, r Reports, now time.Time) (f events.Finding, changed bool) {
+	if e.active() {
+		return e.goOnOrEnd(k.kind, r, now)
+	}
+	return e.begin(k.kind, r, now)
+}
+
+// goOnOrEnd is next for a finding that is stored and hasn't ended.
+func (e *entry) goOnOrEnd(kind events.FindingKind, r Reports, now time.Time) (f events.Finding, changed bool) {
 	f = e.stored
-	switch {
-	case e.active() && r.Open && k.kind == events.FindingPartial, e.active() && !e.calm.IsZero() && now.Sub(e.calm) >= Calm:
+	becameOutage := kind == events.FindingPartial && r.Open
+	calmLongEnough := !e.calm.IsZero() && now.Sub(e.calm) >= Calm
+	if becameOutage || calmLongEnough {
 		f.Ended = now
 		return f, true
-	case e.since.IsZero(), !e.calm.IsZero():
+	}
+	if !e.holds() {
 		return f, false
-	case k.kind == events.FindingPartial && now.Sub(e.since) < PartialAfter && !e.active():
+	}
+	output, news := e.news(kind, r)
+	if !news {
 		return f, false
-	case e.seq != 0 && !e.active() && now.Sub(f.Ended) < Returns:
+	}
+	return noted(f, output, r, now), true
+}
+
+// begin is next for a finding that has no record, or has ended.
+func (e *entry) begin(kind events.FindingKind, r Reports, now time.Time) (f events.Finding, changed bool) {
+	tooShort := kind == events.FindingPartial && now.Sub(e.since) < PartialAfter
+	if !e.holds() || tooShort {
+		return e.stored, false
+	}
+	hasRecord := e.seq != 0
+	if hasRecord && now.Sub(e.stored.Ended) < Returns { // It has come back. It keeps the time at which it was noted, so it is no news.
+		f = e.stored
 		f.Ended = time.Time{}
 		return f, true
 	}
-	output, news := e.news(k.kind, r)
-	if e.active() && !news {
-		return f, false
-	}
-	if !e.active() {
-		f = events.Finding{Kind: k.kind, Check: r.Check, Since: e.since}
-	}
-	f.Noted, f.Output, f.Votes = now, output, slices.Clone(r.Results)
+	output, _ := e.news(kind, r)
+	return noted(events.Finding{Kind: kind, Check: r.Check, Since: e.since}, output, r, now), true
+}
+
+// noted returns the finding with an output that people are to hear of, and with the votes behind it.
+func noted(f events.Finding, output string, r Reports, now time.Time) events.Finding {
+	f.Noted = now
+	f.Output = output
+	f.Votes = slices.Clone(r.Results)
 	f.Texts = append(slices.Clone(f.Texts), Reason(output, r.Host))
-	return f, true
+	return f
 }
 
 // news returns the output of the first node that reports the finding, and whether none of the nodes' reasons is known.
