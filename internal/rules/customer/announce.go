@@ -147,43 +147,66 @@ func (m *maker) nextNight(w *work) bool {
 	})
 }
 
-// revise makes maintenance what is described now, which is nil if nothing is.
-func (m *maker) revise(w, now *work) {
-	if now != nil {
-		begun := w.has(Begun) || !w.From.After(m.now) && !now.From.After(m.now)
-		if begun {
-			now.From = w.From
-		}
-		if begun && !w.has(Begun) {
-			m.note(w, Begun, w.From)
-		}
-		was := *w
-		w.Text, w.From, w.Until, w.Components = now.Text, now.From, now.Until, now.Components
-		switch moved := !w.From.Equal(was.From) || !w.Until.Equal(was.Until); {
-		case !w.affectsSame(&was):
-			m.note(w, Changed, m.now)
-		case moved && begun:
-			m.note(w, NewEnd, m.now)
-		case moved:
-			m.note(w, Moved, m.now, "old_from", m.words.Moment(was.From))
-		case w.Text != was.Text: // Like a correction, that is no news.
-			m.note(w, Changed, m.now)
-			w.Notes[len(w.Notes)-1].Quiet = true
-		}
+// revise brings maintenance in the Record up to date. described is what the files and silences say about it; nil if they no longer have it.
+func (m *maker) revise(w, described *work) {
+	if described != nil {
+		m.amend(w, described)
 	}
 	if !w.From.After(m.now) && !w.has(Begun) {
 		m.note(w, Begun, w.From)
 	}
-	edited := func(n named) bool { c := m.component(n.ID); return c != nil && c.edited }
-	w.Adrift = now == nil && w.has(Begun) && (w.Adrift || slices.ContainsFunc(w.Components, edited))
-	switch {
-	case now != nil || w.Adrift && w.Until.After(m.now):
-	case w.has(Begun):
-		w.Until = moment.Later(w.From, moment.Earlier(w.Until, m.now))
-		m.note(w, Completed, w.Until)
-	default:
-		m.note(w, CalledOff, m.now)
+	gone := described == nil
+	begun := w.has(Begun)
+	// Suppose somebody edits a component during its maintenance, and the page loses the checks that were covered. The maintenance is gone
+	// from the page's view, but nobody has said that it is over. So it is adrift, and ends as planned.
+	w.Adrift = gone && begun && (w.Adrift || m.affectsEdited(w))
+	stillAdrift := w.Adrift && w.Until.After(m.now)
+	if !gone || stillAdrift {
+		return
 	}
+	if !begun {
+		m.note(w, CalledOff, m.now)
+		return
+	}
+	w.Until = moment.Later(w.From, moment.Earlier(w.Until, m.now))
+	m.note(w, Completed, w.Until)
+}
+
+// amend gives maintenance in the Record the text, times and components that are described, and adds a note if they differ. Once it has begun,
+// its beginning stays.
+func (m *maker) amend(w, described *work) {
+	beginsInThePast := !w.From.After(m.now) && !described.From.After(m.now)
+	if beginsInThePast && !w.has(Begun) {
+		m.note(w, Begun, w.From)
+	}
+	begun := w.has(Begun)
+	was := *w
+	if !begun {
+		w.From = described.From
+	}
+	w.Until = described.Until
+	w.Text = described.Text
+	w.Components = described.Components
+	moved := !w.From.Equal(was.From) || !w.Until.Equal(was.Until)
+	switch {
+	case !w.affectsSame(&was):
+		m.note(w, Changed, m.now)
+	case moved && begun:
+		m.note(w, NewEnd, m.now)
+	case moved:
+		m.note(w, Moved, m.now, "old_from", m.words.Moment(was.From))
+	case w.Text != was.Text: // Like a correction, that is no news.
+		m.note(w, Changed, m.now)
+		w.Notes[len(w.Notes)-1].Quiet = true
+	}
+}
+
+// affectsEdited reports whether the maintenance affects a component that was edited just now.
+func (m *maker) affectsEdited(w *work) bool {
+	return slices.ContainsFunc(w.Components, func(n named) bool {
+		c := m.component(n.ID)
+		return c != nil && c.edited
+	})
 }
 
 // note adds a note. values has more placeholders for its text.

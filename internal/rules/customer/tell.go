@@ -168,31 +168,15 @@ func (m *maker) calm(by time.Time) {
 
 // written applies what a person wrote.
 func (m *maker) written(u Update) {
-	s := m.incident(u.Incident)
-	if s == nil {
-		s = m.begin(u.Incident, u.Time)
-		s.ByHand, s.Held = u.Opens, u.Opens
-		if !u.Opens { // It lost its checks before it was stored.
-			s.Recovered = u.Time
-		}
-	}
+	s := m.incidentOf(u)
 	e := told{ID: u.ID, Time: u.Time, Stage: u.Stage}
 	switch {
-	case s.Ending == Withdrawn:
+	case s.Ending == Withdrawn: // The update has crossed a withdrawal, which is final.
 	case u.Withdraws:
 		e.Ending = Withdrawn
 		s.end(cmp.Or(s.Ended, u.Time), Withdrawn)
-	case m.first && !s.ByHand && !s.measured(): // Format 3 has shown it as over, and nobody is to get a late end.
-		s.Ended = u.Time
-	// An outage was on its way while a person resolved it. For format 3, any update during an outage lets it end by itself.
-	case s.down() && (u.Stage == Resolved || m.plain && !s.ByHand):
-		s.Held = false
-	case u.Stage == Resolved && s.open():
-		s.end(u.Time, "")
-	case u.Stage == Resolved: // A person knows how it ended, even if dmonitor doesn't.
-		s.Ending = ""
-	case u.Stage != Resolved && !s.open() && !u.During && !u.Time.Before(s.latest()):
-		s.Ended, s.Ending, s.Held = time.Time{}, "", true
+	default:
+		m.endOrReopen(s, u)
 	}
 	for _, key := range u.Components {
 		p := s.affect(m.byKey(key), m.words)
@@ -202,4 +186,54 @@ func (m *maker) written(u Update) {
 		}
 	}
 	s.say(e)
+}
+
+// incidentOf returns the incident that an update is about, and adds it if the Record lacks it.
+func (m *maker) incidentOf(u Update) *story {
+	if s := m.incident(u.Incident); s != nil {
+		return s
+	}
+	s := m.begin(u.Incident, u.Time)
+	if u.Opens {
+		s.ByHand = true
+		s.Held = true
+	} else { // An outage had opened it, and it lost its checks before it was stored.
+		s.Recovered = u.Time
+	}
+	return s
+}
+
+// endOrReopen applies the stage of an update to an incident that isn't withdrawn.
+func (m *maker) endOrReopen(s *story, u Update) {
+	// Before a page had its first Record, nodes of format 3 computed its incidents from the log. They showed one whose outages they didn't
+	// find as over. It stays so, and nobody gets a late end.
+	shownAsOver := m.first && !s.ByHand && !s.measured()
+	// While incidents must be those of format 3, any update during an outage lets an automatic one end by itself.
+	endsAsInFormat3 := m.plain && !s.ByHand && s.down()
+	// The author knew that the incident was over, and nothing was said about it after her update.
+	reopens := !s.open() && !u.During && !u.Time.Before(s.latest())
+	switch {
+	case shownAsOver:
+		s.Ended = u.Time
+	case u.Stage == Resolved:
+		s.resolve(u.Time)
+	case endsAsInFormat3:
+		s.Held = false
+	case reopens:
+		s.Ended = time.Time{}
+		s.Ending = ""
+		s.Held = true
+	}
+}
+
+// resolve applies that a person has declared the incident resolved.
+func (s *story) resolve(at time.Time) {
+	switch {
+	case s.down(): // An outage was on its way when she wrote that. The incident ends by itself after that outage.
+		s.Held = false
+	case s.open():
+		s.end(at, "")
+	default: // It is over already. She knows that it was resolved, even if dmonitor has seen no recovery.
+		s.Ending = ""
+	}
 }
