@@ -101,50 +101,92 @@ func (m *macros) arguments() (all []argument, problem string) {
 	return all, ""
 }
 
-func (m *macros) argument(x *tree) (a argument, set bool, problem string) {
-	a.key = x.key
-	value, condition, required := x, &tree{}, false
-	if len(x.kids) > 0 && !x.list && !x.isFunction() {
-		x.ignore("description")
-		a.key, value, condition, required = cmp.Or(x.str("key"), x.key), x.get("value"), x.get("set_if"), x.get("required").isSet()
-		a.order, _ = strconv.ParseFloat(x.str("order"), 64)
-		a.bare, a.once, a.glue = x.get("skip_key").isSet(), x.str("repeat_key") == "false", x.str("separator")
+// argument returns the option for one entry of a command's arguments, and whether this check has it.
+func (m *macros) argument(entry *tree) (a argument, set bool, problem string) {
+	a, rule := readArgument(entry)
+	hasCondition := rule.setIf.key != "" && !rule.setByFunction
+	if hasCondition && !m.isTrue(rule.setIf.text) {
+		markValue(rule.value)
+		return a, false, ""
 	}
-	decided := !condition.isFunction()
-	value.isFunction()
-	if condition.key != "" && decided {
-		if values, found, _ := m.expand(condition.text, 0); !found || len(values) == 0 || !(&tree{text: values[0]}).isSet() {
-			value.texts()
-			return a, false, ""
-		}
-	}
-	var found bool
-	switch {
-	case value.isFunction():
-		text, known := m.computed(a.key)
-		if !known {
-			return a, false, fmt.Sprintf("a function computes its argument %s", x.key)
-		}
-		a.values, set = []string{text}, text != ""
-	case value.list:
-		for _, v := range value.texts() {
-			values, _, _ := m.expand(v, 0)
-			a.values = append(a.values, values...)
-		}
-		set = len(a.values) > 0
-	case value.text == "" && !value.quoted: // a flag
-		set = decided
-	default:
-		a.values, found, problem = m.expand(value.text, 0)
-		set = found && len(a.values) > 0
-		if !found && required && problem == "" {
-			problem = fmt.Sprintf("its argument %s has no value", x.key)
-		}
-	}
-	if !decided && (set || value.empty()) && !m.onlyNeedsValue(a.key) && !slices.Contains(m.undecided, a.key) {
+	a.values, set, problem = m.argumentValues(a.key, rule)
+	// If a function decides, an option with a value is taken as set and a flag as not set. Either may be wrong, so the import notes it.
+	guessed := rule.setByFunction && (set || rule.value.empty()) && !m.onlyNeedsValue(a.key)
+	if guessed && !slices.Contains(m.undecided, a.key) {
 		m.undecided = append(m.undecided, a.key)
 	}
 	return a, set, problem
+}
+
+// argumentRule says when a command has an option, and with which value.
+type argumentRule struct {
+	name          string // of the entry; the option may have another key
+	value         *tree
+	setIf         *tree // without a key if there is no condition
+	setByFunction bool  // setIf is a function, of which the list doesn't say what it computes
+	required      bool  // it is a problem if a macro in the value has none
+}
+
+// readArgument reads an entry of a command's arguments. That is either just the value, or a dictionary with the value and its settings.
+func readArgument(entry *tree) (argument, argumentRule) {
+	hasSettings := len(entry.kids) > 0 && !entry.list && !entry.isFunction()
+	if !hasSettings {
+		return argument{key: entry.key}, argumentRule{name: entry.key, value: entry, setIf: &tree{}}
+	}
+	entry.ignore("description")
+	order, _ := strconv.ParseFloat(entry.str("order"), 64) // Without one it is 0.
+	a := argument{
+		key:   cmp.Or(entry.str("key"), entry.key),
+		order: order,
+		bare:  entry.get("skip_key").isSet(),
+		once:  entry.str("repeat_key") == "false",
+		glue:  entry.str("separator"),
+	}
+	return a, argumentRule{
+		name:          entry.key,
+		value:         entry.get("value"),
+		setIf:         entry.get("set_if"),
+		setByFunction: entry.get("set_if").isFunction(),
+		required:      entry.get("required").isSet(),
+	}
+}
+
+// isTrue reports whether a condition holds once its macros are replaced.
+func (m *macros) isTrue(condition string) bool {
+	values, found, _ := m.expand(condition, 0)
+	return found && len(values) > 0 && (&tree{text: values[0]}).isSet()
+}
+
+// markValue reads the value of an option that isn't set, only for the marks that reading leaves: see tree.
+func markValue(value *tree) {
+	_ = value.isFunction()
+	_ = value.texts()
+}
+
+// argumentValues returns the values of an option whose condition isn't known to be false, and whether the option is set.
+func (m *macros) argumentValues(key string, rule argumentRule) (values []string, set bool, problem string) {
+	isFlag := rule.value.text == "" && !rule.value.quoted
+	switch {
+	case rule.value.isFunction():
+		text, known := m.computed(key)
+		if !known {
+			return nil, false, fmt.Sprintf("a function computes its argument %s", rule.name)
+		}
+		return []string{text}, text != "", ""
+	case rule.value.list:
+		for _, text := range rule.value.texts() {
+			more, _, _ := m.expand(text, 0) // An entry without a value is left out.
+			values = append(values, more...)
+		}
+		return values, len(values) > 0, ""
+	case isFlag:
+		return nil, !rule.setByFunction, ""
+	}
+	values, found, problem := m.expand(rule.value.text, 0)
+	if !found && rule.required && problem == "" {
+		problem = fmt.Sprintf("its argument %s has no value", rule.name)
+	}
+	return values, found && len(values) > 0, problem
 }
 
 // expand replaces the macros in a text. A text that is one macro may have several values. Found is false if a macro has no value.
