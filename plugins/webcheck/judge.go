@@ -88,37 +88,67 @@ func (f Finding) WithoutText() Finding {
 
 // Judge tests the condition. The context ends a search that takes too long.
 func (c *Condition) Judge(ctx context.Context, a *Answer, v *Values) Finding {
-	found, f, ok := c.matches(ctx, a, v)
-	matches, counts := found.matches, c.countsMatches(found.matches)
+	found, whyNot, ok := c.matches(ctx, a, v)
 	switch {
 	case !ok:
-		return f
-	case found.noList != nil && (c.op == "absent" && len(matches) == 0 || counts && (len(matches) == 0 || c.op[0] != '>')):
-		return c.withoutList(found.noList)
-	case counts:
-		return c.countMatches(matches, v)
-	case len(matches) == 0 && (found.gap == nil || found.gap.depth <= c.path.fixed || c.op == "absent"):
-		return Finding{Holds: c.op == "absent", subject: c.Subject, verb: c.nothing()}
-	case found.gap != nil && c.op != "absent":
+		return whyNot
+	case c.countsMatches(found.matches):
+		return c.judgeCount(found, v)
+	case c.op == "absent":
+		return c.judgeAbsent(found, a, v)
+	}
+	// Take $.checks[*].status. If checks itself is missing, the path selects nothing. If one entry lacks status, the finding names that entry.
+	gapInEntry := found.gap != nil && found.gap.depth > c.path.fixed
+	switch {
+	case len(found.matches) == 0 && !gapInEntry:
+		return Finding{subject: c.Subject, verb: c.nothing()}
+	case found.gap != nil:
 		return c.atGap(found.gap)
 	}
-	var all []any
+	return c.judgeEach(found.matches, a, v)
+}
+
+// judgeCount tests a condition that counts the matches. If a list is missing, there may be more matches than were found. Then those that
+// were found can only answer > and >=.
+func (c *Condition) judgeCount(found selection, v *Values) Finding {
+	wantsAtLeast := c.op == ">" || c.op == ">="
+	foundSuffice := wantsAtLeast && len(found.matches) > 0
+	if found.noList != nil && !foundSuffice {
+		return c.withoutList(found.noList)
+	}
+	return c.countMatches(found.matches, v)
+}
+
+// judgeAbsent tests "absent". An entry that lacks the value is what it wants, but a missing list might have had the value.
+func (c *Condition) judgeAbsent(found selection, a *Answer, v *Values) Finding {
+	switch {
+	case len(found.matches) > 0:
+		return c.judgeEach(found.matches, a, v)
+	case found.noList != nil:
+		return c.withoutList(found.noList)
+	}
+	return Finding{Holds: true, subject: c.Subject, verb: c.nothing()}
+}
+
+// judgeEach tests one or more matches. It returns the finding for the first that fails, or else one with the values of all.
+func (c *Condition) judgeEach(matches []*match, a *Answer, v *Values) Finding {
+	several := len(matches) > 1
+	var values []any
 	for _, m := range matches {
-		if f = c.judgeOne(m.value, a, v); !f.Holds {
-			if len(matches) > 1 {
-				f.amount = ""
-			}
-			if c.path != nil && !c.path.singular() {
-				f.subject = c.at(m)
-			}
+		f := c.judgeOne(m.value, a, v)
+		if !f.Holds && c.path != nil && !c.path.singular() {
+			f.subject = c.at(m)
+		}
+		if !several {
 			return f
 		}
-		all = append(all, f.values...)
+		if !f.Holds {
+			f.amount = "" // One of several numbers is no performance data.
+			return f
+		}
+		values = append(values, f.values...)
 	}
-	if len(matches) > 1 {
-		return Finding{Holds: true, subject: c.Subject, verb: "is", values: all}
-	}
-	return f
+	return Finding{Holds: true, subject: c.Subject, verb: "is", values: values}
 }
 
 // countsMatches reports whether the condition counts the matches of its path. If the path names lists, as $.groups[*].members

@@ -77,8 +77,9 @@ func find(ctx context.Context, segments []*spec.Segment, root any) (selection, e
 	return s.selection, err
 }
 
-// walk applies the segments from i on to a value. Meant is false for a value that .. only passes by, which needn't have anything.
-func (s *search) walk(at *match, i int, meant bool) error {
+// walk applies the segments from i on to a value. If the value is required to have the rest of the path and lacks it, that is a gap. A value
+// that .. only passes by isn't required to have anything.
+func (s *search) walk(at *match, i int, required bool) error {
 	if i == len(s.segments) {
 		s.matches = append(s.matches, at)
 		if len(s.matches) > maxMatches {
@@ -90,28 +91,58 @@ func (s *search) walk(at *match, i int, meant bool) error {
 	if s.visits > maxVisits || s.late() {
 		return errEffort
 	}
-	segment, before, reached := s.segments[i], len(s.matches), s.reached[i]
-	switch n, many := size(at.value); {
-	case meant && !many && (i == 0 || !selectsOne(segment)): // A body such as null says nothing about any path.
-		s.note(gap{at, isNoList, i + 1}, true)
-		return nil
-	case meant && many && n == 0 && wantsEntries(segment):
-		s.note(gap{at, isEmpty, i}, false)
+	segment := s.segments[i]
+	if required {
+		entries, isContainer := size(at.value)
+		if !isContainer && s.needsContainer(i) {
+			s.noteMissingList(&gap{at, isNoList, i + 1})
+			return nil
+		}
+		if isContainer && entries == 0 && wantsEntries(segment) {
+			s.noteGap(&gap{at, isEmpty, i})
+		}
 	}
-	for _, selector := range segment.Selectors() {
-		if err := s.apply(selector, at, i, meant && !segment.IsDescendant()); err != nil {
+	if segment.IsDescendant() {
+		return s.descend(at, i, required)
+	}
+	return s.applyAll(at, i, required)
+}
+
+// needsContainer reports whether segment i says nothing about a value that is neither a list nor an object. That is so if it selects several
+// values. It is also so for the first segment, because a body such as null says nothing about any path.
+func (s *search) needsContainer(i int) bool { return i == 0 || !selectsOne(s.segments[i]) }
+
+// descend applies segment i, which begins with two dots, to a value and to all below it. No single one of them has to match, but if the value
+// is required, one of them must.
+func (s *search) descend(at *match, i int, required bool) error {
+	matchesBefore := len(s.matches)
+	reachedBefore := s.reached[i]
+	if err := s.applyAll(at, i, false); err != nil {
+		return err
+	}
+	err := eachChild(at, func(child *match) error { return s.walk(child, i, false) })
+	if !required || len(s.matches) > matchesBefore {
+		return err
+	}
+	// Take $..errors[*]. If errors is nowhere, a list is missing. If it is somewhere and empty, there is merely no match.
+	_, byName := s.segments[i].Selectors()[0].(spec.Name)
+	nameIsNowhere := byName && s.reached[i] == reachedBefore
+	if nameIsNowhere {
+		s.noteMissingKey(&gap{at, hasNone, i}, i)
+	} else {
+		s.noteGap(&gap{at, hasNone, i})
+	}
+	return err
+}
+
+// applyAll applies each selector of segment i to a value, and the further segments to what it selects.
+func (s *search) applyAll(at *match, i int, required bool) error {
+	for _, selector := range s.segments[i].Selectors() {
+		if err := s.apply(selector, at, i, required); err != nil {
 			return err
 		}
 	}
-	if !segment.IsDescendant() {
-		return nil
-	}
-	err := eachChild(at, func(child *match) error { return s.walk(child, i, false) })
-	_, named := segment.Selectors()[0].(spec.Name)
-	if meant && len(s.matches) == before {
-		s.note(gap{at, hasNone, i}, named && i < s.lastList && s.reached[i] == reached)
-	}
-	return err
+	return nil
 }
 
 // wantsEntries reports whether a segment is [*] or a slice. Unlike a filter, these expect at least one entry.
@@ -123,7 +154,7 @@ func wantsEntries(segment *spec.Segment) bool {
 	return false
 }
 
-func (s *search) apply(selector spec.Selector, at *match, i int, meant bool) error {
+func (s *search) apply(selector spec.Selector, at *match, i int, required bool) error {
 	switch selector := selector.(type) {
 	case spec.WildcardSelector:
 		return eachChild(at, func(child *match) error { return s.walk(child, i+1, !s.segments[i].IsDescendant()) })
@@ -139,8 +170,8 @@ func (s *search) apply(selector spec.Selector, at *match, i int, meant bool) err
 		})
 	}
 	nodes := selector.SelectLocated(at.value, s.root, nil)
-	if key, named := selector.(spec.NormalSelector); named && meant && len(nodes) == 0 {
-		s.note(gap{&match{nil, at, key}, isMissing, i + 1}, i < s.lastList)
+	if key, named := selector.(spec.NormalSelector); named && required && len(nodes) == 0 {
+		s.noteMissingKey(&gap{&match{nil, at, key}, isMissing, i + 1}, i)
 	}
 	s.reached[i] += len(nodes)
 	for _, node := range nodes {
@@ -151,12 +182,27 @@ func (s *search) apply(selector spec.Selector, at *match, i int, meant bool) err
 	return nil
 }
 
-func (s *search) note(g gap, list bool) {
+// noteGap notes a place at which the path leads nowhere. The first one counts.
+func (s *search) noteGap(g *gap) {
 	if s.gap == nil {
-		s.gap = &g
+		s.gap = g
 	}
-	if list && s.noList == nil {
-		s.noList = &g
+}
+
+// noteMissingList notes a gap that hides a list, so that nobody knows how many matches there would be.
+func (s *search) noteMissingList(g *gap) {
+	s.noteGap(g)
+	if s.noList == nil {
+		s.noList = g
+	}
+}
+
+// noteMissingKey notes that the name or index in segment i is missing. If the path goes on to a list, that list is missing with it.
+func (s *search) noteMissingKey(g *gap, i int) {
+	if i < s.lastList {
+		s.noteMissingList(g)
+	} else {
+		s.noteGap(g)
 	}
 }
 
