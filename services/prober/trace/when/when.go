@@ -62,9 +62,11 @@ type check struct {
 // Result takes what a run of a check measured. The probe may be nil.
 func (s *State) Result(run events.Run, p *events.Probe, now time.Time) Step {
 	s.sweep(now)
-	target, ok := targetOf(run, p)
-	if !ok {
-		if p != nil && (p.Elsewhere || p.Address.IsValid()) {
+	target, traceable := targetOf(run, p)
+	if !traceable {
+		// If the run went where no trace may go, the check's old target is wrong. If it went nowhere, that target stays.
+		wentSomewhere := p != nil && (p.Elsewhere || p.Address.IsValid())
+		if wentSomewhere {
 			delete(s.checks, run.Check)
 		}
 		return Step{}
@@ -73,28 +75,46 @@ func (s *State) Result(run events.Run, p *events.Probe, now time.Time) Step {
 	if c == nil {
 		return Step{}
 	}
-	unreached := p.Unreached()
-	if unreached && slices.ContainsFunc(p.Others, func(a events.Attempt) bool { return a.Address.Unmap() == c.target.Address }) {
-		target.Address = c.target.Address // That one worked last. The first may have been dead for months.
-	}
-	recovered := c.unreached && !unreached
-	c.covered = c.covered && unreached && target == c.target
-	if recovered || unreached && !c.unreached && !c.covered {
-		c.pause = 0
-	}
-	if !unreached {
-		c.roundTrip = p.Connect.Duration()
-	}
-	c.target, c.unreached, c.seen = target, unreached, now
-	s.contradict(target, unreached)
+	recovered := c.record(target, p, now)
+	s.contradict(c.target, c.unreached)
 	usualDue := s.notePath(c, recovered, now)
-	if owed := c.owed && now.Sub(c.asked) < calmAfter; unreached || owed {
+	arbiterWaits := c.owed && now.Sub(c.asked) < calmAfter
+	c.owed = false
+	switch {
+	case c.unreached, arbiterWaits:
 		s.want(run.Check, c, now)
-	} else if usualDue {
+	case usualDue:
 		s.startUsual(c, now)
 	}
-	c.owed = false
 	return s.Tick(now)
+}
+
+// record stores what a run has found at a target. It reports whether the run has reached a host that the previous run didn't reach.
+func (c *check) record(target Target, p *events.Probe, now time.Time) (recovered bool) {
+	wasUnreached := c.unreached
+	isUnreached := p.Unreached()
+
+	// If none of a host's addresses answers, the first may have been dead for months. So the one that worked last stays the target.
+	isOldTarget := func(a events.Attempt) bool { return a.Address.Unmap() == c.target.Address }
+	if isUnreached && slices.ContainsFunc(p.Others, isOldTarget) {
+		target.Address = c.target.Address
+	}
+
+	// If an arbiter has asked before the node's own run failed, the latest trace may show this fault already.
+	stillCovered := c.covered && isUnreached && target == c.target
+	newFault := isUnreached && !wasUnreached && !stillCovered
+	recovered = wasUnreached && !isUnreached
+	if newFault || recovered {
+		c.pause = 0
+	}
+	if !isUnreached {
+		c.roundTrip = p.Connect.Duration()
+	}
+	c.target = target
+	c.unreached = isUnreached
+	c.covered = stillCovered
+	c.seen = now
+	return recovered
 }
 
 // Ask takes an arbiter's request for a trace. If the node knows no address of the check yet, it traces after the next result.
