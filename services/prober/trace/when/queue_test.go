@@ -41,6 +41,9 @@ func TestWhatFindsNoRoomIsDropped(t *testing.T) {
 	if w.dropped != 1 {
 		t.Errorf("%d of %d checks with one target are dropped", w.dropped, maxSharing+1)
 	}
+	w.endLatest(broken)
+	w.result(runOf(maxSharing+1), down(0)) // A trace that has ended has room for any number.
+	w.expect(t, 1, maxSharing+1)
 }
 
 func TestARequestWaitsForHalfAMinute(t *testing.T) {
