@@ -33,28 +33,51 @@ func (b *blame) limit(r *Request) time.Duration {
 	return min(r.Timeout.Duration()+b.extra, events.MaxTimeout)
 }
 
-// judge reports whether a run's DOWN is the node's fault: the plugin may have run out of time, and the wait for a processor made that time
-// worth less than three quarters of its timeout. The next job gets the wait on top, so the same wait is no excuse twice.
+// judge reports whether a run's DOWN is the node's fault, and then records the run. There are two excuses for a DOWN:
 //
-// A plugin may also have a limit of its own, which nobody can see or extend. So a few FAILs in a row are excused, too: see doubts.
+//   - The wait for a processor has cost the plugin too much of its time. The next job gets the wait on top, so the same wait is no excuse twice.
+//   - A plugin may have a time limit of its own, which nobody can see or extend. So a few DOWNs in a row are doubted: see doubts.
 func (h *history) judge(r *Request, o Outcome, workerBusy bool, now time.Time) (starved bool) {
 	down := o.Status.Vote() == events.Down
-	worth := float64(r.Limit) * float64(o.own()) / float64(max(o.Elapsed, 1))
-	short := down && o.Waited > leastWait && o.Elapsed > r.Limit/4 && worth < float64(r.Timeout)*3/4
-	doubt := down && r.fails < h.doubts(r, o, workerBusy)
+	short := down && lackedTime(r, o)
+	doubted := down && r.fails < h.doubts(r, o, workerBusy)
+	excused := short || doubted
+	// Suppose a DOWN of this check has just counted, and then the node starves a confirmation. The earlier DOWN vouches for this one.
+	vouchedFor := r.Confirms != "" && !now.After(h.downUntil)
+
 	h.extend(r.Timeout.Duration(), o, short)
-	if o.Status == events.Fail || down && o.CPU == 0 {
-		h.fails++
+	h.recordVote(r, o, excused, now)
+	return excused && !vouchedFor
+}
+
+// lackedTime reports whether a run may have run out of time because it waited for a processor.
+func lackedTime(r *Request, o Outcome) bool {
+	waited := o.Waited > leastWait
+	endedEarly := o.Elapsed <= r.Limit/4
+	// If a run with a limit of 10 s has waited for half of its time, that limit was worth 5 s.
+	limitWorth := float64(r.Limit) * float64(o.own()) / float64(max(o.Elapsed, 1))
+	enough := float64(r.Timeout) * 3 / 4
+	return waited && !endedEarly && limitWorth < enough
+}
+
+// recordVote keeps what judge needs to know about a run when the next ones end.
+func (h *history) recordVote(r *Request, o Outcome, excused bool, now time.Time) {
+	switch o.Status.Vote() {
+	case events.Up:
+		h.passed = max(o.Elapsed, h.passed*7/8)
+		h.fails = 0
+		h.downUntil = time.Time{}
+	case events.Down:
+		// The timeout of a program is never doubted, so it doesn't use up the doubts.
+		included := o.CPU == 0
+		if o.Status == events.Fail || included {
+			h.fails++
+		}
+		if !excused {
+			h.downUntil = now.Add(h.interval + r.Limit) // By then the next job has ended.
+		}
+	case events.None:
 	}
-	switch {
-	case short || doubt:
-		return r.Confirms == "" || now.After(h.downUntil)
-	case down:
-		h.downUntil = now.Add(h.interval + r.Limit)
-	case o.Status.Vote() == events.Up:
-		h.passed, h.fails, h.downUntil = max(o.Elapsed, h.passed*7/8), 0, time.Time{}
-	}
-	return false
 }
 
 // doubts returns how many DOWNs like this one are excused in a row. Meanwhile the node does what it can: a program gets a core of its own,

@@ -69,45 +69,111 @@ func (q *Queue) Overload(now time.Time) (found Overload, ok bool) {
 	return o.found, true
 }
 
-// greediest returns the group that asks for the most of something. Checks that haven't ended a run count like the others of their group,
-// and if none has, as what the group holds.
+// greediest returns the group that asks for the most of something.
 func (q *Queue) greediest(short Short, now time.Time) Overload {
-	type sum struct {
-		checks, known     int
-		rate, each, needs float64
-	}
-	sums := map[groupKey]sum{}
-	for _, h := range q.checks {
-		if h.interval > 0 && now.After(h.until.Add(-keepHistory)) { // It gets no more jobs.
-			continue
-		}
-		s, rate := sums[h.groupKey], 1/cmp.Or(h.interval, time.Minute).Seconds()
-		s.checks++
-		if h.known {
-			each := [...]float64{h.elapsed.Seconds(), h.cpu.Seconds(), float64(h.memory), 0}[short]
-			if short == Worker && h.cpu == 0 && h.plugin != events.BeatPlugin {
-				each = q.load.Each.Seconds()
-			}
-			s.known, s.each, s.needs = s.known+1, s.each+each, s.needs+rate*[...]float64{each, each, each * h.elapsed.Seconds(), each}[short]
-		} else {
-			s.rate += rate
-		}
-		sums[h.groupKey] = s
-	}
-	has := [...]float64{float64(q.limits.Slots), q.limits.Cores, float64(q.limits.Memory), min(q.limits.Cores, 1)}
-	most := Overload{Short: short, Has: has[short]}
-	for key, s := range sums {
-		each := s.each / float64(max(s.known, 1))
-		need := s.needs + s.rate*each
-		if g := q.groups[key]; g != nil && (s.known == 0 || short == Slots) {
-			need = max(need, [...]float64{float64(g.slots), float64(g.tickets) / ticketsPerCore, float64(g.memory), 0}[short])
+	most := Overload{Short: short, Has: q.limits.of(short)}
+	for key, d := range q.demands(short, now) {
+		perRun := d.perRunSum / float64(max(d.known, 1))
+		// Checks that haven't ended a run count like the others of their group. If none has, the group needs at least what it holds.
+		need := d.knownNeed + d.unknownRate*perRun
+		holdingCounts := d.known == 0 || short == Slots
+		if group := q.groups[key]; group != nil && holdingCounts {
+			need = max(need, group.holds(short))
 		}
 		most.All += need
-		if most.Plugin == "" || cmp.Or(cmp.Compare(need, most.Need), cmp.Compare(key.owner, most.Owner), cmp.Compare(key.plugin, most.Plugin)) > 0 {
-			most.Owner, most.Plugin, most.Checks, most.Each, most.Need = key.owner, key.plugin, s.checks, each, need
+
+		// In a tie the names decide, so that the answer doesn't depend on the order of a map.
+		greedier := cmp.Or(cmp.Compare(need, most.Need), cmp.Compare(key.owner, most.Owner), cmp.Compare(key.plugin, most.Plugin)) > 0
+		if most.Plugin == "" || greedier {
+			most.Owner = key.owner
+			most.Plugin = key.plugin
+			most.Checks = d.checks
+			most.Each = perRun
+			most.Need = need
 		}
 	}
 	return most
+}
+
+// demand is what the checks of one group ask for, of one thing that is short.
+type demand struct {
+	checks      int
+	known       int     // the checks that have ended a run
+	perRunSum   float64 // what their latest runs took together, in the unit of Overload.Each
+	knownNeed   float64 // what they need on average, in the unit of Overload.Need
+	unknownRate float64 // runs per second of the other checks
+}
+
+// demands adds up the checks that still get jobs.
+func (q *Queue) demands(short Short, now time.Time) map[groupKey]demand {
+	all := map[groupKey]demand{}
+	for _, h := range q.checks {
+		jobsHaveEnded := h.interval > 0 && now.After(h.until.Add(-keepHistory))
+		if jobsHaveEnded {
+			continue
+		}
+		runsPerSecond := 1 / cmp.Or(h.interval, time.Minute).Seconds() // A check that has only had confirmations has no interval.
+		d := all[h.groupKey]
+		d.checks++
+		if h.known {
+			amount, overTime := q.takenByRun(h, short)
+			d.known++
+			d.perRunSum += amount
+			d.knownNeed += runsPerSecond * overTime
+		} else {
+			d.unknownRate += runsPerSecond
+		}
+		all[h.groupKey] = d
+	}
+	return all
+}
+
+// takenByRun returns what the latest run of a check took. For a slot or a core, both results are the seconds for which it held one. For
+// memory, they are its bytes, and its bytes times its seconds.
+func (q *Queue) takenByRun(h *history, short Short) (amount, overTime float64) {
+	var held time.Duration
+	switch short {
+	case Memory:
+		return float64(h.memory), float64(h.memory) * h.elapsed.Seconds()
+	case Slots:
+		held = h.elapsed
+	case Processor:
+		held = h.cpu
+	case Worker:
+		ranInWorker := h.cpu == 0 && h.plugin != events.BeatPlugin
+		if ranInWorker {
+			held = q.load.Each // The worker knows only the average of all runs.
+		}
+	}
+	return held.Seconds(), held.Seconds()
+}
+
+// of returns how much the node has of something: slots, cores or bytes.
+func (l Limits) of(short Short) float64 {
+	switch short {
+	case Slots:
+		return float64(l.Slots)
+	case Processor:
+		return l.Cores
+	case Memory:
+		return float64(l.Memory)
+	default: // The worker uses one core at most.
+		return min(l.Cores, 1)
+	}
+}
+
+// holds returns how much the runs of a share hold of something: slots, cores or bytes.
+func (s *share) holds(short Short) float64 {
+	switch short {
+	case Slots:
+		return float64(s.slots)
+	case Processor:
+		return float64(s.tickets) / ticketsPerCore
+	case Memory:
+		return float64(s.memory)
+	default: // No run has a fixed part of the worker.
+		return 0
+	}
 }
 
 // foreign reports whether the checks need too little processor time to be the cause.

@@ -73,6 +73,11 @@ func (q *Queue) hasRoom(l *line) bool {
 	return q.all.tickets+q.needOf(l.requests[0]).tickets <= q.tickets()
 }
 
+// hasEnoughLightRuns reports whether as many light runs of a line's group compute as may at once.
+func (q *Queue) hasEnoughLightRuns(l *line) bool {
+	return l.ofGroup.light >= lightPerTicket*q.tickets()
+}
+
 // mayPass reports whether the first request of a line gets tickets beyond the limit: its check computes briefly, and only long runs hold
 // the tickets of its group. Otherwise one plugin that spins would block all checks with that plugin until its timeout.
 func (q *Queue) mayPass(l *line, now time.Time) bool {

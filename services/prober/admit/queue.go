@@ -79,7 +79,7 @@ type line struct {
 	share
 	ofOwner, ofGroup *share
 	requests         []*Request
-	short            Short // what its first request lacked last
+	short            Short // what is blamed if a request is dropped: what the line last lacked, or had to compete for
 }
 
 // New returns an empty Queue.
@@ -241,50 +241,71 @@ func (q *Queue) Next(now time.Time) (start, stop *Request) {
 }
 
 // choose returns the line whose turn it is, and the run that must end first, if all slots are taken.
+//
+// The first request of each line needs a slot. Some need more: a heavy plugin needs tickets for the processor, and an included one needs a
+// place in the worker's window, if that is narrowed. For each of these two, the lines compete among themselves first. Only the winner
+// competes for the slot, and only if what it needs is free.
 func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
-	var heavy, included *line
-	consider := func(l *line) {
-		if best == nil || bySlots(l, best) < 0 {
-			best = l
-		}
-	}
+	var nextForTickets, nextForWindow *line
 	for _, l := range q.active {
-		switch n := q.needOf(l.requests[0]); {
+		n := q.needOf(l.requests[0])
+		switch {
 		case !q.hasSlot(l, now):
-			l.short = Slots
-			if n.included && q.load.Busy > fullLoad { // More slots wouldn't help.
-				l.short = Worker
-			}
-		case n.memory > 0 && q.limits.Memory > 0 && l.ofGroup.memory > 0 && q.all.memory+n.memory > q.limits.Memory:
+			l.short = q.whySlotsAreTaken(n)
+		case q.lacksMemory(l, n):
 			l.short = Memory
 		case n.tickets > 0:
 			l.short = Processor
-			if !q.hasRoom(l) && q.mayPass(l, now) {
-				consider(l)
-			} else if heavy == nil || byProcessor(l, heavy) < 0 {
-				heavy = l
+			passesLongRuns := !q.hasRoom(l) && q.mayPass(l, now)
+			if passesLongRuns {
+				best = winner(bySlots, best, l)
+			} else {
+				nextForTickets = winner(byProcessor, nextForTickets, l)
 			}
 		case n.included && q.narrowed():
 			l.short = Worker
-			if included == nil || byWorker(l, included) < 0 {
-				included = l
-			}
-		case n.light && l.ofGroup.light >= lightPerTicket*q.tickets():
+			nextForWindow = winner(byWorker, nextForWindow, l)
+		case n.light && q.hasEnoughLightRuns(l):
 			l.short = Processor
 		default:
-			consider(l)
+			best = winner(bySlots, best, l)
 		}
 	}
-	if heavy != nil && q.hasTickets(heavy) {
-		consider(heavy)
+	if nextForTickets != nil && q.hasTickets(nextForTickets) {
+		best = winner(bySlots, best, nextForTickets)
 	}
-	if included != nil && q.all.included < q.window {
-		consider(included)
+	windowHasRoom := q.all.included < q.window
+	if nextForWindow != nil && windowHasRoom {
+		best = winner(bySlots, best, nextForWindow)
 	}
-	if best != nil && len(q.running) >= q.limits.Slots+q.limits.Reserve {
+	allSlotsTaken := len(q.running) >= q.limits.Slots+q.limits.Reserve
+	if best != nil && allSlotsTaken {
 		victim = q.victimOf(best)
 	}
 	return best, victim
+}
+
+// winner returns the one of two lines that goes first in an order. The leader, which is nil at first, wins a tie.
+func winner(order func(a, b *line) int, leader, challenger *line) *line {
+	if leader == nil || order(challenger, leader) < 0 {
+		return challenger
+	}
+	return leader
+}
+
+// whySlotsAreTaken returns what a request lacks that finds no slot. If it would run in a busy worker, more slots wouldn't help.
+func (q *Queue) whySlotsAreTaken(n need) Short {
+	if n.included && q.load.Busy > fullLoad {
+		return Worker
+	}
+	return Slots
+}
+
+// lacksMemory reports whether the first request of a line must wait for memory. Each group may have one run, however much that needs.
+func (q *Queue) lacksMemory(l *line, n need) bool {
+	limited := n.memory > 0 && q.limits.Memory > 0
+	groupHasARun := l.ofGroup.memory > 0
+	return limited && groupHasARun && q.all.memory+n.memory > q.limits.Memory
 }
 
 func (q *Queue) start(r *Request, now time.Time) *Request {
