@@ -180,47 +180,73 @@ func (l leaver) is(p *Place) bool {
 	return l.place == p || l.Address != "" && l.Address == p.Listed || p.Unreachable != "" && p.answersTo(l.Name)
 }
 
-// leave finds what --remove names: a machine, a node's name, or a line of nodes.txt.
-func (c *cluster) leave(name string, places []*Place) {
-	l, address := leaver{Peer: Peer{Name: name}}, ""
-	if i := slices.IndexFunc(c.before, func(a string) bool { return Line(a) == name || a == name }); i >= 0 {
-		address = c.before[i]
-	}
-	if i := slices.IndexFunc(places, func(p *Place) bool { return p.answersTo(name) }); i >= 0 {
-		address = places[i].Listed
-		if places[i].Unreachable == "" {
-			l.place, l.Name = places[i], places[i].Name
-		}
-	}
-	host := name[strings.LastIndex(name, "@")+1:]
-	peer, ok := c.peer(func(p Peer) bool { return address != "" && p.Address == address })
-	for _, guess := range []string{l.Name, nodeName(host), strings.ReplaceAll(host, ".", "-")} {
-		// The name may follow from the host only if the node has lost its line in an earlier run.
-		if !ok {
-			peer, ok = c.peer(func(p Peer) bool { return p.Name == guess && (guess == l.Name || p.Address == "" && p.Member) })
-		}
-		if s, has := c.source(guess); !ok && has && s.Kind == "node" && !slices.ContainsFunc(c.peers, func(p Peer) bool { return p.Name == guess }) {
-			peer, ok = Peer{Name: guess, Member: true}, true
-		}
-	}
-	switch listed := slices.Contains(c.before, address); {
-	case ok:
+// leave finds what --remove names: a machine, a node's name, or a line of nodes.txt. An earlier run may have done a part of the removal, so
+// it takes the best sign of the leaver that is left.
+func (c *cluster) leave(typed string, places []*Place) {
+	l, address := c.locate(typed, places)
+	host := typed[strings.LastIndex(typed, "@")+1:]
+	peer, known := c.leavingPeer(address, l.Name, host)
+	stillHasUnit := l.place != nil && l.place.Unit != ""
+	switch {
+	case known:
 		l.Peer = peer
-	case listed:
-		l.Address, l.Member = address, true
-	case l.place != nil && l.place.Unit != "" && c.ours(l.place, places):
+	case slices.Contains(c.before, address): // No node says whose line that is.
+		l.Address = address
+		l.Member = true
+	case stillHasUnit && c.ours(l.place, places):
 		l.Member = l.place.Service != ProberUnit
-	default:
-		if !c.removed(l, places, name, host, Line(address)) {
-			c.unknown = append(c.unknown, name)
+	default: // Nothing is left to remove.
+		if c.removed(l, places, typed, host, Line(address)) {
+			c.note("%s has been removed already", typed)
+		} else {
+			c.unknown = append(c.unknown, typed)
 		}
-		c.note("%s has been removed already", name)
 		if l.place == nil {
 			return
 		}
-		l = leaver{place: l.place}
+		l = leaver{place: l.place} // Without a name it gets no steps, but its machine isn't set up again either.
 	}
 	c.leavers = append(c.leavers, l)
+}
+
+// locate looks for a word of --remove among the machines and the lines of nodes.txt. If ssh reaches such a machine, the leaver has that
+// place and its name; otherwise its name is the word. The address is the one for nodes.txt; it is empty if none is found.
+func (c *cluster) locate(typed string, places []*Place) (l leaver, address string) {
+	l.Name = typed
+	if i := slices.IndexFunc(places, func(p *Place) bool { return p.answersTo(typed) }); i >= 0 {
+		p := places[i]
+		if p.Unreachable == "" {
+			l.place = p
+			l.Name = p.Name
+		}
+		return l, p.Listed
+	}
+	if i := slices.IndexFunc(c.before, func(a string) bool { return Line(a) == typed || a == typed }); i >= 0 {
+		return l, c.before[i]
+	}
+	return l, ""
+}
+
+// leavingPeer returns what the cluster knows about a leaver: by its address, by its name, or else by a name that follows from its host.
+func (c *cluster) leavingPeer(address, name, host string) (Peer, bool) {
+	if address != "" {
+		if peer, ok := c.peer(func(p Peer) bool { return p.Address == address }); ok {
+			return peer, true
+		}
+	}
+	for _, candidate := range []string{name, nodeName(host), strings.ReplaceAll(host, ".", "-")} {
+		peer, isPeer := c.peer(func(p Peer) bool { return p.Name == candidate })
+		// A name from the host is only a guess. It counts for a node that has lost its line in an earlier run, and for no other peer.
+		lostItsLine := peer.Member && peer.Address == ""
+		if isPeer && (candidate == name || lostItsLine) {
+			return peer, true
+		}
+		// If a node has lost its line and is down, only its source is left.
+		if source, _ := c.source(candidate); !isPeer && source.Kind == "node" {
+			return Peer{Name: candidate, Member: true}, true
+		}
+	}
+	return Peer{}, false
 }
 
 // removed reports whether a machine shows that a removal has happened: by a comment in nodes.txt, by revoked credentials, or by the key that stayed.
@@ -241,22 +267,49 @@ func (c *cluster) ours(p *Place, places []*Place) bool {
 
 // nameTheNew gives a new machine a name from its address, if its host name is taken or says nothing. Providers call many machines "debian".
 func (c *cluster) nameTheNew() {
-	all := slices.Concat(c.nodes, c.probers)
-	taken := func(p *Place, name string) bool {
-		_, peer := c.peer(func(q Peer) bool {
-			return q.Name == name && q.Address != p.Listed && (q.Address != "" || q.Member == (p.Role == Prober) && len(c.before) > 0)
-		})
-		return peer || name == "localhost" || slices.ContainsFunc(all, func(q *Place) bool { return q != p && (q.Name == name || q.name() == name) })
-	}
-	for _, p := range all {
-		if !p.fresh() || p.clustered() || p.Replaces || p.Creds != nil || p.Env[NodeVar] != "" || !taken(p, p.Name) {
+	for _, p := range slices.Concat(c.nodes, c.probers) {
+		if p.keepsName() || c.isFreeFor(p, p.Name) {
 			continue
 		}
-		name := nodeName(Host(p.Address))
-		if taken(p, name) {
-			name = dashes(Host(p.Address))
+		host := Host(p.Address)
+		name := nodeName(host)
+		if !c.isFreeFor(p, name) {
+			name = dashes(host)
 		}
 		p.Name = name
+	}
+}
+
+// keepsName reports whether something depends on a machine's name already, or whether people have chosen it.
+func (p *Place) keepsName() bool {
+	hasPast := !p.fresh() || p.clustered()
+	namedByCluster := p.Replaces || p.Creds != nil
+	namedByPeople := p.Env[NodeVar] != ""
+	return hasPast || namedByCluster || namedByPeople
+}
+
+// isFreeFor reports whether a new machine can have a name.
+func (c *cluster) isFreeFor(p *Place, name string) bool {
+	// If two machines are called "debian", neither keeps that name. So the name with which the other one came counts, too.
+	otherMachineHasIt := slices.ContainsFunc(slices.Concat(c.nodes, c.probers), func(other *Place) bool {
+		return other != p && (other.Name == name || other.name() == name)
+	})
+	peer, isPeer := c.peer(func(q Peer) bool { return q.Name == name })
+	otherPeerHasIt := isPeer && c.isOtherThan(p, peer)
+	return name != "localhost" && !otherMachineHasIt && !otherPeerHasIt
+}
+
+// isOtherThan reports whether a peer with the name of a new machine counts as another machine.
+func (c *cluster) isOtherThan(p *Place, peer Peer) bool {
+	switch {
+	case peer.Address == p.Listed: // For a new remote prober, that is each peer without a line.
+		return false
+	case peer.Address != "":
+		return true
+	default: // The machine is a new node, and the peer has no line: it is a remote prober, or a node that may be this machine.
+		isProber := !peer.Member
+		hasSeveralNodes := len(c.before) > 0
+		return isProber && hasSeveralNodes
 	}
 }
 
