@@ -77,7 +77,9 @@ func TestTheFiguresOfAnOverloadAreUpToASecondOld(t *testing.T) {
 }
 
 func TestACauseNamesItsEditor(t *testing.T) {
-	o := Overload{Short: Slots, Owner: "editor:ann", Plugin: "http"}
+	q := newQueue(0, 0, 1)
+	batch{owner: "editor:ann", plugin: "http", n: 2}.add(q)
+	o, _ := q.Overload(noon)
 	if got := o.Cause(); got != "short of slots because of check_http of the editor ann" {
 		t.Error(got)
 	}

@@ -71,6 +71,15 @@ func TestAFaultIsNewIfTheLatestTraceDoesntShowIt(t *testing.T) {
 	}
 }
 
+func TestEachResultKeepsItsCheckKnown(t *testing.T) {
+	w := healthy()
+	w.result(runOf(0), up(0))
+	w.pass(forgetAfter)
+	w.result(runOf(1), nil)
+	w.ask(runOf(0))
+	w.expect(t, 1, 0)
+}
+
 func TestWhatHasNoResultForTwoDaysIsForgottenWithinAnHour(t *testing.T) {
 	for _, c := range []struct {
 		rule   string
