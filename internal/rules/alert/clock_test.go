@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 )
 
@@ -182,6 +183,76 @@ func TestAResolveEndsAFiringFromTheFuture(t *testing.T) {
 			w.accept(r)
 			w.accept(end) // It was about the first firing.
 			w.wantHosts("db1", 3)
+		}
+	}
+}
+
+func TestWhichReportsNeedALaterTime(t *testing.T) {
+	t.Parallel()
+	restarted := fire("a")
+	restarted.Starts = start
+	for rule, c := range map[string]struct {
+		report alert.Report
+		before time.Duration // the firing that the book has
+		want   bool
+	}{
+		"a later resolve":                    {resolve("a"), -1, false},
+		"a resolve at the same time":         {resolve("a"), 0, true},
+		"an earlier warning":                 {warn("a"), time.Second, true},
+		"an earlier firing with other times": {restarted, time.Second, true},
+		"an earlier repetition":              {fire("a"), moment.Skew, false},
+		"a repetition from a wrong clock":    {fire("a"), moment.Skew + 1, true},
+		"an unknown alert":                   {resolve("b"), time.Hour, false},
+	} {
+		a := newArbiter(t, small)
+		a.commit(fire("a"))
+		c.report.Received = a.now.Add(-c.before)
+		after, isBehind := a.Behind([]alert.Report{c.report}, a.now)[c.report.ID()]
+		if isBehind != c.want || isBehind && !after.Equal(a.now) {
+			t.Errorf("%s: behind %t, after %v", rule, isBehind, after)
+		}
+	}
+}
+
+// A clock that was ahead has dated a resolve. So no time passes in the record, and only the arbiter knows whether a firing is a late copy.
+func TestAFiringAfterTheResolveOfAFastClock(t *testing.T) {
+	t.Parallel()
+	for rule, c := range map[string]struct {
+		began, comes time.Duration // after the arbiter has heard the resolve
+		isLate       bool
+	}{
+		"it began over a minute before":   {-time.Minute - 1, time.Second, true},
+		"it began within that minute":     {-time.Minute, time.Second, false},
+		"it comes within four minutes":    {-time.Hour, 4*time.Minute - 1, true},
+		"it comes after the four minutes": {-time.Hour, 4 * time.Minute, false},
+	} {
+		a, fast, r := newArbiter(t, small), newArbiter(t, small), fire("a")
+		fast.now = start.Add(year)
+		a.Stored(fast.take(resolve("a"))[0], 1, start)
+		r.Starts = start.Add(c.began)
+		r.Received = start.Add(c.comes)
+		want := fast.now
+		if !c.isLate {
+			want = want.Add(4 * time.Minute)
+		}
+		if got := a.Behind([]alert.Report{r}, r.Received)[r.ID()]; !got.Equal(want) {
+			t.Errorf("%s: its place is %v after the resolve", rule, got.Sub(fast.now))
+		}
+	}
+}
+
+// After a restart, an arbiter may read the record only after it has taken the report.
+func TestAReportOfAnUnknownAlertGetsItsPlaceWithinAMinute(t *testing.T) {
+	t.Parallel()
+	fast := newArbiter(t, small)
+	fast.now = start.Add(year)
+	record := fast.take(fire("a"))[0]
+	for after, open := range map[time.Duration]int{time.Minute: 0, time.Minute + 1: 1} {
+		a := newArbiter(t, small)
+		a.take(resolve("a"))
+		a.Stored(record, 1, a.now.Add(after))
+		if got := a.Summary(a.now).Open; got != open {
+			t.Errorf("read after %v: %d are open", after, got)
 		}
 	}
 }

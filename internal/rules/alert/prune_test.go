@@ -104,3 +104,46 @@ func TestPruningIsDue(t *testing.T) {
 		}
 	}
 }
+
+// The shares also limit bytes. What has ended stays for an hour, and alerts of people count together.
+func TestWhoseMessagesGoAndWhen(t *testing.T) {
+	t.Parallel()
+	var h alert.History
+	for seq, by := range []string{"ann", "bob", "prom"} {
+		o := events.Outage{Outage: by, Event: events.Closed, ReportedBy: by, Alert: &events.Alert{Manual: by != "prom"}}
+		h.Event(&o, alert.Message{Stream: "O", Seq: uint64(seq), Size: 10 + seq, Stored: start})
+	}
+	for _, c := range []struct {
+		bytes int
+		age   time.Duration
+		want  string
+	}{
+		{33, time.Hour, "[] []"},
+		{32, time.Hour, "[0] []"},
+		{22, time.Hour, "[0 2] []"},
+		{32, time.Hour - 1, "[] [(people)]"},
+		{1, time.Hour - 1, "[] [(people) prom]"},
+	} {
+		remove, full := h.Excess(map[string]alert.Share{"O": {Messages: 100, Bytes: c.bytes}}, start.Add(c.age))
+		var gone []uint64
+		for _, m := range remove {
+			gone = append(gone, m.Seq)
+		}
+		if got := fmt.Sprint(gone, full); got != c.want {
+			t.Errorf("%d bytes after %v: got %s, want %s", c.bytes, c.age, got, c.want)
+		}
+	}
+}
+
+func TestAnOpenAlertKeepsItsFirstAndLastReminder(t *testing.T) {
+	t.Parallel()
+	var h alert.History
+	h.Event(&events.Outage{Outage: "o", Event: events.Opened}, alert.Message{Stream: "O", Stored: start})
+	for seq, kind := range []events.RemarkKind{events.Acknowledged, events.Reminded, events.Reminded, events.Reminded} {
+		h.Remark(&events.Remark{Outage: "o", ID: fmt.Sprint(seq), Kind: kind}, alert.Message{Stream: "R", Seq: uint64(seq), Stored: start})
+	}
+	remove, _ := h.Excess(map[string]alert.Share{"R": {Messages: 1, Bytes: 100}}, start.Add(time.Hour))
+	if len(remove) != 1 || remove[0].Seq != 2 {
+		t.Errorf("it removes %+v", remove)
+	}
+}
