@@ -373,3 +373,10 @@ func TestAScriptWithAStateOfGrafanaFires(t *testing.T) {
 		}
 	}
 }
+
+func TestAWeakSecretGivesNoDerivedKey(t *testing.T) {
+	weak := func(string) (events.SecretValue, error) { return events.NewSecretValue("1"), nil }
+	if s := Senders(map[string]events.Inbound{"a": {Name: "a"}}, weak)[0]; s.Err == nil || s.Hash != "" {
+		t.Errorf("hash %q, %v", s.Hash, s.Err)
+	}
+}

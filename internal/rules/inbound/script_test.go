@@ -45,6 +45,8 @@ func TestWhichAlertAScriptMeans(t *testing.T) {
 		"beside an older node, it ends both":       {endsOnDB, alert.Known{Older: true}, "resolve x/, resolve x/db"},
 		"without a host, it ends the one without":  {ends, knowing(hostless, db), "resolve x/"},
 		"or else the only one":                     {ends, knowing(db), "resolve x/db"},
+		"also one that an older node has opened":   {ends, knowing(ownOnDB), "resolve x/"},
+		"one that has ended is not in the way":     {ends, knowing(disputed(hostless), db), "resolve x/db"},
 		"also if that was refused":                 {ends, refused("db"), "resolve x/, resolve x/db"},
 		"but not one of several that were refused": {ends, refused("db", "web"), "resolve x/"},
 		"an end that is disputed is said again":    {ends, knowing(disputed(db)), "resolve x/, resolve x/db"},
