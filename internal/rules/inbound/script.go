@@ -29,28 +29,21 @@ func (scriptScope) question(m Message) alert.Question {
 	return q
 }
 
+// address returns the one alert that a firing opens or repeats, or the alerts that a resolve or an acknowledgement is about.
 func (scriptScope) address(m Message, from events.Inbound, k alert.Known) ([]alert.Report, error) {
 	r := m.Reports(from)[0]
 	if host := hostByLabels(&r.Alert, from.HostLabels); host != "" && !m.namesHost {
 		r.Member = strings.ToLower(host)
 	}
-	whole := about(r, "")
-	whole.Key = storedKey(m.whole[0].Key)
-	own := k.Own(whole.Group())
-	if r.Action == alert.Fire && own.Open && isOnHost(own, r, from) {
-		return []alert.Report{whole}, nil
-	}
-	same := m.sameAlerts(from, k)
 	if r.Action == alert.Fire {
-		if len(same) > 0 && !slices.Contains(same, r.Member) {
-			r.Member = same[0]
-		}
+		return []alert.Report{m.meantFiring(r, from, k)}, nil
+	}
+	// Without an id, the key is made of host and title. No other alert shares it.
+	keyHasHost := m.namesHost && r.Member == ""
+	if keyHasHost {
 		return []alert.Report{r}, nil
 	}
-	if m.namesHost && r.Member == "" { // Its key has the host.
-		return []alert.Report{r}, nil
-	}
-	members, err := meantMembers(r, same, from, k)
+	members, err := meantMembers(r, m.sameAlerts(from, k), from, k)
 	if err != nil {
 		return nil, err
 	}
@@ -58,11 +51,34 @@ func (scriptScope) address(m Message, from events.Inbound, k alert.Known) ([]ale
 	for _, member := range members {
 		all = append(all, about(r, member))
 	}
-	hadAnotherKey := whole.Key != r.Key && own.NeedsEnd() && (r.Member == "" || isOnHost(own, r, from) || hasNoHost(own, from))
-	if hadAnotherKey {
-		all = append(all, whole)
+	// An older node ignores alert_uid, so it may have opened the alert under another key.
+	older := m.asOnOlderNode(r)
+	own := k.Own(older.Group())
+	hostsAgree := r.Member == "" || isOnHost(own, r, from) || hasNoHost(own, from)
+	if older.Key != r.Key && own.NeedsEnd() && hostsAgree {
+		all = append(all, older)
 	}
 	return all, nil
+}
+
+// meantFiring returns a script's firing as a repetition, if its alert is open under another identity: an older node has opened it, or
+// host_labels were edited since. Otherwise it returns the firing as it is.
+func (m Message) meantFiring(r alert.Report, from events.Inbound, k alert.Known) alert.Report {
+	older := m.asOnOlderNode(r)
+	if own := k.Own(older.Group()); own.Open && isOnHost(own, r, from) {
+		return older
+	}
+	same := m.sameAlerts(from, k)
+	if len(same) > 0 && !slices.Contains(same, r.Member) {
+		return about(r, same[0])
+	}
+	return r
+}
+
+// asOnOlderNode returns a script's report about the alert that an older node makes of the message: the own alert of that node's key.
+func (m Message) asOnOlderNode(r alert.Report) alert.Report {
+	r.Key = storedKey(m.whole[0].Key)
+	return about(r, "")
 }
 
 // possibleMembers returns the member that a parser has given a report, and those that any host_labels could give it.
