@@ -63,42 +63,34 @@ func (b *Book) Configure(c events.Catalog) {
 // Take adds valid reports. It returns the records that must be on the disk before the reports count as kept by this node. With hurry,
 // repetitions are stored at once too.
 func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Record) {
-	changed, overflows := map[string]bool{}, map[lane]refusal{}
-	add := func(record Record) {
-		e, m := b.entry(record.ID), record.Marks[0]
-		if e.state.late(m) {
-			b.stale++
-		}
-		if m.Action == Fire {
-			e.heard.last = now
-		}
-		e.view, changed[record.ID] = e.view.merged(record), true
-		b.touch(e, b.leads(m.Node), now)
-		if hurry && e.unsaved() {
-			b.plan(e, now, now)
-		}
-		if e.state.waiting.Waited.Equal(m.At) {
-			e.heard.late = now
-		}
-		e.hurried, e.paid = hurry, e.paid || m.Action == Close // A person waits for no flood.
-	}
+	changed := map[string]bool{}
+	overflows := map[lane]refusal{}
 	for _, report := range reports {
 		r := &report
 		if b.oldest >= exactFormat && !r.Alert.Manual {
 			r.format = exactFormat
 		}
-		s := b.source(r.Sender, r.Alert.Manual || r.Action == Close, r.Warning)
-		if b.admits(s, r, now) {
-			b.notePlace(*r, now)
-			add(r.record())
-		} else if r.Action == Fire {
-			overflows[s.lane] = refusal{r, b.refuse(s, r) || overflows[s.lane].news}
+		isFromPerson := r.Alert.Manual || r.Action == Close
+		s := b.source(r.Sender, isFromPerson, r.Warning)
+		admitted := b.admits(s, r, now)
+		if !admitted && r.Action == Fire {
+			isNew := b.refuse(s, r)
+			overflows[s.lane] = refusal{Report: r, news: isNew || overflows[s.lane].news}
 			continue
+		}
+		if admitted {
+			b.notePlace(*r, now)
+			record := r.record()
+			b.takeRecord(record, hurry, now)
+			changed[record.ID] = true
 		}
 		b.forget(s.name, r, now)
 	}
-	for _, l := range slices.SortedFunc(maps.Keys(overflows), lane.compare) { // once, so that it counts a whole burst
-		add(b.overflow(b.sources[l], overflows[l]))
+	// Each overflow fires once, after all reports, so that it counts a whole burst.
+	for _, l := range slices.SortedFunc(maps.Keys(overflows), lane.compare) {
+		record := b.overflow(b.sources[l], overflows[l])
+		b.takeRecord(record, hurry, now)
+		changed[record.ID] = true
 	}
 	for _, id := range slices.Sorted(maps.Keys(changed)) {
 		if e := b.entries[id]; e.unsaved() {
@@ -106,6 +98,33 @@ func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Reco
 		}
 	}
 	return journal
+}
+
+// takeRecord merges the record of one new report into its entry, and plans the entry's next job.
+func (b *Book) takeRecord(record Record, hurry bool, now time.Time) {
+	e := b.entry(record.ID)
+	m := record.Marks[0]
+	if e.state.late(m) {
+		b.stale++
+	}
+	if m.Action == Fire { // Even if a wrong clock has dated it long ago, it puts off the expiry.
+		e.heard.last = now
+	}
+
+	e.view = e.view.merged(record)
+	b.touch(e, b.leads(m.Node), now)
+
+	e.hurried = hurry
+	if hurry && e.unsaved() {
+		b.plan(e, now, now)
+	}
+	isWaitingFiring := e.state.waiting.Waited.Equal(m.At)
+	if isWaitingFiring { // Its wait runs from now, by this arbiter's clock.
+		e.heard.late = now
+	}
+	if m.Action == Close { // If a person closes an alert while its sender floods, the end doesn't wait for the sender's pace.
+		e.paid = true
+	}
 }
 
 // Recall adds a record from this node's journal.

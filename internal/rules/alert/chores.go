@@ -63,7 +63,7 @@ func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommit
 		if !e.late(now) || now.Sub(e.announced) < announceEvery {
 			continue
 		}
-		if o := e.lastPending(b.node, now); o != nil && o.Event != events.Removed {
+		if o := e.lastPending(b.node); o != nil && o.Event != events.Removed {
 			e.announced, uncommitted = now, append(uncommitted, events.Uncommitted{By: b.node, Since: o.Time, Outage: o})
 		}
 	}
@@ -75,9 +75,9 @@ func (e *entry) late(now time.Time) bool {
 }
 
 // lastPending returns the newest of the events that wait to be committed.
-func (e entry) lastPending(by string, now time.Time) (last *events.Outage) {
+func (e entry) lastPending(by string) (last *events.Outage) {
 	for range 2 * maxMarks {
-		job, ok := e.event(false, by, now)
+		job, ok := e.event(by)
 		if !ok {
 			break
 		}

@@ -89,38 +89,74 @@ func (e *entry) open() bool {
 	return e.state.on() || len(e.state.steps) == 0 && slices.ContainsFunc(e.slots, func(s slot) bool { return s.open })
 }
 
-// event returns the job that writes the next event of the outage, or of the warning.
-func (e *entry) event(warning bool, by string, now time.Time) (Job, bool) {
-	since, blocked := e.view.ended(warning), false
+// event returns the job that writes the next event of the outage.
+func (e *entry) event(by string) (Job, bool) {
+	if s, m, ok := e.nextEnd(ofOutage); ok {
+		// Suppose a warning follows the open outage. A repetition never lowers an outage, so this arbiter may have missed the firing that
+		// began it. As with a correction, only the newest record can tell.
+		lowers := m.Action == Fire && m.Format >= exactFormat
+		return Job{Outage: ended(s.outage, m, by), Last: s.seq, corrects: m.corrects || lowers}, true
+	}
+	if s, m, ok := e.nextBeginning(ofOutage); ok {
+		return Job{Outage: e.view.opened(m, by), Last: s.seq, corrects: m.corrects}, true
+	}
+	return Job{}, false
+}
+
+// finding returns the job that ends or begins the warning.
+func (e *entry) finding(by string, now time.Time) (Job, bool) {
+	if s, m, ok := e.nextEnd(ofWarning); ok {
+		return Job{Finding: calmed(*s.finding, m, by), Last: s.seq, corrects: m.corrects}, true
+	}
+	if s, m, ok := e.nextBeginning(ofWarning); ok {
+		return Job{Finding: e.view.warning(m, s.finding, by, now), Last: s.seq, corrects: m.corrects}, true
+	}
+	return Job{}, false
+}
+
+// What nextEnd and nextBeginning are asked about.
+const (
+	ofOutage  = false
+	ofWarning = true
+)
+
+// nextEnd returns the slot of an open outage or warning, and the report that ends it. It returns false if nothing ends.
+func (e *entry) nextEnd(warning bool) (slot, Mark, bool) {
+	for _, s := range e.slots {
+		if s.warning != warning || !s.open {
+			continue
+		}
+		if m, ok := e.state.next(warning, s.open, s.at, e.view.Latest); ok {
+			return s, m, true
+		}
+	}
+	return slot{}, Mark{}, false
+}
+
+// nextBeginning returns the first report after the last end that begins an outage or a warning, and the slot that it will replace. It returns
+// false if there is none, or if one is still open, under whichever check.
+func (e *entry) nextBeginning(warning bool) (slot, Mark, bool) {
+	lastEnd := e.view.ended(warning)
 	for _, s := range e.slots {
 		if s.warning != warning {
 			continue
 		}
-		since, blocked = moment.Later(since, s.at), blocked || s.open
-		if m, ok := e.state.next(warning, true, s.at, e.view.Latest); ok && s.open && warning {
-			return Job{Finding: calmed(*s.finding, m, by), Last: s.seq, corrects: m.corrects}, true
-		} else if ok && s.open {
-			lowers := m.Action == Fire && m.Format >= exactFormat // Then this record may lack the firing that began the outage.
-			return Job{Outage: ended(s.outage, m, by), Last: s.seq, corrects: m.corrects || lowers}, true
+		if s.open {
+			return slot{}, Mark{}, false
 		}
+		lastEnd = moment.Later(lastEnd, s.at)
 	}
-	m, ok := e.state.next(warning, false, since, e.view.Latest)
-	if !ok || blocked {
-		return Job{}, false
-	}
-	s := e.slot(e.view.check(m), warning)
-	if warning {
-		return Job{Finding: e.view.warning(m, s.finding, by, now), Last: s.seq, corrects: m.corrects}, true
-	}
-	return Job{Outage: e.view.opened(m, by), Last: s.seq, corrects: m.corrects}, true
+	const isOpen = false
+	m, ok := e.state.next(warning, isOpen, lastEnd, e.view.Latest)
+	return e.slot(e.view.check(m), warning), m, ok
 }
 
 // change returns the next job that people notice.
 func (e *entry) change(by string, now time.Time) (Job, bool) {
-	if job, ok := e.event(false, by, now); ok {
+	if job, ok := e.event(by); ok {
 		return job, true
 	}
-	if job, ok := e.event(true, by, now); ok {
+	if job, ok := e.finding(by, now); ok {
 		return job, true
 	}
 	for _, s := range e.slots {

@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
@@ -98,28 +99,57 @@ func (b *Book) plan(e *entry, at, now time.Time) {
 // the fewest jobs goes first, so that a flood delays no other one.
 func (b *Book) Next(now time.Time) (Job, bool) {
 	for {
-		var from *source
-		for _, s := range b.sources {
-			if n := len(s.queue); n > 0 && (from == nil || n < len(from.queue) || n == len(from.queue) && s.compare(from.lane) < 0) {
-				from = s
-			}
-		}
+		from := b.sourceWithFewestJobs()
 		if from == nil {
 			return Job{}, false
 		}
-		e := from.queue[0]
-		from.queue[0], from.queue = nil, from.queue[1:]
-		if b.holds(e) {
-			e.working, e.proven = false, false
+		e := from.dequeue()
+		if b.holds(e) { // It stays due, so the next Tick queues it again.
+			e.rest()
 			continue
 		}
 		if job, ok := e.job(b.node, now); ok {
-			job.ID, e.proven = e.view.ID, job.Record != nil // unless it fails, or an event comes first
+			job.ID = e.view.ID
+			// Whether the write of a record wins or loses, the book has the newest record afterwards. If the write fails, or an event
+			// comes first, Failed or learn takes that back.
+			e.proven = job.Record != nil
 			return job, true
 		}
-		e.working, e.proven, e.due = false, false, time.Time{}
+		// Nothing is left to write, for example because another arbiter was faster.
+		e.rest()
+		e.due = time.Time{}
 		b.touch(e, true, now)
 	}
+}
+
+// sourceWithFewestJobs returns nil if no job is due. Of sources with equally many, it returns the first by name.
+func (b *Book) sourceWithFewestJobs() (fewest *source) {
+	for _, s := range b.sources {
+		if len(s.queue) == 0 {
+			continue
+		}
+		if fewest == nil || s.goesBefore(fewest) {
+			fewest = s
+		}
+	}
+	return fewest
+}
+
+func (s *source) goesBefore(o *source) bool {
+	return cmp.Or(cmp.Compare(len(s.queue), len(o.queue)), s.compare(o.lane)) < 0
+}
+
+func (s *source) dequeue() *entry {
+	e := s.queue[0]
+	s.queue[0] = nil // The array must not keep an entry that the book forgets.
+	s.queue = s.queue[1:]
+	return e
+}
+
+// rest notes that an entry has left its queue without a job. Until it gets one, another arbiter may store a newer record.
+func (e *entry) rest() {
+	e.working = false
+	e.proven = false
 }
 
 func (e *entry) job(by string, now time.Time) (Job, bool) {
@@ -127,7 +157,7 @@ func (e *entry) job(by string, now time.Time) (Job, bool) {
 		saved := *e
 		if e.proven { // Repetitions that never pause must not keep the events waiting.
 			saved.view, saved.state = e.stored, judge(e.stored.Marks)
-			if job, ok := saved.event(false, by, now); ok {
+			if job, ok := saved.event(by); ok {
 				return job, true
 			}
 		}

@@ -71,55 +71,101 @@ func (j *judgement) replacedBy(m Mark) string {
 	return ""
 }
 
-// add reports whether the next mark counts as a firing or an end.
+// with returns what the judgement would be after a further mark.
+func (j judgement) with(m Mark) judgement {
+	j.add(m)
+	return j
+}
+
+// add takes the next mark, and reports whether it counts as a firing or an end. If so, last has it.
 func (j *judgement) add(m Mark) (counts bool) {
 	switch m.Action {
 	case Fire:
-		if j.stale(m) {
-			return false
-		}
-		if j.late(m) {
-			j.wait(m)
-			return false
-		}
-		begins := !j.on() || j.replacedBy(m) != ""
-		if begins {
-			j.starts, j.resolves, j.waiting = time.Time{}, nil, Mark{}
-		} else if m.Format >= exactFormat { // A repetition never lowers an outage.
-			m.Warning = m.Warning && j.last.Warning
-		}
-		if begins || j.last.Warning != m.Warning {
-			j.first, j.ack = m, Mark{}
-		}
-		if begins || m.Said.After(j.starts) {
-			j.starts = m.Said
-			j.startsAhead = moment.Ahead(m.Said, m.At)
-		}
-		counts = true
+		return j.addFiring(m)
 	case Resolve:
-		until := m.Said
-		if until.IsZero() {
-			until = moment.Later(j.starts.Add(1), m.At.Add(-senderSkew))
-		}
-		// If the firing has no time, only a resolve that was heard before is known to be about an earlier one.
-		counts = m.Said.IsZero() || until.After(j.starts) && (until.After(j.resolved) || !j.starts.IsZero())
-		if !counts && j.endsMisdated(m) {
-			j.setRight = redated{starts: j.starts, until: until}
-			counts = true
-		}
-		j.resolved, j.resolvedAt = moment.Later(j.resolved, until), m.At
-		j.hearResolve(resolve{node: m.Node, at: m.At, until: until})
+		return j.addResolve(m)
 	case Acknowledge:
 		j.ack = m
 	case Close:
-		counts = true
+		j.last = m
+		return true
 	case expire:
-		counts = !j.on() || !j.last.At.After(m.Said)
+		// An expiry names the last repetition that its arbiter knew. If there is a later one, the alert goes on.
+		wasRepeated := j.on() && j.last.At.After(m.Said)
+		if !wasRepeated {
+			j.last = m
+			return true
+		}
+	}
+	return false
+}
+
+func (j *judgement) addFiring(m Mark) (counts bool) {
+	if j.stale(m) {
+		return false
+	}
+	if j.late(m) {
+		j.wait(m)
+		return false
+	}
+	begins := !j.on() || j.replacedBy(m) != ""
+	if begins {
+		j.resolves = nil
+		j.waiting = Mark{}
+	} else if m.Format >= exactFormat { // A repetition never lowers an outage.
+		m.Warning = m.Warning && j.last.Warning
+	}
+	changesKind := m.Warning != j.last.Warning // between outage and warning
+	if begins || changesKind {
+		j.first = m
+		j.ack = Mark{}
+	}
+	if begins || m.Said.After(j.starts) { // If a pair of senders gives two starts, the later one counts.
+		j.starts = m.Said
+		j.startsAhead = moment.Ahead(m.Said, m.At)
+	}
+	j.last = m
+	return true
+}
+
+// addResolve also remembers a resolve that doesn't count, because the firing that it is about may come late.
+func (j *judgement) addResolve(m Mark) (counts bool) {
+	until := j.holdsUntil(m)
+	switch {
+	case j.isEndedBy(m):
+		counts = true
+	case j.endsMisdated(m):
+		counts = true
+		j.setRight = redated{starts: j.starts, until: until}
 	}
 	if counts {
 		j.last = m
 	}
+	j.resolved = moment.Later(j.resolved, until)
+	j.resolvedAt = m.At
+	j.hearResolve(resolve{node: m.Node, at: m.At, until: until})
 	return counts
+}
+
+// holdsUntil returns the time, by the sender's clock, before which a firing must have begun for a resolve to be about it. If the resolve
+// doesn't say, it is about the present firing, and about all that began more than senderSkew before it was received.
+func (j *judgement) holdsUntil(m Mark) time.Time {
+	if !m.Said.IsZero() {
+		return m.Said
+	}
+	justAfterStart := j.starts.Add(time.Nanosecond)
+	return moment.Later(justAfterStart, m.At.Add(-senderSkew))
+}
+
+// isEndedBy reports whether a resolve is about the present firing, and not about an earlier one.
+func (j *judgement) isEndedBy(m Mark) bool {
+	switch {
+	case m.Said.IsZero():
+		return true
+	case j.starts.IsZero(): // If the firing has no time, only a resolve that was heard before is known to be about an earlier one.
+		return m.Said.After(j.resolved)
+	}
+	return m.Said.After(j.starts)
 }
 
 // endsMisdated reports whether a resolve ends the present firing although it is dated before the start. A start in the future proves no

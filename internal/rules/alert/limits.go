@@ -132,19 +132,41 @@ func (b *Book) flaps(e *entry, now time.Time) bool {
 
 // admits reports whether a report is within the limits of its source.
 func (b *Book) admits(s *source, r *Report, now time.Time) bool {
-	e, l := b.entries[r.ID()], b.limits
-	if r.Action != Fire {
-		return e != nil || s.known < l.Sure.Daily || s.known < l.Each.Open+l.Each.Daily && len(b.entries) < 2*(l.All.Open+l.All.Daily)
-	}
-	if e == nil {
+	e := b.entries[r.ID()]
+	switch {
+	case r.Action != Fire: // It opens nothing. But if its alert is unknown, it takes a record.
+		return e != nil || b.canRemember(s)
+	case e == nil:
 		return b.hasRoom(s, now)
+	case !e.wouldBegin(r): // An open alert can always be repeated.
+		return true
+	case b.flaps(e, now):
+		return false
 	}
-	j := *e.state
-	j.add(r.record().Marks[0])
-	if beginsToWait := j.waits() && !e.state.waits(); !beginsToWait && j.first.At.Equal(e.state.first.At) {
-		return true // It begins nothing.
+	// If an open alert begins anew, it has its place among the open ones already.
+	keepsItsPlace := e.counted == s && s.count(now).Daily < b.limits.Each.Daily
+	return keepsItsPlace || b.hasRoom(s, now)
+}
+
+// canRemember reports whether the book may keep one more alert of a source that doesn't fire. A few always fit. Beyond those, the book keeps
+// no more alerts than firings could have left in it: those that are open, and those of the last 24 hours.
+func (b *Book) canRemember(s *source) bool {
+	l := b.limits
+	if s.known < l.Sure.Daily {
+		return true
 	}
-	return !b.flaps(e, now) && (b.hasRoom(s, now) || e.counted == s && s.count(now).Daily < l.Each.Daily) // It may have its place already.
+	const kinds = 2 // Outages and warnings each have the limits for themselves.
+	sourceHasRoom := s.known < l.Each.Open+l.Each.Daily
+	bookHasRoom := len(b.entries) < kinds*(l.All.Open+l.All.Daily)
+	return sourceHasRoom && bookHasRoom
+}
+
+// wouldBegin reports whether a firing would begin an outage or a warning, at once or after its wait as a late firing.
+func (e *entry) wouldBegin(firing *Report) bool {
+	after := e.state.with(firing.record().Marks[0])
+	beginsNow := !after.first.At.Equal(e.state.first.At)
+	beginsToWait := after.waits() && !e.state.waits()
+	return beginsNow || beginsToWait
 }
 
 // tendSource lets more events pass, notes whether a source's file is missing, and ends its overflow when that is over.

@@ -129,31 +129,60 @@ func (r *Record) Over() bool { return r.Alert == nil && !judge(r.Marks).on() }
 
 // merged returns the record with the reports of another one.
 func (r Record) merged(o Record) Record {
-	all := slices.Concat(r.Marks, o.Marks)
-	slices.SortStableFunc(all, Mark.compare)
-	r.Marks = thinned(slices.CompactFunc(all, func(a, b Mark) bool { return a.compare(b) == 0 }))
-	r.ID, r.Sender, r.Manual = cmp.Or(r.ID, o.ID), cmp.Or(r.Sender, o.Sender), r.Manual || o.Manual
-	r.Group, r.Member = cmp.Or(r.Group, o.Group), cmp.Or(r.Member, o.Member)
-	r.Done, r.Calmed, r.Acked = moment.Later(r.Done, o.Done), moment.Later(r.Calmed, o.Calmed), moment.Later(r.Acked, o.Acked)
+	r.ID = cmp.Or(r.ID, o.ID)
+	r.Sender = cmp.Or(r.Sender, o.Sender)
+	r.Manual = r.Manual || o.Manual
+	r.Group = cmp.Or(r.Group, o.Group)
+	r.Member = cmp.Or(r.Member, o.Member)
+	r.Done = moment.Later(r.Done, o.Done)
+	r.Calmed = moment.Later(r.Calmed, o.Calmed)
+	r.Acked = moment.Later(r.Acked, o.Acked)
+
+	r.Marks = thinned(union(r.Marks, o.Marks))
 	if n := len(r.Marks); n > 0 {
 		r.Latest = moment.Later(r.Latest, r.Marks[n-1].At)
 	}
-	counts := slices.ContainsFunc(r.Marks, func(m Mark) bool { return m.Action == Fire && m.At.Equal(o.Worded) })
-	if o.Alert != nil && counts && o.Worded.After(r.Worded) {
-		r.Alert, r.Worded = o.Alert, o.Worded
+
+	firing, isLeft := r.unfinishedFiring()
+	if !isLeft { // All is over, so no event needs a text or a check.
+		r.Alert = nil
+		r.Worded = time.Time{}
+		r.Check = events.Check{}
+		return r
 	}
-	j := judge(r.Marks)
-	switch i := slices.IndexFunc(j.steps, func(m Mark) bool { return m.Action == Fire && m.At.After(r.ended(m.Warning)) }); {
-	case i >= 0:
-		r.Check = r.check(j.steps[i])
-	case j.on():
-		r.Check = r.check(j.last)
-	case j.waits():
-		r.Check = r.check(j.waiting)
-	default:
-		r.Alert, r.Check, r.Worded = nil, events.Check{}, time.Time{}
+	r.Check = r.check(firing)
+	hasNewerText := o.Alert != nil && o.Worded.After(r.Worded)
+	if hasNewerText && r.hasFiringAt(o.Worded) { // If thinned has left out a firing, its text doesn't count either.
+		r.Alert = o.Alert
+		r.Worded = o.Worded
 	}
 	return r
+}
+
+// union returns the marks of two records in their order, each once.
+func union(a, b []Mark) []Mark {
+	all := slices.Concat(a, b)
+	slices.SortStableFunc(all, Mark.compare)
+	return slices.CompactFunc(all, func(x, y Mark) bool { return x.compare(y) == 0 })
+}
+
+func (r *Record) hasFiringAt(at time.Time) bool {
+	return slices.ContainsFunc(r.Marks, func(m Mark) bool { return m.Action == Fire && m.At.Equal(at) })
+}
+
+// unfinishedFiring returns the firing from which events may still follow: the first one after the last end that was committed, or else the
+// one that is open, or else a late one that waits. It returns false if there is none.
+func (r *Record) unfinishedFiring() (Mark, bool) {
+	j := judge(r.Marks)
+	for _, m := range j.steps {
+		if m.Action == Fire && m.At.After(r.ended(m.Warning)) {
+			return m, true
+		}
+	}
+	if j.on() {
+		return j.last, true
+	}
+	return j.waiting, j.waits()
 }
 
 // check returns the check of a firing. The log keeps only the events of one check in order, so there must never be two at once.
@@ -173,29 +202,46 @@ func (r *Record) same(o *Record) bool {
 		slices.EqualFunc(r.Marks, o.Marks, func(a, b Mark) bool { return a.compare(b) == 0 })
 }
 
-// thinned leaves out the marks that can't matter: stale ones, and those in the middle of a row of the same.
+// thinned leaves out the marks that can't matter: stale ones, and those in the middle of a row of the same. If too many are left, the
+// oldest ones go on which the state doesn't rest.
 func thinned(marks []Mark) (kept []Mark) {
-	var j, before judgement // of kept, with and without its last
+	var ofAll, ofAllButLast judgement // of kept
 	for _, m := range marks {
-		if j.stale(m) {
+		if ofAll.stale(m) {
 			continue
 		}
-		with, without := j, before
-		with.add(m)
-		without.add(m)
-		sameOutcome := without.first.At.Equal(with.first.At) && without.waiting.At.Equal(with.waiting.At)
-		if n := len(kept); n > 1 && alike(kept[n-2], m) && alike(kept[n-1], m) && sameOutcome &&
-			!kept[n-1].Said.After(moment.Later(kept[n-2].Said, m.Said)) {
-			kept, j = kept[:n-1], before
+		// Suppose the last mark has begun the firing anew, or is the late firing that is due first. It then stays, although it is in a row.
+		canReplaceLast := continuesRow(kept, m) && beginAlike(ofAll.with(m), ofAllButLast.with(m))
+		if canReplaceLast {
+			kept = kept[:len(kept)-1]
+			ofAll = ofAllButLast
 		}
-		kept, before = append(kept, m), j
-		j.add(m)
+		kept = append(kept, m)
+		ofAllButLast = ofAll
+		ofAll.add(m)
 	}
 	for len(kept) > maxMarks {
-		i := slices.IndexFunc(kept, func(m Mark) bool { return !j.restsOn(m) })
+		i := slices.IndexFunc(kept, func(m Mark) bool { return !ofAll.restsOn(m) })
 		kept = slices.Delete(kept, i, i+1)
 	}
 	return kept
+}
+
+// continuesRow reports whether the next mark is like the last two, so that the last one would be in the middle of a row. If that one has
+// a later time from its sender than both of its neighbours, it says more than they do.
+func continuesRow(kept []Mark, next Mark) bool {
+	if len(kept) < 2 {
+		return false
+	}
+	previous := kept[len(kept)-2]
+	middle := kept[len(kept)-1]
+	saysMore := middle.Said.After(moment.Later(previous.Said, next.Said))
+	return alike(previous, next) && alike(middle, next) && !saysMore
+}
+
+// beginAlike reports whether two judgements agree on when the alert has last begun, and on when a late firing is due.
+func beginAlike(a, b judgement) bool {
+	return a.first.At.Equal(b.first.At) && a.waiting.At.Equal(b.waiting.At)
 }
 
 func alike(a, b Mark) bool {
