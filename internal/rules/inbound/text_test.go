@@ -87,8 +87,10 @@ func TestHowAListInTextFormIsRead(t *testing.T) {
 		"the resolved may be cut off":      {whole + "Alerts Resolved:\nLab", "1", `map[a:1]`},
 		"text follows no such heading":     {head + " - x = 1\nAlerts Resolved:\nnone\nat all\n", "", `map[a:1] x="1\nAlerts Resolved:\nnone\nat all"`},
 		"a cut list of one has no links":   {head + head + " - x = …", "", `map[a:1]; map[a:1] x="…"`},
-		"a cut list of several has links":  {whole + head + " - x = 1\n" + head + " - y = …", "", `map[a:1]; map[a:1] x="1\nLabels:\n - a = 1\nAnnotations:\n - y = …"`},
-		"a whole list needn't have them":   {whole + head + head, "", `map[a:1]; map[a:1]; map[a:1]`},
+		"a cut list of several has links": {
+			whole + head + " - x = 1\n" + head + " - y = …", "", `map[a:1]; map[a:1] x="1\nLabels:\n - a = 1\nAnnotations:\n - y = …"`,
+		},
+		"a whole list needn't have them": {whole + head + head, "", `map[a:1]; map[a:1]; map[a:1]`},
 	} {
 		var all []string
 		for _, a := range readList(c.text, c.count).members {
