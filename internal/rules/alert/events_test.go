@@ -87,3 +87,14 @@ func TestAnAcknowledgementNamesItsSender(t *testing.T) {
 	r := a.last("remark").Remark
 	a.want(r.By+": "+r.Reason, "prom: acknowledged in prom")
 }
+
+// A record has only the latest text.
+func TestEachEventHasTheSeverityOfItsFiring(t *testing.T) {
+	t.Parallel()
+	a, mild, grave := newArbiter(t, small), warn("a"), fire("a")
+	mild.Alert.Severity = "info"
+	grave.Alert.Severity = "critical"
+	a.commit(mild, grave)
+	a.want(a.last("warning").Finding.Alert.Severity, "info")
+	a.want(a.last("opened").Outage.Alert.Severity, "critical")
+}

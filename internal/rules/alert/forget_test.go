@@ -12,11 +12,12 @@ func TestABookKeepsNothingOfAnAlertThatItHasForgotten(t *testing.T) {
 	t.Parallel()
 	b := NewBook("a", DefaultLimits)
 	r := Report{Sender: "prom", Key: "k", Member: "m", Action: Resolve, Node: "a", Received: origin}
-	record := r.record()
-	b.Stored(record, 1, origin)
-	record.Group = ""
-	record.Member = ""
-	b.Stored(record, 2, origin)
+	older := r.record()
+	older.Group = ""
+	older.Member = ""
+	b.Stored(older, 1, origin)
+	b.Stored(r.record(), 2, origin)
+	b.Stored(older, 3, origin)
 	if k := b.Answer(Question{Groups: []string{r.Group()}, Members: true}); len(k.Alerts) != 1 || k.Alerts[0].Member != "m" {
 		t.Errorf("%+v", k)
 	}

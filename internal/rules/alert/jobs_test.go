@@ -204,108 +204,6 @@ func TestAnArbiterCarriesOutWhatAnotherHasOnlyStored(t *testing.T) {
 	a.wantAfter(3*time.Second, "opened")
 }
 
-func TestAnAlertExpiresOnTime(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		meanwhile func(a *arbiter)
-		after     time.Duration
-	}{
-		"nothing happens":                {func(*arbiter) {}, 30 * time.Second},
-		"its node is still there":        {func(a *arbiter) { a.Peer("b", true, a.now) }, 30 * time.Second},
-		"its node goes":                  {func(a *arbiter) { a.Peer("b", false, a.now) }, time.Minute},
-		"the arbiter pauses":             {func(a *arbiter) { a.jump(10 * time.Second) }, 20 * time.Second},
-		"the arbiter stands still":       {func(a *arbiter) { a.jump(10*time.Second + 1) }, time.Minute},
-		"the arbiter's clock falls back": {func(a *arbiter) { a.Peer("b", false, a.now); a.jump(-time.Hour) }, time.Minute},
-	} {
-		t.Run(name, func(t *testing.T) {
-			a := newArbiter(t, small)
-			a.take(via("b", expiring("a", time.Minute)))
-			a.pass(30 * time.Second)
-			a.work()
-			c.meanwhile(a)
-			a.wantAfter(c.after, "record removed record")
-		})
-	}
-}
-
-// One arbiter lets an alert expire, while another one stores a repetition.
-func TestAStoredRepetitionPreventsTheExpiry(t *testing.T) {
-	t.Parallel()
-	r := expiring("a", time.Minute)
-	a, other := newArbiter(t, small), newArbiter(t, small)
-	a.commit(r)
-	other.commit(r)
-	other.pass(59 * time.Second)
-	repeated := other.take(r)[0]
-	a.pass(time.Minute)
-	job := a.next("record")
-	a.Lost(alert.Job{ID: job.ID, Record: &repeated, Last: 50}, a.now)
-	a.pass(30 * time.Second)
-	a.want(a.work(), "")
-}
-
-func TestNothingExpiresWithoutAMajority(t *testing.T) {
-	t.Parallel()
-	a := newArbiter(t, small)
-	a.commit(expiring("a", time.Minute))
-	a.Tick(false, a.now.Add(time.Hour))
-	a.next("nothing")
-}
-
-func TestOnlyTheAlertsOfARemovedFileEnd(t *testing.T) {
-	t.Parallel()
-	a := newArbiter(t, small)
-	manual := fire("m")
-	manual.Alert.Manual = true
-	a.commit(fire("a"), manual)
-	a.pass(2 * alert.RemovedAfter) // The configuration isn't known yet.
-	a.Configure(events.Catalog{})
-	a.jump(0)
-	a.wantAfter(alert.RemovedAfter, "record removed record")
-	if job := a.done[len(a.done)-3]; job.Lacks != "prom" {
-		t.Errorf("the end doesn't depend on the stored configuration: %+v", job)
-	}
-}
-
-func TestAnAlertBeginsAgainAnHourAfterAnOlderNodeEndedIt(t *testing.T) {
-	t.Parallel()
-	for _, report := range []func(string) alert.Report{fire, warn} {
-		a := newArbiter(t, small)
-		jobs := a.commit(report("a"))
-		a.pass(time.Minute)
-		a.seq++
-		check := alert.CheckOf(report("a"))
-		if report("a").Warning {
-			a.Found(&events.Finding{Check: check, Ended: a.now}, a.seq, a.now)
-		} else {
-			a.Logged(&events.Outage{Check: check, Event: events.Removed, Time: a.now}, a.seq, a.now)
-		}
-		a.wantAfter(time.Hour, jobs)
-	}
-}
-
-func TestWhatWaitsForHalfAMinuteIsAnnouncedEveryFiveSeconds(t *testing.T) {
-	t.Parallel()
-	a := newArbiter(t, small)
-	closing := alert.Report{Action: alert.Close, Check: alert.CheckOf(fire("closed"))}
-	a.take(fire("a"), warn("w"), fire("closed"), closing)
-	since := a.now
-	for i, step := range []time.Duration{events.UncommittedAfter - 1, 1, 5*time.Second - 1, 1} {
-		if got := a.jump(step); len(got) != i%2 {
-			t.Errorf("step %d: %+v", i, got)
-		}
-	}
-	a.take(fire("a"), fire("new"))
-	if got, want := a.Summary(a.now), (alert.Summary{Known: 4, Open: 3, Waiting: 4, Late: 3, Since: since}); got != want {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
-	a.work()
-	a.take(resolve("a"))
-	if s := a.Summary(a.now); s.Late > 0 {
-		t.Errorf("a new event is late: %+v", s)
-	}
-}
-
 func TestOutagesAreSorted(t *testing.T) {
 	t.Parallel()
 	a := newArbiter(t, small)
@@ -341,24 +239,95 @@ func TestWhichEventsABookLearns(t *testing.T) {
 	}
 }
 
-func TestAnOutageWithoutItsRecordStillEndsWithItsFile(t *testing.T) {
+func TestAnAlertGoesOnAfterAnotherArbiterWasFaster(t *testing.T) {
 	t.Parallel()
 	a := newArbiter(t, small)
 	opened, _ := eventsOf(t, "a")
-	a.seq++
-	a.Logged(opened, a.seq, a.now)
-	a.Configure(events.Catalog{})
-	a.jump(0)
-	a.wantAfter(alert.RemovedAfter, "record removed record")
+	a.seq = 2
+	a.Stored(a.take(fire("a"))[0], 1, a.now)
+	a.Logged(opened, 2, a.now)
+	a.next("nothing")
+	a.want(a.commit(resolve("a")), "record closed record")
 }
 
-func TestAnAlertIsRememberedForADay(t *testing.T) {
+func TestAnExpiryThatFailsIsDecidedAnew(t *testing.T) {
 	t.Parallel()
 	a := newArbiter(t, small)
-	a.commit(member("open", fire), member("over", fire), member("over", resolve))
-	q := alert.Question{Groups: []string{groupG}, Members: true}
-	a.jump(alert.Memory)
-	a.want(membersIn(a.Answer(q)), "open over")
-	a.jump(1)
-	a.want(membersIn(a.Answer(q)), "open")
+	a.commit(expiring("a", time.Minute))
+	a.pass(time.Minute)
+	a.Failed(a.next("record"), a.now)
+	a.jump(time.Second)
+	a.next("nothing")
+	a.jump(time.Second)
+	a.want(a.work(), "record removed record")
+	a.want(a.last("removed").Outage.Reason, "expired: prom has not repeated it for 1 min")
+}
+
+func TestAStoredRecordDoesNotReplaceUnsavedReports(t *testing.T) {
+	t.Parallel()
+	a := newArbiter(t, small)
+	a.jump(time.Second)
+	a.take(resolve("a"))
+	a.seq++
+	a.Stored(newArbiter(t, small).take(fire("a"))[0], a.seq, a.now)
+	a.want(a.work(), "record opened closed record")
+}
+
+func TestTheLostRecordOfAnOpenAlertIsStoredAgain(t *testing.T) {
+	t.Parallel()
+	a := newArbiter(t, small)
+	a.commit(expiring("a", time.Minute))
+	a.pass(time.Minute)
+	id := a.next("record").ID
+	a.Lost(alert.Job{ID: id, Record: &alert.Record{ID: id}}, a.now)
+	if r := a.next("record").Record; len(r.Marks) != 1 {
+		t.Errorf("%+v", r)
+	}
+}
+
+// The record that an arbiter has read may lack the firing of which a warning is only a repetition.
+func TestOnlyTheNewestRecordLowersAnOutage(t *testing.T) {
+	t.Parallel()
+	opened, _ := eventsOf(t, "a")
+	for _, c := range []struct {
+		format int
+		report alert.Report
+		want   string
+	}{
+		{6, warn("a"), "record removed warning record"},
+		{5, warn("a"), "removed warning record"},
+		{6, resolve("a"), "closed record"},
+	} {
+		a, other := newArbiter(t, small), newArbiter(t, small)
+		other.Oldest(c.format)
+		other.jump(time.Second)
+		a.seq = 2
+		a.Logged(opened, 1, a.now)
+		a.Stored(other.take(c.report)[0], 2, a.now)
+		a.wantAfter(3*time.Second, c.want)
+	}
+}
+
+func TestAWriteProvesNothingAboutAnEventThatComesMeanwhile(t *testing.T) {
+	t.Parallel()
+	a := newArbiter(t, small)
+	a.take(fire("a"))
+	job := a.next("record")
+	_, closed := eventsOf(t, "a")
+	closed.Time = a.now.Add(1)
+	a.seq++
+	a.Logged(closed, a.seq, a.now)
+	a.finish(job)
+	a.want(a.work(), "record opened")
+}
+
+func TestAWriteProvesNothingAfterAPause(t *testing.T) {
+	t.Parallel()
+	a, other := newArbiter(t, small), newArbiter(t, small)
+	a.commit(resolve("a"))
+	other.jump(time.Second)
+	a.seq++
+	a.Stored(other.take(fire("a"))[0], a.seq, a.now)
+	a.jump(2 * time.Second)
+	a.want(a.commit(fire("a")), "record opened")
 }

@@ -167,6 +167,9 @@ func TestWhichLateFiringWaits(t *testing.T) {
 			[]Mark{end, warned(20).said(0), fired(30).said(1)}, fired(80).said(1).waitedSince(20),
 		},
 		"also if it came second": {[]Mark{end, fired(20).said(1).onNode("b"), warned(30).said(0)}, fired(90).said(1).waitedSince(30)},
+		"a resolve from before the last beginning doesn't shorten the wait": {
+			[]Mark{end, fired(20).said(15), resolved(30).said(25).onNode("b"), fired(40).said(0)}, fired(400).said(0).waitedSince(40),
+		},
 		"warnings stay warnings": {[]Mark{end, warned(20).said(0), warned(30).said(0)}, warned(80).said(0).waitedSince(20)},
 	} {
 		if got := judge(c.marks).waiting; got != c.want {

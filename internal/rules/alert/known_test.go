@@ -165,3 +165,22 @@ func TestInquireAsksAgainForMissingTexts(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAnswerSaysIfANodeIsOlder(t *testing.T) {
+	t.Parallel()
+	a := newArbiter(t, small)
+	for format, want := range map[int]bool{5: true, 6: false} {
+		a.Oldest(format)
+		if got := a.Answer(alert.Question{}).Older; got != want {
+			t.Errorf("format %d: %t", format, got)
+		}
+	}
+}
+
+func TestAKeysOwnAlertHasNoMember(t *testing.T) {
+	t.Parallel()
+	k := alert.Known{Alerts: []alert.State{{Group: "other"}, {Group: "g", Member: "m"}, {Group: "g", Host: "own"}}}
+	if got := k.Own("g"); got.Host != "own" {
+		t.Errorf("%+v", got)
+	}
+}

@@ -117,6 +117,12 @@ func TestALargeAlertLosesItsLongestLabelsAndLinks(t *testing.T) {
 	if links := r.Tidied().Alert.Links; len(links) > 0 {
 		t.Errorf("an alert without labels keeps %v", links)
 	}
+	r = padded(150)
+	r.Alert.Labels = []events.AlertLabel{labelOfSize("a", 150)}
+	r.Alert.Links = []events.AlertLink{linkOfSize("x", 100)}
+	if a := r.Tidied().Alert; len(a.Labels) > 0 || len(a.Links) != 1 {
+		t.Errorf("of one label and a shorter link, it keeps %v and %v", a.Labels, a.Links)
+	}
 }
 
 func TestRoomForFurtherLabels(t *testing.T) {

@@ -34,6 +34,9 @@ func TestARecordKeepsOnlyMarksThatCanMatter(t *testing.T) {
 		"the one without which the next would begin anew": {
 			[]Mark{fired(0).said(0), fired(100).said(0), fired(110).said(90)}, "fire 0, fire 100, fire 110",
 		},
+		"also if one that is gone would have prevented that": {
+			[]Mark{fired(0).said(0), fired(50).said(0), fired(100).said(0), fired(110).said(105)}, "fire 0, fire 100, fire 110",
+		},
 		"the late firing that is due first": {
 			[]Mark{end, fired(20).said(0).onNode("b"), fired(21).said(0), fired(22).said(0)}, "resolve 10, fire 20, fire 21, fire 22",
 		},
@@ -160,6 +163,7 @@ func TestWhatAMarkKeepsOfItsReport(t *testing.T) {
 		want   Mark
 	}{
 		"a resolve holds until its end": {Report{Action: Resolve, Starts: second(0), Ends: second(5)}, Mark{Said: second(5)}},
+		"also if it names no start":     {Report{Action: Resolve, Ends: second(5)}, Mark{Said: second(5)}},
 		"it ends a firing that took no time": {
 			Report{Action: Resolve, Starts: second(0), Ends: second(0)}, Mark{Said: second(0).Add(time.Nanosecond)},
 		},

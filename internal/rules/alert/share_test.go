@@ -132,3 +132,22 @@ func TestAnEndFollowsItsBeginningWithoutWaiting(t *testing.T) {
 		a.jump(time.Second)
 	}
 }
+
+// Another arbiter may have stored a newer record while the event waited.
+func TestAfterWaitingForThePaceTheRecordGoesFirstAgain(t *testing.T) {
+	t.Parallel()
+	a := newArbiter(t, alert.DefaultLimits)
+	a.commit(flood("prom", 0, alert.AtOnce, fire)...)
+	a.Take([]alert.Report{a.received(fire("a"))}, true, a.now)
+	a.want(a.work(), "record")
+	a.take(fire("a"))
+	a.jump(time.Second)
+	a.want(a.work(), "record opened")
+}
+
+func TestAnAcknowledgementWaitsForNoFlood(t *testing.T) {
+	t.Parallel()
+	a := flooded(t)
+	a.take(flood("prom", 0, 20, acknowledge)...)
+	a.wantPassing("remark", 20)
+}
