@@ -131,3 +131,52 @@ func TestWhatIsForgotten(t *testing.T) {
 		t.Errorf("it still has %v and %v", w.silences, w.flapping)
 	}
 }
+
+func TestTheClockBeginsAnewWhenSomebodyIsWantedAgain(t *testing.T) {
+	w := newWorld(t, to(ann))
+	w.down(www)
+	w.until(6 * minute)
+	w.edit(func(c *events.Contribution) { c.Checks[0].NoRecipients = true })
+	w.until(7 * minute)
+	w.edit(func(c *events.Contribution) { c.Checks[0].NoRecipients = false })
+	w.want(11*minute, "5m0s www", "6m0s")
+}
+
+// Outages are stored as heard exactly when no service can take their messages back, and records are erased after Patience.
+func TestWhenRecordsChange(t *testing.T) {
+	w := newWorld(t, to(ann))
+	for _, c := range []events.Check{www, gw} {
+		w.down(c)
+		w.deliver(c, ann, events.Sent, "")
+	}
+	for range 20 { // The order of a map differs each time.
+		if got := w.Judge(noon.Add(finalAfter)).Record; !slices.Equal(got, []string{"o0", "o1"}) {
+			t.Fatalf("records to store: %v", got)
+		}
+	}
+	fresh := New()
+	fresh.Recorded("over")
+	fresh.Majority(true, noon)
+	if got := fresh.Judge(noon.Add(Patience)).Erase; len(got) != 1 {
+		t.Errorf("records to delete: %v", got)
+	}
+}
+
+func TestASecondAcknowledgementCounts(t *testing.T) {
+	w := newWorld(t, to(ann))
+	w.down(www)
+	w.remark(events.Remark{Kind: events.Acknowledged})
+	w.remark(events.Remark{Kind: events.Unacknowledged})
+	w.Remarked(&events.Remark{Check: www, Outage: w.events[www].Outage, Kind: events.Acknowledged, Step: 2, Time: noon}, noon)
+	w.want(6 * minute)
+}
+
+// Only the suppression of an outage's first notification delays its recipients.
+func TestASuppressedEndDelaysNobody(t *testing.T) {
+	w := newWorld(t, after(2*minute, ann))
+	w.down(www)
+	r := events.Remark{Check: www, Outage: w.events[www].Outage, Kind: events.Suppressed, Event: events.Closed, Time: noon}
+	r.Cause, r.Until = events.BySilence, noon.Add(minute)
+	w.Remarked(&r, noon)
+	w.want(9*minute, "7m0s www")
+}
