@@ -45,10 +45,7 @@ func Escalation(c events.Catalog, recipients []events.Recipient, start, until ti
 func lastOwnStep(c events.Catalog, people []Person, at time.Time) time.Time {
 	last := at
 	for _, p := range people {
-		if p.Name == "" { // A plain address has no later step.
-			continue
-		}
-		stillToWait := lastWait(c, events.PersonRecipient(p.Name)) - p.Wait
+		stillToWait := lastWait(c, events.PersonRecipient(p.Name)) - p.Wait // 0 for an address that is nobody's step
 		last = moment.Later(last, at.Add(stillToWait))
 	}
 	return last
