@@ -81,7 +81,7 @@ func TestStepsCountFromWhenTheOutageReachesThePerson(t *testing.T) {
 
 func TestWithoutAMajorityAllStepsGoAtOnce(t *testing.T) {
 	t.Parallel()
-	c := crew(nil, nil, events.Recipient{Address: "rota/ops", After: minutes(3)})
+	c := crew(nil, nil, events.Recipient{Address: "rota/ops", After: events.Millis(events.MaxAfter)})
 	if got := Undelayed(c, c.Recipients, at(t, "2026-11-10 03:00")); !slices.Equal(got, []string{"call/ann", "ntfy/ann", "slack/ab"}) {
 		t.Error(got)
 	}

@@ -36,6 +36,10 @@ func TestWhenACoverEnds(t *testing.T) {
 			w.deliver(www, ann, events.Failed, "550 no such user")
 			w.parentIsDown(minute)
 		}, "6m0s www"},
+		"nor if somebody was due before the parent failed": {0, func(w *world) {
+			w.until(30 * time.Second)
+			w.parentIsDown(minute)
+		}, "5m35s www"},
 		"a delay counts from the parent's recovery": {7 * minute, func(w *world) {
 			w.remark(byParent)
 			w.parentIsDown(minute)

@@ -38,6 +38,8 @@ func TestWhichCallANeedGets(t *testing.T) {
 	answered, missed, ringing := placed("old", 0, "completed", a), placed("old", 0, "no-answer", a), placed("old", 0, "ringing", a)
 	unconfirmed, test := placed("old", 0, "", a), placed("test", 0, "ringing")
 	unconfirmed.SID, test.Test = "", true
+	slow := unconfirmed
+	slow.Begun = night.Add(-5 * time.Second)
 	ofRound := ringing
 	ofRound.Round = 1
 	dueAgain := a
@@ -65,6 +67,8 @@ func TestWhichCallANeedGets(t *testing.T) {
 		"a miss counts for the storm":        {[]Call{missed}, needOf(b).with(lastTry), longest - time.Second, Missed, "old: a"},
 		"but not for ever":                   {[]Call{missed}, needOf(b).with(lastTry), longest, Wait, "new: b"},
 		"she is still on the line":           {[]Call{placed("old", 0, "in-progress", a)}, needOf(a).with(func(n *Need) { n.Provable = true }), time.Minute, Ask, "old: a"},
+		"a call is dialed only once":         {[]Call{slow}, needOf(a), time.Second, Wait, "old: a"},
+		"the limit is reached":               {[]Call{answered}, needOf(later).with(limit(1)), 2 * time.Minute, Refuse, ": "},
 		"Twilio's reply is overdue":          {[]Call{unconfirmed}, needOf(a), searchAfter, Search, "old: a"},
 		"a call that never ends is over":     {[]Call{ringing}, needOf(later), longest, Wait, "new: later"},
 
@@ -75,11 +79,15 @@ func TestWhichCallANeedGets(t *testing.T) {
 		"a new outage may use the other half":    {[]Call{missed}, needOf(later).with(limit(3)), 2 * time.Minute, Wait, "new: later"},
 
 		"a test rings after an answered call": {[]Call{answered}, needOf().with(func(n *Need) { n.Test = true }), time.Minute, Wait, "new: "},
-		"an outage doesn't join a test":       {[]Call{{ID: "test", Test: true, Begun: night}}, needOf(a), 5 * time.Second, Wait, "test: "},
+		"an outage doesn't join a test":       {[]Call{{ID: "test", Test: true, Begun: night}}, needOf(a), 5 * time.Second, Wait, "waits for test: "},
 		"a second test joins the first":       {[]Call{test}, needOf().with(func(n *Need) { n.Test = true }), time.Second, Ask, "test: "},
 	} {
 		_, got := Log{c.calls}.Next(c.need, night.Add(c.after))
-		if call := got.Call.ID + ": " + hostsNamed(got.Call); got.Action != c.want || call != c.call {
+		call := got.Call.ID + ": " + hostsNamed(got.Call)
+		if got.Other {
+			call = "waits for " + call
+		}
+		if got.Action != c.want || call != c.call {
 			t.Errorf("%s: action %d for %q, want %d for %q", name, got.Action, call, c.want, c.call)
 		}
 	}
@@ -94,6 +102,17 @@ func TestANeedFromAFastClock(t *testing.T) {
 	l.Calls[0].Round = 1
 	if _, step := l.Next(n.Repeats(1, night.Add(6*time.Hour)), night.Add(time.Second)); step.Call.ID != "old" || step.Other {
 		t.Errorf("a repeated round got %+v", step)
+	}
+}
+
+// The next try has joined a call that was dialed without it. That call says nothing about its outage, even if that is acknowledged by now.
+func TestACallDoesNotCountForWhatItHasNotNamed(t *testing.T) {
+	a := down("a", "ssh", 0)
+	l := Log{[]Call{placed("first", 0, "no-answer", a), placed("second", time.Minute, "in-progress", down("b", "ssh", 0))}}
+	n := needOf(a.standing(Acknowledged)).Again(l.Calls[0])
+	n.Call = "second"
+	if _, step := l.Next(n, night.Add(70*time.Second)); step.Action != Ask || !step.Other {
+		t.Errorf("got %+v", step)
 	}
 }
 

@@ -114,3 +114,17 @@ func TestIsMachine(t *testing.T) {
 		}
 	}
 }
+
+// The operators get neither a check for which nobody is wanted, nor one that is gone.
+func TestWhatTheOperatorsDoNotGet(t *testing.T) {
+	www, gone := events.Check{Host: "www", Test: "ssh"}, events.Check{Host: "gone", Test: "ssh"}
+	c := events.Catalog{
+		Checks:     map[events.Check]events.Definition{www: {NoRecipients: true}},
+		Recipients: []events.Recipient{{Address: "ops@example.com", Hosts: []string{"gw"}, Operator: true}},
+	}
+	for _, check := range []events.Check{www, gone} {
+		if got := reach.Recipients(c, check); len(got) > 0 {
+			t.Errorf("%s goes to %v", check, reach.Names(got))
+		}
+	}
+}

@@ -83,3 +83,16 @@ func TestWhoseElseCounts(t *testing.T) {
 		}
 	}
 }
+
+// Cy is away, so a@x and b@x get her outages. They aren't each other's else.
+func TestTheElseOfSomebodyWhoIsAwayIsNoRota(t *testing.T) {
+	t.Parallel()
+	now := at(t, "2026-11-10 03:00")
+	away := []events.Absence{{Person: "cy", From: now, Until: now.Add(time.Hour)}}
+	c := twoRotas(nil, away, withElse("person/cy", "a@x", "b@x"), onlyOperator("boss@x"))
+	for _, got := range [][]string{Instead(c, &ssh, "a@x", now), Fallback(c, &ssh, "a@x", now, nil)} {
+		if !slices.Equal(got, []string{"boss@x"}) {
+			t.Errorf("%q stand in", got)
+		}
+	}
+}
