@@ -2,15 +2,14 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/alertdesk"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -84,8 +83,8 @@ func (a *app) atAlertDesk(do func(alertDesk, access.Person) error) error {
 	default:
 		err = do(alertdesk.New(b, env.Node, time.Now, zerolog.Nop()), access.Person{Name: a.person(), Role: access.Admin})
 	}
-	switch refusal, refused := errors.AsType[*access.Refusal](err); {
-	case refused && refusal.Status == http.StatusUnprocessableEntity:
+	switch _, refused := refusal.As(err); {
+	case refusal.Is(err, refusal.Invalid):
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	case err == nil || refused:
 		return err

@@ -98,14 +98,14 @@ func (a *app) prune(e *editor.Editor, c store.Check) (bool, error) {
 	defer cancel()
 	r := editor.Request{Who: a.admin(), Check: c.Definition.Check, Match: c.Revision}
 	_, err := e.Get(ctx, r.Who, r.Check)
-	refusal, ok := errors.AsType[*editor.RefusedError](err)
-	if !ok || refusal.File == nil {
+	file := editor.FileIn(err)
+	if file == nil {
 		return false, err
 	}
 	if _, err := e.Delete(ctx, r); err != nil {
 		return false, err
 	}
-	fmt.Fprintf(a.stdout, "  deleted the stored copy: the file on %s is in force\n", refusal.File.Node)
+	fmt.Fprintf(a.stdout, "  deleted the stored copy: the file on %s is in force\n", file.Node)
 	return true, nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -103,14 +104,14 @@ func (a *app) writeIncident(r customer.Request) error {
 	ctx, cancel := context.WithTimeout(a.ctx, incidentWait)
 	defer cancel()
 	i, err := store.NewIncidents(b).Ask(ctx, r, cmp.Or(operator, a.person()))
-	switch refusal, refused := errors.AsType[customer.RequestError](err); {
+	switch _, refused := refusal.As(err); {
 	case err == nil:
 		a.printIncident(&i)
 		if r.Incident == "" {
 			fmt.Fprintf(a.stdout, "To add an update: dmonitor incident update %s identified \"TEXT\"\n", i.ID)
 		}
 		return nil
-	case refused && refusal.Why == customer.Invalid:
+	case refusal.Is(err, refusal.Invalid):
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	case refused && r.Incident != "":
 		return hintError{err, "dmonitor incident list --all lists the incidents, and dmonitor incident list ID the updates of one"}

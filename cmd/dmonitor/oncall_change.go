@@ -9,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk/duty"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -80,8 +81,8 @@ func (a *app) changeDuty(yes bool, request func(*bus.Bus) (roster.Request, error
 	}
 	r.Confirmed = yes
 	out, err := a.doDuty(b, env, r)
-	if refusal, ok := errors.AsType[*roster.RefusedError](err); ok && refusal.Why == roster.Unconfirmed {
-		a.printGaps(refusal.Warnings)
+	if no, refused := refusal.As(err); refused && no.Reason == refusal.Unconfirmed {
+		a.printGaps(no.Warnings)
 		if !isTerminal(a.stdin) || !a.agrees("Go on?") {
 			return hintError{errors.New("nothing was changed"), "give that time to somebody first (dmonitor oncall take); if you mean it, add --yes"}
 		}
@@ -89,11 +90,11 @@ func (a *app) changeDuty(yes bool, request func(*bus.Bus) (roster.Request, error
 		out, err = a.doDuty(b, env, r)
 		out.Warnings = nil
 	}
-	switch refusal, refused := errors.AsType[*roster.RefusedError](err); {
+	switch _, refused := refusal.As(err); {
 	case err == nil:
 		a.printDuty(r, out)
 		return nil
-	case refused && refusal.Why == roster.Invalid:
+	case refusal.Is(err, refusal.Invalid):
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	case refused:
 		return err

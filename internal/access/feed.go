@@ -5,9 +5,9 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"errors"
-	"net/http"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -22,8 +22,9 @@ const (
 )
 
 var (
-	errNoFeed     = &Refusal{Status: http.StatusNotFound, Text: "There is no calendar at this address. Log in, and copy the present address from your page."}
-	errFeedUnread = &Refusal{Status: http.StatusServiceUnavailable, Text: "The addresses of calendars can't be read or changed right now, because too few nodes are up or reachable. Try again later."}
+	errNoFeed     = refusal.New(refusal.NotFound, "There is no calendar at this address. Log in, and copy the present address from your page.")
+	errFeedUnread = refusal.New(refusal.Undecided,
+		"The addresses of calendars can't be read or changed right now, because too few nodes are up or reachable. Try again later.")
 )
 
 // File returns the person's own file in people.d. Somebody who came by a group's file, or with an operator's token alone, has none.
@@ -83,7 +84,7 @@ func (g *Guard) SetFeed(ctx context.Context, p Person, seen uint64, on bool) err
 	}
 	switch err := store.Feed(g.o.Bus, p.Name).Put(ctx, sealed, e.Seq); {
 	case errors.Is(err, bus.ErrConflict):
-		return &Refusal{Status: http.StatusConflict, Text: "The address of your calendar was changed at the same moment. Open your page again."}
+		return refusal.New(refusal.Conflict, "The address of your calendar was changed at the same moment. Open your page again.")
 	case err != nil:
 		return errFeedUnread
 	}
@@ -91,7 +92,7 @@ func (g *Guard) SetFeed(ctx context.Context, p Person, seen uint64, on bool) err
 	return nil
 }
 
-// OpenFeed returns the configuration if a secret is that of a person's feed. The error is a Refusal: 404, or 503 if this node can't know.
+// OpenFeed returns the configuration if a secret is that of a person's feed. The error is a refusal: 404, or 503 if this node can't know.
 func (g *Guard) OpenFeed(ctx context.Context, name, secret string) (events.Catalog, error) {
 	if events.ValidateCredential(events.CredentialOperator, name) != nil {
 		return events.Catalog{}, errNoFeed

@@ -2,7 +2,6 @@ package access
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/watch"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -115,7 +115,7 @@ func (g *Guard) Run(ctx context.Context) error {
 }
 
 // Person returns who sent a request: the owner of the token in the Authorization header or, without such a token, of the session.
-// The error is a Refusal; ErrNobody if the request has neither. Browsers send the cookie by themselves, so a handler that changes
+// The error is a refusal; ErrNobody if the request has neither. Browsers send the cookie by themselves, so a handler that changes
 // something must refuse requests from other sites, or else call Bearer.
 func (g *Guard) Person(r *http.Request) (Person, error) {
 	if HasToken(r) {
@@ -166,12 +166,12 @@ func bearer(r *http.Request) (token string, ok bool) {
 	return strings.TrimSpace(token), strings.EqualFold(scheme, "Bearer")
 }
 
-// Write counts a change that a person is about to make. It returns a Refusal if there were too many.
+// Write counts a change that a person is about to make. It returns a refusal if there were too many.
 func (g *Guard) Write(p Person) error {
 	if g.writes.allow(p.Name, time.Now()) {
 		return g.withinShare(p)
 	}
-	return &Refusal{Status: http.StatusTooManyRequests, Text: "Too many changes: a person may make 100 at once, and then 10 a second. Wait a moment."}
+	return refusal.New(refusal.TooOften, "Too many changes: a person may make 100 at once, and then 10 a second. Wait a moment.")
 }
 
 // Record adds what a person did to the audit, and sets the entry's time and node. Silences and acknowledgements are there without it.
@@ -227,17 +227,17 @@ func (g *Guard) configuration(ctx context.Context) (events.Catalog, error) {
 	if c := g.catalog.Load(); c != nil {
 		return *c, nil
 	}
-	return events.Catalog{}, &Refusal{Status: http.StatusServiceUnavailable, Text: "This node can't read who may log in yet. Try again in a moment, or on another node."}
+	return events.Catalog{}, refusal.New(refusal.Undecided, "This node can't read who may log in yet. Try again in a moment, or on another node.")
 }
 
 // failed counts an attempt that was refused with err, and returns what the sender is told. It returns other errors as they are.
 func (g *Guard) failed(r *http.Request, way method, err error) error {
-	if refusal, ok := errors.AsType[*Refusal](err); !ok || refusal.Status != http.StatusUnauthorized {
+	if !refusal.Is(err, refusal.Unidentified) {
 		return err
 	}
 	g.metrics.failed.WithLabelValues(string(way)).Inc()
 	if !g.failures.allow(network(sender(r)), time.Now()) {
-		return &Refusal{Status: http.StatusTooManyRequests, Text: "Too many failed logins from this address. Wait a minute. A valid token still works."}
+		return refusal.New(refusal.TooOften, "Too many failed logins from this address. Wait a minute. A valid token still works.")
 	}
 	g.o.Log.Warn().Err(err).Msgf("somebody at %s could not log in (%s)", sender(r), way)
 	return err

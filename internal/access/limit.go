@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -57,7 +58,7 @@ func (l *limits) allow(key string, now time.Time) bool {
 // withinShare refuses a person whose next entries in the audit would push out those of others.
 func (g *Guard) withinShare(p Person) error {
 	if err := bus.RawOf(g.o.Bus).WithinShare(context.Background(), events.StreamAudit, p.Name); err != nil {
-		return &Refusal{Status: http.StatusTooManyRequests, Text: "You have made " + err.Error() + "."}
+		return refusal.New(refusal.TooOften, "You have made "+err.Error()+".")
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -74,13 +75,13 @@ func (p Person) Is(role Role) bool { return p.Role.Includes(role) }
 func (p Person) Can(role Role, patterns ...string) bool { return p.May(role, patterns...) == nil }
 
 // May returns nil if the person has a role, and may change all that the patterns match, now and later. A pattern is a host, a check, or
-// any other that events.ValidatePattern accepts. The error is a Refusal.
+// any other that events.ValidatePattern accepts. The error is a refusal.
 func (p Person) May(role Role, patterns ...string) error {
 	switch {
 	case p.Name == "":
 		return ErrNobody
 	case !p.Is(role):
-		return &Refusal{Status: http.StatusForbidden, Text: fmt.Sprintf("This needs the role %s, and %s has the role %s.", role, p.Name, p.Role)}
+		return refusal.Newf(refusal.Forbidden, "This needs the role %s, and %s has the role %s.", role, p.Name, p.Role)
 	}
 	hosts := p.limit(role)
 	for _, pattern := range patterns {
@@ -92,7 +93,7 @@ func (p Person) May(role Role, patterns ...string) error {
 		if pattern != Everything {
 			text += fmt.Sprintf(", and %q is not within that", events.Excerpt(pattern))
 		}
-		return &Refusal{Status: http.StatusForbidden, Text: text + "."}
+		return refusal.New(refusal.Forbidden, text+".")
 	}
 	return nil
 }
@@ -101,7 +102,8 @@ func (p Person) May(role Role, patterns ...string) error {
 // person without a limit. The hosts behind a parent must be within the limit, too.
 func (p Person) MaySilence(pattern, because string) error {
 	if _, public := events.PublicReason(because); public && p.Can(Operator, pattern) && !p.Can(Operator, Everything) {
-		return &Refusal{Status: http.StatusForbidden, Text: "Only people without a limit of hosts may announce maintenance to customers. Write the reason without public:."}
+		return refusal.New(refusal.Forbidden,
+			"Only people without a limit of hosts may announce maintenance to customers. Write the reason without public:.")
 	}
 	if labels, err := events.ParseLabelPattern(pattern); err == nil {
 		return p.maySilenceAlerts(labels)
@@ -111,9 +113,9 @@ func (p Person) MaySilence(pattern, because string) error {
 	}
 	for _, host := range behind(p.catalog, pattern) {
 		if !p.Can(Operator, host) {
-			return &Refusal{Status: http.StatusForbidden, Text: fmt.Sprintf(
+			return refusal.Newf(refusal.Forbidden,
 				"%s may change only %s. %s is behind %s, so its outages would be suppressed, too. Name a check that is no parent.",
-				p.Name, strings.Join(p.limit(Operator), ", "), host, events.Excerpt(pattern))}
+				p.Name, strings.Join(p.limit(Operator), ", "), host, events.Excerpt(pattern))
 		}
 	}
 	return nil

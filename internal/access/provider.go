@@ -167,7 +167,7 @@ func (c client) verify(ctx context.Context, token *oauth2.Token, a attempt, now 
 	return all, nil
 }
 
-// identify exchanges a code for the person's identity. The error is a Refusal, unless the provider has failed.
+// identify exchanges a code for the person's identity. The error is a refusal, unless the provider has failed.
 func (c client) identify(ctx context.Context, code string, a attempt, now func() time.Time) (identity, error) {
 	token, err := c.exchange(ctx, code, a)
 	if err != nil {

@@ -1,34 +1,27 @@
 package access
 
 import (
-	"errors"
 	"net/http"
+
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 )
 
-// Refusal is why a request isn't allowed.
-type Refusal struct { //nolint:errname // It is what people are told, more than a fault.
-	Status int    // for HTTP: 401, 403, 429, or 503 if it can't be decided now
-	Text   string // whole sentences for the person
-}
+// ErrNobody is the refusal of a request without a token or a session.
+var ErrNobody = unauthorized("Log in first, or send a token as Authorization: Bearer TOKEN.")
 
-func (r *Refusal) Error() string { return r.Text }
+func unauthorized(text string) error { return refusal.New(refusal.Unidentified, text) }
 
-// ErrNobody is the Refusal for a request without a token or a session.
-var ErrNobody error = &Refusal{Status: http.StatusUnauthorized, Text: "Log in first, or send a token as Authorization: Bearer TOKEN."}
-
-func unauthorized(text string) error { return &Refusal{Status: http.StatusUnauthorized, Text: text} }
-
-// Status returns the HTTP status for an error of this package, and sets the headers that belong to that status.
+// Status returns the HTTP status for an error of this package, and sets the headers that belong to its refusals.
 func Status(h http.Header, err error) int {
-	r, ok := errors.AsType[*Refusal](err)
-	if !ok {
+	r, refused := refusal.As(err)
+	if !refused {
 		return http.StatusInternalServerError
 	}
-	switch r.Status {
-	case http.StatusUnauthorized:
+	if r.Reason == refusal.Unidentified {
 		h.Set("WWW-Authenticate", `Bearer realm="dmonitor"`)
-	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
+	}
+	if r.Reason == refusal.TooOften || r.Reason == refusal.Undecided {
 		h.Set("Retry-After", "6")
 	}
-	return r.Status
+	return r.Reason.Status()
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -98,7 +99,8 @@ func (g *Guard) LogInByLink(w http.ResponseWriter, r *http.Request, text string)
 
 func (g *Guard) begin(w http.ResponseWriter, r *http.Request, c claim, p Person, how string) error {
 	if !g.logins.allow(p.Name, time.Now()) {
-		return &Refusal{Status: http.StatusTooManyRequests, Text: "You have logged in too often. Wait a minute. A script needs no login: it sends its token as Authorization: Bearer TOKEN."}
+		return refusal.New(refusal.TooOften,
+			"You have logged in too often. Wait a minute. A script needs no login: it sends its token as Authorization: Bearer TOKEN.")
 	}
 	c.ID, c.Began, c.Expires = rand.Text(), g.o.Now().UTC(), c.Expires.UTC().Truncate(time.Second)
 	text, err := seal(g.o.Key(), forSession, c)
@@ -106,7 +108,7 @@ func (g *Guard) begin(w http.ResponseWriter, r *http.Request, c claim, p Person,
 		return err
 	}
 	if len(SessionCookie+text) >= mostSealed { // The browser would drop the cookie without a word.
-		return &Refusal{Status: http.StatusForbidden, Text: "Too many of your groups have a file in people.d. Ask an administrator for a file of your own."}
+		return refusal.New(refusal.Forbidden, "Too many of your groups have a file in people.d. Ask an administrator for a file of your own.")
 	}
 	setCookie(w, r, SessionCookie, text, c.Expires)
 	g.o.Log.Info().Msgf("%s has logged in on the page %s", p.Name, how)

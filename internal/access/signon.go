@@ -12,6 +12,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -31,7 +32,7 @@ func (g *Guard) signOnConfiguration(r *http.Request) (events.Catalog, error) {
 	}
 	cat, err := g.configuration(r.Context())
 	if err == nil && cat.Logins.Provider == nil {
-		err = &Refusal{Status: http.StatusNotFound, Text: "There is no single sign-on: no node has " + confdir.LoginFile + "."}
+		err = refusal.New(refusal.NotFound, "There is no single sign-on: no node has "+confdir.LoginFile+".")
 	}
 	return cat, err
 }
@@ -111,7 +112,7 @@ func (g *Guard) EndSignOn(w http.ResponseWriter, r *http.Request) (to string, er
 func (g *Guard) signedOnClaim(r *http.Request, cat events.Catalog, a attempt) (claim, error) {
 	q := r.URL.Query()
 	if !g.returns.allow(network(sender(r)), time.Now()) {
-		return claim{}, &Refusal{Status: http.StatusTooManyRequests, Text: "Too many logins from this address. Wait a moment, or use a token."}
+		return claim{}, refusal.New(refusal.TooOften, "Too many logins from this address. Wait a moment, or use a token.")
 	}
 	reason := events.CleanText(cmp.Or(q.Get("error_description"), q.Get("error")), 300)
 	switch {
@@ -127,8 +128,8 @@ func (g *Guard) signedOnClaim(r *http.Request, cat events.Catalog, a attempt) (c
 	if err == nil {
 		id, err = client.identify(ctx, q.Get("code"), a, g.o.Now)
 	}
-	if refusal, ok := errors.AsType[*Refusal](err); ok {
-		return claim{}, refusal
+	if r, refused := refusal.As(err); refused {
+		return claim{}, r
 	} else if err != nil {
 		return claim{}, g.providerFailed(err)
 	}
@@ -147,8 +148,6 @@ func (g *Guard) providerFailed(err error) error {
 	if g.failures.allow("the provider", time.Now()) {
 		g.o.Log.Error().Msgf("single sign-on fails at the identity provider in %s: %s", confdir.LoginFile, events.CleanText(err.Error(), 1000))
 	}
-	return &Refusal{
-		Status: http.StatusBadGateway,
-		Text:   "The identity provider doesn't answer as it should; the log of " + g.o.Node + " says why. Log in with a token, or with a link from: dmonitor login NAME",
-	}
+	return refusal.New(refusal.ProviderFailed,
+		"The identity provider doesn't answer as it should; the log of "+g.o.Node+" says why. Log in with a token, or with a link from: dmonitor login NAME")
 }

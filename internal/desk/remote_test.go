@@ -19,6 +19,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -175,14 +176,8 @@ func TestWhatACommandAsksAndUnderstands(t *testing.T) {
 
 // describe returns an error's text, after the reason if it is a refusal.
 func describe(err error) string {
-	if r, ok := errors.AsType[*roster.RefusedError](err); ok {
-		return strings.TrimSpace(string(r.Why) + ": " + r.Text + " " + strings.Join(r.Warnings, " "))
-	}
-	if r, ok := errors.AsType[*access.Refusal](err); ok {
-		return map[int]string{409: "conflict", 422: "invalid"}[r.Status] + ": " + r.Text
-	}
-	if r, ok := errors.AsType[customer.RequestError](err); ok {
-		return strings.ReplaceAll(string(r.Why), "-", "_") + ": " + r.Text
+	if r, refused := refusal.As(err); refused {
+		return strings.TrimSpace(string(r.Reason) + ": " + r.Text + " " + strings.Join(r.Warnings, " "))
 	}
 	if err != nil {
 		return err.Error()

@@ -1,13 +1,16 @@
 package store
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -83,9 +86,9 @@ func (s Incidents) Follow(updated func()) (*bus.Subscription, error) {
 
 // written is a node's answer to an operator's request.
 type written struct {
-	Incident customer.Incident      `json:"incident,omitzero"`
-	Refusal  *customer.RequestError `json:"refusal,omitempty"`
-	Error    string                 `json:"error,omitempty"`
+	Incident customer.Incident `json:"incident,omitzero"`
+	Refusal  json.RawMessage   `json:"refusal,omitempty"`
+	Error    string            `json:"error,omitempty"`
 }
 
 // ErrNoDesk means that no node takes requests about incidents.
@@ -98,7 +101,8 @@ func (s Incidents) Ask(ctx context.Context, r customer.Request, operator string)
 	case !ok:
 		return w.Incident, ErrNoDesk
 	case w.Refusal != nil:
-		return w.Incident, *w.Refusal
+		refused := &refusal.Error{}
+		return w.Incident, cmp.Or(json.Unmarshal(w.Refusal, refused), error(refused))
 	case w.Error != "":
 		return w.Incident, errors.New(events.CleanText(w.Error, events.MaxReason))
 	}
@@ -110,8 +114,8 @@ func (s Incidents) Serve(write func(r customer.Request, operator string) (custom
 	return s.requests.Serve(func(operator string, r customer.Request) (w written) {
 		var err error
 		w.Incident, err = write(r, operator)
-		if refusal, ok := errors.AsType[customer.RequestError](err); ok {
-			w.Refusal = &refusal
+		if refused, ok := refusal.As(err); ok {
+			w.Refusal = refusal.WithHyphens.Encode(refused)
 		} else if err != nil {
 			w.Error = err.Error()
 		}

@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"io"
 	"math"
 	"net"
@@ -14,21 +13,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// refusal is a reply other than 200.
-type refusal struct {
-	code int
-	why  string
-}
-
-var unknownAddress = &refusal{http.StatusNotFound, "not found"}
-
-func badRequest(format string, args ...any) *refusal {
-	return &refusal{http.StatusBadRequest, fmt.Sprintf(format, args...)}
-}
+var unknownAddress = refusal.New(refusal.NotFound, "not found")
 
 // ServeHTTP receives a beat, as Healthchecks or Uptime Kuma would.
 func (k *Keeper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -41,7 +31,7 @@ func (k *Keeper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Content-Type", "text/plain; charset=utf-8")
 	if no != nil {
-		code, text = no.code, no.why+"\n"
+		code, text = no.Reason.Status(), no.Text+"\n"
 		if r.ContentLength != 0 {
 			h.Set("Connection", "close") // Otherwise the server would wait for the rest of the body.
 		}
@@ -50,7 +40,7 @@ func (k *Keeper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set("Content-Type", "application/json")
 		text = `{"ok":true}`
 		if no != nil {
-			why, _ := json.Marshal(no.why) // a string
+			why, _ := json.Marshal(no.Text) // a string
 			text = `{"ok":false,"msg":` + string(why) + "}"
 		}
 	}
@@ -62,27 +52,27 @@ func (k *Keeper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(w, text) //nolint:gosec // It is no HTML. The client may have disconnected.
 }
 
-func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, kuma bool) *refusal {
+func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, kuma bool) *refusal.Error {
 	s := k.setup.Load()
 	if s == nil {
-		return &refusal{http.StatusServiceUnavailable, "this node hasn't read the configuration yet"}
+		return refusal.New(refusal.Unavailable, "this node hasn't read the configuration yet")
 	}
 	d, action := s.find(address)
 	switch {
 	case d == nil && s.deaf:
-		return &refusal{http.StatusServiceUnavailable, "this node doesn't know all addresses now"}
+		return refusal.New(refusal.Unavailable, "this node doesn't know all addresses now")
 	case d == nil || kuma && action != "":
 		return unknownAddress
 	case d.shared:
-		return &refusal{http.StatusConflict, "two checks have this id"}
+		return refusal.New(refusal.Conflict, "two checks have this id")
 	case d.spec.Methods != "" && !slices.Contains(strings.Split(d.spec.Methods, ","), r.Method):
 		w.Header().Set("Allow", d.spec.Methods)
-		return &refusal{http.StatusMethodNotAllowed, "this check counts only " + strings.ReplaceAll(d.spec.Methods, ",", " and ")}
+		return refusal.New(refusal.WrongMethod, "this check counts only "+strings.ReplaceAll(d.spec.Methods, ",", " and "))
 	case !kuma && r.Method != http.MethodGet && r.Method != http.MethodHead && r.Method != http.MethodPost:
 		w.Header().Set("Allow", "GET, HEAD, POST")
-		return &refusal{http.StatusMethodNotAllowed, "use GET, HEAD or POST"}
+		return refusal.New(refusal.WrongMethod, "use GET, HEAD or POST")
 	case !d.admits(time.Now()):
-		return &refusal{http.StatusTooManyRequests, "too many beats for this check"}
+		return refusal.New(refusal.TooOften, "too many beats for this check")
 	}
 	body, no := readBody(r.Body)
 	if no != nil {
@@ -102,10 +92,10 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 		k.readAlerts(d, &b, body)
 	}
 	if k.abandoned(r.Context()) {
-		return &refusal{http.StatusServiceUnavailable, "this node was paused"}
+		return refusal.New(refusal.Unavailable, "this node was paused")
 	}
 	if err := k.receive(d.check, b, text); err != nil {
-		return &refusal{http.StatusServiceUnavailable, "this node can't store the beat"}
+		return refusal.New(refusal.Unavailable, "this node can't store the beat")
 	}
 	if !k.listens.Load() {
 		w.Header().Set(beat.AloneHeader, "true")
@@ -138,7 +128,7 @@ func (s *setup) find(address string) (d *door, action string) {
 }
 
 // parse returns the beat that a request stands for, and its text.
-func parse(kuma bool, action string, query url.Values, body []byte) (b beat.Beat, text string, no *refusal) {
+func parse(kuma bool, action string, query url.Values, body []byte) (b beat.Beat, text string, no *refusal.Error) {
 	switch {
 	case kuma, action == "" && query.Get("status") == "down": // People put the printed address before the query that they had.
 		b, text = parseKuma(query)
@@ -147,10 +137,10 @@ func parse(kuma bool, action string, query url.Values, body []byte) (b beat.Beat
 		if len(body) > maxJSON { // It was cut.
 			readFields(body, map[string]any{"status": &r.Status, "output": &r.Output, "perf": &r.Perf})
 		} else if err := json.Unmarshal(body, &r); err != nil {
-			return b, "", badRequest("want a plugin's result as JSON")
+			return b, "", refusal.New(refusal.Malformed, "want a plugin's result as JSON")
 		}
 		if b, text = r.Beat(); b.Kind == "" {
-			return b, "", badRequest("status: want ok, warning, fail, timeout or unknown")
+			return b, "", refusal.New(refusal.Malformed, "status: want ok, warning, fail, timeout or unknown")
 		}
 	default:
 		if b, no = parseAction(action); no != nil {
@@ -162,19 +152,19 @@ func parse(kuma bool, action string, query url.Values, body []byte) (b beat.Beat
 		}
 	}
 	if given := query.Get("elapsed_ms"); given != "" && b.Kind != beat.Start && b.Elapsed.UnmarshalJSON([]byte(given)) != nil {
-		return b, "", badRequest("elapsed_ms: want a number")
+		return b, "", refusal.New(refusal.Malformed, "elapsed_ms: want a number")
 	}
 	addresses, _ := strconv.Atoi(query.Get(beat.AddressesParameter)) // 0 without it
 	b.RID, b.Roams = query.Get("rid"), addresses > 1
 	whole := b
 	whole.Time, whole.Node = time.Unix(1, 0), "node" // The book sets them.
 	if err := whole.Validate(); err != nil {
-		return b, "", badRequest("%v", err)
+		return b, "", refusal.Newf(refusal.Malformed, "%v", err)
 	}
 	return b, text, nil
 }
 
-func parseAction(action string) (beat.Beat, *refusal) {
+func parseAction(action string) (beat.Beat, *refusal.Error) {
 	if kind, ok := map[string]beat.Kind{"": beat.Succeeded, "start": beat.Start, "fail": beat.Failed, "log": beat.Log}[action]; ok {
 		return beat.Beat{Kind: kind}, nil
 	}
@@ -183,7 +173,7 @@ func parseAction(action string) (beat.Beat, *refusal) {
 	}
 	switch exit, err := strconv.ParseUint(action, 10, 8); {
 	case err != nil:
-		return beat.Beat{}, badRequest("exit code: want 0 to 255")
+		return beat.Beat{}, refusal.New(refusal.Malformed, "exit code: want 0 to 255")
 	case exit == 0:
 		return beat.Beat{Kind: beat.Succeeded}, nil
 	default:

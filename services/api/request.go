@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 )
 
@@ -69,12 +70,12 @@ func parseQuery(query string) url.Values {
 
 // readBody returns a body. Of a large one it returns the beginning, where JSON has its status, and the end, where a log has its errors.
 // One that is too large or too slow ends where the node stops reading.
-func readBody(r io.Reader) ([]byte, *refusal) {
+func readBody(r io.Reader) ([]byte, *refusal.Error) {
 	kept, err := io.ReadAll(io.LimitReader(r, maxJSON+keptEnd))
 	if len(kept) == maxJSON+keptEnd {
 		_, _ = io.Copy(window(kept[maxJSON:]), io.LimitReader(r, maxRead)) // It counts, however much arrives.
 	} else if err != nil && (len(kept) == 0 || !errors.Is(err, os.ErrDeadlineExceeded)) {
-		return nil, badRequest("only a part of the body has arrived")
+		return nil, refusal.New(refusal.Malformed, "only a part of the body has arrived")
 	}
 	return kept, nil
 }

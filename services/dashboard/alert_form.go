@@ -1,7 +1,6 @@
 package dashboard
 
 import (
-	"errors"
 	"maps"
 	"net/http"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/alertdesk"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 )
 
@@ -83,11 +83,11 @@ func (d *Dashboard) closeAlert(w http.ResponseWriter, r *http.Request, who acces
 }
 
 func alertFailure(err error) (code int, text string) {
-	if refusal, ok := errors.AsType[*access.Refusal](err); ok {
-		if refusal.Status == http.StatusUnprocessableEntity {
-			return http.StatusBadRequest, refusal.Text // as for all forms
+	if r, refused := refusal.As(err); refused {
+		if r.Reason == refusal.Invalid {
+			return http.StatusBadRequest, r.Text // as for all forms
 		}
-		return refusal.Status, refusal.Text
+		return r.Reason.Status(), r.Text
 	}
 	return http.StatusServiceUnavailable, "Too few nodes are up or reachable, so this may not have worked. Trying again does no harm. (" + err.Error() + ")"
 }

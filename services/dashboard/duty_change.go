@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/duty"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -41,12 +42,11 @@ func (d *Dashboard) changesDuty(read func(form url.Values, now time.Time) (roste
 		}
 		ask.Confirmed = confirmed
 		out, err := duty.NewDesk(d.bus, d.o.Editor.Publisher(), d.o.Node, d.now).Do(detached(r), who, ask)
-		refused, isRefusal := errors.AsType[*roster.RefusedError](err)
-		switch status := duty.HTTPStatus(err); {
+		switch status := refusal.Status(err); {
 		case err == nil:
 			d.awaitShown(r.Context(), out, ask.Kind == roster.Undo)
 			d.goBack(w, r, who.Name, doneText(out))
-		case isRefusal && refused.Why == roster.Unconfirmed:
+		case refusal.Is(err, refusal.Unconfirmed):
 			d.show(w, status, d.frame(r, "warning", warningData{out, r.URL.Path, local(r.PostFormValue("back")), r.PostForm}))
 		case status == http.StatusServiceUnavailable:
 			d.fail(w, r, status, "This change may not be in force. Perhaps too few nodes are up or reachable: "+strings.TrimSuffix(err.Error(), ".")+".")

@@ -2,7 +2,6 @@ package dashboard
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"slices"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/duty"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -41,8 +41,7 @@ func (v *dutyView) may(r roster.Request) bool {
 		return false
 	}
 	_, _, err := v.Decide(v.actor, r)
-	refused, ok := errors.AsType[*roster.RefusedError](err)
-	return !ok || refused.Why != roster.Forbidden
+	return !refusal.Is(err, refusal.Forbidden)
 }
 
 // people returns the names of those who can be on call.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -16,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -50,12 +50,12 @@ func (d *Dashboard) editPage(w http.ResponseWriter, r *http.Request) {
 		ctx, stop := context.WithTimeout(r.Context(), storeWait)
 		defer stop()
 		stored, err := d.o.Editor.Get(ctx, who, c)
-		if refusal, ok := errors.AsType[*editor.RefusedError](err); ok && refusal.File != nil {
-			d.show(w, http.StatusOK, d.frame(r, "file", fileData{refusal.File}))
+		if file := editor.FileIn(err); file != nil {
+			d.show(w, http.StatusOK, d.frame(r, "file", fileData{file}))
 			return
 		}
 		if err != nil {
-			code, text := editFailure(w, err)
+			code, text := editFailure(err)
 			d.fail(w, r, code, text)
 			return
 		}
@@ -108,7 +108,7 @@ func (d *Dashboard) edit(w http.ResponseWriter, r *http.Request, who access.Pers
 	}
 	code := http.StatusOK
 	if err != nil {
-		code = e.refused(w, err)
+		code = e.refused(err)
 	}
 	d.showEditor(w, r, code, e)
 }
@@ -169,7 +169,7 @@ func (d *Dashboard) switchCheck(ctx context.Context, w http.ResponseWriter, r *h
 		_, err = d.o.Editor.Pause(ctx, request, do == "pause")
 	}
 	if err != nil {
-		code, text := editFailure(w, err)
+		code, text := editFailure(err)
 		d.fail(w, r, code, text)
 		return
 	}
@@ -196,12 +196,12 @@ func (d *Dashboard) awaitBoard(ctx context.Context, c events.Check, runs bool) {
 }
 
 // editFailure returns the status and the text for an error of the editor.
-func editFailure(w http.ResponseWriter, err error) (code int, text string) {
-	if refusal, ok := errors.AsType[*editor.RefusedError](err); ok {
-		return refusal.Status, sentence(refusal.Text)
-	}
-	if _, ok := errors.AsType[*access.Refusal](err); ok {
-		return access.Status(w.Header(), err), err.Error()
+func editFailure(err error) (code int, text string) {
+	if r, refused := refusal.As(err); refused {
+		if r.Reason == refusal.Forbidden { // It is a sentence already, and may begin with a name in lower case.
+			return r.Reason.Status(), r.Text
+		}
+		return r.Reason.Status(), sentence(r.Text)
 	}
 	return http.StatusServiceUnavailable, "The cluster didn't confirm it. Are more than half of the nodes up? Try again in a moment. (" + err.Error() + ")"
 }

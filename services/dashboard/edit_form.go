@@ -2,7 +2,6 @@ package dashboard
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -11,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -89,15 +89,13 @@ func (e *editData) complete() error {
 	default:
 		return nil
 	}
-	return &editor.RefusedError{Status: http.StatusUnprocessableEntity, Text: text}
+	return refusal.New(refusal.Invalid, text)
 }
 
 // refused shows an error in the form, and returns the status of the response.
-func (e *editData) refused(w http.ResponseWriter, err error) (code int) {
-	code, e.Failure = editFailure(w, err)
-	if refusal, ok := errors.AsType[*editor.RefusedError](err); ok {
-		e.Problems = refusal.Problems
-	}
+func (e *editData) refused(err error) (code int) {
+	code, e.Failure = editFailure(err)
+	e.Problems = editor.MistakesIn(err)
 	e.Focus = "failure"
 	if code == http.StatusPreconditionFailed && e.Existing {
 		e.Failure, e.Revision = e.Check().String()+" was deleted while you were editing it. Save again to add it anew.", ""

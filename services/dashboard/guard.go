@@ -104,7 +104,7 @@ func (d *Dashboard) tokens(next http.Handler) http.Handler {
 		if access.HasToken(r) {
 			who, err := d.access.Bearer(r)
 			if err != nil {
-				writeJSON(w, access.Status(w.Header(), err), refusal(err.Error()))
+				writeJSON(w, access.Status(w.Header(), err), errorBody(err.Error()))
 				return
 			}
 			who.Warn(w.Header())

@@ -1,12 +1,12 @@
 package dashboard
 
 import (
-	"errors"
 	"net/http"
 	"net/url"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 )
 
 // signOnPath begins a single sign-on, and is where the identity provider sends the browser back. Like /login it is in the first page's
@@ -59,7 +59,7 @@ func (d *Dashboard) refuseLogin(w http.ResponseWriter, r *http.Request, to strin
 
 // pageStatus returns the status of a page with a refusal. 401 would ask the browser for a login of its own.
 func pageStatus(w http.ResponseWriter, err error) int {
-	if refusal, ok := errors.AsType[*access.Refusal](err); ok && refusal.Status == http.StatusUnauthorized {
+	if refusal.Is(err, refusal.Unidentified) {
 		return http.StatusForbidden
 	}
 	return access.Status(w.Header(), err)
@@ -94,7 +94,7 @@ func (d *Dashboard) signOn(w http.ResponseWriter, r *http.Request) {
 // toLogin sends a stranger to the login form, and then back.
 func toLogin(w http.ResponseWriter, r *http.Request) {
 	if strings.HasPrefix(r.URL.Path, "/api/") || r.URL.Path == livePath {
-		writeJSON(w, access.Status(w.Header(), access.ErrNobody), refusal("Log in first: see /login. A program sends a token as Authorization: Bearer TOKEN."))
+		writeJSON(w, access.Status(w.Header(), access.ErrNobody), errorBody("Log in first: see /login. A program sends a token as Authorization: Bearer TOKEN."))
 		return
 	}
 	redirect(w, r, "/login?to="+url.QueryEscape(r.URL.RequestURI()))

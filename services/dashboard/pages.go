@@ -54,7 +54,7 @@ func (read api[A]) serve(w http.ResponseWriter, r *http.Request, _ access.Person
 	answer, err := read(r)
 	if err != nil {
 		p := asProblem(err)
-		writeJSON(w, p.code, refusal(p.text))
+		writeJSON(w, p.code, errorBody(p.text))
 		return
 	}
 	writeJSON(w, http.StatusOK, answer)
@@ -74,8 +74,8 @@ func writeJSON[A any](w http.ResponseWriter, code int, data A) {
 	_ = json.NewEncoder(w).Encode(data) // fails only if the client has gone away
 }
 
-// refusal returns the JSON object for an error.
-func refusal(why string) map[string]string { return map[string]string{"error": why} }
+// errorBody returns the JSON object for an error.
+func errorBody(why string) map[string]string { return map[string]string{"error": why} }
 
 func asProblem(err error) problem {
 	if p, ok := err.(problem); ok { //nolint:errorlint // views return it, never wrapped
@@ -111,5 +111,5 @@ func (d *Dashboard) noStatusPage(w http.ResponseWriter, r *http.Request) {
 }
 
 func noAPI(w http.ResponseWriter, _ *http.Request) {
-	writeJSON(w, http.StatusNotFound, refusal("There is no such address."))
+	writeJSON(w, http.StatusNotFound, errorBody("There is no such address."))
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 )
 
 const (
@@ -96,5 +97,5 @@ func (d incidentDesk) write(w http.ResponseWriter, r *http.Request, who access.P
 		return
 	}
 	data.Sent, data.Refused = sent, err.Error()
-	d.show(w, incident.HTTPStatus(err), d.frame(r, "incidents", data))
+	d.show(w, refusal.Status(err), d.frame(r, "incidents", data))
 }

@@ -1,12 +1,11 @@
 // Package alertdesk raises and closes alerts for people. The command line, the API and the page all go through a Desk.
 //
-// A request succeeds when its report is as safe as that of any sender. It may be repeated after an error. A refusal is an access.Refusal.
+// A request succeeds when its report is as safe as that of any sender. It may be repeated after an error.
 package alertdesk
 
 import (
 	"context"
 	"errors"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -83,7 +83,7 @@ func (d *Desk) upgraded(ctx context.Context) error {
 	ctx, stop := context.WithTimeout(ctx, 2*sideWait)
 	defer stop()
 	if err := feature.MayAlert(ctx, d.bus); errors.Is(err, feature.ErrOlder) {
-		return &access.Refusal{Status: http.StatusConflict, Text: err.Error() + "; finish the upgrade"}
+		return refusal.New(refusal.Conflict, err.Error()+"; finish the upgrade")
 	}
 	return nil
 }
@@ -156,7 +156,7 @@ func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ e
 		}
 	}
 	if len(open) == 0 {
-		return nil, &access.Refusal{Status: http.StatusNotFound, Text: none}
+		return nil, refusal.New(refusal.NotFound, none)
 	}
 	slices.SortFunc(open, func(a, b Closed) int { return a.Compare(b.Check) })
 	return slices.CompactFunc(open, func(a, b Closed) bool { return a.Check == b.Check }), nil

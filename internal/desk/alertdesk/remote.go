@@ -1,11 +1,14 @@
 package alertdesk
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -23,7 +26,7 @@ type request struct {
 type answer struct {
 	Raised  Raised          `json:"raised,omitzero"`
 	Closed  []Closed        `json:"closed,omitempty"`
-	Refusal *access.Refusal `json:"refusal,omitempty"`
+	Refusal json.RawMessage `json:"refusal,omitempty"`
 	Error   string          `json:"error,omitempty"`
 }
 
@@ -54,7 +57,8 @@ func (r Remote) ask(ctx context.Context, who access.Person, q request) (answer, 
 	case !ok:
 		return a, ErrNoDesk
 	case a.Refusal != nil:
-		return a, a.Refusal
+		refused := &refusal.Error{}
+		return a, cmp.Or(json.Unmarshal(a.Refusal, refused), error(refused))
 	case a.Error != "":
 		return a, errors.New(events.CleanText(a.Error, events.MaxReason))
 	}
@@ -65,7 +69,9 @@ func (r Remote) ask(ctx context.Context, who access.Person, q request) (answer, 
 func (d *Desk) Run(ctx context.Context) error {
 	stop, err := requests(d.bus).Serve(func(operator string, q request) answer {
 		a, err := d.doFor(ctx, operator, q)
-		if err != nil && !errors.As(err, &a.Refusal) {
+		if r, refused := refusal.As(err); refused {
+			a.Refusal = refusal.ByStatus.Encode(r)
+		} else if err != nil {
 			a.Error = err.Error()
 		}
 		return a

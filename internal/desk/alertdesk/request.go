@@ -2,7 +2,6 @@ package alertdesk
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -88,7 +88,7 @@ func Summary(all []Closed) string {
 }
 
 func invalid(format string, args ...any) error {
-	return &access.Refusal{Status: http.StatusUnprocessableEntity, Text: fmt.Sprintf(format, args...)}
+	return refusal.Newf(refusal.Invalid, format, args...)
 }
 
 // report returns the report for a request. The same host, title and recipients of one person are one alert, so a request may be repeated.

@@ -14,9 +14,7 @@ package duty
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 	"time"
 
@@ -24,6 +22,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -48,7 +47,7 @@ func NewDesk(b *bus.Bus, p *publish.Publisher, node string, now func() time.Time
 	return &Desk{bus: b, store: store.NewDuties(b), publisher: p, node: node, now: now}
 }
 
-// Actor returns a person as package roster knows her. The error is an access.Refusal if she may change nothing.
+// Actor returns a person as package roster knows her. The error is a refusal if she may change nothing.
 func Actor(who access.Person) (roster.Actor, error) {
 	return roster.Actor{Name: who.Name, Admin: who.Can(access.Admin, access.Everything)}, who.May(access.Operator, access.Everything)
 }
@@ -76,7 +75,7 @@ func (d *Desk) Preview(ctx context.Context, who access.Person, r roster.Request)
 	return out, err
 }
 
-// Do carries out a request, and returns when the change is in force. It refuses with a roster.RefusedError or an access.Refusal.
+// Do carries out a request, and returns when the change is in force.
 func (d *Desk) Do(ctx context.Context, who access.Person, r roster.Request) (roster.Outcome, error) {
 	ctx, stop := context.WithTimeout(ctx, changeWait)
 	defer stop()
@@ -123,7 +122,7 @@ func (d *Desk) upgraded(ctx context.Context, book roster.Book) error {
 	}
 	problems, err := feature.Check(ctx, d.bus, &events.Contribution{Node: events.StoreName, Swaps: book.Swaps, Absences: book.Absences}, inForce)
 	if len(problems) > 0 {
-		return &roster.RefusedError{Why: roster.Conflict, Text: problems[0].Message + "; " + problems[0].Remedy}
+		return refusal.New(refusal.Conflict, problems[0].Message+"; "+problems[0].Remedy)
 	}
 	return err
 }
@@ -140,26 +139,5 @@ func (d *Desk) publish(ctx context.Context) error {
 		case <-ctx.Done():
 			return fmt.Errorf("the change is stored, but not in force yet; the nodes go on trying: %w", err)
 		}
-	}
-}
-
-// HTTPStatus returns the status code for an error of a Desk.
-func HTTPStatus(err error) int {
-	if r, ok := errors.AsType[*access.Refusal](err); ok {
-		return r.Status
-	}
-	r, ok := errors.AsType[*roster.RefusedError](err)
-	if !ok {
-		return http.StatusServiceUnavailable
-	}
-	switch r.Why {
-	case roster.Forbidden:
-		return http.StatusForbidden
-	case roster.NotFound:
-		return http.StatusNotFound
-	case roster.Conflict, roster.Unconfirmed:
-		return http.StatusConflict
-	default:
-		return http.StatusUnprocessableEntity
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -80,7 +81,7 @@ func TestTwoSwapsAtOnce(t *testing.T) {
 			switch _, err := s.desk().Do(t.Context(), ann, give(to)); {
 			case err == nil && s.onCall() == to:
 				done.Add(1)
-			case HTTPStatus(err) == http.StatusForbidden:
+			case refusal.Status(err) == http.StatusForbidden:
 				refused.Add(1)
 			}
 		})
@@ -134,7 +135,7 @@ func TestSwapsWaitForTheLastNode(t *testing.T) {
 		}
 	})
 	_, err := s.desk().Do(t.Context(), ann, give("bob"))
-	if HTTPStatus(err) != http.StatusConflict || !strings.Contains(err.Error(), "needs a newer dmonitor on office") || s.onCall() != "ann" {
+	if refusal.Status(err) != http.StatusConflict || !strings.Contains(err.Error(), "needs a newer dmonitor on office") || s.onCall() != "ann" {
 		t.Errorf("%v; %s is on call", err, s.onCall())
 	}
 }

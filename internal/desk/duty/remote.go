@@ -1,12 +1,15 @@
 package duty
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -17,9 +20,9 @@ var ErrNoDesk = errors.New("no node that makes swaps answers")
 
 // answer is a node's answer to an operator's request.
 type answer struct {
-	Outcome roster.Outcome       `json:"outcome"`
-	Refusal *roster.RefusedError `json:"refusal,omitempty"`
-	Error   string               `json:"error,omitempty"`
+	Outcome roster.Outcome  `json:"outcome"`
+	Refusal json.RawMessage `json:"refusal,omitempty"`
+	Error   string          `json:"error,omitempty"`
 }
 
 // Ask is Desk.Do for somebody with an operator's credentials, who may not write to the bus. A node does it for her.
@@ -31,7 +34,8 @@ func Ask(ctx context.Context, b *bus.Bus, operator string, r roster.Request) (ro
 	case !ok:
 		return a.Outcome, ErrNoDesk
 	case a.Refusal != nil:
-		return a.Outcome, a.Refusal
+		refused := &refusal.Error{}
+		return a.Outcome, cmp.Or(json.Unmarshal(a.Refusal, refused), error(refused))
 	case a.Error != "":
 		return a.Outcome, errors.New(events.CleanText(a.Error, events.MaxReason))
 	}
@@ -47,9 +51,9 @@ func (d *Desk) Run(ctx context.Context) error {
 	stop, err := requests(d.bus).Serve(func(operator string, request roster.Request) (a answer) {
 		var err error
 		a.Outcome, err = d.doFor(ctx, operator, request)
-		if r, ok := errors.AsType[*access.Refusal](err); ok {
-			a.Refusal = &roster.RefusedError{Why: roster.Forbidden, Text: r.Text}
-		} else if !errors.As(err, &a.Refusal) && err != nil {
+		if r, refused := refusal.As(err); refused {
+			a.Refusal = refusal.ByReason.Encode(r)
+		} else if err != nil {
 			a.Error = err.Error()
 		}
 		return a

@@ -10,6 +10,6 @@
 //     plugin on each node has the last word, and nodes that lack it abstain.
 //   - A person with a limit changes no check whose outage could suppress notifications about a host beyond that limit.
 //
-// What may go wrong: after an error that is no RefusedError, a change may or may not be stored. Without a majority nothing can be read or
+// What may go wrong: after an error that is no refusal, a change may or may not be stored. Without a majority nothing can be read or
 // changed, while the published checks go on running.
 package editor

@@ -2,7 +2,6 @@ package editor
 
 import (
 	"context"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -93,7 +93,7 @@ type Outcome struct {
 	Action string // added, changed, paused, resumed or removed; empty: nothing had to change
 }
 
-// Get returns a stored check. If a file defines it instead, the RefusedError has that file.
+// Get returns a stored check. If a file defines it instead, FileIn finds that file in the refusal.
 func (e *Editor) Get(ctx context.Context, who access.Person, name events.Check) (store.Check, error) {
 	if err := who.May(access.Editor, name.Host); err != nil {
 		return store.Check{}, err
@@ -238,15 +238,15 @@ func (r Request) Matches(c store.Check) error {
 	}
 	switch {
 	case among(r.Unless) && r.Unless != Any:
-		return refuse(http.StatusPreconditionFailed, "%s still has the revision %s", r.Check, c.Revision)
+		return refusal.Newf(refusal.Outdated, "%s still has the revision %s", r.Check, c.Revision)
 	case among(r.Unless), r.Match == None && c.Exists():
-		return refuse(http.StatusPreconditionFailed, "%s exists already; choose another name, or edit that check", r.Check)
+		return refusal.Newf(refusal.Outdated, "%s exists already; choose another name, or edit that check", r.Check)
 	case r.Match == "", r.Match == None, among(r.Match):
 		return nil
 	case !c.Exists():
-		return refuse(http.StatusPreconditionFailed, "%s doesn't exist any more", r.Check)
+		return refusal.Newf(refusal.Outdated, "%s doesn't exist any more", r.Check)
 	}
-	return refuse(http.StatusPreconditionFailed, "%s changed %s at %s, after you read it; read it again", c.By, r.Check, c.Changed.UTC().Format("2006-01-02 15:04:05 MST"))
+	return refusal.Newf(refusal.Outdated, "%s changed %s at %s, after you read it; read it again", c.By, r.Check, c.Changed.UTC().Format("2006-01-02 15:04:05 MST"))
 }
 
 // differences names the settings that differ. It has no arguments, which may be secret.

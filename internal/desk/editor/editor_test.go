@@ -108,9 +108,6 @@ func (s *stage) audit() (all []string) {
 }
 
 func status(err error) int {
-	if r, ok := errors.AsType[*RefusedError](err); ok {
-		return r.Status
-	}
 	if err == nil {
 		return http.StatusOK
 	}
@@ -172,7 +169,7 @@ func TestFilesWinAndTheStoreIsTheTruth(t *testing.T) {
 		s.files(c.files)
 		s.await(c.want)
 		_, err := s.Put(t.Context(), request(ann, "web1/ssh"), "interval: 5m")
-		if r, ok := errors.AsType[*RefusedError](err); !ok || r.Status != http.StatusConflict || r.File.Node != "fra" || r.File.Path != c.file {
+		if file := FileIn(err); file == nil || status(err) != http.StatusConflict || file.Node != "fra" || file.Path != c.file {
 			t.Errorf("%s: %v", c.file, err)
 		}
 		testkit.Eventually(t, "no conflict is reported", func() bool {

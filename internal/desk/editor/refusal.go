@@ -1,31 +1,43 @@
 package editor
 
 import (
-	"fmt"
-	"net/http"
+	"errors"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// RefusedError says why nothing was done. A person without the right gets an access.Refusal instead.
-type RefusedError struct {
-	Status   int // for HTTP
-	Text     string
-	Problems confdir.Problems // the mistakes in the check's text
-	File     *File            // the file that defines the check
+// detailedError is a refusal with what front ends can show beyond its text.
+type detailedError struct {
+	refusal  *refusal.Error
+	mistakes confdir.Problems
+	file     *File
 }
 
-func (r *RefusedError) Error() string { return r.Text }
+func (e *detailedError) Error() string { return e.refusal.Text }
+func (e *detailedError) Unwrap() error { return e.refusal }
 
-func refuse(status int, format string, args ...any) *RefusedError {
-	return &RefusedError{Status: status, Text: fmt.Sprintf(format, args...)}
+// MistakesIn returns the mistakes in a check's text, if they are why it was refused.
+func MistakesIn(err error) confdir.Problems {
+	if e, ok := errors.AsType[*detailedError](err); ok {
+		return e.mistakes
+	}
+	return nil
 }
 
-func mistakes(all confdir.Problems) *RefusedError {
-	return &RefusedError{Status: http.StatusUnprocessableEntity, Text: all[0].String(), Problems: all}
+// FileIn returns the file that defines a check, if that is why a request was refused.
+func FileIn(err error) *File {
+	if e, ok := errors.AsType[*detailedError](err); ok {
+		return e.file
+	}
+	return nil
+}
+
+func mistakes(all confdir.Problems) error {
+	return &detailedError{refusal: refusal.New(refusal.Invalid, all[0].String()), mistakes: all}
 }
 
 // missing is the error for a check that isn't stored.
@@ -33,7 +45,7 @@ func missing(cat events.Catalog, c events.Check) error {
 	if file := fileOf(cat, c); file != nil {
 		return file.refusal()
 	}
-	return refuse(http.StatusNotFound, "there is no check %s", c)
+	return refusal.Newf(refusal.NotFound, "there is no check %s", c)
 }
 
 // File is a file in the configuration folder of a node that defines a check, or switches it off.
@@ -43,14 +55,13 @@ type File struct {
 	Definition *events.Definition // nil: the file switches the check off
 }
 
-func (f *File) refusal() *RefusedError {
+func (f *File) refusal() error {
 	does := "defines"
 	if f.Definition == nil {
 		does = "switches off"
 	}
-	r := refuse(http.StatusConflict, "the file %s on %s %s %s, and files win; change it there", f.Path, f.Node, does, f.Check)
-	r.File = f
-	return r
+	r := refusal.Newf(refusal.Conflict, "the file %s on %s %s %s, and files win; change it there", f.Path, f.Node, does, f.Check)
+	return &detailedError{refusal: r, file: f}
 }
 
 // fileOf returns the file of a check; nil if it has none.
@@ -100,9 +111,9 @@ func mayAffect(who access.Person, cat events.Catalog, c events.Check) error {
 	}
 	for ; len(next) > 0; next = next[1:] {
 		if !who.Can(access.Editor, next[0]) {
-			return &access.Refusal{Status: http.StatusForbidden, Text: fmt.Sprintf(
+			return refusal.Newf(refusal.Forbidden,
 				"%s is a parent of %s, or of its parents. So an outage of %s can suppress notifications about that host, which %s may not change.",
-				c.Host, next[0], c, who.Name)}
+				c.Host, next[0], c, who.Name)
 		}
 		host := strings.ToLower(next[0])
 		next = append(next, children[host]...)

@@ -2,8 +2,8 @@ package editor
 
 import (
 	"encoding/json"
-	"net/http"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -29,9 +29,9 @@ func room(all []store.Check, c store.Check) error {
 	const remedy = "delete some, or turn them into files with dmonitor export"
 	switch {
 	case ofHost > hostRoom:
-		return refuse(http.StatusUnprocessableEntity, "the stored checks of %s would take more than %d MiB; %s", name.Host, hostRoom>>20, remedy)
+		return refusal.Newf(refusal.Invalid, "the stored checks of %s would take more than %d MiB; %s", name.Host, hostRoom>>20, remedy)
 	case total > store.RoomForChecks():
-		return refuse(http.StatusUnprocessableEntity, "the stored checks would take more than %d MiB; %s", store.RoomForChecks()>>20, remedy)
+		return refusal.Newf(refusal.Invalid, "the stored checks would take more than %d MiB; %s", store.RoomForChecks()>>20, remedy)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package editor
 import (
 	"context"
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -46,10 +46,10 @@ func (e *Editor) Try(ctx context.Context, who access.Person, c events.Check) (Tr
 		return e.run(ctx, cat.Checks[c], c.Test)
 	}
 	if paused := cat.PausedMatching(c.String()); len(paused) > 0 {
-		return Tried{}, refuse(http.StatusConflict, "%s paused %s; resume it first", paused[0].By, c)
+		return Tried{}, refusal.Newf(refusal.Conflict, "%s paused %s; resume it first", paused[0].By, c)
 	}
 	if err := view.RefuseAlert(ctx, e.o.Bus, c, "no node can run it"); err != nil {
-		return Tried{}, refuse(http.StatusConflict, "%v", err)
+		return Tried{}, refusal.Newf(refusal.Conflict, "%v", err)
 	}
 	return Tried{}, missing(cat, c)
 }
@@ -69,7 +69,7 @@ func (e *Editor) TryText(ctx context.Context, who access.Person, c events.Check,
 		return Tried{}, err
 	}
 	if beat.Is(parsed.Run) {
-		return Tried{}, refuse(http.StatusUnprocessableEntity, "a heartbeat check can't be tried: it waits for its job; save it, and send a beat")
+		return Tried{}, refusal.New(refusal.Invalid, "a heartbeat check can't be tried: it waits for its job; save it, and send a beat")
 	}
 	return e.run(ctx, publish.Restricted(parsed.Definition, cat), tryTest)
 }
@@ -80,7 +80,7 @@ func (e *Editor) run(ctx context.Context, d events.Definition, test string) (Tri
 	case e.trying <- struct{}{}:
 		defer func() { <-e.trying }()
 	default:
-		return Tried{}, refuse(http.StatusTooManyRequests, "too many checks are being tried at once; try again in a moment")
+		return Tried{}, refusal.New(refusal.Busy, "too many checks are being tried at once; try again in a moment")
 	}
 	up, err := e.present(ctx)
 	if err != nil {
@@ -93,7 +93,7 @@ func (e *Editor) run(ctx context.Context, d events.Definition, test string) (Tri
 		}
 	}
 	if len(t.Silent) == 0 {
-		return t, refuse(http.StatusServiceUnavailable, "no node that runs %s is up", d.Check)
+		return t, refusal.Newf(refusal.Unavailable, "no node that runs %s is up", d.Check)
 	}
 	d.Test = test
 	err = bus.RunNow(ctx, e.o.Bus, d.Run, slices.Clone(t.Silent), func(r events.Result) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/http"
 	"os"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -34,7 +34,7 @@ const reservedPrefix = "dmonitor-"
 // vet returns the definition for a text, or all that is wrong with it.
 func (e *Editor) vet(ctx context.Context, cat events.Catalog, c events.Check, text string) (confdir.CheckText, error) {
 	if len(text) > MaxText {
-		return confdir.CheckText{}, refuse(http.StatusRequestEntityTooLarge, "the file has %d bytes; at most %d are allowed", len(text), MaxText)
+		return confdir.CheckText{}, refusal.Newf(refusal.TooLarge, "the file has %d bytes; at most %d are allowed", len(text), MaxText)
 	}
 	parsed, problems := confdir.ParseCheckText(c, []byte(text), e.o.Defaults)
 	if len(problems) > 0 {
@@ -224,7 +224,7 @@ func (e *Editor) fits(ctx context.Context, cat events.Catalog, c *store.Check, d
 		return err
 	}
 	if !c.Exists() && len(all) >= MaxChecks {
-		return refuse(http.StatusUnprocessableEntity, "%d checks are stored, and no more are allowed; turn some into files with dmonitor export", len(all))
+		return refusal.Newf(refusal.Invalid, "%d checks are stored, and no more are allowed; turn some into files with dmonitor export", len(all))
 	}
 	if err := room(all, store.Check{Definition: def.Definition, Text: text}); err != nil {
 		return err

@@ -7,8 +7,6 @@ package incident
 import (
 	"context"
 	"crypto/rand"
-	"errors"
-	"net/http"
 	"slices"
 	"sync"
 	"time"
@@ -16,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -74,12 +73,12 @@ func (d *Desk) Pages(ctx context.Context) ([]customer.Page, error) {
 	return f.Advanced().Pages(), nil
 }
 
-// Write carries out a person's request, and returns the incident after the change. A mistake in the request is a customer.RequestError.
+// Write carries out a person's request, and returns the incident after the change. A mistake in the request is a refusal.
 func (d *Desk) Write(ctx context.Context, r customer.Request, by string) (customer.Incident, error) {
 	ctx, stop := context.WithTimeout(ctx, readWait)
 	defer stop()
 	f, u, err := d.decide(ctx, r, by)
-	if refusal, ok := errors.AsType[customer.RequestError](err); ok && refusal.Why != customer.Invalid { // It may refer to what was stored just now.
+	if refusal.Is(err, refusal.NotFound) || refusal.Is(err, refusal.StillDown) { // It may refer to what was stored just now.
 		select {
 		case <-time.After(copyLag):
 			f, u, err = d.decide(ctx, r, by)
@@ -145,14 +144,4 @@ func audited(r customer.Request, i *customer.Incident, by string) store.AuditEnt
 		e.Action = "resolved"
 	}
 	return e
-}
-
-// HTTPStatus returns the status code for an error of a Desk.
-func HTTPStatus(err error) int {
-	if refusal, ok := errors.AsType[customer.RequestError](err); ok {
-		return map[customer.Why]int{
-			customer.Invalid: http.StatusUnprocessableEntity, customer.NotFound: http.StatusNotFound, customer.StillDown: http.StatusConflict,
-		}[refusal.Why]
-	}
-	return http.StatusServiceUnavailable
 }

@@ -64,7 +64,7 @@ func (b *Book) Configure(c events.Catalog) {
 // repetitions are stored at once too.
 func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Record) {
 	changed := map[string]bool{}
-	overflows := map[lane]refusal{}
+	overflows := map[lane]surplus{}
 	for _, report := range reports {
 		r := &report
 		if b.oldest >= exactFormat && !r.Alert.Manual {
@@ -75,7 +75,7 @@ func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Reco
 		admitted := b.admits(s, r, now)
 		if !admitted && r.Action == Fire {
 			isNew := b.refuse(s, r)
-			overflows[s.lane] = refusal{Report: r, news: isNew || overflows[s.lane].news}
+			overflows[s.lane] = surplus{Report: r, news: isNew || overflows[s.lane].news}
 			continue
 		}
 		if admitted {

@@ -31,8 +31,8 @@ type beyond struct {
 	members map[string]map[string]bool // by group: those that still fire, so that the end of their group finds them
 }
 
-// refusal is the last firing of a batch that a source had no room for.
-type refusal struct {
+// surplus is the last firing of a batch that a source had no room for.
+type surplus struct {
 	*Report
 	news bool // one of them was refused for the first time
 }
@@ -145,7 +145,7 @@ func (l lane) overflow() Report {
 }
 
 // overflow returns the record that stands in the place of what a source has refused.
-func (b *Book) overflow(s *source, r refusal) Record {
+func (b *Book) overflow(s *source, r surplus) Record {
 	o, l := s.overflow(), b.limits
 	e := b.entries[s.overflowID]
 	if e != nil && e.state.on() && e.view.Alert != nil { // This arbiter may have missed some of them, or have been restarted.

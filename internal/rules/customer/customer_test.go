@@ -1,13 +1,13 @@
 package customer
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -91,11 +91,11 @@ func (w *world) want(minute int, want string) Page {
 	return p
 }
 
-func (w *world) write(minute int, r Request) (Update, Why) {
+func (w *world) write(minute int, r Request) (Update, refusal.Reason) {
 	w.Now = at(minute)
 	u, err := w.Write(r, "ann", fmt.Sprint(minute, r))
-	if refusal, ok := errors.AsType[RequestError](err); ok {
-		return u, refusal.Why
+	if r, ok := refusal.As(err); ok {
+		return u, r.Reason
 	}
 	w.Updates = append(slices.DeleteFunc(w.Updates, func(old Update) bool { return old.ID == u.ID }), u)
 	return u, ""
@@ -152,7 +152,7 @@ func TestPeopleDeclareWorseButNeverBetter(t *testing.T) {
 	w.write(3, Request{Incident: id, Stage: Identified, Text: "All of it.", Impact: Major})
 	w.want(3, "major operational; open detected@2 identified@3")
 	w.write(4, Request{Incident: id, Stage: Monitoring, Text: "It is fine.", Impact: Operational})
-	if _, why := w.write(5, Request{Incident: id, Stage: Resolved}); why != StillDown {
+	if _, why := w.write(5, Request{Incident: id, Stage: Resolved}); why != refusal.StillDown {
 		t.Errorf("resolving what is down: %q", why)
 	}
 	w.want(5, "partial operational; open detected@2 identified@3 monitoring@4")
@@ -198,20 +198,20 @@ func TestWrongRequests(t *testing.T) {
 	i := w.page(3).Incidents[0]
 	for name, c := range map[string]struct {
 		Request
-		Why
+		Why refusal.Reason
 	}{
-		"page":      {Request{Page: "shpo", Title: "x"}, NotFound},
-		"incident":  {Request{Incident: "nope", Text: "x"}, NotFound},
-		"measured":  {Request{Incident: i.ID, Corrects: i.Entries[0].ID, Text: "x"}, NotFound},
-		"no title":  {Request{Page: "shop", Title: " "}, Invalid},
-		"two lines": {Request{Page: "shop", Title: "a\nBcc: b"}, Invalid},
-		"component": {Request{Page: "shop", Title: "x", Components: []string{"Mail"}}, Invalid},
-		"impact":    {Request{Page: "shop", Title: "x", Impact: Major}, Invalid},
-		"grey":      {Request{Incident: i.ID, Text: "x", Impact: Unknown}, Invalid},
-		"stage":     {Request{Incident: i.ID, Stage: Detected, Text: "x"}, Invalid},
-		"no text":   {Request{Incident: i.ID, Stage: Identified}, Invalid},
-		"long":      {Request{Incident: i.ID, Text: strings.Repeat("x", MaxText+1)}, Invalid},
-		"escape":    {Request{Incident: i.ID, Text: "\x1b[2J"}, Invalid},
+		"page":      {Request{Page: "shpo", Title: "x"}, refusal.NotFound},
+		"incident":  {Request{Incident: "nope", Text: "x"}, refusal.NotFound},
+		"measured":  {Request{Incident: i.ID, Corrects: i.Entries[0].ID, Text: "x"}, refusal.NotFound},
+		"no title":  {Request{Page: "shop", Title: " "}, refusal.Invalid},
+		"two lines": {Request{Page: "shop", Title: "a\nBcc: b"}, refusal.Invalid},
+		"component": {Request{Page: "shop", Title: "x", Components: []string{"Mail"}}, refusal.Invalid},
+		"impact":    {Request{Page: "shop", Title: "x", Impact: Major}, refusal.Invalid},
+		"grey":      {Request{Incident: i.ID, Text: "x", Impact: Unknown}, refusal.Invalid},
+		"stage":     {Request{Incident: i.ID, Stage: Detected, Text: "x"}, refusal.Invalid},
+		"no text":   {Request{Incident: i.ID, Stage: Identified}, refusal.Invalid},
+		"long":      {Request{Incident: i.ID, Text: strings.Repeat("x", MaxText+1)}, refusal.Invalid},
+		"escape":    {Request{Incident: i.ID, Text: "\x1b[2J"}, refusal.Invalid},
 	} {
 		if _, why := w.write(4, c.Request); why != c.Why {
 			t.Errorf("%s: %q, want %q", name, why, c.Why)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -147,7 +148,7 @@ func TestBesideFormat3(t *testing.T) {
 	w.up(4, card)
 	w.down(5, card)
 	p := w.want(8, "operational major; over detected@2 resolved@4; open detected@7")
-	if _, why := w.write(9, Request{Incident: p.Incidents[1].ID, Stage: Withdraw}); why != Invalid {
+	if _, why := w.write(9, Request{Incident: p.Incidents[1].ID, Stage: Withdraw}); why != refusal.Invalid {
 		t.Errorf("withdrawing: %q", why)
 	}
 }
@@ -190,7 +191,7 @@ func TestAvailabilityIsStored(t *testing.T) {
 	want(next+1, 89.93, Major)
 	w.write(next+2, Request{Incident: id, Stage: Withdraw})
 	want(next+2, 99.92, Operational)
-	if _, why := w.write(next+3, Request{Incident: id, Stage: Monitoring, Text: "x"}); why != Invalid || w.page(next + 3).Incidents[0].Ending != Withdrawn {
+	if _, why := w.write(next+3, Request{Incident: id, Stage: Monitoring, Text: "x"}); why != refusal.Invalid || w.page(next + 3).Incidents[0].Ending != Withdrawn {
 		t.Errorf("an update after the withdrawal: %q", why)
 	}
 	w.wantMails("Withdrawn: Problem with Cards (Pay)")

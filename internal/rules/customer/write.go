@@ -2,13 +2,13 @@ package customer
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -24,25 +24,7 @@ type Request struct {
 	Impact     State    `json:"impact,omitempty"`
 }
 
-// RequestError is the error for a request that can't be carried out as it is.
-type RequestError struct {
-	Why  Why    `json:"why"`
-	Text string `json:"text"`
-}
-
-func (r RequestError) Error() string { return r.Text }
-
-// Why is the kind of a RequestError.
-type Why string
-
-// The kinds.
-const (
-	Invalid   Why = "invalid"
-	NotFound  Why = "not-found"
-	StillDown Why = "still-down"
-)
-
-// Write returns the update to store for a request, or a RequestError. random makes its id.
+// Write returns the update to store for a request, or a refusal. random makes its id.
 func (f *Facts) Write(r Request, by, random string) (u Update, err error) {
 	r.Title, r.Text = strings.TrimSpace(r.Title), strings.TrimSpace(strings.ReplaceAll(r.Text, "\r\n", "\n"))
 	u = Update{ID: ID(random), Time: f.Now.UTC().Truncate(time.Millisecond), By: by, Stage: r.Stage, Text: r.Text, Title: r.Title, Impact: r.Impact}
@@ -58,7 +40,7 @@ func (f *Facts) Write(r Request, by, random string) (u Update, err error) {
 		return Update{}, err
 	}
 	if err := u.Validate(); err != nil {
-		return Update{}, RequestError{Invalid, err.Error()}
+		return Update{}, refusal.New(refusal.Invalid, err.Error())
 	}
 	return u, nil
 }
@@ -71,7 +53,7 @@ func (f *Facts) open(r Request, u Update) (_ Update, err error) {
 	u.Opens, u.Page, u.Incident = true, page.Name, ID(page.Name, u.ID)
 	u.Stage, u.Text = cmp.Or(u.Stage, Investigating), cmp.Or(u.Text, WordsOf(&page).Say(words.OpenedText))
 	if u.Stage == Resolved {
-		return u, RequestError{Invalid, "a new incident can't be resolved already: open it, then resolve it"}
+		return u, refusal.New(refusal.Invalid, "a new incident can't be resolved already: open it, then resolve it")
 	}
 	return declared(u, page, r.Components)
 }
@@ -93,17 +75,17 @@ func (f *Facts) add(r Request, u Update) (Update, error) {
 	u.Time = moment.Later(u.Time, i.Entries[0].Time.Add(time.Millisecond))
 	switch {
 	case i.Ending == Withdrawn:
-		return u, RequestError{Invalid, fmt.Sprintf("the incident %s was withdrawn: open another one", i.ID)}
+		return u, refusal.Newf(refusal.Invalid, "the incident %s was withdrawn: open another one", i.ID)
 	case u.Withdraws && f.Older:
-		return u, RequestError{Invalid, "withdrawing an incident needs a newer dmonitor on all nodes: finish the upgrade"}
+		return u, refusal.New(refusal.Invalid, "withdrawing an incident needs a newer dmonitor on all nodes: finish the upgrade")
 	case u.Withdraws && i.Down:
-		return u, RequestError{StillDown, fmt.Sprintf("the incident %s can't be withdrawn while its checks are down: correct them, or take them off the page", i.ID)}
+		return u, refusal.Newf(refusal.StillDown, "the incident %s can't be withdrawn while its checks are down: correct them, or take them off the page", i.ID)
 	case len(i.Entries) >= maxUpdates && !u.Withdraws && (u.Stage != Resolved || !i.Open()):
-		return u, RequestError{Invalid, fmt.Sprintf("the incident %s has too many updates: resolve it, and open another one", i.ID)}
+		return u, refusal.Newf(refusal.Invalid, "the incident %s has too many updates: resolve it, and open another one", i.ID)
 	case u.Stage == Resolved && i.Down:
-		return u, RequestError{StillDown, fmt.Sprintf("the incident %s can't be resolved while its checks are down: write an update with the status monitoring", i.ID)}
+		return u, refusal.Newf(refusal.StillDown, "the incident %s can't be resolved while its checks are down: write an update with the status monitoring", i.ID)
 	case u.Stage == Resolved && (u.Impact != "" || len(r.Components) > 0):
-		return u, RequestError{Invalid, "a resolved incident affects no components"}
+		return u, refusal.New(refusal.Invalid, "a resolved incident affects no components")
 	case u.Stage == Resolved:
 		u.Text = cmp.Or(u.Text, WordsOf(&page).Say(words.ResolvedText))
 	case u.Impact != "" && len(r.Components) == 0:
@@ -119,8 +101,8 @@ func (f *Facts) correct(r Request) (Update, error) {
 			return u, nil
 		}
 	}
-	return Update{}, RequestError{NotFound, fmt.Sprintf("the incident %q has no update %q that a person wrote; measured times can't be corrected",
-		events.Excerpt(r.Incident), events.Excerpt(r.Corrects))}
+	return Update{}, refusal.Newf(refusal.NotFound, "the incident %q has no update %q that a person wrote; measured times can't be corrected",
+		events.Excerpt(r.Incident), events.Excerpt(r.Corrects))
 }
 
 // declared adds components to an update, by their keys. People may also use the name in the long form, and the components that the incident
@@ -137,19 +119,19 @@ func declared(u Update, page events.StatusPage, components []string, affected ..
 			i = slices.IndexFunc(page.Components, func(c events.Component) bool { return c.Title != "" && strings.EqualFold(c.Title, name) })
 		}
 		if i < 0 {
-			return u, RequestError{Invalid, fmt.Sprintf("the page %s has no component %q; it has %s", page.Name, events.Excerpt(name), strings.Join(known, ", "))}
+			return u, refusal.Newf(refusal.Invalid, "the page %s has no component %q; it has %s", page.Name, events.Excerpt(name), strings.Join(known, ", "))
 		}
 		if !slices.Contains(u.Components, known[i]) {
 			u.Components, u.Impact = append(u.Components, known[i]), cmp.Or(u.Impact, Partial)
 		}
 	}
 	if u.Impact != "" && len(u.Components) == 0 {
-		return u, RequestError{Invalid, fmt.Sprintf("an impact needs a component; the page %s has %s", page.Name, strings.Join(known, ", "))}
+		return u, refusal.Newf(refusal.Invalid, "an impact needs a component; the page %s has %s", page.Name, strings.Join(known, ", "))
 	}
 	return u, nil
 }
 
-// FindPage returns the settings of a page, or a RequestError.
+// FindPage returns the settings of a page, or a refusal.
 func FindPage(cat events.Catalog, name string) (events.StatusPage, error) {
 	var names []string
 	for _, p := range cat.Pages {
@@ -159,17 +141,17 @@ func FindPage(cat events.Catalog, name string) (events.StatusPage, error) {
 		}
 	}
 	if len(names) == 0 {
-		return events.StatusPage{}, RequestError{NotFound, "there is no status page yet: describe one in status.d/NAME/page"}
+		return events.StatusPage{}, refusal.New(refusal.NotFound, "there is no status page yet: describe one in status.d/NAME/page")
 	}
-	return events.StatusPage{}, RequestError{NotFound, fmt.Sprintf("there is no status page %q; the pages are %s", events.Excerpt(name), strings.Join(names, ", "))}
+	return events.StatusPage{}, refusal.Newf(refusal.NotFound, "there is no status page %q; the pages are %s", events.Excerpt(name), strings.Join(names, ", "))
 }
 
-// FindIncident returns an incident by its id, or a RequestError.
+// FindIncident returns an incident by its id, or a refusal.
 func FindIncident(pages []Page, id string) (Incident, error) {
 	for _, p := range pages {
 		if i := slices.IndexFunc(p.Incidents, func(i Incident) bool { return i.ID == id }); i >= 0 {
 			return p.Incidents[i], nil
 		}
 	}
-	return Incident{}, RequestError{NotFound, fmt.Sprintf("there is no incident %q", events.Excerpt(id))}
+	return Incident{}, refusal.Newf(refusal.NotFound, "there is no incident %q", events.Excerpt(id))
 }

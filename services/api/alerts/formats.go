@@ -10,14 +10,15 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 )
 
 // format is how the requests of one vendor look, and its replies.
 type format interface {
 	key(r *http.Request, body []byte) (string, error)
 	limit() int64 // of the body
-	parse(r *http.Request, body []byte) (inbound.Message, *refusal)
-	unknownKey() (code int)
+	parse(r *http.Request, body []byte) (inbound.Message, *refusal.Error)
+	unknownKey() refusal.Reason
 	accepted(inbound.Message) (code int, _ reply)
 	refused(why string) reply
 }
@@ -54,14 +55,14 @@ func formatOf(r *http.Request) format {
 }
 
 // posted returns what a parser found in a request, which must have a body.
-func posted(r *http.Request, m inbound.Message, err error) (inbound.Message, *refusal) {
+func posted(r *http.Request, m inbound.Message, err error) (inbound.Message, *refusal.Error) {
 	switch {
 	case errors.Is(err, inbound.ErrNoAction):
-		return inbound.Message{}, &refusal{http.StatusNotFound, err.Error()}
+		return inbound.Message{}, refusal.New(refusal.NotFound, err.Error())
 	case r.Method != http.MethodPost && r.Method != http.MethodPut:
-		return inbound.Message{}, &refusal{http.StatusMethodNotAllowed, "use POST"}
+		return inbound.Message{}, refusal.New(refusal.WrongMethod, "use POST")
 	case err != nil:
-		return inbound.Message{}, &refusal{http.StatusBadRequest, err.Error()}
+		return inbound.Message{}, refusal.New(refusal.Malformed, err.Error())
 	}
 	return m, nil
 }
@@ -70,10 +71,10 @@ type webhook struct{ inPath string }
 
 func (w webhook) key(*http.Request, []byte) (string, error) { return w.inPath, nil }
 func (webhook) limit() int64                                { return maxGroup }
-func (webhook) unknownKey() int                             { return http.StatusNotFound }
+func (webhook) unknownKey() refusal.Reason                  { return refusal.NotFound }
 func (webhook) refused(why string) reply                    { return reply{Status: "error", Message: why} }
 
-func (webhook) parse(r *http.Request, body []byte) (inbound.Message, *refusal) {
+func (webhook) parse(r *http.Request, body []byte) (inbound.Message, *refusal.Error) {
 	m, err := inbound.Webhook(body)
 	return posted(r, m, err)
 }
@@ -84,8 +85,8 @@ func (webhook) accepted(m inbound.Message) (int, reply) {
 
 type pagerDuty struct{ routingKey string }
 
-func (*pagerDuty) limit() int64    { return maxEvent }
-func (*pagerDuty) unknownKey() int { return http.StatusBadRequest }
+func (*pagerDuty) limit() int64               { return maxEvent }
+func (*pagerDuty) unknownKey() refusal.Reason { return refusal.Malformed }
 
 func (p *pagerDuty) key(_ *http.Request, body []byte) (_ string, err error) {
 	if p.routingKey == "" && body != nil {
@@ -94,7 +95,7 @@ func (p *pagerDuty) key(_ *http.Request, body []byte) (_ string, err error) {
 	return p.routingKey, err
 }
 
-func (*pagerDuty) parse(r *http.Request, body []byte) (inbound.Message, *refusal) {
+func (*pagerDuty) parse(r *http.Request, body []byte) (inbound.Message, *refusal.Error) {
 	m, err := inbound.PagerDuty(body, rand.Text())
 	return posted(r, m, err)
 }
@@ -116,11 +117,9 @@ type opsgenie struct {
 // heartbeat is a request for one of Opsgenie's heartbeats. It gets noHeartbeats, whatever its key.
 type heartbeat struct{ opsgenie }
 
-var noHeartbeats = &refusal{
-	http.StatusNotFound,
-	"dmonitor doesn't have Opsgenie's heartbeats, so nobody is notified when this job stops; " +
-		"make a heartbeat check, and call the address that this prints: dmonitor add HOST JOB --expect SCHEDULE",
-}
+var noHeartbeats = refusal.New(refusal.NotFound,
+	"dmonitor doesn't have Opsgenie's heartbeats, so nobody is notified when this job stops; "+
+		"make a heartbeat check, and call the address that this prints: dmonitor add HOST JOB --expect SCHEDULE")
 
 // beforeAlias matches the path of Opsgenie's alerts.
 var beforeAlias = regexp.MustCompile(`^.*?/v2/+alerts/?`)
@@ -145,22 +144,22 @@ type requestStatus struct {
 	Alias     string `json:"alias"`
 }
 
-func (opsgenie) limit() int64             { return maxEvent }
-func (opsgenie) unknownKey() int          { return http.StatusUnauthorized }
-func (opsgenie) refused(why string) reply { return reply{Message: why, Took: new(float64)} }
+func (opsgenie) limit() int64               { return maxEvent }
+func (opsgenie) unknownKey() refusal.Reason { return refusal.Unidentified }
+func (opsgenie) refused(why string) reply   { return reply{Message: why, Took: new(float64)} }
 
 func (opsgenie) key(r *http.Request, _ []byte) (string, error) {
 	_, key, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	return strings.TrimSpace(key), nil
 }
 
-func (o opsgenie) parse(r *http.Request, body []byte) (m inbound.Message, _ *refusal) {
+func (o opsgenie) parse(r *http.Request, body []byte) (m inbound.Message, _ *refusal.Error) {
 	var err error
 	switch by := r.URL.Query().Get("identifierType"); {
 	case o.isPoll:
 		alias, err := base64.RawURLEncoding.DecodeString(o.second)
 		if err != nil || len(alias) == 0 {
-			return m, &refusal{http.StatusNotFound, "no request has this id"}
+			return m, refusal.New(refusal.NotFound, "no request has this id")
 		}
 		return inbound.Message{ID: string(alias)}, nil
 	case o.first == "":

@@ -2,15 +2,14 @@ package alerts
 
 import (
 	"errors"
-	"fmt"
 	"io"
-	"net/http"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
 
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 )
 
 // Limits of one request, in bytes.
@@ -40,7 +39,7 @@ func newLimits() *limits {
 
 var (
 	errFlood = errors.New("too many bytes")
-	overload = &refusal{http.StatusServiceUnavailable, "too many alerts from this sender; try again"}
+	overload = refusal.New(refusal.Unavailable, "too many alerts from this sender; try again")
 )
 
 // metered is a body that counts against a limit while it arrives.
@@ -58,8 +57,8 @@ func (m metered) Read(p []byte) (int, error) {
 }
 
 // readBody returns a body of at most so many bytes.
-func readBody(from io.Reader, announced, most int64) ([]byte, *refusal) {
-	tooLarge := &refusal{http.StatusRequestEntityTooLarge, fmt.Sprintf("the body is larger than %d KiB", most>>10)}
+func readBody(from io.Reader, announced, most int64) ([]byte, *refusal.Error) {
+	tooLarge := refusal.Newf(refusal.TooLarge, "the body is larger than %d KiB", most>>10)
 	if announced > most {
 		return nil, tooLarge
 	}
@@ -67,7 +66,7 @@ func readBody(from io.Reader, announced, most int64) ([]byte, *refusal) {
 	case errors.Is(err, errFlood):
 		return nil, overload
 	case err != nil:
-		return nil, &refusal{http.StatusServiceUnavailable, "only a part of the body has arrived"}
+		return nil, refusal.New(refusal.Unavailable, "only a part of the body has arrived")
 	case int64(len(body)) > most:
 		return nil, tooLarge
 	default:

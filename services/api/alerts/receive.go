@@ -15,6 +15,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -22,12 +23,6 @@ import (
 
 // acceptWait is how long the intake may take. Alertmanager waits at least 10 s for a reply.
 const acceptWait = 8 * time.Second
-
-// refusal is a reply other than 2xx.
-type refusal struct {
-	code int
-	why  string
-}
 
 // exchange is one request, and what is known about it so far.
 type exchange struct {
@@ -59,7 +54,7 @@ func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	code, answer := x.accepted(x.message)
 	if no != nil {
-		code, answer, heard.Reason = no.code, x.refused(no.why), no.why
+		code, answer, heard.Reason = no.Reason.Status(), x.refused(no.Text), no.Text
 		h.Set("Connection", "close") // Otherwise the server would wait for the rest of the body.
 	}
 	if code == http.StatusServiceUnavailable {
@@ -79,10 +74,10 @@ func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // identify finds the sender of a request.
-func (d *Door) identify(x *exchange) (no *refusal) {
+func (d *Door) identify(x *exchange) (no *refusal.Error) {
 	k := d.keys.Load()
 	if k == nil {
-		return &refusal{http.StatusServiceUnavailable, "this node hasn't read the configuration yet"}
+		return refusal.New(refusal.Unavailable, "this node hasn't read the configuration yet")
 	}
 	if _, inBody := x.format.(*pagerDuty); inBody && len(k.byHash) > 0 {
 		if x.body, no = readBody(x.Body, x.ContentLength, x.limit()); no != nil {
@@ -91,20 +86,20 @@ func (d *Door) identify(x *exchange) (no *refusal) {
 	}
 	key, err := x.key(x.Request, x.body)
 	if err != nil {
-		return &refusal{http.StatusBadRequest, err.Error()}
+		return refusal.New(refusal.Malformed, err.Error())
 	}
 	x.sender = k.byHash[beat.HashID(key)]
 	switch {
 	case x.sender.Name != "":
 		return nil
 	case k.deaf:
-		return &refusal{http.StatusServiceUnavailable, "this node doesn't know all keys now"}
+		return refusal.New(refusal.Unavailable, "this node doesn't know all keys now")
 	}
-	return &refusal{x.unknownKey(), "no file in inbound.d has this key"}
+	return refusal.New(x.unknownKey(), "no file in inbound.d has this key")
 }
 
 // take reads the request of a known sender, and returns when its reports are safe.
-func (d *Door) take(x *exchange) *refusal {
+func (d *Door) take(x *exchange) *refusal.Error {
 	s := x.sender
 	defer s.unanswered.Add(-1)
 	if s.unanswered.Add(1) > maxUnanswered || !s.alerts.Allow() {
@@ -124,11 +119,11 @@ func (d *Door) take(x *exchange) *refusal {
 	switch err := d.deliver(ctx, x); {
 	case errors.Is(err, inbound.ErrAmbiguous):
 		x.unclear = err.Error()
-		return &refusal{http.StatusBadRequest, err.Error()}
+		return refusal.New(refusal.Malformed, err.Error())
 	case errors.Is(err, alert.ErrUnsafe):
-		return &refusal{http.StatusServiceUnavailable, alert.ErrUnsafe.Error()}
+		return refusal.New(refusal.Unavailable, alert.ErrUnsafe.Error())
 	case err != nil:
-		return &refusal{http.StatusServiceUnavailable, "this node can't keep the alert now: " + events.CleanText(err.Error(), events.MaxAlertLabel)}
+		return refusal.New(refusal.Unavailable, "this node can't keep the alert now: "+events.CleanText(err.Error(), events.MaxAlertLabel))
 	}
 	d.metrics.reports.WithLabelValues(s.Name).Add(float64(x.message.Size()))
 	return nil
@@ -169,7 +164,7 @@ func (d *Door) inquire(ctx context.Context, x *exchange) (alert.Known, error) {
 }
 
 // read fills in the message.
-func (x *exchange) read() *refusal {
+func (x *exchange) read() *refusal.Error {
 	key, _ := x.key(x.Request, x.body) // It has worked before.
 	from := io.Reader(x.Body)
 	if x.body != nil {

@@ -3,12 +3,12 @@ package v1
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net/http"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -192,22 +192,19 @@ type fileConflict struct {
 	File  string `json:"file,omitempty"`
 }
 
-// refusing turns the editor's refusals into replies.
+// refusing adds to a refusal of the editor what that knows beyond the text: the file that defines the check, or the mistakes.
 func refusing(handle func(context.Context, *call) (reply, error)) func(context.Context, *call) (reply, error) {
 	return func(ctx context.Context, c *call) (reply, error) {
 		answer, err := handle(ctx, c)
-		r, refused := errors.AsType[*editor.RefusedError](err)
-		switch {
-		case !refused:
-			return answer, err
-		case r.File != nil:
-			return replyJSON(r.Status, fileConflict{r.Text, r.File.Node, r.File.Path})
+		if file := editor.FileIn(err); file != nil {
+			return replyJSON(refusal.Status(err), fileConflict{err.Error(), file.Node, file.Path})
 		}
-		f := fail(r.Status, "%s", r.Text)
-		f.Problems = r.Problems
-		if len(r.Problems) > 0 {
-			f.Line = r.Problems[0].Line
+		if mistakes := editor.MistakesIn(err); len(mistakes) > 0 {
+			f := asFailure(err)
+			f.Problems = mistakes
+			f.Line = mistakes[0].Line
+			return reply{}, f
 		}
-		return reply{}, f
+		return answer, err
 	}
 }

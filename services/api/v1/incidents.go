@@ -98,12 +98,8 @@ func (d incidents) write(ctx context.Context, c *call, code int, r customer.Requ
 }
 
 func replyIncident(code int, i customer.Incident, err error) (reply, error) {
-	switch failed := incident.HTTPStatus(err); {
-	case err == nil:
-		return replyJSON(code, i)
-	case failed == http.StatusServiceUnavailable:
+	if err != nil {
 		return reply{}, err
-	default:
-		return reply{}, fail(failed, "%v", err)
 	}
+	return replyJSON(code, i)
 }

@@ -3,7 +3,6 @@ package v1
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"strconv"
 	"time"
@@ -99,14 +98,6 @@ func (d duties) do(ctx context.Context, c *call, r roster.Request) (reply, error
 		do = d.desk.Preview
 	}
 	out, err := do(ctx, c.who, r)
-	if refusal, ok := errors.AsType[*roster.RefusedError](err); ok {
-		f := fail(duty.HTTPStatus(err), "%v", err)
-		f.Warnings = refusal.Warnings
-		if refusal.Why == roster.Unconfirmed {
-			f.Text += "; if you mean that, add yes=1"
-		}
-		return reply{}, f
-	}
 	switch {
 	case err != nil:
 		return reply{}, err

@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -60,7 +61,7 @@ type failure struct {
 	header http.Header
 }
 
-// fail returns an error that a handler can return, like an access.Refusal. Any other error counts as one of the bus: 503.
+// fail returns an error that a handler can return, like a refusal. Any other error counts as one of the bus: 503.
 func fail(code int, format string, args ...any) *failure {
 	return &failure{code: code, Text: fmt.Sprintf(format, args...), header: http.Header{}}
 }
@@ -77,9 +78,13 @@ func asFailure(err error) *failure {
 	if f, ok := errors.AsType[*failure](err); ok {
 		return f
 	}
-	if refusal, ok := errors.AsType[*access.Refusal](err); ok {
-		f := fail(refusal.Status, "%s", refusal.Text)
-		access.Status(f.header, refusal)
+	if r, refused := refusal.As(err); refused {
+		f := fail(r.Reason.Status(), "%s", r.Text)
+		access.Status(f.header, r)
+		f.Warnings = r.Warnings
+		if r.Reason == refusal.Unconfirmed {
+			f.Text += "; if you mean that, add yes=1"
+		}
 		return f
 	}
 	if errors.Is(err, bus.ErrShare) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -40,13 +41,13 @@ type step struct {
 }
 
 // Decide returns what a request does, and the book afterwards. If the outcome has warnings and the request isn't confirmed, the error is
-// Unconfirmed, and the outcome is complete. Every error is a RefusedError.
+// Unconfirmed, and the outcome is complete. Every error is a refusal.
 func (f Facts) Decide(who Actor, r Request) (Outcome, Book, error) {
 	f.Now = f.Now.UTC().Truncate(time.Second)
 	f.Book = f.Book.Pruned(f.Now)
 	decide, ok := map[Kind]func(Actor, Request) (step, error){Take: f.take, Away: f.away, Undo: f.undo}[r.Kind]
 	if !ok {
-		return Outcome{}, f.Book, refuse(Invalid, "%q: want take, away or undo", events.Excerpt(string(r.Kind)))
+		return Outcome{}, f.Book, refusal.Newf(refusal.Invalid, "%q: want take, away or undo", events.Excerpt(string(r.Kind)))
 	}
 	s, err := decide(who, r)
 	s.Effects, s.Warnings, s.Notified = []string{}, []string{}, []string{}
@@ -59,7 +60,7 @@ func (f Facts) Decide(who Actor, r Request) (Outcome, Book, error) {
 	f.addEffects(&s)
 	called := f.withoutCalls(&s.Outcome)
 	if len(s.Warnings) > 0 && !r.Confirmed {
-		return s.Outcome, f.Book, &RefusedError{Why: Unconfirmed, Text: strings.Join(s.Warnings, "; "), Warnings: s.Warnings}
+		return s.Outcome, f.Book, &refusal.Error{Reason: refusal.Unconfirmed, Text: strings.Join(s.Warnings, "; "), Warnings: s.Warnings}
 	}
 	c := f.change(who, r, s.Outcome)
 	c.Notify = f.addresses(slices.Concat(s.Notified, called)) // A team's own program for calls may say it.
@@ -95,14 +96,14 @@ func (f Facts) room(who Actor, kind Kind) error {
 	remedy := fmt.Sprintf("undo some that haven't begun; ended ones count for %d days", KeepEnded/day)
 	switch {
 	case count(f.Book.Changes, func(c Change) bool { return own(c.By) }) >= changesShare:
-		return refuse(TooMany, "%s has made %d changes in 24 hours, which is the limit; wait, or ask an admin", who.Name, changesShare)
+		return refusal.Newf(refusal.TooMany, "%s has made %d changes in 24 hours, which is the limit; wait, or ask an admin", who.Name, changesShare)
 	case len(f.Book.Changes) >= mostChanges:
-		return refuse(TooMany, "there were %d changes in 24 hours, which is the limit; wait, or edit the rota's file", mostChanges)
+		return refusal.Newf(refusal.TooMany, "there were %d changes in 24 hours, which is the limit; wait, or edit the rota's file", mostChanges)
 	case kind == Undo:
 	case hers >= entriesShare:
-		return refuse(TooMany, "%s has made %d %s, which is the limit; %s", who.Name, hers, what, remedy)
+		return refusal.Newf(refusal.TooMany, "%s has made %d %s, which is the limit; %s", who.Name, hers, what, remedy)
 	case all >= events.MaxSwaps:
-		return refuse(TooMany, "there are %d %s, which is the limit; %s", all, what, remedy)
+		return refusal.Newf(refusal.TooMany, "there are %d %s, which is the limit; %s", all, what, remedy)
 	}
 	return nil
 }
@@ -120,11 +121,11 @@ func count[T any](all []T, counts func(T) bool) (n int) {
 func (f Facts) span(from, until time.Time) error {
 	switch {
 	case !until.After(from):
-		return refuse(Invalid, "the end must be after the start, and in the future")
+		return refusal.New(refusal.Invalid, "the end must be after the start, and in the future")
 	case until.Sub(from) > MaxLength+time.Hour: // A day may have 25 hours.
-		return refuse(Invalid, "that is more than %d days; change the files instead", MaxLength/day)
+		return refusal.Newf(refusal.Invalid, "that is more than %d days; change the files instead", MaxLength/day)
 	case from.Sub(f.Now) > MaxAhead:
-		return refuse(Invalid, "the start is more than %d days ahead", MaxAhead/day)
+		return refusal.Newf(refusal.Invalid, "the start is more than %d days ahead", MaxAhead/day)
 	}
 	return nil
 }
@@ -133,7 +134,7 @@ func (f Facts) span(from, until time.Time) error {
 func RotaOf(cat events.Catalog, name string) (events.Rota, error) {
 	r, ok := cat.Rotas[strings.ToLower(cmp.Or(events.RotaOf(name), name))]
 	if !ok {
-		return r, refuse(Invalid, "there is no rota %q in oncall.d", events.Excerpt(name))
+		return r, refusal.Newf(refusal.Invalid, "there is no rota %q in oncall.d", events.Excerpt(name))
 	}
 	return r, nil
 }
@@ -143,9 +144,9 @@ func personOf(cat events.Catalog, name string) (events.Person, error) {
 	p, ok := cat.Logins.Person(name)
 	switch {
 	case !ok:
-		return p, refuse(Invalid, "there is no person %q in people.d", events.Excerpt(name))
+		return p, refusal.Newf(refusal.Invalid, "there is no person %q in people.d", events.Excerpt(name))
 	case len(p.Steps) == 0:
-		return p, refuse(Invalid, "%s can't be on call, because people.d/%[1]s has no steps under notify", p.Name)
+		return p, refusal.Newf(refusal.Invalid, "%s can't be on call, because people.d/%[1]s has no steps under notify", p.Name)
 	}
 	return p, nil
 }

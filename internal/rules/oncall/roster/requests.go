@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -23,7 +24,7 @@ func (f Facts) take(who Actor, r Request) (step, error) {
 	s.From = moment.Later(r.From.UTC().Truncate(time.Second), f.Now)
 	switch {
 	case !r.Until.IsZero() && r.For != 0:
-		return step{}, refuse(Invalid, "give either the end or the length")
+		return step{}, refusal.New(refusal.Invalid, "give either the end or the length")
 	case !r.Until.IsZero():
 		s.Until = r.Until.UTC().Truncate(time.Second)
 	case r.For != 0:
@@ -36,10 +37,10 @@ func (f Facts) take(who Actor, r Request) (step, error) {
 	}
 	switch {
 	case !r.From.IsZero() && f.Now.Sub(r.From) > lately:
-		return step{}, refuse(Invalid, "%s (%s) is in the past, which can't be changed; without a start, the swap begins now",
+		return step{}, refusal.Newf(refusal.Invalid, "%s (%s) is in the past, which can't be changed; without a start, the swap begins now",
 			oncall.Moment(r.From, rota.Location()), rota.Location())
 	case s.Until.IsZero():
-		return step{}, refuse(Invalid, "that turn has no end; say how long the swap lasts")
+		return step{}, refusal.New(refusal.Invalid, "that turn has no end; say how long the swap lasts")
 	}
 	if err := f.span(s.From, s.Until); err != nil {
 		return step{}, err
@@ -95,17 +96,17 @@ func fits(rota *events.Rota, who Actor, s events.Swap) error {
 	loc := rota.Location()
 	if !who.Admin && !strings.EqualFold(who.Name, s.Person) {
 		if other := firstWithout(rota, who.Name, s.From, s.Until); other != nil {
-			return refuse(Forbidden, "%s may give away only a turn that is hers or his alone. On call on %s (%s): %s. An admin can make this swap",
+			return refusal.Newf(refusal.Forbidden, "%s may give away only a turn that is hers or his alone. On call on %s (%s): %s. An admin can make this swap",
 				who.Name, oncall.Moment(other.Since, loc), loc, Names(other.People))
 		}
 	}
 	for _, a := range rota.Away {
 		if a.Person == s.Person && a.From.Before(s.Until) && s.From.Before(a.Until) {
-			return refuse(Conflict, "%s is away from %s; choose another time, or undo that absence", s.Person, between(a.From, a.Until, loc))
+			return refusal.Newf(refusal.Conflict, "%s is away from %s; choose another time, or undo that absence", s.Person, between(a.From, a.Until, loc))
 		}
 	}
 	if firstWithout(rota, s.Person, s.From, s.Until) == nil {
-		return refuse(Conflict, "%s is on call in %s at that time already", s.Person, rota.Name)
+		return refusal.Newf(refusal.Conflict, "%s is on call in %s at that time already", s.Person, rota.Name)
 	}
 	return nil
 }
@@ -116,7 +117,7 @@ func (f Facts) away(who Actor, r Request) (step, error) {
 		return step{}, err
 	}
 	if !who.Admin && !strings.EqualFold(who.Name, p.Name) {
-		return step{}, refuse(Forbidden, "only %s or an admin may set that absence", p.Name)
+		return step{}, refusal.Newf(refusal.Forbidden, "only %s or an admin may set that absence", p.Name)
 	}
 	loc := Zone(f.Catalog, p.Name)
 	today := f.Now.In(loc).Format(time.DateOnly)
@@ -133,7 +134,7 @@ func (f Facts) away(who Actor, r Request) (step, error) {
 		}
 	}
 	if first < today {
-		return step{}, refuse(Invalid, "%s is in the past, which can't be changed; today is %s (%s)", first, today, loc)
+		return step{}, refusal.Newf(refusal.Invalid, "%s is in the past, which can't be changed; today is %s (%s)", first, today, loc)
 	}
 	if err := f.span(a.From, a.Until); err != nil {
 		return step{}, err
@@ -147,7 +148,7 @@ func (f Facts) away(who Actor, r Request) (step, error) {
 func midnight(date string, later int, loc *time.Location) (time.Time, error) {
 	d, err := time.Parse(time.DateOnly, date)
 	if err != nil {
-		return d, refuse(Invalid, "%q: want a day such as 2027-01-04", events.Excerpt(date))
+		return d, refusal.Newf(refusal.Invalid, "%q: want a day such as 2027-01-04", events.Excerpt(date))
 	}
 	return events.ClockTime(d.Year(), d.Month(), d.Day()+later, 0, 0, loc).UTC(), nil
 }
@@ -178,11 +179,11 @@ func (f Facts) undo(who Actor, r Request) (step, error) {
 	switch {
 	case owners == nil:
 		what := cmp.Or(map[Kind]string{Take: "swap", Away: "absence"}[r.Of], "swap or absence")
-		return step{}, refuse(NotFound, "there is no %s with the id %q; dmonitor oncall lists them", what, events.Excerpt(r.ID))
+		return step{}, refusal.Newf(refusal.NotFound, "there is no %s with the id %q; dmonitor oncall lists them", what, events.Excerpt(r.ID))
 	case !who.Admin && !slices.ContainsFunc(owners, func(name string) bool { return strings.EqualFold(name, who.Name) }):
-		return step{}, refuse(Forbidden, "only %s or an admin may undo that", strings.Join(slices.Compact(owners), ", "))
+		return step{}, refusal.Newf(refusal.Forbidden, "only %s or an admin may undo that", strings.Join(slices.Compact(owners), ", "))
 	case !s.until.After(f.Now):
-		return step{}, refuse(Conflict, "that is over, and the past can't be changed")
+		return step{}, refusal.New(refusal.Conflict, "that is over, and the past can't be changed")
 	}
 	s.from, s.Changed, s.Summary = moment.Later(s.from, f.Now), true, "Undone: "+s.Summary
 	return s, nil

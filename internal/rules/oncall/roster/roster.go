@@ -3,7 +3,6 @@ package roster
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -100,32 +99,6 @@ type Outcome struct {
 	Effects  []string        `json:"effects"`           // who is on call instead of whom, and when
 	Warnings []string        `json:"warnings"`          // when it leaves nobody on call
 	Notified []string        `json:"notified"`          // recipients
-}
-
-// Why is the kind of a refusal.
-type Why string
-
-// The kinds.
-const (
-	Invalid     Why = "invalid"
-	Forbidden   Why = "forbidden"
-	NotFound    Why = "not_found"
-	Conflict    Why = "conflict"    // it doesn't fit who is on call or away
-	Unconfirmed Why = "unconfirmed" // it leaves nobody on call, and needs Request.Confirmed
-	TooMany     Why = "too_many"
-)
-
-// RefusedError says why nothing was done.
-type RefusedError struct {
-	Why      Why      `json:"why"`
-	Text     string   `json:"text"`
-	Warnings []string `json:"warnings,omitempty"` // of Unconfirmed
-}
-
-func (r *RefusedError) Error() string { return r.Text }
-
-func refuse(why Why, format string, args ...any) error {
-	return &RefusedError{Why: why, Text: fmt.Sprintf(format, args...)}
 }
 
 // Listing has the swaps and absences that haven't ended, the earliest first.

@@ -1,13 +1,13 @@
 package roster
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -51,12 +51,12 @@ func (s *story) publish() {
 	s.Catalog = events.Merge([]events.Contribution{s.files, {Node: events.StoreName, Swaps: s.Book.Swaps, Absences: s.Book.Absences}})
 }
 
-func (s *story) try(who Actor, r Request) (Outcome, Why, error) {
+func (s *story) try(who Actor, r Request) (Outcome, refusal.Reason, error) {
 	s.made++
 	s.NewID = fmt.Sprint("id", s.made)
 	out, book, err := s.Decide(who, r)
-	if refusal, ok := errors.AsType[*RefusedError](err); ok {
-		return out, refusal.Why, err
+	if r, ok := refusal.As(err); ok {
+		return out, r.Reason, err
 	}
 	s.Book = book
 	s.publish()
@@ -72,7 +72,7 @@ func (s *story) do(who Actor, r Request) Outcome {
 	return out
 }
 
-func (s *story) refused(who Actor, r Request, want Why, text string) {
+func (s *story) refused(who Actor, r Request, want refusal.Reason, text string) {
 	s.t.Helper()
 	if _, why, err := s.try(who, r); why != want || !strings.Contains(fmt.Sprint(err), text) {
 		s.t.Errorf("%s: %+v: %s, %v; want %s, %q", who.Name, r, why, err, want, text)
@@ -100,26 +100,26 @@ func undo(id string) Request { return Request{Kind: Undo, ID: id} }
 func TestRefusals(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)
-	s.refused(ann, take("dave", jan(10, 0), jan(11, 10)), Forbidden, "On call on Mon 11 Jan 09:00 (UTC): bob") // One hour isn't hers.
-	s.refused(bob, take("dave", jan(6, 0), jan(7, 0)), Forbidden, "")
-	s.refused(ann, Request{Kind: Take, Rota: "pair", Person: "dave"}, Forbidden, "ann, bob")
-	s.refused(bob, away("ann", "2027-01-06", ""), Forbidden, "only ann or an admin")
-	s.refused(root, take("eve", jan(6, 0), jan(7, 0)), Invalid, "has no steps")
-	s.refused(root, away("eve", "", ""), Invalid, "has no steps")
-	s.refused(root, take("", jan(6, 0), jan(7, 0)), Invalid, `no person "root"`)
-	s.refused(root, Request{Kind: Take, Rota: "opps", Person: "bob"}, Invalid, "no rota")
-	s.refused(root, Request{Kind: Take, Rota: "solo", Person: "bob"}, Invalid, "no end")
-	s.refused(dave, take("", jan(19, 0), jan(20, 1)), Conflict, "dave is away")
-	s.refused(ann, take("", jan(6, 0), jan(7, 0)), Conflict, "already")
-	s.refused(bob, take("", jan(5, 11), jan(7, 0)), Invalid, "in the past")
-	s.refused(bob, take("", jan(7, 0), jan(6, 0)), Invalid, "after the start")
-	s.refused(bob, take("", jan(7, 0), jan(400, 0)), Invalid, "more than 366 days")
-	s.refused(bob, take("", jan(800, 0), jan(801, 0)), Invalid, "ahead")
-	s.refused(bob, away("", "2027-01-04", "2027-01-06"), Invalid, "in the past")
-	s.refused(bob, away("", "2027-01-09", "2027-01-08"), Invalid, "after the start")
-	s.refused(bob, away("", "friday", ""), Invalid, "want a day")
-	s.refused(root, undo(""), NotFound, "")
-	s.refused(root, Request{Kind: "steal"}, Invalid, "want take")
+	s.refused(ann, take("dave", jan(10, 0), jan(11, 10)), refusal.Forbidden, "On call on Mon 11 Jan 09:00 (UTC): bob") // One hour isn't hers.
+	s.refused(bob, take("dave", jan(6, 0), jan(7, 0)), refusal.Forbidden, "")
+	s.refused(ann, Request{Kind: Take, Rota: "pair", Person: "dave"}, refusal.Forbidden, "ann, bob")
+	s.refused(bob, away("ann", "2027-01-06", ""), refusal.Forbidden, "only ann or an admin")
+	s.refused(root, take("eve", jan(6, 0), jan(7, 0)), refusal.Invalid, "has no steps")
+	s.refused(root, away("eve", "", ""), refusal.Invalid, "has no steps")
+	s.refused(root, take("", jan(6, 0), jan(7, 0)), refusal.Invalid, `no person "root"`)
+	s.refused(root, Request{Kind: Take, Rota: "opps", Person: "bob"}, refusal.Invalid, "no rota")
+	s.refused(root, Request{Kind: Take, Rota: "solo", Person: "bob"}, refusal.Invalid, "no end")
+	s.refused(dave, take("", jan(19, 0), jan(20, 1)), refusal.Conflict, "dave is away")
+	s.refused(ann, take("", jan(6, 0), jan(7, 0)), refusal.Conflict, "already")
+	s.refused(bob, take("", jan(5, 11), jan(7, 0)), refusal.Invalid, "in the past")
+	s.refused(bob, take("", jan(7, 0), jan(6, 0)), refusal.Invalid, "after the start")
+	s.refused(bob, take("", jan(7, 0), jan(400, 0)), refusal.Invalid, "more than 366 days")
+	s.refused(bob, take("", jan(800, 0), jan(801, 0)), refusal.Invalid, "ahead")
+	s.refused(bob, away("", "2027-01-04", "2027-01-06"), refusal.Invalid, "in the past")
+	s.refused(bob, away("", "2027-01-09", "2027-01-08"), refusal.Invalid, "after the start")
+	s.refused(bob, away("", "friday", ""), refusal.Invalid, "want a day")
+	s.refused(root, undo(""), refusal.NotFound, "")
+	s.refused(root, Request{Kind: "steal"}, refusal.Invalid, "want take")
 	if len(s.Book.Swaps)+len(s.Book.Absences)+len(s.Book.Changes) > 0 {
 		t.Errorf("the book has %+v", s.Book)
 	}
@@ -136,11 +136,11 @@ func TestSwaps(t *testing.T) {
 	if again := s.do(ann, take("dave", jan(6, 18), jan(7, 9))); again.Changed || again.Swap.ID != given.Swap.ID || len(s.Book.Changes) != 1 {
 		t.Errorf("repeated: %+v", again)
 	}
-	s.refused(ann, take("bob", jan(6, 18), jan(7, 9)), Forbidden, "dave") // It isn't hers any more,
-	s.do(dave, take("bob", jan(7, 0), jan(7, 9)))                         // but his.
+	s.refused(ann, take("bob", jan(6, 18), jan(7, 9)), refusal.Forbidden, "dave") // It isn't hers any more,
+	s.do(dave, take("bob", jan(7, 0), jan(7, 9)))                                 // but his.
 	s.onCall(jan(6, 20), "dave")
 	s.onCall(jan(7, 1), "bob")
-	s.refused(bob, undo(given.Swap.ID), Forbidden, "only dave, ann or an admin")
+	s.refused(bob, undo(given.Swap.ID), refusal.Forbidden, "only dave, ann or an admin")
 
 	s.Now = jan(6, 20)
 	s.do(dave, undo(given.Swap.ID))
@@ -160,7 +160,7 @@ func TestSwaps(t *testing.T) {
 	if !s.Now.Equal(jan(7, 0)) {
 		t.Errorf("the rest of the turn ends at %v", s.Now)
 	}
-	s.refused(root, undo(s.Book.Swaps[2].ID), Conflict, "over")
+	s.refused(root, undo(s.Book.Swaps[2].ID), refusal.Conflict, "over")
 }
 
 func TestAbsences(t *testing.T) {
@@ -174,7 +174,7 @@ func TestAbsences(t *testing.T) {
 	if s.do(ann, away("", "2027-01-08", "2027-01-09")).Changed {
 		t.Error("it counts twice")
 	}
-	s.refused(bob, undo(out.Absence.ID), Forbidden, "")
+	s.refused(bob, undo(out.Absence.ID), refusal.Forbidden, "")
 	if back := s.do(ann, undo(out.Absence.ID)); len(s.Book.Absences) > 0 || len(back.Notified) != 2 {
 		t.Errorf("%+v, %+v", back, s.Book)
 	}
@@ -188,11 +188,11 @@ func TestNobodyOnCall(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)
 	r := away("carol", "2027-01-08", "")
-	s.refused(root, r, Unconfirmed, "nobody would be on call (solo) from Fri 8 Jan 00:00 to Sat 9 Jan 00:00")
+	s.refused(root, r, refusal.Unconfirmed, "nobody would be on call (solo) from Fri 8 Jan 00:00 to Sat 9 Jan 00:00")
 	cover := s.do(bob, Request{Kind: Take, Rota: "solo", From: jan(8, 0), For: day})
 	s.do(root, r)
 	back := undo(cover.Swap.ID)
-	s.refused(bob, back, Unconfirmed, "(solo)")
+	s.refused(bob, back, refusal.Unconfirmed, "(solo)")
 	back.Confirmed = true
 	if out := s.do(bob, back); len(out.Warnings) != 1 {
 		t.Errorf("%+v", out)
@@ -227,7 +227,7 @@ func TestLimitsAndPruning(t *testing.T) {
 	}
 	for i := range entriesShare {
 		if i > 0 && i%changesShare == 0 {
-			s.refused(dave, minute(i), TooMany, "in 24 hours")
+			s.refused(dave, minute(i), refusal.TooMany, "in 24 hours")
 			for i := range s.Book.Changes {
 				s.Book.Changes[i].Audited = true
 			}
@@ -242,10 +242,10 @@ func TestLimitsAndPruning(t *testing.T) {
 		t.Errorf("%d swaps", len(b.Swaps))
 	}
 	s.Book.Changes = nil
-	s.refused(dave, minute(500), TooMany, "200 swaps")
+	s.refused(dave, minute(500), refusal.TooMany, "200 swaps")
 	s.do(ann, minute(500))
 	s.Book.Swaps = slices.Repeat(s.Book.Swaps[:1], events.MaxSwaps)
-	s.refused(ann, minute(501), TooMany, "2000 swaps")
+	s.refused(ann, minute(501), refusal.TooMany, "2000 swaps")
 }
 
 // dave is in no rota, but a file names him. Whoever gets his outages has to know.

@@ -1,0 +1,58 @@
+package refusal
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"reflect"
+	"testing"
+)
+
+// Clients of the API rely on these statuses.
+func TestStatus(t *testing.T) {
+	want := map[Reason]int{
+		Malformed: http.StatusBadRequest, WrongMethod: http.StatusMethodNotAllowed, TooLarge: http.StatusRequestEntityTooLarge,
+		Invalid: http.StatusUnprocessableEntity, Unidentified: http.StatusUnauthorized, Forbidden: http.StatusForbidden,
+		TooOften: http.StatusTooManyRequests, NotFound: http.StatusNotFound, Conflict: http.StatusConflict, Outdated: http.StatusPreconditionFailed,
+		Unconfirmed: http.StatusConflict, StillDown: http.StatusConflict, TooMany: http.StatusUnprocessableEntity, Busy: http.StatusTooManyRequests,
+		Unavailable: http.StatusServiceUnavailable, Undecided: http.StatusServiceUnavailable, ProviderFailed: http.StatusBadGateway,
+		"of a newer version": http.StatusUnprocessableEntity,
+	}
+	if len(want) != len(statuses)+1 {
+		t.Errorf("this test knows %d of %d reasons", len(want)-1, len(statuses))
+	}
+	for reason, status := range want {
+		err := fmt.Errorf("wrapped: %w", New(reason, "no"))
+		if Status(err) != status || !Is(err, reason) || Is(err, "another") {
+			t.Errorf("%s has the status %d, want %d", reason, Status(err), status)
+		}
+	}
+	if err := errors.New("no majority"); Status(err) != http.StatusServiceUnavailable || Is(err, Unavailable) {
+		t.Errorf("a failure has the status %d, or is a refusal", Status(err))
+	}
+}
+
+func TestSpellings(t *testing.T) {
+	for _, c := range []struct {
+		Spelling
+		refusal Error
+		want    string
+	}{
+		{ByReason, Error{Reason: NotFound, Text: "no"}, `{"why":"not_found","text":"no"}`},
+		{ByReason, Error{Reason: Unconfirmed, Text: "no", Warnings: []string{"gap"}}, `{"why":"unconfirmed","text":"no","warnings":["gap"]}`},
+		{WithHyphens, Error{Reason: StillDown, Text: "no"}, `{"why":"still-down","text":"no"}`},
+		{ByStatus, Error{Reason: Invalid, Text: "no"}, `{"Status":422,"Text":"no"}`},
+		{ByStatus, Error{Reason: Forbidden, Text: "no"}, `{"Status":403,"Text":"no"}`},
+		{ByStatus, Error{Reason: NotFound, Text: "no"}, `{"Status":404,"Text":"no"}`},
+		{ByStatus, Error{Reason: Conflict, Text: "no"}, `{"Status":409,"Text":"no"}`},
+	} {
+		if got := c.Encode(&c.refusal); string(got) != c.want {
+			t.Errorf("got %s, want %s", got, c.want)
+		}
+		var read Error
+		if err := json.Unmarshal([]byte(c.want), &read); err != nil || !reflect.DeepEqual(read, c.refusal) {
+			t.Errorf("%s is read as %+v, %v", c.want, read, err)
+		}
+	}
+}
