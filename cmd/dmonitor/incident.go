@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
-	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -88,9 +86,6 @@ func (c incidentCorrectCmd) Run(a *app) error {
 	return a.writeIncident(customer.Request{Incident: c.ID, Corrects: c.Update, Text: c.Text})
 }
 
-// incidentWait is longer than a node takes for a request.
-const incidentWait = 15 * time.Second
-
 func (a *app) writeIncident(r customer.Request) error {
 	b, env, err := a.connect()
 	if err != nil {
@@ -101,9 +96,7 @@ func (a *app) writeIncident(r customer.Request) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(a.ctx, incidentWait)
-	defer cancel()
-	i, err := store.NewIncidents(b).Ask(ctx, r, cmp.Or(operator, a.person()))
+	i, err := incident.Ask(a.ctx, b, cmp.Or(operator, a.person()), r)
 	switch _, refused := refusal.As(err); {
 	case err == nil:
 		a.printIncident(&i)
@@ -117,7 +110,7 @@ func (a *app) writeIncident(r customer.Request) error {
 		return hintError{err, "dmonitor incident list --all lists the incidents, and dmonitor incident list ID the updates of one"}
 	case refused:
 		return err
-	case errors.Is(err, store.ErrNoDesk):
+	case errors.Is(err, incident.ErrNoDesk):
 		return hintError{err, "run the command on a node that runs this version with dmonitor run"}
 	default:
 		return logGone(err)

@@ -20,7 +20,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
-	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -64,13 +63,7 @@ func TestWhatANodeAnswers(t *testing.T) {
 	b := configured(t)
 	run(t, duty.NewDesk(b, publish.New(publish.Options{Bus: b, Now: time.Now}), "a", time.Now).Run)
 	run(t, alertdesk.New(b, "a", time.Now, zerolog.Nop()).Run)
-	stop, err := store.NewIncidents(b).Serve(func(r customer.Request, by string) (customer.Incident, error) {
-		return incident.NewDesk(b, time.Now).Write(t.Context(), r, by)
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer stop()
+	run(t, incident.NewDesk(b, time.Now).Run)
 	for _, c := range []struct{ subject, request, answer string }{ // In an answer, … stands for any text.
 		{events.SubjectOnCall + "ann", `{"kind":"undo","id":"x"}`, noEffects + `,"refusal":{"why":"not_found","text":"there is no …"}}`},
 		{events.SubjectOnCall + "ann", `{"kind":"steal"}`, noOutcome + `,"refusal":{"why":"invalid","text":"\"steal\": want take, away or undo"}}`},
@@ -89,6 +82,7 @@ func TestWhatANodeAnswers(t *testing.T) {
 	} {
 		var reply *nats.Msg
 		testkit.Eventually(t, "a node answers", func() bool {
+			var err error
 			reply, err = b.Conn().RequestWithContext(t.Context(), c.subject, []byte(c.request))
 			return err == nil
 		})
@@ -126,10 +120,10 @@ var (
 	opening = command{
 		"_dmonitor.incident.ann", `{"page":"shop","title":"Slow"}`,
 		func(ctx context.Context, b *bus.Bus) (string, error) {
-			out, err := store.NewIncidents(b).Ask(ctx, customer.Request{Page: "shop", Title: "Slow"}, "ann")
+			out, err := incident.Ask(ctx, b, "ann", customer.Request{Page: "shop", Title: "Slow"})
 			return out.Title, err
 		},
-		store.ErrNoDesk,
+		incident.ErrNoDesk,
 	}
 )
 

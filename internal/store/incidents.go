@@ -1,25 +1,20 @@
 package store
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
-	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Incidents has what status pages store: a record of what each page has said, and one for each update of a person.
 type Incidents struct {
-	raw      bus.Raw
-	requests Requests[customer.Request, written]
-	updates  *atomic.Pointer[readUpdates]
+	raw     bus.Raw
+	updates *atomic.Pointer[readUpdates]
 }
 
 // readUpdates is one reading of the updates. It never changes.
@@ -32,7 +27,7 @@ type readUpdates struct {
 func NewIncidents(b *bus.Bus) Incidents {
 	updates := &atomic.Pointer[readUpdates]{}
 	updates.Store(&readUpdates{mark: bus.Bookmark{Stream: events.StreamRecords, Pattern: updateKind.subject("*")}})
-	return Incidents{bus.RawOf(b), Requests[customer.Request, written]{b, events.SubjectIncident}, updates}
+	return Incidents{bus.RawOf(b), updates}
 }
 
 // PutUpdate stores an update, or its correction, and notifies the nodes.
@@ -82,43 +77,4 @@ func (s Incidents) Maintenance(ctx context.Context) ([]customer.Planned, error) 
 // Follow calls updated whenever a node has stored an update or the record of a page.
 func (s Incidents) Follow(updated func()) (*bus.Subscription, error) {
 	return s.raw.Handle(events.SubjectUpdated, func([]byte, func([]byte) error) error { updated(); return nil })
-}
-
-// written is a node's answer to an operator's request.
-type written struct {
-	Incident customer.Incident `json:"incident,omitzero"`
-	Refusal  json.RawMessage   `json:"refusal,omitempty"`
-	Error    string            `json:"error,omitempty"`
-}
-
-// ErrNoDesk means that no node takes requests about incidents.
-var ErrNoDesk = errors.New("no node that serves status pages answers")
-
-// Ask makes a node carry out a request, because operators may not write to the bus. It returns the incident after the change.
-func (s Incidents) Ask(ctx context.Context, r customer.Request, operator string) (customer.Incident, error) {
-	w, ok := s.requests.Ask(ctx, operator, r)
-	switch {
-	case !ok:
-		return w.Incident, ErrNoDesk
-	case w.Refusal != nil:
-		refused := &refusal.Error{}
-		return w.Incident, cmp.Or(json.Unmarshal(w.Refusal, refused), error(refused))
-	case w.Error != "":
-		return w.Incident, errors.New(events.CleanText(w.Error, events.MaxReason))
-	}
-	return w.Incident, nil
-}
-
-// Serve passes the requests of operators to write, one at a time.
-func (s Incidents) Serve(write func(r customer.Request, operator string) (customer.Incident, error)) (stop func(), err error) {
-	return s.requests.Serve(func(operator string, r customer.Request) (w written) {
-		var err error
-		w.Incident, err = write(r, operator)
-		if refused, ok := refusal.As(err); ok {
-			w.Refusal = refusal.WithHyphens.Encode(refused)
-		} else if err != nil {
-			w.Error = err.Error()
-		}
-		return w
-	})
 }

@@ -138,12 +138,12 @@ func (s *Service) Run(ctx context.Context) error {
 			s.wake()
 		}
 	})
-	stop, e4 := s.store.Serve(func(r customer.Request, by string) (customer.Incident, error) { return s.desk.Write(run, r, by) })
-	decisions, e5 := bus.Subscribe(s.o.Bus, events.AllUncommitted, s.hear)
-	if err := errors.Join(e1, e2, e3, e4, e5); err != nil {
+	decisions, e4 := bus.Subscribe(s.o.Bus, events.AllUncommitted, s.hear)
+	if err := errors.Join(e1, e2, e3, e4); err != nil {
 		return err // The process ends, and its connection with it.
 	}
-	defer func() { updates.Stop(); silences.Stop(); outages.Stop(); decisions.Stop(); stop() }()
+	defer func() { updates.Stop(); silences.Stop(); outages.Stop(); decisions.Stop() }()
+	group.Go(func() error { return s.desk.Run(run) })
 	group.Go(func() error {
 		return s.o.Bus.FollowCatalog(run, func(c events.Catalog) {
 			s.initial.CompareAndSwap(nil, new(c.Pages))

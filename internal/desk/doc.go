@@ -1,0 +1,2 @@
+// Package desk is the kit that the desks in its folders share.
+package desk
