@@ -17,7 +17,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/digest"
 	"github.com/dmonitor/dmonitor/services/mailer/letter"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -114,7 +113,7 @@ func (m *Mailer) knowsCovers() (knows bool) {
 // notifyOfWarnings queues the bulletins about warnings that are due. It is a bulletinSource.
 func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.Catalog) (next time.Time, err error) {
 	recipients := slices.DeleteFunc(slices.Clone(c.Recipients), func(r events.Recipient) bool {
-		return reach.WarningMode(r) == events.WarningsOff && !managesIncidents(r.Address) // It may still have incidents.
+		return reach.WarningMode(r) == events.WarningsOff && !reach.ManagesIncidents(r.Address) // It may still have incidents.
 	})
 	if len(recipients) == 0 {
 		return time.Time{}, nil
@@ -152,7 +151,7 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 			v.Findings = append(v.Findings, f)
 		}
 		notify := m.notifyPerson
-		if managesIncidents(r.Address) {
+		if reach.ManagesIncidents(r.Address) {
 			notify = m.notifyManager
 		} else if r.Operator {
 			v.Findings = append(v.Findings, own...)
@@ -213,11 +212,6 @@ func leftToOperators(c events.Catalog) map[events.Check]bool {
 		left[check] = reach.LeftToOperators(c, check)
 	}
 	return left
-}
-
-func managesIncidents(recipient string) bool {
-	channel, _ := events.ChannelOf(recipient)
-	return channels.ManagesIncidents(channel)
 }
 
 // readWarnings returns all findings, with what suppresses them.
@@ -315,7 +309,7 @@ func (m *Mailer) readIncidents(ctx context.Context, now time.Time) error {
 		since = since.Add(-time.Minute) // Clocks differ, and a copy of the log may lag.
 	}
 	err := m.bus.Deliveries(ctx, since, func(d events.Delivery) error {
-		if d.Bulletin != "" && managesIncidents(d.Recipient) {
+		if d.Bulletin != "" && reach.ManagesIncidents(d.Recipient) {
 			w.log.Add(d)
 		}
 		return nil

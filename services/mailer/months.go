@@ -9,9 +9,9 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/history/report"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 const (
@@ -103,7 +103,7 @@ func (s *months) send(ctx context.Context, month string, now time.Time, c events
 		return next, err
 	}
 	for _, r := range due {
-		about := ledger.Report(c, func(check events.Check) bool { return outbox.IsNotified(c, check, r.Address) })
+		about := ledger.Report(c, func(check events.Check) bool { return reach.IsNotified(c, check, r.Address) })
 		if len(about.Checks) > 0 {
 			from, _ := report.SendBetween(month, r.Zone)
 			b := events.Bulletin{Key: "report-" + month, Kind: events.BulletinReport, Title: about.Subject(), Text: about.ShortText(), Time: from}

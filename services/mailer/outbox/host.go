@@ -76,16 +76,10 @@ func (s *State) outagesOfHost(host, recipient string) []quiet.HostOutage {
 	return slices.DeleteFunc(s.book.OfHost(host), func(x quiet.HostOutage) bool { return !s.mayGet(x.Check, recipient) })
 }
 
-// IsNotified reports whether a recipient may be notified of a check. It is asked for each recipient and check of a host, so it doesn't make
-// the whole list of RecipientsOf.
-func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
-	return reach.IsNotified(c, check, recipient)
-}
-
 // mayGet reports whether a recipient may be notified of a check's outages, also as an operator if the check has no recipients.
 func (s *State) mayGet(check events.Check, recipient string) bool {
 	c := *s.catalog
-	if IsNotified(c, check, recipient) {
+	if reach.IsNotified(c, check, recipient) {
 		return true
 	}
 	isOperator := func(r events.Recipient) bool { return r.Operator && reach.MayReach(c, r.Address, recipient) }

@@ -1,10 +1,12 @@
 package reach
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -26,10 +28,11 @@ func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
 	return false
 }
 
-// ManagesIncidents reports whether an address is at an incident manager. A test of the channels compares this with their table.
+// ManagesIncidents reports whether an address is at an incident manager: it rings, but is no call. A test of the channels compares this
+// with their table.
 func ManagesIncidents(address string) bool {
 	channel, _ := events.ChannelOf(address)
-	return channel == "pagerduty" || channel == "goalert"
+	return oncall.Rings(address) && channel != phone.Channel
 }
 
 // WarningMode returns how a recipient is notified of warnings. Where they would open an incident or make a noise, its file has to ask for them.
@@ -89,7 +92,7 @@ func WarningHoursBegin(r events.Recipient, at time.Time) time.Time {
 // WarnedWhen says in words when a recipient gets a warning that begins at a moment. clock writes a later moment.
 func WarnedWhen(r events.Recipient, at time.Time, clock func(time.Time) string) string {
 	if WarningMode(r) != events.WarningsNow {
-		return "in the digest, on working days at 08:00"
+		return fmt.Sprintf("in the digest, on working days at %02d:00", DigestHour)
 	}
 	due := WarningHoursBegin(r, at)
 	if inHours, ok := oncall.Due(events.Recipient{When: r.When}, due); ok {
