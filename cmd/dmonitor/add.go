@@ -215,7 +215,7 @@ func (a *app) afterAdding(e *proc.Env, interval string, done confdir.Addition) {
 	if len(done.Created) > 1 {
 		it, target = "them", done.Created[0].Host
 	}
-	if e.BusURL == "" && !runsHere(e) {
+	if isStopped(e) {
 		fmt.Fprintf(a.stdout, "dmonitor doesn't run here. As soon as it does, every node runs %s.\n", it)
 	} else {
 		fmt.Fprintf(a.stdout, "Every node runs %s within %s. To run %s now: dmonitor try %s\n", it, events.Span(within), it, target)

@@ -61,7 +61,7 @@ func folderOfHost(host string) string {
 // knownSources returns the sources from the cluster, or else as this node has read them last. Then they are sure only if no other node can
 // have changed them since.
 func (a *app) knownSources(e *proc.Env) (all []events.Contribution, sure bool) {
-	isUp := e.BusURL != "" || runsHere(e)
+	isUp := !isStopped(e)
 	if isUp {
 		if all, err := a.contributions(); err == nil {
 			return all, true

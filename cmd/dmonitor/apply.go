@@ -97,16 +97,10 @@ func (a *app) applyHere(ctx context.Context, r apply.Request) (result apply.Resu
 
 // createPingForApply creates secrets.d/ping in this node's folder, and returns what it has to say. An error has its remedy.
 func (a *app) createPingForApply(e *proc.Env) (notes []string, err error) {
-	var said strings.Builder
-	secret, err := a.beatSecretOrNew(e)
-	if err == nil {
-		err = secret.create(&said, e)
-	}
+	secret := a.newPingSecret(e)
+	err = secret.provide(func(n pingNews) { notes = append(notes, n.line()) })
 	if hinted, ok := errors.AsType[hintError](err); ok {
 		return nil, fmt.Errorf("%w; %s", hinted.error, hinted.hint)
-	}
-	for line := range strings.Lines(strings.ReplaceAll(said.String(), "\n  ", "; ")) {
-		notes = append(notes, strings.TrimPrefix(strings.TrimSpace(line), "note: "))
 	}
 	return notes, cmp.Or(err, secret.unknown) // The node may have a file that it can't read.
 }

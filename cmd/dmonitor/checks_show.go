@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/setting"
-	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -49,7 +49,7 @@ func (i *inventory) show(a *app, asJSON bool, check events.Check, now time.Time)
 	dir := os.DirFS(i.env.Config)
 	v.Settings = settingsOf(i.Catalog, check, func(file string, edited time.Time) (map[string]int, bool) { return confdir.Lines(dir, file, edited) })
 	v.Notified = view.Whom(i.Catalog, i.Silences, check, now.Truncate(time.Millisecond))
-	if i.Board != nil && isOnNode(&i.env) && source.CheckNeedsPing(d) {
+	if i.Board != nil && isOnNode(&i.env) && pingsecret.CheckNeeds(d) {
 		a.provideBeatSecret(&i.env)
 	}
 	var err error

@@ -198,6 +198,9 @@ func runsHere(e *proc.Env) bool {
 	return true
 }
 
+// isStopped reports whether a command would connect to the node on this machine, and that node doesn't run.
+func isStopped(e *proc.Env) bool { return e.BusURL == "" && !runsHere(e) }
+
 // ask puts a question to the bus, for commands that also work without it. It fails at once if dmonitor should run here and doesn't, because a
 // connection would be tried for longer.
 func (a *app) ask(question func(context.Context, *bus.Bus) error) error {
@@ -206,7 +209,7 @@ func (a *app) ask(question func(context.Context, *bus.Bus) error) error {
 
 // askAs is ask with another kind of credentials than an operator's.
 func (a *app) askAs(kind events.CredentialKind, question func(context.Context, *bus.Bus) error) error {
-	if e, err := a.env(); err == nil && e.BusURL == "" && !runsHere(&e) {
+	if e, err := a.env(); err == nil && isStopped(&e) {
 		return errors.New("dmonitor doesn't run here")
 	}
 	b, _, err := a.connectAs(kind)

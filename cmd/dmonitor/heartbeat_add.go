@@ -30,8 +30,9 @@ func (c addCmd) addBeat(a *app, e *proc.Env) error {
 	if err := c.refuseTaken(a, e); err != nil {
 		return err
 	}
-	secret, err := a.beatSecretOrNew(e)
-	if err != nil {
+	secret := a.newPingSecret(e)
+	defer secret.close()
+	if err := secret.find(); err != nil {
 		return err
 	}
 	done, problems, err := confdir.Add(e.Config, c.Host, c.Tests, append(content, c.content()...))
@@ -44,14 +45,14 @@ func (c addCmd) addBeat(a *app, e *proc.Env) error {
 	for _, check := range done.Existing {
 		fmt.Fprintf(a.stdout, "%s has a file already, which is unchanged: %s\n", check.Check, filepath.Join(e.Config, check.File))
 	}
-	if err := secret.create(a.stdout, e); err != nil {
+	if err := secret.create(printPingNews(a.stdout)); err != nil {
 		return err
 	}
 	if len(done.Created) == 0 {
 		return exitIf(true)
 	}
 	var at []beat.Entrance
-	if e.BusURL != "" || runsHere(e) {
+	if !isStopped(e) {
 		if b, _, err := a.connect(); err == nil { // Otherwise this command's own settings count.
 			at = entrances(a.ctx, b, done.Created[0])
 			closeBus(b)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
+	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
@@ -95,7 +96,7 @@ func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (events.Catalog, er
 		return catalog, err
 	}
 	needsSecret := func(in events.Inbound) bool {
-		return source.SenderNeedsPing(in) && (isOnNode(e) || hasSenderFile(e, in.Name))
+		return pingsecret.SenderNeeds(in) && (isOnNode(e) || hasSenderFile(e, in.Name))
 	}
 	if !slices.ContainsFunc(slices.Collect(maps.Values(catalog.Inbound)), needsSecret) {
 		return catalog, nil

@@ -14,7 +14,7 @@ import (
 // askForPage asks the nodes at which address people open the page, because a command lacks the variables of the service. The answer of
 // the node that the command is connected to counts, or else one that other machines can use. It is empty if no node says it.
 func (a *app) askForPage(e proc.Env) (page string) {
-	if e.BusURL == "" && !runsHere(&e) {
+	if isStopped(&e) {
 		return ""
 	}
 	b, _, err := a.connect()

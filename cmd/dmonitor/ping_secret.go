@@ -11,11 +11,13 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -24,125 +26,177 @@ type pingSecret struct {
 	value   events.SecretValue
 	unknown error // the cluster has one, but this command can't read it
 	isNew   bool  // its file must be created
+
 	app     *app
+	env     *proc.Env
+	stopped bool     // dmonitor doesn't run here
+	asNode  *bus.Bus // nil until shelf is called
 }
 
-// beatSecretOrNew returns the cluster's secret, or a new one if it surely has none: a second one would break crontabs.
-func (a *app) beatSecretOrNew(e *proc.Env) (pingSecret, error) {
-	all, unsure := a.sourcesForPing(e)
-	_, own := os.Lstat(filepath.Join(e.Config, source.PingFile))
-	switch {
-	case source.HasPing(all) || !errors.Is(own, fs.ErrNotExist):
-		return openPing(e, all), nil
-	case unsure != nil:
-		return pingSecret{}, hintError{
+// pingNews is something that a command has to say while it creates the secret.
+type pingNews struct {
+	text   string
+	advice string // empty: the text is a note
+}
+
+// printPingNews returns a function that prints each piece of news at once.
+func printPingNews(w io.Writer) func(pingNews) {
+	return func(n pingNews) {
+		if n.advice == "" {
+			fmt.Fprintf(w, "note: %s\n", n.text)
+		} else {
+			fmt.Fprintf(w, "%s\n  %s\n", n.text, n.advice)
+		}
+	}
+}
+
+// line returns the news as one line.
+func (n pingNews) line() string {
+	if n.advice == "" {
+		return n.text
+	}
+	return n.text + "; " + n.advice
+}
+
+// newPingSecret returns a secret that isn't known yet. Call find, then create, and at last close.
+func (a *app) newPingSecret(e *proc.Env) *pingSecret {
+	return &pingSecret{app: a, env: e, stopped: isStopped(e)}
+}
+
+func (s *pingSecret) close() {
+	if s.asNode != nil {
+		closeBus(s.asNode)
+	}
+}
+
+// find gets the cluster's secret, or makes a new one if the cluster surely has none. It writes nothing.
+func (s *pingSecret) find() error {
+	sources, unsure := s.sources()
+	_, own := os.Lstat(s.file())
+	ring, _ := s.env.LoadKey() // Without it, the file on this host counts.
+	facts := pingsecret.Facts{Sources: sources, Sure: unsure == nil, OwnFile: !errors.Is(own, fs.ErrNotExist), HasKey: ring != nil, Stopped: s.stopped}
+	switch pingsecret.Decide(facts) {
+	case pingsecret.UseExisting:
+		s.open(sources)
+		return nil
+	case pingsecret.RefuseUnsure:
+		return hintError{
 			fmt.Errorf("nothing was created: can't find out whether another node has %s: %w", source.PingFile, unsure),
 			"run the command as root on a node that is up, while more than half of the nodes run; or copy that file to this host",
 		}
-	}
-	if source.NeedsPing(events.Merge(all)) {
-		if err := a.refuseLostPing(e); err != nil {
-			return pingSecret{}, err
-		}
-	}
-	return pingSecret{value: events.NewSecretValue(rand.Text() + rand.Text()), isNew: true, app: a}, nil
-}
-
-// refuseLostPing returns an error if the cluster once had the secret and can give it back. A new one would change the addresses of all jobs.
-func (a *app) refuseLostPing(e *proc.Env) error {
-	ring, _ := e.LoadKey() // Without a key, the cluster stores no secrets.
-	if ring == nil {
-		return nil
-	}
-	if e.BusURL == "" && !runsHere(e) {
+	case pingsecret.RefuseStopped:
 		return hintError{
 			fmt.Errorf("nothing was created: jobs or senders need %s, and a node that is stopped can't tell whether that file is lost", source.PingFile),
 			"start dmonitor, and run the command again",
 		}
+	case pingsecret.CreateUnlessLost:
+		if err := s.refuseLost(ring); err != nil {
+			return err
+		}
+	case pingsecret.Create:
 	}
-	b, _, err := a.connectAs(events.CredentialNode)
+	s.value = events.NewSecretValue(rand.Text() + rand.Text())
+	s.isNew = true
+	return nil
+}
+
+func (s *pingSecret) file() string { return filepath.Join(s.env.Config, source.PingFile) }
+
+// sources returns the sources as far as they are known. Without an error, no source has a secret that they lack. It asks as an operator,
+// because most commands only use the secret that exists.
+func (s *pingSecret) sources() ([]events.Contribution, error) {
+	if !s.stopped {
+		return s.app.readSources(func(ctx context.Context, b *bus.Bus) ([]events.Contribution, error) {
+			return source.NewShelf(b).SourcesForPing(ctx)
+		})
+	}
+	all, err := bus.RememberedIn(s.env.Data)
+	if err == nil && hasOtherNodes(s.env) {
+		err = errors.New("dmonitor doesn't run here")
+	}
+	return all, err
+}
+
+// shelf returns the stored sources, with the rights of a node. It connects only once.
+func (s *pingSecret) shelf() (source.Shelf, error) {
+	if s.asNode == nil {
+		b, _, err := s.app.connectAs(events.CredentialNode)
+		if err != nil {
+			return source.Shelf{}, err
+		}
+		s.asNode = b
+	}
+	return source.NewShelf(s.asNode), nil
+}
+
+// refuseLost returns an error if the cluster once had the secret and can give it back. A new one would change the addresses of all jobs.
+func (s *pingSecret) refuseLost(ring *key.Ring) error {
+	shelf, err := s.shelf()
 	if err != nil {
 		return err
 	}
-	defer closeBus(b)
-	ctx, cancel := context.WithTimeout(a.ctx, storeWait)
+	ctx, cancel := context.WithTimeout(s.app.ctx, storeWait)
 	defer cancel()
-	lost, err := source.NewShelf(b).FindLostPing(ctx, ring)
+	lost, err := shelf.FindLostPing(ctx, ring)
 	if err != nil || lost == nil {
 		return err
 	}
-	file := filepath.Join(e.Config, source.PingFile)
 	return hintError{
 		fmt.Errorf("%s is lost, and a new one would change the addresses of all jobs and the keys of senders", source.PingFile),
 		fmt.Sprintf("to get it back: dmonitor config restore %s --version %d --to old && install -D -g %s -m 0640 old/%s %s; "+
-			"to begin anew, write a random line of 32 characters into that file", lost.Source, lost.Version.Number, group, source.PingFile, file),
+			"to begin anew, write a random line of 32 characters into that file", lost.Source, lost.Version.Number, group, source.PingFile, s.file()),
 	}
 }
 
-// sourcesForPing returns the sources as far as they are known. Without an error, no source has a secret that they lack.
-func (a *app) sourcesForPing(e *proc.Env) ([]events.Contribution, error) {
-	if e.BusURL == "" && !runsHere(e) {
-		all, err := bus.RememberedIn(e.Data)
-		if err == nil && hasOtherNodes(e) {
-			err = errors.New("dmonitor doesn't run here")
-		}
-		return all, err
-	}
-	b, _, err := a.connect()
-	if err != nil {
-		return nil, err
-	}
-	defer closeBus(b)
-	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
-	defer cancel()
-	all, err := b.Contributions(ctx)
-	if err != nil || source.HasPing(all) {
-		return all, err
-	}
-	return bus.RawOf(b).Sources(ctx) // This node's copy may be behind.
-}
-
-func openPing(e *proc.Env, all []events.Contribution) (s pingSecret) {
-	ring, _ := e.LoadKey() // Without it, the file on this host counts.
-	s.value, s.unknown = proc.OpenSecret(events.Merge(all), events.BeatSecret, ring, e.Config)
-	return s
+// open takes the secret that one of the sources or this host has.
+func (s *pingSecret) open(sources []events.Contribution) {
+	ring, _ := s.env.LoadKey() // Without it, the file on this host counts.
+	s.value, s.unknown = proc.OpenSecret(events.Merge(sources), events.BeatSecret, ring, s.env.Config)
+	s.isNew = false
 }
 
 // create writes the file of a new secret, and waits until the node has published it. If another node was first, s becomes that node's secret.
-func (s *pingSecret) create(w io.Writer, e *proc.Env) error {
+func (s *pingSecret) create(say func(pingNews)) error {
 	if !s.isNew {
 		return nil
 	}
-	isStopped := e.BusURL == "" && !runsHere(e)
-	if isStopped || e.BusCreds != "" { // Nothing would publish the file now.
-		return s.write(w, e)
+	if s.stopped || s.env.BusCreds != "" { // Nothing would publish the file now.
+		return s.write(say)
 	}
-	b, _, err := s.app.connectAs(events.CredentialNode)
+	shelf, err := s.shelf()
 	if err != nil {
 		return err
 	}
-	defer closeBus(b)
 	ctx, cancel := context.WithTimeout(s.app.ctx, 2*storeWait)
 	defer cancel()
-	all, err := source.NewShelf(b).CreatePing(ctx, func() error { return s.write(w, e) })
+	sources, err := shelf.CreatePing(ctx, func() error { return s.write(say) })
 	switch {
 	case errors.Is(err, source.ErrUnpublished):
-		fmt.Fprintf(w, "note: no node has published %s yet; until one has, don't create it on another node\n", source.PingFile)
+		say(pingNews{text: "no node has published " + source.PingFile + " yet; until one has, don't create it on another node"})
 	case err != nil:
 		return err
 	case s.isNew:
-		*s = openPing(e, all)
+		s.open(sources)
 	}
 	return nil
 }
 
-func (s *pingSecret) write(w io.Writer, e *proc.Env) error {
-	dir := filepath.Join(e.Config, confdir.SecretsDir)
+// provide is find and create, for a command that does nothing between them.
+func (s *pingSecret) provide(say func(pingNews)) error {
+	defer s.close()
+	if err := s.find(); err != nil {
+		return err
+	}
+	return s.create(say)
+}
+
+func (s *pingSecret) write(say func(pingNews)) error {
+	dir := filepath.Join(s.env.Config, confdir.SecretsDir)
 	err := os.Mkdir(dir, 0o750)
 	if err == nil && letGroupRead(dir) != "" {
 		err = os.Chmod(dir, 0o750) //nolint:gosec // a folder
 	}
-	file := filepath.Join(e.Config, source.PingFile)
+	file := s.file()
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		err = folder.Create(file, []byte(s.value.Reveal()+"\n"), 0o600)
 	}
@@ -150,7 +204,10 @@ func (s *pingSecret) write(w io.Writer, e *proc.Env) error {
 		return hintError{fmt.Errorf("no address can be derived yet: %w", err), pingByHand(file, err)}
 	}
 	s.isNew = false
-	fmt.Fprintf(w, "Created %s%s\n  the addresses of all jobs and the keys of senders of alerts are derived from it, so keep a copy\n", file, letGroupRead(file))
+	say(pingNews{
+		text:   "Created " + file + letGroupRead(file),
+		advice: "the addresses of all jobs and the keys of senders of alerts are derived from it, so keep a copy",
+	})
 	return nil
 }
 
@@ -171,20 +228,13 @@ func (configPingCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	secret, err := a.beatSecretOrNew(&e)
-	if err != nil {
-		return err
-	}
-	return secret.create(io.Discard, &e)
+	return a.newPingSecret(&e).provide(printPingNews(io.Discard))
 }
 
 // provideBeatSecret creates the secret if no source has it, for a command that shows what is derived from it. A failure is only a note,
 // because the command has more to show.
 func (a *app) provideBeatSecret(e *proc.Env) {
-	secret, err := a.beatSecretOrNew(e)
-	if err == nil {
-		err = secret.create(a.stderr, e)
-	}
+	err := a.newPingSecret(e).provide(printPingNews(a.stderr))
 	if hinted, ok := errors.AsType[hintError](err); ok {
 		fmt.Fprintf(a.stderr, "note: %v; %s\n", err, hinted.hint)
 	} else if err != nil {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -182,6 +183,11 @@ func (a *app) secrets(e *proc.Env) prober.Secrets {
 
 // contributions returns the configuration of each node.
 func (a *app) contributions() ([]events.Contribution, error) {
+	return a.readSources(func(ctx context.Context, b *bus.Bus) ([]events.Contribution, error) { return b.Contributions(ctx) })
+}
+
+// readSources connects as an operator, and calls read.
+func (a *app) readSources(read func(context.Context, *bus.Bus) ([]events.Contribution, error)) ([]events.Contribution, error) {
 	b, _, err := a.connect()
 	if err != nil {
 		return nil, err
@@ -189,7 +195,7 @@ func (a *app) contributions() ([]events.Contribution, error) {
 	defer closeBus(b)
 	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 	defer cancel()
-	return b.Contributions(ctx)
+	return read(ctx, b)
 }
 
 // result returns the result that the prober would publish.

@@ -47,7 +47,7 @@ func (c removeCmd) Run(a *app) error {
 	r := removal{app: a, removeCmd: c, env: e}
 	var others []events.Contribution
 	var unknown error // The files can be removed without the cluster.
-	if e.BusURL == "" && !runsHere(&e) {
+	if isStopped(&e) {
 		fmt.Fprintln(a.stdout, "note: dmonitor doesn't run here, so only this node's files are removed")
 		r.stopped = true
 		others, _ = bus.RememberedIn(e.Data) // Without them, only this node's files are looked at.

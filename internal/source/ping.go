@@ -4,13 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
-	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -28,35 +27,16 @@ const (
 // PingFile is relative to a configuration folder.
 const PingFile = confdir.SecretsDir + "/" + events.BeatSecret
 
-// CheckNeedsPing reports whether a check's address is derived from PingFile: it is a heartbeat check without an id of its own.
-func CheckNeedsPing(d events.Definition) bool {
-	if !beat.Is(d.Run) {
-		return false
-	}
-	spec, err := beat.SpecOf(d.Run)
-	return err == nil && spec.ID == ""
-}
-
-// SenderNeedsPing reports whether a sender's key is derived from PingFile.
-func SenderNeedsPing(in events.Inbound) bool { return in.Secret == "" && in.KeyHash == "" }
-
 // ErrUnpublished means that a file was written, and no source has it yet.
 var ErrUnpublished = errors.New("no node has published the file yet")
 
-// HasPing reports whether any source has secrets.d/ping.
-func HasPing(all []events.Contribution) bool {
-	isPing := func(s events.Secret) bool { return s.Name == events.BeatSecret }
-	return slices.ContainsFunc(all, func(c events.Contribution) bool { return slices.ContainsFunc(c.Secrets, isPing) })
-}
-
-// NeedsPing reports whether an address or a key in a configuration is derived from PingFile.
-func NeedsPing(c events.Catalog) bool {
-	for _, d := range c.Checks {
-		if CheckNeedsPing(d) {
-			return true
-		}
+// SourcesForPing returns the sources. No source has PingFile unless one of these has it.
+func (s Shelf) SourcesForPing(ctx context.Context) ([]events.Contribution, error) {
+	all, err := s.bus.Contributions(ctx)
+	if err != nil || pingsecret.IsIn(all) {
+		return all, err
 	}
-	return slices.ContainsFunc(slices.Collect(maps.Values(c.Inbound)), SenderNeedsPing)
+	return s.Sources(ctx) // This node's copy may be behind.
 }
 
 // LostPing is a stored version that has PingFile, although no source has that file in force.
@@ -105,7 +85,7 @@ func (s Shelf) CreatePing(ctx context.Context, write func() error) (all []events
 		if all, err = s.Sources(ctx); err != nil {
 			return fmt.Errorf("find out whether another node has the secret %s: %w", events.BeatSecret, err)
 		}
-		if HasPing(all) {
+		if pingsecret.IsIn(all) {
 			return nil
 		}
 		if err := write(); err != nil {
@@ -126,7 +106,7 @@ func (s Shelf) awaitPing(ctx context.Context) ([]events.Contribution, error) {
 			return nil, ErrUnpublished
 		case <-time.After(publishPoll):
 		}
-		if all, err := s.Sources(ctx); err == nil && HasPing(all) {
+		if all, err := s.Sources(ctx); err == nil && pingsecret.IsIn(all) {
 			return all, nil
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 )
 
@@ -31,7 +32,7 @@ func TestOnlyOneNodeCreatesThePing(t *testing.T) {
 				running.Go(publishLater)
 				return nil
 			})
-			if err != nil || !HasPing(all) {
+			if err != nil || !pingsecret.IsIn(all) {
 				t.Errorf("%s has no secret: %v", node, err)
 			}
 		})

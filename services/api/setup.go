@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -144,7 +144,7 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 // firstNeedingPing returns the first heartbeat check, by name, whose address is derived from the secret.
 func firstNeedingPing(c events.Catalog) events.Check {
 	for _, check := range slices.SortedFunc(maps.Keys(c.Checks), events.Check.Compare) {
-		if source.CheckNeedsPing(c.Checks[check]) {
+		if pingsecret.CheckNeeds(c.Checks[check]) {
 			return check
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -40,7 +41,7 @@ func notesOnPing(s confdir.Snapshot, m *mergedFolder) (notes []string) {
 		notes = append(notes, fmt.Sprintf("%s: the check has no address unless another node has %s; dmonitor checks %s creates it on a node", confdir.FileOf(*d), source.PingFile, d.Check))
 	}
 	for _, in := range s.Inbound {
-		if source.SenderNeedsPing(in) {
+		if pingsecret.SenderNeeds(in) {
 			notes = append(notes, fmt.Sprintf("%s/%s: the sender has no key unless another node has %s; dmonitor inbound creates it", confdir.InboundDir, in.Name, source.PingFile))
 		}
 	}
@@ -54,7 +55,7 @@ func hasPing(s confdir.Snapshot) bool {
 // checkNeedingPing returns the last heartbeat check without an id; nil if there is none.
 func checkNeedingPing(s confdir.Snapshot) *events.Definition {
 	for _, d := range slices.Backward(s.Checks) {
-		if source.CheckNeedsPing(d) {
+		if pingsecret.CheckNeeds(d) {
 			return &d
 		}
 	}

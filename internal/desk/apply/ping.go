@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -14,12 +15,12 @@ func pingCommand(folder *events.Contribution, after events.Catalog) string {
 		return ""
 	}
 	for _, sender := range folder.Inbound {
-		if source.SenderNeedsPing(sender) {
+		if pingsecret.SenderNeeds(sender) {
 			return "dmonitor inbound " + sender.Name
 		}
 	}
 	for _, d := range folder.Checks {
-		if source.CheckNeedsPing(d) {
+		if pingsecret.CheckNeeds(d) {
 			return "dmonitor checks " + d.Check.String()
 		}
 	}

@@ -1,12 +1,12 @@
 package guard
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/dmonitor/dmonitor/internal/rules/change"
+	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -109,10 +109,7 @@ func eachUse(c events.Catalog, uses func(user string, secrets ...string)) {
 		if _, secrets := d.Unwrap(); len(secrets) > 0 {
 			uses(checkName(&d), secrets...)
 		}
-		if !beat.Is(d.Run) {
-			continue
-		}
-		if spec, _ := specs.Of(d.Run); spec.ID == "" { // The file was valid.
+		if may, _ := pingsecret.CheckMayNeed(d, specs); may {
 			uses(checkName(&d), events.BeatSecret)
 		}
 	}
@@ -120,8 +117,11 @@ func eachUse(c events.Catalog, uses func(user string, secrets ...string)) {
 		uses("alert.d/"+r.Address, r.Secrets...)
 	}
 	for name, sender := range c.Inbound {
-		if sender.KeyHash == "" {
-			uses("inbound.d/"+name, cmp.Or(sender.Secret, events.BeatSecret))
+		switch {
+		case pingsecret.SenderNeeds(sender):
+			uses("inbound.d/"+name, events.BeatSecret)
+		case sender.KeyHash == "":
+			uses("inbound.d/"+name, sender.Secret)
 		}
 	}
 	if p := c.Logins.Provider; p != nil {
