@@ -85,6 +85,9 @@ func TestAnAlertBeginsAgainAnHourAfterAnOlderNodeEndedIt(t *testing.T) {
 			a.Logged(&events.Outage{Check: check, Event: events.Removed, Time: a.now}, a.seq, a.now)
 		}
 		a.wantAfter(time.Hour, jobs)
+		if m := a.last("record").Record.Marks[1]; m.Action != alert.Fire || !m.At.Equal(a.now) {
+			t.Errorf("it has begun with %+v", m)
+		}
 	}
 }
 
@@ -130,4 +133,23 @@ func TestAnAlertIsRememberedForADay(t *testing.T) {
 	a.want(membersIn(a.Answer(q)), "open over")
 	a.jump(1)
 	a.want(membersIn(a.Answer(q)), "open")
+}
+
+func TestAnOverflowDoesNotExpireWithTheAlertsOfItsFile(t *testing.T) {
+	t.Parallel()
+	a := overflowing(t)
+	a.Configure(events.Catalog{Inbound: map[string]events.Inbound{"prom": {Expire: events.Millis(time.Minute)}}})
+	a.pass(2 * time.Minute)
+	a.wantPassing("removed", 1)
+}
+
+func TestAFileThatComesBackIsMissingAnewNextTime(t *testing.T) {
+	t.Parallel()
+	a := newArbiter(t, small)
+	a.commit(fire("a"))
+	for _, files := range []map[string]events.Inbound{nil, {"prom": {}}, nil} {
+		a.Configure(events.Catalog{Inbound: files})
+		a.jump(10 * time.Second)
+	}
+	a.wantAfter(alert.RemovedAfter, "record removed record")
 }

@@ -256,3 +256,22 @@ func TestAReportOfAnUnknownAlertGetsItsPlaceWithinAMinute(t *testing.T) {
 		}
 	}
 }
+
+// A repetition that a slow clock has dated long ago is not the last mark of its record, but the arbiter has just heard it.
+func TestOnlyAFiringPutsOffTheExpiry(t *testing.T) {
+	t.Parallel()
+	for action, after := range map[alert.Action]time.Duration{alert.Fire: time.Minute, alert.Acknowledge: 30 * time.Second} {
+		a, r := newArbiter(t, small), expiring("a", time.Minute)
+		a.commit(r)
+		a.pass(30 * time.Second)
+		r.Action = action
+		r.Node = "a"
+		r.Received = start.Add(-time.Hour)
+		a.Take([]alert.Report{r}, true, a.now)
+		a.work()
+		a.pass(after - 1)
+		a.wantPassing("removed", 0)
+		a.pass(1)
+		a.wantPassing("removed", 1)
+	}
+}

@@ -198,3 +198,12 @@ func TestAnOverflowOfAFastClockBeginsAgain(t *testing.T) {
 	a.commit(fire("other"))
 	a.want(a.commit(fire("refused")), "record opened")
 }
+
+func TestARestartedArbiterKeepsTheRecipientsOfAnOverflow(t *testing.T) {
+	t.Parallel()
+	before, a := newArbiter(t, alert.Limits{}), newArbiter(t, alert.Limits{})
+	a.Stored(before.take(forTeam("db"))[0], 1, a.now)
+	a.jump(time.Second)
+	r := a.take(via("b", forTeam("web")))[0]
+	a.want(fmt.Sprint(r.Alert.Recipients, " at ", r.Marks[1].Node), "[rota/web rota/db] at b")
+}

@@ -147,3 +147,20 @@ func TestAnOpenAlertKeepsItsFirstAndLastReminder(t *testing.T) {
 		t.Errorf("it removes %+v", remove)
 	}
 }
+
+func TestAnOpenAlertKeepsEachRecipientsFirstAndLastDelivery(t *testing.T) {
+	t.Parallel()
+	var h alert.History
+	h.Event(&events.Outage{Outage: "o", Event: events.Opened}, alert.Message{Stream: "O", Stored: start})
+	for seq, to := range []string{"ann", "bob", "bob", "bob", "ann"} {
+		id := fmt.Sprint(seq)
+		h.Remark(&events.Remark{Outage: "o", ID: id, Kind: events.Reminded}, alert.Message{Stream: "R", Seq: uint64(seq), Stored: start})
+		h.Delivery(&events.Delivery{Outage: "o", Remark: id, Recipient: to}, alert.Message{Stream: "D", Seq: uint64(seq), Stored: start})
+	}
+	for _, room := range []int{4, 1} {
+		remove, full := h.Excess(map[string]alert.Share{"D": {Messages: room, Bytes: 100}}, start.Add(time.Hour))
+		if len(remove) != 2 || remove[0].Seq != 2 || (len(full) > 0) != (room < 4) {
+			t.Errorf("with room for %d, it removes %+v; full: %v", room, remove, full)
+		}
+	}
+}

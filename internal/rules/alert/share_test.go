@@ -151,3 +151,33 @@ func TestAnAcknowledgementWaitsForNoFlood(t *testing.T) {
 	a.take(flood("prom", 0, 20, acknowledge)...)
 	a.wantPassing("remark", 20)
 }
+
+func TestATeamGetsItsPartAgainEachSecond(t *testing.T) {
+	t.Parallel()
+	a := flooded(t)
+	a.take(flood("prom", 200, 400, fire)...)
+	a.commit(ofOneTeam("db", 60)...)
+	for range 3 {
+		a.jump(time.Second)
+		a.work()
+	}
+	n := 0
+	for _, o := range a.Outages() {
+		n += len(o.Alert.Recipients)
+	}
+	if want := 4 * (alert.PerSecond / 2); n < want {
+		t.Errorf("%d of the team's alerts are open, want %d", n, want)
+	}
+}
+
+func TestNamesAreNewAgainInTheNextFlood(t *testing.T) {
+	t.Parallel()
+	a := newArbiter(t, alert.DefaultLimits)
+	for i := range 2 {
+		all := flood("prom", 100*i, 100*i+alert.AtOnce+1, fire)
+		all[alert.AtOnce].Name = "Load"
+		a.take(all...)
+		a.wantPassing("opened", len(all))
+		a.pass(time.Minute)
+	}
+}
