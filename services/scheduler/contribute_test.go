@@ -87,6 +87,7 @@ type bench struct {
 	*contributor
 	log     *testkit.Log
 	reports *problemList
+	formats chan struct{} // wakes the contributor as if the format of a node had changed
 }
 
 func contributing(t *testing.T, has ...events.Contribution) *bench {
@@ -98,6 +99,8 @@ func contributing(t *testing.T, has ...events.Contribution) *bench {
 	}
 	b.puts = nil
 	b.contributor = newContributor(b.memShelf, "tokyo", "/etc/dmonitor", zerolog.New(b.log), b.reports)
+	b.formats = make(chan struct{})
+	b.upgrades = b.formats
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
