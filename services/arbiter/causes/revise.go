@@ -59,31 +59,52 @@ func (b *Book) look(f *file, now time.Time) (d cause.Diagnosis, news bool) {
 	return r.Diagnosis, news || f.outage != nil && !f.read
 }
 
-// next returns what should be stored, and reports whether it differs from what is.
+// next returns what should be stored, and reports whether it differs from what is. It also keeps the file up to date: see conclude. If it is too
+// early to say, it queues the file again.
 func (b *Book) next(f *file, now time.Time) (r revision, changed bool) {
-	r.Diagnosis = f.stored
-	t, configured := round.StandingOf(b.state, f.Check, now)
-	// One failure is a glitch, and during a round the check may be about to get its outage.
-	if !configured || f.outage == nil && (f.failures < 2 || t.Deciding()) {
-		if configured && f.failures >= 2 {
-			b.enqueue(f)
-		}
-		return r, false
+	unchanged := revision{Diagnosis: f.stored}
+	standing, configured := round.StandingOf(b.state, f.Check, now)
+	if !configured {
+		return unchanged, false
 	}
-	found := b.locate(f, t.Evidence(f.since), f.outage)
-	if f.read && found.Symptom == f.stored.Symptom && !f.stored.Since.IsZero() && f.stored.Since.Before(f.since) && f.outage != nil {
-		f.since = f.stored.Since // This arbiter has started since then, and the stored traces still count.
-		found = b.locate(f, t.Evidence(f.since), f.outage)
+	partial := f.outage == nil
+	if partial && f.failures < 2 {
+		return unchanged, false // One failure is a glitch.
 	}
+	if partial && standing.Deciding() {
+		b.enqueue(f) // The round may be about to open an outage.
+		return unchanged, false
+	}
+	found := b.conclude(f, standing)
 	r.Diagnosis, changed = f.stored.Revise(found, f.traces, now)
-	r.life = outageLife
-	if f.outage == nil {
-		r.life = max(partialLife, 3*t.Definition().Interval.Duration())
-		if old := now.Sub(r.Time) > r.life/2; old && found.Symptom != "" && (r.Where != nil || r.Traces != nil) || !f.read {
-			r.Time, changed = moment.Later(r.Time, now), true
-		}
+	if !partial {
+		r.life = outageLife
+		return r, changed
+	}
+	// Without an outage the record expires. So while the check fails, one that says something is renewed after half of its life.
+	r.life = max(partialLife, 3*standing.Definition().Interval.Duration())
+	halfExpired := now.Sub(r.Time) > r.life/2
+	stillFails := found.Symptom != ""
+	saysSomething := r.Where != nil || r.Traces != nil
+	needsRenewal := halfExpired && stillFails && saysSomething
+	if needsRenewal || !f.read { // Until the record is read, nobody knows whether it differs.
+		r.Time = moment.Later(r.Time, now)
+		changed = true
 	}
 	return r, changed
+}
+
+// conclude applies the rules to what is known of a check now. Suppose this arbiter has started during an outage, and the stored diagnosis shows that
+// the same failure began earlier. Then conclude moves f.since back to that time, so that the stored traces still count.
+func (b *Book) conclude(f *file, standing round.Standing) cause.Finding {
+	found := b.locate(f, standing.Evidence(f.since), f.outage)
+	sameFailure := f.outage != nil && f.read && found.Symptom == f.stored.Symptom
+	beganEarlier := !f.stored.Since.IsZero() && f.stored.Since.Before(f.since)
+	if !sameFailure || !beganEarlier {
+		return found
+	}
+	f.since = f.stored.Since
+	return b.locate(f, standing.Evidence(f.since), f.outage)
 }
 
 // revise returns what to store in place of a record that was just read, and reports whether anything is to be stored.
