@@ -3,6 +3,7 @@ package scheduler
 import (
 	"context"
 	"errors"
+	"maps"
 	"sync"
 	"time"
 
@@ -82,6 +83,13 @@ type settled struct {
 	names  source.Spelling
 }
 
+func (s settled) equal(o settled) bool {
+	return s.want == o.want && s.stored == o.stored && s.keyID == o.keyID && maps.Equal(s.names, o.names)
+}
+
+// forgetSettled makes the next call of publish compile the directory again. It is for a change that settled doesn't show.
+func (c *contributor) forgetSettled() { c.settled = settled{} }
+
 // merged is the result of one comparison.
 type merged struct {
 	catalog *events.Catalog
@@ -141,7 +149,7 @@ func replaceLatest[T any](ch chan T, v T) {
 	ch <- v
 }
 
-// run works until ctx ends.
+// run works until ctx ends. After each event that may have changed what the bus should have, it publishes.
 func (c *contributor) run(ctx context.Context) error {
 	retry := time.NewTimer(0)
 	retry.Stop()
@@ -150,72 +158,118 @@ func (c *contributor) run(ctx context.Context) error {
 	keys := time.NewTicker(keyInterval)
 	defer keys.Stop()
 	keyID := c.secrets.KeyID()
-	var missing <-chan time.Time // fires when the bus has had another contribution for too long
+	var rewrite <-chan time.Time // see awaitMerge
 	for {
-		due := true
+		mustPublish := false
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case r := <-c.found:
-			c.want, c.retry, c.rewriteDelay = &r, firstRetry, rewriteAfter
-			c.reportFiles()
+			c.takeReading(&r)
+			mustPublish = true
 		case <-retry.C:
+			mustPublish = true
 		case <-flaws.C:
 			c.reportFlaws(ctx)
 			flaws.Reset(flawsInterval)
-			if due = c.lists.due(time.Now()); due {
-				c.settled = settled{}
+			if c.lists.due(time.Now()) {
+				c.forgetSettled()
+				mustPublish = true
 			}
 		case r := <-c.lists.requests:
-			c.accept(ctx, r)
-			due = false
+			c.accept(ctx, r) // It publishes by itself, because its answer says whether that has worked.
 		case <-keys.C:
 			before := keyID
 			keyID = c.secrets.KeyID()
-			due = keyID != before
+			mustPublish = keyID != before
 		case <-c.upgrades:
-			if due = len(c.tooNew) > 0; due {
-				c.settled = settled{}
+			if len(c.tooNew) > 0 { // The node for which these files wait may be upgraded.
+				c.forgetSettled()
+				mustPublish = true
 			}
-		case <-missing:
-			missing = nil
-			if !c.republishIfRemoved(ctx) {
-				c.log.Warn().Msg("the bus has another configuration under this node's name; publishing this node's again")
-				c.known, c.adopted = false, false // A machine that is set back to a snapshot with its memory must not remove newer files.
-				c.force, c.rewriteDelay = true, min(2*c.rewriteDelay, maxRewriteAfter)
-			}
+		case <-rewrite:
+			rewrite = nil // The wait is over, so awaitMerge may begin another.
+			c.reclaimName(ctx)
+			mustPublish = true
 		case cat := <-c.catalogs:
-			c.catalog = &cat
-			if len(c.vanished) > 0 { // Another source may have got their files.
-				c.settled = settled{}
-			}
 			flaws.Reset(flawsAfter)
-			c.reportFiles()
-			c.republishIfRemoved(ctx) // If not, a host may be spelled differently now, or a pattern may match another host.
+			c.takeCatalog(ctx, &cat)
+			mustPublish = true // The merged configuration may spell a host differently, or have another host that a pattern matches.
 		}
-		if due && c.want != nil {
-			retry.Stop()
-			err := c.publish(ctx)
-			switch {
-			case err == nil:
-				c.retry, c.lastWarning = firstRetry, time.Time{}
-				c.report.resolveUnpublished()
-				c.files.resume(c.want.losses, c.stored != nil, c.vanishedFolders())
-				c.once.Do(func() { close(c.published) })
-			case ctx.Err() == nil:
-				c.logFailure(err, time.Now())
-				c.report.reportUnpublished(err, len(c.want.Checks), c.retry >= warnAfter || errors.Is(err, source.ErrNotPublishable) || errors.Is(err, events.ErrSize))
-				retry.Reset(c.retry)
-				c.retry = min(2*c.retry, lastRetry)
-			}
+		if mustPublish && c.want != nil {
+			c.publishOrRetry(ctx, retry)
 		}
-		switch {
-		case c.catalog == nil || c.stored == nil || c.catalogHasStored():
-			missing = nil
-		case missing == nil:
-			missing = time.After(c.rewriteDelay + time.Duration(len(c.stored.Checks)/1000)*moreTimeout)
-		}
+		rewrite = c.awaitMerge(rewrite)
 	}
+}
+
+// takeReading makes new content of the directory what the bus should have. The pauses between attempts begin anew.
+func (c *contributor) takeReading(r *reading) {
+	c.want = r
+	c.retry = firstRetry
+	c.rewriteDelay = rewriteAfter
+	c.reportFiles()
+}
+
+// takeCatalog notes a new merged configuration.
+func (c *contributor) takeCatalog(ctx context.Context, cat *events.Catalog) {
+	c.catalog = cat
+	if len(c.vanished) > 0 { // If folders have become empty here, another source may have got their files.
+		c.forgetSettled()
+	}
+	c.reportFiles()
+	c.republishIfRemoved(ctx)
+}
+
+// publishOrRetry publishes and reports the result. After a failure it sets the timer for the next attempt.
+func (c *contributor) publishOrRetry(ctx context.Context, retry *time.Timer) {
+	retry.Stop()
+	err := c.publish(ctx)
+	if err == nil {
+		c.retry = firstRetry
+		c.lastWarning = time.Time{}
+		c.report.resolveUnpublished()
+		c.files.resume(c.want.losses, c.stored != nil, c.vanishedFolders())
+		c.once.Do(func() { close(c.published) })
+		return
+	}
+	if ctx.Err() != nil {
+		return
+	}
+	c.logFailure(err, time.Now())
+	hasLasted := c.retry >= warnAfter
+	wontPass := errors.Is(err, source.ErrNotPublishable) || errors.Is(err, events.ErrSize)
+	c.report.reportUnpublished(err, len(c.want.Checks), hasLasted || wontPass)
+	retry.Reset(c.retry)
+	c.retry = min(2*c.retry, lastRetry)
+}
+
+// awaitMerge returns a channel that fires when the merged configuration has lacked this node's contribution for too long. If it doesn't lack it, the
+// channel is nil, which never fires. running is the wait so far; nil: there is none.
+func (c *contributor) awaitMerge(running <-chan time.Time) <-chan time.Time {
+	lacksIt := c.catalog != nil && c.stored != nil && !c.catalogHasStored()
+	switch {
+	case !lacksIt:
+		return nil
+	case running != nil:
+		return running
+	default:
+		return time.After(c.rewriteDelay + time.Duration(len(c.stored.Checks)/1000)*moreTimeout)
+	}
+}
+
+// reclaimName has this node's contribution written again, after the merged configuration has lacked it for too long.
+func (c *contributor) reclaimName(ctx context.Context) {
+	if c.republishIfRemoved(ctx) {
+		return
+	}
+	c.log.Warn().Msg("the bus has another configuration under this node's name; publishing this node's again")
+	// Suppose this machine was set back to a snapshot, with its memory. Then the bus has newer files, which this node must not remove. So it reads
+	// what the bus has, and doesn't take that for its own.
+	c.known = false
+	c.adopted = false
+	c.force = true
+	c.rewriteDelay = min(2*c.rewriteDelay, maxRewriteAfter)
 }
 
 // republishIfRemoved reports whether the bus no longer has a contribution under this node's name, and in that case has it

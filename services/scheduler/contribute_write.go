@@ -60,38 +60,72 @@ func (c *contributor) publish(ctx context.Context) error {
 		}
 		c.known = true
 	}
-	now := settled{c.want, c.stored, c.secrets.KeyID(), c.spelling(ctx)}
-	if s := c.settled; !c.force && s.want == now.want && s.stored == now.stored && s.keyID == now.keyID && maps.Equal(s.names, now.names) {
-		return nil
+	input := settled{want: c.want, stored: c.stored, keyID: c.secrets.KeyID(), names: c.spelling(ctx)}
+	if !c.force && c.settled.equal(input) {
+		return nil // Nothing has changed since the last call.
 	}
-	last, how, err := c.predecessor(ctx)
+	next, err := c.prepare(ctx, input.names)
 	if err != nil {
 		return err
 	}
-	next, err := c.next(ctx, last, how, now.names)
-	if err == nil && last != nil && how != continued {
-		err = c.setAside(ctx, *last, next, how)
-	}
-	if err != nil {
-		return err
-	}
-	if c.stored == nil && !source.HasFiles(&next) && len(next.Lists) == 0 || c.stored != nil && !c.force && source.SameContent(*c.stored, next) {
-		c.noteLists(next.Lists)
-		c.settled, c.adopted, c.handled, c.inherited = now, true, c.want.losses, nil
+	if !c.needsWrite(&next) {
+		c.inherited = nil
+		c.settle(input, next.Lists)
 		return nil
 	}
-	if err := c.identity.Publishes(&next); err != nil {
-		c.log.Debug().Err(err).Msg("the next start will count as a replacement of this node")
-	}
-	if err := c.store.PutContribution(ctx, next); err != nil {
+	if err := c.write(ctx, &next); err != nil {
 		return err
 	}
-	c.stored, c.force, c.retry = &next, false, firstRetry
-	c.adopted, c.handled = true, c.want.losses
-	c.settled = settled{now.want, c.stored, now.keyID, now.names}
-	c.noteLists(next.Lists)
+	input.stored = c.stored
+	c.settle(input, next.Lists)
 	c.log.Info().Int("checks", len(next.Checks)).Int("recipients", len(next.AllRecipients())).Msg("published this node's configuration")
 	return nil
+}
+
+// prepare returns the contribution that the bus should have. If the directory doesn't continue what the bus has from this node, it sets that aside.
+func (c *contributor) prepare(ctx context.Context, names source.Spelling) (events.Contribution, error) {
+	last, how, err := c.predecessor(ctx)
+	if err != nil {
+		return events.Contribution{}, err
+	}
+	next, err := c.next(ctx, last, how, names)
+	if err != nil {
+		return events.Contribution{}, err
+	}
+	if last != nil && how != continued {
+		err = c.setAside(ctx, *last, next, how)
+	}
+	return next, err
+}
+
+// needsWrite reports whether a contribution has to be written. A node that has none on the bus doesn't begin with an empty one.
+func (c *contributor) needsWrite(next *events.Contribution) bool {
+	if c.stored == nil {
+		return source.HasFiles(next) || len(next.Lists) > 0
+	}
+	return c.force || !source.SameContent(*c.stored, *next)
+}
+
+// write stores a contribution on the bus.
+func (c *contributor) write(ctx context.Context, next *events.Contribution) error {
+	if err := c.identity.Publishes(next); err != nil {
+		c.log.Debug().Err(err).Msg("the next start will count as a replacement of this node")
+	}
+	if err := c.store.PutContribution(ctx, *next); err != nil {
+		return err
+	}
+	c.stored = next
+	c.force = false
+	c.retry = firstRetry
+	return nil
+}
+
+// settle notes that the bus has the directory's content, with these lists of hosts.
+func (c *contributor) settle(input settled, lists []events.GroupList) {
+	c.settled = input
+	c.adopted = true
+	c.handled = c.want.losses
+	c.noteLists(lists)
 }
 
 // loadStored returns the bus's contribution under this node's name, nil if there is none.

@@ -75,7 +75,7 @@ func (c *contributor) accept(ctx context.Context, a acceptance) {
 		}
 	}
 	if len(r.Lists) > 0 {
-		c.settled = settled{}
+		c.forgetSettled()
 		if err := c.publish(ctx); err != nil { // It is tried again within a minute.
 			r.Failure = err.Error()
 		}
