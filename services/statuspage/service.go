@@ -189,65 +189,6 @@ func (s *Service) keepFresh(ctx context.Context) {
 	}
 }
 
-// refresh makes the pages anew, and returns when that is due again.
-func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Duration, err error) {
-	step := func(do func(context.Context) error) error {
-		ctx, stop := context.WithTimeout(ctx, stepWait)
-		defer stop()
-		return do(ctx)
-	}
-	var f customer.Facts
-	var committed bool
-	settled, confirmed := !s.o.Clock.Unsettled(), s.o.Clock.Confirmed() // Asked before and after the time is read, since both may change.
-	unread := step(func(ctx context.Context) (err error) { f, err = s.desk.Logs(ctx, cat); return err })
-	settled = settled && !s.o.Clock.Unsettled()
-	f.Unconfirmed = !confirmed || !s.o.Clock.Confirmed()
-	unknown := step(func(ctx context.Context) (err error) { committed, err = s.desk.AddStates(ctx, &f); return err })
-	if err = errors.Join(unread, unknown); err == nil {
-		s.states, s.asked = f.States, f.Now
-	} else {
-		f.States = nil
-		if f.Now.Sub(s.asked) < statesLast {
-			f.States = s.states
-		}
-	}
-	f.Summaries, f.Summed, err = s.summaries, s.whole, errors.Join(err, f.Unreadable())
-	sure := !s.addUncommitted(&f) && unread == nil && (committed || unknown != nil) // An outage that isn't committed may get another id.
-	sure = sure && settled
-	if !sure || !slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil }) {
-		_, _ = s.show(&f) // Storing may take long. The last show returns the same error.
-	}
-	if sure {
-		err = errors.Join(err, step(func(ctx context.Context) error { return s.publish(ctx, &f) }))
-	}
-	pages, unmade := s.show(&f)
-	if unread == nil && settled {
-		err = errors.Join(err, step(func(ctx context.Context) error { return s.spread(ctx, &f) }))
-	}
-	// The availability takes longest, and nobody waits for it.
-	if minute := f.Now.Truncate(time.Minute); !minute.Equal(s.summed) && unread == nil {
-		err = errors.Join(err, step(func(ctx context.Context) (err error) {
-			s.whole = time.Time{}
-			if s.summaries, err = s.history.Read(ctx, s.o.Bus, &f); err == nil {
-				s.whole = f.Now
-			}
-			return err
-		}))
-		f.Summaries = s.summaries
-		if unknown == nil {
-			s.summed = minute
-		}
-		_, unmade = s.show(&f)
-	}
-	// After a start or an edit, the states are known within seconds.
-	s.retry = min(s.retry+retryStep, refreshEvery)
-	if committed && settled && !slices.ContainsFunc(pages, func(p customer.Page) bool { return p.State == customer.Unknown }) {
-		s.retry = 0
-		return f.NextChange(refreshEvery), errors.Join(err, unmade)
-	}
-	return f.NextChange(s.retry), errors.Join(err, unmade)
-}
-
 // publish stores what has happened. Whether the upgrade is over matters only while something happens, so it is asked then.
 func (s *Service) publish(ctx context.Context, f *customer.Facts) error {
 	if s.older.Load() == nil && len(f.Records) > 0 { // A first record doesn't depend on the answer.
