@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/desk/apply"
 	"github.com/dmonitor/dmonitor/internal/rules/guard"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view"
@@ -49,7 +50,7 @@ func (c configDropCmd) Run(a *app) error {
 	}
 	ctx, cancel := context.WithTimeout(a.ctx, 3*askTimeout)
 	defer cancel()
-	err = source.NewShelf(b).Drop(ctx, *entry.Published, a.person())
+	err = apply.Drop(ctx, b, *entry.Published, a.person(), time.Now)
 	switch {
 	case errors.Is(err, source.ErrChanged):
 		return hintError{err, "nothing was dropped; run the command again"}

@@ -3,7 +3,6 @@ package source
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -78,8 +77,8 @@ func (s Shelf) HandOver(ctx context.Context, all []events.Contribution, up []str
 // ErrChanged means that a source isn't what it was when a person decided about it.
 var ErrChanged = errors.New("the source has changed meanwhile")
 
-// Drop takes a source out of force for a person. Its revocations stay in force, and its files can be restored.
-func (s Shelf) Drop(ctx context.Context, c events.Contribution, by string) error {
+// Drop takes a source out of force. Its revocations stay in force, and its files can be restored.
+func (s Shelf) Drop(ctx context.Context, c events.Contribution) error {
 	return Exclusively(ctx, s.bus, func(ctx context.Context) error {
 		all, err := s.Sources(ctx)
 		if err != nil {
@@ -95,12 +94,6 @@ func (s Shelf) Drop(ctx context.Context, c events.Contribution, by string) error
 		if err == nil {
 			_, err = bus.RawOf(s.bus).Drop(ctx, c.Node)
 		}
-		if err != nil {
-			return err
-		}
-		if err := store.NewAudit(s.bus).Record(ctx, store.AuditEntry{Kind: store.AuditSource, By: by, Action: "dropped", Target: c.Name()}); err != nil {
-			return fmt.Errorf("dropped %s, but can't %w", c.Name(), err)
-		}
-		return nil
+		return err
 	})
 }

@@ -73,6 +73,12 @@ func NewIntake(b *bus.Bus, node string, now func() time.Time) *Intake {
 // within AlertWait; they may count all the same. Any other error means that a report is invalid, and that none counts. It sets Node and
 // Received itself. Committing the events follows, also without the caller.
 func (in *Intake) Accept(ctx context.Context, reports []alert.Report) error {
+	_, err := in.Take(ctx, reports)
+	return err
+}
+
+// Take is Accept, and returns the reports as the records get them: tidied, and with Node and Received.
+func (in *Intake) Take(ctx context.Context, reports []alert.Report) ([]alert.Report, error) {
 	all := AlertBatch{Reports: make([]alert.Report, len(reports))}
 	at := in.stamp(len(reports))
 	for i, r := range reports {
@@ -80,23 +86,24 @@ func (in *Intake) Accept(ctx context.Context, reports []alert.Report) error {
 		all.Reports[i] = r.Tidied()
 	}
 	if err := all.Validate(); err != nil || len(reports) == 0 {
-		return err
+		return nil, err
 	}
 	if in.cutOff() {
-		return fmt.Errorf("%w: it reaches no other node", alert.ErrUnsafe)
+		return nil, fmt.Errorf("%w: it reaches no other node", alert.ErrUnsafe)
 	}
 	behind, err := in.send(ctx, all)
 	again := AlertBatch{Again: true}
-	for _, r := range all.Reports {
+	for i, r := range all.Reports {
 		if after, ok := behind[r.ID()]; ok {
 			r.Received = moment.Later(after, at).Add(time.Duration(len(again.Reports)+1) * alert.Tick)
 			again.Reports = append(again.Reports, r)
+			all.Reports[i] = r
 		}
 	}
 	if err == nil && len(again.Reports) > 0 {
 		_, err = in.send(ctx, again)
 	}
-	return err
+	return all.Reports, err
 }
 
 // cutOff reports whether this node reaches no other one. The server copies the state of all its connections for that, so a burst asks seldom.

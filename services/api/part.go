@@ -7,10 +7,12 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/desk/alertdesk"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
 	"github.com/dmonitor/dmonitor/internal/desk/duty"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -56,6 +58,9 @@ func part(p *proc.Process, vet apply.Vet) (proc.Part, error) {
 	p.Beats = k.Judge
 	proc.Shared(p, "swaps", func() *duty.Desk { return duty.NewDesk(p.Bus, editor.Of(p).Publisher(), p.Env.Node, p.Clock.Now) })
 	proc.Shared(p, "alert desk", func() *alertdesk.Desk { return alertdesk.New(p.Bus, p.Env.Node, p.Clock.Now, p.Log) })
+	proc.Shared(p, "auditor", func() *desk.Auditor {
+		return desk.NewAuditor(p.Bus, p.Clock.Now, p.Log, alertdesk.Trail(p.Bus), incident.Trail(p.Bus, p.Clock.Now), apply.Trail(p.Bus))
+	})
 	p.HTTP.Handle(v1.Prefix+"/", v1.New(v1.Options{
 		Bus: p.Bus, Node: p.Env.Node, Guard: access.Of(p), Key: p.Ring, Editor: editor.Of(p), Now: p.Clock.Now, Log: p.Log, Metrics: p.Metrics,
 		Apply: apply.Applier{Node: node, Vet: vet},

@@ -151,7 +151,10 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 }
 
 // testHelpers are packages that only tests may import. They may import each other.
-var testHelpers = []string{"pkg/testkit", "internal/shape", "pkg/bus/bustest", "services/mailer/smtp/smtptest", "internal/rules/oncall/phone/twiliotest"}
+var testHelpers = []string{
+	"pkg/testkit", "internal/shape", "pkg/bus/bustest", "services/mailer/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
+	"internal/desk/desktest",
+}
 
 func testHelpersOnlyInTests(t *Tree) []Finding {
 	var found []Finding

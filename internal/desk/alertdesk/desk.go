@@ -33,15 +33,14 @@ const (
 // Desk is the way to people's alerts. Everybody who has the cluster key may make one.
 type Desk struct {
 	bus    *bus.Bus
-	intake alert.Intake
-	node   string
+	intake *store.Intake
 	now    func() time.Time
 	log    zerolog.Logger
 }
 
 // New returns a desk on a node.
 func New(b *bus.Bus, node string, now func() time.Time, log zerolog.Logger) *Desk {
-	return &Desk{bus: b, intake: store.NewIntake(b, node, now), node: node, now: now, log: log}
+	return &Desk{bus: b, intake: store.NewIntake(b, node, now), now: now, log: log}
 }
 
 // Raise raises an alert.
@@ -68,12 +67,13 @@ func (d *Desk) Raise(ctx context.Context, who access.Person, r Raising) (Raised,
 	if err := d.upgraded(ctx); err != nil {
 		return Raised{}, err
 	}
-	if err := d.intake.Accept(ctx, []alert.Report{report}); err != nil {
+	taken, err := d.intake.Take(ctx, []alert.Report{report})
+	if err != nil {
 		return Raised{}, err
 	}
 	if !out.Again {
 		out.Waits = !d.shows(ctx, true, out.Check)
-		d.audit(ctx, store.AuditEntry{By: who.Name, Action: "raised the alert", Target: out.Check.String(), Detail: out.Title})
+		d.audit(ctx, entryOf(actOf(taken[0]), out.Title))
 	}
 	return out, nil
 }
@@ -111,13 +111,14 @@ func (d *Desk) close(ctx context.Context, by string, open []Closed, of, because 
 	for i, a := range open {
 		reports[i] = alert.Report{Action: alert.Close, Check: a.Check, By: by, Reason: because}
 	}
-	if err := d.intake.Accept(ctx, reports); err != nil {
+	taken, err := d.intake.Take(ctx, reports)
+	if err != nil {
 		return err
 	}
 	d.shows(ctx, false, open[len(open)-1].Check)
-	entry := store.AuditEntry{By: by, Action: "closed the alert", Target: open[0].Check.String(), Detail: open[0].Title + view.Reason(because)}
+	entry := entryOf(actOf(taken[0]), open[0].Title)
 	if len(open) > 1 { // The event of each one names the person, too.
-		entry.Action, entry.Target, entry.Detail = "closed "+events.Count(len(open), "alert")+" of", of, because
+		entry = summaryOf(taken, of)
 	}
 	d.audit(ctx, entry)
 	return nil
@@ -160,15 +161,6 @@ func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ e
 	}
 	slices.SortFunc(open, func(a, b Closed) int { return a.Compare(b.Check) })
 	return slices.CompactFunc(open, func(a, b Closed) bool { return a.Check == b.Check }), nil
-}
-
-func (d *Desk) audit(ctx context.Context, e store.AuditEntry) {
-	ctx, stop := context.WithTimeout(ctx, sideWait)
-	defer stop()
-	e.Time, e.Kind, e.Node = d.now(), store.AuditAlert, d.node
-	if err := store.NewAudit(d.bus).Record(ctx, e); err != nil {
-		d.log.Warn().Err(err).Msgf("the audit lacks that %s %s", e.By, e.What())
-	}
 }
 
 // shows waits a moment until the history has an alert open or not, so that the next command or page shows it. It reports whether it has.

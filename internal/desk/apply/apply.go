@@ -7,6 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -65,6 +66,7 @@ func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error
 	if err != nil {
 		return result, err
 	}
+	var added store.Version // zero: no file has changed
 	attempt := func(ctx context.Context) error {
 		s, err := a.read(ctx, r)
 		if err != nil {
@@ -74,7 +76,12 @@ func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error
 		p := a.plan(r, s, a.Now())
 		result = p.Result
 		if !r.DryRun && result.Error == "" {
-			result.Version, err = a.write(ctx, p, s)
+			var inForce store.Version
+			inForce, err = a.write(ctx, p, s)
+			result.Version = inForce.Number
+			if inForce.Number > s.history.Newest().Number {
+				added = inForce
+			}
 		}
 		if isTooLarge(err) {
 			result = Refused(r, confdir.Problems{{File: ".", Message: err.Error()}})
@@ -95,7 +102,7 @@ func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error
 			err = attempt(ctx)
 		}
 		if err == nil && result.Error == "" {
-			result.Notes = append(result.Notes, a.audit(ctx, r, result)...)
+			result.Notes = append(result.Notes, a.audit(ctx, r, result, added)...)
 		}
 		return err
 	})

@@ -14,7 +14,7 @@ import (
 )
 
 // write carries out a plan, and returns the version in force.
-func (a Applier) write(ctx context.Context, p plan, s state) (int, error) {
+func (a Applier) write(ctx context.Context, p plan, s state) (store.Version, error) {
 	versions, h := store.NewVersions(bus.RawOf(a.Bus)), s.history
 	if p.Outcome == Applied {
 		folder, err := files.NewReader(p.tree, true) // Without a key, plan has refused all secrets.
@@ -29,20 +29,20 @@ func (a Applier) write(ctx context.Context, p plan, s state) (int, error) {
 			err = a.may(ctx, publishing)
 		}
 		if isTooLarge(err) {
-			return 0, err
+			return store.Version{}, err
 		} else if err != nil {
-			return 0, fmt.Errorf("nothing was applied: %w", err)
+			return store.Version{}, fmt.Errorf("nothing was applied: %w", err)
 		}
 		p.next.Source.Version = h.Newest().Number
 		if err := a.Bus.PutContribution(ctx, p.next); isTooLarge(err) {
-			return 0, err
+			return store.Version{}, err
 		} else if err != nil {
-			return 0, fmt.Errorf("either the old files or the new ones are in force; apply again: %w", err)
+			return store.Version{}, fmt.Errorf("either the old files or the new ones are in force; apply again: %w", err)
 		}
 	}
-	version := h.Newest().Number
+	version := h.Newest()
 	if (h.Newest().Pending || s.unsettled) && a.may(ctx, settling) == nil {
-		_, _ = versions.Put(ctx, h.Settled(events.Source{Version: version})) // If it fails, readers settle it, and so does the next apply.
+		_, _ = versions.Put(ctx, h.Settled(events.Source{Version: version.Number})) // If it fails, readers settle it, and so does the next apply.
 	}
 	return version, nil
 }
@@ -63,16 +63,3 @@ func (a Applier) may(ctx context.Context, s step) error {
 }
 
 func (a Applier) ring() *key.Ring { return source.Secrets{Key: a.Key}.Ring() }
-
-// audit records an apply, and returns a note if it can't.
-func (a Applier) audit(ctx context.Context, r Request, done Result) []string {
-	detail := fmt.Sprintf("version %d, %s", done.Version, done.Files)
-	if done.Outcome == Unchanged {
-		detail = fmt.Sprintf("the same as version %d", done.Version)
-	}
-	e := store.AuditEntry{Time: a.Now(), Kind: store.AuditSource, By: r.By, Action: "applied", Target: r.Name, Detail: detail, Node: a.Node.Name}
-	if err := store.NewAudit(a.Bus).Record(ctx, e); err != nil {
-		return []string{"the audit may lack this apply: " + err.Error()}
-	}
-	return nil
-}

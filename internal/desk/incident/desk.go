@@ -94,7 +94,7 @@ func (d *Desk) Write(ctx context.Context, r customer.Request, by string) (custom
 	f.Updates = append(slices.DeleteFunc(slices.Clone(f.Updates), func(old customer.Update) bool { return old.ID == u.ID && old.Incident == u.Incident }), u)
 	i, err := customer.FindIncident(f.Advanced().Pages(), u.Incident)
 	if err == nil {
-		d.audit(ctx, audited(r, &i, by))
+		d.audit(ctx, r, by, u, &i)
 	}
 	return i, err
 }
@@ -111,37 +111,4 @@ func (d *Desk) decide(ctx context.Context, r customer.Request, by string) (f cus
 		u, err = f.Write(r, by, rand.Text())
 	}
 	return f, u, err
-}
-
-// audit tries to record an entry until ctx ends. The update is public by now, so a failure is only logged.
-func (d *Desk) audit(ctx context.Context, e store.AuditEntry) {
-	e.Time = d.now()
-	for e = e.Tidied(); ; { // With one id it is listed once.
-		err := store.NewAudit(d.bus).Record(ctx, e)
-		if err == nil {
-			return
-		}
-		select {
-		case <-time.After(copyLag):
-		case <-ctx.Done():
-			d.log.Error().Err(err).Msgf("the audit lacks an entry: %s %s", e.By, e.What())
-			return
-		}
-	}
-}
-
-// audited returns the audit's entry for a request that was carried out.
-func audited(r customer.Request, i *customer.Incident, by string) store.AuditEntry {
-	e := store.AuditEntry{Kind: store.AuditIncident, By: by, Action: "updated", Target: "incident " + i.ID + " of " + i.Page, Detail: i.Words() + ": " + i.Title}
-	switch {
-	case r.Incident == "":
-		e.Action = "opened"
-	case r.Corrects != "":
-		e.Action = "corrected"
-	case r.Stage == customer.Withdraw:
-		e.Action, e.Detail = "withdrew", i.Title
-	case r.Stage == customer.Resolved:
-		e.Action = "resolved"
-	}
-	return e
 }

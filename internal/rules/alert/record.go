@@ -93,7 +93,7 @@ func (r *Report) record() Record {
 		m.By = r.By
 	case Close, expire:
 		record.Sender, record.Manual = "", false
-		m.Reason = "closed by " + cmp.Or(r.By, r.Sender, "a person")
+		m.Reason = closedBy + cmp.Or(r.By, r.Sender, "a person")
 		if r.Reason != "" {
 			m.Reason += ": " + r.Reason
 		}

@@ -1,0 +1,67 @@
+package apply
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/desk/desktest"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+)
+
+// dieAt applies files for somebody whose process ends before a step, and so before it writes to the audit.
+func (s *stage) dieAt(last step, by string, f texts) {
+	s.t.Helper()
+	dying := s.Applier
+	dying.before = func(at step) error { return map[step]error{last: errors.New("killed")}[at] }
+	r := Request{Name: "git", By: by, Folder: f.folder(s.t), Yes: true}
+	state, err := dying.read(s.t.Context(), r)
+	must(s.t, err)
+	state.nodes = s.nodes
+	_, _ = dying.write(s.t.Context(), dying.plan(r, state, time.Now()), state)
+}
+
+func TestAppliesReachTheAudit(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	var want []string
+	expect := func(more ...string) {
+		t.Helper()
+		want = append(want, more...)
+		desktest.Complete(t, s.Bus, Trail)
+		desktest.Want(t, s.Bus, store.AuditSource, want...)
+	}
+	s.want(Request{}, hosts("h", 2, ""), Applied)
+	expect("ann applied git: version 1, 2 files: 2 added")
+
+	s.dieAt(publishing, "bob", hosts("h", 9, ""))
+	expect()
+
+	s.dieAt(settling, "carol", hosts("h", 3, "").with(texts{"hosts.d/h0/ssh": "interval: 2m\n"}))
+	expect("carol applied git: version 2, 3 files: 1 added, 1 changed")
+
+	s.dieAt(settling, "dave", hosts("h", 4, "")) // An older node writes the entry.
+	desktest.Record(t, s.Bus, store.AuditEntry{Kind: store.AuditSource, By: "dave", Action: "applied", Target: "git", Detail: "version 3, 4 files"})
+	expect("dave applied git: version 3, 4 files")
+
+	desktest.WithoutAudit(t, s.Bus, func() {
+		if notes := s.want(Request{Yes: true}, hosts("h", 3, ""), Applied).Notes; strings.Contains(strings.Join(notes, " "), "the audit") {
+			t.Errorf("notes: %q", notes)
+		}
+	})
+	expect("ann applied git: version 4, 3 files: 1 removed")
+
+	c, _ := s.inForce()
+	must(t, Drop(t.Context(), s.Bus, c, "eve", time.Now))
+	must(t, store.NewVersions(bus.RawOf(s.Bus)).Copy(t.Context(), "git", "git.old"))
+	expect("eve dropped git")
+}
+
+func TestAnApplyWithoutARecordSaysThatTheAuditLacksIt(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	s.want(Request{}, hosts("h", 2, ""), Applied)
+	desktest.WithoutAudit(t, s.Bus, func() { s.want(Request{}, hosts("h", 2, ""), Unchanged, "the audit may lack this apply") })
+}

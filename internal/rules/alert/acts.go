@@ -1,0 +1,45 @@
+package alert
+
+import (
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// closedBy begins the reason of a Close that a person has reported.
+const closedBy = "closed by "
+
+// Act is a report by which a person has raised or closed an alert.
+type Act struct {
+	Action  Action // Fire or Close
+	Check   events.Check
+	By      string
+	Because string // of Close
+	At      time.Time
+	Node    string
+}
+
+// Acts returns what people have done to the alert, the oldest first. Raising an alert that is open, or closing one that isn't, does nothing.
+func (r *Record) Acts() (all []Act) {
+	var open events.Check // zero: the alert doesn't fire
+	for i, m := range judge(r.Marks).steps {
+		wasOpen := open != events.Check{}
+		switch {
+		case m.Action == Fire && !wasOpen:
+			open = m.Check
+			mayRepeat := i == 0 && len(r.Marks) == maxMarks // The record may have lost the beginning.
+			if r.Manual && !mayRepeat {
+				all = append(all, Act{Action: Fire, Check: open, By: r.Sender, At: m.At, Node: m.Node})
+			}
+		case m.Action != Fire && wasOpen:
+			words, byPerson := strings.CutPrefix(m.Reason, closedBy)
+			if m.Action == Close && byPerson {
+				by, because, _ := strings.Cut(words, ": ")
+				all = append(all, Act{Action: Close, Check: open, By: by, Because: because, At: m.At, Node: m.Node})
+			}
+			open = events.Check{}
+		}
+	}
+	return all
+}
