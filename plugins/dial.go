@@ -105,8 +105,8 @@ func (t trial[T]) attempt(ctx context.Context, c *call, addr netip.Addr) (a atte
 			a.err = own("%s crashed: %v", c.plugin.name, p)
 		}
 	}()
-	a.err = c.limits.allows(addr)
-	if a.err == nil { // Nothing is sent without passing here: not after a lookup, nor after a redirect.
+	a.err = c.limits.allows(addr) // Nothing is sent without passing here: not after a lookup, nor after a redirect.
+	if a.err == nil {
 		a.got, a.err = t.try(ctx, addr)
 	}
 	return a

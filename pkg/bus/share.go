@@ -89,8 +89,8 @@ func (s *shares) add(e Entry) {
 			By string `json:"by"`
 		} `json:"entries"` // of the audit
 	}
-	_ = json.Unmarshal(e.Data, &m)
-	if len(m.Entries) > 0 { // What can't be read is nobody's.
+	_ = json.Unmarshal(e.Data, &m) // What can't be read is nobody's.
+	if len(m.Entries) > 0 {
 		m.By = m.Entries[0].By
 	}
 	one := share{m.By, e.Seq, uint64(len(e.Subject) + len(e.Data))}

@@ -83,8 +83,8 @@ func (m *Mailer) putBulletin(b events.Bulletin, recipient string) error {
 		return errors.New("the configuration isn't known yet")
 	}
 	settings := c.Recipient(recipient)
-	settings.After = 0
-	if b.Ends { // The delay is for outages that may end by themselves, and an end wakes nobody.
+	settings.After = 0 // The delay is for outages that may end by themselves.
+	if b.Ends {        // An end wakes nobody.
 		settings.When = nil
 	}
 	now := m.now()

@@ -19,7 +19,7 @@ type reading struct {
 	clockSettled bool  // the clock wasn't in doubt, neither before nor after facts.Now was read
 }
 
-// reliable reports whether the facts are fresh and their time is right. Only then is anything stored or sent.
+// reliable reports whether the logs were just read, and the clock is settled. Only then is anything stored or sent.
 func (r *reading) reliable() bool { return r.logsErr == nil && r.clockSettled }
 
 // logLags reports whether an arbiter's answer shows that the log lacks something. Without an answer, the log is taken as it is.

@@ -21,8 +21,8 @@ func (m *macros) text(name string) string {
 // address returns the address that Icinga's own commands check.
 func (m *macros) address() string {
 	v4, v6 := m.host.str("address"), m.host.str("address6")
-	m.effort += 1000
-	if m.text("check_ipv6") != "" { // The effort ends a circle.
+	m.effort += 1000 // The effort ends a circle.
+	if m.text("check_ipv6") != "" {
 		return v6
 	}
 	return cmp.Or(v4, v6)

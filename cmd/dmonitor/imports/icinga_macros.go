@@ -124,7 +124,7 @@ type argumentRule struct {
 	value         *tree
 	setIf         *tree // without a key if there is no condition
 	setByFunction bool  // setIf is a function, of which the list doesn't say what it computes
-	required      bool  // it is a problem if a macro in the value has none
+	required      bool  // a macro without a value is then a problem
 }
 
 // readArgument reads an entry of a command's arguments. That is either just the value, or a dictionary with the value and its settings.

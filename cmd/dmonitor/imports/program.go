@@ -57,8 +57,8 @@ func (d *draft) command(c *check, argv []string, limit time.Duration) (problem s
 	}
 	c.plugin, c.args, c.secret = d.install(name, exports, before, program), args, hasSecret(args) || masks(name, args...)
 	d.programs[c.plugin].Checks++
-	c.timeout += time.Second
-	if c.timeout == time.Second || c.timeout > limit { // The plugin itself gives up first.
+	c.timeout += time.Second // The plugin itself gives up first.
+	if c.timeout == time.Second || c.timeout > limit {
 		c.timeout = limit
 	}
 	return ""

@@ -92,8 +92,8 @@ func (e *entry) open() bool {
 // event returns the job that writes the next event of the outage.
 func (e *entry) event(by string) (Job, bool) {
 	if s, m, ok := e.nextEnd(ofOutage); ok {
-		// Suppose a warning follows the open outage. A repetition never lowers an outage, so this arbiter may have missed the firing that
-		// began it. As with a correction, only the newest record can tell.
+		// Suppose a warning seems to end the outage. A mere repetition never does that, so this record may lack the firing that began the
+		// outage. As with a correction, only the newest record can tell.
 		lowers := m.Action == Fire && m.Format >= exactFormat
 		return Job{Outage: ended(s.outage, m, by), Last: s.seq, corrects: m.corrects || lowers}, true
 	}
@@ -126,7 +126,7 @@ func (e *entry) nextEnd(warning bool) (slot, Mark, bool) {
 		if s.warning != warning || !s.open {
 			continue
 		}
-		if m, ok := e.state.next(warning, s.open, s.at, e.view.Latest); ok {
+		if m, ok := e.state.endAfter(warning, s.at, e.view.Latest); ok {
 			return s, m, true
 		}
 	}
@@ -146,8 +146,7 @@ func (e *entry) nextBeginning(warning bool) (slot, Mark, bool) {
 		}
 		lastEnd = moment.Later(lastEnd, s.at)
 	}
-	const isOpen = false
-	m, ok := e.state.next(warning, isOpen, lastEnd, e.view.Latest)
+	m, ok := e.state.beginningAfter(warning, lastEnd, e.view.Latest)
 	return e.slot(e.view.check(m), warning), m, ok
 }
 

@@ -105,7 +105,7 @@ func (b *Book) Next(now time.Time) (Job, bool) {
 		}
 		e := from.dequeue()
 		if b.holds(e) { // It stays due, so the next Tick queues it again.
-			e.rest()
+			e.stopWorking()
 			continue
 		}
 		if job, ok := e.job(b.node, now); ok {
@@ -116,7 +116,7 @@ func (b *Book) Next(now time.Time) (Job, bool) {
 			return job, true
 		}
 		// Nothing is left to write, for example because another arbiter was faster.
-		e.rest()
+		e.stopWorking()
 		e.due = time.Time{}
 		b.touch(e, true, now)
 	}
@@ -146,8 +146,8 @@ func (s *source) dequeue() *entry {
 	return e
 }
 
-// rest notes that an entry has left its queue without a job. Until it gets one, another arbiter may store a newer record.
-func (e *entry) rest() {
+// stopWorking notes that an entry has left its queue without a job. Until it gets one, another arbiter may store a newer record.
+func (e *entry) stopWorking() {
 	e.working = false
 	e.proven = false
 }

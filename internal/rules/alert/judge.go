@@ -77,7 +77,7 @@ func (j judgement) with(m Mark) judgement {
 	return j
 }
 
-// add takes the next mark, and reports whether it counts as a firing or an end. If so, last has it.
+// add takes the next mark, and reports whether it counts as a firing or an end. If it counts, it becomes j.last.
 func (j *judgement) add(m Mark) (counts bool) {
 	switch m.Action {
 	case Fire:
@@ -179,8 +179,17 @@ func (j *judgement) endsMisdated(m Mark) bool {
 	return areCopies || isNew && j.startsAhead && !moment.Ahead(m.Said, m.At)
 }
 
-// next returns the report that ends an outage which is open since a time, or that begins one after a time. With warning it does the same
-// for warnings. latest is that of the record.
+// endAfter returns the report that ends an outage, or a warning, which is open since a time.
+func (j *judgement) endAfter(warning bool, since, latest time.Time) (Mark, bool) {
+	return j.next(warning, true, since, latest)
+}
+
+// beginningAfter returns the report that begins an outage, or a warning, after the last one has ended.
+func (j *judgement) beginningAfter(warning bool, lastEnd, latest time.Time) (Mark, bool) {
+	return j.next(warning, false, lastEnd, latest)
+}
+
+// next returns the first report after a time that changes whether the outage, or the warning, is open. latest is that of the record.
 //
 // A report that arrives late can change the meaning of those that were carried out. Then the state is corrected, unless the record is
 // older than the log.

@@ -184,12 +184,12 @@ func TestARecordCorrectsOnlyALogThatIsNotNewer(t *testing.T) {
 	j := judge([]Mark{fired(0)})
 	for after, want := range map[time.Duration]bool{0: true, Tick/10 - 1: true, Tick / 10: false} {
 		ended := origin.Add(after)
-		m, ok := j.next(false, false, ended, origin)
+		m, ok := j.beginningAfter(ofOutage, ended, origin)
 		if ok != want || ok && (!m.corrects || !m.At.Equal(ended.Add(1))) {
 			t.Errorf("an end after %v: %+v, %t", after, m, ok)
 		}
 	}
-	if m, ok := judge(nil).next(false, true, origin, origin); ok {
+	if m, ok := judge(nil).endAfter(ofOutage, origin, origin); ok {
 		t.Errorf("an empty record ends an outage: %+v", m)
 	}
 }

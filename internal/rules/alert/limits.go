@@ -138,7 +138,7 @@ func (b *Book) admits(s *source, r *Report, now time.Time) bool {
 		return e != nil || b.canRemember(s)
 	case e == nil:
 		return b.hasRoom(s, now)
-	case !e.wouldBegin(r): // An open alert can always be repeated.
+	case !e.wouldBegin(r): // A repetition or a stale firing begins nothing, so it needs no room.
 		return true
 	case b.flaps(e, now):
 		return false
@@ -148,7 +148,7 @@ func (b *Book) admits(s *source, r *Report, now time.Time) bool {
 	return keepsItsPlace || b.hasRoom(s, now)
 }
 
-// canRemember reports whether the book may keep one more alert of a source that doesn't fire. A few always fit. Beyond those, the book keeps
+// canRemember reports whether the book may keep one more alert of which it has no firing. A few always fit. Beyond those, the book keeps
 // no more alerts than firings could have left in it: those that are open, and those of the last 24 hours.
 func (b *Book) canRemember(s *source) bool {
 	l := b.limits

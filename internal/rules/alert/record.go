@@ -202,8 +202,8 @@ func (r *Record) same(o *Record) bool {
 		slices.EqualFunc(r.Marks, o.Marks, func(a, b Mark) bool { return a.compare(b) == 0 })
 }
 
-// thinned leaves out the marks that can't matter: stale ones, and those in the middle of a row of the same. If too many are left, the
-// oldest ones go on which the state doesn't rest.
+// thinned leaves out the marks that can't matter: stale ones, and those in the middle of a row of the same. If too many are left, it
+// drops the oldest, except those on which the state rests.
 func thinned(marks []Mark) (kept []Mark) {
 	var ofAll, ofAllButLast judgement // of kept
 	for _, m := range marks {

@@ -17,7 +17,7 @@ func nothingAnswers(f *facts) string {
 	if hostAnswered || slices.ContainsFunc(f.paths, path.pointsElsewhere) {
 		return ""
 	}
-	otherSilences := f.signsThat(func(s sign) bool { return s.door != f.door() }) // No sign is an answer here.
+	otherSilences := f.signsThat(func(s sign) bool { return s.door != f.door() }) // The host hasn't answered, so each sign is a silence.
 	moreIsSilent := len(otherSilences) > 0 && !f.mayBreakOnTheWay()
 	if !f.lastRouterMissesHost() && !moreIsSilent {
 		return ""

@@ -9,7 +9,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// A file without the keys of later releases has the settings that older nodes compute, and so their fingerprint.
+// A file without the keys of later releases has the settings that older nodes compute, and so their fingerprint. Later
+// settings are added at the end, so the last name says which ones are there.
 func TestLaterSettingsAreListedOnlyIfAFileHasThem(t *testing.T) {
 	person := func(p events.Person) events.Catalog {
 		p.Name = "ann"

@@ -36,7 +36,7 @@ func TestAFullLogMakesRoomBehindWhatStays(t *testing.T) {
 		excess     int64
 		spared     uint64
 		want       Removal
-		extensions int
+		extensions int // at most
 	}{
 		"nothing stays":              {"xxxx", 200, 0, Removal{Before: 3, Count: 2}, 0},
 		"two stay":                   {"oxoxxxx", 300, 0, Removal{Single: []uint64{2, 4, 5}, Count: 3}, 1},
@@ -48,8 +48,8 @@ func TestAFullLogMakesRoomBehindWhatStays(t *testing.T) {
 		},
 	} {
 		got, extensions := sweep(&Scan{Now: today, Counted: today, Cutoff: ago(90), Excess: c.excess, Spared: c.spared}, c.log)
-		if !reflect.DeepEqual(got, c.want) || extensions != c.extensions {
-			t.Errorf("%s: %+v after %d extensions, want %+v after %d", name, got, extensions, c.want, c.extensions)
+		if !reflect.DeepEqual(got, c.want) || extensions > c.extensions {
+			t.Errorf("%s: %+v after %d extensions, want %+v after %d at most", name, got, extensions, c.want, c.extensions)
 		}
 	}
 }

@@ -76,8 +76,8 @@ func hides(f *File) bool {
 	runs := []events.Run{{Plugin: test, Args: words}, {Args: strings.Split(string(f.Data), "\n")}} // also in comments
 	if check, problems := confdir.ParseCheckText(events.Check{Host: "host", Test: path.Base(f.Path)}, f.Data, confdir.Defaults{}); len(problems) == 0 {
 		run, _ := check.Definition.Unwrap()
-		runs = append(runs, run.Restricted())
-		if check.Lines["id"] > 0 { // Restricted: all headers and bodies are masked.
+		runs = append(runs, run.Restricted()) // Restricted: all headers and bodies are masked.
+		if check.Lines["id"] > 0 {
 			return true
 		}
 	}

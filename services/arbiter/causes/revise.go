@@ -59,8 +59,8 @@ func (b *Book) look(f *file, now time.Time) (d cause.Diagnosis, news bool) {
 	return r.Diagnosis, news || f.outage != nil && !f.read
 }
 
-// next returns what should be stored, and reports whether it differs from what is. It also keeps the file up to date: see conclude. If it is too
-// early to say, it queues the file again.
+// next returns what should be stored, and reports whether it differs from what is. It also keeps the file up to date: see conclude. If a round
+// may be about to open an outage, it queues the file again.
 func (b *Book) next(f *file, now time.Time) (r revision, changed bool) {
 	unchanged := revision{Diagnosis: f.stored}
 	standing, configured := round.StandingOf(b.state, f.Check, now)

@@ -125,7 +125,7 @@ func (v *View) followBeginning(p *Plan, in *events.WarningIncident, fate Fate, l
 	switch {
 	case fate == OnItsWay:
 		p.Next = moment.Sooner(p.Next, v.Now.Add(v.Again))
-	case lasting == nil: // The findings are over and the beginning has failed, so there is nothing to end.
+	case lasting == nil: // The beginning has failed, and no finding needs the incident any more. So there is nothing to end.
 		return false
 	case fate == Absent && !in.Sent: // The mailer that stored the record may have died before it queued the bulletin.
 		p.queue(v, v.beginning(in.Key, lasting))

@@ -244,7 +244,7 @@ func (q *Queue) Next(now time.Time) (start, stop *Request) {
 //
 // The first request of each line needs a slot. Some need more: a heavy plugin needs tickets for the processor, and an included one needs a
 // place in the worker's window, if that is narrowed. For each of these two, the lines compete among themselves first. Only the winner
-// competes for the slot, and only if what it needs is free.
+// competes for the slot, if it can get what it needs: see hasTickets. A quick check behind long runs competes for it at once: see mayPass.
 func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	var nextForTickets, nextForWindow *line
 	for _, l := range q.active {

@@ -308,8 +308,8 @@ func (c *cluster) isOtherThan(p *Place, peer Peer) bool {
 		return true
 	default: // The machine is a new node, and the peer has no line: it is a remote prober, or a node that may be this machine.
 		isProber := !peer.Member
-		hasSeveralNodes := len(c.before) > 0
-		return isProber && hasSeveralNodes
+		hasNodeList := len(c.before) > 0
+		return isProber && hasNodeList
 	}
 }
 

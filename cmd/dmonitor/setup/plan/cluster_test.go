@@ -74,7 +74,7 @@ func TestWhatAMachineIsCalled(t *testing.T) {
 		{scene{rule: "localhost says nothing, so the address does", change: host("localhost", "a"), line: "a"}, "a"},
 		{scene{rule: "a node that isn't named has its name", before: "a b c", change: host("c", "p"), line: "a b +p"}, "a b p"},
 		{scene{rule: "a new node doesn't take a remote prober's", before: "a b", change: host("edge", "c"), seen: prober, line: "a b c"}, "a b c"},
-		{scene{rule: "a new remote prober does", before: "a b", change: host("edge", "p"), seen: prober, line: "a b +p"}, "a b edge"},
+		{scene{rule: "a reinstalled remote prober gets its name back", before: "a b", change: host("edge", "p"), seen: withPeer(Peer{Name: "edge"}), line: "a b +p"}, "a b edge"},
 		{scene{rule: "a new node takes that of one without a line", before: "a b", change: host("edge", "c"), seen: unlisted, line: "a b c"}, "a b edge"},
 		{scene{rule: "the whole address, if its first label is taken", line: "a b", change: all(host("debian", "a", "b"), func(w *world) {
 			w.at("a").Address, w.at("b").Address = "mon.one.test:2929", "mon.two.test:2929"

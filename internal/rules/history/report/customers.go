@@ -12,8 +12,8 @@ func (r *Report) ForCustomers() Report {
 		out.Outages = append(out.Outages, Outage{Check: o.Check, Opened: o.Opened, Ended: o.Ended, Down: o.Down, Silenced: o.Silenced, Uncounted: o.Uncounted})
 	}
 	for _, note := range r.Notes {
-		what, _, _ := strings.Cut(note, ": ")
-		if note != noEvidence { // What follows the colon says why.
+		what, _, _ := strings.Cut(note, ": ") // What follows the colon says why.
+		if note != noEvidence {
 			out.Notes = append(out.Notes, what)
 		}
 	}

@@ -75,6 +75,7 @@ func (f Facts) sameStart(old, wanted events.Swap) bool {
 }
 
 // sameEnd reports whether an old swap has the end that a request asks for. Two forms of request get another end when they are sent again.
+// The caller has checked sameStart.
 func (f Facts) sameEnd(old, wanted events.Swap, r Request) bool {
 	if old.Until.Equal(wanted.Until) {
 		return true

@@ -81,7 +81,7 @@ func (s *State) Result(run events.Run, p *events.Probe, now time.Time) Step {
 	arbiterWaits := c.owed && now.Sub(c.asked) < calmAfter
 	c.owed = false
 	switch {
-	case c.unreached, arbiterWaits:
+	case c.unreached || arbiterWaits:
 		s.want(run.Check, c, now)
 	case usualDue:
 		s.startUsual(c, now)
