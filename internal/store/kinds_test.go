@@ -207,7 +207,7 @@ func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
 	for i := 0; err == nil; i++ {
 		_, err = bus.ReplaceWaiting(ctx, b, waitingNotice(fmt.Sprintf("r%d@example.com", i)), 0)
 	}
-	if !isFull(err) {
+	if !IsFull(err) {
 		t.Fatal(err)
 	}
 	if all, _, err := raw.Size(ctx, events.StreamRecords); err != nil || int64(all-others) < wanted/scale {

@@ -141,14 +141,14 @@ func (s Shifts) keepPruned(ctx context.Context, w *wakings, messages []alert.Mes
 func (s Shifts) putPruned(ctx context.Context, p Pruned) (kept bool, err error) {
 	name, _ := p.packed()
 	err = prunedKind.at(s.raw, name).putFirst(ctx, p)
-	if isFull(err) {
+	if IsFull(err) {
 		return false, nil
 	}
 	return err == nil, err
 }
 
-// isFull reports whether a stream has refused a message for lack of room. A disk that fails has the same code.
-func isFull(err error) bool {
+// IsFull reports whether a stream has refused a message for lack of room. A disk that fails has the same code.
+func IsFull(err error) bool {
 	refused, ok := errors.AsType[*jetstream.APIError](err)
 	return ok && refused.ErrorCode == codeNotStored && strings.HasPrefix(refused.Description, "maximum ")
 }

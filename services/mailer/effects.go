@@ -8,6 +8,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -131,6 +132,7 @@ func (m *Mailer) store(ctx context.Context, id uint64, a outbox.Store) {
 			}
 		}
 		r.Rejected = err != nil && ctx.Err() == nil && !errors.Is(err, bus.ErrConflict)
+		r.Full = store.IsFull(err)
 		return err
 	})
 }

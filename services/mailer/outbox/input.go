@@ -121,6 +121,7 @@ type Result struct {
 	Error   string // why it isn't done
 
 	Rejected bool   // of a Store that isn't done: the stream has answered that it can't store it, for example because it is full
+	Full     bool   // of a Store that is rejected: it is full
 	Seq      uint64 // of a Store without a task: the record's new sequence
 
 	Answer  string   // of a Send that is done: the server's reply, or the channel's reference

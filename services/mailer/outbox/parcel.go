@@ -132,9 +132,12 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 			h.notice, h.attempt, h.since = f.Record.Notice, w.Attempts+1, s.triedSince(s.asWritten(*f.Record).Notice.Waited.Since, w.Attempts)
 			s.restoreRemark(r, events.Flapping)
 			p.claims++
-			s.claim(r, f.Seq, func(ok bool) {
+			s.claim(r, f.Seq, func(got Result) {
 				p.claims--
-				if !ok {
+				if got.Full {
+					s.requeue(f)
+				}
+				if got.Outcome != Done {
 					p.passed = append(p.passed, r)
 					s.letGo(r, false, 0)
 				}

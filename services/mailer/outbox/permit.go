@@ -113,7 +113,7 @@ func (s *State) isLate(w *events.Waiting) bool {
 
 // claim writes a record back with the next round, as one that isn't due, if nobody has changed it. It does so again and again, as long as
 // the notice is in hand.
-func (s *State) claim(r *row, expect uint64, then func(ok bool)) {
+func (s *State) claim(r *row, expect uint64, then func(Result)) {
 	h, asked := r.hand, s.now
 	w := events.Waiting{Notice: h.notice, For: events.ForTime, Due: s.now.Add(s.Timing.Claim), Tried: s.now, By: s.Node}
 	w.Notice.Waited = new(*h.notice.Waited)
@@ -127,7 +127,7 @@ func (s *State) claim(r *row, expect uint64, then func(ok bool)) {
 				s.wait(r, &w)
 			}
 		}
-		then(got.Outcome == Done)
+		then(got)
 		if h.then != nil {
 			h.then()
 		} else if r.hand == h && h.seq != 0 {
@@ -136,11 +136,21 @@ func (s *State) claim(r *row, expect uint64, then func(ok bool)) {
 	})
 }
 
+// requeue moves a record into the queue, where its notice needs no claim. A full stream refuses claims, too, and if it is full of notices,
+// only their sending makes room. The queue accepts each round once, so several mailers may do this.
+func (s *State) requeue(f Found) {
+	s.call(Queue{f.Record.Notice}, func(got Result) {
+		if got.Outcome == Done {
+			s.call(Delete{f.Seq}, func(Result) {}) // If it stays, it is deleted once the notice is sent.
+		}
+	})
+}
+
 // renew renews a claim. If that has no clear result, the record may be this mailer's all the same.
 func (s *State) renew(r *row) {
 	h := r.hand
-	s.claim(r, h.seq, func(ok bool) {
-		if ok {
+	s.claim(r, h.seq, func(got Result) {
+		if got.Outcome == Done {
 			return
 		}
 		s.find(r.story.topic, []string{r.id}, time.Time{}, func(all map[string]Found) {

@@ -261,6 +261,20 @@ func TestStoreIsFull(t *testing.T) {
 	w.expect(!w.problems[StoreProblem], "it is still reported")
 }
 
+// The stream has room for the records of a storm, but for no claim. They go back into the queue, and don't pause again.
+func TestNoRoomForClaims(t *testing.T) {
+	w := newWorld(t, 3)
+	claims := func(a Action) bool { s, ok := a.(Store); return ok && isClaim(&s.Waiting) }
+	full := w.answer(before, claims, Result{Error: "full", Rejected: true, Full: true})
+	for _, name := range w.many(10, "h%d/ssh") {
+		w.down(name)
+		w.wait(second / 2)
+	}
+	w.wait(15 * second)
+	w.expect(len(w.deliveries) == 10 && len(w.records)+len(w.queue) == 0, "%d sent, %d records, %d queued", len(w.deliveries), len(w.records), len(w.queue))
+	full.end()
+}
+
 // A notice whose attempt has failed before the bus confirmed that it was queued still waits afterwards.
 func TestAttemptOvertakesQueueing(t *testing.T) {
 	w := newWorld(t, 1)

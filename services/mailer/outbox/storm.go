@@ -67,7 +67,8 @@ func (s *State) mayPause(p *parcel) bool {
 	return !slices.ContainsFunc(p.rows, func(r *row) bool {
 		waited := r.hand.notice.Waited
 		hasFailed := waited != nil && waited.Failure != ""
-		return hasFailed || r.hand.noWait || !s.hasPauses(r) || s.stormOf(r) != k
+		isRequeued := waited != nil && !r.hand.claims() // As a record it would lack the room for its claim again.
+		return hasFailed || isRequeued || r.hand.noWait || !s.hasPauses(r) || s.stormOf(r) != k
 	})
 }
 

@@ -1,0 +1,195 @@
+package mailer
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
+)
+
+// fillRecords shrinks the stream RECORDS, and fills it until it refuses even an empty record. It is for a single node: the members of a
+// cluster would give the stream its size back.
+func fillRecords(t *testing.T, b *bus.Bus) {
+	t.Helper()
+	const room = 16 << 10
+	info := answered(t, func() (jetstream.Stream, error) { return b.JetStream().Stream(t.Context(), events.StreamRecords) }).CachedInfo()
+	info.Config.MaxBytes = int64(info.State.Bytes + room) //nolint:gosec // small
+	answered(t, func() (jetstream.Stream, error) { return b.JetStream().UpdateStream(t.Context(), info.Config) })
+	size := room / 2
+	name := 0
+	testkit.Eventually(t, "the stream is full", func() bool {
+		name++
+		err := bus.RawOf(b).Store(t.Context(), events.RecordSubject("test", fmt.Sprint(name)), make([]byte, size))
+		if !store.IsFull(err) {
+			return false
+		}
+		wasEmpty := size == 0
+		size /= 8
+		return wasEmpty
+	})
+}
+
+// withOneAndThreeMailers runs a test twice. Mailers hear of each other's records even if the stream refuses them.
+func withOneAndThreeMailers(t *testing.T, test func(t *testing.T, b *bus.Bus, mailers int)) {
+	t.Helper()
+	for _, mailers := range []int{1, 3} {
+		t.Run(events.Count(mailers, "mailer"), func(t *testing.T) {
+			t.Parallel()
+			test(t, bustest.New(t, 1).Bus(0), mailers)
+		})
+	}
+}
+
+// startMailers runs some mailers that send to one inbox.
+func startMailers(t *testing.T, b *bus.Bus, mailers int, in timing, inbox *smtptest.Inbox, change ...func(*Options)) {
+	t.Helper()
+	in.Claim = 4 * time.Second
+	for i := range mailers {
+		startIn(t, in, b, fmt.Sprint("mailer-", i), transportTo(t, "smtp://localhost", inbox.Addr), io.Discard, change...)
+	}
+}
+
+// wantEachDownOnce waits until so many notifications are sent, and wants the mails to name each check once.
+func wantEachDownOnce(t *testing.T, b *bus.Bus, inbox *smtptest.Inbox, checks int) {
+	t.Helper()
+	testkit.Eventually(t, "all are sent", func() bool { return len(deliveries(t, b)) == checks && pending(t, b) == 0 })
+	named := withName(t, inbox.All(), "DOWN")["ops@example.com"]
+	if len(named) != checks || slices.Max(slices.Collect(maps.Values(named))) != 1 {
+		t.Errorf("the mails name %v, want %d checks, each once", named, checks)
+	}
+}
+
+// A mail that the server puts off can't become a record. It is tried again from the queue.
+func TestFullRecordsLoseNoRetry(t *testing.T) {
+	t.Parallel()
+	withOneAndThreeMailers(t, func(t *testing.T, b *bus.Bus, mailers int) {
+		var attempts atomic.Int32
+		inbox := (&smtptest.Inbox{OnRcpt: func(string) error {
+			if attempts.Add(1) <= 2 { // The second record has the id of the refused one, and must not pass for a duplicate.
+				return smtptest.Says(450, "later")
+			}
+			return nil
+		}}).Serve(t)
+		found := &list{all: map[string]events.Problem{}}
+		addRecipients(t, b, "ops@example.com")
+		fillRecords(t, b)
+		startMailers(t, b, mailers, quick(), inbox, func(o *Options) { o.Problems = found })
+		now := time.Now()
+		commitSoon(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
+		wantEachDownOnce(t, b, inbox, 1)
+		if _, reported := found.get(outbox.StoreProblem); !reported {
+			t.Error("no problem says that the record was refused")
+		}
+	})
+}
+
+// Notifications are records already when the stream becomes full, so no mailer can store a claim on them. They are sent all the same.
+func TestFullRecordsStrandNothing(t *testing.T) {
+	t.Parallel()
+	withOneAndThreeMailers(t, func(t *testing.T, b *bus.Bus, mailers int) {
+		inbox := (&smtptest.Inbox{}).Serve(t)
+		addRecipients(t, b, "ops@example.com")
+		const checks = 6
+		for i := range checks {
+			now := time.Now()
+			w := events.Waiting{For: events.ForTime, Due: now, By: "mailer-0", Storm: true}
+			w.Notice = noticeFor(outageOf(hostOf(fmt.Sprint("db", i)), "r1", events.Opened, now, now), "ops@example.com")
+			w.Notice.Waited = &events.Waited{Round: 1, Since: now}
+			if i == 0 { // One waits for a retry, and the others for the end of a pause.
+				w.Storm = false
+				w.For = events.ForRecipient
+				w.Tried = now
+				w.Notice.Waited = &events.Waited{Round: 1, Since: now, Attempts: 1, Failure: "450 later"}
+			}
+			if err := b.PutWaiting(t.Context(), w); err != nil {
+				t.Fatal(err)
+			}
+		}
+		fillRecords(t, b)
+		startMailers(t, b, mailers, quick(), inbox)
+		wantEachDownOnce(t, b, inbox, checks)
+	})
+}
+
+// Notifications can't wait as records for the other checks of their host. They are sent without waiting.
+func TestFullRecordsHoldNothingForAHost(t *testing.T) {
+	t.Parallel()
+	b, inbox := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
+	configureWeb(t, b)
+	fillRecords(t, b)
+	refused := offeredRecords(t, b, func(w events.Waiting) bool { return w.Host != "" })
+	times := unhurried()
+	times.Host.Follow = time.Hour
+	startMailers(t, b, 1, times, inbox)
+	began, last := time.Now(), map[string]uint64{}
+	commitWeb(t, b, web[:1], events.Opened, began, last)
+	wantEachDownOnce(t, b, inbox, 1)
+	commitWeb(t, b, web[1:4], events.Opened, began.Add(time.Millisecond), last)
+	wantEachDownOnce(t, b, inbox, 4)
+	testkit.Eventually(t, "one of them was to wait", refused.Load)
+}
+
+// Notifications can't wait as records for the end of a pause in a storm. They are sent without a pause.
+func TestFullRecordsHoldNothingInAStorm(t *testing.T) {
+	t.Parallel()
+	b, inbox := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
+	addRecipients(t, b, "ops@example.com")
+	fillRecords(t, b)
+	refused := offeredRecords(t, b, func(w events.Waiting) bool { return w.Storm })
+	times := unhurried()
+	times.Storm.First, times.Storm.Longest, times.Storm.Calm = time.Hour, time.Hour, time.Hour
+	startMailers(t, b, 1, times, inbox)
+	var checks []events.Check
+	for i := range 10 {
+		checks = append(checks, hostOf(fmt.Sprint("db", i)))
+	}
+	commitAll(t, b, checks[:1], time.Now())
+	wantEachDownOnce(t, b, inbox, 1)
+	commitAll(t, b, checks[1:], time.Now())
+	wantEachDownOnce(t, b, inbox, len(checks))
+	testkit.Eventually(t, "one of them was to wait", refused.Load)
+}
+
+// offeredRecords notes whether a mailer has tried to store such a record.
+func offeredRecords(t *testing.T, b *bus.Bus, is func(events.Waiting) bool) *atomic.Bool {
+	t.Helper()
+	var offered atomic.Bool
+	_, err := b.Conn().Subscribe(events.AllWaiting, func(m *nats.Msg) {
+		if w, err := events.Decode[events.Waiting](m.Subject, m.Data); err == nil && is(w) {
+			offered.Store(true)
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &offered
+}
+
+// The log of a recipient's calls can't be stored. The phone rings all the same, and once.
+func TestFullRecordsSilenceNoPhone(t *testing.T) {
+	n := newNight(t, "call/ann", "answers", "no")
+	fillRecords(t, n.bus)
+	n.start("mailer-1")
+	o, _ := n.down("www.example.com", 0)
+	if d := n.recorded(o, events.Opened); d.Outcome != events.Sent {
+		t.Errorf("got %+v", d)
+	}
+	n.wantCalls(1)
+	if _, seq, err := store.Calls(n.bus, "call/ann").Get(t.Context()); seq != 0 || err != nil {
+		t.Errorf("the log of calls has the sequence %d, want none: %v", seq, err)
+	}
+}
