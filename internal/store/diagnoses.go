@@ -130,7 +130,7 @@ func (s Diagnoses) Put(ctx context.Context, d cause.Diagnosis, last uint64, keep
 
 // Prune deletes the oldest diagnoses that exceed their share of the stream. Those of open outages go last.
 func (s Diagnoses) Prune(ctx context.Context) error {
-	return s.prune(ctx, diagnosisKind.share.records, diagnosisKind.share.bytes)
+	return s.prune(ctx, mostDiagnoses, diagnosisKind.share.bytes)
 }
 
 func (s Diagnoses) prune(ctx context.Context, records, bytes int) error {

@@ -18,8 +18,21 @@
 //
 // # Room
 //
-// A full stream refuses every write, and the notifications that wait for a retry are records, too. So the kinds that a flood can feed have
-// shares, and all shares together leave the notifications as many bytes as their queue has. That is no guarantee: the table says which kinds
-// grow beyond a share, with the number of checks, alerts or months. Package watch warns when the stream is three quarters full. A notification
-// that the stream refuses isn't lost, but waits in the queue.
+// The stream has 1 GiB, and refuses new records when it is full. The notifications that wait are records, too. So each kind has a share in bytes:
+//
+//   - An enforced share is kept by the kind's writers. Subjects and headers come on top, and so does what was written since the last pruning.
+//   - A reckoned share is the number of records in a large cluster, times the size of a usual one. Nothing enforces it.
+//
+// While every kind keeps to its share, 150,000 usual notifications can wait. That is 200 MiB, and less than their queue has. It is no
+// guarantee: alerts with long texts can fill the stream within their limits, and the totals of months grow for ever.
+//
+// Package watch looks once a minute, and reports a problem when the stream is three quarters full. At 99 % the problem is urgent, and /readyz
+// fails. While the stream is full, no notification of an outage is lost:
+//
+//   - A notification that would wait for a retry stays in the queue NOTICES, and is tried again from there.
+//   - One that would wait for its host's other checks, or for a pause in a storm, is sent at once.
+//   - One that is a record already can't be claimed. When it is due, a mailer moves it back into the queue.
+//   - A phone rings, and each node counts its calls alone. But neither a key nor an OK by SMS acknowledges a call, because that needs a record.
+//   - A new alert stays in the arbiters' journals until there is room. After half a minute the mailers notify people of its outage, as they do
+//     without a majority. A new warning reaches nobody until there is room.
 package store

@@ -29,13 +29,27 @@ type row struct {
 
 func (k kind[T]) row() row { return row{k.name, k.share} }
 
-// share is how much of the stream the records of a kind take. The stream refuses every write when it is full, also of a notification that has
-// to wait. It knows nothing of shares, so those who write a kind must keep to its share.
+// share is how much of the stream the records of a kind take. The stream knows nothing of shares. A share is either enforced by those who
+// write the kind, or only reckoned.
 type share struct {
-	bytes   int    // of data, at most; subjects and headers come on top, and so does what was written since the last pruning
-	records int    // at most, because the server needs memory for each; 0: the number has no limit of its own
-	by      string // what enforces these figures
-	grows   string // what the kind has beyond them, with no limit in bytes; empty: nothing
+	bytes int
+	by    string // what enforces it; empty: it is reckoned
+	lots  []lot  // what it is reckoned from
+}
+
+// lot is a number of records in a large cluster, and what a usual one takes of the stream, with its subject and headers.
+type lot struct{ records, each int }
+
+// enforced returns a share that the writers keep to. They count only data, so subjects and headers come on top.
+func enforced(bytes int, by string) share { return share{bytes: bytes, by: by} }
+
+// reckoned returns a share that nothing enforces. A cluster with more records, or with larger ones, exceeds it.
+func reckoned(lots ...lot) share {
+	s := share{lots: lots}
+	for _, l := range lots {
+		s.bytes += l.records * l.each
+	}
+	return s
 }
 
 // meaning is what a reader makes of a record that is damaged, or that only a newer version can read.

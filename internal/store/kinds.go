@@ -26,33 +26,47 @@ var kinds = []row{
 	spentKind.row(), feedKind.row(), certificateKind.row(), expiryKind.row(),
 	formatKind.row(), countedKind.row(),
 
-	// A notification that waits. It stays until a mailer queues it.
-	{events.RecordWaiting, share{grows: "one for each notification that waits; they have all the room that the others leave"}},
+	// A notification that waits. It stays until it is sent or given up. These have the room that all other shares leave, rounded down.
+	{events.RecordWaiting, reckoned(lot{150_000, 1400})},
 	// A warning, or a partial outage. It stays for a week after its end.
-	{events.RecordFinding, share{
-		bytes: mostOpenAlerts * openAlertBytes, by: "alert.Book refuses more warnings",
-		grows: "up to two for each check, and the warnings of alerts that ended in the last week",
-	}},
+	{events.RecordFinding, reckoned(
+		lot{mostOpenAlerts, 1700},     // open warnings of other tools
+		lot{7 * mostDailyAlerts, 900}, // those that have ended
+		lot{largeChecks / 10, 1200},   // of checks
+	)},
 	// Up to when a recipient was notified of findings. It never expires.
-	{events.RecordDigest, share{grows: "one for each recipient who ever got a digest"}},
+	{events.RecordDigest, reckoned(lot{largePeople, 400})},
 	// The outages that one link acknowledges. It stays for 8 days after each write.
-	{events.RecordBundle, share{grows: "one for each notification about several outages in the last 8 days"}},
+	{events.RecordBundle, reckoned(lot{8 * 1000, 900})}, // a thousand a day, with ten outages each
 	// A part of the totals of a month, packed. It never expires.
-	{events.RecordMonth, share{grows: "events.MonthParts for each month, for ever"}},
+	{events.RecordMonth, reckoned(lot{12 * largeYears * events.MonthParts, 13 * largeChecks / events.MonthParts})},
 	// A part of the hour in which a backup was made, packed. It stays for 8 days.
-	{"restored", share{grows: "one for each part of the statistics that a restored backup had in memory"}},
+	{"restored", reckoned(lot{events.SummaryParts, 95 * largeChecks / events.SummaryParts})},
 }
 
+// The large cluster for which shares are reckoned. Nothing keeps a cluster from being larger, or older.
+const (
+	largeChecks  = 100_000          // as the manual promises
+	largePeople  = events.MaxPeople // each with a phone, a digest and a feed
+	largePages   = events.MaxPages
+	largeRotas   = largePeople / 10 // This figure and the following ones are assumptions.
+	largeNodes   = 100              // with the probers, and with those that were replaced
+	largeSources = 20
+	largeYears   = 5
+)
+
+// How many outages all senders of alerts can have, and likewise warnings. alert.Book enforces these numbers, but no size of their records.
+// When the room of all is used up, each of the files in a folder inbound.d is still sure of a few.
+var (
+	mostOpenAlerts  = alert.DefaultLimits.All.Open + events.MaxInbound*alert.DefaultLimits.Sure.Open
+	mostDailyAlerts = alert.DefaultLimits.All.Daily + events.MaxInbound*alert.DefaultLimits.Sure.Daily
+)
+
+// mostDiagnoses limits their number, too, because the server needs memory for each record.
+const mostDiagnoses = 12_000
+
 // oneRecord is the share of a kind that has only one name.
-var oneRecord = share{bytes: events.MaxMessage, by: "the bus refuses a larger message"}
-
-// mostOpenAlerts is how many outages all senders can have open, and likewise warnings: when the room of all is used up, each of the files in
-// a folder inbound.d is still sure of a few.
-var mostOpenAlerts = alert.DefaultLimits.All.Open + events.MaxInbound*alert.DefaultLimits.Sure.Open
-
-// openAlertBytes is what the record or the finding of an alert with the longest text takes, if JSON has nothing to escape in it. A usual alert
-// takes a tenth.
-const openAlertBytes = alert.MaxText + 1024
+var oneRecord = enforced(events.MaxMessage, "the bus refuses a larger message")
 
 // keepDeleted is how long the record of a deleted check or source stays, so that readers can tell whether they are behind.
 const keepDeleted = 24 * time.Hour
@@ -65,7 +79,7 @@ var (
 		encoding:   strictJSON[Check](),
 		life:       afterTheEnd(keepDeleted, func(c Check) bool { return c.Deleted && len(c.Unaudited) == 0 }),
 		unreadable: isError, // Without it, the check would seem to be deleted.
-		share:      share{bytes: 32 << 20, by: "the editor refuses more: see RoomForChecks"},
+		share:      enforced(32<<20, "the editor refuses more: see RoomForChecks"),
 	}
 	// The versions of a source's files. Operators can read it: it has names of files, but no content.
 	historyKind = kind[History]{
@@ -73,7 +87,7 @@ var (
 		encoding:   validJSON[History](),
 		life:       afterTheEnd(keepDeleted, func(h History) bool { return len(h.Versions) == 0 }),
 		unreadable: isError, // Without it, its pieces would seem to be orphans.
-		share:      share{grows: "one for each source, with up to maxVersions versions"},
+		share:      reckoned(lot{largeSources, 420 * maxVersions}),
 	}
 	// A piece of a slot's packed files. To delete one by compare-and-swap, a writer empties it.
 	pieceKind = kind[[]byte]{
@@ -81,7 +95,7 @@ var (
 		encoding:   verbatim[[]byte](),
 		life:       afterTheEnd(time.Second, func(piece []byte) bool { return len(piece) == 0 }),
 		unreadable: isError, // It shows when the piece is opened: see ErrLost.
-		share:      share{bytes: 256 << 20, by: "Versions.Add refuses more, and Versions.Tidy removes the orphans"},
+		share:      enforced(256<<20, "Versions.Add refuses more, and Versions.Tidy removes the orphans"),
 	}
 	// When each conflict between sources began. The files can't say that: a copy may keep an old date.
 	conflictsKind = kind[map[string]time.Time]{
@@ -101,10 +115,10 @@ var (
 		encoding:   journalLine[alert.Record](),
 		life:       afterTheEnd(alert.Memory, func(r alert.Record) bool { return r.Over() }),
 		unreadable: isAbsent,
-		share: share{
-			bytes: 2 * mostOpenAlerts * openAlertBytes, by: "alert.Book refuses more outages, and more warnings",
-			grows: "the earlier reports of an alert, and the alerts that ended in the last day: only their numbers are limited",
-		},
+		share: reckoned(
+			lot{2 * mostOpenAlerts, 1800}, // open outages and warnings
+			lot{2 * mostDailyAlerts, 850}, // those that have ended
+		),
 	}
 	// Where an outage, or the path of a single node, breaks.
 	diagnosisKind = kind[keptDiagnosis]{
@@ -112,7 +126,7 @@ var (
 		encoding:   validJSON[keptDiagnosis](),
 		life:       func(d keptDiagnosis) time.Duration { return d.life }, // given with each write; a Sweeper removes those without one
 		unreadable: isAbsent,
-		share:      share{bytes: 32 << 20, records: 12_000, by: "Diagnoses.Prune deletes the oldest"},
+		share:      enforced(32<<20, "Diagnoses.Prune deletes the oldest"),
 	}
 	// An open outage has reached somebody. Only the name counts.
 	heardKind = kind[string]{
@@ -120,7 +134,7 @@ var (
 		encoding:   verbatim[string](),
 		life:       untilDeleted[string],
 		unreadable: isEmpty,
-		share:      share{grows: "one for each open outage"},
+		share:      reckoned(lot{largeChecks + mostOpenAlerts, 140}), // everything is down
 	}
 )
 
@@ -140,7 +154,7 @@ var (
 		encoding:   validJSON[phone.Log](),
 		life:       afterEachWrite[phone.Log](phone.RepliesFor),
 		unreadable: isAbsent, // The phone must ring.
-		share:      share{grows: "one for each recipient who was called in the last day"},
+		share:      reckoned(lot{largePeople, 1500}),
 	}
 	// What has become of a recipient's replies by SMS.
 	repliesKind = kind[phone.Replies]{
@@ -148,7 +162,7 @@ var (
 		encoding:   validJSON[phone.Replies](),
 		life:       afterEachWrite[phone.Replies](2 * phone.RepliesFor),
 		unreadable: isAbsent,
-		share:      share{grows: "one for each recipient who replied in the last two days"},
+		share:      reckoned(lot{largePeople, 900}),
 	}
 	// Who was on call in a rota.
 	shiftsKind = kind[shifts.Record]{
@@ -156,7 +170,7 @@ var (
 		encoding:   packedJSON(marshalLine[shifts.Record]),
 		life:       afterTheEnd(shifts.Kept, func(r shifts.Record) bool { return r.Plan.Removed() }),
 		unreadable: isError,
-		share:      share{grows: "one for each rota"},
+		share:      reckoned(lot{largeRotas, 3400}),
 	}
 	// The final report about who was on call in a month.
 	servedKind = kind[shifts.Report]{
@@ -164,7 +178,7 @@ var (
 		encoding:   packedJSON(marshalLine[shifts.Report]),
 		life:       untilDeleted[shifts.Report],
 		unreadable: isError,
-		share:      share{grows: "one for each month, for ever"},
+		share:      reckoned(lot{12 * largeYears, 32 * largePeople}),
 	}
 	// What that report needs of alerts that were removed from the history.
 	prunedKind = kind[Pruned]{
@@ -172,7 +186,7 @@ var (
 		encoding:   packedJSON(marshalLine[Pruned]),
 		life:       untilDeleted[Pruned], // Whoever stores one deletes those that are older than prunedFor.
 		unreadable: isError,
-		share:      share{bytes: 16 << 20, by: "PruneAlerts stores only the names of the months beyond it"},
+		share:      enforced(16<<20, "PruneAlerts stores only the names of the months beyond it"),
 	}
 )
 
@@ -184,15 +198,15 @@ var (
 		encoding:   packedJSON(func(r customer.Record) ([]byte, error) { return r.Encode(), nil }),
 		life:       untilDeleted[customer.Record], // So no wrong clock can end it.
 		unreadable: isEmpty,                       // The other pages go on, and Facts.Unreadable reports it.
-		share:      share{grows: "one for each status page that there ever was"},
+		share:      reckoned(lot{largePages, 13_000}),
 	}
 	// What a person wrote about an incident.
 	updateKind = kind[customer.Update]{
 		name:       events.RecordUpdate,
 		encoding:   validJSON[customer.Update](),
 		life:       untilDeleted[customer.Update],
-		unreadable: isAbsent, // A newer version may have other stages.
-		share:      share{grows: "one for each text that a person wrote, for ever"},
+		unreadable: isAbsent,                                          // A newer version may have other stages.
+		share:      reckoned(lot{largePages * 365 * largeYears, 600}), // one a day on each page
 	}
 	// Public maintenance that has begun. Only nodes of format 3 write it.
 	maintenanceKind = kind[customer.Planned]{
@@ -200,7 +214,7 @@ var (
 		encoding:   validJSON[customer.Planned](),
 		life:       untilDeleted[customer.Planned],
 		unreadable: isAbsent,
-		share:      share{grows: "one for each maintenance, while a node has format 3"},
+		share:      reckoned(lot{largePages * 52, 900}), // one a week on each page, for a year
 	}
 	// The host of an outage has left a group that is on a page. Only nodes of format 3 write it.
 	departureKind = kind[customer.Departure]{
@@ -208,7 +222,7 @@ var (
 		encoding:   validJSON[customer.Departure](),
 		life:       untilDeleted[customer.Departure],
 		unreadable: isAbsent,
-		share:      share{grows: "one for each outage whose host left a group, while a node has format 3"},
+		share:      reckoned(lot{largePages * 52, 250}), // likewise
 	}
 )
 
@@ -220,7 +234,7 @@ var (
 		encoding:   validJSON[keptSpent](),
 		life:       func(s keptSpent) time.Duration { return s.life }, // given with each write
 		unreadable: isAbsent,
-		share:      share{grows: "one for each login by a link, each logout and each removed person, until that would have expired"},
+		share:      reckoned(lot{largePeople * 30, 250}), // one a day for each person, for as long as a session lasts
 	}
 	// The secret of a person's calendar feed. If it stayed longer unused, it would be valid again when the nodes forget that she was removed.
 	feedKind = kind[string]{
@@ -228,7 +242,7 @@ var (
 		encoding:   verbatim[string](),
 		life:       afterEachWrite[string](key.MaxTokenLife),
 		unreadable: isAbsent, // It shows when the caller decrypts it.
-		share:      share{grows: "one for each person who had a feed in the last year"},
+		share:      reckoned(lot{largePeople, 300}),
 	}
 	// The certificate of a name, or the account, of https: auto.
 	certificateKind = kind[SealedCertificate]{
@@ -236,7 +250,7 @@ var (
 		encoding:   sealedText(),
 		life:       func(c SealedCertificate) time.Duration { return c.Life }, // given with each write
 		unreadable: isAbsent,                                                  // It shows when the caller decrypts it.
-		share:      share{grows: "one for each name and each account"},
+		share:      reckoned(lot{largeNodes + largePages, 7000}),
 	}
 	// The credentials that are in use, and how full RECORDS is.
 	expiryKind = kind[expiry.Record]{
@@ -256,7 +270,7 @@ var (
 		encoding:   decimal(),
 		life:       untilDeleted[int],
 		unreadable: isAbsent,
-		share:      share{grows: "one for each node and prober that there ever was"},
+		share:      reckoned(lot{largeNodes, 140}),
 	}
 	// The counted time: see retention.Counter.
 	countedKind = kind[time.Time]{
@@ -264,6 +278,6 @@ var (
 		encoding:   rfc3339(),
 		life:       untilDeleted[time.Time],
 		unreadable: isAbsent, // The count begins again.
-		share:      share{bytes: len(time.RFC3339), by: "it is one time"},
+		share:      enforced(len(time.RFC3339), "it is one time"),
 	}
 )

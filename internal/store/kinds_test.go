@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -13,7 +14,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -133,7 +133,7 @@ func TestEveryKindOfRecordHasOneRow(t *testing.T) {
 	}
 }
 
-// These kinds can take the room of the waiting notifications. The list may only become shorter.
+// Nothing enforces the shares of these kinds, so they can take the room of the waiting notifications. The list may only become shorter.
 func TestNoFurtherKindGrowsWithoutALimit(t *testing.T) {
 	t.Parallel()
 	known := []events.RecordKind{
@@ -141,14 +141,8 @@ func TestNoFurtherKindGrowsWithoutALimit(t *testing.T) {
 		"replies", "restored", "served", "shifts", "source", "spent", "update", "waiting",
 	}
 	for _, r := range kinds {
-		grows, limited := r.share.grows != "", r.share.bytes > 0
-		switch {
-		case grows != slices.Contains(known, r.name):
-			t.Errorf("%s: grows is %q; give a new kind a limit, and take a kind that has got one off this list", r.name, r.share.grows)
-		case !grows && !limited:
-			t.Errorf("%s has no share", r.name)
-		case limited != (r.share.by != ""):
-			t.Errorf("%s: say what enforces the share", r.name)
+		if isReckoned := r.share.by == ""; isReckoned != slices.Contains(known, r.name) {
+			t.Errorf("%s: give a new kind an enforced share, and take a kind that has got one off this list", r.name)
 		}
 	}
 }
@@ -162,34 +156,32 @@ func streamConfig(t *testing.T, b *bus.Bus, stream string) jetstream.StreamConfi
 	return s.CachedInfo().Config
 }
 
-// waitingNotice returns the record of a notification that a mail server has put off.
-func waitingNotice(recipient string) events.Waiting {
-	id := events.OutageID(sampleCheck, "round")
-	o := events.Outage{
-		ID: events.EventID(id, events.Opened), Outage: id, Event: events.Opened, Check: sampleCheck, Time: sampleTime, Opened: sampleTime,
-		Agree: 1, Able: 1, Round: "round", Reason: "one of one", By: "fra",
-		Votes: []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: "FAIL refused", Time: sampleTime}},
-	}
-	n := events.Notice{ID: events.NoticeID(id, o.Event, recipient), Recipient: recipient, Created: sampleTime, Outage: o}
-	n.Waited = &events.Waited{Round: 1, Attempts: 1, Since: sampleTime, Failure: "450 later"}
-	return events.Waiting{Notice: n, For: events.ForRecipient, Due: sampleTime.Add(time.Minute), Tried: sampleTime, By: "fra"}
-}
-
-// While every kind keeps to its share, the notifications that wait have as many bytes as their queue.
+// While every kind keeps to its share, the stream has room for as many waiting notifications as their row says.
 func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
 	t.Parallel()
 	ctx, b := t.Context(), bustest.New(t, 1).Bus(0)
-	records, wanted := streamConfig(t, b, events.StreamRecords), streamConfig(t, b, events.StreamNotices).MaxBytes
+	records := streamConfig(t, b, events.StreamRecords)
 	if records.MaxMsgs > 0 {
 		t.Errorf("the stream takes only %d messages, but the shares are in bytes", records.MaxMsgs)
 	}
-	left := records.MaxBytes
+	var waiting share
+	var others []row
+	left := int(records.MaxBytes)
 	for _, r := range kinds {
-		left -= int64(r.share.bytes)
+		t.Logf("%-12s %6.1f MiB  %s", r.name, float64(r.share.bytes)/(1<<20), cmp.Or(r.share.by, "reckoned"))
+		if r.share.bytes == 0 {
+			t.Errorf("%s has no share", r.name)
+		}
+		if r.name == events.RecordWaiting {
+			waiting = r.share
+			continue
+		}
+		others = append(others, r)
+		left -= r.share.bytes
 	}
-	t.Logf("the shares leave %d of %d MiB", left>>20, records.MaxBytes>>20)
-	if left < wanted {
-		t.Fatalf("the shares leave %d MiB, want %d", left>>20, wanted>>20)
+	t.Logf("the other shares leave %d of %d MiB", left>>20, records.MaxBytes>>20)
+	if left < waiting.bytes {
+		t.Fatalf("the other shares leave %d MiB for the notifications that wait, want %d", left>>20, waiting.bytes>>20)
 	}
 
 	const scale = 2048 // The same on a real bus, with a stream that is so many times smaller.
@@ -198,26 +190,23 @@ func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
 		t.Fatal(err)
 	}
 	raw := bus.RawOf(b)
-	for _, r := range kinds {
+	for _, r := range others {
 		if err := raw.Store(ctx, events.RecordSubject(r.name, "all"), make([]byte, r.share.bytes/scale)); err != nil {
 			t.Fatalf("fill the share of %s: %v", r.name, err)
 		}
 	}
-	others, _, err := raw.Size(ctx, events.StreamRecords)
-	for i := 0; err == nil; i++ {
-		_, err = bus.ReplaceWaiting(ctx, b, waitingNotice(fmt.Sprintf("r%d@example.com", i)), 0)
-	}
-	if !IsFull(err) {
-		t.Fatal(err)
-	}
-	if all, _, err := raw.Size(ctx, events.StreamRecords); err != nil || int64(all-others) < wanted/scale {
-		t.Errorf("the stream took %d bytes of notifications, want %d: %v", all-others, wanted/scale, err)
+	wanted := waiting.lots[0].records / scale
+	for i := range wanted {
+		if err := b.PutWaiting(ctx, usualWaiting(fmt.Sprintf("r%d@example.com", i))); err != nil {
+			t.Fatalf("the stream took %d notifications, want %d: %v", i, wanted, err)
+		}
 	}
 }
 
-// The shares of alerts count on these sizes.
-func TestAnOpenAlertWithTheLongestTextFitsItsShare(t *testing.T) {
+// The comment at alert.DefaultLimits counts on this size.
+func TestAnOpenAlertWithTheLongestTextTakes9KiB(t *testing.T) {
 	t.Parallel()
+	const openAlertBytes = 9 << 10
 	text := events.Alert{Title: strings.Repeat("t", events.MaxAlertTitle), Description: strings.Repeat("d", events.MaxAlertDescription)}
 	for i := range events.MaxAlertLabels {
 		text.Labels = append(text.Labels, events.AlertLabel{Name: fmt.Sprint("label", i), Value: strings.Repeat("v", 155)})

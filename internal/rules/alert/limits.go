@@ -22,8 +22,10 @@ type Limits struct {
 	Flaps int // an alert that began so often in 24 hours may begin once in calmAfter; that leaves the others most of even Sure
 }
 
-// DefaultLimits bound what 100 files can have in RECORDS: 15,000 outages with a record of 9 KiB, and as many warnings with a record and a
-// finding, take 400 MiB of 1 GiB. A usual alert takes a tenth. Ended ones keep no text.
+// DefaultLimits bound how many records 100 files can have in RECORDS, but not their bytes. 15,000 open outages have a record each, and as many
+// open warnings a record and a finding. 60,000 alerts that have ended keep their record for a day, and 210,000 warnings their finding for a
+// week. With usual sizes, that is about 300 MiB of 1 GiB. The longest text makes each open one take 9 KiB, which doubles the sum. Up to 32
+// marks in a record, and what JSON has to escape, come on top. So senders who keep to these limits can still fill the stream.
 var DefaultLimits = Limits{Each: Count{2000, 5000}, All: Count{10_000, 20_000}, Sure: Count{50, 100}, Flaps: 50}
 
 // people is the source of all alerts that people report. No file can have this name.
