@@ -18,7 +18,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var unknownAddress = refusal.New(refusal.NotFound, "not found")
+var errUnknownAddress = refusal.New(refusal.NotFound, "not found")
 
 // ServeHTTP receives a beat, as Healthchecks or Uptime Kuma would.
 func (k *Keeper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -62,7 +62,7 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	case d == nil && s.deaf:
 		return refusal.New(refusal.Unavailable, "this node doesn't know all addresses now")
 	case d == nil || kuma && action != "":
-		return unknownAddress
+		return errUnknownAddress
 	case d.shared:
 		return refusal.New(refusal.Conflict, "two checks have this id")
 	case d.spec.Methods != "" && !slices.Contains(strings.Split(d.spec.Methods, ","), r.Method):
@@ -169,7 +169,7 @@ func parseAction(action string) (beat.Beat, *refusal.Error) {
 		return beat.Beat{Kind: kind}, nil
 	}
 	if strings.Trim(action, "0123456789") != "" {
-		return beat.Beat{}, unknownAddress
+		return beat.Beat{}, errUnknownAddress
 	}
 	switch exit, err := strconv.ParseUint(action, 10, 8); {
 	case err != nil:

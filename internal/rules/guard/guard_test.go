@@ -92,12 +92,14 @@ func TestJudge(t *testing.T) {
 		{"the rota's file goes", nil, files{"oncall.d/web": gone}, []string{"last_resort: 1 sender", "rota: 2 checks (web1/ssh, web2/ssh) would lose the rota"}},
 		{"the rota matches no more", nil, files{"alert.d/rota/web": "hosts: [web1]"}, []string{"rota: 1 check (web2/ssh)"}},
 		{
-			"the rota dies, and somebody stands in", files{"alert.d/rota/web": "hosts: [web*]\nelse: [kim@example.com]", "alert.d/slack/web": gone},
+			"the rota dies, and somebody stands in",
+			files{"alert.d/rota/web": "hosts: [web*]\nelse: [kim@example.com]", "alert.d/slack/web": gone},
 			files{"oncall.d/web": gone},
 			[]string{"rota: 2 checks and 1 sender (web1/ssh, web2/ssh, inbound.d/prom) would"},
 		},
 		{
-			"a long list is cut", files{"hosts.d/web3/ssh": "", "hosts.d/web4/ssh": ""},
+			"a long list is cut",
+			files{"hosts.d/web3/ssh": "", "hosts.d/web4/ssh": ""},
 			files{"alert.d/rota/web": gone},
 			[]string{"rota: 4 checks (web1/ssh, web2/ssh, web3/ssh and 1 more)"},
 		},

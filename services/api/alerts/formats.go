@@ -114,10 +114,10 @@ type opsgenie struct {
 	isPoll        bool
 }
 
-// heartbeat is a request for one of Opsgenie's heartbeats. It gets noHeartbeats, whatever its key.
+// heartbeat is a request for one of Opsgenie's heartbeats. It gets errNoHeartbeats, whatever its key.
 type heartbeat struct{ opsgenie }
 
-var noHeartbeats = refusal.New(refusal.NotFound,
+var errNoHeartbeats = refusal.New(refusal.NotFound,
 	"dmonitor doesn't have Opsgenie's heartbeats, so nobody is notified when this job stops; "+
 		"make a heartbeat check, and call the address that this prints: dmonitor add HOST JOB --expect SCHEDULE")
 

@@ -44,7 +44,7 @@ func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &exchange{Request: r, format: formatOf(r)}
 	no := d.identify(x)
 	if _, isHeartbeat := x.format.(heartbeat); isHeartbeat {
-		no = noHeartbeats
+		no = errNoHeartbeats
 	}
 	if no == nil {
 		no = d.take(x)

@@ -124,7 +124,8 @@ func TestAStarvedRunGivesTheNextJobMoreTime(t *testing.T) {
 		{"a tiny wait explains nothing", 200 * ms, []Outcome{timesOut(200*ms, leastWait)}, false, 200 * ms},
 		{
 			"a long wait of a run that is up gives more time, too", 10 * s,
-			[]Outcome{{Status: events.OK, Elapsed: 5 * s, CPU: s, Waited: 4 * s}}, false, 15 * s,
+			[]Outcome{{Status: events.OK, Elapsed: 5 * s, CPU: s, Waited: 4 * s}},
+			false, 15 * s,
 		},
 		{"only the wait for a timeout's worth of work counts", 10 * s, []Outcome{{Status: events.OK, CPU: 20 * s, Waited: 4 * s}}, false, 12500 * ms},
 		{"a run without a wait ends the extra time", 10 * s, []Outcome{half, {Status: events.OK, CPU: ms}}, false, 10 * s},

@@ -64,7 +64,8 @@ func TestARunSetsTheCostOfItsCheck(t *testing.T) {
 		{"nor cheaper than it was", []Outcome{{Status: events.OK, CPU: s}, starves}, cost{cpu: s, tight: true}},
 		{"a real timeout may", []Outcome{{Status: events.Timeout, Elapsed: 10 * s, CPU: ms}}, cost{cpu: ms}},
 		{
-			"a starved FAIL has done all its work", []Outcome{{Status: events.Fail, Elapsed: 400 * ms, CPU: ms, Waited: 200 * ms}},
+			"a starved FAIL has done all its work",
+			[]Outcome{{Status: events.Fail, Elapsed: 400 * ms, CPU: ms, Waited: 200 * ms}},
 			cost{cpu: ms, tight: true},
 		},
 		{"an included plugin stays one", []Outcome{{Status: events.Timeout, Worker: Load{Busy: 1}}}, cost{tight: true}},

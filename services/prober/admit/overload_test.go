@@ -145,29 +145,34 @@ func TestHowAnOverloadIsWorded(t *testing.T) {
 		text, remedy string // the latter begins so
 	}{
 		{
-			"slots", Overload{Short: Slots, Plugin: events.WebPlugin, Checks: 9, Each: 1.2344, Need: 100, All: 110, Has: 64},
+			"slots",
+			Overload{Short: Slots, Plugin: events.WebPlugin, Checks: 9, Each: 1.2344, Need: 100, All: 110, Has: 64},
 			"short of slots because of web checks: 9 checks would need 100 slots, and the node has 64; one run takes 1.234s",
 			"give these checks longer intervals, or shorter timeouts",
 		},
 		{
-			"no other process takes slots", Overload{Short: Slots, Owner: "git", Plugin: events.BeatPlugin, Checks: 1, Need: 2, All: 4, Has: 64},
+			"no other process takes slots",
+			Overload{Short: Slots, Owner: "git", Plugin: events.BeatPlugin, Checks: 1, Need: 2, All: 4, Has: 64},
 			"short of slots because of heartbeat checks of the source git: 1 check would need 2 slots, and the node has 64; " +
 				"all checks together need 2.0 times as much",
 			"give these checks longer",
 		},
 		{
-			"memory", Overload{Short: Memory, Owner: "editor:ann", Plugin: "java", Checks: 9, Each: 300 * mib, Need: 900 * mib, Has: 500 * mib},
+			"memory",
+			Overload{Short: Memory, Owner: "editor:ann", Plugin: "java", Checks: 9, Each: 300 * mib, Need: 900 * mib, Has: 500 * mib},
 			"short of memory because of check_java of editors: 9 checks would need 900 MiB, and plugins get 500 MiB; one run takes 300 MiB",
 			"give these checks of the editor ann longer intervals, or a smaller plugin",
 		},
 		{
-			"the worker", Overload{Short: Worker, Owner: events.EditorOwner, Plugin: "https", Checks: 9, Each: 0.001234, Need: 0.5, All: 0.5, Has: 1},
+			"the worker",
+			Overload{Short: Worker, Owner: events.EditorOwner, Plugin: "https", Checks: 9, Each: 0.001234, Need: 0.5, All: 0.5, Has: 1},
 			"short of processor time because of check_https of editors: 9 checks would need 0.50 cores, " +
 				"and the included plugins share 1 with all other processes; one run takes 1.23ms",
 			"give these checks longer intervals, or fewer nodes",
 		},
 		{
-			"checks that need less than half aren't the cause", Overload{Short: Worker, Plugin: "https", All: 0.49, Has: 1},
+			"checks that need less than half aren't the cause",
+			Overload{Short: Worker, Plugin: "https", All: 0.49, Has: 1},
 			"short of processor time because of other processes: its checks would need only 0.49 cores of 1",
 			"look for busy processes",
 		},
