@@ -137,7 +137,8 @@ func (s *State) claim(r *row, expect uint64, then func(Result)) {
 }
 
 // requeue moves a record into the queue, where its notice needs no claim. A full stream refuses claims, too, and if it is full of notices,
-// only their sending makes room. The queue accepts each round once, so several mailers may do this.
+// only their sending makes room. The queue accepts each round once, so several mailers may do this. If room
+// appears at that very moment, another mailer may claim the record meanwhile, and the message may arrive twice.
 func (s *State) requeue(f Found) {
 	s.call(Queue{f.Record.Notice}, func(got Result) {
 		if got.Outcome == Done {
