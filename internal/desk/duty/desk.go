@@ -63,15 +63,15 @@ func (d *Desk) Preview(ctx context.Context, who access.Person, r roster.Request)
 	ctx, stop := context.WithTimeout(ctx, changeWait)
 	defer stop()
 	r.Confirmed = true
-	actor, facts, err := d.facts(ctx, who)
-	if err == nil {
-		facts.Book, _, err = d.store.Get(ctx)
-	}
+	actor, err := Actor(who)
 	if err != nil {
 		return roster.Outcome{}, err
 	}
-	facts.Now = d.now()
-	out, _, err := facts.Decide(actor, r)
+	book, _, err := d.store.Get(ctx)
+	if err != nil {
+		return roster.Outcome{}, err
+	}
+	out, _, err := d.decide(ctx, actor, r, book)
 	return out, err
 }
 
@@ -79,39 +79,41 @@ func (d *Desk) Preview(ctx context.Context, who access.Person, r roster.Request)
 func (d *Desk) Do(ctx context.Context, who access.Person, r roster.Request) (roster.Outcome, error) {
 	ctx, stop := context.WithTimeout(ctx, changeWait)
 	defer stop()
-	actor, facts, err := d.facts(ctx, who)
+	actor, err := Actor(who)
 	if err != nil {
 		return roster.Outcome{}, err
 	}
 	var out roster.Outcome
 	mustCheckNodes := r.Kind != roster.Undo
 	err = d.store.Update(ctx, func(book roster.Book) (next roster.Book, differs bool, err error) {
-		facts.Book = book
-		facts.Now = d.now()
-		out, next, err = facts.Decide(actor, r)
+		out, next, err = d.decide(ctx, actor, r, book)
 		if err == nil && out.Changed && mustCheckNodes {
 			mustCheckNodes = false
 			err = d.upgraded(ctx, next)
 		}
 		return next, out.Changed, err
 	})
-	if store.MayBeStored(err) {
-		return roster.Outcome{}, fmt.Errorf("%w; it may be stored all the same, and repeating the request does no harm", err)
-	}
-	if err != nil {
+	_, refused := refusal.As(err)
+	switch {
+	case err == nil:
+		return out, d.publish(ctx)
+	case refused:
 		return out, err
+	case store.MayBeStored(err):
+		return roster.Outcome{}, fmt.Errorf("%w; it may be stored all the same, and repeating the request does no harm", err)
+	default:
+		return roster.Outcome{}, err
 	}
-	return out, d.publish(ctx)
 }
 
-// facts returns who asks, and the facts for the decision, but for the book and the time.
-func (d *Desk) facts(ctx context.Context, who access.Person) (roster.Actor, roster.Facts, error) {
-	actor, err := Actor(who)
-	f := roster.Facts{Node: d.node, NewID: strings.ToLower(rand.Text()[:8])}
-	if err == nil {
-		f.Catalog, err = d.bus.Catalog(ctx)
+// decide returns what a request does to a book, under the configuration of this moment.
+func (d *Desk) decide(ctx context.Context, actor roster.Actor, r roster.Request, book roster.Book) (roster.Outcome, roster.Book, error) {
+	catalog, err := d.bus.Catalog(ctx)
+	if err != nil {
+		return roster.Outcome{}, book, err
 	}
-	return actor, f, err
+	facts := roster.Facts{Catalog: catalog, Book: book, Now: d.now(), Node: d.node, NewID: strings.ToLower(rand.Text()[:8])}
+	return facts.Decide(actor, r)
 }
 
 // upgraded refuses the first swap or absence while a node would ignore it.

@@ -97,10 +97,9 @@ func TestTwoSwapsAtOnce(t *testing.T) {
 func TestOthersFinishAChange(t *testing.T) {
 	t.Parallel()
 	s, ctx := newStage(t), t.Context()
-	actor, facts, err := s.desk().facts(ctx, ann)
+	actor, err := Actor(ann)
 	s.must(err)
-	facts.Now = time.Now()
-	_, book, err := facts.Decide(actor, give("bob"))
+	_, book, err := s.desk().decide(ctx, actor, give("bob"), roster.Book{})
 	s.must(err)
 	s.must(store.NewDuties(s.bus).Put(ctx, book, 0))
 	var later atomic.Int64

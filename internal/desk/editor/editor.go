@@ -228,6 +228,9 @@ func (e *Editor) change(ctx context.Context, r Request, apply edit) (Outcome, er
 	if store.MayBeStored(err) || stored && e.publisher.Publish(ctx) != nil {
 		e.publisher.Again() // It may be stored, and then counts. Run finishes the work.
 	}
+	if _, refused := refusal.As(err); err != nil && !refused {
+		return Outcome{}, err
+	}
 	return Outcome{c, action}, err
 }
 
