@@ -62,7 +62,7 @@ type Checks struct {
 // NewChecks returns the stored checks on a bus.
 func NewChecks(b *bus.Bus) *Checks { return &Checks{raw: bus.RawOf(b), audit: NewAudit(b)} }
 
-// record returns the record of a check. Those who write it name the check as it is spelled in the record.
+// record returns the record of a check. Its writers say themselves what has failed, with notStored.
 func (s *Checks) record(name events.Check) Record[Check] {
 	r := checkKind.at(s.raw, name.Test+"."+strings.ToLower(name.Host))
 	r.reading = "read the stored check " + name.String()

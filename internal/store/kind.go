@@ -56,8 +56,8 @@ func reckoned(lots ...lot) share {
 type meaning int
 
 const (
-	// isError fails the reading, and so nobody replaces the record. It is for what can't be made again.
-	isError meaning = iota + 1
+	// isError fails the reading, and so nobody replaces the record. It is for what can't be made again, and for a row that says nothing.
+	isError meaning = iota
 	// isAbsent gives the zero value, and lists leave the record out. The next write replaces it.
 	isAbsent
 	// isEmpty is like isAbsent, but lists have the record.

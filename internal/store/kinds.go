@@ -26,8 +26,8 @@ var kinds = []row{
 	spentKind.row(), feedKind.row(), certificateKind.row(), expiryKind.row(),
 	formatKind.row(), countedKind.row(),
 
-	// A notification that waits. It stays until it is sent or given up. These have the room that all other shares leave, rounded down.
-	{events.RecordWaiting, reckoned(lot{150_000, 1400})},
+	// A notification that waits. It stays until it is sent or given up. This share never makes way for another one.
+	{events.RecordWaiting, reckoned(lot{promisedWaiting, 1400})},
 	// A warning, or a partial outage. It stays for a week after its end.
 	{events.RecordFinding, reckoned(
 		lot{mostOpenAlerts, 1700},     // open warnings of other tools
@@ -43,6 +43,9 @@ var kinds = []row{
 	// A part of the hour in which a backup was made, packed. It stays for 8 days.
 	{"restored", reckoned(lot{events.SummaryParts, 95 * largeChecks / events.SummaryParts})},
 }
+
+// promisedWaiting is how many notifications can wait: one for each check of a large cluster, and a second one for half of them.
+const promisedWaiting = largeChecks + largeChecks/2
 
 // The large cluster for which shares are reckoned. Nothing keeps a cluster from being larger, or older.
 const (

@@ -179,6 +179,10 @@ func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
 		others = append(others, r)
 		left -= r.share.bytes
 	}
+	// The figure is spelled out here, so that nobody finds room for a new kind by lowering it in the table.
+	if promised := 150_000; waiting.lots[0].records < promised {
+		t.Fatalf("only %d notifications can wait, but the package's comment promises %d", waiting.lots[0].records, promised)
+	}
 	t.Logf("the other shares leave %d of %d MiB", left>>20, records.MaxBytes>>20)
 	if left < waiting.bytes {
 		t.Fatalf("the other shares leave %d MiB for the notifications that wait, want %d", left>>20, waiting.bytes>>20)

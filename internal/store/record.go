@@ -100,6 +100,9 @@ func (r Record[T]) putFirst(ctx context.Context, value T) error {
 
 // overwrite makes one attempt to store the value, whatever is there. The bus can't give such a write a life, so it is only for values that stay.
 func (r Record[T]) overwrite(ctx context.Context, value T) error {
+	if r.kind.life(value) != 0 {
+		return doing(r.storing, fmt.Errorf("a record of the kind %s expires, so it must be written with Put", r.kind.name))
+	}
 	data, err := r.kind.encoding.encode(value)
 	if err == nil {
 		err = r.raw.Store(ctx, r.subject(), data)
@@ -109,7 +112,7 @@ func (r Record[T]) overwrite(ctx context.Context, value T) error {
 
 // Update passes the newest value to change, and stores the result if change says that it differs. If somebody else was first, it begins again,
 // until ctx ends. So change may be called several times, and only its last call counts. An error of change is returned as it is, and nothing
-// is stored. MayBeStored tells the errors of the write from the others.
+// is stored. If the next reading fails, the last call doesn't count either. MayBeStored tells the errors of the write from the others.
 func (r Record[T]) Update(ctx context.Context, change func(old T) (next T, differs bool, err error)) error {
 	for {
 		old, seq, err := r.Get(ctx)
