@@ -142,6 +142,10 @@ func (w *world) store(a Store, r *Result) {
 		return
 	}
 	w.tell(Waits{Waiting: a.Waiting})
+	if w.noRoom != nil && w.noRoom(a) {
+		*r = Result{Error: "full", Rejected: true, Full: true}
+		return
+	}
 	if a.Task == 0 && w.records[n.ID].Seq != a.Expect {
 		r.Outcome = Refused
 		return

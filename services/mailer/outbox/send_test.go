@@ -264,15 +264,13 @@ func TestStoreIsFull(t *testing.T) {
 // The stream has room for the records of a storm, but for no claim. They go back into the queue, and don't pause again.
 func TestNoRoomForClaims(t *testing.T) {
 	w := newWorld(t, 3)
-	claims := func(a Action) bool { s, ok := a.(Store); return ok && isClaim(&s.Waiting) }
-	full := w.answer(before, claims, Result{Error: "full", Rejected: true, Full: true})
-	for _, name := range w.many(10, "h%d/ssh") {
-		w.down(name)
-		w.wait(second / 2)
-	}
-	w.wait(15 * second)
-	w.expect(len(w.deliveries) == 10 && len(w.records)+len(w.queue) == 0, "%d sent, %d records, %d queued", len(w.deliveries), len(w.records), len(w.queue))
-	full.end()
+	w.noRoom = func(s Store) bool { return isClaim(&s.Waiting) }
+	all := w.many(100, "h%d/ssh")
+	w.stream(w.down, all, 5)
+	w.wait(5 * minute)
+	w.wantEach(ann, all, "DOWN")
+	w.expect(len(w.mails(ann)) <= 10, "the storm took %d mails", len(w.mails(ann)))
+	w.expect(len(w.records)+len(w.queue) == 0, "%d records, %d queued", len(w.records), len(w.queue))
 }
 
 // A notice whose attempt has failed before the bus confirmed that it was queued still waits afterwards.

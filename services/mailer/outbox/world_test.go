@@ -44,7 +44,8 @@ type world struct {
 	open    map[events.Check]events.Outage
 	alerts  map[events.Check]*events.Alert // checks that prometheus reports on
 	present time.Time
-	format  int // of new outages; 0: the safety net doesn't apply
+	format  int              // of new outages; 0: the safety net doesn't apply
+	noRoom  func(Store) bool // the writes that RECORDS refuses because it is full; nil: none
 	bus
 
 	inbox    []mail
