@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -22,6 +23,11 @@ type Act struct {
 
 // Acts returns what people have done to the alert, the oldest first. Raising an alert that is open, or closing one that isn't, does nothing.
 func (r *Record) Acts() (all []Act) {
+	hasClose := slices.ContainsFunc(r.Marks, func(m Mark) bool { return m.Action == Close })
+	if !r.Manual && !hasClose { // Nearly all records are of this kind.
+		return nil
+	}
+	isRaisedByPerson := r.Manual && !r.isOverflowOfPeople()
 	var open events.Check // zero: the alert doesn't fire
 	for i, m := range judge(r.Marks).steps {
 		wasOpen := open != events.Check{}
@@ -29,7 +35,7 @@ func (r *Record) Acts() (all []Act) {
 		case m.Action == Fire && !wasOpen:
 			open = m.Check
 			mayRepeat := i == 0 && len(r.Marks) == maxMarks // The record may have lost the beginning.
-			if r.Manual && !mayRepeat {
+			if isRaisedByPerson && !mayRepeat {
 				all = append(all, Act{Action: Fire, Check: open, By: r.Sender, At: m.At, Node: m.Node})
 			}
 		case m.Action != Fire && wasOpen:
@@ -42,4 +48,11 @@ func (r *Record) Acts() (all []Act) {
 		}
 	}
 	return all
+}
+
+// isOverflowOfPeople reports whether the record stands for people's alerts beyond their limit. It is Manual, but an arbiter has raised it.
+func (r *Record) isOverflowOfPeople() bool {
+	ofAlerts := lane{people, false}.overflow()
+	ofWarnings := lane{people, true}.overflow()
+	return r.ID == ofAlerts.ID() || r.ID == ofWarnings.ID()
 }

@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -51,5 +52,39 @@ func TestActs(t *testing.T) {
 		if strings.Join(got, ", ") != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+// The overflow of people's alerts looks like an alert that somebody called "people" has raised.
+func TestNobodyRaisesAnOverflow(t *testing.T) {
+	t.Parallel()
+	namesake := Report{Action: Fire, Sender: "people", Key: "k", Host: "people", Name: "too many", Alert: events.Alert{Manual: true}}
+	for name, c := range map[string]struct {
+		fire Report
+		want []string
+	}{
+		"of alerts":               {lane{people, false}.overflow(), []string{"close bob"}},
+		"of warnings":             {lane{people, true}.overflow(), []string{"close bob"}},
+		"a person with that name": {namesake, []string{"fire people", "close bob"}},
+	} {
+		c.fire.Received = time.Unix(1e9, 0)
+		closing := Report{Action: Close, Check: CheckOf(c.fire), By: "bob", Received: c.fire.Received.Add(time.Minute)}
+		record := c.fire.record().merged(closing.record())
+		var got []string
+		for _, a := range record.Acts() {
+			got = append(got, string(a.Action)+" "+a.By)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+// Each node asks for the acts of every record that is stored, and nearly all are those of tools.
+func TestActsOfAToolCostNothing(t *testing.T) {
+	fire := Report{Action: Fire, Sender: "tool", Key: "k", Host: "www", Received: time.Unix(1e9, 0)}
+	record := fire.record()
+	if n := testing.AllocsPerRun(100, func() { record.Acts() }); n > 0 {
+		t.Errorf("%v allocations", n)
 	}
 }
