@@ -13,6 +13,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
+// stateWait is the time limit for asking what a stream has. During an election, some requests are never answered.
+const stateWait = 2 * time.Second
+
 // RecordNews reads the records of one kind as they are stored. One goroutine may use it.
 type RecordNews[T any] struct {
 	bus   *bus.Bus
@@ -52,6 +55,8 @@ func (n *RecordNews[T]) Read(ctx context.Context, since time.Time, handle func(S
 
 // streamState asks the leader of a stream what the stream has.
 func streamState(ctx context.Context, b *bus.Bus, name string) (jetstream.StreamState, error) {
+	ctx, stop := context.WithTimeout(ctx, stateWait)
+	defer stop()
 	s, err := b.JetStream().Stream(ctx, name)
 	if err != nil {
 		return jetstream.StreamState{}, fmt.Errorf("ask what %s has: %w", name, err)
