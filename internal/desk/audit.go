@@ -11,8 +11,7 @@ import (
 // retryAfter is the pause between two attempts to write an entry.
 const retryAfter = 300 * time.Millisecond
 
-// Audit writes the entry for a change that a desk has just stored. It tries until ctx ends. If it fails and a Trail has the change, an
-// Auditor writes the entry later.
+// Audit writes the entry for a change. It tries until ctx ends. If it fails and a Trail has the change, an Auditor writes the entry later.
 func Audit(ctx context.Context, b *bus.Bus, e store.AuditEntry) error {
 	e = e.Tidied() // Every attempt has the same id.
 	for {
@@ -28,6 +27,9 @@ func Audit(ctx context.Context, b *bus.Bus, e store.AuditEntry) error {
 	}
 }
 
+// SummaryPrefix begins the id of an entry that stands for several changes.
+const SummaryPrefix = "summary-"
+
 // Change is something that a person did, as its record tells it.
 type Change struct {
 	// Entry has the id that the desk gives it, too. That id has a hyphen, which random ids lack.
@@ -40,7 +42,7 @@ type Change struct {
 	// Resembles reports whether an entry of the same kind and time, but with a random id, says the same. Older releases write those.
 	Resembles func(store.AuditEntry) bool
 
-	// SummedUpIn reports whether an entry stands for several changes, this one among them. It may be nil.
+	// SummedUpIn reports whether an entry of the same kind, whose id has the SummaryPrefix, stands for this change too. It may be nil.
 	SummedUpIn func(store.AuditEntry) bool
 
 	stored time.Time // when its record was stored last

@@ -2,6 +2,7 @@ package desk_test
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -171,4 +172,48 @@ func TestChecksAndSwapsReachTheAudit(t *testing.T) {
 	}
 	desktest.Want(t, b, store.AuditCheck, "bob added web1/ssh")
 	desktest.Want(t, b, store.AuditOnCall, "bob made a swap in rota/ops: "+swap.Summary+", id "+swap.Swap.ID)
+}
+
+// trailWith returns a trail that has one change.
+func trailWith(c desk.Change) desk.Trail {
+	return func(_ context.Context, _ time.Time, found func(desk.Change)) error {
+		found(c)
+		return nil
+	}
+}
+
+// After its start, a node has the changes of 30 days open. To compare each entry with each of them would take long.
+func TestOnlySummariesAndRandomIDsAreCompared(t *testing.T) {
+	t.Parallel()
+	b := configured(t)
+	for _, id := range []string{"other-1", desk.SummaryPrefix + "1", "random", "own-1"} {
+		desktest.Record(t, b, store.AuditEntry{ID: id, Kind: store.AuditAlert})
+	}
+	var compared []string
+	compare := func(e store.AuditEntry) bool {
+		compared = append(compared, e.ID)
+		return false
+	}
+	own := store.AuditEntry{ID: "own-1", Kind: store.AuditAlert, Time: time.Now()}
+	a := desk.NewAuditor(b, time.Now, zerolog.Nop(), trailWith(desk.Change{Entry: own, Resembles: compare, SummedUpIn: compare}))
+	must(t, a.Step(t.Context()))
+	must(t, a.Step(t.Context()))
+	if want := []string{desk.SummaryPrefix + "1", "random"}; !slices.Equal(compared, want) || writes(t, b) != 4 {
+		t.Errorf("compared with %q, want %q; the audit has %d entries", compared, want, writes(t, b))
+	}
+}
+
+func TestFinishingAnEntryHasATimeLimit(t *testing.T) {
+	t.Parallel()
+	var hasLimit bool
+	finish := func(ctx context.Context, _ *store.AuditEntry) (bool, error) {
+		_, hasLimit = ctx.Deadline()
+		return true, nil
+	}
+	a := desk.NewAuditor(configured(t), time.Now, zerolog.Nop(), trailWith(desk.Change{Entry: store.AuditEntry{ID: "own-1"}, Finish: finish}))
+	must(t, a.Step(t.Context()))
+	must(t, a.Step(t.Context()))
+	if !hasLimit {
+		t.Error("one unanswered request would take the time of the whole step")
+	}
 }

@@ -19,6 +19,8 @@ const (
 	// stepEvery is longer than any desk tries to write its own entry, which may say more than the record does.
 	stepEvery = time.Minute
 	stepWait  = 5 * time.Minute
+	// finishWait is the time limit for Change.Finish, so that an unanswered request leaves time for the other changes.
+	finishWait = 30 * time.Second
 	// lookBack is how old a change may be. It is far less than the year for which the audit keeps an entry.
 	lookBack = 30 * 24 * time.Hour
 	// sameTime is how far apart the times of a change and of its entry may be. An apply takes the longest.
@@ -115,8 +117,21 @@ func (a *Auditor) complete(ctx context.Context) error {
 
 // tickOff settles the changes that an entry in the audit stands for.
 func (a *Auditor) tickOff(e store.AuditEntry) {
+	hasRandomID := !strings.Contains(e.ID, "-")
+	switch _, isOpen := a.open[e.ID]; {
+	case isOpen:
+		a.settle(e.ID)
+	case strings.HasPrefix(e.ID, SummaryPrefix):
+		a.settleEach(e, Change.isSummedUpIn)
+	case hasRandomID:
+		a.settleEach(e, Change.isLike)
+	}
+}
+
+// settleEach compares an entry with all open changes of its kind, and settles those that match.
+func (a *Auditor) settleEach(e store.AuditEntry, matches func(Change, store.AuditEntry) bool) {
 	for id, c := range a.open {
-		if c.isToldBy(e) {
+		if c.Entry.Kind == e.Kind && matches(c, e) {
 			a.settle(id)
 		}
 	}
@@ -126,7 +141,9 @@ func (a *Auditor) write(ctx context.Context, c Change) error {
 	e := c.Entry
 	e.Time = c.time()
 	if c.Finish != nil {
-		happened, err := c.Finish(ctx, &e)
+		finishing, stop := context.WithTimeout(ctx, finishWait)
+		defer stop()
+		happened, err := c.Finish(finishing, &e)
 		if err != nil {
 			return err
 		}
@@ -147,14 +164,12 @@ func (c Change) time() time.Time { return moment.Past(c.Entry.Time, c.stored) }
 
 func earlier(a, b Change) int { return a.time().Compare(b.time()) }
 
-// isToldBy reports whether an entry in the audit stands for the change.
-func (c Change) isToldBy(e store.AuditEntry) bool {
-	if e.Kind != c.Entry.Kind {
-		return false
-	}
-	if hasFixedID := strings.Contains(e.ID, "-"); hasFixedID {
-		return e.ID == c.Entry.ID || c.SummedUpIn != nil && c.SummedUpIn(e)
-	}
+func (c Change) isSummedUpIn(e store.AuditEntry) bool {
+	return c.SummedUpIn != nil && c.SummedUpIn(e)
+}
+
+// isLike reports whether an entry with a random id stands for the change.
+func (c Change) isLike(e store.AuditEntry) bool {
 	isMisdated := moment.Ahead(c.Entry.Time, c.stored)
 	isNear := e.Time.Sub(c.Entry.Time).Abs() <= sameTime
 	return (isNear || isMisdated) && c.Resembles(e)

@@ -16,7 +16,7 @@ import (
 )
 
 // summaryID is the id of the entry for alerts that were closed together. It has the times of the first and of the last report.
-const summaryID = "alerts-%x-%x"
+const summaryID = desk.SummaryPrefix + "%x-%x"
 
 // actOf returns what a report that the intake has taken does.
 func actOf(r alert.Report) alert.Act {
@@ -73,9 +73,7 @@ func Trail(b *bus.Bus) desk.Trail {
 // changeOf returns an act for the Auditor. text is nil if the alert is over.
 func changeOf(b *bus.Bus, act alert.Act, text *events.Alert) desk.Change {
 	own := entryOf(act, "").Tidied()
-	isSummary := func(e store.AuditEntry) bool {
-		return act.Action == alert.Close && e.By == own.By && strings.HasSuffix(e.Action, " alerts of")
-	}
+	isClosedBy := func(person string) bool { return act.Action == alert.Close && person == own.By }
 	return desk.Change{
 		Entry: own,
 		Finish: func(ctx context.Context, e *store.AuditEntry) (bool, error) {
@@ -85,10 +83,11 @@ func changeOf(b *bus.Bus, act alert.Act, text *events.Alert) desk.Change {
 		},
 		Resembles: func(e store.AuditEntry) bool {
 			isSame := e.By == own.By && e.Action == own.Action && strings.HasSuffix(e.Target, act.Check.AlertID())
-			return isSame || isSummary(e)
+			isOldSummary := isClosedBy(e.By) && strings.HasSuffix(e.Action, " alerts of")
+			return isSame || isOldSummary
 		},
 		SummedUpIn: func(e store.AuditEntry) bool {
-			if !isSummary(e) {
+			if !isClosedBy(e.By) {
 				return false
 			}
 			var first, last int64
