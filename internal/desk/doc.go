@@ -17,12 +17,17 @@
 // writes the entries that are still missing a minute later. The records of checks and swaps need no Trail: they note which entries are
 // missing, and package publish writes those.
 //
+// Two changes leave no record that says who has made them: dropping a source, and applying files that are stored already, as after a drop.
+// Their desk writes the entry first, and changes nothing if it can't. The price is an entry too many if the command dies or fails in between,
+// and the person doesn't repeat it. Her repetition has the same id.
+//
+// An apply that changes nothing has an entry, too. If that can't be written, the person gets a note. Forgetting a node goes through no desk,
+// and has no entry that names the person.
+//
 // What may go wrong, if the desk itself couldn't write the entry:
 //
 //   - An entry that a node adds has only what the record has. It doesn't say who has corrected an update, or on which node somebody has
 //     applied a folder. Alerts that were closed together get an entry each.
-//   - Some requests leave no record that says who has made them: dropping a source, an apply that changes no file, and an alert beyond the
-//     limit of people's alerts. Their entries are lost. The person reads that for a source, and the log has it for an alert.
 //   - An update keeps only its last correction.
 //   - A change is left out if it is dated more than 30 days before its record was stored, or before the oldest entry that the audit has kept.
 //   - Releases up to format 5 gave entries random ids. Such an entry counts for every change like it within five minutes.

@@ -78,7 +78,9 @@ func (s Shelf) HandOver(ctx context.Context, all []events.Contribution, up []str
 var ErrChanged = errors.New("the source has changed meanwhile")
 
 // Drop takes a source out of force. Its revocations stay in force, and its files can be restored.
-func (s Shelf) Drop(ctx context.Context, c events.Contribution) error {
+//
+// It calls announce right before that, under the lease, unless the source has changed. If announce fails, nothing is dropped.
+func (s Shelf) Drop(ctx context.Context, c events.Contribution, announce func(context.Context) error) error {
 	return Exclusively(ctx, s.bus, func(ctx context.Context) error {
 		all, err := s.Sources(ctx)
 		if err != nil {
@@ -90,6 +92,9 @@ func (s Shelf) Drop(ctx context.Context, c events.Contribution) error {
 		h, err := s.versions.Get(ctx, c.Name())
 		if err == nil && h.Newest().Pending { // Afterwards nobody could tell whether that version was in force.
 			_, err = s.versions.Put(ctx, h.Settled(c.Source))
+		}
+		if err == nil {
+			err = announce(ctx)
 		}
 		if err == nil {
 			_, err = bus.RawOf(s.bus).Drop(ctx, c.Node)

@@ -19,10 +19,15 @@ func Forgotten(ctx context.Context, b *bus.Bus, nodes []string) map[string]time.
 				all[node] = t.Time
 			}
 		}
-		source, err := bus.RawOf(b).Newest(ctx, "KV_"+events.BucketConfig, "$KV."+events.BucketConfig+"."+events.ConfigKey(node))
+		source, err := LastOfSource(ctx, b, node)
 		if err == nil && source.Seq > 0 && len(source.Data) == 0 && source.Time.After(all[node]) {
 			all[node] = source.Time
 		}
 	}
 	return all
+}
+
+// LastOfSource returns the message that has last published or deleted a source. A deletion has no data. It needs a majority.
+func LastOfSource(ctx context.Context, b *bus.Bus, name string) (bus.Entry, error) {
+	return bus.RawOf(b).Newest(ctx, "KV_"+events.BucketConfig, "$KV."+events.BucketConfig+"."+events.ConfigKey(name))
 }

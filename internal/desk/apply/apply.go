@@ -102,7 +102,7 @@ func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error
 			err = attempt(ctx)
 		}
 		if err == nil && result.Error == "" {
-			result.Notes = append(result.Notes, a.audit(ctx, r, result, added)...)
+			result.Notes = append(result.Notes, a.auditAfter(ctx, r, result, added)...)
 		}
 		return err
 	})

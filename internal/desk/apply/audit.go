@@ -15,7 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// auditWait is how long a person waits for the entry of a change that is in force already.
+// auditWait is how long a person waits for the audit to take an entry.
 const auditWait = 10 * time.Second
 
 // entryOf returns the audit's entry for the apply that has stored a version. The id doesn't name the source: versions move to other sources.
@@ -27,35 +27,64 @@ func entryOf(name string, v store.Version) store.AuditEntry {
 	}
 }
 
-// audit writes the entry for an apply. added is the version that it has stored; zero if no file has changed. Then the nodes can't add the
-// entry later, so audit returns a note if it fails.
-func (a Applier) audit(ctx context.Context, r Request, done Result, added store.Version) []string {
+// entryNow returns the audit's entry for an apply that this process makes, without an id.
+func (a Applier) entryNow(name, by string, version int, counts FileCounts) store.AuditEntry {
+	return store.AuditEntry{
+		Time: a.Now(), Kind: store.AuditSource, By: by, Action: "applied", Target: name, Node: a.Node.Name,
+		Detail: fmt.Sprintf("version %d, %s", version, counts),
+	}
+}
+
+func audit(ctx context.Context, b *bus.Bus, e store.AuditEntry) error {
 	ctx, stop := context.WithTimeout(ctx, auditWait)
 	defer stop()
-	e := store.AuditEntry{Time: a.Now(), Kind: store.AuditSource, By: r.By, Action: "applied", Target: r.Name, Node: a.Node.Name}
-	e.Detail = fmt.Sprintf("version %d, %s", done.Version, done.Files)
-	if done.Outcome == Unchanged {
-		e.Detail = fmt.Sprintf("the same as version %d", done.Version)
+	return desk.Audit(ctx, b, e)
+}
+
+// auditBefore writes the entry for an apply that is about to publish a version that is stored already, as after a drop. No record will
+// tell of that apply. The id names what it replaces, so it is the same if the person tries again, and another one after the next drop.
+func (a Applier) auditBefore(ctx context.Context, p plan, version int) error {
+	replaced, err := store.LastOfSource(ctx, a.Bus, p.Source)
+	if err != nil {
+		return err
 	}
-	hasRecord := added.Number > 0
-	if hasRecord {
+	e := a.entryNow(p.Source, p.next.Source.By, version, p.Files)
+	e.ID = fmt.Sprintf("reapply-%s-%d-%x-%s", p.Source, version, replaced.Time.UnixNano(), e.By)
+	return audit(ctx, a.Bus, e)
+}
+
+// auditAfter writes the entry for an apply that has succeeded, unless auditBefore has. added is the version that it has stored, or zero.
+// It returns a note if the entry is lost.
+func (a Applier) auditAfter(ctx context.Context, r Request, done Result, added store.Version) []string {
+	e := a.entryNow(r.Name, r.By, done.Version, done.Files)
+	switch {
+	case added.Number > 0:
 		e.ID = entryOf(r.Name, added).ID
-	}
-	if err := desk.Audit(ctx, a.Bus, e); err != nil && !hasRecord {
-		return []string{"the audit may lack this apply: " + err.Error()}
+		_ = audit(ctx, a.Bus, e) // If it fails, the nodes write the entry from the version.
+	case done.Outcome == Unchanged:
+		e.Detail = fmt.Sprintf("the same as version %d", done.Version)
+		if err := audit(ctx, a.Bus, e); err != nil {
+			return []string{"the audit may lack this apply: " + err.Error()}
+		}
 	}
 	return nil
 }
 
-// Drop is source.Shelf.Drop for a person. No record says who has dropped a source, so it is an error if the audit can't be written.
+// Drop is source.Shelf.Drop for a person. No record says who has dropped a source, so it writes the audit's entry first.
 func Drop(ctx context.Context, b *bus.Bus, c events.Contribution, by string, now func() time.Time) error {
-	if err := source.NewShelf(b).Drop(ctx, c); err != nil {
-		return err
+	return source.NewShelf(b).Drop(ctx, c, func(ctx context.Context) error {
+		if err := audit(ctx, b, dropOf(c, by, now())); err != nil {
+			return fmt.Errorf("nothing was dropped: %w", err)
+		}
+		return nil
+	})
+}
+
+// dropOf returns the audit's entry for dropping a source. If the same person tries again, it has the same id.
+func dropOf(c events.Contribution, by string, now time.Time) store.AuditEntry {
+	return store.AuditEntry{
+		ID: fmt.Sprintf("drop-%s-%x-%s", c.Node, c.Time.UnixNano(), by), Time: now, Kind: store.AuditSource, By: by, Action: "dropped", Target: c.Name(),
 	}
-	if err := desk.Audit(ctx, b, store.AuditEntry{Time: now(), Kind: store.AuditSource, By: by, Action: "dropped", Target: c.Name()}); err != nil {
-		return fmt.Errorf("dropped %s, but can't %w", c.Name(), err)
-	}
-	return nil
 }
 
 // Trail returns the applies that have stored a version.

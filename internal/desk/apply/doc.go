@@ -5,7 +5,7 @@
 //
 // An Applier carries a plan out, under the lease for all writers of such sources:
 //
-//  1. It stores the files as a pending version.
+//  1. It stores the files as a pending version. If the newest version has them already, it writes the audit's entry instead.
 //  2. It publishes the contribution, which names that version. This one write puts the folder in force.
 //  3. It marks the version as no longer pending.
 //

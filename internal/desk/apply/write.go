@@ -25,6 +25,10 @@ func (a Applier) write(ctx context.Context, p plan, s state) (store.Version, err
 			pending := store.Draft{Version: store.Version{Time: p.next.Time, By: p.next.Source.By, Pending: true}, Folder: folder}
 			h, err = versions.Add(ctx, h, pending, a.ring())
 		}
+		hasNewVersion := h.Newest().Number > s.history.Newest().Number
+		if err == nil && !hasNewVersion {
+			err = a.auditBefore(ctx, p, h.Newest().Number)
+		}
 		if err == nil {
 			err = a.may(ctx, publishing)
 		}
