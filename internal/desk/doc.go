@@ -1,5 +1,6 @@
 // Package desk is the kit that the desks in its folders share. A desk changes what a person asks for: it checks her rights, lets a package
-// of rules decide, and stores the result. The command line, the API and the web page all go through the same desk.
+// of rules decide, and stores the result. The command line, the API and the web page all go through the same desk. Only the
+// desk for incidents leaves the rights to the API and the web page, so an operator's credentials suffice for its commands.
 //
 // Guarantees:
 //
