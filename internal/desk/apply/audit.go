@@ -102,7 +102,11 @@ func Trail(b *bus.Bus) desk.Trail {
 func changeOf(b *bus.Bus, name string, v store.Version) desk.Change {
 	own := entryOf(name, v).Tidied()
 	version := fmt.Sprintf("version %d,", v.Number)
-	c := desk.Change{Entry: own, Resembles: func(e store.AuditEntry) bool { return e.By == own.By && strings.HasPrefix(e.Detail, version) }}
+	resembles := func(e store.AuditEntry) bool {
+		sameSource := own.Target == e.Target || strings.HasPrefix(own.Target, e.Target+".old") // Its versions may have been set aside since.
+		return sameSource && e.By == own.By && strings.HasPrefix(e.Detail, version)
+	}
+	c := desk.Change{Entry: own, Resembles: resembles}
 	if v.Pending {
 		c.Finish = func(ctx context.Context, _ *store.AuditEntry) (bool, error) { return cameIntoForce(ctx, b, name, v) }
 	}

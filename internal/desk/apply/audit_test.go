@@ -41,6 +41,9 @@ func TestAppliesReachTheAudit(t *testing.T) {
 	s.dieAt(publishing, "bob", hosts("h", 9, ""))
 	expect()
 
+	// An older node has written a like entry about another source.
+	desktest.Record(t, s.Bus, store.AuditEntry{Kind: store.AuditSource, By: "carol", Action: "applied", Target: "gi", Detail: "version 2, 1 file"})
+	expect("carol applied gi: version 2, 1 file")
 	s.dieAt(settling, "carol", hosts("h", 3, "").with(texts{"hosts.d/h0/ssh": "interval: 2m\n"}))
 	expect("carol applied git: version 2, 3 files: 1 added, 1 changed")
 
