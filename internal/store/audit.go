@@ -161,7 +161,7 @@ func (f AuditFilter) selects(e AuditEntry) bool {
 	}
 	host, test, _ := strings.Cut(e.Target, "/")
 	switch e.Kind {
-	case AuditCheck, AuditAck:
+	case AuditCheck, AuditAck, AuditAlert:
 		return e.Target != "" && f.Groups.Match(f.Pattern, events.Check{Host: host, Test: test})
 	case AuditSilence: // Two patterns: one must match the other, in the host and in the test.
 		wantHost, wantTest, _ := strings.Cut(f.Pattern, "/")

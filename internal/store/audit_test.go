@@ -136,4 +136,7 @@ func TestAuditOfOrders(t *testing.T) {
 	wantAudit(t, b, AuditFilter{Pattern: "db1/ssh"}, silenced, lifted, added)
 	wantAudit(t, b, AuditFilter{Pattern: "@web", Groups: events.Groups{"web": {"www": true}}}, acked)
 	wantAudit(t, b, AuditFilter{Since: form.Time.Add(-time.Millisecond)}, added)
+
+	ok(NewAudit(b).Record(ctx, AuditEntry{Kind: AuditAlert, By: "ann", Action: "raised the alert", Target: "shop/slow-alert-0123456789ab"}))
+	wantAudit(t, b, AuditFilter{Pattern: "shop"}, "ann raised the alert shop/slow-alert-0123456789ab")
 }
