@@ -25,7 +25,7 @@ const (
 	AuditCheck    AuditKind = "check"    // target: the check; empty for a summary of many
 	AuditPerson   AuditKind = "person"   // target: the file in people.d, or login.yaml
 	AuditIncident AuditKind = "incident" // target: the status page
-	AuditAlert    AuditKind = "alert"    // target: the alert that a person has raised or closed
+	AuditAlert    AuditKind = "alert"    // target: the alert that a person has raised or closed, or the pattern of several
 	AuditOnCall   AuditKind = "oncall"   // target: rota/NAME of a swap, or person/NAME of an absence
 
 	AuditRecipient AuditKind = "recipient" // target: the file in alert.d
@@ -137,7 +137,7 @@ type AuditFilter struct {
 	Since, Until time.Time
 	By           string
 	Kind         AuditKind
-	Pattern      string        // see events.ValidatePattern: checks that it matches, and silences that cover it
+	Pattern      string        // see events.ValidatePattern: checks and alerts that it matches, and patterns that cover it
 	Groups       events.Groups // for patterns with a group; nil: List reads them
 }
 
@@ -161,9 +161,9 @@ func (f AuditFilter) selects(e AuditEntry) bool {
 	}
 	host, test, _ := strings.Cut(e.Target, "/")
 	switch e.Kind {
-	case AuditCheck, AuditAck, AuditAlert:
+	case AuditCheck, AuditAck:
 		return e.Target != "" && f.Groups.Match(f.Pattern, events.Check{Host: host, Test: test})
-	case AuditSilence: // Two patterns: one must match the other, in the host and in the test.
+	case AuditSilence, AuditAlert: // Two patterns: one must match the other, in the host and in the test.
 		wantHost, wantTest, _ := strings.Cut(f.Pattern, "/")
 		either := func(a, b string) bool {
 			return a == "" || b == "" || a == b || f.Groups.Match(a, events.Check{Host: b}) || f.Groups.Match(b, events.Check{Host: a})

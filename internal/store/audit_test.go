@@ -139,4 +139,6 @@ func TestAuditOfOrders(t *testing.T) {
 
 	ok(NewAudit(b).Record(ctx, AuditEntry{Kind: AuditAlert, By: "ann", Action: "raised the alert", Target: "shop/slow-alert-0123456789ab"}))
 	wantAudit(t, b, AuditFilter{Pattern: "shop"}, "ann raised the alert shop/slow-alert-0123456789ab")
+	ok(NewAudit(b).Record(ctx, AuditEntry{Kind: AuditAlert, By: "ann", Action: "closed 2 alerts of", Target: "pay*"}))
+	wantAudit(t, b, AuditFilter{Pattern: "pay1"}, "ann closed 2 alerts of pay*")
 }
