@@ -1,6 +1,8 @@
 // Package desk is the kit that the desks in its folders share. A desk changes what a person asks for: it checks her rights, lets a package
-// of rules decide, and stores the result. The command line, the API and the web page all go through the same desk. Only the
-// desk for incidents leaves the rights to the API and the web page, so an operator's credentials suffice for its commands.
+// of rules decide, and stores the result. The command line, the API and the web page all go through the same desk.
+//
+// Two desks leave the rights to the API and the web page, so a new way in must check them itself: the one for applies, whose commands need
+// the cluster key, and the one for incidents, for whose commands an operator's credentials suffice.
 //
 // Guarantees:
 //
@@ -20,7 +22,7 @@
 //
 // Two changes leave no record that says who has made them: dropping a source, and applying files that are stored already, as after a drop.
 // Their desk writes the entry first, and changes nothing if it can't. The price is an entry too many if the command dies or fails in between,
-// and the person doesn't repeat it. Her repetition has the same id.
+// and the person doesn't repeat it. Her repetition has the same id, so the audit shows the time of her first attempt.
 //
 // An apply that changes nothing has an entry, too. If that can't be written, the person gets a note. Forgetting a node goes through no desk,
 // and has no entry that names the person.
@@ -29,6 +31,7 @@
 //
 //   - An entry that a node adds has only what the record has. It doesn't say who has corrected an update, or on which node somebody has
 //     applied a folder. Alerts that were closed together get an entry each.
+//   - An alert beyond the limit of people's alerts has no record, and opens no outage of its own. It gets no entry.
 //   - An update keeps only its last correction.
 //   - A change is left out if it is dated more than 30 days before its record was stored, or before the oldest entry that the audit has kept.
 //   - Releases up to format 5 gave entries random ids. Such an entry counts for every change like it within five minutes.
