@@ -6,31 +6,20 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // FileOf returns the file that defines a check, relative to the configuration folder: hosts.d/HOST/TEST or groups.d/GROUP/TEST.
-func FileOf(d events.Definition) string {
-	if d.Stored() { // It has none.
-		return ""
-	}
-	if d.Group != "" {
-		return GroupsDir + "/" + d.Group + "/" + d.Test
-	}
-	return checkFile(d.Check)
-}
+func FileOf(d events.Definition) string { return setting.FileOf(&d) }
 
 // HostFilesOf returns the files that a host's settings and its maintenance windows are from; empty if there is none.
 func HostFilesOf(h events.HostFile) (about, planned string) {
 	file := func(group, name string, edited time.Time) string {
-		switch {
-		case edited.IsZero():
+		if edited.IsZero() {
 			return ""
-		case group != "":
-			return GroupsDir + "/" + group + "/" + name
-		default:
-			return hostFile(h.Host, name)
 		}
+		return setting.File(h.Host, group, name)
 	}
 	return file(h.Group, HostFile, h.Edited), file(h.PlannedGroup, MaintenanceFile, h.Planned)
 }

@@ -4,7 +4,7 @@
 // What a check runs isn't here: the keys plugin, args and secrets, and those of web checks and heartbeat checks, compile to events.Run.
 //
 // It also has the rules for values that more than one reader needs: a sender's recipients, the patterns for labels, and the address of
-// the outgoing heartbeat.
+// the outgoing heartbeat. And it says which file a setting is in.
 //
 // The package is pure.
 package setting

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -25,10 +26,7 @@ func FileConflicts(c events.Catalog) []Conflict {
 func Conflicts(c events.Catalog) []Conflict {
 	all := FileConflicts(c)
 	for _, one := range c.Conflicts {
-		file := "hosts.d/" + one.Check.String()
-		if group := c.Checks[one.Check].Group; group != "" {
-			file = "groups.d/" + group + "/" + one.Check.Test
-		}
+		file := setting.File(one.Check.Host, c.Checks[one.Check].Group, one.Check.Test)
 		all = append(all, Conflict{File: file, Used: one.Used, Other: one.Other})
 	}
 	slices.SortFunc(all, func(a, b Conflict) int {

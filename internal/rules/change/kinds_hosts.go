@@ -31,10 +31,11 @@ func groups(c *events.Catalog) map[string]File {
 
 // hostFile returns the path of a file about a host, and the name of the host or of its group, as @NAME.
 func hostFile(host, group, file string) (path, name string) {
+	path = setting.File(host, group, file)
 	if group != "" {
-		return "groups.d/" + group + "/" + file, events.GroupPrefix + group
+		return path, events.GroupPrefix + group
 	}
-	return "hosts.d/" + host + "/" + file, host
+	return path, host
 }
 
 func hosts(c *events.Catalog) map[string]File {

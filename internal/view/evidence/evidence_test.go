@@ -11,6 +11,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/evidence"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -139,6 +140,12 @@ func TestGather(t *testing.T) {
 	if a := why.Explain(e); a.Answer != "not checked: no such check is configured; did you mean www.example.com/http?" {
 		t.Error(a.Answer)
 	}
+}
+
+// An operator may not ask what Bus.Majority asks. She can still learn that there is a majority, and so whether an outage waits.
+func TestOperatorFindsTheMajority(t *testing.T) {
+	_, operator := memberAndOperator(t)
+	must(t, store.LeaderAnswers(within(t), operator))
 }
 
 // An outage that was open at the time in question is found however long ago it began, with its end.

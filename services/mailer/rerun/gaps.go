@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -68,9 +69,9 @@ func changedChecks(inForce, proposed *events.Catalog) (added, changed []finding)
 		after := &all[i]
 		before, existed := inForce.Checks[after.Check]
 		if !existed {
-			added = append(added, finding{after.Check.String(), backtest.CheckFile(after)})
+			added = append(added, finding{after.Check.String(), setting.FileOf(after)})
 		} else if what := changedCondition(&before, after); what != "" {
-			changed = append(changed, finding{fmt.Sprintf("%s (%s)", after.Check, what), backtest.CheckFile(after)})
+			changed = append(changed, finding{fmt.Sprintf("%s (%s)", after.Check, what), setting.FileOf(after)})
 		}
 	}
 	return added, changed

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -59,7 +60,7 @@ func futureOf(c *events.Catalog, now time.Time) map[string][]string {
 	for _, host := range keysOfBoth(c.Hosts, nil) {
 		h := c.Hosts[host]
 		for _, w := range h.Windows {
-			f.addDates(backtest.MaintenanceFile(&h), w.From, w.Until, host)
+			f.addDates(setting.File(h.Host, h.PlannedGroup, "_maintenance"), w.From, w.Until, host)
 		}
 	}
 	return f.lines
@@ -94,7 +95,7 @@ func tooCoarse(h *backtest.History, inForce, proposed *events.Catalog) (found []
 		}
 		if mayEndBefore(before.For) || mayEndBefore(after.For) {
 			named[o.Check] = true
-			found = append(found, finding{o.Check.String(), backtest.CheckFile(&after)})
+			found = append(found, finding{o.Check.String(), setting.FileOf(&after)})
 		}
 	}
 	return found

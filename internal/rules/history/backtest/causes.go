@@ -145,36 +145,15 @@ func sameOutcome(a, b *events.AlertRule) bool {
 
 // placeOf returns the place of a key of a check; none if it has no file.
 func placeOf(d *events.Definition, key string) []Place {
-	if file := CheckFile(d); file != "" {
+	if file := setting.FileOf(d); file != "" {
 		return []Place{{File: file, Key: key}}
 	}
 	return nil
 }
 
-// CheckFile returns the file of a check; empty if it was made on the web page. It is confdir.FileOf, which pure packages can't import.
-func CheckFile(d *events.Definition) string {
-	if d.Stored() {
-		return ""
-	}
-	return fileOf(d.Host, d.Group, d.Test)
-}
-
-// MaintenanceFile returns the file with the maintenance windows of a host.
-func MaintenanceFile(h *events.HostFile) string {
-	return fileOf(h.Host, h.PlannedGroup, "_maintenance")
-}
-
-// fileOf returns the path of a file about a host: that in its own folder, or in the folder of a group.
-func fileOf(host, group, name string) string {
-	if group != "" {
-		return "groups.d/" + group + "/" + name
-	}
-	return "hosts.d/" + host + "/" + name
-}
-
 func hostFiles(c *events.Catalog, host string) []string {
 	h := c.Hosts[host]
-	files := []string{fileOf(host, h.Group, "_host"), fileOf(host, h.PlannedGroup, "_maintenance")}
+	files := []string{setting.File(host, h.Group, "_host"), setting.File(host, h.PlannedGroup, "_maintenance")}
 	for _, group := range h.Groups {
 		files = append(files, "groups.d/"+group)
 	}

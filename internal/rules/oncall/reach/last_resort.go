@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -116,10 +117,8 @@ func OrphanRemedy(c events.Catalog, check events.Check) string {
 		place = "inbound.d/" + c.Alerts[check].By
 	case def.Stored():
 		place = "the check's form on the web page"
-	case def.Group != "":
-		place = "groups.d/" + def.Group + "/" + check.Test
 	default:
-		place = "hosts.d/" + check.Host + "/" + check.Test
+		place = setting.File(check.Host, def.Group, check.Test)
 	}
 	return fmt.Sprintf(`name its recipients in %s ("recipients: none" if nobody is wanted), or %s`, place, byPattern)
 }
