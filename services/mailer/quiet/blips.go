@@ -17,9 +17,7 @@ func (b *Book) excusedUntil(c events.Check, x *outage) time.Time {
 	until := x.opened.Add(b.forOf(c))
 	for _, parent := range b.mayCover(c) {
 		for _, p := range b.checks[parent] {
-			// A gateway that blips with its own parent is suppressed by that one, and not by its `for`.
-			blippedWithParent := p.withheld.Cause == events.ByParent && p.wasBrief(b.dueAt(parent, p))
-			if p.excuses(x) && !blippedWithParent {
+			if p.excuses(x, b.forOf(parent)) {
 				until = moment.Later(until, p.closed)
 			}
 		}
@@ -27,12 +25,16 @@ func (b *Book) excusedUntil(c events.Check, x *outage) time.Time {
 	return until
 }
 
-// excuses reports whether a parent's outage explains that of a child up to its own end.
-func (x *outage) excuses(child *outage) bool {
+// excuses reports whether a parent's outage explains that of a child up to its own end. The arbiters' second opinion has the same rule.
+func (x *outage) excuses(child *outage, ownFor time.Duration) bool {
 	if !x.informed().IsZero() || x.acknowledge.ID != "" {
 		return true
 	}
 	if x.hasWaited() {
+		return false
+	}
+	// A gateway that blips with its own parent is suppressed by that one, and not by its `for`.
+	if x.withheld.Cause == events.ByParent && x.closed.Sub(x.opened) < ownFor {
 		return false
 	}
 	// Somebody has silenced the parent, say, and restarts it a few times.
