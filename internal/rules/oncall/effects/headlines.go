@@ -23,6 +23,9 @@ func (c Comparison) Headlines(all []Effect) []string {
 	var people, lines []string
 	for _, e := range all {
 		for _, p := range c.without(c.gaining(e), people) {
+			if isBack := e.Rota == "" && c.same(p, e.Named); isBack { // She gets what is addressed to her, as always.
+				continue
+			}
 			people = append(people, p)
 			lines = append(lines, Names([]string{c.Whose(p)})+c.gain(e))
 		}
@@ -62,14 +65,19 @@ func (c Comparison) when(e Effect, what string) string {
 	return fmt.Sprintf("now (%s)", what)
 }
 
-// FindHeadline returns the first line of a text that is the headline of one of some recipients, without its full stop; empty if none is.
+// FindHeadline returns the line of a text that is the headline of one of some recipients, without its full stop; empty if none is. If they
+// have several, it returns the first gain, or else the first loss.
 func FindHeadline(text string, recipients []string) string {
+	return cmp.Or(firstWith(text, recipients, isOnCall, getsOutages), firstWith(text, recipients, isOffCall))
+}
+
+func firstWith(text string, recipients []string, verbs ...string) string {
 	for line := range strings.Lines(text) {
 		for _, r := range recipients {
 			begins := func(verb string) bool {
 				return strings.HasPrefix(lower(line), lower(Names([]string{r}))+verb)
 			}
-			if slices.ContainsFunc([]string{isOnCall, getsOutages, isOffCall}, begins) {
+			if slices.ContainsFunc(verbs, begins) {
 				return strings.TrimRight(line, ".\n")
 			}
 		}

@@ -50,8 +50,9 @@ func (c Change) Title(cat events.Catalog, address string) string {
 			readers = append(readers, events.PersonRecipient(p.Name))
 		}
 	}
-	belowSummary := strings.TrimPrefix(c.Text, c.Summary)
-	return cmp.Or(effects.FindHeadline(belowSummary, readers), c.Summary)
+	// A swap's summary may be the headline of whoever takes the turn. If she has one below it, too, that one is more exact.
+	summaryLast := strings.TrimPrefix(c.Text, c.Summary) + "\n" + c.Summary
+	return cmp.Or(effects.FindHeadline(summaryLast, readers), c.Summary)
 }
 
 // ownTimes returns the time of a swap for each notified person whose clock differs from the rota's.

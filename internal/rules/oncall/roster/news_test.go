@@ -161,3 +161,28 @@ func TestTheTitleOfSomebodyWhoChangesRotas(t *testing.T) {
 		t.Errorf("bob reads %q", got)
 	}
 }
+
+// ann and dave read the same chat. Its subject names whoever gains the turn, because the chat may be his only channel.
+func TestTheTitleInASharedChannel(t *testing.T) {
+	t.Parallel()
+	s := newStory(t)
+	s.files.Logins.People[3].Steps = s.files.Logins.People[0].Steps
+	s.publish()
+	s.do(root, take("dave", jan(8, 18), jan(9, 9)))
+	if got := s.Book.Changes[0].Title(s.Catalog, "ann@example.com"); !strings.HasPrefix(got, "dave is on call (ops) from") {
+		t.Errorf("they read %q", got)
+	}
+}
+
+// A file names dave, and he is back early. He stands in for nobody.
+func TestTheTitleOfSomebodyWhoIsBack(t *testing.T) {
+	t.Parallel()
+	s := newStory(t)
+	s.files.Recipients = []events.Recipient{{Address: "rota/ops", Operator: true}, {Address: "person/dave"}}
+	s.publish()
+	s.do(dave, away("", "", "2027-01-08"))
+	s.do(dave, undo("id1"))
+	if c := s.Book.Changes[1]; c.Title(s.Catalog, "dave@example.com") != c.Summary {
+		t.Errorf("he reads %q", c.Title(s.Catalog, "dave@example.com"))
+	}
+}
