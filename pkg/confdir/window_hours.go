@@ -42,10 +42,12 @@ func (p *windowParser) hours() (all []events.Window) {
 				"leave these days out, and they count in full; to take them away, write 00:00 to 24:00 after them")
 		}
 		if inverted && w.span.lastDay != "" {
-			p.fail("the hours from "+quoted(w.list.text)+" on may be inside or outside the hours", "leave them out, and they count in full")
+			p.fail("the hours from "+quoted(w.list.text)+" on may be inside or outside the hours",
+				"leave them out, and they count in full; to take them away, write them first after outside")
 		}
 		if mayBeAfternoon := !w.hasDays && w.span.begins.either && w.span.begins.since < last.span.begins.since; mayBeAfternoon {
-			p.fail(quoted(w.span.begins.text)+" may be in the morning or in the afternoon", "write for example 13:00 or 1pm; for the night, 01:00 or 1am")
+			p.fail(quoted(w.span.begins.text)+" may be in the morning or in the afternoon",
+				"write for example 13:00 or 1pm; for the morning or the night, write the earlier hours first")
 		}
 		all, last = append(all, w.Window), w
 	}
