@@ -96,7 +96,7 @@ func (w *editWatch) update(ctx context.Context, stood bool, now time.Time) (edit
 	}
 	w.connected = moment.Sooner(w.connected, now)
 	next := stored
-	if seq == 0 { // The cluster is new, or is being upgraded. While it has neither rotas nor people, it needs no record.
+	if seq == 0 { // The cluster is new, or is being upgraded. Without rotas and people, the record can wait until the files have stood.
 		stored.Known = true
 		next = edits.Record{Known: true, Files: *w.first}
 	}
@@ -108,7 +108,7 @@ func (w *editWatch) update(ctx context.Context, stood bool, now time.Time) (edit
 		next = next.After(w.catalog, seq, now).WithNode(w.m.node)
 	}
 	hasNews := len(next.Due(now)) > len(stored.Due(now))
-	joins := seq > 0 && !slices.Equal(next.Nodes, stored.Nodes)
+	joins := !slices.Equal(next.Nodes, stored.Nodes)
 	if next.Known == stored.Known && next.Files.Same(stored.Files) && !hasNews && !joins {
 		return stored, nil
 	}

@@ -168,6 +168,31 @@ func TestARotaThatComesWithARestartIsNews(t *testing.T) {
 	e.wantNews(evesMail)
 }
 
+// A node starts with the cluster's first rota. That is news only if the cluster knows that the node had none before.
+func TestTheFirstRotaComesWithAStart(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ ranBefore, want []string }{
+		"the node restarts":                 {[]string{"fra"}, []string{annsMail}},
+		"the cluster is new, or upgraded":   {nil, nil},
+		"the node is new, or upgraded last": {[]string{"nyc"}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e := newEditing(t)
+			for _, node := range c.ranBefore {
+				before := e.start(node)
+				e.after(0, before)
+				e.after(edits.Stands, before)
+			}
+			e.write(annsMail, time.Now().Add(-time.Hour))
+			w := e.start("fra")
+			testkit.Eventually(t, "the mailer has the rota", func() bool { return slices.Contains(w.m.recipients(), annsMail) })
+			e.after(0, w)
+			e.after(edits.Stands, w)
+			e.wantNews(c.want...)
+		})
+	}
+}
+
 // A mailer whose configuration is behind announces nothing.
 func TestAnOldCatalogIsNoEdit(t *testing.T) {
 	t.Parallel()
@@ -200,17 +225,21 @@ func TestARestoreIsNoEdit(t *testing.T) {
 	e.wantNews(bobsMail, evesMail)
 }
 
-// While the files stay the same, the bus is asked nothing. A cluster without rotas stores nothing.
+// While the files stay the same, the bus is asked nothing. A cluster without rotas stores once that it has none, and not at each start.
 func TestEditsCostAnIdleNodeNothing(t *testing.T) {
 	t.Parallel()
 	e := newEditing(t)
 	w := e.start("fra")
 	e.after(0, w)
 	e.after(edits.Stands, w)
+	_, once, _ := store.Edits(e.bus).Get(t.Context())
+	w = e.start("fra")
+	e.after(0, w)
+	e.after(edits.Stands, w)
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	next, _ := w.run(ended, e.now, events.Catalog{})
-	if _, seq, err := store.Edits(e.bus).Get(t.Context()); seq != 0 || err != nil || !next.IsZero() {
+	if _, seq, err := store.Edits(e.bus).Get(t.Context()); seq != once || err != nil || !next.IsZero() {
 		t.Errorf("record %d, next look at %v: %v", seq, next, err)
 	}
 }
