@@ -89,7 +89,7 @@ func (c *channelSender) ring(ctx context.Context, recipient string, r route, nee
 	switch {
 	case refusal == errWithdrawn, refusal != nil && ctx.Err() != nil:
 		return "", &outbox.Failure{Fault: outbox.Withdrawn, Text: refusal.Text}
-	case refusal == errBusy:
+	case refusal == errBusy, refusal == errYielded:
 		return "", &outbox.Failure{Text: refusal.Text, Waits: events.ForRecipient}
 	case refusal != nil && need.Test: // No notification waits, so it is no problem of this node.
 		return "", channelFailure(refusal)

@@ -11,10 +11,11 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 )
 
-// Why an attempt ends without a call, although nothing is wrong.
+// Why an attempt ends without a verdict, although nothing is wrong.
 var (
 	errWithdrawn = &channels.Failure{Text: "this mailer no longer waits for the call"}
 	errBusy      = &channels.Failure{Text: "another call to this phone is under way"}
+	errYielded   = &channels.Failure{Text: "an outage took the line"}
 )
 
 // attempt takes the steps of a call for one notification.
@@ -60,8 +61,11 @@ func (a *attempt) run(ctx context.Context) *channels.Failure {
 		}
 		a.decide(ctx)
 		blocked := a.step.Other && waited
+		over := a.step.Action == phone.Done || a.step.Action == phone.Missed
 		switch {
-		case a.step.Action == phone.Done, a.step.Action == phone.Missed, a.step.Action == phone.Refuse:
+		case over && a.step.Call.Yielded:
+			return errYielded
+		case over, a.step.Action == phone.Refuse:
 			return nil
 		case a.step.Action == phone.Again:
 			a.need = a.need.Again(a.step.Call)
@@ -139,6 +143,8 @@ func (a *attempt) take(ctx context.Context) (f *channels.Failure) {
 		placed = a.ask(ctx, &c)
 	case phone.Cancel:
 		placed = a.cancel(ctx, &c)
+	case phone.HangUp:
+		placed = a.hangUp(ctx, &c)
 	default:
 		pause(ctx, a.m.timing.due)
 	}
@@ -162,6 +168,17 @@ func (a *attempt) ask(ctx context.Context, c *phone.Call) channels.Placed {
 		return channels.Placed{}
 	}
 	return placed
+}
+
+// hangUp ends the call of a test or a drill. If Twilio doesn't take the request, the call goes on, and the outage's call would find the line
+// busy. So the need then waits for it, as for any other call.
+func (a *attempt) hangUp(ctx context.Context, c *phone.Call) channels.Placed {
+	soon, stop := context.WithTimeout(ctx, a.m.timing.call/3)
+	defer stop()
+	if a.phone.HangUp(soon, c.SID) != nil {
+		return a.ask(ctx, c)
+	}
+	return channels.Placed{SID: c.SID, Status: c.HungUp()}
 }
 
 // cancel gives up a call, unless it has moved on at the last moment. If Twilio doesn't take the request, the fallback doesn't wait for that.

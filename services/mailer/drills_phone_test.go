@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -94,6 +95,77 @@ func TestADrillWaitsForTheLineWithoutAClaim(t *testing.T) {
 	n.With(func(s *twiliotest.State) { s.Outcome = "completed" })
 	awaitDrill(t, n.bus, "the phone is answered", allSent)
 	n.wantCalls(2)
+}
+
+// The drill's call would never end by itself.
+func TestAnOutageTakesTheLineFromADrill(t *testing.T) {
+	n := newNight(t, "person/ann")
+	n.patience.Again = time.Hour // The step keeps its words until then.
+	n.drillsCallIs("ringing")
+	n.down("www.example.com", 0)
+	n.wantDrillHungUp()
+	r := awaitDrill(t, n.bus, "the step is given back", func(r drill.Record) bool { return r.Drill.Steps[0].State != drill.Sending })
+	if got := r.Drill.Steps[0].Result(); got != "waiting, because an outage took the line" || !r.Drill.Awaits("call/ann") {
+		t.Errorf("got %q in %+v", got, r.Drill)
+	}
+}
+
+// Her mailbox has answered the drill, so no node watches that call any more.
+func TestAnOutageHangsUpOnADrillsMailbox(t *testing.T) {
+	n := newNight(t, "person/ann")
+	n.drillsCallIs("in-progress")
+	awaitDrill(t, n.bus, "the phone is answered", allSent)
+	n.down("www.example.com", 0)
+	n.wantDrillHungUp()
+}
+
+// The outage's call would find the line busy, and count as missed.
+func TestAnOutageWaitsForADrillThatCannotBeHungUp(t *testing.T) {
+	n := newNight(t, "person/ann")
+	n.With(func(s *twiliotest.State) { s.KeepsCalls = true })
+	n.drillsCallIs("in-progress")
+	awaitDrill(t, n.bus, "the phone is answered", allSent)
+	n.down("www.example.com", 0)
+	testkit.Eventually(t, "the mailer tries again", func() bool { return n.Now().Kept > 1 })
+	n.wantCalls(1)
+	n.With(func(s *twiliotest.State) { s.Outcome = "completed" })
+	n.wantCalls(2)
+}
+
+// drillsCallIs starts a mailer and a drill, and waits until its call has a status.
+func (n *night) drillsCallIs(status phone.Status) {
+	n.t.Helper()
+	annsSteps(n.t, n.bus, "call/ann")
+	n.With(func(s *twiliotest.State) { s.Outcome = string(status) })
+	n.start("fra")
+	startDrill(n.t, n.bus, 0)
+	n.endedCalls(1, status)
+}
+
+func (n *night) wantDrillHungUp() {
+	n.t.Helper()
+	if calls := n.wantCalls(2); !calls[0].HungUp || !strings.Contains(calls[1].TwiML, "is down") {
+		n.t.Errorf("got %+v", calls)
+	}
+}
+
+func TestADrillHasHerTimeZone(t *testing.T) {
+	n := newNight(t, "person/ann")
+	ann := events.Person{Name: "ann", Role: events.Operator, Zone: "Asia/Tokyo", Steps: []events.PersonStep{{To: "webhook/ann"}}, Edited: time.Now()}
+	c := events.Contribution{Node: "osaka-2", Time: time.Now(), Logins: events.Logins{People: []events.Person{ann}}}
+	c.Recipients = []events.Recipient{{Address: "webhook/ann", Hosts: []string{"off"}, Edited: time.Now()}}
+	if err := n.bus.PutContribution(t.Context(), c); err != nil {
+		t.Fatal(err)
+	}
+	n.start("fra")
+	startDrill(t, n.bus, 0)
+	d := awaitDrill(t, n.bus, "it is sent", allSent).Drill
+	text := n.fallback.all()[0].Text
+	for _, at := range []time.Time{d.Began, d.Deadline()} {
+		if want := at.UTC().Add(9*time.Hour).Format("Mon 2 Jan 15:04") + " (Asia/Tokyo)"; !strings.Contains(text, want) {
+			t.Errorf("%q lacks %q", text, want)
+		}
+	}
 }
 
 func TestADrillRingsAsOftenAsAnOutage(t *testing.T) {

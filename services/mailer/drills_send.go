@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/effects"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -64,8 +65,10 @@ func (d *drills) sendStep(ctx context.Context, of drill.Drill, s drill.Step) {
 
 // attempt makes one attempt, in the same way as for an outage.
 func (d *drills) attempt(ctx context.Context, of drill.Drill, to string) drill.Result {
+	catalog := d.catalog()
 	about := letter.Drill{
 		Drill: of, Step: slices.IndexFunc(of.Steps, func(s drill.Step) bool { return s.To == to }), Node: d.m.node,
+		Zone:  effects.Zone(&catalog, of.Person),
 		Token: d.m.ring().AnswerToken(key.Answer{Recipient: to, Outage: of.ID, Expires: of.Began.Add(key.AnswerLife)}),
 	}
 	if !isChannel(to) {
@@ -109,6 +112,8 @@ func (d *drills) call(ctx context.Context, id, to string, way route) drill.Resul
 		return drill.Result{State: drill.Missed, Detail: f.Text, Tries: tries, Pause: again}
 	case f.Text == errBusy.Text:
 		return drill.Result{State: drill.Waiting, Detail: f.Text, Refused: true, Pause: again}
+	case f.Text == errYielded.Text: // The phone may have rung.
+		return drill.Result{State: drill.Waiting, Detail: f.Text, Pause: again}
 	default:
 		return failedStep(f, way.testCallRemedy(to, f))
 	}

@@ -191,6 +191,9 @@ func (c *channelSender) testRoute(recipient string) (way route, f *outbox.Failur
 
 // testCallRemedy returns what to do after the call of a test or a drill has failed.
 func (r *route) testCallRemedy(recipient string, f *outbox.Failure) string {
+	if f.Text == errYielded.Text {
+		return "Try again when the outage is acknowledged"
+	}
 	if f.Fault == outbox.BadAddress || f.Fault == outbox.Withdrawn || f.Text == errBusy.Text {
 		return "Try again later, and answer the call; if the phone didn't ring, check to in alert.d/" + recipient
 	}

@@ -131,10 +131,20 @@ func (p Phone) Ask(ctx context.Context, sid string) (placed Placed, f *Failure) 
 }
 
 // Cancel ends a call that is queued or rings. It doesn't hang up on somebody who has answered.
-func (p Phone) Cancel(ctx context.Context, sid string) (placed Placed, f *Failure) {
+func (p Phone) Cancel(ctx context.Context, sid string) (Placed, *Failure) {
+	return p.end(ctx, sid, phone.Canceled)
+}
+
+// HangUp ends a call, also if somebody has answered.
+func (p Phone) HangUp(ctx context.Context, sid string) *Failure {
+	_, f := p.end(ctx, sid, "completed")
+	return f
+}
+
+func (p Phone) end(ctx context.Context, sid string, how phone.Status) (placed Placed, f *Failure) {
 	ctx, cancel := context.WithTimeout(ctx, phone.Dialing)
 	defer cancel()
-	a, f := p.c.do(ctx, p.c.toTwilio("Calls/"+url.PathEscape(sid), form("Status", string(phone.Canceled))))
+	a, f := p.c.do(ctx, p.c.toTwilio("Calls/"+url.PathEscape(sid), form("Status", string(how))))
 	a.read(&placed)
 	return placed, f
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // A drill is of the kind "test", so a program that knows tests won't take it for an outage. Its state tells it from other tests.
@@ -15,9 +16,18 @@ const stateDrill = "DRILL"
 // Drill is one step of a drill.
 type Drill struct {
 	drill.Drill
-	Step  int    // its index
-	Node  string // that sends it
-	Token string // acknowledges the drill; empty: there is no cluster key
+	Step  int            // its index
+	Node  string         // that sends it
+	Token string         // acknowledges the drill; empty: there is no cluster key
+	Zone  *time.Location // the person's
+}
+
+// stamp formats a time for the person. Without a zone of her own, it is the same as in an outage's notification.
+func (d Drill) stamp(t time.Time) string {
+	if d.Zone == nil || d.Zone == time.UTC {
+		return stamp(t)
+	}
+	return fmt.Sprintf("%s (%s)", oncall.Moment(t, d.Zone), d.Zone)
 }
 
 func (d Drill) recipient() string { return d.Steps[d.Step].To }
@@ -35,7 +45,7 @@ func WriteDrill(d Drill, o Options) Letter {
 		Sentences: []string{
 			"This is a drill: nothing is down.",
 			"Acknowledge it as you would an outage.",
-			fmt.Sprintf("%s started it at %s, to see whether your steps wake you.", nodeName(d.By), stamp(d.Began)),
+			fmt.Sprintf("%s started it at %s, to see whether your steps wake you.", nodeName(d.By), d.stamp(d.Began)),
 		},
 		Facts: []fact{
 			{"Step", fmt.Sprintf("%d of %d, %s", d.Step+1, len(d.Steps), line(d.recipient()))},
@@ -62,7 +72,7 @@ func (d Drill) next() string {
 			return fmt.Sprintf("%s in %s, unless you acknowledge", line(s.To), events.Span((s.After - own).Duration()))
 		}
 	}
-	return "the drill ends at " + stamp(d.Deadline())
+	return "the drill ends at " + d.stamp(d.Deadline())
 }
 
 // NotifyDrill returns what a notification channel gets. It is as loud as an outage.

@@ -75,8 +75,9 @@ type Call struct {
 	Ended    time.Time `json:"ended,omitzero"`    // likewise
 	SID      string    `json:"sid,omitempty"`     // Twilio's name for it; empty: it isn't known whether Twilio has accepted it
 	Status   Status    `json:"status,omitempty"`
-	Page     string    `json:"page,omitempty"` // the address to which Twilio sends a key; empty: none
-	Newest   time.Time `json:"newest"`         // when the newest outage that the voice names began
+	Yielded  bool      `json:"yielded,omitempty"` // it is a test, and an outage has asked for the line
+	Page     string    `json:"page,omitempty"`    // the address to which Twilio sends a key; empty: none
+	Newest   time.Time `json:"newest"`            // when the newest outage that the voice names began
 	Outages  []Outage  `json:"outages,omitempty"`
 	Named    int       `json:"named"` // the voice names so many; the others came later
 }

@@ -40,6 +40,7 @@ const (
 	Search               // ask Twilio whether it has accepted the call: its reply was lost
 	Ask                  // ask Twilio for the call's status
 	Cancel               // the call doesn't ring, or nobody can find out: it must not ring much later
+	HangUp               // the call is a test or a drill, and an outage needs the line
 	Done                 // the call has reached somebody, as far as anybody can know
 	Missed               // it hasn't, and there is no further try
 	Again                // it hasn't, and the next try is due: go on with Need.Again
@@ -127,7 +128,13 @@ func (l Log) follow(n Need, now time.Time) (Log, Step) {
 	if !l.allowsCall(n, now) {
 		return l, Step{Action: Refuse}
 	}
-	if step, busy := l.awaitOther(now); busy {
+	if !n.Test {
+		l = l.withoutWaitingTests()
+	}
+	if step, busy := l.awaitOther(n, now); busy {
+		if step.Action == HangUp {
+			l = l.With(step.Call)
+		}
 		return l, step
 	}
 	c := Call{ID: n.NewID, Test: n.Test, Drill: n.Drill, Round: n.round, Begun: now}
@@ -181,10 +188,14 @@ func (l Log) allowsCall(n Need, now time.Time) bool {
 }
 
 // awaitOther reports whether the phone may be busy with a call, which has to end before a new one begins. It returns that call's next step.
-func (l Log) awaitOther(now time.Time) (step Step, busy bool) {
+func (l Log) awaitOther(n Need, now time.Time) (step Step, busy bool) {
 	for _, c := range l.Calls {
 		if !c.underWay(now) {
 			continue
+		}
+		if c.yieldsTo(n) {
+			c.Yielded = true
+			return Step{Action: HangUp, Call: c, Other: true}, true
 		}
 		action := c.next(now)
 		if action == Done { // Somebody has answered, but hears of other outages. So the need isn't done: it asks until the line is free.

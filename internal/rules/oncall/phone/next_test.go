@@ -79,7 +79,7 @@ func TestWhichCallANeedGets(t *testing.T) {
 		"a new outage may use the other half":    {[]Call{missed}, needOf(later).with(limit(3)), 2 * time.Minute, Wait, "new: later"},
 
 		"a test rings after an answered call": {[]Call{answered}, needOf().with(func(n *Need) { n.Test = true }), time.Minute, Wait, "new: "},
-		"an outage doesn't join a test":       {[]Call{{ID: "test", Test: true, Begun: night}}, needOf(a), 5 * time.Second, Wait, "waits for test: "},
+		"an outage doesn't join a test":       {[]Call{{ID: "test", Test: true, Begun: night}}, needOf(a), 5 * time.Second, Wait, "new: a"},
 		"a second test joins the first":       {[]Call{test}, needOf().with(func(n *Need) { n.Test = true }), time.Second, Ask, "test: "},
 	} {
 		_, got := Log{c.calls}.Next(c.need, night.Add(c.after))

@@ -42,6 +42,7 @@ type Resource struct {
 	Body      string `json:"body,omitempty"`
 	Code      int    `json:"error_code,omitempty"`
 	TwiML     string `json:"-"`
+	HungUp    bool   `json:"-"` // a request has ended the call
 }
 
 // State is what the server knows, and how it behaves.
@@ -56,6 +57,8 @@ type State struct {
 	Reason          string // the message of such a refusal
 	Carrier         string // the status of each SMS after it was accepted
 	Unavailable     bool   // requests about a single call or SMS fail
+	KeepsCalls      bool   // requests to hang up fail
+	Kept            int    // how many have failed
 	Asked           int    // requests for a single SMS
 	Polls           int    // requests for the list of messages
 }
@@ -200,7 +203,7 @@ func (s *State) call(w http.ResponseWriter, r *http.Request) {
 	if c == nil {
 		return
 	}
-	if c.Status != "canceled" {
+	if !c.HungUp {
 		c.Status = s.Outcome
 	}
 	reply(w, http.StatusOK, c)
@@ -211,8 +214,19 @@ func (s *State) cancel(w http.ResponseWriter, r *http.Request) {
 	if c == nil {
 		return
 	}
-	if r.PostForm.Get("Status") == "canceled" && (c.Status == "queued" || c.Status == "ringing") {
+	wanted := r.PostForm.Get("Status")
+	unanswered := c.Status == "queued" || c.Status == "ringing"
+	switch {
+	case wanted == "completed" && s.KeepsCalls:
+		s.Kept++
+		refuse(w, http.StatusServiceUnavailable, 20503, "Service unavailable")
+		return
+	case unanswered && (wanted == "canceled" || wanted == "completed"):
 		c.Status = "canceled"
+		c.HungUp = true
+	case c.Status == "in-progress" && wanted == "completed":
+		c.Status = "completed"
+		c.HungUp = true
 	}
 	reply(w, http.StatusOK, c)
 }
