@@ -293,7 +293,7 @@ func (s *State) forget(t *topic) (next time.Time) {
 			if x.wait == nil {
 				x.opening = nil
 			}
-			if x.over() {
+			if x.over() || !s.book.MayWait(t.check, x.id) {
 				x.forWait = nil
 			}
 		}

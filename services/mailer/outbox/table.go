@@ -79,7 +79,7 @@ type story struct {
 
 	beginning, end  moment.Date
 	opening, latest *Event // kept only while they are needed
-	forWait         *Event // its beginning, until it is over: an edit may make any outage wait, and then no log may be readable
+	forWait         *Event // its beginning, until people know of it: an edit may make it wait, and then no log may be readable
 	wait            *news  // its beginning, while it waits because of `for`
 }
 

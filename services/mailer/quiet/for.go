@@ -96,6 +96,16 @@ func (b *Book) Waits(c events.Check, outage string, now time.Time) bool {
 	return x.awaitsNotices() || b.waitsUnmarked(c, x, now)
 }
 
+// MayWait reports whether an outage waits, or may yet begin to, as after an edit. Once people have been notified of it, it can't.
+func (b *Book) MayWait(c events.Check, outage string) bool {
+	x := b.checks[c][outage]
+	if x == nil {
+		return true
+	}
+	wasSuppressed := x.withheld.ID != ""
+	return x.reminded.IsZero() && x.flapped.IsZero() && (wasSuppressed || x.notified.IsZero())
+}
+
 // waitsUnmarked reports whether people would have heard something by now without `for`, although the last remark on an outage has another
 // cause. That cover has ended early, or it is a parent whose own outage was too short.
 func (b *Book) waitsUnmarked(c events.Check, x *outage, now time.Time) bool {
