@@ -8,12 +8,14 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
 // Package quiet decides how long an outage waits because of `for`, and owed_lasting.go notifies people afterwards. But that needs a
 // majority, and turns are only for events. So the beginning of such an outage stays news for as long as its notices are to come: each
 // mailer probes the bus, and asks for turns if that fails. The notices have the same ids either way, so nobody gets both.
+// Only if another cover came last does the queue have a reminder instead, and that waits for the turn.
 
 // watchWait follows the outage of a topic that waits, and reports whether there is one. It returns when to look again.
 func (s *State) watchWait(t *topic) (next time.Time, waits bool) {
@@ -62,6 +64,12 @@ func (t *topic) comesTooSoon(remark *events.Remark) bool {
 		return false
 	}
 	return slices.ContainsFunc(x.wait.own(), func(r *row) bool { return r.pending() && !r.sure })
+}
+
+// isFirstReminder reports whether a row in hand is the reminder by which people first hear of an outage.
+func (r *row) isFirstReminder() bool {
+	word := r.hand.notice.Remark
+	return word != nil && quiet.SaysFirst(*word)
 }
 
 // whenDue returns the moment whose hours and rotas say who is notified of an event by turn. An outage may have waited for an hour.

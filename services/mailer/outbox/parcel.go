@@ -189,7 +189,8 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		claimed := func(about string) bool { return s.claimedElsewhere(r.story, about) }
 		other := slices.ContainsFunc(otherSubjects(r.story.topic, about), claimed)
 		if p.byTurn || r.remark != "" {
-			if saysAll(r) && other && s.now.Sub(p.since) < s.Timing.Overtake {
+			turnSaysSame := !p.byTurn && r.isFirstReminder() && claimed(about) && patient // Afterwards it may be needless: see isRepeated.
+			if turnSaysSame || saysAll(r) && other && s.now.Sub(p.since) < s.Timing.Overtake {
 				until = moment.Sooner(until, s.now.Add(turnTick))
 			}
 			continue
