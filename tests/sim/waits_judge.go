@@ -92,6 +92,17 @@ func (j *judge) isLongEnough(x *story) bool {
 	return ended.After(j.dueLatest(x).Add(lastRun+unsure)) && (!byWrongClock || x.until.Equal(never))
 }
 
+// isUnread reports whether an outage began before any node could read the edit that added its check, and with it the `for`.
+func (j *judge) isUnread(x *story) bool {
+	for _, t := range slices.Backward(j.teams) {
+		if !t.read.IsZero() && !t.read.After(x.from) {
+			_, hasCheck := t.catalog.Definition(x.host.check)
+			return !hasCheck
+		}
+	}
+	return false
+}
+
 // nobodyHearsTooSoon makes sure that an outage wakes nobody before it has lasted long enough, unless the majority was lost.
 func (j *judge) nobodyHearsTooSoon() {
 	j.lines(func(l *line, x *story, _ []*line) {
@@ -104,6 +115,7 @@ func (j *judge) nobodyHearsTooSoon() {
 		case tooSoon && withoutMajority:
 			j.count(waitsByTurn)
 		case tooSoon && j.excused(when(l.whole() && !j.calm(x.from, x.until), missedSilence)): // The remark that it waits came too late.
+		case tooSoon && j.excused(when(j.isUnread(x), missedSilence)):
 		case tooSoon && !l.correction:
 			j.broken(3, l.to, l.topic, l.began, "%s of %s is sent before it has lasted %v", l.state(), l.story, x.shortestWait())
 		case l.state() == stateDown && l.began.Before(x.since.Add(x.shortestWait()-unsure)):

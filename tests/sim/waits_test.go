@@ -12,9 +12,17 @@ import (
 // waitsEvery says how many other stories are played for each one with `for`.
 const waitsEvery = 4
 
-// In these stories, a mailer ended a wait after it had only heard of notices that were never stored.
 func TestStoriesWithForThatFailedOnce(t *testing.T) {
-	for _, s := range []uint64{waitSeeds + 99, waitSeeds + 179} {
+	for _, s := range []uint64{
+		// A mailer ended a wait after it had only heard of notices that were never stored.
+		waitSeeds + 99, waitSeeds + 179,
+		// To a clock that was years ahead, an outage that nobody had heard of seemed too old for WAS DOWN, so it got a bare UP.
+		108693550,
+		// The judge expected the `for` of a check that was added by an edit which no node had read.
+		108693583,
+		// The first reminder didn't wait for a turn that said the same.
+		108693588,
+	} {
 		for _, f := range New(s).Run() {
 			t.Errorf("seed %d: %s", s, f)
 		}
