@@ -22,6 +22,8 @@ func TestStoriesWithForThatFailedOnce(t *testing.T) {
 		108693583,
 		// The first reminder didn't wait for a turn that said the same.
 		108693588,
+		// A turn had reached one recipient, so the other one never heard of an outage that ended before the majority was back.
+		100003439,
 	} {
 		for _, f := range New(s).Run() {
 			t.Errorf("seed %d: %s", s, f)

@@ -127,9 +127,9 @@ func (s *State) missedBeginning(r *row) (e Event, ok bool) {
 	if slices.ContainsFunc(s.unlistedByTurn(x), func(to string) bool { return fold(to) == r.key }) {
 		return e, false
 	}
-	_, nobodyHeard := s.book.Missed(x.topic.check, x.id) // The remarks say so, however old it is or seems.
+	_, endedUnsent := s.book.Missed(x.topic.check, x.id) // The remarks say so, however old it is or seems.
 	hasRow := slices.ContainsFunc(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
-	missed := s.now.Sub(x.began) < keep || hasRow || nobodyHeard
+	missed := s.now.Sub(x.began) < keep || hasRow || endedUnsent
 	if x.opening != nil {
 		return *x.opening, missed
 	}

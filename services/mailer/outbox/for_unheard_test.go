@@ -45,3 +45,20 @@ func TestForFirstReminderWaitsForATurn(t *testing.T) {
 		})
 	}
 }
+
+// That a turn has reached one recipient says nothing about the others.
+func TestForOutageEndsAfterATurnHasReachedOnlySome(t *testing.T) {
+	w := downWithFor(t, to(ann), to(bob))
+	refused := w.putOff(bob)
+	w.noMajority = true
+	w.wait(10 * minute)
+	w.want(ann, "DOWN www/ssh")
+	end := w.uncommitted(www, events.Closed)
+	w.wait(2 * minute)
+	w.majorityIsBack(end)
+	w.wait(minute)
+	refused.end()
+	w.wait(hour)
+	w.want(ann, "DOWN www/ssh", "UP www/ssh")
+	w.want(bob, "WAS DOWN www/ssh")
+}

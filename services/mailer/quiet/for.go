@@ -170,14 +170,15 @@ func (b *Book) isTooShort(c events.Check, x *outage) bool {
 	return x.closed.Before(due.Add(lastLook))
 }
 
-// Missed reports whether an outage has waited, has lasted long enough, and has ended before any mailer could notify people. Then they
-// get one message that it was down, as they would without `for`. due says whose hours and turns count.
+// Missed reports whether an outage has waited, has lasted long enough, and has ended before any mailer could store all of its first
+// notices. Then whoever lacks one gets one message that it was down, as they would without `for`. due says whose hours and turns count.
 func (b *Book) Missed(c events.Check, outage string) (due time.Time, missed bool) {
 	x := b.checks[c][outage]
 	if x == nil || x.closed.IsZero() || x.removed {
 		return due, false
 	}
-	if x.isKnown() || x.endWithheld || !b.concerns(c, x) {
+	allAreStored := !x.reminded.IsZero() || !x.flapped.IsZero() // A turn may have reached only some.
+	if allAreStored || x.endWithheld || !b.concerns(c, x) {
 		return due, false
 	}
 	_, covered := b.cover(c, x, x.closed, true)
@@ -185,7 +186,7 @@ func (b *Book) Missed(c events.Check, outage string) (due time.Time, missed bool
 		return due, false
 	}
 	if x.hasWaited() {
-		return b.freeSince(c, x, x.closed), !b.isTooShort(c, x)
+		return b.freeSince(c, x, x.closed), x.isKnown() || !b.isTooShort(c, x)
 	}
 	lastRun := x.closed.Add(-lastLook)
 	_, covered = b.cover(c, x, lastRun, true)
