@@ -37,3 +37,27 @@ func TestWaitingGoesByTheLastRemark(t *testing.T) {
 		t.Error("only the suppressed end of an outage that waited says that it was too short")
 	}
 }
+
+// An acknowledgement explains why nobody was notified only if the outage has never left its wait.
+func TestAnAcknowledgementKeepsOnlyAWaitingOutageQuiet(t *testing.T) {
+	waits := events.Remark{Outage: "x", Kind: events.Suppressed, Step: 1, Event: events.Opened, Cause: events.ByFor}
+	byAnn := events.Remark{Outage: "x", Kind: events.Acknowledged, Step: 1, By: "ann"}
+	reminded := events.Remark{Outage: "x", Kind: events.Reminded, Step: 1}
+	for name, c := range map[string]struct {
+		remarks []events.Remark
+		want    string
+	}{
+		"acknowledged while it waits": {[]events.Remark{waits, byAnn}, "ann"},
+		"nobody has acknowledged it":  {[]events.Remark{waits}, ""},
+		"it has never waited":         {[]events.Remark{byAnn}, ""},
+		"its wait is over":            {[]events.Remark{waits, reminded, byAnn}, ""},
+	} {
+		got := ""
+		if r := AcknowledgedInWait("x", c.remarks); r != nil {
+			got = r.By
+		}
+		if got != c.want {
+			t.Errorf("%s: kept quiet by %q, want %q", name, got, c.want)
+		}
+	}
+}

@@ -242,3 +242,25 @@ func TestEveryEffectHasWords(t *testing.T) {
 		}
 	}
 }
+
+// An alert counts as one if its sender or its stored event says so, and only what a check found counts as an outage.
+func TestAlertsAreCountedApartFromOutages(t *testing.T) {
+	manual := outage("db1/fire", time.Hour)
+	stories := []Story{manual, outage("db1/disk", time.Hour).from("prom", "Disk full"), outage("db1/postgres", time.Hour)}
+	r := compared(t, nil, stories, stories, events.Outage{Outage: manual.Outage, Alert: &events.Alert{Manual: true}})
+	if r.Outages != 1 || r.Alerts != 2 {
+		t.Errorf("%d outages and %d alerts, want 1 and 2", r.Outages, r.Alerts)
+	}
+}
+
+// A notification that moves by a minute is blamed on an edit of its check only if that edit is about timing.
+func TestASmallMoveBlamesOnlyEditsOfTiming(t *testing.T) {
+	db := outage("db1/postgres", 47*time.Minute)
+	for edit, line := range map[string]string{
+		"recipients: [rota/db]\n": "indirect: 1 outage moves by a minute at most, because the outages around it differ",
+		"for: 1m\n":               "later: 1 outage of 47 min is notified 1 min later: db1/postgres, 12 Dec 03:10 UTC [hosts.d/db1/postgres for]",
+	} {
+		r := compared(t, files{"hosts.d/db1/postgres": edit}, []Story{db.sent(toAnn)}, []Story{db.sent(toAnn.after(time.Minute))})
+		want(t, keyed(r), line)
+	}
+}

@@ -220,3 +220,20 @@ func TestWhatAStartBrings(t *testing.T) {
 		t.Error("an edit that was made while the node was down came with the start")
 	}
 }
+
+// A new node doesn't make the record forget which rotas are for the same checks, which would look like an edit.
+func TestAStartKeepsWhichRotasShareChecks(t *testing.T) {
+	t.Parallel()
+	c := team()
+	backup("bob")(&c)
+	cat := merged(c)
+	known := FilesOf(cat)
+	if len(known.Peers) == 0 {
+		t.Fatal("the two rotas share no checks")
+	}
+	for _, node := range []string{"fra", "nyc"} {
+		if got := known.WithBrought(cat, node, jan(1, 0)); !got.Same(known) {
+			t.Errorf("after the start of %s: got %+v, want %+v", node, got, known)
+		}
+	}
+}

@@ -68,3 +68,34 @@ func TestOnlyNewDoublesCount(t *testing.T) {
 	want(t, Lines(compare(levels(ann, bob), apart).Doubles()))
 	want(t, Lines(compare(apart, levels(ann, ann)).Doubles()), both+"on"+why)
 }
+
+// If a file names somebody directly, her absence says who gets her outages, unless it lies outside the period.
+func TestTheAbsenceOfSomebodyWhoIsNamedDirectly(t *testing.T) {
+	t.Parallel()
+	files := events.Contribution{Node: "fra", Recipients: []events.Recipient{
+		{Address: "person/ann"}, {Address: "bob@x", Operator: true, Hosts: []string{"off"}},
+	}}
+	files.Logins.People = []events.Person{{Name: "ann", Steps: []events.PersonStep{{To: "ann@x"}}}}
+	before := events.Merge([]events.Contribution{files})
+	awayForADay := func(person string, inDays int) []string {
+		from := now.AddDate(0, 0, inDays)
+		after := before.WithDuties(nil, []events.Absence{{ID: "a", Person: person, From: from, Until: from.AddDate(0, 0, 1)}}, nil)
+		return Lines(compare(&before, &after).All())
+	}
+	want(t, awayForADay("ann", 1), "outages for ann, Wed 6 Jan 12:00 to Thu 7 Jan 12:00 (UTC): bob@x instead of ann")
+	want(t, awayForADay("ann", -1))
+	want(t, awayForADay("ann", 14))
+	want(t, awayForADay("eve", 1))
+}
+
+// Whoever gets time on call is listed once, however many turns she gets, and whoever only loses time isn't listed.
+func TestWhoGainsTime(t *testing.T) {
+	t.Parallel()
+	gaining := func(before, after []string) []string {
+		c := compare(levels(before, nil), levels(after, nil))
+		return c.Gaining(c.All())
+	}
+	want(t, gaining(bob, annBob), "person/ann")
+	want(t, gaining(annBob, []string{"bob@x", "person/ann"}), "bob@x", "person/ann")
+	want(t, gaining([]string{"ann@x"}, ann))
+}

@@ -186,3 +186,24 @@ func TestTheTitleOfSomebodyWhoIsBack(t *testing.T) {
 		t.Errorf("he reads %q", c.Title(s.Catalog, "dave@example.com"))
 	}
 }
+
+// The news doesn't repeat its summary, has no empty paragraph, and leaves room for the effects.
+func TestTheParagraphOfHeadlines(t *testing.T) {
+	t.Parallel()
+	const summary, other = "dave is on call", "ann is off call"
+	for name, c := range map[string]struct {
+		headlines []string
+		want      string
+	}{
+		"none":             {nil, ""},
+		"only the summary": {[]string{summary}, ""},
+		"one more":         {[]string{summary, other}, other + ".\n\n"},
+		"too many":         {slices.Repeat([]string{other}, mostHeadlines+1), strings.Repeat(other+".\n", mostHeadlines) + "\n"},
+	} {
+		s := step{headlines: c.headlines}
+		s.Summary = summary
+		if got := s.headlineText(); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
