@@ -50,8 +50,8 @@ func TestNewsOfSwapComesOnce(t *testing.T) {
 		got = append(got, mail.To[0])
 		parsed := smtptest.Parse(t, mail.Data)
 		subject, text := parsed.Get(t, "Subject"), parsed.Text
-		if mail.To[0] == "bob@example.com" && !strings.HasPrefix(subject, "bob@example.com is off call (ops) from ") {
-			t.Errorf("bob's subject isn't about him: %s", subject)
+		if mail.To[0] == "bob@example.com" && !strings.HasPrefix(subject, "ann is on call (ops) from ") {
+			t.Errorf("bob's subject doesn't say who takes his turn: %s", subject)
 		}
 		if mail.To[0] == "old@example.com" && (!strings.Contains(text, "For ann, that is") || !strings.Contains(text, "10:00 (Asia/Tokyo)")) {
 			t.Errorf("the time isn't in her zone:\n%s", text)

@@ -8,7 +8,7 @@ import (
 )
 
 // A headline says what changes for one person: her name, and one of these verbs. Stored changes have headlines in their text, where
-// FindHeadline looks for them, so the verbs must stay.
+// FindGain looks for them, so the verbs must stay.
 const (
 	isOnCall    = " is on call "
 	getsOutages = " gets the outages "
@@ -65,19 +65,14 @@ func (c Comparison) when(e Effect, what string) string {
 	return fmt.Sprintf("now (%s)", what)
 }
 
-// FindHeadline returns the line of a text that is the headline of one of some recipients, without its full stop; empty if none is. If they
-// have several, it returns the first gain, or else the first loss.
-func FindHeadline(text string, recipients []string) string {
-	return cmp.Or(firstWith(text, recipients, isOnCall, getsOutages), firstWith(text, recipients, isOffCall))
-}
-
-func firstWith(text string, recipients []string, verbs ...string) string {
+// FindGain returns the first headline in a text by which one of some recipients gains time, without its full stop; empty if there is none.
+func FindGain(text string, recipients []string) string {
 	for line := range strings.Lines(text) {
 		for _, r := range recipients {
 			begins := func(verb string) bool {
 				return strings.HasPrefix(lower(line), lower(Names([]string{r}))+verb)
 			}
-			if slices.ContainsFunc(verbs, begins) {
+			if begins(isOnCall) || begins(getsOutages) {
 				return strings.TrimRight(line, ".\n")
 			}
 		}

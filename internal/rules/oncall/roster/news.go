@@ -1,7 +1,6 @@
 package roster
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,8 +40,8 @@ func (s *step) headlineText() string {
 	return strings.Join(lines[:min(len(lines), mostHeadlines)], ".\n") + ".\n\n"
 }
 
-// Title returns the title of the news at an address: what changes for its reader, or else the summary. It comes from the text, because
-// older nodes refuse a book with more fields.
+// Title returns the title of the news at an address. It begins like the summary, because people filter their mail by that. If its reader
+// gains time, and the summary doesn't say so, that follows. It comes from the text, because older nodes refuse a book with more fields.
 func (c Change) Title(cat events.Catalog, address string) string {
 	readers := []string{address}
 	for _, p := range cat.Logins.People {
@@ -50,10 +49,17 @@ func (c Change) Title(cat events.Catalog, address string) string {
 			readers = append(readers, events.PersonRecipient(p.Name))
 		}
 	}
-	// A swap's summary may be the headline of whoever takes the turn. If she has one below it, too, that one is more exact.
-	summaryLast := strings.TrimPrefix(c.Text, c.Summary) + "\n" + c.Summary
-	return cmp.Or(effects.FindHeadline(summaryLast, readers), c.Summary)
+	gain := effects.FindGain(c.Text, readers)
+	if gain == "" || effects.FindGain(c.Summary, readers) != "" {
+		return c.Summary
+	}
+	if who, _, found := strings.Cut(c.Summary, isAway); found { // Her days would leave no room in a subject.
+		return who + isAway + "; " + gain
+	}
+	return c.Summary + "; " + gain
 }
+
+const isAway = " is away"
 
 // ownTimes returns the time of a swap for each notified person whose clock differs from the rota's.
 func (f Facts) ownTimes(o Outcome) (lines []string) {

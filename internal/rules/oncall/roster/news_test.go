@@ -91,7 +91,7 @@ func TestTheAbsenceOfSomebodyWhomASenderNames(t *testing.T) {
 	if got := s.do(dave, away("", "2027-01-06", "")).Effects; !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
-	if got := s.Book.Changes[0].Title(s.Catalog, "ann@example.com"); !strings.HasPrefix(got, "ann gets the outages (for dave) from Wed 6 Jan") {
+	if got := s.Book.Changes[0].Title(s.Catalog, "ann@example.com"); !strings.HasPrefix(got, "dave is away; ann gets the outages (for dave) from Wed 6 Jan") {
 		t.Errorf("ann reads %q", got)
 	}
 }
@@ -120,7 +120,7 @@ func TestWhoGainsTimeIsNotifiedByTwoChannels(t *testing.T) {
 	}
 }
 
-func TestTheTitleSaysWhatChangesForItsReader(t *testing.T) {
+func TestTheTitleSaysWhatItsReaderGains(t *testing.T) {
 	t.Parallel()
 	const friday = "from Fri 8 Jan 18:00 to Sat 9 Jan 09:00 (UTC)"
 	swap, annIsAway := take("dave", jan(8, 18), jan(9, 9)), away("ann", "", "2027-01-06")
@@ -129,11 +129,11 @@ func TestTheTitleSaysWhatChangesForItsReader(t *testing.T) {
 		reader, want string
 	}{
 		"a later swap":          {[]Request{swap}, "dave", "dave is on call (ops) " + friday},
-		"she loses it":          {[]Request{swap}, "ann", "ann is off call (ops) " + friday},
-		"it is undone":          {[]Request{swap, undo("id1")}, "ann", "ann is on call (ops) " + friday},
-		"a swap from now":       {[]Request{take("dave", time.Time{}, jan(9, 9))}, "dave", "dave is on call now (ops)"},
-		"a stand-in":            {[]Request{annIsAway}, "bob", "bob is on call now (ops)"},
-		"she is away":           {[]Request{annIsAway}, "ann", "ann is off call now (ops)"},
+		"she loses it":          {[]Request{swap}, "ann", "dave is on call (ops) " + friday},
+		"it is undone":          {[]Request{swap, undo("id1")}, "ann", "Undone: dave is on call (ops) " + friday + "; ann is on call (ops) " + friday},
+		"a swap from now":       {[]Request{take("dave", time.Time{}, jan(9, 9))}, "dave", "dave is on call (ops) from Tue 5 Jan 12:00 to Sat 9 Jan 09:00 (UTC)"},
+		"a stand-in":            {[]Request{annIsAway}, "bob", "ann is away; bob is on call now (ops)"},
+		"she is away":           {[]Request{annIsAway}, "ann", "ann is away from Tue 5 Jan 2027 to Wed 6 Jan 2027 (Europe/Berlin)"},
 		"he had no turn anyway": {[]Request{away("dave", "2027-01-08", "")}, "dave", "dave is away on Fri 8 Jan 2027 (UTC)"},
 	} {
 		s := newStory(t)
@@ -157,7 +157,7 @@ func TestTheTitleOfSomebodyWhoChangesRotas(t *testing.T) {
 	s.publish()
 	s.do(ann, away("", "", "2027-01-08"))
 	s.do(root, Request{Kind: Take, Rota: "backup", Person: "carol", For: time.Hour})
-	if got := s.Book.Changes[1].Title(s.Catalog, "bob@example.com"); got != "bob is on call now (ops)" {
+	if got := s.Book.Changes[1].Title(s.Catalog, "bob@example.com"); !strings.HasSuffix(got, "; bob is on call now (ops)") {
 		t.Errorf("bob reads %q", got)
 	}
 }
