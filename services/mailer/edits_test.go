@@ -239,7 +239,7 @@ func TestEditsCostAnIdleNodeNothing(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	next, _ := w.run(ended, e.now, events.Catalog{})
-	if _, seq, err := store.Edits(e.bus).Get(t.Context()); seq != once || err != nil || !next.IsZero() {
+	if _, seq, err := store.Edits(e.bus).Get(t.Context()); once == 0 || seq != once || err != nil || !next.IsZero() {
 		t.Errorf("record %d, next look at %v: %v", seq, next, err)
 	}
 }

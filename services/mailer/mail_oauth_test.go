@@ -10,6 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
@@ -39,7 +40,7 @@ func TestNewClientSecretDuringAnOutage(t *testing.T) {
 	slowly.First = time.Hour // Only the change can bring the next attempt.
 	slowly.Longest = time.Hour
 	slowly.Server = time.Hour
-	startMailer(t, slowly, b, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) {
+	m, _ := startMailer(t, slowly, b, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) {
 		o.From = ""
 		o.Problems = problems
 		o.Key = func() *key.Ring { return ring }
@@ -53,7 +54,9 @@ func TestNewClientSecretDuringAnOutage(t *testing.T) {
 	commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
 	testkit.Eventually(t, "the mail waits", func() bool {
 		waiting, _ := b.CountWaiting(t.Context())
-		return waiting == 1
+		idle := make(chan bool, 1) // The bus has the record a moment before the mailer knows that.
+		m.post(func(s *outbox.State, _ time.Time) { idle <- s.Idle() })
+		return waiting == 1 && <-idle
 	})
 	put(smtptest.ClientSecret + " ") // As it may be copied from a web page.
 	if got := in.Wait(t, 1)[0]; got.From != "monitor@example.com" {
