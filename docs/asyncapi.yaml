@@ -856,10 +856,15 @@ components:
         fault: &fault
           type: string
           maxLength: 32
-          description: 'How it failed: no_name, no_address, broken_dns (the resolver fails for this name, and works for others), timeout, stalled (some bytes came, but no complete answer), refused, unreachable, closed, expired, wrong_name, untrusted or wrong.'
+          description: 'How it failed: no_name, no_address, broken_dns (the resolver fails for this name, and works for others), timeout, stalled (some bytes came, but no complete answer), refused, unreachable, closed, hung_up (closed before one byte of TLS), no_tls (something else came), expired, wrong_name, untrusted, self_signed, no_intermediate (the certificate came alone, and its issuer is unknown), no_message (the awaited message didn''t come) or wrong.'
         expired: {type: string, format: date-time, description: When the certificate expired.}
+        place: {type: integer, minimum: 1, maximum: 255, description: 'The place of that certificate in the chain; 1 is the server''s own.'}
+        root: {type: boolean, description: That certificate is a root authority's.}
+        status: {type: integer, minimum: 1, maximum: 65535, description: 'The code of the answer that made the run fail: HTTP''s, or that of SMTP or FTP.'}
+        lost: {type: boolean, description: 'Packets were lost: some pings, or a part of the connection that failed.'}
         elsewhere: {type: boolean, description: 'Address and phase are about another server than the check''s, such as a proxy or the target of a redirect.'}
         others: {type: array, maxItems: 16, items: {$ref: '#/components/schemas/Attempt'}, description: The host's other addresses that were tried to the end.}
+        named: {type: array, maxItems: 16, items: {type: string}, description: 'All addresses of the name, if the run failed and they are known.'}
     Attempt:
       type: object
       description: One more address of a host. It worked if no phase failed.

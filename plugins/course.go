@@ -44,6 +44,7 @@ type leg struct {
 
 	ending             // at the address that answered, or else at the first of those that got furthest
 	expired  time.Time // with faultExpired
+	status   uint16    // the code of the answer that made the run fail
 	others   []ending  // the other addresses that were tried to the end
 	noted    bool      // an error has ended the phase, even if it shows no fault
 	unplaced bool      // if the run fails here, no phase is to blame
@@ -155,6 +156,19 @@ func (k *course) note(err error) {
 			l.phase = phaseTLS
 		}
 	})
+}
+
+// noteStatus stores the code of an answer that makes the run fail. If something else about an answer is wrong, its code is no evidence.
+func (k *course) noteStatus(code int) {
+	k.change(func(l *leg) { l.status = uint16(min(max(code, 0), maxStatus)) })
+}
+
+// maxStatus is the highest code with three digits.
+const maxStatus = 999
+
+// noteNoMessage stores that the conversation has worked, and that the awaited message hasn't come in time.
+func (k *course) noteNoMessage() {
+	k.change(func(l *leg) { l.fault, l.noted = faultNoMessage, true })
 }
 
 // noteCertificate stores what is wrong with a certificate that was checked after the handshake, and reports whether anything is.

@@ -65,6 +65,9 @@ func (e *evidence) appendLine(b []byte) []byte {
 		if e.fault == faultExpired {
 			b = appendWord(b, "expired", e.expired.UTC().Format(time.RFC3339))
 		}
+		if e.status != 0 {
+			b = strconv.AppendUint(append(b, `,"status":`...), uint64(e.status), 10)
+		}
 	}
 	if e.elsewhere {
 		b = append(b, `,"elsewhere":true`...)

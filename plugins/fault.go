@@ -15,18 +15,23 @@ import (
 type fault string
 
 const (
-	faultNoName      fault = "no_name"
-	faultNoAddress   fault = "no_address"
-	faultBrokenDNS   fault = "broken_dns"
-	faultTimeout     fault = "timeout"
-	faultStalled     fault = "stalled"
-	faultRefused     fault = "refused"
-	faultUnreachable fault = "unreachable"
-	faultClosed      fault = "closed"
-	faultExpired     fault = "expired"
-	faultWrongName   fault = "wrong_name"
-	faultUntrusted   fault = "untrusted"
-	faultWrong       fault = "wrong"
+	faultNoName         fault = "no_name"
+	faultNoAddress      fault = "no_address"
+	faultBrokenDNS      fault = "broken_dns"
+	faultTimeout        fault = "timeout"
+	faultStalled        fault = "stalled"
+	faultRefused        fault = "refused"
+	faultUnreachable    fault = "unreachable"
+	faultClosed         fault = "closed"
+	faultHungUp         fault = "hung_up"
+	faultNoTLS          fault = "no_tls"
+	faultExpired        fault = "expired"
+	faultWrongName      fault = "wrong_name"
+	faultUntrusted      fault = "untrusted"
+	faultSelfSigned     fault = "self_signed"
+	faultNoIntermediate fault = "no_intermediate"
+	faultNoMessage      fault = "no_message"
+	faultWrong          fault = "wrong"
 )
 
 // nameError is the error for a name without an address.

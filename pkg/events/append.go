@@ -88,6 +88,18 @@ func (p *Probe) appendJSON(b []byte) []byte {
 	if !p.Expired.IsZero() {
 		b = appendTime(b, `,"expired":`, p.Expired)
 	}
+	if p.Place != 0 {
+		b = appendInt(b, `,"place":`, int(p.Place))
+	}
+	if p.Root {
+		b = append(b, `,"root":true`...)
+	}
+	if p.Status != 0 {
+		b = appendInt(b, `,"status":`, int(p.Status))
+	}
+	if p.Lost {
+		b = append(b, `,"lost":true`...)
+	}
 	if p.Elsewhere {
 		b = append(b, `,"elsewhere":true`...)
 	}
@@ -96,6 +108,12 @@ func (p *Probe) appendJSON(b []byte) []byte {
 		b = append(appendFailure(b, a.Failed, a.Fault), '}')
 	}
 	if len(p.Others) > 0 {
+		b = append(b, ']')
+	}
+	for i, a := range p.Named {
+		b = appendAddress(b, listMark(i, `,"named":[`), a)
+	}
+	if len(p.Named) > 0 {
 		b = append(b, ']')
 	}
 	b = append(b, '}')

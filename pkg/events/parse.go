@@ -91,8 +91,7 @@ func (s *scanner) probe() (p Probe) {
 		p.Address = s.address(``)
 	}
 	if next(`"port":`) {
-		port, err := strconv.ParseUint(string(s.digits(``)), 10, 16)
-		p.Port, s.ok = uint16(port), s.ok && err == nil
+		p.Port = uint16(s.unsigned(16))
 	}
 	if next(`"transport":`) {
 		p.Transport = Transport(s.shared(``, string(TransportICMP)))
@@ -106,6 +105,14 @@ func (s *scanner) probe() (p Probe) {
 	if next(`"expired":`) {
 		p.Expired = s.time(``)
 	}
+	if next(`"place":`) {
+		p.Place = uint8(s.unsigned(8))
+	}
+	p.Root = next(`"root":true`)
+	if next(`"status":`) {
+		p.Status = uint16(s.unsigned(16))
+	}
+	p.Lost = next(`"lost":true`)
 	p.Elsewhere = next(`"elsewhere":true`)
 	if next(`"others":[`) {
 		for more := true; more; more = s.has(`,`) {
@@ -113,9 +120,22 @@ func (s *scanner) probe() (p Probe) {
 		}
 		s.skip(`]`)
 	}
+	if next(`"named":[`) {
+		for more := true; more; more = s.has(`,`) {
+			p.Named = append(p.Named, s.address(``))
+		}
+		s.skip(`]`)
+	}
 	s.ok = s.ok && mark == ','
 	s.skip(`}`)
 	return p.limited()
+}
+
+// unsigned returns a number that fits into so many bits.
+func (s *scanner) unsigned(bits int) uint64 {
+	n, err := strconv.ParseUint(string(s.digits(``)), 10, bits)
+	s.ok = s.ok && err == nil
+	return n
 }
 
 func (s *scanner) attempt() (a Attempt) {

@@ -25,18 +25,23 @@ type Fault string
 
 // The faults.
 const (
-	FaultNoName      Fault = "no_name"     // the name doesn't exist
-	FaultNoAddress   Fault = "no_address"  // the name exists, and has no address
-	FaultBrokenDNS   Fault = "broken_dns"  // the resolver fails for the name, and works for other names
-	FaultTimeout     Fault = "timeout"     // nothing came
-	FaultStalled     Fault = "stalled"     // some bytes came after the connection was ready, but no complete answer in time
-	FaultRefused     Fault = "refused"     // nothing listens on the port, or a firewall rejects it
-	FaultUnreachable Fault = "unreachable" // a router, or this node's own network, can't deliver the packets
-	FaultClosed      Fault = "closed"      // the server closed or reset the connection
-	FaultExpired     Fault = "expired"     // the certificate has expired
-	FaultWrongName   Fault = "wrong_name"  // the certificate is for another name
-	FaultUntrusted   Fault = "untrusted"   // no known authority has signed the certificate
-	FaultWrong       Fault = "wrong"       // the server answered, but not as expected
+	FaultNoName         Fault = "no_name"         // the name doesn't exist
+	FaultNoAddress      Fault = "no_address"      // the name exists, and has no address
+	FaultBrokenDNS      Fault = "broken_dns"      // the resolver fails for the name, and works for other names
+	FaultTimeout        Fault = "timeout"         // nothing came
+	FaultStalled        Fault = "stalled"         // some bytes came after the connection was ready, but no complete answer in time
+	FaultRefused        Fault = "refused"         // nothing listens on the port, or a firewall rejects it
+	FaultUnreachable    Fault = "unreachable"     // a router, or this node's own network, can't deliver the packets
+	FaultClosed         Fault = "closed"          // the other side closed or reset the connection
+	FaultHungUp         Fault = "hung_up"         // it did so in the TLS phase, before it had sent one byte of TLS
+	FaultNoTLS          Fault = "no_tls"          // something else came in place of TLS
+	FaultExpired        Fault = "expired"         // a certificate of the chain has expired
+	FaultWrongName      Fault = "wrong_name"      // the certificate is for another name
+	FaultUntrusted      Fault = "untrusted"       // no known authority has signed the certificate
+	FaultSelfSigned     Fault = "self_signed"     // the certificate has signed itself
+	FaultNoIntermediate Fault = "no_intermediate" // the certificate came alone, and its issuer is no known authority
+	FaultNoMessage      Fault = "no_message"      // the conversation worked, and the awaited message didn't come in time
+	FaultWrong          Fault = "wrong"           // the server answered, but not as expected
 )
 
 // Transport is how a plugin talks to a host. Empty is TCP.
@@ -62,8 +67,15 @@ type Probe struct {
 	Failed    Phase     `json:"failed,omitempty"`    // empty if the run didn't fail, or the plugin can't tell in which phase
 	Fault     Fault     `json:"fault,omitempty"`     // empty if the plugin can't tell
 	Expired   time.Time `json:"expired,omitzero"`    // with FaultExpired
+	Place     uint8     `json:"place,omitempty"`     // with FaultExpired: that certificate's place in the chain; 1 is the server's own, 0 unknown
+	Root      bool      `json:"root,omitempty"`      // that certificate is a root authority's
+	Status    uint16    `json:"status,omitempty"`    // the code of the answer that made the run fail: HTTP's, or that of SMTP or FTP
+	Lost      bool      `json:"lost,omitempty"`      // packets were lost: some pings, or a part of the connection that failed
 	Elsewhere bool      `json:"elsewhere,omitempty"` // Address and Failed are about another server than the check's, such as a proxy or the target of a redirect
 	Others    []Attempt `json:"others,omitempty"`    // the host's other addresses that were tried to the end
+
+	// Named has all addresses of the name, sorted, if the run failed. It is empty unless they are all known, and for a host that is an address.
+	Named []netip.Addr `json:"named,omitempty"`
 }
 
 // Attempt is how a run went with one more address of a host.
@@ -142,13 +154,18 @@ func (p Probe) limited() Probe {
 		p.Expired = time.Time{}
 	}
 	p.Others = slices.DeleteFunc(slices.Clone(p.Others[:min(len(p.Others), maxOthers)]), func(a Attempt) bool {
-		return !a.Address.IsValid() || a.Address.Zone() != "" || !isWord(a.Failed) || !isWord(a.Fault)
+		return isUnfit(a.Address) || !isWord(a.Failed) || !isWord(a.Fault)
 	})
 	if len(p.Others) == 0 {
 		p.Others = nil
 	}
+	if len(p.Named) == 0 || len(p.Named) > maxOthers || slices.ContainsFunc(p.Named, isUnfit) { // A part of the list would mislead.
+		p.Named = nil
+	}
 	return p
 }
+
+func isUnfit(a netip.Addr) bool { return !a.IsValid() || a.Zone() != "" }
 
 // isWord reports whether a phase, a fault or a transport could be one of a later release.
 func isWord[T ~string](word T) bool {

@@ -33,6 +33,8 @@ func (g gen) probe() *events.Probe {
 		Name: g.response(), Connect: g.response(), TLS: g.response(), Answer: g.response(), Address: g.ip(), Port: pick(g, []uint16{0, 443, 65535}),
 		Transport: events.Transport(word()), Failed: events.Phase(word()), Fault: events.Fault(word()),
 		Expired: pick(g, []time.Time{{}, g.time(), time.Unix(1<<40, 0)}), Elsewhere: g.IntN(2) == 0, Others: some(g, pick(g, []int{1, 30}), attempt),
+		Place: pick(g, []uint8{0, 2, 255}), Root: g.IntN(2) == 0, Status: pick(g, []uint16{0, 502, 65535}), Lost: g.IntN(2) == 0,
+		Named: some(g, pick(g, []int{1, 2, 30}), g.ip),
 	}
 }
 
@@ -52,10 +54,12 @@ func TestEvidenceMakesNoResultInvalid(t *testing.T) {
 		`{"failed":"quic","fault":"new_one","later":[1]}`:  {Failed: "quic", Fault: "new_one"},
 		`{"tls_ms":-1,"address":"fe80::1%<b>","port":443}`: {Port: 443},
 		`{"port":443,"others":[{"failed":"connect"}]}`:     {Port: 443},
-		`{"port":443,"failed":"<b>"}`:                      {},
-		`{"address":"www.example.com"}`:                    {},
-		`{"port":70000}`:                                   {},
-		`"text"`:                                           {},
+		`{"port":443,"named":["::1","fe80::1%a"]}`:         {Port: 443},
+		`{"place":256}`:                 {},
+		`{"port":443,"failed":"<b>"}`:   {},
+		`{"address":"www.example.com"}`: {},
+		`{"port":70000}`:                {},
+		`"text"`:                        {},
 	} {
 		got, err := events.Decode[events.Result](withProbe(t, probe))
 		if err != nil || got.Probe == nil || !reflect.DeepEqual(*got.Probe, want) {
@@ -77,6 +81,9 @@ func TestProbesAreCheap(t *testing.T) {
 	least := allocations(`{"connect_ms":1}`)
 	all := allocations(`{"name_ms":1,"connect_ms":2,"tls_ms":3,"answer_ms":4,"address":"::1","port":53,"transport":"udp","failed":"tls",` +
 		`"fault":"expired","expired":"2026-01-02T03:00:00Z","elsewhere":true,"others":[{"address":"::2","failed":"connect","fault":"refused"}]}`)
+	if newer := allocations(`{"place":2,"root":true,"status":502,"lost":true,"named":["::1"]}`); newer > least+3 {
+		t.Errorf("%v allocations with the other fields, %v with one", newer, least)
+	}
 	if slow := allocations(`{ "connect_ms":1}`); all > least+9 || slow <= least {
 		t.Errorf("%v allocations with all fields, %v with one, %v with a blank", all, least, slow)
 	}

@@ -44,7 +44,7 @@ func (m *measured) set(vote events.Vote, response events.Millis, p *events.Probe
 	}
 	m.address, m.worked = p.Address, at.UnixMilli()
 	for i, t := range transports {
-		if t == p.Transport && p.Fault == "" && p.Expired.IsZero() && len(p.Others) == 0 {
+		if t == p.Transport && p.Fault == "" && p.Expired.IsZero() && !p.Lost && len(p.Others) == 0 {
 			m.name, m.connect, m.tls, m.answer = toMicros(p.Name), toMicros(p.Connect), toMicros(p.TLS), toMicros(p.Answer)
 			m.probe, m.apart, m.port, m.transport = nil, true, p.Port, uint8(i)
 		}

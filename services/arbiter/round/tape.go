@@ -115,7 +115,7 @@ func (t *tape) add(in tapeInput, now time.Time) {
 			*r = leanResult(*r)
 			t.size += len((*r).Output) + len((*r).Detail)
 			if p := (*r).Probe; p != nil {
-				t.size += inputSize * (1 + len(p.Others))
+				t.size += inputSize * (1 + len(p.Others) + len(p.Named))
 			}
 		}
 	}

@@ -21,6 +21,9 @@ func readProbe(evidence []byte, secrets []Secret) *events.Probe {
 			p.Address, p.Port = netip.Addr{}, 0
 		}
 		p.Others = slices.DeleteFunc(p.Others, func(a events.Attempt) bool { return shows(a.Address) })
+		if slices.ContainsFunc(p.Named, shows) {
+			p.Named = nil
+		}
 	}
 	return &p
 }
