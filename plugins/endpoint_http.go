@@ -92,9 +92,12 @@ func (e *httpEndpoint) turnedAway(who, words string) outcome {
 	return unknown("%s answers, but refuses this node: %s; it may need --login-secret, or a header with -k", who, words)
 }
 
-// refusal returns the outcome for an HTTP status that the protocol doesn't expect.
-func (e *httpEndpoint) refusal(conn *talk, protocol string, resp *http.Response) outcome {
+// refusal returns the outcome for an HTTP answer that doesn't belong to the protocol, whose own answers have the expected status.
+func (e *httpEndpoint) refusal(conn *talk, protocol string, expected int, resp *http.Response) outcome {
 	status := quote(resp.Status)
+	if resp.StatusCode != expected {
+		e.call.course.noteStatus(resp.StatusCode)
+	}
 	switch to := resp.Header.Get("Location"); {
 	case resp.StatusCode == http.StatusUnauthorized, resp.StatusCode == http.StatusForbidden:
 		return e.turnedAway(portOf(conn), status)

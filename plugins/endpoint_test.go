@@ -3,6 +3,7 @@ package plugins
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"encoding/pem"
 	"net"
 	"net/http"
@@ -11,6 +12,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/plugins/frames"
+	"github.com/dmonitor/dmonitor/plugins/webcheck"
 )
 
 // verdictCase is a server, and what a plugin with these arguments must say about it.
@@ -165,6 +169,7 @@ func TestRequestsOfEndpoints(t *testing.T) {
 func TestEvidenceOfEndpoints(t *testing.T) {
 	t.Parallel()
 	const wrong, stalled = "fail 127.0.0.1 answer wrong", "fail 127.0.0.1 answer stalled"
+	const noMessage = "fail 127.0.0.1 answer no_message"
 	const socket, broker = "websocket 127.0.0.1 -e up -t 0.2 -p ", "mqtt 127.0.0.1 --topic a -e up -t 0.2 -p "
 	runEvidenceCases(t, addressBook{}, []evidenceCase{
 		{"grpc serves", "grpc 127.0.0.1 -p " + serve(t, grpcServer(grpcReply(serving, "0"))), "ok 127.0.0.1"},
@@ -173,7 +178,42 @@ func TestEvidenceOfEndpoints(t *testing.T) {
 		{"a silent socket", socket + serve(t, socketSays()), stalled},
 		{"other messages", socket + serve(t, socketSays("\x81\x02no")), wrong},
 		{"a closed socket", socket + serve(t, socketSays("\x88\x00")), "fail 127.0.0.1 answer closed"},
-		{"a silent topic", broker + serve(t, brokerSays(accepted, granted)), stalled},
-		{"other payloads", broker + serve(t, brokerSays(accepted, granted+published(0, "a", "no"))), wrong},
+		{"a silent topic", broker + serve(t, brokerSays(accepted, granted)), noMessage},
+		{"a broker that freezes", broker + serve(t, func(c net.Conn) { brokerQuits(accepted, granted)(c); silent(c) }), stalled},
+		{"a socket that only answers pings", socket + serve(t, socketServer("", socketAnswers("\x8a\x00", ""))), noMessage},
+		{"other payloads", broker + serve(t, brokerSays(accepted, granted+published(0, "a", "no"))), noMessage},
 	})
+}
+
+// The evidence has a status only if it is a reason for the failure.
+func TestStatusAsEvidence(t *testing.T) {
+	t.Parallel()
+	answers := func(status string) string {
+		return serve(t, readSays("HTTP/1.1 "+status+"\r\nContent-Length: 0\r\n\r\n"))
+	}
+	fine, missing, bad := answers("200 OK"), answers("404 No"), answers("502 Bad")
+	rpc := func(code int) string {
+		return serve(t, grpcServer(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(code) }))
+	}
+	web := webcheck.Plugin + " --url=http://127.0.0.1:"
+	for line, want := range map[string]int{
+		"http 127.0.0.1:" + bad: 502, "http -e 204 127.0.0.1:" + fine: 200, "http -s x 127.0.0.1:" + missing: 404,
+		"http 127.0.0.1:" + missing: 0, "http -s x 127.0.0.1:" + fine: 0, "http -e 502 -s x 127.0.0.1:" + bad: 0,
+		"websocket 127.0.0.1:" + bad: 502, "websocket 127.0.0.1:" + fine: 200,
+		"grpc 127.0.0.1:" + rpc(503): 503, "grpc 127.0.0.1:" + rpc(200): 0,
+		web + bad: 502, web + fine + " --assert=status_==_204": 200, web + fine + " --assert=body_contains_\"x\"": 0,
+	} {
+		args := strings.Fields(line)
+		for i := range args[1:] {
+			args[i+1] = strings.ReplaceAll(args[i+1], "_", " ")
+		}
+		o := run(t.Context(), args[0], args[1:], func(name string) string { return map[string]string{frames.EvidenceVariable: "1"}[name] }, addressBook{})
+		if o.evidence == nil {
+			t.Fatalf("%s: no evidence: %s", line, o)
+		}
+		var got struct{ Status int }
+		if err := json.Unmarshal(o.evidence.appendLine(nil)[1:], &got); err != nil || got.Status != want {
+			t.Errorf("%s: status %d, want %d (%v): %s", line, got.Status, want, err, o)
+		}
+	}
 }

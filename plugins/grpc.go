@@ -74,7 +74,7 @@ func (g *grpc) ask(ctx context.Context, conn *talk, req *http.Request) outcome {
 	}
 	defer resp.Body.Close()
 	if resp.Header.Get("Grpc-Status") == "" && (resp.StatusCode != http.StatusOK || !isGRPCType(resp.Header.Get("Content-Type"))) {
-		return g.refusal(conn, "gRPC", resp)
+		return g.refusal(conn, "gRPC", http.StatusOK, resp)
 	}
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxHealthReply))
 	if err != nil {

@@ -156,6 +156,9 @@ func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response)
 			o.exit = w.redirects.exit()
 		}
 	}
+	if o.exit != exitOK { // An error page also explains why a text is missing. A run that doesn't fail reports no status.
+		w.call.course.noteStatus(resp.StatusCode)
+	}
 	if w.inHeader != "" {
 		if !headerHas(resp.Header, w.inHeader) {
 			o.exit, o.text = exitFail, o.text+", but "+quote(w.inHeader)+" is not in its headers"

@@ -54,14 +54,19 @@ func (a *awaited) seen() string {
 }
 
 // missed returns the outcome of a wait that an error has ended. State says how far the conversation got.
-func (a *awaited) missed(ctx context.Context, c *call, conn *talk, protocol, state string, err error) outcome {
+func (a *awaited) missed(ctx context.Context, c *call, conn *talk, pings *pinged, protocol, state string, err error) outcome {
 	var o outcome
 	switch {
 	case errors.Is(err, errTooMuch): // The limit is ours, and the message may still come.
 		return unknown("%s, but its first %d KiB have no %s%s", state, maxHeard>>10, a.what(), a.seen())
 	case timedOut(err) && !errors.Is(ctx.Err(), context.Canceled):
-		c.course.note(err)
 		o = fail("%s, but no %s came within %s%s", state, a.what(), fineSpan(c.budget), a.seen())
+		if pings.answered(time.Now()) {
+			c.course.noteNoMessage()
+			return o
+		}
+		c.course.note(err)
+		o.text += "; a ping got no answer"
 	default:
 		o = c.lost(ctx, conn, protocol, "before a "+a.what()+" came", err)
 		o.text += a.seen()
@@ -78,17 +83,30 @@ const maxPingPause = 20 * time.Second
 // pinged is a connection that sends pings while somebody waits for data.
 type pinged struct {
 	net.Conn
+	talk  *talk
 	ctx   context.Context
 	ping  func()
 	pause time.Duration
 	next  time.Time
+	asked time.Time // when the first ping since the last data was sent; zero if there is none
 }
 
-// keepOpen makes a connection send pings, until stop is called. The caller must be the only one who reads.
-func (c *call) keepOpen(ctx context.Context, conn *talk, ping func()) (stop func()) {
-	pause := min(maxPingPause, c.budget/2)
-	conn.via = &pinged{Conn: conn.Conn, ctx: ctx, ping: ping, pause: pause, next: time.Now().Add(pause)}
-	return func() { conn.via = nil }
+// keepOpen makes a connection send a ping after each pause, until stop is called. The first one leaves at least half of the remaining time
+// for its answer. The caller must be the only one who reads.
+func keepOpen(ctx context.Context, conn *talk, pause time.Duration, ping func()) *pinged {
+	if end, ok := ctx.Deadline(); ok {
+		pause = min(pause, time.Until(end)/2)
+	}
+	p := &pinged{Conn: conn.Conn, talk: conn, ctx: ctx, ping: ping, pause: pause, next: time.Now().Add(pause)}
+	conn.via = p
+	return p
+}
+
+func (p *pinged) stop() { p.talk.via = nil }
+
+// answered reports whether data has followed each ping. The answer to a recent one may still be on its way.
+func (p *pinged) answered(now time.Time) bool {
+	return p.asked.IsZero() || now.Sub(p.asked) < p.pause/4
 }
 
 // Read implements io.Reader.
@@ -99,10 +117,16 @@ func (p *pinged) Read(b []byte) (int, error) {
 			return 0, os.ErrDeadlineExceeded
 		}
 		n, err := p.Conn.Read(b)
+		if n > 0 {
+			p.asked = time.Time{}
+		}
 		if n > 0 || !timedOut(err) || time.Now().Before(p.next) {
 			return n, err
 		}
 		p.ping()
+		if p.asked.IsZero() {
+			p.asked = time.Now()
+		}
 		p.next = time.Now().Add(p.pause)
 	}
 }

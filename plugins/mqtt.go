@@ -138,7 +138,8 @@ func (m *mqtt) refused(code byte) outcome {
 func (m *mqtt) listen(ctx context.Context, conn *talk, t *mqttTalk) outcome {
 	topic := quote(m.topic)
 	stored := ""
-	defer m.call.keepOpen(ctx, conn, t.ping)()
+	pings := keepOpen(ctx, conn, maxPingPause, t.ping)
+	defer pings.stop()
 	for err := t.subscribe(m.topic); ; {
 		var next mqttMessage
 		if err == nil {
@@ -165,7 +166,7 @@ func (m *mqtt) listen(ctx context.Context, conn *talk, t *mqttTalk) outcome {
 		case err != nil && !t.subscribed && !errors.Is(err, errTooMuch):
 			return m.call.lost(ctx, conn, "MQTT", "before it answered SUBSCRIBE", err)
 		case err != nil:
-			o := m.expect.missed(ctx, m.call, conn, "MQTT", "mqtt accepted the subscription to "+topic, err)
+			o := m.expect.missed(ctx, m.call, conn, pings, "MQTT", "mqtt accepted the subscription to "+topic, err)
 			o.text += stored
 			return o
 		}

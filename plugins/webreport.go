@@ -48,6 +48,16 @@ func (s *stepResult) badStatus() bool {
 	return s.status != "" && s.answer.Status/100 != 2 && !s.step.NamesStatus()
 }
 
+// failsByStatus reports whether the status of the answer is enough to fail the step.
+func (s *stepResult) failsByStatus() bool {
+	for i, f := range s.conditions {
+		if c := s.step.Conditions[i]; c.OnStatus() && !c.Warn && !f.Holds {
+			return true
+		}
+	}
+	return s.badStatus()
+}
+
 // decisive returns the verdict that decides about the step. What certainly failed counts more than what is unknown.
 func (s *stepResult) decisive() (worst verdict) {
 	order := []int{exitOK, exitWarning, exitUnknown, exitFail}

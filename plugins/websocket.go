@@ -87,7 +87,7 @@ func (w *webSocket) upgrade(ctx context.Context, conn *talk, r *bufio.Reader, re
 	conn.understand()
 	switch h := resp.Header; {
 	case resp.StatusCode != http.StatusSwitchingProtocols:
-		return w.refusal(conn, "a WebSocket", resp)
+		return w.refusal(conn, "a WebSocket", http.StatusSwitchingProtocols, resp)
 	case !strings.EqualFold(h.Get("Upgrade"), "websocket"):
 		return fail("%s switched to %s instead of a WebSocket", portOf(conn), quote(h.Get("Upgrade")))
 	case !strings.Contains(strings.ToLower(strings.Join(h.Values("Connection"), ",")), "upgrade"):
@@ -119,7 +119,8 @@ func (w *webSocket) exchange(ctx context.Context, conn *talk, s *socketTalk) out
 	default:
 		return good(open)
 	}
-	defer w.call.keepOpen(ctx, conn, func() { _ = s.write(opPing, nil) })() // If the connection is broken, reading says so.
+	pings := keepOpen(ctx, conn, maxPingPause, func() { _ = s.write(opPing, nil) }) // If the connection is broken, reading says so.
+	defer pings.stop()
 	for {
 		s.nextMessage()
 		found, err := w.expect.isIn(s)
@@ -134,7 +135,7 @@ func (w *webSocket) exchange(ctx context.Context, conn *talk, s *socketTalk) out
 		case found:
 			return good("%s and said %s", open, quote(w.expect.text))
 		case err != nil:
-			return w.expect.missed(ctx, w.call, conn, "WebSocket", open, err)
+			return w.expect.missed(ctx, w.call, conn, pings, "WebSocket", open, err)
 		}
 	}
 }

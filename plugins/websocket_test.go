@@ -42,6 +42,15 @@ func clientFrame(r io.Reader) string {
 	return string(head[:1]) + string(data)
 }
 
+// socketAnswers answers each ping and the closing frame with these bytes.
+func socketAnswers(ping, closing string) func(net.Conn) {
+	return func(c net.Conn) {
+		for frame := clientFrame(c); frame != ""; frame = clientFrame(c) {
+			_, _ = io.WriteString(c, map[byte]string{0x89: ping, 0x88: closing}[frame[0]])
+		}
+	}
+}
+
 func TestWebSocket(t *testing.T) {
 	t.Parallel()
 	strangers(t, "check_websocket", "WebSocket", false)

@@ -82,6 +82,9 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	s.answer.Now = time.Now()
 	s.answer.Took = s.answer.Now.Sub(began)
 	r.judge(ctx, s)
+	if s.failsByStatus() {
+		r.call.course.noteStatus(resp.StatusCode)
+	}
 	if code := resp.StatusCode; req.Secret && (code == http.StatusUnauthorized || code == http.StatusForbidden) && !s.wantsStatus() {
 		s.trouble = unknown("%s answered %s to a request with a secret: is the secret still valid?", where(req.URL), quote(resp.Status))
 	}
