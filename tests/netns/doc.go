@@ -11,7 +11,8 @@
 // a pair of TAP devices, and this process copies the frames from one to the other, later.
 //
 // A lab has two routers between the nodes and the hosts, and shows that dmonitor says where a check breaks, and never says it wrong. Its
-// faults are rules of the routers and the hosts, or are played by the servers.
+// faults are rules of the routers and the hosts, or are played by the servers. Many come in pairs: two causes that the nodes can't tell
+// apart, so one sentence must be true for both.
 //
 // The tests have the build tag "netns", so that they run only on request: make test-netns. They need root, ip, nft and
 // nsenter, and fail if one is missing.

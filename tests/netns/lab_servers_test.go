@@ -3,19 +3,17 @@
 package netns
 
 import (
-	"crypto/ed25519"
-	"crypto/rand"
+	"context"
 	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"io"
 	"log"
 	"net"
 	"net/http"
+	"net/http/httputil"
 	"net/netip"
+	"net/url"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
@@ -24,14 +22,35 @@ import (
 type play int
 
 const (
-	noName       play = iota + 1 // the name server forgets the name
-	otherAddress                 // it gives node-3 the control's address, also before the fault
-	expired
-	wrongName
+	noName            play = iota + 1 // the name server forgets the name
+	newRecord                         // it gives the second address, where no web server is ready
+	otherAddress                      // it gives node-3 the control's address, also before the fault
+	deadIPv6                          // it adds an IPv6 address that no machine has, also before the fault
+	twoAddresses                      // it adds the second address, also before the fault
+	firstOfTwoCrashes                 // the same, and the server at the first address hangs up on each request
+
+	emptyBalancer // the connection is closed before anything is read
+	droppedHello  // it is closed after the first message of TLS
+	noTLS
 	noHandshake
+	expired
+	expiredIntermediate
+	noIntermediate
+	unknownAuthority
+	wrongName
+
 	noAnswer
-	status500
+	waitingProxy
+	status502
+	proxyWithoutBackend
+	longPage   // the answer needs several packets
 	eachItsOwn // the server hangs up on node-1, node-2 gets the status 500, and node-3 no answer
+)
+
+// Ports of the hosts' machine.
+const (
+	closedPort  = "81" // nothing listens
+	hangingPort = "82" // the kernel accepts connections, and nothing reads them
 )
 
 // playing returns the fault that the server of a host plays now; 0 if none.
@@ -51,8 +70,9 @@ func (l *lab) serve() {
 	}
 	plain, secure := l.listen(hosts, ":80"), l.listen(hosts, ":443")
 	go func() { _ = web.Serve(plain) }()
-	go func() { _ = web.Serve(tls.NewListener(secure, web.TLSConfig.Clone())) }()
-	l.t.Cleanup(func() { web.Close() })
+	go func() { _ = web.Serve(tls.NewListener(balancer{secure, l}, web.TLSConfig.Clone())) }()
+	hanging := l.listen(hosts, "127.0.0.1:"+hangingPort)
+	l.t.Cleanup(func() { web.Close(); hanging.Close() })
 
 	var conn net.PacketConn
 	var err error
@@ -69,56 +89,92 @@ func isFrom(node, remote string) bool {
 	return address == addrs[node]
 }
 
-func (l *lab) names(asker net.Addr) map[string][4]byte {
-	known := map[string][4]byte{}
+func (l *lab) names(asker net.Addr) map[string][]netip.Addr {
+	known := map[string][]netip.Addr{}
 	for _, f := range l.faults {
-		switch {
-		case f.v6 || l.playing(f.host()) == noName:
-		case f.play == otherAddress && isFrom(three, asker.String()):
-			known[f.host()+"."] = netip.MustParseAddr(control).As4()
-		default:
-			known[f.host()+"."] = netip.MustParseAddr(f.address).As4()
+		for _, address := range l.records(f, asker) {
+			known[f.host()+"."] = append(known[f.host()+"."], netip.MustParseAddr(address))
 		}
 	}
 	return known
 }
 
-func (l *lab) answer(w http.ResponseWriter, r *http.Request) {
-	switch p := l.playing(r.Host); {
-	case p == noAnswer, p == eachItsOwn && isFrom(three, r.RemoteAddr):
-		<-r.Context().Done()
-	case p == eachItsOwn && isFrom(one, r.RemoteAddr):
-		panic(http.ErrAbortHandler)
-	case p == status500, p == eachItsOwn:
-		w.WriteHeader(http.StatusInternalServerError)
+// records returns the addresses that a host's name has now. The nodes try them in this order.
+func (l *lab) records(f *fault, asker net.Addr) []string {
+	switch now := l.playing(f.host()); {
+	case f.v6, now == noName:
+		return nil
+	case now == newRecord:
+		return []string{f.second}
+	case f.play == otherAddress && isFrom(three, asker.String()):
+		return []string{control}
+	case f.play == deadIPv6:
+		return []string{f.address, "fd79:2::dead"}
+	case f.play == twoAddresses, f.play == firstOfTwoCrashes:
+		return []string{f.address, f.second}
+	default:
+		return []string{f.address}
 	}
 }
 
-// certificates makes an authority, and returns a function that issues a certificate for each handshake.
-func (l *lab) certificates() func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-	l.t.Helper()
-	const year = 365 * 24 * time.Hour
-	now := time.Now()
-	public, key, _ := ed25519.GenerateKey(nil) // It never fails.
-	ca := &x509.Certificate{
-		Subject: pkix.Name{CommonName: "the lab"}, NotBefore: now.Add(-year), NotAfter: now.Add(year), IsCA: true, BasicConstraintsValid: true,
+func (l *lab) answer(w http.ResponseWriter, r *http.Request) {
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
+	atFirst := l.faultAt(local) != nil
+	switch p := l.playing(r.Host); {
+	case p == noAnswer, p == eachItsOwn && isFrom(three, r.RemoteAddr):
+		<-r.Context().Done()
+	case p == firstOfTwoCrashes && atFirst, p == eachItsOwn && isFrom(one, r.RemoteAddr):
+		panic(http.ErrAbortHandler)
+	case p == eachItsOwn:
+		w.WriteHeader(http.StatusInternalServerError)
+	case p == newRecord && !atFirst:
+		w.WriteHeader(http.StatusServiceUnavailable)
+	case p == status502:
+		w.WriteHeader(http.StatusBadGateway)
+	case p == proxyWithoutBackend:
+		l.proxyTo(closedPort).ServeHTTP(w, r)
+	case p == waitingProxy:
+		l.proxyTo(hangingPort).ServeHTTP(w, r)
+	case p == longPage:
+		_, _ = io.WriteString(w, strings.Repeat("a line of the page\n", 260))
 	}
-	der, err := x509.CreateCertificate(rand.Reader, ca, ca, public, key)
-	if err != nil {
-		l.t.Fatal(err)
+}
+
+// faultAt returns the fault whose first address a connection has come to; nil if there is none.
+func (l *lab) faultAt(local net.Addr) *fault {
+	address, _, _ := net.SplitHostPort(local.String())
+	if i := slices.IndexFunc(l.faults, func(f *fault) bool { return f.address == address }); i >= 0 {
+		return l.faults[i]
 	}
-	rig.Write(l.t, l.authority(), string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
-	return func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-		leaf := &x509.Certificate{DNSNames: []string{hello.ServerName}, NotBefore: ca.NotBefore, NotAfter: ca.NotAfter}
-		switch p := l.playing(hello.ServerName); p { //nolint:exhaustive // The others aren't faults of TLS.
-		case expired:
-			leaf.NotAfter = now.Add(-time.Hour)
-		case wrongName:
-			leaf.DNSNames = []string{"other.example.com"}
-		case noHandshake:
-			_, _ = io.Copy(io.Discard, hello.Conn) // until the node gives up
+	return nil
+}
+
+// proxyTo returns a proxy whose backend is a port of the hosts' machine.
+func (l *lab) proxyTo(port string) http.Handler {
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:" + port})
+	proxy.ErrorLog = log.New(io.Discard, "", 0)
+	proxy.Transport = &http.Transport{DialContext: func(_ context.Context, network, address string) (conn net.Conn, err error) {
+		l.machines[hosts].inside(func() { conn, err = net.Dial(network, address) })
+		return conn, err
+	}}
+	return proxy
+}
+
+// balancer passes connections on to the web server, except for those of a host that has no backend.
+type balancer struct {
+	net.Listener
+	lab *lab
+}
+
+func (b balancer) Accept() (net.Conn, error) {
+	for {
+		conn, err := b.Listener.Accept()
+		if err != nil {
+			return nil, err
 		}
-		der, err := x509.CreateCertificate(rand.Reader, leaf, ca, public, key)
-		return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, err
+		if f := b.lab.faultAt(conn.LocalAddr()); f == nil || b.lab.playing(f.host()) != emptyBalancer {
+			return conn, nil
+		}
+		conn.Close()
 	}
 }

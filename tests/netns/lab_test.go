@@ -33,6 +33,12 @@ const (
 )
 
 const (
+	farInside = "10.79.2.1"  // the last router, as the hosts see it
+	public    = "10.79.3.1"  // one more address of that router, for a port forward
+	deadEnd   = "10.79.1.99" // a neighbour of the first router, at the other end of a line that is cut
+)
+
+const (
 	control      = "10.79.2.2" // a host that never fails
 	labInterval  = 4 * time.Second
 	unprivileged = "65534"
@@ -54,6 +60,7 @@ func newLab(t *testing.T, faults []*fault) *lab {
 	l := &lab{stage: &stage{lan: newLAN(t, machines, nil), nodes: map[string]*node{}}, faults: faults, dir: t.TempDir()}
 	for i, f := range faults {
 		f.address = cmp.Or(f.address, fmt.Sprint(map[bool]string{false: "10.79.2.", true: "fd79:2::"}[f.v6], 10+i))
+		f.second = cmp.Or(f.second, fmt.Sprint("10.79.2.", 110+i))
 	}
 	l.wire()
 	l.serve()
@@ -98,8 +105,17 @@ func (l *lab) wire() {
 			"ip route add default via 10.79.%[1]d.1; ip route add default via fd79:%[1]d::1", i+1)
 	}
 	l.sh(near, "ip route add 10.79.2.0/24 via %s; ip route add fd79:2::/64 via %s", far4, far6)
+	l.sh(near, "ip neighbour add %s lladdr 02:00:00:00:00:99 dev out nud permanent", deadEnd)
+	l.sh(hosts, "ip link set in gso_max_segs 1") // Otherwise a long answer travels as one packet.
 	for _, f := range l.faults {
-		l.sh(hosts, "ip address replace %s dev in", f.address)
+		l.sh(hosts, "ip address replace %s dev in", f.server())
+		if f.second != farInside {
+			l.sh(hosts, "ip address replace %s dev in", f.second)
+		}
+		if f.forwarded {
+			l.sh(near, "ip route add %s via %s", f.address, far4)
+			l.sh(far, "ip address add %s dev in; %s", f.address, natRule("forwards", "ip daddr "+f.address+" tcp dport 80 dnat to "+f.second))
+		}
 		if f.deaf {
 			for _, router := range []string{near, far} {
 				l.sh(router, "%s", chainFilter("prerouting", "ip daddr "+f.address+" ip ttl 1 drop"))
@@ -112,6 +128,12 @@ func (l *lab) wire() {
 			return strings.Contains(string(out), "refused")
 		})
 	}
+}
+
+// natRule returns a script that adds a rule for the destination of new connections to a table.
+func natRule(table, rule string) string {
+	return fmt.Sprintf("nft 'add table ip %[1]s; add chain ip %[1]s way { type nat hook prerouting priority -100; }; "+
+		"add rule ip %[1]s way %[2]s'", table, rule)
 }
 
 func (l *lab) startNodes() {
@@ -227,8 +249,7 @@ func (l *lab) cause() {
 	l.broken.Store(true)
 	for _, f := range l.faults {
 		if f.rule != "" {
-			l.sh(f.at, "nft 'add table inet faults; add chain inet faults way { type filter hook %s priority 0; }; add rule inet faults way %s daddr %s %s'",
-				map[string]string{near: "forward", hosts: "input"}[f.at], map[bool]string{false: "ip", true: "ip6"}[f.v6], f.address, f.rule)
+			l.filter(f)
 		}
 		if f.start != "" {
 			l.sh(f.at, f.start, f.address)
@@ -238,6 +259,19 @@ func (l *lab) cause() {
 		}
 	}
 	l.sh(far, "ip neighbour flush dev out") // Otherwise it takes a minute to miss a host.
+}
+
+// filter adds the rules of a fault, all at once.
+func (l *lab) filter(f *fault) {
+	l.t.Helper()
+	hook := map[string]string{near: "forward", hosts: "input"}[f.at]
+	family := map[bool]string{false: "ip", true: "ip6"}[f.v6]
+	side := map[bool]string{false: "daddr", true: "saddr"}[f.back]
+	script := []string{"add table inet faults", "add chain inet faults way { type filter hook " + hook + " priority 0; }"}
+	for rule := range strings.SplitSeq(f.rule, ";") {
+		script = append(script, fmt.Sprintf("add rule inet faults way %s %s %s %s", family, side, f.server(), rule))
+	}
+	l.sh(f.at, "nft '%s'", strings.Join(script, "; "))
 }
 
 // mend ends all faults.

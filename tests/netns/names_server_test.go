@@ -5,21 +5,17 @@ package netns
 import (
 	"net"
 	"net/netip"
-	"strings"
 	"testing"
 
 	"golang.org/x/net/dns/dnsmessage"
 )
 
-// deadIPv6 begins a name that also has an IPv6 address, which no machine has.
-const deadIPv6 = "dead-ipv6"
-
 // everyName stands for all names that a list lacks.
 const everyName = "*"
 
-// serveNames answers DNS queries on a socket until it is closed: A records for the names in the list, "no such name" for
-// others.
-func serveNames(t testing.TB, conn net.PacketConn, names func(asker net.Addr) map[string][4]byte) {
+// serveNames answers DNS queries on a socket until it is closed: the addresses of the names in the list, SERVFAIL for a name
+// without any, and "no such name" for others.
+func serveNames(t testing.TB, conn net.PacketConn, names func(asker net.Addr) map[string][]netip.Addr) {
 	buf := make([]byte, 1500)
 	for {
 		n, from, err := conn.ReadFrom(buf)
@@ -35,7 +31,7 @@ func serveNames(t testing.TB, conn net.PacketConn, names func(asker net.Addr) ma
 	}
 }
 
-func answerName(question []byte, names map[string][4]byte) ([]byte, error) {
+func answerName(question []byte, names map[string][]netip.Addr) ([]byte, error) {
 	var p dnsmessage.Parser
 	head, err := p.Start(question)
 	if err != nil {
@@ -45,9 +41,9 @@ func answerName(question []byte, names map[string][4]byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, has := names[q.Name.String()]
+	addresses, has := names[q.Name.String()]
 	if !has {
-		a, has = names[everyName]
+		addresses, has = names[everyName]
 	}
 	msg := dnsmessage.Message{
 		Header:    dnsmessage.Header{ID: head.ID, Response: true, Authoritative: true, RecursionDesired: head.RecursionDesired, RecursionAvailable: true},
@@ -56,18 +52,17 @@ func answerName(question []byte, names map[string][4]byte) ([]byte, error) {
 	switch {
 	case !has:
 		msg.RCode = dnsmessage.RCodeNameError
-	case a == [4]byte{}:
+	case len(addresses) == 0:
 		msg.RCode = dnsmessage.RCodeServerFailure
-	case q.Type == dnsmessage.TypeAAAA && strings.HasPrefix(q.Name.String(), deadIPv6):
-		msg.Answers = []dnsmessage.Resource{{
-			Header: dnsmessage.ResourceHeader{Name: q.Name, Type: q.Type, Class: q.Class, TTL: 1},
-			Body:   &dnsmessage.AAAAResource{AAAA: netip.MustParseAddr("fd79:2::dead").As16()},
-		}}
-	case q.Type == dnsmessage.TypeA:
-		msg.Answers = []dnsmessage.Resource{{
-			Header: dnsmessage.ResourceHeader{Name: q.Name, Type: q.Type, Class: q.Class, TTL: 1},
-			Body:   &dnsmessage.AResource{A: a},
-		}}
+	}
+	header := dnsmessage.ResourceHeader{Name: q.Name, Type: q.Type, Class: q.Class, TTL: 1}
+	for _, a := range addresses {
+		switch {
+		case q.Type == dnsmessage.TypeA && a.Is4():
+			msg.Answers = append(msg.Answers, dnsmessage.Resource{Header: header, Body: &dnsmessage.AResource{A: a.As4()}})
+		case q.Type == dnsmessage.TypeAAAA && a.Is6():
+			msg.Answers = append(msg.Answers, dnsmessage.Resource{Header: header, Body: &dnsmessage.AAAAResource{AAAA: a.As16()}})
+		}
 	}
 	return msg.Pack()
 }

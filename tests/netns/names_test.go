@@ -5,6 +5,7 @@ package netns
 import (
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"strings"
 	"testing"
@@ -21,8 +22,8 @@ func (s *stage) startNames() {
 	for _, more := range []string{servfail, nxdomain} {
 		s.machines[web].run("", "ip", "addr", "add", more+"/24", "dev", "eth0")
 	}
-	for addr, known := range map[string]map[string][4]byte{
-		addrs[web] + ":53": {wwwName + ".": [4]byte(net.ParseIP(addrs[web]).To4())},
+	for addr, known := range map[string]map[string][]netip.Addr{
+		addrs[web] + ":53": {wwwName + ".": {netip.MustParseAddr(addrs[web])}},
 		servfail + ":53":   {everyName: {}},
 		nxdomain + ":53":   {},
 	} {
@@ -33,7 +34,10 @@ func (s *stage) startNames() {
 			s.t.Fatal(err)
 		}
 		done := make(chan struct{})
-		go func() { defer close(done); serveNames(s.t, conn, func(net.Addr) map[string][4]byte { return known }) }()
+		go func() {
+			defer close(done)
+			serveNames(s.t, conn, func(net.Addr) map[string][]netip.Addr { return known })
+		}()
 		s.t.Cleanup(func() { conn.Close(); <-done })
 	}
 }
