@@ -72,7 +72,7 @@ func (d *dnsCheck) run(ctx context.Context) outcome {
 	if err != nil {
 		return broken(err)
 	}
-	o := d.judge(r)
+	o := d.judge(r, ownClock())
 	elapsed, perf := d.call.elapsed()
 	if r.retried {
 		o.text += ", over TCP as it is long,"

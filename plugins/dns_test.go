@@ -341,7 +341,7 @@ func FuzzDNSReply(f *testing.F) {
 		}
 		for _, other := range []dnsCheck{{}, {all: true, expect: []string{"192.0.2.1"}}, {dnsQuestion: dnsQuestion{dnssec: true}}, {none: true}, {plain: true}} {
 			other.call, other.name, other.typ = d.call, d.name, d.typ
-			o := other.judge(r)
+			o := other.judge(r, clockSynced)
 			checkForm(t, o.exit, o.String())
 		}
 	})

@@ -11,7 +11,7 @@ import (
 )
 
 // judge returns the outcome of a response, without the response time.
-func (d *dnsCheck) judge(r dnsReply) outcome {
+func (d *dnsCheck) judge(r dnsReply, mine clockState) outcome {
 	who, rcode := d.whom(), rcodeName(r.rcode)
 	if r.explained != "" {
 		rcode += " (" + r.explained + ")"
@@ -47,6 +47,9 @@ func (d *dnsCheck) judge(r dnsReply) outcome {
 	}
 	if d.dnssec {
 		note, ok := r.secured(d.typ, time.Now())
+		if note == signedAhead && mine == clockUnsynced {
+			return unknown("this node can't tell: its own clock is not synchronised, and %s, but %s", text, note)
+		}
 		if !ok {
 			return fail("%s, but %s", text, note)
 		}
@@ -135,6 +138,9 @@ func (r dnsRecord) is(want string) bool {
 	return same(r.text) || slices.ContainsFunc(r.fields, same)
 }
 
+// signedAhead is the note for a signature that begins in the future.
+const signedAhead = "its signature is not valid yet"
+
 // secured reports whether DNSSEC protects a response, as far as that shows without validating it: the server says that it
 // has validated it, or is the authority and sends signatures that are valid now.
 func (r dnsReply) secured(typ dnsType, now time.Time) (note string, ok bool) {
@@ -151,6 +157,8 @@ func (r dnsReply) secured(typ dnsType, now time.Time) (note string, ok bool) {
 		}
 	}
 	switch {
+	case end.IsZero() && slices.ContainsFunc(r.signed, func(s signature) bool { return s.covers == typ && !s.begun(now) }):
+		return signedAhead, false
 	case end.IsZero():
 		return "it is not signed", false
 	case end.Before(now):

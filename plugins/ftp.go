@@ -33,7 +33,7 @@ func ftpTalk(d *dialogue) error {
 		return d.refused(d.greetingText)
 	}
 	features, err := d.ask("FEAT")
-	if err == nil && features.code/100 == 5 { // An old server, one that wants a login first, or one for mail.
+	if err == nil && features.code >= 400 { // An old server, one that wants a login first, one for mail, or a broken one.
 		err = ftpNoop(d)
 	}
 	if err != nil {
@@ -58,10 +58,13 @@ func ftpTalk(d *dialogue) error {
 	return err
 }
 
-// ftpNoop sends a command without effect. Any reply shows that the server is up. But 250 isn't among those of RFC 959,
-// section 5.4: mail servers send it, whose greeting looks the same.
+// ftpNoop sends a command without effect. Any reply but a temporary failure shows that the server is up. But 250 isn't among those
+// of RFC 959, section 5.4: mail servers send it, whose greeting looks the same.
 func ftpNoop(d *dialogue) error {
 	r, err := d.ask("NOOP")
+	if err == nil && r.code/100 == 4 {
+		return d.refused(r.String())
+	}
 	if err == nil && r.code == 250 && speaks(d.greetingText) != d.proto {
 		return fmt.Errorf("%s is not FTP but SMTP: it said %s, and to NOOP %s", portOf(d.conn), quote(d.greetingText), quote(r.String()))
 	}

@@ -148,10 +148,16 @@ func (d *dialogue) foreign(reply string) error {
 	return fmt.Errorf("%s: instead of %s it said %s", portOf(d.conn), d.stage, quote(reply))
 }
 
-// refused returns the error for a server that understood the command but refused it.
-func (d *dialogue) refused(reply string) error {
+// refused returns the error for a server that understood the command but refused it. See blame for whose fault that is.
+func (d *dialogue) refused(reply string) error { return d.blame(d.refusal(reply), reply) }
+
+// refusal describes a refusal as the host's fault, and stores the reply's code as evidence, if the protocol has codes.
+func (d *dialogue) refusal(reply string) error {
 	if other := speaks(reply); d.stage == aGreeting && other != "" && other != d.proto {
 		return d.foreign(reply)
+	}
+	if code, _, _, ok := replyLine(reply); ok {
+		d.call.course.noteStatus(code)
 	}
 	if d.stage == aGreeting {
 		return fmt.Errorf("%s refuses service: it said %s", portOf(d.conn), inFull(reply))

@@ -16,12 +16,19 @@ func (r reply) String() string {
 	return strings.TrimSpace(string([]byte{byte('0' + r.code/100), byte('0' + r.code/10%10), byte('0' + r.code%10)}) + " " + strings.Join(r.lines, " "))
 }
 
-// ask sends a command and reads the reply.
+// codeClosing is the reply to any command if the service isn't available. The server then closes the connection.
+const codeClosing = 421
+
+// ask sends a command and reads the reply. A reply that ends the conversation is an error.
 func (d *dialogue) ask(command string) (reply, error) {
 	if err := d.sendCommand(command); err != nil {
 		return reply{}, err
 	}
-	return d.reply()
+	r, err := d.reply()
+	if err == nil && r.code == codeClosing {
+		return r, d.refused(r.String())
+	}
+	return r, err
 }
 
 // reply reads a reply of one or of several lines. textproto.Reader.ReadResponse is unsuitable: it returns an error for a

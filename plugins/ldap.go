@@ -15,6 +15,9 @@ const (
 	ldapsPort = 636
 )
 
+// beforeBind says when a conversation ended, if the bind failed.
+const beforeBind = "before it answered the bind"
+
 // ldap has the options of check_ldap and check_ldaps.
 type ldap struct {
 	call   *call
@@ -107,11 +110,11 @@ func (l *ldap) talk(ctx context.Context, conn *talk) outcome {
 	o := good("ldap accepts connections")
 	if l.login.given() {
 		if err := server.Bind(l.login.user, l.login.password); err != nil {
-			return l.refused(ctx, conn, "before it answered the bind", err)
+			return l.refused(ctx, conn, beforeBind, err)
 		}
 		o = good("ldap lets %s in", quote(l.login.user))
 	} else if err := server.UnauthenticatedBind(""); err != nil {
-		o = l.refused(ctx, conn, "before it answered the bind", err)
+		o = l.refused(ctx, conn, beforeBind, err)
 		if o.exit != exitOK || l.base != "" {
 			return o
 		}
@@ -180,10 +183,20 @@ func (l *ldap) refused(ctx context.Context, conn *talk, when string, err error) 
 		return l.closed(reply) // OpenLDAP's "require authc" says so
 	case directory.IsErrorWithCode(err, directory.LDAPResultOperationsError) && !l.login.given() && strings.Contains(reply, "bind"):
 		return l.closed(reply) // Active Directory wants "a successful bind" first
-	case directory.IsErrorAnyOf(err, directory.LDAPResultInvalidDNSyntax):
+	case l.login.given() && when == beforeBind && lockedOut(err, reply):
+		return unknown("ldap is up, but refuses the login of this node: %s", reply)
+	case when != beforeBind && directory.IsErrorWithCode(err, directory.LDAPResultAdminLimitExceeded):
+		return unknown("ldap is up, but the search exceeds a limit for this node: %s", reply)
+	case directory.IsErrorAnyOf(err, directory.LDAPResultInvalidDNSyntax, directory.LDAPResultInappropriateMatching):
 		return unknown("ldap is up, but doesn't understand the request: %s", reply)
 	}
 	return fail("ldap says %s", reply)
+}
+
+// lockedOut reports whether the answer to a bind says that the account is locked or switched off, as 389 Directory Server does.
+func lockedOut(err error, reply string) bool {
+	unwilling := directory.IsErrorWithCode(err, directory.LDAPResultUnwillingToPerform)
+	return directory.IsErrorWithCode(err, directory.LDAPResultConstraintViolation) || unwilling && mentions(reply, "account", "failed logins")
 }
 
 // closed returns the outcome if the server refuses a request without a login.

@@ -67,11 +67,11 @@ func TestDNSNameWithADot(t *testing.T) {
 	if !ours || err != nil {
 		t.Fatal(ours, err)
 	}
-	if o := d.judge(r); o.exit != exitOK {
+	if o := d.judge(r, clockSynced); o.exit != exitOK {
 		t.Errorf("%+v", o)
 	}
 	d.expect = []string{"5"}
-	if o := d.judge(r); o.exit != exitUnknown {
+	if o := d.judge(r, clockSynced); o.exit != exitUnknown {
 		t.Errorf("%+v, want UNKNOWN: the plugin can't know whether it is as expected", o)
 	}
 }

@@ -38,6 +38,16 @@ const (
 	mysqlExpired       = 1862 // ER_MUST_CHANGE_PASSWORD_LOGIN
 	mysqlAuthMode      = 1251 // ER_NOT_SUPPORTED_AUTH_MODE
 	mariaDBLocked      = 4151 // ER_ACCOUNT_HAS_BEEN_LOCKED
+	mariaDBUserBlocked = 4150 // ER_USER_IS_BLOCKED
+	mysqlUserBlocked   = 3955 // ER_USER_ACCESS_DENIED_FOR_USER_ACCOUNT_BLOCKED_BY_PASSWORD_LOCK
+	mysqlMustChange    = 1820 // ER_MUST_CHANGE_PASSWORD
+	mysqlUserFull      = 1203 // ER_TOO_MANY_USER_CONNECTIONS
+	mysqlUserLimit     = 1226 // ER_USER_LIMIT_REACHED
+	mysqlNoDatabase    = 1046 // ER_NO_DB_ERROR
+	mysqlAmbiguous     = 1052 // ER_NON_UNIQ_ERROR
+	mysqlNoColumn      = 1054 // ER_BAD_FIELD_ERROR
+	mysqlNoRoutine     = 1305 // ER_SP_DOES_NOT_EXIST
+	mysqlRoutineDenied = 1370 // ER_PROCACCESS_DENIED_ERROR
 )
 
 // mysql has the options of check_mysql.
@@ -200,12 +210,15 @@ func (m *mysql) refused(ctx context.Context, when string, err error) outcome {
 	case mysqlHostBlocked:
 		return unknown("mysql has blocked this node after too many failed connections: %s", refusal)
 	case mysqlDenied, mysqlDBDenied, mysqlNoPassword, mysqlHostRefused, mysqlNotEncrypted, mysqlAccountLocked, mysqlExpired, mysqlAuthMode,
-		mariaDBLocked:
+		mariaDBLocked, mariaDBUserBlocked, mysqlUserBlocked, mysqlMustChange:
 		if !m.login.given() {
 			return good("mysql %s accepts connections, and refuses clients without a login: %s", quote(version), refusal)
 		}
 		return unknown("mysql is up, but refuses the login of this node: %s", refusal)
-	case mysqlSyntax, mysqlTableDenied, mysqlColumnDenied, mysqlNeedsRight, mysqlReadOnly:
+	case mysqlUserFull, mysqlUserLimit:
+		return unknown("mysql is up, but this node's user has reached a limit: %s", refusal)
+	case mysqlSyntax, mysqlTableDenied, mysqlColumnDenied, mysqlNeedsRight, mysqlReadOnly, mysqlNoDatabase, mysqlAmbiguous, mysqlNoColumn,
+		mysqlNoRoutine, mysqlRoutineDenied: // not a missing table or database, which may be lost
 		return unknown("mysql is up, but refuses the query: %s", refusal)
 	case mysqlLateMariaDB, mysqlLateMySQL:
 		return fail("mysql had no answer to the query within %s: %s", fineSpan(m.call.budget), refusal)
@@ -279,7 +292,7 @@ func (m *mysql) ask(ctx context.Context, db driver.Conn, o outcome) outcome {
 		}
 	}
 	if err != nil {
-		return m.refused(ctx, "before it answered a query", err)
+		return unlessFailed(o, m.refused(ctx, "before it answered a query", err))
 	}
 	return o
 }

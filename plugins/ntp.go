@@ -173,7 +173,7 @@ func refusedTime(r *ntp.Response) outcome {
 	case r.IsKissOfDeath() && r.KissCode == "RATE":
 		return unknown(": this node can't tell, because it sends too many requests (kiss code RATE)")
 	case r.IsKissOfDeath() && slices.Contains(refusals, r.KissCode):
-		return fail(" refuses to send the time (kiss code %s)", r.KissCode)
+		return unknown(" refuses to send the time to this node (kiss code %s)", r.KissCode)
 	case r.IsKissOfDeath() || r.Stratum >= unsynced || r.Leap == ntp.LeapNotInSync: // on the wire 0 may stand for 16
 		return fail(" is not synchronised itself (stratum %d, leap indicator %d)", r.Stratum, r.Leap)
 	}

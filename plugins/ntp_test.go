@@ -108,7 +108,7 @@ func TestNTP(t *testing.T) {
 		{"a leap second", clock{stratum: 2, leap: 1}, "-w 60", exitOK, ", a leap second comes"},
 		{"the other leap second", clock{stratum: 2, leap: 2}, "-w 60", exitOK, ", a second is left out soon"},
 		{"asked too often", clock{kiss: "RATE"}, "", exitUnknown, "127.0.0.1: this node can't tell, because it sends too many requests"},
-		{"not for us", clock{kiss: "DENY"}, "", exitFail, "127.0.0.1 refuses to send the time (kiss code DENY)"},
+		{"not for us", clock{kiss: "DENY"}, "", exitUnknown, "127.0.0.1 refuses to send the time to this node (kiss code DENY)"},
 		{"one that has just been started", clock{kiss: "INIT", leap: 3}, "", exitFail, "not synchronised itself (stratum 0, leap indicator 3)"},
 		{"one that never had the time", clock{leap: 3}, "", exitFail, "not synchronised itself (stratum 0, leap indicator 3)"},
 		{"a code that paints", clock{kiss: "\x1b[|\xff"}, "", exitFail, "not synchronised itself (stratum 0, leap indicator 0)"},

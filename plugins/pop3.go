@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"context"
+	"fmt"
 	"strings"
 )
 
@@ -30,7 +31,7 @@ func pop3Talk(d *dialogue) error {
 	if !ok {
 		return d.refused(hi)
 	}
-	offers, err := pop3Offers(d)
+	offers, refusal, err := pop3Offers(d)
 	if err != nil {
 		return err
 	}
@@ -41,9 +42,31 @@ func pop3Talk(d *dialogue) error {
 		return pop3Status(d)
 	})
 	if err == nil && encrypted { // Anybody may have changed the answers before TLS.
-		_, err = pop3Offers(d)
+		_, refusal, err = pop3Offers(d)
+	}
+	if err == nil && refusal != "" {
+		return pop3Quit(d, refusal)
 	}
 	return err
+}
+
+// pop3Quit ends the conversation with a server that has refused CAPA. An old server does that, but so does a proxy without a backend. Only
+// the old server accepts QUIT.
+func pop3Quit(d *dialogue, refusal string) error {
+	d.lost = true // no second goodbye
+	var line string
+	var ok bool
+	err := d.sendCommand("QUIT")
+	if err == nil {
+		line, ok, err = pop3Status(d)
+	}
+	switch {
+	case err != nil:
+		return d.blame(fmt.Errorf("it answered CAPA with %s, and then %w", inFull(refusal), err), refusal)
+	case !ok:
+		return d.refused(line)
+	}
+	return nil
 }
 
 // pop3Status reads the first line of an answer.
@@ -59,20 +82,25 @@ func pop3Status(d *dialogue) (line string, ok bool, err error) {
 	return line, word == "+OK", nil
 }
 
-// pop3Offers returns the server's capabilities. A server that doesn't know the command is old, and offers nothing.
-func pop3Offers(d *dialogue) (map[string]bool, error) {
+// pop3Offers returns the server's capabilities, or the line with which it refuses the command.
+func pop3Offers(d *dialogue) (offers map[string]bool, refusal string, err error) {
 	if err := d.sendCommand("CAPA"); err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	_, ok, err := pop3Status(d)
-	if err != nil || !ok {
-		return nil, err
+	status, ok, err := pop3Status(d)
+	switch {
+	case err != nil:
+		return nil, "", err
+	case !ok && mentions(status, "[sys/"): // a failure of the system: RFC 3206
+		return nil, "", d.refused(status)
+	case !ok:
+		return nil, status, nil
 	}
-	offers := map[string]bool{}
+	offers = map[string]bool{}
 	for {
 		line, err := d.line()
 		if err != nil || line == "." {
-			return offers, err
+			return offers, "", err
 		}
 		word, _, _ := strings.Cut(strings.ToUpper(line), " ")
 		offers[word] = true

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -146,20 +145,20 @@ func (p *postgres) refused(ctx context.Context, s *postgresTalk, when string, er
 	if !ok {
 		return p.call.lost(ctx, s.conn, "PostgreSQL", when, err)
 	}
-	code := refusal.code
 	switch {
-	case strings.HasPrefix(code, "28") && !p.login.given(): // invalid_authorization_specification
+	case refusal.aboutLogin() && !p.login.given():
 		return good("postgres answers, and refuses clients without a login: %s", refusal)
-	case code == "3D000" && !p.login.given(): // invalid_catalog_name
+	case refusal.lacksDatabase() && !p.login.given():
 		return good("postgres answers: %s", refusal)
-	case code == "08P01" && !p.login.given() && strings.HasPrefix(refusal.message, "no such "): // PgBouncer: user, or database
-		return good("postgres answers, and refuses clients without a login: %s", refusal)
-	case strings.HasPrefix(code, "28"):
+	case refusal.lacksDatabase() && !p.call.flags.Changed("database"):
+		return unknown("postgres is up, but lacks the default database; name one with --database: %s", refusal)
+	case refusal.aboutLogin():
 		return unknown("postgres is up, but refuses the login of this node: %s", refusal)
-	case slices.Contains([]string{"42501", "42601", "25006"}, code):
-		// insufficient_privilege, syntax_error, read_only_sql_transaction
+	case refusal.limitsRole():
+		return unknown("postgres is up, but allows no more connections of this node's user: %s", refusal)
+	case refusal.aboutQuery():
 		return unknown("postgres is up, but refuses the query: %s", refusal)
-	case code == "57014": // query_canceled
+	case refusal.code == "57014": // query_canceled
 		return fail("postgres had no answer to the query within %s: %s", fineSpan(p.call.budget), refusal)
 	}
 	return fail("postgres says %s", refusal)
@@ -204,7 +203,7 @@ func (p *postgres) ask(ctx context.Context, s *postgresTalk, o outcome) outcome 
 		}
 	}
 	if err != nil {
-		return p.refused(ctx, s, "before it answered a query", err)
+		return unlessFailed(o, p.refused(ctx, s, "before it answered a query", err))
 	}
 	return o
 }

@@ -37,11 +37,48 @@ type postgresTalk struct {
 }
 
 // postgresError is an error from the server.
-type postgresError struct{ severity, code, message string }
+type postgresError struct {
+	severity, code, message string
+	routine                 string // the server's function that reports it; unlike the message, it is never translated
+}
 
 // Error implements error.
 func (e *postgresError) Error() string {
 	return fmt.Sprintf("%s %s (%s)", clean(e.severity, 10), sentence(e.message), clean(e.code, 5))
+}
+
+// aboutLogin reports whether the server refuses the client's login.
+func (e *postgresError) aboutLogin() bool {
+	return strings.HasPrefix(e.code, "28") || // invalid_authorization_specification
+		e.fromPooler("no such user", "password authentication failed", "SASL authentication failed", "certificate authentication failed",
+			`"trust" authentication failed`, "login rejected", "no authentication method", "SSL required")
+}
+
+// lacksDatabase reports whether the server doesn't have the database.
+func (e *postgresError) lacksDatabase() bool {
+	return e.code == "3D000" || e.fromPooler("no such database") // invalid_catalog_name
+}
+
+// fromPooler reports whether the error is one of these from PgBouncer, which has one code for all. Only the beginning counts: the same words
+// come later in a message if the pooler can't log in to its server.
+func (e *postgresError) fromPooler(beginnings ...string) bool {
+	return e.code == "08P01" && slices.ContainsFunc(beginnings, func(b string) bool { return strings.HasPrefix(e.message, b) })
+}
+
+// limitsRole reports whether the user has too many connections. A full server or database has the same code.
+func (e *postgresError) limitsRole() bool {
+	return e.code == "53300" && (e.routine == "InitializeSessionUserId" || mentions(e.message, "connections for role"))
+}
+
+// aboutQuery reports whether the query is invalid, or not allowed.
+func (e *postgresError) aboutQuery() bool {
+	switch e.code {
+	case "42P01": // undefined_table: it may be lost
+		return false
+	case "25006", "0A000": // read_only_sql_transaction, feature_not_supported
+		return true
+	}
+	return strings.HasPrefix(e.code, "42") // syntax_error_or_access_rule_violation
 }
 
 func newPostgresTalk(conn *talk) *postgresTalk {
@@ -74,7 +111,7 @@ func (s *postgresTalk) receive() (pgproto3.BackendMessage, error) {
 		if m.SeverityUnlocalized == "" { // before PostgreSQL 9.6
 			m.SeverityUnlocalized = m.Severity
 		}
-		return nil, &postgresError{m.SeverityUnlocalized, m.Code, m.Message}
+		return nil, &postgresError{m.SeverityUnlocalized, m.Code, m.Message, m.Routine}
 	case *pgproto3.ParameterStatus:
 		if m.Name == "server_version" {
 			s.version = m.Value

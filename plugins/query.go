@@ -72,6 +72,14 @@ func (q *query) judge(o outcome, value string, null, none bool) outcome {
 	return o
 }
 
+// unlessFailed returns the outcome of a later question. If that is unknown, it doesn't hide a fail that is already certain.
+func unlessFailed(before, later outcome) outcome {
+	if before.exit == exitFail && later.exit == exitUnknown {
+		return before
+	}
+	return later
+}
+
 func (l *levels) asked() bool { return l.warn.text != "" || l.crit.text != "" }
 
 // oneOf is an option with one of two values, or none.

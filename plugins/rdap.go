@@ -80,7 +80,7 @@ func (r *registry) lookUp(ctx context.Context, name string) (registration, error
 		return registration{}, err
 	}
 	switch {
-	case a.code == http.StatusNotFound && !strings.Contains(a.kind, "html"): // not a web server's error page
+	case a.code == http.StatusNotFound && a.fromRegistry():
 		return registration{source: a.host, missing: true}, nil
 	case a.code != http.StatusOK:
 		return registration{}, a.refusal()
@@ -157,6 +157,16 @@ func (r *registry) get(ctx context.Context, client *http.Client, address string)
 		return rdapAnswer{}, fmt.Errorf("the answer of %s has more than %d KiB", req.URL.Host, maxRDAP>>10)
 	}
 	return rdapAnswer{resp.Request.URL.Host, resp.StatusCode, resp.Status, resp.Header.Get("Content-Type"), body}, nil
+}
+
+// fromRegistry reports whether an error comes from an RDAP server, and not from a web server or a gateway that doesn't know the path. Some
+// registries send no body.
+func (a rdapAnswer) fromRegistry() bool {
+	if strings.Contains(a.kind, "html") {
+		return false
+	}
+	body := strings.TrimSpace(string(a.body))
+	return body == "" || strings.Contains(a.kind, "rdap") || mentions(body, "errorcode", "rdapconformance")
 }
 
 // refusal returns the error for a status that brings no data.

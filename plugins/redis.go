@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 )
 
 const redisPort = 6379
@@ -62,7 +61,7 @@ func (r *redis) talk(ctx context.Context, conn *talk) outcome {
 	o := good("redis answered PING")
 	if r.role.value != "" || r.lag.asked() || r.login.given() {
 		text, err := t.do("INFO", "replication")
-		if reply, ok := errors.AsType[redisError](err); ok && reply.is("ERR") && r.role.value == "" && !r.lag.asked() {
+		if reply, ok := errors.AsType[redisError](err); ok && reply.lacksCommand() && r.role.value == "" && !r.lag.asked() {
 			return o // a proxy, which knows no replication; nobody asked for it
 		}
 		if err != nil {
@@ -73,13 +72,13 @@ func (r *redis) talk(ctx context.Context, conn *talk) outcome {
 	if r.memory.asked() {
 		text, err := t.do("INFO", "memory")
 		if err != nil {
-			return r.refused(ctx, conn, "before it answered INFO", err)
+			return unlessFailed(o, r.refused(ctx, conn, "before it answered INFO", err))
 		}
 		info := redisInfo(text)
 		used, err := strconv.ParseFloat(info["used_memory"], 64)
 		limit, err2 := strconv.ParseFloat(info["maxmemory"], 64)
 		if err != nil || err2 != nil {
-			return unknown("redis doesn't report how much memory it uses, or its limit")
+			return unlessFailed(o, unknown("redis doesn't report how much memory it uses, or its limit"))
 		}
 		o = r.memory.judge(o, "memory", used, limit)
 	}
@@ -100,9 +99,9 @@ func (r *redis) refused(ctx context.Context, conn *talk, when string, err error)
 		return unknown("redis is up, but doesn't answer that without --login-file: %v", reply)
 	case reply.is("NOPERM"):
 		return unknown("redis is up, but this node's login lacks the right: %v", reply)
-	case when == "before it answered INFO" && reply.is("ERR") && strings.Contains(strings.ToLower(string(reply)), "unknown command"):
+	case when == "before it answered INFO" && reply.lacksCommand():
 		return unknown("redis is up, but doesn't answer that (it may be a proxy): %v", reply)
-	case reply.is("WRONGPASS", "NOAUTH"), when == "before it answered AUTH" && reply.is("ERR"):
+	case reply.is("WRONGPASS", "NOAUTH"), when == "before it answered AUTH" && reply.aboutLogin():
 		return unknown("redis is up, but refuses the login of this node: %v", reply)
 	}
 	return fail("redis says %v", reply)
@@ -113,6 +112,12 @@ func (r *redis) replication(o outcome, info map[string]string) outcome {
 	role := info["role"]
 	if role == "slave" {
 		role = "replica"
+	}
+	switch asked := r.role.value != "" || r.lag.asked(); {
+	case role == "" && asked:
+		return unknown("redis is up, but doesn't report its role (it may be a proxy)")
+	case role == "":
+		return o
 	}
 	o.text += fmt.Sprintf(" and is a %s", clean(role, 20))
 	if want := r.role.value; want != "" && want != role {

@@ -30,6 +30,16 @@ func (e redisError) is(words ...string) bool {
 	return slices.Contains(words, first)
 }
 
+// lacksCommand reports whether the error says that the server doesn't have a command. A proxy without a backend sends ERR, too.
+func (e redisError) lacksCommand() bool {
+	return e.is("ERR", "unsupported") && mentions(string(e), "command", "unknown", "support", "syntax", "argument", "not allowed", "disabled")
+}
+
+// aboutLogin reports whether a reply to AUTH refuses the login. A server that is full sends ERR, too.
+func (e redisError) aboutLogin() bool {
+	return e.lacksCommand() || e.is("ERR") && mentions(string(e), "auth", "password", "user", "credential", "token")
+}
+
 // redisTalk is a connection to a Redis server. It parses the few necessary kinds of replies itself, because the existing
 // clients allocate whatever length a server announces.
 type redisTalk struct {

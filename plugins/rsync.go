@@ -77,7 +77,7 @@ func rsyncTalk(d *dialogue, module string) error {
 		state, isState := strings.CutPrefix(line, rsyncGreeting)
 		switch {
 		case strings.HasPrefix(line, rsyncError):
-			return errors.New(portOf(d.conn) + " answered with " + inFull(line))
+			return d.blame(errors.New(portOf(d.conn)+" answered with "+inFull(line)), line)
 		case isState && module == "" && state == "EXIT":
 			d.notes = append(d.notes, fmt.Sprintf("%d modules", count))
 			return nil

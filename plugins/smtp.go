@@ -88,8 +88,8 @@ func (m *mailServer) talk(d *dialogue) error {
 		if err != nil {
 			return err
 		}
-		if r.code/100 != 2 {
-			return d.refused(r.String())
+		if r.code/100 != 2 { // Even if it names this node: a broken block list refuses all mail in the same words.
+			return d.refusal(r.String())
 		}
 	}
 	d.notes = append(d.notes, "would take mail to "+clean(m.rcpt, maxQuoted))
@@ -113,7 +113,7 @@ func (m *mailServer) hello(d *dialogue) (offers map[string]bool, err error) {
 	case r.code/100 == 5 && other != "" && other != d.proto:
 		return nil, d.foreign(d.greetingText)
 	case r.code/100 != 2:
-		return nil, fmt.Errorf("%w, after the greeting %s", d.refused(r.String()), quote(d.greetingText))
+		return nil, d.blameName(fmt.Errorf("%w, after the greeting %s", d.refusal(r.String()), quote(d.greetingText)), r)
 	}
 	offers = map[string]bool{}
 	for _, line := range r.lines[1:] {

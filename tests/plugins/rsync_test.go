@@ -45,7 +45,7 @@ func TestRsyncDaemon(t *testing.T) {
 		{"one that isn't listed", at("-m", "hidden"), 0, `has module "hidden"`},
 		{"one that wants a login", at("-m", "private"), 0, `has module "private" and wants a login for it`},
 		{"none", at("-m", "gone"), 2, `answered with "@ERROR: Unknown module 'gone'"`},
-		{"one that isn't for this node", at("-m", "elsewhere"), 2, `answered with "@ERROR: access denied to elsewhere`},
+		{"one that isn't for this node", at("-m", "elsewhere"), 3, `answered with "@ERROR: access denied to elsewhere`},
 	})
 	checks(t, "check_smtp", []row{{"it is no mail server", at(), 2, "is not SMTP but rsync"}})
 	d.silent("check_rsync", at()...)
