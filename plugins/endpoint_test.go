@@ -80,7 +80,7 @@ func TestEndpointsWithTLS(t *testing.T) {
 	}
 	valid, expired := pairFile(t, issue(t, ca, "node", false, day, day)), pairFile(t, issue(t, ca, "node", false, 2*day, -day))
 	for plugin, talk := range map[string]func(net.Conn){
-		"check_grpc": grpcServer(grpcReply(serving, "0")), "check_websocket": socketSays(), "check_mqtt": brokerSays(accepted),
+		"check_grpc": grpcServer(grpcReply(serving, "0")), "check_websocket": socketServer("", healthySocket), "check_mqtt": brokerSays(accepted),
 	} {
 		t.Run(plugin, func(t *testing.T) {
 			t.Parallel()
@@ -177,6 +177,8 @@ func TestEvidenceOfEndpoints(t *testing.T) {
 		{"grpc hangs", "grpc 127.0.0.1 -t 0.2 -p " + serve(t, grpcServer(hangingHandler)), stalled},
 		{"a silent socket", socket + serve(t, socketSays()), stalled},
 		{"other messages", socket + serve(t, socketSays("\x81\x02no")), wrong},
+		{"a socket without life", "websocket -t 0.2 127.0.0.1:" + serve(t, socketSays()), stalled},
+		{"a dropped socket", "websocket 127.0.0.1:" + serve(t, socketServer("", closing)), "fail 127.0.0.1 answer closed"},
 		{"a closed socket", socket + serve(t, socketSays("\x88\x00")), "fail 127.0.0.1 answer closed"},
 		{"a silent topic", broker + serve(t, brokerSays(accepted, granted)), noMessage},
 		{"a broker that freezes", broker + serve(t, func(c net.Conn) { brokerQuits(accepted, granted)(c); silent(c) }), stalled},

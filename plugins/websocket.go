@@ -11,10 +11,13 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/dmonitor/dmonitor/plugins/internal/web"
 )
+
+const socketOpen = "websocket is open"
 
 // webSocket has the options of check_websocket.
 type webSocket struct {
@@ -63,14 +66,19 @@ func (w *webSocket) run(ctx context.Context) outcome {
 	}
 	return w.converse(ctx, &w.login, func(conn *talk) outcome {
 		s := &socketTalk{w: conn, r: bufio.NewReader(conn)}
+		began := time.Now()
 		if o := w.upgrade(ctx, conn, s.r, req, key); o.exit != exitOK {
 			return o
 		}
-		o := w.exchange(ctx, conn, s)
-		w.call.beginGoodbye(ctx, conn)
-		if end := s.close(); end.aboutServer() && o.exit == exitOK && w.expect.text == "" {
-			return fail("websocket was open, but the server ended it at once: %v", end)
+		if w.send != "" {
+			_ = s.write(opText, []byte(w.send)) // If the server has hung up, its last frame says why.
 		}
+		if w.expect.text == "" {
+			return w.awaitLife(ctx, conn, s, time.Since(began))
+		}
+		o := w.awaitMessage(ctx, conn, s)
+		w.call.beginGoodbye(ctx, conn)
+		_ = s.close() // The message has decided.
 		return o
 	})
 }
@@ -105,20 +113,8 @@ func (w *webSocket) upgrade(ctx context.Context, conn *talk, r *bufio.Reader, re
 	return outcome{}
 }
 
-// exchange sends and awaits the messages of the options.
-func (w *webSocket) exchange(ctx context.Context, conn *talk, s *socketTalk) outcome {
-	const open = "websocket is open"
-	var wrote error
-	if w.send != "" {
-		wrote = s.write(opText, []byte(w.send))
-	}
-	switch {
-	case w.expect.text != "": // If the server has hung up, its last message says why.
-	case wrote != nil:
-		return w.call.lost(ctx, conn, "WebSocket", "while it was spoken to", wrote)
-	default:
-		return good(open)
-	}
+// awaitMessage waits for the message of --expect.
+func (w *webSocket) awaitMessage(ctx context.Context, conn *talk, s *socketTalk) outcome {
 	pings := keepOpen(ctx, conn, maxPingPause, func() { _ = s.write(opPing, nil) }) // If the connection is broken, reading says so.
 	defer pings.stop()
 	for {
@@ -133,9 +129,9 @@ func (w *webSocket) exchange(ctx context.Context, conn *talk, s *socketTalk) out
 		}
 		switch {
 		case found:
-			return good("%s and said %s", open, quote(w.expect.text))
+			return good("%s and said %s", socketOpen, quote(w.expect.text))
 		case err != nil:
-			return w.expect.missed(ctx, w.call, conn, pings, "WebSocket", open, err)
+			return w.expect.missed(ctx, w.call, conn, pings, "WebSocket", socketOpen, err)
 		}
 	}
 }

@@ -56,14 +56,22 @@ func (e socketClosedError) Error() string {
 	return fmt.Sprintf("code %d %s", e.code, sentence(e.reason))
 }
 
-// aboutClient reports whether the server refuses this client: by its policy, or as unauthorised or forbidden in the registered codes or in
-// the usual private ones.
+// aboutClient reports whether the server refuses this client: by its policy, or as unauthorised, forbidden or too frequent, in the
+// registered codes or in the usual private ones.
 func (e socketClosedError) aboutClient() bool {
-	return slices.Contains([]uint16{1008, 3000, 3003, 4401, 4403}, e.code)
+	return slices.Contains([]uint16{1008, 3000, 3003, 4401, 4403, 4429}, e.code)
 }
 
-// aboutServer reports whether the server says that it is broken, restarts, is overloaded, or has no backend.
-func (e socketClosedError) aboutServer() bool { return e.code >= 1011 && e.code <= 1014 }
+// aboutServer reports whether the server says that it is broken, restarts, is overloaded, or has no backend. The usual private codes
+// for that are 4000 plus the HTTP status.
+func (e socketClosedError) aboutServer() bool {
+	return slices.Contains([]uint16{1011, 1012, 1013, 1014, 4500, 4502, 4503, 4504}, e.code)
+}
+
+// normal reports whether the frame names no error. Some libraries send 1005, which stands for "no code".
+func (e socketClosedError) normal() bool {
+	return slices.Contains([]uint16{0, 1000, 1001, 1005}, e.code)
+}
 
 // socketTalk is an open WebSocket. As an io.Reader it has one message at a time, however many frames that takes.
 type socketTalk struct {
@@ -74,6 +82,9 @@ type socketTalk struct {
 	begun  bool // the current message has had a frame
 	final  bool // the current frame is its last
 	closed bool // the server has sent its closing frame
+
+	ponged  bool // a pong has come
+	leaving bool // we have sent our closing frame
 }
 
 // nextMessage makes Read go on to the next message. The current one must have been read to its end.
@@ -133,6 +144,8 @@ func (s *socketTalk) control(op, length byte) error {
 	switch {
 	case op == opPing:
 		_ = s.write(opPong, data) // If the connection is broken, reading says so, after what has already arrived.
+	case op == opPong:
+		s.ponged = true
 	case op == opClose && length >= 2:
 		s.closed = true
 		return socketClosedError{code: binary.BigEndian.Uint16(data), reason: string(data[2:])}
@@ -164,10 +177,18 @@ func (s *socketTalk) write(op byte, data []byte) error {
 	return err
 }
 
-// close ends the WebSocket with code 1000, and reads until the server agrees or the connection's time is up. It returns the server's
+// sayGoodbye sends the closing frame with code 1000, once.
+func (s *socketTalk) sayGoodbye() {
+	if !s.leaving {
+		s.leaving = true
+		_ = s.write(opClose, binary.BigEndian.AppendUint16(nil, 1000)) // If the server has hung up, its last frame says why.
+	}
+}
+
+// close says goodbye, and reads until the server agrees or the connection's time is up. It returns the server's
 // closing frame, if one came meanwhile.
 func (s *socketTalk) close() socketClosedError {
-	_ = s.write(opClose, binary.BigEndian.AppendUint16(nil, 1000)) // If the server has hung up, its last frame says why.
+	s.sayGoodbye()
 	var err error
 	for ; err == nil && !s.closed; s.nextMessage() {
 		_, err = io.Copy(io.Discard, s)

@@ -51,6 +51,44 @@ func socketAnswers(ping, closing string) func(net.Conn) {
 	}
 }
 
+const pong, goodbye = "\x8a\x00", "\x88\x02\x03\xe8"
+
+func healthySocket(c net.Conn) { socketAnswers(pong, goodbye)(c) }
+
+// A WebSocket is OK only after a pong, a message, or a normal answer to our closing frame.
+func TestWebSocketNeedsASignOfLife(t *testing.T) {
+	t.Parallel()
+	answers := func(ping, closing string) func(net.Conn) { return socketServer("", socketAnswers(ping, closing)) }
+	const lifeless, ended = "before a pong or a message came", "ended it at once"
+	// The long timeout shows a run that waits for it.
+	send, brief, long := []string{"-s", "hello"}, []string{"-t", "0.3"}, []string{"-t", "10m"}
+	runVerdictCases(t, "check_websocket", []verdictCase{
+		{"only a pong", answers(pong, ""), long, exitOK, "is open"},
+		{"only a message", socketServer("", quits("\x81\x02hi")), long, exitOK, "is open"},
+		{"a message without an end", socketServer("", func(c net.Conn) {
+			quits("\x81\x7f\x00\x00\x01\x00\x00\x00\x00\x00")(c)
+			endless(strings.Repeat("x", 4096))(c)
+		}), long, exitOK, "is open"},
+		{"only an answer to our goodbye", answers("", goodbye), long, exitOK, "is open"},
+		{"one without a code", answers("", "\x88\x00"), send, exitOK, "is open"},
+		{"a pong that takes longer than the pause", answers("", pong), long, exitOK, "is open"},
+		{"a pong, and an odd goodbye", answers(pong, "\x88\x02\x03\xea"), nil, exitOK, "is open"},
+		{"it drops the client", socketServer("", closing), nil, exitFail, lifeless},
+		{"with a reset", socketServer("", readReset), nil, exitFail, lifeless},
+		{"after our message", socketServer("", readOnce), send, exitFail, lifeless},
+		{"within its message", socketServer("", quits("\x81\x09hi")), nil, exitFail, lifeless},
+		{"at our goodbye", socketServer("", func(c net.Conn) { clientFrame(c); clientFrame(c) }), nil, exitFail, lifeless},
+		{"silence", socketSays(), brief, exitFail, lifeless + ": no data for"},
+		{"a proxy's pings", socketSays("\x89\x00"), brief, exitFail, lifeless},
+		{"a proxy's error page", socketSays("HTTP/1.1 502 Bad Gateway\r\n\r\n"), nil, exitFail, "broke the rules"},
+		{"its goodbye before ours", socketSays(goodbye), nil, exitFail, ended + ": code 1000"},
+		{"an error for an answer", answers("", "\x88\x02\x0f\xa0"), nil, exitFail, ended + ": code 4000"},
+		{"a pong, and then an error", answers(pong+"\x88\x02\x11\x94", ""), nil, exitFail, ended + ": code 4500"},
+		{"it refuses this node", socketSays("\x88\x02\x03\xf0"), nil, exitUnknown, "refuses this node: code 1008"},
+		{"and says why", socketSays("\x81\x02no\x88\x02\x11\x31"), nil, exitUnknown, "refuses this node: code 4401"},
+	})
+}
+
 func TestWebSocket(t *testing.T) {
 	t.Parallel()
 	strangers(t, "check_websocket", "WebSocket", false)
@@ -58,7 +96,7 @@ func TestWebSocket(t *testing.T) {
 	ready, soon := []string{"-e", "ready"}, []string{"-e", "ready", "-t", "0.3"}
 	login, stomp := []string{"--login-file", loginFile(t, "ann:secret", 0o600)}, []string{"--subprotocol", "v12.stomp"}
 	runVerdictCases(t, "check_websocket", []verdictCase{
-		{"it opens", socketSays(), nil, exitOK, "websocket is open, in "},
+		{"it opens", socketServer("", healthySocket), nil, exitOK, "websocket is open, in "},
 		{"a page", readSays("HTTP/1.1 200 OK\r\n\r\n"), nil, exitFail, `answered "200 OK" instead of a WebSocket`},
 		{"a redirect", readSays("HTTP/1.1 301 Moved\r\nLocation: https://a.example/\r\n\r\n"), nil, exitFail, `a redirect to "https://a.example/"`},
 		{"a refused origin", readSays("HTTP/1.1 403 Forbidden\r\n\r\n"), nil, exitUnknown, "or a header with -k"},
@@ -74,7 +112,7 @@ func TestWebSocket(t *testing.T) {
 				says("\x8a\x00\x81\x05ready")(c)
 			}
 		}), soon, exitOK, `said "ready"`},
-		{"a subprotocol", socketServer("Sec-WebSocket-Protocol: v12.stomp\r\n", silent), stomp, exitOK, "is open"},
+		{"a subprotocol", socketServer("Sec-WebSocket-Protocol: v12.stomp\r\n", healthySocket), stomp, exitOK, "is open"},
 		{"without it", socketSays(), stomp, exitFail, "without the subprotocol"},
 		{"the text after others", socketSays("\x81\x02hi", "\x81\x00", "\x82\x08is ready"), ready, exitOK, `and said "ready"`},
 		{"in fragments", socketSays("\x01\x03rea", "\x8a\x00", "\x00\x00", "\x80\x02dy"), ready, exitOK, `said "ready"`},
@@ -87,7 +125,7 @@ func TestWebSocket(t *testing.T) {
 		{"within a message", socketServer("", quits("\x81\x09hi")), ready, exitFail, "it closed the connection"},
 		{"it ends the socket", socketSays("\x88\x06\x03\xf3oops"), ready, exitFail, `code 1011 "oops"`},
 		{"at once, with an error", socketSays("\x81\x02hi\x88\x06\x03\xf3oops"), nil, exitFail, `ended it at once: code 1011 "oops"`},
-		{"at once, in order", socketSays("\x88\x02\x03\xe8"), nil, exitOK, "is open"},
+		{"in order, after a message", socketSays("\x81\x02hi\x88\x02\x03\xe8"), nil, exitOK, "is open"},
 		{"after the expected text", socketSays("\x81\x05ready\x88\x02\x03\xf3"), ready, exitOK, "is open"},
 		{"because of this client", socketSays("\x88\x02\x03\xf0"), ready, exitUnknown, "refuses this node: code 1008"},
 		{"a masked frame", socketSays("\x81\x85\x00\x00\x00\x00ready"), ready, exitFail, "broke the rules of WebSocket"},

@@ -135,7 +135,8 @@ func (s coderSocket) drop() { _ = s.CloseNow() }
 // talks is what a server does after the upgrade, by path.
 var talks = map[string]func(socket){
 	"/":          func(s socket) { s.say("echo " + s.hear() + " end") },
-	"/quiet":     func(socket) {},
+	"/quiet":     func(s socket) { s.hear() }, // The libraries answer pings only while somebody reads.
+	"/frozen":    func(socket) {},
 	"/private":   func(s socket) { s.say("for few") },
 	"/third":     func(s socket) { s.say("hello"); s.say(""); s.say("state: ready") },
 	"/fragments": func(s socket) { s.say("state: r", "ea", "dy, and more") },
@@ -170,7 +171,7 @@ func socketSite(t *testing.T, library string) http.Handler {
 		default:
 			if s := libraries[library](w, r); s != nil {
 				talks[path](s)
-				<-t.Context().Done() // So the server never answers the plugin's goodbye.
+				<-t.Context().Done() // From here on the server answers neither a ping nor the plugin's goodbye.
 				s.drop()
 			}
 		}
@@ -208,6 +209,8 @@ func socketsThatWork(t *testing.T, port string) []row {
 	}
 	return []row{
 		{"the upgrade", ask(), 0, "websocket is open"},
+		{"a message, and no answer is expected", ask("-s", "hello"), 0, "websocket is open"},
+		{"a server that speaks, and never reads", ask("-u", "/third"), 0, "websocket is open"},
 		{"a path with a query", ask("-u", "/quiet?room=1"), 0, ""},
 		{"an echo", ask("-s", "grüß dich", "-e", "echo grüß dich end"), 0, "grüß dich"},
 		{"a text whose length takes two bytes", ask("-s", strings.Repeat("x", 300)+"y", "-e", "xy end"), 0, ""},
@@ -231,7 +234,10 @@ func socketsThatFail(port string) []failure {
 	ask, ready := at(port), at(port, "-e", "state: ready", "-u")
 	return []failure{
 		{"a handler that never answers", ask("-u", "/hangs", brief), "answer timeout", ""},
-		{"no message", ready("/quiet", brief), "answer stalled", "no message"},
+		{"no message", ready("/quiet", brief), "answer no_message", "no message"},
+		{"no message and no pong", ready("/frozen", brief), "answer stalled", "a ping got no answer"},
+		{"a frozen handler", ask("-u", "/frozen", brief), "answer stalled", "before a pong or a message came"},
+		{"a handler that drops every client", ask("-u", "/drops"), "answer closed", "before a pong or a message came"},
 		{"a wrong answer", ready("/", "-s", "hello", brief), "answer wrong", "echo hello end"},
 		{"the text in two messages", ready("/halves", brief), "answer wrong", "eady"},
 		{"a goodbye instead", ready("/refuses"), "answer closed", "no database"},
