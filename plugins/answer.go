@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -28,11 +29,11 @@ func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 	if stage != connection {
 		w.call.course.note(err)
 	}
-	if why := w.trust.explain(err, host); why != nil {
+	if why := cmp.Or(w.ownCert.refusal(err), w.trust.explain(err, host)); why != nil {
 		return broken(why)
 	}
 	if half, ok := errors.AsType[*tlsHalfError](err); ok {
-		return halfOf(at, half)
+		return w.ownCert.halfOf(&w.call.course, at, half)
 	}
 	var record tls.RecordHeaderError
 	switch {
@@ -40,6 +41,8 @@ func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 		return unknown("interrupted while waiting for %s", stage)
 	case stage == connection || isOwn(err):
 		return broken(err)
+	case strings.Contains(err.Error(), "invalid HTTP header"), strings.Contains(err.Error(), "net/http: invalid header field"):
+		return unknown("this node can't send the request: it has an invalid header; check the headers and the login")
 	case errors.Is(err, http.ErrSchemeMismatch), errors.As(err, &record) && string(record.RecordHeader[:]) == "HTTP/":
 		return fail("%s does not speak TLS but plain HTTP", at)
 	case errors.As(err, &record):
@@ -58,6 +61,11 @@ func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 		return fail("%s: redirect to an invalid URL, %s", at, quote(withoutLogin(to)))
 	}
 	return fail("%s: no sign of %s: %s", at, stage, reason(err))
+}
+
+// rateLimited returns the outcome for status 429, which says nothing about the service.
+func rateLimited(at, status string) outcome {
+	return unknown("%s answers, but limits the requests of this node: %s", at, quote(status))
 }
 
 // cutOff returns the outcome of a page that ended before everything required was found.

@@ -51,6 +51,10 @@ func (e *endpoint) portInUse() uint16 {
 
 // converse connects, and returns the outcome of a conversation. It begins none in which the login would be unsafe.
 func (e *endpoint) converse(ctx context.Context, l *login, speak func(*talk) outcome) outcome {
+	return e.tls.client.judge(&e.call.course, e.connectAnd(ctx, l, speak))
+}
+
+func (e *endpoint) connectAnd(ctx context.Context, l *login, speak func(*talk) outcome) outcome {
 	conn, err := e.call.dialTalk(ctx, e.portInUse())
 	if err != nil {
 		return broken(err)

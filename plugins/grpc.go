@@ -81,7 +81,11 @@ func (g *grpc) ask(ctx context.Context, conn *talk, req *http.Request) outcome {
 		return lost("before its answer was complete", err)
 	}
 	field := func(name string) string { return cmp.Or(resp.Trailer.Get(name), resp.Header.Get(name)) }
-	switch code := field("Grpc-Status"); code {
+	code := field("Grpc-Status")
+	if code == "0" || grpcCode(code) == "UNAVAILABLE" {
+		g.tls.client.acquit()
+	}
+	switch code {
 	case "":
 		return fail("%s broke the rules of gRPC: its answer has no status", portOf(conn))
 	case "0":

@@ -140,10 +140,32 @@ func (w *httpCheck) run(ctx context.Context) outcome {
 	}
 	resp, err := x.send(req)
 	if err != nil {
-		return w.noAnswer(ctx, err)
+		return w.ownCert.judge(&w.call.course, w.noAnswer(ctx, err))
 	}
 	defer resp.Body.Close()
-	return w.judge(ctx, x, resp)
+	o := w.judge(ctx, x, resp)
+	if isClientError := resp.StatusCode/100 == 4; isClientError && w.statuses.judge(resp.StatusCode).exit != exitOK {
+		return w.ownCert.warn(w.turnedAway(resp, o))
+	}
+	return w.ownCert.judge(&w.call.course, o)
+}
+
+// turnedAway returns the outcome for a status from 400 to 499 that the options don't accept. It is unknown if the reason lies with this
+// node. A 403 doesn't show that: servers also send it for a site whose files are gone.
+func (w *httpCheck) turnedAway(resp *http.Response, o outcome) outcome {
+	at := where(resp.Request.URL)
+	if blame, blamed := w.ownCert.blame(&w.call.course, o); blamed {
+		return blame
+	}
+	sentLogin := w.auth.given() && resp.Request.Header.Get("Authorization") != ""
+	switch {
+	case o.exit != exitFail || o.overLimit:
+	case resp.StatusCode == http.StatusUnauthorized && sentLogin:
+		return unknown("%s answers, but refuses the login of this node: %s", at, quote(resp.Status))
+	case resp.StatusCode == http.StatusTooManyRequests:
+		return rateLimited(at, resp.Status)
+	}
+	return o
 }
 
 // judge returns the outcome of a response: first its status, then its headers and the page.

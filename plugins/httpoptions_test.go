@@ -172,7 +172,7 @@ func TestHTTPSVersions(t *testing.T) {
 		t.Cleanup(s.Close)
 	}
 	key := newKey(t)
-	mine := sign(t, &x509.Certificate{NotAfter: ca.cert.NotAfter, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, ca.cert, key, ca.key)
+	mine := sign(t, &x509.Certificate{NotBefore: ca.cert.NotBefore, NotAfter: ca.cert.NotAfter, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, ca.cert, key, ca.key)
 	der, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		t.Fatal(err)

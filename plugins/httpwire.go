@@ -3,6 +3,7 @@ package plugins
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/plugins/internal/web"
 )
@@ -66,6 +68,7 @@ func (x *exchange) once(req *http.Request) (*http.Response, error) {
 	w.waitFor(anAnswer)
 	w.call.course.begin(phaseAnswer)
 	var resp *http.Response
+	conn := peer.Conn
 	if peer.next == "h2" {
 		resp, err = x.askHTTP2(peer, req)
 	} else {
@@ -73,6 +76,8 @@ func (x *exchange) once(req *http.Request) (*http.Response, error) {
 	}
 	if err == nil {
 		w.call.course.begin(phaseBody)
+	} else if w.ownCert.atStake.Load() {
+		err = cmp.Or(alertOn(conn), err)
 	}
 	if resp != nil && len(peer.certs) > 0 {
 		resp.TLS = &tls.ConnectionState{PeerCertificates: peer.certs}
@@ -80,9 +85,23 @@ func (x *exchange) once(req *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
+// alertOn returns the alert with which the server has ended a failed connection, or nil. With TLS 1.3 a server refuses a certificate after
+// the handshake, so a failed write or HTTP/2 may hide that. crypto/tls repeats the error for each read.
+func alertOn(conn net.Conn) error {
+	_ = conn.SetReadDeadline(time.Now().Add(alertTime)) // fails only on a closed connection, on which reading doesn't wait
+	if _, err := conn.Read(make([]byte, 1)); aboutTLS(err) {
+		return err
+	}
+	return nil
+}
+
+// alertTime is enough to read what has already arrived.
+const alertTime = 20 * time.Millisecond
+
 // connect opens a connection, with TLS if the URL wants that.
 func (x *exchange) connect(ctx context.Context, to *url.URL) (*tlsPeer, error) {
 	x.odd = nil
+	x.web.ownCert.acquit()
 	x.web.waitFor(connection)
 	addr := addressOf(to)
 	conn, err := x.dial(ctx, to.Scheme, addr)

@@ -94,6 +94,9 @@ func (m *mqtt) run(ctx context.Context) outcome {
 			return o
 		}
 		conn.understand()
+		if code == 0 || isUnavailable(code) {
+			m.tls.client.acquit()
+		}
 		if code != 0 {
 			return m.refused(code)
 		}
@@ -112,6 +115,9 @@ func (m *mqtt) run(ctx context.Context) outcome {
 
 // refused judges the code of a CONNACK. Those above 0x80 are from brokers that speak only MQTT 5.
 func (m *mqtt) refused(code byte) outcome {
+	if isUnavailable(code) {
+		return fail("mqtt refuses connections: the server is unavailable (code %d)", code)
+	}
 	var why, remedy string
 	switch code {
 	case 1, 0x84:
@@ -123,8 +129,8 @@ func (m *mqtt) refused(code byte) outcome {
 		if m.login.given() {
 			why, remedy = "refuses the login of this node", ""
 		}
-	case 3, 0x88:
-		return fail("mqtt refuses connections: the server is unavailable (code %d)", code)
+	case 0x8a, 0x9f:
+		return unknown("mqtt answers, but has banned this node or limits its connections (code %d)", code)
 	default:
 		return fail("mqtt refuses connections with code %d", code)
 	}
@@ -133,6 +139,8 @@ func (m *mqtt) refused(code byte) outcome {
 	}
 	return good("mqtt answers, and %s (code %d)", why, code)
 }
+
+func isUnavailable(code byte) bool { return code == 3 || code == 0x88 }
 
 // listen subscribes, and waits for the message.
 func (m *mqtt) listen(ctx context.Context, conn *talk, t *mqttTalk) outcome {

@@ -66,6 +66,7 @@ func TestMQTT(t *testing.T) {
 		{"a wrong password", brokerSays("\x20\x02\x00\x04"), login, exitUnknown, "refuses the login of this node"},
 		{"a refused id", brokerSays("\x20\x02\x00\x02"), []string{"--client-id", "a"}, exitUnknown, "refuses the client id"},
 		{"only MQTT 5", brokerSays("\x20\x03\x00\x84\x00"), nil, exitOK, "speaks no MQTT 3.1.1"},
+		{"a rate limit", brokerSays("\x20\x03\x00\x9f\x00"), nil, exitUnknown, "limits its connections"},
 		{"unavailable", brokerSays("\x20\x02\x00\x03"), nil, exitFail, "the server is unavailable"},
 		{"a text that begins like CONNACK", says(" hello\r\n"), nil, exitFail, "is not MQTT"},
 		{"a message", brokerSays(accepted, granted+on), topic, exitOK, `mqtt delivered a message on "pump/1"`},

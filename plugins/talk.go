@@ -198,7 +198,7 @@ func (c *call) secure(ctx context.Context, h *talk, e *encryption, start func(io
 	}
 	e.note(peer)
 	if peer.weak() && e.secret {
-		return nil, halfOf(portOf(h), peer.withoutLogin())
+		return nil, e.client.halfOf(&c.course, portOf(h), peer.withoutLogin())
 	}
 	if peer.old && e.protocol != "" { // oldtls can't ask for it.
 		return nil, halfOf(portOf(h), &tlsHalfError{why: strings.Join(e.odd, "; ")})
@@ -232,7 +232,7 @@ func (c *call) insecure(ctx context.Context, h *talk, e *encryption, err error) 
 		return broken(why)
 	}
 	if half, ok := errors.AsType[*tlsHalfError](err); ok {
-		return halfOf(portOf(h), half)
+		return e.client.halfOf(&c.course, portOf(h), half)
 	}
 	var record tls.RecordHeaderError
 	switch {

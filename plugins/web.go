@@ -69,7 +69,8 @@ func (r *webRun) prepare() error {
 	}
 	c.host = check.Origin(&r.values).Hostname()
 	r.client.trust = trust{caFile: check.CAFile, insecure: check.Insecure}
-	r.client.ownCert = clientCert{check.ClientCert, check.ClientKey}
+	r.client.ownCert.certFile = check.ClientCert
+	r.client.ownCert.keyFile = check.ClientKey
 	if check.Address != "" && check.Proxy != nil {
 		return errors.New("use only one of address and proxy")
 	}
@@ -100,11 +101,24 @@ func (r *webRun) run(ctx context.Context) outcome {
 			results[i].skipped = "nothing was captured for {{" + name + "}}"
 		default:
 			r.runStep(ctx, results[i], end.Add(-reserve(r.check.Steps, i, budget)))
+			r.blameCertificate(results[i])
 			failed = failed || results[i].exit() >= exitFail
 		}
 	}
 	r.call.budget = budget
-	return r.report(results)
+	return r.client.ownCert.warn(r.report(results))
+}
+
+// blameCertificate makes a step unknown if this node's certificate may be why it failed.
+func (r *webRun) blameCertificate(s *stepResult) {
+	defer r.client.ownCert.acquit() // The next step may fail before it connects.
+	if s.exit() < exitFail {
+		return
+	}
+	failed := outcome{exit: s.exit(), text: s.problem(&r.values), overLimit: s.overLimit()}
+	if o, blamed := r.client.ownCert.blame(&r.call.course, failed); blamed {
+		s.trouble = o
+	}
 }
 
 // reserve returns the time that a step must leave to later steps with "always". Together these have a quarter of the budget.

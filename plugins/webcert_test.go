@@ -20,7 +20,7 @@ func TestWebClientCertificate(t *testing.T) {
 	s.TLS.ClientCAs.AddCert(ca.cert)
 	s.StartTLS()
 	t.Cleanup(s.Close)
-	mine := sign(t, &x509.Certificate{NotAfter: ca.cert.NotAfter, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, ca.cert, key, ca.key)
+	mine := sign(t, &x509.Certificate{NotBefore: ca.cert.NotBefore, NotAfter: ca.cert.NotAfter, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, ca.cert, key, ca.key)
 	der, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		t.Fatal(err)

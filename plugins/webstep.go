@@ -85,8 +85,13 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	if s.failsByStatus() {
 		r.call.course.noteStatus(resp.StatusCode)
 	}
-	if code := resp.StatusCode; req.Secret && (code == http.StatusUnauthorized || code == http.StatusForbidden) && !s.wantsStatus() {
+	refused := resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden
+	switch {
+	case s.wantsStatus():
+	case refused && req.Secret:
 		s.trouble = unknown("%s answered %s to a request with a secret: is the secret still valid?", where(req.URL), quote(resp.Status))
+	case resp.StatusCode == http.StatusTooManyRequests && s.exit() == exitFail:
+		s.trouble = rateLimited(where(req.URL), resp.Status)
 	}
 }
 
