@@ -185,7 +185,7 @@ func checkMails(t *testing.T, mails []mail, nodes ...string) []string {
 	}
 	// The witnesses may see different moments of the failure, and then the mail says nothing.
 	text := strings.Join(strings.Fields(down.text()), " ") // The mail's lines break anywhere.
-	if strings.Contains(text, "Where it breaks") && !strings.Contains(text, "nothing listens on port 8080") {
+	if strings.Contains(text, "Where it breaks") && !strings.Contains(text, "refused on port 8080") {
 		t.Errorf("the mail is wrong about where it breaks:\n%s", text)
 	}
 	if down.MessageID == "" || up.InReplyTo != down.MessageID {

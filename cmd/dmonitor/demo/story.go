@@ -62,7 +62,7 @@ func (s *story) play(ctx context.Context) error {
 // checkWhere returns an error unless a mail says where it breaks. Not every mail must: none waits for that, and on a busy machine the first
 // two witnesses may see different moments of the failure.
 func (s *story) checkWhere() error {
-	const want = "refused: nothing listens on port"
+	const want = "refused on port"
 	if !slices.ContainsFunc(s.watch.now().mails, func(m inbox.Mail) bool { return strings.Contains(m.Text(), want) }) {
 		return fmt.Errorf("no mail says %q", want)
 	}

@@ -24,6 +24,7 @@ type Diagnosis struct {
 
 	Symptom string    `json:"symptom,omitempty"` // of the Finding that Where is from; only for arbiters
 	Since   time.Time `json:"since,omitzero"`    // of the same
+	Earlier *Stage    `json:"earlier,omitempty"` // for Ended
 }
 
 // Opened returns the diagnosis that an opened event has.
@@ -57,11 +58,24 @@ func (d Diagnosis) Revise(found Finding, traces []events.Trace, now time.Time) (
 	if sameFault {
 		next.Where = reconsidered(d.Where, found, pathChanged)
 	}
+	switch {
+	case next.Symptom != d.Symptom:
+		next.Earlier = d.earlierAfter(next.Since)
+	case kindOf(next.Where) != kindOf(d.Where):
+		next.Earlier = d.earlierAfter(now)
+	}
 	changed = pathChanged || gist(d.Where) != gist(next.Where)
 	if changed {
 		next.Time = moment.Later(d.Time, now)
 	}
 	return next, changed
+}
+
+func kindOf(w *events.Where) events.WhereKind {
+	if w == nil {
+		return ""
+	}
+	return w.Kind
 }
 
 // tracesSince returns the traces from a moment on, and leaves the given list as it is. If it drops all of them, it returns nil.
@@ -75,6 +89,10 @@ func tracesSince(all []events.Trace, since time.Time) []events.Trace {
 
 // reconsidered returns the conclusion after a finding with the same symptom; nil if there is none.
 func reconsidered(old *events.Where, found Finding, pathChanged bool) *events.Where {
+	begins := func(text string) bool { return old != nil && strings.HasPrefix(old.Text, text) }
+	if slices.ContainsFunc(found.Unjudged, begins) {
+		return old
+	}
 	if found.Where != nil {
 		return better(old, found)
 	}
@@ -104,13 +122,16 @@ func better(old *events.Where, found Finding) *events.Where {
 		(s.Address == found.Address.String() || s.Router == found.Router.String()) {
 		shared = s // Some hosts are back, but they did fail together.
 	}
-	if was, is := sentence(old), sentence(w); found.Partial && w.Kind != events.WherePath || len(was) > len(is) && strings.HasPrefix(was, is) {
+	lacksVotes := found.Partial && w.Kind != events.WherePath
+	saysLess := strings.HasPrefix(sentence(old), sentence(w)+" ")
+	restRefuted := len(found.Refuted) > 0 && !found.Mending
+	if lacksVotes || saysLess && !restRefuted {
 		w = old
 	}
 	return WithShared(w, shared)
 }
 
-var timing = regexp.MustCompile(` in \d+ ms`)
+var timing = regexp.MustCompile(` in \d+ ms| for \d+ s\b`)
 
 // gist returns what a conclusion says, without timings.
 func gist(w *events.Where) string {

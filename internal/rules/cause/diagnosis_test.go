@@ -20,7 +20,8 @@ func TestASentenceSaysNoMoreThanWasSeen(t *testing.T) {
 		{name: "a run got through when the host came back", votes: timeouts().and(waited(ok("tokyo", 12)))},
 		{name: "another check's did", votes: timeouts(), results: results{sibling("ssh", waited(ok("fra", 12, port(22))))}},
 		{
-			name: "IPv6 is dead, and IPv4 refuses", traces: deadV6.when(5).by("fra", "nyc"), want: closed,
+			name: "IPv6 is dead, and IPv4 refuses", traces: deadV6.when(5).by("fra", "nyc"),
+			want:  closed + " That is seen at 192.0.2.7; 2001:db8::7 fails too.",
 			votes: both(connect, unreachable, address(v6), other(events.Attempt{Address: host, Failed: connect, Fault: refused})),
 		},
 		{name: "refused, and ping has fallen silent", votes: both(connect, refused), results: results{sibling("ping", silent("fra", 1, icmp))}},
@@ -32,19 +33,19 @@ func TestASentenceSaysNoMoreThanWasSeen(t *testing.T) {
 		},
 		{
 			name: "a router's filter", votes: both(connect, unreachable), traces: traced(events.TraceProhibited, gateway).known().by("fra"),
-			want: "path: fra gets no further than 203.0.113.1, whose filter rejects the packets.",
+			want: "path: fra gets no further than 203.0.113.1, which reports that a filter forbids the packets.",
 		},
 		{
 			name: "the pending node may get another certificate", votes: both(handshake, events.FaultWrongName).and(pending("tokyo")),
-			want: "tls: fra and nyc get a certificate for another name; tokyo is pending.",
+			want: "tls: fra and nyc get a certificate for another name.",
 		},
 		{
 			name: "or answer", votes: both(answer, events.FaultWrong).and(pending("tokyo")),
-			want: "application: fra and nyc get an answer, but not the expected one; tokyo is pending.",
+			want: "application: fra and nyc get an answer, but not the expected one.",
 		},
 		{
 			name: "or may get through", votes: timeouts().and(pending("tokyo")), results: results{sibling("ping", ok("fra", 5, icmp))},
-			want: "port: The host is up, but fra and nyc get no answer on port 443; tokyo is pending.",
+			want: "port: The address answers pings, but fra and nyc get no answer on port 443.",
 		},
 		{name: "the answer stalls", votes: both(answer, events.FaultStalled, func(p *events.Probe) { p.Answer = 15 * ms }), want: "application: All nodes connect in 20 ms, but no complete answer comes."},
 		{
@@ -62,7 +63,7 @@ func TestASentenceSaysNoMoreThanWasSeen(t *testing.T) {
 
 func TestEvidenceOfASecretAddress(t *testing.T) {
 	w := story{votes: both(answer, events.FaultWrong, address(netip.Addr{}), port(0))}.locate().Where
-	if want := []string{"fra and nyc get a wrong answer from the host."}; !slices.Equal(w.Evidence, want) {
+	if want := []string{"fra and nyc get an unexpected answer from the host."}; !slices.Equal(w.Evidence, want) {
 		t.Errorf("got %q", w.Evidence)
 	}
 }

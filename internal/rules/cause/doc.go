@@ -1,6 +1,9 @@
 // Package cause says where a check breaks: at the name, an address, the path, the host, the port, TLS or the application. It says nothing
 // rather than guess. The rules are the table in rules.go.
 //
+// A sentence states what the nodes saw, and names no culprit. It must be true for every cause that gives the same evidence: a balancer may
+// answer in place of the server, a router may answer the pings, and a tunnel may swallow the answer.
+//
 // Results of different moments prove little. An OK from before the failure says nothing about now, and an OK after the last failure may be
 // the recovery. So something that works counts only if the check failed both before and after it. And it shows that the host is up
 // only while it is recent, and nothing else has fallen silent since.
@@ -12,5 +15,6 @@
 // or another check.
 //
 // Any arbiter may store a Diagnosis, and one may know less than another. So a Diagnosis has the symptom that it explains. While that stays the
-// same, its conclusion gives way only to a better one, or to evidence against it (diagnosis.go).
+// same, its conclusion gives way only to a better one, or to evidence against it (diagnosis.go). The stages of a recovery
+// replace it, too, so the end of the outage brings it back (ending.go).
 package cause

@@ -1,7 +1,6 @@
 package cause
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 	"time"
@@ -13,12 +12,17 @@ import (
 // recent is how long an observation stands for the present. Nodes repeat the ping of a trace more often, if it is answered.
 const recent = 10 * time.Minute
 
+// lag is how long a result may take to reach an arbiter. A run seems to have begun later by that much.
+const lag = 5 * time.Second
+
 // Evidence is what is known about a check that fails. All its times are by one clock.
 type Evidence struct {
 	Test    string
 	Votes   []events.NodeVote // the latest of each node that runs the check, sorted by node; a pending one has no status
 	Agree   int               // how many nodes an outage needs
 	Since   time.Time         // since when the check fails as it does now; zero: since the first of the votes
+	Known   time.Time         // when the first result with that failure arrived; zero: at Since
+	Tried   []Tried           // see AddTried
 	Results []Result          // of all checks of the host, including this one, in any order; also earlier ones
 	Traces  []events.Trace    // the latest of each node
 	Watched time.Time         // since when the caller has collected results; zero: all the time
@@ -30,6 +34,7 @@ type Result struct {
 	events.NodeVote
 	Worked   netip.Addr // the address with which the check last worked on this node; zero: unknown
 	WorkedAt time.Time
+	Roams    bool // the check has lately worked with changing addresses, so a new one is no news
 }
 
 // facts is the evidence, sorted by what it can prove.
@@ -45,6 +50,7 @@ type facts struct {
 	unclear bool // a node fails in an unknown phase, or not at the host
 
 	addresses []netip.Addr // that fail, sorted
+	move      *move        // nil unless the name has lost the address that worked
 	signs     []sign
 	paths     []path
 }
@@ -58,39 +64,63 @@ func sift(e Evidence) *facts {
 			f.Since = FailedAt(v)
 		}
 	}
+	f.Known = moment.Later(f.Known, f.Since)
 	for _, v := range e.Votes {
 		switch {
-		case v.Status == "" || v.Time.Before(f.Since) || v.Vote == events.Up && started(v).Before(f.Since):
+		case f.isPending(v):
 			f.pending = append(f.pending, v.Node)
 		case v.Vote != events.Down || v.Probe == nil || hurried(v):
 		case v.Probe.Elsewhere || v.Probe.Failed == "":
-			f.unclear, f.until = true, moment.Later(f.until, started(v))
+			f.unclear = true
+			f.until = moment.Later(f.until, started(v))
 		default:
-			f.failing, f.until = append(f.failing, v), moment.Later(f.until, lastTried(v))
+			v = f.withTried(v)
+			f.failing = append(f.failing, v)
+			f.until = moment.Later(f.until, lastTried(v))
 			f.addresses = append(f.addresses, addresses(v, true)...)
 		}
 	}
 	f.addresses = distinct(f.addresses)
+	f.move = f.findMove()
 	for _, v := range e.Votes {
 		if v.Vote == events.Up && !slices.Contains(f.pending, v.Node) {
 			f.addWorking(v)
 		}
 	}
 	f.doubt = f.doubt || slices.ContainsFunc(e.Results, f.awaitsOtherAddress)
-	f.signs, f.paths = f.findSigns(), f.findPaths()
+	f.signs = f.findSigns()
+	f.paths = f.findPaths()
 	return f
+}
+
+// isPending reports whether a node has said nothing about this failure.
+func (f *facts) isPending(v events.NodeVote) bool {
+	workedBefore := v.Vote == events.Up && started(v).Before(f.Known)
+	return v.Status == "" || v.Time.Before(f.Since) || workedBefore
+}
+
+// followsFailure reports whether another check's run began when this one was known to have failed. Its result may have been under way for a
+// while. A ping that was answered just before a cable was cut would then seem to be answered after the cut.
+func (f *facts) followsFailure(r Result) bool {
+	return !started(r.NodeVote).Before(moment.Later(f.Known, f.Since.Add(lag)))
 }
 
 // awaitsOtherAddress reports whether a result is that of a pending node which uses another address than the failing ones. That one may work.
 func (f *facts) awaitsOtherAddress(r Result) bool {
-	return r.Test == f.Test && slices.Contains(f.pending, r.Node) && r.Worked.IsValid() && len(f.addresses) > 0 &&
-		!slices.Contains(f.addresses, r.Worked)
+	if r.Test != f.Test || !slices.Contains(f.pending, r.Node) || !r.Worked.IsValid() || len(f.addresses) == 0 {
+		return false
+	}
+	sameAsFailing := slices.ContainsFunc(f.failing, func(v events.NodeVote) bool { return f.ownResult(v.Node).Worked == r.Worked })
+	return !sameAsFailing && !slices.Contains(f.addresses, r.Worked)
 }
 
 // failureFirst returns a DOWN vote whose probe is about an address that failed, and if possible about one that was reached. The probe of a
 // check that needs all of a host's addresses may be about any of them.
 func failureFirst(v events.NodeVote) events.NodeVote {
 	if v.Vote != events.Down || v.Probe == nil || v.Probe.Failed != "" && !v.Probe.Unreached() {
+		return v
+	}
+	if v.Probe.Failed == "" && doorOf(v.Probe) == ping { // A ping check needs only one address, so a limit has failed it.
 		return v
 	}
 	i := slices.IndexFunc(v.Probe.Others, func(a events.Attempt) bool {
@@ -104,6 +134,7 @@ func failureFirst(v events.NodeVote) events.NodeVote {
 		p.Others = slices.Clone(p.Others)
 		p.Others[i] = events.Attempt{Address: p.Address, Failed: p.Failed, Fault: p.Fault}
 		p.Address, p.Failed, p.Fault = failed.Address, failed.Failed, failed.Fault
+		p.Lost = false
 		p.Connect, p.TLS, p.Answer = v.Elapsed, v.Elapsed, v.Elapsed // It may have taken the whole run.
 		v.Probe = &p
 	}
@@ -131,7 +162,9 @@ func (f *facts) addWorking(v events.NodeVote) {
 func (f *facts) during(t time.Time) bool { return !t.Before(f.Since) && !t.After(f.until) }
 
 // ranDuring reports whether a whole run lies between two failures. One that waits for the host may succeed only with the recovery.
-func (f *facts) ranDuring(v events.NodeVote) bool { return f.during(started(v)) && f.during(v.Time) }
+func (f *facts) ranDuring(v events.NodeVote) bool {
+	return !started(v).Before(f.Known) && f.during(v.Time)
+}
 
 // outdated reports whether the check has gone on failing for long after a moment.
 func (f *facts) outdated(t time.Time) bool { return f.until.Sub(t) > recent }
@@ -163,19 +196,6 @@ func hurried(v events.NodeVote) bool {
 	return late && i >= 0 && [...]events.Millis{p.Name, p.Connect, p.TLS, p.Answer}[i] < v.Elapsed/3
 }
 
-// addresses returns those that failed in a run, or those that worked.
-func addresses(v events.NodeVote, failed bool) (all []netip.Addr) {
-	if p := v.Probe; p.Address.IsValid() && (p.Failed != "") == failed {
-		all = append(all, p.Address)
-	}
-	for _, a := range v.Probe.Others {
-		if a.Address.IsValid() && (a.Failed != "") == failed {
-			all = append(all, a.Address)
-		}
-	}
-	return all
-}
-
 func distinct(all []netip.Addr) []netip.Addr {
 	slices.SortFunc(all, netip.Addr.Compare)
 	return slices.Compact(all)
@@ -200,6 +220,11 @@ func (f *facts) fault() events.Fault {
 	return ""
 }
 
+// failBy reports whether each failing node has one of some faults.
+func (f *facts) failBy(faults ...events.Fault) bool {
+	return f.all(func(p *events.Probe) bool { return slices.Contains(faults, p.Fault) })
+}
+
 func (f *facts) fails(node string) bool {
 	return slices.ContainsFunc(f.failing, func(v events.NodeVote) bool { return v.Node == node })
 }
@@ -213,24 +238,14 @@ func Symptom(v events.NodeVote) string {
 		return ""
 	case p.Elsewhere:
 		return "elsewhere"
-	case p.Unreached():
-		return "unreached"
 	default:
-		return string(p.Failed) + "/" + string(p.Fault)
+		return symptomOf(p.Failed, p.Fault)
 	}
 }
 
-// worthKeeping returns the results that may count when later ones have replaced them: of each check and node the newest good one between two
-// failures, and the first one after the last failure.
-func (f *facts) worthKeeping() []Result {
-	keep := slices.DeleteFunc(slices.Clone(f.Results), func(r Result) bool {
-		return started(r.NodeVote).Before(f.Since) || r.Test == f.Test && r.Vote != events.Up || r.Test != f.Test && !r.answered()
-	})
-	distance := func(r Result) time.Duration { return r.Time.Sub(f.until) }
-	group := func(a, b Result) int {
-		late := func(r Result) time.Duration { return min(max(distance(r), 0), 1) }
-		return cmp.Or(cmp.Compare(a.Test, b.Test), cmp.Compare(a.Node, b.Node), cmp.Compare(late(a), late(b)))
+func symptomOf(phase events.Phase, fault events.Fault) string {
+	if (&events.Probe{Failed: phase, Fault: fault}).Unreached() {
+		return "unreached"
 	}
-	slices.SortFunc(keep, func(a, b Result) int { return cmp.Or(group(a, b), cmp.Compare(distance(a).Abs(), distance(b).Abs())) })
-	return append([]Result(nil), slices.CompactFunc(keep, func(a, b Result) bool { return group(a, b) == 0 })...)
+	return string(phase) + "/" + string(fault)
 }

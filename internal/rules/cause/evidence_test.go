@@ -146,14 +146,15 @@ func TestAnotherCheckShowsThatTheHostAnswers(t *testing.T) {
 	ssh := func(phase events.Phase, fault events.Fault) results {
 		return results{sibling("ssh", run("fra", 5, phase, fault, port(22)))}
 	}
+	const sshAnswers = "port: The address answers on port 22, but the nodes get no answer on port 443."
 	abstains := ok("fra", 5, port(22))
 	abstains.Vote = events.None
 	refusedSince := sibling("smtp", run("fra", 13, connect, refused, port(25)))
 	refusedSince.WorkedAt = at(12)
 	pinged := traced(fades, gateway).echo("", yes).by("fra") // at second 10
 	tell(t, []story{
-		{name: "its handshake fails", votes: timeouts(), results: ssh(handshake, events.FaultUntrusted), want: filtered},
-		{name: "its answer is wrong", votes: timeouts(), results: ssh(answer, events.FaultWrong), want: filtered},
+		{name: "its handshake fails", votes: timeouts(), results: ssh(handshake, events.FaultUntrusted), want: sshAnswers},
+		{name: "its answer is wrong", votes: timeouts(), results: ssh(answer, events.FaultWrong), want: sshAnswers},
 		{name: "its run is no vote", votes: timeouts(), results: results{sibling("ssh", abstains)}},
 		{name: "only silence overtakes a ping", votes: timeouts(), traces: pinged, results: results{refusedSince}, want: filtered},
 		{name: "the check's own OK is no other check's", votes: timeouts(), traces: pinged, results: results{sibling("https", ok("fra", 5))}, want: filtered},

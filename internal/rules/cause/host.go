@@ -6,8 +6,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// nothingAnswers is the rule for a host that is off. One silent port doesn't show that, because a filter looks the same. So the rule also
-// needs the word of the host's last router, or silence where the host used to answer.
+// nothingAnswers is the rule for a host that is off, or behind a firewall that drops everything.
+// One silent port is too little. The rule also needs the word of the host's last router, or silence where the host used to answer.
 func nothingAnswers(f *facts) string {
 	silentForAll := f.nowhere() && f.unreached() && !f.awaitsTrace()
 	if !silentForAll {
@@ -25,9 +25,9 @@ func nothingAnswers(f *facts) string {
 	tracePinged := slices.ContainsFunc(f.paths, func(p path) bool { return p.Echo == events.EchoSilent })
 	checkPinged := f.door() == ping || slices.ContainsFunc(otherSilences, func(s sign) bool { return s.door == ping })
 	if tracePinged || checkPinged {
-		return "Nothing on this host answers, not even ping."
+		return "Nothing answers at this address, not even ping."
 	}
-	return "Nothing on this host answers."
+	return "Nothing answers at this address."
 }
 
 // awaitsTrace reports whether a node has neither a vote nor a trace yet. That node may get through.

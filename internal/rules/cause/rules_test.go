@@ -27,11 +27,11 @@ const (
 	fades, bounces                   = events.TraceSilent, events.TraceUnreachable
 	yes, no                          = events.EchoAnswered, events.EchoSilent
 
-	hostGone    = "host: Nothing on this host answers, not even ping."
-	closed      = "port: All nodes are refused: nothing listens on port 443, or a firewall rejects it."
-	closedSoFar = "port: fra and nyc are refused: nothing listens on port 443, or a firewall rejects it; tokyo is pending."
-	filtered    = "port: The host is up, but doesn't answer on port 443."
-	wrongAnswer = "application: The server answers, but not as expected."
+	hostGone    = "host: Nothing answers at this address, not even ping."
+	closed      = "port: All nodes are refused on port 443."
+	closedSoFar = "port: fra and nyc are refused on port 443."
+	filtered    = "port: The address answers pings, but the nodes get no answer on port 443."
+	wrongAnswer = "application: All nodes get an answer, but not the expected one."
 )
 
 func (s story) locate() cause.Finding {
@@ -71,10 +71,10 @@ func TestName(t *testing.T) {
 		},
 		{name: "the resolver is silent", votes: both(name, timeout), want: "name: All nodes fail to look up the name."},
 		{name: "the last address is known", votes: gone(), results: results{before}, want: until + "."},
-		{name: "and answers", votes: gone(), results: results{before, sibling("ssh", ok("fra", 5, port(22)))}, want: until + ", which still answers."},
+		{name: "and answers", votes: gone(), results: results{before, sibling("ssh", ok("fra", 6, port(22)))}, want: until + ", which still answers."},
 		{name: "and answered before", votes: gone(), results: results{before, sibling("ssh", ok("fra", -5, port(22)))}, want: until + "."},
-		{name: "another one answers", votes: gone(), results: results{before, sibling("ssh", ok("fra", 5, address(second)))}, want: until + "."},
-		{name: "a node is pending", votes: gone().and(pending("tokyo")), want: "name: fra and nyc don't find the name in the DNS; tokyo is pending."},
+		{name: "another one answers", votes: gone(), results: results{before, sibling("ssh", ok("fra", 6, address(second)))}, want: until + "."},
+		{name: "a node is pending", votes: gone().and(pending("tokyo")), want: "name: fra and nyc don't find the name in the DNS."},
 		{
 			name: "split DNS", votes: gone().and(ok("tokyo", 5)), results: results{before},
 			want: "name: fra and nyc don't find the name in the DNS; tokyo finds 192.0.2.7.",
@@ -82,7 +82,7 @@ func TestName(t *testing.T) {
 		{name: "the name of a redirect's target", votes: both(name, events.FaultNoName, elsewhere)},
 		{
 			name: "no address so far", votes: both(name, events.FaultNoAddress).and(pending("tokyo")),
-			want: "name: fra and nyc find no address for the name; tokyo is pending.",
+			want: "name: fra and nyc find no address for the name.",
 		},
 		{name: "only another check's address is known", votes: gone(), results: results{sibling("ssh", gone()[0])}, want: "name: The name doesn't exist in the DNS."},
 		{name: "or that of a node without a vote", votes: gone(), results: results{sibling("https", ok("wien", -5))}, want: "name: The name doesn't exist in the DNS."},
@@ -208,7 +208,7 @@ func TestHost(t *testing.T) {
 	missed := traced(bounces, gateway, middle, last).known()
 	pings := results{sibling("ping", silent("fra", 5, icmp))}
 	tell(t, []story{
-		{name: "the last router misses it", votes: both(connect, unreachable), traces: missed.by("fra", "nyc"), want: "host: Nothing on this host answers."},
+		{name: "the last router misses it", votes: both(connect, unreachable), traces: missed.by("fra", "nyc"), want: "host: Nothing answers at this address."},
 		{name: "and a ping was tried", votes: both(connect, unreachable), traces: missed.echo("", no).by("fra", "nyc"), want: hostGone},
 		{name: "an unknown router misses it", votes: both(connect, unreachable), results: pings, traces: traced(bounces, gateway, last).by("fra", "nyc")},
 		{name: "unreachable, says somebody", votes: both(connect, unreachable), results: pings},
@@ -220,7 +220,7 @@ func TestHost(t *testing.T) {
 		{name: "none has come", votes: lasting(), results: pings, want: hostGone},
 		{name: "no router ever answers", votes: lasting(), results: pings, traces: traced(fades).usual(mute, mute).echo(yes, no).by("fra", "nyc")},
 		{name: "there is no router", votes: timeouts(), traces: traced(fades).usual().echo(yes, no).by("fra", "nyc"), want: hostGone},
-		{name: "ssh fails too", votes: lasting(), results: results{sibling("ssh", silent("fra", 5, port(22)))}, want: "host: Nothing on this host answers."},
+		{name: "ssh fails too", votes: lasting(), results: results{sibling("ssh", silent("fra", 5, port(22)))}, want: "host: Nothing answers at this address."},
 		{name: "only the same port does", votes: lasting(), results: results{sibling("cert", silent("fra", 5))}},
 		{name: "all is silent, and nothing else is known", votes: timeouts(), traces: traced(fades).by("fra", "nyc")},
 		{name: "no traces either", votes: lasting()},
@@ -230,7 +230,7 @@ func TestHost(t *testing.T) {
 		{name: "it is back", votes: timeouts(), results: pings, traces: traced(events.TraceConnected, gateway).when(19).by("nyc")},
 		{name: "traces disagree", votes: timeouts(), results: pings, traces: slices.Concat(whole.by("fra"), traced(fades, second).usual(second, last).by("nyc"))},
 		{name: "a filter says no", votes: both(connect, unreachable), results: pings, traces: traced(events.TraceProhibited, gateway, middle, last).known().by("fra")},
-		{name: "it has left the nodes' network", votes: both(connect, unreachable), traces: traced(bounces).usual().by("fra", "nyc"), want: "host: Nothing on this host answers."},
+		{name: "it has left the nodes' network", votes: both(connect, unreachable), traces: traced(bounces).usual().by("fra", "nyc"), want: "host: Nothing answers at this address."},
 		{name: "or the only node has", votes: both(connect, unreachable)[:1], traces: traced(bounces).usual().by("fra")},
 	})
 }
@@ -243,13 +243,13 @@ func TestPort(t *testing.T) {
 	}
 	tell(t, []story{
 		{name: "refused", votes: both(connect, refused).and(pending("tokyo")), want: closedSoFar},
-		{name: "UDP", votes: both(connect, refused, udp), want: "port: All nodes are refused: nothing listens on UDP port 53, or a firewall rejects it."},
+		{name: "UDP", votes: both(connect, refused, udp), want: "port: All nodes are refused on UDP port 53."},
 		{name: "the server is back for the third node", votes: both(connect, refused).and(ok("tokyo", 10.5))},
-		{name: "UDP is silent", votes: timeouts(udp), traces: byPing.by("fra"), want: "port: The host is up, but doesn't answer on UDP port 53."},
+		{name: "UDP is silent", votes: timeouts(udp), traces: byPing.by("fra"), want: "port: The address answers pings, but the nodes get no answer on UDP port 53."},
 		{name: "ping answers", votes: timeouts(), results: pinged(5), want: filtered},
 		{name: "a firewall in the middle", votes: timeouts(), traces: traced(fades, gateway).known().echo(yes, yes).by("fra", "nyc"), want: filtered},
 		{name: "another port is refused", votes: timeouts(), results: results{sibling("ssh", run("fra", 5, connect, refused, port(22)))}},
-		{name: "only ping is silent", votes: timeouts(icmp), results: results{sibling("ssh", ok("fra", 5))}, want: "port: The host is up, but doesn't answer pings."},
+		{name: "only ping is silent", votes: timeouts(icmp), results: results{sibling("ssh", ok("fra", 5))}, want: "port: The address answers on port 443, but the nodes get no answer to ping."},
 		{name: "ping answered before the failure", votes: timeouts(), results: pinged(-1)},
 		{name: "ping is the first to recover", votes: timeouts(), results: pinged(17)},
 		{name: "ping has another address", votes: timeouts(), results: pinged(5, address(second))},
@@ -266,27 +266,27 @@ func TestTLSAndApplication(t *testing.T) {
 	expired := func(s float64) change { return func(p *events.Probe) { p.Expired = at(s) } }
 	hangs := func() votes { return both(answer, timeout) }
 	dropped := vote{Node: "tokyo", Vote: events.None, Status: events.Unknown, Output: events.OutputDropped, Time: at(11)}
-	const soFar = "application: fra and nyc connect in 20 ms, but the server doesn't answer; tokyo is pending."
-	const some = "application: fra and nyc connect in 20 ms, but the server doesn't answer."
+	const soFar = "application: fra and nyc connect in 20 ms, but no answer comes."
+	const some = "application: fra and nyc connect in 20 ms, but no answer comes."
 	tell(t, []story{
-		{name: "expired", votes: both(handshake, events.FaultExpired, expired(-720)), want: "tls: The certificate expired at 2026-03-14 03:00 UTC."},
+		{name: "expired", votes: both(handshake, events.FaultExpired, expired(-720)), want: "tls: All nodes find that a certificate of the chain expired at 2026-03-14 03:00 UTC."},
 		{name: "by a wrong clock", votes: both(handshake, events.FaultExpired, expired(720))},
-		{name: "at an unknown time", votes: both(handshake, events.FaultExpired), want: "tls: The certificate has expired."},
+		{name: "at an unknown time", votes: both(handshake, events.FaultExpired), want: "tls: All nodes find that a certificate of the chain has expired."},
 		{
 			name: "or at two", votes: both(handshake, events.FaultExpired, expired(-720)).and(run("tokyo", 10, handshake, events.FaultExpired, expired(-60))),
-			want: "tls: The certificate has expired.",
+			want: "tls: All nodes find that a certificate of the chain has expired.",
 		},
-		{name: "wrong name", votes: both(handshake, events.FaultWrongName), want: "tls: The certificate is for another name."},
+		{name: "wrong name", votes: both(handshake, events.FaultWrongName), want: "tls: All nodes get a certificate for another name."},
 		{name: "no handshake", votes: both(handshake, timeout), want: "tls: All nodes connect in 20 ms, but the TLS handshake doesn't finish."},
 		{name: "another node trusts it", votes: both(handshake, events.FaultUntrusted).and(ok("tokyo", 5))},
-		{name: "hangs", votes: hangs(), want: "application: All nodes connect in 20 ms, but the server doesn't answer."},
-		{name: "a lone node", votes: hangs()[:1], want: "application: fra connects in 20 ms, but the server doesn't answer."},
+		{name: "hangs", votes: hangs(), want: "application: All nodes connect in 20 ms, but no answer comes."},
+		{name: "a lone node", votes: hangs()[:1], want: "application: fra connects in 20 ms, but no answer comes."},
 		{name: "a node is pending", votes: hangs().and(pending("tokyo")), want: soFar},
 		{name: "its OK is from before", votes: hangs().and(ok("tokyo", 3)), want: soFar},
 		{name: "it has dropped the run", votes: hangs().and(dropped), want: some},
 		{name: "it has no probe", votes: hangs().and(without(run("tokyo", 10, answer, timeout))), want: some},
 		{name: "wrong", votes: both(answer, events.FaultWrong), want: wrongAnswer},
-		{name: "closed", votes: both(answer, events.FaultClosed), want: "application: All nodes connect in 20 ms, but the server closes the connection."},
+		{name: "closed", votes: both(answer, events.FaultClosed), want: "application: All nodes connect in 20 ms, but the connection is closed."},
 		{name: "it works for another node", votes: both(answer, events.FaultWrong).and(ok("tokyo", 5))},
 		{name: "lost pings", votes: both(answer, events.FaultWrong, icmp)},
 	})

@@ -81,9 +81,8 @@ func (f *facts) signsOfOtherChecks() (signs []sign) {
 		if r.Test == f.Test {
 			continue
 		}
-		beganBefore := started(r.NodeVote).Before(f.Since)
 		switch {
-		case r.answered() && !beganBefore:
+		case r.answered() && f.followsFailure(r):
 			refused := r.Probe.Fault == events.FaultRefused
 			signs = append(signs, sign{node: r.Node, address: r.Probe.Address, door: doorOf(r.Probe), at: r.Time, answered: true, weak: refused})
 		case r.fellSilent():

@@ -34,28 +34,15 @@ func subject(names []string, one, many string) string {
 	return list(names) + " " + many
 }
 
+// allFail reports whether a sentence may speak of all nodes. A pending node may see something else.
+func (f *facts) allFail() bool { return len(f.failing) == len(f.Votes) && len(f.failing) > 1 }
+
 // who is subject for the failing nodes.
 func (f *facts) who(one, many string) string {
-	if len(f.failing) == len(f.Votes) && len(f.failing) > 1 {
+	if f.allFail() {
 		return "All nodes " + many
 	}
 	return subject(nodesOf(f.failing), one, many)
-}
-
-// stop ends a sentence about the failing nodes. If it names only some because others are pending, it says so.
-func (f *facts) stop() string {
-	if len(f.pending) == 0 {
-		return "."
-	}
-	return "; " + subject(f.pending, "is", "are") + " pending."
-}
-
-// claim returns a sentence about the server. A pending node may see something else, so until then it says only what the others get.
-func (f *facts) claim(sentence, got string) string {
-	if len(f.pending) == 0 {
-		return sentence
-	}
-	return f.who("gets", "get") + " " + got + f.stop()
 }
 
 func tracers(paths []path) (nodes []string) {
@@ -136,7 +123,7 @@ func ends(paths []path, nodes []string) string {
 			case p.reach == circling:
 				said = "runs|run into " + p.loop()
 			case p.last.IsValid() && p.End == events.TraceProhibited:
-				said = "gets|get no further than " + p.last.String() + ", whose filter rejects the packets"
+				said = "gets|get no further than " + p.last.String() + ", which reports that a filter forbids the packets"
 			case p.last.IsValid() && (p.reach != unknown || p.End != events.TraceSilent):
 				said = "gets|get no further than " + p.last.String()
 			case p.last.IsValid(): // The routers behind it may never answer.
@@ -167,6 +154,18 @@ func (f *facts) lines() []string {
 	}
 	for _, v := range f.working {
 		g.add(v.Node, outcome(doorOf(v.Probe), events.Attempt{Address: v.Probe.Address}))
+	}
+	for _, v := range f.failing {
+		if v.Probe.Status != 0 {
+			g.add(v.Node, fmt.Sprintf("gets|get status %d", v.Probe.Status))
+		}
+	}
+	for _, r := range f.newestLosses() {
+		if r.Test == f.Test {
+			g.add(r.Node, "loses|lose packets of the connection")
+		} else {
+			g.add(r.Node, "loses|lose some pings")
+		}
 	}
 	for _, p := range f.paths {
 		g.add(p.Node, p.said())
@@ -202,10 +201,16 @@ func outcome(d door, a events.Attempt) string {
 		return "gets|get the expected answer from " + host
 	case a.Failed == events.PhaseName:
 		return "gets|get no address for the name"
+	case a.Fault == events.FaultClosed || a.Fault == events.FaultHungUp:
+		return fmt.Sprintf("connects|connect to %s%s, and the connection is closed", host, port)
+	case a.Fault == events.FaultNoMessage:
+		return fmt.Sprintf("connects|connect to %s%s, and the awaited message doesn't come", host, port)
+	case a.Failed == events.PhaseTLS && ranOutOfTime(&events.Probe{Fault: a.Fault}):
+		return fmt.Sprintf("connects|connect to %s%s, and TLS times out", host, port)
 	case a.Failed == events.PhaseTLS:
 		return fmt.Sprintf("connects|connect to %s%s, and TLS fails", host, port)
 	case a.Failed != events.PhaseConnect && a.Fault == events.FaultWrong:
-		return fmt.Sprintf("gets|get a wrong answer from %s%s", host, port)
+		return fmt.Sprintf("gets|get an unexpected answer from %s%s", host, port)
 	case a.Failed != events.PhaseConnect:
 		return fmt.Sprintf("gets|get through to %s%s, but no complete answer comes", host, port)
 	case a.Fault == events.FaultRefused:
@@ -222,7 +227,9 @@ func (p path) said() string {
 	case p.reach == circling:
 		return "traces|trace the path into " + p.loop()
 	case p.reach == rejected:
-		return "traces|trace the path to the host, which rejects the connection"
+		return "traces|trace the path to its end, where the connection is refused"
+	case p.reach == reached:
+		return "traces|trace the path to its end"
 	case !p.last.IsValid():
 		return "traces|trace the path, and no router answers"
 	}

@@ -43,10 +43,12 @@ type file struct {
 	events.Check
 	outage   *events.Outage    // committed; nil: too few nodes fail so far
 	since    time.Time         // since when it fails as it does now
+	known    time.Time         // when the first such result arrived
 	watched  time.Time         // since when this arbiter gets results
 	symptoms map[string]string // of each node's latest vote
 	failures int               // results that this arbiter got itself
 	kept     []cause.Result
+	tried    []cause.Tried
 	traces   []events.Trace
 
 	queued bool
@@ -89,17 +91,22 @@ func (b *Book) note(c events.Check, v events.NodeVote) {
 		if b.files == nil {
 			b.files, b.behind = map[events.Check]*file{}, map[string]time.Duration{}
 		}
-		f = &file{Check: c, since: cause.FailedAt(v), symptoms: map[string]string{}, stored: cause.Diagnosis{Check: c}}
+		f = &file{Check: c, since: cause.FailedAt(v), known: v.Time, symptoms: map[string]string{}, stored: cause.Diagnosis{Check: c}}
 		b.files[c] = f
 		if t, ok := round.StandingOf(b.state, c, v.Time); ok {
 			f.adopt(t.Outage())
 		}
 	}
+	if f == nil {
+		return
+	}
+	f.tried = cause.AddTried(f.tried, v)
 	switch {
-	case f == nil:
 	case symptom != "":
 		if was := f.symptoms[v.Node]; was != "" && was != symptom && cause.FailedAt(v).After(f.since) {
-			f.since, f.symptoms = cause.FailedAt(v), map[string]string{}
+			f.since = cause.FailedAt(v)
+			f.known = v.Time
+			f.symptoms = map[string]string{}
 		}
 		f.symptoms[v.Node] = symptom
 		b.enqueue(f)
@@ -163,7 +170,11 @@ func (b *Book) opening(o *events.Outage) *events.Where {
 
 // locate applies the rules. o is nil if the check is down for too few nodes.
 func (b *Book) locate(f *file, e cause.Evidence, o *events.Outage) cause.Finding {
-	e.Results, e.Traces, e.Watched = append(e.Results, f.kept...), f.traces, f.watched
+	e.Results = append(e.Results, f.kept...)
+	e.Traces = f.traces
+	e.Tried = f.tried
+	e.Known = f.known
+	e.Watched = f.watched
 	found := cause.Locate(e)
 	f.kept = found.Keep
 	if o != nil {
@@ -230,9 +241,19 @@ func (b *Book) drop(f *file) {
 	if len(b.files) == 0 {
 		b.files, b.behind = nil, nil // Maps don't shrink.
 	}
-	f.ended, f.kept = true, nil
+	f.ended = true
+	f.kept = nil
+	f.tried = nil
 	if !f.queued || f.outage == nil || len(b.queue) > maxEnded {
 		b.dropTraces(f)
+	}
+	b.enqueueEnded(f)
+}
+
+// enqueueEnded queues the file of an outage that has ended, if the recovery may have replaced its conclusion.
+func (b *Book) enqueueEnded(f *file) {
+	if f.ended && f.stored.Earlier != nil && len(b.queue) <= maxEnded {
+		b.enqueue(f)
 	}
 }
 

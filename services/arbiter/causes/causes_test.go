@@ -13,8 +13,8 @@ import (
 const (
 	timeout, refused = events.FaultTimeout, events.FaultRefused
 
-	hostGone = "Nothing on this host answers, not even ping."
-	closed   = "All nodes are refused: nothing listens on port 443, or a firewall rejects it."
+	hostGone = "Nothing answers at this address, not even ping."
+	closed   = "All nodes are refused on port 443."
 	broken   = "fra and nyc get no further than 203.0.113.1; tokyo gets through."
 )
 
@@ -56,10 +56,11 @@ func TestNothingHappensWhileAllIsWell(t *testing.T) {
 func TestTheEventHasWhatIsKnownAlready(t *testing.T) {
 	play(t, www, func(w *world) {
 		w.runs(web, timeout, "fra")
+		w.wait(time.Second)
 		w.report(ping, "", "fra")
 		w.wait(time.Second)
 		w.report(web, timeout, "nyc")
-		w.want("The host is up, but fra and nyc get no answer on port 443; tokyo is pending.", 0)
+		w.want("The address answers pings, but fra and nyc get no answer on port 443.", 0)
 		if w.runs(web, timeout, "fra", "nyc"); w.count(&w.writes) > 0 {
 			t.Error("a record repeats the event")
 		}
@@ -136,13 +137,13 @@ func TestALaterVoteRefutesTheEvent(t *testing.T) {
 // The other check's latest result is always too new, because it runs right after this one.
 func TestAnEarlierResultIsRemembered(t *testing.T) {
 	play(t, www, func(w *world) {
-		for range 2 {
+		for range 3 { // The first ping may be from before the failure.
 			w.report(web, timeout, nodes...)
 			w.wait(time.Second / 2)
 			w.report(ping, "", nodes...)
 			w.wait(time.Minute)
 		}
-		w.want("The host is up, but doesn't answer on port 443.", 0)
+		w.want("The address answers pings, but the nodes get no answer on port 443.", 0)
 	})
 }
 

@@ -50,6 +50,9 @@ func (b *Book) look(f *file, now time.Time) (d cause.Diagnosis, news bool) {
 	if f.ended {
 		d, news = f.stored.Revise(cause.Finding{}, f.traces, now)
 		b.dropTraces(f)
+		if last, restored := f.stored.Ended(now); restored {
+			return last, true
+		}
 		return d, news
 	}
 	if f.failures == 0 { // This arbiter stands by or has just started, and knows only the event.

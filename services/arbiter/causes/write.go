@@ -86,8 +86,11 @@ func (w *writer) update(ctx context.Context, f *file) error {
 	stored, seq, err := w.store.Get(try, r.Check, r.Outage)
 	switch {
 	case err != nil:
-	case ended: // The outage was over before its turn came. It gets its traces, but a record stays as it is.
-		r.life, news = outageLife, seq == 0
+	case ended && seq == 0: // The outage was over before its turn came. It gets its traces.
+		r.life = outageLife
+	case ended:
+		r.life = outageLife
+		r.Diagnosis, news = stored.Ended(time.Now())
 	default:
 		err = w.do(ctx, func() { r, news = w.book.revise(f, stored, seq > 0, time.Now()) })
 	}
@@ -97,7 +100,7 @@ func (w *writer) update(ctx context.Context, f *file) error {
 	if err := w.store.Put(try, r.Diagnosis, seq, r.life); err != nil {
 		return err
 	}
-	if err := w.do(ctx, func() { f.wrote(r.Diagnosis, time.Now()) }); err != nil {
+	if err := w.do(ctx, func() { f.wrote(r.Diagnosis, time.Now()); w.book.enqueueEnded(f) }); err != nil {
 		return err
 	}
 	return w.prune(ctx, r.Diagnosis)

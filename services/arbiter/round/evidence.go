@@ -15,8 +15,8 @@ const maxSiblings = 16
 // Locate sets the function that says where a check breaks when its outage is opened. It may read the state, and must not wait.
 func Locate(s *State, where func(*events.Outage) *events.Where) { s.locate = where }
 
-// Evidence returns the latest results of a check, and those of its host's other checks that arrived since a time. Nodes that are down
-// don't count, nor do stale results.
+// Evidence returns the latest results of a check, and those of its host's other checks that arrived since a time or lost packets.
+// Nodes that are down don't count, nor do stale results.
 func (t Standing) Evidence(since time.Time) cause.Evidence {
 	s, c := t.state, t.check
 	e := cause.Evidence{Test: c.Test, Agree: c.def.Agree, Since: since}
@@ -44,8 +44,11 @@ func (t Standing) Evidence(since time.Time) cause.Evidence {
 
 func (c *check) appendResults(all []cause.Result, since time.Time) []cause.Result {
 	for _, w := range c.results {
-		if m := &w.measured; !w.arrived.Before(since) && (m.apart || m.probe != nil) {
-			all = append(all, cause.Result{Test: c.Test, NodeVote: w.asVote(), Worked: m.address, WorkedAt: time.UnixMilli(m.worked)})
+		m := &w.measured
+		hasProbe := m.apart() || m.probe != nil
+		lostPackets := m.probe != nil && m.probe.Lost // The loss may have begun before a run timed out.
+		if hasProbe && !w.arrived.Before(since) || lostPackets {
+			all = append(all, cause.Result{Test: c.Test, NodeVote: w.asVote(), Worked: m.address, WorkedAt: time.UnixMilli(m.worked), Roams: m.roams()})
 		}
 	}
 	return all

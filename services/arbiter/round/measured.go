@@ -18,8 +18,29 @@ type measured struct {
 
 	response, name, connect, tls, answer micros
 	port                                 uint16
-	apart                                bool // the probe is in the other fields
-	transport                            uint8
+	transport                            uint8 // its place in transports, from 1, if the probe is taken apart; else 0
+	unrest                               uint8 // grows when address changes, and shrinks with each run that works
+}
+
+// changeWeight is for how many runs a change of the address is remembered.
+const changeWeight = 100
+
+// apart reports whether the probe is in the other fields.
+func (m *measured) apart() bool { return m.transport > 0 }
+
+// roams reports whether the check has lately changed its address more than once, as it does with a CDN.
+func (m *measured) roams() bool { return m.unrest > changeWeight }
+
+// noteAddress stores the address of a run that worked. A name with both families may be reached by either, so that is no change.
+func (m *measured) noteAddress(a netip.Addr) {
+	changed := m.address.IsValid() && m.address.BitLen() == a.BitLen() && m.address != a
+	switch {
+	case changed:
+		m.unrest = uint8(min(int(m.unrest)+changeWeight, math.MaxUint8))
+	case m.unrest > 0:
+		m.unrest--
+	}
+	m.address = a
 }
 
 var transports = [...]events.Transport{"", events.TransportUDP, events.TransportICMP}
@@ -34,30 +55,31 @@ func toMicros(m events.Millis) micros {
 func (m micros) millis() events.Millis { return events.Millis(time.Duration(m) * time.Microsecond) }
 
 func (m *measured) set(vote events.Vote, response events.Millis, p *events.Probe, at time.Time) {
-	m.response, m.probe, m.apart = toMicros(response), p, false
+	m.response, m.probe, m.transport = toMicros(response), p, 0
 	if vote != events.Up {
 		return
 	}
-	m.address = (netip.Addr{})
 	if p == nil || p.Elsewhere || p.Failed != "" {
+		m.address = (netip.Addr{})
 		return
 	}
-	m.address, m.worked = p.Address, at.UnixMilli()
+	m.noteAddress(p.Address)
+	m.worked = at.UnixMilli()
 	for i, t := range transports {
 		if t == p.Transport && p.Fault == "" && p.Expired.IsZero() && !p.Lost && len(p.Others) == 0 {
 			m.name, m.connect, m.tls, m.answer = toMicros(p.Name), toMicros(p.Connect), toMicros(p.TLS), toMicros(p.Answer)
-			m.probe, m.apart, m.port, m.transport = nil, true, p.Port, uint8(i)
+			m.probe, m.port, m.transport = nil, p.Port, uint8(i+1)
 		}
 	}
 }
 
 // whole returns the probe of the latest result, or nil.
 func (m *measured) whole() *events.Probe {
-	if !m.apart {
+	if !m.apart() {
 		return m.probe
 	}
 	return &events.Probe{
 		Name: m.name.millis(), Connect: m.connect.millis(), TLS: m.tls.millis(), Answer: m.answer.millis(),
-		Address: m.address, Port: m.port, Transport: transports[m.transport],
+		Address: m.address, Port: m.port, Transport: transports[m.transport-1],
 	}
 }

@@ -1,0 +1,74 @@
+package cause
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// packetsLost comes before the rules about ports, TLS and answers. On a line that loses packets, a healthy server looks like one that hangs.
+func packetsLost(f *facts) string {
+	if f.doubt || len(f.losses()) == 0 || !f.all(ranOutOfTime) {
+		return ""
+	}
+	var text string
+	switch {
+	case f.unreached() && !f.losesPingsMeanwhile():
+		return ""
+	case f.failIn(events.PhaseTLS):
+		text = f.who("connects", "connect") + ", but packets are lost, and TLS times out"
+	case f.failIn(events.PhaseAnswer):
+		text = f.who("gets", "get") + " through, but packets are lost, and the check times out"
+	default:
+		text = "The check times out for " + list(nodesOf(f.failing)) + ", and packets are lost"
+	}
+	if len(f.working) > 0 {
+		text += "; it works for " + list(nodesOf(f.working))
+	}
+	return text + "."
+}
+
+// ranOutOfTime reports whether lost packets can explain a failure. They don't explain a definite answer.
+func ranOutOfTime(p *events.Probe) bool {
+	waited := p.Fault == events.FaultTimeout || p.Fault == events.FaultStalled || p.Fault == events.FaultNoMessage
+	return waited && p.Failed != events.PhaseName && p.Status == 0
+}
+
+// showsLoss reports whether a result is one of this check or of a ping check, and has lost packets.
+func (f *facts) showsLoss(r Result) bool {
+	switch p := r.Probe; {
+	case p == nil || p.Elsewhere:
+		return false
+	case r.Test == f.Test:
+		return p.Lost && r.Vote == events.Down
+	default:
+		return doorOf(p) == ping && (p.Lost || r.fellSilent())
+	}
+}
+
+// losses returns the recent results in which failing nodes have lost packets to a failing address. Not every run on a bad line loses one.
+func (f *facts) losses() []Result {
+	all := slices.Clone(f.Results)
+	var longestRun time.Duration
+	for _, v := range f.failing {
+		all = append(all, Result{Test: f.Test, NodeVote: v})
+		longestRun = max(longestRun, v.Elapsed.Duration())
+	}
+	firstRunBegan := f.Since.Add(-longestRun)
+	return slices.DeleteFunc(all, func(r Result) bool {
+		if !f.showsLoss(r) || !f.fails(r.Node) {
+			return true
+		}
+		sameAddress := slices.Contains(f.addresses, r.Probe.Address) || r.Test == f.Test && !r.Probe.Address.IsValid()
+		return !sameAddress || r.Time.Before(firstRunBegan) || f.outdated(r.Time)
+	})
+}
+
+// losesPingsMeanwhile reports whether a ping check got some of its answers between two failures. The run during which a host goes off, or
+// comes back, also gets some.
+func (f *facts) losesPingsMeanwhile() bool {
+	return slices.ContainsFunc(f.losses(), func(r Result) bool {
+		return r.Test != f.Test && r.answered() && f.followsFailure(r) && f.during(r.Time)
+	})
+}
