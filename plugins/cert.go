@@ -177,9 +177,6 @@ func (k *certCheck) judge(f findings, now time.Time, mine clockState) outcome {
 			text = strings.TrimPrefix(text, "of "+k.name)
 			wrong = append(wrong, strings.TrimLeft(text, ": "))
 		}
-		if f.trust != nil && f.alone {
-			wrong = append(wrong, "no other certificate came with it")
-		}
 	}
 	if now.Before(f.begins) {
 		text := "is not valid for another " + days(f.begins.Sub(now).Round(time.Minute))

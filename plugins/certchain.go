@@ -13,10 +13,10 @@ const maxShown = 20
 // findings are the results of checking a server's certificates. They are independent of each other.
 type findings struct {
 	leaf, last   *x509.Certificate // the server's own; the one of its chain that ends first
+	place        chainPlace        // of last
 	begins, ends time.Time         // the whole chain is valid from and to
 	name         error             // it is for another name
 	trust        error             // its chain leads to no authority that is trusted
-	alone        bool              // no other certificate came with it
 	odd          []string          // what OpenSSL accepts in it and some clients refuse: a warning
 }
 
@@ -25,7 +25,7 @@ type findings struct {
 func inspect(certs []*x509.Certificate, name string, roots *x509.CertPool, now time.Time) (findings, time.Time) {
 	certs = copies(certs[:min(len(certs), maxShown)])
 	leaf := certs[0]
-	f := findings{leaf: leaf, alone: len(certs) == 1, odd: allowExtensions(leaf)}
+	f := findings{leaf: leaf, odd: allowExtensions(leaf)}
 	odd, err := verifyName(leaf, name)
 	f.name = err
 	if odd != "" {
@@ -47,7 +47,7 @@ func inspect(certs []*x509.Certificate, name string, roots *x509.CertPool, now t
 		f.hold(append(sentChain(certs), invalid.Cert)) // one of the others isn't valid today
 		return f, now
 	case err != nil:
-		f.trust = err
+		f.trust = chainError{err, certs}
 		f.hold(sentChain(certs))
 		return f, now
 	}
@@ -72,6 +72,7 @@ func (f *findings) hold(chain []*x509.Certificate) {
 			f.begins = c.NotBefore
 		}
 	}
+	f.place = placeIn(chain, f.last)
 }
 
 // sentChain returns the chain from the server's own certificate upwards, as far as the server sent it.

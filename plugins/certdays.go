@@ -36,10 +36,15 @@ func (b *dayBounds) judgeIfAsked(left time.Duration) int {
 	return b.judge(left)
 }
 
-// expiring worsens an outcome to the exit code for a certificate's remaining time. TLS has only failed if no time is left.
+// expiring is chainExpiring for the server's own certificate.
 func (c *call) expiring(o *outcome, exit int, ends time.Time) {
+	c.chainExpiring(o, exit, expiry{ends, ownPlace})
+}
+
+// chainExpiring worsens an outcome to the exit code for a certificate's remaining time. TLS has only failed if no time is left.
+func (c *call) chainExpiring(o *outcome, exit int, end expiry) {
 	if exit == exitFail && o.exit != exitFail {
-		o.overLimit = !c.course.noteCertificate(findings{ends: ends}, time.Now())
+		o.overLimit = !c.course.noteCertificate(findings{ends: end.at, place: end.chainPlace}, time.Now())
 	}
 	o.exit = max(o.exit, exit)
 }

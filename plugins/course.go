@@ -41,13 +41,16 @@ type leg struct {
 	elsewhere bool         // it leads to another server than the check's
 	addrs     []netip.Addr // the one that answered, or all that were tried in vain; sorted
 	answered  bool
+	conn      *timedConn // the first one; a later one is only a second try at TLS
+	lookup    *lookup    // nil if the host is an address
 
-	ending             // at the address that answered, or else at the first of those that got furthest
-	expired  time.Time // with faultExpired
-	status   uint16    // the code of the answer that made the run fail
-	others   []ending  // the other addresses that were tried to the end
-	noted    bool      // an error has ended the phase, even if it shows no fault
-	unplaced bool      // if the run fails here, no phase is to blame
+	ending            // at the address that answered, or else at the first of those that got furthest
+	expired  expiry   // with faultExpired
+	status   uint16   // the code of the answer that made the run fail
+	lost     bool     // packets were lost
+	others   []ending // the other addresses that were tried to the end
+	noted    bool     // an error has ended the phase, even if it shows no fault
+	unplaced bool     // if the run fails here, no phase is to blame
 }
 
 // service is what a plugin talks to on a host.
@@ -75,7 +78,7 @@ func (e ending) heard() bool { return e.phase > phaseConnect || e.fault == fault
 
 // noteAttempts begins a leg with the result of a search and of its attempts. The error says why there was no address to try.
 func noteAttempts[T any](s *search, to service, won *attempt[T], failed []attempt[T], err error) {
-	l := &leg{service: to, answered: won != nil}
+	l := &leg{service: to, answered: won != nil, lookup: s.lookup}
 	all := slices.Clone(failed)
 	slices.SortFunc(all, func(a, b attempt[T]) int { return a.began.Compare(b.began) })
 	for _, a := range all {
@@ -118,6 +121,9 @@ func (c *call) addLeg(host string, l *leg, took times) {
 	defer k.mu.Unlock()
 	target := c.isTarget(host)
 	l.elsewhere = c.elsewhere || !target && (k.first == nil || host != k.first.addr.String())
+	if l.lookup == nil && k.first != nil { // A plugin may return to its target by the address.
+		l.lookup = k.first.lookup
+	}
 	k.last = l
 	if k.first == nil && target {
 		k.first = l
@@ -181,13 +187,15 @@ func (k *course) noteCertificate(f findings, now time.Time) bool {
 	return wrong
 }
 
-// noteReplies stores that an address answered some pings, and their round trip. A limit may still fail the run, but no phase has failed.
-func (k *course) noteReplies(from netip.Addr, trip time.Duration) {
+// noteReplies stores that an address answered some pings, their round trip, and whether others were lost. A limit may still fail the run, but
+// no phase has failed.
+func (k *course) noteReplies(from netip.Addr, trip time.Duration, lost bool) {
 	k.change(func(l *leg) {
 		if l.fault != "" { // That address answered none.
 			l.others = slices.Insert(l.others, 0, l.ending)
 		}
 		l.ending, l.unplaced, k.took[phaseConnect] = ending{addr: from}, true, trip
+		l.lost = lost
 	})
 }
 

@@ -19,6 +19,7 @@ type survey[T any] struct {
 	tried  []attempt[T]  // sorted by address
 	missed []string      // why the name may have addresses that weren't tried; always this node's fault
 	lookup time.Duration // until the first address was known
+	named  *lookup       // nil if the host is an address
 }
 
 // tryAll tries all addresses of a host at once, each as soon as it is known. It returns an error if there is none to try, or if there
@@ -51,7 +52,7 @@ func tryAll[T any](ctx context.Context, c *call, host string, try func(context.C
 	}
 	lookup := s.took(tried[0].began)
 	slices.SortFunc(tried, func(a, b attempt[T]) int { return a.addr.Compare(b.addr) })
-	all := survey[T]{tried: tried, lookup: lookup}
+	all := survey[T]{tried: tried, lookup: lookup, named: s.lookup}
 	for _, a := range s.seen {
 		if !slices.ContainsFunc(tried, func(t attempt[T]) bool { return t.addr == a }) {
 			all.missed = append(all.missed, fmt.Sprintf("%s: this node has no route to it", a))
@@ -128,6 +129,9 @@ func (c *call) eachAddress(ctx context.Context, args []string) outcome {
 	o.evidence = combineEvidence(verdicts, o.exit)
 	if o.evidence != nil {
 		o.evidence.took[phaseName] += all.lookup
+		if o.exit == exitFail {
+			o.evidence.addNamed(all.named)
+		}
 	}
 	return o
 }

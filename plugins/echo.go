@@ -38,6 +38,7 @@ type echo struct {
 
 	sent        []time.Time           // by sequence number
 	rtts        map[int]time.Duration // by sequence number: a reply that comes twice counts once
+	ended       time.Time             // when it stopped waiting for replies
 	routerError string                // a router's message instead of a reply
 	err         error                 // why this node couldn't ask
 }
@@ -58,6 +59,7 @@ func (e *echo) run(ctx context.Context, spacing, wait time.Duration) {
 		return
 	}
 	defer conn.Close()
+	defer func() { e.ended = time.Now() }()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	next := time.Now()
 	for len(e.rtts) < e.count {

@@ -15,12 +15,36 @@ import (
 type evidence struct {
 	leg
 	took   times
-	failed bool // in the leg's phase
+	failed bool         // in the leg's phase
+	named  []netip.Addr // all addresses of the target, if the run failed there and they are known
 }
 
 // evidence returns the evidence for an outcome, or nil if the run has none. For a failure it is about the last leg, and otherwise about
 // the target.
 func (k *course) evidence(o outcome) *evidence {
+	e := k.recorded(o)
+	if e == nil || o.exit != exitFail {
+		return e
+	}
+	if e.failed && e.conn != nil {
+		e.lost = e.conn.losesPackets()
+		if e.phase == phaseTLS {
+			e.fault = handshakeFault(e.fault, e.conn.reply.Load())
+		}
+	}
+	e.addNamed(e.lookup)
+	return e
+}
+
+// addNamed adds the addresses of the target to the evidence of a run that failed.
+func (e *evidence) addNamed(l *lookup) {
+	if l != nil && !e.elsewhere {
+		e.named = l.addresses()
+	}
+}
+
+// recorded returns the part of the evidence that was recorded during the run.
+func (k *course) recorded(o outcome) *evidence {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.last == nil {
@@ -63,20 +87,47 @@ func (e *evidence) appendLine(b []byte) []byte {
 	if e.failed {
 		b = e.appendFailure(b)
 		if e.fault == faultExpired {
-			b = appendWord(b, "expired", e.expired.UTC().Format(time.RFC3339))
+			b = e.expired.appendFields(b)
 		}
 		if e.status != 0 {
 			b = strconv.AppendUint(append(b, `,"status":`...), uint64(e.status), 10)
 		}
 	}
+	if e.lost {
+		b = append(b, `,"lost":true`...)
+	}
 	if e.elsewhere {
 		b = append(b, `,"elsewhere":true`...)
 	}
-	if b = appendOthers(b, e.others); len(b) == start {
+	b = appendNamed(appendOthers(b, e.others), e.named)
+	if len(b) == start {
 		return b[:start-1]
 	}
 	b[start] = '{'
 	return append(b, '}', '\n')
+}
+
+func (e expiry) appendFields(b []byte) []byte {
+	b = appendWord(b, "expired", e.at.UTC().Format(time.RFC3339))
+	if e.number != 0 {
+		b = strconv.AppendInt(append(b, `,"place":`...), int64(e.number), 10)
+	}
+	if e.root {
+		b = append(b, `,"root":true`...)
+	}
+	return b
+}
+
+func appendNamed(b []byte, named []netip.Addr) []byte {
+	if len(named) == 0 {
+		return b
+	}
+	mark := `,"named":["`
+	for _, a := range named {
+		b = a.AppendTo(append(b, mark...))
+		mark = `","`
+	}
+	return append(b, `"]`...)
 }
 
 func appendOthers(b []byte, others []ending) []byte {
@@ -127,7 +178,7 @@ func (c *call) withAddress(o outcome) outcome {
 	if len(addrs) == 0 || slices.ContainsFunc(o.detail, isAddressLine) {
 		return o
 	}
-	if _, err := netip.ParseAddr(c.targetName()); err != nil {
+	if !isAddress(c.targetName()) {
 		o.detail = append([]string{addressLine(addrs)}, o.detail...)
 	}
 	return o

@@ -25,7 +25,9 @@ type probe struct {
 	Address, Transport, Failed, Fault string
 	Port                              int
 	Expired                           time.Time
-	Elsewhere                         bool
+	Elsewhere, Root, Lost             bool
+	Place                             int
+	Named                             []string
 	Others                            []struct{ Address, Failed, Fault string }
 }
 
@@ -94,16 +96,17 @@ func TestEveryPluginHasEvidence(t *testing.T) {
 		case "check_dns", "check_ntp":
 			cases = append(cases, evidenceCase{name, line + udp, "fail 127.0.0.1 udp connect refused"})
 		default:
-			silence := "answer"
+			silence, closed := "answer", "closed"
 			if name == "check_cert" || strings.HasSuffix(name, "s") && name != "check_redis" && name != "check_postgres" {
 				silence = "tls"
+				closed = "hung_up"
 			} else if name == "check_tcp" {
 				line = name + " 127.0.0.1 -e hello -p "
 			}
 			cases = append(cases,
 				evidenceCase{name + " is refused", line + tcp, "fail 127.0.0.1 connect refused"},
 				evidenceCase{name + " hears nothing", line + mute + " -t 0.2", "fail 127.0.0.1 " + silence + " timeout"},
-				evidenceCase{name + " is hung up on", line + serve(t, hangsUp), "fail 127.0.0.1 " + silence + " closed"})
+				evidenceCase{name + " is hung up on", line + serve(t, hangsUp), "fail 127.0.0.1 " + silence + " " + closed})
 		}
 	}
 	runEvidenceCases(t, addressBook{}, cases)
@@ -233,11 +236,20 @@ func TestEvidenceOfCertificates(t *testing.T) {
 	ca := newAuthority(t)
 	by := issued{ca.cert, ca.key}
 	expired := issue(t, by, "127.0.0.1", false, 50*time.Minute, -time.Minute)
+	below := issue(t, issue(t, by, "Middle CA", true, time.Minute, 5*day), "127.0.0.1", false, time.Minute, 5*day)
+	stranger := issue(t, issued{}, "Strange CA", true, time.Minute, 5*day)
 	servers := []struct{ rule, port, want string }{
 		{"expired", shows(t, nil, expired), "tls expired"},
 		{"another name", shows(t, nil, issue(t, by, "other.example", false, time.Minute, 5*day)), "tls wrong_name"},
-		{"self-signed", shows(t, nil, issue(t, issued{}, "127.0.0.1", false, time.Minute, 5*day)), "tls untrusted"},
-		{"no TLS", serve(t, says("220 hello, this is no TLS\r\n")), "tls wrong"},
+		{"self-signed", shows(t, nil, issue(t, issued{}, "127.0.0.1", false, time.Minute, 5*day)), "tls self_signed"},
+		{"no intermediate", shows(t, nil, below), "tls no_intermediate"},
+		{"another intermediate", shows(t, nil, below, issue(t, by, "Other CA", true, time.Minute, 5*day)), "tls no_intermediate"},
+		{"an unknown authority", shows(t, nil, issue(t, stranger, "127.0.0.1", false, time.Minute, 5*day), stranger), "tls untrusted"},
+		{"a few bytes that are no TLS", serve(t, readSays("no")), "tls no_tls"},
+		{"closed after the hello", serve(t, readSays("")), "tls hung_up"},
+		{"closed in the handshake", serve(t, readSays("\x16\x03\x03\x00\x40\x02")), "tls closed"},
+		{"no TLS", serve(t, says("220 hello, this is no TLS\r\n")), "tls no_tls"},
+		{"plain HTTP", serve(t, readSays("HTTP/1.1 400 Bad Request\r\n\r\n")), "tls no_tls"},
 	}
 	var cases []evidenceCase
 	for _, name := range []string{"https", "cert", "smtps", "ldaps"} {

@@ -41,17 +41,17 @@ type nameError struct {
 }
 
 // faultOf returns the fault that an error shows, and for faultExpired the end of the certificate.
-func faultOf(err error) (fault, time.Time) {
+func faultOf(err error) (fault, expiry) {
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired && invalid.Cert != nil &&
 		time.Now().After(invalid.Cert.NotAfter) { // The reason is the same for a certificate that isn't valid yet.
-		return faultExpired, invalid.Cert.NotAfter
+		return faultExpired, expiry{invalid.Cert.NotAfter, placeOf(invalid.Cert, err)}
 	}
 	var how fault
 	switch {
 	case is[x509.HostnameError](err):
 		how = faultWrongName
 	case is[x509.UnknownAuthorityError](err):
-		how = faultUntrusted
+		how = distrust(err)
 	case timedOut(err), errors.Is(err, syscall.ETIMEDOUT):
 		how = faultTimeout
 	case errors.Is(err, syscall.ECONNREFUSED):
@@ -63,7 +63,7 @@ func faultOf(err error) (fault, time.Time) {
 	case !is[*tls.CertificateVerificationError](err) && !is[syscall.Errno](err):
 		how = faultWrong
 	}
-	return how, time.Time{}
+	return how, expiry{}
 }
 
 func is[E error](err error) bool {
@@ -97,15 +97,55 @@ func attemptEnding(addr netip.Addr, to service, err error) (ending, bool) {
 	return e, true
 }
 
+// helloReply is what has come of the TLS hello on a connection.
+type helloReply = int32
+
+const (
+	noHello helloReply = iota
+	helloUnanswered
+	repliedTLS
+	repliedOtherwise
+)
+
+// The first bytes of TLS records (RFC 8446, section 5.1).
+const (
+	recordAlert     = 21
+	recordHandshake = 22
+	recordMajor     = 3
+)
+
+// isHello reports whether data begins with a record of a TLS handshake.
+func isHello(p []byte) bool { return len(p) > 1 && p[0] == recordHandshake && p[1] == recordMajor }
+
+// replyIn returns what the first data after a hello is.
+func replyIn(p []byte) helloReply {
+	knownType := p[0] == recordHandshake || p[0] == recordAlert
+	if knownType && (len(p) == 1 || p[1] == recordMajor) {
+		return repliedTLS
+	}
+	return repliedOtherwise
+}
+
+// handshakeFault returns the fault of a handshake more exactly than its error can: libraries have the same errors at each step.
+func handshakeFault(how fault, reply helloReply) fault {
+	switch {
+	case reply == repliedOtherwise:
+		return faultNoTLS
+	case reply == helloUnanswered && how == faultClosed:
+		return faultHungUp
+	}
+	return how
+}
+
 // fault returns the first thing that is wrong with a certificate, and for faultExpired its end.
-func (f *findings) fault(now time.Time) (fault, time.Time) {
+func (f *findings) fault(now time.Time) (fault, expiry) {
 	switch {
 	case now.After(f.ends):
-		return faultExpired, f.ends
+		return faultExpired, expiry{f.ends, f.place}
 	case is[x509.UnknownAuthorityError](f.trust):
-		return faultUntrusted, time.Time{}
+		return distrust(f.trust), expiry{}
 	case f.name != nil:
-		return faultWrongName, time.Time{}
+		return faultWrongName, expiry{}
 	}
-	return "", time.Time{}
+	return "", expiry{}
 }

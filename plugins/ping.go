@@ -61,7 +61,7 @@ func (p *pinger) run(ctx context.Context) outcome {
 	}
 	switch {
 	case len(best.rtts) > 0:
-		p.call.course.noteReplies(best.to, best.rta())
+		p.call.course.noteReplies(best.to, best.rta(), best.lostSome())
 		return p.judge(best)
 	case errors.Is(ctx.Err(), context.Canceled):
 		return unknown("interrupted while waiting for a reply")

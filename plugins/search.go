@@ -30,6 +30,7 @@ type search struct {
 	call    *call
 	host    string
 	answers chan found // closed after the last one
+	lookup  *lookup    // nil if the host is an address, or is pinned to one
 
 	began   time.Time  // of the queries; zero if there is none
 	literal netip.Addr // set if the host is one address, or has one in /etc/hosts
@@ -60,8 +61,15 @@ func (c *call) search(ctx context.Context, host string, limit int) (s *search, s
 	known := []netip.Addr{c.pinned}
 	if !c.pinned.IsValid() || !c.isTarget(host) {
 		known = knownAddresses(ctx, host)
+		if len(known) == 0 || !isAddress(host) {
+			s.lookup = c.newLookup()
+		}
 	}
 	if len(known) > 0 {
+		if s.lookup != nil {
+			s.lookup.add(found{addrs: known})
+			close(s.lookup.done)
+		}
 		s.open = 0
 		if len(known) == 1 {
 			s.literal = known[0].Unmap()
@@ -73,10 +81,11 @@ func (c *call) search(ctx context.Context, host string, limit int) (s *search, s
 	}
 	s.began = time.Now()
 	s.inquire, s.dismiss = c.inquireIfSlow(ctx, host)
-	ctx, cancel := context.WithTimeout(ctx, c.budget/2)
+	ctx, release := c.outlasting(ctx)
 	s.answers = make(chan found, 2*maxFullNames) // has room for all answers, as the reader may stop early
 	go func() {
 		defer close(s.answers)
+		defer close(s.lookup.done)
 		config, hostname := resolverSettings()
 		for _, name := range fullNames(host, config, hostname) {
 			if s.lookUp(ctx, name) {
@@ -85,7 +94,7 @@ func (c *call) search(ctx context.Context, host string, limit int) (s *search, s
 		}
 	}()
 	return s, func() {
-		cancel()
+		release()
 		s.dismiss()
 	}
 }
@@ -148,6 +157,7 @@ func (s *search) lookUp(ctx context.Context, name string) (any bool) {
 	for range networks {
 		f := <-each
 		any = any || len(f.addrs) > 0
+		s.lookup.add(f)
 		s.answers <- f
 	}
 	return any
@@ -164,6 +174,11 @@ func knownAddresses(ctx context.Context, host string) []netip.Addr {
 		return nil
 	}
 	return addrs
+}
+
+func isAddress(host string) bool {
+	_, err := netip.ParseAddr(host)
+	return err == nil
 }
 
 var errNoDNS = errors.New("DNS is not used")
@@ -211,8 +226,7 @@ func fullNames(host, config, hostname string) []string {
 // addAddresses adds the addresses of one answer to the queue if this node has a route to them. It returns how long to wait for the other
 // family before the first attempt.
 func (s *search) addAddresses(ctx context.Context, f found) time.Duration {
-	var dns *net.DNSError
-	if f.err != nil && !(errors.As(f.err, &dns) && dns.IsNotFound) {
+	if f.failed() {
 		s.wrong = append(s.wrong, f.err)
 	}
 	s.open--

@@ -3,6 +3,7 @@ package plugins
 import (
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -17,6 +18,11 @@ type timedConn struct {
 	course *course
 	leg    *leg
 
+	began       time.Time    // with the first SYN
+	repeatedSYN uint32       // how often that was sent again
+	reply       atomic.Int32 // a helloReply
+	lost        atomic.Bool  // as of Close
+
 	mu    sync.Mutex // libraries read from goroutines of their own
 	since time.Time  // when the current wait began
 }
@@ -24,14 +30,39 @@ type timedConn struct {
 // watch makes a connection a part of the last leg. Connecting took the given time.
 func (k *course) watch(conn net.Conn, took time.Duration) net.Conn {
 	w := &timedConn{Conn: conn, course: k, since: time.Now()}
+	w.began = w.since.Add(-took)
 	var late time.Duration
 	if took > askKernelAfter {
 		if trip, ok := roundTrip(conn); ok {
 			late = max(took-trip, 0)
+		} else {
+			w.repeatedSYN = trafficOf(conn).resent
 		}
 	}
-	k.change(func(l *leg) { w.leg, k.took[phaseConnect] = l, k.took[phaseConnect]-late })
+	k.change(func(l *leg) {
+		w.leg = l
+		k.took[phaseConnect] -= late
+		if l.conn == nil {
+			l.conn = w
+		}
+	})
 	return w
+}
+
+// Close implements io.Closer. The kernel forgets a closed connection, and nobody knows yet whether the run will fail.
+func (w *timedConn) Close() error {
+	if w.losesPackets() {
+		w.lost.Store(true)
+	}
+	return w.Conn.Close()
+}
+
+// losesPackets reports whether packets of the connection were lost. It may be closed.
+func (w *timedConn) losesPackets() bool {
+	if time.Since(w.began) < shortestLoss {
+		return false
+	}
+	return trafficOf(w.Conn).showsLoss(w.repeatedSYN) || w.lost.Load()
 }
 
 // Write implements io.Writer.
@@ -39,6 +70,9 @@ func (w *timedConn) Write(p []byte) (int, error) {
 	w.mu.Lock()
 	w.since = time.Now()
 	w.mu.Unlock()
+	if isHello(p) {
+		w.reply.CompareAndSwap(noHello, helloUnanswered)
+	}
 	return w.Conn.Write(p)
 }
 
@@ -49,6 +83,7 @@ func (w *timedConn) Read(p []byte) (int, error) {
 	end := time.Now()
 	if n > 0 {
 		w.course.hear()
+		w.reply.CompareAndSwap(helloUnanswered, replyIn(p[:n]))
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -84,7 +84,7 @@ func (t *trust) explain(err error, host string) error {
 	case errors.As(err, &roots):
 		return own("it has no certificate authorities to verify %s with: %w", host, err)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
-		return untimely(invalid.Cert, host, time.Now(), ownClock())
+		return untimely(invalid.Cert, certificateName(invalid.Cert, placeOf(invalid.Cert, err), host), time.Now(), ownClock())
 	case errors.As(err, &name):
 		return fmt.Errorf("certificate is not for %s but for %s", host, forNames(name.Certificate))
 	case errors.As(err, &who):
@@ -96,19 +96,19 @@ func (t *trust) explain(err error, host string) error {
 		if t.caFile == "" && !haveRoots() {
 			return own("it has no certificate authorities to verify %s with; Debian has them in the package ca-certificates", host)
 		}
-		return fmt.Errorf("certificate of %s is %s", host, signedBy(who.Cert))
+		return fmt.Errorf("certificate of %s is %s%s", host, signedBy(who.Cert), missingIssuer(err))
 	case errors.As(err, &verify), errors.As(err, &invalid):
 		return fmt.Errorf("certificate of %s: %w", host, err)
 	}
 	return nil
 }
 
-// untimely returns the error for a certificate that isn't valid at this time.
-func untimely(cert *x509.Certificate, host string, now time.Time, mine clockState) error {
+// untimely returns the error for a certificate that isn't valid at this time. Name is what the message calls it.
+func untimely(cert *x509.Certificate, name string, now time.Time, mine clockState) error {
 	if now.Before(cert.NotBefore) {
-		return early(fmt.Errorf("certificate of %s is not valid for another %s (from %s on)", host, days(cert.NotBefore.Sub(now)), cert.NotBefore.UTC().Format(time.RFC3339)), mine)
+		return early(fmt.Errorf("%s is not valid for another %s (from %s on)", name, days(cert.NotBefore.Sub(now)), cert.NotBefore.UTC().Format(time.RFC3339)), mine)
 	}
-	return fmt.Errorf("certificate of %s expired %s ago (%s)", host, days(now.Sub(cert.NotAfter)), cert.NotAfter.UTC().Format(time.RFC3339))
+	return fmt.Errorf("%s expired %s ago (%s)", name, days(now.Sub(cert.NotAfter)), cert.NotAfter.UTC().Format(time.RFC3339))
 }
 
 // early makes a certificate that isn't valid yet the node's own fault if the node's clock isn't synchronised: servers rarely
@@ -155,6 +155,18 @@ func signedBy(cert *x509.Certificate) string {
 		return "self-signed (" + quote(cert.Subject.String()) + ")"
 	}
 	return "signed by an authority unknown here (" + quote(cert.Issuer.String()) + ")"
+}
+
+// missingIssuer returns a hint if the certificate of the issuer didn't come with the server's own.
+func missingIssuer(err error) string {
+	chain, _ := errors.AsType[chainError](err)
+	switch {
+	case distrust(err) != faultNoIntermediate:
+		return ""
+	case len(chain.sent) == 1:
+		return "; no other certificate came with it, so an intermediate may be missing"
+	}
+	return "; none of the certificates that came with it is its issuer's, so an intermediate may be missing"
 }
 
 // haveRoots reports whether this system has any certificate authority: without one every certificate looks invalid.

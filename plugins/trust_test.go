@@ -40,7 +40,7 @@ func TestUntimely(t *testing.T) {
 		{"no longer, by a clock that isn't synchronised", expired, nil, clockUnsynced, false, "expired 10 days ago"},
 	}
 	for _, c := range cases {
-		if err := untimely(c.cert, "a.example", now, c.mine); c.name == nil && (isOwn(err) != c.own || !strings.Contains(err.Error(), c.want)) {
+		if err := untimely(c.cert, "certificate of a.example", now, c.mine); c.name == nil && (isOwn(err) != c.own || !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%s: %v", c.rule, err)
 		}
 		f := findings{leaf: c.cert, last: c.cert, begins: c.cert.NotBefore, ends: c.cert.NotAfter, name: c.name}

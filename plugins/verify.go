@@ -41,7 +41,7 @@ func (t *trust) verify(certs []*x509.Certificate, name string, roots *x509.CertP
 	}
 	t.odd = allowExtensions(certs[0])
 	if _, err := certs[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between, CurrentTime: time.Now()}); err != nil {
-		return err
+		return chainError{err, certs}
 	}
 	odd, err := verifyName(certs[0], name)
 	if odd != "" {

@@ -39,7 +39,7 @@ const (
 	FaultWrongName      Fault = "wrong_name"      // the certificate is for another name
 	FaultUntrusted      Fault = "untrusted"       // no known authority has signed the certificate
 	FaultSelfSigned     Fault = "self_signed"     // the certificate has signed itself
-	FaultNoIntermediate Fault = "no_intermediate" // the certificate came alone, and its issuer is no known authority
+	FaultNoIntermediate Fault = "no_intermediate" // the certificate came without its issuer's, and that is no known authority
 	FaultNoMessage      Fault = "no_message"      // the conversation worked, and the awaited message didn't come in time
 	FaultWrong          Fault = "wrong"           // the server answered, but not as expected
 )
@@ -75,6 +75,7 @@ type Probe struct {
 	Others    []Attempt `json:"others,omitempty"`    // the host's other addresses that were tried to the end
 
 	// Named has all addresses of the name, sorted, if the run failed. It is empty unless they are all known, and for a host that is an address.
+	// For a check that uses only IPv4 or only IPv6, it has those of that family.
 	Named []netip.Addr `json:"named,omitempty"`
 }
 

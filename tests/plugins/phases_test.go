@@ -86,7 +86,7 @@ func certificates(t *testing.T, name string, serve func(authority *ca, valid tim
 		{"no TLS to a port with it", at(port)(brief), 2, ""},
 	})
 	fails(t, name, []failure{
-		{"an unknown authority", at(port)("--tls"), "tls untrusted", "signed by an authority unknown here"},
+		{"an unknown authority", at(port)("--tls"), "tls no_intermediate", "signed by an authority unknown here"},
 		{"a certificate for another name", named(), "tls wrong_name", "app.example"},
 		{"a certificate that has expired", expired(), "tls expired", "expired"},
 	})
