@@ -25,7 +25,8 @@ func newPostgres(t *testing.T, prepare string, settings ...string) (d *daemon, p
 	d.write("password", "super secret\n")
 	initial := fmt.Sprintf(`PATH=%[1]s:$PATH
 initdb -D %[2]s/data -U postgres -A scram-sha-256 --pwfile=%[2]s/password --locale=C -E UTF8 --no-sync >/dev/null
-echo "CREATE ROLE watch LOGIN PASSWORD 'sécret:word'; CREATE ROLE old LOGIN; SET password_encryption = 'md5'; ALTER ROLE old PASSWORD 'secret';
+echo "CREATE ROLE busy LOGIN PASSWORD 'secret' CONNECTION LIMIT 0;
+CREATE ROLE watch LOGIN PASSWORD 'sécret:word'; CREATE ROLE old LOGIN; SET password_encryption = 'md5'; ALTER ROLE old PASSWORD 'secret';
 CREATE TABLE hidden (n int);" |
   tr '\n' ' ' | postgres --single -D %[2]s/data postgres >/dev/null
 sed -i '1i host all old 127.0.0.1/32 md5\nhost closed all 127.0.0.1/32 reject' %[2]s/data/pg_hba.conf
@@ -54,6 +55,8 @@ func TestPostgres(t *testing.T) {
 		{"a login by md5", []string{"127.0.0.1", "-p", port, "--login-file", old}, 0, `" lets old in`},
 		{"a wrong password", []string{"127.0.0.1", "-p", port, "--login-file", wrong}, 3, `postgres is up, but refuses the login of this node: FATAL "password authentication failed for user "watch""`},
 		{"a user nobody knows", []string{"127.0.0.1", "-p", port, "--login-file", nobodys}, 3, "refuses the login"},
+		{"a user at its limit", []string{"127.0.0.1", "-p", port, "--login-file", loginFile(t, "busy:secret\n")}, 3, "no more connections"},
+		{"a column nobody knows", ask("-q", "SELECT nothing_here"), 3, "refuses the query"},
 		{"a database nobody knows", ask("-d", "shop"), 2, `postgres says FATAL "database "shop" does not exist" (3D000)`},
 		{"a query", ask("-q", "SELECT 6*7"), 0, `the query gave "42"`},
 		{"as expected", ask("-q", "SELECT 'x y' UNION ALL SELECT 'z'", "-e", "x y"), 0, `the query gave "x y"`},
