@@ -81,12 +81,14 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 		}
 	}
 	var starved bool
+	var surveyed *events.Probe // the run's probe, with what is known of the other addresses
 	p.dispatch(ctx, func(now time.Time) {
 		delete(p.stops, o)
 		if a.Stopped {
 			p.queue.Stopped(o, a.Usage.CPU)
 		} else {
 			starved = p.queue.Done(o, outcome, now)
+			surveyed = p.others.Result(o.Run, a.Probe, now)
 		}
 	})
 	if a.Stopped {
@@ -101,8 +103,13 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 	} else if a.Status == events.Timeout && o.Limit > o.Timeout.Duration() {
 		a.Output += " (more than the timeout of " + o.Timeout.Duration().String() + ", because this node is busy)"
 	}
-	p.publish(p.result(o, &a))
+	r := p.result(o, &a)
+	if !starved {
+		r.Probe = surveyed
+	}
+	p.publish(r)
 	p.traces.Result(ctx, o.Run, a.Probe)
+	p.survey(ctx, o.Run, a.Probe)
 }
 
 // answer runs a request's plugin.

@@ -17,6 +17,8 @@
 //     abstains. Every request gets one result at most, run or not, so an overload puts no more on the bus than normal work.
 //   - If a plugin times out or fails because it waited for a processor, its result is unknown, too, and the next job gets more time, up to
 //     ten minutes. A host that really fails or hangs is DOWN after about a dozen runs at most. That needs Linux.
+//   - If a check fails at one of a name's addresses, the node tries them all once, after it has published the result. That takes no slot, isn't
+//     begun while requests wait, and only adds evidence to later results. Package others has the limits.
 //   - A job names secrets, and never has their values. They go to the plugin alone, and are masked in its result. Without them
 //     the plugin doesn't run, and the result is unknown.
 //   - If a run ends more than a second after its timeout, its result is unknown: this node was suspended or frozen meanwhile.

@@ -19,6 +19,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/services/prober/admit"
+	"github.com/dmonitor/dmonitor/services/prober/others"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 	"github.com/dmonitor/dmonitor/services/prober/runner"
@@ -104,6 +105,7 @@ type Prober struct {
 	mu           sync.Mutex // guards what follows
 	queue        *admit.Queue
 	recent       recentIDs
+	others       others.State
 	stops        map[*admit.Request]context.CancelFunc // of the runs
 	looking      bool                                  // a timer will call dispatch
 	closed       bool                                  // no more requests are accepted

@@ -51,12 +51,18 @@ func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
 	if run.Plugin != events.SecretsPlugin {
 		return p.runner.Run(ctx, run)
 	}
-	if p.o.Address != nil { // The scheduler may be of a version that adds no address to such a run.
-		if address := p.o.Address(run.Host); address != "" {
-			run = run.At(address)
-		}
+	return RunWithSecrets(ctx, p.runner, p.withAddress(run), p.o.Secrets)
+}
+
+// withAddress adds the host's address to a run with secrets. The scheduler may be of a version that adds none to such a run.
+func (p *Prober) withAddress(run events.Run) events.Run {
+	if run.Plugin != events.SecretsPlugin || p.o.Address == nil {
+		return run
 	}
-	return RunWithSecrets(ctx, p.runner, run, p.o.Secrets)
+	if address := p.o.Address(run.Host); address != "" {
+		return run.At(address)
+	}
+	return run
 }
 
 // withBuiltIn adds the reserved plugins that the prober itself provides to those of its runner.

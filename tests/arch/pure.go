@@ -23,6 +23,7 @@ var purePackages = []string{
 	"internal/view/why",
 	"services/scheduler/plan",
 	"services/prober/admit",
+	"services/prober/others",
 	"services/prober/trace/when",
 	"services/arbiter/findings",
 	"services/arbiter/round",
