@@ -16,13 +16,13 @@ type WhereKind string
 
 // The kinds.
 const (
-	WhereName        WhereKind = "name"        // the name doesn't resolve
+	WhereName        WhereKind = "name"        // the name doesn't resolve, or leads to a new address
 	WhereAddress     WhereKind = "address"     // some addresses fail, and others work
 	WherePath        WhereKind = "path"        // the network between the nodes and the host
-	WhereHost        WhereKind = "host"        // nothing on the host answers
-	WherePort        WhereKind = "port"        // the host answers, and the port is refused or silent
+	WhereHost        WhereKind = "host"        // nothing answers at the address
+	WherePort        WhereKind = "port"        // the port is refused, is silent while the address answers, or closes before TLS
 	WhereTLS         WhereKind = "tls"         // the handshake or the certificate fails
-	WhereApplication WhereKind = "application" // the server gives no answer, or a wrong one
+	WhereApplication WhereKind = "application" // the nodes connect, and get no answer or a wrong one
 )
 
 // Where says where a check breaks. There is one only if the evidence allows a conclusion.

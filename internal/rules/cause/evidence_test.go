@@ -75,6 +75,16 @@ func TestVotesFromBeforeTheFaultArePending(t *testing.T) {
 	}
 }
 
+// The first failure arrives at second 10. An OK that arrived earlier may have been under way since before the failure.
+func TestAnOKCountsOnlyOnceTheFailureIsKnown(t *testing.T) {
+	for start, counts := range map[float64]bool{9: false, 10: true} {
+		found := cause.Locate(cause.Evidence{Votes: timeouts().and(ok("tokyo", start)), Known: at(10)})
+		if got := found.Where != nil; got != counts || found.Partial == counts {
+			t.Errorf("an OK of second %v: %+v", start, found)
+		}
+	}
+}
+
 func TestAFindingIsPartialWithFewerVotesThanAnOutageNeeds(t *testing.T) {
 	for agree, want := range map[int]bool{1: false, 2: false, 3: true} {
 		if got := cause.Locate(cause.Evidence{Votes: timeouts(), Agree: agree}).Partial; got != want {

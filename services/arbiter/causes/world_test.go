@@ -28,8 +28,9 @@ var (
 
 // world has arbiters that get the same inputs, and share a log and a store. Its time is that of synctest.
 type world struct {
-	apart    string        // the node for which the name has another address
-	behind   time.Duration // the nodes' clocks
+	apart    string              // the node for which the name has another address
+	behind   time.Duration       // the nodes' clocks
+	alter    func(*events.Probe) // changes each probe, unless it is nil
 	t        *testing.T
 	defs     []events.Definition
 	arbiters []*arbiter
@@ -150,7 +151,7 @@ func (w *world) report(c events.Check, fault events.Fault, from ...string) {
 			r.Status = events.OK
 		case events.FaultNoName:
 			p.Failed, p.Address = events.PhaseName, netip.Addr{}
-		case events.FaultClosed:
+		case events.FaultClosed, events.FaultWrong:
 			p.Failed = events.PhaseAnswer
 		default:
 			p.Failed = events.PhaseConnect
@@ -160,6 +161,9 @@ func (w *world) report(c events.Check, fault events.Fault, from ...string) {
 		}
 		if c == ping {
 			p.Port, p.Transport = 0, events.TransportICMP
+		}
+		if w.alter != nil {
+			w.alter(p)
 		}
 		w.apply(round.Arrived{Result: r})
 	}

@@ -19,6 +19,7 @@ func (s *State) catalog(checks []events.Definition, now time.Time) {
 	}
 	for i := range checks {
 		c := s.entry(checks[i].Check)
+		c.forgetAddressesIfEdited(&checks[i].Run)
 		c.def = &checks[i]
 		s.restore(c)
 		if c.recording() {

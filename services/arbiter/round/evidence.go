@@ -48,10 +48,20 @@ func (c *check) appendResults(all []cause.Result, since time.Time) []cause.Resul
 		hasProbe := m.apart() || m.probe != nil
 		lostPackets := m.probe != nil && m.probe.Lost // The loss may have begun before a run timed out.
 		if hasProbe && !w.arrived.Before(since) || lostPackets {
-			all = append(all, cause.Result{Test: c.Test, NodeVote: w.asVote(), Worked: m.address, WorkedAt: time.UnixMilli(m.worked), Roams: m.roams()})
+			all = append(all, cause.Result{Test: c.Test, NodeVote: w.asVote(), Worked: m.workedAddress(), WorkedAt: time.UnixMilli(m.worked), Roams: m.roams()})
 		}
 	}
 	return all
+}
+
+// forgetAddressesIfEdited keeps a check that now asks for another name from looking like a name that has moved.
+func (c *check) forgetAddressesIfEdited(next *events.Run) {
+	if c.def == nil || c.def.Plugin == next.Plugin && slices.Equal(c.def.Args, next.Args) {
+		return
+	}
+	for _, w := range c.results {
+		w.measured.worked = 0
+	}
 }
 
 // Deciding reports whether the check has a current round, or an event that is not committed yet.

@@ -14,7 +14,7 @@ type measured struct {
 	probe *events.Probe // unless it is taken apart
 
 	address netip.Addr // of the latest run that worked; it stays while later runs fail
-	worked  int64      // when that result arrived, in Unix milliseconds
+	worked  int64      // when that result arrived, in Unix milliseconds; 0 if the check was edited since
 
 	response, name, connect, tls, answer micros
 	port                                 uint16
@@ -30,6 +30,14 @@ func (m *measured) apart() bool { return m.transport > 0 }
 
 // roams reports whether the check has lately changed its address more than once, as it does with a CDN.
 func (m *measured) roams() bool { return m.unrest > changeWeight }
+
+// workedAddress returns the address with which the check, as it is now, last worked; zero if there is none.
+func (m *measured) workedAddress() netip.Addr {
+	if m.worked == 0 {
+		return netip.Addr{}
+	}
+	return m.address
+}
 
 // noteAddress stores the address of a run that worked. A name with both families may be reached by either, so that is no change.
 func (m *measured) noteAddress(a netip.Addr) {

@@ -1,0 +1,94 @@
+package cause_test
+
+import (
+	"net/netip"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	moved      = "name: The name now leads to 192.0.2.8; until 2026-03-14 03:11 UTC it led to 192.0.2.7."
+	badGateway = "application: All nodes get an answer with status 502."
+)
+
+func named(all ...netip.Addr) change { return func(p *events.Probe) { p.Named = all } }
+
+func movedTo(a netip.Addr) change {
+	return func(p *events.Probe) { p.Address, p.Named = a, []netip.Addr{a} }
+}
+
+// workedAt returns what fra, nyc and tokyo remember: the address with which the check last worked.
+func workedAt(a netip.Addr) (all results) {
+	for _, node := range []string{"fra", "nyc", "tokyo"} {
+		all = append(all, cause.Result{Test: "https", NodeVote: ok(node, -30, address(a)), Worked: a, WorkedAt: at(-30)})
+	}
+	return all
+}
+
+func TestANewAddressComesFirst(t *testing.T) {
+	const lastWorked = " The check fails at 192.0.2.8; it last worked at 192.0.2.7."
+	first := run("fra", 0, connect, refused, movedTo(second))
+	atNew := func() votes { return both(connect, refused, movedTo(second)) }
+	roaming := workedAt(host)
+	roaming[0].Roams = true
+	tell(t, []story{
+		{name: "nothing else is known", votes: timeouts(movedTo(second)), results: workedAt(host), want: moved},
+		{
+			name: "TLS fails there", votes: both(handshake, events.FaultWrongName, movedTo(second)), results: workedAt(host),
+			want: moved + " All nodes get a certificate for another name.",
+		},
+		{name: "a node is pending", votes: atNew().and(pending("tokyo")), results: workedAt(host), want: moved + " fra and nyc are refused on port 443."},
+		{
+			name: "a node has the old address in its cache", votes: atNew().and(ok("tokyo", 5)), results: workedAt(host),
+			want: moved + " 192.0.2.8 fails for fra and nyc; 192.0.2.7 answers tokyo.",
+		},
+		{
+			name: "one prober is older", votes: votes{first, run("nyc", 10, connect, refused, address(second))}, results: workedAt(host),
+			want: moved + " All nodes are refused on port 443.",
+		},
+		{
+			name: "and fails at the old address", votes: votes{first, run("nyc", 10, connect, refused)}, results: workedAt(host),
+			want: closed + " The check fails at 192.0.2.7 and 192.0.2.8.",
+		},
+		{name: "all are older", votes: both(connect, refused, address(second)), results: workedAt(host), want: closed + lastWorked},
+		{name: "a CDN", votes: atNew(), results: roaming, want: closed + lastWorked},
+		{name: "the check has worked at the new address", votes: atNew(), results: workedAt(second), want: closed},
+		{name: "it has never worked", votes: atNew(), want: closed},
+		{name: "a proxy has moved", votes: both(connect, refused, movedTo(second), elsewhere), results: workedAt(host)},
+		{
+			name: "round robin, or a new family", votes: both(connect, refused, address(v6), named(host, v6)), results: workedAt(host),
+			want: closed + " The check fails at 2001:db8::7, one of the name's addresses.",
+		},
+	})
+}
+
+func TestTheAddressThatFailsIsNamed(t *testing.T) {
+	gets502 := func(c ...change) votes { return both(answer, events.FaultWrong, append(c, status(502))...) }
+	tell(t, []story{
+		{name: "the only one isn't", votes: gets502(named(host)), want: badGateway},
+		{
+			name: "the other works", votes: gets502(named(host, v6), attempt(v6, "", "")),
+			want: "address: Only 192.0.2.7 fails; 2001:db8::7 answers. 192.0.2.7 returns status 502.",
+		},
+		{
+			name: "a third wasn't tried", votes: both(connect, refused, named(host, second, v6), attempt(second, "", "")),
+			want: "address: 192.0.2.7 fails; 192.0.2.8 answers.",
+		},
+		{
+			name: "both fail", votes: gets502(named(host, v6), attempt(v6, answer, events.FaultWrong)),
+			want: badGateway + " The check fails at 192.0.2.7 and 2001:db8::7.",
+		},
+		{name: "a ping check is over its limit, and IPv6 is dead", votes: both(answer, "", firstWorks, icmp, attempt(v6, connect, timeout))},
+	})
+}
+
+func TestAnAddressAnswersUntilANodeFailsThere(t *testing.T) {
+	tried := cause.AddTried(nil, run("fra", 0, connect, refused, attempt(second, "", "")))
+	tried = cause.AddTried(tried, run("nyc", 5, connect, refused, address(second)))
+	found := cause.Locate(cause.Evidence{Test: "https", Votes: both(connect, refused), Tried: tried})
+	if got, want := said(cause.Diagnosis{Where: found.Where}), closed+" The check fails at 192.0.2.7 and 192.0.2.8."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
