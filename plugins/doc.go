@@ -40,6 +40,9 @@
 //	a suite that oldtls doesn't speak either          library        WARNING with its name; the certificate counts
 //	TLS 1.0, TLS 1.1                                  host           WARNING, unless --ssl wants a newer one
 //	it wants a certificate, and there is none         host           FAIL, as for everybody without one
+//	its alert refuses this node's certificate         node           UNKNOWN (clientcert.go)
+//	it asks for ours, which isn't valid, and refuses  node           UNKNOWN; FAIL for silence, 502 to 504, or "not serving"
+//	ours isn't valid or ends soon, and all works      node           WARNING
 //	it shows no certificate (anonymous suites)        host           FAIL; WARNING after STARTTLS that nobody asked for
 //
 //	certificates (verify.go, certread.go)
@@ -60,6 +63,7 @@
 //	HTTP_1_1_REQUIRED                                 nobody         asked again without HTTP/2
 //	more than 256 KiB of headers                      host           FAIL: browsers refuse them, too
 //	a page that can't be unpacked, or is cut short    host           FAIL if something in it is wanted
+//	429, or 401 for a login                           node           UNKNOWN instead of FAIL; web checks: also 403 for a secret
 //	a redirect that isn't followed                    nobody         its target isn't checked
 //
 //	mail, FTP, SSH, rsync
@@ -78,7 +82,7 @@
 //	not serving, unavailable, another HTTP status     host           FAIL
 //	the awaited message doesn't come                  host           FAIL; UNKNOWN after 1 MiB of other messages
 //	it refuses this node, its login or its rate       node           UNKNOWN; OK if a broker only wants a login, and there is none
-//	it refuses this node's certificate                node           UNKNOWN
+//	a WebSocket opens, and shows no sign of life      host           FAIL (websocket_life.go)
 //	it refuses a subscription, or hangs up at it      node           UNKNOWN
 //	gRPC without the health service                   not known      UNKNOWN
 //	a broker without MQTT 3.1.1                       library        OK, or UNKNOWN if more is asked
