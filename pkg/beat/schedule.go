@@ -32,8 +32,22 @@ type Due struct {
 	Last time.Time `json:"last"`
 }
 
-// ParseSchedule reads the value of the key expect. zone is the time zone for a text that names none; empty: UTC.
+// ParseSchedule reads the value of the key expect. zone is the time zone for a text that names none; empty: UTC. It also reads the cron
+// lines of other schedulers, if they have only one meaning.
 func ParseSchedule(text, zone string) (*Schedule, error) {
+	s, err := parseOwn(text, zone)
+	if err == nil || len(text) > maxText || !startsAsCron.MatchString(strings.TrimSpace(text)) {
+		return s, err
+	}
+	own, err := translateCron(text)
+	if err != nil {
+		return nil, err
+	}
+	return parseOwn(own, zone)
+}
+
+// parseOwn reads the schedules that nodes of every release know.
+func parseOwn(text, zone string) (*Schedule, error) {
 	words := strings.Fields(text)
 	if len(text) > maxText {
 		return nil, fmt.Errorf("%d bytes, at most %d are allowed", len(text), maxText)
@@ -55,9 +69,6 @@ func ParseSchedule(text, zone string) (*Schedule, error) {
 	}
 	c, err := parse(words)
 	if err != nil {
-		if same, ok := asCalendar(words); ok && kind == "cron" {
-			err = fmt.Errorf("cron knows no L, # or ?, but this means the same: %s", strings.TrimSpace("calendar "+same+" "+zone))
-		}
 		return nil, err
 	}
 	if zone = cmp.Or(zone, "UTC"); strings.EqualFold(zone, "UTC") {

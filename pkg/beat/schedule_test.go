@@ -113,8 +113,7 @@ func TestWrongSchedules(t *testing.T) {
 		"daily 03:00 Local":             "unknown time zone",
 		"cron 0 3 * *":                  "cron has 4 fields",
 		"cron 0 0 3 * * *":              "cron has 6 fields",
-		"cron @reboot":                  "cron has 1 field,",
-		"cron 0 3 L * *":                `calendar *-*~01 03:00`,
+		"cron @reboot":                  "has no time",
 		"cron */0 * * * *":              "step of the minute",
 		"cron 0 5-3 * * *":              "ends before it begins",
 		"cron 0 0 30 2 *":               "no such day",
@@ -135,6 +134,11 @@ func FuzzSchedule(f *testing.F) {
 		f.Add("calendar "+text, int64(1792888200))
 	}
 	f.Add("cron */7 2-4 1,15 jan-oct mon Australia/Lord_Howe", int64(1775314800))
+	for _, copied := range []map[string]string{understood, advised} {
+		for text := range copied {
+			f.Add(text, int64(1792888200))
+		}
+	}
 	f.Add("daily 02:30", int64(1774744200))
 	f.Add("every 1h30m", int64(0))
 	f.Fuzz(func(t *testing.T, text string, unix int64) {

@@ -20,6 +20,7 @@ func TestHeartbeatFiles(t *testing.T) {
 		"expect: every 5s\nmethods: [post, GET]":                               "5s --expect=every 5s --grace=5s --runtime=5s --failures=1 --methods=GET,POST",
 
 		"expect: every 5m\nmethods: [PUT]":    `f:2: methods: "PUT" is not GET, HEAD or POST`,
+		"grace: 1h\nexpect: */5 * * * *":      "f:2: expect: YAML can't read a value that starts with * or @; write cron before it",
 		"expect: daily 3":                     `f:1: expect: "3" is not a time of day such as 03:00; write for example`,
 		"expect: every 5m\ngrace: 10":         `f:2: grace: "10" has no unit`,
 		"expect: every 5m\nfailures: 0":       `f:2: failures: "0" is not a number of runs; write 1 to 20`,

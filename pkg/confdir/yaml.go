@@ -93,6 +93,10 @@ func (l *lines) root(data []byte, remedy string) *ast.MappingNode {
 		l.report(line, "YAML takes this {{ for a bracket", `put the whole value in quotes: "{{secret.NAME}}"`)
 		return nil
 	}
+	if at := bareCron.FindIndex(data); at != nil {
+		l.report(1+bytes.Count(data[:at[0]], []byte("\n")), "expect: YAML can't read a value that starts with * or @", "write cron before it: expect: cron ...")
+		return nil
+	}
 	root, ok := l.parse(data)
 	if !ok || root == nil {
 		return nil
@@ -214,6 +218,9 @@ func bareSecret(data []byte) int {
 	}
 	return 1 + bytes.Count(data[:at[1]], []byte("\n"))
 }
+
+// bareCron finds a schedule such as */5 * * * * or @daily, but no alias.
+var bareCron = regexp.MustCompile(`(?m)^expect: +(?:@|\*[ /])`)
 
 var startsWithSecret = regexp.MustCompile(`(?m)^[^"'#\n]*: +\{\{ *secret\.`)
 
