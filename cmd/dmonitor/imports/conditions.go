@@ -23,6 +23,8 @@ type condition struct {
 	operator string
 	value    string
 	other    string // the path in the value, if that is a field of the body, too
+
+	stored []string // the placeholders for what earlier steps have stored
 }
 
 var (
@@ -81,6 +83,9 @@ func (k condition) says(subject string, value bool) bool {
 }
 
 func (k condition) compares() bool { return k.operator != "==" && k.operator != "!=" }
+
+// isStored reports whether the value is one from an earlier step.
+func (k condition) isStored() bool { return slices.Contains(k.stored, k.value) }
 
 // argument returns what is in pat(...) or any(...).
 func (k condition) argument(function string) (inner string, ok bool) {
@@ -231,8 +236,10 @@ func (k condition) wantField(path string) (w want, ok bool) {
 		return k.wantNumber("number " + path) // For Gatus it may be in a text.
 	case isPattern:
 		return k.wantText(path, "^", "$")
-	case strings.HasPrefix(k.value, "{{") && strings.Index(k.value, "}}") == len(k.value)-2: // a value from an earlier step
-		return want{condition: path + " " + k.operator + " " + k.value}, true
+	case k.isStored() && k.operator == "==": // In a filter, a placeholder is both a number and a text.
+		return want{condition: "$[?" + path + " == " + k.value + "] exists"}, true
+	case k.isStored(): // After !=, it is both anyway.
+		return want{condition: path + " != " + k.value}, true
 	case k.value == "[]":
 		return want{condition: "length " + path + " " + k.operator + " 0"}, true
 	}

@@ -75,6 +75,7 @@ type check struct {
 	address     bool     // the plugin gets the host's address besides its arguments
 	differences []string // notes, in case that it is converted
 	caveats     []string // what differs only for some answers; one line of the notes lists all checks with each
+	stored      []string // the placeholders for what the steps of a suite have stored so far
 	beside      []*check // what the other tool does in the same check, and dmonitor in one of its own
 	extra       bool     // it is one of those
 

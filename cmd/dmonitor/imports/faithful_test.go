@@ -42,6 +42,8 @@ func service(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, `{"api_key": "hunter2"}`)
 	case "/stock":
 		fmt.Fprintf(w, `{"state": "St\u00F6rung \u003ca\/b\u003e \ud83d\udd25", "title": "{{node}}", "count": 12, "next": "http://%s/health"}`, r.Host)
+	case "/indented":
+		fmt.Fprint(w, "{\n  \"well\" : true,\n  \"errors\": [ ],\n  \"tags\": [\n    \"a, b\",\n    \"c\\/d\"\n  ],\n  \"flag\": \"true\",\n  \"n\": 12,\n  \"s\": \"12.0\"\n}\n")
 	case "/accept":
 		fmt.Fprint(w, r.Header.Get("Accept"))
 	case "/plain":

@@ -281,6 +281,7 @@ func (g *gatus) step(c *check, e *tree) (r request, logins []request, problem st
 func (g *gatus) wants(c *check, r *request, conditions []condition) (problem string) {
 	var bad statuses
 	for _, k := range conditions {
+		k.stored = c.stored
 		w, ok := k.want()
 		switch {
 		case k.says("CONNECTED", false):
@@ -298,6 +299,7 @@ func (g *gatus) wants(c *check, r *request, conditions []condition) (problem str
 			}
 			r.wants = append(r.wants, w)
 			g.stricter(c, k)
+			g.comparesTexts(c, k)
 		}
 	}
 	r.statuses = bad.String()

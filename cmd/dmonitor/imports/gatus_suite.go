@@ -114,6 +114,7 @@ func (g *gatus) suiteStep(c *check, e *tree, context map[string]string, taken []
 			name += "_"
 		}
 		context[t.key], r.captures = "{{"+name+"}}", append(r.captures, [2]string{name, source})
+		c.stored = append(c.stored, context[t.key])
 	}
 	return r, logins, problem
 }

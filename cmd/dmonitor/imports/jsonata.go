@@ -62,7 +62,7 @@ func kumaQuery(query, operator, value string) (all []want, ok bool) {
 		return nil, false
 	}
 	if w, ok := jsonataValue(query, operator, value); ok {
-		return []want{w}, true
+		return append([]want{w}, notNull(query, operator)...), true
 	}
 	holds, parts := (value == "true") == (operator == "=="), strings.Split(query, " and ")
 	if value != "true" && value != "false" || operator != "==" && operator != "!=" || !holds && len(parts) > 1 {
@@ -76,6 +76,14 @@ func kumaQuery(query, operator, value string) (all []want, ok bool) {
 		all = append(all, w)
 	}
 	return all, true
+}
+
+// notNull returns the condition that a field which has to differ from a value isn't null. In Kuma, null always fails.
+func notNull(query, operator string) []want {
+	if path, ok := jsonataPath(query); ok && operator == "!=" && path != "$" {
+		return []want{{condition: path + " != null"}}
+	}
+	return nil
 }
 
 // jsonataTruth returns the condition that an expression is true, or that it is false.
@@ -124,7 +132,7 @@ func jsonataValue(query, operator, value string) (w want, ok bool) {
 		return want{condition: map[bool]string{true: "body", false: path}[path == "$"] + " contains " + quoteJSON(value)}, true
 	case path == "$" && equality: // The answer may be plain text.
 		return want{condition: "body" + not + " in [" + quoteJSON(value) + ", " + quoteJSON(quoteJSON(value)) + "]"}, true
-	case equality:
+	case equality && function != "number":
 		return wantValue(path, operator == "==", value), true
 	}
 	return want{condition: "number " + map[bool]string{true: "body", false: path}[path == "$"] + " " + operator + " " + value}, isNumber(value)

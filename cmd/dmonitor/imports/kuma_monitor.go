@@ -182,6 +182,7 @@ func (k *kuma) web(c *check, m *tree) (problem string) {
 		path, operator, value := m.str("json_path"), cmp.Or(m.str("json_path_operator"), "=="), m.str("expected_value")
 		if w, ok := kumaQuery(path, operator, value); ok {
 			r.wants = append(r.wants, w...)
+			kumaComparesTexts(c, operator, value)
 			c.mayDiffer("JSON queries for which, unlike in Kuma, a field that is missing fails, and a list needs a filter or an index, and a filter a list")
 			if slices.ContainsFunc(w, func(w want) bool { return strings.HasSuffix(w.condition, " absent") }) {
 				c.differs("its JSON query looks into every entry of a list, and the condition doesn't; if the answer has a list on that path, add [*] there")

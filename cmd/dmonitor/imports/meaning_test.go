@@ -2,6 +2,7 @@ package imports
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -13,6 +14,16 @@ func kumaSearches(path, keys string) string {
 
 func gatusStores(second string) string {
 	return `suites: [{name: report, endpoints: [{name: a, url: "http://WEB/stock", store: {next: "[BODY].next", id: "[BODY].count"}}, {name: b, ` + second + `}]}]`
+}
+
+// gatusCompares is a suite that stores a field of one answer, and has a condition about another.
+func gatusCompares(first, field, second, condition string) string {
+	return `suites: [{name: report, endpoints: [{name: a, url: "http://WEB` + first + `", store: {v: "[BODY].` + field + `"}},
+  {name: b, url: "http://WEB` + second + `", conditions: ["` + condition + `"]}]}]`
+}
+
+func kumaInJSON(keyword string, inverted bool) string {
+	return kumaSearches("/indented", fmt.Sprintf(`"keyword": %q, "invertKeyword": %t`, keyword, inverted))
 }
 
 func upptimeSite(keys string) string { return "sites: [{name: a, " + keys + "}]" }
@@ -37,6 +48,20 @@ var meanings = map[string]verdict{
 	"only its name":             {"nagios", nagiosRuns("check_http -H WEB -u /lines -d content-type"), up},
 	"the case of its value":     {"nagios", nagiosRuns("check_http -H WEB -u /lines -d 'Content-Type: TEXT'"), down},
 
+	"a keyword across lines":    {"kuma", kumaInJSON(`{"well":true,"errors":[]`, false), up},
+	"from inside of a text":     {"kuma", kumaInJSON(`b","c/d"]`, false), up},
+	"a keyword without quotes":  {"kuma", kumaInJSON(`:[]`, true), down},
+	"blanks in a text count":    {"kuma", kumaInJSON(`["a,b"`, false), down},
+	"null differs from nothing": {"kuma", kumaAsks("errors", "!=", "some"), down},
+	"a text made a number":      {"kuma", strings.Replace(kumaAsks("$number(s)", "==", "12"), "/health", "/indented", 1), up},
+	"a stored number is a text": {"gatus", gatusCompares("/stock", "count", "/health", "[BODY].id == [CONTEXT].v"), up},
+	"a stored text is a number": {"gatus", gatusCompares("/health", "id", "/stock", "[CONTEXT].v == [BODY].count"), up},
+	"a stored true is a text":   {"gatus", gatusCompares("/health", "ok", "/indented", "[BODY].flag == [CONTEXT].v"), up},
+	"a stored text is true":     {"gatus", gatusCompares("/indented", "flag", "/health", "[BODY].ok == [CONTEXT].v"), up},
+	"another stored value":      {"gatus", gatusCompares("/stock", "count", "/health", "[BODY].queue == [CONTEXT].v"), down},
+	"a field that is missing":   {"gatus", gatusCompares("/stock", "count", "/health", "[BODY].none == [CONTEXT].v"), down},
+	"only the type differs":     {"gatus", gatusCompares("/health", "id", "/stock", "[BODY].count != [CONTEXT].v"), down},
+
 	"Upptime follows redirects": {"upptime", upptimeSite(`url: "http://WEB/moved"`), down},
 	"but not for ever":          {"upptime", upptimeSite(`url: "http://WEB/loop"`), down},
 	"or not at all":             {"upptime", upptimeSite(`url: "WEB/moved", maxRedirects: 0`), up},
@@ -58,17 +83,26 @@ var meanings = map[string]verdict{
 func TestDifferencesAreNamed(t *testing.T) {
 	t.Parallel()
 	mustKeep(t, map[string]kept{
-		"a field in any entry":   {"kuma", kumaAsks("$exists(nodes.error)", "==", "false"), []string{"look input:1 a: ", "every entry"}},
-		"any JSON query":         {"kuma", kumaAsks("$count(db[a=1])", "==", "0"), []string{"a filter a list: a\n"}},
-		"a condition on JSON":    {"gatus", gatusWants("[BODY].queue < 5"), []string{"fractions count: a\n"}},
-		"a keyword in JSON":      {"kuma", kumaSearches("/", `"keyword": "grün"`), []string{"Kuma did: a\n"}},
-		"a stored path":          {"gatus", gatusStores(`url: "http://WEB/[CONTEXT].next"`), []string{"as it was: report\n"}},
-		"a reply to a body":      {"gatus", `endpoints: [{name: a, url: "tcp://a.test:1", body: PING, conditions: ["[CONNECTED] == true"]}]`, []string{"a: Gatus waited for a reply"}},
-		"a record for Gatus":     {"gatus", `endpoints: [{name: a, url: 192.0.2.1, dns: {query-name: a.test}, conditions: ["[DNS_RCODE] == NOERROR"]}]`, []string{"without one: a\n"}},
-		"a record for a module":  {"prometheus", probed("192.0.2.1", "{prober: dns, dns: {query_name: a.test, query_type: SOA}}"), []string{"without one: 192.0.2.1\n"}},
-		"an expired certificate": {"prometheus", probed("https://a.test", "{prober: http, http: {fail_if_not_ssl: true, tls_config: {insecure_skip_verify: true}}}"), []string{"verify it: https://a.test"}},
-		"a long timeout":         {"gatus", `endpoints: [{name: a, url: "icmp://a.test", interval: 3s, client: {timeout: 15s}}]`, []string{"a: its timeout was 15s"}},
-		"the usual timeout":      {"gatus", `endpoints: [{name: a, url: "icmp://a.test", interval: 3s}]`, []string{"a: its timeout was 10s"}},
+		"a field in any entry":     {"kuma", kumaAsks("$exists(nodes.error)", "==", "false"), []string{"look input:1 a: ", "every entry"}},
+		"any JSON query":           {"kuma", kumaAsks("$count(db[a=1])", "==", "0"), []string{"a filter a list: a\n"}},
+		"a condition on JSON":      {"gatus", gatusWants("[BODY].queue < 5"), []string{"fractions count: a\n"}},
+		"a keyword in JSON":        {"kuma", kumaSearches("/", `"keyword": "grün"`), []string{"Kuma did: a\n"}},
+		"a keyword with blanks":    {"kuma", kumaInJSON(`"well": true`, true), []string{"without them: a\n"}},
+		"a keyword with a number":  {"kuma", kumaInJSON(`"n":1}`, false), []string{"1.0 as 1: a\n"}},
+		"a long keyword":           {"kuma", kumaInJSON(strings.Repeat(`"a":[],`, 40), false), []string{"a: its keyword is long"}},
+		"a sentence needs no note": {"kuma", kumaInJSON(`Hello, "friend": come in`, false), []string{"- -s\n", "!keywords"}},
+		"a piece of a number":      {"kuma", kumaAsks("queue", "contains", "7"), []string{"true and false: a\n"}},
+		"a longer number":          {"kuma", kumaAsks("queue", "==", "7.0"), []string{"in the answer: a\n"}},
+		"two fields":               {"gatus", gatusWants("[BODY].id == [BODY].queue"), []string{"they were: a\n"}},
+		"a spelling of a number":   {"gatus", gatusWants("[BODY].queue == 007"), []string{"1000000: a\n"}},
+		"the length of a number":   {"gatus", gatusWants("len([BODY].queue) == 1"), []string{"other value: a\n"}},
+		"a stored path":            {"gatus", gatusStores(`url: "http://WEB/[CONTEXT].next"`), []string{"as it was: report\n"}},
+		"a reply to a body":        {"gatus", `endpoints: [{name: a, url: "tcp://a.test:1", body: PING, conditions: ["[CONNECTED] == true"]}]`, []string{"a: Gatus waited for a reply"}},
+		"a record for Gatus":       {"gatus", `endpoints: [{name: a, url: 192.0.2.1, dns: {query-name: a.test}, conditions: ["[DNS_RCODE] == NOERROR"]}]`, []string{"without one: a\n"}},
+		"a record for a module":    {"prometheus", probed("192.0.2.1", "{prober: dns, dns: {query_name: a.test, query_type: SOA}}"), []string{"without one: 192.0.2.1\n"}},
+		"an expired certificate":   {"prometheus", probed("https://a.test", "{prober: http, http: {fail_if_not_ssl: true, tls_config: {insecure_skip_verify: true}}}"), []string{"verify it: https://a.test"}},
+		"a long timeout":           {"gatus", `endpoints: [{name: a, url: "icmp://a.test", interval: 3s, client: {timeout: 15s}}]`, []string{"a: its timeout was 15s"}},
+		"the usual timeout":        {"gatus", `endpoints: [{name: a, url: "icmp://a.test", interval: 3s}]`, []string{"a: its timeout was 10s"}},
 		"a merged interval": {
 			"gatus", `endpoints: [{name: a, url: "icmp://a.test"}, {name: b, url: "icmp://a.test", interval: 3s}]`, []string{"a: its timeout was 10s"},
 		},
