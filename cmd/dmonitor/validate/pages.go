@@ -2,10 +2,13 @@ package validate
 
 import (
 	"fmt"
+	"io/fs"
 	"path"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -25,6 +28,14 @@ func notesOnPages(s confdir.Snapshot) (notes []string) {
 		}
 	}
 	return notes
+}
+
+// notesOnPublic lists the public maintenance that no page announces, be the page in this folder or in another source.
+func notesOnPublic(folder fs.FS, s confdir.Snapshot, m *mergedFolder, node string) []string {
+	if m != nil {
+		return source.UnseenMaintenance(folder, s, m.next, time.Now())
+	}
+	return source.UnseenMaintenance(folder, s, s.Catalog(node), time.Now())
 }
 
 // aloneInGroup returns the components whose group may be an accident. Who writes a second one, or a name, knows about groups.

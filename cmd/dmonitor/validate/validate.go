@@ -116,6 +116,7 @@ func Folder(ctx context.Context, o Options) (Report, error) {
 	v.Notes = append(v.Notes, slices.Concat(notesOnBeats(snapshot), notesOnPing(snapshot, merged), notesOnPages(snapshot))...)
 	v.Notes = append(v.Notes, slices.Concat(notesOnChannels(snapshot, secrets), notesOnMailServer(secrets), notesOnCluster(snapshot.Cluster, &e))...)
 	v.Notes = append(v.Notes, notesOnHosts(snapshot, merged, time.Now())...)
+	v.Notes = append(v.Notes, notesOnPublic(who.FS(dir), snapshot, merged, e.Node)...)
 	v.Notes = append(v.Notes, notesOnZones(who.FS(dir), defaults.Zone)...)
 	v.Notes = append(v.Notes, notesOnFlaws(o.Ask, snapshot, merged, &e, installed, problems)...)
 	another := !SameFolder(dir, installed)

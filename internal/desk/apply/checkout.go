@@ -34,7 +34,7 @@ func Checkout(f Folder, node Node, vet Vet, now time.Time) (Verdict, error) {
 		return Verdict{Problems: problems}, nil
 	}
 	after := events.Merge([]events.Contribution{d.next, presumed(d)})
-	more, vetted := a.vet(d, after)
+	more, vetted := a.vet(d, after, now)
 	if problems = append(problems, more...); len(problems) > 0 {
 		return Verdict{Snapshot: d.read, Problems: problems[:min(len(problems), mostProblems)]}, nil
 	}

@@ -63,7 +63,7 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 	sources := append(slices.Clone(others), d.next)
 	after := events.Merge(sources)
 	nodes := feature.WithPrograms(s.nodes, child.Dirs(a.Node.Config, a.Node.Plugins...))
-	more, vetted := a.vet(d, after)
+	more, vetted := a.vet(d, after, now)
 	problems = slices.Concat(problems, feature.Refused(&d.next, s.sources, nodes), missingRecipients(d.read, d.tree, after), more)
 	if len(problems) > 0 {
 		return plan{Result: Refused(r, problems)}
@@ -106,14 +106,15 @@ func (a Applier) draft(r Request, s state, now time.Time) (*draft, confdir.Probl
 	return &draft{tree: t, counts: counts, read: read, next: next, before: before}, problems
 }
 
-// vet makes the checks of Applier.Vet.
-func (a Applier) vet(d *draft, after events.Catalog) (problems confdir.Problems, notes []string) {
+// vet makes the checks of Applier.Vet, and those whose notes name a line.
+func (a Applier) vet(d *draft, after events.Catalog, now time.Time) (problems confdir.Problems, notes []string) {
+	unseen := source.UnseenMaintenance(d.tree, d.read, after, now)
 	if a.Vet == nil {
-		return nil, nil
+		return nil, unseen
 	}
 	problems, notes = a.Vet(a.Node, d.read.ExpandParents(), after, a.ring())
 	source.AddSettingLines(d.tree, problems)
-	return problems, notes
+	return problems, append(notes, unseen...)
 }
 
 // replaces compares the draft with the source in force, for the guard. It returns nil if there is none.
