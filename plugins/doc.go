@@ -68,6 +68,11 @@
 //
 //	mail, FTP, SSH, rsync
 //	another protocol, a refusal, an answer cut short  host           FAIL
+//	a limit or a ban that names this node's address   node           UNKNOWN (greeting_blame.go); FAIL for --rcpt
+//	it refuses the name in HELO                       node           UNKNOWN
+//	SSH: "Not allowed at this time"                   not known      FAIL: a full server says the same as one that bans
+//	421 to any command, 4xx to FTP's NOOP             host           FAIL
+//	POP3 refuses CAPA                                 nobody         OK if it accepts QUIT; FAIL with [SYS/…]
 //	STARTTLS is offered and then refused              host           WARNING; FAIL with --starttls
 //
 //	databases and directories
@@ -75,6 +80,10 @@
 //	it wants a login, and there is none               nobody         OK
 //	it wants a kind of login that the driver lacks    library        OK without a login, else UNKNOWN
 //	it refuses this node's login, or the query        node           UNKNOWN
+//	this node's user is locked, or at its limit       node           UNKNOWN
+//	a missing table, or a missing --database          host           FAIL: it may be lost
+//	PostgreSQL lacks the default database             node           OK without a login, else UNKNOWN
+//	a proxy that reports a dead backend               host           FAIL
 //	a directory without a root entry                  host           WARNING
 //	a proxy that doesn't know the question            nobody         OK, or UNKNOWN if the answer is needed
 //
@@ -91,11 +100,13 @@
 //	SERVFAIL, REFUSED for a name, a broken message    host           FAIL
 //	a record that dnsmessage can't parse              library        OK, or UNKNOWN if its value is expected
 //	no time, a time that it doesn't know itself       host           FAIL
-//	it is asked too often (RATE)                      node           UNKNOWN
+//	it is asked too often, or refuses this node       node           UNKNOWN
+//	a future signature, by an unsynchronised clock    node           UNKNOWN
 //
 //	domains (domain.go, rdap.go)
 //	expired, on hold, not registered                  host           FAIL
 //	any fault of the registry, a rate limit, no date  registry       UNKNOWN
+//	a 404 that isn't RDAP, as from a gateway          registry       UNKNOWN
 //
 // # Start-up
 //
