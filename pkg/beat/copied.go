@@ -26,7 +26,8 @@ var (
 	cronField    = regexp.MustCompile(`^(?i)(?:[\d*?~LH]|` + cronNames + `)(?:[\d*?~LWH,/#()-]|` + cronNames + `)*$`)
 )
 
-const cronNames = `jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|sun|mon|tue|wed|thu|fri|sat`
+// cronNames matches the names of weekdays and months, short or long.
+var cronNames = `jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|sun|mon|tue|wed|thu|fri|sat|` + strings.ReplaceAll(months.names+" "+weekdays.names, " ", "|")
 
 // copied is a cron line without what surrounded its times.
 type copied struct {
@@ -71,6 +72,7 @@ func translateCron(text string) (string, error) {
 
 // unwrapCron takes a line apart.
 func unwrapCron(text string) (c copied, err error) {
+	text = strings.ReplaceAll(text, "–", "-") // as blogs and word processors write a range
 	text = strings.Join(strings.Fields(quoteMarks.ReplaceAllString(text, "")), " ")
 	label := cronLabel.FindString(text)
 	text = text[len(label):]
@@ -184,7 +186,7 @@ func (c copied) wantsFive() string {
 func (c copied) ambiguous(all []meaning) error {
 	text := "schedulers count the weekdays differently"
 	if all[0].dialect.isGuess {
-		text = fmt.Sprintf("cron has %d fields, which schedulers read differently", len(c.fields))
+		text = fmt.Sprintf("cron has %d fields instead of the 5 of a crontab, and schedulers read that differently", len(c.fields))
 	}
 	for _, m := range all {
 		text += "; " + m.dialect.when + ", " + m.advice()
@@ -217,20 +219,22 @@ func (c copied) dialects() []dialect {
 	aws := dialect{when: "if 1 is Sunday, as at AWS", week: fromSunday, zone: "UTC"}
 	n := len(c.fields)
 	anyDay := slices.Index(c.fields, "?")
+	asAtAWS := anyDay == 2 || anyDay == 4
+	asInQuartz := anyDay == 3 || anyDay == 5
 	switch {
 	case n == cronFields && anyDay >= 0 && strings.ContainsAny(c.fields[4], "Ll#"): // It may be from Quartz, without the seconds.
 		quartz.hasSeconds = false
 		return []dialect{crontab, quartz}
 	case n == cronFields:
 		return []dialect{crontab}
-	case n == 6 && (anyDay == 2 || anyDay == 4) && c.called:
+	case n == 6 && asAtAWS && c.called:
 		return []dialect{aws}
-	case n == 6 && (anyDay == 2 || anyDay == 4):
+	case n == 6 && asAtAWS:
 		aws.zone = ""
 		return []dialect{aws, crontab}
-	case n == 6 && anyDay >= 0:
+	case n == 6 && asInQuartz:
 		return []dialect{quartz, spring}
-	case n == 7 && anyDay >= 0:
+	case n == 7 && asInQuartz:
 		return []dialect{quartz}
 	case n == 6:
 		return []dialect{
@@ -238,7 +242,10 @@ func (c copied) dialects() []dialect {
 			{when: "if the last is the year", week: weekdays, isGuess: true},
 		}
 	case n == 7:
-		return []dialect{quartz, spring}
+		return []dialect{
+			{when: "with seconds and a year", hasSeconds: true, week: weekdays, isGuess: true},
+			{when: quartz.when, hasSeconds: true, week: fromSunday, isGuess: true},
+		}
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 var (
 	// pickedValue is Jenkins' H, H(0-29) or H/15, or the 0~29 of cronie and OpenBSD.
 	pickedValue    = regexp.MustCompile(`^(?:H(?:\((\d\d?)-(\d\d?)\))?|(\d\d?)?~(\d\d?)?)(?:/(\d\d?))?$`)
-	nearestWorkday = regexp.MustCompile(`^(L|[1-9]\d?)W$`)
+	nearestWorkday = regexp.MustCompile(`^(L|(?:L-)?[1-9]\d?)W$`)
 	hasFirstSunday = regexp.MustCompile(`(?:^|[,-])0|(?:^|,)SUN-`)
 )
 
@@ -98,10 +98,13 @@ func aroundTheEnd(u unit, item string) (values string, ok bool) {
 func (m *meaning) beforeWorkday(l line, near string) line {
 	m.doubt("dmonitor can't follow W, which moves a run away from the weekend")
 	m.late += 2*day + time.Hour // The clocks may go back on that weekend.
-	n, _ := strconv.Atoi(near)
+	digits, fromEnd := strings.CutPrefix(near, "L-")
+	n, _ := strconv.Atoi(digits)
 	switch {
 	case near == "L":
 		l.day = "L-2"
+	case fromEnd:
+		l.day = "L-" + strconv.Itoa(n+1)
 	case n < 28:
 		l.day = strconv.Itoa(max(1, n-1))
 	case n <= days.high: // If it is a Sunday and the last day, the run is on Friday.

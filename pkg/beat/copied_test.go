@@ -16,6 +16,7 @@ var understood = map[string]string{
 	`schedule: "0 3 * * *" timeZone: "Etc/UTC"`:          "cron 0 3 * * * Etc/UTC",
 	`@Scheduled(cron = "0 0 9 ? * MON", zone = "Japan")`: "cron 0 9 * * Mon Japan",
 	"cron @every 1h30m":                                  "every 1h30m0s",
+	"cron 0 9 * * 1–5 UTC":                               "cron 0 9 * * 1-5 UTC",
 	"rate(2 days)":                                       "every 48h0m0s",
 	"cron 0 0 12 * * ?":                                  "cron 0 12 * * * Europe/Berlin",
 	"cron 0 0 12 ? * FRI-MON UTC":                        "cron 0 12 * * Mon,Fri,Sat,Sun UTC",
@@ -69,6 +70,9 @@ var advised = map[string]string{
 	"cron 0 6 L * 1":                           "each of calendar *-*~01 06:00 and cron 0 6 * * 1",
 	"cron 0 6 1,15,L * *":                      "each of calendar *-*~01 06:00 and cron 0 6 1,15 * *",
 	"cron 0 6 * * 1#2,3#2":                     "each of calendar Mon *-*-08..14 06:00 and calendar Wed *-*-08..14 06:00",
+	"cron 0 0 9 * * MONDAY":                    "as in Spring, write cron 0 9 * * Mon",
+	"cron 0 0 9 * * 2 *":                       "a year, write cron 0 9 * * Tue; if 1 is Sunday, as in Quartz, write cron 0 9 * * Mon",
+	"cron 0 0 9 L-3W * ?":                      "write calendar *-*~05 09:00 with a grace of more than 49h",
 	"cron 0 6 * * L":                           "want 0 to 7",
 	"cron 0 24 L * *":                          `hour "24": want 0 to 23`,
 }
