@@ -106,6 +106,10 @@ func (c *Client) Plugins() []string {
 // Run runs a plugin once, as plugin.Runner does. If the other process fails to do that, the result is unknown.
 func (c *Client) Run(ctx context.Context, run events.Run, secrets ...plugin.Secret) plugin.Answer {
 	started := time.Now()
+	if len(run.Args) > events.MaxArgs { // The prober adds some to those of a job. The other process would hang up, which ends all runs.
+		why := fmt.Errorf("not run: %d arguments, at most %d are allowed", len(run.Args), events.MaxArgs)
+		return plugin.Answer{Started: started, Verdict: plugin.Judge(plugin.Seen{NotRun: why})}
+	}
 	s, _, err := c.current()
 	if s == nil {
 		wait, stop := context.WithTimeout(ctx, min(run.Timeout.Duration(), c.timing.reconnect))
