@@ -199,7 +199,7 @@ func TestEvidenceOfAnswers(t *testing.T) {
 		{"another protocol", "smtp 127.0.0.1 -p " + serve(t, quits("SSH-2.0-x\r\n")), "fail 127.0.0.1 answer wrong"},
 		{"a refusal, whatever becomes of the goodbye", "smtp 127.0.0.1 -p " + serve(t, quits("554 no\r\n")), "fail 127.0.0.1 answer wrong"},
 		{"a refused login", "redis 127.0.0.1 --login-file " + loginFile(t, "ann:pw", 0o600) + " -p " + serve(t, redisAnswers("-WRONGPASS no\r\n")), "unknown 127.0.0.1"},
-		{"a registry is not the host", "domain example.com --server " + shop.URL, "fail without evidence"},
+		{"a registry is not the host", "domain example.com --server " + shop.URL, "unknown without evidence"},
 	})
 }
 
