@@ -16,6 +16,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -113,7 +114,14 @@ func Wanted(run events.Run, p *events.Probe) bool {
 		return false
 	}
 	someUntried := slices.ContainsFunc(p.Named, func(a netip.Addr) bool { return !tried(p, a) })
-	return someUntried && len(run.Args) < events.MaxArgs && !slices.Contains(run.Args, EachAddress)
+	return someUntried && len(run.Args) < events.MaxArgs && !slices.ContainsFunc(run.Args, rulesOutSurvey)
+}
+
+// rulesOutSurvey reports whether an argument makes a survey useless or harmful. An MQTT broker disconnects other clients with the same id,
+// so a survey could spoil the check's next run.
+func rulesOutSurvey(arg string) bool {
+	option, _, _ := strings.Cut(arg, "=")
+	return option == EachAddress || option == "--client-id"
 }
 
 // SurveyOf returns the run for a check's survey. It keeps the secrets, and the limits of an editor's check.

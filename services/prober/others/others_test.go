@@ -49,6 +49,7 @@ func TestWhichRunIsWorthASurvey(t *testing.T) {
 		"the name has one address": func(_ *events.Run, p *events.Probe) { p.Named = p.Named[:1] },
 		"the other one was tried":  func(_ *events.Run, p *events.Probe) { p.Others = []events.Attempt{wrongAt(b)} },
 		"it tries all that it can": func(r *events.Run, _ *events.Probe) { r.Args = []string{EachAddress} },
+		"it has a fixed client id": func(r *events.Run, _ *events.Probe) { r.Args = []string{"--client-id=pump"} },
 		"no more arguments fit":    func(r *events.Run, _ *events.Probe) { r.Args = make([]string, events.MaxArgs) },
 	} {
 		run, p := shop, failing(a)
