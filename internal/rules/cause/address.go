@@ -12,7 +12,7 @@ import (
 // maxTried is how many outcomes are remembered for a check. Some names have a new address at each lookup.
 const maxTried = 64
 
-// Tried is how a node's failing run went with one address. A prober tries a name's other addresses only once, so later results lack them.
+// Tried is how a node's failing run went with one address. A prober seldom tries a name's other addresses, so a result may lack them.
 type Tried struct {
 	Node string
 	Time time.Time
